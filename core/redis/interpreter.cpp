@@ -12,14 +12,25 @@ bool is_script(const std::string& name) {
 }
 
 // The keys of a script follow their count.
-std::optional<std::size_t> key_count(const Arguments& args) {
-  const auto count = args.size() > 2 ? integer_of(args[2]) : std::nullopt;
-  if (!count || *count < 0 || static_cast<std::size_t>(*count) > args.size() - 3) return std::nullopt;
-  return static_cast<std::size_t>(*count);
+std::optional<Reply> check_key_count(const Arguments& args) {
+  const auto count = integer_of(args[2]);
+  if (!count) return not_an_integer();
+  if (*count < 0) return error("Number of keys can't be negative");
+  if (*count > std::ssize(args) - 3) return error("Number of keys can't be greater than number of args");
+  return std::nullopt;
 }
 
 Reply no_script() {
   return {Failure{"NOSCRIPT No matching script. Please use EVAL."}};
+}
+
+Reply script_help() {
+  Array lines;
+  for (const char* line : {"SCRIPT LOAD <script>: cache a script on this server and return its digest",
+                           "SCRIPT EXISTS <digest>...: report which scripts this server has",
+                           "SCRIPT FLUSH [ASYNC|SYNC]: remove scripts from this server"})
+    lines.items.push_back({Status{line}});
+  return {std::move(lines)};
 }
 
 }  // namespace
@@ -35,25 +46,18 @@ bool Interpreter::knows(const std::string& name) {
   return find_command(name) || is_script(name) || name == "PUBLISH";
 }
 
-std::optional<Reply> Interpreter::check(const Arguments& args) const {
+std::optional<Reply> Interpreter::check(const Arguments& args) {
   const auto name = to_upper(args.front());
   if (const auto* command = find_command(name)) return check_arity(*command, args);
-  if (name == "PUBLISH") {
-    if (args.size() == 3) return std::nullopt;
-    return error("wrong number of arguments for 'publish' command");
-  }
-  if (args.size() < 3) return error("wrong number of arguments for 'eval' command");
-  if (!key_count(args)) return error("Number of keys can't be greater than number of args, or negative");
-  if (!name.starts_with("EVALSHA") || scripts_.find(args[1])) return std::nullopt;
-  return no_script();
+  const bool fits = name == "PUBLISH" ? args.size() == 3 : args.size() >= 3;
+  return fits ? std::nullopt : std::optional(wrong_arity(name));
 }
 
 std::vector<std::string> Interpreter::keys_needed(const Arguments& args) {
   const auto name = to_upper(args.front());
   if (const auto* command = find_command(name)) return keys_of(*command, args);
   if (!is_script(name)) return {};
-  const auto first = args.begin() + 3;
-  return {first, first + static_cast<std::ptrdiff_t>(key_count(args).value_or(0))};
+  return counted_keys(args, 2).value_or(Arguments());
 }
 
 Reply Interpreter::run(TransactionBuffer& buffer, const Arguments& args, const Timing& timing) {
@@ -67,36 +71,45 @@ Reply Interpreter::run(TransactionBuffer& buffer, const Arguments& args, const T
 Reply Interpreter::run_script(TransactionBuffer& buffer, const Arguments& args, const Timing& timing) {
   const auto name = to_upper(args.front());
   const bool by_digest = name.starts_with("EVALSHA");
+  constexpr std::size_t kDigestBytes = 40;
+  if (by_digest && args[1].size() != kDigestBytes) return no_script();
+  if (auto invalid = check_key_count(args)) return *invalid;
   const auto* source = by_digest ? scripts_.find(args[1]) : &args[1];
   if (!source) return no_script();
-  if (!by_digest) scripts_.add(account_, *source);
+  ScriptOptions options{.is_read_only = name.ends_with("_RO")};
+  if (!by_digest) options.on_compiled = [&] { scripts_.add(account_, *source); };
+  options.count_subscribers = [this](const std::string& channel) { return subscribers_.of(channel); };
   const auto keys = keys_needed(args);
-  const auto first_argument = args.begin() + 3 + static_cast<std::ptrdiff_t>(keys.size());
-  const bool may_write = !name.ends_with("_RO");
-  const auto before = may_write ? TransactionBuffer::Saved() : buffer.saved();
-  auto reply = engine_.run(*source, keys, {first_argument, args.end()}, buffer, timing);
-  if (may_write || buffer.changes() == before.changes) return reply;
-  buffer.restore(before);
-  return error("Write commands are not allowed from read-only scripts.");
+  return engine_.run(*source, keys, {args.begin() + 3 + std::ssize(keys), args.end()}, buffer, timing,
+                     options);
 }
 
 Reply Interpreter::script(const Arguments& args) {
   const auto subcommand = subcommand_of(args);
-  if (subcommand == "LOAD" && args.size() == 3) {
+  const auto wrong_count = [&] { return wrong_arity("script|" + subcommand); };
+  if (subcommand == "LOAD") {
+    if (args.size() != 3) return wrong_count();
     if (auto invalid = engine_.check(args[2])) return *invalid;
     return {scripts_.add(account_, args[2])};
   }
   if (subcommand == "EXISTS") {
+    if (args.size() < 3) return wrong_count();
     Array found;
     for (std::size_t i = 2; i < args.size(); ++i)
       found.items.push_back({std::int64_t{scripts_.find(args[i]) != nullptr}});
     return {std::move(found)};
   }
   if (subcommand == "FLUSH") {
+    const auto mode = args.size() > 2 ? to_upper(args[2]) : "SYNC";
+    if (args.size() > 3 || (mode != "SYNC" && mode != "ASYNC"))
+      return error("SCRIPT FLUSH only support SYNC|ASYNC option");
     is_administrator_ ? void(scripts_ = {}) : scripts_.flush(account_);
     return ok();
   }
-  return error("unknown subcommand or wrong number of arguments for 'script'; use LOAD, EXISTS or FLUSH");
+  if (subcommand != "KILL" && subcommand != "HELP") return unknown_subcommand(args);
+  if (args.size() != 2) return wrong_count();
+  // A server runs no command while a script runs, and stops a slow script itself.
+  return subcommand == "KILL" ? Reply{Failure{"NOTBUSY No scripts in execution right now."}} : script_help();
 }
 
 }  // namespace redis

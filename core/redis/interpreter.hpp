@@ -26,8 +26,9 @@ class Interpreter {
   // Command names are in upper case.
   static std::vector<std::string> command_names();
   static bool knows(const std::string& name);
-  // Returns Redis's error for a known command, or nullopt if the command may run.
-  std::optional<Reply> check(const Arguments& args) const;
+  // Returns the error if a known command has the wrong number of arguments. As in Redis, every other error
+  // appears when the command runs, so MULTI queues it.
+  static std::optional<Reply> check(const Arguments& args);
 
   // These two require a command that check() has accepted.
   static std::vector<std::string> keys_needed(const Arguments& args);

@@ -1,8 +1,10 @@
 #include "core/redis/commands/commands.hpp"
 
 #include <algorithm>
+#include <cerrno>
 #include <cmath>
 #include <cstdio>
+#include <cstdlib>
 #include <map>
 
 #include "core/redis/protocol/pattern.hpp"
@@ -24,6 +26,30 @@ const std::map<std::string, const Command*>& all_commands() {
   return all;
 }
 
+base::Variant<std::chrono::milliseconds, Reply> parse_timeout(const std::string& text) {
+  const auto seconds = long_number_of(text);
+  if (!seconds) return error("timeout is not a float or out of range");
+  const auto ms = std::ceil(*seconds * 1'000);
+  if (ms < 0) return error("timeout is negative");
+  if (ms >= 0x1p63L) return error("timeout is out of range");
+  // Timers count nanoseconds in 64 bits. This is 31 years.
+  constexpr long double kWaitMillisMax = 1e12;
+  return std::chrono::milliseconds(static_cast<std::int64_t>(std::min(ms, kWaitMillisMax)));
+}
+
+// Redis accepts what strtoul does, such as an empty text or a sign.
+std::optional<std::uint64_t> parse_cursor(const std::string& text) {
+  char* end = nullptr;
+  errno = 0;
+  const std::uint64_t cursor = std::strtoull(text.c_str(), &end, 10);
+  const bool is_valid = errno != ERANGE && *end == '\0' && text.find_first_of(" \t\n\v\f\r") != 0;
+  return is_valid ? std::optional(cursor) : std::nullopt;
+}
+
+Reply invalid_cursor() {
+  return error("invalid cursor");
+}
+
 }  // namespace
 
 const Command* find_command(const std::string& name) {
@@ -42,19 +68,26 @@ std::string to_upper(std::string text) {
   return text;
 }
 
+std::string to_lower(std::string text) {
+  for (char& c : text) c = c >= 'A' && c <= 'Z' ? static_cast<char>(c + 32) : c;
+  return text;
+}
+
+Reply wrong_arity(const std::string& name) {
+  return error("wrong number of arguments for '" + to_lower(name) + "' command");
+}
+
 std::optional<Reply> check_arity(const Command& command, const Arguments& args) {
   const auto count = static_cast<int>(args.size());
   const bool fits = command.arity < 0 ? count >= -command.arity : count == command.arity;
   if (fits) return std::nullopt;
-  std::string name = command.name;
-  for (char& c : name) c = c >= 'A' && c <= 'Z' ? static_cast<char>(c + 32) : c;
-  return error("wrong number of arguments for '" + name + "' command");
+  return wrong_arity(command.name);
 }
 
 Reply unknown_command(const Arguments& args) {
   std::string with;
   for (std::size_t i = 1; i < args.size() && with.size() < 128; ++i)
-    with += "'" + args[i].substr(0, 128) + "' ";
+    with += "'" + args[i].substr(0, 128 - with.size()) + "' ";
   return error("unknown command '" + args.front().substr(0, 128) + "', with args beginning with: " + with);
 }
 
@@ -63,7 +96,9 @@ std::string subcommand_of(const Arguments& args) {
 }
 
 Reply unknown_subcommand(const Arguments& args) {
-  return error("unknown subcommand '" + (args.size() > 1 ? args[1] : "") + "' of '" + args.front() + "'");
+  if (args.size() < 2) return wrong_arity(args.front());
+  return error("unknown subcommand '" + args[1].substr(0, 128) + "'. Try " + to_upper(args.front()) +
+               " HELP.");
 }
 
 std::vector<std::string> keys_of(const Command& command, const Arguments& args) {
@@ -85,6 +120,17 @@ std::optional<Arguments> counted_keys(const Arguments& args, int count_at) {
   return Arguments(first, first + *count);
 }
 
+std::optional<std::chrono::milliseconds> timeout_of(const Command& command, const Arguments& args) {
+  const auto at = command.timeout_at;
+  const auto timeout = parse_timeout(at < 0 ? args.end()[at] : args.begin()[at]);
+  const auto* valid = base::get_if<std::chrono::milliseconds>(&timeout);
+  return valid ? std::optional(*valid) : std::nullopt;
+}
+
+base::Random next_random(const Timing& timing) {
+  return {base::Random(timing.seed).next(), std::to_string(timing.draws++)};
+}
+
 Reply wrong_type() {
   return {Failure{"WRONGTYPE Operation against a key holding the wrong kind of value"}};
 }
@@ -97,13 +143,51 @@ Reply syntax_error() {
   return error("syntax error");
 }
 
-Reply invalid_expire_time(const std::string& command, std::int64_t time, bool in_seconds) {
-  auto reply = error("invalid expire time in '" + command + "' command");
-  // Redis refuses a time only if it overflows 64 bits of milliseconds.
-  constexpr double kRedisMillisMax = 9.22e18;
-  if (std::fabs(static_cast<double>(time)) * (in_seconds ? 1'000 : 1) < kRedisMillisMax)
-    throw LimitExceeded{std::move(reply)};
-  return reply;
+Reply not_a_float() {
+  return error("value is not a valid float");
+}
+
+Reply invalid_expire_time(const std::string& command) {
+  return error("invalid expire time in '" + to_lower(command) + "' command");
+}
+
+std::optional<Reply> check_timeout(const std::string& seconds) {
+  const auto timeout = parse_timeout(seconds);
+  const auto* invalid = base::get_if<Reply>(&timeout);
+  return invalid ? std::optional(*invalid) : std::nullopt;
+}
+
+std::optional<lock::Millis> ttl_until(std::int64_t time, bool in_seconds, bool is_absolute,
+                                      const Timing& timing) {
+  if (in_seconds && __builtin_mul_overflow(time, 1'000, &time)) return std::nullopt;
+  if (!is_absolute && __builtin_add_overflow(time, timing.now_ms, &time)) return std::nullopt;
+  return std::min(lock::Millis(std::max(time, timing.now_ms) - timing.now_ms), lock::kKeyTtlMax);
+}
+
+void update_key(TransactionBuffer& keys, const std::string& key, Value value, const char* event) {
+  const bool erases = is_empty(value);
+  keys.change(key, std::move(value));
+  keys.notify(key, event);
+  if (erases) keys.notify(key, "del");
+}
+
+void replace_key(TransactionBuffer& keys, const std::string& key, Value value, const char* event,
+                 std::optional<lock::Millis> ttl) {
+  if (is_empty(value)) return void(erase_key(keys, key));
+  keys.set(key, std::move(value), ttl);
+  keys.notify(key, event);
+}
+
+void expire_key(TransactionBuffer& keys, const std::string& key, std::optional<lock::Millis> ttl) {
+  if (ttl == lock::Millis(0)) return void(erase_key(keys, key));
+  replace_key(keys, key, *keys.read(key).value, ttl ? "expire" : "persist", ttl);
+}
+
+bool erase_key(TransactionBuffer& keys, const std::string& key) {
+  if (!keys.read(key).value) return false;
+  keys.erase(key);
+  keys.notify(key, "del");
+  return true;
 }
 
 void ReplySize::add(std::size_t bytes) {
@@ -118,17 +202,39 @@ std::optional<Reply> check_pattern(const std::string& pattern) {
   return error("pattern too long: the limit is " + std::to_string(lock::kKeyBytesMax) + " bytes");
 }
 
-Reply scanned(const Arguments& args, std::size_t at, const std::vector<Scanned>& items) {
-  std::string pattern = "*";
-  if ((args.size() - at) % 2 != 1) return syntax_error();
+base::Variant<ScanOptions, Reply> scan_options(const Arguments& args, std::size_t at) {
+  const auto cursor = parse_cursor(args[at]);
+  if (!cursor) return invalid_cursor();
+  ScanOptions options{.cursor = *cursor};
   for (std::size_t i = at + 1; i < args.size(); i += 2) {
+    if (i + 1 == args.size()) return syntax_error();
     const auto option = to_upper(args[i]);
-    if (option == "MATCH") pattern = args[i + 1];
-    if (option != "MATCH" && option != "COUNT") return syntax_error();
+    if (option == "MATCH") {
+      options.pattern = args[i + 1];
+    } else if (option == "TYPE" && to_upper(args[0]) == "SCAN") {
+      options.type = to_lower(args[i + 1]);
+    } else if (option == "COUNT") {
+      const auto count = integer_of(args[i + 1]);
+      if (!count) return not_an_integer();
+      if (*count < 1) return syntax_error();
+    } else {
+      return syntax_error();
+    }
   }
-  if (auto invalid = check_pattern(pattern)) throw LimitExceeded{*invalid};
+  if (auto invalid = check_pattern(options.pattern)) throw LimitExceeded{*invalid};
+  return options;
+}
+
+Reply scan_collection(const Arguments& args, const std::optional<std::vector<Scanned>>& items) {
+  if (!parse_cursor(args[2])) return invalid_cursor();
+  if (!items) return wrong_type();
+  // Redis does not look at the options if the key is absent.
+  if (items->empty()) return {Array{{{"0"}, {Array{}}}}};
+  const auto options = scan_options(args, 2);
+  if (const auto* invalid = base::get_if<Reply>(&options)) return *invalid;
+  const auto& pattern = base::get<ScanOptions>(options).pattern;
   Array found;
-  for (const auto& [name, value] : items) {
+  for (const auto& [name, value] : *items) {
     if (!matches(pattern, name)) continue;
     found.items.push_back({name});
     if (value) found.items.push_back(*value);
@@ -137,15 +243,14 @@ Reply scanned(const Arguments& args, std::size_t at, const std::vector<Scanned>&
 }
 
 // Uses the precision of Redis, so that 0.1 plus 0.2 is 0.3.
-std::optional<std::string> sum_of(const std::string& number, const std::string& by) {
-  if (!number_of(number) || !number_of(by)) return std::nullopt;
-  const long double sum = std::strtold(number.c_str(), nullptr) + std::strtold(by.c_str(), nullptr);
-  if (!std::isfinite(sum)) return std::nullopt;
+Reply sum_of(long double number, long double by) {
+  const long double sum = number + by;
+  if (!std::isfinite(sum)) return error("increment would produce NaN or Infinity");
   std::string text(5'200, '\0');  // more digits than any number has
   text.resize(static_cast<std::size_t>(std::snprintf(text.data(), text.size(), "%.17Lf", sum)));
   text.erase(text.find_last_not_of('0') + 1);
   if (text.ends_with('.')) text.pop_back();
-  return text == "-0" ? "0" : text;
+  return {text == "-0" ? "0" : text};
 }
 
 }  // namespace redis

@@ -6,6 +6,7 @@
 #include <string>
 #include <vector>
 
+#include "core/base/random.hpp"
 #include "core/redis/commands/transaction_buffer.hpp"
 #include "core/redis/protocol/resp.hpp"
 
@@ -17,11 +18,17 @@ struct Timing {
   // The CpuClock::thread_time() by which all scripts of the command have to end.
   std::chrono::nanoseconds cpu_deadline = std::chrono::nanoseconds::max();
   std::uint64_t seed = 0;  // for random choices; consecutive runs have consecutive seeds
+  // Counts the calls of next_random(). It is 0 when a command restarts, which then repeats its choices.
+  mutable std::uint64_t draws = 0;
 };
+
+// A read-only script may not call a command that can write, even if this call would change nothing.
+enum class Access { read, write };
 
 struct Command {
   const char* name;  // in upper case
   Reply (*run)(TransactionBuffer& keys, const Arguments& args, const Timing& timing);
+  Access access;
   // The number of arguments, including the name. A negative number is a minimum.
   int arity;
   // The positions of the keys. A negative `last_key` counts from the end, and a `first_key` of 0 means no
@@ -49,6 +56,9 @@ std::span<const Command> keyspace_commands();
 const Command* find_command(const std::string& name);
 std::vector<std::string> data_command_names();
 std::string to_upper(std::string text);
+std::string to_lower(std::string text);
+// The name of a subcommand has the form `client|setname`.
+Reply wrong_arity(const std::string& name);
 // Returns Redis's error, or nullopt if the number of arguments is right.
 std::optional<Reply> check_arity(const Command& command, const Arguments& args);
 Reply unknown_command(const Arguments& args);
@@ -58,26 +68,55 @@ Reply unknown_subcommand(const Arguments& args);
 std::vector<std::string> keys_of(const Command& command, const Arguments& args);
 // Returns nullopt if the count is not a positive integer or exceeds the remaining arguments.
 std::optional<Arguments> counted_keys(const Arguments& args, int count_at);
+// Returns how long a blocking command waits, where zero means for ever. Returns nullopt if its timeout is
+// invalid; the command then replies with an error when it runs.
+std::optional<std::chrono::milliseconds> timeout_of(const Command& command, const Arguments& args);
+// Returns a generator whose numbers differ from those of every earlier call in this run.
+base::Random next_random(const Timing& timing);
 
 // The command sources share the rest of this file.
 Reply wrong_type();
 Reply not_an_integer();
 Reply syntax_error();
-// The reply to an expiry time that is out of range. Throws LimitExceeded if Redis would accept the time.
-Reply invalid_expire_time(const std::string& command, std::int64_t time, bool in_seconds);
+Reply not_a_float();
+Reply invalid_expire_time(const std::string& command);
+std::optional<Reply> check_timeout(const std::string& seconds);
+// Returns the time from now to an expiry, at most lock::kKeyTtlMax and zero if it has passed. Returns nullopt
+// if the expiry does not fit into 64 bits of milliseconds since 1970.
+std::optional<lock::Millis> ttl_until(std::int64_t time, bool in_seconds, bool is_absolute,
+                                      const Timing& timing);
+
+// The next four functions write a key and send the keyspace events that Redis sends.
+// Keeps the key's expiry. An empty collection erases the key, and `del` follows the event.
+void update_key(TransactionBuffer& keys, const std::string& key, Value value, const char* event);
+// Replaces the key's expiry too. An empty collection erases the key, and `del` replaces the event.
+void replace_key(TransactionBuffer& keys, const std::string& key, Value value, const char* event,
+                 std::optional<lock::Millis> ttl = {});
+// Requires a key that exists. A `ttl` of zero erases it, and nullopt removes its expiry.
+void expire_key(TransactionBuffer& keys, const std::string& key, std::optional<lock::Millis> ttl);
+// Returns false if the key is absent.
+bool erase_key(TransactionBuffer& keys, const std::string& key);
+
 // Returns the members in the order of their scores.
 Reply members_of(const SortedSet& set, bool with_scores);
 // A pattern may be as long as a key, because the cost of matching grows with both lengths.
 std::optional<Reply> check_pattern(const std::string& pattern);
-// The SCAN family returns all matches at once, so the cursor is always 0. `at` is the position of the
-// client's cursor. The pattern applies to `name`, and `value` follows it in the reply.
+struct ScanOptions {
+  std::uint64_t cursor = 0;
+  std::string pattern = "*";
+  std::optional<std::string> type = {};  // in lower case; only SCAN has it
+};
+// `at` is the position of the cursor.
+base::Variant<ScanOptions, Reply> scan_options(const Arguments& args, std::size_t at);
+// HSCAN, SSCAN and ZSCAN return all matches at once, so their cursor is always 0. The pattern applies to
+// `name`, and `value` follows it in the reply. `items` is nullopt if the key has another type.
 struct Scanned {
   std::string name;
   std::optional<Reply> value = {};
 };
-Reply scanned(const Arguments& args, std::size_t at, const std::vector<Scanned>& items);
-// Returns the sum as Redis formats it, or nullopt if an operand or the sum is not a finite number.
-std::optional<std::string> sum_of(const std::string& number, const std::string& by);
+Reply scan_collection(const Arguments& args, const std::optional<std::vector<Scanned>>& items);
+// Returns the sum as Redis formats it, or an error if the sum is not finite.
+Reply sum_of(long double number, long double by);
 // Limits a reply that can repeat a string any number of times.
 class ReplySize {
  public:

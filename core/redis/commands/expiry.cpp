@@ -1,18 +1,17 @@
 // Commands on keys of any type: existence and expiry.
 #include <algorithm>
+#include <set>
+#include <utility>
 
 #include "core/redis/commands/commands.hpp"
+#include "core/redis/commands/databases.hpp"
 
 namespace redis {
 namespace {
 
 Reply key_erase(TransactionBuffer& keys, const Arguments& args, const Timing&) {
   std::int64_t erased = 0;
-  for (std::size_t i = 1; i < args.size(); ++i) {
-    if (!keys.read(args[i]).value) continue;
-    keys.erase(args[i]);
-    ++erased;
-  }
+  for (std::size_t i = 1; i < args.size(); ++i) erased += erase_key(keys, args[i]) ? 1 : 0;
   return {erased};
 }
 
@@ -27,37 +26,41 @@ Reply key_type(TransactionBuffer& keys, const Arguments& args, const Timing&) {
   return {Status{value ? type_of(*value) : "none"}};
 }
 
-// Returns whether the option allows the new expiry, or nullopt for an unknown option.
-std::optional<bool> allows_expiry(const std::string& option, const std::optional<lock::Millis>& old,
-                                  lock::Millis ttl) {
-  if (option == "NX") return !old;
-  if (option == "XX") return old.has_value();
-  if (option == "GT") return old && ttl > *old;
-  if (option == "LT") return !old || ttl < *old;
-  return std::nullopt;
+// Returns the options of EXPIRE in upper case.
+base::Variant<std::set<std::string>, Reply> expire_conditions(const Arguments& args) {
+  std::set<std::string> conditions;
+  for (std::size_t i = 3; i < args.size(); ++i) {
+    const auto option = to_upper(args[i]);
+    if (option != "NX" && option != "XX" && option != "GT" && option != "LT")
+      return error("Unsupported option " + args[i]);
+    conditions.insert(option);
+  }
+  if (conditions.contains("NX") && conditions.size() > 1)
+    return error("NX and XX, GT or LT options at the same time are not compatible");
+  if (conditions.contains("GT") && conditions.contains("LT"))
+    return error("GT and LT options at the same time are not compatible");
+  return conditions;
+}
+
+bool allows_expiry(const std::string& condition, const std::optional<lock::Millis>& old, lock::Millis ttl) {
+  if (condition == "NX") return !old;
+  if (condition == "XX") return old.has_value();
+  return condition == "GT" ? old && ttl > *old : !old || ttl < *old;
 }
 
 Reply key_expire(TransactionBuffer& keys, const Arguments& args, const Timing& timing) {
+  const auto conditions = expire_conditions(args);
+  if (const auto* invalid = base::get_if<Reply>(&conditions)) return *invalid;
+  const auto time = integer_of(args[2]);
+  if (!time) return not_an_integer();
   const auto name = to_upper(args[0]);
-  const auto number = integer_of(args[2]);
-  if (!number) return not_an_integer();
-  const bool in_seconds = !name.starts_with('P');
-  constexpr std::int64_t kMillisMax = std::int64_t{1} << 52;
-  if (*number > kMillisMax / 1000 || *number < -kMillisMax / 1000)
-    return invalid_expire_time(args[0], *number, in_seconds);
-  const auto ms = in_seconds ? *number * 1000 : *number;
-  const lock::Millis ttl(name.ends_with("AT") ? ms - timing.now_ms : ms);
+  const auto ttl = ttl_until(*time, !name.starts_with('P'), name.ends_with("AT"), timing);
+  if (!ttl) return invalid_expire_time(name);
   if (!keys.read(args[1]).value) return {std::int64_t{0}};
-  for (std::size_t i = 3; i < args.size(); ++i) {
-    const auto allowed = allows_expiry(to_upper(args[i]), keys.read_with_metadata(args[1]).left, ttl);
-    if (!allowed) return error("Unsupported option " + args[i]);
-    if (!*allowed) return {std::int64_t{0}};
+  for (const auto& condition : base::get<std::set<std::string>>(conditions)) {
+    if (!allows_expiry(condition, keys.read_with_metadata(args[1]).left, *ttl)) return {std::int64_t{0}};
   }
-  if (ttl <= lock::Millis(0)) {
-    keys.erase(args[1]);
-  } else {
-    keys.set(args[1], Value(*keys.read(args[1]).value), ttl);
-  }
+  expire_key(keys, args[1], ttl);
   return {std::int64_t{1}};
 }
 
@@ -73,7 +76,7 @@ Reply key_ttl(TransactionBuffer& keys, const Arguments& args, const Timing& timi
 Reply key_persist(TransactionBuffer& keys, const Arguments& args, const Timing&) {
   const auto& key = keys.read_with_metadata(args[1]);
   if (!key.value || !key.left) return {std::int64_t{0}};
-  keys.set(args[1], Value(*key.value), {});
+  expire_key(keys, args[1], std::nullopt);
   return {std::int64_t{1}};
 }
 
@@ -84,9 +87,11 @@ Reply key_rename(TransactionBuffer& keys, const Arguments& args, const Timing&) 
   if (only_new && keys.read(args[2]).value) return {std::int64_t{0}};
   if (args[1] != args[2]) {
     keys.read(args[2]);
-    const auto value = *from.value;
-    keys.set(args[2], value, from.left);
+    auto value = *from.value;
+    const auto ttl = from.left;
     keys.erase(args[1]);
+    keys.notify(args[1], "rename_from");
+    replace_key(keys, args[2], std::move(value), "rename_to", ttl);
   }
   return only_new ? Reply{std::int64_t{1}} : ok();
 }
@@ -102,24 +107,51 @@ Reply key_token(TransactionBuffer& keys, const Arguments& args, const Timing&) {
   return {static_cast<std::int64_t>(key.created.value)};
 }
 
+// A transaction buffer holds the keys of one database.
 Reply key_copy(TransactionBuffer& keys, const Arguments& args, const Timing&) {
-  const bool replaces = args.size() == 4 && to_upper(args[3]) == "REPLACE";
-  if (args.size() > 3 && !replaces) return syntax_error();
+  bool replaces = false, is_other_database = false;
+  for (std::size_t i = 3; i < args.size(); ++i) {
+    const auto option = to_upper(args[i]);
+    if (option == "REPLACE") {
+      replaces = true;
+    } else if (option == "DB" && i + 1 < args.size()) {
+      const auto number = integer_of(args[++i]);
+      if (!number) return not_an_integer();
+      if (!std::in_range<std::int32_t>(*number))
+        return error("value is out of range, value must between -2147483648 and 2147483647");
+      if (*number < 0 || *number >= kDatabases) return error("DB index is out of range");
+      is_other_database = prefix_of_database(static_cast<int>(*number)) != keys.database_prefix();
+    } else {
+      return syntax_error();
+    }
+  }
+  if (is_other_database) return error("copying to another database is not supported");
   if (args[1] == args[2]) return error("source and destination objects are the same");
   const auto& from = keys.read_with_metadata(args[1]);
   if (!from.value || (!replaces && keys.read(args[2]).value)) return {std::int64_t{0}};
-  keys.read(args[2]);
-  keys.set(args[2], Value(*from.value), from.left);
+  replace_key(keys, args[2], *from.value, "copy_to", from.left);
   return {std::int64_t{1}};
 }
 
 constexpr Command kExpiryCommands[] = {
-    {"DEL", key_erase, -2, 1, -1},  {"UNLINK", key_erase, -2, 1, -1}, {"EXISTS", key_exists, -2, 1, -1},
-    {"TYPE", key_type, 2},          {"EXPIRE", key_expire, -3},       {"PEXPIRE", key_expire, -3},
-    {"EXPIREAT", key_expire, -3},   {"PEXPIREAT", key_expire, -3},    {"TTL", key_ttl, 2},
-    {"PTTL", key_ttl, 2},           {"EXPIRETIME", key_ttl, 2},       {"PEXPIRETIME", key_ttl, 2},
-    {"PERSIST", key_persist, 2},    {"RENAME", key_rename, 3, 1, 2},  {"RENAMENX", key_rename, 3, 1, 2},
-    {"LOCKD.TOKEN", key_token, -2}, {"TOUCH", key_exists, -2, 1, -1}, {"COPY", key_copy, -3, 1, 2},
+    {"DEL", key_erase, Access::write, -2, 1, -1},
+    {"UNLINK", key_erase, Access::write, -2, 1, -1},
+    {"EXISTS", key_exists, Access::read, -2, 1, -1},
+    {"TYPE", key_type, Access::read, 2},
+    {"EXPIRE", key_expire, Access::write, -3},
+    {"PEXPIRE", key_expire, Access::write, -3},
+    {"EXPIREAT", key_expire, Access::write, -3},
+    {"PEXPIREAT", key_expire, Access::write, -3},
+    {"TTL", key_ttl, Access::read, 2},
+    {"PTTL", key_ttl, Access::read, 2},
+    {"EXPIRETIME", key_ttl, Access::read, 2},
+    {"PEXPIRETIME", key_ttl, Access::read, 2},
+    {"PERSIST", key_persist, Access::write, 2},
+    {"RENAME", key_rename, Access::write, 3, 1, 2},
+    {"RENAMENX", key_rename, Access::write, 3, 1, 2},
+    {"LOCKD.TOKEN", key_token, Access::read, -2},
+    {"TOUCH", key_exists, Access::read, -2, 1, -1},
+    {"COPY", key_copy, Access::write, -3, 1, 2},
 };
 
 }  // namespace

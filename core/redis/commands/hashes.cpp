@@ -1,4 +1,6 @@
 // Commands on hashes.
+#include <cmath>
+
 #include "core/redis/commands/commands.hpp"
 
 namespace redis {
@@ -26,15 +28,13 @@ Reply hash_get_several(TransactionBuffer& keys, const Arguments& args, const Tim
 
 Reply hash_set(TransactionBuffer& keys, const Arguments& args, const Timing&) {
   const auto name = to_upper(args[0]);
-  if (args.size() % 2 != 0)
-    return error(std::string("wrong number of arguments for '") + (name == "HMSET" ? "hmset" : "hset") +
-                 "' command");
+  if (args.size() % 2 != 0) return wrong_arity(name);
   const auto* hash = value_of<Hash>(keys, args[1]);
   if (!hash) return wrong_type();
   Hash changed = *hash;
   for (std::size_t i = 2; i < args.size(); i += 2) changed[args[i]] = args[i + 1];
   const auto added = static_cast<std::int64_t>(changed.size() - hash->size());
-  keys.change(args[1], std::move(changed));
+  update_key(keys, args[1], std::move(changed), "hset");
   return name == "HMSET" ? ok() : Reply{added};
 }
 
@@ -43,7 +43,7 @@ Reply hash_set_new(TransactionBuffer& keys, const Arguments& args, const Timing&
   if (!hash) return wrong_type();
   Hash changed = *hash;
   if (!changed.emplace(args[2], args[3]).second) return {std::int64_t{0}};
-  keys.change(args[1], std::move(changed));
+  update_key(keys, args[1], std::move(changed), "hset");
   return {std::int64_t{1}};
 }
 
@@ -53,7 +53,7 @@ Reply hash_erase(TransactionBuffer& keys, const Arguments& args, const Timing&) 
   Hash changed = *hash;
   std::int64_t erased = 0;
   for (std::size_t i = 2; i < args.size(); ++i) erased += static_cast<std::int64_t>(changed.erase(args[i]));
-  if (erased > 0) keys.change(args[1], std::move(changed));
+  if (erased > 0) update_key(keys, args[1], std::move(changed), "hdel");
   return {erased};
 }
 
@@ -74,7 +74,7 @@ Reply hash_increment(TransactionBuffer& keys, const Arguments& args, const Timin
   std::int64_t sum = 0;
   if (__builtin_add_overflow(*before, *by, &sum)) return error("increment or decrement would overflow");
   field->second = std::to_string(sum);
-  keys.change(args[1], std::move(changed));
+  update_key(keys, args[1], std::move(changed), "hincrby");
   return {sum};
 }
 
@@ -97,16 +97,20 @@ Reply hash_size(TransactionBuffer& keys, const Arguments& args, const Timing&) {
 }
 
 Reply hash_increment_float(TransactionBuffer& keys, const Arguments& args, const Timing&) {
+  const auto by = long_number_of(args[3]);
+  if (!by) return not_a_float();
+  if (std::isinf(*by)) return error("value is NaN or Infinity");
   const auto* hash = value_of<Hash>(keys, args[1]);
   if (!hash) return wrong_type();
-  if (!number_of(args[3])) return error("value is not a valid float");
   Hash changed = *hash;
   auto& text = changed.try_emplace(args[2], "0").first->second;
-  auto sum = sum_of(text, args[3]);
-  if (!sum) return error("hash value is not a float");
-  text = *sum;
-  keys.change(args[1], std::move(changed));
-  return {std::move(*sum)};
+  const auto before = long_number_of(text);
+  if (!before) return error("hash value is not a float");
+  auto sum = sum_of(*before, *by);
+  if (sum.is_failure()) return sum;
+  text = base::get<std::string>(sum.value);
+  update_key(keys, args[1], std::move(changed), "hincrbyfloat");
+  return sum;
 }
 
 Reply hash_length(TransactionBuffer& keys, const Arguments& args, const Timing&) {
@@ -118,28 +122,28 @@ Reply hash_length(TransactionBuffer& keys, const Arguments& args, const Timing&)
 
 Reply hash_scan(TransactionBuffer& keys, const Arguments& args, const Timing&) {
   const auto* hash = value_of<Hash>(keys, args[1]);
-  if (!hash) return wrong_type();
+  if (!hash) return scan_collection(args, std::nullopt);
   std::vector<Scanned> items;
   for (const auto& [field, text] : *hash) items.push_back({field, Reply{text}});
-  return scanned(args, 2, items);
+  return scan_collection(args, std::move(items));
 }
 
 constexpr Command kHashCommands[] = {
-    {"HGET", hash_get, 3},
-    {"HMGET", hash_get_several, -3},
-    {"HSET", hash_set, -4},
-    {"HMSET", hash_set, -4},
-    {"HSETNX", hash_set_new, 4},
-    {"HDEL", hash_erase, -3},
-    {"HEXISTS", hash_exists, 3},
-    {"HINCRBY", hash_increment, 4},
-    {"HGETALL", hash_all, 2},
-    {"HKEYS", hash_all, 2},
-    {"HVALS", hash_all, 2},
-    {"HLEN", hash_size, 2},
-    {"HINCRBYFLOAT", hash_increment_float, 4},
-    {"HSTRLEN", hash_length, 3},
-    {"HSCAN", hash_scan, -3},
+    {"HGET", hash_get, Access::read, 3},
+    {"HMGET", hash_get_several, Access::read, -3},
+    {"HSET", hash_set, Access::write, -4},
+    {"HMSET", hash_set, Access::write, -4},
+    {"HSETNX", hash_set_new, Access::write, 4},
+    {"HDEL", hash_erase, Access::write, -3},
+    {"HEXISTS", hash_exists, Access::read, 3},
+    {"HINCRBY", hash_increment, Access::write, 4},
+    {"HGETALL", hash_all, Access::read, 2},
+    {"HKEYS", hash_all, Access::read, 2},
+    {"HVALS", hash_all, Access::read, 2},
+    {"HLEN", hash_size, Access::read, 2},
+    {"HINCRBYFLOAT", hash_increment_float, Access::write, 4},
+    {"HSTRLEN", hash_length, Access::read, 3},
+    {"HSCAN", hash_scan, Access::read, -3},
 };
 
 }  // namespace

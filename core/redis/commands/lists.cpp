@@ -6,6 +6,29 @@
 namespace redis {
 namespace {
 
+std::string take(List& list, bool from_left) {
+  auto item = std::move(from_left ? list.front() : list.back());
+  from_left ? list.pop_front() : list.pop_back();
+  return item;
+}
+
+const char* push_event(bool to_left) {
+  return to_left ? "lpush" : "rpush";
+}
+
+const char* pop_event(bool from_left) {
+  return from_left ? "lpop" : "rpop";
+}
+
+// Removes up to `count` items from `list`, which is the value of `key`, and returns them.
+Arguments pop_items(TransactionBuffer& keys, const std::string& key, List list, bool from_left,
+                    std::int64_t count) {
+  Arguments popped;
+  for (; count > 0 && !list.empty(); --count) popped.push_back(take(list, from_left));
+  if (!popped.empty()) update_key(keys, key, std::move(list), pop_event(from_left));
+  return popped;
+}
+
 Reply list_push(TransactionBuffer& keys, const Arguments& args, const Timing&) {
   const auto* list = value_of<List>(keys, args[1]);
   if (!list) return wrong_type();
@@ -15,25 +38,19 @@ Reply list_push(TransactionBuffer& keys, const Arguments& args, const Timing&) {
   for (std::size_t i = 2; i < args.size(); ++i)
     name.starts_with('L') ? changed.push_front(args[i]) : changed.push_back(args[i]);
   const auto size = static_cast<std::int64_t>(changed.size());
-  keys.change(args[1], std::move(changed));
+  update_key(keys, args[1], std::move(changed), push_event(name.starts_with('L')));
   return {size};
 }
 
 Reply list_pop(TransactionBuffer& keys, const Arguments& args, const Timing&) {
+  if (args.size() > 3) return wrong_arity(args[0]);
   const auto count = args.size() > 2 ? integer_of(args[2]) : 1;
   if (!count || *count < 0) return error("value is out of range, must be positive");
   const auto* list = value_of<List>(keys, args[1]);
   if (!list) return wrong_type();
   if (list->empty()) return args.size() > 2 ? Reply{NilArray{}} : Reply{Nil{}};
-  const bool from_left = to_upper(args[0]) == "LPOP";
-  List changed = *list;
-  Array popped;
-  for (auto left = *count; left > 0 && !changed.empty(); --left) {
-    popped.items.push_back({from_left ? changed.front() : changed.back()});
-    from_left ? changed.pop_front() : changed.pop_back();
-  }
-  keys.change(args[1], std::move(changed));
-  return args.size() > 2 ? Reply{std::move(popped)} : popped.items.front();
+  const auto popped = pop_items(keys, args[1], *list, to_upper(args[0]) == "LPOP", *count);
+  return args.size() > 2 ? texts(popped) : Reply{popped.front()};
 }
 
 Reply list_size(TransactionBuffer& keys, const Arguments& args, const Timing&) {
@@ -77,38 +94,39 @@ Reply list_remove(TransactionBuffer& keys, const Arguments& args, const Timing&)
   if (!list) return wrong_type();
   List changed = *list;
   if (*count < 0) std::ranges::reverse(changed);
-  const auto most = *count == 0 ? changed.size() : static_cast<std::size_t>(std::abs(*count));
-  std::size_t removed = 0;
+  const auto size = std::ssize(changed);
+  const auto most = *count == 0 ? size : std::abs(std::max<std::int64_t>(*count, -size));
+  std::int64_t removed = 0;
   std::erase_if(changed,
                 [&](const std::string& item) { return item == args[3] && removed < most && ++removed > 0; });
   if (*count < 0) std::ranges::reverse(changed);
-  if (removed > 0) keys.change(args[1], std::move(changed));
-  return {static_cast<std::int64_t>(removed)};
+  if (removed > 0) update_key(keys, args[1], std::move(changed), "lrem");
+  return {removed};
 }
 
 Reply list_trim(TransactionBuffer& keys, const Arguments& args, const Timing& timing) {
   auto kept = list_range(keys, args, timing);
   auto* array = base::get_if<Array>(&kept.value);
   if (!array) return kept;
-  const auto* list = value_of<List>(keys, args[1]);
-  if (array->items.size() == list->size()) return ok();
+  // In Redis, LTRIM counts as a change of an existing list even if it removes nothing.
+  if (!keys.read(args[1]).value) return ok();
   List changed;
   for (auto& item : array->items) changed.push_back(std::move(base::get<std::string>(item.value)));
-  keys.change(args[1], std::move(changed));
+  update_key(keys, args[1], std::move(changed), "ltrim");
   return ok();
 }
 
 Reply list_set(TransactionBuffer& keys, const Arguments& args, const Timing&) {
-  const auto index = integer_of(args[2]);
-  if (!index) return not_an_integer();
   const auto* list = value_of<List>(keys, args[1]);
   if (!list) return wrong_type();
   if (list->empty()) return error("no such key");
+  const auto index = integer_of(args[2]);
+  if (!index) return not_an_integer();
   const auto i = resolve_index(*index, static_cast<std::int64_t>(list->size()));
   if (i < 0 || i >= static_cast<std::int64_t>(list->size())) return error("index out of range");
   List changed = *list;
   changed[static_cast<std::size_t>(i)] = args[3];
-  keys.change(args[1], std::move(changed));
+  update_key(keys, args[1], std::move(changed), "lset");
   return ok();
 }
 
@@ -123,14 +141,8 @@ Reply list_insert(TransactionBuffer& keys, const Arguments& args, const Timing&)
   if (at == changed.end()) return {std::int64_t{-1}};
   changed.insert(at + (where == "AFTER" ? 1 : 0), args[4]);
   const auto size = static_cast<std::int64_t>(changed.size());
-  keys.change(args[1], std::move(changed));
+  update_key(keys, args[1], std::move(changed), "linsert");
   return {size};
-}
-
-std::string take(List& list, bool from_left) {
-  auto item = std::move(from_left ? list.front() : list.back());
-  from_left ? list.pop_front() : list.pop_back();
-  return item;
 }
 
 // Moves an item between the ends of two lists, which may be the same list.
@@ -143,8 +155,12 @@ Reply move_item(TransactionBuffer& keys, const Arguments& args, bool from_left, 
   const auto item = take(less, from_left);
   List more = args[1] == args[2] ? less : *to;
   to_left ? more.push_front(item) : more.push_back(item);
-  if (args[1] != args[2]) keys.change(args[1], std::move(less));
-  keys.change(args[2], std::move(more));
+  update_key(keys, args[2], std::move(more), push_event(to_left));
+  if (args[1] == args[2]) {
+    keys.notify(args[1], pop_event(from_left));
+  } else {
+    update_key(keys, args[1], std::move(less), pop_event(from_left));
+  }
   return {item};
 }
 
@@ -154,80 +170,104 @@ Reply list_move(TransactionBuffer& keys, const Arguments& args, const Timing&) {
   for (const auto& side : {from, to}) {
     if (side != "LEFT" && side != "RIGHT") return syntax_error();
   }
+  if (auto invalid = args.size() > 5 ? check_timeout(args[5]) : std::nullopt) return *invalid;
   return move_item(keys, args, from == "LEFT", to == "LEFT");
 }
 
 // RPOPLPUSH, BRPOPLPUSH.
 Reply list_rotate(TransactionBuffer& keys, const Arguments& args, const Timing&) {
+  if (auto invalid = args.size() > 3 ? check_timeout(args[3]) : std::nullopt) return *invalid;
   return move_item(keys, args, false, true);
 }
 
 // BLPOP and BRPOP pop from the first non-empty list.
 Reply list_pop_blocking(TransactionBuffer& keys, const Arguments& args, const Timing&) {
+  if (auto invalid = check_timeout(args.back())) return *invalid;
   for (std::size_t i = 1; i + 1 < args.size(); ++i) {
     const auto* list = value_of<List>(keys, args[i]);
     if (!list) return wrong_type();
     if (list->empty()) continue;
-    List changed = *list;
-    auto item = take(changed, to_upper(args[0]) == "BLPOP");
-    keys.change(args[i], std::move(changed));
-    return texts({args[i], std::move(item)});
+    return texts({args[i], pop_items(keys, args[i], *list, to_upper(args[0]) == "BLPOP", 1).front()});
   }
   return {NilArray{}};
 }
 
 // LMPOP and BLMPOP pop several items from the first non-empty list.
 Reply list_pop_several(TransactionBuffer& keys, const Arguments& args, const Timing&) {
-  const int count_at = to_upper(args[0]) == "LMPOP" ? 1 : 2;
-  const auto names = counted_keys(args, count_at);
-  if (!names) return error("numkeys should be greater than 0");
-  const auto at = static_cast<std::size_t>(count_at) + names->size() + 1;
+  const bool blocks = to_upper(args[0]) == "BLMPOP";
+  const std::size_t count_at = blocks ? 2 : 1;
+  if (integer_of(args[count_at]).value_or(0) < 1) return error("numkeys should be greater than 0");
+  const auto names = counted_keys(args, static_cast<int>(count_at));
+  if (!names) return syntax_error();
+  const auto at = count_at + names->size() + 1;
   const auto side = at < args.size() ? to_upper(args[at]) : "";
-  const bool is_counted = args.size() == at + 3 && to_upper(args[at + 1]) == "COUNT";
-  if ((side != "LEFT" && side != "RIGHT") || (args.size() != at + 1 && !is_counted)) return syntax_error();
+  if (side != "LEFT" && side != "RIGHT") return syntax_error();
+  const bool is_counted = args.size() >= at + 3 && to_upper(args[at + 1]) == "COUNT";
   const auto count = is_counted ? integer_of(args[at + 2]) : 1;
   if (!count || *count < 1) return error("count should be greater than 0");
+  if (args.size() != at + (is_counted ? 3 : 1)) return syntax_error();
+  if (auto invalid = blocks ? check_timeout(args[1]) : std::nullopt) return *invalid;
   for (const auto& name : *names) {
     const auto* list = value_of<List>(keys, name);
     if (!list) return wrong_type();
-    if (list->empty()) continue;
-    List changed = *list;
-    Arguments taken;
-    for (auto left = *count; left > 0 && !changed.empty(); --left)
-      taken.push_back(take(changed, side == "LEFT"));
-    keys.change(name, std::move(changed));
-    return {Array{{{name}, texts(taken)}}};
+    if (!list->empty()) return {Array{{{name}, texts(pop_items(keys, name, *list, side == "LEFT", *count))}}};
   }
   return {NilArray{}};
 }
 
 constexpr Command kListCommands[] = {
-    {"LPUSH", list_push, -3},
-    {"RPUSH", list_push, -3},
-    {"LPUSHX", list_push, -3},
-    {"RPUSHX", list_push, -3},
-    {"LPOP", list_pop, -2},
-    {"RPOP", list_pop, -2},
-    {"LLEN", list_size, 2},
-    {"LRANGE", list_range, 4},
-    {"LINDEX", list_at, 3},
-    {"LREM", list_remove, 4},
-    {"LTRIM", list_trim, 4},
-    {"LSET", list_set, 4},
-    {"LINSERT", list_insert, 5},
-    {"LMOVE", list_move, 5, 1, 2},
-    {"RPOPLPUSH", list_rotate, 3, 1, 2},
-    {.name = "LMPOP", .run = list_pop_several, .arity = -4, .first_key = 0, .key_count_at = 1},
+    {"LPUSH", list_push, Access::write, -3},
+    {"RPUSH", list_push, Access::write, -3},
+    {"LPUSHX", list_push, Access::write, -3},
+    {"RPUSHX", list_push, Access::write, -3},
+    {"LPOP", list_pop, Access::write, -2},
+    {"RPOP", list_pop, Access::write, -2},
+    {"LLEN", list_size, Access::read, 2},
+    {"LRANGE", list_range, Access::read, 4},
+    {"LINDEX", list_at, Access::read, 3},
+    {"LREM", list_remove, Access::write, 4},
+    {"LTRIM", list_trim, Access::write, 4},
+    {"LSET", list_set, Access::write, 4},
+    {"LINSERT", list_insert, Access::write, 5},
+    {"LMOVE", list_move, Access::write, 5, 1, 2},
+    {"RPOPLPUSH", list_rotate, Access::write, 3, 1, 2},
+    {.name = "LMPOP",
+     .run = list_pop_several,
+     .access = Access::write,
+     .arity = -4,
+     .first_key = 0,
+     .key_count_at = 1},
     {.name = "BLMPOP",
      .run = list_pop_several,
+     .access = Access::write,
      .arity = -5,
      .first_key = 0,
      .key_count_at = 2,
      .timeout_at = 1},
-    {.name = "BLPOP", .run = list_pop_blocking, .arity = -3, .last_key = -2, .timeout_at = -1},
-    {.name = "BRPOP", .run = list_pop_blocking, .arity = -3, .last_key = -2, .timeout_at = -1},
-    {.name = "BLMOVE", .run = list_move, .arity = 6, .last_key = 2, .timeout_at = -1},
-    {.name = "BRPOPLPUSH", .run = list_rotate, .arity = 4, .last_key = 2, .timeout_at = -1},
+    {.name = "BLPOP",
+     .run = list_pop_blocking,
+     .access = Access::write,
+     .arity = -3,
+     .last_key = -2,
+     .timeout_at = -1},
+    {.name = "BRPOP",
+     .run = list_pop_blocking,
+     .access = Access::write,
+     .arity = -3,
+     .last_key = -2,
+     .timeout_at = -1},
+    {.name = "BLMOVE",
+     .run = list_move,
+     .access = Access::write,
+     .arity = 6,
+     .last_key = 2,
+     .timeout_at = -1},
+    {.name = "BRPOPLPUSH",
+     .run = list_rotate,
+     .access = Access::write,
+     .arity = 4,
+     .last_key = 2,
+     .timeout_at = -1},
 };
 
 }  // namespace

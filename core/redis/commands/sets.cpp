@@ -1,7 +1,7 @@
 // Commands on sets.
 #include <algorithm>
+#include <limits>
 
-#include "core/base/random.hpp"
 #include "core/redis/commands/commands.hpp"
 
 namespace redis {
@@ -22,7 +22,7 @@ Reply set_change(TransactionBuffer& keys, const Arguments& args, const Timing&) 
   for (std::size_t i = 2; i < args.size(); ++i)
     count += adds ? std::int64_t{changed.insert(args[i]).second}
                   : static_cast<std::int64_t>(changed.erase(args[i]));
-  if (count > 0) keys.change(args[1], std::move(changed));
+  if (count > 0) update_key(keys, args[1], std::move(changed), adds ? "sadd" : "srem");
   return {count};
 }
 
@@ -57,40 +57,57 @@ Reply set_move(TransactionBuffer& keys, const Arguments& args, const Timing&) {
   if (args[1] == args[2]) return {std::int64_t{1}};
   Set less = *from, more = *to;
   less.erase(args[3]);
-  more.insert(args[3]);
-  keys.change(args[1], std::move(less));
-  keys.change(args[2], std::move(more));
+  update_key(keys, args[1], std::move(less), "srem");
+  if (more.insert(args[3]).second) update_key(keys, args[2], std::move(more), "sadd");
   return {std::int64_t{1}};
 }
 
-// SPOP removes the members. SRANDMEMBER keeps them, and may repeat one if the count is negative.
-Reply set_choose(TransactionBuffer& keys, const Arguments& args, const Timing& timing) {
+// Draws up to `count` different members. A negative count draws exactly that many, and may repeat a member.
+Arguments draw_members(const Set& set, std::int64_t count, const Timing& timing) {
+  auto random = next_random(timing);
+  std::vector<std::string_view> left(set.begin(), set.end());
+  Arguments drawn;
+  ReplySize reply_size;
+  for (auto wanted = std::abs(count); wanted > 0 && !left.empty(); --wanted) {
+    auto& member = left[random.below(left.size())];
+    drawn.emplace_back(member);
+    if (count < 0) {
+      reply_size.add(member.size() + sizeof(std::string));
+    } else {
+      member = left.back();
+      left.pop_back();
+    }
+  }
+  return drawn;
+}
+
+Reply set_pop(TransactionBuffer& keys, const Arguments& args, const Timing& timing) {
   if (args.size() > 3) return syntax_error();
-  const bool takes = to_upper(args[0]) == "SPOP";
   const auto count = args.size() > 2 ? integer_of(args[2]) : 1;
-  if (!count || (takes && *count < 0)) return error("value is out of range, must be positive");
+  if (!count || *count < 0) return error("value is out of range, must be positive");
   const auto* set = value_of<Set>(keys, args[1]);
   if (!set) return wrong_type();
-  base::Random random(static_cast<std::uint64_t>(timing.now_ms) + keys.changes());
-  std::vector<std::string> all(set->begin(), set->end()), chosen;
-  if (*count < 0 && !all.empty()) {
-    ReplySize reply_size;
-    for (auto left = *count; left < 0; ++left) {
-      chosen.push_back(all[random.below(all.size())]);
-      reply_size.add(chosen.back().size() + sizeof(std::string));
-    }
-  } else {
-    for (auto left = all.size(); left > 1; --left) all[left - 1].swap(all[random.below(left)]);
-    all.resize(std::min(all.size(), static_cast<std::size_t>(std::max<std::int64_t>(*count, 0))));
-    chosen = std::move(all);
-  }
-  if (takes && !chosen.empty()) {
+  const auto drawn = draw_members(*set, *count, timing);
+  if (!drawn.empty()) {
     Set changed = *set;
-    for (const auto& member : chosen) changed.erase(member);
-    keys.change(args[1], std::move(changed));
+    for (const auto& member : drawn) changed.erase(member);
+    update_key(keys, args[1], std::move(changed), "spop");
   }
-  if (args.size() > 2) return texts(chosen);
-  return chosen.empty() ? Reply{Nil{}} : Reply{chosen.front()};
+  if (args.size() > 2) return {Members{base::get<Array>(texts(drawn).value).items}};
+  return drawn.empty() ? Reply{Nil{}} : Reply{drawn.front()};
+}
+
+Reply set_random(TransactionBuffer& keys, const Arguments& args, const Timing& timing) {
+  if (args.size() > 3) return syntax_error();
+  const auto count = args.size() > 2 ? integer_of(args[2]) : 1;
+  if (!count) return not_an_integer();
+  if (*count == std::numeric_limits<std::int64_t>::min())
+    return error("value is out of range, value must between -9223372036854775807 and 9223372036854775807");
+  const auto* set = value_of<Set>(keys, args[1]);
+  if (!set) return wrong_type();
+  const auto drawn = draw_members(*set, *count, timing);
+  if (args.size() > 2) return texts(drawn);
+  return drawn.empty() ? Reply{Nil{}} : Reply{drawn.front()};
 }
 
 // SUNION, SINTER and SDIFF. Their STORE variants take the destination as the first key.
@@ -111,36 +128,38 @@ Reply set_combine(TransactionBuffer& keys, const Arguments& args, const Timing&)
   }
   if (!stores) return members(result);
   const auto size = static_cast<std::int64_t>(result.size());
-  keys.read(args[1]);
-  result.empty() ? keys.erase(args[1]) : keys.set(args[1], std::move(result), {});
+  const char* event = name == "SUNIONSTORE"   ? "sunionstore"
+                      : name == "SINTERSTORE" ? "sinterstore"
+                                              : "sdiffstore";
+  replace_key(keys, args[1], std::move(result), event);
   return {size};
 }
 
 Reply set_scan(TransactionBuffer& keys, const Arguments& args, const Timing&) {
   const auto* set = value_of<Set>(keys, args[1]);
-  if (!set) return wrong_type();
+  if (!set) return scan_collection(args, std::nullopt);
   std::vector<Scanned> items;
   for (const auto& member : *set) items.push_back({member});
-  return scanned(args, 2, items);
+  return scan_collection(args, std::move(items));
 }
 
 constexpr Command kSetCommands[] = {
-    {"SADD", set_change, -3},
-    {"SREM", set_change, -3},
-    {"SISMEMBER", set_has, 3},
-    {"SMISMEMBER", set_has_several, -3},
-    {"SMEMBERS", set_all, 2},
-    {"SCARD", set_size, 2},
-    {"SMOVE", set_move, 4, 1, 2},
-    {"SPOP", set_choose, -2},
-    {"SRANDMEMBER", set_choose, -2},
-    {"SUNION", set_combine, -2, 1, -1},
-    {"SINTER", set_combine, -2, 1, -1},
-    {"SDIFF", set_combine, -2, 1, -1},
-    {"SUNIONSTORE", set_combine, -3, 1, -1},
-    {"SINTERSTORE", set_combine, -3, 1, -1},
-    {"SDIFFSTORE", set_combine, -3, 1, -1},
-    {"SSCAN", set_scan, -3},
+    {"SADD", set_change, Access::write, -3},
+    {"SREM", set_change, Access::write, -3},
+    {"SISMEMBER", set_has, Access::read, 3},
+    {"SMISMEMBER", set_has_several, Access::read, -3},
+    {"SMEMBERS", set_all, Access::read, 2},
+    {"SCARD", set_size, Access::read, 2},
+    {"SMOVE", set_move, Access::write, 4, 1, 2},
+    {"SPOP", set_pop, Access::write, -2},
+    {"SRANDMEMBER", set_random, Access::read, -2},
+    {"SUNION", set_combine, Access::read, -2, 1, -1},
+    {"SINTER", set_combine, Access::read, -2, 1, -1},
+    {"SDIFF", set_combine, Access::read, -2, 1, -1},
+    {"SUNIONSTORE", set_combine, Access::write, -3, 1, -1},
+    {"SINTERSTORE", set_combine, Access::write, -3, 1, -1},
+    {"SDIFFSTORE", set_combine, Access::write, -3, 1, -1},
+    {"SSCAN", set_scan, Access::read, -3},
 };
 
 }  // namespace

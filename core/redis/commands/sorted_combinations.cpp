@@ -1,52 +1,54 @@
 // Unions and intersections of sorted sets. The members of a plain set have the score 1.
 #include <algorithm>
 #include <cmath>
-#include <functional>
 
 #include "core/redis/commands/commands.hpp"
 
 namespace redis {
 namespace {
 
-struct CombineOptions {
-  Arguments keys;
-  std::vector<double> weights;
-  std::function<double(double, double)> aggregate = std::plus<>();
+struct Source {
+  const SortedSet* scores;
+  double weight = 1;
+};
+
+struct Combination {
+  std::vector<Source> sources;
+  std::string aggregate = "SUM";
   bool with_scores = false;
 };
 
-// Infinity times 0 is 0, as in Redis.
-double weighted(double score, double weight) {
-  const double product = score * weight;
-  return std::isnan(product) ? 0 : product;
+// Infinity times 0, and the sum of opposite infinities, are 0 in Redis.
+double zero_if_nan(double score) {
+  return std::isnan(score) ? 0 : score;
 }
 
-base::Variant<CombineOptions, Reply> combine_options(const Arguments& args, int count_at, bool stores) {
-  CombineOptions options;
-  const auto keys = counted_keys(args, count_at);
-  if (!keys) return error("at least 1 input key is needed for '" + args[0] + "' command");
-  options.keys = *keys;
-  options.weights.assign(keys->size(), 1);
-  for (std::size_t i = static_cast<std::size_t>(count_at) + keys->size() + 1; i < args.size(); ++i) {
+double aggregated(const std::string& how, double so_far, double score) {
+  if (how == "SUM") return zero_if_nan(so_far + score);
+  return how == "MIN" ? std::min(so_far, score) : std::max(so_far, score);
+}
+
+// Reads the options, which begin at `first`.
+std::optional<Reply> read_options(const Arguments& args, std::size_t first, bool stores,
+                                  Combination& combination) {
+  for (std::size_t i = first; i < args.size(); ++i) {
     const auto option = to_upper(args[i]);
-    if (option == "WEIGHTS" && args.size() - i > keys->size()) {
-      for (auto& weight : options.weights) {
+    if (option == "WEIGHTS" && args.size() - i > combination.sources.size()) {
+      for (auto& source : combination.sources) {
         const auto number = number_of(args[++i]);
         if (!number) return error("weight value is not a float");
-        weight = *number;
+        source.weight = *number;
       }
     } else if (option == "AGGREGATE" && i + 1 < args.size()) {
-      const auto how = to_upper(args[++i]);
-      if (how == "MIN") options.aggregate = [](double a, double b) { return std::min(a, b); };
-      if (how == "MAX") options.aggregate = [](double a, double b) { return std::max(a, b); };
+      const auto& how = combination.aggregate = to_upper(args[++i]);
       if (how != "SUM" && how != "MIN" && how != "MAX") return syntax_error();
     } else if (option == "WITHSCORES" && !stores) {
-      options.with_scores = true;
+      combination.with_scores = true;
     } else {
       return syntax_error();
     }
   }
-  return options;
+  return std::nullopt;
 }
 
 // Returns nullopt if the key has another type.
@@ -61,21 +63,20 @@ std::optional<SortedSet> scores_of(TransactionBuffer& keys, const std::string& k
   return scores;
 }
 
-std::optional<SortedSet> combined(TransactionBuffer& keys, const CombineOptions& options, bool is_union) {
+SortedSet combined(Combination& combination, bool is_union) {
+  // Redis begins with the smallest set, and the order decides how sums are rounded.
+  std::ranges::stable_sort(combination.sources, {},
+                           [](const Source& source) { return source.scores->size(); });
   SortedSet result;
-  for (std::size_t i = 0; i < options.keys.size(); ++i) {
-    const auto scores = scores_of(keys, options.keys[i]);
-    if (!scores) return std::nullopt;
-    if (!is_union && i > 0)
-      std::erase_if(result, [&](const auto& one) { return !scores->contains(one.first); });
-    for (const auto& [member, score] : *scores) {
-      const double weighted_score = weighted(score, options.weights[i]);
-      const auto at = result.find(member);
-      if (at != result.end()) {
-        const double both = options.aggregate(at->second, weighted_score);
-        at->second = std::isnan(both) ? 0 : both;
-      } else if (is_union || i == 0) {
-        result[member] = weighted_score;
+  for (const auto& source : combination.sources) {
+    const bool adds = is_union || &source == &combination.sources.front();
+    if (!adds) std::erase_if(result, [&](const auto& one) { return !source.scores->contains(one.first); });
+    for (const auto& [member, score] : *source.scores) {
+      const double weighted = adds ? zero_if_nan(score * source.weight) : score * source.weight;
+      if (const auto at = result.find(member); at != result.end()) {
+        at->second = aggregated(combination.aggregate, at->second, weighted);
+      } else if (adds) {
+        result[member] = weighted;
       }
     }
   }
@@ -84,25 +85,47 @@ std::optional<SortedSet> combined(TransactionBuffer& keys, const CombineOptions&
 
 // ZUNION and ZINTER. Their STORE variants take the destination as the first key.
 Reply sorted_combine(TransactionBuffer& keys, const Arguments& args, const Timing&) {
-  const auto name = to_upper(args[0]);
-  const bool stores = name.ends_with("STORE");
-  const auto read = combine_options(args, stores ? 2 : 1, stores);
-  if (const auto* invalid = base::get_if<Reply>(&read)) return *invalid;
-  const auto& options = base::get<CombineOptions>(read);
-  auto result = combined(keys, options, name.starts_with("ZUNION"));
-  if (!result) return wrong_type();
-  if (!stores) return members_of(*result, options.with_scores);
-  const auto size = static_cast<std::int64_t>(result->size());
-  keys.read(args[1]);
-  size == 0 ? keys.erase(args[1]) : keys.set(args[1], std::move(*result), {});
+  const auto name = to_lower(args[0]);
+  const bool stores = name.ends_with("store");
+  const std::size_t count_at = stores ? 2 : 1;
+  const auto count = integer_of(args[count_at]);
+  if (!count) return not_an_integer();
+  if (*count < 1) return error("at least 1 input key is needed for '" + name + "' command");
+  const auto names = counted_keys(args, static_cast<int>(count_at));
+  if (!names) return syntax_error();
+  // A key that is named many times is copied once.
+  std::map<std::string, std::optional<SortedSet>> sets;
+  Combination combination;
+  for (const auto& key : *names) {
+    auto& scores = sets[key];
+    if (!scores) scores = scores_of(keys, key);
+    if (!scores) return wrong_type();
+    combination.sources.push_back({&*scores});
+  }
+  if (auto invalid = read_options(args, count_at + names->size() + 1, stores, combination)) return *invalid;
+  const bool is_union = name.starts_with("zunion");
+  auto result = combined(combination, is_union);
+  if (!stores) return members_of(result, combination.with_scores);
+  const auto size = static_cast<std::int64_t>(result.size());
+  replace_key(keys, args[1], std::move(result), is_union ? "zunionstore" : "zinterstore");
   return {size};
 }
 
 constexpr Command kCombinationCommands[] = {
-    {.name = "ZUNION", .run = sorted_combine, .arity = -3, .first_key = 0, .key_count_at = 1},
-    {.name = "ZINTER", .run = sorted_combine, .arity = -3, .first_key = 0, .key_count_at = 1},
-    {.name = "ZUNIONSTORE", .run = sorted_combine, .arity = -4, .key_count_at = 2},
-    {.name = "ZINTERSTORE", .run = sorted_combine, .arity = -4, .key_count_at = 2},
+    {.name = "ZUNION",
+     .run = sorted_combine,
+     .access = Access::read,
+     .arity = -3,
+     .first_key = 0,
+     .key_count_at = 1},
+    {.name = "ZINTER",
+     .run = sorted_combine,
+     .access = Access::read,
+     .arity = -3,
+     .first_key = 0,
+     .key_count_at = 1},
+    {.name = "ZUNIONSTORE", .run = sorted_combine, .access = Access::write, .arity = -4, .key_count_at = 2},
+    {.name = "ZINTERSTORE", .run = sorted_combine, .access = Access::write, .arity = -4, .key_count_at = 2},
 };
 
 }  // namespace

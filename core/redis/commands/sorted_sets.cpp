@@ -1,7 +1,7 @@
 // Commands on sorted sets.
 #include <algorithm>
 #include <cmath>
-#include <limits>
+#include <cstdlib>
 
 #include "core/redis/commands/commands.hpp"
 
@@ -23,10 +23,12 @@ struct Bound {
   Value value;
   bool is_open = false;
 };
-std::optional<Bound<double>> score_bound(std::string_view text) {
+// Redis accepts more here than in a score: an empty text is 0, and a number that overflows is infinite.
+std::optional<Bound<double>> score_bound(const std::string& text) {
   const bool is_open = text.starts_with('(');
-  const auto value = number_of(is_open ? text.substr(1) : text);
-  return value ? std::optional(Bound<double>{*value, is_open}) : std::nullopt;
+  char* end = nullptr;
+  const double value = std::strtod(text.c_str() + (is_open ? 1 : 0), &end);
+  return *end == '\0' && !std::isnan(value) ? std::optional(Bound<double>{value, is_open}) : std::nullopt;
 }
 // `-` is before every string and `+` is after. All other bounds begin with `[` or `(`.
 struct TextBound {
@@ -107,6 +109,16 @@ std::optional<Reply> keep(Ranked& all, const Range& range, const std::string& fi
   return std::nullopt;
 }
 
+// Puts the members in the range of a command `NAME key first last` into `found`. As in Redis, an invalid
+// range is reported before a key of another type.
+std::optional<Reply> select_range(TransactionBuffer& keys, const Arguments& args, const Range& range,
+                                  Ranked& found) {
+  const auto* set = value_of<SortedSet>(keys, args[1]);
+  if (set) found = ranked(*set);
+  if (auto invalid = keep(found, range, args[2], args[3])) return invalid;
+  return set ? std::nullopt : std::optional(wrong_type());
+}
+
 Reply reply_of(const Ranked& all, bool with_scores) {
   std::vector<Reply> items;
   for (const auto& [score, member] : all) {
@@ -140,7 +152,7 @@ Reply sorted_range(TransactionBuffer& keys, const Arguments& args, const Timing&
       range.count = *count;
       is_limited = *count != -1;
       i += 2;
-    } else if (name == "ZRANGE" && option == "REV") {
+    } else if (name == "ZRANGE" && option == "REV" && !range.is_reversed) {
       range.is_reversed = true;
     } else if (name == "ZRANGE" && option == "BYSCORE" && range.by == By::rank) {
       range.by = By::score;
@@ -154,11 +166,9 @@ Reply sorted_range(TransactionBuffer& keys, const Arguments& args, const Timing&
     return error("syntax error, LIMIT is only supported in combination with either BYSCORE or BYLEX");
   if (range.with_scores && range.by == By::text)
     return error("syntax error, WITHSCORES not supported in combination with BYLEX");
-  const auto* set = value_of<SortedSet>(keys, args[1]);
-  if (!set) return wrong_type();
   if (range.by == By::rank) range.offset = 0;
-  auto all = ranked(*set);
-  if (auto invalid = keep(all, range, args[2], args[3])) return *invalid;
+  Ranked all;
+  if (auto invalid = select_range(keys, args, range, all)) return *invalid;
   return reply_of(all, range.with_scores);
 }
 
@@ -166,27 +176,27 @@ Reply sorted_range(TransactionBuffer& keys, const Arguments& args, const Timing&
 Reply sorted_count(TransactionBuffer& keys, const Arguments& args, const Timing&) {
   Range range;
   range.by = to_upper(args[0]) == "ZCOUNT" ? By::score : By::text;
-  const auto* set = value_of<SortedSet>(keys, args[1]);
-  if (!set) return wrong_type();
-  auto all = ranked(*set);
-  if (auto invalid = keep(all, range, args[2], args[3])) return *invalid;
+  Ranked all;
+  if (auto invalid = select_range(keys, args, range, all)) return *invalid;
   return {static_cast<std::int64_t>(all.size())};
 }
 
-void remove_members(TransactionBuffer& keys, const std::string& key, const SortedSet& set,
-                    const Ranked& removed) {
+void remove_members(TransactionBuffer& keys, const std::string& key, const Ranked& removed,
+                    const char* event) {
   if (removed.empty()) return;
-  SortedSet changed = set;
+  SortedSet changed = *value_of<SortedSet>(keys, key);
   for (const auto& one : removed) changed.erase(one.second);
-  keys.change(key, std::move(changed));
+  update_key(keys, key, std::move(changed), event);
 }
 
 Reply sorted_remove_range(TransactionBuffer& keys, const Arguments& args, const Timing&) {
-  const auto* set = value_of<SortedSet>(keys, args[1]);
-  if (!set) return wrong_type();
-  auto all = ranked(*set);
-  if (auto invalid = keep(all, range_of(to_upper(args[0])), args[2], args[3])) return *invalid;
-  remove_members(keys, args[1], *set, all);
+  const auto range = range_of(to_upper(args[0]));
+  Ranked all;
+  if (auto invalid = select_range(keys, args, range, all)) return *invalid;
+  const char* event = range.by == By::rank    ? "zremrangebyrank"
+                      : range.by == By::score ? "zremrangebyscore"
+                                              : "zremrangebylex";
+  remove_members(keys, args[1], all, event);
   return {static_cast<std::int64_t>(all.size())};
 }
 
@@ -223,7 +233,7 @@ std::optional<Reply> check_add_options(const Arguments& args, const AddOptions& 
     return error("GT, LT, and/or NX options at the same time are not compatible");
   if (options.increments && rest != 2) return error("INCR option supports a single increment-element pair");
   for (std::size_t i = options.first; i < args.size(); i += 2) {
-    if (!number_of(args[i])) return error("value is not a valid float");
+    if (!number_of(args[i])) return not_a_float();
   }
   return std::nullopt;
 }
@@ -255,7 +265,7 @@ Reply sorted_add(TransactionBuffer& keys, const Arguments& args, const Timing&) 
     moved += old && *old != *last ? 1 : 0;
     changed[args[i + 1]] = *last;
   }
-  if (added + moved > 0) keys.change(args[1], std::move(changed));
+  if (added + moved > 0) update_key(keys, args[1], std::move(changed), options.increments ? "zincr" : "zadd");
   if (options.increments) return last ? Reply{Double{*last}} : Reply{Nil{}};
   return {added + (options.counts_changes ? moved : 0)};
 }
@@ -270,7 +280,7 @@ Reply sorted_remove(TransactionBuffer& keys, const Arguments& args, const Timing
   SortedSet changed = *set;
   std::int64_t removed = 0;
   for (std::size_t i = 2; i < args.size(); ++i) removed += static_cast<std::int64_t>(changed.erase(args[i]));
-  if (removed > 0) keys.change(args[1], std::move(changed));
+  if (removed > 0) update_key(keys, args[1], std::move(changed), "zrem");
   return {removed};
 }
 
@@ -312,7 +322,7 @@ Ranked pop(TransactionBuffer& keys, const std::string& key, const SortedSet& set
   auto all = ranked(set);
   if (greatest) std::ranges::reverse(all);
   all.resize(std::min(all.size(), static_cast<std::size_t>(count)));
-  remove_members(keys, key, set, all);
+  remove_members(keys, key, all, greatest ? "zpopmax" : "zpopmin");
   return all;
 }
 
@@ -328,6 +338,7 @@ Reply sorted_pop(TransactionBuffer& keys, const Arguments& args, const Timing&) 
 
 // BZPOPMIN and BZPOPMAX pop from the first non-empty set.
 Reply sorted_pop_blocking(TransactionBuffer& keys, const Arguments& args, const Timing&) {
+  if (auto invalid = check_timeout(args.back())) return *invalid;
   for (std::size_t i = 1; i + 1 < args.size(); ++i) {
     const auto* set = value_of<SortedSet>(keys, args[i]);
     if (!set) return wrong_type();
@@ -340,37 +351,47 @@ Reply sorted_pop_blocking(TransactionBuffer& keys, const Arguments& args, const 
 
 Reply sorted_scan(TransactionBuffer& keys, const Arguments& args, const Timing&) {
   const auto* set = value_of<SortedSet>(keys, args[1]);
-  if (!set) return wrong_type();
+  if (!set) return scan_collection(args, std::nullopt);
   std::vector<Scanned> items;
   for (const auto& [member, score] : *set) items.push_back({member, Reply{text_of(score)}});
-  return scanned(args, 2, items);
+  return scan_collection(args, std::move(items));
 }
 
 constexpr Command kSortedSetCommands[] = {
-    {"ZADD", sorted_add, -4},
-    {"ZINCRBY", sorted_increment, 4},
-    {"ZREM", sorted_remove, -3},
-    {"ZCARD", sorted_size, 2},
-    {"ZSCORE", sorted_score, 3},
-    {"ZMSCORE", sorted_scores, -3},
-    {"ZRANK", sorted_rank, 3},
-    {"ZREVRANK", sorted_rank, 3},
-    {"ZCOUNT", sorted_count, 4},
-    {"ZLEXCOUNT", sorted_count, 4},
-    {"ZRANGE", sorted_range, -4},
-    {"ZREVRANGE", sorted_range, -4},
-    {"ZRANGEBYSCORE", sorted_range, -4},
-    {"ZREVRANGEBYSCORE", sorted_range, -4},
-    {"ZRANGEBYLEX", sorted_range, -4},
-    {"ZREVRANGEBYLEX", sorted_range, -4},
-    {"ZREMRANGEBYRANK", sorted_remove_range, 4},
-    {"ZREMRANGEBYSCORE", sorted_remove_range, 4},
-    {"ZREMRANGEBYLEX", sorted_remove_range, 4},
-    {"ZPOPMIN", sorted_pop, -2},
-    {"ZPOPMAX", sorted_pop, -2},
-    {"ZSCAN", sorted_scan, -3},
-    {.name = "BZPOPMIN", .run = sorted_pop_blocking, .arity = -3, .last_key = -2, .timeout_at = -1},
-    {.name = "BZPOPMAX", .run = sorted_pop_blocking, .arity = -3, .last_key = -2, .timeout_at = -1},
+    {"ZADD", sorted_add, Access::write, -4},
+    {"ZINCRBY", sorted_increment, Access::write, 4},
+    {"ZREM", sorted_remove, Access::write, -3},
+    {"ZCARD", sorted_size, Access::read, 2},
+    {"ZSCORE", sorted_score, Access::read, 3},
+    {"ZMSCORE", sorted_scores, Access::read, -3},
+    {"ZRANK", sorted_rank, Access::read, 3},
+    {"ZREVRANK", sorted_rank, Access::read, 3},
+    {"ZCOUNT", sorted_count, Access::read, 4},
+    {"ZLEXCOUNT", sorted_count, Access::read, 4},
+    {"ZRANGE", sorted_range, Access::read, -4},
+    {"ZREVRANGE", sorted_range, Access::read, -4},
+    {"ZRANGEBYSCORE", sorted_range, Access::read, -4},
+    {"ZREVRANGEBYSCORE", sorted_range, Access::read, -4},
+    {"ZRANGEBYLEX", sorted_range, Access::read, -4},
+    {"ZREVRANGEBYLEX", sorted_range, Access::read, -4},
+    {"ZREMRANGEBYRANK", sorted_remove_range, Access::write, 4},
+    {"ZREMRANGEBYSCORE", sorted_remove_range, Access::write, 4},
+    {"ZREMRANGEBYLEX", sorted_remove_range, Access::write, 4},
+    {"ZPOPMIN", sorted_pop, Access::write, -2},
+    {"ZPOPMAX", sorted_pop, Access::write, -2},
+    {"ZSCAN", sorted_scan, Access::read, -3},
+    {.name = "BZPOPMIN",
+     .run = sorted_pop_blocking,
+     .access = Access::write,
+     .arity = -3,
+     .last_key = -2,
+     .timeout_at = -1},
+    {.name = "BZPOPMAX",
+     .run = sorted_pop_blocking,
+     .access = Access::write,
+     .arity = -3,
+     .last_key = -2,
+     .timeout_at = -1},
 };
 
 }  // namespace

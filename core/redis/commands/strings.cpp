@@ -17,127 +17,114 @@ Reply text_get(TransactionBuffer& keys, const Arguments& args, const Timing&) {
   return string_at(keys, args[1]).value_or(wrong_type());
 }
 
-// EX, PX, EXAT and PXAT with their number, as SET and GETEX take them.
+// The options of SET and GETEX.
+struct TextOptions {
+  std::string condition = {};  // NX or XX
+  std::string expiry = {};     // EX, PX, EXAT, PXAT, KEEPTTL or PERSIST
+  std::optional<std::string> time = {};
+  bool gets = false;
+};
+
+// An option may be repeated, but excludes the others of its kind. Returns nullopt for a syntax error.
+std::optional<TextOptions> text_options(const Arguments& args, bool is_set) {
+  TextOptions options;
+  for (std::size_t i = is_set ? 3 : 2; i < args.size(); ++i) {
+    const auto option = to_upper(args[i]);
+    if (is_set && option == "GET") {
+      options.gets = true;
+      continue;
+    }
+    const bool is_condition = is_set && (option == "NX" || option == "XX");
+    if (option == "EX" || option == "PX" || option == "EXAT" || option == "PXAT") {
+      if (++i == args.size()) return std::nullopt;
+      options.time = args[i];
+    } else if (!is_condition && option != (is_set ? "KEEPTTL" : "PERSIST")) {
+      return std::nullopt;
+    }
+    auto& chosen = is_condition ? options.condition : options.expiry;
+    if (!chosen.empty() && chosen != option) return std::nullopt;
+    chosen = option;
+  }
+  return options;
+}
+
 struct Expiry {
   std::optional<lock::Millis> ttl;
   std::optional<Reply> invalid;
 };
-Expiry parse_expiry(const std::string& option, const std::string& number, const Timing& timing,
-                    const std::string& command) {
-  const auto value = integer_of(number);
-  if (!value) return {{}, not_an_integer()};
-  constexpr std::int64_t kMillisMax = std::int64_t{1} << 52;
-  const bool in_seconds = option == "EX" || option == "EXAT";
-  if (*value <= 0) return {{}, error("invalid expire time in '" + command + "' command")};
-  if (*value > kMillisMax / (in_seconds ? 1000 : 1))
-    return {{}, invalid_expire_time(command, *value, in_seconds)};
-  const auto ms = in_seconds ? *value * 1000 : *value;
-  const bool is_absolute = option.ends_with("AT");
-  return {lock::Millis(std::max<std::int64_t>(is_absolute ? ms - timing.now_ms : ms, 1)), {}};
-}
-bool is_expiry_option(const std::string& option) {
-  return option == "EX" || option == "PX" || option == "EXAT" || option == "PXAT";
+Expiry parse_expiry(const TextOptions& options, const Timing& timing, const std::string& command) {
+  if (!options.time) return {};
+  const auto time = integer_of(*options.time);
+  if (!time) return {{}, not_an_integer()};
+  const auto ttl = ttl_until(*time, options.expiry.starts_with('E'), options.expiry.ends_with("AT"), timing);
+  if (*time <= 0 || !ttl) return {{}, invalid_expire_time(command)};
+  return {ttl, {}};
 }
 
-struct SetOptions {
-  bool only_new = false, only_existing = false, gets = false, keeps = false;
-  std::optional<lock::Millis> ttl;
-  std::optional<Reply> invalid;
-};
-
-SetOptions set_options(const Arguments& args, const Timing& timing) {
-  SetOptions options;
-  std::string expiry_option;
-  for (std::size_t i = 3; i < args.size() && !options.invalid; ++i) {
-    const auto option = to_upper(args[i]);
-    if (option == "NX") {
-      options.only_new = true;
-    } else if (option == "XX") {
-      options.only_existing = true;
-    } else if (option == "GET") {
-      options.gets = true;
-    } else if (option == "KEEPTTL") {
-      options.keeps = true;
-    } else if (is_expiry_option(option) && i + 1 < args.size() &&
-               (expiry_option.empty() || expiry_option == option)) {
-      auto expiry = parse_expiry(option, args[++i], timing, "set");
-      options.ttl = expiry.ttl;
-      options.invalid = std::move(expiry.invalid);
-      expiry_option = option;
-    } else {
-      options.invalid = syntax_error();
-    }
-  }
-  if (!options.invalid &&
-      ((options.only_new && options.only_existing) || (options.keeps && !expiry_option.empty())))
-    options.invalid = syntax_error();
-  return options;
+void set_text(TransactionBuffer& keys, const std::string& key, const std::string& text,
+              std::optional<lock::Millis> ttl = {}) {
+  replace_key(keys, key, text, "set", ttl);
+  if (ttl) keys.notify(key, "expire");
+  if (ttl != lock::Millis(0)) return;
+  keys.erase(key);
+  keys.notify(key, "expired");
 }
 
 Reply text_set(TransactionBuffer& keys, const Arguments& args, const Timing& timing) {
-  const auto options = set_options(args, timing);
-  if (options.invalid) return *options.invalid;
-  Reply before{Nil{}};
-  if (options.gets) {
-    const auto text = string_at(keys, args[1]);
-    if (!text) return wrong_type();
-    before = *text;
-  }
-  const bool exists = keys.read(args[1]).value.has_value();
-  if (options.only_new ? exists : options.only_existing && !exists)
-    return options.gets ? before : Reply{Nil{}};
-  if (options.keeps) {
-    keys.change(args[1], args[2]);
+  const auto options = text_options(args, true);
+  if (!options) return syntax_error();
+  const auto expiry = parse_expiry(*options, timing, args[0]);
+  if (expiry.invalid) return *expiry.invalid;
+  const auto reply = options->gets ? string_at(keys, args[1]) : ok();
+  if (!reply) return wrong_type();
+  if (options->condition == (keys.read(args[1]).value ? "NX" : "XX"))
+    return options->gets ? *reply : Reply{Nil{}};
+  if (options->expiry == "KEEPTTL") {
+    update_key(keys, args[1], args[2], "set");
   } else {
-    keys.set(args[1], args[2], options.ttl);
+    set_text(keys, args[1], args[2], expiry.ttl);
   }
-  return options.gets ? before : ok();
+  return *reply;
 }
 
 Reply text_setnx(TransactionBuffer& keys, const Arguments& args, const Timing&) {
   if (keys.read(args[1]).value) return {std::int64_t{0}};
-  keys.set(args[1], args[2], {});
+  set_text(keys, args[1], args[2]);
   return {std::int64_t{1}};
 }
 
 Reply text_setex(TransactionBuffer& keys, const Arguments& args, const Timing& timing) {
-  const auto name = to_upper(args[0]);
-  const auto expiry =
-      parse_expiry(name == "SETEX" ? "EX" : "PX", args[2], timing, name == "SETEX" ? "setex" : "psetex");
+  const TextOptions options{.expiry = to_upper(args[0]) == "SETEX" ? "EX" : "PX", .time = args[2]};
+  const auto expiry = parse_expiry(options, timing, args[0]);
   if (expiry.invalid) return *expiry.invalid;
-  keys.set(args[1], args[3], expiry.ttl);
+  set_text(keys, args[1], args[3], expiry.ttl);
   return ok();
 }
 
 Reply text_getset(TransactionBuffer& keys, const Arguments& args, const Timing&) {
   const auto before = string_at(keys, args[1]);
   if (!before) return wrong_type();
-  keys.set(args[1], args[2], {});
+  set_text(keys, args[1], args[2]);
   return *before;
 }
 
 Reply text_getdel(TransactionBuffer& keys, const Arguments& args, const Timing&) {
   const auto before = string_at(keys, args[1]);
   if (!before) return wrong_type();
-  keys.erase(args[1]);
+  erase_key(keys, args[1]);
   return *before;
 }
 
 Reply text_getex(TransactionBuffer& keys, const Arguments& args, const Timing& timing) {
+  const auto options = text_options(args, false);
+  if (!options) return syntax_error();
   const auto text = string_at(keys, args[1]);
   if (!text) return wrong_type();
-  const auto value = keys.read(args[1]).value;
-  if (args.size() == 2 || !value) return *text;
-  const auto option = to_upper(args[2]);
-  if (option == "PERSIST" && args.size() == 3) {
-    keys.set(args[1], *value, {});
-  } else if (is_expiry_option(option) && args.size() == 4) {
-    const auto expiry = parse_expiry(option, args[3], timing, "getex");
-    if (expiry.invalid) return *expiry.invalid;
-    keys.set(args[1], *value, expiry.ttl);
-  } else {
-    return syntax_error();
-  }
+  if (!keys.read(args[1]).value) return *text;
+  const auto expiry = parse_expiry(*options, timing, args[0]);
+  if (expiry.invalid) return *expiry.invalid;
+  if (expiry.ttl || (options->expiry == "PERSIST" && keys.read_with_metadata(args[1]).left))
+    expire_key(keys, args[1], expiry.ttl);
   return *text;
 }
 
@@ -153,14 +140,12 @@ Reply text_mget(TransactionBuffer& keys, const Arguments& args, const Timing&) {
 
 Reply text_mset(TransactionBuffer& keys, const Arguments& args, const Timing&) {
   const bool only_new = to_upper(args[0]) == "MSETNX";
-  if (args.size() % 2 == 0)
-    return error(std::string("wrong number of arguments for '") + (only_new ? "msetnx" : "mset") +
-                 "' command");
+  if (args.size() % 2 == 0) return wrong_arity(args[0]);
   bool any_exists = false;
   for (std::size_t i = 1; i < args.size(); i += 2)
     any_exists = keys.read(args[i]).value.has_value() || any_exists;
   if (only_new && any_exists) return {std::int64_t{0}};
-  for (std::size_t i = 1; i < args.size(); i += 2) keys.set(args[i], args[i + 1], {});
+  for (std::size_t i = 1; i < args.size(); i += 2) set_text(keys, args[i], args[i + 1]);
   return only_new ? Reply{std::int64_t{1}} : ok();
 }
 
@@ -168,7 +153,7 @@ Reply text_append(TransactionBuffer& keys, const Arguments& args, const Timing&)
   const auto* text = value_of<std::string>(keys, args[1]);
   if (!text) return wrong_type();
   const std::string longer = *text + args[2];
-  keys.change(args[1], longer);
+  update_key(keys, args[1], longer, "append");
   return {static_cast<std::int64_t>(longer.size())};
 }
 
@@ -192,7 +177,7 @@ Reply text_increment(TransactionBuffer& keys, const Arguments& args, const Timin
   if (!before) return not_an_integer();
   std::int64_t sum = 0;
   if (__builtin_add_overflow(*before, by, &sum)) return error("increment or decrement would overflow");
-  keys.change(args[1], std::to_string(sum));
+  update_key(keys, args[1], std::to_string(sum), "incrby");
   return {sum};
 }
 
@@ -200,10 +185,11 @@ Reply text_increment_float(TransactionBuffer& keys, const Arguments& args, const
   const auto& value = keys.read(args[1]).value;
   const auto* text = value_of<std::string>(keys, args[1]);
   if (!text) return wrong_type();
-  auto sum = sum_of(value ? *text : "0", args[2]);
-  if (!sum) return error("value is not a valid float");
-  keys.change(args[1], *sum);
-  return {std::move(*sum)};
+  const auto before = long_number_of(value ? *text : "0"), by = long_number_of(args[2]);
+  if (!before || !by) return not_a_float();
+  auto sum = sum_of(*before, *by);
+  if (!sum.is_failure()) update_key(keys, args[1], base::get<std::string>(sum.value), "incrbyfloat");
+  return sum;
 }
 
 Reply text_range(TransactionBuffer& keys, const Arguments& args, const Timing&) {
@@ -227,38 +213,41 @@ Reply text_replace(TransactionBuffer& keys, const Arguments& args, const Timing&
   const auto* text = value_of<std::string>(keys, args[1]);
   if (!text) return wrong_type();
   if (args[3].empty()) return {static_cast<std::int64_t>(text->size())};
+  constexpr std::int64_t kRedisBytesMax = 512 << 20;
+  if (*from > kRedisBytesMax - std::ssize(args[3]))
+    return error("string exceeds maximum allowed size (proto-max-bulk-len)");
   if (*from > std::int64_t{lock::kTransactionBytesMax}) throw LimitExceeded{transaction_too_large()};
   const auto at = static_cast<std::size_t>(*from);
   std::string changed = *text;
   changed.resize(std::max(changed.size(), at + args[3].size()));
   changed.replace(at, args[3].size(), args[3]);
   const auto size = static_cast<std::int64_t>(changed.size());
-  keys.change(args[1], std::move(changed));
+  update_key(keys, args[1], std::move(changed), "setrange");
   return {size};
 }
 
 constexpr Command kStringCommands[] = {
-    {"GET", text_get, 2},
-    {"SET", text_set, -3},
-    {"SETNX", text_setnx, 3},
-    {"SETEX", text_setex, 4},
-    {"PSETEX", text_setex, 4},
-    {"GETSET", text_getset, 3},
-    {"GETDEL", text_getdel, 2},
-    {"GETEX", text_getex, -2},
-    {"MGET", text_mget, -2, 1, -1},
-    {"MSET", text_mset, -3, 1, -1, 2},
-    {"MSETNX", text_mset, -3, 1, -1, 2},
-    {"APPEND", text_append, 3},
-    {"STRLEN", text_length, 2},
-    {"INCR", text_increment, 2},
-    {"DECR", text_increment, 2},
-    {"INCRBY", text_increment, 3},
-    {"DECRBY", text_increment, 3},
-    {"INCRBYFLOAT", text_increment_float, 3},
-    {"GETRANGE", text_range, 4},
-    {"SUBSTR", text_range, 4},
-    {"SETRANGE", text_replace, 4},
+    {"GET", text_get, Access::read, 2},
+    {"SET", text_set, Access::write, -3},
+    {"SETNX", text_setnx, Access::write, 3},
+    {"SETEX", text_setex, Access::write, 4},
+    {"PSETEX", text_setex, Access::write, 4},
+    {"GETSET", text_getset, Access::write, 3},
+    {"GETDEL", text_getdel, Access::write, 2},
+    {"GETEX", text_getex, Access::write, -2},
+    {"MGET", text_mget, Access::read, -2, 1, -1},
+    {"MSET", text_mset, Access::write, -3, 1, -1, 2},
+    {"MSETNX", text_mset, Access::write, -3, 1, -1, 2},
+    {"APPEND", text_append, Access::write, 3},
+    {"STRLEN", text_length, Access::read, 2},
+    {"INCR", text_increment, Access::write, 2},
+    {"DECR", text_increment, Access::write, 2},
+    {"INCRBY", text_increment, Access::write, 3},
+    {"DECRBY", text_increment, Access::write, 3},
+    {"INCRBYFLOAT", text_increment_float, Access::write, 3},
+    {"GETRANGE", text_range, Access::read, 4},
+    {"SUBSTR", text_range, Access::read, 4},
+    {"SETRANGE", text_replace, Access::write, 4},
 };
 
 }  // namespace

@@ -1,8 +1,10 @@
 #include "core/redis/commands/value.hpp"
 
+#include <charconv>
+#include <cmath>
+
 #include "core/base/bytes.hpp"
 #include "core/base/overload.hpp"
-#include "core/redis/protocol/resp.hpp"
 
 namespace redis {
 namespace {
@@ -28,6 +30,21 @@ bool decode_items(std::string_view kind, std::string_view bytes, const Take& tak
   return decoder.ok();
 }
 
+// A score is stored as the shortest text that is read as the same number. Zero has no sign.
+std::string encode_score(double score) {
+  constexpr double kExact = 1e15;
+  if (std::trunc(score) == score && std::fabs(score) < kExact)
+    return std::to_string(static_cast<std::int64_t>(score));
+  char text[32];
+  return {text, std::to_chars(std::begin(text), std::end(text), score).ptr};
+}
+
+double decode_score(std::string_view text) {
+  double score = 0;
+  std::from_chars(text.data(), text.data() + text.size(), score);
+  return std::isnan(score) ? 0 : score;
+}
+
 }  // namespace
 
 std::string encode(const Value& value) {
@@ -43,7 +60,7 @@ std::string encode(const Value& value) {
           [](const Set& set) { return encode_items(kSet, set); },
           [](const SortedSet& set) {
             List items;
-            for (const auto& [member, score] : set) items.insert(items.end(), {member, text_of(score)});
+            for (const auto& [member, score] : set) items.insert(items.end(), {member, encode_score(score)});
             return encode_items(kSortedSet, items);
           },
       },
@@ -66,7 +83,7 @@ Value decode(std::string_view bytes) {
   list.clear();
   if (decode_items(kSortedSet, bytes, take) && list.size() % 2 == 0) {
     SortedSet set;
-    for (std::size_t i = 0; i < list.size(); i += 2) set[list[i]] = number_of(list[i + 1]).value_or(0);
+    for (std::size_t i = 0; i < list.size(); i += 2) set[list[i]] = decode_score(list[i + 1]);
     return set;
   }
   return std::string(bytes);

@@ -24,7 +24,7 @@ std::string ScriptCache::add(const std::string& account, const std::string& sour
 }
 
 const std::string* ScriptCache::find(const std::string& digest) const {
-  const auto at = scripts_.find(digest);
+  const auto at = scripts_.find(to_lower(digest));
   return at == scripts_.end() ? nullptr : &at->second.source;
 }
 

@@ -13,6 +13,7 @@ class ScriptCache {
  public:
   // Returns the digest. A full cache evicts the oldest scripts of the account that has the most bytes.
   std::string add(const std::string& account, const std::string& source);
+  // The digest may be in either case.
   const std::string* find(const std::string& digest) const;
   // Scripts that another account has loaded too are kept.
   void flush(const std::string& account);

@@ -76,7 +76,8 @@ int guarded_unpack(lua_State* lua) {
       lua_isnoneornil(lua, 3) ? static_cast<double>(lua_objlen(lua, 1)) : luaL_checknumber(lua, 3);
   if (first > last) return 0;
   // This is Lua's own limit, so it is an ordinary error of the script.
-  if (!(last - first < LUAI_MAXCSTACK) || !lua_checkstack(lua, static_cast<int>(last - first) + 2))
+  if (!(last - first < LUAI_MAXCSTACK) ||
+      !lua_checkstack(lua, static_cast<int>(std::trunc(last) - std::trunc(first)) + 1))
     return luaL_error(lua, "too many results to unpack");
   if (first <= -1e9 || last >= 1e9) stop_script(lua, "unpack index too large: the limit is 10^9");
   for (int i = static_cast<int>(first); i <= static_cast<int>(last); ++i) lua_rawgeti(lua, 1, i);
@@ -155,8 +156,6 @@ void guard_libraries(lua_State* lua) {
   for (const char* name : {"find", "match", "gmatch", "gfind", "gsub"})
     wrap_function(lua, name, guarded_match);
   wrap_function(lua, "rep", guarded_repeat);
-  lua_pushnil(lua);
-  lua_setfield(lua, -2, "dump");
   lua_getglobal(lua, "table");
   wrap_function(lua, "insert", guarded_insert);
   wrap_function(lua, "remove", guarded_remove);

@@ -1,9 +1,12 @@
-// cjson 2.1 (https://www.kyne.com.au/~mark/software/lua-cjson-manual.html), without its settings.
+// cjson 2.1 (https://www.kyne.com.au/~mark/software/lua-cjson-manual.html).
 // core/redis/README.md explains why neither lua-cjson nor nlohmann_json is used.
+#include <algorithm>
+#include <climits>
 #include <cstdio>
 #include <cstdlib>
 #include <lua5.1/lauxlib.h>
 #include <lua5.1/lua.h>
+#include <new>
 #include <rapidjson/error/en.h>
 #include <rapidjson/memorystream.h>
 #include <rapidjson/reader.h>
@@ -15,6 +18,26 @@
 
 namespace redis {
 namespace {
+
+// A switch is 0 or 1.
+struct JsonSettings {
+  int encode_depth = kNestedMax;
+  int decode_depth = kNestedMax;
+  int precision = 14;
+  int invalid_numbers = 0;  // the index in kInvalidNumbers
+  int converts_sparse = 0;
+  int sparse_ratio = 2;
+  int sparse_safe = 10;
+  int keeps_buffer = 1;  // has no effect
+};
+constexpr const char* kInvalidNumbers[] = {"off", "on", "null", nullptr};
+constexpr const char* kSwitch[] = {"off", "on", nullptr};
+constexpr const char* kJsonSettingsKey = "cjson";
+
+// Every function of the library has the settings as its upvalue.
+JsonSettings& json_settings(lua_State* lua) {
+  return *static_cast<JsonSettings*>(lua_touserdata(lua, lua_upvalueindex(1)));
+}
 
 void write_text(std::string& out, std::string_view text) {
   constexpr std::string_view kEscaped = "\"\\/\b\f\n\r\t", kLetters = "\"\\/bfnrt";
@@ -34,14 +57,21 @@ void write_text(std::string& out, std::string_view text) {
   out += '"';
 }
 
-void write_number(std::string& out, double number) {
+void write_number(lua_State* lua, std::string& out, double number) {
+  const auto& settings = json_settings(lua);
+  if (!std::isfinite(number)) {
+    if (settings.invalid_numbers == 0) luaL_error(lua, "Cannot serialise number: must not be NaN or Inf");
+    out += settings.invalid_numbers == 2 ? "null" : std::isnan(number) ? "nan" : number < 0 ? "-inf" : "inf";
+    return;
+  }
   char digits[32];
-  out.append(digits, static_cast<std::size_t>(std::snprintf(digits, sizeof digits, "%.14g", number)));
+  out.append(digits, static_cast<std::size_t>(
+                         std::snprintf(digits, sizeof digits, "%.*g", settings.precision, number)));
 }
 
 void write_key(lua_State* lua, std::string& out) {
   if (lua_type(lua, -2) != LUA_TNUMBER && lua_type(lua, -2) != LUA_TSTRING)
-    luaL_error(lua, "Cannot serialise table: table key must be a number or string");
+    luaL_error(lua, "Cannot serialise %s: table key must be a number or string", luaL_typename(lua, -2));
   // The key is copied, because converting a number to a string in place would confuse lua_next.
   lua_pushvalue(lua, -2);
   write_text(out, bytes_at(lua, -1));
@@ -52,13 +82,17 @@ void write_key(lua_State* lua, std::string& out) {
 void write_json(lua_State* lua, std::string& out, int depth);
 
 void write_table(lua_State* lua, std::string& out, int depth) {
-  if (depth > kNestedMax) luaL_error(lua, "Cannot serialise, excessive depth (%d)", depth);
+  const auto& settings = json_settings(lua);
+  if (depth > std::min(settings.encode_depth, kNestedMax))
+    luaL_error(lua, "Cannot serialise, excessive nesting (%d)", depth);
   luaL_checkstack(lua, 4, "table nested too deeply");
   const auto keys = keys_of_table(lua);
-  if (keys.are_indexes && keys.count > 0) {
-    constexpr int kSparse = 10;
-    if (keys.greatest > kSparse && keys.greatest > 2 * keys.count)
-      luaL_error(lua, "Cannot serialise table: excessively sparse array");
+  const bool is_sparse = keys.are_indexes && settings.sparse_ratio > 0 &&
+                         keys.greatest > settings.sparse_safe &&
+                         keys.greatest > std::int64_t{settings.sparse_ratio} * keys.count;
+  if (is_sparse && settings.converts_sparse == 0)
+    luaL_error(lua, "Cannot serialise table: excessively sparse array");
+  if (keys.are_indexes && keys.count > 0 && !is_sparse) {
     for (int i = 1; i <= keys.greatest; ++i) {
       out += i == 1 ? '[' : ',';
       lua_rawgeti(lua, -1, i);
@@ -87,9 +121,7 @@ void write_json(lua_State* lua, std::string& out, int depth) {
     case LUA_TSTRING:
       return write_text(out, bytes_at(lua, -1));
     case LUA_TNUMBER:
-      if (!std::isfinite(lua_tonumber(lua, -1)))
-        luaL_error(lua, "Cannot serialise number: must not be NaN or Infinity");
-      return write_number(out, lua_tonumber(lua, -1));
+      return write_number(lua, out, lua_tonumber(lua, -1));
     case LUA_TBOOLEAN:
       out += lua_toboolean(lua, -1) != 0 ? "true" : "false";
       return;
@@ -146,8 +178,9 @@ class JsonTables : public rapidjson::BaseReaderHandler<rapidjson::UTF8<>, JsonTa
   static constexpr int kObject = -1;
 
   bool open(int last) {
-    if (open_.size() >= static_cast<std::size_t>(kNestedMax))
-      luaL_error(lua_, "Found too many nested data structures (%d)", kNestedMax + 1);
+    const int depth_max = std::min(json_settings(lua_).decode_depth, kNestedMax);
+    if (std::ssize(open_) >= depth_max)
+      luaL_error(lua_, "Found too many nested data structures (%d)", depth_max + 1);
     luaL_checkstack(lua_, 4, "JSON nested too deeply");
     lua_newtable(lua_);
     open_.push_back(last);
@@ -185,11 +218,72 @@ int json_decode(lua_State* lua) {
   return 1;
 }
 
+// These two change a setting unless the argument is nil, and push its value.
+void number_setting(lua_State* lua, int argument, int& setting, int least, int most = INT_MAX) {
+  if (!lua_isnil(lua, argument)) {
+    const auto number = luaL_checkinteger(lua, argument);
+    if (number < least || number > most)
+      luaL_argerror(lua, argument, lua_pushfstring(lua, "expected integer between %d and %d", least, most));
+    setting = static_cast<int>(number);
+  }
+  lua_pushinteger(lua, setting);
+}
+
+void switch_setting(lua_State* lua, int argument, int& setting, const char* const* names) {
+  if (lua_isboolean(lua, argument)) {
+    setting = lua_toboolean(lua, argument);
+  } else if (!lua_isnil(lua, argument)) {
+    setting = luaL_checkoption(lua, argument, nullptr, names);
+  }
+  setting > 1 ? lua_pushstring(lua, names[setting]) : lua_pushboolean(lua, setting);
+}
+
+template <int JsonSettings::*kSetting, int kMost = INT_MAX>
+int json_number(lua_State* lua) {
+  lua_settop(lua, 1);
+  number_setting(lua, 1, json_settings(lua).*kSetting, 1, kMost);
+  return 1;
+}
+
+template <int JsonSettings::*kSetting, const char* const* kNames>
+int json_switch(lua_State* lua) {
+  lua_settop(lua, 1);
+  switch_setting(lua, 1, json_settings(lua).*kSetting, kNames);
+  return 1;
+}
+
+int json_sparse_array(lua_State* lua) {
+  auto& settings = json_settings(lua);
+  lua_settop(lua, 3);
+  switch_setting(lua, 1, settings.converts_sparse, kSwitch);
+  number_setting(lua, 2, settings.sparse_ratio, 0);
+  number_setting(lua, 3, settings.sparse_safe, 0);
+  return 3;
+}
+
 }  // namespace
 
+void reset_cjson(lua_State* lua) {
+  lua_getfield(lua, LUA_REGISTRYINDEX, kJsonSettingsKey);
+  *static_cast<JsonSettings*>(lua_touserdata(lua, -1)) = {};
+  lua_pop(lua, 1);
+}
+
 void open_cjson(lua_State* lua) {
-  constexpr luaL_Reg kFunctions[] = {{"encode", json_encode}, {"decode", json_decode}, {nullptr, nullptr}};
-  luaL_register(lua, "cjson", kFunctions);
+  constexpr luaL_Reg kFunctions[] = {
+      {"encode", json_encode},
+      {"decode", json_decode},
+      {"encode_max_depth", json_number<&JsonSettings::encode_depth>},
+      {"decode_max_depth", json_number<&JsonSettings::decode_depth>},
+      {"encode_number_precision", json_number<&JsonSettings::precision, 14>},
+      {"encode_invalid_numbers", json_switch<&JsonSettings::invalid_numbers, kInvalidNumbers>},
+      {"encode_keep_buffer", json_switch<&JsonSettings::keeps_buffer, kSwitch>},
+      {"encode_sparse_array", json_sparse_array},
+      {nullptr, nullptr}};
+  new (lua_newuserdata(lua, sizeof(JsonSettings))) JsonSettings();
+  lua_pushvalue(lua, -1);
+  lua_setfield(lua, LUA_REGISTRYINDEX, kJsonSettingsKey);
+  luaI_openlib(lua, "cjson", kFunctions, 1);
   lua_pushlightuserdata(lua, nullptr);
   lua_setfield(lua, -2, "null");
   lua_pop(lua, 1);

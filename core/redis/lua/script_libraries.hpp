@@ -11,5 +11,12 @@ void open_cmsgpack(lua_State* lua);
 void open_struct(lua_State* lua);
 // Requires that `string`, `table` and `bit` are open.
 void guard_libraries(lua_State* lua);
+// Restores the default settings of `cjson`, so that a script that runs again starts from the same state.
+void reset_cjson(lua_State* lua);
+
+// Makes the global variables and all libraries read-only. Requires that they are open.
+void protect_globals(lua_State* lua);
+// Pops a value and assigns it to a global variable, which scripts can only read.
+void set_protected_global(lua_State* lua, const char* name);
 
 }  // namespace redis

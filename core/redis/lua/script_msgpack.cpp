@@ -226,10 +226,40 @@ int msgpack_unpack(lua_State* lua) {
   return lua_gettop(lua) - 1;
 }
 
+// Returns the offset after at most `limit` values, or -1 at the end of the string, and then those values.
+int unpack_from(lua_State* lua, int limit, int offset) {
+  const auto input = bytes_at(lua, 1);
+  if (limit == 0 && offset == 0) return msgpack_unpack(lua);
+  if (offset < 0 || limit < 0)
+    return luaL_error(lua, "Invalid request to unpack with offset of %d and limit of %d.", offset, limit);
+  if (offset > std::ssize(input))
+    return luaL_error(lua, "Start offset %d greater than input length %d.", offset,
+                      static_cast<int>(input.size()));
+  Unpacker unpacker(lua, input.substr(static_cast<std::size_t>(offset)));
+  lua_settop(lua, 1);
+  for (; limit > 0 && unpacker.left() > 0; --limit) unpacker.value();
+  lua_pushnumber(lua, unpacker.left() == 0 ? -1 : static_cast<double>(input.size() - unpacker.left()));
+  lua_replace(lua, 1);
+  return lua_gettop(lua);
+}
+
+int msgpack_unpack_one(lua_State* lua) {
+  return unpack_from(lua, 1, luaL_optint(lua, 2, 0));
+}
+
+int msgpack_unpack_limit(lua_State* lua) {
+  const int limit = luaL_checkint(lua, 2);
+  return unpack_from(lua, limit, luaL_optint(lua, 3, 0));
+}
+
 }  // namespace
 
 void open_cmsgpack(lua_State* lua) {
-  constexpr luaL_Reg kFunctions[] = {{"pack", msgpack_pack}, {"unpack", msgpack_unpack}, {nullptr, nullptr}};
+  constexpr luaL_Reg kFunctions[] = {{"pack", msgpack_pack},
+                                     {"unpack", msgpack_unpack},
+                                     {"unpack_one", msgpack_unpack_one},
+                                     {"unpack_limit", msgpack_unpack_limit},
+                                     {nullptr, nullptr}};
   luaL_register(lua, "cmsgpack", kFunctions);
   lua_pop(lua, 1);
 }

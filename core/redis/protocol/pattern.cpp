@@ -12,9 +12,11 @@ bool is_in_set(std::string_view& pattern, char c) {
   if (is_inverted) pattern.remove_prefix(1);
   bool found = false;
   while (!pattern.empty() && pattern.front() != ']') {
-    if (pattern.front() == '\\' && pattern.size() > 1) pattern.remove_prefix(1);
+    const bool is_escaped = pattern.front() == '\\' && pattern.size() > 1;
+    if (is_escaped) pattern.remove_prefix(1);
     char first = pattern.front(), last = first;
-    if (pattern.size() > 2 && pattern[1] == '-' && pattern[2] != ']') {
+    // As in Redis, a `]` after a `-` ends the range and not the set.
+    if (!is_escaped && pattern.size() > 2 && pattern[1] == '-') {
       last = pattern[2];
       pattern.remove_prefix(2);
       if (first > last) std::swap(first, last);

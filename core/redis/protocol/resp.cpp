@@ -1,8 +1,10 @@
 #include "core/redis/protocol/resp.hpp"
 
 #include <algorithm>
+#include <cerrno>
 #include <charconv>
 #include <cmath>
+#include <cstdlib>
 #include <utility>
 
 #include "core/base/overload.hpp"
@@ -25,33 +27,42 @@ void items_of(char kind, const std::vector<Reply>& items, std::size_t count, int
   for (const auto& item : items) write(item, protocol, out);
 }
 
-// Splits an inline command. Double quotes allow backslash escapes, and single quotes are literal.
-std::optional<Arguments> split(std::string_view text) {
-  Arguments args;
-  for (std::size_t i = 0; i < text.size();) {
-    if (text[i] == ' ' || text[i] == '\t') {
-      ++i;
-      continue;
-    }
-    std::string argument;
-    const char quote = text[i] == '"' || text[i] == '\'' ? text[i++] : '\0';
-    for (;; ++i) {
-      if (i == text.size()) {
-        if (quote != '\0') return std::nullopt;
-        break;
-      }
-      if (quote == '\0' ? text[i] == ' ' || text[i] == '\t' : text[i] == quote) break;
-      if (quote == '"' && text[i] == '\\' && i + 1 < text.size()) {
-        const char c = text[++i];
-        argument += c == 'n' ? '\n' : c == 'r' ? '\r' : c == 't' ? '\t' : c;
-      } else {
-        argument += text[i];
-      }
-    }
-    if (quote != '\0') ++i;
-    args.push_back(std::move(argument));
+void bulk_of(char kind, std::string_view text, std::string& out) {
+  line_of(kind, std::to_string(text.size()), out);
+  out += text;
+  out += "\r\n";
+}
+
+bool is_blank(char c) {
+  return c == ' ' || (c >= '\t' && c <= '\r');
+}
+
+// Removes one character or escape sequence from the front of a quoted text, and returns the byte it stands
+// for.
+char take_quoted(std::string_view& text, char quote) {
+  const auto take = [&](std::size_t bytes, char result) {
+    text.remove_prefix(bytes);
+    return result;
+  };
+  if (text.size() < 2 || text[0] != '\\' || (quote == '\'' && text[1] != quote)) return take(1, text[0]);
+  if (text[1] == 'x' && text.size() >= 4) {
+    if (const auto byte = base::parse_integer<std::uint8_t>(text.substr(2, 2), 16))
+      return take(4, static_cast<char>(*byte));
   }
-  return args;
+  constexpr std::string_view kLetters = "abnrt", kControls = "\a\b\n\r\t";
+  const auto at = kLetters.find(text[1]);
+  return take(2, at == std::string_view::npos ? text[1] : kControls[at]);
+}
+
+template <class Number>
+std::optional<Number> parse_number(const std::string& text, Number (*parse)(const char*, char**)) {
+  if (text.empty() || is_blank(text.front())) return std::nullopt;
+  char* end = nullptr;
+  errno = 0;
+  const Number value = parse(text.c_str(), &end);
+  const bool is_out_of_range = errno == ERANGE && (std::isinf(value) || value == 0);
+  if (end != text.c_str() + text.size() || is_out_of_range || std::isnan(value)) return std::nullopt;
+  return value;
 }
 
 // A frame of lockd's own protocol begins with "LKD" and a feature level (core/wire/frame.hpp).
@@ -66,23 +77,38 @@ CommandReader::Malformed too_long(std::size_t bytes_max) {
 }  // namespace
 
 std::optional<std::int64_t> integer_of(std::string_view text) {
+  if (text.starts_with("-0") || (text.starts_with('0') && text.size() > 1)) return std::nullopt;
   return base::parse_integer<std::int64_t>(text);
 }
 
-std::optional<double> number_of(std::string_view text) {
-  if (text.starts_with('+') && !text.starts_with("+-")) text.remove_prefix(1);
-  double value = 0;
-  const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), value);
-  const bool is_number = error == std::errc() && end == text.data() + text.size() && !std::isnan(value);
-  return is_number ? std::optional(value) : std::nullopt;
+std::optional<double> number_of(const std::string& text) {
+  return parse_number<double>(text, std::strtod);
+}
+
+std::optional<long double> long_number_of(const std::string& text) {
+  constexpr std::size_t kRedisBytesMax = 5'119;
+  return text.size() > kRedisBytesMax ? std::nullopt : parse_number<long double>(text, std::strtold);
 }
 
 std::string text_of(double number) {
-  constexpr double kExact = 1e15;
-  if (std::trunc(number) == number && std::fabs(number) < kExact)
-    return std::to_string(static_cast<std::int64_t>(number));
   char text[32];
-  return {text, std::to_chars(std::begin(text), std::end(text), number).ptr};
+  return {text, std::to_chars(std::begin(text), std::end(text), number, std::chars_format::general, 17).ptr};
+}
+
+std::optional<Arguments> split_arguments(std::string_view text) {
+  Arguments args;
+  for (;;) {
+    while (!text.empty() && is_blank(text.front())) text.remove_prefix(1);
+    if (text.empty()) return args;
+    auto& argument = args.emplace_back(text.substr(0, text.find_first_of(" \t\r\n\"'")));
+    text.remove_prefix(argument.size());
+    if (text.empty() || is_blank(text.front())) continue;
+    const char quote = text.front();
+    text.remove_prefix(1);
+    while (!text.empty() && text.front() != quote) argument += take_quoted(text, quote);
+    if (text.empty() || (text.size() > 1 && !is_blank(text[1]))) return std::nullopt;
+    text.remove_prefix(1);
+  }
 }
 
 Reply ok() {
@@ -107,6 +133,8 @@ std::size_t bytes_in(const Reply& reply) {
   };
   return base::visit(base::Overload{
                          [](const std::string& text) { return text.size(); },
+                         [](const BigNumber& v) { return v.digits.size(); },
+                         [](const Verbatim& v) { return v.text.size(); },
                          [&](const Array& v) { return all(v.items); },
                          [&](const Map& v) { return all(v.items); },
                          [&](const Pairs& v) { return all(v.items); },
@@ -125,11 +153,7 @@ void write(const Reply& reply, int protocol, std::string& out) {
           [&](const Status& v) { line_of('+', v.text, out); },
           [&](const Failure& v) { line_of('-', v.text, out); },
           [&](std::int64_t v) { line_of(':', std::to_string(v), out); },
-          [&](const std::string& v) {
-            line_of('$', std::to_string(v.size()), out);
-            out += v;
-            out += "\r\n";
-          },
+          [&](const std::string& v) { bulk_of('$', v, out); },
           [&](const Array& v) { items_of('*', v.items, v.items.size(), protocol, out); },
           [&](const Map& v) {
             items_of(protocol == 3 ? '%' : '*', v.items, v.items.size() / (protocol == 3 ? 2 : 1), protocol,
@@ -148,6 +172,15 @@ void write(const Reply& reply, int protocol, std::string& out) {
           },
           [&](const Double& v) {
             protocol == 3 ? line_of(',', text_of(v.value), out) : write({text_of(v.value)}, protocol, out);
+          },
+          [&](const Boolean& v) {
+            protocol == 3 ? line_of('#', v.value ? "t" : "f", out) : line_of(':', v.value ? "1" : "0", out);
+          },
+          [&](const BigNumber& v) {
+            protocol == 3 ? line_of('(', v.digits, out) : bulk_of('$', v.digits, out);
+          },
+          [&](const Verbatim& v) {
+            protocol == 3 ? bulk_of('=', v.text, out) : bulk_of('$', std::string_view(v.text).substr(4), out);
           },
           [&](const PendingToken&) { out += protocol == 3 ? "_\r\n" : "$-1\r\n"; },
           [&](const Push& v) { items_of(protocol == 3 ? '>' : '*', v.items, v.items.size(), protocol, out); },
@@ -217,7 +250,7 @@ CommandReader::Next CommandReader::next() {
     const auto line = take_line();
     if (!line) return incomplete();
     if (!line->starts_with('*')) {
-      auto args = split(*line);
+      auto args = split_arguments(*line);
       if (!args) return Malformed{"Protocol error: unbalanced quotes in request"};
       return complete(std::move(*args));
     }

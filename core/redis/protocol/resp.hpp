@@ -46,6 +46,19 @@ struct Double {
   double value = 0;
   bool operator==(const Double&) const = default;
 };
+// These three come only from scripts. RESP2 encodes the first as an integer and the others as strings.
+struct Boolean {
+  bool value = false;
+  bool operator==(const Boolean&) const = default;
+};
+struct BigNumber {
+  std::string digits;
+  bool operator==(const BigNumber&) const = default;
+};
+struct Verbatim {
+  std::string text;  // begins with a format of three bytes and a colon
+  bool operator==(const Verbatim&) const = default;
+};
 // The members of a set. RESP2 encodes them as an array.
 struct Members {
   std::vector<Reply> items;
@@ -63,7 +76,7 @@ struct Push {
 };
 struct Reply {
   base::Variant<Nil, NilArray, Status, Failure, std::int64_t, std::string, Array, Map, Pairs, Members, Double,
-                PendingToken, Push>
+                PendingToken, Push, Boolean, BigNumber, Verbatim>
       value = Nil{};
   bool operator==(const Reply& other) const { return value == other.value; }
 
@@ -90,11 +103,12 @@ Reply ok();
 Reply error(const std::string& what);  // ERR what
 Reply texts(const std::vector<std::string>& items);
 
-// Returns nullopt unless the whole text is a decimal 64-bit integer.
+// Returns nullopt unless the text is a 64-bit integer as std::to_string() writes it. `007` and `-0` are not.
 std::optional<std::int64_t> integer_of(std::string_view text);
-// Returns nullopt if the text is not a number or is NaN. `inf` is a number.
-std::optional<double> number_of(std::string_view text);
-// Returns the shortest text that number_of() reads as the same number.
+// Both return nullopt if the text is not a number, is NaN, or is out of range. `inf` and `0x1p3` are numbers.
+std::optional<double> number_of(const std::string& text);
+std::optional<long double> long_number_of(const std::string& text);
+// Returns up to 17 significant digits, as Redis 7.0 writes a score.
 std::string text_of(double number);
 
 // Returns the total size of the reply's strings.
@@ -102,6 +116,10 @@ std::size_t bytes_in(const Reply& reply);
 void write(const Reply& reply, int protocol, std::string& out);
 
 using Arguments = std::vector<std::string>;
+
+// Splits a line at white space, with the quotes and escapes of redis-cli. Returns nullopt if a quote is not
+// closed, or does not end its argument.
+std::optional<Arguments> split_arguments(std::string_view text);
 
 // Parses commands: arrays of strings, or inline commands. Arrays do not nest.
 class CommandReader {

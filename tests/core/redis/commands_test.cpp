@@ -2,92 +2,19 @@
 #include "core/redis/commands/commands.hpp"
 
 #include <gtest/gtest.h>
-#include <map>
 
-#include "core/redis/lua/script.hpp"
-#include "tests/core/redis/process_cpu_clock.hpp"
+#include "tests/core/redis/memory_keys.hpp"
 
 namespace redis {
 namespace {
-
-const Timing kTiming{1'000'000};
-
-// Reads missing keys as an Execution does, and applies the changes.
-class Keys {
- public:
-  Reply operator()(const Arguments& args) {
-    const auto* command = find_command(to_upper(args.front()));
-    if (!command) return unknown_command(args);
-    if (auto invalid = check_arity(*command, args)) return *invalid;
-    return run([&](TransactionBuffer& buffer) { return command->run(buffer, args, kTiming); });
-  }
-  Reply eval(const std::string& source, const Arguments& keys = {}, const Arguments& arguments = {}) {
-    return run(
-        [&](TransactionBuffer& buffer) { return engine_.run(source, keys, arguments, buffer, kTiming); });
-  }
-  std::map<std::string, lock::KeyView> all;
-
- private:
-  template <class Run>
-  Reply run(const Run& act) {
-    TransactionBuffer buffer;
-    for (;;) {
-      const auto before = buffer.saved();
-      try {
-        auto reply = act(buffer);
-        write(buffer.transaction());
-        return reply;
-      } catch (const LimitExceeded& exceeded) {
-        return exceeded.reply;
-      } catch (const TransactionBuffer::Missing& missing) {
-        buffer.restore(before);
-        if (missing.is_prefix) {
-          buffer.load(missing.key, listing(missing.key));
-          continue;
-        }
-        const auto at = all.find(missing.key);
-        buffer.load(missing.key, at == all.end() ? nullptr : &at->second);
-      }
-    }
-  }
-  TransactionBuffer::Listing listing(const std::string& prefix) const {
-    TransactionBuffer::Listing found;
-    for (const auto& [key, view] : all) {
-      if (key.starts_with(prefix)) found.names.push_back(key);
-    }
-    return found;
-  }
-  void write(const lock::Transaction& transaction) {
-    for (const auto& write : transaction.writes) {
-      const auto* put = base::get_if<lock::PutKey>(&write);
-      if (!put) {
-        all.erase(lock::key_of(write));
-        continue;
-      }
-      auto& key = all[put->key];
-      if (!put->keeps_end) key.left = put->ttl;
-      key.value = put->value;
-      key.revision = lock::Revision(++revision_);
-      if (!key.created) key.created = key.revision;
-    }
-  }
-
-  ProcessCpuClock clock_;
-  ScriptEngine engine_{clock_};
-  std::uint64_t revision_ = 0;
-};
 
 const Reply kYes{std::int64_t{1}}, kNo{std::int64_t{0}}, kNone{Nil{}};
 Reply number(std::int64_t value) {
   return {value};
 }
-bool fails(const Reply& reply, const std::string& part) {
-  const auto* failure = base::get_if<Failure>(&reply.value);
-  return failure && failure->text.find(part) != std::string::npos;
-}
 
 TEST(RedisCommands, AcquireALockAndReleaseOnlyTheirOwn) {
-  Keys keys;
+  MemoryKeys keys;
   const std::string release =
       "if redis.call('get', KEYS[1]) == ARGV[1] then return redis.call('del', KEYS[1]) else return 0 end";
   EXPECT_EQ(keys({"SET", "lock", "me", "NX", "PX", "5000"}), ok());
@@ -103,7 +30,7 @@ TEST(RedisCommands, AcquireALockAndReleaseOnlyTheirOwn) {
 }
 
 TEST(RedisCommands, SetWithEveryOption) {
-  Keys keys;
+  MemoryKeys keys;
   EXPECT_EQ(keys({"SET", "a", "1", "XX"}), kNone);
   EXPECT_EQ(keys({"SET", "a", "1", "EX", "10"}), ok());
   EXPECT_EQ(keys({"SET", "a", "2", "KEEPTTL", "GET"}), Reply{"1"});
@@ -123,7 +50,7 @@ TEST(RedisCommands, SetWithEveryOption) {
 }
 
 TEST(RedisCommands, IncrementOnlyNumbers) {
-  Keys keys;
+  MemoryKeys keys;
   EXPECT_EQ(keys({"INCR", "n"}), kYes);
   EXPECT_EQ(keys({"DECRBY", "n", "5"}), number(-4));
   keys({"SET", "n", "9223372036854775807"});
@@ -136,7 +63,7 @@ TEST(RedisCommands, IncrementOnlyNumbers) {
 }
 
 TEST(RedisCommands, KeepCollectionsUntilTheyAreEmpty) {
-  Keys keys;
+  MemoryKeys keys;
   EXPECT_EQ(keys({"RPUSH", "l", "a", "b", "a"}), number(3));
   EXPECT_EQ(keys({"LREM", "l", "-1", "a"}), kYes);
   EXPECT_EQ(keys({"LRANGE", "l", "0", "-1"}), texts({"a", "b"}));
@@ -151,7 +78,7 @@ TEST(RedisCommands, KeepCollectionsUntilTheyAreEmpty) {
 }
 
 TEST(RedisCommands, RankByScoreAndThenByBytes) {
-  Keys keys;
+  MemoryKeys keys;
   EXPECT_EQ(keys({"ZADD", "z", "2", "b", "2", "a", "1.5", "c"}), number(3));
   EXPECT_EQ(keys({"ZADD", "z", "XX", "CH", "GT", "1", "a", "3", "b", "1", "new"}), kYes) << "b alone";
   EXPECT_EQ(keys({"ZRANGE", "z", "0", "-1"}), texts({"c", "a", "b"}));
@@ -166,7 +93,7 @@ TEST(RedisCommands, RankByScoreAndThenByBytes) {
 }
 
 TEST(RedisCommands, MoveFromOneListToAnother) {
-  Keys keys;
+  MemoryKeys keys;
   keys({"RPUSH", "from", "a", "b", "c"});
   EXPECT_EQ(keys({"RPOPLPUSH", "from", "to"}), Reply{"c"});
   EXPECT_EQ(keys({"LMOVE", "from", "from", "LEFT", "RIGHT"}), Reply{"a"});
@@ -176,7 +103,7 @@ TEST(RedisCommands, MoveFromOneListToAnother) {
 }
 
 TEST(RedisCommands, ListKeysWithPendingChanges) {
-  Keys keys;
+  MemoryKeys keys;
   for (const auto* key : {"a:1", "a:2", "b:1", "__message__/news/0"}) keys({"SET", key, "x"});
   EXPECT_EQ(keys({"KEYS", "a:*"}), texts({"a:1", "a:2"}));
   EXPECT_EQ(keys({"DBSIZE"}), number(3));
@@ -196,7 +123,7 @@ TEST(RedisCommands, StoreStringsAsLockctlReadsThem) {
 }
 
 TEST(RedisCommands, LimitAReplyThatRepeatsAString) {
-  Keys keys;
+  MemoryKeys keys;
   keys({"HSET", "h", "f", std::string(50'000, 'x')});
   keys({"SADD", "s", std::string(50'000, 'x')});
   Arguments args{"HMGET", "h"};
@@ -206,14 +133,14 @@ TEST(RedisCommands, LimitAReplyThatRepeatsAString) {
 }
 
 TEST(RedisCommands, RefuseWithTheMessagesOfRedis) {
-  Keys keys;
+  MemoryKeys keys;
   EXPECT_TRUE(fails(keys({"BITOP", "z", "1", "a"}),
                     "unknown command 'BITOP', with args beginning with: 'z' '1' 'a'"));
   EXPECT_TRUE(fails(keys({"GET"}), "wrong number of arguments for 'get' command"));
 }
 
 TEST(RedisScripts, ReplyAsRedisDoes) {
-  Keys keys;
+  MemoryKeys keys;
   EXPECT_EQ(keys.eval("return {1, 2.9, 'a', true, false}"),
             (Reply{Array{{{std::int64_t{1}}, {std::int64_t{2}}, {"a"}, {std::int64_t{1}}, {Nil{}}}}}));
   EXPECT_EQ(keys.eval("return redis.status_reply('FINE')"), Reply{Status{"FINE"}});
@@ -226,7 +153,7 @@ TEST(RedisScripts, ReplyAsRedisDoes) {
 }
 
 TEST(RedisScripts, ReadMissingKeysEvenInsidePcall) {
-  Keys keys;
+  MemoryKeys keys;
   keys({"SET", "a", "b"});
   keys({"SET", "b", "7"});
   EXPECT_EQ(keys.eval("local ok, value = pcall(redis.call, 'get', redis.call('get', 'a')) return value"),
@@ -234,7 +161,7 @@ TEST(RedisScripts, ReadMissingKeysEvenInsidePcall) {
 }
 
 TEST(RedisScripts, DiscardTheWritesOfARestartedRun) {
-  Keys keys;
+  MemoryKeys keys;
   keys({"SET", "b", "1"});
   EXPECT_EQ(keys.eval("redis.call('incr', KEYS[1]) return redis.call('get', 'b')", {"n"}), Reply{"1"});
   EXPECT_EQ(keys({"GET", "n"}), Reply{"1"});
@@ -242,7 +169,7 @@ TEST(RedisScripts, DiscardTheWritesOfARestartedRun) {
 
 // `./dev redis beside` compares these and many more with a real Redis.
 TEST(RedisScripts, HaveTheLibrariesOfRedis) {
-  Keys keys;
+  MemoryKeys keys;
   EXPECT_EQ(keys.eval("return cjson.encode({1, {a = cjson.decode('[\"x/y\", null]')}})"),
             Reply{R"([1,{"a":["x\/y",null]}])"});
   EXPECT_EQ(keys.eval("return cmsgpack.unpack(cmsgpack.pack({1, {b = -70000}}))[2].b"), number(-70'000));
@@ -257,11 +184,12 @@ TEST(RedisScripts, HaveTheLibrariesOfRedis) {
 }
 
 TEST(RedisScripts, PassAnyBytesThroughCjson) {
-  EXPECT_EQ(Keys().eval("return cjson.decode(cjson.encode(ARGV[1]))", {}, {"\xff\xc3"}), Reply{"\xff\xc3"});
+  EXPECT_EQ(MemoryKeys().eval("return cjson.decode(cjson.encode(ARGV[1]))", {}, {"\xff\xc3"}),
+            Reply{"\xff\xc3"});
 }
 
 TEST(RedisScripts, ConvertAnyNumberToBits) {
-  Keys keys;
+  MemoryKeys keys;
   EXPECT_EQ(keys.eval("return {bit.tobit(2^52 + 7), bit.bor(-2^51 - 7, '0'), bit.tobit(1 / 0)}"),
             (Reply{Array{{number(7), number(-7), number(0)}}}));
   EXPECT_EQ(keys.eval("return {bit.tohex(255, -2^31), bit.tohex(255, 2^31), bit.tohex(255, nil)}"),
@@ -270,7 +198,7 @@ TEST(RedisScripts, ConvertAnyNumberToBits) {
 }
 
 TEST(RedisScripts, StopASingleSlowInstruction) {
-  Keys keys;
+  MemoryKeys keys;
   for (const auto* source :
        {"return unpack({1}, -2^31, 0)", "return unpack({}, 0, 2147483647)", "return unpack({}, 1, 1e300)",
         "table.insert({}, -2e7, 1)", "return string.find(('a'):rep(6e5), ('a'):rep(3e5) .. 'b', 1, true)",
@@ -287,7 +215,7 @@ TEST(RedisScripts, StopASingleSlowInstruction) {
 }
 
 TEST(RedisScripts, StopAtTheirLimits) {
-  Keys keys;
+  MemoryKeys keys;
   EXPECT_TRUE(fails(keys.eval("while true do end"), "took too long"));
   EXPECT_TRUE(fails(keys.eval("while true do pcall(function() while true do end end) end"), "took too long"));
   EXPECT_TRUE(fails(keys.eval("return string.rep(string.rep('x', 1e5), 1e3)"), "memory"));

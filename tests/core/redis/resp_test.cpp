@@ -21,6 +21,13 @@ TEST(Resp, FindsCommandsHoweverTheyArrive) {
   EXPECT_EQ(found, (std::vector<Arguments>{{"ECHO", "a\r\n"}, {"GET", "a\n b", "c"}}));
 }
 
+TEST(Resp, ReadsTheEscapesOfAnInlineCommand) {
+  CommandReader reader(1'000);
+  reader.feed(R"(SET "\x41\xzz\a\"" 'it\'s\n' a"b c" "")"
+              "\r\n");
+  EXPECT_EQ(base::get<Arguments>(reader.next()), (Arguments{"SET", "Axzz\a\"", "it's\\n", "ab c", ""}));
+}
+
 // Starting again at each byte would take most of an hour.
 TEST(Resp, KeepsItsPlaceInTheLargestCommand) {
   const Arguments args(100'000, "a");
@@ -49,8 +56,8 @@ TEST(Resp, RefusesACommandOverTheLimitThatArrivesAtOnce) {
 }
 
 TEST(Resp, RefusesMalformedInputWithAOneLineError) {
-  for (const std::string bytes :
-       {"*x\r\n", "*1\r\nx\r\n", "*1\r\n$-2\r\n", "*1\r\n$99999\r\n", "GET \"a\r\n"}) {
+  for (const std::string bytes : {"*x\r\n", "*1\r\nx\r\n", "*1\r\n$-2\r\n", "*1\r\n$99999\r\n", "GET \"a\r\n",
+                                  "GET \"a\"b\r\n", "*01\r\n"}) {
     CommandReader reader(100);
     reader.feed(bytes);
     const auto next = reader.next();
@@ -83,6 +90,8 @@ TEST(Patterns, MatchAsInRedis) {
   EXPECT_TRUE(matches("h[a-e]llo", "hello"));
   EXPECT_FALSE(matches("h[^a-e]llo", "hello"));
   EXPECT_TRUE(matches("a\\*b*c", "a*bxbxc"));
+  EXPECT_TRUE(matches("[a-]", "^"));
+  EXPECT_FALSE(matches("[\\a-c]", "b"));
   EXPECT_FALSE(matches("a*b", "abc"));
   EXPECT_FALSE(matches("", "a"));
   EXPECT_FALSE(matches(std::string(50, '*') + "b", std::string(10'000, 'a')));

@@ -45,9 +45,10 @@ TEST(RedisInterpreter, KnowsAScriptByItsDigestUntilTheCacheIsFlushed) {
   Interpreter interpreter(scripts, subscribers, clock);
   const Arguments command{"EVALSHA", digest_of_script("return 1"), "0"};
   EXPECT_EQ(interpreter.script({"SCRIPT", "load", "return 1"}), Reply{command[1]});
-  EXPECT_FALSE(interpreter.check(command));
+  TransactionBuffer buffer;
+  EXPECT_FALSE(interpreter.run(buffer, command, {}).is_failure());
   interpreter.script({"SCRIPT", "FLUSH"});
-  EXPECT_TRUE(interpreter.check(command));
+  EXPECT_TRUE(interpreter.run(buffer, command, {}).is_failure());
 }
 
 TEST(RedisInterpreter, DiscardsTheWritesOfAReadOnlyScript) {

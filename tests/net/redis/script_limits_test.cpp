@@ -51,8 +51,7 @@ constexpr Excess kExcesses[] = {
     {"redis.pcall('setrange', KEYS[1], 1e6, 'x')", "510 KiB"},
     {"redis.pcall('publish', ('a'):rep(2000), 'x')", "1024 bytes"},
     {"redis.pcall('keys', ('a'):rep(2000))", "1024 bytes"},
-    {"redis.pcall('hscan', 'none', 0, 'match', ('a'):rep(2000))", "1024 bytes"},
-    {"redis.pcall('pexpire', KEYS[1], '9000000000000')", "expire time"},
+    {"redis.pcall('scan', 0, 'match', ('a'):rep(2000))", "1024 bytes"},
     {"redis.call('sadd', 'set', 'a') redis.pcall('srandmember', 'set', -1e6)", "8388608 bytes"},
     {"local s = ('x'):rep(1e3):rep(3e3) redis.pcall('exists', s, s, s)", "8388608 bytes"},
     {"local s = ('x'):rep(1e3):rep(3e3) cmsgpack.pack({s, s, s})", "4194304 bytes"},
@@ -130,11 +129,11 @@ TEST_F(RedisLimits, LetCjsonReadAnyNumber) {
 
 TEST_F(RedisLimits, DiscardAWholeMulti) {
   for (const auto& last : {redis::Arguments{"EVAL", "while true do end", "0"},
-                           redis::Arguments{"PEXPIRE", key, "9000000000000"}}) {
+                           redis::Arguments{"SETRANGE", key, "1000000", "x"}}) {
     call({"MULTI"});
     call({"SET", key, "1"});
     call(last);
-    ASSERT_THAT(call({"EXEC"}), StartsWith("-ERR"));
+    ASSERT_THAT(call({"EXEC"}), StartsWith("-"));
     EXPECT_FALSE(was_written());
   }
 }

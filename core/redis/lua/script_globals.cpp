@@ -1,0 +1,111 @@
+// Makes the global variables and the libraries read-only, so that no script changes what a later one sees.
+//
+// Lua 5.1 intercepts only assignments to absent fields. A read-only table is therefore an empty proxy whose
+// metatable forwards reads to the real table.
+#include <lua5.1/lauxlib.h>
+#include <lua5.1/lua.h>
+
+#include "core/redis/lua/script_libraries.hpp"
+
+namespace redis {
+namespace {
+
+// The registry holds the real table of global variables under this name.
+constexpr const char* kGlobalsKey = "globals";
+constexpr const char* kReadOnly = "Attempt to modify a readonly table";
+
+int refuse_absent_global(lua_State* lua) {
+  return luaL_error(lua, "Script attempted to access nonexistent global variable '%s'",
+                    luaL_checkstring(lua, 2));
+}
+
+int refuse_change(lua_State* lua) {
+  return luaL_error(lua, "%s", kReadOnly);
+}
+
+bool is_proxy(lua_State* lua, int at) {
+  if (luaL_getmetafield(lua, at, "__newindex") == 0) return false;
+  const bool refuses = lua_tocfunction(lua, -1) == refuse_change;
+  lua_pop(lua, 1);
+  return refuses;
+}
+
+// Replaces the table on top of the stack with its proxy. `getmetatable` returns the value at `shown` for it.
+void make_proxy(lua_State* lua, int shown) {
+  lua_newtable(lua);
+  lua_newtable(lua);
+  lua_pushvalue(lua, -3);
+  lua_setfield(lua, -2, "__index");
+  lua_pushcfunction(lua, refuse_change);
+  lua_setfield(lua, -2, "__newindex");
+  lua_pushvalue(lua, shown);
+  lua_setfield(lua, -2, "__metatable");
+  lua_setmetatable(lua, -2);
+  lua_replace(lua, -2);
+}
+
+// Wraps a function that changes its first argument without the metatable. It must have no upvalues.
+int change_unless_proxy(lua_State* lua) {
+  if (!is_proxy(lua, 1)) return lua_tocfunction(lua, lua_upvalueindex(1))(lua);
+  lua_pushstring(lua, kReadOnly);
+  return lua_error(lua);
+}
+
+// Wraps a function that reads its first argument without the metatable.
+int read_through_proxy(lua_State* lua) {
+  luaL_checktype(lua, 1, LUA_TTABLE);
+  if (is_proxy(lua, 1)) {
+    luaL_getmetafield(lua, 1, "__index");
+    lua_replace(lua, 1);
+  }
+  lua_pushvalue(lua, lua_upvalueindex(1));
+  lua_insert(lua, 1);
+  lua_call(lua, lua_gettop(lua) - 1, LUA_MULTRET);
+  return lua_gettop(lua);
+}
+
+void wrap_global(lua_State* lua, const char* name, lua_CFunction wrapper) {
+  lua_getglobal(lua, name);
+  lua_pushcclosure(lua, wrapper, 1);
+  lua_setglobal(lua, name);
+}
+
+}  // namespace
+
+void protect_globals(lua_State* lua) {
+  for (const char* name : {"rawset", "setmetatable"}) wrap_global(lua, name, change_unless_proxy);
+  for (const char* name : {"rawget", "pairs"}) wrap_global(lua, name, read_through_proxy);
+  lua_pushboolean(lua, 0);
+  const int hidden = lua_gettop(lua);
+  for (const char* name : {"redis", "string", "table", "math", "bit", "cjson", "cmsgpack", "struct"}) {
+    lua_getglobal(lua, name);
+    make_proxy(lua, hidden);
+    lua_setglobal(lua, name);
+  }
+  // A forgotten `local` or a misspelt name is an error, as in Redis.
+  lua_newtable(lua);
+  lua_pushcfunction(lua, refuse_absent_global);
+  lua_setfield(lua, -2, "__index");
+  lua_pushvalue(lua, -1);
+  lua_setmetatable(lua, LUA_GLOBALSINDEX);
+  make_proxy(lua, hidden);
+  const int metatable = lua_gettop(lua);
+  lua_pushvalue(lua, LUA_GLOBALSINDEX);
+  lua_pushvalue(lua, -1);
+  lua_setfield(lua, LUA_REGISTRYINDEX, kGlobalsKey);
+  make_proxy(lua, metatable);
+  lua_pushvalue(lua, -1);
+  lua_setglobal(lua, "_G");
+  lua_replace(lua, LUA_GLOBALSINDEX);
+  lua_settop(lua, hidden - 1);
+}
+
+void set_protected_global(lua_State* lua, const char* name) {
+  lua_getfield(lua, LUA_REGISTRYINDEX, kGlobalsKey);
+  lua_pushstring(lua, name);
+  lua_pushvalue(lua, -3);
+  lua_rawset(lua, -3);
+  lua_pop(lua, 2);
+}
+
+}  // namespace redis

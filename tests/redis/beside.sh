@@ -1,9 +1,9 @@
 #!/usr/bin/env bash
-# Runs beside.py, which compares the replies of lockd and Redis to the same commands and scripts.
+# Runs beside.py, which compares what lockd and Redis do with the same commands and scripts.
 #
-#   tests/redis/beside.sh [SEEDS]     default: 10 seeds of 10,000 commands each
+#   tests/redis/beside.sh [SEEDS]     default: 10 seeds of 5,000 commands each
 #
-# Requires lockd and lockctl on PATH, redis-server and python3-redis.
+# Requires lockd and lockctl on PATH, and redis-server 7.0.
 # Exit code: 0 if all replies match, 1 otherwise.
 set -euo pipefail
 here=$(cd "$(dirname "$(readlink -f "$0")")" && pwd)
@@ -24,7 +24,7 @@ unset "${!LOCKD_@}"
 cd "$directory"
 lockctl -q dev up --servers 3 --redis >/dev/null
 port=$(grep -o '"redis": *"[^"]*"' .lockd-dev/cluster.json | head -n 1 | grep -o '[0-9]*"$' | tr -d '"')
-redis-server --bind 127.0.0.1 --port 7393 --save "" --appendonly no >redis.log &
+redis-server --bind 127.0.0.1 --port 7393 --save "" --appendonly no --notify-keyspace-events AE >redis.log &
 redis=$!
 until redis-cli -p 7393 ping >/dev/null 2>&1; do
   kill -0 "$redis" 2>/dev/null || { cat redis.log >&2; exit 69; }

@@ -5,6 +5,22 @@
 
 namespace redis {
 
+Reply retry_blocked(TransactionBuffer& buffer, Arguments args, const Timing& timing) {
+  const auto name = to_upper(args.front());
+  const Command& command = *find_command(name);
+  // The second key of these two is their destination.
+  const bool moves = name == "BLMOVE" || name == "BRPOPLPUSH";
+  const auto first = args.begin() + (command.key_count_at > 0 ? command.key_count_at + 1 : command.first_key);
+  const auto last = first + (moves ? 1 : std::ssize(keys_of(command, args)));
+  const auto ready = std::find_if(first, last, [&](const std::string& key) {
+    const auto& value = buffer.read(key).value;
+    return value && type_of(*value) == std::string_view(name.starts_with("BZ") ? "zset" : "list");
+  });
+  if (ready == last) return {NilArray{}};
+  std::iter_swap(first, ready);
+  return command.run(buffer, args, timing);
+}
+
 bool BlockedQueues::enter(const std::string& key, BlockedCommand* command) {
   auto& queue = queues_[key];
   queue.push_back(command);

@@ -13,8 +13,12 @@
 
 #include "core/client/driver.hpp"
 #include "core/client/event_loop.hpp"
+#include "core/redis/commands/commands.hpp"
 
 namespace redis {
+
+// Runs a blocked command again. Unlike at its start, it passes over the keys of another type.
+Reply retry_blocked(TransactionBuffer& buffer, Arguments args, const Timing& timing);
 
 class BlockedCommand;
 

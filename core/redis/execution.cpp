@@ -3,7 +3,6 @@
 #include <algorithm>
 #include <utility>
 
-#include "core/redis/commands/databases.hpp"
 #include "core/redis/key_reads.hpp"
 
 namespace redis {
@@ -62,8 +61,7 @@ Execution::Execution(Shared& shared, std::shared_ptr<CommandCalls> calls, WriteC
       calls_(std::move(calls)),
       cache_(cache),
       request_(std::move(request)),
-      done_(std::move(done)),
-      buffer_(request_.database_prefix) {}
+      done_(std::move(done)) {}
 
 void Execution::begin_attempt() {
   timing_.now_ms = std::chrono::duration_cast<std::chrono::milliseconds>(shared_.loop.wall_time()).count();
@@ -93,25 +91,20 @@ void Execution::abandon() {
 void Execution::read(std::vector<std::string> keys) {
   std::ranges::sort(keys);
   keys.erase(std::unique(keys.begin(), keys.end()), keys.end());
-  std::erase_if(keys, [&](const std::string& key) { return buffer_.has(key); });
+  const auto known = buffer_.names();
+  std::erase_if(keys, [&](const std::string& key) { return std::ranges::binary_search(known, key); });
   if (keys.empty()) return run();
-  const bool is_first = request_.database_prefix.empty();
-  if (is_first && std::ranges::any_of(keys, [](const auto& key) { return key.starts_with(kDatabasePrefix); }))
-    return end(error("the key prefix " + std::string(kDatabasePrefix) +
-                     " is reserved for other databases; use SELECT"));
-  if (buffer_.names().size() + keys.size() > lock::kTransactionPartsMax) return end(transaction_too_large());
-  for (auto& key : keys) key.insert(0, request_.database_prefix);
+  if (known.size() + keys.size() > lock::kTransactionPartsMax) return end(transaction_too_large());
   read_keys(calls_, keys, false, [self = shared_from_this()](const KeysRead& read) {
     if (read.failure) return self->end(*read.failure);
     self->reads_ += read.is_snapshot ? 1 : 2;
-    for (const auto& [name, key] : read.keys)
-      self->buffer_.load(name.substr(self->request_.database_prefix.size()), key.view ? &*key.view : nullptr);
+    for (const auto& [name, key] : read.keys) self->buffer_.load(name, key.view ? &*key.view : nullptr);
     self->run();
   });
 }
 
 void Execution::list(const std::string& prefix, const std::string& from, TransactionBuffer::Listing listing) {
-  auto range = lock::beginning_with(request_.database_prefix + prefix);
+  auto range = lock::beginning_with(prefix);
   if (!from.empty()) range.first = from;
   calls_->begin(lock::Query(lock::GetKeys{std::move(range), 0, true}),
                 [self = shared_from_this(), prefix,
@@ -119,7 +112,7 @@ void Execution::list(const std::string& prefix, const std::string& from, Transac
                   const auto* page = reply_as<lock::Keys>(finished);
                   if (!page) return self->end(failure_of(finished.outcome));
                   for (const auto& view : page->keys) {
-                    listing.names.push_back(view.key.substr(self->request_.database_prefix.size()));
+                    listing.names.push_back(view.key);
                     listing.newest = std::max(listing.newest, view.revision);
                   }
                   if (page->more) return self->list(prefix, page->keys.back().key + '\0', std::move(listing));
@@ -132,6 +125,7 @@ void Execution::list(const std::string& prefix, const std::string& from, Transac
 void Execution::run() {
   // All scripts of a command share this limit, however often they restart to read a key.
   constexpr std::chrono::milliseconds kCpuTimeMax{500};
+  buffer_.select(request_.database_prefix);
   const auto before = buffer_.saved();
   const auto begun = shared_.cpu_clock.thread_time();
   timing_.cpu_deadline = begun + kCpuTimeMax - cpu_used_;
@@ -151,10 +145,11 @@ void Execution::run() {
     if (!read_assumed()) end(exceeded.reply);
   } catch (const TransactionBuffer::Missing& missing) {
     discard_run();
-    if (missing.is_prefix) return list(missing.key, {}, {});
-    buffer_.forget(missing.key);
-    auto keys = missing.others;
-    keys.push_back(missing.key);
+    const auto& prefix = buffer_.database_prefix();
+    if (missing.is_prefix) return list(prefix + missing.key, {}, {});
+    std::vector keys{prefix + missing.key};
+    buffer_.forget(keys.front());
+    for (const auto& key : missing.others) keys.push_back(prefix + key);
     read(std::move(keys));
   }
 }

@@ -31,11 +31,11 @@ class WriteCache {
 class Execution : public std::enable_shared_from_this<Execution> {
  public:
   struct Request {
-    std::vector<std::string> keys = {};  // the command may need more
+    std::vector<std::string> keys = {};  // full names; the command may need more
     std::string assumed_absent = {};     // one of `keys` that probably does not exist, or empty
     std::function<Reply(TransactionBuffer&, const Timing&)> run = {};
-    std::string database_prefix = {};
-    // Conditions on keys of any database, by full name. If one fails, the reply is NilArray.
+    std::string database_prefix = {};  // at the start of each run
+    // If one of these conditions fails, the reply is NilArray.
     std::map<std::string, lock::KeyRead> watched = {};
   };
   using Done = std::function<void(Reply)>;

@@ -1,5 +1,6 @@
 #include "core/redis/flush.hpp"
 
+#include "core/redis/commands/commands.hpp"
 #include "core/redis/commands/databases.hpp"
 
 namespace redis {
@@ -51,6 +52,29 @@ void erase_ranges(const std::shared_ptr<CommandCalls>& calls, std::vector<lock::
                  if (!page->keys.empty()) return erase_page(calls, *page, ranges, done);
                  erase_ranges(calls, {ranges.begin() + 1, ranges.end()}, done);
                });
+}
+
+std::optional<Reply> check_flush(const Arguments& args) {
+  const auto mode = subcommand_of(args);
+  if (args.size() == 1 || (args.size() == 2 && (mode == "SYNC" || mode == "ASYNC"))) return std::nullopt;
+  return syntax_error();
+}
+
+Reply flush_buffer(TransactionBuffer& buffer, const Arguments& args) {
+  if (auto invalid = check_flush(args)) return *invalid;
+  const auto selected = buffer.database_prefix();
+  const bool erases_all = to_upper(args.front()) == "FLUSHALL";
+  for (int database = 0; database < kDatabases; ++database) {
+    buffer.select(prefix_of_database(database));
+    if (!erases_all && buffer.database_prefix() != selected) continue;
+    const auto names = buffer.keys_with_prefix("");
+    for (const auto& name : names) {
+      if (!buffer.has(name)) throw TransactionBuffer::Missing{.key = name, .others = names};
+      buffer.erase(name);
+    }
+  }
+  buffer.select(selected);
+  return ok();
 }
 
 }  // namespace redis

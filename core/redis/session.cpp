@@ -1,7 +1,6 @@
 #include "core/redis/session.hpp"
 
 #include <algorithm>
-#include <cmath>
 
 #include "core/redis/commands/databases.hpp"
 #include "core/redis/flush.hpp"
@@ -26,35 +25,77 @@ lock::Need need_of(const std::string& name) {
   return kPublic.contains(name) ? lock::Need::nothing : lock::Need::account;
 }
 
+std::optional<Reply> check_wait(const Arguments& args) {
+  const auto timeout = integer_of(args[2]);
+  if (!integer_of(args[1])) return not_an_integer();
+  if (!timeout) return error("timeout is not an integer or out of range");
+  return *timeout < 0 ? std::optional(error("timeout is negative")) : std::nullopt;
+}
+
+Reply select_database(TransactionBuffer& buffer, const Arguments& args) {
+  const auto database = parse_database(args[1]);
+  if (const auto* invalid = base::get_if<Reply>(&database)) return *invalid;
+  buffer.select(base::get<std::string>(database));
+  return ok();
+}
+
+bool found_nothing(const Reply& reply) {
+  return reply == Reply{Nil{}} || reply == Reply{NilArray{}};
+}
+
 }  // namespace
 
 const std::map<std::string, Session::Handler>& Session::handlers() {
+  using Args = const Arguments&;
+  using Buffer = TransactionBuffer&;
+  const auto flush_now = [](Session&, Args args, Buffer buffer) { return flush_buffer(buffer, args); };
   static const std::map<std::string, Handler> all = {
-      {"HELLO", &Session::hello},
-      {"AUTH", &Session::auth},
-      {"QUIT", &Session::quit},
-      {"RESET", &Session::reset},
-      {"SELECT", &Session::select},
-      {"CLIENT", &Session::client},
-      {"COMMAND", &Session::command},
-      {"CONFIG", &Session::config},
-      {"INFO", &Session::info},
-      {"ROLE", &Session::role},
-      {"WAIT", &Session::wait},
-      {"SENTINEL", &Session::sentinel},
-      {"MULTI", &Session::multi},
-      {"EXEC", &Session::exec},
-      {"DISCARD", &Session::discard},
-      {"WATCH", &Session::watch},
-      {"UNWATCH", &Session::unwatch},
-      {"SCRIPT", &Session::script},
-      {"SUBSCRIBE", &Session::subscribe},
-      {"PSUBSCRIBE", &Session::subscribe},
-      {"UNSUBSCRIBE", &Session::unsubscribe},
-      {"PUNSUBSCRIBE", &Session::unsubscribe},
-      {"PUBSUB", &Session::pubsub},
-      {"FLUSHDB", &Session::flush},
-      {"FLUSHALL", &Session::flush},
+      {"HELLO", {-1, &Session::hello}},
+      {"AUTH", {-2, &Session::auth}},
+      {"QUIT", {-1, &Session::quit}},
+      {"RESET", {1, &Session::reset}},
+      {"MULTI", {1, &Session::multi}},
+      {"EXEC", {1, &Session::exec}},
+      {"DISCARD", {1, &Session::discard}},
+      {"WATCH", {-2, &Session::watch}},
+      {"SUBSCRIBE", {-2, &Session::subscribe}},
+      {"PSUBSCRIBE", {-2, &Session::subscribe}},
+      {"UNSUBSCRIBE", {-1, &Session::unsubscribe}},
+      {"PUNSUBSCRIBE", {-1, &Session::unsubscribe}},
+      {"FLUSHDB", {-1, &Session::flush, flush_now}},
+      {"FLUSHALL", {-1, &Session::flush, flush_now}},
+      {"WAIT",
+       {3, &Session::wait,
+        [](Session&, Args args, Buffer) { return check_wait(args).value_or(Reply{std::int64_t{0}}); }}},
+      {"SELECT",
+       {2, nullptr, [](Session&, Args args, Buffer buffer) { return select_database(buffer, args); }}},
+      {"UNWATCH", {1, nullptr, [](Session& self, Args, Buffer) { return self.watched_.clear(), ok(); }}},
+      {"CLIENT", {-2, nullptr, [](Session& self, Args args, Buffer) { return self.options_.client(args); }}},
+      {"SCRIPT",
+       {-2, nullptr, [](Session& self, Args args, Buffer) { return self.interpreter_.script(args); }}},
+      {"COMMAND",
+       {-1, nullptr,
+        [](Session&, Args args, Buffer) { return command_reply(args, command_names().size()); }}},
+      {"CONFIG", {-2, nullptr, [](Session&, Args args, Buffer) { return config_reply(args); }}},
+      {"ROLE",
+       {1, nullptr,
+        [](Session& self, Args, Buffer) { return role_reply(self.context_.shared.sentinel.is_healthy()); }}},
+      {"INFO",
+       {-1, nullptr,
+        [](Session& self, Args, Buffer) {
+          const auto& shared = self.context_.shared;
+          return info_reply(shared.sessions, shared.blocked_queues.commands, shared.sentinel.is_healthy());
+        }}},
+      {"SENTINEL",
+       {-2, nullptr,
+        [](Session& self, Args args, Buffer) {
+          return self.context_.shared.sentinel.reply(args, self.context_.server);
+        }}},
+      {"PUBSUB",
+       {-2, nullptr,
+        [](Session& self, Args args, Buffer) {
+          return self.context_.shared.subscribers.pubsub(args, self.privileges_);
+        }}},
   };
   return all;
 }
@@ -67,20 +108,20 @@ std::vector<std::string> Session::command_names() {
 
 Session::Session(Context context)
     : context_(std::move(context)),
-      id_(++context_.shared.last_client_id),
+      options_{++context_.shared.last_client_id},
       interpreter_(context_.shared.scripts, context_.shared.subscribers, context_.shared.cpu_clock,
                    context_.shared.script_limits),
       subscriptions_(
           context_.shared,
-          {.id = id_,
-           .send = [this](const Reply& reply) { context_.send(reply, protocol_); },
+          {.id = options_.id,
+           .send = [this](const Reply& reply) { context_.send(reply, options_.protocol); },
            .may_see = [this](const std::string& names) { return context_.may_see(identity_, names); },
            .disconnect =
                [this](const Reply& error) {
                  const auto self = shared_from_this();
                  is_over_ = true;
                  // The client would take it for the reply to a command that may be applied.
-                 if (!done_) context_.send(error, protocol_);
+                 if (!done_) context_.send(error, options_.protocol);
                  context_.disconnect();
                }}) {
   ++context_.shared.sessions;
@@ -113,7 +154,7 @@ void Session::authenticate(const std::string& key, std::function<void()> then) {
                                : failure_of(lock::Reply(refused)));
     }
     self->identity_ = caller;
-    if (std::exchange(self->access_key_, key) != key) self->open_driver();
+    if (std::exchange(self->options_.access_key, key) != key) self->open_driver();
     then();
   };
   context_.authorize(identity.value(), key.empty() ? lock::Need::nothing : lock::Need::identity, on_decided);
@@ -123,13 +164,16 @@ void Session::open_driver() {
   client::Config config;
   config.endpoints = {"this server"};
   config.session_ttl = kSessionTtl;
-  config.who = (name_.empty() ? "" : name_ + " at ") + context_.remote + " by Redis";
+  driver_name_ = options_.name;
+  config.who = (driver_name_.empty() ? "" : driver_name_ + " at ") + context_.remote + " by Redis";
   config.seed = context_.shared.loop.random_seed();
   cache_ = {};
   driver_ = context_.open_driver(std::move(config), identity_);
 }
 
 std::shared_ptr<CommandCalls> Session::start_calls() {
+  // The name is displayed with the client's holds, unless its cluster session was opened earlier.
+  if (driver_name_ != options_.name && !driver_->session() && !blocked_) open_driver();
   calls_ = std::make_shared<CommandCalls>(context_.shared.loop, *driver_, [this] {
     has_hung_up_ = has_hung_up_ || !context_.is_connected();
     return !has_hung_up_;
@@ -149,11 +193,6 @@ void Session::stop_command() {
   if (execution_) std::exchange(execution_, {})->abandon();
   blocked_.reset();
   subscriptions_.clear();
-}
-
-// The name is displayed with the client's holds, unless its cluster session was opened earlier.
-void Session::set_name(const std::string& name) {
-  if (std::exchange(name_, name) != name && !driver_->session()) open_driver();
 }
 
 void Session::end() {
@@ -183,19 +222,13 @@ void Session::respond(const Reply& reply) {
   if (reply.is_failure()) ++counters.errors;
   if (reply.is_failure() && calls_ && calls_->is_expired())
     ++(has_hung_up_ ? counters.cancelled : counters.timeouts);
-  if (are_replies_on_ && replies_to_skip_ == 0) context_.send(reply, protocol_);
+  if (options_.are_replies_on && options_.replies_to_skip == 0) context_.send(reply, options_.protocol);
   finish_command();
-}
-
-std::function<void(const Reply&)> Session::responder() {
-  return [weak = weak_from_this()](const Reply& reply) {
-    if (const auto self = weak.lock()) self->respond(reply);
-  };
 }
 
 void Session::finish_command() {
   if (calls_) std::exchange(calls_, {})->abandon();
-  if (replies_to_skip_ > 0) --replies_to_skip_;
+  if (options_.replies_to_skip > 0) --options_.replies_to_skip;
   if (const auto done = std::exchange(done_, {})) done();
 }
 
@@ -240,23 +273,41 @@ void Session::refuse(const std::string& name, const Reply& error) {
 
 void Session::route(const std::string& name, Arguments args) {
   interpreter_.set_account(privileges_.account(), privileges_.allow(lock::Right::administer, "*"));
-  const auto handler = handlers().find(name);
-  const bool has_handler = handler != handlers().end();
-  const bool is_never_queued = name == "EXEC" || name == "DISCARD" || name == "MULTI" || name == "WATCH" ||
-                               name == "QUIT" || name == "RESET";
-  if (has_handler && (!multi_ || is_never_queued)) return (this->*handler->second)(args);
-  const auto invalid = has_handler                ? error("Command not allowed inside a transaction")
-                       : Interpreter::knows(name) ? interpreter_.check(args)
-                                                  : unknown_command(args);
-  if (invalid) {
-    if (multi_) multi_->abort();
-    return respond(*invalid);
+  const auto found = handlers().find(name);
+  const Handler* handler = found == handlers().end() ? nullptr : &found->second;
+  if (!handler) {
+    const auto invalid = Interpreter::knows(name) ? Interpreter::check(args) : unknown_command(args);
+    if (invalid) return refuse(name, *invalid);
+  } else if (handler->arity < 0 ? std::ssize(args) < -handler->arity : std::ssize(args) != handler->arity) {
+    if (name != "EXEC") return refuse(name, wrong_arity(name));
+    return refuse(
+        name,
+        {Failure{
+            "EXECABORT Transaction discarded because of: wrong number of arguments for 'exec' command"}});
   }
-  multi_ ? respond(multi_->add(std::move(args))) : run_now(std::move(args));
+  const bool ends_anything = name == "QUIT" || name == "RESET";
+  if (options_.protocol == 2 && !subscriptions_.empty() && !ends_anything && !name.ends_with("SUBSCRIBE")) {
+    if (name == "PING") return respond({Array{{{"pong"}, {args.size() > 1 ? args[1] : ""}}}});
+    return respond(
+        error("Can't execute '" + to_lower(name) +
+              "': only (P|S)SUBSCRIBE / (P|S)UNSUBSCRIBE / PING / QUIT / RESET are allowed in this context"));
+  }
+  if (multi_ && !ends_anything && name != "EXEC" && name != "DISCARD" && name != "MULTI" && name != "WATCH") {
+    if (handler && !handler->reply) return refuse(name, error("Command not allowed inside a transaction"));
+    return respond(multi_->add(std::move(args)));
+  }
+  if (!handler) return run_now(std::move(args));
+  if (handler->run) return (this->*handler->run)(args);
+  TransactionBuffer buffer(options_.database_prefix);
+  const auto reply = handler->reply(*this, args, buffer);
+  options_.database_prefix = buffer.database_prefix();
+  respond(reply);
 }
 
 Execution::Request Session::request_for(Arguments args) {
-  Execution::Request request{.keys = Interpreter::keys_needed(args), .database_prefix = database_prefix_};
+  Execution::Request request{.keys = Interpreter::keys_needed(args),
+                             .database_prefix = options_.database_prefix};
+  for (auto& key : request.keys) key.insert(0, request.database_prefix);
   request.run = [this, args = std::move(args)](TransactionBuffer& buffer, const Timing& timing) {
     return interpreter_.run(buffer, args, timing);
   };
@@ -272,96 +323,56 @@ void Session::execute(Execution::Request request, Execution::Done done) {
 
 void Session::run_now(Arguments args) {
   const auto name = to_upper(args.front());
-  if (protocol_ == 2 && !subscriptions_.empty()) {
-    if (name == "PING") return respond({Array{{{"pong"}, {args.size() > 1 ? args[1] : ""}}}});
-    return respond(
-        error("Can't execute '" + args.front() +
-              "': only (P|S)SUBSCRIBE / (P|S)UNSUBSCRIBE / PING / QUIT / RESET are allowed in this context"));
-  }
-  if (const auto* command = find_command(name); command && command->timeout_at != 0) {
-    constexpr double kSecondsMax = 1e9;
-    const auto at = command->timeout_at;
-    const auto seconds = number_of(at < 0 ? args.back() : args[static_cast<std::size_t>(at)]);
-    if (!seconds || *seconds > kSecondsMax) return respond(error("timeout is not a float or out of range"));
-    if (*seconds < 0) return respond(error("timeout is negative"));
-    return run_blocking(args,
-                        std::chrono::milliseconds(static_cast<std::int64_t>(std::ceil(*seconds * 1'000))));
+  const auto* command = find_command(name);
+  if (const auto timeout = command && command->timeout_at != 0 ? timeout_of(*command, args) : std::nullopt) {
+    return execute(request_for(args), [this, args, timeout](const Reply& reply) {
+      found_nothing(reply) && !has_hung_up_ ? block(args, *timeout, reply) : respond(reply);
+    });
   }
   const bool takes_lock = sets_if_absent(name, args);
   auto request = request_for(std::move(args));
-  if (!takes_lock) return execute(std::move(request), responder());
-  if (last_lock_was_free_) request.assumed_absent = request.keys.front();
-  execute(std::move(request), [weak = weak_from_this()](const Reply& reply) {
-    const auto self = weak.lock();
-    if (!self) return;
-    self->last_lock_was_free_ = reply != Reply{Nil{}} && reply != Reply{std::int64_t{0}};
-    self->respond(reply);
+  if (takes_lock && last_lock_was_free_) request.assumed_absent = request.keys.front();
+  execute(std::move(request), [this, takes_lock](const Reply& reply) {
+    if (takes_lock) last_lock_was_free_ = reply != Reply{Nil{}} && reply != Reply{std::int64_t{0}};
+    respond(reply);
   });
 }
 
-void Session::run_blocking(const Arguments& args, std::chrono::milliseconds timeout) {
-  execute(request_for(args), [weak = weak_from_this(), args, timeout](const Reply& reply) {
-    if (const auto self = weak.lock()) self->on_blocking_result(args, timeout, reply);
-  });
-}
-
-void Session::on_blocking_result(const Arguments& args, std::chrono::milliseconds timeout,
-                                 const Reply& reply) {
-  const bool found_nothing = reply == Reply{Nil{}} || reply == Reply{NilArray{}};
-  // The copy keeps the command alive if it times out during this call.
-  // A key that was given another type meanwhile does not end the wait.
-  if (const auto blocked = blocked_; blocked && (found_nothing || reply == wrong_type()))
-    return blocked->found_nothing();
-  const auto weak = weak_from_this();
-  const auto unblock = [weak](const Reply& result) {
-    const auto self = weak.lock();
-    if (!self) return;
-    self->blocked_.reset();
-    self->respond(result);
+void Session::block(const Arguments& args, std::chrono::milliseconds timeout, const Reply& on_timeout) {
+  const auto unblock = [this](const Reply& reply) {
+    // The reply and this callback may belong to the blocked command.
+    const auto blocked = std::exchange(blocked_, {});
+    respond(reply);
   };
-  if (!found_nothing || has_hung_up_) return unblock(reply);
-  const auto retry = [weak, args, timeout] {
-    if (const auto self = weak.lock()) self->run_blocking(args, timeout);
+  auto request = request_for(args);
+  request.run = [args](TransactionBuffer& buffer, const Timing& timing) {
+    return retry_blocked(buffer, args, timing);
+  };
+  const auto retry = [this, request, unblock] {
+    execute(request, [this, unblock](const Reply& reply) {
+      found_nothing(reply) ? std::shared_ptr(blocked_)->found_nothing() : unblock(reply);
+    });
   };
   blocked_ = std::make_shared<BlockedCommand>(
       context_.shared.loop, *driver_, context_.shared.blocked_queues,
       timeout.count() == 0 ? std::nullopt : std::optional(timeout),
-      BlockedCommand::Callbacks{retry, [unblock, reply] { unblock(reply); },
+      BlockedCommand::Callbacks{retry, [unblock, on_timeout] { unblock(on_timeout); },
                                 [unblock](const client::Outcome& outcome) { unblock(failure_of(outcome)); }});
-  auto keys = Interpreter::keys_needed(args);
-  for (auto& key : keys) key.insert(0, database_prefix_);
-  blocked_->begin(keys);
+  blocked_->begin(request.keys);
 }
 
 void Session::hello(const Arguments& args) {
-  int protocol = protocol_;
-  std::string key = access_key_, name = name_;
-  if (args.size() > 1) {
-    if (args[1] != "2" && args[1] != "3") return respond({Failure{"NOPROTO unsupported protocol version"}});
-    protocol = args[1] == "2" ? 2 : 3;
-  }
-  for (std::size_t i = 2; i < args.size(); ++i) {
-    const auto option = to_upper(args[i]);
-    if (option == "AUTH" && i + 2 < args.size()) {
-      key = args[i + 2];
-      i += 2;
-    } else if (option == "SETNAME" && i + 1 < args.size()) {
-      name = args[++i];
-    } else {
-      return respond(error("Syntax error in HELLO option '" + args[i] + "'"));
-    }
-  }
-  authenticate(key, [this, protocol, name] {
-    protocol_ = protocol;
-    set_name(name);
-    respond(hello_reply(protocol));
+  auto chosen = options_;
+  if (const auto invalid = chosen.hello(args)) return respond(*invalid);
+  authenticate(chosen.access_key, [this, chosen] {
+    options_ = chosen;
+    respond(hello_reply(chosen.protocol));
   });
 }
 
 // The password is an access key. It identifies the account, so a user name is ignored.
 void Session::auth(const Arguments& args) {
-  if (args.size() != 2 && args.size() != 3)
-    return respond(error("wrong number of arguments for 'auth' command"));
+  if (args.size() > 3) return respond(syntax_error());
   authenticate(args.back(), [this] { respond(ok()); });
 }
 
@@ -373,51 +384,14 @@ void Session::quit(const Arguments&) {
 void Session::reset(const Arguments&) {
   multi_.reset();
   watched_.clear();
-  protocol_ = 2;
-  are_replies_on_ = true;
-  database_prefix_.clear();
-  cache_ = {};
+  options_ = {.id = options_.id, .access_key = options_.access_key};
   subscriptions_.clear();
-  name_.clear();
   authenticate({}, [this] { respond({Status{"RESET"}}); });
 }
 
-void Session::select(const Arguments& args) {
-  const auto number = args.size() == 2 ? integer_of(args[1]) : std::nullopt;
-  if (!number || *number < 0 || *number >= kDatabases)
-    return respond(
-        error("DB index is out of range: the databases are 0 to " + std::to_string(kDatabases - 1)));
-  database_prefix_ = prefix_of_database(static_cast<int>(*number));
-  cache_ = {};
-  respond(ok());
-}
-
-void Session::client(const Arguments& args) {
-  const auto subcommand = subcommand_of(args);
-  if (subcommand == "SETNAME" && args.size() == 3) {
-    set_name(args[2]);
-    return respond(ok());
-  }
-  if (subcommand == "REPLY" && args.size() == 3) {
-    const auto mode = to_upper(args[2]);
-    if (mode != "ON" && mode != "OFF" && mode != "SKIP") return respond(syntax_error());
-    if (mode != "SKIP") are_replies_on_ = mode == "ON";
-    replies_to_skip_ = mode == "SKIP" ? 2 : 0;
-    return respond(ok());
-  }
-  if (subcommand == "GETNAME") return respond(name_.empty() ? Reply{Nil{}} : Reply{name_});
-  if (subcommand == "ID") return respond({id_});
-  if (subcommand == "SETINFO" || subcommand == "NO-EVICT" || subcommand == "NO-TOUCH") return respond(ok());
-  respond(unknown_subcommand(args));
-}
-
-void Session::info(const Arguments&) {
-  const auto& shared = context_.shared;
-  respond(info_reply(shared.sessions, shared.blocked_queues.commands, shared.sentinel.is_healthy()));
-}
-
 // Every acknowledged write is on the disks of a majority, so at least this many other servers have it.
-void Session::wait(const Arguments&) {
+void Session::wait(const Arguments& args) {
+  if (const auto invalid = check_wait(args)) return respond(*invalid);
   start_calls()->begin(lock::Query(lock::GetHealth{}), [this](const client::Finished& finished) {
     const auto* health = reply_as<lock::Health>(finished);
     respond(health ? Reply{std::int64_t{std::ssize(health->members) / 2}} : failure_of(finished.outcome));
@@ -430,37 +404,47 @@ void Session::multi(const Arguments&) {
   respond(ok());
 }
 
-void Session::discard(const Arguments& args) {
+void Session::discard(const Arguments&) {
   if (!std::exchange(multi_, {})) return respond(error("DISCARD without MULTI"));
-  unwatch(args);
+  watched_.clear();
+  respond(ok());
 }
 
 void Session::exec(const Arguments&) {
   if (!multi_) return respond(error("EXEC without MULTI"));
   auto commands = std::exchange(multi_, {}).value().take();
-  Execution::Request request{.database_prefix = database_prefix_, .watched = std::exchange(watched_, {})};
+  Execution::Request request{.database_prefix = options_.database_prefix,
+                             .watched = std::exchange(watched_, {})};
   if (!commands) return respond({Failure{"EXECABORT Transaction discarded because of previous errors."}});
+  // This buffer only follows the SELECT commands.
+  TransactionBuffer selection(request.database_prefix);
   for (const auto& args : *commands) {
-    for (auto& key : Interpreter::keys_needed(args)) request.keys.push_back(std::move(key));
+    if (to_upper(args.front()) == "SELECT") select_database(selection, args);
+    for (const auto& key : Interpreter::keys_needed(args))
+      request.keys.push_back(selection.database_prefix() + key);
   }
   request.run = [this, commands = std::move(*commands)](TransactionBuffer& buffer, const Timing& timing) {
     Array replies;
     ReplySize size;
     for (const auto& args : commands) {
-      replies.items.push_back(interpreter_.run(buffer, args, timing));
+      const auto handler = handlers().find(to_upper(args.front()));
+      replies.items.push_back(handler == handlers().end() ? interpreter_.run(buffer, args, timing)
+                                                          : handler->second.reply(*this, args, buffer));
       size.add(bytes_in(replies.items.back()));
     }
     return Reply{std::move(replies)};
   };
-  execute(std::move(request), responder());
+  execute(std::move(request), [this, selected = selection.database_prefix()](const Reply& reply) {
+    if (base::holds_alternative<Array>(reply.value)) options_.database_prefix = selected;
+    respond(reply);
+  });
 }
 
 void Session::watch(const Arguments& args) {
   if (multi_) return respond(error("WATCH inside MULTI is not allowed"));
-  if (args.size() < 2) return respond(error("wrong number of arguments for 'watch' command"));
   if (args.size() > lock::kTransactionPartsMax) return respond(transaction_too_large());
   Arguments keys(args.begin() + 1, args.end());
-  for (auto& key : keys) key.insert(0, database_prefix_);
+  for (auto& key : keys) key.insert(0, options_.database_prefix);
   read_keys(start_calls(), keys, true, [this](const KeysRead& read) {
     if (read.failure) return respond(*read.failure);
     for (const auto& [name, key] : read.keys) watched_.emplace(name, key.condition);
@@ -468,13 +452,7 @@ void Session::watch(const Arguments& args) {
   });
 }
 
-void Session::unwatch(const Arguments&) {
-  watched_.clear();
-  respond(ok());
-}
-
 void Session::subscribe(const Arguments& args) {
-  if (args.size() < 2) return respond(error("wrong number of arguments for 'subscribe' command"));
   subscriptions_.subscribe(args, start_calls(), [this](const std::optional<Reply>& failure) {
     failure ? respond(*failure) : finish_command();
   });
@@ -486,11 +464,12 @@ void Session::unsubscribe(const Arguments& args) {
 }
 
 void Session::flush(const Arguments& args) {
+  if (const auto invalid = check_flush(args)) return respond(*invalid);
   cache_ = {};
   const bool erases_all = to_upper(args.front()) == "FLUSHALL";
   erase_ranges(start_calls(),
-               erases_all ? std::vector{lock::KeyRange{}} : ranges_of_database(database_prefix_),
-               responder());
+               erases_all ? std::vector{lock::KeyRange{}} : ranges_of_database(options_.database_prefix),
+               [this](const Reply& reply) { respond(reply); });
 }
 
 }  // namespace redis

@@ -13,6 +13,7 @@
 #include "core/api/privileges.hpp"
 #include "core/client/driver.hpp"
 #include "core/redis/blocked_command.hpp"
+#include "core/redis/client_options.hpp"
 #include "core/redis/execution.hpp"
 #include "core/redis/interpreter.hpp"
 #include "core/redis/multi_queue.hpp"
@@ -70,13 +71,18 @@ class Session : public std::enable_shared_from_this<Session> {
   void abandon();
 
  private:
-  using Handler = void (Session::*)(const Arguments&);
-  // Returns the commands that the Interpreter does not run.
+  // A command that the Interpreter does not run.
+  struct Handler {
+    int arity;  // as in Command
+    // Finishes the command, possibly later. If it is null, `reply` does.
+    void (Session::*run)(const Arguments&) = nullptr;
+    // Returns the reply at once. It may be called again, also within a transaction. If it is null, MULTI
+    // cannot queue the command.
+    Reply (*reply)(Session&, const Arguments&, TransactionBuffer&) = nullptr;
+  };
   static const std::map<std::string, Handler>& handlers();
 
   void respond(const Reply& reply);
-  // Returns a callback that responds if this session still exists.
-  std::function<void(const Reply&)> responder();
   void finish_command();
   // Responds with the error, and aborts the transaction if there is one.
   void refuse(const std::string& name, const Reply& error);
@@ -88,59 +94,41 @@ class Session : public std::enable_shared_from_this<Session> {
   // Starts the deadline of the current command.
   std::shared_ptr<CommandCalls> start_calls();
   void stop_command();
-  void set_name(const std::string& name);
 
   Execution::Request request_for(Arguments args);
   void execute(Execution::Request request, Execution::Done done);
   void run_now(Arguments args);
-  // Runs at the start, and again whenever one of the command's keys may have changed.
-  void run_blocking(const Arguments& args, std::chrono::milliseconds timeout);
-  void on_blocking_result(const Arguments& args, std::chrono::milliseconds timeout, const Reply& reply);
+  void block(const Arguments& args, std::chrono::milliseconds timeout, const Reply& on_timeout);
 
   void hello(const Arguments& args);
   void auth(const Arguments& args);
   void quit(const Arguments& args);
   void reset(const Arguments& args);
-  void select(const Arguments& args);
-  void client(const Arguments& args);
-  void command(const Arguments& args) { respond(command_reply(args, command_names().size())); }
-  void config(const Arguments& args) { respond(config_reply(args)); }
-  void info(const Arguments& args);
-  void role(const Arguments&) { respond(role_reply(context_.shared.sentinel.is_healthy())); }
   void wait(const Arguments& args);
-  void sentinel(const Arguments& args) { respond(context_.shared.sentinel.reply(args, context_.server)); }
   void multi(const Arguments& args);
   void exec(const Arguments& args);
   void discard(const Arguments& args);
   void watch(const Arguments& args);
-  void unwatch(const Arguments& args);
-  void script(const Arguments& args) { respond(interpreter_.script(args)); }
   void subscribe(const Arguments& args);
   void unsubscribe(const Arguments& args);
-  void pubsub(const Arguments& args) { respond(context_.shared.subscribers.pubsub(args, privileges_)); }
   void flush(const Arguments& args);
 
   Context context_;
-  std::int64_t id_;
+  ClientOptions options_;
   Interpreter interpreter_;
   std::unique_ptr<client::Driver> driver_;
+  std::string driver_name_;  // the client's name when the driver was opened
   std::shared_ptr<CommandCalls> calls_;
   Subscriptions subscriptions_;
   std::shared_ptr<Execution> execution_;
   std::shared_ptr<BlockedCommand> blocked_;
   WriteCache cache_;
   std::function<void()> done_;
-  std::string name_;
   lock::Identity identity_;
-  lock::Privileges privileges_;  // as of the current command
-  std::string access_key_;
-  std::string database_prefix_;
+  lock::Privileges privileges_;                   // as of the current command
   std::map<std::string, lock::KeyRead> watched_;  // by full key name
   std::optional<MultiQueue> multi_;
   bool last_lock_was_free_ = true;  // the next SET NX then assumes that its key is absent
-  bool are_replies_on_ = true;
-  int replies_to_skip_ = 0;  // counts the current command too
-  int protocol_ = 2;
   bool has_hung_up_ = false;
   bool is_over_ = false;
 };

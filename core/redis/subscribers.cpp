@@ -132,12 +132,13 @@ Reply SubscriberCounts::pubsub(const Arguments& args, const lock::Privileges& ca
     }
     return {std::move(counts)};
   }
-  if (subcommand == "NUMPAT" && args.size() == 2)
-    return {std::int64_t{std::distance(first_pattern(), topics_.end())}};
-  if (subcommand != "CHANNELS" || args.size() > 3) {
-    return error(
-        "unknown subcommand or wrong number of arguments for 'pubsub'; use CHANNELS, NUMSUB or NUMPAT");
+  if (subcommand == "NUMPAT") {
+    const std::int64_t patterns = std::distance(first_pattern(), topics_.end());
+    return args.size() == 2 ? Reply{patterns} : wrong_arity("pubsub|numpat");
   }
+  if (subcommand != "CHANNELS") return unknown_subcommand(args);
+  if (args.size() > 3)
+    return error("unknown subcommand or wrong number of arguments for '" + args[1] + "'. Try PUBSUB HELP.");
   const auto pattern = args.size() > 2 ? args[2] : "*";
   if (auto invalid = check_pattern(pattern)) return *invalid;
   std::vector<std::string> channels;

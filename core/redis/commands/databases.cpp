@@ -1,11 +1,18 @@
 #include "core/redis/commands/databases.hpp"
 
-#include "core/redis/protocol/resp.hpp"
+#include "core/redis/commands/commands.hpp"
 
 namespace redis {
 
 std::string prefix_of_database(int number) {
   return number == 0 ? std::string() : std::string(kDatabasePrefix) + std::to_string(number) + "/";
+}
+
+base::Variant<std::string, Reply> parse_database(const std::string& number) {
+  const auto database = integer_of(number);
+  if (!database) return not_an_integer();
+  if (*database < 0 || *database >= kDatabases) return error("DB index is out of range");
+  return prefix_of_database(static_cast<int>(*database));
 }
 
 DatabaseKey split_database(std::string_view name) {

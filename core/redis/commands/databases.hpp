@@ -4,6 +4,8 @@
 #include <string>
 #include <string_view>
 
+#include "core/redis/protocol/resp.hpp"
+
 namespace redis {
 
 inline constexpr int kDatabases = 16;
@@ -12,6 +14,9 @@ inline constexpr std::string_view kDatabasePrefix = "__db__/";
 
 // Returns an empty prefix for database 0.
 std::string prefix_of_database(int number);
+
+// Returns the prefix of the database that an argument names, or Redis's error.
+base::Variant<std::string, Reply> parse_database(const std::string& number);
 
 struct DatabaseKey {
   int database = 0;

@@ -103,34 +103,34 @@ Reply key_token(TransactionBuffer& keys, const Arguments& args, const Timing&) {
   if (args.size() > 3) return syntax_error();
   const auto& key = keys.read_with_metadata(args[1]);
   if (!key.value || (args.size() == 3 && *key.value != Value(args[2]))) return {Nil{}};
-  if (!key.created) return {PendingToken{args[1]}};
+  if (!key.created) return {PendingToken{keys.database_prefix() + args[1]}};
   return {static_cast<std::int64_t>(key.created.value)};
 }
 
-// A transaction buffer holds the keys of one database.
 Reply key_copy(TransactionBuffer& keys, const Arguments& args, const Timing&) {
-  bool replaces = false, is_other_database = false;
+  bool replaces = false;
+  const auto source = keys.database_prefix();
+  auto destination = source;
   for (std::size_t i = 3; i < args.size(); ++i) {
     const auto option = to_upper(args[i]);
     if (option == "REPLACE") {
       replaces = true;
     } else if (option == "DB" && i + 1 < args.size()) {
-      const auto number = integer_of(args[++i]);
-      if (!number) return not_an_integer();
-      if (!std::in_range<std::int32_t>(*number))
-        return error("value is out of range, value must between -2147483648 and 2147483647");
-      if (*number < 0 || *number >= kDatabases) return error("DB index is out of range");
-      is_other_database = prefix_of_database(static_cast<int>(*number)) != keys.database_prefix();
+      const auto database = parse_database(args[++i]);
+      if (const auto* invalid = base::get_if<Reply>(&database)) return *invalid;
+      destination = base::get<std::string>(database);
     } else {
       return syntax_error();
     }
   }
-  if (is_other_database) return error("copying to another database is not supported");
-  if (args[1] == args[2]) return error("source and destination objects are the same");
+  if (args[1] == args[2] && source == destination)
+    return error("source and destination objects are the same");
   const auto& from = keys.read_with_metadata(args[1]);
-  if (!from.value || (!replaces && keys.read(args[2]).value)) return {std::int64_t{0}};
-  replace_key(keys, args[2], *from.value, "copy_to", from.left);
-  return {std::int64_t{1}};
+  keys.select(destination);
+  const bool copies = from.value && (replaces || !keys.read(args[2]).value);
+  if (copies) replace_key(keys, args[2], *from.value, "copy_to", from.left);
+  keys.select(source);
+  return {std::int64_t{copies}};
 }
 
 constexpr Command kExpiryCommands[] = {

@@ -45,7 +45,11 @@ void TransactionBuffer::assume(const std::string& key, std::optional<Value> valu
 }
 
 TransactionBuffer::Key& TransactionBuffer::at(const std::string& key) {
-  const auto found = keys_.find(key);
+  if (database_prefix_.empty() && key.starts_with(kDatabasePrefix)) {
+    throw LimitExceeded{error("the key prefix " + std::string(kDatabasePrefix) +
+                              " is reserved for other databases; use SELECT")};
+  }
+  const auto found = keys_.find(database_prefix_ + key);
   if (found == keys_.end()) throw Missing{key};
   return found->second;
 }
@@ -61,16 +65,18 @@ const TransactionBuffer::Key& TransactionBuffer::read_with_metadata(const std::s
 }
 
 std::vector<std::string> TransactionBuffer::keys_with_prefix(const std::string& prefix) const {
-  const auto listing = listings_.find(prefix);
+  const auto full = database_prefix_ + prefix;
+  const auto listing = listings_.find(full);
   if (listing == listings_.end()) throw Missing{prefix, true};
-  std::set<std::string> names;
-  for (const auto& name : listing->second.names) {
-    const bool is_other = database_prefix_.empty() && name.starts_with(kDatabasePrefix);
-    if (!is_other && !channel_of(name)) names.insert(names.end(), name);
+  std::set<std::string> all(listing->second.names.begin(), listing->second.names.end());
+  for (auto key = keys_.lower_bound(full); key != keys_.end() && key->first.starts_with(full); ++key)
+    key->second.value ? void(all.insert(key->first)) : void(all.erase(key->first));
+  std::vector<std::string> names;
+  for (const auto& name : all) {
+    if (!database_prefix_.empty() || (!name.starts_with(kDatabasePrefix) && !channel_of(name)))
+      names.push_back(name.substr(database_prefix_.size()));
   }
-  for (auto key = keys_.lower_bound(prefix); key != keys_.end() && key->first.starts_with(prefix); ++key)
-    key->second.value ? void(names.insert(key->first)) : void(names.erase(key->first));
-  return {names.begin(), names.end()};
+  return names;
 }
 
 void TransactionBuffer::publish(const std::string& channel, const std::string& message) {
@@ -142,23 +148,18 @@ std::vector<const std::pair<const std::string, TransactionBuffer::Key>*> Transac
 lock::Transaction TransactionBuffer::transaction() const {
   lock::Transaction transaction{.keys = expected_, .ranges = {}, .writes = {}};
   for (const auto& [prefix, listing] : listings_)
-    transaction.ranges.push_back(
-        {lock::beginning_with(database_prefix_ + prefix), listing.names.size(), listing.newest});
-  for (const auto& [name, key] : keys_) transaction.keys.push_back({database_prefix_ + name, key.revision});
+    transaction.ranges.push_back({lock::beginning_with(prefix), listing.names.size(), listing.newest});
+  for (const auto& [name, key] : keys_) transaction.keys.push_back({name, key.revision});
   auto& writes = transaction.writes;
   for (const auto* changed : changed_keys()) {
     const auto& [name, key] = *changed;
     if (!key.value) {
-      writes.emplace_back(lock::EraseKey{database_prefix_ + name, join_events(key.events)});
+      writes.emplace_back(lock::EraseKey{name, join_events(key.events)});
       continue;
     }
     const auto ttl = key.left ? std::optional(std::min(*key.left, lock::kKeyTtlMax)) : std::nullopt;
-    writes.emplace_back(lock::PutKey{database_prefix_ + name,
-                                     base::Bytes(encode(*key.value)),
-                                     ttl,
-                                     {},
-                                     key.keeps_expiry,
-                                     join_events(key.events)});
+    writes.emplace_back(lock::PutKey{
+        name, base::Bytes(encode(*key.value)), ttl, {}, key.keeps_expiry, join_events(key.events)});
   }
   const std::ptrdiff_t last = is_last_key_put() ? 1 : 0;
   for (std::size_t number = 0; number < messages_.size(); ++number) {

@@ -50,10 +50,12 @@ class TransactionBuffer {
     bool keeps_expiry = true;
   };
 
-  // Callers name keys without `database_prefix`.
+  // Commands name keys without the prefix of the selected database. load(), assume(), forget() and the
+  // functions for the commit use full names.
   explicit TransactionBuffer(std::string database_prefix = {})
       : database_prefix_(std::move(database_prefix)) {}
   const std::string& database_prefix() const { return database_prefix_; }
+  void select(std::string database_prefix) { database_prefix_ = std::move(database_prefix); }
 
   void load(const std::string& key, const lock::KeyView* view);
   // The keys that have some prefix.
@@ -64,7 +66,7 @@ class TransactionBuffer {
   void load(const std::string& prefix, Listing listing) { listings_[prefix] = std::move(listing); }
   // Assumes what this client wrote last, or that the key is absent. `left` and `created` are unknown.
   void assume(const std::string& key, std::optional<Value> value, lock::Revision revision);
-  bool has(const std::string& key) const { return keys_.contains(key); }
+  bool has(const std::string& key) const { return keys_.contains(database_prefix_ + key); }
   void forget(const std::string& key) { keys_.erase(key); }
   void clear() {
     restore({});

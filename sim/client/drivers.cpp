@@ -91,6 +91,8 @@ struct Drivers::Pinned : DriverState {
       machine.world.above.try_emplace(*session);
     for (const auto& finished : effects.finished) {
       const bool has_reply = base::holds_alternative<lock::Reply>(finished.outcome);
+      // A server reports its health without the cluster, so that is no progress.
+      if (base::get_if<lock::Health>(base::get_if<lock::Reply>(&finished.outcome))) continue;
       machine.count(has_reply ? "ops_done" : "ops_unknown");
       if (has_reply) machine.world.availability.answered(machine.now());
     }

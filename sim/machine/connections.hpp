@@ -46,4 +46,9 @@ class Links {
   virtual std::size_t break_all(Place end) = 0;
 };
 
+// Returns the host at which Redis clients reach the server.
+inline std::string redis_host_of(Place server) {
+  return "redis" + std::to_string(server + 1);
+}
+
 }  // namespace sim

@@ -121,6 +121,7 @@ class Server : host::Wakeups, host::Peers, host::Clients, host::Observer, host::
   void erased(host::GroupId group, host::NodeId replica) override {
     observer_.erased(place_, group, replica);
   }
+  std::string redis_address() const override { return redis_host_of(place_) + ":6379"; }
   void decided(const host::Decision& decision) override { observer_.decided(place_, decision); }
   std::size_t count() const override { return loops_.size(); }
   // This is so low that a group alternates between loops.

@@ -3,7 +3,9 @@
 #include <deque>
 
 #include "core/redis/commands/databases.hpp"
+#include "core/redis/monitor.hpp"
 #include "sim/workloads/redis/redis_user.hpp"
+#include "sim/workloads/redis/sentinel_client.hpp"
 
 namespace sim {
 namespace {
@@ -44,6 +46,7 @@ class RedisProcess {
       const bool is_slow = !agent.winding_down() && agent.random().chance(50'000);
       port_.cpu_clock.per_reading =
           std::chrono::microseconds(is_slow ? agent.random().between(200, 8'000) : 0);
+      is_working() ? sentinel_client_.step() : sentinel_client_.disconnect();
       if (agent.winding_down() && !probe_) probe_server();
       if (is_server_gone_) co_return agent.note("redis_ports_stopped");
       co_await agent.sleep(kPortPeriod);
@@ -60,6 +63,21 @@ class RedisProcess {
     if (!is_working()) feeder_.disconnect();
   }
 
+  redis::Monitor::Ports monitor_ports() {
+    const auto open_driver = [this](client::Config config) {
+      const auto& member = config.endpoints.front();
+      const auto server =
+          member == member_address_ ? port_.server : port_.agent.world().network.place_at(member);
+      return port_.agent.drivers().open(std::move(config), server);
+    };
+    return {open_driver, [this] {
+              port_.agent.note("redis_ports_unhealthy");
+              for (auto& user : users_) user.disconnect();
+              feeder_.disconnect();
+              sentinel_client_.disconnect();
+            }};
+  }
+
   // A port ends with its server, which may have been removed or lost for good.
   void probe_server() {
     probe_ = port_.agent.drivers().open({}, port_.server);
@@ -72,7 +90,10 @@ class RedisProcess {
 
   RedisPort port_;
   RedisUser feeder_;
+  SentinelClient sentinel_client_{port_};
   std::deque<RedisUser> users_;
+  std::string member_address_ = port_.agent.address_of(port_.server);
+  redis::Monitor monitor_{port_.shared, {port_.address, member_address_}, monitor_ports()};
   std::vector<Task> work_;
   Task feeding_;
   std::unique_ptr<client::Driver> probe_;

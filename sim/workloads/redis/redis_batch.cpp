@@ -112,8 +112,7 @@ Task inspect_server(RedisConnection& connection, RedisRequests requests) {
       "INFO|ROLE|TIME|DBSIZE|SCAN 0 MATCH redis/s/* COUNT 5|WAIT 1 0|COMMAND COUNT|"
       "CONFIG GET *|CONFIG SET notify-keyspace-events KEA|CLIENT GETNAME|CLIENT ID|CLIENT SETINFO lib-name x|"
       "CLIENT REPLY ON|HELLO 2 SETNAME worker|SCRIPT EXISTS %v|PUBSUB NUMSUB %c|PUBSUB CHANNELS news/*|"
-      "SENTINEL MASTERS|SENTINEL SENTINELS lockd|SENTINEL GET-MASTER-ADDR-BY-NAME lockd|SENTINEL REPLICAS "
-      "lockd");
+      "SENTINEL MASTERS|SENTINEL SENTINELS lockd|SENTINEL REPLICAS lockd");
   connection.start(command);
   co_await connection.finish();
   if (connection.has_result() && !connection.has_succeeded())

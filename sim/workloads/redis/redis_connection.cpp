@@ -52,7 +52,7 @@ void RedisConnection::open() {
   session_ = std::make_shared<redis::Session>(redis::Session::Context{
       .shared = port_.shared,
       .remote = name_,
-      .server = {port_.agent.address_of(port_.server), "6379"},
+      .server = port_.address,
       .identify = [this](const std::string&) { return port_.agent.identity(); },
       .open_driver = open_driver,
       .send =
@@ -78,6 +78,11 @@ void RedisConnection::close() {
 void RedisConnection::on_disconnected() {
   if (!subscriber_) fail("was disconnected without a subscription");
   port_.agent.note("redis_subscribers_disconnected");
+  cut();
+}
+
+void RedisConnection::cut() {
+  if (!is_open()) return;
   close();
   wait_for(Duration(0));
 }

@@ -24,6 +24,7 @@ struct RedisPort {
   Agent& agent;
   Place server;
   RedisRun& run;
+  redis::ServerAddress address{redis_host_of(server), "6379"};
   SimulatedCpuClock cpu_clock = {};
   redis::Shared shared{
       agent.loop(),
@@ -42,6 +43,8 @@ class RedisConnection {
 
   void open();
   void close();
+  // The port closes the connection.
+  void cut();
   bool is_open() const { return session_ != nullptr; }
   bool is_blocked() const { return session_ && session_->is_blocked(); }
   // Reports a violation.

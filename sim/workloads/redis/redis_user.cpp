@@ -46,7 +46,8 @@ Task RedisUser::work() {
 }
 
 void RedisUser::connect() {
-  if (connection_.is_open()) return;
+  // A load balancer sends no client to an unhealthy port.
+  if (connection_.is_open() || !port_.shared.sentinel.is_healthy()) return;
   connection_.open();
   has_timeout_ = random_.chance(500'000);
   if (random_.chance(300'000)) connection_.expect({"CLIENT", "SETNAME", "worker"}, observed::ok());

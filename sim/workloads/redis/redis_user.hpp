@@ -22,7 +22,7 @@ class RedisUser {
   // Ensures that a client that blocks without a timeout has an element to pop. If it already has one, it must
   // wake up without further help.
   Task feed(RedisUser& other);
-  void disconnect() { connection_.close(); }
+  void disconnect() { connection_.cut(); }
   // Requires that no other client is connected to the port.
   void check_that_port_is_idle();
 

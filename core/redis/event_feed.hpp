@@ -17,7 +17,7 @@ class EventFeed {
  public:
   using OpenDriver = std::function<std::unique_ptr<client::Driver>(client::Config)>;
 
-  EventFeed(client::EventLoop& loop, OpenDriver open_driver, SubscriberCounts& subscribers)
+  EventFeed(client::EventLoop& loop, OpenDriver open_driver, Subscribers& subscribers)
       : loop_(loop), open_driver_(std::move(open_driver)), subscribers_(subscribers) {}
   EventFeed(const EventFeed&) = delete;
   EventFeed& operator=(const EventFeed&) = delete;
@@ -34,7 +34,7 @@ class EventFeed {
 
   client::EventLoop& loop_;
   OpenDriver open_driver_;
-  SubscriberCounts& subscribers_;
+  Subscribers& subscribers_;
   std::unique_ptr<client::Driver> driver_;
   std::unique_ptr<client::Timer> timer_;
   enum class State : std::uint8_t { stopped, starting, running } state_ = State::stopped;

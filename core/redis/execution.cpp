@@ -136,7 +136,7 @@ void Execution::run() {
   try {
     auto result = request_.run(buffer_, Timing(timing_));
     if (buffer_.has_changes()) return commit(std::move(result));
-    if (reads_ <= 1 && !buffer_.needs_validation()) return end(std::move(result));
+    if ((reads_ <= 1 || !request_.is_atomic) && !buffer_.needs_validation()) return end(std::move(result));
     // Nothing is written that would show whether the assumptions hold.
     if (!read_assumed()) commit(std::move(result));
   } catch (const LimitExceeded& exceeded) {

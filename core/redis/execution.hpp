@@ -35,6 +35,7 @@ class Execution : public std::enable_shared_from_this<Execution> {
     std::string assumed_absent = {};     // one of `keys` that probably does not exist, or empty
     std::function<Reply(TransactionBuffer&, const Timing&)> run = {};
     std::string database_prefix = {};  // at the start of each run
+    bool is_atomic = true;  // Otherwise a command that only reads may combine reads from different moments.
     // If one of these conditions fails, the reply is NilArray.
     std::map<std::string, lock::KeyRead> watched = {};
   };

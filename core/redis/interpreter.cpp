@@ -80,8 +80,11 @@ Reply Interpreter::run_script(TransactionBuffer& buffer, const Arguments& args, 
   if (!by_digest) options.on_compiled = [&] { scripts_.add(account_, *source); };
   options.count_subscribers = [this](const std::string& channel) { return subscribers_.of(channel); };
   const auto keys = keys_needed(args);
-  return engine_.run(*source, keys, {args.begin() + 3 + std::ssize(keys), args.end()}, buffer, timing,
-                     options);
+  const auto database = buffer.database_prefix();
+  auto reply =
+      engine_.run(*source, keys, {args.begin() + 3 + std::ssize(keys), args.end()}, buffer, timing, options);
+  buffer.select(database);
+  return reply;
 }
 
 Reply Interpreter::script(const Arguments& args) {

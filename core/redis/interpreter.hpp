@@ -13,8 +13,7 @@ namespace redis {
 
 class Interpreter {
  public:
-  Interpreter(ScriptCache& scripts, const SubscriberCounts& subscribers, CpuClock& clock,
-              ScriptLimits limits = {})
+  Interpreter(ScriptCache& scripts, const Subscribers& subscribers, CpuClock& clock, ScriptLimits limits = {})
       : scripts_(scripts), subscribers_(subscribers), engine_(clock, limits) {}
 
   // The scripts that this client loads belong to its account. An administrator may flush those of all.
@@ -41,7 +40,7 @@ class Interpreter {
   Reply run_script(TransactionBuffer& buffer, const Arguments& args, const Timing& timing);
 
   ScriptCache& scripts_;
-  const SubscriberCounts& subscribers_;
+  const Subscribers& subscribers_;
   ScriptEngine engine_;
   std::string account_;
   bool is_administrator_ = true;

@@ -32,13 +32,6 @@ std::optional<Reply> check_wait(const Arguments& args) {
   return *timeout < 0 ? std::optional(error("timeout is negative")) : std::nullopt;
 }
 
-Reply select_database(TransactionBuffer& buffer, const Arguments& args) {
-  const auto database = parse_database(args[1]);
-  if (const auto* invalid = base::get_if<Reply>(&database)) return *invalid;
-  buffer.select(base::get<std::string>(database));
-  return ok();
-}
-
 bool found_nothing(const Reply& reply) {
   return reply == Reply{Nil{}} || reply == Reply{NilArray{}};
 }
@@ -331,6 +324,7 @@ void Session::run_now(Arguments args) {
   }
   const bool takes_lock = sets_if_absent(name, args);
   auto request = request_for(std::move(args));
+  request.is_atomic = name != "SCAN";
   if (takes_lock && last_lock_was_free_) request.assumed_absent = request.keys.front();
   execute(std::move(request), [this, takes_lock](const Reply& reply) {
     if (takes_lock) last_lock_was_free_ = reply != Reply{Nil{}} && reply != Reply{std::int64_t{0}};

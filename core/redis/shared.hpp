@@ -31,7 +31,7 @@ struct Shared {
   std::size_t sessions = 0;
   std::int64_t last_client_id = 0;
   std::uint64_t last_seed = loop.random_seed();
-  SubscriberCounts subscribers = {};
+  Subscribers subscribers = {};
   EventFeed feed{loop, open_feed, subscribers};
   std::set<std::shared_ptr<Session>> closing = {};
 };

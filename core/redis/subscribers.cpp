@@ -45,20 +45,19 @@ bool is_sentinel_channel(const Topic& topic) {
   return !topic.is_pattern && kChannels.contains(topic.name);
 }
 
-void SubscriberCounts::add(const Topic& topic, std::int64_t client_id, Subscriber& subscriber) {
+void Subscribers::add(const Topic& topic, std::int64_t client_id, Subscriber& subscriber) {
   topics_[topic].emplace(client_id, &subscriber);
   if (!is_sentinel_channel(topic)) ++cluster_topics_;
 }
 
-void SubscriberCounts::remove(const Topic& topic, std::int64_t client_id) {
+void Subscribers::remove(const Topic& topic, std::int64_t client_id) {
   const auto at = topics_.find(topic);
   at->second.erase(client_id);
   if (!is_sentinel_channel(topic)) --cluster_topics_;
   if (at->second.empty()) topics_.erase(at);
 }
 
-std::vector<SubscriberCounts::Topics::const_iterator> SubscriberCounts::topics_of(
-    const std::string& channel) const {
+std::vector<Subscribers::Topics::const_iterator> Subscribers::topics_of(const std::string& channel) const {
   std::vector<Topics::const_iterator> found;
   if (const auto at = topics_.find({false, channel}); at != topics_.end()) found.push_back(at);
   for (auto at = first_pattern(); at != topics_.end(); ++at) {
@@ -67,14 +66,14 @@ std::vector<SubscriberCounts::Topics::const_iterator> SubscriberCounts::topics_o
   return found;
 }
 
-Subscriber* SubscriberCounts::find(const Topic& topic, std::int64_t client_id) const {
+Subscriber* Subscribers::find(const Topic& topic, std::int64_t client_id) const {
   const auto clients = topics_.find(topic);
   if (clients == topics_.end()) return nullptr;
   const auto at = clients->second.find(client_id);
   return at == clients->second.end() ? nullptr : at->second;
 }
 
-void SubscriberCounts::deliver(const Message& message) {
+void Subscribers::deliver(const Message& message) {
   // A delivery may end subscriptions, so the loop runs over a copy.
   Topics receivers;
   for (const auto topic : topics_of(message.channel)) receivers.insert(*topic);
@@ -85,7 +84,7 @@ void SubscriberCounts::deliver(const Message& message) {
   }
 }
 
-void SubscriberCounts::deliver(const lock::Change& change) {
+void Subscribers::deliver(const lock::Change& change) {
   const auto key = std::string_view(change.name).substr(lock::kKeyScope.size());
   if (const auto channel = channel_of(key)) {
     if (change.what == "written") deliver({*channel, change.detail, &change});
@@ -103,7 +102,7 @@ void SubscriberCounts::deliver(const lock::Change& change) {
   }
 }
 
-void SubscriberCounts::report_gap(const Reply& error) {
+void Subscribers::report_gap(const Reply& error) {
   for (const auto& [topic, clients] : Topics(topics_)) {
     for (const auto& client : clients) {
       auto* subscriber = is_sentinel_channel(topic) ? nullptr : find(topic, client.first);
@@ -112,13 +111,13 @@ void SubscriberCounts::report_gap(const Reply& error) {
   }
 }
 
-std::int64_t SubscriberCounts::of(const std::string& channel) const {
+std::int64_t Subscribers::of(const std::string& channel) const {
   std::int64_t count = 0;
   for (const auto topic : topics_of(channel)) count += std::ssize(topic->second);
   return count;
 }
 
-Reply SubscriberCounts::pubsub(const Arguments& args, const lock::Privileges& caller) const {
+Reply Subscribers::pubsub(const Arguments& args, const lock::Privileges& caller) const {
   const auto subcommand = subcommand_of(args);
   const auto may_see = [&](const Topic& topic) {
     return caller.allow(lock::Right::see, lock::pattern_of(lock::watched_keys(scope_of(topic))));

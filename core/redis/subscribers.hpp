@@ -38,7 +38,7 @@ class Subscriber {
   virtual void on_gap(const Reply& error) = 0;
 };
 
-class SubscriberCounts {
+class Subscribers {
  public:
   void add(const Topic& topic, std::int64_t client_id, Subscriber& subscriber);
   void remove(const Topic& topic, std::int64_t client_id);

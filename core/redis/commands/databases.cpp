@@ -15,6 +15,14 @@ base::Variant<std::string, Reply> parse_database(const std::string& number) {
   return prefix_of_database(static_cast<int>(*database));
 }
 
+Reply select_database(TransactionBuffer& buffer, const Arguments& args) {
+  if (args.size() != 2) return wrong_arity("select");
+  const auto database = parse_database(args[1]);
+  if (const auto* invalid = base::get_if<Reply>(&database)) return *invalid;
+  buffer.select(base::get<std::string>(database));
+  return ok();
+}
+
 DatabaseKey split_database(std::string_view name) {
   if (name.starts_with(kDatabasePrefix)) {
     const auto rest = name.substr(kDatabasePrefix.size());

@@ -4,7 +4,7 @@
 #include <string>
 #include <string_view>
 
-#include "core/redis/protocol/resp.hpp"
+#include "core/redis/commands/transaction_buffer.hpp"
 
 namespace redis {
 
@@ -17,6 +17,8 @@ std::string prefix_of_database(int number);
 
 // Returns the prefix of the database that an argument names, or Redis's error.
 base::Variant<std::string, Reply> parse_database(const std::string& number);
+// Handles SELECT.
+Reply select_database(TransactionBuffer& buffer, const Arguments& args);
 
 struct DatabaseKey {
   int database = 0;

@@ -15,6 +15,7 @@
 
 #include "core/base/hex.hpp"
 #include "core/base/overload.hpp"
+#include "core/redis/commands/databases.hpp"
 #include "core/redis/lua/script_libraries.hpp"
 #include "core/redis/lua/script_shebang.hpp"
 
@@ -247,10 +248,10 @@ Reply pop_reply(lua_State* lua, int depth) {
 std::optional<Reply> check_call(const Run& run, const std::string& name, const Arguments& args) {
   // These act on the connection or the server, not on a transaction buffer.
   static const std::set<std::string> kRefused = {
-      "AUTH",       "CLIENT",     "COMMAND",   "CONFIG",       "DISCARD", "EVAL",  "EVALSHA",
-      "EVALSHA_RO", "EVAL_RO",    "EXEC",      "FLUSHALL",     "FLUSHDB", "HELLO", "INFO",
-      "MULTI",      "PSUBSCRIBE", "PUBSUB",    "PUNSUBSCRIBE", "QUIT",    "RESET", "ROLE",
-      "SCRIPT",     "SELECT",     "SUBSCRIBE", "UNSUBSCRIBE",  "UNWATCH", "WAIT",  "WATCH"};
+      "AUTH",       "CLIENT",     "COMMAND",     "CONFIG",       "DISCARD", "EVAL",  "EVALSHA",
+      "EVALSHA_RO", "EVAL_RO",    "EXEC",        "FLUSHALL",     "FLUSHDB", "HELLO", "INFO",
+      "MULTI",      "PSUBSCRIBE", "PUBSUB",      "PUNSUBSCRIBE", "QUIT",    "RESET", "ROLE",
+      "SCRIPT",     "SUBSCRIBE",  "UNSUBSCRIBE", "UNWATCH",      "WAIT",    "WATCH"};
   const auto not_allowed = [] { return error("This Redis command is not allowed from script"); };
   const auto* command = find_command(name);
   if (!command && name != "PUBLISH") {
@@ -278,6 +279,7 @@ Reply call_command(lua_State* lua, Run& run) {
   }
   if (args.empty()) return error("Please specify at least one argument for this redis lib call");
   const auto name = to_upper(args.front());
+  if (name == "SELECT") return select_database(*run.buffer, args);
   if (auto refused = check_call(run, name, args)) return *refused;
   try {
     if (name == "PUBLISH") {

@@ -120,8 +120,13 @@ TEST(RedisArguments, AnExpiryInThePastErasesTheKeyAndADistantOneIsCapped) {
   EXPECT_EQ(keys.line("PTTL h"), Reply{std::int64_t{lock::kKeyTtlMax.count()}});
 }
 
-TEST(RedisArguments, CopyRefusesAnotherDatabase) {
-  EXPECT_TRUE(fails(SampleKeys().line("COPY s k DB 1"), "another database"));
+TEST(RedisArguments, CopyAndScriptsReachAnotherDatabase) {
+  MemoryKeys keys;
+  keys.line("SET k v");
+  keys.line("COPY k k DB 1");
+  EXPECT_EQ(keys.written, "__db__/1/k: copy_to");
+  keys.exec({{"EVAL", "redis.call('select', 1) redis.call('del', 'k')", "0"}, {"APPEND", "k", "w"}});
+  EXPECT_EQ(keys.written, "__db__/1/k: del, k: append");
 }
 
 TEST(RedisArguments, ScanWithATypeFindsEveryKeyThatStaysWhileOthersAreErased) {

@@ -52,12 +52,14 @@ class MemoryKeys {
         return {exceeded.reply};
       } catch (const TransactionBuffer::Missing& missing) {
         buffer.restore(before);
+        const auto prefix = buffer.database_prefix();
+        buffer.select({});
         if (missing.is_prefix) {
-          buffer.load(missing.key, listing(missing.key));
+          buffer.load(prefix + missing.key, listing(prefix + missing.key));
           continue;
         }
-        load(buffer, missing.key);
-        for (const auto& key : missing.others) load(buffer, key);
+        load(buffer, prefix + missing.key);
+        for (const auto& key : missing.others) load(buffer, prefix + key);
         if (buffer.names().size() > lock::kTransactionPartsMax) return {transaction_too_large()};
       }
     }
@@ -66,7 +68,7 @@ class MemoryKeys {
   std::map<std::string, lock::KeyView> all;
   // The writes of the last transaction with their events, such as `a: lpop del, b: lpush`.
   std::string written;
-  SubscriberCounts subscribers;
+  Subscribers subscribers;
 
  private:
   void load(TransactionBuffer& buffer, const std::string& key) const {

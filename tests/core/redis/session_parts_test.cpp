@@ -40,7 +40,7 @@ TEST(RedisScriptCache, EvictsAndFlushesOnlyTheScriptsOfOneAccount) {
 
 TEST(RedisInterpreter, KnowsAScriptByItsDigestUntilTheCacheIsFlushed) {
   ScriptCache scripts;
-  const SubscriberCounts subscribers;
+  const Subscribers subscribers;
   ProcessCpuClock clock;
   Interpreter interpreter(scripts, subscribers, clock);
   const Arguments command{"EVALSHA", digest_of_script("return 1"), "0"};
@@ -53,7 +53,7 @@ TEST(RedisInterpreter, KnowsAScriptByItsDigestUntilTheCacheIsFlushed) {
 
 TEST(RedisInterpreter, DiscardsTheWritesOfAReadOnlyScript) {
   ScriptCache scripts;
-  const SubscriberCounts subscribers;
+  const Subscribers subscribers;
   ProcessCpuClock clock;
   TransactionBuffer buffer;
   buffer.load("k", nullptr);
@@ -65,15 +65,16 @@ TEST(RedisInterpreter, DiscardsTheWritesOfAReadOnlyScript) {
 TEST(RedisTransactionBuffer, WritesTheKeyOfATokenLastAndKnowsItsRevision) {
   TransactionBuffer buffer("db/");
   for (const char* key : {"a", "b"}) {
-    buffer.load(key, nullptr);
+    buffer.load(std::string("db/") + key, nullptr);
     buffer.set(key, std::string("1"), {});
   }
   buffer.publish("news", "1");
-  buffer.write_last("a");
+  buffer.write_last("db/a");
   EXPECT_EQ(lock::key_of(buffer.transaction().writes.back()), "db/a");
   const auto known = buffer.known_after({lock::Revision(10), 0, {}});
   EXPECT_EQ(known.at(1).revision, lock::Revision(10));
   EXPECT_EQ(known.at(0).revision, lock::Revision(8));
+  EXPECT_EQ(buffer.known_after({lock::Revision(200), 0, {}, 63}).at(0).revision, lock::Revision(72));
 }
 
 }  // namespace

@@ -132,6 +132,38 @@ TEST_F(RedisSession, WritesNothingAfterAPauseInWhichItsClientHasHungUp) {
   EXPECT_EQ(own->find<lock::Transaction>(), nullptr);
 }
 
+TEST_F(RedisSession, QueuesConnectionCommandsInATransaction) {
+  for (const Arguments& args : {Arguments{"MULTI"}, {"SELECT", "1"}, {"CLIENT", "ID"}, {"GET", "a"}})
+    send(args);
+  received();
+  send({"EXEC"});
+  EXPECT_EQ(own->reply<lock::GetKeys>(found("__db__/1/a", 0)).range.first, "__db__/1/a");
+  EXPECT_THAT(received(), ElementsAre("*3 +OK :1 $1 1 "));
+  send({"GET", "b"});
+  EXPECT_EQ(own->reply<lock::GetKeys>(lock::Keys{}).range.first, "__db__/1/b");
+}
+
+TEST_F(RedisSession, RefusesWrongArgumentsBeforeItChangesAnything) {
+  for (const Arguments& args : {Arguments{"FLUSHDB", "x"},
+                                {"MULTI", "x"},
+                                {"WAIT", "1"},
+                                {"WAIT", "0", "-1"},
+                                {"CLIENT", "SETNAME", "a b"},
+                                {"HELLO", "x"}}) {
+    send(args);
+    EXPECT_THAT(received(), ElementsAre(StartsWith("-ERR"))) << args.front();
+  }
+}
+
+TEST(RedisBlockedCommand, PassesOverASourceOfAnotherTypeButNotADestination) {
+  TransactionBuffer buffer;
+  buffer.assume("text", std::string("v"), lock::Revision(1));
+  buffer.assume("list", List{"a"}, lock::Revision(2));
+  EXPECT_EQ(retry_blocked(buffer, {"BRPOPLPUSH", "text", "list", "0"}, {}), Reply{NilArray{}});
+  EXPECT_EQ(retry_blocked(buffer, {"BRPOPLPUSH", "list", "text", "0"}, {}), wrong_type());
+  EXPECT_EQ(retry_blocked(buffer, {"BLPOP", "text", "list", "0"}, {}), texts({"list", "a"}));
+}
+
 TEST_F(RedisSession, DeliversOnlyWhatIsPublishedDuringTheSubscription) {
   subscribe({"SUBSCRIBE", "news"}, 10);
   write(10, "__message__/news/0");

@@ -195,7 +195,7 @@ def comparable(words, reply):
 
 def is_documented_difference(reply):
     """Returns whether lockd refused a command because of a limit of its own."""
-    return any(text in str(reply) for text in ("OOM ", "copying to another database", "timeout is out of range"))
+    return any(text in str(reply) for text in ("OOM ", "timeout is out of range"))
 
 
 class Server:

@@ -1,5 +1,7 @@
 #include "core/redis/commands/databases.hpp"
 
+#include <utility>
+
 #include "core/redis/commands/commands.hpp"
 
 namespace redis {
@@ -11,6 +13,8 @@ std::string prefix_of_database(int number) {
 base::Variant<std::string, Reply> parse_database(const std::string& number) {
   const auto database = integer_of(number);
   if (!database) return not_an_integer();
+  if (!std::in_range<std::int32_t>(*database))
+    return error("value is out of range, value must between -2147483648 and 2147483647");
   if (*database < 0 || *database >= kDatabases) return error("DB index is out of range");
   return prefix_of_database(static_cast<int>(*database));
 }

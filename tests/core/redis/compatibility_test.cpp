@@ -71,6 +71,7 @@ TEST(RedisArguments, ARefusedCommandHasTheErrorOfRedisAndWritesNothing) {
       {"HSCAN s x", "-ERR invalid cursor"},
       {"SSCAN e 0 TYPE set", kSyntaxError},
       {"COPY s k DB x", kNotAnInteger},
+      {"COPY s k DB 9999999999", "-ERR value is out of range, value must between -2147483648 and 2147483647"},
       {"COPY s k DB 16", "-ERR DB index is out of range"},
       {"EVAL return x", kNotAnInteger},
       {"EVAL return -1", "-ERR Number of keys can't be negative"},

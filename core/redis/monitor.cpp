@@ -166,6 +166,7 @@ void Monitor::publish() {
   const auto chosen = has_master ? choose_master(view.peers) : std::nullopt;
   view.master = chosen ? chosen : former;
   view.is_master_known = chosen || (has_master && former && sentinel.view().is_master_known);
+  view.stands_in = has_master && self_.has_leader() && !view.master;
   const auto messages = sentinel.update(std::move(view));
 
   if (sentinel.is_healthy() != was_healthy) {

@@ -49,7 +49,8 @@ Reply Sentinel::reply(const Arguments& args, const ServerAddress& reached) {
     if (args.size() != 3) return error("wrong number of arguments for 'sentinel' command");
     remember(args[2]);
     if (subcommand == "MASTER") return describe_master(args[2], master);
-    if (knows_master()) return texts({master.host, master.port});
+    if (view_.stands_in) owes_announcement_ = true;
+    if (names_master()) return texts({master.host, master.port});
     // Clients try the next sentinel after either reply. Jedis subscribes only after nil, and Redisson fails
     // to start on it, but skips an unhealthy server because of its PING.
     if (view_.is_healthy) return error("no master is known at the moment; try another sentinel");
@@ -74,7 +75,7 @@ Reply Sentinel::describe_master(const std::string& name, const ServerAddress& ma
   const auto others = view_.peers.size();
   return describe(
       name, view_.master ? view_.master->id : view_.id, master,
-      knows_master() ? "master" : "s_down,o_down,master,disconnected",
+      names_master() ? "master" : "s_down,o_down,master,disconnected",
       {"role-reported", "master", "num-slaves", std::to_string(replicas().size()), "num-other-sentinels",
        std::to_string(others), "quorum", std::to_string((others + 1) / 2 + 1)});
 }

@@ -34,6 +34,8 @@ class Sentinel {
     bool is_healthy = true;
     std::optional<Master> master = {};  // the last one that was known
     bool is_master_known = true;
+    // This server has just started and can run commands, but lacks the master's address. It names itself.
+    bool stands_in = false;
     std::vector<Peer> peers = {};
     // Returns true if the master may have changed unnoticed, as it may during a pause of the process.
     std::function<bool()> is_stale = [] { return false; };
@@ -50,14 +52,14 @@ class Sentinel {
   std::vector<std::string> update(View view);
 
  private:
-  bool knows_master() const { return view_.is_master_known && !view_.is_stale(); }
+  bool names_master() const { return (view_.is_master_known || view_.stands_in) && !view_.is_stale(); }
   void remember(const std::string& name);
   Reply describe_master(const std::string& name, const ServerAddress& master) const;
   std::vector<Peer> replicas() const;
 
   View view_;
   std::deque<std::string> names_;   // the master names that clients have used, the most recent last
-  bool owes_announcement_ = false;  // a client has been told that there is no master
+  bool owes_announcement_ = false;  // a client has got nil or a stand-in
 };
 
 }  // namespace redis

@@ -127,10 +127,15 @@ TEST_F(RedisMonitor, NamesTheLeaderAndFollowsItsChanges) {
   EXPECT_EQ(closings_, 0);
 }
 
-TEST_F(RedisMonitor, NamesNoMasterBeforeItKnowsTheLeadersAddress) {
+TEST_F(RedisMonitor, NamesItselfOnceItHasALeaderUntilItKnowsTheLeadersAddress) {
   server(3).is_silent = true;
+  elect(0);
   start();
   EXPECT_THAT(master(), StartsWith("ERR no master"));
+  elect(3);
+  loop_.pass(250ms);
+  EXPECT_EQ(master(), "reached 1 ");
+  EXPECT_THAT(ask({"MASTERS"}), HasSubstr("flags master "));
   server(3).is_silent = false;
   loop_.pass(2ms);
   EXPECT_EQ(master(), "h3 6383 ");
@@ -253,7 +258,7 @@ TEST_F(RedisMonitor, TheOnlyMemberWithAWildcardNamesTheAddressThatTheClientReach
 class RedisAnnouncements : public testing::Test {
  protected:
   std::vector<std::string> name_master(const std::string& host) {
-    return sentinel_.update({.master = Sentinel::Master{1, {host, "1"}}});
+    return sentinel_.update({.address = {"self", "1"}, .master = Sentinel::Master{1, {host, "1"}}});
   }
   void use(const std::string& name) { sentinel_.reply({"SENTINEL", "get-master-addr-by-name", name}, {}); }
 
@@ -285,6 +290,12 @@ TEST_F(RedisAnnouncements, RepeatTheMasterForAClientThatGotNone) {
   use("mymaster");
   EXPECT_THAT(name_master("a"), Contains("mymaster a 1 a 1"));
   EXPECT_THAT(name_master("a"), IsEmpty());
+}
+
+TEST_F(RedisAnnouncements, CorrectAStandIn) {
+  sentinel_.update({.address = {"self", "1"}, .is_master_known = false, .stands_in = true});
+  use("mymaster");
+  EXPECT_THAT(name_master("a"), Contains("mymaster self 1 a 1"));
 }
 
 TEST(RedisConfig, ClaimsOnlyTheEventClassesThatExist) {

@@ -50,7 +50,10 @@ Reply hello_reply(int protocol) {
 Reply command_reply(const Arguments& args, std::size_t commands) {
   const auto subcommand = subcommand_of(args);
   if (subcommand == "DOCS") return {Map{}};
-  return subcommand == "COUNT" ? Reply{static_cast<std::int64_t>(commands)} : Reply{Array{}};
+  if (subcommand == "COUNT")
+    return args.size() == 2 ? Reply{static_cast<std::int64_t>(commands)} : wrong_arity("command|count");
+  const bool lists = args.size() == 1 || subcommand == "INFO" || subcommand == "LIST";
+  return lists || subcommand.starts_with("GETKEYS") ? Reply{Array{}} : unknown_subcommand(args);
 }
 
 // The settings describe lockd's behavior in Redis's terms.
@@ -62,9 +65,11 @@ Reply config_reply(const Arguments& args) {
                                                                {"maxmemory-policy", "noeviction"},
                                                                {"notify-keyspace-events", "g$lshzxKE"},
                                                                {"save", ""}};
-  const auto subcommand = args.size() > 2 ? subcommand_of(args) : "";
+  const auto subcommand = subcommand_of(args);
   if (subcommand == "SET" && args.size() == 4 && args[2] == "notify-keyspace-events") return ok();
-  if (subcommand != "GET") return error("only CONFIG GET is supported; change limits with `lockctl limits`");
+  if (subcommand == "SET") return error("only CONFIG GET is supported; change limits with `lockctl limits`");
+  if (subcommand != "GET") return unknown_subcommand(args);
+  if (args.size() == 2) return wrong_arity("config|get");
   Map found;
   for (const auto& setting : kSettings) {
     const auto selects = [&](const std::string& pattern) {

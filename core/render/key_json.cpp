@@ -41,7 +41,7 @@ json json_of(const lock::KeyView& view, const std::string& shown_key) {
 }
 
 json json_of(const lock::Committed& committed) {
-  return json_of_fields(committed, {{"revision", Show::null_if_default, "index"}});
+  return json_of_fields(committed, {{"revision", Show::null_if_default, "index"}, {"skipped", Show::never}});
 }
 
 json json_of_key(const lock::Change& change, const std::string& shown_key) {

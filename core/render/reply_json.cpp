@@ -64,7 +64,9 @@ json json_of(const lock::NameView& view, const std::string& shown_name) {
 }
 
 json json_of(const lock::Change& change, const std::string& shown_name) {
-  json out = json_of_fields(change, {{"token", Show::null_if_default}, {"revision", Show::null_if_default}});
+  json out = json_of_fields(
+      change,
+      {{"token", Show::null_if_default}, {"revision", Show::null_if_default}, {"events", Show::never}});
   out["name"] = shown_name;
   return out;
 }

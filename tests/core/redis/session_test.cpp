@@ -149,7 +149,8 @@ TEST_F(RedisSession, RefusesWrongArgumentsBeforeItChangesAnything) {
                                 {"WAIT", "1"},
                                 {"WAIT", "0", "-1"},
                                 {"CLIENT", "SETNAME", "a b"},
-                                {"HELLO", "x"}}) {
+                                {"HELLO", "x"},
+                                {"COMMAND", "x"}}) {
     send(args);
     EXPECT_THAT(received(), ElementsAre(StartsWith("-ERR"))) << args.front();
   }

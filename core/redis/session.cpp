@@ -436,7 +436,9 @@ void Session::exec(const Arguments&) {
 
 void Session::watch(const Arguments& args) {
   if (multi_) return respond(error("WATCH inside MULTI is not allowed"));
-  if (args.size() > lock::kTransactionPartsMax) return respond(transaction_too_large());
+  // EXEC could not commit with more conditions.
+  if (args.size() - 1 > lock::kTransactionPartsMax || watched_.size() >= 2 * lock::kTransactionPartsMax)
+    return respond(transaction_too_large());
   Arguments keys(args.begin() + 1, args.end());
   for (auto& key : keys) key.insert(0, options_.database_prefix);
   read_keys(start_calls(), keys, true, [this](const KeysRead& read) {

@@ -13,6 +13,9 @@ namespace {
 // The database number and kAfterDatabase follow these prefixes.
 constexpr std::string_view kKeySpace = "__keyspace@", kKeyEvent = "__keyevent@", kAfterDatabase = "__:";
 
+// A client of the native protocol can name any event.
+constexpr std::size_t kEventNameBytesMax = 32;
+
 // Only the Redis ports of a cluster at level 3 name the events of their writes.
 std::string_view events_of(const lock::Change& change) {
   if (!change.events.empty()) return change.events;
@@ -73,10 +76,13 @@ Subscriber* Subscribers::find(const Topic& topic, std::int64_t client_id) const 
   return at == clients->second.end() ? nullptr : at->second;
 }
 
-void Subscribers::deliver(const Message& message) {
-  // A delivery may end subscriptions, so the loop runs over a copy.
+Subscribers::Topics Subscribers::receivers_of(const std::string& channel) const {
   Topics receivers;
-  for (const auto topic : topics_of(message.channel)) receivers.insert(*topic);
+  for (const auto topic : topics_of(channel)) receivers.insert(*topic);
+  return receivers;
+}
+
+void Subscribers::deliver(const Topics& receivers, const Message& message) {
   for (const auto& [topic, clients] : receivers) {
     for (const auto& client : clients) {
       if (auto* subscriber = find(topic, client.first)) subscriber->on_message(topic, message);
@@ -87,18 +93,24 @@ void Subscribers::deliver(const Message& message) {
 void Subscribers::deliver(const lock::Change& change) {
   const auto key = std::string_view(change.name).substr(lock::kKeyScope.size());
   if (const auto channel = channel_of(key)) {
-    if (change.what == "written") deliver({*channel, change.detail, &change});
+    if (change.what == "written") deliver(receivers_of(*channel), {*channel, change.detail, &change});
     return;
   }
   const auto place = split_database(key);
   const auto database = std::to_string(place.database) + std::string(kAfterDatabase);
   const auto key_channel = std::string(kKeySpace) + database + place.key;
+  const auto key_receivers = receivers_of(key_channel);
+  std::map<std::string, Topics> event_receivers;
   auto rest = events_of(change);
   for (std::size_t count = 0; !rest.empty() && count < kEventsPerKeyMax; ++count) {
     const std::string event(rest.substr(0, rest.find(' ')));
     rest.remove_prefix(std::min(rest.size(), event.size() + 1));
-    deliver({key_channel, event, &change});
-    deliver({std::string(kKeyEvent).append(database).append(event), place.key, &change});
+    if (event.size() > kEventNameBytesMax) continue;
+    deliver(key_receivers, {key_channel, event, &change});
+    const auto event_channel = std::string(kKeyEvent).append(database).append(event);
+    const auto [receivers, is_new] = event_receivers.try_emplace(event);
+    if (is_new) receivers->second = receivers_of(event_channel);
+    deliver(receivers->second, {event_channel, place.key, &change});
   }
 }
 
@@ -113,7 +125,8 @@ void Subscribers::report_gap(const Reply& error) {
 
 std::int64_t Subscribers::of(const std::string& channel) const {
   std::int64_t count = 0;
-  for (const auto topic : topics_of(channel)) count += std::ssize(topic->second);
+  for (const auto topic : topics_of(channel))
+    count += is_sentinel_channel(topic->first) ? 0 : std::ssize(topic->second);
   return count;
 }
 

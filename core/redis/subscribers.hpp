@@ -46,7 +46,9 @@ class Subscribers {
   // Delivers the message, or the keyspace events, of a change.
   void deliver(const lock::Change& change);
   // Delivers a message that no other server knows of.
-  void announce(const std::string& channel, const std::string& payload) { deliver({channel, payload}); }
+  void announce(const std::string& channel, const std::string& payload) {
+    deliver(receivers_of(channel), {channel, payload});
+  }
   // Notifies the subscribers that depend on the cluster's events that some of those are lost.
   void report_gap(const Reply& error);
   bool need_events() const { return cluster_topics_ > 0; }
@@ -62,7 +64,9 @@ class Subscribers {
   std::vector<Topics::const_iterator> topics_of(const std::string& channel) const;
   Topics::const_iterator first_pattern() const { return topics_.lower_bound({true, {}}); }
   Subscriber* find(const Topic& topic, std::int64_t client_id) const;
-  void deliver(const Message& message);
+  // Returns a copy, because a delivery may end subscriptions.
+  Topics receivers_of(const std::string& channel) const;
+  void deliver(const Topics& receivers, const Message& message);
 
   Topics topics_;
   std::size_t cluster_topics_ = 0;  // counts the subscriptions that are not to a Sentinel channel

@@ -20,8 +20,11 @@ std::optional<lock::Busy> KeyReservations::admit(const lock::Sequenced& request)
                          (reserves && std::ranges::any_of(transaction->keys, is_taken, &lock::KeyRead::key));
   // A transaction that waits holds nothing, so two of them never wait for each other.
   if (context_.machine().is_session_of(request.session, request.by, context_.read_time())) {
+    // A reservation is never extended, so the writers that have waited for it get their turn.
+    const auto own = reservations_.find(request.session);
+    const bool has_one = own != reservations_.end() && own->second.end > context_.now();
     release(request.session);
-    if (reserves && !must_wait) reserve(request, *transaction);
+    if (reserves && !must_wait && !has_one) reserve(request, *transaction);
   }
   if (must_wait) return lock::Busy{kReservedRetry, refusal(lock::Code::keys_are_reserved)};
   return std::nullopt;
@@ -55,8 +58,9 @@ void KeyReservations::reserve(const lock::Sequenced& request, const lock::Transa
 
 void KeyReservations::on_applied(const lock::Sequenced& request, const lock::Reply& reply) {
   const auto at = reservations_.find(request.session);
-  if (at != reservations_.end() && at->second.sequence == request.sequence &&
-      !base::holds_alternative<lock::Conflict>(reply))
+  if (at == reservations_.end() || at->second.sequence != request.sequence) return;
+  const auto* conflict = base::get_if<lock::Conflict>(&reply);
+  if (conflict == nullptr || std::ranges::count(at->second.keys, conflict->key) == 0)
     release(request.session);
 }
 

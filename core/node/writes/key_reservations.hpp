@@ -16,10 +16,10 @@ class KeyReservations {
  public:
   explicit KeyReservations(const Context& context) : context_(context) {}
 
-  // Returns the reply to a transaction that has to wait. Otherwise the transaction replaces the reservation
-  // of its session with its own, if it requests one.
+  // Returns the reply to a transaction that has to wait. A transaction ends the reservation of its session.
+  // If there is none, it may begin one.
   std::optional<lock::Busy> admit(const lock::Sequenced& request);
-  // Only a conflict keeps the reservation of the request.
+  // Only a conflict on a reserved key keeps the reservation of the request.
   void on_applied(const lock::Sequenced& request, const lock::Reply& reply);
   void clear();
 

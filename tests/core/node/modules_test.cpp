@@ -101,6 +101,19 @@ TEST_F(ReservedKeys, AreNotWrittenByOthersUntilTheSessionTriesAgain) {
   EXPECT_TRUE(got<lock::Committed>(4) && got<lock::Committed>(5));
 }
 
+TEST_F(ReservedKeys, AreNotReservedTwiceInARow) {
+  reserve(1, 7);
+  reserve(2, 7);
+  write(3, "k");
+  EXPECT_TRUE(got<lock::Committed>(3));
+}
+
+TEST_F(ReservedKeys, AreFreeIfTheConflictWasElsewhere) {
+  send(1, 1, {{{"k", {}}}, {{lock::beginning_with("a"), 1, {}}}, {}, {}, std::chrono::hours(1)});
+  write(2, "k");
+  EXPECT_TRUE(got<lock::Conflict>(1) && got<lock::Committed>(2));
+}
+
 TEST_F(ReservedKeys, AreFreeAfterTheLongestReservation) {
   reserve(1, 7);
   context.begin_step(context.now() + context.tuning().key_reservation_max);

@@ -156,6 +156,16 @@ TEST_F(RedisSession, RefusesWrongArgumentsBeforeItChangesAnything) {
   }
 }
 
+TEST_F(RedisSession, WatchesNoMoreKeysThanATransactionCanHave) {
+  for (std::size_t i = 0; i < 2 * lock::kTransactionPartsMax; ++i) {
+    send({"WATCH", std::to_string(i)});
+    own->reply<lock::GetKeys>(lock::Keys{});
+  }
+  EXPECT_EQ(received().back(), "+OK ");
+  send({"WATCH", "one more"});
+  EXPECT_THAT(received(), ElementsAre(StartsWith("-OOM")));
+}
+
 TEST(RedisBlockedCommand, PassesOverASourceOfAnotherTypeButNotADestination) {
   TransactionBuffer buffer;
   buffer.assume("text", std::string("v"), lock::Revision(1));
@@ -196,7 +206,7 @@ TEST_F(RedisSession, ReceivesTheEventsOfTheKeysThatItMaySeeByAnyPattern) {
   subscribe({"PSUBSCRIBE", "*:[ab]"});
   hidden = "kv:a";
   write(11, "a");
-  write(12, "b", "lpush expire");
+  write(12, "b", "lpush " + std::string(33, 'x') + " expire");
   EXPECT_THAT(received(), ElementsAre(testing::EndsWith(" lpush "), testing::EndsWith(" expire ")));
 }
 

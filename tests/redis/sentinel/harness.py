@@ -15,8 +15,8 @@ A fault lasts until every worker has acquired its lock again, so a client cannot
 every second round of faults, the holders keep their locks through the failover until the lease expires, so that a lost
 or shortened lease shows as an overlap. A final control deletes held locks and must cause an overlap for every client.
 
-A gap is a time without a holder. A client is stuck in a phase if one of its workers does not acquire the lock within
-RECOVERY_LIMIT_S. Master changes are those that the workers report, added up.
+A gap is a time without a holder. An outage is a time in which one worker's requests fail or get no reply. A client is
+stuck if one of its workers does not acquire the lock within RECOVERY_LIMIT_S. Master changes count for each worker.
 """
 import collections
 import contextlib
@@ -38,6 +38,7 @@ HEALTHY_S = 30
 RECOVERY_LIMIT_S = 30
 
 Hold = collections.namedtuple("Hold", "start end")
+Reply = collections.namedtuple("Reply", "time outage master_changed")
 Phase = collections.namedtuple("Phase", "kind start end stuck")
 now = time.monotonic
 
@@ -128,8 +129,9 @@ class Worker:
     def __init__(self, client, number, command):
         self.client = client
         self.holds = []
+        self.replies = []
         self.master = None
-        self.master_changes = []
+        self.waiting_since = None
         self.last_granted_request = 0
         self.log = open(f"{client.name}.{number}.log", "a", buffering=1, encoding="utf-8")
         arguments = [client.name, str(LEASE_S * 1000), *(f"{host}:6379" for host in HOSTS)]
@@ -139,14 +141,14 @@ class Worker:
 
     def call(self, request):
         sent = now()
+        self.waiting_since = self.waiting_since or sent
         print(request, file=self.process.stdin)
         reply = self.process.stdout.readline().strip()
         print(f"{sent:.3f} {now():.3f} {request}: {reply}", file=self.log)
         status, _, master = reply.partition(" ")
         if status in ("ok", "busy"):
-            if self.master not in (None, master):
-                self.master_changes.append(now())
-            self.master = master
+            self.replies.append(Reply(now(), now() - self.waiting_since, self.master not in (None, master)))
+            self.master, self.waiting_since = master, None
         return status == "ok"
 
     def contend(self):
@@ -182,10 +184,9 @@ class Client:
         return all(worker.last_granted_request > moment for worker in self.workers)
 
     def measure(self, phases):
-        """Returns the holds, overlaps, longest gap and master changes of the phases."""
+        """Returns the holds, overlaps, longest gap, longest outage and master changes of the phases."""
         holds = sorted(hold for worker in self.workers for hold in worker.holds)
-        changes = [moment for worker in self.workers for moment in worker.master_changes]
-        count = overlaps = gap = moves = 0
+        count = overlaps = gap = 0
         for phase in phases:
             held_until = max((hold.end for hold in holds if hold.start < phase.start), default=phase.start)
             for hold in holds:
@@ -195,8 +196,10 @@ class Client:
                     gap = max(gap, hold.start - held_until)
                     held_until = max(held_until, hold.end)
             gap = max(gap, phase.end - held_until)
-            moves += sum(phase.start <= moment < phase.end for moment in changes)
-        return count, overlaps, gap, moves
+        replies = [reply for worker in self.workers for reply in worker.replies
+                   if any(phase.start <= reply.time < phase.end for phase in phases)]
+        outage = max((reply.outage for reply in replies), default=float("inf"))
+        return count, overlaps, gap, outage, sum(reply.master_changed for reply in replies)
 
 
 def await_holds(clients, limit_s=RECOVERY_LIMIT_S):
@@ -248,15 +251,16 @@ def run_phases(cluster, clients, faults):
 
 def report(clients, phases):
     """Prints the measurements, and returns the failed checks."""
-    row = "{:<9} {:<10} {:>6} {:>6} {:>9} {:>6} {:>15} {:>15}".format
-    print(row("client", "phase", "times", "holds", "overlaps", "stuck", "longest gap (s)", "master changes"))
+    row = "{:<9} {:<10} {:>6} {:>6} {:>9} {:>6} {:>12} {:>15} {:>15}".format
+    print(row("client", "phase", "times", "holds", "overlaps", "stuck", "max gap (s)", "max outage (s)",
+              "master changes"))
     failures = []
     for client in clients:
         for kind in dict.fromkeys(phase.kind for phase in phases):
             selected = [phase for phase in phases if phase.kind == kind]
-            holds, overlaps, gap, changes = client.measure(selected)
+            holds, overlaps, gap, outage, changes = client.measure(selected)
             stuck = sum(client.name in phase.stuck for phase in selected)
-            print(row(client.name, kind, len(selected), holds, overlaps, stuck, f"{gap:.1f}", changes))
+            print(row(client.name, kind, len(selected), holds, overlaps, stuck, f"{gap:.1f}", f"{outage:.1f}", changes))
             checks = {
                 "two workers held the lock": overlaps and kind != "control",
                 "deleting the held lock caused no overlap": not overlaps and kind == "control",

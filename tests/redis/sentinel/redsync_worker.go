@@ -45,6 +45,8 @@ func main() {
 		MasterName:    "mymaster",
 		SentinelAddrs: os.Args[3:],
 		ReadTimeout:   time.Second,
+		// Retries at a paused sentinel use up the dial timeout, and go-redis then keeps that sentinel.
+		MaxRetries: -1,
 	})
 	var master masterHook
 	client.AddHook(&master)

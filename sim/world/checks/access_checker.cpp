@@ -12,8 +12,15 @@ namespace {
 
 std::string encode_signed(const lock::Identity& by, lock::Command command) {
   lock::sign(command, by);
-  // A log below level 3 omits this field.
+  // A log below level 3 omits these fields.
   if (auto* open = base::get_if<lock::OpenSession>(&command)) open->is_for_release = false;
+  auto* request = base::get_if<lock::Sequenced>(&command);
+  if (auto* transaction = request ? base::get_if<lock::Transaction>(&request->operation) : nullptr) {
+    transaction->reserve_for = {};
+    for (auto& read : transaction->keys) read.absent_since.reset();
+    for (auto& write : transaction->writes)
+      base::visit(base::Overload{[](lock::AddToKey&) {}, [](auto& other) { other.events.clear(); }}, write);
+  }
   return wire::encode(std::vector{std::move(command)});
 }
 

@@ -260,7 +260,8 @@ KeyContext KeyModel::context_of(const Step& step, const lock::Sequenced& request
   const auto was_written_after = [this, &step](const std::string& key, lock::Revision revision) {
     const auto highest = highest_.find(key);
     const auto* conflict = base::get_if<lock::Conflict>(&reply_to_command(step.applied));
-    return (highest != highest_.end() && highest->second > revision) || (conflict && conflict->key == key);
+    return (highest != highest_.end() && highest->second > revision) ||
+           (conflict && *conflict == lock::Conflict{key, {}});
   };
   return {machine.group(),
           machine.stamp(),

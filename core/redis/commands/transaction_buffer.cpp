@@ -17,6 +17,14 @@ std::string join_events(const std::vector<const char*>& events) {
   return joined;
 }
 
+// A stored zero has no sign, and later commands of the transaction must see the same.
+Value as_stored(Value value) {
+  if (auto* set = base::get_if<SortedSet>(&value)) {
+    for (auto& [member, score] : *set) score += 0.0;
+  }
+  return value;
+}
+
 void remove_events(lock::Transaction& transaction) {
   for (auto& write : transaction.writes) {
     if (auto* put = base::get_if<lock::PutKey>(&write)) put->events.clear();
@@ -101,14 +109,14 @@ void TransactionBuffer::change(const std::string& key, Value value) {
   if (is_empty(value)) return erase(key);
   Key& entry = at(key);
   entry.changed_at = ++changes_;
-  entry.value = std::move(value);
+  entry.value = as_stored(std::move(value));
 }
 
 void TransactionBuffer::set(const std::string& key, Value value, std::optional<lock::Millis> ttl) {
   check_size(value);
   Key& entry = at(key);
   entry.changed_at = ++changes_;
-  entry.value = std::move(value);
+  entry.value = as_stored(std::move(value));
   entry.left = ttl;
   entry.keeps_expiry = false;
 }

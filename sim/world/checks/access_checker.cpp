@@ -5,6 +5,7 @@
 #include "core/api/footprint.hpp"
 #include "core/base/overload.hpp"
 #include "core/wire/codec.hpp"
+#include "sim/invariants/key_rules.hpp"
 
 namespace sim {
 
@@ -15,12 +16,8 @@ std::string encode_signed(const lock::Identity& by, lock::Command command) {
   // A log below level 3 omits these fields.
   if (auto* open = base::get_if<lock::OpenSession>(&command)) open->is_for_release = false;
   auto* request = base::get_if<lock::Sequenced>(&command);
-  if (auto* transaction = request ? base::get_if<lock::Transaction>(&request->operation) : nullptr) {
-    transaction->reserve_for = {};
-    for (auto& read : transaction->keys) read.absent_since.reset();
-    for (auto& write : transaction->writes)
-      base::visit(base::Overload{[](lock::AddToKey&) {}, [](auto& other) { other.events.clear(); }}, write);
-  }
+  if (auto* transaction = request ? base::get_if<lock::Transaction>(&request->operation) : nullptr)
+    *transaction = check::at_level_2(std::move(*transaction));
   return wire::encode(std::vector{std::move(command)});
 }
 

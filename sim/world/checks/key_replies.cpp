@@ -155,7 +155,7 @@ KeyError check_transaction_reply(const KeyPast& past, const KeyCall& call) {
        at != past.executions.end() && at->first.first == call.sequence; ++at) {
     const auto& execution = at->second;
     if (execution.at <= Time(*call.recorded.end_ns) && check::is_same_outcome(reply, execution.reply) &&
-        is_same_transaction(transaction, execution.transaction))
+        is_same_transaction(check::at_level_2(transaction), check::at_level_2(execution.transaction)))
       return std::nullopt;
   }
   return key_text(transaction) + " returns " + key_text(reply) + ", but no committed entry had that result";

@@ -121,6 +121,13 @@ TEST(RedisArguments, AnExpiryInThePastErasesTheKeyAndADistantOneIsCapped) {
   EXPECT_EQ(keys.line("PTTL h"), Reply{std::int64_t{lock::kKeyTtlMax.count()}});
 }
 
+TEST(RedisArguments, AStoredZeroHasNoSignWithinATransactionEither) {
+  const auto replies = MemoryKeys().exec({{"ZADD", "z", "-0", "m"}, {"ZSCORE", "z", "m"}});
+  std::string written;
+  write(replies.at(1), 2, written);
+  EXPECT_EQ(written, "$1\r\n0\r\n");
+}
+
 TEST(RedisArguments, CopyAndScriptsReachAnotherDatabase) {
   MemoryKeys keys;
   keys.line("SET k v");

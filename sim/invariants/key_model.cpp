@@ -124,8 +124,9 @@ void KeyModel::move(const Step& step, Effect& effect) {
     row.group = group;
     row.stamp = now;
     // The TTL of a key that was copied in advance has run by this group's clock since then, and may be over.
+    // A key that ends with a session is never copied.
     const auto copy = step.after.keys().find(at->first);
-    const bool may_be_copied = row.end && step.after.shards().has_transfers();
+    const bool may_be_copied = row.end && !row.session && step.after.shards().has_transfers();
     const bool is_present = copy != step.after.keys().end();
     if (may_be_copied && is_present && copy->second.end) row.end = copy->second.end;
     set(group, at->first, may_be_copied && !is_present ? std::nullopt : std::optional(std::move(row)),

@@ -168,15 +168,15 @@ bool may_have_committed(const KeyCall& call) {
 
 // Several calls may send equal transactions, so this compares their number with that of the commits.
 KeyError check_no_effect(const KeyHistory& history, const KeyPast& past, const KeyCall& call) {
-  const auto& transaction = *transaction_in(call);
+  const auto transaction = check::at_level_2(*transaction_in(call));
   const auto commits = std::ranges::count_if(past.executions, [&](const auto& one) {
     return base::holds_alternative<lock::Committed>(one.second.reply) &&
-           one.second.transaction == transaction;
+           check::at_level_2(one.second.transaction) == transaction;
   });
   if (commits == 0) return std::nullopt;
   const auto explained = std::ranges::count_if(history.calls(), [&](const auto& other) {
     const auto* sent = transaction_in(other.second);
-    return sent && may_have_committed(other.second) && *sent == transaction;
+    return sent && may_have_committed(other.second) && check::at_level_2(*sent) == transaction;
   });
   if (commits <= explained) return std::nullopt;
   return key_text(transaction) +

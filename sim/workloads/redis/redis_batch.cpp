@@ -13,7 +13,7 @@ struct CommandFamily {
 constexpr CommandFamily kCommandFamilies[] = {
     {"MSET $s %v $n %i",
      "GETRANGE $s %i %i|SUBSTR $s 0 %i|SETRANGE $s %i %m|INCRBYFLOAT $n 0.25|INCRBY $n 9223372036854775807|"
-     "SETEX $s 5000 %v|SET $s %v EXAT 9999999999|GETEX $s EX 5000|EXPIRE $s 6000 GT|EXPIRE $s 4000 LT|"
+     "SETEX $s 5000 %v|SET $s %v EXAT 9999999999|GETEX $s EX 5000|EXPIRE $s 3000 GT|EXPIRE $s 4000 LT|"
      "PEXPIREAT $s 1|UNLINK $s $n|MSET $s %v $s|MGET $s $n|ECHO %v|PING"},
     {"HMSET $h %m %i %m %i",
      "HMGET $h %m %m|HINCRBYFLOAT $h %m 1.5|HSTRLEN $h %m|HKEYS $h|HVALS $h|HSET $h %m %v %m|HDEL $h %m|"

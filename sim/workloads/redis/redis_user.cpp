@@ -57,7 +57,7 @@ void RedisUser::draw_hang_up() {
   if (random_.chance(15'000)) {
     connection_.hang_up_after(between_ms(0, 10));
   } else if (has_timeout_) {
-    connection_.hang_up_after(std::chrono::milliseconds(700));
+    connection_.hang_up_after(std::chrono::milliseconds(400));
   }
 }
 
@@ -279,8 +279,9 @@ Task RedisUser::feed(RedisUser& other) {
       is_list ? observed::Arguments{"RPUSH", key, value} : observed::Arguments{"ZADD", key, "1", value};
   connection_.start(blocked.requests.key_set(), observed::Operation{{redis_script({is_empty, {add}})}});
   co_await connection_.finish();
-  // The account may be permitted to wait but not to write.
-  if (connection_.was_refused() && other.blocked_pop_) other.connection_.hang_up_after(Duration(0));
+  // The account may be permitted to wait but not to write, or the key may have been given another type.
+  const bool cannot_feed = connection_.was_refused() || connection_.reply().code() == "WRONGTYPE";
+  if (cannot_feed && other.blocked_pop_) other.connection_.hang_up_after(Duration(0));
 }
 
 void RedisUser::unsubscribe(const observed::Subscriber& subscriber) {

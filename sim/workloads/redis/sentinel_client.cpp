@@ -6,7 +6,7 @@
 namespace sim {
 namespace {
 
-constexpr int kStepsUntilUnhealthy = 45;
+constexpr int kStepsUntilUnhealthy = 42;
 constexpr int kStepsUntilSettled = 20;
 
 }  // namespace

@@ -6,7 +6,8 @@
 namespace sim {
 namespace {
 
-constexpr int kStepsUntilUnhealthy = 42;
+constexpr int kStepsUntilUnhealthy = 40;
+constexpr int kWrongStepsMax = 3;
 constexpr int kStepsUntilSettled = 20;
 
 }  // namespace
@@ -25,7 +26,10 @@ void SentinelClient::step() {
     connection_.start_listening(announcements_);
     followed_.clear();
   }
-  check_claims(follow_master());
+  // The server's last report is one step old, so a short contradiction is no violation.
+  const auto contradiction = check_claims(follow_master());
+  wrong_steps_ = contradiction.empty() ? 0 : wrong_steps_ + 1;
+  if (wrong_steps_ == kWrongStepsMax) connection_.fail(contradiction);
 }
 
 void SentinelClient::poll_server() {
@@ -55,22 +59,21 @@ std::string SentinelClient::follow_master() {
   return master;
 }
 
-void SentinelClient::check_claims(const std::string& master) {
+std::string SentinelClient::check_claims(const std::string& master) {
   const bool is_healthy = !connection_.call({"PING"}).is(observed::Reply::Kind::error);
   if (health_.leader == 0) {
-    if (stable_steps_ >= kStepsUntilUnhealthy && (is_healthy || !master.empty()))
-      connection_.fail("is served by a port whose server has had no leader for over 4s");
-    return;
+    const bool is_wrong = stable_steps_ >= kStepsUntilUnhealthy && (is_healthy || !master.empty());
+    return is_wrong ? "is served by a port whose server has had no leader for over 4s" : "";
   }
-  if (stable_steps_ < kStepsUntilSettled) return;
-  if (!is_healthy) connection_.fail("is refused by a port whose server has had a leader for 2s");
+  if (stable_steps_ < kStepsUntilSettled) return {};
+  if (!is_healthy) return "is refused by a port whose server has had a leader for 2s";
   // A port that has never reached the leader, or whose leader is of 0.2.0, has to name another server.
   const bool leads = health_.leader == health_.node;
   const bool knows_leader = std::ranges::any_of(port_.shared.sentinel.view().peers, [&](const auto& peer) {
     return peer.id == health_.leader && !peer.is_address_guessed;
   });
-  if ((leads || knows_leader) && !master.empty() && leads != (master == port_.address.host))
-    connection_.fail("is sent to " + master + ", which is not the leader");
+  const bool is_wrong = (leads || knows_leader) && !master.empty() && leads != (master == port_.address.host);
+  return is_wrong ? "is sent to " + master + ", which is not the leader" : "";
 }
 
 }  // namespace sim

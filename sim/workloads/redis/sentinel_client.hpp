@@ -18,7 +18,8 @@ class SentinelClient {
   void poll_server();
   // Returns the master that the port names, or an empty string.
   std::string follow_master();
-  void check_claims(const std::string& master);
+  // Returns what contradicts the state of the server, or an empty string.
+  std::string check_claims(const std::string& master);
 
   RedisPort& port_;
   RedisConnection connection_;
@@ -28,6 +29,7 @@ class SentinelClient {
   bool is_polling_ = false;
   lock::Health health_;
   int stable_steps_ = 0;  // for which the server has promptly reported the same leader, or none
+  int wrong_steps_ = 0;
 };
 
 }  // namespace sim

@@ -214,6 +214,25 @@ TEST_F(OpenConnections, CloseWhenTheirAccessKeyIsRevoked) {
   for (const auto& watcher : watchers_) EXPECT_LT(watcher->wait().code, 128);
 }
 
+TEST_F(OpenConnections, DeliverToASubscriberOnlyWhatItMaySee) {
+  const auto as_alice = [&](const std::string& command) {
+    ASSERT_EQ(run({"/bin/sh", "-c", "exec env " + client(Port::redis, "alice", command, false)}).code, 0);
+  };
+  ASSERT_TRUE(alice_runs({"access", "allow", "team", "to", "see", "kv:__message__/"}));
+  world::Running subscriber(
+      {"/bin/sh", "-c",
+       "exec env " + client(Port::redis, "team", "PSUBSCRIBE '*'", false) + " >" + file("received")},
+      {}, folder_);
+  await_text(file("received"), "psubscribe");
+  as_alice("SET other/secret 1");
+  as_alice("SET team/visible 1");
+  await_text(file("received"), "team/visible");
+  ASSERT_TRUE(alice_runs({"access", "disallow", "team", "to", "see", "kv:__message__/"}));
+  as_alice("PUBLISH news secret");
+  EXPECT_LT(subscriber.wait().code, 128);
+  EXPECT_EQ(run({"grep", "-c", "secret", file("received")}).code, 1);
+}
+
 TEST_F(OpenConnections, CloseWhenTheirCaIsRemoved) {
   connect(false);
   const testing_net::TestCa replacement("replacement");

@@ -64,6 +64,9 @@ bool Program::says(const std::string& text) {
 
 void Program::signal(int number) {
   ::kill(pid_, number);
+  // The threads of a process run on until one of them has taken the signal.
+  siginfo_t state{};
+  if (number == SIGSTOP) ::waitid(P_PID, static_cast<id_t>(pid_), &state, WSTOPPED | WEXITED | WNOWAIT);
 }
 
 int Program::exit_code() {

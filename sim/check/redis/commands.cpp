@@ -247,7 +247,11 @@ std::optional<Reply> Commands::run_on_strings(const Arguments& args) {
 
 // Runs `pop` on the first key that exists, and puts that key before the result.
 Reply Commands::pop_first(const Arguments& args, Type type, const char* pop) {
+  // Once a command has blocked, it passes over a key that is given another type.
+  const bool may_have_blocked = !operation_.is_multi && !operation_.reply.is(Reply::Kind::error) &&
+                                operation_.calls.front().kind == Call::Kind::command;
   for (std::size_t i = 1; i + 1 < args.size(); ++i) {
+    if (const auto* entry = find(args[i]); may_have_blocked && entry && entry->type != type) continue;
     if (read(args[i], type) == Entry{type}) continue;
     auto popped = run({pop, args[i]});
     if (!popped.is(Reply::Kind::array)) popped = array({popped});

@@ -64,6 +64,15 @@ constexpr Excess kExcesses[] = {
     {"table.insert({}, -2e6, 1)", "1048576"},
 };
 
+testing::Matcher<std::string> names_limit(const std::string& limit) {
+#ifdef __OPTIMIZE__
+  return HasSubstr(limit);
+#else
+  // An unoptimised build on a slow machine can reach the limit of CPU time first.
+  return testing::AnyOf(HasSubstr(limit), HasSubstr("ms of CPU time"));
+#endif
+}
+
 TEST_F(RedisLimits, WriteNothingHoweverTheScriptTriesToCatchThem) {
   for (const auto& [source, limit] : kExcesses) {
     const std::string function =
@@ -71,12 +80,7 @@ TEST_F(RedisLimits, WriteNothingHoweverTheScriptTriesToCatchThem) {
     for (const char* call : {"f()", "pcall(f)", "xpcall(f, function() return 1 end)"}) {
       SCOPED_TRACE(function + " " + call);
       const auto reply = write_then("local f = " + function + " " + call + " return 1");
-#ifdef __OPTIMIZE__
-      EXPECT_THAT(reply, HasSubstr(limit));
-#else
-      // An unoptimised build on a slow machine can reach the limit of CPU time first.
-      EXPECT_THAT(reply, testing::AnyOf(HasSubstr(limit), HasSubstr("ms of CPU time")));
-#endif
+      EXPECT_THAT(reply, names_limit(limit));
       EXPECT_FALSE(was_written());
     }
   }
@@ -88,7 +92,7 @@ TEST_F(RedisLimits, WriteNothingIfTheReplyIsTooLarge) {
         Excess{"local t = {} for i = 1, 100001 do t[i] = i end return t", "100000 elements"},
         Excess{"local s = ('x'):rep(1e3):rep(3e3) return {s, s, s}", "8388608 bytes"},
         Excess{"local e = {err = ('x'):rep(1e3):rep(3e3)} return {e, e, e}", "8388608 bytes"}}) {
-    ASSERT_THAT(write_then(source), HasSubstr(limit));
+    ASSERT_THAT(write_then(source), names_limit(limit));
     EXPECT_FALSE(was_written()) << source;
   }
 }

@@ -333,10 +333,12 @@ RedisUser::Events RedisUser::draw_events() {
   const observed::Arguments topics{"__keyspace@" + database + key, "__keyspace@" + database + key + "*",
                                    "__keyevent@" + database + "*"};
   Events events{key, topics[random_.below(topics.size())]};
-  events.commands = {{"SET", key, "1"}, {"DEL", key}, {"SET", key, "2", "PX", "20"}};
-  events.names = {"set", "del", "set", "expired"};
-  if (!port_.run.history.is_below_level_3) {
-    events.commands.front() = {"RPUSH", key, "1"};
+  if (port_.run.history.is_below_level_3) {
+    // These have the same events before and after the level is raised.
+    events.commands = {{"SET", key, "1"}, {"DEL", key}};
+    events.names = {"set", "del"};
+  } else {
+    events.commands = {{"RPUSH", key, "1"}, {"DEL", key}, {"SET", key, "2", "PX", "20"}};
     events.names = {"rpush", "del", "set", "expire", "expired"};
   }
   return events;

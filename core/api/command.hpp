@@ -8,7 +8,9 @@
 
 #include "core/api/admin.hpp"
 #include "core/api/identity.hpp"
+#include "core/api/jobs.hpp"
 #include "core/api/limits.hpp"
+#include "core/api/pools.hpp"
 #include "core/api/positions.hpp"
 #include "core/api/transaction.hpp"
 #include "core/api/types.hpp"
@@ -106,6 +108,9 @@ struct Wanted {
 // which they are asked for. It waits in the line of every name, before all that come later, and leaves the
 // others when it has enough. Where its session, or one that it runs under, holds enough of them, it enters
 // those.
+//
+// With `members`, `locks` is the name of a pool (pools.hpp) in exclusive mode, and `any` is at least 1. The
+// request chooses among the matching members that are not drained and that its account may lock.
 struct Acquire {
   std::vector<Wanted> locks;       // at least one, each name once
   bool wait = true;                // false: granted at once or answered Held
@@ -117,11 +122,12 @@ struct Acquire {
   Millis lock_delay{0};
   Queueing queueing = Fifo{};
   std::uint32_t any = 0;  // less than there are names; 0: all of them
+  std::optional<MemberChoice> members = {};
   bool operator==(const Acquire&) const = default;
   using Replies =
       OneOf<struct Granted, struct Queued, struct Held, struct Cancelled, struct Superseded, struct Deadlock>;
   static constexpr base::Tag kTag{1, "acquire"};
-  FIELDS(locks, wait, detached, note, max_hold, lock_delay, queueing, SINCE(2, any));
+  FIELDS(locks, wait, detached, note, max_hold, lock_delay, queueing, SINCE(2, any), SINCE(3, members));
 };
 // Which detached entry of a hold: that of this Acquire, of a session that may be over.
 struct DetachedEntry {
@@ -243,11 +249,13 @@ struct Once {
   std::optional<Period> period = {};
   // An outcome counts whose run began at most so long ago; 0: any that is kept.
   Millis fresh{0};
+  std::int64_t called_at = 0;  // by the clock of `period`, for the job's history; 0: unknown
   bool operator==(const Once&) const = default;
   using Replies = OneOf<struct Granted, struct Queued, struct Held, struct Cancelled, struct Superseded,
                         struct Deadlock, struct OnceEnded>;
   static constexpr base::Tag kTag{10, "once"};
-  FIELDS(name, keep, attempts, on_fail, input, wait, note, SINCE(2, period), IGNORABLE_SINCE(2, fresh));
+  FIELDS(name, keep, attempts, on_fail, input, wait, note, SINCE(2, period), IGNORABLE_SINCE(2, fresh),
+         IGNORABLE_SINCE(3, called_at));
 };
 // The outcome, by whoever was granted the run; its hold ends with it. Answered OnceFinished, or StaleToken
 // where the run was not its own any more: the late result is kept beside the record as evidence.
@@ -263,7 +271,7 @@ struct FinishOnce {
   FIELDS(name, token, code, output, cut);
 };
 using Operation = base::Variant<Acquire, Release, Renew, Cancel, SetStatus, ClearStatus, Leave, Downgrade,
-                                Break, Once, FinishOnce, Transaction>;
+                                Break, Once, FinishOnce, Transaction, ChangePool, RemoveJob, ReportRun>;
 
 // Executed at most once: a retry gets the first answer. Everything up to `acknowledged` has been answered and
 // will never be asked again.
@@ -403,15 +411,23 @@ struct WaitStatus {
   static constexpr base::Tag kTag{2, "wait_status"};
   FIELDS(name, after);
 };
+// `locks` are the names that are held, waited for or blocked. Only a listing of `jobs` or of `members` has
+// those that are otherwise unused.
+enum class NameKind : std::uint8_t { locks = 1, jobs = 2, members = 3 };
+constexpr NameKind max_value(NameKind) {
+  return NameKind::members;
+}
 // Names with a hold, a waiter or a record, in order.
 struct List {
   std::string prefix;
   std::string after;          // continue behind this name
   bool accepts_part = false;  // The reply may omit groups that are unavailable, and then lists them.
+  std::optional<NameKind> only = {};
+  std::string pool = {};  // With `members`: only those of this pool.
   bool operator==(const List&) const = default;
   using Replies = OneOf<struct Listing>;
   static constexpr base::Tag kTag{3, "list"};
-  FIELDS(prefix, after, IGNORABLE_SINCE(3, accepts_part));
+  FIELDS(prefix, after, IGNORABLE_SINCE(3, accepts_part), SINCE(3, only, pool));
 };
 struct CheckHold {
   std::string name;

@@ -32,6 +32,12 @@ Uses uses_of(const Acquire& acquire) {
   return uses;
 }
 
+Uses uses_of(const ChangePool& change) {
+  Uses uses{{change.pool, Right::write, true}};
+  for (const auto& member : change.members) uses.push_back({member, Right::write, true});
+  return uses;
+}
+
 Use use_of(const Watch& watch) {
   Use use{watch.name, Right::see, true};
   if (is_scoped(watch.name)) {
@@ -62,6 +68,9 @@ std::vector<Use> footprint_of(const Operation& operation) {
   return base::visit(base::Overload{
                          [](const Acquire& o) { return uses_of(o); },
                          [](const Transaction& o) { return uses_of(o); },
+                         [](const ChangePool& o) { return uses_of(o); },
+                         [&](const RemoveJob& o) { return one(o.name, Right::write, true); },
+                         [&](const ReportRun& o) { return one(o.name, Right::write, true); },
                          [&](const Once& o) { return one(o.name, Right::lock, true); },
                          [&](const SetStatus& o) { return one(o.name, Right::write, true); },
                          [&](const ClearStatus& o) { return one(o.name, Right::write, true); },

@@ -11,16 +11,16 @@
 namespace lock {
 
 // The sizes and thresholds of the state machine that no setting changes. They decide what an entry does, so
-// all servers need the same values. lockd uses the defaults, which are also the most that a snapshot may hold;
-// the simulator also draws tiny values.
+// all servers need the same values. lockd uses the defaults, which are also the most that a snapshot may
+// hold; the simulator also draws tiny values.
 struct Tuning {
   // These keep one step of a move from delaying other entries for long.
   std::size_t move_names = 512;
   std::size_t move_bytes = 128u << 10;
   std::size_t move_sessions = 1'000;
-  std::size_t tied_names = 4'096;  // that must move together
-  std::size_t switch_names = 4'096;  // in the step that switches copied names, which also takes the locks
-  std::size_t copy_passes = 4;       // over the names that keep changing, before they are switched anyway
+  std::size_t tied_names = 4'096;      // that must move together
+  std::size_t switch_names = 4'096;    // in the step that switches copied names, which also takes the locks
+  std::size_t copy_passes = 4;         // over the names that keep changing, before they are switched anyway
   std::size_t unsent_ranges = 65'536;  // With more changed names, a move copies everything again.
   std::size_t recorded_moves = 2'048;
   std::size_t unreported_moves = 10'000;  // A group with so many messages for the first takes no more names.
@@ -30,10 +30,15 @@ struct Tuning {
   std::size_t deadlock_links = 32;  // A longer cycle is reported with its first and last links.
   // A request for a pool waits in many queues, so their entries are limited as well as the requests.
   std::size_t queue_entries_per_waiter = 16;
-  std::size_t ancestors = 64;     // of a session, and also the tokens that it presents
-  std::size_t lost_holds = 64;    // that a session is notified of
-  std::size_t late_results = 4;   // of a once, kept with its record
-  std::size_t erased_keys = 4'096;  // that are remembered for conditions on absent keys
+  std::size_t ancestors = 64;          // of a session, and also the tokens that it presents
+  std::size_t lost_holds = 64;         // that a session is notified of
+  std::size_t late_results = 4;        // of a once, kept with its record
+  std::size_t erased_keys = 4'096;     // that are remembered for conditions on absent keys
+  std::size_t jobs = 10'000;           // in one group; a further one runs without being listed
+  std::size_t job_runs = 20;           // in the history of one job
+  std::size_t pool_members = 100'000;  // of all pools in one group
+  std::size_t labels = 16;             // of a member or a request
+  std::size_t label_bytes = 63;        // of the key and of the value
   std::size_t holders_shown = 16;
   std::size_t waiters_shown = 8;
   std::size_t waiter_names_shown = 16;

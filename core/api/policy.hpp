@@ -56,14 +56,17 @@ struct Usage {
   std::uint64_t waiters = 0;
   std::uint64_t records = 0;
   std::uint64_t bytes = 0;
+  std::uint64_t jobs = 0;  // The quota of records limits them too, but separately.
   bool operator==(const Usage&) const = default;
-  FIELDS(locks, waiters, records, bytes);
+  FIELDS(locks, waiters, records, bytes, IGNORABLE_SINCE(3, jobs));
 
   Usage operator+(const Usage& other) const {
-    return {locks + other.locks, waiters + other.waiters, records + other.records, bytes + other.bytes};
+    return {locks + other.locks, waiters + other.waiters, records + other.records, bytes + other.bytes,
+            jobs + other.jobs};
   }
   Usage operator-(const Usage& part) const {
-    return {locks - part.locks, waiters - part.waiters, records - part.records, bytes - part.bytes};
+    return {locks - part.locks, waiters - part.waiters, records - part.records, bytes - part.bytes,
+            jobs - part.jobs};
   }
 };
 

@@ -297,6 +297,20 @@ constexpr Sentence kWording[] = {
      "retry later or raise the limit with `lockctl limits sessions=N`"},
     {Code::keys_are_reserved, "a key is reserved for a transaction that has conflicted repeatedly; retry"},
     {Code::range_splits_messages, "pub/sub messages must stay in one group; move them together as {}"},
+    {Code::bad_pool_request, "a request for a pool must name one pool and lock 1 to {} members exclusively"},
+    {Code::bad_member_count, "a change of a pool must name 1 to {} members"},
+    {Code::bad_label,
+     "invalid label; write KEY or KEY=VALUE, each with at most {} letters, digits, '.', '_', '-' or '/'"},
+    {Code::too_many_labels, "too many labels; use at most {}"},
+    {Code::drain_needs_reason, "draining a member requires a note that says why"},
+    {Code::no_such_pool, "pool {} has no members; add one with `lockctl pool add`"},
+    {Code::too_few_members,
+     "pool {} has too few members with the requested labels that the caller may lock (found {}); "
+     "see `lockctl pool ls`"},
+    {Code::not_in_pool, "{} is not a member of pool {}; see `lockctl pool ls`"},
+    {Code::in_another_pool, "{} is a member of another pool; remove it from that pool first"},
+    {Code::pool_is_full, "pool {} cannot have more than {} members; use several pools"},
+    {Code::too_many_pool_members, "the limit of {} members in all pools is reached; remove unused members"},
 };
 
 constexpr bool is_indexed_by_code(std::span<const Sentence> sentences) {

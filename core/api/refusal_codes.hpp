@@ -213,4 +213,16 @@
   X(session_share_used, capacity)                                        \
   /* Keys. */                                                            \
   X(keys_are_reserved, unavailable)                                      \
-  X(range_splits_messages, invalid)
+  X(range_splits_messages, invalid)                                      \
+  /* Pools. */                                                           \
+  X(bad_pool_request, invalid)                                           \
+  X(bad_member_count, invalid)                                           \
+  X(bad_label, invalid)                                                  \
+  X(too_many_labels, invalid)                                            \
+  X(drain_needs_reason, invalid)                                         \
+  X(no_such_pool, conflict)                                              \
+  X(too_few_members, conflict)                                           \
+  X(not_in_pool, conflict)                                               \
+  X(in_another_pool, conflict)                                           \
+  X(pool_is_full, capacity)                                              \
+  X(too_many_pool_members, capacity)

@@ -144,9 +144,17 @@ struct OnceEnded {
 struct OnceFinished {
   std::string state;  // done, failed, or pending: the next caller runs
   Revision revision;
+  bool is_unlisted = false;  // The run had a period, but a limit has kept it out of the list of jobs.
   bool operator==(const OnceFinished&) const = default;
   static constexpr base::Tag kTag{35, "once_finished"};
-  FIELDS(state, revision);
+  FIELDS(state, revision, IGNORABLE_SINCE(3, is_unlisted));
+};
+// The number of pool members or jobs that a request has changed.
+struct Updated {
+  std::uint32_t count = 0;
+  bool operator==(const Updated&) const = default;
+  static constexpr base::Tag kTag{56, "updated", base::kLevelThird};
+  FIELDS(count);
 };
 struct Released {
   bool operator==(const Released&) const = default;
@@ -275,10 +283,13 @@ struct NameView {
   // These are the causes of `blocked_for`.
   std::vector<BlockView> blocks = {};       // by token; only the first ones if there are many
   std::optional<Millis> grace_period = {};  // the time left
+  std::optional<Job> job = {};
+  std::optional<PoolMember> member = {};
+  std::uint64_t pool_waiters = 0;  // of a member: the requests that wait for its pool, with any labels
   bool operator==(const NameView&) const = default;
   static constexpr base::Tag kTag{18, "name_view"};
   FIELDS(name, holders, holder_count, waiters, blocked_for, record, IGNORABLE_SINCE(2, ahead, line),
-         IGNORABLE_SINCE(3, blocks, grace_period));
+         IGNORABLE_SINCE(3, blocks, grace_period, job, member, pool_waiters));
 };
 struct Listing {
   std::vector<NameView> names;
@@ -293,7 +304,7 @@ struct Listing {
 struct AuditEntry {
   std::uint64_t number = 0;  // over all names, rising
   // granted, re-entered, downgraded, released, closed, expired, over-max, broken, superseded, refused,
-  // policy, limits, created, erased, groups
+  // policy, limits, created, erased, groups, pool, job
   std::string what;
   Token token;
   std::string who;
@@ -539,7 +550,7 @@ using Reply =
                   Deadlock, Downgraded, Broken, OnceEnded, OnceFinished, AuditTrail, Settings, Changes, Reset,
                   LevelRaised, PolicyView, PolicyChanged, Busy, BackupPiece, Committed, Conflict, Keys,
                   GroupAdded, NamesMoved, Elsewhere, SessionRegistered, MessagesReceived, Groups, MapChanged,
-                  RequestFound>;
+                  RequestFound, Updated>;
 
 // Whether another answer to the same request follows.
 inline bool is_interim(const Reply& reply) {

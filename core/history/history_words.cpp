@@ -34,26 +34,27 @@ JsonObject of_token(lock::Token token) {
 }
 
 JsonObject mode_args(const lock::Mode& mode) {
-  return base::visit(Overload{
-                        [](const lock::Exclusive&) { return JsonObject().text("mode", "exclusive"); },
-                        [](const lock::Shared&) { return JsonObject().text("mode", "shared"); },
-                        [](const lock::Counted& c) {
-                          return JsonObject().text("mode", "counted").number("limit", std::uint64_t{c.limit});
-                        },
-                    },
-                    mode);
+  return base::visit(
+      Overload{
+          [](const lock::Exclusive&) { return JsonObject().text("mode", "exclusive"); },
+          [](const lock::Shared&) { return JsonObject().text("mode", "shared"); },
+          [](const lock::Counted& c) {
+            return JsonObject().text("mode", "counted").number("limit", std::uint64_t{c.limit});
+          },
+      },
+      mode);
 }
 
 void queueing_args(JsonObject& args, const lock::Queueing& queueing) {
   base::visit(Overload{
-                 [](const lock::Fifo&) {},
-                 [&](const lock::Barge&) { args.text("queue", "barge"); },
-                 [&](const lock::Newest&) { args.text("queue", "newest"); },
-                 [&](const lock::Priority& p) {
-                   args.text("queue", "priority").number("level", std::int64_t{p.level});
-                 },
-             },
-             queueing);
+                  [](const lock::Fifo&) {},
+                  [&](const lock::Barge&) { args.text("queue", "barge"); },
+                  [&](const lock::Newest&) { args.text("queue", "newest"); },
+                  [&](const lock::Priority& p) {
+                    args.text("queue", "priority").number("level", std::int64_t{p.level});
+                  },
+              },
+              queueing);
 }
 
 Lines asked(const lock::Acquire& a, const std::optional<lock::Reply>& reply) {
@@ -124,45 +125,48 @@ Lines asked_leave(const std::optional<Grant>& grant) {
 Lines asked(const lock::Operation& operation, const Recorded& recorded) {
   using namespace lock;
   return base::visit(Overload{
-                        [&](const Acquire& a) { return asked(a, recorded.reply); },
-                        [](const Release& r) {
-                          return Lines{{r.name, "release", of_token(r.token)}};
-                        },
-                        [](const Renew& r) {
-                          return Lines{{r.name, "renew", of_token(r.token).number("ttl_ms", count(r.ttl))}};
-                        },
-                        [](const Cancel&) { return Lines(); },
-                        [](const SetStatus& s) { return Lines{asked(s)}; },
-                        [](const ClearStatus& c) { return Lines{asked(c)}; },
-                        [&](const Leave&) { return asked_leave(recorded.left); },
-                        [](const Downgrade& d) {
-                          return Lines{{d.name, "downgrade", of_token(d.token)}};
-                        },
-                        [](const Break& b) {
-                          return Lines{{b.name, "break", of_token(b.token).boolean("now", b.now)}};
-                        },
-                        [](const Once& o) { return Lines{asked(o)}; },
-                        [](const FinishOnce& f) { return Lines{asked(f)}; },
-                        [](const Transaction&) { return Lines(); },
-                    },
-                    operation);
+                         [&](const Acquire& a) { return asked(a, recorded.reply); },
+                         [](const Release& r) {
+                           return Lines{{r.name, "release", of_token(r.token)}};
+                         },
+                         [](const Renew& r) {
+                           return Lines{{r.name, "renew", of_token(r.token).number("ttl_ms", count(r.ttl))}};
+                         },
+                         [](const Cancel&) { return Lines(); },
+                         [](const ChangePool&) { return Lines(); },
+                         [](const RemoveJob&) { return Lines(); },
+                         [](const ReportRun&) { return Lines(); },
+                         [](const SetStatus& s) { return Lines{asked(s)}; },
+                         [](const ClearStatus& c) { return Lines{asked(c)}; },
+                         [&](const Leave&) { return asked_leave(recorded.left); },
+                         [](const Downgrade& d) {
+                           return Lines{{d.name, "downgrade", of_token(d.token)}};
+                         },
+                         [](const Break& b) {
+                           return Lines{{b.name, "break", of_token(b.token).boolean("now", b.now)}};
+                         },
+                         [](const Once& o) { return Lines{asked(o)}; },
+                         [](const FinishOnce& f) { return Lines{asked(f)}; },
+                         [](const Transaction&) { return Lines(); },
+                     },
+                     operation);
 }
 
 Lines asked(const lock::Query& query) {
   using namespace lock;
   return base::visit(Overload{
-                        [](const GetStatus& g) {
-                          return Lines{{g.name, "status_get", JsonObject()}};
-                        },
-                        [](const WaitStatus& w) {
-                          return Lines{{w.name, "status_get", JsonObject()}};
-                        },
-                        [](const CheckHold& c) {
-                          return Lines{{c.name, "check", of_token(c.token)}};
-                        },
-                        [](const auto&) { return Lines(); },
-                    },
-                    query);
+                         [](const GetStatus& g) {
+                           return Lines{{g.name, "status_get", JsonObject()}};
+                         },
+                         [](const WaitStatus& w) {
+                           return Lines{{w.name, "status_get", JsonObject()}};
+                         },
+                         [](const CheckHold& c) {
+                           return Lines{{c.name, "check", of_token(c.token)}};
+                         },
+                         [](const auto&) { return Lines(); },
+                     },
+                     query);
 }
 
 // As long as at most one holds, also as `holder`.

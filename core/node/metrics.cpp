@@ -129,6 +129,9 @@ void state(Rows& rows, const lock::Machine& machine) {
   rows.gauge("waiters", machine.state().locks.waiters(), "Requests waiting for a lock");
   rows.gauge("waiters_limit", limits.waiters, "Maximum number of requests waiting for a lock");
   rows.gauge("records", machine.records().size(), "Status records");
+  rows.gauge("jobs", machine.jobs().size(), "Scheduled jobs");
+  rows.gauge("jobs_limit", limits.tuning.jobs, "Maximum number of scheduled jobs that are listed");
+  rows.gauge("pool_members", machine.pool_members().size(), "Members of all pools");
   rows.gauge("keys", machine.keys().size(),
              "Keys in the key-value store, including those written through the Redis port");
   rows.gauge("records_limit", limits.records, "Maximum number of status records and keys combined");

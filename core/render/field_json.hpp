@@ -86,6 +86,7 @@ class JsonFields {
     for (const T& value : values) array.push_back(render(value));
     return array;
   }
+  static nlohmann::json render(const lock::Labels& labels) { return labels; }
   template <class T>
   static nlohmann::json render(const T& value) {
     if constexpr (requires { json_of(value); }) {

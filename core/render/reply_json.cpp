@@ -38,14 +38,16 @@ json json_of(const lock::Waiter& waiter) {
   return json_of_fields(waiter, {{"with", Show::unless_default}});
 }
 
+static void add_period(json& out, const lock::Period& period) {
+  out["schedule"] = period.schedule;
+  out["period_begins_ms"] = period.begins;
+  out["period_ends_ms"] = period.ends;
+}
+
 json json_of(const lock::OnceView& once) {
   json out = json_of_fields(once, {{"period", Show::never}, {"begun", Show::never}});
   out["on_fail"] = once.on_fail == lock::OnFail::next ? "next" : "replay";
-  if (once.period) {
-    out["schedule"] = once.period->schedule;
-    out["period_begins_ms"] = once.period->begins;
-    out["period_ends_ms"] = once.period->ends;
-  }
+  if (once.period) add_period(out, *once.period);
   return out;
 }
 
@@ -53,11 +55,28 @@ json json_of(const lock::Record& record) {
   return json_of_fields(record, {{"revision", Show::always, "index"}});
 }
 
+json json_of(const lock::JobRun& run) {
+  return json_of_fields(run, {{"period_begins", Show::always, "period_begins_ms"},
+                              {"period_ends", Show::always, "period_ends_ms"},
+                              {"started", Show::always, "started_ms"},
+                              {"is_rerun", Show::always, "rerun"}});
+}
+
+json json_of(const lock::Job& job) {
+  json out =
+      json_of_fields(job, {{"period", Show::never}, {"last_success", Show::always, "last_success_ms"}});
+  add_period(out, job.period);
+  return out;
+}
+
 json json_of(const lock::NameView& view, const std::string& shown_name) {
   json out = json_of_fields(view, {{"ahead", Show::never},
                                    {"line", Show::unless_default},
                                    {"blocks", Show::unless_default},
-                                   {"grace_period", Show::unless_default}});
+                                   {"grace_period", Show::unless_default},
+                                   {"job", Show::unless_default},
+                                   {"member", Show::unless_default},
+                                   {"pool_waiters", Show::unless_default}});
   out["name"] = shown_name;
   out["holder"] = view.holders.empty() ? json() : out["holders"].front();
   return out;

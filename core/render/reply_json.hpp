@@ -17,6 +17,8 @@ nlohmann::json json_of(const lock::Holder& holder);
 nlohmann::json json_of(const lock::Waiter& waiter);
 nlohmann::json json_of(const lock::OnceView& once);
 nlohmann::json json_of(const lock::Record& record);
+nlohmann::json json_of(const lock::JobRun& run);
+nlohmann::json json_of(const lock::Job& job);
 nlohmann::json json_of(const lock::Change& change, const std::string& shown_name);
 nlohmann::json json_of(const lock::Health& health);
 

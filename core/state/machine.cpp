@@ -151,12 +151,11 @@ NameView Machine::view(const std::string& name, SessionId waiter, LogTime now) c
 }
 
 Listing Machine::list(const std::string& prefix, const std::string& after, LogTime now) const {
-  return list_names(state_, prefix, after, {"*"}, now);
+  return list_names(state_, {prefix, after}, {"*"}, now);
 }
 
-Listing Machine::list(const std::string& prefix, const std::string& after, LogTime now,
-                      const Identity& by) const {
-  return list_names(state_, prefix, after, access().visible_to(by, now), now);
+Listing Machine::list(const List& query, LogTime now, const Identity& by) const {
+  return list_names(state_, query, access().visible_to(by, now), now);
 }
 
 void Machine::hide_unseen(NameView& row, const Identity& by, LogTime now) const {

@@ -49,7 +49,7 @@ class Machine {
   NameView view(const std::string& name, SessionId waiter, LogTime now) const;
   Listing list(const std::string& prefix, const std::string& after, LogTime now) const;
   // As far as the rules let the asker see them.
-  Listing list(const std::string& prefix, const std::string& after, LogTime now, const Identity& by) const;
+  Listing list(const List& query, LogTime now, const Identity& by) const;
   // Leaves out the other names of a hold that the asker may not see.
   void hide_unseen(NameView& row, const Identity& by, LogTime now) const;
   Keys keys(const GetKeys& query, LogTime now) const { return state_.keys.read(query, limits(), now); }
@@ -92,6 +92,8 @@ class Machine {
   const LockTable::Blocks& blocks() const { return state_.locks.blocks(); }
   const RecordStore::Rows& records() const { return state_.records.rows(); }
   const KeyStore::Rows& keys() const { return state_.keys.rows(); }
+  const JobTable::Rows& jobs() const { return state_.jobs.rows(); }
+  const PoolTable::Rows& pool_members() const { return state_.pools.rows(); }
   const ErasedKeys& erased_keys() const { return state_.keys.erased(); }
   const Audit& audit() const { return state_.audit; }
   const Policy& policy() const { return state_.access.policy(); }

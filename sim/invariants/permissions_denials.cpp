@@ -39,6 +39,9 @@ Need need_of(const lock::Operation& operation) {
                   [](const lock::Leave&) {},
                   [](const lock::Downgrade&) {},
                   [](const lock::FinishOnce&) {},
+                  [](const lock::ChangePool&) {},
+                  [](const lock::RemoveJob&) {},
+                  [](const lock::ReportRun&) {},
               },
               operation);
   return need;

@@ -15,13 +15,16 @@ std::uint64_t directory_bytes_max(const RoutedCall& call) {
 // Returns the later names of the request that the same group has. A pool needs only the names up to its first
 // free ones, so it takes few at first and eight times as many with each retry.
 std::vector<std::string> further_names(const RoutedCall& call, const std::string& missing) {
-  const auto& acquire = base::get<lock::Acquire>(sequenced_in(call.request())->operation);
+  const auto& operation = sequenced_in(call.request())->operation;
+  const auto all = lock::names_in(operation);
+  const auto* acquire = base::get_if<lock::Acquire>(&operation);
   const auto shift = 3 * std::min<std::uint32_t>(call.retries() - 1, 4);
-  const std::size_t wanted = acquire.any == 0 ? acquire.locks.size() : std::size_t{acquire.any} << shift;
+  const std::size_t wanted =
+      acquire == nullptr || acquire->any == 0 ? all.size() : std::size_t{acquire->any} << shift;
   std::vector<std::string> names;
-  auto at = std::ranges::find(acquire.locks, missing, &lock::Wanted::name);
-  while (++at != acquire.locks.end() && names.size() + 1 < wanted) {
-    if (call.owner_of(at->name) == call.owner_of(missing)) names.push_back(at->name);
+  auto at = std::ranges::find(all, missing);
+  while (++at != all.end() && names.size() + 1 < wanted) {
+    if (call.owner_of(*at) == call.owner_of(missing)) names.push_back(*at);
   }
   return names;
 }

@@ -133,7 +133,8 @@ lock::PolicyView merge_policies(const GroupReplies& replies) {
         continue;
       }
       most = {std::max(most.locks, quota.usage.locks), std::max(most.waiters, quota.usage.waiters),
-              std::max(most.records, quota.usage.records), std::max(most.bytes, quota.usage.bytes)};
+              std::max(most.records, quota.usage.records), std::max(most.bytes, quota.usage.bytes),
+              std::max(most.jobs, quota.usage.jobs)};
     }
   }
   return policy;

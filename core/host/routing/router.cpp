@@ -117,7 +117,7 @@ void Router::follow_redirect(GroupId from, const lock::Elsewhere& elsewhere) {
   const auto first = lock::name_in(request);
   if (!elsewhere.name.empty() && elsewhere.name != first) {
     if (lock::is_scoped(first)) return split_keys_.on_missing(from, elsewhere);
-    if (acquire != nullptr && std::ranges::count(acquire->locks, elsewhere.name, &lock::Wanted::name) != 0)
+    if (command != nullptr && std::ranges::count(lock::names_in(command->operation), elsewhere.name) != 0)
       return colocate(call_, from, elsewhere);
   }
   // A group that has never owned the name points to the first group, from which the request would follow

@@ -6,11 +6,12 @@
 namespace node {
 namespace {
 
-// A backup stays readable for 0.2.0 unless it has a setting that level 2 would lose.
+// A backup stays readable for 0.2.0 unless it has a setting, a job or a pool that level 2 would lose.
 base::Level level_of_backup(const lock::Machine& machine, const lock::GetBackup& query) {
   const auto& placement_policy = machine.map().placement_policy;
   const auto is_cluster_wide = [](const auto& entry) { return entry.second.is_cluster_wide; };
   const bool needs_level_3 = placement_policy.splits_keys || placement_policy.split_size != 0 ||
+                             !machine.jobs().empty() || !machine.pool_members().empty() ||
                              std::ranges::any_of(machine.policy().state().quotas, is_cluster_wide);
   return needs_level_3 && query.reads_level_3 ? base::kLevelThird : base::kLevelSecond;
 }

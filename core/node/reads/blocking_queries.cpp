@@ -130,7 +130,7 @@ lock::Reset BlockingQueries::reset_of(const lock::Watch& watch, const lock::Iden
   const auto through = lock::position_in(context_.config().group, context_.applied().value);
   if (lock::is_scoped(name)) return reset_of_keys(context_, watch, through);
   if (!name.empty() && name.back() != '/') return {through, {status_of(context_, by, {name})}, false};
-  auto listing = listing_of(context_, by, name, "");
+  auto listing = listing_of(context_, by, {name, ""});
   lock::Reset reset{through, std::move(listing.names), listing.more};
   reset.covers = std::move(listing.covers);
   return reset;

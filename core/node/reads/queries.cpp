@@ -67,11 +67,10 @@ lock::NameView status_of(const Context& context, const lock::Identity& by, const
   return view;
 }
 
-lock::Listing listing_of(const Context& context, const lock::Identity& by, const std::string& prefix,
-                         const std::string& after) {
+lock::Listing listing_of(const Context& context, const lock::Identity& by, const lock::List& query) {
   const auto& machine = context.machine();
-  auto listing = machine.list(prefix, after, context.read_time(), by);
-  if (machine.placement()) listing.covers = machine.shards().owned(lock::beginning_with(prefix));
+  auto listing = machine.list(query, context.read_time(), by);
+  if (machine.placement()) listing.covers = machine.shards().owned(lock::beginning_with(query.prefix));
   return listing;
 }
 

@@ -15,8 +15,7 @@ std::optional<lock::Refused> check_query(const Context& context, const lock::Ide
                                          const lock::Query& query);
 
 lock::NameView status_of(const Context& context, const lock::Identity& by, const lock::GetStatus& query);
-lock::Listing listing_of(const Context& context, const lock::Identity& by, const std::string& prefix,
-                         const std::string& after);
+lock::Listing listing_of(const Context& context, const lock::Identity& by, const lock::List& query);
 lock::Keys keys_of(const Context& context, const lock::Identity& by, const lock::GetKeys& query);
 lock::Groups groups_of(const Context& context);
 lock::Health health_of(const Context& context);

@@ -102,7 +102,7 @@ void Reads::serve(const Read& read, bool is_confirmed) {
   base::visit(
       base::Overload{[&](const lock::GetStatus& q) { reply(status_of(context_, read.by, q)); },
                      [&](const lock::WaitStatus& q) { blocking_.add(read.ticket, read.by, q); },
-                     [&](const lock::List& q) { reply(listing_of(context_, read.by, q.prefix, q.after)); },
+                     [&](const lock::List& q) { reply(listing_of(context_, read.by, q)); },
                      [&](const lock::CheckHold& q) {
                        const auto left = machine.hold_left(q.name, q.token, now);
                        left ? reply(lock::HoldStands{*left}) : reply(lock::NotHeld{});

@@ -21,6 +21,25 @@ std::optional<Refused> check_quotas(const State& state, auto check) {
 
 using Verdict = std::optional<Refused>;
 
+// `scope` precedes each name of `writes`.
+Verdict refuse_writes(const State& state, const std::vector<RecordGrowth>& writes, std::string_view scope,
+                      Code too_many, Code too_large) {
+  return check_quotas(state,
+                      [&](const std::string& pattern, const Quota& quota, const Usage& used) -> Verdict {
+                        std::int64_t count = 0, bytes = 0;
+                        for (const RecordGrowth& write : writes) {
+                          if (!covers(pattern, std::string(scope) + *write.name)) continue;
+                          count += write.count;
+                          bytes += write.bytes;
+                        }
+                        if (exceeds(used.records, count, quota.records))
+                          return refusal(too_many, pattern, *quota.records);
+                        if (exceeds(used.bytes, bytes, quota.bytes))
+                          return refusal(too_large, pattern, *quota.bytes);
+                        return std::nullopt;
+                      });
+}
+
 }  // namespace
 
 Verdict refuse_locks_over_quota(const State& state, const Waiting& request) {
@@ -49,35 +68,27 @@ Verdict refuse_waiter_over_quota(const State& state, const Waiting& request) {
 }
 
 Verdict refuse_record_over_quota(const State& state, const std::string& name, std::size_t value_bytes) {
-  return check_quotas(
-      state, [&](const std::string& pattern, const Quota& quota, const Usage& used) -> Verdict {
-        if (!covers(pattern, name)) return std::nullopt;
-        const RecordState* old = state.records.find(name);
-        const auto growth = static_cast<std::int64_t>(old == nullptr ? name.size() + value_bytes
-                                                                     : value_bytes - old->value.size());
-        if (exceeds(used.records, old == nullptr ? 1 : 0, quota.records))
-          return refusal(Code::quota_records, pattern, *quota.records);
-        if (exceeds(used.bytes, growth, quota.bytes))
-          return refusal(Code::quota_record_bytes, pattern, *quota.bytes);
-        return std::nullopt;
-      });
+  if (!state.records.usage().has_quotas()) return std::nullopt;
+  const RecordState* old = state.records.find(name);
+  const auto bytes = old == nullptr ? name.size() + value_bytes : value_bytes - old->value.size();
+  return refuse_records_over_quota(state,
+                                   {{&name, old == nullptr ? 1 : 0, static_cast<std::int64_t>(bytes)}});
 }
 
-Verdict refuse_keys_over_quota(const State& state, const std::vector<KeyGrowth>& writes) {
-  return check_quotas(state,
-                      [&](const std::string& pattern, const Quota& quota, const Usage& used) -> Verdict {
-                        std::int64_t keys = 0, bytes = 0;
-                        for (const KeyGrowth& write : writes) {
-                          if (!covers(pattern, scoped(*write.key))) continue;
-                          keys += write.keys;
-                          bytes += write.bytes;
-                        }
-                        if (exceeds(used.records, keys, quota.records))
-                          return refusal(Code::quota_keys, pattern, *quota.records);
-                        if (exceeds(used.bytes, bytes, quota.bytes))
-                          return refusal(Code::quota_key_bytes, pattern, *quota.bytes);
-                        return std::nullopt;
-                      });
+Verdict refuse_records_over_quota(const State& state, const std::vector<RecordGrowth>& writes) {
+  return refuse_writes(state, writes, "", Code::quota_records, Code::quota_record_bytes);
+}
+
+Verdict refuse_keys_over_quota(const State& state, const std::vector<RecordGrowth>& writes) {
+  return refuse_writes(state, writes, kKeyScope, Code::quota_keys, Code::quota_key_bytes);
+}
+
+bool is_job_over_quota(const State& state, const std::string& name) {
+  const auto check = [&](const std::string& pattern, const Quota& quota, const Usage& used) -> Verdict {
+    if (!covers(pattern, name) || !exceeds(used.jobs, 1, quota.records)) return std::nullopt;
+    return refusal(Code::quota_records, pattern, *quota.records);
+  };
+  return check_quotas(state, check).has_value();
 }
 
 }  // namespace lock

@@ -11,13 +11,16 @@ std::optional<Refused> refuse_waiter_over_quota(const State& state, const Waitin
 std::optional<Refused> refuse_record_over_quota(const State& state, const std::string& name,
                                                 std::size_t value_bytes);
 
-// How a write changes the number and the size of keys.
-struct KeyGrowth {
-  const std::string* key;
-  std::int64_t keys;
+// How a write changes the number and the size of records, keys or pool members.
+struct RecordGrowth {
+  const std::string* name;
+  std::int64_t count;
   std::int64_t bytes;
 };
-std::optional<Refused> refuse_keys_over_quota(const State& state, const std::vector<KeyGrowth>& writes);
+std::optional<Refused> refuse_records_over_quota(const State& state, const std::vector<RecordGrowth>& writes);
+std::optional<Refused> refuse_keys_over_quota(const State& state, const std::vector<RecordGrowth>& writes);
+// Returns whether one more job would exceed a quota of records. Jobs are counted apart from the records.
+bool is_job_over_quota(const State& state, const std::string& name);
 
 inline bool exceeds(std::uint64_t used, std::int64_t growth, const std::optional<std::uint64_t>& limit) {
   return limit && growth > 0 && used + static_cast<std::uint64_t>(growth) > *limit;

@@ -51,6 +51,7 @@ std::optional<Refused> refuse_growth(const State& state, const Operation& operat
   if (state.head.full_disks.empty()) return std::nullopt;
   const auto grows = base::Overload{
       [](const Acquire&) { return true; },
+      [](const ChangePool& request) { return request.action == PoolAction::add; },
       // A late caller still learns the outcome.
       [&](const Once& request) {
         const RecordState* record = state.records.find(request.name);

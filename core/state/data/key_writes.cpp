@@ -48,17 +48,17 @@ Checked<KeyState> written(const Context& ctx, const KeyWrite& write, const KeySt
   return state;
 }
 
-KeyGrowth growth_of(const std::string& key, const KeyState* before, const KeyState* after) {
+RecordGrowth growth_of(const std::string& key, const KeyState* before, const KeyState* after) {
   const auto size = [&](const KeyState* state) {
     return state == nullptr ? 0 : static_cast<std::int64_t>(key.size() + state->value.size());
   };
   return {&key, (after != nullptr ? 1 : 0) - (before != nullptr ? 1 : 0), size(after) - size(before)};
 }
 
-std::optional<Refused> refuse_too_many(const State& state, const std::vector<KeyGrowth>& writes) {
+std::optional<Refused> refuse_too_many(const State& state, const std::vector<RecordGrowth>& writes) {
   std::int64_t keys = 0, bytes = 0;
-  for (const KeyGrowth& write : writes) {
-    keys += write.keys;
+  for (const RecordGrowth& write : writes) {
+    keys += write.count;
     bytes += write.bytes;
   }
   if (exceeds(state.records.rows().size() + state.keys.rows().size(), keys, state.head.limits.records) ||
@@ -111,7 +111,7 @@ Revision write_key(Context& ctx, const Caller& caller, const KeyWrite& write, Ke
 Outcome execute(Context& ctx, const Caller& caller, const Transaction& request) {
   if (auto conflict = ctx.keys.find_conflict(request)) return std::move(*conflict);
   Committed committed;
-  std::vector<KeyGrowth> writes;
+  std::vector<RecordGrowth> writes;
   std::vector<std::pair<const KeyWrite*, std::optional<KeyState>>> results;  // nullopt erases the key
   for (const KeyWrite& write : request.writes) {
     const KeyState* old = ctx.keys.find(key_of(write));

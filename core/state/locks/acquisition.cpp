@@ -5,6 +5,7 @@
 
 #include "core/state/auth/quota_checks.hpp"
 #include "core/state/locks/grants.hpp"
+#include "core/state/locks/pool_operations.hpp"
 #include "core/state/locks/queueing.hpp"
 #include "core/state/locks/reentry.hpp"
 
@@ -16,7 +17,10 @@ Waiting to_waiting(const Acquire& request, const ShardState& shards) {
   Waiting waiting{request.locks, {}, request.detached, request.note, request.max_hold, request.lock_delay};
   waiting.any = request.any;
   auto& locks = waiting.locks;
-  if (waiting.any == 0) {
+  if (request.members) {
+    waiting.pool = locks.front().name;
+    waiting.choice = *request.members;
+  } else if (waiting.any == 0) {
     std::ranges::sort(locks, {}, &Wanted::name);
   } else {
     const auto is_unowned = [&](const Wanted& wanted) { return shards.other_owner(wanted.name).has_value(); };
@@ -29,6 +33,12 @@ Waiting to_waiting(const Acquire& request, const ShardState& shards) {
 
 std::optional<Refused> refuse_name_count(const Acquire& request, const Limits& limits) {
   const std::size_t size = request.locks.size();
+  if (request.members) {
+    if (size != 1 || request.locks.front().mode != Mode(Exclusive{}) || request.any == 0 ||
+        request.any > limits.names_per_request)
+      return refusal(Code::bad_pool_request, limits.names_per_request);
+    return refuse_labels(request.members->labels, limits.tuning);
+  }
   if (request.any == 0) {
     if (size > 0 && size <= limits.names_per_request) return std::nullopt;
     return refusal(Code::bad_name_count, limits.names_per_request);
@@ -63,6 +73,21 @@ bool is_uncontended(const Context& ctx, const Waiting& request) {
   const auto is_in_use = [&](const Wanted& wanted) { return ctx.locks.find(wanted.name) != nullptr; };
   return !ctx.head.grace_period && ctx.locks.names().size() + request.locks.size() <= ctx.head.limits.locks &&
          std::ranges::none_of(request.locks, is_in_use);
+}
+
+// A caller that holds a matching member re-acquires it, even if it is drained.
+std::optional<Outcome> acquire_members(Context& ctx, const Caller& caller, Waiting request,
+                                       const QueueOptions& options) {
+  if (ctx.pools.members_of(request.pool).empty()) return refusal(Code::no_such_pool, request.pool);
+  request.locks = matching_members(ctx, request);
+  if (request.locks.size() < request.any)
+    return refusal(Code::too_few_members, request.pool, request.locks.size());
+  if (auto outcome = reenter(ctx, caller, request)) return outcome;
+  std::erase_if(request.locks,
+                [&](const Wanted& wanted) { return ctx.pools.find(wanted.name)->drained.has_value(); });
+  if (auto refused = refuse_locks_over_quota(ctx.state, request)) return std::move(*refused);
+  if (auto refused = refuse_contender(ctx, caller, request)) return std::move(*refused);
+  return grant_or_enqueue(ctx, caller, std::move(request), options);
 }
 
 }  // namespace
@@ -102,12 +127,13 @@ std::optional<Outcome> execute(Context& ctx, const Caller& caller, const Acquire
   if (auto refused = refuse_malformed(request, ctx.head.limits)) return std::move(*refused);
   if (auto refused = refuse_repeated_name(request.locks)) return std::move(*refused);
   Waiting waiting = to_waiting(request, ctx.shards);
+  const QueueOptions options{request.wait, base::holds_alternative<Barge>(request.queueing)};
+  if (request.members) return acquire_members(ctx, caller, std::move(waiting), options);
   if (auto refused = refuse_locks_over_quota(ctx.state, waiting)) return std::move(*refused);
   if (is_uncontended(ctx, waiting)) return grant(ctx, caller, std::move(waiting), false);
   if (auto outcome = reenter(ctx, caller, waiting)) return outcome;
   if (auto refused = refuse_contender(ctx, caller, waiting)) return std::move(*refused);
-  return grant_or_enqueue(ctx, caller, std::move(waiting),
-                          {request.wait, base::holds_alternative<Barge>(request.queueing)});
+  return grant_or_enqueue(ctx, caller, std::move(waiting), options);
 }
 
 }  // namespace lock

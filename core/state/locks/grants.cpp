@@ -30,14 +30,21 @@ void free_places(Context& ctx, const Waiting& request) {
   }
 }
 
-// Returns the first available names of a pool, sorted.
-std::vector<Wanted> choose_from_pool(const LockTable& locks, const Waiting& request) {
+// Returns the first available names of a pool, or those that were granted longest ago, sorted.
+std::vector<Wanted> choose_from_pool(const Context& ctx, const Waiting& request) {
+  const LockTable& locks = ctx.locks;
   // A request that is not grantable at its place is barging.
   const auto place =
       is_grantable(locks, request, request.place) ? std::optional(request.place) : std::nullopt;
   std::vector<Wanted> chosen;
   for (const Wanted& wanted : request.locks) {
-    if (chosen.size() < request.any && locks.is_available(wanted, place)) chosen.push_back(wanted);
+    if ((request.choice.is_even || chosen.size() < request.any) && locks.is_available(wanted, place))
+      chosen.push_back(wanted);
+  }
+  if (chosen.size() > request.any) {
+    std::ranges::stable_sort(chosen, {},
+                             [&](const Wanted& one) { return ctx.pools.find(one.name)->last_grant; });
+    chosen.resize(request.any);
   }
   CHECK(chosen.size() == request.any);
   std::ranges::sort(chosen, {}, &Wanted::name);
@@ -74,7 +81,7 @@ void grant_waiters_of(Context& ctx, const std::string& name) {
     const WaitQueue::Waiter waiter = lock->queue.begin()[skipped.all()];
     if (lock->is_in_the_way_of(waiter.mode, skipped)) return;
     const Waiting& request = ctx.sessions.request_of(waiter);
-    if (request.locks.size() == 1 || is_grantable(ctx.locks, request, request.place)) {
+    if ((request.any == 0 && request.locks.size() == 1) || is_grantable(ctx.locks, request, request.place)) {
       grant_waiter(ctx, waiter);
       lock = ctx.locks.find(name);
     } else {
@@ -105,7 +112,7 @@ Granted grant(Context& ctx, const Caller& caller, Waiting request, bool has_wait
   hold.by = caller.session.by;
   hold.note = std::move(request.note);
   hold.since = now;
-  hold.locks = request.any > 0 ? choose_from_pool(ctx.locks, request) : std::move(request.locks);
+  hold.locks = request.any > 0 ? choose_from_pool(ctx, request) : std::move(request.locks);
   if (!ctx.head.is_first_level()) hold.slots = choose_slots(ctx.locks, hold.locks);
   hold.entries.push_back({caller.id, caller.sequence, request.detached.has_value()});
   if (request.detached) hold.detached_end = now + *request.detached;
@@ -115,9 +122,11 @@ Granted grant(Context& ctx, const Caller& caller, Waiting request, bool has_wait
 
   Granted granted = granted_reply(ctx, caller, token, hold, request, hold.locks);
   granted.waited = has_waited;
-  if (hold.once) granted.attempt = begin_run(ctx, caller, hold.locks.front().name, token, request.terms);
+  if (hold.once)
+    granted.attempt = begin_run(ctx, caller, hold.locks.front().name, token, request, has_waited);
   for (const Wanted& lock : hold.locks) {
     CHECK(!ctx.is_copy(lock.name));
+    if (!request.pool.empty()) ctx.pools.count_grant(lock.name, token);
     ctx.out.events.push_back(LockGranted{lock.name, token, caller.id, hold.who, granted.attempt});
     ctx.audit({lock.name, AuditWhat::granted, token, hold.who, hold.note, now, hold.by});
   }

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "core/api/modes.hpp"
+#include "core/state/data/job_history.hpp"
 #include "core/state/locks/once_record.hpp"
 
 namespace lock {
@@ -88,7 +89,9 @@ void end_hold(Context& ctx, Token token, const Ending& ending) {
     block_names(ctx, token, hold, *hold.owed_until, false);
   }
   for (const Wanted& lock : hold.locks) report_end(ctx, lock.name, token, hold, ending);
-  if (hold.once && !ending.has_result) abandon_run(ctx, hold.locks.front().name, ending.session);
+  if (!hold.once || ending.has_result) return;
+  record_end(ctx, token, hold, std::nullopt);
+  abandon_run(ctx, hold.locks.front().name, ending.session);
 }
 
 void continue_hold(Context& ctx, Token token, bool is_clean) {

@@ -6,6 +6,7 @@
 #include "core/state/auth/authorization.hpp"
 #include "core/state/auth/quota_checks.hpp"
 #include "core/state/data/capacity.hpp"
+#include "core/state/data/job_history.hpp"
 #include "core/state/data/status_writes.hpp"
 #include "core/state/locks/grants.hpp"
 #include "core/state/locks/hold_endings.hpp"
@@ -104,6 +105,7 @@ std::optional<Outcome> execute(Context& ctx, const Caller& caller, const Once& r
   waiting.note = request.note;
   waiting.once = true;
   if (!ctx.head.is_first_level()) waiting.terms = terms_of(request);
+  if (ctx.head.level >= base::kLevelThird) waiting.called_at = request.called_at;
   if (auto refused = refuse_contender(ctx, caller, waiting)) return std::move(*refused);
   if (auto refused = refuse_locks_over_quota(ctx.state, waiting)) return std::move(*refused);
   if (auto refused = refuse_record_over_quota(ctx.state, request.name, 0)) return std::move(*refused);
@@ -122,6 +124,7 @@ Outcome execute(Context& ctx, const Caller& caller, const FinishOnce& request) {
   if (!hold->once) return refusal(Code::token_not_of_once);
   RecordState record = ctx.records.rows().at(request.name);
   record.writer = hold->who;
+  record_end(ctx, request.token, *hold, request.code);
   forget_taken(caller.session, request.token);
   const std::string notice = "released by " + std::string(caller.session.who.view());
   end_hold(ctx, request.token,
@@ -139,6 +142,8 @@ Outcome execute(Context& ctx, const Caller& caller, const FinishOnce& request) {
   }
   record.end = ctx.head.stamp + record.once->keep;
   OnceFinished finished{record.state, {}};
+  finished.is_unlisted =
+      ctx.head.level >= base::kLevelThird && record.once->period && ctx.jobs.find(request.name) == nullptr;
   finished.revision = write_record(ctx, request.name, std::move(record), caller.id);
   conclude_run(ctx, request.name);
   return finished;

@@ -2,6 +2,7 @@
 
 #include <utility>
 
+#include "core/state/data/job_history.hpp"
 #include "core/state/data/status_writes.hpp"
 
 namespace lock {
@@ -66,7 +67,8 @@ void begin_record(Context& ctx, const Caller& caller, const Once& request) {
 }
 
 std::uint32_t begin_run(Context& ctx, const Caller& caller, const std::string& name, Token token,
-                        const std::optional<OnceTerms>& requested) {
+                        const Waiting& request, bool has_waited) {
+  const auto& requested = request.terms;
   RecordState record = ctx.records.rows().at(name);
   if (requested && !satisfies(*record.once, *requested)) {
     record.once = requested;
@@ -82,6 +84,11 @@ std::uint32_t begin_run(Context& ctx, const Caller& caller, const std::string& n
   record.end.reset();
   if (!ctx.head.is_first_level()) record.begun = ctx.head.stamp;
   const auto attempt = static_cast<std::uint32_t>(record.attempt);
+  if (const auto& period = record.once->period) {
+    JobRun run{period->begins, period->ends, request.called_at, {}, "running", {}, attempt, token};
+    run.who = caller.session.who.view();
+    record_start(ctx, name, *period, std::move(run), has_waited);
+  }
   write_record(ctx, name, std::move(record), caller.id);
   return attempt;
 }

@@ -16,7 +16,7 @@ OnceOutcome outcome_of(const std::string& name, const RecordState& record);
 void begin_record(Context& ctx, const Caller& caller, const Once& request);
 // Returns the number of the attempt. The request may have waited for the run of an earlier period.
 std::uint32_t begin_run(Context& ctx, const Caller& caller, const std::string& name, Token token,
-                        const std::optional<OnceTerms>& requested);
+                        const Waiting& request, bool has_waited);
 // The hold has ended without a result.
 void abandon_run(Context& ctx, const std::string& name, SessionId session);
 // Call this after a run. If the record is finished, its waiters get the outcome.

@@ -15,10 +15,13 @@ namespace lock {
 namespace {
 
 bool are_for_the_same_names(const Waiting& a, const Waiting& b) {
-  return a.any == b.any && std::ranges::equal(a.locks, b.locks, {}, &Wanted::name, &Wanted::name);
+  if (a.any != b.any || a.pool != b.pool) return false;
+  if (!a.pool.empty()) return a.choice.labels == b.choice.labels;
+  return std::ranges::equal(a.locks, b.locks, {}, &Wanted::name, &Wanted::name);
 }
 
 bool share_a_name(const Waiting& a, const Waiting& b) {
+  if (!a.pool.empty() && a.pool == b.pool) return true;
   return std::ranges::find_first_of(a.locks, b.locks, {}, &Wanted::name, &Wanted::name) != a.locks.end();
 }
 
@@ -55,6 +58,9 @@ std::optional<Refused> refuse_full_queues(const Context& ctx, const Waiting& req
     if (lock != nullptr && lock->queue.size() >= limits.waiters_per_lock)
       return refusal(Code::wait_queue_full, limits.waiters_per_lock, wanted.name);
   }
+  const WaitQueue* pool = ctx.locks.find_pool_queue(request.pool);
+  if (pool != nullptr && pool->size() >= limits.waiters_per_lock)
+    return refusal(Code::wait_queue_full, limits.waiters_per_lock, request.pool);
   return refuse_waiter_over_quota(ctx.state, request);
 }
 
@@ -108,9 +114,10 @@ struct Displaced {
 
 std::vector<Displaced> displace_older(Context& ctx, const Waiting& request) {
   std::vector<Displaced> found;
-  const LockState* lock = ctx.locks.find(request.locks.front().name);
-  if (lock == nullptr || lock->queue.newests() == 0) return found;
-  for (const auto& waiter : lock->queue) {
+  const LockState* lock = request.pool.empty() ? ctx.locks.find(request.locks.front().name) : nullptr;
+  const WaitQueue* queue = lock != nullptr ? &lock->queue : ctx.locks.find_pool_queue(request.pool);
+  if (queue == nullptr || queue->newests() == 0) return found;
+  for (const auto& waiter : *queue) {
     if (waiter.newest && are_for_the_same_names(ctx.sessions.request_of(waiter), request))
       found.push_back({waiter, {}});
   }
@@ -205,12 +212,58 @@ std::optional<Outcome> grant_or_enqueue(Context& ctx, const Caller& caller, Wait
   return Held{obstacle.holder, obstacle.held_for};
 }
 
+std::vector<WaiterId> update_candidates(Context& ctx, const std::string& pool,
+                                        const std::vector<std::string>& names) {
+  const WaitQueue* queue = ctx.locks.find_pool_queue(pool);
+  if (queue == nullptr) return {};
+  std::vector<WaiterId> changed;
+  for (const auto& waiter : *queue) {
+    Session& session = ctx.sessions.edit(waiter.session);
+    Waiting& request = session.waiting.at(waiter.sequence);
+    bool has_changed = false;
+    for (const auto& name : names) {
+      const PoolMember* member = ctx.pools.find(name);
+      const bool is_candidate = member != nullptr && !member->drained &&
+                                matches(request.choice.labels, member->labels) &&
+                                ctx.policy().allows(session.by.view(), Right::lock, name);
+      if (is_candidate == std::ranges::binary_search(request.locks, name, {}, &Wanted::name)) continue;
+      ctx.locks.set_candidate(waiter, request, name, is_candidate);
+      has_changed = true;
+    }
+    if (has_changed) changed.emplace_back(waiter.session, waiter.sequence);
+  }
+  if (!changed.empty()) ctx.freed.insert(ctx.freed.end(), names.begin(), names.end());
+  return changed;
+}
+
+void break_deadlocks(Context& ctx, const std::vector<WaiterId>& waiters) {
+  grant_freed(ctx);
+  for (auto waiter = waiters.rbegin(); waiter != waiters.rend(); ++waiter) {
+    const auto& [id, sequence] = *waiter;
+    Session* session = ctx.sessions.edit_if_present(id);
+    if (session == nullptr || !session->waiting.contains(sequence)) continue;
+    auto deadlock = find_deadlock(ctx.state, *session, ctx.search_steps);
+    if (!deadlock) continue;
+    ctx.state.access.redact(*deadlock,
+                            ctx.head.level >= base::kLevelThird ? session->by.view() : ctx.account.view());
+    withdraw(ctx, session->waiting.extract(sequence).mapped());
+    ctx.reply_late(id, sequence, std::move(*deadlock));
+  }
+  grant_freed(ctx);
+}
+
 void refuse_forbidden_waiters(Context& ctx) {
-  if (ctx.policy().is_open() || ctx.locks.waiters() == 0) return;
+  if (ctx.locks.waiters() == 0) return;
+  std::vector<WaiterId> changed;
+  for (const auto& [pool, queue] : ctx.locks.pool_queues())
+    std::ranges::copy(update_candidates(ctx, pool, ctx.pools.members_of(pool)), std::back_inserter(changed));
+  if (ctx.policy().is_open() && changed.empty()) return;
   std::vector<std::tuple<SessionId, Sequence, Refused>> forbidden;
   for (const auto& [id, session] : ctx.sessions.rows()) {
     for (const auto& [sequence, request] : session.waiting) {
-      if (const auto* name = ctx.state.access.find_forbidden(session.by.view(), Right::lock, request.locks))
+      const std::vector<Wanted> pool(request.pool.empty() ? 0 : 1, {request.pool});
+      const auto& names = pool.empty() ? request.locks : pool;
+      if (const auto* name = ctx.state.access.find_forbidden(session.by.view(), Right::lock, names))
         forbidden.emplace_back(id, sequence, lacks_right(session.by.view(), Right::lock, *name));
     }
   }
@@ -218,7 +271,7 @@ void refuse_forbidden_waiters(Context& ctx) {
     withdraw(ctx, ctx.sessions.edit(id).waiting.extract(sequence).mapped());
     ctx.reply_late(id, sequence, std::move(refused));
   }
-  grant_freed(ctx);
+  break_deadlocks(ctx, changed);
 }
 
 }  // namespace lock

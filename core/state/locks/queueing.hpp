@@ -16,7 +16,18 @@ std::optional<Refused> refuse_contender(const Context& ctx, const Caller& caller
 // Returns nullopt if the request waits.
 std::optional<Outcome> grant_or_enqueue(Context& ctx, const Caller& caller, Waiting request,
                                         const QueueOptions& options);
-// Ends the waiting requests of accounts that have lost the right to their names.
+
+// Identifies a waiting request.
+using WaiterId = std::pair<SessionId, Sequence>;
+
+// Puts the waiters of a pool into the queues of those of `names` that they could get now, and takes them out
+// of the others. Returns the waiters whose queues have changed, in their order. Grants nothing yet.
+std::vector<WaiterId> update_candidates(Context& ctx, const std::string& pool,
+                                        const std::vector<std::string>& names);
+// Grants what is free, and then refuses those of the waiters that are in a deadlock, the last one first.
+void break_deadlocks(Context& ctx, const std::vector<WaiterId>& waiters);
+// Ends the waiting requests of accounts that have lost the right to their names. A request for a pool with
+// members needs the right to the pool, and continues with the members that its account may lock.
 void refuse_forbidden_waiters(Context& ctx);
 
 }  // namespace lock

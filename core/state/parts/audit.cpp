@@ -1,9 +1,9 @@
 #include "core/state/parts/audit.hpp"
 
 #include "core/base/check.hpp"
+#include "core/base/fnv1a.hpp"
 #include "core/state/parts/validator.hpp"
 #include "core/state/types/hasher.hpp"
-#include "core/base/fnv1a.hpp"
 
 namespace lock {
 namespace {
@@ -49,6 +49,10 @@ const char* name_of(AuditWhat what) {
       return "erased";
     case AuditWhat::groups:
       return "groups";
+    case AuditWhat::pool:
+      return "pool";
+    case AuditWhat::job:
+      return "job";
   }
   CHECK(!"unknown kind of audit entry");
   return "";

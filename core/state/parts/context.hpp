@@ -25,7 +25,9 @@ struct Context {
         sessions(whole.sessions),
         locks(whole.locks),
         records(whole.records),
-        keys(whole.keys) {}
+        keys(whole.keys),
+        jobs(whole.jobs),
+        pools(whole.pools) {}
 
   const Policy& policy() const { return state.access.policy(); }
   // Returns whether the current account may use a session or a token that belongs to `owner`.
@@ -64,6 +66,8 @@ struct Context {
   LockTable& locks;
   RecordStore& records;
   KeyStore& keys;
+  JobTable& jobs;
+  PoolTable& pools;
 
   Applied out;
   // The account whose command is being applied; empty for an anonymous client and for an expiry.

@@ -43,6 +43,10 @@ WaitQueue::Waiter waiter_at(SessionId id, Sequence sequence, SessionId owner, co
   return {request.place, id, sequence, owner, request.locks[i].mode, request.newest, request.once};
 }
 
+WaitQueue::Waiter pool_waiter(SessionId id, Sequence sequence, SessionId owner, const Waiting& request) {
+  return {request.place, id, sequence, owner, Exclusive{}, request.newest};
+}
+
 template <class Item>
 void insert_by_token(std::vector<Item>& items, const Item& item) {
   items.insert(std::ranges::upper_bound(items, item.token, {}, &Item::token), item);
@@ -75,6 +79,11 @@ LogTime hold_end(const Hold& hold, const SessionTable& sessions, LogTime stamp) 
 const LockState* LockTable::find(const std::string& name) const {
   const auto at = names_.find(name);
   return at == names_.end() ? nullptr : &at->second;
+}
+
+const WaitQueue* LockTable::find_pool_queue(const std::string& pool) const {
+  const auto at = pool_queues_.find(pool);
+  return at == pool_queues_.end() ? nullptr : &at->second;
 }
 
 const Hold* LockTable::find_hold(const std::string& name, Token token) const {
@@ -202,6 +211,10 @@ void LockTable::enqueue(SessionId id, Sequence sequence, SessionId owner, const 
     CHECK(use_name(request.locks[i].name).queue.insert(waiter_at(id, sequence, owner, request, i)));
     usage_.add(request.locks[i].name, &Usage::waiters, 1);
   }
+  if (!request.pool.empty()) {
+    auto queue = pool_queues_.try_emplace(request.pool).first;
+    CHECK(pool_queues_.edit(queue).insert(pool_waiter(id, sequence, owner, request)));
+  }
   ++waiters_;
   queue_entries_ += request.locks.size();
 }
@@ -211,8 +224,28 @@ void LockTable::dequeue(const Waiting& request) {
     names_.edit(wanted.name).queue.remove(request.place);
     usage_.add(wanted.name, &Usage::waiters, -1);
   }
+  if (!request.pool.empty()) {
+    WaitQueue& queue = pool_queues_.edit(request.pool);
+    queue.remove(request.place);
+    if (queue.empty()) pool_queues_.erase(request.pool);
+  }
   --waiters_;
   queue_entries_ -= request.locks.size();
+}
+
+void LockTable::set_candidate(const WaitQueue::Waiter& waiter, Waiting& request, const std::string& name,
+                              bool is_candidate) {
+  const auto at = std::ranges::lower_bound(request.locks, name, {}, &Wanted::name);
+  CHECK(is_candidate != (at != request.locks.end() && at->name == name));
+  if (is_candidate) {
+    request.locks.insert(at, {name});
+    CHECK(use_name(name).queue.insert(waiter));
+  } else {
+    request.locks.erase(at);
+    names_.edit(name).queue.remove(request.place);
+  }
+  usage_.add(name, &Usage::waiters, is_candidate ? 1 : -1);
+  is_candidate ? ++queue_entries_ : --queue_entries_;
 }
 
 std::vector<WaitQueue::Waiter> LockTable::dequeue_onces(const std::string& name) {
@@ -230,8 +263,11 @@ UsageCounter LockTable::counted(const QuotaPatterns& patterns) const {
           }};
 }
 
-void LockTable::select_tied(Selection& selection, const SessionTable& sessions, std::size_t tied_max) const {
+void LockTable::select_tied(Selection& selection, const SessionTable& sessions, const PoolTable& pools,
+                            std::size_t tied_max) const {
   auto open = selection.names_for(names_);
+  for (const auto& more : {selection.names_for(pools.rows()), selection.names_for(pools.pools())})
+    open.insert(open.end(), more.begin() + std::ssize(selection.tied), more.end());
   const auto tie = [&](const std::string& name) {
     if (selection.has(name)) return;
     selection.tied.insert(name);
@@ -239,8 +275,11 @@ void LockTable::select_tied(Selection& selection, const SessionTable& sessions, 
   };
   std::set<Token> seen;
   while (!open.empty() && selection.tied.size() <= tied_max) {
-    const LockState* found = find(open.back());
+    const std::string next = std::move(open.back());
     open.pop_back();
+    if (const PoolMember* member = pools.find(next)) tie(member->pool);
+    for (const auto& member : pools.members_of(next)) tie(member);
+    const LockState* found = find(next);
     if (found == nullptr) continue;
     const LockState& lock = *found;
     for (const Holding& holding : lock.holders) {
@@ -257,14 +296,20 @@ void LockTable::select_tied(Selection& selection, const SessionTable& sessions, 
 }
 
 void LockTable::export_names(const Selection& selection, SessionTable& sessions, ExportedState& to) {
-  for (const auto& name : selection.names_for(names_)) {
-    if (!names_.contains(name)) continue;
-    const LockState lock = names_.at(name);
-    for (const auto& waiter : lock.queue) {
+  const auto export_waiters = [&](const WaitQueue& queue) {
+    for (const auto& waiter : queue) {
       auto request = sessions.edit(waiter.session).waiting.extract(waiter.sequence);
       dequeue(request.mapped());
       sessions.export_session(waiter.session, true, to).waiting.insert(std::move(request));
     }
+  };
+  for (const auto& pool : selection.names_for(pool_queues_)) {
+    if (const WaitQueue* queue = find_pool_queue(pool)) export_waiters(WaitQueue(*queue));
+  }
+  for (const auto& name : selection.names_for(names_)) {
+    if (!names_.contains(name)) continue;
+    const LockState lock = names_.at(name);
+    export_waiters(lock.queue);
     // The last holder and the last block are the cheapest to remove.
     for (auto holding = lock.holders.rbegin(); holding != lock.holders.rend(); ++holding) {
       Hold hold = take_hold(holding->token, sessions);
@@ -362,10 +407,18 @@ void LockTable::check_name_index(const std::string& name, const LockState& lock,
 
 // Finds the index entries of every row, and then counts the entries to show that there are no others.
 void LockTable::check(const SessionTable& sessions, Validator& validator) const {
+  std::size_t for_pools = 0;
   std::size_t waiters = 0, queued = 0, held = 0, blocked = 0, expiring = blocks_.size(), listed = 0;
   for (const auto& [id, session] : sessions.rows()) {
     for (const auto& [sequence, request] : session.waiting) {
       check_valid(validate(request, validator));
+      if (!request.pool.empty()) {
+        const WaitQueue& queue = pool_queues_.at(request.pool);
+        const std::size_t ahead = queue.ahead_of(request.place);
+        CHECK(ahead < queue.size() &&
+              queue.begin()[ahead] == pool_waiter(id, sequence, session.owner, request));
+        ++for_pools;
+      }
       for (std::size_t i = 0; i < request.locks.size(); ++i, ++queued) {
         const WaitQueue& queue = names_.at(request.locks[i].name).queue;
         const std::size_t ahead = queue.ahead_of(request.place);
@@ -376,7 +429,8 @@ void LockTable::check(const SessionTable& sessions, Validator& validator) const 
     waiters += session.waiting.size();
     listed += session.entries.size();
   }
-  CHECK(waiters == waiters_ && queued == queue_entries_);
+  for (const auto& [pool, queue] : pool_queues_) for_pools -= queue.size();
+  CHECK(waiters == waiters_ && queued == queue_entries_ && for_pools == 0);
   std::map<SessionId, std::uint64_t> through_family;
   for (const auto& [token, hold] : holds_) {
     check_valid(validate(token, hold, sessions, validator));
@@ -423,7 +477,8 @@ void LockTable::check(const SessionTable& sessions, Validator& validator) const 
 }
 
 bool LockTable::shed(std::size_t& budget) {
-  return holds_.shed(budget) && blocks_.shed(budget) && names_.shed(budget) && expiries_.shed(budget);
+  return holds_.shed(budget) && blocks_.shed(budget) && names_.shed(budget) && pool_queues_.shed(budget) &&
+         expiries_.shed(budget);
 }
 
 }  // namespace lock

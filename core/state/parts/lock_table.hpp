@@ -8,6 +8,7 @@
 #include <string>
 #include <vector>
 
+#include "core/state/parts/pool_table.hpp"
 #include "core/state/parts/session_table.hpp"
 #include "core/state/parts/usage_counter.hpp"
 
@@ -21,10 +22,13 @@ class LockTable {
   using Holds = base::CowMap<Token, Hold, 8>;
   using Blocks = base::CowMap<Token, Block, 8>;
   using Names = base::CowMap<std::string, LockState>;
+  using PoolQueues = base::CowMap<std::string, WaitQueue>;
 
   const Holds& holds() const { return holds_; }
   const Blocks& blocks() const { return blocks_; }
   const Names& names() const { return names_; }
+  // A request for a pool with members is in the pool's queue, and in the queues of the members it could get.
+  const PoolQueues& pool_queues() const { return pool_queues_; }
   const ExpiryQueue& expiries() const { return expiries_; }
   const UsageCounter& usage() const { return usage_; }
   std::uint64_t waiters() const { return waiters_; }
@@ -32,6 +36,8 @@ class LockTable {
   std::uint64_t queue_entries() const { return queue_entries_; }
 
   const LockState* find(const std::string& name) const;
+  // Returns null if no request waits for the pool.
+  const WaitQueue* find_pool_queue(const std::string& pool) const;
   // Returns null unless the hold exists and includes the name.
   const Hold* find_hold(const std::string& name, Token token) const;
   bool has_once_waiters(const std::string& name) const;
@@ -57,6 +63,9 @@ class LockTable {
 
   void enqueue(SessionId id, Sequence sequence, SessionId owner, const Waiting& request);
   void dequeue(const Waiting& request);
+  // Adds a name to a request that waits for a pool, or removes it. The request keeps its place.
+  void set_candidate(const WaitQueue::Waiter& waiter, Waiting& request, const std::string& name,
+                     bool is_candidate);
   // Dequeues every Once that waits for the name, in linear time.
   std::vector<WaitQueue::Waiter> dequeue_onces(const std::string& name);
   void forget_if_idle(const std::string& name);
@@ -64,7 +73,8 @@ class LockTable {
   void count_usage(const QuotaPatterns& patterns) { usage_ = counted(patterns); }
 
   // Adds the tied names to the selection, and stops when there are more than `tied_max`.
-  void select_tied(Selection& selection, const SessionTable& sessions, std::size_t tied_max) const;
+  void select_tied(Selection& selection, const SessionTable& sessions, const PoolTable& pools,
+                   std::size_t tied_max) const;
   void export_names(const Selection& selection, SessionTable& sessions, ExportedState& to);
   // Imports holds and blocks. The sessions must have been imported.
   void import_names(const ExportedState& from, const ClockShift& shift, SessionTable& sessions);
@@ -88,6 +98,7 @@ class LockTable {
   Holds holds_;
   Blocks blocks_;
   Names names_;
+  PoolQueues pool_queues_;
   ExpiryQueue expiries_;
   UsageCounter usage_;
   std::uint64_t waiters_ = 0;
@@ -109,3 +120,4 @@ std::vector<HoldEntry> LockTable::remove_entries(Token token, SessionTable& sess
 extern template class base::CowMap<lock::Token, lock::Hold, 8>;
 extern template class base::CowMap<lock::Token, lock::Block, 8>;
 extern template class base::CowMap<std::string, lock::LockState>;
+extern template class base::CowMap<std::string, lock::WaitQueue>;

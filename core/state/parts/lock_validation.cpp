@@ -20,6 +20,14 @@ Invalid validate_names(const std::vector<Wanted>& locks, std::size_t max) {
 
 // The names of a pool are in the order of the request.
 Invalid validate_pool(const Waiting& request, const Limits& widest) {
+  if (!request.pool.empty()) {
+    if (request.any == 0 || request.any > widest.names_per_request || !check_name(request.pool) ||
+        refuse_labels(request.choice.labels, Tuning{}))
+      return "a request for a pool is invalid";
+    const auto is_exclusive = [](const Wanted& wanted) { return wanted.mode == Mode(Exclusive{}); };
+    if (!std::ranges::all_of(request.locks, is_exclusive)) return "a request shares a member of a pool";
+    return request.locks.empty() ? nullptr : validate_names(request.locks, widest.names_per_pool);
+  }
   if (request.any >= request.locks.size() || request.any > widest.names_per_request)
     return "a request needs more names than its pool has";
   auto sorted = request.locks;
@@ -68,8 +76,9 @@ bool has_other_limit(const LockState* lock, const Mode& mode) {
 
 Invalid validate(const Waiting& request, Validator& validator) {
   const Limits& widest = validator.widest;
-  if (const Invalid invalid = request.any > 0 ? validate_pool(request, widest)
-                                              : validate_names(request.locks, widest.names_per_request))
+  const bool is_for_pool = request.any > 0 || !request.pool.empty();
+  if (const Invalid invalid = is_for_pool ? validate_pool(request, widest)
+                                          : validate_names(request.locks, widest.names_per_request))
     return invalid;
   if (!validator.fits(request.note.size())) return "a waiting request's note is too long";
   const std::uint64_t arrival = request.place.arrival;
@@ -81,7 +90,8 @@ Invalid validate(const Waiting& request, Validator& validator) {
     return "a waiting request's maximum hold is out of range";
   if (request.lock_delay > widest.lock_delay_max) return "a lock delay is out of range";
   const bool is_plain = is_one_exclusive_name(request.locks) && request.place.level == 0 && !request.newest &&
-                        !request.detached && !request.max_hold && request.lock_delay == Millis(0);
+                        !request.detached && !request.max_hold && request.lock_delay == Millis(0) &&
+                        !is_for_pool;
   if (request.once && !is_plain) return "a waiting once has the options of a lock";
   if (request.terms && (!request.once || !validator.is_valid(*request.terms)))
     return "a waiting once has invalid terms";

@@ -24,10 +24,8 @@ const ExpiryQueue::Entries::value_type* State::next_expiry() const {
 }
 
 Usage State::usage(std::size_t quota) const {
-  const Usage &of_locks = locks.usage().at(quota), &of_records = records.usage().at(quota),
-              &of_keys = keys.usage().at(quota);
-  return {of_locks.locks, of_locks.waiters, of_records.records + of_keys.records,
-          of_records.bytes + of_keys.bytes};
+  return locks.usage().at(quota) + records.usage().at(quota) + keys.usage().at(quota) +
+         jobs.usage().at(quota) + pools.usage().at(quota);
 }
 
 void State::set_policy(Policy policy) {
@@ -36,8 +34,23 @@ void State::set_policy(Policy policy) {
     locks.count_usage(patterns);
     records.count_usage(patterns);
     keys.count_usage(patterns);
+    jobs.count_usage(patterns);
+    pools.count_usage(patterns);
   }
   access.set_policy(std::move(policy));
+}
+
+Invalid State::validate_pool_waiters() const {
+  for (const auto& [pool, queue] : locks.pool_queues()) {
+    for (const auto& waiter : queue) {
+      for (const Wanted& wanted : sessions.request_of(waiter).locks) {
+        const PoolMember* member = pools.find(wanted.name);
+        if (member == nullptr || member->pool != pool || member->drained)
+          return "a request waits for a name that its pool does not offer";
+      }
+    }
+  }
+  return nullptr;
 }
 
 // The order is frozen. Indexes are left out, since check() shows that they follow from the rows.
@@ -52,6 +65,8 @@ std::uint64_t State::digest() const {
   if (!head.is_first_level()) hasher(base::kLevelSecond, access.policy().state(), head.full_disks);
   keys.digest(hasher);
   shards.digest(hasher);
+  jobs.digest(hasher);
+  pools.digest(hasher);
   return hasher.value();
 }
 
@@ -61,18 +76,22 @@ void State::check() const {
   CHECK(!grace || (grace->since <= head.stamp && grace->until > head.stamp));
   check_valid(shards.validate());
   const auto patterns = patterns_of(access.policy());
-  for (const UsageCounter* usage : {&locks.usage(), &records.usage(), &keys.usage()})
+  for (const UsageCounter* usage :
+       {&locks.usage(), &records.usage(), &keys.usage(), &jobs.usage(), &pools.usage()})
     CHECK(usage->patterns() ? *usage->patterns() == patterns : patterns.empty());
   sessions.check(validator);
   locks.check(sessions, validator);
   records.check(locks, validator);
   keys.check(sessions, validator);
   audit.check(validator);
+  jobs.check(validator);
+  pools.check(validator);
+  check_valid(validate_pool_waiters());
 }
 
 bool State::shed(std::size_t budget) {
   return sessions.shed(budget) && locks.shed(budget) && records.shed(budget) && keys.shed(budget) &&
-         audit.shed(budget);
+         audit.shed(budget) && jobs.shed(budget) && pools.shed(budget);
 }
 
 }  // namespace lock

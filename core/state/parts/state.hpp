@@ -4,6 +4,7 @@
 
 #include "core/state/parts/access_control.hpp"
 #include "core/state/parts/audit.hpp"
+#include "core/state/parts/job_table.hpp"
 #include "core/state/parts/key_store.hpp"
 #include "core/state/parts/record_store.hpp"
 
@@ -18,6 +19,8 @@ struct State {
   RecordStore records = {};
   KeyStore keys = {};
   Audit audit = {};
+  JobTable jobs = {};
+  PoolTable pools = {};
 
   // Returns the earliest expiry of any part, with the name of its record or key; null if nothing expires.
   const ExpiryQueue::Entries::value_type* next_expiry() const;
@@ -26,6 +29,8 @@ struct State {
   // Recounts the usage if the quotas have changed.
   void set_policy(Policy policy);
 
+  // A request for a pool must wait only for enabled members of that pool.
+  Invalid validate_pool_waiters() const;
   std::uint64_t digest() const;
   void check() const;
   bool shed(std::size_t budget);

@@ -6,12 +6,14 @@
 #include "core/base/overload.hpp"
 #include "core/state/auth/authorization.hpp"
 #include "core/state/data/capacity.hpp"
+#include "core/state/data/job_history.hpp"
 #include "core/state/data/key_writes.hpp"
 #include "core/state/data/status_writes.hpp"
 #include "core/state/locks/acquisition.hpp"
 #include "core/state/locks/grants.hpp"
 #include "core/state/locks/hold_operations.hpp"
 #include "core/state/locks/once_operations.hpp"
+#include "core/state/locks/pool_operations.hpp"
 #include "core/state/sessions/lifecycle.hpp"
 #include "core/state/views/obstacles.hpp"
 
@@ -33,6 +35,10 @@ std::optional<Elsewhere> find_other_owner(const ShardState& shards, const Operat
 // Returns what must come to this group first: a further name or key, or the session of a key.
 std::optional<Elsewhere> find_missing(const Context& ctx, const Caller& caller, const Operation& operation) {
   if (ctx.shards.placement() == nullptr) return std::nullopt;
+  // A name in another group is not a member of this pool, so only an addition needs it here.
+  const auto* change = base::get_if<ChangePool>(&operation);
+  if (change != nullptr && (change->action != PoolAction::add || refuse_malformed(*change, ctx.head.limits)))
+    return std::nullopt;
   // Level 2 checks only the first key; its leader proposes no transaction that needs more.
   const auto* acquire = base::get_if<Acquire>(&operation);
   if (acquire != nullptr || ctx.head.level >= base::kLevelThird) {
@@ -50,7 +56,7 @@ std::optional<Elsewhere> find_missing(const Context& ctx, const Caller& caller, 
 // Returns the refusal of a request for which `missing` will not come to this group.
 std::optional<Outcome> refuse_apart(const Context& ctx, const Sequenced& request, const Elsewhere& missing) {
   if (missing.name.empty()) return std::nullopt;
-  if (!base::holds_alternative<Acquire>(request.operation)) {
+  if (base::holds_alternative<Transaction>(request.operation)) {
     if (!request.refuse_if_apart) return std::nullopt;
     return refusal(Code::keys_in_several_groups, missing.name);
   }

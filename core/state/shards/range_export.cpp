@@ -9,7 +9,7 @@
 namespace lock {
 namespace {
 
-constexpr std::size_t kWaiterBytes = 256;  // an estimate
+constexpr std::size_t kWaiterBytes = 256;  // an estimate, also for a run of a job
 
 // Registers the exported sessions at the other group and sends the message.
 void send_export(Context& ctx, GroupId to, RangeExported message) {
@@ -50,6 +50,8 @@ void export_selection(Context& ctx, const Selection& selection, GroupId to) {
   ctx.shards.set_owner(message.names, to);
   ctx.records.export_names(selection, ctx.locks, message.part);
   ctx.locks.export_names(selection, ctx.sessions, message.part);
+  ctx.jobs.export_names(selection, message.part);
+  ctx.pools.export_names(selection, message.part);
   // At level 2 a transaction could write keys that had already left. Those follow with the last range of
   // keys.
   const bool takes_all_keys = had_torn_keys && ctx.shards.owned(key_scope()).empty();
@@ -61,13 +63,18 @@ void export_selection(Context& ctx, const Selection& selection, GroupId to) {
   send_export(ctx, to, std::move(message));
 }
 
+bool is_tied_or_busy(const State& state, const std::string& name) {
+  return state.locks.find(name) != nullptr || state.locks.find_pool_queue(name) != nullptr ||
+         state.pools.find(name) != nullptr || !state.pools.members_of(name).empty();
+}
+
 // Returns those of the request's single names that move in this step.
 std::vector<std::string> choose_single_names(const Context& ctx, const MoveNames& request) {
   std::vector<std::string> chosen;
   StepBudget budget{ctx.head.limits.tuning.move_names, ctx.head.limits.tuning.move_bytes};
   const auto consider = [&](const std::string& name) {
     if (budget.is_spent() || !check_name(name) || ctx.shards.other_owner(name)) return;
-    if (request.idle_only && ctx.locks.find(name) != nullptr) return;
+    if (request.idle_only && is_tied_or_busy(ctx.state, name)) return;
     budget.charge(bytes_of(ctx.state, name));
     chosen.push_back(name);
   };
@@ -107,31 +114,32 @@ std::size_t bytes_of(const State& state, const std::string& name) {
   }
   const LockState* lock = state.locks.find(name);
   const RecordState* record = state.records.find(name);
+  const Job* job = state.jobs.find(name);
+  const PoolMember* member = state.pools.find(name);
   return (lock == nullptr ? 0 : kWaiterBytes * lock->queue.size()) +
-         (record == nullptr ? 0 : record->value.size());
+         (job == nullptr ? 0 : kWaiterBytes * job->runs.size()) +
+         (member == nullptr ? 0 : size_of(name, *member)) + (record == nullptr ? 0 : record->value.size());
 }
 
 KeyRange first_batch(const State& state, KeyRange names, StepBudget& budget) {
-  const auto& locks = state.locks.names();
-  const auto& records = state.records.rows();
-  const auto& keys = state.keys.rows();
-  auto lock = locks.lower_bound(names.first);
-  auto record = records.lower_bound(names.first);
-  auto key = state.keys.first_from(names.first);
-  for (;;) {
+  for (std::string from = names.first;;) {
     std::optional<std::string> next;
     const auto consider = [&](const std::string& name) {
       if (contains(names, name) && (!next || name < *next)) next = name;
     };
-    if (lock != locks.end()) consider(lock->first);
-    if (record != records.end()) consider(record->first);
-    if (key != keys.end()) consider(scoped(key->first));
+    const auto consider_first_of = [&](const auto& rows) {
+      if (const auto at = rows.lower_bound(from); at != rows.end()) consider(at->first);
+    };
+    consider_first_of(state.locks.names());
+    consider_first_of(state.records.rows());
+    consider_first_of(state.jobs.rows());
+    consider_first_of(state.pools.rows());
+    if (const auto key = state.keys.first_from(from); key != state.keys.rows().end())
+      consider(scoped(key->first));
     if (!next) return names;
     if (budget.is_spent()) return {names.first, std::move(*next)};
     budget.charge(bytes_of(state, *next));
-    if (lock != locks.end() && lock->first == *next) ++lock;
-    if (record != records.end() && record->first == *next) ++record;
-    if (key != keys.end() && scoped(key->first) == *next) ++key;
+    from = only(*next).end;
   }
 }
 
@@ -141,7 +149,7 @@ ExportedState begin_export(const Header& head) {
 
 Checked<bool> export_names(Context& ctx, Selection selection, GroupId to) {
   const std::size_t tied_max = ctx.head.limits.tuning.tied_names, requested = selection.tied.size();
-  ctx.locks.select_tied(selection, ctx.sessions, requested + tied_max);
+  ctx.locks.select_tied(selection, ctx.sessions, ctx.pools, requested + tied_max);
   if (send_marks_first(ctx, selection, to)) return false;
   if (selection.tied.size() > requested + tied_max)
     return refusal(Code::too_many_tied_names, tied_max, selection.range.first);

@@ -7,7 +7,6 @@
 #include "core/state/locks/grants.hpp"
 #include "core/state/locks/queueing.hpp"
 #include "core/state/sessions/lifecycle.hpp"
-#include "core/state/views/deadlock.hpp"
 
 namespace lock {
 namespace {
@@ -38,21 +37,6 @@ void import_waiters(Context& ctx, const ExportedState& from, const Arrivals& wai
       withdraw(ctx, request);  // The client cancelled it while it was in transit.
     }
   }
-}
-
-// Requests that waited in two groups may form a cycle now that they are in one. The latest is refused.
-void break_deadlocks(Context& ctx, const Arrivals& waiters) {
-  for (auto waiter = waiters.rbegin(); waiter != waiters.rend(); ++waiter) {
-    const auto& [arrival, id, sequence] = *waiter;
-    Session* session = ctx.sessions.edit_if_present(id);
-    if (session == nullptr || !session->waiting.contains(sequence)) continue;
-    auto deadlock = find_deadlock(ctx.state, *session, ctx.search_steps);
-    if (!deadlock) continue;
-    ctx.state.access.redact(*deadlock, ctx.account.view());
-    withdraw(ctx, session->waiting.extract(sequence).mapped());
-    ctx.reply_late(id, sequence, std::move(*deadlock));
-  }
-  grant_freed(ctx);
 }
 
 // Reports the whole ranges around the new names. That replaces the earlier reports about them, so the
@@ -118,13 +102,17 @@ void import_state(Context& ctx, const ExportedState& from) {
   ctx.locks.import_names(from, shift, ctx.sessions);
   ctx.records.import_names(from, shift, last.touch);
   ctx.keys.import_range(from, shift);
+  ctx.jobs.import_names(from);
+  ctx.pools.import_names(from);
   const Arrivals waiters = waiters_by_arrival(from);
   import_waiters(ctx, from, waiters);
   for (const SessionId id : ended) end_session(ctx, id, EndReason::session_expired);
   // A change of the rules does not reach a waiter that is in transit.
   if (!waiters.empty() && ctx.head.level >= base::kLevelThird) refuse_forbidden_waiters(ctx);
-  grant_freed(ctx);
-  break_deadlocks(ctx, waiters);
+  // Requests that waited in two groups may form a cycle now that they are in one.
+  std::vector<WaiterId> imported;
+  for (const auto& [arrival, id, sequence] : waiters) imported.emplace_back(id, sequence);
+  break_deadlocks(ctx, imported);
 }
 
 void receive(Context& ctx, const RangeImported& message) {

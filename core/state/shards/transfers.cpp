@@ -69,11 +69,16 @@ KeyRange switchable_part(const State& state, const Transfer& transfer, KeyRange 
     budget.charge(bytes);
     return range.end != name;
   };
-  const auto& locks = state.locks.names();
-  for (auto at = locks.lower_bound(range.first); at != locks.end() && contains(range, at->first); ++at) {
-    if (!fits(at->first, bytes_of(state, at->first))) break;
-  }
-  budget = whole;
+  // These rows are not copied ahead of the switch.
+  const auto fit_rows = [&](const auto& rows) {
+    for (auto at = rows.lower_bound(range.first); at != rows.end() && contains(range, at->first); ++at) {
+      if (!fits(at->first, bytes_of(state, at->first))) break;
+    }
+    budget = whole;
+  };
+  fit_rows(state.locks.names());
+  fit_rows(state.jobs.rows());
+  fit_rows(state.pools.rows());
   for (const auto& name : state.keys.bound_in(range)) {
     if (!fits(name, bytes_of(state, name))) break;
   }

@@ -18,7 +18,17 @@ std::uint64_t format_of(base::Level level) {
 }
 
 // For ever, as those of kTag. They also order the kinds.
-enum class Kind : std::uint8_t { head = 1, session = 2, hold = 3, block = 4, record = 5, audit = 6, key = 7 };
+enum class Kind : std::uint8_t {
+  head = 1,
+  session = 2,
+  hold = 3,
+  block = 4,
+  record = 5,
+  audit = 6,
+  key = 7,
+  job = 8,
+  member = 9
+};
 
 Rebuild::Head head_of(const Machine& machine) {
   return {machine.level(),
@@ -35,7 +45,9 @@ Rebuild::Head head_of(const Machine& machine) {
           machine.full_disks(),
           machine.keys().size(),
           machine.placement() == nullptr ? std::nullopt : std::optional(*machine.placement()),
-          machine.erased_keys().rows()};
+          machine.erased_keys().rows(),
+          machine.jobs().size(),
+          machine.pool_members().size()};
 }
 
 // Puts elements into a piece until one is too many, and knows where that one stands.
@@ -74,7 +86,20 @@ class Packer {
   static const Element& image_of(const Element& element) {
     return element;
   }
-  static const AuditRecord& image_of(const Audit::Entry& entry) { return *entry.record; }
+  // These two remove what level 2 cannot express, for a backup that 0.2.0 is to read.
+  AuditRecord image_of(const Audit::Entry& entry) const {
+    AuditRecord record = *entry.record;
+    if (level_ < base::kLevelThird && record.what >= AuditWhat::pool) record.what = AuditWhat::policy;
+    return record;
+  }
+  Session image_of(Session session) const {
+    if (level_ >= base::kLevelThird) return session;
+    std::erase_if(session.waiting, [](const auto& request) { return !request.second.pool.empty(); });
+    for (auto& [sequence, outcome] : session.outcomes) {
+      if (base::holds_alternative<Updated>(outcome)) outcome = StaleSequence{};
+    }
+    return session;
+  }
 
   base::Level level_;
   std::size_t bytes_max_;
@@ -122,7 +147,7 @@ Rebuild::Head Image::head() const {
 
 ImagePiece Image::piece(const std::string& from, std::size_t bytes_max) const {
   const auto first = from.empty() ? Kind::head : static_cast<Kind>(from.front());
-  if (first > Kind::key || (!from.empty() && first <= Kind::head)) return {};
+  if (first > Kind::member || (!from.empty() && first <= Kind::head)) return {};
   Packer packer(level_, bytes_max);
   if (from.empty()) packer.add(Kind::head, format_of(level_), head());
   bool is_known = true;
@@ -140,7 +165,9 @@ ImagePiece Image::piece(const std::string& from, std::size_t bytes_max) const {
   };
   const bool all = add(Kind::session, machine_.sessions()) && add(Kind::hold, machine_.holds()) &&
                    add(Kind::block, machine_.blocks()) && add(Kind::record, machine_.records()) &&
-                   add(Kind::audit, machine_.audit().entries()) && add(Kind::key, machine_.keys());
+                   add(Kind::audit, machine_.audit().entries()) && add(Kind::key, machine_.keys()) &&
+                   (level_ < base::kLevelThird ||
+                    (add(Kind::job, machine_.jobs()) && add(Kind::member, machine_.pool_members())));
   if (!is_known) return {};
   CHECK(all == packer.next.empty());
   return {std::move(packer.bytes), std::move(packer.next)};
@@ -165,6 +192,8 @@ void write_image(const Machine& machine, const StreamedRows& rows, std::size_t b
   rows.for_each_record(sink_of(Kind::record));
   for (const auto& [number, entry] : machine.audit().entries()) sink_of(Kind::audit)(number, *entry.record);
   rows.for_each_key(sink_of(Kind::key));
+  for (const auto& [name, job] : machine.jobs()) sink_of(Kind::job)(name, job);
+  for (const auto& [name, member] : machine.pool_members()) sink_of(Kind::member)(name, member);
   emit(packer.bytes);
 }
 
@@ -237,6 +266,10 @@ base::Status ImageReader::take_element(std::uint8_t tag, wire::Reader& reader) {
       return read(std::uint64_t(0), AuditRecord());
     case Kind::key:
       return read(std::string(), KeyState());
+    case Kind::job:
+      return read(std::string(), Job());
+    case Kind::member:
+      return read(std::string(), PoolMember());
   }
   return refusal("unknown tag");
 }

@@ -12,6 +12,8 @@
 //   record    5: name, and its fields
 //   audit     6: number, and its fields
 //   key       7: itself, and its fields
+//   job       8: name, and its fields; from level 3
+//   member    9: name, and its fields; from level 3
 //
 // The kinds come in this order, each with keys rising.
 #pragma once
@@ -44,8 +46,8 @@ class Image {
  public:
   // Takes a copy of the machine, which costs next to nothing and goes on being changed.
   explicit Image(Machine frozen) : machine_(std::move(frozen)), level_(machine_.level()) {}
-  // A backup has neither the messages for other groups nor the copies of moves. It is written in the format of
-  // `level_max` if the machine's level is higher.
+  // A backup has neither the messages for other groups nor the copies of moves. It is written in the format
+  // of `level_max` if the machine's level is higher.
   static Image of_backup(Machine frozen, base::Level level_max);
 
   // Whole elements, as many as fit into `bytes_max` and at least one. `from` is empty, or the `next` of the

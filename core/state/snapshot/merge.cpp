@@ -24,10 +24,12 @@ class Merger {
       : machines_(std::move(machines)), had_grace_period_(first().rest().has_value()) {
     // A server erases a removed group some time after the map has changed.
     std::erase_if(machines_, [&](const auto& entry) { return first().placement()->is_gone(entry.first); });
+    const bool has_level_3 = std::ranges::any_of(
+        machines_, [](const auto& entry) { return entry.second.level() >= base::kLevelThird; });
     for (auto& [group, machine] : machines_) {
       machine.rest_until(machine.stamp() + kOneTick);
-      // Level 2 would not export the keys that were written ahead of their move.
-      if (group && machine.level() < base::kLevelThird) machine.raise(base::kLevelThird);
+      // Level 2 would not export the keys that were written ahead of their move, nor keep jobs and pools.
+      if ((group || has_level_3) && machine.level() < base::kLevelThird) machine.raise(base::kLevelThird);
     }
   }
 
@@ -241,11 +243,23 @@ base::Result<Machine> as_one_group(const Merger& merger) {
   Placement placement{GroupId(0), last, Places(), {}, {}, last};
   placement.map.placement_policy = machine.map().placement_policy;
   Rebuild rebuild(machine.limits());
-  auto status =
-      rebuild.begin({machine.level(), machine.stamp(), counters, merger.rest(), machine.settings().settings,
-                     machine.sessions().size(), machine.holds().size(), machine.blocks().size(),
-                     machine.records().size(), audit.size(), machine.policy().state(), machine.full_disks(),
-                     machine.keys().size(), std::move(placement)});
+  auto status = rebuild.begin({machine.level(),
+                               machine.stamp(),
+                               counters,
+                               merger.rest(),
+                               machine.settings().settings,
+                               machine.sessions().size(),
+                               machine.holds().size(),
+                               machine.blocks().size(),
+                               machine.records().size(),
+                               audit.size(),
+                               machine.policy().state(),
+                               machine.full_disks(),
+                               machine.keys().size(),
+                               std::move(placement),
+                               {},
+                               machine.jobs().size(),
+                               machine.pool_members().size()});
   const auto add_all = [&](const auto& elements) {
     for (const auto& [key, element] : elements) {
       if (status) status = rebuild.add(key, element);
@@ -270,6 +284,8 @@ base::Result<Machine> as_one_group(const Merger& merger) {
   add_all(machine.records());
   add_all(audit);
   add_all(machine.keys());
+  add_all(machine.jobs());
+  add_all(machine.pool_members());
   if (!status) return status.failure();
   return rebuild.finish();
 }

@@ -38,7 +38,8 @@ base::Status Rebuild::begin(const Head& head) {
   if (head.placement) state_.shards = ShardState(*head.placement);
   state_.keys.erased().restore(head.erased_keys);
   validator_ = Validator(state_.head, state_.shards);
-  missing_ = {head.sessions, head.holds, head.blocks, head.records, head.audits, head.keys};
+  missing_ = {head.sessions, head.holds, head.blocks, head.records,
+              head.audits,   head.keys,  head.jobs,   head.pool_members};
   return verdict(state_.shards.validate());
 }
 
@@ -93,6 +94,16 @@ base::Status Rebuild::add(const std::string& key, KeyState state) {
   return verdict(state_.keys.restore(key, std::move(state), state_.sessions, validator_));
 }
 
+base::Status Rebuild::add(const std::string& name, Job job) {
+  if (const char* flaw = count(Kind::job, name, last_job_)) return verdict(flaw);
+  return verdict(state_.jobs.restore(name, std::move(job), validator_));
+}
+
+base::Status Rebuild::add(const std::string& name, PoolMember member) {
+  if (const char* flaw = count(Kind::member, name, last_member_)) return verdict(flaw);
+  return verdict(state_.pools.restore(name, std::move(member), validator_));
+}
+
 std::optional<RecordState> Rebuild::take_independent_record(const std::string& name) {
   if (!state_.records.find(name)->end || state_.shards.other_owner(name)) return std::nullopt;
   return state_.records.take(name);
@@ -106,6 +117,7 @@ std::optional<KeyState> Rebuild::take_independent_key(const std::string& key) {
 base::Result<Machine> Rebuild::finish() {
   if (missing_ != decltype(missing_){}) return verdict("it is truncated").failure();
   if (onces_without_record_ > 0) return verdict("a once has no record").failure();
+  if (const Invalid invalid = state_.validate_pool_waiters()) return verdict(invalid).failure();
   return Machine(std::move(state_));
 }
 

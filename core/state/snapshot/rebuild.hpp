@@ -13,9 +13,9 @@
 
 namespace lock {
 
-// In the order head, sessions, holds, blocks, records, audit entries, keys, each kind rising. What
-// follows from these is left out: the names with their holders and queues, the sessions' holds, the families,
-// the expiries.
+// In the order head, sessions, holds, blocks, records, audit entries, keys, jobs, pool members, each kind
+// rising. What follows from these is left out: the names with their holders and queues, the sessions' holds,
+// the families, the expiries.
 //
 // Bounds may have been lowered below what was there before, so it is the widest that are held against it. A
 // waiting request that might have been granted is not found out: it waits until something happens to its
@@ -39,8 +39,11 @@ class Rebuild {
     std::uint64_t keys = 0;
     std::optional<Placement> placement = {};
     ErasedKeys::Rows erased_keys = {};
+    std::uint64_t jobs = 0;
+    std::uint64_t pool_members = 0;
     FIELDS(stamp, counters, rest, settings, sessions, holds, blocks, records, audits,
-           SINCE(2, policy, full_disks, keys, placement), IGNORABLE_SINCE(3, erased_keys));
+           SINCE(2, policy, full_disks, keys, placement),
+           IGNORABLE_SINCE(3, erased_keys, jobs, pool_members));
   };
 
   // The bounds that no setting moves are taken from `limits`.
@@ -55,6 +58,8 @@ class Rebuild {
   base::Status add(const std::string& name, RecordState record);
   base::Status add(std::uint64_t number, AuditRecord record);
   base::Status add(const std::string& key, KeyState state);
+  base::Status add(const std::string& name, Job job);
+  base::Status add(const std::string& name, PoolMember member);
   // These take back what was just added, if no lock and no session depends on it.
   std::optional<RecordState> take_independent_record(const std::string& name);
   std::optional<KeyState> take_independent_key(const std::string& key);
@@ -64,7 +69,7 @@ class Rebuild {
   bool shed(std::size_t elements);
 
  private:
-  enum class Kind : std::uint8_t { session, hold, block, record, audit, key };
+  enum class Kind : std::uint8_t { session, hold, block, record, audit, key, job, member };
 
   // Counts an element of that kind, which must be the next one that the head has announced.
   template <class Key>
@@ -72,13 +77,13 @@ class Rebuild {
 
   State state_;
   Validator validator_;
-  std::array<std::uint64_t, 6> missing_{};  // by kind
+  std::array<std::uint64_t, 8> missing_{};  // by kind
   // The requests and runs of a Once whose record has not come yet.
   std::uint64_t onces_without_record_ = 0;
   base::Bytes last_writer_;
   SessionId last_session_;
   Token last_hold_, last_block_;
-  std::string last_name_, last_key_;
+  std::string last_name_, last_key_, last_job_, last_member_;
   std::uint64_t last_number_ = 0;
 };
 

@@ -28,10 +28,13 @@ enum class AuditWhat : std::uint8_t {
   created,
   erased,
   // Raft groups were added, placed, split or merged.
-  groups
+  groups,
+  // From the third level on: a pool member was changed; a job was removed or run again.
+  pool,
+  job
 };
 constexpr AuditWhat max_value(AuditWhat) {
-  return AuditWhat::groups;
+  return AuditWhat::job;
 }
 
 struct AuditRecord {

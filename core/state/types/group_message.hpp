@@ -27,7 +27,9 @@ struct ExportedState {
   std::map<std::string, RecordState> records;
   std::map<std::string, KeyState> keys;
   std::uint64_t audit = 0;  // the sender's last audit number; the receiver continues above it
-  FIELDS(stamp, token, revision, sessions, holds, blocks, records, keys, audit);
+  std::map<std::string, Job> jobs = {};
+  std::map<std::string, PoolMember> members = {};
+  FIELDS(stamp, token, revision, sessions, holds, blocks, records, keys, audit, SINCE(3, jobs, members));
 };
 
 // The receiver owns these names from now on. Without names, the message registers a session that is about to

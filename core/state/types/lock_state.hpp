@@ -132,7 +132,16 @@ struct Waiting {
   bool once = false;
   std::optional<OnceTerms> terms = {};  // of a once, unless it came at the first level
   std::uint32_t any = 0;                // of a pool: how many of them; 0: all
-  FIELDS(locks, place, detached, note, max_hold, lock_delay, newest, once, SINCE(2, terms, any));
+  // Set for a pool with members. `locks` are then the members that it could get now, by name, and may be
+  // none.
+  std::string pool = {};
+  MemberChoice choice = {};
+  std::int64_t called_at = 0;  // of a once
+  FIELDS(locks, place, detached, note, max_hold, lock_delay, newest, once, SINCE(2, terms, any),
+         SINCE(3, pool, choice), IGNORABLE_SINCE(3, called_at));
+
+  // Returns the name whose owner has the request.
+  const std::string& first_name() const { return pool.empty() ? locks.front().name : pool; }
 };
 struct LateState {
   Token token;

@@ -28,7 +28,7 @@ struct OnceOutcome {
 // The final answer to a sequenced request: what may be stored. An interim Queued can't be.
 using Outcome = base::Variant<Granted, Held, Released, Renewed, NotHeld, Cancelled, StatusSet, StatusCleared,
                               RevisionMismatch, StaleToken, StaleSequence, Refused, Superseded, Deadlock,
-                              Downgraded, Broken, OnceOutcome, OnceFinished, Committed, Conflict>;
+                              Downgraded, Broken, OnceOutcome, OnceFinished, Committed, Conflict, Updated>;
 
 // A hold that was taken from its session, for each entry that was.
 struct TakenEntry {

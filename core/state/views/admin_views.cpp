@@ -95,7 +95,7 @@ RequestFound locate_request(const State& state, const FindRequest& query) {
   const Session* session = state.sessions.find(query.session);
   if (session == nullptr) return found;
   if (const auto waiting = session->waiting.find(query.sequence); waiting != session->waiting.end()) {
-    found.name = waiting->second.locks.front().name;
+    found.name = waiting->second.first_name();
   } else if (const auto entry = session->entries.find(query.sequence); entry != session->entries.end()) {
     found.name = state.locks.holds().at(entry->second).locks.front().name;
   } else if (const auto about = session->about.find(query.sequence); about != session->about.end()) {

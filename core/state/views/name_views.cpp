@@ -19,6 +19,13 @@ std::size_t size_of(const NameView& row) {
     bytes += 17 + waiter.who.size() + waiter.note.size();
     for (const auto& name : waiter.with) bytes += 8 + name.size();
   }
+  if (row.member)
+    bytes += 64 + 16 * row.member->labels.size() + size_of(row.name, *row.member) +
+             row.member->drained.value_or("").size();
+  if (row.job) {
+    bytes += 192 + row.job->period.schedule.size() + (row.job->result ? row.job->result->who.size() : 0);
+    for (const JobRun& run : row.job->runs) bytes += 96 + run.who.size();
+  }
   if (!row.record) return bytes;
   bytes += row.record->state.size() + row.record->value.size() + row.record->writer.size();
   if (row.record->once) bytes += 32 + row.record->once->input.size();
@@ -76,6 +83,12 @@ std::vector<std::string> other_names(const State& state, const Waiting& request,
   return names;
 }
 
+Job view_job(const State& state, const std::string& name, Job job, LogTime now) {
+  const Hold* hold = job.running() != nullptr ? state.locks.find_hold(name, job.running()->token) : nullptr;
+  if (hold != nullptr) job.runs.back().duration = time_between(hold->since, now);
+  return job;
+}
+
 NameView view_row(const State& state, const std::string& name, const LockState* lock,
                   const RecordState* record, LogTime now) {
   const Tuning& tuning = state.head.limits.tuning;
@@ -105,6 +118,11 @@ NameView view_row(const State& state, const std::string& name, const LockState* 
     view.blocked_for = std::max(view.blocked_for, view.grace_period);
   }
   if (record != nullptr) view.record = view_record(*record, now);
+  if (const Job* job = state.jobs.find(name)) view.job = view_job(state, name, *job, now);
+  if (const PoolMember* member = state.pools.find(name)) {
+    view.member = *member;
+    if (const WaitQueue* queue = state.locks.find_pool_queue(member->pool)) view.pool_waiters = queue->size();
+  }
   return view;
 }
 
@@ -112,13 +130,48 @@ std::string_view start_of(std::string_view pattern) {
   return pattern.ends_with('*') ? pattern.substr(0, pattern.size() - 1) : pattern;
 }
 
+// Only the last pattern that starts at or before a name can cover it.
+bool is_visible(const std::string& name, const std::vector<std::string>& visible) {
+  const auto next = std::ranges::upper_bound(visible, std::string_view(name), {}, start_of);
+  return next != visible.begin() && covers(*std::prev(next), name);
+}
+
 // One page of a listing. The first row always fits.
 class Page {
  public:
-  Page(const State& state, LogTime now) : state_(state), now_(now) {}
+  Page(const State& state, const List& query, LogTime now) : state_(state), query_(query), now_(now) {}
+
+  void add(const std::string& name) { add(name, state_.locks.find(name), state_.records.find(name)); }
+
+  void add_all(const std::string& prefix) {
+    if (!query_.only) return add_locks_and_records(prefix, query_.after);
+    if (query_.only == NameKind::locks) return add_rows(state_.locks.names(), prefix);
+    if (query_.only == NameKind::jobs) return add_rows(state_.jobs.rows(), prefix);
+    if (query_.pool.empty()) return add_rows(state_.pools.rows(), prefix);
+    for (const auto& name : state_.pools.members_of(query_.pool)) {
+      if (!listing.more && name > query_.after && name.starts_with(prefix)) add(name);
+    }
+  }
+
+  Listing listing;
+
+ private:
+  bool is_wanted(const std::string& name, const LockState* lock, const RecordState* record) const {
+    if (!query_.only) return lock != nullptr || record != nullptr;
+    if (query_.only == NameKind::locks) return lock != nullptr;
+    if (query_.only == NameKind::jobs) return state_.jobs.find(name) != nullptr;
+    const PoolMember* member = state_.pools.find(name);
+    return member != nullptr && (query_.pool.empty() || member->pool == query_.pool);
+  }
+
+  void add_rows(const auto& rows, const std::string& prefix) {
+    for (auto at = query_.after < prefix ? rows.lower_bound(prefix) : rows.upper_bound(query_.after);
+         !listing.more && at != rows.end() && at->first.starts_with(prefix); ++at)
+      add(at->first);
+  }
 
   void add(const std::string& name, const LockState* lock, const RecordState* record) {
-    if ((lock == nullptr && record == nullptr) || state_.shards.other_owner(name)) return;
+    if (!is_wanted(name, lock, record) || state_.shards.other_owner(name)) return;
     NameView row = view_row(state_, name, lock, record, now_);
     bytes_ += size_of(row);
     const Limits& limits = state_.head.limits;
@@ -127,8 +180,7 @@ class Page {
     if (!listing.more) listing.names.push_back(std::move(row));
   }
 
-  // Merges the locks and the records that begin with `prefix`.
-  void add_all(const std::string& prefix, const std::string& after) {
+  void add_locks_and_records(const std::string& prefix, const std::string& after) {
     const auto& locks = state_.locks.names();
     const auto& records = state_.records.rows();
     auto lock = after < prefix ? locks.lower_bound(prefix) : locks.upper_bound(after);
@@ -146,9 +198,6 @@ class Page {
     }
   }
 
-  Listing listing;
-
- private:
   RecordStore::Rows::const_iterator skip_copies(RecordStore::Rows::const_iterator at) const {
     const auto& records = state_.records.rows();
     while (at != records.end() && state_.shards.other_owner(at->first)) {
@@ -159,6 +208,7 @@ class Page {
   }
 
   const State& state_;
+  const List& query_;
   LogTime now_;
   std::size_t bytes_ = 0;
 };
@@ -172,7 +222,9 @@ NameView view_name(const State& state, const std::string& name, LogTime now) {
 NameView view_for_waiter(const State& state, const std::string& name, SessionId waiter, LogTime now) {
   if (const Session* session = state.sessions.find(waiter)) {
     for (const auto& [sequence, request] : session->waiting) {
-      if (std::ranges::find(request.locks, name, &Wanted::name) == request.locks.end()) continue;
+      if (request.pool != name &&
+          std::ranges::find(request.locks, name, &Wanted::name) == request.locks.end())
+        continue;
       const Obstacle obstacle = obstacle_of(state, request, now);
       NameView view = view_name(state, obstacle.name, now);
       view.ahead = obstacle.ahead;
@@ -183,17 +235,19 @@ NameView view_for_waiter(const State& state, const std::string& name, SessionId 
 }
 
 // The patterns are sorted and do not overlap, so the rows come out in order.
-Listing list_names(const State& state, const std::string& prefix, const std::string& after,
-                   const std::vector<std::string>& visible, LogTime now) {
-  Page page(state, now);
+Listing list_names(const State& state, const List& query, const std::vector<std::string>& visible,
+                   LogTime now) {
+  if (!query.pool.empty() && !is_visible(query.pool, visible)) return {};
+  const std::string& prefix = query.prefix;
+  Page page(state, query, now);
   for (const auto& pattern : visible) {
     const std::string start(start_of(pattern));
     const std::string& longer = start.size() > prefix.size() ? start : prefix;
     if (!longer.starts_with(prefix) || !longer.starts_with(start)) continue;
     if (pattern.ends_with('*')) {
-      page.add_all(longer, after);
-    } else if (start > after && longer == start) {
-      page.add(start, state.locks.find(start), state.records.find(start));
+      page.add_all(longer);
+    } else if (start > query.after && longer == start) {
+      page.add(start);
     }
     if (page.listing.more) break;
   }
@@ -202,11 +256,8 @@ Listing list_names(const State& state, const std::string& prefix, const std::str
 }
 
 void redact(NameView& row, const std::vector<std::string>& visible) {
-  // Only the last pattern that starts at or before a name can cover it.
-  const auto is_hidden = [&](const std::string& name) {
-    const auto next = std::ranges::upper_bound(visible, std::string_view(name), {}, start_of);
-    return next == visible.begin() || !covers(*std::prev(next), name);
-  };
+  const auto is_hidden = [&](const std::string& name) { return !is_visible(name, visible); };
+  if (row.member && is_hidden(row.member->pool)) row.member->pool.clear();
   for (Holder& holder : row.holders) std::erase_if(holder.with, is_hidden);
   for (Waiter& waiter : row.line) std::erase_if(waiter.with, is_hidden);
 }

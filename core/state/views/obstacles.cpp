@@ -34,8 +34,13 @@ Obstacle obstacle_of(const State& state, const Waiting& request, LogTime now) {
     if (found && (request.any == 0 || found->ahead == 0)) break;
   }
   if (found) return *std::move(found);
-  const std::string& first = request.locks.front().name;
+  const std::string& first = request.first_name();
   const auto& grace = state.head.grace_period;
+  if (request.locks.size() < request.any) {
+    const WaitQueue* queue = state.locks.find_pool_queue(request.pool);
+    return {first, "nobody (too few members of the pool are enabled)", Millis(0),
+            queue == nullptr ? 0 : queue->ahead_of(request.place)};
+  }
   if (!grace) return {first, "nobody", Millis(0), 0};
   const LockState* lock = state.locks.find(first);
   const std::string left = state.head.is_first_level()

@@ -77,7 +77,7 @@ client::Question Generator::draw_valid(const std::string& kind) {
   const auto fill_one = [this]<class T>(T& one) {
     // Requests for keys have a generator of their own.
     constexpr bool is_of_keys = std::is_same_v<T, lock::Transaction> || std::is_same_v<T, lock::GetKeys>;
-    if constexpr (!std::is_empty_v<T> && !is_of_keys) this->fill(one);
+    if constexpr (!std::is_empty_v<T> && !is_of_keys && requires { this->fill(one); }) this->fill(one);
   };
   if (auto* operation = base::get_if<lock::Operation>(&request)) base::visit(fill_one, *operation);
   if (auto* query = base::get_if<lock::Query>(&request)) base::visit(fill_one, *query);
@@ -101,7 +101,8 @@ std::optional<lock::Operation> Generator::draw_end(const OwnGrant& grant) {
 }
 
 void Generator::fill(lock::Acquire& request) {
-  [[maybe_unused]] auto& [locks, wait, detached, note, max_hold, lock_delay, queueing, any] = request;
+  [[maybe_unused]] auto& [locks, wait, detached, note, max_hold, lock_delay, queueing, any, members] =
+      request;
   draw_names(request);
   wait = !percent(25);
   if (percent(Feature::detached, 30)) detached = draw_millis(tuning_.lease_ns);
@@ -226,7 +227,8 @@ void Generator::fill(lock::Break& request) {
 
 // All clients of a run agree on the terms of a job, unless they contradict on purpose.
 void Generator::fill(lock::Once& request) {
-  auto& [name, keep, attempts, on_fail, input, wait, note, period, fresh] = request;
+  [[maybe_unused]] auto& [name, keep, attempts, on_fail, input, wait, note, period, fresh, called_at] =
+      request;
   name = draw_name(Use::job);
   base::Random terms(percent(Feature::contradictions, 10) ? random_.below(100) : tuning_.variant, name);
   keep = lock::Millis(variant_.has(Feature::short_retention) ? terms.between(100, 600) : 2'000);
@@ -279,7 +281,7 @@ void Generator::fill(lock::WaitStatus& request) {
 }
 
 void Generator::fill(lock::List& request) {
-  auto& [prefix, after, accepts_part] = request;
+  [[maybe_unused]] auto& [prefix, after, accepts_part, only, pool] = request;
   accepts_part = percent(30);
   if (memory_.next_page && percent(80)) return void(request = *memory_.next_page);
   prefix = percent(20) ? draw_name(Use::any) : draw_prefix();

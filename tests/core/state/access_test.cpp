@@ -51,7 +51,7 @@ class Access : public testing::Test {
   void administered_by_root() { allow("root", {Right::administer}, "*"); }
   std::vector<std::string> listed(const std::string& account, const std::string& prefix = "") {
     std::vector<std::string> names;
-    for (const auto& row : world.machine.list(prefix, "", world.now, {account, {}}).names)
+    for (const auto& row : world.machine.list({prefix, ""}, world.now, {account, {}}).names)
       names.push_back(row.name);
     return names;
   }
@@ -293,7 +293,7 @@ TEST_F(Access, AListingGoesOnWhereItEnded) {
   allow("ci", {Right::see}, "b/*");
   std::vector<std::string> names;
   for (std::string after;; after = names.back()) {
-    const auto page = world.machine.list("", after, world.now, {"ci", {}});
+    const auto page = world.machine.list({"", after}, world.now, {"ci", {}});
     for (const auto& row : page.names) names.push_back(row.name);
     if (!page.more) break;
   }

@@ -1,0 +1,77 @@
+#include "core/state/parts/job_table.hpp"
+
+#include <utility>
+
+#include "core/state/types/group_message.hpp"
+#include "core/state/types/hasher.hpp"
+
+namespace lock {
+namespace {
+
+bool is_valid_run(const JobRun& run, const Validator& validator) {
+  return (is_finished(run.state) || run.state == "running") && run.period_begins < run.period_ends &&
+         validator.fits(run.who.size());
+}
+
+Invalid validate_job(const std::string& name, const Job& job, const Validator& validator) {
+  if (validator.head.level < base::kLevelThird) return "a job exists below level 3";
+  if (!check_name(name) || validator.shards.other_owner(name)) return "a job has an invalid name";
+  if (job.period.begins >= job.period.ends || !validator.fits(job.period.schedule.size()))
+    return "a job has an invalid period";
+  if (job.runs.size() > Tuning{}.job_runs) return "a job has too many runs";
+  for (const JobRun& run : job.runs) {
+    if (!is_valid_run(run, validator)) return "a job has an invalid run";
+  }
+  return job.result && !is_valid_run(*job.result, validator) ? "a job has an invalid result" : nullptr;
+}
+
+}  // namespace
+
+const Job* JobTable::find(const std::string& name) const {
+  const auto at = rows_.find(name);
+  return at == rows_.end() ? nullptr : &at->second;
+}
+
+void JobTable::add(const std::string& name, Job job) {
+  CHECK(rows_.try_emplace(name, std::move(job)).second);
+  usage_.add(name, &Usage::jobs, 1);
+}
+
+Job JobTable::take(const std::string& name) {
+  Job job = std::move(rows_.edit(name));
+  usage_.add(name, &Usage::jobs, -1);
+  rows_.erase(name);
+  return job;
+}
+
+UsageCounter JobTable::counted(const QuotaPatterns& patterns) const {
+  return {patterns, rows_, "", [](Usage& usage, const std::string&, const Job&) { ++usage.jobs; }};
+}
+
+void JobTable::export_names(const Selection& selection, ExportedState& to) {
+  for (const auto& name : selection.names_for(rows_)) {
+    if (rows_.contains(name)) to.jobs.emplace(name, take(name));
+  }
+}
+
+void JobTable::import_names(const ExportedState& from) {
+  for (const auto& [name, job] : from.jobs) add(name, job);
+}
+
+Invalid JobTable::restore(const std::string& name, Job job, const Validator& validator) {
+  if (const Invalid invalid = validate_job(name, job, validator)) return invalid;
+  add(name, std::move(job));
+  return nullptr;
+}
+
+void JobTable::digest(Hasher& hasher) const {
+  hasher.since(base::kLevelThird, rows_);
+}
+
+void JobTable::check(const Validator& validator) const {
+  for (const auto& [name, job] : rows_) check_valid(validate_job(name, job, validator));
+  CHECK(usage_ == counted(usage_.patterns()));
+  rows_.check();
+}
+
+}  // namespace lock

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "core/base/plural.hpp"
 #include "core/state/auth/quota_checks.hpp"
 #include "core/state/locks/grants.hpp"
 #include "core/state/locks/queueing.hpp"
@@ -48,9 +49,10 @@ std::optional<Refused> refuse_over_limits(const Context& ctx, const std::string&
   return refuse_records_over_quota(ctx.state, growth);
 }
 
-std::string describe(const ChangePool& request) {
-  constexpr const char* kActions[] = {"added to ", "removed from ", "drained in ", "enabled in "};
-  return kActions[static_cast<std::size_t>(request.action) - 1] + request.pool +
+// The entry of a member does not name its pool, because a reader may be allowed to see only one of them.
+std::string describe(const ChangePool& request, const std::string& object = {}) {
+  constexpr const char* kActions[] = {"added", "removed", "drained", "enabled"};
+  return kActions[static_cast<std::size_t>(request.action) - 1] + object +
          (request.note.empty() ? "" : ": " + request.note);
 }
 
@@ -99,6 +101,9 @@ Outcome execute(Context& ctx, const Caller& caller, const ChangePool& request) {
     ctx.audit(name, AuditWhat::pool, Token(), caller.session.who, describe(request));
     names.push_back(name);
   }
+  if (names.empty()) return Updated{0};
+  ctx.audit(request.pool, AuditWhat::pool, Token(), caller.session.who,
+            describe(request, " " + base::count_of(names.size(), "member")));
   break_deadlocks(ctx, update_candidates(ctx, request.pool, names));
   return Updated{static_cast<std::uint32_t>(changed.size())};
 }

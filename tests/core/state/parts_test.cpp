@@ -96,7 +96,7 @@ TEST_F(Parts, LeaveNoIndexEntryAfterAnExportAndShiftTimesOnImport) {
   State other = state;
   add_one_of_each();
   Selection selection{only("b")};
-  state.locks.select_tied(selection, state.sessions, 10);
+  state.locks.select_tied(selection, state.sessions, {}, 10);
   EXPECT_TRUE(selection.has("a"));
   ExportedState exported;
   state.records.export_names(selection, state.locks, exported);

@@ -141,7 +141,7 @@ TEST(WireTags, OfRequestsAreForEver) {
     return request(lock::Command(Sequenced{{}, {}, {}, std::move(o)}));
   };
   expect_tags<Operation, Acquire, Release, Renew, Cancel, SetStatus, ClearStatus, Leave, Downgrade, Break,
-              Once, FinishOnce, Transaction>(7, operation);
+              Once, FinishOnce, Transaction, ChangePool, RemoveJob, ReportRun>(7, operation);
   // The first write stands behind three counts.
   const auto write = [&](KeyWrite w) { return operation(Transaction{{}, {}, {std::move(w)}}); };
   expect_tags<KeyWrite, PutKey, EraseKey, AddToKey>(11, write);
@@ -159,7 +159,7 @@ TEST(WireTags, OfRepliesAreForEver) {
               MembersChanged, Transferred, SnapshotTaken, Members, Metrics, Superseded, Deadlock, Downgraded,
               Broken, OnceEnded, OnceFinished, AuditTrail, Settings, Changes, Reset, LevelRaised, PolicyView,
               PolicyChanged, Busy, BackupPiece, Committed, Conflict, Keys, GroupAdded, NamesMoved, Elsewhere,
-              SessionRegistered, MessagesReceived, Groups, MapChanged, RequestFound>(1, [](Reply reply) {
+              SessionRegistered, MessagesReceived, Groups, MapChanged, RequestFound, Updated>(1, [](Reply reply) {
     return ServerReply{0, std::move(reply)};
   });
 }

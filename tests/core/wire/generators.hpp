@@ -187,6 +187,11 @@ class Filler {
   void fill(lock::Cancel& v) { (*this)(v.acquire, v.name); }
   void fill(lock::SetStatus& v) { (*this)(v.name, v.state, v.code, v.value, v.token, v.if_revision, v.ttl); }
   void fill(lock::ClearStatus& v) { (*this)(v.name, v.if_revision); }
+  void fill(lock::Period& v) { (*this)(v.begins, v.ends, v.latest, v.schedule); }
+  void fill(lock::ChangePool& v) { (*this)(v.pool, v.action, v.members, v.labels, v.note); }
+  void fill(lock::RemoveJob& v) { fill(v.name); }
+  void fill(lock::ReportRun& v) { (*this)(v.name, v.token, v.period, v.started, v.code); }
+  void fill(lock::Updated& v) { fill(v.count); }
   void fill(lock::GetStatus& v) { (*this)(v.name, v.waiter); }
   void fill(lock::WaitStatus& v) { (*this)(v.name, v.after); }
   void fill(lock::List& v) { (*this)(v.prefix, v.after); }

@@ -101,43 +101,43 @@ void Model::expire() {
 
 Reply Model::carry_out(const Command& command) {
   return base::visit(base::Overload{
-                        [&](const OpenSession& c) { return open(c); },
-                        [&](const KeepAlive& c) -> Reply {
-                          const auto at = clients_.find(c.session);
-                          if (at == clients_.end()) return SessionExpired{};
-                          at->second.end = now_ + at->second.ttl;
-                          KeptAlive kept{Lease{now_, at->second.end}};
-                          for (const auto& [token, acquire, why] : at->second.taken) {
-                            if (kept.taken.empty() || kept.taken.back().token != token)
-                              kept.taken.push_back({token, why});
-                          }
-                          return kept;
-                        },
-                        [&](const CloseSession& c) -> Reply {
-                          if (!clients_.contains(c.session)) return SessionExpired{};
-                          end_session(c.session, false);
-                          return SessionClosed{};
-                        },
-                        [&](const Sequenced& c) { return sequenced(c); },
-                        [&](const Recover& c) { return recover(c); },
-                        [&](const Configure& c) -> Reply {
-                          Limits limits = limits_;
-                          for (const auto& setting : c.settings) {
-                            if (!apply_setting(limits, setting)) return Refused{};
-                          }
-                          limits_ = limits;
-                          for (const auto& setting : c.settings)
-                            note({}, "limits", {}, {}, setting.name + "=" + std::to_string(setting.value));
-                          return Settings{settings_of(limits_)};
-                        },
-                        // access_test.cpp and quotas_test.cpp have these.
-                        [](const ChangePolicy&) -> Reply { return Refused{}; },
-                        // And room_test.cpp.
-                        [](const FullDisks&) -> Reply { return MembersChanged{}; },
-                        // And groups_test.cpp all that is between groups.
-                        [](const auto&) -> Reply { return Refused{}; },
-                    },
-                    command);
+                         [&](const OpenSession& c) { return open(c); },
+                         [&](const KeepAlive& c) -> Reply {
+                           const auto at = clients_.find(c.session);
+                           if (at == clients_.end()) return SessionExpired{};
+                           at->second.end = now_ + at->second.ttl;
+                           KeptAlive kept{Lease{now_, at->second.end}};
+                           for (const auto& [token, acquire, why] : at->second.taken) {
+                             if (kept.taken.empty() || kept.taken.back().token != token)
+                               kept.taken.push_back({token, why});
+                           }
+                           return kept;
+                         },
+                         [&](const CloseSession& c) -> Reply {
+                           if (!clients_.contains(c.session)) return SessionExpired{};
+                           end_session(c.session, false);
+                           return SessionClosed{};
+                         },
+                         [&](const Sequenced& c) { return sequenced(c); },
+                         [&](const Recover& c) { return recover(c); },
+                         [&](const Configure& c) -> Reply {
+                           Limits limits = limits_;
+                           for (const auto& setting : c.settings) {
+                             if (!apply_setting(limits, setting)) return Refused{};
+                           }
+                           limits_ = limits;
+                           for (const auto& setting : c.settings)
+                             note({}, "limits", {}, {}, setting.name + "=" + std::to_string(setting.value));
+                           return Settings{settings_of(limits_)};
+                         },
+                         // access_test.cpp and quotas_test.cpp have these.
+                         [](const ChangePolicy&) -> Reply { return Refused{}; },
+                         // And room_test.cpp.
+                         [](const FullDisks&) -> Reply { return MembersChanged{}; },
+                         // And groups_test.cpp all that is between groups.
+                         [](const auto&) -> Reply { return Refused{}; },
+                     },
+                     command);
 }
 
 Reply Model::open(const OpenSession& asked) {
@@ -227,21 +227,21 @@ Reply Model::sequenced(const Sequenced& request) {
 
 Model::MaybeReply Model::execute(SessionId id, Sequence sequence, const Operation& operation) {
   return base::visit(base::Overload{
-                        [&](const Acquire& r) { return acquire(id, sequence, r); },
-                        [&](const Release& r) -> MaybeReply { return release(id, r); },
-                        [&](const Renew& r) -> MaybeReply { return renew(r); },
-                        [&](const Cancel& r) -> MaybeReply { return cancel(id, sequence, r); },
-                        [&](const SetStatus& r) -> MaybeReply { return set_status(id, r); },
-                        [&](const ClearStatus& r) -> MaybeReply { return clear(id, r); },
-                        [&](const Leave& r) -> MaybeReply { return leave(id, r); },
-                        [&](const Downgrade& r) -> MaybeReply { return downgrade(id, r); },
-                        [&](const Break& r) -> MaybeReply { return break_hold(id, r); },
-                        [&](const Once& r) { return once(id, sequence, r); },
-                        [&](const FinishOnce& r) -> MaybeReply { return finish(id, r); },
-                        // keys_test.cpp has a model of its own.
-                        [](const Transaction&) -> MaybeReply { return Refused{}; },
-                    },
-                    operation);
+                         [&](const Acquire& r) { return acquire(id, sequence, r); },
+                         [&](const Release& r) -> MaybeReply { return release(id, r); },
+                         [&](const Renew& r) -> MaybeReply { return renew(r); },
+                         [&](const Cancel& r) -> MaybeReply { return cancel(id, sequence, r); },
+                         [&](const SetStatus& r) -> MaybeReply { return set_status(id, r); },
+                         [&](const ClearStatus& r) -> MaybeReply { return clear(id, r); },
+                         [&](const Leave& r) -> MaybeReply { return leave(id, r); },
+                         [&](const Downgrade& r) -> MaybeReply { return downgrade(id, r); },
+                         [&](const Break& r) -> MaybeReply { return break_hold(id, r); },
+                         [&](const Once& r) { return once(id, sequence, r); },
+                         [&](const FinishOnce& r) -> MaybeReply { return finish(id, r); },
+                         // Keys, pools with members and jobs have tests of their own.
+                         [](const auto&) -> MaybeReply { return Refused{}; },
+                     },
+                     operation);
 }
 
 Reply Model::cancel(SessionId id, Sequence sequence, const Cancel& request) {

@@ -50,6 +50,7 @@ groups:
         expr: >-
           lockd_sessions / lockd_sessions_limit > 0.8 or lockd_locks / lockd_locks_limit > 0.8
           or lockd_waiters / lockd_waiters_limit > 0.8 or lockd_records / lockd_records_limit > 0.8
+          or lockd_jobs / lockd_jobs_limit > 0.8
         for: 5m
         labels: {severity: warning}
         annotations:
@@ -61,3 +62,39 @@ groups:
         annotations:
           summary: "{{ $labels.instance }}: the server or CA certificate expires in {{ $value | humanizeDuration }}"
           runbook: docs/alerts.md#lockdcertificateends
+  # Only the leader reports jobs. last_over_time() keeps an alert firing while the leader changes, so its range must be
+  # at least twice the scrape interval.
+  - name: lockd-jobs
+    rules:
+      - alert: LockdJobFailed
+        expr: max by (job, name) (last_over_time(lockd_job_failed[2m])) == 1
+        for: 1m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.job }}: the last run of {{ $labels.name }} failed"
+          runbook: docs/alerts.md#lockdjobfailed
+      - alert: LockdJobLate
+        expr: max by (job, name) (last_over_time(lockd_job_late_seconds[2m])) > 0
+        for: 1m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.job }}: {{ $labels.name }} is late by {{ $value | humanizeDuration }}"
+          runbook: docs/alerts.md#lockdjoblate
+      - alert: LockdJobOverlong
+        expr: >-
+          max by (job, name) (
+            last_over_time(lockd_job_running_seconds[2m]) > last_over_time(lockd_job_period_seconds[2m])
+            or (last_over_time(lockd_job_running_seconds[2m]) > 600)
+              > 2 * last_over_time(lockd_job_longest_success_seconds[2m]))
+        for: 1m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.job }}: {{ $labels.name }} has been running for {{ $value | humanizeDuration }}"
+          runbook: docs/alerts.md#lockdjoboverlong
+      - alert: LockdJobMetricsIncomplete
+        expr: min by (job) (lockd_job_metrics_complete) == 0
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.job }}: some jobs have no metrics and cannot raise alerts"
+          runbook: docs/alerts.md#lockdjobmetricsincomplete

@@ -32,7 +32,7 @@ tests:
       - {eval_time: 1h, alertname: LockdManyElections}
       - {eval_time: 1h, alertname: LockdNearLimit}
       - {eval_time: 1h, alertname: LockdCertificateEnds}
-  - name: every alert fires
+  - name: every alert about servers fires
     interval: 30s
     input_series:
       - {series: 'lockd_raft_leads{job="lockd",instance="a"}', values: "0x240"}
@@ -73,3 +73,57 @@ tests:
             exp_annotations:
               summary: "lockd: the cluster has 0 leaders instead of 1; locks may be unavailable"
               runbook: docs/alerts.md#lockdnoleader
+  - name: failed, late and overlong jobs fire their own alerts
+    interval: 30s
+    input_series:
+      - {series: 'lockd_job_failed{job="lockd",instance="a",name="fine"}', values: "0x120"}
+      - {series: 'lockd_job_late_seconds{job="lockd",instance="a",name="fine"}', values: "0 20 0x118"}
+      - {series: 'lockd_job_running_seconds{job="lockd",instance="a",name="fine"}', values: "0+30x19 0x100"}
+      - {series: 'lockd_job_period_seconds{job="lockd",instance="a",name="fine"}', values: "3600x120"}
+      - {series: 'lockd_job_longest_success_seconds{job="lockd",instance="a",name="fine"}', values: "10x120"}
+      - {series: 'lockd_job_failed{job="lockd",instance="a",name="broken"}', values: "1x120"}
+      - {series: 'lockd_job_late_seconds{job="lockd",instance="a",name="missed"}', values: "0+30x120"}
+      - {series: 'lockd_job_running_seconds{job="lockd",instance="a",name="overlaps"}', values: "0+30x120"}
+      - {series: 'lockd_job_period_seconds{job="lockd",instance="a",name="overlaps"}', values: "300x120"}
+      - {series: 'lockd_job_running_seconds{job="lockd",instance="a",name="hangs"}', values: "0+30x120"}
+      - {series: 'lockd_job_period_seconds{job="lockd",instance="a",name="hangs"}', values: "86400x120"}
+      - {series: 'lockd_job_longest_success_seconds{job="lockd",instance="a",name="hangs"}', values: "400x120"}
+    promql_expr_test:
+      - expr: count by (alertname, name) (ALERTS{alertstate="firing"})
+        eval_time: 9m
+        exp_samples:
+          - {labels: '{alertname="LockdJobFailed",name="broken"}', value: 1}
+          - {labels: '{alertname="LockdJobLate",name="missed"}', value: 1}
+          - {labels: '{alertname="LockdJobOverlong",name="overlaps"}', value: 1}
+      - expr: count by (alertname, name) (ALERTS{alertstate="firing"})
+        eval_time: 1h
+        exp_samples:
+          - {labels: '{alertname="LockdJobFailed",name="broken"}', value: 1}
+          - {labels: '{alertname="LockdJobLate",name="missed"}', value: 1}
+          - {labels: '{alertname="LockdJobOverlong",name="overlaps"}', value: 1}
+          - {labels: '{alertname="LockdJobOverlong",name="hangs"}', value: 1}
+  - name: the alert of a job continues through a change of leader and ends with a successful run
+    interval: 30s
+    input_series:
+      - {series: 'lockd_job_failed{job="lockd",instance="a",name="nightly"}', values: "1x10 stale"}
+      - {series: 'lockd_job_failed{job="lockd",instance="b",name="nightly"}', values: "_x13 1x10 0x20"}
+    promql_expr_test:
+      - expr: count by (alertname, name) (ALERTS{alertstate="firing"})
+        eval_time: 6m
+        exp_samples:
+          - {labels: '{alertname="LockdJobFailed",name="nightly"}', value: 1}
+      - expr: count by (alertname, name) (ALERTS{alertstate="firing"})
+        eval_time: 7m
+        exp_samples:
+          - {labels: '{alertname="LockdJobFailed",name="nightly"}', value: 1}
+      - expr: count by (alertname, name) (ALERTS{alertstate="firing"})
+        eval_time: 13m
+        exp_samples: []
+  - name: jobs without metrics are reported
+    interval: 30s
+    input_series:
+      - {series: 'lockd_job_metrics_complete{job="lockd",instance="a"}', values: "0x40"}
+    promql_expr_test:
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 15m
+        exp_samples: [{labels: '{alertname="LockdJobMetricsIncomplete"}', value: 1}]

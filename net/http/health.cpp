@@ -5,6 +5,7 @@
 #include "core/http/responses.hpp"
 #include "core/render/reply_json.hpp"
 #include "net/http/routes.hpp"
+#include "net/render/job_metrics.hpp"
 #include "net/render/prometheus.hpp"
 
 namespace net::http {
@@ -20,14 +21,27 @@ using ::http::Response;
 // The server's own event loop replies without a majority, so a longer delay means that it is stuck.
 constexpr std::chrono::seconds kHealthTimeout{2};
 
+void respond_with_metrics(const ExchangePtr& exchange, const std::shared_ptr<JobMetrics>& metrics) {
+  if (!metrics->next()) {
+    return exchange->respond({.type = "text/plain; version=0.0.4; charset=utf-8",
+                              .body = prometheus(metrics->all(), TimeUnits::seconds)});
+  }
+  exchange->call(lock::Query(*metrics->next()), kHealthTimeout,
+                 [exchange, metrics](const client::Finished& finished) {
+                   const auto* reply = base::get_if<lock::Reply>(&finished.outcome);
+                   metrics->add(reply ? base::get_if<lock::Listing>(reply) : nullptr,
+                                std::chrono::floor<lock::Millis>(exchange->loop().wall_time()));
+                   respond_with_metrics(exchange, metrics);
+                 });
+}
+
 void serve_metrics(const ExchangePtr& exchange, const std::string&) {
   exchange->call(lock::Admin(lock::GetMetrics{}), kHealthTimeout,
                  [exchange](const client::Finished& finished) {
                    const auto* reply = base::get_if<lock::Reply>(&finished.outcome);
                    const auto* metrics = reply ? base::get_if<lock::Metrics>(reply) : nullptr;
                    if (!metrics) return exchange->respond(problem_of(finished.outcome));
-                   exchange->respond({.type = "text/plain; version=0.0.4; charset=utf-8",
-                                      .body = prometheus(*metrics, TimeUnits::seconds)});
+                   respond_with_metrics(exchange, std::make_shared<JobMetrics>(*metrics));
                  });
 }
 

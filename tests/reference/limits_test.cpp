@@ -105,7 +105,13 @@ Table table_of(std::initializer_list<FixedLimit> limits) {
 Table lock_limits() {
   return table_of({
       {"Lock name", as_size, "core/api/limits.hpp", "name_bytes"},
-      {"Names in a pool (`--any`)", as_count, "core/api/limits.hpp", "names_per_pool"},
+      {"Members of a pool, or names of `--any`", as_count, "core/api/limits.hpp", "names_per_pool"},
+      {"Members of all pools in one Raft group", as_count, "core/api/limits.hpp", "pool_members"},
+      {"Labels of a member or a request", as_count, "core/api/limits.hpp", "labels"},
+      {"Key or value of a label", as_size, "core/api/limits.hpp", "label_bytes"},
+      {"Listed jobs in one Raft group", as_count, "core/api/limits.hpp", "jobs"},
+      {"Runs in the history of a job", as_count, "core/api/limits.hpp", "job_runs"},
+      {"Jobs in the metrics", as_count, "net/render/job_metrics.hpp", "kJobsInMetricsMax"},
       {"Nesting depth of sessions", as_count, "core/api/limits.hpp", "ancestors"},
       {"Links shown of a deadlock", as_count, "core/api/limits.hpp", "deadlock_links"},
       {"State of a status record", as_size, "core/state/types/lock_state.hpp", "kStateBytes"},

@@ -19,9 +19,10 @@ std::set<std::string> metrics_in_sources() {
 
 TEST(Reference, ListsEveryMetric) {
   Table table{{"Metric", "Type", "Help"}};
-  for (const auto& line : lines_of(output_with_server("lockctl --output json metrics"))) {
+  const auto* script = "lockctl -q once --every year NAME -- true && lockctl --output json metrics";
+  for (const auto& line : lines_of(output_with_server(script))) {
     const auto metric = nlohmann::json::parse(line);
-    const auto name = metric.at("name").get<std::string>();
+    const auto name = split(metric.at("name").get<std::string>(), "{").front();
     const auto stem = split(name, "_nanoseconds").front();
     table.rows.push_back({stem == name ? code(name) : code(stem + "_seconds") + ", " + code(name),
                           metric.at("kind").get<std::string>(), prose(metric.at("help").get<std::string>())});

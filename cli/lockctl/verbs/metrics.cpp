@@ -1,10 +1,13 @@
 // lockctl metrics: prints the metrics of one server.
 #include "cli/common/exit_code.hpp"
+#include "cli/lockctl/cluster/endpoints.hpp"
 #include "cli/lockctl/cluster/one_shot.hpp"
 #include "cli/lockctl/output/diagnostics.hpp"
 #include "cli/lockctl/output/json.hpp"
 #include "cli/lockctl/verbs/one_server.hpp"
 #include "cli/lockctl/verbs/verbs.hpp"
+#include "core/holder/calls.hpp"
+#include "net/render/job_metrics.hpp"
 #include "net/render/prometheus.hpp"
 
 namespace lockctl {
@@ -12,7 +15,7 @@ namespace {
 
 constexpr const char* kMetricsHelp = R"(
 Print the metrics of one server in the Prometheus text format. A name ends in its unit. The bucket
-bounds of a histogram are powers of two minus one.
+bounds of a histogram are powers of two minus one. The leader also reports each scheduled job.
 
 Examples:
   # Write a file for the textfile collector of the Prometheus node exporter
@@ -22,19 +25,29 @@ JSON output:
   One line for each metric: name, kind (counter, gauge or histogram), help, value (for a histogram,
   the sum), buckets (bucket b counts the values from 2^(b-1) to 2^b - 1))";
 
+constexpr std::chrono::seconds kJobsTimeout{2};
+
 int print_metrics(const Global& global, const std::string& wanted) {
   const auto server = pick_server(global, wanted);
   if (!server) return fail(server.failure(), cli::kNotInTime);
   Global there = global;
   there.endpoints = server.value();
-  const lock::Admin admin = lock::GetMetrics{};
-  return request_once(there, {"metrics", admin}, [&](const lock::Reply& reply) -> int {
-    const auto* metrics = base::get_if<lock::Metrics>(&reply);
-    if (!metrics) return unexpected(reply);
-    const auto in_both = [&] { return net::prometheus(*metrics, net::TimeUnits::both); };
-    print(global.output == Output::json ? json_of(*metrics) : in_both());
-    return cli::kYes;
-  });
+  const auto endpoints = find_endpoints(there);
+  if (!endpoints) return fail(endpoints.failure(), cli::kUsage);
+  const OneShot request{"metrics", lock::Admin(lock::GetMetrics{})};
+  ClusterClient cluster(endpoints.value(), kSessionTtl, request.doing);
+  const auto finished = cluster.ask(request.question, global.timeout);
+  const auto* metrics = holder::reply_as<lock::Metrics>(finished.outcome);
+  if (metrics == nullptr) return conclude(there, request, cluster, finished.outcome, unexpected);
+  net::JobMetrics jobs(*metrics);
+  while (jobs.next()) {
+    const auto page = cluster.ask(lock::Query(*jobs.next()), kJobsTimeout);
+    jobs.add(holder::reply_as<lock::Listing>(page.outcome),
+             std::chrono::floor<lock::Millis>(std::chrono::system_clock::now().time_since_epoch()));
+  }
+  print(global.output == Output::json ? json_of(jobs.all())
+                                      : net::prometheus(jobs.all(), net::TimeUnits::both));
+  return cli::kYes;
 }
 
 struct MetricsFlags {

@@ -183,4 +183,10 @@ std::string fresh_name() {
   return "test/" + std::to_string(++last);
 }
 
+void run_job(const std::string& name, int code) {
+  const auto path = "/v1/once/" + name;
+  const auto token = server().call("POST", path, R"({"every": "year"})").json().at("token");
+  server().call("PUT", path, nlohmann::json({{"token", token}, {"code", code}}).dump());
+}
+
 }  // namespace http_test

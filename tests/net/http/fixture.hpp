@@ -88,5 +88,7 @@ std::string request(const std::string& method, const std::string& target, const 
 Servers& server();
 // Returns a name that no other test uses.
 std::string fresh_name();
+// Runs a yearly job at that server, with this exit code.
+void run_job(const std::string& name, int code);
 
 }  // namespace http_test

@@ -11,6 +11,7 @@ namespace {
 using testing::HasSubstr;
 
 TEST(Monitoring, UsesOnlyMetricsThatExist) {
+  run_job(fresh_name(), 0);
   const auto reported = server().call("GET", "/metrics").body;
   const auto named =
       all_matches(source_file("monitoring/alerts.yml") + source_file("monitoring/dashboard.json"),

@@ -23,6 +23,7 @@ std::span<const ErrorDefinition> all_errors() {
       {no_such_path, 404, "no_such_path", "No route has this path"},
       {not_held, 404, "not_held", "The lock is not held with this token"},
       {no_record, 404, "no_record", "The name has no status record"},
+      {no_job, 404, "no_job", "The name is not a scheduled job"},
       {no_key, 404, "no_key", "The key does not exist"},
       {wrong_method, 405, "wrong_method",
        "The path does not support this method; `Allow` lists the methods that it does"},

@@ -16,6 +16,7 @@ enum class ErrorCode : std::uint8_t {
   no_such_path,
   not_held,
   no_record,
+  no_job,
   no_key,
   wrong_method,
   no_outcome,

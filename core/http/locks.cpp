@@ -1,17 +1,15 @@
 // Routes for locks. A hold has its own lease, which outlives the connection and the session.
 #include <nlohmann/json.hpp>
 
+#include "core/http/listings.hpp"
 #include "core/http/operations.hpp"
 #include "core/http/responses.hpp"
-#include "core/render/reply_json.hpp"
 
 namespace http {
 
 namespace {
 
 using nlohmann::json;
-
-constexpr lock::Millis kLockLease = std::chrono::seconds(60);
 
 lock::Mode mode_of(Fields& fields) {
   const auto mode = fields.text("mode").value_or("");
@@ -28,32 +26,6 @@ lock::Mode mode_of(Fields& fields) {
   return lock::Exclusive{};
 }
 
-json grant_of(const lock::Granted& granted, const std::vector<std::string>& names, const json& left) {
-  json body = {{"token", granted.token.value},
-               {"names", granted.names.empty() ? names : granted.names},
-               {"left_ms", left},
-               {"entries", granted.entries}};
-  if (!granted.slots.empty()) body["slots"] = granted.slots;
-  return body;
-}
-
-// The client disconnected before the grant, so the lock is released before the session closes.
-void leave(const ExchangePtr& exchange, lock::Sequence acquire) {
-  exchange->undo(lock::Leave{acquire}, kReplyTimeout,
-                 [exchange](const client::Finished&) { exchange->respond({}); });
-}
-
-void on_acquired(const ExchangePtr& exchange, const std::vector<std::string>& names,
-                 const client::Finished& finished) {
-  const auto* reply = base::get_if<lock::Reply>(&finished.outcome);
-  if (const auto* granted = reply ? base::get_if<lock::Granted>(reply) : nullptr) {
-    if (exchange->is_disconnected()) return leave(exchange, finished.sequence);
-    return exchange->respond(
-        json_response(grant_of(*granted, names, left_ms(exchange, finished.holds_until))));
-  }
-  exchange->respond(unless_acquired(exchange, finished));
-}
-
 void acquire_lock(const ExchangePtr& exchange, const std::string& name) {
   Fields fields(exchange->target(), exchange->request().body);
   lock::Acquire request;
@@ -62,17 +34,7 @@ void acquire_lock(const ExchangePtr& exchange, const std::string& name) {
   const auto mode = mode_of(fields);
   for (const auto& one : names) request.locks.push_back({one, mode});
   if (name.empty()) request.any = static_cast<std::uint32_t>(fields.number("any").value_or(0));
-  request.detached = fields.duration("lease").value_or(kLockLease);
-  request.note = fields.text("note").value_or("");
-  request.max_hold = fields.duration("max_hold");
-  request.lock_delay = fields.duration("lock_delay").value_or(lock::Millis(0));
-  const auto wait = wait_of(fields).value_or(lock::Millis(0));
-  if (!accept_request(exchange, fields)) return;
-  request.wait = wait > lock::Millis(0);
-  const auto timeout = request.wait ? base::Duration(wait) : kReplyTimeout;
-  exchange->call(
-      lock::Operation(std::move(request)), timeout,
-      [exchange, names](const client::Finished& finished) { on_acquired(exchange, names, finished); });
+  acquire_and_respond(exchange, fields, std::move(request));
 }
 
 void renew_lock(const ExchangePtr& exchange, const std::string& name) {
@@ -115,9 +77,9 @@ void read_lock(const ExchangePtr& exchange, const std::string& name) {
       token ? lock::Query(lock::CheckHold{name, lock::Token(*token)}) : lock::Query(lock::GetStatus{name});
   call_and_respond(
       exchange, query, kReplyTimeout,
-      [](const lock::Reply& reply, const client::Finished&) -> std::optional<Response> {
+      [exchange](const lock::Reply& reply, const client::Finished&) -> std::optional<Response> {
         if (const auto* view = base::get_if<lock::NameView>(&reply))
-          return json_response(render::json_of(*view, view->name));
+          return json_response(json_of_name(exchange, *view));
         const auto* hold = base::get_if<lock::HoldStands>(&reply);
         return hold ? std::optional(json_response({{"left_ms", hold->left.count()}})) : std::nullopt;
       });
@@ -125,17 +87,14 @@ void read_lock(const ExchangePtr& exchange, const std::string& name) {
 
 void list_locks(const ExchangePtr& exchange, const std::string&) {
   Fields fields(exchange->target(), exchange->request().body);
-  const lock::List query{fields.text("prefix").value_or(""), fields.text("after").value_or("")};
-  if (!accept_request(exchange, fields)) return;
-  call_and_respond(exchange, lock::Query(query), kReplyTimeout,
-                   [](const lock::Reply& reply, const client::Finished&) -> std::optional<Response> {
-                     const auto* listing = base::get_if<lock::Listing>(&reply);
-                     if (!listing) return std::nullopt;
-                     auto names = json::array();
-                     for (const auto& view : listing->names)
-                       names.push_back(render::json_of(view, view.name));
-                     return json_response({{"names", names}, {"more", listing->more}});
-                   });
+  lock::List query;
+  if (const auto only = fields.text("only")) {
+    if (only == "locks") query.only = lock::NameKind::locks;
+    if (only == "jobs") query.only = lock::NameKind::jobs;
+    if (only == "members") query.only = lock::NameKind::members;
+    if (!query.only) fields.refuse("field 'only' must be locks, jobs or members");
+  }
+  respond_with_listing(exchange, fields, std::move(query));
 }
 
 constexpr Route kLockRoutes[] = {

@@ -28,6 +28,32 @@ std::optional<std::uint64_t> parse_number(const std::string& text) {
   return number == 0u ? std::nullopt : number;
 }
 
+json grant_of(const lock::Granted& granted, const std::vector<std::string>& names, const json& left) {
+  json body = {{"token", granted.token.value},
+               {"names", granted.names.empty() ? names : granted.names},
+               {"left_ms", left},
+               {"entries", granted.entries}};
+  if (!granted.slots.empty()) body["slots"] = granted.slots;
+  return body;
+}
+
+// The client disconnected before the grant, so the lock is released before the session closes.
+void leave(const ExchangePtr& exchange, lock::Sequence acquire) {
+  exchange->undo(lock::Leave{acquire}, kReplyTimeout,
+                 [exchange](const client::Finished&) { exchange->respond({}); });
+}
+
+void on_acquired(const ExchangePtr& exchange, const std::vector<std::string>& names,
+                 const client::Finished& finished) {
+  const auto* reply = base::get_if<lock::Reply>(&finished.outcome);
+  if (const auto* granted = reply ? base::get_if<lock::Granted>(reply) : nullptr) {
+    if (exchange->is_disconnected()) return leave(exchange, finished.sequence);
+    return exchange->respond(
+        json_response(grant_of(*granted, names, left_ms(exchange, finished.holds_until))));
+  }
+  exchange->respond(unless_acquired(exchange, finished));
+}
+
 }  // namespace
 
 bool accept_request(const ExchangePtr& exchange, Fields& fields) {
@@ -70,6 +96,22 @@ Response unless_acquired(const ExchangePtr& exchange, const client::Finished& fi
   const auto result = client::interpret_acquire(finished.outcome, exchange->queued());
   const auto* expired = base::get_if<client::WaitExpired>(&result);
   return problem_of(expired && expired->held ? lock::Reply(*expired->held) : finished.outcome);
+}
+
+void acquire_and_respond(const ExchangePtr& exchange, Fields& fields, lock::Acquire request) {
+  std::vector<std::string> names;
+  for (const auto& wanted : request.locks) names.push_back(wanted.name);
+  request.detached = fields.duration("lease").value_or(kLockLease);
+  request.note = fields.text("note").value_or("");
+  request.max_hold = fields.duration("max_hold");
+  request.lock_delay = fields.duration("lock_delay").value_or(lock::Millis(0));
+  const auto wait = wait_of(fields).value_or(lock::Millis(0));
+  if (!accept_request(exchange, fields)) return;
+  request.wait = wait > lock::Millis(0);
+  const auto timeout = request.wait ? base::Duration(wait) : kReplyTimeout;
+  exchange->call(
+      lock::Operation(std::move(request)), timeout,
+      [exchange, names](const client::Finished& finished) { on_acquired(exchange, names, finished); });
 }
 
 void call_and_respond(const ExchangePtr& exchange, client::Question request, base::Duration timeout,

@@ -14,6 +14,7 @@ namespace http {
 
 // A majority of the servers must reply within this time.
 inline constexpr std::chrono::seconds kReplyTimeout{10};
+inline constexpr lock::Millis kLockLease = std::chrono::seconds(60);
 
 // Returns false after responding with an error. Call it when all fields have been consumed.
 //
@@ -34,6 +35,9 @@ std::optional<lock::Millis> wait_of(Fields& fields);
 // Returns the response to a request for a lock or a run that was not granted. It names the holder if the
 // request timed out in the wait queue.
 Response unless_acquired(const ExchangePtr& exchange, const client::Finished& finished);
+
+// Consumes the fields that every request for a hold has, acquires the hold and responds.
+void acquire_and_respond(const ExchangePtr& exchange, Fields& fields, lock::Acquire request);
 
 // Builds the response to a successful reply. Returns nullopt for any other reply, which becomes an error.
 using ResponseBuilder = std::function<std::optional<Response>(const lock::Reply&, const client::Finished&)>;

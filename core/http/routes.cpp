@@ -21,8 +21,8 @@ std::optional<std::string> name_in(std::string_view path, std::string_view patte
 }  // namespace
 
 Routes api_routes() {
-  return {lock_routes(),   record_routes(), key_routes(),      session_routes(),
-          change_routes(), once_routes(),   terraform_routes()};
+  return {lock_routes(), record_routes(), key_routes(),  session_routes(),  change_routes(),
+          once_routes(), job_routes(),    pool_routes(), terraform_routes()};
 }
 
 void serve(const ExchangePtr& exchange, const Routes& table) {

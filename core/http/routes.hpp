@@ -27,6 +27,8 @@ std::span<const Route> key_routes();
 std::span<const Route> session_routes();
 std::span<const Route> change_routes();
 std::span<const Route> once_routes();
+std::span<const Route> job_routes();
+std::span<const Route> pool_routes();
 std::span<const Route> terraform_routes();
 
 using Routes = std::vector<std::span<const Route>>;

@@ -144,6 +144,16 @@ TEST_F(Responses, MatchTheOpenApiDocument) {
   expect(200, "PUT", once + "{name}", once + job + token(run), R"({"output": "x"})");
   expect(200, "POST", once + "{name}", once + job, R"({"every": "day"})");
   expect(200, "GET", records + "{name}", records + job);
+  const std::string jobs = "/v1/jobs/", pools = "/v1/pools/";
+  expect(200, "GET", "/v1/jobs", "/v1/jobs");
+  expect(200, "GET", jobs + "{name}", jobs + job);
+  expect(200, "DELETE", jobs + "{name}", jobs + job);
+  expect(404, "GET", jobs + "{name}", jobs + job);
+  const json addition = {{"action", "add"}, {"members", {fresh_name()}}, {"labels", {"gpu=t4"}}};
+  expect(200, "PATCH", pools + "{name}", pools + lock, addition.dump());
+  expect(200, "POST", pools + "{name}", pools + lock);
+  expect(200, "GET", pools + "{name}", pools + lock);
+  expect(200, "GET", "/v1/pools", "/v1/pools");
   const std::string keys = "/v1/keys/", key = keys + lock;
   expect(200, "PUT", keys + "{key}", key, R"({"value": "1", "ttl": "1m", "if_index": 0})");
   expect(412, "PUT", keys + "{key}", key, R"({"value": "2", "if_index": 0})");

@@ -41,7 +41,8 @@ std::optional<Refused> refuse_other_terms(const std::string& name, const OnceTer
   const auto text = [](OnFail on_fail) { return on_fail == OnFail::next ? "next" : "replay"; };
   if (terms.period && terms.period->schedule != requested.period->schedule)
     return differs("schedule", terms.period->schedule, requested.period->schedule);
-  if (terms.keep != requested.keep)
+  // With a period the client derives `keep`, and lockctl and the HTTP API derive different values.
+  if (terms.keep != requested.keep && (!terms.period || head.level < base::kLevelThird))
     return differs("keep", base::format_duration(terms.keep), base::format_duration(requested.keep));
   if (terms.attempts != requested.attempts) return differs("attempts", terms.attempts, requested.attempts);
   if (terms.on_fail != requested.on_fail)

@@ -40,6 +40,13 @@ TEST_F(OnceAPeriod, RunsAnewInTheNextOneThoughTheOutcomeIsKept) {
   EXPECT_EQ(record().attempt, 1u);
 }
 
+TEST_F(OnceAPeriod, IsSharedByCallersThatKeepItsResultForDifferentTimes) {
+  finish(a, run(a, 1), "one");
+  auto request = job(1);
+  request.keep *= 2;
+  EXPECT_EQ(output(world.ask(b, request)), "one");
+}
+
 TEST_F(OnceAPeriod, TellsALateCallerTheNewestOutcome) {
   finish(a, run(a, 2), "two");
   EXPECT_EQ(output(ask(b, 1)), "two");

@@ -10,6 +10,17 @@ namespace lock {
 namespace {
 
 constexpr std::size_t kWaiterBytes = 256;  // an estimate, also for a run of a job
+// With this estimate, the members that one step ties stay below Tuning::tied_names.
+constexpr std::size_t kMemberBytes = 1'024;
+
+// A name takes along the whole pool that it names, or of which it is a member.
+std::size_t bytes_of_job_and_pool(const State& state, const std::string& name) {
+  const Job* job = state.jobs.find(name);
+  const PoolMember* member = state.pools.find(name);
+  const std::size_t members = state.pools.members_of(name).size() +
+                              (member == nullptr ? 0 : state.pools.members_of(member->pool).size());
+  return (job == nullptr ? 0 : kWaiterBytes * job->runs.size()) + kMemberBytes * members;
+}
 
 // Registers the exported sessions at the other group and sends the message.
 void send_export(Context& ctx, GroupId to, RangeExported message) {
@@ -75,7 +86,7 @@ std::vector<std::string> choose_single_names(const Context& ctx, const MoveNames
   const auto consider = [&](const std::string& name) {
     if (budget.is_spent() || !check_name(name) || ctx.shards.other_owner(name)) return;
     if (request.idle_only && is_tied_or_busy(ctx.state, name)) return;
-    budget.charge(bytes_of(ctx.state, name));
+    budget.charge(bytes_of(ctx.state, name) + bytes_of_job_and_pool(ctx.state, name));
     chosen.push_back(name);
   };
   consider(request.names.first);
@@ -114,33 +125,46 @@ std::size_t bytes_of(const State& state, const std::string& name) {
   }
   const LockState* lock = state.locks.find(name);
   const RecordState* record = state.records.find(name);
-  const Job* job = state.jobs.find(name);
-  const PoolMember* member = state.pools.find(name);
   return (lock == nullptr ? 0 : kWaiterBytes * lock->queue.size()) +
-         (job == nullptr ? 0 : kWaiterBytes * job->runs.size()) +
-         (member == nullptr ? 0 : size_of(name, *member)) + (record == nullptr ? 0 : record->value.size());
+         (record == nullptr ? 0 : record->value.size());
 }
 
 KeyRange first_batch(const State& state, KeyRange names, StepBudget& budget) {
-  for (std::string from = names.first;;) {
+  const auto& locks = state.locks.names();
+  const auto& records = state.records.rows();
+  const auto& keys = state.keys.rows();
+  auto lock = locks.lower_bound(names.first);
+  auto record = records.lower_bound(names.first);
+  auto key = state.keys.first_from(names.first);
+  for (;;) {
     std::optional<std::string> next;
     const auto consider = [&](const std::string& name) {
       if (contains(names, name) && (!next || name < *next)) next = name;
     };
-    const auto consider_first_of = [&](const auto& rows) {
-      if (const auto at = rows.lower_bound(from); at != rows.end()) consider(at->first);
-    };
-    consider_first_of(state.locks.names());
-    consider_first_of(state.records.rows());
-    consider_first_of(state.jobs.rows());
-    consider_first_of(state.pools.rows());
-    if (const auto key = state.keys.first_from(from); key != state.keys.rows().end())
-      consider(scoped(key->first));
+    if (lock != locks.end()) consider(lock->first);
+    if (record != records.end()) consider(record->first);
+    if (key != keys.end()) consider(scoped(key->first));
     if (!next) return names;
     if (budget.is_spent()) return {names.first, std::move(*next)};
     budget.charge(bytes_of(state, *next));
-    from = only(*next).end;
+    if (lock != locks.end() && lock->first == *next) ++lock;
+    if (record != records.end() && record->first == *next) ++record;
+    if (key != keys.end() && scoped(key->first) == *next) ++key;
   }
+}
+
+KeyRange fit_jobs_and_pools(const State& state, KeyRange names, const StepBudget& whole) {
+  const auto fit = [&](const auto& rows) {
+    StepBudget budget = whole;
+    for (auto at = rows.lower_bound(names.first); at != rows.end() && contains(names, at->first); ++at) {
+      if (budget.is_spent()) return void(names.end = at->first);
+      budget.charge(bytes_of_job_and_pool(state, at->first));
+    }
+  };
+  fit(state.jobs.rows());
+  fit(state.pools.rows());
+  fit(state.pools.pools());
+  return names;
 }
 
 ExportedState begin_export(const Header& head) {
@@ -177,7 +201,8 @@ Reply apply(Context& ctx, const MoveNames& request) {
   const auto owned = request.to != self ? placement->places.first_at(self, request.names) : std::nullopt;
   if (!owned) return moved;
   StepBudget budget{ctx.head.limits.tuning.move_names, ctx.head.limits.tuning.move_bytes};
-  const auto is_exported = export_names(ctx, {first_batch(ctx.state, *owned, budget)}, request.to);
+  const KeyRange names = fit_jobs_and_pools(ctx.state, *owned, budget);
+  const auto is_exported = export_names(ctx, {first_batch(ctx.state, names, budget)}, request.to);
   if (!is_exported) return is_exported.failure();
   if (!is_exported.value()) return NamesMoved{false};
   moved.all = !ctx.shards.placement()->places.first_at(self, request.names);

@@ -62,6 +62,7 @@ KeyRange switchable_part(const State& state, const Transfer& transfer, KeyRange 
   const StepBudget whole{
       tuning.switch_names,
       tuning.move_bytes * std::max<std::size_t>(tuning.switch_names / tuning.move_names, 1)};
+  range = fit_jobs_and_pools(state, std::move(range), whole);
   StepBudget budget = whole;
   // Charges the name, or ends the range before it.
   const auto fits = [&](const std::string& name, std::size_t bytes) {
@@ -69,16 +70,11 @@ KeyRange switchable_part(const State& state, const Transfer& transfer, KeyRange 
     budget.charge(bytes);
     return range.end != name;
   };
-  // These rows are not copied ahead of the switch.
-  const auto fit_rows = [&](const auto& rows) {
-    for (auto at = rows.lower_bound(range.first); at != rows.end() && contains(range, at->first); ++at) {
-      if (!fits(at->first, bytes_of(state, at->first))) break;
-    }
-    budget = whole;
-  };
-  fit_rows(state.locks.names());
-  fit_rows(state.jobs.rows());
-  fit_rows(state.pools.rows());
+  const auto& locks = state.locks.names();
+  for (auto at = locks.lower_bound(range.first); at != locks.end() && contains(range, at->first); ++at) {
+    if (!fits(at->first, bytes_of(state, at->first))) break;
+  }
+  budget = whole;
   for (const auto& name : state.keys.bound_in(range)) {
     if (!fits(name, bytes_of(state, name))) break;
   }

@@ -254,5 +254,23 @@ TEST_F(PoolMembers, MoveBetweenGroupsWithTheirPoolAndItsWaiters) {
   EXPECT_EQ(read(Image(merged.value())).pool_members().size(), 2u);
 }
 
+TEST_F(PoolMembers, MoveInStepsIfTheMembersOfManyLargePoolsAreInterleaved) {
+  world.checks_each_command = false;
+  Machine second = add_group(world.machine);
+  for (int pool = 0; pool < 20; ++pool) {
+    Members members;
+    for (int i = 0; i < 256; ++i) members.push_back("m" + std::to_string(i) + "-" + std::to_string(pool));
+    world.ask(admin, ChangePool{"pool" + std::to_string(pool), PoolAction::add, members});
+  }
+  for (bool all = false; !all;) {
+    const auto reply = world.apply(MoveNames{{"m", "n"}, second.group()});
+    ASSERT_THAT(reply, is<NamesMoved>());
+    all = base::get<NamesMoved>(reply).all;
+  }
+  deliver_messages(world.machine, second);
+  second.check();
+  EXPECT_EQ(second.pool_members().size(), 20u * 256);
+}
+
 }  // namespace
 }  // namespace lock

@@ -61,6 +61,12 @@ Outcome execute(Context& ctx, const Caller& caller, const RemoveJob& request) {
   if (const auto name = check_name(request.name); !name) return name.failure();
   if (ctx.jobs.find(request.name) == nullptr) return Updated{0};
   ctx.jobs.take(request.name);
+  // Clients report a record with a schedule as late, because its job may have last run below level 3.
+  if (const RecordState* record = ctx.records.find(request.name);
+      record && record->once && record->once->period) {
+    ctx.will_change_record(request.name);
+    ctx.records.update(request.name, [](RecordState& kept) { kept.once->period->schedule.clear(); });
+  }
   ctx.audit(request.name, AuditWhat::job, Token(), caller.session.who, "removed");
   return Updated{1};
 }

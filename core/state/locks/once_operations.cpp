@@ -39,7 +39,9 @@ std::optional<Refused> refuse_other_terms(const std::string& name, const OnceTer
     return refusal(Code::once_option_differs, name, option, stored, other);
   };
   const auto text = [](OnFail on_fail) { return on_fail == OnFail::next ? "next" : "replay"; };
-  if (terms.period && terms.period->schedule != requested.period->schedule)
+  const bool is_removed_job =
+      terms.period && terms.period->schedule.empty() && head.level >= base::kLevelThird;
+  if (terms.period && !is_removed_job && terms.period->schedule != requested.period->schedule)
     return differs("schedule", terms.period->schedule, requested.period->schedule);
   // With a period the client derives `keep`, and lockctl and the HTTP API derive different values.
   if (terms.keep != requested.keep && (!terms.period || head.level < base::kLevelThird))

@@ -66,6 +66,15 @@ TEST_F(Jobs, StayLateAfterTheirRecordsHaveExpiredUntilTheyAreRemoved) {
   EXPECT_EQ(listed(), 0u);
 }
 
+TEST_F(Jobs, ThatAreRemovedLoseTheirScheduleButDoNotRunTheirPeriodAgain) {
+  run(call(1));
+  world.ask(world.open(), RemoveJob{"job"});
+  EXPECT_EQ(world.machine.view("job", world.now).record->once->period->schedule, "");
+  EXPECT_THAT(world.ask(world.open(), call(1)), is<OnceEnded>());
+  run(call(2));
+  EXPECT_EQ(job().period, day(2));
+}
+
 TEST_F(Jobs, ShowAnActiveRunAndOneThatWasLost) {
   world.ask(world.open(Millis(1'000)), call(1));
   world.ask(world.open(), call(1));

@@ -186,7 +186,10 @@ lockd_library(net/server WITH ../log ../peers LINKS net_client net_render core_h
 # Apart, since every library that lockctl loads delays each of its commands.
 lockd_library(net/process LINKS net_server core_store)
 lockd_archives(URL_LIBRARY libboost-url1.81-dev boost_url)
-lockd_library(net/http LINKS net_server core_http ${URL_LIBRARY})
+# Abseil's time zones are cctz, which Debian ships by itself only as a shared library.
+lockd_archives(CCTZ_LIBRARY libabsl-dev absl_time_zone)
+lockd_library(net/zone LINKS core_history ${CCTZ_LIBRARY})
+lockd_library(net/http LINKS net_server net_zone core_http ${URL_LIBRARY})
 # What HTTP serves as it was written.
 foreach(document openapi.json page.html)
   set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS net/http/${document})
@@ -265,9 +268,7 @@ if(NOT LOCKD_SANITIZE AND NOT LOCKD_FUZZ)
   lockd_archives(JEMALLOC_LIBRARY libjemalloc-dev jemalloc_pic)
   target_link_libraries(lockd PRIVATE ${JEMALLOC_LIBRARY})
 endif()
-# Abseil's time zones are cctz, which Debian ships by itself only as a shared library.
-lockd_archives(CCTZ_LIBRARY libabsl-dev absl_time_zone)
-lockd_program(lockctl net_server core_holder ${CCTZ_LIBRARY})
+lockd_program(lockctl net_server net_zone core_holder)
 lockd_program(raftsim sim_explain sim_explore sim_real Threads::Threads)
 
 # Tests, and code that runs once per command or per simulated run, are optimised only lightly. GCC compiles with -Og as

@@ -14,12 +14,13 @@ constexpr lock::Millis kRequestSessionTtl{15'000};
 }  // namespace
 
 Exchange::Exchange(client::EventLoop& loop, OpenDriver open_driver, std::shared_ptr<Responder> connection,
-                   Request request, Target target, std::string who)
+                   Request request, Target target, std::string who, client::FindZone find_zone)
     : loop_(loop),
       open_driver_(std::move(open_driver)),
       connection_(std::move(connection)),
       request_(std::move(request)),
-      target_(std::move(target)) {
+      target_(std::move(target)),
+      find_zone_(std::move(find_zone)) {
   // With an in-process connection, any endpoint name leads to this server.
   config_.endpoints = {"this server"};
   config_.session_ttl = kRequestSessionTtl;

@@ -9,6 +9,7 @@
 #include "core/client/driver.hpp"
 #include "core/client/event_loop.hpp"
 #include "core/http/responder.hpp"
+#include "core/schedule/zone.hpp"
 
 namespace http {
 
@@ -21,7 +22,7 @@ class Exchange : public std::enable_shared_from_this<Exchange> {
 
   // `who` is the client's address, for display.
   Exchange(client::EventLoop& loop, OpenDriver open_driver, std::shared_ptr<Responder> connection,
-           Request request, Target target, std::string who);
+           Request request, Target target, std::string who, client::FindZone find_zone = client::find_utc);
   // Stops at once, and no callback runs afterwards. Pending calls own the exchange, so this releases it.
   void abandon() { client_.reset(); }
 
@@ -46,6 +47,7 @@ class Exchange : public std::enable_shared_from_this<Exchange> {
   void watch(lock::Watch watch, client::Driver::OnNoticed on_update, Then then);
   client::Driver& client();
   client::EventLoop& loop() { return loop_; }
+  base::Result<client::Zone> find_zone(const std::string& name) const { return find_zone_(name); }
   // Returns the last report from the wait queue.
   const std::optional<lock::Queued>& queued() const { return queued_; }
 
@@ -68,6 +70,7 @@ class Exchange : public std::enable_shared_from_this<Exchange> {
   std::shared_ptr<Responder> connection_;
   Request request_;
   Target target_;
+  client::FindZone find_zone_;
   client::Config config_;
   std::unique_ptr<client::Driver> client_;
   std::optional<client::CallId> pending_call_;

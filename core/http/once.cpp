@@ -16,22 +16,35 @@ using nlohmann::json;
 constexpr lock::Millis kRunnersLease = std::chrono::seconds(60);
 // A period's outcome is kept this long, so that it can be read after the next period has begun.
 constexpr int kKeptForPeriods = 2;
+constexpr const char* kUnlistedJob =
+    "the job is not in the list of jobs; the limit of jobs or a quota of records may have been reached";
 
-// Periods use UTC, because the server's zone says nothing about the client's.
-void take_period(Fields& fields, std::chrono::nanoseconds wall_time, lock::Once& request) {
+struct OnceRequest : lock::Once {
+  std::string warning;
+};
+
+// The default zone is UTC, because the server's zone says nothing about the client's.
+void take_period(Fields& fields, Exchange& exchange, OnceRequest& request) {
   const auto every = fields.text("every");
+  const auto zone_name = fields.text("zone");
+  if (!every && zone_name) fields.refuse("field 'zone' requires the field 'every'");
   if (!every) return;
-  const auto schedule = client::Schedule::parse(*every, {"UTC", [](client::WallSeconds) { return 0; }});
+  const auto zone = exchange.find_zone(zone_name.value_or("UTC"));
+  if (!zone) return fields.refuse("invalid field 'zone': " + zone.error());
+  const auto schedule = client::Schedule::parse(*every, zone.value());
   if (!schedule) return fields.refuse("invalid field 'every': " + schedule.error());
-  request.period = schedule->period_at(std::chrono::floor<std::chrono::seconds>(wall_time).count());
+  if (schedule->is_length() && zone_name)
+    request.warning = "field 'zone' has no effect: periods of a fixed length are counted in UTC";
+  request.called_at = std::chrono::floor<lock::Millis>(exchange.loop().wall_time()).count();
+  request.period = schedule->period_at(request.called_at / 1000);
   const lock::Millis length(request.period->ends - request.period->begins);
   request.keep = std::min(kKeptForPeriods * length, lock::Limits{}.record_ttl_max);
 }
 
-lock::Once once_of(Fields& fields, const std::string& name, std::chrono::nanoseconds wall_time) {
-  lock::Once request;
+OnceRequest once_of(Fields& fields, const std::string& name, Exchange& exchange) {
+  OnceRequest request;
   request.name = name;
-  take_period(fields, wall_time, request);
+  take_period(fields, exchange, request);
   if (const auto keep = fields.duration("keep")) {
     if (request.period)
       fields.refuse("fields 'keep' and 'every' cannot be combined: the period sets the retention");
@@ -47,43 +60,45 @@ lock::Once once_of(Fields& fields, const std::string& name, std::chrono::nanosec
   return request;
 }
 
-Response run_of(const ExchangePtr& exchange, const lock::Granted& granted) {
-  return json_response({{"run", true},
-                        {"token", granted.token.value},
-                        {"attempt", granted.attempt},
-                        {"session", exchange->client().session().value_or(lock::SessionId()).value},
-                        {"left_ms", left_ms(exchange, exchange->client().hold_deadline(granted.token, {}))}});
+Response with_warning(json body, const std::string& warning) {
+  if (!warning.empty()) body["warning"] = warning;
+  return json_response(body);
 }
 
-Response outcome_of(const lock::OnceEnded& ended) {
-  return json_response({{"run", false},
-                        {"state", ended.state},
-                        {"code", ended.code},
-                        {"output", std::string(ended.output.view())},
-                        {"cut", ended.cut},
-                        {"attempt", ended.attempt},
-                        {"runner", ended.runner},
-                        {"index", ended.revision.value}});
+json run_of(const ExchangePtr& exchange, const lock::Granted& granted) {
+  return {{"run", true},
+          {"token", granted.token.value},
+          {"attempt", granted.attempt},
+          {"session", exchange->client().session().value_or(lock::SessionId()).value},
+          {"left_ms", left_ms(exchange, exchange->client().hold_deadline(granted.token, {}))}};
+}
+
+json outcome_of(const lock::OnceEnded& ended) {
+  return {{"run", false},           {"state", ended.state},
+          {"code", ended.code},     {"output", std::string(ended.output.view())},
+          {"cut", ended.cut},       {"attempt", ended.attempt},
+          {"runner", ended.runner}, {"index", ended.revision.value}};
 }
 
 void start_once(const ExchangePtr& exchange, const std::string& name) {
   Fields fields(exchange->target(), exchange->request().body);
-  auto request = once_of(fields, name, exchange->loop().wall_time());
+  auto request = once_of(fields, name, *exchange);
   exchange->set_session_ttl(fields.duration("lease").value_or(kRunnersLease));
   const auto wait = wait_of(fields).value_or(lock::Millis(0));
   if (!accept_request(exchange, fields)) return;
   request.wait = wait > lock::Millis(0);
   const auto timeout = request.wait ? base::Duration(wait) : kReplyTimeout;
-  exchange->call(lock::Operation(std::move(request)), timeout, [exchange](const client::Finished& finished) {
+  const auto respond = [exchange, warning = request.warning](const client::Finished& finished) {
     const auto* reply = base::get_if<lock::Reply>(&finished.outcome);
     if (const auto* ended = reply ? base::get_if<lock::OnceEnded>(reply) : nullptr)
-      return exchange->respond(outcome_of(*ended));
+      return exchange->respond(with_warning(outcome_of(*ended), warning));
     const auto* granted = reply ? base::get_if<lock::Granted>(reply) : nullptr;
     if (!granted) return exchange->respond(unless_acquired(exchange, finished));
     // If the client has disconnected, the run ends with the session, and the next caller gets it.
     if (!exchange->is_disconnected()) exchange->keep_session();
-    exchange->respond(run_of(exchange, *granted));
-  });
+    exchange->respond(with_warning(run_of(exchange, *granted), warning));
+  };
+  exchange->call(lock::Operation(lock::Once(request)), timeout, respond);
 }
 
 void finish_once(const ExchangePtr& exchange, const std::string& name) {
@@ -99,7 +114,8 @@ void finish_once(const ExchangePtr& exchange, const std::string& name) {
                    [](const lock::Reply& reply, const client::Finished&) -> std::optional<Response> {
                      const auto* finished = base::get_if<lock::OnceFinished>(&reply);
                      if (!finished) return std::nullopt;
-                     return json_response({{"state", finished->state}, {"index", finished->revision.value}});
+                     return with_warning({{"state", finished->state}, {"index", finished->revision.value}},
+                                         finished->is_unlisted ? kUnlistedJob : "");
                    });
 }
 

@@ -1,69 +1,55 @@
-// A job's schedule on the wall clock of a time zone, and the periods that follow from it.
+// A job's schedule on the wall clock of a time zone, and the periods that follow from it. A scheduled time is
+// a moment at which Debian's cron starts the job, also when the clocks change.
 #pragma once
 
-#include <bitset>
-#include <cstdint>
-#include <functional>
-#include <optional>
 #include <string>
 #include <vector>
 
 #include "core/api/types.hpp"
-#include "core/base/result.hpp"
+#include "core/schedule/crontab.hpp"
+#include "core/schedule/zone.hpp"
 
 namespace client {
 
-// Seconds since 1970 in UTC.
-using WallSeconds = std::int64_t;
-
-struct Zone {
-  std::string name;  // such as Europe/Berlin
-  // Returns how many seconds local time is ahead of UTC at that moment.
-  std::function<std::int64_t(WallSeconds)> offset;
-};
-
 class Schedule {
  public:
-  // Accepts a length such as 1h, counted from 1970; hour, day, week, month, year or a weekday, meaning the
-  // start of each; or five fields as in crontab(5).
+  // Accepts a length such as 90, 1h or 2w, counted from 1970 in UTC, or what Crontab accepts.
   static base::Result<Schedule> parse(const std::string& text, Zone zone);
 
-  // Return the last scheduled time up to `time`, and the first one after it, or nullopt if there is none for
-  // decades.
-  std::optional<WallSeconds> last(WallSeconds time) const;
-  std::optional<WallSeconds> next(WallSeconds time) const;
+  // Return the last scheduled time up to `time`, and the first one after it.
+  WallSeconds last(WallSeconds time) const { return search(time + 1, -1, Rules::cron); }
+  WallSeconds next(WallSeconds time) const { return search(time, 1, Rules::cron); }
+  // Returns the first scheduled time after `time` as version 0.2.0 computes it.
+  WallSeconds legacy_next(WallSeconds time) const { return search(time, 1, Rules::legacy); }
+  // Returns how often cron starts the job at this scheduled time: once for each time that a clock change has
+  // skipped, and once if the time itself matches.
+  int calls_at(WallSeconds edge) const;
 
   // Returns the period of a caller at `now`. A period begins slightly before its scheduled time, because
   // callers arrive at that time and their clocks differ.
   lock::Period period_at(WallSeconds now) const;
   // Returns the period that begins at this scheduled time.
   lock::Period period_from(WallSeconds edge, WallSeconds now) const;
+  // Returns whether another caller's period follows from this schedule, perhaps in a zone that has another
+  // name and the same rules.
+  bool explains(const lock::Period& period, const FindZone& find_zone) const;
 
   // Returns the canonical form, such as "15 3 * * *, Europe/Berlin".
   const std::string& text() const { return text_; }
+  const Zone& zone() const { return zone_; }
+  bool is_length() const { return length_ > 0; }
 
  private:
-  struct Fields {
-    std::bitset<60> minutes;
-    std::bitset<24> hours;
-    std::bitset<32> days;     // of the month, from 1
-    std::bitset<13> months;   // from 1
-    std::bitset<7> weekdays;  // from Sunday
-    // If no hour is named, the job runs by elapsed time, and thus also in a repeated hour.
-    bool any_hour = false;
-    bool any_day = false;
-    bool any_weekday = false;
-  };
-  static base::Result<Fields> read_fields(const std::string& text);
-  bool matches_day(std::int64_t day) const;
-  std::vector<WallSeconds> edges_of(std::int64_t day) const;
-  std::int64_t day_of(WallSeconds time) const;
-  WallSeconds instant(std::int64_t day, std::int64_t minutes) const;
+  // 0.2.0 moves a skipped time later by the gap, and takes `*` into account only in the hour field.
+  enum class Rules : std::uint8_t { cron, legacy };
+
+  std::vector<WallSeconds> starts_of(LocalSeconds local, Rules rules) const;
+  WallSeconds search(WallSeconds time, int direction, Rules rules) const;
 
   std::string text_;
   Zone zone_;
-  WallSeconds length_ = 0;  // 0 if `fields_` apply
-  Fields fields_;
+  WallSeconds length_ = 0;  // 0 if `crontab_` applies
+  Crontab crontab_;
 };
 
 }  // namespace client

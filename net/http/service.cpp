@@ -12,6 +12,7 @@
 #include "net/server/service_thread.hpp"
 #include "net/transport/caller.hpp"
 #include "net/transport/connection.hpp"
+#include "net/zone/zone_database.hpp"
 
 namespace net::http {
 
@@ -130,7 +131,7 @@ void Service::Impl::on_request(Open& open, Request request) {
   const auto serve = [this, &open, whole](const lock::Identity& caller, const Target& target) {
     const auto exchange = std::make_shared<Exchange>(
         loop, drivers_for(thread.io(), open.connection->pass().admission(), caller), open.connection,
-        std::move(*whole), target, open.remote + " by HTTP");
+        std::move(*whole), target, open.remote + " by HTTP", find_zone);
     open.exchange = exchange;
     std::erase_if(exchanges, [](const auto& each) { return each.second.expired(); });
     exchanges.emplace(exchange.get(), exchange);

@@ -31,7 +31,7 @@ class Scheduled : public Program {
     if (!error_) error_ = Duration(tuning_.clock_error_ns.sample(agent.random()));
     while (!agent.winding_down()) {
       const auto wall = wall_ns(agent);
-      const auto edge = std::chrono::seconds(*schedule_.next(wall / kSecond));
+      const auto edge = std::chrono::seconds(schedule_.next(wall / kSecond));
       // Cron reads its crontab once a minute, and then starts the jobs one after another.
       const auto late = Duration(tuning_.pace.next(agent));
       const auto start = agent.world_now() + Duration(edge) - Duration(wall) + late;
@@ -70,7 +70,7 @@ class Scheduled : public Program {
     lock::Once once;
     once.name = kScheduledJob;
     once.period = period;
-    once.keep = holder::keep_of(period);
+    once.keep = holder::keep_of(schedule_, period);
     once.on_fail = lock::OnFail::next;
     LockctlProcess process(agent, once.name);
     const lock::Operation request = once;

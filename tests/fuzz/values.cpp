@@ -34,7 +34,7 @@ bool schedule(std::string_view bytes) {
   const client::Zone zone{"zone", [](client::WallSeconds time) { return time < kNow ? 3'600 : 7'200; }};
   const auto parsed = client::Schedule::parse(std::string(bytes), zone);
   if (!parsed) return false;
-  CHECK(parsed->last(kNow).value_or(kNow) <= kNow && parsed->next(kNow).value_or(kNow + 1) > kNow);
+  CHECK(parsed->last(kNow) <= kNow && parsed->next(kNow) > kNow);
   const auto period = parsed->period_at(kNow);
   CHECK(period.begins < period.ends);
   return true;

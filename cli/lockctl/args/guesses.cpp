@@ -95,15 +95,4 @@ std::optional<std::string> hint_for_flag(const std::string& verb, const std::str
   return hint_among(kGuesses, flag);
 }
 
-std::optional<std::string> hint_for_period(const std::string& period) {
-  static const std::vector<Guess> kGuesses = {
-      {{"hourly"}, "use `--every hour`"},
-      {{"daily", "nightly", "midnight"}, "use `--every day`"},
-      {{"weekly"}, "use `--every week`, or a weekday such as `--every sunday`"},
-      {{"monthly"}, "use `--every month`"},
-      {{"yearly", "annually"}, "use `--every year`"},
-  };
-  return hint_among(kGuesses, period.starts_with('@') ? period.substr(1) : period);
-}
-
 }  // namespace lockctl

@@ -1,4 +1,4 @@
-// Hints for subcommands, flags and values that users know from other programs.
+// Hints for subcommands and flags that users know from other programs.
 // A hint completes an error message.
 #pragma once
 
@@ -11,7 +11,5 @@ namespace lockctl {
 std::optional<std::string> hint_for_words(const std::string& words);
 // `verb` is the innermost subcommand, or empty if the line has none.
 std::optional<std::string> hint_for_flag(const std::string& verb, const std::string& flag, bool runs_command);
-// `period` is a value of --every, such as `daily` or `@daily`.
-std::optional<std::string> hint_for_period(const std::string& period);
 
 }  // namespace lockctl

@@ -1,22 +1,12 @@
 // lockctl once: the first caller runs the command, and all callers get its outcome.
-#include <algorithm>
-#include <cerrno>
-#include <cstring>
-#include <sys/prctl.h>
-
-#include "cli/common/exit_code.hpp"
-#include "cli/lockctl/args/guesses.hpp"
 #include "cli/lockctl/args/lock_flags.hpp"
 #include "cli/lockctl/args/values.hpp"
-#include "cli/lockctl/cluster/endpoints.hpp"
 #include "cli/lockctl/output/diagnostics.hpp"
-#include "cli/lockctl/run/acquire_lock.hpp"
-#include "cli/lockctl/run/blocker.hpp"
-#include "cli/lockctl/run/command_environment.hpp"
 #include "cli/lockctl/run/name_hints.hpp"
-#include "cli/lockctl/run/once_runner.hpp"
+#include "cli/lockctl/run/once_call.hpp"
+#include "cli/lockctl/run/once_periods.hpp"
 #include "cli/lockctl/run/verbs.hpp"
-#include "core/holder/periods.hpp"
+#include "core/schedule/named_period.hpp"
 
 namespace lockctl {
 namespace {
@@ -30,8 +20,11 @@ after the lease expires.
 The result is kept for --keep. Without --keep it is kept for 24 hours, but a call more than 20 hours
 after the run started runs the job again. `lockctl status NAME --clear` deletes the result.
 
-With --every, the job runs once in each period. WHEN is a duration such as 1h; hour, day, week,
-month, year or a weekday; or five crontab fields.
+With --every, the job runs once in each period. WHEN is a duration such as 1h, counted in UTC;
+hour, day, week, month, year or a weekday; a word such as @daily; or five crontab fields.
+
+--again runs a period even if it has run already. TIME is a value of LOCKD_PERIOD, or a date or time
+such as 2026-12-20 or 2026-12-20T03:15 in the job's time zone.
 
 All callers must use the same --keep, --retries, --on-fail and --input-hash as the first one. The
 status record shows the name of the program, but not its arguments unless --show-args is given.
@@ -42,6 +35,9 @@ Examples:
 
   # Run a nightly job once, from the crontabs of several machines
   lockctl once --every '15 3 * * *' nightly -- ./job
+
+  # Repeat the run of 20 December by hand
+  lockctl once --every '15 3 * * *' --again --period 2026-12-20 nightly -- ./job
 
   # Run once a week; the week starts on Monday at 00:00 UTC
   lockctl once --every monday --zone UTC weekly -- ./report
@@ -68,128 +64,20 @@ Environment:
   LOCKD_ATTEMPT  The number of this attempt, starting at 1
   LOCKD_PERIOD   With --every: the start of the period, such as 2026-12-20T03:15:00+01:00)help";
 
-using namespace std::chrono_literals;
-
-constexpr std::size_t kKeptBytes = 508 * 1024;  // the most output with which a request still fits a frame
 // A job that is requested daily at the same local time must run every day. The margin covers an hour of
 // jitter, an hour of daylight saving time and an hour between the callers of one day.
-constexpr lock::Millis kFresh = 20h;
-
-lock::Once request_of(const Global& global, const Once& once) {
-  return {global.full_name(once.lock.name),
-          once.keep,
-          once.attempts,
-          once.on_fail,
-          once.input,
-          !once.lock.no_wait,
-          once.lock.request.note,
-          once.period,
-          once.fresh};
-}
-
-client::WallSeconds wall_now() {
-  return std::chrono::duration_cast<std::chrono::seconds>(std::chrono::system_clock::now().time_since_epoch())
-      .count();
-}
-
-// Returns the age of an outcome that existed before this request, as text.
-std::string age_of(ClusterClient& cluster, const Global& global, const Once& once) {
-  const auto finished = cluster.ask(lock::Query(lock::GetStatus{global.full_name(once.lock.name)}), 1s);
-  const auto* reply = base::get_if<lock::Reply>(&finished.outcome);
-  const auto* view = reply ? base::get_if<lock::NameView>(reply) : nullptr;
-  return view && view->record ? " " + format_rounded(view->record->age) + " ago" : "";
-}
-
-int replay(ClusterClient& cluster, const Global& global, const Once& once, const lock::OnceEnded& ended,
-           bool waited) {
-  const auto age = global.quiet || waited ? "" : age_of(cluster, global, once);
-  cluster.close();
-  print_unescaped(std::string(ended.output.view()));
-  const auto& name = once.lock.name;
-  if (ended.state == "lost") {
-    return fail(name + ": outcome unknown: attempt " + std::to_string(ended.attempt) + ", by " +
-                    ended.runner +
-                    ", was the last one allowed and recorded no result; to run the job again, use `" +
-                    status_command(global, name) + " --clear`",
-                cli::kUnknownOutcome);
-  }
-  print_notice(global.quiet, name + " was run by " + ended.runner + age + " (attempt " +
-                                 std::to_string(ended.attempt) + ", exit code " + std::to_string(ended.code) +
-                                 ")");
-  if (ended.cut) print_error("the replayed output is truncated: the servers did not store all of it");
-  return static_cast<int>(std::clamp<std::int64_t>(ended.code, 0, 255));
-}
-
-int run_once(const Global& global, const Once& once) {
-  const auto plan = holder::kill_plan(once.lock.ttl, once.kill_after);
-  if (!plan) return fail(plan.failure());
-  if (const auto found = check_leftovers_found(once.lock); !found) return fail(found.failure());
-  const auto endpoints = find_endpoints(global);
-  if (!endpoints) return fail(endpoints.failure());
-  const auto output = OutputCapture::begin(kKeptBytes);
-  if (!output) return fail(output.failure());
-  ::prctl(PR_SET_CHILD_SUBREAPER, 1);
-  const guard::GuardConfig guarded{once.command, plan.value()};
-  auto guard = guard::start(guarded);
-  output.value()->restore();
-  if (!guard.started()) return fail(std::string("cannot start the guard process: ") + std::strerror(errno));
-
-  ClusterClient cluster(endpoints.value(), once.lock.ttl, "once " + once.lock.public_command);
-  Signals signals(cluster.io());
-  const auto waited = wait_in_queue(cluster, signals, global, once.lock, request_of(global, once));
-  if (waited.verdict == holder::Verdict::granted) {
-    OnceRunner runner(global, once, cluster, waited);
-    if (once.period && holder::is_skipped(*once.schedule, wall_now(), *once.period, once.catch_up))
-      return runner.decline();
-    return runner.run(signals, guard, plan.value(), *output.value());
-  }
-  if (const auto* ended = holder::reply_as<lock::OnceEnded>(waited.outcome))
-    return replay(cluster, global, once, *ended, waited.queued.has_value());
-  const auto result = describe_wait(waited, cluster, global, once.lock);
-  cluster.close();
-  return exit_code_of(result, global, once.lock, /*runs_command=*/true);
-}
-
-// Returns the last period that is known to have run.
-std::optional<lock::Period> last_period(const Global& global, const Once& once) {
-  const auto endpoints = find_endpoints(global);
-  if (!endpoints) return std::nullopt;
-  ClusterClient cluster(endpoints.value(), once.lock.ttl, "once");
-  const auto finished =
-      cluster.ask(lock::Query(lock::GetStatus{global.full_name(once.lock.name)}), global.timeout);
-  const auto* reply = base::get_if<lock::Reply>(&finished.outcome);
-  const auto* view = reply ? base::get_if<lock::NameView>(reply) : nullptr;
-  return view && view->record && view->record->once ? view->record->once->period : std::nullopt;
-}
-
-// Returns the last non-zero exit code, or 0.
-int run_periods(const Global& global, Once once) {
-  const auto now = wall_now();
-  const auto last = last_period(global, once);
-  const auto wanted = holder::wanted_periods(*once.schedule, now, last, once.catch_up);
-  if (wanted.ignores_last) {
-    print_error(once.lock.name + ": ignoring a result for the future period " +
-                iso_time(last->begins / 1000, once.zone) +
-                "; check the clocks of the machines that run this job");
-  }
-  int code = 0;
-  for (const auto& period : wanted.periods) {
-    once.period = period;
-    once.keep = holder::keep_of(period);
-    if (const int ended = run_once(global, once); ended != 0) code = ended;
-  }
-  return code;
-}
+constexpr lock::Millis kFresh = std::chrono::hours(20);
 
 int run_job(const Global& global, const Once& once) {
   print_name_hints(global, once.lock);
-  return once.schedule ? run_periods(global, once) : run_once(global, once);
+  if (!once.schedule) return run_once(global, once);
+  return once.again ? run_again(global, once) : run_periods(global, once);
 }
 
 struct OnceFlags {
   LockedCommandFlags run;
-  std::string keep, retries, on_fail = "replay", input_hash, every, zone;
-  bool catch_up = false;
+  std::string keep, retries, on_fail = "replay", input_hash, every, zone, period;
+  bool catch_up = false, again = false;
 
   void declare(Flags& flags) {
     flags.value("--every", every, "WHEN", "Run once per period: 1h, day, monday or '15 3 * * *'");
@@ -204,6 +92,8 @@ struct OnceFlags {
     flags.section("Schedule options");
     flags.value("--zone", zone, "ZONE", "Time zone of --every, such as Europe/Berlin (default: local)");
     flags.toggle("--catch-up", catch_up, "Also run the missed periods, oldest first (at most 100)");
+    flags.toggle("--again", again, "Run a period by hand, even if it has run already");
+    flags.value("--period", period, "TIME", "Date or time of the period for --again (default: now)");
     run.declare(flags);
   }
 
@@ -215,31 +105,46 @@ struct OnceFlags {
           "--input-hash: the value is longer than 256 bytes; use a hash, for example from sha256sum");
     const auto kept =
         read_millis("--keep", keep.empty() ? "24h" : keep, lock::Limits().ttl_min, limits.record_ttl_max);
-    const auto again =
+    const auto retry_count =
         retries.empty() ? 3 : read_number<std::uint32_t>("--retries", retries, 0, limits.attempts_max - 1);
     const auto after_failure = on_fail == "next" ? lock::OnFail::next : lock::OnFail::replay;
-    Once once{{}, kept, again + 1, after_failure, input_hash};
+    Once once{{}, kept, retry_count + 1, after_failure, input_hash};
+    if (!period.empty() && !again) throw UsageError("--period requires --again");
+    if (again && catch_up) throw UsageError("--again runs one period and cannot be used with --catch-up");
     if (every.empty()) {
-      if (catch_up || !zone.empty()) throw UsageError("--zone and --catch-up require --every");
+      if (catch_up || again || !zone.empty())
+        throw UsageError("--zone, --catch-up and --again require --every");
       if (keep.empty()) once.fresh = kFresh;
     } else {
-      read_schedule(once);
+      read_schedule(global, once);
     }
     static_cast<LockedCommand&>(once) = run.read("once", global, "a job");
     return [global, once] { return run_job(global, once); };
   }
 
-  void read_schedule(Once& once) const {
+  void read_schedule(const Global& global, Once& once) const {
     if (!keep.empty())
       throw UsageError("--keep cannot be used with --every: the result is kept for its period");
     const auto local = find_zone(zone);
     if (!local.ok()) throw UsageError("--zone: " + local.error());
     auto schedule = client::Schedule::parse(every, local.value());
-    if (!schedule.ok()) {
-      const auto hint = hint_for_period(every);
-      throw UsageError("--every: " + (hint ? "invalid period '" + every + "'; " + *hint : schedule.error()));
+    if (!schedule.ok()) throw UsageError("--every: " + schedule.error());
+    if (schedule->is_length() && !zone.empty()) {
+      print_hint(global.quiet,
+                 "--zone does not move the periods of `--every " + every +
+                     "`, which are counted in UTC; use hour, day, week or crontab fields instead");
     }
-    once.zone = local.value();
+    if (const auto unknown = unknown_zone_setting();
+        !schedule->is_length() && zone.empty() && !unknown.empty()) {
+      print_hint(global.quiet, "TZ names the unknown time zone '" + unknown +
+                                   "', so the schedule is in UTC; install tzdata, correct TZ or use --zone");
+    }
+    if (!period.empty()) {
+      const auto named = client::named_period(schedule.value(), period);
+      if (!named.ok()) throw UsageError("--period: " + named.error());
+      once.named_period = named.value();
+    }
+    once.again = again;
     once.schedule = std::move(schedule).value();
     once.catch_up = catch_up;
   }

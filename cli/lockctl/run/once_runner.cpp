@@ -9,6 +9,10 @@
 
 namespace lockctl {
 
+std::string Once::period_variable() const {
+  return "LOCKD_PERIOD=" + iso_time(period->begins / 1000, schedule->zone());
+}
+
 OnceRunner::OnceRunner(const Global& global, const Once& once, ClusterClient& cluster,
                        const holder::Acquired& acquired)
     : global_(global),
@@ -34,8 +38,7 @@ int OnceRunner::run(Signals& signals, guard::Guard& guard, const holder::KillPla
   }
   auto environment = command_environment(global_, cluster_, once_.lock, granted_.token);
   environment.push_back("LOCKD_ATTEMPT=" + std::to_string(granted_.attempt));
-  if (once_.period)
-    environment.push_back("LOCKD_PERIOD=" + iso_time(once_.period->begins / 1000, once_.zone));
+  if (once_.period) environment.push_back(once_.period_variable());
   output.start();
   auto end = supervise(cluster_.io(), signals, guard, run_.lease(),
                        {once_.lock.name, {once_.lock.ttl, plan}, global_.quiet}, environment);
@@ -70,6 +73,12 @@ int OnceRunner::report(const holder::JobResult& result, const CommandEnd& end) c
   if (result.cut_at) {
     print_notice(global_.quiet, "only the first " + std::to_string(*result.cut_at) +
                                     " bytes of the output are stored for other callers");
+  }
+  if (const auto* stored = holder::reply_as<lock::OnceFinished>(result.outcome);
+      stored && stored->is_unlisted) {
+    print_error(name +
+                " is not in the list of jobs, so no alert covers it; the limit of jobs or a quota of " +
+                "records may have been reached, or the job was removed while it ran");
   }
   switch (result.kind) {
     case Kind::not_started:

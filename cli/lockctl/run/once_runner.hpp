@@ -21,10 +21,15 @@ struct Once : LockedCommand {
   lock::OnFail on_fail = lock::OnFail::replay;
   std::string input;  // not compared if empty
   lock::Millis fresh{0};
-  client::Zone zone = {};
   std::optional<client::Schedule> schedule = {};
   bool catch_up = false;
-  std::optional<lock::Period> period = {};  // the period of the schedule that is requested now
+  bool again = false;
+  std::optional<client::WallSeconds> named_period = {};  // the start of the period that --period names
+  std::optional<lock::Period> period = {};               // the period of the schedule that is requested now
+  std::optional<lock::Revision> replaces = {};           // of the outcome that is deleted before the request
+
+  // Returns LOCKD_PERIOD as NAME=value. Requires a period.
+  std::string period_variable() const;
 };
 
 class OnceRunner {

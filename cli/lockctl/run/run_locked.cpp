@@ -48,7 +48,7 @@ int code_of(const CommandEnd& end, const Global& global, const LockedCommand& he
   return end.lost ? cli::kLost : exit_code_of(end.exit);
 }
 
-RunResult run_locked(const Global& global, const LockedCommand& requested) {
+RunResult run_locked(const Global& global, const LockedCommand& requested, const RunHooks& hooks) {
   const auto plan =
       holder::kill_plan(requested.lock.ttl, requested.kill_after, requested.lock.request.max_hold);
   if (!plan) return {fail(plan.failure())};
@@ -75,14 +75,18 @@ RunResult run_locked(const Global& global, const LockedCommand& requested) {
                           global.quiet,
                           held.lock.request.max_hold.value_or(lock::Millis(0))};
   config.timing.plan = holder::fit_plan(config.timing, cluster, *granted, net::now());
+  auto environment = command_environment(global, cluster, held.lock, granted->token, granted->slots);
+  environment.insert(environment.end(), hooks.environment.begin(), hooks.environment.end());
+  if (hooks.on_start) hooks.on_start();
   const auto end =
       supervise(cluster.io(), signals, guard, holder::lease_of(cluster, granted->token, granted->ends_by),
-                config, command_environment(global, cluster, held.lock, granted->token, granted->slots));
+                config, environment);
   // A Ctrl-C or Ctrl-\ that arrives after the command has ended must still end the enclosing script or loop.
   std::optional<int> late;
   signals.handle([&](const Signal& signal) {
     if (signal.number == SIGINT || signal.number == SIGQUIT) late = signal.number;
   });
+  if (hooks.on_end && end.exec_error == 0 && !end.lost) hooks.on_end(cluster, granted->token, end);
   auto held_end = finish(end, cluster, global, held, *granted);
   if (late) held_end = {ended_by(*late)};
   return held_end;

@@ -1,6 +1,7 @@
 // Acquires a lock, runs a command and releases the lock.
 #pragma once
 
+#include "cli/lockctl/cluster/client.hpp"
 #include "cli/lockctl/process/supervisor.hpp"
 #include "cli/lockctl/run/command_options.hpp"
 #include "core/holder/election.hpp"
@@ -13,8 +14,15 @@ struct RunResult {
   RunEnd end = RunEnd::over;
 };
 
+struct RunHooks {
+  std::vector<std::string> environment;  // further variables for the command, as NAME=value
+  std::function<void()> on_start = {};
+  // Is called before the release, if the command has run and the lock is still held.
+  std::function<void(ClusterClient&, lock::Token, const CommandEnd&)> on_end = {};
+};
+
 // Prints an error for every failure.
-RunResult run_locked(const Global& global, const LockedCommand& requested);
+RunResult run_locked(const Global& global, const LockedCommand& requested, const RunHooks& hooks = {});
 // Holds the lock on a majority of independent clusters. Returns the exit code.
 int run_redlock(const Global& global, const LockedCommand& held);
 

@@ -1,65 +1,85 @@
 #include "cli/lockctl/run/time_zone.hpp"
 
-#include <absl/time/internal/cctz/include/cctz/time_zone.h>
+#include <algorithm>
 #include <chrono>
 #include <cstdlib>
+#include <ctime>
 #include <filesystem>
-#include <optional>
-#include <string_view>
+
+#include "core/base/utc.hpp"
+#include "net/zone/zone_database.hpp"
 
 namespace lockctl {
 namespace {
 
-// Abseil's own wrapper of cctz would make lockctl load libm.
-namespace cctz = absl::time_internal::cctz;
+constexpr const char* kLocalZoneFile = "/etc/localtime";
 
-constexpr std::string_view kZoneDirectory = "/usr/share/zoneinfo/";
-
-// Returns nullopt unless `name` is a zone file in kZoneDirectory.
-std::optional<cctz::time_zone> load_zone(std::string name) {
-  std::error_code ignored;
-  if (name.starts_with('/') || name.find("..") != std::string::npos ||
-      !std::filesystem::is_regular_file(std::string(kZoneDirectory) + name, ignored))
-    return std::nullopt;
-  // The files in right/ count leap seconds. The system clock does not, and the library refuses them.
-  if (name.starts_with("right/")) name.erase(0, name.find('/') + 1);
-  cctz::time_zone zone;
-  // With "./" in front, the library reads a file even for a name that it treats specially, such as localtime.
-  return cctz::load_time_zone("./" + name, &zone) ? std::optional(zone) : std::nullopt;
+std::int64_t libc_offset(client::WallSeconds time) {
+  const std::time_t seconds = time;
+  std::tm local{};
+  return ::localtime_r(&seconds, &local) != nullptr ? local.tm_gmtoff : 0;
 }
 
-std::string local_zone_name() {
-  std::string name;
-  if (const char* set = std::getenv("TZ")) {
-    name = *set == ':' ? set + 1 : set;
-  } else {
-    std::error_code ignored;
-    name = std::filesystem::canonical("/etc/localtime", ignored).string();
-  }
-  if (name.starts_with(kZoneDirectory)) name.erase(0, kZoneDirectory.size());
-  return load_zone(name) ? name : "UTC";
+// Returns TZ without its colon, or the file that applies if TZ is not set.
+std::string zone_setting() {
+  const char* set = std::getenv("TZ");
+  return set == nullptr ? kLocalZoneFile : set + (*set == ':' ? 1 : 0);
 }
 
-std::chrono::sys_seconds instant_of(client::WallSeconds time) {
-  return std::chrono::sys_seconds(std::chrono::seconds(time));
+// Returns the name under which `file` lies in the zone directory, directly or through a link, or else "".
+std::string zone_name_at(const std::filesystem::path& file) {
+  std::error_code error;
+  const auto directory = net::zone_directory();
+  if (!std::filesystem::is_regular_file(file, error)) return "";
+  const auto direct = file.lexically_normal().lexically_relative(directory).string();
+  return direct.starts_with("..") ? std::filesystem::relative(file, directory, error).string() : direct;
+}
+
+// Other callers of a job compare the name of the zone, so this looks for one. A rule in TZ or an unknown file
+// has none, and the C library computes its offsets.
+client::Zone machine_zone() {
+  ::tzset();
+  const auto setting = zone_setting();
+  const auto file = net::zone_directory() / setting;
+  const client::Zone local{setting.starts_with('/') ? "localtime" : setting.substr(0, 64), libc_offset,
+                           false};
+  const auto named = net::find_zone(zone_name_at(file));
+  // A file that is mounted on /etc/localtime can replace that of UTC.
+  if (named.ok() && named->name != "UTC") return named.value();
+  if (local.agrees_with(client::utc_zone(), wall_millis() / 1000)) return client::utc_zone();
+  const auto copied = net::find_zone(net::name_of_zone_file(file).value_or(""));
+  return copied.ok() ? copied.value() : local;
 }
 
 }  // namespace
 
-base::Result<client::Zone> find_zone(std::string name) {
-  if (name.empty()) name = local_zone_name();
-  if (name == "Etc/UTC") name = "UTC";
-  const auto zone = name == "UTC" ? cctz::utc_time_zone() : load_zone(name);
-  if (!zone)
-    return base::Error{"unknown time zone '" + name + "'; use UTC or a name from " +
-                       std::string(kZoneDirectory) + ", such as Europe/Berlin"};
-  return client::Zone{name,
-                      [zone](client::WallSeconds time) { return zone->lookup(instant_of(time)).offset; }};
+std::int64_t wall_millis() {
+  return std::chrono::floor<lock::Millis>(std::chrono::system_clock::now().time_since_epoch()).count();
+}
+
+base::Result<client::Zone> find_zone(const std::string& name) {
+  if (name.empty() || name == "localtime") return machine_zone();
+  return net::find_zone(std::filesystem::path(name).lexically_normal());
+}
+
+std::string unknown_zone_setting() {
+  auto setting = zone_setting();
+  std::error_code error;
+  const bool is_known = setting == kLocalZoneFile || setting == "UTC" || setting == "Etc/UTC" ||
+                        setting.find_first_of("0123456789") < setting.find('/') ||
+                        std::filesystem::exists(net::zone_directory() / setting, error);
+  return is_known ? "" : setting;
 }
 
 std::string iso_time(client::WallSeconds time, const client::Zone& zone) {
-  return cctz::format("%Y-%m-%dT%H:%M:%S%Ez", instant_of(time),
-                      cctz::fixed_time_zone(cctz::seconds(zone.offset(time))));
+  // A period in a status record can begin at any number.
+  time = std::clamp<client::WallSeconds>(time, -client::kSecondsPerDay * 365 * 1000,
+                                         client::kSecondsPerDay * 365 * 8000);
+  const auto offset = zone.offset(time);
+  const auto two_digits = [](std::int64_t value) { return (value < 10 ? "0" : "") + std::to_string(value); };
+  return base::in_utc(std::chrono::sys_seconds(std::chrono::seconds(time + offset))) +
+         (offset < 0 ? "-" : "+") + two_digits(std::abs(offset) / 3600) + ":" +
+         two_digits(std::abs(offset) / 60 % 60);
 }
 
 }  // namespace lockctl

@@ -1,4 +1,4 @@
-// The time zones that this machine knows.
+// This machine's wall clock and time zone.
 #pragma once
 
 #include <string>
@@ -8,8 +8,12 @@
 
 namespace lockctl {
 
-// An empty name means the machine's zone. That is UTC unless TZ or /etc/localtime names a zone file.
-base::Result<client::Zone> find_zone(std::string name);
+// Returns milliseconds since 1970.
+std::int64_t wall_millis();
+// An empty name means the machine's zone, which is the one that date(1) uses.
+base::Result<client::Zone> find_zone(const std::string& name);
+// Returns TZ if it is neither a zone file nor a rule, so that date(1) uses UTC. Otherwise returns "".
+std::string unknown_zone_setting();
 // Returns a time such as 2026-12-20T03:15:00+01:00.
 std::string iso_time(client::WallSeconds time, const client::Zone& zone);
 

@@ -153,8 +153,6 @@ TEST(WrongGuess, PointsToWhatWasMeant) {
       {"fence --token file true", "is not a fencing token"},
       {"release --force a", "lockctl break"},
       {"break a", "--token and --reason are required; `lockctl status a` prints the whole command"},
-      {"once --every daily a ls", "`--every day`"},
-      {"once --every @daily a ls", "`--every day`"},
       {"-w 5 run a ls", "-w must come after the subcommand"}};
   for (const auto& [line, hint] : guesses) EXPECT_THAT(text_for_line(line), HasSubstr(hint)) << line;
 }

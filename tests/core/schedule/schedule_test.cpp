@@ -2,6 +2,9 @@
 
 #include <gtest/gtest.h>
 
+#include "core/holder/periods.hpp"
+#include "core/schedule/named_period.hpp"
+
 namespace client {
 namespace {
 
@@ -23,10 +26,10 @@ Schedule schedule(const std::string& text) {
 
 std::vector<WallSeconds> edges_between(const Schedule& schedule, WallSeconds from, WallSeconds to) {
   std::vector<WallSeconds> edges;
-  for (auto edge = schedule.next(from); edge && *edge <= to; edge = schedule.next(*edge)) {
-    edges.push_back(*edge);
-    EXPECT_EQ(schedule.last(*edge), *edge);
-    EXPECT_EQ(schedule.last(*edge + 1), *edge);
+  for (auto edge = schedule.next(from); edge <= to; edge = schedule.next(edge)) {
+    edges.push_back(edge);
+    EXPECT_EQ(schedule.last(edge), edge);
+    EXPECT_EQ(schedule.last(edge + 1), edge);
   }
   return edges;
 }
@@ -40,8 +43,8 @@ TEST(Schedule, FiresOnceADayWhateverTheHour) {
   }
 }
 
-TEST(Schedule, FiresLaterInAGapAndOnceInAnOverlap) {
-  EXPECT_EQ(schedule("30 2 * * *").next(kForward - kHour), kForward + kHour / 2) << "3:30";
+TEST(Schedule, FiresAtTheEndOfAGapAndOnceInAnOverlap) {
+  EXPECT_EQ(schedule("30 2 * * *").next(kForward - kHour), kForward) << "3:00";
   EXPECT_EQ(schedule("30 2 * * *").next(kBack - 2 * kHour), kBack - kHour / 2) << "the first 2:30";
 }
 
@@ -74,13 +77,15 @@ TEST(Schedule, SaysWhatIsWrong) {
   EXPECT_NE(error("often").find("invalid schedule 'often'"), std::string::npos);
   EXPECT_NE(error("0 0 31 feb *").find("no date matches"), std::string::npos);
   EXPECT_NE(error("1500ms").find("whole number of seconds"), std::string::npos);
+  EXPECT_NE(error("@reboot").find("invalid schedule '@reboot'"), std::string::npos);
+  EXPECT_NE(error("0w").find("positive"), std::string::npos);
   EXPECT_NE(error("0 0 * * */0").find("invalid weekday"), std::string::npos);
 }
 
 // Cron starts callers at the scheduled time, and their clocks differ.
 TEST(Schedule, LetsAPeriodBeginALittleBeforeItsEdge) {
   const auto daily = schedule("0 3 * * *");
-  const auto edge = *daily.next(kNewYear);
+  const auto edge = daily.next(kNewYear);
   EXPECT_EQ(daily.period_at(edge - 300).begins, edge * 1000);
   EXPECT_EQ(daily.period_at(edge - 301).begins, (edge - kDay) * 1000);
   EXPECT_EQ(daily.period_at(edge).ends, (edge + kDay) * 1000);
@@ -88,6 +93,108 @@ TEST(Schedule, LetsAPeriodBeginALittleBeforeItsEdge) {
   const auto short_ones = schedule("20s");
   EXPECT_EQ(short_ones.period_at(38).begins, 40'000) << "a tenth of it at most";
   EXPECT_EQ(short_ones.period_at(37).begins, 20'000);
+}
+
+TEST(Schedule, ReadsTheWordsOfCronAndSystemd) {
+  for (const auto& [word, same] : {std::pair("@daily", "day"),
+                                   {"@MIDNIGHT", "day"},
+                                   {"daily", "day"},
+                                   {"@hourly", "hour"},
+                                   {"hourly", "hour"},
+                                   {"@weekly", "sunday"},
+                                   {"weekly", "monday"},
+                                   {"@monthly", "month"},
+                                   {"@yearly", "year"},
+                                   {"@annually", "year"},
+                                   {"minutely", "* * * * *"},
+                                   {"quarterly", "0 0 1 1,4,7,10 *"},
+                                   {"1w", "7d"},
+                                   {"2W", "14d"},
+                                   {"90", "1m30s"}})
+    EXPECT_EQ(schedule(word).text(), schedule(same).text()) << word;
+}
+
+TEST(Schedule, TakesAHugeStepOnce) {
+  EXPECT_EQ(edges_between(schedule("5-10/4294967295 * * * *"), kNewYear, kNewYear + kHour).size(), 1u);
+}
+
+TEST(Schedule, HasPeriodsEvenIfEveryTimeIsSkipped) {
+  // The clocks go forward at midnight on the 1st of January, and back in the summer.
+  const Zone zone{"odd", [](WallSeconds time) {
+                    const std::chrono::year_month_day date(
+                        std::chrono::sys_days(std::chrono::days(floor_of(time, kDay))));
+                    return date.month() < std::chrono::July ? kHour : 0;
+                  }};
+  const auto period = Schedule::parse("*/5 0 1 1 *", zone)->period_at(kForward);
+  EXPECT_LE(period.begins, kForward * 1000);
+  EXPECT_GT(period.ends, kForward * 1000);
+}
+
+TEST(Schedule, LeavesAShortPeriodBeforeALongOneToItsCallers) {
+  const auto office = schedule("*/5 9-17 * * *");
+  const auto last = kNewYear + 16 * kHour + 55 * 60;
+  EXPECT_EQ(office.period_at(last - 31).begins, (last - 300) * 1000);
+  EXPECT_EQ(office.period_at(last - 30).begins, last * 1000);
+  EXPECT_GE(office.period_at(last - 300).latest, last * 1000) << "0.2.0 has stored that period by then";
+}
+
+TEST(Schedule, ExplainsPeriodsOfTheSameFieldsAndRules) {
+  const FindZone find = [](const std::string& name) {
+    return name == "Europe/Paris"   ? base::Result<Zone>(berlin())
+           : name == "Africa/Lagos" ? base::Result<Zone>(Zone{name, [](WallSeconds) { return kHour; }})
+                                    : find_utc(name);
+  };
+  const auto explains = [&](WallSeconds begins, const std::string& text) {
+    return schedule("day").explains({begins * 1000, 0, 0, text}, find);
+  };
+  EXPECT_TRUE(explains(kNewYear - kHour, "0 0 * * *, Europe/Paris"));
+  EXPECT_TRUE(explains(kNewYear - kHour, "0 0 * * *, localtime"));
+  EXPECT_FALSE(explains(kNewYear, "0 0 * * *, localtime"));
+  EXPECT_FALSE(explains(kNewYear - kHour, "0 0 * * *, Africa/Lagos")) << "it differs in the summer";
+  EXPECT_FALSE(explains(kNewYear - kHour, "0 0 1 * *, Europe/Berlin"));
+  EXPECT_FALSE(explains(std::numeric_limits<std::int64_t>::max() / 1000, "0 0 * * *, Europe/Berlin"));
+}
+
+TEST(Periods, AreKeptAsLongAsByTheSecondRelease) {
+  const auto keep = [](const std::string& text, WallSeconds now) {
+    return holder::keep_of(schedule(text), schedule(text).period_at(now));
+  };
+  EXPECT_EQ(keep("30 2 * * *", kForward - kHour), std::chrono::hours(49));
+  EXPECT_EQ(keep("*/30 2 * * *", kBack - kHour / 2), std::chrono::hours(50));
+  EXPECT_EQ(keep("30 2 * * *", kForward), std::chrono::hours(48))
+      << "that release would lose it after 2 hours";
+}
+
+TEST(Periods, CatchUpWithTheLastHundredHoweverLongAgoTheJobRan) {
+  const lock::Period last{std::numeric_limits<std::int64_t>::min(), 0, 0, ""};
+  const auto periods = holder::wanted_periods(schedule("* * * * *"), kNewYear, last, true).periods;
+  ASSERT_EQ(periods.size(), 101u);
+  EXPECT_EQ(periods.front().begins, (kNewYear - 6000) * 1000);
+  EXPECT_EQ(periods.back().begins, kNewYear * 1000);
+}
+
+// Otherwise the request for a missed period overwrites the current one, which then runs twice.
+TEST(Periods, ThatWereMissedAcceptTheResultOfTheCurrentOne) {
+  const auto uneven = schedule("0,1,30 3 * * *");
+  const auto last = uneven.period_at(kNewYear);
+  const auto periods = holder::wanted_periods(uneven, kNewYear + 2 * kHour + 26 * 60, last, true).periods;
+  ASSERT_EQ(periods.size(), 3u);
+  EXPECT_GE(periods.front().latest, periods.back().begins);
+}
+
+TEST(NamedPeriod, IsFoundByADateOrATime) {
+  const auto nightly = schedule("15 3 * * *");
+  const auto edge = kNewYear + 2 * kHour + 15 * 60;
+  for (const char* text : {"2026-01-01", "2026-01-01T03:15", "2026-01-01 03:15:00", "2026-01-02 03:14",
+                           "2026-01-01T03:15:00+01:00", "2026-01-01T02:15Z", "2025-12-31T23:45:00-02:30"})
+    EXPECT_EQ(named_period(nightly, text).value(), edge) << text;
+  EXPECT_EQ(named_period(schedule("month"), "2026-01-20").value(), kNewYear - kHour);
+  EXPECT_EQ(named_period(schedule("30 2 * * *"), "2026-03-29T02:30").value(), kForward);
+  EXPECT_NE(named_period(schedule("hour"), "2026-01-01").error().find("several periods"), std::string::npos);
+  for (const char* text :
+       {"", "yesterday", "2026-02-30", "1969-12-31", "2026-1-1", "2026-01-01T24:00", "2026-01-01T03",
+        "2026-01-01T03:15:60", "2026-01-01T03:15+1", "2026-01-01T03:15Z ", "2026-01-01 "})
+    EXPECT_FALSE(named_period(nightly, text).ok()) << text;
 }
 
 }  // namespace

@@ -1,4 +1,5 @@
 // Jobs that run once, and the locks of Terraform.
+#include <ctime>
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
@@ -53,6 +54,39 @@ TEST(HttpOnce, RunsOncePerUtcPeriod) {
   server().call("PUT", path + token_of(run), "");
   EXPECT_FALSE(server().call("POST", path, R"({"every": "year"})").json()["run"]);
   EXPECT_EQ(server().call("POST", path, R"({"every": "now and then"})").status, 400u);
+}
+
+TEST(HttpOnce, TakesAZoneAndRecordsWhenTheRunStarted) {
+  const auto name = fresh_name();
+  const auto before = std::time(nullptr) * 1000;
+  const auto run = server().call("POST", "/v1/once/" + name, R"({"every": "@yearly", "zone": "asia/tokyo"})");
+  ASSERT_EQ(run.status, 200u) << run.body;
+  const auto job = server().call("GET", "/v1/locks/" + name).json()["job"];
+  EXPECT_EQ(job["schedule"], "0 0 1 1 *, Asia/Tokyo");
+  EXPECT_EQ(job["period_begins_ms"].get<std::int64_t>() / 3'600'000 % 24, 15);
+  EXPECT_GE(job["runs"][0]["started_ms"], before);
+  EXPECT_FALSE(server().call("PUT", "/v1/once/" + name + token_of(run), "").json().contains("warning"));
+}
+
+TEST(HttpOnce, AcceptsOnlyNamesOfZones) {
+  const auto path = "/v1/once/" + fresh_name();
+  for (const std::string zone :
+       {"", "Mars/Base", "Europe", "zone.tab", "localtime", "/etc/localtime", "/usr/share/zoneinfo/CET",
+        "../zoneinfo/CET", "./CET", "Europe//Berlin", "Europe/Berlin/", "CET\\u0000", "JST-9"}) {
+    const auto refused = server().call("POST", path, R"({"every": "day", "zone": ")" + zone + "\"}");
+    EXPECT_EQ(refused.status, 400u) << zone;
+    EXPECT_THAT(refused.body, HasSubstr("unknown time zone"));
+  }
+  EXPECT_EQ(server().call("POST", path, R"({"zone": "UTC"})").status, 400u);
+}
+
+TEST(HttpOnce, WarnsOfAZoneWithoutEffectAndOfAnUnlistedJob) {
+  const auto name = fresh_name();
+  const auto run = server().call("POST", "/v1/once/" + name, R"({"every": "1w", "zone": "Asia/Tokyo"})");
+  EXPECT_THAT(run.json().value("warning", ""), HasSubstr("counted in UTC"));
+  ASSERT_EQ(server().call("DELETE", "/v1/jobs/" + name).status / 100, 2u);
+  const auto finished = server().call("PUT", "/v1/once/" + name + token_of(run), "");
+  EXPECT_THAT(finished.json().value("warning", ""), HasSubstr("not in the list of jobs"));
 }
 
 const std::string kInfo =

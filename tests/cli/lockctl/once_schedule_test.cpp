@@ -1,0 +1,139 @@
+// lockctl once --every, with real processes: time zones, and periods that are run again.
+#include <ctime>
+#include <gmock/gmock.h>
+#include <gtest/gtest.h>
+#include <nlohmann/json.hpp>
+
+#include "tests/cli/lockctl_world.hpp"
+#include "tests/cli/released.hpp"
+
+namespace once_schedule {
+namespace {
+
+using testing::HasSubstr;
+using testing::StartsWith;
+
+// The periods are years, so that none ends during a test.
+class LockctlSchedule : public testing::Test {
+ protected:
+  std::vector<std::string> arguments(std::vector<std::string> flags, const std::string& script) const {
+    flags.insert(flags.begin(), {"-q", "once", "--every", "year"});
+    flags.insert(flags.end(), {name_, "--", "sh", "-c", script});
+    return flags;
+  }
+  world::Outcome call(std::vector<std::string> flags, const std::string& script,
+                      const std::string& tz = "UTC") const {
+    return world::ctl(arguments(std::move(flags), script), {{"TZ", tz}});
+  }
+  nlohmann::json status() const { return nlohmann::json::parse(world::ctl({"status", name_, "--json"}).out); }
+
+  std::string name_ = world::fresh_name();
+};
+
+TEST_F(LockctlSchedule, IsSharedByMachinesWithTheSameRules) {
+  EXPECT_THAT(call({}, "echo $LOCKD_PERIOD", "JST-9").out, HasSubstr("-01-01T00:00:00+09:00"));
+  for (const char* tz : {"Asia/Tokyo", "Asia/Seoul", "<+09>-9"}) {
+    const auto other = call({}, "echo twice", tz);
+    EXPECT_THAT(other.out, HasSubstr("+09:00")) << tz;
+    EXPECT_EQ(other.err, "") << tz;
+  }
+}
+
+TEST_F(LockctlSchedule, KeepsTheNameOfItsZoneWhenAMachineWithoutOneRuns) {
+  ASSERT_EQ(call({"--again", "--period", "2020-01-01"}, "true", "Asia/Tokyo").code, 0);
+  EXPECT_EQ(call({}, "echo ran", "JST-9").out, "ran\n");
+  EXPECT_EQ(status()["record"]["once"]["schedule"], "0 0 1 1 *, Asia/Tokyo");
+}
+
+TEST_F(LockctlSchedule, WarnsACallerInAnotherZone) {
+  EXPECT_EQ(call({}, "true", "Asia/Tokyo").err, "");
+  EXPECT_THAT(
+      call({}, "true", "Europe/Berlin").err,
+      HasSubstr("'0 0 1 1 *, Asia/Tokyo', which differs from this machine's '0 0 1 1 *, Europe/Berlin'"));
+}
+
+TEST_F(LockctlSchedule, WarnsOfAZoneThatHasNoEffect) {
+  const auto length = world::ctl({"once", "--every", "1w", "--zone", "asia/tokyo", name_, "--", "true"});
+  EXPECT_EQ(length.code, 0);
+  EXPECT_THAT(length.err, HasSubstr("counted in UTC"));
+  EXPECT_THAT(world::ctl({"once", "--every", "@daily", name_, "--", "true"}, {{"TZ", "Mars/Base"}}).err,
+              HasSubstr("unknown time zone 'Mars/Base'"));
+}
+
+TEST_F(LockctlSchedule, IsSharedWithTheSecondRelease) {
+  const auto released = lockd_test::released_programs("0.2.0");
+  if (!released) GTEST_SKIP() << released.error();
+  for (const char* tz :
+       {"", "UTC0", "Etc/UTC", "Europe/Berlin", ":Asia/Tokyo", "/usr/share/zoneinfo/EST5EDT"}) {
+    name_ = world::fresh_name();
+    EXPECT_EQ(call({}, "echo new", tz).out, "new\n");
+    auto command = arguments({}, "echo old");
+    command.insert(command.begin(), released.value() / "lockctl");
+    const auto old =
+        world::Running(command, {{"TZ", tz}, {"LOCKD_ENDPOINTS", world::endpoints()}}, world::folder())
+            .wait();
+    EXPECT_EQ(old.out, "new\n") << tz << ": " << old.err;
+  }
+}
+
+TEST_F(LockctlSchedule, RunsTheCurrentPeriodAgain) {
+  const auto before = std::time(nullptr) * 1000;
+  EXPECT_EQ(call({}, "exit 3").code, 3);
+  EXPECT_EQ(call({"--again"}, "echo repaired").out, "repaired\n");
+  EXPECT_EQ(call({}, "echo twice").out, "repaired\n");
+  const auto runs = status()["job"]["runs"];
+  ASSERT_EQ(runs.size(), 2u);
+  EXPECT_GE(runs[0]["started_ms"], before);
+  EXPECT_EQ(runs[1]["rerun"], true);
+}
+
+TEST_F(LockctlSchedule, RunsAnEarlierPeriodAgainAndKeepsTheNewestResult) {
+  ASSERT_EQ(call({}, "echo newest").code, 0);
+  const auto revision = status()["record"]["index"];
+  const auto earlier =
+      call({"--again", "--period", "2020-06-01"}, "echo $LOCKD_PERIOD $LOCKD_ATTEMPT; exit 4");
+  EXPECT_EQ(earlier.code, 4);
+  EXPECT_EQ(earlier.out, "2020-01-01T00:00:00+00:00 1\n");
+  EXPECT_EQ(earlier.err, "");
+  EXPECT_EQ(call({}, "echo twice").out, "newest\n");
+  const auto after = status();
+  ASSERT_TRUE(revision.is_number());
+  EXPECT_EQ(after["record"]["index"], revision);
+  EXPECT_EQ(after["job"]["runs"][1]["period_begins_ms"], 1'577'836'800'000);
+  EXPECT_EQ(after["job"]["runs"][1]["code"], 4);
+  EXPECT_EQ(after["job"]["result"]["code"], 0);
+}
+
+TEST_F(LockctlSchedule, RunsAMissedPeriodByHandAndCatchesUpAfterTheRecordIsGone) {
+  ASSERT_EQ(call({"--again", "--period", "2020-01-01"}, "true").code, 0);
+  EXPECT_THAT(call({"--again", "--period", "2022-01-01"}, "echo $LOCKD_PERIOD").out, StartsWith("2022-"));
+  ASSERT_EQ(world::ctl({"status", name_, "--clear"}).code, 0);
+  EXPECT_THAT(call({"--catch-up"}, "echo $LOCKD_PERIOD").out, StartsWith("2023-01-01T00:00:00+00:00\n2024-"));
+}
+
+TEST_F(LockctlSchedule, DoesNotRunAgainWhileItRuns) {
+  const world::Running running(world::ctl_words(arguments({"--zone", "UTC"}, "echo started; exec sleep 300")),
+                               {}, world::folder());
+  ASSERT_TRUE(world::eventually([&] { return !running.out().empty(); }));
+  const auto current = call({"--again"}, "echo overlap");
+  EXPECT_EQ(current.code, 125);
+  EXPECT_THAT(current.err, HasSubstr("running"));
+  const auto earlier = call({"-n", "--again", "--period", "2020-01-01"}, "echo overlap");
+  EXPECT_EQ(earlier.code, 124);
+  EXPECT_EQ(current.out + earlier.out, "");
+}
+
+TEST_F(LockctlSchedule, SaysWhatIsWrongWithAPeriod) {
+  const auto error = [this](std::vector<std::string> flags) {
+    const auto end = call(std::move(flags), "true");
+    EXPECT_EQ(end.code, 125);
+    return end.err;
+  };
+  EXPECT_THAT(error({"--again", "--period", "9999-12-31"}), HasSubstr("has not begun"));
+  EXPECT_THAT(error({"--again", "--period", "yesterday"}), HasSubstr("--period: invalid time 'yesterday'"));
+  EXPECT_THAT(error({"--period", "2020-01-01"}), HasSubstr("requires --again"));
+  EXPECT_THAT(error({"--again", "--catch-up"}), HasSubstr("cannot be used with --catch-up"));
+}
+
+}  // namespace
+}  // namespace once_schedule

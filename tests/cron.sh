@@ -1,0 +1,128 @@
+#!/usr/bin/env bash
+# Runs Debian's cron on three simulated machines through both clock changes of a year in Berlin, at 60 times the real
+# speed, and checks that each call of `lockctl once --every` is exactly one run. It takes about three minutes.
+#
+#   tests/cron.sh [LOCKCTL [LOCKCTL [LOCKCTL]]]    the machines' programs, by default lockctl on PATH
+#
+# Each machine has its own mount and UTS namespaces. The first has a link as /etc/localtime, the second a copy, and the
+# third a copy and no tzdata. Their clocks differ by a minute.
+#
+# Exit status: 0 passed, 1 failed, 69 a program is missing, 77 no right to create the namespaces.
+set -euo pipefail
+
+for program in lockd lockctl cron faketime flock unshare; do
+  command -v $program >/dev/null || { echo "cron: $program is not on PATH; run ./dev cron" >&2; exit 69; }
+done
+unshare --mount --uts true 2>/dev/null || { echo "cron: cannot create namespaces; run this as root" >&2; exit 77; }
+lockctls=("${1:-$(command -v lockctl)}")
+lockctls+=("${2:-${lockctls[0]}}" "${3:-${2:-${lockctls[0]}}}")
+for i in 0 1 2; do lockctls[i]=$(readlink -f "${lockctls[i]}"); done
+
+zone=Europe/Berlin speed=60 skews=(0 -20 40)
+# Every time is a multiple of a quarter of an hour, by which the calls and the runs are counted.
+schedules=('30 2 * * *' '0 2,3 * * *' '15,45 2 * * *' '0 3 * * *' '*/15 2 * * *' '*/15 1-2 * * *' '*/15 * * * *' '@hourly')
+declare -A from=([spring]='2027-03-28 01:35 +0100' [autumn]='2027-10-31 01:35 +0200')
+declare -A minutes=([spring]=77 [autumn]=152)
+
+folder=$(mktemp -d "${TMPDIR:-/tmp}/cron.XXXXXX")
+daemons=()
+cleanup() {
+  kill "${daemons[@]}" 2>/dev/null || :
+  lockctl -q dev down --dir "$folder" 2>/dev/null || :
+  rm -rf "$folder"
+}
+trap cleanup EXIT
+trap 'exit 130' INT
+trap 'exit 143' TERM
+cd "$folder"
+unset "${!LOCKD_@}" TZ TZDIR
+export LOCKCTL_CONFIG=none
+lockctl -q dev up --servers 3 >/dev/null
+endpoints=$(lockctl -q run endpoints -- printenv LOCKD_ENDPOINTS)
+preload=$(faketime -f +0 printenv LD_PRELOAD)
+: >calls >runs >errors
+
+# Cron gives its jobs a new environment, so this script computes the time that the machine's daemon sees. The lock
+# stands for the ten seconds that cron leaves between two calls, which pass too quickly here.
+cat >call <<'SCRIPT'
+#!/bin/bash
+. /etc/machine
+job=$season/$1 every=$2
+now=${3:-$((start + (${EPOCHREALTIME/./} - $(</run/started)) * speed / 1000000))}
+quarter=$(((now + 120) / 900))
+exec 9>"/run/job$1"
+flock 9
+[ $# = 3 ] || echo "$job $quarter $HOSTNAME" >>"$folder/calls"
+LD_PRELOAD=$preload FAKETIME=$(printf %+d $((now - EPOCHSECONDS))) FAKETIME_DONT_FAKE_MONOTONIC=1 \
+  LOCKCTL_CONFIG=none LOCKD_ENDPOINTS=$endpoints "$program" -q once --every "$every" "$job" -- \
+  sh -c "[ $# = 3 ] || echo $job $quarter >>'$folder/runs'" >>"$folder/errors" 2>&1 9>&- ||
+  echo "$job: exit code $? on $HOSTNAME" >>"$folder/errors"
+SCRIPT
+chmod +x call
+
+# machine SEASON NUMBER: runs the daemon for the season's minutes.
+machine() {
+  local season=$1 number=$2 etc=$folder/$1$2 program=${lockctls[$2]} start i
+  start=$(($(date -d "${from[$season]}" +%s) + skews[number]))
+  mkdir -p "$etc/pam.d" "$etc/cron.d"
+  echo 'root:x:0:0::/:/bin/sh' >"$etc/passwd"
+  echo 'root:x:0:' >"$etc/group"
+  printf '%s required pam_permit.so\n' auth account session | tee "$etc/pam.d/other" >"$etc/pam.d/cron"
+  cp /etc/ld.so.cache "$etc"
+  if [ "$number" = 0 ]; then ln -s "/usr/share/zoneinfo/$zone" "$etc/localtime"; else cp "/usr/share/zoneinfo/$zone" "$etc/localtime"; fi
+  declare -p season start speed folder preload endpoints program >"$etc/machine"
+  for i in "${!schedules[@]}"; do echo "${schedules[i]} root $folder/call $i '${schedules[i]}'"; done >"$etc/crontab"
+  chmod 644 "$etc/crontab"
+  # Each job is called once before the daemon starts, so that its previous period has run.
+  exec unshare --mount --uts bash -ec '
+    mount --bind "$1" /etc
+    mount -t tmpfs none /run
+    mount -t tmpfs none /var/spool
+    mkdir -p /var/spool/cron/crontabs
+    [ "$2" != 2 ] || mount -t tmpfs none /usr/share/zoneinfo
+    hostname "machine$2"
+    . /etc/machine
+    for ((i = 5; i <= $#; ++i)); do "$folder/call" $((i - 5)) "${!i}" "$start"; done
+    echo "${EPOCHREALTIME/./}" >/run/started
+    exec timeout "$3" env LD_PRELOAD="$preload" FAKETIME="$(printf %+d $((start - EPOCHSECONDS))) x$speed" "$4" -f -L 0
+  ' machine "$etc" "$number" $((minutes[$season] * 60 / speed)) "$(command -v cron)" "${schedules[@]}"
+}
+
+for season in spring autumn; do
+  for number in 0 1 2; do
+    machine $season $number &
+    daemons+=($!)
+  done
+done
+for daemon in "${daemons[@]}"; do
+  code=0
+  wait "$daemon" || code=$?
+  [ $code = 124 ] || { echo "cron: a daemon ended early with status $code" >&2; exit 1; }
+done
+daemons=()
+
+# A job must run as often in a quarter of an hour as one machine's cron calls it.
+failed=0
+printf '%-7s %-15s %5s %5s %5s %7s\n' season schedule calls runs lost doubled
+for season in spring autumn; do
+  for i in "${!schedules[@]}"; do
+    awk -v job="$season/$i" -v season=$season -v schedule="${schedules[i]}" '
+      $1 != job { next }
+      FILENAME == "calls" && ++by_machine[$2, $3] > calls[$2] { calls[$2] = by_machine[$2, $3] }
+      FILENAME == "runs" { ++runs[$2] }
+      END {
+        for (quarter in calls) {
+          called += calls[quarter]
+          ran += runs[quarter]
+          if (runs[quarter] < calls[quarter]) lost += calls[quarter] - runs[quarter]
+          else doubled += runs[quarter] - calls[quarter]
+        }
+        printf "%-7s %-15s %5d %5d %5d %7d\n", season, schedule, called, ran, lost, doubled
+        # The only job without a call is the wildcard job in the skipped hour.
+        exit lost + doubled > 0 || (called == 0) != (season schedule == "spring*/15 2 * * *")
+      }' calls runs || failed=1
+  done
+done
+echo "$(wc -l <calls) calls by three machines, $(wc -l <runs) runs, $(wc -l <errors) lines of errors and warnings"
+head -n 10 errors
+[ $failed = 0 ] && [ ! -s errors ]

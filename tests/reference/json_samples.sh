@@ -42,6 +42,20 @@ records() {
   sample name ls
 }
 
+jobs_and_pools() {
+  quietly lockctl once failing --every 1s -- false || :
+  eventually shows '"late_ms":[0-9]' jobs failing
+  sample name jobs
+  sample status-clear jobs failing --remove
+  sample pool-change pool add rigs rig1 rig2 --label gpu=a100
+  sample pool-change pool drain rigs rig1 --reason test
+  sample acquire acquire --ttl 1h --pool rigs
+  lockctl -q acquire --pool rigs >/dev/null &
+  eventually shows '"pool_waiters"' pool ls
+  sample name pool ls
+  stop $!
+}
+
 keys() {
   local binary=$'\xff'
   sample kv-put kv put text value --ttl 1h
@@ -131,6 +145,7 @@ cluster() {
 
 locks
 records
+jobs_and_pools
 keys
 watches
 administration

@@ -14,7 +14,8 @@ using FieldTypes = std::map<std::string, std::set<std::string>>;
 
 // The members of these objects are data, or are described under another path.
 bool is_opaque(const std::string& path) {
-  return path == "slots" || path == "groups" || path == "holder" || path == "view";
+  return path == "slots" || path == "groups" || path == "holder" || path == "view" ||
+         path == "member.labels" || path == "job.result";
 }
 
 void add_fields(const nlohmann::json& value, const std::string& path, FieldTypes& fields) {

@@ -143,6 +143,7 @@ const std::map<std::string, Prefixes> kMayInclude = {
     {"cli/lockctl/run/",
      below_lockctl({"args", "output", "process", "cluster", "run", "<boost/asio"})},
     {"cli/lockctl/verbs/", below_lockctl({"args", "output", "process", "cluster", "verbs"})},
+    {"cli/lockctl/pool/", below_lockctl({"args", "output", "cluster", "pool"})},
     {"cli/lockctl/kv/", below_lockctl({"args", "output", "cluster", "verbs", "kv", "<nlohmann/"})},
     {"cli/lockctl/groups/", below_lockctl({"args", "output", "cluster", "groups"})},
     {"cli/lockctl/access/", below_lockctl({"args", "output", "cluster", "access"})},

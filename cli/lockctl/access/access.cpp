@@ -1,4 +1,6 @@
 // lockctl access: shows the caller's account and the access rules.
+#include <algorithm>
+
 #include "cli/common/exit_code.hpp"
 #include "cli/common/join.hpp"
 #include "cli/common/table.hpp"
@@ -66,18 +68,22 @@ void print_policy(const lock::PolicyView& policy) {
     keys.push_back({std::to_string(key.number), key.account, format_rounded(key.age) + " ago",
                     left_of(key.left), key.note.empty() ? "-" : key.note});
   }
+  std::vector<std::string> quota_columns = {"QUOTA OF", "LOCKS", "WAITERS", "RECORDS", "BYTES", "REQUESTS"};
+  const bool has_jobs =
+      std::ranges::any_of(policy.quotas, [](const auto& quota) { return quota.second.usage.jobs > 0; });
+  if (has_jobs) quota_columns.emplace_back("JOBS");
   for (const auto& [names, entry] : policy.quotas) {
     const auto& [quota, usage] = entry;
     quotas.push_back({names + (quota.is_cluster_wide ? " (cluster-wide)" : ""),
                       usage_text(quota.locks, usage.locks), usage_text(quota.waiters, usage.waiters),
                       usage_text(quota.records, usage.records), usage_text(quota.bytes, usage.bytes),
                       quota.requests ? std::to_string(*quota.requests) + "/s" : "-"});
+    if (has_jobs) quotas.back().push_back(usage_text(quota.records, usage.jobs));
   }
   if (!rules.empty()) text += "\n" + cli::table({"WHO", "MAY", "NAMES"}, rules);
   if (!groups.empty()) text += "\n" + cli::table({"GROUP", "ACCOUNTS"}, groups);
   if (!keys.empty()) text += "\n" + cli::table({"KEY", "ACCOUNT", "MADE", "LEFT", "NOTE"}, keys);
-  if (!quotas.empty())
-    text += "\n" + cli::table({"QUOTA OF", "LOCKS", "WAITERS", "RECORDS", "BYTES", "REQUESTS"}, quotas);
+  if (!quotas.empty()) text += "\n" + cli::table(quota_columns, quotas);
   print(text);
 }
 

@@ -18,8 +18,8 @@ count all groups together; they can be exceeded by what other groups admit withi
 Limits:
   locks=N     Names that are held or waited for
   waiters=N   Entries in their wait queues
-  records=N   Status records and keys
-  bytes=N     Total size of the records and keys, including their names
+  records=N   Status records, keys and pool members; separately, also scheduled jobs
+  bytes=N     Total size of the records, keys and pool members, including their names
   requests=N  Requests per second at each server (rate limit); excess requests are delayed
 
 Examples:

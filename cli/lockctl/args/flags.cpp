@@ -17,6 +17,10 @@ template void Flags::value(const char*, std::uint32_t&, const char*, const char*
 template void Flags::value(const char*, std::optional<int>&, const char*, const char*);
 template void Flags::value(const char*, std::optional<std::uint32_t>&, const char*, const char*);
 
+void Flags::values(const char* names, std::vector<std::string>& values, const char* type, const char* about) {
+  verb_.add_option(names, values, about)->allow_extra_args(false)->type_name(type)->group(section_);
+}
+
 void Flags::toggle(const char* names, bool& given, const char* about, const char* variable) {
   auto* flag = verb_.add_flag(names, given, about)->disable_flag_override()->group(section_);
   if (variable) flag->envname(variable);

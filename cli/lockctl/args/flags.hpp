@@ -26,6 +26,8 @@ class Flags {
   // optional number.
   template <class T>
   void value(const char* names, T& value, const char* type, const char* about);
+  // Declares a flag that can be repeated, with one value each time.
+  void values(const char* names, std::vector<std::string>& values, const char* type, const char* about);
   // Declares a flag without a value: `--keep=no` is refused. `variable` names an environment variable that
   // also sets it.
   void toggle(const char* names, bool& given, const char* about, const char* variable = nullptr);

@@ -26,9 +26,17 @@ std::string read_one_of(const std::string& flag, const std::string& text,
 
 base::NodeId read_server_id(const std::string& text) {
   const auto id = base::parse_integer<std::uint64_t>(text).value_or(0);
-  if (id == 0)
-    throw UsageError("'" + text + "' is not a server id; `lockctl members` lists the ids");
+  if (id == 0) throw UsageError("'" + text + "' is not a server id; `lockctl members` lists the ids");
   return base::NodeId(id);
+}
+
+std::vector<std::string> split_at_commas(const std::string& text) {
+  std::vector<std::string> parts;
+  std::size_t from = 0;
+  for (std::size_t at; (at = text.find(',', from)) != std::string::npos; from = at + 1)
+    parts.push_back(text.substr(from, at - from));
+  parts.push_back(text.substr(from));
+  return parts;
 }
 
 }  // namespace lockctl

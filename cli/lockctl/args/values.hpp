@@ -25,6 +25,8 @@ std::optional<base::Duration> read_maybe_duration(const std::string& flag, const
 std::string read_one_of(const std::string& flag, const std::string& text,
                         const std::vector<std::string>& valid);
 base::NodeId read_server_id(const std::string& text);
+// Keeps empty parts.
+std::vector<std::string> split_at_commas(const std::string& text);
 
 template <class T>
 T read_number(const std::string& flag, const std::string& text) {

@@ -38,6 +38,23 @@ int PartialReplies::request(const Global& global, const OneShot& query,
   }
 }
 
+int PartialReplies::list(const Global& global, lock::List query, lock::Consistency consistency,
+                         const std::function<void(const lock::NameView&)>& on_name) {
+  for (bool more = true; more;) {
+    const int code =
+        request(global, {"ls", lock::Query(query), {}, consistency}, [&](const lock::Reply& reply) -> int {
+          const auto* page = base::get_if<lock::Listing>(&reply);
+          if (!page) return unexpected(reply);
+          for (const auto& view : page->names) on_name(view);
+          more = page->more && !page->names.empty();
+          if (more) query.after = page->names.back().name;
+          return cli::kYes;
+        });
+    if (code != cli::kYes) return code;
+  }
+  return cli::kYes;
+}
+
 int PartialReplies::finish(int code, const std::string& what, int code_if_partial) const {
   if (missing_.empty()) return code;
   std::vector<std::string> groups;

@@ -14,6 +14,9 @@ class PartialReplies {
   // Like request_once(). A group gets a short time to elect a leader before a reply without it is accepted.
   int request(const Global& global, const OneShot& query,
               const std::function<int(const lock::Reply&)>& on_reply);
+  // Requests all pages of a listing, passes each name to `on_name`, and returns the exit code.
+  int list(const Global& global, lock::List query, lock::Consistency consistency,
+           const std::function<void(const lock::NameView&)>& on_name);
   // Returns `code` if all replies were complete. Otherwise it names the groups whose `what` is missing.
   int finish(int code, const std::string& what, int code_if_partial = cli::kNotInTime) const;
 

@@ -14,6 +14,16 @@ using render::json_line;
 using render::json_of_fields;
 using render::Show;
 
+namespace {
+
+json name_json(const Global& global, const lock::NameView& view) {
+  json out = render::json_of(view, global.short_name(view.name));
+  if (view.member) out["member"]["pool"] = global.short_name(view.member->pool);
+  return out;
+}
+
+}  // namespace
+
 std::string json_of(const lock::Members& members) {
   std::string out;
   for (const auto& member : members.members) out += json_line(render::json_of(members, member));
@@ -41,8 +51,15 @@ std::string json_of(const lock::Metrics& metrics) {
   return out;
 }
 
-std::string json_of(const lock::NameView& view, const std::string& shown_name) {
-  return json_line(render::json_of(view, shown_name));
+std::string json_of(const Global& global, const lock::NameView& view) {
+  return json_line(name_json(global, view));
+}
+
+std::string json_of_job(const Global& global, const lock::NameView& view, std::int64_t now) {
+  json out = name_json(global, view);
+  const auto late = lock::late_by(*view.job, now);
+  out["late_ms"] = late ? json(late->count()) : json();
+  return json_line(out);
 }
 
 std::optional<lock::Refused> refusal_in(const lock::AuditEntry& entry) {
@@ -99,8 +116,9 @@ std::string json_of_key(const lock::Change& change, const std::string& shown_key
   return json_line(render::json_of_key(change, shown_key));
 }
 
-std::string json_of_reset(std::uint64_t index, const lock::NameView& view, const std::string& shown_name) {
-  return json_line({{"index", index}, {"name", shown_name}, {"view", render::json_of(view, shown_name)}});
+std::string json_of_reset(const Global& global, std::uint64_t index, const lock::NameView& view) {
+  return json_line(
+      {{"index", index}, {"name", global.short_name(view.name)}, {"view", name_json(global, view)}});
 }
 
 std::string json_of(const ServerHealth& server) {

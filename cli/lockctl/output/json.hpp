@@ -8,6 +8,7 @@
 #include <string>
 #include <vector>
 
+#include "cli/lockctl/args/global.hpp"
 #include "core/api/reply.hpp"
 #include "core/base/variant.hpp"
 
@@ -17,7 +18,9 @@ namespace lockctl {
 // `why`.
 std::optional<lock::Refused> refusal_in(const lock::AuditEntry& entry);
 
-std::string json_of(const lock::NameView& view, const std::string& shown_name);
+std::string json_of(const Global& global, const lock::NameView& view);
+// Adds `late_ms`. Requires `view.job`.
+std::string json_of_job(const Global& global, const lock::NameView& view, std::int64_t now);
 std::string json_of(const lock::AuditEntry& entry, const std::string& shown_name);
 std::string json_of(const lock::PolicyView& policy);
 std::string json_of(const lock::Change& change, const std::string& shown_name);
@@ -25,7 +28,7 @@ std::string json_of(const lock::KeyView& view, const std::string& shown_key);
 // Of a change of a key.
 std::string json_of_key(const lock::Change& change, const std::string& shown_key);
 // A name as it was at `index`, behind a line that told of a gap.
-std::string json_of_reset(std::uint64_t index, const lock::NameView& view, const std::string& shown_name);
+std::string json_of_reset(const Global& global, std::uint64_t index, const lock::NameView& view);
 
 struct ServerHealth {
   std::string endpoint;

@@ -1,11 +1,12 @@
 #include "cli/lockctl/output/view_text.hpp"
 
 #include <algorithm>
-#include <chrono>
 #include <unistd.h>
 
 #include "cli/common/printable.hpp"
+#include "cli/lockctl/args/pool_flags.hpp"
 #include "cli/lockctl/output/diagnostics.hpp"
+#include "cli/lockctl/output/job_text.hpp"
 #include "core/base/overload.hpp"
 
 namespace lockctl {
@@ -57,8 +58,7 @@ std::string holders_text(const lock::NameView& view) {
   if (view.holder_count > view.holders.size())
     out += "held      by " + std::to_string(view.holder_count - view.holders.size()) + " more\n";
   if (view.holders.empty() && view.holder_count == 0) out += "held      by nobody\n";
-  if (view.blocked_for)
-    out += "blocked   for another " + format_rounded(*view.blocked_for) + "\n";
+  if (view.blocked_for) out += "blocked   for another " + format_rounded(*view.blocked_for) + "\n";
   if (view.waiters > 0) out += "waiting   " + std::to_string(view.waiters) + "\n";
   for (const auto& waiter : view.line) {
     const bool is_exclusive = base::holds_alternative<lock::Exclusive>(waiter.mode);
@@ -78,22 +78,15 @@ std::string once_text(const lock::OnceView& once) {
          (once.input.empty() ? "" : "; input " + printable(once.input)) + "\n";
 }
 
-// Until its next period begins; below 0 where it has.
-lock::Millis next_due(const lock::Period& period) {
-  const auto now = std::chrono::system_clock::now().time_since_epoch();
-  return lock::Millis(period.ends) - std::chrono::duration_cast<lock::Millis>(now);
-}
-
-std::string schedule_text(const lock::Record& record) {
-  const auto& once = *record.once;
-  const auto late = late_by(record);
-  const auto due = next_due(*once.period);
-  return "schedule  " + printable(once.period->schedule) + "\n          " +
-         (once.begun ? "last run began " + format_rounded(*once.begun) + " ago; " : "") +
-         (late                    ? "late by " + format_rounded(*late)
-          : due > lock::Millis(0) ? "next in " + format_rounded(due)
-                                  : "next now") +
-         "\n";
+std::string membership_text(const Global& global, const lock::NameView& view) {
+  if (!view.member) return "";
+  const auto& member = *view.member;
+  std::string out = "pool      " + (member.pool.empty() ? "(hidden)" : global.short_name(member.pool)) +
+                    "; grants: " + std::to_string(member.grants) +
+                    ", waiting for the pool: " + std::to_string(view.pool_waiters) + "\n";
+  if (!member.labels.empty()) out += "labels    " + labels_text(member.labels) + "\n";
+  if (member.drained) out += "drained   " + printable(*member.drained) + "\n";
+  return out;
 }
 
 std::string record_text(const lock::Record& record) {
@@ -108,7 +101,6 @@ std::string record_text(const lock::Record& record) {
   out += record.left ? ", kept for another " + format_rounded(*record.left) : ", kept while it runs";
   out += "\n";
   if (record.once) out += once_text(*record.once);
-  if (record.once && record.once->period) out += schedule_text(record);
   for (const auto& late : record.late) {
     out += "late      code " + std::to_string(late.code) + " by " + printable(late.who) + ", token " +
            std::to_string(late.token.value) + ", " + format_rounded(late.age) + " ago: refused\n";
@@ -118,15 +110,6 @@ std::string record_text(const lock::Record& record) {
 
 }  // namespace
 
-// Callers come at the edge, and not all at once: a tenth of the period, at most five minutes, is not late.
-std::optional<lock::Millis> late_by(const lock::Record& record) {
-  if (!record.once || !record.once->period || record.state == "running") return std::nullopt;
-  const auto& period = *record.once->period;
-  const auto slack = std::min(lock::Millis((period.ends - period.begins) / 10), lock::Millis(300'000));
-  const auto late = -next_due(period);
-  return late > slack ? std::optional(late) : std::nullopt;
-}
-
 std::string mode_text(const lock::Mode& mode) {
   return base::visit(
       base::Overload{[](const lock::Exclusive&) { return std::string("exclusive"); },
@@ -135,9 +118,10 @@ std::string mode_text(const lock::Mode& mode) {
       mode);
 }
 
-std::string view_text(const lock::NameView& view, const std::string& shown_name) {
-  return "name      " + shown_name + "\n" + holders_text(view) +
-         (view.record ? record_text(*view.record) : "state     no record\n");
+std::string view_text(const Global& global, const lock::NameView& view) {
+  return "name      " + global.short_name(view.name) + "\n" + membership_text(global, view) +
+         holders_text(view) + (view.record ? record_text(*view.record) : "state     no record\n") +
+         job_lines(view, unix_now());
 }
 
 std::string view_line(const lock::NameView& view, const std::string& shown_name) {

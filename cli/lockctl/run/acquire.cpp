@@ -26,7 +26,7 @@ Acquire the lock NAME and print its fencing token. The lock stays held after loc
 `lockctl release` is called with the token or the lease expires. Extend the lease with
 `lockctl renew`, or use --while-pid. Without -n or -w, lockctl waits until the lock is free.
 
-Standard output is only the token. With --any, a space and the acquired names follow it.
+Standard output is only the token. With --any or --pool, a space and the acquired names follow it.
 
 Examples:
   # Hold a lock for at most five minutes, and release it earlier
@@ -42,7 +42,11 @@ Examples:
   # Acquire two locks atomically: src shared, dst exclusive
   token=$(lockctl acquire src:s,dst)
 
-  # Acquire the first free lock of a pool
+  # Acquire a free member of a pool (see `lockctl pool`), and release it
+  read -r token rig < <(lockctl acquire --pool rigs)
+  lockctl release "$rig" --token "$token"
+
+  # Acquire the first free lock of a list
   read -r token gpu < <(lockctl acquire --any gpu1,gpu2)
 
 Exit codes:
@@ -56,7 +60,7 @@ Exit codes:
 
 JSON output:
   name, token, ttl_ms
-  names  With --any: the acquired names
+  names  With --any or --pool: the acquired names
   slots  With -S N: for each name, a number from 0 to N-1 that no other holder has)";
 
 struct Acquire {
@@ -66,7 +70,8 @@ struct Acquire {
 
 // A client that may see one name of the hold must not learn another from the holder's description.
 std::string description_of(const Acquire& acquire) {
-  return acquire.lock.locks.size() == 1 ? "acquire " + acquire.lock.name : "acquire";
+  const bool is_single = acquire.lock.locks.size() == 1 && !acquire.lock.is_for_members();
+  return is_single ? "acquire " + acquire.lock.name : "acquire";
 }
 
 // Acquires the lock and closes the session. A grant remains as a detached hold.
@@ -139,10 +144,9 @@ int execute(const Global& global, const Acquire& acquire) {
   // The hold is announced before this process exits, so that the next command finds it.
   const auto announced = announce_hold(owners, {where, granted->token});
   const auto held = held_of(global, acquire.lock, *granted);
-  const DetachedHold hold{{global.full_name(held.name), granted->token, held.ttl, own, granted->entries > 1},
-                          endpoints.value(),
-                          watched,
-                          announced};
+  const auto name = full_name_of(global, held, *granted);
+  const DetachedHold hold{
+      {name, granted->token, held.ttl, own, granted->entries > 1}, endpoints.value(), watched, announced};
   if (watched >= 0 && !start_lease_renewer(hold)) {
     const std::string why = std::strerror(errno);
     release_hold(acquire, hold);

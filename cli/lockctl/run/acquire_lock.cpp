@@ -46,6 +46,13 @@ Deadlock deadlock(const Global& global, const LockOptions& options, const lock::
   return out;
 }
 
+std::string see_also(const Global& global, const LockOptions& options, const std::string& name) {
+  return "; see `" +
+         (options.is_for_members() ? command_for(global, "pool ls", options.name)
+                                   : status_command(global, name)) +
+         "`";
+}
+
 // Describes what blocked the request when it gave up, from the current status of the names if possible.
 // `holder` is the blocker in the last reply, and `known` is the description that follows from that reply.
 std::string blocker_suffix(ClusterClient& cluster, const Global& global, const LockOptions& options,
@@ -53,8 +60,8 @@ std::string blocker_suffix(ClusterClient& cluster, const Global& global, const L
   if (global.quiet) return "";
   const auto blocker = find_blocker(cluster, global, options, holder);
   const auto reason = blocker ? text_of(*blocker) : known;
-  return (reason.empty() ? "" : ": " + reason) + "; see `" +
-         status_command(global, blocker ? blocker->name : options.name) + "`";
+  return (reason.empty() ? "" : ": " + reason) +
+         see_also(global, options, blocker ? blocker->name : options.name);
 }
 
 std::string blocker_suffix(ClusterClient& cluster, const Global& global, const LockOptions& options,
@@ -75,8 +82,8 @@ std::string why_not_in_time(const QueueWait& waited, ClusterClient& cluster, con
   if (base::holds_alternative<client::Blocked>(result))
     return blocker_suffix(cluster, global, options, "", client::Blocked::kMessage);
   if (const auto* superseded = base::get_if<lock::Superseded>(&result)) {
-    return ": a newer request from " + superseded->by + " replaced this one (--queue newest); see `" +
-           status_command(global, options.name) + "`";
+    return ": a newer request from " + superseded->by + " replaced this one (--queue newest)" +
+           see_also(global, options, options.name);
   }
   const auto* limited = base::get_if<client::RateLimited>(&result);
   return (options.wait ? " within " + base::format_duration(*options.wait) : " in time") +
@@ -129,7 +136,12 @@ LockOptions held_of(const Global& global, const LockOptions& requested, const Gr
   held.name = held.locks.front().name;
   held.any = 0;
   held.pattern.clear();
+  held.request.members.reset();
   return held;
+}
+
+std::string full_name_of(const Global& global, const LockOptions& held, const Granted& granted) {
+  return granted.names.empty() ? global.full_name(held.name) : granted.names.front();
 }
 
 LockAttempt acquire_lock(ClusterClient& cluster, Signals& signals, const Global& global,

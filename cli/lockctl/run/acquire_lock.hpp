@@ -52,6 +52,8 @@ LockAttempt acquire_lock(ClusterClient& cluster, Signals& signals, const Global&
 
 // Returns the options with the names that were granted from a pool.
 LockOptions held_of(const Global& global, const LockOptions& requested, const Granted& granted);
+// Returns the full first name of the hold. A member of a pool can be outside the caller's namespace.
+std::string full_name_of(const Global& global, const LockOptions& held, const Granted& granted);
 
 // Describes the result of a wait. It may query what blocks the request.
 AcquireResult describe_wait(const QueueWait& waited, ClusterClient& cluster, const Global& global,

@@ -2,8 +2,10 @@
 
 #include <algorithm>
 
+#include "cli/common/join.hpp"
 #include "cli/common/shell_word.hpp"
 #include "cli/lockctl/output/diagnostics.hpp"
+#include "core/holder/calls.hpp"
 #include "net/os/clock.hpp"
 
 namespace lockctl {
@@ -33,8 +35,11 @@ Blocker blocker_of(const lock::Holder* holder, const Global& global, const LockO
                    const lock::NameView& view) {
   Blocker blocker;
   blocker.name = global.short_name(view.name);
-  blocker.is_one_of_several = options.locks.size() > 1;
+  blocker.is_one_of_several = options.locks.size() > 1 || options.is_for_members();
+  blocker.is_for_members = options.is_for_members();
   blocker.ahead = view.ahead;
+  // The servers describe the pool's own name if it has too few members to wait for.
+  if (options.is_for_members() && !view.member) return blocker;
   if (holder) {
     blocker.holder = holder->who;
     blocker.note = holder->note;
@@ -63,17 +68,30 @@ std::string restriction_of(const Blocker& blocker) {
                               : "";
 }
 
-}  // namespace
-
-Blocker blocker_in(const Global& global, const LockOptions& options, const lock::NameView& view) {
-  return blocker_of(view.holders.empty() ? nullptr : &view.holders.front(), global, options, view);
+bool is_matching_member(const LockOptions& options, const lock::NameView& view) {
+  return view.member && lock::matches(options.request.members->labels, view.member->labels);
 }
 
-std::string text_of(const Blocker& blocker) {
+std::optional<Blocker> find_member_blocker(ClusterClient& cluster, const Global& global,
+                                           const LockOptions& options, base::Duration within) {
+  const auto finished = cluster.ask(members_query(global, options), within);
+  const auto* members = holder::reply_as<lock::Listing>(finished.outcome);
+  if (!members) return std::nullopt;
+  const auto busy = std::ranges::find_if(members->names, [&](const lock::NameView& view) {
+    return is_matching_member(options, view) && !view.member->drained &&
+           (!view.holders.empty() || view.blocked_for || view.waiters > 0);
+  });
+  auto blocker = blocker_in(global, options, busy == members->names.end() ? lock::NameView() : *busy);
+  blocker.drained = drained_members(global, options, *members);
+  return blocker;
+}
+
+std::string name_state_of(const Blocker& blocker) {
   const auto subject = blocker.is_one_of_several ? blocker.name + " is " : "";
   const auto restriction = restriction_of(blocker);
   if (blocker.holder.empty()) {
     if (!restriction.empty()) return subject + restriction;
+    if (blocker.is_for_members) return "too few members are available";
     return blocker.is_one_of_several ? subject + "free, but other requested locks are not" : "not held";
   }
   return subject + "held for " + format_rounded(net::now() - blocker.since) + " by " + blocker.holder +
@@ -82,8 +100,36 @@ std::string text_of(const Blocker& blocker) {
          (restriction.empty() ? "" : " and " + restriction);
 }
 
+}  // namespace
+
+Blocker blocker_in(const Global& global, const LockOptions& options, const lock::NameView& view) {
+  return blocker_of(view.holders.empty() ? nullptr : &view.holders.front(), global, options, view);
+}
+
+lock::Query members_query(const Global& global, const LockOptions& options) {
+  return lock::List{"", "", true, lock::NameKind::members, global.full_name(options.name)};
+}
+
+std::string drained_members(const Global& global, const LockOptions& options, const lock::Listing& members) {
+  constexpr std::size_t kNamed = 2;
+  std::vector<std::string> parts;
+  std::size_t count = 0;
+  for (const auto& view : members.names) {
+    if (!is_matching_member(options, view) || !view.member->drained || ++count > kNamed) continue;
+    parts.push_back(global.short_name(view.name) + " is drained (" + *view.member->drained + ")");
+  }
+  if (count > kNamed) parts.push_back("and " + std::to_string(count - kNamed) + " more");
+  return cli::join(parts, ", ");
+}
+
+std::string text_of(const Blocker& blocker) {
+  if (blocker.drained.empty()) return name_state_of(blocker);
+  const bool is_only_cause = blocker.holder.empty() && restriction_of(blocker).empty();
+  return is_only_cause ? blocker.drained : name_state_of(blocker) + "; " + blocker.drained;
+}
+
 std::string identity_of(const Blocker& blocker) {
-  return blocker.name + '\n' + blocker.holder + '\n' + blocker.note + '\n' +
+  return blocker.name + '\n' + blocker.holder + '\n' + blocker.note + '\n' + blocker.drained + '\n' +
          blocker.first_waiter.value_or("") + '\n' + (blocker.ahead ? std::to_string(*blocker.ahead) : "");
 }
 
@@ -91,6 +137,7 @@ std::optional<Blocker> find_blocker(ClusterClient& cluster, const Global& global
                                     const std::string& holder) {
   std::optional<Blocker> found;
   const auto until = net::now() + std::min<base::Duration>(global.timeout, 500ms);
+  if (options.is_for_members()) return find_member_blocker(cluster, global, options, until - net::now());
   for (const auto& wanted : options.locks) {
     const auto left = until - net::now();
     if (left <= 0ms) break;
@@ -107,9 +154,13 @@ std::optional<Blocker> find_blocker(ClusterClient& cluster, const Global& global
   return found;
 }
 
+std::string command_for(const Global& global, const char* subcommand, const std::string& name) {
+  return "lockctl " + (global.ns.empty() ? "" : "--ns " + cli::shell_word(global.ns) + " ") + subcommand +
+         " " + cli::shell_word(name);
+}
+
 std::string status_command(const Global& global, const std::string& name) {
-  return "lockctl " + (global.ns.empty() ? "" : "--ns " + cli::shell_word(global.ns) + " ") + "status " +
-         cli::shell_word(name);
+  return command_for(global, "status", name);
 }
 
 }  // namespace lockctl

@@ -22,9 +22,16 @@ struct Blocker {
   // This is set if the request is compatible with the holders, so that an earlier waiter is what blocks it.
   std::optional<std::string> first_waiter;
   std::optional<std::uint64_t> ahead;  // the number of earlier waiters
+  bool is_for_members = false;         // `name` is a member of the requested pool, or the pool itself
+  std::string drained;                 // the result of drained_members()
 };
 
 Blocker blocker_in(const Global& global, const LockOptions& options, const lock::NameView& view);
+
+// Returns the query for the members of the requested pool.
+lock::Query members_query(const Global& global, const LockOptions& options);
+// Returns text such as `rig2 is drained (fan is broken)` for the members that match the request, or "".
+std::string drained_members(const Global& global, const LockOptions& options, const lock::Listing& members);
 
 // Returns text such as `held for 3m by ci-7:411 make (note: moving house)`.
 std::string text_of(const Blocker& blocker);
@@ -36,7 +43,8 @@ std::string identity_of(const Blocker& blocker);
 std::optional<Blocker> find_blocker(ClusterClient& cluster, const Global& global, const LockOptions& options,
                                     const std::string& holder);
 
-// Returns `lockctl status NAME` in a form that can be pasted into a shell.
+// These return `lockctl SUBCOMMAND NAME` in a form that can be pasted into a shell.
+std::string command_for(const Global& global, const char* subcommand, const std::string& name);
 std::string status_command(const Global& global, const std::string& name);
 
 }  // namespace lockctl

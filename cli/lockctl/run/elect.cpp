@@ -26,6 +26,9 @@ Examples:
   # Fail over within about five seconds after a crash
   lockctl elect -t 5s scheduler -- ./scheduler
 
+  # Keep one worker running for each member of a pool; LOCKD_LOCK names it
+  lockctl elect --pool shards -- ./worker
+
 Exit codes:
   As for `lockctl run`, except that a lost lock starts a new election instead of exiting with 122.
 
@@ -50,7 +53,7 @@ struct ElectFlags {
   LockedCommandFlags run;
 
   void declare(Flags& flags) {
-    run.lock.declare_exclusive(flags, LockedCommandFlags::kTtlAbout);
+    run.lock.declare_exclusive_or_pool(flags, LockedCommandFlags::kTtlAbout);
     run.declare(flags);
   }
   Action read(const Global& global) const {

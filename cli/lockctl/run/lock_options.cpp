@@ -3,21 +3,13 @@
 #include <algorithm>
 
 #include "cli/lockctl/args/lock_flags.hpp"
+#include "cli/lockctl/args/pool_flags.hpp"
 #include "cli/lockctl/args/values.hpp"
 #include "cli/lockctl/run/name_hints.hpp"
 #include "core/base/duration.hpp"
 
 namespace lockctl {
 namespace {
-
-std::vector<std::string> split(const std::string& text) {
-  std::vector<std::string> parts;
-  std::size_t from = 0;
-  for (std::size_t at; (at = text.find(',', from)) != std::string::npos; from = at + 1)
-    parts.push_back(text.substr(from, at - from));
-  parts.push_back(text.substr(from));
-  return parts;
-}
 
 // Returns the mode of the names that have no mode suffix.
 lock::Mode mode_of(const LockFlags& given) {
@@ -33,7 +25,7 @@ std::vector<lock::Wanted> wanted(const std::string& names, const LockFlags& give
   const auto mode = mode_of(given);
   std::vector<lock::Wanted> locks;
   if (names.empty()) check_name(names, global);
-  for (auto name : split(names)) {
+  for (auto name : split_at_commas(names)) {
     if (name.empty()) throw UsageError("empty lock name in '" + names + "'; remove the extra comma");
     const bool shared = name.ends_with(":s");
     if (shared) name.resize(name.size() - 2);
@@ -51,21 +43,38 @@ std::vector<lock::Wanted> wanted(const std::string& names, const LockFlags& give
   return locks;
 }
 
+// Removes a leading `N/` from `text` and returns N, or 1 if there is none.
+std::uint32_t take_count(const char* flag, std::string& text, std::size_t most) {
+  const auto slash = text.find('/');
+  if (slash == std::string::npos || slash == 0 || text.find_first_not_of("0123456789") != slash) return 1;
+  const auto count = read_number<std::size_t>(flag, text.substr(0, slash), 1, most);
+  text.erase(0, slash + 1);
+  return static_cast<std::uint32_t>(count);
+}
+
+// Parses `rigs` or `2/rigs`.
+void read_member_choice(const LockFlags& given, const Global& global, LockOptions& options) {
+  if (!given.name.empty() || !given.any.empty())
+    throw UsageError("--pool cannot be used with a lock name or --any; the servers choose the member");
+  if (!given.token.empty())
+    throw UsageError("--token cannot be used with --pool; name the lock that the token belongs to");
+  if (given.shared || !given.permits.empty())
+    throw UsageError("--pool cannot be used with -s or -S: a member is granted to one client at a time");
+  auto pool = given.pool;
+  options.any = take_count("--pool", pool, lock::widest_limits(lock::Limits()).names_per_request);
+  options.locks = {{read_pool_name(pool, global)}};
+  options.request.members = lock::MemberChoice{read_labels(given.labels), given.is_even};
+}
+
 // Parses `gpu1,gpu2`, `2/gpu1,gpu2,gpu3`, `gpu*` or `2/gpu*`.
-void read_pool(const LockFlags& given, const Global& global, LockOptions& options) {
+void read_any(const LockFlags& given, const Global& global, LockOptions& options) {
   if (!given.name.empty())
     throw UsageError("--any cannot be used with the lock name '" + given.name +
                      "'; list all names in --any, separated by commas");
   if (!given.token.empty())
     throw UsageError("--token cannot be used with --any; name the lock that the token belongs to");
   auto names = given.any;
-  options.any = 1;
-  const auto slash = names.find('/');
-  if (slash != std::string::npos && slash > 0 && names.find_first_not_of("0123456789") == slash) {
-    options.any =
-        read_number<std::uint32_t>("--any", names.substr(0, slash), 1, lock::Limits().names_per_pool);
-    names.erase(0, slash + 1);
-  }
+  options.any = take_count("--any", names, lock::Limits().names_per_pool);
   options.locks = wanted(names, given, global);
   if (names.find_first_of("*?[") != std::string::npos) {
     if (options.locks.size() > 1)
@@ -105,14 +114,23 @@ std::string names_of(const LockOptions& options) {
   return out;
 }
 
+// Returns text such as ` of pool rigs with gpu=a100`.
+std::string of_pool(const LockOptions& options) {
+  const auto& labels = options.request.members->labels;
+  return " of pool " + options.name + (labels.empty() ? "" : " with " + labels_text(labels));
+}
+
 }  // namespace
 
 std::string LockOptions::title() const {
+  if (is_for_members()) return (any == 1 ? "a member" : std::to_string(any) + " members") + of_pool(*this);
   return (any == 0 ? "" : any == 1 ? "any of " : "any " + std::to_string(any) + " of ") + names_of(*this);
 }
 
 std::string LockOptions::not_acquired() const {
   if (any == 0) return title() + " was not acquired";
+  if (is_for_members())
+    return any == 1 ? "no member" + of_pool(*this) + " was acquired" : title() + " were not acquired";
   const auto needed = any == 1 ? "" : " (" + std::to_string(any) + " are needed)";
   return "none of " + names_of(*this) + needed + " was acquired";
 }
@@ -127,6 +145,7 @@ void LockFlags::declare(Flags& flags, const char* ttl_about) {
       "--queue", queue, "fifo|newest|priority=N",
       "Wait in order, replace an earlier `newest` waiter, or go before lower priorities (default: fifo)");
   flags.toggle("--barge", barge, "Skip the wait queue if no holder conflicts");
+  declare_pool(flags);
   flags.section("Lock options");
   flags.value("--any", any, "[N/]NAMES", "Instead of NAME, acquire any one (or N) of a list or pattern");
   flags.value("--max-hold", max_hold, "DURATION", "End the hold this long after the grant, despite renewals");
@@ -136,7 +155,7 @@ void LockFlags::declare(Flags& flags, const char* ttl_about) {
 }
 
 void LockFlags::declare_names(Flags& flags, std::vector<const char*> instead) {
-  instead.push_back("--any");
+  instead.insert(instead.end(), {"--any", "--pool"});
   flags.operand_unless(instead, "NAME", name,
                        "Lock name, such as builds/site, or a list: a,b:s (b is shared)");
 }
@@ -144,6 +163,19 @@ void LockFlags::declare_names(Flags& flags, std::vector<const char*> instead) {
 void LockFlags::declare_exclusive(Flags& flags, const char* ttl_about) {
   declare_name(flags, name);
   declare_waiting(flags, ttl_about);
+}
+
+void LockFlags::declare_exclusive_or_pool(Flags& flags, const char* ttl_about) {
+  declare_waiting(flags, ttl_about);
+  declare_pool(flags);
+  flags.operand_unless({"--pool"}, "NAME", name, "Lock name, such as builds/site");
+}
+
+void LockFlags::declare_pool(Flags& flags) {
+  flags.section("Pool options");
+  flags.value("--pool", pool, "[N/]POOL", "Instead of NAME, acquire one (or N) of the members of a pool");
+  flags.values("--label", labels, "KEY[=VALUE]", "Accept only members with this label; can be repeated");
+  flags.toggle("--even", is_even, "Prefer the least recently granted member to the first by name");
 }
 
 // The additional long names are those of flock(1).
@@ -178,10 +210,14 @@ LockOptions LockFlags::read(const Global& global, const char* default_ttl) const
         read_millis("--lock-delay", lock_delay, lock::Millis(0), limits.lock_delay_max);
   options.request.queueing = queueing_of(*this);
   if (!token.empty()) options.shown = read_token(token, name);
-  if (any.empty()) {
+  if (!pool.empty()) {
+    read_member_choice(*this, global, options);
+  } else if (is_even || !labels.empty()) {
+    throw UsageError("--label and --even require --pool; see `lockctl pool --help`");
+  } else if (any.empty()) {
     options.locks = wanted(name, *this, global);
   } else {
-    read_pool(*this, global, options);
+    read_any(*this, global, options);
   }
   options.name = options.locks.front().name;
   return options;

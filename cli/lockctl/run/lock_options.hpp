@@ -25,6 +25,8 @@ struct LockOptions {
   bool allow_leftovers = false;      // run even if leftover processes cannot be found
   std::string public_command;        // the part of the command that other clients may see
 
+  // With --pool, `name` and `locks` are the name of the pool.
+  bool is_for_members() const { return request.members.has_value(); }
   // Returns the text for messages: all names, as in `a,b`, or the request for a pool.
   std::string title() const;
   // Returns the start of the message for a request that was not granted.
@@ -33,7 +35,9 @@ struct LockOptions {
 
 struct LockFlags {
   std::string name;
-  std::string any;  // instead of the name
+  std::string any, pool;  // instead of the name
+  std::vector<std::string> labels;
+  bool is_even = false;
   bool exclusive = false, shared = false;
   std::string permits;  // the size of a semaphore
   bool no_wait = false;
@@ -46,16 +50,19 @@ struct LockFlags {
   // `ttl_about` is the help of --ttl. The caller may add flags to the last section, and then calls
   // declare_names().
   void declare(Flags& flags, const char* ttl_about);
-  // Declares NAME. `instead` lists the flags other than --any that can replace it.
+  // Declares NAME. `instead` lists the flags other than --any and --pool that can replace it.
   void declare_names(Flags& flags, std::vector<const char*> instead = {});
   // Declares the flags for one exclusive name, without those for sharing and queueing.
   void declare_exclusive(Flags& flags, const char* ttl_about);
+  // Declares the same, and --pool as an alternative to the name.
+  void declare_exclusive_or_pool(Flags& flags, const char* ttl_about);
   LockOptions read(const Global& global, const char* default_ttl) const;
   // Refuses several names and shared names. `what` names the subject in errors, such as `a job`.
   void check_exclusive(const std::string& what) const;
 
  private:
   void declare_waiting(Flags& flags, const char* ttl_about);
+  void declare_pool(Flags& flags);
 };
 
 }  // namespace lockctl

@@ -33,7 +33,7 @@ void refuse_absolute_path(const std::string& name) {
 }
 
 void print_name_hints(const Global& global, const LockOptions& options) {
-  if (!options.pattern.empty()) return;
+  if (!options.pattern.empty() || options.is_for_members()) return;
   for (const auto& wanted : options.locks) {
     const auto& name = wanted.name;
     if (name.find('*') != std::string::npos) {

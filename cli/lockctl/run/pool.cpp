@@ -37,7 +37,8 @@ base::Variant<LockOptions, NoPool, lock::Refused> find_pool(ClusterClient& clust
   const auto most = lock::Limits().names_per_pool;
   if (count < options.any) {
     return NoPool{true, "too few matching names have a status record (found " + std::to_string(count) +
-                            "); add one with `lockctl status NAME --set ready -t 365d`"};
+                            "); add one with `lockctl status NAME --set ready -t 365d`, or use `lockctl pool "
+                            "add` and --pool"};
   }
   if (count > most)
     return NoPool{true, std::to_string(count) + " names match, but a pool is limited to " +

@@ -1,11 +1,13 @@
 #include "cli/lockctl/run/queue_wait.hpp"
 
 #include <algorithm>
+#include <bit>
 #include <utility>
 
 #include "cli/lockctl/cluster/server_timeout.hpp"
 #include "cli/lockctl/output/wait_progress.hpp"
 #include "cli/lockctl/run/blocker.hpp"
+#include "core/base/lifeline.hpp"
 #include "net/os/timer.hpp"
 
 namespace lockctl {
@@ -16,15 +18,31 @@ using namespace std::chrono_literals;
 // Prints the last known blocker of the request.
 class BlockerDisplay {
  public:
-  BlockerDisplay(boost::asio::io_context& io, const Global& global, const LockOptions& options)
-      : timer_(io), global_(global), options_(options), progress_(global) {}
+  BlockerDisplay(ClusterClient& cluster, const Global& global, const LockOptions& options)
+      : cluster_(cluster), timer_(cluster.io()), global_(global), options_(options), progress_(global) {}
 
   // Returns whether the blocker should be queried at once, because it would be printed at once.
   bool is_urgent() const { return progress_.is_urgent(); }
 
   void update(const lock::NameView& view, const lock::Queued& queued) {
+    // A listing is large and a pool can have many waiters, so only those that are being watched list it
+    // often.
+    ++updates_;
+    if (!options_.is_for_members() || !(is_urgent() || std::has_single_bit(updates_) || updates_ % 16 == 0))
+      return show(view, queued);
+    cluster_.driver().begin(members_query(global_, options_), 2s,
+                            lifeline_.guard([this, view, queued](const client::Finished& finished) {
+                              if (const auto* members = holder::reply_as<lock::Listing>(finished.outcome))
+                                drained_ = drained_members(global_, options_, *members);
+                              show(view, queued);
+                            }));
+  }
+
+ private:
+  void show(const lock::NameView& view, const lock::Queued& queued) {
     const bool first = !blocker_;
     blocker_ = blocker_in(global_, options_, view);
+    blocker_->drained = drained_;
     // Servers at level 1 do not update the queue position. It is at most the initial one.
     if (!blocker_->ahead && view.waiters > 0) blocker_->ahead = std::min(queued.ahead, view.waiters - 1);
     if (first)
@@ -32,8 +50,6 @@ class BlockerDisplay {
     else
       report();
   }
-
- private:
   void report() {
     const auto ahead = blocker_->ahead;
     const auto place = !ahead        ? std::string()
@@ -49,18 +65,22 @@ class BlockerDisplay {
     timer_.start(1s, [this] { tick(); });
   }
 
+  ClusterClient& cluster_;
   net::Timer timer_;
   const Global& global_;
   const LockOptions& options_;
   WaitProgress progress_;
   std::optional<Blocker> blocker_;
+  unsigned updates_ = 0;
+  std::string drained_;
+  base::Lifeline lifeline_;
 };
 
 }  // namespace
 
 QueueWait wait_in_queue(ClusterClient& cluster, Signals& signals, const Global& global,
                         const LockOptions& options, lock::Operation operation) {
-  BlockerDisplay display(cluster.io(), global, options);
+  BlockerDisplay display(cluster, global, options);
   std::optional<lock::Queued> place;
   std::optional<holder::Acquisition> acquisition;
   const auto on_queued = [&](const lock::Queued& queued) {

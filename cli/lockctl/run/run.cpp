@@ -46,7 +46,10 @@ Examples:
   # Acquire two locks atomically: src shared, dst exclusive
   lockctl run src:s,dst -- ./copy
 
-  # Acquire the first free lock of a pool; LOCKD_LOCK names it
+  # Acquire a free member of a pool (see `lockctl pool`) by its label; LOCKD_LOCK names it
+  lockctl run --pool rigs --label gpu=a100 -- ./test
+
+  # Acquire the first free lock of a list
   lockctl run --any gpu1,gpu2,gpu3 -- ./train
 
   # Acquire two of the names that match a pattern and have a status record
@@ -102,8 +105,9 @@ struct RunFlags {
 
   Action read(const Global& global) const {
     read_one_of("--on-lost", on_lost, {"kill", "warn"});
-    if (red && !run.lock.any.empty())
-      throw UsageError("--red cannot be used with --any: each cluster could choose a different lock");
+    if (red && (!run.lock.any.empty() || !run.lock.pool.empty()))
+      throw UsageError(
+          "--red cannot be used with --any or --pool: each cluster could choose a different lock");
     if (!redis_key.empty()) return read_key(global);
     auto command = run.read("run", global);
     command.warn_when_lost = on_lost == "warn";
@@ -117,8 +121,8 @@ struct RunFlags {
   // A key has one holder and no wait queue.
   Action read_key(const Global& global) const {
     const auto& lock = run.lock;
-    if (!lock.name.empty() || !lock.any.empty() || red)
-      throw UsageError("--redis-key cannot be used with a lock name, --any or --red");
+    if (!lock.name.empty() || !lock.any.empty() || !lock.pool.empty() || red)
+      throw UsageError("--redis-key cannot be used with a lock name, --any, --pool or --red");
     if (lock.shared || !lock.permits.empty() || lock.barge || !lock.queue.empty() || !lock.max_hold.empty() ||
         !lock.lock_delay.empty() || !lock.token.empty() || !lock.request.note.empty())
       throw UsageError(

@@ -25,7 +25,7 @@ RunResult finish(const CommandEnd& end, ClusterClient& cluster, const Global& gl
   if (release == Release::not_held) {
     ClusterClient client(cluster.endpoints(), kSessionTtl, held.verb);
     client.await([&](const holder::Done& done) {
-      holder::confirm_break(client, global.full_name(held.lock.name), granted.token, done);
+      holder::confirm_break(client, full_name_of(global, held.lock, granted), granted.token, done);
     });
   } else if (release == Release::unreachable && !end.lost) {
     print_error("cannot release " + held.lock.title() +

@@ -13,8 +13,8 @@ namespace lockctl {
 namespace {
 
 constexpr const char* kCompletionHelp = R"(
-The script completes subcommands, options and their values. It also completes the lock names in use,
-if a cluster replies within half a second.
+The script completes subcommands, options and their values. It also completes the lock names in use
+and the pools, if a cluster replies within half a second.
 
 Examples:
   # Install the completion for bash
@@ -99,6 +99,7 @@ std::string find_words(const Syntax& all) {
   out += "        *) named=1 ;;\n      esac ;;\n    esac\n";
   out += "    case \"$verb\" in\n" + of_aliases + "    esac\n  done\n";
   out += "  case \"${line[at-1]}\" in\n" + of_values;
+  out += "    --pool) offered=$(__lockctl_pools 1); return ;;\n";
   out += "    --set) offered='pending running done failed lost'; return ;;\n";
   out += "    " + cli::join({valued.begin(), valued.end()}, "|") + ") offered=; return ;;\n  esac\n";
   out += "  case \"$verb\" in\n    '') offered='" + cli::join(verbs_behind(all, "")) + "' ;;\n" + of_verbs +
@@ -109,6 +110,12 @@ std::string find_words(const Syntax& all) {
   out +=
       "    'dev kill'|'dev pause') offered=\"$offered leader\" ;;\n    'dev resume'|'dev restart') "
       "offered=\"$offered all\" ;;\n";
+  out += R"sh(    'pool '*)
+      case "$cur" in
+        -*) ;;
+        *) if [ -n "$named" ]; then w=2; else w=1; fi; offered="$offered $(__lockctl_pools $w)" ;;
+      esac ;;
+)sh";
   out += "    " + of_locks +
          ")\n      [ -n \"$named\" ] || case \"$cur\" in\n        -*) ;;\n        *) offered=\"$offered "
          "$(__lockctl_names)\" ;;\n      esac ;;\n  esac\n";
@@ -124,6 +131,11 @@ constexpr const char* kNames = R"(# Prints the lock names in use, if a cluster r
 __lockctl_names() {
   timeout 1 lockctl -q --timeout 500ms --output text ls --stale 2>/dev/null </dev/null |
     awk 'NR > 1 {print $1}'
+}
+# Prints the pools (1) or their members (2) in the same way.
+__lockctl_pools() {
+  timeout 1 lockctl -q --timeout 500ms --output text pool ls --stale 2>/dev/null </dev/null |
+    awk -v column="$1" 'NR > 1 && !seen[$column]++ {print $column}'
 }
 )";
 
@@ -185,6 +197,7 @@ std::string fish_flag(const FlagSyntax& flag, const std::string& condition) {
   for (const auto& name : flag.names)
     out += name.starts_with("--") ? " -l " + name.substr(2) : " -s " + name.substr(1);
   if (flag.takes_value) out += " -x";
+  if (flag.names.front() == "--pool") out += " -a '(__lockctl_pools 1)'";
   if (!flag.values.empty()) out += " -a '" + cli::join(flag.values) + "'";
   return out + " -d '" + quoted(flag.about) + "'\n";
 }
@@ -196,6 +209,10 @@ std::string fish(const Syntax& all) {
       "function __lockctl_names\n"
       "  timeout 1 lockctl -q --timeout 500ms --output text ls --stale 2>/dev/null </dev/null |\n"
       "    awk 'NR > 1 {print $1}'\n"
+      "end\n"
+      "function __lockctl_pools\n"
+      "  timeout 1 lockctl -q --timeout 500ms --output text pool ls --stale 2>/dev/null </dev/null |\n"
+      "    awk -v column=$argv[1] 'NR > 1 {print $column}'\n"
       "end\n"
       "function __lockctl_before_command\n  not contains -- -- (commandline -opc)\nend\n"
       "complete -c lockctl -f\n"
@@ -220,6 +237,8 @@ std::string fish(const Syntax& all) {
   }
   out += "complete -c lockctl -n '__lockctl_before_command; and __fish_seen_subcommand_from" + of_locks +
          "' -a '(__lockctl_names)'\n";
+  out += "complete -c lockctl -n '__fish_seen_subcommand_from pool; and __fish_seen_subcommand_from " +
+         cli::join(verbs_behind(all, "pool")) + "' -a '(__lockctl_pools 1; __lockctl_pools 2)'\n";
   out += "complete -c lockctl -n '__fish_seen_subcommand_from completion' -a 'bash zsh fish'\n";
   return out;
 }

@@ -1,9 +1,13 @@
 // lockctl ls: lists every name with a hold, a waiter or a record.
+#include <map>
+
 #include "cli/common/exit_code.hpp"
 #include "cli/common/table.hpp"
 #include "cli/lockctl/args/lock_flags.hpp"
+#include "cli/lockctl/cluster/feature_level.hpp"
 #include "cli/lockctl/cluster/partial_replies.hpp"
 #include "cli/lockctl/output/diagnostics.hpp"
+#include "cli/lockctl/output/job_text.hpp"
 #include "cli/lockctl/output/json.hpp"
 #include "cli/lockctl/output/view_text.hpp"
 #include "cli/lockctl/verbs/verbs.hpp"
@@ -13,12 +17,13 @@ namespace {
 
 constexpr const char* kListHelp = R"(
 List every name that has a holder, a waiter or a status record. For keys, use `lockctl kv ls`.
+`lockctl jobs` and `lockctl pool ls` also list the jobs and pool members that have none of these.
 
 Examples:
   # List the names that begin with builds/
   lockctl ls builds/
 
-  # List the jobs of `once --every` that did not run on time
+  # List the jobs of `once --every` that did not run on time, and how late they are
   lockctl ls --late
 
 Exit codes:
@@ -55,34 +60,62 @@ std::vector<std::string> row_of(const Global& global, const lock::NameView& view
                         : "-"};
 }
 
-int execute(const Global& global, const List& list) {
+std::vector<std::string> name_columns() {
+  return {"NAME", "MODE", "TOKEN", "HELD FOR", "WAITING", "STATE", "CODE", "BY"};
+}
+
+int list_names(const Global& global, const List& list) {
   std::vector<std::vector<std::string>> rows;
-  std::string after;
-  bool more = true, any = false;
   PartialReplies replies;
-  while (more) {
-    const lock::Query query = lock::List{global.full_name(list.prefix), after, true};
-    const int code =
-        replies.request(global, {"ls", query, {}, list.consistency}, [&](const lock::Reply& reply) -> int {
-          const auto* page = base::get_if<lock::Listing>(&reply);
-          if (!page) return unexpected(reply);
-          if (after.empty() && page->names.empty()) print_wildcard_hint(global.quiet, list.prefix);
-          for (const auto& view : page->names) {
-            if (list.late && !(view.record && late_by(*view.record))) continue;
-            any = true;
-            rows.push_back(row_of(global, view));
-            if (global.output == Output::json) print(json_of(view, global.short_name(view.name)));
-          }
-          more = page->more && !page->names.empty();
-          if (more) after = page->names.back().name;
-          return cli::kYes;
-        });
-    if (code != cli::kYes) return code;
+  const lock::List query{global.full_name(list.prefix), "", true};
+  const int code = replies.list(global, query, list.consistency, [&](const lock::NameView& view) {
+    rows.push_back(row_of(global, view));
+    if (global.output == Output::json) print(json_of(global, view));
+  });
+  if (code != cli::kYes) return code;
+  if (rows.empty()) print_wildcard_hint(global.quiet, list.prefix);
+  if (global.output != Output::json && !rows.empty()) print(cli::table(name_columns(), rows));
+  return replies.finish(cli::kYes, "names");
+}
+
+// A job outlives its record, and a record from before feature level 3 has no job, so both are listed. The
+// level is read first, because a leader of an older version cannot even refuse a request for jobs.
+int for_each_record_and_job(const Global& global, const List& list, PartialReplies& replies,
+                            const std::function<void(const lock::NameView&)>& on_name) {
+  lock::List query{global.full_name(list.prefix), "", true};
+  if (const int code = replies.list(global, query, list.consistency, on_name); code != cli::kYes) return code;
+  return request_level(global, list.consistency, [&](base::Level level) -> int {
+    if (level < base::kLevelThird) return cli::kYes;
+    query.only = lock::NameKind::jobs;
+    return replies.list(global, query, list.consistency, on_name);
+  });
+}
+
+int list_late(const Global& global, const List& list) {
+  const auto now = unix_now();
+  std::map<std::string, lock::NameView> late;
+  PartialReplies replies;
+  bool is_empty = true;
+  const int code = for_each_record_and_job(global, list, replies, [&](const lock::NameView& view) {
+    is_empty = false;
+    if (lateness_of(view, now)) late[view.name] = view;
+  });
+  if (code != cli::kYes) return code;
+  if (is_empty) print_wildcard_hint(global.quiet, list.prefix);
+  std::vector<std::vector<std::string>> rows;
+  for (const auto& [name, view] : late) {
+    if (global.output == Output::json) print(json_of(global, view));
+    rows.push_back(row_of(global, view));
+    rows.back().push_back(length_text(lateness_of(view, now).value_or(lock::Millis(0))));
   }
-  if (global.output != Output::json && !rows.empty()) {
-    print(cli::table({"NAME", "MODE", "TOKEN", "HELD FOR", "WAITING", "STATE", "CODE", "BY"}, rows));
-  }
-  return replies.finish(list.late && any ? cli::kNo : cli::kYes, "names");
+  auto columns = name_columns();
+  columns.emplace_back("LATE");
+  if (global.output != Output::json && !rows.empty()) print(cli::table(columns, rows));
+  return replies.finish(late.empty() ? cli::kYes : cli::kNo, "names");
+}
+
+int execute(const Global& global, const List& list) {
+  return list.late ? list_late(global, list) : list_names(global, list);
 }
 
 struct ListFlags {

@@ -22,6 +22,9 @@ blocks the name, the output ends with `hint` lines that explain it and `command`
 -q omits both. Inside `lockctl run NAME`, --set uses the token of that hold, so the write is refused
 once the lock is lost.
 
+The output also shows the pool, labels and drain reason of a pool member, and the schedule and last
+result of a job.
+
 Redis clients lock keys, which are separate from lock names and are not shown here. Read such a key
 with `lockctl kv get KEY`, and lock it with `lockctl run --redis-key KEY`.
 
@@ -62,6 +65,10 @@ JSON output:
   record           null, or state, code, value, cut, writer, token, attempt, index, age_ms, left_ms,
                    once (null, or attempts, on_fail, input), and late (results that arrived too
                    late: token, code, who, age_ms)
+  job              Of a scheduled job: schedule, period_begins_ms, period_ends_ms, last_success_ms,
+                   result (the last run that has ended) and runs
+  member           Of a pool member: pool, labels, drained (the reason, or null), grants, last_grant
+  pool_waiters     Of a pool member: the number of requests that wait for its pool, if there are any
   --set prints name and index; --clear prints name and existed.)";
 
 struct ReadStatus {

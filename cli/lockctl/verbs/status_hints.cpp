@@ -20,6 +20,8 @@ class Hints {
     explain_blocks();
     explain_queue();
     explain_result();
+    explain_draining();
+    explain_job();
   }
   const std::string& text() const { return text_; }
 
@@ -99,6 +101,21 @@ class Hints {
     hint(std::string("callers get this stored result") +
          (record->once->period ? " until the next period" : "") + "; to allow a new attempt:");
     command("status", {"--clear", "--if-index=" + std::to_string(record->revision.value)});
+  }
+
+  void explain_draining() {
+    if (!view_.member || !view_.member->drained || view_.member->pool.empty()) return;
+    hint("requests for the pool do not get this member; to return it to service:");
+    // The pool and the member need not share a namespace.
+    Global unscoped = global_;
+    unscoped.ns.clear();
+    command(suggested_command(unscoped, "pool enable", view_.member->pool, {view_.name}));
+  }
+
+  void explain_job() {
+    if (!view_.job) return;
+    hint("to see the runs of this job, and how to run a period again:");
+    command("jobs", {});
   }
 
   const Global& global_;

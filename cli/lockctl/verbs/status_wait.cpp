@@ -15,8 +15,7 @@
 namespace lockctl {
 
 void print_status(const Global& global, const lock::NameView& view) {
-  const auto name = global.short_name(view.name);
-  print(global.output == Output::json ? json_of(view, name) : view_text(view, name));
+  print(global.output == Output::json ? json_of(global, view) : view_text(global, view));
 }
 
 namespace {

@@ -12,6 +12,7 @@ Verb downgrade_verb();
 Verb break_verb();
 Verb status_verb();
 Verb ls_verb();
+Verb jobs_verb();
 Verb watch_verb();
 Verb audit_verb();
 Verb health_verb();

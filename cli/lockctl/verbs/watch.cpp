@@ -184,9 +184,9 @@ class Watcher {
       found = found || is_in_use;
       const auto name = global_.short_name(view.name);
       if (global_.output == Output::json) {
-        emit(json_of_reset(reset.through, view, name));
+        emit(json_of_reset(global_, reset.through, view));
       } else if (watch_.of_status) {
-        emit(view_text(view, name));
+        emit(view_text(global_, view));
       } else if (is_in_use) {
         emit(std::to_string(reset.through) + "  " + view_line(view, name) + "\n");
       }

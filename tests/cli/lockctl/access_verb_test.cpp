@@ -16,6 +16,7 @@ namespace {
 namespace fs = std::filesystem;
 using nlohmann::json;
 using testing::HasSubstr;
+using testing::Not;
 
 // All tests share one server, and each uses its own names and accounts.
 class AccessVerb : public testing::Test {
@@ -251,6 +252,40 @@ TEST_F(AccessVerb, ReportsInvalidArguments) {
   expect("key everybody", "is not an account");
   expect("quota few/ foo=2", "invalid limit 'foo=2'");
   expect("revoke x", "'x' is not a number");
+}
+
+TEST_F(AccessVerb, ATenantGetsAndSeesOnlyItsOwnMembersAndJobs) {
+  administer("allow alice to lock,write lab/");
+  for (const std::string name : {"lab/rigs", "lab/b", "lab/own"}) administer("allow ci to see,lock " + name);
+  administer("allow eve to see,lock lab/a");
+  ASSERT_EQ(as("alice", "pool add lab/rigs lab/a lab/b").code, 0);
+  EXPECT_EQ(as("ci", "run --pool lab/rigs -- printenv LOCKD_LOCK").out, "lab/b\n");
+  EXPECT_THAT(as("ci", "run --pool 2/lab/rigs -- true").err, HasSubstr("(found 1)"));
+  EXPECT_THAT(as("ci", "pool ls lab/rigs").out, testing::AllOf(HasSubstr("lab/b"), Not(HasSubstr("lab/a"))));
+  EXPECT_THAT(as("ci", "pool drain lab/rigs lab/b --reason x").err, HasSubstr("the write permission"));
+  ASSERT_EQ(as("alice", "pool drain lab/rigs lab/a lab/b --reason x").code, 0);
+  EXPECT_THAT(as("ci", "run -n --pool lab/rigs -- true").err,
+              HasSubstr("acquired: lab/b is drained (x); see"));
+  EXPECT_THAT(as("eve", "run --pool lab/rigs -- true").err, HasSubstr("the lock permission on lab/rigs"));
+  for (const char* command : {"pool ls", "status lab/a", "-o json status lab/a", "audit lab/a"})
+    EXPECT_THAT(as("eve", command).out, testing::AllOf(HasSubstr("drained"), Not(HasSubstr("rigs"))))
+        << command;
+
+  ASSERT_EQ(as("alice", "once --every year lab/other -- true").code, 0);
+  ASSERT_EQ(as("ci", "once --every year lab/own -- true").code, 0);
+  EXPECT_THAT(as("ci", "jobs").out, testing::AllOf(HasSubstr("lab/own"), Not(HasSubstr("lab/other"))));
+  EXPECT_THAT(as("ci", "jobs lab/other").err, HasSubstr("the see permission"));
+  EXPECT_THAT(as("ci", "jobs lab/own --remove").err, HasSubstr("the write permission"));
+}
+
+TEST_F(AccessVerb, CountsMembersAndJobsAgainstTheQuotaOfRecords) {
+  administer("allow alice to lock,write small/");
+  administer("quota small/ records=2");
+  EXPECT_THAT(as("alice", "pool add small/rigs small/a small/b small/c").err, HasSubstr("quota"));
+  EXPECT_EQ(as("alice", "pool add small/rigs small/a").code, 0);
+  EXPECT_EQ(as("alice", "once --every year small/job -- true").code, 0);
+  EXPECT_THAT(as("alice", "access").out,
+              testing::ContainsRegex("JOBS\n.*small/[^\n]* 2 of 2 [^\n]* 1 of 2\n"));
 }
 
 }  // namespace

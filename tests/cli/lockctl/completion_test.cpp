@@ -66,6 +66,14 @@ TEST_F(Completion, OffersNamesInUse) {
   EXPECT_EQ(offered({"release", name + "/site", name + "/"}), " ");
 }
 
+TEST_F(Completion, OffersPoolsAndTheirMembers) {
+  const auto name = world::fresh_name();
+  ASSERT_EQ(ctl({"pool", "add", name + "/rigs", name + "/a"}).code, 0);
+  EXPECT_EQ(offered({"run", "--pool", name + "/"}), name + "/rigs ");
+  EXPECT_EQ(offered({"pool", "drain", name + "/"}), name + "/rigs ");
+  EXPECT_EQ(offered({"pool", "drain", name + "/rigs", name + "/"}), name + "/a ");
+}
+
 TEST_F(Completion, WritesANameSoThatTheShellObeysNoneOfIt) {
   const auto name = world::fresh_name() + "/a$(id)*";
   ASSERT_EQ(ctl({"acquire", name}).code, 0);

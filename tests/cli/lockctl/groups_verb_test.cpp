@@ -107,12 +107,19 @@ TEST_F(LockctlGroups, WithoutAMajorityAreNamedByHealth) {
   does({"groups", "place", "1", "3"});
   does({"groups", "move", "n/", "1"});
   does({"groups", "lead", "0", "1"});
+  for (const char* job : {"a/job", "n/job"}) does({"once", "--every", "year", job, "--", "true"});
+  does({"pool", "add", "a/rigs", "a/rig"});
   EXPECT_EQ(run({"health"}).code, 0);
   does({"dev", "kill", "3"});
   const auto ill = run({"health"});
   EXPECT_EQ(ill.code, 1);
   EXPECT_THAT(ill.err, HasSubstr("group 1 (servers 3) has no leader; affected names: from n/ before n0"));
   EXPECT_EQ(run({"--timeout", "1s", "watch", "n/"}).code, 124);
+  const auto jobs = run({"--timeout", "4s", "jobs"});
+  EXPECT_EQ(jobs.code, 124);
+  EXPECT_THAT(jobs.out, HasSubstr("a/job"));
+  EXPECT_THAT(jobs.err, HasSubstr("the jobs of group 1 are missing"));
+  EXPECT_EQ(run({"--timeout", "4s", "pool", "ls", "a/rigs"}).code, 0);
 }
 
 TEST_F(LockctlGroups, AreAddedAndTakeFutureNames) {
@@ -214,6 +221,29 @@ TEST_F(LockctlGroups, RejectInvalidArguments) {
     EXPECT_EQ(end.code, 2) << end.err;
     EXPECT_EQ(std::ranges::count(end.err, '\n'), 1) << end.err;
   }
+}
+
+TEST_F(LockctlGroups, KeepAPoolTogetherWithItsWaiterAndListTheJobsOfAll) {
+  does({"groups", "set", "--manual"});
+  does({"groups", "add"});
+  does({"groups", "add"});
+  does({"groups", "move", "n/", "1"});
+  for (const char* job : {"a/job", "n/job"}) does({"once", "--every", "year", job, "--", "true"});
+  const auto token = json::parse(run({"-o", "json", "acquire", "n/rig"}).out)["token"].dump();
+  does({"pool", "add", "lab/rigs", "a/rig", "n/rig"});
+  does({"pool", "drain", "lab/rigs", "a/rig", "--reason", "test"});
+  world::Running waiter({world::lockctl(), "run", "--pool", "lab/rigs", "--", "printenv", "LOCKD_LOCK"}, {},
+                        place_.string());
+  const auto waits = [&] {
+    return json::parse(run({"-o", "json", "status", "n/rig"}).out)["pool_waiters"] == 1;
+  };
+  ASSERT_TRUE(world::eventually(waits)) << waiter.err();
+
+  does({"groups", "move", "n/", "2"});
+  EXPECT_THAT(run({"pool", "ls", "lab/rigs"}).out, testing::ContainsRegex("a/rig +drained .*n/rig +held "));
+  does({"release", "n/rig", "--token", token});
+  EXPECT_EQ(waiter.wait().out, "n/rig\n");
+  EXPECT_THAT(run({"jobs"}).out, testing::ContainsRegex("a/job +done .*n/job +done "));
 }
 
 }  // namespace

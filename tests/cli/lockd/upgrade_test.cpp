@@ -231,5 +231,44 @@ TEST_F(UpgradeOfGroups, HeldDownMovesNoKeysAndCanBeTakenBack) {
   expect_both_clients_to_work();
 }
 
+class UpgradeWithJobs : public Upgrade {
+  std::string release() const override { return "0.2.0"; }
+};
+
+TEST_F(UpgradeWithJobs, ListsALateJobAtEveryStageAndRestoresJobsAndPools) {
+  const auto is_late = [&] { return ctl({"ls", "--late"}).code == 1; };
+  start_all(old_program("lockd"));
+  ASSERT_TRUE(reaches(2));
+  ASSERT_EQ(ctl({"once", "--every", "1s", "old", "--", "true"}).code, 0);
+  ASSERT_TRUE(world::eventually(is_late));
+  EXPECT_NE(ctl({"jobs"}).err.find("needs feature level 3"), std::string::npos);
+  for (int server = 1; server <= 3; ++server) {
+    replace(server, new_program("lockd"), {"--hold-level"});
+    EXPECT_TRUE(is_late()) << server;
+    EXPECT_NE(ctl({"jobs", "--late"}).err.find("needs feature level 3"), std::string::npos) << server;
+  }
+  for (const auto& arguments : std::vector<std::vector<std::string>>{
+           {"jobs"}, {"jobs", "old"}, {"pool"}, {"pool", "add", "rigs", "a"}, {"acquire", "--pool", "rigs"}})
+    EXPECT_NE(ctl(arguments).err.find("needs feature level 3"), std::string::npos) << arguments.back();
+  ASSERT_EQ(ctl({"members", "raise-level"}).code, 0);
+  EXPECT_TRUE(is_late());
+
+  ASSERT_EQ(ctl({"once", "--every", "year", "new", "--", "false"}).code, 1);
+  ASSERT_EQ(ctl({"pool", "add", "rigs", "a", "b", "--label", "gpu"}).code, 0);
+  ASSERT_EQ(ctl({"pool", "drain", "rigs", "a", "--reason", "bad fan"}).code, 0);
+  const auto job = [&] { return nlohmann::json::parse(ctl({"-o", "json", "jobs", "new"}).out).at("job"); };
+  const auto before = job();
+  ASSERT_EQ(ctl({"backup", "all.backup"}).code, 0);
+  servers_.clear();
+  const auto data = (root_ / "restored").string();
+  Program restore({"restore", (root_ / "all.backup").string(), "--data", data, "--listen", at(1),
+                   "--grant-after", "now"});
+  ASSERT_EQ(restore.exit_code(), 0) << restore.output();
+  const Program restored({"--data", data});
+  EXPECT_EQ(job(), before);
+  EXPECT_EQ(ctl({"run", "--pool", "rigs", "--", "printenv", "LOCKD_LOCK"}).out, "b\n");
+  EXPECT_NE(ctl({"pool", "ls", "--label", "gpu"}).out.find("bad fan"), std::string::npos);
+}
+
 }  // namespace
 }  // namespace lockd_test

@@ -1,0 +1,258 @@
+// Tests lockctl jobs, jobs in `ls --late` and `status`, and the recipes of docs/jobs.md.
+#include <arpa/inet.h>
+#include <csignal>
+#include <filesystem>
+#include <fstream>
+#include <gmock/gmock.h>
+#include <gtest/gtest.h>
+#include <nlohmann/json.hpp>
+#include <poll.h>
+#include <sys/socket.h>
+#include <unistd.h>
+
+#include "cli/lockctl/output/job_text.hpp"
+#include "cli/lockctl/verbs/job_history.hpp"
+#include "tests/cli/lockctl_world.hpp"
+
+namespace jobs_verb_test {
+namespace {
+
+namespace fs = std::filesystem;
+using nlohmann::json;
+using testing::ContainsRegex;
+using testing::HasSubstr;
+using testing::Not;
+
+// Each test has its own namespace and directory.
+class JobsVerb : public testing::Test {
+ protected:
+  JobsVerb() { fs::create_directories(place_); }
+
+  world::Running start(const std::string& script) const {
+    const world::Environment environment{{"PATH", LOCKD_BINARY_DIR ":" + std::string(std::getenv("PATH"))},
+                                         {"LOCKD_ENDPOINTS", world::endpoints()},
+                                         {"LOCKD_NS", ns_}};
+    return {{"bash", "-c", script}, environment, place_};
+  }
+  world::Outcome shell(const std::string& script) const { return start(script).wait(); }
+  std::string out(const std::string& script) const {
+    const auto end = shell(script);
+    EXPECT_EQ(end.code, 0) << script << ": " << end.err;
+    return end.out;
+  }
+  bool becomes_late(const std::string& name) const {
+    return world::eventually([&] { return shell("lockctl jobs --late " + name).code == 1; });
+  }
+  // Copies a script from docs/jobs.md into the test's directory.
+  void install_recipe(const std::string& name) const {
+    const auto page = world::read_file(LOCKD_SOURCE_DIR "/docs/jobs.md");
+    const auto begin = page.find("#!/bin/bash\n# " + name);
+    ASSERT_NE(begin, std::string::npos) << name;
+    std::ofstream(place_ + "/" + name) << page.substr(begin, page.find("```", begin) - begin);
+    fs::permissions(place_ + "/" + name, fs::perms::owner_all);
+  }
+
+  std::string ns_ = world::fresh_name();
+  std::string place_ = world::folder() + "/" + ns_;
+};
+
+TEST_F(JobsVerb, ListsEachJobWithItsLastResult) {
+  EXPECT_EQ(out("lockctl jobs"), "");
+  out("lockctl once --every year a/good -- true; ! lockctl once --every year bad -- sh -c 'exit 3'");
+  out("lockctl once unscheduled -- true");
+  const auto all = out("lockctl jobs");
+  EXPECT_THAT(all, ContainsRegex("\na/good +done +[0-9.a-z]+ ago +[0-9.a-z]+ +in [^-]* - .*once true\n"));
+  EXPECT_THAT(all, ContainsRegex("\nbad +failed, code 3 "));
+  EXPECT_THAT(all, Not(HasSubstr("unscheduled")));
+  EXPECT_THAT(out("lockctl jobs a/"), testing::AllOf(HasSubstr("a/good"), Not(HasSubstr("bad"))));
+  EXPECT_THAT(out("lockctl status bad"), ContainsRegex("result    failed, code 3, .*no success yet\n"));
+
+  const auto failed = shell("lockctl -o json jobs --failed --late");
+  EXPECT_EQ(failed.code, 1);
+  const auto row = json::parse(failed.out);
+  EXPECT_EQ(row["name"], "bad");
+  EXPECT_EQ(row["job"]["result"]["code"], 3);
+  EXPECT_EQ(row.at("late_ms"), nullptr);
+  EXPECT_EQ(out("lockctl jobs --late; lockctl jobs --failed a/good"), "");
+  EXPECT_EQ(shell("lockctl jobs --failed bad").code, 1);
+}
+
+TEST_F(JobsVerb, ShowsARunInProgressAndOneThatWasLost) {
+  const auto end = shell(
+      "lockctl once --every year job -- sh -c 'lockctl jobs; lockctl break job --token $LOCKD_TOKEN "
+      "--reason test --now'");
+  EXPECT_THAT(end.out, ContainsRegex("job +running .* running for "));
+  EXPECT_THAT(shell("lockctl jobs --failed").out, ContainsRegex("job +lost "));
+}
+
+TEST_F(JobsVerb, AJobWithoutARecordStaysLateUntilItIsRemoved) {
+  out("lockctl once --every 1s job -- true && lockctl status job --clear");
+  ASSERT_TRUE(becomes_late("job"));
+  const auto listed = shell("lockctl ls --late");
+  EXPECT_EQ(listed.code, 1);
+  EXPECT_THAT(listed.out, ContainsRegex("LATE\njob .* [0-9.]+m?s\n"));
+  EXPECT_THAT(shell("lockctl status job").out, HasSubstr("late by "));
+  EXPECT_GT(json::parse(out("lockctl -o json jobs job"))["late_ms"], 0);
+  EXPECT_THAT(out("lockctl jobs job"), ContainsRegex("missed .*no run since then"));
+
+  EXPECT_EQ(json::parse(out("lockctl -o json jobs job --remove")),
+            json({{"name", "job"}, {"existed", true}}));
+  EXPECT_EQ(out("lockctl jobs --late; lockctl ls --late"), "");
+  EXPECT_EQ(shell("lockctl jobs job --remove").code, 1);
+  EXPECT_THAT(out("lockctl audit job"), ContainsRegex("job .*removed"));
+}
+
+TEST_F(JobsVerb, TheRecordOfARemovedJobIsNotLate) {
+  out("lockctl once --every 1s gone -- true && lockctl jobs gone --remove");
+  out("lockctl once --every 1s kept -- true");
+  ASSERT_TRUE(becomes_late("kept"));
+  EXPECT_THAT(shell("lockctl ls --late").out, testing::AllOf(HasSubstr("kept"), Not(HasSubstr("gone"))));
+}
+
+TEST_F(JobsVerb, ThePrintedCommandRunsThePeriodAgain) {
+  for (const std::string schedule : {"8760h30m", "'0 0 1 1,7 *' --zone Asia/Kolkata", "year"}) {
+    const auto name = world::fresh_name();
+    out("export TZ=JST-9; ! lockctl once --every " + schedule + " " + name + " -- false && " +
+        "eval \"$(TZ=America/St_Johns lockctl jobs " + name +
+        " | sed -n 's/^command *//; s/COMMAND$/true/p' | " + "tail -n 1)\"");
+    EXPECT_THAT(out("lockctl jobs " + name), ContainsRegex("failed, code 1 .*\n.* done .*rerun"));
+  }
+  EXPECT_EQ(out("lockctl jobs --failed"), "");
+}
+
+TEST_F(JobsVerb, ExplainsWrongInput) {
+  out("lockctl once --every year a/job -- true");
+  for (const auto& [arguments, code, message] : std::vector<std::tuple<std::string, int, std::string>>{
+           {"jobs b", 1, "there is no job b; a job appears with its first run"},
+           {"jobs a", 1, "add --prefix"},
+           {"jobs --remove", 2, "--remove needs the name of one job"},
+           {"jobs a/ --remove", 2, "--remove needs the name of one job"},
+           {"jobs a/job --remove --late", 2, "--remove cannot be used with"},
+           {"jobs a,b", 2, "expected one lock name"},
+           {"jobs rm a/job", 2, "unexpected argument"},
+           {"cron", 2, "`lockctl jobs`"}}) {
+    const auto end = shell("lockctl " + arguments);
+    EXPECT_EQ(end.code, code) << arguments;
+    EXPECT_THAT(end.err, HasSubstr(message)) << arguments;
+  }
+}
+
+// A webhook on a loopback port.
+class Receiver {
+ public:
+  Receiver() {
+    sockaddr_in address{
+        .sin_family = AF_INET, .sin_port = 0, .sin_addr = {htonl(INADDR_LOOPBACK)}, .sin_zero = {}};
+    socklen_t size = sizeof address;
+    EXPECT_EQ(::bind(socket_, reinterpret_cast<sockaddr*>(&address), size), 0);
+    EXPECT_EQ(::listen(socket_, 4), 0);
+    EXPECT_EQ(::getsockname(socket_, reinterpret_cast<sockaddr*>(&address), &size), 0);
+    url = "http://127.0.0.1:" + std::to_string(ntohs(address.sin_port));
+  }
+  ~Receiver() { ::close(socket_); }
+
+  // Returns the next request, whose body is a flat JSON object, or "" if none arrives.
+  std::string next() const {
+    if (pollfd ready{socket_, POLLIN, 0}; ::poll(&ready, 1, 20'000) != 1) return "";
+    const int connection = ::accept(socket_, nullptr, nullptr);
+    std::string request;
+    for (char byte = 0; byte != '}' && ::read(connection, &byte, 1) == 1;) request += byte;
+    const std::string_view response = "HTTP/1.1 204 No Content\r\n\r\n";
+    EXPECT_GT(::send(connection, response.data(), response.size(), MSG_NOSIGNAL), 0);
+    ::close(connection);
+    return request;
+  }
+
+  std::string url;
+
+ private:
+  int socket_ = ::socket(AF_INET, SOCK_STREAM | SOCK_CLOEXEC, 0);
+};
+
+TEST_F(JobsVerb, TheNotificationRecipePostsEachFailure) {
+  if (!world::installed_or_skip("jq") || !world::installed_or_skip("curl")) return;
+  install_recipe("notify.sh");
+  const Receiver receiver;
+  out("! lockctl once --every year cron/earlier -- false");
+  auto notifier = start("no_proxy='*' exec lockctl elect notifier -- ./notify.sh cron/ " + receiver.url);
+  EXPECT_THAT(receiver.next(), HasSubstr(R"({"text":"cron/earlier failed with exit code 1 on )"))
+      << notifier.err();
+  out("lockctl once --every year cron/good -- true; ! lockctl once --every year cron/bad -- sh -c 'exit 3'");
+  EXPECT_THAT(receiver.next(), HasSubstr("cron/bad failed with exit code 3 on "));
+  out("! lockctl once --every year --on-fail next cron/retried -- sh -c 'exit 4'");
+  EXPECT_THAT(receiver.next(), HasSubstr("cron/retried failed with exit code 4 on "));
+  out("! lockctl once --every year --retries 0 cron/lost -- sh -c "
+      "'lockctl break cron/lost --token $LOCKD_TOKEN --reason test --now'");
+  EXPECT_THAT(receiver.next(), HasSubstr("cron/lost failed with exit code unknown"));
+  notifier.signal(SIGTERM);
+  EXPECT_THAT(notifier.wait().err, Not(HasSubstr("not delivered")));
+}
+
+TEST_F(JobsVerb, TheBackupRecipeKeepsTheNewestBackups) {
+  install_recipe("backup.sh");
+  out("mkdir store && touch store/other store/lockd-200{1,2,3}0101T000000Z.backup");
+  out("for machine in 1 2; do lockctl once --every year cron/backup -- ./backup.sh store 2 || exit; done");
+  EXPECT_THAT(out("LC_ALL=C ls store"),
+              testing::MatchesRegex("lockd-20030101T000000Z.backup\nlockd-[0-9TZ]+.backup\nother\n"));
+  EXPECT_THAT(out("lockd check $(ls store/lockd-* | tail -n 1)"), HasSubstr("intact"));
+  // A backup that fails deletes nothing.
+  EXPECT_NE(shell("lockctl once --every year cron/failing -- env LOCKD_TIMEOUT=x ./backup.sh store 1").code,
+            0);
+  EXPECT_EQ(out("ls store | wc -l"), "3\n");
+  EXPECT_THAT(shell("lockctl jobs --failed").out, HasSubstr("cron/failing"));
+}
+
+constexpr std::int64_t kHour = 3'600'000;
+
+lock::JobRun run_of_hour(std::int64_t hour, std::int64_t code = 0, bool is_rerun = false) {
+  lock::JobRun run{hour * kHour, (hour + 1) * kHour, hour * kHour, {}, code == 0 ? "done" : "failed", code};
+  run.is_rerun = is_rerun;
+  return run;
+}
+
+// Returns the history at the start of hour 19, when that is the job's period.
+std::string history_of(std::vector<lock::JobRun> runs) {
+  lock::NameView view;
+  view.name = "job";
+  view.job = lock::Job{{19 * kHour, 20 * kHour, 0, "every 1h"}, std::move(runs)};
+  return lockctl::job_history_text({}, view, 19 * kHour);
+}
+
+std::string hour_text(std::int64_t hour) {
+  return lockctl::local_time_text(hour * kHour);
+}
+
+TEST(JobHistoryText, ShowsGapsUntilRerunsFillThem) {
+  const auto gap = history_of({run_of_hour(16), run_of_hour(19)});
+  EXPECT_THAT(gap, HasSubstr(hour_text(17) + "  missed"));
+  EXPECT_THAT(gap, HasSubstr("no run until " + hour_text(19)));
+  EXPECT_THAT(gap.substr(gap.find("--period")), HasSubstr(hour_text(17)));
+  EXPECT_THAT(history_of({run_of_hour(16), run_of_hour(19), run_of_hour(17, 0, true)}),
+              HasSubstr(hour_text(18) + "  missed"));
+  EXPECT_THAT(history_of({run_of_hour(17), run_of_hour(19), run_of_hour(18, 0, true)}),
+              Not(HasSubstr("missed")));
+}
+
+TEST(JobHistoryText, DoesNotCallPeriodsBeforeTheHistoryMissed) {
+  EXPECT_THAT(history_of({run_of_hour(18), run_of_hour(19), run_of_hour(2, 0, true)}),
+              Not(HasSubstr("missed")));
+}
+
+TEST(JobHistoryText, SuggestsTheNewestFailureThatWasNotRepaired) {
+  const auto text =
+      history_of({run_of_hour(17, 1), run_of_hour(18, 1), run_of_hour(19), run_of_hour(18, 0, true)});
+  EXPECT_THAT(text.substr(text.find("--period")), HasSubstr(hour_text(17)));
+}
+
+TEST(JobHistoryText, AcceptsAnyTimesAndTextsThatAClientSent) {
+  lock::JobRun run{INT64_MIN, INT64_MIN + 1, INT64_MIN, lock::Millis::max(), "failed", 1};
+  run.who = "a\x1b[2J\nb";
+  lock::NameView view;
+  view.name = "job";
+  view.job = lock::Job{{INT64_MIN, INT64_MIN + 1, 0, "\x1b[2J"}, {run}, run, INT64_MAX};
+  const auto text = lockctl::job_history_text({}, view, kHour);
+  EXPECT_THAT(text, testing::AllOf(HasSubstr("late by "), HasSubstr("a?[2J?b"), Not(HasSubstr("\x1b"))));
+}
+
+}  // namespace
+}  // namespace jobs_verb_test

@@ -102,7 +102,13 @@ void Reads::serve(const Read& read, bool is_confirmed) {
   base::visit(
       base::Overload{[&](const lock::GetStatus& q) { reply(status_of(context_, read.by, q)); },
                      [&](const lock::WaitStatus& q) { blocking_.add(read.ticket, read.by, q); },
-                     [&](const lock::List& q) { reply(listing_of(context_, read.by, q)); },
+                     [&](const lock::List& q) {
+                       // An empty list would suggest that no job is late.
+                       if (q.only > lock::NameKind::locks && machine.level() < base::kLevelThird)
+                         return reply(
+                             refusal(lock::Code::cluster_level_too_low, base::kLevelThird, machine.level()));
+                       reply(listing_of(context_, read.by, q));
+                     },
                      [&](const lock::CheckHold& q) {
                        const auto left = machine.hold_left(q.name, q.token, now);
                        left ? reply(lock::HoldStands{*left}) : reply(lock::NotHeld{});

@@ -11,6 +11,9 @@
 namespace lock {
 namespace {
 
+// A change visits every waiter for each member. This many visits take a few tens of milliseconds.
+constexpr std::size_t kWaiterVisitsMax = 32'768;
+
 // A member after a change; nullopt if it is removed.
 using ChangedMembers = std::map<std::string, std::optional<PoolMember>>;
 
@@ -42,6 +45,10 @@ std::optional<Refused> refuse_over_limits(const Context& ctx, const std::string&
     growth.push_back({&name, old == nullptr ? 1 : 0, static_cast<std::int64_t>(bytes)});
   }
   const Limits& limits = ctx.head.limits;
+  if (const WaitQueue* queue = ctx.locks.find_pool_queue(pool)) {
+    const std::size_t members_max = std::max<std::size_t>(kWaiterVisitsMax / queue->size(), 1);
+    if (changed.size() > members_max) return refusal(Code::bad_member_count, members_max);
+  }
   if (ctx.pools.members_of(pool).size() + added > limits.names_per_pool)
     return refusal(Code::pool_is_full, pool, limits.names_per_pool);
   if (added > 0 && ctx.pools.rows().size() + added > limits.tuning.pool_members)

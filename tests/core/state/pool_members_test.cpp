@@ -178,6 +178,20 @@ TEST_F(PoolMembers, AreRefusedIfMalformedOrTooMany) {
   EXPECT_EQ(code(add({"more"})), Code::pool_is_full);
 }
 
+TEST_F(PoolMembers, ChangeInSmallerStepsWhileManyRequestsWait) {
+  world.checks_each_command = false;
+  Members all;
+  for (int i = 0; i < 256; ++i) all.push_back("r" + std::to_string(i));
+  add(all);
+  alter(PoolAction::drain, all);
+  for (int i = 0; i < 512; ++i) world.ask(world.open(), from_pool());
+  EXPECT_THAT(alter(PoolAction::enable, all), refused_because("1 to 64 members"));
+  all.resize(64);
+  EXPECT_EQ(alter(PoolAction::enable, all), Reply(Updated{64}));
+  EXPECT_EQ(world.machine.holds().size(), 64u);
+  world.machine.check();
+}
+
 TEST_F(PoolMembers, CountAgainstQuotasThatNeverPreventDraining) {
   Quota quota;
   quota.records = 2;

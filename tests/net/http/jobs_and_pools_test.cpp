@@ -32,6 +32,14 @@ TEST(HttpJobs, ShowAFailureInTheListAndInTheMetricsUntilTheJobIsRemoved) {
   EXPECT_THAT(server().call("GET", "/metrics").body, testing::Not(HasSubstr(label)));
 }
 
+TEST(HttpJobs, AreNotListedAsEmptyBelowLevel3) {
+  Servers held(3, 3, {"--hold-level"});
+  held.leader();
+  EXPECT_EQ(held.call("GET", "/v1/jobs").code(), "unsupported");
+  EXPECT_EQ(held.call("GET", "/v1/pools").code(), "unsupported");
+  EXPECT_EQ(held.call("GET", "/metrics").status, 200u);
+}
+
 TEST(HttpJobs, HaveMetricsOnlyAtTheLeaderAndUpToALimit) {
   const auto server_with = [](std::uint64_t leads, std::uint64_t level) {
     const auto kind = lock::MetricKind::gauge;

@@ -25,7 +25,9 @@ class LockctlSchedule : public testing::Test {
                       const std::string& tz = "UTC") const {
     return world::ctl(arguments(std::move(flags), script), {{"TZ", tz}});
   }
-  nlohmann::json status() const { return nlohmann::json::parse(world::ctl({"status", name_, "--json"}).out); }
+  nlohmann::json status() const {
+    return nlohmann::json::parse(world::ctl({"status", name_, "--output", "json"}).out);
+  }
 
   std::string name_ = world::fresh_name();
 };

@@ -56,7 +56,7 @@ Field draw_field(int least, int greatest, int usual, int star_percent) {
 struct Line {
   Field minute = draw_field(0, 59, 59, 30);
   Field hour = draw_field(0, 23, 3, 25);  // Clocks change at night.
-  Field day = draw(0, 3) == 0 ? draw_field(1, 28, 28, 30) : Field{"*", ~std::uint64_t{0}};
+  Field day = draw(0, 3) == 0 ? draw_field(1, 31, 31, 30) : Field{"*", ~std::uint64_t{0}};
   Field month = draw(0, 5) == 0 ? draw_field(1, 12, 12, 30) : Field{"*", ~std::uint64_t{0}};
   Field weekday = draw(0, 3) == 0 ? draw_field(0, 6, 1, 30) : Field{"*", ~std::uint64_t{0}};
 
@@ -136,7 +136,10 @@ void check_calls(const Line& line, const Zone& zone, WallSeconds from, WallSecon
   const auto starts = starts_of(line, zone, from, to);
   const bool uses_systemd = draw(0, 3) == 0;
   std::mt19937 random(static_cast<unsigned>(draw(0, 1'000'000)));
-  Job job(client::Schedule::parse(line.text(), zone).value());
+  const auto schedule = client::Schedule::parse(line.text(), zone);
+  RC_PRE(schedule.ok() || !starts.empty());  // such as the 30th of February
+  RC_ASSERT(schedule.ok());
+  Job job(schedule.value());
   for (std::size_t i = 0; i < starts.size(); ++i) {
     const auto time = starts[i].time;
     const auto before = time - (i > 0 ? starts[i - 1].time : from);

@@ -38,10 +38,9 @@ base::Result<KnownJob> read_known_job(const Global& global, const Once& once) {
   job.has_same_schedule = once.schedule->explains(*job.last, net::find_zone);
   // The record of a job that was removed has no schedule.
   if (!job.has_same_schedule && !job.last->schedule.empty()) {
-    print_error(once.lock.name + " last ran at " + iso_time(job.last->begins / 1000, once.schedule->zone()) +
+    print_error(once.lock.name + " last ran for " + iso_time(job.last->begins / 1000, once.schedule->zone()) +
                 " by the schedule '" + job.last->schedule + "', which differs from this machine's '" +
-                once.schedule->text() +
-                "'; if callers differ in --every or --zone, the job runs for each of them");
+                once.schedule->text() + "'; if callers differ in --every or --zone, the job can run twice");
   }
   return job;
 }

@@ -5,11 +5,14 @@
 #include <charconv>
 #include <cstdio>
 #include <cstring>
+#include <ctime>
 #include <fstream>
 #include <memory>
+#include <sys/utsname.h>
 #include <unistd.h>
 
 #include "cli/common/exit_code.hpp"
+#include "cli/common/join.hpp"
 #include "cli/common/percentile.hpp"
 #include "cli/common/table.hpp"
 #include "cli/lockctl/args/values.hpp"
@@ -78,6 +81,7 @@ using namespace std::chrono_literals;
 struct Measured {
   Samples samples;
   ResourceUsage before, after;
+  std::time_t began = 0;
   double seconds = 0;
   std::vector<LeaderWatch::Leader> leaders;  // only for a report
 };
@@ -128,6 +132,7 @@ Measured measure(const Bench& bench, const std::vector<std::string>& endpoints,
   if (!bench.report.empty()) watch.emplace(io, endpoints);
   run_for(io, bench.warmup);
   measured.before = measure_resources(servers);
+  measured.began = std::time(nullptr);
   const auto begin = net::now();
   if (watch) samples.course.begin(begin, bench.measured);
   samples.measuring = true;
@@ -215,8 +220,25 @@ std::string table_of(const Bench& bench, const Measured& m) {
                       std::to_string(s.failed)}});
 }
 
+std::vector<Measurement> setup_of(const Bench& bench, const std::vector<std::string>& endpoints,
+                                  const Measured& m) {
+  std::tm utc{};
+  char date[32];
+  std::strftime(date, sizeof date, "%F %T UTC", ::gmtime_r(&m.began, &utc));
+  utsname machine{};
+  ::uname(&machine);
+  return {{date, "Date"},
+          {bench.workload + ", " + format_rounded(bench.measured) + " after a warm-up of " +
+               format_rounded(bench.warmup),
+           "Workload"},
+          {cli::join(endpoints, ", "), "Servers"},
+          {std::string(machine.nodename) + ", " + machine.sysname + " " + machine.machine + ", " +
+               std::to_string(::sysconf(_SC_NPROCESSORS_ONLN)) + " CPUs, load average " + load_average(),
+           "Client machine"}};
+}
+
 // Answers whether it could be written.
-bool write_report(const Bench& bench, Measured& m) {
+bool write_report(const Bench& bench, const std::vector<std::string>& endpoints, Measured& m) {
   const auto& s = m.samples;
   const std::vector<Measurement> figures = {
       {std::to_string(bench.clients), "clients"},
@@ -227,7 +249,9 @@ bool write_report(const Bench& bench, Measured& m) {
       {std::to_string(s.failed), "failed requests"},
   };
   std::ofstream out(bench.report);
-  out << bench_page("lockctl bench: " + bench.workload, figures, m.samples.course, m.leaders) << std::flush;
+  out << bench_page("lockctl bench: " + bench.workload, figures, setup_of(bench, endpoints, m),
+                    m.samples.course, m.leaders)
+      << std::flush;
   return out.good();
 }
 
@@ -254,7 +278,8 @@ int execute(const Global& global, const Bench& bench) {
     return fail(why_not_reached(endpoints.value(), bench.warmup + bench.measured), cli::kFailed);
   }
   for (auto* latencies : {&samples.acquire, &samples.pair, &samples.handoff}) latencies->sort();
-  if (!bench.report.empty() && !write_report(bench, measured)) return fail(no_report, cli::kFailed);
+  if (!bench.report.empty() && !write_report(bench, endpoints.value(), measured))
+    return fail(no_report, cli::kFailed);
   switch (global.output) {
     case Output::text:
       print(table_of(bench, measured));
@@ -297,8 +322,7 @@ struct BenchFlags {
       throw UsageError("--secs: must be more than 0 and at most 1h");
     if (before > std::chrono::hours(1)) throw UsageError("--warmup: must be at most 1h");
     if (names < 1 || names > 1000) throw UsageError("--names: must be from 1 to 1000");
-    if (!history.empty() && workload != "mixed")
-      throw UsageError("--history requires --workload mixed");
+    if (!history.empty() && workload != "mixed") throw UsageError("--history requires --workload mixed");
     return action_for(global,
                       Bench{clients, measured, before, workload, pids, label, names, history, report});
   }

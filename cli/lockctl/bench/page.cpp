@@ -1,7 +1,10 @@
 #include "cli/lockctl/bench/page.hpp"
 
 #include <algorithm>
+#include <cmath>
 #include <cstdio>
+#include <optional>
+#include <utility>
 
 #include "cli/common/markup.hpp"
 #include "cli/common/page_style.hpp"
@@ -15,9 +18,13 @@ constexpr int kLeft = 56;
 constexpr int kWidth = 900;
 constexpr int kHeight = 180;
 constexpr int kTop = 20;
+constexpr double kRoundingError = 1e-6;
 
 constexpr const char* kStyle = R"css(svg { font: 12px system-ui, sans-serif; fill: var(--ink); }
-svg polyline { stroke-width: 2; } svg .high { stroke: var(--violation); }
+svg polyline { stroke-width: 2; stroke-linecap: round; stroke-linejoin: round; }
+svg .high { stroke: var(--violation); } text.value { text-anchor: end; } text.time { text-anchor: middle; }
+table { margin-top: 1.5rem; } th { color: var(--soft); padding-left: 0; white-space: nowrap; }
+td { overflow-wrap: anywhere; }
 rect.leaderless { fill: var(--violation); opacity: .18; }
 line.change { stroke: var(--inconclusive); stroke-width: 2; }
 line.grid { stroke: var(--line); } .picture { min-width: 44rem; }
@@ -26,13 +33,23 @@ b.p50 { color: var(--mark); } b.p99 { color: var(--violation); }
 
 std::string number(double value) {
   char text[32];
-  std::snprintf(text, sizeof text, value < 10 ? "%.2f" : "%.0f", value);
+  std::snprintf(text, sizeof text, "%.10g", value);
   return text;
+}
+
+// Returns the smallest of 1, 2 or 5 times a power of ten that divides `range` into at most `steps_max` steps.
+double round_step(double range, int steps_max) {
+  const double least = range / steps_max;
+  const double power = std::pow(10.0, std::floor(std::log10(least)));
+  for (const double factor : {1.0, 2.0, 5.0}) {
+    if (factor * power >= least * (1 - kRoundingError)) return factor * power;
+  }
+  return 10 * power;
 }
 
 struct Line {
   std::string classes;
-  std::vector<double> values;  // one per slot
+  std::vector<std::optional<double>> values;  // one per slot; nullopt leaves a gap
 };
 
 class Chart {
@@ -42,32 +59,54 @@ class Chart {
   std::string draw(const std::vector<Line>& lines, const std::vector<LeaderWatch::Leader>& leaders,
                    const std::string& label) const {
     double maximum = 0;
-    for (const auto& line : lines) maximum = std::max(maximum, *std::ranges::max_element(line.values));
-    std::string text = shade(leaders);
-    constexpr int kSteps = 4;
-    for (int step = 0; step <= kSteps; ++step) {
-      const auto y = kTop + kHeight - kHeight * step / kSteps;
+    for (const auto& line : lines)
+      maximum = std::max(maximum, std::ranges::max_element(line.values)->value_or(0));
+    if (maximum <= 0) maximum = 1;
+    const double step = round_step(maximum, 5);
+    const int steps = static_cast<int>(std::ceil(maximum / step - kRoundingError));
+    std::string text = shade(leaders) + time_axis();
+    for (int i = 0; i <= steps; ++i) {
+      const auto y = kTop + kHeight - kHeight * i / steps;
       text += cli::svg::line(kLeft, y, kLeft + kWidth, y, "grid") +
-              cli::svg::text(2, y + 4, "value", number(maximum * step / kSteps));
-      const auto seconds = std::chrono::duration<double>(length_).count() * step / kSteps;
-      text += cli::svg::text(kLeft + kWidth * step / kSteps - 12, kTop + kHeight + 16, "value",
-                             number(seconds) + "s");
+              cli::svg::text(kLeft - 8, y + 4, "value", number(step * i));
     }
-    for (const auto& line : lines) {
-      std::vector<std::pair<int, int>> points;
-      for (std::size_t i = 0; i < line.values.size(); ++i) {
-        const auto x =
-            kLeft + kWidth * static_cast<int>(2 * i + 1) / static_cast<int>(2 * line.values.size());
-        points.emplace_back(
-            x, kTop + kHeight - static_cast<int>(line.values[i] / std::max(maximum, 1e-9) * kHeight));
-      }
-      text += cli::svg::curve(points, line.classes);
-    }
+    for (const auto& line : lines) text += curves(line, step * steps);
     return "<div class=\"wide\"><svg class=\"picture\" viewBox=\"0 0 980 222\" role=\"img\" aria-label=\"" +
            cli::markup(label) + "\">" + text + "</svg></div>\n";
   }
 
  private:
+  std::string time_axis() const {
+    const auto seconds = std::chrono::duration<double>(length_).count();
+    const double step = round_step(seconds, 10);
+    std::string text;
+    for (int i = 0; i <= static_cast<int>(seconds / step + kRoundingError); ++i) {
+      const auto at = kLeft + static_cast<int>(std::lround(kWidth * step * i / seconds));
+      text += cli::svg::line(at, kTop + kHeight, at, kTop + kHeight + 4, "grid") +
+              cli::svg::text(at, kTop + kHeight + 18, "time", number(step * i) + " s");
+    }
+    return text;
+  }
+  static std::string curves(const Line& line, double top) {
+    std::string text;
+    std::vector<std::pair<int, int>> points;
+    const auto slots = static_cast<int>(line.values.size());
+    const auto end_curve = [&] {
+      // A line from a point to itself is drawn as a dot.
+      if (points.size() == 1) points.push_back(points.front());
+      if (!points.empty()) text += cli::svg::curve(std::exchange(points, {}), line.classes);
+    };
+    for (int i = 0; const auto& value : line.values) {
+      const auto at = kLeft + kWidth * (2 * i++ + 1) / (2 * slots);
+      if (value) {
+        points.emplace_back(at, kTop + kHeight - static_cast<int>(std::lround(*value / top * kHeight)));
+      } else {
+        end_curve();
+      }
+    }
+    end_curve();
+    return text;
+  }
   int x(base::Instant at) const {
     return kLeft + static_cast<int>(std::clamp(std::chrono::duration<double>(at - began_) /
                                                    std::chrono::duration<double>(length_),
@@ -99,7 +138,8 @@ class Chart {
 
 }  // namespace
 
-std::string bench_page(const std::string& title, const std::vector<Measurement>& measurements, Course& course,
+std::string bench_page(const std::string& title, const std::vector<Measurement>& measurements,
+                       const std::vector<Measurement>& setup, Course& course,
                        const std::vector<LeaderWatch::Leader>& leaders) {
   Line per_second{"", {}};
   Line p50{"", {}};
@@ -107,25 +147,31 @@ std::string bench_page(const std::string& title, const std::vector<Measurement>&
   const auto slot_s = std::chrono::duration<double>(course.slot()).count();
   for (auto& slot : course.slots()) {
     slot.sort();
-    per_second.values.push_back(static_cast<double>(slot.count()) / slot_s);
-    p50.values.push_back(slot.count() ? cli::percentile(slot.kept(), 50) / 1000 : 0);
-    p99.values.push_back(slot.count() ? cli::percentile(slot.kept(), 99) / 1000 : 0);
+    per_second.values.emplace_back(static_cast<double>(slot.count()) / slot_s);
+    p50.values.push_back(slot.count() ? std::optional(cli::percentile(slot.kept(), 50) / 1000)
+                                      : std::nullopt);
+    p99.values.push_back(slot.count() ? std::optional(cli::percentile(slot.kept(), 99) / 1000)
+                                      : std::nullopt);
   }
   const Chart chart(course, course.slots().size());
   std::string head;
   for (const auto& [value, what] : measurements)
     head += "<div class=\"figure\"><b>" + cli::markup(value) + "</b><span>" + cli::markup(what) +
             "</span></div>\n";
+  head += "</div>\n<table>\n";
+  for (const auto& [value, what] : setup)
+    head += "<tr><th>" + cli::markup(what) + "</th><td>" + cli::markup(value) + "</td></tr>\n";
   return "<!DOCTYPE html>\n<html lang=\"en\">\n<head>\n<meta charset=\"utf-8\">\n"
          "<meta name=\"viewport\" content=\"width=device-width, initial-scale=1\">\n"
          "<meta name=\"color-scheme\" content=\"light dark\">\n<title>" +
          cli::markup(title) + "</title>\n<style>\n" + cli::kPageStyle + kStyle +
          "</style>\n</head>\n<body>\n<main>\n<h1>" + cli::markup(title) + "</h1>\n<div class=\"figures\">\n" +
-         head + "</div>\n<h2>Throughput (operations per second)</h2>\n" +
+         head + "</table>\n<h2>Throughput (operations per second)</h2>\n" +
          chart.draw({per_second}, leaders, "throughput over time") +
          "<h2>Latency (ms)</h2>\n<p><b class=\"p50\">Median (p50)</b> and <b class=\"p99\">p99</b></p>\n" +
          chart.draw({p50, p99}, leaders, "latency over time") +
-         "<p>A vertical line marks a leader change. A shaded area marks a period without a leader.</p>\n"
+         "<p>A vertical line marks a leader change. A shaded area marks a period without a leader. "
+         "The latency has a gap where no operation finished.</p>\n"
          "<footer>lockctl " LOCKD_VERSION "</footer>\n</main>\n</body>\n</html>\n";
 }
 

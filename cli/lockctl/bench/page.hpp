@@ -14,8 +14,9 @@ struct Measurement {
   std::string what;
 };
 
-// Returns a self-contained HTML file.
-std::string bench_page(const std::string& title, const std::vector<Measurement>& measurements, Course& course,
+// Returns a self-contained HTML file. `setup` says when and how the run was made.
+std::string bench_page(const std::string& title, const std::vector<Measurement>& measurements,
+                       const std::vector<Measurement>& setup, Course& course,
                        const std::vector<LeaderWatch::Leader>& leaders);
 
 }  // namespace lockctl

@@ -46,7 +46,10 @@ TEST_F(DevVerb, BenchWritesItsReportIntoANamedPipe) {
   ASSERT_EQ(shell("lockctl dev up --servers 1; mkfifo pipe").code, 0);
   world::Running reader({"cat", "pipe"}, {}, directory_.string());
   EXPECT_EQ(shell("exec lockctl bench --clients 1 --warmup 0s --duration 1s --report pipe").code, 0);
-  EXPECT_THAT(reader.wait().out, HasSubstr("p99 latency"));
+  const auto page = reader.wait().out;
+  EXPECT_THAT(page, HasSubstr("p99 latency"));
+  EXPECT_THAT(page, testing::ContainsRegex("Date</th><td>20[0-9-]{8} [0-9:]{8} UTC<"));
+  EXPECT_THAT(page, HasSubstr("Servers</th><td>127."));
 }
 
 }  // namespace

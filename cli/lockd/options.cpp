@@ -43,6 +43,7 @@ struct Words {
   std::string socket;
   std::string http;
   std::string http_public_url;
+  std::string display_name;
   std::string redis;
   std::string redis_advertise;
   net::CredentialFiles credentials;
@@ -111,6 +112,8 @@ void describe_common(CLI::App& app, Words& words) {
                 "Also serve the HTTP API, /metrics and /health; secured like --listen");
   section.value("--http-public-url", words.http_public_url, "URL",
                 "URL of --http at a reverse proxy or in a browser; may have a path prefix");
+  section.value("--display-name", words.display_name, "TEXT",
+                "Name of the cluster in the web console of --http (default: the cluster id)");
   section.value("--redis", words.redis, "HOST:PORT",
                 "Also serve the Redis protocol, with the keys of `lockctl kv`; secured like --listen");
   section.value("--redis-advertise", words.redis_advertise, "HOST:PORT",
@@ -479,6 +482,7 @@ base::Variant<Options, Answer, UsageError> read(const Words& words) {
     if (!url) return usage(words, "http-public-url", url.error());
     options.http_public_url = url.value();
   }
+  options.display_name = words.display_name;
   if (!words.redis.empty()) {
     auto redis = net::parse_endpoint(words.redis);
     if (!redis) return usage(words, "redis", redis.error());

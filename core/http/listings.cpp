@@ -19,6 +19,15 @@ json json_of_name(const ExchangePtr& exchange, const lock::NameView& view) {
   return out;
 }
 
+std::optional<lock::NameKind> name_kind_of(Fields& fields) {
+  const auto only = fields.text("only");
+  if (only == "locks") return lock::NameKind::locks;
+  if (only == "jobs") return lock::NameKind::jobs;
+  if (only == "members") return lock::NameKind::members;
+  if (only) fields.refuse("field 'only' must be locks, jobs or members");
+  return std::nullopt;
+}
+
 void respond_with_listing(const ExchangePtr& exchange, Fields& fields, lock::List query) {
   query.prefix = fields.text("prefix").value_or("");
   query.after = fields.text("after").value_or("");

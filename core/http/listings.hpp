@@ -14,4 +14,7 @@ nlohmann::json json_of_name(const ExchangePtr& exchange, const lock::NameView& v
 // Consumes the fields `prefix` and `after`, and responds with one page of the names that `query` selects.
 void respond_with_listing(const ExchangePtr& exchange, Fields& fields, lock::List query);
 
+// Consumes the field `only`.
+std::optional<lock::NameKind> name_kind_of(Fields& fields);
+
 }  // namespace http

@@ -87,14 +87,7 @@ void read_lock(const ExchangePtr& exchange, const std::string& name) {
 
 void list_locks(const ExchangePtr& exchange, const std::string&) {
   Fields fields(exchange->target(), exchange->request().body);
-  lock::List query;
-  if (const auto only = fields.text("only")) {
-    if (only == "locks") query.only = lock::NameKind::locks;
-    if (only == "jobs") query.only = lock::NameKind::jobs;
-    if (only == "members") query.only = lock::NameKind::members;
-    if (!query.only) fields.refuse("field 'only' must be locks, jobs or members");
-  }
-  respond_with_listing(exchange, fields, std::move(query));
+  respond_with_listing(exchange, fields, {{}, {}, false, name_kind_of(fields)});
 }
 
 constexpr Route kLockRoutes[] = {

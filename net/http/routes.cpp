@@ -11,7 +11,7 @@ const ::http::Routes& all_routes() {
   static const auto kAll = [] {
     auto routes = ::http::api_routes();
     routes.insert(routes.begin(), health_routes());
-    routes.insert(routes.end(), {document_routes(), page_routes()});
+    routes.insert(routes.end(), {search_routes(), inspection_routes(), document_routes(), console_routes()});
     return routes;
   }();
   return kAll;

@@ -15,7 +15,9 @@ using ::http::Route;
 // Each source file defines its own routes.
 std::span<const Route> health_routes();
 std::span<const Route> document_routes();
-std::span<const Route> page_routes();
+std::span<const Route> search_routes();
+std::span<const Route> inspection_routes();
+std::span<const Route> console_routes();
 
 // Returns these routes and those of core/http.
 const ::http::Routes& all_routes();

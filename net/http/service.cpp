@@ -5,9 +5,9 @@
 #include <utility>
 
 #include "core/http/responses.hpp"
-#include "net/client/event_loop.hpp"
 #include "net/http/authorization.hpp"
 #include "net/http/routes.hpp"
+#include "net/http/service_loop.hpp"
 #include "net/http/target.hpp"
 #include "net/server/service_thread.hpp"
 #include "net/transport/caller.hpp"
@@ -40,6 +40,14 @@ lock::Need need_of(const Target& target, bool has_body) {
   return has_body ? lock::Need::account : lock::Need::identity;
 }
 
+// These drivers have every right, so they never carry a client's request.
+::http::OpenDriver own_drivers(boost::asio::io_context& io, const ServerAccess& server) {
+  const auto admission = [connect = server.connect](const lock::Identity& identity) {
+    return connect(identity, "the console's metric history");
+  };
+  return drivers_for(io, admission, {std::string(lock::kLocalRoot)});
+}
+
 }  // namespace
 
 struct Service::Impl {
@@ -51,8 +59,9 @@ struct Service::Impl {
   using Opened = std::list<Open>;
 
   Impl(const Log& server_log, Security server_security, ServerAccess server, ServiceLimits service_limits,
-       Site own_site)
-      : log(server_log),
+       Site own_site, const std::string& cluster_name)
+      : loop(thread.io(), cluster_name, own_drivers(thread.io(), server)),
+        log(server_log),
         security(std::move(server_security)),
         limits(service_limits),
         site(std::move(own_site)),
@@ -69,7 +78,7 @@ struct Service::Impl {
   void closed(Opened::iterator open, const std::string& why);
 
   ServiceThread thread;
-  EventLoop loop{thread.io()};
+  ServiceLoop loop;
   const Log& log;
   Security security;
   ServiceLimits limits;
@@ -150,10 +159,11 @@ void Service::Impl::closed(Opened::iterator open, const std::string& why) {
 
 base::Result<std::unique_ptr<Service>> Service::open(const Log& log, const Endpoint& endpoint,
                                                      const Security& security, ServerAccess server,
-                                                     ServiceLimits limits, const PublicUrl& public_url) {
+                                                     ServiceLimits limits, const PublicUrl& public_url,
+                                                     const std::string& cluster_name) {
   if (!public_url.origin.empty()) limits.connection.interim_interval = kInterimIntervalForProxies;
-  auto impl =
-      std::make_unique<Impl>(log, security, std::move(server), limits, Site{endpoint.host, public_url});
+  auto impl = std::make_unique<Impl>(log, security, std::move(server), limits,
+                                     Site{endpoint.host, public_url}, cluster_name);
   const auto started =
       impl->thread.start(log, "HTTP", endpoint, security,
                          [service = impl.get()](Socket socket) { service->accept(std::move(socket)); });

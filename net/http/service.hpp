@@ -27,7 +27,8 @@ class Service {
   static base::Result<std::unique_ptr<Service>> open(const Log& log, const Endpoint& endpoint,
                                                      const Security& security, ServerAccess server,
                                                      ServiceLimits limits = {},
-                                                     const PublicUrl& public_url = {});
+                                                     const PublicUrl& public_url = {},
+                                                     const std::string& cluster_name = {});
   // Ends every connection, and waits for its thread.
   ~Service();
   Service(const Service&) = delete;

@@ -16,9 +16,14 @@ using Keys = std::set<std::string>;
 const Keys kOfANewCluster{"bootstrap", "id", "cluster"};
 const Keys kOfAJoin{"join", "join-within", "learner", "priority"};
 // For these keys the file shows an example instead of the default.
-const Keys kExamples{"advertise", "id",         "join",   "priority",       "cert",
-                     "key",       "ca",         "socket", "http",           "http-public-url",
-                     "redis",     "log-format", "loops",  "redis-advertise"};
+const Keys kExamples{"advertise",   "id",
+                     "join",        "priority",
+                     "cert",        "key",
+                     "ca",          "socket",
+                     "http",        "http-public-url",
+                     "redis",       "log-format",
+                     "loops",       "redis-advertise",
+                     "display-name"};
 
 struct Line {
   std::string text;

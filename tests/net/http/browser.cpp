@@ -69,9 +69,13 @@ Browser::Browser(const std::string& url) {
   ::close(replies[1]);
   commands_ = commands[1];
   replies_ = replies[0];
-  const auto page = call("Target.createTarget", {{"url", url}}).value("targetId", "");
+  const auto page = call("Target.createTarget", {{"url", "about:blank"}}).value("targetId", "");
   session_ = call("Target.attachToTarget", {{"targetId", page}, {"flatten", true}}).value("sessionId", "");
   EXPECT_NE(session_, "");
+  for (const auto* method : {"Network.enable", "Runtime.enable", "Log.enable"}) call(method, json::object());
+  // The tests' servers have certificates of a CA that Chromium does not know.
+  call("Security.setIgnoreCertificateErrors", {{"ignore", true}});
+  call("Page.navigate", {{"url", url}});
 }
 
 Browser::~Browser() {
@@ -111,7 +115,17 @@ json Browser::call(const std::string& method, const json& parameters) {
     }
     const auto reply = json::parse(message);
     if (reply.value("id", 0) == calls_) return reply.value("result", json::object());
+    note_event(reply);
   }
+}
+
+void Browser::note_event(const json& event) {
+  const auto method = event.value("method", "");
+  if (method == "Network.requestWillBeSent")
+    requested_urls_.push_back(event.value("/params/request/url"_json_pointer, ""));
+  if (method == "Runtime.exceptionThrown" ||
+      event.value("/params/entry/source"_json_pointer, "") == "security")
+    errors_.push_back(event.dump());
 }
 
 json Browser::evaluate(const std::string& expression) {
@@ -126,6 +140,30 @@ bool Browser::becomes_true(const std::string& expression) {
     std::this_thread::sleep_for(std::chrono::milliseconds(10));
   }
   return false;
+}
+
+testing::AssertionResult Browser::shows(const std::string& selector, const std::string& text) {
+  const auto shown = "document.querySelector(" + json(selector).dump() + ")?.textContent";
+  if (becomes_true(shown + "?.includes(" + json(text).dump() + ")")) return testing::AssertionSuccess();
+  return testing::AssertionFailure() << selector << " shows " << evaluate(shown);
+}
+
+void Browser::visit(const std::string& fragment) {
+  EXPECT_TRUE(becomes_true("!!document.querySelector('#body')"));
+  evaluate("history.pushState(null, '', " + json(fragment).dump() +
+           "); dispatchEvent(new Event('hashchange'))");
+  EXPECT_TRUE(becomes_true("!document.querySelector('#body[aria-busy]')")) << fragment;
+}
+
+void Browser::press(const std::string& key) {
+  const std::map<std::string, int> codes = {{"Tab", 9}, {"Enter", 13}, {"Escape", 27}};
+  const auto send = [&](const std::string& name, const std::string& text, int code) {
+    for (const auto* type : {"keyDown", "keyUp"})
+      call("Input.dispatchKeyEvent",
+           {{"type", type}, {"key", name}, {"text", text}, {"windowsVirtualKeyCode", code}});
+  };
+  if (codes.contains(key)) return send(key, key == "Enter" ? "\r" : "", codes.at(key));
+  for (const char c : key) send({c}, {c}, 0);
 }
 
 }  // namespace http_test

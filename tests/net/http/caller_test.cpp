@@ -5,6 +5,7 @@
 #include "net/client/client_driver.hpp"
 #include "net/tls/access_key.hpp"
 #include "net/tls/credential_source.hpp"
+#include "tests/net/http/browser.hpp"
 #include "tests/net/http/fixture.hpp"
 #include "tests/net/test_ca.hpp"
 
@@ -114,6 +115,52 @@ TEST_F(Callers, ForceAnOpenTofuLockOpenIfTheyMayBreakItOrOwnIt) {
   }
   EXPECT_EQ(send("alice", "LOCK", "apply"), "200");
   EXPECT_EQ(send("bob", "UNLOCK", ""), "403");
+}
+
+TEST_F(Callers, SeeOnlyTheirOwnNamesInTheConsole) {
+  if (Browser::program().empty()) GTEST_SKIP() << "Chromium is not installed";
+  change({lock::Allow{"alice", "*", {lock::Right::administer}},
+          lock::Allow{"ci", "own/*", {lock::Right::see}}, lock::Allow{"ci", "kv:own/*", {lock::Right::see}},
+          lock::AddKey{"ci", net::digest_of_access_key(kKey), {}, "tests"}});
+  for (const std::string tenant : {"own", "secret"}) {
+    call(0, as("alice") + " -X POST", "/v1/locks/" + tenant + "/lock");
+    call(0, as("alice") + " -X POST", "/v1/once/" + tenant + "/job?every=year");
+    call(0, as("alice") + " -X PUT", "/v1/keys/" + tenant + "/key?value=1");
+    const nlohmann::json addition = {{"action", "add"}, {"members", {tenant + "/rig"}}};
+    call(0, as("alice") + " -X PATCH -d '" + addition.dump() + "'", "/v1/pools/" + tenant + "/pool");
+  }
+  for (const auto* path : {"/v1/audit", "/v1/groups", "/v1/metrics"})
+    EXPECT_EQ(call(0, "-o /dev/null -w '%{http_code}'", path), "401") << path;
+  EXPECT_THAT(call(0, "", "/v1/search"), HasSubstr("\"names\":[]"));
+  EXPECT_THAT(call(0, "-u any:" + kKey, "/v1/audit"), HasSubstr("forbidden"));
+
+  Browser browser("https://" + testing_net::own_loopback_address() + ":" +
+                  std::to_string(servers_->http_port()) + "/#/locks");
+  EXPECT_TRUE(browser.shows("#body", "Use the Access key button"));
+  browser.evaluate("document.querySelector('#key').click()");
+  browser.press(kKey);
+  browser.press("Enter");
+  ASSERT_TRUE(browser.shows("#caller", "Signed in as ci"));
+  const std::pair<const char*, const char*> pages[] = {{"#/", "Commands per second"},
+                                                       {"#/locks", "own/lock"},
+                                                       {"#/jobs", "own/job"},
+                                                       {"#/pools", "own/pool"},
+                                                       {"#/keys", "own/key"},
+                                                       {"#/servers", "Group 0"},
+                                                       {"#/audit", "may see only some names"},
+                                                       {"#/audit/own/lock", "granted"}};
+  for (const auto& [page, text] : pages) {
+    browser.visit(page);
+    EXPECT_TRUE(browser.shows("#body", text)) << page;
+    EXPECT_EQ(browser.evaluate("/secret|denied/.test(document.querySelector('main').outerHTML)"), false)
+        << page;
+  }
+  for (const auto* page :
+       {"#/locks/secret/lock", "#/jobs/secret/job", "#/keys/secret/key", "#/audit/secret/lock"}) {
+    browser.visit(page);
+    EXPECT_TRUE(browser.shows("#body", "Access denied")) << page;
+    EXPECT_EQ(browser.evaluate("document.querySelectorAll('table, dl').length"), 0) << page;
+  }
 }
 
 TEST_F(Callers, WithoutTlsGetAnErrorThatNamesHttps) {

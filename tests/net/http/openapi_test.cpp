@@ -47,6 +47,7 @@ class Document {
  private:
   static bool is_a(const json& type, const json& value) {
     if (type.is_array()) return std::ranges::any_of(type, [&](const json& one) { return is_a(one, value); });
+    if (type == "number") return value.is_number();
     return type == (value.is_number_integer() ? "integer" : value.type_name());
   }
   std::string fault_within(const json& schema, const json& value, const std::string& place) const {
@@ -153,7 +154,9 @@ TEST_F(Responses, MatchTheOpenApiDocument) {
   expect(200, "PATCH", pools + "{name}", pools + lock, addition.dump());
   expect(200, "POST", pools + "{name}", pools + lock);
   expect(200, "GET", pools + "{name}", pools + lock);
-  expect(200, "GET", "/v1/pools", "/v1/pools");
+  for (const auto* path :
+       {"/v1/pools", "/v1/search", "/v1/audit", "/v1/groups", "/v1/cluster", "/v1/caller", "/v1/metrics"})
+    expect(200, "GET", path, path);
   const std::string keys = "/v1/keys/", key = keys + lock;
   expect(200, "PUT", keys + "{key}", key, R"({"value": "1", "ttl": "1m", "if_index": 0})");
   expect(412, "PUT", keys + "{key}", key, R"({"value": "2", "if_index": 0})");

@@ -1,0 +1,84 @@
+// @ts-check
+// Requests to the server that served this page.
+
+class Problem extends Error {
+  /** @param {number} status is 0 if no response arrived. @param {string} message */
+  constructor(status, message) {
+    super(message);
+    this.status = status;
+  }
+}
+
+/** @type {Record<number, string>} */
+const kProblemHeadings = {401: "Access denied", 403: "Access denied", 404: "Not found",
+  503: "The cluster, or the group that has this data, is unavailable", 504: "Outcome unknown"};
+
+// Is aborted when the user leaves a page. A browser has only six connections to one server.
+let pageRequests = new AbortController();
+
+/** @param {Fields} fields */
+function queryOf(fields) {
+  const pairs = Object.entries(fields).flatMap(([name, value]) => value ? [[name, String(value)]] : []);
+  return pairs.length ? `?${new URLSearchParams(pairs)}` : "";
+}
+
+/**
+ * @param {string} path @param {RequestInit} [options]
+ * @returns {Promise<any>} the JSON of the response
+ */
+async function request(path, options = {signal: pageRequests.signal}) {
+  // A reverse proxy may serve this page under a path prefix.
+  const root = location.origin + location.pathname.replace(/\/$/, "");
+  const key = sessionStorage.getItem("access-key");
+  const headers = new Headers(key ? {Authorization: `Bearer ${key}`} : {});
+  const response = await fetch(root + path, {cache: "no-store", headers, ...options}).catch(() => null);
+  const body = await response?.json().catch(() => null);
+  if (response?.ok && body) return body;
+  if (!response || response.ok) throw new Problem(0, "The server is not responding.");
+  const message = body?.message || `the server returned status ${response.status}`;
+  throw new Problem(response.status, `${kProblemHeadings[response.status] ?? "Failed"}: ${message}.`);
+}
+
+/**
+ * Continues a search until it has `limit` names, or has sent `requestsMax` requests.
+ * @param {Fields} fields @param {number} limit
+ * @returns {Promise<Found>}
+ */
+async function searchNames(fields, limit, requestsMax = 10) {
+  const {signal} = pageRequests;
+  /** @type {Found} */
+  const all = {names: [], after: String(fields.after ?? ""), missing_groups: []};
+  for (let sent = 0; sent < requestsMax && all.after !== null && all.names.length < limit; ++sent) {
+    const page = {after: all.after, limit: Math.min(limit - all.names.length, 1000)};
+    /** @type {Found} */
+    const found = await request(`/v1/search${queryOf({...fields, ...page})}`, {signal});
+    Object.assign(all, found, {names: [...all.names, ...found.names]});
+    if (found.missing_groups.length) break;
+  }
+  return all;
+}
+
+/** @param {string} name @returns {Promise<Name>} */
+async function readName(name) {
+  if (name !== "." && name !== "..") return request(`/v1/locks/${encodeURIComponent(name)}`);
+  // A browser removes these two names from a path.
+  const [found] = (await searchNames({prefix: name}, 1)).names;
+  if (found?.name !== name) throw new Problem(404, "This name is not in use.");
+  return found;
+}
+
+/**
+ * Repeats a task until the signal is aborted, less often if it is slow. A hidden tab sends no requests.
+ * @param {() => Promise<void>} task @param {AbortSignal} [signal]
+ */
+async function poll(task, signal) {
+  while (!signal?.aborted) {
+    const begin = performance.now();
+    await task();
+    const delay = Math.max(2000, Math.min(8 * (performance.now() - begin), 15000));
+    await new Promise((done) => setTimeout(done, delay));
+    while (document.hidden) {
+      await new Promise((done) => document.addEventListener("visibilitychange", done, {once: true}));
+    }
+  }
+}

@@ -1,0 +1,114 @@
+// @ts-check
+// What the console knows about the cluster and the caller, and the header that shows it.
+
+const cluster = {
+  /** @type {string | null} */ name: null,
+  /** @type {Health | null} */ health: null,
+  /** @type {Server[]} */ servers: [],
+  /** @type {Group[]} */ groups: [],
+  /** @type {Caller | null} */ caller: null,
+  /** @type {number | null} */ lostSince: null,
+  clockOffset: 0,
+};
+
+/** Returns the time by the server's clock, because the browser's may be wrong. */
+function serverTime() {
+  return Date.now() + cluster.clockOffset;
+}
+
+/**
+ * Heartbeats come several times a second.
+ * @param {Server} server
+ */
+function isSilent(server) {
+  return server.role !== "leader" && server.silent_for_ms > 2000;
+}
+
+/** @param {number} level */
+function hasLevel(level) {
+  return (cluster.health?.level ?? 0) >= level;
+}
+
+/** @param {string} what @param {number} level */
+function levelNotice(what, level) {
+  return notice("warn", `${what} need feature level ${level}, and this cluster is at level ` +
+    `${cluster.health?.level}. The level rises when all servers have been upgraded. To see their versions:`,
+    command("members"));
+}
+
+/** The server replies to these requests even without a majority. */
+async function readHealth() {
+  const timeout = new AbortController();
+  setTimeout(() => timeout.abort(), 10000);
+  const {signal} = timeout;
+  const [health, about] =
+    await Promise.allSettled(["/health", "/v1/cluster"].map((p) => request(p, {signal})));
+  cluster.lostSince = health.status === "fulfilled" ? null : cluster.lostSince ?? serverTime();
+  if (health.status === "fulfilled") cluster.health = health.value;
+  if (about.status === "fulfilled") {
+    cluster.name = about.value.name;
+    cluster.clockOffset = about.value.time_ms - Date.now();
+  }
+  showHeader();
+}
+
+/** Without a leader most requests would only time out, and meanwhile occupy the browser's connections. */
+async function requireLeader() {
+  if (!cluster.health?.ready) cluster.health = await request("/health", {});
+  if (cluster.health?.ready) return;
+  throw new Problem(503, "This server knows no leader, so it cannot read the cluster's state. " +
+    "A majority of the servers must be up and connected; lockctl health shows each of them.");
+}
+
+async function readServers() {
+  try {
+    await requireLeader();
+    cluster.servers = (await request("/v1/members", {})).members;
+    showHeader();
+    if (hasLevel(2)) cluster.groups = (await request("/v1/groups", {})).groups;
+  } catch {
+    // The header must not report an old list as current.
+    Object.assign(cluster, {servers: [], groups: []});
+  }
+  showHeader();
+}
+
+/** A caller without any permission gets empty lists, which must not look like an idle cluster. */
+async function requirePermission() {
+  if (hasLevel(2) && !cluster.caller?.names.length) cluster.caller = await request("/v1/caller");
+  showHeader();
+  const {caller} = cluster;
+  if (!caller || caller.names.length) return;
+  throw new Problem(401, caller.account ? `Access denied: ${caller.account} has no permissions.` :
+    "Access denied: this cluster requires a client certificate or an access key.");
+}
+
+/** Returns the patterns that limit the caller, or null if it may see every name. */
+function ownPatterns() {
+  const names = cluster.caller?.names;
+  return !names || names.includes("*") ? null : names;
+}
+
+/** @returns {[Tone, string]} */
+function healthSummary() {
+  const {health, servers, groups, lostSince} = cluster;
+  const silent = servers.filter(isSilent);
+  const down = groups.filter((group) => !group.leader);
+  if (lostSince) return ["bad", `No connection since ${dateAndTime(lostSince).slice(11)}`];
+  if (!health) return ["plain", "Connecting…"];
+  if (!health.ready) return ["bad", "No leader: locks cannot be acquired"];
+  if (down.length) return ["bad", `${down.length} of ${groups.length} groups unavailable`];
+  if (silent.length) return ["warn", `${silent.length} of ${servers.length} servers not responding`];
+  if (!servers.length) return ["plain", "The cluster has a leader"];
+  return ["good", `Healthy · ${count(servers.length, "server")}`];
+}
+
+function clusterName() {
+  return cluster.name ?? (cluster.health ? `Cluster ${cluster.health.cluster_hex}` : "");
+}
+
+function showHeader() {
+  show(element("#cluster"), clusterName());
+  show(element("#health"), h("a", {href: urlOf("servers")}, badge(...healthSummary())));
+  show(element("#caller"), cluster.caller?.account && `Signed in as ${cluster.caller.account}`);
+}

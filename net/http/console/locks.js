@@ -1,0 +1,165 @@
+// @ts-check
+// The list of locks, and the holders, wait queue and blocks of one name.
+
+/** @param {Name} lock */
+function lockBadge(lock) {
+  if (lock.blocked_for_ms) return badge("bad", "Blocked");
+  if (!lock.holders.length) return badge("plain", "Free");
+  const [{mode, limit}] = lock.holders;
+  if (limit) return badge("busy", `Held ${number(lock.holder_count)} of ${number(limit)}`);
+  return badge("busy", mode === "shared" ? `Shared by ${number(lock.holder_count)}` : "Held");
+}
+
+/**
+ * Says whether the name is also a job or a pool member.
+ * @param {Name} lock
+ */
+function roleLinks(lock) {
+  return [lock.job && h("a.tag", {href: urlOf("jobs", lock.name)}, "job"),
+    lock.member?.pool && h("a.tag", {href: urlOf("pools", lock.member.pool)}, `pool ${lock.member.pool}`)];
+}
+
+/** @param {Name} lock */
+function holderSummary({holders: [first], holder_count, blocked_for_ms}) {
+  if (!first) return blocked_for_ms ? aside(`blocked for up to ${duration(blocked_for_ms)}`) : "";
+  return [h("bdi", {}, first.who), holder_count > 1 && ` and ${number(holder_count - 1)} more`,
+    aside(first.note)];
+}
+
+/** @param {Name[]} locks */
+function lockTable(locks) {
+  return table(locks, (lock) => lock.name, {
+    "Name": (lock) => [link("locks", lock.name), roleLinks(lock)],
+    "State": lockBadge,
+    "Holder": holderSummary,
+    "Token": (lock) => lock.holders[0] && String(lock.holders[0].token),
+    "Held for": (lock) => lock.holders[0] && duration(lock.holders[0].held_for_ms),
+    "Waiting": (lock) => lock.waiters > 0 && badge("warn", number(lock.waiters)),
+  });
+}
+
+/** @param {{state: string, code: number | null}} result of a status record or a run */
+function resultBadge({state, code}) {
+  if (state === "failed") return badge("bad", code === null ? "Failed" : `Failed · exit ${code}`);
+  if (state === "lost") return badge("bad", "Lost");
+  if (state === "done") return badge("good", "Done");
+  return state === "running" ? badge("busy", "Running") : badge("plain", state);
+}
+
+/** @param {Name[]} names */
+function recordTable(names) {
+  return table(names, ({name}) => name, {
+    "Name": (lock) => [link("locks", lock.name), roleLinks(lock)],
+    "State": ({record}) => record && resultBadge(record),
+    "Value": ({record}) => record?.value && h("div.excerpt", {}, record.value.slice(0, 200)),
+    "Writer": ({record}) => record?.writer,
+    "Written": ({record}) => record && timestamp(serverTime() - record.age_ms),
+  });
+}
+
+/** @param {Fields} fields @param {number} limit @param {number} [requestsMax] */
+function searchLocks(fields, limit, requestsMax) {
+  const only = fields.state !== "recorded" && hasLevel(3) ? "locks" : "";
+  return searchNames({...fields, only, state: fields.state || "used"}, limit, requestsMax);
+}
+
+/** @param {Place} place @returns {Page} */
+function locksPage(place) {
+  const states = {"In use": "", "Contended": "contended", "Blocked": "blocked", "Status records": "recorded"};
+  return {
+    title: "Locks",
+    head: listHead("Locks", stateTabs(place, states), nameFilters(place)),
+    async body() {
+      const found = await searchLocks(searchFields(place), kRowsPerPage);
+      const rows = (place.query.get("state") === "recorded" ? recordTable : lockTable)(found.names);
+      return searchResult(place, found, rows,
+        emptyState(ownPatterns() ? "None of your locks is held." : "No locks are held."));
+    },
+  };
+}
+
+/** @param {string} name @param {number} token @param {...string} flags */
+function breakCommand(name, token, ...flags) {
+  return command("break", name, `--token=${token}`, "--reason=manual", ...flags);
+}
+
+/**
+ * Explains why no client can acquire the name, and what frees it.
+ * @param {Name} lock
+ */
+function blockNotices({name, blocked_for_ms, blocks = [], grace_period_ms}) {
+  if (!blocked_for_ms) return [];
+  const causes = blocks.map(({token, left_ms, broken}) => broken ?
+    [`The hold with token ${token} was broken. It keeps the lock until its holder stops, for up to ` +
+      `${duration(left_ms)}. If the holder is dead, free the lock now:`, breakCommand(name, token, "--now")] :
+    [`The hold with token ${token} ended uncleanly. Its lock delay expires in ${duration(left_ms)} and ` +
+      "cannot be shortened."]);
+  if (grace_period_ms) {
+    causes.push([`The grace period after a recovery or restore expires in ${duration(grace_period_ms)}. ` +
+      "Only a new lockd restore --grant-after from a backup can shorten it."]);
+  }
+  if (!causes.length) {
+    causes.push([`The lock is free in ${duration(blocked_for_ms)} at the latest. If a hold was broken, ` +
+      "pass its token from the audit trail to lockctl break --now.", command("audit", name)]);
+  }
+  return causes.map((cause) => notice("bad", h("b", {}, "Blocked. "), cause));
+}
+
+/** @param {string[]} names */
+function otherLocks(names) {
+  return names.length > 0 && aside(["with ", names.map((name, i) => [i > 0 && ", ", link("locks", name)])]);
+}
+
+/** @param {Name} lock */
+function holdersCard({name, holders, holder_count}) {
+  if (!holders.length) return false;
+  return card("Holders",
+    table(holders, (holder) => holder.token, {
+      "Holder": (holder) => [holder.who, aside(holder.note)],
+      "Account": (holder) => holder.account,
+      "Token": (holder) => String(holder.token),
+      "Mode": (holder) => [holder.mode, otherLocks(holder.with)],
+      "Acquired": (holder) => timestamp(serverTime() - holder.held_for_ms),
+      "Lease left": (holder) => duration(holder.left_ms),
+      "Action": ({token, who}) => h("button", {type: "button", "data-action": "break", "data-name": name,
+        "data-token": token, "data-who": who, "aria-label": `Break the hold of ${who}`}, "Break…"),
+    }),
+    holder_count > holders.length && emptyState(`and ${number(holder_count - holders.length)} more`));
+}
+
+/** @param {Name} lock */
+function queueCard({name, line = [], waiters, holders}) {
+  if (!waiters) return false;
+  return card("Wait queue",
+    line.length > 0 && table(line.map((waiter, i) => ({...waiter, position: i + 1})), (w) => w.position, {
+      "Position": (waiter) => `#${waiter.position}`,
+      "Waiter": (waiter) => [waiter.who, aside(waiter.note)],
+      "Mode": (waiter) => [waiter.mode, otherLocks(waiter.with ?? [])],
+    }),
+    waiters > line.length && emptyState(`${count(waiters, "waiter")} in total`),
+    holders.length === 1 && h("div.advice", {}, "If the holder is stuck, this command ends its hold:",
+      breakCommand(name, holders[0].token)));
+}
+
+/** @param {string} title @param {StatusRecord | null} record */
+function recordCard(title, record) {
+  return record && card(title,
+    facts({"State": resultBadge(record), "Writer": record.writer,
+      "Written": timestamp(serverTime() - record.age_ms)}),
+    record.value && h("pre", {tabindex: 0}, record.value));
+}
+
+/** @param {Place} place @returns {Page} */
+function lockPage({name}) {
+  return {
+    title: name,
+    head: detailHead("locks", "Locks", name),
+    async body() {
+      const [lock, history] = await Promise.all([readName(name), historyCard(name)]);
+      const drained = lock.member?.drained;
+      return [h("p.summary", {}, lockBadge(lock), roleLinks(lock), lock.member && labelTags(lock.member)),
+        blockNotices(lock), drained && notice("warn", h("b", {}, "Drained: "), drained),
+        holdersCard(lock), queueCard(lock), recordCard("Status record", lock.record), history];
+    },
+  };
+}

@@ -1,0 +1,60 @@
+// The fields of the HTTP API that the console reads. openapi.json describes all of them.
+
+interface Holder {
+  token: number; who: string; note: string; mode: string; limit?: number; account?: string;
+  held_for_ms: number; left_ms: number; with: string[];
+}
+interface Run {
+  period_begins_ms: number; period_ends_ms: number; started_ms: number; duration_ms: number;
+  state: string; code: number | null; attempt: number; token: number; who: string; rerun: boolean;
+}
+interface Job {
+  schedule: string; period_begins_ms: number; period_ends_ms: number; last_success_ms: number | null;
+  result: Run | null; runs: Run[];
+}
+interface Member { pool: string; labels: Record<string, string>; drained: string | null; grants: number }
+interface StatusRecord { state: string; code: number | null; value: string; writer: string; age_ms: number }
+interface Name {
+  name: string; holders: Holder[]; holder_count: number; waiters: number;
+  line?: {who: string; note: string; mode: string; with?: string[]}[];
+  blocked_for_ms: number | null; blocks?: {token: number; left_ms: number; broken: boolean}[];
+  grace_period_ms?: number; record: StatusRecord | null;
+  job?: Job; late_ms?: number | null; member?: Member; pool_waiters?: number;
+}
+interface Found { names: Name[]; after: string | null; missing_groups: number[] }
+interface Key {
+  key?: string; key_base64?: string; value?: string; value_base64?: string;
+  index: number; created: number; writes: number; left_ms: number | null; session: number | null;
+}
+interface AuditEntry {
+  number: number; name: string; what: string; token: number | null; who: string; why: string;
+  account: string | null; time_ms: number;
+}
+interface Audit { entries: AuditEntry[]; more: boolean; missing_groups: number[] }
+interface Health {
+  node: number; cluster_hex: string; ready: boolean; level: number; version: string;
+}
+interface Server {
+  id: number; address: string; role: string; version: string; silent_for_ms: number; lag: number;
+  installing: boolean; priority: number; term: number; match: number;
+}
+interface NameRange { first: string; end: string }
+interface Group {
+  group: number; leader: string; servers: number[]; names: NameRange[];
+  sessions: number; locks: number; records: number;
+}
+interface Move { move: number; names: NameRange; from: number | null; to: number; phase: string }
+interface Groups { groups: Group[]; moves: Move[] }
+interface Caller { account: string | null; names: string[] }
+interface MetricHistory { interval_ms: number; points: ({age_ms: number} & Record<string, number | null>)[] }
+
+// The console's own types.
+
+type Content = Node | string | false | null | undefined | Content[];
+type Attributes = Record<string, string | number | false | undefined>;
+type Tone = "good" | "bad" | "warn" | "busy" | "plain";
+type Fields = Record<string, string | number | null | undefined>;
+/** The parts of a URL such as `#/locks/deploy/web?after=x`. */
+interface Place { view: string; name: string; query: URLSearchParams }
+/** `head` is displayed at once. `body` is loaded, and again at intervals. */
+interface Page { title: string; head: Content; body: () => Promise<Content> }

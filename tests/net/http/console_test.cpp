@@ -1,0 +1,262 @@
+// The web console in Chromium. caller_test.cpp tests it with access rules.
+#include <gmock/gmock.h>
+#include <gtest/gtest.h>
+#include <set>
+#include <thread>
+
+#include "net/client/client_driver.hpp"
+#include "tests/net/http/browser.hpp"
+#include "tests/net/http/fixture.hpp"
+
+namespace http_test {
+namespace {
+
+using nlohmann::json;
+using testing::Each;
+using testing::HasSubstr;
+using testing::IsEmpty;
+using testing::Not;
+using testing::StartsWith;
+
+// A valid name, which is special in HTML, in a URL and in a shell.
+const std::string kMarkupName = "<img/src>'$(id)\"&?#%+";
+const std::string kEscapedName = "%3Cimg%2Fsrc%3E%27%24%28id%29%22%26%3F%23%25%2B";
+const std::string kMarkupText = "<img src=//elsewhere.invalid/x>";
+
+TEST(ConsolePage, LoadsAndRunsOnlyItsOwnContent) {
+  const auto page = server().call("GET", "/");
+  EXPECT_EQ(page.status, 200u);
+  EXPECT_EQ(page.headers.at("content-type"), "text/html; charset=utf-8");
+  EXPECT_EQ(page.headers.at("x-content-type-options"), "nosniff");
+  EXPECT_EQ(page.headers.at("referrer-policy"), "no-referrer");
+  const auto policy = page.headers.at("content-security-policy");
+  EXPECT_THAT(policy, HasSubstr("default-src 'none'; "));
+  EXPECT_THAT(policy, HasSubstr("frame-ancestors 'none'"));
+  EXPECT_THAT(policy, Not(HasSubstr("unsafe")));
+  for (const auto* markup : {"innerHTML", "insertAdjacentHTML", "document.write", "https://"})
+    EXPECT_THAT(page.body, Not(HasSubstr(markup)));
+}
+
+class Console : public testing::Test {
+ protected:
+  void SetUp() override {
+    if (Browser::program().empty()) GTEST_SKIP() << "Chromium is not installed";
+  }
+  // Every test also checks that the page loads nothing from elsewhere and throws no exception.
+  void TearDown() override {
+    if (!browser_) return;
+    browser_->evaluate("0");
+    EXPECT_THAT(browser_->requested_urls(), Each(testing::AnyOf(StartsWith(url_), "data:,")));
+    EXPECT_THAT(browser_->errors(), IsEmpty());
+  }
+
+  void start(int count, std::vector<std::string> flags) {
+    flags.insert(flags.end(), {"--http-public-url", "http://ops.example/lockd"});
+    servers_ = std::make_unique<Servers>(count, count, flags);
+    leader_ = servers_->leader();
+  }
+  Browser& open(const std::string& fragment) {
+    url_ = "http://" + testing_net::own_loopback_address() + ":" +
+           std::to_string(servers_->http_port(leader_)) + "/lockd";
+    browser_ = std::make_unique<Browser>(url_ + fragment);
+    return *browser_;
+  }
+  json send(const std::string& method, const std::string& path, const json& body = json::object()) {
+    const auto response = servers_->call(method, path, body.dump());
+    EXPECT_EQ(response.status, 200u) << path << ": " << response.body;
+    return response.json();
+  }
+  void administer(lock::Admin request) {
+    boost::asio::io_context io(1);
+    client::Config config;
+    config.endpoints = {servers_->endpoints().substr(0, servers_->endpoints().find(','))};
+    net::ClientDriver driver(io, config);
+    driver.begin(std::move(request), std::chrono::seconds(20), [&](const client::Finished& finished) {
+      const auto* reply = base::get_if<lock::Reply>(&finished.outcome);
+      EXPECT_TRUE(reply && !base::holds_alternative<lock::Refused>(*reply));
+      io.stop();
+    });
+    io.run();
+  }
+  json each(const std::string& selector, const std::string& property = "textContent") {
+    return browser_->evaluate("[...document.querySelectorAll('" + selector + "')].map((e) => e." + property +
+                              ")");
+  }
+  // Presses Tab until the element with this text has the focus, and then Enter.
+  void choose(const std::string& text) {
+    for (int presses = 0; browser_->evaluate("document.activeElement.textContent") != text; ++presses) {
+      ASSERT_LT(presses, 80) << "the keyboard does not reach " << text;
+      browser_->press("Tab");
+    }
+    browser_->press("Enter");
+  }
+
+  std::unique_ptr<Servers> servers_;
+  int leader_ = 0;
+  std::string url_;
+  std::unique_ptr<Browser> browser_;
+};
+
+TEST_F(Console, ShowsMarkupAsTextInEveryViewInLightDarkAndNarrow) {
+  start(1, {"--display-name", kMarkupText});
+  const auto& name = kEscapedName;
+  const auto long_name = std::string(200, 'w');
+  const auto token = send("POST", "/v1/once/" + name, {{"every", "year"}})["token"];
+  send("PUT", "/v1/once/" + name, {{"token", token}, {"code", 3}, {"output", kMarkupText}});
+  send("POST", "/v1/locks/" + name, {{"lease", "10m"}, {"note", kMarkupText}});
+  send("POST", "/v1/locks/" + long_name, {{"lease", "10m"}});
+  send("PUT", "/v1/keys/" + name, {{"value", kMarkupText + long_name}});
+  const json members = {kMarkupName + "1", long_name};
+  send("PATCH", "/v1/pools/" + name + "p", {{"action", "add"}, {"members", members}, {"labels", {"gpu=t4"}}});
+  send("PATCH", "/v1/pools/" + name + "p",
+       {{"action", "drain"}, {"members", members}, {"note", kMarkupText}});
+
+  auto& browser = open("");
+  EXPECT_TRUE(browser.shows("#cluster", kMarkupText));
+  EXPECT_TRUE(browser.shows("#health", "Healthy"));
+  const std::pair<std::string, std::string> pages[] = {
+      {"#/", "Failed · exit 3"},
+      {"#/locks", kMarkupText},
+      {"#/locks/" + name, kMarkupText},
+      {"#/jobs", kMarkupName},
+      {"#/jobs/" + name, kMarkupText},
+      {"#/pools", kMarkupName},
+      {"#/pools/" + name + "p", "Drained" + kMarkupText + "gpu=t4"},
+      {"#/keys", kMarkupText},
+      {"#/keys/" + name, kMarkupText},
+      {"#/servers", "Server 1"},
+      {"#/servers/1", "Commands per second"},
+      {"#/groups/0", "Available"},
+      {"#/audit", kMarkupName},
+      {"#/audit/" + name, kMarkupText},
+      {"#/<img>/%", "no such page"}};
+  std::set<json> backgrounds;
+  for (const auto& [scheme, width] : {std::pair("light", 1280), std::pair("dark", 360)}) {
+    browser.call("Emulation.setEmulatedMedia",
+                 {{"features", json::array({{{"name", "prefers-color-scheme"}, {"value", scheme}}})}});
+    browser.call("Emulation.setDeviceMetricsOverride",
+                 {{"width", width}, {"height", 800}, {"deviceScaleFactor", 1}, {"mobile", false}});
+    for (const auto& [page, text] : pages) {
+      browser.visit(page);
+      ASSERT_TRUE(browser.shows("#body", text)) << page;
+      EXPECT_EQ(each("img"), json::array()) << page;
+      EXPECT_THAT(each("html, section", "scrollWidth - e.clientWidth"), Each(0)) << page << " at " << width;
+    }
+    backgrounds.insert(browser.evaluate("getComputedStyle(document.body).backgroundColor"));
+  }
+  EXPECT_EQ(backgrounds.size(), 2u);
+
+  browser.visit("#/audit");
+  EXPECT_THAT(each("time").get<std::vector<std::string>>(),
+              Each(testing::MatchesRegex("20[0-9-]{8} [0-9:]{8}")));
+  browser.visit("#/");
+  EXPECT_THAT(each("path", "getAttribute('d')").at(1).get<std::string>(), StartsWith("M"));
+}
+
+TEST_F(Console, FindsAndBreaksAHoldByKeyboardAndShowsTheCommandThatFreesIt) {
+  start(1, {});
+  const auto path = "/v1/locks/" + kEscapedName;
+  const auto token = send("POST", path, {{"lease", "10m"}})["token"].dump();
+  for (int i = 10; i < 65; ++i) send("POST", "/v1/locks/garden" + std::to_string(i), {{"lease", "10m"}});
+
+  auto& browser = open("");
+  EXPECT_TRUE(browser.shows("#cluster", "Cluster " + send("GET", "/health").value("cluster_hex", "?")));
+  choose("Locks");
+  ASSERT_TRUE(browser.shows("#body", "Next page"));
+  EXPECT_EQ(each("tbody tr").size(), 50u);
+  choose("Next page ›");
+  ASSERT_TRUE(browser.shows("#body", "garden64"));
+  EXPECT_EQ(each("tbody tr").size(), 6u);
+  browser.press("/");
+  browser.press("Tab");
+  browser.press("IMG");
+  ASSERT_TRUE(browser.shows("#body", kMarkupName));
+  EXPECT_EQ(browser.evaluate("location.hash"), "#/locks?contains=IMG");
+  std::jthread waiter([&] { send("POST", path, {{"wait", "1m"}, {"note", "the next"}}); });
+  choose(kMarkupName);
+  ASSERT_TRUE(browser.shows("[data-key='Wait queue']", "the next"));
+  EXPECT_TRUE(browser.shows("[data-key=Holders] [data-key=Token]", token));
+
+  choose("Break…");
+  EXPECT_TRUE(browser.shows("#break-title", "Break the hold on " + kMarkupName + "?"));
+  // Without a reason nothing is sent.
+  browser.press("Enter");
+  EXPECT_EQ(browser.evaluate("document.querySelector('#reason').matches(':invalid')"), true);
+  browser.press("on fire");
+  browser.press("Enter");
+  ASSERT_TRUE(browser.shows("#body", "Blocked. "));
+  EXPECT_TRUE(browser.shows("[data-key='Recent events']", "on fire"));
+  const auto command = each(".notice code").at(0).get<std::string>();
+  EXPECT_EQ(run("lockctl() { printf '%s\\n' \"$@\"; }; " + command),
+            "break\n" + kMarkupName + "\n--token=" + token + "\n--reason=manual\n--now\n");
+
+  send("DELETE", path, {{"token", std::stoi(token)}, {"reason", "dead"}, {"now", true}});
+  EXPECT_TRUE(browser.shows("[data-key=Holders]", "the next"));
+}
+
+TEST_F(Console, ShowsFailedRunsInRedAndMissedPeriods) {
+  start(1, {});
+  const auto token = send("POST", "/v1/once/tick", {{"every", "1s"}})["token"];
+  send("PUT", "/v1/once/tick", {{"token", token}, {"code", 1}});
+  auto& browser = open("#/jobs?state=failing");
+  ASSERT_TRUE(browser.shows("#body", "Late by"));
+  const auto states = each("td i", "dataset.state");
+  EXPECT_EQ(states.front(), "failed");
+  EXPECT_EQ(states.back(), "missed");
+  EXPECT_EQ(browser.evaluate("getComputedStyle(document.querySelector('td i')).backgroundColor"),
+            "rgb(217, 45, 39)");
+
+  // Period 1 is rerun from before the history, 12 is missed and rerun, and 13 stays missed.
+  EXPECT_EQ(
+      browser.evaluate(R"(timelineOf({runs: [[10], [11], [14], [1, true], [12, true]].map(([at, rerun]) =>
+                ({period_begins_ms: at, period_ends_ms: at + 1, rerun}))}, false)
+                .map(({begins, run}) => run ? begins : -begins))"),
+      json({1, 10, 11, 12, -13, 14}));
+}
+
+TEST_F(Console, ListsTheOtherNamesWhileAGroupIsDown) {
+  start(3, {});
+  auto& browser = open("#/servers");
+  ASSERT_TRUE(browser.shows("#body", "Feature level3"));
+  send("PATCH", "/v1/pools/rigs", {{"action", "add"}, {"members", {"rig1"}}});
+  for (const std::string name : {"garden", "zoo"}) send("POST", "/v1/locks/" + name, {{"lease", "10m"}});
+  const int follower = (leader_ + 1) % 3;
+  const base::GroupId group(1);
+  administer(lock::ChangeMap{lock::SetPlacementPolicy{true, 1}});
+  administer(lock::AddGroup{});
+  administer(
+      lock::ChangeMap{lock::PlaceReplicas{group, {base::NodeId(static_cast<std::uint64_t>(follower) + 1)}}});
+  administer(lock::MoveNames{lock::beginning_with("z"), group});
+  const auto only_server = std::to_string(follower + 1);
+  ASSERT_TRUE(
+      browser.becomes_true("document.querySelector(`[data-key='Raft groups'] [data-key='1'] "
+                           "[data-key=Servers]`).textContent == " +
+                           only_server));
+  servers_->kill(follower);
+  EXPECT_TRUE(browser.shows("#health", "1 of 2 groups unavailable"));
+  browser.visit("#/locks");
+  EXPECT_TRUE(browser.shows("#body", "This list is incomplete: group 1 is unavailable"));
+  EXPECT_EQ(each("td .name"), json::array({"garden"}));
+  browser.visit("#/pools/rigs");
+  EXPECT_TRUE(browser.shows("#body", "rig1"));
+}
+
+TEST_F(Console, ExplainsALowFeatureLevelAndLostServers) {
+  start(3, {"--hold-level"});
+  send("POST", "/v1/locks/garden", {{"lease", "10m"}});
+  auto& browser = open("#/locks");
+  EXPECT_TRUE(browser.shows("#body", "garden"));
+  for (const auto* page : {"#/jobs", "#/pools"}) {
+    browser.visit(page);
+    EXPECT_TRUE(browser.shows("#body", "need feature level 3"));
+  }
+  servers_->kill((leader_ + 1) % 3);
+  EXPECT_TRUE(browser.shows("#health", "1 of 3 servers not responding"));
+  servers_->kill((leader_ + 2) % 3);
+  EXPECT_TRUE(browser.shows("#health", "No leader"));
+  servers_->kill(leader_);
+  EXPECT_TRUE(browser.shows("#health", "No connection since"));
+}
+
+}  // namespace
+}  // namespace http_test

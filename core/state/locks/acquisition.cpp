@@ -85,6 +85,8 @@ std::optional<Outcome> acquire_members(Context& ctx, const Caller& caller, Waiti
   if (auto outcome = reenter(ctx, caller, request)) return outcome;
   std::erase_if(request.locks,
                 [&](const Wanted& wanted) { return ctx.pools.find(wanted.name)->drained.has_value(); });
+  // It would keep the enabled members idle for as long as the others are drained.
+  if (request.locks.size() < request.any) request.locks.clear();
   if (auto refused = refuse_locks_over_quota(ctx.state, request)) return std::move(*refused);
   if (auto refused = refuse_contender(ctx, caller, request)) return std::move(*refused);
   return grant_or_enqueue(ctx, caller, std::move(request), options);

@@ -1,6 +1,7 @@
 #include "core/state/locks/queueing.hpp"
 
 #include <algorithm>
+#include <set>
 #include <utility>
 
 #include "core/state/auth/quota_checks.hpp"
@@ -141,6 +142,8 @@ void supersede(Context& ctx, const Displaced& displaced, const Caller& caller) {
   for (const Wanted& wanted : displaced.request.mapped().locks) {
     ctx.out.events.push_back(RequestSuperseded{wanted.name, waiter.session, who, by});
     ctx.audit(wanted.name, AuditWhat::superseded, Token(), who, "by " + by);
+    // The account of the newer request may not be allowed the same members of a pool.
+    ctx.freed.push_back(wanted.name);
   }
   ctx.reply_late(waiter.session, waiter.sequence, Superseded{by});
 }
@@ -216,23 +219,33 @@ std::vector<WaiterId> update_candidates(Context& ctx, const std::string& pool,
                                         const std::vector<std::string>& names) {
   const WaitQueue* queue = ctx.locks.find_pool_queue(pool);
   if (queue == nullptr) return {};
+  const auto& members = ctx.pools.members_of(pool);
   std::vector<WaiterId> changed;
+  std::set<std::string> freed;
   for (const auto& waiter : *queue) {
     Session& session = ctx.sessions.edit(waiter.session);
     Waiting& request = session.waiting.at(waiter.sequence);
-    bool has_changed = false;
-    for (const auto& name : names) {
+    const auto is_eligible = [&](const std::string& name) {
       const PoolMember* member = ctx.pools.find(name);
-      const bool is_candidate = member != nullptr && !member->drained &&
-                                matches(request.choice.labels, member->labels) &&
-                                ctx.policy().allows(session.by.view(), Right::lock, name);
-      if (is_candidate == std::ranges::binary_search(request.locks, name, {}, &Wanted::name)) continue;
+      return member != nullptr && !member->drained && matches(request.choice.labels, member->labels) &&
+             ctx.policy().allows(session.by.view(), Right::lock, name);
+    };
+    bool has_changed = false;
+    const auto update = [&](const std::string& name, bool is_candidate) {
+      if (is_candidate == std::ranges::binary_search(request.locks, name, {}, &Wanted::name)) return;
       ctx.locks.set_candidate(waiter, request, name, is_candidate);
+      freed.insert(name);
       has_changed = true;
-    }
+    };
+    // A request that had too few members is in the queue of none, not even of an unchanged one.
+    const bool had_too_few = request.locks.empty() && request.any > 1;
+    if (had_too_few && std::cmp_less(std::ranges::count_if(members, is_eligible), request.any)) continue;
+    for (const auto& name : had_too_few ? members : names) update(name, is_eligible(name));
+    while (!request.locks.empty() && request.locks.size() < request.any)
+      update(std::string(request.locks.back().name), false);
     if (has_changed) changed.emplace_back(waiter.session, waiter.sequence);
   }
-  if (!changed.empty()) ctx.freed.insert(ctx.freed.end(), names.begin(), names.end());
+  ctx.freed.insert(ctx.freed.end(), freed.begin(), freed.end());
   return changed;
 }
 

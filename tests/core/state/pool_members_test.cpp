@@ -131,6 +131,43 @@ TEST_F(PoolMembers, AreNotGrantedOneByOneToARequestForTwo) {
   EXPECT_EQ(late_names(b), (Members{"r1", "r2"}));
 }
 
+TEST_F(PoolMembers, AreNotKeptIdleByARequestForMoreThanAreEnabled) {
+  add({"r1", "r2", "r3"});
+  alter(PoolAction::drain, {"r2", "r3"});
+  EXPECT_THAT(world.ask(a, from_pool(2)), is<Queued>());
+  const auto reply = world.ask(b, from_pool());
+  ASSERT_EQ(names(reply), Members{"r1"});
+  alter(PoolAction::enable, {"r2"});
+  EXPECT_THAT(world.ask(c, from_pool()), is<Queued>());
+  alter(PoolAction::drain, {"r1"});
+  ASSERT_EQ(late_names(c), Members{"r2"});
+
+  // The request has kept its place.
+  world.apply(CloseSession{b});
+  world.ask(admin, from_pool());
+  alter(PoolAction::enable, {"r1", "r3"});
+  EXPECT_EQ(late_names(a), (Members{"r1", "r3"}));
+}
+
+TEST_F(PoolMembers, AreFreedWhenANewerRequestWithOtherRightsReplacesTheirWaiter) {
+  add({"r1", "r2", "r3"});
+  world.take(a, "r1");
+  world.take(a, "r3");
+  const auto may_lock = [](const std::string& who, const std::string& name) {
+    return Allow{who, name, {Right::lock}};
+  };
+  world.apply(ChangePolicy{{Allow{"root", "*", {Right::administer}}, may_lock("ci", "*"),
+                            may_lock("web", "rigs"), may_lock("web", "r1"), may_lock("web", "r3")},
+                           {"root"}});
+  auto newest = from_pool(2);
+  newest.queueing = Newest{};
+  const auto older = open_as("ci"), by_name = open_as("ci"), newer = open_as("web");
+  ask_by("ci", older, 1, newest);
+  EXPECT_THAT(ask_by("ci", by_name, 1, wait_for("r2")), is<Queued>());
+  ask_by("web", newer, 1, newest);
+  EXPECT_TRUE(world.has(by_name));
+}
+
 TEST_F(PoolMembers, AreUsedEvenlyOnRequest) {
   add({"r1", "r2", "r3"});
   Members used;

@@ -26,7 +26,7 @@ void finish_run(Job& job, Millis duration, std::optional<std::int64_t> code) {
   run.duration = duration;
   run.code = code;
   run.state = !code ? "lost" : *code == 0 ? "done" : "failed";
-  if (run.period_begins < job.period.begins) return;
+  if (run.period_begins != job.period.begins) return;
   job.result = run;
   if (code == 0) job.last_success = end_of(run);
 }
@@ -42,11 +42,14 @@ void record_start(Context& ctx, const std::string& name, const Period& period, J
   }
   Job& job = ctx.jobs.edit(name);
   if (run.started == 0) run.started = period.begins;
+  // A late caller can run an earlier period once the record is gone. A period beyond `latest` came from a
+  // wrong clock, and is replaced.
+  const bool is_earlier = period.begins < job.period.begins && job.period.begins <= period.latest;
   if (!job.runs.empty()) {
     if (has_waited) run.started = std::max(run.started, end_of(job.runs.back()));
-    run.is_rerun = run.attempt == 1 && job.period.begins == period.begins;
+    run.is_rerun = is_earlier || (run.attempt == 1 && job.period.begins == period.begins);
   }
-  job.period = period;
+  if (!is_earlier) job.period = period;
   append_run(job, std::move(run), tuning);
 }
 

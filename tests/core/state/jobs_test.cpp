@@ -112,6 +112,30 @@ TEST_F(Jobs, KeepTheirResultWhenAnEarlierPeriodIsRunAgain) {
   EXPECT_TRUE(job().result->is_rerun);
 }
 
+TEST_F(Jobs, KeepTheirPeriodWhenALateCallerRunsAnEarlierOne) {
+  run(call(2));
+  world.pass(Millis(100'000));
+  run(call(1), 3);
+  EXPECT_EQ(job().period, day(2));
+  EXPECT_EQ(job().result->state, "done");
+  EXPECT_TRUE(job().runs.back().is_rerun);
+}
+
+TEST_F(Jobs, LeaveAPeriodThatCameFromAClockFarAhead) {
+  run(call(1'000));
+  run(call(1), 3);
+  EXPECT_EQ(job().period, day(1));
+  EXPECT_EQ(job().result->state, "failed");
+}
+
+TEST_F(Jobs, KeepTheirResultWhenARunOfALaterPeriodIsReported) {
+  run(call(1), 3);
+  const auto session = world.open();
+  world.ask(session, ReportRun{"job", world.take(session, "job"), day(2), 5, 0});
+  EXPECT_EQ(job().result->state, "failed");
+  EXPECT_EQ(job().last_success, std::nullopt);
+}
+
 TEST_F(Jobs, RunUnlistedBeyondTheLimitOrAQuota) {
   Limits limits;
   limits.tuning.jobs = 2;

@@ -6,6 +6,9 @@
 namespace node {
 namespace {
 
+// Readers of different versions can share a frozen state, so the cursors of level 3 begin with this mark.
+constexpr std::string_view kLevel3Mark = "+";
+
 // A backup stays readable for 0.2.0 unless it has a setting, a job or a pool that level 2 would lose.
 base::Level level_of_backup(const lock::Machine& machine, const lock::GetBackup& query) {
   const auto& placement_policy = machine.map().placement_policy;
@@ -28,14 +31,19 @@ lock::Reply Backups::read(const lock::GetBackup& query) {
     if (query.index != 0) return refusal(lock::Code::no_such_backup, index);
     if (backups_.size() >= context_.tuning().backups && !evict_one())
       return refusal(lock::Code::too_many_backups, context_.tuning().backups);
-    backups_.emplace(
-        index,
-        Frozen{log.meta_at(applied), lock::Image::of_backup(machine, level_of_backup(machine, query)), {}});
+    backups_.emplace(index, Frozen{log.meta_at(applied), lock::Image(machine), {}});
   }
   auto& backup = backups_.at(index);
   backup.last_read = context_.now();
-  auto chunk = backup.state.piece(query.cursor, context_.config().snapshots.piece_bytes);
+  const bool is_marked = query.cursor.starts_with(kLevel3Mark);
+  const auto level = query.cursor.empty() ? level_of_backup(backup.state.machine(), query)
+                     : is_marked          ? base::kLevelThird
+                                          : base::kLevelSecond;
+  auto chunk = lock::Image::of_backup(backup.state.machine(), level)
+                   .piece(query.cursor.substr(is_marked ? kLevel3Mark.size() : 0),
+                          context_.config().snapshots.piece_bytes);
   if (chunk.bytes.empty()) return refusal(lock::Code::bad_backup_position);
+  if (level == base::kLevelThird && !chunk.next.empty()) chunk.next.insert(0, kLevel3Mark);
   // A finished backup stays until its slot is needed, because the last reply may be lost. With several groups
   // a client may also drop a backup after its first chunk, because names have moved.
   backup.is_evictable = chunk.next.empty() || (query.cursor.empty() && machine.placement() != nullptr);

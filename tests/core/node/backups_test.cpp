@@ -13,6 +13,7 @@ struct BackupTest : testing::Test {
   Servers servers{3, kSmallPieces};
   lock::SessionId session;
   std::uint64_t sequence = 0;
+  bool reads_level_3 = false;
 
   BackupTest() {
     servers.elect(1);
@@ -22,7 +23,8 @@ struct BackupTest : testing::Test {
   void set(const std::string& name) { servers.ask(1, set_status(session, ++sequence, name, "done")); }
   lock::Reply ask(std::uint64_t server, std::uint64_t index, const std::string& cursor) {
     const auto consistency = index == 0 ? lock::Consistency::linearizable : lock::Consistency::stale;
-    return servers.ask(server, lock::Query(lock::GetBackup{index, cursor}), consistency);
+    const lock::GetBackup query{index, cursor, {}, reads_level_3 && index == 0};
+    return servers.ask(server, lock::Query(query), consistency);
   }
   // Reads all chunks, and calls `meanwhile` after each.
   base::Result<lock::Machine> take(
@@ -92,6 +94,21 @@ TEST_F(BackupTest, ThatIsFinishedBlocksNoOther) {
   for (int i = 0; i < 8; ++i) {
     EXPECT_TRUE(take(1).ok()) << i;
     set("another" + std::to_string(i));
+  }
+}
+
+TEST_F(BackupTest, HasTheFormatOfEachReaderOfOneState) {
+  for (const std::uint64_t id : {1, 2, 3})
+    servers.announce(id, node::Announcement{base::kLevelNewest, false, ""});
+  servers.run(1s);
+  const lock::ChangePool add{"rigs", lock::PoolAction::add, {"r1"}};
+  const lock::Command command = lock::Sequenced{session, lock::Sequence(++sequence), {}, add};
+  ASSERT_TRUE(is<lock::Updated>(servers.ask(1, command)));
+  for (const bool is_new : {false, true, false}) {
+    reads_level_3 = is_new;
+    const auto machine = take(1);
+    ASSERT_TRUE(machine.ok()) << machine.error();
+    EXPECT_EQ(machine->pool_members().size(), is_new ? 1u : 0u);
   }
 }
 

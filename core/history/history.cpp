@@ -17,6 +17,12 @@ std::string list(const Ids& ids) {
   return out + "]";
 }
 
+// A request for a pool with members is in a member's queue only while it is eligible for that member.
+bool is_for_members(const Recorded& recorded) {
+  const auto* acquire = base::get_if<lock::Acquire>(base::get_if<lock::Operation>(&recorded.question));
+  return acquire && acquire->members;
+}
+
 std::string line(const Recorded& recorded, const Described& d, std::optional<std::uint64_t> group,
                  std::optional<std::int64_t> end, const std::optional<JsonObject>& ret) {
   JsonObject object;
@@ -30,7 +36,8 @@ std::string line(const Recorded& recorded, const Described& d, std::optional<std
     if (level) object.number("level", level->value);
   }
   object.number("start", recorded.start_ns);
-  if (recorded.queued_ns && d.op == "acquire") object.number("queued", *recorded.queued_ns);
+  if (recorded.queued_ns && d.op == "acquire" && !is_for_members(recorded))
+    object.number("queued", *recorded.queued_ns);
   if (end) {
     object.number("end", *end);
   } else {

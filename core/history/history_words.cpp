@@ -63,8 +63,14 @@ Lines asked(const lock::Acquire& a, const std::optional<lock::Reply>& reply) {
   for (const auto& wanted : a.locks) {
     if (a.any > 0) pool.push_back(wanted.name);
   }
+  // A client learns only the members that it is granted. Any other outcome is a line of the pool's name.
+  auto names = a.locks;
+  if (a.members && granted) {
+    names.clear();
+    for (const auto& member : granted->names) names.push_back({member});
+  }
   Lines lines;
-  for (const auto& [name, mode] : a.locks) {
+  for (const auto& [name, mode] : names) {
     const bool is_left =
         granted && a.any > 0 && std::ranges::find(granted->names, name) == granted->names.end();
     if (is_left && !(a.wait && granted->waited)) continue;

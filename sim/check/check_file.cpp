@@ -8,6 +8,7 @@
 #include "sim/check/expiry.hpp"
 #include "sim/check/history/read_text.hpp"
 #include "sim/check/lockctl_gaps.hpp"
+#include "sim/check/member_gaps.hpp"
 #include "sim/check/models/callers.hpp"
 #include "sim/check/util/timestamps.hpp"
 
@@ -53,6 +54,7 @@ struct Occurs {
   bool expiries = false;        // the history is longer than the lifetime of some record
   bool several_groups = false;  // a session belongs to another Raft group than the first
   bool lockctl = false;
+  bool members = false;
 };
 
 Occurs occurring_in(const History& history) {
@@ -77,6 +79,7 @@ Occurs occurring_in(const History& history) {
     occurs.refusals |=
         refused && (refused->refused ? !refused->superseded : operation.group && !acquire->wait);
     occurs.unknown_grants |= !operation.ret;
+    occurs.members |= is_for_members(*acquire);
     occurs.pools |= granted && acquire->any > 0;
     occurs.slots |= granted && granted->slot();
   }
@@ -146,7 +149,8 @@ base::Result<Report> check_one_model(const History& history, std::optional<Model
   const char* name = is_of_keys ? "serializable" : "linearizable";
   const bool is_of_locks = *model == Model::lock || *model == Model::once;
   const auto occurs = is_of_locks ? occurring_in(history) : Occurs{};
-  const auto filled = occurs.lockctl ? std::optional(with_lockctl_gaps_filled(history)) : std::nullopt;
+  auto filled = occurs.lockctl ? std::optional(with_lockctl_gaps_filled(history)) : std::nullopt;
+  if (occurs.members) filled = with_member_gaps_filled(filled ? *filled : history);
   const History& complete = filled ? *filled : history;
   if (const auto flaw = is_of_locks ? flaw_of_locks(complete, occurs, order) : std::nullopt) {
     report.check = flaw->check;

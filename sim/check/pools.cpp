@@ -30,6 +30,8 @@ std::optional<NotLinearizable> check_grant(const PoolLines& grant, const PoolLin
     return counterexample(std::move(core), client + " requested any " + std::to_string(acquire.any) +
                                                " of a pool but was granted " + std::to_string(grant.size()));
   }
+  // A history does not show the members of a pool, their labels or which of them are drained.
+  if (is_for_members(acquire)) return std::nullopt;
   for (const auto& [key, operation] : grant) {
     if (std::ranges::find(acquire.of, key) == acquire.of.end())
       return counterexample(std::move(core), client + " was granted " + key + ", which is not in its pool");

@@ -36,6 +36,7 @@ std::optional<NotLinearizable> check_refusal(const Lines& lines, const Occupancy
   if (!std::ranges::all_of(lines, is_denied)) return std::nullopt;
   const auto& denied = *outcome<NotGranted>(first);
   const Acquire& request = *lock_request(first);
+  if (is_for_members(request)) return std::nullopt;
   const bool deadlock = denied.refused && !denied.superseded;
   if (!deadlock && (request.wait || denied.refused)) return std::nullopt;
   // The lines of a request for one name of a pool have no group, and any of them may close the cycle.

@@ -2,11 +2,13 @@
 
 #include <algorithm>
 
+#include "sim/check/member_gaps.hpp"
 #include "sim/check/models/possible_states.hpp"
 
 namespace check {
 
-std::optional<std::string> judge_stale_reads(const History& history, const History& reads) {
+std::optional<std::string> judge_stale_reads(const History& recorded, const History& reads) {
+  const History history = with_member_gaps_filled(recorded, reads);
   std::map<std::string, PossibleStates> by_name;
   for (const auto& operation : history) by_name[operation.key].learn(operation);
   const auto ends = PossibleStates::ends_of(history);

@@ -10,6 +10,6 @@ namespace check {
 
 // Each must show how its name looked at one moment before it was answered. Reads at different servers may go
 // back in time. Nothing: they do; otherwise one sentence about the first that does not.
-std::optional<std::string> judge_stale_reads(const History& history, const History& reads);
+std::optional<std::string> judge_stale_reads(const History& recorded, const History& reads);
 
 }  // namespace check

@@ -38,6 +38,8 @@ struct Progress {
 bool stands_behind(const Operation& late, const Progress& progress, const Operation& early) {
   const auto& a = *lock_request(early);
   const auto& b = *lock_request(late);
+  // A request for a pool has its place before a member is added, which may bring earlier waiters with it.
+  if (is_for_members(b)) return false;
   // A request barges only on arrival. Once it is queued, it keeps its place.
   if ((b.queue == "barge" && !late.queued) || !keeps_out(a, b)) return false;
   // Of several names one may be free for whoever needs but that.

@@ -24,7 +24,10 @@ std::string describe_acquire(const Acquire& op) {
   std::string out = op.wait ? "acquire" : "acquire without waiting";
   if (op.mode == Mode::shared) out += " shared";
   if (op.mode == Mode::counted) out += " one of " + std::to_string(op.limit);
-  if (op.any > 0) out += " any " + std::to_string(op.any) + " of " + std::to_string(op.of.size());
+  if (op.any > 0) {
+    out += " any " + std::to_string(op.any) + " of " +
+           (op.of.size() == 1 ? op.of.front() : std::to_string(op.of.size()));
+  }
   if (!op.queue.empty()) out += " " + op.queue;
   if (op.lock_delay_ms != 0) out += " delay=" + std::to_string(op.lock_delay_ms) + "ms";
   if (op.max_hold_ms != 0) out += " max=" + std::to_string(op.max_hold_ms) + "ms";

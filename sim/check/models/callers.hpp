@@ -22,6 +22,11 @@ inline const Acquire* lock_request(const Operation& operation) {
   return once->wait ? &kWaiting : &kImmediate;
 }
 
+// A request for a pool with members has the pool's name as the only entry of `of`. A list has at least two.
+inline bool is_for_members(const Acquire& request) {
+  return request.any > 0 && request.of.size() == 1;
+}
+
 // Returns the token that an Acquire or a Once was granted.
 inline std::optional<Token> granted_token(const Operation& operation) {
   if (const auto* granted = outcome<Granted>(operation)) return granted->token;

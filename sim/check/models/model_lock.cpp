@@ -276,7 +276,8 @@ bool LockModel::are_alike(std::uint32_t first, std::uint32_t second) const {
 bool LockModel::says_nothing(const Operation& operation) const {
   const auto* not_granted = outcome<NotGranted>(operation);
   if (!not_granted || may_leave_pending(operation)) return false;
-  return lock_request(operation)->wait || not_granted->refused || operation.group.has_value();
+  const Acquire& request = *lock_request(operation);
+  return request.wait || not_granted->refused || operation.group.has_value() || is_for_members(request);
 }
 
 bool LockModel::fits(const Operation& operation) {

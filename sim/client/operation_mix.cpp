@@ -31,17 +31,18 @@ Mix usual_mix(const std::string& program) {
   if (program == "detached")
     return {{"release", 40}, {"lapse", 20}, {"outlast", 30}, {"hang_up", 5}, {"break", 5}};
   if (program == "http") {
-    return {{"lock", 45}, {"write", 10}, {"break", 3}, {"add", 12}, {"key", 4}, {"clear", 4},
-            {"once", 12}, {"terraform", 13}, {"watch", 5}};
+    return {{"lock", 45}, {"write", 10}, {"break", 3},      {"add", 12}, {"key", 4},
+            {"clear", 4}, {"once", 12},  {"terraform", 13}, {"watch", 5}};
   }
   if (program == "reader") return {{"read", 100}, {"wait", 0}, {"watch", 0}, {"watch_one", 0}};
   if (program == "register") return {{"read", 30}, {"cas", 70}};
   if (program == "modes") return {{"take", 92}, {"break", 8}, {"contradict", 0}, {"write", 0}};
   if (program == "run") return {{"lock", 50}, {"key", 15}, {"while_pid", 20}, {"break", 15}};
   if (program == "general") {
-    return {{"acquire", 30}, {"release", 5}, {"downgrade", 3}, {"break", 3}, {"renew", 4}, {"write", 8},
-            {"clear", 3}, {"once", 14}, {"read", 8}, {"wait", 2}, {"watch", 3}, {"list", 3},
-            {"audit", 2}, {"backup", 1}, {"other", 3}, {"malformed", 3}, {"keys", 8}};
+    return {{"acquire", 30},  {"release", 5}, {"downgrade", 3}, {"break", 3},  {"renew", 4},
+            {"write", 8},     {"clear", 3},   {"once", 14},     {"read", 8},   {"wait", 2},
+            {"watch", 3},     {"list", 3},    {"audit", 2},     {"backup", 1}, {"other", 3},
+            {"malformed", 3}, {"keys", 8},    {"member", 8},    {"pool", 5},   {"job", 2}};
   }
   if (program == "once") return {{"ask", 100}, {"contradict", 0}};
   return {};

@@ -252,7 +252,7 @@ class Operator : public Program {
   // `file` stays empty where one of them is refused or doesn't come, or names have moved meanwhile.
   Task copy(Agent& agent, std::string& file) {
     std::optional<lock::BackupPiece> piece;
-    const lock::GetBackup first;
+    const lock::GetBackup first{0, {}, {}, true};
     co_await fetch(agent, first, piece);
     if (!piece) co_return;
     wire::BackupWriter writer;

@@ -269,7 +269,10 @@ std::optional<std::string> Permissions::check_applied(lock::LogTime now, const l
   // Quotas limit neither the names that a group imports nor the record of a recovery.
   const bool is_exempt = base::get_if<lock::ReceiveMessages>(command) != nullptr ||
                          base::get_if<lock::Recover>(command) != nullptr;
-  return wrong || is_exempt ? wrong : check_usage(before, after);
+  const bool changes_candidates =
+      base::get_if<lock::ChangePolicy>(command) != nullptr ||
+      (sequenced && base::holds_alternative<lock::ChangePool>(sequenced->operation));
+  return wrong || is_exempt ? wrong : check_usage(changes_candidates, before, after);
 }
 
 }  // namespace check

@@ -31,6 +31,16 @@ Need need_of(const lock::Operation& operation) {
                   [&](const lock::Break& o) {
                     need = {lock::Right::break_holds, {o.name}};
                   },
+                  [&](const lock::ChangePool& o) {
+                    need = {lock::Right::write, o.members};
+                    need.names.push_back(o.pool);
+                  },
+                  [&](const lock::RemoveJob& o) {
+                    need = {lock::Right::write, {o.name}};
+                  },
+                  [&](const lock::ReportRun& o) {
+                    need = {lock::Right::write, {o.name}};
+                  },
                   [](const lock::Transaction&) {},  // See denial_for_keys().
                   // Operations on the caller's own holds and requests need no right.
                   [](const lock::Release&) {},
@@ -39,9 +49,6 @@ Need need_of(const lock::Operation& operation) {
                   [](const lock::Leave&) {},
                   [](const lock::Downgrade&) {},
                   [](const lock::FinishOnce&) {},
-                  [](const lock::ChangePool&) {},
-                  [](const lock::RemoveJob&) {},
-                  [](const lock::ReportRun&) {},
               },
               operation);
   return need;
@@ -55,6 +62,7 @@ std::optional<lock::Token> token_in(const lock::Operation& operation) {
                          [](const lock::Renew& o) { return Named(o.token); },
                          [](const lock::Downgrade& o) { return Named(o.token); },
                          [](const lock::FinishOnce& o) { return Named(o.token); },
+                         [](const lock::ReportRun& o) { return Named(o.token); },
                          [](const lock::SetStatus& o) { return o.token; },
                          [](const auto&) { return Named(); },
                      },

@@ -10,6 +10,12 @@ namespace check {
 
 namespace {
 
+std::uint64_t bytes_of_member(const std::string& name, const std::string& pool, const lock::Labels& labels) {
+  std::uint64_t bytes = name.size() + pool.size();
+  for (const auto& [key, value] : labels) bytes += key.size() + value.size();
+  return bytes;
+}
+
 lock::Usage count_under(const std::string& pattern, const lock::Machine& machine) {
   lock::Usage usage;
   for (const auto& [name, lock] : machine.locks()) {
@@ -27,7 +33,31 @@ lock::Usage count_under(const std::string& pattern, const lock::Machine& machine
     ++usage.records;
     usage.bytes += key.size() + state.value.size();
   }
+  for (const auto& [name, member] : machine.pool_members()) {
+    if (!is_within(name, pattern)) continue;
+    ++usage.records;
+    usage.bytes += bytes_of_member(name, member.pool, member.labels);
+  }
+  for (const auto& [name, job] : machine.jobs()) usage.jobs += is_within(name, pattern) ? 1 : 0;
   return usage;
+}
+
+// Returns the net growth of the pool members under the pattern.
+lock::Usage added_members(const lock::ChangePool& change, const std::string& pattern,
+                          const lock::Machine& machine) {
+  lock::Usage more;
+  if (change.action != lock::PoolAction::add) return more;
+  std::uint64_t former_bytes = 0;
+  for (const auto& name : std::set(change.members.begin(), change.members.end())) {
+    const auto old = machine.pool_members().find(name);
+    const bool is_new = old == machine.pool_members().end();
+    if (!is_within(name, pattern) || (!is_new && !change.labels)) continue;
+    more.records += is_new ? 1 : 0;
+    more.bytes += bytes_of_member(name, change.pool, change.labels.value_or(lock::Labels()));
+    if (!is_new) former_bytes += bytes_of_member(name, change.pool, old->second.labels);
+  }
+  more.bytes -= std::min(more.bytes, former_bytes);
+  return more;
 }
 
 // Returns the net growth of the keys under the pattern. What a transaction erases makes room for its writes.
@@ -62,11 +92,12 @@ struct Measure {
   std::optional<std::uint64_t> lock::Quota::*limit;
   std::uint64_t lock::Usage::*used;
 };
-constexpr std::array<Measure, 4> kMeasures = {{
+constexpr std::array<Measure, 5> kMeasures = {{
     {"locks", &lock::Quota::locks, &lock::Usage::locks},
     {"waiters", &lock::Quota::waiters, &lock::Usage::waiters},
     {"records", &lock::Quota::records, &lock::Usage::records},
     {"record bytes", &lock::Quota::bytes, &lock::Usage::bytes},
+    {"jobs", &lock::Quota::records, &lock::Usage::jobs},
 }};
 
 // Returns the usage that the operation would add under the pattern if it were granted or queued.
@@ -86,20 +117,28 @@ lock::Usage added_usage(const lock::Operation& operation, const std::string& pat
     if (is_new) ++more.records;
     more.bytes += std::max(old, name.size() + value_bytes) - old;
   };
-  base::visit(base::Overload{
-                  [&](const lock::Acquire& o) {
-                    for (const auto& wanted : o.locks) lock_name(wanted.name);
-                    if (o.any > 0) more.locks = std::min<std::uint64_t>(more.locks, o.any);
-                  },
-                  [&](const lock::Once& o) {
-                    lock_name(o.name);
-                    write(o.name, 0);
-                  },
-                  [&](const lock::SetStatus& o) { write(o.name, o.value.size()); },
-                  [&](const lock::Transaction& o) { more = added_keys(o, pattern, machine); },
-                  [](const auto&) {},
-              },
-              operation);
+  base::visit(
+      base::Overload{
+          [&](const lock::Acquire& o) {
+            for (const auto& wanted : o.locks) {
+              if (!o.members) lock_name(wanted.name);
+            }
+            for (const auto& [name, member] : machine.pool_members()) {
+              if (o.members && !o.locks.empty() && member.pool == o.locks.front().name && !member.drained)
+                lock_name(name);
+            }
+            if (o.any > 0) more.locks = std::min<std::uint64_t>(more.locks, o.any);
+          },
+          [&](const lock::Once& o) {
+            lock_name(o.name);
+            write(o.name, 0);
+          },
+          [&](const lock::ChangePool& o) { more = added_members(o, pattern, machine); },
+          [&](const lock::SetStatus& o) { write(o.name, o.value.size()); },
+          [&](const lock::Transaction& o) { more = added_keys(o, pattern, machine); },
+          [](const auto&) {},
+      },
+      operation);
   return more;
 }
 
@@ -121,13 +160,17 @@ bool Permissions::is_over_quota(const lock::Operation& operation, const lock::Ma
 }
 
 // Lowering a quota does not end existing usage.
-std::optional<std::string> Permissions::check_usage(const lock::Machine& before,
+std::optional<std::string> Permissions::check_usage(bool changes_candidates, const lock::Machine& before,
                                                     const lock::Machine& after) const {
+  // A request that waits for a pool has been admitted, and stays when it becomes eligible for more members.
+  const bool has_pool_waiters = !before.state().locks.pool_queues().empty();
   for (const auto& [pattern, quota] : rules_->quotas()) {
     if (quota == lock::Quota{.requests = quota.requests}) continue;
     const auto was = count_under(pattern, before), is = count_under(pattern, after);
     for (const auto& measure : kMeasures) {
       const auto limit = quota.*measure.limit;
+      const bool is_of_queues = measure.used == &lock::Usage::locks || measure.used == &lock::Usage::waiters;
+      if (is_of_queues && has_pool_waiters && changes_candidates) continue;
       if (limit && is.*measure.used > *limit && is.*measure.used > was.*measure.used)
         return "there are " + std::to_string(is.*measure.used) + " " + measure.what + " under " + pattern +
                ", but the quota is " + std::to_string(*limit);

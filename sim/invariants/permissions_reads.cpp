@@ -13,6 +13,7 @@ using Wrong = std::optional<std::string>;
 
 void add_names(const lock::NameView& view, std::vector<std::string>& names) {
   names.push_back(view.name);
+  if (view.member && !view.member->pool.empty()) names.push_back(view.member->pool);
   for (const auto& holder : view.holders) names.insert(names.end(), holder.with.begin(), holder.with.end());
   for (const auto& waiter : view.line) names.insert(names.end(), waiter.with.begin(), waiter.with.end());
 }
@@ -111,6 +112,9 @@ Wrong check_query(const PermissionRules& rules, const std::string& account, cons
   for (const auto& name : names_shown(reply)) {
     if (!rules.may_see(account, name)) return "received the name " + name + ", which it may not see";
   }
+  const auto* list = base::get_if<lock::List>(&query);
+  if (list && !list->pool.empty() && !names_shown(reply).empty() && !rules.may_see(account, list->pool))
+    return "received the members of " + list->pool + ", which it may not see";
   const auto* view = base::get_if<lock::PolicyView>(&reply);
   return view ? check_view(rules, account, *view) : std::nullopt;
 }

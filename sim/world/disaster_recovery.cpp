@@ -84,6 +84,7 @@ std::optional<node::Remains> DisasterRecovery::recover_disk(Server& survivor) {
 
 void DisasterRecovery::begin_cluster(const Server& first, const node::Remains& remains) {
   checks_.locks.on_new_cluster(remains.token);
+  checks_.pools_and_jobs.on_new_cluster();
   if (checks_.access) checks_.access->on_new_cluster();
   backup_must_cover_ = raft::Index(0);
   restored_highest_.reset();
@@ -116,6 +117,11 @@ bool DisasterRecovery::recover() {
   return true;
 }
 
+void DisasterRecovery::begin_backup() {
+  backup_must_cover_ = deployment_.membership.committed();
+  checks_.pools_and_jobs.begin_backup();
+}
+
 void DisasterRecovery::end_backup(std::string file) {
   const auto fail = [&](const std::string& what) { run_.status.fail({"core_check", what}); };
   node::MemorySpool spool;
@@ -136,6 +142,7 @@ void DisasterRecovery::end_backup(std::string file) {
     return fail("backup_state: a backup that ends with entry " + entry +
                 " differs from the state of the servers at that entry");
   }
+  checks_.pools_and_jobs.check_backup(backup->machine);
   backup_ = std::move(file);
   backup_was_restored_ = false;
 }
@@ -163,6 +170,7 @@ bool DisasterRecovery::restore() {
   }
   begin_cluster(server, remains);
   restored_highest_ = remains.highest;
+  checks_.pools_and_jobs.on_restore(backup->machine);
   std::vector<raft::Write> writes;
   const auto keep = [&](raft::Write write) {
     writes.push_back(std::move(write));

@@ -20,7 +20,7 @@ class DisasterRecovery {
   // Starts a new cluster from the newest backup, on a machine of the old one. Returns false if it cannot.
   bool restore();
   // The backup `file` must contain everything that was committed when begin_backup() was called.
-  void begin_backup() { backup_must_cover_ = deployment_.membership.committed(); }
+  void begin_backup();
   void end_backup(std::string file);
   // No counter of a restored cluster may be above the epoch that another restore of its backup would choose.
   void check_counters();

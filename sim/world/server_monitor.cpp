@@ -95,6 +95,7 @@ void ServerMonitor::after_step(Server& server) {
     if (replica != nullptr && !status.failed()) checks_.locks.check_state(group, replica->node());
   }
   checks_.keys.after_step(server, stepped);
+  checks_.pools_and_jobs.after_step(server, stepped);
   checks_.raft.check_rules(server, stepped);
 }
 
@@ -189,6 +190,7 @@ void ServerMonitor::received(Place at, host::NodeId from, const wire::Frame& fra
 void ServerMonitor::received_request(Place, ConnectionNumber from, const wire::Frame& frame,
                                      const lock::Identity& by) {
   checks_.keys.on_request(frame);
+  checks_.pools_and_jobs.on_request(frame);
   if (checks_.access) checks_.access->on_request(from, frame, by);
 }
 

@@ -19,6 +19,9 @@ const std::vector<client::Question>& types_of(const std::string& kind) {
   using namespace lock;
   static const std::map<std::string, std::vector<client::Question>> kTypes = {
       {"acquire", {Operation(Acquire{})}},
+      {"member", {Operation(Acquire{.locks = {}, .detached = {}, .note = {}, .members = MemberChoice{}})}},
+      {"pool", {Operation(ChangePool{})}},
+      {"job", {Operation(ReportRun{}), Operation(ReportRun{}), Operation(RemoveJob{})}},
       {"release", {Operation(Release{}), Operation(Release{}), Operation(Leave{})}},
       {"downgrade", {Operation(Downgrade{})}},
       {"break", {Operation(Break{})}},
@@ -64,9 +67,9 @@ std::string job_name(std::uint64_t number) {
 
 Drawn Generator::draw(const std::string& kind) {
   if (kind != "malformed") return {draw_valid(kind)};
-  static constexpr const char* kKinds[] = {"acquire", "acquire", "acquire", "release", "downgrade",
-                                           "break",   "renew",   "write",   "clear",   "once",
-                                           "once",    "read",    "wait",    "watch",   "audit"};
+  static constexpr const char* kKinds[] = {
+      "acquire", "acquire", "acquire", "release", "downgrade", "break",  "renew", "write", "clear", "once",
+      "once",    "read",    "wait",    "watch",   "audit",     "member", "pool",  "pool",  "job"};
   Drawn drawn{draw_valid(pick_from(kKinds, random_))};
   drawn.is_malformed = spoil(drawn.request, random_);
   return drawn;
@@ -77,7 +80,7 @@ client::Question Generator::draw_valid(const std::string& kind) {
   const auto fill_one = [this]<class T>(T& one) {
     // Requests for keys have a generator of their own.
     constexpr bool is_of_keys = std::is_same_v<T, lock::Transaction> || std::is_same_v<T, lock::GetKeys>;
-    if constexpr (!std::is_empty_v<T> && !is_of_keys && requires { this->fill(one); }) this->fill(one);
+    if constexpr (!std::is_empty_v<T> && !is_of_keys) this->fill(one);
   };
   if (auto* operation = base::get_if<lock::Operation>(&request)) base::visit(fill_one, *operation);
   if (auto* query = base::get_if<lock::Query>(&request)) base::visit(fill_one, *query);
@@ -101,9 +104,16 @@ std::optional<lock::Operation> Generator::draw_end(const OwnGrant& grant) {
 }
 
 void Generator::fill(lock::Acquire& request) {
-  [[maybe_unused]] auto& [locks, wait, detached, note, max_hold, lock_delay, queueing, any, members] =
-      request;
-  draw_names(request);
+  auto& [locks, wait, detached, note, max_hold, lock_delay, queueing, any, members] = request;
+  if (members) {
+    auto& [labels, is_even] = *members;
+    locks = {{draw_pool()}};
+    any = percent(Feature::several_names, 25) ? 2 : 1;
+    if (percent(Feature::labels, 40)) labels = draw_labels();
+    is_even = percent(50);
+  } else {
+    draw_names(request);
+  }
   wait = !percent(25);
   if (percent(Feature::detached, 30)) detached = draw_millis(tuning_.lease_ns);
   note = draw_text(kDefaults.text_bytes);
@@ -227,8 +237,7 @@ void Generator::fill(lock::Break& request) {
 
 // All clients of a run agree on the terms of a job, unless they contradict on purpose.
 void Generator::fill(lock::Once& request) {
-  [[maybe_unused]] auto& [name, keep, attempts, on_fail, input, wait, note, period, fresh, called_at] =
-      request;
+  auto& [name, keep, attempts, on_fail, input, wait, note, period, fresh, called_at] = request;
   name = draw_name(Use::job);
   base::Random terms(percent(Feature::contradictions, 10) ? random_.below(100) : tuning_.variant, name);
   keep = lock::Millis(variant_.has(Feature::short_retention) ? terms.between(100, 600) : 2'000);
@@ -240,6 +249,7 @@ void Generator::fill(lock::Once& request) {
   note = draw_text(kDefaults.text_bytes);
   if (percent(Feature::periods, terms.chance(700'000) ? 95 : 5)) period = draw_period();
   if (percent(Feature::fresh, 30)) fresh = lock::Millis(random_.between(1, 800));
+  if (period && percent(80)) called_at = draw_start(*period);
 }
 
 // Some callers are late, some are early, and some have a wall clock that is far ahead.
@@ -267,9 +277,42 @@ void Generator::fill(lock::FinishOnce& request) {
   cut = percent(10);
 }
 
+// Additions and enabling outweigh the other actions, so that most requests for a pool find members.
+void Generator::fill(lock::ChangePool& request) {
+  using enum lock::PoolAction;
+  static constexpr lock::PoolAction kActions[] = {add,    add,   add,   enable, enable,
+                                                  enable, drain, drain, remove};
+  auto& [pool, action, members, labels, note] = request;
+  pool = draw_pool();
+  action = pick_from(kActions, random_);
+  for (auto draws = 1 + random_.below(action == drain || action == remove ? 2 : 3); draws > 0; --draws)
+    members.push_back(draw_name(Use::lock));
+  if (percent(Feature::labels, 60)) labels = draw_labels();
+  if (action == drain || percent(30)) note = draw_text(kDefaults.text_bytes);
+}
+
+void Generator::fill(lock::RemoveJob& request) {
+  auto& [name] = request;
+  name = draw_name(Use::job);
+}
+
+// It succeeds only under a plain lock on the name of a job.
+void Generator::fill(lock::ReportRun& request) {
+  auto& [name, token, period, started, code] = request;
+  auto target = draw_target(Use::any);
+  for (const auto& grant : memory_.grants) {
+    if (!grant.is_run && grant.names.front().ends_with("/job")) target = {grant.names.front(), grant.token};
+  }
+  name = target.name;
+  token = target.token;
+  period = draw_period();
+  started = draw_start(period);
+  if (percent(40)) code = draw_code();
+}
+
 void Generator::fill(lock::GetStatus& request) {
   auto& [name, waiter] = request;
-  name = draw_name(Use::any);
+  name = percent(10) ? draw_pool() : draw_name(Use::any);
   // The next lower id is often that of another client's open session.
   if (memory_.session && percent(30)) waiter = percent(50) ? memory_.session.previous() : memory_.session;
 }
@@ -281,11 +324,15 @@ void Generator::fill(lock::WaitStatus& request) {
 }
 
 void Generator::fill(lock::List& request) {
-  [[maybe_unused]] auto& [prefix, after, accepts_part, only, pool] = request;
+  auto& [prefix, after, accepts_part, only, pool] = request;
   accepts_part = percent(30);
   if (memory_.next_page && percent(80)) return void(request = *memory_.next_page);
   prefix = percent(20) ? draw_name(Use::any) : draw_prefix();
   if (percent(40)) after = draw_name(Use::any);
+  using enum lock::NameKind;
+  static constexpr lock::NameKind kKinds[] = {locks, jobs, members, members};
+  if (percent(40)) only = pick_from(kKinds, random_);
+  if (only == members && percent(50)) pool = draw_pool();
 }
 
 void Generator::fill(lock::CheckHold& request) {
@@ -344,6 +391,27 @@ std::string Generator::draw_name(Use use) {
   const bool is_job = use == Use::any ? percent(30) : (use == Use::job) != percent(Feature::mixed_names, 20);
   const auto number = random_.below(tuning_.keys);
   return is_job ? job_name(number) : lock_name(number);
+}
+
+// Two pools compete for the same members. With `mixed_names`, a pool can also be a lock, a job or a member.
+std::string Generator::draw_pool() {
+  if (percent(Feature::mixed_names, 5)) return draw_name(Use::any);
+  return lock_name(percent(85) ? 1 : 0) + "/pool";
+}
+
+lock::Labels Generator::draw_labels() {
+  static constexpr const char* kValues[] = {"", "a", "a", "b"};
+  lock::Labels labels;
+  if (percent(80)) labels["os"] = pick_from(kValues, random_);
+  if (percent(15)) labels["gpu"] = "";
+  if (percent(Feature::extremes, 3)) labels["os"].resize(kDefaults.tuning.label_bytes, 'a');
+  return labels;
+}
+
+std::int64_t Generator::draw_start(const lock::Period& period) {
+  using Start = std::numeric_limits<std::int64_t>;
+  if (percent(Feature::extremes, 10)) return percent(50) ? Start::min() : Start::max();
+  return random_.between(period.begins, period.ends);
 }
 
 std::string Generator::draw_prefix() {

@@ -52,6 +52,9 @@ class Generator {
   void fill(lock::Break& request);
   void fill(lock::Once& request);
   void fill(lock::FinishOnce& request);
+  void fill(lock::ChangePool& request);
+  void fill(lock::RemoveJob& request);
+  void fill(lock::ReportRun& request);
   void fill(lock::GetStatus& request);
   void fill(lock::WaitStatus& request);
   void fill(lock::List& request);
@@ -66,6 +69,9 @@ class Generator {
   lock::Queueing draw_queueing();
   lock::Period draw_period();
   std::string draw_name(Use use);
+  std::string draw_pool();
+  lock::Labels draw_labels();
+  std::int64_t draw_start(const lock::Period& period);
   std::string draw_prefix();
   // Returns null if the client has no grant for this use.
   const OwnGrant* draw_grant(Use use);

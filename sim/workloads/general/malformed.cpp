@@ -32,6 +32,16 @@ lock::Millis bad_duration(RandomStream& random) {
   return lock::Millis(random.chance(500'000) ? wire::kMillisMax : 0);
 }
 
+lock::Labels bad_labels(RandomStream& random) {
+  constexpr lock::Tuning kWidest;
+  lock::Labels many;
+  while (many.size() <= kWidest.labels) many.emplace("k" + std::to_string(many.size()), "");
+  const std::string overlong(kWidest.label_bytes + 1, 'a');
+  const lock::Labels all[] = {{{"", "a"}},      {{"a=b", ""}},     {{"a", "\n"}},
+                              {{overlong, ""}}, {{"a", overlong}}, many};
+  return all[random.below(std::size(all))];
+}
+
 // These return false if the request has no field besides its name that can be invalid.
 bool spoil_field(auto&, RandomStream&) {
   return false;
@@ -41,17 +51,35 @@ bool spoil_field(lock::Acquire& request, RandomStream& random) {
   auto& locks = request.locks;
   for (auto& wanted : locks) wanted.name += History::kUnmodeledSuffix;
   const auto which = random.below(10);
+  if (request.members && random.chance(300'000)) return request.members->labels = bad_labels(random), true;
   if (which == 0) locks.clear();
   if (which == 1) locks.push_back(lock::Wanted(locks.front()));
   if (which == 2) locks.back().name = bad_name(random);
   if (which == 3) locks.back().mode = lock::Counted{0};
-  if (which == 4) request.any = static_cast<std::uint32_t>(locks.size());
+  if (which == 4) request.any = request.members ? 0 : static_cast<std::uint32_t>(locks.size());
   if (which == 5) request.note = overlong_text();
   if (which == 6) request.detached = bad_duration(random);
   if (which == 7) request.max_hold = bad_duration(random);
   if (which == 8) request.lock_delay = lock::Millis(wire::kMillisMax);
   while (which == 9 && locks.size() <= lock::widest_limits({}).names_per_pool)
     locks.push_back({"n" + std::to_string(locks.size())});
+  return true;
+}
+
+bool spoil_field(lock::ChangePool& request, RandomStream& random) {
+  const auto which = random.below(7);
+  if (which == 0) request.pool = bad_name(random);
+  if (which == 1) request.members.clear();
+  if (which == 2) request.members.push_back(bad_name(random));
+  if (which == 3) request.members.resize(lock::widest_limits({}).names_per_pool + 1, request.members.front());
+  if (which == 4) request.labels = bad_labels(random);
+  if (which == 5) request.note = overlong_text();
+  if (which == 6) request = {request.pool, lock::PoolAction::drain, request.members};
+  return true;
+}
+
+bool spoil_field(lock::ReportRun& request, RandomStream&) {
+  request.period.ends = request.period.begins;
   return true;
 }
 

@@ -60,8 +60,10 @@ void Memory::on_query(const lock::Query& query, const lock::Reply& reply) {
   if (const auto* listing = base::get_if<lock::Listing>(&reply)) {
     for (const auto& row : listing->names) see(row);
     next_page.reset();
-    if (listing->more && !listing->names.empty())
-      next_page = lock::List{base::get<lock::List>(query).prefix, listing->names.back().name};
+    if (listing->more && !listing->names.empty()) {
+      next_page = base::get<lock::List>(query);
+      next_page->after = listing->names.back().name;
+    }
   }
   if (const auto* trail = base::get_if<lock::AuditTrail>(&reply); trail && !trail->entries.empty()) {
     next_audit = base::get<lock::GetAudit>(query);

@@ -14,6 +14,7 @@ using namespace std::chrono_literals;
 
 // Few faults last this long, so few outcomes stay unknown. Those are expensive to check.
 constexpr Duration kRequestTimeout = 4s;
+constexpr Duration kPoolPollInterval = 500ms;
 constexpr std::size_t kPipelinedMax = 4;
 constexpr std::size_t kNestingMax = 3;
 // A listing is checked for the absence of this many locks and as many jobs.
@@ -170,14 +171,26 @@ class General : public Program {
   }
 
   // The client keeps its holds meanwhile, so it never finishes if the servers miss a deadlock. It gives up
-  // only on a request that does not reach a wait queue, which a quota or an old server may cause.
+  // only on a request that does not reach a wait queue, which a quota or an old server may cause, and on one
+  // for a pool with too few enabled members.
   Task wait_without_limit(Agent& agent, Drawn drawn) {
+    const auto* acquire = base::get_if<lock::Acquire>(base::get_if<lock::Operation>(&drawn.request));
+    const auto pool = acquire && acquire->members && !drawn.is_malformed ? acquire->locks.front().name : "";
     const auto call = begin(agent, std::move(drawn), std::nullopt);
     Agent::Until until;
     until.calls = {call};
-    until.time = kRequestTimeout;
+    until.time = pool.empty() ? kRequestTimeout : kPoolPollInterval;
     co_await agent.until(until);
     if (!agent.calls().is_queued(call)) agent.give_up(call);
+    // The status shows the member that keeps the request waiting, or the pool if too few are enabled.
+    while (!pool.empty() && !agent.finished(call)) {
+      const lock::Query status = lock::GetStatus{pool, agent.session().value_or(lock::SessionId())};
+      const auto read = agent.begin(status, kRequestTimeout);
+      co_await agent.answer(read);
+      const auto view = agent.reply<lock::NameView>(read);
+      if (!agent.finished(call) && (!view || view->name == pool)) agent.give_up(call);
+      co_await agent.until(until);
+    }
     co_await agent.answer(call);
     collect(agent);
   }
@@ -231,7 +244,7 @@ class General : public Program {
     const auto& list = base::get<lock::List>(base::get<lock::Query>(pending.drawn.request));
     std::map<std::string, lock::NameView> views;
     // Access rules hide names from a listing, and so does a group that is down.
-    const bool is_complete = agent.world().accounts.empty() && listing.missing.empty();
+    const bool is_complete = agent.world().accounts.empty() && listing.missing.empty() && !list.only;
     for (std::uint64_t i = 0; is_complete && i < std::min<std::uint64_t>(tuning_.keys, kAbsencesChecked);
          ++i) {
       for (const auto& name : {lock_name(i), job_name(i)}) {

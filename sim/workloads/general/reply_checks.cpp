@@ -12,6 +12,24 @@ namespace {
 // These functions return null if the reply is correct.
 using Defect = const char*;
 
+Defect check_job(const lock::NameView& view) {
+  for (const auto& run : view.job->runs) {
+    const bool has_result = run.state == "done" || run.state == "failed";
+    if (has_result != run.code.has_value() || (run.state == "done") != (run.code == 0))
+      return "shows a run whose state does not fit its exit code";
+    if (run.state == "running" && std::ranges::count(view.holders, run.token, &lock::Holder::token) == 0)
+      return "shows an active run that does not hold the name";
+  }
+  return nullptr;
+}
+
+bool is_of_kind(const lock::NameView& row, const lock::List& request) {
+  if (request.only == lock::NameKind::jobs) return row.job.has_value();
+  if (request.only == lock::NameKind::members)
+    return row.member && (request.pool.empty() || row.member->pool == request.pool);
+  return row.holder_count > 0 || row.waiters > 0 || row.blocked_for;
+}
+
 Defect check_view(const lock::NameView& view) {
   if (view.holder_count < view.holders.size() || view.waiters < view.line.size())
     return "shows more holders or waiters than it counts";
@@ -29,7 +47,7 @@ Defect check_view(const lock::NameView& view) {
   const auto& record = view.record;
   if (record && record->once && record->attempt > record->once->attempts)
     return "shows a job with too many attempts";
-  return nullptr;
+  return view.job ? check_job(view) : nullptr;
 }
 
 Defect check_listing(const lock::List& request, const lock::Listing& listing) {
@@ -38,6 +56,7 @@ Defect check_listing(const lock::List& request, const lock::Listing& listing) {
   for (const auto& row : listing.names) {
     if (!row.name.starts_with(request.prefix)) return "lists a name without the prefix";
     if (row.name <= *previous) return "lists a name out of order, or one of an earlier page";
+    if (request.only && !is_of_kind(row, request)) return "lists a name of another kind";
     if (const auto defect = check_view(row)) return defect;
     previous = &row.name;
   }
@@ -69,7 +88,7 @@ Defect check_grant(const lock::Acquire& request, const lock::Granted& granted) {
     return std::ranges::find(request.locks, name, &lock::Wanted::name);
   };
   for (const auto& name : granted.names) {
-    if (find(name) == request.locks.end()) return "has a name that is not in the pool";
+    if (!request.members && find(name) == request.locks.end()) return "has a name that is not in the pool";
   }
   for (const auto& [name, slot] : granted.slots) {
     const auto wanted = find(name);

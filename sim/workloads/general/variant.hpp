@@ -27,6 +27,7 @@ enum class Feature : std::uint8_t {
   pipelining,
   impatience,  // short timeouts, give-ups, and closing a session with pending requests
   unlimited_waits,
+  labels,
 };
 
 class Variant {

@@ -18,6 +18,7 @@ std::string encode_signed(const lock::Identity& by, lock::Command command) {
   auto* request = base::get_if<lock::Sequenced>(&command);
   if (auto* transaction = request ? base::get_if<lock::Transaction>(&request->operation) : nullptr)
     *transaction = check::at_level_2(std::move(*transaction));
+  if (auto* once = request ? base::get_if<lock::Once>(&request->operation) : nullptr) once->called_at = 0;
   return wire::encode(std::vector{std::move(command)});
 }
 

@@ -1,6 +1,5 @@
 #include "sim/world/checks/key_checks.hpp"
 
-#include "core/base/check.hpp"
 #include "core/wire/peer/codec.hpp"
 #include "sim/world/checks/group_checks.hpp"
 
@@ -60,83 +59,42 @@ void KeyChecks::check_replies() {
 }
 
 void KeyChecks::follow(host::GroupId id, const node::Node& node) {
-  auto found = groups_.find(id);
-  if (found == groups_.end()) {
-    found = groups_.emplace(id, Group{node.applied(), node.machine()}).first;
-    model_.adopt(run_.queue.now(), node.applied().value, node.machine());
-  }
+  const auto [found, is_new] = groups_.try_emplace(id, node);
+  if (is_new) model_.adopt(run_.queue.now(), node.applied().value, node.machine());
   auto& group = found->second;
-  const auto& log = node.raft().log();
-  const auto before = group.applied;
-  while (group.applied < node.applied() && is_active()) {
-    const auto index = group.applied.next();
-    const auto pending = group.pending.extract(index);
-    if (index >= log.first_index()) {
-      apply(group, log.at(index));
-    } else if (pending) {
-      apply(group, pending.mapped());
-    } else if (model_.past().rows.empty() && node.machine().keys().empty()) {
-      // The replay began while the servers that had applied these entries were down.
-      group.applied = index;
-      group.machine = node.machine();
-    } else {
-      period_.until = run_.queue.now();
-      return run_.status.set_inconclusive(std::string(kKeyCheck) + ": entry " + std::to_string(index.value) +
-                                          " was compacted before it could be replayed");
-    }
+  const auto before = group.applied();
+  const auto apply = [&](lock::Machine& machine, const raft::Entry& entry, const lock::Command* command) {
+    const bool is_retry = command && has_stored_reply(machine, *command);
+    const auto applied =
+        machine.apply(entry.stamp, command ? std::vector{*command} : std::vector<lock::Command>());
+    if (!is_active()) return;
+    report(group,
+           model_.follow({run_.queue.now(), entry.at.index.value, command, is_retry, applied, machine}));
+  };
+  const bool is_complete = group.follow(node, apply);
+  if (!is_active()) return;
+  // Without any key, the replay began while the servers that had applied these entries were down.
+  if (!is_complete && !(model_.past().rows.empty() && node.machine().keys().empty())) {
+    period_.until = run_.queue.now();
+    return run_.status.set_inconclusive(std::string(kKeyCheck) + ": an entry up to " +
+                                        std::to_string(group.applied().value) +
+                                        " was compacted before it could be replayed");
   }
-  if (group.applied != before && is_active()) {
-    // A server applies the commands of an entry together, which may differ for the budgets of lock requests.
-    group.machine = node.machine();
-    constexpr std::uint64_t kCompareInterval = 64;
-    if (before.value / kCompareInterval != group.applied.value / kCompareInterval)
-      report(group, model_.compare_all(group.machine));
-  }
-  remember_pending(group, node.raft());
+  constexpr std::uint64_t kCompareInterval = 64;
+  if (before.value / kCompareInterval != group.applied().value / kCompareInterval)
+    report(group, model_.compare_all(group.machine()));
 }
 
-void KeyChecks::remember_pending(Group& group, const raft::Raft& raft) {
-  if (!raft.is_leader() || raft.term() < group.term) return;
-  if (std::exchange(group.term, raft.term()) != raft.term()) group.pending.clear();
-  const auto known = group.pending.empty() ? group.applied : group.pending.rbegin()->first;
-  for (auto index = std::max(known.next(), raft.log().first_index()); index <= raft.log().last_index();
-       index = index.next())
-    group.pending.emplace(index, raft.log().at(index));
-}
-
-void KeyChecks::apply(Group& group, const raft::Entry& entry) {
-  group.applied = entry.at.index;
-  apply(group, entry, nullptr);
-  if (const auto* bytes = base::get_if<raft::Command>(&entry.payload)) {
-    const auto commands = wire::decode_commands(bytes->bytes.view(), group.machine.level());
-    CHECK(commands.ok());
-    for (const auto& command : commands.value()) {
-      if (is_active()) apply(group, entry, &command);
-    }
-  }
-  const auto* configuration = base::get_if<raft::Configuration>(&entry.payload);
-  if (configuration && configuration->level > group.machine.level())
-    group.machine.raise(configuration->level);
-}
-
-void KeyChecks::apply(Group& group, const raft::Entry& entry, const lock::Command* command) {
-  const bool is_retry = command && has_stored_reply(group.machine, *command);
-  const auto applied =
-      group.machine.apply(entry.stamp, command ? std::vector{*command} : std::vector<lock::Command>());
-  report(group,
-         model_.follow({run_.queue.now(), entry.at.index.value, command, is_retry, applied, group.machine}));
-}
-
-void KeyChecks::report(const Group& group, const std::optional<std::string>& error) {
+void KeyChecks::report(const LogReplay& group, const std::optional<std::string>& error) {
   if (!error) return;
   // Version 0.2.0 loses writes while the keys are in two groups (docs/upgrades.md), so the model ends here.
-  if (has_had_second_release_ && group.machine.level() == base::kLevelSecond &&
-      group.machine.shards().owns_part_of_the_keys()) {
+  if (has_had_second_release_ && group.machine().level() == base::kLevelSecond &&
+      group.machine().shards().owns_part_of_the_keys()) {
     period_.until = run_.queue.now();
     return;
   }
-  run_.status.fail({kKeyCheck, "entry " + std::to_string(group.applied.value) + " of group " +
-                                   std::to_string(group.machine.group().value) + ": " + *error});
+  run_.status.fail({kKeyCheck, "entry " + std::to_string(group.applied().value) + " of group " +
+                                   std::to_string(group.machine().group().value) + ": " + *error});
 }
 
 }  // namespace sim

@@ -6,6 +6,7 @@
 #include <vector>
 
 #include "sim/world/checks/key_replies.hpp"
+#include "sim/world/checks/log_replay.hpp"
 #include "sim/world/cluster/deployment.hpp"
 
 namespace sim {
@@ -21,28 +22,17 @@ class KeyChecks {
   void check_replies();
 
  private:
-  struct Group {
-    raft::Index applied;
-    lock::Machine machine;  // after `applied`
-    // The entries that the newest leader has not applied yet. It may compact them in the step that does so.
-    raft::Term term = {};
-    std::map<raft::Index, raft::Entry> pending = {};
-  };
-
   bool is_active() const { return !run_.status.failed() && period_.until == Time::max(); }
   void begin_cluster(base::ClusterId cluster);
   void follow(host::GroupId id, const node::Node& node);
-  void apply(Group& group, const raft::Entry& entry);
-  void apply(Group& group, const raft::Entry& entry, const lock::Command* command);
-  void report(const Group& group, const std::optional<std::string>& error);
-  static void remember_pending(Group& group, const raft::Raft& raft);
+  void report(const LogReplay& group, const std::optional<std::string>& error);
 
   RunContext& run_;
   const Deployment& deployment_;
   std::optional<base::ClusterId> cluster_;  // nullopt before the first request for keys
   KeyPeriod period_;
   bool has_had_second_release_ = false;  // A server has run version 0.2.0.
-  std::map<host::GroupId, Group> groups_;
+  std::map<host::GroupId, LogReplay> groups_;
   check::KeyModel model_;
 };
 

@@ -6,19 +6,24 @@
 #include "sim/world/checks/access_checker.hpp"
 #include "sim/world/checks/key_checks.hpp"
 #include "sim/world/checks/lock_checks.hpp"
+#include "sim/world/checks/pool_job_checks.hpp"
 #include "sim/world/checks/raft_checks.hpp"
 
 namespace sim {
 
 struct SafetyChecks {
   SafetyChecks(RunContext& run, const Deployment& deployment)
-      : raft(run, deployment), locks(run, deployment), keys(run, deployment) {
+      : raft(run, deployment),
+        locks(run, deployment),
+        keys(run, deployment),
+        pools_and_jobs(run, deployment) {
     if (run.scenario.has_accounts()) access.emplace(deployment.servers);
   }
 
   RaftChecks raft;
   LockChecks locks;
   KeyChecks keys;
+  PoolJobChecks pools_and_jobs;
   std::optional<AccessChecker> access;  // exists if clients have accounts
 };
 

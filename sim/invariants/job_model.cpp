@@ -1,0 +1,134 @@
+#include "sim/invariants/job_model.hpp"
+
+#include <algorithm>
+#include <set>
+
+#include "sim/invariants/permission_rules.hpp"
+
+namespace check {
+
+namespace {
+
+// Returns whether a limit or a quota allows the group to leave a new job out of its list.
+bool may_stay_unlisted(const std::string& name, const lock::Machine& machine) {
+  const auto is_reached = [&](const auto& entry) {
+    const auto& [pattern, quota] = entry;
+    if (!quota.records || !is_within(name, pattern)) return false;
+    std::uint64_t jobs = 0;
+    for (const auto& job : machine.jobs()) jobs += is_within(job.first, pattern) ? 1 : 0;
+    return jobs >= *quota.records || quota.is_cluster_wide;
+  };
+  return machine.jobs().size() >= machine.limits().tuning.jobs ||
+         std::ranges::any_of(machine.policy().state().quotas, is_reached);
+}
+
+}  // namespace
+
+JobModel::Job JobModel::summarize(const lock::Job& job) {
+  const auto of_run = [](const lock::JobRun& run) {
+    return Run{run.token, run.period_begins, run.attempt, run.state, run.code};
+  };
+  Job summary{job.period.begins};
+  for (const auto& run : job.runs) summary.runs.push_back(of_run(run));
+  if (job.result) summary.result = of_run(*job.result);
+  return summary;
+}
+
+void JobModel::adopt(const lock::Machine& machine) {
+  for (const auto& [name, job] : machine.jobs()) jobs_.rows[name] = {summarize(job), machine.group()};
+}
+
+void JobModel::append(Job& job, Run run, const Transition& step, Reached& reached) {
+  if (job.runs.size() == step.after.limits().tuning.job_runs) {
+    job.runs.erase(job.runs.begin());
+    ++reached["job_runs_dropped"];
+  }
+  job.runs.push_back(std::move(run));
+}
+
+void JobModel::finish(Job& job, std::optional<std::int64_t> code) {
+  Run& run = job.runs.back();
+  run.code = code;
+  run.state = code ? "failed" : "lost";
+  if (code == 0) run.state = "done";
+  if (run.period == job.period) job.result = run;
+}
+
+JobModel::Wrong JobModel::follow_request(const Transition& step, Reached& reached) {
+  const auto* removal = step.executed<lock::RemoveJob>();
+  const auto* report = step.executed<lock::ReportRun>();
+  const auto* updated = step.reply<lock::Updated>();
+  if (!updated || (!removal && !report)) return std::nullopt;
+  const auto& name = removal ? removal->name : report->name;
+  Job* job = jobs_.find(name);
+  if (updated->count != (job ? 1u : 0u)) return "a reply is wrong about the existence of the job " + name;
+  if (!job) return std::nullopt;
+  ++reached[removal ? "jobs_removed" : "job_runs_reported"];
+  if (removal) {
+    jobs_.rows.erase(name);
+    return std::nullopt;
+  }
+  if (!step.before.hold_left(name, report->token, step.before.stamp()))
+    return "a run of " + name + " was reported without its lock";
+  append(*job, {report->token, report->period.begins}, step, reached);
+  finish(*job, report->code);
+  return std::nullopt;
+}
+
+JobModel::Wrong JobModel::follow_start(const lock::LockGranted& grant, const Transition& step,
+                                       Reached& reached) {
+  // A caller may run for the period of another, so the period is that of the record.
+  const auto& record = step.after.records().at(grant.name);
+  if (!record.once->period) return std::nullopt;
+  const auto& period = *record.once->period;
+  if (!jobs_.find(grant.name) && !step.after.jobs().contains(grant.name)) {
+    ++reached["jobs_unlisted"];
+    if (may_stay_unlisted(grant.name, step.after)) return std::nullopt;
+    return "a scheduled run of " + grant.name + " did not list its job";
+  }
+  auto& row = jobs_.rows.insert({grant.name, {Job{period.begins}, step.after.group()}}).first->second;
+  Job& job = row.value;
+  job.period = job.period > period.latest ? period.begins : std::max(job.period, period.begins);
+  append(job, {grant.token, period.begins, grant.attempt}, step, reached);
+  return std::nullopt;
+}
+
+void JobModel::follow_end(const lock::HoldEnded& end, const Transition& step, Reached& reached) {
+  Job* job = jobs_.find(end.name);
+  if (!job || job->runs.back().token != end.token || job->runs.back().state != "running") return;
+  const auto* result = step.reply<lock::OnceFinished>() ? step.executed<lock::FinishOnce>() : nullptr;
+  const bool has_result = result && result->token == end.token;
+  finish(*job, has_result ? std::optional(result->code) : std::nullopt);
+  ++reached[has_result ? "job_runs_ended" : "job_runs_lost"];
+}
+
+std::optional<std::string> JobModel::follow(const Transition& step, Reached& reached) {
+  if (step.after.level() < base::kLevelThird) return std::nullopt;
+  if (auto wrong = follow_request(step, reached)) return wrong;
+  // A run that ends in the step that starts it, when several sessions expire, leaves no record of its period.
+  std::set<std::string> unknown;
+  for (const auto& event : step.applied.events) {
+    if (const auto* end = base::get_if<lock::HoldEnded>(&event)) follow_end(*end, step, reached);
+    const auto* grant = base::get_if<lock::LockGranted>(&event);
+    if (!grant || grant->attempt == 0) continue;
+    if (!step.after.holds().contains(grant->token)) {
+      unknown.insert(grant->name);
+    } else if (auto wrong = follow_start(*grant, step, reached)) {
+      return wrong;
+    }
+  }
+  for (const auto& name : unknown) {
+    if (step.after.jobs().contains(name))
+      jobs_.rows[name] = {summarize(step.after.jobs().at(name)), step.after.group()};
+  }
+  const auto differs = [](const Job& expected, const lock::Job& job) -> const char* {
+    const Job actual = summarize(job);
+    if (actual.runs != expected.runs) return "has a history that differs from its runs";
+    if (actual.period != expected.period) return "has another period than its newest scheduled run";
+    return actual.result == expected.result ? nullptr : "has another result than its newest period";
+  };
+  const auto wrong = jobs_.compare(step.after, step.after.jobs(), differs, reached["jobs_moved"]);
+  return wrong ? std::optional("the job " + *wrong) : std::nullopt;
+}
+
+}  // namespace check

@@ -266,9 +266,15 @@ void break_deadlocks(Context& ctx, const std::vector<WaiterId>& waiters) {
 }
 
 void refuse_forbidden_waiters(Context& ctx) {
+  std::set<std::string> pools;
+  for (const auto& [pool, queue] : ctx.locks.pool_queues()) pools.insert(pool);
+  refuse_forbidden_waiters(ctx, pools);
+}
+
+void refuse_forbidden_waiters(Context& ctx, const std::set<std::string>& pools) {
   if (ctx.locks.waiters() == 0) return;
   std::vector<WaiterId> changed;
-  for (const auto& [pool, queue] : ctx.locks.pool_queues())
+  for (const auto& pool : pools)
     std::ranges::copy(update_candidates(ctx, pool, ctx.pools.members_of(pool)), std::back_inserter(changed));
   if (ctx.policy().is_open() && changed.empty()) return;
   std::vector<std::tuple<SessionId, Sequence, Refused>> forbidden;

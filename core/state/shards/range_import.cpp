@@ -108,7 +108,9 @@ void import_state(Context& ctx, const ExportedState& from) {
   import_waiters(ctx, from, waiters);
   for (const SessionId id : ended) end_session(ctx, id, EndReason::session_expired);
   // A change of the rules does not reach a waiter that is in transit.
-  if (!waiters.empty() && ctx.head.level >= base::kLevelThird) refuse_forbidden_waiters(ctx);
+  std::set<std::string> pools;
+  for (const auto& [name, member] : from.members) pools.insert(member.pool);
+  if (!waiters.empty() && ctx.head.level >= base::kLevelThird) refuse_forbidden_waiters(ctx, pools);
   // Requests that waited in two groups may form a cycle now that they are in one.
   std::vector<WaiterId> imported;
   for (const auto& [arrival, id, sequence] : waiters) imported.emplace_back(id, sequence);

@@ -90,6 +90,15 @@ Inputs route_samples() {
   const Inputs samples = {
       "GET /metrics\fGET /health\fGET /ready\fGET /v1/members",
       "HEAD /\fGET /?\fGET /openapi.json",
+      "POST /v1/once/a?every=day\fPUT /v1/once/a?token=1\fGET /v1/jobs\fGET /v1/jobs/a\fGET /metrics"
+      "\fDELETE /v1/jobs/a\fGET /v1/locks?only=jobs",
+      "GET /v1/cluster\fGET /v1/caller\fGET /v1/groups\fGET /v1/metrics",
+      "POST /v1/locks/a\fGET /v1/audit?name=a\fGET /v1/search?only=locks",
+      "PATCH /v1/pools/p\n\n"
+      R"({"action":"add","members":["a","b"],"labels":["k=v","l"],"note":"n"})"
+      "\fPOST /v1/pools/p\n\n"
+      R"({"count":2,"labels":["k"],"even":true})"
+      "\fGET /v1/pools\fGET /v1/pools/p",
       "POST /v1/locks/a\n\n"
       R"({"lease":"5s","note":"n","max_hold":"1h","lock_delay":"1s","mode":"shared"})"
       "\fGET /v1/locks/a?token=1\fPUT /v1/locks/a?token=1&lease=9s\fDELETE /v1/locks/a?token=1",

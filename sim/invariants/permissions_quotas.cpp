@@ -23,6 +23,9 @@ lock::Usage count_under(const std::string& pattern, const lock::Machine& machine
     ++usage.locks;
     usage.waiters += lock.queue.size();
   }
+  for (const auto& [pool, queue] : machine.state().locks.pool_queues()) {
+    if (is_within(pool, pattern)) usage.waiters += queue.size();
+  }
   for (const auto& [name, record] : machine.records()) {
     if (!is_within(name, pattern)) continue;
     ++usage.records;
@@ -122,6 +125,7 @@ lock::Usage added_usage(const lock::Operation& operation, const std::string& pat
           [&](const lock::Acquire& o) {
             for (const auto& wanted : o.locks) {
               if (!o.members) lock_name(wanted.name);
+              if (o.members && is_within(wanted.name, pattern)) ++more.waiters;
             }
             for (const auto& [name, member] : machine.pool_members()) {
               if (o.members && !o.locks.empty() && member.pool == o.locks.front().name && !member.drained)

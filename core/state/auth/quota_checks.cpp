@@ -60,8 +60,9 @@ Verdict refuse_waiter_over_quota(const State& state, const Waiting& request) {
   return check_quotas(
       state, [&](const std::string& pattern, const Quota& quota, const Usage& used) -> Verdict {
         const auto is_covered = [&](const Wanted& wanted) { return covers(pattern, wanted.name); };
-        if (quota.waiters &&
-            exceeds(used.waiters, std::ranges::count_if(request.locks, is_covered), quota.waiters))
+        if (!quota.waiters) return std::nullopt;
+        const int for_pool = !request.pool.empty() && covers(pattern, request.pool) ? 1 : 0;
+        if (exceeds(used.waiters, for_pool + std::ranges::count_if(request.locks, is_covered), quota.waiters))
           return refusal(Code::quota_waiters, pattern, *quota.waiters);
         return std::nullopt;
       });

@@ -214,6 +214,7 @@ void LockTable::enqueue(SessionId id, Sequence sequence, SessionId owner, const 
   if (!request.pool.empty()) {
     auto queue = pool_queues_.try_emplace(request.pool).first;
     CHECK(pool_queues_.edit(queue).insert(pool_waiter(id, sequence, owner, request)));
+    usage_.add(request.pool, &Usage::waiters, 1);
   }
   ++waiters_;
   queue_entries_ += request.locks.size();
@@ -228,6 +229,7 @@ void LockTable::dequeue(const Waiting& request) {
     WaitQueue& queue = pool_queues_.edit(request.pool);
     queue.remove(request.place);
     if (queue.empty()) pool_queues_.erase(request.pool);
+    usage_.add(request.pool, &Usage::waiters, -1);
   }
   --waiters_;
   queue_entries_ -= request.locks.size();
@@ -257,10 +259,13 @@ std::vector<WaitQueue::Waiter> LockTable::dequeue_onces(const std::string& name)
 }
 
 UsageCounter LockTable::counted(const QuotaPatterns& patterns) const {
-  return {patterns, names_, "", [](Usage& usage, const std::string&, const LockState& lock) {
-            ++usage.locks;
-            usage.waiters += lock.queue.size();
-          }};
+  UsageCounter counter(patterns, names_, "", [](Usage& usage, const std::string&, const LockState& lock) {
+    ++usage.locks;
+    usage.waiters += lock.queue.size();
+  });
+  for (const auto& [pool, queue] : pool_queues_)
+    counter.add(pool, &Usage::waiters, static_cast<std::int64_t>(queue.size()));
+  return counter;
 }
 
 void LockTable::select_tied(Selection& selection, const SessionTable& sessions, const PoolTable& pools,

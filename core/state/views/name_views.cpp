@@ -257,7 +257,10 @@ Listing list_names(const State& state, const List& query, const std::vector<std:
 
 void redact(NameView& row, const std::vector<std::string>& visible) {
   const auto is_hidden = [&](const std::string& name) { return !is_visible(name, visible); };
-  if (row.member && is_hidden(row.member->pool)) row.member->pool.clear();
+  if (row.member && is_hidden(row.member->pool)) {
+    row.member->pool.clear();
+    row.pool_waiters = 0;
+  }
   for (Holder& holder : row.holders) std::erase_if(holder.with, is_hidden);
   for (Waiter& waiter : row.line) std::erase_if(waiter.with, is_hidden);
 }

@@ -242,6 +242,16 @@ TEST_F(PoolMembers, CountAgainstQuotasThatNeverPreventDraining) {
   EXPECT_EQ(world.machine.audit(GetAudit{"rigs"}, world.now).entries.front().why, "drained 1 member: fan");
 }
 
+TEST_F(PoolMembers, ThatAreDrainedDoNotLetWaitersBypassTheirQuota) {
+  Quota quota;
+  quota.waiters = 1;
+  world.apply(ChangePolicy{{SetQuota{"r*", quota}}});
+  add({"r1"});
+  alter(PoolAction::drain, {"r1"});
+  EXPECT_THAT(world.ask(a, from_pool()), is<Queued>());
+  EXPECT_EQ(code(world.ask(b, from_pool())), Code::quota_waiters);
+}
+
 TEST_F(PoolMembers, AreGrantedAndShownAsTheRulesAllow) {
   add({"r1", "r2", "r3"});
   const Identity root{"root"};
@@ -262,6 +272,9 @@ TEST_F(PoolMembers, AreGrantedAndShownAsTheRulesAllow) {
   EXPECT_EQ(names(ask_by("ci", first, 3, from_pool())), Members{"r2"});
   ask_by("ci", second, 1, from_pool());
   ask_by("ci", third, 1, from_pool());
+  allow("guest", "r2");
+  EXPECT_EQ(world.machine.list(all, world.now, {"ci"}).names.at(0).pool_waiters, 2u);
+  EXPECT_EQ(world.machine.list(all, world.now, {"guest"}).names.at(0).pool_waiters, 0u);
   allow("ci", "r3");
   EXPECT_EQ(late_names(second), Members{"r3"});
   world.apply(ChangePolicy{{Disallow{"ci", "r2", {Right::lock}}}, root});

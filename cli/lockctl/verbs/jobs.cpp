@@ -106,7 +106,7 @@ int report_missing_job(const Global& global, const JobsQuery& query) {
     print_notice(global.quiet, "there is no job " + query.name +
                                    (page && !page->names.empty()
                                         ? "; to list the jobs that begin with it, add --prefix"
-                                        : "; a job appears with its first run under `lockctl once --every`"));
+                                        : "; `lockctl jobs` lists those that have run under `once --every`"));
     return cli::kNo;
   });
 }

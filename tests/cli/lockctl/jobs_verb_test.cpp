@@ -123,7 +123,7 @@ TEST_F(JobsVerb, ThePrintedCommandRunsThePeriodAgain) {
 TEST_F(JobsVerb, ExplainsWrongInput) {
   out("lockctl once --every year a/job -- true");
   for (const auto& [arguments, code, message] : std::vector<std::tuple<std::string, int, std::string>>{
-           {"jobs b", 1, "there is no job b; a job appears with its first run"},
+           {"jobs b", 1, "there is no job b; "},
            {"jobs a", 1, "add --prefix"},
            {"jobs --remove", 2, "--remove needs the name of one job"},
            {"jobs a/ --remove", 2, "--remove needs the name of one job"},

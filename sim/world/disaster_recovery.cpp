@@ -136,8 +136,10 @@ void DisasterRecovery::end_backup(std::string file) {
     return fail("backup_incomplete: a backup ends with entry " + entry + ", but entry " +
                 std::to_string(backup_must_cover_.value) + " was committed when it was requested");
   }
+  // Level 2 omits the stored replies, waiters and audit entries of pools and jobs that do not exist.
+  const bool is_lossy = backup->machine.level() < base::kLevelThird && checks_.pools_and_jobs.has_begun();
   // A backup that was merged from several groups has a state that no server ever had.
-  if (backup->machine.placement() == nullptr &&
+  if (backup->machine.placement() == nullptr && !is_lossy &&
       checks_.raft.contradicts(index, node::whole_state_of(backup.value(), spool).value())) {
     return fail("backup_state: a backup that ends with entry " + entry +
                 " differs from the state of the servers at that entry");

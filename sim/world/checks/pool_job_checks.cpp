@@ -15,7 +15,9 @@ bool is_for_pool_or_job(const lock::Request& request) {
   const auto* acquire = base::get_if<lock::Acquire>(&sequenced->operation);
   const auto* once = base::get_if<lock::Once>(&sequenced->operation);
   return (acquire && acquire->members) || (once && once->period) ||
-         base::holds_alternative<lock::ChangePool>(sequenced->operation);
+         base::holds_alternative<lock::ChangePool>(sequenced->operation) ||
+         base::holds_alternative<lock::RemoveJob>(sequenced->operation) ||
+         base::holds_alternative<lock::ReportRun>(sequenced->operation);
 }
 
 }  // namespace

@@ -87,6 +87,7 @@ struct Walk {
   }
   template <class T>
   void operator()(const std::string& path, const std::optional<T>& value) const {
+    // NOLINTNEXTLINE(bugprone-invalid-enum-default-initialization): only the type of an absent value matters
     if (all || value) (*this)(path, value.value_or(T{}));
   }
   template <class T>

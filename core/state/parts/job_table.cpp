@@ -33,7 +33,9 @@ const Job* JobTable::find(const std::string& name) const {
 }
 
 void JobTable::add(const std::string& name, Job job) {
-  CHECK(rows_.try_emplace(name, std::move(job)).second);
+  auto [at, is_new] = rows_.try_emplace(name);
+  CHECK(is_new);
+  rows_.edit(at) = std::move(job);
   usage_.add(name, &Usage::jobs, 1);
 }
 

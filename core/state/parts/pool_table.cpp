@@ -60,7 +60,8 @@ void PoolTable::put(const std::string& name, PoolMember member) {
   members.insert(std::ranges::lower_bound(members, name), name);
   usage_.add(name, &Usage::records, 1);
   usage_.add(name, &Usage::bytes, static_cast<std::int64_t>(size_of(name, member)));
-  rows_.try_emplace(name, std::move(member));
+  auto row = rows_.try_emplace(name).first;
+  rows_.edit(row) = std::move(member);
 }
 
 PoolMember PoolTable::take(const std::string& name) {

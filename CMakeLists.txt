@@ -38,6 +38,8 @@ if(CMAKE_CXX_COMPILER_ID STREQUAL "GNU")
 else()
   # Recent versions of clang report libstdc++ 12's own use of get_temporary_buffer.
   add_compile_options(-Wno-deprecated-declarations)
+  # Embedded documents exceed the 64 KiB that the standard guarantees for a literal. GCC and Clang have no such limit.
+  add_compile_options(-Wno-overlength-strings)
 endif()
 # Two trees with the same sources give the same objects, and ccache one.
 add_compile_options(-fmacro-prefix-map=${PROJECT_SOURCE_DIR}/=)

@@ -17,17 +17,20 @@
 namespace lock {
 
 // A new server, as a learner with an id of its own: answered MemberAdded once that is committed. A retry with
-// the same incarnation gets the same id; another server at an address that is taken is refused.
+// the same incarnation gets the same id; another server at an address that is taken is refused, unless it
+// `replaces`.
 struct AddMember {
   std::string address;
   std::uint64_t incarnation = 0;  // drawn at random by the server that joins
   bool promote = true;            // becomes a voter when it has caught up
   std::uint8_t priority = 1;
   base::Level newest = base::kLevelFirst;  // that the server knows which joins
+  bool replaces = false;                   // A silent member at the same address is removed in the same change.
   bool operator==(const AddMember&) const = default;
   using Replies = OneOf<struct MemberAdded>;
   static constexpr base::Tag kTag{1, "add_member"};
-  FIELDS(address, incarnation, promote, priority, IGNORABLE_SINCE(2, newest));
+  FIELDS(address, incarnation, promote, priority, IGNORABLE_SINCE(2, newest),
+         IGNORABLE_SINCE(3, replaces));
 };
 struct SetPriority {
   base::NodeId member;
@@ -217,6 +220,23 @@ struct ChangeMap {
 };
 using Admin = base::Variant<AddMember, ChangeMembers, TransferLeadership, TakeSnapshot, GetMembers,
                             GetMetrics, Configure, RaiseLevel, ChangePolicy, AddGroup, MoveNames, ChangeMap>;
+
+// One server of a new cluster.
+struct Founder {
+  std::string address;
+  std::uint64_t directory = 0;  // see EmptyServer::directory
+  bool operator==(const Founder&) const = default;
+  FIELDS(address, directory);
+};
+// What a server without a store reports while it waits to found or join a cluster (core/startup).
+struct EmptyServer {
+  std::uint64_t directory = 0;    // a random number that identifies its data directory
+  std::uint64_t list = 0;         // a hash of its cluster name and its list of members
+  std::vector<Founder> founders;  // as it has recorded them; empty: none yet
+  std::string waits_for;          // for people
+  bool operator==(const EmptyServer&) const = default;
+  FIELDS(directory, list, founders, waits_for);
+};
 
 struct MemberAdded {
   base::NodeId id;

@@ -445,7 +445,7 @@ struct Health {
   std::uint64_t node = 0;
   std::uint64_t cluster = 0;
   std::string version;
-  std::string role;  // leader, follower, candidate
+  std::string role;  // leader, follower, candidate, waiting
   std::uint64_t term = 0;
   std::uint64_t leader = 0;  // 0: unknown
   std::uint64_t commit = 0;
@@ -455,10 +455,14 @@ struct Health {
   std::vector<CertificateExpiry> certificates = {};  // none: it speaks no TLS
   std::uint32_t other_groups = 0;                    // beside the first, which the fields above describe
   std::string redis_address = {};                    // empty: the server has no Redis port
+  // Addresses of the members that this server knows to have run with a data directory.
+  std::vector<std::string> started = {};
+  std::optional<EmptyServer> empty = {};  // of a server whose role is `waiting`
   bool operator==(const Health&) const = default;
   static constexpr base::Tag kTag{21, "health"};
   FIELDS(node, cluster, version, role, term, leader, commit, last_index, members,
-         IGNORABLE_SINCE(2, level, certificates, other_groups), IGNORABLE_SINCE(3, redis_address));
+         IGNORABLE_SINCE(2, level, certificates, other_groups),
+         IGNORABLE_SINCE(3, redis_address, started, empty));
 };
 
 // This server does not lead and has not proposed the request: nothing has happened, ask there.

@@ -33,13 +33,23 @@ void Peers::members(const raft::Configuration& configuration) {
     if (way.member && !stays) way.used = transport_.loop().now();
     way.member = stays;
   }
+  // A removed server is no longer dialed once a member has its address.
+  std::erase_if(ways_, [&](const auto& entry) {
+    const auto& [id, way] = entry;
+    const bool is_replaced =
+        !way.member && !way.calls_from &&
+        std::ranges::count(configuration.members, way.address, &raft::Member::address) != 0;
+    if (is_replaced) announced_(id, std::nullopt);
+    return is_replaced;
+  });
   for (const auto& member : configuration.members) {
     if (member.id == self_.id) continue;
     auto& way = ways_[member.id];
     way.member = true;
     if (!way.link || way.address != member.address) {
       lead_to(member.id, way, member.address);
-      // A server that catches up passes through old addresses, while the member is connected from its new one.
+      // A server that catches up passes through old addresses, while the member is connected from its new
+      // one.
       if (way.link && way.calls_from) way.link->look_at(*way.calls_from);
     }
     if (way.link) way.link->prove_by(proof());
@@ -57,18 +67,18 @@ void Peers::lead_to(host::NodeId peer, Way& way, const std::string& address) {
     return transport_.log(Severity::error, "server " + std::to_string(peer.value) + ": " + endpoint.error());
   way.link = std::make_unique<PeerLink>(
       transport_,
-      PeerLink::Config{.peer = peer,
-                       .address = std::move(endpoint).value(),
-                       .hello = {self_.cluster, self_.id, peer, self_.address, way.member ? proof() : 0},
-                       .probes_version = self_.probes_versions,
-                       .admission = admission_,
-                       .announced =
-                           [this, peer](std::optional<node::Announcement> announcement) {
-                             if (!announcement) ways_.at(peer).former.reset();
-                             announced_(peer, std::move(announcement));
-                           },
-                       .found_elsewhere =
-                           [this, peer](const std::string& where) { found_elsewhere(peer, where); }},
+      PeerLink::Config{
+          .peer = peer,
+          .address = std::move(endpoint).value(),
+          .hello = {self_.cluster, self_.id, peer, self_.address, way.member ? proof() : 0},
+          .probes_version = self_.probes_versions,
+          .admission = admission_,
+          .announced =
+              [this, peer](std::optional<node::Announcement> announcement) {
+                if (!announcement) ways_.at(peer).former.reset();
+                announced_(peer, std::move(announcement));
+              },
+          .found_elsewhere = [this, peer](const std::string& where) { found_elsewhere(peer, where); }},
       counters_);
 }
 
@@ -84,8 +94,8 @@ void Peers::found_elsewhere(host::NodeId peer, const std::string& address) {
   auto& way = ways_.at(peer);
   if (!way.member || !way.has_proved) return;
   const auto moved = [this, peer, from = way.address, address] {
-    transport_.log(Severity::event, "server " + std::to_string(peer.value) + " has moved from " + from + " to " +
-                                        address + "; updating its member address");
+    transport_.log(Severity::event, "server " + std::to_string(peer.value) + " has moved from " + from +
+                                        " to " + address + "; updating its member address");
     moved_(peer, address);
   };
   way.former = std::make_unique<AddressProbe>(transport_, transport_.parse_address(way.address).value(),
@@ -104,6 +114,7 @@ bool Peers::dials(host::NodeId peer, const std::string& address) const {
 
 base::Status Peers::check_hello(const wire::PeerHello& hello) const {
   const auto from = std::to_string(hello.from.value);
+  if (!self_.cluster) return base::Error{"server " + from + " is ignored until this server has a store"};
   if (hello.cluster != self_.cluster)
     return base::Error{"server " + from + " belongs to another cluster; check its member list"};
   if (hello.to != self_.id) {
@@ -166,8 +177,10 @@ base::Status Peers::called(host::NodeId peer, const std::string& address, bool h
   way.used = transport_.loop().now();
   // It was down when that happened, and doesn't know.
   if (!again && peer <= configuration_.last_id) {
-    transport_.log(Severity::event, "server " + std::to_string(peer.value) + " at " + address +
-               " was removed from the cluster but is still running; stop it and delete its data directory");
+    transport_.log(
+        Severity::event,
+        "server " + std::to_string(peer.value) + " at " + address +
+            " was removed from the cluster but is still running; stop it and delete its data directory");
   }
   if (!way.link || way.address != address) lead_to(peer, way, address);
   sweep_later();
@@ -194,7 +207,8 @@ void Peers::sweep() {
   std::erase_if(ways_, [&](const auto& entry) {
     const auto& [id, way] = entry;
     if (way.member || way.calls_from || way.used > forgotten) return false;
-    transport_.log(Severity::detail, "server " + std::to_string(id.value) + " is not a member: disconnected from it");
+    transport_.log(Severity::detail,
+                   "server " + std::to_string(id.value) + " is not a member: disconnected from it");
     announced_(id, std::nullopt);
     return true;
   });

@@ -44,13 +44,14 @@ class Transport {
     std::function<void(Ended, const std::string& why)> closed;
   };
 
-  // A connection to a server as its client. Its failure is not reported.
+  // A connection to a server as its client.
   struct ClientConnection : Handle {
     virtual void send(const wire::ClientRequest& request) = 0;
   };
   struct ClientHandlers {
     std::function<void(const wire::ServerHello&)> hello;
     std::function<void(const lock::Reply&)> reply;
+    std::function<void(const std::string& why)> closed = {};  // may be empty
   };
 
   enum class Severity { detail, event, error };

@@ -37,7 +37,10 @@ class ProbeConnection : public peers::Transport::ClientConnection {
                 .connected = lifeline_.guard(handlers.hello),
                 .reply = lifeline_.guard(
                     [on_reply = handlers.reply](const wire::ServerReply& reply) { on_reply(reply.reply); }),
-                .gone = [](const net::ClientConnection::Failure&) {},
+                .gone = lifeline_.guard(
+                    [closed = handlers.closed](const net::ClientConnection::Failure& failure) {
+                      if (closed) closed(failure.why);
+                    }),
             })) {
     connection_->open(address);
   }

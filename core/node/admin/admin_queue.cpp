@@ -136,22 +136,40 @@ AdminQueue::Outcome AdminQueue::handle(Pending& pending, const lock::AddMember& 
   if (request.incarnation == 0) return refusal(lock::Code::zero_incarnation);
   if (request.newest < current.level)
     return refusal(lock::Code::joiner_too_old, current.level, request.newest);
-  std::size_t voters = 0;
-  for (const auto& member : current.members) {
-    if (member.incarnation == request.incarnation) {
-      if (raft.log().configuration_index() > raft.commit()) return std::nullopt;
-      return lock::MemberAdded{member.id, context_.config().cluster};
-    }
-    if (member.address == request.address)
-      return refusal(lock::Code::address_of_lost_member, member.id, request.address);
-    if (member.suffrage == raft::Suffrage::voter || member.promote) ++voters;
+  // During a replacement, two members have the same address.
+  if (request.replaces && !context_.has_stable_members()) return std::nullopt;
+  const auto same = std::ranges::find(current.members, request.incarnation, &raft::Member::incarnation);
+  if (same != current.members.end()) {
+    if (raft.log().configuration_index() > raft.commit()) return std::nullopt;
+    return lock::MemberAdded{same->id, context_.config().cluster};
   }
+  const auto lost = std::ranges::find(current.members, request.address, &raft::Member::address);
+  if (lost == current.members.end()) return add_member(pending, request, nullptr);
+  if (!request.replaces) return refusal(lock::Code::address_of_lost_member, lost->id, request.address);
+  // A member that still replies after the request has arrived is another running server.
+  const auto& peers = base::get<raft::Leader>(raft.role()).peers;
+  const auto heard = lost->id == raft.self() ? context_.now() : peers.at(lost->id).heard;
+  const auto timeout = raft.config().tuning.election_min;
+  if (context_.now() - heard >= timeout) return add_member(pending, request, &*lost);
+  if (heard - pending.arrived < timeout) return std::nullopt;
+  return refusal(lock::Code::address_in_use, lost->id, request.address);
+}
+
+// The new member takes over the priority of a replaced one, and remains a learner if that was one.
+AdminQueue::Outcome AdminQueue::add_member(Pending& pending, const lock::AddMember& request,
+                                           const raft::Member* replaced) {
+  const auto will_vote = [](const raft::Member& one) {
+    return one.suffrage == raft::Suffrage::voter || one.promote;
+  };
+  const auto voters = std::ranges::count_if(context_.raft().configuration().members, will_vote);
+  const bool has_vote = replaced ? will_vote(*replaced) : std::cmp_less(voters, lock::kVotersMax);
   raft::Change change;
+  if (replaced) change.remove = {replaced->id};
   auto& member = change.add.emplace_back();
   member.address = request.address;
   member.incarnation = request.incarnation;
-  member.promote = request.promote && voters < lock::kVotersMax;
-  member.priority = request.priority;
+  member.promote = request.promote && has_vote;
+  member.priority = replaced ? replaced->priority : request.priority;
   return start_change(pending, change, lock::Millis(0));
 }
 
@@ -180,7 +198,7 @@ AdminQueue::Outcome AdminQueue::start_change(Pending& pending, const raft::Chang
   if (voters_after(raft.configuration(), change) > lock::kVotersMax)
     return refusal(lock::Code::too_many_voters, lock::kVotersMax);
   if (!change.remove.empty() && context_.machine().placement() != nullptr) {
-    pending.is_draining = true;
+    pending.draining = change;
     if (auto refused = check_drained(change.remove)) return may_wait ? Outcome() : std::move(*refused);
   }
   CHECK(raft.change(context_.now(), change).ok());
@@ -329,14 +347,14 @@ AdminQueue::Outcome AdminQueue::handle(Pending& pending, const lock::ChangeMap& 
 }
 
 bool AdminQueue::is_draining() const {
-  return std::ranges::any_of(queue_, &Pending::is_draining);
+  return std::ranges::any_of(queue_, [](const Pending& pending) { return pending.draining.has_value(); });
 }
 
 std::vector<Candidate> AdminQueue::candidates(Instant now) const {
   std::vector<NodeId> promoted, leaving;
   for (const auto& pending : queue_) {
-    if (!pending.is_draining) continue;
-    const auto& change = base::get<lock::ChangeMembers>(pending.request);
+    if (!pending.draining) continue;
+    const auto& change = *pending.draining;
     promoted.insert(promoted.end(), change.promote.begin(), change.promote.end());
     leaving.insert(leaving.end(), change.remove.begin(), change.remove.end());
   }

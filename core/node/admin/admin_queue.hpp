@@ -50,8 +50,8 @@ class AdminQueue {
     lock::Admin request;
     Instant arrived;
     bool is_started = false;
-    bool is_draining = false;
-    bool is_proposed = false;  // The request has become a command, and Proposals will reply.
+    std::optional<raft::Change> draining = {};  // The change waits only for groups to leave a server.
+    bool is_proposed = false;                   // The request has become a command, and Proposals will reply.
   };
   // Nullopt means that there is no reply yet.
   using Outcome = std::optional<lock::Reply>;
@@ -71,6 +71,7 @@ class AdminQueue {
     return propose(pending, request);
   }
   Outcome propose(Pending& pending, lock::Command command);
+  Outcome add_member(Pending& pending, const lock::AddMember& request, const raft::Member* replaced);
   // Waits for a temporary obstacle until `timeout` has passed, or forever if that is 0.
   Outcome start_change(Pending& pending, const raft::Change& change, lock::Millis timeout);
   std::optional<lock::Refused> check_drained(const std::vector<NodeId>& leaving) const;

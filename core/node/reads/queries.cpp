@@ -28,6 +28,14 @@ std::vector<lock::MoveView> moves_of(const lock::Machine& machine) {
   return moves;
 }
 
+// The level is raised only when every member is connected. Before that, only the current term tells.
+bool has_started(const raft::Raft& raft, NodeId id) {
+  if (raft.configuration().level > base::kLevelFirst || id == raft.leader() || id == raft.vote()) return true;
+  const auto* leader = base::get_if<raft::Leader>(&raft.role());
+  if (leader == nullptr || !leader->peers.contains(id)) return false;
+  return leader->peers.at(id).has_answered() || leader->peers.at(id).match;
+}
+
 }  // namespace
 
 std::optional<lock::Elsewhere> find_unowned(const lock::Machine& machine, const lock::Query& query) {
@@ -132,7 +140,10 @@ lock::Health health_of(const Context& context) {
                       raft.log().last_index().value,
                       {},
                       {}};
-  for (const auto& member : raft.configuration().members) health.members.push_back(member.address);
+  for (const auto& member : raft.configuration().members) {
+    health.members.push_back(member.address);
+    if (has_started(raft, member.id)) health.started.push_back(member.address);
+  }
   health.level = context.machine().level();
   health.other_groups = static_cast<std::uint32_t>(context.machine().map().groups.size());
   return health;

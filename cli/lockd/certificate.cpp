@@ -27,6 +27,8 @@ std::optional<Failed> check_member_host(const Options& options, const net::Crede
   if (options.no_port || store::Store::exists(options.data)) return std::nullopt;
   std::optional<net::Endpoint> address;
   if (options.join) address = options.join->address;
+  if (const auto& members = options.members; members && members->listed != std::vector{members->self})
+    address = members->self;
   if (const auto& bootstrap = options.bootstrap; bootstrap && bootstrap->members.size() > 1)
     address = options.advertise.value_or(bootstrap->members.at(bootstrap->self.value - 1));
   if (!address) return std::nullopt;

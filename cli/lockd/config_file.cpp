@@ -70,8 +70,10 @@ std::optional<TomlError> find_malformed_list(const std::string& text) {
     if (opened != 0 && line.ends_with(']')) opened = 0;
     if (opened != 0 && value.find("]:") != std::string::npos)
       return TomlError{number, "an address such as [::1]:7101 must be in quotes"};
-    if (line.starts_with("bootstrap") && value.ends_with(',') && opened == 0)
-      return TomlError{number, "bootstrap: a server is missing after the last comma"};
+    for (const std::string key : {"bootstrap", "members"}) {
+      if (line.starts_with(key) && value.ends_with(',') && opened == 0)
+        return TomlError{number, key + ": a server is missing after the last comma"};
+    }
   }
   if (opened != 0) return TomlError{opened, "this list has no closing ]"};
   return std::nullopt;

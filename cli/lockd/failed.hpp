@@ -5,6 +5,7 @@
 #include <sysexits.h>
 
 #include "core/store/store.hpp"
+#include "net/process/run_server.hpp"
 
 namespace lockd {
 
@@ -15,5 +16,7 @@ struct Failed {
 };
 
 Failed failed(const store::Failure& failure);
+// `listen_setting` supplied the address of the server's port.
+Failed failed(const net::CannotListen& failure, const std::string& listen_setting);
 
 }  // namespace lockd

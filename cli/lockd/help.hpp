@@ -8,16 +8,16 @@ inline constexpr const char* kVersionLine = "lockd " LOCKD_VERSION;
 inline constexpr const char* kHelpAbout = "Run one server of a replicated lock service";
 
 inline constexpr const char* kHelpFooter =
-    R"(The first start needs --bootstrap to create a cluster, or --join to enter an existing one. To
-restart a server, repeat its command line or pass only --data. Clients connect with lockctl.
+    R"(Start every server with the same --members list, and repeat that command line on every restart. A
+new cluster starts once all listed servers run. Clients connect with lockctl.
 
 A flag overrides its environment variable, which overrides the configuration file. The keys of the
 file are the long flags without the dashes, as in listen = "127.0.0.1:7101". A DURATION is a number
 and a unit (ms, s, m, h, d), and a SIZE a number and a unit (B, KiB, MiB, GiB). A number without a
 unit means seconds or bytes.
 
-A server that has lost its data directory has lost its votes and must not reuse its id. Remove it
-with lockctl members remove, then start it with --join and an empty directory.
+A server that has lost its data directory has lost its votes and must not reuse its id. With
+--members it rejoins under a new id by itself, or waits and logs why.
 
 To turn on TLS in a running cluster, restart each server with --cert, --key, --ca and --insecure,
 then restart each again without --insecure.
@@ -25,9 +25,9 @@ then restart each again without --insecure.
 Examples:
   # Start a cluster of three servers on one machine, and run a command under a lock
   members=127.0.0.1:7101,127.0.0.1:7102,127.0.0.1:7103
-  lockd --data one   --listen 127.0.0.1:7101 --bootstrap $members &
-  lockd --data two   --listen 127.0.0.1:7102 --bootstrap $members &
-  lockd --data three --listen 127.0.0.1:7103 --bootstrap $members &
+  lockd --data one   --listen 127.0.0.1:7101 --members $members &
+  lockd --data two   --listen 127.0.0.1:7102 --members $members &
+  lockd --data three --listen 127.0.0.1:7103 --members $members &
   lockctl --endpoints $members run build -- make
 
   # Restart a server
@@ -60,7 +60,8 @@ Exit codes:
   71  Out of memory or threads
   74  I/O error, or another server is using the data directory
   78  The data directory has no database or belongs to another or a removed server, the cluster
-      refused the join, or a certificate, key or CA is unusable
+      refused the join, --bootstrap would reuse the id of a lost member, or a certificate, key or
+      CA is unusable
 )";
 
 }  // namespace lockd

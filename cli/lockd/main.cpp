@@ -12,6 +12,8 @@
 #include "cli/lockd/options.hpp"
 #include "cli/lockd/reload.hpp"
 #include "cli/lockd/removed.hpp"
+#include "cli/lockd/safe_start.hpp"
+#include "cli/lockd/startup_file.hpp"
 #include "cli/lockd/subcommands.hpp"
 #include "cli/lockd/usage_error.hpp"
 #include "core/base/overload.hpp"
@@ -62,26 +64,6 @@ base::Variant<net::Security, Failed> open_security(const net::Log& log, const lo
   return security;
 }
 
-StoreOrNot prepare(const net::Log& log, const lockd::Options& options, const net::Security& security) {
-  if (auto removed = lockd::check_not_removed(options.data)) return *removed;
-  const bool exists = store::Store::exists(options.data);
-  if (options.join && !exists) return lockd::join(log, options, security);
-  if (options.advertise && !options.bootstrap && !exists)
-    return Failed{"requires --bootstrap or --join, because " + options.data + " contains no lockd database",
-                  EX_USAGE, "advertise"};
-  if (options.bootstrap && !exists) {
-    if (auto failure = check_bootstrap(options)) return *failure;
-  }
-  auto opened = [&] {
-    const net::SlowStart slow(log, options.data);
-    return lockd::open_store(options);
-  }();
-  if (const auto* failure = base::get_if<store::Failure>(&opened)) return lockd::failed(*failure);
-  auto& store = base::get<std::unique_ptr<store::Store>>(opened);
-  if (auto failure = lockd::check_joined(options, security, *store)) return *failure;
-  return std::move(store);
-}
-
 std::optional<Failed> run(const net::Log& log, const lockd::Options& options,
                           std::unique_ptr<store::Store> store, const net::ServeOptions& serving) {
   const auto identity = store->identity();
@@ -89,13 +71,7 @@ std::optional<Failed> run(const net::Log& log, const lockd::Options& options,
       base::Overload{
           [](const net::Stopped&) { return std::optional<Failed>(); },
           [&](const net::Removed&) { return lockd::leave_removed_mark(log, serving.data, identity); },
-          [&](const net::CannotListen& e) {
-            // The message of a service has its origin already.
-            Failed failure{e.message, EX_UNAVAILABLE};
-            if (e.on == net::CannotListen::On::port) failure.setting = options.listen_setting();
-            if (e.on == net::CannotListen::On::socket) failure.setting = "socket";
-            return std::optional(failure);
-          },
+          [&](const net::CannotListen& e) { return std::optional(lockd::failed(e, options.listen_setting())); },
           [](const store::Failure& e) { return std::optional(lockd::failed(e)); },
       },
       net::run_server(log, std::move(store), serving));
@@ -150,40 +126,80 @@ net::StartServices extra_services(const lockd::Options& options, const net::Secu
   };
 }
 
-std::optional<Failed> serve(const net::Log& start, const lockd::Options& options,
-                            const lockd::Reload::Read& read) {
-  const auto opened = open_security(start, options);
-  if (const auto* failure = base::get_if<Failed>(&opened)) return *failure;
-  const auto& security = base::get<net::Security>(opened);
-  auto prepared = prepare(start, options, security);
-  if (auto* failure = base::get_if<Failed>(&prepared)) {
-    if (failure->setting.empty()) failure->setting = "data";
-    return *failure;
-  }
-  auto& store = base::get<std::unique_ptr<store::Store>>(prepared);
-  const auto self = net::parse_endpoint(store->address());
-  if (!self) return Failed{self.error(), EX_DATAERR};
-  const auto place = options.no_port ? std::nullopt : std::optional(options.listen.value_or(self.value()));
-  net::Log log("lockd[" + std::to_string(store->identity().node.value) + "]", options.verbosity);
-  const net::ServeOptions serving{.listen = place,
-                                  .reached_at = reached_at(options, self.value()),
-                                  .socket = options.socket,
-                                  .security = security,
-                                  .tuning = options.tuning,
-                                  .snapshots = options.snapshots,
-                                  .holds_level = options.holds_level,
-                                  .data = options.data,
-                                  .reload = lockd::Reload(read, options, log, security.credentials),
-                                  .services = extra_services(options, security, self.value()),
-                                  .loops = options.loops};
+net::ServeOptions serve_options(net::Log& log, const lockd::Options& options, const net::Security& security,
+                                const lockd::Reload::Read& read, const net::Endpoint& member) {
+  return {.listen = options.no_port ? std::nullopt : std::optional(options.listen.value_or(member)),
+          .reached_at = reached_at(options, member),
+          .socket = options.socket,
+          .security = security,
+          .tuning = options.tuning,
+          .snapshots = options.snapshots,
+          .holds_level = options.holds_level,
+          .data = options.data,
+          .reload = lockd::Reload(read, options, log, security.credentials),
+          .services = extra_services(options, security, member),
+          .loops = options.loops};
+}
+
+std::optional<Failed> check_ports(const lockd::Options& options, const net::ServeOptions& serving) {
   const std::pair<std::string, std::optional<net::Endpoint>> ports[] = {
-      {options.listen_setting(), place}, {"http", options.http}, {"redis", options.redis}};
+      {options.listen_setting(), serving.listen}, {"http", options.http}, {"redis", options.redis}};
   for (const auto& [setting, each] : ports) {
     const auto allowed =
         each ? net::check_allowed(*each, options.serves_everywhere()) : base::Status(base::Done{});
     if (!allowed) return Failed{allowed.error(), EX_USAGE, setting};
   }
-  if (security.credentials && place) {
+  return std::nullopt;
+}
+
+StoreOrNot wait_for_cluster(net::Log& log, const lockd::Options& options, const net::Security& security,
+                            const lockd::Reload::Read& read) {
+  const auto serving = serve_options(log, options, security, read, options.members->self);
+  if (auto failure = check_ports(options, serving)) return *failure;
+  return lockd::found_or_join(log, options, serving);
+}
+
+// Returns null if a signal has stopped the server.
+StoreOrNot prepare(net::Log& log, const lockd::Options& options, const net::Security& security, const lockd::Reload::Read& read) {
+  if (auto removed = lockd::check_not_removed(options.data)) return *removed;
+  const bool exists = store::Store::exists(options.data);
+  if (options.members && !exists) return wait_for_cluster(log, options, security, read);
+  if (options.join && !exists) return lockd::join(log, options, security);
+  if (options.advertise && !options.bootstrap && !exists)
+    return Failed{"requires --members, --bootstrap or --join, because " + options.data + " contains no lockd database",
+                  EX_USAGE, "advertise"};
+  if (options.bootstrap && !exists) {
+    if (auto failure = check_bootstrap(options)) return *failure;
+    if (auto failure = lockd::check_never_started(log, options, security)) return *failure;
+  }
+  auto opened = [&] {
+    const net::SlowStart slow(log, options.data);
+    return lockd::open_store(options);
+  }();
+  if (const auto* failure = base::get_if<store::Failure>(&opened)) return lockd::failed(*failure);
+  auto& store = base::get<std::unique_ptr<store::Store>>(opened);
+  if (auto failure = lockd::check_joined(options, security, *store)) return *failure;
+  if (auto failure = lockd::remove_startup_file(options.data)) return *failure;
+  return std::move(store);
+}
+
+std::optional<Failed> serve(net::Log& start, const lockd::Options& options, const lockd::Reload::Read& read) {
+  const auto opened = open_security(start, options);
+  if (const auto* failure = base::get_if<Failed>(&opened)) return *failure;
+  const auto& security = base::get<net::Security>(opened);
+  auto prepared = prepare(start, options, security, read);
+  if (auto* failure = base::get_if<Failed>(&prepared)) {
+    if (failure->setting.empty() && failure->code != EX_UNAVAILABLE) failure->setting = "data";
+    return *failure;
+  }
+  auto& store = base::get<std::unique_ptr<store::Store>>(prepared);
+  if (!store) return std::nullopt;
+  const auto self = net::parse_endpoint(store->address());
+  if (!self) return Failed{self.error(), EX_DATAERR};
+  net::Log log("lockd[" + std::to_string(store->identity().node.value) + "]", options.verbosity);
+  const auto serving = serve_options(log, options, security, read, self.value());
+  if (auto failure = check_ports(options, serving)) return failure;
+  if (security.credentials && serving.listen) {
     const auto host = reached_at(options, self.value()).host;
     const auto named = lockd::check_host(*security.credentials->current(), host);
     if (!named) log.error(named.error());
@@ -195,7 +211,7 @@ std::optional<Failed> serve(const net::Log& start, const lockd::Options& options
 }
 
 // A server needs three threads.
-std::optional<Failed> serve_if_possible(const net::Log& log, const lockd::Options& options,
+std::optional<Failed> serve_if_possible(net::Log& log, const lockd::Options& options,
                                         const lockd::Reload::Read& read) {
   try {
     return serve(log, options, read);
@@ -211,7 +227,7 @@ int serve(const lockd::Options& options, const lockd::Reload::Read& read) {
   net::prepare_for_crashes();
   auto& standard_error = net::LogWriter::standard_error();
   if (options.log_format) standard_error.use(*options.log_format);
-  const net::Log log("lockd", options.verbosity);
+  net::Log log("lockd", options.verbosity);
   for (const auto& warning : options.warnings) log.error(warning);
   const auto failure = serve_if_possible(log, options, read);
   if (failure && !failure->message.empty()) log.error(line_of(options, *failure));

@@ -85,8 +85,8 @@ base::Variant<std::unique_ptr<store::Store>, store::Failure> open_store(const Op
     if (auto failure = store::Store::check_unused(options.data)) return *failure;
     return store::Failure{store::Fault::absent,
                           options.data +
-                              " contains no lockd database; create a cluster with --bootstrap, join one with "
-                              "--join, or use the data directory of an existing server"};
+                              " contains no lockd database; create or join a cluster with --members, "
+                              "--bootstrap or --join, or use the data directory of an existing server"};
   }
   auto opened = open_patiently(options.data);
   if (!options.bootstrap || base::holds_alternative<store::Failure>(opened)) return opened;

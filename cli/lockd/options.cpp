@@ -48,6 +48,7 @@ struct Words {
   std::string redis_advertise;
   net::CredentialFiles credentials;
   std::string advertise;
+  std::vector<std::string> members;
   std::vector<std::string> bootstrap;
   std::uint64_t id = 0;
   std::string cluster = "lockd";
@@ -100,10 +101,9 @@ void describe_common(CLI::App& app, Words& words) {
   section.value("--listen", words.listen, "HOST:PORT",
                 "Address for clients and other servers; `none` serves only --socket",
                 "the server's member address");
-  section.value("--bootstrap", words.bootstrap, "HOST:PORT,...",
-                "Create a cluster of these 1 to 9 members; safe to repeat on restart");
-  section.value("--join", words.join, "HOST:PORT,...",
-                "Join the existing cluster of these servers; safe to repeat on restart");
+  section.value("--members", words.members, "HOST:PORT,...",
+                "The cluster's 1 to 9 servers. With an empty data directory, found the cluster if all of "
+                "them are empty, and otherwise join it; safe for every start");
   app.set_config("--config", "", "Read settings from this TOML file")
       ->type_name("FILE")
       ->envname("LOCKD_CONFIG")
@@ -126,10 +126,15 @@ void describe_cluster(CLI::App& app, Words& words) {
   const Section section{app, "Cluster options"};
   section.value("--advertise", words.advertise, "HOST:PORT",
                 "Address at which other servers reach this one, if it differs from --listen");
+  section.value("--bootstrap", words.bootstrap, "HOST:PORT,...",
+                "Instead of --members: create a cluster of these 1 to 9 members as soon as a majority runs; "
+                "not safe after a lost data directory");
+  section.value("--join", words.join, "HOST:PORT,...",
+                "Instead of --members: join the existing cluster of these servers; safe to repeat on restart");
   section.value("--id", words.id, "N", "Position of this server in --bootstrap, counted from 1",
                 "that of its address");
   section.value("--cluster", words.cluster, "NAME",
-                "With --bootstrap: name that distinguishes clusters with the same members");
+                "With --members or --bootstrap: name that distinguishes clusters with the same members");
   section.flag("--learner", words.learner, "With --join: do not vote until `lockctl members promote`");
   section.value("--priority", words.priority, "N",
                 "With --join: election priority from 0 to 255; a higher one campaigns sooner", "1");
@@ -226,17 +231,6 @@ UsageError usage(const Words& words, const std::string& setting, const std::stri
   return {words.origins.message(setting, what)};
 }
 
-std::optional<UsageError> check_members(const Words& words, const std::vector<net::Endpoint>& members) {
-  if (members.size() > kMembersMax) {
-    return usage(words, "bootstrap", std::to_string(members.size()) + " members are too many; list 1 to 9");
-  }
-  std::set<net::Endpoint> seen;
-  for (const auto& member : members) {
-    if (!seen.insert(member).second) return usage(words, "bootstrap", to_string(member) + " is listed twice");
-  }
-  return std::nullopt;
-}
-
 // By its place, by the address that others know, or by the one it listens on.
 base::Variant<base::NodeId, UsageError> find_self(const Words& words,
                                                   const std::vector<net::Endpoint>& members,
@@ -276,6 +270,24 @@ base::Variant<std::vector<net::Endpoint>, UsageError> read_endpoints(const Words
   return endpoints;
 }
 
+base::Variant<std::vector<net::Endpoint>, UsageError> read_member_list(const Words& words, const char* setting,
+                                                                       const std::vector<std::string>& lists) {
+  // A variable that was not set, more likely than a habit; and a cluster's first members are for good.
+  const auto& last = lists.back();
+  if (const auto end = last.find_last_not_of(" \t\r\n\"'"); end != std::string::npos && last[end] == ',')
+    return usage(words, setting, "'" + last + "' ends in a comma; add the missing member or remove the comma");
+  auto named = read_endpoints(words, setting, lists);
+  const auto* members = base::get_if<std::vector<net::Endpoint>>(&named);
+  if (!members) return named;
+  if (members->size() > kMembersMax)
+    return usage(words, setting, std::to_string(members->size()) + " members are too many; list 1 to 9");
+  std::set<net::Endpoint> seen;
+  for (const auto& member : *members) {
+    if (!seen.insert(member).second) return usage(words, setting, to_string(member) + " is listed twice");
+  }
+  return named;
+}
+
 base::Variant<std::optional<Bootstrap>, UsageError> read_bootstrap(
     const Words& words, const std::optional<net::Endpoint>& known_as) {
   if (words.bootstrap.empty()) {
@@ -284,15 +296,9 @@ base::Variant<std::optional<Bootstrap>, UsageError> read_bootstrap(
                    "requires --bootstrap; an existing server reads its id from its data directory");
     return std::optional<Bootstrap>();
   }
-  // A variable that was not set, more likely than a habit; and a cluster's first members are for good.
-  const auto& last = words.bootstrap.back();
-  if (const auto end = last.find_last_not_of(" \t\r\n\"'"); end != std::string::npos && last[end] == ',')
-    return usage(words, "bootstrap",
-                 "'" + last + "' ends in a comma; add the missing member or remove the comma");
-  const auto named = read_endpoints(words, "bootstrap", words.bootstrap);
+  const auto named = read_member_list(words, "bootstrap", words.bootstrap);
   if (const auto* wrong = base::get_if<UsageError>(&named)) return *wrong;
   auto members = base::get<std::vector<net::Endpoint>>(named);
-  if (auto wrong = check_members(words, members)) return *wrong;
   auto self = find_self(words, members, known_as);
   if (const auto* wrong = base::get_if<UsageError>(&self)) return *wrong;
   return std::optional<Bootstrap>({std::move(members), base::get<base::NodeId>(self), words.cluster});
@@ -302,13 +308,32 @@ bool is_everywhere(const net::Endpoint& endpoint) {
   return endpoint.host == "0.0.0.0" || endpoint.host == "::";
 }
 
-base::Variant<net::Endpoint, UsageError> read_own_address(const Words& words,
+base::Variant<net::Endpoint, UsageError> read_own_address(const Words& words, const char* setting,
                                                           const std::optional<net::Endpoint>& known_as) {
-  if (!known_as) return usage(words, "join", "this server's address is unknown; set --listen or --advertise");
+  if (!known_as) return usage(words, setting, "this server's address is unknown; set --listen or --advertise");
   if (!is_everywhere(*known_as)) return *known_as;
   return usage(words, "listen",
                "other servers cannot connect to the wildcard address " + to_string(*known_as) +
-                   "; set --advertise for " + words.origins.name("join"));
+                   "; set --advertise for " + words.origins.name(setting));
+}
+
+base::Variant<std::optional<Members>, UsageError> read_members(const Words& words,
+                                                               const std::optional<net::Endpoint>& known_as) {
+  if (words.members.empty()) return std::optional<Members>();
+  if (!words.bootstrap.empty() || !words.join.empty()) {
+    const auto other = words.origins.name(words.join.empty() ? "bootstrap" : "join");
+    return usage(words, "members", "cannot be combined with " + other + ", which it replaces");
+  }
+  const auto named = read_member_list(words, "members", words.members);
+  if (const auto* wrong = base::get_if<UsageError>(&named)) return *wrong;
+  const auto& listed = base::get<std::vector<net::Endpoint>>(named);
+  if (const auto wildcard = std::ranges::find_if(listed, is_everywhere); wildcard != listed.end())
+    return usage(words, "members", "servers cannot connect to the wildcard address " + to_string(*wildcard));
+  if (words.listen == kNoPort && listed.size() > 1)
+    return usage(words, "listen", "'none' makes this server unreachable for the other members");
+  const auto self = words.listen == kNoPort ? listed.front() : read_own_address(words, "members", known_as);
+  if (const auto* wrong = base::get_if<UsageError>(&self)) return *wrong;
+  return std::optional<Members>({listed, base::get<net::Endpoint>(self), words.cluster});
 }
 
 base::Variant<std::optional<Join>, UsageError> read_join(const Words& words,
@@ -326,7 +351,7 @@ base::Variant<std::optional<Join>, UsageError> read_join(const Words& words,
                      "; either join a cluster or create one");
   const auto cluster = read_endpoints(words, "join", words.join);
   if (const auto* wrong = base::get_if<UsageError>(&cluster)) return *wrong;
-  const auto address = read_own_address(words, known_as);
+  const auto address = read_own_address(words, "join", known_as);
   if (const auto* wrong = base::get_if<UsageError>(&address)) return *wrong;
   const auto priority = words.priority.value_or(1);
   if (priority > 255)
@@ -507,6 +532,9 @@ base::Variant<Options, Answer, UsageError> read(const Words& words) {
     options.advertise = advertise.value();
   }
   const auto& known_as = options.advertise ? options.advertise : options.listen;
+  auto members = read_members(words, known_as);
+  if (const auto* wrong = base::get_if<UsageError>(&members)) return *wrong;
+  options.members = base::get<std::optional<Members>>(std::move(members));
   auto bootstrap = read_bootstrap(words, known_as);
   if (const auto* wrong = base::get_if<UsageError>(&bootstrap)) return *wrong;
   options.bootstrap = base::get<std::optional<Bootstrap>>(std::move(bootstrap));

@@ -32,6 +32,13 @@ struct Join {
   base::Duration within{};  // how long to ask for
 };
 
+// The safe start mode (core/startup).
+struct Members {
+  std::vector<net::Endpoint> listed;
+  net::Endpoint self;  // need not be listed
+  std::string cluster;
+};
+
 struct Options {
   std::string data;
   std::optional<net::Endpoint> listen;              // else the server's own address
@@ -45,7 +52,8 @@ struct Options {
   bool no_port = false;                             // and nothing but that
   std::optional<net::CredentialFiles> credentials;  // nothing: no TLS
   std::optional<Bootstrap> bootstrap;
-  std::optional<Join> join;  // never both
+  std::optional<Join> join;
+  std::optional<Members> members;  // At most one of these three is set.
   bool insecure = false;     // plainly at any address, and beside TLS
   raft::Tuning tuning;
   node::SnapshotPolicy snapshots;
@@ -62,7 +70,7 @@ struct Options {
   bool serves_everywhere() const { return insecure || credentials; }
   // Returns the setting that supplies the address to listen on, or "" if only the store does.
   std::string listen_setting() const {
-    return listen ? "listen" : bootstrap ? "bootstrap" : join ? "advertise" : "";
+    return listen ? "listen" : bootstrap ? "bootstrap" : join || (members && advertise) ? "advertise" : "";
   }
 };
 

@@ -12,8 +12,8 @@ namespace lockd {
 
 namespace {
 
-constexpr std::array<std::string_view, 7> kFirstStartOnly{"bootstrap",   "id",      "cluster", "join",
-                                                          "join-within", "learner", "priority"};
+constexpr std::array<std::string_view, 8> kFirstStartOnly{"members", "bootstrap",   "id",      "cluster",
+                                                          "join",    "join-within", "learner", "priority"};
 
 void append(std::string& list, const std::string& name) {
   list += (list.empty() ? "" : ", ") + name;

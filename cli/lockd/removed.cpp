@@ -16,7 +16,7 @@ std::optional<Failed> leave_removed_mark(const net::Log& log, const std::string&
   store::OsFiles files;
   if (auto failure = store::write_file(files, folder, kMarkName, who + "\n")) return failed(*failure);
   log.event(who + " was removed from the cluster and is stopping; you can delete " + folder +
-            ", and add a new server with --join and an empty data directory");
+            ", and add a new server with an empty data directory");
   return std::nullopt;
 }
 
@@ -29,7 +29,7 @@ std::optional<Failed> check_not_removed(const std::string& folder) {
   const auto& text = base::get<std::string>(mark);
   return Failed{
       folder + " belongs to " + text.substr(0, text.find('\n')) +
-          ", which was removed from the cluster; start a new server with --join and an empty data directory",
+          ", which was removed from the cluster; start a new server with an empty data directory and --members or --join",
       EX_CONFIG};
 }
 

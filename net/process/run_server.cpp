@@ -11,13 +11,13 @@
 #include "core/base/lifeline.hpp"
 #include "net/log/end_on_bug.hpp"
 #include "net/os/timer.hpp"
+#include "net/process/listeners.hpp"
 #include "net/process/server_process.hpp"
 #include "net/server/open_files.hpp"
 #include "net/server/reload_signal.hpp"
 #include "net/server/service_manager.hpp"
 #include "net/server/slow_start.hpp"
 #include "net/transport/listen.hpp"
-#include "net/transport/unix_socket.hpp"
 
 namespace net {
 
@@ -119,13 +119,18 @@ base::Status check_listen(const Endpoint& endpoint, bool everywhere) {
   return base::Done{};
 }
 
-End run_server(const Log& log, std::unique_ptr<store::Store> store, const ServeOptions& options) {
-  const auto open_files = raise_limit_of_open_files();
-  const auto connections = options.services ? service_connections_max(open_files) : 0;
-  const auto limits = limits_for(open_files - std::min(open_files, 4 * connections));
+ConnectionBudget prepare_process(const ServeOptions& options) {
   // A log without a reader must not end the server. A write beyond RLIMIT_FSIZE is reported as an error.
   std::signal(SIGPIPE, SIG_IGN);
   std::signal(SIGXFSZ, SIG_IGN);
+  const auto open_files = raise_limit_of_open_files();
+  const auto connections = options.services ? service_connections_max(open_files) : 0;
+  return {open_files, connections, limits_for(open_files - std::min(open_files, 4 * connections))};
+}
+
+End run_server(const Log& log, std::unique_ptr<store::Store> store, const ServeOptions& options) {
+  const auto budget = prepare_process(options);
+  const auto& limits = budget.limits;
   const auto identity = store->identity();
   const auto known_as = store->address(), reached_at = to_string(options.reached_at);
   std::map<base::GroupId, node::Recovered> groups;
@@ -141,19 +146,8 @@ End run_server(const Log& log, std::unique_ptr<store::Store> store, const ServeO
   }
   auto first = std::move(groups.extract(base::GroupId(0)).mapped());
   boost::asio::io_context io(1);
-  std::vector<Acceptor> acceptors;
-  if (options.listen) {
-    auto acceptor = listen(io, *options.listen, options.security.credentials || options.security.plain_too);
-    if (!acceptor) return CannotListen{CannotListen::On::port, acceptor.error()};
-    acceptors.push_back(std::move(acceptor).value());
-  }
-  std::optional<SocketFile> socket;
-  if (!options.socket.empty()) {
-    auto file = SocketFile::listen(io, options.socket);
-    if (!file) return CannotListen{CannotListen::On::socket, file.error()};
-    acceptors.push_back(file->take_acceptor());
-    socket.emplace(std::move(file).value());
-  }
+  auto opened = open_listeners(io, options);
+  if (const auto* failure = base::get_if<CannotListen>(&opened)) return *failure;
 
   End end = Stopped{};
   end_on_bug([&] {
@@ -172,10 +166,10 @@ End run_server(const Log& log, std::unique_ptr<store::Store> store, const ServeO
                          {.failed = [&](const store::Failure& failure) { shutdown.failed(failure); },
                           .removed = [&] { shutdown.removed(); }});
     for (auto& [group, recovered] : groups) server.add(group, std::move(recovered));
-    for (auto& acceptor : acceptors) server.accept_at(std::move(acceptor));
+    for (auto& acceptor : base::get<Listeners>(opened).acceptors) server.accept_at(std::move(acceptor));
     std::shared_ptr<void> services;
     if (options.services) {
-      auto started = options.services(log, server.access(), connections);
+      auto started = options.services(log, server.access(), budget.service_connections);
       if (!started) return void(end = CannotListen{CannotListen::On::service, started.error()});
       services = std::move(started).value();
     }
@@ -193,7 +187,7 @@ End run_server(const Log& log, std::unique_ptr<store::Store> store, const ServeO
     }
     if (limits.clients_max < kFewClients)
       log.event("accepting at most " + std::to_string(limits.clients_max) +
-                " clients: the limit of open files is " + std::to_string(open_files) +
+                " clients: the limit of open files is " + std::to_string(budget.open_files) +
                 "; raise it with ulimit -n, or LimitNOFILE= in the systemd unit");
     io.run();
   });

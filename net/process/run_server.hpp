@@ -12,7 +12,7 @@
 #include "core/store/store.hpp"
 #include "net/dns/endpoint.hpp"
 #include "net/log/log.hpp"
-#include "net/server/gate.hpp"
+#include "net/server/server.hpp"
 #include "net/tls/security.hpp"
 
 namespace net {
@@ -56,6 +56,14 @@ base::Status check_allowed(const Endpoint& endpoint, bool everywhere);
 // Checks that run_server could listen there now. Call it before creating anything that would have to be
 // undone.
 base::Status check_listen(const Endpoint& endpoint, bool everywhere);
+
+struct ConnectionBudget {
+  std::size_t open_files = 0;
+  std::size_t service_connections = 0;
+  ServerLimits limits;
+};
+// Sets the signal dispositions and the limit of open files that a server needs, and divides that limit.
+ConnectionBudget prepare_process(const ServeOptions& options);
 
 End run_server(const Log& log, std::unique_ptr<store::Store> store, const ServeOptions& options);
 

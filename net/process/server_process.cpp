@@ -1,11 +1,9 @@
 #include "net/process/server_process.hpp"
 
-#include <array>
-#include <boost/asio/post.hpp>
-#include <sys/socket.h>
 #include <utility>
 
 #include "core/base/overload.hpp"
+#include "net/process/listeners.hpp"
 #include "net/server/event_fields.hpp"
 #include "net/server/event_line.hpp"
 
@@ -106,17 +104,10 @@ ServerProcess::ServerProcess(boost::asio::io_context& io, const Log& log, std::u
 ServerProcess::~ServerProcess() = default;
 
 ServerAccess ServerProcess::make_access() {
-  auto admit = lifeline_.guard([this](Socket& socket, const lock::Identity& by, const std::string& origin) {
-    if (!stopped_) server_->admit(std::move(socket), by, origin);
-  });
-  return {[&io = io_, admit](const lock::Identity& by, const std::string& origin) {
-    std::array<int, 2> ends{};
-    if (::socketpair(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0, ends.data()) != 0) return -1;
-    Socket server_end(io, Socket::protocol_type(AF_UNIX, 0), ends[0]);
-    boost::asio::post(
-        io, [admit, by, origin, socket = std::move(server_end)]() mutable { admit(socket, by, origin); });
-    return ends[1];
-  }};
+  return in_process_access(
+      io_, lifeline_.guard([this](Socket& socket, const lock::Identity& by, const std::string& origin) {
+        if (!stopped_) server_->admit(std::move(socket), by, origin);
+      }));
 }
 
 void ServerProcess::publish_policy() {

@@ -93,7 +93,7 @@ std::string to_line(base::GroupId group, const node::Note& note) {
                    " is missing entries that it had acknowledged: its data directory was emptied or is an "
                    "old copy, or its disk lost them; replication to it has stopped; stop it, run "
                    "`lockctl members remove " +
-                   id + "`, then start it with --join instead of --bootstrap and an empty data directory";
+                   id + "`, then start it with --members and an empty data directory";
           },
           [](const node::Halted& n) {
             return "cannot apply entry " + std::to_string(n.at.value) +
@@ -152,8 +152,7 @@ std::string to_line(const lock::Event& event) {
                    ": stale fencing token";
           },
           [](const lock::KeyWritten& e) {
-            return "key " + key_of(e.name) + " written, index " +
-                   std::to_string(e.revision.value);
+            return "key " + key_of(e.name) + " written, index " + std::to_string(e.revision.value);
           },
           [](const lock::KeyErased& e) {
             return "key " + key_of(e.name) +

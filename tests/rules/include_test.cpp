@@ -66,6 +66,7 @@ const std::map<std::string, Prefixes> kMayInclude = {
     {"core/wire/", {"core/api/"}},
     {"core/wire/peer/", {"core/api/", "core/raft/", "core/wire/"}},
     {"core/peers/", with(kNode, {"core/client/event_loop.hpp", "core/host/ports/"})},
+    {"core/startup/", {"core/api/", "core/raft/", "core/wire/", "core/peers/transport.hpp"}},
     {"core/store/", {"core/raft/", "core/wire/", "<sqlite3.h>"}},
     {"core/state/parts/", state_below("parts")},
     {"core/state/views/", state_below("views")},

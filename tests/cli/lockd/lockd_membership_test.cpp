@@ -92,18 +92,23 @@ class LockdMembers : public testing::Test {
 };
 
 TEST_F(LockdMembers, AnEmptiedServerIsLoggedAsAnErrorEvenIfQuiet) {
+  ASSERT_TRUE(run(2, {"--bootstrap", founders()}).says("serving on"));
+  servers_.erase(2);
+  fs::copy(data(2), data(9));
   // Only server 1 campaigns, and it remains the leader while server 2 restarts.
   auto& leader = run(1, {"--bootstrap", founders(), "--quiet", "--log-format", "text"});
-  const std::vector<std::string> follower = {"--bootstrap", founders(), "--election-min", "1m",
-                                             "--election-max", "2m"};
+  const std::vector<std::string> follower = {"--bootstrap", founders(),       "--election-min",
+                                             "1m",          "--election-max", "2m"};
   run(2, follower);
   // Without server 3, a reply proves that server 2 has acknowledged an entry.
   ASSERT_TRUE(base::holds_alternative<lock::Members>(ask(lock::GetMembers{})));
   ASSERT_TRUE(run(3, follower).says("feature level is now"));
   servers_.erase(2);
+  // An older copy of the data directory is the only way to come back without the log.
   fs::remove_all(data(2));
+  fs::rename(data(9), data(2));
   run(2, follower);
-  ASSERT_TRUE(leader.says("with --join instead of --bootstrap")) << leader.output();
+  ASSERT_TRUE(leader.says("with --members and an empty data directory")) << leader.output();
   EXPECT_THAT(leader.output(), HasSubstr(" error lockd[1]: server 2 is missing entries"));
 }
 

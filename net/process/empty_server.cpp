@@ -1,0 +1,127 @@
+#include "net/process/empty_server.hpp"
+
+#include <boost/asio/signal_set.hpp>
+#include <csignal>
+#include <memory>
+#include <utility>
+
+#include "net/log/end_on_bug.hpp"
+#include "net/peers/peer_transport.hpp"
+#include "net/process/listeners.hpp"
+#include "net/server/credential_watch.hpp"
+#include "net/server/reload_signal.hpp"
+#include "net/server/server.hpp"
+#include "net/server/service_manager.hpp"
+
+namespace net {
+
+namespace {
+
+// A longer wait counts as a successful start, so that systemd does not end the server after its timeout.
+constexpr base::Duration kStartedAfter = std::chrono::seconds(3);
+
+// Connects a Startup to the server's own port and to the other servers.
+class EmptyServer {
+ public:
+  EmptyServer(boost::asio::io_context& io, const Log& log, const Security& security,
+              const startup::Settings& settings, const startup::Record& record,
+              startup::Startup::Handlers handlers, ServerLimits limits)
+      : turn_(io),
+        transport_(io, turn_, log, security),
+        startup_(transport_, settings, record, LOCKD_VERSION, std::move(handlers)),
+        // Without a cluster id, it admits no peer.
+        peers_(transport_, {{}, {}, settings.self}, nullptr, {}, {}, {}),
+        access_(in_process_access(
+            io, lifeline_.guard([this](Socket& socket, const lock::Identity& by, const std::string& origin) {
+              server_.admit(std::move(socket), by, origin);
+            }))),
+        server_(io, turn_, log, security, limits,
+                {.hello = [this] { return startup_.hello(); },
+                 .peer_frame = {},
+                 .client_frame = [this](host::ConnectionId from, const wire::Frame& frame,
+                                        const lock::Identity&) { reply(from, frame); },
+                 .client_gone = [](host::ConnectionId) {}},
+                peers_, nullptr, access_) {
+    if (security.credentials) credentials_.emplace(io, log, security.credentials);
+  }
+
+  void accept_at(Acceptor acceptor) { server_.accept_at(std::move(acceptor)); }
+  const ServerAccess& access() const { return access_; }
+
+ private:
+  void reply(host::ConnectionId to, const wire::Frame& request) {
+    auto frame = startup_.reply(request);
+    frame ? server_.send(to, std::move(frame).value()) : server_.close(to, frame.error());
+  }
+
+  base::Lifeline lifeline_;
+  Turn turn_;
+  PeerTransport transport_;
+  startup::Startup startup_;
+  peers::Peers peers_;
+  ServerAccess access_;
+  Server server_;
+  std::optional<CredentialWatch> credentials_;
+};
+
+}  // namespace
+
+Waited wait_for_cluster(const Log& log, const ServeOptions& options, const startup::Settings& settings,
+                        const startup::Record& record, const SaveRecord& save) {
+  const auto budget = prepare_process(options);
+  boost::asio::io_context io(1);
+  auto opened = open_listeners(io, options);
+  if (const auto* failure = base::get_if<CannotListen>(&opened)) return *failure;
+  Waited end = Stopped{};
+  bool is_signalled = false;
+  const auto stop = [&](Waited result) {
+    end = std::move(result);
+    io.stop();
+  };
+  const auto save_or_stop = [&](const startup::Record& changed) {
+    const auto failure = save(changed);
+    if (failure) stop(*failure);
+    return !failure;
+  };
+  end_on_bug([&] {
+    boost::asio::signal_set signals(io, SIGINT, SIGTERM);
+    signals.async_wait([&](const boost::system::error_code& cancelled, int) {
+      is_signalled = !cancelled;
+      io.stop();
+    });
+    EmptyServer server(io, log, options.security, settings, record, {save_or_stop, stop}, budget.limits);
+    for (auto& acceptor : base::get<Listeners>(opened).acceptors) server.accept_at(std::move(acceptor));
+    std::shared_ptr<void> services;
+    if (options.services) {
+      auto started = options.services(log, server.access(), budget.service_connections);
+      if (!started) return stop(CannotListen{CannotListen::On::service, started.error()});
+      services = std::move(started).value();
+    }
+    const ReloadSignal reload_signal(io, options.reload);
+    ServiceManager service_manager(io);
+    Timer started(io);
+    started.start(kStartedAfter, [&] { service_manager.ready(); });
+    io.run();
+    services.reset();
+    // A signal that has arrived meanwhile must not be lost.
+    io.restart();
+    io.poll();
+  });
+  return is_signalled ? Stopped{} : end;
+}
+
+std::vector<startup::Answer> poll_health(const Log& log, const Security& security,
+                                         const std::vector<std::string>& addresses, base::Duration timeout) {
+  boost::asio::io_context io(1);
+  Turn turn(io);
+  PeerTransport transport(io, turn, log, security);
+  std::vector<startup::Answer> answers;
+  const startup::HealthPoll poll(transport, addresses, timeout, [&](const std::vector<startup::Answer>& all) {
+    answers = all;
+    io.stop();
+  });
+  io.run();
+  return answers;
+}
+
+}  // namespace net

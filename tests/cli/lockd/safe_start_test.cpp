@@ -1,0 +1,150 @@
+// Real servers that start with --members or --bootstrap and lose their data directories.
+#include <csignal>
+#include <filesystem>
+#include <fstream>
+#include <gmock/gmock.h>
+#include <gtest/gtest.h>
+#include <map>
+#include <memory>
+
+#include "tests/cli/lockctl_world.hpp"
+#include "tests/cli/lockd_program.hpp"
+#include "tests/net/loopback.hpp"
+
+namespace lockd_test {
+namespace {
+
+using testing::HasSubstr;
+
+class SafeStart : public testing::Test {
+ protected:
+  SafeStart() { std::filesystem::create_directory(directory_); }
+
+  std::string data(int server) const { return directory_ + "/" + std::to_string(server); }
+  static std::string at(int server) {
+    return testing_net::own_loopback_address() + ":" + std::to_string(7100 + server);
+  }
+  static std::string list() { return at(1) + "," + at(2) + "," + at(3); }
+
+  Program& start(int server, std::vector<std::string> words = {"--members", list()}) {
+    words.insert(words.begin(), {"--data", data(server), "--listen", at(server)});
+    servers_.erase(server);
+    return *(servers_[server] = std::make_unique<Program>(std::move(words)));
+  }
+  void start_all(const std::vector<std::string>& words = {"--members", list()}) {
+    for (int server = 1; server <= 3; ++server) start(server, words);
+    for (auto& [id, server] : servers_) ASSERT_TRUE(server->says("serving on")) << server->output();
+    ASSERT_EQ(ctl({"health", "--wait", "30s"}).code, 0);
+  }
+  void lose_volume(int server) {
+    servers_.erase(server);
+    std::filesystem::remove_all(data(server));
+  }
+  world::Outcome ctl(std::vector<std::string> words) const {
+    words.insert(words.begin(), {world::lockctl(), "--endpoints", list()});
+    return world::Running(std::move(words), {}, directory_).wait();
+  }
+  void expect_end(Program& server, int code, const std::string& text) {
+    EXPECT_EQ(server.exit_code(), code) << server.output();
+    EXPECT_THAT(server.output(), HasSubstr(text));
+  }
+
+  std::string directory_ = world::folder() + "/" + world::fresh_name();
+  std::map<int, std::unique_ptr<Program>> servers_;
+};
+
+TEST_F(SafeStart, FoundsOnlyWhenEveryListedServerHasAnswered) {
+  start(1);
+  ASSERT_TRUE(start(2).says("waiting: no reply from"));
+  const auto waits_for_third = [&] {
+    return ctl({"health", "-o", "json"}).out.find("no reply from " + at(3));
+  };
+  ASSERT_TRUE(world::eventually([&] { return waits_for_third() != std::string::npos; }));
+  EXPECT_NE(ctl({"--timeout", "300ms", "acquire", "-n", "x"}).code, 0);
+  servers_[2]->signal(SIGTERM);
+  EXPECT_EQ(servers_[2]->exit_code(), 0);
+  start(2);
+  ASSERT_TRUE(start(3).says("as server 3")) << servers_[3]->output();
+  EXPECT_EQ(ctl({"acquire", "-n", "x"}).code, 0);
+  ASSERT_TRUE(servers_[3]->says("serving on"));
+  EXPECT_FALSE(std::filesystem::exists(data(3) + "/startup"));
+}
+
+TEST_F(SafeStart, AServerThatLostItsVolumeRejoinsWithItsGroupsAndPriority) {
+  start_all();
+  ASSERT_EQ(ctl({"groups", "spread", "3"}).code, 0);
+  ASSERT_EQ(ctl({"members", "priority", "2", "0"}).code, 0);
+  ASSERT_EQ(ctl({"acquire", "-t", "1h", "deploy"}).code, 0);
+  lose_volume(2);
+  ASSERT_TRUE(start(2).says("lockd[4]: members: voters 1, 3 and 4\n")) << servers_[2]->output();
+  ASSERT_EQ(ctl({"health", "--wait", "30s"}).code, 0);
+  EXPECT_THAT(ctl({"members"}).out, testing::ContainsRegex("4 +" + at(2) + " +[a-z]+ +0 "));
+  servers_.erase(1);
+  EXPECT_EQ(ctl({"acquire", "-n", "deploy"}).code, 1);
+  for (const char* name : {"a", "m", "z"}) EXPECT_EQ(ctl({"acquire", "-n", name}).code, 0);
+}
+
+TEST_F(SafeStart, TwoEmptyServersWaitUntilTheThirdIsRecovered) {
+  start_all();
+  ASSERT_EQ(ctl({"acquire", "-t", "1h", "deploy"}).code, 0);
+  ASSERT_EQ(ctl({"health", "--wait", "30s"}).code, 0);
+  servers_.clear();
+  lose_volume(1);
+  lose_volume(2);
+  start(1);
+  ASSERT_TRUE(start(2).says("waiting: no reply from"));
+  start(3);
+  ASSERT_TRUE(servers_[1]->says("joining needs a majority")) << servers_[1]->output();
+  EXPECT_NE(ctl({"--timeout", "300ms", "acquire", "-n", "other"}).code, 0);
+  servers_.erase(3);
+  Program recover({"recover", "--data", data(3), "--yes", "--grant-after", "now"});
+  ASSERT_EQ(recover.exit_code(), 0) << recover.output();
+  start(3);
+  for (const int server : {1, 2}) ASSERT_TRUE(servers_[server]->says("joined cluster"));
+  EXPECT_EQ(ctl({"acquire", "-n", "other"}).code, 0);
+}
+
+TEST_F(SafeStart, ASecondServerCannotTakeTheAddressOfOneThatRuns) {
+  start_all();
+  EXPECT_TRUE(start(4, {"--members", list(), "--advertise", at(3)}).says("server 3 already has the address"))
+      << servers_[4]->output();
+}
+
+TEST_F(SafeStart, OneServerGrowsByALongerList) {
+  ASSERT_TRUE(start(1, {"--members", at(1)}).says("leader of term"));
+  start(2);
+  start(3);
+  EXPECT_TRUE(servers_[1]->says("members: voters 1, 2 and 3\n")) << servers_[1]->output();
+}
+
+TEST_F(SafeStart, RefusesWrongSettingsAndFiles) {
+  expect_end(start(1, {"--members", list(), "--bootstrap", list()}), 64,
+             "cannot be combined with --bootstrap");
+  expect_end(start(1, {"--members", at(1) + "," + at(1)}), 64, "--members: " + at(1) + " is listed twice");
+  expect_end(start(1, {"--members", at(1) + ","}), 64, "ends in a comma");
+  expect_end(start(1, {"--members", "0.0.0.0:7101"}), 64, "wildcard address");
+  ASSERT_TRUE(start(1).says("waiting"));
+  Program second({"--data", data(1), "--listen", at(2), "--members", list()});
+  EXPECT_EQ(second.exit_code(), 74) << second.output();
+  servers_.clear();
+  std::ofstream(data(1) + "/startup") << "12";
+  expect_end(start(1), 65, "startup is corrupt");
+}
+
+TEST_F(SafeStart, BootstrapAdmitsALateMemberButNotAnEmptiedOne) {
+  for (const auto* level : {"--hold-level", "--hold-level=false"}) {
+    const std::vector<std::string> words = {"--bootstrap", list(), level};
+    for (int server = 1; server <= 3; ++server) lose_volume(server);
+    start(1, words);
+    start(2, words);
+    ASSERT_EQ(ctl({"acquire", "-n", "x"}).code, 0);
+    ASSERT_TRUE(start(3, words).says("serving on")) << servers_[3]->output();
+    ASSERT_EQ(ctl({"health", "--wait", "30s"}).code, 0);
+    lose_volume(3);
+    expect_end(start(3, words), 78, "reports that the member " + at(3) + " has had a log");
+    EXPECT_TRUE(start(3).says("members: voters 1, 2 and 4\n")) << servers_[3]->output();
+  }
+}
+
+}  // namespace
+}  // namespace lockd_test

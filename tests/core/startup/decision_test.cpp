@@ -1,0 +1,134 @@
+#include "core/startup/decision.hpp"
+
+#include <gmock/gmock.h>
+#include <gtest/gtest.h>
+
+namespace startup {
+namespace {
+
+using testing::HasSubstr;
+
+const Founders kFounders = {{"b", 2}, {"a", 1}, {"c", 3}};
+
+Settings at(const std::string& self) {
+  return {"lockd", {"b", "a", "c"}, self};
+}
+
+Answer silent(const std::string& address) {
+  return {address, base::Error{"connection refused"}};
+}
+
+Answer empty(const std::string& address, std::uint64_t directory, const Founders& founders = {}) {
+  lock::Health health;
+  health.empty = lock::EmptyServer{directory, list_hash(at(address)), founders, {}};
+  return {address, health};
+}
+
+Answer running(const std::string& address, base::ClusterId cluster, const char* role,
+               std::uint64_t term = 1) {
+  lock::Health health;
+  health.cluster = cluster.value;
+  health.role = role;
+  health.term = term;
+  health.members = {"b", "a", "c"};
+  health.level = base::kLevelFirst;
+  return {address, health};
+}
+
+std::string reason_of(const Decision& decision) {
+  const auto* wait = base::get_if<Wait>(&decision);
+  return wait ? wait->why : "it does not wait";
+}
+
+const base::ClusterId kCluster = cluster_id("lockd", kFounders);
+
+TEST(StartupDecision, WaitsWhileAListedServerIsSilent) {
+  EXPECT_THAT(reason_of(decide(at("a"), {1, 9}, {empty("b", 2), silent("c")})),
+              HasSubstr("no reply from c (connection refused)"));
+  EXPECT_THAT(reason_of(decide(at("a"), {1, 9, kFounders}, {empty("b", 2, kFounders), silent("c")})),
+              HasSubstr("no reply from c"));
+}
+
+TEST(StartupDecision, WaitsForASilentMemberThatTheListLacks) {
+  EXPECT_THAT(reason_of(decide(at("a"), {1, 9}, {empty("b", 2), empty("c", 3), silent("d")})),
+              HasSubstr("no reply from d"));
+}
+
+TEST(StartupDecision, OnlyTheLowestAddressChoosesTheFounders) {
+  EXPECT_EQ(base::get<Adopt>(decide(at("a"), {1, 9}, {empty("b", 2), empty("c", 3)})).founders, kFounders);
+  EXPECT_THAT(reason_of(decide(at("b"), {2, 9}, {empty("a", 1), empty("c", 3)})),
+              HasSubstr("a has not chosen"));
+  EXPECT_EQ(base::get<Adopt>(decide(at("b"), {2, 9}, {empty("a", 1, kFounders), empty("c", 3)})).founders,
+            kFounders);
+}
+
+TEST(StartupDecision, FoundsOnlyWhenAllHaveRecordedTheFounders) {
+  const Record record{1, 9, kFounders};
+  EXPECT_THAT(reason_of(decide(at("a"), record, {empty("b", 2, kFounders), empty("c", 3)})),
+              HasSubstr("c has not recorded"));
+  EXPECT_EQ(
+      base::get<Found>(decide(at("a"), record, {empty("b", 2, kFounders), empty("c", 3, kFounders)})).id,
+      base::NodeId(2));
+}
+
+TEST(StartupDecision, ALateFounderTakesItsIdInTheRunningCluster) {
+  const auto decision =
+      decide(at("c"), {3, 9, kFounders}, {running("a", kCluster, "candidate"), silent("b")});
+  EXPECT_EQ(base::get<Found>(decision).id, base::NodeId(3));
+}
+
+TEST(StartupDecision, ANewDirectoryNeverTakesAFoundersId) {
+  const Record record{33, 9, kFounders};
+  EXPECT_THAT(reason_of(decide(at("c"), record, {empty("a", 1, kFounders), empty("b", 2, kFounders)})),
+              HasSubstr("an earlier data directory"));
+  EXPECT_EQ(base::get<Join>(decide(at("c"), record, {running("a", kCluster, "leader"), silent("b")})).leader,
+            "a");
+}
+
+TEST(StartupDecision, OneSurvivingRecordPreventsASecondFounding) {
+  EXPECT_EQ(base::get<Adopt>(decide(at("a"), {11, 9}, {empty("b", 22), empty("c", 3, kFounders)})).founders,
+            kFounders);
+}
+
+TEST(StartupDecision, JoinsTheLeaderOfTheHighestTermAndWaitsWithoutOne) {
+  EXPECT_EQ(base::get<Join>(decide(
+                at("c"), {3, 9}, {running("a", kCluster, "leader", 4), running("b", kCluster, "leader", 5)})),
+            (Join{"b", 5}));
+  EXPECT_THAT(reason_of(decide(at("c"), {3, 9}, {running("a", kCluster, "candidate"), empty("b", 2)})),
+              HasSubstr("joining needs a majority"));
+}
+
+TEST(StartupDecision, RefusesToChooseBetweenClusters) {
+  const auto decision =
+      decide(at("c"), {3, 9}, {running("a", kCluster, "leader"), running("b", base::ClusterId(7), "leader")});
+  EXPECT_THAT(reason_of(decision), HasSubstr("different clusters"));
+}
+
+TEST(StartupDecision, NeedsEqualListsOfDistinctServers) {
+  const std::vector answers{empty("b", 2), empty("c", 3)};
+  EXPECT_THAT(reason_of(decide({"other", {"a", "b", "c"}, "a"}, {1, 9}, answers)),
+              HasSubstr("b has another"));
+  EXPECT_THAT(reason_of(decide({"lockd", {"a", "b"}, "a"}, {1, 9}, {answers[0]})),
+              HasSubstr("b has another"));
+  EXPECT_TRUE(base::holds_alternative<Adopt>(decide({"lockd", {"c", "b", "a"}, "a"}, {1, 9}, answers)));
+  EXPECT_THAT(reason_of(decide(at("a"), {2, 9}, answers)), HasSubstr("a and b are the same server"));
+}
+
+TEST(StartupDecision, AServerThatIsNotListedOnlyJoins) {
+  EXPECT_THAT(reason_of(decide(at("d"), {4, 9}, {empty("a", 1), empty("b", 2), empty("c", 3)})),
+              HasSubstr("--members does not list it"));
+}
+
+TEST(BootstrapWitness, IsAServerThatKnowsThatTheMemberHasRun) {
+  auto answer = running("a", kCluster, "leader");
+  EXPECT_EQ(find_witness(kCluster, "c", {answer, silent("b")}), std::nullopt);
+  EXPECT_EQ(find_witness(kCluster, "removed", {answer}), "a");
+  answer.health->level = base::kLevelSecond;
+  EXPECT_EQ(find_witness(kCluster, "c", {answer}), "a");
+  EXPECT_EQ(find_witness(base::ClusterId(7), "c", {answer}), std::nullopt);
+  answer.health->started = {"c"};
+  EXPECT_EQ(find_witness(base::ClusterId(7), "c", {answer}), "a");
+}
+
+}  // namespace
+}  // namespace startup

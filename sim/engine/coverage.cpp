@@ -40,6 +40,7 @@ constexpr Counter kCounters[] = {
     {"elections_in_joint"},
     {"foreign_sessions_refused"},
     {"foreign_tokens_refused"},
+    {"founders"},
     {"fragmented_messages"},
     {"frames_corrupted", true},
     {"grants_by_strays"},

@@ -96,21 +96,27 @@ class PeerTransport::PeerConnection : public Transport::Connection, Socket {
 class PeerTransport::ProbeConnection : public Transport::ClientConnection, Socket {
  public:
   ProbeConnection(PeerTransport& transport, const std::string& address, ClientHandlers handlers)
-      : Socket(transport, address), handlers_(std::move(handlers)) {
+      : Socket(transport, address), handlers_(std::move(handlers)), timer_(transport.loop_.make_timer()) {
     write(wire::encode_frame(wire::FrameType::client_hello, {}));
+    if (number_ == 0 && handlers_.closed) timer_->start(Duration(0), [this] { on_reset(); });
   }
 
-  // Only a server of version 0.1.0 gets a request.
   void send(const wire::ClientRequest& request) override {
-    const auto payload = wire::encode(request, base::kLevelFirst);
-    write(wire::encode_frame(wire::FrameType::request, payload, base::kLevelFirst));
+    write(wire::encode_frame(wire::FrameType::request, wire::encode(request, level_), level_));
   }
 
  private:
+  void on_reset() override {
+    disconnect();
+    if (const auto closed = std::exchange(handlers_.closed, {})) closed("connection lost");
+  }
   // A damaged frame is ignored, and the probe times out.
   void on_segment(const std::string& bytes) override {
     const auto handlers = handlers_;  // A callback may destroy this object.
-    if (const auto hello = decode_hello_frame(bytes)) return handlers.hello(*hello);
+    if (const auto hello = decode_hello_frame(bytes)) {
+      level_ = hello->newest;
+      return handlers.hello(*hello);
+    }
     wire::FrameReader reader;
     const auto frame = first_frame(reader, bytes);
     if (!frame) return;
@@ -118,6 +124,8 @@ class PeerTransport::ProbeConnection : public Transport::ClientConnection, Socke
   }
 
   ClientHandlers handlers_;
+  std::unique_ptr<client::Timer> timer_;
+  base::Level level_ = base::kLevelFirst;  // of the server
 };
 
 peers::Caller PeerTransport::caller(const Network& network, Place server, bool covers_former_addresses) {

@@ -41,12 +41,14 @@ void look_at_network(const sim::Scenario& scenario, List& list) {
 }
 
 void look_at_tuning(const sim::Scenario& scenario, List& list) {
-  constexpr std::string_view kWithOption[] = {"heartbeat",      "election_min", "election_max", "snapshot_entries",
-                                              "snapshot_bytes", "keep_entries", "keep_bytes"};
+  constexpr std::string_view kWithOption[] = {"heartbeat",        "election_min",   "election_max",
+                                              "snapshot_entries", "snapshot_bytes", "keep_entries",
+                                              "keep_bytes"};
   for (const auto& changed : sim::changed_tunings(scenario)) {
     if (std::ranges::count(kWithOption, changed.key) == 0)
       list.never("cluster." + changed.section + "." + changed.key, "lockd has no option for this setting");
   }
+  if (scenario.safe_start) list.never("cluster.safe_start", "the servers start with --bootstrap");
   if (scenario.idle > base::Duration(0)) list.never("idle", "real time cannot be skipped");
   const bool usual_priorities = std::ranges::all_of(scenario.priorities, [](auto p) { return p == 1; });
   if (!usual_priorities) list.never("cluster.priorities", "bootstrap servers always have priority 1");
@@ -67,8 +69,8 @@ void look_at_step(const sim::Step& step, const std::string& path, bool skewed, L
   if (base::holds_alternative<sim::Restoration>(step.action))
     list.never(path, "only the simulator supports restoring a backup");
   const auto* when = base::get_if<sim::When>(&step.trigger);
-  for (const char* unseen :
-       {"vote_granted", "append_rejected", "piece_sent", "heir_called", "config_appended", "page_rotten"}) {
+  for (const char* unseen : {"vote_granted", "append_rejected", "piece_sent", "heir_called",
+                             "config_appended", "page_rotten", "founded"}) {
     if (when && when->event == unseen) list.never(path, "lockd does not log this event");
   }
   if (!when || when->event != "status_persisted") return;
@@ -94,7 +96,7 @@ bool is_counted(const std::string& counter) {
                                                     "heals",
                                                     "hold_ended",
                                                     "key_reads_truncated",
-"leader_changes",
+                                                    "leader_changes",
                                                     "learners_promoted",
                                                     "lease_ended_while_held",
                                                     "lock_granted",

@@ -41,8 +41,9 @@ void read_seeds(const Field& field, Scenario& scenario) {
 }
 
 void read_cluster(const Field& field, Scenario& scenario) {
-  field.only({"servers", "joiners", "clients", "priorities", "store", "tuning", "limits", "start", "zones", "cpu", "program",
-              "hold_level", "peer_cpu", "peer_cpu_per_kib", "loops", "groups"});
+  field.only({"servers", "joiners", "clients", "priorities", "store", "tuning", "limits", "start", "zones",
+              "cpu", "program", "hold_level", "safe_start", "peer_cpu", "peer_cpu_per_kib", "loops",
+              "groups"});
   if (const auto f = field.find("servers")) scenario.servers = static_cast<std::uint32_t>(f->integer(1, 200));
   if (const auto f = field.find("joiners")) scenario.joiners = static_cast<std::uint32_t>(f->integer(0, 9));
   if (const auto f = field.find("priorities")) {
@@ -61,6 +62,7 @@ void read_cluster(const Field& field, Scenario& scenario) {
   read_tunings(field, scenario);
   if (const auto f = field.find("program")) scenario.program.newest = read_level(*f);
   if (const auto f = field.find("hold_level")) f->only_true(), scenario.program.holds_level = true;
+  if (const auto f = field.find("safe_start")) f->only_true(), scenario.safe_start = true;
   const auto store = field.find("store");
   if (store && store->name("store", {"memory", "sqlite"}) == "sqlite") scenario.store = StoreKind::sqlite;
   const bool begins_at_first_level =
@@ -138,9 +140,9 @@ void read_expect(const Field& field, Scenario& scenario) {
 }
 
 void read_head(const Field& root, Scenario& scenario) {
-  root.only({"$schema", "raftsim", "name", "about", "seeds", "schedule", "swarm", "with", "cluster",
-             "network", "disk", "clock", "timeline", "idle", "calm", "workload", "checks", "require", "limits",
-             "expect"});
+  root.only({"$schema", "raftsim",  "name",    "about",   "seeds",  "schedule", "swarm",
+             "with",    "cluster",  "network", "disk",    "clock",  "timeline", "idle",
+             "calm",    "workload", "checks",  "require", "limits", "expect"});
   if (const auto f = root.find("$schema")) (void)f->text();
   if (const auto f = root.need("raftsim")) {
     if (f->shown() != "1") f->fail("expected 1, the only version of this format, not " + f->shown());
@@ -209,6 +211,20 @@ void check_times(const Field& root, const Scenario& scenario) {
     const auto* every = base::get_if<Every>(&trigger);
     if (at && Time(at->time_ns.least()) > ends) late(*steps[i].find("at"), "is after");
     if (every && Time(every->period_ns.least()) > ends) late(*steps[i].find("every"), "first fires after");
+  }
+}
+
+// The list of members is fixed: it has all machines, at their first addresses.
+void check_safe_start(const Field& field, const Scenario& scenario) {
+  if (scenario.joiners != 0 || !scenario.priorities.empty() || scenario.servers > lock::kVotersMax)
+    field.fail("cannot be combined with 'joiners', 'priorities' or more than 9 servers");
+  if (scenario.program.newest != base::kLevelNewest) field.fail("requires the newest program");
+  for (const auto& step : scenario.timeline) {
+    const auto* crash = base::get_if<Crash>(&step.action);
+    const auto* order = base::get_if<Order>(&step.action);
+    if ((crash && crash->elsewhere) || (order && order->program) ||
+        base::holds_alternative<Bootstrap>(step.action))
+      field.fail("cannot be combined with " + step.path + ", which moves, upgrades or bootstraps a server");
   }
 }
 
@@ -329,6 +345,7 @@ Scenario read_fields(const Json& json, std::string_view text, const std::string&
     return order && order->program;
   });
   if (is_upgraded && !(cluster && cluster->find("program"))) scenario.program.newest = base::kLevelFirst;
+  if (scenario.safe_start) check_safe_start(*cluster->find("safe_start"), scenario);
   if (const auto f = root.find("clock")) read_clock(*f, scenario);
   if (scenario.schedule) check_schedule(*root.find("schedule"), scenario);
   if (const auto f = root.find("require")) read_require(*f, scenario.require, &scenario.require_per_seed);

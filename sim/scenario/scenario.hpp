@@ -159,16 +159,17 @@ struct StartCounters {
 
 struct Scenario {
   std::string file;
-  std::string text;  // of the file; empty if no switch can be applied any more
+  std::string text;               // of the file; empty if no switch can be applied any more
   std::uint64_t text_digest = 0;  // of the file
   std::string name;
   std::string about;
   std::vector<std::uint64_t> seeds;
-  std::uint64_t own_seeds = 0;  // the number of seeds in the file, to which `require` refers; 0: unknown
+  std::uint64_t own_seeds = 0;       // the number of seeds in the file, to which `require` refers; 0: unknown
   std::optional<Schedule> schedule;  // instead of seeds: one run, whatever seed is named
   std::uint32_t servers = 3;         // from the beginning; the first nine vote
   std::uint32_t joiners = 0;         // machines on which none lives yet
   std::uint32_t clients = 3;
+  bool safe_start = false;               // The servers start with --members.
   InstalledProgram program;              // of every server, at first
   std::vector<std::uint8_t> priorities;  // of the servers, in order; 1 where none is named
   raft::Tuning tuning;

@@ -130,6 +130,7 @@ const char* obstacle_to_levels(const Scenario& scenario) {
   if (scenario.program.newest != base::kLevelNewest || scenario.program.holds_level || has_upgrade(scenario))
     return "the scenario chooses its own versions";
   if (scenario.servers > lock::kVotersMax) return kHasTooManyServers;
+  if (scenario.safe_start) return "'safe_start' needs the newest version";
   const auto& moves = scenario.cluster_limits.tuning;
   if (moves.move_names != lock::Tuning().move_names || moves.move_bytes != lock::Tuning().move_bytes)
     return "the scenario moves keys in small steps, during which 0.2.0 loses writes";
@@ -165,6 +166,7 @@ void add_groups(SwitchedText& text) {
 const char* obstacle_to_members(const Scenario& scenario) {
   using enum Order::Kind;
   if (has_order(scenario, {add, remove, replace, shuffle})) return kScenarioHasIt;
+  if (scenario.safe_start) return "'safe_start' has a fixed list of members";
   if (corrupts_disks(scenario)) return "it could remove the last servers whose disks are not corrupt";
   if (moves_servers(scenario)) return "it could remove the last server whose address the others know";
   return obstacle_to_maintenance(scenario);

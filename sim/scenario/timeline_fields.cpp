@@ -15,7 +15,7 @@ const std::vector<std::string> kEvents = {
     "stale_token_refused", "status_persisted", "stepped_down", "joint",          "member_added",
     "member_removed",      "promoted",         "removed",      "snapshot_saved", "snapshot_installed",
     "vote_granted",        "append_rejected",  "piece_sent",   "heir_called",    "config_appended",
-    "page_rotten"};
+    "page_rotten",         "founded"};
 // Of them, messages: they are for somebody.
 const std::vector<std::string> kMessages = {"vote_granted", "append_rejected", "piece_sent", "heir_called"};
 const std::vector<std::string> kSelectors = {

@@ -97,6 +97,12 @@ void DisasterRecovery::begin_cluster(const Server& first, const node::Remains& r
   deployment_.membership.replace_cluster(run_.queue.now(), remains);
   cluster_.cancel_repairs();
   deployment_.orders.clear();
+  if (run_.scenario.safe_start) {
+    for (const auto& server : deployment_.servers) {
+      if (server.get() != &first) cluster_.restart(server->place());
+    }
+    return;
+  }
   for (std::uint32_t added = 1; added < run_.scenario.servers; ++added)
     enqueue(deployment_.orders, {.kind = Order::Kind::add, .target = std::nullopt});
 }

@@ -1,6 +1,7 @@
 #include "sim/world/fault_injector.hpp"
 
 #include <algorithm>
+#include <numeric>
 #include <utility>
 
 namespace sim {
@@ -13,6 +14,17 @@ bool is_timer(const Event& event) {
 }
 
 }  // namespace
+
+std::vector<Place> FaultInjector::inhabited() const {
+  if (!run_.scenario.safe_start) return deployment_.membership.inhabited();
+  std::vector<Place> all(machines());
+  std::iota(all.begin(), all.end(), Place{0});
+  return all;
+}
+
+void FaultInjector::order(Order order) {
+  order.kind == Order::Kind::rejoin ? cluster_.rejoin(*order.target) : enqueue(deployment_.orders, order);
+}
 
 void FaultInjector::crash(Place place) {
   if (deployment_.is_server(place)) return cluster_.stop(place, Disk::End::power_lost);
@@ -75,6 +87,7 @@ void FaultInjector::jump(Place place, Duration by) {
 
 void FaultInjector::notify_clock_jump(Place place) {
   if (!is_up(place)) return;
+  if (deployment_.safe_start.is_waiting(place)) return deployment_.safe_start.on_clock_jump(place);
   if (deployment_.is_server(place)) return deployment_.servers.at(place).on_clock_jump();
   deployment_.clients.at(place).on_clock_jump();
 }

@@ -22,10 +22,12 @@ class FaultInjector : public Stage {
   std::uint32_t machines() const override { return run_.scenario.machines(); }
   std::uint32_t clients() const override { return run_.scenario.clients; }
   std::uint32_t places() const override { return Clients::places_of(run_.scenario); }
-  std::vector<Place> inhabited() const override { return deployment_.membership.inhabited(); }
+  std::vector<Place> inhabited() const override;
   std::vector<Place> voters() const override { return deployment_.membership.voters(); }
   std::vector<Place> learners() const override { return deployment_.membership.learners(); }
-  bool is_up(Place place) const override { return deployment_.is_up(place); }
+  bool is_up(Place place) const override {
+    return deployment_.is_up(place) || deployment_.safe_start.is_waiting(place);
+  }
   std::optional<Place> leader() const override { return deployment_.servers.leader(); }
   std::optional<Place> old_leader() const override { return monitor_.old_leader(); }
   std::optional<Place> holder(const std::string& lock) const override {
@@ -50,7 +52,7 @@ class FaultInjector : public Stage {
     return deployment_.servers.at(place).disk().troubles();
   }
   bool rot(Place place) override { return cluster_.corrupt_disk(place); }
-  void order(Order order) override { enqueue(deployment_.orders, order); }
+  void order(Order order) override;
   bool recover() override { return recovery_.recover(); }
   bool restore() override { return recovery_.restore(); }
   void tell(const std::string& text) override { run_.log(text); }

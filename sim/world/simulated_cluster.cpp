@@ -39,6 +39,7 @@ SimulatedCluster::SimulatedCluster(RunContext& run, Deployment& deployment, Raft
       repair_delays_(run.streams.stream("repairs")) {
   if (run.scenario.store == StoreKind::sqlite) seed_sqlite(run.streams.stream("sqlite").next());
   for (Place place = 0; place < run.scenario.machines(); ++place) add_machine(place);
+  if (run.scenario.safe_start) deployment.safe_start.add_machines();
 }
 
 void SimulatedCluster::add_machine(Place place) {
@@ -91,23 +92,42 @@ void SimulatedCluster::bootstrap() {
   const auto configuration = first_configuration(run_.scenario);
   deployment_.membership.commit_configuration(configuration);
   // If all logs were empty, a learner that asks whether it was removed would look like a candidate.
-  std::vector<raft::Write> initial_log;
   if (run_.scenario.start != StartCounters()) {
-    initial_log.push_back(start_late(configuration));
+    initial_log_.push_back(start_late(configuration));
   } else if (run_.scenario.servers > lock::kVotersMax) {
-    auto& write = initial_log.emplace_back();
+    auto& write = initial_log_.emplace_back();
     write.entries.push_back({{raft::Index(1), raft::Term(1)}, {}, configuration});
     write.hard_state = raft::HardState{raft::Term(1), std::nullopt};
   }
   for (Place place = 0; place < run_.scenario.servers; ++place) {
+    if (run_.scenario.safe_start) {
+      restart(place);
+      continue;
+    }
     auto& server = deployment_.servers.at(place);
     deployment_.membership.claim_id(host::NodeId(place + 1));
-    server.provision(host::NodeId(place + 1), configuration, initial_log);
+    server.provision(host::NodeId(place + 1), configuration, initial_log_);
     start(server);
   }
 }
 
+void SimulatedCluster::create_store(Place place, const startup::Placement& placement) {
+  if (run_.status.failed()) return;
+  if (placement.founders.members.empty()) {
+    run_.count("rejoined");
+    return join(place, placement.id);
+  }
+  for (const auto& server : deployment_.servers) server->set_cluster(placement.cluster);
+  join(place, placement.id, placement.founders);
+  run_.count("founders");
+  run_.publish(place, "founded", place);
+}
+
 bool SimulatedCluster::deliver(Event& event) {
+  if (deployment_.safe_start.is_waiting(event.actor)) {
+    if (const auto placement = deployment_.safe_start.deliver(event)) create_store(event.actor, *placement);
+    return false;
+  }
   auto& server = deployment_.servers.at(event.actor);
   if (event.kind == EventKind::segment && !server.is_up()) deployment_.network.refuse(event.id, event.actor);
   if (!server.is_up() || (event.epoch != 0 && event.epoch != server.epoch())) return false;
@@ -164,14 +184,16 @@ void SimulatedCluster::start(Server& server) {
 
 void SimulatedCluster::restart(Place place) {
   auto& server = deployment_.servers.at(place);
-  if (server.is_up() || deployment_.pauses.is_dead(place) || !deployment_.membership.is_readable(server))
-    return;
+  if (server.is_up() || deployment_.pauses.is_dead(place)) return;
+  if (deployment_.safe_start.has_no_store(place)) return deployment_.safe_start.start(place);
+  if (!deployment_.membership.is_readable(server)) return;
   run_.log("restart of " + server_name(place));
   start(server);
 }
 
 void SimulatedCluster::stop(Place place, Disk::End how) {
   auto& server = deployment_.servers.at(place);
+  deployment_.safe_start.stop(place);
   if (!server.is_up()) return;
   deployment_.pauses.forget_timers(place);
   run_.count("server_crashes");
@@ -188,7 +210,7 @@ void SimulatedCluster::shut_down(Place place) {
   if (!deployment_.pauses.is_paused(place)) deployment_.servers.at(place).shut_down();
 }
 
-void SimulatedCluster::join(Place place, host::NodeId id) {
+void SimulatedCluster::join(Place place, host::NodeId id, const raft::Configuration& founders) {
   auto& server = deployment_.servers.at(place);
   if (server.id()) return;
   const auto number = std::to_string(id.value);
@@ -197,7 +219,7 @@ void SimulatedCluster::join(Place place, host::NodeId id) {
     return run_.status.fail(
         {"raft_invariants", "id_reused: a server joins with id " + number + ", which was used before"});
   }
-  server.provision(id, {});
+  server.provision(id, founders, founders.members.empty() ? std::vector<raft::Write>() : initial_log_);
   checks_.on_new_disk(place);
   deployment_.pauses.revive(place);
   start(server);
@@ -209,7 +231,8 @@ void SimulatedCluster::retire(const Event& event) {
   auto& server = deployment_.servers.at(place);
   auto& membership = deployment_.membership;
   // A later cluster may have a server with the same id on this machine.
-  if (server.config().cluster.value != event.epoch || server.id() != id || membership.is_member(id)) return;
+  const auto cluster = static_cast<std::uint32_t>(server.config().cluster.value);
+  if (cluster != event.epoch || server.id() != id || membership.is_member(id)) return;
   // Every second server keeps running until it has learned of its removal.
   if (id.value % 2 == 0 && !membership.recovered_at() && membership.may_learn_that_it_left(server))
     return run_.queue.push(run_.queue.now() + std::chrono::seconds(1), event);
@@ -229,14 +252,33 @@ void SimulatedCluster::install(Place place, const InstalledProgram& program) {
   checks_.on_install(place, program);
 }
 
+bool SimulatedCluster::may_wipe(Place place) const {
+  if (!run_.scenario.safe_start) return deployment_.membership.may_be_wiped(place);
+  if (!run_.scenario.disk.recoverable) return deployment_.safe_start.may_lose_volume(place);
+  // A server that has lost its volume can lose the next one too, before it has rejoined.
+  const bool waits = deployment_.safe_start.has_no_store(place) && deployment_.membership.was_wiped(place);
+  return waits || (deployment_.membership.may_be_wiped(place) && all_have_stores());
+}
+
+bool SimulatedCluster::all_have_stores() const {
+  return std::ranges::all_of(deployment_.servers, [](const auto& server) { return bool(server->id()); });
+}
+
 bool SimulatedCluster::wipe(Place place) {
-  if (!deployment_.membership.may_be_wiped(place)) return false;
+  if (!may_wipe(place)) return false;
   auto& server = deployment_.servers.at(place);
   run_.count("wipes");
   stop(place, Disk::End::power_lost);
-  deployment_.membership.lose_disk(server, true);
+  if (run_.scenario.safe_start) deployment_.safe_start.lose_volume(place);
+  if (!server.id()) return true;
+  deployment_.membership.lose_disk(server, deployment_.membership.is_member(server.id()));
   server.decommission();
   return true;
+}
+
+void SimulatedCluster::rejoin(Place place) {
+  if (run_.scenario.safe_start) return restart(place);
+  enqueue(deployment_.orders, {.kind = Order::Kind::rejoin, .target = place});
 }
 
 bool SimulatedCluster::may_corrupt(Place place) const {
@@ -274,7 +316,7 @@ void SimulatedCluster::replace_disk(Server& server) {
   server.decommission();
   if (!is_member) return;
   run_.count("disks_replaced");
-  enqueue(deployment_.orders, {.kind = Order::Kind::rejoin, .target = server.place()});
+  rejoin(server.place());
 }
 
 void SimulatedCluster::on_write_failure(Server& server, const store::Failure& failure) {

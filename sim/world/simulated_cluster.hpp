@@ -28,9 +28,11 @@ class SimulatedCluster {
   void restart(Place place);
   // Ends the server's process, if there is one.
   void stop(Place place, Disk::End how);
-  // Starts a new server with an empty disk, unless the machine has a server.
   void shut_down(Place place);
-  void join(Place place, host::NodeId id);
+  // Starts a new server with an empty disk, unless the machine has a server.
+  void join(Place place, host::NodeId id, const raft::Configuration& founders = {});
+  // Brings a machine back into the cluster after it has lost its disk.
+  void rejoin(Place place);
   // Replaces the program of a server that is down.
   void install(Place place, const InstalledProgram& program);
   // These return false, and do nothing, if the cluster would not survive the damage.
@@ -52,6 +54,9 @@ class SimulatedCluster {
 
   void add_machine(Place place);
   raft::Write start_late(const raft::Configuration& configuration);
+  void create_store(Place place, const startup::Placement& placement);
+  bool all_have_stores() const;
+  bool may_wipe(Place place) const;
   bool may_corrupt(Place place) const;
   bool finish_sync(Server& server);
   void on_start_failure(Server& server, const store::Failure& failure);
@@ -64,6 +69,7 @@ class SimulatedCluster {
   ServerMonitor& monitor_;
   std::vector<Processor> processors_;        // by place
   std::vector<RandomStream*> disk_streams_;  // by place
+  std::vector<raft::Write> initial_log_;     // of the first servers
   std::map<Place, Repair> repairs_;
   RandomStream& repair_delays_;
 };

@@ -6,7 +6,9 @@ namespace sim {
 
 std::vector<Place> SimulatedSite::vacant() const {
   auto places = deployment_.membership.vacant();
-  std::erase_if(places, [this](Place place) { return deployment_.strays.occupies(place); });
+  std::erase_if(places, [this](Place place) {
+    return deployment_.strays.occupies(place) || deployment_.safe_start.has_no_store(place);
+  });
   return places;
 }
 

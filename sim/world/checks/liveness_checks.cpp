@@ -102,6 +102,7 @@ std::vector<std::string> LivenessChecks::unfinished_work() {
   if (!final_index_) final_index_ = membership.committed();
   const auto core = this->core();
   auto lines = owed_between_servers(deployment_, core, *final_index_);
+  if (lines.empty() && !faults_.go_on()) lines = deployment_.safe_start.unfinished();
   // After a forced recovery, clients have lost their holds, and excluded servers never learn of it.
   if (core.empty() || !lines.empty() || !convergence_.has_begun() || membership.recovered_at()) return lines;
   if (!faults_.go_on()) lines = owed_by_groups(deployment_.servers, membership.configuration());
@@ -123,6 +124,10 @@ void LivenessChecks::check_convergence() {
 // No majority has readable disks. That is a violation only if the scenario promises to keep one.
 void LivenessChecks::check_safe_stop() {
   run_.count("safe_stops");
+  if (deployment_.safe_start.must_survive() && !faults_.go_on() && !run_.coverage.contains("rot_refused")) {
+    return run_.status.fail({"converge_within", "the cluster does not work, although most volumes survive",
+                             deployment_.safe_start.unfinished()});
+  }
   if (!run_.scenario.disk.recoverable) return;
   const std::string what = "no majority of readable disks is left, despite \"budget\": \"recoverable\"";
   if (!removes_members(run_.scenario)) return run_.status.fail({"converge_within", what});

@@ -12,6 +12,7 @@ Deployment::Deployment(RunContext& run)
       surroundings{run.queue, network, history, run.coverage, store, run.scenario.machines(), {}, {}},
       disk_faults(run.scenario.disk),
       clients(run.scenario, surroundings),
+      safe_start(run, network, servers),
       strays(
           run.queue, network, run.coverage, [this](Place caller) { return clients.identity_of(caller); },
           node_config(run.scenario)),

@@ -11,6 +11,7 @@
 #include "sim/world/cluster/membership.hpp"
 #include "sim/world/cluster/pauses.hpp"
 #include "sim/world/cluster/run_context.hpp"
+#include "sim/world/cluster/safe_start.hpp"
 #include "sim/world/cluster/servers.hpp"
 #include "sim/world/cluster/strays.hpp"
 
@@ -35,6 +36,7 @@ struct Deployment {
   DiskFaults disk_faults;
   Clients clients;
   Servers servers;
+  SafeStart safe_start;
   Strays strays;
   Pauses pauses;
   Membership membership;

@@ -1,0 +1,64 @@
+#include "sim/world/cluster/safe_start.hpp"
+
+#include <utility>
+
+namespace sim {
+
+void SafeStart::add_machines() {
+  for (const auto& server : servers_) {
+    auto& random = run_.streams.stream("startup " + std::to_string(server->place() + 1));
+    empty_.push_back(
+        std::make_unique<EmptyServer>(server->place(), run_.queue, network_, server->clock(), random));
+  }
+}
+
+void SafeStart::start(Place place) {
+  if (is_waiting(place)) return;
+  run_.log(server_name(place) + " starts without a store");
+  startup::Settings settings{"lockd", {}, network_.address_of(place)};
+  for (const auto& server : servers_) settings.members.push_back(network_.address_of(server->place()));
+  empty_.at(place)->start(std::move(settings));
+}
+
+void SafeStart::stop(Place place) {
+  if (is_waiting(place)) empty_[place]->stop();
+}
+
+std::optional<startup::Placement> SafeStart::deliver(const Event& event) {
+  auto& server = *empty_.at(event.actor);
+  auto placement = server.deliver(event);
+  if (!placement) return std::nullopt;
+  server.stop();
+  server.erase();
+  if (!placement->founders.members.empty()) check_founding(event.actor, *placement);
+  return placement;
+}
+
+void SafeStart::check_founding(Place place, const startup::Placement& placement) {
+  const auto fail = [&](const std::string& what) { run_.status.fail({"raft_invariants", what}); };
+  if (std::exchange(founded_, placement.cluster).value_or(placement.cluster) != placement.cluster)
+    return fail("founded_twice: " + server_name(place) +
+                " founds a second cluster, although a volume survives");
+  if (placement.founders.members.size() != empty_.size())
+    fail("founders_missing: " + server_name(place) + " founds a cluster without some of the listed servers");
+}
+
+bool SafeStart::may_lose_volume(Place place) const {
+  return emptied_.contains(place) || emptied_.size() + 1 < empty_.size();
+}
+
+void SafeStart::lose_volume(Place place) {
+  empty_.at(place)->erase();
+  emptied_.insert(place);
+  ++volumes_lost_;
+}
+
+std::vector<std::string> SafeStart::unfinished() const {
+  std::vector<std::string> lines;
+  for (Place place = 0; place < empty_.size(); ++place) {
+    if (is_waiting(place)) lines.push_back(server_name(place) + " still waits to found or join the cluster");
+  }
+  return lines;
+}
+
+}  // namespace sim

@@ -1,0 +1,56 @@
+// The machines of a scenario with `safe_start` while they have no store, and the checks of their decisions.
+#pragma once
+
+#include <cstdint>
+#include <memory>
+#include <optional>
+#include <set>
+#include <string>
+#include <vector>
+
+#include "sim/machine/empty_server.hpp"
+#include "sim/world/cluster/run_context.hpp"
+#include "sim/world/cluster/servers.hpp"
+
+namespace sim {
+
+class SafeStart {
+ public:
+  SafeStart(RunContext& run, Network& network, const Servers& servers)
+      : run_(run), network_(network), servers_(servers) {}
+
+  // These are false for every place unless the scenario uses this mode.
+  bool is_waiting(Place place) const { return place < empty_.size() && empty_[place]->is_up(); }
+  bool has_no_store(Place place) const { return place < empty_.size() && !servers_.at(place).id(); }
+
+  // Call it when the servers exist.
+  void add_machines();
+  // Requires has_no_store().
+  void start(Place place);
+  void stop(Place place);
+  void on_clock_jump(Place place) { empty_.at(place)->on_clock_jump(); }
+  // Requires is_waiting(). If it returns a store to create, the waiting server has ended.
+  std::optional<startup::Placement> deliver(const Event& event);
+
+  // One volume always survives, because otherwise a second cluster would be correct.
+  bool may_lose_volume(Place place) const;
+  // The server must be down.
+  void lose_volume(Place place);
+  // Returns whether so few volumes were lost that the cluster must work.
+  bool must_survive() const { return !empty_.empty() && 2 * volumes_lost_ < empty_.size(); }
+  // Returns a line for each server that still waits.
+  std::vector<std::string> unfinished() const;
+
+ private:
+  void check_founding(Place place, const startup::Placement& placement);
+
+  RunContext& run_;
+  Network& network_;
+  const Servers& servers_;
+  std::vector<std::unique_ptr<EmptyServer>> empty_;  // by place
+  std::optional<base::ClusterId> founded_;
+  std::set<Place> emptied_;
+  std::size_t volumes_lost_ = 0;
+};
+
+}  // namespace sim

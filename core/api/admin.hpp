@@ -25,12 +25,11 @@ struct AddMember {
   bool promote = true;            // becomes a voter when it has caught up
   std::uint8_t priority = 1;
   base::Level newest = base::kLevelFirst;  // that the server knows which joins
-  bool replaces = false;                   // A silent member at the same address is removed in the same change.
+  bool replaces = false;  // A silent member at the same address is removed in the same change.
   bool operator==(const AddMember&) const = default;
   using Replies = OneOf<struct MemberAdded>;
   static constexpr base::Tag kTag{1, "add_member"};
-  FIELDS(address, incarnation, promote, priority, IGNORABLE_SINCE(2, newest),
-         IGNORABLE_SINCE(3, replaces));
+  FIELDS(address, incarnation, promote, priority, IGNORABLE_SINCE(2, newest), IGNORABLE_SINCE(3, replaces));
 };
 struct SetPriority {
   base::NodeId member;
@@ -121,7 +120,7 @@ struct AddGroup {
   std::uint32_t count = 1;
   std::vector<base::NodeId> servers = {};  // to choose from, rising: the leader says which
   std::string why = {};                    // for the audit trail
-  std::uint64_t request = 0;  // A random number, by which a repetition is recognized; 0: none.
+  std::uint64_t request = 0;               // A random number, by which a repetition is recognized; 0: none.
   bool operator==(const AddGroup&) const = default;
   using Replies = OneOf<struct GroupAdded>;
   static constexpr base::Tag kTag{11, "add_group", base::kLevelSecond};
@@ -218,8 +217,18 @@ struct ChangeMap {
   static constexpr base::Tag kTag{16, "change_map", base::kLevelSecond};
   FIELDS(change, why, by);
 };
-using Admin = base::Variant<AddMember, ChangeMembers, TransferLeadership, TakeSnapshot, GetMembers,
-                            GetMetrics, Configure, RaiseLevel, ChangePolicy, AddGroup, MoveNames, ChangeMap>;
+// Ends the grace period that follows a restore or a recovery, in all groups. It goes through the log of the
+// first group, as Configure does. The reply counts 1 if a grace period was running there, and otherwise 0.
+struct EndGracePeriod {
+  Identity by = {};
+  bool operator==(const EndGracePeriod&) const = default;
+  using Replies = OneOf<struct Updated>;
+  static constexpr base::Tag kTag{21, "end_grace_period", base::kLevelThird};
+  FIELDS(by);
+};
+using Admin =
+    base::Variant<AddMember, ChangeMembers, TransferLeadership, TakeSnapshot, GetMembers, GetMetrics,
+                  Configure, RaiseLevel, ChangePolicy, AddGroup, MoveNames, ChangeMap, EndGracePeriod>;
 
 // One server of a new cluster.
 struct Founder {
@@ -266,7 +275,7 @@ struct GroupAdded {
   FIELDS(group);
 };
 struct NamesMoved {
-  bool all = true;  // else there are more to move
+  bool all = true;                            // else there are more to move
   std::vector<base::GroupId> elsewhere = {};  // other groups that may have some of the names
   bool operator==(const NamesMoved&) const = default;
   static constexpr base::Tag kTag{49, "names_moved", base::kLevelSecond};

@@ -374,12 +374,12 @@ struct SetUsageElsewhere {
   FIELDS(usage);
 };
 
-// Configure, ChangePolicy, AddGroup, MoveNames and ChangeMap: never asked by a client as a command, but as an
-// operator's request (admin.hpp).
-using Command =
-    base::Variant<OpenSession, KeepAlive, CloseSession, Sequenced, Recover, Configure, ChangePolicy,
-                  FullDisks, AddGroup, MoveNames, RegisterSession, ReceiveMessages, AcknowledgeMessages,
-                  ChangeMap, WithdrawWaiter, ContinueMove, RaiseAuditFloor, SetUsageElsewhere>;
+// A client sends Configure, ChangePolicy, AddGroup, MoveNames, ChangeMap and EndGracePeriod not as commands,
+// but as an operator's requests (admin.hpp).
+using Command = base::Variant<OpenSession, KeepAlive, CloseSession, Sequenced, Recover, Configure,
+                              ChangePolicy, FullDisks, AddGroup, MoveNames, RegisterSession, ReceiveMessages,
+                              AcknowledgeMessages, ChangeMap, WithdrawWaiter, ContinueMove, RaiseAuditFloor,
+                              SetUsageElsewhere, EndGracePeriod>;
 
 // Who asks, whatever he has written there himself. What groups ask of each other says nothing.
 inline void sign(Command& command, const Identity& by) {
@@ -402,7 +402,7 @@ struct GetStatus {
   FIELDS(name, IGNORABLE_SINCE(2, waiter));
 };
 // Answered when the name has a record that is finished (done, failed, lost), or whose revision is above
-// `after` where that is given.
+// `after` where that is given, or went back below `after` in a restore or a recovery.
 struct WaitStatus {
   std::string name;
   std::optional<Revision> after;

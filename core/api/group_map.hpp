@@ -32,6 +32,17 @@ constexpr NodeId server_of(GroupId group, NodeId replica) {
 // The largest number of voters in one group.
 inline constexpr std::size_t kVotersMax = 9;
 
+// The last restore or recovery of a cluster at level 3 or later. Both members are 0 if there was none.
+struct Epoch {
+  Revision floor;  // All later revisions and audit numbers are higher. Lower ones may be of lost writes.
+  LogTime began;
+  bool operator==(const Epoch&) const = default;
+  FIELDS(floor, began);
+
+  // Returns whether a client that knows the revision `seen` may have seen a write that is lost.
+  bool went_back(Revision seen, Revision current) const { return current < seen && seen <= floor; }
+};
+
 // Every founder derives the same initial state from this, whenever it learns of the group.
 struct Founding {
   std::vector<NodeId> founders;
@@ -39,8 +50,9 @@ struct Founding {
   base::Level level = base::kLevelFirst;
   std::optional<LogTime> grace_until;  // the end of the grace period after a forced recovery
   std::uint64_t audit = 0;             // Its audit entries have higher numbers.
+  Epoch epoch = {};
   bool operator==(const Founding&) const = default;
-  FIELDS(founders, stamp, level, grace_until, IGNORABLE_SINCE(3, audit));
+  FIELDS(founders, stamp, level, grace_until, IGNORABLE_SINCE(3, audit, epoch));
 };
 
 // The replicas of any group but the first.

@@ -149,7 +149,7 @@ struct OnceFinished {
   static constexpr base::Tag kTag{35, "once_finished"};
   FIELDS(state, revision, IGNORABLE_SINCE(3, is_unlisted));
 };
-// The number of pool members or jobs that a request has changed.
+// The number of pool members, jobs or grace periods that a request has changed.
 struct Updated {
   std::uint32_t count = 0;
   bool operator==(const Updated&) const = default;

@@ -39,6 +39,7 @@ Effects Node::step(Instant now, std::span<const Input> inputs) {
   if (std::exchange(has_installed_snapshot_, false)) blocking_.on_snapshot_installed();
   apply_committed();
   follow_leadership();
+  report_grace_period();
   outbox_.release_replies();
   for (const Ticket ticket : std::exchange(health_checks_, {})) context_.respond(ticket, health_of(context_));
   for (auto& [ticket, reply] : std::exchange(rejected_, {})) context_.respond(ticket, std::move(reply));
@@ -184,6 +185,16 @@ void Node::redirect_readers() {
   blocking_.redirect_waits();
   reads_.redirect_confirmed();
   blocking_.redirect_watches();
+}
+
+// A server that is still replaying its log says nothing, because the period may have ended long ago.
+void Node::report_grace_period() {
+  const auto& grace = machine().rest();
+  if (context_.config().group || grace.has_value() == has_reported_grace_period_) return;
+  if (grace && (!raft().leader() || has_backlog() || raft().log().term_at(applied()) != raft().term())) return;
+  has_reported_grace_period_ = grace.has_value();
+  if (!grace) return context_.note(GracePeriodOver{});
+  context_.note(GracePeriodRunning{lock::time_between(context_.read_time(), grace->until)});
 }
 
 // Nothing can expire in an idle group, so its log clock may stand still until the next request.

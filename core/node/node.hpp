@@ -55,6 +55,7 @@ class Node {
   std::size_t apply(const raft::Entry& entry);
   void follow_leadership();
   void redirect_readers();
+  void report_grace_period();
   bool has_backlog() const { return !context_.is_halted() && applied() < raft().commit(); }
   bool is_idle() const;
   Instant wake_at() const;
@@ -77,6 +78,7 @@ class Node {
   std::vector<Ticket> health_checks_;
   std::vector<Response> rejected_;
   bool has_installed_snapshot_ = false;
+  bool has_reported_grace_period_ = false;
 };
 
 }  // namespace node

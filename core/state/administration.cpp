@@ -82,6 +82,11 @@ Reply apply(Context& ctx, const Recover& request) {
     last.session = std::max(last.session, SessionId(request.epoch_floor));
     last.revision = std::max(last.revision, Revision(request.epoch_floor));
   }
+  if (ctx.head.level >= base::kLevelThird) {
+    // A client that follows the audit trail from a lost number must not skip the new entries.
+    last.audit = std::max(last.audit, request.epoch_floor);
+    ctx.head.epoch = {Revision(request.epoch_floor), ctx.head.stamp};
+  }
   ctx.head.grant_nothing_before(ctx.head.stamp + request.no_grants_for);
   SetStatus record;
   record.name = kRecoveryRecord;

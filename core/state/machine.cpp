@@ -10,6 +10,7 @@
 #include "core/state/sessions/lifecycle.hpp"
 #include "core/state/sessions/sequenced.hpp"
 #include "core/state/shards/delivery.hpp"
+#include "core/state/shards/grace_period.hpp"
 #include "core/state/shards/map_changes.hpp"
 #include "core/state/shards/range_export.hpp"
 #include "core/state/shards/retirement.hpp"
@@ -38,12 +39,8 @@ void expire(Context& ctx) {
       expire_in_locks(ctx, expiry);
     }
   }
-  if (auto& grace = ctx.head.grace_period; grace && grace->until <= ctx.head.stamp) {
-    grace.reset();
-    for (const auto& [name, lock] : ctx.locks.names()) {
-      if (!lock.queue.empty()) ctx.freed.push_back(name);
-    }
-  }
+  if (const auto& grace = ctx.head.grace_period; grace && grace->until <= ctx.head.stamp)
+    end_grace_period(ctx);
   grant_freed(ctx);
 }
 
@@ -81,6 +78,7 @@ Machine Machine::founded(GroupId group, const Placement& first, const Limits& li
   const Founding& founding = first.map.groups.at(group).founding;
   State state{{founding.level, limits, founding.stamp}};
   state.head.last.audit = founding.audit;
+  state.head.epoch = founding.epoch;
   state.head.last.session = before_first_session_of(group);
   if (founding.grace_until) state.head.grant_nothing_before(*founding.grace_until);
   state.shards = ShardState(Placement{group, group, Places(GroupId(0)), {}, {}, first.gone});
@@ -170,7 +168,10 @@ std::optional<Millis> Machine::hold_left(const std::string& name, Token token, L
 
 bool Machine::wait_is_over(const WaitStatus& wait) const {
   const RecordState* record = state_.records.find(wait.name);
-  return record != nullptr && (is_finished(record->state) || (wait.after && record->revision > *wait.after));
+  if (record == nullptr) return false;
+  return is_finished(record->state) ||
+         (wait.after &&
+          (record->revision > *wait.after || state_.head.epoch.went_back(*wait.after, record->revision)));
 }
 
 bool Machine::would_withdraw(const WithdrawWaiter& request) const {

@@ -20,6 +20,9 @@ const char* flaw_of_clients(const lock::Command& command) {
           [](const lock::AddGroup&) -> Flaw { return "changing groups requires an admin request"; },
           [](const lock::MoveNames&) -> Flaw { return "changing groups requires an admin request"; },
           [](const lock::ChangeMap&) -> Flaw { return "changing groups requires an admin request"; },
+          [](const lock::EndGracePeriod&) -> Flaw {
+            return "ending the grace period requires an admin request";
+          },
           [](const lock::RegisterSession&) -> Flaw { return "clients cannot send inter-group messages"; },
           [](const lock::ReceiveMessages&) -> Flaw { return "clients cannot send inter-group messages"; },
           [](const lock::AcknowledgeMessages&) -> Flaw { return "clients cannot send inter-group messages"; },

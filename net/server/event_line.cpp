@@ -2,6 +2,7 @@
 
 #include "core/api/end_reason.hpp"
 #include "core/api/group_map.hpp"
+#include "core/base/duration.hpp"
 #include "core/base/overload.hpp"
 
 namespace net {
@@ -112,6 +113,15 @@ std::string to_line(base::GroupId group, const node::Note& note) {
           [](const node::DiskResumed&) {
             return std::string("disk recovered: the stalled write has completed");
           },
+          [](const node::GracePeriodRunning& n) {
+            const auto left = std::chrono::ceil<std::chrono::seconds>(n.left);
+            return "grace period after a restore or recovery: no lock is granted and no key is created for " +
+                   base::format_duration(left) +
+                   "; once all clients of the old cluster have stopped, end it with `lockctl grace end`";
+          },
+          [](const node::GracePeriodOver&) {
+            return std::string("the grace period has ended: locks are granted again");
+          },
           [](const lock::Event& event) { return to_line(event); },
           [](const node::WaiterDisconnected& n) {
             return "withdrawing a queued request of session " + std::to_string(n.session.value) +
@@ -125,7 +135,8 @@ bool needs_action(const node::Note& note) {
   if (const auto* full = base::get_if<node::DisksFull>(&note)) return !full->members.empty();
   return base::holds_alternative<node::PeerForgot>(note) || base::holds_alternative<node::PeerTooOld>(note) ||
          base::holds_alternative<node::MessageTooLarge>(note) ||
-         base::holds_alternative<node::Halted>(note) || base::holds_alternative<node::DiskStalled>(note);
+         base::holds_alternative<node::Halted>(note) || base::holds_alternative<node::DiskStalled>(note) ||
+         base::holds_alternative<node::GracePeriodRunning>(note);
 }
 
 std::string to_line(const lock::Event& event) {

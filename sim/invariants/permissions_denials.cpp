@@ -193,6 +193,7 @@ Permissions::Denial Permissions::denial_for(const lock::Command& command, const 
                          },
                          [&](const lock::Configure& c) { return denial_for_operator(c.by); },
                          [&](const lock::ChangePolicy& c) { return denial_for_change(c); },
+                         [&](const lock::EndGracePeriod& c) { return denial_for_operator(c.by); },
                          [](const lock::Recover&) { return Denial{}; },
                          [](const lock::FullDisks&) { return Denial{}; },
                          [](const lock::WithdrawWaiter&) { return Denial{}; },

@@ -70,7 +70,8 @@ bool is_a_command(const lock::Request& requested) {
   const auto* admin = base::get_if<lock::Admin>(&requested);
   return !admin ? base::holds_alternative<lock::Command>(requested)
                 : base::holds_alternative<lock::Configure>(*admin) ||
-                      base::holds_alternative<lock::ChangePolicy>(*admin);
+                      base::holds_alternative<lock::ChangePolicy>(*admin) ||
+                      base::holds_alternative<lock::EndGracePeriod>(*admin);
 }
 
 Wrong check_view(const PermissionRules& rules, const std::string& account, const lock::PolicyView& view) {

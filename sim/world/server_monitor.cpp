@@ -247,6 +247,8 @@ void ServerMonitor::on_first_group_note(const Server& server, const node::Note& 
           },
           [&](const node::DiskStalled&) { run_.count("disks_stalled"); },
           [](const node::DiskResumed&) {},
+          [](const node::GracePeriodRunning&) {},
+          [](const node::GracePeriodOver&) {},
           [](const node::WaiterDisconnected&) {},
           [&](const lock::Event& event) { on_lock_event(place, {}, event); },
       },

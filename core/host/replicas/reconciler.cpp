@@ -4,6 +4,7 @@
 
 #include "core/base/check.hpp"
 #include "core/node/beginning.hpp"
+#include "core/node/writes/epoch.hpp"
 
 namespace host {
 
@@ -74,8 +75,10 @@ bool Reconciler::reconcile(GroupId group, const lock::Replicas& replicas) {
 
 // The initial state is small, because it has no names yet.
 void Reconciler::bootstrap(GroupId group, NodeId id, const lock::Founding& founding) {
+  // The cluster before a restore may have had a group with this id.
+  const raft::Index first(node::first_index_of(founding.epoch.floor.value, 0));
   raft::SnapshotMeta meta{
-      {raft::Index(1), raft::Term(1)}, founding.stamp, {{}, founding.founders.back(), founding.level}};
+      {first, raft::Term(1)}, founding.stamp, {{}, founding.founders.back(), founding.level}};
   for (const NodeId founder : founding.founders) meta.configuration.members.emplace_back().id = founder;
   const auto& config = groups_.config();
   auto machine = lock::Machine::founded(group, *groups_.first().machine().placement(), config.limits);

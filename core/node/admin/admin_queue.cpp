@@ -112,10 +112,11 @@ AdminQueue::Outcome AdminQueue::advance(Pending& pending, const MetricSource& me
       std::as_const(pending.request));
 }
 
-// A request that has started continues. The state machine checks Configure and ChangePolicy itself.
+// A request that has started continues. The state machine checks the rights for these commands itself.
 std::optional<lock::Refused> AdminQueue::check_rights(const Pending& pending) const {
   const auto& request = pending.request;
-  if (pending.is_started || is_one_of<lock::Configure, lock::ChangePolicy>(request)) return std::nullopt;
+  if (pending.is_started || is_one_of<lock::Configure, lock::ChangePolicy, lock::EndGracePeriod>(request))
+    return std::nullopt;
   if (is_one_of<lock::AddMember>(request) && pending.by.is_server) return std::nullopt;
   if (is_one_of<lock::GetMembers, lock::GetMetrics>(request))
     return context_.machine().access().refuse_any(pending.by, context_.read_time());

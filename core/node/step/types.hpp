@@ -178,9 +178,16 @@ struct DiskResumed {};
 struct WaiterDisconnected {
   lock::SessionId session;
 };
+// The cluster grants nothing for this long, after a restore or a recovery.
+struct GracePeriodRunning {
+  lock::Millis left;
+};
+// The grace period has expired, or an operator has ended it.
+struct GracePeriodOver {};
 using Note = base::Variant<DisksFull, BecameLeader, SteppedDown, Reconfigured, LevelChanged, Removed,
                            PeerTooOld, MessageTooLarge, PeerForgot, Halted, SnapshotSaved, SnapshotInstalled,
-                           SnapshotRefused, DiskStalled, DiskResumed, WaiterDisconnected, lock::Event>;
+                           SnapshotRefused, DiskStalled, DiskResumed, WaiterDisconnected, GracePeriodRunning,
+                           GracePeriodOver, lock::Event>;
 
 // The host sends these messages to the leader of `to`, and reports the result with MessagesDelivered.
 struct Delivery {

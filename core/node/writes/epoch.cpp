@@ -11,6 +11,13 @@ constexpr std::uint64_t kNanosPerToken = 512;
 // The epoch is 104 days ahead of the epoch of 0.2.0, whose counters could outrun theirs.
 constexpr std::uint64_t kEpochLead = std::uint64_t{1} << 44;
 
+// The first index of a log rises by 1,907 a second, and so fits into a position until the epochs end.
+constexpr std::uint64_t kTokensPerIndex = 1'024;
+// The lost end of a log is assumed to be shorter than this, unless the clock allows for more.
+constexpr std::uint64_t kLostEntriesMax = std::uint64_t{1} << 30;
+// A log that begins here still has 2^40 positions.
+constexpr std::uint64_t kFirstIndexMax = std::uint64_t{3} << (lock::kIndexBits - 2);
+
 // The epoch has been above this since 2024.
 constexpr std::uint64_t kPacedFrom = std::uint64_t{1} << 48;
 // The pace is 3 % slower than the epoch, for a leader whose clock runs fast.
@@ -45,6 +52,15 @@ base::Result<lock::Token> epoch_at(lock::Token highest, std::chrono::nanoseconds
   if (epoch <= lock::kEpochMax.value) return lock::Token(epoch);
   return base::Error{"no fencing tokens are left above " + std::to_string(highest.value) +
                      "; check this machine's clock"};
+}
+
+std::uint64_t first_index_of(std::uint64_t epoch, std::uint64_t last) {
+  const auto by_time = epoch / kTokensPerIndex % kFirstIndexMax;
+  if (last == 0) return std::max<std::uint64_t>(by_time, 1);
+  if (by_time > last + kLostEntriesMax) return by_time;
+  // The remainder keeps two restores of one backup apart.
+  const auto index = (last / kLostEntriesMax + 2) * kLostEntriesMax + by_time % kLostEntriesMax;
+  return index < kFirstIndexMax ? index : last + 1;
 }
 
 std::optional<lock::Busy> CounterPacer::admit(base::Instant now, const lock::Machine& machine,

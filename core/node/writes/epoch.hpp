@@ -18,6 +18,10 @@ lock::Token next_epoch(lock::Token token);
 // Returns an epoch above `highest`, the highest known token or revision. It rises by 1.95 million a second.
 // Returns an error if no tokens are left, which a correct clock says in 2092.
 base::Result<lock::Token> epoch_at(lock::Token highest, std::chrono::nanoseconds since_2020);
+// Returns the index at which a log begins in that epoch. `last` is the known end of the log that it replaces,
+// or 0 for the log of a new group. Watch positions are indexes, so the result avoids those that the old
+// cluster, or an earlier restore of the same backup, has used. It is above `last`, and 1 without an epoch.
+std::uint64_t first_index_of(std::uint64_t epoch, std::uint64_t last);
 
 // Keeps a leader's counters from rising faster than the epoch. Only groups that skip numbers can do that, and
 // only counters that are near the clock matter: those of a cluster that was restored or recovered.

@@ -35,8 +35,8 @@ void Context::audit(AuditRecord record) {
   // With several groups the numbers follow the clock, so that the trails can be merged into one.
   std::uint64_t& last = head.last.audit;
   const bool has_groups = shards.placement() != nullptr && shards.placement()->last;
-  last = has_groups ? Lane{kGroups, shards.group().value}.next_after(std::max(last, head.stamp.ms * kGroups))
-                    : last + 1;
+  const std::uint64_t by_clock = head.epoch.floor.value + (head.stamp.ms - head.epoch.began.ms) * kGroups;
+  last = has_groups ? Lane{kGroups, shards.group().value}.next_after(std::max(last, by_clock)) : last + 1;
   state.audit.add(last, std::move(record), head.limits.audit_entries);
 }
 

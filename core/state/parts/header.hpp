@@ -5,6 +5,7 @@
 #include <optional>
 #include <vector>
 
+#include "core/api/group_map.hpp"
 #include "core/api/limits.hpp"
 #include "core/base/level.hpp"
 #include "core/state/types/lock_state.hpp"
@@ -31,6 +32,7 @@ struct Header {
   std::optional<Rest> grace_period = {};
   // The members whose disks cannot take a larger state.
   std::vector<base::NodeId> full_disks = {};
+  Epoch epoch = {};
 
   bool is_first_level() const { return level == base::kLevelFirst; }
 

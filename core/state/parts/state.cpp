@@ -67,6 +67,7 @@ std::uint64_t State::digest() const {
   shards.digest(hasher);
   jobs.digest(hasher);
   pools.digest(hasher);
+  if (head.epoch.floor) hasher(head.epoch);
   return hasher.value();
 }
 

@@ -4,6 +4,7 @@
 
 #include "core/state/locks/grants.hpp"
 #include "core/state/sessions/lifecycle.hpp"
+#include "core/state/shards/grace_period.hpp"
 #include "core/state/shards/range_import.hpp"
 #include "core/state/shards/recorded_moves.hpp"
 #include "core/state/shards/retirement.hpp"

@@ -159,9 +159,12 @@ Reply apply(Context& ctx, const AddGroup& request) {
   const auto rules = rules_message(ctx.state);
   for (GroupId added = first; added <= last; added = added.next()) {
     const auto servers = choose_servers(counts, size, added);
-    const Founding founding{servers, ctx.head.stamp, ctx.head.level,
+    const Founding founding{servers,
+                            ctx.head.stamp,
+                            ctx.head.level,
                             grace ? std::optional(grace->until) : std::nullopt,
-                            ctx.head.level >= base::kLevelThird ? ctx.head.last.audit : 0};
+                            ctx.head.level >= base::kLevelThird ? ctx.head.last.audit : 0,
+                            ctx.head.epoch};
     map.groups[added] = {servers, {}, servers.back(), map.version, true, founding};
     // The reply waits for this message, so the group exists when the client learns of it.
     ctx.send(added, rules);

@@ -47,7 +47,8 @@ Rebuild::Head head_of(const Machine& machine) {
           machine.placement() == nullptr ? std::nullopt : std::optional(*machine.placement()),
           machine.erased_keys().rows(),
           machine.jobs().size(),
-          machine.pool_members().size()};
+          machine.pool_members().size(),
+          machine.state().head.epoch};
 }
 
 // Puts elements into a piece until one is too many, and knows where that one stands.

@@ -259,7 +259,8 @@ base::Result<Machine> as_one_group(const Merger& merger) {
                                std::move(placement),
                                {},
                                machine.jobs().size(),
-                               machine.pool_members().size()});
+                               machine.pool_members().size(),
+                               machine.state().head.epoch});
   const auto add_all = [&](const auto& elements) {
     for (const auto& [key, element] : elements) {
       if (status) status = rebuild.add(key, element);

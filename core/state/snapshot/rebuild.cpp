@@ -14,8 +14,8 @@ base::Status verdict(const char* flaw) {
 
 base::Status Rebuild::begin(const Head& head) {
   const auto& last = head.counters;
-  for (const auto number :
-       {last.session.value, last.token.value, last.revision.value, last.arrival, last.touch, last.audit}) {
+  for (const auto number : {last.session.value, last.token.value, last.revision.value, last.arrival,
+                            last.touch, last.audit, head.epoch.floor.value}) {
     if (number >= kTokenEnd.value) return verdict("a counter is out of range");
   }
   Limits limits = state_.head.limits;
@@ -33,7 +33,8 @@ base::Status Rebuild::begin(const Head& head) {
   if (head.rest && (head.rest->since > head.stamp || head.rest->until <= head.stamp ||
                     head.rest->until - head.rest->since > 2 * widest.record_ttl_max))
     return verdict("the grace period is out of range");
-  state_.head = {head.level, limits, head.stamp, last, head.rest, head.full_disks};
+  if (head.epoch.began > head.stamp) return verdict("the last recovery has a time in the future");
+  state_.head = {head.level, limits, head.stamp, last, head.rest, head.full_disks, head.epoch};
   state_.set_policy(Policy(head.policy));
   if (head.placement) state_.shards = ShardState(*head.placement);
   state_.keys.erased().restore(head.erased_keys);

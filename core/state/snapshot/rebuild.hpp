@@ -41,9 +41,10 @@ class Rebuild {
     ErasedKeys::Rows erased_keys = {};
     std::uint64_t jobs = 0;
     std::uint64_t pool_members = 0;
+    Epoch epoch = {};
     FIELDS(stamp, counters, rest, settings, sessions, holds, blocks, records, audits,
            SINCE(2, policy, full_disks, keys, placement),
-           IGNORABLE_SINCE(3, erased_keys, jobs, pool_members));
+           IGNORABLE_SINCE(3, erased_keys, jobs, pool_members, epoch));
   };
 
   // The bounds that no setting moves are taken from `limits`.

@@ -121,10 +121,15 @@ struct RulesChanged {
   static constexpr base::Tag kTag{4, "rules_changed"};
   FIELDS(stamp, settings, policy, last);
 };
+// An operator has ended the grace period in the first group.
+struct GracePeriodEnded {
+  static constexpr base::Tag kTag{13, "grace_period_ended", base::kLevelThird};
+};
 
 struct GroupMessage {
   base::Variant<RangeExported, RemoteSessionEnded, RemoteSessionMoved, RulesChanged, RangeImported,
-                MoveStarted, RangeCopied, MoveAborted, CopiesEnded, MoveEnded, RetireGroup, GroupRetired>
+                MoveStarted, RangeCopied, MoveAborted, CopiesEnded, MoveEnded, RetireGroup, GroupRetired,
+                GracePeriodEnded>
       what;
   FIELDS(what);
 };

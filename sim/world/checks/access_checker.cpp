@@ -29,6 +29,7 @@ std::optional<lock::Command> command_of(const lock::Request& request) {
   if (!admin) return std::nullopt;
   if (const auto* configure = base::get_if<lock::Configure>(admin)) return *configure;
   if (const auto* change = base::get_if<lock::ChangePolicy>(admin)) return *change;
+  if (const auto* end = base::get_if<lock::EndGracePeriod>(admin)) return *end;
   return std::nullopt;
 }
 
@@ -56,6 +57,7 @@ const lock::Identity* client_of(const lock::Command& command) {
           [](const lock::OpenSession& c) { return &c.by; }, [](const lock::KeepAlive& c) { return &c.by; },
           [](const lock::CloseSession& c) { return &c.by; }, [](const lock::Sequenced& c) { return &c.by; },
           [](const lock::Configure& c) { return &c.by; }, [](const lock::ChangePolicy& c) { return &c.by; },
+          [](const lock::EndGracePeriod& c) { return &c.by; },
           [](const auto&) -> const lock::Identity* { return nullptr; }},
       command);
 }

@@ -132,6 +132,7 @@ TEST(WireTags, OfRequestsAreForEver) {
   EXPECT_EQ(encode(request(Admin(AddGroup{}))).at(3), 11);
   EXPECT_EQ(encode(request(Admin(MoveNames{}))).at(3), 12);
   EXPECT_EQ(encode(request(Admin(ChangeMap{}))).at(3), 16);
+  EXPECT_EQ(encode(request(Admin(EndGracePeriod{}))).at(3), 21);
   const auto map = [&](MapChange c) { return request(Admin(ChangeMap{std::move(c)})); };
   expect_tags<MapChange, PlaceReplicas, ReplicasPlaced, SetPlacementPolicy, Announce, StartMove, AbortMove,
               RemoveGroups>(4, map);

@@ -150,6 +150,7 @@ class Filler {
   void fill(lock::ContinueMove& v) { (*this)(v.move, v.failure); }
   void fill(lock::RaiseAuditFloor& v) { fill(v.floor); }
   void fill(lock::SetUsageElsewhere& v) { fill(v.usage); }
+  void fill(lock::EndGracePeriod& v) { fill(v.by); }
   void fill(lock::ChangeMap& v) { (*this)(v.change, v.why, v.by); }
   void fill(lock::MapChanged&) {}
   void fill(lock::FindRequest& v) { (*this)(v.session, v.sequence); }

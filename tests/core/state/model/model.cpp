@@ -165,7 +165,8 @@ Reply Model::open(const OpenSession& asked) {
 }
 
 Reply Model::recover(const Recover& request) {
-  for (auto* last : {&tokens_, &sessions_, &revisions_}) *last = std::max(*last, request.epoch_floor);
+  for (auto* last : {&tokens_, &sessions_, &revisions_, &notes_})
+    *last = std::max(*last, request.epoch_floor);
   const LogTime end = now_ + request.no_grants_for;
   if (end > now_) rest_ = std::max(rest_.value_or(end), end);
   Status status;

@@ -17,7 +17,7 @@ namespace {
 
 constexpr const char* kCertServerHelp = R"(
 Each HOST becomes a subject alternative name (SAN). Use the names or addresses that appear in
---bootstrap, --join and --endpoints; a port may follow. A certificate is valid only for its SANs, so
+--members, --join and --endpoints; a port may follow. A certificate is valid only for its SANs, so
 add localhost or 127.0.0.1 if local clients connect that way. A wildcard such as *.lockd.example
 matches one DNS label. The files are named after the host: 10.0.0.1.crt and 10.0.0.1.key.
 
@@ -47,7 +47,7 @@ std::string next_steps(const ServerOptions& options, const std::vector<IssuedFil
   std::vector<std::string> members;
   for (const auto& server : options.servers) members.push_back(net::to_string(listen_address(server)));
   const auto cluster =
-      is_cluster ? " --bootstrap " + cli::shell_word(cli::join(members, ",")) : " --join HOST:PORT";
+      is_cluster ? " --members " + cli::shell_word(cli::join(members, ",")) : " --join HOST:PORT";
   std::string copy = "# Copy the files to each server:\n";
   std::string start = is_cluster ? "# Then start lockd on each server:\n"
                                  : "# Then start lockd; HOST:PORT is any server of the cluster:\n";
@@ -86,7 +86,7 @@ int execute(const Global& global, const ServerOptions& options) {
   return cli::kYes;
 }
 
-// Removes duplicates. An argument may be a comma-separated list as for --bootstrap, with a trailing comma.
+// Removes duplicates. An argument may be a comma-separated list as for --members, with a trailing comma.
 std::vector<net::Endpoint> read_servers(const std::vector<std::string>& arguments) {
   std::vector<net::Endpoint> servers;
   for (const auto& argument : arguments) {

@@ -89,7 +89,7 @@ TEST_F(Cert, IssuesOnePerServerAndPrintsTheNextSteps) {
   EXPECT_THAT(next, HasSubstr("scp ca.crt fd00__1.crt fd00__1.key '[fd00::1]:'\n"));
   EXPECT_THAT(next,
               HasSubstr("lockd --cert 10.0.0.2.crt --key 10.0.0.2.key --ca ca.crt --data /var/lib/lockd "
-                        "--listen 10.0.0.2:7102 --bootstrap "
+                        "--listen 10.0.0.2:7102 --members "
                         "'10.0.0.1:7101,10.0.0.2:7102,[fd00::1]:7101'\n"));
   const auto of = [&](const std::string& file) { return pki::describe({file, text(file)})->front(); };
   EXPECT_EQ(of("10.0.0.2.crt").hosts, std::vector<std::string>{"10.0.0.2"});

@@ -307,9 +307,11 @@ struct MemberView {
   std::string version;      // likewise empty
   // It hasn't answered this leader yet: `silent_for` counts from when that began to lead.
   bool is_unheard = false;
+  std::optional<bool> caught_up = {};  // nullopt: the leader is older than level 3
+  bool lost_entries = false;           // It lacks entries that it has acknowledged, so `match` is 0.
   bool operator==(const MemberView&) const = default;
   FIELDS(id, address, role, promote, priority, match, silent_for, installing,
-         IGNORABLE_SINCE(2, newest, version, is_unheard));
+         IGNORABLE_SINCE(2, newest, version, is_unheard), IGNORABLE_SINCE(3, caught_up, lost_entries));
 };
 struct Members {
   std::uint64_t term = 0;

@@ -458,11 +458,19 @@ struct Health {
   // Addresses of the members that this server knows to have run with a data directory.
   std::vector<std::string> started = {};
   std::optional<EmptyServer> empty = {};  // of a server whose role is `waiting`
+  std::optional<bool> caught_up = {};     // nullopt: the server is older than level 3
+  std::string waiting_for = {};           // why it is not caught up, for people
+  Millis grace_left{0};                   // of the grace period after a restore or recovery
+  // Only the leader reports these three.
+  std::vector<base::NodeId> voters = {};
+  bool changing = false;                       // A membership change is in progress.
+  std::optional<std::uint32_t> can_lose = {};  // Every group keeps a majority if so many more servers fail.
   bool operator==(const Health&) const = default;
   static constexpr base::Tag kTag{21, "health"};
   FIELDS(node, cluster, version, role, term, leader, commit, last_index, members,
          IGNORABLE_SINCE(2, level, certificates, other_groups),
-         IGNORABLE_SINCE(3, redis_address, started, empty));
+         IGNORABLE_SINCE(3, redis_address, started, empty, caught_up, waiting_for, grace_left, voters,
+                         changing, can_lose));
 };
 
 // This server does not lead and has not proposed the request: nothing has happened, ask there.

@@ -28,6 +28,7 @@ Host::Host(node::Config config, node::Recovered recovered, Ports ports, const Tu
     : ports_(ports),
       groups_(std::move(config), tuning, std::move(recovered), ports, *this),
       reconciler_(groups_),
+      readiness_(groups_),
       forwarding_client_(groups_, ports),
       dispatcher_(groups_, forwarding_client_, ports.wakeups),
       forwarding_server_(groups_, dispatcher_, ports),
@@ -140,6 +141,7 @@ void Host::run() {
   const auto now = ports_.clock.now();
   groups_.step(now);
   reconciler_.run();
+  readiness_.run(now);
   groups_.flush(now);
   dispatcher_.run();
   forwarding_client_.run(now);

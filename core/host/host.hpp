@@ -10,6 +10,7 @@
 #include "core/host/calls/forwarding_server.hpp"
 #include "core/host/placement/driver.hpp"
 #include "core/host/ports/ports.hpp"
+#include "core/host/replicas/readiness.hpp"
 #include "core/host/replicas/reconciler.hpp"
 
 namespace host {
@@ -74,6 +75,7 @@ class Host final : private LocalGroups::Listener {
   Ports ports_;
   LocalGroups groups_;
   Reconciler reconciler_;
+  Readiness readiness_;
   ForwardingClient forwarding_client_;
   Dispatcher dispatcher_;
   ForwardingServer forwarding_server_;

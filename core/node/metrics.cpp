@@ -3,6 +3,8 @@
 
 #include <utility>
 
+#include "core/node/admin/member_health.hpp"
+
 namespace node {
 namespace {
 
@@ -118,6 +120,18 @@ void watching(Rows& rows, const Watches& watches, const Counters& n) {
              "Blocking status queries completed by a change of the record");
 }
 
+void readiness(Rows& rows, const Context& context) {
+  rows.gauge("caught_up", context.raft().is_catching_up() ? 0 : 1,
+             "1 if this server is caught up and ready, otherwise 0");
+  if (const auto servers = can_lose(context)) {
+    rows.gauge("can_lose_servers", *servers,
+               "Further servers that may fail while every group keeps a majority; only the leader has it");
+  }
+  const auto left = std::chrono::ceil<std::chrono::seconds>(grace_left(context));
+  rows.gauge("grace_period_left_seconds", static_cast<std::uint64_t>(left.count()),
+             "Time left of the grace period after a restore or recovery, in which no lock is granted");
+}
+
 // Each beside its bound, which lockctl limits moves.
 void state(Rows& rows, const lock::Machine& machine) {
   const auto& limits = machine.limits();
@@ -158,6 +172,7 @@ std::vector<lock::Metric> metrics_of(const Context& context, const Proposals& pr
              "Feature level of the cluster, as applied on this server");
   rows.gauge("applied_index", context.applied().value,
              "Index of the last log entry applied to the state machine");
+  if (!context.config().group) readiness(rows, context);
   state(rows, context.machine());
   if (monitor.free_bytes())
     rows.gauge("disk_free_bytes", *monitor.free_bytes(), "Bytes by which the data directory can still grow");

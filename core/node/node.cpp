@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "core/base/overload.hpp"
+#include "core/node/admin/member_health.hpp"
 #include "core/node/metrics.hpp"
 #include "core/node/reads/queries.hpp"
 #include "core/wire/codec.hpp"
@@ -32,6 +33,7 @@ Node::Node(Config config, Recovered recovered, Instant now)
 
 Effects Node::step(Instant now, std::span<const Input> inputs) {
   context_.begin_step(now);
+  catch_up_.begin_step();
   context_.counters().step_inputs.add(inputs.size());
   for (const auto& input : inputs) take(input);
 
@@ -41,7 +43,9 @@ Effects Node::step(Instant now, std::span<const Input> inputs) {
   follow_leadership();
   report_grace_period();
   outbox_.release_replies();
-  for (const Ticket ticket : std::exchange(health_checks_, {})) context_.respond(ticket, health_of(context_));
+  catch_up_.update();
+  for (const Ticket ticket : std::exchange(health_checks_, {}))
+    context_.respond(ticket, with_readiness(health_of(context_), context_, catch_up_));
   for (auto& [ticket, reply] : std::exchange(rejected_, {})) context_.respond(ticket, std::move(reply));
 
   // Then the modules give Raft new work.
@@ -90,6 +94,7 @@ void Node::take(const Input& input) {
                      [&](const Announced& announced) { levels_.on_announced(announced); },
                      [&](const Silent& silent) { raft.lose_touch(now, silent.peer); },
                      [&](const DiskSpace& space) { disk_.set_free_bytes(space.bytes); },
+                     [&](const ServerReadiness& readiness) { catch_up_.set_server(readiness); },
                      [&](const TimerFired&) { raft.tick(now); },
                      [&](const Durable& durable) {
                        raft.durable(now, durable.write);

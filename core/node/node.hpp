@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "core/node/admin/admin_queue.hpp"
+#include "core/node/admin/catch_up.hpp"
 #include "core/node/admission.hpp"
 #include "core/node/disk/disk_monitor.hpp"
 #include "core/node/step/context.hpp"
@@ -46,6 +47,7 @@ class Node {
   std::vector<Candidate> candidates(Instant now) const { return admin_.candidates(now); }
   bool drains() const { return admin_.is_draining(); }
   std::uint64_t placed() const { return membership_.placed_version(); }
+  const CatchUp& catch_up() const { return catch_up_; }
 
  private:
   void take(const Input& input);
@@ -69,6 +71,7 @@ class Node {
   Reads reads_{context_, blocking_, backups_};
   ShardOutbox outbox_{context_};
   Proposals proposals_{context_, reads_, outbox_};
+  CatchUp catch_up_{context_};
   Levels levels_{context_};
   Membership membership_{context_};
   AdminQueue admin_{context_, proposals_, levels_, membership_, snapshotter_};

@@ -49,6 +49,7 @@ void Raft::on(Instant now, NodeId from, const Append& m) {
   if (m.term < hard_.term) return send(from, AppendRejected{hard_.term, Index(0), Position{}});
   Follower* follower = follow(now, from);
   if (!follower) return;
+  follower->leader_commit = std::max(follower->leader_commit, m.commit);
   // What is committed here is in every later leader's log (Raft §5.4): it matches, kept or not.
   const auto known = log_.term_at(m.previous.index);
   if (m.previous.index <= commit_) {
@@ -101,6 +102,9 @@ void Raft::on(Instant now, NodeId from, const Heartbeat& m) {
   Follower* follower = follow(now, from);
   if (!follower) return;
   commit_ = std::max(commit_, std::min(m.commit, follower->matched));
+  // A heartbeat's index stops at what the leader knows this log to have. If the leader has more, it has sent
+  // an Append by now.
+  if (m.commit >= commit_) follower->leader_commit = std::max(follower->leader_commit, m.commit);
   forget_needless_snapshot(*follower);
   drop_old_reads(now);
   if (m.wants_promise) promised_ = now;
@@ -109,7 +113,8 @@ void Raft::on(Instant now, NodeId from, const Heartbeat& m) {
   const auto promise_ms = std::chrono::floor<std::chrono::milliseconds>(promise).count();
   send(from, HeartbeatReply{hard_.term, m.round, follower->matched,
                             std::min(follower->matched, log_.durable_index()),
-                            static_cast<std::uint32_t>(promise_ms), disk_is_full_, follower->rests});
+                            static_cast<std::uint32_t>(promise_ms), disk_is_full_, follower->rests,
+                            is_catching_up_});
 }
 
 }  // namespace raft

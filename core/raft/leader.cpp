@@ -193,6 +193,7 @@ void Raft::on(Instant now, NodeId from, const HeartbeatReply& m) {
   progress->round = std::max(progress->round, m.round);
   progress->disk_is_full = m.disk_is_full;
   progress->rests = m.rests;
+  progress->is_catching_up = m.is_catching_up;
   if (const auto* installing = base::get_if<Installing>(&progress->stage)) {
     if (m.durable >= installing->meta.at.index) probe_from(*progress, m.durable);
   }

@@ -105,9 +105,12 @@ struct HeartbeatReply {
   std::uint32_t promise_ms = 0;
   bool disk_is_full = false;  // has no room for a larger state
   bool rests = false;         // it will
+  // The sender's server is not caught up. Only the first group sets this.
+  bool is_catching_up = false;
   bool operator==(const HeartbeatReply&) const = default;
   static constexpr base::Tag kTag{11, "heartbeat_reply"};
-  FIELDS(term, round, matched, durable, IGNORABLE_SINCE(2, promise_ms, disk_is_full, rests));
+  FIELDS(term, round, matched, durable, IGNORABLE_SINCE(2, promise_ms, disk_is_full, rests),
+         IGNORABLE_SINCE(3, is_catching_up));
 };
 
 // A piece of a snapshot (Raft §7), sent ahead of the answers within a window.

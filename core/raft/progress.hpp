@@ -58,6 +58,8 @@ struct Progress {
   Duration promise{0};
   bool disk_is_full = false;  // as it said with the last
   bool rests = false;         // likewise
+  // The peer's last reply said that its server is not caught up. Raft decides nothing by it.
+  bool is_catching_up = false;
   // It lacks what it had acknowledged: its folder is an older copy, or its disk has lied. It gets no more.
   // Raft decides nothing by it: a message that comes late, as over no connection, looks the same.
   bool has_forgotten = false;

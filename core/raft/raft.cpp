@@ -208,6 +208,15 @@ bool Raft::commit_is_current() const {
   return leader && commit_ >= leader->term_start;
 }
 
+std::optional<Index> Raft::cluster_commit() const {
+  if (commit_is_current()) return commit_;
+  const auto* follower = base::get_if<Follower>(&role_);
+  if (!follower || !follower->matched || !follower->leader_commit || follower->receiving) return std::nullopt;
+  // A new leader's commit index is outdated until an entry of its own term is committed (Raft §8).
+  if (log_.term_at(commit_) != hard_.term) return std::nullopt;
+  return std::max(commit_, follower->leader_commit);
+}
+
 void Raft::step_down(Instant now, Term term, std::optional<NodeId> leader) {
   CHECK(term > hard_.term);
   hard_ = {term, std::nullopt};

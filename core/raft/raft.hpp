@@ -136,6 +136,9 @@ class Raft {
 
   // Told to leaders: this server's disk has no room for a larger state.
   void tell_disk(bool is_full) { disk_is_full_ = is_full; }
+  // Replies to heartbeats report whether this server is caught up.
+  void set_catching_up(bool is_catching_up) { is_catching_up_ = is_catching_up; }
+  bool is_catching_up() const { return is_catching_up_; }
 
   Output flush(Instant now);
 
@@ -169,6 +172,9 @@ class Raft {
   std::optional<LogTime> log_time_at_most(Instant now) const { return log_clock_.at(now); }
   // The leader has committed an entry of its own term: its commit index is the cluster's.
   bool commit_is_current() const;
+  // Returns the cluster's commit index as the leader has last reported it, which may be beyond this log.
+  // Returns nullopt until this log has a committed entry of that leader, and while a snapshot arrives.
+  std::optional<Index> cluster_commit() const;
   // Writes that were handed out and are not durable; messages that wait for them.
   std::size_t writes_under_way() const { return writes_.size(); }
   // For how long the disk has been at the oldest of them.
@@ -289,6 +295,7 @@ class Raft {
   bool abstains_ = false;
   bool may_rest_ = false;
   bool disk_is_full_ = false;
+  bool is_catching_up_ = false;
   WriteId hard_written_by_;  // the write that last carried the hard state
   Log log_;
   Index commit_;

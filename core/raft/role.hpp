@@ -33,6 +33,7 @@ struct Follower {
   std::optional<Receiving> receiving;
   std::vector<ForwardedRead> reads;
   bool rests = false;
+  Index leader_commit = {};  // The leader has reported this commit index; 0: it is unknown.
 };
 
 // Asks whether it could win before it disturbs anyone's term (Ongaro §9.6).

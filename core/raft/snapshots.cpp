@@ -120,6 +120,7 @@ void Raft::install_snapshot() {
   CHECK(meta.at.index > commit_);
   log_.install(meta);
   commit_ = follower->matched = meta.at.index;
+  follower->leader_commit = Index(0);  // The leader has committed more during the transfer.
   ++counters_.snapshots_installed;
   send_vouching(*follower->leader, AppendAccepted{hard_.term, commit_}, commit_);
   parts_.push_back({whole_->number, whole_->bytes, meta});

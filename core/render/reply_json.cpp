@@ -91,7 +91,12 @@ json json_of(const lock::Change& change, const std::string& shown_name) {
 }
 
 json json_of(const lock::Health& health) {
-  json out = json_of_fields(health, {{"other_groups", Show::never}});
+  json out = json_of_fields(health, {{"other_groups", Show::never},
+                                     {"started", Show::never},
+                                     {"empty", Show::never},
+                                     {"voters", Show::never},
+                                     {"changing", Show::never}});
+  if (health.empty) out.update({{"caught_up", false}, {"waiting_for", health.empty->waits_for}});
   // A cluster id uses all 64 bits, which is more than many JSON readers preserve.
   out["cluster"] = std::to_string(health.cluster);
   out["cluster_hex"] = base::hex(health.cluster);

@@ -112,9 +112,9 @@ struct Anatomy {
   }
   void progress(const Progress& progress) {
     // `heard`, `promise`: time. `has_forgotten`: nothing is decided by it here.
-    const auto& [its_stage, match, next, heard, round, promise, disk_is_full, rests, has_forgotten] =
-        progress;
-    CHECK(!disk_is_full && !rests);
+    const auto& [its_stage, match, next, heard, round, promise, disk_is_full, rests, is_catching_up,
+                 has_forgotten] = progress;
+    CHECK(!disk_is_full && !rests && !is_catching_up);
     id(its_stage.index());
     base::visit([&](const auto& one) { stage(one); }, its_stage);
     id(match.value);
@@ -125,7 +125,8 @@ struct Anatomy {
     return static_cast<std::uint64_t>(std::find(reads.begin(), reads.end(), read) - reads.begin());
   }
   void role(const Follower& follower) {
-    const auto& [leader, matched, receiving, its_reads, rests] = follower;
+    // `leader_commit`: Raft decides nothing by it.
+    const auto& [leader, matched, receiving, its_reads, rests, leader_commit] = follower;
     id(rename(leader));
     id(matched.value);
     // Reads are asked of leaders; a snapshot has one piece, and is taken at once.
@@ -179,12 +180,12 @@ struct Anatomy {
     // `config`: the same for all but its name. `random`, `election_deadline`, `heard_leader`, `lost_touch`,
     // `promised`, `log_clock`, `writes`: time and chance. `counters`: for people. `last_read`: reads go by
     // their place.
-    const auto& [config, hard, hard_changed, told_that_it_left, abstains, may_rest, disk_is_full,
+    const auto& [config, hard, hard_changed, told_that_it_left, abstains, may_rest, disk_is_full, is_catching_up,
                  hard_written_by, its_log, commit, read_floor, its_role, random, election_deadline,
                  heard_leader, lost_touch, promised, log_clock, last_write, durable_write, last_read, parts,
                  piece, whole, held, unsent, output, writes, level_written, known_levels, counters] = raft;
     CHECK(!read_floor && known_levels.empty() && level_written == base::kLevelFirst && !abstains &&
-          !may_rest && !disk_is_full);
+          !may_rest && !disk_is_full && !is_catching_up);
     CHECK(!hard_changed && unsent.empty() && !output.write && output.sends.empty());
     CHECK(output.reads_ready.empty() && output.reads_failed.empty() && parts.empty() && !piece && !whole);
     durable = durable_write;

@@ -42,6 +42,7 @@ void LocalGroups::erase(GroupId group) {
   set_timer(group, base::kNever);
   timer_of_.erase(group);
   liveness_.forget(group);
+  lagging_.erase(group);
   metrics_.on_erase(*replicas_.at(group));
   replicas_.erase(group);
   listener_.on_erased(group);
@@ -226,6 +227,11 @@ void LocalGroups::finish_step(Instant now, GroupId group, Replica& replica) {
   const auto placed = replica.status().placed;
   auto [effects, frames] = replica.finish_step();
   has_placed_ = has_placed_ || replica.status().placed > placed;
+  if (replica.status().is_lagging) {
+    lagging_.insert(group);
+  } else {
+    lagging_.erase(group);
+  }
   set_timer(group, replica.wake_at());
   if (replica.has_inputs()) mark_ready(group);
   ports_.observer.stepped(group);

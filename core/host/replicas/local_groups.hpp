@@ -78,6 +78,8 @@ class LocalGroups {
   base::Level relay_level_of(NodeId server) const;
   // Returns an empty string if the server is not a member.
   std::string address_of(NodeId server) const;
+  // Returns the groups whose replica here votes and does not keep up with its leader.
+  const std::set<GroupId>& lagging() const { return lagging_; }
   // Returns how often the first group has reported new members.
   std::uint64_t membership_changes() const { return membership_changes_; }
   // Returns true if a group that is led here has reached its wanted members since the last call.
@@ -113,6 +115,7 @@ class LocalGroups {
   MetricSums metrics_;
   std::uint64_t membership_changes_ = 0;
   bool has_placed_ = false;
+  std::set<GroupId> lagging_;
 
   std::set<GroupId> ready_;
   std::vector<GroupId> stepped_;  // These have finished a step on another loop.

@@ -128,7 +128,10 @@ void Replica::update_status() {
              raft.configuration().find(id_) != nullptr,
              raft.rests(),
              raft.configuration().voters(),
-             node_.placed()};
+             node_.placed(),
+             node_.catch_up().is_caught_up(),
+             node_.catch_up().is_lagging(),
+             node_.catch_up().is_settled_voter()};
   const auto& machine = node_.machine();
   if (status_.is_leader && now_ >= next_summary_) {
     summary_ = summary_of(machine);

@@ -32,6 +32,9 @@ class Replica {
     bool is_quiescent = false;
     std::size_t voters = 0;
     std::uint64_t placed = 0;  // See node::Node::placed().
+    bool is_caught_up = false;  // See node::CatchUp for these three.
+    bool is_lagging = false;
+    bool is_settled_voter = false;
   };
   struct Frame {
     NodeId server;

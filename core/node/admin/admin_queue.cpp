@@ -5,6 +5,7 @@
 
 #include "core/base/check.hpp"
 #include "core/base/overload.hpp"
+#include "core/node/admin/member_health.hpp"
 #include "core/node/admin/raft_refusal.hpp"
 
 namespace node {
@@ -273,6 +274,7 @@ AdminQueue::Outcome AdminQueue::handle(Pending&, const lock::GetMembers&) {
     view.role = role_of(member);
     view.promote = member.promote;
     view.priority = member.priority;
+    view.caught_up = is_caught_up(context_, member);
     if (const auto* announcement = levels_.announcement_of(member.id)) {
       view.newest = announcement->newest;
       view.version = announcement->version;
@@ -283,7 +285,8 @@ AdminQueue::Outcome AdminQueue::handle(Pending&, const lock::GetMembers&) {
       view.version = LOCKD_VERSION;
       view.match = raft.log().durable_index().value;
     } else if (const auto peer = peers.find(member.id); peer != peers.end()) {
-      view.match = peer->second.match.value;
+      view.lost_entries = has_lost_entries(peer->second);
+      view.match = view.lost_entries ? 0 : peer->second.match.value;
       const auto silent = std::max(context_.now() - peer->second.heard, base::Duration::zero());
       view.silent_for = std::chrono::duration_cast<lock::Millis>(silent);
       view.is_unheard = !peer->second.has_answered();

@@ -105,8 +105,12 @@ struct WantedMembers {
   base::Level level = {};     // The first group has committed this level, and the others follow it.
   bool operator==(const WantedMembers&) const = default;
 };
+// The host reports to the first group what keeps the server from being caught up, if anything does.
+struct ServerReadiness {
+  std::string waiting_for;
+};
 using Input = base::Variant<Received, Submitted, Abandoned, Announced, Silent, DiskSpace, TimerFired, Durable,
-                            MessagesDelivered, WantedMembers>;
+                            MessagesDelivered, WantedMembers, ServerReadiness>;
 
 struct Response {
   Ticket ticket;

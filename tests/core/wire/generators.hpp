@@ -105,7 +105,7 @@ class Filler {
   void fill(raft::AppendRejected& v) { (*this)(v.term, v.previous, v.hint); }
   void fill(raft::Heartbeat& v) { (*this)(v.term, v.round, v.commit, v.wants_promise); }
   void fill(raft::HeartbeatReply& v) {
-    (*this)(v.term, v.round, v.matched, v.durable, v.promise_ms, v.disk_is_full);
+    (*this)(v.term, v.round, v.matched, v.durable, v.promise_ms, v.disk_is_full, v.is_catching_up);
   }
   void fill(raft::InstallSnapshot& v) { (*this)(v.term, v.meta, v.number, v.last, v.bytes); }
   void fill(raft::PieceAccepted& v) { (*this)(v.term, v.snapshot, v.next); }
@@ -304,6 +304,7 @@ class Filler {
   void fill(lock::Health& v) {
     (*this)(v.node, v.cluster, v.version, v.role, v.term, v.leader, v.commit, v.last_index, v.members);
     (*this)(v.level, v.certificates, v.other_groups);
+    (*this)(v.caught_up, v.waiting_for, v.grace_left, v.voters, v.changing, v.can_lose);
   }
   void fill(lock::NotLeader& v) { fill(v.leader); }
   void fill(lock::LeadershipLost&) {}
@@ -314,7 +315,7 @@ class Filler {
   void fill(lock::SnapshotTaken& v) { (*this)(v.index, v.bytes); }
   void fill(lock::MemberView& v) {
     (*this)(v.id, v.address, v.role, v.promote, v.priority, v.match, v.silent_for, v.installing);
-    (*this)(v.newest, v.version, v.is_unheard);
+    (*this)(v.newest, v.version, v.is_unheard, v.caught_up, v.lost_entries);
   }
   void fill(lock::Members& v) { (*this)(v.term, v.commit, v.changing, v.members, v.level, v.level_held_by); }
   void fill(lock::Metric& v) { (*this)(v.name, v.help, v.kind, v.value, v.buckets); }

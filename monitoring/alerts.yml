@@ -26,6 +26,21 @@ groups:
         annotations:
           summary: "{{ $labels.job }}: a server is down (servers up: {{ $value }})"
           runbook: docs/alerts.md#lockdserverdown
+      - alert: LockdServerNotCaughtUp
+        expr: lockd_caught_up == 0
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }}: the server is not caught up"
+          runbook: docs/alerts.md#lockdservernotcaughtup
+      - alert: LockdCannotLoseServer
+        # One or two voters can never lose a server.
+        expr: min by (job) (lockd_can_lose_servers) == 0 and max by (job) (lockd_raft_voters) > 2
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.job }}: one more server failure can make locks unavailable"
+          runbook: docs/alerts.md#lockdcannotloseserver
       - alert: LockdDiskFull
         expr: lockd_disk_is_full == 1 or lockd_disk_free_bytes < 1e9
         for: 1m

@@ -16,6 +16,11 @@ tests:
       - {series: 'lockd_raft_term{job="lockd",instance="c"}', values: "3x240"}
       - {series: 'lockd_raft_members{job="lockd",instance="a"}', values: "3x240"}
       - {series: 'lockd_raft_elections_won_total{job="lockd",instance="a"}', values: "1x240"}
+      - {series: 'lockd_caught_up{job="lockd",instance="a"}', values: "1x117 0 0 0 1x120"}
+      - {series: 'lockd_raft_voters{job="lockd",instance="a"}', values: "3x240"}
+      - {series: 'lockd_can_lose_servers{job="lockd",instance="a"}', values: "1x240"}
+      - {series: 'lockd_raft_voters{job="single",instance="d"}', values: "1x240"}
+      - {series: 'lockd_can_lose_servers{job="single",instance="d"}', values: "0x240"}
       - {series: 'lockd_disk_is_full{job="lockd",instance="a"}', values: "0x240"}
       - {series: 'lockd_disk_free_bytes{job="lockd",instance="a"}', values: "5e10x240"}
       - {series: 'lockd_disk_sync_seconds_bucket{job="lockd",instance="a",le="0.008388607"}', values: "0+100x240"}
@@ -27,6 +32,8 @@ tests:
       - {eval_time: 1h, alertname: LockdNoLeader}
       - {eval_time: 1h, alertname: LockdGroupWithoutLeader}
       - {eval_time: 1h, alertname: LockdServerDown}
+      - {eval_time: 1h, alertname: LockdServerNotCaughtUp}
+      - {eval_time: 1h, alertname: LockdCannotLoseServer}
       - {eval_time: 1h, alertname: LockdDiskFull}
       - {eval_time: 1h, alertname: LockdSlowDisk}
       - {eval_time: 1h, alertname: LockdManyElections}
@@ -41,6 +48,9 @@ tests:
       - {series: 'lockd_raft_term{job="lockd",instance="a"}', values: "3+1x240"}
       - {series: 'lockd_raft_members{job="lockd",instance="a"}', values: "3x240"}
       - {series: 'lockd_raft_elections_won_total{job="lockd",instance="a"}', values: "0+1x240"}
+      - {series: 'lockd_caught_up{job="lockd",instance="a"}', values: "0x240"}
+      - {series: 'lockd_raft_voters{job="lockd",instance="a"}', values: "3x240"}
+      - {series: 'lockd_can_lose_servers{job="lockd",instance="a"}', values: "0x240"}
       - {series: 'lockd_disk_is_full{job="lockd",instance="a"}', values: "1x240"}
       - {series: 'lockd_disk_sync_seconds_bucket{job="lockd",instance="a",le="0.134217727"}', values: "0x240"}
       - {series: 'lockd_disk_sync_seconds_bucket{job="lockd",instance="a",le="0.268435455"}', values: "0+100x240"}
@@ -55,6 +65,8 @@ tests:
           - {labels: '{alertname="LockdNoLeader"}', value: 1}
           - {labels: '{alertname="LockdGroupWithoutLeader"}', value: 1}
           - {labels: '{alertname="LockdServerDown"}', value: 1}
+          - {labels: '{alertname="LockdServerNotCaughtUp"}', value: 1}
+          - {labels: '{alertname="LockdCannotLoseServer"}', value: 1}
           - {labels: '{alertname="LockdDiskFull"}', value: 1}
           - {labels: '{alertname="LockdSlowDisk"}', value: 1}
           - {labels: '{alertname="LockdManyElections"}', value: 1}

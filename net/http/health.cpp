@@ -45,18 +45,18 @@ void serve_metrics(const ExchangePtr& exchange, const std::string&) {
                  });
 }
 
-void respond_with_health(const ExchangePtr& exchange, bool needs_leader) {
+void respond_with_health(const ExchangePtr& exchange, bool needs_ready) {
   exchange->call(lock::Query(lock::GetHealth{}), kHealthTimeout,
-                 [exchange, needs_leader](const client::Finished& finished) {
+                 [exchange, needs_ready](const client::Finished& finished) {
                    const auto* reply = base::get_if<lock::Reply>(&finished.outcome);
                    const auto* health = reply ? base::get_if<lock::Health>(reply) : nullptr;
                    if (!health)
                      return exchange->respond(
                          problem(ErrorCode::stuck, "the health check timed out; see the server's log"));
                    auto body = render::json_of(*health);
-                   const bool is_ready = health->leader != 0;
+                   const bool is_ready = health->caught_up == true;
                    body["ready"] = is_ready;
-                   exchange->respond(json_response(body, needs_leader && !is_ready ? 503 : 200));
+                   exchange->respond(json_response(body, needs_ready && !is_ready ? 503 : 200));
                  });
 }
 

@@ -55,13 +55,20 @@ TEST(ReplyJson, ShowsServersAndMembers) {
   lock::Health health;
   health.certificates = {{true, "ca", Millis(5)}};
   EXPECT_EQ(render::json_of(health).dump(),
-            R"({"certificates":[{"is_authority":true,"left_ms":5,"name":"ca"}],"cluster":"0",)"
-            R"("cluster_hex":"0000000000000000","commit":0,)"
+            R"({"can_lose":null,"caught_up":null,)"
+            R"("certificates":[{"is_authority":true,"left_ms":5,"name":"ca"}],"cluster":"0",)"
+            R"("cluster_hex":"0000000000000000","commit":0,"grace_left_ms":0,)"
             R"("last_index":0,"leader":0,"level":0,"members":[],"node":0,"redis_address":"","role":"",)"
-            R"("term":0,"version":""})");
+            R"("term":0,"version":"","waiting_for":""})");
+  auto expected = render::json_of(health);
+  expected.update({{"caught_up", false}, {"waiting_for", "no reply from b:1"}});
+  health.empty = lock::EmptyServer{1, 2, {}, "no reply from b:1"};
+  health.started = {"a:1"};
+  EXPECT_EQ(render::json_of(health), expected);
   EXPECT_EQ(render::json_of(lock::Members{}, lock::MemberView{}).dump(),
-            R"({"address":"","changing":false,"commit":0,"heard":true,"id":0,"installing":false,"lag":0,)"
-            R"("level":0,"match":0,"newest_level":0,"priority":1,"promote":false,"role":"",)"
+            R"({"address":"","caught_up":null,"changing":false,"commit":0,"heard":true,"id":0,)"
+            R"("installing":false,"lag":0,"level":0,"lost_entries":false,)"
+            R"("match":0,"newest_level":0,"priority":1,"promote":false,"role":"",)"
             R"("silent_for_ms":0,"term":0,"version":""})");
 }
 

@@ -69,17 +69,22 @@ const lock::Health* leader_of(const std::vector<ServerHealth>& servers) {
   for (const auto& candidate : servers) {
     if (!candidate.health || candidate.health->role != "leader") continue;
     const auto& leader = *candidate.health;
-    const auto followers = std::ranges::count_if(servers, [&](const ServerHealth& server) {
-      return server.health && server.health->cluster == leader.cluster &&
-             server.health->term == leader.term && server.health->leader == leader.node;
-    });
-    if (static_cast<std::size_t>(followers) * 2 > leader.members.size()) return &leader;
+    // A leader older than 0.3.0 does not report which members vote.
+    const auto& voters = leader.voters;
+    std::set<std::uint64_t> followers;  // Two endpoints may be the same server.
+    for (const auto& [endpoint, health, problem] : servers) {
+      if (health && health->cluster == leader.cluster && health->term == leader.term &&
+          health->leader == leader.node &&
+          (voters.empty() || std::ranges::count(voters, base::NodeId(health->node)) != 0))
+        followers.insert(health->node);
+    }
+    if (followers.size() * 2 > (voters.empty() ? leader.members.size() : voters.size())) return &leader;
   }
   return nullptr;
 }
 
-std::optional<lock::Reply> query_any(const std::vector<ServerHealth>& servers, const lock::Query& query,
-                                   base::Duration within) {
+std::optional<lock::Reply> query_any(const std::vector<ServerHealth>& servers,
+                                     const client::Question& request, base::Duration within) {
   client::Config config;
   // The answer may wait for a server that is dead.
   config.first_reply_timeout = config.reply_timeout = within / 2;
@@ -90,7 +95,7 @@ std::optional<lock::Reply> query_any(const std::vector<ServerHealth>& servers, c
   boost::asio::io_context io(1);
   net::ClientDriver driver(io, config, security());
   std::optional<client::Outcome> outcome;
-  driver.begin(query, within, [&](const client::Finished& finished) { outcome = finished.outcome; });
+  driver.begin(request, within, [&](const client::Finished& finished) { outcome = finished.outcome; });
   while (!outcome) io.run_one();
   const auto* reply = base::get_if<lock::Reply>(&*outcome);
   return reply ? std::optional(*reply) : std::nullopt;
@@ -102,7 +107,7 @@ std::uint64_t indirect_leader(const std::vector<ServerHealth>& servers, base::Du
     if (server.health && server.health->leader != 0) leader = server.health->leader;
   }
   // A refusal is an answer, too.
-  return query_any(servers, lock::GetSettings{}, within) ? leader : 0;
+  return query_any(servers, lock::Query(lock::GetSettings{}), within) ? leader : 0;
 }
 
 }  // namespace lockctl

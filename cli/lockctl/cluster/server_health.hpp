@@ -8,6 +8,7 @@
 
 #include "cli/lockctl/output/json.hpp"
 #include "core/base/time.hpp"
+#include "core/client/types.hpp"
 
 namespace lockctl {
 
@@ -16,11 +17,11 @@ std::vector<ServerHealth> health_of_cluster(const std::vector<std::string>& endp
 // Queries only the endpoints.
 std::vector<ServerHealth> health_of(const std::vector<std::string>& endpoints, base::Duration within);
 
-// Returns the leader that a majority of its members follows in its term, or nullptr.
+// Returns the leader that a majority of its voters follows in its term, or nullptr.
 const lock::Health* leader_of(const std::vector<ServerHealth>& servers);
-// Sends the query through a server that knows a leader. Returns nullopt on a timeout.
-std::optional<lock::Reply> query_any(const std::vector<ServerHealth>& servers, const lock::Query& query,
-                                     base::Duration within);
+// Sends the request through a server that knows a leader. Returns nullopt on a timeout.
+std::optional<lock::Reply> query_any(const std::vector<ServerHealth>& servers,
+                                     const client::Question& request, base::Duration within);
 // Returns the id of a leader that is reachable only through another server and has a majority, or 0.
 std::uint64_t indirect_leader(const std::vector<ServerHealth>& servers, base::Duration within);
 

@@ -4,6 +4,7 @@
 
 #include "cli/common/exit_code.hpp"
 #include "cli/lockctl/args/values.hpp"
+#include "cli/lockctl/cluster/catch_up_check.hpp"
 #include "cli/lockctl/cluster/client.hpp"
 #include "cli/lockctl/cluster/server_health.hpp"
 #include "cli/lockctl/dev/dev.hpp"
@@ -25,13 +26,12 @@ Examples:
 
 using namespace std::chrono_literals;
 
-// Waits until the server reports that it knows a leader and has committed up to `commit`.
 base::Status await_caught_up(const DevCluster& cluster, const DevServer& server, std::uint64_t commit) {
   const auto end = net::now() + kServerTimeout;
   while (net::now() < end) {
     const auto servers = health_of_cluster({server.endpoint}, 500ms);
     const auto& health = servers.front().health;
-    if (health && health->leader != 0 && health->commit >= commit && leader_of(servers)) return base::Done{};
+    if (health && is_caught_up(*health, commit) && leader_of(servers)) return base::Done{};
     if (!server.running())
       return base::Error{title_of(server) + " exited: " + last_log_line(cluster, server)};
     std::this_thread::sleep_for(20ms);

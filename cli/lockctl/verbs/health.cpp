@@ -1,42 +1,56 @@
 // lockctl health: shows each server's health and whether every group has a leader.
 #include <algorithm>
 #include <set>
+#include <thread>
 
 #include "cli/common/exit_code.hpp"
 #include "cli/common/join.hpp"
 #include "cli/common/table.hpp"
+#include "cli/lockctl/args/values.hpp"
+#include "cli/lockctl/cluster/catch_up_check.hpp"
 #include "cli/lockctl/cluster/endpoints.hpp"
 #include "cli/lockctl/cluster/server_health.hpp"
 #include "cli/lockctl/output/diagnostics.hpp"
 #include "cli/lockctl/verbs/verbs.hpp"
 #include "core/base/hex.hpp"
 #include "core/client/cluster_id_check.hpp"
+#include "net/os/clock.hpp"
 
 namespace lockctl {
 namespace {
 
 constexpr const char* kHealthHelp = R"(
-Contact every server and show its role, term and version. A warning on standard error names each
-certificate that expires within 14 days. With -v, the cluster id is printed there too.
+Contact every server and show its role, term and version, and whether it is caught up. The leader's
+row shows how many more servers the cluster can lose. Standard error says why a server is not caught
+up, and names each certificate that expires within 14 days. With -v, it has the cluster id too.
+
+With --wait, first wait until every member is caught up and no membership change is pending.
 
 Exit code 0 does not mean that a lock can be granted now: during the grace period after a recovery
-or restore, none is. `lockctl status NAME` shows that period.
+or restore, none is. A notice reports that period.
 
 Examples:
   # Check that the cluster has a leader and a majority
   lockctl health
 
+  # In a rolling restart, wait before restarting the next server
+  lockctl health --wait 2m
+
 Exit codes:
   0    Every Raft group has a leader that a majority follows
-  1    A group has no such leader, or no server replied
+  1    A group has no such leader, no server replied, or --wait timed out
   123  The servers belong to different clusters, which a CLUSTER column shows
 
 JSON output:
   One line for each server: endpoint, reachable, and either problem or these fields: node, cluster
   (the id in decimal), cluster_hex (the id as in logs), version, role, term, leader (0: unknown),
   commit, last_index, members, level (the cluster's feature level), certificates (name,
-  is_authority and left_ms of each one that the server uses), redis_address (empty without --redis))";
+  is_authority and left_ms of each one that the server uses), redis_address (empty without --redis),
+  caught_up (null before 0.3.0), waiting_for (why not), can_lose (null except on the leader),
+  grace_left_ms)";
 
+constexpr std::chrono::seconds kHealthWithin{2};
+constexpr std::chrono::milliseconds kHealthPollInterval{100};
 // A follower learns within this time whether its leader still leads.
 constexpr std::chrono::seconds kIndirectLeaderTimeout{1};
 // A server that forwards a request for a group to a dead server gives up well within this time.
@@ -79,17 +93,36 @@ void warn_of_non_members(const Global& global, const std::vector<ServerHealth>& 
   }
 }
 
-std::vector<std::string> row_of(const ServerHealth& server) {
-  if (!server.health) return {"-", server.endpoint, server.problem, "-", "-", "-", "-", "-"};
+void warn_of_grace_period(const Global& global, const std::vector<ServerHealth>& servers) {
+  lock::Millis left{0};
+  for (const auto& server : servers) {
+    // A server that lags may not have applied the end of the period.
+    if (server.health && server.health->caught_up == true) left = std::max(left, server.health->grace_left);
+  }
+  if (left == lock::Millis(0)) return;
+  print_notice(global.quiet, "no lock is granted for another " + format_rounded(left) +
+                                 ", the grace period after a restore or recovery; if all former holders have "
+                                 "stopped, end it with `lockctl grace end`");
+}
+
+std::vector<std::string> row_of(const ServerHealth& server, bool with_certificate) {
+  if (!server.health) return {"-", server.endpoint, server.problem};
   const auto& h = *server.health;
-  return {std::to_string(h.node),
-          server.endpoint,
-          h.role,
-          std::to_string(h.term),
-          h.leader == 0 ? "-" : std::to_string(h.leader),
-          std::to_string(h.commit),
-          h.version,
-          certificate_of(h)};
+  std::vector<std::string> row{h.empty ? "-" : std::to_string(h.node),
+                               server.endpoint,
+                               h.role,
+                               std::to_string(h.term),
+                               h.leader == 0 ? "-" : std::to_string(h.leader),
+                               std::to_string(h.commit),
+                               h.version};
+  if (with_certificate) row.push_back(certificate_of(h));
+  row.emplace_back(h.caught_up == true ? "yes" : h.caught_up == false || h.empty ? "no" : "-");
+  if (h.can_lose) row.push_back(std::to_string(*h.can_lose));
+  return row;
+}
+
+bool has_cluster(const ServerHealth& server) {
+  return server.health && server.health->cluster != 0;
 }
 
 std::optional<std::string> find_mismatch(const std::vector<ServerHealth>& servers) {
@@ -104,59 +137,106 @@ void add_clusters(const std::vector<ServerHealth>& servers, std::vector<std::str
                   std::vector<std::vector<std::string>>& rows) {
   heads.insert(heads.begin(), "CLUSTER");
   for (std::size_t i = 0; i < rows.size(); ++i)
-    rows[i].insert(rows[i].begin(), servers[i].health ? base::hex(servers[i].health->cluster) : "-");
+    rows[i].insert(rows[i].begin(), has_cluster(servers[i]) ? base::hex(servers[i].health->cluster) : "-");
   std::ranges::stable_sort(rows, {}, [](const auto& row) { return row.front(); });
 }
 
 void print_table(const std::vector<ServerHealth>& servers, bool are_mixed) {
-  std::vector<std::vector<std::string>> rows;
-  for (const auto& server : servers) rows.push_back(row_of(server));
+  const bool is_any_certified = std::ranges::any_of(
+      servers, [](const auto& server) { return server.health && certificate_of(*server.health) != "-"; });
   std::vector<std::string> heads = {"NODE", "ADDRESS", "ROLE", "TERM", "LEADER", "COMMIT", "VERSION"};
-  const bool is_any_certified = std::ranges::any_of(rows, [](const auto& row) { return row.back() != "-"; });
   if (is_any_certified) heads.emplace_back("CERTIFICATE");
-  for (auto& row : rows) row.resize(heads.size());
+  heads.insert(heads.end(), {"CAUGHT UP", "CAN LOSE"});
+  std::vector<std::vector<std::string>> rows;
+  for (const auto& server : servers)
+    rows.emplace_back(row_of(server, is_any_certified)).resize(heads.size(), "-");
   if (are_mixed) add_clusters(servers, heads, rows);
   print(cli::table(heads, rows));
 }
 
-// Requires that a server has replied.
 void print_cluster_id(const Global& global, const std::vector<ServerHealth>& servers) {
-  const auto replied = std::ranges::find_if(servers, [](const auto& one) { return one.health.has_value(); });
-  const auto id = replied->health->cluster;
+  const auto member = std::ranges::find_if(servers, has_cluster);
+  if (member == servers.end()) return;
+  const auto id = member->health->cluster;
   print_notice(global.quiet, "cluster " + base::hex(id) + " (decimal " + std::to_string(id) + ")");
 }
 
+struct Findings {
+  int code = cli::kYes;
+  std::vector<std::string> notices = {};
+};
+
 // Requires that the first group has a leader.
-int check_groups(const Global& global, const std::vector<ServerHealth>& servers) {
+Findings check_groups(const Global& global, const std::vector<ServerHealth>& servers) {
   const auto has_others = [](const auto& server) { return server.health && server.health->other_groups > 0; };
-  if (std::ranges::none_of(servers, has_others)) return cli::kYes;
-  const auto reply =
-      query_any(servers, lock::GetGroups{}, std::min<base::Duration>(global.timeout, kGroupsWithin));
+  if (std::ranges::none_of(servers, has_others)) return {};
+  const auto reply = query_any(servers, lock::Query(lock::GetGroups{}),
+                               std::min<base::Duration>(global.timeout, kGroupsWithin));
   const auto* all = reply ? base::get_if<lock::Groups>(&*reply) : nullptr;
   if (all == nullptr) {
     const auto* refused = reply ? base::get_if<lock::Refused>(&*reply) : nullptr;
-    print_notice(global.quiet, "cannot check the leaders of the other groups: " +
-                                   (refused ? refused->text() : "no reply in time"));
-    return refused ? cli::kYes : cli::kNo;
+    return {refused ? cli::kYes : cli::kNo,
+            {"cannot check the leaders of the other groups: " +
+             (refused ? refused->text() : "no reply in time")}};
   }
-  int code = cli::kYes;
+  Findings findings;
   for (const auto& group : all->groups) {
     if (!group.leader.empty()) continue;
     std::vector<std::string> names;
     for (const auto& range : group.names) names.push_back(lock::text_of(range));
-    print_notice(global.quiet,
-                 "group " + std::to_string(group.id.value) + " (servers " + lock::list_of(group.servers) +
-                     ") has no leader; affected names: " + (names.empty() ? "none" : cli::join(names, ", ")));
-    code = cli::kNo;
+    findings.notices.push_back(
+        "group " + std::to_string(group.id.value) + " (servers " + lock::list_of(group.servers) +
+        ") has no leader; affected names: " + (names.empty() ? "none" : cli::join(names, ", ")));
+    findings.code = cli::kNo;
   }
-  return code;
+  return findings;
 }
 
-int print_health(const Global& global) {
+Findings check_leaders(const Global& global, const std::vector<ServerHealth>& servers) {
+  if (leader_of(servers)) return check_groups(global, servers);
+  const auto leader =
+      indirect_leader(servers, std::min<base::Duration>(global.timeout, kIndirectLeaderTimeout));
+  if (leader == 0)
+    return {cli::kNo,
+            {"no leader has a majority, so locks cannot be granted; start the servers that are down"}};
+  auto findings = check_groups(global, servers);
+  findings.notices.insert(findings.notices.begin(),
+                          "server " + std::to_string(leader) +
+                              " is the leader but is unreachable from here; other servers forward requests");
+  return findings;
+}
+
+// Polls until there is nothing to wait for, the servers turn out to be mixed, or `wait` has passed. `servers`
+// receives the last poll.
+Findings await_caught_up(const Global& global, const std::vector<std::string>& endpoints, base::Duration wait,
+                         std::vector<ServerHealth>& servers) {
+  const auto within = std::min<base::Duration>(global.timeout, kHealthWithin);
+  const auto start = net::now();
+  CatchUpCheck check;
+  for (;; std::this_thread::sleep_for(kHealthPollInterval)) {
+    servers = health_of_cluster(endpoints, within);
+    if (find_mismatch(servers)) return {cli::kMixture};
+    Findings findings{cli::kNo, check.pending(servers, within)};
+    if (findings.notices.empty()) findings = check_groups(global, servers);
+    if (findings.code == cli::kYes) return findings;
+    if (net::now() - start < wait) continue;
+    findings.notices.push_back("the cluster has not caught up within " + format_rounded(wait) +
+                               "; do not restart another server");
+    return findings;
+  }
+}
+
+int print_health(const Global& global, std::optional<base::Duration> wait) {
   const auto endpoints = find_endpoints(global);
   if (!endpoints) return fail(endpoints.failure(), cli::kUsage);
-  const auto within = std::min<base::Duration>(global.timeout, std::chrono::seconds(2));
-  const auto servers = health_of_cluster(endpoints.value(), within);
+  const auto within = std::min<base::Duration>(global.timeout, kHealthWithin);
+  std::vector<ServerHealth> servers;
+  Findings findings;
+  if (wait) {
+    findings = await_caught_up(global, endpoints.value(), *wait, servers);
+  } else {
+    servers = health_of_cluster(endpoints.value(), within);
+  }
   const bool reached =
       std::ranges::any_of(servers, [](const auto& server) { return server.health.has_value(); });
   const auto mismatch = find_mismatch(servers);
@@ -166,27 +246,27 @@ int print_health(const Global& global) {
     print_table(servers, mismatch.has_value());
   }
   for (const auto& server : servers) warn_of_certificates(global, server);
-  if (!reached) return fail(why_not_reached(endpoints.value(), within), cli::kNo);
+  if (!reached) return fail(why_not_reached(endpoints.value(), wait.value_or(within)), cli::kNo);
   if (mismatch) return fail(*mismatch, cli::kMixture);
   warn_of_non_members(global, servers);
+  warn_of_grace_period(global, servers);
   if (global.verbose) print_cluster_id(global, servers);
-  if (leader_of(servers)) return check_groups(global, servers);
-  if (const auto leader =
-          indirect_leader(servers, std::min<base::Duration>(within, kIndirectLeaderTimeout))) {
-    print_notice(global.quiet,
-                 "server " + std::to_string(leader) +
-                     " is the leader but is unreachable from here; other servers forward requests");
-    return check_groups(global, servers);
+  if (!wait) {
+    for (const auto& line : not_caught_up(servers, 0)) print_notice(global.quiet, line);
+    findings = check_leaders(global, servers);
   }
-  print_notice(global.quiet,
-               "no leader has a majority, so locks cannot be granted; start the servers that are down");
-  return cli::kNo;
+  for (const auto& notice : findings.notices) print_notice(global.quiet, notice);
+  return findings.code;
 }
 
 struct HealthFlags {
-  void declare(Flags&) {}
+  std::string wait;
+
+  void declare(Flags& flags) {
+    flags.value("-w,--wait", wait, "DURATION", "Wait at most this long until every member is caught up");
+  }
   Action read(const Global& global) const {
-    return [global] { return print_health(global); };
+    return [global, at_most = read_maybe_duration("-w", wait)] { return print_health(global, at_most); };
   }
 };
 

@@ -1,5 +1,6 @@
 // lockctl members: lists the members of the cluster and their replication progress.
 #include "cli/common/exit_code.hpp"
+#include "cli/common/join.hpp"
 #include "cli/common/table.hpp"
 #include "cli/lockctl/cluster/one_shot.hpp"
 #include "cli/lockctl/output/diagnostics.hpp"
@@ -32,10 +33,11 @@ JSON output:
   The same as `lockctl members list`)";
 
 constexpr const char* kListMembersHelp = R"(
-List the servers of the cluster as the leader sees them.
+List the servers of the cluster as the leader sees them. The flag `behind` marks a server that is not
+caught up or does not reply. To wait for all servers in a script, use `lockctl health --wait`.
 
 Examples:
-  # Check that no server lags before restarting the next one
+  # Show which servers lag
   lockctl members list
 
 JSON output:
@@ -47,14 +49,19 @@ JSON output:
   heard          False if it never replied to this leader; silent_for_ms counts from the election
   promote        The learner will vote once it has caught up
   installing     The server is receiving a snapshot
+  caught_up      The server replies and is caught up; null if the leader is older than 0.3.0
+  lost_entries   The server lacks entries that it has acknowledged, and must be replaced
   newest_level   Highest feature level that the server's version supports
   Every line also describes the cluster: term, commit, changing, and level (the feature level in
   use, which a joining server must support; 0 if the leader does not report it).)";
 
 std::string flags_of(const lock::MemberView& member) {
-  std::string flags = member.promote ? "promote" : "";
-  if (member.installing) flags += std::string(flags.empty() ? "" : ",") + "installing";
-  return flags.empty() ? "-" : flags;
+  std::vector<std::string> flags;
+  if (member.promote) flags.emplace_back("promote");
+  if (member.installing) flags.emplace_back("installing");
+  if (member.caught_up == false) flags.emplace_back("behind");
+  if (member.lost_entries) flags.emplace_back("lost-entries");
+  return flags.empty() ? "-" : cli::join(flags, ",");
 }
 
 // A new leader cannot know how long a member that has never replied to it has been silent.

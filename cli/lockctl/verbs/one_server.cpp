@@ -32,7 +32,10 @@ base::Result<std::string> pick_server(const Global& global, const std::string& s
   const auto endpoints = find_endpoints(there);
   if (!endpoints) return endpoints.failure();
   const auto within = std::min<base::Duration>(global.timeout, 2s);
-  for (const auto& one : health_of(endpoints.value(), within)) {
+  auto servers = health_of(endpoints.value(), within);
+  // A server that waits to found or join a cluster has no state.
+  std::ranges::stable_partition(servers, [](const auto& one) { return one.health && !one.health->empty; });
+  for (const auto& one : servers) {
     if (one.health) return one.endpoint;
   }
   return base::Error{why_not_reached(endpoints.value(), within)};

@@ -54,8 +54,10 @@ async function readHealth() {
 
 /** Without a leader most requests would only time out, and meanwhile occupy the browser's connections. */
 async function requireLeader() {
-  if (!cluster.health?.ready) cluster.health = await request("/health", {});
-  if (cluster.health?.ready) return;
+  if (!cluster.health?.leader) cluster.health = await request("/health", {});
+  if (cluster.health?.leader) return;
+  if (cluster.health?.role === "waiting")
+    throw new Problem(503, `This server waits to found or join a cluster: ${cluster.health.waiting_for}`);
   throw new Problem(503, "This server knows no leader, so it cannot read the cluster's state. " +
     "A majority of the servers must be up and connected; lockctl health shows each of them.");
 }
@@ -93,12 +95,16 @@ function ownPatterns() {
 function healthSummary() {
   const {health, servers, groups, lostSince} = cluster;
   const silent = servers.filter(isSilent);
+  const behind = servers.filter((server) => server.caught_up === false);
   const down = groups.filter((group) => !group.leader);
   if (lostSince) return ["bad", `No connection since ${dateAndTime(lostSince).slice(11)}`];
   if (!health) return ["plain", "Connecting…"];
-  if (!health.ready) return ["bad", "No leader: locks cannot be acquired"];
+  if (health.role === "waiting") return ["bad", "Waiting to found or join a cluster"];
+  if (!health.leader) return ["bad", "No leader: locks cannot be acquired"];
   if (down.length) return ["bad", `${down.length} of ${groups.length} groups unavailable`];
+  if (health.grace_left_ms) return ["warn", `Grace period: no locks for ${duration(health.grace_left_ms)}`];
   if (silent.length) return ["warn", `${silent.length} of ${servers.length} servers not responding`];
+  if (behind.length) return ["warn", `${behind.length} of ${servers.length} servers not caught up`];
   if (!servers.length) return ["plain", "The cluster has a leader"];
   return ["good", `Healthy · ${count(servers.length, "server")}`];
 }

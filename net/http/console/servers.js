@@ -4,7 +4,9 @@
 /** @param {Server} server */
 function serverBadge(server) {
   if (isSilent(server)) return badge("bad", `No response for ${duration(server.silent_for_ms)}`);
-  return server.installing ? badge("warn", "Receiving a snapshot") : badge("good", "Up");
+  if (server.lost_entries) return badge("bad", "Lost log entries");
+  if (server.installing) return badge("warn", "Receiving a snapshot");
+  return server.caught_up === false ? badge("warn", "Not caught up") : badge("good", "Up");
 }
 
 /** @param {Server[]} servers */

@@ -32,11 +32,13 @@ interface AuditEntry {
 }
 interface Audit { entries: AuditEntry[]; more: boolean; missing_groups: number[] }
 interface Health {
-  node: number; cluster_hex: string; ready: boolean; level: number; version: string;
+  node: number; cluster_hex: string; leader: number; level: number; version: string;
+  role: string; waiting_for: string; grace_left_ms: number;
 }
 interface Server {
   id: number; address: string; role: string; version: string; silent_for_ms: number; lag: number;
   installing: boolean; priority: number; term: number; match: number;
+  caught_up: boolean | null; lost_entries: boolean;
 }
 interface NameRange { first: string; end: string }
 interface Group {

@@ -22,6 +22,17 @@ bool removes_members(const Scenario& scenario) {
   });
 }
 
+std::vector<std::string> not_caught_up(const Deployment& deployment, const std::vector<Place>& core) {
+  std::vector<std::string> lines;
+  for (const auto& server : deployment.servers) {
+    if (!deployment.reaches(server->place(), core) || !deployment.membership.is_member(server->id()))
+      continue;
+    if (const auto why = server->node().catch_up().server_waits_for(); !why.empty())
+      lines.push_back(server_name(server->place()) + " is not caught up: " + std::string(why));
+  }
+  return lines;
+}
+
 }  // namespace
 
 LivenessChecks::LivenessChecks(RunContext& run, Deployment& deployment, const Faults& faults,
@@ -106,6 +117,7 @@ std::vector<std::string> LivenessChecks::unfinished_work() {
   // After a forced recovery, clients have lost their holds, and excluded servers never learn of it.
   if (core.empty() || !lines.empty() || !convergence_.has_begun() || membership.recovered_at()) return lines;
   if (!faults_.go_on()) lines = owed_by_groups(deployment_.servers, membership.configuration());
+  if (lines.empty() && !faults_.go_on()) lines = not_caught_up(deployment_, core);
   return lines.empty() ? leftovers(run_.scenario, deployment_) : lines;
 }
 

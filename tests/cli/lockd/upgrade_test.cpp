@@ -93,8 +93,11 @@ class Upgrade : public testing::Test {
 TEST_F(Upgrade, OneServerAfterTheOtherKeepsWhatWasSaidAndRaisesTheLevelAtItsEnd) {
   start_all(old_program("lockd"));
   ASSERT_EQ(ctl(old_program("lockctl"), {"status", "build", "--set", "done"}).code, 0);
-  replace(1, new_program("lockd"));
-  replace(2, new_program("lockd"));
+  for (const int server : {1, 2}) {
+    EXPECT_EQ(ctl({"health", "--wait", "30s"}).code, 0);
+    replace(server, new_program("lockd"));
+  }
+  EXPECT_EQ(ctl({"health", "--wait", "30s"}).code, 0);
   EXPECT_NE(ctl({"status", "build"}).out.find("done"), std::string::npos);
   replace(3, new_program("lockd"));
   EXPECT_TRUE(reaches(3));

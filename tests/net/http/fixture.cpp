@@ -158,7 +158,8 @@ int Servers::leader() {
   while (std::chrono::steady_clock::now() < end) {
     for (int i = 0; i < count_; ++i) {
       if (!programs_.at(static_cast<std::size_t>(i))) continue;
-      if (call("GET", "/ready", "", {}, i).json().value("role", "") == "leader") return i;
+      const auto ready = call("GET", "/ready", "", {}, i);
+      if (ready.status == 200 && ready.json().value("role", "") == "leader") return i;
     }
     std::this_thread::sleep_for(std::chrono::milliseconds(5));
   }

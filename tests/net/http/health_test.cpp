@@ -41,6 +41,7 @@ TEST(Readiness, NeedsALeaderAndHealthDoesNot) {
   const auto healthy = three.call("GET", "/health");
   EXPECT_EQ(healthy.status, 200u);
   EXPECT_FALSE(healthy.json()["ready"]);
+  EXPECT_EQ(healthy.json()["waiting_for"], "no leader is known");
   EXPECT_EQ(three.call("GET", "/ready").status, 503u);
   // The server reports its own metrics even without a leader.
   EXPECT_THAT(three.call("GET", "/metrics").body, HasSubstr("\nlockd_raft_leads 0\n"));
@@ -49,6 +50,7 @@ TEST(Readiness, NeedsALeaderAndHealthDoesNot) {
   const auto ready = three.call("GET", "/ready", "", {}, three.leader());
   EXPECT_EQ(ready.status, 200u);
   EXPECT_TRUE(ready.json()["ready"]);
+  EXPECT_EQ(ready.json()["can_lose"], 0);
   EXPECT_EQ(ready.json()["members"].size(), 3u);
 }
 

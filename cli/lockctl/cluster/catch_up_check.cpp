@@ -1,0 +1,88 @@
+#include "cli/lockctl/cluster/catch_up_check.hpp"
+
+#include <algorithm>
+#include <utility>
+
+#include "cli/lockctl/cluster/server_health.hpp"
+#include "net/os/clock.hpp"
+
+namespace lockctl {
+namespace {
+
+std::string why_not_caught_up(const lock::Health& health) {
+  if (health.empty) return " is waiting: " + health.empty->waits_for;
+  return " is not caught up" + (health.waiting_for.empty() ? "" : ": " + health.waiting_for);
+}
+
+// Returns what the leader's list shows beyond the servers' own replies. The leader's word is enough for a
+// server that this client cannot reach, if the server has replied to the leader within `waited`.
+std::vector<std::string> pending_at_leader(const lock::Members& members,
+                                           const std::vector<ServerHealth>& servers, base::Duration waited) {
+  std::vector<std::string> lines;
+  for (const auto& member : members.members) {
+    const auto own = std::ranges::find(servers, member.id.value, [](const ServerHealth& server) {
+      return server.health ? server.health->node : 0;
+    });
+    const auto name = "server " + std::to_string(member.id.value) + " at " + member.address;
+    if (own == servers.end()) {
+      if (member.caught_up != true || member.silent_for >= waited) lines.push_back(name + " does not reply");
+    } else if (member.lost_entries) {
+      lines.push_back(name + " has lost log entries; replace it");
+    } else if (own->health->caught_up != false && (member.promote || member.caught_up == false)) {
+      lines.push_back(name + (member.promote ? " is not yet a voter" : " lags, according to the leader"));
+    }
+  }
+  return lines;
+}
+
+// This serves a client that has no permission to list the members.
+std::vector<std::string> silent_members(const lock::Health& leader,
+                                        const std::vector<ServerHealth>& servers) {
+  std::vector<std::string> lines;
+  for (const auto& address : leader.members) {
+    const auto server = std::ranges::find(servers, address, &ServerHealth::endpoint);
+    if (server == servers.end() || !server->health) lines.push_back(address + " does not reply");
+  }
+  return lines;
+}
+
+}  // namespace
+
+bool is_caught_up(const lock::Health& health, std::uint64_t index) {
+  return health.caught_up.value_or(health.leader != 0 && health.commit >= index);
+}
+
+std::vector<std::string> not_caught_up(const std::vector<ServerHealth>& servers, std::uint64_t index) {
+  std::vector<std::string> lines;
+  for (const auto& server : servers) {
+    if (server.health && !is_caught_up(*server.health, index))
+      lines.push_back(server.endpoint + why_not_caught_up(*server.health));
+  }
+  return lines;
+}
+
+CatchUpCheck::CatchUpCheck() : started_(net::now()) {}
+
+std::vector<std::string> CatchUpCheck::pending(const std::vector<ServerHealth>& servers,
+                                               base::Duration within) {
+  const auto waited = net::now() - started_;
+  const auto* leader = leader_of(servers);
+  const auto reply = query_any(servers, lock::Admin(lock::GetMembers{}), within);
+  const auto* members = reply ? base::get_if<lock::Members>(&*reply) : nullptr;
+  if (!reply || (!leader && !members)) {
+    auto lines = not_caught_up(servers, 0);
+    lines.emplace_back("no leader has a majority");
+    return lines;
+  }
+  const auto term = leader ? leader->term : members->term;
+  if (std::exchange(term_, term) != term) index_ = leader ? leader->last_index : members->commit;
+
+  auto lines = not_caught_up(servers, index_);
+  const auto more = members ? pending_at_leader(*members, servers, waited) : silent_members(*leader, servers);
+  lines.insert(lines.end(), more.begin(), more.end());
+  if (members ? members->changing : leader->changing)
+    lines.emplace_back("a membership change is in progress");
+  return lines;
+}
+
+}  // namespace lockctl

@@ -2,7 +2,9 @@
 
 #include <sqlite3.h>
 
+#include "core/base/check.hpp"
 #include "core/store/files.hpp"
+#include "core/store/write_retry.hpp"
 
 namespace store {
 namespace {
@@ -14,7 +16,8 @@ int system_error_of(sqlite3* database) {
   (void)sqlite3_file_control(database, "main", SQLITE_FCNTL_JOURNAL_POINTER, &log);
   if (log && log->pMethods) (void)log->pMethods->xFileControl(log, SQLITE_FCNTL_LAST_ERRNO, &of_log);
   (void)sqlite3_file_control(database, "main", SQLITE_FCNTL_LAST_ERRNO, &of_database);
-  return of_log != 0 ? of_log : of_database;
+  // A lack of space may be long over (WriteRetry), so any other error takes precedence.
+  return of_log == 0 || (means_full(of_log) && of_database != 0) ? of_database : of_log;
 }
 
 [[noreturn]] void fail(sqlite3* database) {
@@ -168,6 +171,16 @@ void Database::checkpoint(bool truncate) {
   if (sqlite3_wal_checkpoint_v2(handle_.get(), nullptr, mode, nullptr, nullptr) != SQLITE_OK)
     fail(handle_.get());
   *wal_pages_ = 0;
+}
+
+void Database::retry_writes(const std::function<bool(int error)>& wait) {
+  CHECK(retries_.empty());
+  for (const int which : {SQLITE_FCNTL_FILE_POINTER, SQLITE_FCNTL_JOURNAL_POINTER}) {
+    sqlite3_file* file = nullptr;
+    (void)sqlite3_file_control(handle_.get(), "main", which, &file);
+    CHECK(file != nullptr && file->pMethods != nullptr);
+    retries_.push_back(std::make_shared<WriteRetry>(*file, wait));
+  }
 }
 
 void Database::abandon() {

@@ -2,16 +2,20 @@
 #pragma once
 
 #include <cstdint>
+#include <functional>
 #include <memory>
 #include <optional>
 #include <stdexcept>
 #include <string>
 #include <string_view>
+#include <vector>
 
 struct sqlite3;
 struct sqlite3_stmt;
 
 namespace store {
+
+class WriteRetry;
 
 class SqliteError : public std::runtime_error {
  public:
@@ -79,6 +83,8 @@ class Database {
   void checkpoint(bool truncate);
   // Closing must not touch the files any more.
   void abandon();
+  // Applies a WriteRetry to the database file and the WAL, which must be open. Call it at most once.
+  void retry_writes(const std::function<bool(int error)>& wait);
 
  private:
   std::uint64_t number(const char* pragma);
@@ -87,6 +93,7 @@ class Database {
     void operator()(sqlite3* database) const;
   };
   std::unique_ptr<int> wal_pages_;  // SQLite's hook holds its address
+  std::vector<std::shared_ptr<WriteRetry>> retries_;  // They must outlive the handle.
   std::unique_ptr<sqlite3, Close> handle_;
   std::optional<Statement> count_free_pages_;
   std::uint64_t page_size_ = 0;

@@ -186,6 +186,10 @@ base::Variant<std::unique_ptr<Store>, Failure> Store::open(const std::string& fo
   }
 }
 
+const std::string& Store::folder() const {
+  return impl_->folder;
+}
+
 const Identity& Store::identity() const {
   return impl_->meta.identity;
 }
@@ -229,6 +233,12 @@ std::optional<Failure> Store::refound(base::ClusterId cluster, const raft::Write
     impl_->meta = std::move(meta);
     // For people; what fails here is made good when the store is opened.
     (void)leave_identity(*impl_->options.files, impl_->folder, impl_->meta.identity);
+  });
+}
+
+void Store::wait_when_full(std::function<bool(const Failure&)> wait) {
+  impl_->database.retry_writes([wait = std::move(wait), path = database_path(folder())](int error) {
+    return wait(disk_failure("write", path, error));
   });
 }
 

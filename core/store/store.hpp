@@ -2,6 +2,7 @@
 #pragma once
 
 #include <cstdint>
+#include <functional>
 #include <memory>
 #include <optional>
 #include <span>
@@ -96,6 +97,7 @@ class Store {
 
   ~Store();
 
+  const std::string& folder() const;
   const Identity& identity() const;
   const Origin& origin() const;
   // Where the members' list that was found has this server; where it isn't among them, as it was made.
@@ -110,6 +112,9 @@ class Store {
   // The same for one write of the first group that also makes the store another cluster's. That has no other
   // groups.
   std::optional<Failure> refound(base::ClusterId cluster, const raft::Write& write);
+  // From now on, an operation that runs into a full disk or quota calls `wait`, and continues if that returns
+  // true. Otherwise it fails. `wait` must not use the store. Call this at most once.
+  void wait_when_full(std::function<bool(const Failure&)> wait);
   // By how much its files can still grow until it is full.
   std::uint64_t room();
   // Moves what the write-ahead log holds into the database, once it is long enough to be worth it. Call it

@@ -13,12 +13,15 @@
 namespace net {
 
 Disk::Disk(boost::asio::io_context& io, std::unique_ptr<store::Store> store, Handlers handlers)
-    : io_(io), store_(std::move(store)), handlers_(std::move(handlers)) {
+    : io_(io), store_(std::move(store)), handlers_(std::move(handlers)), reserve_(store_->folder()) {
+  store_->wait_when_full([this](const store::Failure& full) { return await_room(full); });
   worker_ = std::thread([this] { end_on_bug([this] { work(); }); });
 }
 
 Disk::~Disk() {
   stop(Stop::now);
+  // Closing writes, and may call await_room().
+  store_.reset();
 }
 
 void Disk::finish() {
@@ -76,21 +79,31 @@ bool Disk::look_at_room() {
   if (looked_at_room_ && now() - *looked_at_room_ < kRoomLookEvery) return true;
   looked_at_room_ = now();
   if (auto failure = store_->shrink()) return report(*failure), false;
-  const auto room = store_->room();
-  if (std::max(room, room_) - std::min(room, room_) < kRoomStep) return true;
+  report_room(reserve_.refresh() ? store_->room() : 0);
+  return true;
+}
+
+void Disk::report_room(std::uint64_t room) {
+  if (room_ && std::max(room, *room_) - std::min(room, *room_) < kRoomStep) return;
   room_ = room;
   boost::asio::post(io_, lifeline_.guard([this, room] { handlers_.room(room); }));
-  return true;
+}
+
+bool Disk::await_room(const store::Failure& full) {
+  report_room(0);
+  if (!std::exchange(has_reported_full_, true))
+    boost::asio::post(io_, lifeline_.guard([this, full] { handlers_.full(full); }));
+  if (reserve_.is_held()) return reserve_.release(), true;
+  std::unique_lock lock(mutex_);
+  return !changed_.wait_for(lock, kRoomAwaitedFor, [this] { return stop_ != Stop::no; });
 }
 
 // A full disk is no failure: nothing was begun, and somebody may make room.
 std::optional<store::Failure> Disk::write_once_there_is_room(const std::vector<raft::Write>& writes) {
-  for (bool is_told = false;; is_told = true) {
+  has_reported_full_ = false;
+  for (;;) {
     auto failure = store_->write(writes);
-    if (!failure || failure->fault != store::Fault::full) return failure;
-    if (!is_told) boost::asio::post(io_, lifeline_.guard([this, full = *failure] { handlers_.full(full); }));
-    std::unique_lock lock(mutex_);
-    if (changed_.wait_for(lock, kRoomAwaitedFor, [this] { return stop_ != Stop::no; })) return failure;
+    if (!failure || failure->fault != store::Fault::full || !await_room(*failure)) return failure;
   }
 }
 

@@ -15,6 +15,7 @@
 #include "core/base/lifeline.hpp"
 #include "core/host/ports/ports.hpp"
 #include "core/store/store.hpp"
+#include "net/process/space_reserve.hpp"
 
 namespace net {
 
@@ -57,8 +58,11 @@ class Disk final : public host::Disk {
   // False: the store refuses everything from now on.
   bool commit(const std::vector<raft::Write>& writes);
   std::optional<store::Failure> write_once_there_is_room(const std::vector<raft::Write>& writes);
+  // Frees the reserve, or waits a moment for space. Returns false if the disk thread is to stop instead.
+  bool await_room(const store::Failure& full);
   // False as by commit().
   bool look_at_room();
+  void report_room(std::uint64_t room);
   void report(const store::Failure& failure);
   void stop(Stop how);
 
@@ -73,7 +77,9 @@ class Disk final : public host::Disk {
   Counters counters_;
 
   // The worker's.
-  std::uint64_t room_ = 0;  // as last reported
+  SpaceReserve reserve_;
+  bool has_reported_full_ = false;     // since the last commit began
+  std::optional<std::uint64_t> room_;  // as last reported
   std::optional<base::Instant> looked_at_room_;
 
   base::Lifeline lifeline_;

@@ -62,7 +62,7 @@ std::vector<Verb> all_verbs() {
       fence_verb());
   add("Troubleshooting commands", watch_verb(), audit_verb(), break_verb(), health_verb(), metrics_verb());
   add("Cluster commands", members_verb(), transfer_verb(), backup_verb(), snapshot_verb(), limits_verb(),
-      groups_verb());
+      groups_verb(), grace_verb());
   add("Security commands", cert_verb(), access_verb());
   add("Other commands", bench_verb(), completion_verb(&all_verbs), help_verb(), version_verb());
   return all;

@@ -95,6 +95,7 @@ std::string warn(const Remains& remains, lock::Token epoch, lock::Millis grant_a
       "  If another data directory survives, check it first: prefer the last entry with the higher term, "
       "then\n"
       "  the higher index. Writes that were never acknowledged may take effect.\n";
+  text += kKeysGoBack;
   if (!others.empty()) {
     text += "* The other servers (" + others +
             ") must never be started again: they would continue as the old cluster and\n"
@@ -106,9 +107,7 @@ std::string warn(const Remains& remains, lock::Token epoch, lock::Millis grant_a
   }
   text += "* Fencing tokens continue above " + std::to_string(epoch.value) +
           ", so fencing rejects holders of old tokens.\n";
-  return text + describe_grants(remains, grant_after, "after the last entry",
-                                "To shorten the wait, pass --grant-after before you confirm; "
-                                "it cannot be shortened afterwards.");
+  return text + describe_grants(remains, grant_after, "after the last entry");
 }
 
 std::string note_for(base::ClusterId cluster, const Remains& remains) {

@@ -41,7 +41,7 @@ void describe_grant_after(CLI::App& app, std::string& argument) {
                  "Grant no locks for this long after the start, or grant at once with `now`; a time shorter "
                  "than the default risks two holders (default: " +
                      duration_text(lock::Limits{}.ttl_max) +
-                     ", or the limit ttl_max if that is longer). It cannot be changed afterwards")
+                     ", or the limit ttl_max if that is longer). `lockctl grace end` ends the wait early")
       ->type_name("DURATION|now");
 }
 
@@ -68,14 +68,14 @@ base::Result<std::optional<lock::Millis>> read_grant_after(const std::string& su
                      ", the longest possible lease"};
 }
 
-std::string describe_grants(const node::Remains& remains, lock::Millis grant_after, const std::string& lost,
-                            const std::string& how_to_shorten) {
+std::string describe_grants(const node::Remains& remains, lock::Millis grant_after, const std::string& lost) {
   const auto start =
       grant_after == 0ms
           ? "* Locks are granted as soon as the server starts, or when an earlier grace period ends.\n"
           : "* No lock is granted for " + duration_text(grant_after) + " after the server starts.\n";
   if (grant_after >= remains.longest_lease)
-    return start + "  By then every lease granted " + lost + " has expired.\n  " + how_to_shorten + "\n";
+    return start + "  By then every lease granted " + lost + " has expired.\n" +
+           "  If all clients of the old cluster stop sooner, end the wait with `lockctl grace end`.\n";
   return start + "  A lock granted " + lost + " with a longer lease (up to " +
          duration_text(remains.longest_lease) +
          ") may then have\n  two holders, which only fencing tokens can tell apart.\n";
@@ -105,8 +105,9 @@ std::int64_t now_ms() {
 
 std::string describe_state(const node::Remains& remains) {
   return base::count_of(remains.locks, "name") + " held or waited for, " +
-         base::count_of(remains.records, "record") + ", " + base::count_of(remains.sessions, "session") +
-         ", tokens up to " + std::to_string(remains.token.value);
+         base::count_of(remains.records, "record") + ", " + base::count_of(remains.keys, "key") + ", " +
+         base::count_of(remains.sessions, "session") + ", tokens up to " +
+         std::to_string(remains.token.value);
 }
 
 }  // namespace lockd

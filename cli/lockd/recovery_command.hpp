@@ -24,10 +24,13 @@ void describe_grant_after(CLI::App& app, std::string& argument);
 base::Result<std::optional<lock::Millis>> read_grant_after(const std::string& subcommand,
                                                            const std::string& argument);
 // Explains to the operator when grants resume and what that risks. `lost` describes the grants that the new
-// cluster does not know, such as "after the backup". `how_to_shorten` is added if the wait outlasts every
-// lease.
-std::string describe_grants(const node::Remains& remains, lock::Millis grant_after, const std::string& lost,
-                            const std::string& how_to_shorten);
+// cluster does not know, such as "after the backup".
+std::string describe_grants(const node::Remains& remains, lock::Millis grant_after, const std::string& lost);
+// This follows the item about lost writes.
+inline constexpr const char* kKeysGoBack =
+    "* Keys and counters go back to their values at that entry, so `lockctl kv next` and Redis INCR can "
+    "return\n"
+    "  a number a second time. Raise such counters with `lockctl kv put` before clients use them.\n";
 
 // The id is unique, and the epoch is node::epoch_at() for the current time.
 struct NewCluster {

@@ -103,9 +103,6 @@ std::optional<store::Failure> make_store(const std::string& directory, const sto
   return failure ? failure : store::sync_folder(files, directory);
 }
 
-constexpr const char* kHowToShorten =
-    "To shorten the wait, delete the new directory before you use it, and restore again with --grant-after.";
-
 int carry_out(const RestoreArguments& arguments, const std::string& address,
               std::optional<lock::Millis> requested_grace) {
   if (auto used = store::Store::check_unused(arguments.data)) return fail("restore", failed(*used));
@@ -123,7 +120,8 @@ int carry_out(const RestoreArguments& arguments, const std::string& address,
   const auto grant_after = requested_grace.value_or(remains.longest_lease);
   const auto refounding = node::refounding(remains, cluster.epoch, grant_after, note_of(backup.head));
   const auto writes = [&](const auto& write) {
-    return node::write_restored(backup, spool, remains, refounding, write);
+    return node::write_restored(backup, spool, node::first_snapshot(remains, cluster.epoch), refounding,
+                                write);
   };
   const auto failure =
       make_store(arguments.data, {cluster.id, node::kFirstServer, address}, remains.members, writes);
@@ -131,16 +129,16 @@ int carry_out(const RestoreArguments& arguments, const std::string& address,
   const auto data = net::escape_line(arguments.data);
   std::printf(
       "%sstate      %s\n\nCreated the first server of the new cluster %s. Start it with: lockd --data %s\n"
-      "* Writes acknowledged after entry %llu are lost: grants, releases, outcomes, statuses.\n"
+      "* Writes acknowledged after entry %llu are lost: grants, releases, outcomes, statuses.\n%s"
       "* Servers of the old cluster must stay stopped, or they will grant the same locks. Add them again "
       "with\n"
       "  lockd --join and an empty data directory.\n"
       "* Fencing tokens continue above %llu, so fencing rejects holders of old tokens.\n%s",
       describe_backup(backup.head).c_str(), describe_state(remains).c_str(),
       base::hex(cluster.id.value).c_str(), data.c_str(),
-      static_cast<unsigned long long>(backup.head.source.index),
+      static_cast<unsigned long long>(backup.head.source.index), kKeysGoBack,
       static_cast<unsigned long long>(cluster.epoch.value),
-      describe_grants(remains, grant_after, "after the backup", kHowToShorten).c_str());
+      describe_grants(remains, grant_after, "after the backup").c_str());
   return EX_OK;
 }
 

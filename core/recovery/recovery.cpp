@@ -30,6 +30,7 @@ void count_state(const lock::Machine& machine, Remains& remains) {
   remains.sessions = machine.sessions().size();
   remains.locks = machine.locks().size();
   remains.records = machine.records().size();
+  remains.keys = machine.keys().size();
   remains.token = machine.counters().token;
   remains.highest = std::max(remains.token, lock::Token(machine.counters().revision.value));
   remains.longest_lease = std::max(lock::Limits{}.ttl_max, machine.limits().ttl_max);
@@ -112,9 +113,10 @@ base::Result<Remains> look_at(base::NodeId self, const std::string& address,
     machines->emplace(base::GroupId(0), std::move(machine));
     auto united = lock::merge_groups(std::move(machines).value());
     if (!united.ok()) return united.failure();
-    remains.united = std::make_shared<const lock::Machine>(std::move(united).value());
+    machine = std::move(united).value();
   }
-  count_state(remains.united ? *remains.united : machine, remains);
+  count_state(machine, remains);
+  remains.state = std::make_shared<const lock::Machine>(std::move(machine));
   return remains;
 }
 
@@ -131,6 +133,11 @@ Remains remains_of(base::NodeId self, const std::string& address, const raft::Sn
   return remains;
 }
 
+raft::SnapshotMeta first_snapshot(const Remains& remains, lock::Token epoch) {
+  const raft::Index index(first_index_of(epoch.value, remains.last.index.value));
+  return {{index, remains.hard_state.term.next()}, remains.stamp, remains.members};
+}
+
 raft::Write refounding(const Remains& remains, lock::Token epoch, lock::Millis grant_after,
                        std::string note) {
   CHECK(remains.last.term <= remains.hard_state.term);
@@ -145,16 +152,11 @@ raft::Write refounding(const Remains& remains, lock::Token epoch, lock::Millis g
   const raft::Configuration alone{{member}, std::max(remains.members.last_id, self), level};
   const std::vector<lock::Command> commands{lock::Recover{epoch.value, grant_after, std::move(note)}};
 
-  raft::Write write;
-  const auto term = remains.hard_state.term.next();
-  auto last = remains.last;
-  if (remains.united) {
-    // Another state than the log has made: it stands for an entry that there never was.
-    last = {remains.last.index.next(), term};
-    write = beginning(*remains.united, {last, remains.stamp, remains.members});
-  }
+  const auto snapshot = first_snapshot(remains, epoch);
+  const auto term = snapshot.at.term;
+  auto write = remains.state ? beginning(*remains.state, snapshot) : raft::Write();
   write.hard_state = raft::HardState{term, {}};
-  write.entries.push_back(entry_behind(last, term, remains.stamp, alone));
+  write.entries.push_back(entry_behind(snapshot.at, term, remains.stamp, alone));
   write.entries.push_back(entry_behind(write.entries.back().at, term, remains.stamp,
                                        raft::Command{base::Bytes(wire::encode(commands, level))}));
   if (level != remains.members.level) write.level = level;

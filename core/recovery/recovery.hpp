@@ -25,12 +25,12 @@ struct Remains {
   base::LogTime stamp;
   raft::Configuration members;  // the newest that this server knows, committed or not
   // Once the whole log has been applied, committed or not.
-  std::uint64_t sessions = 0, locks = 0, records = 0;
+  std::uint64_t sessions = 0, locks = 0, records = 0, keys = 0;
   lock::Token token{};            // the last that was given out
   lock::Token highest{};          // of that and the last revision
   lock::Millis longest_lease{0};  // that anybody may have, by the bounds that were known here
-  // Where names lived in several groups: all of them together. The cluster goes on with one.
-  std::shared_ptr<const lock::Machine> united = {};
+  // The state of all groups, merged into one. It is null for a backup, whose state is in a spool.
+  std::shared_ptr<const lock::Machine> state = {};
   std::map<base::GroupId, std::vector<base::NodeId>> missing = {};  // had names, on these other servers
 };
 
@@ -47,9 +47,12 @@ base::Result<Remains> look_at(base::NodeId self, const std::string& address,
 Remains remains_of(base::NodeId self, const std::string& address, const raft::SnapshotMeta& snapshot,
                    const lock::Machine& machine);
 
-// Appends to what remains, in a new term: this server as the only member, and the state machine's part of it.
-// Its store forgets every group but the first.
-// `epoch`: tokens go on above it.
+// Returns the metadata of the snapshot with which the new cluster begins. Its index skips the positions that
+// watchers of the old cluster may know, so that they get a reset.
+raft::SnapshotMeta first_snapshot(const Remains& remains, lock::Token epoch);
+
+// Returns the write that begins the new cluster: that snapshot (only if `remains` has the state), a
+// configuration with this server as the only member, and lock::Recover. Tokens continue above `epoch`.
 raft::Write refounding(const Remains& remains, lock::Token epoch, lock::Millis grant_after, std::string note);
 
 }  // namespace node

@@ -13,7 +13,7 @@ namespace node {
 
 BackupBuilder::BackupBuilder(Spool* spool) : spool_(spool) {
   snapshot_.divert([this](const std::string&, const lock::RecordState&) { ++backup_.other_records; },
-                   [](const std::string&, const lock::KeyState&) {});
+                   [this](const std::string&, const lock::KeyState&) { ++backup_.other_keys; });
 }
 
 base::Status BackupBuilder::feed(std::string_view bytes) {
@@ -52,7 +52,7 @@ base::Result<Backup> without_groups(Backup backup, Spool& spool) {
   auto machine = lock::merge_groups(std::move(first));
   if (!machine.ok()) return machine.failure();
   backup.machine = std::move(machine).value();
-  backup.other_records = 0;
+  backup.other_records = backup.other_keys = 0;
   backup.chunks.clear();
   for (const auto& part : beginning(backup.machine, {}).parts)
     backup.chunks.push_back(spool.put(part.bytes.view()));
@@ -92,10 +92,11 @@ Remains remains_of(const Backup& backup, const std::string& address) {
                  {{raft::Index(source.index), raft::Term(source.term)}, backup.machine.stamp(), members},
                  backup.machine);
   remains.records += backup.other_records;
+  remains.keys += backup.other_keys;
   return remains;
 }
 
-base::Status write_restored(const Backup& backup, Spool& spool, const Remains& remains,
+base::Status write_restored(const Backup& backup, Spool& spool, const raft::SnapshotMeta& snapshot,
                             raft::Write refounding, const std::function<bool(raft::Write)>& write,
                             const Tuning& tuning) {
   CHECK(!backup.chunks.empty());
@@ -111,8 +112,8 @@ base::Status write_restored(const Backup& backup, Spool& spool, const Remains& r
     if (auto status = spool.status(); !status) return status;
   }
   refounding.parts = std::move(batch.parts);
-  refounding.parts.back().completes = raft::SnapshotMeta{remains.last, remains.stamp, remains.members};
-  refounding.compact_to = remains.last.index;
+  refounding.parts.back().completes = snapshot;
+  refounding.compact_to = snapshot.at.index;
   write(std::move(refounding));
   return base::Done{};
 }

@@ -26,6 +26,7 @@ struct Backup {
   std::uint64_t bytes = 0;          // This is the size of all chunks.
   lock::Machine machine;            // It lacks the records and keys on which nothing else depends.
   std::uint64_t other_records = 0;  // These are the records that it lacks.
+  std::uint64_t other_keys = 0;
 };
 
 // Reads the file in slices of any size, and verifies every checksum and every invariant of the state. It must
@@ -59,10 +60,10 @@ constexpr base::NodeId kFirstServer{1};
 // Returns the state of that server as the backup alone defines it.
 Remains remains_of(const Backup& backup, const std::string& address);
 
-// Passes the writes for a store that was created with `remains.members` to `write`, in order, until that
+// Passes the writes for a store that was created with the snapshot's members to `write`, in order, until that
 // returns false. The last chunk, which completes the snapshot, shares a write with the entries that found the
 // new cluster (refounding()).
-base::Status write_restored(const Backup& backup, Spool& spool, const Remains& remains,
+base::Status write_restored(const Backup& backup, Spool& spool, const raft::SnapshotMeta& snapshot,
                             raft::Write refounding, const std::function<bool(raft::Write)>& write,
                             const Tuning& tuning = {});
 

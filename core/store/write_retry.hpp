@@ -1,6 +1,6 @@
-// Repeats a write of SQLite that found no space, inside the call. The transaction or checkpoint then continues
-// as if the write had been slow, so nothing is rolled back and the WAL never holds an abandoned transaction.
-// A failed sync is never repeated, because the kernel may have dropped the data.
+// Repeats a write of SQLite that found no space, inside the call. The transaction or checkpoint then
+// continues as if the write had been slow, so nothing is rolled back and the WAL never holds an abandoned
+// transaction. A failed sync is never repeated, because the kernel may have dropped the data.
 #pragma once
 
 #include <functional>

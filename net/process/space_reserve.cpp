@@ -23,7 +23,8 @@ bool SpaceReserve::refresh() {
   if (free < kPlentyBytes - (is_held() ? kReservedBytes : 0)) return release(), true;
   if (is_held()) return true;
   descriptor_ = ::open(directory_.c_str(), O_TMPFILE | O_WRONLY | O_CLOEXEC, 0600);
-  if (is_held() && ::fallocate(descriptor_, 0, 0, kBytesToTake) == 0 && ::ftruncate(descriptor_, kReservedBytes) == 0)
+  if (is_held() && ::fallocate(descriptor_, 0, 0, kBytesToTake) == 0 &&
+      ::ftruncate(descriptor_, kReservedBytes) == 0)
     return true;
   const int error = errno;
   release();

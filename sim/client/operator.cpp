@@ -83,6 +83,9 @@ class Operator : public Program {
       case Order::Kind::configure:
         co_await configure(agent);
         break;
+      case Order::Kind::end_grace:
+        co_await end_grace(agent);
+        break;
       case Order::Kind::move:
       case Order::Kind::place:
       case Order::Kind::arrange:
@@ -335,6 +338,13 @@ class Operator : public Program {
     lock::Reply reply;
     co_await ask(agent, request, reply);
     if (base::holds_alternative<lock::Settings>(reply)) count(coverage_, "bounds_moved");
+  }
+
+  Task end_grace(Agent& agent) {
+    lock::Reply reply;
+    co_await retry_request(agent, lock::EndGracePeriod{}, reply);
+    const auto* updated = base::get_if<lock::Updated>(&reply);
+    if (updated && updated->count != 0) count(coverage_, "grace_periods_ended");
   }
 
   Orders& orders_;

@@ -29,6 +29,7 @@ struct Order {
     rolling,    // restarts one server, or all of them in turn
     raise,      // raises the cluster's level, even if servers hold it
     configure,  // changes a random limit of the cluster
+    end_grace,  // ends the grace period after a recovery or restore
     move,       // moves random names to another Raft group
     place,      // moves a random replica to another server
     arrange,    // sets the placement policy, and spreads the clients' names over `groups`

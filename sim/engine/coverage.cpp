@@ -43,6 +43,7 @@ constexpr Counter kCounters[] = {
     {"founders"},
     {"fragmented_messages"},
     {"frames_corrupted", true},
+    {"grace_periods_ended"},
     {"grants_by_strays"},
     {"groups_merged"},
     {"groups_removed"},

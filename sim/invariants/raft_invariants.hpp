@@ -39,9 +39,8 @@ class RaftInvariants {
   // Whenever the snapshot on a server's disk is another.
   std::optional<Violation> snapshot_kept(base::NodeId id, const raft::Recovered& disk);
 
-  // What is left of this cluster goes on as another one: whatever was committed behind the end of that log,
-  // or otherwise than it says, doesn't count any more.
-  void refounded(const raft::Recovered& survivor);
+  // A new cluster begins with this snapshot. Nothing that the old one has committed counts any more.
+  void refounded(const raft::SnapshotMeta& first);
 
   // Every log begins behind that, as if it were committed: it was given to all servers. Before anything else.
   void begin_behind(const raft::SnapshotMeta& beginning);
@@ -66,7 +65,7 @@ class RaftInvariants {
   // A server as last seen.
   struct Seen {
     raft::Vitals vitals;
-    LogVector<raft::Term> terms;    // of its log, from index 1; what a snapshot stands for included
+    LogVector<raft::Term> terms;  // of its log, from index 1; what a snapshot stands for included
     raft::Index snapshot;
     raft::Index commit;  // looked at up to here
     raft::Index applied;

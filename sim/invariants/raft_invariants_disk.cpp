@@ -106,38 +106,10 @@ void RaftInvariants::look_at_state(base::NodeId id, const raft::Recovered& disk)
   }
 }
 
-void RaftInvariants::refounded(const raft::Recovered& survivor) {
-  auto last = survivor.snapshot.at.index;
-  for (const auto& entry : survivor.entries) {
-    const auto index = entry.at.index;
-    if (index <= last) continue;
-    if (index.value <= committed_.size() && committed_[index.value - 1].term != entry.at.term) break;
-    last = index;
-  }
-  const auto behind = [&](const auto& known) { return known.first > last; };
-  if (committed_.size() > last.value) committed_.resize(last.value);
-  std::erase_if(entries_, [&](const auto& known) { return known.first.first > last; });
-  std::erase_if(configurations_, behind);
-  std::erase_if(digests_, behind);
-  std::erase_if(snapshots_, behind);
-  // That of a restored backup stands in no log.
-  const auto& snapshot = survivor.snapshot;
-  // A backup may have the format of a lower level than its source. Its bytes and the digest of a stored
-  // refusal then differ, but backed_up() has compared its state.
-  const auto* source = configuration_as_of(snapshot.at.index);
-  if (source != nullptr && source->level != snapshot.configuration.level) {
-    snapshots_.erase(snapshot.at.index);
-    digests_.erase(snapshot.at.index);
-  }
-  if (snapshot.at.index)
-    configurations_[snapshot.at.index] = std::make_shared<raft::Configuration>(snapshot.configuration);
-  const auto& end = survivor.entries.empty() ? survivor.snapshot.at : survivor.entries.back().at;
-  forced_.erase(forced_.upper_bound(end.index), forced_.end());
-  forced_.insert(end.index.next());
-  seen_.clear();
-  leaders_.clear();
-  votes_.clear();
-  promised_terms_.clear();
+void RaftInvariants::refounded(const raft::SnapshotMeta& first) {
+  *this = RaftInvariants();
+  begin_behind(first);
+  forced_.insert(first.at.index.next());
 }
 
 void RaftInvariants::begin_behind(const raft::SnapshotMeta& beginning) {

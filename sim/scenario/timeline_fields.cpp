@@ -214,6 +214,7 @@ Action read_order(const Field& field, const std::string& name, std::vector<std::
   Order order;
   if (name == "transfer") return order.kind = Order::Kind::transfer, order;
   if (name == "raise_level") return order.kind = Order::Kind::raise, order;
+  if (name == "end_grace") return order.kind = Order::Kind::end_grace, order;
   if (name == "configure") return order.kind = Order::Kind::configure, order;
   if (name == "snapshot") return order.kind = Order::Kind::snapshot, order;
   if (name == "backup") return order.kind = Order::Kind::backup, order;
@@ -268,11 +269,11 @@ Action read_action(const Field& field, const Scenario& scenario, std::vector<std
   if (!action) return Heal{};
   const auto name = action->text();
   (void)action->name(
-      "action",
-      {"partition",  "crash",        "restart",   "pause",   "suspend",     "clock_jump", "reset_connections",
-       "overload",   "bootstrap",    "wipe",      "disk",    "reconfigure", "transfer",   "snapshot",
-       "upgrade",    "raise_level",  "configure", "recover", "backup",      "restore",    "heal",
-       "move_names", "move_replica", "list_names"});
+      "action", {"partition",         "crash",    "restart",   "pause",       "suspend",    "clock_jump",
+                 "reset_connections", "overload", "bootstrap", "wipe",        "disk",       "reconfigure",
+                 "transfer",          "snapshot", "upgrade",   "raise_level", "configure",  "end_grace",
+                 "recover",           "backup",   "restore",   "heal",        "move_names", "move_replica",
+                 "list_names"});
   const auto takes = [&](const std::vector<std::string>& more) {
     keys.insert(keys.end(), more.begin(), more.end());
   };
@@ -284,8 +285,8 @@ Action read_action(const Field& field, const Scenario& scenario, std::vector<std
   if (name == "recover") return Recovery{};
   if (name == "restore") return Restoration{};
   if (name == "bootstrap") return takes({"for"}), Bootstrap{};
-  if (name == "raise_level" || name == "configure" || name == "backup" || name == "move_names" ||
-      name == "move_replica" || name == "list_names")
+  if (name == "raise_level" || name == "configure" || name == "end_grace" || name == "backup" ||
+      name == "move_names" || name == "move_replica" || name == "list_names")
     return read_order(field, name, keys);
   if (name != "heal" && name != "partition") takes({"select"});
   if (name == "reconfigure" || name == "transfer" || name == "snapshot" || name == "upgrade")

@@ -73,11 +73,10 @@ std::optional<node::Remains> DisasterRecovery::recover_disk(Server& survivor) {
     return std::nullopt;
   }
   stop_all();
-  checks_.raft.continue_from(disk.kept());
   const base::ClusterId cluster(survivor.config().cluster.value + 1);
   const auto failure = disk.refound(cluster, recovery_write(remains.value(), "recovered"));
   CHECK(!failure);
-  if (remains->united) checks_.raft.begin_with(disk.kept().snapshot);
+  checks_.raft.begin_with(disk.kept().snapshot);
   disk.end(Disk::End::killed);
   return remains.value();
 }
@@ -169,13 +168,8 @@ bool DisasterRecovery::restore() {
   const auto remains = node::remains_of(backup.value(), deployment_.network.address_of(server.place()));
   check_counters();
   stop_all();
-  raft::Recovered log;
-  log.snapshot = {remains.last, remains.stamp, remains.members};
-  if (backup->machine.placement() != nullptr) {
-    checks_.raft.begin_with(log.snapshot);
-  } else {
-    checks_.raft.continue_from(log);
-  }
+  const auto snapshot = node::first_snapshot(remains, epoch_above(remains.highest));
+  checks_.raft.begin_with(snapshot);
   begin_cluster(server, remains);
   restored_highest_ = remains.highest;
   checks_.pools_and_jobs.on_restore(backup->machine);
@@ -184,7 +178,7 @@ bool DisasterRecovery::restore() {
     writes.push_back(std::move(write));
     return true;
   };
-  CHECK(node::write_restored(backup.value(), spool, remains, recovery_write(remains, "restored"), keep,
+  CHECK(node::write_restored(backup.value(), spool, snapshot, recovery_write(remains, "restored"), keep,
                              run_.scenario.node_tuning)
             .ok());
   server.provision(node::kFirstServer, remains.members, writes);

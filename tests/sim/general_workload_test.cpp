@@ -29,10 +29,12 @@ const Paths kNotDrawn = {
     "command.full_disks", "command.add_group", "command.move_names", "command.register_session",
     "command.receive_messages", "command.acknowledge_messages", "command.change_map",
     "command.withdraw_waiter", "command.continue_move", "command.raise_audit_floor",
-    "command.set_usage_elsewhere", "query.watch.accepts_part", "query.watch.for_pub_sub",
+    "command.set_usage_elsewhere", "command.end_grace_period", "query.watch.accepts_part",
+    "query.watch.for_pub_sub",
     // These change the cluster, so the operator or the program `administrator` sends them.
     "admin.add_member", "admin.change_members", "admin.transfer_leadership", "admin.configure",
-    "admin.raise_level", "admin.change_policy", "admin.add_group", "admin.move_names", "admin.change_map"};
+    "admin.raise_level", "admin.change_policy", "admin.add_group", "admin.move_names", "admin.change_map",
+    "admin.end_grace_period"};
 
 // Returns the members that a FIELDS list names, without its groups and their levels.
 std::vector<std::string> members_in(std::string_view list) {

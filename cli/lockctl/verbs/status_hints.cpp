@@ -80,7 +80,8 @@ class Hints {
     }
     if (view_.grace_period) {
       hint("the grace period after a recovery or restore expires in " + format_rounded(*view_.grace_period) +
-           "; only a new `lockd restore --grant-after` from a backup can shorten it");
+           "; if all clients of the old cluster have stopped, to end it now:");
+      command(suggested_command(global_, "grace end"));
     }
     // A server before 0.3.0 does not report the cause.
     if (view_.blocked_for && view_.blocks.empty() && !view_.grace_period) {

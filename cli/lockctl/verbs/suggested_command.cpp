@@ -44,6 +44,10 @@ std::string connection_options(const Global& global) {
 
 }  // namespace
 
+std::string suggested_command(const Global& global, const std::string& subcommand) {
+  return "lockctl" + connection_options(global) + " " + subcommand;
+}
+
 std::string suggested_command(const Global& global, const std::string& subcommand,
                               const std::string& full_name, const std::vector<std::string>& flags) {
   // A short name that begins with a dash would be read as a flag. A full name never begins with one.

@@ -12,5 +12,7 @@ namespace lockctl {
 // Returns `lockctl SUBCOMMAND NAME FLAGS...`. `full_name` includes its namespace.
 std::string suggested_command(const Global& global, const std::string& subcommand,
                               const std::string& full_name, const std::vector<std::string>& flags);
+// The same for a subcommand that takes no name.
+std::string suggested_command(const Global& global, const std::string& subcommand);
 
 }  // namespace lockctl

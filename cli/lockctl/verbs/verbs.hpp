@@ -22,6 +22,7 @@ Verb snapshot_verb();
 Verb backup_verb();
 Verb metrics_verb();
 Verb limits_verb();
+Verb grace_verb();
 // `all` returns the verbs to complete.
 Verb completion_verb(std::vector<Verb> (*all)());
 

@@ -96,7 +96,7 @@ function blockNotices({name, blocked_for_ms, blocks = [], grace_period_ms}) {
       "cannot be shortened."]);
   if (grace_period_ms) {
     causes.push([`The grace period after a recovery or restore expires in ${duration(grace_period_ms)}. ` +
-      "Only a new lockd restore --grant-after from a backup can shorten it."]);
+      "If all clients of the old cluster have stopped, end it now:", command("grace", "end")]);
   }
   if (!causes.length) {
     causes.push([`The lock is free in ${duration(blocked_for_ms)} at the latest. If a hold was broken, ` +

@@ -89,7 +89,13 @@ void LockChecks::check_token(const lock::LockGranted& grant) {
 }
 
 void LockChecks::check_grant(const lock::Machine& machine, const lock::LockGranted& grant) {
-  if (!deployment_.membership.recovered_at()) return;
+  // An operator who ends the grace period accepts a second holder.
+  const auto ends_grace = [](const Step& step) {
+    const auto* order = base::get_if<Order>(&step.action);
+    return order != nullptr && order->kind == Order::Kind::end_grace;
+  };
+  if (!deployment_.membership.recovered_at() || std::ranges::any_of(run_.scenario.timeline, ends_grace))
+    return;
   for_each_hold([&](const Agent& agent, const std::string& name, lock::Token token) {
     if (name != grant.name || token >= grant.token || machine.holds().contains(token)) return;
     run_.status.fail({"core_check", "granted_too_soon: a server grants " + name + " with token " +

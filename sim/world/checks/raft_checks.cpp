@@ -161,19 +161,11 @@ void RaftChecks::on_install(Place place, const InstalledProgram& program) {
   newest_levels_[place] = std::max(newest_levels_[place], program.newest);
 }
 
-void RaftChecks::continue_from(const raft::Recovered& log) {
-  invariants_.refounded(log);
+void RaftChecks::begin_with(const raft::SnapshotMeta& first) {
+  invariants_.refounded(first);
   rules_.refounded();
   other_groups_.clear();
   started_.clear();
-}
-
-void RaftChecks::begin_with(const raft::SnapshotMeta& merged) {
-  invariants_ = check::RaftInvariants();
-  invariants_.begin_behind(merged);
-  raft::Recovered log;
-  log.snapshot = merged;
-  continue_from(log);
 }
 
 }  // namespace sim

@@ -47,10 +47,8 @@ class RaftChecks {
   void on_install(Place place, const InstalledProgram& program);
   void on_new_disk(Place place) { checked_snapshots_[place] = raft::Index(0); }
 
-  // A new cluster continues from `log`; what was committed after it is lost.
-  void continue_from(const raft::Recovered& log);
-  // A new cluster begins with a snapshot that was merged from several groups, which no server ever had.
-  void begin_with(const raft::SnapshotMeta& merged);
+  // A restored or recovered cluster begins with this snapshot, at an index that no server ever had.
+  void begin_with(const raft::SnapshotMeta& first);
 
  private:
   bool is_active() const { return run_.scenario.checks.raft_invariants && !run_.status.failed(); }

@@ -49,6 +49,7 @@ class BackupAndRestore : public testing::Test {
     EXPECT_TRUE(lockd.says("leader of term")) << lockd.output();
     const auto token = acquired(1, "held");
     EXPECT_EQ(ctl(1, "status report --set done --value 42").code, 0);
+    EXPECT_EQ(ctl(1, "kv put color blue").code, 0);
     const auto taken = ctl(1, "backup one.backup");
     EXPECT_EQ(taken.code, 0) << taken.err;
     EXPECT_THAT(taken.err, HasSubstr("wrote one.backup: "));
@@ -66,7 +67,7 @@ TEST_F(BackupAndRestore, BringsBackWhatWasAcknowledged) {
   const auto checked = sh("lockd check one.backup");
   EXPECT_EQ(checked.code, 0) << checked.err;
   EXPECT_THAT(checked.out, HasSubstr("members    " + at(1)));
-  EXPECT_THAT(checked.out, HasSubstr("1 name held or waited for, 1 record,"));
+  EXPECT_THAT(checked.out, HasSubstr("1 name held or waited for, 1 record, 1 key,"));
   const auto restored = restore("new");
   ASSERT_EQ(restored.code, 0) << restored.err;
   EXPECT_THAT(restored.out, HasSubstr("Locks are granted as soon as the server starts"));
@@ -109,12 +110,27 @@ TEST_F(BackupAndRestore, MakesAClusterThatNewServersJoinButOldOnesDoNot) {
   EXPECT_EQ(mixed.code, 123) << mixed.out;
 }
 
+TEST_F(BackupAndRestore, ReportsTheGracePeriodUntilItIsEnded) {
+  take();
+  EXPECT_THAT(restore("new", "").out, HasSubstr("Keys and counters go back"));
+  Program alone(Arguments{"--data", in("new")});
+  ASSERT_TRUE(alone.says("end it with `lockctl grace end`")) << alone.output();
+  EXPECT_THAT(ctl(2, "grace").out, testing::StartsWith("the grace period expires in "));
+  EXPECT_THAT(ctl(2, "status free").out, HasSubstr(" grace end\n"));
+  EXPECT_EQ(ctl(2, "grace end -o json").out, "{\"ended\":true}\n");
+  EXPECT_TRUE(alone.says("the grace period has ended")) << alone.output();
+  EXPECT_EQ(ctl(2, "acquire -n free").code, 0);
+  EXPECT_EQ(ctl(2, "grace end -o json").out, "{\"ended\":false}\n");
+  EXPECT_EQ(ctl(2, "grace -o json").out, "{\"grace_period_ms\":0}\n");
+  EXPECT_THAT(ctl(2, "audit").out, HasSubstr("grace period ended"));
+}
+
 TEST_F(BackupAndRestore, GrantsNothingForTheLongestLeaseByDefault) {
   take();
   const auto restored = restore("new", "");
   ASSERT_EQ(restored.code, 0) << restored.err;
   EXPECT_THAT(restored.out, HasSubstr("No lock is granted for 1d after the server starts"));
-  EXPECT_THAT(restored.out, HasSubstr("delete the new directory before you use it, and restore again"));
+  EXPECT_THAT(restored.out, HasSubstr("end the wait with `lockctl grace end`"));
   Program alone(Arguments{"--data", in("new")});
   ASSERT_TRUE(alone.says("leader of term")) << alone.output();
   const auto refused = ctl(2, "acquire -n free");

@@ -80,7 +80,8 @@ TEST_F(Recover, MakesAClusterOfTheOnlySurvivorOfThree) {
   EXPECT_THAT(asked.out, HasSubstr("3 at " + at(3) + ", voter, this server"));
   EXPECT_THAT(asked.out, HasSubstr("The other servers (1, 2) must never be started again"));
   EXPECT_THAT(asked.out, HasSubstr("No lock is granted for 1d"));
-  EXPECT_THAT(asked.out, HasSubstr("it cannot be shortened afterwards"));
+  EXPECT_THAT(asked.out, HasSubstr("end the wait with `lockctl grace end`"));
+  EXPECT_THAT(asked.out, HasSubstr("Keys and counters go back"));
 
   const auto done = recover("--data " + data(3) + " --yes --grant-after 2s");
   ASSERT_EQ(done.code, 0) << done.err;

@@ -67,6 +67,36 @@ TEST(Epoch, IsAnotherOneAtEachMomentAndAboveAllTokens) {
             first.value + 1'000'000);
 }
 
+TEST(Recovery, BeginsItsLogBeyondThePositionsOfTheOldCluster) {
+  const auto remains = look_at(base::NodeId(2), "b:2", {{base::GroupId(0), with_one_entry()}});
+  ASSERT_TRUE(remains.ok());
+  const auto write = refounding(remains.value(), epoch_at({}, kSince2020).value(), lock::Millis(0), "lost");
+  ASSERT_FALSE(write.parts.empty());
+  const auto first = write.parts.back().completes->at.index;
+  EXPECT_GT(first.value, 1'000'000'000u);
+  EXPECT_EQ(write.compact_to, first);
+  EXPECT_EQ(write.entries.front().at.index, first.next());
+}
+
+TEST(FirstIndex, SkipsTheLostEntriesAndThoseOfAnEarlierRestore) {
+  const auto at = [](int seconds) {
+    return epoch_at({}, kSince2020 + std::chrono::seconds(seconds)).value().value;
+  };
+  const auto restored = first_index_of(at(0), 9);
+  for (const auto last : {std::uint64_t{9}, restored + 9}) {
+    EXPECT_GT(first_index_of(at(1), last), last + 1'000'000'000);
+    EXPECT_GT(first_index_of(at(2), last), first_index_of(at(1), last) + 1'900);
+  }
+  EXPECT_EQ(first_index_of(0, 0), 1u);
+  EXPECT_EQ(first_index_of(at(0), 0), restored);
+}
+
+TEST(FirstIndex, LeavesRoomInAPosition) {
+  constexpr auto end = std::uint64_t{1} << lock::kIndexBits;
+  EXPECT_LT(first_index_of(lock::kEpochMax.value - 1, 9), end - end / 4);
+  EXPECT_EQ(first_index_of(lock::kEpochMax.value, end - 1'000), end - 999);
+}
+
 // With groups, 0.2.0 advanced a counter by 1,024 for each write.
 TEST(Epoch, RisesWithTimeAlsoForABackupThatHasOutrunTheEpochOfItsRelease) {
   using namespace std::chrono_literals;

@@ -1,6 +1,7 @@
 // After a forced recovery: no token of the lost cluster comes again, and nothing is granted for a time.
 #include <gtest/gtest.h>
 
+#include "founding.hpp"
 #include "world.hpp"
 
 namespace lock {
@@ -43,6 +44,48 @@ TEST_F(Recovery, IsNotRefusedByBoundsThatAnOperatorMoved) {
   const auto session = world.open();
   const auto held = base::get<Held>(world.ask(session, try_for("a")));
   EXPECT_EQ(held.holder, "nobody (after a forced recovery, for another 1d)");
+}
+
+TEST_F(Recovery, GrantsToWaitersWhenAnAdministratorEndsTheGracePeriod) {
+  const auto session = world.open();
+  recover();
+  world.ask(session, wait_for("a"));
+  const Identity root{std::string(kLocalRoot)};
+  world.apply(ChangePolicy{{Allow{"*", "*", {Right::lock}}}, root});
+  EXPECT_THAT(world.apply(EndGracePeriod{Identity{"guest"}}), is<Refused>());
+  EXPECT_FALSE(world.holder("a").has_value());
+  EXPECT_EQ(world.apply(EndGracePeriod{root}), Reply(Updated{1}));
+  EXPECT_TRUE(world.holder("a").has_value());
+  EXPECT_EQ(world.apply(EndGracePeriod{root}), Reply(Updated{0}));
+}
+
+TEST_F(Recovery, EndsTheGracePeriodOfAGroupThatWasAddedDuringIt) {
+  recover();
+  Machine other = add_group(world.machine);
+  deliver_messages(world.machine, other);
+  ASSERT_TRUE(other.rest());
+  for (int repeat = 0; repeat < 3; ++repeat)
+    EXPECT_EQ(world.machine.apply(world.machine.stamp(), {EndGracePeriod{}}).answers.at(0).posted.size(), 1u);
+  EXPECT_EQ(world.machine.placement()->outboxes.at(GroupId(1)).waiting.size(), 1u);
+  deliver_messages(world.machine, other);
+  other.apply(other.stamp() + Millis(1), {});
+  EXPECT_FALSE(other.rest());
+}
+
+TEST_F(Recovery, EndsAWaitAfterALostRevision) {
+  const auto written = world.ask(world.open(), SetStatus{"a", "running", {}, "", {}, {}});
+  const auto kept = base::get<StatusSet>(written).revision;
+  EXPECT_FALSE(world.machine.wait_is_over({"a", kept.next()}));
+  recover(Millis(0), 1'000'000);
+  EXPECT_TRUE(world.machine.wait_is_over({"a", kept.next()}));
+  EXPECT_FALSE(world.machine.wait_is_over({"a", kept}));
+  EXPECT_FALSE(world.machine.wait_is_over({"a", Revision(1'000'001)}));
+}
+
+TEST_F(Recovery, BeginsAuditNumbersAboveTheFloor) {
+  recover(Millis(0), 1'000'000);
+  world.take(world.open(), "a");
+  EXPECT_EQ(world.machine.audit(GetAudit{"", 0, 999}, world.now).entries.size(), 1u);
 }
 
 TEST_F(Recovery, NeverLowersTheTokens) {

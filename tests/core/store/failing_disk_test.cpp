@@ -217,6 +217,55 @@ TEST_P(StoreWithoutRoom, LeavesNoMarkWhenAnotherIsMade) {
 
 INSTANTIATE_TEST_SUITE_P(Errors, StoreWithoutRoom, testing::Values(ENOSPC, EDQUOT, EFBIG));
 
+class StoreThatWaits : public StoreWithoutRoom {
+ protected:
+  StoreThatWaits() {
+    store_->wait_when_full([this](const Failure& failure) {
+      EXPECT_THAT(failure.message, testing::StartsWith("disk full: "));
+      if (++waits_ % 3 == 0) failing_calls::set(0);
+      return goes_on_;
+    });
+  }
+  ~StoreThatWaits() override {
+    failing_calls::set(0);
+    store_.reset();
+  }
+
+  int waits_ = 0;
+  bool goes_on_ = true;
+};
+
+TEST_P(StoreThatWaits, CompletesAWriteAndACheckpointOnceThereIsRoom) {
+  failing_calls::set(GetParam());
+  EXPECT_FALSE(write_one(*store_, appending({an_entry(1)})));
+  EXPECT_EQ(reopened(scratch_.crashed_copy()).entries.size(), 1u);
+  failing_calls::set(GetParam());
+  EXPECT_FALSE(store_->checkpoint());
+  EXPECT_EQ(waits_, 6);
+  EXPECT_FALSE(write_one(*store_, appending({an_entry(2)})));
+  EXPECT_EQ(reopened(scratch_.crashed_copy()).entries.size(), 2u);
+}
+
+TEST_P(StoreThatWaits, LeavesNoMarkWhenItGivesUp) {
+  goes_on_ = false;
+  failing_calls::set(GetParam());
+  const auto failure = write_one(*store_, voting(2));
+  failing_calls::set(0);
+  ASSERT_TRUE(failure);
+  expect_full(failure->message);
+}
+
+TEST_P(StoreThatWaits, DoesNotTakeALaterErrorForALackOfRoom) {
+  failing_calls::set(GetParam());
+  ASSERT_FALSE(write_one(*store_, voting(2)));
+  failing_calls::set(EIO);
+  EXPECT_TRUE(store_->checkpoint());
+  EXPECT_EQ(waits_, 3);
+  EXPECT_TRUE(std::filesystem::exists(scratch_.folder() + "/failed-sync"));
+}
+
+INSTANTIATE_TEST_SUITE_P(Errors, StoreThatWaits, testing::Values(ENOSPC, EDQUOT));
+
 TEST(FullDisk, IsRefusedBeforeItIsMet) {
   const Scratch scratch;
   Options options;

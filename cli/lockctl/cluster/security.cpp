@@ -13,6 +13,7 @@ namespace fs = std::filesystem;
 struct Opened {
   net::Security security;
   std::vector<std::string> environment;
+  std::vector<std::string> endpoints = {};  // for which the credentials were read
 };
 
 Opened& opened() {
@@ -55,6 +56,8 @@ void disable_tls(const Global& global) {
 }
 
 base::Status open_security(const Global& global, const std::vector<std::string>& endpoints) {
+  // A key in a pipe can be read only once.
+  if (!endpoints.empty() && opened().endpoints == endpoints) return base::Done{};
   const auto& given = global.security;
   auto made = net::open_client_security(given, endpoints);
   if (!made) return made.failure();
@@ -68,7 +71,7 @@ base::Status open_security(const Global& global, const std::vector<std::string>&
     announce(environment, "LOCKD_KEY", given.key);
     announce(environment, "LOCKD_CA", given.authorities);
   }
-  opened() = {std::move(made->security), std::move(environment)};
+  opened() = {std::move(made->security), std::move(environment), endpoints};
   return base::Done{};
 }
 

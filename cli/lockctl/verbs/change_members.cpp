@@ -4,6 +4,7 @@
 
 #include "cli/common/exit_code.hpp"
 #include "cli/lockctl/args/values.hpp"
+#include "cli/lockctl/cluster/endpoints.hpp"
 #include "cli/lockctl/cluster/one_shot.hpp"
 #include "cli/lockctl/cluster/server_health.hpp"
 #include "cli/lockctl/output/diagnostics.hpp"
@@ -121,6 +122,9 @@ std::optional<std::string> why_not_there(const Global& global, const MoveServer&
 }
 
 int execute(const Global& global, const MoveServer& move) {
+  // This loads the cluster's credentials, which the check of the new address needs.
+  if (const auto endpoints = find_endpoints(global); !endpoints)
+    return fail(endpoints.failure(), cli::kUsage);
   if (const auto why = move.unseen ? std::nullopt : why_not_there(global, move))
     return fail(*why + ", or use --unseen if only the other servers can reach it", cli::kNo);
   AlterMembers alter{

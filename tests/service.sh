@@ -95,9 +95,10 @@ until_so() {
 }
 
 say "Static programs in a root with nothing else"
-is_so "have all that they need" 'mkdir /empty && tar -xzf /packages/lockd-*.tar.gz --strip-components 1 -C /empty'
+is_so "have all that they need" 'mkdir /empty &&
+  tar -xzf /packages/lockd-*-$(uname -m).tar.gz --strip-components 1 -C /empty'
 holds "serve" systemd-run -q -p Type=exec \
-  chroot /empty /bin/lockd --data /data --listen localhost:7100 --bootstrap localhost:7100
+  chroot /empty /bin/lockd --data /data --listen localhost:7100 --members localhost:7100
 holds "take a lock" chroot /empty /bin/lockctl --endpoints localhost:7100 run deploy -- /bin/lockctl --version
 is_so "and read a hosts file" 'mkdir /empty/etc && printf "%s one.test\n" 127.0.0.1 ::1 >/empty/etc/hosts &&
   chroot /empty /bin/lockctl --endpoints one.test:7100 run deploy -- /bin/lockctl --version'

@@ -13,17 +13,19 @@ namespace {
 
 using Keys = std::set<std::string>;
 
-const Keys kOfANewCluster{"bootstrap", "id", "cluster"};
-const Keys kOfAJoin{"join", "join-within", "learner", "priority"};
+// For each start mode, the keys that cannot be combined with it.
+const Keys kNotWithMembers{"bootstrap", "id", "join", "join-within", "learner", "priority"};
+const Keys kNotWithBootstrap{"members", "join", "join-within", "learner", "priority"};
+const Keys kNotWithJoin{"members", "bootstrap", "id", "cluster"};
 // For these keys the file shows an example instead of the default.
-const Keys kExamples{"advertise",   "id",
-                     "join",        "priority",
-                     "cert",        "key",
-                     "ca",          "socket",
-                     "http",        "http-public-url",
-                     "redis",       "log-format",
-                     "loops",       "redis-advertise",
-                     "display-name"};
+const Keys kExamples{"advertise",    "id",
+                     "join",         "priority",
+                     "cert",         "key",
+                     "ca",           "socket",
+                     "http",         "http-public-url",
+                     "redis",        "log-format",
+                     "loops",        "redis-advertise",
+                     "display-name", "bootstrap"};
 
 struct Line {
   std::string text;
@@ -74,8 +76,8 @@ lockd::Options read_as_packaged() {
 TEST(PackagedSettings, MakeAClusterOfThisMachineAlone) {
   const auto options = read_as_packaged();
   EXPECT_EQ(options.data, "/var/lib/lockd");
-  ASSERT_TRUE(options.bootstrap);
-  EXPECT_EQ(options.bootstrap->members, std::vector{*options.listen});
+  ASSERT_TRUE(options.members);
+  EXPECT_EQ(options.members->listed, std::vector{*options.listen});
   EXPECT_FALSE(options.serves_everywhere());
 }
 
@@ -102,7 +104,7 @@ TEST(PackagedSettings, AreThoseOfTheManual) {
 
 TEST(PackagedSettings, AreTakenLineByLine) {
   auto as_packaged = read_as_packaged().settings;
-  for (const auto& without : {kOfAJoin, kOfANewCluster}) {
+  for (const auto& without : {kNotWithMembers, kNotWithBootstrap, kNotWithJoin}) {
     for (const auto& [key, value] : read(all_in_force(without)).settings) {
       const bool is_packaged = !kExamples.contains(key) && !without.contains(key);
       EXPECT_TRUE(!is_packaged || value == as_packaged[key]) << key << " is " << value;

@@ -7,78 +7,13 @@
 # Exit status: 0 everything matches the page, 1 something does not, 77 skipped because this user may not create
 # networks.
 set -euo pipefail
+. "$(dirname "$(readlink -f "$0")")/machines.sh"
 
-for program in lockd lockctl ip unshare; do
-  command -v $program >/dev/null || { echo "secure: $program is not on PATH; run ./dev secure" >&2; exit 69; }
-done
-
-if [ "${1:-}" != inside ]; then
-  # All started processes and the network end with the first process of these namespaces.
-  own=(unshare --net --mount --pid --fork --kill-child --mount-proc)
-  [ "$(id -u)" = 0 ] || own+=(--user --map-root-user)
-  "${own[@]}" ip link add probe type bridge 2>/dev/null ||
-    { echo "secure: skipped: this user cannot create network namespaces" >&2; exit 77; }
-  directory=$(mktemp -d "${TMPDIR:-/tmp}/secure.XXXXXX")
-  trap 'rm -rf "$directory"' EXIT
-  code=0
-  timeout --foreground 300 "${own[@]}" "$(readlink -f "$0")" inside "$directory" || code=$?
-  [ $code != 124 ] || echo "secure: timed out after five minutes" >&2
-  exit $code
-fi
-
-directory=$2
 servers=(10.0.0.1 10.0.0.2 10.0.0.3) alice=10.0.0.11 ci=10.0.0.12
-unset "${!LOCKD_@}" XDG_CONFIG_HOME
-export LOCKCTL_CONFIG=none LOCKD_ENDPOINTS=10.0.0.1:7101,10.0.0.2:7101,10.0.0.3:7101
+export LOCKD_ENDPOINTS=10.0.0.1:7101,10.0.0.2:7101,10.0.0.3:7101
 declare -A pids lines
-failures=0 worker=
 
-say() { printf '%s\n' "$*"; }
-failed() {
-  say "FAILED  $1"
-  sed 's/^/        /' "$directory/out"
-  failures=$((failures + 1))
-}
-# WHAT COMMAND…: the command must succeed.
-succeeds() {
-  local what=$1
-  shift
-  if "$@" >"$directory/out" 2>&1; then say "ok      $what"; else failed "$what"; fi
-}
-# WHAT TEXT COMMAND…: the command must fail and print TEXT.
-refused() {
-  local what=$1 text=$2
-  shift 2
-  if "$@" >"$directory/out" 2>&1 || ! grep -q -- "$text" "$directory/out"; then failed "$what"; else
-    say "ok      $what: $(tail -n 1 "$directory/out" | cut -c1-100)"
-  fi
-}
-
-# A machine is a network namespace and a home directory.
-machine() {
-  mkdir "$directory/$1"
-  ip netns add "$1"
-  ip link add "to-${1##*.}" type veth peer name eth0 netns "$1"
-  ip link set "to-${1##*.}" master lan up
-  ip -n "$1" addr add "$1/24" dev eth0
-  ip -n "$1" link set eth0 up
-  ip -n "$1" link set lo up
-}
-# MACHINE COMMAND…: replaces this shell with the command.
-enter() {
-  local machine=$1
-  shift
-  cd "$directory/$machine"
-  HOME=$directory/$machine exec ip netns exec "$machine" "$@"
-}
-on() { (enter "$@"); }
-
-# These functions replace the programs in the printed commands.
-ssh() { on "$@"; }
-scp() {
-  local to=${!#}
-  cp "${@:1:$#-1}" "$directory/${to%%:*}/${to#*:}"
-}
+# This function replaces the program in the printed commands.
 lockd() {
   local line=$* listen
   listen=${line#*--listen }
@@ -141,27 +76,8 @@ put() {
   cp "$directory/$1" "$directory/$2.new"
   mv "$directory/$2.new" "$directory/$2"
 }
-# ci takes a lock repeatedly until worked() stops it.
-work() {
-  rm -f "$directory/enough"
-  (
-    until [ -e "$directory/enough" ]; do
-      on $ci lockctl -q run -w 20s --timeout 20s work -- true || echo "exited with $?"
-      echo once >>"$directory/worked"
-    done
-  ) >"$directory/refused" 2>&1 &
-  worker=$!
-}
-worked() {
-  touch "$directory/enough"
-  wait "$worker"
-  succeeds "none of $(wc -l <"$directory/worked") concurrent commands failed" cmp "$directory/refused" /dev/null
-  rm "$directory/worked"
-}
+take_lock() { on $ci lockctl -q run -w 20s --timeout 20s work -- true; }
 
-mount -t tmpfs tmpfs /run
-ip link add lan type bridge
-ip link set lan up
 for one in "${servers[@]}" $alice $ci; do machine "$one"; done
 cd "$directory/$alice"
 
@@ -198,7 +114,7 @@ succeeds "alice adds a rule for ci" on $alice lockctl access allow ci to lock
 
 say "Renew certificates"
 old=$(on $alice lockctl cert show ca.crt | grep -o 'lockd authority [0-9a-f]*')
-work
+work take_lock
 on $alice lockctl -q cert renew --days 500
 copy_certificates
 succeeds "the servers reload their certificates" reloaded '"is_authority":false,"left_ms":43[0-9]\{9\},'
@@ -227,7 +143,7 @@ mv "$directory/$alice/.config" "$directory/$alice/aside"
 mv "$directory/$ci/.config" "$directory/$ci/aside"
 for server in "${servers[@]}"; do start "$server"; done
 succeeds "three servers elect a leader" all_follow
-work
+work take_lock
 for server in "${servers[@]}"; do
   lines[$server]="--cert $server.crt --key $server.key --ca ca.crt ${lines[$server]}"
 done

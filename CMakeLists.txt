@@ -25,7 +25,8 @@ endif()
 set(CMAKE_UNITY_BUILD ${LOCKD_UNITY})
 set(CMAKE_UNITY_BUILD_BATCH_SIZE 64)
 find_program(MOLD mold)
-if(MOLD)
+# A cross compiler finds only its own linker.
+if(MOLD AND NOT CMAKE_CROSSCOMPILING)
   add_link_options(-fuse-ld=mold)
 endif()
 
@@ -40,6 +41,10 @@ else()
   add_compile_options(-Wno-deprecated-declarations)
   # Embedded documents exceed the 64 KiB that the standard guarantees for a literal. GCC and Clang have no such limit.
   add_compile_options(-Wno-overlength-strings)
+endif()
+if(NOT CMAKE_SYSTEM_PROCESSOR STREQUAL "x86_64")
+  # Results must equal those on x86-64, where char is signed and a product is rounded before it is added.
+  add_compile_options(-fsigned-char -ffp-contract=off -Wno-psabi)
 endif()
 # Two trees with the same sources give the same objects, and ccache one.
 add_compile_options(-fmacro-prefix-map=${PROJECT_SOURCE_DIR}/=)

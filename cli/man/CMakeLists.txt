@@ -16,14 +16,15 @@ endfunction()
 
 foreach(program lockd lockctl raftsim)
   install(TARGETS ${program} DESTINATION ${CMAKE_INSTALL_BINDIR} COMPONENT ${program} OPTIONAL)
-  made_by_program(${program} ${program}.1 sh ${CMAKE_CURRENT_SOURCE_DIR}/make_man.sh $<TARGET_FILE:${program}>)
+  made_by_program(${program} ${program}.1 sh ${CMAKE_CURRENT_SOURCE_DIR}/make_man.sh $<TARGET_FILE:${program}>
+    ${CMAKE_CROSSCOMPILING_EMULATOR})
   install(FILES ${CMAKE_CURRENT_BINARY_DIR}/${program}.1 DESTINATION ${CMAKE_INSTALL_MANDIR}/man1
     COMPONENT ${program} OPTIONAL)
 endforeach()
 
 # completion(SHELL DIRECTORY NAME)
 function(completion shell directory name)
-  made_by_program(lockctl lockctl.${shell} $<TARGET_FILE:lockctl> completion ${shell})
+  made_by_program(lockctl lockctl.${shell} ${CMAKE_CROSSCOMPILING_EMULATOR} $<TARGET_FILE:lockctl> completion ${shell})
   install(FILES ${CMAKE_CURRENT_BINARY_DIR}/lockctl.${shell} DESTINATION ${CMAKE_INSTALL_DATADIR}/${directory}
     RENAME ${name} COMPONENT lockctl OPTIONAL)
 endfunction()

@@ -1,7 +1,7 @@
 #!/bin/sh
-# make_man.sh PROGRAM: prints a manual page generated from the --help of PROGRAM and of all its subcommands.
+# make_man.sh PROGRAM [EMULATOR]: prints a manual page generated from the --help of PROGRAM and of all its subcommands.
 set -eu
-program=$1
+program=$1 emulator=${2:-}
 name=$(basename "$program")
 date=2026-11-21
 
@@ -54,15 +54,15 @@ subcommands() { awk '/^[A-Z][A-Za-z ]*ommands:$/ {on = 1; next} !/^ / {on = 0} o
 # describe WORD...: prints a subcommand and those below it.
 describe() {
   printf '.SS "%s %s"\n' "$name" "$*"
-  page=$("$program" "$@" --help)
+  page=$($emulator "$program" "$@" --help)
   printf '%s\n' "$page" | roff 0
   # A subcommand without a page of its own prints that of the program.
   [ "$page" != "$help" ] || return 0
   for below in $(printf '%s\n' "$page" | subcommands); do describe "$@" "$below"; done
 }
 
-help=$("$program" --help)
-version=$("$program" --version | sed 's/.* //')
+help=$($emulator "$program" --help)
+version=$($emulator "$program" --version | sed 's/.* //')
 printf '.TH %s 1 "%s" "%s %s" "User Commands"\n' "$(printf %s "$name" | tr a-z A-Z)" "$date" "$name" "$version"
 printf '.nh\n.ad l\n'
 printf '%s\n' "$help" | roff 1

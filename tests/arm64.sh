@@ -79,7 +79,7 @@ stop_all() {
   for pid in "${pids[@]}"; do wait "$pid" || failed "a server exited with $?"; done
   pids=()
 }
-catch_up() { lockctl -q health --wait >/dev/null || failed "the servers have not caught up"; }
+catch_up() { lockctl -q health --wait 1m >/dev/null || failed "the servers have not caught up"; }
 lead() { lockctl -q transfer "$(lockctl members -o json | jq "select(.address == \"127.0.0.1:$((port + $1))\").id")"; }
 # ARCHITECTURE: runs a load with this lockctl, and checks its history with the other raftsim.
 load() {

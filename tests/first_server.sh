@@ -100,7 +100,7 @@ refused "a plaintext client is refused" "requires TLS" \
 say "The first server loses its disk"
 before=$(next_token)
 lose_disk
-succeeds "it catches up" lockctl health --wait
+succeeds "it catches up" lockctl health --wait 1m
 succeeds "three servers vote" eventually has_three_voters
 succeeds "tokens continue" test "$(next_token)" -gt "$before"
 succeeds "a key of the single server is kept" test "$(lockctl kv get color)" = blue

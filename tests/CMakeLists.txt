@@ -71,6 +71,8 @@ if(NOT LOCKD_SANITIZE)
   add_test(NAME library COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/library/build.sh ${PROJECT_BINARY_DIR})
   set_tests_properties(library PROPERTIES TIMEOUT 600 ENVIRONMENT LOCKCTL_CONFIG=none)
 endif()
+add_test(NAME github_action COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/ci/action.sh ${PROJECT_BINARY_DIR})
+set_tests_properties(github_action PROPERTIES TIMEOUT 300 SKIP_RETURN_CODE 77)
 # This target exists for `./dev lint`; the test above builds the file in another project.
 add_executable(library_checks EXCLUDE_FROM_ALL library/checks.cpp)
 target_link_libraries(library_checks PRIVATE lockd::client)

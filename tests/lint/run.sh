@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # Runs clang-format and clang-tidy on every C++ source that exempt.txt does not list. That file lists the sources of the
-# first release, so no git history is needed. Also type-checks the scripts of the web console.
+# first release, so no git history is needed. Also type-checks the web console and the GitHub Action.
 #
 #   tests/lint/run.sh
 #
@@ -34,7 +34,7 @@ for source in "${exempt[@]}"; do
 done
 mapfile -t sources < <(find cli core library net sim tests -name '*.[ch]pp' | grep -vxFf tests/lint/exempt.txt | sort)
 clang-format --dry-run -Werror "${sources[@]}" || exit 1
-tsc --project net/http/console || exit 1
+for project in net/http/console packaging/github-action; do tsc --project "$project" || exit 1; done
 
 cmake --preset clang-debug -B "$build" >/dev/null
 mkdir -p "$build/passed"

@@ -1,0 +1,43 @@
+// The grants of this job. Each use of the action has a directory in RUNNER_TEMP, which the runner empties
+// between jobs. lockctl writes its grant there, so the post step finds it even if the main step was killed.
+import {mkdtempSync, openSync, readFileSync, readdirSync, writeFileSync} from "node:fs";
+import {objectsIn} from "./lockctl.mjs";
+import {runnerVariable} from "./runner.mjs";
+
+const kPrefix = "lockd-action-";
+
+/** @param {string} path @returns {any} the JSON in the file, or undefined if it is missing or empty */
+function readObject(path) {
+  try {
+    return objectsIn(readFileSync(path, "utf8"))[0];
+  } catch {
+    return undefined;
+  }
+}
+
+/** @param {Client} client @param {string[]} names @returns {{directory: string, descriptor: number}} */
+export function createGrantFile(client, names) {
+  const directory = mkdtempSync(`${runnerVariable("RUNNER_TEMP")}/${kPrefix}`);
+  writeFileSync(`${directory}/request.json`, JSON.stringify({client, names}));
+  return {directory, descriptor: openSync(`${directory}/grant.json`, "w")};
+}
+
+/** @param {string} directory @returns {Grant | undefined} */
+export function readGrant(directory) {
+  const request = readObject(`${directory}/request.json`);
+  const grant = readObject(`${directory}/grant.json`);
+  return request && grant && {...request, ...grant};
+}
+
+/**
+ * Returns the grant with which this job already holds one of the names.
+ * @param {Client} client @param {string[]} names
+ */
+export function findGrant({cluster}, names) {
+  const temporary = runnerVariable("RUNNER_TEMP");
+  return readdirSync(temporary)
+    .filter((entry) => entry.startsWith(kPrefix))
+    .map((entry) => readGrant(`${temporary}/${entry}`))
+    .find((grant) => grant && JSON.stringify(grant.client.cluster) === JSON.stringify(cluster) &&
+      grant.names.some((name) => names.includes(name)));
+}

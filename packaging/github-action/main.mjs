@@ -1,0 +1,35 @@
+// The main step acquires the lock. lockctl leaves a process that renews the lease while the job runs.
+import {createGrantFile, findGrant, readGrant} from "./grants.mjs";
+import {clientOfInputs, maskSecrets, startLockctl} from "./lockctl.mjs";
+import {identify, jobProcess} from "./processes.mjs";
+import {requestArguments, requestedNames} from "./request.mjs";
+import {log, runStep, saveState, setOutput} from "./runner.mjs";
+
+runStep(async () => {
+  maskSecrets();
+  if (process.platform !== "linux") throw new Error("lockctl runs only on Linux; use a Linux runner");
+  const request = requestArguments();
+  const client = clientOfInputs();
+  // A job that requests a lock twice re-acquires it, instead of waiting for itself.
+  const earlier = findGrant(client, requestedNames());
+  if (earlier) request.unshift(`--token=${earlier.token}`);
+
+  const {directory, descriptor} = createGrantFile(client, requestedNames());
+  saveState("directory", directory);
+  const {child, result} =
+    startLockctl(client, ["--verbose", "acquire", `--while-pid=${jobProcess()}`, ...request], descriptor);
+  // The runner signals only this process when the job is canceled. lockctl then leaves the wait queue.
+  let isCanceled = false;
+  for (const event of ["SIGINT", "SIGTERM", "exit"]) process.on(event, () => isCanceled = child.kill());
+  if (child.pid) saveState("waiter", identify(child.pid));
+
+  const {code, problem} = await result;
+  const grant = readGrant(directory);
+  if (code !== 0 || !grant) throw new Error(isCanceled ? "canceled while waiting for the lock" : problem);
+  saveState("grant", grant);
+  const {names, token, slots} = grant;
+  setOutput("token", String(token));
+  setOutput("name", names.join(","));
+  setOutput("slot", slots ? names.map((name) => slots[name]).join(",") : "");
+  log(`acquired ${names.join(",")} with token ${token}`);
+});

@@ -1,0 +1,56 @@
+// Turns the inputs into arguments of `lockctl acquire`, which checks their values.
+import {input, runnerVariable} from "./runner.mjs";
+
+// These inputs have the names of their flags.
+const kValues = ["semaphore", "pool", "wait", "queue", "ttl", "max-hold", "lock-delay"];
+const kSwitches = ["shared", "even"];
+
+// The default of the limit `text_bytes`.
+const kNoteBytes = 256;
+
+/** @param {string} name */
+function isTrue(name) {
+  const value = input(name);
+  if (!/^(true|false|)$/i.test(value)) throw new Error(`input \`${name}\`: '${value}' is not true or false`);
+  return value.toLowerCase() === "true";
+}
+
+/** @param {string} name */
+function isSet(name) {
+  return kSwitches.includes(name) ? isTrue(name) : input(name) !== "";
+}
+
+function checkCombination() {
+  if (!isSet("name") && !isSet("pool")) throw new Error("no lock is named; set the input `name` or `pool`");
+  for (const [a, b] of [["name", "pool"], ["shared", "pool"], ["semaphore", "pool"], ["shared", "semaphore"]])
+    if (isSet(a) && isSet(b)) throw new Error(`the inputs \`${a}\` and \`${b}\` conflict; remove one`);
+  for (const name of ["labels", "even"])
+    if (isSet(name) && !isSet("pool")) throw new Error(`input \`${name}\` requires the input \`pool\``);
+}
+
+/** The link comes first, so that it is never cut off and a space ends it. */
+function note() {
+  const [server, repository, run, workflow, job] = ["SERVER_URL", "REPOSITORY", "RUN_ID", "WORKFLOW", "JOB"]
+    .map((name) => process.env[`GITHUB_${name}`] ?? "");
+  const attempt = runnerVariable("GITHUB_RUN_ATTEMPT");
+  const link = `${server}/${repository}/actions/runs/${run}${attempt === "1" ? "" : `/attempts/${attempt}`}`;
+  const text = `${link} ${input("note") || `${workflow} / ${job}`}`;
+  return text.slice(0, new TextEncoder().encodeInto(text, new Uint8Array(kNoteBytes)).read);
+}
+
+/** @returns {string[]} the names in the input `name`, without their modes */
+export function requestedNames() {
+  return isSet("name") ? input("name").split(",").map((name) => name.split(":")[0]) : [];
+}
+
+/** @returns {string[]} */
+export function requestArguments() {
+  checkCombination();
+  return [
+    ...kValues.filter(isSet).map((name) => `--${name}=${input(name)}`),
+    ...kSwitches.filter(isSet).map((name) => `--${name}`),
+    ...input("labels").split(/[\s,]+/).filter(Boolean).map((label) => `--label=${label}`),
+    `--note=${note()}`,
+    ...(isSet("name") ? ["--", input("name")] : []),
+  ];
+}

@@ -1,0 +1,32 @@
+/** The program, and the variables that select the cluster, as they were in the main step. */
+interface Client {
+  program: string;
+  cluster: Record<"LOCKD_ENDPOINTS" | "LOCKD_NS" | "LOCKCTL_CONFIG", string>;
+}
+
+interface Grant {
+  client: Client;
+  names: string[];
+  token: number;
+  slots?: Record<string, number>;
+}
+
+/** The start time distinguishes a process from a later one with the same PID. */
+interface ProcessId {
+  pid: number;
+  started: string;
+}
+
+/** What the main step leaves for the post step. It contains no credentials. */
+interface State {
+  directory: string;
+  waiter: ProcessId;
+  grant: Grant;
+}
+
+/** How lockctl ended. `problem` explains a code other than 0. */
+interface Result {
+  code: number | null;
+  output: string;
+  problem: string;
+}

@@ -1,0 +1,251 @@
+// Tests the GitHub Action against a real lockd. Needs lockd and lockctl on PATH.
+import assert from "node:assert/strict";
+import {once} from "node:events";
+import {copyFileSync, readFileSync, readdirSync, symlinkSync} from "node:fs";
+import {after, describe, it} from "node:test";
+import {Job, declared} from "./github_job.mjs";
+import {fails, killLeftovers, newDirectory, processesWith, startServer, succeeds, until} from "./server.mjs";
+
+// The action looks for an ancestor with this name.
+process.title = "Runner.Worker";
+
+const server = await startServer();
+const newJob = (env, wrapper) => new Job({...server.env, ...env}, wrapper);
+const holderOf = async (name) => (await server.status(name)).holder;
+const jobProcesses = (job) => processesWith("RUNNER_TRACKING_ID", job.env.RUNNER_TRACKING_ID);
+
+async function failsWithOneError(step, pattern) {
+  await fails(step, /^::error::/m);
+  const commands = step.commands().filter(({name}) => name !== "add-mask");
+  assert.deepEqual(commands.map(({name}) => name), ["error"], step.log);
+  assert.match(commands[0].data, pattern);
+  assert.deepEqual(step.outputs(), {});
+}
+
+// A renewal moves the end of the lease, which is otherwise `ttlMs` after the grant.
+const isRenewed = (name, ttlMs) => until(`${name} is renewed`, async () => {
+  const {held_for_ms, left_ms} = await holderOf(name);
+  return held_for_ms + left_ms > ttlMs * 1.3;
+});
+
+async function waitingStep(name) {
+  const token = await server.lockctl("acquire", "--ttl=1h", name);
+  const job = newJob();
+  const step = job.use({name});
+  await step.shows(`waiting for ${name}`);
+  return {job, step, release: () => server.lockctl("release", name, `--token=${token}`)};
+}
+
+describe("The action", {concurrency: 3, timeout: 240_000}, () => {
+  after(killLeftovers);
+
+  it("holds a lock until its post step, and shows the waiter a link to the run", async () => {
+    const job = newJob();
+    const first = await succeeds(job.use({name: "deploy"}));
+    const holder = await holderOf("deploy");
+    assert.deepEqual(first.outputs(), {token: String(holder.token), name: "deploy", slot: ""});
+    assert.deepEqual(Object.keys(first.outputs()), Object.keys(declared.outputs));
+    assert(holder.left_ms <= 30_000);
+
+    const second = newJob().use({name: "deploy"});
+    await second.shows(`(note: ${job.link} Deploy / web)`);
+    await failsWithOneError(newJob().use({name: "deploy", wait: "0"}),
+      new RegExp(`not acquired.*${job.link} `));
+    assert.match((await succeeds(first.post())).log, /released deploy/);
+    assert(Number((await succeeds(second)).outputs().token) > holder.token);
+    await succeeds(second.post());
+    await server.assertFree("deploy");
+    assert.deepEqual(readdirSync(job.env.RUNNER_TEMP), []);
+  });
+
+  it("acquires a semaphore, a shared lock, a list and pool members", async () => {
+    const outputsOf = async (inputs) => (await succeeds(newJob().use(inputs))).outputs();
+    assert.equal((await outputsOf({name: "license", semaphore: "2"})).slot, "0");
+    assert.equal((await outputsOf({name: "license", semaphore: "2"})).slot, "1");
+    await outputsOf({name: "docs", shared: "True"});
+    assert.equal((await outputsOf({name: "docs:s,site", wait: "0", shared: "false"})).name, "docs,site");
+
+    const job = newJob();
+    const labeled = await succeeds(job.use({pool: "rigs", labels: "gpu=a100,\nlinux", even: "true"}));
+    const other = await succeeds(job.use({pool: "rigs"}));
+    assert.deepEqual([labeled.outputs().name, other.outputs().name], ["rig2", "rig1"]);
+    for (const step of [other, labeled]) await succeeds(step.post());
+    assert.equal((await outputsOf({pool: "2/rigs", wait: "0"})).name, "rig1,rig2");
+  });
+
+  it("re-acquires a lock that the job holds, but not one with that name in another namespace", async () => {
+    const job = newJob();
+    const outer = await succeeds(job.use({name: "twice"}));
+    const inner = await succeeds(job.use({name: "twice", wait: "0"}));
+    const other = await succeeds(job.use({name: "twice", namespace: "team"}));
+    assert.equal(inner.outputs().token, outer.outputs().token);
+    assert.equal(String((await holderOf("team/twice")).token), other.outputs().token);
+    // A step can change the variables of later steps.
+    job.env.LOCKD_NS = "changed";
+    for (const step of [other, inner]) await succeeds(step.post());
+    await server.assertFree("team/twice");
+    assert.equal((await holderOf("twice")).entries, 1);
+    await succeeds(outer.post());
+    await server.assertFree("twice");
+  });
+
+  it("does not enter a hold whose token is in the job's environment", async () => {
+    const LOCKD_TOKEN = await server.lockctl("acquire", "--ttl=1h", "foreign");
+    await failsWithOneError(newJob({LOCKD_TOKEN}).use({name: "foreign", wait: "0"}), /not acquired/);
+  });
+
+  it("leaves the queue when it is canceled", async () => {
+    const {step} = await waitingStep("canceled");
+    step.child.kill("SIGINT");
+    await failsWithOneError(step, /canceled while waiting/);
+    assert.equal((await server.status("canceled")).waiters, 0);
+    assert.equal((await succeeds(step.post())).log, "");
+  });
+
+  it("leaves the queue in the post step if the signal did not reach the main step", async () => {
+    const {step} = await waitingStep("unsignaled");
+    await succeeds(step.post());
+    assert.equal((await server.status("unsignaled")).waiters, 0);
+  });
+
+  it("releases a lock that was granted after the main step was killed", async () => {
+    const {step, release} = await waitingStep("late");
+    step.child.kill("SIGSTOP");
+    await release();
+    await until("lockctl has written the grant", () =>
+      readFileSync(`${JSON.parse(step.state().directory)}/grant.json`, "utf8"));
+    step.child.kill("SIGKILL");
+    await step.done;
+    assert.match((await succeeds(step.post())).log, /released late/);
+    await server.assertFree("late");
+  });
+
+  it("releases the lock when the runner dies", async () => {
+    const worker = `${newDirectory()}/Runner.Worker`;
+    symlinkSync("/bin/sh", worker);
+    // The inner shell is a wrapper that exits with the step.
+    const step = newJob({}, [worker, "-c", `sh -c '"$@"; exit' - "$@"; echo step ended; read line`, "-"])
+      .use({name: "orphaned", ttl: "3s"});
+    await step.shows("step ended");
+    await isRenewed("orphaned", 3000);
+    step.child.kill("SIGKILL");
+    await until("the lock is free", async () => !await holderOf("orphaned"));
+    assert.equal((await server.json("audit", "orphaned"))[0].what, "released");
+  });
+
+  it("lets the lease expire when the job's processes are killed, and reports the loss", async () => {
+    const job = newJob();
+    const step = await succeeds(job.use({name: "expired", ttl: "1s"}));
+    job.killOrphans();
+    await server.lockctl("acquire", "--wait=60s", "expired");
+    await failsWithOneError(step.post(), /expired was lost during the job \(.*expired/);
+    assert(await holderOf("expired"));
+  });
+
+  it("fails the job if the lock was broken, and unblocks the lock", async () => {
+    const step = await succeeds(newJob().use({name: "broken", ttl: "1h"}));
+    const reason = "100%0A\n::notice::a ##[notice]b";
+    await server.lockctl("break", "broken", `--token=${step.outputs().token}`, `--reason=${reason}`);
+    await failsWithOneError(step.post(),
+      /was lost during the job \(broken: .*100%0A ::notice::a ## \[notice\]b\)/);
+    await server.assertFree("broken");
+  });
+
+  it("fails the job if no server can confirm the hold", async () => {
+    const own = await startServer();
+    const job = new Job(own.env);
+    const step = await succeeds(job.use({name: "unconfirmed"}));
+    own.lockd.child.kill("SIGKILL");
+    await once(own.lockd.child, "exit");
+    job.env.LOCKD_TIMEOUT = "100ms";
+    await failsWithOneError(step.post(), /cannot confirm that unconfirmed was held.*no server was reached/);
+    job.killOrphans();
+  });
+
+  it("keeps the text of other clients from becoming commands or outputs", async () => {
+    const member = "a<<b##[notice]c";
+    await server.lockctl("pool", "add", "odd", member);
+    const note = "x\n::set-output name=token::0\r::notice::y ##[set-output name=extra;]z";
+    const token = await server.lockctl("acquire", "--ttl=1h", `--note=${note}`, member);
+    const step = newJob().use({pool: "odd"});
+    await step.shows("name=extra");
+    await server.lockctl("release", member, `--token=${token}`);
+    assert.equal((await succeeds(step)).outputs().name, member);
+    assert.deepEqual(Object.keys(step.outputs()), ["token", "name", "slot"]);
+    assert.deepEqual([...step.commands(), ...(await succeeds(step.post())).commands()], []);
+  });
+
+  it("links to the attempt, and cuts a long note between characters", async () => {
+    const job = newJob({GITHUB_RUN_ATTEMPT: 2});
+    await succeeds(job.use({name: "noted", note: "€".repeat(200)}));
+    const {note} = await holderOf("noted");
+    assert.match(note, new RegExp(`^${job.link}/attempts/2 €+$`));
+    assert(Buffer.byteLength(note) > 253);
+  });
+
+  const credentials = {
+    "PEM text": {account: "ci", secret: "key",
+      inputs: {ca: server.read("ca.crt"), cert: server.read("ci.crt"), key: server.read("ci.key")}},
+    "an access key": {account: "runner", secret: "access-key",
+      inputs: {"ca": server.read("ca.crt"), "access-key": server.accessKey}},
+  };
+  for (const [kind, {account, secret, inputs}] of Object.entries(credentials)) {
+    it(`authenticates with ${kind} and does not reveal it`, async () => {
+      const job = new Job();
+      const step = await succeeds(job.use({name: account, endpoints: server.endpoints, ...inputs}));
+      assert.equal((await server.json("audit", account))[0].account, account);
+      assert.deepEqual(step.commands(), [{name: "add-mask", data: inputs[secret].trim()}]);
+
+      const [renewer] = jobProcesses(job);
+      assert.doesNotMatch(readFileSync(`/proc/${renewer}/environ`, "utf8"), /runtime-token/);
+      const directory = JSON.parse(step.state().directory);
+      const visible = [step.log.replace(/^::add-mask::.*/, ""), JSON.stringify([step.state(), step.outputs()]),
+        readFileSync(`/proc/${renewer}/cmdline`),
+        ...readdirSync(directory).map((file) => readFileSync(`${directory}/${file}`)),
+        (await succeeds(step.post())).log].join();
+      for (const line of inputs[secret].trim().split("\n")) assert(!visible.includes(line));
+      await server.assertFree(account);
+    });
+  }
+
+  it("renews the lease with certificate files in the workspace", async () => {
+    const job = new Job();
+    const files = {ca: "ca.crt", cert: "ci.crt", key: "ci.key"};
+    for (const file of Object.values(files))
+      copyFileSync(`${server.directory}/${file}`, `${job.workspace}/${file}`);
+    const step = await succeeds(job.use({name: "files", ttl: "3s", endpoints: server.endpoints, ...files}));
+    assert.deepEqual(step.commands(), []);
+    await isRenewed("files", 3000);
+    await succeeds(step.post());
+  });
+
+  const wrongInputs = [
+    [{name: ""}, /set the input `name` or `pool`/],
+    [{pool: "rigs"}, /`name` and `pool` conflict/],
+    [{shared: "true", semaphore: "2"}, /`shared` and `semaphore` conflict/],
+    [{name: "", pool: "rigs", semaphore: "2"}, /`semaphore` and `pool` conflict/],
+    [{labels: "linux"}, /`labels` requires the input `pool`/],
+    [{shared: "yes"}, /input `shared`: 'yes' is not true or false/],
+    [{name: "--help"}, /invalid name '--help'/],
+    [{semaphore: "0"}, /input `semaphore`: 0 is out of range/],
+    [{wait: "soon"}, /input `wait`: 'soon' is not a duration/],
+    [{ttl: "1ms"}, /input `ttl`: 1ms is out of range/],
+    [{"max-hold": "x"}, /input `max-hold`: 'x' is not a duration/],
+    [{"lock-delay": "x"}, /input `lock-delay`: 'x' is not a duration/],
+    [{queue: "lifo"}, /input `queue`: 'lifo' is not valid/],
+    [{name: "", pool: "rigs", labels: "a:b"}, /input `labels` 'a:b': invalid label/],
+    [{name: "", pool: "none"}, /pool none has no members/],
+    [{namespace: "a b"}, /input `namespace`: invalid name/],
+    [{endpoints: "127.0.0.1:99999"}, /input `endpoints`/],
+    [{ca: "missing.crt"}, /cannot read missing.crt \(from input `ca`\)/],
+    [{key: btoa(server.read("ci.key"))}, /cannot read the file named by input `key` \(value hidden/],
+    [{lockctl: "./missing"}, /cannot run .\/missing \(ENOENT\); install lockctl/],
+  ];
+  for (const [inputs, pattern] of wrongInputs) {
+    it(`reports ${pattern.source}`, async () => {
+      const step = newJob().use({name: "wrong", ...inputs});
+      await failsWithOneError(step, pattern);
+      if (inputs.lockctl || inputs.pool) assert.equal((await succeeds(step.post())).log, "");
+    });
+  }
+});

@@ -199,7 +199,8 @@ describe("The action", {concurrency: 3, timeout: 240_000}, () => {
       const [renewer] = jobProcesses(job);
       assert.doesNotMatch(readFileSync(`/proc/${renewer}/environ`, "utf8"), /runtime-token/);
       const directory = JSON.parse(step.state().directory);
-      const visible = [step.log.replace(/^::add-mask::.*/, ""), JSON.stringify([step.state(), step.outputs()]),
+      const visible = [step.log.replace(/^::add-mask::.*/, ""),
+        JSON.stringify([step.state(), step.outputs()]),
         readFileSync(`/proc/${renewer}/cmdline`),
         ...readdirSync(directory).map((file) => readFileSync(`${directory}/${file}`)),
         (await succeeds(step.post())).log].join();

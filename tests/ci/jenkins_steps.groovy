@@ -32,7 +32,8 @@ abstract class Steps extends Script {
   // Jenkins runs `sh -xe`. To abort the step, it sends SIGTERM to every process that has the step's cookie.
   def sh(Map step) {
     def cookie = UUID.randomUUID().toString()
-    def builder = new ProcessBuilder('sh', '-xec', step.script).inheritIO().redirectInput(new File('/dev/null'))
+    def builder =
+        new ProcessBuilder('sh', '-xec', step.script).inheritIO().redirectInput(new File('/dev/null'))
     def output = new File('.stdout')
     if (step.returnStdout) builder.redirectOutput(output)
     builder.environment().putAll(variables + [JENKINS_SERVER_COOKIE: cookie])

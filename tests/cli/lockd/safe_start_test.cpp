@@ -72,6 +72,7 @@ TEST_F(SafeStart, FoundsOnlyWhenEveryListedServerHasAnswered) {
 
 TEST_F(SafeStart, AServerThatLostItsVolumeRejoinsWithItsGroupsAndPriority) {
   start_all();
+  for (const char* name : {"b", "n", "y"}) ASSERT_EQ(ctl({"acquire", "-t", "1h", name}).code, 0);
   ASSERT_EQ(ctl({"groups", "spread", "3"}).code, 0);
   ASSERT_EQ(ctl({"members", "priority", "2", "0"}).code, 0);
   ASSERT_EQ(ctl({"acquire", "-t", "1h", "deploy"}).code, 0);
@@ -80,7 +81,7 @@ TEST_F(SafeStart, AServerThatLostItsVolumeRejoinsWithItsGroupsAndPriority) {
   ASSERT_EQ(ctl({"health", "--wait", "30s"}).code, 0);
   EXPECT_THAT(ctl({"members"}).out, testing::ContainsRegex("4 +" + at(2) + " +[a-z]+ +0 "));
   servers_.erase(1);
-  EXPECT_EQ(ctl({"acquire", "-n", "deploy"}).code, 1);
+  EXPECT_EQ(ctl({"acquire", "-n", "deploy"}).code, 124);
   for (const char* name : {"a", "m", "z"}) EXPECT_EQ(ctl({"acquire", "-n", name}).code, 0);
 }
 

@@ -1,0 +1,55 @@
+# Three lockd servers on one machine. docs/containers.md explains how to use this file.
+name: lockd
+
+x-container: &container
+  image: ${LOCKD_IMAGE:-localhost/lockd:0.3.0}
+  read_only: true
+  cap_drop: [ALL]
+  security_opt: ["no-new-privileges:true"]
+  networks: [lockd]
+
+x-server: &server
+  <<: *container
+  restart: unless-stopped
+  healthcheck:
+    test: [CMD, wget, -q, -O, /dev/null, "http://127.0.0.1:7180/ready"]
+    interval: 2s
+    timeout: 3s
+    start_period: 1m
+
+x-settings: &settings
+  LOCKD_DATA: /var/lib/lockd/data
+  LOCKD_MEMBERS: &members lockd1:7101,lockd2:7101,lockd3:7101
+  LOCKD_LISTEN: 0.0.0.0:7101
+  LOCKD_HTTP: 0.0.0.0:7180
+  # Plaintext: everything that can reach the network `lockd` has full access.
+  LOCKD_INSECURE: "1"
+
+services:
+  lockd1:
+    <<: *server
+    environment: {<<: *settings, LOCKD_ADVERTISE: "lockd1:7101"}
+    volumes: ["lockd1:/var/lib/lockd"]
+  lockd2:
+    <<: *server
+    environment: {<<: *settings, LOCKD_ADVERTISE: "lockd2:7101"}
+    volumes: ["lockd2:/var/lib/lockd"]
+  lockd3:
+    <<: *server
+    environment: {<<: *settings, LOCKD_ADVERTISE: "lockd3:7101"}
+    volumes: ["lockd3:/var/lib/lockd"]
+
+  # docker compose run --rm lockctl members
+  lockctl:
+    <<: *container
+    profiles: [client]
+    entrypoint: [lockctl]
+    environment: {LOCKD_ENDPOINTS: *members}
+
+networks:
+  lockd: {name: lockd, internal: true}
+
+volumes:
+  lockd1:
+  lockd2:
+  lockd3:

@@ -1,0 +1,266 @@
+"""Follows the procedures of docs/containers.md with the chart, under load."""
+import json
+import re
+import shlex
+import time
+from pathlib import Path
+
+from common import EXAMPLES, SOURCE, attempt, output_of, passed, refused, run, until
+from load import Load, now
+from release import Release
+from runtime import RUNC
+
+BACKUPS = {
+    "apiVersion": "v1",
+    "kind": "PersistentVolumeClaim",
+    "metadata": {"name": "lockd-backups"},
+    "spec": {"accessModes": ["ReadWriteOnce"], "resources": {"requests": {"storage": "1Gi"}}},
+}
+
+
+def install_with_secrets(release):
+    node = release.node
+    run("lockctl", "cert", "ca", "--dir", "pki")
+    run(
+        "lockctl",
+        "cert",
+        "server",
+        "--dir",
+        "pki",
+        "--one",
+        "lockd",
+        f"lockd.{node.namespace}.svc",
+        f"*.lockd-peers.{node.domain}",
+    )
+    for name in ("lockd-admin", "lockd-metrics", "app"):
+        run("lockctl", "cert", "client", "--dir", "pki", name)
+    for name in ("lockd", "lockd-admin", "lockd-metrics", "app"):
+        release.create_secret(f"{name}-tls", f"pki/{name}.crt", f"pki/{name}.key", "pki/ca.crt")
+    release.kubectl("create", "-f", "-", stdin=json.dumps(BACKUPS))
+    release.admin = release.client("lockd-admin-tls")
+    began = time.monotonic()
+    release.install(
+        "tls.secretName=lockd-tls,tls.adminSecretName=lockd-admin-tls,"
+        "serviceMonitor.enabled=true,"
+        "tls.metricsSecretName=lockd-metrics-tls,backup.enabled=true,"
+        "backup.claimName=lockd-backups,backup.keep=2"
+    )
+    release.settle(3)
+    passed(f"first start with TLS: took {time.monotonic() - began:.0f} s")
+    add_rules(release)
+
+
+def add_rules(release):
+    """Runs the page's own commands, with `runc exec` in place of `kubectl exec`."""
+    block = re.search(r"(?s)```sh\n(admin\(\).*?)```", (SOURCE / "docs/containers.md").read_text())[1]
+    run(
+        "bash",
+        "-e",
+        "-c",
+        f"""kubectl() {{
+        if [ $1 = exec ]; then {shlex.join(RUNC)} exec {release.pod(0).container.id} "${{@:7}}"
+        else command kubectl {release.namespace} "$@"; fi
+    }}\n{block}""",
+    )
+
+
+def elections():
+    """Returns how often the program of the example Deployment has started."""
+    return sum(log.read_text().count("elected with token") for log in Path("logs").glob("scheduler-*.log"))
+
+
+def run_examples(release):
+    release.kubectl("create", "-f", EXAMPLES / "once-cronjob.yaml", "-f", EXAMPLES / "elect-deployment.yaml")
+    for name in ("report-a", "report-b"):
+        assert "from report-a" in release.run_cronjob("report", name)
+    until("a scheduler is elected", elections)
+    [log] = [log for log in Path("logs").glob("scheduler-*.log") if "elected with token" in log.read_text()]
+    release.kubectl("delete", "pod", log.stem)
+    until("the standby takes over", lambda: elections() == 2, 10)
+    passed("the example CronJob runs once, and the example Deployment fails over")
+
+
+def back_up(release):
+    directory = release.node.volume("lockd-backups") / "lockd"
+    release.run_cronjob("lockd-backup", "backup-a")
+    for name in ("20010101T000000Z.backup", "20020101T000000Z.backup", "mine.backup.txt"):
+        (directory / name).touch()
+    release.run_cronjob("lockd-backup", "backup-b")
+    kept = sorted(file.name for file in directory.iterdir())
+    assert len(kept) == 3 and kept[0] > "2003" and kept[2] == "mine.backup.txt", kept
+    release.scrape()
+    output_of(release.pod(0).container.exec("lockctl", "health"))
+    passed("backups, the ServiceMonitor's requests and `lockctl health` in a pod work with access rules")
+
+
+def evict_leader(release):
+    def evict(number):
+        name = f"lockd-{number}"
+        body = {"apiVersion": "policy/v1", "kind": "Eviction", "metadata": {"name": name}}
+        return attempt(
+            "kubectl",
+            "create",
+            "--raw",
+            f"{release.node.path}/pods/{name}/eviction",
+            "-f",
+            "-",
+            stdin=json.dumps(body),
+        )
+
+    leader = release.leader()
+    old = release.pod(leader)
+    until("the leader is evicted", lambda: evict(leader).returncode == 0, 10)
+    refused(evict((leader + 1) % 3), "disruption budget")
+    until("the old pod has ended", lambda: not old.is_alive())
+
+
+def survive_faults(release, load):
+    ids = release.settle(3)
+    with load.during("rolling update"):
+        old = set(release.servers().values())
+        release.upgrade("extraArgs={--log-format=text}")
+        assert release.settle(3) == ids and not old & set(release.servers().values())
+    with load.during("the leader is evicted, and a second eviction is refused"):
+        evict_leader(release)
+        assert release.settle(3) == ids
+    for role, offset in (("a follower", 1), ("the leader", 0)):
+        with load.during(f"{role} loses its volume"):
+            number = (release.leader() + offset) % 3
+            release.lose_volumes(number)
+            before, ids = ids, release.settle(3)
+            assert ids[number] > max(before) and len(set(ids) - set(before)) == 1, (before, ids)
+    with load.during("all pods restart at once with new addresses"):
+        release.kubectl("delete", "pod", *release.servers())
+        assert release.settle(3) == ids
+    with load.during("all pods restart at once with each other's addresses"):
+        addresses = {f"lockd-{number}": release.pod((number + 1) % 3).host.address for number in range(3)}
+        release.scale(0)
+        release.node.next_addresses = addresses
+        release.scale(3)
+        assert release.settle(3) == ids
+
+
+def scale(release, load):
+    ids, pods = release.settle(3), release.servers()
+    with load.during("scaling from 3 to 5"):
+        release.upgrade("replicas=5", "--force-conflicts")
+        five = release.settle(5)
+    with load.during("scaling down without the permission is refused"):
+        refused(release.try_upgrade("replicas=3,tls.adminSecretName=app-tls"), "lockd-scale-down")
+        assert release.settle(5) == five
+    with load.during("scaling from 5 to 3, with the leader among the two"):
+        release.admin.run("transfer", str(five[4]))
+        release.upgrade("replicas=3,tls.adminSecretName=lockd-admin-tls")
+        assert release.settle(3) == ids
+    with load.during("scaling to 5 with the old volumes, and a rollback to 3"):
+        release.upgrade("replicas=5")
+        assert min(release.settle(5)[3:]) > max(five)
+        output_of(release.helm("rollback", "lockd"))
+        assert release.settle(3) == ids
+    assert release.servers() == pods, "scaling has restarted a server"
+
+
+def lose_majority(release, app):
+    load = Load(app)
+    release.lose_volumes(1, 2)
+    lost = now()
+
+    def waits(number):
+        pod = release.servers().get(f"lockd-{number}")
+        return (
+            pod
+            and pod.container
+            and '"role":"waiting"' in pod.container.exec("lockctl", "health", "--output", "json").stdout
+        )
+
+    until("both new servers wait", lambda: waits(1) and waits(2))
+    until("no pod is ready", lambda: not any(pod.is_ready() for pod in release.servers().values()))
+    direct = app.attempt(
+        "--endpoints",
+        ",".join(map(release.address, range(3))),
+        "--timeout",
+        "10s",
+        "acquire",
+        "-w",
+        "10s",
+        "held",
+    )
+    assert direct.returncode == 124, direct
+    assert waits(1) and waits(2) and load.grants()[-1][0] < lost, "the cluster continued without a majority"
+    release.upgrade("backup.keep=3")
+    passed("two of three volumes are lost: the servers wait and grant nothing, and helm can still upgrade")
+    return load
+
+
+def restart_from(release, job):
+    release.kubectl("create", "-f", EXAMPLES / f"{job}-job.yaml")
+    release.finish_job(f"lockd-{job}")
+    release.scale(3)
+    release.settle(3)
+    assert (
+        release.admin.attempt("run", "-n", "free", "--", "true").returncode != 0
+    ), "there is no grace period"
+    release.admin.run("grace", "end")
+    return int(release.admin.run("acquire", "-w", "10s", job))
+
+
+def test_faults(node):
+    print("The chart with TLS and access rules")
+    release = Release(node)
+    install_with_secrets(release)
+    app = release.client("app-tls")
+    run_examples(release)
+    load = Load(app)
+    back_up(release)
+    survive_faults(release, load)
+    scale(release, load)
+    load.finish()
+    release.kubectl("delete", "deployment", "scheduler")
+    assert elections() == 2, "the program under `elect` was restarted"
+    passed("the program under `elect` has run throughout")
+
+    load = lose_majority(release, app)
+    load.abandon()
+    release.scale(0)
+    recovered = restart_from(release, "recover")
+    assert recovered > load.grants()[-1][1]
+    passed("the example Job recovers the cluster from the remaining volume")
+
+    release.scale(0)
+    release.kubectl("delete", "pvc", "--selector=app.kubernetes.io/instance=lockd")
+    assert restart_from(release, "restore") > recovered
+    assert int(app.run("kv", "get", "counter")) > 0
+    passed("the example Job restores the newest backup")
+    output_of(release.helm("uninstall", "lockd"))
+
+
+def test_growth(node):
+    print("The chart from one plaintext server to three with cert-manager")
+    release = Release(node)
+    release.admin = release.client()
+    release.install("replicas=1,tls.insecure=true,persistence.whenScaled=Delete")
+    release.settle(1)
+    load = Load(release.admin)
+    with load.during("scaling from 1 to 3"):
+        release.upgrade("replicas=3")
+        ids = release.settle(3)
+    with load.during("certificates are added"):
+        release.upgrade("tls.certManager.enabled=true,serviceMonitor.enabled=true")
+        release.issue_certificates()
+        release.settle(3)
+    load.finish()
+
+    plain, release.admin = release.admin, release.client("lockd-admin-tls")
+    load = Load(release.admin)
+    with load.during("plaintext is turned off"):
+        release.upgrade("tls.insecure=false")
+        assert release.settle(3) == ids
+    refused(plain.attempt("--timeout", "2s", "ls"), "requires TLS")
+    add_rules(release)
+    release.scrape()
+    with load.during("scaling from 3 to 1 deletes two volumes"):
+        release.upgrade("replicas=1")
+        assert release.settle(1) == ids[:1]
+        until("one claim is left", lambda: len(node.get("persistentvolumeclaims")["items"]) == 1)
+    load.finish()
+    output_of(release.helm("uninstall", "lockd"))

@@ -1,0 +1,102 @@
+"""Validates the chart and the examples with kube-apiserver, and checks that wrong values are refused."""
+import itertools
+import re
+
+from common import CHART, EXAMPLES, SOURCE, attempt, output_of, passed, refused, run
+
+SECRETS = "tls.secretName=server,tls.adminSecretName=admin,tls.metricsSecretName=metrics"
+CHOICES = [
+    [
+        "tls.insecure=true",
+        SECRETS,
+        SECRETS + ",tls.insecure=true",
+        "tls.certManager.enabled=true",
+        "tls.certManager.enabled=true,tls.certManager.issuerRef.name=ca,tls.certManager.issuerRef.kind=Issuer",
+    ],
+    ["backup.enabled=false", "backup.enabled=true,backup.claimName=backups"],
+    ["serviceMonitor.enabled=false", "serviceMonitor.enabled=true"],
+    [
+        "replicas=1",
+        "replicas=9,image.tag=v1,image.pullSecrets={registry},persistence.storageClass=fast,"
+        "persistence.size=1Gi,"
+        "persistence.whenScaled=Delete,antiAffinity=preferred,nodeSelector.disk=ssd,"
+        "tolerations[0].operator=Exists,"
+        "topologySpreadConstraints[0].maxSkew=1,topologySpreadConstraints[0].topologyKey=zone,"
+        "topologySpreadConstraints[0].labelSelector.matchLabels.a=b,"
+        "topologySpreadConstraints[0].whenUnsatisfiable=DoNotSchedule,priorityClassName=high,"
+        "podAnnotations.a=b,"
+        "resources.limits.memory=1Gi,"
+        "podSecurityContext.runAsUser=null,podSecurityContext.runAsGroup=null,"
+        "podSecurityContext.fsGroup=null,clusterDomain=example.test,bindAddress=[::],extraArgs={--verbose},"
+        "serviceMonitor.labels.release=prometheus",
+    ],
+]
+WRONG = {
+    "image.repository=": "image.repository is not set",
+    "tls.insecure=false": "TLS is not configured",
+    "replicas=4": "replicas",
+    "replicas=0": "replicas",
+    "replica=3": "replica",
+    "persistence.size=big": "size",
+    "antiAffinity=hard": "antiAffinity",
+    "backup.keep=0": "keep",
+    "backup.enabled=true": "needs backup.claimName",
+    "backup.enabled=true,backup.claimName=b,tls.secretName=s": "needs tls.adminSecretName",
+    "serviceMonitor.enabled=true,tls.secretName=s": "needs tls.metricsSecretName",
+    "tls.adminSecretName=a": "need tls.secretName",
+    "tls.secretName=s,tls.certManager.enabled=true": "creates all secrets",
+    "tls.certManager.issuerRef.name=ca": "tls.certManager.enabled=true",
+    "extraArgs={--bootstrap=a:1}": "the chart sets the start mode",
+}
+
+
+def render(release, *values):
+    return attempt(
+        "helm",
+        "template",
+        release,
+        CHART,
+        "--namespace=manifests",
+        "--set=image.repository=lockd",
+        *(f"--set={value}" for value in values),
+    )
+
+
+def validate(documents):
+    return attempt(
+        "kubectl",
+        "create",
+        "--namespace=manifests",
+        "--dry-run=server",
+        "--validate=strict",
+        "--warnings-as-errors",
+        "-f",
+        "-",
+        stdin="\n---\n".join(documents),
+    )
+
+
+def test(api):
+    print("Manifests")
+    api.create_namespace("manifests")
+    version = re.search(r"project\(lockd VERSION (\S+)", (SOURCE / "CMakeLists.txt").read_text())[1]
+    assert f"appVersion: {version}\n" in (CHART / "Chart.yaml").read_text(), f"Chart.yaml is not at {version}"
+    run("helm", "lint", "--strict", CHART, "--set=image.repository=lockd,tls.insecure=true")
+
+    combinations = list(itertools.product(*CHOICES))
+    texts = [output_of(render("lockd", *values)) for values in combinations]
+    texts.append(output_of(render("x" * 39, *combinations[-1])))
+    documents = sorted({document.strip() for text in texts for document in re.split("(?m)^---$", text)})
+    examples = [file.read_text() for file in EXAMPLES.glob("*.yaml")]
+    output_of(validate(documents + examples))
+    passed(
+        f"{len(combinations)} combinations of values and {len(examples)} examples are valid and restricted"
+    )
+
+    unconfined = render("lockd", "tls.insecure=true,podSecurityContext.seccompProfile.type=Unconfined")
+    refused(validate([output_of(unconfined)]), "PodSecurity")
+    for values, message in WRONG.items():
+        refused(render("lockd", "tls.insecure=true", values), message)
+    for release in ("x" * 40, "1st", "a.b"):
+        refused(render(release, "tls.insecure=true"), "choose a release name")
+    passed("wrong values are refused")

@@ -193,14 +193,13 @@ def lose_majority(release, app):
 
 
 def restart_from(release, job):
-    release.kubectl("create", "-f", EXAMPLES / f"{job}-job.yaml")
+    """Runs an example Job without its grace period, and returns the new cluster's first token."""
+    manifest = (EXAMPLES / f"{job}-job.yaml").read_text()
+    manifest = manifest.replace("--yes", "--yes, --grant-after=now")
+    release.kubectl("create", "-f", "-", stdin=manifest.replace("--listen", "--grant-after=now --listen"))
     release.finish_job(f"lockd-{job}")
     release.scale(3)
     release.settle(3)
-    assert (
-        release.admin.attempt("run", "-n", "free", "--", "true").returncode != 0
-    ), "there is no grace period"
-    release.admin.run("grace", "end")
     return int(release.admin.run("acquire", "-w", "10s", job))
 
 

@@ -11,13 +11,15 @@ CHOICES = [
         SECRETS,
         SECRETS + ",tls.insecure=true",
         "tls.certManager.enabled=true",
-        "tls.certManager.enabled=true,tls.certManager.issuerRef.name=ca,tls.certManager.issuerRef.kind=Issuer",
+        "tls.certManager.enabled=true,tls.certManager.issuerRef.name=ca,"
+        "tls.certManager.issuerRef.kind=Issuer",
     ],
     ["backup.enabled=false", "backup.enabled=true,backup.claimName=backups"],
     ["serviceMonitor.enabled=false", "serviceMonitor.enabled=true"],
     [
         "replicas=1",
-        "replicas=9,image.tag=v1,image.pullSecrets={registry},persistence.storageClass=fast,"
+        "replicas=9,image.tag=v1,"
+        "image.pullSecrets={registry},persistence.storageClass=fast,"
         "persistence.size=1Gi,"
         "persistence.whenScaled=Delete,antiAffinity=preferred,nodeSelector.disk=ssd,"
         "tolerations[0].operator=Exists,"

@@ -45,7 +45,9 @@ class Node:
         return directory
 
     def _watch(self):
-        for line in self.api.open("GET", f"{self.path}/pods?watch=true&timeoutSeconds=3600"):
+        for line in self.api.open(
+            "GET", f"{self.path}/pods?watch=true&resourceVersion=0&timeoutSeconds=3600"
+        ):
             event = json.loads(line)
             name = event["object"]["metadata"]["name"]
             if event["type"] == "ADDED":

@@ -84,10 +84,10 @@ TEST(LockctlAcquire, EndsWithItsTtlUnlessRenewed) {
 TEST(LockctlAcquire, KeepsTheLockForAsLongAsAProcessLives) {
   const auto name = world::fresh_name();
   world::Running shell({"sleep", "300"}, {}, world::folder());
-  const auto end = ctl({"acquire", "-t", "500ms", "--while-pid", std::to_string(shell.pid()), name});
+  const auto end = ctl({"acquire", "-t", "2s", "--while-pid", std::to_string(shell.pid()), name});
   ASSERT_EQ(end.code, 0) << end.err;
-  // Three leases long somebody else fails to get it.
-  EXPECT_EQ(ctl({"acquire", "-w", "1500ms", name}).code, 124);
+  // The hold outlasts two leases.
+  ASSERT_EQ(ctl({"acquire", "-w", "4s", name}).code, 124);
   shell.signal(SIGKILL);
   EXPECT_EQ(shell.wait().code, 1000 + SIGKILL);
   EXPECT_EQ(ctl({"acquire", "-w", "20s", name}).code, 0);

@@ -125,7 +125,7 @@ std::optional<Failed> check_joined(const Options& options, const net::Security& 
   const auto instead = "; start without " + options.origins.name("join") + ", or use another data directory";
   if (!store.origin().configuration.members.empty()) {
     return Failed{options.data + " belongs to server " + std::to_string(store.identity().node.value) +
-                      ", which was created with --bootstrap" + instead,
+                      ", which founded its cluster" + instead,
                   EX_CONFIG};
   }
   const auto cluster = net::cluster_at(asked(*options.join), security, kCheckFor);

@@ -129,8 +129,9 @@ void describe_cluster(CLI::App& app, Words& words) {
   section.value("--bootstrap", words.bootstrap, "HOST:PORT,...",
                 "Instead of --members: create a cluster of these 1 to 9 members as soon as a majority runs; "
                 "not safe after a lost data directory");
-  section.value("--join", words.join, "HOST:PORT,...",
-                "Instead of --members: join the existing cluster of these servers; safe to repeat on restart");
+  section.value(
+      "--join", words.join, "HOST:PORT,...",
+      "Instead of --members: join the existing cluster of these servers; safe to repeat on restart");
   section.value("--id", words.id, "N", "Position of this server in --bootstrap, counted from 1",
                 "that of its address");
   section.value("--cluster", words.cluster, "NAME",
@@ -270,12 +271,13 @@ base::Variant<std::vector<net::Endpoint>, UsageError> read_endpoints(const Words
   return endpoints;
 }
 
-base::Variant<std::vector<net::Endpoint>, UsageError> read_member_list(const Words& words, const char* setting,
-                                                                       const std::vector<std::string>& lists) {
+base::Variant<std::vector<net::Endpoint>, UsageError> read_member_list(
+    const Words& words, const char* setting, const std::vector<std::string>& lists) {
   // A variable that was not set, more likely than a habit; and a cluster's first members are for good.
   const auto& last = lists.back();
   if (const auto end = last.find_last_not_of(" \t\r\n\"'"); end != std::string::npos && last[end] == ',')
-    return usage(words, setting, "'" + last + "' ends in a comma; add the missing member or remove the comma");
+    return usage(words, setting,
+                 "'" + last + "' ends in a comma; add the missing member or remove the comma");
   auto named = read_endpoints(words, setting, lists);
   const auto* members = base::get_if<std::vector<net::Endpoint>>(&named);
   if (!members) return named;
@@ -310,7 +312,8 @@ bool is_everywhere(const net::Endpoint& endpoint) {
 
 base::Variant<net::Endpoint, UsageError> read_own_address(const Words& words, const char* setting,
                                                           const std::optional<net::Endpoint>& known_as) {
-  if (!known_as) return usage(words, setting, "this server's address is unknown; set --listen or --advertise");
+  if (!known_as)
+    return usage(words, setting, "this server's address is unknown; set --listen or --advertise");
   if (!is_everywhere(*known_as)) return *known_as;
   return usage(words, "listen",
                "other servers cannot connect to the wildcard address " + to_string(*known_as) +
@@ -321,8 +324,12 @@ base::Variant<std::optional<Members>, UsageError> read_members(const Words& word
                                                                const std::optional<net::Endpoint>& known_as) {
   if (words.members.empty()) return std::optional<Members>();
   if (!words.bootstrap.empty() || !words.join.empty()) {
-    const auto other = words.origins.name(words.join.empty() ? "bootstrap" : "join");
-    return usage(words, "members", "cannot be combined with " + other + ", which it replaces");
+    const char* other = words.join.empty() ? "bootstrap" : "join";
+    // The packaged file sets `members`, and a flag or a variable overrides the file.
+    if (words.origins.is_in_file("members") && !words.origins.is_in_file(other))
+      return std::optional<Members>();
+    return usage(words, "members",
+                 "cannot be combined with " + words.origins.name(other) + ", which it replaces");
   }
   const auto named = read_member_list(words, "members", words.members);
   if (const auto* wrong = base::get_if<UsageError>(&named)) return *wrong;

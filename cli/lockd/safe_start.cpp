@@ -5,6 +5,7 @@
 #include "cli/lockd/open_store.hpp"
 #include "cli/lockd/startup_file.hpp"
 #include "core/base/hex.hpp"
+#include "core/node/writes/epoch.hpp"
 #include "core/store/folder.hpp"
 #include "net/process/empty_server.hpp"
 
@@ -65,6 +66,14 @@ std::optional<Failed> check_never_started(const net::Log& log, const Options& op
     if (member.id != identity.node) others.push_back(member.address);
   }
   const auto answers = net::poll_health(log, security, others, kBootstrapPollTimeout);
+  for (const auto& [address, health] : answers) {
+    // Only a restore or a recovery begins a log this high.
+    if (!health || health->commit < node::first_index_of(0, 1)) continue;
+    return Failed{address +
+                      " belongs to a restored or recovered cluster, and a second cluster would grant the "
+                      "same locks; use --members instead to join it",
+                  EX_CONFIG, "bootstrap"};
+  }
   const auto witness = startup::find_witness(identity.cluster, identity.address, answers);
   if (!witness) return std::nullopt;
   return Failed{options.data + " is empty, but " + *witness + " reports that the member " + identity.address +

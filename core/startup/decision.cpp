@@ -60,6 +60,13 @@ std::optional<Decision> enter_cluster(const Settings& settings, const Record& re
                     " belong to different clusters; list the servers of one cluster only",
                 true};
   }
+  // Under another address, this server would be added beside the member that it should replace.
+  for (const auto& answer : answers) {
+    if (answer.address == settings.self || !is_from(answer, record)) continue;
+    return Wait{answer.address + " is this server, but its own address is " + settings.self +
+                    "; set --advertise " + answer.address,
+                true};
+  }
   if (join) return *join;
   return Wait{address + " belongs to cluster " + base::hex(cluster) +
               ", but no leader replies, and joining needs a majority; start the other servers, or use `lockd "
@@ -119,6 +126,10 @@ Decision found_cluster(const Settings& settings, const Record& record, const Emp
 }
 
 }  // namespace
+
+bool is_from(const Answer& answer, const Record& record) {
+  return answer.health && answer.health->empty && answer.health->empty->directory == record.directory;
+}
 
 Decision decide(const Settings& settings, const Record& record, const std::vector<Answer>& answers) {
   if (auto decision = enter_cluster(settings, record, answers)) return *decision;

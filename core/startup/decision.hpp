@@ -49,6 +49,9 @@ struct Join {
 };
 using Decision = base::Variant<Wait, Adopt, Found, Join>;
 
+// Returns true if the server with this record has given the answer.
+bool is_from(const Answer& answer, const Record& record);
+
 // `answers` covers all other listed servers, and may cover more.
 Decision decide(const Settings& settings, const Record& record, const std::vector<Answer>& answers);
 

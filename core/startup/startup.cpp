@@ -36,6 +36,7 @@ void Startup::poll() {
   std::set addresses(settings_.members.begin(), settings_.members.end());
   addresses.insert(known_members_.begin(), known_members_.end());
   addresses.erase(settings_.self);
+  if (is_address_in_use_) addresses = {settings_.self};
   poll_ = std::make_unique<HealthPoll>(transport_, std::vector(addresses.begin(), addresses.end()),
                                        kHealthTimeout, [this](const auto& answers) { on_answers(answers); });
 }
@@ -43,6 +44,11 @@ void Startup::poll() {
 void Startup::on_answers(const std::vector<Answer>& answers) {
   timer_->start(interval_, [this] { poll(); });
   interval_ = std::min(2 * interval_, kIntervalMax);
+  if (is_address_in_use_) {
+    is_address_in_use_ =
+        std::ranges::none_of(answers, [&](const Answer& one) { return is_from(one, record_); });
+    return;
+  }
   learn_members(answers);
   base::visit(base::Overload{[&](const Wait& decided) { wait(decided); },
                              [&](const Adopt& decided) { adopt(decided.founders); },
@@ -103,8 +109,10 @@ void Startup::on_join_reply(const base::Result<lock::Reply>& reply) {
   if (!reply) return;
   if (const auto* added = base::get_if<lock::MemberAdded>(&reply.value()))
     return finish({added->cluster, added->id, {}});
-  if (const auto* refused = base::get_if<lock::Refused>(&reply.value()))
-    wait({"the leader " + asked_->leader + " refuses this server: " + refused->text(), true});
+  const auto* refused = base::get_if<lock::Refused>(&reply.value());
+  if (!refused) return;
+  is_address_in_use_ = refused->code == lock::Code::address_in_use;
+  wait({"the leader " + asked_->leader + " refuses this server: " + refused->text(), true});
 }
 
 void Startup::wait(const Wait& wait) {

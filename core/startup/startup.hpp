@@ -63,6 +63,9 @@ class Startup {
   std::unique_ptr<HealthPoll> poll_;
   std::optional<Join> asked_;  // the leader of the last request to join
   std::unique_ptr<Call> request_;
+  // A running member has this server's address. It must not be replaced merely because it restarts, so this
+  // server polls only that address until it gets its own reply.
+  bool is_address_in_use_ = false;
 };
 
 }  // namespace startup

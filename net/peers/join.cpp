@@ -99,7 +99,8 @@ std::optional<base::ClusterId> cluster_at(const std::vector<std::string>& endpoi
                                           base::Duration within) {
   const auto reply = ask(endpoints, security, lock::Query(lock::GetHealth{}), within, [] {}).reply;
   const auto* health = reply ? base::get_if<lock::Health>(&*reply) : nullptr;
-  return health ? std::optional(base::ClusterId(health->cluster)) : std::nullopt;
+  // A server without a store belongs to no cluster yet.
+  return health && health->cluster != 0 ? std::optional(base::ClusterId(health->cluster)) : std::nullopt;
 }
 
 }  // namespace net

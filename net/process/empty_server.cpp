@@ -1,11 +1,14 @@
 #include "net/process/empty_server.hpp"
 
+#include <algorithm>
 #include <boost/asio/signal_set.hpp>
 #include <csignal>
 #include <memory>
 #include <utility>
 
+#include "net/dns/name_lookup.hpp"
 #include "net/log/end_on_bug.hpp"
+#include "net/os/clock.hpp"
 #include "net/peers/peer_transport.hpp"
 #include "net/process/listeners.hpp"
 #include "net/server/credential_watch.hpp"
@@ -64,6 +67,26 @@ class EmptyServer {
   std::optional<CredentialWatch> credentials_;
 };
 
+// A connection waits only briefly for a slow lookup. The results are cached while the returned handles live.
+std::vector<std::shared_ptr<const NameLookup::Observer>> resolve_names(
+    boost::asio::io_context& io, const std::vector<std::string>& addresses, base::Duration timeout) {
+  auto& cache = NameLookup::of(io);
+  std::vector<std::string> names;
+  std::vector<std::shared_ptr<const NameLookup::Observer>> lookups;
+  for (const auto& address : addresses) {
+    const auto endpoint = parse_endpoint(address);
+    if (!endpoint) continue;
+    boost::system::error_code is_name;
+    (void)boost::asio::ip::make_address(endpoint->host, is_name);
+    if (is_name) lookups.push_back(cache.look_up(names.emplace_back(endpoint->host), [] {}));
+  }
+  const auto is_pending = [&](const std::string& name) { return cache.known(name).in_progress; };
+  const auto end = now() + timeout;
+  while (std::ranges::any_of(names, is_pending) && io.run_one_for(end - now()) != 0) continue;
+  io.restart();
+  return lookups;
+}
+
 }  // namespace
 
 Waited wait_for_cluster(const Log& log, const ServeOptions& options, const startup::Settings& settings,
@@ -113,6 +136,7 @@ Waited wait_for_cluster(const Log& log, const ServeOptions& options, const start
 std::vector<startup::Answer> poll_health(const Log& log, const Security& security,
                                          const std::vector<std::string>& addresses, base::Duration timeout) {
   boost::asio::io_context io(1);
+  const auto lookups = resolve_names(io, addresses, timeout);
   Turn turn(io);
   PeerTransport transport(io, turn, log, security);
   std::vector<startup::Answer> answers;

@@ -213,7 +213,7 @@ TEST_F(LockdMembers, CannotJoinWithTheFolderOfAFounderOrOfAnotherCluster) {
   found_three();
   servers_[3]->signal(SIGTERM);
   EXPECT_EQ(servers_[3]->exit_code(), 0);
-  expect_end(run(3, {"--join", at(1)}), 78, "which was created with --bootstrap; start without --join");
+  expect_end(run(3, {"--join", at(1)}), 78, "which founded its cluster; start without --join");
   ASSERT_TRUE(join(4).says("lockd[4]: members: voters 1, 2, 3 and 4"));
   servers_[4]->signal(SIGTERM);
   EXPECT_EQ(servers_[4]->exit_code(), 0);

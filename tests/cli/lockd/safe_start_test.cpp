@@ -105,10 +105,40 @@ TEST_F(SafeStart, TwoEmptyServersWaitUntilTheThirdIsRecovered) {
   EXPECT_EQ(ctl({"acquire", "-n", "other"}).code, 0);
 }
 
+TEST_F(SafeStart, BootstrapFoundsNoClusterBesideARecoveredOne) {
+  start_all({"--bootstrap", list()});
+  servers_.clear();
+  Program recover({"recover", "--data", data(3), "--yes"});
+  ASSERT_EQ(recover.exit_code(), 0) << recover.output();
+  ASSERT_TRUE(start(3, {}).says("grace period"));
+  lose_volume(1);
+  expect_end(start(1, {"--bootstrap", list()}), 78, "belongs to a restored or recovered cluster");
+}
+
+TEST_F(SafeStart, AJoinedServerRestartsWhileItsSeedIsEmpty) {
+  ASSERT_TRUE(start(1, {"--members", at(1)}).says("leader of term"));
+  ASSERT_TRUE(start(2, {"--join", at(1)}).says("serving on"));
+  servers_.clear();
+  lose_volume(1);
+  ASSERT_TRUE(start(1).says("waiting: no reply from"));
+  EXPECT_TRUE(start(2, {"--join", at(1)}).says("serving on")) << servers_[2]->output();
+}
+
+TEST_F(SafeStart, AFlagOverridesTheMembersOfTheConfigurationFile) {
+  std::ofstream(directory_ + "/lockd.toml") << "members = [\"" << at(2) << "\"]\n";
+  EXPECT_TRUE(
+      start(1, {"--config", directory_ + "/lockd.toml", "--bootstrap", at(1)}).says("leader of term"));
+}
+
 TEST_F(SafeStart, ASecondServerCannotTakeTheAddressOfOneThatRuns) {
   start_all();
   EXPECT_TRUE(start(4, {"--members", list(), "--advertise", at(3)}).says("server 3 already has the address"))
       << servers_[4]->output();
+  // The member is silent for longer than a replacement takes.
+  servers_.erase(3);
+  ASSERT_EQ(ctl({"health", "--wait", "2s"}).code, 1);
+  start(3);
+  EXPECT_EQ(ctl({"health", "--wait", "10s"}).code, 0) << servers_[3]->output();
 }
 
 TEST_F(SafeStart, OneServerGrowsByALongerList) {

@@ -98,6 +98,12 @@ TEST(StartupDecision, JoinsTheLeaderOfTheHighestTermAndWaitsWithoutOne) {
               HasSubstr("joining needs a majority"));
 }
 
+TEST(StartupDecision, DoesNotJoinUnderAnotherAddressThanItsListedOne) {
+  const auto decision =
+      decide(at("d"), {3, 9}, {running("a", kCluster, "leader"), silent("b"), empty("c", 3)});
+  EXPECT_THAT(reason_of(decision), HasSubstr("set --advertise c"));
+}
+
 TEST(StartupDecision, RefusesToChooseBetweenClusters) {
   const auto decision =
       decide(at("c"), {3, 9}, {running("a", kCluster, "leader"), running("b", base::ClusterId(7), "leader")});

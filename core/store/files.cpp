@@ -45,6 +45,16 @@ std::uint64_t OsFiles::free_bytes(const std::string& folder) {
   return static_cast<std::uint64_t>(status.f_bavail) * status.f_frsize;
 }
 
+// A file system that cannot allocate in advance counts as having no quota.
+bool OsFiles::can_allocate(const std::string& folder, std::uint64_t bytes) {
+  if (free_bytes(folder) < bytes) return false;
+  const int file = ::open(folder.c_str(), O_TMPFILE | O_WRONLY | O_CLOEXEC, 0600);
+  if (file < 0) return !means_full(errno);
+  const bool is_full = ::fallocate(file, 0, 0, static_cast<off_t>(bytes)) != 0 && means_full(errno);
+  ::close(file);
+  return !is_full;
+}
+
 bool OsFiles::exists(const std::string& path) {
   struct stat status {};
   return ::lstat(path.c_str(), &status) == 0 || (errno != ENOENT && errno != ENOTDIR);

@@ -27,6 +27,10 @@ class Files {
   virtual std::string boot_id() = 0;
   // What can't be asked counts as plenty: the write itself tells.
   virtual std::uint64_t free_bytes(const std::string& folder) = 0;
+  // Unlike free_bytes(), this also takes a quota into account.
+  virtual bool can_allocate(const std::string& folder, std::uint64_t bytes) {
+    return free_bytes(folder) >= bytes;
+  }
 
   // Where it can't be asked it counts as there: nothing new takes the place of what may be whole.
   virtual bool exists(const std::string& path) = 0;
@@ -55,6 +59,7 @@ class OsFiles : public Files {
   std::string vfs() const override { return {}; }
   std::string boot_id() override;
   std::uint64_t free_bytes(const std::string& folder) override;
+  bool can_allocate(const std::string& folder, std::uint64_t bytes) override;
   bool exists(const std::string& path) override;
   int make_folder(const std::string& path) override;
   int sync_folder(const std::string& path) override;

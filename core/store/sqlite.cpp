@@ -158,12 +158,12 @@ std::uint64_t Database::free_bytes() {
 
 // From snapshot to snapshot a half is free by turns: that is kept. What is in use is written anew, and
 // whoever waits for the disk waits for that.
-void Database::shrink(std::uint64_t used_max) {
+void Database::shrink(std::uint64_t used_max, const std::function<bool(std::uint64_t)>& can_allocate) {
   constexpr std::uint64_t worth_it = 64u << 20;
   const auto free = free_bytes();
   if (free < worth_it) return;
   const auto used = number("PRAGMA page_count") * number("PRAGMA page_size") - free;
-  if (used <= free / 2 && used <= used_max) run("VACUUM");
+  if (used <= free / 2 && used <= used_max && can_allocate(used + used / 8)) run("VACUUM");
 }
 
 void Database::checkpoint(bool truncate) {

@@ -79,7 +79,8 @@ class Database {
   // Of pages that hold nothing any more, and are written to before the file grows.
   std::uint64_t free_bytes();
   // Gives them back to the file system, where they are most of a large file and no more than that is in use.
-  void shrink(std::uint64_t used_max);
+  // That needs temporary space for a copy, so it is skipped unless `can_allocate` accepts its size in bytes.
+  void shrink(std::uint64_t used_max, const std::function<bool(std::uint64_t)>& can_allocate);
   void checkpoint(bool truncate);
   // Closing must not touch the files any more.
   void abandon();

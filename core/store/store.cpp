@@ -94,7 +94,7 @@ struct Store::Impl {
     auto loaded = load(database, folder, options.newest);
     if (auto* failure = base::get_if<Failure>(&loaded)) return std::move(*failure);
     auto& contents = base::get<Contents>(loaded);
-    database.shrink(std::numeric_limits<std::uint64_t>::max());
+    shrink(std::numeric_limits<std::uint64_t>::max());
     // A new generation of the log: what a torn tail left behind never meets what is written from now on.
     database.checkpoint(true);
     std::map<base::GroupId, Shelf> shelves;
@@ -108,6 +108,11 @@ struct Store::Impl {
     }
     address = address_in(found.at(base::GroupId(0)), meta.identity);
     return leave_identity(*options.files, folder, meta.identity);
+  }
+
+  void shrink(std::uint64_t used_max) {
+    database.shrink(used_max,
+                    [this](std::uint64_t bytes) { return options.files->can_allocate(folder, bytes); });
   }
 
   std::optional<Failure> no_room_for(std::span<const raft::Write> writes) const {
@@ -257,7 +262,7 @@ std::optional<Failure> Store::checkpoint() {
 }
 
 std::optional<Failure> Store::shrink() {
-  return impl_->attempt([&] { impl_->database.shrink(impl_->options.shrink_bytes); });
+  return impl_->attempt([&] { impl_->shrink(impl_->options.shrink_bytes); });
 }
 
 }  // namespace store

@@ -79,7 +79,11 @@ bool Disk::look_at_room() {
   if (looked_at_room_ && now() - *looked_at_room_ < kRoomLookEvery) return true;
   looked_at_room_ = now();
   if (auto failure = store_->shrink()) return report(*failure), false;
-  report_room(reserve_.refresh() ? store_->room() : 0);
+  // At a quota, the free space of the file system is unusable, and only the free pages of the database
+  // remain.
+  const auto unusable = reserve_.refresh() ? 0 : store::OsFiles().free_bytes(store_->folder());
+  const auto room = store_->room();
+  report_room(room - std::min(room, unusable));
   return true;
 }
 
@@ -91,9 +95,9 @@ void Disk::report_room(std::uint64_t room) {
 
 bool Disk::await_room(const store::Failure& full) {
   report_room(0);
+  if (reserve_.is_held()) return reserve_.release(), true;
   if (!std::exchange(has_reported_full_, true))
     boost::asio::post(io_, lifeline_.guard([this, full] { handlers_.full(full); }));
-  if (reserve_.is_held()) return reserve_.release(), true;
   std::unique_lock lock(mutex_);
   return !changed_.wait_for(lock, kRoomAwaitedFor, [this] { return stop_ != Stop::no; });
 }

@@ -191,17 +191,35 @@ TEST(Opening, RefusesAStoreThatAnotherProcessHasOpen) {
   EXPECT_EQ(status, 0);
 }
 
+// Leaves two entries and 78 MiB of free pages.
+void write_and_truncate_a_burst(Store& store) {
+  ASSERT_FALSE(write_one(store, voting(1)));
+  for (std::uint64_t i = 1; i <= 80; ++i)
+    ASSERT_FALSE(write_one(store, appending({an_entry(i, 1, std::string(1 << 20, 'x'))})));
+  raft::Write cut;
+  cut.truncate_from = raft::Index(3);
+  ASSERT_FALSE(write_one(store, cut));
+}
+
+TEST(Store, DoesNotShrinkWithoutSpaceForTheCopy) {
+  const Scratch scratch;
+  Options options;
+  const auto files = std::make_shared<TestFiles>();
+  options.files = files;
+  auto store = must(Store::create(scratch.folder(), some_identity(), some_members(), options));
+  write_and_truncate_a_burst(*store);
+  files->free = 1u << 20;
+  EXPECT_FALSE(store->shrink());
+  store.reset();
+  EXPECT_GT(std::filesystem::file_size(scratch.folder() + "/lockd.db"), 64u << 20);
+}
+
 // While the server runs, and also when it starts.
 TEST(Store, GivesBackWhatABurstHasTaken) {
   for (const bool runs : {true, false}) {
     const Scratch scratch;
     auto store = must(Store::create(scratch.folder(), some_identity(), some_members()));
-    ASSERT_FALSE(write_one(*store, voting(1)));
-    for (std::uint64_t i = 1; i <= 80; ++i)
-      ASSERT_FALSE(write_one(*store, appending({an_entry(i, 1, std::string(1 << 20, 'x'))})));
-    raft::Write cut;
-    cut.truncate_from = raft::Index(3);
-    ASSERT_FALSE(write_one(*store, cut));
+    write_and_truncate_a_burst(*store);
     EXPECT_FALSE(runs && store->shrink());
     EXPECT_FALSE(write_one(*store, appending({an_entry(3)})));
     store.reset();

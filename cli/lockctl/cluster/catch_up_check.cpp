@@ -14,10 +14,11 @@ std::string why_not_caught_up(const lock::Health& health) {
   return " is not caught up" + (health.waiting_for.empty() ? "" : ": " + health.waiting_for);
 }
 
-// Returns what the leader's list shows beyond the servers' own replies. The leader's word is enough for a
+// Returns what the leader's list shows beyond the servers' own replies. The leader's report is enough for a
 // server that this client cannot reach, if the server has replied to the leader within `waited`.
 std::vector<std::string> pending_at_leader(const lock::Members& members,
-                                           const std::vector<ServerHealth>& servers, base::Duration waited) {
+                                           const std::vector<ServerHealth>& servers, base::Duration waited,
+                                           std::uint64_t index) {
   std::vector<std::string> lines;
   for (const auto& member : members.members) {
     const auto own = std::ranges::find(servers, member.id.value, [](const ServerHealth& server) {
@@ -25,7 +26,8 @@ std::vector<std::string> pending_at_leader(const lock::Members& members,
     });
     const auto name = "server " + std::to_string(member.id.value) + " at " + member.address;
     if (own == servers.end()) {
-      if (member.caught_up != true || member.silent_for >= waited) lines.push_back(name + " does not reply");
+      const bool is_current = member.caught_up.value_or(!member.is_unheard && member.match >= index);
+      if (!is_current || member.silent_for >= waited) lines.push_back(name + " does not reply");
     } else if (member.lost_entries) {
       lines.push_back(name + " has lost log entries; replace it");
     } else if (own->health->caught_up != false && (member.promote || member.caught_up == false)) {
@@ -78,7 +80,8 @@ std::vector<std::string> CatchUpCheck::pending(const std::vector<ServerHealth>& 
   if (std::exchange(term_, term) != term) index_ = leader ? leader->last_index : members->commit;
 
   auto lines = not_caught_up(servers, index_);
-  const auto more = members ? pending_at_leader(*members, servers, waited) : silent_members(*leader, servers);
+  const auto more =
+      members ? pending_at_leader(*members, servers, waited, index_) : silent_members(*leader, servers);
   lines.insert(lines.end(), more.begin(), more.end());
   if (members ? members->changing : leader->changing)
     lines.emplace_back("a membership change is in progress");

@@ -33,8 +33,8 @@ JSON output:
   The same as `lockctl members list`)";
 
 constexpr const char* kListMembersHelp = R"(
-List the servers of the cluster as the leader sees them. The flag `behind` marks a server that is not
-caught up or does not reply. To wait for all servers in a script, use `lockctl health --wait`.
+List the servers of the cluster as the leader sees them. The flag `lagging` marks a server that is
+not caught up or does not reply. To wait for all servers in a script, use `lockctl health --wait`.
 
 Examples:
   # Show which servers lag
@@ -59,7 +59,7 @@ std::string flags_of(const lock::MemberView& member) {
   std::vector<std::string> flags;
   if (member.promote) flags.emplace_back("promote");
   if (member.installing) flags.emplace_back("installing");
-  if (member.caught_up == false) flags.emplace_back("behind");
+  if (member.caught_up == false) flags.emplace_back("lagging");
   if (member.lost_entries) flags.emplace_back("lost-entries");
   return flags.empty() ? "-" : cli::join(flags, ",");
 }

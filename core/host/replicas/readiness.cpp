@@ -13,6 +13,11 @@ std::string about_group(GroupId group, const char* state) {
   return "group " + std::to_string(group.value) + " " + state;
 }
 
+// A replica that is to leave its group votes until its successor has caught up.
+bool is_voter_behind(const Replica::Status& status) {
+  return status.leader && status.is_settled_voter && !status.is_caught_up;
+}
+
 }  // namespace
 
 Readiness::Readiness(LocalGroups& groups) : groups_(groups), reported_(kStarting) {
@@ -46,8 +51,12 @@ std::string Readiness::check_start(Instant now) {
   for (const auto& [group, replicas] : groups_.map().groups) {
     const NodeId id = replicas.on(groups_.self());
     if (!id && may_receive(group, replicas)) return about_group(group, "lacks a replica");
-    if (!std::ranges::binary_search(replicas.wanted, id)) continue;
     const Replica* replica = groups_.find(group);
+    if (!std::ranges::binary_search(replicas.wanted, id)) {
+      if (replica != nullptr && is_voter_behind(replica->status()))
+        return about_group(group, "is catching up");
+      continue;
+    }
     if (replica == nullptr || replica->id() != id) return about_group(group, "is catching up");
     const auto& status = replica->status();
     if (!status.leader) {

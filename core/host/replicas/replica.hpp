@@ -31,7 +31,7 @@ class Replica {
     bool is_member = false;        // The replica's own log decides this.
     bool is_quiescent = false;
     std::size_t voters = 0;
-    std::uint64_t placed = 0;  // See node::Node::placed().
+    std::uint64_t placed = 0;   // See node::Node::placed().
     bool is_caught_up = false;  // See node::CatchUp for these three.
     bool is_lagging = false;
     bool is_settled_voter = false;

@@ -49,7 +49,7 @@ TEST_F(HealthVerb, WaitsForAMemberThatIsDown) {
   const auto early = ctl({"health", "--wait", "0s"}, three());
   EXPECT_EQ(early.code, 1);
   EXPECT_THAT(early.err, HasSubstr("do not restart another server"));
-  ASSERT_TRUE(world::eventually([&] { return ctl({"members"}).out.find("behind") != std::string::npos; }));
+  ASSERT_TRUE(world::eventually([&] { return ctl({"members"}).out.find("lagging") != std::string::npos; }));
   const auto degraded = ctl({"health"}, three());
   EXPECT_EQ(degraded.code, 0) << degraded.err;
   EXPECT_THAT(degraded.out, ContainsRegex("leader .* yes +0\n"));

@@ -180,10 +180,11 @@ struct Anatomy {
     // `config`: the same for all but its name. `random`, `election_deadline`, `heard_leader`, `lost_touch`,
     // `promised`, `log_clock`, `writes`: time and chance. `counters`: for people. `last_read`: reads go by
     // their place.
-    const auto& [config, hard, hard_changed, told_that_it_left, abstains, may_rest, disk_is_full, is_catching_up,
-                 hard_written_by, its_log, commit, read_floor, its_role, random, election_deadline,
-                 heard_leader, lost_touch, promised, log_clock, last_write, durable_write, last_read, parts,
-                 piece, whole, held, unsent, output, writes, level_written, known_levels, counters] = raft;
+    const auto& [config, hard, hard_changed, told_that_it_left, abstains, may_rest, disk_is_full,
+                 is_catching_up, hard_written_by, its_log, commit, read_floor, its_role, random,
+                 election_deadline, heard_leader, lost_touch, promised, log_clock, last_write, durable_write,
+                 last_read, parts, piece, whole, held, unsent, output, writes, level_written, known_levels,
+                 counters] = raft;
     CHECK(!read_floor && known_levels.empty() && level_written == base::kLevelFirst && !abstains &&
           !may_rest && !disk_is_full && !is_catching_up);
     CHECK(!hard_changed && unsent.empty() && !output.write && output.sends.empty());

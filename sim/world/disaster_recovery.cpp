@@ -50,6 +50,11 @@ raft::Write DisasterRecovery::recovery_write(const node::Remains& remains, std::
                           std::chrono::duration_cast<lock::Millis>(longest), std::move(note));
 }
 
+void DisasterRecovery::begin_log(const raft::SnapshotMeta& first) {
+  checks_.raft.begin_with(first);
+  deployment_.membership.begin_behind(first.at.index);
+}
+
 void DisasterRecovery::stop_all() {
   for (const auto& server : deployment_.servers) cluster_.stop(server->place(), Disk::End::power_lost);
 }
@@ -76,7 +81,7 @@ std::optional<node::Remains> DisasterRecovery::recover_disk(Server& survivor) {
   const base::ClusterId cluster(survivor.config().cluster.value + 1);
   const auto failure = disk.refound(cluster, recovery_write(remains.value(), "recovered"));
   CHECK(!failure);
-  checks_.raft.begin_with(disk.kept().snapshot);
+  begin_log(disk.kept().snapshot);
   disk.end(Disk::End::killed);
   return remains.value();
 }
@@ -169,7 +174,7 @@ bool DisasterRecovery::restore() {
   check_counters();
   stop_all();
   const auto snapshot = node::first_snapshot(remains, epoch_above(remains.highest));
-  checks_.raft.begin_with(snapshot);
+  begin_log(snapshot);
   begin_cluster(server, remains);
   restored_highest_ = remains.highest;
   checks_.pools_and_jobs.on_restore(backup->machine);

@@ -30,6 +30,7 @@ class DisasterRecovery {
   raft::Write recovery_write(const node::Remains& remains, std::string note) const;
   // Stops all servers and rewrites the survivor's disk. Returns nullopt if that disk cannot be read.
   std::optional<node::Remains> recover_disk(Server& survivor);
+  void begin_log(const raft::SnapshotMeta& first);
   void stop_all();
   // Makes `first` the only server of a new cluster. The operator adds the others again, with empty disks.
   void begin_cluster(const Server& first, const node::Remains& remains);

@@ -25,7 +25,8 @@ bool removes_members(const Scenario& scenario) {
 std::vector<std::string> not_caught_up(const Deployment& deployment, const std::vector<Place>& core) {
   std::vector<std::string> lines;
   for (const auto& server : deployment.servers) {
-    if (!deployment.reaches(server->place(), core) || !deployment.membership.is_member(server->id()))
+    if (!deployment.reaches(server->place(), core) || !deployment.membership.is_member(server->id()) ||
+        !server->node().raft().leader())
       continue;
     if (const auto why = server->node().catch_up().server_waits_for(); !why.empty())
       lines.push_back(server_name(server->place()) + " is not caught up: " + std::string(why));

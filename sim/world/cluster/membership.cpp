@@ -34,7 +34,6 @@ void Membership::lose_disk(const Server& server, bool reserve) {
 
 void Membership::replace_cluster(Time now, const node::Remains& remains) {
   if (!recovered_at_) recovered_at_ = now;
-  committed_ = remains.last.index;
   configuration_ = remains.members;
   used_ids_ = {remains.self};
   unreadable_.clear();

@@ -226,7 +226,7 @@ TEST_F(WrongInput, OfAPortInUseAStoreInUseAndAStoreOfAnotherServer) {
   }
   expect(first + " --bootstrap " + here + "," + address(7122) + " --id 2",
          "one belongs to a cluster with other initial members", 78);
-  expect("lockd --data " + at("two"), "two contains no lockd database; create a cluster with --bootstrap",
+  expect("lockd --data " + at("two"), "two contains no lockd database; create or join a cluster with --members",
          78);
   fs::resize_file(at("one/lockd.db"), fs::file_size(at("one/lockd.db")) / 2);
   expect(first, "lockd.db is corrupt: .*; keep the directory", 65);

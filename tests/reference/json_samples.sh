@@ -135,6 +135,8 @@ cluster() {
   sample changed members priority 2 5
   sample raise-level members raise-level
   sample transfer transfer 2
+  sample grace grace
+  sample grace grace end
   sample group-number groups add
   sample group-number groups split m
   sample groups groups

@@ -16,7 +16,7 @@ using testing::HasSubstr;
 
 class HealthVerb : public testing::Test {
  protected:
-  HealthVerb() { std::filesystem::create_directory(directory_); }
+  HealthVerb() { std::filesystem::create_directories(directory_); }
 
   static std::string at(int server) {
     return testing_net::own_loopback_address() + ":" + std::to_string(7140 + server);

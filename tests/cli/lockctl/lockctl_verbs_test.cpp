@@ -253,7 +253,8 @@ TEST(LockctlUsage, SaysInOneLineWhatIsWrong) {
       {{"acquire", "x", "-t", "1s", "-t", "2s"}, 2, "--ttl is given more than once"},
       {{"acquire", "x", "--no-wait=no"}, 2, "--no-wait takes no value"},
       {{"acquire", "x", "-T", "5"}, 2, "unknown option -T; see `lockctl acquire --help`"},
-      {{"--any", "x", "run", "--", "true"}, 125,
+      {{"--any", "x", "run", "--", "true"},
+       125,
        "--any must come after the subcommand; see `lockctl run --help`"},
       {{"run", "--on-lost", "kil", "x", "--", "true"}, 125, "did you mean kill?"},
   };

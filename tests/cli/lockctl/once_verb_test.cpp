@@ -168,8 +168,8 @@ TEST(LockctlOnce, ExitsWith120WhereAllAttemptsEndedWithoutAnOutcome) {
   const auto name = world::fresh_name(), pid = file();
   {
     world::Running runner(
-        world::ctl_words(once({"-t", "2s", "--retries", "0", name}, "echo $$ > " + pid + "; sleep 300")),
-        {}, world::folder());
+        world::ctl_words(once({"-t", "2s", "--retries", "0", name}, "echo $$ > " + pid + "; sleep 300")), {},
+        world::folder());
     ASSERT_TRUE(eventually([&] { return world::pid_in(pid) != 0; }));
     runner.signal(SIGKILL);
     EXPECT_EQ(runner.wait().code, 1000 + SIGKILL);

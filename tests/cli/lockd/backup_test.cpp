@@ -122,7 +122,7 @@ TEST_F(BackupAndRestore, ReportsTheGracePeriodUntilItIsEnded) {
   EXPECT_EQ(ctl(2, "acquire -n free").code, 0);
   EXPECT_EQ(ctl(2, "grace end -o json").out, "{\"ended\":false}\n");
   EXPECT_EQ(ctl(2, "grace -o json").out, "{\"grace_period_ms\":0}\n");
-  EXPECT_THAT(ctl(2, "audit").out, HasSubstr("grace period ended"));
+  EXPECT_THAT(ctl(2, "audit --all").out, HasSubstr("grace period ended"));
 }
 
 TEST_F(BackupAndRestore, GrantsNothingForTheLongestLeaseByDefault) {

@@ -37,13 +37,18 @@ class CertificateRoles : public CertifiedCluster {
     start(server, place_of(server) + flags_of(certificate) + Arguments{"--bootstrap", founders});
   }
   void start_three(const std::string& certificate = "server") {
+    start_founder(3, certificate);
+    ASSERT_TRUE(logs(3, "serving on"));
+    servers_.erase(3);
+    std::filesystem::copy(file("data3"), file("unused3"));
     for (const int server : {1, 2, 3}) start_founder(server, certificate);
     for (const int server : {1, 2, 3}) ASSERT_TRUE(logs(server, "feature level is now 3"));
   }
-  // It has the id and address of server 3, but not its data.
+  // It has the id and address of server 3, but an empty log.
   void replace_third_by_ci() {
     servers_.erase(3);
     std::filesystem::remove_all(file("data3"));
+    std::filesystem::rename(file("unused3"), file("data3"));
     start_founder(3, "ci");
   }
 

@@ -60,7 +60,7 @@ TEST_F(Lockd, SaysItsVersionAndHowItIsUsed) {
   EXPECT_EQ(version.output(), "lockd " LOCKD_VERSION "\n");
   Program help({"--help"});
   EXPECT_EQ(help.exit_code(), 0);
-  EXPECT_THAT(help.output(), HasSubstr("--bootstrap $members"));
+  EXPECT_THAT(help.output(), HasSubstr("--members $members"));
 }
 
 TEST_F(Lockd, RefusesWrongUsageWith64) {
@@ -77,7 +77,8 @@ TEST_F(Lockd, RefusesWrongUsageWith64) {
              "the list does not contain " + b + " from --listen");
   expect_end({"--data", data(), "--bootstrap", a, "--id", "2"}, 64, "--id: 2 is out of range");
   expect_end({"--data", data(), "--id", "2"}, 64, "--id: requires --bootstrap");
-  expect_end({"--data", data(), "--advertise", a}, 64, "--advertise: requires --bootstrap or --join");
+  expect_end({"--data", data(), "--advertise", a}, 64,
+             "--advertise: requires --members, --bootstrap or --join");
   expect_end({"--data", data(), "--listen", a, "--bootstrap", a, "--join", b}, 64,
              "--join: cannot be combined with --bootstrap");
   expect_end({"--data", data(), "--join", b}, 64, "this server's address is unknown");
@@ -117,7 +118,7 @@ TEST_F(Lockd, SaysWhereItServes) {
 }
 
 TEST_F(Lockd, RefusesAFolderWithoutAStoreWith78) {
-  expect_end({"--data", data()}, 78, "contains no lockd database; create a cluster with --bootstrap");
+  expect_end({"--data", data()}, 78, "contains no lockd database; create or join a cluster with --members");
   EXPECT_FALSE(fs::exists(data()));
 }
 

@@ -89,7 +89,7 @@ TEST_F(LockdSettings, OfEtcdAndConsulGetAHintAsFlagsAndAsKeys) {
       {"retry_join", "did you mean --join?", "did you mean join?"},
       {"name", "servers have no names; --listen", "servers have no names; listen"},
       {"listen-client-urls", "use --listen with", "use listen with"},
-      {"initial-cluster", "use --bootstrap with", "use bootstrap with"},
+      {"initial-cluster", "use --members with", "use members with"},
       {"heartbeat-interval", "use --heartbeat with a unit", "use heartbeat with a unit"},
       {"election-timeout", "--election-min and --election-max", "election-min and election-max"},
       {"log-level", "use --verbose", "use verbose"},

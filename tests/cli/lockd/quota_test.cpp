@@ -25,8 +25,9 @@ class DiskQuota : public testing::Test {
   }
 
   std::string address_ = testing_net::own_loopback_address() + ":7101";
-  std::string data_ = world::folder() + "/" + world::fresh_name();
-  std::string quota_file_ = world::folder() + "/" + world::fresh_name();
+  std::string data_ =
+      world::folder() + "/quota-" + testing::UnitTest::GetInstance()->current_test_info()->name();
+  std::string quota_file_ = data_ + ".quota";
   Program server_{{"--data", data_, "--listen", address_, "--members", address_},
                   {{"LD_PRELOAD", LOCKD_BINARY_DIR "/tests/libquota_preload.so"},
                    {"QUOTA_DIRECTORY", data_ + "/"},

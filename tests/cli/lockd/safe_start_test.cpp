@@ -18,7 +18,7 @@ using testing::HasSubstr;
 
 class SafeStart : public testing::Test {
  protected:
-  SafeStart() { std::filesystem::create_directory(directory_); }
+  SafeStart() { std::filesystem::create_directories(directory_); }
 
   std::string data(int server) const { return directory_ + "/" + std::to_string(server); }
   static std::string at(int server) {

@@ -50,8 +50,9 @@ TEST_F(Recovery, GrantsToWaitersWhenAnAdministratorEndsTheGracePeriod) {
   const auto session = world.open();
   recover();
   world.ask(session, wait_for("a"));
-  const Identity root{std::string(kLocalRoot)};
-  world.apply(ChangePolicy{{Allow{"*", "*", {Right::lock}}}, root});
+  const Identity root{"root"};
+  const ChangePolicy rules{{Allow{"root", "*", {Right::administer}}, Allow{"*", "*", {Right::lock}}}, root};
+  ASSERT_THAT(world.apply(rules), is<PolicyChanged>());
   EXPECT_THAT(world.apply(EndGracePeriod{Identity{"guest"}}), is<Refused>());
   EXPECT_FALSE(world.holder("a").has_value());
   EXPECT_EQ(world.apply(EndGracePeriod{root}), Reply(Updated{1}));

@@ -30,7 +30,10 @@ Failed failed(const store::Failure& failure) {
 // The message of a service has its origin already.
 Failed failed(const net::CannotListen& failure, const std::string& listen_setting) {
   using enum net::CannotListen::On;
-  return {failure.message, EX_UNAVAILABLE, failure.on == port ? listen_setting : failure.on == socket ? "socket" : ""};
+  return {failure.message, EX_UNAVAILABLE,
+          failure.on == port     ? listen_setting
+          : failure.on == socket ? "socket"
+                                 : ""};
 }
 
 }  // namespace lockd

@@ -71,7 +71,9 @@ std::optional<Failed> run(const net::Log& log, const lockd::Options& options,
       base::Overload{
           [](const net::Stopped&) { return std::optional<Failed>(); },
           [&](const net::Removed&) { return lockd::leave_removed_mark(log, serving.data, identity); },
-          [&](const net::CannotListen& e) { return std::optional(lockd::failed(e, options.listen_setting())); },
+          [&](const net::CannotListen& e) {
+            return std::optional(lockd::failed(e, options.listen_setting()));
+          },
           [](const store::Failure& e) { return std::optional(lockd::failed(e)); },
       },
       net::run_server(log, std::move(store), serving));
@@ -160,14 +162,16 @@ StoreOrNot wait_for_cluster(net::Log& log, const lockd::Options& options, const 
 }
 
 // Returns null if a signal has stopped the server.
-StoreOrNot prepare(net::Log& log, const lockd::Options& options, const net::Security& security, const lockd::Reload::Read& read) {
+StoreOrNot prepare(net::Log& log, const lockd::Options& options, const net::Security& security,
+                   const lockd::Reload::Read& read) {
   if (auto removed = lockd::check_not_removed(options.data)) return *removed;
   const bool exists = store::Store::exists(options.data);
   if (options.members && !exists) return wait_for_cluster(log, options, security, read);
   if (options.join && !exists) return lockd::join(log, options, security);
   if (options.advertise && !options.bootstrap && !exists)
-    return Failed{"requires --members, --bootstrap or --join, because " + options.data + " contains no lockd database",
-                  EX_USAGE, "advertise"};
+    return Failed{
+        "requires --members, --bootstrap or --join, because " + options.data + " contains no lockd database",
+        EX_USAGE, "advertise"};
   if (options.bootstrap && !exists) {
     if (auto failure = check_bootstrap(options)) return *failure;
     if (auto failure = lockd::check_never_started(log, options, security)) return *failure;

@@ -27,10 +27,10 @@ std::optional<Failed> check_not_removed(const std::string& folder) {
   const auto mark = store::read_file(files, path);
   if (const auto* failure = base::get_if<store::Failure>(&mark)) return failed(*failure);
   const auto& text = base::get<std::string>(mark);
-  return Failed{
-      folder + " belongs to " + text.substr(0, text.find('\n')) +
-          ", which was removed from the cluster; start a new server with an empty data directory and --members or --join",
-      EX_CONFIG};
+  return Failed{folder + " belongs to " + text.substr(0, text.find('\n')) +
+                    ", which was removed from the cluster; start a new server with an empty data directory "
+                    "and --members or --join",
+                EX_CONFIG};
 }
 
 }  // namespace lockd

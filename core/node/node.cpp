@@ -192,11 +192,12 @@ void Node::redirect_readers() {
   blocking_.redirect_watches();
 }
 
-// A server that is still replaying its log says nothing, because the period may have ended long ago.
+// A server that is still replaying its log reports nothing, because the period may have ended long ago.
 void Node::report_grace_period() {
   const auto& grace = machine().rest();
   if (context_.config().group || grace.has_value() == has_reported_grace_period_) return;
-  if (grace && (!raft().leader() || has_backlog() || raft().log().term_at(applied()) != raft().term())) return;
+  if (grace && (!raft().leader() || has_backlog() || raft().log().term_at(applied()) != raft().term()))
+    return;
   has_reported_grace_period_ = grace.has_value();
   if (!grace) return context_.note(GracePeriodOver{});
   context_.note(GracePeriodRunning{lock::time_between(context_.read_time(), grace->until)});

@@ -342,7 +342,8 @@ class Operator : public Program {
 
   Task end_grace(Agent& agent) {
     lock::Reply reply;
-    co_await retry_request(agent, lock::EndGracePeriod{}, reply);
+    const lock::EndGracePeriod request;  // GCC 12 destroys a temporary with a string twice in a co_await.
+    co_await retry_request(agent, request, reply);
     const auto* updated = base::get_if<lock::Updated>(&reply);
     if (updated && updated->count != 0) count(coverage_, "grace_periods_ended");
   }

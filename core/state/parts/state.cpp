@@ -53,7 +53,8 @@ Invalid State::validate_pool_waiters() const {
   return nullptr;
 }
 
-// The order is frozen. Indexes are left out, since check() shows that they follow from the rows.
+// The order is frozen. Indexes are left out, since check() shows that they follow from the rows. So is the
+// epoch, which a backup may omit because a restore begins a new one.
 std::uint64_t State::digest() const {
   Hasher hasher(head.level);
   hasher(head.stamp, head.last, head.grace_period, settings_of(head.limits));
@@ -67,7 +68,6 @@ std::uint64_t State::digest() const {
   shards.digest(hasher);
   jobs.digest(hasher);
   pools.digest(hasher);
-  if (head.epoch.floor) hasher(head.epoch);
   return hasher.value();
 }
 

@@ -23,12 +23,12 @@ EmptyServer::~EmptyServer() {
   if (transport_) transport_->on_exit();
 }
 
-void EmptyServer::start(startup::Settings settings) {
+void EmptyServer::start(startup::Settings settings, std::size_t fragment_bytes) {
   // A shrunk run may draw zeros, and the numbers must still differ.
   const auto draw = [&] { return base::Random(++draws_ << 16 | place_).next() ^ random_.next(); };
   if (!record_) record_ = startup::Record{draw(), draw()};
   network_.set_listening(place_, true);
-  transport_.emplace(place_, network_, loop_);
+  transport_.emplace(place_, network_, loop_, fragment_bytes);
   const auto save = [this](const startup::Record& record) {
     record_ = record;
     return true;

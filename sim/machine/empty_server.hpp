@@ -19,7 +19,7 @@ class EmptyServer {
   EmptyServer& operator=(const EmptyServer&) = delete;
 
   bool is_up() const { return startup_.has_value(); }
-  void start(startup::Settings settings);
+  void start(startup::Settings settings, std::size_t fragment_bytes);
   // The record survives.
   void stop();
   // Deletes the record, as a lost volume or the creation of a store does. The server must be down.

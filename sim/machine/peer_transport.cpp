@@ -117,7 +117,7 @@ class PeerTransport::ProbeConnection : public Transport::ClientConnection, Socke
       level_ = hello->newest;
       return handlers.hello(*hello);
     }
-    wire::FrameReader reader;
+    wire::FrameReader reader(wire::kMessageBytesMax, base::kLevelNewest, transport_.fragment_bytes_);
     const auto frame = first_frame(reader, bytes);
     if (!frame) return;
     if (const auto reply = wire::decode_reply(frame->payload, frame->level)) handlers.reply(reply->reply);

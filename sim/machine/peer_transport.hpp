@@ -13,8 +13,9 @@ namespace sim {
 
 class PeerTransport final : public peers::Transport {
  public:
-  PeerTransport(Place place, Network& network, client::EventLoop& loop)
-      : place_(place), network_(network), loop_(loop) {}
+  PeerTransport(Place place, Network& network, client::EventLoop& loop,
+                std::size_t fragment_bytes = wire::kPayloadBytesMax)
+      : place_(place), network_(network), loop_(loop), fragment_bytes_(fragment_bytes) {}
 
   // Returns what a server proves with its certificate. That is valid only for its current address, unless
   // the caller cannot prove its identity in another way.
@@ -45,6 +46,7 @@ class PeerTransport final : public peers::Transport {
   Place place_;
   Network& network_;
   client::EventLoop& loop_;
+  std::size_t fragment_bytes_;  // of the replies to a probe
   std::map<ConnectionNumber, Socket*> sockets_;
   bool has_exited_ = false;
 };

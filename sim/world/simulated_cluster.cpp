@@ -254,7 +254,13 @@ void SimulatedCluster::install(Place place, const InstalledProgram& program) {
 
 bool SimulatedCluster::may_wipe(Place place) const {
   if (!run_.scenario.safe_start) return deployment_.membership.may_be_wiped(place);
-  if (!run_.scenario.disk.recoverable) return deployment_.safe_start.may_lose_volume(place);
+  if (!run_.scenario.disk.recoverable) {
+    // Only a recovery revives a group that has lost its majority.
+    const auto recovers = [](const Step& step) { return base::holds_alternative<Recovery>(step.action); };
+    return deployment_.safe_start.may_lose_volume(place) &&
+           (deployment_.membership.groups_survive(place) ||
+            std::ranges::any_of(run_.scenario.timeline, recovers));
+  }
   // A server that has lost its volume can lose the next one too, before it has rejoined.
   const bool waits = deployment_.safe_start.has_no_store(place) && deployment_.membership.was_wiped(place);
   return waits || (deployment_.membership.may_be_wiped(place) && all_have_stores());

@@ -64,6 +64,8 @@ class Membership {
   bool may_rot(Place place) const;
   // Returns whether the cluster survives the permanent loss of this server.
   bool may_be_wiped(Place place) const;
+  // The same for all groups but the first.
+  bool groups_survive(Place place) const;
   // Returns whether a majority still has readable disks. Without one, stopping is the correct behaviour.
   bool can_decide() const;
   // Returns whether one of the available servers can win an election with only their votes.
@@ -78,7 +80,6 @@ class Membership {
 
  private:
   std::vector<Place> places_of(bool learners) const;
-  bool groups_survive(Place place) const;
 
   const Servers& servers_;
   const Pauses& pauses_;

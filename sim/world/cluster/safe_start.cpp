@@ -17,7 +17,7 @@ void SafeStart::start(Place place) {
   run_.log(server_name(place) + " starts without a store");
   startup::Settings settings{"lockd", {}, network_.address_of(place)};
   for (const auto& server : servers_) settings.members.push_back(network_.address_of(server->place()));
-  empty_.at(place)->start(std::move(settings));
+  empty_.at(place)->start(std::move(settings), run_.scenario.host_tuning.fragment_bytes);
 }
 
 void SafeStart::stop(Place place) {

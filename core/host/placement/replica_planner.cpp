@@ -33,7 +33,9 @@ void ReplicaPlanner::repair(Round& round) {
     if (state.report.placed == replicas.version && !round.is_busy(group)) {
       round.decide(group, lock::ReplicasPlaced{group, replicas.version}, {});
     } else if (state.last_placed && round.now - *state.last_placed < round.tuning.decision_timeout) {
-      ++moving_;
+      // A move to a server that is being removed may never end, and must not delay its own repair.
+      const auto is_candidate = [&](NodeId server) { return round.silence.contains(server); };
+      if (std::ranges::all_of(replicas.servers(), is_candidate)) ++moving_;
     }
   }
   for (const auto& [group, replicas] : round.map.groups) repair(round, group, replicas);

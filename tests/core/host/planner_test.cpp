@@ -116,6 +116,20 @@ TEST_F(Planning, PlacesGroupsOnAllVotersByDefault) {
               ElementsAre("group 1 on 1, 2, 3, 4, 5: the policy places groups on all voters"));
 }
 
+TEST_F(Planning, DoesNotWaitForReplicasOnAServerThatIsBeingRemoved) {
+  map_.groups.clear();
+  const auto groups = Tuning().repairs_at_once;
+  for (std::uint64_t group = 1; group <= groups; ++group) add(group, {1, 2});
+  ASSERT_EQ(decisions_within(1s).size(), groups);
+  for (auto& [group, replicas] : map_.groups) {
+    replicas.wanted.emplace_back(3);
+    replicas.is_placed = false;
+    replicas.version = 2;
+  }
+  silence_.erase(NodeId(3));
+  EXPECT_EQ(decisions_within(1s).size(), groups);
+}
+
 TEST_F(Planning, GivesANewServerItsShare) {
   members_ = raft::bootstrap(6);
   silence_[NodeId(6)] = 0s;

@@ -33,28 +33,37 @@ Startup::Startup(peers::Transport& transport, Settings settings, Record record, 
 }
 
 void Startup::poll() {
-  std::set addresses(settings_.members.begin(), settings_.members.end());
+  std::set addresses{settings_.self};
+  addresses.insert(settings_.members.begin(), settings_.members.end());
   addresses.insert(known_members_.begin(), known_members_.end());
-  addresses.erase(settings_.self);
-  if (is_address_in_use_) addresses = {settings_.self};
   poll_ = std::make_unique<HealthPoll>(transport_, std::vector(addresses.begin(), addresses.end()),
                                        kHealthTimeout, [this](const auto& answers) { on_answers(answers); });
 }
 
-void Startup::on_answers(const std::vector<Answer>& answers) {
+void Startup::on_answers(std::vector<Answer> answers) {
   timer_->start(interval_, [this] { poll(); });
   interval_ = std::min(2 * interval_, kIntervalMax);
-  if (is_address_in_use_) {
-    is_address_in_use_ =
-        std::ranges::none_of(answers, [&](const Answer& one) { return is_from(one, record_); });
-    return;
-  }
+  const auto own = std::ranges::find(answers, settings_.self, &Answer::address);
+  check_own_address(*own);
+  if (is_address_in_use_) return;
+  answers.erase(own);
   learn_members(answers);
   base::visit(base::Overload{[&](const Wait& decided) { wait(decided); },
                              [&](const Adopt& decided) { adopt(decided.founders); },
                              [&](const Found& decided) { found(decided.id); },
                              [&](const Join& decided) { join(decided); }},
               decide(settings_, record_, answers));
+}
+
+// The other server may be the leader, which then cannot refuse this one.
+void Startup::check_own_address(const Answer& answer) {
+  if (!answer.health) return;
+  is_address_in_use_ = !is_from(answer, record_);
+  if (!is_address_in_use_) return;
+  const auto id = answer.health->node;
+  wait({(id == 0 ? "another server" : "server " + std::to_string(id)) + " already has the address " +
+            settings_.self + "; correct --advertise",
+        true});
 }
 
 // The leader may be a member that the list lacks.

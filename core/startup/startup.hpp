@@ -41,7 +41,8 @@ class Startup {
 
  private:
   void poll();
-  void on_answers(const std::vector<Answer>& answers);
+  void on_answers(std::vector<Answer> answers);
+  void check_own_address(const Answer& answer);
   void learn_members(const std::vector<Answer>& answers);
   void adopt(const Founders& founders);
   void found(base::NodeId id);
@@ -64,7 +65,7 @@ class Startup {
   std::optional<Join> asked_;  // the leader of the last request to join
   std::unique_ptr<Call> request_;
   // A running member has this server's address. It must not be replaced merely because it restarts, so this
-  // server polls only that address until it gets its own reply.
+  // server waits until it gets its own reply at that address.
   bool is_address_in_use_ = false;
 };
 

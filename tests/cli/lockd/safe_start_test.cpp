@@ -132,8 +132,11 @@ TEST_F(SafeStart, AFlagOverridesTheMembersOfTheConfigurationFile) {
 
 TEST_F(SafeStart, ASecondServerCannotTakeTheAddressOfOneThatRuns) {
   start_all();
-  EXPECT_TRUE(start(4, {"--members", list(), "--advertise", at(3)}).says("server 3 already has the address"))
-      << servers_[4]->output();
+  for (const char* leader : {"1", "3"}) {
+    ASSERT_EQ(ctl({"transfer", leader}).code, 0);
+    start(4, {"--members", list(), "--advertise", at(3)});
+    ASSERT_TRUE(servers_[4]->says("server 3 already has the address")) << servers_[4]->output();
+  }
   // The member is silent for longer than a replacement takes.
   servers_.erase(3);
   ASSERT_EQ(ctl({"health", "--wait", "2s"}).code, 1);

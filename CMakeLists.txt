@@ -257,14 +257,16 @@ target_include_directories(sim_scenario PRIVATE ${PROJECT_BINARY_DIR})
 
 # One program a folder: the sources in and below cli/NAME/, all but main.cpp in a library, for tests to link.
 function(lockd_program name)
+  cmake_parse_arguments(PARSE_ARGV 1 arg "" "" "FIRST;LINKS")
   file(GLOB_RECURSE sources CONFIGURE_DEPENDS ${PROJECT_SOURCE_DIR}/cli/${name}/*.cpp)
   if(sources)
     list(REMOVE_ITEM sources ${PROJECT_SOURCE_DIR}/cli/${name}/main.cpp)
     add_library(cli_${name} STATIC ${sources})
     target_include_directories(cli_${name} PUBLIC ${PROJECT_SOURCE_DIR})
-    target_link_libraries(cli_${name} PUBLIC cli_common ${ARGN} CLI11::CLI11)
+    target_link_libraries(cli_${name} PUBLIC cli_common ${arg_LINKS} CLI11::CLI11)
     add_executable(${name} cli/${name}/main.cpp)
-    target_link_libraries(${name} PRIVATE cli_${name})
+    # Of several copies of an inline function the linker keeps the first, which must be a fully optimised one.
+    target_link_libraries(${name} PRIVATE ${arg_FIRST} cli_${name})
     set_target_properties(${name} PROPERTIES RUNTIME_OUTPUT_DIRECTORY ${PROJECT_BINARY_DIR})
     if(NOT LOCKD_SANITIZE AND NOT LOCKD_STATIC)
       # Half of what it takes to start is the loading of these.
@@ -275,15 +277,19 @@ endfunction()
 lockd_library(cli/common LINKS core_api)
 # toml++ takes longer to compile than the rest of the directory, and raftsim does not need it.
 set_source_files_properties(cli/common/toml_settings.cpp PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
-lockd_program(lockd net_http net_redis net_process)
+set(request_path core_base core_api core_wire core_client net_client)
+set(server_path ${request_path} core_raft core_wire_peer core_state core_node core_host core_peers core_store)
+lockd_program(lockd FIRST ${server_path} core_http core_redis net_server LINKS net_http net_redis net_process)
+lockd_program(lockctl FIRST ${request_path} LINKS net_server net_zone core_holder)
+lockd_program(raftsim FIRST ${server_path} sim_check sim_invariants sim_engine sim_machine sim_client sim_world
+  LINKS sim_explain sim_explore sim_real Threads::Threads)
 # It spares a busy server an eighth of its processor time. Linked statically, so that a program that is copied to another
 # machine needs no package there for it.
 if(NOT LOCKD_SANITIZE AND NOT LOCKD_FUZZ)
   lockd_archives(JEMALLOC_LIBRARY libjemalloc-dev jemalloc_pic)
   target_link_libraries(lockd PRIVATE ${JEMALLOC_LIBRARY})
+  target_link_libraries(raftsim PRIVATE ${JEMALLOC_LIBRARY})
 endif()
-lockd_program(lockctl net_server net_zone core_holder)
-lockd_program(raftsim sim_explain sim_explore sim_real Threads::Threads)
 
 # Tests, and code that runs once per command or per simulated run, are optimised only lightly. GCC compiles with -Og as
 # fast as with -O0, in 0.6 of the time of -O2.
@@ -292,7 +298,7 @@ function(lockd_optimise_lightly)
     target_compile_options(${target} PRIVATE $<$<AND:$<CXX_COMPILER_ID:GNU>,$<NOT:$<CONFIG:Debug>>>:-Og>)
   endforeach()
 endfunction()
-lockd_optimise_lightly(cli_common cli_lockd cli_lockctl cli_raftsim lockd lockctl raftsim net_pki
+lockd_optimise_lightly(cli_common cli_lockd cli_lockctl cli_raftsim net_pki
   sim_scenario sim_campaign sim_shrink sim_explain sim_real)
 
 add_subdirectory(cli/man)

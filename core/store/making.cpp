@@ -30,6 +30,8 @@ constexpr Table kGroups = {
     "groups", "CREATE TABLE groups(id INTEGER PRIMARY KEY, shelf BLOB NOT NULL, crc INTEGER NOT NULL)"};
 
 void fill_new(Database& database, const Meta& meta) {
+  // Every transaction writes at least two pages, however small its entries are.
+  database.run("PRAGMA page_size=1024");
   database.run("PRAGMA synchronous=EXTRA; BEGIN IMMEDIATE");
   database.run("PRAGMA application_id=" + std::to_string(kApplicationId));
   database.run("PRAGMA user_version=" + std::to_string(format_of(meta.origin.configuration.level)));

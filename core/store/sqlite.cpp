@@ -4,7 +4,7 @@
 
 #include "core/base/check.hpp"
 #include "core/store/files.hpp"
-#include "core/store/write_retry.hpp"
+#include "core/store/file_writer.hpp"
 
 namespace store {
 namespace {
@@ -16,7 +16,7 @@ int system_error_of(sqlite3* database) {
   (void)sqlite3_file_control(database, "main", SQLITE_FCNTL_JOURNAL_POINTER, &log);
   if (log && log->pMethods) (void)log->pMethods->xFileControl(log, SQLITE_FCNTL_LAST_ERRNO, &of_log);
   (void)sqlite3_file_control(database, "main", SQLITE_FCNTL_LAST_ERRNO, &of_database);
-  // A lack of space may be long over (WriteRetry), so any other error takes precedence.
+  // A lack of space may be long over (FileWriter), so any other error takes precedence.
   return of_log == 0 || (means_full(of_log) && of_database != 0) ? of_database : of_log;
 }
 
@@ -173,14 +173,19 @@ void Database::checkpoint(bool truncate) {
   *wal_pages_ = 0;
 }
 
-void Database::retry_writes(const std::function<bool(int error)>& wait) {
-  CHECK(retries_.empty());
+void Database::use_file_writers() {
+  CHECK(writers_.empty());
   for (const int which : {SQLITE_FCNTL_FILE_POINTER, SQLITE_FCNTL_JOURNAL_POINTER}) {
     sqlite3_file* file = nullptr;
     (void)sqlite3_file_control(handle_.get(), "main", which, &file);
     CHECK(file != nullptr && file->pMethods != nullptr);
-    retries_.push_back(std::make_shared<WriteRetry>(*file, wait));
+    const auto kind = which == SQLITE_FCNTL_FILE_POINTER ? FileWriter::Kind::database : FileWriter::Kind::wal;
+    writers_.push_back(std::make_shared<FileWriter>(*file, kind));
   }
+}
+
+void Database::retry_writes(const std::function<bool(int error)>& wait) {
+  for (const auto& writer : writers_) writer->wait_when_full(wait);
 }
 
 void Database::abandon() {

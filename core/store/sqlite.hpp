@@ -15,7 +15,7 @@ struct sqlite3_stmt;
 
 namespace store {
 
-class WriteRetry;
+class FileWriter;
 
 class SqliteError : public std::runtime_error {
  public:
@@ -84,7 +84,9 @@ class Database {
   void checkpoint(bool truncate);
   // Closing must not touch the files any more.
   void abandon();
-  // Applies a WriteRetry to the database file and the WAL, which must be open. Call it at most once.
+  // Applies a FileWriter to the database file and the WAL, which must be open. Call it at most once.
+  void use_file_writers();
+  // Requires use_file_writers().
   void retry_writes(const std::function<bool(int error)>& wait);
 
  private:
@@ -94,7 +96,7 @@ class Database {
     void operator()(sqlite3* database) const;
   };
   std::unique_ptr<int> wal_pages_;  // SQLite's hook holds its address
-  std::vector<std::shared_ptr<WriteRetry>> retries_;  // They must outlive the handle.
+  std::vector<std::shared_ptr<FileWriter>> writers_;  // They must outlive the handle.
   std::unique_ptr<sqlite3, Close> handle_;
   std::optional<Statement> count_free_pages_;
   std::uint64_t page_size_ = 0;

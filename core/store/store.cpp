@@ -97,6 +97,7 @@ struct Store::Impl {
     shrink(std::numeric_limits<std::uint64_t>::max());
     // A new generation of the log: what a torn tail left behind never meets what is written from now on.
     database.checkpoint(true);
+    database.use_file_writers();
     std::map<base::GroupId, Shelf> shelves;
     for (const auto& [group, log] : contents.logs) shelves.emplace(group, log.shelf);
     writer.emplace(database, shelves, std::move(contents.shared), options.sweep);

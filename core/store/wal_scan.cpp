@@ -146,6 +146,8 @@ bool is_rot(const Wal& wal, std::size_t begin, std::size_t bad, Checksum before)
     good_behind |= good;
   }
   if (!good_behind) return false;
+  // A crash has lost the sector with the first part of the header, which now holds the padding of the WAL.
+  if (!wal.header_is_of_one_piece(bad) && wal.page_number(bad) == 0) return false;
   return salts == 1 || (salts == 2 && wal.is_one_header_bit_off(bad, before));
 }
 

@@ -93,16 +93,27 @@ TEST_P(AnyDisk, SharesTheNextSyncAmongAllThatWaited) {
 }
 
 TEST_P(AnyDisk, IsNotBelievedAfterAFailedSyncBeforeTheMachineHasRestarted) {
-  Bench bench(GetParam());
-  bench.keep(1, 2);
-  ++bench.disk->troubles().fail_syncs;
-  bench.disk->write({entry_write(3)});
-  EXPECT_TRUE(bench.disk->done().failure);
-  --bench.disk->troubles().fail_syncs;
-  bench.disk->end(Disk::End::failed);
-  EXPECT_NE(bench.refusal().message.find("reboot the machine"), std::string::npos);
-  bench.disk->power_cycle();
-  EXPECT_GE(bench.found().entries.size(), 2u);
+  int started = 0;
+  for (std::uint64_t seed = 1; seed <= 10; ++seed) {
+    Bench bench(GetParam(), seed);
+    bench.keep(1, 2);
+    ++bench.disk->troubles().fail_syncs;
+    bench.disk->write({entry_write(3)});
+    EXPECT_TRUE(bench.disk->done().failure);
+    --bench.disk->troubles().fail_syncs;
+    bench.disk->end(Disk::End::failed);
+    EXPECT_NE(bench.refusal().message.find("reboot the machine"), std::string::npos);
+    bench.disk->power_cycle();
+    // The power loss may leave the mark without its boot id, and then only an operator can remove it.
+    const auto recovered = bench.disk->recover(++bench.epoch);
+    if (const auto* failure = base::get_if<store::Failure>(&recovered)) {
+      EXPECT_NE(failure->message.find("failed in data; reboot"), std::string::npos) << failure->message;
+    } else {
+      ++started;
+      EXPECT_GE(base::get<Recovered>(recovered).at(base::GroupId(0)).entries.size(), 2u);
+    }
+  }
+  EXPECT_GT(started, 0);
 }
 
 TEST_P(AnyDisk, KeepsWhatDoesNotFitUntilThereIsRoom) {

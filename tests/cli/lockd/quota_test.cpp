@@ -49,7 +49,8 @@ TEST_F(DiskQuota, RefusesGrowthButRecordsAReleaseAndResumes) {
 TEST_F(DiskQuota, WaitsWhenTheReserveIsNotEnough) {
   ASSERT_EQ(ctl({"kv", "put", "before", "1"}).code, 0);
   set_quota_mib(0);
-  EXPECT_NE(ctl({"--timeout", "500ms", "kv", "put", "during", "2"}).code, 0);
+  // A small value would fit into the space that the WAL already has.
+  EXPECT_NE(ctl({"--timeout", "500ms", "kv", "put", "during", std::string(63 << 10, '2')}).code, 0);
   EXPECT_TRUE(server_.says("disk full")) << server_.output();
   set_quota_mib(100);
   EXPECT_TRUE(world::eventually([&] { return ctl({"kv", "put", "after", "3"}).code == 0; }));

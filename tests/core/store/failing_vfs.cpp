@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <list>
+#include <map>
 #include <optional>
 #include <sqlite3.h>
 
@@ -18,11 +19,11 @@ Trouble trouble = Trouble::none;
 sqlite3_vfs* real_vfs = nullptr;
 sqlite3_vfs vfs;
 std::list<Methods> kinds;
+// The store replaces the methods of an open file, so they do not identify its kind.
+std::map<const sqlite3_file*, const sqlite3_io_methods*> real_of_file;
 
 const sqlite3_io_methods& real_methods(const sqlite3_file* file) {
-  return *std::find_if(kinds.begin(), kinds.end(), [&](const auto& kind) {
-            return &kind.failing == file->pMethods;
-          })->real;
+  return *real_of_file.at(file);
 }
 
 // Calls until the one that fails; nothing while none is to.
@@ -61,6 +62,7 @@ int open(sqlite3_vfs*, const char* name, sqlite3_file* file, int flags, int* fla
     kind->failing.xWrite = write;
     kind->failing.xTruncate = truncate;
   }
+  real_of_file[file] = kind->real;
   file->pMethods = &kind->failing;
   return result;
 }

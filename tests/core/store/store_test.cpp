@@ -53,7 +53,7 @@ TEST(Store, KeepsItsLogShortByCheckpoints) {
     ASSERT_FALSE(write_one(*store, appending({an_entry(i)})));
     ASSERT_FALSE(store->checkpoint());
   }
-  EXPECT_LT(std::filesystem::file_size(scratch.folder() + "/lockd.db-wal"), 20u * 4120);
+  EXPECT_LT(std::filesystem::file_size(scratch.folder() + "/lockd.db-wal"), 64u << 10);
 }
 
 TEST(Store, ChecksThatEntriesFollowOneAnother) {

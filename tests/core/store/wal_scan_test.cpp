@@ -8,7 +8,14 @@
 namespace store {
 namespace {
 
-constexpr std::size_t kHeaderBytes = 32, kFrameBytes = 24 + 4096;
+constexpr std::size_t kHeaderBytes = 32, kFrameBytes = 24 + 1024;
+
+// Returns the frames of the WAL without the zeros that follow them.
+std::string wal_in(const std::string& folder) {
+  auto wal = content_of(folder + "/lockd.db-wal");
+  wal.resize(kHeaderBytes + ((wal.find_last_not_of('\0') - kHeaderBytes) / kFrameBytes + 1) * kFrameBytes);
+  return wal;
+}
 
 // A log of several transactions, the last of them of several frames, as a crash leaves it.
 class WalOfATransactionSeries : public testing::Test {
@@ -18,14 +25,14 @@ class WalOfATransactionSeries : public testing::Test {
     EXPECT_FALSE(write_one(*store, voting(1)));
     for (std::uint64_t i = 1; i <= 6; ++i) {
       ends_.push_back(frames_now());
-      EXPECT_FALSE(write_one(*store, appending({an_entry(i, 1, std::string(i == 6 ? 20'000 : 100, 'x'))})));
+      EXPECT_FALSE(write_one(*store, appending({an_entry(i, 1, std::string(i == 6 ? 5'000 : 100, 'x'))})));
     }
-    wal_ = content_of(wal_path_in(scratch_.folder()));
+    wal_ = wal_in(scratch_.folder());
     crashed_ = scratch_.crashed_copy();
   }
   static std::string wal_path_in(const std::string& folder) { return folder + "/lockd.db-wal"; }
   std::size_t frames_now() const {
-    return (std::filesystem::file_size(wal_path_in(scratch_.folder())) - kHeaderBytes) / kFrameBytes;
+    return (wal_in(scratch_.folder()).size() - kHeaderBytes) / kFrameBytes;
   }
   std::size_t last_transaction_at() const { return kHeaderBytes + ends_.back() * kFrameBytes; }
   std::size_t frames() const { return (wal_.size() - kHeaderBytes) / kFrameBytes; }
@@ -95,8 +102,8 @@ TEST(WalScan, TakesAHeaderThatMayBeMixedForAnEndOnlyBeforeAGoodFrame) {
   const Scratch scratch;
   const auto store = must(Store::create(scratch.folder(), some_identity(), some_members()));
   EXPECT_FALSE(write_one(*store, voting(1)));
-  EXPECT_FALSE(write_one(*store, appending({an_entry(1, 1, std::string(60 * 4096, 'x'))})));
-  auto torn = content_of(scratch.folder() + "/lockd.db-wal");
+  EXPECT_FALSE(write_one(*store, appending({an_entry(1, 1, std::string(60 * 1024, 'x'))})));
+  auto torn = wal_in(scratch.folder());
   const auto header = kHeaderBytes + 41 * kFrameBytes;
   ASSERT_EQ(header % 512, 504u);
   torn[header + 7] = 99;
@@ -109,25 +116,38 @@ TEST(WalScan, TakesAHeaderThatMayBeMixedForAnEndOnlyBeforeAGoodFrame) {
   EXPECT_FALSE(rot_of_wal(lost_before)) << "a crash has lost all up to the middle of the header";
 }
 
+// Zeros in place of the page number 1 differ from it in one bit, which would otherwise prove corruption.
+TEST(WalScan, AcceptsPaddingInTheFirstPartOfAHeaderThatSpansTwoSectors) {
+  const Scratch scratch;
+  const auto store = must(Store::create(scratch.folder(), some_identity(), some_members()));
+  std::uint64_t term = 0;
+  while (wal_in(scratch.folder()).size() / kFrameBytes < 41) EXPECT_FALSE(write_one(*store, voting(++term)));
+  EXPECT_FALSE(write_one(*store, appending({an_entry(1, term, std::string(5'000, 'x'))})));
+  auto torn = wal_in(scratch.folder());
+  const auto header = kHeaderBytes + 41 * kFrameBytes;
+  ASSERT_EQ(torn.substr(header, 8), std::string("\0\0\0\1\0\0\0\0", 8));
+  torn[header + 3] = 0;
+  EXPECT_FALSE(rot_of_wal(torn));
+}
+
 // Both frames of a transaction have rotted, and the header of the one that ended it lies in two sectors,
 // which a crash may mix: only the order of the pages tells that what follows is another transaction.
 TEST(WalScan, KnowsTwoTransactionsByTheOrderOfTheirPages) {
   const Scratch scratch;
   const auto store = must(Store::create(scratch.folder(), some_identity(), some_members()));
-  const auto log = scratch.folder() + "/lockd.db-wal";
-  const auto frames = [&] { return content_of(log).size() / kFrameBytes; };
+  const auto frames = [&] { return wal_in(scratch.folder()).size() / kFrameBytes; };
   std::uint64_t term = 0;
   while (frames() < 40) EXPECT_FALSE(write_one(*store, voting(++term)));
   EXPECT_FALSE(write_one(*store, appending({an_entry(1, term)})));
   ASSERT_EQ(frames(), 42u);
-  const auto torn = content_of(log);
+  const auto torn = wal_in(scratch.folder());
   EXPECT_FALSE(write_one(*store, appending({an_entry(2, term)})));
   const auto damaged = [](std::string wal) {
     for (const std::size_t frame : {40, 41}) wal[kHeaderBytes + frame * kFrameBytes + 1000] ^= 1;
     return wal;
   };
   EXPECT_FALSE(rot_of_wal(damaged(torn)));
-  EXPECT_TRUE(rot_of_wal(damaged(content_of(log))));
+  EXPECT_TRUE(rot_of_wal(damaged(wal_in(scratch.folder()))));
 }
 
 TEST_F(WalOfATransactionSeries, IsRottenWhenAnyBitOfItsHeaderIsFlipped) {
@@ -156,7 +176,7 @@ TEST_F(WalOfATransactionSeries, LosesOnlyTheTailWhenItIsCutAnywhereInTheLastTran
 
 TEST_F(WalOfATransactionSeries, LosesOnlyTheTailWhenItsLastFrameIsGarbage) {
   auto torn = wal_;
-  for (std::size_t at = torn.size() - 3000; at < torn.size(); ++at) torn[at] = '\x5A';
+  for (std::size_t at = torn.size() - 700; at < torn.size(); ++at) torn[at] = '\x5A';
   expect_only_the_tail_lost(torn);
 }
 

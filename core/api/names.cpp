@@ -1,3 +1,4 @@
+#include <array>
 #include <cstddef>
 
 #include "core/api/limits.hpp"
@@ -13,9 +14,11 @@ bool breaks_a_line(std::uint32_t point) {
 }
 
 // Most of most names: printable, no space, and no ',' '=' ':'.
-bool is_plain(char c) {
-  return c > 0x20 && c < 0x7F && c != ',' && c != '=' && c != ':';
-}
+constexpr std::array<bool, 256> kIsPlain = [] {
+  std::array<bool, 256> is_plain{};
+  for (std::size_t c = 0x21; c < 0x7F; ++c) is_plain[c] = c != ',' && c != '=' && c != ':';
+  return is_plain;
+}();
 
 // What an error may repeat: any bytes may have come, and the line goes to a terminal.
 std::string printable(std::string_view name) {
@@ -36,7 +39,7 @@ Checked<> check_name(std::string_view name) {
   if (name.back() == '/') return wrong(Code::name_ends_in_slash);
   if (name.find("//") != std::string_view::npos) return wrong(Code::name_has_empty_part);
   for (std::string_view rest = name; !rest.empty();) {
-    if (is_plain(rest.front())) {
+    if (kIsPlain[static_cast<unsigned char>(rest.front())]) {
       rest.remove_prefix(1);
       continue;
     }

@@ -47,9 +47,10 @@ bool Decoder::boolean() {
 }
 
 std::uint32_t Decoder::u32_fixed() {
-  std::uint32_t v = 0;
-  for (int shift = 0; shift < 32; shift += 8) v |= std::uint32_t{u8()} << shift;
-  return v;
+  const auto taken = take(4);
+  if (taken.empty()) return 0;
+  const auto byte = [&](std::size_t i) { return std::uint32_t{static_cast<std::uint8_t>(taken[i])}; };
+  return byte(0) | byte(1) << 8 | byte(2) << 16 | byte(3) << 24;
 }
 
 std::uint64_t Decoder::u64_fixed() {
@@ -60,16 +61,17 @@ std::uint64_t Decoder::u64_fixed() {
 
 std::uint64_t Decoder::varint() {
   std::uint64_t v = 0;
-  for (int shift = 0; shift < 64; shift += 7) {
-    const auto byte = u8();
-    if (shift == 63 && byte > 1) fail();
-    v |= std::uint64_t{byte & 0x7Fu} << shift;
-    if (byte < 0x80) {
-      if (byte == 0 && shift > 0) fail();
-      return ok_ ? v : 0;
-    }
+  // Ten bytes hold 64 bits, so the tenth is at most 1.
+  for (std::size_t i = 0; ok_ && i < in_.size() && i < 10; ++i) {
+    const auto byte = static_cast<std::uint8_t>(in_[i]);
+    v |= std::uint64_t{byte & 0x7Fu} << (7 * i);
+    if (byte >= 0x80) continue;
+    if (i > 0 && (byte == 0 || (i == 9 && byte > 1))) break;
+    in_.remove_prefix(i + 1);
+    return v;
   }
   fail();
+  in_ = {};
   return 0;
 }
 

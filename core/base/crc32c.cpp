@@ -1,5 +1,6 @@
 #include <array>
 #include <cstddef>
+#include <cstring>
 #include <utility>
 
 #include "core/base/bytes.hpp"
@@ -31,9 +32,26 @@ constexpr Tables make_tables() {
 }
 constexpr Tables kTables = make_tables();
 
+#ifdef __x86_64__
+// The instruction also keeps the 16 KiB of tables out of the processor's cache.
+[[gnu::target("sse4.2")]] std::uint32_t crc32c_by_instruction(std::string_view bytes) {
+  std::uint64_t wide = 0xFFFFFFFF;
+  for (std::uint64_t word = 0; bytes.size() >= sizeof word; bytes.remove_prefix(sizeof word)) {
+    std::memcpy(&word, bytes.data(), sizeof word);
+    wide = __builtin_ia32_crc32di(wide, word);
+  }
+  auto sum = static_cast<std::uint32_t>(wide);
+  for (const char byte : bytes) sum = __builtin_ia32_crc32qi(sum, static_cast<std::uint8_t>(byte));
+  return ~sum;
+}
+#endif
+
 }  // namespace
 
 std::uint32_t crc32c(std::string_view bytes) {
+#ifdef __x86_64__
+  if (__builtin_cpu_supports("sse4.2")) return crc32c_by_instruction(bytes);
+#endif
   std::uint32_t sum = 0xFFFFFFFF;
   const auto part = [&](std::size_t i) {
     const auto of_sum = i < 4 ? sum >> (8 * i) : 0;

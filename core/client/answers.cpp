@@ -87,8 +87,8 @@ bool Client::answer_sequence(Turn& turn, lock::Sequence sequence, LinkId direct,
   const auto call = numbered->call;
   const auto until = holds_until(*numbered, reply);
   if (const auto* granted = base::get_if<lock::Granted>(&reply)) {
-    granted_[sequence] = names_granted(numbered->operation, granted->names).front();
-    if (granted_.size() > config_.tuning.grants_known) granted_.erase(granted_.begin());
+    granted_.emplace_back(sequence, std::move(names_granted(numbered->operation, granted->names).front()));
+    if (granted_.size() > config_.tuning.grants_known) granted_.pop_front();
     if (granted->ends_by)
       session_.note_end(granted->token, {granted->lease.stamp, *granted->ends_by}, *numbered->first_sent);
   }
@@ -183,8 +183,8 @@ void Client::finish(Turn& turn, CallId call, Outcome outcome, std::optional<Inst
   const auto ended = calls_.extract(call);
   CHECK(ended);
   if (auto* timed_out = base::get_if<TimedOut>(&outcome)) timed_out->why = ended.mapped().busy;
-  turn.effects.finished.push_back(
-      Finished{call, std::move(outcome), holds_until, undone, ended.mapped().sequence});
+  turn.effects.finished.emplace_back(call, std::move(outcome), holds_until, std::move(undone),
+                                     ended.mapped().sequence);
 }
 
 std::optional<Instant> Client::holds_until(const Numbered& numbered, const lock::Reply& reply) const {

@@ -34,12 +34,12 @@ void Client::send(Turn& turn, Purpose purpose, lock::Request request) {
   send_over({}, turn, purpose, std::move(request));
 }
 
-void Client::send_over(LinkId direct, Turn& turn, Purpose purpose, lock::Request request,
+void Client::send_over(LinkId direct, Turn& turn, Purpose purpose, lock::Request&& request,
                        lock::Consistency consistency) {
   inflight_.emplace(++last_wire_call_, Sent{purpose, direct});
   if (direct) routes_.direct().sent(turn.now, direct, last_wire_call_);
-  turn.effects.sends.push_back(Send{direct ? direct : link_.id(), last_wire_call_, std::move(request),
-                                    consistency, link_.passes_on()});
+  turn.effects.sends.emplace_back(direct ? direct : link_.id(), last_wire_call_, std::move(request),
+                                  consistency, link_.passes_on());
 }
 
 Ancestry Client::runs_under() const {

@@ -127,7 +127,7 @@ class Client {
   bool is_taken_back(const Call& call) const;
   void send(Turn& turn, Purpose purpose, lock::Request request);
   // `direct`: 0 for the first link.
-  void send_over(LinkId direct, Turn& turn, Purpose purpose, lock::Request request,
+  void send_over(LinkId direct, Turn& turn, Purpose purpose, lock::Request&& request,
                  lock::Consistency consistency = lock::Consistency::linearizable);
   bool due(const std::optional<Asked>& asked, Instant now) const;
   Asked asked_now(Instant now, bool final_due, LinkId direct = {}) const;
@@ -178,7 +178,7 @@ class Client {
   std::deque<Numbered> undo_waiting_;  // Cancels and Leaves without one
   std::map<lock::Sequence, Undo> undos_;
   // A name of each of the newest grants: a Leave tells it, so that it is asked where the hold is.
-  std::map<lock::Sequence, std::string> granted_;
+  std::deque<std::pair<lock::Sequence, std::string>> granted_;
   std::optional<Asked> opening_asked_;  // while the session is being opened
   std::optional<Beat> probe_;           // while a status is waited for without a session
   std::map<std::uint64_t, Sent> inflight_;

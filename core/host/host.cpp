@@ -91,7 +91,7 @@ void Host::client_frame(ConnectionId from, const wire::Frame& frame, const lock:
   calls_.submit(*call, GroupId(0), call->request, call->request.pass_on);
 }
 
-void Host::on_direct_reply(Call& call, const ReplySource& source, lock::Reply reply) {
+void Host::on_direct_reply(Call& call, const ReplySource& source, lock::Reply&& reply) {
   if (auto* first = base::get_if<lock::Metrics>(&reply))
     return reply_with_metrics(call, std::move(first->metrics));
   // A second group may have been added while the request was outstanding.
@@ -151,7 +151,7 @@ void Host::run() {
       {groups_.wake_at(), forwarding_client_.wake_at(), forwarding_server_.wake_at(), driver_.wake_at()}));
 }
 
-void Host::on_reply(GroupId group, node::Ticket ticket, lock::Reply reply) {
+void Host::on_reply(GroupId group, node::Ticket ticket, lock::Reply&& reply) {
   dispatcher_.on_reply(group, ticket, std::move(reply));
 }
 

@@ -63,12 +63,12 @@ class Host final : private LocalGroups::Listener {
   std::uint64_t routed_calls() const { return routed_calls_; }
 
  private:
-  void on_reply(GroupId group, node::Ticket ticket, lock::Reply reply) override;
+  void on_reply(GroupId group, node::Ticket ticket, lock::Reply&& reply) override;
   void send_messages(GroupId from, node::Delivery delivery) override;
   void on_erased(GroupId group) override { dispatcher_.on_erased(group); }
 
   base::Status relay_frame(NodeId from, const wire::Frame& frame);
-  void on_direct_reply(Call& call, const ReplySource& source, lock::Reply reply);
+  void on_direct_reply(Call& call, const ReplySource& source, lock::Reply&& reply);
   Router& attach_router(Call& call);
   void reply_with_metrics(Call& call, MetricRows first);
 

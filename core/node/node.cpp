@@ -11,6 +11,13 @@
 
 namespace node {
 
+namespace {
+
+// What an entry costs to apply beside its commands, in bytes of commands.
+constexpr std::size_t kEntryOverhead = 128;
+
+}  // namespace
+
 base::Result<Recovered> recovered(raft::Recovered raft, const lock::Limits& limits, base::Level newest) {
   const auto chunks = std::exchange(raft.pieces, {});
   const auto level = raft.snapshot.configuration.level;
@@ -39,7 +46,8 @@ Effects Node::step(Instant now, std::span<const Input> inputs) {
 
   // First the state catches up, and the requests that waited for it get their replies.
   if (std::exchange(has_installed_snapshot_, false)) blocking_.on_snapshot_installed();
-  apply_committed();
+  is_deferring_ = may_defer_applying(inputs);
+  if (!is_deferring_) apply_committed();
   follow_leadership();
   report_grace_period();
   outbox_.release_replies();
@@ -122,6 +130,29 @@ void Node::submit(const Submitted& submitted) {
       submitted.request);
 }
 
+// The write of a new entry then does not wait for older entries to be applied, and a run of entries finds the
+// state machine in the processor's cache. An idle follower also learns of a commit only by a heartbeat.
+bool Node::may_defer_applying(std::span<const Input> inputs) const {
+  const auto is_replication = [](const Input& input) {
+    const auto* received = base::get_if<Received>(&input);
+    return received ? base::holds_alternative<raft::Append>(received->message)
+                    : base::holds_alternative<Durable>(input);
+  };
+  // With several groups, the host routes requests by this state.
+  if (machine().placement() != nullptr) return false;
+  if (raft().is_leader() || led_term_ || !reads_.is_idle() || blocking_.size() > 0 || !has_backlog() ||
+      !std::ranges::all_of(inputs, is_replication))
+    return false;
+  std::size_t bytes = 0;
+  for (auto at = applied().next(); at <= raft().commit(); at = at.next()) {
+    const auto* command = base::get_if<raft::Command>(&raft().log().at(at).payload);
+    if (command == nullptr) return false;
+    bytes += kEntryOverhead + command->bytes.size();
+    if (bytes >= context_.tuning().deferred_bytes) return false;
+  }
+  return true;
+}
+
 void Node::apply_committed() {
   for (std::size_t work = 0; has_backlog() && work < context_.tuning().commands_per_step;)
     work += apply(raft().log().at(applied().next()));
@@ -151,15 +182,15 @@ std::size_t Node::apply(const raft::Entry& entry) {
     for (const auto group : context_.raise(configuration->level)) result.written_to.push_back(group);
   }
   if (led_term_ && !result.written_to.empty()) outbox_.on_written(result.written_to);
-  blocking_.record(result);
   proposals_.on_applied(entry.at, commands, result);
-  for (auto& event : result.events) {
+  for (const auto& event : result.events) {
     if (const auto* changed = base::get_if<lock::StatusChanged>(&event))
       blocking_.on_status_changed(changed->name);
     if (const auto* ended = base::get_if<lock::SessionEnded>(&event))
       proposals_.on_session_ended(ended->session);
-    context_.note(std::move(event));
+    if (notes_events_) context_.note(event);
   }
+  blocking_.record(result);
   if (!result.came.empty()) proposals_.on_names_imported();
   if (!result.left.empty()) {
     proposals_.on_names_exported(result.left.front());
@@ -212,7 +243,8 @@ bool Node::is_idle() const {
 
 Instant Node::wake_at() const {
   // Remaining work continues at once, but in another step, so that the host can do other things between.
-  if (has_backlog() || snapshotter_.has_work() || context_.has_discarded()) return context_.now();
+  if ((has_backlog() && !is_deferring_) || snapshotter_.has_work() || context_.has_discarded())
+    return context_.now();
   return std::min({raft().deadline(), outbox_.deadline(), proposals_.deadline()});
 }
 

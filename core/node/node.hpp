@@ -36,6 +36,9 @@ class Node {
   // out the parts of one Effects in any order, but must keep the order of the writes of successive steps.
   Effects step(Instant now, std::span<const Input> inputs);
 
+  // Every lock::Event becomes a note, unless this turns that off.
+  void note_events(bool is_wanted) { notes_events_ = is_wanted; }
+
   const raft::Raft& raft() const { return context_.raft(); }
   const lock::Machine& machine() const { return context_.machine(); }
   raft::Index applied() const { return context_.applied(); }
@@ -52,6 +55,7 @@ class Node {
  private:
   void take(const Input& input);
   void submit(const Submitted& submitted);
+  bool may_defer_applying(std::span<const Input> inputs) const;
   void apply_committed();
   // Returns how much work the entry was, or 0 if it cannot be decoded.
   std::size_t apply(const raft::Entry& entry);
@@ -80,6 +84,8 @@ class Node {
   // The replies to these wait until all inputs are taken, because a later input may abandon their ticket.
   std::vector<Ticket> health_checks_;
   std::vector<Response> rejected_;
+  bool notes_events_ = true;
+  bool is_deferring_ = false;
   bool has_installed_snapshot_ = false;
   bool has_reported_grace_period_ = false;
 };

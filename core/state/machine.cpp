@@ -90,6 +90,7 @@ Applied Machine::apply(LogTime stamp, const std::vector<Command>& commands) {
   CHECK(stamp >= state_.head.stamp);
   Context ctx(state_);
   ctx.out.answers.reserve(commands.size());
+  ctx.out.events.reserve(commands.size());
   ctx.out.changed_rights = policy().has_key_ended(state_.head.stamp, stamp);
   state_.head.stamp = stamp;
   // The clocks of the other groups may be behind this one.
@@ -98,18 +99,18 @@ Applied Machine::apply(LogTime stamp, const std::vector<Command>& commands) {
   for (std::size_t place = 0; place < commands.size(); ++place) {
     ctx.account = {};
     ctx.sent.clear();
-    Answer answer{place, {}, {}, {}};
-    base::visit(
+    SessionId session;
+    Sequence sequence;
+    Reply reply = base::visit(
         [&](const auto& command) {
-          if constexpr (requires { command.session, command.by; }) answer.session = command.session;
-          if constexpr (requires { command.sequence; }) answer.sequence = command.sequence;
-          answer.reply = execute_command(ctx, command);
+          if constexpr (requires { command.session, command.by; }) session = command.session;
+          if constexpr (requires { command.sequence; }) sequence = command.sequence;
+          return execute_command(ctx, command);
         },
         commands[place]);
     CHECK(ctx.freed.empty());
-    answer.posted = ctx.sent;
-    answer.awaited = std::exchange(ctx.awaited, 0);
-    ctx.out.answers.push_back(std::move(answer));
+    ctx.out.answers.emplace_back(place, session, sequence, std::move(reply), ctx.sent,
+                                 std::exchange(ctx.awaited, 0));
   }
   if (!group()) convert_to_client_clocks(state_.sessions, ctx.out.answers);
   return std::move(ctx.out);

@@ -262,7 +262,10 @@ class Reader {
 
 template <class T>
 std::string write(const T& value, base::Level level = base::kLevelNewest) {
+  // Most messages fit, and would otherwise grow twice.
+  constexpr std::size_t kUsualBytes = 63;
   std::string out;
+  out.reserve(kUsualBytes);
   Writer writer(out, level);
   writer(value);
   return out;

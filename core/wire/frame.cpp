@@ -1,6 +1,7 @@
 #include "core/wire/frame.hpp"
 
 #include <algorithm>
+#include <cstring>
 #include <limits>
 #include <utility>
 
@@ -24,12 +25,20 @@ bool is_known(std::uint8_t type) {
          type <= static_cast<std::uint8_t>(FrameType::fragment);
 }
 
-// `tail` ends in the payload, and has room for type and length right before it: one run over contiguous
-// bytes, no copy. From level 3 the sum depends on the level too, because one flipped bit turns 3 into 1 or 2.
-std::uint32_t checksum(char* tail, std::string_view covered, std::size_t payload_bytes, base::Level level) {
-  std::copy(covered.begin(), covered.end(), tail);
-  const auto of_level = static_cast<std::uint32_t>(level >= base::kLevelThird ? level.value : 0);
-  return base::crc32c({tail, kCoveredBytes + payload_bytes}) ^ of_level;
+// Overwrites the checksum field and the last byte of the length with a copy of type and length, so that the
+// covered bytes are contiguous, and then restores that byte. From level 3 the sum depends on the level too,
+// because one flipped bit turns 3 into 1 or 2.
+std::uint32_t checksum(char* header, std::size_t payload_bytes, base::Level level) {
+  char* covered = header + kHeaderBytes - kCoveredBytes;
+  const char last_of_length = *covered;
+  std::memmove(covered, header + kTypeAt, kCoveredBytes);
+  const auto sum = base::crc32c({covered, kCoveredBytes + payload_bytes});
+  *covered = last_of_length;
+  return sum ^ static_cast<std::uint32_t>(level >= base::kLevelThird ? level.value : 0);
+}
+
+void put_u32(char* bytes, std::uint32_t value) {
+  for (int i = 0; i < 4; ++i) bytes[i] = static_cast<char>(value >> (8 * i));
 }
 
 std::uint32_t u32_at(const char* bytes) {
@@ -38,23 +47,14 @@ std::uint32_t u32_at(const char* bytes) {
 
 std::string one_frame(FrameType type, std::string_view payload, base::Level level) {
   if (is_hello(type)) level = base::kLevelFirst;
-  std::string covered;
-  base::Encoder header(covered);
-  header.u8(static_cast<std::uint8_t>(type));
-  header.u32_fixed(static_cast<std::uint32_t>(payload.size()));
-
   std::string frame;
   frame.reserve(kHeaderBytes + payload.size());
-  frame.resize(kHeaderBytes);
-  frame.append(payload);
-  const auto sum = checksum(frame.data() + kHeaderBytes - kCoveredBytes, covered, payload.size(), level);
-
-  std::string start(kMagic);
-  base::Encoder out(start);
-  out.u8(static_cast<std::uint8_t>(level.value));
-  start += covered;
-  out.u32_fixed(sum);
-  std::copy(start.begin(), start.end(), frame.begin());
+  frame.append(kMagic).append(kHeaderBytes - kMagic.size(), '\0').append(payload);
+  char* header = frame.data();
+  header[kLevelAt] = static_cast<char>(level.value);
+  header[kTypeAt] = static_cast<char>(type);
+  put_u32(header + kLengthAt, static_cast<std::uint32_t>(payload.size()));
+  put_u32(header + kChecksumAt, checksum(header, payload.size(), level));
   return frame;
 }
 
@@ -142,9 +142,7 @@ base::Result<std::optional<Frame>> FrameReader::next_frame() {
   const auto type = static_cast<FrameType>(header[kTypeAt]);
   const base::Level level(static_cast<std::uint8_t>(header[kLevelAt]));
   const auto expected = u32_at(header + kChecksumAt);
-  // The header is read for the last time, so its place may be overwritten.
-  const std::string covered(header + kTypeAt, kCoveredBytes);
-  if (checksum(header + kHeaderBytes - kCoveredBytes, covered, length, level) != expected) {
+  if (checksum(header, length, level) != expected) {
     broken_ = "checksum mismatch in a frame of " + std::to_string(length) + " bytes";
     return base::Error{*broken_};
   }

@@ -108,7 +108,7 @@ void ClientConnection::on_frame(const wire::Frame& frame) {
 std::optional<base::Level> ClientConnection::send(const wire::ClientRequest& request) {
   CHECK(hello_);
   const auto level = std::min(hello_->newest, base::kLevelNewest);
-  if (wire::level_needed(request.request) > level) return level;
+  if (level < base::kLevelNewest && wire::level_needed(request.request) > level) return level;
   const auto payload = wire::encode(request, level);
   if (payload.size() <= wire::kClientPayloadBytesMax) {
     connection_->send(wire::encode_frame(wire::FrameType::request, payload, level));

@@ -3,13 +3,13 @@
 #include <algorithm>
 #include <boost/asio/post.hpp>
 #include <map>
-#include <random>
 #include <unistd.h>
 #include <utility>
 
 #include "core/base/check.hpp"
 #include "net/client/client_connection.hpp"
 #include "net/client/cluster_poll.hpp"
+#include "net/os/random.hpp"
 #include "net/os/timer.hpp"
 #include "net/tls/credential_source.hpp"
 #include "net/transport/turn.hpp"
@@ -49,8 +49,7 @@ client::Config client_config(const std::vector<std::string>& endpoints, lock::Mi
   config.session_ttl = session_ttl;
   config.who = (std::string(host) + ":" + std::to_string(::getpid()) + " " + doing)
                    .substr(0, lock::Limits().text_bytes);
-  std::random_device random;
-  config.seed = (std::uint64_t{random()} << 32) | random();
+  config.seed = random_number();
   return config;
 }
 
@@ -139,14 +138,14 @@ void ClientDriver::Impl::input(const client::Input& what) {
 // Callbacks come last: they may begin calls, or end this driver.
 void ClientDriver::Impl::carry_out(client::Effects effects, Leaves sends) {
   if (sends == Leaves::at_once) turn.begin();
-  for (const auto& send : effects.sends) {
+  for (auto& send : effects.sends) {
     const auto connection = connections.find(send.link);
     CHECK(connection != connections.end());
-    const auto known = connection->second->send(
-        wire::ClientRequest{send.call, send.consistency, send.request, send.pass_on});
+    const wire::ClientRequest request{send.call, send.consistency, std::move(send.request), send.pass_on};
+    const auto known = connection->second->send(request);
     if (!known) continue;
     boost::asio::post(io, [weak = weak_from_this(), link = send.link, call = send.call, known = *known,
-                           needed = wire::level_needed(send.request)] {
+                           needed = wire::level_needed(request.request)] {
       if (const auto self = weak.lock()) self->input(client::Unsayable{link, call, needed, known});
     });
   }

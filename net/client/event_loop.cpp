@@ -1,10 +1,10 @@
 #include "net/client/event_loop.hpp"
 
 #include <boost/asio/post.hpp>
-#include <random>
 #include <utility>
 
 #include "net/os/clock.hpp"
+#include "net/os/random.hpp"
 #include "net/os/timer.hpp"
 
 namespace net {
@@ -35,9 +35,7 @@ std::chrono::nanoseconds EventLoop::wall_time() const {
 }
 
 std::uint64_t EventLoop::random_seed() {
-  std::random_device random;
-  const std::uint64_t high = random();
-  return high << 32 | random();
+  return random_number();
 }
 
 void EventLoop::post(std::function<void()> callback) {

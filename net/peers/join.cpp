@@ -3,11 +3,11 @@
 #include <boost/asio/io_context.hpp>
 #include <boost/asio/post.hpp>
 #include <functional>
-#include <random>
 #include <utility>
 
 #include "core/base/duration.hpp"
 #include "net/client/client_driver.hpp"
+#include "net/os/random.hpp"
 #include "net/os/timer.hpp"
 
 namespace net {
@@ -20,7 +20,7 @@ client::Config config_of(const std::vector<std::string>& endpoints) {
   client::Config config;
   config.endpoints = endpoints;
   config.who = "lockd";
-  config.seed = std::random_device()();
+  config.seed = random_number();
   return config;
 }
 

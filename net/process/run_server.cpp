@@ -4,12 +4,12 @@
 #include <boost/asio/signal_set.hpp>
 #include <csignal>
 #include <map>
-#include <random>
 #include <utility>
 
 #include "core/base/hex.hpp"
 #include "core/base/lifeline.hpp"
 #include "net/log/end_on_bug.hpp"
+#include "net/os/random.hpp"
 #include "net/os/timer.hpp"
 #include "net/process/listeners.hpp"
 #include "net/process/server_process.hpp"
@@ -22,11 +22,6 @@
 namespace net {
 
 namespace {
-
-std::uint64_t random_seed() {
-  std::random_device device;
-  return std::uint64_t{device()} << 32 | device();
-}
 
 std::string serving_line(const store::Identity& identity, const std::string& known_as,
                          const ServeOptions& options) {
@@ -158,7 +153,7 @@ End run_server(const Log& log, std::unique_ptr<store::Store> store, const ServeO
                           .snapshots = options.snapshots,
                           .limits = limits,
                           .ways = {},
-                          .seed = random_seed(),
+                          .seed = random_number(),
                           .holds_level = options.holds_level,
                           .security = options.security,
                           .reached_at = reached_at,

@@ -76,6 +76,7 @@ class ServerProcess final : private host::Observer {
   void run();
   void durable(raft::WriteId write);
   void noted(host::GroupId group, const node::Note& note) override;
+  bool wants_events() const override { return log_.detailed(); }
   void erased(host::GroupId group, host::NodeId replica) override;
   std::vector<lock::Metric> metrics() const override;
   std::vector<lock::CertificateExpiry> certificates() const override;

@@ -158,7 +158,10 @@ void Connection::send(std::string_view frame) {
 void Connection::flush() {
   if (!open_ || !ready_ || !writing_.empty() || queued_.empty()) return;
   std::swap(queued_, writing_);
-  stream_.write(boost::asio::buffer(writing_),
+  // Nearly every write completes here, without a further pass through the event loop.
+  const auto sent = stream_.write_at_once(writing_);
+  if (sent == writing_.size()) return on_written({});
+  stream_.write(boost::asio::buffer(writing_) + sent,
                 [self = shared_from_this()](const boost::system::error_code& error, std::size_t) {
                   self->on_written(error);
                 });

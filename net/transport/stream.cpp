@@ -195,6 +195,12 @@ std::string Stream::explain(const boost::system::error_code& error) const {
   return is_ssl(error) ? describe_alert(error) : error.message();
 }
 
+std::size_t Stream::write_at_once(std::string_view bytes) {
+  if (tls_) return 0;
+  const auto sent = ::send(socket_.native_handle(), bytes.data(), bytes.size(), MSG_NOSIGNAL | MSG_DONTWAIT);
+  return static_cast<std::size_t>(std::max<ssize_t>(sent, 0));
+}
+
 void Stream::keep_buffers() {
   if (tls_) SSL_clear_mode(tls_->ssl(), SSL_MODE_RELEASE_BUFFERS);
 }

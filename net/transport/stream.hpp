@@ -57,6 +57,9 @@ class Stream {
     if (tls_) return write_tls(from, std::move(handler));
     boost::asio::async_write(socket_, from, std::move(handler));
   }
+  // Sends what the socket takes without waiting, and returns that count. It is 0 with TLS or after an error,
+  // which write() then reports.
+  std::size_t write_at_once(std::string_view bytes);
   // Describes the error of a read or write for the log.
   std::string explain(const boost::system::error_code& error) const;
   // Shuts down the sending side, so that the peer reads end of file. Requires that no write is in progress.

@@ -26,7 +26,7 @@ Scenario late(const std::string& within) {
 }
 
 TEST(Ending, GivesClientsThatAreDemandedLateAllOfTheirTime) {
-  for (const std::uint64_t seed : {12u, 35u, 37u}) {
+  for (const std::uint64_t seed : {12u, 22u, 25u}) {
     const auto outcome = run_seed(late("3s"), seed);
     EXPECT_FALSE(outcome.violation) << "seed " << seed << ": " << outcome.violation->what;
     EXPECT_FALSE(outcome.coverage.contains("liveness_not_demanded"));

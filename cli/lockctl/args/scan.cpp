@@ -37,7 +37,8 @@ class Scanner {
       const auto& argument = arguments_[next_++];
       looks_like_flag(argument) ? read_flags(argument) : read_word(argument);
     }
-    if (scan_.verb == &app_) scan_.declared = declare_verbs(app_, verbs_);
+    const bool asks_for_version = arguments_.size() == 1 && arguments_.front() == "--version";
+    if (scan_.verb == &app_ && !asks_for_version) scan_.declared = declare_verbs(app_, verbs_);
     const auto own_end = arguments_.begin() + static_cast<std::ptrdiff_t>(next_);
     scan_.own.assign(arguments_.begin(), runs_command() ? own_end : arguments_.end());
     if (runs_command() && own_end != arguments_.end())

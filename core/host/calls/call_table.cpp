@@ -43,7 +43,7 @@ void hide_ranges(const lock::Machine& machine, const Call& call, lock::Reply& re
 }  // namespace
 
 std::shared_ptr<Call> CallTable::open(ConnectionId connection, base::Level level, const lock::Identity& by,
-                                      wire::ClientRequest request) {
+                                      wire::ClientRequest&& request) {
   auto& call = calls_[connection][request.call];
   if (call) return nullptr;
   call = std::make_shared<Call>();
@@ -67,7 +67,7 @@ void CallTable::on_disconnect(ConnectionId connection) {
 
 void CallTable::submit(Call& call, GroupId group, wire::ClientRequest request, bool may_forward) {
   // Two pointers fit into a std::function without an allocation.
-  const auto on_reply = [this, &call](const ReplySource& source, lock::Reply reply) {
+  const auto on_reply = [this, &call](const ReplySource& source, lock::Reply&& reply) {
     const auto keep_alive = call.shared_from_this();
     if (!lock::is_interim(reply)) std::erase(call.tickets, source.ticket);
     if (call.handler) return call.handler->on_reply(source, std::move(reply));
@@ -86,7 +86,7 @@ Then CallTable::while_open(Call& call, Then then) {
   };
 }
 
-void CallTable::reply(Call& call, lock::Reply reply, std::optional<lock::Location> location) {
+void CallTable::reply(Call& call, lock::Reply&& reply, std::optional<lock::Location> location) {
   if (!call.is_open) return;
   // A queued acquire is not timed: it takes as long as other clients hold the lock.
   const auto since = std::exchange(call.timed_since, std::nullopt);

@@ -37,7 +37,7 @@ struct Call : std::enable_shared_from_this<Call> {
 class CallTable {
  public:
   using Calls = std::map<std::uint64_t, std::shared_ptr<Call>>;  // The key is the client's call number.
-  using OnDirectReply = std::function<void(Call&, const ReplySource&, lock::Reply)>;
+  using OnDirectReply = std::function<void(Call&, const ReplySource&, lock::Reply&&)>;
 
   // `on_direct_reply` receives the replies for calls that have no handler.
   CallTable(const LocalGroups& groups, Dispatcher& dispatcher, Ports ports, OnDirectReply on_direct_reply)
@@ -48,7 +48,7 @@ class CallTable {
 
   // Returns null if the connection has an open call with the same number.
   std::shared_ptr<Call> open(ConnectionId connection, base::Level level, const lock::Identity& by,
-                             wire::ClientRequest request);
+                             wire::ClientRequest&& request);
   void on_disconnect(ConnectionId connection);
   const Calls& calls_of(ConnectionId connection) const { return calls_.at(connection); }
 
@@ -59,7 +59,7 @@ class CallTable {
   static Then while_open(Call& call, Then then);
   // Sends a reply to the client, unless the call has ended. A final reply ends the call. So may an interim
   // one, because the port may close the connection during the send.
-  void reply(Call& call, lock::Reply reply, std::optional<lock::Location> location = {});
+  void reply(Call& call, lock::Reply&& reply, std::optional<lock::Location> location = {});
 
   lock::Metric latency() const;
 

@@ -19,7 +19,7 @@ const lock::Identity& server_identity() {
   return root;
 }
 
-node::Ticket Dispatcher::submit(Submission submission, bool may_forward) {
+node::Ticket Dispatcher::submit(Submission&& submission, bool may_forward) {
   std::optional<NodeId> leader;
   if (const Replica* replica = groups_.find_usable(submission.group)) {
     if (may_forward && needs_leader(submission.request.request)) leader = replica->remote_leader();
@@ -36,7 +36,7 @@ node::Ticket Dispatcher::submit(Submission submission, bool may_forward) {
   return ticket;
 }
 
-node::Ticket Dispatcher::submit_locally(Submission submission) {
+node::Ticket Dispatcher::submit_locally(Submission&& submission) {
   auto& [group, request, by, on_reply] = submission;
   const auto ticket = next_ticket();
   pending_.emplace_hint(pending_.end(), ticket, Pending{group, std::move(on_reply)});
@@ -58,7 +58,7 @@ void Dispatcher::cancel(node::Ticket ticket) {
   if (std::erase(unroutable_, ticket) == 0) groups_.enqueue(pending.mapped().group, node::Abandoned{ticket});
 }
 
-void Dispatcher::on_reply(GroupId group, node::Ticket ticket, lock::Reply reply) {
+void Dispatcher::on_reply(GroupId group, node::Ticket ticket, lock::Reply&& reply) {
   const bool is_final = !lock::is_interim(reply);
   // An earlier reply of the same step may have closed the client's connection. The Abandoned input for this
   // ticket is then still queued at the replica.
@@ -78,7 +78,7 @@ void Dispatcher::run() {
 }
 
 // Returns false if the request was cancelled.
-bool Dispatcher::deliver(node::Ticket ticket, lock::Reply reply) {
+bool Dispatcher::deliver(node::Ticket ticket, lock::Reply&& reply) {
   const auto at = pending_.find(ticket);
   if (at == pending_.end()) return false;
   // The callback runs from a copy because it may cancel its own request.

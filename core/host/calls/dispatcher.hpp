@@ -19,15 +19,15 @@ class Dispatcher {
 
   // If the local replica is a follower, a request that needs the leader is forwarded only if `may_forward`.
   // If there is no usable local replica, every request is forwarded.
-  node::Ticket submit(Submission submission, bool may_forward);
+  node::Ticket submit(Submission&& submission, bool may_forward);
   // Never forwards the request.
-  node::Ticket submit_locally(Submission submission);
+  node::Ticket submit_locally(Submission&& submission);
   // Makes a linearizable request on this server's own initiative.
   void request(GroupId group, lock::Request request, const lock::Identity& by, Then then);
   void cancel(node::Ticket ticket);
 
   // See LocalGroups::Listener.
-  void on_reply(GroupId group, node::Ticket ticket, lock::Reply reply);
+  void on_reply(GroupId group, node::Ticket ticket, lock::Reply&& reply);
   void on_erased(GroupId group);
 
   void run();
@@ -39,7 +39,7 @@ class Dispatcher {
   };
 
   node::Ticket next_ticket() { return last_ticket_ = last_ticket_.next(); }
-  bool deliver(node::Ticket ticket, lock::Reply reply);
+  bool deliver(node::Ticket ticket, lock::Reply&& reply);
 
   LocalGroups& groups_;
   ForwardingClient& forwarding_;

@@ -16,7 +16,7 @@ struct ReplySource {
 };
 
 // Receives interim replies too. It may cancel any request, including its own.
-using OnReply = std::function<void(const ReplySource&, lock::Reply)>;
+using OnReply = std::function<void(const ReplySource&, lock::Reply&&)>;
 // Receives only the final reply.
 using Then = std::function<void(lock::Reply)>;
 

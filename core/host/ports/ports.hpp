@@ -83,6 +83,8 @@ class Observer {
  public:
   virtual ~Observer() = default;
   virtual void noted(base::GroupId group, const node::Note& note) = 0;
+  // If this returns false, noted() gets no lock::Event, which saves a copy of each.
+  virtual bool wants_events() const { return true; }
   // Before the effects of that step are carried out.
   virtual void stepped(base::GroupId) {}
   // This server's replica of that group is no more.

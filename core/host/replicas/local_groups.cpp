@@ -147,7 +147,7 @@ void LocalGroups::set_disk_free(std::uint64_t bytes) {
   for (const auto& [group, replica] : replicas_) enqueue(group, node::DiskSpace{bytes});
 }
 
-void LocalGroups::enqueue(GroupId group, node::Input input) {
+void LocalGroups::enqueue(GroupId group, node::Input&& input) {
   Replica* replica = find(group);
   if (replica == nullptr) return;
   if (!replica->has_inputs() && !replica->is_stepping()) mark_ready(group);
@@ -162,9 +162,11 @@ void LocalGroups::mark_ready(GroupId group) {
 void LocalGroups::set_timer(GroupId group, Instant at) {
   const auto [known, is_new] = timer_of_.try_emplace(group, at);
   if (!is_new && known->second == at) return;
-  if (!is_new) timers_.erase({known->second, group});
-  known->second = at;
-  if (at != base::kNever) timers_.emplace(at, group);
+  auto timer = timers_.extract({std::exchange(known->second, at), group});
+  if (at == base::kNever) return;
+  if (!timer) return void(timers_.emplace(at, group));
+  timer.value().first = at;
+  timers_.insert(std::move(timer));
 }
 
 Instant LocalGroups::wake_at() const {
@@ -202,7 +204,7 @@ void LocalGroups::step_groups(Instant now, const std::set<GroupId>& groups) {
     if (group.value % loops == 0 || replica == nullptr || replica->is_stepping()) continue;
     if (!replica->has_work(ports_.loops->work_min())) continue;
     set_timer(group, base::kNever);
-    replica->begin_step(now);
+    replica->begin_step(now, ports_.observer.wants_events());
     by_loop[group.value % loops - 1].emplace_back(group, replica);
   }
   for (const auto& [loop, batch] : by_loop) {
@@ -217,7 +219,7 @@ void LocalGroups::step_groups(Instant now, const std::set<GroupId>& groups) {
   for (const auto group : groups) {
     Replica* replica = find(group);
     if (replica == nullptr || replica->is_stepping()) continue;
-    replica->begin_step(now);
+    replica->begin_step(now, ports_.observer.wants_events());
     replica->step();
     finish_step(now, group, *replica);
   }

@@ -23,7 +23,7 @@ class LocalGroups {
   class Listener {
    public:
     virtual ~Listener() = default;
-    virtual void on_reply(GroupId group, node::Ticket ticket, lock::Reply reply) = 0;
+    virtual void on_reply(GroupId group, node::Ticket ticket, lock::Reply&& reply) = 0;
     virtual void send_messages(GroupId from, node::Delivery delivery) = 0;
     // The replica's open requests get no more replies.
     virtual void on_erased(GroupId group) = 0;
@@ -48,7 +48,7 @@ class LocalGroups {
   void set_disk_free(std::uint64_t bytes);
 
   // Drops the input if the group has no replica here.
-  void enqueue(GroupId group, node::Input input);
+  void enqueue(GroupId group, node::Input&& input);
   // A run steps the replicas that have work, and then flushes their writes and the server's heartbeats.
   void step(Instant now);
   void flush(Instant now);

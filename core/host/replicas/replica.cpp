@@ -15,6 +15,8 @@ namespace {
 constexpr base::Duration kWaitScanInterval = std::chrono::milliseconds(500);
 // A command takes about this much of a log entry.
 constexpr std::size_t kCommandBytes = 64;
+// The memory of a larger burst of inputs is given back.
+constexpr std::size_t kInputsKept = 512;
 // A replica that is stepping on another loop reports a summary of this age.
 constexpr base::Duration kSummaryInterval = std::chrono::milliseconds(250);
 
@@ -48,7 +50,7 @@ Replica::Replica(const node::Config& config, const Tuning& tuning, node::Recover
   update_status();
 }
 
-void Replica::enqueue(node::Input input) {
+void Replica::enqueue(node::Input&& input) {
   const auto* submitted = base::get_if<node::Submitted>(&input);
   if (submitted != nullptr && status_.is_leader) load_.count(submitted->request);
   inputs_.push_back(std::move(input));
@@ -78,17 +80,21 @@ bool Replica::has_work(std::size_t commands) const {
   return work >= commands;
 }
 
-void Replica::begin_step(Instant now) {
+void Replica::begin_step(Instant now, bool notes_events) {
   CHECK(!is_stepping_);
   is_stepping_ = true;
   now_ = now;
   if (now >= wake_at_) inputs_.emplace_back(node::TimerFired{});
-  taken_ = std::exchange(inputs_, {});
+  std::swap(taken_, inputs_);
+  node_.note_events(notes_events);
 }
 
 // A cluster with several groups runs at least the level that introduced them.
 void Replica::step() {
-  step_.effects = node_.step(now_, std::exchange(taken_, {}));
+  step_.effects = node_.step(now_, taken_);
+  taken_.clear();
+  if (taken_.capacity() > kInputsKept) taken_.shrink_to_fit();
+  step_.frames.reserve(step_.effects.sends.size());
   for (const auto& [to, message] : std::exchange(step_.effects.sends, {})) {
     auto level = std::min(node_.raft().known_level(to), newest_level_);
     if (group_) level = std::max(level, wire::kRelaysSince);

@@ -50,11 +50,11 @@ class Replica {
   Replica(const Replica&) = delete;
   Replica& operator=(const Replica&) = delete;
 
-  void enqueue(node::Input input);
+  void enqueue(node::Input&& input);
   // Removes a queued Abandoned input, which the node must not get after the ticket's final reply.
   void drop_abandonment(node::Ticket ticket);
 
-  void begin_step(Instant now);
+  void begin_step(Instant now, bool notes_events);
   void step();  // It may run on any loop.
   Step finish_step();
   bool is_stepping() const { return is_stepping_; }

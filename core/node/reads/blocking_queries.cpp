@@ -96,8 +96,8 @@ bool BlockingQueries::remove(Ticket ticket) {
   return true;
 }
 
-void BlockingQueries::record(const lock::Applied& applied) {
-  watches_.happened(context_.applied().value, applied.events);
+void BlockingQueries::record(lock::Applied& applied) {
+  watches_.happened(context_.applied().value, std::move(applied.events));
   for (const auto& names : applied.left) watches_.moved(names);
   for (const auto& names : applied.came) watches_.moved(names);
 }

@@ -22,8 +22,8 @@ class BlockingQueries {
   // Forgets the query without a reply. Returns false if the ticket is not here.
   bool remove(Ticket ticket);
 
-  // Buffers the events of the entry that was just applied.
-  void record(const lock::Applied& applied);
+  // Takes and buffers the events of the entry that was just applied.
+  void record(lock::Applied& applied);
   // Sends each watch all that was recorded since the last call.
   void notify_watches();
   void on_status_changed(const std::string& name);

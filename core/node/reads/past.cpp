@@ -109,13 +109,13 @@ void Past::begin(std::uint64_t index) {
   begin_ = through_ = index;
 }
 
-void Past::add(std::uint64_t index, const std::vector<lock::Event>& events) {
+void Past::add(std::uint64_t index, std::vector<lock::Event> events) {
   CHECK(index > through_);
   through_ = index;
-  for (const auto& event : events) {
+  for (auto& event : events) {
     if (!name_in(event)) continue;
     bytes_ += size_of(event);
-    kept_.push_back({index, event});
+    kept_.emplace_back(index, std::move(event));
   }
   while (kept_.size() > bounds_.changes || bytes_ > bounds_.bytes) forget_oldest_entry();
 }

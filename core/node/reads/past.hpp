@@ -26,7 +26,7 @@ class Past {
   void begin(std::uint64_t index);
   // The events of the next entry; what changes no name is left out. The oldest entries go where there is no
   // room, each of them whole, even this one.
-  void add(std::uint64_t index, const std::vector<lock::Event>& events);
+  void add(std::uint64_t index, std::vector<lock::Event> events);
   // The last entry has taken these names to another group, or brought them here.
   void add_move(const lock::KeyRange& names);
 

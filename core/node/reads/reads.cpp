@@ -60,6 +60,8 @@ void Reads::on_flush(const raft::Output& output) {
     auto& waiting = confirmed_[ready.index];
     if (context_.is_halted()) {
       redirect(take(ready.id));
+    } else if (waiting.empty()) {
+      waiting = take(ready.id);
     } else {
       for (auto& read : take(ready.id)) waiting.push_back(std::move(read));
     }
@@ -71,6 +73,7 @@ void Reads::on_flush(const raft::Output& output) {
 void Reads::serve_confirmed() {
   while (!confirmed_.empty() && confirmed_.begin()->first <= context_.applied()) {
     const auto reads = confirmed_.extract(confirmed_.begin());
+    context_.expect_replies(reads.mapped().size());
     for (const auto& read : reads.mapped()) serve(read, true);
   }
 }

@@ -24,7 +24,7 @@ class Reads {
   Reads(Context& context, BlockingQueries& blocking, Backups& backups)
       : context_(context), blocking_(blocking), backups_(backups) {}
 
-  void add(lock::Consistency consistency, Read read) { added_[consistency].push_back(std::move(read)); }
+  void add(lock::Consistency consistency, Read&& read) { added_[consistency].push_back(std::move(read)); }
   // Starts the reads that were added. Those of one consistency share a read index and a round of heartbeats.
   void start();
   void on_flush(const raft::Output& output);

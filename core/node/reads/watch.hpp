@@ -36,7 +36,7 @@ class Watches {
 
   // Nothing up to `index` is known. Only while no watch stands.
   void begin(std::uint64_t index);
-  void happened(std::uint64_t index, const std::vector<lock::Event>& events) { past_.add(index, events); }
+  void happened(std::uint64_t index, std::vector<lock::Event> events) { past_.add(index, std::move(events)); }
   // By that entry.
   void moved(const lock::KeyRange& names) { past_.add_move(names); }
 

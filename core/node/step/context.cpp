@@ -27,7 +27,7 @@ base::LogTime Context::read_time() const {
 void Context::respond(Ticket ticket, lock::Reply reply) {
   if (!ticket || take_abandoned(ticket)) return;
   ++counters_.replies;
-  effects_.responses.push_back({ticket, std::move(reply)});
+  effects_.responses.emplace_back(ticket, std::move(reply));
 }
 
 lock::NotLeader Context::redirection() {

@@ -65,6 +65,10 @@ class Context {
   void note(Note note) { effects_.notes.push_back(std::move(note)); }
   // Drops the reply if the ticket is abandoned or 0, which marks a command of the server itself.
   void respond(Ticket ticket, lock::Reply reply);
+  // Makes room for the first replies of a step, which are expensive to move.
+  void expect_replies(std::size_t count) {
+    if (effects_.responses.empty()) effects_.responses.reserve(count);
+  }
   // Counts and returns a NotLeader, with the leader's address if the leader was heard recently.
   lock::NotLeader redirection();
   void redirect(Ticket ticket) { respond(ticket, redirection()); }

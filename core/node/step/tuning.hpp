@@ -21,6 +21,13 @@ struct Tuning {
   std::size_t entry_bytes = 512u << 10;
   // A longer backlog of committed commands continues in the next step.
   std::size_t commands_per_step = 2'048;
+  // A follower that no client waits for applies its entries when they have this size, or at the next
+  // heartbeat.
+  std::size_t deferred_bytes = 8u << 10;
+  // A request for a lock that has this many waiters, and was granted within the delay, waits that long for
+  // the holder's release. They then share a log entry.
+  std::size_t busy_lock_waiters = 4;
+  std::chrono::milliseconds busy_lock_delay{5};
   // A discarded state is freed in slices of this size.
   std::size_t elements_freed_per_step = 4'096;
   // While anything can expire, the log clock is written at least this often. An election then delays an

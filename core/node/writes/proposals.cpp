@@ -36,6 +36,13 @@ std::vector<T> split_off(std::vector<T>& list) {
 
 void Proposals::add(Ticket ticket, const lock::Identity& by, lock::Command command) {
   lock::sign(command, by);
+  if (batch_.commands.empty()) {
+    batch_.commands.reserve(last_batch_size_);
+    batch_.tickets.reserve(last_batch_size_);
+  }
+  if (const auto now = context_.now(); batch_.due > now)
+    batch_.due =
+        joins_busy_lock(command) ? std::min(batch_.due, now + context_.tuning().busy_lock_delay) : now;
   batch_.has_shard_commands |= is_move(command) || is_a<lock::ReceiveMessages>(command);
   batch_.commands.push_back(std::move(command));
   batch_.tickets.push_back(ticket);
@@ -72,7 +79,22 @@ bool Proposals::guards_level_2() const {
          context_.config().newest_level > base::kLevelSecond;
 }
 
+bool Proposals::joins_busy_lock(const lock::Command& command) const {
+  const auto* request = base::get_if<lock::Sequenced>(&command);
+  const auto* acquire = request ? base::get_if<lock::Acquire>(&request->operation) : nullptr;
+  if (acquire == nullptr || !acquire->wait || acquire->locks.size() != 1 || !context_.raft().is_leader())
+    return false;
+  const auto& locks = context_.machine().state().locks;
+  const Tuning& tuning = context_.tuning();
+  if (locks.waiters() < tuning.busy_lock_waiters) return false;
+  const auto* lock = locks.find(acquire->locks.front().name);
+  return lock != nullptr && lock->queue.size() >= tuning.busy_lock_waiters && !lock->holders.empty() &&
+         locks.holds().at(lock->holders.back().token).since + tuning.busy_lock_delay >
+             context_.raft().log_time();
+}
+
 bool Proposals::must_wait() const {
+  if (!batch_.commands.empty() && batch_.due > context_.now()) return true;
   const auto& raft = context_.raft();
   const auto& log = raft.log();
   const auto applied = context_.applied();
@@ -97,7 +119,8 @@ bool Proposals::must_wait() const {
 
 // One move is proposed at a time, ahead of the other commands, so that it meets the state of its preview.
 void Proposals::append_batch() {
-  auto [commands, tickets, has_shard_commands] = std::exchange(batch_, {});
+  auto [commands, tickets, has_shard_commands, due] = std::exchange(batch_, {});
+  if (!commands.empty()) last_batch_size_ = commands.size();
   const bool is_sharded = has_shard_commands || context_.machine().placement() != nullptr;
   std::size_t kept = 0;
   for (std::size_t i = 0; i < commands.size(); ++i) {
@@ -106,6 +129,7 @@ void Proposals::append_batch() {
       batch_.commands.push_back(std::move(commands[i]));
       batch_.tickets.push_back(tickets[i]);
       batch_.has_shard_commands = true;
+      batch_.due = due;
     } else if (admit(tickets[i], commands[i], is_sharded)) {
       const auto keep = [&](auto& list) {
         if (kept != i) list[kept] = std::move(list[i]);
@@ -184,12 +208,14 @@ std::optional<base::LogTime> Proposals::next_tick() const {
 }
 
 Instant Proposals::deadline() const {
-  const auto withdrawal = context_.raft().takes_proposals() ? disconnected_.deadline() : base::kNever;
+  if (!context_.raft().takes_proposals()) return base::kNever;
+  const auto next =
+      std::min(disconnected_.deadline(), batch_.due > context_.now() ? batch_.due : base::kNever);
   const auto tick = next_tick();
-  if (!tick) return withdrawal;
+  if (!tick) return next;
   const auto log_time = context_.raft().log_time();
   const Instant tick_at = context_.now() + (*tick > log_time ? *tick - log_time : lock::Millis(0));
-  return std::min(withdrawal, tick_at);
+  return std::min(next, tick_at);
 }
 
 bool Proposals::is_before_barrier() const {
@@ -200,6 +226,7 @@ void Proposals::on_applied(raft::Position at, const std::vector<lock::Command>& 
                            lock::Applied& result) {
   const auto proposal = appended_.extract(at.index);
   const bool ours = proposal && proposal.mapped().term == at.term;
+  if (ours) context_.expect_replies(result.answers.size());
   for (auto& answer : result.answers) {
     if (!answer.command) {
       respond_to_queued({answer.session, answer.sequence}, answer.reply);

@@ -28,7 +28,7 @@ class Proposals {
   // Appends the batch unless it has to wait, and an empty entry if something expires. A follower redirects
   // it.
   void propose();
-  // Returns the time at which propose() has to advance the log clock or withdraw a waiter, or base::kNever.
+  // Returns the time at which propose() has work even without an input, or base::kNever.
   Instant deadline() const;
   // is_before_barrier() is true from this call until the current batch and all committed entries are applied.
   void set_barrier() { barrier_.reset(); }
@@ -57,6 +57,7 @@ class Proposals {
     std::vector<lock::Command> commands;
     std::vector<Ticket> tickets;
     bool has_shard_commands = false;  // A move or a ReceiveMessages is among the commands.
+    Instant due = base::kNever;       // It waits for a release until then; see Tuning::busy_lock_delay.
   };
   struct Appended {
     raft::Term term;
@@ -64,6 +65,7 @@ class Proposals {
   };
 
   void withdraw_disconnected();
+  bool joins_busy_lock(const lock::Command& command) const;
   bool must_wait() const;
   bool guards_level_2() const;
   void append_batch();
@@ -80,6 +82,7 @@ class Proposals {
   MoveSteps moves_{context_};
   KeyReservations reservations_{context_};
   Batch batch_;
+  std::size_t last_batch_size_ = 0;
   std::optional<raft::Index> barrier_ = raft::Index(0);  // It is nullopt until the batch is appended.
   std::map<raft::Index, Appended> appended_;
   // These acquires are in a wait queue. A client may repeat one on any connection, and each copy gets a

@@ -101,7 +101,7 @@ bool is_grantable(const LockTable& locks, const Waiting& request,
       request.locks, [&](const Wanted& wanted) { return is_available(wanted) && ++found == request.any; });
 }
 
-Granted grant(Context& ctx, const Caller& caller, Waiting request, bool has_waited) {
+Granted grant(Context& ctx, const Caller& caller, Waiting&& request, bool has_waited) {
   CHECK(!ctx.head.grace_period);
   const LogTime now = ctx.head.stamp;
   const Token token = ctx.next_token();

@@ -9,7 +9,7 @@ namespace lock {
 bool is_grantable(const LockTable& locks, const Waiting& request,
                   const std::optional<WaitQueue::Place>& place);
 // Creates the hold. The request is grantable and in no queue.
-Granted grant(Context& ctx, const Caller& caller, Waiting request, bool has_waited);
+Granted grant(Context& ctx, const Caller& caller, Waiting&& request, bool has_waited);
 // Grants the names in Context::freed to their waiters, and forgets those that are idle.
 void grant_freed(Context& ctx);
 // Removes a request that will not be granted from its queues.

@@ -58,7 +58,7 @@ const char* name_of(AuditWhat what) {
   return "";
 }
 
-void Audit::add(std::uint64_t number, AuditRecord record, std::size_t max) {
+void Audit::add(std::uint64_t number, AuditRecord&& record, std::size_t max) {
   // Two at most: a bound that was lowered by very much is reached by and by.
   for (int i = 0; i < 2 && !entries_.empty() && entries_.size() >= max; ++i) entries_.erase(entries_.begin());
   if (max > 0) append(number, std::make_shared<const AuditRecord>(std::move(record)));

@@ -29,7 +29,7 @@ class Audit {
   using Entries = base::CowMap<std::uint64_t, Entry>;
 
   // Keeps `max` entries; where there are more, fewer with every new one.
-  void add(std::uint64_t number, AuditRecord record, std::size_t max);
+  void add(std::uint64_t number, AuditRecord&& record, std::size_t max);
   // Inserts the entries of another group by their numbers, and keeps the newest `max`.
   void merge(std::map<std::uint64_t, AuditRecord> records, std::size_t max);
   // The newest of that name whose number is below `number`; 0: none.

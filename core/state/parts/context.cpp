@@ -31,7 +31,7 @@ void Context::audit(const std::string& name, AuditWhat what, Token token, const 
   audit({name, what, token, who, std::move(why), head.stamp, account});
 }
 
-void Context::audit(AuditRecord record) {
+void Context::audit(AuditRecord&& record) {
   // With several groups the numbers follow the clock, so that the trails can be merged into one.
   std::uint64_t& last = head.last.audit;
   const bool has_groups = shards.placement() != nullptr && shards.placement()->last;
@@ -68,7 +68,7 @@ Reply Context::to_reply(const Outcome& outcome) const {
                      outcome);
 }
 
-Reply Context::store(Session& session, Sequence sequence, Outcome outcome) const {
+Reply Context::store(Session& session, Sequence sequence, Outcome&& outcome) const {
   Reply reply = to_reply(outcome);
   if (auto* refused = base::get_if<Refused>(&outcome)) normalize(*refused, head.level);
   CHECK(session.outcomes.emplace(sequence, std::move(outcome)).second);

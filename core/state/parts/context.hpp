@@ -47,7 +47,7 @@ struct Context {
   // Appends to the audit trail, in the name of the current account.
   void audit(const std::string& name, AuditWhat what, Token token, const base::Bytes& who,
              std::string why = {});
-  void audit(AuditRecord record);
+  void audit(AuditRecord&& record);
 
   void send(GroupId to, GroupMessage message);
   void send(GroupId to, std::shared_ptr<const GroupMessage> message);
@@ -55,7 +55,7 @@ struct Context {
   // Returns a stored outcome as it is sent: with the output of a Once, if its record still has that.
   Reply to_reply(const Outcome& outcome) const;
   // Stores the outcome for retries and returns its reply.
-  Reply store(Session& session, Sequence sequence, Outcome outcome) const;
+  Reply store(Session& session, Sequence sequence, Outcome&& outcome) const;
   // Completes a request that was waiting.
   void reply_late(SessionId id, Sequence sequence, Outcome outcome);
 

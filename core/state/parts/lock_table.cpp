@@ -118,7 +118,7 @@ void LockTable::forget_if_idle(const std::string& name) {
   names_.erase(at);
 }
 
-void LockTable::add_hold(Token token, Hold hold, SessionTable& sessions) {
+void LockTable::add_hold(Token token, Hold&& hold, SessionTable& sessions) {
   hold.entry_end = first_entry_end(hold);
   for_each_expiry(token, hold, [&](const Expiry& expiry) { expiries_.add(expiry); });
   for (std::size_t i = 0; i < hold.locks.size(); ++i)

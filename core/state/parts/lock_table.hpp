@@ -21,7 +21,7 @@ class LockTable {
  public:
   using Holds = base::CowMap<Token, Hold, 8>;
   using Blocks = base::CowMap<Token, Block, 8>;
-  using Names = base::CowMap<std::string, LockState>;
+  using Names = base::CowMap<std::string, LockState, 8>;
   using PoolQueues = base::CowMap<std::string, WaitQueue>;
 
   const Holds& holds() const { return holds_; }
@@ -44,7 +44,7 @@ class LockTable {
   // Returns whether a request at `place` could be granted the name. Without a place, waiters are ignored.
   bool is_available(const Wanted& wanted, const std::optional<WaitQueue::Place>& place) const;
 
-  void add_hold(Token token, Hold hold, SessionTable& sessions);
+  void add_hold(Token token, Hold&& hold, SessionTable& sessions);
   Hold take_hold(Token token, SessionTable& sessions);
   // The reference is valid until a hold is added or taken. The methods below change the indexed fields.
   Hold& edit_hold(Token token) { return holds_.edit(token); }
@@ -119,5 +119,5 @@ std::vector<HoldEntry> LockTable::remove_entries(Token token, SessionTable& sess
 
 extern template class base::CowMap<lock::Token, lock::Hold, 8>;
 extern template class base::CowMap<lock::Token, lock::Block, 8>;
-extern template class base::CowMap<std::string, lock::LockState>;
+extern template class base::CowMap<std::string, lock::LockState, 8>;
 extern template class base::CowMap<std::string, lock::WaitQueue>;

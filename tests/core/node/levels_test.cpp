@@ -187,6 +187,7 @@ TEST_F(LevelTest, ACommittedEntryThatIsNotUnderstoodHaltsAServerAndDoesNotEndIt)
   follower.inputs.push_back(
       node::Received{base::NodeId(1), raft::Append{last.term, last, strange.at.index, {strange}}});
   servers.step(2);
+  follower.inputs.push_back(node::TimerFired{});
   servers.step(2);
   ASSERT_EQ(notes<node::Halted>(2).size(), 1u);
   EXPECT_EQ(notes<node::Halted>(2)[0].at, strange.at.index);

@@ -24,7 +24,7 @@ void write_statuses(Servers& servers, lock::SessionId session, std::uint64_t fro
 }
 
 struct SnapshotTest : testing::Test {
-  Servers servers{3, kOften};
+  Servers servers{3, kOften, [](auto& config) { config.tuning.deferred_bytes = 0; }};
   lock::SessionId session;
 
   SnapshotTest() {

@@ -6,16 +6,17 @@ namespace http {
 
 namespace {
 
-// A session that cannot be closed in this time ends with its lease.
-constexpr std::chrono::seconds kCloseTimeout{5};
 // A session that is opened for one request has this lease, and is renewed until the request ends.
 constexpr lock::Millis kRequestSessionTtl{15'000};
 
 }  // namespace
 
-Exchange::Exchange(client::EventLoop& loop, OpenDriver open_driver, std::shared_ptr<Responder> connection,
-                   Request request, Target target, std::string who, client::FindZone find_zone)
+Exchange::Exchange(client::EventLoop& loop, SessionPool& sessions, OpenDriver open_driver,
+                   std::shared_ptr<Responder> connection, Request request, Target target, Caller caller,
+                   client::FindZone find_zone)
     : loop_(loop),
+      sessions_(sessions),
+      caller_(std::move(caller)),
       open_driver_(std::move(open_driver)),
       connection_(std::move(connection)),
       request_(std::move(request)),
@@ -24,8 +25,7 @@ Exchange::Exchange(client::EventLoop& loop, OpenDriver open_driver, std::shared_
   // With an in-process connection, any endpoint name leads to this server.
   config_.endpoints = {"this server"};
   config_.session_ttl = kRequestSessionTtl;
-  config_.who = std::move(who);
-  config_.seed = loop_.random_seed();
+  config_.who = caller_.who;
 }
 
 void Exchange::resume(client::Resumed session) {
@@ -34,7 +34,10 @@ void Exchange::resume(client::Resumed session) {
 }
 
 client::Driver& Exchange::client() {
-  if (!client_) client_ = open_driver_(config_);
+  reuse_.reset();
+  if (client_) return *client_;
+  config_.seed = loop_.random_seed();
+  client_ = open_driver_(config_);
   return *client_;
 }
 
@@ -48,6 +51,27 @@ void Exchange::call(client::Question request, base::Duration timeout, Then then)
       },
       [self](const lock::Queued& queued) { self->queued_ = queued; });
   if (is_disconnected_) client_->give_up(*pending_call_);
+}
+
+void Exchange::call_in_any_session(client::Question request, base::Duration timeout, Then then) {
+  if (client_ || keeps_session_) return call(std::move(request), timeout, std::move(then));
+  client_ = sessions_.take(caller_);
+  auto on_finished = [this, request, is_reused = client_ != nullptr, until = loop_.now() + timeout,
+                      then = std::move(then)](const client::Finished& finished) {
+    const auto* reply = base::get_if<lock::Reply>(&finished.outcome);
+    if (is_reused && base::get_if<lock::SessionExpired>(reply)) {
+      sessions_.close(std::move(client_));
+      queued_.reset();
+      return call(request, until - loop_.now(), then);
+    }
+    const auto* granted = base::get_if<lock::Granted>(reply);
+    if (reply && !base::holds_alternative<lock::SessionExpired>(*reply))
+      reuse_ = Reuse{granted ? std::optional(granted->token) : std::nullopt};
+    const auto* release = base::get_if<lock::Release>(base::get_if<lock::Operation>(&request));
+    if (release && base::get_if<lock::Released>(reply)) sessions_.on_released(*release);
+    then(finished);
+  };
+  call(std::move(request), timeout, std::move(on_finished));
 }
 
 void Exchange::undo(lock::Operation operation, base::Duration timeout, Then then) {
@@ -91,12 +115,12 @@ void Exchange::on_disconnect() {
 
 void Exchange::close_session() {
   if (!client_) return;
+  if (reuse_) return sessions_.put(caller_, std::move(client_), reuse_->hold);
+  if (!keeps_session_) return sessions_.close(std::move(client_));
   // The driver cannot be destroyed here, because this may run inside its own callback.
-  const auto self = shared_from_this();
-  if (keeps_session_ || !client_->session())
-    return loop_.post([self, driver = std::shared_ptr(std::move(client_))]() mutable { driver.reset(); });
-  client_->begin(client::CloseSession{}, kCloseTimeout,
-                 [self](const client::Finished&) { self->loop_.post([self] { self->client_.reset(); }); });
+  loop_.post([self = shared_from_this(), driver = std::shared_ptr(std::move(client_))]() mutable {
+    driver.reset();
+  });
 }
 
 }  // namespace http

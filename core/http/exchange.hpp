@@ -9,6 +9,7 @@
 #include "core/client/driver.hpp"
 #include "core/client/event_loop.hpp"
 #include "core/http/responder.hpp"
+#include "core/http/session_pool.hpp"
 #include "core/schedule/zone.hpp"
 
 namespace http {
@@ -20,9 +21,9 @@ class Exchange : public std::enable_shared_from_this<Exchange> {
  public:
   using Then = std::function<void(const client::Finished&)>;
 
-  // `who` is the client's address, for display.
-  Exchange(client::EventLoop& loop, OpenDriver open_driver, std::shared_ptr<Responder> connection,
-           Request request, Target target, std::string who, client::FindZone find_zone = client::find_utc);
+  Exchange(client::EventLoop& loop, SessionPool& sessions, OpenDriver open_driver,
+           std::shared_ptr<Responder> connection, Request request, Target target, Caller caller,
+           client::FindZone find_zone = client::find_utc);
   // Stops at once, and no callback runs afterwards. Pending calls own the exchange, so this releases it.
   void abandon() { client_.reset(); }
 
@@ -41,11 +42,15 @@ class Exchange : public std::enable_shared_from_this<Exchange> {
 
   // Makes one call at a time. `then` may make the next call, or respond.
   void call(client::Question request, base::Duration timeout, Then then);
+  // Like call(), but may use the session of an earlier request and leave it to a later one. The request must
+  // bind nothing to the session, and the session must have the default settings unless it is kept.
+  void call_in_any_session(client::Question request, base::Duration timeout, Then then);
   // Like call(), but a disconnect does not cancel it. It undoes a grant to a client that has disconnected.
   void undo(lock::Operation operation, base::Duration timeout, Then then);
   // Watches until the watch is canceled or refused. `on_update` receives the replies meanwhile.
   void watch(lock::Watch watch, client::Driver::OnNoticed on_update, Then then);
   client::Driver& client();
+  bool uses(const client::Client& protocol) const { return client_ && &client_->protocol() == &protocol; }
   client::EventLoop& loop() { return loop_; }
   base::Result<client::Zone> find_zone(const std::string& name) const { return find_zone_(name); }
   // Returns the last report from the wait queue.
@@ -63,9 +68,16 @@ class Exchange : public std::enable_shared_from_this<Exchange> {
   bool is_disconnected() const { return is_disconnected_; }
 
  private:
+  // What lets a later request use the session.
+  struct Reuse {
+    std::optional<lock::Token> hold;
+  };
+
   void close_session();
 
   client::EventLoop& loop_;
+  SessionPool& sessions_;
+  Caller caller_;
   OpenDriver open_driver_;
   std::shared_ptr<Responder> connection_;
   Request request_;
@@ -75,6 +87,7 @@ class Exchange : public std::enable_shared_from_this<Exchange> {
   std::unique_ptr<client::Driver> client_;
   std::optional<client::CallId> pending_call_;
   std::optional<lock::Queued> queued_;
+  std::optional<Reuse> reuse_;
   bool keeps_session_ = false;
   bool is_disconnected_ = false;
 };

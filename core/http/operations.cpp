@@ -109,19 +109,20 @@ void acquire_and_respond(const ExchangePtr& exchange, Fields& fields, lock::Acqu
   if (!accept_request(exchange, fields)) return;
   request.wait = wait > lock::Millis(0);
   const auto timeout = request.wait ? base::Duration(wait) : kReplyTimeout;
-  exchange->call(
+  exchange->call_in_any_session(
       lock::Operation(std::move(request)), timeout,
       [exchange, names](const client::Finished& finished) { on_acquired(exchange, names, finished); });
 }
 
 void call_and_respond(const ExchangePtr& exchange, client::Question request, base::Duration timeout,
                       ResponseBuilder build_response) {
-  exchange->call(std::move(request), timeout,
-                 [exchange, build_response = std::move(build_response)](const client::Finished& finished) {
-                   const auto* reply = base::get_if<lock::Reply>(&finished.outcome);
-                   auto response = reply ? build_response(*reply, finished) : std::nullopt;
-                   exchange->respond(response ? *response : problem_of(finished.outcome));
-                 });
+  exchange->call_in_any_session(
+      std::move(request), timeout,
+      [exchange, build_response = std::move(build_response)](const client::Finished& finished) {
+        const auto* reply = base::get_if<lock::Reply>(&finished.outcome);
+        auto response = reply ? build_response(*reply, finished) : std::nullopt;
+        exchange->respond(response ? *response : problem_of(finished.outcome));
+      });
 }
 
 json left_ms(const ExchangePtr& exchange, const std::optional<base::Instant>& until) {

@@ -1,8 +1,9 @@
 #include "net/http/service.hpp"
 
+#include <algorithm>
 #include <list>
-#include <map>
 #include <utility>
+#include <vector>
 
 #include "core/http/responses.hpp"
 #include "net/http/authorization.hpp"
@@ -84,9 +85,10 @@ struct Service::Impl {
   ServiceLimits limits;
   Site site;
   Gate gate;
+  ::http::SessionPool sessions{loop};
   Opened opened;  // the oldest first
   // All live exchanges, including those that have responded.
-  std::map<const Exchange*, std::weak_ptr<Exchange>> exchanges;
+  std::vector<std::weak_ptr<Exchange>> exchanges;
 };
 
 void Service::Impl::accept(Socket socket) {
@@ -138,12 +140,19 @@ void Service::Impl::screen(Connection& connection, const Request& request, bool 
 void Service::Impl::on_request(Open& open, Request request) {
   const auto whole = std::make_shared<Request>(std::move(request));
   const auto serve = [this, &open, whole](const lock::Identity& caller, const Target& target) {
+    // A client needs two sessions for a lock and its release. Each uses two file descriptors, and the port
+    // has one to spare for each connection.
+    sessions.set_idle_max(std::min(2 * opened.size(), limits.connections_max / 2));
     const auto exchange = std::make_shared<Exchange>(
-        loop, drivers_for(thread.io(), open.connection->pass().admission(), caller), open.connection,
-        std::move(*whole), target, open.remote + " by HTTP", find_zone);
+        loop, sessions, drivers_for(thread.io(), open.connection->pass().admission(), caller),
+        open.connection, std::move(*whole), target, ::http::Caller{caller, open.remote + " by HTTP"},
+        find_zone);
     open.exchange = exchange;
-    std::erase_if(exchanges, [](const auto& each) { return each.second.expired(); });
-    exchanges.emplace(exchange.get(), exchange);
+    if (exchanges.size() == exchanges.capacity()) {
+      std::erase_if(exchanges, [](const auto& each) { return each.expired(); });
+      exchanges.reserve(2 * exchanges.size());
+    }
+    exchanges.push_back(exchange);
     ::http::serve(exchange, all_routes());
   };
   screen(*open.connection, *whole, !whole->body.empty(),
@@ -176,7 +185,7 @@ Service::Service(std::unique_ptr<Impl> impl) : impl_(std::move(impl)) {}
 Service::~Service() {
   impl_->thread.stop();
   for (auto& open : impl_->opened) open.connection->abandon();
-  for (const auto& [key, weak] : impl_->exchanges) {
+  for (const auto& weak : impl_->exchanges) {
     if (const auto exchange = weak.lock()) exchange->abandon();
   }
 }

@@ -55,6 +55,7 @@ constexpr Counter kCounters[] = {
     {"http_hang_ups"},
     {"http_replays"},
     {"http_retries"},
+    {"http_sessions_reused"},
     {"http_streams_resumed"},
     {"idle_periods"},
     {"joint_commits"},

@@ -35,13 +35,14 @@ std::string response_to(LocalServer& server, const std::string& text) {
       net::Socket(server.io(), net::Socket::protocol_type(AF_UNIX, 0), client.other_end()), net::Plain{},
       http::ConnectionLimits{});
   net::EventLoop loop(server.io());
+  ::http::SessionPool sessions(loop, {});
   std::vector<http::ExchangePtr> exchanges;
   const auto serve = [&](http::Request request) {
     const auto target = http::parse_target(request.target);
     if (!target) return connection->respond({.status = 400, .type = "text/plain"});
-    exchanges.push_back(
-        std::make_shared<::http::Exchange>(loop, http::drivers_for(server.io(), server.admission(), {}),
-                                           connection, std::move(request), target.value(), "a"));
+    exchanges.push_back(std::make_shared<::http::Exchange>(
+        loop, sessions, http::drivers_for(server.io(), server.admission(), {}), connection,
+        std::move(request), target.value(), ::http::Caller{{}, "a"}));
     ::http::serve(exchanges.back(), http::all_routes());
   };
   const net::Log log("lockd", net::Verbosity::errors);

@@ -77,6 +77,10 @@ void on_plain_response(Agent& agent, HttpCall& call, HttpConnection& connection,
     return record_outcome(agent, call, client::Unknown{});
   }
   const auto result = read_http_response(call.request, response);
+  // The history would allow this, because both requests have the same session.
+  const auto* granted = base::get_if<lock::Granted>(base::get_if<lock::Reply>(&result.outcome));
+  if (granted && granted->entries > 1)
+    agent.fail("core_check", "http_lock_shared: a request without a session re-acquired " + call.target.path);
   record_outcome(agent, call, result.outcome);
   if (connection.has_hung_up) return;
   connection.may_keep_session |= result.session.has_value();

@@ -11,8 +11,7 @@ namespace sim {
 namespace {
 
 void observe_port(HttpConnection& connection, const client::Client& client, const client::Effects& effects) {
-  connection.has_open_session = client.session().has_value();
-  if (connection.has_open_session) connection.session = client.session();
+  if (client.session()) connection.session = client.session();
   for (const auto& finished : effects.finished) {
     const auto* reply = base::get_if<lock::Reply>(&finished.outcome);
     connection.was_granted |= finished.undone || (reply && base::holds_alternative<lock::Granted>(*reply));
@@ -48,35 +47,52 @@ void HttpPort::send(const std::shared_ptr<HttpConnection>& connection, http::Req
   reap();
   connection->may_keep_session =
       request.headers.contains("lockd-session") || target.path.starts_with("/v1/sessions");
-  const auto observer = [&loop = agent_.loop(), connection](const client::Client& client,
-                                                            const client::Effects& effects) {
-    observe_port(*connection, client, effects);
-    if (connection->hangs_up_at_reply && !effects.finished.empty())
-      loop.post([connection] { connection->hang_up(); });
+  const auto open_driver = [this, server = connection->server](client::Config config) {
+    const auto own = clients_.emplace_back(std::make_shared<PortClient>());
+    return agent_.drivers().open(std::move(config), server, std::bind_front(&HttpPort::observe, this, own));
   };
-  const auto open_driver = [&drivers = agent_.drivers(), server = connection->server,
-                            observer](client::Config config) {
-    return drivers.open(std::move(config), server, observer);
-  };
-  const auto exchange =
-      std::make_shared<http::Exchange>(agent_.loop(), open_driver, connection, std::move(request),
-                                       std::move(target), agent_.name() + " by HTTP");
+  const auto exchange = std::make_shared<http::Exchange>(
+      agent_.loop(), sessions_of(connection->server), open_driver, connection, std::move(request),
+      std::move(target), http::Caller{{}, agent_.name() + " by HTTP"});
   connection->exchange = exchange;
   connections_.push_back(connection);
   http::serve(exchange, http::api_routes());
 }
 
+http::SessionPool& HttpPort::sessions_of(Place server) {
+  // Simulated clients pause longer than real ones do under load.
+  return sessions_.try_emplace(server, agent_.loop(), std::chrono::seconds(2)).first->second;
+}
+
+void HttpPort::observe(const std::shared_ptr<PortClient>& own, const client::Client& client,
+                       const client::Effects& effects) {
+  own->session = client.session();
+  const auto user = std::ranges::find_if(connections_, [&](const auto& connection) {
+    const auto exchange = connection->exchange.lock();
+    return exchange && exchange->uses(client);
+  });
+  if (user == connections_.end()) return;
+  const auto connection = *user;
+  const auto former = std::exchange(own->last_request, connection);
+  if (former && former != connection && own->session) agent_.note("http_sessions_reused");
+  observe_port(*connection, client, effects);
+  if (connection->hangs_up_at_reply && !effects.finished.empty())
+    agent_.loop().post([connection] { connection->hang_up(); });
+}
+
 bool HttpPort::is_busy(Place server) {
   reap();
-  return std::ranges::any_of(connections_, [&](const auto& its) { return its->server == server; });
+  return !sessions_of(server).empty() ||
+         std::ranges::any_of(connections_, [&](const auto& its) { return its->server == server; });
 }
 
 void HttpPort::reap() {
-  std::erase_if(connections_, [&](const auto& connection) {
-    if (!connection->is_over()) return false;
-    if (connection->has_open_session && !connection->may_keep_session) {
+  std::erase_if(connections_, [](const auto& connection) { return connection->is_over(); });
+  std::erase_if(clients_, [&](const auto& client) {
+    if (client.use_count() > 1) return false;
+    if (client->session && !client->last_request->may_keep_session) {
       agent_.fail("core_check", "http_session_left: the port did not close its temporary session " +
-                                    std::to_string(connection->session->value));
+                                    std::to_string(client->session->value));
     }
     return true;
   });

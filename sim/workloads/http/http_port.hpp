@@ -4,6 +4,7 @@
 #pragma once
 
 #include <functional>
+#include <map>
 #include <memory>
 #include <optional>
 #include <string>
@@ -38,7 +39,6 @@ struct HttpConnection : http::Responder {
 
   // The following describes the port's own client of the cluster.
   std::optional<lock::SessionId> session;
-  bool has_open_session = false;
   bool may_keep_session = false;  // The session belongs to the HTTP client.
   bool was_granted = false;
   bool may_have_left_hold = false;  // The port could not reach the cluster, or lost its session.
@@ -53,15 +53,27 @@ class HttpPort {
 
   // Sends the request to the connection's server.
   void send(const std::shared_ptr<HttpConnection>& connection, http::Request request, http::Target target);
-  // Returns true if the port of this server is still working on a request.
+  // Returns true if the port of this server is still working on a request, or has idle sessions.
   bool is_busy(Place server);
 
  private:
-  // Forgets the requests that are over, and checks that they have closed their temporary sessions.
+  // One client of the cluster, which may serve several requests in turn. Its driver owns a copy.
+  struct PortClient {
+    std::shared_ptr<HttpConnection> last_request;
+    std::optional<lock::SessionId> session;
+  };
+
+  http::SessionPool& sessions_of(Place server);
+  void observe(const std::shared_ptr<PortClient>& own, const client::Client& client,
+               const client::Effects& effects);
+  // Forgets the requests and clients that are over, and checks that they have closed their temporary
+  // sessions.
   void reap();
 
   Agent& agent_;
   std::vector<std::shared_ptr<HttpConnection>> connections_;
+  std::vector<std::shared_ptr<PortClient>> clients_;
+  std::map<Place, http::SessionPool> sessions_;
 };
 
 }  // namespace sim

@@ -1,0 +1,63 @@
+// Keeps the temporary sessions of requests without `Lockd-Session` open for a moment. The next request of the
+// same caller then needs one log entry instead of three.
+#pragma once
+
+#include <list>
+#include <memory>
+#include <optional>
+#include <string>
+
+#include "core/api/identity.hpp"
+#include "core/base/lifeline.hpp"
+#include "core/client/driver.hpp"
+#include "core/client/event_loop.hpp"
+
+namespace http {
+
+// Only requests with equal callers share a session.
+struct Caller {
+  lock::Identity identity;
+  std::string who;  // the client's address, for display
+  bool operator==(const Caller&) const = default;
+};
+
+// All methods may be called from a callback of the driver that they get.
+class SessionPool {
+ public:
+  explicit SessionPool(client::EventLoop& loop, base::Duration idle_timeout = std::chrono::milliseconds(250))
+      : loop_(loop), idle_timeout_(idle_timeout) {}
+
+  // Beyond this number of idle sessions, put() closes the oldest.
+  void set_idle_max(std::size_t sessions) { idle_max_ = sessions; }
+  // Returns the caller's most recently used driver whose session holds no lock, or null.
+  std::unique_ptr<client::Driver> take(const Caller& caller);
+  // A session that was granted `hold` would re-acquire that lock, so it is not used while the hold may exist.
+  void put(Caller caller, std::unique_ptr<client::Driver> driver, std::optional<lock::Token> hold);
+  // Asks whether the release has ended the hold. If the lock was re-acquired, it has ended only one entry.
+  void on_released(const lock::Release& release);
+  // Closes the driver's session, if it has one, and then destroys the driver.
+  void close(std::unique_ptr<client::Driver> driver);
+
+  bool empty() const { return idle_.empty() && closing_.empty(); }
+
+ private:
+  struct Idle {
+    Caller caller;
+    std::unique_ptr<client::Driver> driver;
+    std::optional<lock::Token> hold;
+    base::Instant until;
+  };
+
+  void close_overdue();
+
+  client::EventLoop& loop_;
+  base::Duration idle_timeout_;
+  std::size_t idle_max_ = 2;
+  std::list<Idle> idle_;  // the oldest first
+  std::list<std::unique_ptr<client::Driver>> closing_;
+  std::unique_ptr<client::Timer> timer_ = loop_.make_timer();
+  bool is_timer_running_ = false;
+  base::Lifeline lifeline_;
+};
+
+}  // namespace http

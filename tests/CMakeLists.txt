@@ -35,11 +35,16 @@ add_executable(record_log EXCLUDE_FROM_ALL released/record/record_log.cpp releas
 target_link_libraries(record_log PRIVATE core_state rapidcheck)
 lockd_tests(core/node WITH ../recovery LINKS core_node)
 lockd_tests(core/redis LINKS core_redis core_holder)
-lockd_tests(core/client WITH ../history ../holder ../peers ../startup LINKS core_holder core_peers core_state)
+lockd_tests(core/client WITH ../history ../holder ../http ../peers ../startup
+  LINKS core_holder core_http core_peers core_state)
 lockd_tests(core/schedule LINKS core_holder net_zone)
 lockd_tests(core/store LINKS core_store)
 lockd_tests(core/host LINKS core_host net_process sim_machine)
 target_sources(test_core_host PRIVATE core/state/world.cpp)
+# A sanitizer has its own operator new.
+if(NOT LOCKD_SANITIZE)
+  lockd_tests(cost LINKS core_host core_client)
+endif()
 lockd_tests(net LINKS net_process)
 lockd_tests(net/pki LINKS net_pki)
 lockd_tests(net/http LINKS net_http)

@@ -28,6 +28,12 @@ fi
 peers=${PEERS:-$root/../shared/bench}
 if [ -x "$peers/peers.sh" ] || [ -f "$peers/peers.sh" ]; then
   ONLY=${ONLY:-"etcd product"} PRODUCT="$root/tests/bench.sh rows" bash "$peers/peers.sh"
+  # Three processes that only replicate, sync and reply.
+  if [ -f "$peers/phys/floor.cpp" ]; then
+    floor=$root/build/floor
+    [ "$floor" -nt "$peers/phys/floor.cpp" ] || g++ -O2 -std=c++20 "$peers/phys/floor.cpp" -o "$floor"
+    for clients in ${CLIENTS:-1 16 64 256}; do echo "floor, $("$floor" "${TMPDIR:-/tmp}" "$clients" "$SECS")"; done
+  fi
 else
   echo "bench: no peers to measure beside (PEERS=DIR): lockd alone" >&2
   rows

@@ -1,4 +1,4 @@
-# Starts local clusters with several groups for the benchmarks that source this file. They end with the script.
+# Starts local clusters for the benchmarks that source this file. They end with the script.
 root=$(cd "$(dirname "$0")/../.." && pwd)
 PATH=${BIN:-$root/build/release}:$PATH
 folder=$(mktemp -d "${TMPDIR:-/tmp}/groups.XXXXXX")
@@ -21,6 +21,13 @@ up() {
   LOCKD_LOOPS=$3 in_cluster "$1" -q dev up --servers "$2" >/dev/null
 }
 down() { in_cluster "$1" -q dev down && rmdir "$folder/$1"; }
+# NAME FIELD: prints that field of each server, separated by commas.
+of_servers() { in_cluster "$1" --output json dev status | jq -sr "[.. | .$2? // empty] | unique | join(\",\")"; }
+endpoints() { of_servers "$1" endpoint; }
+peak_mib() {
+  local pid
+  for pid in $(of_servers "$1" pid | tr , ' '); do grep VmHWM "/proc/$pid/status"; done | awk '{ sum += $2 } END { printf "%.0f", sum / 1024 }'
+}
 
 # add_groups NAME COUNT REPLICAS: gives each group to the one of its servers that leads the fewest groups.
 add_groups() {

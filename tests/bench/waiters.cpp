@@ -115,6 +115,24 @@ class Bench {
     send("status", lock::Operation(set));
   }
 
+  void round_of_watch(const std::string& name) {
+    learnt_.clear();
+    std::size_t watching = 0;
+    std::vector<client::CallId> calls;
+    const auto on_notice = [&](const lock::Reply& reply) {
+      base::holds_alternative<lock::Reset>(reply) ? void(++watching) : learnt_.push_back(net::now());
+    };
+    for (const auto& waiter : waiters_) {
+      until([&] { return calls.size() < watching + kAtOnce; });
+      calls.push_back(waiter->begin(lock::Query(lock::Watch{name, {}}), std::nullopt, [](const auto&) {}, {},
+                                    lock::Consistency::linearizable, on_notice));
+    }
+    until([&] { return watching == waiters_.size(); });
+    send("watch", lock::Operation(lock::SetStatus{name, "done", {}, "", {}, {}, 10min}));
+    for (std::size_t i = 0; i < calls.size(); ++i) waiters_[i]->give_up(calls[i]);
+    io_.poll();
+  }
+
  private:
   void until(const auto& done) {
     while (!done()) io_.run_one();
@@ -206,4 +224,5 @@ int main(int argc, char** argv) {
   if (std::getenv("ONLY_LOCK")) return bench.round_of_lock("bench/lock"), 0;
   for (std::size_t i = 0; i < rounds; ++i) bench.round_of_status("bench/status-" + std::to_string(i));
   for (std::size_t i = 0; i < rounds; ++i) bench.round_of_once("bench/once-" + std::to_string(i));
+  for (std::size_t i = 0; i < rounds; ++i) bench.round_of_watch("bench/watch-" + std::to_string(i));
 }

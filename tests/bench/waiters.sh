@@ -1,19 +1,20 @@
 #!/usr/bin/env bash
-# waiters.sh: CLIENTS=10000 clients of one process, each with a connection, wait for one outcome in a local cluster of
-# three: for a status on any server, and for a once on the leader. Prints the milliseconds from sending the outcome
-# until the first, the middle and the last client has it, as the median of ROUNDS=5.
-set -euo pipefail
-root=$(cd "$(dirname "$0")/../.." && pwd)
-PATH=$root/build/release:$PATH
-dir=$(mktemp -d -t lockd-waiters.XXXXXX)
-trap 'cd "$dir" && lockctl -q dev down; rm -rf "$dir"' EXIT
+# Measures how long many clients take to learn of one result. Each has a connection to a local cluster of three, and
+# waits for a status, waits for a once, or watches the name.
+#
+#   tests/bench/waiters.sh     CLIENTS="1000 10000"; medians of ROUNDS=5
+#
+# Times count from sending the result. The memory is the sum of the servers' peaks over all three kinds.
+source "$(dirname "$0")/clusters.sh"
 ulimit -n "$(ulimit -Hn)"
-cd "$dir"
-endpoints=$(lockctl -q dev up --servers 3)
-waiters_bench "$endpoints" "${CLIENTS:-10000}" "${ROUNDS:-5}" | tee rounds.txt >&2
-median() { sort -n | awk '{v[NR] = $1} END {print v[int((NR + 1) / 2)]}'; }
-printf '%-8s %8s %10s %10s %10s\n' what clients 'first ms' 'middle ms' 'last ms'
-for what in once status; do
-  column() { awk -v w="$what" -v c="$1" '$1 == w {print $c}' rounds.txt | median; }
-  printf '%-8s %8s %10s %10s %10s\n' "$what" "$(column 2)" "$(column 3)" "$(column 4)" "$(column 5)"
+
+printf '%-8s %8s %10s %10s %10s %10s\n' what clients 'first ms' 'middle ms' 'last ms' 'peak MiB'
+for clients in ${CLIENTS:-1000 10000}; do
+  up waiters 3 1
+  waiters_bench "$(endpoints waiters)" "$clients" "${ROUNDS:-5}" >"$folder/rounds"
+  for what in once status watch; do
+    column() { awk -v w="$what" -v c="$1" '$1 == w {print $c}' "$folder/rounds" | median; }
+    printf '%-8s %8s %10s %10s %10s %10s\n' "$what" "$clients" "$(column 3)" "$(column 4)" "$(column 5)" "$(peak_mib waiters)"
+  done
+  down waiters
 done

@@ -14,7 +14,7 @@ constexpr const char* kFolder = "data";
 constexpr std::uint64_t kReserveBytes = 64 << 10;
 constexpr int kCheckpointPages = 60;
 // In a transaction, about; a crash falls into any of them, or behind them all.
-constexpr std::uint64_t kFewCalls = 16, kManyCalls = 300;
+constexpr std::uint64_t kFewCalls = 2, kManyCalls = 40;
 
 bool is_before(const raft::Position& a, const raft::Position& b) {
   return a.index < b.index;

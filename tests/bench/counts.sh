@@ -3,9 +3,10 @@
 #
 #   tests/bench/counts.sh [DIR...]     each DIR has lockd and lockctl; build/release by default; CLIENTS="1 64"
 #
-# System calls, context switches and bytes written to the disks come from perf and /proc at full speed, so the script
-# needs the right to use tracepoints. Instructions outside the kernel and allocations come from callgrind, which slows
-# the servers down: with several clients, more of them share a log entry.
+# System calls and context switches come from perf at full speed, so the script needs the right to use tracepoints. Bytes
+# are those that reach the block device, from any process: /proc/PID/io would count whole folios of the page cache.
+# Instructions outside the kernel and allocations come from callgrind, which slows the servers down: with several
+# clients, more of them share a log entry. Allocations are not counted in a stripped program.
 source "$(dirname "$0")/clusters.sh"
 [ $# -gt 0 ] || set -- "$root/build/release"
 
@@ -25,12 +26,18 @@ stop() { own "$1" -q dev down && rm -r "${folder:?}/$1"; }
 # NAME CLIENTS SECONDS
 pairs() { own "$1" --output result bench --clients "$2" --warmup 0s --secs "$3s" | sed 's/^RESULT //'; }
 
+sectors_written() { awk '{ print $7 }' "/sys/dev/block/$(stat -c %Hd:%Ld "$folder")/stat"; }
+
 # NAME CLIENTS: prints system calls, context switches and bytes.
 kernel_counts() {
+  local sectors n
+  sync
+  sectors=$(sectors_written)
   (cd "$folder/$1" && perf stat -x, -o perf.csv -e raw_syscalls:sys_enter,context-switches -p "$pids" -- \
     bin/lockctl --output result bench --clients "$2" --warmup 0s --secs 2s | sed 's/^RESULT //' >result.json)
-  awk -F, -v n="$(jq .n "$folder/$1/result.json")" '$1 ~ /^[0-9]+$/ { printf "%.1f ", $1 / n }' "$folder/$1/perf.csv"
-  jq '.write_bytes_per_op | round' "$folder/$1/result.json"
+  n=$(jq .n "$folder/$1/result.json")
+  awk -F, -v n="$n" '$1 ~ /^[0-9]+$/ { printf "%.1f ", $1 / n }' "$folder/$1/perf.csv"
+  echo $((($(sectors_written) - sectors) * 512 / n))
 }
 
 # NAME CLIENTS: prints instructions and allocations.

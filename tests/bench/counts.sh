@@ -3,8 +3,8 @@
 #
 #   tests/bench/counts.sh [DIR...]     each DIR has lockd and lockctl; build/release by default; CLIENTS="1 64"
 #
-# System calls and context switches come from perf at full speed, so the script needs the right to use tracepoints. Bytes
-# are those that reach the block device, from any process: /proc/PID/io would count whole folios of the page cache.
+# System calls and context switches come from perf at full speed, so the script needs the right to use tracepoints.
+# Bytes are those that reach the block device, from any process: /proc/PID/io would count whole folios of the page cache.
 # Instructions outside the kernel and allocations come from callgrind, which slows the servers down: with several
 # clients, more of them share a log entry. Allocations are not counted in a stripped program.
 source "$(dirname "$0")/clusters.sh"

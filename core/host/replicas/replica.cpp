@@ -15,7 +15,7 @@ namespace {
 constexpr base::Duration kWaitScanInterval = std::chrono::milliseconds(500);
 // A command takes about this much of a log entry.
 constexpr std::size_t kCommandBytes = 64;
-// The memory of a larger burst of inputs is given back.
+// The memory of a larger burst of inputs is freed.
 constexpr std::size_t kInputsKept = 512;
 // A replica that is stepping on another loop reports a summary of this age.
 constexpr base::Duration kSummaryInterval = std::chrono::milliseconds(250);

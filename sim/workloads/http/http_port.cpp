@@ -72,7 +72,7 @@ void HttpPort::observe(const std::shared_ptr<PortClient>& own, const client::Cli
     return exchange && exchange->uses(client);
   });
   if (user == connections_.end()) return;
-  const auto connection = *user;
+  const auto& connection = *user;
   const auto former = std::exchange(own->last_request, connection);
   if (former && former != connection && own->session) agent_.note("http_sessions_reused");
   observe_port(*connection, client, effects);

@@ -9,6 +9,7 @@
 #include "sim/check/hold_names.hpp"
 #include "sim/check/search/explain.hpp"
 #include "sim/check/search/model_table.hpp"
+#include "sim/check/search/rounds.hpp"
 #include "sim/check/transactions.hpp"
 #include "sim/check/util/number_table.hpp"
 #include "sim/check/util/text_table.hpp"
@@ -150,24 +151,11 @@ std::optional<std::string> misfit(const History& history, Model model) {
 Verdict check(const History& history, Model model, const Budget& budget) {
   if (model == Model::txn) return check_transactions(history, budget);
   const Keys keys(history);
-  std::vector<std::optional<Judged>> verdicts(keys.size());
-  budget.for_each_key(verdicts.size(), [&](std::size_t i) {
-    verdicts[i] = judge(keys.items(i), model, budget);
-    return base::holds_alternative<Unorderable>(verdicts[i]->found);
+  const auto result = check_in_rounds(keys.size(), budget, [&](std::size_t key, const Budget& round) {
+    return judge(keys.items(key), model, round);
   });
-  std::optional<Undecided> undecided;
-  for (std::size_t i = 0; i < verdicts.size(); ++i) {
-    if (!verdicts[i]) continue;
-    const auto& [found, cost] = *verdicts[i];
-    const auto key = keys.name(i);
-    if (const auto* unorderable = base::get_if<Unorderable>(&found))
-      return explain(key, keys.items(i), *unorderable, model);
-    if (!base::holds_alternative<GaveUp>(found) || undecided) continue;
-    undecided = Undecided{key, key + ": undecided after " + std::to_string(cost) +
-                                   " configurations; a larger budget may decide it"};
-  }
-  if (undecided) return *undecided;
-  return Linearizable{keys.size()};
+  if (!result) return Linearizable{keys.size()};
+  return explain(keys.name(result->part), keys.items(result->part), result->judged, model, budget);
 }
 
 }  // namespace check

@@ -4,6 +4,7 @@
 
 #include "sim/check/history/key_ranges.hpp"
 #include "sim/check/search/explain.hpp"
+#include "sim/check/search/rounds.hpp"
 #include "sim/check/search/txn_counterexample.hpp"
 #include "sim/check/util/text_table.hpp"
 
@@ -56,13 +57,12 @@ class KeyGroups {
 // For nearly every history an order is found at once. Proving that none exists can take very long, unless a
 // single key shows it.
 Judged check_group(std::span<const Item> items, const Budget& budget) {
-  auto first = budget;
-  first.configurations = std::min<std::uint64_t>(budget.configurations, 10'000 + 16 * items.size());
-  auto checked = judge(items, Model::txn, first);
+  auto checked = judge(items, Model::txn, at_most(budget, 10'000 + 16 * items.size()));
   if (base::holds_alternative<Ordered>(checked.found)) return checked;
-  if (auto clash = clash_on_one_key(items)) return {*std::move(clash), checked.configurations};
+  if (auto clash = clash_on_one_key(items, budget)) return {*std::move(clash), checked.configurations};
   if (base::holds_alternative<GaveUp>(checked.found)) checked = judge(items, Model::txn, budget);
-  if (base::holds_alternative<Unorderable>(checked.found)) checked.found = clash_on_several_keys(items);
+  if (base::holds_alternative<Unorderable>(checked.found))
+    checked.found = clash_on_several_keys(items, budget);
   return checked;
 }
 
@@ -75,24 +75,11 @@ Verdict check_transactions(const History& transactions, const Budget& budget) {
     return Undecided{name, name + ": undecided, because their ranges cover too many keys"};
   }
   const KeyGroups groups(transactions);
-  std::vector<std::optional<Judged>> checked(groups.all().size());
-  budget.for_each_key(checked.size(), [&](std::size_t i) {
-    checked[i] = check_group(groups.all()[i], budget);
-    return base::holds_alternative<Unorderable>(checked[i]->found);
-  });
-  std::optional<Undecided> undecided;
-  for (std::size_t i = 0; i < checked.size(); ++i) {
-    if (!checked[i]) continue;
-    const auto& items = groups.all()[i];
-    if (const auto* clash = base::get_if<Unorderable>(&checked[i]->found))
-      return explain(name, items, *clash, Model::txn);
-    if (base::holds_alternative<GaveUp>(checked[i]->found) && !undecided) {
-      undecided = Undecided{name, name + ": undecided after " + std::to_string(checked[i]->configurations) +
-                                      " configurations; a larger budget may decide it"};
-    }
-  }
-  if (undecided) return *undecided;
-  return Linearizable{groups.keys()};
+  const auto result = check_in_rounds(
+      groups.all().size(), budget,
+      [&](std::size_t group, const Budget& round) { return check_group(groups.all()[group], round); });
+  if (!result) return Linearizable{groups.keys()};
+  return explain(name, groups.all()[result->part], result->judged, Model::txn, budget);
 }
 
 }  // namespace check

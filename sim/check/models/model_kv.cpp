@@ -6,9 +6,13 @@ KvModel::KvModel(std::span<const Item> items) {
   number("");
   std::map<std::pair<Act, std::uint32_t>, std::uint32_t> kinds;
   for (const auto& item : items) {
+    const auto* seen = outcome<ValueSeen>(*item.operation);
+    if (seen && !item.is_optional()) read_.insert(*texts_[number(seen->value.value_or(""))]);
+  }
+  for (const auto& item : items) {
     const Operation& operation = *item.operation;
     Prepared p;
-    if (const auto* put = get_if<Put>(&operation.op)) p = {Act::put, number(put->value)};
+    if (const auto* put = get_if<Put>(&operation.op)) p = {Act::put, state_of(put->value)};
     if (const auto* append = get_if<Append>(&operation.op)) p = {Act::append, number(append->value)};
     if (holds_alternative<Get>(operation.op) && operation.ret) {
       p = {Act::get, number(get<ValueSeen>(*operation.ret).value.value_or(""))};
@@ -28,6 +32,11 @@ std::uint32_t KvModel::number(std::string_view text) const {
   return found->second;
 }
 
+std::uint32_t KvModel::state_of(std::string_view text) const {
+  const auto next = read_.lower_bound(text);
+  return next != read_.end() && next->starts_with(text) ? number(text) : kUnread;
+}
+
 void KvModel::step(const State& state, std::uint32_t item, std::int64_t, std::vector<State>& out) const {
   const Prepared& p = prepared_[item];
   switch (p.act) {
@@ -40,8 +49,9 @@ void KvModel::step(const State& state, std::uint32_t item, std::int64_t, std::ve
       out.push_back({p.text});
       return;
     case Act::append: {
+      if (state[0] == kUnread) return out.push_back(state);
       const auto [known, fresh] = appended_.try_emplace({state[0], p.text}, 0);
-      if (fresh) known->second = number(*texts_[state[0]] + *texts_[p.text]);
+      if (fresh) known->second = state_of(*texts_[state[0]] + *texts_[p.text]);
       out.push_back({known->second});
       return;
     }

@@ -3,6 +3,7 @@
 
 #include <array>
 #include <map>
+#include <set>
 #include <span>
 #include <string>
 #include <vector>
@@ -17,7 +18,7 @@ class KvModel {
 
   explicit KvModel(std::span<const Item> items);
 
-  State initial() const { return {0}; }
+  State initial() const { return {state_of("")}; }
   void step(const State& state, std::uint32_t item, std::int64_t now, std::vector<State>& out) const;
 
   std::span<const Traits> traits() const { return traits_; }
@@ -35,7 +36,14 @@ class KvModel {
     std::uint32_t text = 0;
   };
 
+  // Stands for every text with which no result of a get begins. Only a put can make such a text readable, so
+  // the order of the appends that lead to it does not matter.
+  static constexpr std::uint32_t kUnread = ~std::uint32_t{0};
+
   std::uint32_t number(std::string_view text) const;
+  std::uint32_t state_of(std::string_view text) const;
+
+  std::set<std::string_view> read_;  // the results of the gets
 
   // Texts are met while searching; their numbers say nothing else.
   mutable std::map<std::string, std::uint32_t> numbers_;

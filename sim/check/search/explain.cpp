@@ -62,8 +62,13 @@ NotLinearizable contradiction(const std::string& key, const Operation& stuck, Hi
 
 }  // namespace
 
-NotLinearizable explain(const std::string& key, std::span<const Item> items, const Unorderable& found,
-                        Model model) {
+Verdict explain(const std::string& key, std::span<const Item> items, const Judged& judged, Model model,
+                const Budget& budget) {
+  if (base::holds_alternative<GaveUp>(judged.found)) {
+    return Undecided{key, key + ": undecided after " + std::to_string(judged.configurations) +
+                              " configurations; a larger budget may decide it"};
+  }
+  const auto& found = base::get<Unorderable>(judged.found);
   const Operation& stuck = *items[found.item].operation;
   if (!found.core.empty()) {
     History core;
@@ -71,14 +76,16 @@ NotLinearizable explain(const std::string& key, std::span<const Item> items, con
     std::ranges::stable_sort(core, {}, &Operation::start);
     return contradiction(key, stuck, std::move(core));
   }
-  // Loosened operations may make the prefix orderable. The whole history is then used instead.
+  // Loosened operations can make a search far harder than the one that has found the violation.
+  const auto similar = at_most(budget, 100'000 + 2 * judged.configurations);
+  // They may also make the prefix orderable. The whole history is then used instead.
   auto early = up_to(items, stuck);
-  const auto prefix = judge(early, model, Budget{});
+  const auto prefix = judge(early, model, similar);
   const auto shrunk = shrink(base::holds_alternative<Unorderable>(prefix.found)
                                  ? std::move(early)
                                  : std::vector<Item>(items.begin(), items.end()),
-                             model);
-  const auto result = judge(shrunk, model, Budget{});
+                             model, budget);
+  const auto result = judge(shrunk, model, similar);
   const auto* still = base::get_if<Unorderable>(&result.found);
   return contradiction(key, still ? *shrunk[still->item].operation : stuck, firm(shrunk));
 }

@@ -8,7 +8,9 @@
 
 namespace check {
 
-NotLinearizable explain(const std::string& key, std::span<const Item> items, const Unorderable& found,
-                        Model model);
+// Requires that no order was found. The verdict is Undecided if the search gave up. The counterexample is
+// larger than it could be if the budget ends first.
+Verdict explain(const std::string& key, std::span<const Item> items, const Judged& judged, Model model,
+                const Budget& budget);
 
 }  // namespace check

@@ -58,11 +58,12 @@ Judged search(std::span<const Item> items, Model model, const Budget& budget) {
   return kind_of(model).search(items, budget);
 }
 
-std::vector<Item> shrink(std::vector<Item> items, Model model) {
+std::vector<Item> shrink(std::vector<Item> items, Model model, const Budget& whole) {
   constexpr std::uint64_t work_max = 1'000'000;
   // Transactions have no order by their values, by which a long history could be judged without a search.
   const std::uint64_t least = model == Model::txn ? 8 * items.size() : 0;
-  const Budget budget{std::max<std::uint64_t>(4'000, least), std::uint64_t{1} << 28};
+  const Budget budget{std::max<std::uint64_t>(4'000, least), std::min(whole.bytes, std::uint64_t{1} << 28),
+                      whole.is_over};
   std::uint64_t work = 0;
   std::vector<std::size_t> firm;
   for (std::size_t i = 0; i < items.size(); ++i) {
@@ -75,6 +76,7 @@ std::vector<Item> shrink(std::vector<Item> items, Model model) {
        chunk = std::max<std::size_t>(1, chunk / 2)) {
     bool loosened = false;
     for (std::size_t from = 0; from < firm.size() && work < work_max;) {
+      if (has_ended(whole)) return items;
       const auto to = std::min(from + chunk, firm.size());
       for (auto i = from; i < to; ++i) items[firm[i]].loose = true;
       const auto judged = judge(items, model, budget);

@@ -20,7 +20,7 @@ Judged judge(std::span<const Item> items, Model model, const Budget& budget);
 Judged search(std::span<const Item> items, Model model, const Budget& budget);
 
 // Loosens one item after the other as long as no order is found; what stays firm is the core. Requires that
-// there is no order of the items as given. Bounded by its own budget, so the core need not be minimal.
-std::vector<Item> shrink(std::vector<Item> items, Model model);
+// there is no order of the items as given. Its work is bounded, so the core need not be minimal.
+std::vector<Item> shrink(std::vector<Item> items, Model model, const Budget& whole);
 
 }  // namespace check

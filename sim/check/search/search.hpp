@@ -27,6 +27,14 @@ struct Unorderable {
 struct GaveUp {};
 using Found = base::Variant<Ordered, Unorderable, GaveUp>;
 
+inline bool has_ended(const Budget& budget) {
+  return budget.is_over && budget.is_over();
+}
+
+inline Budget at_most(const Budget& budget, std::uint64_t configurations) {
+  return {std::min(budget.configurations, configurations), budget.bytes, budget.is_over};
+}
+
 // M: State (an array of words), initial(), and step(state, item, now, out): appends every state that the
 // item's taking effect at `now` at the latest may lead to. It may have rules_out(before, after, item):
 // whether an item that could take effect in time now never will.
@@ -49,7 +57,7 @@ class Search {
     if (reached_end(row)) return Ordered{};
     while (!stack_.empty()) {
       if (rows_.size() > budget_.configurations || bytes() > budget_.bytes) return GaveUp{};
-      if (++steps_ % 4096 == 0 && budget_.is_over && budget_.is_over()) return GaveUp{};
+      if (++steps_ % 4096 == 0 && has_ended(budget_)) return GaveUp{};
       const auto candidate = next_candidate(stack_.back());
       if (candidate == Timeline::none) {
         stack_.pop_back();

@@ -30,6 +30,41 @@ TEST(Budget, LeavesItOpenWhenItsTimeIsOver) {
   EXPECT_TRUE(base::holds_alternative<Undecided>(check(hard(), Model::register_nil, budget)));
 }
 
+TEST(Budget, IsNotSpentOnAHardKeyBeforeAnEasyViolation) {
+  History history;
+  for (std::uint64_t i = 0; i < 80; ++i) history.push_back(write(i + 1, "a", std::to_string(i / 2)));
+  history.push_back(read(81, "a", "never"));
+  history.push_back(write(82, "z", "1"));
+  history.push_back(read(83, "z", "2"));
+  int polls = 0;
+  const auto verdict = check(history, Model::register_nil, {.is_over = [&] { return ++polls > 2'000; }});
+  ASSERT_TRUE(base::holds_alternative<NotLinearizable>(verdict));
+  EXPECT_EQ(base::get<NotLinearizable>(verdict).key, "z");
+  EXPECT_LT(polls, 2'000);
+}
+
+TEST(Budget, EndsTheShrinkingOfACounterexampleButKeepsTheVerdict) {
+  History history;
+  for (std::uint64_t i = 0; i < 4; ++i) history.push_back(write(i + 1, "k", std::to_string(i / 2)));
+  history.push_back(read(5, "k", "0"));
+  history.push_back(read(6, "k", "1"));
+  history.push_back(read(7, "k", "0"));
+  const auto small = check(history, Model::register_nil);
+  const auto whole = check(history, Model::register_nil, {.is_over = [] { return true; }});
+  EXPECT_LT(base::get<NotLinearizable>(small).core.size(), history.size());
+  EXPECT_EQ(base::get<NotLinearizable>(whole).core.size(), history.size());
+}
+
+// Ten concurrent appends have 3,628,800 orders, but only 1,024 subsets.
+TEST(Budget, IsNotSpentOnTheOrderOfAppendsThatNoGetShows) {
+  History history{{1, "k", Put{"a"}, 0, 1, Done{}}, {1, "k", Put{"a"}, 20, 21, Done{}}};
+  for (std::uint64_t i = 0; i < 10; ++i)
+    history.push_back({i + 2, "k", Append{std::to_string(i)}, 2, 10, Done{}});
+  history.push_back({1, "k", Append{"b"}, 22, 23, Done{}});
+  history.push_back({1, "k", Get{}, 24, 25, ValueSeen{"a"}});
+  EXPECT_TRUE(base::holds_alternative<NotLinearizable>(check(history, Model::kv, {.configurations = 2'000})));
+}
+
 TEST(Budget, GivesTheSameVerdictForAnyOrderOfKeys) {
   History history;
   for (const auto* key : {"a", "b", "c"}) history.push_back(write(1, key, "1"));

@@ -1,0 +1,39 @@
+#include "sim/check/search/rounds.hpp"
+
+#include <algorithm>
+#include <vector>
+
+namespace check {
+
+namespace {
+
+// Each round starts its searches anew. The limits of all earlier rounds add up to a seventh of its own.
+constexpr std::uint64_t kFirstConfigurations = 40'000, kGrowth = 8;
+
+}  // namespace
+
+std::optional<PartResult> check_in_rounds(std::size_t parts, const Budget& budget,
+                                          const CheckPart& check_part) {
+  std::vector<PartResult> open;
+  for (std::size_t part = 0; part < parts; ++part) open.push_back({part, {GaveUp{}}});
+  for (auto limit = kFirstConfigurations; !open.empty(); limit *= kGrowth) {
+    const auto round = open.size() == 1 ? budget : at_most(budget, limit);
+    const auto has_no_order = [](const PartResult& result) {
+      return base::holds_alternative<Unorderable>(result.judged.found);
+    };
+    budget.for_each_key(open.size(), [&](std::size_t i) {
+      auto judged = check_part(open[i].part, round);
+      // A search that the clock has ended may not have come as far as that of the round before.
+      judged.configurations = std::max(judged.configurations, open[i].judged.configurations);
+      open[i].judged = std::move(judged);
+      return has_no_order(open[i]);
+    });
+    if (const auto wrong = std::ranges::find_if(open, has_no_order); wrong != open.end()) return *wrong;
+    std::erase_if(
+        open, [](const PartResult& result) { return base::holds_alternative<Ordered>(result.judged.found); });
+    if (round.configurations == budget.configurations || has_ended(budget)) break;
+  }
+  return open.empty() ? std::nullopt : std::optional(open.front());
+}
+
+}  // namespace check

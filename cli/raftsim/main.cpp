@@ -422,7 +422,7 @@ Exit codes:
 void add_check(CLI::App& app, CheckAsked& asked, int& code) {
   auto* verb =
       app.add_subcommand("check", "Check a recorded history for linearizability")->group(kOtherCommands);
-  verb->add_option("HISTORY", asked.file, "History file")->required();
+  verb->add_option("HISTORY", asked.file, "History file, or - for standard input")->required();
   verb->add_option("--model", asked.model,
                    "Model: lock, status, once, register, register-zero, kv or txn (default: detected from "
                    "the operations)")

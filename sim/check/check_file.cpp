@@ -6,6 +6,7 @@
 
 #include "core/base/overload.hpp"
 #include "sim/check/expiry.hpp"
+#include "sim/check/history/history_recorded.hpp"
 #include "sim/check/history/read_text.hpp"
 #include "sim/check/lockctl_gaps.hpp"
 #include "sim/check/member_gaps.hpp"
@@ -36,9 +37,11 @@ Format guess_format(std::string_view text) {
   const auto rest = text.substr(first);
   const auto inner = rest.find_first_not_of("[ \t\r\n");
   if (inner != std::string_view::npos && rest.substr(inner).starts_with("{\"")) return Format::json;
-  if (rest.starts_with("INFO") || rest.find("jepsen.util") != std::string_view::npos)
-    return Format::jepsen_etcd;
-  if (rest[0] == '[' || rest[0] == '(' || rest[0] == ';' || rest.starts_with("{:")) return Format::edn;
+  // An event may quote a line of the log.
+  if (inner != std::string_view::npos && (rest[inner] == '#' || rest.substr(inner).starts_with("{:")))
+    return Format::edn;
+  if (is_jepsen_log(rest)) return Format::jepsen_etcd;
+  if (rest[0] == '[' || rest[0] == '(' || rest[0] == ';') return Format::edn;
   return Format::json;
 }
 
@@ -195,7 +198,7 @@ base::Result<Report> check_history(const History& history, std::optional<Model> 
 base::Result<Report> check_file(const std::string& path, std::optional<Model> model,
                                 std::optional<Format> format, const Budget& budget, const OnRead& on_read,
                                 TokenOrder order) {
-  const auto read = read_text(path, "a history file");
+  const auto read = read_text(path == "-" ? "/dev/stdin" : path, "a history file");
   if (!read.ok()) return read.failure();
   const auto& text = read.value();
   if (!format) format = guess_format(text);

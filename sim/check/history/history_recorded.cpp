@@ -1,3 +1,5 @@
+#include "sim/check/history/history_recorded.hpp"
+
 #include <algorithm>
 #include <cctype>
 #include <functional>
@@ -11,6 +13,9 @@ namespace check {
 
 namespace {
 
+// What :fail means differs between recorders.
+enum class Failure { did_not_happen, value_differed };
+
 // One line of a recorded log: a process calls, or learns.
 struct RecordedEvent {
   std::uint64_t process = 0;
@@ -19,16 +24,12 @@ struct RecordedEvent {
   std::string key;
   std::vector<Value> values;  // one, or two for a compare-and-set
   MicroOps ops = {};          // of a txn
+  Failure failure = Failure::did_not_happen;
 };
-
-// What :fail means differs between recorders.
-enum class Failure { did_not_happen, value_differed };
 
 // Pairs calls with outcomes; the place in the log is the time.
 class Pairing {
  public:
-  explicit Pairing(Failure failure) : failure_(failure) {}
-
   // The complaint about this event, if there is one.
   std::optional<std::string> add(const RecordedEvent& event) {
     ++now_;
@@ -41,7 +42,7 @@ class Pairing {
     const std::size_t at = open->second;
     open_.erase(open);
     if (event.type == "ok") return succeed(at, event);
-    if (event.type == "fail") return fail(at);
+    if (event.type == "fail") return fail(at, event.failure);
     return std::nullopt;
   }
 
@@ -85,7 +86,7 @@ class Pairing {
     if (event.f == "read" || event.f == "get") {
       const Value seen = event.values.empty() ? Value() : event.values.front();
       // Knossos: a read of nil is a read whose value nobody knows. In Jepsen's own it is the value.
-      if (!seen && failure_ == Failure::did_not_happen && event.key.empty()) dropped_[at] = true;
+      if (!seen && event.failure == Failure::did_not_happen && event.key.empty()) dropped_[at] = true;
       operation.ret = ValueSeen{seen};
     } else if (event.f == "cas") {
       operation.ret = Swapped{true};
@@ -99,10 +100,10 @@ class Pairing {
     return std::nullopt;
   }
 
-  std::optional<std::string> fail(std::size_t at) {
+  std::optional<std::string> fail(std::size_t at, Failure failure) {
     Operation& operation = history_[at];
     operation.end = now_;
-    if (failure_ == Failure::value_differed && holds_alternative<Cas>(operation.op)) {
+    if (failure == Failure::value_differed && holds_alternative<Cas>(operation.op)) {
       operation.ret = Swapped{false};
     } else {
       dropped_[at] = true;
@@ -110,7 +111,6 @@ class Pairing {
     return std::nullopt;
   }
 
-  Failure failure_;
   std::int64_t now_ = 0;
   History history_;
   std::vector<bool> dropped_;
@@ -159,6 +159,18 @@ base::Status read_ops(const Edn* value, RecordedEvent& event) {
   return base::Done{};
 }
 
+base::Status read_arguments(const Edn* value, RecordedEvent& event) {
+  if (event.f == "txn") return read_ops(value, event);
+  if (!known_function(event.f))
+    return base::Error{"unknown :f :" + event.f +
+                       "; expected :read, :write, :cas, :get, :put, :append or :txn"};
+  if (value && !read_values(*value, event)) {
+    return base::Error{"invalid :value for :" + event.f +
+                       "; expected a value or [key value], or for :cas [from to] or [key [from to]]"};
+  }
+  return base::Done{};
+}
+
 std::string without_colon(const std::string& word) {
   return word.substr(word.rfind(':', 0) == 0 ? 1 : 0);
 }
@@ -189,11 +201,49 @@ std::string word_at(const Edn& map, std::string_view key) {
   return word;
 }
 
+constexpr std::string_view kLoggers[] = {"jepsen.util", "jepsen.print"};
+
+bool begins_with_event(std::string_view text) {
+  EdnReader in(text);
+  const auto process = in.atom().value_or("");
+  const auto type = in.atom().value_or("");
+  return (process.starts_with(':') || parse_process(process)) && type.starts_with(':') &&
+         known_type(type.substr(1));
+}
+
+struct LoggedEvent {
+  std::string_view text;  // from the process on
+  Failure failure = Failure::did_not_happen;
+};
+
+// Returns the event in a line of history.txt, of jepsen.log or of Jepsen's console, if it has one.
+std::optional<LoggedEvent> event_in(std::string_view line) {
+  if (begins_with_event(line)) return LoggedEvent{line};
+  for (const auto logger : kLoggers) {
+    const auto at = line.find(logger);
+    if (at == std::string_view::npos) continue;
+    auto rest = line.substr(at + logger.size());
+    if (rest.starts_with(':')) rest.remove_prefix(1);
+    rest.remove_prefix(std::min(rest.size(), rest.find_first_not_of("- \t")));
+    // Porcupine's etcd logs have only the level before this logger, and all its lines are events.
+    if (EdnReader in(line); in.atom() && in.atom() == kLoggers[0])
+      return LoggedEvent{rest, Failure::value_differed};
+    if (begins_with_event(rest)) return LoggedEvent{rest};
+  }
+  return std::nullopt;
+}
+
 }  // namespace
+
+bool is_jepsen_log(std::string_view text) {
+  return text.starts_with("INFO") || begins_with_event(text) ||
+         std::ranges::any_of(kLoggers,
+                             [&](auto logger) { return text.find(logger) != std::string_view::npos; });
+}
 
 base::Result<History> parse_edn(std::string_view text, const std::string& file) {
   EdnReader in(text);
-  Pairing pairing(Failure::did_not_happen);
+  Pairing pairing;
   const auto where = [&] { return file + ":" + std::to_string(in.line()) + ": "; };
   const char close = in.take('[') ? ']' : in.take('(') ? ')' : '\0';
   while (in.peek() != close) {
@@ -216,35 +266,24 @@ base::Result<History> parse_edn(std::string_view text, const std::string& file) 
     if (!known_type(event.type))
       return base::Error{where() + "unknown :type :" + event.type +
                          "; expected :invoke, :ok, :fail or :info"};
-    if (!known_function(event.f) && event.f != "txn") {
-      return base::Error{where() + "unknown :f :" + event.f +
-                         "; expected :read, :write, :cas, :get, :put, :append or :txn"};
-    }
-    const Edn* value = find(*map, ":value");
-    if (event.f == "txn") {
-      if (const auto read = read_ops(value, event); !read) return base::Error{where() + read.error()};
-    } else if (value && !read_values(*value, event))
-      return base::Error{where() + "invalid :value for :" + event.f +
-                         "; expected a value or [key value], or for :cas [from to] or [key [from to]]"};
+    if (const auto read = read_arguments(find(*map, ":value"), event); !read)
+      return base::Error{where() + read.error()};
     if (const auto wrong = pairing.add(event)) return base::Error{where() + *wrong};
   }
   return pairing.finish();
 }
 
 base::Result<History> parse_jepsen_etcd(std::string_view text, const std::string& file) {
-  Pairing pairing(Failure::value_differed);
+  Pairing pairing;
   std::size_t line_number = 0;
   while (!text.empty()) {
     ++line_number;
     const auto newline = text.find('\n');
-    EdnReader in(text.substr(0, newline));
+    const auto logged = event_in(text.substr(0, newline));
     text = newline == std::string_view::npos ? std::string_view() : text.substr(newline + 1);
+    if (!logged) continue;
     const auto where = file + ":" + std::to_string(line_number) + ": ";
-    const auto level = in.atom();
-    if (!level) continue;
-    const auto source = in.atom();
-    if (source != "jepsen.util") continue;
-    in.atom();
+    EdnReader in(logged->text);
     const auto who = in.atom().value_or("");
     // The fault injector's.
     if (who.starts_with(':')) continue;
@@ -254,8 +293,10 @@ base::Result<History> parse_jepsen_etcd(std::string_view text, const std::string
     event.f = without_colon(in.atom().value_or(""));
     const auto value = in.value();
     if (!in.exceeded().empty()) return base::Error{where + in.exceeded()};
-    if (!process || !known_type(event.type) || !known_function(event.f) || !value ||
-        !read_values(*value, event)) {
+    event.failure = logged->failure;
+    const auto read = value ? read_arguments(&*value, event) : base::Done{};
+    if (!read && event.failure == Failure::did_not_happen) return base::Error{where + read.error()};
+    if (!process || !known_type(event.type) || !value || !read) {
       return base::Error{where +
                          "not an event; expected a line such as `INFO  jepsen.util - 0 :invoke :read nil`"};
     }

@@ -7,7 +7,7 @@ namespace check {
 
 namespace {
 
-// Each round starts its searches anew. The limits of all earlier rounds add up to a seventh of its own.
+// Each round restarts its searches. The limits of all earlier rounds add up to a seventh of its own.
 constexpr std::uint64_t kFirstConfigurations = 40'000, kGrowth = 8;
 
 }  // namespace

@@ -15,7 +15,7 @@ class SharedSessions : public testing::Test {
     void respond(const Response& response) override { statuses.push_back(response.status); }
     void push(std::string_view) override {}
     void end_stream() override {}
-    std::vector<int> statuses;
+    std::vector<unsigned> statuses;
   };
 
   void send(const char* method, Target target, const Caller& caller = {{}, "here"}) {
@@ -55,7 +55,7 @@ TEST_F(SharedSessions, TwoSessionsServeAnyNumberOfPairs) {
     loop_.pass(200ms);
   }
   EXPECT_EQ(drivers_.size(), 2u);
-  EXPECT_EQ(connection_->statuses, std::vector(10, 200));
+  EXPECT_EQ(connection_->statuses, std::vector(10, 200u));
   EXPECT_FALSE(is_closing(0) || is_closing(1));
   loop_.pass(50ms);
   ASSERT_TRUE(is_closing(0) && is_closing(1));
@@ -72,7 +72,7 @@ TEST_F(SharedSessions, ASessionIsNotUsedWhileItsHoldMayExist) {
   EXPECT_TRUE(is_closing(1));
   acquire();
   drivers_.at(2)->reply<lock::Acquire>(lock::Held{});
-  EXPECT_EQ(connection_->statuses.back(), 409);
+  EXPECT_EQ(connection_->statuses.back(), 409u);
 }
 
 TEST_F(SharedSessions, OtherCallersGetTheirOwnAndTheOldestIsClosed) {
@@ -93,7 +93,7 @@ TEST_F(SharedSessions, ARequestIsRepeatedOnceIfTheSessionHasExpired) {
   drivers_.at(0)->reply<lock::Acquire>(lock::SessionExpired{});
   EXPECT_TRUE(is_closing(0));
   drivers_.at(1)->reply<lock::Acquire>(lock::SessionExpired{});
-  EXPECT_EQ(connection_->statuses, (std::vector{409, 410}));
+  EXPECT_EQ(connection_->statuses, (std::vector{409u, 410u}));
 }
 
 // Another client has re-acquired the hold with its token, and the release ends only that entry.

@@ -177,8 +177,7 @@ End run_server(const Log& log, std::unique_ptr<store::Store> store, const ServeO
                               ? std::string()
                               : "; if this server has moved, run `lockctl members address " +
                                     std::to_string(identity.node.value) + " " + reached_at + "`";
-      log.event("the member address is " + known_as + ", but this server is reachable at " + reached_at +
-                advice);
+      log.event("this server is known as " + known_as + ", but is reachable at " + reached_at + advice);
     }
     if (limits.clients_max < kFewClients)
       log.event("accepting at most " + std::to_string(limits.clients_max) +

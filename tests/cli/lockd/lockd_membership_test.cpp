@@ -137,8 +137,8 @@ TEST_F(LockdMembers, ThatHaveMovedAreFoundAndKeepTheirNewAddress) {
   for (const auto& [server, address] : moved) {
     servers_[server] =
         std::make_unique<Program>(std::vector<std::string>{"--data", data(server), "--listen", address});
-    EXPECT_TRUE(servers_[server]->says("the member address is " + at(server) +
-                                       ", but this server is reachable at " + address));
+    EXPECT_TRUE(
+        servers_[server]->says("this server is known as " + at(server) + ", but is reachable at " + address));
   }
   lock::ChangeMembers change;
   for (const auto& [server, address] : moved)

@@ -8,7 +8,7 @@ sysroot=$(readlink -f "$(dirname "$0")/..")/build/arm64/sysroot
 # The C and C++ libraries come with the compiler. The last two are not linked, but their CMake packages require them.
 packages='libabsl-dev libboost1.81-dev libboost-url1.81-dev libc-ares-dev libcli11-dev libfmt-dev libjemalloc-dev
   liblua5.1-0-dev libsqlite3-dev libssl-dev libtomlplusplus-dev lua-bitop-dev nlohmann-json3-dev rapidjson-dev
-  libfmt9 libtomlplusplus3'
+  zlib1g-dev libfmt9 libtomlplusplus3'
 [ "$(cat "$sysroot/packages" 2>/dev/null)" != "$packages" ] || exit 0
 
 state=$(mktemp -d)

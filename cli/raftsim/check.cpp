@@ -1,14 +1,16 @@
 #include <algorithm>
 #include <atomic>
-#include <chrono>
 #include <cstdio>
+#include <cstdlib>
 #include <functional>
 #include <thread>
 #include <vector>
 
 #include "cli/common/huge_pages.hpp"
+#include "cli/raftsim/checked_files.hpp"
 #include "cli/raftsim/output_file.hpp"
 #include "cli/raftsim/verbs.hpp"
+#include "cli/raftsim/watchdog.hpp"
 #include "core/base/duration.hpp"
 #include "sim/check/check_file.hpp"
 #include "sim/scenario/scenario.hpp"
@@ -34,52 +36,112 @@ void side_by_side(std::size_t count, const std::function<bool(std::size_t)>& act
   work();
 }
 
+struct CheckSettings {
+  ::check::ReadOptions options;
+  std::optional<::check::Format> format;
+  std::optional<std::chrono::nanoseconds> time;
+};
+
+base::Result<CheckSettings> check_settings(const CheckAsked& asked) {
+  CheckSettings settings;
+  if (!asked.model.empty()) {
+    const auto named = ::check::model_named(asked.model);
+    if (!named.ok()) return base::Error{"--model: " + named.error()};
+    settings.options.model = named.value();
+  }
+  settings.options.permits = asked.permits;
+  if (asked.permits > 0 && settings.options.model != ::check::Model::semaphore)
+    return base::Error{"--permits needs --model semaphore"};
+  // Elle has both names.
+  if (!asked.isolation.empty() && asked.isolation != "strict-serializable" &&
+      asked.isolation != "strong-serializable")
+    return base::Error{"--isolation: \"" + asked.isolation +
+                       "\" is not supported; raftsim checks only strict-serializable"};
+  if (!asked.format.empty()) {
+    const auto named = ::check::format_named(asked.format);
+    if (!named.ok()) return base::Error{"--format: " + named.error()};
+    settings.format = named.value();
+  }
+  if (!asked.budget.empty()) {
+    const auto length = base::parse_duration(asked.budget);
+    if (!length.ok()) return base::Error{"--budget: " + length.error()};
+    settings.time = length.value();
+  }
+  if (!asked.write.empty() && asked.files.size() > 1) return base::Error{"--write needs a single history"};
+  return settings;
+}
+
+std::string violation_verdict(const ::check::Recording& recording) {
+  const auto model = recording.model ? *recording.model : ::check::model_for(recording.history);
+  const auto count = recording.history.size();
+  return std::string(model.ok() && is_transactional(model.value()) ? "not strictly serializable: "
+                                                                   : "not linearizable: ") +
+         std::to_string(count) + (count == 1 ? " operation" : " operations") +
+         (model.ok() ? std::string(", model ") + name_of(model.value()) : "");
+}
+
+CheckedFile check_one(const std::string& path, const CheckAsked& asked, const CheckSettings& settings,
+                      ::check::Budget budget, CheckedFiles& results) {
+  auto recording = ::check::read_recording(path, settings.format, settings.options);
+  if (!recording.ok()) return {path, std::nullopt, recording.error()};
+  if (!asked.write.empty()) {
+    OutputFile out(asked.write);
+    out.stream() << ::check::to_binary(recording->history, recording->model);
+    if (const auto written = out.flush(); !written) return {path, std::nullopt, written.error()};
+  }
+  budget.on_violation = [&] { results.announce_violation(violation_verdict(recording.value())); };
+  const auto order = asked.groups ? ::check::TokenOrder::of_each_name : ::check::TokenOrder::of_cluster;
+  auto report = ::check::check_recording(recording.value(), budget, order);
+  if (!report.ok()) return {path, std::nullopt, path + ": " + report.error()};
+  auto& lines = report->lines;
+  if (report->answer != ::check::Answer::violation)
+    return {path, report->answer, lines.front(), {lines.begin() + 1, lines.end()}};
+  if (report->fits_groups)
+    lines.emplace_back("tokens increase for each name separately; if the cluster had several Raft groups, use --groups");
+  auto verdict = violation_verdict(recording.value());
+  recording->history = ::check::History();
+  recording->bytes.reset();
+  return {path, report->answer, std::move(verdict), std::move(lines), std::move(report->counterexample),
+          std::move(recording).value()};
+}
+
+int exit_code_of(const std::vector<CheckedFile>& files) {
+  const auto any = [&](std::optional<::check::Answer> answer) {
+    return std::ranges::count(files, answer, &CheckedFile::answer) > 0;
+  };
+  if (any(::check::Answer::violation)) return kViolation;
+  if (any(std::nullopt)) return kUsage;
+  return any(::check::Answer::undecided) ? kInconclusive : kPass;
+}
+
 }  // namespace
 
 int check(const CheckAsked& asked) {
   cli::use_huge_pages();
-  std::optional<::check::Model> model;
-  std::optional<::check::Format> format;
-  if (!asked.model.empty()) {
-    const auto named = ::check::model_named(asked.model);
-    if (!named.ok()) return complain("--model: " + named.error()), kUsage;
-    model = named.value();
-  }
-  if (!asked.format.empty()) {
-    const auto named = ::check::format_named(asked.format);
-    if (!named.ok()) return complain("--format: " + named.error()), kUsage;
-    format = named.value();
-  }
-  const auto write = [&](const ::check::History& history, std::optional<::check::Model> its) -> base::Status {
-    if (asked.write.empty()) return base::Done{};
-    OutputFile out(asked.write);
-    out.stream() << ::check::to_binary(history, its);
-    return out.flush();
-  };
+  const auto settings = check_settings(asked);
+  if (!settings.ok()) return complain(settings.error()), kUsage;
+  if (const auto prepared = prepare(asked.outlets); !prepared) return complain(prepared.error()), kUsage;
+  const auto memory = asked.memory > 0 ? asked.memory : default_memory_limit();
+  Watchdog watchdog(settings->time, memory);
   ::check::Budget budget;
   budget.for_each_key = side_by_side;
-  if (!asked.budget.empty()) {
-    const auto length = base::parse_duration(asked.budget);
-    if (!length.ok()) return complain("--budget: " + length.error()), kUsage;
-    const auto until = std::chrono::steady_clock::now() + length.value();
-    budget.is_over = [until] { return std::chrono::steady_clock::now() >= until; };
+  budget.is_over = [&] { return watchdog.is_over(); };
+  // Several searches run at once. One that gives up early leaves the others their memory.
+  budget.bytes = std::min(budget.bytes, memory / 4);
+  CheckedFiles results(asked.files);
+  const auto end = watchdog.run([&] {
+    for (const auto& path : asked.files) results.add(check_one(path, asked, settings.value(), budget, results));
+  });
+  const auto files = results.close(end == Watchdog::End::out_of_time
+                                       ? "the time limit was reached; raise --budget"
+                                       : "the memory limit was reached; raise --memory");
+  auto code = exit_code_of(files);
+  if (const auto published = publish(asked.outlets, files); !published) {
+    complain(published.error());
+    if (code == kPass) code = kInternal;
   }
-  const auto order = asked.groups ? ::check::TokenOrder::of_each_name : ::check::TokenOrder::of_cluster;
-  const auto report = ::check::check_file(asked.file, model, format, budget, write, order);
-  if (!report.ok()) return complain(report.error()), kUsage;
-  for (const auto& line : report->lines) print_out("%s\n", line.c_str());
-  if (report->fits_groups)
-    print_out(
-        "tokens increase for each name separately; if the cluster had several Raft groups, use --groups\n");
-  switch (report->answer) {
-    case ::check::Answer::pass:
-      return kPass;
-    case ::check::Answer::violation:
-      return kViolation;
-    case ::check::Answer::undecided:
-      return kInconclusive;
-  }
-  return kInternal;
+  if (end != Watchdog::End::finished) std::_Exit(code);
+  return code;
 }
 
 int schema() {

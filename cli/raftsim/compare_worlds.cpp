@@ -18,21 +18,22 @@ namespace {
 const char* kind_of(const std::optional<check::Ret>& ret) {
   if (!ret) return "unknown";
   return visit(
-      base::Overload{[](const check::Granted&) { return "granted"; },
-                     [](const check::NotGranted& n) { return n.refused ? "refused" : "not granted"; },
-                     [](const check::Stood& s) { return s.yes ? "held" : "not held"; },
-                     [](const check::StatusWritten&) { return "written"; },
-                     [](const check::RevisionDiffers&) { return "revision differs"; },
-                     [](const check::StaleToken&) { return "stale token"; },
-                     [](const check::Cleared&) { return "cleared"; },
-                     [](const check::StatusSeen&) { return "read"; },
-                     [](const check::ValueSeen&) { return "read"; },
-                     [](const check::Swapped& s) { return s.yes ? "swapped" : "not swapped"; },
-                     [](const check::Done&) { return "done"; }, [](const check::Run&) { return "runs"; },
-                     [](const check::JobOutcome&) { return "got the result"; },
-                     [](const check::Finished&) { return "finished"; },
-                     [](const check::Committed&) { return "committed"; },
-                     [](const check::ValueDiffers&) { return "value differs"; }},
+      base::Overload{
+          [](const check::Granted&) { return "granted"; },
+          [](const check::NotGranted& n) { return n.refused ? "refused" : "not granted"; },
+          [](const check::Stood& s) { return s.yes ? "held" : "not held"; },
+          [](const check::StatusWritten&) { return "written"; },
+          [](const check::RevisionDiffers&) { return "revision differs"; },
+          [](const check::StaleToken&) { return "stale token"; },
+          [](const check::Cleared&) { return "cleared"; }, [](const check::StatusSeen&) { return "read"; },
+          [](const check::ValueSeen&) { return "read"; },
+          [](const check::Swapped& s) { return s.yes ? "swapped" : "not swapped"; },
+          [](const check::Done&) { return "done"; }, [](const check::Run&) { return "runs"; },
+          [](const check::JobOutcome&) { return "got the result"; },
+          [](const check::Finished&) { return "finished"; },
+          [](const check::Committed&) { return "committed"; },
+          [](const check::ValueDiffers&) { return "value differs"; },
+          [](const check::Elements&) { return "read"; }, [](const check::ListsSeen&) { return "committed"; }},
       *ret);
 }
 

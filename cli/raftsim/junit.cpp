@@ -18,12 +18,21 @@ std::string wrong(const char* tag, const std::string& type, const std::string& m
          cli::markup(message) + "\">" + cli::markup(body) + "</" + tag + ">\n";
 }
 
-std::string test_case(const sim::Scenario& scenario, const std::string& name, const std::string& time,
-                      const std::string& body) {
-  const auto head = "    <testcase classname=\"" + cli::markup("raftsim." + scenario.name) + "\" name=\"" +
-                    cli::markup(name) + "\" file=\"" + cli::markup(scenario.file) + "\" time=\"" + time +
-                    "\"";
+std::string test_case(const std::string& suite, const std::string& file, const std::string& name,
+                      const std::string& time, const std::string& body) {
+  const auto head = "    <testcase classname=\"" + cli::markup("raftsim." + suite) + "\" name=\"" +
+                    cli::markup(name) + "\" file=\"" + cli::markup(file) + "\" time=\"" + time + "\"";
   return body.empty() ? head + "/>\n" : head + ">\n" + body + "    </testcase>\n";
+}
+
+std::string totals(std::size_t tests, std::size_t failures, std::size_t errors) {
+  return " tests=\"" + std::to_string(tests) + "\" failures=\"" + std::to_string(failures) + "\" errors=\"" +
+         std::to_string(errors) + "\"";
+}
+
+std::string junit_document(const std::string& its_totals, const std::string& suites) {
+  return "<?xml version=\"1.0\" encoding=\"UTF-8\"?>\n<testsuites name=\"raftsim\"" + its_totals + ">\n" +
+         suites + "</testsuites>\n";
 }
 
 std::string suite(const sim::Results& results, std::size_t& tests, std::size_t& failures,
@@ -43,13 +52,13 @@ std::string suite(const sim::Results& results, std::size_t& tests, std::size_t& 
   } else if (!missing.empty()) {
     why = wrong("error", "inconclusive", summary.inconclusive.front(), missing);
   }
-  auto cases = test_case(scenario, "all seeds", seconds(results.load.cpu_ns), why);
+  auto cases = test_case(scenario.name, scenario.file, "all seeds", seconds(results.load.cpu_ns), why);
   for (const auto& failed : summary.failed) {
     std::string lines;
     for (const auto& line : failed.violation->lines) lines += line + "\n";
     if (lines.empty()) lines = failed.violation->what + "\n";
     lines += "to see it: " + replay_command(scenario, failed.seed) + "\n";
-    cases += test_case(scenario, "seed " + std::to_string(failed.seed), "0",
+    cases += test_case(scenario.name, scenario.file, "seed " + std::to_string(failed.seed), "0",
                        wrong("failure", failed.violation->check,
                              failed.violation->check + ": " + failed.violation->what, lines));
   }
@@ -60,9 +69,8 @@ std::string suite(const sim::Results& results, std::size_t& tests, std::size_t& 
   tests += its_tests;
   failures += its_failures;
   errors += its_errors;
-  return "  <testsuite name=\"" + cli::markup(scenario.name) + "\" tests=\"" + std::to_string(its_tests) +
-         "\" failures=\"" + std::to_string(its_failures) + "\" errors=\"" + std::to_string(its_errors) +
-         "\" skipped=\"0\" time=\"" + seconds(results.load.cpu_ns) +
+  return "  <testsuite name=\"" + cli::markup(scenario.name) + "\"" + totals(its_tests, its_failures, its_errors) +
+         " skipped=\"0\" time=\"" + seconds(results.load.cpu_ns) +
          "\">\n    <properties>\n      <property name=\"seeds\" value=\"" + std::to_string(summary.seeds) +
          "\"/>\n      <property name=\"failed_seeds\" value=\"" + std::to_string(summary.failures) +
          "\"/>\n      <property name=\"states\" value=\"" + std::to_string(results.growth.states()) +
@@ -79,9 +87,31 @@ std::string junit(const std::vector<sim::Results>& all) {
   std::size_t failures = 0;
   std::size_t errors = 0;
   for (const auto& results : all) suites += suite(results, tests, failures, errors);
-  return "<?xml version=\"1.0\" encoding=\"UTF-8\"?>\n<testsuites name=\"raftsim\" tests=\"" +
-         std::to_string(tests) + "\" failures=\"" + std::to_string(failures) + "\" errors=\"" +
-         std::to_string(errors) + "\">\n" + suites + "</testsuites>\n";
+  return junit_document(totals(tests, failures, errors), suites);
+}
+
+std::string junit(const std::vector<CheckedFile>& files) {
+  std::string cases;
+  std::size_t failures = 0;
+  std::size_t errors = 0;
+  std::uint64_t ns = 0;
+  for (const auto& file : files) {
+    std::string lines = file.verdict + "\n";
+    for (const auto& line : file.explanation) lines += line + "\n";
+    std::string body;
+    if (file.answer == ::check::Answer::violation) {
+      ++failures;
+      body = wrong("failure", "violation", file.counterexample ? file.counterexample->why : file.verdict, lines);
+    } else if (file.answer != ::check::Answer::pass) {
+      ++errors;
+      body = wrong("error", file.answer ? "inconclusive" : "invalid", file.verdict, lines);
+    }
+    ns += file.elapsed_ns;
+    cases += test_case("check", file.path, file.path, seconds(file.elapsed_ns), body);
+  }
+  const auto all = totals(files.size(), failures, errors);
+  return junit_document(all, "  <testsuite name=\"check\"" + all + " skipped=\"0\" time=\"" + seconds(ns) +
+                                 "\">\n" + cases + "  </testsuite>\n");
 }
 
 }  // namespace raftsim

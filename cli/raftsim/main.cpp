@@ -404,37 +404,60 @@ void add_report(CLI::App& app, ReportAsked& asked, int& code) {
 }
 
 constexpr const char* kCheckFooter = R"(
-Reads a history from `raftsim replay --history`, `lockctl --history` or Jepsen, and prints a
-counterexample if it is not linearizable. Transactions are checked for strict serializability.
+Reads histories from `raftsim replay --history`, `lockctl --history`, Jepsen, Maelstrom or Porcupine.
+Prints the verdict, and then a counterexample if there is one. Transactions are checked for strict
+serializability. With several files, the exit code is the first of 1, 64, 2 and 0 that any has.
 
 Examples:
   # Record a history, then check it
   raftsim replay scenarios/split.json --seed 1 --history history.jsonl
   raftsim check history.jsonl
 
+  # Check the last run of Jepsen or Maelstrom, and draw the counterexample
+  raftsim check store/latest --budget 1m --report report
+
+Models:
+  lockd         lock, status, once
+  Other locks   mutex, owner-mutex, reentrant-mutex, fenced-mutex, reentrant-fenced-mutex, semaphore
+  Objects       register, register-zero, kv, set, counter
+  Transactions  txn, multi-register, list-append
+
 Exit codes:
   0   The history is linearizable
   1   The history is not linearizable
   2   The checker could not decide, or there was nothing to check
-  64  Usage error or invalid file
+  64  Usage error, invalid file, or unsupported model
 )";
 
 void add_check(CLI::App& app, CheckAsked& asked, int& code) {
   auto* verb =
       app.add_subcommand("check", "Check a recorded history for linearizability")->group(kOtherCommands);
-  verb->add_option("HISTORY", asked.file, "History file, or - for standard input")->required();
-  verb->add_option("--model", asked.model,
-                   "Model: lock, status, once, register, register-zero, kv or txn (default: detected from "
-                   "the operations)")
+  verb->add_option("HISTORY", asked.files,
+                   "History file, which may be gzipped; Jepsen's store directory; or - for standard input")
+      ->required();
+  verb->add_option("--model", asked.model, "One of the models below (default: detected from the operations)")
       ->type_name("MODEL");
+  verb->add_option("--permits", asked.permits, "Number of permits, for --model semaphore")
+      ->type_name("N")
+      ->check(CLI::Range(1, 1'000'000).description(""));
+  verb->add_option("--isolation", asked.isolation, "Isolation level; only strict-serializable is supported")
+      ->type_name("LEVEL");
   verb->add_option("--format", asked.format,
-                   "File format: json, jepsen-etcd, edn or binary (default: detected from the content)")
+                   "File format: json, binary, edn, jepsen-json, or jepsen-etcd for Jepsen's logs (default: "
+                   "detected from the content)")
       ->type_name("FORMAT");
   verb->add_flag(
       "--groups", asked.groups,
       "Require fencing tokens to increase only per name, as in a cluster with several Raft groups");
   verb->add_option("--budget", asked.budget, "Give up after this long, such as 30s (default: no time limit)")
       ->type_name("DURATION");
+  verb->add_option("--memory", asked.memory,
+                   "Give up above this much memory, such as 2G (default: 3/4 of the machine's memory)")
+      ->type_name("SIZE")
+      ->transform(CLI::AsSizeValue(false).description(""));
+  verb->add_option("--report", asked.outlets.report, "Write an HTML report to DIR/index.html")
+      ->type_name("DIR");
+  verb->add_option("--junit", asked.outlets.junit, "Write JUnit XML to this file")->type_name("FILE");
   verb->add_option("--write", asked.write,
                    "Also save the history in the binary format, which is about an eighth of the size and "
                    "loads faster")

@@ -1,9 +1,8 @@
 #include <algorithm>
 
 #include "cli/common/markup.hpp"
-#include "cli/common/page_style.hpp"
+#include "cli/raftsim/page/frame.hpp"
 #include "cli/raftsim/page/script.hpp"
-#include "cli/raftsim/page/style.hpp"
 #include "cli/raftsim/print.hpp"
 #include "cli/raftsim/render.hpp"
 #include "cli/raftsim/tables.hpp"
@@ -189,11 +188,7 @@ std::string html_page(const std::vector<sim::Results>& all, const std::vector<Fa
                       const std::string& folder) {
   const bool has_runs = std::ranges::any_of(failures, [](const auto& group) { return !group.html.empty(); });
   std::string text =
-      "<!DOCTYPE html>\n<html lang=\"en\">\n<head>\n<meta charset=\"utf-8\">\n<meta name=\"viewport\" "
-      "content=\"width=device-width, initial-scale=1\">\n<meta name=\"color-scheme\" content=\"light "
-      "dark\">\n<title>raftsim: " +
-      std::string(name_of(worst(all))) + "</title>\n<style>\n" + cli::kPageStyle + kRunStyle +
-      "</style>\n</head>\n<body>\n<main>\n" + head_of(all) + troubles(all, failures_html(failures, folder)) +
+      head_of(all) + troubles(all, failures_html(failures, folder)) +
       overview(all) + growth_charts(all) +
       matrix(fault_by_meeting(all),
              "How often each fault was injected in total (struck), and how often it coincided with client "
@@ -202,8 +197,7 @@ std::string html_page(const std::vector<sim::Results>& all, const std::vector<Fa
       matrix(fault_by_scenario(all), "Number of injected faults, summed over all seeds.") +
       "<section>\n<h2>Counters</h2>\n";
   for (const auto& results : all) text += details(results);
-  return text + "</section>\n<footer>raftsim " LOCKD_VERSION "</footer>\n</main>\n" +
-         (has_runs ? "<script>" + std::string(kPageScript) + "</script>\n" : "") + "</body>\n</html>\n";
+  return framed_page(name_of(worst(all)), text + "</section>\n", has_runs ? kPageScript : "");
 }
 
 }  // namespace raftsim

@@ -4,6 +4,7 @@
 #include <string>
 #include <vector>
 
+#include "cli/raftsim/checked_files.hpp"
 #include "cli/raftsim/failure_groups.hpp"
 #include "sim/campaign/results.hpp"
 
@@ -16,6 +17,8 @@ std::string markdown(const std::vector<sim::Results>& all);
 // JUnit's XML: a suite for each scenario, with a case for all of its seeds together and one for each of the
 // first that failed.
 std::string junit(const std::vector<sim::Results>& all);
+// One suite, with a case for each history.
+std::string junit(const std::vector<CheckedFile>& files);
 // Workflow commands of GitHub Actions, one a line: an error for each failed seed that is kept and for each
 // scenario that came to no verdict.
 std::string github_annotations(const std::vector<sim::Results>& all);

@@ -63,12 +63,16 @@ struct ReportAsked {
 int report(const ReportAsked& asked);
 
 struct CheckAsked {
-  std::string file;
+  std::vector<std::string> files;
   std::string model;
+  std::string isolation;
+  std::uint64_t permits = 0;
   std::string format;
   std::string write;  // a file for the same history in the binary form
   std::string budget;
+  std::uint64_t memory = 0;  // in bytes; 0 selects the default
   bool groups = false;
+  Outlets outlets;
 };
 int check(const CheckAsked& asked);
 

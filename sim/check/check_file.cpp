@@ -6,8 +6,6 @@
 
 #include "core/base/overload.hpp"
 #include "sim/check/expiry.hpp"
-#include "sim/check/history/history_recorded.hpp"
-#include "sim/check/history/read_text.hpp"
 #include "sim/check/lockctl_gaps.hpp"
 #include "sim/check/member_gaps.hpp"
 #include "sim/check/models/callers.hpp"
@@ -25,24 +23,10 @@ void add_counter_example(Report& report, const NotLinearizable& found) {
   for (std::string line; std::getline(drawing, line);) report.lines.push_back("  " + line);
 }
 
-std::string counted(std::size_t operations, std::size_t keys) {
-  return std::to_string(operations) + (operations == 1 ? " operation" : " operations") + " on " +
-         std::to_string(keys) + (keys == 1 ? " key" : " keys");
-}
-
-Format guess_format(std::string_view text) {
-  if (is_binary(text)) return Format::binary;
-  const auto first = text.find_first_not_of(" \t\r\n");
-  if (first == std::string_view::npos) return Format::json;
-  const auto rest = text.substr(first);
-  const auto inner = rest.find_first_not_of("[ \t\r\n");
-  if (inner != std::string_view::npos && rest.substr(inner).starts_with("{\"")) return Format::json;
-  // An event may quote a line of the log.
-  if (inner != std::string_view::npos && (rest[inner] == '#' || rest.substr(inner).starts_with("{:")))
-    return Format::edn;
-  if (is_jepsen_log(rest)) return Format::jepsen_etcd;
-  if (rest[0] == '[' || rest[0] == '(' || rest[0] == ';') return Format::edn;
-  return Format::json;
+std::string counted(const History& history, std::size_t keys, Model model) {
+  auto text = std::to_string(history.size()) + (history.size() == 1 ? " operation" : " operations");
+  if (model != Model::list_append) text += " on " + std::to_string(keys) + (keys == 1 ? " key" : " keys");
+  return text + ", model " + name_of(model);
 }
 
 // What no operation has needs no look at all of them.
@@ -88,12 +72,6 @@ Occurs occurring_in(const History& history) {
   }
   occurs.expiries |= first_expiry <= last_start;
   return occurs;
-}
-
-bool is_one_register(const History& history) {
-  const auto model = model_for(history);
-  return !history.empty() && model.ok() && model.value() == Model::register_nil &&
-         std::ranges::all_of(history, [](const Operation& operation) { return operation.key.empty(); });
 }
 
 struct Flaw {
@@ -148,7 +126,7 @@ base::Result<Report> check_one_model(const History& history, std::optional<Model
     return base::Error{*wrong};
   }
   Report report;
-  const bool is_of_keys = *model == Model::txn;
+  const bool is_of_keys = is_transactional(*model);
   const char* name = is_of_keys ? "serializable" : "linearizable";
   const bool is_of_locks = *model == Model::lock || *model == Model::once;
   const auto occurs = is_of_locks ? occurring_in(history) : Occurs{};
@@ -164,7 +142,7 @@ base::Result<Report> check_one_model(const History& history, std::optional<Model
   base::visit(base::Overload{
                  [&](const Linearizable& found) {
                    report.lines.push_back((is_of_keys ? "strictly serializable: " : "linearizable: ") +
-                                          counted(history.size(), found.keys) + ", model " + name_of(*model));
+                                          counted(history, found.keys, *model));
                  },
                  [&](const NotLinearizable& found) {
                    report.check = name;
@@ -186,6 +164,7 @@ base::Result<Report> check_history(const History& history, std::optional<Model> 
                                    TokenOrder order) {
   auto report = check_one_model(history, model, budget, order);
   if (report.ok() || std::ranges::none_of(history, is_transaction)) return report;
+  if (model && *model != Model::txn && is_transactional(*model)) return report;
   History transactions, others;
   for (const auto& one : history) (is_transaction(one) ? transactions : others).push_back(one);
   auto its = check_one_model(transactions, Model::txn, budget, order);
@@ -195,34 +174,13 @@ base::Result<Report> check_history(const History& history, std::optional<Model> 
   return together(std::move(report).value(), std::move(its).value());
 }
 
-base::Result<Report> check_file(const std::string& path, std::optional<Model> model,
-                                std::optional<Format> format, const Budget& budget, const OnRead& on_read,
-                                TokenOrder order) {
-  const auto read = read_text(path == "-" ? "/dev/stdin" : path, "a history file");
-  if (!read.ok()) return read.failure();
-  const auto& text = read.value();
-  if (!format) format = guess_format(text);
-  // The texts of a binary history are not copied: first touches of so much memory cost more than judging it.
-  const auto history =
-      *format == Format::binary ? parse_binary(text, path, true) : parse_history(*format, text, path);
-  if (!history.ok()) return history.failure();
-  if (history.value().empty() && text.find_first_not_of(" \t\r\n") != std::string::npos)
-    return base::Error{path + ": no line is an operation in this format; check --format"};
-  if (!model && *format == Format::binary) model = model_in_binary(text);
-  if (!model && *format == Format::edn && is_one_register(history.value())) model = Model::register_zero;
-  if (on_read) {
-    if (const auto taken = on_read(history.value(), model); !taken.ok()) return taken.failure();
-  }
-  if (std::ranges::none_of(history.value(),
-                           [](const Operation& operation) { return operation.ret.has_value(); })) {
-    Report nothing;
-    nothing.answer = Answer::undecided;
-    nothing.lines = {"nothing to check: no operation in " + path + " has a known outcome"};
-    return nothing;
-  }
-  auto report = check_history(history.value(), model, budget, order);
-  if (!report.ok()) return base::Error{path + ": " + report.error()};
-  return report;
+base::Result<Report> check_recording(const Recording& recording, const Budget& budget, TokenOrder order) {
+  if (std::ranges::any_of(recording.history, [](const Operation& one) { return one.ret.has_value(); }))
+    return check_history(recording.history, recording.model, budget, order);
+  Report nothing;
+  nothing.answer = Answer::undecided;
+  nothing.lines = {"nothing to check: no operation succeeded with a known result"};
+  return nothing;
 }
 
 }  // namespace check

@@ -1,7 +1,6 @@
 // A history file judged, for the command line and for the simulator's own runs.
 #pragma once
 
-#include <functional>
 #include <optional>
 #include <string>
 #include <vector>
@@ -29,13 +28,8 @@ struct Report {
 base::Result<Report> check_history(const History& history, std::optional<Model> model,
                                    const Budget& budget = {}, TokenOrder order = TokenOrder::of_cluster);
 
-// Takes a history before it is judged, and the model where its operations alone don't tell it.
-using OnRead = std::function<base::Status(const History&, std::optional<Model>)>;
-
-// Without a model: by the file's operations (registers of an edn file without keys start at 0). Without a
-// format: by the file's name and first characters.
-base::Result<Report> check_file(const std::string& path, std::optional<Model> model,
-                                std::optional<Format> format, const Budget& budget = {},
-                                const OnRead& on_read = {}, TokenOrder order = TokenOrder::of_cluster);
+// Like check_history(), but the answer is `undecided` if no operation has succeeded.
+base::Result<Report> check_recording(const Recording& recording, const Budget& budget = {},
+                                     TokenOrder order = TokenOrder::of_cluster);
 
 }  // namespace check

@@ -115,6 +115,10 @@ class Keys {
 
 base::Result<Model> model_named(std::string_view name) {
   if (name == "status") return Model::lock;
+  // The names of elle-cli.
+  if (name == "cas-register") return Model::register_nil;
+  if (name == "rw-register") return Model::txn;
+  if (name == "set-full") return Model::set;
   std::string known = "lock, status";
   for (const auto& kind : models()) {
     if (name == kind.name) return kind.model;
@@ -149,7 +153,8 @@ std::optional<std::string> misfit(const History& history, Model model) {
 }
 
 Verdict check(const History& history, Model model, const Budget& budget) {
-  if (model == Model::txn) return check_transactions(history, budget);
+  if (model == Model::txn || model == Model::multi_register)
+    return check_transactions(history, model, budget);
   const Keys keys(history);
   const auto result = check_in_rounds(keys.size(), budget, [&](std::size_t key, const Budget& round) {
     return judge(keys.items(key), model, round);

@@ -13,7 +13,7 @@
 
 namespace check {
 
-// "lock" (also "status"), "once", "register", "register-zero", "kv", "txn".
+// Accepts the names in search/model_table.cpp, and some aliases.
 base::Result<Model> model_named(std::string_view name);
 const char* name_of(Model model);
 // By the history's own operations; an empty history is a lock's.

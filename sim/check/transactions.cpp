@@ -56,30 +56,32 @@ class KeyGroups {
 
 // For nearly every history an order is found at once. Proving that none exists can take very long, unless a
 // single key shows it.
-Judged check_group(std::span<const Item> items, const Budget& budget) {
-  auto checked = judge(items, Model::txn, at_most(budget, 10'000 + 16 * items.size()));
+Judged check_group(std::span<const Item> items, Model model, const Budget& budget) {
+  auto checked = judge(items, model, at_most(budget, 10'000 + 16 * items.size()));
   if (base::holds_alternative<Ordered>(checked.found)) return checked;
-  if (auto clash = clash_on_one_key(items, budget)) return {*std::move(clash), checked.configurations};
-  if (base::holds_alternative<GaveUp>(checked.found)) checked = judge(items, Model::txn, budget);
+  if (base::holds_alternative<Unorderable>(checked.found)) budget.on_violation();
+  if (auto clash = clash_on_one_key(items, model, budget)) return {*std::move(clash), checked.configurations};
+  if (base::holds_alternative<GaveUp>(checked.found)) checked = judge(items, model, budget);
   if (base::holds_alternative<Unorderable>(checked.found))
-    checked.found = clash_on_several_keys(items, budget);
+    checked.found = clash_on_several_keys(items, model, budget);
   return checked;
 }
 
 }  // namespace
 
-Verdict check_transactions(const History& transactions, const Budget& budget) {
+Verdict check_transactions(const History& transactions, Model model, const Budget& budget) {
   const std::string name = "transactions";
   if (has_ranges(transactions)) {
-    if (const auto expanded = expand_ranges(transactions)) return check_transactions(*expanded, budget);
+    if (const auto expanded = expand_ranges(transactions))
+      return check_transactions(*expanded, model, budget);
     return Undecided{name, name + ": undecided, because their ranges cover too many keys"};
   }
   const KeyGroups groups(transactions);
   const auto result = check_in_rounds(
       groups.all().size(), budget,
-      [&](std::size_t group, const Budget& round) { return check_group(groups.all()[group], round); });
+      [&](std::size_t group, const Budget& round) { return check_group(groups.all()[group], model, round); });
   if (!result) return Linearizable{groups.keys()};
-  return explain(name, groups.all()[result->part], result->judged, Model::txn, budget);
+  return explain(name, groups.all()[result->part], result->judged, model, budget);
 }
 
 }  // namespace check

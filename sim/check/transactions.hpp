@@ -9,8 +9,8 @@
 
 namespace check {
 
-// Implements check() for Model::txn. Transactions that share no key, even transitively, are checked
-// separately.
-Verdict check_transactions(const History& transactions, const Budget& budget = {});
+// Implements check() for `txn` and `multi-register`. Transactions that share no key, even transitively, are
+// checked separately.
+Verdict check_transactions(const History& transactions, Model model, const Budget& budget = {});
 
 }  // namespace check

@@ -3,8 +3,8 @@
 #include <set>
 
 #include "core/base/bytes.hpp"
-#include "sim/check/history/edn.hpp"
 #include "sim/check/history/history_file.hpp"
+#include "sim/check/history/jepsen/edn.hpp"
 #include "sim/scenario/scenario.hpp"
 #include "tests/fuzz/targets.hpp"
 #include "tests/sim/check/writer/history_write.hpp"
@@ -36,18 +36,18 @@ bool history(std::string_view bytes) {
 
 bool recorded_history(std::string_view bytes) {
   bool is_accepted = false;
-  for (const auto format : {check::Format::jepsen_etcd, check::Format::edn}) {
-    const auto parsed = check::parse_history(format, bytes, "file");
+  for (const auto format : {check::Format::jepsen_etcd, check::Format::edn, check::Format::jepsen_json}) {
+    const auto parsed = check::parse_recording(format, bytes, "file");
     if (!parsed.ok()) {
       refused(parsed.error());
       continue;
     }
     // Values may be no UTF-8, which JSON can't tell.
-    const auto again = check::parse_binary(check::to_binary(parsed.value()), "file");
-    CHECK(again.ok() && again.value() == parsed.value());
-    CHECK(check::parse_json(lines_of(parsed.value()), "file").ok());
+    const auto again = check::parse_binary(check::to_binary(parsed->history), "file");
+    CHECK(again.ok() && again.value() == parsed->history);
+    CHECK(parsed->model || check::parse_json(lines_of(parsed->history), "file").ok());
     // Jepsen's format skips the lines that are no events.
-    is_accepted |= !parsed->empty();
+    is_accepted |= !parsed->history.empty();
   }
   return is_accepted;
 }

@@ -14,7 +14,7 @@ constexpr const char* kRunStyle =
 .matrix th { white-space: nowrap; }
 .hue0 { --hue: 212; } .hue1 { --hue: 150; } .hue2 { --hue: 275; } .hue3 { --hue: 28; } .hue4 { --hue: 185; }
 .hue5 { --hue: 320; }
-.why { font-size: 1.25rem; line-height: 1.35; margin: 0 0 .5rem; }
+.why { font-size: 1.25rem; line-height: 1.35; margin: 0 0 .5rem; overflow-wrap: anywhere; }
 .story { border-left: 3px solid var(--line); padding-left: .75rem; color: var(--soft); }
 .picture { display: flex; margin: 1rem 0 0; }
 .picture svg { width: auto; flex: none; font: 12px system-ui, sans-serif; fill: var(--ink); }

@@ -29,7 +29,7 @@ struct Bar {
 };
 
 // Touching moments stay apart: a return is drawn before a call only if it came strictly before it.
-std::vector<Bar> bars_of(const History& history, std::size_t& moments) {
+std::vector<Bar> bars_of(std::span<const Operation> history, std::size_t& moments) {
   std::set<std::pair<std::int64_t, bool>> times;
   for (const auto& operation : history) {
     times.insert({operation.start, false});
@@ -63,9 +63,26 @@ std::vector<std::size_t> columns_of(const std::vector<Bar>& bars, std::size_t mo
 
 }  // namespace
 
+std::string moment_text(std::int64_t ns) {
+  if (ns < 100'000'000) return std::to_string(ns);
+  auto micros = std::to_string(ns / 1'000 % 1'000'000);
+  return std::to_string(ns / 1'000'000'000) + "." + std::string(6 - micros.size(), '0') + micros + "s";
+}
+
+std::string describe_call(const Operation& operation) {
+  std::string text = "client " + std::to_string(operation.client) + "'s " + describe(operation.op);
+  if (operation.ret)
+    text += " returned \"" + describe(operation.ret) + "\" at " + moment_text(*operation.end);
+  return text;
+}
+
+std::span<const Operation> drawn_part(const History& history) {
+  return std::span(history).last(std::min<std::size_t>(history.size(), 40));
+}
+
 std::string draw(const History& history) {
   std::size_t moments = 0;
-  const auto bars = bars_of(history, moments);
+  const auto bars = bars_of(drawn_part(history), moments);
   const auto columns = columns_of(bars, moments);
   std::map<std::uint64_t, std::vector<std::string>> rows;
   for (const auto& bar : bars) {
@@ -80,6 +97,8 @@ std::string draw(const History& history) {
   std::size_t name_width = 0;
   for (const auto& row : rows) name_width = std::max(name_width, std::to_string(row.first).size());
   std::string out;
+  if (bars.size() < history.size())
+    out = "(" + std::to_string(history.size() - bars.size()) + " earlier operations are not drawn)\n";
   for (const auto& [client, lines] : rows) {
     auto name = "client " + std::to_string(client);
     name.resize(7 + name_width + 2, ' ');

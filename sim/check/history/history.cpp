@@ -1,5 +1,7 @@
 #include "sim/check/history/history.hpp"
 
+#include <algorithm>
+
 #include "core/base/overload.hpp"
 
 namespace check {
@@ -52,7 +54,39 @@ std::string describe_record(const RecordSeen& record) {
   return out;
 }
 
+std::string by(const Value& owner) {
+  return owner ? " by " + shown(owner) : "";
+}
+
+std::string describe_steps(const ListTxn& txn) {
+  std::string out;
+  for (const auto& [key, appended] : txn.steps)
+    out += (out.empty() ? " " : ", ") + (appended ? "append " + key + " " + shown(appended) : "r " + key);
+  return out;
+}
+
+// Shows only the end of a long list.
+std::string describe_elements(const Elements& elements) {
+  constexpr std::size_t shown_max = 8;
+  const auto hidden = elements.all.size() - std::min(elements.all.size(), shown_max);
+  std::string out = hidden > 0 ? "(" + std::to_string(hidden) + " more)" : "";
+  for (auto i = hidden; i < elements.all.size(); ++i) out += (i > 0 ? " " : "") + elements.all[i];
+  return "[" + out + "]";
+}
+
+std::string describe_lists(const ListsSeen& seen) {
+  std::string out;
+  for (const auto& list : seen.lists) out += (out.empty() ? "" : ", ") + describe_elements(list);
+  return out.empty() ? "ok" : out;
+}
+
 }  // namespace
+
+bool is_outcome(const ListTxn& txn, const Ret& ret) {
+  const auto* seen = get_if<ListsSeen>(&ret);
+  const auto reads = std::ranges::count_if(txn.steps, [](const auto& step) { return !step.appended; });
+  return seen && std::ssize(seen->lists) == reads;
+}
 
 bool is_outcome(const Txn& txn, const Ret& ret) {
   const auto* committed = get_if<Committed>(&ret);
@@ -81,6 +115,10 @@ const char* name_of(const Op& op) {
                    [](const Once&) { return "once"; },
                    [](const OnceFinish&) { return "once_finish"; },
                    [](const Txn&) { return "txn"; },
+                   [](const MutexAcquire&) { return "acquire"; },
+                   [](const MutexRelease&) { return "release"; },
+                   [](const Add&) { return "add"; },
+                   [](const ListTxn&) { return "txn"; },
                },
                op);
 }
@@ -112,6 +150,10 @@ std::string describe(const Op& op) {
                             (o.value.empty() ? "" : " value=" + quoted(o.value));
                    },
                    [](const Txn& o) { return "txn " + describe(o.ops); },
+                   [](const MutexAcquire& o) { return "acquire" + by(o.owner); },
+                   [](const MutexRelease& o) { return "release" + by(o.owner); },
+                   [](const Add& o) { return "add " + o.value; },
+                   [](const ListTxn& o) { return "txn" + describe_steps(o); },
                },
                op);
 }
@@ -152,6 +194,8 @@ std::string describe(const std::optional<Ret>& ret) {
           [](const Finished& r) { return r.state + number("revision", r.revision); },
           [](const Committed& r) { return describe_outcome(r.ops); },
           [](const ValueDiffers& r) { return "refused: " + r.key + " is not " + shown(r.value); },
+          [](const Elements& r) { return describe_elements(r); },
+          [](const ListsSeen& r) { return describe_lists(r); },
       },
       *ret);
 }

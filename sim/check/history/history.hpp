@@ -145,8 +145,36 @@ struct Txn {
   bool operator==(const Txn&) const = default;
 };
 
+// The lock of another system. If no operation on a key names an owner, each client is one. Otherwise nil
+// stands for an unknown owner. An acquisition returns Done, or Granted with a fencing token.
+struct MutexAcquire {
+  Value owner = {};
+  std::uint64_t permits = 1;  // of a semaphore
+  bool operator==(const MutexAcquire&) const = default;
+};
+struct MutexRelease {
+  Value owner = {};
+  bool operator==(const MutexRelease&) const = default;
+};
+// Adds an element to a set, or an integer to a counter.
+struct Add {
+  Text value;
+  bool operator==(const Add&) const = default;
+};
+// A transaction on lists.
+struct ListTxn {
+  struct Step {
+    Text key;
+    Value appended = {};  // nil for a read
+    bool operator==(const Step&) const = default;
+  };
+  std::vector<Step> steps;
+  bool operator==(const ListTxn&) const = default;
+};
+
 using Op = CompactVariant<Acquire, Release, Renew, CheckHold, StatusSet, StatusClear, StatusGet, Expire, Read,
-                          Write, Cas, Get, Put, Append, Leave, Downgrade, Break, Once, OnceFinish, Txn>;
+                          Write, Cas, Get, Put, Append, Leave, Downgrade, Break, Once, OnceFinish, Txn,
+                          MutexAcquire, MutexRelease, Add, ListTxn>;
 
 class Granted {
  public:
@@ -256,9 +284,20 @@ struct ValueDiffers {
   bool operator==(const ValueDiffers&) const = default;
 };
 
-using Ret =
-    CompactVariant<Granted, NotGranted, Stood, StatusWritten, RevisionDiffers, StaleToken, Cleared,
-                   StatusSeen, ValueSeen, Swapped, Done, Run, JobOutcome, Finished, Committed, ValueDiffers>;
+// The result of reading a set or a list.
+struct Elements {
+  std::vector<Text> all;
+  bool operator==(const Elements&) const = default;
+};
+// The result of a ListTxn: one list for each of its reads.
+struct ListsSeen {
+  std::vector<Elements> lists;
+  bool operator==(const ListsSeen&) const = default;
+};
+
+using Ret = CompactVariant<Granted, NotGranted, Stood, StatusWritten, RevisionDiffers, StaleToken, Cleared,
+                           StatusSeen, ValueSeen, Swapped, Done, Run, JobOutcome, Finished, Committed,
+                           ValueDiffers, Elements, ListsSeen>;
 
 // Which session asked, what it ran under, and whose tokens it showed.
 struct Asker {
@@ -316,6 +355,7 @@ const R* outcome(const Operation& operation) {
 
 // Whether it may be what became of that transaction.
 bool is_outcome(const Txn& txn, const Ret& ret);
+bool is_outcome(const ListTxn& txn, const Ret& ret);
 
 // As in the JSON form: "acquire", "status_set", …
 const char* name_of(const Op& op);

@@ -19,8 +19,14 @@ constexpr std::uint8_t kVersion = 1;
 // A repeated key takes a few bytes in the file, but each operation gets its own copy in memory.
 constexpr std::size_t kRepeatedKeyBytesMax = 4'096;
 // The file numbers the models from 1.
-constexpr Model kModelsByNumber[] = {Model::lock, Model::once, Model::register_nil, Model::register_zero,
-                                     Model::kv};
+constexpr Model kModelsByNumber[] = {Model::lock,         Model::once,
+                                     Model::register_nil, Model::register_zero,
+                                     Model::kv,           Model::multi_register,
+                                     Model::list_append,  Model::set,
+                                     Model::counter,      Model::mutex,
+                                     Model::owner_mutex,  Model::reentrant_mutex,
+                                     Model::fenced_mutex, Model::reentrant_fenced_mutex,
+                                     Model::semaphore};
 
 template <class T, class Plain>
 concept Is = std::same_as<std::remove_const_t<T>, Plain>;
@@ -232,8 +238,35 @@ void walk(Codec& codec, Is<Cas> auto& it) {
   codec.field(it.to);
 }
 template <class Codec, class T>
-void walk(Codec& codec, T& it) requires Is<T, Write> || Is<T, Put> || Is<T, Append> || Is<T, ValueSeen> {
+void walk(Codec& codec,
+          T& it) requires Is<T, Write> || Is<T, Put> || Is<T, Append> || Is<T, Add> || Is<T, ValueSeen> {
   codec.field(it.value);
+}
+template <class Codec>
+void walk(Codec& codec, Is<MutexAcquire> auto& it) {
+  codec.field(it.owner);
+  codec.nonzero(it.permits);
+}
+template <class Codec>
+void walk(Codec& codec, Is<MutexRelease> auto& it) {
+  codec.field(it.owner);
+}
+template <class Codec>
+void walk(Codec& codec, Is<ListTxn::Step> auto& it) {
+  codec.field(it.key);
+  codec.field(it.appended);
+}
+template <class Codec>
+void walk(Codec& codec, Is<ListTxn> auto& it) {
+  codec.field(it.steps);
+}
+template <class Codec>
+void walk(Codec& codec, Is<Elements> auto& it) {
+  codec.field(it.all);
+}
+template <class Codec>
+void walk(Codec& codec, Is<ListsSeen> auto& it) {
+  codec.field(it.lists);
 }
 template <class Codec, class T>
 void walk(Codec&,
@@ -329,12 +362,12 @@ void walk(Codec& codec, Is<Asker> auto& it) {
 }
 
 // The file numbers operations and outcomes in this order. A later version may only append to it.
-using Ops =
-    CompactVariant<Acquire, Release, Renew, CheckHold, StatusSet, StatusClear, StatusGet, Expire, Read, Write,
-                   Cas, Get, Put, Append, Leave, Downgrade, Break, Once, OnceFinish, Txn>;
-using Rets =
-    CompactVariant<Granted, NotGranted, Stood, StatusWritten, RevisionDiffers, StaleToken, Cleared,
-                   StatusSeen, ValueSeen, Swapped, Done, Run, JobOutcome, Finished, Committed, ValueDiffers>;
+using Ops = CompactVariant<Acquire, Release, Renew, CheckHold, StatusSet, StatusClear, StatusGet, Expire,
+                           Read, Write, Cas, Get, Put, Append, Leave, Downgrade, Break, Once, OnceFinish, Txn,
+                           MutexAcquire, MutexRelease, Add, ListTxn>;
+using Rets = CompactVariant<Granted, NotGranted, Stood, StatusWritten, RevisionDiffers, StaleToken, Cleared,
+                            StatusSeen, ValueSeen, Swapped, Done, Run, JobOutcome, Finished, Committed,
+                            ValueDiffers, Elements, ListsSeen>;
 static_assert(std::same_as<Ops, Op> && std::same_as<Rets, Ret>);
 
 // Reads the alternative with the index `number`, which must be valid.
@@ -348,49 +381,28 @@ void read_alternative(Reader& in, std::size_t number, CompactVariant<Ts...>& var
   (void)((number == at++ && (read(Ts{}), true)) || ...);
 }
 
-template <class... Rets>
-auto is_one_of(const Ret& ret) {
-  return (holds_alternative<Rets>(ret) || ...);
+template <class... Ts>
+bool is_one_of(const auto& variant) {
+  return (holds_alternative<Ts>(variant) || ...);
 }
 
-// Accepts the same pairs of operation and outcome as the JSON format.
+// Accepts the same pairs of operation and outcome as the text formats.
 bool fits(const Op& op, const Ret& ret) {
-  return visit(
-      base::Overload{
-          [&](const Acquire&) {
-    return is_one_of<Granted, NotGranted>(ret); },
-          [&](const StatusSet&) {
-    return is_one_of<StatusWritten, RevisionDiffers, StaleToken>(ret); },
-          [&](const StatusClear&) {
-    return is_one_of<Cleared, RevisionDiffers>(ret); },
-          [&](const StatusGet&) {
-    return is_one_of<StatusSeen>(ret); },
-          [&](const Expire&) {
-    return false; },
-          [&](const Cas&) {
-    return is_one_of<Swapped>(ret); },
-          [&](const Once&) {
-    return is_one_of<Run, JobOutcome, NotGranted>(ret); },
-          [&](const OnceFinish&) {
-    return is_one_of<Finished, StaleToken>(ret); },
-          [&](const Txn& txn) {
-    return is_outcome(txn, ret); },
-          [&]<class T>(const T&)
-            requires Is<T, Read> || Is<T, Get>
-          { return is_one_of<ValueSeen>(ret);
+  if (const auto* txn = get_if<Txn>(&op)) return is_outcome(*txn, ret);
+  if (const auto* txn = get_if<ListTxn>(&op)) return is_outcome(*txn, ret);
+  if (is_one_of<Acquire>(op)) return is_one_of<Granted, NotGranted>(ret);
+  if (is_one_of<Release, Renew, CheckHold, Leave, Downgrade, Break>(op)) return is_one_of<Stood>(ret);
+  if (is_one_of<StatusSet>(op)) return is_one_of<StatusWritten, RevisionDiffers, StaleToken>(ret);
+  if (is_one_of<StatusClear>(op)) return is_one_of<Cleared, RevisionDiffers>(ret);
+  if (is_one_of<StatusGet>(op)) return is_one_of<StatusSeen>(ret);
+  if (is_one_of<Once>(op)) return is_one_of<Run, JobOutcome, NotGranted>(ret);
+  if (is_one_of<OnceFinish>(op)) return is_one_of<Finished, StaleToken>(ret);
+  if (is_one_of<Read>(op)) return is_one_of<ValueSeen, Elements>(ret);
+  if (is_one_of<Get>(op)) return is_one_of<ValueSeen>(ret);
+  if (is_one_of<Cas>(op)) return is_one_of<Swapped>(ret);
+  if (is_one_of<MutexAcquire>(op)) return is_one_of<Granted, Done>(ret);
+  return is_one_of<Write, Put, Append, Add, MutexRelease>(op) && is_one_of<Done>(ret);
 }
-, [&]<class T>(const T&) requires Is<T, Write> || Is<T, Put> || Is<T, Append> {
-  return is_one_of<Done>(ret);
-}
-, [&]<class T>(const T&) requires Is<T, Release> || Is<T, Renew> || Is<T, CheckHold> || Is<T, Leave> ||
-    Is<T, Downgrade> || Is<T, Break> {
-  return is_one_of<Stood>(ret);
-}
-,
-}  // namespace
-,
-      op);
-}  // namespace check
 
 std::uint64_t distance(std::int64_t from, std::int64_t to) {
   return static_cast<std::uint64_t>(to) - static_cast<std::uint64_t>(from);

@@ -1,36 +1,121 @@
 #include "sim/check/history/history_file.hpp"
 
+#include <algorithm>
+#include <filesystem>
+
+#include "sim/check/history/jepsen/events.hpp"
+#include "sim/check/history/jepsen/operations.hpp"
 #include "sim/check/history/read_text.hpp"
 
 namespace check {
+
+namespace {
+
+constexpr std::string_view kBlank = " \t\r\n";
+
+Format guess_format(std::string_view text) {
+  if (is_binary(text)) return Format::binary;
+  const auto rest = text.substr(std::min(text.size(), text.find_first_not_of(kBlank)));
+  const auto inner = rest.substr(std::min(rest.size(), rest.find_first_not_of("[ \t\r\n")));
+  if (inner.starts_with('{')) {
+    const auto first_key = inner.substr(std::min(inner.size(), inner.find_first_not_of(kBlank, 1)));
+    if (first_key.starts_with(':')) return Format::edn;
+    return is_jepsen_json(rest) ? Format::jepsen_json : Format::json;
+  }
+  // An event may quote a line of the log.
+  if (inner.starts_with('#')) return Format::edn;
+  if (is_jepsen_log(rest)) return Format::jepsen_etcd;
+  return rest.starts_with('[') || rest.starts_with('(') || rest.starts_with(';') ? Format::edn : Format::json;
+}
+
+base::Result<std::string> file_at(const std::string& path) {
+  if (path == "-") return std::string("/dev/stdin");
+  std::error_code ignored;
+  if (!std::filesystem::is_directory(path, ignored)) return path;
+  for (const auto* run : {"", "latest"}) {
+    for (const std::string name : {"history.edn", "history.json", "history.txt", "jepsen.log"}) {
+      for (const auto* suffix : {"", ".gz"}) {
+        const auto file = std::filesystem::path(path) / run / (name + suffix);
+        if (std::filesystem::exists(file, ignored)) return file.string();
+      }
+    }
+  }
+  return base::Error{path + ": is a directory; expected a history file, or a directory with history.edn"};
+}
+
+// Knossos starts a single register at 0.
+bool is_one_register(const History& history) {
+  return !history.empty() && std::ranges::all_of(history, [](const Operation& one) {
+    return one.key.empty() && (holds_alternative<Read>(one.op) || holds_alternative<Write>(one.op) ||
+                               holds_alternative<Cas>(one.op));
+  });
+}
+
+base::Result<Recording> parse_events(Format format, std::string_view text, const ReadOptions& options) {
+  auto calls = format == Format::edn           ? read_edn_events(text)
+               : format == Format::jepsen_json ? read_json_events(text)
+                                               : read_logged_events(text);
+  if (!calls.ok()) return calls.failure();
+  auto recording = recording_of(std::move(calls).value(), options);
+  if (recording.ok() && !recording->model && format != Format::jepsen_etcd &&
+      is_one_register(recording->history))
+    recording->model = Model::register_zero;
+  return recording;
+}
+
+}  // namespace
 
 base::Result<Format> format_named(std::string_view name) {
   if (name == "json") return Format::json;
   if (name == "jepsen-etcd") return Format::jepsen_etcd;
   if (name == "edn") return Format::edn;
+  if (name == "jepsen-json") return Format::jepsen_json;
   if (name == "binary") return Format::binary;
   return base::Error{"unknown format \"" + std::string(name) +
-                     "\"; expected json, jepsen-etcd, edn or binary"};
+                     "\"; expected json, jepsen-etcd, edn, jepsen-json or binary"};
+}
+
+base::Result<Recording> parse_recording(Format format, std::string_view text, const std::string& file,
+                                        const ReadOptions& options) {
+  if (format != Format::json && format != Format::binary) {
+    auto recording = parse_events(format, text, options);
+    if (!recording.ok()) return base::Error{file + ":" + recording.error()};
+    return recording;
+  }
+  auto history = format == Format::json ? parse_json(text, file) : parse_binary(text, file);
+  if (!history.ok()) return history.failure();
+  return Recording{std::move(history).value(), options.model};
 }
 
 base::Result<History> parse_history(Format format, std::string_view text, const std::string& file) {
-  switch (format) {
-    case Format::json:
-      return parse_json(text, file);
-    case Format::jepsen_etcd:
-      return parse_jepsen_etcd(text, file);
-    case Format::edn:
-      return parse_edn(text, file);
-    case Format::binary:
-      return parse_binary(text, file);
-  }
-  return base::Error{file + ": unknown format"};
+  auto recording = parse_recording(format, text, file);
+  if (!recording.ok()) return recording.failure();
+  return std::move(recording->history);
 }
 
-base::Result<History> read_history(const std::string& path, Format format) {
-  const auto text = read_text(path, "a history file");
-  if (!text.ok()) return text.failure();
-  return parse_history(format, text.value(), path);
+base::Result<Recording> read_recording(const std::string& path, std::optional<Format> format,
+                                       const ReadOptions& options) {
+  const auto file = file_at(path);
+  if (!file.ok()) return file.failure();
+  auto read = read_text(file.value(), "a history file", Compression::gzip);
+  if (!read.ok()) return read.failure();
+  const auto text = std::make_shared<const std::string>(std::move(read).value());
+  const auto& name = path == "-" ? path : file.value();
+  if (!format) format = guess_format(*text);
+  if (format == Format::binary) {
+    // The strings are not copied, because the page faults would cost more than the check.
+    auto history = parse_binary(*text, name, true);
+    if (!history.ok()) return history.failure();
+    return Recording{.history = std::move(history).value(),
+                     .model = options.model ? options.model : model_in_binary(*text),
+                     .bytes = text};
+  }
+  if (options.model == Model::semaphore && options.permits == 0)
+    return base::Error{name + ": the history does not record the size of the semaphore; add --permits N"};
+  auto recording = parse_recording(*format, *text, name, options);
+  if (recording.ok() && format == Format::jepsen_etcd && recording->last_position == 0)
+    return base::Error{name + ": no line is an operation in this format; check --format"};
+  return recording;
 }
 
 }  // namespace check

@@ -8,6 +8,7 @@
 #include <fstream>
 #include <optional>
 
+#include "sim/check/history/gzip.hpp"
 #include "sim/check/history/history_file.hpp"
 
 namespace check {
@@ -76,7 +77,7 @@ base::Result<std::string> plain_text(std::string bytes) {
   return bytes;
 }
 
-base::Result<std::string> read_text(const std::string& path, const std::string& what) {
+base::Result<std::string> read_text(const std::string& path, const std::string& what, Compression allowed) {
   std::error_code ignored;
   if (std::filesystem::is_directory(path, ignored))
     return base::Error{path + ": is a directory; expected " + what};
@@ -91,6 +92,11 @@ base::Result<std::string> read_text(const std::string& path, const std::string& 
     bytes.append(block.data(), static_cast<std::size_t>(file.gcount()));
   }
   if (file.bad()) return base::Error{"cannot read " + path + ": " + std::strerror(errno)};
+  if (allowed == Compression::gzip && is_gzip(bytes)) {
+    auto plain = gunzip(bytes);
+    if (!plain) return base::Error{path + ": the gzip data is truncated or corrupt; copy the file again"};
+    bytes = *std::move(plain);
+  }
   if (bytes.empty()) return base::Error{path + ": is empty; expected " + what};
   auto text = plain_text(std::move(bytes));
   if (!text.ok()) return base::Error{path + ": " + text.error()};

@@ -7,10 +7,14 @@
 
 namespace check {
 
+// What a file may be compressed with.
+enum class Compression { none, gzip };
+
 // In UTF-8 without a byte-order mark, with lines that end in LF or CR LF, whether or not the file has them
 // so. A binary history comes as it is. `what`: what the file should have been, for the message, such as "a
 // history file".
-base::Result<std::string> read_text(const std::string& path, const std::string& what);
+base::Result<std::string> read_text(const std::string& path, const std::string& what,
+                                    Compression allowed = Compression::none);
 
 // The same of bytes; an error says what they are instead.
 base::Result<std::string> plain_text(std::string bytes);

@@ -21,6 +21,9 @@ struct Item {
   std::int64_t client_until = std::numeric_limits<std::int64_t>::max();
   // The operation was sent for another name of a hold whose entries do not all have the same names.
   bool indirect = false;
+  // Its result is ignored: it took effect between its call and its return, or not at all. This weakens an
+  // item less than `loose` does, which keeps counterexamples small where values repeat.
+  bool unconfirmed = false;
 
   bool is_optional() const { return loose || !operation->end; }
   std::int64_t start() const { return loose ? std::numeric_limits<std::int64_t>::min() : operation->start; }
@@ -28,9 +31,11 @@ struct Item {
 
 // What the search is told of an item by its model.
 struct Traits {
-  bool placed = true;      // false: no operation of its own (an Expire, or what constrains nothing)
-  bool reads = false;      // never changes the state
-  std::uint32_t kind = 0;  // equal: the same effect and the same outcome
+  bool placed = true;       // false: no operation of its own (an Expire, or what constrains nothing)
+  bool reads = false;       // never changes the state
+  std::uint32_t kind = 0;   // equal: the same effect and the same outcome
+  bool overwrites = false;  // leads to the same state from every state
+  bool may_skip = false;    // may return without having had an effect
 };
 
 class Timeline {
@@ -60,6 +65,7 @@ class Timeline {
   std::span<const std::uint32_t> optional(Place at) const {
     return std::span(optional_).first(optional_before_[at]);
   }
+  std::span<const std::uint32_t> optional() const { return optional_; }
   // The optional item of the same kind that was called before this one, or none.
   std::uint32_t twin_before(std::uint32_t item) const { return twin_before_[item]; }
 

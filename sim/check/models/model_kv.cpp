@@ -7,21 +7,23 @@ KvModel::KvModel(std::span<const Item> items) {
   std::map<std::pair<Act, std::uint32_t>, std::uint32_t> kinds;
   for (const auto& item : items) {
     const auto* seen = outcome<ValueSeen>(*item.operation);
-    if (seen && !item.is_optional()) read_.insert(*texts_[number(seen->value.value_or(""))]);
+    if (seen && !item.is_optional() && !item.unconfirmed)
+      read_.insert(*texts_[number(seen->value.value_or(""))]);
   }
   for (const auto& item : items) {
     const Operation& operation = *item.operation;
     Prepared p;
     if (const auto* put = get_if<Put>(&operation.op)) p = {Act::put, state_of(put->value)};
     if (const auto* append = get_if<Append>(&operation.op)) p = {Act::append, number(append->value)};
-    if (holds_alternative<Get>(operation.op) && operation.ret) {
+    if (holds_alternative<Get>(operation.op) && operation.ret && !item.unconfirmed) {
       p = {Act::get, number(get<ValueSeen>(*operation.ret).value.value_or(""))};
     }
     const bool reads = p.act == Act::get;
     const auto kind =
         kinds.try_emplace({p.act, p.text}, static_cast<std::uint32_t>(kinds.size())).first->second;
     prepared_.push_back(p);
-    traits_.push_back({p.act != Act::nothing && !(reads && item.is_optional()), reads, kind});
+    traits_.push_back(
+        {p.act != Act::nothing && !(reads && item.is_optional()), reads, kind, p.act == Act::put});
   }
 }
 

@@ -23,10 +23,6 @@ class KvModel {
 
   std::span<const Traits> traits() const { return traits_; }
 
-  // Everything: what an append left behind shows in all that follows.
-  static std::vector<bool> useful(std::span<const Item> items) {
-    return std::vector<bool>(items.size(), true);
-  }
   static bool fits(const Operation& operation);
 
  private:

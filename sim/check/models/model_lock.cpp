@@ -164,8 +164,7 @@ void LockModel::learn(const Item& item) {
     in_force&& revision != 0 ? revisions_.see(revision) : revisions_.name(revision);
   };
   visit(base::Overload{
-            [](const Acquire&) {},
-            [&](const Release& o) { saw_token(o.token, yes); },
+            [](const Acquire&) {}, [&](const Release& o) { saw_token(o.token, yes); },
             [&](const Renew& o) {
               saw_token(o.token, yes && operation.ret);
               if (yes) found_alive(o.token);
@@ -183,20 +182,12 @@ void LockModel::learn(const Item& item) {
             [&](const StatusClear& o) {
               if (o.if_revision) saw_revision(*o.if_revision, !operation.ret || outcome<Cleared>(operation));
             },
-            [](const StatusGet&) {},
-            [&](const Expire& o) { saw_token(o.token, false); },
-            [](const Read&) {},
-            [](const Write&) {},
-            [](const Cas&) {},
-            [](const Get&) {},
-            [](const Put&) {},
-            [](const Append&) {},
+            [](const StatusGet&) {}, [&](const Expire& o) { saw_token(o.token, false); },
             [&](const Leave& o) { saw_token(o.token, yes), who_matters_ |= yes; },
             [&](const Downgrade& o) { saw_token(o.token, yes); },
-            [&](const Break& o) { saw_token(o.token, yes), broken_.insert(o.token); },
-            [](const Once&) {},
+            [&](const Break& o) { saw_token(o.token, yes), broken_.insert(o.token); }, [](const Once&) {},
             [&](const OnceFinish& o) { saw_token(o.token, !outcome<StaleToken>(operation)); },
-            [](const Txn&) {},
+            [](const auto&) {},  // The other operations belong to other models.
         },
         operation.op);
   if (const auto* granted = outcome<Granted>(operation)) {

@@ -14,7 +14,8 @@ RegisterModel::RegisterModel(std::span<const Item> items, const Value& initial) 
     const auto kind =
         kinds.try_emplace({p.act, p.from, p.to}, static_cast<std::uint32_t>(kinds.size())).first->second;
     prepared_.push_back(p);
-    traits_.push_back({p.act != Act::nothing && !(reads && item.is_optional()), reads, kind});
+    traits_.push_back(
+        {p.act != Act::nothing && !(reads && item.is_optional()), reads, kind, p.act == Act::write});
   }
 }
 

@@ -24,7 +24,7 @@ bool is_ambiguous_conflict(const Txn& txn, const ValueDiffers& differs) {
 
 }  // namespace
 
-TxnModel::TxnModel(std::span<const Item> items) {
+TxnModel::TxnModel(std::span<const Item> items, Value initial) : initial_(std::move(initial)) {
   for (const auto& item : items) {
     add_steps(item);
     ends_.push_back(steps_.size());
@@ -78,8 +78,10 @@ TxnModel::Step& TxnModel::add_step(Act act, std::string_view key, const Value* v
   if (number == keys_.size()) keys_.emplace_back();
   keys_[number].is_counted |= act == Act::add;
   keys_[number].is_denied |= act == Act::differ;
-  // Number 0 is reserved for nil.
-  const auto text = !value ? kAny : *value ? texts_.add(**value).first + 1 : kNil;
+  // The initial value has the number kNil. If it is not nil, the two trade places.
+  const auto text = !value               ? kAny
+                    : *value == initial_ ? kNil
+                                         : texts_.add(*value ? **value : *initial_).first + 1;
   return steps_.emplace_back(Step{act, number, text});
 }
 
@@ -280,6 +282,12 @@ bool TxnModel::rules_out(const State& before, const State& after, std::uint32_t 
 bool TxnModel::fits(const Operation& operation) {
   const auto* txn = get_if<Txn>(&operation.op);
   return txn && (!operation.ret || is_outcome(*txn, *operation.ret));
+}
+
+bool TxnModel::fits_registers(const Operation& operation) {
+  return fits(operation) && std::ranges::all_of(get<Txn>(operation.op).ops, [](const MicroOp& op) {
+           return op.what == MicroOp::What::read || (op.what == MicroOp::What::write && !op.ttl_ms);
+         });
 }
 
 }  // namespace check

@@ -1,4 +1,4 @@
-// The model of transactions on a key-value store that is initially empty.
+// The model of transactions on a key-value store.
 //
 // The state of a key is its value and the time from which that value may expire. An expiry is not an
 // operation: it happens directly before a transaction that needs it.
@@ -23,7 +23,8 @@ class TxnModel {
  public:
   using State = std::array<std::uint64_t, 1>;  // the root of the tree of all cells
 
-  explicit TxnModel(std::span<const Item> items);
+  // Every key begins with `initial`. Unless that is nil, all items must satisfy fits_registers().
+  TxnModel(std::span<const Item> items, Value initial);
 
   State initial() const { return {ValueTree::kEmpty}; }
   void step(const State& state, std::uint32_t item, std::int64_t now, std::vector<State>& out) const;
@@ -34,11 +35,9 @@ class TxnModel {
   // Exceeds every budget once a transaction has had too many possible results.
   std::uint64_t bytes() const { return has_overflowed_ ? std::uint64_t{1} << 62 : tree_.bytes(); }
 
-  // Keeps every item here. compute_traits() excludes those that explain nothing.
-  static std::vector<bool> useful(std::span<const Item> items) {
-    return std::vector<bool>(items.size(), true);
-  }
   static bool fits(const Operation& operation);
+  // Returns whether the transaction only reads and writes values, without expiry.
+  static bool fits_registers(const Operation& operation);
 
  private:
   enum class Act : std::uint8_t { read, differ, write, add };
@@ -99,6 +98,7 @@ class TxnModel {
   std::size_t results_of(std::span<const Step> steps, Cell before, std::int64_t now,
                          std::array<Cell, 2>& results) const;
 
+  Value initial_;
   std::vector<Step> steps_;        // the steps of all items, concatenated; those of one are sorted by key
   std::vector<std::size_t> ends_;  // the end of each item's steps
   std::vector<std::int64_t> returns_;

@@ -12,9 +12,9 @@ namespace {
 // Whether one call that returns when another begins comes before it depends on whose they are (timeline.hpp).
 // In order where all do, or out of order where none does: that settles it.
 std::optional<Found> judge_by_values(std::span<const Item> items, Model model) {
-  const auto accesses_of = kind_of(model).accesses;
-  if (!accesses_of || std::ranges::any_of(items, &Item::loose)) return std::nullopt;
-  auto accesses = accesses_of(items);
+  const auto& kind = kind_of(model);
+  if (!kind.accesses || std::ranges::any_of(items, kind.weakened)) return std::nullopt;
+  auto accesses = kind.accesses(items);
   if (!accesses) return std::nullopt;
   const auto unorderable = [](std::vector<std::uint32_t> core) {
     const auto first = core.front();
@@ -59,15 +59,17 @@ Judged search(std::span<const Item> items, Model model, const Budget& budget) {
 }
 
 std::vector<Item> shrink(std::vector<Item> items, Model model, const Budget& whole) {
-  constexpr std::uint64_t work_max = 1'000'000;
-  // Transactions have no order by their values, by which a long history could be judged without a search.
-  const std::uint64_t least = model == Model::txn ? 8 * items.size() : 0;
+  const auto weakened = kind_of(model).weakened;
+  const bool is_of_locks = model == Model::lock || model == Model::once;
+  // A search visits at least one configuration for each item. Long histories of locks need no search.
+  const std::uint64_t least = is_of_locks ? 0 : 8 * items.size();
+  const std::uint64_t work_max = std::max<std::uint64_t>(1'000'000, 16 * least);
   const Budget budget{std::max<std::uint64_t>(4'000, least), std::min(whole.bytes, std::uint64_t{1} << 28),
                       whole.is_over};
   std::uint64_t work = 0;
   std::vector<std::size_t> firm;
   for (std::size_t i = 0; i < items.size(); ++i) {
-    if (!items[i].loose) firm.push_back(i);
+    if (!(items[i].*weakened)) firm.push_back(i);
   }
   // Loosened first to last: what a grant led to goes before the grant, which says more to a reader.
   std::stable_partition(firm.begin(), firm.end(),
@@ -78,7 +80,7 @@ std::vector<Item> shrink(std::vector<Item> items, Model model, const Budget& who
     for (std::size_t from = 0; from < firm.size() && work < work_max;) {
       if (has_ended(whole)) return items;
       const auto to = std::min(from + chunk, firm.size());
-      for (auto i = from; i < to; ++i) items[firm[i]].loose = true;
+      for (auto i = from; i < to; ++i) items[firm[i]].*weakened = true;
       const auto judged = judge(items, model, budget);
       work += items.size() + judged.configurations;
       if (base::holds_alternative<Unorderable>(judged.found)) {
@@ -86,7 +88,7 @@ std::vector<Item> shrink(std::vector<Item> items, Model model, const Budget& who
                    firm.begin() + static_cast<std::ptrdiff_t>(to));
         loosened = true;
       } else {
-        for (auto i = from; i < to; ++i) items[firm[i]].loose = false;
+        for (auto i = from; i < to; ++i) items[firm[i]].*weakened = false;
         from = to;
       }
     }

@@ -6,7 +6,8 @@
 
 #include "sim/check/history/model.hpp"
 #include "sim/check/history/timeline.hpp"
-#include "sim/check/search/search.hpp"
+#include "sim/check/models/found.hpp"
+#include "sim/check/search/verdict.hpp"
 
 namespace check {
 
@@ -19,8 +20,9 @@ struct Judged {
 Judged judge(std::span<const Item> items, Model model, const Budget& budget);
 Judged search(std::span<const Item> items, Model model, const Budget& budget);
 
-// Loosens one item after the other as long as no order is found; what stays firm is the core. Requires that
-// there is no order of the items as given. Its work is bounded, so the core need not be minimal.
+// Weakens one item after the other (ModelKind::weakened) as long as no order is found; the others are the
+// core. Requires that there is no order of the items as given. Its work is bounded, so the core need not be
+// minimal.
 std::vector<Item> shrink(std::vector<Item> items, Model model, const Budget& whole);
 
 }  // namespace check

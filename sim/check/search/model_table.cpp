@@ -3,64 +3,94 @@
 #include <algorithm>
 
 #include "core/base/check.hpp"
+#include "sim/check/models/list_order.hpp"
+#include "sim/check/models/model_counter.hpp"
 #include "sim/check/models/model_kv.hpp"
 #include "sim/check/models/model_lock.hpp"
+#include "sim/check/models/model_mutex.hpp"
 #include "sim/check/models/model_register.hpp"
 #include "sim/check/models/model_txn.hpp"
+#include "sim/check/models/set_order.hpp"
+#include "sim/check/models/stale_read.hpp"
+#include "sim/check/search/search.hpp"
 
 namespace check {
 
 namespace {
 
-template <class M, class... Args>
-Judged search_with(std::span<const Item> items, const Budget& budget, const Args&... args) {
-  const auto useful = M::useful(items);
-  std::vector<Item> kept;
-  std::vector<std::uint32_t> numbers;
-  for (std::uint32_t i = 0; i < items.size(); ++i) {
-    if (!useful[i]) continue;
-    kept.push_back(items[i]);
-    numbers.push_back(i);
-  }
-  M model(kept, args...);
-  const Timeline timeline(kept, model.traits());
-  Search<M> search(model, model.traits(), timeline, budget);
-  Judged judged{search.run(), 0};
-  judged.configurations = search.configurations();
-  if (auto* unorderable = base::get_if<Unorderable>(&judged.found))
-    unorderable->item = numbers[unorderable->item];
-  return judged;
+using Items = std::span<const Item>;
+
+Value initial_value(Model model) {
+  return model == Model::register_zero || model == Model::multi_register ? Value("0") : Value();
+}
+
+// Tokens leave few choices among unknown outcomes, so the depth-first search suffices.
+Judged search_lock(Items items, const Budget& budget) {
+  return search_with<LockModel, Strategy::depth_first>(items, budget);
 }
 
 // Handles a name that is used only as a lock or only as a status record.
-std::optional<Accesses> accesses_of_name(std::span<const Item> items) {
+std::optional<Accesses> accesses_of_name(Items items) {
   auto accesses = accesses_of_lock(items);
   return accesses ? std::move(accesses) : accesses_of_record(items);
 }
 
+template <Model kModel>
+Judged search_register(Items items, const Budget& budget) {
+  if (auto stale = find_stale_read(items, initial_value(kModel))) return {*std::move(stale)};
+  return search_with<RegisterModel>(items, budget, initial_value(kModel));
+}
+
+template <Model kModel>
+std::optional<Accesses> register_accesses(Items items) {
+  return accesses_of_register(items, initial_value(kModel));
+}
+
+Judged search_kv(Items items, const Budget& budget) {
+  return search_with<KvModel>(items, budget);
+}
+
+template <Model kModel>
+Judged search_transactions(Items items, const Budget& budget) {
+  return search_with<TxnModel>(items, budget, initial_value(kModel));
+}
+
+Judged search_counter(Items items, const Budget& budget) {
+  if (auto wrong = find_read_out_of_bounds(items)) return {*std::move(wrong)};
+  return search_with<CounterModel>(items, budget);
+}
+
+template <Model kModel>
+Judged search_mutex(Items items, const Budget& budget) {
+  return search_with<MutexModel>(items, budget, kModel);
+}
+
+template <Found (*kOrder)(Items)>
+Judged without_search(Items items, const Budget&) {
+  return {kOrder(items)};
+}
+
 const ModelKind kModels[] = {
-    {Model::lock, "lock", LockModel::fits,
-     [](std::span<const Item> items, const Budget& budget) { return search_with<LockModel>(items, budget); },
-     accesses_of_name},
-    {Model::once, "once", LockModel::fits_job,
-     [](std::span<const Item> items, const Budget& budget) { return search_with<LockModel>(items, budget); },
-     nullptr},
-    {Model::register_nil, "register", RegisterModel::fits,
-     [](std::span<const Item> items, const Budget& budget) {
-       return search_with<RegisterModel>(items, budget, Value());
-     },
-     [](std::span<const Item> items) { return accesses_of_register(items, Value()); }},
-    {Model::register_zero, "register-zero", RegisterModel::fits,
-     [](std::span<const Item> items, const Budget& budget) {
-       return search_with<RegisterModel>(items, budget, Value("0"));
-     },
-     [](std::span<const Item> items) { return accesses_of_register(items, Value("0")); }},
-    {Model::kv, "kv", KvModel::fits,
-     [](std::span<const Item> items, const Budget& budget) { return search_with<KvModel>(items, budget); },
-     accesses_of_text},
-    {Model::txn, "txn", TxnModel::fits,
-     [](std::span<const Item> items, const Budget& budget) { return search_with<TxnModel>(items, budget); },
-     nullptr},
+    {Model::lock, "lock", LockModel::fits, search_lock, accesses_of_name, &Item::loose},
+    {Model::once, "once", LockModel::fits_job, search_lock, nullptr, &Item::loose},
+    {Model::register_nil, "register", RegisterModel::fits, search_register<Model::register_nil>,
+     register_accesses<Model::register_nil>},
+    {Model::register_zero, "register-zero", RegisterModel::fits, search_register<Model::register_zero>,
+     register_accesses<Model::register_zero>},
+    {Model::kv, "kv", KvModel::fits, search_kv, accesses_of_text},
+    {Model::txn, "txn", TxnModel::fits, search_transactions<Model::txn>, nullptr, &Item::loose},
+    {Model::multi_register, "multi-register", TxnModel::fits_registers,
+     search_transactions<Model::multi_register>, nullptr, &Item::loose},
+    {Model::list_append, "list-append", fits_lists, without_search<order_lists>},
+    {Model::set, "set", fits_set, without_search<order_set>},
+    {Model::counter, "counter", CounterModel::fits, search_counter},
+    {Model::mutex, "mutex", MutexModel::fits, search_mutex<Model::mutex>},
+    {Model::owner_mutex, "owner-mutex", MutexModel::fits, search_mutex<Model::owner_mutex>},
+    {Model::reentrant_mutex, "reentrant-mutex", MutexModel::fits, search_mutex<Model::reentrant_mutex>},
+    {Model::fenced_mutex, "fenced-mutex", MutexModel::fits, search_mutex<Model::fenced_mutex>},
+    {Model::reentrant_fenced_mutex, "reentrant-fenced-mutex", MutexModel::fits,
+     search_mutex<Model::reentrant_fenced_mutex>},
+    {Model::semaphore, "semaphore", MutexModel::fits, search_mutex<Model::semaphore>},
 };
 
 }  // namespace

@@ -16,7 +16,9 @@ struct ModelKind {
   bool (*fits)(const Operation& operation);
   Judged (*search)(std::span<const Item> items, const Budget& budget);
   // Translates the items into register accesses if their values determine the order. It may be nullptr.
-  std::optional<Accesses> (*accesses)(std::span<const Item> items);
+  std::optional<Accesses> (*accesses)(std::span<const Item> items) = nullptr;
+  // The flag that excludes an item from a counterexample.
+  bool Item::*weakened = &Item::unconfirmed;
 };
 
 std::span<const ModelKind> models();

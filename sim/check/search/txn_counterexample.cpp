@@ -28,13 +28,13 @@ class Projection {
   Projection& operator=(const Projection&) = delete;
 
   // Returns false also if the budget runs out.
-  bool is_unorderable(const Budget& budget) const {
-    const auto judged = judge(items_, Model::txn, at_most(budget, 100'000 + 8 * items_.size()));
+  bool is_unorderable(Model model, const Budget& budget) const {
+    const auto judged = judge(items_, model, at_most(budget, 100'000 + 8 * items_.size()));
     return base::holds_alternative<Unorderable>(judged.found);
   }
   // Requires is_unorderable().
-  Unorderable core(const Budget& budget) const {
-    const auto shrunk = shrink(items_, Model::txn, budget);
+  Unorderable core(Model model, const Budget& budget) const {
+    const auto shrunk = shrink(items_, model, budget);
     Unorderable found{0, {}};
     std::int64_t last = kEver;
     for (std::uint32_t i = 0; i < shrunk.size(); ++i) {
@@ -86,14 +86,16 @@ std::map<std::string_view, std::vector<std::uint32_t>> keys_of(std::span<const I
 
 }  // namespace
 
-std::optional<Unorderable> clash_on_one_key(std::span<const Item> transactions, const Budget& budget) {
+std::optional<Unorderable> clash_on_one_key(std::span<const Item> transactions, Model model,
+                                            const Budget& budget) {
   for (const auto& [key, numbers] : keys_of(transactions)) {
     if (has_ended(budget)) break;
     std::vector<Item> its;
     for (const auto i : numbers) its.push_back(transactions[i]);
     const Projection alone(its, {key});
-    if (!alone.is_unorderable(budget)) continue;
-    auto found = alone.core(budget);
+    if (!alone.is_unorderable(model, budget)) continue;
+    budget.on_violation();
+    auto found = alone.core(model, budget);
     found.item = numbers[found.item];
     for (auto& item : found.core) item = numbers[item];
     return found;
@@ -102,7 +104,8 @@ std::optional<Unorderable> clash_on_one_key(std::span<const Item> transactions, 
 }
 
 // Removes keys for as long as the rest still has no valid order.
-Unorderable clash_on_several_keys(std::span<const Item> transactions, const Budget& budget) {
+Unorderable clash_on_several_keys(std::span<const Item> transactions, Model model, const Budget& budget) {
+  budget.on_violation();
   KeySet keys;
   for (const auto& [key, numbers] : keys_of(transactions)) keys.push_back(key);
   for (auto chunk = (keys.size() + 1) / 2; chunk > 0; chunk /= 2) {
@@ -111,11 +114,11 @@ Unorderable clash_on_several_keys(std::span<const Item> transactions, const Budg
       const auto to = std::min(from + chunk, keys.size());
       fewer.erase(fewer.begin() + static_cast<std::ptrdiff_t>(from),
                   fewer.begin() + static_cast<std::ptrdiff_t>(to));
-      const bool is_enough = !fewer.empty() && Projection(transactions, fewer).is_unorderable(budget);
+      const bool is_enough = !fewer.empty() && Projection(transactions, fewer).is_unorderable(model, budget);
       is_enough ? keys.swap(fewer) : void(from = to);
     }
   }
-  return Projection(transactions, keys).core(budget);
+  return Projection(transactions, keys).core(model, budget);
 }
 
 }  // namespace check

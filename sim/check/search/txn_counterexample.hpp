@@ -9,9 +9,10 @@
 namespace check {
 
 // Returns transactions that have no valid order on a single key, or nullopt if no such key is found.
-std::optional<Unorderable> clash_on_one_key(std::span<const Item> transactions, const Budget& budget);
+std::optional<Unorderable> clash_on_one_key(std::span<const Item> transactions, Model model,
+                                            const Budget& budget);
 
 // Requires that the transactions have no valid order.
-Unorderable clash_on_several_keys(std::span<const Item> transactions, const Budget& budget);
+Unorderable clash_on_several_keys(std::span<const Item> transactions, Model model, const Budget& budget);
 
 }  // namespace check

@@ -1,6 +1,7 @@
 // The budget of a check and its possible results.
 #pragma once
 
+#include <algorithm>
 #include <cstddef>
 #include <cstdint>
 #include <functional>
@@ -26,7 +27,19 @@ struct Budget {
   std::uint64_t bytes = std::uint64_t{4} << 30;
   std::function<bool()> is_over = {};  // polled periodically; true leaves the remaining keys undecided
   ForEach for_each_key = for_each_sequentially;
+  // Called when a violation is certain, before its counterexample is built. It may be called several times,
+  // also from within `for_each_key`.
+  std::function<void()> on_violation = [] {};
 };
+
+inline bool has_ended(const Budget& budget) {
+  return budget.is_over && budget.is_over();
+}
+
+inline Budget at_most(Budget budget, std::uint64_t configurations) {
+  budget.configurations = std::min(budget.configurations, configurations);
+  return budget;
+}
 
 struct Linearizable {
   std::size_t keys = 0;

@@ -9,7 +9,7 @@ namespace check {
 
 class RowSet {
  public:
-  explicit RowSet(std::size_t width) : width_(width), table_(1024, 0) {}
+  explicit RowSet(std::size_t width) : width_(width), table_(64, 0) {}
 
   // The row's number, and whether it is new.
   std::pair<std::uint32_t, bool> insert(std::span<const std::uint64_t> row);

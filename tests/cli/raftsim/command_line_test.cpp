@@ -134,5 +134,54 @@ TEST_F(CommandLine, TextFromFilesIsEscapedOnATerminal) {
   EXPECT_THAT(shell("raftsim run passing.json"), HasSubstr("a\x1b]0;x")) << "a pipe gets the exact bytes";
 }
 
+// The second client acquires during a partition, while the first still holds the lock.
+constexpr const char* kTwoHolders =
+    R"({:process 1, :type :invoke, :f :acquire, :value ["<b>" nil], :time 1000000}
+{:process 1, :type :ok, :f :acquire, :value ["<b>" nil], :time 2000000}
+{:process :nemesis, :type :info, :f "<i>", :time 3000000}
+{:process 2, :type :invoke, :f :acquire, :value ["<b>" nil], :time 4000000}
+{:process 2, :type :ok, :f :acquire, :value ["<b>" nil], :time 5000000}
+)";
+
+TEST_F(CommandLine, CheckReadsStoreDirectoriesAndGzip) {
+  write("h", kTwoHolders);
+  const auto output = shell("raftsim check h", 1);
+  EXPECT_THAT(output, StartsWith("not linearizable: 2 operations, model mutex\n<b>: client 2's acquire"));
+  EXPECT_EQ(shell("(head -n 2 h | gzip; tail -n 3 h | gzip) | raftsim check -", 1), output);
+  shell("mkdir -p store/lock/1; ln -s lock/1 store/latest; gzip <h >store/latest/history.edn.gz");
+  for (const auto* path : {"store", "store/latest", "store/lock/1/history.edn.gz"})
+    EXPECT_EQ(shell(std::string("raftsim check ") + path, 1), output);
+  EXPECT_THAT(shell("gzip <h | head -c 60 | raftsim check -", 64), HasSubstr("gzip data is truncated"));
+}
+
+TEST_F(CommandLine, CheckReportsEachOfSeveralFiles) {
+  write("bad", kTwoHolders);
+  shell("head -n 2 bad >good; head -n 1 bad >open");
+  shell("raftsim check good open", 2);
+  shell("raftsim check good open missing", 64);
+  EXPECT_THAT(shell("raftsim check good open missing bad --junit j.xml --report r", 1),
+              HasSubstr("\nbad: not linearizable"));
+  EXPECT_THAT(shell("cat j.xml"), HasSubstr(R"(tests="4" failures="1" errors="2")"));
+  const auto page = shell("cat r/index.html");
+  EXPECT_THAT(page, HasSubstr("<title>&lt;i&gt; from 3 (0.003000s) to the end</title>"));
+  EXPECT_THAT(page, HasSubstr("<td>&lt;b&gt;: acquire</td><td>4 (0.004000s)</td>"));
+  EXPECT_THAT(page, Not(HasSubstr("<i>")));
+}
+
+// Neither input ever ends. The timeouts only end a hung test.
+TEST_F(CommandLine, CheckKeepsItsBudgetWhileItReads) {
+  EXPECT_EQ(shell("mkfifo p; timeout 60 raftsim check p --budget 50ms --junit j.xml", 2),
+            "undecided: the time limit was reached; raise --budget\n");
+  EXPECT_THAT(shell("cat j.xml"), HasSubstr(R"(<error type="inconclusive")"));
+  EXPECT_EQ(shell("timeout 10 raftsim check /dev/zero --memory 64M", 2),
+            "undecided: the memory limit was reached; raise --memory\n");
+}
+
+TEST_F(CommandLine, CheckRefusesAnUnsupportedModelOrIsolationLevelByName) {
+  EXPECT_THAT(shell("raftsim check h --model bank", 64), HasSubstr(R"(unknown model "bank")"));
+  EXPECT_THAT(shell("raftsim check h --isolation read-committed", 64),
+              HasSubstr(R"("read-committed" is not supported)"));
+}
+
 }  // namespace
 }  // namespace raftsim::command_line

@@ -17,7 +17,8 @@ Operation read(std::uint64_t client, const std::string& key, const std::string& 
 History hard() {
   History history;
   for (std::uint64_t i = 0; i < 24; ++i) history.push_back(write(i + 1, "k", std::to_string(i / 2)));
-  history.push_back(read(25, "k", "never"));
+  history.push_back(read(25, "k", "0"));
+  history.push_back(read(26, "k", "1"));
   return history;
 }
 
@@ -33,7 +34,8 @@ TEST(Budget, LeavesItOpenWhenItsTimeIsOver) {
 TEST(Budget, IsNotSpentOnAHardKeyBeforeAnEasyViolation) {
   History history;
   for (std::uint64_t i = 0; i < 80; ++i) history.push_back(write(i + 1, "a", std::to_string(i / 2)));
-  history.push_back(read(81, "a", "never"));
+  history.push_back(read(80, "a", "0"));
+  history.push_back(read(81, "a", "1"));
   history.push_back(write(82, "z", "1"));
   history.push_back(read(83, "z", "2"));
   int polls = 0;
@@ -53,6 +55,16 @@ TEST(Budget, EndsTheShrinkingOfACounterexampleButKeepsTheVerdict) {
   const auto whole = check(history, Model::register_nil, {.is_over = [] { return true; }});
   EXPECT_LT(base::get<NotLinearizable>(small).core.size(), history.size());
   EXPECT_EQ(base::get<NotLinearizable>(whole).core.size(), history.size());
+}
+
+TEST(Budget, LearnsOfAViolationBeforeItsCounterexampleIsShrunk) {
+  History history;
+  for (std::uint64_t i = 0; i < 4; ++i) history.push_back(write(i + 1, "k", std::to_string(i / 2)));
+  for (std::uint64_t i = 0; i < 3; ++i) history.push_back(read(i + 5, "k", std::to_string(i % 2)));
+  bool is_known = false;
+  const auto verdict = check(history, Model::register_nil,
+                             {.is_over = [&] { return is_known; }, .on_violation = [&] { is_known = true; }});
+  EXPECT_EQ(base::get<NotLinearizable>(verdict).core.size(), history.size());
 }
 
 // Ten concurrent appends have 3,628,800 orders, but only 1,024 subsets.

@@ -7,7 +7,7 @@
 #include "generate.hpp"
 #include "sim/check/history/history_file.hpp"
 #include "sim/check/history/key_ranges.hpp"
-#include "sim/check/search/judge.hpp"
+#include "sim/check/search/model_table.hpp"
 #include "tests/sim/check/writer/history_write.hpp"
 
 namespace check {
@@ -72,7 +72,7 @@ TEST_P(Differential, KeepsOnlyWhatCannotBeOrderedInACounterExample) {
       const bool is_core = std::ranges::find(found->core, operation) != found->core.end();
       // A record that may have been written at any time may have ended at any time.
       if (!is_core && holds_alternative<StatusSet>(operation.op)) continue;
-      items.push_back({&operation, !is_core});
+      items.emplace_back(Item{&operation}).*kind_of(GetParam()).weakened = !is_core;
     }
     const auto judged = search(items, GetParam(), Budget{});
     ASSERT_TRUE(base::holds_alternative<Unorderable>(judged.found)) << found->why << "\n" << printed(history);

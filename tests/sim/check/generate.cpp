@@ -5,6 +5,7 @@
 #include <optional>
 #include <vector>
 
+#include "core/base/check.hpp"
 #include "generate_txn.hpp"
 
 namespace check::test {
@@ -72,6 +73,8 @@ class Source {
         return ask_kv(o);
       case Model::txn:
         return transactions_->ask(o);
+      default:
+        CHECK(false);  // other_systems_test.cpp generates the histories of the other models
     }
   }
   std::optional<Token> last_token() const { return token_ == 0 ? std::nullopt : std::optional(token_); }

@@ -43,7 +43,12 @@ History everything() {
       {1, "o", OnceFinish{9, -1, "v", true}, 6, 8, Finished{"done", 5}},
       {4, "", Txn{{{What::read, "a"}, {What::write, "b", Value()}, {What::add, "n", "-2"}}}, 6, 8,
        Committed{{{What::read, "a", "7"}, {What::write, "b", Value()}, {What::add, "n", "4"}}}},
-      {4, "", Txn{{{What::read, "a", "7"}}}, 6, 8, ValueDiffers{"a", "7"}}};
+      {4, "", Txn{{{What::read, "a", "7"}}}, 6, 8, ValueDiffers{"a", "7"}},
+      {5, "m", MutexAcquire{"n1", 2}, 6, 8, Granted{3}},
+      {5, "m", MutexRelease{}, 6, 8, Done{}},
+      {5, "s", Add{"1"}, 6, 8, Done{}},
+      {5, "s", Read{}, 6, 8, Elements{{"1", "2"}}},
+      {5, "", ListTxn{{{"a", "1"}, {"a"}}}, 6, 8, ListsSeen{{Elements{{"1"}}}}}};
   return history;
 }
 
@@ -109,8 +114,10 @@ TEST(BinaryHistory, RefusesEveryCorruption) {
     base::Encoder(changed).u32_fixed(base::crc32c(changed));
     const auto read = parse_binary(changed, "h.bin");
     std::string lines;
-    if (read.ok()) {
-      for (const auto& operation : read.value()) lines += to_json(operation) + "\n";
+    for (const auto& operation : read.ok() ? read.value() : History()) {
+      const bool is_in_json_format =
+          operation.op.index() <= Op(Txn{}).index() && !outcome<Elements>(operation);
+      if (is_in_json_format) lines += to_json(operation) + "\n";
     }
     EXPECT_TRUE(parse_json(lines, "h.json").ok()) << i << ": " << parse_json(lines, "h.json").error();
   }
@@ -129,12 +136,10 @@ TEST(BinaryHistory, GetsTheVerdictOfItsSourceFile) {
   // The register starts at 0, which only the format implies.
   std::ofstream(edn)
       << "{:process 0, :type :invoke, :f :read, :value nil}\n{:process 0, :type :ok, :f :read, :value 0}\n";
-  const auto write = [&](const History& history, std::optional<Model> model) -> base::Status {
-    std::ofstream(binary) << to_binary(history, model);
-    return base::Done{};
-  };
-  const auto first = check_file(edn, {}, {}, {}, write);
-  const auto second = check_file(binary, {}, {});
+  const auto source = read_recording(edn).value();
+  std::ofstream(binary) << to_binary(source.history, source.model);
+  const auto first = check_recording(source);
+  const auto second = check_recording(read_recording(binary).value());
   std::filesystem::remove_all(folder);
   ASSERT_TRUE(first.ok() && second.ok());
   EXPECT_EQ(first->answer, Answer::pass);

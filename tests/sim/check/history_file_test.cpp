@@ -78,7 +78,7 @@ TEST(HistoryFile, RefusesImpossibleOutcomes) {
 }
 
 TEST(HistoryFile, EdnFailuresDidNotHappen) {
-  const auto parsed = parse_edn(
+  const auto parsed = parse_history(Format::edn,
       "[{:process 1, :type :invoke, :f :cas, :value [1 2]} {:process 1, :type :fail, :f :cas, :value [1 2]}\n"
       " {:process :nemesis, :type :info, :f :start}\n"
       " {:process 2, :type :invoke, :f :write, :value 3} {:process 2, :type :info, :f :write}]",
@@ -90,7 +90,7 @@ TEST(HistoryFile, EdnFailuresDidNotHappen) {
 }
 
 TEST(HistoryFile, EdnOfManyKeysNamesTheKeyBeforeTheValue) {
-  const auto parsed = parse_edn(
+  const auto parsed = parse_history(Format::edn,
       "{:type :invoke, :f :write, :value [0 1], :process 0, :time 1, :index 0}\n"
       "{:type :ok, :f :write, :value [0 1], :process 0}\n"
       "{:type :info, :f :start-partition, :value {\"n1\" #{\"n2\" \"n3\"}}, :process :nemesis}\n"
@@ -107,7 +107,7 @@ TEST(HistoryFile, EdnOfManyKeysNamesTheKeyBeforeTheValue) {
   EXPECT_EQ(parsed.value()[1].key, "3");
   EXPECT_EQ(parsed.value()[1].op, Op((Cas{"1", "2"})));
   EXPECT_EQ(parsed.value()[2].ret, Ret(ValueSeen{}));
-  EXPECT_NE(parse_edn("{:type :invoke, :f :read, :value [1 2 3], :process 0}", "h.edn")
+  EXPECT_NE(parse_history(Format::edn, "{:type :invoke, :f :read, :value [1 2 3], :process 0}", "h.edn")
                 .error()
                 .find("invalid :value for :read"),
             std::string::npos);
@@ -152,7 +152,7 @@ TEST(HistoryFile, RefusesTransactionsThatCannotBe) {
 }
 
 TEST(HistoryFile, EdnHasTransactionsOnRegisters) {
-  const auto parsed = parse_edn(
+  const auto parsed = parse_history(Format::edn,
       "{:type :invoke, :f :txn, :value [[:r 1 nil] [:w 2 3]], :process 0, :time 1, :index 0}\n"
       "{:type :invoke, :f :txn, :value [[:w 1 5]], :process 1}\n"
       "{:type :invoke, :f :txn, :value [[:r 2 nil]], :process 2}\n"
@@ -166,32 +166,30 @@ TEST(HistoryFile, EdnHasTransactionsOnRegisters) {
                                       Committed{{{What::read, "1", Value()}, {What::write, "2", "3"}}}},
                                      {1, "", Txn{{{What::write, "1", "5"}}}, 2, {}, {}}}));
   const auto wrong = [](const std::string& value) {
-    return parse_edn("{:type :invoke, :f :txn, :value " + value + ", :process 0}", "h.edn").error();
+    return parse_history(Format::edn, "{:type :invoke, :f :txn, :value " + value + ", :process 0}", "h.edn").error();
   };
-  EXPECT_EQ(wrong("[[:append 1 2]]"),
-            "h.edn:1: :txn on lists is not supported; expected :r and :w on registers");
   EXPECT_EQ(wrong("7"), "h.edn:1: invalid :value for :txn; expected steps such as [[:r 1 nil] [:w 2 3]]");
 }
 
 TEST(HistoryFile, EdnSaysWhereItIsBroken) {
   EXPECT_EQ(
-      parse_edn("[{:process 1, :type :invoke, :f :read}\n {:process 1, :type :oops, :f :read}]", "h.edn")
+      parse_history(Format::edn, "[{:process 1, :type :invoke, :f :read}\n {:process 1, :type :oops, :f :read}]", "h.edn")
           .error(),
       "h.edn:2: unknown :type :oops; expected :invoke, :ok, :fail or :info");
-  EXPECT_NE(parse_edn("[{:process 1, :type :ok, :f :read, :value 1}]", "h.edn")
+  EXPECT_NE(parse_history(Format::edn, "[{:process 1, :type :ok, :f :read, :value 1}]", "h.edn")
                 .error()
                 .find("which has no pending operation"),
             std::string::npos);
-  EXPECT_FALSE(parse_edn("[{:process 1", "h.edn").ok());
+  EXPECT_FALSE(parse_history(Format::edn, "[{:process 1", "h.edn").ok());
 }
 
 TEST(HistoryFile, AnEdnErrorQuotesALineBreakAsABlank) {
   for (const char* event : {"{:process 1, :type \"a\nb\"}", "{:process 1, :type :ok, :f \"a\nb\"}"})
-    EXPECT_NE(parse_edn(event, "h.edn").error().find(" :a b; "), std::string::npos) << event;
+    EXPECT_NE(parse_history(Format::edn, event, "h.edn").error().find(" :a b; "), std::string::npos) << event;
 }
 
 TEST(HistoryFile, AFailedSwapInAnEtcdLogFoundAnotherValue) {
-  const auto parsed = parse_jepsen_etcd(
+  const auto parsed = parse_history(Format::jepsen_etcd,
       "INFO  jepsen.util - 0\t:invoke\t:cas\t[1 2]\nINFO  jepsen.util - 0\t:fail\t:cas\t[1 2]\n", "e.log");
   ASSERT_TRUE(parsed.ok()) << parsed.error();
   ASSERT_EQ(parsed.value().size(), 1u);
@@ -199,7 +197,7 @@ TEST(HistoryFile, AFailedSwapInAnEtcdLogFoundAnotherValue) {
 }
 
 TEST(CheckFile, SaysWhichFileCannotBeRead) {
-  EXPECT_EQ(check_file("no/such/file", std::nullopt, std::nullopt).error(),
+  EXPECT_EQ(read_recording("no/such/file").error(),
             "cannot read no/such/file: No such file or directory; expected a history file");
 }
 
@@ -219,9 +217,10 @@ TEST(CheckFile, ReportsWhichCheckFailed) {
 }
 
 TEST(HistoryFile, SaysThatAFolderIsNoHistory) {
-  const auto report = check_file(LOCKD_SOURCE_DIR, std::nullopt, std::nullopt);
+  const auto report = read_recording(LOCKD_SOURCE_DIR);
   ASSERT_FALSE(report.ok());
-  EXPECT_EQ(report.error(), std::string(LOCKD_SOURCE_DIR) + ": is a directory; expected a history file");
+  EXPECT_EQ(report.error(), std::string(LOCKD_SOURCE_DIR) +
+                                ": is a directory; expected a history file, or a directory with history.edn");
 }
 
 TEST(HistoryFile, ComplainsInOneLine) {
@@ -235,7 +234,7 @@ TEST(HistoryFile, SaysThatAListIsNoSetOfLines) {
 }
 
 TEST(HistoryFile, SaysThatThereIsNothingInAFile) {
-  const auto report = check_file("/dev/null", std::nullopt, std::nullopt);
+  const auto report = read_recording("/dev/null");
   ASSERT_FALSE(report.ok());
   EXPECT_EQ(report.error(), "/dev/null: is empty; expected a history file");
 }

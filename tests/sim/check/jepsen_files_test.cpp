@@ -12,20 +12,44 @@ namespace {
 
 using Events = std::vector<std::array<std::string, 4>>;  // process, type, function and value
 
-// `form` has a % for each of the four parts of an event.
-base::Result<Report> check_as(const std::string& form, const Events& events, const std::string& head = "") {
+base::Result<Recording> recording_in(const std::string& text, const ReadOptions& options = {}) {
   const auto path = testing::TempDir() + "jepsen-" + std::to_string(::getpid());
-  std::ofstream file(path);
-  file << head;
+  std::ofstream(path) << text;
+  auto recording = read_recording(path, std::nullopt, options);
+  std::filesystem::remove(path);
+  return recording;
+}
+
+// `form` has a % for each of the four parts of an event.
+std::string text_of(const Events& events, const std::string& form = "%\t:%\t:%\t%") {
+  std::string text;
   for (const auto& event : events) {
     auto line = form;
     for (const auto& part : event) line.replace(line.find('%'), 1, part);
-    file << line << '\n';
+    text += line + "\n";
   }
-  file.close();
-  auto report = check_file(path, std::nullopt, std::nullopt);
-  std::filesystem::remove(path);
-  return report;
+  return text;
+}
+
+base::Result<Report> check_as(const std::string& form, const Events& events, const std::string& head = "") {
+  const auto recording = recording_in(head + text_of(events, form));
+  return recording.ok() ? check_recording(recording.value()) : recording.failure();
+}
+
+// Each call is a process, a function, the value of its invocation and the value of its success.
+Events one_by_one(const Events& calls) {
+  Events events;
+  for (const auto& [process, f, argument, result] : calls)
+    events.insert(events.end(), {{process, "invoke", f, argument}, {process, "ok", f, result}});
+  return events;
+}
+
+// Returns the name of the model and the first line of the report, or the error without the file's name.
+std::string outcome_of(const Events& events, const ReadOptions& options = {}) {
+  const auto recording = recording_in(text_of(events), options);
+  if (!recording.ok()) return recording.error().substr(recording.error().find(':'));
+  return std::string(name_of(recording->model.value_or(Model::lock))) + " | " +
+         check_recording(recording.value())->lines.front();
 }
 
 constexpr const char* kConsole = "INFO [2026-01-01 10:00:00,000] jepsen worker 0 - jepsen.util %\t:%\t:%\t%";
@@ -75,6 +99,119 @@ TEST(JepsenFiles, HaveOtherLinesThatAreSkippedAndUnknownFunctionsThatAreNot) {
                "INFO [2026-01-01 10:00:00,000] main - jepsen.util Relative time begins now\n");
   ASSERT_FALSE(report.ok());
   EXPECT_NE(report.error().find(":2: unknown :f :dequeue"), std::string::npos) << report.error();
+}
+
+TEST(JepsenFiles, MayBeJsonInAnArrayOrInLines) {
+  const std::string call = R"({"process": 0, "type": "invoke", "f": "cas", "value": [7, [null, "nil"]]})";
+  const std::string reply = R"({ "type": "ok", "process": 0, "f": "cas", "value": [7, [null, "nil"]]})";
+  const std::string fault = R"({"process": "nemesis", "type": "info", "f": "kill"})";
+  for (const auto& text :
+       {"[\n" + call + ",\n" + fault + "," + reply + "]", "\n" + call + "\n" + fault + reply}) {
+    const auto recording = recording_in(text);
+    ASSERT_TRUE(recording.ok()) << recording.error();
+    EXPECT_EQ(recording->history, (History{{0, "7", Cas{Value(), "nil"}, 2, 4, Swapped{true}}}));
+    EXPECT_EQ(recording->faults, (std::vector<FaultPeriod>{{"kill", 3}}));
+  }
+  EXPECT_NE(recording_in(call + "\n{\"type\": ").error().find(":2: expected an event"), std::string::npos);
+  EXPECT_NE(recording_in(call + std::string(100'000, '[')).error().find("64 levels"), std::string::npos);
+  EXPECT_NE(recording_in("[" + call + "][" + reply + "]").error().find("after the end"), std::string::npos);
+}
+
+TEST(JepsenFiles, ShowTwoHoldersOfAMutex) {
+  EXPECT_EQ(
+      outcome_of(one_by_one({{"1", "acquire", "nil", "nil"},
+                             {"2", "release", "nil", "nil"},
+                             {"2", "acquire", "nil", "nil"},
+                             {"3", "acquire", "nil", "nil"}})),
+      "mutex | client 3's acquire returned \"ok\" at 8, which conflicts with: client 2's acquire returned "
+      "\"ok\" at 6");
+}
+
+TEST(JepsenFiles, ShowTheReleasesBetweenConflictingAcquisitions) {
+  const Events events{{"1", "invoke", "acquire", "nil"}, {"2", "invoke", "acquire", "nil"},
+                      {"3", "invoke", "acquire", "nil"}, {"1", "ok", "acquire", "nil"},
+                      {"1", "invoke", "release", "nil"}, {"1", "ok", "release", "nil"},
+                      {"2", "ok", "acquire", "nil"},     {"3", "ok", "acquire", "nil"}};
+  EXPECT_EQ(outcome_of(events),
+            "mutex | client 3's acquire returned \"ok\" at 8, which cannot be linearized with 2 other "
+            "acquisitions and 1 release");
+}
+
+TEST(JepsenFiles, NameOwnersAndFencingTokens) {
+  const auto second_hold = [](const std::string& value) {
+    return outcome_of(one_by_one({{"1", "acquire", "nil", "{:client \"n1\" :fence 5}"},
+                                  {"1", "release", "nil", "nil"},
+                                  {"2", "acquire", "nil", value},
+                                  {"3", "release", "nil", "{:client \"n2\"}"}}));
+  };
+  const auto passes = "fenced-mutex | linearizable: 4 operations on 1 key, model fenced-mutex";
+  EXPECT_EQ(second_hold("{:client \"n2\" :fence 6}"), passes);
+  EXPECT_EQ(second_hold("{:client \"n2\" :fence 0}"), passes);
+  EXPECT_NE(second_hold("{:client \"n2\" :fence 5}").find("conflicts with: client 1's acquire by n1"),
+            std::string::npos);
+  EXPECT_NE(second_hold("{:client \"n3\" :fence 6}").find("client 3's release by n2"), std::string::npos);
+  EXPECT_EQ(second_hold("{:fence \"x\"}"),
+            ":6: invalid :value for :acquire; expected a fencing token that is a positive integer");
+}
+
+TEST(JepsenFiles, NeedThePermitsOfASemaphore) {
+  const auto events = one_by_one({{"1", "acquire", "nil", "nil"}, {"2", "acquire", "nil", "nil"}});
+  EXPECT_NE(outcome_of(events, {Model::semaphore}).find("add --permits N"), std::string::npos);
+  EXPECT_NE(outcome_of(events, {Model::semaphore, 1}).find("conflicts"), std::string::npos);
+  EXPECT_NE(outcome_of(events, {Model::semaphore, 2}).find("| linearizable"), std::string::npos);
+}
+
+TEST(JepsenFiles, DistinguishSetsFromCounters) {
+  const auto after_adds = [](const std::string& result) {
+    return outcome_of(
+        one_by_one({{"1", "add", "1", "1"}, {"1", "add", "2", "2"}, {"2", "read", "nil", result}}));
+  };
+  EXPECT_EQ(after_adds("[2 1]"), "set | linearizable: 3 operations on 1 key, model set");
+  EXPECT_EQ(after_adds("#{1}"),
+            "set | client 2's read returned \"[1]\" at 6, which lacks 2, although client 1's "
+            "add 2 returned \"ok\" at 4");
+  EXPECT_EQ(after_adds("1"), "counter | client 2's read returned \"1\" at 6, but the additions allow only 3");
+  EXPECT_EQ(outcome_of(one_by_one({{"1", "add", "[:a 1]", "[:a 1]"}, {"1", "read", "[:b nil]", "[:b []]"}})),
+            "set | linearizable: 2 operations on 2 keys, model set");
+}
+
+TEST(JepsenFiles, ShowCyclesOfTransactionsOnLists) {
+  const std::array<std::string, 4> append = {"1", "txn", "[[:append 9 1]]", "[[:append 9 1]]"};
+  EXPECT_EQ(
+      outcome_of(one_by_one({append, {"2", "txn", "[[:r 9 nil]]", "[[:r 9 nil]]"}})),
+      "list-append | no serial order exists: client 1's txn at 1 returned before client 2's txn at 3 was "
+      "called; client 2's txn at 3 read key 9 without the append of client 1's txn at 1");
+  EXPECT_NE(outcome_of(one_by_one({append, append})).find("undecided, because 1 is appended to key 9 twice"),
+            std::string::npos);
+}
+
+TEST(JepsenFiles, FollowKnossosForSeveralRegisters) {
+  EXPECT_EQ(outcome_of(one_by_one(
+                {{"1", "txn", "[[:write :y 2]]", "[[:write :y 2]]"},
+                 {"1", "txn", "[[:read :x nil] [:read :y nil]]", "[[:read :x 0] [:read :y nil]]"}})),
+            "multi-register | strictly serializable: 2 operations on 2 keys, model multi-register");
+}
+
+TEST(JepsenFiles, AreValidEvenIfNothingSucceeded) {
+  expect_in_all_forms({{"0", "invoke", "write", "1"}, {"0", "fail", "write", "1"}}, Answer::undecided);
+  expect_in_all_forms({{":nemesis", "info", "start", "nil"}}, Answer::undecided);
+}
+
+TEST(JepsenFiles, OfOtherWorkloadsAreRefusedByName) {
+  for (const auto& call : Events{{"1", "transfer", "{:from 1}", "nil"}, {"1", "read", "nil", "{0 10, 1 10}"}})
+    EXPECT_NE(outcome_of(one_by_one({call})).find("the bank workload"), std::string::npos);
+}
+
+TEST(JepsenFiles, RecordFaultPeriods) {
+  Events events;
+  for (const auto* f :
+       {"start", "stop", "kill", "start-partition", "pause", "start", "resume", "heal", "bump-clock"})
+    events.insert(events.end(), 2, {":nemesis", "info", f, "nil"});
+  EXPECT_EQ(recording_in(text_of(events))->faults, (std::vector<FaultPeriod>{{"start", 1, 3},
+                                                                             {"kill", 5, 11},
+                                                                             {"start-partition", 7, 15},
+                                                                             {"pause", 9, 13},
+                                                                             {"bump-clock", 17}}));
 }
 
 }  // namespace

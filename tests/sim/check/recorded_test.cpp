@@ -43,12 +43,12 @@ void judge_all(const std::string& prefix, Format format) {
   const auto all = cases(prefix);
   ASSERT_FALSE(all.empty()) << folder() << "/verdicts.tsv lists no history below " << prefix;
   for (const auto& c : all) {
-    const auto history = read_history(folder() + "/" + c.file, format);
+    const auto history = read_recording(folder() + "/" + c.file, format);
     ASSERT_TRUE(history.ok()) << history.error();
-    const auto verdict = check(history.value(), model_of(c));
+    const auto verdict = check(history->history, model_of(c));
     EXPECT_FALSE(base::holds_alternative<Undecided>(verdict)) << c.file;
     EXPECT_EQ(base::holds_alternative<Linearizable>(verdict), c.linearizable) << c.file;
-    const auto report = check_file(folder() + "/" + c.file, std::nullopt, std::nullopt);
+    const auto report = check_recording(read_recording(folder() + "/" + c.file).value());
     ASSERT_TRUE(report.ok()) << report.error();
     EXPECT_EQ(report.value().answer == Answer::pass, c.linearizable) << c.file;
   }

@@ -30,10 +30,10 @@ Operation unknown(std::uint64_t client, std::int64_t start, MicroOps ops) {
 }
 
 bool is_serializable(const History& history) {
-  return base::holds_alternative<Linearizable>(check_transactions(history));
+  return base::holds_alternative<Linearizable>(check_transactions(history, Model::txn));
 }
 NotLinearizable violation_in(const History& history) {
-  auto verdict = check_transactions(history);
+  auto verdict = check_transactions(history, Model::txn);
   auto* found = base::get_if<NotLinearizable>(&verdict);
   return found ? std::move(*found) : NotLinearizable();
 }
@@ -142,7 +142,7 @@ TEST(Transactions, WithoutACommonKeyAreCheckedSeparately) {
   }
   Budget budget;
   budget.configurations = 4;
-  EXPECT_TRUE(base::holds_alternative<Linearizable>(check_transactions(history, budget)));
+  EXPECT_TRUE(base::holds_alternative<Linearizable>(check_transactions(history, Model::txn, budget)));
 }
 
 TEST(Transactions, AreCheckedBesideOtherOperations) {

@@ -130,6 +130,7 @@ OrderedJson args_json(const Op& op) {
           [](const Once& o) { return once_json(o); },
           [](const OnceFinish& o) { return finish_json(o); },
           [](const Txn& o) { return steps_json(o.ops); },
+          [&](const auto&) { return OrderedJson(describe(op)); },  // The JSON format lacks the others.
       },
       op);
 }
@@ -220,6 +221,8 @@ OrderedJson ret_json(const Op& op, const Ret& ret) {
                      return OrderedJson{{"finished", true}, {"state", r.state}, {"revision", r.revision}};
                    },
                    [](const Committed& r) { return steps_json(r.ops); },
+                   [](const Elements& r) { return OrderedJson(describe(Ret(r))); },
+                   [](const ListsSeen& r) { return OrderedJson(describe(Ret(r))); },
                    [](const ValueDiffers& r) {
                      return OrderedJson{{"differs", {std::string(r.key), value_json(r.value)}}};
                    },

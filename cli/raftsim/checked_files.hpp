@@ -1,0 +1,47 @@
+// The results of `raftsim check`, which are printed as soon as they are known.
+#pragma once
+
+#include <chrono>
+#include <mutex>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "sim/check/check_file.hpp"
+
+namespace raftsim {
+
+struct CheckedFile {
+  std::string path;
+  std::optional<::check::Answer> answer = {};  // nullopt if the file is invalid
+  std::string verdict = {};                    // one line, or the error
+  std::vector<std::string> explanation = {};
+  std::optional<::check::NotLinearizable> counterexample = {};
+  ::check::Recording context = {};  // without its history; only for a violation
+  std::uint64_t elapsed_ns = 0;
+};
+
+// The files are checked in order. All methods are thread-safe.
+class CheckedFiles {
+ public:
+  explicit CheckedFiles(const std::vector<std::string>& paths);
+
+  // Prints the verdict of the current file, unless that has happened.
+  void announce_violation(const std::string& verdict);
+  // Completes the current file.
+  void add(CheckedFile file);
+  // Returns all results. `limit` is the reason why the remaining files have none. Later calls have no effect.
+  std::vector<CheckedFile> close(const std::string& limit);
+
+ private:
+  void print_verdict(const std::string& verdict) const;
+  void complete(CheckedFile file);
+
+  std::mutex mutex_;
+  std::vector<std::string> paths_;
+  std::vector<CheckedFile> done_;
+  std::optional<std::string> announced_;  // of the current file
+  std::chrono::steady_clock::time_point started_ = std::chrono::steady_clock::now();
+};
+
+}  // namespace raftsim

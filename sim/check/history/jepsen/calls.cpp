@@ -1,0 +1,122 @@
+#include "sim/check/history/jepsen/calls.hpp"
+
+#include <algorithm>
+
+#include "core/base/parse_integer.hpp"
+
+namespace check {
+
+namespace {
+
+// In the order of Function.
+constexpr const char* kFunctions[] = {"read",   "write", "cas", "get",     "put",
+                                      "append", "txn",   "add", "acquire", "release"};
+
+constexpr std::pair<std::string_view, const char*> kOtherWorkloads[] = {
+    {"transfer", "bank"}, {"enqueue", "queue"},       {"dequeue", "queue"},       {"drain", "queue"},
+    {"send", "kafka"},    {"poll", "kafka"},          {"assign", "kafka"},        {"subscribe", "kafka"},
+    {"echo", "echo"},     {"broadcast", "broadcast"}, {"generate", "unique-ids"},
+};
+
+// Returns the keyword in a form that fits into an error of one line.
+std::string keyword(const Edn& value) {
+  std::string word(value.name().substr(0, 60));
+  std::ranges::replace_if(
+      word, [](unsigned char c) { return c < 0x20; }, ' ');
+  return ":" + word;
+}
+
+base::Result<Function> function_of(const Edn& f) {
+  // Elle's examples omit it.
+  if (f.is_nil()) return Function::txn;
+  const auto* known = std::ranges::find(kFunctions, f.name());
+  if (known != std::end(kFunctions)) return static_cast<Function>(known - kFunctions);
+  std::string message = "unknown :f " + keyword(f);
+  for (const auto& [name, workload] : kOtherWorkloads) {
+    if (name == f.name()) message += std::string(": the ") + workload + " workload is not supported";
+  }
+  return base::Error{message +
+                     "; expected :read, :write, :cas, :get, :put, :append, :txn, :add, :acquire or :release"};
+}
+
+// Returns the name of the fault that an event with this name ends, or nullopt if it begins one.
+std::optional<std::string> fault_ended_by(std::string_view name) {
+  if (name == "resume") return "pause";
+  if (name.starts_with("stop")) return "start" + std::string(name.substr(4));
+  for (const auto* word : {"heal", "recover", "reset", "restart", "resume", "revive"}) {
+    if (name.starts_with(word)) return "";
+  }
+  return std::nullopt;
+}
+
+}  // namespace
+
+const char* name_of(Function function) {
+  return kFunctions[static_cast<std::size_t>(function)];
+}
+
+base::Status Calls::add(Event event) {
+  auto& now = recording.last_position;
+  now = std::max(now + 1, static_cast<std::int64_t>(event.line));
+  if (event.time) recording.clock.emplace_back(now, *event.time);
+  if (event.process.atom.starts_with(':') || event.process.atom == "nemesis") {
+    add_fault(event.f.name());
+    return base::Done{};
+  }
+  // Elle's examples omit it.
+  const auto process = event.process.is_nil() ? 0 : base::parse_integer<std::uint64_t>(event.process.atom);
+  if (!process) return base::Error{"missing numeric :process; expected an event such as {:process 0, …}"};
+  const auto type = event.type.name();
+  if (type != "invoke" && type != "ok" && type != "fail" && type != "info")
+    return base::Error{"unknown :type " + keyword(event.type) + "; expected :invoke, :ok, :fail or :info"};
+  const auto function = function_of(event.f);
+  if (!function.ok()) return function.failure();
+  const auto pending = pending_.find(*process);
+  if ((type == "invoke") != (pending == pending_.end())) {
+    return base::Error{keyword(event.type) + " of process " + std::to_string(*process) +
+                       (type == "invoke" ? ", which has a pending operation; expected its outcome first"
+                                         : ", which has no pending operation; expected :invoke first")};
+  }
+  if (type == "invoke") {
+    pending_[*process] = calls.size();
+    calls.push_back({.process = *process,
+                     .function = function.value(),
+                     .key = event.key.is_nil() ? "" : event.key.text(),
+                     .argument = std::move(event.value),
+                     .start = now,
+                     .start_line = event.line});
+    return base::Done{};
+  }
+  Call& call = calls[pending->second];
+  pending_.erase(pending);
+  if (type == "ok" && function.value() != call.function)
+    return base::Error{std::string(":ok of :") + name_of(function.value()) +
+                       "; expected :" + name_of(call.function)};
+  call.outcome = type == "ok" ? Call::Outcome::ok : type == "fail" ? Call::Outcome::failed : call.outcome;
+  call.result = std::move(event.value);
+  call.end = now;
+  call.end_line = event.line;
+  return base::Done{};
+}
+
+// Jepsen has no schema for these events, so their names decide. Each is logged twice: at its call and return.
+void Calls::add_fault(std::string_view name) {
+  if (std::exchange(last_fault_event_, name) == name) return;
+  const bool restarts = name == "start" && open_faults_.contains("kill");
+  const auto ended = restarts ? "kill" : fault_ended_by(name);
+  if (!ended) {
+    if (open_faults_.emplace(name, recording.faults.size()).second)
+      recording.faults.push_back({std::string(name), recording.last_position});
+    return;
+  }
+  // An event that names no fault in particular ends all of them.
+  const auto named = open_faults_.find(*ended);
+  const bool ends_all = ended->empty() || (*ended == "start" && named == open_faults_.end());
+  const auto first = ends_all ? open_faults_.begin() : named;
+  const auto last = ends_all || named == open_faults_.end() ? open_faults_.end() : std::next(named);
+  for (auto fault = first; fault != last; ++fault)
+    recording.faults[fault->second].to = recording.last_position;
+  open_faults_.erase(first, last);
+}
+
+}  // namespace check

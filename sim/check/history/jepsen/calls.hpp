@@ -1,0 +1,59 @@
+// Pairs Jepsen's events into calls, and those of its nemesis into fault periods.
+#pragma once
+
+#include <map>
+#include <string>
+#include <vector>
+
+#include "core/base/result.hpp"
+#include "sim/check/history/jepsen/edn.hpp"
+#include "sim/check/history/recording.hpp"
+
+namespace check {
+
+enum class Function : std::uint8_t { read, write, cas, get, put, append, txn, add, acquire, release };
+const char* name_of(Function function);
+
+struct Event {
+  std::size_t line = 0;
+  Edn process;
+  Edn type;
+  Edn f;
+  Edn value = {};
+  Edn key = {};
+  std::optional<std::int64_t> time = {};
+};
+
+struct Call {
+  enum class Outcome : std::uint8_t { unknown, ok, failed };
+
+  std::uint64_t process = 0;
+  Function function = Function::read;
+  Outcome outcome = Outcome::unknown;
+  Text key = {};
+  Edn argument = {};
+  Edn result = {};  // the value of the completion, whatever its type
+  std::int64_t start = 0;
+  std::int64_t end = 0;
+  std::size_t start_line = 0;
+  std::size_t end_line = 0;
+};
+
+class Calls {
+ public:
+  base::Status add(Event event);
+
+  std::vector<Call> calls;
+  Recording recording;  // without operations
+  // Porcupine's etcd logs follow its conventions for failed swaps and for nil, not those of Knossos.
+  bool is_of_porcupine = false;
+
+ private:
+  void add_fault(std::string_view name);
+
+  std::map<std::uint64_t, std::size_t> pending_;  // the call of each process
+  std::map<std::string, std::size_t, std::less<>> open_faults_;
+  std::string last_fault_event_;
+};
+
+}  // namespace check

@@ -47,6 +47,7 @@ std::optional<Accesses> register_accesses(Items items) {
 }
 
 Judged search_kv(Items items, const Budget& budget) {
+  if (auto stale = find_stale_get(items)) return {*std::move(stale)};
   return search_with<KvModel>(items, budget);
 }
 

@@ -73,8 +73,20 @@ TEST(Budget, IsNotSpentOnTheOrderOfAppendsThatNoGetShows) {
   for (std::uint64_t i = 0; i < 10; ++i)
     history.push_back({i + 2, "k", Append{std::to_string(i)}, 2, 10, Done{}});
   history.push_back({1, "k", Append{"b"}, 22, 23, Done{}});
-  history.push_back({1, "k", Get{}, 24, 25, ValueSeen{"a"}});
+  history.push_back({1, "k", Append{"c"}, 24, 25, Done{}});
+  history.push_back({1, "k", Get{}, 26, 27, ValueSeen{"ac"}});
   EXPECT_TRUE(base::holds_alternative<NotLinearizable>(check(history, Model::kv, {.configurations = 2'000})));
+}
+
+TEST(Budget, IsNotSpentOnAGetThatLacksTheLastAppend) {
+  History history{{1, "k", Put{"a"}, 0, 1, Done{}}, {1, "k", Put{"a"}, 20, 21, Done{}}};
+  for (std::uint64_t i = 0; i < 30; ++i)
+    history.push_back({i + 2, "k", Append{std::to_string(i)}, 2, 10, Done{}});
+  history.push_back({1, "k", Append{"b"}, 22, 23, Done{}});
+  history.push_back({1, "k", Get{}, 24, 25, ValueSeen{"a"}});
+  const auto verdict = check(history, Model::kv, {.configurations = 10});
+  ASSERT_TRUE(base::holds_alternative<NotLinearizable>(verdict));
+  EXPECT_EQ(base::get<NotLinearizable>(verdict).core.size(), 2u);
 }
 
 TEST(Budget, GivesTheSameVerdictForAnyOrderOfKeys) {

@@ -97,7 +97,8 @@ CheckedFile check_one(const std::string& path, const CheckAsked& asked, const Ch
   if (report->answer != ::check::Answer::violation)
     return {path, report->answer, lines.front(), {lines.begin() + 1, lines.end()}};
   if (report->fits_groups)
-    lines.emplace_back("tokens increase for each name separately; if the cluster had several Raft groups, use --groups");
+    lines.emplace_back(
+        "tokens increase for each name separately; if the cluster had several Raft groups, use --groups");
   auto verdict = violation_verdict(recording.value());
   recording->history = ::check::History();
   recording->bytes.reset();
@@ -130,7 +131,8 @@ int check(const CheckAsked& asked) {
   budget.bytes = std::min(budget.bytes, memory / 4);
   CheckedFiles results(asked.files);
   const auto end = watchdog.run([&] {
-    for (const auto& path : asked.files) results.add(check_one(path, asked, settings.value(), budget, results));
+    for (const auto& path : asked.files)
+      results.add(check_one(path, asked, settings.value(), budget, results));
   });
   const auto files = results.close(end == Watchdog::End::out_of_time
                                        ? "the time limit was reached; raise --budget"

@@ -69,7 +69,8 @@ std::string suite(const sim::Results& results, std::size_t& tests, std::size_t& 
   tests += its_tests;
   failures += its_failures;
   errors += its_errors;
-  return "  <testsuite name=\"" + cli::markup(scenario.name) + "\"" + totals(its_tests, its_failures, its_errors) +
+  return "  <testsuite name=\"" + cli::markup(scenario.name) + "\"" +
+         totals(its_tests, its_failures, its_errors) +
          " skipped=\"0\" time=\"" + seconds(results.load.cpu_ns) +
          "\">\n    <properties>\n      <property name=\"seeds\" value=\"" + std::to_string(summary.seeds) +
          "\"/>\n      <property name=\"failed_seeds\" value=\"" + std::to_string(summary.failures) +
@@ -101,7 +102,8 @@ std::string junit(const std::vector<CheckedFile>& files) {
     std::string body;
     if (file.answer == ::check::Answer::violation) {
       ++failures;
-      body = wrong("failure", "violation", file.counterexample ? file.counterexample->why : file.verdict, lines);
+      body = wrong("failure", "violation", file.counterexample ? file.counterexample->why : file.verdict,
+                   lines);
     } else if (file.answer != ::check::Answer::pass) {
       ++errors;
       body = wrong("error", file.answer ? "inconclusive" : "invalid", file.verdict, lines);

@@ -404,7 +404,7 @@ void add_report(CLI::App& app, ReportAsked& asked, int& code) {
 }
 
 constexpr const char* kCheckFooter = R"(
-Reads histories from `raftsim replay --history`, `lockctl --history`, Jepsen, Maelstrom or Porcupine.
+Reads histories of `raftsim replay --history`, `lockctl --history`, Jepsen, Maelstrom or Porcupine.
 Prints the verdict, and then a counterexample if there is one. Transactions are checked for strict
 serializability. With several files, the exit code is the first of 1, 64, 2 and 0 that any has.
 

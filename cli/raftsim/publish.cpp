@@ -5,7 +5,7 @@
 #include <filesystem>
 
 #include "cli/raftsim/output_file.hpp"
-#include "cli/raftsim/page/history_page.hpp"
+#include "cli/raftsim/history_page.hpp"
 #include "cli/raftsim/render.hpp"
 #include "cli/raftsim/verbs.hpp"
 

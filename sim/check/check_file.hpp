@@ -8,6 +8,7 @@
 #include "core/base/result.hpp"
 #include "sim/check/history/history_file.hpp"
 #include "sim/check/linearizability.hpp"
+#include "sim/check/read_history.hpp"
 
 namespace check {
 
@@ -15,7 +16,8 @@ enum class Answer { pass, violation, undecided };
 
 struct Report {
   Answer answer = Answer::pass;
-  // which failed or gave up: "linearizable", "serializable", "tokens", "requests", "queues", "pools", "expiry"
+  // which failed or gave up: "linearizable", "serializable", "tokens", "requests", "queues", "pools" or
+  // "expiry"
   std::string check;
   std::vector<std::string> lines;  // for people
   // The tokens are out of order only between names, as they may be in a cluster with several groups.

@@ -4,6 +4,7 @@
 
 #include "core/base/bytes.hpp"
 #include "sim/check/history/history_file.hpp"
+#include "sim/check/read_history.hpp"
 #include "sim/check/history/jepsen/edn.hpp"
 #include "sim/scenario/scenario.hpp"
 #include "tests/fuzz/targets.hpp"

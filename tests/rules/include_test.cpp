@@ -108,8 +108,7 @@ const std::map<std::string, Prefixes> kMayInclude = {
     {"library/", with(kSockets, {"core/client/", "net/client/"})},
     {"library/include/lockd/", {}},
     {"sim/check/util/", {}},
-    {"sim/check/history/",
-     {"core/json/", "sim/check/util/", "sim/check/history/jepsen/", "<nlohmann/", "<rapidjson/", "<zlib.h>"}},
+    {"sim/check/history/", {"core/json/", "sim/check/util/", "<nlohmann/", "<rapidjson/"}},
     {"sim/check/history/jepsen/", {"sim/check/util/", "sim/check/history/", "<rapidjson/"}},
     {"sim/check/models/", {"sim/check/util/", "sim/check/history/"}},
     {"sim/check/search/", {"sim/check/util/", "sim/check/history/", "sim/check/models/"}},
@@ -161,6 +160,7 @@ const std::map<std::string, std::vector<std::string>> kAlso = {
     {"core/wire/codec_command.cpp", {"core/state/types/group_message.hpp"}},
     {"cli/common/toml_settings.cpp", {"<toml++/"}},
     {"sim/machine/sqlite_vfs.cpp", {"<sqlite3.h>"}},
+    {"sim/check/history/gzip.cpp", {"<zlib.h>"}},
     {"net/dns/name_query.cpp", {"<ares.h>"}},
     {"core/render/base64.cpp", {"<openssl/evp.h>"}},
 };
@@ -173,7 +173,7 @@ std::string folder_of(const std::string& path) {
 
 // <vector>, <sys/stat.h>, but not <boost/…>: the standard library and the operating system.
 bool is_system(const std::string& include) {
-  if (include[0] != '<' || starts_with_any(include, {"<sqlite3", "<ares"})) return false;
+  if (include[0] != '<' || starts_with_any(include, {"<sqlite3", "<ares", "<zlib"})) return false;
   return include.find('/') == std::string::npos ||
          starts_with_any(include, {"<sys/", "<linux/", "<arpa/", "<netinet/"});
 }

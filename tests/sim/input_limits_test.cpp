@@ -3,6 +3,7 @@
 
 #include "sim/campaign/results.hpp"
 #include "sim/check/history/history_file.hpp"
+#include "sim/check/read_history.hpp"
 #include "tests/sim/scenario_text.hpp"
 
 namespace input_limits_test {

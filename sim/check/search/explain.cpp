@@ -78,7 +78,8 @@ Verdict explain(const std::string& key, std::span<const Item> items, const Judge
   if (const auto* gave_up = base::get_if<GaveUp>(&judged.found)) {
     if (!gave_up->reason.empty()) return Undecided{key, about(key, "undecided, because " + gave_up->reason)};
     return Undecided{key, about(key, "undecided after " + std::to_string(judged.configurations) +
-                                         " configurations; a larger budget may decide it")};
+                                         (judged.configurations == 1 ? " configuration" : " configurations") +
+                                         "; a larger budget may decide it")};
   }
   budget.on_violation();
   const auto& found = base::get<Unorderable>(judged.found);

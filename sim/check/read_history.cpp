@@ -1,8 +1,9 @@
-#include "sim/check/history/history_file.hpp"
+#include "sim/check/read_history.hpp"
 
 #include <algorithm>
 #include <filesystem>
 
+#include "sim/check/history/history_file.hpp"
 #include "sim/check/history/jepsen/events.hpp"
 #include "sim/check/history/jepsen/operations.hpp"
 #include "sim/check/history/read_text.hpp"

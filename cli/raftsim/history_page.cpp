@@ -1,4 +1,4 @@
-#include "cli/raftsim/page/history_page.hpp"
+#include "cli/raftsim/history_page.hpp"
 
 #include <algorithm>
 #include <map>

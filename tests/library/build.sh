@@ -70,10 +70,10 @@ run_with_certificates() {
 }
 
 cmake --install "$build" --prefix "$folder/prefix" >/dev/null
-# A program that was linked against 0.2.0 finds the library, and every symbol that it had.
+# A program that was linked against a release finds the library, and every symbol that it had.
 released=$(find prefix -name liblockd.so.0.2)
-missing=$(nm -D --defined-only "$released" | awk '{print $3}' | grep -vxFf - "$source/tests/released/c2c429b/liblockd.symbols" || :)
-[ -z "$missing" ] || { echo "FAILED  the library lacks symbols of 0.2.0: $missing"; exit 1; }
+missing=$(nm -D --defined-only "$released" | awk '{print $3}' | grep -vxFf - "$source"/tests/released/*/liblockd.symbols || :)
+[ -z "$missing" ] || { echo "FAILED  the library lacks symbols of a release: $missing"; exit 1; }
 built installed -DCMAKE_PREFIX_PATH="$folder/prefix"
 run_checks installed
 run_with_certificates installed

@@ -20,6 +20,9 @@ void forget_times(nlohmann::json& value) {
     for (const char* key : {"age_ms", "blocked_for_ms", "held_for_ms", "left_ms"}) {
       if (const auto at = value.find(key); at != value.end() && at->is_number()) *at = "some time";
     }
+    // 0.1.0 and 0.2.0 did not report why a name is blocked, and a restore adds a reason.
+    value.erase("blocks");
+    value.erase("grace_period_ms");
   }
   if (value.is_structured()) {
     for (auto& element : value) forget_times(element);
@@ -73,11 +76,6 @@ class ReleasedFolder : public testing::TestWithParam<ReleasedData> {
     ASSERT_FALSE(expected.empty());
     auto found = listed({"ls"});
     std::erase_if(found, [](const nlohmann::json& row) { return row.at("name") == "lockd/recovered"; });
-    // The releases did not report why a name is blocked.
-    for (auto& row : found) {
-      row.erase("blocks");
-      row.erase("grace_period_ms");
-    }
     EXPECT_EQ(found, expected);
     if (!GetParam().has_keys) return;
     EXPECT_EQ(listed({"kv", "ls", "-l"}), rows_of(world::read_file(path(".keys.jsonl"))));
@@ -92,9 +90,10 @@ TEST_P(ReleasedFolder, OpensAndShowsWhatItShowed) {
   for (int start = 0; start < 2; ++start) serve(path(""), [&] { expect_what_it_showed(); });
 }
 
-const auto kDataWithBackups = testing::Values(ReleasedData{"c2c429b_one", "c2c429b", "one"},
-                                              ReleasedData{"c2c429b_groups", "c2c429b", "groups"});
-INSTANTIATE_TEST_SUITE_P(Second, ReleasedFolder, kDataWithBackups, test_name_of);
+const auto kDataWithBackups = testing::Values(
+    ReleasedData{"c2c429b_one", "c2c429b", "one"}, ReleasedData{"c2c429b_groups", "c2c429b", "groups"},
+    ReleasedData{"0_3_0_one", "0_3_0", "one"}, ReleasedData{"0_3_0_groups", "0_3_0", "groups"});
+INSTANTIATE_TEST_SUITE_P(Later, ReleasedFolder, kDataWithBackups, test_name_of);
 INSTANTIATE_TEST_SUITE_P(First, ReleasedFolder,
                          testing::Values(ReleasedData{"83c91c0_one", "83c91c0", "one", false}), test_name_of);
 
@@ -107,7 +106,7 @@ TEST_P(ReleasedBackup, IsRestoredWhole) {
   serve(path(".restored"), [&] { expect_what_it_showed(); });
 }
 
-INSTANTIATE_TEST_SUITE_P(Second, ReleasedBackup, kDataWithBackups, test_name_of);
+INSTANTIATE_TEST_SUITE_P(Later, ReleasedBackup, kDataWithBackups, test_name_of);
 
 // 0.2.0 aborts at every start on this data: a transaction wrote the first and the last key while the keys
 // moved.

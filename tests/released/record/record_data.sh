@@ -16,7 +16,7 @@ export HOME=$work XDG_CACHE_HOME=$work LOCKD_ENDPOINTS
 start() {
   local data server port=7611 redis=()
   LOCKD_ENDPOINTS=$(seq -s, -f 127.0.0.1:%g $port $((port + $# - 1)))
-  if has_keys; then redis=(--redis 127.0.0.1:7610); fi
+  if has kv; then redis=(--redis 127.0.0.1:7610); fi
   for data; do
     lockd --data "$data" --listen "127.0.0.1:$port" --bootstrap "$LOCKD_ENDPOINTS" --snapshot-entries 25 \
       "${redis[@]}" 2>>"$work/log" &
@@ -31,7 +31,7 @@ stop() {
   [ ${#servers[@]} = 0 ] || { kill -KILL "${servers[@]}"; wait "${servers[@]}"; } 2>/dev/null || :
   servers=()
 }
-has_keys() { lockctl --help | grep -w kv >/dev/null; }
+has() { lockctl --help | grep -E "^ +$1 " >/dev/null; }
 
 write_names() {
   lockctl acquire -t 20h build/linux --note 'a note' >/dev/null
@@ -52,9 +52,20 @@ write_keys() {
   printf '%s\n' 'SET bytes "\xff\x00\x80"' 'SET redis-lock me NX PX 72000000' 'HSET hash a 1 b 2' 'RPUSH list x y z' \
     'SADD set m n' 'ZADD zset 1 one 2 two' | redis-cli -p 7610 >/dev/null
 }
+write_pools_and_jobs() {
+  lockctl -q pool add rigs rig1 rig2 rig3 --label gpu=a100
+  lockctl -q pool drain rigs rig3 --reason 'fan is broken'
+  lockctl acquire -t 20h --pool rigs >/dev/null
+  lockctl -q once --every day --zone UTC import -- true
+}
+write_all() {
+  write_names
+  if has kv; then write_keys; fi
+  if has pool; then write_pools_and_jobs; fi
+}
 describe() {
   lockctl --output json ls >"$1.names.jsonl"
-  has_keys || return 0
+  has kv || return 0
   lockctl --output json kv ls -l >"$1.keys.jsonl"
   lockctl -q backup "$1.backup"
 }
@@ -76,18 +87,18 @@ tear() {
 }
 
 start one
-write_names
-if has_keys; then write_keys; fi
+write_all
 describe one
 stop
-if has_keys; then
+if has kv; then
   start groups
-  write_names
-  write_keys
+  write_all
   lockctl -q groups split m
   lockctl -q groups split e
   describe groups
   stop
+fi
+if [[ $(lockd --version) = *' 0.2.0'* ]]; then
   mkdir torn torn-of-three
   start torn/s1
   tear torn

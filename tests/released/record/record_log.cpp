@@ -86,7 +86,7 @@ class Features {
   Features(RecordedCluster& cluster, base::Random& random) : cluster_(cluster), random_(random) {}
 
   void step() {
-    switch (below(12)) {
+    switch (below(17)) {
       case 0:
         return change_policy();
       case 1:
@@ -99,6 +99,15 @@ class Features {
       case 5:
       case 6:
         return use_pool();
+      case 7:
+      case 8:
+        return use_members();
+      case 9:
+        return move_in_steps();
+      case 10:
+        return withdraw_waiter();
+      case 11:
+        return coordinate_groups();
       default:
         ask(transaction());
     }
@@ -167,17 +176,22 @@ class Features {
 
   lock::KeyWrite write(std::string name) {
     const auto kind = below(6);
-    if (kind == 0) return lock::EraseKey{std::move(name)};
+    if (kind == 0) return lock::EraseKey{std::move(name), below(2) == 0 ? "del" : ""};
     if (kind == 1) return lock::AddToKey{std::move(name), static_cast<std::int64_t>(below(9)) - 3};
     const auto ttl = below(2) == 0 ? std::optional(lock::Millis(below(4) * 700)) : std::nullopt;
     const base::Bytes value(below(3) == 0 ? "text" : std::to_string(below(3)));
-    return lock::PutKey{std::move(name), value, ttl, kind == 2 ? last_session_ : lock::SessionId(),
-                        kind == 3};
+    return lock::PutKey{std::move(name),
+                        value,
+                        ttl,
+                        kind == 2 ? last_session_ : lock::SessionId(),
+                        kind == 3,
+                        kind == 4 ? "set expire" : ""};
   }
 
   lock::Transaction transaction() {
     lock::Transaction transaction;
     if (below(5) == 0) transaction.keys.push_back({key(), below(2) == 0 ? last_revision_ : lock::Revision()});
+    if (below(8) == 0) transaction.keys.push_back({key(), {}, last_revision_});
     if (below(6) == 0) transaction.ranges.push_back({lock::beginning_with("a/"), below(2), {}});
     if (below(6) == 0) transaction.values.push_back({key(), base::Bytes("1")});
     for (auto count = 1 + below(2); count > 0; --count) transaction.writes.push_back(write(key()));
@@ -191,12 +205,70 @@ class Features {
     const auto begins = (period_ - static_cast<std::int64_t>(below(4) == 0)) * 60'000;
     if (below(6) != 0) once.period = lock::Period{begins, begins + 60'000, begins + 120'000, "every minute"};
     if (below(5) == 0) once.fresh = lock::Millis(500);
+    if (once.period) once.called_at = begins + 100;
     const auto by = caller();
+    if (below(12) == 0) ask(lock::RemoveJob{once.name});
+    if (once.period && below(4) == 0) return report_run(once, by);
     const auto reply = ask(once, by);
     const auto* granted = base::get_if<lock::Granted>(&reply);
     if (granted == nullptr || below(4) == 0) return;
     ask(lock::FinishOnce{once.name, granted->token, static_cast<std::int64_t>(below(2)), base::Bytes("out")},
         by);
+  }
+
+  void report_run(const lock::Once& once, const lock::Identity& by) {
+    const auto reply = ask(acquire_of(once.name, lock::Exclusive{}), by);
+    const auto* granted = base::get_if<lock::Granted>(&reply);
+    const auto token = granted != nullptr ? granted->token : lock::Token(1);
+    ask(lock::ReportRun{once.name, token, *once.period, once.called_at, 0}, by);
+    ask(lock::Release{once.name, token}, by);
+  }
+
+  void use_members() {
+    const lock::Labels labels{{"os", below(2) == 0 ? "linux" : "bsd"}};
+    const auto action = below(2) == 0 ? lock::PoolAction::add : static_cast<lock::PoolAction>(2 + below(3));
+    lock::ChangePool change{"rigs", action, {"rig/" + std::to_string(below(3))}, {}, "a reason"};
+    if (action == lock::PoolAction::add) change.labels = labels;
+    ask(change, below(4) == 0 ? caller() : root());
+    auto request = acquire_of("rigs", lock::Exclusive{});
+    request.any = static_cast<std::uint32_t>(1 + below(2));
+    request.wait = below(2) == 0;
+    request.members = lock::MemberChoice{below(2) == 0 ? labels : lock::Labels(), below(2) == 0};
+    const auto by = caller();
+    const auto reply = ask(request, by);
+    if (const auto* granted = base::get_if<lock::Granted>(&reply); granted != nullptr && below(3) != 0)
+      ask(lock::Release{granted->names.front(), granted->token}, by);
+  }
+
+  void withdraw_waiter() {
+    ask(acquire_of("queue", lock::Exclusive{}), root());
+    const lock::Identity by{account()};
+    ask(acquire_of("queue", lock::Exclusive{}), by);
+    const Client& client = clients_[by.name];
+    cluster_.apply(cluster_.owner_of("queue").group(),
+                   {lock::WithdrawWaiter{client.session, lock::Sequence(client.sequence - below(2))}});
+  }
+
+  // Other requests run between the steps of the move, and it may be aborted.
+  void move_in_steps() {
+    const lock::KeyRange ranges[] = {{"job/", "s"}, {"a", "c"}, lock::beginning_with("kv:b/")};
+    const lock::StartMove move{ranges[below(std::size(ranges))], GroupId(below(kGroupsRecorded))};
+    cluster_.apply(GroupId(0), {lock::ChangeMap{move, "why", root()}});
+    do {
+      const auto last = cluster_.machine(GroupId(0)).map().last_move;
+      if (below(8) == 0) cluster_.apply(GroupId(0), {lock::ChangeMap{lock::AbortMove{last}, "why", root()}});
+      below(2) == 0 ? use_members() : void(ask(transaction()));
+    } while (cluster_.continue_moves());
+  }
+
+  void coordinate_groups() {
+    const GroupId group(below(kGroupsRecorded));
+    const lock::Usage usage{below(3), below(3), below(3), below(30), below(2)};
+    cluster_.apply(group,
+                   {lock::SetUsageElsewhere{{{pattern(), usage}}}, lock::RaiseAuditFloor{below(100'000)}});
+    cluster_.apply(
+        group, {lock::MoveNames{
+                   lock::only("a"), GroupId(below(kGroupsRecorded)), root(), {"b", "queue"}, below(2) == 0}});
   }
 
   void use_pool() {
@@ -230,7 +302,8 @@ class Features {
         {lock::AddKey{account(), digest_of(below(3)), lock::Millis(1'000 + below(3) * 4'000), "note"}},
         {lock::RevokeKey{cluster_.owner_of("").policy().state().last_key}},
         {lock::SetQuota{pattern(),
-                        {bound(), bound(), bound(), below(2) == 0 ? std::optional(30) : std::nullopt}}},
+                        {bound(), bound(), bound(), below(2) == 0 ? std::optional(30) : std::nullopt},
+                        below(3) == 0}},
         {lock::SetQuota{pattern(), {}}, lock::SetQuota{"*", {}}}};
     cluster_.apply(GroupId(0), {lock::ChangePolicy{changes[below(std::size(changes))],
                                                    below(4) == 0 ? caller() : root()}});
@@ -244,7 +317,8 @@ class Features {
         lock::PlaceReplicas{group, {base::NodeId(1 + below(2)), base::NodeId(3 + below(2))}},
         lock::ReplicasPlaced{group, version}, lock::Announce{group, "a reason"},
         lock::SetPlacementPolicy{.is_manual = below(2) == 0,
-                                 .replicas = static_cast<std::uint32_t>(below(12))}};
+                                 .replicas = static_cast<std::uint32_t>(below(12)),
+                                 .splits_keys = below(2) == 0}};
     cluster_.apply(GroupId(0), {lock::ChangeMap{changes[below(std::size(changes))], "why", root()}});
     if (below(3) != 0) return;
     cluster_.apply(GroupId(0), {lock::FullDisks{{base::NodeId(2)}}, lock::AddGroup{root(), 0}});
@@ -315,9 +389,14 @@ void record(RecordedCluster& cluster, std::uint64_t seed, std::size_t entries) {
       }
     });
   }
-  cluster.apply(GroupId(0), {lock::Recover{std::uint64_t{1} << 40, lock::Millis(0), "note"}});
+  // A recovery merges the groups first.
   cluster.move({}, GroupId(0));
+  cluster.apply(GroupId(0), {lock::Recover{std::uint64_t{1} << 40, lock::Millis(60'000), "note"}});
+  features.step();
+  cluster.apply(GroupId(0), {lock::EndGracePeriod{{std::string(lock::kLocalRoot)}}});
   for (int i = 0; i < 20; ++i) features.step();
+  cluster.move({}, GroupId(0));
+  cluster.apply(GroupId(0), {lock::ChangeMap{lock::RemoveGroups{}, "why", {std::string(lock::kLocalRoot)}}});
 }
 
 }  // namespace

@@ -78,6 +78,17 @@ class RecordedCluster {
     }
   }
 
+  // Takes the next step of each recorded move, as the leaders do. Returns whether any was due.
+  bool continue_moves() {
+    bool any = false;
+    for (GroupId group; group.value < kGroupsRecorded; group = group.next()) {
+      const auto due = machine(group).shards().due_move();
+      if (due) apply(group, {lock::ContinueMove{*due}});
+      any |= due.has_value();
+    }
+    return any;
+  }
+
  private:
   bool register_in(GroupId group, lock::SessionId session) {
     const auto reply = apply(lock::owning_group_of(session), {lock::RegisterSession{session, group}});

@@ -41,6 +41,8 @@ base::Result<std::string> file_at(const std::string& path) {
       }
     }
   }
+  if (std::filesystem::exists(std::filesystem::path(path) / "test.jepsen", ignored))
+    return base::Error{path + ": test.jepsen is not supported; expected the run's history.edn beside it"};
   return base::Error{path + ": is a directory; expected a history file, or a directory with history.edn"};
 }
 

@@ -152,6 +152,8 @@ TEST_F(CommandLine, CheckReadsStoreDirectoriesAndGzip) {
   for (const auto* path : {"store", "store/latest", "store/lock/1/history.edn.gz"})
     EXPECT_EQ(shell(std::string("raftsim check ") + path, 1), output);
   EXPECT_THAT(shell("gzip <h | head -c 60 | raftsim check -", 64), HasSubstr("gzip data is truncated"));
+  EXPECT_THAT(shell("mkdir run; touch run/test.jepsen; raftsim check run", 64),
+              HasSubstr("test.jepsen is not supported"));
 }
 
 TEST_F(CommandLine, CheckReportsEachOfSeveralFiles) {

@@ -2,7 +2,7 @@
 #include <array>
 #include <filesystem>
 #include <fstream>
-#include <gtest/gtest.h>
+#include <gmock/gmock.h>
 #include <unistd.h>
 
 #include "sim/check/check_file.hpp"
@@ -10,6 +10,7 @@
 namespace check {
 namespace {
 
+using testing::HasSubstr;
 using Events = std::vector<std::array<std::string, 4>>;  // process, type, function and value
 
 base::Result<Recording> recording_in(const std::string& text, const ReadOptions& options = {}) {
@@ -200,6 +201,47 @@ TEST(JepsenFiles, AreValidEvenIfNothingSucceeded) {
 TEST(JepsenFiles, OfOtherWorkloadsAreRefusedByName) {
   for (const auto& call : Events{{"1", "transfer", "{:from 1}", "nil"}, {"1", "read", "nil", "{0 10, 1 10}"}})
     EXPECT_NE(outcome_of(one_by_one({call})).find("the bank workload"), std::string::npos);
+}
+
+// Each of these would pass if the part that is not understood were ignored.
+TEST(JepsenFiles, AreRefusedIfAPartOfThemWouldNotBeChecked) {
+  const auto error_in = [](const std::string& text, const ReadOptions& options = {}) {
+    const auto recording = recording_in(text, options);
+    return recording.ok() ? "" : recording.error();
+  };
+  EXPECT_THAT(error_in("{:process :c2, :type :invoke, :f :acquire}"), HasSubstr("missing numeric :process"));
+  EXPECT_THAT(error_in(R"({"client": 1, "type": "invoke", "f": "acquire"})"),
+              HasSubstr("missing numeric :process"));
+  EXPECT_THAT(error_in(R"({"process": 1, "type": "invoke", "op": "acquire"})"), HasSubstr("missing :f"));
+  EXPECT_THAT(error_in(R"({"process": 1, "f": "acquire"})"), HasSubstr("unknown :type"));
+  EXPECT_THAT(error_in(text_of(one_by_one({{"1", "read", "[1 nil]", "[2 1]"}}))),
+              HasSubstr(":2: invalid :value for :read; expected the key that was invoked"));
+  EXPECT_THAT(
+      error_in("{:process 1 :type :invoke :f :get :key 1} {:process 1 :type :ok :f :get :key 2 :value 1}"),
+      HasSubstr("another :key"));
+  EXPECT_THAT(error_in(text_of(one_by_one({{"1", "acquire", "nil", "{:fencing-token 5}"}})),
+                       {.model = Model::fenced_mutex}),
+              HasSubstr(":2: no acquisition has a fencing token"));
+}
+
+TEST(JepsenFiles, MayOmitTheProcessOfATransaction) {
+  const auto recording =
+      recording_in("{:type :invoke :f :write :value [[:w 0 1]]} {:type :ok :f :write :value [[:w 0 1]]}");
+  ASSERT_TRUE(recording.ok()) << recording.error();
+  EXPECT_EQ(recording->history.size(), 1u);
+}
+
+TEST(JepsenFiles, MayHaveTokensThatAreStrings) {
+  EXPECT_THAT(outcome_of(one_by_one({{"1", "acquire", "nil", "\"5\""},
+                                     {"1", "release", "nil", "nil"},
+                                     {"1", "acquire", "nil", "\"3\""}}),
+                         {.model = Model::fenced_mutex}),
+              HasSubstr("conflicts"));
+}
+
+TEST(JepsenFiles, ShowAGetOfNilAfterAPut) {
+  expect_in_all_forms(one_by_one({{"1", "put", "\"a\"", "\"a\""}, {"1", "get", "nil", "nil"}}),
+                      Answer::violation);
 }
 
 TEST(JepsenFiles, RecordFaultPeriods) {

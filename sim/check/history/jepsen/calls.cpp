@@ -26,12 +26,22 @@ std::string keyword(const Edn& value) {
   return ":" + word;
 }
 
-base::Result<Function> function_of(const Edn& f) {
-  // Elle's examples omit it.
-  if (f.is_nil()) return Function::txn;
+std::optional<Function> function_named(const Edn& f) {
   const auto* known = std::ranges::find(kFunctions, f.name());
-  if (known != std::end(kFunctions)) return static_cast<Function>(known - kFunctions);
-  std::string message = "unknown :f " + keyword(f);
+  if (known == std::end(kFunctions)) return std::nullopt;
+  return static_cast<Function>(known - kFunctions);
+}
+
+// Elle's examples omit the :process and the :f of such events.
+bool has_steps(const Event& event) {
+  return event.value.is_list() && std::ranges::all_of(event.value.items, &Edn::is_list);
+}
+
+base::Result<Function> function_of(const Event& event) {
+  const Edn& f = event.f;
+  if (const auto known = function_named(f)) return *known;
+  if (f.is_nil() && (has_steps(event) || event.type.name() != "invoke")) return Function::txn;
+  std::string message = f.is_nil() ? "missing :f" : "unknown :f " + keyword(f);
   for (const auto& [name, workload] : kOtherWorkloads) {
     if (name == f.name()) message += std::string(": the ") + workload + " workload is not supported";
   }
@@ -59,17 +69,19 @@ base::Status Calls::add(Event event) {
   auto& now = recording.last_position;
   now = std::max(now + 1, static_cast<std::int64_t>(event.line));
   if (event.time) recording.clock.emplace_back(now, *event.time);
-  if (event.process.atom.starts_with(':') || event.process.atom == "nemesis") {
+  // A nemesis may have any keyword as its name, but a client that has one must not be ignored.
+  if (event.process.name() == "nemesis" ||
+      (event.process.atom.starts_with(':') && !function_named(event.f))) {
     add_fault(event.f.name());
     return base::Done{};
   }
-  // Elle's examples omit it.
-  const auto process = event.process.is_nil() ? 0 : base::parse_integer<std::uint64_t>(event.process.atom);
+  const bool is_omitted = event.process.is_nil() && has_steps(event);
+  const auto process = is_omitted ? 0 : base::parse_integer<std::uint64_t>(event.process.atom);
   if (!process) return base::Error{"missing numeric :process; expected an event such as {:process 0, …}"};
   const auto type = event.type.name();
   if (type != "invoke" && type != "ok" && type != "fail" && type != "info")
     return base::Error{"unknown :type " + keyword(event.type) + "; expected :invoke, :ok, :fail or :info"};
-  const auto function = function_of(event.f);
+  const auto function = function_of(event);
   if (!function.ok()) return function.failure();
   const auto pending = pending_.find(*process);
   if ((type == "invoke") != (pending == pending_.end())) {
@@ -92,6 +104,8 @@ base::Status Calls::add(Event event) {
   if (type == "ok" && function.value() != call.function)
     return base::Error{std::string(":ok of :") + name_of(function.value()) +
                        "; expected :" + name_of(call.function)};
+  if (type == "ok" && !event.key.is_nil() && call.key != event.key.text())
+    return base::Error{":ok with another :key; expected the key that was invoked"};
   call.outcome = type == "ok" ? Call::Outcome::ok : type == "fail" ? Call::Outcome::failed : call.outcome;
   call.result = std::move(event.value);
   call.end = now;

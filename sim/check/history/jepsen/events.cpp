@@ -87,7 +87,7 @@ bool is_jepsen_json(std::string_view text) {
   JsonReader in(text);
   in.take('[');
   const auto first = in.value();
-  return first && first->find("type") && !first->find("op");
+  return first && (first->find("process") || (first->find("type") && !first->find("op")));
 }
 
 base::Result<Calls> read_edn_events(std::string_view text) {

@@ -38,8 +38,25 @@ bool is_txn(const Call& call) {
 
 // Returns the fencing token that an acquisition has returned as a number or in a map.
 const Edn* token_in(const Edn& result) {
-  if (result.kind == Edn::Kind::word) return &result;
+  if (result.is_atom() && !result.is_nil()) return &result;
   return result.find("fence") ? result.find("fence") : result.find("token");
+}
+
+bool is_fenced(std::optional<Model> model) {
+  return model == Model::fenced_mutex || model == Model::reentrant_fenced_mutex;
+}
+
+// Without any token, a fenced model would pass a history whose tokens it has not checked.
+base::Status require_a_token(const std::vector<Call>& calls) {
+  std::optional<std::size_t> first_line;
+  for (const auto& call : calls) {
+    if (call.function != Function::acquire || !has_succeeded(call)) continue;
+    if (token_in(without_key(call.result, is_pair(call.argument)))) return base::Done{};
+    first_line = first_line.value_or(call.end_line);
+  }
+  if (!first_line) return base::Done{};
+  return base::Error{std::to_string(*first_line) +
+                     ": no acquisition has a fencing token; expected a :value such as 7 or {:token 7}"};
 }
 
 // Returns the model that the call suggests. Returns nullopt if model_for() can tell it from the operation.
@@ -94,6 +111,9 @@ class Translator {
     const bool has_key = may_have_keys_ && is_pair(call.argument) &&
                          (call.function != Function::cas || call.argument.items[1].is_list());
     call_ = &call;
+    if (has_key && has_succeeded(call) && is_pair(call.result) &&
+        call.result.items[0].atom != call.argument.items[0].atom)
+      return invalid(true, "the key that was invoked");
     argument_ = &without_key(call.argument, has_key);
     result_ = &without_key(call.result, has_key);
     operation_ = {call.process, has_key ? Text(call.argument.items[0].text()) : call.key,
@@ -144,8 +164,9 @@ class Translator {
       return invalid(true, "an integer");
     operation_.ret = ValueSeen{value_of(*result_)};
     // For Knossos, nil stands for any value.
-    if (result_->is_nil() && (model_ == Model::counter || (!is_of_porcupine_ && operation_.key.empty())))
-      is_kept_ = false;
+    const bool is_of_knossos =
+        call_->function == Function::read && !is_of_porcupine_ && operation_.key.empty();
+    if (result_->is_nil() && (model_ == Model::counter || is_of_knossos)) is_kept_ = false;
     return base::Done{};
   }
 
@@ -177,8 +198,7 @@ class Translator {
       return base::Done{};
     }
     operation_.op = MutexAcquire{owner, permits_};
-    const bool is_fenced = model_ == Model::fenced_mutex || model_ == Model::reentrant_fenced_mutex;
-    const Edn* token = is_fenced && has_succeeded(*call_) ? token_in(*result_) : nullptr;
+    const Edn* token = is_fenced(model_) && has_succeeded(*call_) ? token_in(*result_) : nullptr;
     // Hazelcast reports an unknown token as 0 or -1.
     if (!token || token->is_nil() || token->atom == "0" || token->atom == "-1") return base::Done{};
     const auto number = base::parse_integer<Token>(token->atom);
@@ -271,6 +291,9 @@ class Translator {
 
 base::Result<Recording> recording_of(Calls calls, const ReadOptions& options) {
   Translator translator(calls, options);
+  if (is_fenced(translator.model())) {
+    if (const auto found = require_a_token(calls.calls); !found) return found.failure();
+  }
   Recording recording = std::move(calls.recording);
   recording.model = translator.model();
   recording.history.reserve(calls.calls.size());

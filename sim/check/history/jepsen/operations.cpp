@@ -28,6 +28,7 @@ bool is_step(const Edn& edn) {
 const Edn& without_key(const Edn& edn, bool has_key) {
   return has_key && is_pair(edn) ? edn.items[1] : edn;
 }
+const Edn& without_key(Edn&& temporary, bool has_key) = delete;
 
 // Some workloads name a transaction :read or :write.
 bool is_txn(const Call& call) {

@@ -39,7 +39,8 @@ void ClientConnection::dial() {
                 [this](base::Result<Socket> result) {
                   const auto self = shared_from_this();
                   dial_.reset();
-                  result ? connected(std::move(result).value()) : gone({result.error()});
+                  if (!result) return gone({.why = result.error(), .is_unreachable = true});
+                  connected(std::move(result).value());
                 });
 }
 

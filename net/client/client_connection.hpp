@@ -24,6 +24,7 @@ class ClientConnection : public std::enable_shared_from_this<ClientConnection> {
     bool is_incompatible = false;
     const char* advice = "";  // completes `why` for a user of lockctl
     bool is_certificate_refused = false;
+    bool is_unreachable = false;  // no address accepted the connection
   };
 
   struct Handlers {

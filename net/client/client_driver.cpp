@@ -185,9 +185,10 @@ void ClientDriver::Impl::connect(const client::Connect& wanted) {
                    too_late = now() + patience](const ClientConnection::Failure& failure) {
     const auto self = weak.lock();
     if (!self) return;
-    const int growth = self->security.credentials ? kPatienceGrowthMax : kPatienceGrowthOfPlain;
-    if (!*is_greeted && now() >= too_late)
-      self->patience = std::min(2 * self->patience, growth * self->connect_timeout);
+    const bool was_handshake = self->security.credentials && !failure.is_unreachable;
+    const auto limit = (was_handshake ? kPatienceGrowthMax : kPatienceGrowthOfPlain) * self->connect_timeout;
+    if (!*is_greeted && now() >= too_late && self->patience < limit)
+      self->patience = std::min(2 * self->patience, limit);
     self->note_failure(wanted.endpoint, failure);
     self->lose(wanted.link);
   };

@@ -8,8 +8,10 @@
 
 #include "net/client/client_driver.hpp"
 #include "net/peers/peer_transport.hpp"
+#include "net/tls/credential_source.hpp"
 #include "tests/net/name_server.hpp"
 #include "tests/net/support.hpp"
+#include "tests/net/test_ca.hpp"
 
 namespace net {
 namespace {
@@ -294,6 +296,29 @@ TEST_F(Names, WithoutAnAnswerLeaveClientsTheOtherEndpoints) {
   ClientDriver driver(io, config);
   driver.begin(lock::Query(lock::GetHealth{}), std::nullopt, [](const auto&) {});
   EXPECT_TRUE(run_until([&] { return server.queries("one.test") > 0 && server.queries("slow.test") > 0; }));
+}
+
+// Only a slow handshake may lengthen the timeout sixteenfold. Otherwise these attempts would take 30 s.
+TEST_F(Names, OfDeadAddressesDoNotSlowDownAClientWithTls) {
+  const Listener port_in_use(io, own_address(1));
+  const DeadAddress dead(io, own_address(2), port_in_use.port());
+  client::Config config;
+  config.connect_timeout = 20ms;
+  config.backoff_max = config.backoff_min;
+  std::vector<std::string> names;
+  for (int i = 0; i < 100; ++i) {
+    server.set(names.emplace_back("dead" + std::to_string(i) + ".test"), {own_address(2)});
+    config.endpoints.push_back(names.back() + ":" + std::to_string(port_in_use.port()));
+  }
+  testing_net::TestCa ca("authority");
+  const auto files =
+      testing_net::write_files(folder / "client", ca.issue({"alice", {}, "clientAuth"}), ca.certificate());
+  ClientDriver driver(io, config,
+                      {.credentials = CredentialSource::open(files, Credentials::Role::client).value()});
+  driver.begin(lock::Query(lock::GetHealth{}), std::nullopt, [](const auto&) {});
+  EXPECT_TRUE(run_until([&] {
+    return std::ranges::all_of(names, [&](const auto& name) { return server.queries(name) > 0; });
+  }));
 }
 
 }  // namespace

@@ -88,10 +88,10 @@ options_of() { # COMMAND
 }
 
 # Builds FOLDER/program: PROGRAM with the mutant. Every unit that contains the mutated file is compiled again as a
-# whole, so that no inlined or instantiated copy of the original text is left. The new objects are linked first, and the
-# linker then has no reason to take the old ones from their libraries.
+# whole, so that no inlined or instantiated copy of the original text is left. The old objects are removed from copies
+# of their libraries, because the linker would take one for any inline function that it happens to define.
 build_mutant() ( # NAME PROGRAM FOLDER
-  local name=$1 program=$2 folder=$3 path=${file[$1]} top text commands command source object word
+  local name=$1 program=$2 folder=$3 path=${file[$1]} top text commands command source object word library
   local -a words objects=() link=()
   local -A replaced
   mkdir -p "$folder/overlay/${path%/*}"
@@ -109,6 +109,11 @@ build_mutant() ( # NAME PROGRAM FOLDER
     # The source is one of the includers, or a unity file that includes one by its absolute path.
     grep -qxF "$source" "$folder/includers" || grep -qFf "$folder/includers" "$source" || continue
     replaced[$object]=yes
+    library=${object#*CMakeFiles/} library=${object%%CMakeFiles/*}lib${library%%.dir/*}.a
+    if [ -f "$library" ]; then
+      [ -f "$folder/$library" ] || install -D "$library" "$folder/$library"
+      ar d "$folder/$library" "${object##*/}" || return
+    fi
     object=$folder/${#objects[@]}.o
     objects+=("$object")
     text=$(<"$source")
@@ -128,6 +133,7 @@ build_mutant() ( # NAME PROGRAM FOLDER
   # CMake writes the last command as ": && COMPILER ARGUMENTS && :".
   command=${commands##*$'\n'} command=${command#: && }
   while read -r word; do
+    [[ $word != *.a || ! -f $folder/$word ]] || word=$folder/$word
     [ -n "${replaced[$word]:-}" ] || link+=("$word")
   done < <(options_of "${command%% && *}")
   "${link[0]}" "${objects[@]}" "${link[@]:1}" -Wl,--strip-debug -o "$folder/program"

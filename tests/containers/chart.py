@@ -114,6 +114,18 @@ def evict_leader(release):
     until("the old pod has ended", lambda: not old.is_alive())
 
 
+def await_renewal(release):
+    """Returns after the scheduler has renewed its lease, so that two outages do not count as one."""
+    seen = []
+
+    def has_risen():
+        status = json.loads(release.admin.run("status", "scheduler", "--output", "json"))
+        seen.append(status["holder"]["left_ms"])
+        return seen[-1] > min(seen)
+
+    until("the scheduler renews its lease", has_risen, 15)
+
+
 def survive_faults(release, load):
     ids = release.settle(3)
     with load.during("rolling update"):
@@ -132,6 +144,7 @@ def survive_faults(release, load):
     with load.during("all pods restart at once with new addresses"):
         release.kubectl("delete", "pod", *release.servers())
         assert release.settle(3) == ids
+    await_renewal(release)
     with load.during("all pods restart at once with each other's addresses"):
         addresses = {f"lockd-{number}": release.pod((number + 1) % 3).host.address for number in range(3)}
         release.scale(0)

@@ -40,7 +40,8 @@ class LockdLog : public testing::Test {
 
 TEST_F(LockdLog, IsJsonOnRequest) {
   Program lockd(alone({"--log-format", "json"}));
-  ASSERT_TRUE(lockd.says("leader of term"));
+  // The last line of the start. After an earlier signal, it could follow "stopping".
+  ASSERT_TRUE(lockd.says("feature level is now"));
   lockd.signal(SIGTERM);
   EXPECT_EQ(lockd.exit_code(), 0);
   std::istringstream lines(lockd.output());

@@ -1,12 +1,13 @@
 #!/usr/bin/env bash
-# A real Prometheus with the unchanged rules of monitoring/alerts.yml scrapes three servers on loopback. A failed, a
-# missed and an overlong job must each raise their own alert, also after a change of leader; a healthy job raises none.
+# A real Prometheus with the unchanged rules of packaging/monitoring/alerts.yml scrapes three servers on loopback. A
+# failed, a missed and an overlong job must each raise their own alert, also after a change of leader; a healthy job
+# raises none.
 set -euo pipefail
 
 for program in lockd lockctl prometheus curl jq; do
   command -v $program >/dev/null || { echo "alerts: $program is not on PATH; run ./dev alerts" >&2; exit 69; }
 done
-rules=$(readlink -f "$(dirname "$0")/../monitoring/alerts.yml")
+rules=$(readlink -f "$(dirname "$0")/../packaging/monitoring/alerts.yml")
 directory=$(mktemp -d "${TMPDIR:-/tmp}/alerts.XXXXXX")
 cd "$directory"
 pids=()

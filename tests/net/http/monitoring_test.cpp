@@ -13,9 +13,9 @@ using testing::HasSubstr;
 TEST(Monitoring, UsesOnlyMetricsThatExist) {
   run_job(fresh_name(), 0);
   const auto reported = server().call("GET", "/metrics").body;
-  const auto named =
-      all_matches(source_file("monitoring/alerts.yml") + source_file("monitoring/dashboard.json"),
-                  R"((lockd_[a-z_]+?)(?:_bucket)?\b)");
+  const auto named = all_matches(
+      source_file("packaging/monitoring/alerts.yml") + source_file("packaging/monitoring/dashboard.json"),
+      R"((lockd_[a-z_]+?)(?:_bucket)?\b)");
   EXPECT_GT(named.size(), 15u);
   for (const auto& name : named) {
     // A server without certificates has no expiry metric.
@@ -25,7 +25,7 @@ TEST(Monitoring, UsesOnlyMetricsThatExist) {
 }
 
 TEST(Monitoring, HasASectionForEachAlert) {
-  const auto rules = source_file("monitoring/alerts.yml");
+  const auto rules = source_file("packaging/monitoring/alerts.yml");
   const auto page = source_file("docs/alerts.md");
   const auto alerts = all_matches(rules, "alert: (\\w+)");
   ASSERT_FALSE(alerts.empty());
@@ -39,9 +39,9 @@ TEST(Monitoring, HasASectionForEachAlert) {
 
 TEST(Monitoring, HasRulesThatFireWhenTheyShould) {
   if (run("command -v promtool").empty()) GTEST_SKIP() << "promtool is not installed";
-  EXPECT_THAT(
-      run("cd '" LOCKD_SOURCE_DIR "/monitoring' && promtool test rules alerts_test.yml 2>&1; echo $?"),
-      testing::AllOf(HasSubstr("SUCCESS"), testing::EndsWith("\n0\n")));
+  EXPECT_THAT(run("cd '" LOCKD_SOURCE_DIR
+                  "/packaging/monitoring' && promtool test rules alerts_test.yml 2>&1; echo $?"),
+              testing::AllOf(HasSubstr("SUCCESS"), testing::EndsWith("\n0\n")));
 }
 
 }  // namespace

@@ -147,7 +147,7 @@ if(LOCKD_STATIC)
 endif()
 
 include(GNUInstallDirs)
-add_subdirectory(library)
+add_subdirectory(net/library library)
 # A project that has this one among its own wants the library alone.
 if(NOT PROJECT_IS_TOP_LEVEL)
   return()

@@ -32,7 +32,7 @@ mapfile -t exempt <tests/lint/exempt.txt
 for source in "${exempt[@]}"; do
   [ -f "$source" ] || { echo "lint: tests/lint/exempt.txt lists $source, which does not exist; correct that line" >&2; exit 1; }
 done
-mapfile -t sources < <(find cli core library net sim tests -name '*.[ch]pp' | grep -vxFf tests/lint/exempt.txt | sort)
+mapfile -t sources < <(find cli core net sim tests -name '*.[ch]pp' | grep -vxFf tests/lint/exempt.txt | sort)
 clang-format --dry-run -Werror "${sources[@]}" || exit 1
 for project in net/http/console packaging/github-action; do tsc --project "$project" || exit 1; done
 

@@ -91,7 +91,7 @@ TEST(Reference, ListsEverySettingAndVariable) {
   page.fill("lockctl", lockctl_settings());
   page.fill("commands", command_variables());
   page.check();
-  for (const auto& name : identifiers_after("\"LOCKD_", {"cli/lockctl", "cli/lockd", "library", "net"}))
+  for (const auto& name : identifiers_after("\"LOCKD_", {"cli/lockctl", "cli/lockd", "net"}))
     EXPECT_TRUE(page.mentions("LOCKD_" + name)) << "docs/reference/configuration.md lacks LOCKD_" << name;
 }
 

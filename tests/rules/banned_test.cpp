@@ -69,7 +69,7 @@ TEST(BannedNames, HaveNoGlobalsThatChange) {
 
 TEST(Sources, DoNotSearchMessagesForPhrases) {
   const std::regex search(R"((text\(\)|error\(\)|\bwhy)\.(find|starts_with|ends_with)\()");
-  for (const auto& source : sources_below({"core", "net", "library", "sim", "cli"})) {
+  for (const auto& source : sources_below({"core", "net", "sim", "cli"})) {
     for (const auto& line : source.lines) {
       if (line.text.find("_with(") == std::string::npos && line.text.find(".find(") == std::string::npos)
         continue;
@@ -80,7 +80,7 @@ TEST(Sources, DoNotSearchMessagesForPhrases) {
 }
 
 TEST(Sources, ParseJsonWithinLimits) {
-  for (const auto& source : sources_below({"core", "net", "library", "sim", "cli"})) {
+  for (const auto& source : sources_below({"core", "net", "sim", "cli"})) {
     for (const auto& line : source.lines) {
       const auto code = code_of(line.text);
       const auto at = code.find("json::parse(");
@@ -92,8 +92,8 @@ TEST(Sources, ParseJsonWithinLimits) {
 
 // The library's public header is the exception.
 TEST(BannedNames, VariantsAreThoseOfCoreBase) {
-  for (const auto& source : sources_below({"core", "net", "library", "sim", "cli"})) {
-    if (source.path.starts_with("library/include/")) continue;
+  for (const auto& source : sources_below({"core", "net", "sim", "cli"})) {
+    if (source.path.starts_with("net/library/include/")) continue;
     for (const auto& line : source.lines) {
       EXPECT_EQ(code_of(line.text).find("std::variant"), std::string::npos)
           << source.path << ":" << line.number << ": use core/base/variant.hpp, which compiles much faster";
@@ -104,7 +104,7 @@ TEST(BannedNames, VariantsAreThoseOfCoreBase) {
 TEST(BannedNames, CodeWithThreadsCallsNoFunctionWithASharedBuffer) {
   const std::regex shared(
       R"(\b(f?get(pw|gr)(ent|uid|gid|nam)|gethostby\w+|strtok|(local|gm|c|asc)time|inet_ntoa)\()");
-  for (const auto& source : sources_below({"core", "net", "library"})) {
+  for (const auto& source : sources_below({"core", "net"})) {
     for (const auto& line : source.lines) {
       if (line.text.find('(') == std::string::npos) continue;
       EXPECT_FALSE(std::regex_search(line.text, shared)) << source.path << ":" << line.number;
@@ -115,7 +115,7 @@ TEST(BannedNames, CodeWithThreadsCallsNoFunctionWithASharedBuffer) {
 // Asio's timers may still report success after they were cancelled or destroyed.
 TEST(BannedNames, AsioTimersAreUsedOnlyThroughNetTimer) {
   const std::regex timer(R"(\b(steady|system|deadline|high_resolution|basic_waitable)_timer\b)");
-  for (const auto& source : sources_below({"net", "library", "sim", "cli"})) {
+  for (const auto& source : sources_below({"net", "sim", "cli"})) {
     if (source.path.starts_with("net/os/timer.")) continue;
     for (const auto& line : source.lines) {
       if (line.text.find("_timer") == std::string::npos) continue;
@@ -126,7 +126,7 @@ TEST(BannedNames, AsioTimersAreUsedOnlyThroughNetTimer) {
 
 TEST(Sources, SpeakOfTheProjectAlone) {
   const std::regex foreign(R"((/(home|root|work)/|deb\.debian\.|registry\.npm))");
-  for (const auto& source : sources_below({"core", "net", "library", "sim", "cli", "tests"})) {
+  for (const auto& source : sources_below({"core", "net", "sim", "cli", "tests"})) {
     if (source.path == "tests/rules/banned_test.cpp") continue;
     for (const auto& line : source.lines) {
       EXPECT_FALSE(std::regex_search(line.text, foreign))
@@ -137,7 +137,7 @@ TEST(Sources, SpeakOfTheProjectAlone) {
 
 // What a program says to people may run on.
 TEST(Sources, FitInAHundredAndTenColumns) {
-  for (const auto& source : sources_below({"core", "net", "library", "sim", "cli"})) {
+  for (const auto& source : sources_below({"core", "net", "sim", "cli"})) {
     for (const auto& line : source.lines) {
       std::size_t columns = 0;
       for (const char c : code_of(line.text))

@@ -105,8 +105,8 @@ const std::map<std::string, Prefixes> kMayInclude = {
     {"net/zone/", {"core/schedule/", "<absl/time/"}},
     {"net/http/", with(kNetwork, {"net/server/", "net/zone/", "<boost/beast", "<boost/url/", "<nlohmann/", "<openssl/"})},
     {"net/redis/", with(kNetwork, {"net/server/"})},
-    {"library/", with(kSockets, {"core/client/", "net/client/"})},
-    {"library/include/lockd/", {}},
+    {"net/library/", with(kSockets, {"core/client/", "net/client/"})},
+    {"net/library/include/lockd/", {}},
     {"sim/check/util/", {}},
     {"sim/check/history/", {"core/json/", "sim/check/util/", "<nlohmann/", "<rapidjson/"}},
     {"sim/check/history/jepsen/", {"sim/check/util/", "sim/check/history/", "<rapidjson/"}},
@@ -165,7 +165,7 @@ const std::map<std::string, std::vector<std::string>> kAlso = {
     {"core/render/base64.cpp", {"<openssl/evp.h>"}},
 };
 
-const std::vector<std::string> kProductFolders = {"core", "net", "library", "sim", "cli"};
+const std::vector<std::string> kProductFolders = {"core", "net", "sim", "cli"};
 
 std::string folder_of(const std::string& path) {
   return path.substr(0, path.rfind('/') + 1);
@@ -255,7 +255,7 @@ TEST(Includes, FollowTheArchitecture) {
 
 // A rule for core/wire/ also admits its subfolder, which only servers may use.
 TEST(Includes, KeepThePeerProtocolOutOfClients) {
-  for (const auto& source : sources_below({"core/wire", "net/client", "net/transport", "library"})) {
+  for (const auto& source : sources_below({"core/wire", "net/client", "net/transport", "net/library"})) {
     if (source.path.starts_with("core/wire/peer/")) continue;
     for (const auto& line : source.lines) {
       EXPECT_EQ(line.text.find("#include \"core/wire/peer/"), std::string::npos)

@@ -13,9 +13,9 @@
 #include <thread>
 #include <vector>
 
-#include "library/hold.hpp"
-#include "library/include/lockd/client.hpp"
 #include "net/client/client_driver.hpp"
+#include "net/library/hold.hpp"
+#include "net/library/include/lockd/client.hpp"
 #include "net/os/timer.hpp"
 
 namespace lockd {

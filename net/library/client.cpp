@@ -5,8 +5,8 @@
 #include "core/api/limits.hpp"
 #include "core/base/redact.hpp"
 #include "core/client/ancestry.hpp"
-#include "library/client_thread.hpp"
 #include "net/dns/endpoint.hpp"
+#include "net/library/client_thread.hpp"
 #include "net/tls/client_security.hpp"
 
 namespace lockd {

@@ -1,4 +1,4 @@
-#include "library/client_thread.hpp"
+#include "net/library/client_thread.hpp"
 
 #include <algorithm>
 #include <boost/asio/post.hpp>

@@ -231,7 +231,7 @@ if(CMAKE_CXX_COMPILER_ID STREQUAL "Clang" AND CMAKE_CXX_COMPILER_VERSION VERSION
 endif()
 if(CMAKE_CXX_COMPILER_ID STREQUAL "Clang" AND LOCKD_SANITIZE)
   foreach(target core_redis sim_check)
-    target_compile_options(${target} PRIVATE -fsanitize-ignorelist=${PROJECT_SOURCE_DIR}/tests/sanitizer_ignore.txt)
+    target_compile_options(${target} PRIVATE -fsanitize-ignorelist=${PROJECT_SOURCE_DIR}/tests/sanitize/ignore.txt)
   endforeach()
 endif()
 lockd_library(sim/engine LINKS core_host)

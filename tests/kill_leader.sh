@@ -6,7 +6,7 @@
 # Exit status: 0 nothing was lost, 1 something was lost, 2 a history was undecided.
 set -euo pipefail
 export LOCKCTL_CONFIG=none
-. "$(dirname "$(readlink -f "$0")")/histories.sh"
+. "$(dirname "$(readlink -f "$0")")/lib/histories.sh"
 
 trials=${1:-20}
 [[ $trials =~ ^[1-9][0-9]*$ ]] || { echo "kill_leader: '$trials' is no number of trials" >&2; exit 64; }

@@ -1,4 +1,4 @@
-// tests/check_skips.sh, on reports that ctest and GoogleTest write during the test.
+// tests/rules/check_skips.sh, on reports that ctest and GoogleTest write during the test.
 #include <cstdlib>
 #include <gmock/gmock.h>
 
@@ -13,7 +13,9 @@ using testing::HasSubstr;
 class SkipCheck : public testing::Test {
  protected:
   void SetUp() override {
-    ASSERT_EQ(shell_.run("mkdir -p tree/tests && cp \"$SOURCE\"/tests/{check_skips.sh,skips.txt} tree/tests")
+    ASSERT_EQ(shell_
+                  .run("mkdir -p tree/tests/rules && cp \"$SOURCE\"/tests/skips.txt tree/tests && "
+                       "cp \"$SOURCE\"/tests/rules/check_skips.sh tree/tests/rules")
                   .status,
               0);
   }
@@ -34,7 +36,7 @@ class SkipCheck : public testing::Test {
     ASSERT_EQ(written.status, 0) << written.output;
   }
   Shell::Result check(const std::string& reports) const {
-    return shell_.run("tree/tests/check_skips.sh " + reports);
+    return shell_.run("tree/tests/rules/check_skips.sh " + reports);
   }
 
   Shell shell_;

@@ -2,7 +2,7 @@
 # Replaces three servers of a released lockd one by one, under load, with the lockd on PATH. Checks that no acknowledged
 # operation is lost, and measures the longest gap between grants. Plain restarts serve as the baseline.
 #
-#   tests/upgrade.sh RELEASED [TRIALS [GROUPS]]
+#   tests/cluster/upgrade.sh RELEASED [TRIALS [GROUPS]]
 #
 # RELEASED is the older lockd, with its lockctl beside it. There are 5 trials of each kind, and the names of the load
 # are spread over GROUPS groups (1). lockd, lockctl and raftsim are on PATH.
@@ -10,7 +10,7 @@
 # Exit status: 0 nothing was lost, 1 something was lost, 2 a history was undecided.
 set -euo pipefail
 export LOCKCTL_CONFIG=none
-. "$(dirname "$(readlink -f "$0")")/histories.sh"
+. "$(dirname "$(readlink -f "$0")")/../lib/histories.sh"
 
 released=${1:-} trials=${2:-5} groups=${3:-1}
 [ -x "$released" ] || { echo "upgrade: give the lockd of the release to begin with, not '$released'" >&2; exit 64; }

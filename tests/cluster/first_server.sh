@@ -1,14 +1,14 @@
 #!/usr/bin/env bash
 # Runs the command blocks of docs/first-server.md on three machines, while a client with default timeouts keeps taking a
-# lock. Functions replace apt and systemctl; tests/service.sh tests the packages under a real systemd.
+# lock. Functions replace apt and systemctl; tests/packaging/service.sh tests the packages under a real systemd.
 #
-#   tests/first_server.sh         lockd and lockctl on PATH
+#   tests/cluster/first_server.sh         lockd and lockctl on PATH
 #
 # Exit status: 0 everything matches the page, 1 something does not, 77 skipped because this user may not create
 # networks.
 set -euo pipefail
-source=$(readlink -f "$(dirname "$0")/..")
-. "$source/tests/machines.sh"
+source=$(readlink -f "$(dirname "$0")/../..")
+. "$source/tests/lib/machines.sh"
 
 first=10.0.0.1 here=10.0.0.1
 export LOCKCTL_CONFIG=$directory/$first/etc/lockctl.toml

@@ -2,12 +2,12 @@
 # Tests the packages in a Debian container with systemd: installation, upgrade under load, removal and purge. Nothing
 # outside the container is installed, configured or started.
 #
-#   tests/service.sh PACKAGES       the folder that ./dev package has written; ./dev service runs both
+#   tests/packaging/service.sh PACKAGES       the folder that ./dev package has written; ./dev service runs both
 #
 # Exit status: 0 everything matches docs/operations.md, 1 something does not, 77 skipped because no Debian container can
 # run here.
 set -euo pipefail
-cd "$(dirname "$(readlink -f "$0")")/.."
+cd "$(dirname "$(readlink -f "$0")")/../.."
 packages=$(readlink -f "${1:?the folder with the packages}")
 
 skip() { echo "service: skipped: $*" >&2; exit 77; }
@@ -155,7 +155,7 @@ is_so "while clients work" 'grep -qs "^lockctl" /proc/[0-9]*/comm'
 wait "$load" || { say "FAILED  the load: $(tail -n 1 "$folder/load")"; failures=$((failures + 1)); }
 is_so "a new server runs" "[ \$(systemctl show lockd -P MainPID) != $before ] && systemctl -q is-active lockd"
 holds "nothing was lost that a client had been told" raftsim check /packages/history
-. tests/histories.sh
+. tests/lib/histories.sh
 history=$folder/packages/history
 say "        $(grants "$history" | wc -l) grants, at most $(longest_gap "$history" 0 1000000000) ms between two"
 is_so "the settings are still the machine's own" 'tail -n 1 /etc/lockd/lockd.toml | grep "verbose = true"'

@@ -2,13 +2,13 @@
 # Runs three servers of a sanitized lockd, with four groups, under load on all three ports. The leader is killed and
 # restarted, names move, and then every server is stopped cleanly so that LeakSanitizer can report.
 #
-#   tests/sanitized_cluster.sh LOCKD      lockctl, raftsim, curl, jq and redis-benchmark on PATH
+#   tests/sanitize/cluster.sh LOCKD      lockctl, raftsim, curl, jq and redis-benchmark on PATH
 #
-# The caller sets the sanitizer's log_path and reads the reports, as tests/sanitize.sh does.
+# The caller sets the sanitizer's log_path and reads the reports, as tests/sanitize/run.sh does.
 # Exit status: 0 the load succeeded and its history is linearizable; otherwise that of the failed command.
 set -euo pipefail
 export LOCKCTL_CONFIG=none
-[ -x "${1:-}" ] || { echo "usage: tests/sanitized_cluster.sh LOCKD" >&2; exit 64; }
+[ -x "${1:-}" ] || { echo "usage: tests/sanitize/cluster.sh LOCKD" >&2; exit 64; }
 folder=$(mktemp -d "${TMPDIR:-/tmp}/sanitized-cluster.XXXXXX")
 load=
 clean_up() {

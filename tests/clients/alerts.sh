@@ -7,7 +7,7 @@ set -euo pipefail
 for program in lockd lockctl prometheus curl jq; do
   command -v $program >/dev/null || { echo "alerts: $program is not on PATH; run ./dev alerts" >&2; exit 69; }
 done
-rules=$(readlink -f "$(dirname "$0")/../packaging/monitoring/alerts.yml")
+rules=$(readlink -f "$(dirname "$0")/../../packaging/monitoring/alerts.yml")
 directory=$(mktemp -d "${TMPDIR:-/tmp}/alerts.XXXXXX")
 cd "$directory"
 pids=()

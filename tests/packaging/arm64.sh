@@ -2,13 +2,13 @@
 # Runs the arm64 programs under qemu-user and compares them with this machine's: simulator digests, a mixed cluster with
 # TLS, and data directories and backups that the other architecture wrote.
 #
-#   tests/arm64.sh ARCHIVE [SCENARIO...]     the native lockd, lockctl and raftsim are on PATH
+#   tests/packaging/arm64.sh ARCHIVE [SCENARIO...]     the native lockd, lockctl and raftsim are on PATH
 #
 # The digests are those of seed 1 of each SCENARIO; the default is a sample of scenarios/*.json.
 # Exit status: 0 both architectures agree, 1 they do not.
 set -euo pipefail
-source=$(readlink -f "$(dirname "$0")/..")
-. "$source/tests/histories.sh"
+source=$(readlink -f "$(dirname "$0")/../..")
+. "$source/tests/lib/histories.sh"
 
 [ -f "${1:-}" ] || { echo "arm64: '${1:-}' is not the archive of the arm64 programs; run ./dev arm64" >&2; exit 64; }
 for program in lockd lockctl raftsim qemu-aarch64 jq; do

@@ -1,11 +1,11 @@
 #!/usr/bin/env bash
 # Runs the tests of a sanitized build, and a cluster of its lockd. `./dev sanitize` builds what it needs.
 #
-#   tests/sanitize.sh PRESET PROGRAM...     test programs of build/PRESET; lockctl and raftsim on PATH
+#   tests/sanitize/run.sh PRESET PROGRAM...     test programs of build/PRESET; lockctl and raftsim on PATH
 #
 # Exit status: 0 no test failed, none was skipped without a reason, and no process wrote a report; 1 otherwise.
 set -euo pipefail
-cd "$(dirname "$(readlink -f "$0")")/.."
+cd "$(dirname "$(readlink -f "$0")")/../.."
 build=$PWD/build/$1
 shift
 results=$build/results
@@ -31,8 +31,8 @@ export build results
 
 failed=0
 printf '%s\n' "$@" | xargs -P "$(nproc)" -n 1 bash -c 'run_program "$0"' || failed=1
-tests/check_skips.sh "$results"/*.xml || failed=1
-tests/sanitized_cluster.sh "$build/lockd" || failed=1
+tests/rules/check_skips.sh "$results"/*.xml || failed=1
+tests/sanitize/cluster.sh "$build/lockd" || failed=1
 for report in "$results"/reports/*; do
   [ ! -e "$report" ] || { cat "$report"; failed=1; }
 done

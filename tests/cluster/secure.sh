@@ -2,12 +2,12 @@
 # Runs the steps of docs/security.md with three servers and two clients, each in its own namespace on an isolated
 # network. The commands that `lockctl cert` prints are executed as printed.
 #
-#   tests/secure.sh         lockd and lockctl on PATH
+#   tests/cluster/secure.sh         lockd and lockctl on PATH
 #
 # Exit status: 0 everything matches the page, 1 something does not, 77 skipped because this user may not create
 # networks.
 set -euo pipefail
-. "$(dirname "$(readlink -f "$0")")/machines.sh"
+. "$(dirname "$(readlink -f "$0")")/../lib/machines.sh"
 
 servers=(10.0.0.1 10.0.0.2 10.0.0.3) alice=10.0.0.11 ci=10.0.0.12
 export LOCKD_ENDPOINTS=10.0.0.1:7101,10.0.0.2:7101,10.0.0.3:7101

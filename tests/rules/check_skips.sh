@@ -1,11 +1,11 @@
 #!/usr/bin/env bash
 # Prints every skipped or disabled test with its message, and fails unless tests/skips.txt lists it.
 #
-#   tests/check_skips.sh REPORT…     files of `ctest --output-junit` or of `--gtest_output=xml:`
+#   tests/rules/check_skips.sh REPORT…     files of `ctest --output-junit` or of `--gtest_output=xml:`
 #
 # Exit status: 0 every skip is listed, 1 one is not, 2 a report or the list cannot be used.
 set -euo pipefail
-root=$(readlink -f "$(dirname "$(readlink -f "$0")")/..")
+root=$(readlink -f "$(dirname "$(readlink -f "$0")")/../..")
 
 die() { echo "check_skips: $*" >&2; exit 2; }
 
@@ -47,7 +47,7 @@ listed_reason() {
   done <"$root/tests/skips.txt"
 }
 
-[ $# != 0 ] || die "usage: tests/check_skips.sh REPORT…"
+[ $# != 0 ] || die "usage: tests/rules/check_skips.sh REPORT…"
 unlisted=0
 for report; do
   [[ -f $report && -r $report ]] || die "cannot read $report"

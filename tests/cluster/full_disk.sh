@@ -2,7 +2,7 @@
 # Runs three servers on small disks and writes more records than fit. No server may exit, growth must be refused,
 # existing holds must keep working, and service must resume once there is free space.
 #
-#   tests/full_disk.sh       lockd, lockctl and records_bench on PATH
+#   tests/cluster/full_disk.sh       lockd, lockctl and records_bench on PATH
 #
 # Exit status: 0 passed, 1 failed, 77 skipped because this user may not mount.
 set -euo pipefail

@@ -2,7 +2,7 @@
 # Runs Debian's cron on three simulated machines through both clock changes of a year in Berlin, at 60 times the real
 # speed, and checks that each call of `lockctl once --every` is exactly one run. It takes about three minutes.
 #
-#   tests/cron.sh [LOCKCTL [LOCKCTL [LOCKCTL]]]    the machines' programs, by default lockctl on PATH
+#   tests/clients/cron.sh [LOCKCTL [LOCKCTL [LOCKCTL]]]    the machines' programs, by default lockctl on PATH
 #
 # Each machine has its own mount and UTS namespaces. The first has a link as /etc/localtime, the second a copy, and the
 # third a copy and no tzdata. Their clocks differ by a minute.

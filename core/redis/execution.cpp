@@ -227,6 +227,9 @@ void Execution::end(Reply result) {
   if (reserved_) calls_->send_and_forget(lock::Operation(lock::Transaction{{{*reserved_, {}}}, {}, {}}));
   const auto done = std::exchange(done_, {});
   leave_queue();
+  // The session keeps this object until its next command, which an idle client never sends.
+  request_ = {};
+  buffer_ = TransactionBuffer();
   if (done) done(std::move(result));
 }
 

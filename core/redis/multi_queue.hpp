@@ -7,6 +7,7 @@
 
 #include "core/redis/commands/transaction_buffer.hpp"
 #include "core/redis/protocol/limits.hpp"
+#include "core/redis/protocol/memory.hpp"
 
 namespace redis {
 
@@ -14,18 +15,25 @@ class MultiQueue {
  public:
   // Returns the reply to the command. A command over a limit aborts the transaction.
   Reply add(Arguments args) {
-    for (const auto& argument : args) bytes_ += argument.size();
-    if (bytes_ > 2 * lock::kTransactionBytesMax || commands_.size() >= kQueuedMax) {
+    for (const auto& argument : args) payload_bytes_ += argument.size();
+    if (!is_aborted_) {
+      args.shrink_to_fit();
+      argument_memory_ += heap_bytes(args);
+      commands_.push_back(std::move(args));
+    }
+    if (payload_bytes_ > 2 * lock::kTransactionBytesMax || commands_.size() > kQueuedMax ||
+        bytes() > kQueuedMemoryMax) {
       abort();
       return transaction_too_large();
     }
-    if (!is_aborted_) commands_.push_back(std::move(args));
     return {Status{"QUEUED"}};
   }
-  std::size_t bytes() const { return is_aborted_ ? 0 : bytes_; }
+  // Returns the memory that the queued commands occupy.
+  std::size_t bytes() const { return argument_memory_ + commands_.capacity() * sizeof(Arguments); }
   void abort() {
     is_aborted_ = true;
-    commands_.clear();
+    commands_ = std::vector<Arguments>();
+    argument_memory_ = 0;
   }
   // Returns nullopt if the transaction was aborted.
   std::optional<std::vector<Arguments>> take() && {
@@ -34,7 +42,8 @@ class MultiQueue {
 
  private:
   std::vector<Arguments> commands_;
-  std::size_t bytes_ = 0;
+  std::size_t payload_bytes_ = 0;
+  std::size_t argument_memory_ = 0;
   bool is_aborted_ = false;
 };
 

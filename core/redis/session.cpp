@@ -5,6 +5,7 @@
 #include "core/redis/commands/databases.hpp"
 #include "core/redis/flush.hpp"
 #include "core/redis/key_reads.hpp"
+#include "core/redis/protocol/memory.hpp"
 
 namespace redis {
 namespace {
@@ -14,6 +15,12 @@ constexpr lock::Millis kSessionTtl{15'000};
 bool sets_if_absent(const std::string& name, const Arguments& args) {
   const auto is_nx = [](const std::string& argument) { return to_upper(argument) == "NX"; };
   return name == "SETNX" || (name == "SET" && std::ranges::any_of(args, is_nx));
+}
+
+// Returns false for the commands that run at once between MULTI and EXEC.
+bool is_queued_by_multi(const std::string& name) {
+  static const std::set<std::string> kImmediate = {"QUIT", "RESET", "EXEC", "DISCARD", "MULTI", "WATCH"};
+  return !kImmediate.contains(name);
 }
 
 lock::Need need_of(const std::string& name) {
@@ -175,6 +182,21 @@ std::shared_ptr<CommandCalls> Session::start_calls() {
   return calls_;
 }
 
+std::size_t Session::transaction_bytes() const {
+  std::size_t bytes = multi_ ? multi_->bytes() : 0;
+  for (const auto& entry : watched_)
+    bytes += kMapNodeBytes + sizeof(entry) + heap_bytes(entry.first) + heap_bytes(entry.second.key);
+  return bytes;
+}
+
+std::size_t Session::buffered() const {
+  // A request has the arguments and a copy of the keys among them. A blocked command keeps a second request.
+  const std::size_t command_copies = blocked_ ? 4 : 2;
+  // The driver has a copy of its name. The identity and the port's gate each have a copy of the access key.
+  return command_copies * command_bytes_ + transaction_bytes() + subscriptions_.bytes() +
+         heap_bytes(options_.name) + 2 * heap_bytes(driver_name_) + 3 * heap_bytes(options_.access_key);
+}
+
 void Session::hang_up() {
   has_hung_up_ = true;
   if (calls_) calls_->on_hang_up();
@@ -220,6 +242,7 @@ void Session::respond(const Reply& reply) {
 }
 
 void Session::finish_command() {
+  command_bytes_ = 0;
   if (calls_) std::exchange(calls_, {})->abandon();
   if (options_.replies_to_skip > 0) --options_.replies_to_skip;
   if (const auto done = std::exchange(done_, {})) done();
@@ -228,6 +251,7 @@ void Session::finish_command() {
 void Session::handle(Arguments args, std::function<void()> done) {
   done_ = std::move(done);
   if (args.empty()) return finish_command();
+  command_bytes_ = heap_bytes(args);
   const auto name = to_upper(args.front());
   ++context_.shared.counters.commands;
   if (name.starts_with("EVAL")) ++context_.shared.counters.scripts;
@@ -252,7 +276,11 @@ void Session::handle(Arguments args, std::function<void()> done) {
     self->refuse(name, failure_of(lock::Reply(checked.failure())));
   };
   if (const auto refusal = context_.shared.sentinel.refusal(name)) return refuse(name, *refusal);
-  context_.authorize(identity_, is_for_sentinel ? lock::Need::nothing : need_of(name), std::move(on_decided));
+  auto need = is_for_sentinel ? lock::Need::nothing : need_of(name);
+  // A client that may not send EXEC queues nothing. MULTI itself succeeds, because the commands that are
+  // pipelined after a refused MULTI would run outside a transaction.
+  if (multi_ && is_queued_by_multi(name)) need = std::max(need, need_of("EXEC"));
+  context_.authorize(identity_, need, std::move(on_decided));
 }
 
 void Session::refuse(const std::string& name, const Reply& error) {
@@ -285,7 +313,7 @@ void Session::route(const std::string& name, Arguments args) {
         error("Can't execute '" + to_lower(name) +
               "': only (P|S)SUBSCRIBE / (P|S)UNSUBSCRIBE / PING / QUIT / RESET are allowed in this context"));
   }
-  if (multi_ && !ends_anything && name != "EXEC" && name != "DISCARD" && name != "MULTI" && name != "WATCH") {
+  if (multi_ && is_queued_by_multi(name)) {
     if (handler && !handler->reply) return refuse(name, error("Command not allowed inside a transaction"));
     return respond(multi_->add(std::move(args)));
   }
@@ -406,6 +434,7 @@ void Session::discard(const Arguments&) {
 
 void Session::exec(const Arguments&) {
   if (!multi_) return respond(error("EXEC without MULTI"));
+  command_bytes_ += transaction_bytes();
   auto commands = std::exchange(multi_, {}).value().take();
   Execution::Request request{.database_prefix = options_.database_prefix,
                              .watched = std::exchange(watched_, {})};

@@ -59,8 +59,9 @@ class Session : public std::enable_shared_from_this<Session> {
   // The caller passes the next command only after `done` has been called.
   void handle(Arguments args, std::function<void()> done);
   bool is_over() const { return is_over_; }
-  // Returns the bytes of the commands that MULTI has queued.
-  std::size_t buffered() const { return multi_ ? multi_->bytes() : 0; }
+  // Returns the memory of what the client has sent and the session keeps: the current command, the commands
+  // that MULTI has queued, watched keys, subscriptions, the client's name and its access key.
+  std::size_t buffered() const;
   // Returns true while a command such as BLPOP waits, possibly forever.
   bool is_blocked() const { return blocked_ != nullptr; }
   // The client sends nothing more. From now on, a command that takes longer than kHangUpGrace is stopped.
@@ -94,6 +95,7 @@ class Session : public std::enable_shared_from_this<Session> {
   // Starts the deadline of the current command.
   std::shared_ptr<CommandCalls> start_calls();
   void stop_command();
+  std::size_t transaction_bytes() const;
 
   Execution::Request request_for(Arguments args);
   void execute(Execution::Request request, Execution::Done done);
@@ -124,6 +126,7 @@ class Session : public std::enable_shared_from_this<Session> {
   std::shared_ptr<BlockedCommand> blocked_;
   WriteCache cache_;
   std::function<void()> done_;
+  std::size_t command_bytes_ = 0;  // the memory of one copy of the current command
   lock::Identity identity_;
   lock::Privileges privileges_;                   // as of the current command
   std::map<std::string, lock::KeyRead> watched_;  // by full key name

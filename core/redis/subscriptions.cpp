@@ -4,6 +4,7 @@
 
 #include "core/api/footprint.hpp"
 #include "core/redis/commands/commands.hpp"
+#include "core/redis/protocol/memory.hpp"
 
 namespace redis {
 namespace {
@@ -45,7 +46,7 @@ void Subscriptions::subscribe_next() {
         request_->calls->on_deadline([this] { end_request(failure_of(client::TimedOut{})); });
         return shared_.feed.await(client_.id, [this] { find_start(); });
       }
-      topics_[topic].start.emplace();
+      activate(topic, {});
     }
     confirm();
   }
@@ -61,10 +62,20 @@ void Subscriptions::find_start() {
     const auto* reset = reply_as<lock::Reset>(finished);
     if (!reset) return end_request(failure_of(finished.outcome));
     const lock::Positions of_one_group{{lock::group_at(reset->through), reset->through}};
-    topics_.at(topic).start = reset->positions.empty() ? of_one_group : reset->positions;
+    activate(topic, reset->positions.empty() ? of_one_group : reset->positions);
     confirm();
     subscribe_next();
   });
+}
+
+void Subscriptions::activate(const Topic& topic, lock::Positions start) {
+  auto& subscription = topics_.at(topic);
+  // Subscribers has another copy of the topic, in a map of maps.
+  subscription.bytes =
+      3 * kMapNodeBytes + 2 * (sizeof(Topic) + heap_bytes(topic.name) + sizeof(Subscription)) +
+      heap_bytes(subscription.rights) + start.size() * (kMapNodeBytes + sizeof(lock::Positions::value_type));
+  subscription.start = std::move(start);
+  bytes_ += subscription.bytes;
 }
 
 void Subscriptions::confirm() {
@@ -103,13 +114,15 @@ void Subscriptions::clear() {
 }
 
 void Subscriptions::remove(const Topic& topic) {
-  if (topics_.erase(topic) == 0) return;
+  const auto removed = topics_.extract(topic);
+  if (!removed) return;
+  bytes_ -= removed.mapped().bytes;
   shared_.subscribers.remove(topic, client_.id);
   if (topics_.empty()) --shared_.counters.subscribers;
 }
 
 void Subscriptions::on_message(const Topic& topic, const Message& message) {
-  const auto& [rights, start] = topics_.at(topic);
+  const auto& [rights, start, bytes] = topics_.at(topic);
   if (!start) return;
   if (const auto* change = message.change) {
     // A pattern such as `*` also matches the events of keys, which the client may not be permitted to see.

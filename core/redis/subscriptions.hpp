@@ -36,11 +36,14 @@ class Subscriptions : Subscriber {
   // Removes all subscriptions and sends nothing.
   void clear();
   bool empty() const { return topics_.empty(); }
+  // Returns the memory that the subscriptions occupy, here and in Subscribers.
+  std::size_t bytes() const { return bytes_; }
 
  private:
   struct Subscription {
     std::string rights;                         // the names that the client must be permitted to see
     std::optional<lock::Positions> start = {};  // nullopt until it is confirmed
+    std::size_t bytes = 0;                      // its part of bytes_
   };
   struct Request {
     Arguments args;
@@ -52,6 +55,7 @@ class Subscriptions : Subscriber {
   Topic requested() const;
   void subscribe_next();
   void find_start();
+  void activate(const Topic& topic, lock::Positions start);
   void confirm();
   void end_request(const std::optional<Reply>& failure);
   void remove(const Topic& topic);
@@ -62,6 +66,7 @@ class Subscriptions : Subscriber {
   Shared& shared_;
   Client client_;
   std::map<Topic, Subscription> topics_;
+  std::size_t bytes_ = 0;  // of the confirmed subscriptions
   std::optional<Request> request_;
 };
 

@@ -67,7 +67,7 @@ void Connection::refuse_connection(const std::string& why) {
 
 void Connection::report_buffered() {
   if (!is_open_) return;
-  pass_->set_buffered(reader_.buffered() + session_->buffered() + queued_.size() + writing_.size());
+  pass_->set_buffered(reader_.buffered() + session_->buffered() + queued_.capacity() + writing_.capacity());
 }
 
 void Connection::open_session() {
@@ -140,7 +140,6 @@ void Connection::read() {
                       if (error) return self->on_end_of_input(self->stream_.explain(error));
                       self->reader_.feed(std::string_view(self->input_).substr(0, bytes));
                       self->dispatch();
-                      self->report_buffered();
                       self->read();
                     });
 }
@@ -167,7 +166,8 @@ void Connection::dispatch() {
     if (const auto* malformed = base::get_if<CommandReader::Malformed>(&next)) {
       pass_->log_refusal(malformed->why);
       closes_after_flush_ = true;
-      return write(::redis::error(malformed->why), 2);
+      write(::redis::error(malformed->why), 2);
+      break;
     }
     if (is_input_outdated()) {
       ++backend_.shared().counters.cancelled;
@@ -192,6 +192,7 @@ void Connection::dispatch() {
     *is_synchronous = false;
   }
   flush();
+  report_buffered();
 }
 
 void Connection::write(const Reply& reply, int protocol) {

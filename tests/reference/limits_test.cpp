@@ -212,6 +212,7 @@ Table redis_limits() {
       {"Command", as_size, protocol, "kCommandBytesMax"},
       {"Arguments of a command", as_count, protocol, "kArgumentsMax"},
       {"Commands in a `MULTI`", as_count, protocol, "kQueuedMax"},
+      {"Memory of the commands in a `MULTI`", as_size, protocol, "kQueuedMemoryMax"},
       {"Reply of a script or `MULTI`", as_size, "core/redis/commands/transaction_buffer.hpp",
        "kReplyBytesMax"},
       {"Unread replies and messages of a client", as_size, "net/redis/connection.cpp", "kUnsentBytesMax"},

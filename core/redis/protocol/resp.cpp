@@ -11,9 +11,12 @@
 #include "core/base/parse_integer.hpp"
 #include "core/base/redact.hpp"
 #include "core/redis/protocol/limits.hpp"
+#include "core/redis/protocol/memory.hpp"
 
 namespace redis {
 namespace {
+
+constexpr std::size_t kIdleInputBytesMax = 4u << 10;
 
 void line_of(char kind, std::string_view text, std::string& out) {
   out += kind;
@@ -197,6 +200,10 @@ void CommandReader::feed(std::string_view bytes) {
   input_ += bytes;
 }
 
+std::size_t CommandReader::buffered() const {
+  return heap_bytes(input_) + arguments_.capacity() * sizeof(std::string) + argument_memory_;
+}
+
 std::optional<std::string_view> CommandReader::take_line() {
   const auto rest = std::string_view(input_).substr(parsed_);
   const auto end = rest.find('\n', searched_);
@@ -215,7 +222,7 @@ CommandReader::Next CommandReader::complete(Arguments args) {
   if (parsed_ - taken_ > bytes_max_) return too_long(bytes_max_);
   taken_ = parsed_;
   // Many idle clients must not each keep the memory of a large command.
-  if (unread() == 0 && input_.capacity() > bytes_max_ / 16) {
+  if (unread() == 0 && input_.capacity() > kIdleInputBytesMax) {
     std::string().swap(input_);
     taken_ = parsed_ = 0;
   }
@@ -236,7 +243,7 @@ std::optional<CommandReader::Next> CommandReader::take_argument() {
     argument_bytes_ = static_cast<std::size_t>(*size);
   }
   if (input_.size() < parsed_ + *argument_bytes_ + 2) return incomplete();
-  arguments_.emplace_back(input_, parsed_, *argument_bytes_);
+  argument_memory_ += heap_bytes(arguments_.emplace_back(input_, parsed_, *argument_bytes_));
   parsed_ += *argument_bytes_ + 2;
   argument_bytes_.reset();
   return std::nullopt;
@@ -264,6 +271,7 @@ CommandReader::Next CommandReader::next() {
   for (; arguments_missing_ > 0; --arguments_missing_) {
     if (auto result = take_argument()) return std::move(*result);
   }
+  argument_memory_ = 0;
   return complete(std::exchange(arguments_, {}));
 }
 

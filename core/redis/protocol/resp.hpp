@@ -135,10 +135,8 @@ class CommandReader {
   // Nothing can be read after Malformed. An empty line is a command without arguments.
   base::Variant<Arguments, Incomplete, Malformed> next();
   std::size_t unread() const { return input_.size() - taken_; }
-  // Also counts the arguments that have been copied out of an incomplete command.
-  std::size_t buffered() const {
-    return unread() + parsed_ - taken_ + arguments_.size() * sizeof(std::string);
-  }
+  // Returns the memory of the input, and of the arguments that have been copied out of an incomplete command.
+  std::size_t buffered() const;
 
  private:
   using Next = base::Variant<Arguments, Incomplete, Malformed>;
@@ -158,6 +156,7 @@ class CommandReader {
   std::size_t parsed_ = 0;    // bytes of input_ that are consumed
   std::size_t searched_ = 0;  // bytes after those that are known to hold no line end
   Arguments arguments_;
+  std::size_t argument_memory_ = 0;  // what the strings of arguments_ have allocated
   std::size_t arguments_missing_ = 0;
   std::optional<std::size_t> argument_bytes_;  // of the next argument, once its length has arrived
 };

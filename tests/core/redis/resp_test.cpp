@@ -75,6 +75,21 @@ TEST(Resp, RefusesTheNativeProtocolWithoutWaitingForALineEnd) {
   EXPECT_TRUE(base::holds_alternative<CommandReader::Malformed>(reader.next()));
 }
 
+TEST(Resp, CountsTheMemoryThatAnIncompleteCommandOccupies) {
+  CommandReader reader(1'000'000);
+  reader.feed("*2\r\n$4\r\nECHO\r\n$500000\r\n" + std::string(500'000, 'x') + "\r\nP");
+  ASSERT_TRUE(base::holds_alternative<Arguments>(reader.next()));
+  EXPECT_GE(reader.buffered(), 500'000u) << "one byte of the next command keeps the whole buffer";
+  reader.feed("ING\r\n");
+  ASSERT_TRUE(base::holds_alternative<Arguments>(reader.next()));
+  EXPECT_LT(reader.buffered(), 100u);
+
+  reader.feed("*2000\r\n");
+  for (int i = 0; i < 1'025; ++i) reader.feed("$0\r\n\r\n");
+  ASSERT_TRUE(base::holds_alternative<CommandReader::Incomplete>(reader.next()));
+  EXPECT_GE(reader.buffered(), 2'000 * sizeof(std::string)) << "the list of arguments has doubled";
+}
+
 TEST(Resp, WritesBothProtocolVersions) {
   const Reply reply{Map{{{"a"}, {Array{{{Nil{}}, {std::int64_t{-1}}, {Status{"x\r\ny"}}}}}}}};
   std::string two, three;

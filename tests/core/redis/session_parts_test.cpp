@@ -17,6 +17,28 @@ TEST(RedisMultiQueue, AbortsAtOneCommandOverItsLimit) {
   EXPECT_FALSE(std::move(queue).take());
 }
 
+TEST(RedisMultiQueue, CountsEmptyArgumentsAgainstItsLimitOnMemory) {
+  constexpr std::size_t kArguments = 1'000, kCommandBytes = kArguments * sizeof(std::string);
+  MultiQueue queue;
+  std::size_t queued = 0;
+  while (queued < 1'000 && !queue.add(Arguments(kArguments)).is_failure()) {
+    ASSERT_GE(queue.bytes(), ++queued * kCommandBytes);
+    ASSERT_LE(queue.bytes(), kQueuedMemoryMax);
+  }
+  EXPECT_NEAR(static_cast<double>(queued), static_cast<double>(kQueuedMemoryMax / kCommandBytes), 3);
+  EXPECT_EQ(queue.bytes(), 0u);
+  EXPECT_FALSE(std::move(queue).take());
+}
+
+TEST(RedisMultiQueue, AcceptsTheMostCommandsWithTheMostBytesInShortArguments) {
+  MultiQueue queue;
+  // 104 bytes in 33 arguments.
+  Arguments command{"SADD", "members"};
+  command.resize(33, "123");
+  for (std::size_t i = 0; i < kQueuedMax; ++i) ASSERT_FALSE(queue.add(command).is_failure()) << i;
+  EXPECT_EQ(std::move(queue).take().value().size(), kQueuedMax);
+}
+
 TEST(RedisScriptCache, EvictsTheOldestScriptWhenItIsFull) {
   ScriptCache cache;
   const auto first = cache.add("ci", std::string(4u << 20, 'a')),

@@ -54,7 +54,7 @@ class RedisSession : public testing::Test {
   FakeDriver *own = nullptr, *feed = nullptr;
   std::vector<std::string> output;
   std::string hidden;  // the names that the client may not see
-  bool is_connected = true, was_disconnected = false;
+  bool is_connected = true, was_disconnected = false, has_account = true;
   Shared shared{loop, cpu_clock, [this](const client::Config&) { return open(feed); }};
   std::shared_ptr<Session> session = std::make_shared<Session>(Session::Context{
       .shared = shared,
@@ -71,13 +71,79 @@ class RedisSession : public testing::Test {
           },
       .is_connected = [this] { return is_connected; },
       .disconnect = [this] { was_disconnected = true; },
-      .may_see = [this](const lock::Identity&, const std::string& names) { return names != hidden; }});
+      .may_see = [this](const lock::Identity&, const std::string& names) { return names != hidden; },
+      .authorize =
+          [this](const lock::Identity&, lock::Need need, const Session::Decided& decided) {
+            if (has_account || need < lock::Need::account) return decided(lock::Privileges());
+            decided(lock::refusal(lock::Code::anonymous_has_no_rights));
+          }});
 };
 
 TEST_F(RedisSession, ReadsSeveralKeysWithOneQuery) {
   send({"MGET", "a", "b"});
   EXPECT_THAT(own->reply<lock::GetKeys>(found("b", 1)).also, ElementsAre("b"));
   EXPECT_THAT(received(), ElementsAre("*2 $-1 $1 1 "));
+}
+
+TEST_F(RedisSession, FreesTheRequestOfACommandThatHasEnded) {
+  const auto captured = std::make_shared<int>();
+  WriteCache cache;
+  FakeDriver driver;
+  const auto execution = std::make_shared<Execution>(
+      shared, std::make_shared<CommandCalls>(loop, driver, [] { return true; }), cache,
+      Execution::Request{.run = [captured](TransactionBuffer&, const Timing&) { return ok(); }},
+      [](const Reply& reply) { EXPECT_EQ(reply, ok()); });
+  execution->begin();
+  EXPECT_EQ(captured.use_count(), 1);
+}
+
+TEST_F(RedisSession, QueuesNothingForAnAnonymousClientWithoutPermissions) {
+  has_account = false;
+  for (const char* name : {"MULTI", "PING", "DISCARD", "PING"}) send({name});
+  EXPECT_THAT(received(), ElementsAre("+OK ", StartsWith("-NOPERM"), "+OK ", "+PONG "));
+}
+
+TEST_F(RedisSession, CountsATransactionUntilItHasRun) {
+  const auto idle = session->buffered();
+  Arguments command(10'000);
+  command.front() = "MGET";
+  send({"MULTI"});
+  send(command);
+  EXPECT_GE(session->buffered(), command.size() * sizeof(std::string));
+  send({"EXEC"});
+  EXPECT_GE(session->buffered(), command.size() * sizeof(std::string));
+  own->reply<lock::GetKeys>(lock::Keys{});
+  EXPECT_EQ(received().size(), 3u);
+  EXPECT_EQ(session->buffered(), idle);
+}
+
+TEST_F(RedisSession, CountsTheArgumentsOfABlockedCommand) {
+  Arguments command(10'000, "k");
+  command.front() = "BLPOP";
+  command.back() = "0";
+  send(command);
+  own->reply<lock::GetKeys>(lock::Keys{});
+  ASSERT_TRUE(session->is_blocked());
+  EXPECT_GE(session->buffered(), 2 * command.size() * sizeof(std::string));
+}
+
+TEST_F(RedisSession, CountsWatchedKeysSubscriptionsAndTheClientsName) {
+  const auto idle = session->buffered();
+  const std::string name(1'000, 'n');
+  send({"WATCH", name});
+  own->reply<lock::GetKeys>(lock::Keys{});
+  EXPECT_GE(session->buffered(), idle + 2 * name.size());
+  send({"UNWATCH"});
+  EXPECT_EQ(session->buffered(), idle);
+
+  received();
+  subscribe({"SUBSCRIBE", name});
+  EXPECT_GE(session->buffered(), idle + 2 * name.size());
+  send({"UNSUBSCRIBE"});
+  EXPECT_EQ(session->buffered(), idle);
+
+  send({"CLIENT", "SETNAME", name});
+  EXPECT_GE(session->buffered(), idle + name.size());
 }
 
 TEST_F(RedisSession, ValidatesKeysThatTheClusterHasReadOneByOne) {

@@ -5,14 +5,30 @@
 #include "tests/cli/lockctl_world.hpp"
 
 namespace lockd_test {
+namespace {
 
-std::filesystem::path recorded(const std::string& release, const std::string& purpose) {
-  const auto archive = LOCKD_SOURCE_DIR "/tests/released/" + release + "/data.tar.xz";
-  const auto folder = world::folder() + "/recorded-" + release + "-" + purpose;
+// Extracts the archive into a new folder and returns that.
+std::filesystem::path unpack(const std::string& archive, const std::string& name) {
+  const auto folder = world::folder() + "/" + name;
   std::filesystem::create_directories(folder);
-  const auto tar = world::Running({"tar", "-xJf", archive, "-C", folder}, {}, folder).wait();
+  const auto tar =
+      world::Running({"tar", "-xJf", archive, "-C", folder, "--no-same-owner", "--exclude=bin"}, {}, folder)
+          .wait();
   if (tar.code != 0) throw std::runtime_error(tar.err);
   return folder;
+}
+
+}  // namespace
+
+std::filesystem::path recorded(const std::string& release, const std::string& purpose) {
+  return unpack(LOCKD_SOURCE_DIR "/tests/released/" + release + "/data.tar.xz",
+                "recorded-" + release + "-" + purpose);
+}
+
+base::Result<std::filesystem::path> archived(const std::string& release, const std::string& purpose) {
+  const auto archive = LOCKD_SOURCE_DIR "/../shared/released/" + release + ".tar.xz";
+  if (!std::filesystem::exists(archive)) return base::Error{archive + " is missing"};
+  return unpack(archive, "archived-" + release + "-" + purpose) / release;
 }
 
 base::Result<std::filesystem::path> released_programs(const std::string& version) {

@@ -37,7 +37,7 @@ TEST_F(ReleasedBuild, RefusesAnythingButOneReleasedVersion) {
   for (const char* arguments : {"", "''", "0.9.0", "83c91c0", "'*'", "0.1.0 0.2.0"}) {
     const auto [status, output] = build(arguments);
     EXPECT_EQ(status, 64) << arguments;
-    EXPECT_THAT(output, testing::StartsWith("released: expected one released version (0.1.0 0.2.0)"));
+    EXPECT_THAT(output, testing::StartsWith("released: expected one released version (0.1.0 0.2.0 0.3.0)"));
   }
   EXPECT_FALSE(has(""));
 }
@@ -57,6 +57,7 @@ TEST_F(ReleasedBuild, UnpackLeavesOutAReleaseWithoutAnArchive) {
   EXPECT_EQ(build("--unpack").status, 0);
   EXPECT_TRUE(has("0.1.0/bin/lockd"));
   EXPECT_FALSE(has("0.2.0"));
+  EXPECT_FALSE(has("0.3.0"));
 }
 
 TEST_F(ReleasedBuild, InstallsNothingFromAnIncompleteOrDamagedArchive) {
@@ -75,6 +76,7 @@ TEST_F(ReleasedBuild, SaysWhatToDoWithoutTheHistory) {
   const auto [status, output] = build("0.1.0");
   EXPECT_EQ(status, 1);
   EXPECT_THAT(output, HasSubstr("git fetch REMOTE 83c91c08dc668fde391d824d70da02be90de4e81"));
+  EXPECT_THAT(build("0.3.0").output, HasSubstr("git fetch REMOTE c1d0e16128a1638ae0b3f5ef6ea51a830a74711a"));
 }
 
 }  // namespace

@@ -23,6 +23,8 @@ void forget_times(nlohmann::json& value) {
     // 0.1.0 and 0.2.0 did not report why a name is blocked, and a restore adds a reason.
     value.erase("blocks");
     value.erase("grace_period_ms");
+    // Whether a job is late depends on the reader's clock.
+    value.erase("late_ms");
   }
   if (value.is_structured()) {
     for (auto& element : value) forget_times(element);
@@ -44,6 +46,7 @@ struct ReleasedData {
   const char* release;
   const char* data;
   bool has_keys = true;
+  bool is_archived = false;  // in ../shared/released, which also has listings of pools and jobs
 };
 
 std::string test_name_of(const testing::TestParamInfo<ReleasedData>& info) {
@@ -52,6 +55,16 @@ std::string test_name_of(const testing::TestParamInfo<ReleasedData>& info) {
 
 class ReleasedFolder : public testing::TestWithParam<ReleasedData> {
  protected:
+  void SetUp() override {
+    if (!GetParam().is_archived) {
+      root_ = recorded(GetParam().release, world::fresh_name());
+      return;
+    }
+    const auto folder = archived(GetParam().release, world::fresh_name());
+    if (!folder) GTEST_SKIP() << folder.error();
+    root_ = folder.value();
+  }
+
   std::string path(const std::string& suffix) const { return (root_ / GetParam().data).string() + suffix; }
   world::Outcome run(const std::string& program, std::vector<std::string> arguments) const {
     arguments.insert(arguments.begin(), LOCKD_BINARY_DIR "/" + program);
@@ -79,10 +92,13 @@ class ReleasedFolder : public testing::TestWithParam<ReleasedData> {
     EXPECT_EQ(found, expected);
     if (!GetParam().has_keys) return;
     EXPECT_EQ(listed({"kv", "ls", "-l"}), rows_of(world::read_file(path(".keys.jsonl"))));
+    if (!GetParam().is_archived) return;
+    EXPECT_EQ(listed({"pool", "ls"}), rows_of(world::read_file(path(".pools.jsonl"))));
+    EXPECT_EQ(listed({"jobs"}), rows_of(world::read_file(path(".jobs.jsonl"))));
   }
 
   const std::string address_ = testing_net::own_loopback_address() + ":7601";
-  const fs::path root_ = recorded(GetParam().release, world::fresh_name());
+  fs::path root_;
 };
 
 TEST_P(ReleasedFolder, OpensAndShowsWhatItShowed) {
@@ -92,8 +108,11 @@ TEST_P(ReleasedFolder, OpensAndShowsWhatItShowed) {
 
 const auto kDataWithBackups = testing::Values(
     ReleasedData{"c2c429b_one", "c2c429b", "one"}, ReleasedData{"c2c429b_groups", "c2c429b", "groups"},
-    ReleasedData{"0_3_0_one", "0_3_0", "one"}, ReleasedData{"0_3_0_groups", "0_3_0", "groups"});
+    ReleasedData{"c1d0e16_one", "c1d0e16", "one"}, ReleasedData{"c1d0e16_groups", "c1d0e16", "groups"});
+const auto kArchivedData = testing::Values(ReleasedData{"c1d0e16_one", "c1d0e16", "one", true, true},
+                                           ReleasedData{"c1d0e16_groups", "c1d0e16", "groups", true, true});
 INSTANTIATE_TEST_SUITE_P(Later, ReleasedFolder, kDataWithBackups, test_name_of);
+INSTANTIATE_TEST_SUITE_P(Archived, ReleasedFolder, kArchivedData, test_name_of);
 INSTANTIATE_TEST_SUITE_P(First, ReleasedFolder,
                          testing::Values(ReleasedData{"83c91c0_one", "83c91c0", "one", false}), test_name_of);
 
@@ -107,6 +126,7 @@ TEST_P(ReleasedBackup, IsRestoredWhole) {
 }
 
 INSTANTIATE_TEST_SUITE_P(Later, ReleasedBackup, kDataWithBackups, test_name_of);
+INSTANTIATE_TEST_SUITE_P(Archived, ReleasedBackup, kArchivedData, test_name_of);
 
 // 0.2.0 aborts at every start on this data: a transaction wrote the first and the last key while the keys
 // moved.

@@ -1,4 +1,5 @@
 // Tests released servers and clients together with the current ones, in every combination.
+#include <algorithm>
 #include <csignal>
 #include <filesystem>
 #include <gtest/gtest.h>
@@ -6,6 +7,7 @@
 #include <memory>
 #include <nlohmann/json.hpp>
 
+#include "core/base/level.hpp"
 #include "tests/cli/lockctl_world.hpp"
 #include "tests/cli/lockd_program.hpp"
 #include "tests/cli/released.hpp"
@@ -16,6 +18,8 @@ namespace lockd_test {
 namespace {
 
 namespace fs = std::filesystem;
+
+constexpr std::uint64_t kNewestLevel = base::kLevelNewest.value;
 
 // Runs three servers and replaces them one by one, as an operator does.
 class Upgrade : public testing::Test {
@@ -100,7 +104,7 @@ TEST_F(Upgrade, OneServerAfterTheOtherKeepsWhatWasSaidAndRaisesTheLevelAtItsEnd)
   EXPECT_EQ(ctl({"health", "--wait", "30s"}).code, 0);
   EXPECT_NE(ctl({"status", "build"}).out.find("done"), std::string::npos);
   replace(3, new_program("lockd"));
-  EXPECT_TRUE(reaches(3));
+  EXPECT_TRUE(reaches(kNewestLevel));
   EXPECT_NE(ctl(old_program("lockctl"), {"status", "build"}).out.find("done"), std::string::npos);
 
   // A downgrade is now impossible, and the old server reports that at once.
@@ -108,7 +112,8 @@ TEST_F(Upgrade, OneServerAfterTheOtherKeepsWhatWasSaidAndRaisesTheLevelAtItsEnd)
   EXPECT_EQ(servers_.at(2)->exit_code(), 0);
   Program back({"--data", (root_ / "2").string()}, {}, old_program("lockd"));
   EXPECT_EQ(back.exit_code(), 78);
-  EXPECT_NE(back.output().find("has the format 4, this program reads 2"), std::string::npos) << back.output();
+  const auto reason = "has the format " + std::to_string(kNewestLevel + 1) + ", this program reads 2";
+  EXPECT_NE(back.output().find(reason), std::string::npos) << back.output();
 }
 
 TEST_F(Upgrade, HeldDownItCanBeTakenBack) {
@@ -128,7 +133,7 @@ TEST_F(Upgrade, HeldDownItCanBeTakenBack) {
   ASSERT_TRUE(reaches(1));
   const auto raised = ctl({"members", "raise-level", "--wait", "20s"});
   EXPECT_EQ(raised.code, 0) << raised.err;
-  EXPECT_EQ(level(), 3u);
+  EXPECT_EQ(level(), kNewestLevel);
 }
 
 TEST_F(Upgrade, TlsComesByARollingRestart) {
@@ -158,7 +163,11 @@ TEST_F(Upgrade, TlsComesByARollingRestart) {
   EXPECT_NE(plainly.err.find("it requires TLS"), std::string::npos) << plainly.err;
 }
 
-TEST_F(Upgrade, EitherLockctlWorksWithEitherServers) {
+class UpgradeFromRelease : public Upgrade, public testing::WithParamInterface<const char*> {
+  std::string release() const override { return GetParam(); }
+};
+
+TEST_P(UpgradeFromRelease, EitherLockctlWorksWithEitherServers) {
   for (const auto& lockd : {old_program("lockd"), new_program("lockd")}) {
     if (servers_.empty()) {
       start_all(lockd);
@@ -175,6 +184,13 @@ TEST_F(Upgrade, EitherLockctlWorksWithEitherServers) {
     }
   }
 }
+
+INSTANTIATE_TEST_SUITE_P(Every, UpgradeFromRelease, testing::Values("0.1.0", "0.2.0", "0.3.0"),
+                         [](const auto& version) {
+                           std::string name = version.param;
+                           std::ranges::replace(name, '.', '_');
+                           return name;
+                         });
 
 TEST_F(Upgrade, WhatTheServersLackIsRefusedByName) {
   start_all(old_program("lockd"));
@@ -217,7 +233,7 @@ TEST_F(UpgradeOfGroups, ServesBothClientsAtEveryStepAndMovesKeysAtItsEnd) {
     expect_both_clients_to_work();
     replace(server, new_program("lockd"));
   }
-  ASSERT_TRUE(reaches(3));
+  ASSERT_TRUE(reaches(kNewestLevel));
   EXPECT_TRUE(world::eventually([&] {
     return ctl(old_program("lockctl"), {"groups", "move", "kv:", "1"}).code == 0;
   }));
@@ -271,6 +287,56 @@ TEST_F(UpgradeWithJobs, ListsALateJobAtEveryStageAndRestoresJobsAndPools) {
   EXPECT_EQ(job(), before);
   EXPECT_EQ(ctl({"run", "--pool", "rigs", "--", "printenv", "LOCKD_LOCK"}).out, "b\n");
   EXPECT_NE(ctl({"pool", "ls", "--label", "gpu"}).out.find("bad fan"), std::string::npos);
+}
+
+// Three servers of 0.3.0 with a hold, keys, a pool and a job in two groups.
+class UpgradeFromLevel3 : public Upgrade {
+ protected:
+  std::string release() const override { return "0.3.0"; }
+  void SetUp() override {
+    Upgrade::SetUp();
+    if (IsSkipped()) return;
+    start_all(old_program("lockd"));
+    ASSERT_TRUE(reaches(3));
+    for (const auto& arguments :
+         std::vector<std::vector<std::string>>{{"groups", "split", "m"},
+                                               {"kv", "put", "key", "value"},
+                                               {"acquire", "-t", "10m", "z"},
+                                               {"pool", "add", "rigs", "rig1", "rig2"},
+                                               {"pool", "drain", "rigs", "rig1", "--reason", "bad fan"},
+                                               {"once", "--every", "year", "yearly", "--", "true"}})
+      ASSERT_EQ(ctl(old_program("lockctl"), arguments).code, 0) << arguments.front();
+  }
+
+  void expect_both_clients_to_work() const {
+    for (const auto& lockctl : {old_program("lockctl"), new_program("lockctl")}) {
+      SCOPED_TRACE(lockctl);
+      EXPECT_EQ(ctl(lockctl, {"run", "a,y", "--", "true"}).code, 0);
+      EXPECT_EQ(ctl(lockctl, {"run", "-n", "z", "--", "true"}).code, 124);
+      EXPECT_EQ(ctl(lockctl, {"kv", "get", "key"}).out, "value");
+      EXPECT_EQ(ctl(lockctl, {"run", "--pool", "rigs", "--", "printenv", "LOCKD_LOCK"}).out, "rig2\n");
+      EXPECT_NE(ctl(lockctl, {"jobs"}).out.find("yearly"), std::string::npos);
+      const auto backup = ctl(lockctl, {"backup", "--replace", "cluster.backup"});
+      EXPECT_EQ(backup.code, 0) << backup.err;
+    }
+  }
+};
+
+TEST_F(UpgradeFromLevel3, ServesBothClientsAtEveryStepAndAtTheNewestLevel) {
+  for (int server = 1; server <= 3; ++server) {
+    expect_both_clients_to_work();
+    replace(server, new_program("lockd"));
+  }
+  ASSERT_TRUE(reaches(kNewestLevel));
+  expect_both_clients_to_work();
+}
+
+TEST_F(UpgradeFromLevel3, CanBeRolledBackWhileTheLevelIsHeld) {
+  replace_all(new_program("lockd"), {"--hold-level"});
+  expect_both_clients_to_work();
+  EXPECT_TRUE(reaches(3));
+  replace_all(old_program("lockd"));
+  expect_both_clients_to_work();
 }
 
 }  // namespace

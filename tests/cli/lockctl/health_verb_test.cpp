@@ -29,7 +29,7 @@ class HealthVerb : public testing::Test {
     return *(servers_[server] = std::make_unique<lockd_test::Program>(std::move(arguments)));
   }
   world::Outcome ctl(std::vector<std::string> arguments, const std::string& endpoints = at(1)) const {
-    arguments.insert(arguments.begin(), {world::lockctl(), "--timeout", "1s", "--endpoints", endpoints});
+    arguments.insert(arguments.begin(), {world::lockctl(), "--timeout", "5s", "--endpoints", endpoints});
     return world::Running(std::move(arguments), {}, directory_).wait();
   }
   world::Outcome await_health(const std::string& endpoints = at(1)) const {

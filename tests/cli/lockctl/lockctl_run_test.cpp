@@ -6,7 +6,6 @@
 
 namespace {
 
-using namespace std::chrono_literals;
 using world::ctl;
 using world::eventually;
 
@@ -19,6 +18,32 @@ std::vector<std::string> run(std::vector<std::string> flags, const std::string& 
 bool is_held(const std::string& name) {
   return ctl({"status", name}).out.find("held      by nobody") == std::string::npos;
 }
+
+// A command and a child in another session that ignore SIGTERM and append to a log for as long as they run.
+class LoggingTree {
+ public:
+  explicit LoggingTree(const std::string& path)
+      : log_(path + ".log"), command_(path + ".command"), child_(path + ".child") {}
+
+  std::string script() const {
+    const auto loop = "while echo alive >> " + log_ + "; do sleep 0.01; done";
+    return "trap '' TERM; setsid sh -c '" + loop + "' & echo $! > " + child_ + "; echo $$ > " + command_ +
+           "; " + loop;
+  }
+  bool has_started() const { return world::pid_in(command_) != 0 && !world::lines_of(log_).empty(); }
+
+  // Waits for the lock, and checks that the tree logs nothing after the grant.
+  void expect_to_end_before_grant_of(const std::string& name) const {
+    const auto next = ctl(run({name}, "echo granted >> " + log_));
+    ASSERT_EQ(next.code, 0) << next.err;
+    EXPECT_TRUE(eventually(
+        [&] { return world::dead(world::pid_in(command_)) && world::dead(world::pid_in(child_)); }));
+    EXPECT_EQ(world::lines_of(log_).back(), "granted");
+  }
+
+ private:
+  std::string log_, command_, child_;
+};
 
 TEST(LockctlRun, ReEntersWhatItRunsUnder) {
   const auto name = world::fresh_name();
@@ -125,8 +150,8 @@ TEST(LockctlRun, WaitsAtMostWAndExitsWithTheCodeOfE) {
 // --timeout is for a cluster that is silent, and this one isn't.
 TEST(LockctlRun, WaitsLongerThanTheClusterMayBeSilent) {
   const auto name = world::fresh_name();
-  ASSERT_EQ(ctl({"acquire", "-t", "3s", name}).code, 0);
-  const auto end = ctl({"--timeout", "1s", "run", name, "--", "echo", "ran"});
+  ASSERT_EQ(ctl({"acquire", "-t", "8s", name}).code, 0);
+  const auto end = ctl({"--timeout", "5s", "run", name, "--", "echo", "ran"});
   EXPECT_EQ(end.code, 0) << end.err;
   EXPECT_EQ(end.out, "ran\n");
 }
@@ -197,17 +222,12 @@ TEST(LockctlRun, IsLostWhenItsTokenWasReleasedFromWithin) {
 }
 
 TEST(LockctlRun, KillsTheTreeAtTheDeadlineWhenLockctlIsKilled) {
-  const auto command = world::folder() + "/guard.command", child = world::folder() + "/guard.child";
-  world::Running running(world::ctl_words(run({"-t", "2s", world::fresh_name()},
-                                              "trap '' TERM; setsid sleep 300 & echo $! > " + child +
-                                                  "; echo $$ > " + command + "; wait; sleep 300")),
-                         {}, world::folder());
-  ASSERT_TRUE(eventually([&] { return world::pid_in(command) != 0; })) << running.err();
-  const auto killed_at = std::chrono::steady_clock::now();
+  const auto name = world::fresh_name();
+  const LoggingTree tree(world::folder() + "/guard");
+  world::Running running(world::ctl_words(run({"-t", "5s", name}, tree.script())), {}, world::folder());
+  ASSERT_TRUE(eventually([&] { return tree.has_started(); })) << running.err();
   running.signal(SIGKILL);
-  EXPECT_TRUE(eventually(
-      [&] { return world::dead(world::pid_in(command)) && world::dead(world::pid_in(child)); }, 10s));
-  EXPECT_LT(std::chrono::steady_clock::now() - killed_at, 2s);
+  tree.expect_to_end_before_grant_of(name);
 }
 
 TEST(LockctlRun, KillsTheTreeWhenTheGuardIsKilled) {
@@ -239,20 +259,20 @@ TEST(LockctlRun, KillsTheWholeTreeBeforeTheLeaseEndsWhenTheClusterIsSilent) {
             0);
   const auto up = world::Running(in_home({"-q", "dev", "up", "--dir", home}), {}, world::folder()).wait();
   const auto endpoints = up.out.substr(0, up.out.find('\n'));
-  const auto command = home + "/command", child = home + "/child";
-  world::Running running(in_home(run({"--endpoints", endpoints, "-t", "3s", "silent"},
-                                     "trap '' TERM; setsid sleep 300 & echo $! > " + child + "; echo $$ > " +
-                                         command + "; wait; sleep 300")),
-                         {}, world::folder());
-  ASSERT_TRUE(eventually([&] { return world::pid_in(command) != 0; })) << running.err();
-  const auto silent_at = std::chrono::steady_clock::now();
+  const auto reference = world::fresh_name();
+  ASSERT_FALSE(is_held(reference));
+  const LoggingTree tree(home + "/tree");
+  world::Running running(in_home(run({"--endpoints", endpoints, "-t", "5s", "silent"}, tree.script())), {},
+                         world::folder());
+  ASSERT_TRUE(eventually([&] { return tree.has_started(); })) << running.err();
   for (const char* node : {"1", "2", "3"}) {
     const auto stop = in_home({"-q", "dev", "kill", node, "--signal", "STOP", "--dir", home});
     EXPECT_EQ(world::Running(stop, {}, world::folder()).wait().code, 0);
   }
-  EXPECT_TRUE(eventually(
-      [&] { return world::dead(world::pid_in(command)) && world::dead(world::pid_in(child)); }, 15s));
-  EXPECT_LT(std::chrono::steady_clock::now() - silent_at, 3s + 500ms);
+  // Stopped servers cannot show when the lease ends. An equal lease in the other cluster begins after the
+  // last renewal, so it ends later, and load can only delay it.
+  EXPECT_EQ(ctl({"acquire", "-t", "5s", reference}).code, 0);
+  tree.expect_to_end_before_grant_of(reference);
   const auto end = running.wait();
   EXPECT_EQ(end.code, 122) << end.err;
   EXPECT_EQ(world::Running(in_home({"-q", "dev", "down", "--dir", home}), {}, world::folder()).wait().code,

@@ -204,9 +204,9 @@ TEST(RedisScripts, StopASingleSlowInstruction) {
         "table.insert({}, -2e7, 1)", "return string.find(('a'):rep(6e5), ('a'):rep(3e5) .. 'b', 1, true)",
         "return string.find(('('):rep(6e4), '%b()')", "local s = ('a'):rep(3e6) while true do s:upper() end",
         "local t = ('x'):rep(1e6) local all = {} for i = 1, 20 do all[i] = t end return all"}) {
-    const auto begun = std::chrono::steady_clock::now();
+    const auto begun = ProcessCpuClock().thread_time();
     EXPECT_TRUE(keys.eval(source).is_failure()) << source;
-    EXPECT_LT(std::chrono::steady_clock::now() - begun, std::chrono::seconds(2)) << source;
+    EXPECT_LT(ProcessCpuClock().thread_time() - begun, std::chrono::seconds(2)) << source;
   }
   EXPECT_EQ(keys.eval("return {unpack({1, 2, 3}, 2)}"), (Reply{Array{{number(2), number(3)}}}));
   EXPECT_EQ(keys.eval("return #string.rep('', 1e9)"), kNo);

@@ -15,7 +15,7 @@ using Level = Id<LevelKind>;
 inline constexpr Level kLevelFirst{1};
 // Version 0.2.0 (c2c429b) has this level.
 inline constexpr Level kLevelSecond{2};
-// Version 0.3.0 has this level. The next change to the effect of an entry needs a new one.
+// Version 0.3.0 (c1d0e16) has this level. The next change to the effect of an entry needs a new one.
 inline constexpr Level kLevelThird{3};
 inline constexpr Level kLevelNewest = kLevelThird;
 

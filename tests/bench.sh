@@ -5,15 +5,15 @@
 #   (default ../shared/bench; without them only lockd is measured), ONLY="etcd product" selects the systems.
 # With the argument `rows` it prints only one line RESULT {json} per row.
 set -euo pipefail
-root=$(cd "$(dirname "$0")/.." && pwd)
+. "$(dirname "$0")/lib/cluster.sh"
 PATH=$root/build/release:$PATH
 export SECS=${SECS:-5}
 
 rows() {
   local clients workload
-  dir=$(mktemp -d -t lockd-bench.XXXXXX)
-  trap 'cd "$dir" && lockctl -q dev down; rm -rf "$dir"' EXIT
-  cd "$dir"
+  require bench lockd lockctl
+  set_up
+  cd "$directory"
   lockctl -q dev up --servers 3 >/dev/null
   for clients in ${CLIENTS:-1 16 64 256}; do
     lockctl --output result bench --clients "$clients" --secs "$SECS" --workload uncontended

@@ -1,32 +1,27 @@
-# Starts local clusters for the benchmarks that source this file. They end with the script.
-root=$(cd "$(dirname "$0")/../.." && pwd)
-PATH=${BIN:-$root/build/release}:$PATH
-folder=$(mktemp -d "${TMPDIR:-/tmp}/groups.XXXXXX")
-cleanup() {
-  local cluster
-  for cluster in "$folder"/*/; do lockctl -q dev down --dir "$cluster" >/dev/null 2>&1 || :; done
-  rm -rf "$folder"
-}
-trap cleanup EXIT
-trap 'exit 130' INT
-trap 'exit 143' TERM
-unset "${!LOCKD_@}"
+# Named clusters and loads for the benchmarks that source this file. The programs are those of BIN or build/release.
+set -euo pipefail
+. "$(dirname "${BASH_SOURCE[0]}")/../lib/cluster.sh"
+PATH=$(realpath -m "${BIN:-$root/build/release}"):$PATH
+require bench lockd lockctl jq
+set_up
 
-in_cluster() { (cd "$folder/$1" && shift && lockctl "$@"); }
-median() { sort -g | awk '{ v[NR] = $1 } END { print (NR % 2) ? v[(NR + 1) / 2] : (v[NR / 2] + v[NR / 2 + 1]) / 2 }'; }
+in_cluster() { (cd "$directory/$1" && shift && lockctl "$@"); }
+# result_field FILTER: applies FILTER to the input, which is the output of `lockctl --output result bench`.
+result_field() { sed 's/^RESULT //' | jq -cser ".[0] | values | $1 | values" | grep .; }
 
-# up NAME SERVERS LOOPS
+# up NAME SERVERS [LOOPS]
 up() {
-  mkdir "$folder/$1"
-  LOCKD_LOOPS=$3 in_cluster "$1" -q dev up --servers "$2" >/dev/null
+  mkdir "$directory/$1"
+  (cd "$directory/$1" && env ${3:+"LOCKD_LOOPS=$3"} lockctl -q dev up --servers "$2" >/dev/null)
 }
-down() { in_cluster "$1" -q dev down && rmdir "$folder/$1"; }
+down() { in_cluster "$1" -q dev down && rmdir "$directory/$1"; }
 # NAME FIELD: prints that field of each server, separated by commas.
 of_servers() { in_cluster "$1" --output json dev status | jq -sr "[.. | .$2? // empty] | unique | join(\",\")"; }
 endpoints() { of_servers "$1" endpoint; }
 peak_mib() {
   local pid
-  for pid in $(of_servers "$1" pid | tr , ' '); do grep VmHWM "/proc/$pid/status"; done | awk '{ sum += $2 } END { printf "%.0f", sum / 1024 }'
+  for pid in $(of_servers "$1" pid | tr , ' '); do grep VmHWM "/proc/$pid/status"; done |
+    awk '{ sum += $2 } END { printf "%.0f", sum / 1024 }'
 }
 
 # add_groups NAME COUNT REPLICAS: gives each group to the one of its servers that leads the fewest groups.
@@ -45,16 +40,11 @@ add_groups() {
 }
 
 # load NAME CLIENTS GROUPS: prints the result as JSON. The names exist once the load has started, and are spread during
-# its warm-up.
+# its warm-up. A name is listed only while it is held, so no condition shows that all clients have started.
 load() {
-  local bench tries
-  in_cluster "$1" --output result bench --clients "$2" --warmup 2s --secs "${SECS:-3}s" --workload uncontended >"$folder/result" &
-  bench=$!
-  for ((tries = 0; $3 > 1; ++tries)); do
-    sleep 0.3
-    ! in_cluster "$1" -q groups spread "$3" 2>"$folder/refusal" || break
-    [ "$tries" -lt 4 ] || { cat "$folder/refusal" >&2; return 1; }
-  done
-  wait "$bench"
-  sed 's/^RESULT //' "$folder/result"
+  in_cluster "$1" --output result bench --clients "$2" --warmup 2s --secs "${SECS:-3}s" --workload uncontended \
+    >"$directory/result" &
+  [ "$3" = 1 ] || { sleep 0.3; poll_interval=0.3 eventually 2 in_cluster "$1" -q groups spread "$3"; }
+  wait $!
+  result_field . <"$directory/result"
 }

@@ -4,11 +4,12 @@
 # the ratio of etcd's time to ours.
 #   PEERS=DIR the folder with etcd/raftbench_test.go (default ../shared/bench); without it or Go only ours is measured.
 set -euo pipefail
-root=$(cd "$(dirname "$0")/../.." && pwd)
+. "$(dirname "$(readlink -f "$0")")/../lib/cluster.sh"
 peer=${PEERS:-$root/../shared/bench}/etcd/raftbench_test.go
 runs=${RUNS:-5}
-dir=$(mktemp -d -t lockd-core-bench.XXXXXX)
-trap 'rm -rf "$dir"' EXIT
+require 'bench core' "$root/build/release/core_bench"
+set_up
+dir=$directory
 
 theirs=
 if [ -f "$peer" ] && command -v go >/dev/null; then
@@ -17,7 +18,6 @@ if [ -f "$peer" ] && command -v go >/dev/null; then
 fi
 [ -n "$theirs" ] || echo "core.sh: no Go, or no $peer: ours alone" >&2
 
-median() { sort -n | awk '{v[NR] = $1} END {print v[int((NR + 1) / 2)]}'; }
 for _ in $(seq "$runs"); do
   "$root/build/release/core_bench" proposals >>"$dir/ours.txt"
   [ -z "$theirs" ] || GOMAXPROCS=1 "$theirs" -test.run '^$' -test.bench . -test.benchtime 1s |

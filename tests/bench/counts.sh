@@ -8,66 +8,68 @@
 # Instructions outside the kernel and allocations come from callgrind, which slows the servers down: with several
 # clients, more of them share a log entry. Allocations are not counted in a stripped program.
 source "$(dirname "$0")/clusters.sh"
+require 'bench counts' perf valgrind callgrind_control
 [ $# -gt 0 ] || set -- "$root/build/release"
 
-# start NAME DIR [WRAPPER...]: the cluster runs DIR/lockd under the wrapper.
-start() {
+# start_cluster NAME DIR [WRAPPER...]: the cluster runs DIR/lockd under the wrapper.
+start_cluster() {
   local name=$1 programs=$2
   shift 2
-  mkdir -p "$folder/$name/bin"
-  cp "$programs/lockctl" "$folder/$name/bin"
-  printf '#!/bin/sh\nexec %s %q "$@"\n' "$*" "$programs/lockd" >"$folder/$name/bin/lockd"
-  chmod +x "$folder/$name/bin/lockd"
+  mkdir -p "$directory/$name/bin"
+  cp "$programs/lockctl" "$directory/$name/bin"
+  printf '#!/bin/sh\nexec %s %q "$@"\n' "$*" "$programs/lockd" >"$directory/$name/bin/lockd"
+  chmod +x "$directory/$name/bin/lockd"
   own "$name" -q dev up --servers 3 >/dev/null
-  pids=$(of_servers "$name" pid)
+  server_pids=$(of_servers "$name" pid)
 }
-own() { (cd "$folder/$1" && shift && bin/lockctl "$@"); }
-stop() { own "$1" -q dev down && rm -r "${folder:?}/$1"; }
+own() { (cd "$directory/$1" && shift && bin/lockctl "$@"); }
+stop_cluster() { own "$1" -q dev down && rm -r "${directory:?}/$1"; }
 # NAME CLIENTS SECONDS
-pairs() { own "$1" --output result bench --clients "$2" --warmup 0s --secs "$3s" | sed 's/^RESULT //'; }
+pairs() { own "$1" --output result bench --clients "$2" --warmup 0s --secs "$3s" | result_field .; }
 
-sectors_written() { awk '{ print $7 }' "/sys/dev/block/$(stat -c %Hd:%Ld "$folder")/stat"; }
+sectors_written() { awk '{ print $7 }' "/sys/dev/block/$(stat -c %Hd:%Ld "$directory")/stat"; }
 
 # NAME CLIENTS: prints system calls, context switches and bytes.
 kernel_counts() {
   local sectors n
   sync
   sectors=$(sectors_written)
-  (cd "$folder/$1" && perf stat -x, -o perf.csv -e raw_syscalls:sys_enter,context-switches -p "$pids" -- \
-    bin/lockctl --output result bench --clients "$2" --warmup 0s --secs 2s | sed 's/^RESULT //' >result.json)
-  n=$(jq .n "$folder/$1/result.json")
-  awk -F, -v n="$n" '$1 ~ /^[0-9]+$/ { printf "%.1f ", $1 / n }' "$folder/$1/perf.csv"
+  (cd "$directory/$1" && perf stat -x, -o perf.csv -e raw_syscalls:sys_enter,context-switches -p "$server_pids" -- \
+    bin/lockctl --output result bench --clients "$2" --warmup 0s --secs 2s | result_field . >result.json)
+  n=$(jq .n "$directory/$1/result.json")
+  awk -F, -v n="$n" '$1 ~ /^[0-9]+$/ { printf "%.1f ", $1 / n }' "$directory/$1/perf.csv"
   echo $((($(sectors_written) - sectors) * 512 / n))
 }
 
 # NAME CLIENTS: prints instructions and allocations.
 user_counts() {
   local n
-  rm -f "$folder/$1"/callgrind.*.*
-  for pid in ${pids//,/ }; do callgrind_control --zero "$pid" >/dev/null 2>&1; done
+  rm -f "$directory/$1"/callgrind.*.*
+  for pid in ${server_pids//,/ }; do callgrind_control --zero "$pid" >/dev/null 2>&1; done
   n=$(pairs "$1" "$2" 6 | jq .n)
-  for pid in ${pids//,/ }; do callgrind_control --dump "$pid" >/dev/null 2>&1; done
+  for pid in ${server_pids//,/ }; do callgrind_control --dump "$pid" >/dev/null 2>&1; done
   awk -v n="$n" '
     /^(totals|summary):/ && FILENAME != counted { instructions += $2; counted = FILENAME }
     /^cfn=/ { allocates = $0 ~ /^cfn=(operator new|malloc$|realloc$|calloc$)/ }
     /^calls=/ && allocates { allocations += substr($1, 7) }
-    END { printf "%.0f %.0f\n", instructions / n, allocations / n }' "$folder/$1"/callgrind.*.*
+    END { printf "%.0f %.0f\n", instructions / n, allocations / n }' "$directory/$1"/callgrind.*.*
 }
 
 printf '%-8s %12s %12s %12s %12s %12s  %s\n' clients instructions allocations 'system calls' switches bytes programs
 for programs in "$@"; do
   declare -A kernel=()
   programs=$(cd "$programs" && pwd)
-  start fast "$programs"
+  start_cluster fast "$programs"
   pairs fast 64 1 >/dev/null
   for clients in ${CLIENTS:-1 64}; do kernel[$clients]=$(kernel_counts fast "$clients"); done
-  stop fast
+  stop_cluster fast
   LOCKD_HEARTBEAT=500ms LOCKD_ELECTION_MIN=2s LOCKD_ELECTION_MAX=4s \
-    start slow "$programs" valgrind -q --tool=callgrind --compress-strings=no \
-    "--callgrind-out-file=$folder/slow/callgrind.%p"
+    start_cluster slow "$programs" valgrind -q --tool=callgrind --compress-strings=no \
+    "--callgrind-out-file=$directory/slow/callgrind.%p"
   for clients in ${CLIENTS:-1 64}; do
-    # shellcheck disable=SC2046,SC2086
-    printf '%-8s %12s %12s %12s %12s %12s  %s\n' "$clients" $(user_counts slow "$clients") ${kernel[$clients]} "$programs"
+    user=$(user_counts slow "$clients")
+    # shellcheck disable=SC2086
+    printf '%-8s %12s %12s %12s %12s %12s  %s\n' "$clients" $user ${kernel[$clients]} "$programs"
   done
-  stop slow
+  stop_cluster slow
 done

@@ -4,54 +4,35 @@
 #
 #   OLD=DIR   a folder with another lockd and lockctl, measured as "before"
 #   etcd is measured as well if etcd and etcdctl are on PATH
-set -euo pipefail
-root=$(cd "$(dirname "$0")/../.." && pwd)
-PATH=$root/build/release:$PATH
+. "$(dirname "$0")/clusters.sh"
+require 'bench faults' records_bench
 records=${RECORDS:-1000000}
-dir=$(mktemp -d -t lockd-faults.XXXXXX)
-declare -A pids
-# Kills servers that this script has started.
-stop() { # SERVER...
-  for server in "$@"; do
-    kill -9 "${pids[$server]}"
-    wait "${pids[$server]}" 2>/dev/null || true
-    unset "pids[$server]"
-  done
-}
-trap 'stop "${!pids[@]}"; rm -rf "$dir"' EXIT
-first=${PORT:-22710}
-address() { echo "127.0.0.1:$((first + $1))"; }
-peer() { echo "http://127.0.0.1:$((first + 10 + $1))"; }
-founders=$(address 1),$(address 2),$(address 3)
+choose_ports "${PORT:-}"
+peer() { echo "http://$(address $((10 + $1)))"; }
+founders=$(address 1 2 3)
 export LOCKD_ENDPOINTS=$founders ETCDCTL_API=3 ETCDCTL_ENDPOINTS=$founders
-unset LOCKD_TOKEN LOCKD_SESSION
 
 # Each system defines how a server starts, joins, takes a lock and reports its progress.
-lockd_start() { # SERVER FLAG...
-  "$bin/lockd" --data "$dir/$1" --listen "$(address "$1")" "${@:2}" 2>>"$dir/log" &
-  pids[$1]=$!
-}
-lockd_found() { lockd_start "$1" --bootstrap "$founders"; }
-lockd_join() { lockd_start "$1" --join "$founders"; }
+lockd_found() { start_lockd "$1" "$bin/lockd" --bootstrap "$founders"; }
+lockd_join() { start_lockd "$1" "$bin/lockd" --join "$founders"; }
 lockd_lock() { "$bin/lockctl" --timeout 2s run "$1" -- true; }
 lockd_fill() { records_bench "$founders" "$records"; }
 lockd_leader() { "$bin/lockctl" members | awk '$3 == "leader" {print $1}'; }
 lockd_reached() { # SERVER
-  "$bin/lockctl" --endpoints "$(address "$1")" --output json health | grep "\"endpoint\":\"$(address "$1")\"" |
-    grep -o '"commit":[0-9]*' | cut -d: -f2
+  "$bin/lockctl" --endpoints "$(address "$1")" --output json health |
+    jq -se --arg endpoint "$(address "$1")" 'map(select(.endpoint == $endpoint))[0].commit'
 }
 
 etcd_start() { # SERVER FLAG...
-  etcd --name "s$1" --data-dir "$dir/$1" --listen-client-urls "http://$(address "$1")" \
+  start "server$1" etcd --name "s$1" --data-dir "$directory/data$1" --listen-client-urls "http://$(address "$1")" \
     --advertise-client-urls "http://$(address "$1")" --listen-peer-urls "$(peer "$1")" \
     --initial-advertise-peer-urls "$(peer "$1")" --quota-backend-bytes 8589934592 --max-txn-ops 1000 \
-    --initial-cluster "s1=$(peer 1),s2=$(peer 2),s3=$(peer 3)${joining:-}" "${@:2}" >>"$dir/log" 2>&1 &
-  pids[$1]=$!
+    --initial-cluster "s1=$(peer 1),s2=$(peer 2),s3=$(peer 3)${joining:-}" "${@:2}"
 }
 etcd_found() { etcd_start "$1"; }
 etcd_join() {
   # etcd refuses to add a member while one of its servers has only just connected.
-  until_it etcdctl member add "s$1" --peer-urls "$(peer "$1")"
+  eventually 600 etcdctl member add "s$1" --peer-urls "$(peer "$1")"
   joining=",s$1=$(peer "$1")"
   etcd_start "$1" --initial-cluster-state existing
 }
@@ -71,41 +52,40 @@ etcd_leader() {
 etcd_reached() { etcd_status "$1" | awk '$1 == "RaftAppliedIndex" {print $3}'; }
 
 now() { date +%s%N; }
-until_it() { while ! "$@" >/dev/null 2>&1; do sleep 0.02; done; }
 follows() { [ "$("$system"_reached "$1")" -ge "$reached" ]; } # SERVER
 row() { printf '%-8s %-46s %7.2f s\n' "$called" "$1" "$(($(now) - $2))e-9"; } # WHAT BEGIN
 
 measure() { # CALLED SYSTEM [BIN]
-  local called=$1 system=$2 bin=${3:-$root/build/release} begin leader follower reached joining=
+  local called=$1 system=$2 bin=${3:-$(dirname "$(type -P lockd)")} begin leader follower reached joining=
   for i in 1 2 3; do "$system"_found $i; done
-  until_it "$system"_lock warm-up
+  eventually 600 "$system"_lock warm-up
   begin=$(now)
   "$system"_fill
   row "$records records written" "$begin"
 
-  stop 1 2 3
+  crash server{1,2,3}
   begin=$(now)
   for i in 1 2 3; do "$system"_found $i; done
-  until_it "$system"_lock after
+  eventually 600 "$system"_lock after
   row "all three killed: until the next lock" "$begin"
 
   leader=$("$system"_leader)
-  stop "$leader"
+  crash "server$leader"
   begin=$(now)
-  until_it "$system"_lock another
+  eventually 600 "$system"_lock another
   row "the leader killed: until the next lock" "$begin"
   reached=$("$system"_reached $((leader % 3 + 1)))
   begin=$(now)
   "$system"_found "$leader"
-  until_it follows "$leader"
+  eventually 600 follows "$leader"
   row "it comes back: until it has caught up" "$begin"
 
   begin=$(now)
   "$system"_join 4
-  until_it follows 4
+  eventually 600 follows 4
   row "a server joins: until it has caught up" "$begin"
-  stop 1 2 3 4
-  rm -rf "${dir:?}"/*
+  crash server{1,2,3,4}
+  rm -rf "${directory:?}"/data?
 }
 
 if [ -n "${OLD:-}" ]; then measure before lockd "$OLD"; fi

@@ -4,7 +4,6 @@
 # the time of a command under two names: in one group, in two groups, and the same two again.
 #
 #   tests/bench/groups.sh [ROUNDS]    five rounds of SECS=3 seconds each; CLIENTS="64 256"; PARTS="speed change names"
-set -euo pipefail
 . "$(dirname "$0")/clusters.sh"
 rounds=${1:-5}
 
@@ -16,14 +15,14 @@ compare() {
   add_groups eight 8 "$4"
   for clients in ${CLIENTS:-64 256}; do
     for ((round = 0; round < rounds; ++round)); do
-      load one "$clients" 1 >>"$folder/one.$clients"
-      load eight "$clients" 8 >>"$folder/eight.$clients"
+      load one "$clients" 1 >>"$directory/one.$clients"
+      load eight "$clients" 8 >>"$directory/eight.$clients"
     done
-    figure() { jq -r "$2" "$folder/$1.$clients" | median; }
+    figure() { jq -r "$2" "$directory/$1.$clients" | median; }
     awk -v what="$1" -v c="$clients" -v e="$(figure one .per_s)" -v f="$(figure eight .per_s)" \
       -v ec="$(figure one .srv_cpu_us_per_op)" -v fc="$(figure eight .srv_cpu_us_per_op)" \
       'BEGIN { printf "%-34s %7d %8.0f %8.0f %6.2f   %.0f %.0f\n", what, c, e, f, f / e, ec, fc }'
-    rm "$folder"/{one,eight}."$clients"
+    rm "$directory"/{one,eight}."$clients"
   done
   for way in one eight; do down "$way"; done
 }
@@ -37,12 +36,13 @@ speed() {
 
 change() {
   up changed 3 1
-  in_cluster changed --output result bench --clients 64 --warmup 1s --secs 8s --workload uncontended >"$folder/change" &
+  in_cluster changed --output result bench --clients 64 --warmup 1s --secs 8s --workload uncontended \
+    >"$directory/change" &
   sleep 3
   in_cluster changed -q groups spread 8
   wait $!
-  sed 's/^RESULT //' "$folder/change" |
-    jq -r '"the change under load: \(.n) pairs, \(.failed) failed, \(.unknown) unknown, the longest took \(.pair_max_us / 1000 | round) ms"'
+  result_field '"the change under load: \(.n) pairs, \(.failed) failed, \(.unknown) unknown, " +
+    "the longest took \(.pair_max_us / 1000 | round) ms"' <"$directory/change"
   down changed
 }
 
@@ -50,7 +50,7 @@ change() {
 timed() {
   local from=${EPOCHREALTIME/[.,]/}
   in_cluster two -q run "$2" -- true
-  echo $((${EPOCHREALTIME/[.,]/} - from)) >>"$folder/$1"
+  echo $((${EPOCHREALTIME/[.,]/} - from)) >>"$directory/$1"
 }
 
 names() {
@@ -64,7 +64,7 @@ names() {
     timed again "a/$round,b/$round"
   done
   for way in together apart again; do
-    median <"$folder/$way" | awk -v way="$way" '{ printf "two names, %s: %.1f ms\n", way, $1 / 1000 }'
+    median <"$directory/$way" | awk -v way="$way" '{ printf "two names, %s: %.1f ms\n", way, $1 / 1000 }'
   done
   down two
 }

@@ -1,12 +1,9 @@
 #!/usr/bin/env bash
 # http.sh: measures lock-unlock pairs per second over HTTP and over lockctl's protocol, in alternation. Three servers
 # run locally, and each client has its own connection and lock. Prints medians of ROUNDS=3 rounds of SECS=4.
-set -euo pipefail
-root=$(cd "$(dirname "$0")/../.." && pwd)
-PATH=$root/build/release:$PATH
-folder=$(mktemp -d -t lockd-http.XXXXXX)
-trap 'cd "$folder" && lockctl -q dev down; rm -rf "$folder"' EXIT
-cd "$folder"
+. "$(dirname "$0")/clusters.sh"
+require 'bench http' wrk
+cd "$directory"
 url=$(lockctl -q dev up --servers 3 --http)
 cat >pairs.lua <<'LUA'
 -- What a run holds at its end lives on: the next one has other names.
@@ -23,14 +20,17 @@ function response(status, _, body)
 end
 LUA
 # A pair is two requests.
-by_http() { wrk -t "$1" -c "$1" -d "${SECS:-4}s" -s pairs.lua "$url" | awk '/^answered/ {exit 1} /^Requests\/sec/ {print $2 / 2}'; }
-by_lockctl() {
-  lockctl --output result bench --clients "$1" --secs "${SECS:-4}s" | sed 's/^RESULT //' | jq .per_s
+by_http() {
+  wrk -t "$1" -c "$1" -d "${SECS:-4}s" -s pairs.lua "$url" |
+    awk '/^answered/ {exit 1} /^Requests\/sec/ {print $2 / 2}' | grep .
 }
-median() { sort -n | awk '{v[NR] = $1} END {print v[int((NR + 1) / 2)]}'; }
+by_lockctl() {
+  lockctl --output result bench --clients "$1" --secs "${SECS:-4}s" | result_field .per_s
+}
 printf '%-8s %12s %12s %8s\n' clients 'HTTP' lockctl ratio
 for clients in 1 16 64; do
   : >http; : >native
   for ((round = 0; round < ${ROUNDS:-3}; ++round)); do by_http $clients >>http; by_lockctl $clients >>native; done
-  awk -v n=$clients -v a="$(median <http)" -v b="$(median <native)" 'BEGIN {printf "%-8d %12.0f %12.0f %8.2f\n", n, a, b, a / b}'
+  awk -v n=$clients -v a="$(median <http)" -v b="$(median <native)" \
+    'BEGIN {printf "%-8d %12.0f %12.0f %8.2f\n", n, a, b, a / b}'
 done

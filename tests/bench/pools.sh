@@ -4,13 +4,14 @@
 #
 # usage: tests/bench/pools.sh [SECONDS]    lockctl and lockd are in PATH. Each row gives waits in milliseconds.
 set -euo pipefail
+. "$(dirname "$(readlink -f "$0")")/../lib/cluster.sh"
 seconds=${1:-30}
-work=$(mktemp -d)
-trap 'cd /; (cd "$work" && lockctl dev down >/dev/null 2>&1) || true; rm -rf "$work"' EXIT
-cd "$work"
-export work
+require 'bench pools' lockd lockctl flock
+set_up
+cd "$directory"
+export directory
 
-held='echo "$kind $asked $EPOCHREALTIME $name" >>"$work/$how"; sleep 0.1'
+held='echo "$kind $asked $EPOCHREALTIME $name" >>"$directory/$how"; sleep 0.1'
 by_lockctl() { # NAMES
   local asked=$EPOCHREALTIME
   kind=$kind asked=$asked how=lockctl lockctl run --any "$1" -- bash -c 'name=$LOCKD_LOCK; '"$held"
@@ -26,27 +27,29 @@ by_flock() { # NAMES
 }
 
 crowd() { # FUNCTION
-  local until=$((EPOCHSECONDS + seconds)) i pids=()
+  local until=$((EPOCHSECONDS + seconds)) i scripts=()
   for ((i = 0; i < 32; i++)); do
     (
       kind=any wanted=g1,g2,g3,g4
       ((i < 24)) || kind=by-name wanted=g1
       while ((EPOCHSECONDS < until)); do "$1" "$wanted"; done
     ) &
-    pids+=($!)
+    scripts+=($!)
   done
-  wait "${pids[@]}"
+  for i in "${scripts[@]}"; do wait "$i"; done
 }
 
-lockctl dev up --servers 3 >/dev/null 2>&1
+lockctl -q dev up --servers 3 >/dev/null
 crowd by_lockctl
 crowd by_flock
 
 printf '%-9s %-8s %6s %8s %8s %8s\n' with kind runs median 99% longest
 for how in lockctl flock; do
   for kind in any by-name; do
-    awk -v kind=$kind '$1 == kind {printf "%.0f\n", ($3 - $2) * 1000}' "$how" | sort -n | awk -v kind=$kind -v how=$how '
+    awk -v kind=$kind '$1 == kind {printf "%.0f\n", ($3 - $2) * 1000}' "$how" | sort -n |
+      awk -v kind=$kind -v how=$how '
       {wait[NR] = $1}
-      END {printf "%-9s %-8s %6d %8d %8d %8d\n", how, kind, NR, wait[int((NR + 1) / 2)], wait[int(NR * 0.99 + 0.5)], wait[NR]}'
+      END {printf "%-9s %-8s %6d %8d %8d %8d\n", how, kind, NR,
+        wait[int((NR + 1) / 2)], wait[int(NR * 0.99 + 0.5)], wait[NR]}'
   done
 done

@@ -5,30 +5,19 @@
 #   tests/bench/redis.sh [ROUNDS]     three rounds; CLIENTS="1 16 64 256", SECONDS_EACH=4
 #
 # In the last row 64 clients contend for one lock.
-set -euo pipefail
-root=$(cd "$(dirname "$0")/../.." && pwd)
+. "$(dirname "$0")/clusters.sh"
 rounds=${1:-3}
-[[ $rounds =~ ^[1-9][0-9]*$ ]] || { echo "redis.sh: '$rounds' is no number of rounds" >&2; exit 64; }
-PATH=$root/build/release:$PATH
-folder=$(mktemp -d "${TMPDIR:-/tmp}/redis-bench.XXXXXX")
-redis=
-trap 'kill ${redis:-} 2>/dev/null; lockctl -q dev down --dir "$folder" || :; rm -rf "$folder"' EXIT
-unset "${!LOCKD_@}"
-cd "$folder"
+[[ $rounds =~ ^[1-9][0-9]*$ ]] || die 64 "'$rounds' is no number of rounds"
+require 'bench redis' redis-server redis-cli redis_pairs
+cd "$directory"
 
 endpoints=$(lockctl -q dev up --servers 3 --redis)
-port=7393
-! (exec 3<>/dev/tcp/127.0.0.1/$port) 2>/dev/null || { echo "redis.sh: somebody already listens at port $port" >&2; exit 69; }
-redis-server --bind 127.0.0.1 --port $port --save "" --appendonly yes --appendfsync always >/dev/null &
-redis=$!
-for ((i = 0; i < 100; ++i)); do
-  ! redis-cli -p $port ping >/dev/null 2>&1 || break
-  sleep 0.05
-done
+choose_ports
+start redis redis-server --bind 127.0.0.1 --port "$port" --save "" --appendonly yes --appendfsync always
+eventually 10 redis-cli -p "$port" ping
 
 # CLIENTS LOCKS ADDRESSES
 pairs() { redis_pairs "$3" "$1" "$2" "${SECONDS_EACH:-4}"; }
-median() { sort -g | awk '{ v[NR] = $1 } END { print (NR % 2) ? v[(NR + 1) / 2] : (v[NR / 2] + v[NR / 2 + 1]) / 2 }'; }
 # NAME CLIENTS LOCKS
 row() {
   for ((round = 0; round < rounds; ++round)); do

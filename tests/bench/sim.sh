@@ -3,11 +3,13 @@
 # CPU-second, for 3 and 5 servers, both stores, and with all checks or none.
 #   sim.sh [SEEDS] [REPEATS]     medians of REPEATS (3) runs of SEEDS (10) seeds
 set -euo pipefail
-cd "$(dirname "$0")/../.."
+. "$(dirname "$(readlink -f "$0")")/../lib/cluster.sh"
+cd "$root"
 seeds=${1:-10}
 repeats=${2:-3}
-work=$(mktemp -d)
-trap 'rm -rf "$work"' EXIT
+require 'bench sim' build/release/raftsim jq
+set_up
+work=$directory
 
 scenario() { # SERVERS STORE CHECKS
   cat <<JSON
@@ -19,8 +21,7 @@ scenario() { # SERVERS STORE CHECKS
 JSON
 }
 
-value() { grep -o "\"$1\":[0-9]*" <<<"$2" | tail -1 | cut -d: -f2; }
-median() { sort -n | awk '{a[NR] = $1} END {print a[int((NR + 1) / 2)]}'; }
+value() { jq -se --arg key "$1" '[.. | objects | .[$key] | numbers] | last' <<<"$2"; }
 
 printf '%-8s %-7s %-7s %12s %22s\n' servers store checks events/s 'node-hours/CPU-second'
 for servers in 3 5; do
@@ -32,7 +33,9 @@ for servers in 3 5; do
       for ((i = 0; i < repeats; i++)); do
         line=$(build/release/raftsim run "$work/bench.json" --seeds "1..$seeds" --jobs 1 --output json | tail -1)
         cpu=$(value cpu_ns "$line")
-        awk -v e="$(value events "$line")" -v s="$(value sim_ns "$line")" -v c="$cpu" -v n=$servers \
+        events=$(value events "$line")
+        simulated=$(value sim_ns "$line")
+        awk -v e="$events" -v s="$simulated" -v c="$cpu" -v n=$servers \
           'BEGIN {printf "%d %.2f\n", e * 1e9 / c, s * n / 3600 / c}' >>"$work/figures"
       done
       printf '%-8s %-7s %-7s %12s %22s\n' $servers $store $checks "$(cut -d' ' -f1 "$work/figures" | median)" \

@@ -5,24 +5,14 @@
 #
 # Exit status: 0 nothing was lost, 1 something was lost, 2 a history was undecided.
 set -euo pipefail
-export LOCKCTL_CONFIG=none
-. "$(dirname "$(readlink -f "$0")")/lib/histories.sh"
+. "$(dirname "$(readlink -f "$0")")/lib/cluster.sh"
+. "$root/tests/lib/histories.sh"
 
 trials=${1:-20}
 [[ $trials =~ ^[1-9][0-9]*$ ]] || { echo "kill_leader: '$trials' is no number of trials" >&2; exit 64; }
-for program in lockd lockctl raftsim; do
-  command -v $program >/dev/null || { echo "kill_leader: $program is not on PATH; run ./dev kill" >&2; exit 69; }
-done
-folder=$(mktemp -d "${TMPDIR:-/tmp}/kill-leader.XXXXXX")
-load=
-cleanup() {
-  [ -z "$load" ] || kill "$load" 2>/dev/null || :
-  lockctl -q dev down --dir "$folder" 2>/dev/null || :
-  rm -rf "$folder"
-}
-trap cleanup EXIT
-trap 'exit 130' INT
-trap 'exit 143' TERM
+require kill lockd lockctl raftsim jq
+set_up
+folder=$directory
 cd "$folder"
 
 say() { printf '%s\n' "$*"; }
@@ -38,7 +28,6 @@ for ((trial = 1; trial <= trials; ++trial)); do
   leader=$(lockctl dev kill leader 2>&1) || { say "trial $trial: no leader to kill: $leader"; violations=$((violations + 1)); }
   load_code=0
   wait "$load" || load_code=$?
-  load=
   lockctl -q dev up >/dev/null
   [ $load_code = 0 ] || { say "trial $trial: the load ended with $load_code: $(tail -n 1 "$folder/load")"; violations=$((violations + 1)); }
 
@@ -57,8 +46,8 @@ for ((trial = 1; trial <= trials; ++trial)); do
   grants "$history" >"$folder/grants.$trial"
   last_writes "$history" >>"$folder/writes"
   gap=$(longest_gap "$history" "$killed" 3)
-  acknowledged=$(grep -c '"ret"' "$history" || :)
-  unknown=$(grep '"end": null' "$history" | grep -vc '"op": "expire"' || :)
+  counts=$(count_outcomes "$history")
+  read -r acknowledged unknown <<<"$counts"
   echo "$gap" >>"$folder/gaps"
   echo "$acknowledged $unknown" >>"$folder/counts"
   printf 'trial %2d: killed server %s, %5d ms without a grant, %6d operations acknowledged, %2d of unknown outcome, %s\n' \

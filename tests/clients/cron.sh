@@ -9,11 +9,10 @@
 #
 # Exit status: 0 passed, 1 failed, 69 a program is missing, 77 no right to create the namespaces.
 set -euo pipefail
+. "$(dirname "$(readlink -f "$0")")/../lib/cluster.sh"
 
-for program in lockd lockctl cron faketime flock unshare; do
-  command -v $program >/dev/null || { echo "cron: $program is not on PATH; run ./dev cron" >&2; exit 69; }
-done
-unshare --mount --uts true 2>/dev/null || { echo "cron: cannot create namespaces; run this as root" >&2; exit 77; }
+require cron lockd lockctl cron faketime flock unshare
+unshare --mount --uts true 2>/dev/null || die 77 "cannot create namespaces; run this as root"
 lockctls=("${1:-$(command -v lockctl)}")
 lockctls+=("${2:-${lockctls[0]}}" "${3:-${2:-${lockctls[0]}}}")
 for i in 0 1 2; do lockctls[i]=$(readlink -f "${lockctls[i]}"); done
@@ -24,19 +23,10 @@ schedules=('30 2 * * *' '0 2,3 * * *' '15,45 2 * * *' '0 3 * * *' '*/15 2 * * *'
 declare -A from=([spring]='2027-03-28 01:35 +0100' [autumn]='2027-10-31 01:35 +0200')
 declare -A minutes=([spring]=77 [autumn]=152)
 
-folder=$(mktemp -d "${TMPDIR:-/tmp}/cron.XXXXXX")
+set_up
+cd "$directory"
+unset TZ TZDIR
 daemons=()
-cleanup() {
-  kill "${daemons[@]}" 2>/dev/null || :
-  lockctl -q dev down --dir "$folder" 2>/dev/null || :
-  rm -rf "$folder"
-}
-trap cleanup EXIT
-trap 'exit 130' INT
-trap 'exit 143' TERM
-cd "$folder"
-unset "${!LOCKD_@}" TZ TZDIR
-export LOCKCTL_CONFIG=none
 lockctl -q dev up --servers 3 >/dev/null
 endpoints=$(lockctl -q run endpoints -- printenv LOCKD_ENDPOINTS)
 preload=$(faketime -f +0 printenv LD_PRELOAD)
@@ -52,26 +42,28 @@ now=${3:-$((start + (${EPOCHREALTIME/./} - $(</run/started)) * speed / 1000000))
 quarter=$(((now + 120) / 900))
 exec 9>"/run/job$1"
 flock 9
-[ $# = 3 ] || echo "$job $quarter $HOSTNAME" >>"$folder/calls"
+[ $# = 3 ] || echo "$job $quarter $HOSTNAME" >>"$directory/calls"
 LD_PRELOAD=$preload FAKETIME=$(printf %+d $((now - EPOCHSECONDS))) FAKETIME_DONT_FAKE_MONOTONIC=1 \
   LOCKCTL_CONFIG=none LOCKD_ENDPOINTS=$endpoints "$program" -q once --every "$every" "$job" -- \
-  sh -c "[ $# = 3 ] || echo $job $quarter >>'$folder/runs'" >>"$folder/errors" 2>&1 9>&- ||
-  echo "$job: exit code $? on $HOSTNAME" >>"$folder/errors"
+  sh -c "[ $# = 3 ] || echo $job $quarter >>'$directory/runs'" >>"$directory/errors" 2>&1 9>&- ||
+  echo "$job: exit code $? on $HOSTNAME" >>"$directory/errors"
 SCRIPT
 chmod +x call
 
 # machine SEASON NUMBER: runs the daemon for the season's minutes.
 machine() {
-  local season=$1 number=$2 etc=$folder/$1$2 program=${lockctls[$2]} start i
+  local season=$1 number=$2 etc=$directory/$1$2 program=${lockctls[$2]} start i
   start=$(($(date -d "${from[$season]}" +%s) + skews[number]))
   mkdir -p "$etc/pam.d" "$etc/cron.d"
   echo 'root:x:0:0::/:/bin/sh' >"$etc/passwd"
   echo 'root:x:0:' >"$etc/group"
   printf '%s required pam_permit.so\n' auth account session | tee "$etc/pam.d/other" >"$etc/pam.d/cron"
   cp /etc/ld.so.cache "$etc"
-  if [ "$number" = 0 ]; then ln -s "/usr/share/zoneinfo/$zone" "$etc/localtime"; else cp "/usr/share/zoneinfo/$zone" "$etc/localtime"; fi
-  declare -p season start speed folder preload endpoints program >"$etc/machine"
-  for i in "${!schedules[@]}"; do echo "${schedules[i]} root $folder/call $i '${schedules[i]}'"; done >"$etc/crontab"
+  cp "/usr/share/zoneinfo/$zone" "$etc/localtime"
+  [ "$number" != 0 ] || ln -sf "/usr/share/zoneinfo/$zone" "$etc/localtime"
+  declare -p season start speed directory preload endpoints program >"$etc/machine"
+  for i in "${!schedules[@]}"; do echo "${schedules[i]} root $directory/call $i '${schedules[i]}'"; done \
+    >"$etc/crontab"
   chmod 644 "$etc/crontab"
   # Each job is called once before the daemon starts, so that its previous period has run.
   exec unshare --mount --uts bash -ec '
@@ -82,7 +74,7 @@ machine() {
     [ "$2" != 2 ] || mount -t tmpfs none /usr/share/zoneinfo
     hostname "machine$2"
     . /etc/machine
-    for ((i = 5; i <= $#; ++i)); do "$folder/call" $((i - 5)) "${!i}" "$start"; done
+    for ((i = 5; i <= $#; ++i)); do "$directory/call" $((i - 5)) "${!i}" "$start"; done
     echo "${EPOCHREALTIME/./}" >/run/started
     exec timeout "$3" env LD_PRELOAD="$preload" FAKETIME="$(printf %+d $((start - EPOCHSECONDS))) x$speed" "$4" -f -L 0
   ' machine "$etc" "$number" $((minutes[$season] * 60 / speed)) "$(command -v cron)" "${schedules[@]}"
@@ -97,9 +89,8 @@ done
 for daemon in "${daemons[@]}"; do
   code=0
   wait "$daemon" || code=$?
-  [ $code = 124 ] || { echo "cron: a daemon ended early with status $code" >&2; exit 1; }
+  [ $code = 124 ] || die 1 "a daemon ended early with status $code"
 done
-daemons=()
 
 # A job must run as often in a quarter of an hour as one machine's cron calls it.
 failed=0

@@ -4,18 +4,17 @@
 #
 #   tests/clients/run.sh [DIR]    with DIR, also writes the requests that Terraform and OpenTofu sent there
 set -uo pipefail
+test_name=clients
+. "$(dirname "$(readlink -f "$0")")/../lib/cluster.sh"
 
-for program in lockd lockctl terraform tofu nginx haproxy prometheus cfssl cfssljson openssl curl jq; do
-  command -v $program >/dev/null || { echo "clients: $program is not on PATH; run ./dev clients" >&2; exit 69; }
-done
+require clients lockd lockctl terraform tofu nginx haproxy prometheus cfssl cfssljson openssl curl jq
 recordings=${1:+$(readlink -f "$1")}
-directory=$(mktemp -d "${TMPDIR:-/tmp}/clients.XXXXXX")
+set_up
 cd "$directory" || exit 1
-pids=() failures=0
-trap 'kill "${pids[@]}" 2>/dev/null; wait; rm -rf "$directory"' EXIT
-unset "${!LOCKD_@}" "${!TF_@}" XDG_CONFIG_HOME
+failures=0 poll_interval=0.2
+unset "${!TF_@}"
 : >terraformrc
-export HOME=$directory LOCKCTL_CONFIG=none no_proxy='*' NO_PROXY='*'
+export HOME=$directory no_proxy='*' NO_PROXY='*'
 export CHECKPOINT_DISABLE=1 TF_CLI_CONFIG_FILE=$directory/terraformrc TF_INPUT=0 TF_CLI_ARGS=-no-color
 
 # WHAT COMMAND…: the command must succeed.
@@ -26,26 +25,21 @@ check() {
   failures=$((failures + 1))
   return 1
 }
-prints() { local text; text=$("${@:2}" 2>&1); echo "$text"; [[ $text == *"$1"* ]]; }
-fails_with() { local text code=0; text=$("${@:2}" 2>&1) || code=$?; echo "$text"; [[ $code != 0 && -n $1 && $text == *"$1"* ]]; }
-eventually() {
-  local deadline=$((SECONDS + 60))
-  until "$@" >last 2>&1; do
-    [ $SECONDS -lt $deadline ] || { cat last; return 1; }
-    sleep 0.2
-  done
+prints() { local text code=0; text=$("${@:2}" 2>&1) || code=$?; echo "$text"; [[ $code = 0 && $text == *"$1"* ]]; }
+fails_with() {
+  local text code=0
+  text=$("${@:2}" 2>&1) || code=$?
+  echo "$text"
+  [[ $code != 0 && -n $1 ]] && grep -qwF -- "$1" <<<"$text"
 }
-start() { "${@:2}" >"$1.log" 2>&1 & pids+=($!); }
 web() { curl -sS -m 100 --cacert ca.pem "$@"; }
 status() { web -o /dev/null -w '%{http_code}' "$@"; }
 admin() { lockctl --ca ca.pem --cert alice.crt --key alice.key "$@"; }
 
-# The test uses the ports from $base to $base + 15.
-until base=$((20000 + RANDOM % 600 * 16)); ! grep -qs ":$(printf %03X $((base / 16))). " /proc/net/tcp{,6}; do :; done
-export LOCKD_ENDPOINTS=127.0.0.1:$base,127.0.0.1:$((base + 1)),127.0.0.1:$((base + 2))
-http=(127.0.0.1:$((base + 3)) 127.0.0.1:$((base + 4)) 127.0.0.1:$((base + 5)))
-nginx=127.0.0.1:$((base + 6)) haproxy=127.0.0.1:$((base + 7)) states=127.0.0.1:$((base + 8))
-prometheus=127.0.0.1:$((base + 9)) recorder=127.0.0.1:$((base + 10))
+choose_ports
+export LOCKD_ENDPOINTS=$(address 0 1 2)
+http=("$(address 3)" "$(address 4)" "$(address 5)")
+nginx=$(address 6) haproxy=$(address 7) states=$(address 8) prometheus=$(address 9) recorder=$(address 10)
 
 issue_certificates() {
   local key='"key": {"algo": "ecdsa", "size": 256}' name
@@ -70,11 +64,11 @@ start_cluster() {
   local i
   check 'cfssl and openssl issue certificates' issue_certificates || exit 1
   for i in 0 1 2; do
-    start lockd$i lockd --data data$i --listen 127.0.0.1:$((base + i)) --bootstrap "$LOCKD_ENDPOINTS" --http "${http[i]}" \
+    start_lockd $i lockd --bootstrap "$LOCKD_ENDPOINTS" --http "${http[i]}" \
       --http-public-url "https://$nginx/lockd" --cert server.pem --key server-key.pem --ca ca.pem
   done
   for i in 0 1 2; do
-    check "server $i is ready" eventually prints 200 status "https://${http[i]}/ready" || { cat lockd$i.log; exit 1; }
+    check "server $i is ready" eventually 60 prints 200 status "https://${http[i]}/ready" || exit 1
   done
   check 'access rules are added' add_rules || exit 1
   bearer="Authorization: Bearer $(cat ci.access-key)"
@@ -111,8 +105,8 @@ END
   start nginx nginx -e stderr -p "$directory" -c nginx.conf
   start haproxy haproxy -db -f haproxy.cfg
   for proxy in "${!proxies[@]}"; do
-    check "$proxy forwards a request under the prefix" eventually prints 200 status "${proxies[$proxy]}/ready" ||
-      { cat "$proxy.log"; exit 1; }
+    check "$proxy forwards a request under the prefix" eventually 60 prints 200 status "${proxies[$proxy]}/ready" ||
+      exit 1
   done
 }
 
@@ -122,7 +116,7 @@ begin_long_requests() {
   for proxy in "${!proxies[@]}"; do
     url=${proxies[$proxy]}
     start "$proxy-events" curl -sSN --cacert ca.pem -H "$bearer" "$url/v1/changes?name=jobs/$proxy-late"
-    check "$proxy passes an event at once" eventually grep 'event: reset' "$proxy-events.log"
+    check "$proxy passes an event at once" eventually 60 grep 'event: reset' "$proxy-events.log"
     web -H "$bearer" -d '{"lease": "10m"}' "$url/v1/locks/jobs/$proxy-held" >/dev/null
     web -H "$bearer" -d '{"lease": "65s"}' "$url/v1/locks/jobs/$proxy-freed" >/dev/null
     start "$proxy-held" web -w ' %{http_code}' -H "$bearer" -d '{"wait": "65s"}' "$url/v1/locks/jobs/$proxy-held"
@@ -132,6 +126,7 @@ begin_long_requests() {
   done
 }
 
+has_grant() { sed -n 's/^data: *//p' "$1" | json_is 'any(.what == "granted")'; }
 check_long_requests() {
   local proxy
   wait "${waits[@]}"
@@ -139,7 +134,7 @@ check_long_requests() {
     check "$proxy passes 409 after a wait of 65 s" prints ' 409' cat "$proxy-held.log"
     check "$proxy passes a grant after a wait of 65 s" prints ' 200' cat "$proxy-freed.log"
     web -H "$bearer" -X POST "${proxies[$proxy]}/v1/locks/jobs/$proxy-late" >/dev/null
-    check "$proxy keeps an idle event stream open" eventually grep '"granted"' "$proxy-events.log"
+    check "$proxy keeps an idle event stream open" eventually 60 has_grant "$proxy-events.log"
   done
 }
 
@@ -163,7 +158,7 @@ scrape_configs:
 END
   start prometheus prometheus --config.file prometheus.yml --storage.tsdb.path tsdb --web.listen-address "$prometheus"
 }
-servers_up() { web "http://$prometheus/api/v1/query?query=sum(up)" | jq -e '.data.result[0].value[1] == "3"'; }
+servers_up() { web "http://$prometheus/api/v1/query?query=sum(up)" | json_is '.[0].data.result[0].value[1] == "3"'; }
 
 # ACCOUNT ARGUMENT…: runs $tool in its directory with the account's certificate.
 tf() {
@@ -184,23 +179,22 @@ terraform {
 END
 }
 # Prints the id of the lock, and fails if the state is not locked.
-lock_id() {
-  web -H "$bearer" "https://${http[2]}/v1/locks/states/$tool" | jq -er '.holder.note | strings | split(" ")[-1]'
-}
-is_unlocked() { ! lock_id; }
+lock_id() { lock_state | jq -ser '.[0].holder.note | strings | split(" ")[-1]'; }
+lock_state() { web -H "$bearer" "https://${http[2]}/v1/locks/states/$tool"; }
+is_unlocked() { lock_state | json_is '.[0].holder_count == 0'; }
 # Starts an apply that keeps the lock until the file `gate` is removed.
 begin_apply() {
   rm -f "$tool/pid"
   : >"$tool/gate"
   start "$tool-apply" tf ci apply -auto-approve -replace terraform_data.step
   apply=$!
-  eventually test -s "$tool/pid"
+  eventually 60 test -s "$tool/pid"
 }
 kill_apply() { begin_apply && kill -KILL "$(cat "$tool/pid")" && rm "$tool/gate" && ! wait "$apply" && id=$(lock_id); }
 finish_both_applies() {
   TF_LOG=debug start "$tool-second" tf other apply -auto-approve -lock-timeout 60s
   local second=$!
-  eventually grep " LOCK https" "$tool-second.log" && rm "$tool/gate" && wait "$apply" && wait "$second"
+  eventually 60 grep " LOCK https" "$tool-second.log" && rm "$tool/gate" && wait "$apply" && wait "$second"
 }
 
 # TOOL
@@ -240,7 +234,7 @@ record() {
   check "$tool migrates a state through nginx with an access key" tf ci init -migrate-state -force-copy
   kill_apply 2>/dev/null
   check "$tool force-unlock through nginx" tf ci force-unlock -force "$id"
-  sed 's/"Who":"[^"]\+"/"Who":"ann@laptop"/' requests >"$recordings/$tool.tsv"
+  sed 's/"Who": *"[^"]\+"/"Who":"ann@laptop"/' requests >"$recordings/$tool.tsv"
 }
 
 declare -A proxies=([nginx]=https://$nginx/lockd [haproxy]=http://$haproxy/lockd)
@@ -252,6 +246,6 @@ begin_long_requests
 check_curl
 check_backend terraform
 check_backend tofu
-check 'Prometheus scrapes all three servers' eventually servers_up
+check 'Prometheus scrapes all three servers' eventually 60 servers_up
 check_long_requests
-[ $failures = 0 ] || { echo "clients: $failures checks failed" >&2; exit 1; }
+[ $failures = 0 ] || die 1 "$failures checks failed"

@@ -7,12 +7,10 @@
 # Exit status: 0 everything matches the page, 1 something does not, 77 skipped because this user may not create
 # networks.
 set -euo pipefail
-source=$(readlink -f "$(dirname "$0")/../..")
-. "$source/tests/lib/machines.sh"
+. "$(dirname "$(readlink -f "$0")")/../lib/machines.sh"
 
 first=10.0.0.1 here=10.0.0.1
 export LOCKCTL_CONFIG=$directory/$first/etc/lockctl.toml
-declare -A pids
 
 # Each machine has the system's files in its working directory.
 relocate() { sed 's|/etc/lockd|/proc/self/cwd/etc|g; s|/var/lib/lockd|/proc/self/cwd/data|g'; }
@@ -24,27 +22,16 @@ install() {
 }
 apt() {
   mkdir etc
-  relocate <"$source/packaging/lockd.toml" >etc/lockd.toml
+  relocate <"$root/packaging/lockd.toml" >etc/lockd.toml
   systemctl start
 }
 systemctl() {
-  if [ "$1" != start ]; then
-    kill "${pids[$here]}"
-    wait "${pids[$here]}"
-  fi
+  [ "$1" = start ] || stop "$here"
   [ "$1" != stop ] || return 0
-  enter $here lockd --config etc/lockd.toml >>"$directory/$here.log" 2>&1 &
-  pids[$here]=$!
-  eventually is_listening
+  start "$here" enter "$here" lockd --config etc/lockd.toml
+  eventually 20 is_listening
 }
 
-eventually() {
-  local deadline=$((SECONDS + 20))
-  until "$@"; do
-    [ $SECONDS -lt $deadline ] || return 1
-    sleep 0.05
-  done
-}
 is_listening() { [ -n "$(on $here ss -Hltn)" ]; }
 commands_done() { wc -l <"$directory/worked"; }
 has_done() { [ "$(commands_done)" -ge "$1" ]; }
@@ -60,7 +47,7 @@ lose_disk() {
 # NUMBER [MACHINE]: runs a block of the page. Block 0 is the installation, and the others are the numbered steps.
 run_block() {
   local here=${2:-$first}
-  awk -v wanted="$1" '/^```/ { on = $0 == "```sh" && seen++ == wanted; next } on' "$source/docs/first-server.md" |
+  awk -v wanted="$1" '/^```/ { on = $0 == "```sh" && seen++ == wanted; next } on' "$root/docs/first-server.md" |
     sed "s/^address=.*/address=$here/" | relocate >"$directory/block"
   [ -s "$directory/block" ]
   cd "$directory/$here"
@@ -70,7 +57,7 @@ run_block() {
 }
 
 exec 3>&1
-trap '[ $? = 0 ] || tail -n 8 "$directory/out" "$directory"/*.log >&3' EXIT
+trap '[ $? = 0 ] || tail -n 8 "$directory/out" >&3' EXIT
 for one in 10.0.0.{1,2,3}; do machine "$one"; done
 touch "$directory/worked" "$directory/$first/lockd_0.deb"
 
@@ -84,10 +71,10 @@ lockctl -q kv put color blue >/dev/null
 say "Three servers with TLS"
 work take_lock
 for step in 1 2 3; do run_block $step; done
-succeeds "the commands that use plaintext have ended" eventually has_done $(($(commands_done) + 2))
+succeeds "the commands that use plaintext have ended" eventually 20 has_done $(($(commands_done) + 2))
 lockctl -q run long -- sh -c 'touch started; until [ -e finish ]; do sleep 0.1; done' &
 long=$!
-eventually test -e started
+eventually 20 test -e started
 run_block 4
 run_block 5
 run_block 6 10.0.0.2
@@ -101,7 +88,7 @@ say "The first server loses its disk"
 before=$(next_token)
 lose_disk
 succeeds "it catches up" lockctl health --wait 1m
-succeeds "three servers vote" eventually has_three_voters
+succeeds "three servers vote" eventually 20 has_three_voters
 succeeds "tokens continue" test "$(next_token)" -gt "$before"
 succeeds "a key of the single server is kept" test "$(lockctl kv get color)" = blue
 succeeds "a lock of the single server is still held" lockctl release held --token "$held"

@@ -11,7 +11,7 @@ set -euo pipefail
 
 servers=(10.0.0.1 10.0.0.2 10.0.0.3) alice=10.0.0.11 ci=10.0.0.12
 export LOCKD_ENDPOINTS=10.0.0.1:7101,10.0.0.2:7101,10.0.0.3:7101
-declare -A pids lines
+declare -A lines
 
 # This function replaces the program in the printed commands.
 lockd() {
@@ -19,46 +19,34 @@ lockd() {
   listen=${line#*--listen }
   listen=${listen%%:*}
   lines[$listen]=${line/\/var\/lib\/lockd/data}
-  start "$listen"
+  start_server "$listen"
 }
 
-start() {
+start_server() {
   local arguments
   read -ra arguments <<<"${lines[$1]}"
-  enter "$1" lockd "${arguments[@]}" >>"$directory/$1.log" 2>&1 &
-  pids[$1]=$!
+  start "$1" enter "$1" lockd "${arguments[@]}"
 }
-stop() {
-  kill "${pids[$1]}"
-  wait "${pids[$1]}" || :
+# FILTER: succeeds if it is true for the health report of each server.
+all_report() {
+  local reports
+  reports=$(on $alice lockctl health --output json) || :
+  json_is "length == 3 and all(.reachable and ($1))" <<<"$reports" || { echo "$reports"; return 1; }
 }
-all_follow() {
-  local i
-  for ((i = 0; i < 100; ++i)); do
-    [ "$(on $alice lockctl health --output json 2>/dev/null | grep -c '"leader":[1-9]')" != 3 ] || return 0
-    sleep 0.2
-  done
-  on $alice lockctl health
-  tail -n 3 "$directory"/*.log
-  return 1
-}
+all_follow() { eventually 30 all_report '.leader > 0'; }
 restart_each() {
   local server
-  for server in "${servers[@]}"; do
-    stop "$server"
-    start "$server"
-    all_follow || return 1
-  done
+  for server in "${servers[@]}"; do stop "$server" && start_server "$server" && all_follow || return 1; done
 }
-# Succeeds if, within ten seconds, every server's health report matches (-v: does not match) the certificate pattern.
-reloaded() {
-  local i
-  for ((i = 0; i < 50; ++i)); do
-    [ "$(on $alice lockctl health --output json | grep -o '"certificates".*' | grep -c "$@")" != 3 ] || return 0
-    sleep 0.2
-  done
-  on $alice lockctl health --output json
-  return 1
+# DAYS: waits until each server's own certificate has about this many days left.
+valid_for() {
+  eventually 15 all_report "any(.certificates[]; .is_authority == false and (.left_ms / 864e5 - $1 | fabs) < 2)"
+}
+# NAME…: waits until each server trusts exactly these CAs.
+trusted() {
+  local names
+  names=$(jq -nc '$ARGS.positional | sort' --args "$@")
+  eventually 15 all_report "[.certificates[] | select(.is_authority).name] | sort == $names"
 }
 # Servers keep ca.crt in their home directory, and clients in their configuration directory.
 copy_cas() {
@@ -117,19 +105,19 @@ old=$(on $alice lockctl cert show ca.crt | grep -o 'lockd authority [0-9a-f]*')
 work take_lock
 on $alice lockctl -q cert renew --days 500
 copy_certificates
-succeeds "the servers reload their certificates" reloaded '"is_authority":false,"left_ms":43[0-9]\{9\},'
+succeeds "the servers reload their certificates" valid_for 500
 
 say "Rotate the CA"
 on $alice lockctl -q cert ca --replace
 copy_cas
 new=$(on $alice lockctl cert show ca.crt | grep -o 'lockd authority [0-9a-f]*' | head -n 1)
-succeeds "both CAs are trusted" reloaded "$new.*$old\|$old.*$new"
+succeeds "both CAs are trusted" trusted "$old" "$new"
 on $alice lockctl -q cert renew
 copy_certificates
-succeeds "all servers use certificates from the new CA" reloaded '"is_authority":false,"left_ms":31[0-9]\{9\},'
+succeeds "all servers use certificates from the new CA" valid_for 365
 on $alice lockctl -q cert ca --forget-old
 copy_cas
-succeeds "only the new CA is trusted" reloaded -v "$old"
+succeeds "only the new CA is trusted" trusted "$new"
 succeeds "restarted servers reconnect" restart_each
 worked
 
@@ -141,7 +129,7 @@ for server in "${servers[@]}"; do
 done
 mv "$directory/$alice/.config" "$directory/$alice/aside"
 mv "$directory/$ci/.config" "$directory/$ci/aside"
-for server in "${servers[@]}"; do start "$server"; done
+for server in "${servers[@]}"; do start_server "$server"; done
 succeeds "three servers elect a leader" all_follow
 work take_lock
 for server in "${servers[@]}"; do
@@ -155,5 +143,5 @@ succeeds "a rolling restart turns plaintext off" restart_each
 worked
 refused "a plaintext client is refused" "requires TLS" on $ci lockctl --ca none --timeout 2s run deploy -- true
 
-for server in "${servers[@]}"; do stop "$server"; done
+stop "${servers[@]}"
 [ $failures = 0 ]

@@ -7,105 +7,85 @@
 # RELEASED is the older lockd, with its lockctl beside it. There are 5 trials of each kind, and the names of the load
 # are spread over GROUPS groups (1). lockd, lockctl and raftsim are on PATH.
 #
-# Exit status: 0 nothing was lost, 1 something was lost, 2 a history was undecided.
+# Exit status: 0 nothing was lost, 1 something was lost or the cluster did not reach the feature level of the new lockd,
+# 2 a history was undecided.
 set -euo pipefail
-export LOCKCTL_CONFIG=none
-. "$(dirname "$(readlink -f "$0")")/../lib/histories.sh"
+. "$(dirname "$(readlink -f "$0")")/../lib/cluster.sh"
+. "$root/tests/lib/histories.sh"
 
 released=${1:-} trials=${2:-5} groups=${3:-1}
-[ -x "$released" ] || { echo "upgrade: give the lockd of the release to begin with, not '$released'" >&2; exit 64; }
-[[ $trials =~ ^[1-9][0-9]*$ ]] || { echo "upgrade: '$trials' is no number of trials" >&2; exit 64; }
-[[ $groups =~ ^[1-8]$ ]] || { echo "upgrade: the eight names of the load make 1 to 8 groups, not '$groups'" >&2; exit 64; }
+[ -x "$released" ] || die 64 "give the lockd of the release to begin with, not '$released'"
+[[ $trials =~ ^[1-9][0-9]*$ ]] || die 64 "'$trials' is no number of trials"
+[[ $groups =~ ^[1-8]$ ]] || die 64 "the eight names of the load make 1 to 8 groups, not '$groups'"
 released=$(readlink -f "$released")
 older_lockctl=$(dirname "$released")/lockctl
-[ -x "$older_lockctl" ] || { echo "upgrade: $older_lockctl is missing" >&2; exit 64; }
-newer=$(command -v lockd) || { echo "upgrade: lockd is not on PATH; run ./dev upgrade" >&2; exit 69; }
-folder=$(mktemp -d "${TMPDIR:-/tmp}/upgrade.XXXXXX")
-port=${UPGRADE_PORT:-7411}
-members=127.0.0.1:$port,127.0.0.1:$((port + 1)),127.0.0.1:$((port + 2))
+[ -x "$older_lockctl" ] || die 64 "$older_lockctl is missing"
+require upgrade lockd lockctl raftsim jq
+newer=$(readlink -f "$(type -P lockd)")
+set_up
+cd "$directory"
+choose_ports "${UPGRADE_PORT:-}"
+
+# A cluster that has never had another version shows which level the new lockd supports.
+start_lockd 0 "$newer" --bootstrap "$(address 0)"
+newest_level=$(lockctl --endpoints "$(address 0)" --output json members | jq -se '.[0].newest_level | numbers')
+stop server0
+
+members=$(address 0 1 2)
 export LOCKD_ENDPOINTS=$members
-pids=(0 0 0) load=
-
-stop_all() {
-  local pid
-  for pid in "${pids[@]}" $load; do
-    [ "$pid" = 0 ] || kill "$pid" 2>/dev/null || :
-  done
-  wait 2>/dev/null || :
-  pids=(0 0 0) load=
-}
-trap 'stop_all; rm -rf "$folder"' EXIT
-trap 'exit 130' INT
-trap 'exit 143' TERM
-
-# PLACE PROGRAM
-start() {
-  "$2" --data "$folder/server$1" --listen "127.0.0.1:$((port + $1))" --bootstrap "$members" 2>>"$folder/server$1.log" &
-  pids[$1]=$!
-}
-# PLACE SIGNAL
-stop() {
-  kill "-$2" "${pids[$1]}"
-  wait "${pids[$1]}" 2>/dev/null || :
-  pids[$1]=0
-}
-# Succeeds if every server replies as a leader or follower.
-is_whole() { [ "$(lockctl --output json health 2>/dev/null | grep -c '"reachable": *true.*"role": *"\(leader\|follower\)"')" = 3 ]; }
-until_whole() {
-  local tries
-  for ((tries = 0; tries < 200; ++tries)); do
-    if is_whole && lockctl -q health >/dev/null 2>&1; then return 0; fi
-    sleep 0.05
-  done
-  printf 'upgrade: the servers are not whole after 10 s\n' >&2
-  return 1
-}
+# FILTER: succeeds if the cluster is healthy and FILTER is true for each server.
+all_report() { lockctl --output json health | json_is "length == 3 and all($1)"; }
+until_whole() { eventually 10 all_report '.reachable and (.role == "leader" or .role == "follower")'; }
+load_uses_all_names() { "$older_lockctl" --output json ls bench/ | json_is 'length >= 8'; }
 
 violations=0 undecided=0
-# NAME FROM TO SIGNAL LOCKCTL: the second server is stopped by SIGNAL and the others by TERM. LOCKCTL generates the
-# load.
+violation() { printf '%s\n' "$1"; violations=$((violations + $(wc -l <<<"$1"))); }
+# NAME FROM TO HOW LOCKCTL: the second server ends by HOW, which is `stop` or `crash`. LOCKCTL generates the load.
 trial() {
-  local name=$1 from=$2 to=$3 signal=$4 client=$5 place began code=0 judged lost per_name=()
-  rm -rf "$folder"/server*
-  for place in 0 1 2; do start $place "$from"; done
+  local name=$1 from=$2 to=$3 how=$4 client=$5 place began code=0 judged faults gap counts levels per_name=()
+  rm -rf data? history ./*.log
+  for place in 0 1 2; do start_lockd $place "$from" --bootstrap "$members"; done
   until_whole
-  "$client" -q bench --workload mixed --clients 8 --warmup 0s --secs 9 --history "$folder/history" >"$folder/load" 2>&1 &
-  load=$!
-  sleep 1
+  start load "$client" -q bench --workload mixed --clients 8 --warmup 0s --secs 9 --history history
+  eventually 10 load_uses_all_names
   if [ "$groups" != 1 ]; then
     "$older_lockctl" -q groups spread "$groups"
     per_name=(--groups)
   fi
   began=$(uptime_ns)
   for place in 0 1 2; do
-    if [ $place = 1 ]; then stop $place "$signal"; else stop $place TERM; fi
-    start $place "$to"
+    if [ $place = 1 ]; then "$how" server$place; else stop server$place; fi || die 1 "server$place has failed"
+    start_lockd $place "$to" --bootstrap "$members"
     until_whole
   done
-  wait "$load" || { violations=$((violations + 1)); tail -n 1 "$folder/load"; }
-  load=
-  judged=$(raftsim check "${per_name[@]}" "$folder/history" 2>&1) || code=$?
+  is_running load || violation "the load ended before the last server was replaced"
+  wait "${pids[load]}" || violation "$(tail -n 1 load.log)"
+  [ "$name" = restart ] || eventually 10 all_report ".level == $newest_level" ||
+    violation "the cluster has not reached level $newest_level"
+  judged=$(raftsim check "${per_name[@]}" history 2>&1) || code=$?
   [ $code != 2 ] || undecided=$((undecided + 1))
   [ $code = 0 ] || [ $code = 2 ] || violations=$((violations + 1))
   [ $code = 0 ] || printf '%s\n' "$judged"
-  grants "$folder/history" >"$folder/grants"
-  lost=$([ "$groups" != 1 ] || token_faults "$folder/grants"; last_writes "$folder/history" >"$folder/writes"; lost_writes "$folder/writes")
-  [ -z "$lost" ] || { printf '%s\n' "$lost"; violations=$((violations + $(wc -l <<<"$lost"))); }
-  longest_gap "$folder/history" "$began" 8 | tee -a "$folder/gaps.$name" >"$folder/gap"
-  printf '%-28s %5d ms without a grant, %6d acknowledged, level %s\n' "$name" "$(cat "$folder/gap")" \
-    "$(grep -c '"ret"' "$folder/history" || :)" "$(lockctl --output json health | sed -n 's/.*"level": *\([0-9]*\).*/\1/p' | sort -u | paste -sd,)"
-  stop_all
+  grants history >grants
+  last_writes history >writes
+  faults=$([ "$groups" != 1 ] || token_faults grants; lost_writes writes)
+  [ -z "$faults" ] || violation "$faults"
+  gap=$(longest_gap history "$began" 8 | tee -a "gaps.$name")
+  counts=$(count_outcomes history)
+  levels=$(lockctl --output json health | jq -rs 'map(.level) | unique | join(",")')
+  printf '%-28s %5d ms without a grant, %6d acknowledged, level %s\n' "$name" "$gap" "${counts% *}" "$levels"
+  stop server{0,1,2} || die 1 "a server has failed"
 }
 
 for ((i = 0; i < trials; ++i)); do
-  trial restart "$released" "$released" TERM lockctl
-  trial upgrade "$released" "$newer" TERM lockctl
-  trial upgrade-older-client "$released" "$newer" TERM "$older_lockctl"
-  trial upgrade-with-kill "$released" "$newer" KILL lockctl
+  trial restart "$released" "$released" stop lockctl
+  trial upgrade "$released" "$newer" stop lockctl
+  trial upgrade-older-client "$released" "$newer" stop "$older_lockctl"
+  trial upgrade-with-kill "$released" "$newer" crash lockctl
 done
 printf '\nlongest gap in grants, median of %d:\n' "$trials"
 for name in restart upgrade upgrade-older-client upgrade-with-kill; do
-  printf '  %-20s %s ms\n' "$name" "$(median <"$folder/gaps.$name")"
+  printf '  %-20s %s ms\n' "$name" "$(median <"gaps.$name")"
 done
 printf 'undecided histories %d, violations %d\n' "$undecided" "$violations"
 [ "$violations" = 0 ] || exit 1

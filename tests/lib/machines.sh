@@ -1,29 +1,16 @@
 # Machines on an isolated network, for shell tests. A test sources this file first, which runs the test again in
 # namespaces of its own with the temporary `directory`. The exit status is 77 if this user may not create networks.
 
-test_name=$(basename "$0" .sh)
-test_name=${test_name//_/-}
-for program in lockd lockctl ip unshare; do
-  command -v $program >/dev/null || { echo "$test_name: $program is not on PATH; run ./dev $test_name" >&2; exit 69; }
-done
-
+. "$(dirname "${BASH_SOURCE[0]}")/cluster.sh"
 if [ "${1:-}" != inside ]; then
-  # All started processes and the network end with the first process of these namespaces.
-  own=(unshare --net --mount --pid --fork --kill-child --mount-proc)
-  [ "$(id -u)" = 0 ] || own+=(--user --map-root-user)
-  "${own[@]}" ip link add probe type bridge 2>/dev/null ||
-    { echo "$test_name: skipped: this user cannot create network namespaces" >&2; exit 77; }
-  directory=$(mktemp -d "${TMPDIR:-/tmp}/$test_name.XXXXXX")
-  trap 'rm -rf "$directory"' EXIT
-  code=0
-  timeout --foreground 300 "${own[@]}" "$(readlink -f "$0")" inside "$directory" || code=$?
-  [ $code != 124 ] || echo "$test_name: timed out after five minutes" >&2
-  exit $code
+  require "$test_name" lockd lockctl ip ss jq
+  require_namespaces --net ip link add probe type bridge
+  rerun_isolated 300
 fi
 
 directory=$2 failures=0 worker=
-unset "${!LOCKD_@}" XDG_CONFIG_HOME XDG_CACHE_HOME
-export LOCKCTL_CONFIG=none
+# Each machine has its configuration and cache in its home directory.
+unset XDG_CONFIG_HOME XDG_CACHE_HOME
 mount -t tmpfs tmpfs /run
 ip link add lan type bridge
 ip link set lan up

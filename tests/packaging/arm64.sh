@@ -7,40 +7,28 @@
 # The digests are those of seed 1 of each SCENARIO; the default is a sample of scenarios/*.json.
 # Exit status: 0 both architectures agree, 1 they do not.
 set -euo pipefail
-source=$(readlink -f "$(dirname "$0")/../..")
-. "$source/tests/lib/histories.sh"
+. "$(dirname "$(readlink -f "$0")")/../lib/cluster.sh"
+. "$root/tests/lib/histories.sh"
 
-[ -f "${1:-}" ] || { echo "arm64: '${1:-}' is not the archive of the arm64 programs; run ./dev arm64" >&2; exit 64; }
-for program in lockd lockctl raftsim qemu-aarch64 jq; do
-  command -v $program >/dev/null || { echo "arm64: $program is not on PATH; run ./dev arm64" >&2; exit 69; }
-done
+[ -f "${1:-}" ] || die 64 "'${1:-}' is not the archive of the arm64 programs; run ./dev arm64"
+require arm64 lockd lockctl raftsim qemu-aarch64 jq
 archive=$1
 shift
 [ $# != 0 ] ||
-  set -- "$source"/scenarios/{everything,general-switched,redis,http}.json \
-    $(printf '%s\n' "$source"/scenarios/*.json | awk 'NR % 12 == 1')
+  set -- "$root"/scenarios/{everything,general-switched,redis,http}.json \
+    $(printf '%s\n' "$root"/scenarios/*.json | awk 'NR % 12 == 1')
 mapfile -t scenarios < <(readlink -f "$@" | sort -u)
 
-folder=$(mktemp -d "${TMPDIR:-/tmp}/arm64.XXXXXX")
-pids=()
-end() {
-  [ $? = 0 ] || tail -n 5 "$folder"/*.log >&2 || :
-  [ ${#pids[@]} = 0 ] || kill "${pids[@]}" 2>/dev/null || :
-  wait
-  rm -rf "$folder"
-}
-trap end EXIT
-trap 'exit 130' INT
-trap 'exit 143' TERM
-tar -xzf "$archive" --strip-components 1 -C "$folder"
-cd "$folder"
+set_up
+tar -xzf "$archive" --strip-components 1 -C "$directory"
+cd "$directory"
 
 ok() { printf 'ok      %s\n' "$*"; }
 failed() { printf 'FAILED  %s\n' "$*"; exit 1; }
 # ARCHITECTURE PROGRAM ARG…: replaces this shell with the `native` or the `arm` program.
 enter() {
   [ "$1" = arm ] || exec "${@:2}"
-  exec qemu-aarch64 "$folder/bin/$2" "${@:3}"
+  exec qemu-aarch64 "$directory/bin/$2" "${@:3}"
 }
 as() { (enter "$@"); }
 other() { if [ "$1" = arm ]; then echo native; else echo arm; fi; }
@@ -56,42 +44,37 @@ digests arm
 diff native.digests arm.digests || failed "the digests differ"
 ok "${#scenarios[@]} scenarios have the same digest"
 
-port=${ARM64_PORT:-7431}
-members=127.0.0.1:$port,127.0.0.1:$((port + 1)),127.0.0.1:$((port + 2))
-unset "${!LOCKD_@}"
-export LOCKCTL_CONFIG=none XDG_CONFIG_HOME=$folder/config XDG_CACHE_HOME=$folder/cache
+choose_ports "${ARM64_PORT:-}"
+members=$(address 0 1 2)
 {
   as arm lockctl -q cert ca
   lockctl -q cert server 127.0.0.1
   as arm lockctl -q cert client tester --install
 } >/dev/null
 
+arm_lockd() { enter arm lockd "$@"; }
+native_lockd() { enter native lockd "$@"; }
 # ARCHITECTURE PLACE ARG…: emulated servers are slow, so elections wait longer than by default.
-start() {
-  enter "$1" lockd --listen "127.0.0.1:$((port + $2))" --cert 127.0.0.1.crt --key 127.0.0.1.key --ca ca.crt \
-    --election-min 1s --election-max 2s --keep-entries 10 "${@:3}" 2>>"server$2.log" &
-  pids+=($!)
+start_server() {
+  start_lockd "$2" "$1_lockd" --cert 127.0.0.1.crt --key 127.0.0.1.key --ca ca.crt \
+    --election-min 1s --election-max 2s --keep-entries 10 "${@:3}"
 }
-start_member() { start "$1" "$2" --data "data$2" --members "$members"; }
-stop_all() {
-  local pid
-  kill "${pids[@]}"
-  for pid in "${pids[@]}"; do wait "$pid" || failed "a server exited with $?"; done
-  pids=()
-}
+start_member() { start_server "$1" "$2" --members "$members"; }
+stop_all() { stop "${!pids[@]}" || failed "a server exited with $?"; pids=(); }
 catch_up() { lockctl -q health --wait 1m >/dev/null || failed "the servers have not caught up"; }
-lead() { lockctl -q transfer "$(lockctl members -o json | jq "select(.address == \"127.0.0.1:$((port + $1))\").id")"; }
+lead() { lockctl -q transfer "$(lockctl members -o json | jq "select(.address == \"$(address "$1")\").id")"; }
 # ARCHITECTURE: runs a load with this lockctl, and checks its history with the other raftsim.
 load() {
   as "$1" lockctl -q bench --workload mixed --clients 2 --warmup 0s --secs 2 --history history >/dev/null
   as "$(other "$1")" raftsim check history >check.log || failed "the history of the $1 client is wrong"
-  [ "$(grants history | wc -l)" -gt 0 ] || failed "the $1 client got no lock"
+  grants history >granted || failed "the $1 client got no lock"
 }
 # The value has bytes above 127, which are negative only where char is signed.
 value='é 日本'
 has_data() {
   [ "$(as "$1" lockctl kv get "$value")" = "$value" ] || failed "the key is lost"
-  as "$1" lockctl -q status held -o json | grep -q "\"token\":$held\b" || failed "the held lock is lost"
+  # The exit code reflects the record, which this name does not have.
+  [ "$(as "$1" lockctl -q status held -o json | exact_jq .holder.token)" = "$held" ] || failed "the held lock is lost"
 }
 
 export LOCKD_ENDPOINTS=$members
@@ -106,7 +89,7 @@ for place in 0 1; do
   lead $place
   load "$(other "$leader")"
   lockctl -q backup "$leader.backup"
-  ok "the $leader leader of a mixed cluster serves the $(other "$leader") client: $(grants history | wc -l) grants"
+  ok "the $leader leader of a mixed cluster serves the $(other "$leader") client: $(wc -l <granted) grants"
 done
 
 # The directories then have both a snapshot and a log.
@@ -128,7 +111,7 @@ for writer in native arm; do
   reader=$(other $writer)
   as "$reader" lockd restore $writer.backup --data "$reader.restored" --listen "$LOCKD_ENDPOINTS" --grant-after now \
     >restore.log 2>&1
-  start "$reader" 0 --data "$reader.restored"
+  lockd_data=$reader.restored start_server "$reader" 0
   catch_up
   has_data "$reader"
   stop_all
@@ -136,7 +119,7 @@ for writer in native arm; do
 done
 
 # Kernels for ARM have pages of 4, 16 or 64 KiB. jemalloc aborts if they are larger than those that it was built for.
-QEMU_PAGESIZE=65536 start arm 0 --data data --members "$LOCKD_ENDPOINTS"
+QEMU_PAGESIZE=65536 lockd_data=data start_server arm 0 --members "$LOCKD_ENDPOINTS"
 catch_up
 QEMU_PAGESIZE=65536 as arm lockctl -q run deploy -- true
 stop_all

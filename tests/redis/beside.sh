@@ -1,37 +1,27 @@
 #!/usr/bin/env bash
 # Runs beside.py, which compares what lockd and Redis do with the same commands and scripts.
 #
-#   tests/redis/beside.sh [SEEDS]     default: 10 seeds of 5,000 commands each
+#   tests/redis/beside.sh [SEEDS]     default: 10 seeds of 5,000 commands each, and then 200 commands to a follower
 #
 # Requires lockd and lockctl on PATH, and redis-server 7.0.
 # Exit code: 0 if all replies match, 1 otherwise.
 set -euo pipefail
-here=$(cd "$(dirname "$(readlink -f "$0")")" && pwd)
+. "$(dirname "$(readlink -f "$0")")/../lib/cluster.sh"
 seeds=${1:-10}
-[[ $seeds =~ ^[1-9][0-9]*$ ]] || { echo "beside: SEEDS must be a positive integer, not '$seeds'" >&2; exit 64; }
-directory=$(mktemp -d "${TMPDIR:-/tmp}/redis-beside.XXXXXX")
-redis=
-cleanup() {
-  lockctl -q dev down --dir "$directory" 2>/dev/null || :
-  [ -z "$redis" ] || kill "$redis" 2>/dev/null || :
-  wait 2>/dev/null || :
-  rm -rf "$directory"
-}
-trap cleanup EXIT
-trap 'exit 130' INT
-trap 'exit 143' TERM
-unset "${!LOCKD_@}"
+[[ $seeds =~ ^[1-9][0-9]*$ ]] || die 64 "SEEDS must be a positive integer, not '$seeds'"
+require 'redis beside' lockd lockctl redis-server redis-cli /usr/bin/python3
+set_up
 cd "$directory"
-lockctl -q dev up --servers 3 --redis >/dev/null
-port=$(grep -o '"redis": *"[^"]*"' .lockd-dev/cluster.json | head -n 1 | grep -o '[0-9]*"$' | tr -d '"')
-redis-server --bind 127.0.0.1 --port 7393 --save "" --appendonly no --notify-keyspace-events AE >redis.log &
-redis=$!
-until redis-cli -p 7393 ping >/dev/null 2>&1; do
-  kill -0 "$redis" 2>/dev/null || { cat redis.log >&2; exit 69; }
-  read -rt 0.05 <> <(:) || :
-done
+endpoints=$(lockctl -q dev up --servers 3 --redis)
+IFS=, read -r leader follower _ <<<"${endpoints//127.0.0.1:/}"
+lockctl -q transfer 1
+choose_ports
+start redis redis-server --bind 127.0.0.1 --port "$port" --save "" --appendonly no --notify-keyspace-events AE
+eventually 10 redis-cli -p "$port" ping
+# LOCKD_PORT SEED [COMMANDS]
+compare() { /usr/bin/python3 "$root/tests/redis/beside.py" "$1" "$port" "${@:2}" || code=1; }
 code=0
-for ((seed = 1; seed <= seeds; ++seed)); do
-  /usr/bin/python3 "$here/beside.py" "$port" 7393 "$seed" || code=1
-done
+for ((seed = 1; seed <= seeds; ++seed)); do compare "$leader" "$seed"; done
+# A follower sends a command's events up to a heartbeat later, so 5,000 commands would take five minutes.
+compare "$follower" $((seeds + 1)) 200
 exit $code

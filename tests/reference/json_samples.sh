@@ -1,15 +1,23 @@
 # Requires start_server. Runs every subcommand of lockctl that prints JSON, in states that make it print each
 # optional field. Each line of output is the name of a region of docs/reference/json.md, a space, and an object.
 
-label() { sed "s/^/$1 /"; }
+require test jq
+
+# label REGION: fails without input.
+label() { grep . | sed "s/^/$1 /"; }
+fails() { ! "$@"; }
 # sample REGION ARG...: runs lockctl, which must succeed.
 sample() { lockctl --output json "${@:2}" 2>>lockctl.log | label "$1"; }
 # sample_failure REGION ARG...: runs lockctl, which must fail.
-sample_failure() { ! sample "$@"; }
-sample_error() { ! lockctl --output json -q "$@" 2>&1 >/dev/null | label error; }
+sample_failure() { fails lockctl --output json "${@:2}" 2>>lockctl.log | label "$1"; }
+sample_error() { fails lockctl --output json -q "$@" 2>&1 >/dev/null | label error; }
 quietly() { "$@" >/dev/null 2>>lockctl.log; }
-shows() { lockctl --output json "${@:2}" | grep "$1"; }
-stop() { kill "$1"; wait "$1" || :; }
+# matching FILTER [FILE]: prints the lines for which FILTER is true, and fails if there is none. The lines are
+# unchanged, because jq would change the type of a number such as 1.0.
+matching() { jq -Rr "select(fromjson | $1)" "${@:2}" | grep .; }
+# shows FIELD ARG...: prints lockctl's objects that have a value for FIELD at any depth.
+shows() { lockctl --output json "${@:2}" | matching "any(.. | objects; .$1 != null)"; }
+interrupt() { kill "$1"; wait "$1" || :; }
 
 locks() {
   local token
@@ -26,9 +34,9 @@ locks() {
   sample break break broken --token "$token" --reason test
 
   lockctl -q acquire --semaphore 2 plain,other >/dev/null &
-  eventually shows '"line"' status plain
+  eventually 60 shows line status plain
   sample name status plain
-  stop $!
+  interrupt $!
 }
 
 records() {
@@ -43,17 +51,17 @@ records() {
 }
 
 jobs_and_pools() {
-  quietly lockctl once failing --every 1s -- false || :
-  eventually shows '"late_ms":[0-9]' jobs failing
+  fails quietly lockctl once failing --every 1s -- false
+  eventually 60 shows late_ms jobs failing
   sample name jobs
   sample status-clear jobs failing --remove
   sample pool-change pool add rigs rig1 rig2 --label gpu=a100
   sample pool-change pool drain rigs rig1 --reason test
   sample acquire acquire --ttl 1h --pool rigs
   lockctl -q acquire --pool rigs >/dev/null &
-  eventually shows '"pool_waiters"' pool ls
+  eventually 60 shows pool_waiters pool ls
   sample name pool ls
-  stop $!
+  interrupt $!
 }
 
 keys() {
@@ -70,31 +78,34 @@ keys() {
 
 watches() {
   lockctl --output json watch >names.out &
-  eventually grep '"view"' names.out
+  eventually 60 matching .view names.out
   quietly lockctl run watched -- lockctl status watched --set 'done' --code 0
-  eventually grep '"released"' names.out
-  stop $!
+  eventually 60 matching '.what == "released"' names.out
+  interrupt $!
   label watch <names.out
 
   lockctl --output json kv watch >keys.out &
-  eventually grep '"reset"' keys.out
+  eventually 60 matching '.reset' keys.out
   quietly lockctl kv put $'\xff' $'\xfe'
   quietly lockctl kv put text last
-  eventually grep '"last"' keys.out
-  stop $!
-  grep '"log_index"' keys.out | label kv-watch
-  grep '"reset"' keys.out | label watch
-  grep -v '"log_index"\|"reset"' keys.out | label key
+  eventually 60 matching '.value == "last"' keys.out
+  interrupt $!
+  matching 'has("log_index")' keys.out | label kv-watch
+  matching '.reset' keys.out | label watch
+  matching 'has("log_index") or .reset | not' keys.out | label key
 }
 
+measure_handoff() {
+  shows handoff_p50_us bench --workload contended --clients 2 --warmup 0s --secs 200ms >bench.out
+}
 administration() {
   sample metrics metrics
   sample health health
   sample snapshot snapshot --server "$LOCKD_ENDPOINTS"
   sample backup backup backup.out
   sample cert-show cert show certs/ca.crt certs/127.0.0.1.crt
-  until shows '"handoff' bench --workload contended --clients 2 --warmup 0s --secs 200ms; do :; done 2>>lockctl.log |
-    label bench
+  eventually 60 measure_handoff
+  label bench <bench.out
   sample_error ls --no-such-flag
 }
 
@@ -103,7 +114,7 @@ access() {
   sample changed access join team ci
   sample changed access quota 'team/*' locks=1
   sample access-key access key ci --lasts 1h
-  sample access-test access test ci see team/a || :
+  sample_failure access-test access test ci see team/a
   sample access access
   # This client has only an access key, whose account lacks the permission to lock.
   quietly lockctl access allow ci see 'team/*'
@@ -117,10 +128,10 @@ access() {
 }
 
 recovery() {
-  kill -STOP "$server"
+  kill -STOP "${pids[server0]}"
   sample_failure health --timeout 50ms health
-  kill -CONT "$server"
-  stop "$server"
+  kill -CONT "${pids[server0]}"
+  stop server0
   quietly lockd recover --data data --yes
   start_server
   sample name status plain

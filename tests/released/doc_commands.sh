@@ -5,16 +5,19 @@
 #
 #   tests/released/doc_commands.sh COMMIT OLD_PROGRAMS NEW_PROGRAMS [PAGE...]
 #
-# Needs git history and jq. Exit status: 0 no difference, 1 differences were printed, 64 usage.
+# Needs git history and jq. Exit status: 0 no difference, 1 differences were printed, 64 usage, 69 a program is missing.
 set -euo pipefail
+. "$(dirname "$(readlink -f "$0")")/../lib/cluster.sh"
 [ $# -ge 3 ] || { echo "usage: $0 COMMIT OLD_PROGRAMS NEW_PROGRAMS [PAGE...]" >&2; exit 64; }
 commit=$1 old=$(readlink -f "$2") new=$(readlink -f "$3")
 shift 3
-cd "$(dirname "$0")/../.."
-work=$(mktemp -d -t lockd-doc-commands.XXXXXX)
-trap 'rm -rf "$work"' EXIT
-git archive "$commit" README.md scenarios $(git ls-tree --name-only "$commit" docs) | tar -x -C "$work"
-[ $# != 0 ] || set -- $(cd "$work" && grep -rlx '```console' README.md docs 2>/dev/null | sort)
+require tools git jq "$old"/lock{d,ctl} "$new"/lock{d,ctl}
+cd "$root"
+PATH=$PATH:$new
+set_up
+git archive "$commit" README.md scenarios $(git ls-tree --name-only "$commit" docs) | tar -x -C "$directory"
+[ $# != 0 ] || set -- $(cd "$directory" && grep -rlx '```console' README.md docs 2>/dev/null | sort)
+[ $# != 0 ] || die 1 "no page of $commit has a console block"
 
 # script_of PAGE OUTPUT: prints a script that writes the output of command N to N.out and its failures to N.failed.
 # A command whose output the page captures keeps its text format.
@@ -32,18 +35,19 @@ SCRIPT
       open = 1
       print "record=$RECORDS/" NR "; export LOCKD_OUTPUT=" (/\$\(/ ? "text" : output) "\n{ " substr($0, 3)
     }
-    open && /^> / { print substr($0, 3) }' "$work/$1"
+    open && /^> / { print substr($0, 3) }' "$directory/$1"
 }
 
 # facts_of PAGE OUTPUT PROGRAMS: prints one sorted line for each exit status and each JSON field, after the line number.
 facts_of() {
   local run record
-  run=$(mktemp -d "$work/run.XXXXXX")
+  run=$(mktemp -d "$directory/run.XXXXXX")
   mkdir "$run/records" "$run/page"
-  ln -s "$work/scenarios" "$run/page/scenarios"
+  ln -s "$directory/scenarios" "$run/page/scenarios"
   script_of "$1" "$2" >"$run/script"
-  (cd "$run/page" && unset "${!LOCKD_@}" && RECORDS=$run/records PATH=$3:$PATH LOCKCTL_CONFIG=none \
-    XDG_CONFIG_HOME=$run XDG_CACHE_HOME=$run timeout 300 bash ../script </dev/null 2>../errors) || :
+  # The records have the status of each command, so only a timeout of the whole page matters here.
+  (cd "$run/page" && RECORDS=$run/records PATH=$3:$PATH XDG_CONFIG_HOME=$run XDG_CACHE_HOME=$run \
+    timeout 300 bash ../script </dev/null 2>../errors) || [ $? != 124 ] || die 1 "$1 has timed out with $3"
   for record in "$run"/records/*.out; do
     {
       echo "exits with $(xargs <"${record%.out}.failed")"
@@ -58,16 +62,17 @@ facts_of() {
 status=0
 for page; do
   for output in text json; do
-    facts_of "$page" $output "$old" >"$work/old"
-    facts_of "$page" $output "$new" >"$work/new"
-    commands=$(grep -c ' exits with ' "$work/old")
-    echo "$page, --output $output: $commands commands, $(($(wc -l <"$work/old") - commands)) JSON fields"
+    facts_of "$page" $output "$old" >"$directory/old"
+    facts_of "$page" $output "$new" >"$directory/new"
+    commands=$(grep -c ' exits with ' "$directory/old")
+    echo "$page, --output $output: $commands commands, $(($(wc -l <"$directory/old") - commands)) JSON fields"
     while read -r line fact; do
       status=1
-      echo "  line $line: $(sed -n "${line}p" "$work/$page")"
+      echo "  line $line: $(sed -n "${line}p" "$directory/$page")"
       echo "    before: $fact"
-      echo "    now:    $(grep -F "$line ${fact%% *} " "$work/new" | grep "^$line " | cut -d' ' -f2- | xargs -d'\n')"
-    done < <(comm -23 "$work/old" "$work/new")
+      echo "    now:    $(grep -F "$line ${fact%% *} " "$directory/new" | grep "^$line " | cut -d' ' -f2- |
+        xargs -d'\n')"
+    done < <(comm -23 "$directory/old" "$directory/new")
   done
 done
 exit $status

@@ -7,25 +7,16 @@
 # The caller sets the sanitizer's log_path and reads the reports, as tests/sanitize/run.sh does.
 # Exit status: 0 the load succeeded and its history is linearizable; otherwise that of the failed command.
 set -euo pipefail
-export LOCKCTL_CONFIG=none
+test_name=sanitized-cluster
+. "$(dirname "$(readlink -f "$0")")/../lib/cluster.sh"
 [ -x "${1:-}" ] || { echo "usage: tests/sanitize/cluster.sh LOCKD" >&2; exit 64; }
-folder=$(mktemp -d "${TMPDIR:-/tmp}/sanitized-cluster.XXXXXX")
-load=
-clean_up() {
-  [ $? = 0 ] || find "$folder" -name '*log' -type f -exec tail -v -n 20 {} + >&2
-  [ -z "$load" ] || kill "$load" 2>/dev/null || :
-  lockctl -q dev down --dir "$folder" 2>/dev/null || :
-  rm -rf "$folder"
-}
-trap clean_up EXIT
-trap 'exit 130' INT
-trap 'exit 143' TERM
+require sanitize lockctl raftsim curl jq redis-benchmark
+set_up
 # `lockctl dev` starts the lockd that is beside it.
-cp "$(command -v lockctl)" "$folder/lockctl"
-ln -s "$(readlink -f "$1")" "$folder/lockd"
-cd "$folder"
-unset "${!LOCKD_@}"
-export PATH=$folder:$PATH LOCKD_LOOPS=2
+cp "$(command -v lockctl)" "$directory/lockctl"
+ln -s "$(readlink -f "$1")" "$directory/lockd"
+cd "$directory"
+export PATH=$directory:$PATH LOCKD_LOOPS=2
 # A failed CHECK aborts, which must leave a report too.
 export ASAN_OPTIONS=${ASAN_OPTIONS:-}:handle_abort=1 TSAN_OPTIONS=${TSAN_OPTIONS:-}:handle_abort=1
 
@@ -33,17 +24,19 @@ cluster=$(lockctl -q --output json dev up --servers 3 --http --redis)
 http=$(jq -r '.http | split(",")[0]' <<<"$cluster")
 redis=$(jq -r '.redis | split(",")[0]' <<<"$cluster")
 
-servers_running() { { lockctl --output json dev status || :; } | jq -s 'map(select(.running)) | length'; }
+# COUNT: the exit code of `dev status` is not 0 while servers are down, so only its output counts.
+are_running() {
+  { lockctl --output json dev status || :; } | json_is "length == 3 and (map(select(.running)) | length) == $1"
+}
+holds_a_lock() { lockctl --output json ls bench | json_is 'any(.holders | length > 0)'; }
 # start_load HISTORY SECONDS: returns when the load holds a lock.
 start_load() {
-  lockctl -q bench --workload mixed --clients 16 --names 32 --warmup 0s --secs "$2" --history "$1" >load.log 2>&1 &
-  load=$!
-  until [ -n "$(lockctl --output json ls bench | jq 'select(.holders | length > 0)')" ]; do kill -0 "$load"; done
+  start load lockctl -q bench --workload mixed --clients 16 --names 32 --warmup 0s --secs "$2" --history "$1"
+  eventually 60 holds_a_lock
 }
 check_load() {
-  wait "$load"
-  load=
-  [ "$(servers_running)" = 3 ] || { echo "sanitized_cluster: a server has stopped" >&2; return 1; }
+  wait "${pids[load]}"
+  are_running 3 || die 1 "a server has stopped"
   raftsim check --groups "$1"
 }
 redis_load() { redis-benchmark -h "${redis%:*}" -p "${redis#*:}" --csv -c 4 -n 40 "$@" >/dev/null; }
@@ -64,8 +57,4 @@ check_load faults
 
 # `lockctl dev down` would kill a server that is still looking for leaks.
 for server in 1 2 3; do lockctl -q dev kill "$server" --signal TERM; done
-deadline=$((SECONDS + 120))
-until [ "$(servers_running)" = 0 ]; do
-  [ $SECONDS -lt $deadline ] || { echo "sanitized_cluster: a server ignores SIGTERM" >&2; exit 1; }
-  sleep 0.2
-done
+poll_interval=0.2 eventually 120 are_running 0 || die 1 "a server ignores SIGTERM"

@@ -22,7 +22,8 @@ export GTEST_FILTER=-RestoredCluster.WithGroupsStaysBehindTheClockAndStillWrites
 # One process runs all the tests of a program: a sanitized process is slow to start and to exit.
 run_program() {
   local from=$SECONDS
-  "$(find "$build/tests" -name "$1" -type f)" --gtest_brief=1 --gtest_output="xml:$results/$1.xml" >"$results/$1.log" 2>&1 ||
+  "$(find "$build/tests" -name "$1" -type f)" --gtest_brief=1 --gtest_output="xml:$results/$1.xml" \
+    >"$results/$1.log" 2>&1 && grep -q 'PASSED *\] [1-9]' "$results/$1.log" ||
     { cat "$results/$1.log"; echo "sanitize: $1 failed"; return 1; }
   echo "sanitize: $1: $(grep -o 'PASSED.*' "$results/$1.log" | tr -dc 0-9) tests passed in $((SECONDS - from)) s"
 }

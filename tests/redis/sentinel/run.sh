@@ -17,32 +17,21 @@
 # failed, 77 skipped because this user may not create networks.
 set -euo pipefail
 here=$(dirname "$(readlink -f "$0")")
+test_name=sentinel
+. "$here/../../lib/cluster.sh"
 faults=${1:-60}
-[[ $faults =~ ^[1-9][0-9]{0,3}$ ]] || { echo "sentinel: FAULTS must be from 1 to 9999, not '$faults'" >&2; exit 64; }
+[[ $faults =~ ^[1-9][0-9]{0,3}$ ]] || die 64 "FAULTS must be from 1 to 9999, not '$faults'"
 clients=("${@:2}")
 [ ${#clients[@]} != 0 ] || clients=(redis-py ioredis redsync jedis redisson)
 for client in "${clients[@]}"; do
   [[ $client =~ ^(redis-py|ioredis|redsync|jedis|redisson)$ ]] ||
-    { echo "sentinel: unknown client '$client'; use redis-py, ioredis, redsync, jedis or redisson" >&2; exit 64; }
+    die 64 "unknown client '$client'; use redis-py, ioredis, redsync, jedis or redisson"
 done
-for program in lockd lockctl redis-cli python3 ip unshare; do
-  command -v $program >/dev/null || { echo "sentinel: $program is not on PATH; run ./dev redis sentinel" >&2; exit 69; }
-done
-
-# All started processes and the network end with the first process of these namespaces.
-isolated=(unshare --net --mount --pid --fork --kill-child --mount-proc)
-[ "$(id -u)" = 0 ] || isolated+=(--user --map-root-user)
-"${isolated[@]}" ip link add probe type bridge 2>/dev/null ||
-  { echo "sentinel: skipped: this user cannot create network namespaces" >&2; exit 77; }
-
-directory=$(mktemp -d "${TMPDIR:-/tmp}/redis-sentinel.XXXXXX")
-harness=
-# unshare ignores SIGINT and SIGTERM.
-trap '[ -z "$harness" ] || { kill -9 "$harness" && wait "$harness"; } 2>/dev/null || :; rm -rf "$directory"' EXIT
-trap 'exit 130' INT
-trap 'exit 143' TERM
-unset "${!LOCKD_@}"
-export LOCKCTL_CONFIG=none
+require 'redis sentinel' lockd lockctl redis-cli python3 ip
+require_namespaces --net ip link add probe type bridge
+# Go keeps the user's settings and build cache.
+go=(env "XDG_CONFIG_HOME=${XDG_CONFIG_HOME:-}" "XDG_CACHE_HOME=${XDG_CACHE_HOME:-}" go)
+set_up
 
 # These functions set `worker` to the command of a client's worker. They fail if the library is missing.
 java_worker() { # CLASS VARIABLE
@@ -62,7 +51,7 @@ prepare() { # CLIENT
     redsync)
       [ -n "${REDSYNC_MODULE:-}" ] || { echo "REDSYNC_MODULE is not set"; return 1; }
       worker=("$directory/redsync_worker")
-      (cd "$REDSYNC_MODULE" && go build -o "${worker[0]}" "$here/redsync_worker.go") ;;
+      (cd "$REDSYNC_MODULE" && "${go[@]}" build -o "${worker[0]}" "$here/redsync_worker.go") ;;
     jedis) java_worker JedisWorker JEDIS_CLASSPATH ;;
     redisson) java_worker RedissonWorker REDISSON_CLASSPATH ;;
   esac
@@ -79,12 +68,10 @@ for client in "${clients[@]}"; do
 done
 if [ ${#workers[@]} != 0 ]; then
   "${isolated[@]}" python3 "$here/harness.py" "$directory" "$faults" "${workers[@]}" &
-  harness=$!
-  wait "$harness" || code=1
-  harness=
+  wait $! || code=1
 fi
 if [ $code != 0 ]; then
-  trap - EXIT
+  keep_directory=yes
   echo "sentinel: the logs are in $directory" >&2
 fi
 if [ ${#missing[@]} != 0 ]; then

@@ -2,35 +2,30 @@
 # record_data.sh BIN ARCHIVE: runs the lockd and lockctl of a release, in the directory BIN, to write the data that
 # tests/released/README.md lists, and packs it into ARCHIVE (.tar.xz). Every server is ended by SIGKILL.
 set -euo pipefail
+. "$(dirname "$(readlink -f "$0")")/../../lib/cluster.sh"
 [ $# = 2 ] || { echo 'usage: record_data.sh BIN ARCHIVE' >&2; exit 64; }
 PATH=$(realpath "$1"):$PATH
 archive=$(realpath "$2")
-work=$(mktemp -d)
-servers=()
-trap 'stop; rm -rf "$work"' EXIT
-mkdir "$work/data"
-cd "$work/data"
-export HOME=$work XDG_CACHE_HOME=$work LOCKD_ENDPOINTS
+require tools lockd lockctl redis-cli jq xz
+set_up
+mkdir "$directory/data"
+cd "$directory/data"
+export HOME=$directory LOCKD_ENDPOINTS
+# These addresses are part of the recorded data.
+choose_ports 7610
 
-# start DIRECTORY…: a cluster with one server for each. The first also serves Redis clients, if the release can.
-start() {
-  local data server port=7611 redis=()
-  LOCKD_ENDPOINTS=$(seq -s, -f 127.0.0.1:%g $port $((port + $# - 1)))
-  if has kv; then redis=(--redis 127.0.0.1:7610); fi
-  for data; do
-    lockd --data "$data" --listen "127.0.0.1:$port" --bootstrap "$LOCKD_ENDPOINTS" --snapshot-entries 25 \
-      "${redis[@]}" 2>>"$work/log" &
-    servers+=($!)
-    port=$((port + 1)) redis=()
+# start_cluster DIRECTORY…: starts one server for each. The first also serves Redis clients, if the release can.
+start_cluster() {
+  local i redis=()
+  LOCKD_ENDPOINTS=$(address $(seq $#))
+  if has kv; then redis=(--redis "$(address 0)"); fi
+  for ((i = 1; i <= $#; ++i)); do
+    lockd_data=${!i} start_lockd $i lockd --bootstrap "$LOCKD_ENDPOINTS" --snapshot-entries 25 "${redis[@]}"
+    redis=()
   done
-  until lockctl -q --timeout 1s health >/dev/null 2>&1; do
-    for server in "${servers[@]}"; do kill -0 "$server" || { cat "$work/log" >&2; exit 1; }; done
-  done
+  eventually 30 lockctl -q --timeout 1s health
 }
-stop() {
-  [ ${#servers[@]} = 0 ] || { kill -KILL "${servers[@]}"; wait "${servers[@]}"; } 2>/dev/null || :
-  servers=()
-}
+is_delayed() { lockctl --output json ls delayed | json_is 'any(.blocked_for_ms)'; }
 has() { lockctl --help | grep -E "^ +$1 " >/dev/null; }
 
 write_names() {
@@ -43,14 +38,15 @@ write_names() {
   lockctl once report -- echo '42 rows' >/dev/null
   lockctl -q once nightly -- false || [ $? = 1 ]
   lockctl acquire -t 200ms --lock-delay 1h delayed >/dev/null
-  until lockctl --output json ls delayed | grep '"blocked_for_ms": *[0-9]' >/dev/null; do :; done
+  eventually 30 is_delayed
 }
 write_keys() {
   for n in 1 2 3; do lockctl kv put "config/$n" "value $n" >/dev/null; done
   lockctl kv put expiring soon --ttl 20h >/dev/null
   for n in 1 2 3; do lockctl kv next counter >/dev/null; done
   printf '%s\n' 'SET bytes "\xff\x00\x80"' 'SET redis-lock me NX PX 72000000' 'HSET hash a 1 b 2' 'RPUSH list x y z' \
-    'SADD set m n' 'ZADD zset 1 one 2 two' | redis-cli -p 7610 >/dev/null
+    'SADD set m n' 'ZADD zset 1 one 2 two' | redis-cli -p "$port" >"$directory/redis.log"
+  if grep -vxE 'OK|[0-9]+' "$directory/redis.log"; then die 1 'a Redis command has failed'; fi
 }
 write_pools_and_jobs() {
   lockctl -q pool add rigs rig1 rig2 rig3 --label gpu=a100
@@ -77,35 +73,37 @@ tear() {
   for first in $(seq 1 250 2000); do
     lockctl kv txn "{\"then\": [$(seq -s, -f '{"put": "k%05g", "value": "old"}' "$first" $((first + 249)))]}" >/dev/null
   done
-  (for _ in $(seq 200); do lockctl --timeout 2s groups move kv: 1 && lockctl --timeout 2s groups move kv: 0 || break; done) 2>/dev/null &
+  for _ in $(seq 200); do
+    lockctl --timeout 2s groups move kv: 1 && lockctl --timeout 2s groups move kv: 0 || break
+  done 2>/dev/null &
   while ((++n <= 10000)) && lockctl --timeout 2s kv txn \
     "{\"then\": [{\"put\": \"k00001\", \"value\": \"$n\"}, {\"put\": \"k02000\", \"value\": \"$n\"}]}" >/dev/null 2>&1; do
     echo "$n" >"$1/acknowledged"
   done
   wait $!
-  ! lockctl -q --timeout 1s health >/dev/null 2>&1
+  if lockctl -q --timeout 1s health >/dev/null 2>&1; then die 1 'the servers have not aborted'; fi
+  # Some of the servers have already ended.
+  crash "${!pids[@]}" || :
 }
 
-start one
+start_cluster one
 write_all
 describe one
-stop
+crash server1
 if has kv; then
-  start groups
+  start_cluster groups
   write_all
   lockctl -q groups split m
   lockctl -q groups split e
   describe groups
-  stop
+  crash server1
 fi
 if [[ $(lockd --version) = *' 0.2.0'* ]]; then
   mkdir torn torn-of-three
-  start torn/s1
+  start_cluster torn/s1
   tear torn
-  stop
-  start torn-of-three/s{1,2,3}
+  start_cluster torn-of-three/s{1,2,3}
   tear torn-of-three
-  stop
   rm -r torn-of-three/s{2,3}
 fi
 tar --owner=0 --group=0 --numeric-owner -c -- * | xz -9e >"$archive"

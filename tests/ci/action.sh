@@ -3,7 +3,8 @@
 #
 #   tests/ci/action.sh DIRECTORY
 #
-# Exit status: 0 passed, 1 failed, 77 Node.js is missing.
+# Exit status: 0 passed, 1 failed, 69 Node.js is missing.
 set -euo pipefail
-command -v node >/dev/null || { echo "node is not on PATH; run ./dev surroundings" >&2; exit 77; }
+. "$(dirname "$(readlink -f "$0")")/../lib/cluster.sh"
+require surroundings node
 PATH=$(readlink -f "$1"):$PATH exec node "$(dirname "$0")/action_test.mjs"

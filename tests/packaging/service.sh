@@ -4,73 +4,66 @@
 #
 #   tests/packaging/service.sh PACKAGES       the folder that ./dev package has written; ./dev service runs both
 #
-# Exit status: 0 everything matches docs/operations.md, 1 something does not, 77 skipped because no Debian container can
-# run here.
+# Exit status: 0 everything matches docs/operations.md, 1 something does not or a download has failed, 69 a program is
+# missing, 77 skipped because this user or kernel may not run a container.
 set -euo pipefail
-cd "$(dirname "$(readlink -f "$0")")/../.."
+. "$(dirname "$(readlink -f "$0")")/../lib/cluster.sh"
+. "$root/tests/lib/histories.sh"
+cd "$root"
 packages=$(readlink -f "${1:?the folder with the packages}")
 
-skip() { echo "service: skipped: $*" >&2; exit 77; }
-[ "$(id -u)" = 0 ] || skip "only root can run a Debian in a container"
-for program in debootstrap systemd-nspawn systemd-analyze nsenter dpkg-deb; do
-  command -v $program >/dev/null || skip "$program is not there; run ./dev service"
-done
+[ "$(id -u)" = 0 ] || die 77 "skipped: only root can run a Debian in a container"
+require service debootstrap systemd-nspawn systemd-analyze nsenter dpkg-deb pgrep g++ jq
+require_namespaces --net mount -t tmpfs none /mnt
 suite=$(. /etc/os-release && echo "${VERSION_CODENAME:-}")
 mirror=$(apt-get indextargets --format '$(SITE)' 'Created-By: Packages' "Codename: $suite" 2>/dev/null |
-  head -n 1)
-[ -n "$mirror" ] || skip "no Debian archive is known to apt"
+  sed -n 1p)
+[ -n "$mirror" ] || die 1 "no Debian archive is known to apt; run apt-get update"
 
 # The root is built only once, because that takes a minute or two.
-root=$PWD/build/debian-$suite
-if [ ! -d "$root" ]; then
-  rm -rf "$root.part"
+image=$PWD/build/debian-$suite
+if [ ! -d "$image" ]; then
+  rm -rf "$image.part"
   debootstrap --variant=minbase --include=systemd-sysv,dbus,adduser,libsqlite3-0,libssl3,libc-ares2,curl \
-    "$suite" "$root.part" "$mirror" >"$root.log" 2>&1 ||
-    { tail -n 3 "$root.log" >&2; skip "debootstrap has failed; see $root.log"; }
-  mv "$root.part" "$root"
+    "$suite" "$image.part" "$mirror" >"$image.log" 2>&1 ||
+    { tail -n 3 "$image.log" >&2; die 1 "debootstrap has failed; see $image.log"; }
+  mv "$image.part" "$image"
 fi
 
-folder=$(mktemp -d "${TMPDIR:-/tmp}/service.XXXXXX")
-container=
-end_container() {
-  [ -z "$container" ] || { kill "$container" 2>/dev/null && wait "$container" 2>/dev/null; } || :
-  rm -rf "$folder"
-}
-trap end_container EXIT
+set_up
+# systemd-nspawn releases the container's resources only if it can shut down.
+before_clean_up() { [ -z "${pids[container]:-}" ] || stop container 2>/dev/null; }
 
 # A copy of the package serves as a later version.
-mkdir "$folder/packages"
-cp "$packages"/* "$folder/packages"
+mkdir "$directory/packages"
+cp "$packages"/* "$directory/packages"
 deb=$(cd "$packages" && echo lockd_*.deb)
-dpkg-deb -R "$packages/$deb" "$folder/later"
-sed -i 's/^Version: .*/&+later/' "$folder/later/DEBIAN/control"
-dpkg-deb --root-owner-group -b "$folder/later" "$folder/packages/later.deb" >/dev/null
+dpkg-deb -R "$packages/$deb" "$directory/later"
+sed -i 's/^Version: .*/&+later/' "$directory/later/DEBIAN/control"
+dpkg-deb --root-owner-group -b "$directory/later" "$directory/packages/later.deb" >/dev/null
 # The example of docs/library.md is built outside the container, with the files of liblockd-dev.
-for each in "$packages"/liblockd*.deb; do dpkg-deb -x "$each" "$folder/library"; done
-library=$(dirname "$(find "$folder/library" -name liblockd.so)")
-sed -n '/^```cpp$/,/^```$/{/^```/d;p}' docs/library.md | sed '/^}/q' >"$folder/deploy.cpp"
-g++ -std=c++20 -I "$folder/library/usr/include" "$folder/deploy.cpp" -L "$library" -llockd -o "$folder/packages/deploy"
+for each in "$packages"/liblockd*.deb; do dpkg-deb -x "$each" "$directory/library"; done
+library=$(dirname "$(find "$directory/library" -name liblockd.so)")
+sed -n '/^```cpp$/,/^```$/{/^```/d;p}' docs/library.md | sed '/^}/q' >"$directory/deploy.cpp"
+g++ -std=c++20 -I "$directory/library/usr/include" "$directory/deploy.cpp" -L "$library" -llockd \
+  -o "$directory/packages/deploy"
 # Every command goes through this script. It exists only in the container, so no command can run on the host.
-cat >"$folder/packages/run" <<'RUN'
+cat >"$directory/packages/run" <<'RUN'
 #!/bin/sh
 exec env -i PATH=/usr/sbin:/usr/bin:/sbin:/bin TERM=dumb LOCKD_ENDPOINTS=127.0.0.1:7101 "$@"
 RUN
-chmod +x "$folder/packages/run"
+chmod +x "$directory/packages/run"
 
 # Writes go to memory and vanish with the container. Its only network is its own loopback.
-systemd-nspawn -q -D "$root" --volatile=overlay --register=no --keep-unit --private-network \
-  --machine="lockd-$$" --bind="$folder/packages:/packages" --console=pipe --boot \
-  </dev/null >"$folder/console" 2>&1 &
-container=$!
-inside() { nsenter --all --target "$init" -- /packages/run "$@"; }
-for ((i = 0; i < 300; ++i)); do
-  init=$(pgrep -P "$container" || :)
-  [ -z "$init" ] || ! inside test -S /run/systemd/private 2>/dev/null || break
-  kill -0 "$container" 2>/dev/null || break
-  sleep 0.1
-done
-inside systemctl is-system-running --wait >/dev/null 2>&1 ||
-  { cat "$folder/console" >&2; skip "systemd doesn't run in a container here"; }
+nspawn=(systemd-nspawn -q -D "$image" --volatile=overlay --register=no --keep-unit --private-network
+  --machine="lockd-$$" --bind="$directory/packages:/packages" --console=pipe)
+chroot "$image" /bin/true || die 1 "$image is damaged; remove it"
+refusal=$("${nspawn[@]}" /bin/true </dev/null 2>&1) || die 77 "skipped: cannot create a container: $refusal"
+start container "${nspawn[@]}" --boot
+inside() { nsenter --all --target "$(pgrep -P "${pids[container]}")" -- /packages/run "$@"; }
+eventually 60 inside test -S /run/systemd/private
+# A unit that has nothing to do with lockd may fail in a container.
+state=$(inside systemctl is-system-running --wait) || [ "$state" = degraded ] || die 1 "systemd is '$state'"
 
 failures=0
 say() { printf '%s\n' "$*"; }
@@ -78,11 +71,11 @@ say() { printf '%s\n' "$*"; }
 holds() {
   local what=$1 from=${EPOCHREALTIME/./}
   shift
-  if inside "$@" >"$folder/out" 2>&1; then
+  if inside "$@" >"$directory/out" 2>&1; then
     printf 'ok      %-72s %6d ms\n' "$what" $(((${EPOCHREALTIME/./} - from) / 1000))
   else
     say "FAILED  $what"
-    sed 's/^/        /' "$folder/out"
+    sed 's/^/        /' "$directory/out"
     failures=$((failures + 1))
   fi
 }
@@ -106,12 +99,15 @@ is_so "and read a hosts file" 'mkdir /empty/etc && printf "%s one.test\n" 127.0.
 say "From a bare root to a lock"
 is_so "lockd, lockctl and raftsim are installed" "cd /packages && dpkg -i $deb lockctl_*.deb raftsim_*.deb"
 holds "a command runs under a lock" lockctl run deploy -- true
-is_so "a C++ program takes one" 'dpkg -i /packages/liblockd0*.deb && /packages/deploy | grep "deploying with token"'
+is_so "a C++ program takes one" 'dpkg -i /packages/liblockd0*.deb && /packages/deploy >/tmp/out &&
+  grep "deploying with token" /tmp/out'
 is_so "and so does curl" 'sed -i "s/^#http = /http = /" /etc/lockd/lockd.toml && systemctl restart lockd &&
-  curl -sf --json "{\"lease\": \"10s\"}" http://127.0.0.1:7180/v1/locks/house | grep token'
+  curl -sf --json "{\"lease\": \"10s\"}" http://127.0.0.1:7180/v1/locks/house >/packages/reply'
+json_is '.[0].token > 0' "$directory/packages/reply" || { say "FAILED  curl got no token"; failures=$((failures + 1)); }
 is_so "by a server of its own user" '[ "$(stat -c %U:%a /var/lib/lockd)" = lockd:700 ] &&
   [ "$(stat -c %U "/proc/$(systemctl show lockd -P MainPID)")" = lockd ]'
-is_so "every user finds it through lockctl.toml" '(umask 022 && echo "endpoints = [\"127.0.0.1\"]" >/etc/lockd/lockctl.toml)
+is_so "every user finds it through lockctl.toml" 'umask 022
+  echo "endpoints = [\"127.0.0.1\"]" >/etc/lockd/lockctl.toml
   env -u LOCKD_ENDPOINTS setpriv --reuid nobody --regid nogroup --clear-groups lockctl run deploy -- true
   rm /etc/lockd/lockctl.toml'
 is_so "which starts with the machine" 'systemctl is-enabled lockd'
@@ -123,7 +119,8 @@ is_so "reads changed settings" 'echo "verbose = true" >>/etc/lockd/lockd.toml &&
 until_so "and the journal says so" 'journalctl -u lockd | grep -q "reloaded the configuration; applied: verbose"'
 is_so "has a watchdog" 'mkdir -p /run/systemd/system/lockd.service.d
   printf "[Service]\nWatchdogSec=1s\n" >/run/systemd/system/lockd.service.d/test.conf
-  systemctl daemon-reload && systemctl restart lockd
+  systemctl daemon-reload
+  systemctl restart lockd
   # Twice as long as it waits.
   sleep 2 && [ "$(systemctl show lockd -P NRestarts)" = 0 ]'
 is_so "that ends a server which hangs" 'kill -STOP "$(systemctl show lockd -P MainPID)"'
@@ -147,17 +144,19 @@ until_so "three servers vote" '[ "$(lockctl members | grep -c "leader\|voter")" 
 holds "a record is written" lockctl status deploy --set done
 before=$(inside systemctl show lockd -P MainPID)
 inside lockctl --endpoints $three -q bench --workload mixed --clients 8 --warmup 0s --secs 15 \
-  --history /packages/history >"$folder/load" 2>&1 &
+  --history /packages/history >"$directory/load" 2>&1 &
 load=$!
-sleep 2
+load_has_begun() { inside lockctl --output json ls bench/ | json_is 'any(.record)'; }
+eventually 10 load_has_begun
 holds "the later version is installed" dpkg -i /packages/later.deb
 is_so "while clients work" 'grep -qs "^lockctl" /proc/[0-9]*/comm'
-wait "$load" || { say "FAILED  the load: $(tail -n 1 "$folder/load")"; failures=$((failures + 1)); }
+wait "$load" || { say "FAILED  the load: $(tail -n 1 "$directory/load")"; failures=$((failures + 1)); }
 is_so "a new server runs" "[ \$(systemctl show lockd -P MainPID) != $before ] && systemctl -q is-active lockd"
 holds "nothing was lost that a client had been told" raftsim check /packages/history
-. tests/lib/histories.sh
-history=$folder/packages/history
-say "        $(grants "$history" | wc -l) grants, at most $(longest_gap "$history" 0 1000000000) ms between two"
+history=$directory/packages/history
+granted=$(grants "$history" | wc -l)
+gap=$(longest_gap "$history" 0 1000000000)
+say "        $granted grants, at most $gap ms between two"
 is_so "the settings are still the machine's own" 'tail -n 1 /etc/lockd/lockd.toml | grep "verbose = true"'
 
 say "Away"

@@ -166,12 +166,18 @@ void Client::received(Turn& turn, const Received& received) {
                         base::holds_alternative<lock::SnapshotTaken>(reply);
   heard(!from_any);
   if (!from_any) too_old_.clear();
+  if (!is_direct && is_command(sent.purpose)) link_.note_command_reply();
   if (!answer(turn, sent, reply)) return leave({});
   if (received.location) routes_.note(turn.now, *received.location, link_, turn.effects);
 }
 
-// One server may have been left behind by an upgrade; where all say so, the cluster can't be asked this. What
-// an earlier link has carried may still happen: that waits for its time.
+bool Client::is_command(const Purpose& purpose) {
+  return !base::holds_alternative<ForCall>(purpose) && !base::holds_alternative<ForProbe>(purpose);
+}
+
+// One server may have been left behind by an upgrade, so the others are tried. The request is refused if all
+// are too old, or if it needs the leader and this server takes commands, which keeps the cluster at its
+// level. A request is not refused here if an earlier link has carried a copy, which may still be applied.
 void Client::unsayable(Turn& turn, const Unsayable& unsayable) {
   if (routes_.direct().has(unsayable.link)) return lose_direct(turn, unsayable.link);
   if (!link_.up(unsayable.link)) return;
@@ -187,7 +193,10 @@ void Client::unsayable(Turn& turn, const Unsayable& unsayable) {
   too_old_.insert(link_.endpoint());
   const bool are_all = std::ranges::all_of(config_.endpoints,
                                            [&](const auto& endpoint) { return too_old_.contains(endpoint); });
-  if (!are_all || in_doubt) {
+  const bool is_query = of_call && calls_.contains(of_call->call) &&
+                        base::holds_alternative<lock::Query>(calls_.at(of_call->call).question);
+  const bool is_final = are_all || (!is_query && link_.takes_commands());
+  if (!is_final || in_doubt) {
     link_.leave(turn.now, {}, turn.effects);
     return link_lost(turn);
   }

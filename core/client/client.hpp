@@ -105,6 +105,7 @@ class Client {
   void connected(Turn& turn, const Connected& connected);
   void disconnected(Turn& turn, LinkId link);
   void received(Turn& turn, const Received& received);
+  static bool is_command(const Purpose& purpose);
   void unsayable(Turn& turn, const Unsayable& unsayable);
   void run_deadlines(Turn& turn);
   void run_link(Turn& turn);

@@ -38,14 +38,16 @@ Instant Link::heard() const {
 }
 
 void Link::prefer(std::string server) {
-  if (base::holds_alternative<Down>(state_)) hint_ = std::move(server);
+  if (!base::holds_alternative<Down>(state_)) return;
+  is_redirected_ &= server == hint_;
+  hint_ = std::move(server);
 }
 
 void Link::connected(Instant now, bool is_full) {
   const auto* connecting = base::get_if<Connecting>(&state_);
   if (!connecting) return;
   if (goes_by_hint_) leader_is_out_of_reach_ = false;
-  state_ = Up{connecting->id, now, is_full};
+  state_ = Up{connecting->id, now, is_full, goes_by_hint_ && is_redirected_};
 }
 
 bool Link::is_full() const {
@@ -63,14 +65,16 @@ void Link::lost(Instant now) {
   const bool was_connecting = base::holds_alternative<Connecting>(state_);
   if (was_connecting) pass_over(now);
   if (goes_by_hint_ && was_connecting) leader_is_out_of_reach_ = true;
+  is_redirected_ = false;
   state_ = Down{now + backoff()};
   if (failures_ < 32) ++failures_;
 }
 
 void Link::leave(Instant now, const std::string& leader, Effects& effects) {
   effects.closes.push_back(Close{id()});
-  hint_ = leader;
   lost(now);
+  hint_ = leader;
+  is_redirected_ = !leader.empty();
 }
 
 void Link::leave_silent(Instant now, Effects& effects) {

@@ -39,6 +39,10 @@ class Link {
   bool is_full() const;
   // An answer came. A `useful` one, as only a leader gives it, ends the backoff.
   void answered(Instant now, bool useful);
+  // Requires up(). Returns true if the server executes commands: it has replied to one, or another server
+  // has just named it as the leader.
+  bool takes_commands() const { return base::get<Up>(state_).takes_commands; }
+  void note_command_reply() { base::get<Up>(state_).takes_commands = true; }
   // The link is gone: next, another endpoint.
   void lost(Instant now);
   // Closes the link: next the server named, or where the name is empty another endpoint.
@@ -65,6 +69,7 @@ class Link {
     LinkId id;
     Instant heard;
     bool is_full = false;
+    bool takes_commands = false;
   };
 
   void connect(Instant now, Effects& effects);
@@ -79,6 +84,7 @@ class Link {
   std::size_t next_;  // among the endpoints
   std::string hint_;  // where the leader is said to be; empty: unknown
   bool goes_by_hint_ = false;  // the present attempt, or link
+  bool is_redirected_ = false;  // A server gave the hint, so it is recent.
   bool leader_is_out_of_reach_ = false;
   std::string last_tried_;
   std::string unresponsive_;  // that endpoint is passed over for a while; empty: none

@@ -1,5 +1,6 @@
 #include "core/host/calls/dispatcher.hpp"
 
+#include <algorithm>
 #include <utility>
 
 namespace host {
@@ -20,6 +21,7 @@ const lock::Identity& server_identity() {
 }
 
 node::Ticket Dispatcher::submit(Submission&& submission, bool may_forward) {
+  if (is_too_new(submission)) return refuse_for_level(std::move(submission));
   std::optional<NodeId> leader;
   if (const Replica* replica = groups_.find_usable(submission.group)) {
     if (may_forward && needs_leader(submission.request.request)) leader = replica->remote_leader();
@@ -34,6 +36,40 @@ node::Ticket Dispatcher::submit(Submission&& submission, bool may_forward) {
   const auto ticket = next_ticket();
   forwarding_.forward(ticket, std::move(submission), leader);
   return ticket;
+}
+
+// Returns true if the request may have to go to a server of an older release, which cannot even decode it.
+bool Dispatcher::is_too_new(const Submission& submission) const {
+  const auto level = groups_.first().machine().level();
+  if (level >= groups_.config().newest_level) return false;
+  const auto& request = submission.request.request;
+  const auto needed = wire::level_needed(request);
+  if (needed <= level) return false;
+  const auto is_older = [&](NodeId server) {
+    const auto newest = groups_.level_of(server);
+    return newest && newest < needed;
+  };
+  const Replica* replica = groups_.find_usable(submission.group);
+  if (replica == nullptr) return std::ranges::any_of(groups_.other_servers_of(submission.group), is_older);
+  const auto leader = replica->remote_leader();
+  return needs_leader(request) && leader && is_older(*leader);
+}
+
+// The refusal is final for the client, so a linearizable read of the first group confirms the level. This
+// server may not know yet that the level has risen and that an earlier copy of the request was applied.
+node::Ticket Dispatcher::refuse_for_level(Submission&& submission) {
+  auto on_read = [this, group = submission.group, needed = wire::level_needed(submission.request.request),
+                  on_reply = std::move(submission.on_reply)](ReplySource source, lock::Reply&& read) {
+    const auto level = groups_.first().machine().level();
+    source.group = group;
+    if (!base::holds_alternative<lock::Settings>(read) || level >= needed)
+      return on_reply(source, lock::NotLeader{});
+    on_reply(source, refusal(lock::Code::cluster_level_too_low, needed, level));
+  };
+  return submit_locally({GroupId(0),
+                         {0, lock::Consistency::linearizable, lock::Query(lock::GetSettings{})},
+                         server_identity(),
+                         std::move(on_read)});
 }
 
 node::Ticket Dispatcher::submit_locally(Submission&& submission) {

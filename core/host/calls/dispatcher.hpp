@@ -18,7 +18,8 @@ class Dispatcher {
       : groups_(groups), forwarding_(forwarding), wakeups_(wakeups) {}
 
   // If the local replica is a follower, a request that needs the leader is forwarded only if `may_forward`.
-  // If there is no usable local replica, every request is forwarded.
+  // If there is no usable local replica, every request is forwarded. A request that the other server is too
+  // old to decode is refused here.
   node::Ticket submit(Submission&& submission, bool may_forward);
   // Never forwards the request.
   node::Ticket submit_locally(Submission&& submission);
@@ -39,6 +40,8 @@ class Dispatcher {
   };
 
   node::Ticket next_ticket() { return last_ticket_ = last_ticket_.next(); }
+  bool is_too_new(const Submission& submission) const;
+  node::Ticket refuse_for_level(Submission&& submission);
   bool deliver(node::Ticket ticket, lock::Reply&& reply);
 
   LocalGroups& groups_;

@@ -40,7 +40,7 @@ void ForwardingClient::send(node::Ticket ticket, Forwarded& forwarded, NodeId to
   routes_.on_request(now, to);
   const auto& [group, request, by, on_reply] = forwarded.submission;
   const auto level = groups_.relay_level_of(to);
-  // The request counts as lost. This server has not learned yet that the level has risen.
+  // The request counts as lost. That server is not connected, so its level is unknown.
   if (level < groups_.config().newest_level && wire::level_needed(request.request) > level) return;
   send_relay(ports_.peers, groups_.tuning(), to, level,
              {run_, wire::RelayedRequest{forwarded.number, by, wire::encode(request, level), group}});

@@ -34,11 +34,6 @@ void Router::start() {
 void Router::route() {
   auto& request = call_.request();
   sessions_.find_owner();
-  // A server of 0.2.0 may have to take the request.
-  if (const auto needed =
-          base::holds_alternative<lock::Admin>(request) ? wire::level_needed(request) : base::Level();
-      needed > std::max(call_.level(), base::kLevelSecond))
-    return call_.reply(refusal(lock::Code::cluster_level_too_low, needed, call_.level()));
   if (is_group_operation(request)) return run_group_operation();
   const bool cannot_resume = has_unknown_position(call_.groups(), request);
   if (cannot_resume) drop_watch_position(request);

@@ -289,6 +289,49 @@ TEST_F(UpgradeWithJobs, ListsALateJobAtEveryStageAndRestoresJobsAndPools) {
   EXPECT_NE(ctl({"pool", "ls", "--label", "gpu"}).out.find("bad fan"), std::string::npos);
 }
 
+// Server 1 runs 0.2.0 and leads every group. The other two are new.
+class OldLeader : public Upgrade, public testing::WithParamInterface<int> {
+ protected:
+  std::string release() const override { return "0.2.0"; }
+  void SetUp() override {
+    Upgrade::SetUp();
+    if (IsSkipped()) return;
+    start_all(old_program("lockd"));
+    ASSERT_TRUE(reaches(2));
+    ASSERT_EQ(ctl({"groups", "set", "--manual"}).code, 0);
+    if (GetParam() == 2) {
+      ASSERT_EQ(ctl({"groups", "split", "m"}).code, 0);
+    }
+    replace(2, new_program("lockd"), {"--http", at(4)});
+    ASSERT_EQ(ctl({"health", "--wait", "30s"}).code, 0);
+    replace(3, new_program("lockd"));
+    ASSERT_EQ(ctl({"health", "--wait", "30s"}).code, 0);
+    ASSERT_EQ(ctl({"transfer", "1"}).code, 0);
+    if (GetParam() == 2) {
+      ASSERT_EQ(ctl({"groups", "lead", "1", "1"}).code, 0);
+    }
+  }
+};
+
+TEST_P(OldLeader, RefusesARequestOfANewerLevelThroughEveryEndpoint) {
+  const std::vector<std::vector<std::string>> commands = {
+      {"pool", "add", "rigs", "rig1"}, {"run", "-n", "-E", "0", "--pool", "rigs", "--", "true"}};
+  for (const auto& endpoints : {all(), at(1), at(2), at(2) + "," + at(3)}) {
+    for (auto arguments : commands) {
+      arguments.insert(arguments.begin(), {new_program("lockctl"), "--endpoints", endpoints});
+      const auto refused = world::Running(arguments, {}, root_.string()).wait();
+      EXPECT_EQ(refused.code, 125) << endpoints;
+      EXPECT_NE(refused.err.find("needs feature level 3"), std::string::npos) << endpoints << refused.err;
+    }
+  }
+  const auto url = "http://" + at(4) + "/v1/pools/rigs";
+  const auto http =
+      world::Running({"curl", "-s", "--noproxy", "*", "-d", "{}", url}, {}, root_.string()).wait();
+  EXPECT_NE(http.out.find("needs feature level 3"), std::string::npos) << http.out;
+}
+
+INSTANTIATE_TEST_SUITE_P(Groups, OldLeader, testing::Values(1, 2));
+
 // Three servers of 0.3.0 with a hold, keys, a pool and a job in two groups.
 class UpgradeFromLevel3 : public Upgrade {
  protected:

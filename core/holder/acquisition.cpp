@@ -57,15 +57,18 @@ void Acquisition::send() {
   };
   silence_.emplace(probes_, loop_,
                    SilenceTimer::Config{config_.name, config_.timeout, on_timeout, config_.on_silence});
-  const bool waits = acquire() ? acquire()->wait : base::get<lock::Once>(request_).wait;
   call_ = driver_.begin(
-      request_, waits ? config_.wait : config_.timeout,
+      request_, waits() ? config_.wait : config_.timeout,
       [this](const client::Finished& finished) { on_finished(finished); },
       [this](const lock::Queued& queued) {
         silence_->answered();
         result_.queued = queued;
         if (config_.on_queued) config_.on_queued(queued);
       });
+}
+
+bool Acquisition::waits() const {
+  return acquire() ? acquire()->wait : base::get<lock::Once>(request_).wait;
 }
 
 void Acquisition::give_up() {
@@ -92,26 +95,30 @@ void Acquisition::on_finished(const client::Finished& finished) {
 Verdict Acquisition::classify(bool wait_expired) const {
   const bool reached = result_.reached;
   const auto late = (reached && !result_.silent) || wait_expired ? Verdict::timed_out : Verdict::not_reached;
-  return base::visit(
-      base::Overload{
-          [](const lock::Granted&) { return Verdict::granted; },
-          [](const lock::Held&) { return Verdict::blocked; },
-          [](client::Blocked) { return Verdict::blocked; },
-          [](const lock::Superseded&) { return Verdict::blocked; },
-          [&](const client::WaitExpired& wait) { return wait.is_confirmed ? Verdict::timed_out : late; },
-          [&](const client::RateLimited&) { return late; },
-          [](const lock::Deadlock&) { return Verdict::deadlock; },
-          [](const lock::Refused& why) {
-            return waits_for_itself(why) ? Verdict::deadlock : Verdict::refused;
-          },
-          [](const lock::SessionExpired&) { return Verdict::session_lost; },
-          // A hold that is bound to the session ends with it, so nothing remains.
-          [&](client::Unknown) {
-            if (wait_expired && !is_detached()) return Verdict::timed_out;
-            return result_.silent && !is_detached() ? Verdict::not_reached : Verdict::outcome_unknown;
-          },
-          [](client::UnexpectedReply) { return Verdict::refused; }},
-      client::interpret_acquire(result_.outcome, result_.queued));
+  return base::visit(base::Overload{[](const lock::Granted&) { return Verdict::granted; },
+                                    [](const lock::Held&) { return Verdict::blocked; },
+                                    [](client::Blocked) { return Verdict::blocked; },
+                                    [](const lock::Superseded&) { return Verdict::blocked; },
+                                    [&](const client::WaitExpired& wait) {
+                                      // A server replies at once to a request that does not wait. Silence
+                                      // does not mean "held".
+                                      if (!waits()) return Verdict::not_reached;
+                                      return wait.is_confirmed ? Verdict::timed_out : late;
+                                    },
+                                    [&](const client::RateLimited&) { return late; },
+                                    [](const lock::Deadlock&) { return Verdict::deadlock; },
+                                    [](const lock::Refused& why) {
+                                      return waits_for_itself(why) ? Verdict::deadlock : Verdict::refused;
+                                    },
+                                    [](const lock::SessionExpired&) { return Verdict::session_lost; },
+                                    // A hold that is bound to the session ends with it, so nothing remains.
+                                    [&](client::Unknown) {
+                                      if (wait_expired && !is_detached()) return Verdict::timed_out;
+                                      return result_.silent && !is_detached() ? Verdict::not_reached
+                                                                              : Verdict::outcome_unknown;
+                                    },
+                                    [](client::UnexpectedReply) { return Verdict::refused; }},
+                     client::interpret_acquire(result_.outcome, result_.queued));
 }
 
 void Acquisition::conclude(Verdict verdict) {

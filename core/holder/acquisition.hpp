@@ -62,6 +62,7 @@ class Acquisition {
 
  private:
   void send();
+  bool waits() const;
   void give_up();
   void on_finished(const client::Finished& finished);
   Verdict classify(bool wait_expired) const;

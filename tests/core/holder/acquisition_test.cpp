@@ -47,6 +47,18 @@ TEST_F(Acquisitions, AnElectionContinuesAfterTheClusterWasSilent) {
   EXPECT_TRUE(Election(false).pause_after(run_end_of(acquired.value()), 10s));
 }
 
+// `run -n -E 0` would otherwise skip its command and exit with 0.
+TEST_F(Acquisitions, ARequestThatDoesNotWaitAndGetsNoReplyIsNoConflict) {
+  lock::Acquire request;
+  request.locks = {{"a"}};
+  request.wait = false;
+  acquisition.emplace(driver, driver, loop, Acquisition::Config{"a", 10s});
+  driver.open_session();
+  acquisition->start(request, store_in(acquired));
+  driver.finish<lock::Acquire>(client::TimedOut{});
+  EXPECT_EQ(acquired.value().verdict, Verdict::not_reached);
+}
+
 TEST(Elections, BackOffUntilAHoldHasLasted) {
   Election election(false);
   EXPECT_EQ(election.pause_after(RunEnd::not_reached, 10s), 250ms);

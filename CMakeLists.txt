@@ -178,9 +178,8 @@ lockd_library(core/raft LINKS core_base)
 lockd_library(core/wire/peer LINKS core_wire core_raft)
 lockd_library(core/peers WITH ../startup LINKS core_node)
 lockd_library(core/state WITH parts views auth data locks sessions shards snapshot LINKS core_wire_peer)
-# Small units keep an edit of the state machine cheap.
-set_target_properties(core_state PROPERTIES UNITY_BUILD_BATCH_SIZE 14)
-set_source_files_properties(core/state/parts/tables.cpp PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
+# One unit would make an edit of the state machine slow, and each further unit repeats its templates.
+set_target_properties(core_state PROPERTIES UNITY_BUILD_BATCH_SIZE 28)
 lockd_library(core/node WITH step disk reads writes admin ../recovery LINKS core_state)
 lockd_library(core/history WITH ../schedule LINKS core_client)
 lockd_library(core/holder LINKS core_history)
@@ -284,6 +283,7 @@ lockd_program(lockd FIRST ${server_path} core_http core_redis net_server LINKS n
 lockd_program(lockctl FIRST ${request_path} LINKS net_server net_zone core_holder)
 lockd_program(raftsim FIRST ${server_path} sim_check sim_invariants sim_engine sim_machine sim_client sim_world
   LINKS sim_explain sim_explore sim_real Threads::Threads)
+set_target_properties(cli_lockctl PROPERTIES UNITY_BUILD_BATCH_SIZE 80)
 # It spares a busy server an eighth of its processor time. Linked statically, so that a program that is copied to another
 # machine needs no package there for it.
 if(NOT LOCKD_SANITIZE AND NOT LOCKD_FUZZ)

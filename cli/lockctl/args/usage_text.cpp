@@ -2,7 +2,7 @@
 
 #include <CLI/CLI.hpp>
 #include <algorithm>
-#include <regex>
+#include <optional>
 #include <set>
 
 #include "cli/common/join.hpp"
@@ -74,19 +74,36 @@ std::string not_convertible(const CLI::App& verb, const std::string& flag, const
   return flag + ": '" + value + "' is not valid";
 }
 
+struct Halves {
+  std::string before, after;
+};
+
+// Splits at the first occurrence of `separator`. std::regex would add seconds to the build.
+std::optional<Halves> split_at(const std::string& text, std::string_view separator) {
+  const auto at = text.find(separator);
+  if (at == std::string::npos) return std::nullopt;
+  return Halves{text.substr(0, at), text.substr(at + separator.size())};
+}
+
 std::string without_help(const std::string& problem, const CLI::App& verb) {
-  std::smatch found;
-  const auto is = [&](const char* form) { return std::regex_search(problem, found, std::regex(form)); };
-  if (is("^Could not convert: (.*?) = (.*)")) return not_convertible(verb, found[1], found[2]);
-  if (is("^(.*): 1 required (.*) missing")) return found[1].str() + " needs a value: " + found[2].str();
-  if (is("^(.*): At Most 1 required but received")) return found[1].str() + " is given more than once";
-  if (is("^(.*) was given a disallowed flag override"))
-    return (found[1].length() == 1 ? "-" : "--") + found[1].str() + " takes no value";
+  if (const auto tail = split_at(problem, "Could not convert: "); tail && tail->before.empty()) {
+    if (const auto found = split_at(tail->after, " = "))
+      return not_convertible(verb, found->before, found->after);
+  }
+  if (const auto found = split_at(problem, ": 1 required ")) {
+    if (const auto type = split_at(found->after, " missing"))
+      return found->before + " needs a value: " + type->before;
+  }
+  if (const auto found = split_at(problem, ": At Most 1 required but received"))
+    return found->before + " is given more than once";
+  if (const auto found = split_at(problem, " was given a disallowed flag override"))
+    return (found->before.size() == 1 ? "-" : "--") + found->before + " takes no value";
   if (problem.starts_with("A subcommand is required")) {
     return "missing subcommand" + (verb.get_parent() ? " (" + cli::join(verbs_below(verb), ", ") + ")"
                                                      : ", such as `lockctl run NAME -- COMMAND`");
   }
-  return is("^(.*) is required$") ? "missing " + found[1].str() : problem;
+  const auto found = split_at(problem, " is required");
+  return found && found->after.empty() ? "missing " + found->before : problem;
 }
 
 }  // namespace

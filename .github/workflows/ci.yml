@@ -1,48 +1,70 @@
-# Runs the jobs of .ci/run in parallel.
+# Runs the jobs of .ci/run in parallel: those of `.ci/run` for every commit, and those of `.ci/run --all` every night,
+# for a release tag and on request.
 name: ci
 
 on:
   push:
     branches: [main]
+    tags: ['v*']
   pull_request:
+  schedule:
+    - cron: '17 2 * * *'
+  workflow_dispatch:
 
 permissions:
   contents: read
 
 concurrency:
-  group: ${{ github.workflow }}-${{ github.ref }}
+  group: ${{ github.workflow }}-${{ github.event_name }}-${{ github.ref }}
   cancel-in-progress: true
 
 jobs:
+  list:
+    runs-on: ubuntu-latest
+    outputs:
+      jobs: ${{ steps.list.outputs.jobs }}
+    steps:
+      - uses: actions/checkout@v4
+      - id: list
+        env:
+          ALL: ${{ (github.event_name == 'schedule' || github.event_name == 'workflow_dispatch' || github.ref_type == 'tag') && 'yes' || '' }}
+        run: echo "jobs=$(.ci/run --list ${ALL:+--all} | jq -cnR '[inputs]')" >>"$GITHUB_OUTPUT"
+
   ci:
     name: ${{ matrix.job }}
+    needs: list
     runs-on: ubuntu-latest
-    timeout-minutes: 60
+    timeout-minutes: 90
     strategy:
       fail-fast: false
       matrix:
-        job: [test, asan, tsan, lint, simulate, mutants]
+        job: ${{ fromJSON(needs.list.outputs.jobs) }}
     container:
       image: debian:12
       # Tests mount file systems and create network namespaces. --init reaps the processes that they orphan.
       options: --privileged --init
     env:
-      CCACHE_DIR: /ccache
+      XDG_CACHE_HOME: /cache
     steps:
       # Without git, the checkout is an archive with no repository.
       - name: Install git
         run: |
           apt-get -qq update
-          apt-get -qq -y --no-install-recommends install ca-certificates git zstd
+          apt-get -qq -y --no-install-recommends install bzip2 ca-certificates curl git zstd
           git config --global --add safe.directory "$GITHUB_WORKSPACE"
       - uses: actions/checkout@v4
-      - name: Restore compiled objects and released programs
+      - name: Install micromamba, which provides Terraform, act and Kubernetes
+        if: matrix.job == 'clients' || matrix.job == 'containers'
+        uses: mamba-org/setup-micromamba@v2
+        with:
+          init-shell: none
+      - name: Restore compiled objects, lint results and released programs
         uses: actions/cache@v4
         with:
           path: |
-            /ccache
+            /cache/ccache
+            /cache/lockd-lint
             build/released
-            build/lint/passed
           key: ${{ matrix.job }}-${{ github.sha }}
           restore-keys: ${{ matrix.job }}-
       - run: .ci/run ${{ matrix.job }}

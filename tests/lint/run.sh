@@ -4,25 +4,35 @@
 #
 #   tests/lint/run.sh
 #
-# clang-tidy skips a unit that has passed if no file that it read, no flag and no setting has changed since.
+# clang-tidy skips a unit that has passed if no file that it read, no flag and no setting has changed since. All
+# checkouts of a user share these results.
 # Exit status: 0 no finding, 1 a finding.
 set -euo pipefail
 cd "$(dirname "$(readlink -f "$0")")/../.."
 export LC_ALL=C
 build=build/lint
 tidy=clang-tidy-22
+passed=${XDG_CACHE_HOME:-$HOME/.cache}/lockd-lint
+
+relative() { local text; text=$(cat); printf '%s\n' "${text//"$PWD"/.}"; }
 
 # Runs clang-tidy on one unit. A pass leaves the checksums of the files that were read.
 check_unit() {
-  local record
-  record=$PWD/$build/passed/$({ echo "$settings $1"; grep -F -- "-c $1\"" "$build/compile_commands.json" || :; } | sha256sum | cut -c1-32)
+  local record read
+  record=$passed/$({
+    echo "$settings $1"
+    grep -F -- "-c $1\"" "$build/compile_commands.json" || :
+    # A unity file names its sources by absolute paths, so it is part of the key and not of the record.
+    [[ $1 != */Unity/* ]] || cat "$1"
+  } | relative | sha256sum | cut -c1-32)
   echo "$record" >>"$build/records"
   ! sha256sum --check --status "$record" 2>/dev/null || return 0
   echo "$1" >>"$build/checked"
+  read=$PWD/$build/${record##*/}.d
   "$tidy" -p "$build" --quiet --header-filter='.*' --exclude-header-filter="$exempt_pattern" \
-    --extra-arg="-Wp,-MD,$record.d" "$1" || return 1
-  sed '1s/^[^:]*://; s/\\$//' "$record.d" | xargs sha256sum >"$record.new"
-  mv "$record.new" "$record"
+    --extra-arg="-Wp,-MD,$read" "$1" || return 1
+  sed '1s/^[^:]*://; s/\\$//' "$read" | xargs printf '%s\n' | grep -v /Unity/ | relative | xargs sha256sum >"$record.$$"
+  mv "$record.$$" "$record"
 }
 
 # Checks the units that standard input names, one per core at a time.
@@ -37,7 +47,7 @@ clang-format --dry-run -Werror "${sources[@]}" || exit 1
 for project in net/http/console packaging/github-action; do tsc --project "$project" || exit 1; done
 
 cmake --preset clang-debug -B "$build" >/dev/null
-mkdir -p "$build/passed"
+mkdir -p "$passed"
 : >"$build/checked"
 : >"$build/records"
 printf '%s\n' "${sources[@]/#/$PWD/}" | grep '\.cpp$' >"$build/sources"
@@ -52,10 +62,10 @@ unread=$({ cat "$build/units"; grep /Unity/ "$build/units" | xargs -d '\n' cut -
 
 exempt_pattern="/($(IFS='|'; echo "${exempt[*]}"))\$"
 settings=$({ "$tidy" --version; cat .clang-tidy tests/lint/exempt.txt tests/lint/run.sh; } | sha256sum)
-export -f check_unit
-export build tidy exempt_pattern settings
+export -f check_unit relative
+export build passed tidy exempt_pattern settings
 check_units <"$build/units"
 # A header that only exempt sources include is a unit of its own.
 xargs -d '\n' cut -c 67- <"$build/records" | sort -u >"$build/read"
-printf '%s\n' "${sources[@]/#/$PWD/}" | { grep -vxFf "$build/read" || :; } | check_units
+printf './%s\n' "${sources[@]}" | { grep -vxFf "$build/read" || :; } | xargs -r realpath -s | check_units
 echo "lint: no finding in ${#sources[@]} sources; $(wc -l <"$build/checked") of $(wc -l <"$build/records") units were new or changed"

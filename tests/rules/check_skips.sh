@@ -1,7 +1,8 @@
 #!/usr/bin/env bash
 # Prints every skipped or disabled test with its message, and fails unless tests/skips.txt lists it.
 #
-#   tests/rules/check_skips.sh REPORT…     files of `ctest --output-junit` or of `--gtest_output=xml:`
+#   tests/rules/check_skips.sh REPORT…             files of `ctest --output-junit` or of `--gtest_output=xml:`
+#   tests/rules/check_skips.sh --subcommand NAME   `./dev NAME` has exited with 77
 #
 # Exit status: 0 every skip is listed, 1 one is not, 2 a report or the list cannot be used.
 set -euo pipefail
@@ -47,22 +48,30 @@ listed_reason() {
   done <"$root/tests/skips.txt"
 }
 
-[ $# != 0 ] || die "usage: tests/rules/check_skips.sh REPORT…"
+# check NAME MESSAGE
+check() {
+  local reason
+  reason=$(listed_reason "$1")
+  if [ -n "$reason" ]; then
+    echo "skipped     $1: $2 (listed: $reason)"
+  else
+    echo "NOT LISTED  $1: $2"
+    unlisted=$((unlisted + 1))
+  fi
+}
+
+[ $# != 0 ] || die "usage: tests/rules/check_skips.sh REPORT… or --subcommand NAME"
 unlisted=0
+if [[ $# = 2 && $1 = --subcommand ]]; then
+  check "dev:$2" 'exit code 77'
+  set --
+fi
 for report; do
   [[ -f $report && -r $report ]] || die "cannot read $report"
   grep -q '<testcase' "$report" || die "$report holds no test"
   grep -q '</testsuite' "$report" || die "$report is incomplete"
   skipped=$(skipped_tests "$report")
   [ -n "$skipped" ] || continue
-  while IFS=$'\t' read -r name message; do
-    reason=$(listed_reason "$name")
-    if [ -n "$reason" ]; then
-      echo "skipped     $name: $message (listed: $reason)"
-    else
-      echo "NOT LISTED  $name: $message"
-      unlisted=$((unlisted + 1))
-    fi
-  done <<<"$skipped"
+  while IFS=$'\t' read -r name message; do check "$name" "$message"; done <<<"$skipped"
 done
 [ "$unlisted" = 0 ] || { echo "check_skips: $unlisted skipped, but not listed in tests/skips.txt" >&2; exit 1; }

@@ -76,6 +76,13 @@ TEST_F(SkipCheck, AcceptsAListedSkipAndPrintsIt) {
   EXPECT_EQ(check("gtest.xml ctest.xml").status, 1);
 }
 
+TEST_F(SkipCheck, AcceptsExitCode77OnlyOfAListedSubcommand) {
+  EXPECT_EQ(check("--subcommand full-disk").status, 0);
+  const auto [status, output] = check("--subcommand kill");
+  EXPECT_EQ(status, 1);
+  EXPECT_THAT(output, HasSubstr("NOT LISTED  dev:kill"));
+}
+
 TEST_F(SkipCheck, CountsADisabledTestAsSkipped) {
   write_reports("Some.Test", "", "DISABLED TRUE");
   shell_.write("disabled.xml",

@@ -37,6 +37,8 @@ std::uint32_t checksum(char* header, std::size_t payload_bytes, base::Level leve
   return sum ^ static_cast<std::uint32_t>(level >= base::kLevelThird ? level.value : 0);
 }
 
+constexpr std::size_t kIdleBufferBytesMax = 16u << 10;
+
 void put_u32(char* bytes, std::uint32_t value) {
   for (int i = 0; i < 4; ++i) bytes[i] = static_cast<char>(value >> (8 * i));
 }
@@ -128,9 +130,8 @@ base::Result<std::optional<Frame>> FrameReader::next() {
 base::Result<std::optional<Frame>> FrameReader::next_frame() {
   if (!broken_) broken_ = flaw();
   if (broken_) return base::Error{*broken_};
-  // Many idle clients must not each keep the memory of a large request.
-  const bool is_of_client = payload_max_ <= kClientPayloadBytesMax;
-  if (is_of_client && buffered() == 0 && buffer_.capacity() > kClientPayloadBytesMax / 8) {
+  // Many idle connections must not each keep the memory of a large message.
+  if (buffered() == 0 && buffer_.capacity() > kIdleBufferBytesMax) {
     std::string().swap(buffer_);
     consumed_ = 0;
   }

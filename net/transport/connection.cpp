@@ -22,7 +22,7 @@ constexpr std::size_t kInputBytesMin = 4u << 10;
 constexpr std::size_t kInputBytesMax = 256u << 10;
 constexpr std::size_t kClientInputBytesMax = 32u << 10;
 // What an outburst has allocated is given back.
-constexpr std::size_t kOutputBytesKept = 256u << 10;
+constexpr std::size_t kOutputBytesKept = 16u << 10;
 
 constexpr std::string_view kNoHttpHere =
     "HTTP/1.1 400 Bad Request\r\nContent-Type: text/plain\r\nConnection: close\r\n\r\n"
@@ -114,8 +114,13 @@ void Connection::on_read(const boost::system::error_code& error, std::size_t byt
   if (open_) report_buffered();
   if (!open_) return;
   // A client may leave its connection open for ever, so its buffer stays small.
-  const auto input_max = payload_max_ > wire::kClientPayloadBytesMax ? kInputBytesMax : kClientInputBytesMax;
-  if (bytes == input_.size() && bytes < input_max) input_.assign(bytes * 2, '\0');
+  // So does that of a local client, because the HTTP and Redis ports have one for each of their connections.
+  const auto may_grow = [&] {
+    if (bytes < kClientInputBytesMax) return true;
+    return bytes < kInputBytesMax && payload_max_ > wire::kClientPayloadBytesMax &&
+           !is_local(stream_.socket());
+  };
+  if (bytes == input_.size() && may_grow()) input_.assign(bytes * 2, '\0');
   read();
 }
 

@@ -14,6 +14,12 @@ namespace {
 
 constexpr lock::Millis kMovePatience{5'000};
 
+// An earlier copy of such a request may have been applied, so only the leader may refuse it.
+bool is_in_session(const lock::Request& request) {
+  const auto* command = base::get_if<lock::Command>(&request);
+  return command != nullptr && !base::holds_alternative<lock::OpenSession>(*command);
+}
+
 }  // namespace
 
 wire::ServerHello hello_of(const node::Config& config, const raft::Configuration& cluster) {
@@ -85,6 +91,10 @@ void Host::client_frame(ConnectionId from, const wire::Frame& frame, const lock:
   const auto call = calls_.open(from, frame.level, by, std::move(decoded).value());
   if (!call) return ports_.clients.close(from, "call " + std::to_string(number) + " is still in progress");
   const auto& request = call->request.request;
+  if (dispatcher_.cannot_forward(request) && !is_in_session(request) && ports_.clients.is_in_process(from)) {
+    return calls_.reply(*call,
+                        refusal(lock::Code::cluster_level_too_low, wire::kRelaysSince, base::kLevelFirst));
+  }
   // Metrics describe this server, whatever groups there are.
   const bool is_local = base::get_if<lock::GetMetrics>(base::get_if<lock::Admin>(&request)) != nullptr;
   if (!is_local && needs_router(groups_, request)) return attach_router(*call).start();

@@ -176,7 +176,7 @@ void Server::on_client_hello(Caller& caller, host::ConnectionId id, const wire::
     return caller.pass->log_refusal(identity.error());
   }
   if (hello.is_full) let_visit(id);
-  caller.as = Client{std::move(identity).value(), hello.is_full};
+  caller.as = Client{std::move(identity).value(), hello.is_full, known_as.has_value()};
   if (gate_.admitted() <= kClientsWithBuffersMax) caller.connection->keep_buffers();
   caller.connection->count_in(counters_.clients);
 }
@@ -249,6 +249,12 @@ void Server::on_closed(host::ConnectionId id, Connection::Ended ended, const std
                   },
               },
               caller.mapped().as);
+}
+
+bool Server::is_in_process(host::ConnectionId id) const {
+  const auto caller = callers_.find(id);
+  const auto* client = caller == callers_.end() ? nullptr : base::get_if<Client>(&caller->second.as);
+  return client != nullptr && client->is_in_process;
 }
 
 void Server::send(host::ConnectionId to, std::string frame) {

@@ -61,6 +61,7 @@ class Server final : public host::Clients {
   void send(host::ConnectionId to, std::string frame) override;
   void close(host::ConnectionId connection, const std::string& why) override;
   void refused(host::ConnectionId connection, const lock::Refused& refusal) override;
+  bool is_in_process(host::ConnectionId id) const override;
 
   // Lets callers in there, too.
   void accept_at(Acceptor acceptor);
@@ -86,6 +87,7 @@ class Server final : public host::Clients {
   struct Client {
     lock::Identity identity;
     bool is_visitor = false;
+    bool is_in_process = false;
   };
   struct Caller {
     std::shared_ptr<Connection> connection;

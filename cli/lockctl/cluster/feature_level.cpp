@@ -20,7 +20,8 @@ int request_level(const Global& global, lock::Consistency consistency,
   const auto finished = cluster.ask(request.question, global.timeout);
   return conclude(global, request, cluster, finished.outcome, [&](const lock::Reply& reply) -> int {
     const auto* health = base::get_if<lock::Health>(&reply);
-    return health ? on_level(health->level) : unexpected(reply);
+    // A server of 0.1.0 reports no level.
+    return health ? on_level(std::max(health->level, base::kLevelFirst)) : unexpected(reply);
   });
 }
 

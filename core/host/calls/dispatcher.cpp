@@ -38,6 +38,12 @@ node::Ticket Dispatcher::submit(Submission&& submission, bool may_forward) {
   return ticket;
 }
 
+bool Dispatcher::cannot_forward(const lock::Request& request) const {
+  if (groups_.first().machine().level() >= wire::kRelaysSince || !needs_leader(request)) return false;
+  const auto leader = groups_.find(GroupId(0))->remote_leader();
+  return leader && groups_.level_of(*leader) == base::kLevelFirst;
+}
+
 // Returns true if the request may have to go to a server of an older release, which cannot even decode it.
 bool Dispatcher::is_too_new(const Submission& submission) const {
   const auto level = groups_.first().machine().level();

@@ -21,6 +21,9 @@ class Dispatcher {
   // If there is no usable local replica, every request is forwarded. A request that the other server is too
   // old to decode is refused here.
   node::Ticket submit(Submission&& submission, bool may_forward);
+  // Returns true if the request needs the leader of the first group, and that runs 0.1.0, which takes no
+  // forwarded requests.
+  bool cannot_forward(const lock::Request& request) const;
   // Never forwards the request.
   node::Ticket submit_locally(Submission&& submission);
   // Makes a linearizable request on this server's own initiative.

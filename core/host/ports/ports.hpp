@@ -54,6 +54,8 @@ class Clients {
   virtual void close(ConnectionId connection, const std::string& why) = 0;
   // Reports a refusal that is about to be sent, for the log.
   virtual void refused(ConnectionId, const lock::Refused&) {}
+  // Returns true for a client of the HTTP or Redis port, which cannot connect to another server.
+  virtual bool is_in_process(ConnectionId) const { return false; }
 };
 
 class Disk {

@@ -192,6 +192,21 @@ INSTANTIATE_TEST_SUITE_P(Every, UpgradeFromRelease, testing::Values("0.1.0", "0.
                            return name;
                          });
 
+// The HTTP and Redis ports cannot follow a redirect, and 0.1.0 takes no forwarded requests.
+TEST_F(Upgrade, APortOfAFollowerRefusesWhatNeedsALeaderOfTheFirstRelease) {
+  start_all(old_program("lockd"));
+  replace(3, new_program("lockd"), {"--http", at(4)});
+  ASSERT_EQ(ctl({"health", "--wait", "30s"}).code, 0);
+  ASSERT_EQ(ctl({"transfer", "1"}).code, 0);
+  const auto url = "http://" + at(4) + "/v1/locks/a";
+  const auto http =
+      world::Running({"curl", "-s", "--noproxy", "*", "-d", "{}", url}, {}, root_.string()).wait();
+  EXPECT_NE(http.out.find("needs feature level 2"), std::string::npos) << http.out;
+  const std::vector<std::string> run{new_program("lockctl"), "--endpoints", at(3), "run", "a", "--", "true"};
+  EXPECT_EQ(world::Running(run, {}, root_.string()).wait().code, 0);
+  EXPECT_NE(ctl({"jobs"}).err.find("the cluster is at level 1"), std::string::npos);
+}
+
 TEST_F(Upgrade, WhatTheServersLackIsRefusedByName) {
   start_all(old_program("lockd"));
   const auto refused = ctl({"members", "raise-level"});

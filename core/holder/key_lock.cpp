@@ -12,7 +12,8 @@ void KeyLock::acquire(std::function<void(const KeyResult&)> done) {
   done_ = std::move(done);
   if (config_.wait) until_ = loop_.now() + *config_.wait;
   driver_.begin(client::RenewSession{}, config_.timeout, [this](const client::Finished& opened) {
-    if (!has_reply(opened.outcome)) return done_({KeyResult::Kind::failed, opened.outcome});
+    // Nothing has been written, even if a session was opened.
+    if (!has_reply(opened.outcome)) return done_({KeyResult::Kind::failed, client::TimedOut{}});
     write();
   });
 }

@@ -119,6 +119,36 @@ TEST_F(LockctlRed, IsFreeOnAllClustersOnceTheCommandHasEnded) {
   }
 }
 
+TEST_F(LockctlRed, DoesNotReportARefusalAsAHeldLock) {
+  for (const auto& cluster : clusters_) {
+    const std::vector<std::string> limit{world::lockctl(), "--endpoints", cluster.endpoint, "limits",
+                                         "lock_delay_max=1s"};
+    const auto limited = world::Running(limit, {}, world::folder()).wait();
+    ASSERT_EQ(limited.code, 0) << limited.err;
+  }
+  for (const char* wait : {"-n", "-w1m"}) {
+    const auto end = start(run({wait, "-E", "0", "--lock-delay", "5s", "red"}, "true"))->wait();
+    EXPECT_EQ(end.code, 125) << end.err;
+    EXPECT_NE(end.err.find("cannot acquire red: "), std::string::npos) << end.err;
+  }
+}
+
+TEST_F(LockctlRed, ReportsAHolderOnOneOfTwoClusters) {
+  const auto ctl = [](const std::string& endpoints, std::vector<std::string> arguments) {
+    arguments.insert(arguments.begin(), {world::lockctl(), "--endpoints", endpoints});
+    return world::Running(arguments, {}, world::folder()).wait().code;
+  };
+  ASSERT_EQ(ctl(clusters_[0].endpoint, {"acquire", "-t", "5m", "red"}), 0);
+  clusters_[1].kill();
+  EXPECT_EQ(ctl(clusters_[0].endpoint + ";" + clusters_[1].endpoint, run({"-n", "red"}, "true")), 124);
+}
+
+TEST_F(LockctlRed, DoesNotReportUnreachableClustersAsAHeldLock) {
+  for (const auto& cluster : clusters_) cluster.kill();
+  const auto end = start(run({"-w", "100ms", "-E", "0", "red"}, "true"))->wait();
+  EXPECT_EQ(end.code, 125) << end.err;
+}
+
 TEST(LockctlRedUsage, IsForRunAlone) {
   for (const auto& verb : {"acquire", "once"}) {
     std::vector<std::string> words{

@@ -5,6 +5,7 @@
 
 #include "cli/lockctl/cluster/client.hpp"
 #include "cli/lockctl/cluster/security.hpp"
+#include "core/api/refusal_class.hpp"
 #include "net/dns/endpoint.hpp"
 
 namespace lockctl {
@@ -72,7 +73,8 @@ void Redlock::begin_try() {
   begun_ = net::now();
   for (auto& member : members_) {
     member.request = Request::pending;
-    member.lost = false;
+    member.lost = member.is_held = false;
+    member.refusal.reset();
     ++member.busy;
     // A cluster that is away must not eat up the lease of the others.
     member.call = member.driver->begin(
@@ -85,11 +87,26 @@ void Redlock::answered(Member& member, const client::Finished& finished) {
   --member.busy;
   const auto* reply = base::get_if<lock::Reply>(&finished.outcome);
   if (reply) member.heard = net::now();
+  has_any_reply_ = has_any_reply_ || reply != nullptr;
   const auto* granted = reply ? base::get_if<lock::Granted>(reply) : nullptr;
   member.request = granted ? Request::granted : Request::refused;
   if (granted) member.token = granted->token;
   const auto* held = reply ? base::get_if<lock::Held>(reply) : nullptr;
+  member.is_held = held != nullptr;
+  if (const auto* refused = base::get_if<lock::Refused>(reply)) member.refusal = *refused;
   look(member, held ? held->holder : "");
+}
+
+std::optional<lock::Refused> Redlock::refusal() const {
+  if (!is_refused_for_good() && std::ranges::any_of(members_, &Member::is_held)) return std::nullopt;
+  const auto at = std::ranges::find_if(members_, [](const Member& m) { return m.refusal.has_value(); });
+  return at == members_.end() ? std::nullopt : at->refusal;
+}
+
+bool Redlock::is_refused_for_good() const {
+  const auto refused = std::ranges::count_if(
+      members_, [](const Member& m) { return m.refusal && !lock::class_of(*m.refusal).is_temporary; });
+  return static_cast<std::size_t>(refused) > members_.size() - majority();
 }
 
 // A refusal tells no note: that is asked for once of each holder.

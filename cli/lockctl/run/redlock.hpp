@@ -43,10 +43,16 @@ class Redlock {
   // How many clusters have answered this try, whatever; and for how long no majority has answered at all.
   std::size_t answered() const;
   base::Duration silent_for() const;
+  // Returns true if a cluster has replied to this try or to an earlier one.
+  bool has_any_reply() const { return has_any_reply_; }
   // The endpoints of each cluster that has not answered this try.
   std::vector<std::vector<std::string>> silent() const;
   // Who has it on the first cluster that refused it; nothing: none did, or it isn't known yet.
   std::optional<lock::NameView> blocker() const;
+  // Returns a refusal of this try, such as a missing permission, unless a holder may be the obstacle.
+  std::optional<lock::Refused> refusal() const;
+  // Returns true if so many clusters have refused this try for good that no later one can get a majority.
+  bool is_refused_for_good() const;
   // Releases what was granted and takes back what is still asked. settled(): all of that is over.
   void give_back();
   bool settled() const;
@@ -70,6 +76,8 @@ class Redlock {
     int busy = 0;         // calls that have not ended
     std::string holder;   // that the last refusal named
     std::optional<std::pair<lock::NameView, base::Instant>> view = {};  // with it, and when
+    std::optional<lock::Refused> refusal = {};  // of this try
+    bool is_held = false;                       // in this try, by another client
   };
   void answered(Member& member, const client::Finished& finished);
   void look(Member& member, const std::string& holder);
@@ -78,6 +86,7 @@ class Redlock {
   lock::Acquire request_;
   lock::Millis ttl_;
   base::Instant begun_;
+  bool has_any_reply_ = false;
 };
 
 }  // namespace lockctl

@@ -15,6 +15,7 @@
 #include "cli/lockctl/run/command_environment.hpp"
 #include "cli/lockctl/run/redlock.hpp"
 #include "cli/lockctl/run/run_locked.hpp"
+#include "core/api/refusal_class.hpp"
 #include "core/base/duration.hpp"
 #include "core/holder/kill_plan.hpp"
 
@@ -60,7 +61,7 @@ class RedlockRun {
       const bool held =
           granted >= redlock_.majority() && redlock_.validity() > needed_ && redlock_.deadline();
       if (held && !signal_) return std::nullopt;
-      const bool away = silent() || (held_.lock.no_wait && redlock_.answered() < redlock_.majority());
+      const bool away = is_unreachable();
       const auto why = away && !signal_ ? why_silent() : std::string();
       redlock_.give_back();
       const auto give_up_at = net::now() + held_.lock.ttl + 5s;
@@ -71,9 +72,14 @@ class RedlockRun {
       if (signal_) return ended_by(*signal_);
       if (away) return fail(why, cli::kFailed);
       if (!held_.lock.no_wait && !until_ && redlock_.blocker()) hint_if_timeout_mistaken(global_);
-      report(granted);
       const auto pause = net::now() + random_pause();
-      if (held_.lock.no_wait || (until_ && pause >= *until_)) return not_in_time(granted);
+      const bool is_last = held_.lock.no_wait || (until_ && pause >= *until_ && redlock_.has_any_reply());
+      if (const auto refused = redlock_.refusal(); refused && (is_last || redlock_.is_refused_for_good())) {
+        return fail(*refused, lock::class_of(*refused).run_exit_code,
+                    "cannot acquire " + held_.lock.title() + ": ");
+      }
+      report(granted);
+      if (is_last) return not_in_time(granted);
       while (net::now() < pause && !signal_) step();
       if (signal_) return ended_by(*signal_);
     }
@@ -84,8 +90,19 @@ class RedlockRun {
     io_.run_one_for(5ms);
   }
 
-  bool too_late() const { return until_ && net::now() >= *until_; }
+  // The wait may be very short, so the clusters get a second to show that they are reachable.
+  bool too_late() const {
+    return until_ && net::now() >= *until_ && (redlock_.has_any_reply() || redlock_.silent_for() >= 1s);
+  }
   bool silent() const { return redlock_.silent_for() >= global_.timeout; }
+
+  bool is_unreachable() const {
+    if (silent() || (!redlock_.has_any_reply() && too_late())) return true;
+    // With an even number of clusters, the replies of half of them can decide a try.
+    const auto denied = redlock_.answered() - redlock_.granted();
+    return held_.lock.no_wait && redlock_.answered() < redlock_.majority() &&
+           denied <= redlock_.clusters() - redlock_.majority();
+  }
 
   std::string why_silent() const {
     std::string why;

@@ -31,6 +31,16 @@ struct WaitingKeyLock : testing::Test {
   std::optional<KeyResult> result;
 };
 
+TEST(KeyLocks, ReportNoUnknownOutcomeBeforeTheyHaveWritten) {
+  FakeLoop loop;
+  FakeDriver driver;
+  KeyLock key(driver, loop, {"k", "v", 10s, true, {}});
+  std::optional<KeyResult> result;
+  key.acquire(store_in(result));
+  driver.finish<client::RenewSession>(client::Unknown{});
+  EXPECT_TRUE(base::holds_alternative<client::TimedOut>(result.value().outcome));
+}
+
 TEST_F(WaitingKeyLock, TriesAgainIfTheKeyWasErasedInChangesThatItsWatchSkipped) {
   EXPECT_EQ(driver.find<lock::Transaction>(), nullptr);
   reset_watch();

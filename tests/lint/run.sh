@@ -29,9 +29,16 @@ check_unit() {
   ! sha256sum --check --status "$record" 2>/dev/null || return 0
   echo "$1" >>"$build/checked"
   read=$PWD/$build/${record##*/}.d
+  touch "$read.started"
   "$tidy" -p "$build" --quiet --header-filter='.*' --exclude-header-filter="$exempt_pattern" \
     --extra-arg="-Wp,-MD,$read" "$1" || return 1
   sed '1s/^[^:]*://; s/\\$//' "$read" | xargs printf '%s\n' | grep -v /Unity/ | relative | xargs sha256sum >"$record.$$"
+  # The checksums are those of the checked text only if no file was edited meanwhile.
+  if [ -n "$(cut -c 67- "$record.$$" | xargs sh -c 'find "$@" -newer "$0"' "$read.started")" ]; then
+    rm "$record.$$"
+    echo "lint: a source of $1 was edited during the check; run it again" >&2
+    return 1
+  fi
   mv "$record.$$" "$record"
 }
 

@@ -25,7 +25,7 @@ TEST(RedisMultiQueue, CountsEmptyArgumentsAgainstItsLimitOnMemory) {
     ASSERT_GE(queue.bytes(), ++queued * kCommandBytes);
     ASSERT_LE(queue.bytes(), kQueuedMemoryMax);
   }
-  EXPECT_NEAR(static_cast<double>(queued), static_cast<double>(kQueuedMemoryMax / kCommandBytes), 3);
+  EXPECT_GE(queued + 3, kQueuedMemoryMax / kCommandBytes);
   EXPECT_EQ(queue.bytes(), 0u);
   EXPECT_FALSE(std::move(queue).take());
 }

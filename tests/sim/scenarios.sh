@@ -1,0 +1,25 @@
+#!/usr/bin/env bash
+# Runs every scenario in scenarios/ with COUNT seeds from FIRST on. A few seeds may miss what a scenario requires, which
+# is inconclusive. That scenario then runs with twice as many, up to eight times COUNT, and must pass. The longer run
+# includes the same seeds, so it hides no result.
+#
+#   tests/sim/scenarios.sh FIRST COUNT     raftsim on PATH
+#
+# Exit status: 0 every scenario passed, 1 one did not, 64 wrong arguments.
+set -euo pipefail
+cd "$(dirname "$(readlink -f "$0")")/../.."
+[[ $# = 2 && $1 =~ ^[1-9][0-9]{0,8}$ && $2 =~ ^[1-9][0-9]{0,5}$ ]] ||
+  { echo "usage: tests/sim/scenarios.sh FIRST COUNT" >&2; exit 64; }
+export first=$1 count=$2
+
+run_scenario() {
+  local seeds output status
+  for ((seeds = count; seeds <= 8 * count; seeds *= 2)); do
+    status=0
+    output=$(raftsim run "$1" --seeds "$first..$((first + seeds - 1))" --jobs 1 2>&1) || status=$?
+    [ $status = 2 ] || break
+  done
+  if [ $status = 0 ]; then echo "${output%%$'\n'*}"; else echo "$output"; return 1; fi
+}
+export -f run_scenario
+printf '%s\n' scenarios/*.json | xargs -P "$(nproc)" -n 1 bash -c 'run_scenario "$0"' || exit 1

@@ -142,7 +142,10 @@ def survive_faults(release, load):
             before, ids = ids, release.settle(3)
             assert ids[number] > max(before) and len(set(ids) - set(before)) == 1, (before, ids)
     with load.during("all pods restart at once with new addresses"):
-        release.kubectl("delete", "pod", *release.servers())
+        old = release.servers()
+        # kubectl's own wait goes by name and has no deadline, and the new pods have the same names.
+        release.kubectl("delete", "pod", "--wait=false", *old)
+        until("the old pods have ended", lambda: not any(pod.is_alive() for pod in old.values()))
         assert release.settle(3) == ids
     await_renewal(release)
     with load.during("all pods restart at once with each other's addresses"):

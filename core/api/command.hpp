@@ -54,7 +54,7 @@ struct KeepAlive {
   static constexpr base::Tag kTag{2, "keep_alive"};
   FIELDS(session, IGNORABLE_SINCE(2, by, acknowledged));
 };
-// A clean end: its holds are released, its waiters leave.
+// A clean end: its holds are released, its waiters leave. It confirms the session's provisional grants.
 struct CloseSession {
   SessionId session;
   Identity by = {};
@@ -86,6 +86,13 @@ struct Priority {
   FIELDS(level);
 };
 using Queueing = base::Variant<Fifo, Barge, Newest, Priority>;
+
+// Which grants of a detached Acquire are provisional. Such a grant also ends if its session expires before
+// the client has confirmed it, by a CloseSession or by a Renew that names its entry.
+enum class Provisional : std::uint8_t { always = 1, after_wait = 2 };
+constexpr Provisional max_value(Provisional) {
+  return Provisional::after_wait;
+}
 
 struct Wanted {
   std::string name;
@@ -123,11 +130,13 @@ struct Acquire {
   Queueing queueing = Fifo{};
   std::uint32_t any = 0;  // less than there are names; 0: all of them
   std::optional<MemberChoice> members = {};
+  std::optional<Provisional> provisional = {};  // has no effect without `detached`
   bool operator==(const Acquire&) const = default;
   using Replies =
       OneOf<struct Granted, struct Queued, struct Held, struct Cancelled, struct Superseded, struct Deadlock>;
   static constexpr base::Tag kTag{1, "acquire"};
-  FIELDS(locks, wait, detached, note, max_hold, lock_delay, queueing, SINCE(2, any), SINCE(3, members));
+  FIELDS(locks, wait, detached, note, max_hold, lock_delay, queueing, SINCE(2, any), SINCE(3, members),
+         IGNORABLE_SINCE(4, provisional));
 };
 // Which detached entry of a hold: that of this Acquire, of a session that may be over.
 struct DetachedEntry {
@@ -187,10 +196,12 @@ struct Renew {
   std::string name;
   Token token;
   Millis ttl;
+  // Confirms this entry if it is provisional. The reply is NotHeld if the hold no longer has it.
+  std::optional<DetachedEntry> entry = {};
   bool operator==(const Renew&) const = default;
   using Replies = OneOf<struct Renewed, struct NotHeld>;
   static constexpr base::Tag kTag{3, "renew"};
-  FIELDS(name, token, ttl);
+  FIELDS(name, token, ttl, IGNORABLE_SINCE(4, entry));
 };
 // Gives up an Acquire or a Once of the same session that may still wait: answered Cancelled, or what it was
 // answered where it was too late.

@@ -52,8 +52,12 @@ struct KeptAlive {
   FIELDS(lease, taken, IGNORABLE_SINCE(2, visited, acknowledged), IGNORABLE_SINCE(3, is_adopted));
 };
 struct SessionClosed {
+  // The last request whose provisional grant was confirmed in the session's own group, or 0. Another group
+  // may end a grant before it learns of the close.
+  Sequence confirmed = {};
   bool operator==(const SessionClosed&) const = default;
   static constexpr base::Tag kTag{3, "session_closed"};
+  FIELDS(IGNORABLE_SINCE(4, confirmed));
 };
 // The session is not there: expired, closed, or never minted. It is never re-created.
 struct SessionExpired {
@@ -74,9 +78,11 @@ struct Granted {
   std::vector<std::string> names = {};  // of a pool, which of them; else none
   // For each counted name a number below its limit that no other holder has.
   std::map<std::string, std::uint32_t> slots = {};
+  bool is_provisional = false;  // The client must confirm the grant (Provisional).
   bool operator==(const Granted&) const = default;
   static constexpr base::Tag kTag{5, "granted"};
-  FIELDS(token, lease, waited, ends_by, entries, attempt, IGNORABLE_SINCE(2, names, slots));
+  FIELDS(token, lease, waited, ends_by, entries, attempt, IGNORABLE_SINCE(2, names, slots),
+         IGNORABLE_SINCE(4, is_provisional));
 };
 // Not final: the request stands in the queue; an answer follows.
 struct Queued {

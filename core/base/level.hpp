@@ -15,8 +15,10 @@ using Level = Id<LevelKind>;
 inline constexpr Level kLevelFirst{1};
 // Version 0.2.0 (c2c429b) has this level.
 inline constexpr Level kLevelSecond{2};
-// Version 0.3.0 (c1d0e16) has this level. The next change to the effect of an entry needs a new one.
+// Version 0.3.0 (c1d0e16) has this level.
 inline constexpr Level kLevelThird{3};
-inline constexpr Level kLevelNewest = kLevelThird;
+// This level is not released yet, so changes to the effect of an entry belong to it.
+inline constexpr Level kLevelFourth{4};
+inline constexpr Level kLevelNewest = kLevelFourth;
 
 }  // namespace base

@@ -184,7 +184,7 @@ void Client::finish(Turn& turn, CallId call, Outcome outcome, std::optional<Inst
   CHECK(ended);
   if (auto* timed_out = base::get_if<TimedOut>(&outcome)) timed_out->why = ended.mapped().busy;
   turn.effects.finished.emplace_back(call, std::move(outcome), holds_until, std::move(undone),
-                                     ended.mapped().sequence);
+                                     ended.mapped().sequence, session_.id().value_or(lock::SessionId()));
 }
 
 std::optional<Instant> Client::holds_until(const Numbered& numbered, const lock::Reply& reply) const {

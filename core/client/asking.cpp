@@ -129,10 +129,15 @@ void Client::ask_operations(Turn& turn) {
   }
 }
 
+// A close would confirm a grant that the caller never gets. If it times out, the session expires instead.
+bool Client::may_close() const {
+  return std::ranges::none_of(undos_, [](const auto& undo) { return undo.second.is_provisional; });
+}
+
 void Client::ask_about_session(Turn& turn) {
   for (auto& [id, call] : calls_) {
     const bool renews = base::holds_alternative<RenewSession>(call.question);
-    if (!renews && !base::holds_alternative<CloseSession>(call.question)) continue;
+    if (!renews && !(base::holds_alternative<CloseSession>(call.question) && may_close())) continue;
     if (!due(call.asked, turn.now)) continue;
     call.asked = asked_now(turn.now, true);
     ++call.in_doubt;

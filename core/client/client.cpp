@@ -282,7 +282,9 @@ std::optional<Instant> Client::wake_at() const {
     if (a) earliest(least, a->again);
   };
   for (const auto& [sequence, numbered] : window_.unanswered()) again(numbered.asked);
-  for (const auto& [id, call] : calls_) again(call.asked);
+  for (const auto& [id, call] : calls_) {
+    if (!base::holds_alternative<CloseSession>(call.question) || may_close()) again(call.asked);
+  }
   again(opening_asked_);
   // ask_session() does not renew a resumed session that is being closed, so that renewal stays overdue.
   if (session_.open() && !(session_.is_unmeasured() && closing())) earliest(least, session_.keep_alive().due);

@@ -46,6 +46,7 @@ class Client {
   // last acknowledged renewal, plus what of the lease is believed (session.hpp). Nothing: there is no
   // session, or it has expired.
   std::optional<Instant> session_deadline() const;
+  Duration renewal_period() const { return session_.period(); }
   // Before this local instant the log clock certainly has not reached `time`. Measured against the renewal,
   // or opening of a session, that tells most of it; where it may have been reached already, some instant that
   // has passed. Nothing before the first of them.
@@ -78,6 +79,7 @@ class Client {
     std::optional<CallId>
         call;  // nothing: it has ended Unknown, and what it may have got is given back all the same
     std::optional<Undone> granted;
+    bool is_provisional = false;  // A CloseSession would confirm its grant.
   };
 
   // What a number on the wire stands for. Forgotten with the link.
@@ -123,6 +125,7 @@ class Client {
   void ask_queries(Turn& turn);
   void ask_admin(Turn& turn);
   void ask_about_session(Turn& turn);
+  bool may_close() const;
   void probe(Turn& turn);
   void number_operations();
   bool is_taken_back(const Call& call) const;

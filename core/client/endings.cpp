@@ -72,7 +72,8 @@ void Client::take_back(lock::Sequence acquire, CallId call) {
   auto& numbered = *window_.find(acquire);
   const auto* asked = base::get_if<lock::Acquire>(&numbered.operation);
   numbered.call.reset();
-  undos_.emplace(acquire, Undo{names_of(numbered.operation), asked && asked->detached, call, std::nullopt});
+  undos_.emplace(acquire, Undo{names_of(numbered.operation), asked && asked->detached, call, std::nullopt,
+                               asked && asked->provisional});
   undo_waiting_.push_back(
       Numbered{lock::Cancel{acquire, undos_.at(acquire).names.front()}, std::nullopt, acquire});
 }

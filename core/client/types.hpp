@@ -93,7 +93,8 @@ struct Config {
 // Ends the session, and with it every hold bound to it. Begin it when the session's operations have finished:
 // those that are unanswered end with SessionExpired where that is true, else Unknown. Answered SessionClosed,
 // also where there is no session. After its end, however it ended, the client keeps the session alive no
-// longer and believes in it no longer; an Operation that was begun meanwhile opens the next one.
+// longer and believes in it no longer; an Operation that was begun meanwhile opens the next one. It is not
+// sent while a provisional Acquire is being canceled.
 struct CloseSession {};
 // Extends the session by its lease, and opens one where there is none: then it is answered SessionOpened, else
 // KeptAlive, or SessionExpired. The session outlives this client.
@@ -188,6 +189,7 @@ struct Finished {
   std::optional<Undone> undone;  // with TimedOut or SessionExpired
   // Of an Operation that was given one: what a Leave of it names, in the same session.
   lock::Sequence sequence = {};
+  lock::SessionId session = {};  // that was open when the call ended, or 0
 };
 struct Progress {
   CallId call;

@@ -64,7 +64,9 @@ bool wants_one_of_a_pool(const Recorded& recorded) {
 bool says_nothing_of_the_hold(const Recorded& recorded) {
   const auto* operation = base::get_if<lock::Operation>(&recorded.question);
   const auto* release = operation ? base::get_if<lock::Release>(operation) : nullptr;
-  return release && release->entry && base::holds_alternative<lock::NotHeld>(*recorded.reply);
+  const auto* renew = operation ? base::get_if<lock::Renew>(operation) : nullptr;
+  const bool names_entry = (release && release->entry) || (renew && renew->entry);
+  return names_entry && base::holds_alternative<lock::NotHeld>(*recorded.reply);
 }
 
 // A request may have stood before others until it was refused: if its account lost the right, or if it was

@@ -7,6 +7,7 @@
 namespace sim {
 
 std::optional<Instant> HoldTracker::deadline_of(const Entry& entry) const {
+  if (entry.session_until) return std::min(entry.detached_until, entry.session_until);
   if (entry.detached_until) return entry.detached_until;
   const auto& protocol = *machine_.protocol;
   if (protocol.session() != entry.session) return std::nullopt;
@@ -39,7 +40,8 @@ std::vector<std::pair<std::string, lock::Token>> HoldTracker::relied_on() const 
   std::vector<std::pair<std::string, lock::Token>> all;
   for (const auto call : held_) {
     const auto& entry = entries_.at(call);
-    if (deadline_of(entry) <= machine_.clock.now() || machine_.world.given_back.contains(entry.token))
+    if (deadline_of(entry) <= machine_.clock.now() || machine_.world.given_back.contains(entry.token) ||
+        entry.session_until)
       continue;
     for (const auto& name : entry.names) all.emplace_back(name, entry.token);
   }
@@ -101,7 +103,9 @@ client::Effects HoldTracker::step(const client::Input& input) {
   for (const auto call : held_) deadlines.emplace_back(call, *deadline_of(entries_.at(call)));
   auto effects = machine_.protocol->step(machine_.clock.now(), input);
   for (const auto& [call, deadline] : deadlines) {
-    const auto& entry = entries_.at(call);
+    auto& entry = entries_.at(call);
+    if (entry.session_until && machine_.protocol->session() == entry.session)
+      entry.session_until = machine_.protocol->session_deadline();
     if (!deadline_of(entry)) {
       lose(call, std::min(machine_.now(), when(deadline)));
     } else if (std::ranges::count(effects.lost, entry.token, &client::Lost::token) > 0) {
@@ -131,8 +135,10 @@ void HoldTracker::on_request(const PendingCall& call) {
 
 void HoldTracker::on_reply(const PendingCall& call, const client::Finished& finished, bool closing) {
   const auto* operation = base::get_if<lock::Operation>(&call.request);
-  if (!operation) return;
   const auto& reply = base::get<lock::Reply>(finished.outcome);
+  if (const auto* closed = base::get_if<lock::SessionClosed>(&reply))
+    on_confirmed({finished.session, closed->confirmed});
+  if (!operation) return;
   if (const auto* granted = base::get_if<lock::Granted>(&reply))
     return on_granted(call, finished, *granted, closing);
   const bool is_released = base::holds_alternative<lock::Released>(reply);
@@ -146,7 +152,7 @@ void HoldTracker::on_reply(const PendingCall& call, const client::Finished& fini
     if (!release->entry) named = held_as(release->name, release->token);
   } else if (const auto* renew = base::get_if<lock::Renew>(operation)) {
     if (!is_over) return on_renewed(call, *renew, finished.holds_until);
-    named = held_as(renew->name, renew->token);
+    if (!renew->entry) named = held_as(renew->name, renew->token);
   } else if (const auto* finish = base::get_if<lock::FinishOnce>(operation)) {
     named = held_as(finish->name, finish->token);
   }
@@ -160,15 +166,17 @@ void HoldTracker::on_granted(const PendingCall& call, const client::Finished& fi
                              const lock::Granted& granted, bool closing) {
   const auto& operation = base::get<lock::Operation>(call.request);
   const auto* acquire = base::get_if<lock::Acquire>(&operation);
-  const auto& entry = entries_[finished.call] = {client::names_granted(operation, granted.names),
-                                                 granted.token,
-                                                 call.client,
-                                                 call.session,
-                                                 finished.sequence,
-                                                 machine_.now(),
-                                                 granted.ends_by,
-                                                 finished.holds_until,
-                                                 acquire && acquire->max_hold && granted.entries > 1};
+  auto& entry = entries_[finished.call] = {client::names_granted(operation, granted.names),
+                                           granted.token,
+                                           call.client,
+                                           call.session,
+                                           finished.sequence,
+                                           machine_.now(),
+                                           granted.ends_by,
+                                           finished.holds_until,
+                                           acquire && acquire->max_hold && granted.entries > 1};
+  if (granted.is_provisional) entry.session_until = machine_.protocol->session_deadline().value_or(Instant());
+  entry.requested = call.begun;
   for (const auto& name : entry.names) machine_.world.last_tokens[name] = granted.token;
   held_.insert(finished.call);
   const bool is_closed = closing && !entry.detached_until;
@@ -180,6 +188,7 @@ void HoldTracker::on_granted(const PendingCall& call, const client::Finished& fi
 // A late reply to a renewal may carry an earlier deadline than the reply to the next one did.
 void HoldTracker::on_renewed(const PendingCall& call, const lock::Renew& renew,
                              std::optional<Instant> until) {
+  if (renew.entry && until) on_confirmed(*renew.entry);
   for (const auto one : held_as(renew.name, renew.token)) {
     auto& entry = entries_.at(one);
     if (entry.detached_until && !entry.has_own_maximum && entry.granted <= call.begun)
@@ -210,6 +219,13 @@ void HoldTracker::on_released(const PendingCall& call, const lock::Release& rele
   }
 }
 
+void HoldTracker::on_confirmed(const lock::DetachedEntry& confirmed) {
+  for (const auto call : held_) {
+    auto& entry = entries_.at(call);
+    if (confirmed == lock::DetachedEntry{entry.session, entry.sequence}) entry.session_until.reset();
+  }
+}
+
 void HoldTracker::on_close_session() {
   expire();
   auto ending = std::exchange(unreleased_, {});
@@ -231,6 +247,7 @@ void HoldTracker::lose(client::CallId call, Time from, bool closed) {
   held_.erase(call);
   const auto& entry = entries_.at(call);
   if (!closed && !entry.detached_until) unreleased_.insert(call);
+  if (entry.session_until) from = entry.requested;
   for (const auto& name : entry.names)
     machine_.world.history.expire(entry.client, name, entry.token, from, closed);
 }

@@ -70,6 +70,9 @@ class HoldTracker {
     std::optional<Instant> detached_until;  // nullopt if the session keeps it alive
     bool has_own_maximum = false;           // The reply to a renewal does not reveal its lease.
     std::uint32_t leaves = 0;
+    // These are set until a provisional grant is confirmed. The client does not rely on it meanwhile.
+    std::optional<Instant> session_until = {};
+    Time requested = {};
   };
 
   // Returns nullopt for an attached entry without a session.
@@ -81,6 +84,7 @@ class HoldTracker {
                   bool closing);
   void on_renewed(const PendingCall& call, const lock::Renew& renew, std::optional<Instant> until);
   void on_released(const PendingCall& call, const lock::Release& release, lock::Sequence sequence);
+  void on_confirmed(const lock::DetachedEntry& confirmed);
   void on_close_session();
   // The entry may have ended at any time since `from`. `closed` means that the client closed its session.
   void lose(client::CallId call, Time from, bool closed = false);

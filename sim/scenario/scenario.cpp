@@ -214,6 +214,22 @@ void check_times(const Field& root, const Scenario& scenario) {
   }
 }
 
+// In scenarios for 0.3.0, level 3 was the newest program, which alone can start safely, recover and restore.
+void promote_third_level(Scenario& scenario) {
+  const auto replaces_cluster = [](const Step& step) {
+    return base::holds_alternative<Recovery>(step.action) ||
+           base::holds_alternative<Restoration>(step.action);
+  };
+  if (!scenario.safe_start && std::ranges::none_of(scenario.timeline, replaces_cluster)) return;
+  const auto promote = [](InstalledProgram& program) {
+    if (program.newest == base::kLevelThird) program.newest = base::kLevelNewest;
+  };
+  promote(scenario.program);
+  for (auto& step : scenario.timeline) {
+    if (auto* order = base::get_if<Order>(&step.action); order && order->program) promote(*order->program);
+  }
+}
+
 // The list of members is fixed: it has all machines, at their first addresses.
 void check_safe_start(const Field& field, const Scenario& scenario) {
   if (scenario.joiners != 0 || !scenario.priorities.empty() || scenario.servers > lock::kVotersMax)
@@ -345,6 +361,7 @@ Scenario read_fields(const Json& json, std::string_view text, const std::string&
     return order && order->program;
   });
   if (is_upgraded && !(cluster && cluster->find("program"))) scenario.program.newest = base::kLevelFirst;
+  promote_third_level(scenario);
   if (scenario.safe_start) check_safe_start(*cluster->find("safe_start"), scenario);
   if (const auto f = root.find("clock")) read_clock(*f, scenario);
   if (scenario.schedule) check_schedule(*root.find("schedule"), scenario);

@@ -94,8 +94,17 @@ TEST(TimelineFields, AnUpgradeBeginsWithTheFirstReleaseUnlessTheClusterSaysOther
       parse(R"("cluster": {"program": 2}, "timeline": [{"at": "1s", "do": "upgrade", "program": 1}])");
   ASSERT_TRUE(back.ok()) << back.error();
   EXPECT_EQ(back->program.newest, base::Level(2));
-  EXPECT_NE(world_error(R"("timeline": [{"at": "1s", "do": "upgrade", "program": 4}])").find("from 1 to 3"),
+  EXPECT_NE(world_error(R"("timeline": [{"at": "1s", "do": "upgrade", "program": 5}])").find("from 1 to 4"),
             std::string::npos);
+}
+
+TEST(TimelineFields, Program3MeansTheNewestWhereOnlyThatCanRunTheScenario) {
+  const auto level_with = [](const std::string& step) {
+    const auto scenario = parse(R"("cluster": {"program": 3}, "timeline": [{"at": "1s", "do": ")" + step + "\"}]");
+    return scenario.ok() ? scenario->program.newest : base::Level();
+  };
+  EXPECT_EQ(level_with("recover"), base::kLevelNewest);
+  EXPECT_EQ(level_with("upgrade"), base::kLevelThird);
 }
 
 TEST(TimelineFields, AFaultThatIsNeverHealedHasNoEnd) {

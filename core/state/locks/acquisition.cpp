@@ -13,9 +13,11 @@ namespace lock {
 namespace {
 
 // Of a pool, only the names before the first one of another group count.
-Waiting to_waiting(const Acquire& request, const ShardState& shards) {
+Waiting to_waiting(const Context& ctx, const Acquire& request) {
+  const ShardState& shards = ctx.shards;
   Waiting waiting{request.locks, {}, request.detached, request.note, request.max_hold, request.lock_delay};
   waiting.any = request.any;
+  if (request.detached && ctx.head.level >= base::kLevelFourth) waiting.provisional = request.provisional;
   auto& locks = waiting.locks;
   if (request.members) {
     waiting.pool = locks.front().name;
@@ -120,7 +122,7 @@ bool needs_all_names(const Context& ctx, const Caller& caller, const Acquire& re
     return find_reentrant(ctx, caller, wanted.name) != nullptr;
   };
   if (std::ranges::any_of(request.locks, is_held)) return true;
-  Waiting owned = to_waiting(request, ctx.shards);
+  Waiting owned = to_waiting(ctx, request);
   owned.place.arrival = ctx.head.last.arrival + 1;
   return ctx.head.grace_period || !is_grantable(ctx.locks, owned, owned.place);
 }
@@ -128,7 +130,7 @@ bool needs_all_names(const Context& ctx, const Caller& caller, const Acquire& re
 std::optional<Outcome> execute(Context& ctx, const Caller& caller, const Acquire& request) {
   if (auto refused = refuse_malformed(request, ctx.head.limits)) return std::move(*refused);
   if (auto refused = refuse_repeated_name(request.locks)) return std::move(*refused);
-  Waiting waiting = to_waiting(request, ctx.shards);
+  Waiting waiting = to_waiting(ctx, request);
   const QueueOptions options{request.wait, base::holds_alternative<Barge>(request.queueing)};
   if (request.members) return acquire_members(ctx, caller, std::move(waiting), options);
   if (auto refused = refuse_locks_over_quota(ctx.state, waiting)) return std::move(*refused);

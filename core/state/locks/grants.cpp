@@ -101,6 +101,12 @@ bool is_grantable(const LockTable& locks, const Waiting& request,
       request.locks, [&](const Wanted& wanted) { return is_available(wanted) && ++found == request.any; });
 }
 
+HoldEntry new_entry(const Caller& caller, const Waiting& request, bool has_waited) {
+  HoldEntry entry{caller.id, caller.sequence, request.detached.has_value()};
+  entry.is_provisional = request.provisional && (has_waited || request.provisional == Provisional::always);
+  return entry;
+}
+
 Granted grant(Context& ctx, const Caller& caller, Waiting&& request, bool has_waited) {
   CHECK(!ctx.head.grace_period);
   const LogTime now = ctx.head.stamp;
@@ -114,7 +120,7 @@ Granted grant(Context& ctx, const Caller& caller, Waiting&& request, bool has_wa
   hold.since = now;
   hold.locks = request.any > 0 ? choose_from_pool(ctx, request) : std::move(request.locks);
   if (!ctx.head.is_first_level()) hold.slots = choose_slots(ctx.locks, hold.locks);
-  hold.entries.push_back({caller.id, caller.sequence, request.detached.has_value()});
+  hold.entries.push_back(new_entry(caller, request, has_waited));
   if (request.detached) hold.detached_end = now + *request.detached;
   if (request.max_hold) hold.max_end = now + *request.max_hold;
   hold.lock_delay = request.lock_delay;
@@ -141,6 +147,7 @@ Granted granted_reply(const Context& ctx, const Caller& caller, Token token, con
   const LogTime end = request.detached ? *hold.detached_end : lease_end(caller.session, ctx.head.stamp);
   Granted granted{token, Lease{ctx.head.stamp, std::min(end, ends_by.value_or(end))}, false, ends_by};
   granted.entries = static_cast<std::uint32_t>(hold.entries.size());
+  granted.is_provisional = hold.entries.back().is_provisional;
   for (const Wanted& wanted : names) {
     if (request.any > 0) granted.names.push_back(wanted.name);
     if (hold.slots.empty()) continue;
@@ -149,6 +156,17 @@ Granted granted_reply(const Context& ctx, const Caller& caller, Token token, con
     if (slot != kNoSlot) granted.slots.emplace(wanted.name, slot);
   }
   return granted;
+}
+
+bool confirm_grant(Context& ctx, Token token, SessionId session, Sequence acquire) {
+  const auto& entries = ctx.locks.holds().at(token).entries;
+  const auto found = std::ranges::find_if(entries, [&](const HoldEntry& entry) {
+    return entry.is_provisional && entry.session == session && entry.acquire == acquire;
+  });
+  if (found == entries.end()) return false;
+  const auto position = static_cast<std::size_t>(found - entries.begin());
+  ctx.locks.edit_hold(token).entries[position].is_provisional = false;
+  return true;
 }
 
 // Names are visited in order, so that every replica grants in the same order. A grant frees further names

@@ -19,4 +19,8 @@ void withdraw(Context& ctx, const Waiting& request);
 Granted granted_reply(const Context& ctx, const Caller& caller, Token token, const Hold& hold,
                       const Waiting& request, const std::vector<Wanted>& names);
 
+HoldEntry new_entry(const Caller& caller, const Waiting& request, bool has_waited);
+// Returns false unless the hold has a provisional entry of this request.
+bool confirm_grant(Context& ctx, Token token, SessionId session, Sequence acquire);
+
 }  // namespace lock

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "core/state/auth/authorization.hpp"
+#include "core/state/locks/grants.hpp"
 #include "core/state/locks/hold_endings.hpp"
 #include "core/state/locks/reentry.hpp"
 
@@ -208,7 +209,12 @@ Outcome execute(Context& ctx, const Caller& caller, const Renew& request) {
   if (held == nullptr) return NotHeld{};
   if (!ctx.may_use(held->by))
     return refuse_foreign_token(ctx, request.name, caller.session.who, request.token);
-  if (!held->detached_end) return refusal(Code::renewal_of_attached);
+  if (request.entry && ctx.head.level >= base::kLevelFourth) {
+    if (find_entry(ctx, caller, held->entries, request.name, request.entry) == nullptr) return NotHeld{};
+    confirm_grant(ctx, request.token, request.entry->session, request.entry->acquire);
+  } else if (!held->detached_end) {
+    return refusal(Code::renewal_of_attached);
+  }
   ctx.locks.extend_lease(request.token, ctx.head.stamp + request.ttl);
   Hold& hold = ctx.locks.edit_hold(request.token);
   if (hold.by.size() == 0) hold.by = ctx.account;

@@ -45,7 +45,7 @@ std::vector<Wanted> held_of_pool(const Context& ctx, const Caller& caller, const
 Granted add_entry(Context& ctx, const Caller& caller, const Waiting& request,
                   const std::vector<Wanted>& names, Token token) {
   Hold& hold = ctx.locks.edit_hold(token);
-  HoldEntry entry{caller.id, caller.sequence, request.detached.has_value()};
+  HoldEntry entry = new_entry(caller, request, false);
   if (!ctx.head.is_first_level()) {
     entry.locks = names;
     if (request.max_hold) entry.max_end = ctx.head.stamp + *request.max_hold;

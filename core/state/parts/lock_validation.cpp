@@ -55,6 +55,7 @@ Invalid validate_entry(const HoldEntry& entry, Token token, const Hold& hold, co
   }
   if (!validator.is_deadline(entry.max_end, validator.widest.record_ttl_max))
     return "an entry's expiry is out of range";
+  if (entry.is_provisional && !entry.detached) return "a provisional entry is not detached";
   const Session* session = sessions.find(entry.session);
   if (session == nullptr) return entry.detached ? nullptr : "a holder's session is missing";
   if (validator.head.is_first_level() && session->owner != hold.owner) return "a holder has another owner";
@@ -86,6 +87,7 @@ Invalid validate(const Waiting& request, Validator& validator) {
     return "a queue position was never issued, or issued twice";
   if (request.detached && !validator.is_duration(*request.detached, widest.ttl_max))
     return "a waiting request's lease is out of range";
+  if (request.provisional && !request.detached) return "a provisional request is not detached";
   if (request.max_hold && !validator.is_duration(*request.max_hold, widest.record_ttl_max))
     return "a waiting request's maximum hold is out of range";
   if (request.lock_delay > widest.lock_delay_max) return "a lock delay is out of range";

@@ -149,12 +149,12 @@ Reply apply(Context& ctx, const CloseSession& request) {
   Session* session = ctx.sessions.edit_if_present(request.session);
   if (session == nullptr || !authenticate(ctx, request.session, *session, request.by))
     return SessionExpired{};
-  end_session(ctx, request.session, EndReason::session_closed);
+  const Sequence confirmed = end_session(ctx, request.session, EndReason::session_closed);
   grant_freed(ctx);
-  return SessionClosed{};
+  return SessionClosed{confirmed};
 }
 
-void end_session(Context& ctx, SessionId id, EndReason reason) {
+Sequence end_session(Context& ctx, SessionId id, EndReason reason) {
   const Session session = ctx.sessions.take(id);
   const bool has_expired = reason == EndReason::session_expired;
   for (const SessionRegistration& registration : session.registrations) {
@@ -172,8 +172,12 @@ void end_session(Context& ctx, SessionId id, EndReason reason) {
   if (!has_expired) {
     for (const TakenEntry& entry : session.taken) confirm_release(ctx, entry.token, id, entry.acquire);
   }
-  const auto is_attached = [&](const HoldEntry& entry) { return entry.session == id && !entry.detached; };
+  const auto is_attached = [&](const HoldEntry& entry) {
+    return entry.session == id && (!entry.detached || (entry.is_provisional && has_expired));
+  };
+  Sequence confirmed;
   for (const auto& [acquire, token] : session.entries) {
+    if (!has_expired && confirm_grant(ctx, token, id, acquire)) confirmed = acquire;
     const auto removed = ctx.locks.remove_entries(
         token, ctx.sessions,
         [&, own = acquire](const HoldEntry& entry) { return is_attached(entry) && entry.acquire == own; });
@@ -184,6 +188,7 @@ void end_session(Context& ctx, SessionId id, EndReason reason) {
       continue_hold(ctx, token, !has_expired);
     }
   }
+  return confirmed;
 }
 
 // The client cannot rely on the session any more, because each renewal that it knows of was applied here. The

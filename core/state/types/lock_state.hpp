@@ -26,8 +26,9 @@ struct HoldEntry {
   // What it asked for, by name; none: all that was granted, in its modes. At the first level always none.
   std::vector<Wanted> locks = {};
   std::optional<LogTime> max_end = {};  // its own, of one that entered again
+  bool is_provisional = false;          // It is detached, but ends if its session expires.
   bool operator==(const HoldEntry&) const = default;
-  FIELDS(session, acquire, detached, SINCE(2, locks, max_end));
+  FIELDS(session, acquire, detached, SINCE(2, locks, max_end), IGNORABLE_SINCE(4, is_provisional));
 };
 // One grant: all its names under one token. It lives while any of its entries does.
 struct Hold {
@@ -137,8 +138,9 @@ struct Waiting {
   std::string pool = {};
   MemberChoice choice = {};
   std::int64_t called_at = 0;  // of a once
+  std::optional<Provisional> provisional = {};  // only with `detached`
   FIELDS(locks, place, detached, note, max_hold, lock_delay, newest, once, SINCE(2, terms, any),
-         SINCE(3, pool, choice), IGNORABLE_SINCE(3, called_at));
+         SINCE(3, pool, choice), IGNORABLE_SINCE(3, called_at), IGNORABLE_SINCE(4, provisional));
 
   // Returns the name whose owner has the request.
   const std::string& first_name() const { return pool.empty() ? locks.front().name : pool; }

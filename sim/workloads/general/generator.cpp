@@ -104,7 +104,7 @@ std::optional<lock::Operation> Generator::draw_end(const OwnGrant& grant) {
 }
 
 void Generator::fill(lock::Acquire& request) {
-  auto& [locks, wait, detached, note, max_hold, lock_delay, queueing, any, members] = request;
+  auto& [locks, wait, detached, note, max_hold, lock_delay, queueing, any, members, provisional] = request;
   if (members) {
     auto& [labels, is_even] = *members;
     locks = {{draw_pool()}};
@@ -116,6 +116,8 @@ void Generator::fill(lock::Acquire& request) {
   }
   wait = !percent(25);
   if (percent(Feature::detached, 30)) detached = draw_millis(tuning_.lease_ns);
+  if (percent(Feature::provisional, detached ? 50 : 3))
+    provisional = percent(50) ? lock::Provisional::always : lock::Provisional::after_wait;
   note = draw_text(kDefaults.text_bytes);
   if (percent(Feature::max_hold, 30))
     max_hold = percent(Feature::extremes, 10) ? kDefaults.record_ttl_max : draw_millis(*tuning_.max_hold_ns);
@@ -178,8 +180,10 @@ void Generator::fill(lock::Release& request) {
 }
 
 void Generator::fill(lock::Renew& request) {
-  auto& [name, token, ttl] = request;
-  const auto target = draw_target(Use::any);
+  auto& [name, token, ttl, entry] = request;
+  const auto* grant = percent(Feature::provisional, 50) ? draw_grant(Use::any) : nullptr;
+  const auto target = grant ? Target{grant->names.front(), grant->token} : draw_target(Use::any);
+  if (grant) entry = {grant->session, percent(10) ? grant->sequence.next() : grant->sequence};
   name = target.name;
   token = target.token;
   ttl = draw_millis(tuning_.lease_ns);

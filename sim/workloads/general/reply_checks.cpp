@@ -98,6 +98,9 @@ Defect check_grant(const lock::Acquire& request, const lock::Granted& granted) {
   }
   if (granted.ends_by && granted.lease.end > *granted.ends_by)
     return "has a lease beyond the maximum hold time";
+  const bool may_be_provisional = request.detached && request.provisional &&
+                                  (granted.waited || request.provisional == lock::Provisional::always);
+  if (granted.is_provisional && !may_be_provisional) return "is provisional although that was not requested";
   // A re-acquisition shares the lease and the maximum hold time of the existing hold.
   if (granted.entries > 1) return nullptr;
   if (granted.ends_by.has_value() != request.max_hold.has_value()) return "adds or omits a maximum hold time";

@@ -28,6 +28,7 @@ enum class Feature : std::uint8_t {
   impatience,  // short timeouts, give-ups, and closing a session with pending requests
   unlimited_waits,
   labels,
+  provisional,
 };
 
 class Variant {

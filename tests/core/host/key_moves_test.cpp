@@ -89,7 +89,7 @@ TEST_F(KeysAtLevel2, StayWhereTheyAreUntilEveryGroupHasLevel3) {
   cluster.run(3s);
   cluster.announce(5, base::kLevelNewest);
   cluster.run(200ms);
-  EXPECT_EQ(machine(2, 1).level(), base::Level(3));
+  EXPECT_EQ(machine(2, 1).level(), base::kLevelNewest);
   EXPECT_THAT(reply_to(4, move), is_a<lock::NamesMoved>());
   EXPECT_EQ(machine(1, 1).keys().size(), std::size_t{kKeys});
 }

@@ -136,6 +136,7 @@ endif()
 target_link_libraries(${prefix}core_api PRIVATE fmt::fmt-header-only)
 lockd_library(core/wire FOR_CLIENTS LINKS core_api)
 lockd_library(core/client FOR_CLIENTS LINKS core_api)
+lockd_library(core/holder FOR_CLIENTS LINKS core_client)
 lockd_library(net/pki FOR_CLIENTS LINKS core_base OpenSSL::Crypto)
 lockd_library(net/client FOR_CLIENTS WITH ../os ../dns ../tls ../transport
   LINKS net_pki core_client core_wire lockd::asio Threads::Threads cares OpenSSL::SSL)
@@ -147,7 +148,7 @@ if(LOCKD_STATIC)
 endif()
 
 include(GNUInstallDirs)
-add_subdirectory(net/library library)
+add_subdirectory(net/library)
 # A project that has this one among its own wants the library alone.
 if(NOT PROJECT_IS_TOP_LEVEL)
   return()
@@ -182,11 +183,10 @@ lockd_library(core/state WITH parts views auth data locks sessions shards snapsh
 set_target_properties(core_state PROPERTIES UNITY_BUILD_BATCH_SIZE 28)
 lockd_library(core/node WITH step disk reads writes admin ../recovery LINKS core_state)
 lockd_library(core/history WITH ../schedule LINKS core_client)
-lockd_library(core/holder LINKS core_history)
 lockd_library(core/store LINKS core_wire_peer SQLite::SQLite3)
 lockd_library(core/host WITH replicas calls routing placement LINKS core_node)
 lockd_library(core/render LINKS core_api core_json OpenSSL::Crypto)
-lockd_library(core/http LINKS core_render core_history)
+lockd_library(core/http LINKS core_render core_history core_holder)
 lockd_library(net/render LINKS core_render)
 lockd_library(net/server WITH ../log ../peers LINKS net_client net_render core_host core_peers)
 # Apart, since every library that lockctl loads delays each of its commands.
@@ -280,7 +280,7 @@ set_source_files_properties(cli/common/toml_settings.cpp PROPERTIES SKIP_UNITY_B
 set(request_path core_base core_api core_wire core_client net_client)
 set(server_path ${request_path} core_raft core_wire_peer core_state core_node core_host core_peers core_store)
 lockd_program(lockd FIRST ${server_path} core_http core_redis net_server LINKS net_http net_redis net_process)
-lockd_program(lockctl FIRST ${request_path} LINKS net_server net_zone core_holder)
+lockd_program(lockctl FIRST ${request_path} LINKS net_server net_zone core_history core_holder)
 lockd_program(raftsim FIRST ${server_path} sim_check sim_invariants sim_engine sim_machine sim_client sim_world
   LINKS sim_explain sim_explore sim_real Threads::Threads)
 set_target_properties(cli_lockctl PROPERTIES UNITY_BUILD_BATCH_SIZE 80)

@@ -28,6 +28,9 @@ struct Process {
 std::optional<Process> parse_stat(std::string_view line);
 // Nothing: there is no such process.
 std::optional<Process> find_process(pid_t pid);
+// Returns the wait status of a process that has exited and has not been reaped. It reads as 0 for a process of
+// another user.
+std::optional<int> status_of_zombie(const Process& process);
 
 // Also those that are dead and wait to be reaped. Of the first thread alone it is told in a few microseconds.
 enum class Threads { first, all };

@@ -6,10 +6,16 @@
 #include "core/api/refusal_class.hpp"
 #include "core/base/overload.hpp"
 #include "core/client/acquire_result.hpp"
+#include "core/holder/detached_hold.hpp"
 
 namespace holder {
 
 namespace {
+
+// If the servers reply more slowly than the lease lasts, every grant is late.
+constexpr int kLateGrantsMax = 5;
+// A longer wait could overflow an Instant.
+constexpr Duration kWaitMax = std::chrono::hours(24 * 365 * 100);
 
 // Returns true if only the end of the owner's own hold could free the name.
 bool waits_for_itself(const lock::Refused& refused) {
@@ -22,7 +28,7 @@ bool Acquired::may_succeed_later() const {
   const auto* refused = reply_as<lock::Refused>(outcome);
   if (verdict == Verdict::refused) return refused && lock::class_of(*refused).is_temporary;
   return verdict == Verdict::not_reached || verdict == Verdict::outcome_unknown ||
-         verdict == Verdict::session_lost;
+         verdict == Verdict::session_lost || verdict == Verdict::too_late;
 }
 
 Acquisition::Acquisition(client::Driver& driver, client::Driver& probes, client::EventLoop& loop,
@@ -32,6 +38,14 @@ Acquisition::Acquisition(client::Driver& driver, client::Driver& probes, client:
 void Acquisition::start(lock::Operation request, OnAcquired done) {
   request_ = std::move(request);
   done_ = std::move(done);
+  if (is_detached()) base::get<lock::Acquire>(request_).provisional = lock::Provisional::always;
+  if (config_.wait) until_ = loop_.now() + std::min(*config_.wait, kWaitMax);
+  attempt();
+}
+
+void Acquisition::attempt() {
+  result_ = {};
+  has_confirmed_ = false;
   if (!config_.shown) return send();
   // A caller that gives a token wants exactly that hold, and not a later one.
   driver_.begin(lock::Query(lock::CheckHold{config_.name, *config_.shown}), config_.timeout,
@@ -42,11 +56,15 @@ void Acquisition::start(lock::Operation request, OnAcquired done) {
 }
 
 void Acquisition::interrupt() {
-  if (!std::exchange(interrupted_, true)) give_up();
+  if (std::exchange(interrupted_, true)) return;
+  if (!std::exchange(is_confirming_, false)) return give_up();
+  confirmation_.reset();
+  conclude(Verdict::granted);
 }
 
 void Acquisition::watch_status(bool at_once, SilenceTimer::OnStatus on_status) {
-  silence_->watch_status(at_once, std::move(on_status));
+  on_status_ = std::move(on_status);
+  silence_->watch_status(at_once, on_status_);
 }
 
 void Acquisition::send() {
@@ -57,8 +75,10 @@ void Acquisition::send() {
   };
   silence_.emplace(probes_, loop_,
                    SilenceTimer::Config{config_.name, config_.timeout, on_timeout, config_.on_silence});
+  if (on_status_) silence_->watch_status(false, on_status_);
+  const auto wait = late_grants_ > 0 && until_ ? *until_ - loop_.now() : config_.wait;
   call_ = driver_.begin(
-      request_, waits() ? config_.wait : config_.timeout,
+      request_, waits() ? wait : config_.timeout,
       [this](const client::Finished& finished) { on_finished(finished); },
       [this](const lock::Queued& queued) {
         silence_->answered();
@@ -79,13 +99,14 @@ void Acquisition::on_finished(const client::Finished& finished) {
   call_.reset();
   silence_->stop();
   result_.outcome = finished.outcome;
-  result_.sequence = finished.sequence;
+  if (reply_as<lock::Granted>(finished.outcome)) result_.grant = Grant::of(request_, finished);
   // A request gets its sequence number when a server has opened the session.
   result_.reached = finished.sequence || has_reply(finished.outcome) || driver_.session();
   if (reply_as<lock::OnceEnded>(finished.outcome)) return finish(Verdict::job_ended);
   if (interrupted_ && !acquire()) return finish(Verdict::interrupted);
   const bool may_have_expired = config_.wait && !result_.silent;
-  if (!may_have_expired || result_.reached) return conclude(classify(may_have_expired));
+  if (!may_have_expired || result_.reached || !config_.tests_reachability)
+    return conclude(classify(may_have_expired));
   // The wait may have been very short, so one more request checks whether the cluster is reachable.
   driver_.begin(lock::Query(lock::GetHealth{}), std::min<Duration>(config_.timeout, std::chrono::seconds(1)),
                 [this](const client::Finished& health) { conclude(classify(has_reply(health.outcome))); });
@@ -122,15 +143,53 @@ Verdict Acquisition::classify(bool wait_expired) const {
 }
 
 void Acquisition::conclude(Verdict verdict) {
+  if (!interrupted_ && verdict == Verdict::granted) {
+    is_confirming_ = has_confirmed_ = true;
+    confirmation_.emplace(driver_, loop_, result_.grant,
+                          Confirmation::Config{config_.timeout, is_detached()});
+    return confirmation_->start([this](const Confirmed& confirmed) { on_confirmed(confirmed); });
+  }
   if (!interrupted_) return finish(verdict);
   // A detached hold outlives the session, so an interrupt must not hide that one may exist.
-  const auto report = [this](bool is_released) {
-    finish(is_detached() && !is_released ? Verdict::outcome_unknown : Verdict::interrupted);
+  const auto report = [this](bool is_gone) {
+    finish(is_detached() && !is_gone ? Verdict::outcome_unknown : Verdict::interrupted);
   };
-  if (verdict != Verdict::granted) return report(verdict != Verdict::outcome_unknown);
-  // An outer lockctl of the same owner keeps its hold.
-  driver_.begin(lock::Operation(lock::Leave{result_.sequence}), kCleanupTimeout,
-                [report](const client::Finished& left) { report(has_reply(left.outcome)); });
+  verdict == Verdict::granted ? discard(report) : report(verdict != Verdict::outcome_unknown);
+}
+
+void Acquisition::on_confirmed(const Confirmed& confirmed) {
+  is_confirming_ = false;
+  if (confirmed.kind == Confirmed::Kind::valid) {
+    result_.grant.deadline = confirmed.deadline;
+    return finish(Verdict::granted);
+  }
+  const bool is_unknown = confirmed.kind == Confirmed::Kind::unknown;
+  result_.silent = is_unknown;
+  if (is_unknown && is_detached()) return finish(Verdict::outcome_unknown);
+  discard([this, is_unknown](bool) {
+    if (interrupted_) return finish(Verdict::interrupted);
+    if (is_unknown) return finish(Verdict::not_reached);
+    const bool is_wait_over = waits() && until_ && *until_ <= loop_.now();
+    if (is_wait_over || ++late_grants_ == kLateGrantsMax) return finish(Verdict::too_late);
+    attempt();
+  });
+}
+
+// Releases only this request's entry, so an outer lockctl of the same owner keeps its hold.
+void Acquisition::discard(std::function<void(bool is_gone)> done) {
+  const auto& grant = result_.grant;
+  // A confirmation may have closed the session, or be closing it.
+  const bool is_in_session = driver_.session() == grant.entry.session && !(is_detached() && has_confirmed_);
+  if (!is_in_session && !is_detached()) return done(true);
+  if (!is_in_session) return release_entry(driver_, grant, kCleanupTimeout, std::move(done));
+  // A session that stays open would keep the hold, so the request continues after `done`.
+  const auto report = [pending = std::make_shared<std::function<void(bool)>>(std::move(done))](bool is_gone) {
+    if (const auto callback = std::exchange(*pending, {})) callback(is_gone);
+  };
+  leave_timer_ = loop_.make_timer();
+  leave_timer_->start(kCleanupTimeout, [report] { report(false); });
+  driver_.begin(lock::Operation(lock::Leave{grant.entry.acquire}), std::nullopt,
+                lifeline_.guard([report](const client::Finished& left) { report(has_reply(left.outcome)); }));
 }
 
 void Acquisition::finish(Verdict verdict) {

@@ -1,10 +1,12 @@
-// Sends an Acquire or a Once and waits for it. It handles timeouts, interrupts and a silent cluster.
+// Sends an Acquire or a Once and waits for it. It handles timeouts, interrupts and a silent cluster, and
+// reports a grant only if it is confirmed and has lease left.
 #pragma once
 
 #include <cstdint>
 #include <optional>
 #include <string>
 
+#include "core/holder/confirmation.hpp"
 #include "core/holder/silence_timer.hpp"
 
 namespace holder {
@@ -14,6 +16,7 @@ enum class Verdict : std::uint8_t {
   job_ended,  // A Once received the outcome of another client's run.
   blocked,    // The request did not wait for a holder or a blocked name, or was superseded.
   timed_out,  // The cluster was reachable.
+  too_late,   // The hold had ended when its grant arrived, and no time or attempt was left for another.
   not_reached,
   outcome_unknown,  // The lock may be held until its lease ends.
   session_lost,     // The session expired during the wait, for example because this process was stopped.
@@ -26,13 +29,11 @@ enum class Verdict : std::uint8_t {
 struct Acquired {
   Verdict verdict = Verdict::not_reached;
   client::Outcome outcome = client::TimedOut{};
-  lock::Sequence sequence = {};             // identifies the request in a Leave
+  Grant grant = {};                         // with Verdict::granted
   std::optional<lock::Queued> queued = {};  // the last queue position; nullopt if it never waited
   bool reached = false;                     // A server has replied.
   bool silent = false;                      // The request was abandoned because no server replied.
 
-  // Requires Verdict::granted.
-  const lock::Granted& grant() const { return *reply_as<lock::Granted>(outcome); }
   // Returns whether the request failed for a temporary reason, such as an unreachable or full cluster.
   bool may_succeed_later() const;
 };
@@ -47,13 +48,16 @@ class Acquisition {
     // These may be empty.
     SilenceTimer::OnSilence on_silence = {};
     client::Driver::OnProgress on_queued = {};
+    // After a wait that no server has replied to, one more request tells `timed_out` from `not_reached`.
+    bool tests_reachability = true;
   };
   using OnAcquired = std::function<void(const Acquired&)>;
 
   // `probes` drives the same client as `driver`. It sends the queries that only test for silence.
   Acquisition(client::Driver& driver, client::Driver& probes, client::EventLoop& loop, Config config);
 
-  // Requires an Acquire or a Once. The session stays open.
+  // Requires an Acquire or a Once. The session stays open, except after a detached grant, which its close
+  // confirms. After Verdict::outcome_unknown the caller must leave the session to expire.
   void start(lock::Operation request, OnAcquired done);
   // Abandons the request. If an Acquire is granted nevertheless, the hold is released before `done` runs.
   void interrupt();
@@ -61,12 +65,15 @@ class Acquisition {
   void watch_status(bool at_once, SilenceTimer::OnStatus on_status);
 
  private:
+  void attempt();
   void send();
   bool waits() const;
   void give_up();
   void on_finished(const client::Finished& finished);
   Verdict classify(bool wait_expired) const;
   void conclude(Verdict verdict);
+  void on_confirmed(const Confirmed& confirmed);
+  void discard(std::function<void(bool is_gone)> done);
   void finish(Verdict verdict);
   const lock::Acquire* acquire() const { return base::get_if<lock::Acquire>(&request_); }
   bool is_detached() const { return acquire() && acquire()->detached; }
@@ -80,7 +87,15 @@ class Acquisition {
   std::optional<SilenceTimer> silence_;
   std::optional<client::CallId> call_;  // while the request is pending
   Acquired result_;
+  std::optional<Instant> until_;  // the end of the wait
+  SilenceTimer::OnStatus on_status_;
+  std::optional<Confirmation> confirmation_;
+  bool is_confirming_ = false;
+  bool has_confirmed_ = false;  // A confirmation of this attempt's grant has begun.
+  std::unique_ptr<client::Timer> leave_timer_;
+  int late_grants_ = 0;
   bool interrupted_ = false;
+  base::Lifeline lifeline_;
 };
 
 }  // namespace holder

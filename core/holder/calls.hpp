@@ -29,6 +29,9 @@ inline bool has_reply(const client::Outcome& outcome) {
   return base::holds_alternative<lock::Reply>(outcome);
 }
 
+// Returns whether the outcome of a Renew shows that no lease is left to renew.
+bool has_lease_ended(const client::Outcome& outcome);
+
 // Closes the session, if there is one, so that it does not linger for its lease. It gives up soon.
 void close_session(client::Driver& driver, Done done);
 

@@ -33,16 +33,22 @@ void KeyLock::write() {
   // A notification that arrives during this request counts for the next attempt.
   is_free_ = false;
   driver_.begin(lock::Operation(lock::Transaction{{{config_.key, {}}}, {}, {put}}), config_.timeout,
-                [this](const client::Finished& written) { on_written(written.outcome); });
+                [this](const client::Finished& written) { on_written(written); });
 }
 
-void KeyLock::on_written(const client::Outcome& outcome) {
+void KeyLock::on_written(const client::Finished& written) {
   using Kind = KeyResult::Kind;
+  const auto& outcome = written.outcome;
   if (const auto* committed = reply_as<lock::Committed>(outcome)) {
     revision_ = committed->revision;
     watch();
     check_still_held();
-    return done_({is_interrupted_ ? Kind::interrupted : Kind::acquired});
+    confirmation_.emplace(driver_, loop_, Grant{{written.session, written.sequence}},
+                          Confirmation::Config{config_.timeout});
+    return confirmation_->start([this](const Confirmed& confirmed) {
+      if (is_interrupted_) return done_({Kind::interrupted});
+      done_({confirmed.kind == Confirmed::Kind::valid ? Kind::acquired : Kind::session_lost});
+    });
   }
   if (!reply_as<lock::Conflict>(outcome)) return done_({Kind::failed, outcome});
   if (config_.no_wait) return done_({Kind::held});

@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "core/base/lifeline.hpp"
+#include "core/holder/confirmation.hpp"
 #include "core/holder/supervisor.hpp"
 
 namespace holder {
@@ -53,7 +54,7 @@ class KeyLock {
 
  private:
   void write();
-  void on_written(const client::Outcome& outcome);
+  void on_written(const client::Finished& written);
   void wait_until_free();
   void check_wait();
   void fail_wait(const client::Outcome& outcome);
@@ -70,6 +71,7 @@ class KeyLock {
   std::function<void(const KeyResult&)> done_;
   std::unique_ptr<client::Timer> timer_;
   std::optional<Instant> until_;
+  std::optional<Confirmation> confirmation_;
   Lease::OnTaken on_taken_;
   lock::Revision revision_;  // 0 until the key is written
   lock::Revision newest_;    // the newest revision reported for the key

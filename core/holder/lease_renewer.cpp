@@ -1,52 +1,131 @@
 #include "core/holder/lease_renewer.hpp"
 
+#include <algorithm>
 #include <utility>
+
+#include "core/holder/detached_hold.hpp"
 
 namespace holder {
 
-void release_entry(client::Driver& driver, const DetachedHold& hold, Duration within, Done done) {
-  const auto close = [&driver, done = std::move(done)](const client::Finished&) {
-    close_session(driver, done);
-  };
-  driver.begin(lock::Operation(lock::Release{hold.name, hold.token, hold.entry}), within,
-               [&driver, hold, within, close](const client::Finished& finished) {
-                 const auto* refused = reply_as<lock::Refused>(finished.outcome);
-                 if (!refused || refused->kind() != lock::RefusalKind::unsupported || hold.entered)
-                   return close(finished);
-                 driver.begin(lock::Operation(lock::Release{hold.name, hold.token}), within, close);
-               });
+namespace {
+
+constexpr Duration kRetryAfter = std::chrono::milliseconds(100);
+// The reason only improves the message, so the script is not kept waiting for it.
+constexpr Duration kExplanationTimeout = std::chrono::milliseconds(250);
+
+std::string why_ended(const lock::AuditTrail* trail, lock::Token token) {
+  constexpr const char* kUnexplained = "the hold has ended";
+  if (!trail) return kUnexplained;
+  const auto last = std::ranges::find(trail->entries, token, &lock::AuditEntry::token);
+  if (last == trail->entries.end()) return kUnexplained;
+  if (last->what == "broken") return "broken by " + last->why;
+  if (last->what == "released")
+    return last->why.empty() ? "released with its token" : "released " + last->why;
+  if (last->what == "over-max") return "the maximum hold time was reached";
+  return last->what == "expired" ? "the servers have let it expire" : kUnexplained;
 }
 
-LeaseRenewer::LeaseRenewer(client::Driver& driver, client::EventLoop& loop, DetachedHold hold)
-    : driver_(driver), hold_(std::move(hold)), timer_(loop.make_timer()) {}
+}  // namespace
+
+KillPlan plan_for(const Grant& grant, Instant now) {
+  const auto left = std::max<Duration>(grant.deadline - now, std::chrono::milliseconds(1));
+  const Duration ttl = grant.ttl.value_or(lock::Millis(0));
+  return kill_plan(ttl, std::nullopt, grant.granted.ends_by ? std::optional(left) : std::nullopt).value();
+}
+
+LeaseRenewer::LeaseRenewer(client::Driver& driver, client::EventLoop& loop, Command& script, Config config)
+    : driver_(driver),
+      loop_(loop),
+      config_(std::move(config)),
+      supervisor_(loop, script, lease(), {config_.grant.ttl.value(), config_.plan, !config_.kills},
+                  config_.on_notice),
+      timer_(loop.make_timer()),
+      is_at_max_hold_(config_.grant.granted.ends_by == config_.grant.granted.lease.end) {}
+
+Lease LeaseRenewer::lease() {
+  return {[this] { return config_.grant.deadline; }, [this] { return is_at_max_hold_; },
+          [this](Lease::OnTaken taken) { on_taken_ = std::move(taken); }};
+}
 
 void LeaseRenewer::start(Done done) {
   done_ = std::move(done);
+  supervisor_.adopt([this](const CommandEnd& end) { on_script_end(end); });
   renew();
 }
 
-void LeaseRenewer::on_process_exit() {
-  if (std::exchange(is_ending_, true)) return;
-  timer_->cancel();
-  release_entry(driver_, hold_, hold_.ttl, done_);
+void LeaseRenewer::on_release_ended() {
+  ++ended_releases_;
+  renew();
 }
 
+// The servers may have kept a hold whose deadline has passed here, so renewals continue until they say no.
 void LeaseRenewer::renew() {
-  driver_.begin(lock::Operation(lock::Renew{hold_.name, hold_.token, hold_.ttl}), hold_.ttl,
-                lifeline_.guard([this](const client::Finished& finished) { on_renewal(finished.outcome); }));
+  if (is_ending_ || std::exchange(is_renewing_, true)) return;
+  timer_->cancel();
+  const auto& grant = config_.grant;
+  const lock::Renew renewal{grant.name, grant.granted.token, grant.ttl.value()};
+  driver_.begin(
+      lock::Operation(renewal), renewal.ttl,
+      lifeline_.guard([this, begun = loop_.now(), seen = ended_releases_](const client::Finished& its) {
+        is_renewing_ = false;
+        if (reply_as<lock::Renewed>(its.outcome)) {
+          // These releases have ended other entries of the hold, or none.
+          releases_ -= seen;
+          ended_releases_ -= seen;
+        }
+        if (!is_ending_) on_renewal(its, begun);
+      }));
 }
 
-void LeaseRenewer::on_renewal(const client::Outcome& outcome) {
-  if (is_ending_) return;
-  // Most refusals are temporary: the session limit may be reached, or a limit may have changed. But if only
-  // running commands remain in the hold, this entry has been released.
-  const auto* refused = reply_as<lock::Refused>(outcome);
-  is_ending_ =
-      reply_as<lock::NotHeld>(outcome) || (refused && refused->code == lock::Code::renewal_of_attached);
-  if (is_ending_) return close_session(driver_, done_);
-  constexpr Duration kRetryAfter = std::chrono::milliseconds(100);
-  const auto pause = reply_as<lock::Renewed>(outcome) ? Duration(hold_.ttl) / 3 : kRetryAfter;
-  timer_->start(pause, [this] { renew(); });
+// Most refusals are temporary: the session limit may be reached, or a limit may have changed.
+void LeaseRenewer::on_renewal(const client::Finished& finished, Instant begun) {
+  if (reply_as<lock::NotHeld>(finished.outcome) && releases_ == 0) return explain_end();
+  // If only running commands remain in the hold, they protect the script.
+  if (has_lease_ended(finished.outcome)) return finish();
+  const auto* renewed = reply_as<lock::Renewed>(finished.outcome);
+  if (!renewed) return timer_->start(kRetryAfter, [this] { renew(); });
+  auto& grant = config_.grant;
+  const auto ttl = grant.ttl.value();
+  grant.deadline = std::max(grant.deadline, finished.holds_until.value_or(Instant()));
+  is_at_max_hold_ = grant.granted.ends_by && renewed->lease.end < renewed->lease.stamp + ttl * 9 / 10;
+  // The lease counts from the request, however late the reply is.
+  const auto pause = ended_releases_ > 0 ? Duration(0) : begun + Duration(ttl) / 3 - loop_.now();
+  timer_->start(std::max(pause, Duration(0)), [this] { renew(); });
+  if (config_.on_renewed) config_.on_renewed(grant.deadline);
+  supervisor_.on_renewal();
+}
+
+void LeaseRenewer::explain_end() {
+  is_renewing_ = true;
+  driver_.begin(
+      lock::Query(lock::GetAudit{config_.grant.name}), kExplanationTimeout,
+      lifeline_.guard([this](const client::Finished& finished) {
+        if (is_ending_) return;
+        if (releases_ > 0) return finish();
+        on_ended(why_ended(reply_as<lock::AuditTrail>(finished.outcome), config_.grant.granted.token));
+      }));
+}
+
+// A script that is killed then confirms a break by its release.
+void LeaseRenewer::on_ended(const std::string& why) {
+  if (on_taken_) on_taken_(why);
+  if (!config_.kills) finish();
+}
+
+// A hold that reaches its maximum time is left to expire. A release would end it without its lock delay.
+void LeaseRenewer::on_script_end(const CommandEnd& end) {
+  is_ending_ = true;
+  timer_->cancel();
+  if (end.over_max) return close_session(driver_, done_);
+  release_entry(driver_, config_.grant, config_.grant.ttl.value(), [this](bool) { done_(); });
+}
+
+// Once the script has got SIGTERM, it is killed whatever happens to the hold.
+void LeaseRenewer::finish() {
+  is_renewing_ = true;
+  if (!supervisor_.abandon()) return;
+  is_ending_ = true;
+  close_session(driver_, done_);
 }
 
 }  // namespace holder

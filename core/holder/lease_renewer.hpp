@@ -1,44 +1,60 @@
-// Renews a detached hold for as long as a process lives, as `lockctl acquire --while-pid` does.
+// Renews a detached hold for as long as a script works, and then releases it, as `lockctl acquire
+// --while-pid` does. The script is warned or stopped before the lease can end.
 #pragma once
 
 #include <memory>
+#include <optional>
 #include <string>
 
 #include "core/base/lifeline.hpp"
-#include "core/holder/calls.hpp"
+#include "core/holder/confirmation.hpp"
+#include "core/holder/supervisor.hpp"
 
 namespace holder {
 
-struct DetachedHold {
-  std::string name;
-  lock::Token token;
-  lock::Millis ttl;
-  lock::DetachedEntry entry = {};
-  bool entered = false;  // The hold already existed, and others keep holding it.
-};
-
-// Releases only this entry of the hold, and closes the session. Level 1 can release only whole holds, so
-// there a re-acquired hold ends with its lease.
-void release_entry(client::Driver& driver, const DetachedHold& hold, Duration within, Done done);
+// Returns the times at which the holder of a valid detached grant is warned or stopped.
+KillPlan plan_for(const Grant& grant, Instant now);
 
 class LeaseRenewer {
  public:
-  LeaseRenewer(client::Driver& driver, client::EventLoop& loop, DetachedHold hold);
+  struct Config {
+    Grant grant;
+    KillPlan plan;
+    bool kills = false;  // the script if the lock is lost
+    OnNotice on_notice;
+    std::function<void(Instant deadline)> on_renewed = {};  // may be empty
+  };
 
-  // Sends one renewal at a time. Calls `done` when the hold has ended or was released.
+  // `script` is running already. It reports its exit when none of its work is left.
+  LeaseRenewer(client::Driver& driver, client::EventLoop& loop, Command& script, Config config);
+
+  // Calls `done` when the hold has ended or was released, and a script that is being killed has ended.
   void start(Done done);
-  // Releases the hold.
-  void on_process_exit();
+  // The script is releasing the lock by its token, so an end of the hold is no loss.
+  void on_release_begun() { ++releases_; }
+  void on_release_ended();
 
  private:
+  Lease lease();
   void renew();
-  void on_renewal(const client::Outcome& outcome);
+  void on_renewal(const client::Finished& finished, Instant begun);
+  void explain_end();
+  void on_ended(const std::string& why);
+  void on_script_end(const CommandEnd& end);
+  void finish();
 
   client::Driver& driver_;
-  DetachedHold hold_;
+  client::EventLoop& loop_;
+  Config config_;
+  Supervisor supervisor_;
   std::unique_ptr<client::Timer> timer_;
   Done done_;
+  Lease::OnTaken on_taken_;
+  bool is_at_max_hold_;
+  bool is_renewing_ = false;  // A renewal is pending.
   bool is_ending_ = false;
+  int releases_ = 0;        // of the script, whose effect is not known yet
+  int ended_releases_ = 0;  // of those; the next renewal shows their effect
   base::Lifeline lifeline_;
 };
 

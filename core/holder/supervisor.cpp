@@ -19,41 +19,79 @@ Supervisor::Supervisor(client::EventLoop& loop, Command& command, Lease lease, c
       timer_(loop.make_timer()) {}
 
 void Supervisor::start(std::function<void(const CommandEnd&)> done) {
+  watch(std::move(done));
+  if (!is_over_ && (!end_.lost || config_.warn_when_lost)) return start_command();
+  end_.lost = is_over_ = true;
+  finish_if_over();
+}
+
+void Supervisor::adopt(std::function<void(const CommandEnd&)> done) {
+  start_command();
+  watch(std::move(done));
+  finish_if_over();
+}
+
+void Supervisor::watch(std::function<void(const CommandEnd&)> done) {
   done_ = std::move(done);
+  if (config_.warn_when_lost) {
+    const auto on_notice = [this](const Notice& notice) { on_warning(notice); };
+    return warnings_.emplace(loop_, lease_, config_.ttl, config_.plan, on_notice).start();
+  }
   if (lease_.on_taken) lease_.on_taken([this](const std::string& why) { on_taken(why); });
   watch_lease();
-  if (is_over_ || (end_.lost && !config_.warn_when_lost)) {
-    end_.lost = is_over_ = true;
-    return finish_if_over();
-  }
+}
+
+void Supervisor::start_command() {
   command_.start([this] {
     receive();
     finish_if_over();
   });
 }
 
+void Supervisor::on_renewal() {
+  if (is_over_) return;
+  check_lease();
+  finish_if_over();
+}
+
+bool Supervisor::abandon() {
+  if (end_.lost && !config_.warn_when_lost) return false;
+  is_over_ = true;
+  done_ = nullptr;
+  stop_watching();
+  return true;
+}
+
+void Supervisor::stop_watching() {
+  timer_->cancel();
+  if (warnings_) warnings_->stop();
+  if (lease_.on_taken) lease_.on_taken(nullptr);
+}
+
 void Supervisor::finish_if_over() {
   if (!is_over_ || !done_) return;
-  timer_->cancel();
-  if (lease_.on_taken) lease_.on_taken(nullptr);
+  stop_watching();
   std::exchange(done_, nullptr)(end_);
+}
+
+void Supervisor::on_warning(const Notice& notice) {
+  using Kind = Notice::Kind;
+  const auto kind = notice.kind;
+  end_.over_max = end_.over_max || (!end_.lost && kind == Kind::max_hold_reached);
+  end_.lost = end_.lost || kind == Kind::taken || kind == Kind::session_expired ||
+              kind == Kind::lease_expired || kind == Kind::max_hold_reached;
+  notify_(notice);
 }
 
 // The command gets its grace period, but no more of the lease than it had.
 void Supervisor::on_taken(const std::string& why) {
   if (std::exchange(end_.lost, true)) return;
   notify_({Notice::Kind::taken, why});
-  if (config_.warn_when_lost || !sent_deadline_) return;
+  if (!sent_deadline_) return;
   is_taken_ = true;
   const auto now = loop_.now();
   const auto latest = config_.plan.at(*sent_deadline_).kill_at;
   command_.set_kill_times({now, std::min(now + config_.plan.kill_after, latest)});
-}
-
-void Supervisor::lose(Notice::Kind kind) {
-  if (std::exchange(end_.lost, true)) return;
-  notify_({kind});
-  if (!config_.warn_when_lost) command_.kill_now();
 }
 
 void Supervisor::watch_lease() {
@@ -67,16 +105,15 @@ void Supervisor::watch_lease() {
 
 void Supervisor::check_lease() {
   const auto deadline = lease_.deadline();
+  if (!deadline) end_.session_expired = true;
+  if (warnings_) return warnings_->check();
   if (!deadline) {
-    end_.session_expired = true;
-    lose(Notice::Kind::session_expired);
+    if (!std::exchange(end_.lost, true)) {
+      notify_({Notice::Kind::session_expired});
+      command_.kill_now();
+    }
     if (sent_deadline_) backstop();
     return;
-  }
-  if (config_.warn_when_lost) {
-    if (loop_.now() < *deadline) return;
-    end_.over_max = end_.over_max || (!end_.lost && is_at_max_hold());
-    return lose(end_.over_max ? Notice::Kind::max_hold_reached : Notice::Kind::lease_expired);
   }
   // A renewal does not postpone the kill after SIGTERM. The guard knows only of the signals that it has sent.
   const bool is_too_late = is_taken_ || (is_terminated_ && !waits_for_stuck_ && deadline > sent_deadline_);
@@ -88,7 +125,7 @@ void Supervisor::check_lease() {
 }
 
 Duration Supervisor::until_next_check() const {
-  const auto pause = std::clamp<Duration>(config_.ttl / 20, 5ms, 500ms);
+  const auto pause = check_period(config_.ttl);
   return sent_deadline_ ? std::clamp<Duration>(next_backstop() - loop_.now(), 1ms, pause) : pause;
 }
 

@@ -6,21 +6,10 @@
 #include <optional>
 #include <string>
 
-#include "core/holder/calls.hpp"
 #include "core/holder/command.hpp"
+#include "core/holder/lease_watch.hpp"
 
 namespace holder {
-
-struct Lease {
-  using OnTaken = std::function<void(const std::string& why)>;
-
-  // Returns until when the lock is certainly held, or nullopt if the session has expired.
-  std::function<std::optional<Instant>()> deadline;
-  // The following may be empty. This returns whether the deadline is the end of the maximum hold time.
-  std::function<bool()> is_at_max_hold = {};
-  // Sets or clears the callback for a hold that the servers have ended.
-  std::function<void(OnTaken)> on_taken = {};
-};
 
 struct CommandEnd {
   Exit exit;
@@ -31,24 +20,6 @@ struct CommandEnd {
   bool interrupted = false;  // The caller sets this if it got a terminating signal.
 };
 
-// An event that the user should learn of at once.
-struct Notice {
-  enum class Kind : std::uint8_t {
-    taken,  // The servers have ended the hold, for the reason `why`.
-    session_expired,
-    lease_expired,  // only with `warn_when_lost`, like the next one
-    max_hold_reached,
-    terminating_for_lease,
-    terminating_for_max_hold,
-    killed,
-    stuck,  // The lock is kept for `processes` that do not end.
-    guard_killed,
-  };
-  Kind kind;
-  std::string why = {};
-  std::uint64_t processes = 0;
-};
-
 class Supervisor {
  public:
   struct Config {
@@ -56,17 +27,25 @@ class Supervisor {
     KillPlan plan;
     bool warn_when_lost = false;  // instead of killing the command
   };
-  using OnNotice = std::function<void(const Notice&)>;
 
   Supervisor(client::EventLoop& loop, Command& command, Lease lease, const Config& config,
              OnNotice on_notice);
 
   // Starts the command, unless the lock is already lost. Calls `done` when none of its processes is left.
   void start(std::function<void(const CommandEnd&)> done);
+  // Does the same for a command that is running already.
+  void adopt(std::function<void(const CommandEnd&)> done);
+  // Acts on a new deadline at once, rather than at the next check.
+  void on_renewal();
+  // Stops supervising without a call of `done`. Returns false, and continues, if the command is being killed.
+  bool abandon();
 
  private:
+  void watch(std::function<void(const CommandEnd&)> done);
+  void start_command();
+  void on_warning(const Notice& notice);
+  void stop_watching();
   void on_taken(const std::string& why);
-  void lose(Notice::Kind kind);
   void watch_lease();
   void check_lease();
   bool is_at_max_hold() const { return lease_.is_at_max_hold && lease_.is_at_max_hold(); }
@@ -86,6 +65,7 @@ class Supervisor {
   OnNotice notify_;
   std::function<void(const CommandEnd&)> done_;
   std::unique_ptr<client::Timer> timer_;
+  std::optional<LeaseWatch> warnings_;    // only with `warn_when_lost`
   std::optional<Instant> sent_deadline_;  // the last one that the guard was given
   CommandEnd end_;
   bool guard_acts_ = false;     // The guard has reported that it is ending the command.

@@ -33,6 +33,8 @@ std::span<const ErrorDefinition> all_errors() {
       {deadlock, 409, "deadlock", "Waiting would cause a deadlock; `cycle` lists the clients in it"},
       {stale_token, 409, "stale_token", "The token no longer holds the lock, so nothing was written"},
       {given_up, 409, "given_up", "The request was canceled while it waited"},
+      {lease_over, 409, "lease_over",
+       "The request was granted, but its lease or its hold ended before the response; send a new request"},
       {superseded, 409, "superseded", "A newer request replaced this one in the wait queue"},
       {session_full, 409, "session_full",
        "The session has reached its limit of requests; open a new session"},

@@ -24,6 +24,7 @@ enum class ErrorCode : std::uint8_t {
   deadlock,
   stale_token,
   given_up,
+  lease_over,
   superseded,
   session_full,
   session_expired,

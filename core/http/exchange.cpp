@@ -74,6 +74,25 @@ void Exchange::call_in_any_session(client::Question request, base::Duration time
   call(std::move(request), timeout, std::move(on_finished));
 }
 
+void Exchange::confirm(holder::Grant grant, base::Duration timeout, holder::Confirmation::OnConfirmed then) {
+  using holder::Confirmed;
+  if (holder::Confirmation::is_ready(grant, loop_.now()))
+    return then({Confirmed::Kind::valid, grant.deadline});
+  // In the client's session the renewal would count as a request, and a retry would get its stored reply.
+  if (config_.resumed && grant.ttl) {
+    drop_driver();
+    config_.resumed.reset();
+    keeps_session_ = false;
+  }
+  const auto reuse = reuse_;
+  confirmation_.emplace(client(), loop_, std::move(grant), holder::Confirmation::Config{timeout});
+  confirmation_->start(
+      [self = shared_from_this(), reuse, then = std::move(then)](const Confirmed& confirmed) {
+        if (confirmed.kind == Confirmed::Kind::valid) self->reuse_ = reuse;
+        then(confirmed);
+      });
+}
+
 void Exchange::undo(lock::Operation operation, base::Duration timeout, Then then) {
   client().begin(std::move(operation), timeout,
                  [self = shared_from_this(), then = std::move(then)](const client::Finished& finished) {
@@ -117,7 +136,11 @@ void Exchange::close_session() {
   if (!client_) return;
   if (reuse_) return sessions_.put(caller_, std::move(client_), reuse_->hold);
   if (!keeps_session_) return sessions_.close(std::move(client_));
-  // The driver cannot be destroyed here, because this may run inside its own callback.
+  drop_driver();
+}
+
+// The driver cannot be destroyed here, because this may run inside its own callback.
+void Exchange::drop_driver() {
   loop_.post([self = shared_from_this(), driver = std::shared_ptr(std::move(client_))]() mutable {
     driver.reset();
   });

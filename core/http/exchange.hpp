@@ -8,6 +8,7 @@
 
 #include "core/client/driver.hpp"
 #include "core/client/event_loop.hpp"
+#include "core/holder/confirmation.hpp"
 #include "core/http/responder.hpp"
 #include "core/http/session_pool.hpp"
 #include "core/schedule/zone.hpp"
@@ -45,6 +46,8 @@ class Exchange : public std::enable_shared_from_this<Exchange> {
   // Like call(), but may use the session of an earlier request and leave it to a later one. The request must
   // bind nothing to the session, and the session must have the default settings unless it is kept.
   void call_in_any_session(client::Question request, base::Duration timeout, Then then);
+  // Checks the grant that the last call has received, before the response reports it.
+  void confirm(holder::Grant grant, base::Duration timeout, holder::Confirmation::OnConfirmed then);
   // Like call(), but a disconnect does not cancel it. It undoes a grant to a client that has disconnected.
   void undo(lock::Operation operation, base::Duration timeout, Then then);
   // Watches until the watch is canceled or refused. `on_update` receives the replies meanwhile.
@@ -74,6 +77,7 @@ class Exchange : public std::enable_shared_from_this<Exchange> {
   };
 
   void close_session();
+  void drop_driver();
 
   client::EventLoop& loop_;
   SessionPool& sessions_;
@@ -88,6 +92,7 @@ class Exchange : public std::enable_shared_from_this<Exchange> {
   std::optional<client::CallId> pending_call_;
   std::optional<lock::Queued> queued_;
   std::optional<Reuse> reuse_;
+  std::optional<holder::Confirmation> confirmation_;
   bool keeps_session_ = false;
   bool is_disconnected_ = false;
 };

@@ -45,6 +45,8 @@ void renew_lock(const ExchangePtr& exchange, const std::string& name) {
       exchange, lock::Operation(renewal), kReplyTimeout,
       [exchange](const lock::Reply& reply, const client::Finished& finished) -> std::optional<Response> {
         if (!base::holds_alternative<lock::Renewed>(reply)) return std::nullopt;
+        if (finished.holds_until <= exchange->loop().now() + holder::kLeastLeft)
+          return unless_valid({holder::Confirmed::Kind::ended});
         return json_response({{"left_ms", left_ms(exchange, finished.holds_until)}});
       });
 }

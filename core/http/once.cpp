@@ -65,12 +65,18 @@ Response with_warning(json body, const std::string& warning) {
   return json_response(body);
 }
 
-json run_of(const ExchangePtr& exchange, const lock::Granted& granted) {
-  return {{"run", true},
-          {"token", granted.token.value},
-          {"attempt", granted.attempt},
-          {"session", exchange->client().session().value_or(lock::SessionId()).value},
-          {"left_ms", left_ms(exchange, exchange->client().hold_deadline(granted.token, {}))}};
+void on_run_granted(const ExchangePtr& exchange, const holder::Grant& grant, const std::string& warning) {
+  exchange->confirm(grant, kReplyTimeout, [exchange, grant, warning](const holder::Confirmed& confirmed) {
+    if (confirmed.kind != holder::Confirmed::Kind::valid) return exchange->respond(unless_valid(confirmed));
+    // If the client has disconnected, the run ends with the session, and the next caller gets it.
+    if (!exchange->is_disconnected()) exchange->keep_session();
+    exchange->respond(with_warning({{"run", true},
+                                    {"token", grant.granted.token.value},
+                                    {"attempt", grant.granted.attempt},
+                                    {"session", grant.entry.session.value},
+                                    {"left_ms", left_ms(exchange, confirmed.deadline)}},
+                                   warning));
+  });
 }
 
 json outcome_of(const lock::OnceEnded& ended) {
@@ -88,17 +94,15 @@ void start_once(const ExchangePtr& exchange, const std::string& name) {
   if (!accept_request(exchange, fields)) return;
   request.wait = wait > lock::Millis(0);
   const auto timeout = request.wait ? base::Duration(wait) : kReplyTimeout;
-  const auto respond = [exchange, warning = request.warning](const client::Finished& finished) {
-    const auto* reply = base::get_if<lock::Reply>(&finished.outcome);
-    if (const auto* ended = reply ? base::get_if<lock::OnceEnded>(reply) : nullptr)
-      return exchange->respond(with_warning(outcome_of(*ended), warning));
-    const auto* granted = reply ? base::get_if<lock::Granted>(reply) : nullptr;
-    if (!granted) return exchange->respond(unless_acquired(exchange, finished));
-    // If the client has disconnected, the run ends with the session, and the next caller gets it.
-    if (!exchange->is_disconnected()) exchange->keep_session();
-    exchange->respond(with_warning(run_of(exchange, *granted), warning));
-  };
-  exchange->call(lock::Operation(lock::Once(request)), timeout, respond);
+  const lock::Operation operation = lock::Once(request);
+  exchange->call(operation, timeout,
+                 [exchange, operation, warning = request.warning](const client::Finished& its) {
+                   if (const auto* ended = holder::reply_as<lock::OnceEnded>(its.outcome))
+                     return exchange->respond(with_warning(outcome_of(*ended), warning));
+                   if (!holder::reply_as<lock::Granted>(its.outcome))
+                     return exchange->respond(unless_acquired(exchange, its));
+                   on_run_granted(exchange, holder::Grant::of(operation, its), warning);
+                 });
 }
 
 void finish_once(const ExchangePtr& exchange, const std::string& name) {

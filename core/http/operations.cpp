@@ -5,6 +5,7 @@
 #include "core/base/parse_integer.hpp"
 #include "core/base/random.hpp"
 #include "core/client/acquire_result.hpp"
+#include "core/client/fit.hpp"
 #include "core/http/responses.hpp"
 
 namespace http {
@@ -37,21 +38,24 @@ json grant_of(const lock::Granted& granted, const std::vector<std::string>& name
   return body;
 }
 
-// The client disconnected before the grant, so the lock is released before the session closes.
-void leave(const ExchangePtr& exchange, lock::Sequence acquire) {
-  exchange->undo(lock::Leave{acquire}, kReplyTimeout,
-                 [exchange](const client::Finished&) { exchange->respond({}); });
+// The client disconnected before the response, so the lock is released before the session closes.
+void leave(const ExchangePtr& exchange, const holder::Grant& grant) {
+  const bool is_in_session = exchange->client().session() == grant.entry.session;
+  exchange->undo(is_in_session ? lock::Operation(lock::Leave{grant.entry.acquire})
+                               : lock::Release{grant.name, grant.granted.token, grant.entry},
+                 kReplyTimeout, [exchange](const client::Finished&) { exchange->respond({}); });
 }
 
-void on_acquired(const ExchangePtr& exchange, const std::vector<std::string>& names,
-                 const client::Finished& finished) {
-  const auto* reply = base::get_if<lock::Reply>(&finished.outcome);
-  if (const auto* granted = reply ? base::get_if<lock::Granted>(reply) : nullptr) {
-    if (exchange->is_disconnected()) return leave(exchange, finished.sequence);
-    return exchange->respond(
-        json_response(grant_of(*granted, names, left_ms(exchange, finished.holds_until))));
-  }
-  exchange->respond(unless_acquired(exchange, finished));
+void on_granted(const ExchangePtr& exchange, const std::vector<std::string>& names,
+                const holder::Grant& grant) {
+  if (exchange->is_disconnected()) return leave(exchange, grant);
+  exchange->confirm(grant, kReplyTimeout, [exchange, names, grant](const holder::Confirmed& confirmed) {
+    if (confirmed.kind != holder::Confirmed::Kind::valid) return exchange->respond(unless_valid(confirmed));
+    // A retry in the client's own session must find the hold.
+    if (exchange->is_disconnected() && exchange->request().header("lockd-session").empty())
+      return leave(exchange, grant);
+    exchange->respond(json_response(grant_of(grant.granted, names, left_ms(exchange, confirmed.deadline))));
+  });
 }
 
 }  // namespace
@@ -98,9 +102,14 @@ Response unless_acquired(const ExchangePtr& exchange, const client::Finished& fi
   return problem_of(expired && expired->held ? lock::Reply(*expired->held) : finished.outcome);
 }
 
+Response unless_valid(const holder::Confirmed& confirmed) {
+  if (confirmed.kind == holder::Confirmed::Kind::unknown) return problem_of(client::Unknown{});
+  return problem(ErrorCode::lease_over,
+                 "the request was granted, but its lease or its hold ended before this response; "
+                 "send a new request, with a new Idempotency-Key if it had one");
+}
+
 void acquire_and_respond(const ExchangePtr& exchange, Fields& fields, lock::Acquire request) {
-  std::vector<std::string> names;
-  for (const auto& wanted : request.locks) names.push_back(wanted.name);
   request.detached = fields.duration("lease").value_or(kLockLease);
   request.note = fields.text("note").value_or("");
   request.max_hold = fields.duration("max_hold");
@@ -109,9 +118,15 @@ void acquire_and_respond(const ExchangePtr& exchange, Fields& fields, lock::Acqu
   if (!accept_request(exchange, fields)) return;
   request.wait = wait > lock::Millis(0);
   const auto timeout = request.wait ? base::Duration(wait) : kReplyTimeout;
-  exchange->call_in_any_session(
-      lock::Operation(std::move(request)), timeout,
-      [exchange, names](const client::Finished& finished) { on_acquired(exchange, names, finished); });
+  // The client's machine or this server may die during a wait. A confirmation of any other grant would double
+  // its cost, and would itself leave a moment in which the response can be lost.
+  if (request.wait) request.provisional = lock::Provisional::after_wait;
+  const lock::Operation operation = std::move(request);
+  exchange->call_in_any_session(operation, timeout, [exchange, operation](const client::Finished& finished) {
+    if (!holder::reply_as<lock::Granted>(finished.outcome))
+      return exchange->respond(unless_acquired(exchange, finished));
+    on_granted(exchange, client::names_of(operation), holder::Grant::of(operation, finished));
+  });
 }
 
 void call_and_respond(const ExchangePtr& exchange, client::Question request, base::Duration timeout,

@@ -36,6 +36,9 @@ std::optional<lock::Millis> wait_of(Fields& fields);
 // request timed out in the wait queue.
 Response unless_acquired(const ExchangePtr& exchange, const client::Finished& finished);
 
+// Returns the response to a grant or a renewal that must not be reported.
+Response unless_valid(const holder::Confirmed& confirmed);
+
 // Consumes the fields that every request for a hold has, acquires the hold and responds.
 void acquire_and_respond(const ExchangePtr& exchange, Fields& fields, lock::Acquire request);
 

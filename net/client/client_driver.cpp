@@ -7,6 +7,7 @@
 #include <utility>
 
 #include "core/base/check.hpp"
+#include "core/base/parse_integer.hpp"
 #include "net/client/client_connection.hpp"
 #include "net/client/cluster_poll.hpp"
 #include "net/os/random.hpp"
@@ -40,14 +41,29 @@ client::Config without_connect_timeout(client::Config config) {
 
 }  // namespace
 
-client::Config client_config(const std::vector<std::string>& endpoints, lock::Millis session_ttl,
-                             const std::string& doing) {
+namespace {
+
+std::string host_prefix() {
   char host[65] = "?";
   ::gethostname(host, sizeof host - 1);
+  return std::string(host) + ":";
+}
+
+}  // namespace
+
+std::optional<int> local_pid_in(const std::string& who) {
+  const auto prefix = host_prefix();
+  if (!who.starts_with(prefix)) return std::nullopt;
+  const auto rest = std::string_view(who).substr(prefix.size());
+  return base::parse_integer<int>(rest.substr(0, rest.find(' ')));
+}
+
+client::Config client_config(const std::vector<std::string>& endpoints, lock::Millis session_ttl,
+                             const std::string& doing) {
   client::Config config;
   config.endpoints = endpoints;
   config.session_ttl = session_ttl;
-  config.who = (std::string(host) + ":" + std::to_string(::getpid()) + " " + doing)
+  config.who = (host_prefix() + std::to_string(::getpid()) + " " + doing)
                    .substr(0, lock::Limits().text_bytes);
   config.seed = random_number();
   return config;

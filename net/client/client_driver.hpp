@@ -18,6 +18,9 @@ namespace net {
 client::Config client_config(const std::vector<std::string>& endpoints, lock::Millis session_ttl,
                              const std::string& doing);
 
+// Returns the pid in such a description if it names this host.
+std::optional<int> local_pid_in(const std::string& who);
+
 // Belongs to one thread: the one that runs the io_context.
 class ClientDriver : public client::Driver {
  public:

@@ -7,12 +7,13 @@ if(LOCKD_STATIC)
 endif()
 
 # The library is shared because a static one would expose all its symbols, including Boost.Asio's, to the program.
-add_library(lockd_client SHARED client.cpp client_thread.cpp tls_library.cpp)
+add_library(lockd_client SHARED client.cpp client_thread.cpp outcomes.cpp owner_process.cpp released_symbols.cpp
+  tls_library.cpp)
 add_library(lockd::client ALIAS lockd_client)
 target_compile_features(lockd_client PUBLIC cxx_std_20)
 target_include_directories(lockd_client PRIVATE ${PROJECT_SOURCE_DIR} PUBLIC
   $<BUILD_INTERFACE:${CMAKE_CURRENT_SOURCE_DIR}/include> $<INSTALL_INTERFACE:${CMAKE_INSTALL_INCLUDEDIR}>)
-target_link_libraries(lockd_client PRIVATE ${prefix}net_client)
+target_link_libraries(lockd_client PRIVATE ${prefix}net_client ${prefix}core_holder)
 target_link_options(lockd_client PRIVATE LINKER:--version-script=${CMAKE_CURRENT_SOURCE_DIR}/exports.map)
 # clang links a sanitizer's runtime only into programs.
 if(NOT LOCKD_SANITIZE)

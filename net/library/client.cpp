@@ -1,8 +1,11 @@
+#include <algorithm>
 #include <cstdlib>
 #include <future>
 #include <stdexcept>
+#include <string_view>
 
 #include "core/api/limits.hpp"
+#include "core/api/namespace_prefix.hpp"
 #include "core/base/redact.hpp"
 #include "core/client/ancestry.hpp"
 #include "net/dns/endpoint.hpp"
@@ -12,6 +15,12 @@
 namespace lockd {
 
 namespace {
+
+#define LOCKD_TEXT(number) #number
+#define LOCKD_VERSION_TEXT(major, minor, patch) LOCKD_TEXT(major) "." LOCKD_TEXT(minor) "." LOCKD_TEXT(patch)
+static_assert(std::string_view(LOCKD_VERSION) ==
+                  LOCKD_VERSION_TEXT(LOCKD_VERSION_MAJOR, LOCKD_VERSION_MINOR, LOCKD_VERSION_PATCH),
+              "update the version in lockd/client.hpp");
 
 // Returns the option if it is set, and otherwise the environment variable.
 std::string given_or(const std::string& given, const char* variable) {
@@ -33,6 +42,11 @@ std::vector<std::string> endpoints_of(const ClientOptions& options) {
                 options.endpoints.empty() ? "LOCKD_ENDPOINTS: " : "endpoints: ");
 }
 
+std::string prefix_of(const ClientOptions& options) {
+  const auto ns = options.ns ? *options.ns : given_or("", "LOCKD_NS");
+  return usable(lock::checked_namespace_prefix(ns), options.ns ? "ns: " : "LOCKD_NS: ");
+}
+
 std::shared_ptr<ClientThread> make_thread(const ClientOptions& options) {
   const auto endpoints = endpoints_of(options);
   const auto lease_min = lock::Limits().ttl_min;
@@ -44,9 +58,9 @@ std::shared_ptr<ClientThread> make_thread(const ClientOptions& options) {
                                given_or(options.key, "LOCKD_KEY"), given_or(options.authorities, "LOCKD_CA"),
                                given_or(options.access_key_file, "LOCKD_ACCESS_KEY_FILE")};
   auto security = usable(net::open_client_security(files, endpoints)).security;
-  auto config = net::client_config(endpoints, options.lease, options.purpose);
+  auto config = net::client_config(endpoints, std::min(options.lease, kDurationMax), options.purpose);
   config.under = client::parse_ancestry(given_or("", "LOCKD_SESSIONS"));
-  return std::make_shared<ClientThread>(std::move(config), std::move(security));
+  return std::make_shared<ClientThread>(std::move(config), std::move(security), prefix_of(options));
 }
 
 void check_may_block(const ClientThread& thread) {
@@ -61,6 +75,11 @@ Client::Client(const ClientOptions& options) : thread_(make_thread(options)) {
 }
 
 Client::~Client() {
+  // The client's own thread gets here if a callback calls exit(). Its locks then expire.
+  if (!thread_->process().is_this_process() || thread_->is_this_thread()) {
+    leak(thread_);
+    return;
+  }
   thread_->stop();
 }
 
@@ -95,33 +114,38 @@ Lock& Lock::operator=(Lock&& other) noexcept {
 
 Lock::~Lock() {
   if (!hold_) return;
+  if (!hold_->process.is_this_process()) {
+    leak(hold_);
+    return;
+  }
   {
     const std::lock_guard lock(hold_->mutex);
     hold_->on_lost = nullptr;
   }
-  if (const auto thread = hold_->thread.lock()) thread->release(hold_, {});
+  if (const auto thread = hold_->thread.lock()) thread->release(hold_->id, {});
 }
 
 std::uint64_t Lock::token() const {
-  return hold_ ? hold_->token.value : 0;
+  return hold_ ? hold_->token : 0;
 }
 
 std::chrono::milliseconds Lock::left() const {
-  const base::Instant until{base::Duration(hold_ ? hold_->lease_deadline.load() : 0)};
+  const bool is_own = hold_ && hold_->process.is_this_process();
+  const base::Instant until{base::Duration(is_own ? hold_->lease_deadline.load() : 0)};
   return std::chrono::floor<std::chrono::milliseconds>(std::max(until - net::now(), base::Duration::zero()));
 }
 
 bool Lock::release() {
   const auto hold = hold_;
-  const auto thread = hold ? hold->thread.lock() : nullptr;
+  const auto thread = hold && hold->process.is_this_process() ? hold->thread.lock() : nullptr;
   if (!thread) return false;
   check_may_block(*thread);
-  const bool was_held = left() > std::chrono::milliseconds(0);
-  const auto released = std::make_shared<std::promise<void>>();
-  thread->release(hold, [released] { released->set_value(); });
-  released->get_future().wait();
+  const bool has_time_left = left() > std::chrono::milliseconds(0);
+  const auto released = std::make_shared<std::promise<bool>>();
+  thread->release(hold->id, [released](bool was_held) { released->set_value(was_held); });
+  const bool was_held = released->get_future().get();
   hold_.reset();
-  return was_held && hold->lease_deadline != 0;
+  return has_time_left && was_held;
 }
 
 }  // namespace lockd

@@ -148,6 +148,7 @@ void CallTracker::count_reply(const lock::Operation& operation, const lock::Repl
     count_if(granted->attempt > 1, "once_runs_again");
     count_if(granted->entries > 1 && machine_.protocol->runs_under() != client::Ancestry{},
              "nested_reentries");
+    count_if(granted->is_provisional, "provisional_grants");
     count_if(granted->ends_by.has_value(), "max_holds");
     if (const auto* acquire = base::get_if<lock::Acquire>(&operation)) {
       count_if(acquire->detached.has_value(), "detached_grants");

@@ -31,6 +31,7 @@ struct ProgramFailure {
 };
 
 class CommandChecks;
+class HolderChecks;
 struct RedisRun;
 
 // All clients of a run share this.
@@ -51,6 +52,7 @@ struct Surroundings {
   bool winding_down = false;
   bool has_tight_limits = false;  // The cluster began with other limits than the defaults.
   bool begins_below_level_3 = false;
+  bool begins_below_level_4 = false;
   Duration lease_min{0};     // The servers extend the lease of a session to this.
   bool has_refused = false;  // A client has received a refusal.
   client::Tuning client_tuning = {};
@@ -77,6 +79,7 @@ struct Surroundings {
   std::map<std::string, std::vector<std::string>> access_keys = {};
   std::map<std::string, lock::Token> last_tokens = {};  // the last that was granted for each name
   std::shared_ptr<CommandChecks> commands = {};         // null until a client runs a command
+  std::shared_ptr<HolderChecks> holders = {};           // null until a client runs lockctl or the library
   // Returns whether the scenario expects leases on this name to be safe. If it is empty, none are.
   std::function<bool(const std::string&)> has_safe_leases = {};
   bool has_strays = false;  // The endpoints may belong to several clusters.

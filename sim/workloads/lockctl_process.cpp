@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "core/base/duration.hpp"
+#include "core/holder/detached_hold.hpp"
 
 namespace sim {
 
@@ -13,7 +14,11 @@ client::CallId ObservedDriver::start(client::Question request, std::optional<Dur
   const auto on_finished = [this, &call,
                             finished = std::move(handlers.finished)](const client::Finished& its) {
     call.outcome = its.outcome;
-    call.ended = loop_.now();
+    call.ended = agent_.world_now();
+    if (holder::reply_as<lock::Granted>(its.outcome)) {
+      ++grants_;
+      HolderChecks::of(agent_.world()).on_received({its.session, its.sequence});
+    }
     finished(its);
   };
   return driver_->begin(std::move(request), within, on_finished, std::move(handlers.progress), consistency,
@@ -64,18 +69,28 @@ Task LockctlProcess::acquire(lock::Operation request, std::optional<Duration> wa
   const holder::Acquisition::Config config{command_.name, timeout_, wait};
   holder::Acquisition acquisition(driver_, driver_, agent_.loop(), config);
   on_signal_ = [&acquisition] { acquisition.interrupt(); };
+  auto& checks = HolderChecks::of(agent_.world());
+  const auto* detached = base::get_if<lock::Acquire>(&request);
+  if (detached && detached->detached) checks.expect_confirmations(command_.name);
+  const int earlier_grants = driver_.grants();
   acquisition.start(std::move(request), next_step(acquired_));
   co_await agent_.until_true(step_is_done_);
   on_signal_ = nullptr;
+  if (is_granted()) checks.on_reported(agent_, command_.name, acquired_.grant.granted.token);
+  if (acquired_.verdict == holder::Verdict::too_late || driver_.grants() > earlier_grants + 1)
+    agent_.note("late_grants");
 }
 
 Task LockctlProcess::close() {
+  if (acquired_.verdict == holder::Verdict::outcome_unknown && base::get_if<lock::Acquire>(&request_) &&
+      base::get<lock::Acquire>(request_).detached)
+    co_return;
   holder::close_session(driver_, next_step());
   co_await agent_.until_true(step_is_done_);
 }
 
 void LockctlProcess::start_command(const CommandScript& script, bool warn_when_lost) {
-  const auto& granted = acquired_.grant();
+  const auto& granted = acquired_.grant.granted;
   const auto* request = base::get_if<lock::Acquire>(&request_);
   command_.token = granted.token;
   command_.is_shared = request && base::holds_alternative<lock::Shared>(request->locks.front().mode);
@@ -126,7 +141,7 @@ bool LockctlProcess::command_ran_to_its_end() const {
 Task LockctlProcess::release(holder::RunEnd& end) {
   co_await await_command();
   auto released = holder::Release::done;
-  holder::release_hold(driver_, acquired_.sequence, *end_, next_step(released));
+  holder::release_hold(driver_, acquired_.grant.entry.acquire, *end_, next_step(released));
   co_await agent_.until_true(step_is_done_);
   end = holder::run_end_of(*end_, released);
   if (released != holder::Release::not_held) co_return;
@@ -135,7 +150,8 @@ Task LockctlProcess::release(holder::RunEnd& end) {
 }
 
 holder::OnceRun::Config LockctlProcess::once_config() const {
-  return {command_.name, acquired_.grant().token, acquired_.sequence, command_.ttl, timeout_};
+  return {command_.name, acquired_.grant.granted.token, acquired_.grant.entry.acquire, command_.ttl,
+          timeout_};
 }
 
 Task LockctlProcess::decline_job() {
@@ -173,43 +189,72 @@ void LockctlProcess::check_job(const std::string& output, const holder::JobResul
     fail("wrong_outcome", "sent another exit code or output than that of its command");
 }
 
-Task LockctlProcess::renew_for(Duration lifetime) {
-  const auto& granted = acquired_.grant();
-  const lock::DetachedEntry entry{driver_.session().value_or(lock::SessionId()), acquired_.sequence};
-  const holder::DetachedHold hold{command_.name, granted.token, *base::get<lock::Acquire>(request_).detached,
-                                  entry, granted.entries > 1};
-  co_await close();
-  auto& loop = agent_.loop();
-  holder::LeaseRenewer renewer(driver_, loop, hold);
-  renewer.start(next_step());
-  Agent::Until tick;
-  tick.time = Duration(hold.ttl) / 10;
-  tick.condition = [this] { return step_is_done_; };
-  auto undisturbed_since = loop.now();
-  for (const auto exits_at = loop.now() + lifetime; !step_is_done_ && loop.now() < exits_at;) {
-    const auto due = loop.now() + *tick.time;
-    co_await agent_.until(tick);
-    // The process was paused, or its clock has jumped.
-    if (loop.now() > due + std::chrono::milliseconds(1)) undisturbed_since = loop.now();
-    check_renewer_works(undisturbed_since, hold.ttl);
-  }
-  const auto& last = driver_.last<lock::Renew>()->outcome;
-  const bool is_lost = last && holder::reply_as<lock::NotHeld>(*last);
-  if (!is_lost && (step_is_done_ || driver_.last<lock::Release>()))
-    fail("renewer_failed", "gave up its hold while the process was alive");
-  renewer.on_process_exit();
+Task LockctlProcess::use_for(Duration work) {
+  const auto& grant = acquired_.grant;
+  auto belief =
+      HolderChecks::of(agent_.world()).believe(agent_, command_.name, grant.granted.token, grant.deadline);
+  co_await agent_.sleep(work);
+  if (agent_.random().chance(300'000)) co_return;
+  belief.reset();
+  bool is_gone = false;
+  holder::release_entry(driver_, grant, timeout_, next_step(is_gone));
   co_await agent_.until_true(step_is_done_);
-  if (is_lost) co_return;
-  if (!driver_.last<lock::Release>())
-    fail("renewer_failed", "did not release its hold after the process exited");
-  agent_.note("renewer_releases");
+}
+
+// The watchdog of the renewer plays the part of the guard, and does not fail.
+Task LockctlProcess::renew_for(Duration lifetime, bool kills) {
+  using Kind = holder::Notice::Kind;
+  const auto& grant = acquired_.grant;
+  auto& loop = agent_.loop();
+  const auto plan = holder::plan_for(grant, loop.now());
+  auto work = script(lifetime);
+  work.can_start = true;
+  work.fault = CommandScript::Fault::none;
+  command_.token = grant.granted.token;
+  command_.ttl = *grant.ttl;
+  command_.is_shared =
+      base::holds_alternative<lock::Shared>(base::get<lock::Acquire>(request_).locks.front().mode);
+  command_.processes = std::make_shared<SimulatedCommand>(agent_.clock(), *report_timer_, plan, work);
+  command_.started_at = agent_.world_now();
+  auto belief =
+      HolderChecks::of(agent_.world()).believe(agent_, command_.name, command_.token, grant.deadline);
+  bool is_lost = false;
+  const holder::OnNotice on_notice = [&](const holder::Notice& notice) {
+    is_lost = is_lost || notice.kind == Kind::taken;
+    if (!belief) return;
+    belief->warned_at = belief->warned_at.value_or(agent_.world_now());
+    if (notice.kind == Kind::renewed) belief->warned_at.reset();
+  };
+  const std::function<void(Instant)> on_renewed = [&](Instant deadline) {
+    if (belief) belief->safe_until = agent_.clock().when(deadline);
+  };
+  holder::LeaseRenewer renewer(driver_, loop, *command_.processes,
+                               {grant, plan, kills, on_notice, on_renewed});
+  driver_.forget_calls();
+  renewer.start(next_step());
+  if (kills) CommandChecks::of(agent_.world()).on_start(agent_, command_);
+  const std::function<bool()> is_over = [this] { return step_is_done_ || !command_.processes->is_running(); };
+  while (!is_over()) {
+    co_await rely_on(*belief, plan, loop.now() + Duration(*grant.ttl) / 10, is_over);
+    if (!is_over() && !is_lost) check_renewer_works(*belief, *grant.ttl);
+  }
+  belief.reset();
+  if (command_.processes->is_running() && (kills || !is_lost))
+    fail("renewer_failed", "gave up its hold while the script was running");
+  co_await agent_.until_true(step_is_done_);
+  if (kills) CommandChecks::of(agent_.world()).on_end(agent_, command_);
+  if (driver_.last<lock::Release>()) co_return agent_.note("renewer_releases");
+  if (!is_lost && !grant.granted.ends_by)
+    fail("renewer_failed", "did not release its hold after the script exited");
 }
 
 // The `progress` check shows that a pending renewal gets its reply while a majority is reachable.
-void LockctlProcess::check_renewer_works(Instant undisturbed_since, lock::Millis ttl) const {
+void LockctlProcess::check_renewer_works(const Belief& belief, lock::Millis ttl) const {
+  if (driver_.last<lock::Release>())
+    return fail("renewer_failed", "released its hold while the script was running");
   const auto* last = driver_.last<lock::Renew>();
-  if (step_is_done_ || !last->outcome || holder::reply_as<lock::NotHeld>(*last->outcome)) return;
-  const auto idle = agent_.loop().now() - std::max(last->ended, undisturbed_since);
+  if (!last->outcome || holder::reply_as<lock::NotHeld>(*last->outcome)) return;
+  const auto idle = agent_.world_now() - std::max(last->ended, belief.disturbed_at);
   if (idle > std::max<Duration>(ttl / 2, std::chrono::milliseconds(150))) {
     fail("renewer_failed", "has not tried to renew its lease of " + base::format_duration(ttl) + " for " +
                                base::format_duration(std::chrono::floor<lock::Millis>(idle)));

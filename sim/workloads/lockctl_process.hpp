@@ -13,6 +13,7 @@
 #include "core/holder/once_run.hpp"
 #include "sim/client/agent.hpp"
 #include "sim/workloads/command_checks.hpp"
+#include "sim/workloads/holder_checks.hpp"
 
 namespace sim {
 
@@ -22,18 +23,23 @@ class ObservedDriver : public client::Driver {
   struct Call {
     client::Question request;
     std::optional<client::Outcome> outcome = {};
-    Instant ended = {};
+    Time ended = {};
   };
-  explicit ObservedDriver(Agent& agent) : loop_(agent.loop()), driver_(agent.drivers().attach()) {}
+  explicit ObservedDriver(Agent& agent) : agent_(agent), driver_(agent.drivers().attach()) {}
 
   void give_up(client::CallId call) override { driver_->give_up(call); }
   void on_lost(OnLost lost) override { driver_->on_lost(std::move(lost)); }
   const client::Client& protocol() const override { return driver_->protocol(); }
 
+  // Returns how many Acquire or Once requests have been granted.
+  int grants() const { return grants_; }
+  // last() ignores the calls so far.
+  void forget_calls() { forgotten_ = calls_.size(); }
   // Returns the last call with this operation, or null.
   template <class Operation>
   const Call* last() const {
-    for (auto call = calls_.rbegin(); call != calls_.rend(); ++call) {
+    for (auto call = calls_.rbegin(); call != calls_.rend() - static_cast<std::ptrdiff_t>(forgotten_);
+         ++call) {
       const auto* operation = base::get_if<lock::Operation>(&call->request);
       if (operation && base::holds_alternative<Operation>(*operation)) return &*call;
     }
@@ -44,8 +50,10 @@ class ObservedDriver : public client::Driver {
   client::CallId start(client::Question request, std::optional<Duration> within,
                        lock::Consistency consistency, Handlers handlers) override;
 
-  client::EventLoop& loop_;
+  Agent& agent_;
   std::deque<Call> calls_;
+  std::size_t forgotten_ = 0;
+  int grants_ = 0;
   std::unique_ptr<client::Driver> driver_;
 };
 
@@ -78,8 +86,10 @@ class LockctlProcess {
   Task release(holder::RunEnd& end);
   Task conclude_job(std::string output, holder::JobResult& result);
   Task decline_job();
-  // Keeps a detached grant while a process lives for this long.
-  Task renew_for(Duration lifetime);
+  // These require a detached grant. The first keeps it while a script works for this long, and the second
+  // uses it for this long without renewals.
+  Task renew_for(Duration lifetime, bool kills);
+  Task use_for(Duration work);
 
   // Acquires the name as a key, runs the command and releases the key.
   Task run_with_key(CommandScript script, bool no_wait, std::optional<Duration> wait);
@@ -92,7 +102,7 @@ class LockctlProcess {
   Task await_command();
   holder::OnceRun::Config once_config() const;
   void check_job(const std::string& output, const holder::JobResult& result) const;
-  void check_renewer_works(Instant undisturbed_since, lock::Millis ttl) const;
+  void check_renewer_works(const Belief& belief, lock::Millis ttl) const;
   void fail(const char* promise, const std::string& what) const;
   holder::Done next_step();
   // Returns a callback that stores the step's result.

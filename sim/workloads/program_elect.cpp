@@ -47,7 +47,7 @@ class Elect : public Program {
     if (process.is_granted()) {
       const auto script = process.script(std::nullopt);
       process.start_command(script);
-      co_await lead(agent, process, name, process.acquired().grant().token);
+      co_await lead(agent, process, name, process.acquired().grant.granted.token);
       co_await process.release(end);
       may_exit = !script.can_start || process.command_ran_to_its_end();
     } else {

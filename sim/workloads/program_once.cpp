@@ -56,7 +56,7 @@ class OnceJobs : public Rounds {
     }
     lock::FinishOnce finish;
     finish.name = once.name;
-    finish.token = process.acquired().grant().token;
+    finish.token = process.acquired().grant.granted.token;
     finish.code = agent.random().chance(300'000) ? 1 : 0;
     const auto output = std::to_string(number_) + "/" + std::to_string(++last_output_);
     finish.output = base::Bytes(output);
@@ -112,7 +112,7 @@ class UploadOnce : public Uploads {
     process.start_command(script);
     bool stored = false;
     if (script.can_start && !process.command_has_ended())
-      co_await upload(agent, name, process.acquired().grant().token, asked_at, stored);
+      co_await upload(agent, name, process.acquired().grant.granted.token, asked_at, stored);
     process.finish_command(stored ? 0 : 1);
     holder::JobResult result{holder::JobResult::Kind::unknown};
     co_await process.conclude_job(name, result);

@@ -1,4 +1,6 @@
-// Each round is one call of `lockctl run`, `run --redis-key` or `acquire --while-pid`, or breaks a hold.
+// Each round is one call of `lockctl run`, `run --redis-key` or `acquire`, or one program with the C++
+// library, or breaks a hold.
+#include "sim/workloads/library_process.hpp"
 #include "sim/workloads/lockctl_process.hpp"
 #include "sim/workloads/rounds.hpp"
 
@@ -27,10 +29,14 @@ class RunCommands : public Rounds {
     } else if (what == "key") {
       const auto script = process.script(work);
       co_await process.run_with_key(script, no_wait, wait);
+    } else if (what == "library") {
+      const LibraryUse use{name, number % 2 == 1 && random.chance(500'000), no_wait ? Duration(0) : wait,
+                           work};
+      co_await use_library(agent, use);
     } else {
-      const lock::Operation request = request_of(random, name, number, no_wait, what == "while_pid");
+      const lock::Operation request = request_of(random, name, number, no_wait, what != "lock");
       co_await process.acquire(request, wait);
-      co_await use(agent, process, work, what == "while_pid");
+      co_await use(agent, process, work, what);
     }
     co_await process.exit();
   }
@@ -51,9 +57,13 @@ class RunCommands : public Rounds {
     return request;
   }
 
-  static Task use(Agent& agent, LockctlProcess& process, Duration work, bool is_detached) {
+  static Task use(Agent& agent, LockctlProcess& process, Duration work, std::string what) {
     if (!process.is_granted()) co_return co_await process.close();
-    if (is_detached) co_return co_await process.renew_for(work);
+    if (what == "acquire") co_return co_await process.use_for(work);
+    if (what == "while_pid") {
+      const bool kills = agent.random().chance(500'000);
+      co_return co_await process.renew_for(work, kills);
+    }
     const bool warn_when_lost = agent.random().chance(50'000);
     process.start_command(process.script(work), warn_when_lost);
     auto end = holder::RunEnd::over;

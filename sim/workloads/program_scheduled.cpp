@@ -2,7 +2,7 @@
 // machines, and the job must run only once per period.
 #include <algorithm>
 
-#include "core/holder/periods.hpp"
+#include "core/schedule/periods.hpp"
 #include "sim/workloads/lockctl_process.hpp"
 #include "sim/workloads/programs.hpp"
 
@@ -59,7 +59,7 @@ class Scheduled : public Program {
     co_await agent.answer(read);
     const auto view = agent.reply<lock::NameView>(read);
     const auto last = view && view->record && view->record->once ? view->record->once->period : std::nullopt;
-    const auto wanted = holder::wanted_periods(schedule_, now, last, catch_up);
+    const auto wanted = client::wanted_periods(schedule_, now, last, catch_up);
     for (const auto& period : wanted.periods) {
       co_await run_job(agent, period, catch_up);
       if (agent.winding_down()) break;
@@ -70,7 +70,7 @@ class Scheduled : public Program {
     lock::Once once;
     once.name = kScheduledJob;
     once.period = period;
-    once.keep = holder::keep_of(schedule_, period);
+    once.keep = client::keep_of(schedule_, period);
     once.on_fail = lock::OnFail::next;
     LockctlProcess process(agent, once.name);
     const lock::Operation request = once;
@@ -78,7 +78,7 @@ class Scheduled : public Program {
     co_await process.acquire(request, no_limit);
     if (!process.is_granted()) {
       co_await process.close();
-    } else if (holder::is_skipped(schedule_, wall_ns(agent) / kSecond, period, catch_up)) {
+    } else if (client::is_skipped(schedule_, wall_ns(agent) / kSecond, period, catch_up)) {
       co_await process.decline_job();
     } else {
       const Duration work(tuning_.hold_ns.sample(agent.random()));

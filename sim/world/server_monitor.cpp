@@ -8,6 +8,7 @@
 #include "core/wire/peer/codec.hpp"
 #include "core/wire/peer/relay.hpp"
 #include "sim/invariants/configurations.hpp"
+#include "sim/workloads/holder_checks.hpp"
 
 namespace sim {
 
@@ -68,6 +69,11 @@ Happening to_trigger_event(Place server, const lock::Event& event, const Surroun
             return make("session_ended", e.session, "", "", e.expired ? "expired" : "closed");
           }},
       event);
+}
+
+bool is_expiry(lock::EndReason reason) {
+  using enum lock::EndReason;
+  return reason == session_expired || reason == lease_expired || reason == over_max;
 }
 
 }  // namespace
@@ -275,6 +281,9 @@ void ServerMonitor::on_lock_event(Place server, host::GroupId group, const lock:
   if (!seen_events_.insert(std::tuple_cat(std::tuple(event.index()), identity_of(event))).second) return;
   if (grant)
     checks_.locks.check_grant(deployment_.servers.at(server).replica(group)->node().machine(), *grant);
+  const auto* ended = base::get_if<lock::HoldEnded>(&event);
+  if (const auto& holders = deployment_.surroundings.holders; holders && ended && is_expiry(ended->reason))
+    holders->on_expired(ended->token);
   const auto trigger = to_trigger_event(server, event, deployment_.surroundings);
   run_.count(trigger.event);
   if (!trigger.lock.empty()) deployment_.surroundings.names_in_use.insert(trigger.lock);

@@ -49,6 +49,27 @@ run_checks() {
   unset LOCKD_ENDPOINTS
 }
 
+# A program of a release ignores LOCKD_NS, so it finds the lock `taken` held.
+run_released_programs() {
+  local commit header expected flags
+  LOCKD_ENDPOINTS=$(lockctl -q dev up --servers 1)
+  export LOCKD_ENDPOINTS
+  lockctl acquire -t 1h taken >/dev/null
+  for commit in c2c429b c1d0e16; do
+    mkdir -p "$commit/lockd"
+    header=$(git -C "$root" ls-tree -r --name-only $commit | grep 'include/lockd/client.hpp$')
+    git -C "$root" show "$commit:$header" >"$commit/lockd/client.hpp"
+    flags=() expected='not held,held'
+    [ $commit = c2c429b ] || flags=(-DHAS_REFUSAL) expected+=,held,held
+    c++ -std=c++20 -I$commit "${flags[@]}" "$root/tests/library/released_program.cpp" -o $commit/program "$1" \
+      -Wl,-rpath,"$(dirname "$1")"
+    [ "$(LOCKD_NS=team $commit/program taken | paste -sd,)" = "$expected" ] || die 1 "the program of $commit fails"
+    echo "ok      a program with the header of $commit runs"
+  done
+  lockctl -q dev down
+  unset LOCKD_ENDPOINTS
+}
+
 # Runs the example against a server that requires certificates.
 run_with_certificates() {
   mkdir tls
@@ -73,6 +94,7 @@ missing=$(grep -vxFf symbols "$root"/tests/released/*/liblockd.symbols) || [ $? 
 [ -z "$missing" ] || { echo "FAILED  the library lacks symbols of a release: $missing"; exit 1; }
 built installed -DCMAKE_PREFIX_PATH="$directory/prefix"
 run_checks installed
+run_released_programs "$directory/$released"
 run_with_certificates installed
 
 git init -q -b main repository

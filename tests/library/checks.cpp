@@ -6,6 +6,10 @@
 #include <iostream>
 #include <lockd/client.hpp>
 #include <stdexcept>
+#include <sys/wait.h>
+#include <unistd.h>
+
+static_assert(LOCKD_VERSION_NUMBER >= 300);
 
 namespace {
 
@@ -51,6 +55,7 @@ void check_options() {
   refused({.authorities = "/no/such/file"}, "/no/such/file");
   refused({.endpoints = "lockd_" + std::string(43, 'K')}, "'[hidden]'");
   refused({.lease = 1ms}, "lease");
+  refused({.ns = "a b"}, "ns: ");
 }
 
 void check_scopes() {
@@ -83,6 +88,126 @@ void check_scopes() {
   check(refusal.code.empty(), "a grant has no code");
 }
 
+void check_namespaces() {
+  lockd::Client plain;
+  ::setenv("LOCKD_NS", "team", 1);
+  lockd::Client inherits, overrides({.ns = "other/"}), opts_out({.ns = ""});
+  ::unsetenv("LOCKD_NS");
+  const auto first = held(inherits.acquire("x")), second = held(overrides.acquire("x")),
+             third = held(opts_out.acquire("x", {.wait = 0ms}));
+  for (const char* name : {"team/x", "other/x", "x"})
+    check_none(plain.acquire(name, {.wait = 0ms}), Reason::held, name, "a namespace is a prefix");
+}
+
+void check_extreme_durations() {
+  constexpr auto kLongest = std::chrono::milliseconds::max();
+  lockd::Client one, other, greedy({.lease = kLongest});
+  check_none(greedy.acquire("long"), Reason::refused, "TTL", "the longest lease is refused");
+  auto lock = held(one.acquire("long"));
+  std::promise<lockd::Outcome> later;
+  other.acquire("long", {.wait = kLongest},
+                [&](lockd::Outcome outcome) { later.set_value(std::move(outcome)); });
+  check_none(lockd::Client().acquire("long", {.wait = 300ms}), Reason::held, "held by", "time passes");
+  check_none(lockd::Client().acquire("long", {.wait = std::chrono::milliseconds::min()}), Reason::held,
+             "held for", "a negative wait does not wait");
+  lock.release();
+  held(later.get_future().get());
+}
+
+void check_cancellation() {
+  lockd::Client one, other;
+  auto lock = held(one.acquire("canceled"));
+  std::stop_source source;
+  std::promise<lockd::Outcome> later;
+  other.acquire("canceled", {.stop = source.get_token()},
+                [&](lockd::Outcome outcome) { later.set_value(std::move(outcome)); });
+  check_none(other.acquire("canceled"), Reason::refused, "has requested", "the request is pending");
+  source.request_stop();
+  check_none(later.get_future().get(), Reason::held, "canceled", "a wait is canceled");
+  check(lock.release(), "the holder releases");
+  check_none(other.acquire("canceled", {.stop = source.get_token()}), Reason::held, "canceled",
+             "an earlier stop request counts");
+  held(one.acquire("canceled", {.wait = 0ms}));
+}
+
+void check_fork() {
+  auto client = std::make_unique<lockd::Client>();
+  std::optional lock = held(client->acquire("forked"));
+  if (::fork() == 0) {
+    ::alarm(20);
+    const bool is_inert = lock->left() == 0ms && !lock->release() && client->acquire("child").index() == 1;
+    lock.reset();
+    client.reset();
+    ::_exit(is_inert ? 0 : 1);
+  }
+  int status = 1;
+  ::wait(&status);
+  check(status == 0, "a child has no lock, and cannot use the client");
+  check_none(lockd::Client().acquire("forked", {.wait = 300ms}), Reason::held, "held by",
+             "the parent keeps it");
+  check(lock->release(), "the parent releases it");
+}
+
+// exit() destroys a static client, but not the locks on the stack.
+void check_exit() {
+  if (::fork() == 0) {
+    static lockd::Client client;
+    const auto lock = held(client.acquire("exit", {.on_lost = [](const std::string&) { std::_Exit(1); }}));
+    check(lock.token() > 0, "the child has a lock");
+    std::exit(0);
+  }
+  int status = 1;
+  ::wait(&status);
+  check(status == 0, "exit() does not call on_lost");
+  held(lockd::Client().acquire("exit", {.wait = 0ms}));
+}
+
+void check_exit_in_a_callback() {
+  if (::fork() == 0) {
+    ::alarm(20);
+    static lockd::Client client;
+    client.acquire("exit-in-callback", {}, [](const lockd::Outcome&) { std::exit(3); });
+    for (;;) ::pause();
+  }
+  int status = 0;
+  ::wait(&status);
+  check(WIFEXITED(status) && WEXITSTATUS(status) == 3, "a callback may call exit()");
+}
+
+// A static object that is destroyed before its client still learns of a loss.
+void check_a_loss_during_exit() {
+  if (::fork() == 0) {
+    ::alarm(20);
+    static lockd::Client client({.lease = 2s});
+    static struct LastWork {
+      Watched watched;
+      std::optional<lockd::Lock> lock;
+      ~LastWork() {
+        std::cout << "break " << lock->token() << std::endl;
+        watched.lost.get_future().wait();
+      }
+    } work;
+    work.lock = held(client.acquire("broken", work.watched.options()));
+    std::exit(0);
+  }
+  int status = 1;
+  ::wait(&status);
+  check(status == 0, "a loss is reported after exit() has begun");
+}
+
+void check_a_destroyed_client() {
+  lockd::Client other;
+  auto client = std::make_unique<lockd::Client>();
+  bool was_still_held = false;
+  const auto on_lost = [&](const std::string&) {
+    was_still_held = other.acquire("outlived", {.wait = 0ms}).index() == 1;
+  };
+  const auto lock = held(client->acquire("outlived", {.on_lost = on_lost}));
+  client.reset();
+  check(was_still_held && lock.left() == 0ms,
+        "a lock that outlives its client is reported before it is released");
+}
+
 void check_a_broken_lock() {
   lockd::Client client({.lease = 2s});
   Watched watched;
@@ -90,16 +215,22 @@ void check_a_broken_lock() {
   std::cout << "break " << lock.token() << std::endl;
   const auto why = watched.lost.get_future().get();
   check(why.find("tested") != std::string::npos, "it reports the reason for the break: " + why);
-  check(lock.left() == 0ms && !lock.release(), "it is lost");
+  check(lock.left() == 0ms, "it is lost");
+  const auto again = held(client.acquire("broken", {.wait = 10s}));
+  check(again.token() > lock.token() && !lock.release(), "a lost lock can be acquired again");
+  check_none(lockd::Client().acquire("broken", {.wait = 0ms}), Reason::held, "held for",
+             "the new lock stays held");
 }
 
 void check_a_lost_cluster() {
   lockd::Client client({.lease = 1s});
   Watched watched;
   const auto lock = held(client.acquire("lost", watched.options()));
+  const auto unwatched = held(client.acquire("lost-later"));
   std::cout << "end" << std::endl;
   const auto why = watched.lost.get_future().get();
   check(lock.left() == 0ms, "without a server it is lost: " + why);
+  check(unwatched.left() > 0ms, "that is reported while the session has lease left");
   check_none(client.acquire("lost-too"), Reason::no_answer, "no server replied",
              "an acquire does not wait forever");
 }
@@ -109,6 +240,14 @@ void check_a_lost_cluster() {
 int main() {
   check_options();
   check_scopes();
+  check_namespaces();
+  check_extreme_durations();
+  check_cancellation();
+  check_fork();
+  check_exit();
+  check_exit_in_a_callback();
+  check_a_loss_during_exit();
+  check_a_destroyed_client();
   check_a_broken_lock();
   check_a_lost_cluster();
 }

@@ -1,24 +1,19 @@
 #include "cli/lockctl/args/global.hpp"
 
+#include "core/api/namespace_prefix.hpp"
 #include "core/api/transaction.hpp"
 
 namespace lockctl {
-namespace {
-
-std::string prefix_of(const std::string& ns) {
-  return ns.empty() || ns.ends_with('/') ? ns : ns + "/";
-}
-
-}  // namespace
 
 std::string Global::full_name(const std::string& name) const {
   // For a key, the namespace follows the prefix that distinguishes keys from names.
-  if (lock::is_scoped(name)) return lock::scoped(prefix_of(ns) + name.substr(lock::kKeyScope.size()));
-  return prefix_of(ns) + name;
+  if (lock::is_scoped(name))
+    return lock::scoped(lock::namespace_prefix(ns) + name.substr(lock::kKeyScope.size()));
+  return lock::namespace_prefix(ns) + name;
 }
 
 std::string Global::short_name(const std::string& full) const {
-  const auto prefix = prefix_of(ns);
+  const auto prefix = lock::namespace_prefix(ns);
   return full.starts_with(prefix) ? full.substr(prefix.size()) : full;
 }
 

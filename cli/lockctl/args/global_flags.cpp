@@ -7,8 +7,8 @@
 #include "cli/common/environment.hpp"
 #include "cli/lockctl/args/flags.hpp"
 #include "cli/lockctl/args/values.hpp"
+#include "core/api/namespace_prefix.hpp"
 #include "core/api/transaction.hpp"
-#include "core/base/redact.hpp"
 #include "net/dns/endpoint.hpp"
 
 namespace lockctl {
@@ -96,11 +96,8 @@ Global validated_global(const GivenValues& given, const std::vector<std::string>
   if (format == "json") global.output = Output::json;
   if (format == "result") global.output = Output::result;
   if (global.timeout <= base::Duration(0)) throw UsageError(name_of("timeout") + ": must be greater than 0");
-  if (const auto checked = lock::check_name(global.full_name("x")); !checked && !global.ns.empty())
+  if (const auto checked = lock::checked_namespace_prefix(global.ns); !checked)
     throw UsageError(name_of("ns") + ": " + checked.error());
-  // Other clients see the namespace as part of every name.
-  if (base::contains_access_key(global.ns))
-    throw UsageError(name_of("ns") + ": the value contains an access key, which belongs in LOCKD_ACCESS_KEY");
   return global;
 }
 

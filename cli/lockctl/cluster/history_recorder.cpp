@@ -10,6 +10,7 @@
 #include "core/base/overload.hpp"
 #include "core/client/fit.hpp"
 #include "core/history/history_keys.hpp"
+#include "core/holder/calls.hpp"
 #include "net/os/clock.hpp"
 
 namespace lockctl {
@@ -99,12 +100,36 @@ void HistoryRecorder::finish(const client::Question& question, base::Instant beg
     recorded.end_ns = end_ns;
     recorded.reply = *reply;
   }
+  if (provisional_) follow_confirmation(recorded);
   if (base::holds_alternative<client::CloseSession>(question)) {
     return closed(recorded);
+  }
+  if (const auto* grant = holder::reply_as<lock::Granted>(finished.outcome); grant && grant->is_provisional) {
+    provisional_ = {recorded, finished.sequence, finished.holds_until};
+    return;
   }
   add(recorded);
   if (client::is_unknown(recorded)) client_ = new_number();
   granted(recorded, finished.holds_until ? finished.holds_until : stands_until);
+}
+
+HistoryRecorder::~HistoryRecorder() {
+  if (provisional_) add_provisional(false);
+}
+
+// A renewal may follow a close that has not confirmed the grant.
+void HistoryRecorder::follow_confirmation(const client::Recorded& next) {
+  const auto* reply = next.reply ? &*next.reply : nullptr;
+  const auto* closed = base::get_if<lock::SessionClosed>(reply);
+  const bool confirms =
+      (closed && closed->confirmed == provisional_->sequence) || base::get_if<lock::Renewed>(reply);
+  if (confirms || base::holds_alternative<lock::Operation>(next.question)) add_provisional(confirms);
+}
+
+void HistoryRecorder::add_provisional(bool is_confirmed) {
+  const auto grant = *std::exchange(provisional_, std::nullopt);
+  add(grant.recorded);
+  granted(grant.recorded, is_confirmed ? grant.holds_until : std::nullopt);
 }
 
 // When it may end by itself is written with the grant: this process may not live to tell. Renewals only make

@@ -21,6 +21,7 @@ base::Status begin_history(const std::string& path, const std::string& origin);
 class HistoryRecorder {
  public:
   HistoryRecorder();
+  ~HistoryRecorder();
 
   // What is told after its session's end was asked by that session.
   void set_asker(client::Asker asker) { asker_ = std::move(asker); }
@@ -31,6 +32,15 @@ class HistoryRecorder {
               std::optional<base::Instant> stands_until);
 
  private:
+  // A grant is recorded with the time at which it may end, which depends on its confirmation.
+  struct ProvisionalGrant {
+    client::Recorded recorded;
+    lock::Sequence sequence;
+    std::optional<base::Instant> holds_until;
+  };
+
+  void follow_confirmation(const client::Recorded& next);
+  void add_provisional(bool is_confirmed);
   void add(const client::Recorded& recorded);
   void write(const std::vector<std::string>& lines);
   void undone(client::Recorded taken, const client::Finished& finished);
@@ -39,6 +49,7 @@ class HistoryRecorder {
 
   std::uint64_t client_ = 0;  // 0: nothing is recorded
   std::optional<client::Asker> asker_;
+  std::optional<ProvisionalGrant> provisional_;
   std::vector<client::Grant> bound_;  // what ends with the session
 };
 

@@ -4,11 +4,15 @@
 #include <charconv>
 #include <chrono>
 #include <csignal>
+#include <ctime>
 #include <filesystem>
 #include <fstream>
 #include <string>
 #include <string_view>
+#include <sys/syscall.h>
 #include <thread>
+#include <tuple>
+#include <unistd.h>
 
 namespace lockctl {
 namespace {
@@ -30,20 +34,20 @@ std::vector<std::string> command_line_of(pid_t pid) {
 }
 
 // `field` names a signal mask in /proc/PID/status.
-bool has_sigint_in(pid_t pid, std::string_view field) {
+bool has_signal_in(pid_t pid, std::string_view field, int signal) {
   std::ifstream file(proc_path(pid, "status"));
   for (std::string name; file >> name;) {
     std::uint64_t mask = 0;
-    if (name == field && file >> std::hex >> mask) return ((mask >> (SIGINT - 1)) & 1) != 0;
+    if (name == field && file >> std::hex >> mask) return ((mask >> (signal - 1)) & 1) != 0;
   }
   return false;
 }
 
+}  // namespace
+
 bool reads_null_device(pid_t pid) {
   return link_target(proc_path(pid, "fd/0")) == "/dev/null";
 }
-
-}  // namespace
 
 std::vector<cli::Process> lineage_of(pid_t pid) {
   std::vector<cli::Process> lineage;
@@ -83,6 +87,44 @@ bool is_shell(pid_t pid) {
   return std::ranges::find(kShells, name) != std::end(kShells);
 }
 
+std::string command_name_of(pid_t pid) {
+  std::string name;
+  std::getline(std::ifstream(proc_path(pid, "comm")), name);
+  return name;
+}
+
+bool ignores_signal(pid_t pid, int signal) {
+  return has_signal_in(pid, "SigIgn:", signal);
+}
+
+// The file names the kernel function in which the thread sleeps. dash and zsh wait in sigsuspend(2).
+Activity activity_of(pid_t pid) {
+  std::string function;
+  std::ifstream(proc_path(pid, "wchan")) >> function;
+  const auto mentions = [&](std::string_view part) { return function.find(part) != std::string::npos; };
+  if (function.starts_with("do_wait") || (mentions("sigsuspend") && is_shell(pid)))
+    return Activity::waits_for_children;
+  if (mentions("pipe_read") || mentions("pipe_wait")) return Activity::reads_pipe;
+  return function.empty() || function == "0" ? Activity::unknown : Activity::sleeps_otherwise;
+}
+
+// The system call bypasses a library that fakes the time.
+std::uint64_t ticks_since_boot() {
+  timespec now{};
+  ::syscall(SYS_clock_gettime, CLOCK_BOOTTIME, &now);
+  const auto per_second = ::sysconf(_SC_CLK_TCK);
+  return static_cast<std::uint64_t>(now.tv_sec * per_second + now.tv_nsec / (1'000'000'000 / per_second));
+}
+
+// Within one tick, pids rise.
+bool is_older(const cli::Process& one, const cli::Process& other) {
+  return std::tie(one.started, one.pid) < std::tie(other.started, other.pid);
+}
+
+bool is_among(const cli::Process& process, const std::vector<cli::Process>& processes) {
+  return std::ranges::any_of(processes, [&](const auto& one) { return is_same_process(one, process); });
+}
+
 bool wraps(pid_t outer, pid_t inner) {
   const auto whole = command_line_of(outer), part = command_line_of(inner);
   // A wrapper may spell the program's name differently.
@@ -112,8 +154,8 @@ OpenPipes open_pipes_of(pid_t pid) {
 JobKind job_kind_of(const cli::Process& child, const cli::Process& shell) {
   // fish blocks the signal; the others ignore it.
   for (const std::string_view mask : {"SigIgn:", "SigBlk:"}) {
-    if (has_sigint_in(child.pid, mask))
-      return has_sigint_in(shell.pid, mask) ? JobKind::unknown : JobKind::background;
+    if (has_signal_in(child.pid, mask, SIGINT))
+      return has_signal_in(shell.pid, mask, SIGINT) ? JobKind::unknown : JobKind::background;
   }
   // bash restores SIGINT when it replaces a background subshell with its only command.
   if (reads_null_device(child.pid) && !reads_null_device(shell.pid)) return JobKind::background;

@@ -5,6 +5,7 @@
 #include <cstdint>
 #include <optional>
 #include <set>
+#include <string>
 #include <vector>
 
 #include "cli/common/process.hpp"
@@ -22,6 +23,19 @@ bool has_exited(const cli::Process& process);
 void await_idle(pid_t pid);
 
 bool is_shell(pid_t pid);
+// Returns the name that `ps -e` shows.
+std::string command_name_of(pid_t pid);
+bool ignores_signal(pid_t pid, int signal);
+bool reads_null_device(pid_t pid);
+
+// What the first thread of a process is doing. A process that reads a pipe may be capturing a child's output.
+enum class Activity { waits_for_children, reads_pipe, sleeps_otherwise, unknown };
+Activity activity_of(pid_t pid);
+
+// Returns the current time in the unit of cli::Process::started.
+std::uint64_t ticks_since_boot();
+bool is_older(const cli::Process& one, const cli::Process& other);
+bool is_among(const cli::Process& process, const std::vector<cli::Process>& processes);
 
 // Returns true if the command line of `outer` ends with the arguments of `inner`, as that of timeout or sudo
 // does.

@@ -11,8 +11,8 @@
 #include "cli/lockctl/output/diagnostics.hpp"
 #include "cli/lockctl/process/guard_protocol.hpp"
 #include "cli/lockctl/process/kill_tree.hpp"
+#include "cli/lockctl/process/loss_messages.hpp"
 #include "cli/lockctl/process/watchdog.hpp"
-#include "core/base/duration.hpp"
 #include "core/base/lifeline.hpp"
 #include "core/base/overload.hpp"
 #include "net/client/event_loop.hpp"
@@ -113,38 +113,11 @@ class GuardedCommand : public holder::Command {
 
 void print_supervisor_notice(const SupervisorConfig& config, const holder::Notice& notice) {
   using Kind = holder::Notice::Kind;
-  const auto lost = [&](const std::string& why) {
-    print_error(config.lock + " was lost: " + why +
-                    (config.timing.warn_when_lost ? "; the command continues without the lock" : ""),
-                cli::kLost);
-  };
-  const auto max_hold_reached = "--max-hold " + base::format_duration(config.max_hold) + " reached";
-  switch (notice.kind) {
-    case Kind::taken:
-      return lost(notice.why);
-    case Kind::session_expired:
-      return lost("the session expired");
-    case Kind::lease_expired:
-      return lost("the lease expired before it could be renewed");
-    case Kind::max_hold_reached:
-      return lost(max_hold_reached);
-    case Kind::terminating_for_lease:
-      return print_error(config.lock + " could not be renewed in time; terminating the command before the " +
-                             format_rounded(config.timing.ttl) + " lease expires",
-                         cli::kLost);
-    case Kind::terminating_for_max_hold:
-      return print_error(config.lock + ": " + max_hold_reached + "; terminating the command", cli::kLost);
-    case Kind::killed:
-      return print_notice(config.quiet, "the command did not exit after SIGTERM; sent SIGKILL");
-    case Kind::stuck:
-      return print_notice(
-          config.quiet,
-          "still holding " + config.lock + ": the command has exited, but " +
-              std::to_string(notice.processes) +
-              " of its processes did not exit after SIGKILL (blocked on a device or a file server)");
-    case Kind::guard_killed:
-      return print_error("the guard process was killed, so the command was terminated too");
-  }
+  const auto max_hold = config.max_hold.count() > 0 ? std::optional(config.max_hold) : std::nullopt;
+  const auto message = loss_message(
+      {config.lock, "command", config.timing.ttl, max_hold, config.timing.warn_when_lost}, notice);
+  if (notice.kind == Kind::killed || notice.kind == Kind::stuck) return print_notice(config.quiet, message);
+  print_error(message, notice.kind == Kind::guard_killed ? cli::kFailed : cli::kLost);
 }
 
 // Removes the handlers when they go out of scope, also after an exception.

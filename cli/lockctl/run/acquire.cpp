@@ -4,19 +4,20 @@
 #include <cstdlib>
 #include <cstring>
 #include <optional>
-#include <sys/syscall.h>
 #include <unistd.h>
 
 #include "cli/common/exit_code.hpp"
 #include "cli/lockctl/args/values.hpp"
 #include "cli/lockctl/cluster/announced_holds.hpp"
 #include "cli/lockctl/cluster/endpoints.hpp"
+#include "cli/lockctl/cluster/own_release.hpp"
 #include "cli/lockctl/output/diagnostics.hpp"
 #include "cli/lockctl/output/json.hpp"
+#include "cli/lockctl/renewer/renewer.hpp"
 #include "cli/lockctl/run/acquire_lock.hpp"
-#include "cli/lockctl/run/lease_renewer.hpp"
 #include "cli/lockctl/run/name_hints.hpp"
 #include "cli/lockctl/run/verbs.hpp"
+#include "core/holder/detached_hold.hpp"
 
 namespace lockctl {
 namespace {
@@ -27,6 +28,12 @@ Acquire the lock NAME and print its fencing token. The lock stays held after loc
 `lockctl renew`, or use --while-pid. Without -n or -w, lockctl waits until the lock is free.
 
 Standard output is only the token. With --any or --pool, a space and the acquired names follow it.
+The token is printed only while its lease has time left; after a late grant, lockctl waits again.
+
+With --while-pid, a background process renews the lease, and releases the lock when the process
+exits. If a signal ends the process, the lock is kept until the commands that it started have ended.
+If the lock is lost, or is about to be, a message goes to the standard error of the process. With
+--on-lost kill, the process and its descendants also get SIGTERM and then SIGKILL, as under `run`.
 
 Examples:
   # Hold a lock for at most five minutes, and release it earlier
@@ -35,6 +42,9 @@ Examples:
 
   # Hold a lock until this shell exits, like `flock 9` in a script
   token=$(lockctl acquire --while-pid $$ deploy)
+
+  # Stop this shell and its commands before the lock can be lost
+  token=$(lockctl acquire --while-pid $$ --on-lost kill migrate)
 
   # Share the lock with other readers
   token=$(lockctl acquire -s docs)
@@ -66,6 +76,7 @@ JSON output:
 struct Acquire {
   LockOptions lock;
   std::optional<int> while_pid;
+  bool kills = false;
 };
 
 // A client that may see one name of the hold must not learn another from the holder's description.
@@ -74,16 +85,16 @@ std::string description_of(const Acquire& acquire) {
   return is_single ? "acquire " + acquire.lock.name : "acquire";
 }
 
-// Acquires the lock and closes the session. A grant remains as a detached hold.
-AcquireResult take(const Global& global, const Acquire& acquire, const std::vector<std::string>& endpoints,
-                   base::ClusterId& where, lock::DetachedEntry& entry) {
-  ClusterClient cluster(endpoints, kSessionTtl, description_of(acquire), acquire.lock.shown);
+// A grant remains as a detached hold. Closing the session would confirm one that this process does not know
+// of.
+AcquireResult take(const Global& global, const Acquire& acquire, int watched, RenewedHold& hold) {
+  ClusterClient cluster(hold.endpoints, kSessionTtl, description_of(acquire), acquire.lock.shown);
   Signals signals(cluster.io());
-  auto acquired = acquire_lock(cluster, signals, global, acquire.lock, acquire.lock.ttl).result;
-  where = cluster.driver().cluster();
-  if (const auto* granted = base::get_if<Granted>(&acquired))
-    entry = {cluster.driver().session().value_or(lock::SessionId()), granted->sequence};
-  cluster.close();
+  auto options = acquire.lock;
+  options.watched = watched;
+  auto acquired = acquire_lock(cluster, signals, global, options, options.ttl).result;
+  hold.cluster = cluster.driver().cluster();
+  if (!base::holds_alternative<OutcomeUnknown>(acquired)) cluster.close();
   return acquired;
 }
 
@@ -94,10 +105,33 @@ bool may_watch(pid_t process) {
   return run <= 0 || runs_below(process, run).value_or(true);
 }
 
-void release_hold(const Acquire& acquire, const DetachedHold& hold) {
+base::Result<WatchedScript> watch_script(pid_t pid, bool kills) {
+  const auto flag = "--while-pid " + std::to_string(pid) + ": ";
+  auto script = WatchedScript::open(pid);
+  if (!script)
+    return base::Error{flag + std::strerror(errno) + "; use the PID of a running process, such as $$"};
+  if (!may_watch(pid))
+    return base::Error{
+        flag + "the process is not a descendant of the enclosing lockctl; use one that is, such as $$"};
+  if (kills && pid == 1) {
+    return base::Error{flag + "--on-lost kill cannot stop an init process; use `lockctl run`, or start the " +
+                       "container with an init process of its own"};
+  }
+  if (kills && !script->may_be_signaled())
+    return base::Error{flag + "the process belongs to another user, so --on-lost kill could not stop it"};
+  return std::move(*script);
+}
+
+// Returns whether the hold is certainly gone. The renewer, if there is one, is told that this is no loss.
+bool release_hold(const Acquire& acquire, const RenewedHold& hold) {
+  const OwnRelease announced(hold.grant.granted.token);
   ClusterClient cluster(hold.endpoints, kSessionTtl, description_of(acquire));
-  cluster.await(
-      [&](const holder::Done& done) { holder::release_entry(cluster, hold, holder::kCleanupTimeout, done); });
+  return cluster.await_result<bool>(
+      [&](const auto& done) { holder::release_entry(cluster, hold.grant, holder::kCleanupTimeout, done); });
+}
+
+int fail_for_exit(const Acquire& acquire) {
+  return fail(acquire.lock.not_acquired() + ": the process of --while-pid has exited");
 }
 
 std::string json_of_hold(const Global& global, const LockOptions& held, const Granted& granted) {
@@ -114,68 +148,81 @@ std::string text_of(const LockOptions& held, const Granted& granted) {
   return std::to_string(granted.token.value) + (granted.names.empty() ? "" : " " + held.title()) + "\n";
 }
 
-int execute(const Global& global, const Acquire& acquire) {
-  print_name_hints(global, acquire.lock);
-  const auto endpoints = find_endpoints(global);
-  if (!endpoints) return fail(endpoints.failure(), cli::kUsage);
-  // The pidfd is opened first, so that reuse of the pid cannot matter from here on.
-  int watched = -1;
-  OwnerChain owners;
-  if (acquire.while_pid) {
-    watched = static_cast<int>(::syscall(SYS_pidfd_open, *acquire.while_pid, 0));
-    if (watched < 0) {
-      return fail("--while-pid " + std::to_string(*acquire.while_pid) + ": " + std::strerror(errno) +
-                      "; use the PID of a running process, such as $$",
-                  cli::kUsage);
-    }
-    if (!may_watch(*acquire.while_pid)) {
-      return fail(
-          "--while-pid " + std::to_string(*acquire.while_pid) +
-              ": the process is not a descendant of the enclosing lockctl; use one that is, such as $$",
-          cli::kUsage);
-    }
-    owners = find_owner_chain(*acquire.while_pid);
+// Prints the token. If that is not possible, the hold is released here, because no caller could do it.
+int deliver(const Global& global, const Acquire& acquire, const Granted& granted, RenewedHold hold,
+            std::optional<WatchedScript>& script) {
+  const auto held = held_of(global, acquire.lock, granted);
+  hold.grant = granted.grant;
+  hold.title = held.title();
+  hold.names = granted.names;
+  if (hold.names.empty()) {
+    for (const auto& wanted : held.locks) hold.names.push_back(global.full_name(wanted.name));
   }
-  base::ClusterId where;
-  lock::DetachedEntry own;
-  const auto acquired = take(global, acquire, endpoints.value(), where, own);
-  const auto* granted = base::get_if<Granted>(&acquired);
-  if (!granted) return exit_code_of(acquired, global, acquire.lock, /*runs_command=*/false);
-  // The hold is announced before this process exits, so that the next command finds it.
-  const auto announced = announce_hold(owners, {where, granted->token});
-  const auto held = held_of(global, acquire.lock, *granted);
-  const auto name = full_name_of(global, held, *granted);
-  const DetachedHold hold{
-      {name, granted->token, held.ttl, own, granted->entries > 1}, endpoints.value(), watched, announced};
-  if (watched >= 0 && !start_lease_renewer(hold)) {
+  if (script) script->mark();
+  if (script && script->has_exited()) return release_hold(acquire, hold), fail_for_exit(acquire);
+  // This process may have been stopped since the grant was checked.
+  const auto is_late = [&] { return net::now() >= hold.grant.deadline; };
+  if (script && !is_late() && !start_lease_renewer(hold, *script)) {
     const std::string why = std::strerror(errno);
     release_hold(acquire, hold);
     return fail("cannot start the process that renews the lease: " + why, cli::kFailed);
   }
-  // If the token cannot be written, the hold must be released here, because no caller could do it.
+  if (is_late()) {
+    release_hold(acquire, hold);
+    return exit_code_of(too_late(held), global, held, /*runs_command=*/false);
+  }
   ::signal(SIGPIPE, SIG_IGN);
-  if (print(global.output == Output::json ? json_of_hold(global, held, *granted) : text_of(held, *granted)))
+  if (print(global.output == Output::json ? json_of_hold(global, held, granted) : text_of(held, granted)))
     return cli::kYes;
   const std::string why = std::strerror(errno);
-  release_hold(acquire, hold);
+  const bool is_gone = release_hold(acquire, hold);
   return fail("cannot write the token to standard output: " + why + "; " + held.name +
-                  (granted->entries > 1 ? " is still held by the outer lockctl" : " was released"),
+                  (granted.entries > 1 ? " is still held by the outer lockctl"
+                   : is_gone           ? " was released"
+                                       : " could not be released"),
               cli::kFailed);
+}
+
+int execute(const Global& global, const Acquire& acquire) {
+  print_name_hints(global, acquire.lock);
+  const auto endpoints = find_endpoints(global);
+  if (!endpoints) return fail(endpoints.failure(), cli::kUsage);
+  RenewedHold hold{.endpoints = endpoints.value(), .kills = acquire.kills};
+  // The pidfd is opened first, so that reuse of the pid cannot matter from here on.
+  std::optional<WatchedScript> script;
+  if (acquire.while_pid) {
+    auto watched = watch_script(*acquire.while_pid, acquire.kills);
+    if (!watched) return fail(watched.failure(), cli::kUsage);
+    script = std::move(watched).value();
+    hold.owners = find_owner_chain(*acquire.while_pid);
+  }
+  const auto acquired = take(global, acquire, script ? script->descriptor() : -1, hold);
+  if (const auto* granted = base::get_if<Granted>(&acquired))
+    return deliver(global, acquire, *granted, hold, script);
+  const auto* interrupted = base::get_if<Interrupted>(&acquired);
+  if (interrupted && interrupted->signal == 0) return fail_for_exit(acquire);
+  return exit_code_of(acquired, global, acquire.lock, /*runs_command=*/false);
 }
 
 struct AcquireFlags {
   LockFlags lock;
   std::optional<int> while_pid;
+  std::string on_lost;
 
   void declare(Flags& flags) {
     flags.value("--while-pid", while_pid, "PID", "Renew the lease until this process exits, then release");
+    flags.value("--on-lost", on_lost, "warn|kill", "On lock loss, warn or kill that process (default: warn)");
     lock.declare(flags, "Lease: the lock expires after this time (default: 60s)");
     lock.declare_names(flags);
   }
   Action read(const Global& global) const {
     if (while_pid && *while_pid < 1)
       throw UsageError("--while-pid: invalid PID; use the PID of a running process, such as $$");
-    return action_for(global, Acquire{lock.read(global, "60s"), while_pid});
+    if (!on_lost.empty() && !while_pid)
+      throw UsageError(
+          "--on-lost requires --while-pid, because lockctl exits after it has printed the token");
+    const bool kills = !on_lost.empty() && read_one_of("--on-lost", on_lost, {"warn", "kill"}) == "kill";
+    return action_for(global, Acquire{lock.read(global, "60s"), while_pid, kills});
   }
 };
 

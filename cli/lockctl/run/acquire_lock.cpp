@@ -93,16 +93,24 @@ std::string why_not_in_time(const QueueWait& waited, ClusterClient& cluster, con
 
 }  // namespace
 
+NotInTime too_late(const LockOptions& options) {
+  return {options.not_acquired() +
+          ": it was granted, but the hold ended before lockctl could use it; if the " +
+          "servers or this machine are slow, use a longer lease (-t)"};
+}
+
 AcquireResult describe_wait(const QueueWait& waited, ClusterClient& cluster, const Global& global,
                             const LockOptions& options) {
   using holder::Verdict;
   const auto* refused = holder::reply_as<lock::Refused>(waited.outcome);
   switch (waited.verdict) {
     case Verdict::granted:
-      return Granted{waited.grant(), waited.sequence};
+      return Granted{waited.grant.granted, waited.grant};
     case Verdict::blocked:
     case Verdict::timed_out:
       return NotInTime{options.not_acquired() + why_not_in_time(waited, cluster, global, options)};
+    case Verdict::too_late:
+      return too_late(options);
     case Verdict::not_reached:
       return NotReached{why_not_reached(cluster.endpoints(),
                                         std::min(global.timeout, options.wait.value_or(global.timeout)))};

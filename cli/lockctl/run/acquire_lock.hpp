@@ -15,7 +15,7 @@
 namespace lockctl {
 
 struct Granted : lock::Granted {
-  lock::Sequence sequence;  // identifies the request in a Leave, which releases this entry
+  holder::Grant grant;
 };
 struct NotInTime {
   std::string why;
@@ -35,7 +35,7 @@ struct Deadlock {
   std::vector<std::string> lines;
 };
 struct Interrupted {
-  int signal;
+  int signal;  // 0 if the process of --while-pid has exited
 };
 using AcquireResult = base::Variant<Granted, NotInTime, NotReached, OutcomeUnknown, Refused, lock::Refused,
                                     SessionLost, Deadlock, Interrupted>;
@@ -55,6 +55,7 @@ LockOptions held_of(const Global& global, const LockOptions& requested, const Gr
 // Returns the full first name of the hold. A member of a pool can be outside the caller's namespace.
 std::string full_name_of(const Global& global, const LockOptions& held, const Granted& granted);
 
+NotInTime too_late(const LockOptions& options);
 // Describes the result of a wait. It may query what blocks the request.
 AcquireResult describe_wait(const QueueWait& waited, ClusterClient& cluster, const Global& global,
                             const LockOptions& options);

@@ -11,7 +11,7 @@
 #include "cli/lockctl/run/acquire_lock.hpp"
 #include "cli/lockctl/run/blocker.hpp"
 #include "cli/lockctl/run/command_environment.hpp"
-#include "core/holder/periods.hpp"
+#include "core/schedule/periods.hpp"
 #include "net/zone/zone_database.hpp"
 
 namespace lockctl {
@@ -118,7 +118,7 @@ int run_once(const Global& global, const Once& once) {
   if (waited.verdict == holder::Verdict::granted) {
     OnceRunner runner(global, once, cluster, waited);
     if (once.period &&
-        holder::is_skipped(*once.schedule, wall_millis() / 1000, *once.period, once.catch_up || once.again))
+        client::is_skipped(*once.schedule, wall_millis() / 1000, *once.period, once.catch_up || once.again))
       return runner.decline();
     return runner.run(signals, guard, plan.value(), *output.value());
   }

@@ -4,7 +4,7 @@
 #include "cli/lockctl/output/diagnostics.hpp"
 #include "cli/lockctl/run/once_call.hpp"
 #include "cli/lockctl/run/run_locked.hpp"
-#include "core/holder/periods.hpp"
+#include "core/schedule/periods.hpp"
 #include "net/zone/zone_database.hpp"
 
 namespace lockctl {
@@ -49,7 +49,7 @@ base::Result<KnownJob> read_known_job(const Global& global, const Once& once) {
 // other.
 void set_period(Once& once, const lock::Period& period, const KnownJob& job) {
   once.period = period;
-  once.keep = holder::keep_of(*once.schedule, period);
+  once.keep = client::keep_of(*once.schedule, period);
   if (job.has_same_schedule && !once.schedule->zone().is_named) once.period->schedule = job.last->schedule;
 }
 
@@ -76,7 +76,7 @@ int run_periods(const Global& global, Once once) {
   // If this read fails, the request itself reports why.
   const auto known = read_known_job(global, once);
   const auto job = known ? known.value() : KnownJob{};
-  const auto wanted = holder::wanted_periods(*once.schedule, now, job.last, once.catch_up, job.ran_here);
+  const auto wanted = client::wanted_periods(*once.schedule, now, job.last, once.catch_up, job.ran_here);
   if (wanted.ignores_last) {
     print_error(once.lock.name + ": ignoring a result for the future period " +
                 iso_time(job.last->begins / 1000, once.schedule->zone()) +

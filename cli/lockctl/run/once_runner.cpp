@@ -18,9 +18,9 @@ OnceRunner::OnceRunner(const Global& global, const Once& once, ClusterClient& cl
     : global_(global),
       once_(once),
       cluster_(cluster),
-      granted_(acquired.grant()),
-      run_(cluster, {global.full_name(once.lock.name), granted_.token, acquired.sequence, once.lock.ttl,
-                     global.timeout}) {}
+      granted_(acquired.grant.granted),
+      run_(cluster, {global.full_name(once.lock.name), granted_.token, acquired.grant.entry.acquire,
+                     once.lock.ttl, global.timeout}) {}
 
 int OnceRunner::decline() {
   cluster_.await([this](const holder::Done& done) { run_.decline(done); });

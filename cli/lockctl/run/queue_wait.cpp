@@ -2,6 +2,8 @@
 
 #include <algorithm>
 #include <bit>
+#include <boost/asio/posix/stream_descriptor.hpp>
+#include <unistd.h>
 #include <utility>
 
 #include "cli/lockctl/cluster/server_timeout.hpp"
@@ -99,6 +101,13 @@ QueueWait wait_in_queue(ClusterClient& cluster, Signals& signals, const Global& 
     first_signal = signal.number;
     acquisition->interrupt();
   });
+  const base::Lifeline lifeline;
+  boost::asio::posix::stream_descriptor watched(cluster.io());
+  if (const int copy = options.watched < 0 ? -1 : ::dup(options.watched); copy >= 0) {
+    watched.assign(copy);
+    watched.async_wait(boost::asio::posix::stream_descriptor::wait_read,
+                       lifeline.guard([&](const boost::system::error_code&) { acquisition->interrupt(); }));
+  }
   const auto acquired = cluster.await_result<holder::Acquired>(
       [&](const auto& done) { acquisition->start(std::move(operation), done); });
   signals.handle(nullptr);

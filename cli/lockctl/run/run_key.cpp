@@ -74,7 +74,7 @@ std::optional<int> acquire_key(holder::KeyLock& key, const Global& global, const
                       ", and key locks are not re-entrant",
                   cli::kDeadlock);
     case Kind::session_lost:
-      return fail("the session expired before the key was written; try again", cli::kFailed);
+      return fail("the session expired before the command could start; try again", cli::kFailed);
     case Kind::interrupted:
       return ended_by(first_signal);
     case Kind::failed:

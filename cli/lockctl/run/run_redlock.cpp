@@ -58,8 +58,8 @@ class RedlockRun {
       redlock_.begin_try();
       while (!redlock_.decided() && !signal_ && !silent() && !too_late()) step();
       const auto granted = redlock_.granted();
-      const bool held =
-          granted >= redlock_.majority() && redlock_.validity() > needed_ && redlock_.deadline();
+      // The sessions may be older than this try.
+      const bool held = redlock_.validity() > needed_ && redlock_.deadline() > net::now() + needed_;
       if (held && !signal_) return std::nullopt;
       const bool away = is_unreachable();
       const auto why = away && !signal_ ? why_silent() : std::string();

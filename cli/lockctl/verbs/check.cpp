@@ -1,8 +1,4 @@
 // lockctl check: tests whether a hold still exists.
-#include "cli/common/exit_code.hpp"
-#include "cli/lockctl/cluster/one_shot.hpp"
-#include "cli/lockctl/output/diagnostics.hpp"
-#include "cli/lockctl/output/json.hpp"
 #include "cli/lockctl/verbs/hold.hpp"
 #include "cli/lockctl/verbs/verbs.hpp"
 
@@ -32,18 +28,7 @@ struct Check : Hold {
 
 int execute(const Global& global, const Check& check) {
   const lock::Query query = lock::CheckHold{global.full_name(check.name), check.token};
-  return request_once(
-      global, {"check " + check.name, query, {}, check.consistency}, [&](const lock::Reply& reply) -> int {
-        if (base::holds_alternative<lock::NotHeld>(reply)) {
-          return print_not_held(global, check, check.title() + ": no longer held");
-        }
-        const auto* held = base::get_if<lock::HoldStands>(&reply);
-        if (!held) return unexpected(reply);
-        print_time_left(global, check, held->left,
-                        check.name + " is held by token " + std::to_string(check.token.value) +
-                            " for another " + format_rounded(held->left));
-        return cli::kYes;
-      });
+  return report_lease(global, check, {"check " + check.name, query, {}, check.consistency});
 }
 
 struct CheckFlags : HoldFlags {

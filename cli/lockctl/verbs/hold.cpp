@@ -3,6 +3,7 @@
 #include "cli/common/exit_code.hpp"
 #include "cli/lockctl/output/diagnostics.hpp"
 #include "cli/lockctl/output/json.hpp"
+#include "core/holder/confirmation.hpp"
 
 namespace lockctl {
 
@@ -28,15 +29,42 @@ int print_not_held(const Global& global, const Hold& hold, const std::string& li
   return cli::kNo;
 }
 
-void print_time_left(const Global& global, const Hold& hold, lock::Millis left, const std::string& line) {
+namespace {
+
+void print_time_left(const Global& global, const Hold& hold, lock::Millis left, bool prints_text) {
   if (global.output == Output::json) {
     print(json_object({{"name", hold.name},
                        {"token", hold.token.value},
                        {"held", true},
                        {"left_ms", std::int64_t{left.count()}}}));
-  } else if (!line.empty()) {
-    print(line + "\n");
+  } else if (prints_text) {
+    print(hold.name + " is held by token " + std::to_string(hold.token.value) + " for another " +
+          format_rounded(left) + "\n");
   }
+}
+
+}  // namespace
+
+int report_lease(const Global& global, const Hold& hold, const OneShot& request) {
+  constexpr int kAttemptsMax = 3;
+  for (int attempt = 0; attempt < kAttemptsMax; ++attempt) {
+    bool is_late = false;
+    const auto begun = net::now();
+    const int code = request_once(global, request, [&](const lock::Reply& reply) -> int {
+      if (base::holds_alternative<lock::NotHeld>(reply))
+        return print_not_held(global, hold, hold.title() + ": no longer held");
+      const auto* held = base::get_if<lock::HoldStands>(&reply);
+      const auto* renewed = base::get_if<lock::Renewed>(&reply);
+      if (!held && !renewed) return unexpected(reply);
+      const auto lease = held ? lock::Lease{{}, lock::LogTime() + held->left} : renewed->lease;
+      const auto left = begun + client::believed(lease, client::Config().clock_error_ppm) - net::now();
+      is_late = left < holder::kLeastLeft;
+      if (!is_late) print_time_left(global, hold, std::chrono::floor<lock::Millis>(left), held != nullptr);
+      return cli::kYes;
+    });
+    if (!is_late) return code;
+  }
+  return print_not_held(global, hold, hold.title() + ": its lease ended before the reply arrived");
 }
 
 }  // namespace lockctl

@@ -4,6 +4,7 @@
 #include <string>
 
 #include "cli/lockctl/args/lock_flags.hpp"
+#include "cli/lockctl/cluster/one_shot.hpp"
 
 namespace lockctl {
 
@@ -24,7 +25,8 @@ struct HoldFlags {
 
 // Reports that the hold has ended, and returns the exit code.
 int print_not_held(const Global& global, const Hold& hold, const std::string& line);
-// Prints JSON, or in text mode `line` unless it is empty.
-void print_time_left(const Global& global, const Hold& hold, lock::Millis left, const std::string& line);
+// Sends a CheckHold or a Renew, reports the time that is left by the local clock, and returns the exit code.
+// It repeats a request whose reply arrives after the lease that it states.
+int report_lease(const Global& global, const Hold& hold, const OneShot& request);
 
 }  // namespace lockctl

@@ -1,6 +1,7 @@
 // lockctl release: ends a hold.
 #include "cli/common/exit_code.hpp"
 #include "cli/lockctl/cluster/one_shot.hpp"
+#include "cli/lockctl/cluster/own_release.hpp"
 #include "cli/lockctl/output/diagnostics.hpp"
 #include "cli/lockctl/output/json.hpp"
 #include "cli/lockctl/verbs/hold.hpp"
@@ -35,6 +36,7 @@ struct Release : Hold {};
 
 int execute(const Global& global, const Release& release) {
   const lock::Operation operation = lock::Release{global.full_name(release.name), release.token};
+  const OwnRelease announced(release.token);
   return request_once(global, {"release", operation}, [&](const lock::Reply& reply) -> int {
     if (base::holds_alternative<lock::NotHeld>(reply)) {
       return print_not_held(

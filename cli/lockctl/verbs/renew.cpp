@@ -1,8 +1,4 @@
 // lockctl renew: extends the lease of a detached hold.
-#include "cli/common/exit_code.hpp"
-#include "cli/lockctl/cluster/one_shot.hpp"
-#include "cli/lockctl/output/diagnostics.hpp"
-#include "cli/lockctl/output/json.hpp"
 #include "cli/lockctl/verbs/hold.hpp"
 #include "cli/lockctl/verbs/verbs.hpp"
 
@@ -32,15 +28,7 @@ struct Renew : Hold {
 
 int execute(const Global& global, const Renew& renew) {
   const lock::Operation operation = lock::Renew{global.full_name(renew.name), renew.token, renew.ttl};
-  return request_once(global, {"renew " + renew.name, operation}, [&](const lock::Reply& reply) -> int {
-    if (base::holds_alternative<lock::NotHeld>(reply)) {
-      return print_not_held(global, renew, renew.title() + ": no longer held");
-    }
-    const auto* renewed = base::get_if<lock::Renewed>(&reply);
-    if (!renewed) return unexpected(reply);
-    print_time_left(global, renew, renewed->lease.end - renewed->lease.stamp, "");
-    return cli::kYes;
-  });
+  return report_lease(global, renew, {"renew " + renew.name, operation});
 }
 
 struct RenewFlags : HoldFlags {

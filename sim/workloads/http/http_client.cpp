@@ -37,20 +37,24 @@ void record_outcome(Agent& agent, HttpCall& call, const client::Outcome& outcome
     agent.world().history.finish(*operation, {{}, outcome, {}, {}}, agent.world_now(), {});
 }
 
-// The client relies on its hold for `left_ms`. If that is 0, the hold may have ended before the response.
+// The client relies on its hold for `left_ms`. Only the renewal of a session may report 0.
 void record_lease(Agent& agent, HttpCall& call, const HttpResult& result) {
   const auto* reply = base::get_if<lock::Reply>(&result.outcome);
   if (const auto* granted = reply ? base::get_if<lock::Granted>(reply) : nullptr)
     call.hold = {call.client, lock::name_in(base::get<lock::Operation>(call.request)), granted->token};
   if (!call.hold || result.status != 200) return;
   const auto left = result.left.value_or(0ms);
+  if (result.left == 0ms && base::holds_alternative<lock::Operation>(call.request))
+    agent.fail("core_check",
+               "http_expired_grant: " + call.method + " " + call.target.path + " has no lease left");
   const auto deadline = left > 0ms ? agent.clock().when(agent.clock().now() + left) : call.begun;
   agent.world().history.expire_at(call.hold->client, call.hold->name, call.hold->token, deadline);
 }
 
 void on_keyed_response(Agent& agent, HttpCall& call, const HttpResult& result) {
   // A refusal may come before the cluster looks up the key, so it says nothing about the other copies.
-  if (result.code == "unknown" || (result.is_refusal && call.copies > 1)) return;
+  if (result.code == "unknown" || result.code == "lease_over" || (result.is_refusal && call.copies > 1))
+    return;
   const auto is_original = [](const HttpResult& one) {
     return one.code != "session_expired" && !one.is_refusal;
   };

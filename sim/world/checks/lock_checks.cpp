@@ -4,6 +4,7 @@
 
 #include "core/base/duration.hpp"
 #include "sim/invariants/lines.hpp"
+#include "sim/workloads/holder_checks.hpp"
 #include "sim/world/checks/history_checks.hpp"
 
 namespace sim {
@@ -36,6 +37,7 @@ void LockChecks::check_state(host::GroupId group, const node::Node& node) {
   if (deployment_.membership.recovered_at()) return;
   const auto& machine = node.machine();
   if (!lost_hold_) find_lost_hold(machine);
+  if (const auto& holders = deployment_.surroundings.holders) holders->check_state(machine);
   if (!machine.placement() && (stamps_.empty() || stamps_.back().second < machine.stamp()))
     stamps_.emplace_back(run_.queue.now(), machine.stamp());
   check_record_ages(group, machine);

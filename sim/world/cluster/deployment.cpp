@@ -21,6 +21,7 @@ Deployment::Deployment(RunContext& run)
   surroundings.lease_min = run.scenario.cluster_limits.ttl_min;
   const auto& program = run.scenario.program;
   surroundings.begins_below_level_3 = program.newest < base::kLevelThird || program.holds_level;
+  surroundings.begins_below_level_4 = program.newest < base::kLevelFourth || program.holds_level;
   surroundings.has_tight_limits = lock::settings_of(run.scenario.cluster_limits) != lock::settings_of({});
   surroundings.client_tuning = run.scenario.client_tuning;
   surroundings.fragment_bytes = run.scenario.host_tuning.fragment_bytes;

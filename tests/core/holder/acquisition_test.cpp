@@ -32,6 +32,7 @@ TEST_F(Acquisitions, AnInterruptWhileTheTokenIsCheckedSendsNoRequest) {
 }
 
 TEST_F(Acquisitions, AnInterruptDoesNotHideADetachedHoldThatMayRemain) {
+  driver.open_session();
   start({"a", 10s}, 5s);
   acquisition->interrupt();
   driver.reply<lock::Acquire>(lock::Granted{});

@@ -58,6 +58,10 @@ class FakeDriver : public client::Driver {
     bool is_given_up = false;
   };
 
+  // Every call ends with these.
+  static constexpr lock::SessionId kSession{7};
+  static constexpr lock::Sequence kSequence{1};
+
   void give_up(client::CallId call) override { calls_.at(call).is_given_up = true; }
   void on_lost(OnLost) override {}
   const client::Client& protocol() const override { return client_; }
@@ -66,7 +70,7 @@ class FakeDriver : public client::Driver {
     link_ =
         client_.step({}, client::Begin{client::CallId(1), client::RenewSession{}, {}}).connects.at(0).link;
     const auto call = client_.step({}, client::Connected{link_, base::ClusterId(1)}).sends.at(0).call;
-    const lock::SessionOpened opened{lock::SessionId(7), {{0}, {15'000}}};
+    const lock::SessionOpened opened{kSession, {{0}, {15'000}}};
     client_.step({}, client::Received{link_, call, opened});
   }
   // The session is lost, as it is after a restore.
@@ -82,11 +86,11 @@ class FakeDriver : public client::Driver {
   }
   // Requires that such a call is pending, and returns its request.
   template <class Request>
-  Request finish(client::Outcome outcome) {
+  Request finish(client::Outcome outcome, std::optional<Instant> holds_until = {}) {
     for (const auto& [id, pending] : calls_) {
       if (!request_in<Request>(pending.request)) continue;
       const auto call = calls_.extract(client::CallId(id));
-      call.mapped().handlers.finished({call.key(), std::move(outcome), {}, {}});
+      call.mapped().handlers.finished({call.key(), std::move(outcome), holds_until, {}, kSequence, kSession});
       return *request_in<Request>(call.mapped().request);
     }
     ADD_FAILURE() << "no such request is pending";

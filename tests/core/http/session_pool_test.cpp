@@ -34,7 +34,14 @@ class SharedSessions : public testing::Test {
   void acquire(const Caller& caller = {{}, "here"}) { send("POST", {"/v1/locks/a", {}}, caller); }
   void release(int token) { send("DELETE", {"/v1/locks/a", {{"token", std::to_string(token)}}}); }
   void grant(std::size_t driver, std::uint64_t token) {
-    drivers_.at(driver)->reply<lock::Acquire>(lock::Granted{.token = lock::Token(token), .lease = {}});
+    const lock::Granted granted{.token = lock::Token(token), .lease = {}};
+    drivers_.at(driver)->finish<lock::Acquire>(lock::Reply(granted), loop_.now() + 60s);
+  }
+  void wait_for_provisional_grant() {
+    send("POST", {"/v1/locks/a", {{"wait", "1m"}}});
+    const lock::Granted granted{.token = lock::Token(1), .lease = {}, .is_provisional = true};
+    EXPECT_EQ(drivers_.at(0)->finish<lock::Acquire>(lock::Reply(granted), loop_.now() + 60s).provisional,
+              lock::Provisional::after_wait);
   }
   bool is_closing(std::size_t driver) { return drivers_.at(driver)->find<client::CloseSession>() != nullptr; }
 
@@ -94,6 +101,20 @@ TEST_F(SharedSessions, ARequestIsRepeatedOnceIfTheSessionHasExpired) {
   EXPECT_TRUE(is_closing(0));
   drivers_.at(1)->reply<lock::Acquire>(lock::SessionExpired{});
   EXPECT_EQ(connection_->statuses, (std::vector{409u, 410u}));
+}
+
+TEST_F(SharedSessions, AGrantAfterAWaitIsConfirmedBeforeTheResponse) {
+  wait_for_provisional_grant();
+  EXPECT_TRUE(connection_->statuses.empty());
+  EXPECT_TRUE(drivers_.at(0)->finish<lock::Renew>(lock::Reply(lock::Renewed{}), loop_.now() + 60s).entry);
+  EXPECT_EQ(connection_->statuses, std::vector{200u});
+  EXPECT_FALSE(is_closing(0));
+}
+
+TEST_F(SharedSessions, AGrantThatEndsBeforeItsConfirmationIsNotReported) {
+  wait_for_provisional_grant();
+  drivers_.at(0)->reply<lock::Renew>(lock::NotHeld{});
+  EXPECT_EQ(connection_->statuses, std::vector{409u});
 }
 
 // Another client has re-acquired the hold with its token, and the release ends only that entry.

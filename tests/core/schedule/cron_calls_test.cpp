@@ -9,7 +9,7 @@
 #include <set>
 #include <sstream>
 
-#include "core/holder/periods.hpp"
+#include "core/schedule/periods.hpp"
 #include "net/zone/zone_database.hpp"
 
 namespace cron_calls {
@@ -110,13 +110,13 @@ class Job {
   bool call(int machine, WallSeconds now) {
     if (now * 1000 >= expires_) record_.reset();
     const auto period =
-        holder::wanted_periods(schedule_, now, record_, false, runner_ == machine).periods.back();
+        client::wanted_periods(schedule_, now, record_, false, runner_ == machine).periods.back();
     if (record_ && record_->begins >= period.begins && record_->begins <= period.latest) return false;
     RC_ASSERT(has_run_.insert(period.begins).second);
-    RC_ASSERT(!holder::is_skipped(schedule_, now, period, false));
+    RC_ASSERT(!client::is_skipped(schedule_, now, period, false));
     record_ = period;
     runner_ = machine;
-    expires_ = now * 1000 + holder::keep_of(schedule_, period).count();
+    expires_ = now * 1000 + client::keep_of(schedule_, period).count();
     return true;
   }
   const lock::Period& period() const { return *record_; }

@@ -2,8 +2,8 @@
 
 #include <gtest/gtest.h>
 
-#include "core/holder/periods.hpp"
 #include "core/schedule/named_period.hpp"
+#include "core/schedule/periods.hpp"
 
 namespace client {
 namespace {
@@ -157,7 +157,7 @@ TEST(Schedule, ExplainsPeriodsOfTheSameFieldsAndRules) {
 
 TEST(Periods, AreKeptAsLongAsByTheSecondRelease) {
   const auto keep = [](const std::string& text, WallSeconds now) {
-    return holder::keep_of(schedule(text), schedule(text).period_at(now));
+    return client::keep_of(schedule(text), schedule(text).period_at(now));
   };
   EXPECT_EQ(keep("30 2 * * *", kForward - kHour), std::chrono::hours(49));
   EXPECT_EQ(keep("*/30 2 * * *", kBack - kHour / 2), std::chrono::hours(50));
@@ -167,7 +167,7 @@ TEST(Periods, AreKeptAsLongAsByTheSecondRelease) {
 
 TEST(Periods, CatchUpWithTheLastHundredHoweverLongAgoTheJobRan) {
   const lock::Period last{std::numeric_limits<std::int64_t>::min(), 0, 0, ""};
-  const auto periods = holder::wanted_periods(schedule("* * * * *"), kNewYear, last, true).periods;
+  const auto periods = client::wanted_periods(schedule("* * * * *"), kNewYear, last, true).periods;
   ASSERT_EQ(periods.size(), 101u);
   EXPECT_EQ(periods.front().begins, (kNewYear - 6000) * 1000);
   EXPECT_EQ(periods.back().begins, kNewYear * 1000);
@@ -177,7 +177,7 @@ TEST(Periods, CatchUpWithTheLastHundredHoweverLongAgoTheJobRan) {
 TEST(Periods, ThatWereMissedAcceptTheResultOfTheCurrentOne) {
   const auto uneven = schedule("0,1,30 3 * * *");
   const auto last = uneven.period_at(kNewYear);
-  const auto periods = holder::wanted_periods(uneven, kNewYear + 2 * kHour + 26 * 60, last, true).periods;
+  const auto periods = client::wanted_periods(uneven, kNewYear + 2 * kHour + 26 * 60, last, true).periods;
   ASSERT_EQ(periods.size(), 3u);
   EXPECT_GE(periods.front().latest, periods.back().begins);
 }

@@ -65,6 +65,16 @@ TEST(HttpLocks, ThatAreHeldAreRefusedWithTheirHolder) {
   EXPECT_EQ(server().call("GET", lock_path(name)).json()["waiters"], 0);
 }
 
+TEST(HttpLocks, ThatHaveExpiredAreNotGrantedToARetry) {
+  const auto name = fresh_name();
+  const auto headers = keyed("take");
+  ASSERT_EQ(server().call("POST", lock_path(name), R"({"lease": "500ms"})", headers).status, 200u);
+  ASSERT_EQ(server().call("POST", lock_path(name), R"({"wait": "1m"})").status, 200u);
+  const auto retry = server().call("POST", lock_path(name), R"({"lease": "500ms"})", headers);
+  EXPECT_EQ(retry.status, 409u) << retry.body;
+  EXPECT_EQ(retry.code(), "lease_over");
+}
+
 TEST(HttpLocks, AreWaitedFor) {
   const auto name = fresh_name();
   const auto first = server().call("POST", lock_path(name));

@@ -6,13 +6,23 @@
 #include <functional>
 #include <memory>
 #include <optional>
+#include <stop_token>
 #include <string>
 #include <variant>
+
+// The version of this header. Those of 0.2.0 and 0.3.0 define none of these.
+#define LOCKD_VERSION_MAJOR 0
+#define LOCKD_VERSION_MINOR 3
+#define LOCKD_VERSION_PATCH 0
+#define LOCKD_VERSION_NUMBER (LOCKD_VERSION_MAJOR * 10000 + LOCKD_VERSION_MINOR * 100 + LOCKD_VERSION_PATCH)
 
 namespace lockd {
 
 class ClientThread;
 struct Hold;
+
+// Programs that were compiled with smaller versions of these two structs use other symbols of the library.
+inline namespace options_v2 {
 
 // These options locate the cluster and authenticate this program. An empty option is taken from
 // LOCKD_ENDPOINTS or lockctl's other variables, and certificates also from ~/.config/lockd. The library does
@@ -26,23 +36,34 @@ struct ClientOptions {
   std::string purpose = {};          // shown after the holder's host and process
   // Other clients get the locks this long after this process has died or lost the cluster.
   std::chrono::milliseconds lease{15'000};
+  // Every lock name gets the prefix `ns/`, as with `lockctl --ns`. nullopt takes it from LOCKD_NS, and ""
+  // means none.
+  std::optional<std::string> ns = {};
 };
 
 struct LockOptions {
-  // This limits the wait for the lock. 0 does not wait, and nullopt waits without a limit.
+  // This limits the wait for the lock. 0 or less does not wait, and nullopt waits without a limit.
   std::optional<std::chrono::milliseconds> wait = {};
   bool shared = false;  // Other clients may hold the lock shared at the same time.
-  // The client's thread calls this at most once, if the lock ends before it is released, and never after the
-  // lock's destructor. `why` is one human-readable line.
+  // The client's thread calls this at most once: when the lock has ended before its release, or is about to
+  // because it cannot be renewed. `why` is one human-readable line. It should stop the work that the lock
+  // protects. ~Lock waits for a running call, so it must not wait for a thread that may destroy the Lock, nor
+  // for a mutex that such a thread holds.
   std::function<void(const std::string& why)> on_lost = {};
+  // A stop request ends the wait with NotAcquired. It has no effect on a lock that has been acquired.
+  std::stop_token stop = {};
 };
 
-// A lock that is held until the end of its scope, or of its client.
+}  // namespace options_v2
+
+// A lock that is held until the end of its scope, or of its client. Any threads may call token() and left()
+// at the same time; the other members need exclusive access. In a forked child the lock counts as lost, and
+// no member affects the parent.
 class Lock {
  public:
   Lock(Lock&&) noexcept = default;
   Lock& operator=(Lock&& other) noexcept;
-  // Releases the lock without waiting for the reply.
+  // Waits for a running `on_lost`, and releases the lock without waiting for the reply.
   ~Lock();
 
   // The token rises with every grant. The protected resource can refuse a token that is lower than one it has
@@ -87,20 +108,22 @@ struct Refusal {
   bool is_temporary = false;  // The same request may succeed later.
 };
 
-// A Client is one holder of locks, with its own thread and connection. Any thread may use it. A client holds
-// a name only once, so threads that must exclude each other need a client each.
+// A Client is one holder of locks, with its own thread and connection. Any threads may call acquire() at
+// the same time, but not during the destructor. A client holds a name only once, so threads that must exclude
+// each other need a client each. In a forked child, acquire() is refused and the destructor does nothing.
 class Client {
  public:
   // The client sends nothing before the first acquire. Throws std::invalid_argument, with one human-readable
   // line, if the options are invalid.
   explicit Client(const ClientOptions& options = {});
-  // Ends all requests and releases all locks. This takes up to three seconds if no server replies. A callback
-  // must not destroy the client.
+  // Ends all requests, calls `on_lost` of each remaining lock, and then releases the locks. This takes up to
+  // three seconds if no server replies. A callback must not destroy the client.
   ~Client();
   Client(const Client&) = delete;
   Client& operator=(const Client&) = delete;
 
-  // Waits for the outcome. A callback must not call this.
+  // Waits for the outcome. A callback must not call this. If the client has lost a lock of this name, that
+  // one is released first.
   [[nodiscard]] Outcome acquire(const std::string& name, LockOptions options = {});
   // Calls `done` once, on the client's thread. The callback must neither block nor throw.
   void acquire(const std::string& name, LockOptions options, std::function<void(Outcome)> done);

@@ -6,7 +6,7 @@
 
 #include "core/schedule/schedule.hpp"
 
-namespace holder {
+namespace client {
 
 struct WantedPeriods {
   std::vector<lock::Period> periods;  // the missed ones, oldest first, followed by the current one
@@ -14,15 +14,14 @@ struct WantedPeriods {
 };
 // `last` is the newest period that has run, and `last_ran_here` says whether this machine ran it. Missed
 // periods are wanted only with `catch_up`.
-WantedPeriods wanted_periods(const client::Schedule& schedule, client::WallSeconds now,
+WantedPeriods wanted_periods(const Schedule& schedule, WallSeconds now,
                              const std::optional<lock::Period>& last, bool catch_up,
                              bool last_ran_here = false);
 
 // Returns how long the outcome is kept: beyond the next period, so that `lockctl status` can show it.
-lock::Millis keep_of(const client::Schedule& schedule, const lock::Period& period);
+lock::Millis keep_of(const Schedule& schedule, const lock::Period& period);
 
 // Returns whether a granted run is skipped, because its period ended while the caller waited.
-bool is_skipped(const client::Schedule& schedule, client::WallSeconds now, const lock::Period& period,
-                bool catch_up);
+bool is_skipped(const Schedule& schedule, WallSeconds now, const lock::Period& period, bool catch_up);
 
-}  // namespace holder
+}  // namespace client

@@ -1,0 +1,92 @@
+#include "cli/lockctl/cluster/abstract_sockets.hpp"
+
+#include <algorithm>
+#include <charconv>
+#include <cstring>
+#include <fstream>
+#include <string_view>
+#include <sys/socket.h>
+#include <sys/stat.h>
+#include <sys/un.h>
+#include <unistd.h>
+
+namespace lockctl {
+namespace {
+
+// Containers may share a network namespace, while their processes may have equal pids.
+std::string socket_prefix(const std::string& kind) {
+  struct stat its {};
+  return kind + "/" + std::to_string(::stat("/proc/self/ns/pid", &its) == 0 ? its.st_ino : 0);
+}
+
+struct AbstractAddress {
+  explicit AbstractAddress(const SocketName& name) {
+    auto text = socket_prefix(name.kind);
+    for (const auto number : name.numbers) text += "/" + std::to_string(number);
+    unix.sun_family = AF_UNIX;
+    const auto bytes = std::min(text.size(), sizeof unix.sun_path - 1);
+    std::memcpy(unix.sun_path + 1, text.data(), bytes);  // the leading NUL makes the name abstract
+    length = static_cast<socklen_t>(offsetof(sockaddr_un, sun_path) + 1 + bytes);
+  }
+  const sockaddr* get() const { return reinterpret_cast<const sockaddr*>(&unix); }
+  sockaddr_un unix{};
+  socklen_t length = 0;
+};
+
+std::optional<std::vector<std::uint64_t>> parse_numbers(std::string_view text) {
+  std::vector<std::uint64_t> numbers;
+  const char* const end = text.data() + text.size();
+  for (const char* at = text.data(); at < end; ++at) {
+    const auto parsed = std::from_chars(at, end, numbers.emplace_back());
+    if (parsed.ec != std::errc() || (parsed.ptr != end && *parsed.ptr != '/')) return std::nullopt;
+    at = parsed.ptr;
+  }
+  return numbers;
+}
+
+int close_unless(bool has_succeeded, int fd) {
+  if (has_succeeded) return fd;
+  if (fd >= 0) ::close(fd);
+  return -1;
+}
+
+}  // namespace
+
+int listen_on(const SocketName& name) {
+  const AbstractAddress address(name);
+  const int fd = ::socket(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0);
+  return close_unless(
+      fd >= 0 && ::bind(fd, address.get(), address.length) == 0 && ::listen(fd, SOMAXCONN) == 0, fd);
+}
+
+int connect_to(const SocketName& name) {
+  const AbstractAddress address(name);
+  const int fd = ::socket(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC | SOCK_NONBLOCK, 0);
+  return close_unless(fd >= 0 && ::connect(fd, address.get(), address.length) == 0, fd);
+}
+
+// proc(5): the last column is the name, prefixed with @ if it is abstract. The flags select listening
+// sockets, because a connection that is not yet accepted has the same name.
+std::vector<SocketName> listening_sockets(const std::string& kind) {
+  std::vector<SocketName> names;
+  const auto prefix = " @" + socket_prefix(kind) + "/";
+  std::ifstream sockets("/proc/net/unix");
+  for (std::string line; std::getline(sockets, line);) {
+    const auto at = line.find(prefix);
+    if (at == std::string::npos || line.find(" 00010000 ") == std::string::npos) continue;
+    if (auto numbers = parse_numbers(std::string_view(line).substr(at + prefix.size())))
+      names.push_back({kind, std::move(*numbers)});
+  }
+  return names;
+}
+
+bool is_peer_owner_of(int connection, pid_t process) {
+  struct stat owner {};
+  ucred peer{};
+  socklen_t size = sizeof peer;
+  if (::getsockopt(connection, SOL_SOCKET, SO_PEERCRED, &peer, &size) != 0) return false;
+  return ::stat(("/proc/" + std::to_string(process)).c_str(), &owner) == 0 &&
+         (peer.uid == 0 || peer.uid == owner.st_uid);
+}
+
+}  // namespace lockctl

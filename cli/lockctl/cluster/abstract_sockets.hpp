@@ -1,0 +1,28 @@
+// Unix sockets with abstract names, by which lockctl processes on one machine find each other. A name
+// vanishes with its process. It has the form KIND/PID-NAMESPACE/NUMBER/NUMBER...
+#pragma once
+
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <sys/types.h>
+#include <vector>
+
+namespace lockctl {
+
+struct SocketName {
+  std::string kind;
+  std::vector<std::uint64_t> numbers;
+};
+
+// These return a descriptor that is closed on exec, or -1.
+int listen_on(const SocketName& name);
+int connect_to(const SocketName& name);
+
+// Returns the listening sockets of this kind in this PID namespace.
+std::vector<SocketName> listening_sockets(const std::string& kind);
+
+// Returns whether the other end of a connection belongs to root or to the owner of the process.
+bool is_peer_owner_of(int connection, pid_t process);
+
+}  // namespace lockctl

@@ -1,0 +1,73 @@
+#include "cli/lockctl/renewer/foreground_watch.hpp"
+
+#include <algorithm>
+#include <csignal>
+#include <utility>
+
+namespace lockctl {
+
+std::vector<cli::Process> ForegroundWatch::living_children() const {
+  std::vector<cli::Process> children;
+  for (const pid_t pid : cli::children_of(script_.pid)) {
+    if (const auto child = cli::find_process(pid); child && child->alive()) children.push_back(*child);
+  }
+  std::ranges::sort(children, is_older);
+  return children;
+}
+
+// A foreground command is the youngest child.
+bool ForegroundWatch::was_waiting_for(const cli::Process& process, Activity activity) const {
+  return activity_ == activity && !children_.empty() && is_same_process(children_.back(), process);
+}
+
+// The activity belongs to the children only if they are the same before and after it is read.
+void ForegroundWatch::look() {
+  const auto now = ticks_since_boot();
+  const auto before = living_children();
+  auto activity = activity_of(script_.pid);
+  auto children = living_children();
+  const bool is_now_shell = is_shell(script_.pid), now_ignores_sigint = ignores_signal(script_.pid, SIGINT),
+             now_reads_null_device = reads_null_device(script_.pid);
+  if (has_exited(script_)) return;
+  if (!std::ranges::equal(before, children, is_same_process)) activity = Activity::unknown;
+  // An interactive shell leaves its wait for a job that is stopped, and reads its next command.
+  if (activity == Activity::sleeps_otherwise) {
+    foreground_ = abandoned_ = abandoned_writer_ = std::nullopt;
+  } else if (!children.empty() && !is_among(children.back(), children_)) {
+    foreground_ = children.back();
+    for (const auto& child : children) {
+      if (was_waiting_for(child, Activity::waits_for_children)) abandoned_ = child;
+      if (was_waiting_for(child, Activity::reads_pipe)) abandoned_writer_ = child;
+    }
+  }
+  looked_at_ = now;
+  activity_ = activity;
+  children_ = std::move(children);
+  is_shell_ = is_now_shell;
+  ignores_sigint_ = now_ignores_sigint;
+  reads_null_device_ = now_reads_null_device;
+}
+
+bool ForegroundWatch::was_left_running(const cli::Process& process, std::optional<int> exit_code) const {
+  const auto is_it = [&](const std::optional<cli::Process>& one) {
+    return one && is_same_process(*one, process);
+  };
+  if (was_waiting_for(process, Activity::waits_for_children)) return true;
+  if (exit_code) return *exit_code != 0 && is_it(abandoned_);
+  if (is_it(abandoned_)) return true;
+  if (!may_be_foreground(process)) return false;
+  if (!is_among(process, children_)) return process.started >= looked_at_;
+  return !is_shell_ || is_it(foreground_) || is_it(abandoned_writer_);
+}
+
+// A shell without job control starts a background job with SIGINT and SIGQUIT ignored, and with /dev/null as
+// its input. A service often installs a handler for SIGINT, and bash itself always ignores SIGQUIT.
+bool ForegroundWatch::may_be_foreground(const cli::Process& process) const {
+  const pid_t pid = process.pid;
+  if (process.session != script_.session) return false;
+  if (!is_shell_) return true;
+  const bool is_shielded = ignores_signal(pid, SIGINT) || (ignores_signal(pid, SIGQUIT) && !is_shell(pid));
+  return (ignores_sigint_ || !is_shielded) && (reads_null_device_ || !reads_null_device(pid));
+}
+
+}  // namespace lockctl

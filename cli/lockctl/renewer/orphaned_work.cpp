@@ -1,0 +1,57 @@
+#include "cli/lockctl/renewer/orphaned_work.hpp"
+
+#include <algorithm>
+#include <utility>
+
+#include "cli/lockctl/cluster/process_probe.hpp"
+#include "core/holder/calls.hpp"
+
+namespace lockctl {
+namespace {
+
+// Each heir costs the lease renewer a socket.
+constexpr std::size_t kHeirsMax = 64;
+constexpr base::Duration kWaiterQueryPeriod = std::chrono::seconds(1);
+
+}  // namespace
+
+OrphanedWork::OrphanedWork(ClusterClient& cluster, WatchedScript& script, Config config)
+    : cluster_(cluster), script_(script), config_(std::move(config)) {}
+
+void OrphanedWork::update() {
+  pass_hold_on();
+  if (pending_queries_ > 0 || net::now() < next_query_) return;
+  next_query_ = net::now() + kWaiterQueryPeriod;
+  exclude_waiters();
+}
+
+// The commands that could re-acquire the lock as descendants of the script still can as orphans.
+void OrphanedWork::pass_hold_on() {
+  const auto& owners = config_.owners;
+  const bool was_owner = !owners.empty() && owners.back().process.pid == script_.pid() &&
+                         std::ranges::all_of(owners, has_exited, &OwnerLink::process);
+  if (!was_owner) return;
+  for (const auto& root : script_.roots()) {
+    if (heirs_.size() == kHeirsMax || !heirs_.insert(root.pid).second) continue;
+    for (const int socket : announce_hold({{root, true}}, config_.hold)) config_.announce(socket);
+  }
+}
+
+// Any other command waits in the queue, and so does no work under this hold.
+void OrphanedWork::exclude_waiters() {
+  for (const auto& name : config_.names) {
+    ++pending_queries_;
+    cluster_.driver().begin(lock::Query(lock::GetStatus{name}), holder::kCleanupTimeout,
+                            lifeline_.guard([this](const client::Finished& finished) {
+                              --pending_queries_;
+                              const auto* view = holder::reply_as<lock::NameView>(finished.outcome);
+                              if (!view) return;
+                              for (const auto& waiter : view->line) {
+                                if (const auto pid = net::local_pid_in(waiter.who))
+                                  script_.exclude_command_of(*pid);
+                              }
+                            }));
+  }
+}
+
+}  // namespace lockctl

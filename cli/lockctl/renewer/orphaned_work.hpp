@@ -1,0 +1,42 @@
+// Keeps the commands of a killed script from waiting for the lock that is being kept for them.
+#pragma once
+
+#include <functional>
+#include <set>
+#include <string>
+#include <vector>
+
+#include "cli/lockctl/cluster/announced_holds.hpp"
+#include "cli/lockctl/cluster/client.hpp"
+#include "cli/lockctl/renewer/watched_script.hpp"
+#include "core/base/lifeline.hpp"
+
+namespace lockctl {
+
+class OrphanedWork {
+ public:
+  struct Config {
+    AnnouncedHold hold;
+    OwnerChain owners;
+    std::vector<std::string> names;            // of the hold
+    std::function<void(int socket)> announce;  // serves a socket of announce_hold()
+  };
+  OrphanedWork(ClusterClient& cluster, WatchedScript& script, Config config);
+
+  // Call it after each scan that finds orphaned work.
+  void update();
+
+ private:
+  void pass_hold_on();
+  void exclude_waiters();
+
+  ClusterClient& cluster_;
+  WatchedScript& script_;
+  Config config_;
+  std::set<pid_t> heirs_;
+  base::Instant next_query_;
+  std::size_t pending_queries_ = 0;
+  base::Lifeline lifeline_;
+};
+
+}  // namespace lockctl

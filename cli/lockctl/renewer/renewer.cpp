@@ -1,0 +1,173 @@
+#include "cli/lockctl/renewer/renewer.hpp"
+
+#include <algorithm>
+#include <boost/asio/local/stream_protocol.hpp>
+#include <boost/asio/posix/stream_descriptor.hpp>
+#include <csignal>
+#include <deque>
+#include <fcntl.h>
+#include <memory>
+#include <sys/prctl.h>
+#include <sys/wait.h>
+#include <unistd.h>
+
+#include "cli/common/write_all.hpp"
+#include "cli/lockctl/cluster/client.hpp"
+#include "cli/lockctl/cluster/own_release.hpp"
+#include "cli/lockctl/output/diagnostics.hpp"
+#include "cli/lockctl/process/loss_messages.hpp"
+#include "cli/lockctl/renewer/descriptors.hpp"
+#include "cli/lockctl/renewer/orphaned_work.hpp"
+#include "cli/lockctl/renewer/script_command.hpp"
+#include "core/holder/lease_renewer.hpp"
+
+namespace lockctl {
+namespace {
+
+using LocalSockets = boost::asio::local::stream_protocol;
+
+// Passes each connection to a listening socket to a callback.
+class Listeners {
+ public:
+  using OnConnection = std::function<void(LocalSockets::socket)>;
+  explicit Listeners(boost::asio::io_context& io) : io_(io) {}
+
+  void add(int socket, const OnConnection& on_connection) {
+    auto& listener = listeners_.emplace_back(io_);
+    boost::system::error_code failed;
+    listener.assign(LocalSockets(), socket, failed);
+    if (!failed) accept(listener, on_connection);
+  }
+
+ private:
+  static void accept(LocalSockets::acceptor& listener, const OnConnection& on_connection) {
+    listener.async_accept(
+        [&listener, on_connection](const boost::system::error_code& error, LocalSockets::socket connection) {
+          if (error) return;
+          on_connection(std::move(connection));
+          accept(listener, on_connection);
+        });
+  }
+
+  boost::asio::io_context& io_;
+  std::deque<LocalSockets::acceptor> listeners_;
+};
+
+// What the renewer inherits. It exists before the token is printed, so that the script's next command finds
+// it.
+struct Inherited {
+  std::vector<int> announcements;
+  int releases;  // see own_release.hpp
+  ScriptStderr errors;
+  holder::KillPlan plan;
+};
+
+void follow_release(LocalSockets::socket accepted, pid_t script, holder::LeaseRenewer& renewer) {
+  if (!is_trusted_releaser(accepted.native_handle(), script)) return;
+  renewer.on_release_begun();
+  const auto connection = std::make_shared<LocalSockets::socket>(std::move(accepted));
+  connection->async_wait(
+      LocalSockets::socket::wait_read,
+      [connection, &renewer](const boost::system::error_code&) { renewer.on_release_ended(); });
+}
+
+void renew_while_watched(const RenewedHold& hold, WatchedScript& script, const Inherited& inherited,
+                         RenewerWatchdog& watchdog) {
+  const auto ttl = hold.grant.ttl.value_or(kSessionTtl);
+  ClusterClient cluster(hold.endpoints, std::max(kSessionTtl, ttl), "keep " + hold.grant.name);
+  Listeners listeners(cluster.io());
+  // A connection that is not accepted would stay in the limited backlog until the renewer exits.
+  const auto announce = [&](int socket) { listeners.add(socket, [](const LocalSockets::socket&) {}); };
+  std::ranges::for_each(inherited.announcements, announce);
+  OrphanedWork orphans(cluster, script,
+                       {{hold.cluster, hold.grant.granted.token}, hold.owners, hold.names, announce});
+  ScriptCommand command(cluster.loop(), script, watchdog, inherited.plan, [&] { orphans.update(); });
+  boost::asio::posix::stream_descriptor exit(cluster.io(), script.descriptor());
+  exit.async_wait(boost::asio::posix::stream_descriptor::wait_read,
+                  [&](const boost::system::error_code&) { command.on_exit(); });
+  const auto on_notice = [&](const holder::Notice& notice) {
+    watchdog.set_warned(notice.kind != holder::Notice::Kind::renewed);
+    inherited.errors.print(script, loss_message({hold.title, "script", ttl, {}, !hold.kills}, notice));
+  };
+  holder::LeaseRenewer renewer(cluster, cluster.loop(), command,
+                               {hold.grant, inherited.plan, hold.kills, on_notice,
+                                [&](base::Instant deadline) { watchdog.set_deadline(deadline); }});
+  listeners.add(inherited.releases, [&](LocalSockets::socket connection) {
+    follow_release(std::move(connection), script.pid(), renewer);
+  });
+  cluster.await([&](const holder::Done& done) { renewer.start(done); });
+}
+
+void detach(std::vector<int> kept) {
+  ::setsid();
+  ::prctl(PR_SET_NAME, kRenewerName);
+  // If this process kept a pipe open, its reader would never see end of file.
+  const int null = ::open("/dev/null", O_RDWR);
+  for (int fd = 0; fd <= STDERR_FILENO; ++fd) ::dup2(null, fd);
+  close_all_except(std::move(kept));
+  [[maybe_unused]] const int moved = ::chdir("/");
+}
+
+// Writes 0 or an errno to `ready` once the script is protected. `orphaned` reaches its end when this process
+// has been adopted.
+[[noreturn]] void run_renewer(const RenewedHold& hold, WatchedScript& script, const Inherited& inherited,
+                              int orphaned, int ready) {
+  auto kept = inherited.announcements;
+  kept.insert(kept.end(),
+              {inherited.releases, inherited.errors.descriptor(), script.descriptor(), orphaned, ready});
+  detach(std::move(kept));
+  char unused = 0;
+  [[maybe_unused]] const auto ended = ::read(orphaned, &unused, 1);
+  ::close(orphaned);
+  script.set_reaper(::getppid());
+  auto watchdog = RenewerWatchdog::start({hold.title, inherited.plan, hold.kills, hold.grant.deadline},
+                                         script, inherited.errors);
+  cli::write_all(ready, std::string(1, static_cast<char>(watchdog ? 0 : errno)));
+  ::close(ready);
+  if (!watchdog) ::_exit(1);
+  renew_while_watched(hold, script, inherited, *watchdog);
+  watchdog->end();
+  ::_exit(0);
+}
+
+// The guard of an outer lockctl sends SIGTERM to all its descendants. Its grace period suffices for the
+// release.
+constexpr int kIgnored[] = {SIGHUP, SIGINT, SIGTERM, SIGPIPE};
+
+// The signals are ignored before the fork, because the script may exit at once and the renewer then gets
+// SIGTERM.
+pid_t fork_ignoring_signals() {
+  using Handler = void (*)(int);
+  std::vector<std::pair<int, Handler>> before;
+  for (const int ignored : kIgnored) before.emplace_back(ignored, ::signal(ignored, SIG_IGN));
+  const pid_t child = ::fork();
+  if (child == 0) return 0;
+  for (const auto& [number, handler] : before) ::signal(number, handler);
+  return child;
+}
+
+}  // namespace
+
+bool start_lease_renewer(const RenewedHold& hold, WatchedScript& script) {
+  const auto token = hold.grant.granted.token;
+  const Inherited inherited{.announcements = announce_hold(hold.owners, {hold.cluster, token}),
+                            .releases = listen_for_releases(script.pid(), token),
+                            .errors = ScriptStderr(script),
+                            .plan = holder::plan_for(hold.grant, net::now())};
+  int orphaned[2], ready[2];
+  if (::pipe2(orphaned, O_CLOEXEC) != 0 || ::pipe2(ready, O_CLOEXEC) != 0) return false;
+  const pid_t child = fork_ignoring_signals();
+  if (child < 0) return false;
+  // The second fork orphans the lease renewer, so that no process has to wait for it.
+  if (child == 0 && ::fork() == 0) run_renewer(hold, script, inherited, orphaned[0], ready[1]);
+  if (child == 0) ::_exit(0);
+  ::waitpid(child, nullptr, 0);
+  for (const int end : {orphaned[0], orphaned[1], ready[1]}) ::close(end);
+  char error = EAGAIN;
+  while (::read(ready[0], &error, 1) < 0 && errno == EINTR) continue;
+  ::close(ready[0]);
+  errno = static_cast<unsigned char>(error);
+  return error == 0;
+}
+
+}  // namespace lockctl

@@ -1,0 +1,28 @@
+// The process that runs holder::LeaseRenewer for `acquire --while-pid`.
+#pragma once
+
+#include <string>
+#include <vector>
+
+#include "cli/lockctl/cluster/announced_holds.hpp"
+#include "cli/lockctl/renewer/watched_script.hpp"
+#include "core/holder/confirmation.hpp"
+
+namespace lockctl {
+
+struct RenewedHold {
+  holder::Grant grant = {};
+  std::vector<std::string> names = {};  // as the servers know them
+  std::string title = {};               // for messages
+  std::vector<std::string> endpoints;
+  base::ClusterId cluster = {};
+  OwnerChain owners = {};
+  bool kills = false;  // the script if the lock is lost
+};
+
+// Starts the renewer in its own session, without this process's terminal and pipes. It exits when the
+// script's work is over, after releasing the hold, or when the hold has ended. Returns false and sets errno
+// on failure.
+bool start_lease_renewer(const RenewedHold& hold, WatchedScript& script);
+
+}  // namespace lockctl

@@ -1,0 +1,127 @@
+#include "cli/lockctl/renewer/renewer_watchdog.hpp"
+
+#include <algorithm>
+#include <atomic>
+#include <csignal>
+#include <fcntl.h>
+#include <new>
+#include <poll.h>
+#include <sys/mman.h>
+#include <sys/prctl.h>
+#include <sys/wait.h>
+#include <thread>
+#include <unistd.h>
+#include <utility>
+
+#include "cli/lockctl/output/diagnostics.hpp"
+#include "cli/lockctl/renewer/descriptors.hpp"
+#include "net/os/clock.hpp"
+
+namespace lockctl {
+
+// A stopped watchdog would let a pipe fill up, and then read outdated deadlines.
+struct RenewerWatchdog::Shared {
+  std::atomic<base::Instant> deadline;
+  std::atomic<bool> is_warned = false;
+  std::atomic<bool> is_terminated = false;
+  std::atomic<bool> is_dismissed = false;
+  static_assert(std::atomic<base::Instant>::is_always_lock_free);
+};
+
+std::optional<RenewerWatchdog> RenewerWatchdog::start(const Config& config, WatchedScript& script,
+                                                      const ScriptStderr& errors) {
+  void* memory = ::mmap(nullptr, sizeof(Shared), PROT_READ | PROT_WRITE, MAP_SHARED | MAP_ANONYMOUS, -1, 0);
+  int ends[2];
+  if (memory == MAP_FAILED || ::pipe2(ends, O_CLOEXEC) != 0) return std::nullopt;
+  auto* shared = new (memory) Shared{config.deadline};
+  const pid_t pid = ::fork();
+  if (pid < 0) return std::nullopt;
+  if (pid > 0) {
+    ::close(ends[0]);
+    return RenewerWatchdog(shared, ends[1], pid);
+  }
+  ::prctl(PR_SET_NAME, kRenewerWatchdogName);
+  // A signal to the renewer's process group must not reach both.
+  ::setsid();
+  close_all_except({ends[0], script.descriptor(), errors.descriptor()});
+  RenewerWatchdog(shared, ends[0], 0).run(config, script, errors);
+  ::_exit(0);
+}
+
+void RenewerWatchdog::set_deadline(base::Instant deadline) {
+  shared_->deadline = deadline;
+}
+
+void RenewerWatchdog::set_warned(bool is_warned) {
+  shared_->is_warned = is_warned;
+}
+
+bool RenewerWatchdog::claim_termination() {
+  return !shared_->is_terminated.exchange(true);
+}
+
+bool RenewerWatchdog::is_terminated() const {
+  return shared_->is_terminated;
+}
+
+void RenewerWatchdog::dismiss() {
+  shared_->is_dismissed = true;
+}
+
+void RenewerWatchdog::end() {
+  dismiss();
+  ::kill(pid_, SIGKILL);
+  ::waitpid(pid_, nullptr, 0);
+}
+
+bool RenewerWatchdog::await_renewer_exit(base::Duration pause) const {
+  pollfd closed{pipe_, POLLIN, 0};
+  const auto millis = std::chrono::ceil<std::chrono::milliseconds>(std::max(pause, base::Duration(0)));
+  return ::poll(&closed, 1, static_cast<int>(millis.count())) > 0;
+}
+
+// It acts a quarter of the grace period after the renewer should have, as holder::Supervisor does for a
+// guard.
+void RenewerWatchdog::run(const Config& config, WatchedScript& script, const ScriptStderr& errors) {
+  const std::string action = config.kills ? "; terminating the script" : "";
+  base::Instant warned_of;
+  for (bool is_alone = false; !shared_->is_dismissed;) {
+    const auto deadline = shared_->deadline.load();
+    const auto times = config.plan.at(deadline);
+    if (is_terminated()) script.begin_stop();
+    const auto pause = script.scan();
+    if (script.is_work_over()) return;
+    const auto now = net::now();
+    const auto due = times.term_at + config.plan.kill_after / 4;
+    if (!is_alone && now < due) {
+      is_alone = await_renewer_exit(std::min(pause, due - now));
+      continue;
+    }
+    // The renewer may have worked while this process was stopped.
+    if (shared_->is_dismissed || shared_->deadline.load() != deadline) continue;
+    if (is_alone || (!shared_->is_warned && std::exchange(warned_of, deadline) != deadline)) {
+      errors.print(script,
+                   config.lock + ": the process that renews the lease " +
+                       (is_alone ? "has died" : "is not running") + ", and the lock " +
+                       (now < deadline ? "expires in " + format_rounded(deadline - now) : "may be lost") +
+                       action);
+    }
+    if (config.kills)
+      return stop_script(
+          script, std::min(now + config.plan.kill_after, times.kill_at + config.plan.watchdog_delay()));
+    if (is_alone) return;
+    is_alone = await_renewer_exit(pause);
+  }
+}
+
+void RenewerWatchdog::stop_script(WatchedScript& script, base::Instant kill_at) {
+  claim_termination() ? script.terminate() : script.begin_stop();
+  while (net::now() < kill_at) {
+    std::this_thread::sleep_for(std::min(WatchedScript::kStoppingScanPeriod, kill_at - net::now()));
+    script.scan();
+    if (script.is_work_over() || shared_->is_dismissed) return;
+  }
+  script.kill_and_wait();
+}
+
+}  // namespace lockctl

@@ -1,0 +1,81 @@
+#include "cli/lockctl/renewer/script_command.hpp"
+
+#include <algorithm>
+#include <utility>
+
+#include "net/os/clock.hpp"
+
+namespace lockctl {
+
+ScriptCommand::ScriptCommand(client::EventLoop& loop, WatchedScript& script, RenewerWatchdog& watchdog,
+                             const holder::KillPlan& plan, std::function<void()> on_orphaned)
+    : script_(script),
+      watchdog_(watchdog),
+      schedule_(plan.kill_after),
+      on_orphaned_(std::move(on_orphaned)),
+      timer_(loop.make_timer()) {}
+
+void ScriptCommand::start(std::function<void()> on_report) {
+  on_report_ = std::move(on_report);
+  step_after({});
+}
+
+void ScriptCommand::set_kill_times(const holder::KillTimes& times) {
+  if (schedule_.set_times(times)) step_after({});
+}
+
+void ScriptCommand::kill_now() {
+  set_kill_times({net::now(), net::now()});
+}
+
+std::optional<holder::GuardReport> ScriptCommand::receive() {
+  if (reports_.empty()) return std::nullopt;
+  const auto next = reports_.front();
+  reports_.pop_front();
+  return next;
+}
+
+void ScriptCommand::terminate_directly() {
+  is_terminated_ = true;
+  watchdog_.claim_termination() ? script_.terminate() : script_.begin_stop();
+}
+
+holder::Exit ScriptCommand::kill_directly() {
+  is_over_ = true;
+  script_.kill_and_wait();
+  watchdog_.dismiss();
+  return {};
+}
+
+// A signal is reported before it is sent, because the message goes to the script's standard error.
+void ScriptCommand::step() {
+  if (is_over_) return;
+  if (watchdog_.is_terminated()) script_.begin_stop();
+  const auto pause = script_.scan();
+  if (script_.is_work_over()) {
+    is_over_ = true;
+    watchdog_.dismiss();
+    return report(holder::Exit{});
+  }
+  if (script_.is_work_orphaned()) on_orphaned_();
+  const auto due = schedule_.take_due(net::now());
+  const bool is_kill = due == holder::KillStage::kill;
+  if (due && !std::exchange(is_killed_, is_kill)) report(holder::OutOfTime{*due});
+  if (is_over_) return;
+  if (due == holder::KillStage::term && !is_terminated_) terminate_directly();
+  if (is_kill) script_.kill();
+  step_after(due ? WatchedScript::kStoppingScanPeriod : pause);
+}
+
+void ScriptCommand::step_after(base::Duration pause) {
+  if (const auto due = schedule_.next_due(); due && !is_killed_)
+    pause = std::clamp(*due - net::now(), base::Duration(0), pause);
+  timer_->start(pause, [this] { step(); });
+}
+
+void ScriptCommand::report(const holder::GuardReport& report) {
+  reports_.push_back(report);
+  on_report_();
+}
+
+}  // namespace lockctl

@@ -1,0 +1,279 @@
+#include "cli/lockctl/renewer/watched_script.hpp"
+
+#include <algorithm>
+#include <csignal>
+#include <ctime>
+#include <poll.h>
+#include <set>
+#include <sys/ioctl.h>
+#include <sys/syscall.h>
+#include <sys/wait.h>
+#include <thread>
+#include <unistd.h>
+#include <utility>
+
+#include "cli/common/exit_code.hpp"
+#include "cli/lockctl/cluster/process_probe.hpp"
+
+namespace lockctl {
+namespace {
+
+bool is_renewer(pid_t pid) {
+  const auto name = command_name_of(pid);
+  return name == kRenewerName || name == kRenewerWatchdogName;
+}
+
+// From Linux 6.15, PIDFD_GET_INFO reports the wait status of a process that has been reaped.
+std::optional<int> status_of_reaped(int pidfd) {
+  struct Info {
+    std::uint64_t mask;
+    std::uint64_t cgroup;
+    std::uint32_t ids[11];
+    std::int32_t status;
+  };
+  constexpr std::uint64_t kExitInfo = 1 << 3;
+  Info info{kExitInfo, 0, {}, 0};
+  if (::ioctl(pidfd, _IOWR(0xFF, 11, Info), &info) != 0 || (info.mask & kExitInfo) == 0) return std::nullopt;
+  return info.status;
+}
+
+}  // namespace
+
+std::optional<WatchedScript> WatchedScript::open(pid_t pid) {
+  const int descriptor = static_cast<int>(::syscall(SYS_pidfd_open, pid, 0));
+  if (descriptor < 0) return std::nullopt;
+  return WatchedScript(cli::find_process(pid).value_or(cli::Process{.pid = pid}), descriptor);
+}
+
+WatchedScript::WatchedScript(cli::Process script, int descriptor)
+    : script_(script),
+      descriptor_(descriptor),
+      own_lineage_(lineage_of(::getpid())),
+      scanned_at_(ticks_since_boot()),
+      marks_{mark_for(script)},
+      foreground_(script) {}
+
+bool WatchedScript::may_be_signaled() const {
+  return ::syscall(SYS_pidfd_send_signal, descriptor_, 0, nullptr, 0) == 0 || errno != EPERM;
+}
+
+bool WatchedScript::has_exited() const {
+  pollfd exited{descriptor_, POLLIN, 0};
+  return ::poll(&exited, 1, 0) > 0;
+}
+
+// A process that is itself watched keeps its own mark.
+void WatchedScript::mark() {
+  set_mark(script_.pid, mark_for(script_));
+  scan();
+  for (const auto& process : work()) {
+    if (mark_of(process.pid) != mark_for(process)) set_mark(process.pid, mark_for(script_));
+  }
+}
+
+void WatchedScript::note_own_mark(const cli::Process& process) {
+  constexpr std::size_t kMarksMax = 4096;
+  if (marks_.size() < kMarksMax && mark_of(process.pid) == mark_for(process))
+    marks_.insert(mark_for(process));
+}
+
+// A reaper below the script, or elsewhere in the tree, does not get the script's orphans.
+void WatchedScript::set_reaper(pid_t pid) {
+  const auto lineage = lineage_of(script_.pid);
+  if (pid != script_.pid && std::ranges::count(lineage, pid, &cli::Process::pid) > 0) reaper_ = pid;
+}
+
+base::Duration WatchedScript::scan() {
+  // This limits the scans to 2% of a processor, or to 10% while they decide when the lock is released.
+  const auto begun = std::clock();
+  update();
+  const std::chrono::microseconds took(std::clock() - begun);
+  if (is_stopping_ || state_ == State::killed)
+    return std::max<base::Duration>(kStoppingScanPeriod, 10 * took);
+  return std::max<base::Duration>(kScanPeriod, 50 * took);
+}
+
+// Deaths are looked for after the walk, because a process that has died lists no children.
+void WatchedScript::update() {
+  if (state_ == State::exited) return;
+  const auto previous_scan = std::exchange(scanned_at_, ticks_since_boot());
+  const bool was_running = state_ == State::running;
+  if (was_running) foreground_.look();
+  constexpr int kRoundsMax = 8;
+  for (int round = 0; round < kRoundsMax; ++round) {
+    add_descendants();
+    const bool has_died = state_ == State::running && has_exited();
+    if (has_died) state_ = State::killed;
+    const bool any_ended = remove_ended();
+    if (!has_died && !(any_ended && (is_stopping_ || state_ == State::killed))) break;
+    if (has_died) {
+      for (auto& [pid, member] : members_) member.is_survivor = true;
+    }
+    add_orphans(has_died ? std::optional(previous_scan) : std::nullopt);
+  }
+  if (!is_stopping_) remove_daemons();
+  if (was_running && state_ == State::killed) state_ = state_after_exit();
+}
+
+void WatchedScript::add_descendants() {
+  std::vector<pid_t> open;
+  open.reserve(members_.size());
+  for (const auto& [pid, member] : members_) open.push_back(pid);
+  if (state_ == State::running) add_children_of({script_}, open);
+  while (!open.empty()) {
+    const Member parent = members_.at(open.back());
+    open.pop_back();
+    add_children_of(parent, open);
+  }
+}
+
+void WatchedScript::add_children_of(const Member& parent, std::vector<pid_t>& added) {
+  for (const pid_t pid : cli::children_of(parent.process.pid)) {
+    if (members_.contains(pid)) continue;
+    const auto child = cli::find_process(pid);
+    // The parent's pid may have been reused since the last scan.
+    if (!child || !child->alive() || is_among(*child, excluded_) || lockctl::has_exited(parent.process))
+      continue;
+    const bool is_direct = parent.process.pid == script_.pid;
+    // If the script did not start the request, as with `--while-pid $!`, all that it does is protected.
+    const bool is_earlier = is_direct ? is_among(script_, own_lineage_) && !is_among(*child, own_lineage_) &&
+                                            is_older(*child, own_lineage_.front())
+                                      : parent.is_earlier;
+    members_.emplace(pid, Member{*child, is_earlier});
+    added.push_back(pid);
+  }
+}
+
+// Returns whether any member has ended.
+bool WatchedScript::remove_ended() {
+  const auto before = members_.size();
+  for (auto at = members_.begin(); at != members_.end();) {
+    const auto now = cli::find_process(at->first);
+    const bool lives = now && is_same_process(*now, at->second.process) && now->alive();
+    if (lives) note_own_mark(at->second.process = *now);
+    at = lives ? std::next(at) : members_.erase(at);
+  }
+  return members_.size() < before;
+}
+
+// A daemon has left the script on purpose. It is found again if the script is stopped.
+void WatchedScript::remove_daemons() {
+  std::erase_if(members_, [this](const auto& entry) {
+    const auto& process = entry.second.process;
+    const bool is_orphan = process.parent != script_.pid && !members_.contains(process.parent);
+    return is_orphan && process.session != script_.session && !entry.second.is_survivor;
+  });
+}
+
+// An orphan that is as young as the script's death may have been its child, even in another session.
+void WatchedScript::add_orphans(std::optional<std::uint64_t> survivors_born_since) {
+  for (const pid_t pid : cli::children_of(reaper_)) {
+    if (members_.contains(pid) || pid == script_.pid || !marks_.contains(mark_of(pid).value_or(0))) continue;
+    const auto orphan = cli::find_process(pid);
+    if (!orphan || !orphan->alive() || is_among(*orphan, excluded_)) continue;
+    // The script may have been marked for an earlier lock.
+    if (!own_lineage_.empty() && is_older(*orphan, own_lineage_.front())) continue;
+    const bool is_survivor = survivors_born_since && orphan->started >= *survivors_born_since;
+    if (is_stopping_ || is_survivor || orphan->session == script_.session)
+      members_.emplace(pid, Member{.process = *orphan, .is_survivor = is_survivor});
+  }
+}
+
+// A trap or a wrapper exits with 128+N for signal N.
+WatchedScript::State WatchedScript::state_after_exit() const {
+  if (is_stopping_) return State::killed;
+  auto status = may_be_signaled() ? cli::status_of_zombie(script_) : std::nullopt;
+  if (!status) status = status_of_reaped(descriptor_);
+  const auto code = status ? std::optional(WEXITSTATUS(*status)) : std::nullopt;
+  if (status && (WIFSIGNALED(*status) || (code > cli::kSignalBase && code < cli::kSignalBase + NSIG)))
+    return State::killed;
+  const auto was_left = [&](const cli::Process& process) {
+    return foreground_.was_left_running(process, code);
+  };
+  return std::ranges::any_of(roots(), was_left) ? State::killed : State::exited;
+}
+
+bool WatchedScript::counts(const Member& member) const {
+  return (is_stopping_ || !member.is_earlier) && !is_renewer(member.process.pid);
+}
+
+bool WatchedScript::is_work_over() const {
+  if (state_ != State::killed) return state_ == State::exited;
+  return std::ranges::none_of(members_, [this](const auto& entry) { return counts(entry.second); });
+}
+
+std::vector<cli::Process> WatchedScript::work() const {
+  std::vector<cli::Process> processes;
+  if (state_ == State::running) processes.push_back(script_);
+  for (const auto& [pid, member] : members_) {
+    if (counts(member)) processes.push_back(member.process);
+  }
+  std::ranges::sort(processes, is_older);
+  return processes;
+}
+
+std::vector<cli::Process> WatchedScript::roots() const {
+  std::vector<cli::Process> roots;
+  for (const auto& [pid, member] : members_) {
+    if (!members_.contains(member.process.parent) && counts(member)) roots.push_back(member.process);
+  }
+  return roots;
+}
+
+void WatchedScript::exclude_command_of(pid_t pid) {
+  if (!members_.contains(pid)) return;
+  for (const auto& ancestor : lineage_of(pid)) {
+    if (members_.contains(ancestor.pid)) pid = ancestor.pid;
+  }
+  excluded_.push_back(members_.at(pid).process);
+  members_.erase(pid);
+  for (const auto& descendant : cli::descendants_of(pid)) members_.erase(descendant.pid);
+}
+
+void WatchedScript::signal_script(int signal) {
+  begin_stop();
+  add_orphans(std::nullopt);
+  scan();
+  ::syscall(SYS_pidfd_send_signal, descriptor_, signal, nullptr, 0);
+}
+
+// The script is signaled first, so that it does not continue with its next command. A stopped process is
+// continued, so that it can exit.
+void WatchedScript::terminate() {
+  signal_script(SIGTERM);
+  ::syscall(SYS_pidfd_send_signal, descriptor_, SIGCONT, nullptr, 0);
+  signal_commands(SIGTERM);
+}
+
+void WatchedScript::kill() {
+  signal_script(SIGKILL);
+  signal_commands(SIGKILL);
+}
+
+// A stopped process cannot fork, and keeps its children. The script is never stopped, because its parent
+// would react to that.
+void WatchedScript::signal_commands(int signal) {
+  std::set<pid_t> seen{script_.pid};
+  std::vector<cli::Process> stopped;
+  constexpr int kRoundsMax = 100;
+  for (int round = 0; round < kRoundsMax; ++round) {
+    scan();
+    const auto before = stopped.size();
+    for (const auto& process : work()) {
+      if (seen.insert(process.pid).second) cli::send_signal(stopped.emplace_back(process), SIGSTOP);
+    }
+    if (stopped.size() == before) break;
+  }
+  for (const auto& process : stopped) cli::send_signal(process, signal);
+  for (const auto& process : stopped) cli::send_signal(process, SIGCONT);
+}
+
+void WatchedScript::kill_and_wait() {
+  constexpr int kAttemptsMax = 100;
+  for (int attempt = 0; attempt < kAttemptsMax && !is_work_over(); ++attempt) {
+    if (attempt > 1) std::this_thread::sleep_for(kStoppingScanPeriod);
+    kill();
+  }
+}
+
+}  // namespace lockctl

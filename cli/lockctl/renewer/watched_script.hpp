@@ -1,0 +1,99 @@
+// The process of `acquire --while-pid`, and the commands that it starts.
+//
+// They are not descendants of lockctl, so the kernel reports neither their births nor where orphans come
+// from. Each scan reads the tree from /proc. A command that is born and orphaned between two scans is
+// recognized by the mark that it has inherited.
+#pragma once
+
+#include <cstdint>
+#include <map>
+#include <optional>
+#include <set>
+#include <sys/types.h>
+#include <vector>
+
+#include "cli/common/process.hpp"
+#include "cli/lockctl/renewer/foreground_watch.hpp"
+#include "cli/lockctl/renewer/script_mark.hpp"
+#include "core/base/time.hpp"
+
+namespace lockctl {
+
+// The lease renewer and its watchdog have these names. They are no script's work.
+inline constexpr const char* kRenewerName = "lock-keeper";
+inline constexpr const char* kRenewerWatchdogName = "lock-watchdog";
+
+// A forked copy continues by itself.
+class WatchedScript {
+ public:
+  static constexpr base::Duration kScanPeriod = std::chrono::milliseconds(100);
+  static constexpr base::Duration kStoppingScanPeriod = std::chrono::milliseconds(10);
+
+  // Returns nullopt and sets errno on failure. The descriptor stays open for the life of the process.
+  static std::optional<WatchedScript> open(pid_t pid);
+
+  pid_t pid() const { return script_.pid; }
+  // Returns a pidfd, which is readable once the script has exited.
+  int descriptor() const { return descriptor_; }
+  bool may_be_signaled() const;
+  bool has_exited() const;
+  // Marks the script and its work so far. Call it before the script learns that it has the lock.
+  void mark();
+  // `pid` has adopted this process, and so will adopt the script's orphans.
+  void set_reaper(pid_t pid);
+
+  // Returns the pause before the next scan, which grows with the cost of this one.
+  base::Duration scan();
+  // The following reflect the last scan. The work is over if the script has exited normally, or if it was
+  // killed and the commands that it started since this process began have ended.
+  bool is_work_over() const;
+  bool is_work_orphaned() const { return state_ == State::killed; }
+  // Returns the processes of the work, the oldest first. The script is one while it runs.
+  std::vector<cli::Process> work() const;
+  // Returns those whose parent is not among them.
+  std::vector<cli::Process> roots() const;
+  // Stops counting the command that contains this process.
+  void exclude_command_of(pid_t pid);
+
+  // From now on all descendants count as work, however the script exits.
+  void begin_stop() { is_stopping_ = true; }
+  void terminate();
+  void kill();
+  // Gives up after a second, because a process may be stuck in the kernel or belong to another user.
+  void kill_and_wait();
+
+ private:
+  enum class State : std::uint8_t { running, killed, exited };
+  struct Member {
+    cli::Process process;
+    bool is_earlier = false;   // than the request for the lock, or a descendant of such a process
+    bool is_survivor = false;  // It was running when the script died.
+  };
+
+  WatchedScript(cli::Process script, int descriptor);
+  void update();
+  void add_descendants();
+  void add_children_of(const Member& parent, std::vector<pid_t>& added);
+  bool remove_ended();
+  void remove_daemons();
+  void add_orphans(std::optional<std::uint64_t> survivors_born_since);
+  void note_own_mark(const cli::Process& process);
+  void signal_script(int signal);
+  void signal_commands(int signal);
+  State state_after_exit() const;
+  bool counts(const Member& member) const;
+
+  cli::Process script_;
+  int descriptor_;
+  std::vector<cli::Process> own_lineage_;  // of the `lockctl acquire`, itself first
+  pid_t reaper_ = 1;
+  std::map<pid_t, Member> members_;  // without the script
+  std::vector<cli::Process> excluded_;
+  std::uint64_t scanned_at_ = 0;  // in clock ticks after boot
+  std::set<ScriptMark> marks_;    // of the script, and of commands that have acquired locks for themselves
+  ForegroundWatch foreground_;
+  State state_ = State::running;
+  bool is_stopping_ = false;
+};
+
+}  // namespace lockctl

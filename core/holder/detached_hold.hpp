@@ -1,0 +1,15 @@
+// A hold that outlives its session, as `lockctl acquire` takes it.
+#pragma once
+
+#include <functional>
+
+#include "core/holder/confirmation.hpp"
+
+namespace holder {
+
+// Releases only the entry of this grant, and closes the session if a server replies. `done` learns whether
+// the entry is gone. Level 1 can release only whole holds, so there a re-acquired hold ends with its lease.
+void release_entry(client::Driver& driver, const Grant& grant, Duration within,
+                   std::function<void(bool is_gone)> done);
+
+}  // namespace holder

@@ -1,0 +1,66 @@
+// Compares what `lockctl acquire`, its lease renewer and the C++ library tell their users with what the
+// servers do. docs/guarantees.md states the rules.
+#pragma once
+
+#include <map>
+#include <memory>
+#include <optional>
+#include <set>
+#include <string>
+#include <utility>
+
+#include "core/holder/kill_plan.hpp"
+#include "core/state/machine.hpp"
+#include "sim/client/agent.hpp"
+
+namespace sim {
+
+// What the user of one grant has been told. It counts for as long as its program keeps it.
+struct Belief {
+  Agent& agent;
+  std::string name;
+  lock::Token token;
+  Time safe_until;
+  // The following concern a holder that renews.
+  std::optional<Duration> margin = {};  // between the warning and the end of the lease
+  std::optional<Time> warned_at = {};
+  Time disturbed_at = {};  // The process began, resumed, or saw its clock jump.
+  Time awake_until = {};   // It is paused if it has not run again by then.
+};
+
+// All clients of a run share one instance.
+class HolderChecks {
+ public:
+  static HolderChecks& of(Surroundings& world);
+  explicit HolderChecks(Surroundings& world) : world_(world) {}
+
+  // Every detached hold of this name comes from `lockctl acquire`.
+  void expect_confirmations(const std::string& name) { confirmed_names_.insert(name); }
+  void on_received(const lock::DetachedEntry& entry) { received_.emplace(entry.session, entry.acquire); }
+  // A grant that no client has received must not outlive its session.
+  void check_state(const lock::Machine& machine);
+
+  // A grant is reported to the user, so it must not have expired.
+  void on_reported(Agent& agent, const std::string& name, lock::Token token);
+  // Does the same, and checks the result against the end of the hold.
+  std::shared_ptr<Belief> believe(Agent& agent, const std::string& name, lock::Token token, Instant deadline);
+  // The servers have ended a hold by its lease, its session or its maximum time.
+  void on_expired(lock::Token token);
+
+ private:
+  bool has_safe_leases(const std::string& name) const {
+    return world_.has_safe_leases && world_.has_safe_leases(name);
+  }
+  void check_expiry(const Belief& belief) const;
+
+  Surroundings& world_;
+  std::set<std::string> confirmed_names_;
+  std::set<std::pair<lock::SessionId, lock::Sequence>> received_;
+  std::map<lock::Token, Time> expired_at_;
+  std::multimap<lock::Token, std::weak_ptr<Belief>> beliefs_;
+};
+
+// Waits until `is_over` or the local time `until`, and notes in `belief` when the process did not run.
+Task rely_on(Belief& belief, const holder::KillPlan& plan, Instant until, std::function<bool()> is_over);
+
+}  // namespace sim

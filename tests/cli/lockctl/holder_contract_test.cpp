@@ -1,0 +1,306 @@
+// Tests the rules of docs/guarantees.md for `lockctl acquire` and `acquire --while-pid`.
+#include <csignal>
+#include <fstream>
+#include <gmock/gmock.h>
+#include <gtest/gtest.h>
+#include <stdexcept>
+
+#include "tests/cli/lockctl_world.hpp"
+#include "tests/cli/status_json.hpp"
+
+namespace {
+
+using testing::HasSubstr;
+
+// Each test has one lock. Its scripts find lockctl as $L, the lock as $N and a prefix for files as $F.
+class HolderContract : public testing::Test {
+ protected:
+  world::Running start(const std::string& script) const {
+    return {{"bash", "-c", script},
+            {{"L", world::lockctl()}, {"N", name_}, {"F", file_}, {"LOCKD_ENDPOINTS", world::endpoints()}},
+            world::folder()};
+  }
+  nlohmann::json status() const {
+    return nlohmann::json::parse(world::ctl({"status", name_, "-o", "json"}).out);
+  }
+  bool is_held() const { return !status()["holder"].is_null(); }
+  [[nodiscard]] bool becomes_free() const {
+    return world::eventually([&] { return !is_held(); });
+  }
+  [[nodiscard]] bool gets_a_waiter() const {
+    return world::eventually([&] { return status()["waiters"] == 1; });
+  }
+  // Waits for the pid that a script writes to $F.SUFFIX.
+  pid_t written_pid(const std::string& suffix) const {
+    // A signal to pid 0 would end the test program.
+    if (!world::eventually([&] { return world::pid_in(file_ + "." + suffix) > 0; }))
+      throw std::runtime_error("the script has not written " + suffix);
+    return world::pid_in(file_ + "." + suffix);
+  }
+  void create(const std::string& suffix) const { std::ofstream(file_ + "." + suffix) << "1\n"; }
+  void break_hold() const {
+    const auto token = status()["holder"]["token"].dump();
+    ASSERT_EQ(world::ctl({"break", name_, "--token", token, "--reason", "a test"}).code, 0);
+  }
+  pid_t renewer_of(const world::Running& script) const {
+    const auto pid = std::to_string(script.pid());
+    const auto search =
+        "for p in $(pgrep -x lock-keeper); do grep -qzx " + pid + " /proc/$p/cmdline && echo $p; done";
+    return std::stoi(start(search).wait().out);
+  }
+  // The renewer renews every 333 ms, so a second of rising time shows that it keeps the lock.
+  [[nodiscard]] bool stays_held() const {
+    const auto held_for = [&] { return status()["holder"]["held_for_ms"]; };
+    const auto first = held_for();
+    return first.is_number() &&
+           world::eventually([&] { return !is_held() || held_for() > first.get<std::int64_t>() + 1000; }) &&
+           is_held();
+  }
+
+  // A foreground command that runs until $F.finish exists.
+  const std::string work_ = "sh -c 'echo $$ >$F.work; until [ -e $F.finish ]; do sleep 0.02; done'; true";
+  const std::string name_ = world::fresh_name();
+  const std::string file_ =
+      world::folder() + "/" + testing::UnitTest::GetInstance()->current_test_info()->name();
+};
+
+TEST_F(HolderContract, AGrantThatExpiredWhileAcquireWasStoppedIsNotPrinted) {
+  const auto first = world::acquired(name_);
+  world::Running waiter(world::ctl_words({"-q", "acquire", "-t", "300ms", name_}), {}, world::folder());
+  ASSERT_TRUE(gets_a_waiter());
+  waiter.signal(SIGSTOP);
+  ASSERT_EQ(world::ctl({"release", name_, "--token", first}).code, 0);
+  ASSERT_TRUE(becomes_free());
+  const auto second = world::acquired(name_);
+  waiter.signal(SIGCONT);
+  ASSERT_TRUE(gets_a_waiter()) << waiter.out();
+  ASSERT_EQ(world::ctl({"release", name_, "--token", second}).code, 0);
+  const auto end = waiter.wait();
+  ASSERT_EQ(end.code, 0) << end.err;
+  EXPECT_GT(std::stoull(end.out), std::stoull(second));
+}
+
+TEST_F(HolderContract, RunWaitsAgainAfterALateGrantEvenIfItOnlyWarns) {
+  const auto first = world::acquired(name_);
+  auto waiter = start("exec $L -q run --on-lost warn --max-hold 300ms $N -- touch $F.ran");
+  ASSERT_TRUE(gets_a_waiter());
+  waiter.signal(SIGSTOP);
+  ASSERT_EQ(world::ctl({"release", name_, "--token", first}).code, 0);
+  ASSERT_TRUE(becomes_free());
+  world::acquired(name_);
+  waiter.signal(SIGCONT);
+  EXPECT_TRUE(gets_a_waiter());
+  EXPECT_FALSE(std::ifstream(file_ + ".ran"));
+}
+
+TEST_F(HolderContract, AWaiterGivesUpWhenItsProcessExits) {
+  world::acquired(name_);
+  auto script = start("sleep 60 & echo $! >$F.job; $L -q acquire --while-pid $! $N");
+  ASSERT_TRUE(gets_a_waiter());
+  ::kill(written_pid("job"), SIGKILL);
+  const auto end = script.wait();
+  EXPECT_EQ(end.code, 125);
+  EXPECT_THAT(end.err, HasSubstr("has exited"));
+  EXPECT_EQ(status()["waiters"], 0);
+}
+
+TEST_F(HolderContract, ALossIsReportedToTheScriptWhichContinues) {
+  auto script = start("t=$($L acquire --while-pid $$ -t 1s $N 2>/dev/null); " + work_);
+  written_pid("work");
+  break_hold();
+  ASSERT_TRUE(world::eventually([&] { return !script.err().empty(); }));
+  EXPECT_THAT(script.err(), testing::ContainsRegex("was lost: broken by .*a test; the script continues"));
+  create("finish");
+  EXPECT_EQ(script.wait().code, 0);
+}
+
+TEST_F(HolderContract, TheRenewerKeepsNoPipeOpenAndStillReportsThroughOne) {
+  auto script =
+      start("{ t=$($L acquire --while-pid $$ -t 1s $N 2>&1); exec 2>&1; " + work_ + "; } 2> >(cat) > >(cat)");
+  written_pid("work");
+  break_hold();
+  EXPECT_TRUE(world::eventually([&] { return script.out().find("was lost") != std::string::npos; }));
+  create("finish");
+  EXPECT_EQ(script.wait().code, 0);
+}
+
+TEST_F(HolderContract, OnLostKillStopsTheScriptAndACommandThatIgnoresSigterm) {
+  auto script =
+      start("t=$($L acquire --while-pid $$ --on-lost kill -t 1s $N); (trap '' TERM; " + work_ + "); true");
+  const pid_t work = written_pid("work");
+  break_hold();
+  auto next =
+      start("$L -q run $N -- sh -c '! grep -s \"^State:.[^Z]\" /proc/" + std::to_string(work) + "/status'");
+  EXPECT_EQ(next.wait().code, 0);
+  const auto end = script.wait();
+  EXPECT_EQ(end.code, 1000 + SIGTERM);
+  EXPECT_THAT(end.err, HasSubstr("was lost: broken by"));
+}
+
+TEST_F(HolderContract, TheScriptIsWarnedBeforeItsMaximumHoldTime) {
+  auto script = start("t=$($L acquire --while-pid $$ --max-hold 1s $N); " + work_);
+  ASSERT_TRUE(world::eventually([&] { return script.err().find("was lost") != std::string::npos; }));
+  EXPECT_THAT(script.err(), testing::ContainsRegex("^[^\n]* reaches its --max-hold in [0-9]+ms\n"));
+  EXPECT_THAT(script.err(), testing::Not(testing::ContainsRegex("not running|after all")));
+  create("finish");
+  EXPECT_EQ(script.wait().code, 0);
+}
+
+TEST_F(HolderContract, AStoppedOrKilledRenewerDoesNotLeaveTheScriptRunning) {
+  for (const int signal : {SIGSTOP, SIGKILL}) {
+    std::ofstream(file_ + ".work").flush();
+    auto script = start("t=$($L acquire --while-pid $$ --on-lost kill -t 1s $N); " + work_);
+    const pid_t work = written_pid("work"), keeper = renewer_of(script);
+    ::kill(keeper, signal);
+    ASSERT_TRUE(becomes_free());
+    EXPECT_TRUE(world::dead(work)) << signal;
+    EXPECT_THAT(script.wait().err, HasSubstr("the process that renews the lease"));
+    if (signal == SIGSTOP) ::kill(keeper, SIGCONT);
+    EXPECT_TRUE(world::eventually([&] { return world::dead(keeper); }));
+  }
+}
+
+TEST_F(HolderContract, OnlyAReleaseByAnotherProcessIsALoss) {
+  const std::string acquire = "t=$($L acquire --while-pid $$ --on-lost kill -t 1s $N); ";
+  auto own = start(acquire + "echo $$ >$F.held; until [ -e $F.release ]; do sleep 0.02; done; " +
+                   "$L release $N --token $t; " + work_);
+  written_pid("held");
+  const pid_t keeper = renewer_of(own);
+  create("release");
+  EXPECT_TRUE(world::eventually([&] { return world::dead(keeper); }));
+  create("finish");
+  const auto end = own.wait();
+  EXPECT_EQ(end.code, 0);
+  EXPECT_EQ(end.err, "");
+
+  auto robbed = start(acquire + "echo $t >$F.token; sleep 60");
+  ASSERT_EQ(world::ctl({"release", name_, "--token", std::to_string(written_pid("token"))}).code, 0);
+  EXPECT_THAT(robbed.wait().err, HasSubstr("was lost: released by"));
+}
+
+TEST_F(HolderContract, TheLockOfAKilledScriptLastsUntilItsCommandHasEnded) {
+  auto script = start("sleep 60 & echo $! >$F.earlier; t=$($L acquire --while-pid $$ -t 1s $N); " + work_);
+  written_pid("work");
+  script.signal(SIGKILL);
+  EXPECT_TRUE(stays_held());
+  create("finish");
+  EXPECT_TRUE(becomes_free());
+  ::kill(written_pid("earlier"), SIGKILL);
+}
+
+// No scan can have seen the command, because it kills the script as soon as it starts.
+TEST_F(HolderContract, TheLockIsKeptForACommandThatWasOrphanedAtOnce) {
+  auto script = start("t=$($L acquire --while-pid $$ -t 1s $N); (kill -KILL $$; " + work_ + "); true");
+  written_pid("work");
+  EXPECT_TRUE(stays_held());
+  create("finish");
+  EXPECT_TRUE(becomes_free());
+}
+
+TEST_F(HolderContract, ANormalExitReleasesAlthoughABackgroundJobRemains) {
+  const auto end =
+      start("t=$($L acquire --while-pid $$ $N); (" + work_ + ") & until [ -s $F.work ]; do :; done").wait();
+  EXPECT_EQ(end.code, 0);
+  EXPECT_TRUE(becomes_free());
+  EXPECT_FALSE(world::dead(written_pid("work")));
+  create("finish");
+}
+
+TEST_F(HolderContract, AScriptThatExitsFromATrapCountsAsKilled) {
+  auto script =
+      start("trap 'sleep 0.3; exit 1' TERM; t=$($L acquire --while-pid $$ -t 1s $N); (" + work_ + ") & wait");
+  written_pid("work");
+  ASSERT_TRUE(stays_held());
+  script.signal(SIGTERM);
+  EXPECT_EQ(script.wait().code, 1);
+  EXPECT_TRUE(stays_held());
+  create("finish");
+  EXPECT_TRUE(becomes_free());
+}
+
+TEST_F(HolderContract, AWorkerThatALauncherHasOrphanedKeepsTheLockAndIsKilled) {
+  auto script = start("t=$($L acquire --while-pid $$ --on-lost kill -t 1s $N); ( (" + work_ +
+                      ") & ); (setsid sleep 60 & echo $! >$F.daemon); read -t 60 <> <(:)");
+  const pid_t work = written_pid("work"), daemon = written_pid("daemon");
+  ASSERT_TRUE(stays_held());
+  script.signal(SIGKILL);
+  ASSERT_TRUE(stays_held());
+  break_hold();
+  EXPECT_TRUE(world::eventually([&] { return world::dead(work) && world::dead(daemon); }));
+}
+
+TEST_F(HolderContract, ADaemonOfAKilledScriptDoesNotKeepTheLock) {
+  auto script = start(
+      "t=$($L acquire --while-pid $$ -t 1s $N); (setsid sleep 60 & echo $! >$F.daemon); "
+      "mkfifo $F.fifo; read <>$F.fifo");
+  const pid_t daemon = written_pid("daemon");
+  ASSERT_TRUE(stays_held());
+  script.signal(SIGKILL);
+  EXPECT_TRUE(becomes_free());
+  EXPECT_FALSE(world::dead(daemon));
+  ::kill(daemon, SIGKILL);
+}
+
+TEST_F(HolderContract, OnLostKillSparesTheOrphansOfOtherProcesses) {
+  auto script = start("trap '' TERM; t=$($L acquire --while-pid $$ --on-lost kill -t 1s $N); " + work_);
+  written_pid("work");
+  auto other = start("until [ -e $F.finish ]; do (sleep 60 & echo $! >>$F.orphans); sleep 0.01; done");
+  break_hold();
+  EXPECT_EQ(script.wait().code, 1000 + SIGKILL);
+  create("finish");
+  EXPECT_EQ(other.wait().code, 0);
+  EXPECT_TRUE(becomes_free());
+  for (const auto& line : world::lines_of(file_ + ".orphans")) {
+    EXPECT_FALSE(world::dead(std::stoi(line)));
+    ::kill(std::stoi(line), SIGKILL);
+  }
+}
+
+// dash redirects its own standard error while the command runs.
+TEST_F(HolderContract, ALossIsNotReportedIntoTheRedirectionOfACommand) {
+  auto script = start(
+      "exec dash -c 't=$($L acquire --while-pid $$ -t 1s $N); echo $$ >$F.held; "
+      "sh -c \"until [ -e $F.finish ]; do sleep 0.02; done\" >$F.data 2>&1; true'");
+  written_pid("held");
+  break_hold();
+  EXPECT_TRUE(world::eventually([&] { return script.err().find("was lost") != std::string::npos; }));
+  create("finish");
+  EXPECT_EQ(script.wait().code, 0);
+  EXPECT_EQ(world::read_file(file_ + ".data"), "");
+}
+
+TEST_F(HolderContract, ACommandOfAKilledScriptDoesNotWaitForItsOwnLock) {
+  auto script = start("t=$($L acquire --while-pid $$ -t 1s $N); (" + work_ +
+                      "; $L -q run $N -- sh -c 'echo $LOCKD_TOKEN >$F.inner'); true");
+  written_pid("work");
+  const auto token = status()["holder"]["token"];
+  ASSERT_TRUE(stays_held());
+  script.signal(SIGTERM);
+  ASSERT_TRUE(stays_held());
+  create("finish");
+  EXPECT_EQ(written_pid("inner"), token);
+  EXPECT_TRUE(becomes_free());
+}
+
+TEST_F(HolderContract, AWaitingJobOfAKilledScriptDoesNotKeepTheLock) {
+  auto script = start(
+      "(t=$($L acquire --while-pid $$ $N); echo $t >$F.token) & wait; "
+      "$L -q run $N -- sh -c 'echo $LOCKD_TOKEN >$F.next'; true");
+  ASSERT_TRUE(gets_a_waiter());
+  script.signal(SIGKILL);
+  EXPECT_GT(written_pid("next"), written_pid("token"));
+}
+
+TEST_F(HolderContract, OnLostKillRefusesAProcessThatSignalsCannotEnd) {
+  const auto end = world::ctl({"acquire", "--while-pid", "1", "--on-lost", "kill", name_});
+  EXPECT_EQ(end.code, 2);
+  EXPECT_THAT(end.err, HasSubstr("init process"));
+}
+
+TEST_F(HolderContract, OnLostRequiresAProcess) {
+  const auto end = world::ctl({"acquire", "--on-lost", "kill", name_});
+  EXPECT_EQ(end.code, 2);
+  EXPECT_THAT(end.err, HasSubstr("--on-lost requires --while-pid"));
+}
+
+}  // namespace

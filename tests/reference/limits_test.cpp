@@ -118,7 +118,7 @@ Table lock_limits() {
       {"Late results kept with a status record", as_count, "core/api/limits.hpp", "late_results"},
       {"Output that `once` captures; `value_bytes` also applies", as_size, "cli/lockctl/run/once_call.cpp",
        "kKeptBytes"},
-      {"Missed periods that `once --catch-up` runs", as_count, "core/holder/periods.cpp", "kMissedMax"},
+      {"Missed periods that `once --catch-up` runs", as_count, "core/schedule/periods.cpp", "kMissedMax"},
       {"One page of a listing", as_size, "core/api/limits.hpp", "listed_bytes"},
   });
 }

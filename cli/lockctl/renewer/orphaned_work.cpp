@@ -22,7 +22,7 @@ void OrphanedWork::update() {
   pass_hold_on();
   if (pending_queries_ > 0 || net::now() < next_query_) return;
   next_query_ = net::now() + kWaiterQueryPeriod;
-  exclude_waiters();
+  find_waiters();
 }
 
 // The commands that could re-acquire the lock as descendants of the script still can as orphans.
@@ -37,21 +37,26 @@ void OrphanedWork::pass_hold_on() {
   }
 }
 
-// Any other command waits in the queue, and so does no work under this hold.
-void OrphanedWork::exclude_waiters() {
+// Any other command waits in the queue, and so does no work under this hold. While the owner runs, the lock
+// is needed anyway.
+void OrphanedWork::find_waiters() {
+  const auto is_running_owner = [](const OwnerLink& link) {
+    return link.is_owner && !has_exited(link.process);
+  };
+  if (std::ranges::any_of(config_.owners, is_running_owner)) return;
   for (const auto& name : config_.names) {
     ++pending_queries_;
-    cluster_.driver().begin(lock::Query(lock::GetStatus{name}), holder::kCleanupTimeout,
-                            lifeline_.guard([this](const client::Finished& finished) {
-                              --pending_queries_;
-                              const auto* view = holder::reply_as<lock::NameView>(finished.outcome);
-                              if (!view) return;
-                              for (const auto& waiter : view->line) {
-                                if (const auto pid = net::local_pid_in(waiter.who))
-                                  script_.exclude_command_of(*pid);
-                              }
-                            }));
+    cluster_.driver().begin(
+        lock::Query(lock::GetStatus{name}), holder::kCleanupTimeout,
+        lifeline_.guard([this](const client::Finished& finished) { on_status(finished.outcome); }));
   }
+}
+
+void OrphanedWork::on_status(const client::Outcome& outcome) {
+  if (const auto* view = holder::reply_as<lock::NameView>(outcome)) {
+    for (const auto& waiter : view->line) waiters_.push_back(net::local_pid_in(waiter.who).value_or(0));
+  }
+  if (--pending_queries_ == 0) script_.set_waiters(std::exchange(waiters_, {}));
 }
 
 }  // namespace lockctl

@@ -28,7 +28,8 @@ class OrphanedWork {
 
  private:
   void pass_hold_on();
-  void exclude_waiters();
+  void find_waiters();
+  void on_status(const client::Outcome& outcome);
 
   ClusterClient& cluster_;
   WatchedScript& script_;
@@ -36,6 +37,7 @@ class OrphanedWork {
   std::set<pid_t> heirs_;
   base::Instant next_query_;
   std::size_t pending_queries_ = 0;
+  std::vector<pid_t> waiters_;  // that the pending round of queries has found
   base::Lifeline lifeline_;
 };
 

@@ -1,25 +1,49 @@
 #include "cli/lockctl/renewer/script_mark.hpp"
 
+#include <cstdint>
+#include <fstream>
+#include <string>
 #include <sys/resource.h>
 
 namespace lockctl {
+namespace {
 
-// A pid has at most 22 bits. The high bit keeps the limit as good as unlimited for a program that reads it.
-ScriptMark mark_for(const cli::Process& script) {
-  return ScriptMark{1} << 62 | script.started << 22 | static_cast<ScriptMark>(script.pid);
+// A marked limit has this bit, which keeps it as good as unlimited, and two marks below it.
+constexpr std::uint64_t kMarkedLimit = std::uint64_t{1} << 62;
+constexpr int kMarkBits = 31;
+constexpr std::uint64_t kMarkMask = (std::uint64_t{1} << kMarkBits) - 1;
+
+// A pid has at most 22 bits. The start time tells most processes with the same pid apart.
+std::uint64_t mark_for(const cli::Process& script) {
+  return (script.started << 22 | static_cast<std::uint64_t>(script.pid)) & kMarkMask;
 }
 
-void set_mark(pid_t pid, ScriptMark mark) {
+bool is_marked(std::uint64_t limit) {
+  return limit >> 2 * kMarkBits == 1;
+}
+
+bool includes_mark(std::uint64_t limit, std::uint64_t mark) {
+  return is_marked(limit) && ((limit & kMarkMask) == mark || (limit >> kMarkBits & kMarkMask) == mark);
+}
+
+}  // namespace
+
+void add_mark(pid_t pid, const cli::Process& script) {
   rlimit limit{};
-  if (::prlimit(pid, RLIMIT_LOCKS, nullptr, &limit) != 0) return;
-  limit.rlim_cur = mark;
+  const auto mark = mark_for(script);
+  if (::prlimit(pid, RLIMIT_LOCKS, nullptr, &limit) != 0 || includes_mark(limit.rlim_cur, mark)) return;
+  const std::uint64_t previous = is_marked(limit.rlim_cur) ? limit.rlim_cur & kMarkMask : 0;
+  limit.rlim_cur = kMarkedLimit | previous << kMarkBits | mark;
   ::prlimit(pid, RLIMIT_LOCKS, &limit, nullptr);
 }
 
-std::optional<ScriptMark> mark_of(pid_t pid) {
-  rlimit limit{};
-  if (::prlimit(pid, RLIMIT_LOCKS, nullptr, &limit) != 0) return std::nullopt;
-  return limit.rlim_cur;
+// Unlike prlimit(2), the file shows the limits of another user's process too.
+bool has_mark(pid_t pid, const cli::Process& script) {
+  std::ifstream limits("/proc/" + std::to_string(pid) + "/limits");
+  std::string word;
+  while (limits >> word && word != "locks") continue;
+  std::uint64_t limit = 0;
+  return limits >> limit && includes_mark(limit, mark_for(script));
 }
 
 }  // namespace lockctl

@@ -4,20 +4,15 @@
 // descriptor or a variable, a limit can be set from outside the process.
 #pragma once
 
-#include <cstdint>
-#include <optional>
+#include <sys/types.h>
 
 #include "cli/common/process.hpp"
 
 namespace lockctl {
 
-using ScriptMark = std::uint64_t;
-
-// Returns a mark that no other process has had since the machine was started.
-ScriptMark mark_for(const cli::Process& script);
-
-// These fail for a process of another user.
-void set_mark(pid_t pid, ScriptMark mark);
-std::optional<ScriptMark> mark_of(pid_t pid);
+// A process has the marks of the last two scripts that have marked it or its ancestors. This has no effect on
+// a process of another user, or on one with a lower hard limit.
+void add_mark(pid_t pid, const cli::Process& script);
+bool has_mark(pid_t pid, const cli::Process& script);
 
 }  // namespace lockctl

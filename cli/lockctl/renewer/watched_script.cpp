@@ -14,6 +14,7 @@
 
 #include "cli/common/exit_code.hpp"
 #include "cli/lockctl/cluster/process_probe.hpp"
+#include "cli/lockctl/renewer/script_mark.hpp"
 
 namespace lockctl {
 namespace {
@@ -50,7 +51,6 @@ WatchedScript::WatchedScript(cli::Process script, int descriptor)
       descriptor_(descriptor),
       own_lineage_(lineage_of(::getpid())),
       scanned_at_(ticks_since_boot()),
-      marks_{mark_for(script)},
       foreground_(script) {}
 
 bool WatchedScript::may_be_signaled() const {
@@ -62,19 +62,10 @@ bool WatchedScript::has_exited() const {
   return ::poll(&exited, 1, 0) > 0;
 }
 
-// A process that is itself watched keeps its own mark.
 void WatchedScript::mark() {
-  set_mark(script_.pid, mark_for(script_));
+  add_mark(script_.pid, script_);
   scan();
-  for (const auto& process : work()) {
-    if (mark_of(process.pid) != mark_for(process)) set_mark(process.pid, mark_for(script_));
-  }
-}
-
-void WatchedScript::note_own_mark(const cli::Process& process) {
-  constexpr std::size_t kMarksMax = 4096;
-  if (marks_.size() < kMarksMax && mark_of(process.pid) == mark_for(process))
-    marks_.insert(mark_for(process));
+  for (const auto& process : work()) add_mark(process.pid, script_);
 }
 
 // A reaper below the script, or elsewhere in the tree, does not get the script's orphans.
@@ -132,8 +123,7 @@ void WatchedScript::add_children_of(const Member& parent, std::vector<pid_t>& ad
     if (members_.contains(pid)) continue;
     const auto child = cli::find_process(pid);
     // The parent's pid may have been reused since the last scan.
-    if (!child || !child->alive() || is_among(*child, excluded_) || lockctl::has_exited(parent.process))
-      continue;
+    if (!child || !child->alive() || lockctl::has_exited(parent.process)) continue;
     const bool is_direct = parent.process.pid == script_.pid;
     // If the script did not start the request, as with `--while-pid $!`, all that it does is protected.
     const bool is_earlier = is_direct ? is_among(script_, own_lineage_) && !is_among(*child, own_lineage_) &&
@@ -150,7 +140,7 @@ bool WatchedScript::remove_ended() {
   for (auto at = members_.begin(); at != members_.end();) {
     const auto now = cli::find_process(at->first);
     const bool lives = now && is_same_process(*now, at->second.process) && now->alive();
-    if (lives) note_own_mark(at->second.process = *now);
+    if (lives) at->second.process = *now;
     at = lives ? std::next(at) : members_.erase(at);
   }
   return members_.size() < before;
@@ -168,11 +158,12 @@ void WatchedScript::remove_daemons() {
 // An orphan that is as young as the script's death may have been its child, even in another session.
 void WatchedScript::add_orphans(std::optional<std::uint64_t> survivors_born_since) {
   for (const pid_t pid : cli::children_of(reaper_)) {
-    if (members_.contains(pid) || pid == script_.pid || !marks_.contains(mark_of(pid).value_or(0))) continue;
+    if (members_.contains(pid) || pid == script_.pid) continue;
     const auto orphan = cli::find_process(pid);
-    if (!orphan || !orphan->alive() || is_among(*orphan, excluded_)) continue;
+    if (!orphan || !orphan->alive()) continue;
     // The script may have been marked for an earlier lock.
     if (!own_lineage_.empty() && is_older(*orphan, own_lineage_.front())) continue;
+    if (!has_mark(pid, script_)) continue;
     const bool is_survivor = survivors_born_since && orphan->started >= *survivors_born_since;
     if (is_stopping_ || is_survivor || orphan->session == script_.session)
       members_.emplace(pid, Member{.process = *orphan, .is_survivor = is_survivor});
@@ -199,7 +190,9 @@ bool WatchedScript::counts(const Member& member) const {
 
 bool WatchedScript::is_work_over() const {
   if (state_ != State::killed) return state_ == State::exited;
-  return std::ranges::none_of(members_, [this](const auto& entry) { return counts(entry.second); });
+  const auto waiting = is_stopping_ ? std::set<pid_t>() : waiting_processes();
+  return std::ranges::none_of(
+      members_, [&](const auto& entry) { return !waiting.contains(entry.first) && counts(entry.second); });
 }
 
 std::vector<cli::Process> WatchedScript::work() const {
@@ -220,14 +213,35 @@ std::vector<cli::Process> WatchedScript::roots() const {
   return roots;
 }
 
-void WatchedScript::exclude_command_of(pid_t pid) {
-  if (!members_.contains(pid)) return;
-  for (const auto& ancestor : lineage_of(pid)) {
-    if (members_.contains(ancestor.pid)) pid = ancestor.pid;
+void WatchedScript::set_waiters(const std::vector<pid_t>& pids) {
+  waiters_.clear();
+  for (const pid_t pid : pids) {
+    if (members_.contains(pid)) waiters_.push_back(members_.at(pid).process);
   }
-  excluded_.push_back(members_.at(pid).process);
-  members_.erase(pid);
-  for (const auto& descendant : cli::descendants_of(pid)) members_.erase(descendant.pid);
+}
+
+// Returns the waiters with their ancestors, their helper processes and the later stages of their pipelines.
+// The other children of an ancestor may be working.
+std::set<pid_t> WatchedScript::waiting_processes() const {
+  std::set<pid_t> waiting;
+  std::vector<pid_t> open;
+  for (const auto& waiter : waiters_) {
+    if (lockctl::has_exited(waiter)) continue;
+    for (const auto& helper : cli::descendants_of(waiter.pid)) waiting.insert(helper.pid);
+    open.push_back(waiter.pid);
+  }
+  while (!open.empty()) {
+    const pid_t pid = open.back();
+    open.pop_back();
+    if (!members_.contains(pid) || !waiting.insert(pid).second) continue;
+    open.push_back(members_.at(pid).process.parent);
+    const auto output = open_pipes_of(pid).standard_output;
+    for (const auto& [other, member] : members_) {
+      if (output && !waiting.contains(other) && open_pipes_of(other).read.contains(*output))
+        open.push_back(other);
+    }
+  }
+  return waiting;
 }
 
 void WatchedScript::signal_script(int signal) {

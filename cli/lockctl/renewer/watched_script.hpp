@@ -14,7 +14,6 @@
 
 #include "cli/common/process.hpp"
 #include "cli/lockctl/renewer/foreground_watch.hpp"
-#include "cli/lockctl/renewer/script_mark.hpp"
 #include "core/base/time.hpp"
 
 namespace lockctl {
@@ -52,8 +51,9 @@ class WatchedScript {
   std::vector<cli::Process> work() const;
   // Returns those whose parent is not among them.
   std::vector<cli::Process> roots() const;
-  // Stops counting the command that contains this process.
-  void exclude_command_of(pid_t pid);
+  // These processes wait for the lock, so they keep it no longer, nor do those that only wait for them. A pid
+  // that is not of the work is ignored.
+  void set_waiters(const std::vector<pid_t>& pids);
 
   // From now on all descendants count as work, however the script exits.
   void begin_stop() { is_stopping_ = true; }
@@ -77,7 +77,7 @@ class WatchedScript {
   bool remove_ended();
   void remove_daemons();
   void add_orphans(std::optional<std::uint64_t> survivors_born_since);
-  void note_own_mark(const cli::Process& process);
+  std::set<pid_t> waiting_processes() const;
   void signal_script(int signal);
   void signal_commands(int signal);
   State state_after_exit() const;
@@ -88,9 +88,8 @@ class WatchedScript {
   std::vector<cli::Process> own_lineage_;  // of the `lockctl acquire`, itself first
   pid_t reaper_ = 1;
   std::map<pid_t, Member> members_;  // without the script
-  std::vector<cli::Process> excluded_;
+  std::vector<cli::Process> waiters_;
   std::uint64_t scanned_at_ = 0;  // in clock ticks after boot
-  std::set<ScriptMark> marks_;    // of the script, and of commands that have acquired locks for themselves
   ForegroundWatch foreground_;
   State state_ = State::running;
   bool is_stopping_ = false;

@@ -194,6 +194,11 @@ int execute(const Global& global, const Acquire& acquire) {
     auto watched = watch_script(*acquire.while_pid, acquire.kills);
     if (!watched) return fail(watched.failure(), cli::kUsage);
     script = std::move(watched).value();
+    if (*acquire.while_pid == ::getpid()) {
+      print_hint(global.quiet,
+                 "--while-pid names lockctl itself, so the lock is released at once; $BASHPID has that "
+                 "value inside $(...), so copy it to a variable first");
+    }
     hold.owners = find_owner_chain(*acquire.while_pid);
   }
   const auto acquired = take(global, acquire, script ? script->descriptor() : -1, hold);

@@ -291,6 +291,32 @@ TEST_F(HolderContract, AWaitingJobOfAKilledScriptDoesNotKeepTheLock) {
   EXPECT_GT(written_pid("next"), written_pid("token"));
 }
 
+TEST_F(HolderContract, AWaitingJobDoesNotFreeTheLockOfItsWorkingSibling) {
+  auto script = start("( (t=$($L acquire --while-pid $$ -t 1s $N); (" + work_ +
+                      ") & ); until [ -s $F.work ]; do :; done; "
+                      "$L -q run $N -- sh -c 'echo $$ >$F.next' | cat; true); true");
+  written_pid("work");
+  ASSERT_TRUE(gets_a_waiter());
+  script.signal(SIGKILL);
+  EXPECT_TRUE(stays_held());
+  EXPECT_EQ(world::pid_in(file_ + ".next"), 0);
+  create("finish");
+  written_pid("next");
+}
+
+TEST_F(HolderContract, AnOrphanOfAnInnerScriptWithItsOwnLockIsKilled) {
+  auto script = start(
+      "t=$($L acquire --while-pid $$ --on-lost kill -t 1s $N); "
+      "bash -c 'u=$($L acquire --while-pid $$ $N-inner); sleep 60 & echo $! >$F.work'; sleep 60; true");
+  const pid_t work = written_pid("work");
+  break_hold();
+  EXPECT_TRUE(world::eventually([&] { return world::dead(work); }));
+}
+
+TEST_F(HolderContract, WatchingLockctlItselfGetsAHint) {
+  EXPECT_THAT(start("t=$($L acquire --while-pid $BASHPID $N)").wait().err, HasSubstr("names lockctl itself"));
+}
+
 TEST_F(HolderContract, OnLostKillRefusesAProcessThatSignalsCannotEnd) {
   const auto end = world::ctl({"acquire", "--while-pid", "1", "--on-lost", "kill", name_});
   EXPECT_EQ(end.code, 2);

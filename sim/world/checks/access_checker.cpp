@@ -19,6 +19,10 @@ std::string encode_signed(const lock::Identity& by, lock::Command command) {
   if (auto* transaction = request ? base::get_if<lock::Transaction>(&request->operation) : nullptr)
     *transaction = check::at_level_2(std::move(*transaction));
   if (auto* once = request ? base::get_if<lock::Once>(&request->operation) : nullptr) once->called_at = 0;
+  // A log below level 4 omits these.
+  if (auto* acquire = request ? base::get_if<lock::Acquire>(&request->operation) : nullptr)
+    acquire->provisional = {};
+  if (auto* renew = request ? base::get_if<lock::Renew>(&request->operation) : nullptr) renew->entry = {};
   return wire::encode(std::vector{std::move(command)});
 }
 

@@ -9,6 +9,7 @@
 #include "cli/lockctl/args/values.hpp"
 #include "cli/lockctl/cluster/client.hpp"
 #include "cli/lockctl/cluster/endpoints.hpp"
+#include "cli/lockctl/cluster/server_health.hpp"
 #include "cli/lockctl/dev/dev.hpp"
 #include "cli/lockctl/dev/server.hpp"
 #include "cli/lockctl/output/diagnostics.hpp"
@@ -87,20 +88,29 @@ base::Error exit_error(const DevCluster& cluster, const DevServer& server) {
           " exited: " + last_log_line(cluster, server)};
 }
 
+bool has_replied(const ServerHealth& server) {
+  return server.health.has_value();
+}
+
 // Waits until a leader serves a read that needs a majority. A cluster that has run before may lack some
-// servers, which may have been removed.
+// servers, which may have been removed. A new cluster needs all of them, because only the first start of a
+// server creates its database.
 base::Status await_service(const DevCluster& cluster, base::Duration within) {
   const auto end = net::now() + within;
   ClusterClient client(cluster.endpoints(), kSessionTtl, "dev up");
   while (net::now() < end) {
     const auto finished = client.ask(lock::Query(lock::GetStatus{"dev"}), 300ms);
-    if (base::holds_alternative<lock::Reply>(finished.outcome)) return base::Done{};
+    if (base::holds_alternative<lock::Reply>(finished.outcome) &&
+        (cluster.begun || std::ranges::all_of(health_of(cluster.endpoints(), 300ms), has_replied)))
+      return base::Done{};
     const auto running =
         static_cast<std::size_t>(std::ranges::count_if(cluster.servers, &DevServer::running));
     if (cluster.begun && 2 * running > cluster.servers.size()) continue;
     if (const auto* dead = first_dead(cluster)) return exit_error(cluster, *dead);
   }
-  return base::Error{"the servers are running but no leader responds; see " + cluster.folder + "/node*.log"};
+  return base::Error{std::string("the servers are running but ") +
+                     (cluster.begun ? "no leader responds" : "not all of them respond") + "; see " +
+                     cluster.folder + "/node*.log"};
 }
 
 void print_welcome(const Global& global, const DevCluster& cluster) {

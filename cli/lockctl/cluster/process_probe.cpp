@@ -34,11 +34,12 @@ std::vector<std::string> command_line_of(pid_t pid) {
 }
 
 // `field` names a signal mask in /proc/PID/status.
-bool has_signal_in(pid_t pid, std::string_view field, int signal) {
+bool has_signal_in(pid_t pid, std::string_view field, std::initializer_list<int> signals) {
   std::ifstream file(proc_path(pid, "status"));
   for (std::string name; file >> name;) {
     std::uint64_t mask = 0;
-    if (name == field && file >> std::hex >> mask) return ((mask >> (signal - 1)) & 1) != 0;
+    if (name == field && file >> std::hex >> mask)
+      return std::ranges::any_of(signals, [&](int signal) { return ((mask >> (signal - 1)) & 1) != 0; });
   }
   return false;
 }
@@ -94,7 +95,15 @@ std::string command_name_of(pid_t pid) {
 }
 
 bool ignores_signal(pid_t pid, int signal) {
-  return has_signal_in(pid, "SigIgn:", signal);
+  return has_signal_in(pid, "SigIgn:", {signal});
+}
+
+bool catches_signal(pid_t pid, std::initializer_list<int> signals) {
+  return has_signal_in(pid, "SigCgt:", signals);
+}
+
+bool has_pending_signal(pid_t pid, std::initializer_list<int> signals) {
+  return has_signal_in(pid, "ShdPnd:", signals);
 }
 
 // The file names the kernel function in which the thread sleeps. dash and zsh wait in sigsuspend(2).
@@ -154,8 +163,8 @@ OpenPipes open_pipes_of(pid_t pid) {
 JobKind job_kind_of(const cli::Process& child, const cli::Process& shell) {
   // fish blocks the signal; the others ignore it.
   for (const std::string_view mask : {"SigIgn:", "SigBlk:"}) {
-    if (has_signal_in(child.pid, mask, SIGINT))
-      return has_signal_in(shell.pid, mask, SIGINT) ? JobKind::unknown : JobKind::background;
+    if (has_signal_in(child.pid, mask, {SIGINT}))
+      return has_signal_in(shell.pid, mask, {SIGINT}) ? JobKind::unknown : JobKind::background;
   }
   // bash restores SIGINT when it replaces a background subshell with its only command.
   if (reads_null_device(child.pid) && !reads_null_device(shell.pid)) return JobKind::background;

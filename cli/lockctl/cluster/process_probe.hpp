@@ -3,6 +3,7 @@
 #pragma once
 
 #include <cstdint>
+#include <initializer_list>
 #include <optional>
 #include <set>
 #include <string>
@@ -26,6 +27,9 @@ bool is_shell(pid_t pid);
 // Returns the name that `ps -e` shows.
 std::string command_name_of(pid_t pid);
 bool ignores_signal(pid_t pid, int signal);
+// These return true if it holds for any of the signals. A signal is pending while it is blocked.
+bool catches_signal(pid_t pid, std::initializer_list<int> signals);
+bool has_pending_signal(pid_t pid, std::initializer_list<int> signals);
 bool reads_null_device(pid_t pid);
 
 // What the first thread of a process is doing. A process that reads a pipe may be capturing a child's output.

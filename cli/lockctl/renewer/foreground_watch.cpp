@@ -28,6 +28,7 @@ void ForegroundWatch::look() {
   auto children = living_children();
   const bool is_now_shell = is_shell(script_.pid), now_ignores_sigint = ignores_signal(script_.pid, SIGINT),
              now_reads_null_device = reads_null_device(script_.pid);
+  const bool now_has_trap = catches_signal(script_.pid, {SIGTERM, SIGHUP});
   if (has_exited(script_)) return;
   if (!std::ranges::equal(before, children, is_same_process)) activity = Activity::unknown;
   // An interactive shell leaves its wait for a job that is stopped, and reads its next command.
@@ -36,7 +37,10 @@ void ForegroundWatch::look() {
   } else if (!children.empty() && !is_among(children.back(), children_)) {
     foreground_ = children.back();
     for (const auto& child : children) {
-      if (was_waiting_for(child, Activity::waits_for_children)) abandoned_ = child;
+      if (was_waiting_for(child, Activity::waits_for_children)) {
+        abandoned_ = child;
+        is_wait_interrupted_ = std::ranges::none_of(children_, has_exited);
+      }
       if (was_waiting_for(child, Activity::reads_pipe)) abandoned_writer_ = child;
     }
   }
@@ -44,6 +48,8 @@ void ForegroundWatch::look() {
   activity_ = activity;
   children_ = std::move(children);
   is_shell_ = is_now_shell;
+  // bash removes its handlers when it begins to exit.
+  has_trap_ = has_trap_ || now_has_trap;
   ignores_sigint_ = now_ignores_sigint;
   reads_null_device_ = now_reads_null_device;
 }
@@ -52,9 +58,14 @@ bool ForegroundWatch::was_left_running(const cli::Process& process, std::optiona
   const auto is_it = [&](const std::optional<cli::Process>& one) {
     return one && is_same_process(*one, process);
   };
-  if (was_waiting_for(process, Activity::waits_for_children)) return true;
-  if (exit_code) return *exit_code != 0 && is_it(abandoned_);
-  if (is_it(abandoned_)) return true;
+  const bool was_awaited = was_waiting_for(process, Activity::waits_for_children);
+  if (exit_code == 0 && !has_trap_) return false;
+  // After the end of any child, a wait may have ended normally.
+  if (exit_code) {
+    return (was_awaited && std::ranges::none_of(children_, has_exited)) ||
+           (is_it(abandoned_) && is_wait_interrupted_);
+  }
+  if (was_awaited || is_it(abandoned_)) return true;
   if (!may_be_foreground(process)) return false;
   if (!is_among(process, children_)) return process.started >= looked_at_;
   return !is_shell_ || is_it(foreground_) || is_it(abandoned_writer_);

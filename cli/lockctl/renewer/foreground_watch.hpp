@@ -17,6 +17,8 @@ class ForegroundWatch {
 
   // Has no effect once the script has exited.
   void look();
+  // Returns true if the script catches SIGTERM or SIGHUP. Shells catch SIGINT even without a trap.
+  bool has_trap() const { return has_trap_; }
   // Returns whether a process that has outlived the script shows that the script has not run to its end. If
   // the exit code is unknown, a doubt counts too.
   bool was_left_running(const cli::Process& process, std::optional<int> exit_code) const;
@@ -32,12 +34,14 @@ class ForegroundWatch {
   Activity activity_ = Activity::unknown;
   std::vector<cli::Process> children_;  // the oldest first
   bool is_shell_ = false;
+  bool has_trap_ = false;
   bool ignores_sigint_ = false;
   bool reads_null_device_ = false;
   // The youngest child, unless a shell has continued without it.
   std::optional<cli::Process> foreground_;
   // The script has stopped waiting for these and has started another command, as it does to run a trap.
   std::optional<cli::Process> abandoned_;
+  bool is_wait_interrupted_ = false;              // No child had ended when the script left `abandoned_`.
   std::optional<cli::Process> abandoned_writer_;  // The script was reading a pipe, perhaps of this child.
 };
 

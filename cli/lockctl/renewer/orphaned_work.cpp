@@ -1,6 +1,7 @@
 #include "cli/lockctl/renewer/orphaned_work.hpp"
 
 #include <algorithm>
+#include <sys/resource.h>
 #include <utility>
 
 #include "cli/lockctl/cluster/process_probe.hpp"
@@ -9,14 +10,22 @@
 namespace lockctl {
 namespace {
 
-// Each heir costs the lease renewer a socket.
-constexpr std::size_t kHeirsMax = 64;
 constexpr base::Duration kWaiterQueryPeriod = std::chrono::seconds(1);
+
+// Each heir costs the lease renewer a socket, and its own connections need some descriptors too.
+std::size_t raise_heir_limit() {
+  constexpr rlim_t kReserved = 64;
+  rlimit limit{};
+  ::getrlimit(RLIMIT_NOFILE, &limit);
+  const rlimit raised{limit.rlim_max, limit.rlim_max};
+  if (::setrlimit(RLIMIT_NOFILE, &raised) == 0) limit = raised;
+  return limit.rlim_cur - std::min(limit.rlim_cur, kReserved);
+}
 
 }  // namespace
 
 OrphanedWork::OrphanedWork(ClusterClient& cluster, WatchedScript& script, Config config)
-    : cluster_(cluster), script_(script), config_(std::move(config)) {}
+    : cluster_(cluster), script_(script), config_(std::move(config)), heirs_max_(raise_heir_limit()) {}
 
 void OrphanedWork::update() {
   pass_hold_on();
@@ -32,7 +41,7 @@ void OrphanedWork::pass_hold_on() {
                          std::ranges::all_of(owners, has_exited, &OwnerLink::process);
   if (!was_owner) return;
   for (const auto& root : script_.roots()) {
-    if (heirs_.size() == kHeirsMax || !heirs_.insert(root.pid).second) continue;
+    if (heirs_.size() == heirs_max_ || !heirs_.insert(root.pid).second) continue;
     for (const int socket : announce_hold({{root, true}}, config_.hold)) config_.announce(socket);
   }
 }
@@ -47,7 +56,7 @@ void OrphanedWork::find_waiters() {
   for (const auto& name : config_.names) {
     ++pending_queries_;
     cluster_.driver().begin(
-        lock::Query(lock::GetStatus{name}), holder::kCleanupTimeout,
+        lock::Query(lock::GetStatus{.name = name, .lists_many_waiters = true}), holder::kCleanupTimeout,
         lifeline_.guard([this](const client::Finished& finished) { on_status(finished.outcome); }));
   }
 }

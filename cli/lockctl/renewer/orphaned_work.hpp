@@ -34,6 +34,7 @@ class OrphanedWork {
   ClusterClient& cluster_;
   WatchedScript& script_;
   Config config_;
+  std::size_t heirs_max_;
   std::set<pid_t> heirs_;
   base::Instant next_query_;
   std::size_t pending_queries_ = 0;

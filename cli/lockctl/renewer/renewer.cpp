@@ -99,7 +99,6 @@ void renew_while_watched(const RenewedHold& hold, WatchedScript& script, const I
 }
 
 void detach(std::vector<int> kept) {
-  ::setsid();
   ::prctl(PR_SET_NAME, kRenewerName);
   // If this process kept a pipe open, its reader would never see end of file.
   const int null = ::open("/dev/null", O_RDWR);
@@ -122,6 +121,8 @@ void detach(std::vector<int> kept) {
   script.set_reaper(::getppid());
   auto watchdog = RenewerWatchdog::start({hold.title, inherited.plan, hold.kills, hold.grant.deadline},
                                          script, inherited.errors);
+  // The watchdog stays in the script's session, so no signal to one process group reaches both.
+  ::setsid();
   cli::write_all(ready, std::string(1, static_cast<char>(watchdog ? 0 : errno)));
   ::close(ready);
   if (!watchdog) ::_exit(1);

@@ -15,6 +15,7 @@
 
 #include "cli/lockctl/output/diagnostics.hpp"
 #include "cli/lockctl/renewer/descriptors.hpp"
+#include "cli/lockctl/renewer/group_signals.hpp"
 #include "net/os/clock.hpp"
 
 namespace lockctl {
@@ -38,11 +39,12 @@ std::optional<RenewerWatchdog> RenewerWatchdog::start(const Config& config, Watc
   if (pid < 0) return std::nullopt;
   if (pid > 0) {
     ::close(ends[0]);
+    script.set_witness(pid);
     return RenewerWatchdog(shared, ends[1], pid);
   }
   ::prctl(PR_SET_NAME, kRenewerWatchdogName);
-  // A signal to the renewer's process group must not reach both.
-  ::setsid();
+  become_witness(script.process());
+  script.set_witness(::getpid());
   close_all_except({ends[0], script.descriptor(), errors.descriptor()});
   RenewerWatchdog(shared, ends[0], 0).run(config, script, errors);
   ::_exit(0);

@@ -1,4 +1,5 @@
-// A child of the lease renewer, which warns or stops the script if the renewer is stopped or killed.
+// A child of the lease renewer, which warns or stops the script if the renewer is stopped or killed. It
+// is also the witness of group_signals.hpp.
 #pragma once
 
 #include <optional>

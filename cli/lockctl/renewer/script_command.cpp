@@ -51,13 +51,16 @@ holder::Exit ScriptCommand::kill_directly() {
 void ScriptCommand::step() {
   if (is_over_) return;
   if (watchdog_.is_terminated()) script_.begin_stop();
-  const auto pause = script_.scan();
+  // No scan delays the first SIGKILL.
+  const auto next = schedule_.next_due();
+  const bool is_urgent = is_terminated_ && !is_killed_ && next && *next <= net::now();
+  const auto pause = is_urgent ? WatchedScript::kStoppingScanPeriod : script_.scan();
   if (script_.is_work_over()) {
     is_over_ = true;
     watchdog_.dismiss();
     return report(holder::Exit{});
   }
-  if (script_.is_work_orphaned()) on_orphaned_();
+  if (script_.is_work_orphaned() && !is_urgent) on_orphaned_();
   const auto due = schedule_.take_due(net::now());
   const bool is_kill = due == holder::KillStage::kill;
   if (due && !std::exchange(is_killed_, is_kill)) report(holder::OutOfTime{*due});
@@ -68,8 +71,10 @@ void ScriptCommand::step() {
 }
 
 void ScriptCommand::step_after(base::Duration pause) {
-  if (const auto due = schedule_.next_due(); due && !is_killed_)
-    pause = std::clamp(*due - net::now(), base::Duration(0), pause);
+  // A scan takes at most a tenth of the pause, and must not be under way when a signal is due.
+  const auto due = schedule_.next_due();
+  if (due && !is_killed_ && *due - net::now() < pause + pause / 5)
+    pause = std::max(*due - net::now(), base::Duration(0));
   timer_->start(pause, [this] { step(); });
 }
 

@@ -32,13 +32,18 @@ bool accepts_a_line(int stream) {
   return ::poll(&writable, 1, 0) > 0 && writable.revents == POLLOUT;
 }
 
+bool is_null_device(pid_t pid, int descriptor) {
+  struct stat its {
+  }, null{};
+  return ::stat(descriptor_path(pid, descriptor).c_str(), &its) == 0 && ::stat("/dev/null", &null) == 0 &&
+         S_ISCHR(its.st_mode) && its.st_rdev == null.st_rdev;
+}
+
 }  // namespace
 
 std::optional<ScriptStderr::FileId> ScriptStderr::file_of(pid_t pid, int descriptor) {
-  struct stat its {
-  }, null{};
-  if (::stat(descriptor_path(pid, descriptor).c_str(), &its) != 0) return std::nullopt;
-  if (::stat("/dev/null", &null) == 0 && S_ISCHR(its.st_mode) && its.st_rdev == null.st_rdev)
+  struct stat its {};
+  if (is_null_device(pid, descriptor) || ::stat(descriptor_path(pid, descriptor).c_str(), &its) != 0)
     return std::nullopt;
   return FileId(its.st_dev, its.st_ino);
 }
@@ -78,7 +83,10 @@ int ScriptStderr::open_stream_of(pid_t pid) const {
 
 void ScriptStderr::print(const WatchedScript& script, const std::string& line) const {
   for (const auto& process : script.work()) {
-    const int stream = open_stream_of(process.pid);
+    // The script may discard only the errors of one command. Its other descriptors may hold data.
+    const bool is_discarded = is_null_device(process.pid, descriptor_in(process.pid));
+    if (is_discarded && file_ < 0) break;
+    const int stream = is_discarded ? ::dup(file_) : open_stream_of(process.pid);
     if (stream < 0) continue;
     const bool is_usable = accepts_a_line(stream) && ::dup2(stream, STDERR_FILENO) >= 0;
     ::close(stream);

@@ -14,6 +14,7 @@
 
 #include "cli/common/exit_code.hpp"
 #include "cli/lockctl/cluster/process_probe.hpp"
+#include "cli/lockctl/renewer/group_signals.hpp"
 #include "cli/lockctl/renewer/script_mark.hpp"
 
 namespace lockctl {
@@ -103,7 +104,8 @@ void WatchedScript::update() {
     add_orphans(has_died ? std::optional(previous_scan) : std::nullopt);
   }
   if (!is_stopping_) remove_daemons();
-  if (was_running && state_ == State::killed) state_ = state_after_exit();
+  if (was_running && !signaled_at_ && has_witnessed_signal(witness_)) signaled_at_ = ticks_since_boot();
+  if (was_running && state_ == State::killed) state_ = judge_exit();
 }
 
 void WatchedScript::add_descendants() {
@@ -170,18 +172,24 @@ void WatchedScript::add_orphans(std::optional<std::uint64_t> survivors_born_sinc
   }
 }
 
-// A trap or a wrapper exits with 128+N for signal N.
-WatchedScript::State WatchedScript::state_after_exit() const {
+// A wrapper exits with 128+N for signal N, and a trap with any code.
+WatchedScript::State WatchedScript::judge_exit() {
   if (is_stopping_) return State::killed;
   auto status = may_be_signaled() ? cli::status_of_zombie(script_) : std::nullopt;
   if (!status) status = status_of_reaped(descriptor_);
   const auto code = status ? std::optional(WEXITSTATUS(*status)) : std::nullopt;
   if (status && (WIFSIGNALED(*status) || (code > cli::kSignalBase && code < cli::kSignalBase + NSIG)))
     return State::killed;
+  // A script may survive a signal to its group, and what it starts afterwards proves nothing.
   const auto was_left = [&](const cli::Process& process) {
-    return foreground_.was_left_running(process, code);
+    return (signaled_at_ && process.started <= *signaled_at_) || foreground_.was_left_running(process, code);
   };
-  return std::ranges::any_of(roots(), was_left) ? State::killed : State::exited;
+  if (std::ranges::any_of(roots(), was_left)) return State::killed;
+  if (code.value_or(0) == 0 || !foreground_.has_trap()) return State::exited;
+  // The script may only have failed, so a daemon that it has just started does not count.
+  for (auto& [pid, member] : members_) member.is_survivor = false;
+  remove_daemons();
+  return State::killed;
 }
 
 bool WatchedScript::counts(const Member& member) const {
@@ -230,16 +238,21 @@ std::set<pid_t> WatchedScript::waiting_processes() const {
     for (const auto& helper : cli::descendants_of(waiter.pid)) waiting.insert(helper.pid);
     open.push_back(waiter.pid);
   }
+  std::multimap<std::uint64_t, pid_t> readers;  // by pipe
+  std::map<pid_t, std::uint64_t> outputs;
+  for (const auto& [pid, member] : members_) {
+    if (open.empty()) break;
+    const auto pipes = open_pipes_of(pid);
+    for (const auto pipe : pipes.read) readers.emplace(pipe, pid);
+    if (pipes.standard_output) outputs[pid] = *pipes.standard_output;
+  }
   while (!open.empty()) {
     const pid_t pid = open.back();
     open.pop_back();
     if (!members_.contains(pid) || !waiting.insert(pid).second) continue;
     open.push_back(members_.at(pid).process.parent);
-    const auto output = open_pipes_of(pid).standard_output;
-    for (const auto& [other, member] : members_) {
-      if (output && !waiting.contains(other) && open_pipes_of(other).read.contains(*output))
-        open.push_back(other);
-    }
+    if (!outputs.contains(pid)) continue;
+    while (const auto reader = readers.extract(outputs.at(pid))) open.push_back(reader.mapped());
   }
   return waiting;
 }
@@ -259,7 +272,13 @@ void WatchedScript::terminate() {
   signal_commands(SIGTERM);
 }
 
+// A scan of many processes takes longer than the margin of the lease, so the known ones are killed first.
 void WatchedScript::kill() {
+  begin_stop();
+  ::syscall(SYS_pidfd_send_signal, descriptor_, SIGKILL, nullptr, 0);
+  for (const auto& [pid, member] : members_) {
+    if (counts(member)) cli::send_signal(member.process, SIGKILL);
+  }
   signal_script(SIGKILL);
   signal_commands(SIGKILL);
 }

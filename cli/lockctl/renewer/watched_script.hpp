@@ -32,6 +32,7 @@ class WatchedScript {
   static std::optional<WatchedScript> open(pid_t pid);
 
   pid_t pid() const { return script_.pid; }
+  const cli::Process& process() const { return script_; }
   // Returns a pidfd, which is readable once the script has exited.
   int descriptor() const { return descriptor_; }
   bool may_be_signaled() const;
@@ -40,6 +41,8 @@ class WatchedScript {
   void mark();
   // `pid` has adopted this process, and so will adopt the script's orphans.
   void set_reaper(pid_t pid);
+  // See group_signals.hpp.
+  void set_witness(pid_t pid) { witness_ = pid; }
 
   // Returns the pause before the next scan, which grows with the cost of this one.
   base::Duration scan();
@@ -80,16 +83,18 @@ class WatchedScript {
   std::set<pid_t> waiting_processes() const;
   void signal_script(int signal);
   void signal_commands(int signal);
-  State state_after_exit() const;
+  State judge_exit();
   bool counts(const Member& member) const;
 
   cli::Process script_;
   int descriptor_;
   std::vector<cli::Process> own_lineage_;  // of the `lockctl acquire`, itself first
   pid_t reaper_ = 1;
+  pid_t witness_ = 0;
   std::map<pid_t, Member> members_;  // without the script
   std::vector<cli::Process> waiters_;
-  std::uint64_t scanned_at_ = 0;  // in clock ticks after boot
+  std::uint64_t scanned_at_ = 0;              // in clock ticks after boot
+  std::optional<std::uint64_t> signaled_at_;  // A scan has first seen a signal to the group then.
   ForegroundWatch foreground_;
   State state_ = State::running;
   bool is_stopping_ = false;

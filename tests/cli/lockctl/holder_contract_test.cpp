@@ -329,4 +329,103 @@ TEST_F(HolderContract, OnLostRequiresAProcess) {
   EXPECT_THAT(end.err, HasSubstr("--on-lost requires --while-pid"));
 }
 
+TEST_F(HolderContract, ATrapKeepsTheLockWhateverTheScriptWasDoing) {
+  for (const auto* form :
+       {"trap 'sleep 0.3; exit' TERM; (%) & wait", "trap 'exit 1' TERM; (%) & while sleep 0.05; do :; done",
+        "trap 'kill $!; wait; exit 1' TERM; (%) & wait"}) {
+    SCOPED_TRACE(form);
+    std::string body = form;
+    auto script = start("rm -f $F.*; t=$($L acquire --while-pid $$ -t 1s $N); " +
+                        body.replace(body.find('%'), 1, work_));
+    ASSERT_TRUE(world::eventually([&] { return is_held(); }));
+    ASSERT_TRUE(stays_held());
+    script.signal(SIGTERM);
+    (void)script.wait();
+    EXPECT_TRUE(stays_held());
+    create("finish");
+    ASSERT_TRUE(becomes_free());
+  }
+}
+
+// The jobs ignore SIGINT, and their parent and the script end.
+TEST_F(HolderContract, ASignalToTheProcessGroupKeepsTheLockWhateverTheExitCode) {
+  std::ofstream(file_ + ".sh")
+      << "echo $$ >$F.group; trap 'exit 0' INT; trap '' TSTP; t=$($L acquire --while-pid $$ -t 1s $N)\n"
+      << "sh $F.jobs; true\n";
+  std::ofstream(file_ + ".jobs") << "(" << work_ << ") & wait\n";
+  auto script = start("setsid -w env --default-signal=INT bash $F.sh");
+  written_pid("work");
+  ::kill(-written_pid("group"), SIGINT);
+  EXPECT_EQ(script.wait().code, 0);
+  EXPECT_TRUE(stays_held());
+  create("finish");
+  EXPECT_TRUE(becomes_free());
+}
+
+TEST_F(HolderContract, AScriptThatEndsByItselfReleasesAfterWaitingForAnOlderJob) {
+  for (const std::string form :
+       {"wait $job", "trap true EXIT; wait $job", "sleep 0.2 & wait $job $!; exit 3"}) {
+    (void)start("t=$($L acquire --while-pid $$ $N); sleep 0.5 & job=$!; (" + work_ + ") & " + form).wait();
+    EXPECT_TRUE(becomes_free()) << form;
+  }
+  create("finish");
+}
+
+TEST_F(HolderContract, AHundredJobsOfAKilledScriptReacquireItsLock) {
+  auto script = start(
+      "t=$($L acquire --while-pid $$ $N); mkfifo $F.gate; exec 5<>$F.gate; for i in $(seq 100); do "
+      "(read -r <&5; $L -q run $N -- sh -c 'echo $LOCKD_TOKEN >>$F.tokens'; true) & done; echo $t >$F.token; "
+      "wait");
+  const auto token = std::to_string(written_pid("token"));
+  script.signal(SIGTERM);
+  ASSERT_TRUE(stays_held());
+  std::ofstream(file_ + ".gate") << std::string(100, '\n');
+  ASSERT_TRUE(world::eventually([&] { return world::lines_of(file_ + ".tokens").size() == 100; }));
+  EXPECT_THAT(world::lines_of(file_ + ".tokens"), testing::Each(token));
+  EXPECT_TRUE(becomes_free());
+}
+
+TEST_F(HolderContract, AJobOfAKilledScriptThatWaitsAfterManyOthersDoesNotKeepTheLock) {
+  auto script = start(
+      "(t=$($L acquire --while-pid $$ $N); echo $t >$F.token) & wait; until [ -e $F.queue ]; do sleep 0.02; "
+      "done; "
+      "$L -q run $N -- sh -c 'echo $LOCKD_TOKEN >$F.next'; true");
+  written_pid("token");
+  auto others = start("for i in $(seq 12); do $L -q run -w 1m $N -- true & done; wait");
+  ASSERT_TRUE(world::eventually([&] { return status()["waiters"] == 12; }));
+  create("queue");
+  ASSERT_TRUE(world::eventually([&] { return status()["waiters"] == 13; }));
+  script.signal(SIGKILL);
+  EXPECT_GT(written_pid("next"), written_pid("token"));
+}
+
+TEST_F(HolderContract, ALossIsReportedNeitherToTheNullDeviceNorIntoData) {
+  auto script = start(
+      "exec dash -c 't=$($L acquire --while-pid $$ -t 1s $N); exec 2>>$F.log >$F.data; "
+      "sh -c \"echo 1 >$F.held; until [ -e $F.finish ]; do sleep 0.02; done\" 2>/dev/null >/dev/null; true'");
+  written_pid("held");
+  break_hold();
+  EXPECT_TRUE(world::eventually([&] { return script.err().find("was lost") != std::string::npos; }));
+  create("finish");
+  EXPECT_EQ(script.wait().code, 0);
+  EXPECT_EQ(world::read_file(file_ + ".data"), "");
+}
+
+TEST_F(HolderContract, ASignalThatTheScriptHasSurvivedDoesNotKeepTheLockForALaterJob) {
+  std::ofstream(file_ + ".sh") << "trap : INT; t=$($L acquire --while-pid $$ $N); kill -INT 0; sleep 1\n"
+                               << "(" << work_ << ") & sleep 0.2\n";
+  EXPECT_EQ(start("setsid -w env --default-signal=INT bash $F.sh").wait().code, 0);
+  EXPECT_TRUE(becomes_free());
+  create("finish");
+}
+
+TEST_F(HolderContract, TheHangupAfterTheExitOfASessionLeaderDoesNotKeepTheLock) {
+  if (!world::installed_or_skip("script")) return;
+  std::ofstream(file_ + ".sh") << "t=$($L acquire --while-pid $$ $N); (trap '' HUP; " << work_
+                               << ") >/dev/null 2>&1 & until [ -s $F.work ]; do :; done\n";
+  EXPECT_EQ(start("script -qec 'exec bash $F.sh' /dev/null").wait().code, 0);
+  EXPECT_TRUE(becomes_free());
+  create("finish");
+}
+
 }  // namespace

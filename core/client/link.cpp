@@ -73,8 +73,9 @@ void Link::lost(Instant now) {
 void Link::leave(Instant now, const std::string& leader, Effects& effects) {
   effects.closes.push_back(Close{id()});
   lost(now);
-  hint_ = leader;
-  is_redirected_ = !leader.empty();
+  // A follower names its own address if it has swapped addresses with the leader.
+  hint_ = leader == last_tried_ ? std::string() : leader;
+  is_redirected_ = !hint_.empty();
 }
 
 void Link::leave_silent(Instant now, Effects& effects) {

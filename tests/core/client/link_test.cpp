@@ -138,6 +138,15 @@ TEST(ClientLink, WithoutAHintTriesTheNextEndpoint) {
   EXPECT_EQ(s.connects, 2u);
 }
 
+TEST(ClientLink, TriesTheNextEndpointIfAServerNamesItsOwnAddress) {
+  Script s;
+  s.ask(lock::GetStatus{"a"});
+  s.connected();
+  const auto first = s.endpoint;
+  s.reply(s.newest_query<lock::GetStatus>(), lock::NotLeader{first});
+  EXPECT_NE(s.endpoint, first);
+}
+
 TEST(ClientLink, DoesNotSpinWhenServersNameEachOther) {
   Script s;
   s.ask(lock::GetStatus{"a"});

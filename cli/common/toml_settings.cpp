@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <cstdint>
+#include <map>
 #include <optional>
 #define TOML_EXCEPTIONS 0
 #define TOML_ENABLE_FORMATTERS 0
@@ -140,7 +141,20 @@ base::Variant<std::vector<Setting>, TomlError> parse_toml(std::string_view text)
   const auto* below = top["default"].as_table();
   if (!below) return settings;
   if (auto wrong = add_settings(text, *below, false, settings)) return *wrong;
+  if (auto wrong = find_conflict(settings)) return *wrong;
   return settings;
+}
+
+std::optional<TomlError> find_conflict(const std::vector<Setting>& settings) {
+  std::map<std::string, const Setting*> by_name;
+  for (const auto& setting : settings) {
+    const auto* first = by_name.emplace(setting.name, &setting).first->second;
+    if (first->values == setting.values) continue;
+    const auto [earlier, later] = std::minmax(first->line, setting.line);
+    return TomlError{later, setting.name + " has different values on lines " + std::to_string(earlier) +
+                                " and " + std::to_string(later) + "; remove one of them"};
+  }
+  return std::nullopt;
 }
 
 }  // namespace cli

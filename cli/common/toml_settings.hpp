@@ -2,6 +2,7 @@
 #pragma once
 
 #include <cstddef>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -27,5 +28,8 @@ std::string to_utf8(std::string_view file);
 // `text` is UTF-8. Settings are at the top level or in a table `default`. A number or a date is returned as
 // written, because `1.10` may be a name.
 base::Variant<std::vector<Setting>, TomlError> parse_toml(std::string_view text);
+
+// Returns an error if a name has different values on two lines. It is reported for the later one.
+std::optional<TomlError> find_conflict(const std::vector<Setting>& settings);
 
 }  // namespace cli

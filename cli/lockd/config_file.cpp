@@ -5,10 +5,12 @@
 #include <memory>
 #include <optional>
 #include <sstream>
+#include <utility>
 
 #include "cli/common/config_text.hpp"
 #include "cli/common/toml_settings.hpp"
 #include "cli/lockd/setting_hint.hpp"
+#include "core/base/duration.hpp"
 
 namespace lockd {
 namespace {
@@ -32,15 +34,12 @@ bool is_list(const CLI::Option& option) {
   return option.get_items_expected_max() > 1;
 }
 
-// Returns the number of the first line that sets `name`, or 0.
-std::size_t line_of(const std::string& text, const std::string& name) {
-  std::istringstream lines(text);
-  std::size_t number = 1;
-  for (std::string line; std::getline(lines, line); ++number) {
-    const auto from = line.find_first_not_of(" \t\"'");
-    if (from != std::string::npos && line.compare(from, name.size(), name) == 0) return number;
-  }
-  return 0;
+std::string normalized_value(const CLI::Option& option, const std::string& value) {
+  bool is_set = false;
+  if (option.get_items_expected_max() == 0 && CLI::detail::lexical_cast(value, is_set))
+    return is_set ? "true" : "false";
+  const auto duration = base::parse_duration(value);
+  return option.get_type_name() == "DURATION" && duration ? std::to_string(duration->count()) : value;
 }
 
 // Detects an unclosed quote, or typographic quotes from a word processor.
@@ -79,32 +78,76 @@ std::optional<TomlError> find_malformed_list(const std::string& text) {
   return std::nullopt;
 }
 
+// Returns true if the value of the assignment is a list in brackets.
+bool has_brackets(const std::string& assignment) {
+  const auto equals = assignment.find('=');
+  return equals != std::string::npos && trimmed(assignment.substr(equals + 1)).starts_with('[');
+}
+
+struct Statement {
+  std::size_t line = 0;
+  std::string text;
+};
+
+// A statement is one line, or the lines of a list in brackets.
+std::vector<Statement> statements_of(const std::string& text) {
+  std::istringstream lines(text);
+  std::vector<Statement> statements;
+  std::size_t number = 0;
+  bool is_in_list = false;
+  for (std::string line; std::getline(lines, line);) {
+    ++number;
+    if (!is_in_list) statements.push_back({number, {}});
+    statements.back().text += line + "\n";
+    line = trimmed(line.substr(0, line.find('#')));
+    is_in_list = (is_in_list || (!line.starts_with(';') && has_brackets(line))) && !line.ends_with(']');
+  }
+  return statements;
+}
+
 class ConfigReader : public CLI::ConfigBase {
  public:
   ConfigReader(const CLI::App& app, Origins& origins) : app_(app), origins_(origins) {}
 
   std::vector<CLI::ConfigItem> from_config(std::istream& input) const override {
-    const auto file = cli::read_config_text(input);
-    if (const auto* exceeded = base::get_if<TomlError>(&file))
+    const auto content = cli::read_config_text(input);
+    if (const auto* exceeded = base::get_if<TomlError>(&content))
       throw CLI::ConfigError(at(exceeded->line) + exceeded->message);
-    const auto& text = base::get<std::string>(file);
+    const auto& text = base::get<std::string>(content);
     const auto parsed = cli::parse_toml(text);
     const auto* wrong = base::get_if<TomlError>(&parsed);
     if (const auto malformed = wrong ? find_malformed_list(text) : std::nullopt)
       throw CLI::ConfigError(at(malformed->line) + malformed->message + kSyntaxHint);
-    const auto settings =
-        wrong ? settings_of_first_release(text) : std::optional(base::get<std::vector<Setting>>(parsed));
-    if (!settings) throw CLI::ConfigError(at(wrong->line) + wrong->message + kSyntaxHint);
+    const auto file = wrong ? read_as_first_release(text) : File{base::get<std::vector<Setting>>(parsed)};
+    if (const auto conflict = cli::find_conflict(normalized(file.settings)))
+      throw CLI::ConfigError(at(conflict->line) + conflict->message);
+    if (!file.is_valid) throw CLI::ConfigError(at(wrong->line) + wrong->message + kSyntaxHint);
     std::vector<CLI::ConfigItem> known;
-    for (const auto& setting : *settings) {
+    for (const auto& setting : file.settings) {
       if (!setting.values.empty()) known.push_back(item_of(setting));
     }
     return known;
   }
 
  private:
+  struct File {
+    std::vector<Setting> settings;
+    bool is_valid = true;
+  };
+
   std::string path() const { return app_.get_config_ptr()->as<std::string>(); }
   std::string at(std::size_t line) const { return path() + ":" + std::to_string(line) + ": "; }
+
+  // A setting has several spellings, such as `verbose` and `v`, and so has a value.
+  std::vector<Setting> normalized(std::vector<Setting> settings) const {
+    for (auto& setting : settings) {
+      const auto* option = option_of(app_, setting.name);
+      if (!option) continue;
+      setting.name = option->get_lnames().front();
+      for (auto& value : setting.values) value = normalized_value(*option, value);
+    }
+    return settings;
+  }
 
   CLI::ConfigItem item_of(const Setting& setting) const {
     const auto* option = option_of(app_, setting.name);
@@ -136,18 +179,31 @@ class ConfigReader : public CLI::ConfigBase {
   }
 
   // Uses CLI11's reader, as the first release did. It accepts unquoted strings, lists without brackets, a
-  // bare name for true, `;` comments, duplicate names and any bytes. Returns nullopt if it rejects the file
-  // too.
-  std::optional<std::vector<Setting>> settings_of_first_release(const std::string& text) const {
-    std::istringstream input(text);
-    std::vector<Setting> settings;
-    for (const auto& item : CLI::ConfigBase::from_config(input)) {
-      const auto* option = option_of(app_, item.name);
-      if (!item.parents.empty() || !option) return std::nullopt;
-      if (std::ranges::any_of(item.inputs, has_stray_quote)) return std::nullopt;
-      settings.push_back({item.name, item.inputs, line_of(text, item.name)});
+  // bare name for true, `;` comments, duplicate names and any bytes.
+  File read_as_first_release(const std::string& text) const {
+    File file;
+    auto& settings = file.settings;
+    bool may_continue = false;
+    // CLI11 reports no line numbers, and merges consecutive lines that have the same name.
+    for (const auto& [line, statement] : statements_of(text)) {
+      std::istringstream input(statement);
+      for (const auto& item : CLI::ConfigBase::from_config(input)) {
+        const auto* option = option_of(app_, item.name);
+        const bool is_known = item.parents.empty() && option != nullptr;
+        if (!is_known || std::ranges::any_of(item.inputs, has_stray_quote)) file.is_valid = false;
+        if (!is_known) continue;
+        // A list may continue on the next line. Two whole lists of members are more likely an old and a new
+        // one.
+        const bool is_whole = item.name == "members" && statement.find(',') != std::string::npos;
+        const bool is_item = is_list(*option) && !is_whole && !has_brackets(statement);
+        if (std::exchange(may_continue, is_item) && is_item && settings.back().name == item.name) {
+          std::ranges::copy(item.inputs, std::back_inserter(settings.back().values));
+        } else {
+          settings.push_back({item.name, item.inputs, line});
+        }
+      }
     }
-    return settings;
+    return file;
   }
 
   const CLI::App& app_;

@@ -162,4 +162,21 @@ TEST(ConfigFile, NamesTheLimitThatItExceeds) {
   expect_one(times(2'000, "# Comment lines, however many, have no words.\n") + kOne);
 }
 
+TEST(ConfigFile, ASettingWithTwoValuesIsAnErrorThatNamesBothLines) {
+  const std::string listen = "listen = \"127.0.0.1:7101\"\n";
+  expect_wrong("data = \"old\"\n" + listen + "data = \"new\"\n", "3",
+               "data has different values on lines 1 and 3");
+  expect_wrong("data = old\ndata = new\n", "2", "lines 1 and 2");
+  expect_wrong("data = \"old\"\n[default]\ndata = \"new\"\n", "3", "lines 1 and 3");
+  expect_wrong("members = [\"a:1\"]\nmembers = [\n\"b:1\",\n]\n", "2", "lines 1 and 2");
+  expect_wrong("members = \"a:1,b:1\"\nmembers = \"c:1,d:1\"\n", "2", "lines 1 and 2");
+  expect_one(
+      "insecure = yes\nheartbeat = 0.05s\nbootstrap = 127.0.0.1:7101,127.0.0.1:7102\ndata = /srv/one\n" +
+      listen + "insecure = true\nheartbeat = 50ms\n");
+  expect_wrong("v = true\nverbose = false\n", "2", "verbose has different values");
+  expect_wrong(kOne + "data = \"/srv/two\"\n", "9", "lines 1 and 9");
+  expect_one("data = /srv/one\nbootstrap = 127.0.0.1:7101\nbootstrap = 127.0.0.1:7102\ninsecure\n" + listen +
+             "data = \"/srv/one\"\n");
+}
+
 }  // namespace

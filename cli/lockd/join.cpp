@@ -1,11 +1,10 @@
 #include "cli/lockd/join.hpp"
 
-#include <random>
 #include <utility>
 
 #include "core/base/overload.hpp"
-#include "core/base/parse_integer.hpp"
 #include "core/store/folder.hpp"
+#include "net/os/random.hpp"
 #include "net/peers/join.hpp"
 #include "net/process/run_server.hpp"
 
@@ -16,32 +15,9 @@ namespace {
 // A cluster that is down must not keep its members from starting.
 constexpr base::Duration kCheckFor = std::chrono::seconds(1);
 
+// The file exists from the first request to join until there is a store. Older versions store their
+// incarnation in it, and require a number.
 constexpr const char* kIncarnationName = "incarnation";
-
-base::Result<std::uint64_t> parse_incarnation(const std::string& path, const std::string& text) {
-  const auto digits = text.ends_with('\n') ? text.substr(0, text.size() - 1) : "";
-  const auto incarnation = base::parse_integer<std::uint64_t>(digits).value_or(0);
-  if (incarnation == 0) return base::Error{path + " is corrupt; use an empty data directory"};
-  return incarnation;
-}
-
-// Durable before the cluster hears of it. Forgotten once there is a store: a server that lost it has
-// forgotten its votes, and must not get its id again.
-base::Variant<std::uint64_t, Failed> incarnation_of(store::Files& files, const Options& options) {
-  const auto path = options.data + "/" + kIncarnationName;
-  const auto found = store::read_file(files, path);
-  if (const auto* failure = base::get_if<store::Failure>(&found)) return failed(*failure);
-  if (const auto& text = base::get<std::string>(found); !text.empty()) {
-    const auto parsed = parse_incarnation(path, text);
-    if (!parsed) return Failed{parsed.error(), EX_DATAERR};
-    return parsed.value();
-  }
-  std::random_device device;
-  const auto drawn = (std::uint64_t{device()} << 32 | device()) | 1;
-  const auto text = std::to_string(drawn) + "\n";
-  if (auto failure = store::write_file(files, options.data, kIncarnationName, text)) return failed(*failure);
-  return drawn;
-}
 
 std::vector<std::string> asked(const Join& join) {
   std::vector<std::string> endpoints;
@@ -58,13 +34,18 @@ std::optional<Failed> check_can_serve(const Options& options) {
   return std::nullopt;
 }
 
-base::Variant<lock::MemberAdded, Failed> ask(const net::Log& log, const Join& join,
-                                             const net::Security& security, std::uint64_t incarnation) {
+// The directory may be a copy, so each start has a new incarnation and gets a new id. A repeated attempt
+// replaces the member that an earlier one may have added.
+base::Variant<lock::MemberAdded, Failed> ask(const net::Log& log, const Options& options,
+                                             const net::Security& security, bool is_repeated) {
+  const auto& join = *options.join;
   const lock::AddMember request{.address = to_string(join.address),
-                                .incarnation = incarnation,
+                                .incarnation = net::random_number() | 1U,
                                 .promote = !join.learner,
                                 .priority = join.priority,
-                                .newest = base::kLevelNewest};
+                                .newest = base::kLevelNewest,
+ .replaces = is_repeated,
+ .cluster_name = options.cluster_name};
   using Answer = base::Variant<lock::MemberAdded, Failed>;
   return base::visit(
       base::Overload{
@@ -93,10 +74,17 @@ base::Variant<std::unique_ptr<store::Store>, Failed> join(const net::Log& log, c
   if (auto cannot = check_can_serve(options)) return *cannot;
   store::OsFiles files;
   if (auto unmade = store::make_folder(files, options.data)) return failed(*unmade);
-  const auto incarnation = incarnation_of(files, options);
-  if (const auto* wrong = base::get_if<Failed>(&incarnation)) return *wrong;
-  const auto answer = ask(log, *options.join, security, base::get<std::uint64_t>(incarnation));
-  if (const auto* wrong = base::get_if<Failed>(&answer)) return *wrong;
+  const bool is_repeated = files.exists(options.data + "/" + kIncarnationName);
+  const auto number = std::to_string(net::random_number() | 1U) + "\n";
+  if (auto failure = store::write_file(files, options.data, kIncarnationName, number))
+    return failed(*failure);
+  const auto answer = ask(log, options, security, is_repeated);
+  // A refused attempt has added no member.
+  const auto* refused = base::get_if<Failed>(&answer);
+  if (refused != nullptr && refused->code == EX_CONFIG && !is_repeated) {
+    if (auto kept = store::remove_file(files, options.data, kIncarnationName)) return failed(*kept);
+  }
+  if (refused != nullptr) return *refused;
   const auto& added = base::get<lock::MemberAdded>(answer);
   log.event("joined as server " + std::to_string(added.id.value));
   auto made = store::Store::create(

@@ -64,19 +64,20 @@ base::Variant<net::Security, Failed> open_security(const net::Log& log, const lo
   return security;
 }
 
-std::optional<Failed> run(const net::Log& log, const lockd::Options& options,
-                          std::unique_ptr<store::Store> store, const net::ServeOptions& serving) {
-  const auto identity = store->identity();
+// Returns nullopt if the server has ended as it should.
+std::optional<Failed> conclude(const net::Log& log, const lockd::Options& options,
+                               const store::Identity& identity, const net::End& end) {
   return base::visit(
       base::Overload{
           [](const net::Stopped&) { return std::optional<Failed>(); },
-          [&](const net::Removed&) { return lockd::leave_removed_mark(log, serving.data, identity); },
+          [](const net::Outdated&) { return std::optional<Failed>(); },
+          [&](const net::Removed&) { return lockd::leave_removed_mark(log, options.data, identity); },
           [&](const net::CannotListen& e) {
             return std::optional(lockd::failed(e, options.listen_setting()));
           },
           [](const store::Failure& e) { return std::optional(lockd::failed(e)); },
       },
-      net::run_server(log, std::move(store), serving));
+      end);
 }
 
 // Where it listens, if that can't be where it is known: a name may stand for any address.
@@ -140,7 +141,10 @@ net::ServeOptions serve_options(net::Log& log, const lockd::Options& options, co
           .data = options.data,
           .reload = lockd::Reload(read, options, log, security.credentials),
           .services = extra_services(options, security, member),
-          .loops = options.loops};
+          .loops = options.loops,
+          .cluster_name = options.cluster_name,
+          .list = options.members && !options.no_port ? std::optional(lockd::startup_settings(options))
+                                                      : std::nullopt};
 }
 
 std::optional<Failed> check_ports(const lockd::Options& options, const net::ServeOptions& serving) {
@@ -166,7 +170,8 @@ StoreOrNot prepare(net::Log& log, const lockd::Options& options, const net::Secu
                    const lockd::Reload::Read& read) {
   if (auto removed = lockd::check_not_removed(options.data)) return *removed;
   const bool exists = store::Store::exists(options.data);
-  if (options.members && !exists) return wait_for_cluster(log, options, security, read);
+  if (options.members && lockd::needs_new_store(options.data))
+    return wait_for_cluster(log, options, security, read);
   if (options.join && !exists) return lockd::join(log, options, security);
   if (options.advertise && !options.bootstrap && !exists)
     return Failed{
@@ -187,10 +192,10 @@ StoreOrNot prepare(net::Log& log, const lockd::Options& options, const net::Secu
   return std::move(store);
 }
 
-std::optional<Failed> serve(net::Log& start, const lockd::Options& options, const lockd::Reload::Read& read) {
-  const auto opened = open_security(start, options);
-  if (const auto* failure = base::get_if<Failed>(&opened)) return *failure;
-  const auto& security = base::get<net::Security>(opened);
+// Sets `is_outdated` if the server has stopped because its store is outdated.
+std::optional<Failed> serve_store(net::Log& start, const lockd::Options& options,
+                                  const net::Security& security, const lockd::Reload::Read& read,
+                                  bool& is_outdated) {
   auto prepared = prepare(start, options, security, read);
   if (auto* failure = base::get_if<Failed>(&prepared)) {
     if (failure->setting.empty() && failure->code != EX_UNAVAILABLE) failure->setting = "data";
@@ -208,10 +213,35 @@ std::optional<Failed> serve(net::Log& start, const lockd::Options& options, cons
     const auto named = lockd::check_host(*security.credentials->current(), host);
     if (!named) log.error(named.error());
   }
-  const auto failure = run(log, options, std::move(store), serving);
+  const auto identity = store->identity();
+  const auto end = net::run_server(log, std::move(store), serving);
+  is_outdated = base::holds_alternative<net::Outdated>(end);
+  const auto failure = conclude(log, options, identity, end);
   if (failure) log.error(line_of(options, *failure));
   // Said already, with the server's name.
   return failure ? std::optional(Failed{{}, failure->code}) : std::nullopt;
+}
+
+// After an outdated store, the server begins again: it joins as a new member, or fails.
+std::optional<Failed> serve(net::Log& start, lockd::Options options, const lockd::Reload::Read& read) {
+  const auto opened = open_security(start, options);
+  if (const auto* failure = base::get_if<Failed>(&opened)) return *failure;
+  // A list that is reloaded while the server waits for its cluster also applies afterwards.
+  const auto read_and_keep_list = [&] {
+    auto result = read();
+    const auto* wanted = base::get_if<lockd::Options>(&result);
+    if (wanted != nullptr && wanted->members && options.members) {
+      options.members->listed = wanted->members->listed;
+      options.settings["members"] = wanted->settings.at("members");
+    }
+    return result;
+  };
+  for (;;) {
+    bool is_outdated = false;
+    auto failure =
+        serve_store(start, options, base::get<net::Security>(opened), read_and_keep_list, is_outdated);
+    if (!is_outdated) return failure;
+  }
 }
 
 // A server needs three threads.

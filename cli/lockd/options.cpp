@@ -19,6 +19,8 @@
 #include "cli/lockd/unit_hint.hpp"
 #include "cli/lockd/usage_error.hpp"
 #include "core/base/duration.hpp"
+#include "core/base/fnv1a.hpp"
+#include "core/base/hex.hpp"
 
 namespace lockd {
 
@@ -58,6 +60,7 @@ struct Words {
   std::string join_within = "30s";
   bool insecure = false;
   bool hold_level = false;
+  bool clock_tokens = false;
   std::optional<std::uint64_t> loops;
   std::string heartbeat = "50ms";
   std::string election_min = "300ms";
@@ -135,7 +138,11 @@ void describe_cluster(CLI::App& app, Words& words) {
   section.value("--id", words.id, "N", "Position of this server in --bootstrap, counted from 1",
                 "that of its address");
   section.value("--cluster", words.cluster, "NAME",
-                "With --members or --bootstrap: name that distinguishes clusters with the same members");
+                "Name of the cluster, which stores it once all members set it. An empty server that sets it "
+                "joins no cluster with another name");
+  section.flag("--clock-tokens", words.clock_tokens,
+               "With --members: start a new cluster's fencing tokens from the clock instead of 1, so that "
+               "they still rise after the loss of every disk; such tokens need 64 bits");
   section.flag("--learner", words.learner, "With --join: do not vote until `lockctl members promote`");
   section.value("--priority", words.priority, "N",
                 "With --join: election priority from 0 to 255; a higher one campaigns sooner", "1");
@@ -561,6 +568,7 @@ base::Variant<Options, Answer, UsageError> read(const Words& words) {
   options.log_format = base::get<std::optional<net::LogFormat>>(log_format);
   if (auto wrong = read_security(words, options)) return *wrong;
   options.holds_level = words.hold_level;
+  options.clock_tokens = words.clock_tokens;
   options.loops = words.loops.value_or(std::min(usable_cores(), kLoopsMax));
   if (options.loops == 0 || options.loops > kLoopsMax)
     return usage(words, "loops", "must be a whole number from 1 to " + std::to_string(kLoopsMax));
@@ -569,7 +577,19 @@ base::Variant<Options, Answer, UsageError> read(const Words& words) {
   return options;
 }
 
+// The name is part of every hello and configuration entry, so a long one is replaced by its hash.
+std::string stored_name(const std::string& name) {
+  constexpr std::size_t kNameBytesMax = 256;
+  return name.size() <= kNameBytesMax ? name : base::hex(base::fnv1a<std::uint64_t>(name));
+}
+
 }  // namespace
+
+std::vector<std::string> Members::addresses() const {
+  std::vector<std::string> all;
+  for (const auto& member : listed) all.push_back(to_string(member));
+  return all;
+}
 
 std::string help_text() {
   CLI::App app(kHelpAbout, "lockd");
@@ -604,6 +624,7 @@ base::Variant<Options, Answer, UsageError> parse_options(int argc, char** argv) 
   if (auto* options = base::get_if<Options>(&result)) {
     options->settings = settings_of(app);
     options->origins = words.origins;
+    if (app.count("--cluster") != 0) options->cluster_name = stored_name(words.cluster);
     for (const auto& [setting, value] : options->settings) {
       if (const auto hint = unit_hint(setting, value))
         options->warnings.push_back("warning: " + words.origins.message(setting, *hint));

@@ -37,6 +37,8 @@ struct Members {
   std::vector<net::Endpoint> listed;
   net::Endpoint self;  // need not be listed
   std::string cluster;
+
+  std::vector<std::string> addresses() const;
 };
 
 struct Options {
@@ -54,6 +56,8 @@ struct Options {
   std::optional<Bootstrap> bootstrap;
   std::optional<Join> join;
   std::optional<Members> members;  // At most one of these three is set.
+  std::string cluster_name;        // See node::Config.
+  bool clock_tokens = false;
   bool insecure = false;     // plainly at any address, and beside TLS
   raft::Tuning tuning;
   node::SnapshotPolicy snapshots;

@@ -147,7 +147,7 @@ int carry_out(store::Store& store, const Remains& remains, const NewCluster& clu
 
 std::optional<Failed> take_groups_of(const std::string& folder, base::ClusterId cluster,
                                      std::map<base::GroupId, raft::Recovered>& groups) {
-  auto opened = store::Store::open(folder);
+  auto opened = store::Store::open(folder, {.accepts_loss = true});
   if (const auto* failure = base::get_if<store::Failure>(&opened)) return failed(*failure);
   auto& store = *base::get<std::unique_ptr<store::Store>>(opened);
   if (store.identity().cluster != cluster)
@@ -158,7 +158,7 @@ std::optional<Failed> take_groups_of(const std::string& folder, base::ClusterId 
 
 int run(const RecoverWords& words, std::optional<lock::Millis> told) {
   if (const auto removed = check_not_removed(words.data)) return fail(*removed);
-  auto opened = store::Store::open(words.data);
+  auto opened = store::Store::open(words.data, {.accepts_loss = true});
   if (const auto* failure = base::get_if<store::Failure>(&opened)) return fail(failed(*failure));
   auto& store = *base::get<std::unique_ptr<store::Store>>(opened);
   std::map<base::GroupId, raft::Recovered> groups;

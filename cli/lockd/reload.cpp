@@ -12,8 +12,8 @@ namespace lockd {
 
 namespace {
 
-constexpr std::array<std::string_view, 8> kFirstStartOnly{"members", "bootstrap",   "id",      "cluster",
-                                                          "join",    "join-within", "learner", "priority"};
+constexpr std::array<std::string_view, 7> kFirstStartOnly{"bootstrap",   "id",      "clock-tokens", "join",
+                                                          "join-within", "learner", "priority"};
 
 void append(std::string& list, const std::string& name) {
   list += (list.empty() ? "" : ", ") + name;
@@ -22,7 +22,8 @@ void append(std::string& list, const std::string& name) {
 }  // namespace
 
 OnReload on_reload(std::string_view setting) {
-  if (setting == "verbose" || setting == "quiet" || setting == "log-format") return OnReload::applied;
+  if (setting == "verbose" || setting == "quiet" || setting == "log-format" || setting == "members")
+    return OnReload::applied;
   if (setting == "cert" || setting == "key" || setting == "ca") return OnReload::applied_if_tls;
   const bool is_first_start_only = std::ranges::find(kFirstStartOnly, setting) != kFirstStartOnly.end();
   return is_first_start_only ? OnReload::first_start_only : OnReload::needs_restart;
@@ -30,9 +31,14 @@ OnReload on_reload(std::string_view setting) {
 
 Reload::Reload(Read read, const Options& in_force, net::Log& log,
                std::shared_ptr<net::CredentialSource> credentials)
-    : read_(std::move(read)), in_force_(in_force.settings), log_(log), credentials_(std::move(credentials)) {}
+    : read_(std::move(read)),
+      in_force_(in_force.settings),
+      has_members_(in_force.members.has_value()),
+      log_(log),
+      credentials_(std::move(credentials)) {}
 
 bool Reload::apply(const std::string& name, const Options& wanted) {
+  if (name == "members") return has_members_ && wanted.members;
   if (on_reload(name) == OnReload::applied) {
     log_.use(wanted.verbosity);
     net::LogWriter::standard_error().use(wanted.log_format.value_or(net::format_for(STDERR_FILENO)));
@@ -43,16 +49,18 @@ bool Reload::apply(const std::string& name, const Options& wanted) {
   return true;
 }
 
-void Reload::operator()() {
+std::optional<std::vector<std::string>> Reload::operator()() {
   if (credentials_) credentials_->request_reload();
   const auto read = read_();
   const auto* wanted = base::get_if<Options>(&read);
   if (!wanted) {
     const auto* wrong = base::get_if<UsageError>(&read);
-    return log_.error("cannot reload the configuration, keeping the current settings: " +
-                      (wrong ? wrong->message : "the new ones do not start a server"));
+    log_.error("cannot reload the configuration, keeping the current settings: " +
+               (wrong ? wrong->message : "the new ones do not start a server"));
+    return std::nullopt;
   }
   for (const auto& warning : wanted->warnings) log_.error(warning);
+  const auto former_members = in_force_["members"];
   std::string taken, later, first_start_only;
   for (const auto& [name, value] : wanted->settings) {
     if (in_force_[name] == value) continue;
@@ -69,6 +77,8 @@ void Reload::operator()() {
   if (!later.empty()) summary += "; requires a restart: " + later;
   if (!first_start_only.empty()) summary += "; used only with an empty data directory: " + first_start_only;
   log_.event("reloaded the configuration" + (summary.empty() ? "; no changes" : summary));
+  if (!wanted->members || in_force_["members"] == former_members) return std::nullopt;
+  return wanted->members->addresses();
 }
 
 }  // namespace lockd

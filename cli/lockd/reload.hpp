@@ -32,14 +32,15 @@ class Reload {
          std::shared_ptr<net::CredentialSource> credentials);
 
   // Reads the settings again and logs any warnings and the result. After any error all settings stay
-  // unchanged.
-  void operator()();
+  // unchanged. Returns the new --members list if it has changed.
+  std::optional<std::vector<std::string>> operator()();
 
  private:
   bool apply(const std::string& name, const Options& wanted);
 
   Read read_;
   std::map<std::string, std::string> in_force_;
+  bool has_members_;
   net::Log& log_;
   std::shared_ptr<net::CredentialSource> credentials_;
 };

@@ -3,10 +3,14 @@
 #include <utility>
 
 #include "cli/lockd/open_store.hpp"
+#include "cli/lockd/recovery_command.hpp"
 #include "cli/lockd/startup_file.hpp"
 #include "core/base/hex.hpp"
+#include "core/node/beginning.hpp"
 #include "core/node/writes/epoch.hpp"
 #include "core/store/folder.hpp"
+#include "core/store/outdated.hpp"
+#include "net/os/random.hpp"
 #include "net/process/empty_server.hpp"
 
 namespace lockd {
@@ -16,16 +20,37 @@ namespace {
 // A member that is down must not delay the start for long.
 constexpr base::Duration kBootstrapPollTimeout = std::chrono::seconds(1);
 
-startup::Settings startup_settings(const Members& members) {
-  startup::Settings settings{members.cluster, {}, to_string(members.self)};
-  for (const auto& member : members.listed) settings.members.push_back(to_string(member));
-  return settings;
+constexpr std::uint64_t kEpochOf2024 = std::uint64_t{1} << 48;
+
+// The record names the cluster before any file moves, so that no interruption lets the server found one.
+base::Variant<startup::Record, Failed> prepare_directory(const net::Log& log, const Options& options) {
+  store::OsFiles files;
+  const auto mark = store::read_outdated_mark(files, options.data);
+  if (const auto* failure = base::get_if<store::Failure>(&mark)) return failed(*failure);
+  const auto& outdated = base::get<std::optional<store::Identity>>(mark);
+  if (auto used = outdated ? std::nullopt : store::Store::check_unused(options.data)) return failed(*used);
+  const auto stored =
+      outdated ? startup::Record{.cluster = outdated->cluster} : read_startup_file(options.data);
+  if (const auto* failure = base::get_if<Failed>(&stored)) return *failure;
+  const auto record = startup::resume(base::get<startup::Record>(stored), to_string(options.members->self),
+                                      net::random_number() | 1U, net::random_number() | 1U);
+  if (auto failure = write_startup_file(options.data, record)) return failed(*failure);
+  if (!outdated) return record;
+  const auto moved = store::set_aside(files, options.data, *outdated);
+  if (const auto* failure = base::get_if<store::Failure>(&moved)) return failed(*failure);
+  log.error("moved the outdated files of server " + std::to_string(outdated->node.value) + " to " +
+            base::get<std::string>(moved) + "; you can delete them once this server has joined cluster " +
+            base::hex(outdated->cluster.value) + " as a new member");
+  return record;
 }
 
 base::Variant<std::unique_ptr<store::Store>, Failed> create_store(const net::Log& log, const Options& options,
                                                                   const startup::Placement& placement) {
-  const auto& [cluster, id, founders] = placement;
-  auto made = store::Store::create(options.data, {cluster, id, to_string(options.members->self)}, founders);
+  const auto& [cluster, id, founders, epoch] = placement;
+  std::vector<raft::Write> first_writes;
+  if (epoch != 0) first_writes.push_back(node::founding_write(founders, {}, lock::Token(epoch)));
+  auto made = store::Store::create(options.data, {cluster, id, to_string(options.members->self)}, founders,
+                                   {}, first_writes);
   if (const auto* failure = base::get_if<store::Failure>(&made)) return failed(*failure);
   if (auto failure = remove_startup_file(options.data)) return *failure;
   log.event((founders.members.empty() ? "joined cluster " : "founded cluster ") + base::hex(cluster.value) +
@@ -35,18 +60,36 @@ base::Variant<std::unique_ptr<store::Store>, Failed> create_store(const net::Log
 
 }  // namespace
 
+startup::Settings startup_settings(const Options& options) {
+  const auto& members = *options.members;
+  return {members.cluster, members.addresses(), to_string(members.self), options.cluster_name};
+}
+
+bool needs_new_store(const std::string& data) {
+  store::OsFiles files;
+  return !store::Store::exists(data) || store::check_not_outdated(files, data);
+}
+
 base::Variant<std::unique_ptr<store::Store>, Failed> found_or_join(const net::Log& log,
                                                                    const Options& options,
                                                                    const net::ServeOptions& serving) {
   store::OsFiles files;
-  if (auto used = store::Store::check_unused(options.data)) return failed(*used);
+  auto settings = startup_settings(options);
+  if (options.clock_tokens) {
+    const auto drawn = draw_cluster({});
+    if (const auto* failure = base::get_if<Failed>(&drawn)) return *failure;
+    settings.epoch = base::get<NewCluster>(drawn).epoch.value;
+    if (settings.epoch < kEpochOf2024)
+      return Failed{"this machine's clock is years behind, so tokens would not rise; set the clock",
+                    EX_UNAVAILABLE, "clock-tokens"};
+  }
   if (auto failure = store::make_folder(files, options.data)) return failed(*failure);
   auto lock = store::lock_folder(files, options.data);
   if (const auto* failure = base::get_if<store::Failure>(&lock)) return failed(*failure);
-  const auto record = open_startup_file(options.data);
+  const auto record = prepare_directory(log, options);
   if (const auto* failure = base::get_if<Failed>(&record)) return *failure;
   const auto waited = net::wait_for_cluster(
-      log, serving, startup_settings(*options.members), base::get<startup::Record>(record),
+      log, serving, settings, base::get<startup::Record>(record),
       [&](const startup::Record& next) { return write_startup_file(options.data, next); });
   if (const auto* failure = base::get_if<net::CannotListen>(&waited))
     return failed(*failure, options.listen_setting());
@@ -64,6 +107,11 @@ std::optional<Failed> check_never_started(const net::Log& log, const Options& op
   std::vector<std::string> others;
   for (const auto& member : configuration.members) {
     if (member.id != identity.node) others.push_back(member.address);
+  }
+  if (options.clock_tokens) {
+    log.error("warning: " + options.origins.message(
+                                "clock-tokens", "has no effect with " + options.origins.name("bootstrap") +
+                                                    ", so tokens start at 1; use --members"));
   }
   const auto answers = net::poll_health(log, security, others, kBootstrapPollTimeout);
   for (const auto& [address, health] : answers) {

@@ -10,7 +10,13 @@
 
 namespace lockd {
 
-// For --members and a data directory without a store. Returns null if a signal has stopped the server.
+// Requires --members. The epoch is 0.
+startup::Settings startup_settings(const Options& options);
+
+// Returns true if the data directory has no store, or an outdated one.
+bool needs_new_store(const std::string& data);
+// For --members and a data directory that needs a new store. It sets an outdated store aside first. Returns
+// null if a signal has stopped the server.
 base::Variant<std::unique_ptr<store::Store>, Failed> found_or_join(const net::Log& log,
                                                                    const Options& options,
                                                                    const net::ServeOptions& serving);

@@ -1,6 +1,5 @@
 #include "cli/lockd/startup_file.hpp"
 
-#include <random>
 #include <sstream>
 
 #include "core/store/folder.hpp"
@@ -11,35 +10,45 @@ namespace {
 
 constexpr const char* kStartupFile = "startup";
 
-// The first line has the directory number and the incarnation, and each further line a founder.
-std::string text_of(const startup::Record& record) {
-  auto text = std::to_string(record.directory) + " " + std::to_string(record.incarnation) + "\n";
-  for (const auto& [address, directory] : record.founders)
-    text += address + " " + std::to_string(directory) + "\n";
+std::string text_of(const startup::Founders& founders) {
+  std::string text;
+  for (const auto& [address, directory] : founders) text += address + " " + std::to_string(directory) + "\n";
   return text;
 }
 
+// Each line after the first has a founder.
+std::string text_of(const startup::Record& record) {
+  return "directory " + std::to_string(record.directory) + " address " + record.address + " epoch " +
+         std::to_string(record.epoch) + " cluster " + std::to_string(record.cluster.value) + "\n" +
+         text_of(record.founders);
+}
+
+// In version 0.3.0, the first line has only the directory number and the incarnation.
 std::optional<startup::Record> parse_record(const std::string& text) {
   std::istringstream words(text);
   startup::Record record;
-  words >> record.directory >> record.incarnation;
+  std::string label;
+  const bool has_labels = text.starts_with("directory ");
+  if (has_labels) {
+    words >> label >> record.directory >> label >> record.address >> label >> record.epoch >> label >>
+        record.cluster.value;
+  } else {
+    words >> record.directory >> record.incarnation;
+  }
   for (lock::Founder founder; words >> founder.address >> founder.directory;)
     record.founders.push_back(founder);
-  return record.incarnation != 0 && text_of(record) == text ? std::optional(record) : std::nullopt;
+  const auto expected = has_labels ? text_of(record)
+                                   : std::to_string(record.directory) + " " +
+                                         std::to_string(record.incarnation) + "\n" + text_of(record.founders);
+  return record.directory != 0 && text == expected ? std::optional(record) : std::nullopt;
 }
 
 }  // namespace
 
-base::Variant<startup::Record, Failed> open_startup_file(const std::string& directory) {
+base::Variant<startup::Record, Failed> read_startup_file(const std::string& directory) {
   store::OsFiles files;
   const auto path = directory + "/" + kStartupFile;
-  if (!files.exists(path)) {
-    std::random_device device;
-    std::uniform_int_distribution<std::uint64_t> numbers(1);
-    const startup::Record record{numbers(device), numbers(device)};
-    if (auto failure = write_startup_file(directory, record)) return failed(*failure);
-    return record;
-  }
+  if (!files.exists(path)) return startup::Record{};
   const auto text = store::read_file(files, path);
   if (const auto* failure = base::get_if<store::Failure>(&text)) return failed(*failure);
   if (auto record = parse_record(base::get<std::string>(text))) return *record;

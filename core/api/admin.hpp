@@ -26,10 +26,12 @@ struct AddMember {
   std::uint8_t priority = 1;
   base::Level newest = base::kLevelFirst;  // that the server knows which joins
   bool replaces = false;  // A silent member at the same address is removed in the same change.
+  std::string cluster_name = {};  // A cluster that has another name refuses the server. It may be empty.
   bool operator==(const AddMember&) const = default;
   using Replies = OneOf<struct MemberAdded>;
   static constexpr base::Tag kTag{1, "add_member"};
-  FIELDS(address, incarnation, promote, priority, IGNORABLE_SINCE(2, newest), IGNORABLE_SINCE(3, replaces));
+  FIELDS(address, incarnation, promote, priority, IGNORABLE_SINCE(2, newest), IGNORABLE_SINCE(3, replaces),
+         IGNORABLE_SINCE(4, cluster_name));
 };
 struct SetPriority {
   base::NodeId member;
@@ -243,8 +245,10 @@ struct EmptyServer {
   std::uint64_t list = 0;         // a hash of its cluster name and its list of members
   std::vector<Founder> founders;  // as it has recorded them; empty: none yet
   std::string waits_for;          // for people
+  std::uint64_t epoch = 0;        // The founders' tokens begin above this.
+  base::ClusterId cluster = {};   // If this is not 0, the server joins only that cluster, and founds none.
   bool operator==(const EmptyServer&) const = default;
-  FIELDS(directory, list, founders, waits_for);
+  FIELDS(directory, list, founders, waits_for, IGNORABLE_SINCE(4, epoch, cluster));
 };
 
 struct MemberAdded {

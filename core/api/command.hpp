@@ -407,10 +407,12 @@ struct GetStatus {
   // A session that waits for it, perhaps among other names: the one that is in its way is shown, and its
   // place there.
   SessionId waiter = {};
+  bool lists_many_waiters = false;  // The reply lists up to kManyWaiters instead of the first few.
+  static constexpr std::size_t kManyWaiters = 1'024;
   bool operator==(const GetStatus&) const = default;
   using Replies = OneOf<struct NameView>;
   static constexpr base::Tag kTag{1, "get_status"};
-  FIELDS(name, IGNORABLE_SINCE(2, waiter));
+  FIELDS(name, IGNORABLE_SINCE(2, waiter), IGNORABLE_SINCE(4, lists_many_waiters));
 };
 // Answered when the name has a record that is finished (done, failed, lost), or whose revision is above
 // `after` where that is given, or went back below `after` in a restore or a recovery.

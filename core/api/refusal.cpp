@@ -312,6 +312,8 @@ constexpr Sentence kWording[] = {
     {Code::in_another_pool, "{} is a member of another pool; remove it from that pool first"},
     {Code::pool_is_full, "pool {} cannot have more than {} members; use several pools"},
     {Code::too_many_pool_members, "the limit of {} members in all pools is reached; remove unused members"},
+    {Code::grants_suspended, "the server grants nothing new: {}"},
+    {Code::other_cluster_name, "the cluster is named '{}', not '{}'; check the addresses and --cluster"},
 };
 
 constexpr bool is_indexed_by_code(std::span<const Sentence> sentences) {

@@ -24,6 +24,7 @@ enum class Code : std::uint16_t {
 #define LOCKD_ONE(name, kind) 1,
 inline constexpr std::size_t kCodeCount = std::initializer_list<int>{LOCKD_REFUSAL_CODES(LOCKD_ONE)}.size();
 #undef LOCKD_ONE
+inline constexpr Code kLastCodeOfThirdLevel = Code::too_many_pool_members;
 
 enum class RefusalKind : std::uint8_t {
   invalid,          // The request is malformed or exceeds a limit on its size.
@@ -37,7 +38,7 @@ enum class RefusalKind : std::uint8_t {
   session_full,     // The session has too many unacknowledged replies.
   unavailable,      // The obstacle is temporary.
   unsupported,      // A server, the cluster's level or the client is too old.
-  interrupted,      // The request lost its place in a wait queue.
+  interrupted,      // The request lost its place in a wait queue, or grants are suspended.
 };
 
 // The reply to a request that was not applied.

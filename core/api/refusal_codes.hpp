@@ -225,4 +225,7 @@
   X(not_in_pool, conflict)                                               \
   X(in_another_pool, conflict)                                           \
   X(pool_is_full, capacity)                                              \
-  X(too_many_pool_members, capacity)
+  X(too_many_pool_members, capacity)                                     \
+  /* The identity of a server and of its cluster. */                     \
+  X(grants_suspended, interrupted)                                       \
+  X(other_cluster_name, conflict)

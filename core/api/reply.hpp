@@ -471,12 +471,17 @@ struct Health {
   std::vector<base::NodeId> voters = {};
   bool changing = false;                       // A membership change is in progress.
   std::optional<std::uint32_t> can_lose = {};  // Every group keeps a majority if so many more servers fail.
+  std::uint64_t process = 0;                   // See wire::ServerHello.
+  std::string cluster_name = {};               // The cluster has stored this name. It may be empty.
+  std::vector<std::string> list_differences = {};  // between --members and the cluster, for people
+  bool is_suspended = false;  // The server grants nothing new, and `waiting_for` says why.
   bool operator==(const Health&) const = default;
   static constexpr base::Tag kTag{21, "health"};
   FIELDS(node, cluster, version, role, term, leader, commit, last_index, members,
          IGNORABLE_SINCE(2, level, certificates, other_groups),
          IGNORABLE_SINCE(3, redis_address, started, empty, caught_up, waiting_for, grace_left, voters,
-                         changing, can_lose));
+                         changing, can_lose),
+         IGNORABLE_SINCE(4, process, cluster_name, list_differences, is_suspended));
 };
 
 // This server does not lead and has not proposed the request: nothing has happened, ask there.

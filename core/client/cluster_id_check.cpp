@@ -1,19 +1,39 @@
 #include "core/client/cluster_id_check.hpp"
 
 #include <algorithm>
+#include <utility>
 
 #include "core/base/hex.hpp"
 
 namespace client {
 
+namespace {
+
+std::optional<std::string> describe_copies(const std::vector<EndpointCluster>& servers) {
+  std::map<std::pair<base::ClusterId, base::NodeId>, const EndpointCluster*> by_id;
+  for (const auto& server : servers) {
+    if (!server.cluster || !server.node) continue;
+    const auto* first = by_id.emplace(std::pair(server.cluster, server.node), &server).first->second;
+    if (first->process == server.process) continue;
+    return first->endpoint + " and " + server.endpoint + " are different processes, but both are server " +
+           std::to_string(server.node.value) + " of cluster " + base::hex(server.cluster.value) +
+           ", so one runs on a copy of the other's data directory; stop the copy, empty its data directory "
+           "and "
+           "start it with lockd --members";
+  }
+  return std::nullopt;
+}
+
+}  // namespace
+
 std::optional<std::string> describe_mismatch(const std::vector<EndpointCluster>& servers) {
   std::map<base::ClusterId, std::string> clusters;
-  for (const auto& [endpoint, cluster] : servers) {
-    if (!cluster) continue;
-    auto& list = clusters[cluster];
-    list += (list.empty() ? "" : ", ") + endpoint;
+  for (const auto& server : servers) {
+    if (!server.cluster) continue;
+    auto& list = clusters[server.cluster];
+    list += (list.empty() ? "" : ", ") + server.endpoint;
   }
-  if (clusters.size() < 2) return std::nullopt;
+  if (clusters.size() < 2) return describe_copies(servers);
   std::string line = "the endpoints belong to " + std::to_string(clusters.size()) + " clusters";
   const char* separator = ": ";
   for (const auto& [cluster, list] : clusters) {
@@ -32,12 +52,16 @@ ClusterIdCheck::ClusterIdCheck(const std::vector<std::string>& endpoints, const 
     : connected_{connect.link, hello.cluster, hello.is_full},
       previous_(previous),
       is_lone_(hello.is_lone),
-      is_exempt_(!hello.cluster || connect.is_direct) {
+      is_exempt_(!hello.cluster || connect.is_direct),
+      replies_{{connect.endpoint, hello.cluster, hello.node, hello.process}} {
   const bool is_previous = previous == hello.cluster;
   for (const auto& endpoint : endpoints) {
     const bool is_member = !previous && std::ranges::find(hello.members, endpoint) != hello.members.end();
     auto& cluster = clusters_[endpoint];
     if (is_previous || is_member || endpoint == connect.endpoint) cluster = hello.cluster;
+    if (hello.process != 0 && endpoint != connect.endpoint &&
+        (hello.members.size() == 1 || endpoint == hello.address))
+      possible_copies_.insert(endpoint);
   }
 }
 
@@ -45,22 +69,33 @@ std::vector<std::string> ClusterIdCheck::pending() const {
   std::vector<std::string> endpoints;
   if (verdict() != Verdict::pending) return endpoints;
   for (const auto& [endpoint, cluster] : clusters_) {
-    if (!cluster) endpoints.push_back(endpoint);
+    if (!cluster || possible_copies_.contains(endpoint)) endpoints.push_back(endpoint);
   }
   return endpoints;
 }
 
 void ClusterIdCheck::add(const EndpointCluster& reply) {
   const auto known = clusters_.find(reply.endpoint);
-  if (known != clusters_.end()) known->second = reply.cluster;
+  if (known == clusters_.end()) return;
+  if (!known->second) known->second = reply.cluster;
+  possible_copies_.erase(reply.endpoint);
+  replies_.push_back(reply);
 }
 
 void ClusterIdCheck::time_out() {
   for (auto& [endpoint, cluster] : clusters_) cluster = cluster.value_or(base::ClusterId());
+  possible_copies_.clear();
 }
 
 ClusterIdCheck::Verdict ClusterIdCheck::verdict() const {
   if (is_exempt_) return Verdict::accepted;
+  const auto verdict = verdict_by_clusters();
+  if (verdict != Verdict::accepted) return verdict;
+  if (describe_copies(replies_)) return Verdict::mismatch;
+  return possible_copies_.empty() ? Verdict::accepted : Verdict::pending;
+}
+
+ClusterIdCheck::Verdict ClusterIdCheck::verdict_by_clusters() const {
   std::map<base::ClusterId, std::size_t> sizes;
   std::size_t unknown = 0;
   for (const auto& [endpoint, cluster] : clusters_) {
@@ -80,6 +115,7 @@ ClusterIdCheck::Verdict ClusterIdCheck::verdict() const {
 }
 
 std::string ClusterIdCheck::mismatch_message() const {
+  if (auto copies = describe_copies(replies_)) return *copies;
   std::vector<EndpointCluster> servers;
   for (const auto& [endpoint, cluster] : clusters_)
     servers.push_back({endpoint, cluster.value_or(base::ClusterId())});

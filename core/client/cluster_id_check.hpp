@@ -7,10 +7,15 @@
 //
 // A server that is the only one to reply may be the survivor of a cluster, or it may have been bootstrapped
 // by mistake while the real cluster is unreachable. In the second case it has never had another member.
+//
+// Two processes that have the same server id run on copies of one data directory, which is a mismatch too. To
+// find them, the check waits for the endpoints at which a copy is likely: all of them if the cluster has
+// one member, and otherwise the member address of the server that was reached.
 #pragma once
 
 #include <map>
 #include <optional>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -22,11 +27,13 @@ namespace client {
 struct EndpointCluster {
   std::string endpoint;
   base::ClusterId cluster;  // 0 if the endpoint reported none
+  base::NodeId node = {};
+  std::uint64_t process = 0;  // See wire::ServerHello.
   bool operator==(const EndpointCluster&) const = default;
 };
 
-// Returns one line that lists the clusters with their endpoints and says what to do, or nullopt if there is
-// at most one cluster.
+// Returns one line that names the endpoints and says what to do, or nullopt if there is at most one cluster
+// and no two processes have the same id.
 std::optional<std::string> describe_mismatch(const std::vector<EndpointCluster>& servers);
 
 // A driver creates one for each hello that it receives. It probes the pending endpoints until there is a
@@ -39,6 +46,9 @@ class ClusterIdCheck {
     std::vector<std::string> members;
     bool is_lone = false;  // The cluster has never had another member.
     bool is_full = false;
+    base::NodeId node = {};
+    std::uint64_t process = 0;
+    std::string address = {};
   };
   // `previous` is the cluster that the client has used before, or 0. No other cluster replaces it while any
   // endpoint belongs to it.
@@ -64,11 +74,15 @@ class ClusterIdCheck {
   std::string mismatch_message() const;
 
  private:
+  Verdict verdict_by_clusters() const;
+
   Connected connected_;
   base::ClusterId previous_;
   bool is_lone_;
   bool is_exempt_;
   std::map<std::string, std::optional<base::ClusterId>> clusters_;  // by endpoint; nullopt while pending
+  std::vector<EndpointCluster> replies_;
+  std::set<std::string> possible_copies_;  // These endpoints have not replied yet.
 };
 
 }  // namespace client

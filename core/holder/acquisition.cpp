@@ -13,7 +13,7 @@ namespace holder {
 namespace {
 
 // If the servers reply more slowly than the lease lasts, every grant is late.
-constexpr int kLateGrantsMax = 5;
+constexpr int kAttemptsMax = 5;
 // A longer wait could overflow an Instant.
 constexpr Duration kWaitMax = std::chrono::hours(24 * 365 * 100);
 
@@ -76,7 +76,7 @@ void Acquisition::send() {
   silence_.emplace(probes_, loop_,
                    SilenceTimer::Config{config_.name, config_.timeout, on_timeout, config_.on_silence});
   if (on_status_) silence_->watch_status(false, on_status_);
-  const auto wait = late_grants_ > 0 && until_ ? *until_ - loop_.now() : config_.wait;
+  const auto wait = failed_attempts_ > 0 && until_ ? *until_ - loop_.now() : config_.wait;
   call_ = driver_.begin(
       request_, waits() ? wait : config_.timeout,
       [this](const client::Finished& finished) { on_finished(finished); },
@@ -99,6 +99,10 @@ void Acquisition::on_finished(const client::Finished& finished) {
   call_.reset();
   silence_->stop();
   result_.outcome = finished.outcome;
+  // A suspended server must not look like a lock that is held.
+  const auto* timed_out = base::get_if<client::TimedOut>(&finished.outcome);
+  if (timed_out && timed_out->why && timed_out->why->code == lock::Code::grants_suspended && !interrupted_)
+    result_.outcome = lock::Reply(*timed_out->why);
   if (reply_as<lock::Granted>(finished.outcome)) result_.grant = Grant::of(request_, finished);
   // A request gets its sequence number when a server has opened the session.
   result_.reached = finished.sequence || has_reply(finished.outcome) || driver_.session();
@@ -149,6 +153,8 @@ void Acquisition::conclude(Verdict verdict) {
                           Confirmation::Config{config_.timeout, is_detached()});
     return confirmation_->start([this](const Confirmed& confirmed) { on_confirmed(confirmed); });
   }
+  if (!interrupted_ && verdict == Verdict::session_lost && config_.outlasts_session)
+    return repeat_or_finish(verdict);
   if (!interrupted_) return finish(verdict);
   // A detached hold outlives the session, so an interrupt must not hide that one may exist.
   const auto report = [this](bool is_gone) {
@@ -169,10 +175,14 @@ void Acquisition::on_confirmed(const Confirmed& confirmed) {
   discard([this, is_unknown](bool) {
     if (interrupted_) return finish(Verdict::interrupted);
     if (is_unknown) return finish(Verdict::not_reached);
-    const bool is_wait_over = waits() && until_ && *until_ <= loop_.now();
-    if (is_wait_over || ++late_grants_ == kLateGrantsMax) return finish(Verdict::too_late);
-    attempt();
+    repeat_or_finish(Verdict::too_late);
   });
+}
+
+void Acquisition::repeat_or_finish(Verdict verdict) {
+  const bool is_wait_over = waits() && until_ && *until_ <= loop_.now();
+  if (is_wait_over || ++failed_attempts_ == kAttemptsMax) return finish(verdict);
+  attempt();
 }
 
 // Releases only this request's entry, so an outer lockctl of the same owner keeps its hold.

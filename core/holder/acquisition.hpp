@@ -50,6 +50,8 @@ class Acquisition {
     client::Driver::OnProgress on_queued = {};
     // After a wait that no server has replied to, one more request tells `timed_out` from `not_reached`.
     bool tests_reachability = true;
+    // For a session that outlives its holds: if it has expired, the request is repeated in a new one.
+    bool outlasts_session = false;
   };
   using OnAcquired = std::function<void(const Acquired&)>;
 
@@ -72,6 +74,7 @@ class Acquisition {
   void on_finished(const client::Finished& finished);
   Verdict classify(bool wait_expired) const;
   void conclude(Verdict verdict);
+  void repeat_or_finish(Verdict verdict);
   void on_confirmed(const Confirmed& confirmed);
   void discard(std::function<void(bool is_gone)> done);
   void finish(Verdict verdict);
@@ -93,7 +96,7 @@ class Acquisition {
   bool is_confirming_ = false;
   bool has_confirmed_ = false;  // A confirmation of this attempt's grant has begun.
   std::unique_ptr<client::Timer> leave_timer_;
-  int late_grants_ = 0;
+  int failed_attempts_ = 0;
   bool interrupted_ = false;
   base::Lifeline lifeline_;
 };

@@ -27,6 +27,9 @@ wire::ServerHello hello_of(const node::Config& config, const raft::Configuration
                           config.holds_level, false,            LOCKD_VERSION};
   for (const auto& member : cluster.members) hello.members.push_back(member.address);
   hello.is_lone = cluster.last_id == base::NodeId(1);
+  hello.process = config.process;
+  if (const auto* self = cluster.find(config.raft.self)) hello.address = self->address;
+  hello.cluster_name = config.cluster_name;
   return hello;
 }
 

@@ -51,6 +51,12 @@ class Host final : private LocalGroups::Listener {
   // By how many bytes the store's files can still grow.
   void disk_room(std::uint64_t bytes) { groups_.set_disk_free(bytes); }
 
+  // These take the results of startup::ListWatch.
+  void set_list_findings(const node::ListFindings& findings) { groups_.set_list_findings(findings); }
+  void set_outdated() { groups_.set_outdated(); }
+  const node::Config& config() const { return groups_.config(); }
+  bool is_connected(NodeId peer) const { return groups_.level_of(peer) != base::Level(); }
+
   // Of every group that it leads: to whoever is furthest. Nobody is answered; see Replica::status().
   void hand_over();
 

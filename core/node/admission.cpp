@@ -11,6 +11,9 @@ namespace {
 // After a quiet second, the requests of one second may arrive at once.
 constexpr base::Duration kBurst = std::chrono::seconds(1);
 
+// A client repeats a request after this time while grants are suspended.
+constexpr lock::Millis kSuspendedRetry{200};
+
 using NameList = std::vector<std::string>;
 
 NameList charged_names(const lock::Operation& operation) {
@@ -32,6 +35,18 @@ NameList charged_names(const lock::Query& query) {
   return names;
 }
 
+// A new key may be a Redis lock, and a counter may issue tokens.
+bool may_grant(const lock::Operation& operation, const lock::Machine& machine) {
+  const auto* transaction = base::get_if<lock::Transaction>(&operation);
+  if (transaction == nullptr)
+    return base::holds_alternative<lock::Acquire>(operation) ||
+           base::holds_alternative<lock::Once>(operation);
+  return std::ranges::any_of(transaction->writes, [&](const lock::KeyWrite& write) {
+    const auto* put = base::get_if<lock::PutKey>(&write);
+    return put ? !machine.keys().contains(put->key) : base::holds_alternative<lock::AddToKey>(write);
+  });
+}
+
 }  // namespace
 
 std::optional<lock::Reply> Admission::admit(const Submitted& submitted) {
@@ -41,10 +56,13 @@ std::optional<lock::Reply> Admission::admit(const Submitted& submitted) {
   // request may have opened a session, which then expires unused.
   if (command && base::holds_alternative<lock::OpenSession>(*command) && context_.is_current())
     return machine.access().refuse_session(submitted.by, machine.stamp(), machine.level());
+  const auto* sequenced = command ? base::get_if<lock::Sequenced>(command) : nullptr;
+  const auto& suspension = context_.list_findings().suspension;
+  if (sequenced && !suspension.empty() && may_grant(sequenced->operation, machine))
+    return lock::Busy{kSuspendedRetry, refusal(lock::Code::grants_suspended, suspension)};
   if (machine.policy().state().quotas.empty()) return std::nullopt;
   NameList names;
   if (const auto* query = base::get_if<lock::Query>(&submitted.request)) names = charged_names(*query);
-  const auto* sequenced = command ? base::get_if<lock::Sequenced>(command) : nullptr;
   if (sequenced && context_.raft().is_leader()) names = charged_names(sequenced->operation);
   // A request that will be refused uses no quota.
   std::erase_if(names, [&](const std::string& name) {

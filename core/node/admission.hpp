@@ -1,5 +1,6 @@
 // Rejects requests on arrival, before they cost a log entry or a read. It enforces the quotas of requests per
-// second, which each server counts for itself, and keeps anonymous clients without rights out of the log.
+// second, which each server counts for itself, and keeps anonymous clients without rights out of the log. It
+// also postpones requests for grants while those are suspended (ListFindings).
 #pragma once
 
 #include <map>

@@ -21,4 +21,14 @@ raft::Write beginning(const lock::Machine& machine, raft::SnapshotMeta at, std::
   return write;
 }
 
+raft::Write founding_write(const raft::Configuration& founders, const lock::Limits& limits,
+                           lock::Token epoch) {
+  const lock::Counters last{lock::SessionId(epoch.value), epoch, lock::Revision(epoch.value)};
+  const lock::Machine machine(lock::State{{founders.level, limits, {}, last}});
+  const raft::Position first{raft::Index(1), raft::Term(1)};
+  auto write = beginning(machine, {first, {}, founders});
+  write.hard_state = raft::HardState{first.term, std::nullopt};
+  return write;
+}
+
 }  // namespace node

@@ -11,4 +11,9 @@ namespace node {
 raft::Write beginning(const lock::Machine& machine, raft::SnapshotMeta at,
                       std::size_t chunk_bytes = SnapshotPolicy().piece_bytes);
 
+// Returns the first write of a founder whose tokens, revisions and sessions begin above `epoch`. It is equal
+// on all founders.
+raft::Write founding_write(const raft::Configuration& founders, const lock::Limits& limits,
+                           lock::Token epoch);
+
 }  // namespace node

@@ -123,6 +123,11 @@ void watching(Rows& rows, const Watches& watches, const Counters& n) {
 void readiness(Rows& rows, const Context& context) {
   rows.gauge("caught_up", context.raft().is_catching_up() ? 0 : 1,
              "1 if this server is caught up and ready, otherwise 0");
+  rows.gauge("list_differences", context.list_findings().differences.size(),
+             "Differences between this server's --members or --cluster and its cluster");
+  // Prometheus stores a sample as a double, which cannot hold all 64 bits.
+  rows.gauge("cluster_id", context.config().cluster.value & 0xFFFF'FFFF'FFFFU,
+             "The lower 48 bits of the cluster id");
   if (const auto servers = can_lose(context)) {
     rows.gauge("can_lose_servers", *servers,
                "Further servers that may fail while every group keeps a majority; only the leader has it");

@@ -52,12 +52,16 @@ Effects Node::step(Instant now, std::span<const Input> inputs) {
   report_grace_period();
   outbox_.release_replies();
   catch_up_.update();
-  for (const Ticket ticket : std::exchange(health_checks_, {}))
-    context_.respond(ticket, with_readiness(health_of(context_), context_, catch_up_));
+  for (const Ticket ticket : std::exchange(health_checks_, {})) {
+    auto health = with_readiness(health_of(context_), context_, catch_up_);
+    health.cluster_name = levels_.cluster_name();
+    context_.respond(ticket, std::move(health));
+  }
   for (auto& [ticket, reply] : std::exchange(rejected_, {})) context_.respond(ticket, std::move(reply));
 
   // Then the modules give Raft new work.
   levels_.raise_if_possible(membership_.wanted_level());
+  levels_.adopt_name_if_agreed();
   disk_.check_stall();
   membership_.report_lost_entries();
   membership_.reconcile();
@@ -103,6 +107,14 @@ void Node::take(const Input& input) {
                      [&](const Silent& silent) { raft.lose_touch(now, silent.peer); },
                      [&](const DiskSpace& space) { disk_.set_free_bytes(space.bytes); },
                      [&](const ServerReadiness& readiness) { catch_up_.set_server(readiness); },
+                     [&](const ListFindings& findings) {
+                       context_.set_list_findings(findings);
+                       if (!findings.suspension.empty()) proposals_.dismiss_waiters();
+                     },
+                     [&](const Outdated& outdated) {
+                       raft.set_outdated();
+                       if (!context_.config().group) context_.note(outdated);
+                     },
                      [&](const TimerFired&) { raft.tick(now); },
                      [&](const Durable& durable) {
                        raft.durable(now, durable.write);

@@ -107,6 +107,11 @@ bool Peers::is_reached(host::NodeId peer) const {
   return way != ways_.end() && way->second.link && way->second.link->is_at_home();
 }
 
+void Peers::look_for(host::NodeId member, const std::string& address) {
+  const auto way = ways_.find(member);
+  if (way != ways_.end() && way->second.member && way->second.link) way->second.link->look_at(address);
+}
+
 bool Peers::dials(host::NodeId peer, const std::string& address) const {
   const auto way = ways_.find(peer);
   return way != ways_.end() && way->second.link && way->second.link->dials(address);

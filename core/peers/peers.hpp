@@ -58,6 +58,8 @@ class Peers final : public host::Peers {
   // The connection that it made has ended.
   void gone(host::NodeId peer);
 
+  // Also dials the member at this address whenever it is not found at its own.
+  void look_for(host::NodeId member, const std::string& address);
   // Returns whether this server looks for the peer at this address.
   bool dials(host::NodeId peer, const std::string& address) const;
   Counters counters() const;

@@ -45,7 +45,7 @@ void VersionProbe::on_reply(const lock::Reply& reply) {
 }
 
 void VersionProbe::finish(const wire::ServerHello& hello) {
-  const node::Announcement announcement{hello.newest, hello.holds_level, hello.version};
+  const node::Announcement announcement{hello.newest, hello.holds_level, hello.version, hello.cluster_name};
   retry_->cancel();
   connection_.reset();
   on_version_(announcement);

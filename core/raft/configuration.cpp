@@ -121,6 +121,7 @@ base::Result<Configuration, Obstacle> changed(const Configuration& from, const C
   if (const auto most = members_max(to.level); settled(to).members.size() > most)
     return Obstacle{too_many_members, {}, most};
   to.last_id = std::max(to.last_id, change.last_id);
+  if (!change.name.empty()) to.name = change.name;
   return joined(from, std::move(to));
 }
 

@@ -50,6 +50,7 @@ struct Configuration {
   NodeId last_id;               // the highest that was ever given out: ids are never reused
   // Of this entry and all that follow, up to the next configuration. Never falls along the log.
   base::Level level = base::kLevelFirst;
+  std::string name = {};  // The first group stores the cluster's name from level 4 on. It may be empty.
   bool operator==(const Configuration&) const = default;
   static constexpr base::Tag kTag{3, "configuration"};
 
@@ -77,6 +78,7 @@ struct Change {
   std::vector<std::pair<NodeId, std::string>> addresses;
   std::vector<NodeId> demote;  // voters that become learners
   NodeId last_id;              // no id up to this one is given out any more
+  std::string name;            // An empty name leaves the cluster's name unchanged.
 };
 // The configuration after a change, joint where votes change. `from` isn't joint. Or why not: an
 // unknown server, no voter left, too many.

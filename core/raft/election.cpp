@@ -158,6 +158,7 @@ bool Raft::goes_before(Instant now, NodeId other, Position its_last) const {
 
 void Raft::on(Instant now, NodeId from, const PreVote& m) {
   if (has_left(from)) return send(from, PreVoteRefused{hard_.term, from});
+  if (is_outdated_) return send(from, PreVoteRefused{hard_.term});
   if (m.term > hard_.term && is_up_to_date(m.last) && !hears_leader(now) && !goes_before(now, from, m.last)) {
     if (base::holds_alternative<PreCandidate>(role_)) become_follower(now, std::nullopt);
     election_deadline_ = std::max(election_deadline_, now + kAsksAfterMax);
@@ -169,7 +170,7 @@ void Raft::on(Instant now, NodeId from, const PreVote& m) {
 
 void Raft::on(Instant now, NodeId from, const PreVoteGranted& m) {
   auto* candidate = base::get_if<PreCandidate>(&role_);
-  if (!candidate || m.term != hard_.term.next()) return;
+  if (!candidate || m.term != hard_.term.next() || is_outdated_) return;
   candidate->granted.insert(from);
   if (is_elected(candidate->granted)) start_election(now, false);
 }
@@ -183,7 +184,7 @@ void Raft::on(Instant now, NodeId, const PreVoteRefused& m) {
 }
 
 void Raft::on(Instant now, NodeId from, const RequestVote& m) {
-  if (m.term < hard_.term) return send(from, VoteRefused{hard_.term});
+  if (m.term < hard_.term || is_outdated_) return send(from, VoteRefused{hard_.term});
   // A term that has its leader elects no other: this candidate's messages are late.
   const bool free = hard_.vote ? *hard_.vote == from : !leader();
   if (!free || !is_up_to_date(m.last)) return send(from, VoteRefused{hard_.term});

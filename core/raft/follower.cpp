@@ -24,6 +24,14 @@ bool is_malformed(const Append& m) {
   return false;
 }
 
+// Both indexes of the heartbeat are at most what this server has acknowledged as durable in the same term,
+// and a log never loses such entries within a term.
+bool proves_lost_entries(const Heartbeat& m, const Log& log) {
+  const auto [index, term] = m.acknowledged.value_or(Position{});
+  if (std::max(m.commit, index) > log.last_index()) return true;
+  return term && log.term_at(index).value_or(term) != term;
+}
+
 }  // namespace
 
 // Nothing: this term has another leader (Raft §5.2), so whoever speaks isn't it.
@@ -49,6 +57,8 @@ void Raft::on(Instant now, NodeId from, const Append& m) {
   if (m.term < hard_.term) return send(from, AppendRejected{hard_.term, Index(0), Position{}});
   Follower* follower = follow(now, from);
   if (!follower) return;
+  // Its data will be discarded, so it must not count towards a commit.
+  if (is_outdated_) return send(from, AppendRejected{hard_.term, m.previous.index, Position{}});
   follower->leader_commit = std::max(follower->leader_commit, m.commit);
   // What is committed here is in every later leader's log (Raft §5.4): it matches, kept or not.
   const auto known = log_.term_at(m.previous.index);
@@ -99,6 +109,7 @@ bool Raft::take_entry(const Entry& entry, const Follower& follower) {
 void Raft::on(Instant now, NodeId from, const Heartbeat& m) {
   // Rounds are numbered within a term: the present one may have another of this number.
   if (m.term < hard_.term) return send(from, HeartbeatReply{hard_.term, Round(0), Index(0), Index(0)});
+  if (proves_lost_entries(m, log_)) set_outdated();
   Follower* follower = follow(now, from);
   if (!follower) return;
   commit_ = std::max(commit_, std::min(m.commit, follower->matched));

@@ -108,8 +108,10 @@ void Raft::start_round(Instant now) {
       replicating->sounding = leader.round;
       replicating->sent_before_sounding = progress.next.previous();
     }
-    send(peer,
-         Heartbeat{hard_.term, leader.round, std::min(commit_, progress.match), wants_promise, may_rest});
+    Heartbeat heartbeat{hard_.term, leader.round, std::min(commit_, progress.match), wants_promise, may_rest};
+    if (progress.has_forgotten && !replicating)
+      heartbeat.acknowledged = Position{progress.match, log_.term_at(progress.match).value_or(Term())};
+    send(peer, heartbeat);
   }
   if (!commit_is_current()) return;
   std::uint64_t reads = 0;

@@ -91,9 +91,12 @@ struct Heartbeat {
   bool wants_promise = true;
   // Whoever has the whole log is to wait for no other heartbeat.
   bool may_rest = false;
+  // The last entry that the receiver has acknowledged, if it seems to have lost that entry. The term is 0 if
+  // the leader's log no longer has the entry.
+  std::optional<Position> acknowledged = {};
   bool operator==(const Heartbeat&) const = default;
   static constexpr base::Tag kTag{10, "heartbeat"};
-  FIELDS(term, round, commit, IGNORABLE_SINCE(2, wants_promise, may_rest));
+  FIELDS(term, round, commit, IGNORABLE_SINCE(2, wants_promise, may_rest), IGNORABLE_SINCE(4, acknowledged));
 };
 // Answered at once, whatever the disk does.
 struct HeartbeatReply {

@@ -61,7 +61,7 @@ struct Progress {
   // The peer's last reply said that its server is not caught up. Raft decides nothing by it.
   bool is_catching_up = false;
   // It lacks what it had acknowledged: its folder is an older copy, or its disk has lied. It gets no more.
-  // Raft decides nothing by it: a message that comes late, as over no connection, looks the same.
+  // A late message looks the same, so the leader only asks the peer to check (Heartbeat::acknowledged).
   bool has_forgotten = false;
 
   bool has_answered() const { return round > Round(0); }

@@ -90,6 +90,11 @@ class Raft {
   void let_rest(bool may_rest) { may_rest_ = may_rest; }
   // From now on this server doesn't lead, nor stands for election: it can't apply what is committed.
   void abstain() { abstains_ = true; }
+  // An outdated server has lost entries that it had acknowledged, and possibly votes. It abstains, grants
+  // no vote and takes no entry. A heartbeat can prove that state. The caller must not start the server
+  // under its id again.
+  void set_outdated() { is_outdated_ = abstains_ = true; }
+  bool is_outdated() const { return is_outdated_; }
   // A linearizable read (Ongaro §6.4): answered by a later flush. At a follower the leader is asked. Only
   // while leader() is known.
   ReadId read(Instant now, ReadBy by = ReadBy::round);
@@ -293,6 +298,7 @@ class Raft {
   bool hard_changed_ = false;
   bool told_that_it_left_ = false;
   bool abstains_ = false;
+  bool is_outdated_ = false;
   bool may_rest_ = false;
   bool disk_is_full_ = false;
   bool is_catching_up_ = false;

@@ -84,7 +84,7 @@ void Raft::on(Instant now, NodeId from, const InstallSnapshot& m) {
     return;
   if (m.term < hard_.term) return send(from, PieceAccepted{hard_.term, Position{}, 0});
   Follower* follower = follow(now, from);
-  if (!follower) return;
+  if (!follower || is_outdated_) return;
   // It is late, or the log holds all of it: entries inside a snapshot match by definition.
   if (m.meta.at.index <= commit_ || log_.holds(m.meta.at)) {
     follower->receiving.reset();

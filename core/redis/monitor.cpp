@@ -83,9 +83,11 @@ void Monitor::on_reply(Probe& probe, const client::Finished& finished) {
   const auto* health = reply ? base::get_if<lock::Health>(reply) : nullptr;
   const bool is_self = &probe == &self_;
   if (health && (is_self || health->cluster == self_.health->cluster)) {
-    const bool is_new_leader =
-        health->leader != 0 && (!probe.health || probe.health->leader != health->leader);
+    const bool is_new_leader = health->leader != 0 && !health->is_suspended &&
+                               (!probe.health || probe.health->leader != health->leader);
     probe.health = *health;
+    // A server that grants nothing is no master.
+    if (health->is_suspended) probe.health->leader = 0;
     if (probe.has_leader()) probe.failed_for = {};
     if (is_self) follow_members();
     if (is_self && is_new_leader) {

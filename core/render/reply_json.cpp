@@ -95,7 +95,9 @@ json json_of(const lock::Health& health) {
                                      {"started", Show::never},
                                      {"empty", Show::never},
                                      {"voters", Show::never},
-                                     {"changing", Show::never}});
+                                     {"changing", Show::never},
+                                     {"process", Show::never},
+                                     {"is_suspended", Show::never}});
   if (health.empty) out.update({{"caught_up", false}, {"waiting_for", health.empty->waits_for}});
   // A cluster id uses all 64 bits, which is more than many JSON readers preserve.
   out["cluster"] = std::to_string(health.cluster);

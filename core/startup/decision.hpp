@@ -9,25 +9,10 @@
 
 #include "core/base/variant.hpp"
 #include "core/startup/health_poll.hpp"
+#include "core/startup/record.hpp"
+#include "core/startup/settings.hpp"
 
 namespace startup {
-
-using Founders = std::vector<lock::Founder>;
-
-// The command line. All addresses are in canonical form.
-struct Settings {
-  std::string cluster_name;
-  std::vector<std::string> members;
-  std::string self;  // may be missing from `members`
-};
-
-// What the data directory holds until it has a store.
-struct Record {
-  std::uint64_t directory = 0;    // random; see lock::EmptyServer
-  std::uint64_t incarnation = 0;  // random and secret; see lock::AddMember
-  Founders founders = {};
-  bool operator==(const Record&) const = default;
-};
 
 struct Wait {
   std::string why;
@@ -36,6 +21,7 @@ struct Wait {
 // Make these founders durable in the record.
 struct Adopt {
   Founders founders;
+  std::uint64_t epoch = 0;
 };
 // Create the store of one of the recorded founders.
 struct Found {
@@ -45,6 +31,7 @@ struct Found {
 struct Join {
   std::string leader;
   std::uint64_t term = 0;
+  base::ClusterId cluster = {};
   bool operator==(const Join&) const = default;
 };
 using Decision = base::Variant<Wait, Adopt, Found, Join>;
@@ -52,13 +39,18 @@ using Decision = base::Variant<Wait, Adopt, Found, Join>;
 // Returns true if the server with this record has given the answer.
 bool is_from(const Answer& answer, const Record& record);
 
+// Returns true if the answer is from a listed server of a cluster that this server may join.
+bool is_from_possible_cluster(const Answer& answer, const Settings& settings, const Record& record);
+
 // `answers` covers all other listed servers, and may cover more.
 Decision decide(const Settings& settings, const Record& record, const std::vector<Answer>& answers);
 
-// Is equal on servers that have the same cluster name and the same members in any order.
+// Is equal on servers that have the same cluster name, the same members in any order, and the same choice of
+// --clock-tokens.
 std::uint64_t list_hash(const Settings& settings);
 // Differs for every founding, because the directories do.
-base::ClusterId cluster_id(const std::string& cluster_name, const Founders& founders);
+base::ClusterId cluster_id(const std::string& cluster_name, const Founders& founders,
+                           std::uint64_t epoch = 0);
 
 // For --bootstrap: returns the address of a server that knows that the member at `self` has had a store.
 std::optional<std::string> find_witness(base::ClusterId cluster, const std::string& self,

@@ -16,14 +16,19 @@ base::Result<lock::Health> health_in(const base::Result<lock::Reply>& reply) {
 }  // namespace
 
 Call::Call(peers::Transport& transport, const std::string& address, lock::Request request,
-           base::Duration timeout, Done done)
+           base::Duration timeout, Done done, base::ClusterId cluster)
     : request_(std::move(request)), done_(std::move(done)), timer_(transport.loop().make_timer()) {
   timer_->start(timeout, [this] { finish(base::Error{"timed out"}); });
-  connection_ = transport.connect_as_client(
-      address, false, timeout,
-      {.hello = [this](const wire::ServerHello&) { connection_->send({.call = 1, .request = request_}); },
-       .reply = [this](const lock::Reply& reply) { finish(reply); },
-       .closed = [this](const std::string& why) { finish(base::Error{why}); }});
+  connection_ =
+      transport.connect_as_client(address, false, timeout,
+                                  {.hello =
+                                       [this, cluster](const wire::ServerHello& hello) {
+                                         if (cluster && hello.cluster && hello.cluster != cluster)
+                                           return finish(base::Error{"another cluster"});
+                                         connection_->send({.call = 1, .request = request_});
+                                       },
+                                   .reply = [this](const lock::Reply& reply) { finish(reply); },
+                                   .closed = [this](const std::string& why) { finish(base::Error{why}); }});
 }
 
 void Call::finish(const base::Result<lock::Reply>& result) {

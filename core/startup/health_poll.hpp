@@ -1,4 +1,4 @@
-// Single requests to other servers, for a server that has no store and therefore no peers yet.
+// Single requests to servers that need not be peers.
 #pragma once
 
 #include <functional>
@@ -16,8 +16,9 @@ class Call {
   // Is called once, and may destroy the call. The error says why there is no reply.
   using Done = std::function<void(const base::Result<lock::Reply>&)>;
 
+  // If `cluster` is not 0, the request is not sent to a server that reports another cluster.
   Call(peers::Transport& transport, const std::string& address, lock::Request request, base::Duration timeout,
-       Done done);
+       Done done, base::ClusterId cluster = {});
 
  private:
   void finish(const base::Result<lock::Reply>& result);

@@ -33,6 +33,7 @@ Startup::Startup(peers::Transport& transport, Settings settings, Record record, 
 }
 
 void Startup::poll() {
+  if (auto members = std::exchange(next_members_, std::nullopt)) settings_.members = std::move(*members);
   std::set addresses{settings_.self};
   addresses.insert(settings_.members.begin(), settings_.members.end());
   addresses.insert(known_members_.begin(), known_members_.end());
@@ -48,8 +49,12 @@ void Startup::on_answers(std::vector<Answer> answers) {
   if (is_address_in_use_) return;
   answers.erase(own);
   learn_members(answers);
-  base::visit(base::Overload{[&](const Wait& decided) { wait(decided); },
-                             [&](const Adopt& decided) { adopt(decided.founders); },
+  base::visit(base::Overload{[&](const Wait& decided) {
+                               // The leader that was asked may belong to the wrong cluster.
+                               if (decided.needs_operator || known_members_.empty()) request_.reset();
+                               wait(decided);
+                             },
+                             [&](const Adopt& decided) { adopt(decided); },
                              [&](const Found& decided) { found(decided.id); },
                              [&](const Join& decided) { join(decided); }},
               decide(settings_, record_, answers));
@@ -68,22 +73,25 @@ void Startup::check_own_address(const Answer& answer) {
 
 // The leader may be a member that the list lacks.
 void Startup::learn_members(const std::vector<Answer>& answers) {
-  std::vector<std::string> members;
+  known_members_.clear();
   for (const auto& answer : answers) {
-    if (!answer.health) continue;
+    if (!is_from_possible_cluster(answer, settings_, record_)) continue;
     for (const auto& member : answer.health->members) {
-      if (auto address = transport_.parse_address(member)) members.push_back(std::move(address).value());
+      if (auto address = transport_.parse_address(member))
+        known_members_.push_back(std::move(address).value());
     }
   }
-  if (!members.empty()) known_members_ = std::move(members);
 }
 
-void Startup::adopt(const Founders& founders) {
+void Startup::adopt(const Adopt& adopted) {
+  const auto& founders = adopted.founders;
   const auto is_valid = [&](const lock::Founder& one) { return transport_.parse_address(one.address).ok(); };
-  if (founders.size() > lock::kVotersMax || !std::ranges::all_of(founders, is_valid))
+  if (founders.size() > lock::kVotersMax || adopted.epoch > lock::kEpochMax.value ||
+      !std::ranges::all_of(founders, is_valid))
     return wait({"another server reports an invalid list of founders; empty its data directory", true});
   auto record = record_;
   record.founders = founders;
+  record.epoch = adopted.epoch;
   if (!handlers_.save(record)) return timer_->cancel();
   record_ = std::move(record);
   interval_ = kIntervalMin;
@@ -93,8 +101,8 @@ void Startup::adopt(const Founders& founders) {
 void Startup::found(base::NodeId id) {
   std::vector<std::string> addresses;
   for (const auto& founder : record_.founders) addresses.push_back(founder.address);
-  const auto cluster = cluster_id(settings_.cluster_name, record_.founders);
-  finish({cluster, id, raft::bootstrap(addresses.size(), addresses)});
+  const auto cluster = cluster_id(settings_.cluster_name, record_.founders, record_.epoch);
+  finish({cluster, id, raft::bootstrap(addresses.size(), addresses), record_.epoch});
 }
 
 void Startup::join(const Join& join) {
@@ -107,9 +115,11 @@ void Startup::join(const Join& join) {
   const lock::AddMember request{.address = settings_.self,
                                 .incarnation = record_.incarnation,
                                 .newest = base::kLevelNewest,
-                                .replaces = true};
-  request_ = std::make_unique<Call>(transport_, join.leader, lock::Admin(request), kJoinTimeout,
-                                    [this](const auto& reply) { on_join_reply(reply); });
+                                .replaces = true,
+                                .cluster_name = settings_.explicit_name};
+  request_ = std::make_unique<Call>(
+      transport_, join.leader, lock::Admin(request), kJoinTimeout,
+      [this](const auto& reply) { on_join_reply(reply); }, join.cluster);
 }
 
 // After any failure the next poll asks again. The incarnation makes that a retry.
@@ -118,6 +128,8 @@ void Startup::on_join_reply(const base::Result<lock::Reply>& reply) {
   if (!reply) return;
   if (const auto* added = base::get_if<lock::MemberAdded>(&reply.value()))
     return finish({added->cluster, added->id, {}});
+  const auto* busy = base::get_if<lock::Busy>(&reply.value());
+  if (busy) return wait({"the leader " + asked_->leader + " adds no member now: " + busy->why.text()});
   const auto* refused = base::get_if<lock::Refused>(&reply.value());
   if (!refused) return;
   is_address_in_use_ = refused->code == lock::Code::address_in_use;
@@ -163,7 +175,8 @@ lock::Reply Startup::reply_to(const lock::Request& request) const {
   lock::Health health;
   health.version = version_;
   health.role = "waiting";
-  health.empty = lock::EmptyServer{record_.directory, list_hash(settings_), record_.founders, waits_for_};
+  health.empty = lock::EmptyServer{record_.directory, list_hash(settings_), record_.founders,
+                                   waits_for_,        record_.epoch,        record_.cluster};
   return health;
 }
 

@@ -19,6 +19,7 @@ struct Placement {
   base::ClusterId cluster;
   base::NodeId id;
   raft::Configuration founders;  // has no members if the server has joined
+  std::uint64_t epoch = 0;       // If this is not 0, a founder's store begins with node::founding_write().
 };
 
 class Startup {
@@ -35,6 +36,9 @@ class Startup {
   Startup(peers::Transport& transport, Settings settings, Record record, std::string version,
           Handlers handlers);
 
+  // The list applies from the next poll.
+  void set_members(std::vector<std::string> members) { next_members_ = std::move(members); }
+
   wire::ServerHello hello() const;
   // Returns the frame that replies to a client's frame. An error must end the connection.
   base::Result<std::string> reply(const wire::Frame& frame) const;
@@ -44,7 +48,7 @@ class Startup {
   void on_answers(std::vector<Answer> answers);
   void check_own_address(const Answer& answer);
   void learn_members(const std::vector<Answer>& answers);
-  void adopt(const Founders& founders);
+  void adopt(const Adopt& adopted);
   void found(base::NodeId id);
   void join(const Join& join);
   void on_join_reply(const base::Result<lock::Reply>& reply);
@@ -54,10 +58,11 @@ class Startup {
 
   peers::Transport& transport_;
   Settings settings_;
+  std::optional<std::vector<std::string>> next_members_;  // A decision needs a poll of the whole list.
   Record record_;
   std::string version_;
   Handlers handlers_;
-  std::vector<std::string> known_members_;  // as the servers that have a store last reported them
+  std::vector<std::string> known_members_;  // as the listed servers reported them in the last poll
   std::string waits_for_ = "the other servers have not replied yet";
   base::Duration interval_;
   std::unique_ptr<client::Timer> timer_;

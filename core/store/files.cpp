@@ -27,6 +27,21 @@ class OsLock final : public Files::Lock {
   Descriptor descriptor_;
 };
 
+class OsHandle final : public Files::Handle {
+ public:
+  explicit OsHandle(int descriptor) : descriptor_{descriptor} {}
+
+  int write_at(std::uint64_t offset, std::string_view bytes) override {
+    const auto written = ::pwrite(descriptor_.number, bytes.data(), bytes.size(), static_cast<off_t>(offset));
+    if (written < 0) return errno;
+    return written == std::ssize(bytes) ? 0 : ENOSPC;
+  }
+  int sync() override { return ::fdatasync(descriptor_.number) == 0 ? 0 : errno; }
+
+ private:
+  Descriptor descriptor_;
+};
+
 }  // namespace
 
 bool means_full(int error) {
@@ -119,6 +134,19 @@ int OsFiles::rename(const std::string& from, const std::string& to) {
 
 int OsFiles::remove(const std::string& path) {
   return ::unlink(path.c_str()) == 0 ? 0 : errno;
+}
+
+base::Variant<std::unique_ptr<Files::Handle>, int> OsFiles::open_in_place(const std::string& path) {
+  const int descriptor = ::open(path.c_str(), O_WRONLY | O_CREAT | O_CLOEXEC, 0600);
+  if (descriptor < 0) return errno;
+  return std::make_unique<OsHandle>(descriptor);
+}
+
+// This requests no timestamps: after such a request, Linux 6.13 updates the inode at the next write.
+base::Variant<Files::Status, int> OsFiles::status(const std::string& path) {
+  struct statx found {};
+  if (::statx(AT_FDCWD, path.c_str(), AT_STATX_DONT_SYNC, STATX_INO | STATX_SIZE, &found) != 0) return errno;
+  return Status{found.stx_ino, found.stx_size};
 }
 
 }  // namespace store

@@ -5,6 +5,7 @@
 #include <cstdint>
 #include <memory>
 #include <string>
+#include <string_view>
 
 #include "core/base/variant.hpp"
 
@@ -17,6 +18,18 @@ class Files {
   class Lock {
    public:
     virtual ~Lock() = default;
+  };
+
+  // A file that is overwritten in place.
+  class Handle {
+   public:
+    virtual ~Handle() = default;
+    virtual int write_at(std::uint64_t offset, std::string_view bytes) = 0;
+    virtual int sync() = 0;
+  };
+  struct Status {
+    std::uint64_t inode = 0;
+    std::uint64_t size = 0;
   };
 
   virtual ~Files() = default;
@@ -48,6 +61,9 @@ class Files {
   virtual int sync_file(const std::string& path) = 0;
   virtual int rename(const std::string& from, const std::string& to) = 0;
   virtual int remove(const std::string& path) = 0;
+  // Creates the file if it is missing.
+  virtual base::Variant<std::unique_ptr<Handle>, int> open_in_place(const std::string& path) = 0;
+  virtual base::Variant<Status, int> status(const std::string& path) = 0;
 };
 
 // Whether an error of errno says that there is no room: on the disk, or within what a quota or a limit
@@ -69,6 +85,8 @@ class OsFiles : public Files {
   int sync_file(const std::string& path) override;
   int rename(const std::string& from, const std::string& to) override;
   int remove(const std::string& path) override;
+  base::Variant<std::unique_ptr<Handle>, int> open_in_place(const std::string& path) override;
+  base::Variant<Status, int> status(const std::string& path) override;
 };
 
 }  // namespace store

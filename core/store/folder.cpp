@@ -82,6 +82,14 @@ Failure damage_failure(const std::string& path, const std::string& what) {
               "; keep the directory for inspection and replace the server: " + kReplaceServer};
 }
 
+Failure loss_failure(const std::string& what) {
+  return {Fault::damaged,
+          what +
+              ", so acknowledged writes may be lost; if the cluster has other servers, move the data "
+              "directory away and start this server with --members; otherwise use `lockd restore` or `lockd "
+              "recover`"};
+}
+
 base::Variant<FolderLock, Failure> lock_folder(Files& files, const std::string& folder) {
   const auto path = folder + "/lock";
   auto locked = files.lock(path);

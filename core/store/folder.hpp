@@ -17,6 +17,9 @@ Failure disk_failure(const std::string& what, const std::string& path, int error
 // Says the way out as well.
 Failure damage_failure(const std::string& path, const std::string& what);
 
+// For a store that has lost whole transactions. `what` is a complete clause.
+Failure loss_failure(const std::string& what);
+
 using FolderLock = std::unique_ptr<Files::Lock>;
 // Held while the process works in the folder.
 base::Variant<FolderLock, Failure> lock_folder(Files& files, const std::string& folder);

@@ -6,6 +6,7 @@
 
 #include "core/base/bytes.hpp"
 #include "core/store/folder.hpp"
+#include "core/store/writer.hpp"
 
 namespace store {
 namespace {
@@ -93,7 +94,8 @@ Failure failure_of(Files& files, const SqliteError& error, const std::string& fo
   return {Fault::disk, "I/O error on " + path + ": " + why};
 }
 
-std::optional<Failure> make_database(Files& files, const std::string& folder, const Meta& meta) {
+std::optional<Failure> make_database(Files& files, const std::string& folder, const Meta& meta,
+                                     std::span<const raft::Write> first_writes) {
   const auto path = database_path(folder), unfinished = unfinished_path(folder);
   for (const char* suffix : {"", "-journal", "-wal", "-shm", kProbe}) {
     const auto left = unfinished + suffix;
@@ -103,6 +105,8 @@ std::optional<Failure> make_database(Files& files, const std::string& folder, co
   try {
     Database database(unfinished, Database::Mode::create, files.vfs());
     fill_new(database, meta);
+    if (!first_writes.empty())
+      Writer(database, {{base::GroupId(0), Shelf{}}}, {}, {}).carry_out(first_writes);
   } catch (const SqliteError& error) {
     auto failure = failure_of(files, error, folder);
     if (leaves_mark(error)) leave_mark(files, folder, failure.message);

@@ -20,7 +20,8 @@ Failure failure_of(Files& files, const SqliteError& error, const std::string& fo
 bool leaves_mark(const SqliteError& error);
 
 // Made under another name, and renamed when it is whole: an interrupted making leaves no store.
-std::optional<Failure> make_database(Files& files, const std::string& folder, const Meta& meta);
+std::optional<Failure> make_database(Files& files, const std::string& folder, const Meta& meta,
+                                     std::span<const raft::Write> first_writes);
 
 // Of groups but the first: it is there once there are any.
 bool has_table_of_groups(Database& database);

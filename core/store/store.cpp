@@ -5,9 +5,12 @@
 #include <map>
 
 #include "core/base/check.hpp"
+#include "core/store/commit_mark.hpp"
 #include "core/store/folder.hpp"
 #include "core/store/load.hpp"
 #include "core/store/making.hpp"
+#include "core/store/open_files.hpp"
+#include "core/store/outdated.hpp"
 #include "core/store/wal_scan.hpp"
 #include "core/store/writer.hpp"
 
@@ -61,7 +64,7 @@ struct Store::Impl {
         database(database_path(folder), Database::Mode::open, options.files->vfs()) {}
   // Closing the database would do this as well, and keep quiet about a sync that fails.
   ~Impl() {
-    if (writer && !failed) (void)attempt([this] { database.checkpoint(true); });
+    if (writer && !check_files()) (void)attempt([this] { database.checkpoint(true); });
   }
   Impl(const Impl&) = delete;
   Impl& operator=(const Impl&) = delete;
@@ -74,6 +77,8 @@ struct Store::Impl {
   std::map<base::GroupId, raft::Recovered> found;  // until they are handed out
   std::string address;
   std::optional<Writer> writer;
+  std::optional<CommitMark> mark;
+  std::optional<OpenFiles> open_files;
   std::optional<Failure> failed;
 
   std::optional<Failure> open() {
@@ -88,27 +93,53 @@ struct Store::Impl {
   // Answers what is wrong with what is there.
   std::optional<Failure> take_over() {
     prepare_for_writing(database);
-    // The log may be a new file. SQLite syncs the folder with the log's first sync and ignores how that ends,
-    // after which nobody else is told (os_unix.c, unixSync): so this comes before.
-    if (auto failure = sync_folder(*options.files, folder)) return failure;
     auto loaded = load(database, folder, options.newest);
     if (auto* failure = base::get_if<Failure>(&loaded)) return std::move(*failure);
     auto& contents = base::get<Contents>(loaded);
+    meta = std::move(contents.meta);
+    std::map<base::GroupId, Shelf> shelves;
+    for (auto& [group, log] : contents.logs) {
+      shelves.emplace(group, log.shelf);
+      found[group] = {log.shelf.state.hard_state, std::move(log.shelf.snapshot.meta), std::move(log.entries),
+                      std::move(log.pieces), log.shelf.replica};
+    }
+    if (auto failure = open_mark()) return failure;
+    // The log may be a new file. SQLite syncs the folder with the log's first sync and ignores how that ends,
+    // after which nobody else is told (os_unix.c, unixSync): so this comes before.
+    if (auto failure = sync_folder(*options.files, folder)) return failure;
     shrink(std::numeric_limits<std::uint64_t>::max());
     // A new generation of the log: what a torn tail left behind never meets what is written from now on.
     database.checkpoint(true);
     database.use_file_writers();
-    std::map<base::GroupId, Shelf> shelves;
-    for (const auto& [group, log] : contents.logs) shelves.emplace(group, log.shelf);
+    open_files.emplace(*options.files, folder);
     writer.emplace(database, shelves, std::move(contents.shared), options.sweep);
     writer->tidy();
-    meta = std::move(contents.meta);
-    for (auto& [group, log] : contents.logs) {
-      found[group] = {log.shelf.state.hard_state, std::move(log.shelf.snapshot.meta), std::move(log.entries),
-                      std::move(log.pieces), log.shelf.replica};
-    }
     address = address_in(found.at(base::GroupId(0)), meta.identity);
     return leave_identity(*options.files, folder, meta.identity);
+  }
+
+  std::optional<Failure> open_mark() {
+    auto opened = CommitMark::open(*options.files, folder, meta.identity, found);
+    if (auto* failure = base::get_if<Failure>(&opened)) return std::move(*failure);
+    mark.emplace(base::get<CommitMark>(std::move(opened)));
+    if (mark->loss().empty() || options.accepts_loss) return std::nullopt;
+    return loss_failure(wal_path(folder) + " is missing or truncated, or lockd.db is an older copy: " +
+                        mark->loss());
+  }
+
+  // Also returns an earlier failure.
+  std::optional<Failure> check_files() {
+    if (failed) return failed;
+    const auto loss = open_files->check(database.wal_pages());
+    if (!loss) return std::nullopt;
+    if (loss->needs_checkpoint && attempt([this] { database.checkpoint(true); })) return failed;
+    return fail(loss->failure, false);
+  }
+
+  void checkpoint_at(int pages) {
+    if (database.wal_pages() < pages) return;
+    database.checkpoint(false);
+    mark->on_checkpoint();
   }
 
   void shrink(std::uint64_t used_max) {
@@ -151,13 +182,15 @@ bool Store::exists(const std::string& folder, const Options& options) {
 std::optional<Failure> Store::check_unused(const std::string& folder, const Options& options) {
   if (exists(folder, options))
     return Failure{Fault::identity, folder + " already contains a lockd database; use an empty directory"};
+  if (auto failure = check_not_outdated(*options.files, folder)) return failure;
   return check_no_trace(*options.files, folder);
 }
 
 base::Variant<std::unique_ptr<Store>, Failure> Store::create(const std::string& folder,
                                                              const Identity& identity,
                                                              const raft::Configuration& initial,
-                                                             const Options& options) {
+                                                             const Options& options,
+                                                             std::span<const raft::Write> first_writes) {
   auto& files = *options.files;
   if (auto failure = make_folder(files, folder)) return *failure;
   {
@@ -168,7 +201,8 @@ base::Variant<std::unique_ptr<Store>, Failure> Store::create(const std::string& 
     // Whoever begins can begin elsewhere; one who has begun waits.
     if (auto failure = lack_of_room(options, folder, 0)) return *failure;
     const Meta meta{identity, {identity.cluster, initial}};
-    if (auto failure = make_database(files, folder, meta)) return *failure;
+    if (auto failure = remove_file(files, folder, kCommitMarkName)) return *failure;
+    if (auto failure = make_database(files, folder, meta, first_writes)) return *failure;
   }
   return open(folder, options);
 }
@@ -182,6 +216,7 @@ base::Variant<std::unique_ptr<Store>, Failure> Store::open(const std::string& fo
   auto lock = lock_folder(files, folder);
   if (auto* failure = base::get_if<Failure>(&lock)) return std::move(*failure);
   if (auto failure = check_mark(files, folder)) return *failure;
+  if (auto failure = options.accepts_loss ? std::nullopt : check_not_outdated(files, folder)) return *failure;
   if (auto failure = check_wal(files, folder)) return *failure;
   try {
     auto impl = std::make_unique<Impl>(folder, options, base::get<FolderLock>(std::move(lock)));
@@ -221,18 +256,19 @@ raft::Recovered Store::recover(base::GroupId group) {
 }
 
 std::optional<Failure> Store::write(std::span<const raft::Write> writes) {
-  if (impl_->failed) return impl_->failed;
+  if (auto failure = impl_->check_files()) return failure;
   if (auto failure = impl_->no_room_for(writes)) return failure;
   return impl_->attempt([&] {
-    if (impl_->database.wal_pages() >= 4 * impl_->options.checkpoint_pages) impl_->database.checkpoint(false);
+    impl_->checkpoint_at(4 * impl_->options.checkpoint_pages);
     impl_->writer->carry_out(writes);
+    impl_->mark->record(writes);
   });
 }
 
 std::optional<Failure> Store::refound(base::ClusterId cluster, const raft::Write& write) {
   if (impl_->failed) return impl_->failed;
   if (auto failure = impl_->no_room_for({&write, 1})) return impl_->fail(*failure, false);
-  return impl_->attempt([&] {
+  auto failure = impl_->attempt([&] {
     Meta meta = impl_->meta;
     meta.identity.cluster = cluster;
     impl_->writer->carry_out(write, meta);
@@ -240,6 +276,7 @@ std::optional<Failure> Store::refound(base::ClusterId cluster, const raft::Write
     // For people; what fails here is made good when the store is opened.
     (void)leave_identity(*impl_->options.files, impl_->folder, impl_->meta.identity);
   });
+  return failure ? failure : remove_outdated_mark(*impl_->options.files, impl_->folder);
 }
 
 void Store::wait_when_full(std::function<bool(const Failure&)> wait) {
@@ -257,12 +294,14 @@ std::uint64_t Store::room() {
 }
 
 std::optional<Failure> Store::checkpoint() {
-  return impl_->attempt([&] {
-    if (impl_->database.wal_pages() >= impl_->options.checkpoint_pages) impl_->database.checkpoint(false);
-  });
+  if (impl_->failed) return impl_->failed;
+  if (const int error = impl_->mark->sync_if_needed())
+    return impl_->fail(disk_failure("sync", impl_->folder + "/" + kCommitMarkName, error), true);
+  return impl_->attempt([&] { impl_->checkpoint_at(impl_->options.checkpoint_pages); });
 }
 
 std::optional<Failure> Store::shrink() {
+  if (auto failure = impl_->check_files()) return failure;
   return impl_->attempt([&] { impl_->shrink(impl_->options.shrink_bytes); });
 }
 

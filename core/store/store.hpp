@@ -76,16 +76,18 @@ struct Options {
   Sweep sweep = {};
   // One shrink() frees this much, which blocks writes for some tenths of a second.
   std::uint64_t shrink_bytes = 32u << 20;
+  // For a forced recovery: also open a store that has lost transactions or is marked as outdated.
+  bool accepts_loss = false;
 };
 
 class Store {
  public:
   // Makes the store of a new server: `initial` is what its cluster is bootstrapped with, or has no members
-  // where the server joins one. The folder may exist; see check_unused.
-  static base::Variant<std::unique_ptr<Store>, Failure> create(const std::string& folder,
-                                                               const Identity& identity,
-                                                               const raft::Configuration& initial,
-                                                               const Options& options = {});
+  // where the server joins one. The folder may exist; see check_unused. The store never exists without
+  // `first_writes`.
+  static base::Variant<std::unique_ptr<Store>, Failure> create(
+      const std::string& folder, const Identity& identity, const raft::Configuration& initial,
+      const Options& options = {}, std::span<const raft::Write> first_writes = {});
   // Opens what is there, checking format, checksums and gaps.
   static base::Variant<std::unique_ptr<Store>, Failure> open(const std::string& folder,
                                                              const Options& options = {});
@@ -122,7 +124,7 @@ class Store {
   // checkpointed within write(), later. Fails as write() does.
   std::optional<Failure> checkpoint();
   // Gives most of a large file back that is nearly empty, as after a burst. Call it now and then. Fails as
-  // write() does.
+  // write() does, so it also notices that the files of an idle store were deleted.
   std::optional<Failure> shrink();
 
  private:

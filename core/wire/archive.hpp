@@ -86,6 +86,9 @@ class Writer {
   // A reader rejects a code that it does not know, so a code of a later level must be written as `other`.
   void put(const lock::Refused& v) {
     if (level_ < base::kLevelThird) return put(lock::released_text(v));
+    // Version 0.3.0 rejects a code that it does not know.
+    if (level_ == base::kLevelThird && v.code > lock::kLastCodeOfThirdLevel)
+      return put(lock::Refused{lock::Code::other, {v.text()}});
     (*this)(static_cast<std::uint32_t>(v.code), v.arguments);
   }
   void put(lock::Rights v) { out_.u8(v.bits()); }

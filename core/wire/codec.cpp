@@ -20,6 +20,8 @@
 //   a log entry   index, term, stamp, payload; a command's payload is a sequence of lock::Command
 #include "core/wire/codec.hpp"
 
+#include <algorithm>
+
 #include "core/wire/archive.hpp"
 
 namespace wire {
@@ -28,17 +30,18 @@ std::string encode(const ClientHello& m) {
   return m.access_key.empty() ? "" : write(m);
 }
 std::string encode(const ServerHello& m) {
-  return write(m);
+  return write(m, std::min(m.newest, base::kLevelNewest));
 }
 
 namespace {
 
 // Of a hello that 83c91c0 has sent there is nothing, and of a later version's perhaps more than is known here.
 template <class T>
-base::Result<T> read_hello(std::string_view bytes, const char* whose) {
+base::Result<T> read_hello(std::string_view bytes, const char* whose,
+                           base::Level level = base::kLevelNewest) {
   T hello;
   if (bytes.empty()) return hello;
-  Reader reader(bytes);
+  Reader reader(bytes, level);
   reader(hello);
   if (const char* flaw = reader.flaw_so_far())
     return base::Error{std::string("cannot decode ") + whose + " hello: " + flaw};
@@ -51,7 +54,8 @@ base::Result<ClientHello> decode_client_hello(std::string_view bytes) {
   return read_hello<ClientHello>(bytes, "a client");
 }
 base::Result<ServerHello> decode_server_hello(std::string_view bytes) {
-  auto hello = read_hello<ServerHello>(bytes, "a server");
+  auto hello = read_hello<ServerHello>(bytes, "a server", base::kLevelThird);
+  if (hello.ok() && hello->newest > base::kLevelThird) return read_hello<ServerHello>(bytes, "a server");
   if (hello.ok() && !hello->newest)
     return base::Error{"cannot decode a server hello: it has no feature level"};
   return hello;

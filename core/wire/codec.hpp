@@ -38,8 +38,15 @@ struct ServerHello {
   std::string version;
   std::vector<std::string> members = {};  // of its cluster, their addresses; empty: it tells none
   bool is_lone = false;                   // its cluster has never had another server
+  // A random number for each start. It distinguishes two servers that have the same id from one server that
+  // has two addresses. Older versions send none, which is 0.
+  std::uint64_t process = 0;
+  std::string address = {};       // This is the server's own entry in `members`.
+  std::string cluster_name = {};  // The server is configured with this name. It may be empty.
   bool operator==(const ServerHello&) const = default;
-  FIELDS(cluster, node, newest, holds_level, is_full, version, members, is_lone);
+  // `newest` decides which fields the hello has.
+  FIELDS(cluster, node, newest, holds_level, is_full, version, members, is_lone,
+         IGNORABLE_SINCE(4, process, address, cluster_name));
 };
 
 // A client's request; `call` is echoed in every reply to it.

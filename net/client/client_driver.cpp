@@ -218,7 +218,9 @@ void ClientDriver::Impl::connect(const client::Connect& wanted) {
 
 void ClientDriver::Impl::greeted(const client::Connect& wanted, const wire::ServerHello& hello) {
   client::ClusterIdCheck check(
-      endpoints, wanted, {hello.cluster, hello.members, hello.is_lone, hello.is_full}, client.cluster());
+      endpoints, wanted,
+      {hello.cluster, hello.members, hello.is_lone, hello.is_full, hello.node, hello.process, hello.address},
+      client.cluster());
   if (check.verdict() != client::ClusterIdCheck::Verdict::pending) return conclude(check);
   poll = std::make_unique<ClusterPoll>(io, turn, security, std::move(check), patience,
                                        [this](const client::ClusterIdCheck& decided) { conclude(decided); });

@@ -13,16 +13,18 @@ ClusterPoll::ClusterPoll(boost::asio::io_context& io, Turn& turn, const Security
         io, turn, security, timeout,
         ClientConnection::Handlers{
             .connected = lifeline_.guard([this, endpoint](const wire::ServerHello& hello) {
-              if (hello.cluster) return add(endpoint, hello.cluster);
+              if (hello.cluster) return add({endpoint, hello.cluster, hello.node, hello.process});
               // Version 0.1.0 reports its cluster only in its health.
               (void)probes_.at(endpoint)->send({.call = 1, .request = lock::Query(lock::GetHealth{})});
             }),
             .reply = lifeline_.guard([this, endpoint](const wire::ServerReply& reply) {
               const auto* health = base::get_if<lock::Health>(&reply.reply);
-              add(endpoint, base::ClusterId(health ? health->cluster : 0));
+              add({endpoint, base::ClusterId(health ? health->cluster : 0),
+                   base::NodeId(health ? health->node : 0)});
             }),
-            .gone =
-                lifeline_.guard([this, endpoint](const ClientConnection::Failure&) { add(endpoint, {}); }),
+            .gone = lifeline_.guard([this, endpoint](const ClientConnection::Failure&) {
+              add({endpoint, {}});
+            }),
         });
     connection->open(endpoint);
   }
@@ -36,11 +38,11 @@ ClusterPoll::~ClusterPoll() {
   for (const auto& [endpoint, connection] : probes_) connection->close();
 }
 
-void ClusterPoll::add(const std::string& endpoint, base::ClusterId cluster) {
-  const auto probe = probes_.extract(endpoint);
+void ClusterPoll::add(const client::EndpointCluster& reply) {
+  const auto probe = probes_.extract(reply.endpoint);
   if (!probe) return;
   probe.mapped()->close();
-  check_.add({probe.key(), cluster});
+  check_.add(reply);
   finish_if_decided();
 }
 

@@ -29,7 +29,7 @@ class ClusterPoll {
   client::LinkId link() const { return check_.connected().link; }
 
  private:
-  void add(const std::string& endpoint, base::ClusterId cluster);
+  void add(const client::EndpointCluster& reply);
   void finish_if_decided();
 
   client::ClusterIdCheck check_;

@@ -64,6 +64,8 @@ Inquired ask(const std::vector<std::string>& endpoints, const Security& security
   const Progress progress(io, tick);
   driver.begin(std::move(question), within, [&](const client::Finished& finished) {
     if (const auto* answered = base::get_if<lock::Reply>(&finished.outcome)) asked.reply = *answered;
+    const auto* timed_out = base::get_if<client::TimedOut>(&finished.outcome);
+    if (timed_out && timed_out->why) asked.reply = *timed_out->why;
     io.stop();
   });
   io.run();

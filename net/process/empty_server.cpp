@@ -49,6 +49,7 @@ class EmptyServer {
   }
 
   void accept_at(Acceptor acceptor) { server_.accept_at(std::move(acceptor)); }
+  void set_members(std::vector<std::string> members) { startup_.set_members(std::move(members)); }
   const ServerAccess& access() const { return access_; }
 
  private:
@@ -120,7 +121,10 @@ Waited wait_for_cluster(const Log& log, const ServeOptions& options, const start
       if (!started) return stop(CannotListen{CannotListen::On::service, started.error()});
       services = std::move(started).value();
     }
-    const ReloadSignal reload_signal(io, options.reload);
+    const ReloadSignal reload_signal(io, [&] {
+      if (auto members = options.reload ? options.reload() : std::nullopt)
+        server.set_members(std::move(*members));
+    });
     ServiceManager service_manager(io);
     Timer started(io);
     started.start(kStartedAfter, [&] { service_manager.ready(); });

@@ -8,6 +8,7 @@
 
 #include "core/base/hex.hpp"
 #include "core/base/lifeline.hpp"
+#include "core/store/outdated.hpp"
 #include "net/log/end_on_bug.hpp"
 #include "net/os/random.hpp"
 #include "net/os/timer.hpp"
@@ -38,8 +39,9 @@ std::string serving_line(const store::Identity& identity, const std::string& kno
 // A lower limit of clients is logged. The usual limit of open files allows more.
 constexpr std::size_t kFewClients = 10'000;
 
-// This lets the client that requested the removal get its reply, and the peers get the last messages.
-constexpr base::Duration kLingerAfterRemoval = std::chrono::milliseconds(500);
+// This lets the client that requested the removal get its reply, and the peers get the last messages. A
+// leader also finds out in this time that an outdated server has lost entries.
+constexpr base::Duration kLinger = std::chrono::milliseconds(500);
 
 // Controls the time from the first signal, or from the removal, to the exit.
 class Shutdown {
@@ -62,8 +64,17 @@ class Shutdown {
   }
   // The server calls this, and keeps running for a moment.
   void removed() {
-    linger_.start(kLingerAfterRemoval, [this] {
+    linger_.start(kLinger, [this] {
       end_ = Removed{};
+      stop();
+    });
+  }
+  // The server calls this, and keeps running for a moment unless its store cannot be marked.
+  void outdated(const std::string& data, const store::Identity& identity) {
+    store::OsFiles files;
+    if (const auto failure = store::mark_outdated(files, data, identity)) return failed(*failure);
+    linger_.start(kLinger, [this] {
+      if (!signalled_) end_ = Outdated{};
       stop();
     });
   }
@@ -73,6 +84,7 @@ class Shutdown {
   void await_signal() {
     signals_.async_wait(lifeline_.guard([this](const boost::system::error_code& cancelled, int) {
       if (cancelled) return;
+      if (base::holds_alternative<Outdated>(end_)) end_ = Stopped{};
       if (std::exchange(signalled_, true)) return stop();
       log_.event("stopping");
       service_manager_.stopping();
@@ -157,9 +169,12 @@ End run_server(const Log& log, std::unique_ptr<store::Store> store, const ServeO
                           .holds_level = options.holds_level,
                           .security = options.security,
                           .reached_at = reached_at,
-                          .loops = options.loops},
+                          .loops = options.loops,
+                          .cluster_name = options.cluster_name,
+                          .list = options.list},
                          {.failed = [&](const store::Failure& failure) { shutdown.failed(failure); },
-                          .removed = [&] { shutdown.removed(); }});
+                          .removed = [&] { shutdown.removed(); },
+                          .outdated = [&] { shutdown.outdated(options.data, identity); }});
     for (auto& [group, recovered] : groups) server.add(group, std::move(recovered));
     for (auto& acceptor : base::get<Listeners>(opened).acceptors) server.accept_at(std::move(acceptor));
     std::shared_ptr<void> services;
@@ -169,14 +184,18 @@ End run_server(const Log& log, std::unique_ptr<store::Store> store, const ServeO
       services = std::move(started).value();
     }
     shutdown.watch(server);
-    const ReloadSignal reload_signal(io, options.reload);
+    const ReloadSignal reload_signal(io, [&] {
+      auto members = options.reload ? options.reload() : std::nullopt;
+      if (members) server.set_listed_members(std::move(*members));
+    });
     log.event(serving_line(identity, known_as, options), {{"event", std::string("serving")}});
     service_manager.ready();
     if (reached_at != known_as) {
-      const auto advice = options.security.credentials
-                              ? std::string()
-                              : "; if this server has moved, run `lockctl members address " +
-                                    std::to_string(identity.node.value) + " " + reached_at + "`";
+      const auto advice =
+          std::string("; if this server has moved") +
+          (options.security.credentials ? " and another one has its old address" : "") +
+          ", run `lockctl members address " + std::to_string(identity.node.value) + " " + reached_at + "`" +
+          (options.list ? "" : "; if there is no leader, first start a server at its member address");
       log.event("this server is known as " + known_as + ", but is reachable at " + reached_at + advice);
     }
     if (limits.clients_max < kFewClients)

@@ -6,9 +6,11 @@
 #include <memory>
 #include <optional>
 #include <string>
+#include <vector>
 
 #include "core/base/variant.hpp"
 #include "core/node/step/types.hpp"
+#include "core/startup/settings.hpp"
 #include "core/store/store.hpp"
 #include "net/dns/endpoint.hpp"
 #include "net/log/log.hpp"
@@ -30,24 +32,29 @@ struct ServeOptions {
   Security security = {};          // if empty, only a loopback address is allowed
   raft::Tuning tuning;
   node::SnapshotPolicy snapshots;
-  bool holds_level = false;           // see node::Config
-  std::string data;                   // where the store is, for the log
-  std::function<void()> reload = {};  // called on the event loop for each SIGHUP
+  bool holds_level = false;  // see node::Config
+  std::string data;          // where the store is, for the log
+  // This is called on the event loop for each SIGHUP. It returns the new --members list, if that has changed.
+  std::function<std::optional<std::vector<std::string>>()> reload = {};
   StartServices services = {};
-  std::size_t loops = 1;  // see ServerProcess::Config
+  std::size_t loops = 1;                       // see ServerProcess::Config
+  std::string cluster_name = {};               // likewise
+  std::optional<startup::Settings> list = {};  // likewise
 };
 
 // SIGTERM or SIGINT arrived, and all work in progress has finished.
 struct Stopped {};
 // The cluster has removed this server.
 struct Removed {};
+// The store is outdated, and is now marked as such (core/store/outdated.hpp).
+struct Outdated {};
 // The server cannot open one of its listeners, and has served nothing.
 struct CannotListen {
   enum class On { port, socket, service };
   On on = On::port;
   std::string message;
 };
-using End = base::Variant<Stopped, Removed, CannotListen, store::Failure>;
+using End = base::Variant<Stopped, Removed, Outdated, CannotListen, store::Failure>;
 
 // Refuses every address but loopback unless `everywhere` is set, because without certificates nothing on the
 // wire is encrypted or authenticated. A host that does not resolve passes here and fails in listen().

@@ -3,6 +3,7 @@
 #include <utility>
 
 #include "core/base/overload.hpp"
+#include "net/os/random.hpp"
 #include "net/process/listeners.hpp"
 #include "net/server/event_fields.hpp"
 #include "net/server/event_line.hpp"
@@ -19,6 +20,9 @@ node::Config node_config(const store::Identity& identity, const ServerProcess::C
   node.cluster = identity.cluster;
   node.snapshots = config.snapshots;
   node.holds_level = config.holds_level;
+  node.cluster_name = config.cluster_name;
+  // The seed cannot serve as this public number, because it determines the members' secret incarnations.
+  node.process = random_number() | 1U;
   return node;
 }
 
@@ -98,6 +102,7 @@ ServerProcess::ServerProcess(boost::asio::io_context& io, const Log& log, std::u
                                                    .disk = *disk_,
                                                    .observer = *this,
                                                    .loops = loops_.get()});
+  if (config.list) list_watch_.emplace(transport_, *host_, *peers_, *config.list);
   publish_policy();
 }
 
@@ -108,6 +113,10 @@ ServerAccess ServerProcess::make_access() {
       io_, lifeline_.guard([this](Socket& socket, const lock::Identity& by, const std::string& origin) {
         if (!stopped_) server_->admit(std::move(socket), by, origin);
       }));
+}
+
+void ServerProcess::set_listed_members(std::vector<std::string> members) {
+  if (list_watch_) list_watch_->set_members(std::move(members));
 }
 
 void ServerProcess::publish_policy() {
@@ -152,6 +161,7 @@ void ServerProcess::retire(std::function<void()> ready) {
 void ServerProcess::stop() {
   if (std::exchange(stopped_, true)) return;
   shutdown_.reset();
+  list_watch_.reset();
   server_.reset();
   peers_.reset();
   loops_.reset();
@@ -171,6 +181,7 @@ void ServerProcess::noted(host::GroupId group, const node::Note& note) {
     return;
   }
   const auto line = (group ? "group " + std::to_string(group.value) + ": " : "") + to_line(group, note);
+  if (base::holds_alternative<node::Outdated>(note) && handlers_.outdated) handlers_.outdated();
   if (needs_action(note)) return log_.error(line);
   log_.event(line, log_fields(group, note));
 }

@@ -9,6 +9,7 @@
 #include <set>
 
 #include "core/host/shutdown.hpp"
+#include "core/startup/list_watch.hpp"
 #include "core/store/store.hpp"
 #include "net/log/log.hpp"
 #include "net/os/clock.hpp"
@@ -37,6 +38,8 @@ class ServerProcess final : private host::Observer {
     std::string reached_at = {};  // as of ServeOptions; empty: where it is known
     std::size_t loops = 1;        // on which groups step, its own among them
     std::size_t work_min = 64;    // see host::Loops
+    std::string cluster_name = {};               // see node::Config
+    std::optional<startup::Settings> list = {};  // of a server that runs with --members
   };
   // Each is called at most once, on the event loop.
   struct Handlers {
@@ -44,6 +47,8 @@ class ServerProcess final : private host::Observer {
     std::function<void(const store::Failure&)> failed;
     // This server is no member any more, and that is committed. It answers on until it is stopped.
     std::function<void()> removed;
+    // See node::Outdated. The server no longer votes, and replies until it is stopped.
+    std::function<void()> outdated = {};
   };
 
   // `recovered` is what the store held.
@@ -66,6 +71,9 @@ class ServerProcess final : private host::Observer {
   void retire(std::function<void()> ready);
   // A clean stop: what was handed to the disk is finished. Nothing happens in this object after it.
   void stop();
+
+  // Replaces the list of Config::list, if there is one.
+  void set_listed_members(std::vector<std::string> members);
 
   const host::Host& host() const { return *host_; }
 
@@ -100,6 +108,7 @@ class ServerProcess final : private host::Observer {
   std::unique_ptr<host::Host> host_;
   std::unique_ptr<Loops> loops_;  // null: it has one. They end before the host, whose groups they step
 
+  std::optional<startup::ListWatch> list_watch_;
   raft::Tuning tuning_;
   std::optional<host::NodeId> published_leader_;
   std::optional<host::Shutdown> shutdown_;

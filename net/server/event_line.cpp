@@ -92,9 +92,13 @@ std::string to_line(base::GroupId group, const node::Note& note) {
             const auto id = server(n.peer);
             return "server " + id +
                    " is missing entries that it had acknowledged: its data directory was emptied or is an "
-                   "old copy, or its disk lost them; replication to it has stopped; stop it, run "
-                   "`lockctl members remove " +
+                   "old copy, or its disk lost them; replication to it has stopped; unless it replaces "
+                   "itself, stop it, run `lockctl members remove " +
                    id + "`, then start it with --members and an empty data directory";
+          },
+          [](const node::Outdated&) -> std::string {
+            return "this server lacks data that it had acknowledged: its data directory is an old copy, or "
+                   "its disk lost writes; it will never vote under its id again";
           },
           [](const node::Halted& n) {
             return "cannot apply entry " + std::to_string(n.at.value) +
@@ -136,7 +140,8 @@ bool needs_action(const node::Note& note) {
   return base::holds_alternative<node::PeerForgot>(note) || base::holds_alternative<node::PeerTooOld>(note) ||
          base::holds_alternative<node::MessageTooLarge>(note) ||
          base::holds_alternative<node::Halted>(note) || base::holds_alternative<node::DiskStalled>(note) ||
-         base::holds_alternative<node::GracePeriodRunning>(note);
+         base::holds_alternative<node::GracePeriodRunning>(note) ||
+         base::holds_alternative<node::Outdated>(note);
 }
 
 std::string to_line(const lock::Event& event) {

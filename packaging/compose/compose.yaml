@@ -20,6 +20,7 @@ x-server: &server
 x-settings: &settings
   LOCKD_DATA: /var/lib/lockd/data
   LOCKD_MEMBERS: &members lockd1:7101,lockd2:7101,lockd3:7101
+  LOCKD_CLOCK_TOKENS: "1"
   LOCKD_LISTEN: 0.0.0.0:7101
   LOCKD_HTTP: 0.0.0.0:7180
   # Plaintext: everything that can reach the network `lockd` has full access.

@@ -41,6 +41,12 @@ groups:
         annotations:
           summary: "{{ $labels.job }}: one more server failure can make locks unavailable"
           runbook: docs/alerts.md#lockdcannotloseserver
+      - alert: LockdClusterIdChanged
+        expr: max by (job) (max_over_time(lockd_cluster_id[1h])) != min by (job) (min_over_time(lockd_cluster_id[1h]))
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $labels.job }}: the servers have reported more than one cluster id in the last hour"
+          runbook: docs/alerts.md#lockdclusteridchanged
       - alert: LockdDiskFull
         expr: lockd_disk_is_full == 1 or lockd_disk_free_bytes < 1e9
         for: 1m

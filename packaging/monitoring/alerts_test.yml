@@ -21,6 +21,8 @@ tests:
       - {series: 'lockd_can_lose_servers{job="lockd",instance="a"}', values: "1x240"}
       - {series: 'lockd_raft_voters{job="single",instance="d"}', values: "1x240"}
       - {series: 'lockd_can_lose_servers{job="single",instance="d"}', values: "0x240"}
+      - {series: 'lockd_cluster_id{job="lockd",instance="a"}', values: "7x240"}
+      - {series: 'lockd_cluster_id{job="single",instance="d"}', values: "8x240"}
       - {series: 'lockd_disk_is_full{job="lockd",instance="a"}', values: "0x240"}
       - {series: 'lockd_disk_free_bytes{job="lockd",instance="a"}', values: "5e10x240"}
       - {series: 'lockd_disk_sync_seconds_bucket{job="lockd",instance="a",le="0.008388607"}', values: "0+100x240"}
@@ -34,6 +36,7 @@ tests:
       - {eval_time: 1h, alertname: LockdServerDown}
       - {eval_time: 1h, alertname: LockdServerNotCaughtUp}
       - {eval_time: 1h, alertname: LockdCannotLoseServer}
+      - {eval_time: 1h, alertname: LockdClusterIdChanged}
       - {eval_time: 1h, alertname: LockdDiskFull}
       - {eval_time: 1h, alertname: LockdSlowDisk}
       - {eval_time: 1h, alertname: LockdManyElections}
@@ -51,6 +54,7 @@ tests:
       - {series: 'lockd_caught_up{job="lockd",instance="a"}', values: "0x240"}
       - {series: 'lockd_raft_voters{job="lockd",instance="a"}', values: "3x240"}
       - {series: 'lockd_can_lose_servers{job="lockd",instance="a"}', values: "0x240"}
+      - {series: 'lockd_cluster_id{job="lockd",instance="a"}', values: "7x100 _x5 8x135"}
       - {series: 'lockd_disk_is_full{job="lockd",instance="a"}', values: "1x240"}
       - {series: 'lockd_disk_sync_seconds_bucket{job="lockd",instance="a",le="0.134217727"}', values: "0x240"}
       - {series: 'lockd_disk_sync_seconds_bucket{job="lockd",instance="a",le="0.268435455"}', values: "0+100x240"}
@@ -72,6 +76,7 @@ tests:
           - {labels: '{alertname="LockdManyElections"}', value: 1}
           - {labels: '{alertname="LockdNearLimit"}', value: 1}
           - {labels: '{alertname="LockdCertificateEnds"}', value: 1}
+          - {labels: '{alertname="LockdClusterIdChanged"}', value: 1}
   - name: every server is down
     interval: 30s
     input_series:

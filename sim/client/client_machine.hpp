@@ -83,6 +83,9 @@ struct Surroundings {
   // Returns whether the scenario expects leases on this name to be safe. If it is empty, none are.
   std::function<bool(const std::string&)> has_safe_leases = {};
   bool has_strays = false;  // The endpoints may belong to several clusters.
+  // A client that has not connected yet counts as having used this cluster. Otherwise it would never accept a
+  // single server while the other endpoints are silent.
+  base::ClusterId known_cluster = {};
   KeyHistory keys = {};
 };
 

@@ -83,7 +83,7 @@ void ServerLinks::on_segment(ConnectionNumber connection, const std::string& byt
   if (poll_ && poll_->probes.contains(connection)) {
     const auto hello = decode_hello_frame(bytes);
     close(connection);
-    return end_probe(connection, hello ? hello->cluster : base::ClusterId());
+    return end_probe(connection, hello.value_or(wire::ServerHello{}));
   }
   if (!links_.contains(connection)) return machine_.world.network.refuse(connection, machine_.place);
   links_.at(connection).reader.feed(bytes);
@@ -126,15 +126,17 @@ void ServerLinks::on_hello(const client::Connect& wanted, const wire::ServerHell
   if (!machine_.world.has_strays)
     return deliver_(client::Connected{wanted.link, hello.cluster, hello.is_full});
   const client::ClusterIdCheck check(
-      endpoints_, wanted, {hello.cluster, hello.members, hello.is_lone, hello.is_full}, protocol_->cluster());
+      endpoints_, wanted,
+      {hello.cluster, hello.members, hello.is_lone, hello.is_full, hello.node, hello.process, hello.address},
+      protocol_->cluster() ? protocol_->cluster() : machine_.world.known_cluster);
   if (check.verdict() != CheckVerdict::pending) return conclude(check);
   poll_.emplace(ClusterPoll{check, {}});
   for (const auto& endpoint : check.pending()) poll_->probes[connect(endpoint)] = endpoint;
   machine_.schedule(machine_.now() + kClusterPollTimeout, EventKind::client_wake, wanted.link.value);
 }
 
-void ServerLinks::end_probe(ConnectionNumber connection, base::ClusterId cluster) {
-  poll_->check.add({poll_->probes.extract(connection).mapped(), cluster});
+void ServerLinks::end_probe(ConnectionNumber connection, const wire::ServerHello& hello) {
+  poll_->check.add({poll_->probes.extract(connection).mapped(), hello.cluster, hello.node, hello.process});
   if (poll_->check.verdict() != CheckVerdict::pending) conclude(client::ClusterIdCheck(poll_->check));
 }
 

@@ -51,7 +51,7 @@ class ServerLinks {
   ConnectionNumber connect(const std::string& endpoint);
   void close(ConnectionNumber connection) { machine_.world.network.close(connection, machine_.place); }
   void on_hello(const client::Connect& wanted, const wire::ServerHello& hello);
-  void end_probe(ConnectionNumber connection, base::ClusterId cluster);
+  void end_probe(ConnectionNumber connection, const wire::ServerHello& hello);
   void conclude(const client::ClusterIdCheck& check);
   void end_poll(client::LinkId link);
 

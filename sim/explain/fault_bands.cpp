@@ -16,7 +16,8 @@ bool lasts(const Action& action) {
                      [](const Bootstrap&) { return true; }, [](const Wipe&) { return true; },
                      [](const DiskAction& disk) { return disk.how != DiskAction::How::rot; },
                      [](const Order&) { return false; }, [](const Recovery&) { return false; },
-                     [](const Restoration&) { return false; }, [](const Heal&) { return false; }},
+                     [](const Restoration&) { return false; }, [](const Heal&) { return false; },
+                     [](const Mistake& mistake) { return mistake.how != Mistake::How::cut_log; }},
       action);
 }
 

@@ -38,8 +38,8 @@ struct Anatomy {
 
   // The bootstrap configuration is the same under all names; no other is in play where names are free.
   void configuration(const Configuration& its) {
-    const auto& [members, last_id, level] = its;
-    CHECK(level == base::kLevelFirst);
+    const auto& [members, last_id, level, name] = its;
+    CHECK(level == base::kLevelFirst && name.empty());
     CHECK(!renames || members.empty() || its == bootstrap(rename.size()));
     SnapshotMeta meta;
     meta.configuration = its;
@@ -180,13 +180,13 @@ struct Anatomy {
     // `config`: the same for all but its name. `random`, `election_deadline`, `heard_leader`, `lost_touch`,
     // `promised`, `log_clock`, `writes`: time and chance. `counters`: for people. `last_read`: reads go by
     // their place.
-    const auto& [config, hard, hard_changed, told_that_it_left, abstains, may_rest, disk_is_full,
+    const auto& [config, hard, hard_changed, told_that_it_left, abstains, is_outdated, may_rest, disk_is_full,
                  is_catching_up, hard_written_by, its_log, commit, read_floor, its_role, random,
                  election_deadline, heard_leader, lost_touch, promised, log_clock, last_write, durable_write,
                  last_read, parts, piece, whole, held, unsent, output, writes, level_written, known_levels,
                  counters] = raft;
     CHECK(!read_floor && known_levels.empty() && level_written == base::kLevelFirst && !abstains &&
-          !may_rest && !disk_is_full && !is_catching_up);
+          !is_outdated && !may_rest && !disk_is_full && !is_catching_up);
     CHECK(!hard_changed && unsent.empty() && !output.write && output.sends.empty());
     CHECK(output.reads_ready.empty() && output.reads_failed.empty() && parts.empty() && !piece && !whole);
     durable = durable_write;

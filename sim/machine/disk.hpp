@@ -87,6 +87,8 @@ class Disk : public host::Disk {
   // Something that was kept can't be read any more, at the latest once the power has been away.
   virtual void rot() = 0;
   virtual bool is_rotten() const = 0;
+  // Truncates or deletes the write-ahead log while no server runs. Returns false if the disk has none.
+  virtual bool cut_log() { return false; }
 
  protected:
   // Makes them durable, all or none.

@@ -26,14 +26,15 @@ EmptyServer::~EmptyServer() {
 void EmptyServer::start(startup::Settings settings, std::size_t fragment_bytes) {
   // A shrunk run may draw zeros, and the numbers must still differ.
   const auto draw = [&] { return base::Random(++draws_ << 16 | place_).next() ^ random_.next(); };
-  if (!record_) record_ = startup::Record{draw(), draw()};
+  const auto directory = draw();
+  record_ = startup::resume(std::move(record_), settings.self, directory, draw());
   network_.set_listening(place_, true);
   transport_.emplace(place_, network_, loop_, fragment_bytes);
   const auto save = [this](const startup::Record& record) {
     record_ = record;
     return true;
   };
-  startup_.emplace(*transport_, std::move(settings), *record_, "simulated",
+  startup_.emplace(*transport_, std::move(settings), record_, "simulated",
                    startup::Startup::Handlers{save, [this](const auto& placed) { placement_ = placed; }});
 }
 

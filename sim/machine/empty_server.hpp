@@ -23,7 +23,10 @@ class EmptyServer {
   // The record survives.
   void stop();
   // Deletes the record, as a lost volume or the creation of a store does. The server must be down.
-  void erase() { record_.reset(); }
+  void erase() { record_ = {}; }
+  const startup::Record& record() const { return record_; }
+  // The server must be down.
+  void set_record(startup::Record record) { record_ = std::move(record); }
 
   // Returns the store to create, once that is decided. The server must be up.
   std::optional<startup::Placement> deliver(const Event& event);
@@ -37,7 +40,7 @@ class EmptyServer {
   Network& network_;
   RandomStream& random_;
   std::uint64_t draws_ = 0;
-  std::optional<startup::Record> record_;
+  startup::Record record_;
   std::optional<startup::Placement> placement_;
   std::map<ConnectionNumber, wire::FrameReader> callers_;
   EventLoop loop_;

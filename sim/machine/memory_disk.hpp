@@ -10,6 +10,9 @@ class MemoryDisk final : public Disk {
  public:
   explicit MemoryDisk(Made made) : Disk(std::move(made)) {}
 
+  // Replaces the content with a copy of another disk's.
+  void restore(Recovered copy) { kept_ = PersistedState(std::move(copy)); }
+
   void end(End how) override;
   void power_cycle() override;
   void format(const store::Identity& identity, const raft::Configuration& initial,

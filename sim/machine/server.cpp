@@ -69,6 +69,7 @@ std::optional<store::Failure> Server::start() {
   free_bytes_ = std::numeric_limits<std::uint64_t>::max();
   auto recovered = disk_->recover(epoch_, config_.newest_level);
   if (auto* failure = base::get_if<store::Failure>(&recovered)) return std::move(*failure);
+  config_.process = std::uint64_t{epoch_} << 16 | place_;
   auto config = config_;
   config.raft.seed += epoch_;
   for (auto& [group, log] : base::get<Recovered>(recovered)) {
@@ -83,6 +84,10 @@ std::optional<store::Failure> Server::start() {
                                 loops_.empty() ? nullptr : static_cast<host::Loops*>(this)},
                     tuning_);
     }
+  }
+  if (list_) {
+    list_->self = network_.address_of(place_);
+    list_watch_.emplace(*transport_, *host_, *peers_, *list_);
   }
   return std::nullopt;
 }
@@ -117,6 +122,7 @@ void Server::end(Disk::End how) {
   transport_->on_exit();
   shutdown_.reset();
   shutdown_result_.reset();
+  list_watch_.reset();
   peers_.reset();
   transport_.reset();
   loop_.clear();

@@ -13,6 +13,7 @@
 
 #include "core/host/shutdown.hpp"
 #include "core/peers/peers.hpp"
+#include "core/startup/list_watch.hpp"
 #include "core/wire/frame.hpp"
 #include "sim/engine/machine_clock.hpp"
 #include "sim/machine/disk.hpp"
@@ -70,6 +71,10 @@ class Server : host::Wakeups, host::Peers, host::Clients, host::Observer, host::
   void use_loops(std::size_t loops) { loops_.resize(loops - 1); }
   // The tuning applies from the next start.
   void tune(const host::Tuning& tuning) { tuning_ = tuning; }
+  // The server runs with --members from the next start.
+  void use_list(startup::Settings settings) { list_ = std::move(settings); }
+  // Events carry the epoch, so two servers that share a machine need different ones. The server must be down.
+  void set_epoch(std::uint32_t epoch) { epoch_ = epoch; }
   const node::Config& config() const { return config_; }
   // Sets the cluster id for the next start. The server must be down.
   void set_cluster(base::ClusterId cluster) { config_.cluster = cluster; }
@@ -141,6 +146,7 @@ class Server : host::Wakeups, host::Peers, host::Clients, host::Observer, host::
   Place place_;
   node::Config config_;
   host::Tuning tuning_;
+  std::optional<startup::Settings> list_;
   Queue& queue_;
   Network& network_;
   ServerObserver& observer_;
@@ -172,6 +178,7 @@ class Server : host::Wakeups, host::Peers, host::Clients, host::Observer, host::
   std::optional<PeerTransport> transport_;
   std::optional<peers::PeerAdmission> admission_;
   std::optional<peers::Peers> peers_;
+  std::optional<startup::ListWatch> list_watch_;
   std::optional<host::Shutdown> shutdown_;
   std::optional<host::Shutdown::Result> shutdown_result_;
 };

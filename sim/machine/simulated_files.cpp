@@ -9,6 +9,20 @@ namespace {
 
 class NoLock final : public store::Files::Lock {};
 
+class FileHandle final : public store::Files::Handle {
+ public:
+  FileHandle(Files& files, Files::File file) : files_(files), file_(std::move(file)) {}
+
+  int write_at(std::uint64_t offset, std::string_view bytes) override {
+    return files_.write_at(file_, offset, bytes) == Written::done ? 0 : EIO;
+  }
+  int sync() override { return files_.sync(file_) ? 0 : EIO; }
+
+ private:
+  Files& files_;
+  Files::File file_;
+};
+
 bool covers(const std::pair<std::uint64_t, std::uint64_t>& range, std::uint64_t offset) {
   return offset >= range.first && offset - range.first < range.second;
 }
@@ -65,6 +79,7 @@ Files::File Files::open(const std::string& path, bool create) {
   if (known != names_.end()) return known->second;
   if (!create) return nullptr;
   put({{name, std::make_shared<Inode>()}});
+  names_.at(name)->number = ++last_inode_;
   return names_.at(name);
 }
 
@@ -314,6 +329,20 @@ int Files::remove(const std::string& path) {
   if (!exists(path)) return on_ && !dead_ ? ENOENT : EIO;
   put({{file_name(path), nullptr}});
   return 0;
+}
+
+base::Variant<std::unique_ptr<store::Files::Handle>, int> Files::open_in_place(const std::string& path) {
+  auto file = open(path, true);
+  if (!file) return EIO;
+  return std::make_unique<FileHandle>(*this, std::move(file));
+}
+
+// This changes nothing, so it is no point at which a crash is injected.
+base::Variant<store::Files::Status, int> Files::status(const std::string& path) {
+  if (!has_process()) return EIO;
+  const auto found = names_.find(file_name(path));
+  if (found == names_.end()) return ENOENT;
+  return Status{found->second->number, found->second->content.size()};
 }
 
 }  // namespace sim

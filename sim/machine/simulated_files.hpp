@@ -38,6 +38,7 @@ class Files final : public store::Files {
     std::string synced;
     std::vector<Change> unsynced;
     std::vector<std::pair<std::uint64_t, std::uint64_t>> last_synced;  // offset, length: may not rot yet
+    std::uint64_t number = 0;
     std::vector<std::uint64_t> rotten;                                 // where, of `synced`
   };
   using File = std::shared_ptr<Inode>;
@@ -98,6 +99,8 @@ class Files final : public store::Files {
   int sync_file(const std::string& path) override;
   int rename(const std::string& from, const std::string& to) override;
   int remove(const std::string& path) override;
+  base::Variant<std::unique_ptr<Handle>, int> open_in_place(const std::string& path) override;
+  base::Variant<Status, int> status(const std::string& path) override;
 
  private:
   using Names = std::map<std::string, File>;
@@ -137,6 +140,7 @@ class Files final : public store::Files {
   bool rots_later_ = false;
   std::optional<std::uint64_t> calls_left_;
   std::uint64_t boots_ = 1;
+  std::uint64_t last_inode_ = 0;
 };
 
 }  // namespace sim

@@ -1,8 +1,10 @@
 #include "sim/machine/sqlite_disk.hpp"
 
+#include <algorithm>
 #include <utility>
 
 #include "core/base/check.hpp"
+#include "core/store/commit_mark.hpp"
 #include "core/store/folder.hpp"
 
 namespace sim {
@@ -37,6 +39,20 @@ std::string difference(const raft::Recovered& found, const raft::Recovered& expe
   const char* how = is_before(has, had) ? "only " : "";
   return how + std::to_string(found.entries.size()) + " entries up to " + number(has.index) + " instead of " +
          std::to_string(expected.entries.size()) + " up to " + number(had.index);
+}
+
+// The store must notice the loss of a term, a vote or an entry of the current term. Other losses are not
+// needed for safety: a leader commits nothing by counting entries of earlier terms.
+bool lacks_promise(const Recovered& found, const Recovered& expected) {
+  return std::ranges::any_of(expected, [&](const auto& entry) {
+    const auto& [group, had] = entry;
+    if (!found.contains(group)) return false;
+    const auto& has = found.at(group);
+    const auto term = had.hard_state.term;
+    if (has.hard_state.term != term) return has.hard_state.term < term;
+    return (had.hard_state.vote && !has.hard_state.vote) ||
+           (end_of(had).term == term && (end_of(has).term != term || is_before(end_of(has), end_of(had))));
+  });
 }
 
 }  // namespace
@@ -95,13 +111,9 @@ void SqliteDisk::format(const store::Identity& identity, const raft::Configurati
   found.snapshot.configuration = initial;
   kept_ = PersistedState({{base::GroupId(0), std::move(found)}});
   files_->spare(true);
-  const auto created = store::Store::create(kFolder, identity, initial, options());
-  const auto* store = base::get_if<std::unique_ptr<store::Store>>(&created);
-  CHECK(store);
-  for (const auto& write : writes) {
-    CHECK(!(*store)->write({&write, 1}));
-    kept_.carry_out(write);
-  }
+  const auto created = store::Store::create(kFolder, identity, initial, options(), writes);
+  CHECK(base::holds_alternative<std::unique_ptr<store::Store>>(created));
+  for (const auto& write : writes) kept_.carry_out(write);
   files_->spare(false);
 }
 
@@ -112,6 +124,25 @@ void SqliteDisk::clear() {
   maybe_.clear();
   kept_ = PersistedState();
   files_->clear();
+  is_cut_ = false;
+}
+
+// The kernel has written the mark of the last commit back by then, so a later power loss keeps it.
+bool SqliteDisk::cut_log() {
+  CHECK(!store_);
+  files_->spare(true);
+  const auto path = store::wal_path(kFolder);
+  const auto wal = files_->open(path, false);
+  is_cut_ = wal != nullptr;
+  if (wal && made_.draws.below(4) == 0) {
+    CHECK(files_->remove(path) == 0 && files_->sync_folder(kFolder) == 0);
+  } else if (wal) {
+    const auto used = wal->content.find_last_not_of('\0') + 1;
+    CHECK(files_->truncate(wal, made_.draws.below(used + 1)) && files_->sync(wal));
+  }
+  (void)files_->sync_file(store::kCommitMarkName);
+  files_->spare(false);
+  return is_cut_;
 }
 
 void SqliteDisk::remove_mark() {
@@ -153,6 +184,12 @@ base::Variant<Recovered, store::Failure> SqliteDisk::open() {
   store_ = base::get<std::unique_ptr<store::Store>>(std::move(opened));
   Recovered found;
   for (const auto group : store_->groups()) found.emplace(group, store_->recover(group));
+  if (is_cut_ && !is_same(found, kept_.all()) && !lacks_promise(found, kept_.all())) {
+    // The checks of Raft would not accept even a harmless loss, so the operator replaces the server.
+    store_.reset();
+    return store::Failure{store::Fault::damaged, "the cut has lost no promise"};
+  }
+  is_cut_ = false;
   judge(found);
   // Every page has been looked at: what rotted lies where nothing is.
   files_->forget_rot();

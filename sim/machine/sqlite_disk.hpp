@@ -23,7 +23,8 @@ class SqliteDisk final : public Disk {
   void remove_mark() override;
   std::optional<store::Failure> refound(base::ClusterId cluster, const raft::Write& write) override;
   void rot() override { files_->rot_later(); }
-  bool is_rotten() const override { return files_->is_rotten(); }
+  bool is_rotten() const override { return is_cut_ || files_->is_rotten(); }
+  bool cut_log() override;
   std::uint64_t room() override { return store_->room(); }
 
  private:
@@ -33,6 +34,7 @@ class SqliteDisk final : public Disk {
   store::Options options() const;
   void judge(const Recovered& found);
 
+  bool is_cut_ = false;
   std::shared_ptr<Files> files_;
   Vfs vfs_;
   std::unique_ptr<store::Store> store_;  // while the server runs; closed before vfs_ goes

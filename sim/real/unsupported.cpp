@@ -66,6 +66,8 @@ void look_at_step(const sim::Step& step, const std::string& path, bool skewed, L
     list.never(path, "only the simulator supports forced recovery");
   if (base::holds_alternative<sim::Bootstrap>(step.action))
     list.never(path, "only the simulator supports servers of another cluster");
+  if (base::holds_alternative<sim::Mistake>(step.action))
+    list.never(path, "only the simulator supports an operator's mistakes");
   if (base::holds_alternative<sim::Restoration>(step.action))
     list.never(path, "only the simulator supports restoring a backup");
   const auto* when = base::get_if<sim::When>(&step.trigger);

@@ -30,6 +30,20 @@ const char* verb_of(DiskAction::How how) {
   return "?";
 }
 
+const char* verb_of(Mistake::How how) {
+  switch (how) {
+    case Mistake::How::clone:
+      return "clone";
+    case Mistake::How::old_copy:
+      return "copy, and later put back, the disk of";
+    case Mistake::How::cut_log:
+      return "cut the write-ahead log of";
+    case Mistake::How::foreign:
+      return "give another cluster the address of";
+  }
+  return "?";
+}
+
 const char* verb_of(const Partition& partition) {
   switch (partition.shape) {
     case Partition::Shape::split:
@@ -65,7 +79,7 @@ const char* verb_of(const Action& action) {
                [](const Wipe&) { return "wipe the disk of"; },
                [](const DiskAction& d) { return verb_of(d.how); }, [](const Order&) { return "order"; },
                [](const Recovery&) { return "recover"; }, [](const Restoration&) { return "restore"; },
-               [](const Heal&) { return "heal"; }},
+               [](const Heal&) { return "heal"; }, [](const Mistake& m) { return verb_of(m.how); }},
       action);
 }
 

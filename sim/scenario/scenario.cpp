@@ -43,7 +43,7 @@ void read_seeds(const Field& field, Scenario& scenario) {
 void read_cluster(const Field& field, Scenario& scenario) {
   field.only({"servers", "joiners", "clients", "priorities", "store", "tuning", "limits", "start", "zones",
               "cpu", "program", "hold_level", "safe_start", "peer_cpu", "peer_cpu_per_kib", "loops",
-              "groups"});
+              "groups", "clock_tokens"});
   if (const auto f = field.find("servers")) scenario.servers = static_cast<std::uint32_t>(f->integer(1, 200));
   if (const auto f = field.find("joiners")) scenario.joiners = static_cast<std::uint32_t>(f->integer(0, 9));
   if (const auto f = field.find("priorities")) {
@@ -63,6 +63,12 @@ void read_cluster(const Field& field, Scenario& scenario) {
   if (const auto f = field.find("program")) scenario.program.newest = read_level(*f);
   if (const auto f = field.find("hold_level")) f->only_true(), scenario.program.holds_level = true;
   if (const auto f = field.find("safe_start")) f->only_true(), scenario.safe_start = true;
+  if (const auto f = field.find("clock_tokens")) {
+    f->only_true();
+    scenario.clock_tokens = true;
+    if (!scenario.safe_start || field.find("start"))
+      f->fail("requires 'safe_start', and cannot be combined with 'start'");
+  }
   const auto store = field.find("store");
   if (store && store->name("store", {"memory", "sqlite"}) == "sqlite") scenario.store = StoreKind::sqlite;
   const bool begins_at_first_level =
@@ -317,7 +323,16 @@ bool Scenario::has_accounts() const {
   return std::ranges::any_of(workload, [](const Workload& load) { return !load.account.empty(); });
 }
 
+bool Scenario::has_mistake(Mistake::How how) const {
+  return std::ranges::any_of(timeline, [how](const Step& step) {
+    const auto* mistake = base::get_if<Mistake>(&step.action);
+    return mistake && mistake->how == how;
+  });
+}
+
 bool Scenario::has_strays() const {
+  using enum Mistake::How;
+  if (has_mistake(clone) || has_mistake(old_copy) || has_mistake(foreign)) return true;
   return std::ranges::any_of(
       timeline, [](const Step& step) { return base::holds_alternative<Bootstrap>(step.action); });
 }
@@ -330,7 +345,7 @@ bool Scenario::has_operator() const {
            base::holds_alternative<Restoration>(step.action) || base::holds_alternative<Order>(step.action) ||
            base::holds_alternative<Wipe>(step.action);
   };
-  return arrangement || (disk.recoverable && disk.rot > 0) ||
+  return arrangement || has_mistake(Mistake::How::cut_log) || (disk.recoverable && disk.rot > 0) ||
          std::any_of(timeline.begin(), timeline.end(), is_its);
 }
 

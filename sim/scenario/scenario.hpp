@@ -93,6 +93,10 @@ struct Flood {
 struct Bootstrap {};
 // Loses the disk, too; it comes back as another server.
 struct Wipe {};
+// An operator's mistake that a server must notice (sim/world/operator_mistakes.hpp).
+struct Mistake {
+  enum class How { clone, old_copy, cut_log, foreign } how = How::clone;
+};
 struct DiskAction {
   enum class How { slow, full, fail_reads, fail_writes, fail_syncs, rot, torn, lost } how = How::slow;
 };
@@ -102,7 +106,7 @@ struct Recovery {};
 struct Restoration {};
 struct Heal {};
 using Action = base::Variant<Partition, Crash, Restart, Pause, Suspend, ClockJump, ResetConnections, Flood,
-                             Bootstrap, Wipe, DiskAction, Order, Recovery, Restoration, Heal>;
+                             Bootstrap, Wipe, DiskAction, Order, Recovery, Restoration, Heal, Mistake>;
 
 struct Step {
   Trigger trigger;
@@ -170,6 +174,7 @@ struct Scenario {
   std::uint32_t joiners = 0;         // machines on which none lives yet
   std::uint32_t clients = 3;
   bool safe_start = false;               // The servers start with --members.
+  bool clock_tokens = false;             // They also have --clock-tokens.
   InstalledProgram program;              // of every server, at first
   std::vector<std::uint8_t> priorities;  // of the servers, in order; 1 where none is named
   raft::Tuning tuning;
@@ -217,7 +222,8 @@ struct Scenario {
   bool has_accounts() const;
   // That the programs take for their locks and records, in their order.
   std::vector<std::string> names() const;
-  // Whether a server is ever bootstrapped alone.
+  bool has_mistake(Mistake::How how) const;
+  // Whether a server that is not of the cluster ever runs.
   bool has_strays() const;
   // Whether there is anything for an operator to do.
   bool has_operator() const;

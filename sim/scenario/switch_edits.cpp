@@ -62,7 +62,7 @@ bool stays_at_first_level(const Scenario& scenario) {
 }
 
 constexpr const char* kHasStrays =
-    "the scenario bootstraps a second cluster, which could receive the requests";
+    "the scenario runs servers outside of the cluster, which could receive the requests";
 constexpr const char* kIsAtFirstLevel = "the scenario starts at feature level 1";
 constexpr const char* kHasTooManyServers = "the scenario has more than 9 servers";
 

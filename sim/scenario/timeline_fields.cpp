@@ -15,7 +15,7 @@ const std::vector<std::string> kEvents = {
     "stale_token_refused", "status_persisted", "stepped_down", "joint",          "member_added",
     "member_removed",      "promoted",         "removed",      "snapshot_saved", "snapshot_installed",
     "vote_granted",        "append_rejected",  "piece_sent",   "heir_called",    "config_appended",
-    "page_rotten",         "founded"};
+    "page_rotten",         "founded",          "old_copy_found"};
 // Of them, messages: they are for somebody.
 const std::vector<std::string> kMessages = {"vote_granted", "append_rejected", "piece_sent", "heir_called"};
 const std::vector<std::string> kSelectors = {
@@ -264,6 +264,24 @@ ClockJump read_jump(const Field& field) {
   return jump;
 }
 
+Mistake read_mistake(const Field& field, const Scenario& scenario) {
+  using enum Mistake::How;
+  const auto how = field.need("how");
+  if (!how) return {};
+  const auto name = how->name("mistake", {"clone", "old_copy", "cut_log", "foreign"});
+  if (name == "cut_log") {
+    if (scenario.store != StoreKind::sqlite) how->fail("'cut_log' requires \"store\": \"sqlite\"");
+    return {cut_log};
+  }
+  if (name == "clone") {
+    if (scenario.servers != 1 || scenario.joiners == 0 || scenario.program.newest != base::kLevelNewest)
+      how->fail("'clone' requires one server of the newest program, and 'joiners'");
+    return {clone};
+  }
+  if (!scenario.safe_start) how->fail("'" + name + "' requires 'safe_start'");
+  return {name == "old_copy" ? old_copy : foreign};
+}
+
 Action read_action(const Field& field, const Scenario& scenario, std::vector<std::string>& keys) {
   const auto action = field.need("do");
   if (!action) return Heal{};
@@ -273,7 +291,7 @@ Action read_action(const Field& field, const Scenario& scenario, std::vector<std
                  "reset_connections", "overload", "bootstrap", "wipe",        "disk",       "reconfigure",
                  "transfer",          "snapshot", "upgrade",   "raise_level", "configure",  "end_grace",
                  "recover",           "backup",   "restore",   "heal",        "move_names", "move_replica",
-                 "list_names"});
+                 "list_names",        "mistake"});
   const auto takes = [&](const std::vector<std::string>& more) {
     keys.insert(keys.end(), more.begin(), more.end());
   };
@@ -301,6 +319,7 @@ Action read_action(const Field& field, const Scenario& scenario, std::vector<std
   if (name == "heal") return Heal{};
   takes({"for"});
   if (name == "wipe") return Wipe{};
+  if (name == "mistake") return takes({"how"}), read_mistake(field, scenario);
   if (name == "disk") return read_disk_action(field, keys);
   takes({"heal"});
   if (name == "partition") return takes({"shape"}), read_partition(field, scenario, keys);
@@ -352,7 +371,7 @@ bool is_swizzle(const Action& action) {
 
 bool is_about_servers(const Action& action) {
   return base::holds_alternative<Order>(action) || base::holds_alternative<Wipe>(action) ||
-         base::holds_alternative<DiskAction>(action);
+         base::holds_alternative<DiskAction>(action) || base::holds_alternative<Mistake>(action);
 }
 
 // A message that leaves a server.

@@ -8,6 +8,7 @@
 
 #include "sim/world/disaster_recovery.hpp"
 #include "sim/world/faults/faults.hpp"
+#include "sim/world/operator_mistakes.hpp"
 #include "sim/world/simulated_cluster.hpp"
 
 namespace sim {
@@ -15,8 +16,13 @@ namespace sim {
 class FaultInjector : public Stage {
  public:
   FaultInjector(RunContext& run, Deployment& deployment, SimulatedCluster& cluster,
-                DisasterRecovery& recovery, const ServerMonitor& monitor)
-      : run_(run), deployment_(deployment), cluster_(cluster), recovery_(recovery), monitor_(monitor) {}
+                DisasterRecovery& recovery, OperatorMistakes& mistakes, const ServerMonitor& monitor)
+      : run_(run),
+        deployment_(deployment),
+        cluster_(cluster),
+        recovery_(recovery),
+        mistakes_(mistakes),
+        monitor_(monitor) {}
 
  private:
   std::uint32_t machines() const override { return run_.scenario.machines(); }
@@ -48,6 +54,8 @@ class FaultInjector : public Stage {
   std::optional<Place> bootstrap_alone() override;
   void end_alone(Place place) override { deployment_.strays.stop(place); }
   bool wipe(Place place) override { return cluster_.wipe(place); }
+  bool begin_mistake(Mistake::How how, Place place) override { return mistakes_.begin(how, place); }
+  void end_mistake(Mistake::How how, Place place) override { mistakes_.end(how, place); }
   DiskTroubles& disk_troubles(Place place) override {
     return deployment_.servers.at(place).disk().troubles();
   }
@@ -63,6 +71,7 @@ class FaultInjector : public Stage {
   Deployment& deployment_;
   SimulatedCluster& cluster_;
   DisasterRecovery& recovery_;
+  OperatorMistakes& mistakes_;
   const ServerMonitor& monitor_;
   std::set<Place> jumped_while_paused_;
 };

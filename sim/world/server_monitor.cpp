@@ -255,6 +255,11 @@ void ServerMonitor::on_first_group_note(const Server& server, const node::Note& 
           [](const node::DiskResumed&) {},
           [](const node::GracePeriodRunning&) {},
           [](const node::GracePeriodOver&) {},
+          // A server that runs on an old copy is a stray, which this monitor does not observe.
+          [&](const node::Outdated&) {
+            run_.status.fail({"raft_invariants", "wrongly_outdated: " + server_name(place) +
+                                                     " discards its data, although it has lost nothing"});
+          },
           [](const node::WaiterDisconnected&) {},
           [&](const lock::Event& event) { on_lock_event(place, {}, event); },
       },

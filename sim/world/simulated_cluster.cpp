@@ -40,6 +40,9 @@ SimulatedCluster::SimulatedCluster(RunContext& run, Deployment& deployment, Raft
   if (run.scenario.store == StoreKind::sqlite) seed_sqlite(run.streams.stream("sqlite").next());
   for (Place place = 0; place < run.scenario.machines(); ++place) add_machine(place);
   if (run.scenario.safe_start) deployment.safe_start.add_machines();
+  if (!run.scenario.safe_start && !run.scenario.has_mistake(Mistake::How::clone)) return;
+  for (const auto& server : deployment.servers)
+    server->use_list(deployment.safe_start.settings_of(server->place()));
 }
 
 void SimulatedCluster::add_machine(Place place) {
@@ -67,6 +70,11 @@ void SimulatedCluster::add_machine(Place place) {
   deployment_.servers.at(place).tune(scenario.host_tuning);
 }
 
+void SimulatedCluster::begin_checks_at(const raft::SnapshotMeta& first) {
+  deployment_.membership.begin_behind(first.at.index);
+  checks_.begin_with(first);
+}
+
 // Returns the snapshot of an empty state with the scenario's counters, and lets the checks begin there.
 raft::Write SimulatedCluster::start_late(const raft::Configuration& configuration) {
   const auto& last = run_.scenario.start;
@@ -81,8 +89,7 @@ raft::Write SimulatedCluster::start_late(const raft::Configuration& configuratio
                                 last.order};
   const lock::Machine machine(
       lock::State{{configuration.level, run_.scenario.cluster_limits, meta.stamp, counters}});
-  deployment_.membership.begin_behind(at.index);
-  checks_.begin_with(meta);
+  begin_checks_at(meta);
   auto write = node::beginning(machine, meta);
   write.hard_state = raft::HardState{at.term, std::nullopt};
   return write;
@@ -118,6 +125,11 @@ void SimulatedCluster::create_store(Place place, const startup::Placement& place
     return join(place, placement.id);
   }
   for (const auto& server : deployment_.servers) server->set_cluster(placement.cluster);
+  if (placement.epoch != 0) {
+    const auto write =
+        node::founding_write(placement.founders, run_.scenario.cluster_limits, lock::Token(placement.epoch));
+    if (std::exchange(initial_log_, {write}).empty()) begin_checks_at(*write.parts.back().completes);
+  }
   join(place, placement.id, placement.founders);
   run_.count("founders");
   run_.publish(place, "founded", place);
@@ -184,7 +196,7 @@ void SimulatedCluster::start(Server& server) {
 
 void SimulatedCluster::restart(Place place) {
   auto& server = deployment_.servers.at(place);
-  if (server.is_up() || deployment_.pauses.is_dead(place)) return;
+  if (server.is_up() || deployment_.pauses.is_dead(place) || deployment_.strays.occupies(place)) return;
   if (deployment_.safe_start.has_no_store(place)) return deployment_.safe_start.start(place);
   if (!deployment_.membership.is_readable(server)) return;
   run_.log("restart of " + server_name(place));
@@ -253,6 +265,7 @@ void SimulatedCluster::install(Place place, const InstalledProgram& program) {
 }
 
 bool SimulatedCluster::may_wipe(Place place) const {
+  if (deployment_.strays.occupies(place)) return false;
   if (!run_.scenario.safe_start) return deployment_.membership.may_be_wiped(place);
   if (!run_.scenario.disk.recoverable) {
     // Only a recovery revives a group that has lost its majority.
@@ -296,6 +309,16 @@ bool SimulatedCluster::corrupt_disk(Place place) {
   if (!server.id() || !may_corrupt(place)) return false;
   server.disk().rot();
   return true;
+}
+
+bool SimulatedCluster::cut_log(Place place) {
+  auto& server = deployment_.servers.at(place);
+  if (!server.is_up() || deployment_.pauses.is_paused(place) || !may_corrupt(place)) return false;
+  stop(place, Disk::End::killed);
+  const bool is_cut = server.disk().cut_log();
+  if (is_cut) run_.count("logs_cut");
+  restart(place);
+  return is_cut;
 }
 
 void SimulatedCluster::on_start_failure(Server& server, const store::Failure& failure) {

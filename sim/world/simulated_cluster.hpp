@@ -38,6 +38,8 @@ class SimulatedCluster {
   // These return false, and do nothing, if the cluster would not survive the damage.
   bool wipe(Place place);
   bool corrupt_disk(Place place);
+  // Kills the server, cuts its write-ahead log, and starts it again.
+  bool cut_log(Place place);
 
   // Schedules EventKind::start_again for a server that its disk has stopped.
   void schedule_repair(Place place);
@@ -53,6 +55,7 @@ class SimulatedCluster {
   };
 
   void add_machine(Place place);
+  void begin_checks_at(const raft::SnapshotMeta& first);
   raft::Write start_late(const raft::Configuration& configuration);
   void create_store(Place place, const startup::Placement& placement);
   bool all_have_stores() const;

@@ -80,6 +80,7 @@ class World {
   ServerMonitor monitor_;
   SimulatedCluster cluster_;
   DisasterRecovery recovery_;
+  OperatorMistakes mistakes_;
   SimulatedSite site_;
   FaultInjector injector_;
   Faults faults_;
@@ -113,8 +114,9 @@ World::World(const Scenario& written, const Scenario& scenario, std::uint64_t se
       monitor_(run_, deployment_, checks_, states_, options.trace_messages),
       cluster_(run_, deployment_, checks_.raft, monitor_),
       recovery_(run_, deployment_, checks_, cluster_),
+      mistakes_(run_, deployment_, cluster_),
       site_(run_, deployment_, cluster_, recovery_, checks_.locks),
-      injector_(run_, deployment_, cluster_, recovery_, monitor_),
+      injector_(run_, deployment_, cluster_, recovery_, mistakes_, monitor_),
       faults_(run_.scenario.timeline, run_.queue, deployment_.network, run_.coverage, injector_,
               run_.streams.stream("faults")),
       liveness_(run_, deployment_, faults_, [this] { end_timeline(); }),
@@ -195,6 +197,7 @@ void World::step() {
   run_.status.set_actor(actor);
   add_to_digest(event);
   handle(std::move(event));
+  mistakes_.check();
   overlaps_.look(run_.coverage, activities);
   if (is_global) states_.look_at_all();
   liveness_.check_progress();

@@ -41,10 +41,10 @@ Examples:
   lockctl release deploy --token "$token"
 
   # Hold a lock until this shell exits, like `flock 9` in a script
-  token=$(lockctl acquire --while-pid $$ deploy)
+  token=$(lockctl acquire --while-pid $$ deploy) || exit
 
   # Stop this shell and its commands before the lock can be lost
-  token=$(lockctl acquire --while-pid $$ --on-lost kill migrate)
+  token=$(lockctl acquire --while-pid $$ --on-lost kill migrate) || exit
 
   # Share the lock with other readers
   token=$(lockctl acquire -s docs)

@@ -51,7 +51,8 @@ Examples:
 
 constexpr const char* kAddressHelp = R"(
 Record the new address of a server that has moved. lockctl first checks that the server replies
-there, because a wrong address makes it unreachable.
+there, because a wrong address makes it unreachable. If another member is recorded at that address,
+the two exchange their addresses.
 
 Examples:
   # Server 2 now listens on 10.0.0.7:7101
@@ -111,8 +112,7 @@ struct MoveServer {
 };
 
 // A wrong address makes the member unreachable, which may cost the majority.
-std::optional<std::string> why_not_there(const Global& global, const MoveServer& move) {
-  const auto there = health_of({move.address}, global.timeout).front();
+std::optional<std::string> why_not_there(const MoveServer& move, const ServerHealth& there) {
   const auto server = "server " + std::to_string(move.member.value);
   if (!there.health) return server + " does not reply at " + move.address + "; start it there first";
   if (there.health->node != move.member.value)
@@ -121,15 +121,42 @@ std::optional<std::string> why_not_there(const Global& global, const MoveServer&
   return std::nullopt;
 }
 
+// The moved server replies at its new address, so a member that is recorded there is somewhere else. Two
+// members cannot have one address, so that member gets the address that becomes free.
+std::optional<lock::SetAddress> find_displaced(const MoveServer& move, const lock::Members& list) {
+  const auto& members = list.members;
+  const auto moved = std::ranges::find(members, move.member, &lock::MemberView::id);
+  const auto displaced = std::ranges::find(members, move.address, &lock::MemberView::address);
+  if (moved == members.end() || displaced == members.end() || displaced == moved) return std::nullopt;
+  return lock::SetAddress{displaced->id, moved->address};
+}
+
 int execute(const Global& global, const MoveServer& move) {
   // This loads the cluster's credentials, which the check of the new address needs.
   if (const auto endpoints = find_endpoints(global); !endpoints)
     return fail(endpoints.failure(), cli::kUsage);
-  if (const auto why = move.unseen ? std::nullopt : why_not_there(global, move))
-    return fail(*why + ", or use --unseen if only the other servers can reach it", cli::kNo);
-  AlterMembers alter{
-      {}, "server " + std::to_string(move.member.value) + " now has the address " + move.address, move.wait};
+  const auto sentence = [](const lock::SetAddress& change) {
+    return "server " + std::to_string(change.member.value) + " now has the address " + change.address;
+  };
+  AlterMembers alter{{}, sentence({move.member, move.address}), move.wait};
   alter.change.addresses.push_back({move.member, move.address});
+  if (move.unseen) return execute(global, alter);
+  if (const auto why = why_not_there(move, health_of({move.address}, global.timeout).front()))
+    return fail(*why + ", or use --unseen if only the other servers can reach it", cli::kNo);
+  const OneShot request{"members", lock::Admin(lock::GetMembers{}), move.wait,
+                        lock::Consistency::linearizable, cli::kNo};
+  std::optional<lock::SetAddress> displaced;
+  const int listed = request_once(global, request, [&](const lock::Reply& reply) -> int {
+    const auto* list = base::get_if<lock::Members>(&reply);
+    if (list == nullptr) return unexpected(reply);
+    displaced = find_displaced(move, *list);
+    return cli::kYes;
+  });
+  if (listed != cli::kYes) return listed;
+  if (displaced) {
+    alter.change.addresses.push_back(*displaced);
+    alter.done += ", and " + sentence(*displaced) + " in exchange";
+  }
   return execute(global, alter);
 }
 

@@ -22,7 +22,8 @@ namespace {
 constexpr const char* kHealthHelp = R"(
 Contact every server and show its role, term and version, and whether it is caught up. The leader's
 row shows how many more servers the cluster can lose. Standard error says why a server is not caught
-up, and names each certificate that expires within 14 days. With -v, it has the cluster id too.
+up, and names each certificate that expires within 14 days. It also lists the differences between a
+server's --members and the cluster. With -v, it has the cluster id too.
 
 With --wait, first wait until every member is caught up and no membership change is pending.
 
@@ -38,8 +39,10 @@ Examples:
 
 Exit codes:
   0    Every Raft group has a leader that a majority follows
-  1    A group has no such leader, no server replied, or --wait timed out
-  123  The servers belong to different clusters, which a CLUSTER column shows
+  1    A group has no such leader, a single server has suspended its grants, no server replied, or
+       --wait timed out
+  123  The servers belong to different clusters, which a CLUSTER column shows, or two processes
+       have the same id
 
 JSON output:
   One line for each server: endpoint, reachable, and either problem or these fields: node, cluster
@@ -47,7 +50,7 @@ JSON output:
   commit, last_index, members, level (the cluster's feature level), certificates (name,
   is_authority and left_ms of each one that the server uses), redis_address (empty without --redis),
   caught_up (null before 0.3.0), waiting_for (why not), can_lose (null except on the leader),
-  grace_left_ms)";
+  grace_left_ms, cluster_name (empty if it has none), list_differences)";
 
 constexpr std::chrono::seconds kHealthWithin{2};
 constexpr std::chrono::milliseconds kHealthPollInterval{100};
@@ -127,9 +130,26 @@ bool has_cluster(const ServerHealth& server) {
 
 std::optional<std::string> find_mismatch(const std::vector<ServerHealth>& servers) {
   std::vector<client::EndpointCluster> affiliations;
-  for (const auto& server : servers)
-    affiliations.push_back({server.endpoint, base::ClusterId(server.health ? server.health->cluster : 0)});
+  for (const auto& [endpoint, health, problem] : servers) {
+    if (health)
+      affiliations.push_back(
+          {endpoint, base::ClusterId(health->cluster), base::NodeId(health->node), health->process});
+  }
   return client::describe_mismatch(affiliations);
+}
+
+// A server that restarts between its replies at two addresses looks like two processes, but only in one poll.
+std::vector<ServerHealth> poll_servers(const std::vector<std::string>& endpoints, base::Duration within) {
+  auto servers = health_of_cluster(endpoints, within);
+  return find_mismatch(servers) ? health_of_cluster(endpoints, within) : servers;
+}
+
+void warn_of_list_differences(const Global& global, const std::vector<ServerHealth>& servers) {
+  std::set<std::uint64_t> processes;
+  for (const auto& [endpoint, health, problem] : servers) {
+    if (!health || !processes.insert(health->process).second) continue;
+    for (const auto& line : health->list_differences) print_notice(global.quiet, endpoint + ": " + line);
+  }
 }
 
 // Adds a column with the cluster id and groups the rows by it.
@@ -193,7 +213,10 @@ Findings check_groups(const Global& global, const std::vector<ServerHealth>& ser
 }
 
 Findings check_leaders(const Global& global, const std::vector<ServerHealth>& servers) {
-  if (leader_of(servers)) return check_groups(global, servers);
+  if (const auto* leader = leader_of(servers)) {
+    if (leader->is_suspended) return {cli::kNo, {"the server grants nothing new"}};
+    return check_groups(global, servers);
+  }
   const auto leader =
       indirect_leader(servers, std::min<base::Duration>(global.timeout, kIndirectLeaderTimeout));
   if (leader == 0)
@@ -214,7 +237,7 @@ Findings await_caught_up(const Global& global, const std::vector<std::string>& e
   const auto start = net::now();
   CatchUpCheck check;
   for (;; std::this_thread::sleep_for(kHealthPollInterval)) {
-    servers = health_of_cluster(endpoints, within);
+    servers = poll_servers(endpoints, within);
     if (find_mismatch(servers)) return {cli::kMixture};
     Findings findings{cli::kNo, check.pending(servers, within)};
     if (findings.notices.empty()) findings = check_groups(global, servers);
@@ -235,7 +258,7 @@ int print_health(const Global& global, std::optional<base::Duration> wait) {
   if (wait) {
     findings = await_caught_up(global, endpoints.value(), *wait, servers);
   } else {
-    servers = health_of_cluster(endpoints.value(), within);
+    servers = poll_servers(endpoints.value(), within);
   }
   const bool reached =
       std::ranges::any_of(servers, [](const auto& server) { return server.health.has_value(); });
@@ -249,6 +272,7 @@ int print_health(const Global& global, std::optional<base::Duration> wait) {
   if (!reached) return fail(why_not_reached(endpoints.value(), wait.value_or(within)), cli::kNo);
   if (mismatch) return fail(*mismatch, cli::kMixture);
   warn_of_non_members(global, servers);
+  warn_of_list_differences(global, servers);
   warn_of_grace_period(global, servers);
   if (global.verbose) print_cluster_id(global, servers);
   if (!wait) {

@@ -25,6 +25,8 @@ void LocalGroups::add(GroupId group, node::Recovered recovered) {
   replicas_[group] = std::make_unique<Replica>(config, tuning_, std::move(recovered), ports_.clock.now());
   mark_ready(group);
   if (disk_free_bytes_) enqueue(group, node::DiskSpace{*disk_free_bytes_});
+  if (list_findings_ != node::ListFindings{}) enqueue(group, node::Input(list_findings_));
+  if (is_outdated_) enqueue(group, node::Outdated{});
 }
 
 void LocalGroups::bootstrap(GroupId group, node::Recovered state, raft::Write write) {
@@ -147,6 +149,17 @@ void LocalGroups::set_disk_free(std::uint64_t bytes) {
   for (const auto& [group, replica] : replicas_) enqueue(group, node::DiskSpace{bytes});
 }
 
+void LocalGroups::set_list_findings(const node::ListFindings& findings) {
+  if (std::exchange(list_findings_, findings) == findings) return;
+  for (const auto& [group, replica] : replicas_) enqueue(group, node::Input(findings));
+}
+
+// All groups share one store, so an outdated replica means that the others may be outdated too.
+void LocalGroups::set_outdated() {
+  if (std::exchange(is_outdated_, true)) return;
+  for (const auto& [group, replica] : replicas_) enqueue(group, node::Outdated{});
+}
+
 void LocalGroups::enqueue(GroupId group, node::Input&& input) {
   Replica* replica = find(group);
   if (replica == nullptr) return;
@@ -236,6 +249,7 @@ void LocalGroups::finish_step(Instant now, GroupId group, Replica& replica) {
   }
   set_timer(group, replica.wake_at());
   if (replica.has_inputs()) mark_ready(group);
+  if (replica.node().raft().is_outdated()) set_outdated();
   ports_.observer.stepped(group);
   if (effects.members && group) announce_peers(group, replica);
   if (effects.members && !group) {

@@ -46,6 +46,8 @@ class LocalGroups {
   void peer_announced(NodeId peer, std::optional<node::Announcement> announcement);
   void durable(raft::WriteId write);
   void set_disk_free(std::uint64_t bytes);
+  void set_list_findings(const node::ListFindings& findings);
+  void set_outdated();
 
   // Drops the input if the group has no replica here.
   void enqueue(GroupId group, node::Input&& input);
@@ -111,6 +113,8 @@ class LocalGroups {
   std::map<GroupId, node::Recovered> bootstrapping_;
   std::map<NodeId, node::Announcement> announced_;
   std::optional<std::uint64_t> disk_free_bytes_;
+  node::ListFindings list_findings_;
+  bool is_outdated_ = false;
   Liveness liveness_;
   MetricSums metrics_;
   std::uint64_t membership_changes_ = 0;

@@ -12,6 +12,7 @@ namespace node {
 namespace {
 
 constexpr std::size_t kAddressBytesMax = 256;
+constexpr lock::Millis kSuspendedJoinRetry{200};
 
 template <class... Requests>
 bool is_one_of(const lock::Admin& request) {
@@ -25,6 +26,12 @@ bool has(const std::vector<NodeId>& ids, NodeId id) {
 const char* role_of(const raft::Member& member) {
   if (member.suffrage == raft::Suffrage::voter) return "voter";
   return member.suffrage == raft::Suffrage::learner ? "learner" : "leaving";
+}
+
+const std::string& address_after(const raft::Member& member, const lock::ChangeMembers& wanted) {
+  const auto& moves = wanted.addresses;
+  const auto last = std::ranges::find(moves.rbegin(), moves.rend(), member.id, &lock::SetAddress::member);
+  return last == moves.rend() ? member.address : last->address;
 }
 
 // Returns the part of `wanted` that is not in effect yet.
@@ -49,7 +56,7 @@ lock::Checked<raft::Change> remaining(const raft::Configuration& current, const 
   for (const auto& [id, address] : wanted.addresses) {
     if (address.empty() || address.size() > kAddressBytesMax) return refusal(lock::Code::bad_address);
     for (const auto& member : current.members) {
-      if (member.id != id && member.address == address)
+      if (member.id != id && address_after(member, wanted) == address)
         return refusal(lock::Code::address_in_use, member.id, address);
     }
     const auto* member = current.find(id);
@@ -138,10 +145,19 @@ AdminQueue::Outcome AdminQueue::handle(Pending& pending, const lock::AddMember& 
   if (request.incarnation == 0) return refusal(lock::Code::zero_incarnation);
   if (request.newest < current.level)
     return refusal(lock::Code::joiner_too_old, current.level, request.newest);
+  // A second member would end the suspension for good, perhaps on the copy that has the older data.
+  if (const auto& suspension = context_.list_findings().suspension; !suspension.empty())
+    return lock::Busy{kSuspendedJoinRetry, refusal(lock::Code::grants_suspended, suspension)};
+  const auto name = levels_.cluster_name();
+  if (!request.cluster_name.empty() && !name.empty() && request.cluster_name != name)
+    return refusal(lock::Code::other_cluster_name, name, request.cluster_name);
   // During a replacement, two members have the same address.
   if (request.replaces && !context_.has_stable_members()) return std::nullopt;
   const auto same = std::ranges::find(current.members, request.incarnation, &raft::Member::incarnation);
   if (same != current.members.end()) {
+    // This is no retry: an older version has sent the incarnation of a copied directory.
+    if (current.is_voter(same->id) && same->address != request.address)
+      return refusal(lock::Code::address_of_lost_member, same->id, same->address);
     if (raft.log().configuration_index() > raft.commit()) return std::nullopt;
     return lock::MemberAdded{same->id, context_.config().cluster};
   }

@@ -30,6 +30,30 @@ void Levels::raise_if_possible(base::Level first_group_level) {
   if (wanted > level) (void)raft.raise(context_.now(), wanted);
 }
 
+bool Levels::is_name_agreed() const {
+  const auto& members = context_.raft().configuration().members;
+  return !members.empty() && std::ranges::all_of(members, [&](const raft::Member& member) {
+    const auto* peer = announcement_of(member.id);
+    return member.id == context_.raft().self() ||
+           (peer && peer->cluster_name == context_.config().cluster_name);
+  });
+}
+
+void Levels::adopt_name_if_agreed() {
+  const auto& name = context_.config().cluster_name;
+  const auto& current = context_.raft().configuration();
+  if (name.empty() || name == current.name || context_.config().group) return;
+  if (current.level < base::kLevelFourth || !context_.has_stable_members() || !is_name_agreed()) return;
+  raft::Change change;
+  change.name = name;
+  (void)context_.raft().change(context_.now(), change).ok();
+}
+
+std::string Levels::cluster_name() const {
+  const auto& stored = context_.raft().configuration().name;
+  return stored.empty() && is_name_agreed() ? context_.config().cluster_name : stored;
+}
+
 const Announcement* Levels::announcement_of(NodeId peer) const {
   const auto found = announcements_.find(peer);
   return found == announcements_.end() ? nullptr : &found->second;

@@ -1,4 +1,5 @@
-// Tracks which level each member's program supports, and raises the log's level when all members allow it.
+// Tracks what each member announces, and changes what needs the consent of all members: the level of the log
+// and the name of the cluster.
 #pragma once
 
 #include <map>
@@ -18,6 +19,11 @@ class Levels {
   // `first_group_level`: by its own members it could pass a level that another server holds down, or be
   // placed on a server that cannot read its log.
   void raise_if_possible(base::Level first_group_level);
+  // Stores the name with which every member is configured.
+  void adopt_name_if_agreed();
+  // Returns the stored name, or else the one with which every member is configured, or an empty text. So a
+  // cluster has a name even while it cannot store one.
+  std::string cluster_name() const;
 
   // Returns nullptr if the peer is not connected.
   const Announcement* announcement_of(NodeId peer) const;
@@ -29,6 +35,8 @@ class Levels {
   std::string describe_blockers() const;
 
  private:
+  bool is_name_agreed() const;
+
   Context& context_;
   std::map<NodeId, Announcement> announcements_;
 };

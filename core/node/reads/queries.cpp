@@ -5,6 +5,7 @@
 
 #include "core/api/footprint.hpp"
 #include "core/node/reads/watch.hpp"
+#include "core/state/views/name_views.hpp"
 
 namespace node {
 namespace {
@@ -71,6 +72,7 @@ lock::NameView status_of(const Context& context, const lock::Identity& by, const
   // A waiter is shown another name of its request only if it may see that name.
   if (view.name != query.name && machine.access().refuse(by, lock::Right::see, view.name, now))
     view = machine.view(query.name, now);
+  if (query.lists_many_waiters) lock::list_waiters(machine.state(), view, lock::GetStatus::kManyWaiters);
   machine.hide_unseen(view, by, now);
   return view;
 }
@@ -145,6 +147,9 @@ lock::Health health_of(const Context& context) {
     if (has_started(raft, member.id)) health.started.push_back(member.address);
   }
   health.level = context.machine().level();
+  health.process = context.config().process;
+  health.list_differences = context.list_findings().differences;
+  health.is_suspended = !context.list_findings().suspension.empty();
   health.other_groups = static_cast<std::uint32_t>(context.machine().map().groups.size());
   return health;
 }

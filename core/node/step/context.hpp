@@ -56,6 +56,9 @@ class Context {
   // Returns true if this server leads, has committed an entry of its term, and is not changing the members.
   bool has_stable_members() const { return raft_.commit_is_current() && !raft_.change_is_under_way(); }
 
+  const ListFindings& list_findings() const { return list_findings_; }
+  void set_list_findings(ListFindings findings) { list_findings_ = std::move(findings); }
+
   void begin_step(Instant now);
   Instant now() const { return now_; }
   // Returns the log time from which queries count ages and time left. It never overstates the time left.
@@ -103,6 +106,7 @@ class Context {
   base::LogTime last_stamp_;
   Instant last_stamp_seen_;
   Counters counters_;
+  ListFindings list_findings_;
   Effects effects_;
   std::set<Ticket> abandoned_;
   std::vector<lock::Machine> discarded_;

@@ -51,6 +51,8 @@ struct Config {
   lock::Limits limits;
   SnapshotPolicy snapshots;
   Tuning tuning = {};
+  std::string cluster_name = {};  // The operator has set this name. It is empty otherwise.
+  std::uint64_t process = 0;      // See wire::ServerHello.
 };
 
 // What a peer reports about its program.
@@ -58,6 +60,7 @@ struct Announcement {
   base::Level newest = base::kLevelFirst;
   bool holds_level = false;
   std::string version;
+  std::string cluster_name = {};  // See Config.
   bool operator==(const Announcement&) const = default;
 };
 
@@ -109,8 +112,17 @@ struct WantedMembers {
 struct ServerReadiness {
   std::string waiting_for;
 };
+// The result of comparing --members with the cluster (core/startup). All texts are for people.
+struct ListFindings {
+  std::string suspension;  // If this is not empty, it says why the server must grant nothing new.
+  std::vector<std::string> differences = {};
+  bool operator==(const ListFindings&) const = default;
+};
+// The server has lost data that it had acknowledged, so none of its replicas may vote. As a note, this means
+// that the server must stop, and must never start under its id again.
+struct Outdated {};
 using Input = base::Variant<Received, Submitted, Abandoned, Announced, Silent, DiskSpace, TimerFired, Durable,
-                            MessagesDelivered, WantedMembers, ServerReadiness>;
+                            MessagesDelivered, WantedMembers, ServerReadiness, ListFindings, Outdated>;
 
 struct Response {
   Ticket ticket;
@@ -191,7 +203,7 @@ struct GracePeriodOver {};
 using Note = base::Variant<DisksFull, BecameLeader, SteppedDown, Reconfigured, LevelChanged, Removed,
                            PeerTooOld, MessageTooLarge, PeerForgot, Halted, SnapshotSaved, SnapshotInstalled,
                            SnapshotRefused, DiskStalled, DiskResumed, WaiterDisconnected, GracePeriodRunning,
-                           GracePeriodOver, lock::Event>;
+                           GracePeriodOver, Outdated, lock::Event>;
 
 // The host sends these messages to the leader of `to`, and reports the result with MessagesDelivered.
 struct Delivery {

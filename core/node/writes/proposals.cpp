@@ -253,6 +253,10 @@ void Proposals::on_applied(raft::Position at, const std::vector<lock::Command>& 
       disconnected_.on_reconnected(request);
       queued_[request].push_back(ticket);
       request_of_[ticket] = request;
+      if (!context_.list_findings().suspension.empty()) {
+        dismiss_waiters();
+        continue;
+      }
     }
     if (answer.awaited != 0) {
       moves_.await(ticket, answer.awaited);
@@ -297,6 +301,14 @@ void Proposals::on_names_exported(const lock::KeyRange& names) {
 void Proposals::on_elected() {
   barrier_ = raft::Index(0);
   pacer_.restart(context_.now());
+}
+
+void Proposals::dismiss_waiters() {
+  while (!queued_.empty()) {
+    const RequestId request = queued_.begin()->first;
+    respond_to_queued(request, lock::LeadershipLost{});
+    disconnected_.on_disconnected(context_.now(), request);
+  }
 }
 
 void Proposals::on_stepped_down() {

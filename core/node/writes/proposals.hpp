@@ -41,6 +41,8 @@ class Proposals {
   void on_names_exported(const lock::KeyRange& names);
   void on_names_imported() { pacer_.restart(context_.now()); }
   void on_elected();
+  // Treats the clients of all queued acquires as disconnected, so that none of them receives a grant.
+  void dismiss_waiters();
   void on_stepped_down();
   // Forgets a ticket that waits for a lock or a move. Returns false if the ticket is not one.
   bool remove(Ticket ticket);

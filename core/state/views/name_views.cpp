@@ -89,6 +89,14 @@ Job view_job(const State& state, const std::string& name, Job job, LogTime now) 
   return job;
 }
 
+void add_waiters(const State& state, const LockState& lock, NameView& view, std::size_t count) {
+  for (std::size_t i = view.line.size(); i < std::min(lock.queue.size(), count); ++i) {
+    const auto& waiter = lock.queue.begin()[i];
+    view.line.push_back({std::string(state.sessions.at(waiter.session).who.view()),
+                         state.sessions.request_of(waiter).note, waiter.mode});
+  }
+}
+
 NameView view_row(const State& state, const std::string& name, const LockState* lock,
                   const RecordState* record, LogTime now) {
   const Tuning& tuning = state.head.limits.tuning;
@@ -97,11 +105,7 @@ NameView view_row(const State& state, const std::string& name, const LockState* 
   if (lock != nullptr) {
     for (std::size_t i = 0; i < std::min(lock->holders.size(), tuning.holders_shown); ++i)
       view.holders.push_back(view_holder(state, lock->holders[i], name, now));
-    for (std::size_t i = 0; i < std::min(lock->queue.size(), tuning.waiters_shown); ++i) {
-      const auto& waiter = lock->queue.begin()[i];
-      view.line.push_back({std::string(state.sessions.at(waiter.session).who.view()),
-                           state.sessions.request_of(waiter).note, waiter.mode});
-    }
+    add_waiters(state, *lock, view, tuning.waiters_shown);
     if (!lock->queue.empty())
       view.line.front().with = other_names(state, state.sessions.request_of(*lock->queue.begin()), name);
     for (std::size_t i = 0; i < std::min(lock->blocked_by.size(), tuning.holders_shown); ++i) {
@@ -217,6 +221,10 @@ class Page {
 
 NameView view_name(const State& state, const std::string& name, LogTime now) {
   return view_row(state, name, state.locks.find(name), state.records.find(name), now);
+}
+
+void list_waiters(const State& state, NameView& view, std::size_t count) {
+  if (const LockState* lock = state.locks.find(view.name)) add_waiters(state, *lock, view, count);
 }
 
 NameView view_for_waiter(const State& state, const std::string& name, SessionId waiter, LogTime now) {

@@ -6,6 +6,8 @@
 namespace lock {
 
 NameView view_name(const State& state, const std::string& name, LogTime now);
+// Extends the view's list of waiters to at most `count`.
+void list_waiters(const State& state, NameView& view, std::size_t count);
 // If `waiter` waits for the name, shows the name that keeps it waiting and its position there.
 NameView view_for_waiter(const State& state, const std::string& name, SessionId waiter, LogTime now);
 // `visible` holds patterns as Policy::seen_by returns them.

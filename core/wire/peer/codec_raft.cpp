@@ -15,6 +15,7 @@ inline constexpr IdLimits kIdLimits<raft::RoundKind> = kSignedIdLimits;
 void irregular_fields(Writer& writer, const raft::Configuration& v) {
   CHECK(v.level && v.level <= writer.level() && v.last_id.value <= kIdLimits<base::NodeKind>.written);
   writer(v.members, v.level.previous().value << 32 | v.last_id.value);
+  if (v.level >= base::kLevelFourth) writer(v.name);
 }
 void irregular_fields(Reader& reader, raft::Configuration& v) {
   std::uint64_t number = 0;
@@ -23,6 +24,7 @@ void irregular_fields(Reader& reader, raft::Configuration& v) {
   v.last_id = base::NodeId(number & 0xFFFF'FFFFu);
   if (v.level > reader.level()) return reader.refuse("it requires a newer feature level");
   if (v.last_id.value > kIdLimits<base::NodeKind>.read) reader.refuse("number out of range");
+  if (v.level >= base::kLevelFourth) reader(v.name);
 }
 
 std::string encode(const PeerHello& m) {

@@ -315,10 +315,11 @@ void Generator::fill(lock::ReportRun& request) {
 }
 
 void Generator::fill(lock::GetStatus& request) {
-  auto& [name, waiter] = request;
+  auto& [name, waiter, lists_many_waiters] = request;
   name = percent(10) ? draw_pool() : draw_name(Use::any);
   // The next lower id is often that of another client's open session.
   if (memory_.session && percent(30)) waiter = percent(50) ? memory_.session.previous() : memory_.session;
+  lists_many_waiters = waiter == memory_.session;
 }
 
 void Generator::fill(lock::WaitStatus& request) {

@@ -14,7 +14,10 @@ Deployment::Deployment(RunContext& run)
       clients(run.scenario, surroundings),
       safe_start(run, network, servers),
       strays(
-          run.queue, network, run.coverage, [this](Place caller) { return clients.identity_of(caller); },
+          run.queue, network, run.coverage,
+          [this](Place caller) {
+            return is_server(caller) ? lock::Identity{.is_server = true} : clients.identity_of(caller);
+          },
           node_config(run.scenario)),
       pauses(Clients::places_of(run.scenario)),
       membership(servers, pauses, run.scenario.machines()) {
@@ -26,6 +29,8 @@ Deployment::Deployment(RunContext& run)
   surroundings.client_tuning = run.scenario.client_tuning;
   surroundings.fragment_bytes = run.scenario.host_tuning.fragment_bytes;
   surroundings.has_strays = run.scenario.has_strays();
+  if (run.scenario.has_mistake(Mistake::How::clone))
+    surroundings.known_cluster = node_config(run.scenario).cluster;
   if (surroundings.has_strays) strays.draw_from(run.streams.stream("strays"));
   surroundings.is_stopped = [this](Place place) { return pauses.is_stopped(place); };
 }
@@ -46,6 +51,7 @@ node::Config node_config(const Scenario& scenario) {
   config.limits = scenario.cluster_limits;
   config.newest_level = scenario.program.newest;
   config.holds_level = scenario.program.holds_level;
+  if (scenario.safe_start) config.cluster_name = SafeStart::kClusterName;
   return config;
 }
 

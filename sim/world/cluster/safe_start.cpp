@@ -1,8 +1,17 @@
 #include "sim/world/cluster/safe_start.hpp"
 
+#include <chrono>
 #include <utility>
 
+#include "core/node/writes/epoch.hpp"
+#include "sim/world/cluster/strays.hpp"
+
 namespace sim {
+
+namespace {
+// This is the wall-clock time since 2020 for --clock-tokens.
+constexpr std::chrono::days kRunBegins{2'000};
+}  // namespace
 
 void SafeStart::add_machines() {
   for (const auto& server : servers_) {
@@ -15,9 +24,16 @@ void SafeStart::add_machines() {
 void SafeStart::start(Place place) {
   if (is_waiting(place)) return;
   run_.log(server_name(place) + " starts without a store");
-  startup::Settings settings{"lockd", {}, network_.address_of(place)};
+  empty_.at(place)->start(settings_of(place), run_.scenario.host_tuning.fragment_bytes);
+  if (!image_) image_ = empty_.at(place)->record();
+}
+
+startup::Settings SafeStart::settings_of(Place place) const {
+  startup::Settings settings{kClusterName, {}, network_.address_of(place), kClusterName};
   for (const auto& server : servers_) settings.members.push_back(network_.address_of(server->place()));
-  empty_.at(place)->start(std::move(settings), run_.scenario.host_tuning.fragment_bytes);
+  if (run_.scenario.clock_tokens)
+    settings.epoch = node::epoch_at({}, kRunBegins + run_.queue.now()).value().value;
+  return settings;
 }
 
 void SafeStart::stop(Place place) {
@@ -31,6 +47,9 @@ std::optional<startup::Placement> SafeStart::deliver(const Event& event) {
   server.stop();
   server.erase();
   if (!placement->founders.members.empty()) check_founding(event.actor, *placement);
+  if (placement->cluster.value - Strays::kFirstCluster < empty_.size())
+    run_.status.fail(
+        {"raft_invariants", "joined_foreign: " + server_name(event.actor) + " joins another cluster"});
   return placement;
 }
 
@@ -49,6 +68,8 @@ bool SafeStart::may_lose_volume(Place place) const {
 
 void SafeStart::lose_volume(Place place) {
   empty_.at(place)->erase();
+  // The machine is created again from an image of another machine.
+  if (image_ && image_->address != network_.address_of(place)) empty_.at(place)->set_record(*image_);
   emptied_.insert(place);
   ++volumes_lost_;
 }

@@ -16,6 +16,8 @@ namespace sim {
 
 class SafeStart {
  public:
+  static constexpr const char* kClusterName = "simulated";
+
   SafeStart(RunContext& run, Network& network, const Servers& servers)
       : run_(run), network_(network), servers_(servers) {}
 
@@ -23,6 +25,8 @@ class SafeStart {
   bool is_waiting(Place place) const { return place < empty_.size() && empty_[place]->is_up(); }
   bool has_no_store(Place place) const { return place < empty_.size() && !servers_.at(place).id(); }
 
+  // Returns the command line of the server on that machine. Its list has all machines.
+  startup::Settings settings_of(Place place) const;
   // Call it when the servers exist.
   void add_machines();
   // Requires has_no_store().
@@ -36,6 +40,8 @@ class SafeStart {
   bool may_lose_volume(Place place) const;
   // The server must be down.
   void lose_volume(Place place);
+  // The server has set its outdated store aside. It must be down.
+  void set_aside(Place place, base::ClusterId cluster) { empty_.at(place)->set_record({.cluster = cluster}); }
   // Returns whether so few volumes were lost that the cluster must work.
   bool must_survive() const { return !empty_.empty() && 2 * volumes_lost_ < empty_.size(); }
   // Returns a line for each server that still waits.
@@ -49,6 +55,7 @@ class SafeStart {
   const Servers& servers_;
   std::vector<std::unique_ptr<EmptyServer>> empty_;  // by place
   std::optional<base::ClusterId> founded_;
+  std::optional<startup::Record> image_;  // of the first server that has started, before it recorded founders
   std::set<Place> emptied_;
   std::size_t volumes_lost_ = 0;
 };

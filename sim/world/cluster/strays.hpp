@@ -1,5 +1,6 @@
-// Stray servers were bootstrapped alone by mistake. Each is a cluster of its own that grants every lock, and
-// the clients' endpoints list it beside the servers of the real cluster.
+// Stray servers run on the cluster's machines, but outside of its checks. Most were bootstrapped alone by
+// mistake. Each of those is a cluster of its own that grants every lock, and the clients' endpoints list it
+// beside the servers of the real cluster. The others run on a copy of a server's disk.
 #pragma once
 
 #include <map>
@@ -15,6 +16,9 @@ namespace sim {
 
 class Strays : ServerObserver {
  public:
+  // This is above all cluster ids that forced recoveries and restores reach.
+  static constexpr std::uint64_t kFirstCluster = 10'000;
+
   Strays(Queue& queue, Network& network, Coverage& coverage, Identify identify, const node::Config& config)
       : queue_(queue),
         network_(network),
@@ -24,9 +28,14 @@ class Strays : ServerObserver {
   // Call it before the first start().
   void draw_from(RandomStream& random) { random_ = &random; }
 
-  // Requires a machine without another server.
-  void start(Place place);
+  // These require a machine on which no other server runs.
+  void start(Place place, const std::string& cluster_name = {});
+  // `config` is that of the server whose disk was copied.
+  void start_copy(Place place, node::Config config, Recovered copy, startup::Settings list,
+                  ServerObserver& observer);
   void stop(Place place);
+  // Stops the server, and frees its machine.
+  void remove(Place place);
   // Returns whether the machine has a stray server, running or not.
   bool occupies(Place place) const { return all_.contains(place); }
   bool is_up(Place place) const;
@@ -37,6 +46,7 @@ class Strays : ServerObserver {
   void deliver(const Event& event);
 
  private:
+  Server& add(Place place, node::Config config, std::unique_ptr<Disk> disk, ServerObserver& observer);
   void noted(Place, host::GroupId, const node::Note& note) override;
   void sent(Place, host::NodeId, const std::string&) override {}
   void received(Place, host::NodeId, const wire::Frame&) override {}
@@ -50,6 +60,7 @@ class Strays : ServerObserver {
   node::Config config_;
   DiskFaults faultless_;
   RandomStream* random_ = nullptr;
+  std::uint32_t added_ = 0;
   std::map<Place, std::unique_ptr<Server>> all_;
 };
 

@@ -40,6 +40,7 @@ std::uint32_t& count_of(DiskAction::How how, DiskTroubles& troubles) {
 
 // What does nothing that has to be undone.
 bool is_momentary(const Action& action) {
+  if (const auto* mistake = base::get_if<Mistake>(&action)) return mistake->how == Mistake::How::cut_log;
   return base::holds_alternative<Restart>(action) || base::holds_alternative<ClockJump>(action) ||
          base::holds_alternative<ResetConnections>(action);
 }
@@ -258,6 +259,12 @@ bool Faults::carry_out(Active& active) {
                           std::erase_if(active.targets, [&](Place place) { return !stage_.wipe(place); });
                           return !active.targets.empty();
                         },
+                        [&](const Mistake& mistake) {
+                          std::erase_if(active.targets, [&](Place place) {
+                            return !stage_.begin_mistake(mistake.how, place);
+                          });
+                          return !active.targets.empty();
+                        },
                         [](const Order&) { return true; },
                         [](const Recovery&) { return true; },
                         [](const Restoration&) { return true; },
@@ -366,6 +373,9 @@ void Faults::end(const Active& active) {
                  [&](const Wipe&) {
                    for (const auto place : active.targets)
                      stage_.order({.kind = Order::Kind::rejoin, .target = place});
+                 },
+                 [&](const Mistake& mistake) {
+                   for (const auto place : active.targets) stage_.end_mistake(mistake.how, place);
                  },
                  [](const Order&) {},
                  [](const Recovery&) {},

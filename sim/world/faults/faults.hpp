@@ -53,6 +53,9 @@ class Stage {
   virtual void end_alone(Place place) = 0;
   // Only where the cluster can bear the loss. Answers whether it did.
   virtual bool wipe(Place place) = 0;
+  // The first returns false if the mistake cannot be made now, and the second is then not called.
+  virtual bool begin_mistake(Mistake::How, Place) { return false; }
+  virtual void end_mistake(Mistake::How, Place) {}
   // Of a server's machine.
   virtual DiskTroubles& disk_troubles(Place place) = 0;
   // Within the budget. Answers whether it will.

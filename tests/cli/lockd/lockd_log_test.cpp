@@ -84,11 +84,11 @@ TEST_F(LockdLog, ReportsWhatHupHasReloaded) {
   ASSERT_TRUE(lockd.says("leader of term"));
   lockd.signal(SIGHUP);
   ASSERT_TRUE(lockd.says("lockd[1]: reloaded the configuration; no changes\n"));
-  write_file("verbose = true\nheartbeat = \"40ms\"\ncluster = \"other\"\n");
+  write_file("verbose = true\nheartbeat = \"40ms\"\nclock-tokens = true\n");
   lockd.signal(SIGHUP);
   ASSERT_TRUE(
       lockd.says("reloaded the configuration; applied: verbose; requires a restart: heartbeat; used only "
-                 "with an empty data directory: cluster\n"));
+                 "with an empty data directory: clock-tokens\n"));
   write_file("log-format = \"json\"\nheartbeat = \"50ms\"\n");
   lockd.signal(SIGHUP);
   ASSERT_TRUE(lockd.says("\"message\":\"reloaded the configuration; applied: log-format, verbose\"}\n"))

@@ -166,13 +166,13 @@ TEST_F(LockdMembers, JoinAsLearnersForGoodWithAPriority) {
   EXPECT_FALSE(members.members[3].promote);
 }
 
-TEST_F(LockdMembers, ThatWereKilledBeforeTheirStoreWasMadeGetTheSameId) {
+TEST_F(LockdMembers, ThatWereKilledBeforeTheirStoreWasMadeReplaceTheirFirstAttempt) {
   found_three();
   fs::create_directory(data(4));
   std::ofstream(data(4) + "/incarnation") << "12345\n";
   const auto first = ask(lock::AddMember{at(4), 12345, true, 1, base::kLevelNewest});
   ASSERT_EQ(base::get<lock::MemberAdded>(first).id, base::NodeId(4));
-  EXPECT_TRUE(join(4).says("lockd[4]: members: voters 1, 2, 3 and 4")) << servers_[4]->output();
+  EXPECT_TRUE(join(4).says("lockd[5]: members: voters 1, 2, 3 and 5\n")) << servers_[4]->output();
 }
 
 TEST_F(LockdMembers, ThatAreRemovedStopWith0AndStayDownWith78) {

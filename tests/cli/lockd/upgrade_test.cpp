@@ -41,8 +41,9 @@ class Upgrade : public testing::Test {
   static std::string all() { return at(1) + "," + at(2) + "," + at(3); }
 
   Program& start(int server, const std::string& program, const std::vector<std::string>& more = {}) {
-    std::vector<std::string> arguments{
-        "--data", (root_ / std::to_string(server)).string(), "--listen", at(server), "--bootstrap", all()};
+    std::vector<std::string> arguments{"--data", (root_ / std::to_string(server)).string(), "--listen",
+                                       at(server)};
+    arguments.insert(arguments.end(), cluster_flags_.begin(), cluster_flags_.end());
     arguments.insert(arguments.end(), more.begin(), more.end());
     servers_[server] = std::make_unique<Program>(arguments, std::map<std::string, std::string>(), program);
     EXPECT_TRUE(servers_[server]->says("serving on")) << servers_[server]->output();
@@ -91,6 +92,7 @@ class Upgrade : public testing::Test {
   testing_net::TestCa ca_{"authority"};
   const fs::path root_ = world::folder() + "/upgrade-" + world::fresh_name();
   fs::path released_;
+  std::vector<std::string> cluster_flags_{"--bootstrap", all()};
   std::map<int, std::unique_ptr<Program>> servers_;
 };
 
@@ -166,6 +168,21 @@ TEST_F(Upgrade, TlsComesByARollingRestart) {
 class UpgradeFromRelease : public Upgrade, public testing::WithParamInterface<const char*> {
   std::string release() const override { return GetParam(); }
 };
+
+// Only 0.3.0 has --members, so the servers of the other releases get the list with the new program.
+TEST_P(UpgradeFromRelease, WorksWithAnOutdatedListAndDifferentNames) {
+  start_all(old_program("lockd"));
+  ASSERT_EQ(ctl({"acquire", "-t", "1h", "deploy"}).code, 0);
+  cluster_flags_ = {"--members", at(1) + "," + at(4)};
+  for (int server = 1; server <= 3; ++server) {
+    replace(server, new_program("lockd"), {"--cluster", "name" + std::to_string(server)});
+    EXPECT_EQ(ctl({"health", "--wait", "30s"}).code, 0);
+    EXPECT_EQ(ctl(old_program("lockctl"), {"run", "other", "--", "true"}).code, 0);
+  }
+  EXPECT_TRUE(reaches(kNewestLevel));
+  EXPECT_EQ(ctl({"acquire", "-n", "deploy"}).code, 124);
+  EXPECT_TRUE(servers_[1]->says("--members lacks " + at(2)));
+}
 
 TEST_P(UpgradeFromRelease, EitherLockctlWorksWithEitherServers) {
   for (const auto& lockd : {old_program("lockd"), new_program("lockd")}) {

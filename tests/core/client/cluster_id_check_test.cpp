@@ -107,5 +107,28 @@ TEST(ClusterIdCheck, ReportsNoMismatchForAtMostOneCluster) {
   EXPECT_FALSE(describe_mismatch({}));
 }
 
+TEST(ClusterIdCheck, TwoProcessesWithOneIdAreAMismatchAndTwoAddressesOfOneAreNot) {
+  const base::NodeId id(1);
+  for (const auto previous : {kNone, kOne}) {
+    for (const std::uint64_t third : {7U, 8U}) {
+      ClusterIdCheck check(kEndpoints, connect_to("a:1"), {kOne, {"a:1"}, true, false, id, 7, "a:1"},
+                           previous);
+      check.add({"b:1", kOne, id, 7});
+      EXPECT_THAT(check.pending(), ElementsAre("c:1"));
+      check.add({"c:1", kOne, id, third});
+      EXPECT_EQ(check.verdict(), third == 7 ? Verdict::accepted : Verdict::mismatch);
+    }
+  }
+}
+
+TEST(ClusterIdCheck, ComparesAServerAtAnotherAddressWithItsMemberAddress) {
+  const base::NodeId id(2);
+  ClusterIdCheck check({"a:1", "b:1", "copy:1"}, connect_to("copy:1"),
+                       {kOne, kEndpoints, false, false, id, 7, "b:1"}, kNone);
+  EXPECT_THAT(check.pending(), ElementsAre("b:1"));
+  check.add({"b:1", kOne, id, 8});
+  EXPECT_THAT(check.mismatch_message(), HasSubstr("copy:1 and b:1 are different processes"));
+}
+
 }  // namespace
 }  // namespace client

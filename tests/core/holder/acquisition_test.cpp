@@ -70,5 +70,15 @@ TEST(Elections, BackOffUntilAHoldHasLasted) {
   EXPECT_EQ(Election(true).pause_after(RunEnd::not_reached, 1s), std::nullopt);
 }
 
+TEST_F(Acquisitions, ARequestInAnExpiredSessionOfTheLibraryIsRepeated) {
+  driver.open_session();
+  start({.name = "a", .timeout = 10s, .wait = 20s, .outlasts_session = true});
+  driver.reply<lock::Acquire>(lock::SessionExpired{});
+  EXPECT_FALSE(acquired);
+  loop.pass(20s);
+  driver.reply<lock::Acquire>(lock::SessionExpired{});
+  EXPECT_EQ(acquired.value().verdict, Verdict::session_lost);
+}
+
 }  // namespace
 }  // namespace holder

@@ -247,6 +247,10 @@ raft::Write random_write(std::uint64_t id, const Model& model) {
     write.truncate_from = Index(*rc::gen::inRange(least.value, after.next().value));
     carry_out(write, after = model);
   }
+  // No leader replaces the entries of its own term.
+  if (write.truncate_from && !write.hard_state && !disk.entries.empty() &&
+      disk.entries.back().at.term == disk.hard_state.term)
+    write.hard_state = {.term = disk.hard_state.term.next(), .vote = {}};
   const auto next = after.next();
   const auto added = *rc::gen::inRange<std::size_t>(0, 4);
   for (std::size_t i = 0; i < added; ++i) {

@@ -48,5 +48,33 @@ TEST_F(LostEntries, AreNotReportedAfterARestartWithTheSameFolder) {
   EXPECT_TRUE(is<lock::MembersChanged>(move_second()));
 }
 
+TEST_F(LostEntries, KeepTheServerFromVotingAfterTheLeaderHasFailed) {
+  const auto before = servers.disk_of(2);
+  servers.isolate(3);
+  write();
+  servers.restart(2, before);
+  servers.run(200ms);
+  EXPECT_TRUE(servers.at(2).node.raft().is_outdated());
+  servers.heal();
+  servers.isolate(1);
+  servers.run(5s);
+  for (const std::uint64_t id : {2U, 3U}) EXPECT_FALSE(servers.at(id).node.raft().is_leader());
+}
+
+TEST(LostEntriesThatAreNotCommitted, AreProvedByTheLeader) {
+  Servers servers(5);
+  for (std::uint64_t id = 1; id <= 5; ++id)
+    servers.announce(id, node::Announcement{base::kLevelNewest, true, ""});
+  servers.elect(1);
+  servers.run(200ms);
+  const auto before = servers.disk_of(2);
+  for (const std::uint64_t id : {3U, 4U, 5U}) servers.isolate(id);
+  servers.submit(1, lock::Command(lock::OpenSession{}));
+  servers.settle();
+  servers.restart(2, before);
+  servers.run(200ms);
+  EXPECT_TRUE(servers.at(2).node.raft().is_outdated());
+}
+
 }  // namespace
 }  // namespace node_test

@@ -49,6 +49,7 @@ TEST_F(OperatorTest, TheTenthServerJoinsAsALearnerAndIsNotPromoted) {
 TEST_F(OperatorTest, ARetryOfAJoinGetsTheSameIdAndAnotherServerNone) {
   const auto first = servers.ask(1, add("host4:1", 11));
   EXPECT_EQ(servers.ask(1, add("host4:1", 11)), first);
+  EXPECT_TRUE(is<lock::Refused>(servers.ask(1, add("copy:1", 11))));
   const auto other = servers.ask(1, add("host4:1", 12));
   ASSERT_TRUE(is<lock::Refused>(other));
   EXPECT_NE(base::get<lock::Refused>(other).text().find("server 4 already has the address"),

@@ -93,7 +93,7 @@ TEST(StartupDecision, OneSurvivingRecordPreventsASecondFounding) {
 TEST(StartupDecision, JoinsTheLeaderOfTheHighestTermAndWaitsWithoutOne) {
   EXPECT_EQ(base::get<Join>(decide(
                 at("c"), {3, 9}, {running("a", kCluster, "leader", 4), running("b", kCluster, "leader", 5)})),
-            (Join{"b", 5}));
+            (Join{"b", 5, kCluster}));
   EXPECT_THAT(reason_of(decide(at("c"), {3, 9}, {running("a", kCluster, "candidate"), empty("b", 2)})),
               HasSubstr("joining needs a majority"));
 }
@@ -134,6 +134,71 @@ TEST(BootstrapWitness, IsAServerThatKnowsThatTheMemberHasRun) {
   EXPECT_EQ(find_witness(base::ClusterId(7), "c", {answer}), std::nullopt);
   answer.health->started = {"c"};
   EXPECT_EQ(find_witness(base::ClusterId(7), "c", {answer}), "a");
+}
+
+Answer named(Answer answer, const char* name) {
+  answer.health->cluster_name = name;
+  return answer;
+}
+
+TEST(StartupDecision, JoinsNoClusterWithAnotherName) {
+  auto settings = at("a");
+  const auto foreign = named(running("c", base::ClusterId(5), "leader"), "staging");
+  EXPECT_EQ(base::get<Join>(decide(settings, {1, 9}, {silent("b"), foreign})).leader, "c");
+  settings.explicit_name = "prod";
+  EXPECT_THAT(reason_of(decide(settings, {1, 9}, {empty("b", 2), foreign})),
+              HasSubstr("'staging', not to 'prod'"));
+  EXPECT_EQ(base::get<Join>(decide(settings, {1, 9}, {running("b", kCluster, "leader"), foreign})).leader,
+            "b");
+}
+
+TEST(StartupDecision, AnUnlistedLeaderCountsOnlyWhileAListedServerReportsItsCluster) {
+  const auto leader = running("d", kCluster, "leader");
+  EXPECT_EQ(
+      base::get<Join>(decide(at("a"), {1, 9}, {running("b", kCluster, "follower"), silent("c"), leader}))
+          .leader,
+      "d");
+  EXPECT_THAT(reason_of(decide(at("a"), {1, 9}, {silent("b"), silent("c"), leader})),
+              HasSubstr("no reply from"));
+}
+
+TEST(StartupDecision, AServerWithOutdatedDataJoinsOnlyItsClusterAndPreventsAFounding) {
+  const Record record{.directory = 1, .cluster = kCluster};
+  EXPECT_THAT(reason_of(decide(at("a"), record, {empty("b", 2), empty("c", 3)})), HasSubstr("former data"));
+  const auto foreign = running("c", base::ClusterId(5), "leader");
+  EXPECT_THAT(reason_of(decide(at("a"), record, {silent("b"), foreign})), HasSubstr("former data"));
+  EXPECT_EQ(base::get<Join>(decide(at("a"), record, {running("b", kCluster, "leader"), foreign})).leader,
+            "b");
+  auto outdated = empty("b", 2);
+  outdated.health->empty->cluster = kCluster;
+  EXPECT_THAT(reason_of(decide(at("a"), {1, 9}, {outdated, empty("c", 3)})), HasSubstr("no new cluster"));
+}
+
+TEST(StartupDecision, ACopyOfAFoundersRecordJoinsOnceThatFounderHasRun) {
+  auto leader = running("b", kCluster, "leader");
+  leader.health->started = {"a", "b"};
+  EXPECT_TRUE(base::holds_alternative<Join>(decide(at("a"), {1, 9, kFounders}, {leader, silent("c")})));
+}
+
+TEST(StartupDecision, JoinsNeitherOfTwoClones) {
+  auto clone = running("c", kCluster, "leader");
+  clone.health->process = 4;
+  EXPECT_THAT(reason_of(decide(at("a"), {1, 9}, {running("b", kCluster, "leader"), clone})),
+              HasSubstr("copies"));
+}
+
+TEST(StartupDecision, DoesNotJoinASingleServerWhileItsListedMemberAddressIsSilent) {
+  auto clone = running("b", kCluster, "leader");
+  clone.health->members = {"a"};
+  EXPECT_THAT(reason_of(decide(at("c"), {3, 9}, {silent("a"), clone})), HasSubstr("may be its clone"));
+}
+
+TEST(StartupRecord, ACopyAtAnotherAddressGetsItsOwnNumbers) {
+  const auto image = resume({}, "a", 1, 2);
+  EXPECT_EQ(resume(image, "a", 3, 4), (Record{.directory = 1, .incarnation = 4, .address = "a"}));
+  EXPECT_EQ(resume(image, "b", 3, 4).directory, 3U);
+  // Version 0.3.0 has recorded no address.
+  EXPECT_EQ(resume({1, 9, kFounders}, "a", 3, 4).directory, 1U);
 }
 
 }  // namespace

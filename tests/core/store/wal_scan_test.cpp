@@ -23,12 +23,16 @@ class WalOfATransactionSeries : public testing::Test {
   WalOfATransactionSeries() {
     const auto store = must(Store::create(scratch_.folder(), some_identity(), some_members()));
     EXPECT_FALSE(write_one(*store, voting(1)));
+    std::string mark;
     for (std::uint64_t i = 1; i <= 6; ++i) {
       ends_.push_back(frames_now());
+      mark = content_of(scratch_.folder() + "/committed");
       EXPECT_FALSE(write_one(*store, appending({an_entry(i, 1, std::string(i == 6 ? 5'000 : 100, 'x'))})));
     }
     wal_ = wal_in(scratch_.folder());
     crashed_ = scratch_.crashed_copy();
+    // The crash comes before the sync of the last transaction has returned.
+    put_content(crashed_ + "/committed", mark);
   }
   static std::string wal_path_in(const std::string& folder) { return folder + "/lockd.db-wal"; }
   std::size_t frames_now() const {

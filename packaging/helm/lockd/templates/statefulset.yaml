@@ -59,6 +59,8 @@ spec:
               valueFrom: {fieldRef: {fieldPath: metadata.name}}
             - name: LOCKD_MEMBERS
               valueFrom: {configMapKeyRef: {name: {{ $name }}, key: members}}
+            - {name: LOCKD_CLUSTER, value: "{{ .Release.Namespace }}/{{ $name }}"}
+            - {name: LOCKD_CLOCK_TOKENS, value: "1"}
             - {name: LOCKD_DATA, value: /var/lib/lockd/data}
             - {name: LOCKD_ADVERTISE, value: "$(POD_NAME).{{ include "lockd.domain" . }}:7101"}
             - {name: LOCKD_LISTEN, value: "{{ .Values.bindAddress }}:7101"}

@@ -1,0 +1,140 @@
+#include "core/startup/list_check.hpp"
+
+#include <algorithm>
+
+#include "core/base/hex.hpp"
+
+namespace startup {
+
+namespace {
+
+const raft::Member* member_at(const OwnView& own, const std::string& address) {
+  const auto& members = own.configuration.members;
+  const auto found = std::ranges::find(members, address, &raft::Member::address);
+  return found == members.end() ? nullptr : &*found;
+}
+
+std::string server_named(std::uint64_t id) {
+  return "server " + std::to_string(id);
+}
+
+// Returns null unless the answer is from a server with a store.
+const lock::Health* stored_health(const Answer& answer) {
+  return answer.health && !answer.health->empty ? &answer.health.value() : nullptr;
+}
+
+// A peer is dialed wherever it connects from, so a connection proves nothing once members have swapped
+// places.
+bool is_at_address_of_other(const Settings& settings, const OwnView& own) {
+  const auto* member = member_at(own, settings.self);
+  return member != nullptr && member->id != own.id;
+}
+
+// Returns true if another process has the id of this server.
+bool is_twin(const OwnView& own, const Answer& answer) {
+  const auto* health = stored_health(answer);
+  return health != nullptr && health->cluster == own.cluster.value && health->node == own.id.value &&
+         health->process != own.process;
+}
+
+// A lone server commits a member before that member can have a store. So this server lacks that entry, unless
+// a clone has added the member.
+bool proves_growth(const Settings& settings, const OwnView& own, const Answer& answer) {
+  const auto* health = stored_health(answer);
+  return health != nullptr && health->cluster == own.cluster.value && health->node != own.id.value &&
+         health->leader != 0 && health->leader != own.id.value &&
+         std::ranges::count(health->members, settings.self) != 0;
+}
+
+std::string describe_listed(const OwnView& own, const Answer& answer) {
+  const auto* member = member_at(own, answer.address);
+  const auto* health = stored_health(answer);
+  const auto listed = "--members lists " + answer.address;
+  if (health != nullptr && health->cluster != own.cluster.value)
+    return listed + ", which belongs to another cluster, " + base::hex(health->cluster);
+  const auto* found = health != nullptr ? own.configuration.find(base::NodeId(health->node)) : nullptr;
+  if (found == nullptr) return member != nullptr ? "" : listed + ", which is not a member";
+  if (is_twin(own, answer)) return listed + ", where another process has this server's id; stop the copy";
+  if (found->address == answer.address) return {};
+  return listed + ", which leads to " + server_named(health->node) + ", whose member address is " +
+         found->address + "; if that server has moved, run `lockctl members address " +
+         std::to_string(health->node) + " " + answer.address + "`";
+}
+
+}  // namespace
+
+std::vector<std::string> addresses_to_poll(const Settings& settings, const OwnView& own) {
+  auto addresses = settings.members;
+  const auto* self = own.configuration.find(own.id);
+  if (self != nullptr && self->address != settings.self && !own.is_single() &&
+      std::ranges::count(addresses, self->address) == 0)
+    addresses.push_back(self->address);
+  if (is_at_address_of_other(settings, own)) return addresses;
+  std::erase_if(addresses, [&](const std::string& address) {
+    const auto* member = member_at(own, address);
+    if (member == nullptr) return false;
+    return member->id == own.id ? address == settings.self : own.connected.contains(member->id);
+  });
+  return addresses;
+}
+
+std::optional<base::NodeId> moved_member(const OwnView& own, const Answer& answer) {
+  const auto* health = stored_health(answer);
+  if (health == nullptr || health->cluster != own.cluster.value) return std::nullopt;
+  const auto* member = own.configuration.find(base::NodeId(health->node));
+  if (member == nullptr || member->id == own.id || member->address == answer.address) return std::nullopt;
+  return member->id;
+}
+
+std::string describe_rival(const OwnView& own, const Answer& answer) {
+  const auto* health = stored_health(answer);
+  if (!own.is_single() || health == nullptr || health->process == own.process) return {};
+  // The list of a cluster that has shrunk may be outdated. One backup may have been restored several times.
+  const bool is_second_restore = own.is_restored && health->members.size() == 1;
+  if (!own.is_lone() && !is_twin(own, answer) && !is_second_restore) return {};
+  const auto what = health->cluster != own.cluster.value
+                        ? " belongs to another cluster, " + base::hex(health->cluster)
+                        : std::string(" runs on a copy of this server's data");
+  return "the listed address " + answer.address + what +
+         ", and could grant the same locks; keep the data of one cluster, and on each other server stop "
+         "lockd, "
+         "empty the data directory and start it again, or else correct --members";
+}
+
+// The other members of a larger cluster talk to the process at the member address, so that one is the member.
+std::string why_outdated(const Settings& settings, const OwnView& own, const std::vector<Answer>& answers) {
+  const auto* self = own.configuration.find(own.id);
+  const auto has_twin = std::ranges::any_of(answers, [&](const Answer& one) { return is_twin(own, one); });
+  for (const auto& answer : answers) {
+    if (own.is_lone() && !has_twin && proves_growth(settings, own, answer))
+      return answer.address + " has joined this server's cluster after this data directory was copied";
+    if (!own.is_single() && self != nullptr && answer.address == self->address &&
+        answer.address != settings.self && is_twin(own, answer))
+      return server_named(own.id.value) + " runs at " + answer.address + ", so this data directory is a copy";
+  }
+  return {};
+}
+
+std::vector<std::string> find_differences(const Settings& settings, const OwnView& own,
+                                          const std::vector<Answer>& answers) {
+  std::vector<std::string> lines;
+  for (const auto& address : settings.members) {
+    const auto polled = std::ranges::find(answers, address, &Answer::address);
+    auto line = describe_listed(own, polled != answers.end() ? *polled : Answer{address, base::Error{}});
+    if (!line.empty()) lines.push_back(std::move(line));
+  }
+  const auto& members = own.configuration.members;
+  for (const auto& member : members) {
+    // The list has room for the voters only.
+    const bool fits = members.size() <= lock::kVotersMax || own.configuration.is_voter(member.id);
+    if (fits && std::ranges::count(settings.members, member.address) == 0)
+      lines.push_back("--members lacks " + member.address + ", the address of " +
+                      server_named(member.id.value));
+  }
+  const auto& name = own.configuration.name;
+  if (!name.empty() && !settings.explicit_name.empty() && name != settings.explicit_name)
+    lines.push_back("--cluster is '" + settings.explicit_name + "', but the cluster is named '" + name + "'");
+  return lines;
+}
+
+}  // namespace startup

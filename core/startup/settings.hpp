@@ -1,0 +1,19 @@
+// What the command line of a server says about its cluster.
+#pragma once
+
+#include <cstdint>
+#include <string>
+#include <vector>
+
+namespace startup {
+
+// All addresses are in canonical form.
+struct Settings {
+  std::string cluster_name;  // This is --cluster or its default, and is part of a new cluster's id.
+  std::vector<std::string> members;
+  std::string self;                // may be missing from `members`
+  std::string explicit_name = {};  // This is node::Config::cluster_name.
+  std::uint64_t epoch = 0;         // With --clock-tokens, this is the epoch at the start of the process.
+};
+
+}  // namespace startup

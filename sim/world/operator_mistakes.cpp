@@ -1,0 +1,162 @@
+#include "sim/world/operator_mistakes.hpp"
+
+#include <algorithm>
+#include <chrono>
+#include <utility>
+
+#include "core/wire/peer/codec.hpp"
+
+namespace sim {
+
+namespace {
+
+// This covers a poll that has just failed, the next poll, and the withdrawal of the waiters.
+constexpr Duration kSuspendsWithin = std::chrono::seconds(5);
+// lockd keeps an outdated server running for this long.
+constexpr Duration kOutdatedLinger = std::chrono::milliseconds(500);
+
+raft::Index last_index_of(const raft::Recovered& log) {
+  return log.entries.empty() ? log.snapshot.at.index : log.entries.back().at.index;
+}
+
+bool takes_part_in_election(const raft::Message& message) {
+  return base::holds_alternative<raft::VoteGranted>(message) ||
+         base::holds_alternative<raft::PreVoteGranted>(message) ||
+         base::holds_alternative<raft::RequestVote>(message);
+}
+
+}  // namespace
+
+bool OperatorMistakes::begin(Mistake::How how, Place place) {
+  const auto& server = deployment_.servers.at(place);
+  if (!server.is_up() || deployment_.pauses.is_paused(place)) return false;
+  if (how == Mistake::How::clone) return start_clone(place);
+  if (how == Mistake::How::foreign) return start_foreign(place);
+  if (how == Mistake::How::cut_log) return cluster_.cut_log(place);
+  return copies_.emplace(place, Copy{server.config(), server.disk().all_kept()}).second;
+}
+
+void OperatorMistakes::end(Mistake::How how, Place place) {
+  if (how == Mistake::How::old_copy) return put_copy_back(place, std::move(copies_.extract(place).mapped()));
+  if (how == Mistake::How::clone)
+    return deployment_.strays.remove(std::exchange(clone_, std::nullopt)->place);
+  deployment_.strays.remove(place);
+  cluster_.restart(place);
+}
+
+bool OperatorMistakes::start_clone(Place original) {
+  const auto& server = deployment_.servers.at(original);
+  auto places = deployment_.membership.vacant();
+  std::erase_if(places, [&](Place place) { return deployment_.strays.occupies(place); });
+  if (clone_ || places.empty() || server.node().raft().configuration().last_id != host::NodeId(1))
+    return false;
+  const auto place = deployment_.strays.choose(places);
+  run_.count("clones");
+  run_.log(server_name(place) + " starts on a copy of the disk of " + server_name(original));
+  clone_ = Clone{original, place, run_.queue.now()};
+  deployment_.strays.start_copy(place, server.config(), server.disk().all_kept(),
+                                deployment_.safe_start.settings_of(place), *this);
+  return true;
+}
+
+bool OperatorMistakes::start_foreign(Place place) {
+  if (deployment_.strays.any_up()) return false;
+  run_.count("foreign_servers");
+  cluster_.stop(place, Disk::End::killed);
+  deployment_.strays.start(place, "foreign");
+  return true;
+}
+
+// Only a leader that has counted on the lost entries can notice them.
+void OperatorMistakes::put_copy_back(Place place, Copy copy) {
+  const auto leader = deployment_.servers.leader();
+  const auto& config = deployment_.servers.at(place).config();
+  if (old_copy_ || !leader || leader == place || deployment_.pauses.is_paused(place)) return;
+  if (config.raft.self != copy.config.raft.self || config.cluster != copy.config.cluster) return;
+  const auto& raft = deployment_.servers.at(*leader).node().raft();
+  const auto& peers = base::get<raft::Leader>(raft.role()).peers;
+  const auto peer = peers.find(config.raft.self);
+  const auto last_index = last_index_of(copy.data.at(base::GroupId(0)));
+  if (peer == peers.end() || std::min(peer->second.match, raft.commit()) <= last_index) return;
+  if (!cluster_.wipe(place)) return;
+  run_.count("old_copies");
+  run_.log(server_name(place) + " starts on an old copy of its disk");
+  old_copy_ = OldCopy{place, copy.config.cluster, last_index, *leader, raft.term(), run_.queue.now()};
+  deployment_.strays.start_copy(place, copy.config, std::move(copy.data),
+                                deployment_.safe_start.settings_of(place), *this);
+}
+
+void OperatorMistakes::check() {
+  if (clone_) check_clone();
+  if (old_copy_) check_old_copy();
+}
+
+void OperatorMistakes::check_clone() {
+  const auto now = run_.queue.now();
+  auto& [original, place, reachable_since, last_token] = *clone_;
+  if (!deployment_.reaches(original, {place}) || deployment_.pauses.is_paused(place)) {
+    reachable_since = now;
+    last_token.reset();
+  }
+  if (now - reachable_since < kSuspendsWithin) return;
+  const auto token = deployment_.servers.at(original).node().machine().counters().token;
+  if (!last_token) run_.count("suspensions_checked");
+  if (std::exchange(last_token, token).value_or(token) != token)
+    fail("granted_beside_clone: " + server_name(original) + " grants a lock, although its clone replies");
+}
+
+// The copy may vote until a leader has contradicted it, which is a documented limit. The operator empties the
+// directory before that can matter.
+void OperatorMistakes::check_old_copy() {
+  const auto now = run_.queue.now();
+  const auto& copy = *old_copy_;
+  if (copy.noticed) {
+    if (now - *copy.noticed >= kOutdatedLinger) end_old_copy();
+  } else if (copy.contradicted) {
+    if (now - *copy.contradicted >= 2 * kOutdatedLinger)
+      fail("old_copy_stays: " + server_name(copy.place) + " keeps its id, although it has lost entries");
+  } else if (deployment_.servers.leader() != copy.leader ||
+             deployment_.servers.at(copy.leader).node().raft().term() != copy.term ||
+             now - copy.started >= run_.scenario.tuning.election_min) {
+    end_old_copy();
+  }
+}
+
+void OperatorMistakes::end_old_copy() {
+  const auto copy = *std::exchange(old_copy_, std::nullopt);
+  deployment_.strays.remove(copy.place);
+  if (copy.noticed) {
+    run_.count("old_copies_replaced");
+    deployment_.safe_start.set_aside(copy.place, copy.cluster);
+  }
+  cluster_.restart(copy.place);
+}
+
+void OperatorMistakes::noted(Place server, host::GroupId, const node::Note& note) {
+  if (!base::holds_alternative<node::Outdated>(note)) return;
+  if (old_copy_ && old_copy_->place == server) old_copy_->noticed = run_.queue.now();
+}
+
+// A message that leaves at the instant of the heartbeat may be the reply to an earlier one.
+void OperatorMistakes::sent(Place from, host::NodeId, const std::string& frame) {
+  if (!old_copy_ || old_copy_->place != from || wire::type_of_frame(frame) != wire::FrameType::peer) return;
+  if (old_copy_->contradicted.value_or(run_.queue.now()) == run_.queue.now()) return;
+  const auto message =
+      wire::decode_message(std::string_view(frame).substr(wire::kHeaderBytes), wire::level_of_frame(frame));
+  if (message && takes_part_in_election(message.value())) {
+    fail("old_copy_votes: " + server_name(from) + " sends " + raft::name_of(message.value()) +
+         ", although a leader has shown that it has lost entries");
+  }
+}
+
+void OperatorMistakes::received(Place at, host::NodeId, const wire::Frame& frame) {
+  if (!old_copy_ || old_copy_->place != at || old_copy_->contradicted) return;
+  if (frame.type != wire::FrameType::peer) return;
+  const auto message = wire::decode_message(frame.payload, frame.level);
+  const auto* heartbeat = message ? base::get_if<raft::Heartbeat>(&message.value()) : nullptr;
+  if (!heartbeat || heartbeat->term != old_copy_->term || heartbeat->commit <= old_copy_->last_index) return;
+  old_copy_->contradicted = run_.queue.now();
+  run_.publish(at, "old_copy_found", at);
+}
+
+}  // namespace sim

@@ -1,0 +1,106 @@
+#include "core/startup/list_check.hpp"
+
+#include <gmock/gmock.h>
+#include <gtest/gtest.h>
+
+namespace startup {
+namespace {
+
+using testing::ElementsAre;
+using testing::HasSubstr;
+using testing::IsEmpty;
+
+constexpr std::uint64_t kOwnCluster = 7, kOwnProcess = 70;
+
+OwnView first_of(const std::vector<std::string>& addresses) {
+  return {base::ClusterId(kOwnCluster), base::NodeId(1), kOwnProcess,
+          raft::bootstrap(addresses.size(), addresses)};
+}
+
+Settings listing(const std::vector<std::string>& members) {
+  return {"lockd", members, "a"};
+}
+
+Answer reply_of(const std::string& address, std::uint64_t cluster, std::uint64_t id, std::uint64_t process) {
+  lock::Health health;
+  health.cluster = cluster;
+  health.node = id;
+  health.process = process;
+  return {address, health};
+}
+
+TEST(ListCheck, PollsOnlyAddressesThatAreNotKnownToLeadToTheirMember) {
+  auto own = first_of({"a", "b", "c"});
+  own.connected = {base::NodeId(2)};
+  EXPECT_THAT(addresses_to_poll(listing({"a", "b", "c", "d"}), own), ElementsAre("c", "d"));
+  EXPECT_THAT(addresses_to_poll(listing({"a"}), first_of({"a"})), IsEmpty());
+}
+
+TEST(ListCheck, ARivalIsAnotherProcessThatHasAStore) {
+  const auto own = first_of({"a"});
+  EXPECT_THAT(describe_rival(own, reply_of("b", 8, 1, 80)), HasSubstr("b belongs to another cluster"));
+  EXPECT_THAT(describe_rival(own, reply_of("b", kOwnCluster, 1, 80)), HasSubstr("b runs on a copy"));
+  EXPECT_THAT(describe_rival(own, reply_of("b", kOwnCluster, 1, 0)), HasSubstr("b runs on a copy"));
+  EXPECT_EQ(describe_rival(own, reply_of("alias", kOwnCluster, 1, kOwnProcess)), "");
+  EXPECT_EQ(describe_rival(own, {"b", base::Error{"timed out"}}), "");
+  lock::Health waiting;
+  waiting.empty.emplace();
+  EXPECT_EQ(describe_rival(own, {"b", waiting}), "");
+}
+
+TEST(ListCheck, ASingleServerThatWasLargerHasOnlyItsTwinOrASecondRestoreAsARival) {
+  auto own = first_of({"a"});
+  own.configuration.last_id = base::NodeId(3);
+  auto other = reply_of("b", 8, 1, 80);
+  other.health->members = {"b"};
+  EXPECT_EQ(describe_rival(own, other), "");
+  EXPECT_NE(describe_rival(own, reply_of("b", kOwnCluster, 1, 80)), "");
+  own.is_restored = true;
+  EXPECT_NE(describe_rival(own, other), "");
+  EXPECT_EQ(describe_rival(first_of({"a", "c"}), other), "");
+}
+
+TEST(ListCheck, AnotherMemberProvesALoneServerOutdatedUnlessACloneHasAddedIt) {
+  const auto is_outdated = [](const std::vector<Answer>& answers) {
+    return !why_outdated(listing({"a", "b", "c"}), first_of({"a"}), answers).empty();
+  };
+  auto member = reply_of("b", kOwnCluster, 2, 80);
+  member.health->members = {"a", "b"};
+  member.health->leader = 2;
+  EXPECT_TRUE(is_outdated({member}));
+  EXPECT_FALSE(is_outdated({member, reply_of("c", kOwnCluster, 1, 81)}));
+  member.health->leader = 1;
+  EXPECT_FALSE(is_outdated({member}));
+}
+
+TEST(ListCheck, OfTwoCopiesOfAMemberTheOneAtAnotherAddressIsOutdated) {
+  const auto own = first_of({"a", "b", "c"});
+  const Settings copy{"lockd", {"b", "c", "d"}, "d"};
+  EXPECT_THAT(addresses_to_poll(copy, own), testing::Contains("a"));
+  EXPECT_NE(why_outdated(copy, own, {reply_of("a", kOwnCluster, 1, 80)}), "");
+  EXPECT_EQ(why_outdated(copy, own, {reply_of("a", kOwnCluster, 1, kOwnProcess)}), "");
+  EXPECT_EQ(why_outdated(listing({"a", "d"}), own, {reply_of("d", kOwnCluster, 1, 80)}), "");
+}
+
+TEST(ListCheck, NamesEveryDifference) {
+  auto own = first_of({"a", "b", "c", "d"});
+  own.configuration.name = "prod";
+  auto settings = listing({"a", "b", "d", "moved", "retired"});
+  settings.explicit_name = "staging";
+  EXPECT_THAT(
+      find_differences(settings, own, {reply_of("b", 8, 1, 80), reply_of("moved", kOwnCluster, 3, 81)}),
+      ElementsAre(HasSubstr("lists b, which belongs to another cluster"),
+                  HasSubstr("`lockctl members address 3 moved`"), HasSubstr("retired, which is not a member"),
+                  HasSubstr("lacks c, the address of server 3"), HasSubstr("the cluster is named 'prod'")));
+}
+
+TEST(ListCheck, LearnersThatCannotBeListedAreNoDifference) {
+  std::vector<std::string> addresses{"a", "b", "c", "d", "e", "f", "g", "h", "i", "j"};
+  auto own = first_of(addresses);
+  own.configuration.members.back().suffrage = raft::Suffrage::learner;
+  addresses.pop_back();
+  EXPECT_THAT(find_differences(listing(addresses), own, {}), IsEmpty());
+}
+
+}  // namespace
+}  // namespace startup

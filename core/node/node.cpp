@@ -34,7 +34,7 @@ base::Result<Recovered> recovered(raft::Recovered raft, const lock::Limits& limi
 }
 
 Node::Node(Config config, Recovered recovered, Instant now)
-    : context_(config, std::move(recovered.raft), std::move(recovered.machine), now) {
+    : context_(std::move(config), std::move(recovered.raft), std::move(recovered.machine), now) {
   context_.counters().snapshot_bytes = recovered.snapshot_bytes;
 }
 

@@ -25,7 +25,7 @@ bool is_first(base::Level level) {
 Server::Server(Place place, node::Config config, Queue& queue, Network& network, ServerObserver& observer,
                Identify identify, Clock clock, std::unique_ptr<Disk> disk, RandomStream& timers)
     : place_(place),
-      config_(config),
+      config_(std::move(config)),
       queue_(queue),
       network_(network),
       observer_(observer),

@@ -63,8 +63,9 @@ touch "$directory/worked" "$directory/$first/lockd_0.deb"
 
 say "One server"
 run_block 0
+before=$(next_token)
 lose_disk
-succeeds "tokens start again after its disk is lost" test "$(next_token)" = 1
+succeeds "tokens keep rising after its disk is lost" test "$(next_token)" -gt "$before"
 held=$(lockctl -q acquire -t 1h held)
 lockctl -q kv put color blue >/dev/null
 

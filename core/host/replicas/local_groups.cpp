@@ -10,7 +10,11 @@ namespace host {
 
 LocalGroups::LocalGroups(node::Config config, const Tuning& tuning, node::Recovered first, Ports ports,
                          Listener& listener)
-    : ports_(ports), config_(config), tuning_(tuning), listener_(listener), liveness_(config_.raft.tuning) {
+    : ports_(ports),
+      config_(std::move(config)),
+      tuning_(tuning),
+      listener_(listener),
+      liveness_(config_.raft.tuning) {
   first.raft.replica = self();
   add(GroupId(0), std::move(first));
 }

@@ -5,7 +5,7 @@
 namespace node {
 
 Context::Context(Config config, raft::Recovered log, lock::Machine machine, Instant now)
-    : config_(config),
+    : config_(std::move(config)),
       raft_(config_.raft, std::move(log), now),
       machine_(std::move(machine)),
       applied_(raft_.log().snapshot().at.index) {}

@@ -86,12 +86,8 @@ bool Client::answer_sequence(Turn& turn, lock::Sequence sequence, LinkId direct,
   }
   const auto call = numbered->call;
   const auto until = holds_until(*numbered, reply);
-  if (const auto* granted = base::get_if<lock::Granted>(&reply)) {
-    granted_.emplace_back(sequence, std::move(names_granted(numbered->operation, granted->names).front()));
-    if (granted_.size() > config_.tuning.grants_known) granted_.pop_front();
-    if (granted->ends_by)
-      session_.note_end(granted->token, {granted->lease.stamp, *granted->ends_by}, *numbered->first_sent);
-  }
+  if (const auto* granted = base::get_if<lock::Granted>(&reply); granted && granted->ends_by)
+    session_.note_end(granted->token, {granted->lease.stamp, *granted->ends_by}, *numbered->first_sent);
   window_.answered(sequence);
   const bool stale = base::holds_alternative<lock::StaleSequence>(reply);
   if (call) finish(turn, *call, stale ? Outcome(Unknown{}) : Outcome(reply), until);
@@ -227,7 +223,6 @@ void Client::finish_renewals(Turn& turn, const lock::Reply& reply) {
 
 void Client::session_gone(Turn& turn, bool certain) {
   session_.gone();
-  granted_.clear();
   acknowledges_ = true;
   finish_renewals(turn, lock::SessionExpired{});
   opening_asked_.reset();

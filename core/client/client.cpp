@@ -72,13 +72,6 @@ void Client::begin(Turn& turn, const Begin& begin) {
   CHECK(!calls_.contains(begin.call));
   auto& call = calls_[begin.call];
   call.question = begin.question;
-  auto* operation = base::get_if<lock::Operation>(&call.question);
-  auto* leave = operation == nullptr ? nullptr : base::get_if<lock::Leave>(operation);
-  if (leave != nullptr && leave->name.empty()) {
-    const auto grant = std::find_if(granted_.rbegin(), granted_.rend(),
-                                    [&](const auto& known) { return known.first == leave->acquire; });
-    if (grant != granted_.rend()) leave->name = grant->second;
-  }
   call.consistency = begin.consistency;
   // A command that sends one request needs no second link, so its first link goes to the right server.
   const auto server = calls_.size() == 1 ? routes_.server_for(call.question) : std::string_view();

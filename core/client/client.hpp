@@ -181,8 +181,6 @@ class Client {
   std::deque<CallId> waiting_;         // Operations without a sequence
   std::deque<Numbered> undo_waiting_;  // Cancels and Leaves without one
   std::map<lock::Sequence, Undo> undos_;
-  // A name of each of the newest grants: a Leave tells it, so that it is asked where the hold is.
-  std::deque<std::pair<lock::Sequence, std::string>> granted_;
   std::optional<Asked> opening_asked_;  // while the session is being opened
   std::optional<Beat> probe_;           // while a status is waited for without a session
   std::map<std::uint64_t, Sent> inflight_;

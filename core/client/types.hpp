@@ -46,8 +46,6 @@ struct Tuning {
   std::uint64_t window = 64;
   // A reply may be overtaken by this many renewals and still be measured exactly.
   std::size_t renewals_known = 4;
-  // The client remembers the names of this many grants.
-  std::size_t grants_known = 1'000;
   // A full range cache is cleared. Servers soon report the ranges that are in use again.
   std::size_t cached_ranges = 4'096;
   std::size_t direct_connections = 32;

@@ -198,7 +198,7 @@ void Acquisition::discard(std::function<void(bool is_gone)> done) {
   };
   leave_timer_ = loop_.make_timer();
   leave_timer_->start(kCleanupTimeout, [report] { report(false); });
-  driver_.begin(lock::Operation(lock::Leave{grant.entry.acquire}), std::nullopt,
+  driver_.begin(lock::Operation(grant.leave()), std::nullopt,
                 lifeline_.guard([report](const client::Finished& left) { report(has_reply(left.outcome)); }));
 }
 

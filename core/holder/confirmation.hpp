@@ -17,6 +17,9 @@ constexpr Duration kLeastLeft = std::chrono::milliseconds(1);
 struct Grant {
   // Requires that `finished` is the outcome of `request`, an Acquire or a Once, and that it is a Granted.
   static Grant of(const lock::Operation& request, const client::Finished& finished);
+  // Returns the request with which the grant's own session releases it. The name routes it to the hold's
+  // group.
+  lock::Leave leave() const { return {entry.acquire, name}; }
 
   lock::DetachedEntry entry = {};  // the session and the request
   lock::Granted granted = {};

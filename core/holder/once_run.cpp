@@ -34,7 +34,7 @@ Lease OnceRun::lease() const {
 }
 
 void OnceRun::decline(Done done) {
-  give_back(lock::Leave{config_.sequence}, std::move(done));
+  give_back(lock::Leave{config_.sequence, config_.name}, std::move(done));
 }
 
 void OnceRun::conclude(const CommandEnd& end, JobOutput output, OnResult done) {

@@ -32,7 +32,7 @@ KillPlan fit_plan(const Supervisor::Config& config, const client::Driver& driver
   return shorter && shorter->kill_after < config.plan.kill_after ? shorter.value() : config.plan;
 }
 
-void release_hold(client::Driver& driver, lock::Sequence sequence, const CommandEnd& end,
+void release_hold(client::Driver& driver, const Grant& grant, const CommandEnd& end,
                   std::function<void(Release)> done) {
   // A hold that reaches its maximum time is left to expire. A release would end it cleanly, without its lock
   // delay.
@@ -50,7 +50,7 @@ void release_hold(client::Driver& driver, lock::Sequence sequence, const Command
     if (--pending->calls == 0) pending->done(pending->result);
   };
   // CloseSession is pipelined after the release, so that both take one round trip.
-  driver.begin(lock::Operation(lock::Leave{sequence}), kCleanupTimeout, on_finished);
+  driver.begin(lock::Operation(grant.leave()), kCleanupTimeout, on_finished);
   driver.begin(client::CloseSession{}, kCleanupTimeout, on_finished);
 }
 

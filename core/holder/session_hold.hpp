@@ -4,6 +4,7 @@
 #include <cstdint>
 #include <string>
 
+#include "core/holder/confirmation.hpp"
 #include "core/holder/supervisor.hpp"
 
 namespace holder {
@@ -22,8 +23,8 @@ enum class Release : std::uint8_t {
   not_held,     // The hold ended before the command did. The caller must call confirm_break().
 };
 
-// Releases the entry that the request `sequence` acquired, and closes the session.
-void release_hold(client::Driver& driver, lock::Sequence sequence, const CommandEnd& end,
+// Releases the entry of the grant, and closes the session.
+void release_hold(client::Driver& driver, const Grant& grant, const CommandEnd& end,
                   std::function<void(Release)> done);
 
 // At level 1 the end of a broken hold must be confirmed with its token, through a new session. From level 2

@@ -105,7 +105,7 @@ void SessionLocks::release(Id id, std::function<void(bool was_held)> done) {
   };
   by_name_.erase(entry.request.name);
   if (!deadline_of(entry)) return forget(id, false);
-  driver_.begin(lock::Operation(lock::Leave{entry.grant.entry.acquire}), std::nullopt,
+  driver_.begin(lock::Operation(entry.grant.leave()), std::nullopt,
                 lifeline_.guard([this, id](const client::Finished& finished) {
                   forget(id, !reply_as<lock::NotHeld>(finished.outcome));
                 }));

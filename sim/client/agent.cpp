@@ -137,7 +137,8 @@ client::CallId Agent::begin(client::Question request, std::optional<Duration> ti
 }
 
 client::CallId Agent::leave(client::CallId granted, std::optional<Duration> timeout) {
-  return begin(lock::Operation(lock::Leave{finished(granted)->sequence}), timeout);
+  const lock::Leave leave{finished(granted)->sequence, holds_.grant_of(granted).names.front()};
+  return begin(lock::Operation(leave), timeout);
 }
 
 void Agent::give_up(client::CallId call) {
@@ -154,6 +155,8 @@ void Agent::step(const client::Input& input) {
   auto effects = holds_.step(input);
   publish_session();
   const auto unsupported = links_.apply(effects);
+  for (const auto& lost : effects.lost)
+    machine_.world.told_taken.try_emplace({place(), lost.token}, machine_.now());
   calls_.on_effects(effects);
   drivers_.on_effects(effects);
   wake_at_ = effects.wake_at;

@@ -21,7 +21,7 @@ RunResult finish(const CommandEnd& end, ClusterClient& cluster, const Global& gl
                  const LockedCommand& held, const Granted& granted) {
   using holder::Release;
   const auto release = cluster.await_result<Release>(
-      [&](const auto& done) { holder::release_hold(cluster, granted.grant.entry.acquire, end, done); });
+      [&](const auto& done) { holder::release_hold(cluster, granted.grant, end, done); });
   if (release == Release::not_held) {
     ClusterClient client(cluster.endpoints(), kSessionTtl, held.verb);
     client.await([&](const holder::Done& done) {

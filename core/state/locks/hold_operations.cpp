@@ -121,6 +121,20 @@ Outcome break_block(Context& ctx, const Break& request, const std::string& by) {
   return Broken{Millis(0)};
 }
 
+// A session keeps only its newest notices, so the blocks of the name are searched as well. A detached entry
+// does not belong to the session, and only a Release confirms it.
+void confirm_without_notice(Context& ctx, SessionId session, const Leave& request) {
+  const LockState* lock = ctx.locks.find(request.name);
+  if (lock == nullptr) return;
+  const auto is_left = [&](const HoldEntry& entry) {
+    return entry.session == session && entry.acquire == request.acquire && !entry.detached;
+  };
+  const auto blocked = std::ranges::find_if(lock->blocked_by, [&](const Blocked& one) {
+    return std::ranges::any_of(ctx.locks.blocks().at(one.token).entries, is_left);
+  });
+  if (blocked != lock->blocked_by.end()) confirm_release(ctx, blocked->token, session, request.acquire);
+}
+
 }  // namespace
 
 Outcome execute(Context& ctx, const Caller& caller, const Release& request) {
@@ -141,6 +155,7 @@ Outcome execute(Context& ctx, const Caller& caller, const Leave& request) {
     confirm_release(ctx, entry.token, caller.id, entry.acquire);
     return true;
   });
+  if (ctx.head.level >= base::kLevelFourth) confirm_without_notice(ctx, caller.id, request);
   const auto at = caller.session.entries.find(request.acquire);
   if (at == caller.session.entries.end()) return NotHeld{};
   const Token token = at->second;

@@ -54,7 +54,7 @@ Invalid State::validate_pool_waiters() const {
 }
 
 // The order is frozen. Indexes are left out, since check() shows that they follow from the rows. So is the
-// epoch, which a backup may omit because a restore begins a new one.
+// epoch, which the simulator compares separately.
 std::uint64_t State::digest() const {
   Hasher hasher(head.level);
   hasher(head.stamp, head.last, head.grace_period, settings_of(head.limits));

@@ -101,6 +101,12 @@ RequestFound locate_request(const State& state, const FindRequest& query) {
   } else if (const auto about = session->about.find(query.sequence); about != session->about.end()) {
     found.name = about->second;
   }
+  // The release of a broken hold must reach the group that blocks its names.
+  for (const TakenEntry& taken : session->taken) {
+    const auto block = state.locks.blocks().find(taken.token);
+    if (taken.acquire == query.sequence && block != state.locks.blocks().end())
+      found.name = block->second.names.front();
+  }
   for (const SessionRegistration& registration : session->registrations) {
     if (registration.is_inactive) continue;
     found.visited.push_back(registration.to);

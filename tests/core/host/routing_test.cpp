@@ -70,6 +70,17 @@ TEST_F(RemoteGroup, IsFoundForARequestThatNamesNoName) {
       reply_to(5, sequenced(session, 2, lock::Leave{lock::Sequence(1)}))));
 }
 
+TEST_F(RemoteGroup, IsFoundForTheReleaseOfABrokenHoldThatNamesNoName) {
+  add_group();
+  const auto holder = open_near(4, "a"), other = open_near(4, "a");
+  const auto granted = base::get<lock::Granted>(reply_to(4, sequenced(holder, 1, lock_of("n"))));
+  reply_to(4, sequenced(other, 1, lock::Break{"n", granted.token, "stuck"}));
+  // This request acknowledges the grant, so no group has its reply any more.
+  reply_to(4, sequenced(holder, 2, lock_of("n2")));
+  reply_to(5, sequenced(holder, 3, lock::Leave{lock::Sequence(1)}));
+  EXPECT_TRUE(base::holds_alternative<lock::Granted>(reply_to(4, sequenced(other, 2, lock_of("n")))));
+}
+
 TEST_F(RemoteGroup, OwnsASessionToWhichAKeyOfAnotherGroupIsAttached) {
   add_group();
   const auto holder = open_near(4, "n"), writer = open_near(4, "a");

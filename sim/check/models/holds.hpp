@@ -41,6 +41,7 @@ struct Hold {
   bool broken_at_first_level = false;  // Any client that knows the token can confirm such a break.
   std::int64_t owed_until = kEver;  // at least, after entries that ended by themselves
   std::vector<Entry> entries;
+  bool may_be_shared = false;  // It has ended, and its exclusive entries may have expired before.
 
   auto operator<=>(const Hold&) const = default;
 };

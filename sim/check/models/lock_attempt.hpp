@@ -58,13 +58,19 @@ struct LockModel::Attempt {
     });
   }
 
+  // Entries expire lazily in the model, so the hold may have become shared before it ends.
+  void end_life(Hold& hold, Life life) const {
+    Hold before = hold;
+    if (hold.mode == Mode::exclusive && leave_to_readers(before)) hold.may_be_shared = true;
+    hold.life = life;
+  }
   void need_live(Token token) { ok &= live(token) != nullptr; }
   void need_not_live(Token token) {
     auto* hold = live(token);
     if (!hold) return;
     ok &= may_be_over(*hold);
     if (!hold->may_owe) return erase(token);
-    hold->life = Life::ended;
+    end_life(*hold, Life::ended);
     std::erase_if(hold->entries, &Entry::gone);
   }
   // Requires every hold except `tokens` to have ended.
@@ -143,10 +149,12 @@ struct LockModel::Attempt {
     Attempt without = *this;
     Hold& rest = *without.find(token);
     bool has_own = false;
+    bool own_has_name = false;
     bool own_entries_live = false;
     for (std::size_t i = 0; i < rest.entries.size(); ++i) {
       if (rest.entries[i].gone || !is_own(rest.entries[i])) continue;
       has_own = true;
+      own_has_name |= !granted(rest.entries[i]).indirect;
       own_entries_live |= !may_be_over(rest.entries[i]);
       end_entry(rest, i);
     }
@@ -156,8 +164,8 @@ struct LockModel::Attempt {
       if (!entry.gone && is_detached(granted(entry))) then(*this, is_selected);
       if (entry.gone || !runs_under(caller(), granted(entry))) continue;
       if (!own_entries_live) then(without, is_selected);
-      // The request gave another name of the hold, which the caller's own entries may lack.
-      if (has_own && caller().indirect) then(*this, is_selected);
+      // The caller's own entries count only if they have the name that the request gave.
+      if (has_own && (caller().indirect || !own_has_name)) then(*this, is_selected);
     }
   }
   // Calls `then` for every way in which `count` entries of the hold can have expired.
@@ -216,6 +224,7 @@ struct LockModel::Attempt {
     for (const auto& one : Holds(holds)) {
       if (go_together(one.mode, one.limit, op.mode, op.limit)) continue;
       if (op.mode == Mode::shared && one.life == Life::live && leave_to_readers(*find(one.token))) continue;
+      if (op.mode == Mode::shared && one.may_be_shared) continue;
       ok &= may_clear(one);
       erase(one.token);
     }

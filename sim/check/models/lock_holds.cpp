@@ -88,21 +88,26 @@ void LockModel::refuse(Attempt& attempt, const Acquire& op) const {
     if (hold.life == Life::live) attempt.end_own_entries(hold.token);
   }
   const bool is_early = may_be_at_first_level(attempt.caller());
+  // A block that began at level 1 excludes every mode, also after the level has risen.
+  const auto may_block_everybody = [&](const Hold& hold) {
+    const auto is_of_first_level = [&](const Entry& entry) {
+      return may_be_at_first_level(attempt.granted(entry));
+    };
+    return is_early || (hold.life == Life::broken ? hold.broken_at_first_level
+                                                  : std::ranges::all_of(hold.entries, is_of_first_level));
+  };
   const bool held = std::ranges::any_of(attempt.holds, [&](const Hold& hold) {
-    return (hold.life != Life::live && is_early) ||
+    return (hold.life != Life::live && may_block_everybody(hold)) ||
            !go_together(hold.mode_max, hold.limit, op.mode, op.limit);
   });
   const bool full = op.mode == Mode::counted && attempt.holds.size() >= op.limit;
   const auto before = before_[attempt.number];
   const bool queues = before == Before::who_waits_for_another_name ||
                       (before == Before::who_waits_for_a_holder && !attempt.holds.empty());
-  if (held || full || queues || !is_early) {
-    attempt.ok &= held || full || queues;
-    return attempt.done();
-  }
+  if (held || full || queues) return attempt.done();
   // One of the holds may have ended and still block the name with its lock delay.
   for (const auto& hold : attempt.holds) {
-    if (hold.life != Life::live || !hold.may_owe) continue;
+    if (hold.life != Life::live || !hold.may_owe || !may_block_everybody(hold)) continue;
     Attempt next = attempt;
     next.need_not_live(hold.token);
     next.done();
@@ -223,7 +228,9 @@ void LockModel::failed_leave(Attempt& attempt, const Leave& op) const {
     if (!std::ranges::all_of(rest.entries, &Entry::gone)) next.done();
   }
   attempt.need_not_live(op.token);
-  if (!may_be_at_first_level(attempt.caller())) need_no_part(attempt, op.token);
+  // Only a release with the token confirms a break of level 1, also after the level has risen.
+  const bool confirms = !may_be_at_first_level(attempt.caller()) && !(hold && hold->broken_at_first_level);
+  if (confirms) need_no_part(attempt, op.token);
   attempt.done();
 }
 
@@ -260,7 +267,7 @@ void LockModel::break_hold(Attempt& attempt, const Break& op) const {
   if (op.now) {
     attempt.erase(op.token);
   } else {
-    hold->life = Life::broken;
+    attempt.end_life(*hold, Life::broken);
     if (may_be_at_first_level(attempt.caller())) {
       hold->broken_at_first_level = true;
       hold->owed_until = kEver;

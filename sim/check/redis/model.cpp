@@ -1,6 +1,7 @@
 #include "sim/check/redis/model.hpp"
 
 #include <algorithm>
+#include <set>
 #include <utility>
 
 namespace check::redis {
@@ -40,6 +41,25 @@ bool depends_on(const Operation& operation, const std::string& name) {
   });
 }
 
+// Returns the keys whose token the operation requests, and that do not exist before it.
+std::set<std::string> absent_token_keys(const Operation& operation, const Keys& keys) {
+  std::set<std::string> absent;
+  for (const auto& call : operation.calls) {
+    for (const auto& step : call.steps) {
+      const auto& command = step.command;
+      if (command.front() == "LOCKD.TOKEN" && !keys.contains({operation.database, command.at(1)}))
+        absent.insert(command.at(1));
+    }
+  }
+  return absent;
+}
+
+// A token is assigned at the commit, so a key that a transaction creates and deletes never has one.
+void remove_tokens_of(const std::string& key, Reply& reply) {
+  if (reply.is(Reply::Kind::token) && reply.text == key) reply = Reply();
+  for (auto& item : reply.items) remove_tokens_of(key, item);
+}
+
 // The error of a script does not show how far the script came.
 bool has_error(const Reply& reply) {
   return reply.is(Reply::Kind::error) || std::ranges::any_of(reply.items, has_error);
@@ -60,16 +80,21 @@ Model::Result Model::apply(const Operation& operation, const Rules& rules) {
 
   const auto before = watches_.empty() ? Keys() : keys_;
   const auto tokens = tokens_;
+  const auto absent = absent_token_keys(operation, keys_);
   Commands commands(keys_, operation, rules.clocks_are_bounded);
   Result result{run_calls(commands, operation)};
   if (!result.expected) return result;
+  for (const auto& key : absent) {
+    if (!keys_.contains({operation.database, key})) remove_tokens_of(key, *result.expected);
+  }
+  // A key keeps its token until the commit, so the reply is compared before the deletions are recorded.
+  result.is_possible = !has_reply || matches(*result.expected, operation.reply, operation.database);
   for (const auto& key : commands.written()) {
     const auto old = before.find(key);
     const auto now = std::as_const(keys_).find(key);
     const bool existed = old != before.end(), exists = now != keys_.end();
     on_written(key, existed != exists || (exists && old->second != now->second));
   }
-  result.is_possible = !has_reply || matches(*result.expected, operation.reply, operation.database);
   result.only_reads = commands.written().empty() && operation.watcher == 0 && tokens == tokens_ &&
                       !has_error(*result.expected) &&
                       operation.calls.front().steps.front().command[0] != "FLUSHDB";

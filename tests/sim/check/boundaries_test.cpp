@@ -540,6 +540,19 @@ TEST(Boundaries, WhatLockctlOmitsExcusesNothingElse) {
 }
 
 constexpr Boundary kHolds[] = {
+    {"ABrokenHoldAdmitsReadersOnlyIfItsExclusiveEntryMayHaveExpiredBefore", R"(
+        1 a acquire 0 1 -> granted token=1
+        2 a acquire 2 3 mode=shared -> granted token=1 entries=2 | under=[1]
+      + 1 a expire 4 ? token=1
+      - 1 a expire 8 ? token=1
+        3 a break 6 7 token=1 -> broken
+        4 a acquire 10 11 mode=shared -> granted token=2)"},
+    {"OnlyABreakOfLevel1ExcludesReadersAndOutlastsALeave", R"(
+        1 a acquire 0 1 mode=shared -> granted token=1
+      + O2 a break 2 3 token=1 -> broken
+      - 2 a break 2 3 token=1 -> broken
+        1 a leave 4 5 token=1 -> !left
+        3 a acquire 6 7 mode=shared !wait -> !granted)"},
     {"OnlyTheLeaveOfAnAttachedEntryConfirmsABreak", R"(
       + 1 a acquire 0 1 -> granted token=1
       - 1 a acquire 0 1 detached_ms=1000 -> granted token=1

@@ -106,7 +106,7 @@ std::string markdown(const std::vector<sim::Results>& all) {
     for (const auto& why : results.summary.inconclusive)
       text += name + " is inconclusive: " + plain(why) + "\n";
     for (const auto& path : results.summary.idle.value_or(std::vector<std::string>()))
-      text += name + ": fault never injected: " + plain(path) + "\n";
+      text += name + ": fault never injected: " + plain(path + results.summary.explain_idle(path)) + "\n";
   }
   text += "\n";
   for (const auto& results : all) text += failures_of(results);

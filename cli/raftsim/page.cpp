@@ -144,7 +144,8 @@ std::string matrix(const Table& table, const std::string& about) {
 std::string never_struck(const sim::Results& results) {
   std::string text;
   for (const auto& path : results.summary.idle.value_or(std::vector<std::string>()))
-    text += (text.empty() ? "; faults never injected: " : ", ") + cli::markup(path);
+    text += (text.empty() ? "; faults never injected: " : ", ") +
+            cli::markup(path + results.summary.explain_idle(path));
   return text;
 }
 

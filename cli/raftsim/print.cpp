@@ -97,7 +97,7 @@ void print_text(const sim::Results& results) {
   }
   const auto idle = summary.idle.value_or(std::vector<std::string>());
   for (std::size_t i = 0; i < std::min<std::size_t>(5, idle.size()); ++i)
-    print_out("  never applied: %s\n", idle[i].c_str());
+    print_out("  never applied: %s\n", (idle[i] + summary.explain_idle(idle[i])).c_str());
   if (idle.size() > 5) print_out("  and %zu more never applied\n", idle.size() - 5);
   if (!summary.too_rare.empty()) {
     std::string names;

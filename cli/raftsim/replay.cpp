@@ -85,7 +85,10 @@ int replay(const ReplayAsked& asked) {
             outcome.seed, verdict, outcome.digest, short_count_of(outcome.events, "event").c_str(),
             short_count_of(outcome.operations, "operation").c_str(),
             base::format_duration(outcome.simulated).c_str());
-  for (const auto& path : outcome.idle) print_out("  never applied: %s\n", path.c_str());
+  for (const auto& path : outcome.idle) {
+    const auto why = outcome.obstacles.contains(path) ? ": " + outcome.obstacles.at(path) : "";
+    print_out("  never applied: %s\n", (path + why).c_str());
+  }
   if (const auto different = sim::difference(scenario.value(), events, again))
     return complain("not deterministic: " + *different), kNotDeterministic;
   const int code = tell(scenario.value(), outcome);

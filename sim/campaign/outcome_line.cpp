@@ -19,6 +19,7 @@ ordered_json to_json(const RunResult& outcome, const std::vector<State>& states)
     line["lines"] = outcome.violation->lines;
   }
   if (!outcome.idle.empty()) line["idle"] = outcome.idle;
+  if (!outcome.obstacles.empty()) line["obstacles"] = outcome.obstacles;
   if (!outcome.left_out.empty()) line["left_out"] = outcome.left_out;
   if (!outcome.unjudged.empty()) line["unjudged"] = outcome.unjudged;
   line["coverage"] = outcome.coverage;
@@ -37,6 +38,7 @@ RunResult outcome_of(const nlohmann::json& line) {
     outcome.coverage[counter] = value.get<std::uint64_t>();
   outcome.states = line.at("states").get<std::vector<State>>();
   if (line.contains("idle")) outcome.idle = line.at("idle").get<std::vector<std::string>>();
+  if (line.contains("obstacles")) line.at("obstacles").get_to(outcome.obstacles);
   if (line.contains("left_out")) outcome.left_out = line.at("left_out").get<std::vector<std::string>>();
   if (line.contains("unjudged")) outcome.unjudged = line.at("unjudged").get<std::vector<std::string>>();
   if (line.contains("inconclusive")) outcome.inconclusive = line.at("inconclusive").get<std::string>();

@@ -20,6 +20,9 @@ void count_attempts(Summary& summary, const RunResult& outcome) {
   for (const auto& step : outcome.left_out) now[step] = 0;
   for (const auto& step : outcome.idle) now[step] = 1;
   summary.samples_steps |= !outcome.left_out.empty();
+  for (const auto& [step, why] : outcome.obstacles) {
+    if (!summary.never_applied || summary.never_applied->contains(step)) ++summary.obstacles[step][why];
+  }
   if (!summary.never_applied) return (void)summary.never_applied.emplace(std::move(now));
   std::erase_if(*summary.never_applied, [&](const auto& step) { return !now.contains(step.first); });
   for (auto& [step, attempts] : *summary.never_applied) attempts += now.at(step);
@@ -37,7 +40,7 @@ void require_steps(Summary& summary, const Scenario& scenario) {
     const bool had_its_chance = attempts >= enough || (is_whole && !summary.samples_steps) ||
                                 (is_whole && attempts >= kEnoughSeeds);
     if (had_its_chance && !step.starts_with("schedule."))
-      summary.inconclusive.push_back(step + " had no effect in any seed");
+      summary.inconclusive.push_back(step + " had no effect in any seed" + summary.explain_idle(step));
   }
 }
 
@@ -51,6 +54,13 @@ std::uint64_t square_root(std::uint64_t number) {
 }
 
 }  // namespace
+
+std::string Summary::explain_idle(const std::string& step) const {
+  const auto reasons = obstacles.find(step);
+  if (reasons == obstacles.end()) return {};
+  const auto seeds_of = [](const auto& reason) { return reason.second; };
+  return ": " + std::ranges::max_element(reasons->second, {}, seeds_of)->first;
+}
 
 // Fewer seeds get their share of the total, minus two standard deviations of a Poisson count with that mean.
 std::uint64_t Summary::scaled(const Scenario& scenario, std::uint64_t total) const {

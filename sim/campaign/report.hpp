@@ -30,6 +30,8 @@ struct Summary {
   std::optional<std::vector<std::string>> idle;
   // The steps without an effect in any seed that passed, each with the number of seeds that had the step.
   std::optional<std::map<std::string, std::uint64_t>> never_applied;
+  // For each of these steps, the number of seeds in which each reason prevented its effect.
+  std::map<std::string, std::map<std::string, std::uint64_t>> obstacles;
   bool samples_steps = false;  // Some seed left out a step.
   // The required counters that stayed at 0, which so few seeds excuse.
   std::vector<std::string> too_rare;
@@ -39,6 +41,8 @@ struct Summary {
   void add(const Scenario& scenario, const RunResult& outcome);
   // After the last one: was everything met that must have been?
   void close(const Scenario& scenario);
+  // Returns ": " and the most frequent reason why the step had no effect, or an empty text.
+  std::string explain_idle(const std::string& step) const;
   // Returns what these seeds must reach of a total that `require` states for the scenario's own seeds.
   std::uint64_t scaled(const Scenario& scenario, std::uint64_t total) const;
 };

@@ -10,7 +10,7 @@
 //                                                           whichever shard ran them; none: as many as the
 //                                                           time allowed
 //   {"of": NAME, "seed", "digest", "events", "sim_ns", "ops", ["inconclusive"], ["check", "what", "lines"],
-//    ["left_out"],
+//    ["left_out"], ["obstacles"],
 //    ["idle"], ["unjudged"], "coverage": {…}, "states": […]} one a seed; `states`: those that fewer than two
 //                                                           seeds before it in this file had shown
 //   {"end": NAME, "cpu_ns", "wall_ns", ["not_deterministic"]}

@@ -74,6 +74,7 @@ void CallTracker::on_effects(const client::Effects& effects) {
   for (const auto& notice : effects.noticed) {
     const auto call = pending_.find(notice.call);
     if (call == pending_.end()) continue;
+    machine_.record_effect(notice.reply);
     machine_.world.keys.noticed(call->second.operation, notice.reply, machine_.now());
     machine_.world.watchers.received(*call->second.watch, notice.reply);
     const auto* changes = base::get_if<lock::Changes>(&notice.reply);
@@ -115,6 +116,7 @@ void CallTracker::finish(const client::Finished& finished) {
   machine_.count(known ? "ops_done" : "ops_unknown");
   if (const auto* reply = base::get_if<lock::Reply>(&finished.outcome)) {
     world.availability.answered(now);
+    machine_.record_effect(*reply);
     timed_out_ = Duration(0);
     if (const auto* operation = base::get_if<lock::Operation>(&call.request)) {
       count_reply(*operation, *reply);

@@ -17,6 +17,7 @@
 #include "sim/client/object_store.hpp"
 #include "sim/client/watchers.hpp"
 #include "sim/engine/coverage.hpp"
+#include "sim/engine/effect_log.hpp"
 #include "sim/engine/machine_clock.hpp"
 #include "sim/engine/random_streams.hpp"
 #include "sim/machine/connections.hpp"
@@ -29,6 +30,8 @@ struct ProgramFailure {
   Time at;
   Place client;
 };
+
+constexpr const char* kOnlyRefused = "all its requests were refused, the last one because ";
 
 class CommandChecks;
 class HolderChecks;
@@ -69,6 +72,9 @@ struct Surroundings {
   std::map<std::string, Written> written = {};
   std::set<lock::Token> given_back = {};  // A client has requested the end of these holds, or of an entry.
   std::optional<Time> raised = {};        // when the cluster left its first level
+  Time last_election{0};                  // in any group
+  // When a renewal first told each client that a hold was taken from it.
+  std::map<std::pair<Place, lock::Token>, Time> told_taken = {};
   Watchers watchers = {};
   std::shared_ptr<RedisRun> redis = {};              // null unless a client runs the program `redis`
   std::function<bool(Place)> is_stopped = {};        // empty if no client is ever stopped
@@ -82,11 +88,14 @@ struct Surroundings {
   std::shared_ptr<HolderChecks> holders = {};           // null until a client runs lockctl or the library
   // Returns whether the scenario expects leases on this name to be safe. If it is empty, none are.
   std::function<bool(const std::string&)> has_safe_leases = {};
-  bool has_strays = false;  // The endpoints may belong to several clusters.
+  bool was_replaced = false;  // A recovery or restore has begun a new cluster.
+  bool has_strays = false;    // The endpoints may belong to several clusters.
   // A client that has not connected yet counts as having used this cluster. Otherwise it would never accept a
   // single server while the other endpoints are silent.
   base::ClusterId known_cluster = {};
   KeyHistory keys = {};
+  EffectLog step_effects{"its trigger never fired"};          // by the index in the timeline
+  EffectLog client_effects{"its clients received no reply"};  // by place
 };
 
 // The machine of one client, and the instance of the client protocol that runs on it.
@@ -94,6 +103,13 @@ struct ClientMachine {
   // Returns the simulated time, which the machine's own clock does not show.
   Time now() const { return world.queue.now(); }
   void count(const char* counter) const { sim::count(world.coverage, counter); }
+  void record_effect(const lock::Reply& reply) const {
+    if (base::holds_alternative<lock::SessionClosed>(reply) ||
+        base::holds_alternative<lock::KeptAlive>(reply))
+      return;
+    const auto* refused = base::get_if<lock::Refused>(&reply);
+    world.client_effects.record(place, refused ? Obstacle(kOnlyRefused + refused->text()) : std::nullopt);
+  }
   // Schedules an event for the current process. It is dropped if that process crashes.
   void schedule(Time at, EventKind kind, std::uint64_t id = 0) const {
     world.queue.push(at, {.kind = kind, .actor = place, .epoch = epoch, .id = id});

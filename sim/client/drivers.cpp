@@ -50,16 +50,12 @@ struct Drivers::Attached : DriverState {
 
   client::CallId begin(client::Question question, std::optional<Duration> within,
                        lock::Consistency consistency) {
-    const auto* operation = base::get_if<lock::Operation>(&question);
-    const auto* leave = operation ? base::get_if<lock::Leave>(operation) : nullptr;
-    if (leave) return agent.leave(calls.at(leave->acquire), within);
     return agent.begin(std::move(question), within, consistency);
   }
   void give_up(client::CallId call) { agent.give_up(call); }
 
   Agent& agent;
   const std::optional<client::Client>& protocol;
-  std::map<lock::Sequence, client::CallId> calls;  // those that have finished
 };
 
 struct Drivers::Pinned : DriverState {
@@ -94,7 +90,9 @@ struct Drivers::Pinned : DriverState {
       // A server reports its health without the cluster, so that is no progress.
       if (base::get_if<lock::Health>(base::get_if<lock::Reply>(&finished.outcome))) continue;
       machine.count(has_reply ? "ops_done" : "ops_unknown");
-      if (has_reply) machine.world.availability.answered(machine.now());
+      if (!has_reply) continue;
+      machine.world.availability.answered(machine.now());
+      machine.record_effect(base::get<lock::Reply>(finished.outcome));
     }
     const auto unsupported = links.apply(effects);
     wake_at(effects.wake_at);
@@ -135,7 +133,6 @@ std::unique_ptr<client::Driver> Drivers::open(client::Config config, Place serve
 
 void Drivers::on_effects(const client::Effects& effects) {
   for (const auto& driver : attached_) {
-    for (const auto& finished : effects.finished) driver->calls[finished.sequence] = finished.call;
     auto copy = effects;
     driver->dispatch_later(copy);
   }

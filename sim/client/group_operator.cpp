@@ -4,7 +4,6 @@
 #include <utility>
 
 #include "core/api/split_points.hpp"
-#include "sim/client/operator_requests.hpp"
 
 namespace sim {
 namespace {
@@ -34,7 +33,7 @@ Task GroupOperator::move_names(Agent& agent, const Order& order, Time until) {
   if (groups_.size() < order.groups) {
     const client::Question add = lock::Admin(lock::AddGroup{.request = agent.random().next()});
     co_await retry_request(agent, site_, add, until, reply);
-    const auto* added = base::get_if<lock::GroupAdded>(&reply);
+    const auto* added = effect_.expect<lock::GroupAdded>(reply);
     if (added == nullptr) co_return;
     move.to = groups_.emplace_back(added->group);
   }
@@ -55,7 +54,7 @@ Task GroupOperator::move_names(Agent& agent, const Order& order, Time until) {
     co_return;
   }
   co_await send_request(agent, site_, request, reply);
-  if (base::holds_alternative<lock::NamesMoved>(reply)) count(coverage_, "names_moved");
+  if (effect_.achieve_by<lock::NamesMoved>(reply)) count(coverage_, "names_moved");
   // A new cluster, with a single group, may have begun.
   const auto* refused = base::get_if<lock::Refused>(&reply);
   if (refused != nullptr && refused->code == lock::Code::no_such_group) groups_.resize(1);
@@ -71,7 +70,7 @@ Task GroupOperator::abort_moves(Agent& agent) {
   site_.log("the operator aborts move " + std::to_string(move));
   const client::Question request = lock::Admin(lock::ChangeMap{lock::AbortMove{move}});
   co_await send_request(agent, site_, request, reply);
-  if (base::holds_alternative<lock::MapChanged>(reply)) count(coverage_, "moves_aborted");
+  if (effect_.achieve_by<lock::MapChanged>(reply)) count(coverage_, "moves_aborted");
 }
 
 // Acts like `lockctl groups spread 1`.
@@ -80,7 +79,7 @@ Task GroupOperator::return_to_one_group(Agent& agent) {
   site_.log("the operator moves all names to group 0");
   const client::Question move = lock::Admin(lock::MoveNames{{}, base::GroupId(0)});
   co_await send_request(agent, site_, move, reply);
-  if (!base::holds_alternative<lock::NamesMoved>(reply)) co_return;
+  if (!effect_.achieve_by<lock::NamesMoved>(reply)) co_return;
   site_.log("the operator removes the empty groups");
   const client::Question removal = lock::Admin(lock::ChangeMap{lock::RemoveGroups{}});
   co_await send_request(agent, site_, removal, reply);
@@ -94,19 +93,21 @@ Task GroupOperator::move_replica(Agent& agent) {
   lock::Reply reply;
   const client::Question get_groups = lock::Query(lock::GetGroups{});
   co_await send_request(agent, site_, get_groups, reply);
-  const auto* now = base::get_if<lock::Groups>(&reply);
-  if (now == nullptr || now->groups.size() < 2) co_return;
+  const auto* now = effect_.expect<lock::Groups>(reply);
+  if (now == nullptr) co_return;
+  if (now->groups.size() < 2) co_return effect_.give_up("the cluster had only one group");
   const auto& view = now->groups[1 + agent.random().below(now->groups.size() - 1)];
   lock::PlaceReplicas place{view.id, now->moving.contains(view.id) ? now->moving.at(view.id) : view.servers};
   const auto to = one_of(agent, site_.membership().members).id;
-  if (place.servers.empty() || std::ranges::count(place.servers, to) != 0) co_return;
+  if (place.servers.empty() || std::ranges::count(place.servers, to) != 0)
+    co_return effect_.give_up("the group was on the chosen server already; set cluster.groups.replicas");
   place.servers[agent.random().below(place.servers.size())] = to;
   std::ranges::sort(place.servers);
   site_.log("the operator places group " + std::to_string(view.id.value) + " on " +
             lock::list_of(place.servers));
   const client::Question request = lock::Admin(lock::ChangeMap{std::move(place)});
   co_await send_request(agent, site_, request, reply);
-  if (base::holds_alternative<lock::MapChanged>(reply)) count(coverage_, "replicas_moved");
+  if (effect_.achieve_by<lock::MapChanged>(reply)) count(coverage_, "replicas_moved");
 }
 
 Task GroupOperator::retry_until_done(Agent& agent, const client::Question& request, lock::Reply& reply) {
@@ -170,8 +171,9 @@ Task GroupOperator::list(Agent& agent) {
   const client::Question request = lock::Query(lock::List{});
   site_.begin_listing();
   co_await send_request(agent, site_, request, reply);
-  const auto* listing = base::get_if<lock::Listing>(&reply);
+  const auto* listing = effect_.expect<lock::Listing>(reply);
   if (listing == nullptr) co_return;
+  effect_.achieve();
   count(coverage_, "listings");
   site_.end_listing(*listing);
 }

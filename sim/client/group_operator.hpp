@@ -2,13 +2,14 @@
 #pragma once
 
 #include "sim/client/agent.hpp"
-#include "sim/client/operator_orders.hpp"
+#include "sim/client/operator_requests.hpp"
 
 namespace sim {
 
 class GroupOperator {
  public:
-  GroupOperator(Site& site, Coverage& coverage) : site_(site), coverage_(coverage) {}
+  GroupOperator(Site& site, Coverage& coverage, OrderEffect& effect)
+      : site_(site), coverage_(coverage), effect_(effect) {}
 
   // `order` must outlive the task, which gives up at `until`.
   Task carry_out(Agent& agent, const Order& order, Time until);
@@ -27,6 +28,7 @@ class GroupOperator {
 
   Site& site_;
   Coverage& coverage_;
+  OrderEffect& effect_;
   std::vector<base::GroupId> groups_{base::GroupId(0)};  // These are believed to exist.
 };
 

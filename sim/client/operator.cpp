@@ -24,10 +24,14 @@ bool votes(const raft::Configuration& configuration, base::NodeId id) {
   return member && member->suffrage == raft::Suffrage::voter && !configuration.is_joint();
 }
 
+std::string too_few_voters(const Order& order) {
+  return "it would leave fewer than " + std::to_string(order.least) + " voters; lower 'least'";
+}
+
 class Operator : public Program {
  public:
   Operator(Orders& orders, Site& site, Coverage& coverage)
-      : orders_(orders), site_(site), coverage_(coverage), groups_(site, coverage) {}
+      : orders_(orders), site_(site), coverage_(coverage), groups_(site, coverage, effect_) {}
 
   Task run(Agent& agent) override {
     while (!agent.winding_down()) {
@@ -38,16 +42,25 @@ class Operator : public Program {
       const Order order = orders_.front();
       orders_.pop_front();
       until_ = agent.world_now() + kOrderPatience;
+      effect_ = {};
       co_await carry_out(agent, order);
+      if (order.step) report(agent, *order.step);
     }
   }
 
  private:
+  void report(Agent& agent, std::uint64_t step) {
+    const auto obstacle = effect_.obstacle();
+    if (obstacle) site_.log("the operator's step had no effect: " + *obstacle);
+    agent.world().step_effects.record(step, obstacle);
+  }
+
   Task carry_out(Agent& agent, Order order) {
     switch (order.kind) {
       case Order::Kind::add: {
         base::NodeId id;
         co_await add(agent, any_vacant(agent), true, id);
+        if (id) effect_.achieve();
         break;
       }
       case Order::Kind::remove:
@@ -113,9 +126,10 @@ class Operator : public Program {
   }
 
   // Whom an order is about: the server at its place, else any voter.
-  std::optional<base::NodeId> target(Agent& agent, const Order& order) const {
+  std::optional<base::NodeId> target(Agent& agent, const Order& order) {
     if (!order.target) return any(agent, voters());
     const auto id = site_.resident(*order.target);
+    if (!id) effect_.give_up("the selected machine had no server");
     return id ? std::optional(id) : std::nullopt;
   }
 
@@ -128,7 +142,7 @@ class Operator : public Program {
 
   // The server starts as soon as its id is known, with an empty disk.
   Task add(Agent& agent, std::optional<Place> place, bool promote, base::NodeId& id) {
-    if (!place) co_return;
+    if (!place) co_return effect_.give_up("no machine was vacant; set cluster.joiners");
     auto& incarnation = incarnations_[*place];
     while (incarnation == 0) incarnation = agent.random().next();
     lock::AddMember request;
@@ -138,7 +152,7 @@ class Operator : public Program {
     request.newest = site_.program_at(*place);
     lock::Reply reply;
     co_await retry_request(agent, request, reply);
-    const auto* added = base::get_if<lock::MemberAdded>(&reply);
+    const auto* added = effect_.expect<lock::MemberAdded>(reply);
     if (!added) co_return;
     incarnations_.erase(*place);
     // The reply may have been in flight when a restore or a recovery replaced the cluster.
@@ -154,17 +168,20 @@ class Operator : public Program {
   Task change(Agent& agent, lock::ChangeMembers request, bool& done) {
     lock::Reply reply;
     co_await retry_request(agent, request, reply);
-    done = base::holds_alternative<lock::MembersChanged>(reply);
+    done = effect_.expect<lock::MembersChanged>(reply) != nullptr;
     if (done) count(coverage_, "reconfigurations");
   }
 
   Task remove(Agent& agent, Order order) {
     const auto id = target(agent, order);
-    if (!id || (votes(site_.membership(), *id) && voters().size() <= order.least)) co_return;
+    if (!id) co_return;
+    if (votes(site_.membership(), *id) && voters().size() <= order.least)
+      co_return effect_.give_up(too_few_voters(order));
     lock::ChangeMembers request;
     request.remove = {*id};
     bool done = false;
     co_await change(agent, request, done);
+    if (done) effect_.achieve();
   }
 
   Task replace(Agent& agent, Order order) {
@@ -179,6 +196,7 @@ class Operator : public Program {
     request.remove = {*old};
     bool done = false;
     co_await change(agent, request, done);
+    if (done) effect_.achieve();
   }
 
   Task shuffle(Agent& agent, Order order) {
@@ -200,6 +218,7 @@ class Operator : public Program {
     }
     bool done = false;
     co_await change(agent, request, done);
+    if (done && !(request.promote.empty() && request.remove.empty())) effect_.achieve();
   }
 
   Task rejoin(Agent& agent, Order order) {
@@ -224,9 +243,15 @@ class Operator : public Program {
   Task transfer(Agent& agent, Order order) {
     lock::TransferLeadership request;
     if (order.target) request.to = site_.resident(*order.target);
+    const bool is_leader = order.target && order.target == site_.leader();
     lock::Reply reply;
     co_await ask(agent, request, reply);
-    if (base::holds_alternative<lock::Transferred>(reply)) count(coverage_, "transfers");
+    // A transfer that times out has still made the leader give up its lease and call its successor.
+    const auto* refused = base::get_if<lock::Refused>(&reply);
+    if (refused != nullptr && refused->code == lock::Code::transfer_timed_out) effect_.achieve();
+    if (effect_.expect<lock::Transferred>(reply) == nullptr) co_return;
+    count(coverage_, "transfers");
+    is_leader ? effect_.give_up("the selected server was the leader already") : effect_.achieve();
   }
 
   Task snapshot(Agent& agent, Order order) {
@@ -236,7 +261,7 @@ class Operator : public Program {
     lock::Reply reply;
     co_await ask(agent, lock::TakeSnapshot{}, reply);
     agent.turn_to(std::nullopt);
-    if (base::holds_alternative<lock::SnapshotTaken>(reply)) count(coverage_, "snapshots_on_demand");
+    if (effect_.achieve_by<lock::SnapshotTaken>(reply)) count(coverage_, "snapshots_on_demand");
   }
 
   Task back_up(Agent& agent) {
@@ -248,6 +273,7 @@ class Operator : public Program {
     } while (file.empty() && !over(agent));
     if (file.empty()) co_return;
     count(coverage_, "backups");
+    effect_.achieve();
     site_.end_backup(std::move(file));
   }
 
@@ -292,9 +318,14 @@ class Operator : public Program {
     const auto id = target(agent, order);
     if (!id) co_return;
     lock::ChangeMembers request;
-    request.priorities = {{*id, static_cast<std::uint8_t>(agent.random().below(4))}};
+    const auto priority = static_cast<std::uint8_t>(agent.random().below(4));
+    const auto* member = site_.membership().find(*id);
+    const bool is_new = member != nullptr && member->priority != priority;
+    if (!is_new) effect_.give_up("the server had that priority already");
+    request.priorities = {{*id, priority}};
     bool done = false;
     co_await change(agent, request, done);
+    if (done && is_new) effect_.achieve();
   }
 
   // Like a service manager, this kills a server that does not exit in time.
@@ -321,13 +352,18 @@ class Operator : public Program {
       co_await agent.sleep(order.down);
       site_.restart(place);
       count(coverage_, order.program ? "programs_replaced" : "rolling_restarts");
+      effect_.achieve();
       co_await agent.sleep(order.down / 2);
     }
   }
 
   Task raise(Agent& agent) {
+    const auto before = site_.membership().level;
     lock::Reply reply;
     co_await retry_request(agent, lock::RaiseLevel{}, reply);
+    if (site_.membership().level > before) effect_.achieve();
+    if (effect_.expect<lock::LevelRaised>(reply) != nullptr)
+      effect_.give_up("the level was as high as the servers allow");
   }
 
   Task configure(Agent& agent) {
@@ -337,20 +373,24 @@ class Operator : public Program {
     request.settings.push_back(bound);
     lock::Reply reply;
     co_await ask(agent, request, reply);
-    if (base::holds_alternative<lock::Settings>(reply)) count(coverage_, "bounds_moved");
+    if (effect_.achieve_by<lock::Settings>(reply)) count(coverage_, "bounds_moved");
   }
 
   Task end_grace(Agent& agent) {
     lock::Reply reply;
     const lock::EndGracePeriod request;  // GCC 12 destroys a temporary with a string twice in a co_await.
     co_await retry_request(agent, request, reply);
-    const auto* updated = base::get_if<lock::Updated>(&reply);
-    if (updated && updated->count != 0) count(coverage_, "grace_periods_ended");
+    const auto* updated = effect_.expect<lock::Updated>(reply);
+    if (!updated) co_return;
+    if (updated->count == 0) co_return effect_.give_up("no grace period was running");
+    count(coverage_, "grace_periods_ended");
+    effect_.achieve();
   }
 
   Orders& orders_;
   Site& site_;
   Coverage& coverage_;
+  OrderEffect effect_;
   GroupOperator groups_;
   Time until_{0};
   std::map<Place, std::uint64_t> incarnations_;  // of servers that asked to join, and may have

@@ -43,6 +43,7 @@ struct Order {
   std::optional<InstalledProgram> program = {};   // rolling: the program to install
   lock::SetPlacementPolicy steer = {};            // arrange
   bool splits_keys = false;                       // move: a range may end among the keys
+  std::optional<std::uint64_t> step = {};         // of the timeline, if the order comes from one
 };
 using Orders = std::deque<Order>;
 

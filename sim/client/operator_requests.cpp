@@ -4,6 +4,12 @@
 
 namespace sim {
 
+std::string OrderEffect::describe_failure(const lock::Reply& reply) {
+  const auto* refused = base::get_if<lock::Refused>(&reply);
+  return refused != nullptr ? "the cluster refused it: " + refused->text()
+                            : "the cluster did not reply in time";
+}
+
 bool has_failed(const lock::Reply& reply) {
   return base::holds_alternative<lock::Refused>(reply) ||
          base::holds_alternative<lock::LeadershipLost>(reply);

@@ -1,10 +1,41 @@
 // Sends the operator's requests to the cluster.
 #pragma once
 
+#include <string>
+#include <utility>
+
 #include "sim/client/agent.hpp"
 #include "sim/client/operator_orders.hpp"
 
 namespace sim {
+
+// What the operator's current order has achieved.
+class OrderEffect {
+ public:
+  void achieve() { is_achieved_ = true; }
+  void give_up(std::string why) { why_ = std::move(why); }
+  // Returns the reply if it has the expected type. Otherwise it becomes the reason why the order failed.
+  template <class Expected>
+  const Expected* expect(const lock::Reply& reply) {
+    const auto* expected = base::get_if<Expected>(&reply);
+    if (expected == nullptr) why_ = describe_failure(reply);
+    return expected;
+  }
+  // Takes the order as achieved if the reply has the expected type, and returns whether it has.
+  template <class Expected>
+  bool achieve_by(const lock::Reply& reply) {
+    const bool is_expected = expect<Expected>(reply) != nullptr;
+    is_achieved_ |= is_expected;
+    return is_expected;
+  }
+  Obstacle obstacle() const { return is_achieved_ ? Obstacle() : why_; }
+
+ private:
+  static std::string describe_failure(const lock::Reply& reply);
+
+  bool is_achieved_ = false;
+  std::string why_ = "the operator did not finish it in time";
+};
 
 bool has_failed(const lock::Reply& reply);
 // Sets `reply` to lock::LeadershipLost if none arrives in time.

@@ -33,7 +33,9 @@ bool RawRequests::on_segment(ConnectionNumber connection, const std::string& byt
   for (auto frame = reader.next(); frame.ok() && frame.value(); frame = reader.next()) {
     if (frame.value()->type != wire::FrameType::reply) continue;
     auto reply = wire::decode_reply(frame.value()->payload, frame.value()->level);
-    if (reply.ok()) replies_.push_back(std::move(reply->reply));
+    if (!reply.ok()) continue;
+    machine_.record_effect(reply->reply);
+    replies_.push_back(std::move(reply->reply));
   }
   return true;
 }

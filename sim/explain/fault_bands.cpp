@@ -1,7 +1,6 @@
 #include "sim/explain/fault_bands.hpp"
 
 #include "core/base/overload.hpp"
-#include "sim/scenario/action_names.hpp"
 
 namespace sim {
 
@@ -28,7 +27,7 @@ std::vector<FaultBand> fault_bands(const Scenario& scenario, const std::vector<D
   for (const auto& fault : applied) {
     if (fault.step >= scenario.timeline.size()) continue;
     const auto& action = scenario.timeline[fault.step].action;
-    FaultBand band{fault.step, verb_of(action), fault.at, fault.ended, fault.targets};
+    FaultBand band{fault.step, scenario.timeline[fault.step].words, fault.at, fault.ended, fault.targets};
     for (std::size_t i = 0; i < fault.targets.size(); ++i)
       band.what += (i == 0 ? " " : ", ") + Faults::name_of(fault.targets[i], scenario.machines());
     if (!band.to && lasts(action)) band.to = scenario.timeline_ends();

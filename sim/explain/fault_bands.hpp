@@ -11,7 +11,7 @@ namespace sim {
 
 struct FaultBand {
   std::uint64_t step = 0;  // of the timeline
-  std::string what;        // as `raftsim replay` prints it: "isolate server 4"
+  std::string what;        // in the words of the scenario: "partition isolate server 4"
   Time from{0};
   std::optional<Time> to;  // nullopt for a fault without a duration
   std::vector<Place> targets;

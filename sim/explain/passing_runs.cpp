@@ -4,6 +4,7 @@
 #include <map>
 #include <sstream>
 
+#include "core/base/duration.hpp"
 #include "sim/explain/fault_bands.hpp"
 
 namespace sim {
@@ -38,6 +39,10 @@ std::string decided_by(const std::string& stream) {
   return "if one random draw differs in the stream \"" + stream + "\"";
 }
 
+std::string format_time(Time time) {
+  return base::format_duration(std::chrono::floor<std::chrono::milliseconds>(time));
+}
+
 void add_steps(const Story& story, std::vector<Variant>& variants) {
   const auto scenario = scenario_of(story);
   if (!scenario.ok()) return;
@@ -49,7 +54,8 @@ void add_steps(const Story& story, std::vector<Variant>& variants) {
   for (const auto step : steps_that_may_go(story)) {
     const auto band = std::ranges::find_if(bands, [&](const FaultBand& one) { return one.step == step; });
     if (band == bands.end()) continue;
-    variants.push_back({"without \"" + band->what + "\"", without_steps(story, {step})});
+    variants.push_back(
+        {"without \"" + band->what + "\" at " + format_time(band->from), without_steps(story, {step})});
   }
 }
 

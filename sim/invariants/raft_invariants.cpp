@@ -5,6 +5,7 @@
 
 #include "sim/invariants/broken.hpp"
 #include "sim/invariants/configurations.hpp"
+#include "sim/invariants/state_comparison.hpp"
 
 namespace check {
 
@@ -38,12 +39,6 @@ std::optional<Violation> RaftInvariants::restarted(base::NodeId id, const node::
 
 std::optional<Violation> RaftInvariants::applied(base::NodeId id, raft::Index applied, std::uint64_t digest) {
   return judge(id, [&] { look_at_digest(id, applied, digest); });
-}
-
-std::optional<Violation> RaftInvariants::backed_up(raft::Index applied, lock::Machine machine) {
-  const auto* source = configuration_as_of(applied);
-  if (source != nullptr && source->level > machine.level()) machine.raise(source->level);
-  return this->applied({}, applied, machine.digest());
 }
 
 std::optional<Violation> RaftInvariants::sent(base::NodeId from, base::NodeId to,
@@ -196,7 +191,7 @@ void RaftInvariants::look_at_machine(base::NodeId id, const node::Node& node) {
   if (std::exchange(seen.applied, applied) == applied) return;
   const auto newest = digests_.empty() ? raft::Index() : digests_.rbegin()->first;
   const bool due = node.raft().is_leader() && applied.value >= newest.value + digest_every_;
-  if (due || digests_.count(applied)) look_at_digest(id, applied, node.machine().digest());
+  if (due || digests_.count(applied)) look_at_digest(id, applied, replica_digest(node.machine()));
 }
 
 void RaftInvariants::look_at_digest(base::NodeId id, raft::Index applied, std::uint64_t digest) {

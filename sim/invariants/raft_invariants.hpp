@@ -50,8 +50,6 @@ class RaftInvariants {
   std::optional<Violation> restarted(base::NodeId id, const raft::Raft& raft);
   // The state machine of a server after `applied`: everywhere the same at the same index.
   std::optional<Violation> applied(base::NodeId id, raft::Index applied, std::uint64_t digest);
-  // Checks the same for a backup, which may be written at a lower level than its source had.
-  std::optional<Violation> backed_up(raft::Index applied, lock::Machine machine);
 
   // The highest index known committed by anyone.
   raft::Index committed() const { return raft::Index(committed_.size()); }

@@ -5,6 +5,7 @@
 #include "core/base/fnv1a.hpp"
 #include "sim/invariants/broken.hpp"
 #include "sim/invariants/configurations.hpp"
+#include "sim/invariants/state_comparison.hpp"
 
 namespace check {
 
@@ -100,7 +101,7 @@ void RaftInvariants::look_at_state(base::NodeId id, const raft::Recovered& disk)
            server(id) + " has a snapshot at " + at(index) + " that contains expired state");
   }
   const auto known = digests_.find(index);
-  if (known != digests_.end() && known->second != machine.digest()) {
+  if (known != digests_.end() && known->second != replica_digest(machine)) {
     broken("state_divergence", server(id) + " has a snapshot with a different state at " + at(index) +
                                    " than the first server that applied it");
   }

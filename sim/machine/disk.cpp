@@ -28,7 +28,7 @@ void Disk::write(std::vector<raft::Write> writes) {
 void Disk::start_sync() {
   syncing_ = std::exchange(waiting_, {});
   auto latency = made_.faults.latency_ns.sample(made_.draws);
-  if (troubles_.slow > 0) {
+  if (troubles_.slow.hit()) {
     latency *= kSlowness;
     count(made_.coverage, "slow_syncs");
   }

@@ -39,15 +39,26 @@ struct DiskFaults {
   }
 };
 
-// What actions of the timeline have laid on one disk: each counts those in force.
+// One kind of fault that steps of the timeline inject into a disk.
+struct DiskTrouble {
+  // Returns whether a disk operation is affected, and counts it if so.
+  bool hit() {
+    if (active > 0) ++hits;
+    return active > 0;
+  }
+
+  std::uint32_t active = 0;  // the faults in force
+  std::uint64_t hits = 0;
+};
+
 struct DiskTroubles {
-  std::uint32_t slow = 0;
-  std::uint32_t full = 0;
-  std::uint32_t fail_reads = 0;
-  std::uint32_t fail_writes = 0;
-  std::uint32_t fail_syncs = 0;
-  std::uint32_t torn = 0;  // everything unsynced is
-  std::uint32_t lost = 0;
+  DiskTrouble slow;
+  DiskTrouble full;
+  DiskTrouble fail_reads;
+  DiskTrouble fail_writes;
+  DiskTrouble fail_syncs;
+  DiskTrouble torn;  // every unsynced write
+  DiskTrouble lost;
 };
 
 }  // namespace sim

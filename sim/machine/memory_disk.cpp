@@ -33,7 +33,7 @@ void MemoryDisk::lose_some() {
   std::size_t survivors = 0;
   for (; survivors < maybe_.size(); ++survivors) {
     const bool lost = made_.draws.chance(made_.faults.lost, FaultSite::lost);
-    if (lost || troubles_.lost > 0) break;
+    if (lost || troubles_.lost.hit()) break;
   }
   settle(survivors);
 }
@@ -75,7 +75,6 @@ bool MemoryDisk::strikes(FaultSite site, std::uint32_t ppm, bool always, const c
 }
 
 bool MemoryDisk::is_full(const std::vector<raft::Write>& writes) const {
-  if (troubles_.full > 0) return true;
   if (!made_.faults.full_at) return false;
   auto bytes = kept_.bytes();
   for (const auto& write : writes) {
@@ -86,18 +85,19 @@ bool MemoryDisk::is_full(const std::vector<raft::Write>& writes) const {
 }
 
 std::uint64_t MemoryDisk::room() {
-  if (troubles_.full > 0) return 0;
+  if (troubles_.full.hit()) return 0;
   if (!made_.faults.full_at) return std::numeric_limits<std::uint64_t>::max();
   return *made_.faults.full_at - std::min(*made_.faults.full_at, kept_.bytes());
 }
 
 std::optional<store::Failure> MemoryDisk::commit(const std::vector<raft::Write>& writes) {
   const auto& faults = made_.faults;
-  if (is_full(writes)) return store::Failure{store::Fault::full, "disk full", store::Cause::no_space};
+  if (troubles_.full.hit() || is_full(writes))
+    return store::Failure{store::Fault::full, "disk full", store::Cause::no_space};
   const bool unwritten =
-      strikes(FaultSite::write_error, faults.write_error, troubles_.fail_writes > 0, "writes_failed");
+      strikes(FaultSite::write_error, faults.write_error, troubles_.fail_writes.hit(), "writes_failed");
   const bool unsynced =
-      strikes(FaultSite::sync_error, faults.sync_error, troubles_.fail_syncs > 0, "syncs_failed");
+      strikes(FaultSite::sync_error, faults.sync_error, troubles_.fail_syncs.hit(), "syncs_failed");
   if (unwritten || unsynced) {
     has_mark_ = true;
     return failure(unwritten ? "a write failed" : "a sync failed");
@@ -109,7 +109,7 @@ std::optional<store::Failure> MemoryDisk::commit(const std::vector<raft::Write>&
 
 base::Variant<Recovered, store::Failure> MemoryDisk::open() {
   if (has_mark_) return failure("the disk lost a write; reboot the machine", store::Cause::sync_mark);
-  if (strikes(FaultSite::read_error, made_.faults.read_error, troubles_.fail_reads > 0, "reads_failed"))
+  if (strikes(FaultSite::read_error, made_.faults.read_error, troubles_.fail_reads.hit(), "reads_failed"))
     return failure("a read failed");
   if (is_rotten_) return store::Failure{store::Fault::damaged, "the stored data is unreadable"};
   settle(0);

@@ -50,7 +50,7 @@ std::string file_name(const std::string& path) {
 
 }  // namespace
 
-Files::Files(const DiskFaults& faults, const DiskTroubles& troubles, Coverage& coverage, RandomStream& draws)
+Files::Files(const DiskFaults& faults, DiskTroubles& troubles, Coverage& coverage, RandomStream& draws)
     : faults_(faults), troubles_(troubles), coverage_(coverage), draws_(draws) {}
 
 bool Files::call_begins() {
@@ -64,10 +64,10 @@ bool Files::call_begins() {
   return on_ && !dead_;
 }
 
-bool Files::strikes(FaultSite site, std::uint32_t ppm, bool always, const char* counter) {
+bool Files::strikes(FaultSite site, std::uint32_t ppm, DiskTrouble& trouble, const char* counter) {
   if (spared_) return false;
   const bool drawn = !faults_.is_calm && draws_.chance(ppm, site);
-  if (!drawn && !always) return false;
+  if (!trouble.hit() && !drawn) return false;
   count(coverage_, counter);
   return true;
 }
@@ -85,7 +85,7 @@ Files::File Files::open(const std::string& path, bool create) {
 
 bool Files::read_at(const File& file, std::uint64_t offset, std::size_t bytes, std::string& into) {
   if (!call_begins()) return false;
-  if (strikes(FaultSite::read_error, faults_.read_error, troubles_.fail_reads > 0, "reads_failed"))
+  if (strikes(FaultSite::read_error, faults_.read_error, troubles_.fail_reads, "reads_failed"))
     return false;
   into = offset < file->content.size() ? file->content.substr(offset, bytes) : std::string();
   return true;
@@ -96,7 +96,7 @@ Written Files::write_at(const File& file, std::uint64_t offset, std::string_view
   const auto end = offset + bytes.size();
   if (end > file->content.size() && end - file->content.size() > free_bytes("")) return Written::full;
   const bool fails =
-      strikes(FaultSite::write_error, faults_.write_error, troubles_.fail_writes > 0, "writes_failed");
+      strikes(FaultSite::write_error, faults_.write_error, troubles_.fail_writes, "writes_failed");
   // As far as it came, by whole sectors.
   if (fails) {
     const auto reached = (offset + bytes.size() / 2) / kSectorBytes * kSectorBytes;
@@ -109,7 +109,7 @@ Written Files::write_at(const File& file, std::uint64_t offset, std::string_view
 
 bool Files::truncate(const File& file, std::uint64_t size) {
   if (!call_begins()) return false;
-  if (strikes(FaultSite::write_error, faults_.write_error, troubles_.fail_writes > 0, "writes_failed"))
+  if (strikes(FaultSite::write_error, faults_.write_error, troubles_.fail_writes, "writes_failed"))
     return false;
   file->content.resize(size, '\0');
   file->unsynced.push_back({size, {}, true});
@@ -118,7 +118,7 @@ bool Files::truncate(const File& file, std::uint64_t size) {
 
 bool Files::sync(const File& file) {
   if (!call_begins()) return false;
-  if (strikes(FaultSite::sync_error, faults_.sync_error, troubles_.fail_syncs > 0, "syncs_failed")) {
+  if (strikes(FaultSite::sync_error, faults_.sync_error, troubles_.fail_syncs, "syncs_failed")) {
     // The operating system takes it for written from now on, and goes on showing it.
     settle(*file);
     return false;
@@ -172,7 +172,7 @@ bool Files::is_rotten() const {
 
 bool Files::is_lost() {
   const bool drawn = draws_.chance(faults_.lost, FaultSite::lost);
-  return drawn || troubles_.lost > 0;
+  return drawn || troubles_.lost.hit();
 }
 
 void Files::tear(Inode& inode, const Inode::Change& change) {
@@ -192,8 +192,8 @@ void Files::tear(Inode& inode, const Inode::Change& change) {
 void Files::settle(Inode& inode) {
   for (const auto& change : std::exchange(inode.unsynced, {})) {
     const bool lost = is_lost();
-    const bool torn = draws_.chance(faults_.torn, FaultSite::torn) || troubles_.torn > 0;
-    if (lost && (troubles_.torn == 0 || change.truncates)) {
+    const bool torn = draws_.chance(faults_.torn, FaultSite::torn) || troubles_.torn.hit();
+    if (lost && (troubles_.torn.active == 0 || change.truncates)) {
       count(coverage_, "sectors_lost", (change.bytes.size() + kSectorBytes - 1) / kSectorBytes);
     } else if (torn && !change.truncates) {
       tear(inode, change);
@@ -270,7 +270,7 @@ std::uint64_t Files::used() const {
 }
 
 std::uint64_t Files::free_bytes(const std::string&) {
-  if (troubles_.full > 0 && !spared_) return 0;
+  if (!spared_ && troubles_.full.hit()) return 0;
   if (!faults_.full_at || spared_) return ~std::uint64_t{0};
   const auto bytes = used();
   return *faults_.full_at > bytes ? *faults_.full_at - bytes : 0;
@@ -287,7 +287,7 @@ int Files::make_folder(const std::string&) {
 
 int Files::sync_folder(const std::string&) {
   if (!call_begins()) return EIO;
-  if (strikes(FaultSite::sync_error, faults_.sync_error, troubles_.fail_syncs > 0, "syncs_failed")) {
+  if (strikes(FaultSite::sync_error, faults_.sync_error, troubles_.fail_syncs, "syncs_failed")) {
     settle_names();
     return EIO;
   }

@@ -43,7 +43,7 @@ class Files final : public store::Files {
   };
   using File = std::shared_ptr<Inode>;
 
-  Files(const DiskFaults& faults, const DiskTroubles& troubles, Coverage& coverage, RandomStream& draws);
+  Files(const DiskFaults& faults, DiskTroubles& troubles, Coverage& coverage, RandomStream& draws);
 
   // The name under which SQLite finds these files.
   void shown_as(std::string vfs) { vfs_ = std::move(vfs); }
@@ -109,7 +109,7 @@ class Files final : public store::Files {
 
   // Whether the machine still carries calls out; counts this one.
   bool call_begins();
-  bool strikes(FaultSite site, std::uint32_t ppm, bool always, const char* counter);
+  bool strikes(FaultSite site, std::uint32_t ppm, DiskTrouble& trouble, const char* counter);
   bool is_lost();
   void put(NameChange change);
   // What was not synced meets its fate.
@@ -126,7 +126,7 @@ class Files final : public store::Files {
   std::function<bool()> may_rot_;
   std::function<void()> rotted_;
   const DiskFaults& faults_;
-  const DiskTroubles& troubles_;
+  DiskTroubles& troubles_;
   Coverage& coverage_;
   RandomStream& draws_;
   std::string vfs_;

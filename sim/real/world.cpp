@@ -84,7 +84,7 @@ World::World(const sim::Scenario& scenario, std::uint64_t seed, const Options& o
                [this] { return now(); }),
       cluster_(run_, servers_, clients_, history_, pauses_, monitor_),
       faults_(run_.scenario.timeline, run_.queue, network_, run_.coverage, cluster_,
-              run_.streams.stream("faults")),
+              run_.streams.stream("faults"), surroundings_.step_effects),
       convergence_(run_.scenario, clients_.agents(), surroundings_,
                    {.core = [this] { return core(); },
                     .carries = [this](Place from, Place to) { return network_.carries(from, to); },

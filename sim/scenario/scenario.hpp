@@ -115,6 +115,7 @@ struct Step {
   std::optional<Distribution> duration_ns;  // `for`
   bool forever = false;                     // nothing heals it
   std::string path;                         // where it stands in the file, such as timeline[3]
+  std::string words = {};  // its `do` and its kind as they are written, such as "partition oneway"
   std::string added_by = {};                // the switch that added it; empty if it is in the file
 };
 
@@ -182,6 +183,7 @@ struct Scenario {
   node::Tuning node_tuning;
   host::Tuning host_tuning;
   client::Tuning client_tuning;
+  std::uint64_t unused_tuning = 0;  // takes the values of keys that only older scenarios set
   store::Sweep sweep;
   lock::Limits cluster_limits;
   StartCounters start;

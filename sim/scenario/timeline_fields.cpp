@@ -397,6 +397,15 @@ void check_event(const Field& field, const Step& step) {
     field.find("select")->fail("the event '" + when->event + "' has no client");
 }
 
+std::string words_of(const Field& step) {
+  std::string words;
+  for (const char* key : {"do", "shape", "how", "change", "what"}) {
+    const auto word = step.find(key);
+    if (word && word->is_string()) words += (words.empty() ? "" : " ") + word->text();
+  }
+  return words;
+}
+
 }  // namespace
 
 base::Level read_level(const Field& field) {
@@ -415,6 +424,7 @@ Step read_step(const Field& field, const Scenario& scenario) {
   step.trigger = read_trigger(field, scenario);
   step.action = read_action(field, scenario, keys);
   field.only(keys);
+  step.words = words_of(field);
   const auto usual = usual_targets(step.action);
   step.select.selector = usual.value_or(Selector::nobody);
   if (const auto f = usual ? field.find("select") : field.need("select"))
@@ -438,6 +448,7 @@ std::vector<Step> read_jumps(const Field& field) {
     jump.only({"rate", "by", "of", "who"});
     Step step;
     step.path = jump.path();
+    step.words = "clock_jump";
     if (const auto f = jump.need("rate")) step.trigger = AtRandom{f->interval()};
     step.action = read_jump(jump);
     step.select.selector = Selector::any;

@@ -51,6 +51,8 @@ enum class DrawnIf : std::uint8_t {
   always,
   // Level 2 loses writes during a move of several steps, and does not reply when a move exceeds a limit.
   third_level,
+  // Below level 4, a release confirms a break only while the session has the notice of it.
+  fourth_level,
   // The value limits the entries per round trip, or adds entries. With slow trips the log would fall behind.
   fast_trips,
 };
@@ -154,7 +156,7 @@ std::vector<TuningKey> size_keys() {
       {"move_names", 1, kLarge, AT(cluster_limits.tuning.move_names), {1, 2}, DrawnIf::third_level},
       {"move_bytes", 1, kLarge, AT(cluster_limits.tuning.move_bytes), {1, 64}, DrawnIf::third_level},
       {"move_sessions", 1, kLarge, AT(cluster_limits.tuning.move_sessions), {1, 2}},
-      {"tied_names", 1, kLarge, AT(cluster_limits.tuning.tied_names), {1, 2}, DrawnIf::third_level},
+      {"tied_names", 1, kLarge, AT(cluster_limits.tuning.tied_names)},
       {"switch_names", 1, kLarge, AT(cluster_limits.tuning.switch_names), {1, 3}},
       {"copy_passes", 1, kLarge, AT(cluster_limits.tuning.copy_passes), {1}},
       {"unsent_ranges", 1, kLarge, AT(cluster_limits.tuning.unsent_ranges), {2}},
@@ -167,7 +169,7 @@ std::vector<TuningKey> size_keys() {
       {"deadlock_links", 2, kLarge, AT(cluster_limits.tuning.deadlock_links), {2}},
       {"queue_entries_per_waiter", 1, kLarge, AT(cluster_limits.tuning.queue_entries_per_waiter), {1}},
       {"ancestors", 1, 64, AT(cluster_limits.tuning.ancestors), {1}},
-      {"lost_holds", 1, 64, AT(cluster_limits.tuning.lost_holds), {1}},
+      {"lost_holds", 1, 64, AT(cluster_limits.tuning.lost_holds), {1}, DrawnIf::fourth_level},
       {"late_results", 1, 4, AT(cluster_limits.tuning.late_results), {1}},
       {"erased_keys", 1, 4'096, AT(cluster_limits.tuning.erased_keys), {1, 4}},
       {"jobs", 1, kLarge, AT(cluster_limits.tuning.jobs), {1, 2}},
@@ -204,7 +206,7 @@ std::vector<TuningKey> size_keys() {
       {"swept_chunks", 1, kLarge, AT(sweep.chunks), {1}},
       {"client_window", 2, kLarge, AT(client_tuning.window), {2, 4}},
       {"renewals_known", 1, kLarge, AT(client_tuning.renewals_known), {1}},
-      {"grants_known", 1, kLarge, AT(client_tuning.grants_known), {1}},
+      {"grants_known", 1, kLarge, AT(unused_tuning)},
       {"cached_ranges", 1, kLarge, AT(client_tuning.cached_ranges), {1, 2}},
       {"direct_connections", 1, kLarge, AT(client_tuning.direct_connections), {1}},
       {"forwarded_before_direct", 1, kLarge, AT(client_tuning.forwarded_before_direct), {1}},
@@ -291,10 +293,14 @@ void read_tuning_section(const Field& field, std::string_view section, Scenario&
 }
 
 bool is_met(DrawnIf condition, const Scenario& scenario) {
-  if (condition == DrawnIf::third_level)
-    return scenario.program.newest >= base::kLevelThird && !scenario.program.holds_level;
+  if (condition == DrawnIf::third_level || condition == DrawnIf::fourth_level) {
+    const auto level = condition == DrawnIf::third_level ? base::kLevelThird : base::kLevelFourth;
+    return scenario.program.newest >= level && !scenario.program.holds_level;
+  }
   if (condition == DrawnIf::always) return true;
-  const auto is_fast = [](const Distribution& latency_ns) { return latency_ns.middle() < ns(10ms); };
+  const auto is_fast = [](const Distribution& latency_ns) {
+    return latency_ns.middle() < ns(10ms) && latency_ns.greatest() < ns(200ms);
+  };
   return is_fast(scenario.network.latency_ns) && is_fast(scenario.disk.latency_ns) &&
          std::ranges::all_of(scenario.links,
                              [&](const auto& link) { return is_fast(link.latency_ns.value_or(0)); });

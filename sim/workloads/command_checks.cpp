@@ -23,11 +23,33 @@ const std::vector<GuardedCommand>& CommandChecks::running() {
   return commands_;
 }
 
+bool CommandChecks::may_overlap(const GuardedCommand& one, const GuardedCommand& other) const {
+  return !has_safe_leases(one.name) || other.name != one.name || (other.is_shared && one.is_shared) ||
+         forced_.contains({other.name, std::min(other.token, one.token)});
+}
+
+void CommandChecks::on_max_hold(const GuardedCommand& command) {
+  // Tight limits may shorten the delay.
+  if (command.lock_delay > Duration(0) && !world_.has_tight_limits) delaying_.push_back(command);
+}
+
+void CommandChecks::check_lock_delays(Agent& agent, const GuardedCommand& command) {
+  // A hundredth is allowed for the drift of the servers' clocks.
+  std::erase_if(delaying_, [&](const GuardedCommand& earlier) {
+    return world_.was_replaced ||
+           world_.queue.now() >= earlier.processes->ended_at() + earlier.lock_delay * 99 / 100;
+  });
+  for (const auto& earlier : delaying_) {
+    if (may_overlap(command, earlier)) continue;
+    agent.fail(kCommandsCheck, "lock_delay_skipped: " + describe_command(command) +
+                                   " runs within the lock delay of " + describe_command(earlier));
+  }
+}
+
 void CommandChecks::on_start(Agent& agent, const GuardedCommand& command) {
+  check_lock_delays(agent, command);
   for (const auto& other : running()) {
-    if (!has_safe_leases(command.name)) break;
-    if (other.name != command.name || (other.is_shared && command.is_shared)) continue;
-    if (forced_.contains({other.name, std::min(other.token, command.token)})) continue;
+    if (may_overlap(command, other)) continue;
     const bool is_unattended =
         other.processes->is_abandoned() || (world_.is_stopped && world_.is_stopped(other.place));
     if (is_unattended && other.processes->depended_on_lockctl()) continue;

@@ -25,6 +25,7 @@ struct GuardedCommand {
   Place place = 0;
   std::string client;
   Time started_at{0};
+  Duration lock_delay{0};  // as the user has requested it
 };
 
 // All clients of a run share one instance.
@@ -38,6 +39,8 @@ class CommandChecks {
   void on_start(Agent& agent, const GuardedCommand& command);
   // lockctl considers the command ended, and is about to release the lock.
   void on_end(Agent& agent, const GuardedCommand& command);
+  // lockctl has stopped the command at its maximum hold time, so its lock delay must follow.
+  void on_max_hold(const GuardedCommand& command);
   // A client is about to end the hold without waiting for its holder, which may then overlap with the next.
   void on_forced_end(const std::string& name, lock::Token token) { forced_.emplace(name, token); }
   // The servers have confirmed a break.
@@ -51,8 +54,12 @@ class CommandChecks {
     return world_.has_safe_leases && world_.has_safe_leases(name);
   }
 
+  bool may_overlap(const GuardedCommand& one, const GuardedCommand& other) const;
+  void check_lock_delays(Agent& agent, const GuardedCommand& command);
+
   Surroundings& world_;
   std::vector<GuardedCommand> commands_;
+  std::vector<GuardedCommand> delaying_;
   std::set<std::pair<std::string, lock::Token>> forced_;
   std::map<lock::Token, Time> broken_at_;
 };

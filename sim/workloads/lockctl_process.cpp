@@ -94,6 +94,7 @@ void LockctlProcess::start_command(const CommandScript& script, bool warn_when_l
   const auto* request = base::get_if<lock::Acquire>(&request_);
   command_.token = granted.token;
   command_.is_shared = request && base::holds_alternative<lock::Shared>(request->locks.front().mode);
+  if (request) command_.lock_delay = request->lock_delay;
   const auto plan = holder::kill_plan(command_.ttl, std::nullopt, request ? request->max_hold : std::nullopt);
   holder::Supervisor::Config config{command_.ttl, plan.value(), warn_when_lost};
   if (!request) return supervise(script, holder::OnceRun(driver_, once_config()).lease(), config);
@@ -117,8 +118,14 @@ void LockctlProcess::supervise(const CommandScript& script, holder::Lease lease,
     end_ = end;
     end_->interrupted = is_interrupted_;
     on_signal_ = nullptr;
-    if (is_guarded_ && command_.processes->was_started())
-      CommandChecks::of(agent_.world()).on_end(agent_, command_);
+    const auto& told = agent_.world().told_taken;
+    const auto taken = told.find({agent_.place(), command_.token});
+    if (!command_.is_key && !end.lost && taken != told.end() && taken->second < agent_.world_now())
+      fail("loss_not_reported", "has learned that its hold was taken, but does not report the lock as lost");
+    if (!is_guarded_ || !command_.processes->was_started()) return;
+    auto& checks = CommandChecks::of(agent_.world());
+    checks.on_end(agent_, command_);
+    if (end.over_max) checks.on_max_hold(command_);
   });
   if (!command_.processes->was_started()) return;
   agent_.note("commands_run");
@@ -141,7 +148,7 @@ bool LockctlProcess::command_ran_to_its_end() const {
 Task LockctlProcess::release(holder::RunEnd& end) {
   co_await await_command();
   auto released = holder::Release::done;
-  holder::release_hold(driver_, acquired_.grant.entry.acquire, *end_, next_step(released));
+  holder::release_hold(driver_, acquired_.grant, *end_, next_step(released));
   co_await agent_.until_true(step_is_done_);
   end = holder::run_end_of(*end_, released);
   if (released != holder::Release::not_held) co_return;

@@ -89,7 +89,9 @@ std::optional<node::Remains> DisasterRecovery::recover_disk(Server& survivor) {
 void DisasterRecovery::begin_cluster(const Server& first, const node::Remains& remains) {
   checks_.locks.on_new_cluster(remains.token);
   checks_.pools_and_jobs.on_new_cluster();
+  checks_.refusals.on_new_cluster();
   if (checks_.access) checks_.access->on_new_cluster();
+  deployment_.surroundings.was_replaced = true;
   backup_must_cover_ = raft::Index(0);
   restored_highest_.reset();
   deployment_.store.stop_believing_records();
@@ -129,6 +131,7 @@ bool DisasterRecovery::recover() {
 
 void DisasterRecovery::begin_backup() {
   backup_must_cover_ = deployment_.membership.committed();
+  checks_.backups.begin_backup();
   checks_.pools_and_jobs.begin_backup();
 }
 
@@ -146,14 +149,7 @@ void DisasterRecovery::end_backup(std::string file) {
     return fail("backup_incomplete: a backup ends with entry " + entry + ", but entry " +
                 std::to_string(backup_must_cover_.value) + " was committed when it was requested");
   }
-  // Level 2 omits the stored replies, waiters and audit entries of pools and jobs that do not exist.
-  const bool is_lossy = backup->machine.level() < base::kLevelThird && checks_.pools_and_jobs.has_begun();
-  // A backup that was merged from several groups has a state that no server ever had.
-  if (backup->machine.placement() == nullptr && !is_lossy &&
-      checks_.raft.contradicts(index, node::whole_state_of(backup.value(), spool).value())) {
-    return fail("backup_state: a backup that ends with entry " + entry +
-                " differs from the state of the servers at that entry");
-  }
+  checks_.backups.check_backup(index, node::whole_state_of(backup.value(), spool).value());
   checks_.pools_and_jobs.check_backup(backup->machine);
   backup_ = std::move(file);
   backup_was_restored_ = false;

@@ -102,6 +102,8 @@ void ServerMonitor::after_step(Server& server) {
   }
   checks_.keys.after_step(server, stepped);
   checks_.pools_and_jobs.after_step(server, stepped);
+  checks_.backups.after_step(server);
+  checks_.refusals.after_step(server, stepped);
   checks_.raft.check_rules(server, stepped);
 }
 
@@ -210,6 +212,8 @@ void ServerMonitor::noted(Place server, host::GroupId group, const node::Note& n
     run_.count("waiters_withdrawn");
     deployment_.history.withdrawn(disconnected->session);
   }
+  if (base::holds_alternative<node::BecameLeader>(note))
+    deployment_.surroundings.last_election = run_.queue.now();
   if (group) return on_other_group_note(server, group, note);
   on_first_group_note(deployment_.servers.at(server), note);
 }

@@ -99,7 +99,7 @@ void SimulatedCluster::bootstrap() {
   const auto configuration = first_configuration(run_.scenario);
   deployment_.membership.commit_configuration(configuration);
   // If all logs were empty, a learner that asks whether it was removed would look like a candidate.
-  if (run_.scenario.start != StartCounters()) {
+  if (run_.scenario.start != StartCounters() && !run_.scenario.safe_start) {
     initial_log_.push_back(start_late(configuration));
   } else if (run_.scenario.servers > lock::kVotersMax) {
     auto& write = initial_log_.emplace_back();

@@ -118,7 +118,7 @@ World::World(const Scenario& written, const Scenario& scenario, std::uint64_t se
       site_(run_, deployment_, cluster_, recovery_, checks_.locks),
       injector_(run_, deployment_, cluster_, recovery_, mistakes_, monitor_),
       faults_(run_.scenario.timeline, run_.queue, deployment_.network, run_.coverage, injector_,
-              run_.streams.stream("faults")),
+              run_.streams.stream("faults"), deployment_.surroundings.step_effects),
       liveness_(run_, deployment_, faults_, [this] { end_timeline(); }),
       view_{run_.scenario, run_.queue, deployment_, faults_, states_} {
   run_.subscriber = [this](const Happening& event) { faults_.happened(event); };
@@ -284,7 +284,8 @@ void World::finish(RunResult& result) {
   overlaps_.tell(run_.coverage);
   if (options_.state) result.state = describe(view_);
   if (is_complete()) {
-    auto steps = review_steps(written_, scenario, faults_.idle(), deployment_.surroundings);
+    auto steps = review_steps(written_, scenario, deployment_.surroundings);
+    result.obstacles = std::move(steps.obstacles);
     result.idle = std::move(steps.idle);
     result.left_out = std::move(steps.left_out);
     result.unjudged.insert(result.unjudged.end(), steps.unused_names.begin(), steps.unused_names.end());

@@ -3,6 +3,7 @@
 
 #include <cstdint>
 #include <iosfwd>
+#include <map>
 #include <optional>
 #include <string>
 #include <vector>
@@ -30,8 +31,10 @@ struct RunResult {
   std::vector<State> states;  // the abstract states that servers were in, sorted
   std::string history;        // JSON lines
   KeyHistory keys;
-  // The paths of the timeline steps and schedule entries that had no effect. Only a complete run sets it.
+  // The paths of the steps, workload entries and schedule entries that had no effect. Only a complete run
+  // sets it.
   std::vector<std::string> idle;
+  std::map<std::string, std::string> obstacles;  // the reason for each of these, except schedule entries
   // The steps that this seed of a swarm left out, named as in `idle`.
   std::vector<std::string> left_out;
   // The checks that had no input, and the steps that refer to an unused name.

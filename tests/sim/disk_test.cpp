@@ -97,10 +97,10 @@ TEST_P(AnyDisk, IsNotBelievedAfterAFailedSyncBeforeTheMachineHasRestarted) {
   for (std::uint64_t seed = 1; seed <= 10; ++seed) {
     Bench bench(GetParam(), seed);
     bench.keep(1, 2);
-    ++bench.disk->troubles().fail_syncs;
+    ++bench.disk->troubles().fail_syncs.active;
     bench.disk->write({entry_write(3)});
     EXPECT_TRUE(bench.disk->done().failure);
-    --bench.disk->troubles().fail_syncs;
+    --bench.disk->troubles().fail_syncs.active;
     bench.disk->end(Disk::End::failed);
     EXPECT_NE(bench.refusal().message.find("reboot the machine"), std::string::npos);
     bench.disk->power_cycle();
@@ -119,14 +119,14 @@ TEST_P(AnyDisk, IsNotBelievedAfterAFailedSyncBeforeTheMachineHasRestarted) {
 TEST_P(AnyDisk, KeepsWhatDoesNotFitUntilThereIsRoom) {
   Bench bench(GetParam());
   bench.keep(1, 2);
-  ++bench.disk->troubles().full;
+  ++bench.disk->troubles().full.active;
   bench.disk->write({entry_write(3)});
   for (int i = 0; i < 3; ++i) {
     const auto done = bench.disk->done();
     EXPECT_FALSE(done.failure || done.durable);
     EXPECT_EQ(bench.disk->room(), 0u);
   }
-  --bench.disk->troubles().full;
+  --bench.disk->troubles().full.active;
   EXPECT_TRUE(bench.disk->done().durable);
   bench.disk->end(Disk::End::power_lost);
   EXPECT_EQ(bench.found().entries.size(), 3u);
@@ -136,16 +136,16 @@ TEST_P(AnyDisk, FailsToStartWhileReadsFail) {
   Bench bench(GetParam());
   bench.keep(1, 2);
   bench.disk->end(Disk::End::power_lost);
-  ++bench.disk->troubles().fail_reads;
+  ++bench.disk->troubles().fail_reads.active;
   EXPECT_EQ(bench.refusal().fault, store::Fault::disk);
-  --bench.disk->troubles().fail_reads;
+  --bench.disk->troubles().fail_reads.active;
   EXPECT_EQ(bench.found().entries.size(), 2u);
 }
 
 TEST_P(AnyDisk, TakesLongerWhileItIsSlow) {
   Bench bench(GetParam());
   bench.faults.latency_ns = Distribution(1000);
-  ++bench.disk->troubles().slow;
+  ++bench.disk->troubles().slow.active;
   bench.disk->write({entry_write(1)});
   EXPECT_EQ(bench.queue.next(), Duration(20'000));
 }

@@ -73,7 +73,7 @@ class FaultsTest : public ::testing::Test {
   }
   Faults& faults() {
     if (!faults_) {
-      faults_.emplace(timeline_, queue_, network_, coverage_, machines_, tape_.stream("faults"));
+      faults_.emplace(timeline_, queue_, network_, coverage_, machines_, tape_.stream("faults"), effects_);
       faults_->start();
     }
     return *faults_;
@@ -85,6 +85,13 @@ class FaultsTest : public ::testing::Test {
         faults().on_timeline(event.id | std::uint64_t{event.detail} << 32);
       if (event.kind == EventKind::fault_ends) faults().on_fault_end(event.id);
     }
+  }
+  std::vector<std::size_t> idle() const {
+    std::vector<std::size_t> steps;
+    for (std::size_t step = 0; step < timeline_.size(); ++step) {
+      if (effects_.obstacle_of(step)) steps.push_back(step);
+    }
+    return steps;
   }
   std::size_t cut_off() const {
     std::size_t count = 0;
@@ -102,6 +109,7 @@ class FaultsTest : public ::testing::Test {
   Machines machines_;
   Network network_{queue_, coverage_, {}, kServers + 2, kServers, tape_};
   std::vector<Step> timeline_;
+  EffectLog effects_{"it never ran"};
   std::optional<Faults> faults_;
 };
 
@@ -215,7 +223,7 @@ TEST_F(FaultsTest, OperationsInFlightCountWhereAFaultStrikes) {
   EXPECT_EQ(coverage_["ops_in_flight_at_fault"], 3u) << "the wipe is refused, no connection stands";
   run_until(4500ms);
   EXPECT_EQ(coverage_["ops_in_flight_at_fault"], 6u) << "it is down already; the second rot is refused";
-  EXPECT_EQ(faults().idle(), (std::vector<std::size_t>{0, 1, 3, 5}));
+  EXPECT_EQ(idle(), (std::vector<std::size_t>{0, 1, 3, 5}));
 }
 
 TEST_F(FaultsTest, NothingReachesAMachineThatSleepsButWhatIsOnlyStoppedTheOperatorReaches) {
@@ -239,7 +247,7 @@ TEST_F(FaultsTest, WhoeverLivesNowhereIsNotStruck) {
   machines_.empty.insert(4);
   run_until(1500ms);
   EXPECT_TRUE(machines_.stopped.empty());
-  EXPECT_EQ(faults().idle(), (std::vector<std::size_t>{0}));
+  EXPECT_EQ(idle(), (std::vector<std::size_t>{0}));
 }
 
 }  // namespace

@@ -3,20 +3,22 @@
 # is inconclusive. That scenario then runs with twice as many, up to eight times COUNT, and must pass. The longer run
 # includes the same seeds, so it hides no result.
 #
-#   tests/sim/scenarios.sh FIRST COUNT     raftsim on PATH
+#   tests/sim/scenarios.sh FIRST COUNT [OPTION]     raftsim on PATH; OPTION is passed to `raftsim run`
 #
 # Exit status: 0 every scenario passed, 1 one did not, 64 wrong arguments.
 set -euo pipefail
 cd "$(dirname "$(readlink -f "$0")")/../.."
-[[ $# = 2 && $1 =~ ^[1-9][0-9]{0,8}$ && $2 =~ ^[1-9][0-9]{0,5}$ ]] ||
-  { echo "usage: tests/sim/scenarios.sh FIRST COUNT" >&2; exit 64; }
-export first=$1 count=$2
+[[ ($# = 2 || $# = 3) && $1 =~ ^[1-9][0-9]{0,8}$ && $2 =~ ^[1-9][0-9]{0,5}$ ]] ||
+  { echo "usage: tests/sim/scenarios.sh FIRST COUNT [OPTION]" >&2; exit 64; }
+export first=$1 count=$2 option=${3-}
 
 run_scenario() {
   local seeds output status
+  # A scenario that is expected to fail may need exactly its own faults.
+  if [ -n "$option" ] && grep -q '"expect": *{' "$1"; then return; fi
   for ((seeds = count; seeds <= 8 * count; seeds *= 2)); do
     status=0
-    output=$(raftsim run "$1" --seeds "$first..$((first + seeds - 1))" --jobs 1 2>&1) || status=$?
+    output=$(raftsim run "$1" ${option:+"$option"} --seeds "$first..$((first + seeds - 1))" --jobs 1 2>&1) || status=$?
     [ $status = 2 ] || break
   done
   if [ $status = 0 ]; then echo "${output%%$'\n'*}"; else echo "$output"; return 1; fi

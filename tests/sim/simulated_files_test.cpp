@@ -80,9 +80,9 @@ TEST(Files, ShowAfterAFailedSyncWhatTheDiskMayNotHold) {
     ASSERT_EQ(machine.files.sync_folder("data"), 0);
     const auto file = machine.files.open("data/a", false);
     ASSERT_EQ(machine.files.write_at(file, 0, "new"), Written::done);
-    ++machine.troubles.fail_syncs;
+    ++machine.troubles.fail_syncs.active;
     EXPECT_FALSE(machine.files.sync(file));
-    --machine.troubles.fail_syncs;
+    --machine.troubles.fail_syncs.active;
     // It lies twice: that the sync goes well, and what it shows.
     EXPECT_TRUE(machine.files.sync(file));
     EXPECT_EQ(machine.content("data/a"), "new");
@@ -97,9 +97,9 @@ TEST(Files, MayForgetANameWhoseSyncFailedWhateverALaterSyncSays) {
   for (std::uint64_t seed = 0; seed < 30; ++seed) {
     Machine machine(seed);
     ASSERT_EQ(machine.write("data/a", "hello"), 0);
-    ++machine.troubles.fail_syncs;
+    ++machine.troubles.fail_syncs.active;
     EXPECT_EQ(machine.files.sync_folder("data"), EIO);
-    --machine.troubles.fail_syncs;
+    --machine.troubles.fail_syncs.active;
     EXPECT_EQ(machine.files.sync_folder("data"), 0);
     machine.cycle();
     there.insert(machine.files.exists("data/a"));

@@ -22,6 +22,15 @@ bool removes_members(const Scenario& scenario) {
   });
 }
 
+// Whoever lists servers with --members expects each of them to vote.
+std::vector<std::string> missing_voters(const Scenario& scenario, const raft::Configuration& configuration) {
+  if (!scenario.safe_start || removes_members(scenario)) return {};
+  const auto voters =
+      std::ranges::count(configuration.members, raft::Suffrage::voter, &raft::Member::suffrage);
+  if (std::cmp_equal(voters, scenario.servers)) return {};
+  return {std::to_string(voters) + " servers vote, but " + std::to_string(scenario.servers) + " are listed"};
+}
+
 std::vector<std::string> not_caught_up(const Deployment& deployment, const std::vector<Place>& core) {
   std::vector<std::string> lines;
   for (const auto& server : deployment.servers) {
@@ -115,6 +124,7 @@ std::vector<std::string> LivenessChecks::unfinished_work() {
   const auto core = this->core();
   auto lines = owed_between_servers(deployment_, core, *final_index_);
   if (lines.empty() && !faults_.go_on()) lines = deployment_.safe_start.unfinished();
+  if (lines.empty() && !faults_.go_on()) lines = missing_voters(run_.scenario, membership.configuration());
   // After a forced recovery, clients have lost their holds, and excluded servers never learn of it.
   if (core.empty() || !lines.empty() || !convergence_.has_begun() || membership.recovered_at()) return lines;
   if (!faults_.go_on()) lines = owed_by_groups(deployment_.servers, membership.configuration());
@@ -127,6 +137,11 @@ void LivenessChecks::check_convergence() {
   if (!deployment_.membership.can_decide() && within && !convergence_.all_done()) return check_safe_stop();
   auto found = convergence_.judge();
   if (!found) return;
+  // The log clock stands still in an election. The expiries that are owed take at most half of the time
+  // limit.
+  const bool has_new_leader = run_.queue.now() - deployment_.surroundings.last_election < *within / 2;
+  if (has_new_leader && !found->lines.empty() && found->lines == leftovers(run_.scenario, deployment_))
+    return run_.count("liveness_not_demanded");
   const auto longest_wait = run_.scenario.longest_wait();
   if (longest_wait < *within || std::ranges::all_of(deployment_.clients.agents(), &Agent::done))
     return run_.status.fail(std::move(*found));

@@ -21,8 +21,6 @@ class PoolJobChecks {
 
   void on_request(const wire::Frame& frame);
   void after_step(const Server& server, const std::vector<host::GroupId>& stepped);
-  // Returns whether a server has received a request whose traces the format of level 2 cannot hold.
-  bool has_begun() const { return has_begun_; }
   // A backup must have each member and job as it was at some time since begin_backup().
   void begin_backup();
   void check_backup(const lock::Machine& backup);

@@ -6,6 +6,7 @@
 #include "core/wire/peer/codec.hpp"
 #include "sim/invariants/configurations.hpp"
 #include "sim/invariants/persist_before_send.hpp"
+#include "sim/invariants/state_comparison.hpp"
 
 namespace sim {
 
@@ -119,12 +120,8 @@ void RaftChecks::check_final_states() {
     if (!is_active() || !server->is_up()) continue;
     const auto& node = server->node();
     node.machine().check();
-    report(invariants_.applied(server->id(), node.applied(), node.machine().digest()));
+    report(invariants_.applied(server->id(), node.applied(), check::replica_digest(node.machine())));
   }
-}
-
-bool RaftChecks::contradicts(raft::Index index, const lock::Machine& backup) {
-  return run_.scenario.checks.raft_invariants && invariants_.backed_up(index, backup);
 }
 
 void RaftChecks::on_send(const Server& from, host::NodeId to, const raft::Message& message) {

@@ -37,8 +37,6 @@ class RaftChecks {
   void check_level(const Server& server, base::Level level);
   // Checks the final state of every running server.
   void check_final_states();
-  // Returns whether the servers had another state than the backup at that index.
-  bool contradicts(raft::Index index, const lock::Machine& backup);
 
   void on_send(const Server& from, host::NodeId to, const raft::Message& message);
   void on_group_send(const Server& from, const std::string& frame);

@@ -4,10 +4,12 @@
 #include <optional>
 
 #include "sim/world/checks/access_checker.hpp"
+#include "sim/world/checks/backup_checks.hpp"
 #include "sim/world/checks/key_checks.hpp"
 #include "sim/world/checks/lock_checks.hpp"
 #include "sim/world/checks/pool_job_checks.hpp"
 #include "sim/world/checks/raft_checks.hpp"
+#include "sim/world/checks/refusal_checks.hpp"
 
 namespace sim {
 
@@ -16,7 +18,9 @@ struct SafetyChecks {
       : raft(run, deployment),
         locks(run, deployment),
         keys(run, deployment),
-        pools_and_jobs(run, deployment) {
+        pools_and_jobs(run, deployment),
+        backups(run, deployment),
+        refusals(run, deployment) {
     if (run.scenario.has_accounts()) access.emplace(deployment.servers);
   }
 
@@ -24,6 +28,8 @@ struct SafetyChecks {
   LockChecks locks;
   KeyChecks keys;
   PoolJobChecks pools_and_jobs;
+  BackupChecks backups;
+  RefusalChecks refusals;
   std::optional<AccessChecker> access;  // exists if clients have accounts
 };
 

@@ -15,7 +15,7 @@ using base::Overload;
 namespace {
 
 // Of what lasts.
-std::uint32_t& count_of(DiskAction::How how, DiskTroubles& troubles) {
+DiskTrouble& trouble_of(DiskAction::How how, DiskTroubles& troubles) {
   switch (how) {
     case DiskAction::How::slow:
       return troubles.slow;
@@ -38,6 +38,15 @@ std::uint32_t& count_of(DiskAction::How how, DiskTroubles& troubles) {
   return troubles.slow;
 }
 
+Obstacle unless(bool had_effect, const char* obstacle) {
+  return had_effect ? Obstacle() : obstacle;
+}
+
+const char* obstacle_of(Mistake::How how) {
+  if (how == Mistake::How::clone) return "the server was not running, or no machine was vacant";
+  return "the server was not running, or the cluster could not bear its loss";
+}
+
 // What does nothing that has to be undone.
 bool is_momentary(const Action& action) {
   if (const auto* mistake = base::get_if<Mistake>(&action)) return mistake->how == Mistake::How::cut_log;
@@ -48,16 +57,16 @@ bool is_momentary(const Action& action) {
 }  // namespace
 
 Faults::Faults(const std::vector<Step>& timeline, Queue& queue, Links& network, Coverage& coverage,
-               Stage& stage, RandomStream& random)
+               Stage& stage, RandomStream& random, EffectLog& effects)
     : timeline_(timeline),
       queue_(queue),
       network_(network),
       coverage_(coverage),
       stage_(stage),
       random_(random),
+      effects_(effects),
       seen_(timeline.size()),
-      nth_(timeline.size()),
-      struck_(timeline.size()) {}
+      nth_(timeline.size()) {}
 
 std::string Faults::name_of(Place place, std::uint32_t machines) {
   return place < machines ? "server " + std::to_string(place + 1)
@@ -68,40 +77,31 @@ void Faults::start() {
   for (std::uint64_t step = 0; step < timeline_.size(); ++step) schedule(step);
 }
 
-std::vector<std::size_t> Faults::idle() const {
-  std::vector<std::size_t> idle;
-  for (std::size_t step = 0; step < struck_.size(); ++step) {
-    if (!struck_[step]) idle.push_back(step);
-  }
-  return idle;
-}
-
-void Faults::act(std::uint64_t number) {
-  if (strike(number)) struck_[number] = true;
-}
-
 bool Faults::slows_disks() const {
   return std::ranges::any_of(
       active_, [](const auto& active) { return base::holds_alternative<DiskAction>(active.second.action); });
 }
 
-bool Faults::strike(std::uint64_t number) {
+// The effect of an order or of a lasting disk fault is recorded later, when it is known.
+Obstacle Faults::strike(std::uint64_t number) {
+  constexpr const char* kNoTarget = "its selector matched no machine";
   ++changes_;
   const auto& step = timeline_[number];
   if (base::holds_alternative<Heal>(step.action)) {
     stage_.tell("FAULT heal");
     (void)note(number, {step.action, {}});
-    return heal(), true;
+    return heal(), Obstacle();
   }
   if (base::holds_alternative<Recovery>(step.action)) {
     (void)note(number, {step.action, {}});
-    return stage_.recover();
+    return unless(stage_.recover(), "a majority of the disks was still readable, or none was");
   }
   if (base::holds_alternative<Restoration>(step.action)) {
     (void)note(number, {step.action, {}});
-    return stage_.restore();
+    return unless(stage_.restore(), "no backup had been completed");
   }
   Active active{step.action, select(step.select)};
+  active.step = number;
   if (const auto* partition = base::get_if<Partition>(&step.action)) {
     for (const auto& link : partition->links) {
       if (std::ranges::find(active.targets, link.first) == active.targets.end())
@@ -110,15 +110,17 @@ bool Faults::strike(std::uint64_t number) {
   }
   if (const auto* order = base::get_if<Order>(&step.action)) {
     auto its = *order;
+    its.step = number;
     if (step.duration_ns) its.down = Duration(step.duration_ns->sample(random_));
     const bool anybody = step.select.selector == Selector::nobody;
-    if (!anybody && active.targets.empty()) return false;
+    if (!anybody && active.targets.empty()) return kNoTarget;
     (void)note(number, active);
-    return give(its, active.targets), true;
+    give(its, active.targets);
+    return "the operator was busy with earlier steps, or the run ended first";
   }
   if (active.targets.empty() && !base::holds_alternative<Flood>(step.action) &&
       !base::holds_alternative<Bootstrap>(step.action))
-    return false;
+    return kNoTarget;
   active.forever = step.forever;
   const auto in_flight = stage_.operations_in_flight();
   std::string names;
@@ -128,16 +130,20 @@ bool Faults::strike(std::uint64_t number) {
   stage_.tell("FAULT " + active.told + (active.forever ? ", permanently" : ""));
   const auto* partition = base::get_if<Partition>(&step.action);
   const bool swizzles = partition && partition->shape == Partition::Shape::swizzle;
-  const bool struck = swizzles || carry_out(active);
-  if (struck && in_flight > 0) count(coverage_, "ops_in_flight_at_fault", in_flight);
-  if (swizzles) return swizzle(number, active, Duration(step.duration_ns->sample(random_))), true;
+  auto obstacle = swizzles ? Obstacle() : carry_out(active);
+  if (!obstacle && in_flight > 0) count(coverage_, "ops_in_flight_at_fault", in_flight);
+  if (swizzles) return swizzle(number, active, Duration(step.duration_ns->sample(random_))), Obstacle();
   active.deed = note(number, active);
-  if (is_momentary(step.action)) return struck;
+  if (is_momentary(step.action)) return obstacle;
+  if (base::holds_alternative<DiskAction>(step.action) && !active.targets.empty()) {
+    active.disk_hits = disk_hits(active);
+    obstacle = "the disk performed no operation that the fault affects";
+  }
   active_.emplace(++last_fault_, std::move(active));
-  if (!step.duration_ns) return struck;
+  if (!step.duration_ns) return obstacle;
   queue_.push(queue_.now() + Duration(step.duration_ns->sample(random_)),
               {.kind = EventKind::fault_ends, .id = last_fault_});
-  return struck;
+  return obstacle;
 }
 
 // In the first half of its time all are cut off, in the second half they are healed, in an order of their
@@ -201,74 +207,83 @@ void Faults::idle_for(Duration length, Duration awake) {
   if (length > awake) pause(0, stage_.machines(), length - awake);
 }
 
-bool Faults::carry_out(Active& active) {
+std::uint64_t Faults::disk_hits(const Active& active) {
+  const auto how = base::get<DiskAction>(active.action).how;
+  std::uint64_t hits = 0;
+  for (const auto place : active.targets) hits += trouble_of(how, stage_.disk_troubles(place)).hits;
+  return hits;
+}
+
+Obstacle Faults::carry_out(Active& active) {
   const auto& targets = active.targets;
   const auto is_up = [&](Place place) { return stage_.is_up(place); };
+  auto unless_down = unless(std::ranges::any_of(targets, is_up), "its targets were down");
   return base::visit(Overload{
                         [&](const Partition& partition) {
                           count(coverage_, "partitions");
                           count(coverage_, std::string("partitions_") + sim::name_of(partition.shape));
                           cut(active, partition);
-                          return !active.cut.empty();
+                          return unless(!active.cut.empty(), "it cut no link");
                         },
                         [&](const Crash& crash) {
-                          const bool struck = std::ranges::any_of(targets, is_up);
                           for (const auto place : targets)
                             crash.process ? stage_.kill(place) : stage_.crash(place);
                           for (const auto place : targets) {
                             if (active.forever) stage_.bury(place);
                           }
-                          return struck;
+                          return unless_down;
                         },
                         [&](const Restart&) {
                           const bool struck = !std::ranges::all_of(targets, is_up);
                           for (const auto place : targets) stage_.restart(place);
-                          return struck;
+                          return unless(struck, "its targets were running");
                         },
                         [&](const Pause&) {
                           count(coverage_, "pauses", targets.size());
                           for (const auto place : targets) stage_.pause(place);
-                          return true;
+                          return unless_down;
                         },
                         [&](const Suspend&) {
                           count(coverage_, "suspends", targets.size());
                           put_to_sleep(active);
-                          return true;
+                          return unless_down;
                         },
                         [&](const ClockJump& jump) {
                           move_clocks(jump, targets);
-                          return true;
+                          return Obstacle();
                         },
                         [&](const ResetConnections&) {
                           std::size_t broken = 0;
                           for (const auto place : targets) broken += network_.break_all(place);
                           if (broken > 0) count(coverage_, "connections_reset", broken);
-                          return broken > 0;
+                          return unless(broken > 0, "its targets had no connection");
                         },
                         [&](const Flood& flood) {
                           count(coverage_, "overloads");
                           stage_.overload(flood.interval);
-                          return true;
+                          return Obstacle();
                         },
-                        [&](const DiskAction& disk) { return lay_on(disk, active.targets); },
+                        [&](const DiskAction& disk) {
+                          return unless(lay_on(disk, active.targets), "disk.budget did not allow it");
+                        },
                         [&](const Bootstrap&) {
                           if (const auto place = stage_.bootstrap_alone()) active.targets = {*place};
-                          return !active.targets.empty();
+                          return unless(!targets.empty(), "no machine was vacant; set cluster.joiners");
                         },
                         [&](const Wipe&) {
                           std::erase_if(active.targets, [&](Place place) { return !stage_.wipe(place); });
-                          return !active.targets.empty();
+                          return unless(!targets.empty(), "the cluster could not bear the loss of a disk");
                         },
                         [&](const Mistake& mistake) {
                           std::erase_if(active.targets, [&](Place place) {
                             return !stage_.begin_mistake(mistake.how, place);
                           });
-                          return !active.targets.empty();
+                          return unless(!targets.empty(), obstacle_of(mistake.how));
                         },
-                        [](const Order&) { return true; },
-                        [](const Recovery&) { return true; },
-                        [](const Restoration&) { return true; },
-                        [](const Heal&) { return true; },
+                        [](const Order&) { return Obstacle(); },
+                        [](const Recovery&) { return Obstacle(); },
+                        [](const Restoration&) { return Obstacle(); },
+                        [](const Heal&) { return Obstacle(); },
                     },
                     active.action);
 }
@@ -291,7 +306,7 @@ bool Faults::lay_on(const DiskAction& disk, std::vector<Place>& targets) {
   std::erase_if(targets, [&](Place place) { return place >= stage_.machines(); });
   count(coverage_, "disk_faults", targets.size());
   if (disk.how != DiskAction::How::rot) {
-    for (const auto place : targets) ++count_of(disk.how, stage_.disk_troubles(place));
+    for (const auto place : targets) ++trouble_of(disk.how, stage_.disk_troubles(place)).active;
     return !targets.empty();
   }
   bool rots = false;
@@ -363,7 +378,9 @@ void Faults::end(const Active& active) {
                  [](const ClockJump&) {},
                  [&](const DiskAction& disk) {
                    stage_.tell("end of: " + active.told);
-                   for (const auto place : active.targets) --count_of(disk.how, stage_.disk_troubles(place));
+                   if (disk_hits(active) > active.disk_hits) effects_.record(active.step, std::nullopt);
+                   for (const auto place : active.targets)
+                     --trouble_of(disk.how, stage_.disk_troubles(place)).active;
                  },
                  [](const ResetConnections&) {},
                  [&](const Flood&) { stage_.overload_ends(); },

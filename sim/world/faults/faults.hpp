@@ -7,6 +7,7 @@
 #include <string>
 #include <vector>
 
+#include "sim/engine/effect_log.hpp"
 #include "sim/engine/random_streams.hpp"
 #include "sim/machine/connections.hpp"
 #include "sim/machine/disk_faults.hpp"
@@ -92,7 +93,7 @@ struct Deed {
 class Faults {
  public:
   Faults(const std::vector<Step>& timeline, Queue& queue, Links& network, Coverage& coverage, Stage& stage,
-         RandomStream& random);
+         RandomStream& random, EffectLog& effects);
 
   void start();
   // Deeds are appended from now on.
@@ -116,8 +117,6 @@ class Faults {
   // Another number: something has begun or ended since.
   std::uint64_t changes() const { return changes_; }
   bool slows_disks() const;
-  // Steps of the timeline that have never struck anybody, in its order.
-  std::vector<std::size_t> idle() const;
 
   static std::string name_of(Place place, std::uint32_t machines);
 
@@ -129,12 +128,12 @@ class Faults {
     std::string told = {};
     bool forever = false;
     std::optional<Duration> lasts = {};  // it has yet to begin
-    std::uint64_t step = 0;              // of a part of one that begins later
+    std::uint64_t step = 0;
+    std::uint64_t disk_hits = 0;  // when a disk fault began
     std::optional<std::size_t> deed = {};
   };
 
   void schedule(std::uint64_t step);
-  void act(std::uint64_t number);
   std::optional<std::size_t> note(std::uint64_t step, const Active& active);
   std::vector<Place> select(const Selection& selection);
   std::vector<Place> random_of(std::vector<Place> all, std::size_t count);
@@ -142,9 +141,10 @@ class Faults {
   bool lay_on(const DiskAction& disk, std::vector<Place>& targets);
   void put_to_sleep(Active& active);
   void give(Order order, const std::vector<Place>& targets);
-  // Whether it struck anybody. Leaves those of its targets that it struck where others refuse it.
-  bool carry_out(Active& active);
-  bool strike(std::uint64_t number);
+  std::uint64_t disk_hits(const Active& active);
+  // Removes the targets that refuse the fault.
+  Obstacle carry_out(Active& active);
+  Obstacle strike(std::uint64_t number);
   void swizzle(std::uint64_t step, const Active& whole, Duration time);
   Ground ground() const;
   void cut(Active& active, const Partition& partition);
@@ -160,10 +160,10 @@ class Faults {
   Coverage& coverage_;
   Stage& stage_;
   RandomStream& random_;
+  EffectLog& effects_;
   std::vector<std::uint64_t> seen_;  // by step: how many matching events
   std::vector<std::uint64_t> nth_;   // and which of them counts
   std::uint64_t changes_ = 0;
-  std::vector<bool> struck_;  // anybody, likewise
   std::map<std::uint64_t, Active> active_;
   std::uint64_t last_fault_ = 0;
   std::vector<Deed>* deeds_ = nullptr;

@@ -20,10 +20,22 @@ std::vector<std::string> names_in_step(const Step& step) {
   return names;
 }
 
+Obstacle obstacle_of(const Workload& entry, const Scenario& scenario, Place first_client,
+                     const EffectLog& effects) {
+  if (entry.tuning.program == "idle") return std::nullopt;
+  const bool expects_refusals = entry.tuning.program == "intruder" || entry.tuning.program == "meddle";
+  Obstacle obstacle = "later entries have taken all its clients";
+  for (std::uint32_t client = 1; client <= scenario.clients && obstacle; ++client) {
+    if (&scenario.workload_of(client) != &entry) continue;
+    obstacle = effects.obstacle_of(first_client + client - 1);
+    if (obstacle && expects_refusals && obstacle->starts_with(kOnlyRefused)) obstacle.reset();
+  }
+  return obstacle;
+}
+
 }  // namespace
 
-StepReview review_steps(const Scenario& written, const Scenario& variant,
-                        const std::vector<std::size_t>& idle, const Surroundings& clients) {
+StepReview review_steps(const Scenario& written, const Scenario& variant, const Surroundings& clients) {
   StepReview review;
   const auto add = [&](const Step& step, std::vector<std::string>& list) {
     const auto label = step_label(step);
@@ -34,7 +46,20 @@ StepReview review_steps(const Scenario& written, const Scenario& variant,
                                       "\", which no client acquired or wrote");
     }
   };
-  for (const auto index : idle) add(variant.timeline[index], review.idle);
+  for (std::size_t index = 0; index < variant.timeline.size(); ++index) {
+    const auto obstacle = clients.step_effects.obstacle_of(index);
+    if (!obstacle) continue;
+    add(variant.timeline[index], review.idle);
+    review.obstacles[step_label(variant.timeline[index])] = *obstacle;
+  }
+  // A switch may add machines and split the entries, but it keeps the program of each client.
+  for (std::size_t index = 0; index < written.workload.size(); ++index) {
+    const auto& entry = written.workload[index];
+    const auto obstacle = obstacle_of(entry, written, variant.machines(), clients.client_effects);
+    if (!obstacle) continue;
+    review.idle.push_back("workload[" + std::to_string(index) + "] (" + entry.tuning.program + ")");
+    review.obstacles[review.idle.back()] = *obstacle;
+  }
   if (!written.swarm && !written.steps_a_seed) return review;
   for (const auto& step : written.timeline) {
     if (std::ranges::find(variant.timeline, step.path, &Step::path) == variant.timeline.end())

@@ -73,7 +73,7 @@ void Faults::on_timeline(std::uint64_t packed_step) {
   event_peer_ = unpacked(who, 24, 0xFF);
   event_node_ = unpacked(who, 16, 0xFF);
   event_client_ = unpacked(who, 0, 0xFFFF);
-  act(step);
+  effects_.record(step, strike(step));
   const auto& trigger = timeline_[step].trigger;
   if (base::holds_alternative<Every>(trigger) || base::holds_alternative<AtRandom>(trigger)) schedule(step);
 }

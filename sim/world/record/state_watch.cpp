@@ -101,8 +101,9 @@ void StateWatch::follow_touches(bool anew) {
     const auto drift = std::abs(server->clock().drift_ppm());
     if (drift > 0) touches |= drift <= watched_.drift_bound_ppm ? touch::clock_within : touch::clock_beyond;
     const auto& troubles = server->disk().troubles();
-    if (troubles.slow > 0) touches |= touch::disk_slow;
-    if (troubles.fail_reads + troubles.fail_writes + troubles.fail_syncs + troubles.full > 0)
+    if (troubles.slow.active > 0) touches |= touch::disk_slow;
+    if (troubles.fail_reads.active + troubles.fail_writes.active + troubles.fail_syncs.active +
+            troubles.full.active > 0)
       touches |= touch::disk_failing;
     if (watched_.crowd.is_active()) touches |= touch::overload;
     touches_[place] = touches;

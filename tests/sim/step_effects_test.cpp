@@ -1,0 +1,52 @@
+// A step or workload entry that achieves nothing is reported with its reason.
+#include <gmock/gmock.h>
+#include <string>
+
+#include "sim/world/world.hpp"
+
+namespace sim {
+namespace {
+
+std::map<std::string, std::string> obstacles_of(const std::string& step,
+                                                const std::string& more_workload = "") {
+  const auto scenario = parse_scenario(
+      R"({"raftsim": 1, "name": "x", "checks": [], "timeline": [)" + step +
+          R"(, {"at": "3s", "do": "heal"}], "workload": [{"program": "locks"})" + more_workload + "]}",
+      "x.json");
+  EXPECT_TRUE(scenario.ok()) << scenario.error();
+  return run_seed(scenario.value(), 1).obstacles;
+}
+
+auto has_only(const char* label, const char* reason) {
+  return testing::ElementsAre(testing::Pair(testing::StartsWith(label), testing::HasSubstr(reason)));
+}
+
+TEST(StepEffects, OfTheOperatorAreKnownOnlyWhenItHasActed) {
+  EXPECT_THAT(obstacles_of(R"({"at": "1s", "do": "reconfigure", "change": "replace"})"),
+              has_only("timeline[0] (reconfigure replace)", "cluster.joiners"));
+  EXPECT_THAT(obstacles_of(R"({"at": "1s", "do": "reconfigure", "change": "remove"})"),
+              has_only("timeline[0]", "fewer than 3 voters"));
+  EXPECT_THAT(obstacles_of(R"({"at": "1s", "do": "transfer", "select": "leader"})"),
+              has_only("timeline[0] (transfer)", "the leader already"));
+  EXPECT_THAT(obstacles_of(R"({"at": "1s", "do": "reconfigure", "change": "remove", "least": 2})"),
+              testing::IsEmpty());
+}
+
+TEST(StepEffects, OfADiskFaultNeedAnOperationOfTheDisk) {
+  EXPECT_THAT(
+      obstacles_of(R"({"at": "1s", "do": "disk", "how": "fail_reads", "select": "one", "for": "1s"})"),
+      has_only("timeline[0]", "no operation"));
+  EXPECT_THAT(obstacles_of(R"({"at": "1s", "do": "disk", "how": "slow", "select": "one", "for": "1s"})"),
+              testing::IsEmpty());
+}
+
+TEST(StepEffects, OfAWorkloadEntryNeedAClientWithAReply) {
+  const std::string step = R"({"at": "1s", "do": "snapshot"})";
+  EXPECT_THAT(obstacles_of(step, R"(, {"program": "status"})"),
+              has_only("workload[0] (locks)", "later entries"));
+  EXPECT_THAT(obstacles_of(step, R"(, {"clients": [2], "program": "status", "begin": "4s"})"),
+              has_only("workload[1] (status)", "no reply"));
+}
+
+}  // namespace
+}  // namespace sim

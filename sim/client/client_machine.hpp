@@ -72,6 +72,8 @@ struct Surroundings {
   std::map<std::string, Written> written = {};
   std::set<lock::Token> given_back = {};  // A client has requested the end of these holds, or of an entry.
   std::optional<Time> raised = {};        // when the cluster left its first level
+  bool is_level_forced = false;           // The operator has asked to raise the level.
+  std::optional<Time> grace_ended = {};   // when the operator sent the request that ended a grace period
   Time last_election{0};                  // in any group
   // When a renewal first told each client that a hold was taken from it.
   std::map<std::pair<Place, lock::Token>, Time> told_taken = {};
@@ -80,7 +82,7 @@ struct Surroundings {
   std::function<bool(Place)> is_stopped = {};        // empty if no client is ever stopped
   std::vector<std::string> accounts = {};            // of the clients, without duplicates
   std::optional<std::string> account_with_key = {};  // the first whose clients present access keys
-  std::set<std::string> names_in_use = {};  // the names and scoped keys that have been granted or written
+  std::set<std::string> names_in_use = {};  // the pools, and the names and scoped keys that were used
   // The digests of each account's access keys, including revoked ones, oldest first.
   std::map<std::string, std::vector<std::string>> access_keys = {};
   std::map<std::string, lock::Token> last_tokens = {};  // the last that was granted for each name

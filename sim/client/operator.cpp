@@ -360,6 +360,7 @@ class Operator : public Program {
   Task raise(Agent& agent) {
     const auto before = site_.membership().level;
     lock::Reply reply;
+    agent.world().is_level_forced = true;
     co_await retry_request(agent, lock::RaiseLevel{}, reply);
     if (site_.membership().level > before) effect_.achieve();
     if (effect_.expect<lock::LevelRaised>(reply) != nullptr)
@@ -379,9 +380,11 @@ class Operator : public Program {
   Task end_grace(Agent& agent) {
     lock::Reply reply;
     const lock::EndGracePeriod request;  // GCC 12 destroys a temporary with a string twice in a co_await.
+    const auto sent = agent.world_now();
     co_await retry_request(agent, request, reply);
     const auto* updated = effect_.expect<lock::Updated>(reply);
     if (!updated) co_return;
+    agent.world().grace_ended = sent;
     if (updated->count == 0) co_return effect_.give_up("no grace period was running");
     count(coverage_, "grace_periods_ended");
     effect_.achieve();

@@ -34,7 +34,7 @@ class LibraryClient {
     const auto plan = holder::kill_plan(agent_.session_ttl(), std::nullopt).value();
     const std::function<bool()> is_over = [] { return false; };
     co_await rely_on(*belief, plan, agent_.loop().now() + use_.work, is_over);
-    if (is_lost_ && random.chance(500'000)) co_return;
+    if (random.chance(is_lost_ ? 500'000 : 100'000)) co_return;
     belief_.reset();
     is_done_ = false;
     locks_.release(*id, [this](bool) { is_done_ = true; });
@@ -42,10 +42,16 @@ class LibraryClient {
 
   Task await_release() { co_await agent_.until_true(is_done_); }
 
+  bool has_lock() const { return belief_ && !is_lost_; }
+
+  // A lock that outlives its client is lost.
   Task close() {
-    belief_.reset();
+    const bool had_lock = has_lock();
     is_done_ = false;
     locks_.close([this] { is_done_ = true; });
+    belief_.reset();
+    if (had_lock && !is_lost_)
+      agent_.fail(kCommandsCheck, "holder_not_warned: the client of " + use_.name + " is destroyed silently");
     co_await agent_.until_true(is_done_);
   }
 
@@ -82,7 +88,7 @@ Task use_library(Agent& agent, LibraryUse use) {
   do {
     co_await client.hold_once();
     co_await client.await_release();
-  } while (!agent.winding_down() && agent.random().chance(500'000));
+  } while (!client.has_lock() && !agent.winding_down() && agent.random().chance(500'000));
   co_await client.close();
 }
 

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "core/schedule/periods.hpp"
+#include "sim/workloads/command_checks.hpp"
 #include "sim/workloads/lockctl_process.hpp"
 #include "sim/workloads/programs.hpp"
 
@@ -52,14 +53,30 @@ class Scheduled : public Program {
     return kNewYear * kSecond + (agent.world_now() + *error_).count();
   }
 
+  // They are the current period and, if `caught_up_from` is set, up to 100 before it.
+  bool are_due(const std::vector<lock::Period>& periods, const std::optional<lock::Period>& caught_up_from,
+               client::WallSeconds now) const {
+    const auto has_gap = [](const lock::Period& one, const lock::Period& next) {
+      return one.ends != next.begins;
+    };
+    if (periods.back() != schedule_.period_at(now) ||
+        std::ranges::adjacent_find(periods, has_gap) != periods.end())
+      return false;
+    if (!caught_up_from) return periods.size() == 1;
+    return periods.size() == 101 || periods.front().begins == caught_up_from->ends;
+  }
+
   Task run_periods(Agent& agent) {
-    const bool catch_up = agent.random().chance(50'000);
     const auto now = wall_ns(agent) / kSecond;
     const auto read = agent.begin(lock::Query(lock::GetStatus{kScheduledJob}), std::chrono::seconds(10));
     co_await agent.answer(read);
     const auto view = agent.reply<lock::NameView>(read);
     const auto last = view && view->record && view->record->once ? view->record->once->period : std::nullopt;
+    const bool has_missed = last && last->ends < schedule_.period_at(now).begins;
+    const bool catch_up = agent.random().chance(has_missed ? 500'000 : 50'000);
     const auto wanted = client::wanted_periods(schedule_, now, last, catch_up);
+    if (!are_due(wanted.periods, has_missed && catch_up ? last : std::nullopt, now))
+      agent.fail(kCommandsCheck, "wrong_periods: it does not request the periods that are due, oldest first");
     for (const auto& period : wanted.periods) {
       co_await run_job(agent, period, catch_up);
       if (agent.winding_down()) break;

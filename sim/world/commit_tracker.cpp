@@ -28,7 +28,10 @@ void CommitTracker::commit_configuration(const Server& server, const raft::Confi
   if (run_.trace.on()) run_.log("committed: the members are [" + check::describe(configuration) + "]");
   const auto before = membership_.commit_configuration(configuration);
   if (check::is_joint(configuration)) run_.count("joint_commits");
-  if (configuration.level > before.level) run_.count("levels_raised");
+  if (configuration.level > before.level) {
+    run_.count("levels_raised");
+    checks_.raft.check_raise(configuration);
+  }
   for (const auto& member : configuration.members) {
     const auto* former = before.find(member.id);
     const auto place = address_in(member.address).place;

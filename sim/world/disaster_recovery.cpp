@@ -89,7 +89,7 @@ std::optional<node::Remains> DisasterRecovery::recover_disk(Server& survivor) {
 void DisasterRecovery::begin_cluster(const Server& first, const node::Remains& remains) {
   checks_.locks.on_new_cluster(remains.token);
   checks_.pools_and_jobs.on_new_cluster();
-  checks_.refusals.on_new_cluster();
+  checks_.transitions.on_new_cluster();
   if (checks_.access) checks_.access->on_new_cluster();
   deployment_.surroundings.was_replaced = true;
   backup_must_cover_ = raft::Index(0);

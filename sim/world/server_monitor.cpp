@@ -103,7 +103,7 @@ void ServerMonitor::after_step(Server& server) {
   checks_.keys.after_step(server, stepped);
   checks_.pools_and_jobs.after_step(server, stepped);
   checks_.backups.after_step(server);
-  checks_.refusals.after_step(server, stepped);
+  checks_.transitions.after_step(server, stepped);
   checks_.raft.check_rules(server, stepped);
 }
 

@@ -6,7 +6,7 @@
 #   --sample [SEED]   one mutant from each folder, drawn by SEED (default: the hash of HEAD)
 #   --budget N        seeds for each scenario (default: 1000, and 100 for an equivalent mutant)
 #   --full            1000 seeds for equivalent mutants, too
-#   --only SCENARIO   run only this scenario; may be repeated
+#   --only SCENARIO   run only this scenario, also for a mutant that has a `test`; may be repeated
 #   --blind FILE      take the mutants from FILE, and ignore their `first` scenarios
 #   --jobs N          mutants at a time (default: 2)
 #   --fresh           do not reuse the results of earlier runs
@@ -74,8 +74,11 @@ draw_sample() {
   done
 }
 
+is_tested() { [[ -n ${test[$1]} && ${#only[@]} == 0 ]]; }
+
 # A mutant of a checker hides violations, so only the checker's own tests can kill it.
 program_of() {
+  if is_tested "$1"; then echo "tests/test_${test[$1]%% *}"; return; fi
   case ${file[$1]} in
     sim/check/* | sim/invariants/*) echo tests/test_sim_check ;;
     *) echo raftsim ;;
@@ -100,6 +103,7 @@ plan_of() { # NAME
   local seeds scenario
   local -a own=() common=() others=()
   seeds=$(budget_of "$1")
+  if is_tested "$1"; then echo "test:${test[$1]#* } 1 1"; return; fi
   if [ "$(program_of "$1")" != raftsim ]; then
     seq $(((seeds + 19) / 20)) | sed 's/.*/tests & &/'
     return
@@ -124,6 +128,8 @@ run_batch() ( # PROGRAM SCENARIO FIRST_SEED LAST_SEED
   ulimit -S -c 0 -t 600 -v $((8 << 20)) || :
   if [ "$2" = tests ]; then
     LOCKD_FUZZ_SEED=$3 LOCKD_FUZZ_CASES=2000 "$1" --gtest_brief=1 --gtest_fail_fast
+  elif [[ $2 == test:* ]]; then
+    "$1" --gtest_brief=1 --gtest_filter="${2#test:}"
   else
     "$1" run "$root/scenarios/$2.json" --seeds "$3..$4" --jobs 1 || [ $? = 2 ]
   fi
@@ -142,7 +148,7 @@ run_plan() { # NAME FOLDER
     finding=$(grep -m1 -oE 'seed [0-9]+ violates .*|not deterministic.*|FAILED  \] [^ ,]+' "$2/output") ||
       finding="seeds $from..$to fail"
     finding=${finding#FAILED  ] }
-    echo "killed $seeds $scenario: ${finding:0:100}"
+    echo "killed $seeds ${scenario%%:*}: ${finding:0:100}"
     return
   done <"$2/plan"
   echo "survived $seeds"

@@ -11,7 +11,7 @@ die() { # STATUS MESSAGE
 
 # The names in the order of the list, and each field of a mutant by its name.
 mutants=()
-declare -A file line becomes kind first bounds
+declare -A file line becomes kind first test bounds
 
 read_list() { # FILE
   local key value name=''
@@ -22,14 +22,21 @@ read_list() { # FILE
         name=${key:1:-1}
         [ -z "${file[$name]+set}" ] || die 65 "$1: two mutants are called $name"
         mutants+=("$name")
-        file[$name]='' line[$name]='' becomes[$name]='' kind[$name]='' first[$name]='' bounds[$name]='' ;;
-      file | line | becomes | kind | first | bounds)
+        file[$name]='' line[$name]='' becomes[$name]='' kind[$name]='' first[$name]='' test[$name]=''
+        bounds[$name]='' ;;
+      file | line | becomes | kind | first | test | bounds)
         [ -n "$name" ] || die 65 "$1: '$key' comes before the first [name]"
         printf -v "${key}[$name]" %s "$value" ;;
       *) die 65 "$1: $name: unknown field '$key'" ;;
     esac
   done <"$1"
   [ ${#mutants[@]} != 0 ] || die 65 "$1 lists no mutant"
+}
+
+# The name of a test with a parameter is PREFIX/SUITE.NAME/PARAMETER.
+has_test() { # NAME
+  local suite=${1%%.*} name=${1#*.}
+  grep -rqF --include='*.cpp' "(${suite#*/}, ${name%%/*})" "$root/tests"
 }
 
 check_list() { # KIND…: the kinds that the list may use
@@ -40,6 +47,7 @@ check_list() { # KIND…: the kinds that the list may use
     [[ -n ${line[$name]} && $text == *"${line[$name]}"* ]] || die 65 "$name: its line is not in ${file[$name]}"
     [[ $text != *"${line[$name]}"*"${line[$name]}"* ]] || die 65 "$name: its line is in ${file[$name]} more than once"
     [[ -z ${kind[$name]} || " $* " == *" ${kind[$name]} "* ]] || die 65 "$name: kind '${kind[$name]}' is none of: $*"
+    [ -z "${test[$name]}" ] || has_test "${test[$name]#* }" || die 65 "$name: there is no test '${test[$name]}'"
     for scenario in ${first[$name]}; do
       [ -f "$root/scenarios/$scenario.json" ] || die 65 "$name: there is no scenario '$scenario'"
     done

@@ -56,7 +56,7 @@ TEST(Examine, ReportsAHoldThatTheClientReliesOnAndTheServersHaveEnded) {
   EXPECT_EQ(run->violation.check, "linearizable");
   EXPECT_TRUE(run->conflict || run->outlived) << run->violation.what;
   ASSERT_FALSE(run->faults.empty());
-  EXPECT_EQ(run->faults.front().what.rfind("isolate client ", 0), 0u) << run->faults.front().what;
+  EXPECT_EQ(run->faults.front().what.rfind("partition isolate client ", 0), 0u) << run->faults.front().what;
 }
 
 TEST(Examine, RefusesARunThatPasses) {
@@ -70,7 +70,7 @@ TEST(PassingRuns, NameWhatTheFailureNeeds) {
   ASSERT_FALSE(runs.empty());
   std::string changes;
   for (const auto& run : runs) changes += run.change + "\n";
-  EXPECT_NE(changes.find("without \"isolate client "), std::string::npos) << changes;
+  EXPECT_NE(changes.find("without \"partition isolate client "), std::string::npos) << changes;
   EXPECT_NE(changes.find("client clocks do not drift"), std::string::npos) << changes;
   for (std::size_t i = 1; i < runs.size(); ++i) EXPECT_LE(runs[i].diverges, runs[i - 1].diverges);
   EXPECT_NE(runs.front().failing, runs.front().passing);

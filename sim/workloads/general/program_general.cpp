@@ -115,6 +115,8 @@ class General : public Program {
       co_await keys_.send(agent);
     } else {
       auto drawn = generator(agent).draw(kind);
+      if (const auto* change = base::get_if<lock::ChangePool>(base::get_if<lock::Operation>(&drawn.request)))
+        agent.world().names_in_use.insert(change->pool);
       co_await send(agent, std::move(drawn));
     }
     // The server keeps an unfinished backup for a minute, and has only a few slots for them.

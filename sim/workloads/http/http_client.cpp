@@ -109,7 +109,7 @@ void HttpClient::send(const HttpCallPtr& call, const std::shared_ptr<HttpConnect
   request.body = call->body;
   if (call->session) {
     request.headers["lockd-session"] = std::to_string(call->session->value);
-    request.headers["idempotency-key"] = "key-" + std::to_string(call->client);
+    request.headers["idempotency-key"] = call->key;
   }
   connection->on_response = [&agent = agent_, call](HttpConnection& its, const http::Response& response) {
     if (!call->session) return on_plain_response(agent, *call, its, response);

@@ -20,6 +20,7 @@ struct HttpCall {
   client::Question request = client::RenewSession{};  // what it asks of the cluster
   bool is_recorded = true;                            // in the history
   std::optional<lock::SessionId> session = {};        // If it is set, the request has an idempotency key.
+  std::string key = {};  // Only requests with another method or path have the same one.
   // The hold whose lease `left_ms` states. A grant sets it, and a renewal copies it.
   struct Hold {
     std::uint64_t client;  // in the history

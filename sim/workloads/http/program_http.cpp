@@ -59,6 +59,7 @@ class HttpProgram : public Program {
     call->request = std::move(operation);
     call->is_recorded = true;
     if (random().chance(500'000)) call->session = session_;
+    if (call->session) call->key = own_ + std::to_string(++keys_used_[method + path]);
     return call;
   }
   static HttpCallPtr read(const std::string& name, bool is_recorded = true) {
@@ -102,7 +103,9 @@ class HttpProgram : public Program {
   Task open_session() {
     const auto call = plain("POST", "/v1/sessions", {{"lease", in_ms(4 * any_lease())}});
     co_await perform(call);
-    if (has_succeeded(call)) session_ = call->result->session;
+    if (!has_succeeded(call)) co_return;
+    session_ = call->result->session;
+    keys_used_.clear();
   }
 
   Task take_lock(std::string name) {
@@ -239,9 +242,12 @@ class HttpProgram : public Program {
     co_await perform(call);
   }
 
-  // Terraform repeats a request until it gets a response below 500. An empty id forces an UNLOCK.
-  Task send_terraform(HttpCallPtr call, std::string id) {
-    if (!id.empty()) call->body = R"({"ID": ")" + id + R"(", "Operation": "Apply", "Who": "terraform"})";
+  // Terraform repeats a request until it gets a response below 500. Terraform forces an UNLOCK with an
+  // empty id, and OpenTofu with empty other fields.
+  Task send_terraform(HttpCallPtr call, std::string id, bool is_forced = false) {
+    const char* fields =
+        is_forced ? R"("Operation": "", "Who": "")" : R"("Operation": "Apply", "Who": "terraform")";
+    if (!id.empty()) call->body = R"({"ID": ")" + id + R"(", )" + fields + "}";
     do {
       if (call->result && call->result->status >= 500) call->result.reset();
       co_await http_->send_copy(call, true);
@@ -261,8 +267,10 @@ class HttpProgram : public Program {
       if (holder == id) agent_->fail("core_check", "http_terraform: " + id + " is refused for its own lock");
       // A lock of an earlier round remains after a crash, or if a copy of its LOCK came late.
       const std::string stale_id = is_forced ? "" : holder;
-      if (is_forced || holder.starts_with(own_)) co_await send_terraform(unlock, stale_id);
-      co_return;
+      if (is_forced || holder.starts_with(own_)) co_return co_await send_terraform(unlock, stale_id);
+      // An UNLOCK with another id leaves the holder alone.
+      const bool forces = random().chance(500'000);
+      co_return co_await send_terraform(unlock, id, forces);
     }
     co_await work();
     const auto look = read(name, false);
@@ -307,7 +315,8 @@ class HttpProgram : public Program {
   Agent* agent_ = nullptr;
   HttpClient* http_ = nullptr;  // belongs to the current run()
   std::optional<lock::SessionId> session_;
-  HttpCallPtr interrupted_;  // the call with an idempotency key that is in progress
+  std::map<std::string, std::uint64_t> keys_used_;  // in that session, by method and path
+  HttpCallPtr interrupted_;                         // the call with an idempotency key that is in progress
   std::uint64_t last_unique_ = 0;
   std::int64_t sum_ = 0;
   std::int64_t sum_max_ = 0;  // the number of additions that may have been applied

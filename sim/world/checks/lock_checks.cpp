@@ -34,13 +34,23 @@ void LockChecks::check_state(host::GroupId group, const node::Node& node) {
     return run_.status.fail({"core_check", "waits_in_vain: " + *waits + " (state after index " +
                                                std::to_string(checked.value) + ")"});
   }
-  if (deployment_.membership.recovered_at()) return;
   const auto& machine = node.machine();
+  if (const auto recovered = deployment_.membership.recovered_at())
+    return check_grace_period(machine, *recovered);
   if (!lost_hold_) find_lost_hold(machine);
   if (const auto& holders = deployment_.surroundings.holders) holders->check_state(machine);
   if (!machine.placement() && (stamps_.empty() || stamps_.back().second < machine.stamp()))
     stamps_.emplace_back(run_.queue.now(), machine.stamp());
   check_record_ages(group, machine);
+}
+
+// A group ends its grace period one millisecond after it has been told to.
+void LockChecks::check_grace_period(const lock::Machine& machine, Time recovered) {
+  const auto& grace = machine.rest();
+  if (deployment_.surroundings.grace_ended <= recovered || !grace) return;
+  if (grace->until <= machine.stamp() + lock::Millis(1)) return;
+  run_.status.fail({"core_check", "grace_period_continues: the operator has ended it, but not in group " +
+                                      std::to_string(machine.group().value)});
 }
 
 std::uint64_t LockChecks::elapsed_log_time(Time from, Time until) const {

@@ -54,6 +54,7 @@ class LockChecks {
   void for_each_hold(Visit visit) const;
   Holds relied_on() const;
   void find_lost_hold(const lock::Machine& machine);
+  void check_grace_period(const lock::Machine& machine, Time recovered);
   void check_record_ages(host::GroupId group, const lock::Machine& machine);
 
   RunContext& run_;

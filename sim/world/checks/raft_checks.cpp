@@ -42,7 +42,10 @@ RaftChecks::RaftChecks(RunContext& run, const Deployment& deployment)
       rules_(clock_drift_is_bounded(run.scenario)),
       other_groups_(clock_drift_is_bounded(run.scenario), run.scenario.loops == 1),
       checked_snapshots_(run.scenario.machines()),
-      newest_levels_(run.scenario.machines(), run.scenario.program.newest) {}
+      newest_levels_(run.scenario.machines()),
+      allowed_levels_(run.scenario.machines()) {
+  for (Place place = 0; place < run.scenario.machines(); ++place) on_install(place, run.scenario.program);
+}
 
 void RaftChecks::report(const std::optional<check::Violation>& found) {
   if (found) run_.status.fail({"raft_invariants", found->check + ": " + found->what});
@@ -115,6 +118,17 @@ void RaftChecks::check_level(const Server& server, base::Level level) {
   }
 }
 
+void RaftChecks::check_raise(const raft::Configuration& raised) {
+  if (deployment_.surroundings.is_level_forced || deployment_.membership.recovered_at()) return;
+  for (const auto& member : raised.members) {
+    const auto place = address_in(member.address).place;
+    if (allowed_levels_[place] >= raised.level) continue;
+    run_.status.fail({"raft_invariants", "level_not_held: the feature level rises to " +
+                                             std::to_string(raised.level.value) + " by itself, although " +
+                                             server_name(place) + " has never allowed that"});
+  }
+}
+
 void RaftChecks::check_final_states() {
   for (const auto& server : deployment_.servers) {
     if (!is_active() || !server->is_up()) continue;
@@ -156,6 +170,7 @@ void RaftChecks::on_erase(const Server& server, host::GroupId group, host::NodeI
 
 void RaftChecks::on_install(Place place, const InstalledProgram& program) {
   newest_levels_[place] = std::max(newest_levels_[place], program.newest);
+  if (!program.holds_level) allowed_levels_[place] = std::max(allowed_levels_[place], program.newest);
 }
 
 void RaftChecks::begin_with(const raft::SnapshotMeta& first) {

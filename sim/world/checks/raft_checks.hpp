@@ -35,6 +35,9 @@ class RaftChecks {
   void check_snapshot(const Server& server);
   // Checks that every member has had a program that knows the level that a leader begins. It always runs.
   void check_level(const Server& server, base::Level level);
+  // Checks that no member has run only with --hold-level, unless the operator raises the level. It always
+  // runs.
+  void check_raise(const raft::Configuration& raised);
   // Checks the final state of every running server.
   void check_final_states();
 
@@ -62,6 +65,7 @@ class RaftChecks {
   std::set<host::NodeId> started_;
   std::vector<raft::Index> checked_snapshots_;  // by place
   std::vector<base::Level> newest_levels_;      // by place: the newest that any of its programs has known
+  std::vector<base::Level> allowed_levels_;     // the same, of its programs without --hold-level
 };
 
 }  // namespace sim

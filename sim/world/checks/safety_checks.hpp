@@ -9,7 +9,7 @@
 #include "sim/world/checks/lock_checks.hpp"
 #include "sim/world/checks/pool_job_checks.hpp"
 #include "sim/world/checks/raft_checks.hpp"
-#include "sim/world/checks/refusal_checks.hpp"
+#include "sim/world/checks/transition_checks.hpp"
 
 namespace sim {
 
@@ -20,7 +20,7 @@ struct SafetyChecks {
         keys(run, deployment),
         pools_and_jobs(run, deployment),
         backups(run, deployment),
-        refusals(run, deployment) {
+        transitions(run) {
     if (run.scenario.has_accounts()) access.emplace(deployment.servers);
   }
 
@@ -29,7 +29,7 @@ struct SafetyChecks {
   KeyChecks keys;
   PoolJobChecks pools_and_jobs;
   BackupChecks backups;
-  RefusalChecks refusals;
+  TransitionChecks transitions;
   std::optional<AccessChecker> access;  // exists if clients have accounts
 };
 

@@ -120,6 +120,19 @@ TEST(ClientSession, AnUnansweredRenewalIsSentAgainOnTheNextLinkAtOnce) {
   EXPECT_GT(s.newest<lock::KeepAlive>()->call, first);
 }
 
+TEST(ClientSession, IsRenewedAgainWhileARenewalIsUnanswered) {
+  auto patient = config();
+  patient.reply_timeout = 60s;
+  Script s(patient);
+  sent_operation(s, acquire());
+  s.reply(s.newest_operation<lock::Acquire>(), granted(1));
+  s.pass(5s);
+  const auto first = s.newest<lock::KeepAlive>()->call;
+  s.pass(5s);
+  EXPECT_TRUE(s.last.closes.empty());
+  EXPECT_GT(s.newest<lock::KeepAlive>()->call, first);
+}
+
 TEST(ClientSession, TestsItsLinkAlsoWhileItWaitsInAQueue) {
   Script s;
   sent_operation(s, acquire());

@@ -132,6 +132,13 @@ TEST_F(Reentry, IsOfWhoShowsTheTokenOfADetachedHold) {
   EXPECT_THAT(world.ask_as(shown.session, 2, try_for("y")), is<Held>());
 }
 
+TEST_F(Reentry, IsNotGrantedForATokenThatWasPresentedBeforeItWasIssued) {
+  const auto guessed = world.machine.counters().token.next();
+  const auto opened = world.apply(OpenSession{Millis(20'000), "guesses", {}, {}, {guessed}});
+  ASSERT_EQ(world.take_detached(other, "x", Millis(50'000)), guessed);
+  EXPECT_THAT(world.ask_as(base::get<SessionOpened>(opened).session, 1, try_for("x")), is<Held>());
+}
+
 TEST_F(Reentry, IsNeverOfAOnce) {
   const Once once{"x", Millis(60'000), 1, OnFail::replay, {}, true, {}};
   EXPECT_THAT(world.ask(parent, once), is<Granted>());

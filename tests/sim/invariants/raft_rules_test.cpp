@@ -72,6 +72,17 @@ TEST(RaftRules, AreKeptByALeader) {
   EXPECT_EQ(server.raft.commit(), Index(2));
 }
 
+// The second server learned of that commit as a follower. To the rules of the first, it committed as leader.
+TEST(RaftRules, FindALeaderThatCommitsAnEntryOfAnEarlierTerm) {
+  Judged server(disk(1, {entry(1, 1)}));
+  server.lead();
+  Judged twin(disk(1, {entry(1, 1)}));
+  twin.hear(kTwo, raft::Append{Term(1), {Index(1), Term(1)}, Index(1), {}});
+  EXPECT_EQ(twin.step(), "nothing");
+  twin.lead();
+  EXPECT_EQ(broken(server.rules.observe(twin.raft)), "commits_an_older_term");
+}
+
 TEST(RaftRules, FindAnAcceptanceThatNoRequestJustifies) {
   Judged server(disk(1, {entry(1, 1)}));
   server.hear(kTwo, raft::Append{Term(2), {Index(1), Term(1)}, Index(0), {}}, true);

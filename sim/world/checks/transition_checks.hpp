@@ -1,28 +1,31 @@
-// Replays the committed log of every group, and checks that a refused request changes nothing.
+// Replays the committed log of every group, and judges what each command does to the state.
 #pragma once
 
 #include <map>
+#include <optional>
+#include <string>
 #include <vector>
 
+#include "sim/invariants/moved_locks.hpp"
 #include "sim/world/checks/log_replay.hpp"
 #include "sim/world/cluster/deployment.hpp"
 
 namespace sim {
 
-// The replay begins when a client has received a refusal, so other runs do not pay for it.
-class RefusalChecks {
+class TransitionChecks {
  public:
-  RefusalChecks(RunContext& run, const Deployment& deployment) : run_(run), deployment_(deployment) {}
+  explicit TransitionChecks(RunContext& run) : run_(run) {}
 
   void after_step(const Server& server, const std::vector<host::GroupId>& stepped);
-  void on_new_cluster() { groups_.clear(); }
+  void on_new_cluster();
 
  private:
   void apply(lock::Machine& machine, const raft::Entry& entry, const lock::Command* command);
+  std::optional<std::string> judge_refusal(const check::Transition& step);
 
   RunContext& run_;
-  const Deployment& deployment_;
   std::map<host::GroupId, LogReplay> groups_;
+  check::MovedLocks moved_;
 };
 
 }  // namespace sim

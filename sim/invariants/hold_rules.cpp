@@ -1,0 +1,270 @@
+#include "sim/invariants/hold_rules.hpp"
+
+#include <algorithm>
+#include <vector>
+
+namespace check {
+
+namespace {
+
+using lock::Hold;
+using lock::HoldEntry;
+using lock::LogTime;
+using lock::Token;
+using Wrong = std::optional<std::string>;
+
+template <class Rows, class Key>
+auto row_of(const Rows& rows, const Key& key) {
+  const auto at = rows.find(key);
+  return at == rows.end() ? nullptr : &at->second;
+}
+
+std::string describe(const char* rule, Token token, const char* what) {
+  return std::string(rule) + ": the hold with token " + std::to_string(token.value) + " " + what;
+}
+
+const HoldEntry* find_entry(const Hold* hold, lock::SessionId session, lock::Sequence acquire) {
+  if (hold == nullptr) return nullptr;
+  const auto at = std::ranges::find_if(hold->entries, [&](const HoldEntry& entry) {
+    return entry.session == session && entry.acquire == acquire;
+  });
+  return at == hold->entries.end() ? nullptr : &*at;
+}
+
+std::optional<LogTime> after(LogTime now, const std::optional<lock::Millis>& time) {
+  return time ? std::optional(now + *time) : std::nullopt;
+}
+
+// Returns the operation of the step if it has this type and names the token.
+template <class Operation>
+const Operation* executed_on(const Transition& step, Token token) {
+  const auto* operation = step.executed<Operation>();
+  return operation != nullptr && operation->token == token ? operation : nullptr;
+}
+
+enum class Ending { none, clean, unclean };
+
+// Returns how the entry must end in this step, whatever a client requests.
+Ending due_ending(const Transition& step, const Hold& hold, const HoldEntry& entry) {
+  const auto is_due = [&](const std::optional<LogTime>& end) {
+    return step.command == nullptr && end && *end <= step.after.stamp();
+  };
+  if (is_due(hold.max_end) || is_due(entry.max_end) || (entry.detached && is_due(hold.detached_end)))
+    return Ending::unclean;
+  for (const auto& event : step.applied.events) {
+    const auto* ended = base::get_if<lock::SessionEnded>(&event);
+    if (ended == nullptr || ended->session != entry.session) continue;
+    if (ended->expired) return !entry.detached || entry.is_provisional ? Ending::unclean : Ending::none;
+    return entry.detached ? Ending::none : Ending::clean;
+  }
+  return Ending::none;
+}
+
+// A Release gives back the entries of its own session, or one entry of another.
+bool may_end_on_request(const Transition& step, Token token, const HoldEntry& entry, std::size_t ended) {
+  if (executed_on<lock::Break>(step, token) || executed_on<lock::FinishOnce>(step, token)) return true;
+  const bool is_own = step.request() != nullptr && step.request()->session == entry.session;
+  if (executed_on<lock::Release>(step, token)) return is_own || ended == 1;
+  const auto* leave = step.executed<lock::Leave>();
+  return leave != nullptr && is_own && leave->acquire == entry.acquire;
+}
+
+// Returns the time before which the hold keeps its names from others, even if all its entries are released.
+LogTime delayed_until(const lock::Machine& machine, Token token) {
+  if (const auto* hold = row_of(machine.holds(), token)) return hold->owed_until.value_or(LogTime());
+  const auto* block = row_of(machine.blocks(), token);
+  if (block == nullptr) return {};
+  return block->confirmable ? block->owed_until.value_or(LogTime()) : block->until;
+}
+
+Wrong judge_lock_delay(const Transition& step, Token token, LogTime expected) {
+  const auto* broken = executed_on<lock::Break>(step, token);
+  if (broken != nullptr && broken->now) return std::nullopt;
+  const LogTime now = step.after.stamp();
+  const LogTime actual = std::max(now, delayed_until(step.after, token));
+  if (actual == std::max(now, expected)) return std::nullopt;
+  return describe("wrong_lock_delay", token,
+                  actual < expected ? "is delayed too little" : "is delayed too much");
+}
+
+// A broken hold blocks its names for as long as any entry may still be relied on.
+Wrong judge_break(const Transition& step, Token token, const Hold& hold) {
+  const auto* broken = executed_on<lock::Break>(step, token);
+  if (broken == nullptr || broken->now || !step.reply<lock::Broken>()) return std::nullopt;
+  const auto* block = row_of(step.after.blocks(), token);
+  for (const HoldEntry& entry : hold.entries) {
+    LogTime end = entry.detached ? *hold.detached_end : step.before.sessions().at(entry.session).end;
+    end = std::min({end, entry.max_end.value_or(end), hold.max_end.value_or(end)});
+    if (block == nullptr || block->until < end)
+      return describe("break_too_short", token, "is broken, and blocks its names for less than its lease");
+  }
+  return std::nullopt;
+}
+
+Wrong judge_lease(const Transition& step, Token token, const Hold& hold, const Hold& kept) {
+  if (kept.max_end != hold.max_end || kept.note != hold.note || kept.lock_delay < hold.lock_delay)
+    return describe("terms_changed", token, "has another maximum hold time, note or lock delay");
+  if (!hold.detached_end || !kept.detached_end) return std::nullopt;
+  std::optional<lock::Millis> requested;
+  if (const auto* renew = executed_on<lock::Renew>(step, token); renew && step.reply<lock::Renewed>())
+    requested = renew->ttl;
+  if (const auto* acquire = step.executed<lock::Acquire>();
+      acquire && kept.entries.size() > hold.entries.size())
+    requested = acquire->detached;
+  if (kept.detached_end == std::max(hold.detached_end, after(step.after.stamp(), requested)))
+    return std::nullopt;
+  return describe("wrong_lease", token, "has another lease than its requests have asked for");
+}
+
+Wrong judge_hold(const Transition& step, Token token, const Hold& hold) {
+  const Hold* kept = row_of(step.after.holds(), token);
+  const auto is_gone = [&](const HoldEntry& entry) {
+    return find_entry(kept, entry.session, entry.acquire) == nullptr;
+  };
+  const auto ended = static_cast<std::size_t>(std::ranges::count_if(hold.entries, is_gone));
+  LogTime delay = delayed_until(step.before, token);
+  for (const HoldEntry& entry : hold.entries) {
+    const Ending due = due_ending(step, hold, entry);
+    if (due != Ending::none && !is_gone(entry))
+      return describe("entry_outlived", token,
+                      "keeps an entry beyond its lease, session or maximum hold time");
+    if (due == Ending::none && is_gone(entry) && !may_end_on_request(step, token, entry, ended))
+      return describe("entry_lost", token, "loses an entry that has neither expired nor been released");
+    if (due == Ending::unclean && hold.lock_delay > lock::Millis(0))
+      delay = step.after.stamp() + hold.lock_delay;
+  }
+  if (auto wrong = judge_lock_delay(step, token, delay)) return wrong;
+  return kept == nullptr ? judge_break(step, token, hold) : judge_lease(step, token, hold, *kept);
+}
+
+// The lock delay of a broken hold follows only if an entry has not confirmed the break in time.
+Wrong judge_block(const Transition& step, Token token, const lock::Block& block) {
+  LogTime delay = delayed_until(step.before, token);
+  const bool is_unconfirmed = !block.entries.empty() && block.until <= step.after.stamp();
+  if (step.command == nullptr && is_unconfirmed) delay = std::max(delay, block.until + block.lock_delay);
+  return judge_lock_delay(step, token, delay);
+}
+
+Wrong judge_sessions(const Transition& step) {
+  const LogTime now = step.after.stamp();
+  if (const auto* renewal = base::get_if<lock::KeepAlive>(step.command);
+      renewal && step.reply<lock::KeptAlive>()) {
+    const auto& session = step.after.sessions().at(renewal->session);
+    if (session.end != now + session.ttl)
+      return "wrong_lease: a renewal does not give its session a full lease";
+  }
+  if (step.command != nullptr) return std::nullopt;
+  for (const auto& [id, session] : step.before.sessions()) {
+    // Another group renews a remote session.
+    if (step.before.shards().is_remote(id) || step.after.sessions().contains(id) == (session.end > now))
+      continue;
+    return "wrong_lease: session " + std::to_string(id.value) + " does not end exactly with its lease";
+  }
+  return std::nullopt;
+}
+
+// The options of an Acquire that its hold keeps.
+struct Terms {
+  std::optional<lock::Millis> detached;
+  std::optional<lock::Millis> max_hold;
+  lock::Millis lock_delay;
+  std::string note;
+  bool operator==(const Terms&) const = default;
+};
+
+Terms terms_of(const auto& request) {
+  return {request.detached, request.max_hold, request.lock_delay, request.note};
+}
+
+Wrong judge_grant(const Transition& step, const lock::Answer& answer, Token token, const Terms& terms) {
+  const Hold* hold = row_of(step.after.holds(), token);
+  const HoldEntry* entry = find_entry(hold, answer.session, answer.sequence);
+  if (entry == nullptr) return std::nullopt;  // It has ended in the same step.
+  const LogTime now = step.after.stamp();
+  const bool is_new = !step.before.holds().contains(token);
+  const bool has_terms = entry->detached == terms.detached.has_value() &&
+                         hold->lock_delay >= terms.lock_delay &&
+                         (is_new ? hold->max_end : entry->max_end) == after(now, terms.max_hold);
+  const bool has_no_others = hold->lock_delay == terms.lock_delay && hold->note == terms.note &&
+                             hold->detached_end == after(now, terms.detached);
+  if (has_terms && (!is_new || has_no_others)) return std::nullopt;
+  return describe("terms_changed", token, "has other options than its request");
+}
+
+Wrong judge_waiter(const lock::Acquire& request, const lock::Waiting& waiting) {
+  const auto* priority = base::get_if<lock::Priority>(&request.queueing);
+  if (terms_of(waiting) == terms_of(request) && waiting.place.level == (priority ? priority->level : 0) &&
+      waiting.newest == base::holds_alternative<lock::Newest>(request.queueing))
+    return std::nullopt;
+  return "terms_changed: a request waits with other options than it has asked for";
+}
+
+const lock::Waiting* find_waiter(const lock::Machine& machine, const lock::Answer& answer) {
+  const auto* session = row_of(machine.sessions(), answer.session);
+  return session == nullptr ? nullptr : row_of(session->waiting, answer.sequence);
+}
+
+Wrong judge_answer(const Transition& step, const lock::Answer& answer) {
+  const auto* granted = base::get_if<lock::Granted>(&answer.reply);
+  if (!answer.command) {
+    const auto* waiting = granted ? find_waiter(step.before, answer) : nullptr;
+    return waiting ? judge_grant(step, answer, granted->token, terms_of(*waiting)) : std::nullopt;
+  }
+  const auto* request = step.executed<lock::Acquire>();
+  if (request == nullptr) return std::nullopt;
+  if (granted) return judge_grant(step, answer, granted->token, terms_of(*request));
+  const auto* waiting = find_waiter(step.after, answer);
+  return waiting ? judge_waiter(*request, *waiting) : std::nullopt;
+}
+
+// Each audit entry takes at least one number.
+Wrong judge_audit(const Transition& step) {
+  std::size_t expected = 0;
+  for (const auto& event : step.applied.events) {
+    if (base::holds_alternative<lock::LockGranted>(event) || base::holds_alternative<lock::HoldEnded>(event))
+      ++expected;
+  }
+  const auto added = step.after.counters().audit - step.before.counters().audit;
+  if (added >= expected) return std::nullopt;
+  return "not_audited: a hold begins or ends without an entry in the audit trail";
+}
+
+// While a disk is full, no request of a client adds a row.
+Wrong judge_growth(const Transition& step) {
+  if (step.before.full_disks().empty() || step.request() == nullptr) return std::nullopt;
+  const auto& before = step.before;
+  const auto& after = step.after;
+  const bool is_new_request =
+      step.executed<lock::Acquire>() && (step.reply<lock::Granted>() || step.reply<lock::Queued>());
+  const bool has_new_record =
+      step.executed<lock::SetStatus>() && after.records().size() > before.records().size();
+  if (!is_new_request && !has_new_record && after.keys().size() <= before.keys().size() &&
+      after.pool_members().size() <= before.pool_members().size())
+    return std::nullopt;
+  return "growth_on_a_full_disk: a request adds to the state, although a disk is full";
+}
+
+}  // namespace
+
+Wrong broken_hold_rule(const Transition& step) {
+  if (step.before.level() < base::kLevelSecond || base::get_if<lock::Recover>(step.command))
+    return std::nullopt;
+  const auto stays = [&](const std::string& name) { return !step.after.shards().other_owner(name); };
+  for (const auto& [token, hold] : step.before.holds()) {
+    if (auto wrong = stays(hold.locks.front().name) ? judge_hold(step, token, hold) : std::nullopt)
+      return wrong;
+  }
+  for (const auto& [token, block] : step.before.blocks()) {
+    if (auto wrong = stays(block.names.front()) ? judge_block(step, token, block) : std::nullopt)
+      return wrong;
+  }
+  for (const auto& answer : step.applied.answers) {
+    if (auto wrong = judge_answer(step, answer)) return wrong;
+  }
+  for (const auto judge : {judge_sessions, judge_audit, judge_growth}) {
+    if (auto wrong = judge(step)) return wrong;
+  }
+  return std::nullopt;
+}
+
+}  // namespace check

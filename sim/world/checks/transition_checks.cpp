@@ -1,0 +1,56 @@
+#include "sim/world/checks/transition_checks.hpp"
+
+#include "sim/invariants/hold_rules.hpp"
+#include "sim/invariants/state_comparison.hpp"
+
+namespace sim {
+
+namespace {
+
+// The rules visit every hold and session, so their cost would grow with the square of a large state.
+constexpr std::size_t kJudgedRowsMax = 256;
+
+}  // namespace
+
+void TransitionChecks::after_step(const Server& server, const std::vector<host::GroupId>& stepped) {
+  for (const auto id : stepped) {
+    const auto* replica = server.replica(id);
+    // A replica that joins a group has no state until it receives a snapshot.
+    if (replica == nullptr || (id && replica->node().machine().placement() == nullptr)) continue;
+    auto& replay = groups_.try_emplace(id, replica->node()).first->second;
+    const bool is_complete = replay.follow(
+        replica->node(), [this](lock::Machine& machine, const raft::Entry& entry,
+                                const lock::Command* command) { apply(machine, entry, command); });
+    if (!is_complete) moved_ = {};
+  }
+}
+
+void TransitionChecks::on_new_cluster() {
+  groups_.clear();
+  moved_ = {};
+}
+
+void TransitionChecks::apply(lock::Machine& machine, const raft::Entry& entry, const lock::Command* command) {
+  const auto before = machine;
+  const auto applied =
+      machine.apply(entry.stamp, command ? std::vector{*command} : std::vector<lock::Command>());
+  const check::Transition step{command, applied, before, machine};
+  auto wrong = judge_refusal(step);
+  if (!wrong && before.holds().size() + before.sessions().size() <= kJudgedRowsMax)
+    wrong = check::broken_hold_rule(step);
+  if (!wrong) wrong = moved_.follow(step);
+  if (!wrong) return;
+  run_.status.fail({"core_check", *wrong + " (entry " + std::to_string(entry.at.index.value) + " of group " +
+                                      std::to_string(machine.group().value) + ")"});
+}
+
+std::optional<std::string> TransitionChecks::judge_refusal(const check::Transition& step) {
+  const auto* refused = step.reply<lock::Refused>();
+  if (refused == nullptr) return std::nullopt;
+  run_.count("refusals_compared");
+  const char* part = check::visible_difference(step.before, step.after);
+  if (part == nullptr) return std::nullopt;
+  return "refusal_had_effect: a request was refused (" + refused->text() + "), but changed the " + part;
+}
+
+}  // namespace sim

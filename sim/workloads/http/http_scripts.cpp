@@ -34,11 +34,13 @@ std::vector<HttpStep> record_script(const std::string& name) {
           {"GET", {path, {}}, "no_record"}};
 }
 
-Task follow_script(Agent& agent, HttpClient& http, std::vector<HttpStep> script) {
+Task follow_script(Agent& agent, HttpClient& http, std::vector<HttpStep> script,
+                   const std::function<void(HttpCall&)>& prepare) {
   const auto may_expire = agent.world_now() + std::chrono::minutes(10);
   for (const auto& step : script) {
     const auto call = std::make_shared<HttpCall>(HttpCall{step.method, step.target, step.body});
     call->is_recorded = false;
+    if (call->method != "GET") prepare(*call);
     co_await http.perform(call);
     const auto& result = call->result;
     if (!result || result->is_refusal || !base::holds_alternative<lock::Reply>(result->outcome)) co_return;

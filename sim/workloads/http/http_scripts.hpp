@@ -1,6 +1,7 @@
 // Sequences of HTTP requests for a key or a record that no other client uses, so every response is known.
 #pragma once
 
+#include <functional>
 #include <string>
 #include <vector>
 
@@ -19,7 +20,8 @@ struct HttpStep {
 std::vector<HttpStep> key_script(const std::string& key, RandomStream& random);
 std::vector<HttpStep> record_script(const std::string& name);
 
-// Stops at the first request that is refused or has no certain outcome.
-Task follow_script(Agent& agent, HttpClient& http, std::vector<HttpStep> script);
+// Stops at the first request that is refused or has no certain outcome. `prepare` gets each write.
+Task follow_script(Agent& agent, HttpClient& http, std::vector<HttpStep> script,
+                   const std::function<void(HttpCall&)>& prepare);
 
 }  // namespace sim

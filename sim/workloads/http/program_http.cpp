@@ -58,9 +58,12 @@ class HttpProgram : public Program {
     auto call = plain(method, path, std::move(query));
     call->request = std::move(operation);
     call->is_recorded = true;
-    if (random().chance(500'000)) call->session = session_;
-    if (call->session) call->key = own_ + std::to_string(++keys_used_[method + path]);
+    draw_key(*call);
     return call;
+  }
+  void draw_key(HttpCall& call) {
+    if (random().chance(500'000)) call.session = session_;
+    if (call.session) call.key = own_ + std::to_string(++keys_used_[call.method + call.target.path]);
   }
   static HttpCallPtr read(const std::string& name, bool is_recorded = true) {
     auto call = plain("GET", "/v1/locks/" + name);
@@ -89,12 +92,13 @@ class HttpProgram : public Program {
     const std::string what = pick(tuning_.mix, random());
     const auto name = tuning_.name_of(random().below(tuning_.keys));
     const lock::Token no_token;
+    const std::function<void(HttpCall&)> with_key = [this](HttpCall& call) { draw_key(call); };
     if (what == "lock") co_await take_lock(name);
     if (what == "write") co_await write_record(name, no_token);
     if (what == "break") co_await break_hold(name);
     if (what == "add") co_await add();
-    if (what == "key") co_await follow_script(*agent_, *http_, key_script(own_name(), random()));
-    if (what == "clear") co_await follow_script(*agent_, *http_, record_script(own_name()));
+    if (what == "key") co_await follow_script(*agent_, *http_, key_script(own_name(), random()), with_key);
+    if (what == "clear") co_await follow_script(*agent_, *http_, record_script(own_name()), with_key);
     if (what == "once") co_await run_job();
     if (what == "terraform") co_await apply_terraform();
     if (what == "watch") co_await watch(name);

@@ -144,6 +144,7 @@ class Operator : public Program {
   Task add(Agent& agent, std::optional<Place> place, bool promote, base::NodeId& id) {
     if (!place) co_return effect_.give_up("no machine was vacant; set cluster.joiners");
     auto& incarnation = incarnations_[*place];
+    const bool is_first_attempt = incarnation == 0;
     while (incarnation == 0) incarnation = agent.random().next();
     lock::AddMember request;
     request.address = agent.address_of(*place);
@@ -158,6 +159,9 @@ class Operator : public Program {
     // The reply may have been in flight when a restore or a recovery replaced the cluster.
     if (!site_.is_current(added->cluster)) co_return;
     id = added->id;
+    const auto* member = site_.membership().find(id);
+    if (is_first_attempt && !promote && member != nullptr && member->promote)
+      agent.fail("core_check", "promoted_unasked: a server that joins as a learner is to get a vote");
     site_.move_in(*place, id, request.incarnation);
   }
 

@@ -28,6 +28,12 @@ bool CommandChecks::may_overlap(const GuardedCommand& one, const GuardedCommand&
          forced_.contains({other.name, std::min(other.token, one.token)});
 }
 
+void CommandChecks::on_key_erased(Agent& agent, const std::string& key, lock::Token token) {
+  if (erased_.emplace(key, token).second || world_.was_replaced) return;
+  agent.fail(kCommandsCheck,
+             "wrong_release: a former holder has deleted the key " + key + " of the next one");
+}
+
 void CommandChecks::on_max_hold(const GuardedCommand& command) {
   // Tight limits may shorten the delay.
   if (command.lock_delay > Duration(0) && !world_.has_tight_limits) delaying_.push_back(command);

@@ -45,6 +45,8 @@ class CommandChecks {
   void on_forced_end(const std::string& name, lock::Token token) { forced_.emplace(name, token); }
   // The servers have confirmed a break.
   void on_broken(lock::Token token) { broken_at_.try_emplace(token, world_.queue.now()); }
+  // A client has deleted the key that it knew by this token. A second deletion has hit the next holder.
+  void on_key_erased(Agent& agent, const std::string& key, lock::Token token);
 
   // Returns the commands that are running.
   const std::vector<GuardedCommand>& running();
@@ -61,6 +63,7 @@ class CommandChecks {
   std::vector<GuardedCommand> commands_;
   std::vector<GuardedCommand> delaying_;
   std::set<std::pair<std::string, lock::Token>> forced_;
+  std::set<std::pair<std::string, lock::Token>> erased_;
   std::map<lock::Token, Time> broken_at_;
 };
 

@@ -191,6 +191,8 @@ void LockctlProcess::check_job(const std::string& output, const holder::JobResul
   const auto& sent = base::get<lock::FinishOnce>(base::get<lock::Operation>(call->request));
   if (!command_ran_to_its_end())
     return fail("wrong_outcome", "sent the outcome of a command that it had stopped");
+  if (sent.code != 0 && end_->interrupted)
+    return fail("wrong_outcome", "sent the failure of an interrupted command");
   if (sent.code != command_.processes->code() || !output.starts_with(sent.output.view()) ||
       sent.cut != (sent.output.size() < output.size()))
     fail("wrong_outcome", "sent another exit code or output than that of its command");
@@ -283,8 +285,14 @@ Task LockctlProcess::run_with_key(CommandScript script, bool no_wait, std::optio
   supervise(script, key.lease(), {command_.ttl, holder::kill_plan(command_.ttl, std::nullopt).value()});
   co_await await_command();
   bool was_held = false;
+  driver_.forget_calls();
   key.release(*end_, next_step(was_held));
   co_await agent_.until_true(step_is_done_);
+  const auto* erase = driver_.last<lock::Transaction>();
+  const auto* committed =
+      erase && erase->outcome ? holder::reply_as<lock::Committed>(*erase->outcome) : nullptr;
+  if (committed && committed->erased > 0)
+    CommandChecks::of(agent_.world()).on_key_erased(agent_, command_.name, command_.token);
 }
 
 Task LockctlProcess::exit() {

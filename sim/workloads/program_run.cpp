@@ -96,6 +96,7 @@ class RunCommands : public Rounds {
     lock::Transaction erase{{{key, lock::Revision(token.value)}}, {}, {lock::EraseKey{key}}};
     const auto call = agent.begin(lock::Operation(erase));
     co_await agent.answer(call);
+    if (agent.reply<lock::Committed>(call)) CommandChecks::of(agent.world()).on_key_erased(agent, key, token);
     co_await close(agent);
   }
 };

@@ -54,8 +54,9 @@ TEST(Promises, OfTheGuaranteesEachHaveARow) {
 TEST(Promises, NameChecksMutantsAndTestsThatExist) {
   const auto checks = text_of("sim/checks.md");
   const auto mutants = text_of("tests/mutants/mutants.txt");
+  const auto dev = text_of("dev");
   std::string tests;
-  for (const auto& file : std::filesystem::recursive_directory_iterator(LOCKD_SOURCE_DIR "/tests/cli")) {
+  for (const auto& file : std::filesystem::recursive_directory_iterator(LOCKD_SOURCE_DIR "/tests")) {
     if (file.path().extension() == ".cpp") tests += text_of(file.path());
   }
   for (const auto& row : table()) {
@@ -66,6 +67,11 @@ TEST(Promises, NameChecksMutantsAndTestsThatExist) {
     for (const auto& mutant : row.mutants)
       EXPECT_NE(mutants.find('[' + mutant + ']'), std::string::npos) << mutant;
     for (auto test : row.tests) {
+      if (test.starts_with("./dev ")) {
+        const auto subcommand = test.substr(6, test.find(' ', 6) - 6);
+        EXPECT_NE(dev.find("\n  " + subcommand + ' '), std::string::npos) << test;
+        continue;
+      }
       test.replace(test.find('.'), 1, ", ");
       EXPECT_NE(tests.find('(' + test + ')'), std::string::npos) << test;
     }

@@ -40,6 +40,15 @@ TEST(Election, AloneOneLeads) {
   EXPECT_EQ(cluster.raft(1).commit(), Index(1));
 }
 
+TEST(Election, AServerWithAHigherPriorityStandsFirst) {
+  Recovered disk;
+  disk.snapshot.configuration = bootstrap(3);
+  ++disk.snapshot.configuration.members.at(1).priority;
+  const auto deadline_of = [&](std::uint64_t id) { return Raft({NodeId(id), {}, id}, disk, {}).deadline(); };
+  EXPECT_LT(deadline_of(2), deadline_of(1));
+  EXPECT_LT(deadline_of(2), deadline_of(3));
+}
+
 // Raft §5.2: the time-outs are random, so that votes are seldom split and split votes seldom repeat.
 TEST(Election, TimeoutsDiffer) {
   Cluster cluster(5);

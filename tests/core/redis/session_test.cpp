@@ -85,6 +85,21 @@ TEST_F(RedisSession, ReadsSeveralKeysWithOneQuery) {
   EXPECT_THAT(received(), ElementsAre("*2 $-1 $1 1 "));
 }
 
+TEST_F(RedisSession, FlushesNoKeyOfAnotherDatabase) {
+  send({"SELECT", "1"});
+  send({"GET", "a"});
+  const auto foreign = own->reply<lock::GetKeys>(lock::Keys{}).range.first;
+  send({"SELECT", "0"});
+  send({"FLUSHDB"});
+  bool has_own = false;
+  while (own->find<lock::GetKeys>() != nullptr) {
+    const auto range = own->reply<lock::GetKeys>(lock::Keys{}).range;
+    EXPECT_FALSE(lock::contains(range, foreign));
+    has_own = has_own || lock::contains(range, "a");
+  }
+  EXPECT_TRUE(has_own);
+}
+
 TEST_F(RedisSession, FreesTheRequestOfACommandThatHasEnded) {
   const auto captured = std::make_shared<int>();
   WriteCache cache;

@@ -171,6 +171,13 @@ TEST(WireLayout, OfAnEntryIsAsDocumented) {
                                        "ab"));
 }
 
+TEST(WireLayout, OfAVoteRequestTellsATransferFromAnElection) {
+  const auto request = [](bool is_transfer) {
+    return encode(raft::Message(raft::RequestVote{raft::Term(2), {}, is_transfer}));
+  };
+  EXPECT_NE(request(true), request(false));
+}
+
 TEST(WireLayout, OfARequestIsAsDocumented) {
   lock::Acquire acquire;
   acquire.locks = {{"a", lock::Counted{5}}};

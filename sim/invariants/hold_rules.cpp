@@ -204,6 +204,27 @@ const lock::Waiting* find_waiter(const lock::Machine& machine, const lock::Answe
   return session == nullptr ? nullptr : row_of(session->waiting, answer.sequence);
 }
 
+// A request may have to wait for another request of its owner, so only a session on its own is judged.
+Wrong judge_barging(const Transition& step) {
+  const auto* request = step.executed<lock::Acquire>();
+  if (request == nullptr || !base::holds_alternative<lock::Barge>(request->queueing) || request->members ||
+      !(step.reply<lock::Queued>() || step.reply<lock::Held>()) || step.before.rest())
+    return std::nullopt;
+  const auto id = step.request()->session;
+  const auto& session = step.before.sessions().at(id);
+  if (!session.waiting.empty() || !session.ancestors.empty() || step.before.state().sessions.has_family(id))
+    return std::nullopt;
+  const auto is_free = [&](const lock::Wanted& wanted) {
+    const auto* lock = row_of(step.before.locks(), wanted.name);
+    const auto shares = [&](const lock::Holding& holder) {
+      return holder.mode == wanted.mode && base::holds_alternative<lock::Shared>(wanted.mode);
+    };
+    return lock == nullptr || (lock->blocked_by.empty() && std::ranges::all_of(lock->holders, shares));
+  };
+  if (!std::ranges::all_of(request->locks, is_free)) return std::nullopt;
+  return "barging_waits: a barging request is not granted, although no holder conflicts with it";
+}
+
 Wrong judge_answer(const Transition& step, const lock::Answer& answer) {
   const auto* granted = base::get_if<lock::Granted>(&answer.reply);
   if (!answer.command) {
@@ -244,6 +265,15 @@ Wrong judge_growth(const Transition& step) {
   return "growth_on_a_full_disk: a request adds to the state, although a disk is full";
 }
 
+// A new key could be a Redis lock whose holder a recovery has forgotten.
+Wrong judge_grace_period(const Transition& step) {
+  if (!step.before.rest() || step.request() == nullptr) return std::nullopt;
+  for (const auto& [key, state] : step.after.keys()) {
+    if (!step.before.keys().contains(key)) return "granted_too_soon: a key is created in the grace period";
+  }
+  return std::nullopt;
+}
+
 }  // namespace
 
 Wrong broken_hold_rule(const Transition& step) {
@@ -261,7 +291,7 @@ Wrong broken_hold_rule(const Transition& step) {
   for (const auto& answer : step.applied.answers) {
     if (auto wrong = judge_answer(step, answer)) return wrong;
   }
-  for (const auto judge : {judge_sessions, judge_audit, judge_growth}) {
+  for (const auto judge : {judge_sessions, judge_barging, judge_audit, judge_growth, judge_grace_period}) {
     if (auto wrong = judge(step)) return wrong;
   }
   return std::nullopt;

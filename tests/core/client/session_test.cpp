@@ -122,13 +122,15 @@ TEST(ClientSession, AnUnansweredRenewalIsSentAgainOnTheNextLinkAtOnce) {
 
 TEST(ClientSession, IsRenewedAgainWhileARenewalIsUnanswered) {
   auto patient = config();
-  patient.reply_timeout = 60s;
+  patient.first_reply_timeout = patient.reply_timeout = 60s;
   Script s(patient);
   sent_operation(s, acquire());
-  s.reply(s.newest_operation<lock::Acquire>(), granted(1));
   s.pass(5s);
   const auto first = s.newest<lock::KeepAlive>()->call;
-  s.pass(5s);
+  s.pass(3s);
+  // This reply shows that the connection works.
+  s.reply(s.newest_operation<lock::Acquire>(), granted(1));
+  s.pass(2s);
   EXPECT_TRUE(s.last.closes.empty());
   EXPECT_GT(s.newest<lock::KeepAlive>()->call, first);
 }

@@ -43,5 +43,13 @@ TEST_F(LibraryLock, WithoutACallbackIsLostOnlyWhenItsLeaseEnds) {
   EXPECT_TRUE(is_lost);
 }
 
+TEST_F(LibraryLock, ThatIsLostIsStillReleasedWhileItsSessionLasts) {
+  acquire(true);
+  loop.pass(11s);
+  ASSERT_TRUE(is_lost);
+  locks.release(1, {});
+  EXPECT_NE(driver.find<lock::Leave>(), nullptr);
+}
+
 }  // namespace
 }  // namespace holder

@@ -222,6 +222,20 @@ TEST_F(NodeModule, LevelsForgetAnAnnouncementWithItsConnection) {
   EXPECT_EQ(levels.announcement_of(peer), nullptr);
 }
 
+TEST(ClusterName, IsTakenOnlyWhenEveryMemberWasStartedWithIt) {
+  node::Config config;
+  config.raft.self = base::NodeId(1);
+  config.cluster_name = "new";
+  raft::Recovered log;
+  log.snapshot.configuration = raft::bootstrap(2, {"host1:1", "host2:1"});
+  node::Context context(config, log, lock::Machine(), {});
+  node::Levels levels(context);
+  levels.on_announced({base::NodeId(2), node::Announcement{base::kLevelNewest, false, "", "old"}});
+  EXPECT_EQ(levels.cluster_name(), "");
+  levels.on_announced({base::NodeId(2), node::Announcement{base::kLevelNewest, false, "", "new"}});
+  EXPECT_EQ(levels.cluster_name(), "new");
+}
+
 TEST_F(NodeModule, MembershipReportsAConfigurationOnce) {
   node::Membership membership(context);
   membership.report_changes();

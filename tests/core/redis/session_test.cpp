@@ -100,6 +100,13 @@ TEST_F(RedisSession, FlushesNoKeyOfAnotherDatabase) {
   EXPECT_TRUE(has_own);
 }
 
+TEST_F(RedisSession, ReportsAWriteWithoutAReplyAsUnknown) {
+  send({"INCR", "a"});
+  own->reply<lock::GetKeys>(lock::Keys{});
+  own->finish<lock::Transaction>(client::Unknown{});
+  EXPECT_THAT(received(), ElementsAre(StartsWith("-UNKNOWN")));
+}
+
 TEST_F(RedisSession, FreesTheRequestOfACommandThatHasEnded) {
   const auto captured = std::make_shared<int>();
   WriteCache cache;

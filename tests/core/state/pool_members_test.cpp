@@ -168,6 +168,15 @@ TEST_F(PoolMembers, AreFreedWhenANewerRequestWithOtherRightsReplacesTheirWaiter)
   EXPECT_TRUE(world.has(by_name));
 }
 
+TEST_F(PoolMembers, AreChangedOnlyWithThePermissionToWriteThem) {
+  world.apply(ChangePolicy{{Allow{"root", "*", {Right::administer}}, Allow{"ci", "rigs", {Right::write}},
+                            Allow{"ci", "r1", {Right::write}}, Allow{"ci", "r2", {Right::see}}},
+                           {"root"}});
+  const auto session = open_as("ci");
+  EXPECT_THAT(ask_by("ci", session, 1, ChangePool{"rigs", PoolAction::add, {"r1"}}), is<Updated>());
+  EXPECT_THAT(ask_by("ci", session, 2, ChangePool{"rigs", PoolAction::add, {"r2"}}), is<Refused>());
+}
+
 TEST_F(PoolMembers, AreUsedEvenlyOnRequest) {
   add({"r1", "r2", "r3"});
   Members used;

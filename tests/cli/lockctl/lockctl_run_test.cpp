@@ -3,6 +3,8 @@
 #include <sstream>
 
 #include "tests/cli/lockctl_world.hpp"
+#include "tests/cli/lockd_program.hpp"
+#include "tests/net/loopback.hpp"
 
 namespace {
 
@@ -129,6 +131,43 @@ TEST(LockctlRun, GivesTheLockBackAfterSuccessAndFailure) {
   EXPECT_FALSE(is_held(name));
   EXPECT_EQ(ctl(run({name}, "exit 3")).code, 3);
   EXPECT_FALSE(is_held(name));
+}
+
+TEST(LockctlRun, DeletesAKeyThatWasPutWithRunWhenItEnds) {
+  const auto tied = world::fresh_name(), plain = world::fresh_name();
+  const auto kv = world::lockctl() + " -q kv ";
+  const auto puts = kv + "put " + tied + " a --with-run && " + kv + "put " + plain + " b";
+  // The lease outlasts the test, so its expiry cannot be what deletes the key.
+  const auto end =
+      ctl(run({"-t", "10m", world::fresh_name()}, "(" + puts + ") >&2 && " + kv + "get " + tied));
+  ASSERT_EQ(end.code, 0) << end.err;
+  EXPECT_EQ(end.out, "a");
+  EXPECT_TRUE(eventually([&] { return ctl({"kv", "get", tied}).code == 1; }));
+  EXPECT_EQ(ctl({"kv", "get", plain}).out, "b");
+}
+
+TEST(LockctlRun, WithARedisKeyAndARedisClientExcludeEachOther) {
+  if (!world::installed_or_skip("redis-cli")) return;
+  const auto host = testing_net::own_loopback_address(), at = host + ":7101";
+  lockd_test::Program lockd(
+      {"--data", world::folder() + "/redis-key", "--listen", at, "--members", at, "--redis", host + ":7102"});
+  ASSERT_TRUE(lockd.says("feature level is now")) << lockd.output();
+  const auto sh = [&](const std::string& line) {
+    return world::Running({"sh", "-c", line}, {{"LOCKD_ENDPOINTS", at}}, world::folder()).wait();
+  };
+  const auto redis = "redis-cli --no-raw -h " + host + " -p 7102 ";
+  const auto under_key = world::lockctl() + " run -n --redis-key job -- ";
+
+  const auto holder = sh(under_key + redis + "SET job mine NX");
+  EXPECT_EQ(holder.code, 0) << holder.err;
+  EXPECT_EQ(holder.out, "(nil)\n");
+
+  ASSERT_EQ(sh(redis + "SET job mine NX").out, "OK\n");
+  const auto refused = sh(under_key + "echo ran");
+  EXPECT_EQ(refused.code, 124) << refused.err;
+  EXPECT_EQ(refused.out, "");
+  ASSERT_EQ(sh(redis + "DEL job").out, "(integer) 1\n");
+  EXPECT_EQ(sh(under_key + "echo ran").out, "ran\n");
 }
 
 TEST(LockctlRun, DoesNotWaitWithN) {

@@ -1,13 +1,17 @@
 // lockctl once, with real processes: one runs, all learn.
 #include <csignal>
+#include <cstddef>
 #include <filesystem>
 #include <fstream>
 #include <gtest/gtest.h>
 #include <memory>
 #include <nlohmann/json.hpp>
 
+#include "sim/real/clock_offsets.hpp"
 #include "tests/cli/lockctl_world.hpp"
+#include "tests/cli/lockd_program.hpp"
 #include "tests/cli/status_json.hpp"
+#include "tests/net/loopback.hpp"
 
 namespace {
 
@@ -118,6 +122,52 @@ TEST(LockctlOnce, KeepsTheOutcomeForAsLongAsTheFirstCallerSaid) {
   EXPECT_TRUE(eventually([&] {
     return ctl(once({"--keep", "300ms", name}, "echo again")).out == "again\n";
   }));
+}
+
+// One server whose monotonic clock the test advances.
+class OnceWithoutKeep : public testing::Test {
+ protected:
+  void SetUp() override {
+    std::ofstream(clock_) << std::string(sizeof(real::ClockOffsets), '\0');
+    // The log clock follows a jump only up to the election timeout.
+    const std::vector<std::string> arguments{
+        "--data", file(), "--listen", at_, "--bootstrap", at_, "--election-min=24h", "--election-max=25h"};
+    server_ = std::make_unique<lockd_test::Program>(
+        arguments, world::Environment{{"SKEWED_CLOCK_FILE", clock_}}, LOCKD_BINARY_DIR "/skewed/lockd");
+    ASSERT_TRUE(server_->says("serving on")) << server_->output();
+    ASSERT_TRUE(eventually([&] {
+      advance(50h);
+      return call({"--timeout", "1s", "kv", "put", "elected", "yes"}).code == 0;
+    }));
+    ASSERT_TRUE(server_->says("feature level is now")) << server_->output();
+  }
+
+  void advance(std::chrono::nanoseconds time) {
+    const std::int64_t offset_ns = (offset_ += time).count();
+    std::fstream clock(clock_);
+    clock.seekp(offsetof(real::ClockOffsets, monotonic_ns));
+    clock.write(reinterpret_cast<const char*>(&offset_ns), sizeof offset_ns);
+  }
+  world::Outcome call(std::vector<std::string> arguments) const {
+    arguments.insert(arguments.begin(), {world::lockctl(), "--endpoints", at_});
+    return world::Running(arguments, {}, world::folder()).wait();
+  }
+
+  const std::string at_ = testing_net::own_loopback_address() + ":7101";
+  const std::string clock_ = file();
+  std::chrono::nanoseconds offset_{0};
+  std::unique_ptr<lockd_test::Program> server_;
+};
+
+TEST_F(OnceWithoutKeep, RunsAgainAfterTwentyHours) {
+  const std::vector<std::string> kept = {"--keep", "24h", "kept"};
+  ASSERT_EQ(call(once({"daily"}, "echo first")).out, "first\n");
+  ASSERT_EQ(call(once(kept, "echo first")).out, "first\n");
+  advance(19h + 55min);
+  EXPECT_EQ(call(once({"daily"}, "echo second")).out, "first\n");
+  advance(10min);
+  EXPECT_EQ(call(once({"daily"}, "echo third")).out, "third\n");
+  EXPECT_EQ(call(once(kept, "echo third")).out, "first\n");
 }
 
 TEST(LockctlOnce, SaysNothingButTheResultWhenQuiet) {

@@ -279,6 +279,21 @@ TEST_F(EveryPort, ReportsAnUnusableCertificate) {
                 HasSubstr("its certificate is valid for"));
 }
 
+TEST_F(EveryPort, RefusesAClientThatOffersOnlyTls12) {
+  if (!world::installed_or_skip("openssl")) return;
+  for (const auto& port : {address(1), address(2), address(3)}) {
+    SCOPED_TRACE(port);
+    const auto connect = [&](const std::string& version) {
+      return run({"openssl", "s_client", "-brief", version, "-connect", port, "-CAfile", file("alice.ca"),
+                  "-cert", file("alice.crt"), "-key", file("alice.key")});
+    };
+    EXPECT_THAT(connect("-tls1_3").err, HasSubstr("Protocol version: TLSv1.3"));
+    const auto refused = connect("-tls1_2");
+    EXPECT_NE(refused.code, 0);
+    EXPECT_THAT(refused.err, HasSubstr("alert protocol version"));
+  }
+}
+
 TEST_F(EveryPort, LetsAnAccountFlushOnlyItsOwnScripts) {
   const auto digest = ask(Port::redis, "team", "SCRIPT LOAD 'return 7'").substr(1, 40);
   ask(Port::redis, "other", "SCRIPT FLUSH");

@@ -157,6 +157,18 @@ TEST_F(Lockd, RefusesAnAddressThatIsNotLoopbackWith64) {
   expect_end({"--data", data(), "--listen", "0.0.0.0:7101"}, 64, "--insecure");
 }
 
+TEST_F(Lockd, RefusesAnHttpOrRedisAddressThatIsNotLoopbackBeforeItBinds) {
+  // This server occupies the port, so an attempt to bind it would fail with 69 and expose nothing.
+  Program occupant({"--data", data("two"), "--listen", at(7102), "--bootstrap", at(7102)});
+  ASSERT_TRUE(occupant.says("serving on")) << occupant.output();
+  for (const std::string flag : {"--http", "--redis"}) {
+    for (const std::string start : {"--members", "--bootstrap"}) {
+      expect_end({"--data", data(flag + start), "--listen", at(7101), start, at(7101), flag, "0.0.0.0:7102"},
+                 64, flag + ": 0.0.0.0:7102 is not a loopback address");
+    }
+  }
+}
+
 TEST_F(Lockd, RefusesAnAddressThatCannotBeResolvedWith69) {
   expect_end({"--data", data(), "--listen", "nowhere.invalid:7101", "--bootstrap", at(7101), "--id", "1"}, 69,
              "--listen: cannot resolve nowhere.invalid:7101");

@@ -1,4 +1,4 @@
-// A real server under a disk quota that statvfs does not show.
+// A real server under a disk quota that statvfs does not show, or on a disk that fails.
 #include <filesystem>
 #include <fstream>
 #include <gmock/gmock.h>
@@ -55,6 +55,25 @@ TEST_F(DiskQuota, WaitsWhenTheReserveIsNotEnough) {
   set_quota_mib(100);
   EXPECT_TRUE(world::eventually([&] { return ctl({"kv", "put", "after", "3"}).code == 0; }));
   EXPECT_THAT(ctl({"kv", "get", "before"}).out, testing::StartsWith("1"));
+}
+
+class FailingDisk : public DiskQuota {
+ protected:
+  void expect_exit_when_failing(const std::string& call) {
+    ASSERT_EQ(ctl({"kv", "put", "before", "1"}).code, 0);
+    std::ofstream(quota_file_) << call;
+    EXPECT_NE(ctl({"--timeout", "1s", "kv", "put", "during", "2"}).code, 0);
+    EXPECT_EQ(server_.exit_code(), 74) << server_.output();
+    EXPECT_TRUE(std::filesystem::exists(data_ + "/failed-sync"));
+  }
+};
+
+TEST_F(FailingDisk, StopsTheServerWith74AtAFailedWrite) {
+  expect_exit_when_failing("write");
+}
+
+TEST_F(FailingDisk, StopsTheServerWith74AtAFailedSync) {
+  expect_exit_when_failing("sync");
 }
 
 }  // namespace

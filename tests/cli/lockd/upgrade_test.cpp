@@ -282,6 +282,34 @@ TEST_F(UpgradeOfGroups, HeldDownMovesNoKeysAndCanBeTakenBack) {
   expect_both_clients_to_work();
 }
 
+class BackupOfSecondRelease : public Upgrade {
+  std::string release() const override { return "0.2.0"; }
+};
+
+TEST_F(BackupOfSecondRelease, IsTakenOfACurrentClusterAndRestored) {
+  start_all(new_program("lockd"));
+  ASSERT_TRUE(reaches(kNewestLevel));
+  ASSERT_EQ(ctl({"kv", "put", "key", "value"}).code, 0);
+  const auto held = ctl({"acquire", "-t", "1h", "held"});
+  ASSERT_EQ(held.code, 0) << held.err;
+  ASSERT_EQ(ctl(old_program("lockctl"), {"backup", "old.backup"}).code, 0);
+  ASSERT_EQ(ctl({"backup", "new.backup"}).code, 0);
+  servers_.clear();
+  for (const std::string backup : {"old.backup", "new.backup"}) {
+    SCOPED_TRACE(backup);
+    const auto file = (root_ / backup).string(), data = file + ".data";
+    Program restore({"restore", file, "--data", data, "--listen", at(1), "--grant-after", "now"}, {},
+                    old_program("lockd"));
+    ASSERT_EQ(restore.exit_code(), 0) << restore.output();
+    const Program restored({"--data", data}, {}, old_program("lockd"));
+    EXPECT_EQ(ctl({"kv", "get", "key"}).out, "value");
+    EXPECT_EQ(ctl({"acquire", "-n", "held"}).code, 124);
+    const auto next = ctl({"acquire", "-w", "20s", "free"});
+    ASSERT_EQ(next.code, 0) << next.err;
+    EXPECT_GT(std::stoull(next.out), std::stoull(held.out));
+  }
+}
+
 class UpgradeWithJobs : public Upgrade {
   std::string release() const override { return "0.2.0"; }
 };

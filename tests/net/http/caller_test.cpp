@@ -163,6 +163,27 @@ TEST_F(Callers, SeeOnlyTheirOwnNamesInTheConsole) {
   }
 }
 
+TEST_F(Callers, HaveTheirAccessKeyStoredOnlyForTheConsolesTab) {
+  if (Browser::program().empty()) GTEST_SKIP() << "Chromium is not installed";
+  change({lock::Allow{"alice", "*", {lock::Right::administer}}, lock::Allow{"ci", "*", {lock::Right::see}},
+          lock::AddKey{"ci", net::digest_of_access_key(kKey), {}, "tests"}});
+  Browser browser("https://" + testing_net::own_loopback_address() + ":" +
+                  std::to_string(servers_->http_port()) + "/#/locks");
+  ASSERT_TRUE(browser.shows("#body", "Use the Access key button"));
+  browser.evaluate("document.querySelector('#key').click()");
+  browser.press(kKey);
+  browser.press("Enter");
+  ASSERT_TRUE(browser.shows("#caller", "Signed in as ci"));
+  EXPECT_EQ(browser.evaluate("Object.values(sessionStorage)"), nlohmann::json::array({kKey}));
+  EXPECT_EQ(browser.evaluate("localStorage.length"), 0);
+  // Unlike document.cookie, this includes HttpOnly cookies.
+  EXPECT_EQ(browser.call("Network.getCookies", nlohmann::json::object()).at("cookies"),
+            nlohmann::json::array());
+
+  browser.evaluate("sessionStorage.clear(); location.reload()");
+  EXPECT_TRUE(browser.shows("#body", "Use the Access key button"));
+}
+
 TEST_F(Callers, WithoutTlsGetAnErrorThatNamesHttps) {
   const auto response = servers_->call("GET", "/health");
   EXPECT_EQ(response.status, 400u);

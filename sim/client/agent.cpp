@@ -243,6 +243,10 @@ void Agent::on_clock_jump() {
   step(client::TimerFired{});
 }
 
+Agent::Awaited Agent::rest(Duration time) {
+  return until({.time = time, .condition = [this] { return winding_down(); }});
+}
+
 Agent::Awaited Agent::until_true(const bool& flag) {
   return until({.condition = [&flag] { return flag; }});
 }

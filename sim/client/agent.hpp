@@ -104,6 +104,8 @@ class Agent {
   };
   Awaited until(Until until);
   Awaited sleep(Duration time) { return until({.time = time}); }
+  // Sleeps between two pieces of work, but not beyond the end of the timeline.
+  Awaited rest(Duration time);
   Awaited until_true(const bool& flag);
   Awaited answer(client::CallId call) { return until({.calls = {call}}); }
 
@@ -122,6 +124,7 @@ class Agent {
   // Drops an event that was meant for a process that has ended.
   void deliver(const Event& event);
   void on_clock_jump();
+  void on_winding_down() { machine_.schedule(world_now(), EventKind::client_alarm); }
   // Records in the history the holds whose local lease deadline has passed.
   void expire_holds() { holds_.expire(); }
 

@@ -116,7 +116,7 @@ void CallTracker::finish(const client::Finished& finished) {
   machine_.count(known ? "ops_done" : "ops_unknown");
   if (const auto* reply = base::get_if<lock::Reply>(&finished.outcome)) {
     world.availability.answered(now);
-    machine_.record_effect(*reply);
+    machine_.record_effect(*reply, base::holds_alternative<lock::Operation>(call.request));
     timed_out_ = Duration(0);
     if (const auto* operation = base::get_if<lock::Operation>(&call.request)) {
       count_reply(*operation, *reply);

@@ -74,7 +74,8 @@ struct Surroundings {
   std::optional<Time> raised = {};        // when the cluster left its first level
   bool is_level_forced = false;           // The operator has asked to raise the level.
   std::optional<Time> grace_ended = {};   // when the operator sent the request that ended a grace period
-  Time last_election{0};                  // in any group
+  Time suspended_until{0};  // A server may refuse grants until then, because it remembers its clone.
+  Time last_election{0};    // in any group
   // When a renewal first told each client that a hold was taken from it.
   std::map<std::pair<Place, lock::Token>, Time> told_taken = {};
   Watchers watchers = {};
@@ -98,6 +99,7 @@ struct Surroundings {
   KeyHistory keys = {};
   EffectLog step_effects{"its trigger never fired"};          // by the index in the timeline
   EffectLog client_effects{"its clients received no reply"};  // by place
+  EffectLog write_effects{std::nullopt};  // the same, of requests that may change the state
 };
 
 // The machine of one client, and the instance of the client protocol that runs on it.
@@ -105,12 +107,14 @@ struct ClientMachine {
   // Returns the simulated time, which the machine's own clock does not show.
   Time now() const { return world.queue.now(); }
   void count(const char* counter) const { sim::count(world.coverage, counter); }
-  void record_effect(const lock::Reply& reply) const {
+  void record_effect(const lock::Reply& reply, bool is_write = false) const {
     if (base::holds_alternative<lock::SessionClosed>(reply) ||
         base::holds_alternative<lock::KeptAlive>(reply))
       return;
     const auto* refused = base::get_if<lock::Refused>(&reply);
-    world.client_effects.record(place, refused ? Obstacle(kOnlyRefused + refused->text()) : std::nullopt);
+    const auto obstacle = refused ? Obstacle(kOnlyRefused + refused->text()) : std::nullopt;
+    world.client_effects.record(place, obstacle);
+    if (is_write) world.write_effects.record(place, obstacle);
   }
   // Schedules an event for the current process. It is dropped if that process crashes.
   void schedule(Time at, EventKind kind, std::uint64_t id = 0) const {

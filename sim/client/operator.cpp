@@ -352,11 +352,11 @@ class Operator : public Program {
     for (const auto place : order.target ? std::vector<Place>{*order.target} : site_.inhabited()) {
       if (agent.winding_down()) co_return;
       co_await stop(agent, place);
-      if (order.program) site_.install(place, *order.program);
+      const bool has_effect = !order.program || site_.install(place, *order.program);
       co_await agent.sleep(order.down);
       site_.restart(place);
       count(coverage_, order.program ? "programs_replaced" : "rolling_restarts");
-      effect_.achieve();
+      has_effect ? effect_.achieve() : effect_.give_up("the servers had that program already");
       co_await agent.sleep(order.down / 2);
     }
   }

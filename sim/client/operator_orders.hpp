@@ -73,7 +73,8 @@ class Site {
   virtual void stop(Place place) = 0;
   virtual void restart(Place place) = 0;
   // Requires a server that is down.
-  virtual void install(Place place, const InstalledProgram& program) = 0;
+  // Returns false if the machine has this program already.
+  virtual bool install(Place place, const InstalledProgram& program) = 0;
   // Returns the newest level that the lockd on that machine knows.
   virtual base::Level program_at(Place place) const = 0;
   // The operator calls these when it requests a backup, and when it has the whole file.

@@ -16,7 +16,7 @@ using Obstacle = std::optional<std::string>;
 class EffectLog {
  public:
   // `unattempted` is the obstacle of an actor without any attempt.
-  explicit EffectLog(std::string unattempted) : unattempted_(std::move(unattempted)) {}
+  explicit EffectLog(Obstacle unattempted) : unattempted_(std::move(unattempted)) {}
 
   void record(std::uint64_t actor, Obstacle obstacle) {
     auto& known = obstacles_.try_emplace(actor, "").first->second;
@@ -28,7 +28,7 @@ class EffectLog {
   }
 
  private:
-  std::string unattempted_;
+  Obstacle unattempted_;
   std::map<std::uint64_t, Obstacle> obstacles_;
 };
 

@@ -52,10 +52,10 @@ void ProcessCluster::restart(Place place) {
   servers_.start(place);
 }
 
-void ProcessCluster::install(Place place, const sim::InstalledProgram& program) {
+bool ProcessCluster::install(Place place, const sim::InstalledProgram& program) {
   log(sim::server_name(place) + " now runs a version with feature level " +
       std::to_string(program.newest.value));
-  servers_.install(place, program);
+  return servers_.install(place, program);
 }
 
 void ProcessCluster::pause(Place place) {

@@ -55,7 +55,7 @@ class ProcessCluster : public sim::Stage, public sim::Site {
   void kill(Place place) override { crash(place); }
   void stop(Place place) override { crash(place); }
   void restart(Place place) override;
-  void install(Place place, const sim::InstalledProgram& program) override;
+  bool install(Place place, const sim::InstalledProgram& program) override;
   void pause(Place place) override;
   void resume(Place place) override;
   void jump(Place place, sim::Duration by) override;

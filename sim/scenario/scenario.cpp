@@ -201,6 +201,26 @@ void read_lists(const Field& root, Scenario& scenario) {
   }
 }
 
+// The checks would take the documented consequences of these combinations for violations.
+void check_mistakes(const Field& timeline, const Scenario& scenario) {
+  using enum Mistake::How;
+  const auto runs = [&](const char* program) {
+    return std::ranges::any_of(scenario.workload, [&](const Workload& one) { return one.tuning.program == program; });
+  };
+  const bool replaces_cluster = std::ranges::any_of(scenario.timeline, [](const Step& step) {
+    return base::holds_alternative<Recovery>(step.action) || base::holds_alternative<Restoration>(step.action);
+  });
+  const bool has_second_cluster = scenario.has_mistake(foreign) || scenario.has_mistake(clone);
+  if (has_second_cluster && (runs("http") || runs("redis"))) {
+    timeline.fail("the mistakes 'clone' and 'foreign' cannot be combined with the programs 'http' and 'redis', "
+                  "whose clients do not notice another cluster");
+  }
+  if (scenario.has_mistake(foreign) && scenario.servers < 3)
+    timeline.fail("the mistake 'foreign' requires at least three servers, so that clients can notice it");
+  if ((has_second_cluster || scenario.has_mistake(old_copy)) && replaces_cluster)
+    timeline.fail("the mistakes 'clone', 'old_copy' and 'foreign' cannot be combined with 'recover' or 'restore'");
+}
+
 // A step that begins when everything heals, or later, never strikes.
 void check_times(const Field& root, const Scenario& scenario) {
   const auto ends = scenario.timeline_ends();
@@ -378,6 +398,7 @@ Scenario read_fields(const Json& json, std::string_view text, const std::string&
   if (is_upgraded && !(cluster && cluster->find("program"))) scenario.program.newest = base::kLevelFirst;
   promote_third_level(scenario);
   if (scenario.safe_start) check_safe_start(*cluster->find("safe_start"), scenario);
+  if (const auto f = root.find("timeline")) check_mistakes(*f, scenario);
   if (const auto f = root.find("clock")) read_clock(*f, scenario);
   if (scenario.schedule) check_schedule(*root.find("schedule"), scenario);
   if (const auto f = root.find("require")) read_require(*f, scenario.require, &scenario.require_per_seed);

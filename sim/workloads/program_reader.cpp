@@ -44,7 +44,7 @@ class Reader : public Program {
       co_await agent.answer(read);
       learn(agent, name, read);
       const auto pause = tuning_.pace.next(agent);
-      co_await agent.sleep(pause);
+      co_await agent.rest(pause);
       if (agent.random().chance(50'000)) agent.turn_to(std::nullopt);
     }
   }

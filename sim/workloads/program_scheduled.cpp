@@ -36,10 +36,10 @@ class Scheduled : public Program {
       // Cron reads its crontab once a minute, and then starts the jobs one after another.
       const auto late = Duration(tuning_.pace.next(agent));
       const auto start = agent.world_now() + Duration(edge) - Duration(wall) + late;
-      // The client wakes every hour, so that it notices the end of the run.
       while (agent.world_now() < start && !agent.winding_down()) {
+        // The machine's clock may drift, so a long wait is corrected every hour.
         const auto remaining = std::min<Duration>(start - agent.world_now(), std::chrono::hours(1));
-        co_await agent.sleep(remaining);
+        co_await agent.rest(remaining);
       }
       if (agent.winding_down()) break;
       co_await run_periods(agent);

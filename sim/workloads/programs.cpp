@@ -19,7 +19,7 @@ class Delayed : public Program {
   Delayed(std::unique_ptr<Program> program, Time begin) : program_(std::move(program)), begin_(begin) {}
 
   Task run(Agent& agent) override {
-    if (agent.world_now() < begin_) co_await agent.sleep(begin_ - agent.world_now());
+    if (agent.world_now() < begin_) co_await agent.rest(begin_ - agent.world_now());
     co_await program_->run(agent);
   }
 

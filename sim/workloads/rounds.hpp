@@ -15,7 +15,7 @@ class Rounds : public Program {
       co_await round(agent);
       if (tuning_.session_a_round) co_await close(agent);
       const auto pause = tuning_.pace.next(agent);
-      co_await agent.sleep(pause);
+      co_await agent.rest(pause);
       if (tuning_.session_a_round) agent.turn_to(std::nullopt);
     }
     co_await close(agent);

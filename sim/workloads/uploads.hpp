@@ -29,7 +29,9 @@ class Uploads : public Program {
         std::erase(wanted_, name);
       }
       const auto pause = tuning_.pace.next(agent);
-      co_await agent.sleep(pause);
+      const Duration shortest = std::min<Duration>(pause, std::chrono::seconds(1));
+      co_await agent.sleep(shortest);
+      if (pause > shortest) co_await agent.rest(pause - shortest);
     }
     const auto close = agent.begin(client::CloseSession{});
     co_await agent.answer(close);

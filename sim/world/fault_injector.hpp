@@ -55,7 +55,7 @@ class FaultInjector : public Stage {
   void end_alone(Place place) override { deployment_.strays.stop(place); }
   bool wipe(Place place) override { return cluster_.wipe(place); }
   bool begin_mistake(Mistake::How how, Place place) override { return mistakes_.begin(how, place); }
-  void end_mistake(Mistake::How how, Place place) override { mistakes_.end(how, place); }
+  bool end_mistake(Mistake::How how, Place place) override { return mistakes_.end(how, place); }
   DiskTroubles& disk_troubles(Place place) override {
     return deployment_.servers.at(place).disk().troubles();
   }

@@ -12,6 +12,8 @@ namespace {
 
 // This covers a poll that has just failed, the next poll, and the withdrawal of the waiters.
 constexpr Duration kSuspendsWithin = std::chrono::seconds(5);
+// A server resumes its grants when its clone has been silent for ten seconds, and it polls in between.
+constexpr Duration kResumesWithin = std::chrono::seconds(12);
 // lockd keeps an outdated server running for this long.
 constexpr Duration kOutdatedLinger = std::chrono::milliseconds(500);
 
@@ -36,12 +38,16 @@ bool OperatorMistakes::begin(Mistake::How how, Place place) {
   return copies_.emplace(place, Copy{server.config(), server.disk().all_kept()}).second;
 }
 
-void OperatorMistakes::end(Mistake::How how, Place place) {
+bool OperatorMistakes::end(Mistake::How how, Place place) {
   if (how == Mistake::How::old_copy) return put_copy_back(place, std::move(copies_.extract(place).mapped()));
-  if (how == Mistake::How::clone)
-    return deployment_.strays.remove(std::exchange(clone_, std::nullopt)->place);
+  if (how == Mistake::How::clone) {
+    deployment_.strays.remove(std::exchange(clone_, std::nullopt)->place);
+    deployment_.surroundings.suspended_until = run_.queue.now() + kResumesWithin;
+    return true;
+  }
   deployment_.strays.remove(place);
   cluster_.restart(place);
+  return true;
 }
 
 bool OperatorMistakes::start_clone(Place original) {
@@ -68,22 +74,23 @@ bool OperatorMistakes::start_foreign(Place place) {
 }
 
 // Only a leader that has counted on the lost entries can notice them.
-void OperatorMistakes::put_copy_back(Place place, Copy copy) {
+bool OperatorMistakes::put_copy_back(Place place, Copy copy) {
   const auto leader = deployment_.servers.leader();
   const auto& config = deployment_.servers.at(place).config();
-  if (old_copy_ || !leader || leader == place || deployment_.pauses.is_paused(place)) return;
-  if (config.raft.self != copy.config.raft.self || config.cluster != copy.config.cluster) return;
+  if (old_copy_ || !leader || leader == place || deployment_.pauses.is_paused(place)) return false;
+  if (config.raft.self != copy.config.raft.self || config.cluster != copy.config.cluster) return false;
   const auto& raft = deployment_.servers.at(*leader).node().raft();
   const auto& peers = base::get<raft::Leader>(raft.role()).peers;
   const auto peer = peers.find(config.raft.self);
   const auto last_index = last_index_of(copy.data.at(base::GroupId(0)));
-  if (peer == peers.end() || std::min(peer->second.match, raft.commit()) <= last_index) return;
-  if (!cluster_.wipe(place)) return;
+  if (peer == peers.end() || std::min(peer->second.match, raft.commit()) <= last_index) return false;
+  if (!cluster_.wipe(place)) return false;
   run_.count("old_copies");
   run_.log(server_name(place) + " starts on an old copy of its disk");
   old_copy_ = OldCopy{place, copy.config.cluster, last_index, *leader, raft.term(), run_.queue.now()};
   deployment_.strays.start_copy(place, copy.config, std::move(copy.data),
                                 deployment_.safe_start.settings_of(place), *this);
+  return true;
 }
 
 void OperatorMistakes::check() {
@@ -110,6 +117,7 @@ void OperatorMistakes::check_clone() {
 void OperatorMistakes::check_old_copy() {
   const auto now = run_.queue.now();
   const auto& copy = *old_copy_;
+  if (copy.contradicted && deployment_.pauses.is_paused(copy.place)) return end_old_copy();
   if (copy.noticed) {
     if (now - *copy.noticed >= kOutdatedLinger) end_old_copy();
   } else if (copy.contradicted) {

@@ -16,7 +16,7 @@ class OperatorMistakes : ServerObserver {
 
   // See Stage.
   bool begin(Mistake::How how, Place place);
-  void end(Mistake::How how, Place place);
+  bool end(Mistake::How how, Place place);
   // Call it after each event.
   void check();
 
@@ -45,7 +45,7 @@ class OperatorMistakes : ServerObserver {
 
   bool start_clone(Place original);
   bool start_foreign(Place place);
-  void put_copy_back(Place place, Copy copy);
+  bool put_copy_back(Place place, Copy copy);
   void check_clone();
   void check_old_copy();
   void end_old_copy();

@@ -255,13 +255,15 @@ void SimulatedCluster::retire(const Event& event) {
   server.decommission();
 }
 
-void SimulatedCluster::install(Place place, const InstalledProgram& program) {
+bool SimulatedCluster::install(Place place, const InstalledProgram& program) {
   auto& server = deployment_.servers.at(place);
-  if (server.is_up()) return;
+  if (server.is_up()) return false;
+  const InstalledProgram former{server.config().newest_level, server.config().holds_level};
   run_.log(server_name(place) + " now runs a version with feature level " +
            std::to_string(program.newest.value));
   server.install(program);
   checks_.on_install(place, program);
+  return program != former;
 }
 
 bool SimulatedCluster::may_wipe(Place place) const {

@@ -34,7 +34,7 @@ class SimulatedCluster {
   // Brings a machine back into the cluster after it has lost its disk.
   void rejoin(Place place);
   // Replaces the program of a server that is down.
-  void install(Place place, const InstalledProgram& program);
+  bool install(Place place, const InstalledProgram& program);
   // These return false, and do nothing, if the cluster would not survive the damage.
   bool wipe(Place place);
   bool corrupt_disk(Place place);

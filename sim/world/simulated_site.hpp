@@ -30,7 +30,9 @@ class SimulatedSite : public Site {
   bool is_up(Place place) const override { return deployment_.is_up(place); }
   void stop(Place place) override { cluster_.stop(place, Disk::End::stopped); }
   void restart(Place place) override { cluster_.restart(place); }
-  void install(Place place, const InstalledProgram& program) override { cluster_.install(place, program); }
+  bool install(Place place, const InstalledProgram& program) override {
+    return cluster_.install(place, program);
+  }
   base::Level program_at(Place place) const override {
     return deployment_.servers.at(place).config().newest_level;
   }

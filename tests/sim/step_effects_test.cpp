@@ -8,9 +8,10 @@ namespace sim {
 namespace {
 
 std::map<std::string, std::string> obstacles_of(const std::string& step,
-                                                const std::string& more_workload = "") {
+                                                const std::string& more_workload = "",
+                                                const std::string& cluster = "{}") {
   const auto scenario = parse_scenario(
-      R"({"raftsim": 1, "name": "x", "checks": [], "timeline": [)" + step +
+      R"({"raftsim": 1, "name": "x", "checks": [], "cluster": )" + cluster + R"(, "timeline": [)" + step +
           R"(, {"at": "3s", "do": "heal"}], "workload": [{"program": "locks"})" + more_workload + "]}",
       "x.json");
   EXPECT_TRUE(scenario.ok()) << scenario.error();
@@ -46,6 +47,32 @@ TEST(StepEffects, OfAWorkloadEntryNeedAClientWithAReply) {
               has_only("workload[0] (locks)", "later entries"));
   EXPECT_THAT(obstacles_of(step, R"(, {"clients": [2], "program": "status", "begin": "4s"})"),
               has_only("workload[1] (status)", "no reply"));
+}
+
+TEST(StepEffects, OfAWorkloadEntryThatWritesNeedAWriteThatIsNotRefused) {
+  EXPECT_THAT(obstacles_of(R"({"at": "1s", "do": "snapshot"})",
+                           R"(, {"clients": [3], "program": "detached", "lease": "2m"})",
+                           R"({"limits": {"ttl_max": "1m"}})"),
+              has_only("workload[1] (detached)", "refus"));
+}
+
+TEST(StepEffects, OfAnOldCopyNeedItToBePutBack) {
+  EXPECT_THAT(
+      obstacles_of(R"({"at": "1s", "do": "mistake", "how": "old_copy", "select": "leader", "for": "1s"})", "",
+                   R"({"safe_start": true})"),
+      has_only("timeline[0]", "not put back"));
+}
+
+TEST(StepEffects, OfAnUpgradeNeedAnotherProgram) {
+  const std::string step = R"({"at": "1s", "do": "upgrade", "for": "100ms"})";
+  EXPECT_THAT(obstacles_of(step, "", R"({"program": 4})"), has_only("timeline[0]", "that program already"));
+  EXPECT_THAT(obstacles_of(step, "", R"({"program": 3})"), testing::IsEmpty());
+}
+
+TEST(StepEffects, OfAPermanentCrashIncludeAServerThatIsDownAlready) {
+  EXPECT_THAT(obstacles_of(R"({"at": "1s", "do": "crash", "select": "server:1", "for": "1s"},
+                              {"at": "1500ms", "do": "crash", "select": "server:1", "heal": "never"})"),
+              testing::IsEmpty());
 }
 
 }  // namespace

@@ -68,6 +68,8 @@ std::string passing(const sim::Examined& run) {
   constexpr std::size_t kShownMax = 8;
   for (std::size_t i = 0; i < std::min(run.passing.size(), kShownMax); ++i)
     text += "<li>" + markup(run.passing[i].change) + "</li>\n";
+  // The runs may differ only in what the checks observe.
+  if (nearest.failing.empty() && nearest.passing.empty()) return text + "</ul>\n";
   text +=
       "</ul>\n<h4>First difference from the closest passing run</h4>\n<p>With the first of these changes, "
       "both runs are identical until " +

@@ -93,7 +93,7 @@ class General : public Program {
     co_await agent.answer(close);
     co_await drain(agent);
     const auto pause = tuning_.pace.next(agent);
-    co_await agent.sleep(pause);
+    co_await agent.rest(pause);
   }
 
   Task drain(Agent& agent) {
@@ -127,7 +127,7 @@ class General : public Program {
     }
     if (!pending_.empty() && agent.random().chance(700'000)) co_return;
     const auto pause = tuning_.pace.next(agent);
-    co_await agent.sleep(pause);
+    co_await agent.rest(pause);
   }
 
   Task end_due_grants(Agent& agent) {

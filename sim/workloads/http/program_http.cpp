@@ -24,7 +24,7 @@ class HttpProgram : public Program {
     while (!agent.winding_down()) {
       co_await round();
       const auto pause = tuning_.pace.next(agent);
-      co_await agent.sleep(pause);
+      co_await agent.rest(pause);
     }
     const auto name = tuning_.name_of(0);
     co_await http.await_service(name);

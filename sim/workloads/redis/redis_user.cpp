@@ -39,8 +39,13 @@ Task RedisUser::work() {
   while (!port_.agent.winding_down()) {
     co_await round();
     if (random_.chance(10'000)) connection_.close();
-    const auto pause = tuning_.pace.next(port_.agent);
-    co_await connection_.sleep(pause);
+    // The connection has a timer of its own, which the end of the timeline does not interrupt.
+    constexpr Duration kLongestSleep = std::chrono::seconds(1);
+    for (auto left = tuning_.pace.next(port_.agent); left > Duration(0) && !port_.agent.winding_down();
+         left -= kLongestSleep) {
+      const auto pause = std::min(left, kLongestSleep);
+      co_await connection_.sleep(pause);
+    }
   }
   connection_.close();
 }

@@ -33,6 +33,7 @@ bool Convergence::on_phase() {
   }
   if (!since_) {
     surroundings_.winding_down = true;
+    for (const auto& agent : agents_) agent->on_winding_down();
     since_ = now;
     demand(now);
   } else if (is_over(now) || !surviving_.can_decide()) {

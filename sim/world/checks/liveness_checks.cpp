@@ -81,6 +81,7 @@ std::vector<Place> LivenessChecks::core() const {
 StablePeriod LivenessChecks::stable_period() const {
   StablePeriod period{core(), faults_.changes()};
   if (deployment_.clients.crowd().is_active() || faults_.slows_disks() || deployment_.strays.any_up() ||
+      run_.queue.now() < deployment_.surroundings.suspended_until ||
       !deployment_.membership.can_decide_alone(period.core))
     period.core.clear();
   // A fault that leaves the first group its majority may take that of a group with fewer replicas.

@@ -35,8 +35,7 @@ void LockChecks::check_state(host::GroupId group, const node::Node& node) {
                                                std::to_string(checked.value) + ")"});
   }
   const auto& machine = node.machine();
-  if (const auto recovered = deployment_.membership.recovered_at())
-    return check_grace_period(machine, *recovered);
+  if (deployment_.membership.recovered_at()) return check_grace_period(machine);
   if (!lost_hold_) find_lost_hold(machine);
   if (const auto& holders = deployment_.surroundings.holders) holders->check_state(machine);
   if (!machine.placement() && (stamps_.empty() || stamps_.back().second < machine.stamp()))
@@ -45,9 +44,9 @@ void LockChecks::check_state(host::GroupId group, const node::Node& node) {
 }
 
 // A group ends its grace period one millisecond after it has been told to.
-void LockChecks::check_grace_period(const lock::Machine& machine, Time recovered) {
+void LockChecks::check_grace_period(const lock::Machine& machine) {
   const auto& grace = machine.rest();
-  if (deployment_.surroundings.grace_ended <= recovered || !grace) return;
+  if (deployment_.surroundings.grace_ended <= cluster_began_ || !grace) return;
   if (grace->until <= machine.stamp() + lock::Millis(1)) return;
   run_.status.fail({"core_check", "grace_period_continues: the operator has ended it, but not in group " +
                                       std::to_string(machine.group().value)});
@@ -130,6 +129,7 @@ void LockChecks::check_listing(const lock::Listing& listing) {
 void LockChecks::on_new_cluster(lock::Token last) {
   tokens_.on_new_cluster(last);
   checked_through_.clear();
+  cluster_began_ = run_.queue.now();
 }
 
 }  // namespace sim

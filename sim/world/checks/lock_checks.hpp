@@ -54,7 +54,7 @@ class LockChecks {
   void for_each_hold(Visit visit) const;
   Holds relied_on() const;
   void find_lost_hold(const lock::Machine& machine);
-  void check_grace_period(const lock::Machine& machine, Time recovered);
+  void check_grace_period(const lock::Machine& machine);
   void check_record_ages(host::GroupId group, const lock::Machine& machine);
 
   RunContext& run_;
@@ -62,6 +62,7 @@ class LockChecks {
   std::map<host::GroupId, raft::Index> checked_through_;
   std::map<host::GroupId, lock::LogTime> ages_checked_at_;
   std::vector<std::pair<Time, lock::LogTime>> stamps_;  // when each stamp was first applied
+  Time cluster_began_{0};
   TokenHistory tokens_;
   Holds held_at_listing_;
   std::optional<LostHold> lost_hold_;

@@ -42,6 +42,9 @@ Obstacle unless(bool had_effect, const char* obstacle) {
   return had_effect ? Obstacle() : obstacle;
 }
 
+constexpr const char* kCopyNotPutBack =
+    "the copy was not put back: that needs another server as the leader, which has counted on newer entries";
+
 const char* obstacle_of(Mistake::How how) {
   if (how == Mistake::How::clone) return "the server was not running, or no machine was vacant";
   return "the server was not running, or the cluster could not bear its loss";
@@ -131,6 +134,8 @@ Obstacle Faults::strike(std::uint64_t number) {
   const auto* partition = base::get_if<Partition>(&step.action);
   const bool swizzles = partition && partition->shape == Partition::Shape::swizzle;
   auto obstacle = swizzles ? Obstacle() : carry_out(active);
+  if (base::holds_alternative<Pause>(step.action) && step.duration_ns && step.duration_ns->greatest() == 0)
+    obstacle = "it lasts 0s";
   if (!obstacle && in_flight > 0) count(coverage_, "ops_in_flight_at_fault", in_flight);
   if (swizzles) return swizzle(number, active, Duration(step.duration_ns->sample(random_))), Obstacle();
   active.deed = note(number, active);
@@ -231,7 +236,7 @@ Obstacle Faults::carry_out(Active& active) {
                           for (const auto place : targets) {
                             if (active.forever) stage_.bury(place);
                           }
-                          return unless_down;
+                          return active.forever ? Obstacle() : unless_down;
                         },
                         [&](const Restart&) {
                           const bool struck = !std::ranges::all_of(targets, is_up);
@@ -250,7 +255,7 @@ Obstacle Faults::carry_out(Active& active) {
                         },
                         [&](const ClockJump& jump) {
                           move_clocks(jump, targets);
-                          return Obstacle();
+                          return unless(jump.by_ns.least() != 0 || jump.by_ns.greatest() != 0, "it jumps by 0s");
                         },
                         [&](const ResetConnections&) {
                           std::size_t broken = 0;
@@ -278,6 +283,7 @@ Obstacle Faults::carry_out(Active& active) {
                           std::erase_if(active.targets, [&](Place place) {
                             return !stage_.begin_mistake(mistake.how, place);
                           });
+                          if (!targets.empty() && mistake.how == Mistake::How::old_copy) return Obstacle(kCopyNotPutBack);
                           return unless(!targets.empty(), obstacle_of(mistake.how));
                         },
                         [](const Order&) { return Obstacle(); },
@@ -392,7 +398,9 @@ void Faults::end(const Active& active) {
                      stage_.order({.kind = Order::Kind::rejoin, .target = place});
                  },
                  [&](const Mistake& mistake) {
-                   for (const auto place : active.targets) stage_.end_mistake(mistake.how, place);
+                   for (const auto place : active.targets) {
+                     if (stage_.end_mistake(mistake.how, place)) effects_.record(active.step, std::nullopt);
+                   }
                  },
                  [](const Order&) {},
                  [](const Recovery&) {},

@@ -56,7 +56,8 @@ class Stage {
   virtual bool wipe(Place place) = 0;
   // The first returns false if the mistake cannot be made now, and the second is then not called.
   virtual bool begin_mistake(Mistake::How, Place) { return false; }
-  virtual void end_mistake(Mistake::How, Place) {}
+  // Returns false if an old copy could not be put back.
+  virtual bool end_mistake(Mistake::How, Place) { return false; }
   // Of a server's machine.
   virtual DiskTroubles& disk_troubles(Place place) = 0;
   // Within the budget. Answers whether it will.

@@ -21,13 +21,14 @@ std::vector<std::string> names_in_step(const Step& step) {
 }
 
 Obstacle obstacle_of(const Workload& entry, const Scenario& scenario, Place first_client,
-                     const EffectLog& effects) {
+                     const Surroundings& clients) {
   if (entry.tuning.program == "idle") return std::nullopt;
   const bool expects_refusals = entry.tuning.program == "intruder" || entry.tuning.program == "meddle";
   Obstacle obstacle = "later entries have taken all its clients";
   for (std::uint32_t client = 1; client <= scenario.clients && obstacle; ++client) {
     if (&scenario.workload_of(client) != &entry) continue;
-    obstacle = effects.obstacle_of(first_client + client - 1);
+    obstacle = clients.client_effects.obstacle_of(first_client + client - 1);
+    if (!obstacle) obstacle = clients.write_effects.obstacle_of(first_client + client - 1);
     if (obstacle && expects_refusals && obstacle->starts_with(kOnlyRefused)) obstacle.reset();
   }
   return obstacle;
@@ -55,7 +56,7 @@ StepReview review_steps(const Scenario& written, const Scenario& variant, const 
   // A switch may add machines and split the entries, but it keeps the program of each client.
   for (std::size_t index = 0; index < written.workload.size(); ++index) {
     const auto& entry = written.workload[index];
-    const auto obstacle = obstacle_of(entry, written, variant.machines(), clients.client_effects);
+    const auto obstacle = obstacle_of(entry, written, variant.machines(), clients);
     if (!obstacle) continue;
     review.idle.push_back("workload[" + std::to_string(index) + "] (" + entry.tuning.program + ")");
     review.obstacles[review.idle.back()] = *obstacle;

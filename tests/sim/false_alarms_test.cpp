@@ -1,0 +1,71 @@
+// Scenarios in which the servers behave as documented get no violation, or are refused when they are read.
+#include <gmock/gmock.h>
+#include <string>
+
+#include "sim/world/world.hpp"
+
+namespace sim::false_alarms {
+namespace {
+
+auto parsed(const std::string& cluster, const std::string& program, const std::string& steps) {
+  return parse_scenario(R"({"raftsim": 1, "name": "x", "cluster": {)" + cluster + R"(}, "workload": [{)" +
+                            program + R"(}], "timeline": [)" + steps +
+                            R"(], "checks": ["raft_invariants", {"converge_within": "25s"}]})",
+                        "x.json");
+}
+
+// Returns the first violation of ten seeds.
+std::string violation_of(const std::string& cluster, const std::string& program, const std::string& steps) {
+  const auto scenario = parsed(cluster, program, steps);
+  if (!scenario.ok()) return scenario.error();
+  for (std::uint64_t seed = 1; seed <= 10; ++seed) {
+    if (const auto run = run_seed(scenario.value(), seed); run.violation) return run.violation->what;
+  }
+  return "";
+}
+
+constexpr const char* kLocks = R"("program": "locks")";
+constexpr const char* kClonable = R"("servers": 1, "joiners": 1)";
+
+TEST(NoFalseAlarm, ForAClientThatSleepsBeyondTheTimeline) {
+  for (const char* program :
+       {R"("program": "scheduled", "schedule": "1m")", R"("program": "locks", "pause": "40s")",
+        R"("program": "locks", "begin": "50s")", R"("program": "redis", "pause": "40s")",
+        R"("program": "http", "pause": "40s")", R"("program": "general", "pause": "40s")"})
+    EXPECT_EQ(violation_of("", program, R"({"at": "3s", "do": "heal"})"), "") << program;
+}
+
+TEST(NoFalseAlarm, ForTheGracePeriodOfASecondRestore) {
+  EXPECT_EQ(violation_of("", kLocks, R"({"at": "500ms", "do": "backup"}, {"at": "1s", "do": "restore"},
+      {"at": "2s", "do": "end_grace"}, {"at": "4s", "do": "restore"}, {"at": "6s", "do": "heal"})"),
+            "");
+}
+
+TEST(NoFalseAlarm, WhileAServerStillRemembersItsClone) {
+  EXPECT_EQ(violation_of(kClonable, kLocks,
+                         R"({"at": "1s", "do": "mistake", "how": "clone", "select": "leader", "for": "12s"},
+      {"at": "8s", "do": "restart", "rolling": true}, {"at": "14s", "do": "heal"})"),
+            "");
+}
+
+TEST(NoFalseAlarm, ForAnOldCopyThatIsPaused) {
+  EXPECT_EQ(
+      violation_of(R"("safe_start": true)", kLocks,
+                   R"({"every": "1s", "do": "mistake", "how": "old_copy", "select": "one", "for": "700ms"},
+      {"when": {"event": "old_copy_found", "every": 1}, "do": "pause", "select": "event.node", "for": "2s"},
+      {"at": "8s", "do": "heal"})"),
+      "");
+}
+
+TEST(NoFalseAlarm, ForAMistakeThatClientsCannotNotice) {
+  const std::string foreign =
+      R"({"at": "1s", "do": "mistake", "how": "foreign", "select": "one", "for": "1s"})";
+  const std::string heal = R"(, {"at": "3s", "do": "heal"})";
+  EXPECT_THAT(violation_of(R"("safe_start": true)", R"("program": "http")", foreign + heal),
+              testing::HasSubstr("cannot be combined with the programs"));
+  EXPECT_THAT(violation_of(R"("safe_start": true, "servers": 1)", kLocks, foreign + heal),
+              testing::HasSubstr("requires at least three servers"));
+}
+
+}  // namespace
+}  // namespace sim::false_alarms

@@ -25,15 +25,20 @@ void Agent::start() {
 }
 
 void Agent::start_protocol(std::optional<Place> server, client::Ancestry ancestry) {
+  const bool varies = made_.ttl_ns.least() != made_.ttl_ns.greatest();
+  const Duration ttl(varies ? made_.ttl_ns.sample(random()) : made_.ttl_ns.least());
+  session_ttl_ = std::chrono::duration_cast<lock::Millis>(ttl);
+  reconnect(server, std::move(ancestry));
+}
+
+void Agent::reconnect(std::optional<Place> server, client::Ancestry ancestry) {
   client::Config config;
   for (Place place = 0; place < world().servers; ++place) {
     if (!server || *server == place) config.endpoints.push_back(address_of(place));
   }
   links_.reset(config.endpoints);
   wake_at_.reset();
-  const bool varies = made_.ttl_ns.least() != made_.ttl_ns.greatest();
-  const Duration ttl(varies ? made_.ttl_ns.sample(random()) : made_.ttl_ns.least());
-  config.session_ttl = session_ttl_ = std::chrono::duration_cast<lock::Millis>(ttl);
+  config.session_ttl = session_ttl_;
   config.who = made_.name;
   config.tuning = world().client_tuning;
   config.under[base::ClusterId()] = std::move(ancestry);
@@ -129,7 +134,7 @@ client::CallId Agent::begin(client::Question request, std::optional<Duration> ti
                             lock::Consistency consistency) {
   // An open connection keeps its access key, so an idle client restarts when its account has a new one.
   if (made_.shows_key && key_ != newest_key() && calls_.empty() && holds_.empty() && !session())
-    start_protocol(std::nullopt, machine_.protocol->runs_under());
+    reconnect(std::nullopt, machine_.protocol->runs_under());
   auto input = calls_.begin(std::move(request), timeout, consistency);
   const auto call = input.call;
   step(std::move(input));

@@ -131,6 +131,8 @@ class Agent {
  private:
   void end_process();
   void start_protocol(std::optional<Place> server, client::Ancestry ancestry);
+  // Keeps the lease of the sessions, which the running program may have read already.
+  void reconnect(std::optional<Place> server, client::Ancestry ancestry);
   std::string newest_key() const;
   std::vector<lock::SessionId> ancestors() const;
   void step(const client::Input& input);

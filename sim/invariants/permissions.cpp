@@ -269,10 +269,16 @@ std::optional<std::string> Permissions::check_applied(lock::LogTime now, const l
   // Quotas limit neither the names that a group imports nor the record of a recovery.
   const bool is_exempt = base::get_if<lock::ReceiveMessages>(command) != nullptr ||
                          base::get_if<lock::Recover>(command) != nullptr;
+  // A request that waits for a pool has been admitted, and stays when it becomes eligible for more members.
   const bool changes_candidates =
       base::get_if<lock::ChangePolicy>(command) != nullptr ||
       (sequenced && base::holds_alternative<lock::ChangePool>(sequenced->operation));
-  return wrong || is_exempt ? wrong : check_usage(changes_candidates, before, after);
+  // A request for any of several names counts for as many as it wants, but waits for all in a grace period.
+  const auto* acquire = sequenced ? base::get_if<lock::Acquire>(&sequenced->operation) : nullptr;
+  const bool waits_for_free_names = acquire && acquire->any > 0 && before.rest();
+  const bool has_pool_waiters = !before.state().locks.pool_queues().empty();
+  if (wrong || is_exempt) return wrong;
+  return check_usage(waits_for_free_names || (changes_candidates && has_pool_waiters), before, after);
 }
 
 }  // namespace check

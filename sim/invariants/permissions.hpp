@@ -78,7 +78,7 @@ class Permissions {
   std::string owner_of(lock::SessionId session) const;
 
   // permissions_quotas.cpp
-  std::optional<std::string> check_usage(bool changes_candidates, const lock::Machine& before,
+  std::optional<std::string> check_usage(bool may_widen_queues, const lock::Machine& before,
                                          const lock::Machine& after) const;
   bool is_over_quota(const lock::Operation& operation, const lock::Machine& before) const;
 

@@ -164,17 +164,15 @@ bool Permissions::is_over_quota(const lock::Operation& operation, const lock::Ma
 }
 
 // Lowering a quota does not end existing usage.
-std::optional<std::string> Permissions::check_usage(bool changes_candidates, const lock::Machine& before,
+std::optional<std::string> Permissions::check_usage(bool may_widen_queues, const lock::Machine& before,
                                                     const lock::Machine& after) const {
-  // A request that waits for a pool has been admitted, and stays when it becomes eligible for more members.
-  const bool has_pool_waiters = !before.state().locks.pool_queues().empty();
   for (const auto& [pattern, quota] : rules_->quotas()) {
     if (quota == lock::Quota{.requests = quota.requests}) continue;
     const auto was = count_under(pattern, before), is = count_under(pattern, after);
     for (const auto& measure : kMeasures) {
       const auto limit = quota.*measure.limit;
       const bool is_of_queues = measure.used == &lock::Usage::locks || measure.used == &lock::Usage::waiters;
-      if (is_of_queues && has_pool_waiters && changes_candidates) continue;
+      if (is_of_queues && may_widen_queues) continue;
       if (limit && is.*measure.used > *limit && is.*measure.used > was.*measure.used)
         return "there are " + std::to_string(is.*measure.used) + " " + measure.what + " under " + pattern +
                ", but the quota is " + std::to_string(*limit);

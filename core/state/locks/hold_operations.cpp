@@ -121,18 +121,23 @@ Outcome break_block(Context& ctx, const Break& request, const std::string& by) {
   return Broken{Millis(0)};
 }
 
-// A session keeps only its newest notices, so the blocks of the name are searched as well. A detached entry
-// does not belong to the session, and only a Release confirms it.
+// A session keeps only its newest notices, so the blocks are searched as well: those of the name, or all for
+// an older client, which sends none. A detached entry does not belong to the session, and only a Release
+// confirms it.
 void confirm_without_notice(Context& ctx, SessionId session, const Leave& request) {
-  const LockState* lock = ctx.locks.find(request.name);
-  if (lock == nullptr) return;
   const auto is_left = [&](const HoldEntry& entry) {
     return entry.session == session && entry.acquire == request.acquire && !entry.detached;
   };
-  const auto blocked = std::ranges::find_if(lock->blocked_by, [&](const Blocked& one) {
-    return std::ranges::any_of(ctx.locks.blocks().at(one.token).entries, is_left);
-  });
-  if (blocked != lock->blocked_by.end()) confirm_release(ctx, blocked->token, session, request.acquire);
+  Token found;
+  const auto search = [&](Token token, const Block& block) {
+    if (std::ranges::any_of(block.entries, is_left)) found = token;
+  };
+  if (request.name.empty()) {
+    for (const auto& [token, block] : ctx.locks.blocks()) search(token, block);
+  } else if (const LockState* lock = ctx.locks.find(request.name)) {
+    for (const Blocked& one : lock->blocked_by) search(one.token, ctx.locks.blocks().at(one.token));
+  }
+  if (found) confirm_release(ctx, found, session, request.acquire);
 }
 
 }  // namespace
@@ -155,9 +160,11 @@ Outcome execute(Context& ctx, const Caller& caller, const Leave& request) {
     confirm_release(ctx, entry.token, caller.id, entry.acquire);
     return true;
   });
-  if (ctx.head.level >= base::kLevelFourth) confirm_without_notice(ctx, caller.id, request);
   const auto at = caller.session.entries.find(request.acquire);
-  if (at == caller.session.entries.end()) return NotHeld{};
+  if (at == caller.session.entries.end()) {
+    if (ctx.head.level >= base::kLevelFourth) confirm_without_notice(ctx, caller.id, request);
+    return NotHeld{};
+  }
   const Token token = at->second;
   ctx.locks.remove_entries(token, ctx.sessions, [&](const HoldEntry& entry) {
     return entry.session == caller.id && entry.acquire == request.acquire;

@@ -64,7 +64,11 @@ void LockModel::apply_after_waiters(const Attempt& attempt) const {
     };
     if (std::ranges::none_of(waiters, is_equal)) waiters.push_back(waiter);
   }
-  for (const auto first : waiters) {
+  // The caller itself may have waited, and another may then have replaced its record.
+  auto creators = waiters;
+  if (const auto* own = get_if<Once>(&attempt.operation().op); own && own->wait && has_periods_)
+    creators.push_back(attempt.number);
+  for (const auto first : creators) {
     Attempt without_record = attempt;
     without_record.displace_record(once_of(items_[first]));
     if (!without_record.ok) continue;

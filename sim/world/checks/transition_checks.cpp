@@ -48,7 +48,12 @@ std::optional<std::string> TransitionChecks::judge_refusal(const check::Transiti
   const auto* refused = step.reply<lock::Refused>();
   if (refused == nullptr) return std::nullopt;
   run_.count("refusals_compared");
-  const char* part = check::visible_difference(step.before, step.after);
+  // A request also acknowledges earlier ones, which withdraws those that still wait. A renewal does the same.
+  auto expected = step.before;
+  if (const auto* request = step.request())
+    (void)expected.apply(expected.stamp(),
+                         {lock::KeepAlive{request->session, request->by, request->acknowledged}});
+  const char* part = check::visible_difference(expected, step.after);
   if (part == nullptr) return std::nullopt;
   return "refusal_had_effect: a request was refused (" + refused->text() + "), but changed the " + part;
 }

@@ -200,16 +200,27 @@ TEST_F(Breaking, IsWhatEndsARunningHoldAndNoRelease) {
   EXPECT_EQ(world.holder("x")->token, token);
 }
 
-TEST_F(Breaking, IsConfirmedByALeaveAfterItsNoticeWasDropped) {
-  world.ask(admin, Break{"x", world.take(holder, "x"), "stuck"});
-  for (std::uint64_t i = 1; i <= Tuning().lost_holds; ++i) {
-    const auto granted = base::get<Granted>(world.ask_as(holder, i + 1, try_for("y"), i));
-    world.ask_as(admin, i + 1, Break{"y", granted.token, "stuck", true}, i);
+class DroppedNotice : public Breaking {
+ protected:
+  void expect_confirmation(const Leave& leave) {
+    world.ask(admin, Break{"x", world.take(holder, "x"), "stuck"});
+    for (std::uint64_t i = 1; i <= Tuning().lost_holds; ++i) {
+      const auto granted = base::get<Granted>(world.ask_as(holder, i + 1, try_for("y"), i));
+      world.ask_as(admin, i + 1, Break{"y", granted.token, "stuck", true}, i);
+    }
+    ASSERT_FALSE(base::holds_alternative<Granted>(world.ask(next, try_for("x"))));
+    const auto last = Tuning().lost_holds + 1;
+    EXPECT_EQ(world.ask_as(holder, last + 1, leave, last), Reply(NotHeld{}));
+    EXPECT_TRUE(base::holds_alternative<Granted>(world.ask(next, try_for("x"))));
   }
-  ASSERT_FALSE(base::holds_alternative<Granted>(world.ask(next, try_for("x"))));
-  const auto last = Tuning().lost_holds + 1;
-  EXPECT_EQ(world.ask_as(holder, last + 1, Leave{Sequence(1), "x"}, last), Reply(NotHeld{}));
-  EXPECT_TRUE(base::holds_alternative<Granted>(world.ask(next, try_for("x"))));
+};
+
+TEST_F(DroppedNotice, DoesNotKeepALeaveFromConfirmingTheBreak) {
+  expect_confirmation({Sequence(1), "x"});
+}
+
+TEST_F(DroppedNotice, DoesNotKeepALeaveWithoutANameFromConfirmingTheBreak) {
+  expect_confirmation({Sequence(1)});
 }
 
 TEST_F(Breaking, KeepsTheNewestOfWhatWasTaken) {

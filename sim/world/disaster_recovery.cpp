@@ -101,9 +101,14 @@ void DisasterRecovery::begin_cluster(const Server& first, const node::Remains& r
     if (server.get() != &first && server->id()) server->decommission();
   }
   deployment_.membership.replace_cluster(run_.queue.now(), remains);
+  // The newest version has written the log, and an older one would not open it.
+  for (const auto& server : deployment_.servers) {
+    if (server->config().newest_level < base::kLevelNewest) cluster_.install(server->place(), {});
+  }
   cluster_.cancel_repairs();
   deployment_.orders.clear();
   if (run_.scenario.safe_start) {
+    deployment_.safe_start.keep_only_volume_of(first.place());
     for (const auto& server : deployment_.servers) {
       if (server.get() != &first) cluster_.restart(server->place());
     }

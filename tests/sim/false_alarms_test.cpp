@@ -41,6 +41,21 @@ TEST(NoFalseAlarm, ForTheGracePeriodOfASecondRestore) {
             "");
 }
 
+TEST(NoFalseAlarm, ForARestoreOnMachinesWithAnOlderVersion) {
+  EXPECT_EQ(
+      violation_of(
+          R"("program": 2)", kLocks,
+          R"({"at": "1500ms", "do": "backup"}, {"at": "2s", "do": "restore"}, {"at": "3s", "do": "heal"})"),
+      "");
+}
+
+TEST(NoFalseAlarm, ForTheLossOfTheOnlyDiskAfterARestore) {
+  EXPECT_EQ(violation_of(R"("safe_start": true)", kLocks,
+                         R"({"at": "1500ms", "do": "backup"}, {"at": "2s", "do": "restore"},
+      {"at": "2001ms", "do": "wipe", "select": "server:1", "for": "10ms"}, {"at": "3s", "do": "heal"})"),
+            "");
+}
+
 TEST(NoFalseAlarm, WhileAServerStillRemembersItsClone) {
   EXPECT_EQ(violation_of(kClonable, kLocks,
                          R"({"at": "1s", "do": "mistake", "how": "clone", "select": "leader", "for": "12s"},

@@ -285,7 +285,11 @@ Task RedisUser::feed(RedisUser& other) {
   connection_.start(blocked.requests.key_set(), observed::Operation{{redis_script({is_empty, {add}})}});
   co_await connection_.finish();
   // The account may be permitted to wait but not to write, or the key may have been given another type.
-  const bool cannot_feed = connection_.was_refused() || connection_.reply().code() == "WRONGTYPE";
+  // An upgrade that the end of the timeline has stopped may leave the cluster without keys.
+  const bool may_lack_keys =
+      port_.agent.winding_down() && !port_.agent.world().raised && !connection_.has_succeeded();
+  const bool cannot_feed =
+      connection_.was_refused() || connection_.reply().code() == "WRONGTYPE" || may_lack_keys;
   if (cannot_feed && other.blocked_pop_) other.connection_.hang_up_after(Duration(0));
 }
 

@@ -66,6 +66,11 @@ bool SafeStart::may_lose_volume(Place place) const {
   return emptied_.contains(place) || emptied_.size() + 1 < empty_.size();
 }
 
+void SafeStart::keep_only_volume_of(Place place) {
+  for (Place other = 0; other < empty_.size(); ++other) emptied_.insert(other);
+  emptied_.erase(place);
+}
+
 void SafeStart::lose_volume(Place place) {
   empty_.at(place)->erase();
   // The machine is created again from an image of another machine.

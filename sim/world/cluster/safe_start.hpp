@@ -38,6 +38,8 @@ class SafeStart {
 
   // One volume always survives, because otherwise a second cluster would be correct.
   bool may_lose_volume(Place place) const;
+  // A recovery or restore has emptied all other machines.
+  void keep_only_volume_of(Place place);
   // The server must be down.
   void lose_volume(Place place);
   // The server has set its outdated store aside. It must be down.

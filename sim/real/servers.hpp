@@ -44,7 +44,9 @@ class Servers {
   bool is_up(Place place) const { return servers_[place].process != nullptr; }
   const sim::InstalledProgram& program(Place place) const { return servers_[place].program; }
   // From its next start on.
-  bool install(Place place, const sim::InstalledProgram& program) { return std::exchange(servers_[place].program, program) != program; }
+  bool install(Place place, const sim::InstalledProgram& program) {
+    return std::exchange(servers_[place].program, program) != program;
+  }
 
   // A member of the first configuration starts, or one that was there starts again. Not while it is up.
   void start(Place place);

@@ -205,20 +205,22 @@ void read_lists(const Field& root, Scenario& scenario) {
 void check_mistakes(const Field& timeline, const Scenario& scenario) {
   using enum Mistake::How;
   const auto runs = [&](const char* program) {
-    return std::ranges::any_of(scenario.workload, [&](const Workload& one) { return one.tuning.program == program; });
+    return std::ranges::any_of(scenario.workload,
+                               [&](const Workload& one) { return one.tuning.program == program; });
   };
   const bool replaces_cluster = std::ranges::any_of(scenario.timeline, [](const Step& step) {
-    return base::holds_alternative<Recovery>(step.action) || base::holds_alternative<Restoration>(step.action);
+    return base::holds_alternative<Recovery>(step.action) ||
+           base::holds_alternative<Restoration>(step.action);
   });
   const bool has_second_cluster = scenario.has_mistake(foreign) || scenario.has_mistake(clone);
   if (has_second_cluster && (runs("http") || runs("redis"))) {
-    timeline.fail("the mistakes 'clone' and 'foreign' cannot be combined with the programs 'http' and 'redis', "
-                  "whose clients do not notice another cluster");
+    timeline.fail("the mistakes 'clone' and 'foreign' cannot be combined with the programs 'http' and "
+                  "'redis', whose clients do not notice another cluster");
   }
   if (scenario.has_mistake(foreign) && scenario.servers < 3)
     timeline.fail("the mistake 'foreign' requires at least three servers, so that clients can notice it");
   if ((has_second_cluster || scenario.has_mistake(old_copy)) && replaces_cluster)
-    timeline.fail("the mistakes 'clone', 'old_copy' and 'foreign' cannot be combined with 'recover' or 'restore'");
+    timeline.fail("of the mistakes, only 'cut_log' can be combined with 'recover' or 'restore'");
 }
 
 // A step that begins when everything heals, or later, never strikes.

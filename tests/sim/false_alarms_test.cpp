@@ -8,8 +8,9 @@ namespace sim::false_alarms {
 namespace {
 
 auto parsed(const std::string& cluster, const std::string& program, const std::string& steps) {
-  return parse_scenario(R"({"raftsim": 1, "name": "x", "cluster": {)" + cluster + R"(}, "workload": [{)" +
-                            program + R"(}], "timeline": [)" + steps +
+  return parse_scenario(R"({"raftsim": 1, "name": "x", "cluster": {)" + cluster +
+                            R"(}, "disk": {"budget": "none"}, "workload": [{)" + program +
+                            R"(}], "timeline": [)" + steps +
                             R"(], "checks": ["raft_invariants", {"converge_within": "25s"}]})",
                         "x.json");
 }
@@ -42,11 +43,10 @@ TEST(NoFalseAlarm, ForTheGracePeriodOfASecondRestore) {
 }
 
 TEST(NoFalseAlarm, ForARestoreOnMachinesWithAnOlderVersion) {
-  EXPECT_EQ(
-      violation_of(
-          R"("program": 2)", kLocks,
-          R"({"at": "1500ms", "do": "backup"}, {"at": "2s", "do": "restore"}, {"at": "3s", "do": "heal"})"),
-      "");
+  EXPECT_EQ(violation_of(R"("program": 2)", kLocks,
+                         R"({"at": "1500ms", "do": "backup"}, {"at": "2999ms", "do": "restore"},
+      {"at": "3s", "do": "heal"})"),
+            "");
 }
 
 TEST(NoFalseAlarm, ForTheLossOfTheOnlyDiskAfterARestore) {

@@ -255,7 +255,8 @@ Obstacle Faults::carry_out(Active& active) {
                         },
                         [&](const ClockJump& jump) {
                           move_clocks(jump, targets);
-                          return unless(jump.by_ns.least() != 0 || jump.by_ns.greatest() != 0, "it jumps by 0s");
+                          return unless(jump.by_ns.least() != 0 || jump.by_ns.greatest() != 0,
+                                        "it jumps by 0s");
                         },
                         [&](const ResetConnections&) {
                           std::size_t broken = 0;
@@ -283,7 +284,8 @@ Obstacle Faults::carry_out(Active& active) {
                           std::erase_if(active.targets, [&](Place place) {
                             return !stage_.begin_mistake(mistake.how, place);
                           });
-                          if (!targets.empty() && mistake.how == Mistake::How::old_copy) return Obstacle(kCopyNotPutBack);
+                          if (!targets.empty() && mistake.how == Mistake::How::old_copy)
+                            return Obstacle(kCopyNotPutBack);
                           return unless(!targets.empty(), obstacle_of(mistake.how));
                         },
                         [](const Order&) { return Obstacle(); },

@@ -60,7 +60,7 @@ Ending due_ending(const Transition& step, const Hold& hold, const HoldEntry& ent
   return Ending::none;
 }
 
-// A Release gives back the entries of its own session, or one entry of another.
+// A Release ends the entries of its own session, or one entry of another.
 bool may_end_on_request(const Transition& step, Token token, const HoldEntry& entry, std::size_t ended) {
   if (executed_on<lock::Break>(step, token) || executed_on<lock::FinishOnce>(step, token)) return true;
   const bool is_own = step.request() != nullptr && step.request()->session == entry.session;

@@ -99,7 +99,11 @@ RequestFound locate_request(const State& state, const FindRequest& query) {
   } else if (const auto entry = session->entries.find(query.sequence); entry != session->entries.end()) {
     found.name = state.locks.holds().at(entry->second).locks.front().name;
   } else if (const auto about = session->about.find(query.sequence); about != session->about.end()) {
-    found.name = about->second;
+    // A request for any of several names is filed under the first, but its hold moves with the granted one.
+    const auto outcome = session->outcomes.find(query.sequence);
+    const auto* granted =
+        outcome == session->outcomes.end() ? nullptr : base::get_if<Granted>(&outcome->second);
+    found.name = granted != nullptr && !granted->names.empty() ? granted->names.front() : about->second;
   }
   // The release of a broken hold must reach the group that blocks its names.
   for (const TakenEntry& taken : session->taken) {

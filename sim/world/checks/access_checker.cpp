@@ -140,8 +140,12 @@ void AccessChecker::follow_other_groups() {
 
 void AccessChecker::follow(const Server& server, base::GroupId group) {
   const auto* replica = server.replica(group);
-  // A replica that joins a group has no state until it receives a snapshot.
-  if (replica == nullptr || (group && replica->node().machine().placement() == nullptr)) return;
+  if (replica == nullptr) return;
+  // A replica that joins a group has no state until it receives a snapshot, so it lags behind the whole log.
+  if (group && replica->node().machine().placement() == nullptr) {
+    if (const auto log = logs_.find(group); log != logs_.end()) log->second.mark_seen({}, {}, tick_);
+    return;
+  }
   const auto& node = replica->node();
   auto& log = logs_.try_emplace(group, node).first->second;
   const auto on_command = [&](raft::Index index, const lock::Command& command, const lock::Machine& machine) {

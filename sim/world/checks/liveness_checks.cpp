@@ -22,7 +22,7 @@ bool removes_members(const Scenario& scenario) {
   });
 }
 
-// Whoever lists servers with --members expects each of them to vote.
+// An operator who lists servers with --members expects each of them to vote.
 std::vector<std::string> missing_voters(const Scenario& scenario, const raft::Configuration& configuration) {
   if (!scenario.safe_start || removes_members(scenario)) return {};
   const auto voters =

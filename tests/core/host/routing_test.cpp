@@ -70,6 +70,20 @@ TEST_F(RemoteGroup, IsFoundForARequestThatNamesNoName) {
       reply_to(5, sequenced(session, 2, lock::Leave{lock::Sequence(1)}))));
 }
 
+TEST_F(RemoteGroup, IsFoundForTheReleaseOfAMovedHoldThatWasNotTheFirstChoice) {
+  add_group();
+  take("a");
+  const auto session = open_near(1, "a");
+  auto any = lock_of("a");
+  any.locks.push_back({"b"});
+  any.any = 1;
+  ASSERT_THAT(base::get<lock::Granted>(reply_to(1, sequenced(session, 1, any))).names,
+              testing::ElementsAre("b"));
+  move(lock::only("b"), 1);
+  const lock::Sequenced leave{session, lock::Sequence(2), {}, lock::Leave{lock::Sequence(1)}};
+  EXPECT_TRUE(base::holds_alternative<lock::Released>(reply_to(1, lock::Command(leave))));
+}
+
 TEST_F(RemoteGroup, IsFoundForTheReleaseOfABrokenHoldThatNamesNoName) {
   add_group();
   const auto holder = open_near(4, "a"), other = open_near(4, "a");

@@ -173,6 +173,11 @@ void CallTracker::count_reply(const lock::Operation& operation, const lock::Repl
 
 void CallTracker::on_crash() {
   count(machine_.world.coverage, "ops_unknown", pending_.size());
+  // An operation is sent only in a session. In the history it could belong to any session, at any later time.
+  for (const auto& [id, call] : pending_) {
+    if (!call.session && base::holds_alternative<lock::Operation>(call.request))
+      machine_.world.history.discard(call.operation);
+  }
   pending_.clear();
   finished_.clear();
   timed_out_ = Duration(0);

@@ -36,6 +36,8 @@ class History {
   // Gives one open operation a new number of its client, and returns that.
   std::uint64_t renumber(OperationNumber operation);
   void asked_by(OperationNumber operation, const client::Asker& asker);
+  // The request has not been sent, and never will be.
+  void discard(OperationNumber operation) { open_.erase(operation); }
   // It stands in a queue.
   void queued(OperationNumber operation, Time now);
   // The open requests of the session may lose their places, so the history omits when they were queued.

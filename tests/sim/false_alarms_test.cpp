@@ -1,5 +1,6 @@
 // Scenarios in which the servers behave as documented get no violation, or are refused when they are read.
 #include <gmock/gmock.h>
+#include <sstream>
 #include <string>
 
 #include "sim/world/world.hpp"
@@ -34,6 +35,22 @@ TEST(NoFalseAlarm, ForAClientThatSleepsBeyondTheTimeline) {
         R"("program": "locks", "begin": "50s")", R"("program": "redis", "pause": "40s")",
         R"("program": "http", "pause": "40s")", R"("program": "general", "pause": "40s")"})
     EXPECT_EQ(violation_of("", program, R"({"at": "3s", "do": "heal"})"), "") << program;
+}
+
+// Each such request would multiply the time of the search, and could excuse a wrong grant.
+TEST(History, OmitsARequestWhoseClientCrashedBeforeItHadASession) {
+  const auto scenario = parsed(
+      "", kLocks, R"({"at": "0s", "do": "crash", "select": ["server:1", "server:2", "server:3"], "for": "2s"},
+      {"at": "1s", "do": "crash", "select": ["client:1", "client:2"], "for": "10ms"}, {"at": "4s", "do": "heal"})");
+  ASSERT_TRUE(scenario.ok()) << scenario.error();
+  std::istringstream history(run_seed(scenario.value(), 1).history);
+  int requests = 0;
+  for (std::string line; std::getline(history, line);) {
+    if (line.find(R"("op": "acquire")") == std::string::npos) continue;
+    ++requests;
+    EXPECT_THAT(line, testing::AnyOf(testing::HasSubstr(R"("session")"), testing::HasSubstr(R"("ret")")));
+  }
+  EXPECT_GT(requests, 0);
 }
 
 TEST(NoFalseAlarm, ForTheGracePeriodOfASecondRestore) {

@@ -8,6 +8,7 @@
 #include <unistd.h>
 
 #include "cli/lockctl/cluster/abstract_sockets.hpp"
+#include "cli/lockctl/cluster/own_release.hpp"
 #include "cli/lockctl/cluster/process_probe.hpp"
 
 namespace lockctl {
@@ -117,6 +118,14 @@ std::vector<AnnouncedHold> announced_holds() {
     if (is_owned_within(chain, lineage)) found.push_back(chain.front().hold);
   }
   return found;
+}
+
+bool is_left_by_subshell(lock::Token token) {
+  if (!is_renewed_for_ancestor(token)) return false;
+  return std::ranges::any_of(read_chains(), [&](const std::vector<Announcement>& chain) {
+    return chain.front().hold.token == token &&
+           std::ranges::all_of(chain, [](const Announcement& one) { return has_exited(one.link.process); });
+  });
 }
 
 std::optional<bool> runs_below(pid_t process, pid_t above) {

@@ -28,6 +28,9 @@ std::vector<int> announce_hold(const OwnerChain& owners, const AnnouncedHold& ho
 // Returns the holds that belong to this process or to one of its ancestors.
 std::vector<AnnouncedHold> announced_holds();
 
+// Returns true if an ancestor keeps the hold with this token for a subshell that has exited.
+bool is_left_by_subshell(lock::Token token);
+
 // Returns whether `process` is a descendant of `above`. Returns nullopt if this process cannot determine
 // that, for example because it runs in another container.
 std::optional<bool> runs_below(pid_t process, pid_t above);

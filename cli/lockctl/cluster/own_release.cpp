@@ -14,6 +14,22 @@ namespace {
 constexpr const char* kReleaseSockets = "lockctl-renews";
 constexpr std::size_t kReleaseSocketNumbers = 4;
 
+std::vector<SocketName> renewers_of(lock::Token token) {
+  auto names = listening_sockets(kReleaseSockets);
+  std::erase_if(names, [&](const SocketName& name) {
+    return name.numbers.size() != kReleaseSocketNumbers || name.numbers[0] != token.value;
+  });
+  return names;
+}
+
+cli::Process script_of(const SocketName& renewer) {
+  return {.pid = static_cast<pid_t>(renewer.numbers[1]), .started = renewer.numbers[2]};
+}
+
+bool is_for_ancestor(const SocketName& renewer) {
+  return is_among(script_of(renewer), lineage_of(::getpid()));
+}
+
 }  // namespace
 
 int listen_for_releases(pid_t watched, lock::Token token) {
@@ -31,13 +47,14 @@ bool is_trusted_releaser(int connection, pid_t watched) {
   return is_peer_owner_of(connection, ::getpid()) || is_peer_owner_of(connection, watched);
 }
 
+bool is_renewed_for_ancestor(lock::Token token) {
+  return std::ranges::any_of(renewers_of(token), is_for_ancestor);
+}
+
 OwnRelease::OwnRelease(lock::Token token) {
-  for (const auto& name : listening_sockets(kReleaseSockets)) {
-    if (name.numbers.size() != kReleaseSocketNumbers || name.numbers[0] != token.value) continue;
-    const cli::Process script{.pid = static_cast<pid_t>(name.numbers[1]), .started = name.numbers[2]};
-    const auto is_script = [&](const cli::Process& process) { return is_same_process(process, script); };
+  for (const auto& name : renewers_of(token)) {
     // The commands of a killed script are no longer its descendants.
-    if (std::ranges::none_of(lineage_of(::getpid()), is_script) && !has_exited(script)) continue;
+    if (!is_for_ancestor(name) && !has_exited(script_of(name))) continue;
     if (const int connection = connect_to(name); connection >= 0) connections_.push_back(connection);
   }
 }

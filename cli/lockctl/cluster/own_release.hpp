@@ -15,6 +15,9 @@ int listen_for_releases(pid_t watched, lock::Token token);
 // Any user may connect, and could otherwise suppress the report of a loss.
 bool is_trusted_releaser(int connection, pid_t watched);
 
+// Returns true if the hold with this token lasts as long as a script that this process runs in.
+bool is_renewed_for_ancestor(lock::Token token);
+
 // Announces a release to the renewers of this process's scripts for as long as it exists.
 class OwnRelease {
  public:

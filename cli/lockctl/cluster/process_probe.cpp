@@ -1,6 +1,7 @@
 #include "cli/lockctl/cluster/process_probe.hpp"
 
 #include <algorithm>
+#include <array>
 #include <charconv>
 #include <chrono>
 #include <csignal>
@@ -48,6 +49,17 @@ bool has_signal_in(pid_t pid, std::string_view field, std::initializer_list<int>
 
 bool reads_null_device(pid_t pid) {
   return link_target(proc_path(pid, "fd/0")) == "/dev/null";
+}
+
+bool discards_output(pid_t pid) {
+  return std::ranges::all_of(std::array{"fd/1", "fd/2"}, [&](const char* descriptor) {
+    const auto target = link_target(proc_path(pid, descriptor));
+    return target.empty() || target == "/dev/null";
+  });
+}
+
+bool is_in_root_directory(pid_t pid) {
+  return link_target(proc_path(pid, "cwd")) == "/";
 }
 
 std::vector<cli::Process> lineage_of(pid_t pid) {

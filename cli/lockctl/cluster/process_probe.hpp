@@ -31,6 +31,9 @@ bool ignores_signal(pid_t pid, int signal);
 bool catches_signal(pid_t pid, std::initializer_list<int> signals);
 bool has_pending_signal(pid_t pid, std::initializer_list<int> signals);
 bool reads_null_device(pid_t pid);
+// Returns true if standard output and standard error are each closed or /dev/null.
+bool discards_output(pid_t pid);
+bool is_in_root_directory(pid_t pid);
 
 // What the first thread of a process is doing. A process that reads a pipe may be capturing a child's output.
 enum class Activity { waits_for_children, reads_pipe, sleeps_otherwise, unknown };

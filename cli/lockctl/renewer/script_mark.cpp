@@ -26,9 +26,35 @@ bool includes_mark(std::uint64_t limit, std::uint64_t mark) {
   return is_marked(limit) && ((limit & kMarkMask) == mark || (limit >> kMarkBits & kMarkMask) == mark);
 }
 
+// A marked slack, in nanoseconds, is above the kernel's default and below twice that.
+constexpr std::uint64_t kDefaultSlack = 50'000;
+
+std::uint64_t slack_for(const cli::Process& script) {
+  return kDefaultSlack + 1 + static_cast<std::uint64_t>(script.pid) % (kDefaultSlack - 1);
+}
+
+// Only a process with CAP_SYS_NICE can read or write this file of another one.
+std::string slack_file_of(pid_t pid) {
+  return "/proc/" + std::to_string(pid) + "/timerslack_ns";
+}
+
+std::uint64_t slack_of(pid_t pid) {
+  std::uint64_t slack = 0;
+  std::ifstream(slack_file_of(pid)) >> slack;
+  return slack;
+}
+
+// A slack that the user has chosen stays.
+void mark_slack(pid_t pid, const cli::Process& script) {
+  const auto slack = slack_of(pid);
+  if (slack >= kDefaultSlack && slack < 2 * kDefaultSlack)
+    std::ofstream(slack_file_of(pid)) << slack_for(script);
+}
+
 }  // namespace
 
 void add_mark(pid_t pid, const cli::Process& script) {
+  mark_slack(pid, script);
   rlimit limit{};
   const auto mark = mark_for(script);
   if (::prlimit(pid, RLIMIT_LOCKS, nullptr, &limit) != 0 || includes_mark(limit.rlim_cur, mark)) return;
@@ -43,7 +69,9 @@ bool has_mark(pid_t pid, const cli::Process& script) {
   std::string word;
   while (limits >> word && word != "locks") continue;
   std::uint64_t limit = 0;
-  return limits >> limit && includes_mark(limit, mark_for(script));
+  // The limit has more bits, so the slack counts only if the limit has been reset.
+  if (limits >> limit && is_marked(limit)) return includes_mark(limit, mark_for(script));
+  return slack_of(pid) == slack_for(script);
 }
 
 }  // namespace lockctl

@@ -52,7 +52,8 @@ WatchedScript::WatchedScript(cli::Process script, int descriptor)
       descriptor_(descriptor),
       own_lineage_(lineage_of(::getpid())),
       scanned_at_(ticks_since_boot()),
-      foreground_(script) {}
+      foreground_(script),
+      had_output_(!discards_output(script.pid)) {}
 
 bool WatchedScript::may_be_signaled() const {
   return ::syscall(SYS_pidfd_send_signal, descriptor_, 0, nullptr, 0) == 0 || errno != EPERM;
@@ -148,12 +149,20 @@ bool WatchedScript::remove_ended() {
   return members_.size() < before;
 }
 
+// daemon(3) leaves the session, discards the output and changes to the root directory, whereas a job that was
+// started with setsid(1) only does the first. Some daemons keep their directory, so it decides only if the
+// script had no output either.
+bool WatchedScript::is_daemon(const cli::Process& orphan) const {
+  if (orphan.session == script_.session) return false;
+  return has_failed_ || (discards_output(orphan.pid) && (had_output_ || is_in_root_directory(orphan.pid)));
+}
+
 // A daemon has left the script on purpose. It is found again if the script is stopped.
 void WatchedScript::remove_daemons() {
   std::erase_if(members_, [this](const auto& entry) {
     const auto& process = entry.second.process;
     const bool is_orphan = process.parent != script_.pid && !members_.contains(process.parent);
-    return is_orphan && process.session != script_.session && !entry.second.is_survivor;
+    return is_orphan && !entry.second.is_survivor && is_daemon(process);
   });
 }
 
@@ -167,7 +176,7 @@ void WatchedScript::add_orphans(std::optional<std::uint64_t> survivors_born_sinc
     if (!own_lineage_.empty() && is_older(*orphan, own_lineage_.front())) continue;
     if (!has_mark(pid, script_)) continue;
     const bool is_survivor = survivors_born_since && orphan->started >= *survivors_born_since;
-    if (is_stopping_ || is_survivor || orphan->session == script_.session)
+    if (is_stopping_ || is_survivor || !is_daemon(*orphan))
       members_.emplace(pid, Member{.process = *orphan, .is_survivor = is_survivor});
   }
 }
@@ -186,7 +195,8 @@ WatchedScript::State WatchedScript::judge_exit() {
   };
   if (std::ranges::any_of(roots(), was_left)) return State::killed;
   if (code.value_or(0) == 0 || !foreground_.has_trap()) return State::exited;
-  // The script may only have failed, so a daemon that it has just started does not count.
+  // The script may only have failed, so nothing that it has started in another session counts.
+  has_failed_ = true;
   for (auto& [pid, member] : members_) member.is_survivor = false;
   remove_daemons();
   return State::killed;

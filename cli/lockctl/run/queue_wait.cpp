@@ -6,7 +6,9 @@
 #include <unistd.h>
 #include <utility>
 
+#include "cli/lockctl/cluster/announced_holds.hpp"
 #include "cli/lockctl/cluster/server_timeout.hpp"
+#include "cli/lockctl/output/diagnostics.hpp"
 #include "cli/lockctl/output/wait_progress.hpp"
 #include "cli/lockctl/run/blocker.hpp"
 #include "core/base/lifeline.hpp"
@@ -27,6 +29,7 @@ class BlockerDisplay {
   bool is_urgent() const { return progress_.is_urgent(); }
 
   void update(const lock::NameView& view, const lock::Queued& queued) {
+    if (!view.holders.empty()) hint_if_left_by_subshell(view.holders.front().token);
     // A listing is large and a pool can have many waiters, so only those that are being watched list it
     // often.
     ++updates_;
@@ -41,6 +44,14 @@ class BlockerDisplay {
   }
 
  private:
+  void hint_if_left_by_subshell(lock::Token token) {
+    if (token == hinted_ || !is_left_by_subshell(token)) return;
+    hinted_ = token;
+    print_hint(global_.quiet,
+               "a subshell that has exited took this lock, and with --while-pid $$ it lasts until the whole "
+               "script exits; release it in the subshell, or pass the subshell's own PID: "
+               "me=$(exec sh -c 'echo $PPID')");
+  }
   void show(const lock::NameView& view, const lock::Queued& queued) {
     const bool first = !blocker_;
     blocker_ = blocker_in(global_, options_, view);
@@ -74,6 +85,7 @@ class BlockerDisplay {
   WaitProgress progress_;
   std::optional<Blocker> blocker_;
   unsigned updates_ = 0;
+  lock::Token hinted_;
   std::string drained_;
   base::Lifeline lifeline_;
 };

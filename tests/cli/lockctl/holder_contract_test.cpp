@@ -1,5 +1,6 @@
 // Tests the rules of docs/guarantees.md for `lockctl acquire` and `acquire --while-pid`.
 #include <csignal>
+#include <filesystem>
 #include <fstream>
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
@@ -231,7 +232,7 @@ TEST_F(HolderContract, AWorkerThatALauncherHasOrphanedKeepsTheLockAndIsKilled) {
 
 TEST_F(HolderContract, ADaemonOfAKilledScriptDoesNotKeepTheLock) {
   auto script = start(
-      "t=$($L acquire --while-pid $$ -t 1s $N); (setsid sleep 60 & echo $! >$F.daemon); "
+      "t=$($L acquire --while-pid $$ -t 1s $N); (setsid sleep 60 &>/dev/null & echo $! >$F.daemon); "
       "mkfifo $F.fifo; read <>$F.fifo");
   const pid_t daemon = written_pid("daemon");
   ASSERT_TRUE(stays_held());
@@ -239,6 +240,39 @@ TEST_F(HolderContract, ADaemonOfAKilledScriptDoesNotKeepTheLock) {
   EXPECT_TRUE(becomes_free());
   EXPECT_FALSE(world::dead(daemon));
   ::kill(daemon, SIGKILL);
+}
+
+TEST_F(HolderContract, AJobInItsOwnSessionKeepsTheLockOfAKilledScript) {
+  for (const std::string output : {":", "exec &>/dev/null"}) {
+    std::filesystem::remove(file_ + ".work");
+    auto script = start(output + "; t=$($L acquire --while-pid $$ -t 1s $N); setsid -f " + work_ +
+                        "; read -t 60 <> <(:)");
+    const pid_t work = written_pid("work");
+    ASSERT_TRUE(stays_held());
+    script.signal(SIGKILL);
+    EXPECT_TRUE(stays_held()) << output;
+    ::kill(work, SIGKILL);
+    ASSERT_TRUE(becomes_free());
+  }
+}
+
+// su resets the limits in the same way.
+TEST_F(HolderContract, OnLostKillStopsAnOrphanWhoseLimitsWereReset) {
+  if (!std::ifstream("/proc/1/timerslack_ns").ignore()) GTEST_SKIP() << "this test needs CAP_SYS_NICE";
+  auto script = start(
+      "t=$($L acquire --while-pid $$ --on-lost kill -t 1s $N); for i in 1 2 3 4 5; do "
+      "(ulimit -x unlimited; sleep 60 & echo $! >>$F.orphans); done; " +
+      work_);
+  written_pid("work");
+  break_hold();
+  for (const auto& line : world::lines_of(file_ + ".orphans"))
+    ASSERT_TRUE(world::eventually([&] { return world::dead(std::stoi(line)); }));
+}
+
+TEST_F(HolderContract, AScriptThatWaitsForItsOwnFinishedSubshellGetsAHint) {
+  auto script = start("for i in 1 2; do (t=$($L -v acquire --while-pid $$ $N) || exit; true); done");
+  EXPECT_TRUE(world::eventually(
+      [&] { return script.err().find("a subshell that has exited") != std::string::npos; }));
 }
 
 TEST_F(HolderContract, OnLostKillSparesTheOrphansOfOtherProcesses) {
@@ -371,16 +405,18 @@ TEST_F(HolderContract, AScriptThatEndsByItselfReleasesAfterWaitingForAnOlderJob)
   create("finish");
 }
 
+// The jobs take turns, because a hold has at most 64 entries at a time.
 TEST_F(HolderContract, AHundredJobsOfAKilledScriptReacquireItsLock) {
   auto script = start(
       "t=$($L acquire --while-pid $$ $N); mkfifo $F.gate; exec 5<>$F.gate; for i in $(seq 100); do "
-      "(read -r <&5; $L -q run $N -- sh -c 'echo $LOCKD_TOKEN >>$F.tokens'; true) & done; echo $t >$F.token; "
-      "wait");
+      "(read -r <&5; flock $F.turn $L -q run $N -- sh -c 'echo $LOCKD_TOKEN >>$F.tokens'; true) & done; "
+      "echo $t >$F.token; wait");
   const auto token = std::to_string(written_pid("token"));
   script.signal(SIGTERM);
   ASSERT_TRUE(stays_held());
   std::ofstream(file_ + ".gate") << std::string(100, '\n');
-  ASSERT_TRUE(world::eventually([&] { return world::lines_of(file_ + ".tokens").size() == 100; }));
+  ASSERT_TRUE(world::eventually([&] { return world::lines_of(file_ + ".tokens").size() == 100; }))
+      << script.err();
   EXPECT_THAT(world::lines_of(file_ + ".tokens"), testing::Each(token));
   EXPECT_TRUE(becomes_free());
 }

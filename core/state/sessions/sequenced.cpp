@@ -94,6 +94,25 @@ std::optional<Outcome> refuse_operation(Context& ctx, const Caller& caller, cons
   return std::nullopt;
 }
 
+// A stored grant and its hold may have moved in different messages. Each has then gained the time that its
+// own message was in transit, so the reply is cut to what the hold has.
+Reply replay(const Context& ctx, const Outcome& outcome) {
+  Reply reply = ctx.to_reply(outcome);
+  auto* granted = base::get_if<Granted>(&reply);
+  if (granted == nullptr || ctx.head.level < base::kLevelFourth || ctx.shards.placement() == nullptr)
+    return reply;
+  if (!granted->names.empty() && ctx.shards.other_owner(granted->names.front())) return reply;
+  const auto hold = ctx.locks.holds().find(granted->token);
+  const bool exists = hold != ctx.locks.holds().end();
+  const auto limit = [&](LogTime& end, LogTime latest) {
+    end = std::min(end, std::max(latest, granted->lease.stamp));
+  };
+  limit(granted->lease.end, exists ? hold_end(hold->second, ctx.sessions, ctx.head.stamp) : ctx.head.stamp);
+  if (granted->ends_by)
+    limit(*granted->ends_by, exists ? hold->second.max_end.value_or(*granted->ends_by) : ctx.head.stamp);
+  return reply;
+}
+
 }  // namespace
 
 static Outcome execute(Context& ctx, const Caller& caller, const Cancel& request) {
@@ -127,7 +146,7 @@ Reply apply(Context& ctx, const Sequenced& request) {
   acknowledge(ctx, request.session, session, request.acknowledged);
   if (request.sequence <= session.acknowledged) return StaleSequence{};
   if (const auto known = session.outcomes.find(request.sequence); known != session.outcomes.end())
-    return ctx.to_reply(known->second);
+    return replay(ctx, known->second);
   if (const auto waiting = session.waiting.find(request.sequence); waiting != session.waiting.end())
     return queued(ctx.state, waiting->second, ctx.head.stamp);
   if (auto elsewhere = find_other_owner(ctx.shards, request.operation)) return std::move(*elsewhere);

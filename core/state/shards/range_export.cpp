@@ -54,6 +54,16 @@ bool send_marks_first(Context& ctx, const Selection& selection, GroupId to) {
   return false;
 }
 
+// A release or the end of a session confirms a break in the group that has the block.
+void export_broken_holders(const Context& ctx, ExportedState& to) {
+  for (const auto& [token, block] : to.blocks) {
+    for (const HoldEntry& entry : block.entries) {
+      if (!entry.detached && ctx.sessions.find(entry.session) != nullptr)
+        ctx.sessions.export_session(entry.session, true, to);
+    }
+  }
+}
+
 void export_selection(Context& ctx, const Selection& selection, GroupId to) {
   const bool had_torn_keys = ctx.shards.placement()->has_torn_keys;
   RangeExported message{{selection.range}, begin_export(ctx.head), 0, selection.copied};
@@ -61,6 +71,7 @@ void export_selection(Context& ctx, const Selection& selection, GroupId to) {
   ctx.shards.set_owner(message.names, to);
   ctx.records.export_names(selection, ctx.locks, message.part);
   ctx.locks.export_names(selection, ctx.sessions, message.part);
+  if (ctx.head.level >= base::kLevelFourth) export_broken_holders(ctx, message.part);
   ctx.jobs.export_names(selection, message.part);
   ctx.pools.export_names(selection, message.part);
   // At level 2 a transaction could write keys that had already left. Those follow with the last range of

@@ -106,10 +106,11 @@ RequestFound locate_request(const State& state, const FindRequest& query) {
     found.name = granted != nullptr && !granted->names.empty() ? granted->names.front() : about->second;
   }
   // The release of a broken hold must reach the group that blocks its names.
-  for (const TakenEntry& taken : session->taken) {
-    const auto block = state.locks.blocks().find(taken.token);
-    if (taken.acquire == query.sequence && block != state.locks.blocks().end())
-      found.name = block->second.names.front();
+  const auto is_requested = [&](const HoldEntry& entry) {
+    return entry.session == query.session && entry.acquire == query.sequence && !entry.detached;
+  };
+  for (const auto& [token, block] : state.locks.blocks()) {
+    if (std::ranges::any_of(block.entries, is_requested)) found.name = block.names.front();
   }
   for (const SessionRegistration& registration : session->registrations) {
     if (registration.is_inactive) continue;

@@ -43,6 +43,45 @@ TEST(RangeImport, LeavesAStateThatASnapshotRestoresWhenADetachedHoldOvertakesThe
   importer.check();
 }
 
+SessionId open_session(Machine& machine) {
+  return base::get<SessionOpened>(reply_to(machine, OpenSession{Millis(10'000), "", {}})).session;
+}
+
+TEST(RangeImport, GivesAStoredGrantNoMoreTimeThanItsHold) {
+  Machine first;
+  Machine second = add_group(first);
+  const SessionId id = open_session(first);
+  // The reply is filed under "a", and the hold is of "b".
+  reply_to(first, Sequenced{open_session(first), Sequence(1), {}, Acquire{{{"a", Exclusive{}}}, true}});
+  Acquire any{{{"a", Exclusive{}}, {"b", Exclusive{}}}, true, Millis(1'000), ""};
+  any.any = 1;
+  const Sequenced request{id, Sequence(1), {}, any};
+  const Token token = base::get<Granted>(reply_to(first, request)).token;
+  reply_to(first, MoveNames{only("b"), second.group()});
+  deliver_messages(first, second);
+  reply_to(first, MoveNames{only("a"), second.group()});
+  second.apply(second.stamp() + Millis(300), {});
+  deliver_messages(first, second);
+  EXPECT_EQ(base::get<Granted>(reply_to(second, request)).lease.end, second.holds().at(token).detached_end);
+}
+
+TEST(RangeImport, BringsTheSessionThatMustConfirmABreak) {
+  Machine first;
+  Machine second = add_group(first);
+  const SessionId id = open_session(first), other = open_session(first);
+  reply_to(first, Sequenced{other, Sequence(1), {}, Acquire{{{"a", Exclusive{}}}, true}});
+  Acquire any{{{"a", Exclusive{}}, {"b", Exclusive{}}}, true};
+  any.any = 1;
+  const Token token = base::get<Granted>(reply_to(first, Sequenced{id, Sequence(1), {}, any})).token;
+  reply_to(first, Sequenced{other, Sequence(2), {}, Break{"b", token, "a test"}});
+  reply_to(first, MoveNames{only("b"), second.group()});
+  deliver_messages(first, second);
+  ASSERT_TRUE(second.blocks().contains(token));
+  reply_to(first, CloseSession{id});
+  deliver_messages(first, second);
+  EXPECT_FALSE(second.blocks().contains(token));
+}
+
 TEST(RangeImport, RefusesAWaiterThatLostItsPermissionInTransit) {
   Machine first;
   Machine second = add_group(first);

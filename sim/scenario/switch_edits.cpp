@@ -161,6 +161,12 @@ void add_groups(SwitchedText& text) {
     text.doc["cluster"]["groups"]["spread"] = groups;
   for (const std::int64_t until : {40, 50, 70, 85, 100})
     add_action(text, "move_names", 0, until)["groups"] = groups;
+  // The groups share their connections, so a slow message delays the heartbeats of all. No leader could last
+  // if that may take longer than the election timeout (Raft §5.6).
+  const auto& tuning = text.original.tuning;
+  if (text.original.longest_trip() <= tuning.election_max || text.original.swarm_tuning) return;
+  text.doc["cluster"]["tuning"]["election_min"] = base::format_duration(2 * tuning.election_min);
+  text.doc["cluster"]["tuning"]["election_max"] = base::format_duration(2 * tuning.election_max);
 }
 
 const char* obstacle_to_members(const Scenario& scenario) {

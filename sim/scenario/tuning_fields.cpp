@@ -345,6 +345,7 @@ void read_tunings(const Field& cluster, Scenario& scenario) {
 void draw_tunings(Scenario& scenario, std::uint64_t seed) {
   base::Random shared(seed, "swarm tuning");
   draw_timeouts(scenario.tuning, shared);
+  const auto given = scenario.tuning;
   Scenario defaults;
   for (const auto& group : tuning_table()) {
     for (const auto& key : group.keys) {
@@ -360,6 +361,12 @@ void draw_tunings(Scenario& scenario, std::uint64_t seed) {
       if (slot.get() == key.in(defaults).get() && random.below(group.one_in) == 0)
         slot.set(key.choices[random.below(key.choices.size())]);
     }
+  }
+  // One entry for each round trip does not keep up with the ticks of the log clock if trips can be slow.
+  auto& drawn = scenario.tuning;
+  if (drawn.append_entries_max == 1 && drawn.inflight_messages_max == 1 && scenario.longest_trip() >= 50ms) {
+    drawn.append_entries_max = given.append_entries_max;
+    drawn.inflight_messages_max = given.inflight_messages_max;
   }
   draw_idle_period(scenario, seed);
 }

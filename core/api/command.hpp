@@ -162,11 +162,12 @@ struct Release {
 // entry. Answered Released or NotHeld.
 struct Leave {
   Sequence acquire;
-  std::string name = {};  // as that of a Cancel
+  std::string name = {};    // as that of a Cancel
+  bool has_failed = false;  // The work under this entry has not succeeded.
   bool operator==(const Leave&) const = default;
   using Replies = OneOf<struct Released, struct NotHeld>;
   static constexpr base::Tag kTag{7, "leave"};
-  FIELDS(acquire, IGNORABLE_SINCE(2, name));
+  FIELDS(acquire, IGNORABLE_SINCE(2, name), IGNORABLE_SINCE(4, has_failed));
 };
 // What a Release would give back, from exclusive to shared, for good. Answered Downgraded, also
 // where it is shared already; NotHeld.

@@ -136,7 +136,8 @@ class Lifetimes {
 
   void learn_request(const Operation& operation) {
     const auto* set = get_if<StatusSet>(&operation.op);
-    if (set && !operation.ret) unknown_ttl_ms_ = std::max(unknown_ttl_ms_, set->ttl_ms);
+    if (set && (!operation.ret || may_become_lost(*set)))
+      unknown_ttl_ms_ = std::max(unknown_ttl_ms_, set->ttl_ms);
     const auto* once = get_if<Once>(&operation.op);
     if (!once) return;
     keep_ms_ = std::max(keep_ms_.value_or(0), longest_retention(*once));
@@ -180,7 +181,7 @@ class Lifetimes {
     lifetime.ms = std::min(lifetime.ms, ms);
   }
 
-  std::uint64_t unknown_ttl_ms_ = 0;      // the longest of the writes with unknown outcomes
+  std::uint64_t unknown_ttl_ms_ = 0;      // the longest of the writes that may get a revision unseen
   std::optional<std::uint64_t> keep_ms_;  // the longest of all callers of the job
   bool has_periods_ = false;
   std::map<Token, std::uint64_t> runs_;

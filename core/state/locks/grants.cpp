@@ -5,6 +5,7 @@
 
 #include "core/api/modes.hpp"
 #include "core/state/locks/once_record.hpp"
+#include "core/state/locks/orphaned_records.hpp"
 
 namespace lock {
 namespace {
@@ -26,7 +27,8 @@ bool unblocks_a_waiter(const LockState& lock, const Mode& mode, WaitQueue::Place
 void free_places(Context& ctx, const Waiting& request) {
   for (const Wanted& wanted : request.locks) {
     const LockState& lock = ctx.locks.names().at(wanted.name);
-    if (lock.idle() || unblocks_a_waiter(lock, wanted.mode, request.place)) ctx.freed.push_back(wanted.name);
+    if (lock.queue.empty() || unblocks_a_waiter(lock, wanted.mode, request.place))
+      ctx.freed.push_back(wanted.name);
   }
 }
 
@@ -178,6 +180,7 @@ void grant_freed(Context& ctx) {
     names.erase(std::unique(names.begin(), names.end()), names.end());
     for (const auto& name : names) {
       if (!ctx.head.grace_period && ctx.locks.waiters() > 0) grant_waiters_of(ctx, name);
+      settle_orphaned_record(ctx, name);
       ctx.locks.forget_if_idle(name);
     }
   }

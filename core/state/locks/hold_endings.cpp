@@ -5,6 +5,7 @@
 #include "core/api/modes.hpp"
 #include "core/state/data/job_history.hpp"
 #include "core/state/locks/once_record.hpp"
+#include "core/state/locks/orphaned_records.hpp"
 
 namespace lock {
 namespace {
@@ -37,6 +38,8 @@ bool needs_lock_delay(EndReason reason) {
 void report_end(Context& ctx, const std::string& name, Token token, const Hold& hold, const Ending& ending) {
   ctx.out.events.push_back(HoldEnded{name, token, ending.session, ending.reason, hold.who});
   ctx.audit(name, audited_as(ending.reason), token, hold.who, ending.why);
+  if (ending.has_failed || ending.reason == EndReason::broken || needs_lock_delay(ending.reason))
+    orphan_record(ctx, name, token);
   ctx.freed.push_back(name);
 }
 
@@ -94,15 +97,15 @@ void end_hold(Context& ctx, Token token, const Ending& ending) {
   abandon_run(ctx, hold.locks.front().name, ending.session);
 }
 
-void continue_hold(Context& ctx, Token token, bool is_clean) {
+void continue_hold(Context& ctx, Token token, bool is_clean, bool has_failed) {
   if (ctx.head.is_first_level()) return;
   Hold& hold = ctx.locks.edit_hold(token);
   if (!is_clean && hold.lock_delay > Millis(0)) hold.owed_until = ctx.head.stamp + hold.lock_delay;
-  shrink_to_entries(ctx, token);
+  shrink_to_entries(ctx, token, has_failed || !is_clean);
 }
 
 // An entry that requested all names keeps the hold whole, and so does a pending lock delay.
-void shrink_to_entries(Context& ctx, Token token) {
+void shrink_to_entries(Context& ctx, Token token, bool has_failed) {
   const Hold& hold = ctx.locks.edit_hold(token);
   if (hold.owed_until > ctx.head.stamp) return;
   if (std::ranges::any_of(hold.entries, [](const HoldEntry& entry) { return entry.locks.empty(); })) return;
@@ -110,7 +113,9 @@ void shrink_to_entries(Context& ctx, Token token) {
     const Mode* mode = strongest_mode(hold, lock.name);
     if (mode == nullptr) {
       ctx.locks.remove_name(token, lock.name);
-      report_end(ctx, lock.name, token, hold, {EndReason::released, hold.entries.back().session});
+      report_end(
+          ctx, lock.name, token, hold,
+          {.reason = EndReason::released, .session = hold.entries.back().session, .has_failed = has_failed});
     } else if (*mode != lock.mode) {
       weaken(ctx, token, lock.name, *mode);
     }

@@ -13,14 +13,15 @@ struct Ending {
   std::string notice = {};   // The text that the holders get with their next renewal; empty if they know.
   SessionId requester = {};  // This session needs no notice.
   bool has_result = false;   // A FinishOnce ends the hold, and writes the record itself.
+  bool has_failed = false;   // The holder releases the lock, but its work has not succeeded.
 };
 
 void end_hold(Context& ctx, Token token, const Ending& ending);
 // Call this when some entries have been removed and others remain. The end is clean if the holders of the
 // removed entries know of it.
-void continue_hold(Context& ctx, Token token, bool is_clean);
+void continue_hold(Context& ctx, Token token, bool is_clean, bool has_failed = false);
 // Reduces the hold to the names and modes that its entries requested.
-void shrink_to_entries(Context& ctx, Token token);
+void shrink_to_entries(Context& ctx, Token token, bool has_failed = false);
 void weaken(Context& ctx, Token token, const std::string& name, const Mode& mode);
 // Leaves a notice for each session that has no entry of the hold any more.
 void notify_removed(Context& ctx, Token token, const std::vector<HoldEntry>& removed,

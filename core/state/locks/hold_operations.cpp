@@ -170,9 +170,10 @@ Outcome execute(Context& ctx, const Caller& caller, const Leave& request) {
     return entry.session == caller.id && entry.acquire == request.acquire;
   });
   if (ctx.locks.holds().at(token).entries.empty()) {
-    end_hold(ctx, token, {EndReason::released, caller.id});
+    end_hold(ctx, token,
+             {.reason = EndReason::released, .session = caller.id, .has_failed = request.has_failed});
   } else {
-    continue_hold(ctx, token, true);
+    continue_hold(ctx, token, true, request.has_failed);
   }
   return Released{};
 }

@@ -49,6 +49,9 @@ Invalid validate_record(const std::string& name, const RecordState& record, cons
     return "a record has an invalid attempt";
   if (record.token && (!*record.token || *record.token != record.attempt_token))
     return "a record has an invalid token";
+  if (record.orphaned_at &&
+      (record.state != "running" || record.once || record.orphaned_at > head.last.token))
+    return "a record cannot be orphaned";
   if (record.late.size() > Tuning{}.late_results) return "a record has too many late results";
   for (const LateState& late : record.late) {
     if (late.at > head.stamp || !validator.fits(late.who.size()))

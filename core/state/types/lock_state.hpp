@@ -168,8 +168,10 @@ struct RecordState {
   std::vector<LateState> late;        // the last few
   std::uint64_t touched = 0;          // by which touch of all records
   std::optional<LogTime> begun = {};  // of a Once: its last run. The first level doesn't keep it
+  // This is set once the writer of `running` has failed. It is the newest token that the name had then.
+  Token orphaned_at = {};
   FIELDS(state, code, value, writer, token, attempt_token, attempt, revision, written, end, cut, once, late,
-         touched, SINCE(2, begun));
+         touched, SINCE(2, begun), SPARSE_SINCE(4, orphaned_at));
 };
 
 struct KeyState {

@@ -50,6 +50,16 @@ inline bool has_failed(const Operation& operation) {
   return stood && !stood->yes;
 }
 
+// From level 4, the servers turn such a record into `lost` after its hold has failed.
+inline bool may_become_lost(const StatusSet& written) {
+  return written.state == "running" && written.token;
+}
+
+inline bool is_lost_form(const StatusSet& written, const RecordSeen& seen) {
+  return may_become_lost(written) && seen.state == "lost" && seen.token == written.token &&
+         seen.code == written.code && seen.value == written.value;
+}
+
 // Returns whether `lockctl --history` wrote the operation. Every release numbers a client with the time of
 // its creation in microseconds, followed by 22 bits of the process id.
 inline bool is_from_lockctl(const Operation& operation) {

@@ -315,10 +315,22 @@ struct LockModel::Attempt {
     job = {.phase = Job::Phase::pending, .terms = item, .idle_from = model.items_[item].start()};
   }
 
+  // Requires a plain record.
+  const Item& record_writer() const { return model.items_[(state[3] & ~kRecordIsLost) - 1]; }
+  // The history does not show whether a released hold had failed, so any end of the hold will do.
+  void lose_record(Revision revision) {
+    const auto& written = check::get<StatusSet>(record_writer().operation->op);
+    ok &= may_become_lost(written) && (state[3] & kRecordIsLost) == 0 && revision > state[2] &&
+          !model.revisions_.is_given(revision);
+    if (!ok) return;
+    need_not_live(*written.token);
+    state[2] = revision;
+    state[3] |= kRecordIsLost;
+  }
   void need_record() { ok &= state[3] != 0 || job.phase != Job::Phase::none; }
   void need_no_plain_record() {
     if (state[3] == 0) return;
-    ok &= earliest_end(model.items_[state[3] - 1]) <= now;
+    ok &= earliest_end(record_writer()) <= now;
     state[3] = 0;
   }
   void need_no_record() {
@@ -328,6 +340,7 @@ struct LockModel::Attempt {
   void need_revision(Revision revision) {
     if (revision == 0) return need_no_record();
     need_record();
+    if (state[3] != 0 && revision != state[2]) return lose_record(revision);
     if (job.phase == Job::Phase::none || std::exchange(job.revision_known, true)) {
       ok &= state[2] == revision;
     } else {

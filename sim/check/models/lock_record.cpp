@@ -45,10 +45,13 @@ void LockModel::learn_writes() {
     if (revisions_.is_given(revision)) continue;
     std::vector<std::uint32_t> writers;
     for (const auto item : unknown) {
-      if (same_content(check::get<StatusSet>(items_[item].operation->op), record)) writers.push_back(item);
+      const auto& written = check::get<StatusSet>(items_[item].operation->op);
+      if (same_content(written, record) || is_lost_form(written, record)) writers.push_back(item);
     }
     for (const auto item : writers) writes_seen_.try_emplace(item, 0);
-    if (writers.size() == 1 && !has_job && read.contains(revision)) writes_seen_[writers.front()] = revision;
+    const bool may_be_by_servers = has_job || (record.state == "lost" && record.token);
+    if (writers.size() == 1 && !may_be_by_servers && read.contains(revision))
+      writes_seen_[writers.front()] = revision;
   }
 }
 
@@ -135,8 +138,9 @@ void LockModel::get(Attempt& attempt) const {
   if (attempt.job.phase != Job::Phase::none) return get_job(attempt, *seen->record);
   attempt.need_revision(seen->record->revision);
   if (!attempt.ok || attempt.state[3] == 0) return;
-  const Operation& writer = *items_[attempt.state[3] - 1].operation;
-  attempt.ok &= same_content(check::get<StatusSet>(writer.op), *seen->record);
+  const auto& written = check::get<StatusSet>(attempt.record_writer().operation->op);
+  const bool is_lost = (attempt.state[3] & kRecordIsLost) != 0;
+  attempt.ok &= is_lost ? is_lost_form(written, *seen->record) : same_content(written, *seen->record);
   attempt.done();
 }
 

@@ -27,6 +27,8 @@ class LockModel {
   // The last token; the holds, by their number in the table; the last revision; the record's writer (its item
   // + 1, 0: no record, or that of a job); the job, by its number in the table.
   using State = std::array<std::uint64_t, 5>;
+  // This bit is added to the record's writer once the servers have turned its `running` into `lost`.
+  static constexpr std::uint64_t kRecordIsLost = std::uint64_t{1} << 63;
 
   explicit LockModel(std::span<const Item> items);
 

@@ -114,6 +114,7 @@ bool helps(const Item& item, const Demands& demands, const Unexplained& unexplai
   if (holds_alternative<StatusSet>(operation.op)) {
     const auto* written = outcome<StatusWritten>(operation);
     if (operation.ret && !written) return false;
+    if (unexplained.revision && may_become_lost(get<StatusSet>(operation.op))) return true;
     // A record that is overwritten by one that ends by itself is gone, too.
     return demands.any_record || demands.no_record ||
            (written ? demands.revisions.count(written->revision) > 0 : unexplained.revision);

@@ -68,6 +68,8 @@ void PossibleStates::learn(const Operation& operation) {
   if (const auto* set = get_if<StatusSet>(&operation.op)) {
     const auto* written = outcome<StatusWritten>(operation);
     if (written) writes_[written->revision] = &operation, earlier(revisions_, written->revision, by);
+    if ((written || !operation.ret) && may_become_lost(*set))
+      running_writes_.emplace(*set->token, &operation);
     if (!operation.ret) unknown_writes_.push_back(&operation);
     if (written || !operation.ret) written_.push_back({after(operation.start, set->ttl_ms), by});
   }
@@ -123,6 +125,10 @@ Interval PossibleStates::written(const RecordSeen& seen) const {
   auto from = job_written_from(seen);
   for (const auto* write : unknown_writes_) {
     if (wrote(*write, seen)) from = std::min(from, write->start);
+  }
+  const auto [first, last] = running_writes_.equal_range(seen.token.value_or(0));
+  for (auto at = first; at != last; ++at) {
+    if (is_lost_form(get<StatusSet>(at->second->op), seen)) from = std::min(from, at->second->start);
   }
   return {from, until, 0};
 }

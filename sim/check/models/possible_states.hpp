@@ -58,9 +58,10 @@ class PossibleStates {
   std::int64_t job_written_from(const RecordSeen& seen) const;
   Interval held(Token holder) const;
 
-  std::map<Revision, const Operation*> writes_;   // writes with a known outcome
-  std::vector<const Operation*> unknown_writes_;  // writes whose outcome and revision are unknown
-  std::map<Token, Interval> grants_;              // from the request to the reply
+  std::map<Revision, const Operation*> writes_;            // writes with a known outcome
+  std::vector<const Operation*> unknown_writes_;           // writes whose outcome and revision are unknown
+  std::multimap<Token, const Operation*> running_writes_;  // that may become `lost`
+  std::map<Token, Interval> grants_;                       // from the request to the reply
   std::int64_t earliest_unknown_grant_ = kNever;
   std::int64_t earliest_job_ = kNever;
   std::multimap<Token, const Operation*> finishes_;  // the results of runs that may have been stored

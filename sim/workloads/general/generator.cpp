@@ -216,10 +216,11 @@ void Generator::fill(lock::ClearStatus& request) {
 }
 
 void Generator::fill(lock::Leave& request) {
-  auto& [acquire, name] = request;
+  auto& [acquire, name, has_failed] = request;
   const auto* grant = draw_grant(Use::any);
   const bool exists = grant && grant->session == memory_.session;
   acquire = exists ? grant->sequence : lock::Sequence(kNeverIssued);
+  has_failed = acquire.value % 2 == 1;
   if (percent(50)) name = exists ? pick_from(grant->names, random_) : draw_name(Use::any);
 }
 

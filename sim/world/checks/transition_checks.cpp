@@ -1,6 +1,7 @@
 #include "sim/world/checks/transition_checks.hpp"
 
 #include "sim/invariants/hold_rules.hpp"
+#include "sim/invariants/record_rules.hpp"
 #include "sim/invariants/state_comparison.hpp"
 
 namespace sim {
@@ -36,8 +37,9 @@ void TransitionChecks::apply(lock::Machine& machine, const raft::Entry& entry, c
       machine.apply(entry.stamp, command ? std::vector{*command} : std::vector<lock::Command>());
   const check::Transition step{command, applied, before, machine};
   auto wrong = judge_refusal(step);
-  if (!wrong && before.holds().size() + before.sessions().size() <= kJudgedRowsMax)
-    wrong = check::broken_hold_rule(step);
+  const bool is_small = before.holds().size() + before.sessions().size() <= kJudgedRowsMax;
+  if (!wrong && is_small) wrong = check::broken_hold_rule(step);
+  if (!wrong && is_small) wrong = check::broken_record_rule(step);
   if (!wrong) wrong = moved_.follow(step);
   if (!wrong) return;
   run_.status.fail({"core_check", *wrong + " (entry " + std::to_string(entry.at.index.value) + " of group " +

@@ -88,6 +88,7 @@ class Model {
     Token attempt_token;
     std::optional<Once> once;
     std::optional<LogTime> begun = {};
+    std::optional<std::set<Token>> bystanders = {};  // the holders at the time when its writer failed
     std::vector<std::pair<LateResult, LogTime>> late;
     std::uint64_t touched = 0;
   };
@@ -130,6 +131,8 @@ class Model {
   void end_hold(Token token, EndReason reason, SessionId session, const std::string& why,
                 const std::string& taken, SessionId knows, bool finished = false);
   void drop(const Request& request);
+  void orphan(const std::string& name, Token token);
+  void lose_if_abandoned(const std::string& name);
   void settle();
   void settle(const std::set<std::string>& names);
   Granted grant(Request request, bool waited);

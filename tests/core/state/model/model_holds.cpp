@@ -87,6 +87,7 @@ void Model::end_hold(Token token, EndReason reason, SessionId session, const std
   for (const auto& lock : hold.locks) {
     out_.events.push_back(HoldEnded{lock.name, token, session, reason, bytes(hold.who)});
     note(lock.name, words[static_cast<int>(reason)], token, hold.who, why);
+    if (unclean || reason == EndReason::broken) orphan(lock.name, token);
     freed_.insert(lock.name);
   }
   if (!hold.once || is_finished) return;
@@ -96,6 +97,29 @@ void Model::end_hold(Token token, EndReason reason, SessionId session, const std
   status.end = now_ + status.once->keep;
   put(name, status, session);
   conclude(name);
+}
+
+void Model::orphan(const std::string& name, Token token) {
+  const auto at = records_.find(name);
+  if (at == records_.end() || at->second.once) return;
+  if (at->second.record.state != "running" || at->second.record.token != token) return;
+  auto& bystanders = at->second.bystanders.emplace();
+  for (const auto& [other, hold] : holds_) bystanders.insert(other);
+}
+
+void Model::lose_if_abandoned(const std::string& name) {
+  const auto at = records_.find(name);
+  if (at == records_.end() || !at->second.bystanders) return;
+  for (const auto& [token, hold] : holds_) {
+    if (find(hold.locks, name) != nullptr && !at->second.bystanders->contains(token)) return;
+  }
+  for (const auto& request : line_) {
+    if (find(request.locks, name) != nullptr) return;
+  }
+  Status status = at->second;
+  status.record.state = "lost";
+  status.bystanders.reset();
+  put(name, status, SessionId());
 }
 
 void Model::drop(const Request& request) {
@@ -151,6 +175,7 @@ void Model::go_on(Token token, bool clean) {
     if (strongest == nullptr) {
       out_.events.push_back(HoldEnded{lock.name, token, last, EndReason::released, bytes(hold.who)});
       note(lock.name, "released", token, hold.who, {});
+      if (!clean) orphan(lock.name, token);
       freed_.insert(lock.name);
       continue;
     }

@@ -383,8 +383,7 @@ void Model::settle() {
 
 void Model::settle(const std::set<std::string>& names) {
   for (const auto& name : names) {
-    if (rest_) continue;
-    for (;;) {
+    while (!rest_) {
       std::vector<Request> line;
       for (const auto& request : line_) {
         // A pool's request is served in the line of a name that it can have.
@@ -404,6 +403,7 @@ void Model::settle(const std::set<std::string>& names) {
         if (first.any > 0) freed_.insert(lock.name);
       }
     }
+    lose_if_abandoned(name);
   }
 }
 

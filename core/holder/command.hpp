@@ -5,6 +5,7 @@
 #include <cstdint>
 #include <functional>
 #include <optional>
+#include <string>
 
 #include "core/base/variant.hpp"
 #include "core/holder/guard_schedule.hpp"
@@ -26,17 +27,27 @@ struct OutOfTime {
   KillStage how = KillStage::term;
   bool operator==(const OutOfTime&) const = default;
 };
-// The command has ended, and so has every process that it started.
+// The command has exited, and the guard waits for processes that it has left behind.
+struct Lingering {
+  bool operator==(const Lingering&) const = default;
+};
+// The processes that outlived the command and were ended.
+struct LeftBehind {
+  std::uint64_t processes = 0;
+  std::string worker = {};  // the name of one that may still have been working, if there was any
+  bool operator==(const LeftBehind&) const = default;
+};
+// The command has ended, and so has every process that it started, unless those are left running.
 struct Exit {
-  int code = 0;                     // 128+N if signal N ended it
-  int signal = 0;                   // 0 if it exited
-  std::uint64_t left_behind = 0;    // processes that outlived the command and were ended
+  int code = 0;    // 128+N if signal N ended it
+  int signal = 0;  // 0 if it exited
+  LeftBehind left_behind = {};
   std::uint64_t not_permitted = 0;  // processes that may not be signaled, and may still run
   std::uint64_t stuck = 0;          // processes that were killed but have not ended yet
 };
 // The guard has died. The command died with it, but its descendants may still run.
 struct GuardGone {};
-using GuardReport = base::Variant<NotStarted, Stuck, OutOfTime, Exit, GuardGone>;
+using GuardReport = base::Variant<NotStarted, Stuck, OutOfTime, Lingering, Exit, GuardGone>;
 
 class Command {
  public:

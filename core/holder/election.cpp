@@ -15,7 +15,7 @@ RunEnd run_end_of(const CommandEnd& end, Release release) {
 }
 
 std::optional<Duration> Election::pause_after(RunEnd end, Duration took) {
-  if (end == RunEnd::over || (end == RunEnd::not_reached && has_timeout_)) return std::nullopt;
+  if (is_stopped_ || end == RunEnd::over || (end == RunEnd::not_reached && has_timeout_)) return std::nullopt;
   // A lock that is lost right after the grant may keep failing, so only a longer attempt ends the back-off.
   if (end == RunEnd::lost && took >= kPauseMax) {
     pause_ = kPauseMin;

@@ -26,12 +26,15 @@ class Election {
 
   // Returns the pause before the next attempt, or nullopt if there is none. `took` is the length of the last.
   std::optional<Duration> pause_after(RunEnd end, Duration took);
+  // No attempt follows after SIGTERM or SIGINT.
+  void on_stop_signal() { is_stopped_ = true; }
 
  private:
   // The back-off doubles with each attempt.
   static constexpr Duration kPauseMin = std::chrono::milliseconds(250), kPauseMax = std::chrono::seconds(5);
 
   bool has_timeout_;
+  bool is_stopped_ = false;
   Duration pause_ = kPauseMin;
 };
 

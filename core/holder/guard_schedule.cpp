@@ -1,30 +1,69 @@
 #include "core/holder/guard_schedule.hpp"
 
-#include <utility>
+#include <algorithm>
 
 namespace holder {
 
+using namespace std::chrono_literals;
+
+namespace {
+
+// The guard may learn of a stop signal only after that has ended the command.
+constexpr base::Duration kWaitBeforeLeaving = 100ms;
+// After a stop signal the user expects a prompt end, but a helper such as tee(1) may still be writing.
+constexpr base::Duration kWaitAfterStop = 1s;
+
+}  // namespace
+
 bool GuardSchedule::set_times(const KillTimes& times) {
-  if (has_exited_ || (is_terminated_ && times_ && times.kill_at > times_->kill_at)) return false;
+  if (stage_ == Stage::terminating && times_ && times.kill_at > times_->kill_at) return false;
   times_ = times;
   return true;
 }
 
-void GuardSchedule::on_exit(base::Instant now) {
-  const auto grace_ends = now + kill_after_;
-  if (!times_ || grace_ends < times_->kill_at) times_ = KillTimes{now, grace_ends};
-  has_exited_ = is_terminated_ = true;
+Action GuardSchedule::on_exit(base::Instant now) {
+  exited_at_ = now;
+  const auto action = action_for(stage_, Event::command_exits);
+  if (action == Action::linger) stage_ = Stage::lingering;
+  return action;
+}
+
+base::Instant GuardSchedule::end_of_wait() const {
+  if (leftovers_ == Leftovers::shutting_down) return exited_at_ + policy_.wait;
+  if (policy_.leaves_running) return exited_at_ + kWaitBeforeLeaving;
+  if (leftovers_ == Leftovers::idle_daemons) return exited_at_;
+  // A command may survive a stop signal, and exit by itself much later.
+  const bool was_stopped = stopped_at_ && exited_at_ - *stopped_at_ < policy_.wait;
+  return exited_at_ + (was_stopped ? std::min(policy_.wait, kWaitAfterStop) : policy_.wait);
+}
+
+// Processes that a signal has interrupted are no daemon that the command has meant to leave.
+bool GuardSchedule::may_leave(base::Instant now) const {
+  return stage_ == Stage::lingering && policy_.leaves_running && leftovers_ != Leftovers::shutting_down &&
+         (now >= end_of_wait() || (times_ && now >= times_->term_at));
+}
+
+std::optional<Event> GuardSchedule::due_event(base::Instant now) const {
+  if (times_ && now >= times_->kill_at) return Event::kill_time;
+  if (times_ && now >= times_->term_at) return Event::term_time;
+  return stage_ == Stage::lingering && now >= end_of_wait() ? std::optional(Event::wait_ends) : std::nullopt;
 }
 
 std::optional<KillStage> GuardSchedule::take_due(base::Instant now) {
-  if (!times_) return std::nullopt;
-  if (now >= times_->kill_at) return KillStage::kill;
-  if (now < times_->term_at || std::exchange(is_terminated_, true)) return std::nullopt;
+  const auto event = due_event(now);
+  const auto action = event ? action_for(stage_, *event) : Action::nothing;
+  if (action == Action::nothing) return std::nullopt;
+  if (action == Action::kill) return KillStage::kill;
+  if (event == Event::wait_ends)
+    times_ = {now, std::min(now + kill_after_, kill_at().value_or(base::kNever))};
+  stage_ = Stage::terminating;
   return KillStage::term;
 }
 
 std::optional<base::Instant> GuardSchedule::next_due() const {
-  return times_ && !is_terminated_ ? times_->term_at : kill_at();
+  if (stage_ == Stage::terminating) return kill_at();
+  const auto term_at = times_ ? std::optional(times_->term_at) : std::nullopt;
+  return stage_ == Stage::lingering ? std::min(end_of_wait(), term_at.value_or(base::kNever)) : term_at;
 }
 
 std::optional<base::Instant> GuardSchedule::kill_at() const {

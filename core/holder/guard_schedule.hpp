@@ -4,23 +4,43 @@
 #include <cstdint>
 #include <optional>
 
+#include "core/holder/interventions.hpp"
 #include "core/holder/kill_plan.hpp"
 
 namespace holder {
 
 enum class KillStage : std::uint8_t { term, kill };
 
+// What happens to the processes that a command leaves behind.
+struct LeftoverPolicy {
+  base::Duration wait = std::chrono::seconds(10);  // under the lock, before SIGTERM
+  bool leaves_running = false;                     // after the release
+};
+
+// Describes these processes by the one that needs the most time.
+enum class Leftovers : std::uint8_t {
+  idle_daemons,
+  working,
+  shutting_down,  // It has got the same stop signal as the command.
+};
+
 class GuardSchedule {
  public:
-  explicit GuardSchedule(base::Duration kill_after) : kill_after_(kill_after) {}
+  explicit GuardSchedule(base::Duration kill_after, LeftoverPolicy policy = {})
+      : kill_after_(kill_after), policy_(policy) {}
 
-  // Returns false if the times are ignored: after SIGTERM or the command's exit only the grace period
-  // remains.
+  Stage stage() const { return stage_; }
+  // Returns false if the times are ignored: after SIGTERM only the grace period remains.
   bool set_times(const KillTimes& times);
   // The guard may have been stopped until after the deadline.
   bool may_start(base::Instant now) const { return !times_ || now < times_->kill_at; }
-  // The guard sends SIGTERM to the remaining processes, and their grace period begins.
-  void on_exit(base::Instant now);
+  // The user has sent SIGTERM or SIGINT.
+  void on_stop_signal(base::Instant now) { stopped_at_ = now; }
+  // The command has exited and has left processes behind. Returns `linger` or `terminate`.
+  Action on_exit(base::Instant now);
+  void set_leftovers(Leftovers leftovers) { leftovers_ = leftovers; }
+  // Returns true if the guard should end now, and leave those processes running.
+  bool may_leave(base::Instant now) const;
   // Returns the signal to send now, if any. It returns `term` only once.
   std::optional<KillStage> take_due(base::Instant now);
   // Drops the times, because every process has got SIGKILL.
@@ -31,10 +51,16 @@ class GuardSchedule {
   std::optional<base::Instant> kill_at() const;
 
  private:
+  base::Instant end_of_wait() const;
+  std::optional<Event> due_event(base::Instant now) const;
+
   base::Duration kill_after_;
+  LeftoverPolicy policy_;
+  Stage stage_ = Stage::running;
   std::optional<KillTimes> times_;
-  bool is_terminated_ = false;
-  bool has_exited_ = false;
+  std::optional<base::Instant> stopped_at_;
+  base::Instant exited_at_;
+  Leftovers leftovers_ = Leftovers::working;
 };
 
 }  // namespace holder

@@ -49,7 +49,7 @@ void OnceRun::conclude(const CommandEnd& end, JobOutput output, OnResult done) {
   if (end.lost && end.session_expired) return done_({Kind::lost});
   if (end.lost) return give_back(release, then(Kind::lost));
   // The caller was interrupted, which is not an outcome of the job.
-  if (code_ != 0 && end.interrupted) return decline(then(Kind::interrupted));
+  if (end.is_cut_short()) return decline(then(Kind::interrupted));
   if (!output_.is_read) return give_back(release, then(Kind::output_unread));
   if (output_.bytes.size() <= lock::Limits().value_bytes) return store(true);
   shorten_output([this] { store(true); });

@@ -49,9 +49,21 @@ void release_hold(client::Driver& driver, const Grant& grant, const CommandEnd& 
       pending->result = Release::done;
     if (--pending->calls == 0) pending->done(pending->result);
   };
+  auto leave = grant.leave();
+  leave.has_failed = !end.has_succeeded();
   // CloseSession is pipelined after the release, so that both take one round trip.
-  driver.begin(lock::Operation(grant.leave()), kCleanupTimeout, on_finished);
-  driver.begin(client::CloseSession{}, kCleanupTimeout, on_finished);
+  if (!leave.has_failed) {
+    driver.begin(lock::Operation(leave), kCleanupTimeout, on_finished);
+    driver.begin(client::CloseSession{}, kCleanupTimeout, on_finished);
+    return;
+  }
+  // After a failure it must not overtake the release, because it ends the hold as a success.
+  driver.begin(lock::Operation(leave), kCleanupTimeout,
+               [&driver, pending, on_finished](const auto& finished) {
+                 if (!has_reply(finished.outcome)) return pending->done(Release::unreachable);
+                 on_finished(finished);
+                 driver.begin(client::CloseSession{}, kCleanupTimeout, on_finished);
+               });
 }
 
 void confirm_break(client::Driver& driver, const std::string& name, lock::Token token, Done done) {

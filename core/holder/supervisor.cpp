@@ -54,6 +54,13 @@ void Supervisor::on_renewal() {
   finish_if_over();
 }
 
+bool Supervisor::on_signal(Event signal) {
+  const auto action = action_for(stage_, signal);
+  end_.was_stopped = end_.was_stopped || action == Action::stop;
+  end_.interrupted = end_.interrupted || action == Action::stop || action == Action::interrupt;
+  return action != Action::nothing;
+}
+
 bool Supervisor::abandon() {
   if (end_.lost && !config_.warn_when_lost) return false;
   is_over_ = true;
@@ -161,6 +168,10 @@ void Supervisor::receive() {
                                  notify_({Notice::Kind::stuck, {}, stuck.processes});
                                },
                                [&](const OutOfTime& late) { on_out_of_time(late.how); },
+                               [&](Lingering) {
+                                 stage_ = Stage::lingering;
+                                 notify_({Notice::Kind::lingering});
+                               },
                                [&](const Exit& exit) {
                                  end_.exit = exit;
                                  is_over_ = true;

@@ -17,7 +17,12 @@ struct CommandEnd {
   bool lost = false;      // The lock ended, or may have ended, before the command did.
   bool over_max = false;  // It was lost because the maximum hold time was reached.
   bool session_expired = false;
-  bool interrupted = false;  // The caller sets this if it got a terminating signal.
+  bool interrupted = false;  // A signal that usually ends a command came before its exit.
+  bool was_stopped = false;  // That signal was SIGTERM or SIGINT.
+
+  bool has_succeeded() const { return exit.code == 0 && exec_error == 0 && !lost && !was_stopped; }
+  // Returns true if a signal has kept the command from producing a result.
+  bool is_cut_short() const { return was_stopped || (interrupted && exit.code != 0); }
 };
 
 class Supervisor {
@@ -37,6 +42,8 @@ class Supervisor {
   void adopt(std::function<void(const CommandEnd&)> done);
   // Acts on a new deadline at once, rather than at the next check.
   void on_renewal();
+  // Returns whether the signal must be passed on to the command.
+  bool on_signal(Event signal);
   // Stops supervising without a call of `done`. Returns false, and continues, if the command is being killed.
   bool abandon();
 
@@ -68,6 +75,7 @@ class Supervisor {
   std::optional<LeaseWatch> warnings_;    // only with `warn_when_lost`
   std::optional<Instant> sent_deadline_;  // the last one that the guard was given
   CommandEnd end_;
+  Stage stage_ = Stage::running;
   bool guard_acts_ = false;     // The guard has reported that it is ending the command.
   bool is_terminated_ = false;  // This object has sent SIGTERM in the guard's place.
   bool is_taken_ = false;

@@ -53,6 +53,7 @@ void LockctlProcess::fail(const char* promise, const std::string& what) const {
 
 void LockctlProcess::interrupt_after(Duration time) {
   signal_timer_->start(time, [this] {
+    has_stop_signal_ = true;
     if (on_signal_) on_signal_();
   });
 }
@@ -89,6 +90,14 @@ Task LockctlProcess::close() {
   co_await agent_.until_true(step_is_done_);
 }
 
+Task LockctlProcess::write_running() {
+  status_.emplace(driver_,
+                  holder::RunStatus::Config{{command_.name}, acquired_.grant.granted.token, timeout_});
+  std::optional<client::Outcome> failure;
+  status_->write_start(next_step(failure));
+  co_await agent_.until_true(step_is_done_);
+}
+
 void LockctlProcess::start_command(const CommandScript& script, bool warn_when_lost) {
   const auto& granted = acquired_.grant.granted;
   const auto* request = base::get_if<lock::Acquire>(&request_);
@@ -110,14 +119,16 @@ void LockctlProcess::supervise(const CommandScript& script, holder::Lease lease,
   command_.started_at = agent_.world_now();
   on_signal_ = [this] {
     is_interrupted_ = true;
-    command_.processes->interrupt();
+    is_command_stopped_ = is_command_stopped_ || command_.processes->is_alive();
+    if (supervisor_->on_signal(holder::Event::stop_signal)) command_.processes->interrupt();
   };
   supervisor_.emplace(agent_.loop(), *command_.processes, std::move(lease), config,
                       [](const holder::Notice&) {});
   supervisor_->start([this](const holder::CommandEnd& end) {
     end_ = end;
-    end_->interrupted = is_interrupted_;
     on_signal_ = nullptr;
+    if (command_.processes->was_leftover_hurried())
+      fail("leftover_stopped", "signaled a background process before its time, although the lock was safe");
     const auto& told = agent_.world().told_taken;
     const auto taken = told.find({agent_.place(), command_.token});
     if (!command_.is_key && !end.lost && taken != told.end() && taken->second < agent_.world_now())
@@ -147,13 +158,32 @@ bool LockctlProcess::command_ran_to_its_end() const {
 
 Task LockctlProcess::release(holder::RunEnd& end) {
   co_await await_command();
+  if (status_ && !end_->lost) {
+    std::optional<client::Outcome> failure;
+    status_->write_outcome(*end_, end_->exit.code, next_step(failure));
+    co_await agent_.until_true(step_is_done_);
+  }
   auto released = holder::Release::done;
   holder::release_hold(driver_, acquired_.grant, *end_, next_step(released));
   co_await agent_.until_true(step_is_done_);
+  check_run_outcome();
   end = holder::run_end_of(*end_, released);
   if (released != holder::Release::not_held) co_return;
   holder::confirm_break(driver_, command_.name, command_.token, next_step());
   co_await agent_.until_true(step_is_done_);
+}
+
+// The transition checks show what the servers make of a failed release.
+void LockctlProcess::check_run_outcome() const {
+  const bool has_failed = !command_ran_to_its_end() || command_code() != 0 || is_command_stopped_;
+  const auto* write = driver_.last<lock::SetStatus>();
+  if (write && has_failed &&
+      base::get<lock::SetStatus>(base::get<lock::Operation>(write->request)).state == "done")
+    return fail("wrong_outcome", "records a command as done that has not succeeded");
+  const auto* leave = driver_.last<lock::Leave>();
+  if (!leave || end_->over_max || end_->session_expired) return;
+  if (has_failed && !base::get<lock::Leave>(base::get<lock::Operation>(leave->request)).has_failed)
+    fail("wrong_outcome", "releases the lock of a failed command as that of a successful one");
 }
 
 holder::OnceRun::Config LockctlProcess::once_config() const {
@@ -191,8 +221,7 @@ void LockctlProcess::check_job(const std::string& output, const holder::JobResul
   const auto& sent = base::get<lock::FinishOnce>(base::get<lock::Operation>(call->request));
   if (!command_ran_to_its_end())
     return fail("wrong_outcome", "sent the outcome of a command that it had stopped");
-  if (sent.code != 0 && end_->interrupted)
-    return fail("wrong_outcome", "sent the failure of an interrupted command");
+  if (is_command_stopped_) return fail("wrong_outcome", "sent the outcome of an interrupted command");
   if (sent.code != command_.processes->code() || !output.starts_with(sent.output.view()) ||
       sent.cut != (sent.output.size() < output.size()))
     fail("wrong_outcome", "sent another exit code or output than that of its command");

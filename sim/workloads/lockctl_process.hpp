@@ -11,6 +11,7 @@
 #include "core/holder/key_lock.hpp"
 #include "core/holder/lease_renewer.hpp"
 #include "core/holder/once_run.hpp"
+#include "core/holder/run_status.hpp"
 #include "sim/client/agent.hpp"
 #include "sim/workloads/command_checks.hpp"
 #include "sim/workloads/holder_checks.hpp"
@@ -66,6 +67,7 @@ class LockctlProcess {
 
   // The process gets SIGTERM after this time.
   void interrupt_after(Duration time);
+  bool has_stop_signal() const { return has_stop_signal_; }
   // Returns a script for a command that runs for this long, or until finish_command().
   CommandScript script(std::optional<Duration> runs_for, int code = 0);
 
@@ -76,6 +78,8 @@ class LockctlProcess {
   Task close();
 
   // The following require a grant.
+  // Writes `running`, as --status does. release() then writes the outcome.
+  Task write_running();
   void start_command(const CommandScript& script, bool warn_when_lost = false);
   bool command_has_ended() const { return end_.has_value(); }
   void finish_command(int code) { command_.processes->exit(code); }
@@ -102,6 +106,7 @@ class LockctlProcess {
   Task await_command();
   holder::OnceRun::Config once_config() const;
   void check_job(const std::string& output, const holder::JobResult& result) const;
+  void check_run_outcome() const;
   void check_renewer_works(const Belief& belief, lock::Millis ttl) const;
   void fail(const char* promise, const std::string& what) const;
   holder::Done next_step();
@@ -119,7 +124,10 @@ class LockctlProcess {
   Duration timeout_;  // as --timeout sets it
   std::unique_ptr<client::Timer> signal_timer_;
   std::function<void()> on_signal_;
-  bool is_interrupted_ = false;
+  bool has_stop_signal_ = false;
+  bool is_interrupted_ = false;      // while any process of the command existed
+  bool is_command_stopped_ = false;  // before the command itself exited
+  std::optional<holder::RunStatus> status_;
   bool step_is_done_ = false;
   lock::Operation request_;
   holder::Acquired acquired_;

@@ -23,10 +23,13 @@ class Elect : public Program {
     while (!agent.winding_down()) {
       const auto begun = agent.loop().now();
       auto end = holder::RunEnd::over;
-      bool may_exit = false;
-      co_await campaign(agent, name, end, may_exit);
+      bool may_exit = false, is_stopped = false;
+      co_await campaign(agent, name, end, may_exit, is_stopped);
+      if (is_stopped) election.on_stop_signal();
       const auto pause = election.pause_after(end, agent.loop().now() - begun);
-      if (!pause && !may_exit) {
+      if (pause && is_stopped)
+        agent.fail(kCommandsCheck, "stop_forgotten: lockctl for " + name + " campaigns again after SIGTERM");
+      if (!pause && !may_exit && !is_stopped) {
         agent.fail(kCommandsCheck, "election_abandoned: lockctl for " + name +
                                        " exits, although its command was not done and no server refused it");
       }
@@ -37,8 +40,10 @@ class Elect : public Program {
     }
   }
 
-  Task campaign(Agent& agent, std::string name, holder::RunEnd& end, bool& may_exit) {
+  Task campaign(Agent& agent, std::string name, holder::RunEnd& end, bool& may_exit, bool& is_stopped) {
     LockctlProcess process(agent, name);
+    if (agent.random().chance(150'000))
+      process.interrupt_after(Duration(agent.random().between(0, 2'000'000'000)));
     lock::Acquire acquire;
     acquire.locks = {{name}};
     const lock::Operation request = acquire;
@@ -55,6 +60,7 @@ class Elect : public Program {
       end = holder::run_end_of(process.acquired());
       may_exit = holder::reply_as<lock::Refused>(process.acquired().outcome) != nullptr;
     }
+    is_stopped = process.has_stop_signal();
     co_await process.exit();
   }
 

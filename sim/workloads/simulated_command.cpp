@@ -14,6 +14,7 @@ CommandScript draw_script(RandomStream& random, Duration ttl) {
   if (random.chance(400'000)) script.term_delay.reset();
   if (random.chance(300'000)) script.term_code = 0;
   if (random.chance(100'000)) script.leftover = up_to(ttl / 2);
+  script.leftover_policy.wait = ttl / 4;
   if (!random.chance(150'000)) return script;
   constexpr Fault kFaults[] = {Fault::guard_starves, Fault::guard_and_watchdog_starve,
                                Fault::guard_is_killed};
@@ -156,16 +157,21 @@ void SimulatedCommand::step() {
 void SimulatedCommand::run_guard() {
   bool kills = false;
   for (const auto& message : std::exchange(to_guard_, {})) {
-    if (message) schedule_.set_times(*message);
+    if (message && schedule_.set_times(*message)) term_at_ = message->term_at;
     kills = kills || !message;
   }
   if (!was_started_) return;
   if (!is_alive_ && !std::exchange(is_reaped_, true) && leftover_ends_at_) {
-    exit_.left_behind = 1;
-    schedule_.on_exit(now_);
+    leftover_may_work_until_ = now_ + script_.leftover_policy.wait;
+    if (schedule_.on_exit(now_) == holder::Action::linger) reports_.emplace_back(holder::Lingering{});
   }
   const auto due = ended_at_ || kills ? std::nullopt : schedule_.take_due(now_);
   if (due && is_alive_) reports_.emplace_back(holder::OutOfTime{*due});
+  if (due && !is_alive_) {
+    exit_.left_behind.processes = 1;
+    was_leftover_hurried_ =
+        was_leftover_hurried_ || (now_ < leftover_may_work_until_ && (!term_at_ || now_ < term_at_));
+  }
   if (due == holder::KillStage::term) stop_with_term();
   if (!ended_at_ && !kills && due != holder::KillStage::kill) return;
   was_stopped_ = was_stopped_ || is_alive_;

@@ -21,6 +21,7 @@ struct CommandScript {
       Duration(0);  // from SIGTERM to its exit; nullopt if it ignores SIGTERM
   int term_code = 143;
   std::optional<Duration> leftover = {};  // A child that ignores SIGTERM outlives the command for this long.
+  holder::LeftoverPolicy leftover_policy = {};
 
   enum class Fault { none, guard_starves, guard_and_watchdog_starve, guard_is_killed };
   Fault fault = Fault::none;
@@ -36,7 +37,11 @@ class SimulatedCommand : public holder::Command {
   // `timer` delivers the guard's reports to lockctl.
   SimulatedCommand(const Clock& clock, client::Timer& timer, const holder::KillPlan& plan,
                    CommandScript script)
-      : clock_(clock), timer_(&timer), plan_(plan), script_(script), schedule_(plan.kill_after) {}
+      : clock_(clock),
+        timer_(&timer),
+        plan_(plan),
+        script_(script),
+        schedule_(plan.kill_after, script.leftover_policy) {}
 
   void start(std::function<void()> on_report) override;
   void set_kill_times(const holder::KillTimes& times) override { send(times); }
@@ -55,9 +60,13 @@ class SimulatedCommand : public holder::Command {
 
   // Returns whether any process of the command exists.
   bool is_running();
+  // Returns whether the command itself has not exited.
+  bool is_alive() { return is_running() && is_alive_; }
   bool was_started() const { return was_started_; }
   // Returns whether the guard, the watchdog or lockctl signaled the command in order to protect the lock.
   bool was_stopped() const { return was_stopped_; }
+  // Returns whether the guard signaled the leftover process before its time, although the lock was safe.
+  bool was_leftover_hurried() const { return was_leftover_hurried_; }
   // Returns when the last process ended. Requires that the command was started and is not running.
   Time ended_at() const { return clock_.when(*ended_at_); }
   int code() const { return exit_.code; }
@@ -98,6 +107,9 @@ class SimulatedCommand : public holder::Command {
   std::optional<Instant> leftover_ends_at_;  // while that process exists
   std::optional<Instant> ended_at_;
   holder::Exit exit_;
+  std::optional<Instant> term_at_;  // as lockctl has last sent it
+  Instant leftover_may_work_until_;
+  bool was_leftover_hurried_ = false;
   bool was_started_ = false;
   bool is_alive_ = false;  // the command itself
   bool is_reaped_ = false;

@@ -105,7 +105,7 @@ Inputs guard_samples() {
   using guard::encode, guard::FromGuard, guard::ToGuard;
   return {encode(ToGuard(guard::Start{{"A=1"}})), encode(ToGuard(guard::Deadline{})),
           encode(ToGuard(guard::Forward{15, 9})), encode(FromGuard(guard::OutOfTime{})),
-          encode(FromGuard(guard::Ended{1, 2, 3, 4}))};
+          encode(FromGuard(guard::Ended{1, {2, "gzip"}, 3, 4}))};
 }
 
 bool message_filters(std::string_view bytes) {

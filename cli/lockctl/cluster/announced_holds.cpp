@@ -9,7 +9,7 @@
 
 #include "cli/lockctl/cluster/abstract_sockets.hpp"
 #include "cli/lockctl/cluster/own_release.hpp"
-#include "cli/lockctl/cluster/process_probe.hpp"
+#include "cli/lockctl/process/process_probe.hpp"
 
 namespace lockctl {
 namespace {

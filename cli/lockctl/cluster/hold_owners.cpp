@@ -5,7 +5,7 @@
 #include <span>
 #include <unistd.h>
 
-#include "cli/lockctl/cluster/process_probe.hpp"
+#include "cli/lockctl/process/process_probe.hpp"
 
 namespace lockctl {
 namespace {

@@ -4,7 +4,7 @@
 #include <unistd.h>
 
 #include "cli/lockctl/cluster/abstract_sockets.hpp"
-#include "cli/lockctl/cluster/process_probe.hpp"
+#include "cli/lockctl/process/process_probe.hpp"
 
 namespace lockctl {
 namespace {

@@ -89,7 +89,15 @@ std::string membership_text(const Global& global, const lock::NameView& view) {
   return out;
 }
 
-std::string record_text(const lock::Record& record) {
+// The list of holders may be truncated.
+bool has_writer_left(const lock::NameView& view) {
+  const auto& record = *view.record;
+  return record.state == "running" && record.token && view.holders.size() == view.holder_count &&
+         std::ranges::count(view.holders, *record.token, &lock::Holder::token) == 0;
+}
+
+std::string record_text(const lock::NameView& view) {
+  const auto& record = *view.record;
   std::string out = "state     " + printable(record.state);
   if (record.code) out += ", code " + std::to_string(*record.code);
   out += "\n";
@@ -97,6 +105,7 @@ std::string record_text(const lock::Record& record) {
   out += "written   " + format_rounded(record.age) + " ago by " + printable(record.writer);
   if (record.token) out += ", token " + std::to_string(record.token->value);
   if (record.token || record.attempt > 0) out += ", attempt " + std::to_string(record.attempt);
+  if (has_writer_left(view)) out += "\n          the writer no longer holds the lock";
   out += "\nindex     " + std::to_string(record.revision.value);
   out += record.left ? ", kept for another " + format_rounded(*record.left) : ", kept while it runs";
   out += "\n";
@@ -120,7 +129,7 @@ std::string mode_text(const lock::Mode& mode) {
 
 std::string view_text(const Global& global, const lock::NameView& view) {
   return "name      " + global.short_name(view.name) + "\n" + membership_text(global, view) +
-         holders_text(view) + (view.record ? record_text(*view.record) : "state     no record\n") +
+         holders_text(view) + (view.record ? record_text(view) : "state     no record\n") +
          job_lines(view, unix_now());
 }
 

@@ -20,15 +20,25 @@ int exit_code_of(const holder::Exit& exit) {
   return exit.signal != 0 ? ended_by(exit.signal) : exit.code;
 }
 
-int code_of_exec_error(const std::string& command, int error) {
-  print_error("cannot execute '" + command + "': " + std::strerror(error));
+int code_of_exec_error(int error) {
   return error == ENOENT || error == ENOTDIR ? cli::kNotFound : cli::kNotExecutable;
 }
 
+int code_of_exec_error(const std::string& command, int error) {
+  print_error("cannot execute '" + command + "': " + std::strerror(error));
+  return code_of_exec_error(error);
+}
+
 void print_leftovers(bool quiet, const CommandEnd& end, const std::string& lock) {
-  if (end.exit.left_behind > 0) {
-    print_notice(quiet, "terminated " + processes(end.exit.left_behind) + " that the command left running" +
-                            (end.lost ? "" : " before releasing " + lock));
+  const auto& [count, worker] = end.exit.left_behind;
+  const auto terminated = "terminated " + processes(count) + " that the command left running" +
+                          (end.lost ? "" : " before releasing " + lock);
+  if (!worker.empty()) {
+    print_notice(/*quiet=*/false,
+                 terminated + "; " + worker + " may still have been working; use `wait` in " +
+                     "the script, a longer --leftover-wait, or --leave-running for a daemon");
+  } else if (count > 0) {
+    print_notice(quiet, terminated);
   }
   if (end.exit.not_permitted > 0) {
     print_error("cannot terminate " + processes(end.exit.not_permitted) +

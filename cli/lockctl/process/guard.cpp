@@ -1,5 +1,6 @@
 #include "cli/lockctl/process/guard.hpp"
 
+#include <algorithm>
 #include <cerrno>
 #include <csignal>
 #include <optional>
@@ -17,6 +18,7 @@
 #include "cli/lockctl/process/event_fds.hpp"
 #include "cli/lockctl/process/guard_protocol.hpp"
 #include "cli/lockctl/process/kill_tree.hpp"
+#include "cli/lockctl/process/signal_witness.hpp"
 #include "cli/lockctl/process/watchdog.hpp"
 #include "core/base/overload.hpp"
 #include "net/os/clock.hpp"
@@ -24,20 +26,28 @@
 namespace lockctl::guard {
 namespace {
 
+using namespace std::chrono_literals;
+
 class Loop {
  public:
-  Loop(const GuardConfig& config, int channel, int watchdog)
-      : config_(config), channel_(channel), watchdog_(watchdog), session_(::getsid(0)) {}
+  Loop(const GuardConfig& config, int channel, int watchdog, int witness)
+      : config_(config), channel_(channel), watchdog_(watchdog), session_(::getsid(0)), origins_(witness) {}
 
   [[noreturn]] void run() {
     for (;;) {
       set_timer();
-      pollfd events[] = {{channel_, POLLIN, 0}, {children_.fd(), POLLIN, 0}, {timer_.fd(), POLLIN, 0}};
-      ::poll(events, 3, -1);
+      pollfd events[] = {{channel_, POLLIN, 0},
+                         {children_.fd(), POLLIN, 0},
+                         {timer_.fd(), POLLIN, 0},
+                         {origins_.reports_fd(), POLLIN, 0},
+                         {origins_.own_signals_fd(), POLLIN, 0}};
+      ::poll(events, std::size(events), -1);
+      if (events[3].revents != 0 || events[4].revents != 0) origins_.receive();
       if (events[1].revents != 0) children_.drain();
       if (events[2].revents != 0) timer_.drain();
       if (events[0].revents != 0) receive();
       reap();
+      forward_signals();
       act();
     }
   }
@@ -49,9 +59,9 @@ class Loop {
       if (!packet) return;
       const auto message = decode_to_guard(*packet);
       if (packet->empty() || !message) return lockctl_is_gone();
-      base::visit(base::Overload{[&](const Start& m) { start_command(m); },
-                                 [&](const Deadline& m) { extend(m.times); },
-                                 [&](const Forward& m) { forward(m); }, [&](const KillNow&) { kill_all(); }},
+      base::visit(base::Overload{
+                      [&](const Start& m) { start_command(m); }, [&](const Deadline& m) { extend(m.times); },
+                      [&](const Forward& m) { origins_.add(m); }, [&](const KillNow&) { kill_all(); }},
                   message.value());
     }
   }
@@ -81,7 +91,7 @@ class Loop {
       send(OutOfTime{KillStage::kill});
       ::_exit(0);
     }
-    cli::Spawn what{config_.command, message.environment, &leave_session,
+    cli::Spawn what{config_.command, message.environment, [this] { leave_session(); },
                     [guard = ::getpid()] { be_the_command_of(guard); }};
     what.environment.push_back("LOCKD_PID=" + std::to_string(::getpid()));
     const auto spawned = cli::spawn(what);
@@ -90,12 +100,16 @@ class Loop {
       ::_exit(0);
     }
     pid_ = spawned.pid;
+    tree_.on_started(pid_);
     send_to_watchdog();
     send(Started{pid_});
   }
 
   // The guard leaves the session only after the fork, so that the command joins the caller's process group.
-  static void leave_session() { ::setsid(); }
+  void leave_session() {
+    ::setsid();
+    origins_.on_command_started();
+  }
 
   // The command gets the caller's process group and the signal state that lockctl inherited. It is killed if
   // its guard dies.
@@ -105,8 +119,12 @@ class Loop {
     cli::inherited_signals().restore();
   }
 
-  void forward(const Forward& message) const {
-    if (pid_ != 0 && !status_) signal_job(pid_, message.signal, message.sender);
+  void forward_signals() {
+    while (const auto due = origins_.take_due()) {
+      tree_.forward(due->signal, due->has_reached_group);
+      if (due->signal == SIGTERM || due->signal == SIGINT) schedule_.on_stop_signal(net::now());
+      next_survey_ = net::now();
+    }
   }
 
   void reap() {
@@ -126,21 +144,35 @@ class Loop {
     // Without /proc, leftover processes cannot be found.
     childless_ = childless_ || cli::procfs() < 0;
     if (childless_) return;
-    left_behind_ = signal_tree(::getpid(), SIGTERM);
-    schedule_.on_exit(net::now());
+    tree_.on_command_reaped();
+    exited_at_ = next_survey_ = net::now();
+    if (schedule_.on_exit(exited_at_) == holder::Action::linger) return send(Lingering{});
+    left_behind_.processes = tree_.describe().processes;
+    tree_.terminate();
+  }
+
+  // A daemon needs a moment to detach itself, so the first surveys follow each other closely. They use at
+  // most a tenth of a processor.
+  void survey_leftovers() {
+    const auto begun = net::now();
+    if (schedule_.stage() != holder::Stage::lingering || begun < next_survey_) return;
+    schedule_.set_leftovers(tree_.survey());
+    const auto pause = std::clamp<base::Duration>((begun - exited_at_) / 2, 1ms, 100ms);
+    next_survey_ = begun + std::max(pause, 10 * (net::now() - begun));
   }
 
   void act() {
     if (pid_ == 0) return;
     if (status_ && childless_) finish({});
+    survey_leftovers();
+    if (schedule_.may_leave(net::now())) finish({});
+    const bool was_lingering = schedule_.stage() == holder::Stage::lingering;
     const auto due = schedule_.take_due(net::now());
-    if (due == KillStage::kill) {
-      if (!status_) send(OutOfTime{KillStage::kill});
-      kill_all();
-    } else if (due == KillStage::term) {
-      send(OutOfTime{KillStage::term});
-      signal_tree(::getpid(), SIGTERM);
-    }
+    if (!due) return;
+    if (!status_) send(OutOfTime{*due});
+    if (was_lingering) left_behind_ = tree_.describe();
+    if (due == KillStage::kill) return kill_all();
+    tree_.terminate();
   }
 
   void kill_all() {
@@ -165,9 +197,11 @@ class Loop {
   }
 
   void set_timer() const {
-    const auto due = schedule_.next_due();
-    if (!due || pid_ == 0) return timer_.clear();
-    timer_.set(*due);
+    auto due =
+        std::min(schedule_.next_due().value_or(base::kNever), origins_.next_due().value_or(base::kNever));
+    if (schedule_.stage() == holder::Stage::lingering) due = std::min(due, next_survey_);
+    if (due == base::kNever || pid_ == 0) return timer_.clear();
+    timer_.set(due);
   }
 
   const GuardConfig& config_;
@@ -177,10 +211,14 @@ class Loop {
   ChildSignals children_;
   DeadlineTimer timer_;
   pid_t pid_ = 0;
-  holder::GuardSchedule schedule_{config_.plan.kill_after};
+  holder::GuardSchedule schedule_{config_.plan.kill_after, config_.leftovers};
+  SignalOrigins origins_;
+  CommandTree tree_{config_.kill_mode};
   bool childless_ = true;
   std::optional<int> status_;
-  std::uint64_t left_behind_ = 0;
+  base::Instant exited_at_;
+  base::Instant next_survey_;
+  holder::LeftBehind left_behind_;
 };
 
 // Blocks all signals, so that only SIGKILL and SIGSTOP reach this process. The command restores its own mask.
@@ -188,26 +226,29 @@ void isolate() {
   sigset_t all;
   ::sigfillset(&all);
   ::sigprocmask(SIG_SETMASK, &all, nullptr);
-  ::prctl(PR_SET_NAME, "lock-guard");
+  ::prctl(PR_SET_NAME, kGuardName);
   ::prctl(PR_SET_CHILD_SUBREAPER, 1);
   raise_priority();
 }
 
 [[noreturn]] void watchdog_main(const GuardConfig& config, int channel) {
   isolate();
-  int pair[2];
-  if (::socketpair(AF_UNIX, SOCK_SEQPACKET | SOCK_CLOEXEC, 0, pair) != 0) ::_exit(125);
+  int pair[2], reports[2];
+  for (int* ends : {pair, reports}) {
+    if (::socketpair(AF_UNIX, SOCK_SEQPACKET | SOCK_CLOEXEC, 0, ends) != 0) ::_exit(125);
+  }
   const pid_t session = ::getsid(0);
   const pid_t guard = ::fork();
   if (guard < 0) ::_exit(125);
   if (guard > 0) {
+    const pid_t witness = start_witness(reports[1]);
     ::setsid();
-    ::close(pair[0]);
-    run_watchdog({guard, pair[1], channel, config.plan.watchdog_delay(), session});
+    for (const int end : {pair[0], reports[0], reports[1]}) ::close(end);
+    run_watchdog({guard, pair[1], channel, config.plan.watchdog_delay(), session, witness});
   }
-  ::close(pair[1]);
+  for (const int end : {pair[1], reports[1]}) ::close(end);
   isolate();
-  Loop(config, channel, pair[0]).run();
+  Loop(config, channel, pair[0], reports[0]).run();
 }
 
 }  // namespace
@@ -223,7 +264,7 @@ Guard start(const GuardConfig& config) {
   }
   const int failed = errno;
   ::close(pair[1]);
-  if (pid > 0) return {pid, pair[0], {before.begin(), before.end()}};
+  if (pid > 0) return {pid, pair[0], {before.begin(), before.end()}, config.kill_mode};
   ::close(pair[0]);
   errno = failed;
   return {-1, -1};

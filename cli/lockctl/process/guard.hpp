@@ -2,7 +2,8 @@
 // reaches; the guard runs the command, adopts whatever it leaves behind, and kills all of it before the lease
 // can end, also when lockctl is stopped or gone. It knows nothing of networks.
 //
-//   lockctl ── watchdog ── guard ── command ── …
+//   lockctl ── watchdog ─┬─ guard ── command ── …
+//                        └─ witness (signal_witness.hpp)
 //
 // The command is in lockctl's own process group: a terminal treats the two as one, as in a pipeline or in a
 // script. Watchdog and guard have sessions of their own, out of reach of its signals.
@@ -18,6 +19,7 @@
 #include <utility>
 #include <vector>
 
+#include "cli/lockctl/process/command_tree.hpp"
 #include "core/holder/kill_plan.hpp"
 
 namespace lockctl::guard {
@@ -25,12 +27,14 @@ namespace lockctl::guard {
 struct GuardConfig {
   std::vector<std::string> command;
   holder::KillPlan plan;
+  holder::LeftoverPolicy leftovers = {};
+  KillMode kill_mode = KillMode::group;
 };
 
 class Guard {
  public:
-  Guard(pid_t watchdog, int channel, std::set<pid_t> strangers = {})
-      : watchdog_(watchdog), channel_(channel), strangers_(std::move(strangers)) {}
+  Guard(pid_t watchdog, int channel, std::set<pid_t> strangers = {}, KillMode kill_mode = KillMode::group)
+      : watchdog_(watchdog), channel_(channel), strangers_(std::move(strangers)), kill_mode_(kill_mode) {}
   Guard(const Guard&) = delete;
   Guard& operator=(const Guard&) = delete;
   // Without a command yet it ends by itself. Waits for its end, so that nobody finds it left behind.
@@ -39,6 +43,7 @@ class Guard {
   bool started() const { return watchdog_ > 0; }
   int channel() const { return channel_; }
   pid_t watchdog() const { return watchdog_; }
+  KillMode kill_mode() const { return kill_mode_; }
   // Somebody may have stopped them, together with the caller's process group.
   void wake() const { wake(watchdog_); }
   // Children that this process had before.
@@ -51,6 +56,7 @@ class Guard {
   pid_t watchdog_;
   int channel_;
   std::set<pid_t> strangers_;
+  KillMode kill_mode_;
 };
 
 // Forks. Before the first socket is opened: the command inherits what this process was started with and no

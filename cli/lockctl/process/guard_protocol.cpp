@@ -33,6 +33,7 @@ std::string encode(const ToGuard& message) {
                             [&](const Forward& m) {
                               out.svarint(m.signal);
                               out.svarint(m.sender);
+                              out.svarint(m.at.since_origin.count());
                             },
                             [](const KillNow&) {}},
              message);
@@ -49,10 +50,12 @@ std::string encode(const FromGuard& message) {
                              [&](const OutOfTime& m) { out.boolean(m.how == KillStage::kill); },
                              [&](const Ended& m) {
                                out.svarint(m.status);
-                               out.varint(m.left_behind);
+                               out.varint(m.left_behind.processes);
+                               out.text(m.left_behind.worker);
                                out.varint(m.not_permitted);
                                out.varint(m.stuck);
-                             }},
+                             },
+                             [](const Lingering&) {}},
               message);
   return packet;
 }
@@ -74,7 +77,8 @@ base::Result<ToGuard> decode_to_guard(std::string_view packet) {
     }
     case 3: {
       const auto signal = static_cast<int>(in.svarint());
-      message = Forward{signal, static_cast<pid_t>(in.svarint())};
+      const auto sender = static_cast<pid_t>(in.svarint());
+      message = Forward{signal, sender, instant(in)};
       break;
     }
     case 4:
@@ -106,12 +110,16 @@ base::Result<FromGuard> decode_from_guard(std::string_view packet) {
     case 5: {
       Ended ended;
       ended.status = static_cast<int>(in.svarint());
-      ended.left_behind = in.varint();
+      ended.left_behind.processes = in.varint();
+      ended.left_behind.worker = in.text();
       ended.not_permitted = in.varint();
       ended.stuck = in.varint();
       message = ended;
       break;
     }
+    case 6:
+      message = Lingering{};
+      break;
     default:
       in.fail();
   }

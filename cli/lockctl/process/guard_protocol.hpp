@@ -22,10 +22,11 @@ struct Deadline {
   holder::KillTimes times;
   bool operator==(const Deadline&) const = default;
 };
-// To the command and what is in its process group, unless it comes from there.
+// lockctl has received a signal for the command.
 struct Forward {
   int signal = 0;
   pid_t sender = 0;
+  base::Instant at = {};
   bool operator==(const Forward&) const = default;
 };
 // The lock is lost: no grace.
@@ -40,18 +41,19 @@ struct Started {
   bool operator==(const Started&) const = default;
 };
 using holder::KillStage;
+using holder::Lingering;
 using holder::NotStarted;
 using holder::OutOfTime;
 using holder::Stuck;
 // The command has ended, and with it everything that it had started.
 struct Ended {
   int status = 0;                   // as wait(2) gives it
-  std::uint64_t left_behind = 0;    // processes of the tree that outlived the command and were ended
+  holder::LeftBehind left_behind = {};
   std::uint64_t not_permitted = 0;  // processes that lockctl may not signal, and that may still run
   std::uint64_t stuck = 0;          // processes that are killed, and that the kernel doesn't end yet
   bool operator==(const Ended&) const = default;
 };
-using FromGuard = base::Variant<Started, NotStarted, Stuck, OutOfTime, Ended>;
+using FromGuard = base::Variant<Started, NotStarted, Stuck, OutOfTime, Ended, Lingering>;
 
 std::string encode(const ToGuard& message);
 std::string encode(const FromGuard& message);

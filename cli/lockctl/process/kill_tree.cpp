@@ -17,38 +17,28 @@
 #include "net/os/clock.hpp"
 
 namespace lockctl {
-namespace {
 
 using namespace std::chrono_literals;
 
 // As in timeout(1), a stopped process that gets a terminating signal is continued, so that it can exit.
-bool signal_and_continue(const cli::Process& process, int signal) {
-  if (cli::send_signal(process, signal) != cli::Signalled::yes) return false;
+void continue_for(int signal, const cli::Process& process) {
   const bool ends = signal == SIGTERM || signal == SIGHUP || signal == SIGINT || signal == SIGQUIT;
   if (ends && process.state == 'T') cli::send_signal(process, SIGCONT);
-  return true;
 }
 
-}  // namespace
-
-std::uint64_t signal_tree(pid_t root, int signal) {
-  std::uint64_t reached = 0;
-  for (const auto& process : cli::descendants_of(root))
-    reached += signal_and_continue(process, signal) ? 1 : 0;
-  return reached;
+void signal_and_continue(const cli::Process& process, int signal) {
+  if (cli::send_signal(process, signal) == cli::Signalled::yes) continue_for(signal, process);
 }
 
-void signal_job(pid_t command, int signal, pid_t sender) {
-  const auto job = cli::find_process(command);
-  if (!job) {
-    ::kill(command, signal);
-    return;
-  }
-  const auto tree = cli::descendants_of(::getpid());
-  if (std::ranges::find(tree, sender, &cli::Process::pid) != tree.end()) return;
-  for (const auto& process : tree) {
-    if (process.group == job->group) signal_and_continue(process, signal);
-  }
+// A killed process must be scheduled once more to exit. If raising its priority is not permitted, it waits
+// for its turn.
+void hurry(pid_t killed) {
+  const sched_param lowest{1};
+  ::sched_setscheduler(killed, SCHED_RR, &lowest);
+}
+
+void signal_tree(pid_t root, int signal) {
+  for (const auto& process : cli::descendants_of(root)) signal_and_continue(process, signal);
 }
 
 namespace {
@@ -99,13 +89,6 @@ class TreeKiller {
   }
 
  private:
-  // A killed process must be scheduled once more to exit. If raising its priority is not permitted, it waits
-  // for its turn.
-  static void hurry(pid_t killed) {
-    const sched_param lowest{1};
-    ::sched_setscheduler(killed, SCHED_RR, &lowest);
-  }
-
   // Kills a whole process group with one kill(2) if it cannot contain processes of the caller, that is, if
   // its leader or its session belongs to the tree.
   void kill_group_of(pid_t process) {

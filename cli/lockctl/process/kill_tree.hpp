@@ -6,14 +6,16 @@
 #include <set>
 #include <sys/types.h>
 
+#include "cli/common/process.hpp"
+
 namespace lockctl {
 
-// Returns the number of signalled processes. A stopped process is continued, so that it can act on the
-// signal.
-std::uint64_t signal_tree(pid_t root, int signal);
-// Signals `command`, a child of this process, and its descendants in the same process group. Does nothing if
-// one of them is the sender, because a signal to its own group, as by `kill 0`, has reached them already.
-void signal_job(pid_t command, int signal, pid_t sender);
+// A stopped process is continued, so that it can act on a signal that ends it.
+void continue_for(int signal, const cli::Process& process);
+void signal_and_continue(const cli::Process& process, int signal);
+// Lets a process that has got SIGKILL exit before others run.
+void hurry(pid_t killed);
+void signal_tree(pid_t root, int signal);
 
 struct KillTree {
   pid_t command = 0;  // 0 if it was not started or has been reaped

@@ -3,10 +3,11 @@
 #include <algorithm>
 #include <boost/asio/io_context.hpp>
 #include <boost/asio/posix/stream_descriptor.hpp>
+#include <boost/asio/post.hpp>
 #include <cerrno>
 #include <csignal>
+#include <deque>
 #include <fcntl.h>
-#include <iterator>
 #include <memory>
 #include <optional>
 #include <sys/prctl.h>
@@ -30,18 +31,15 @@ std::vector<int> handled_signals() {
   return all;
 }
 
-bool comes_from_terminal(const siginfo_t& info) {
-  constexpr int kTerminals[] = {SIGHUP, SIGINT, SIGQUIT, SIGTSTP, SIGCONT, SIGWINCH};
-  return info.si_code == SI_KERNEL && std::ranges::find(kTerminals, info.si_signo) != std::end(kTerminals);
-}
-
+volatile std::sig_atomic_t first_stop_signal = 0;
 int pipe_end = -1;  // write end of the pipe to the event loop
 
 // The handler writes to a pipe. signalfd(2) would require all threads, also those of libraries, to block the
 // signals.
 void on_signal(int number, siginfo_t* info, void*) {
   const int error = errno;
-  const Signal signal{number, comes_from_terminal(*info), info->si_code <= 0 ? info->si_pid : 0};
+  const Signal signal{number, info->si_code <= 0 ? info->si_pid : 0};
+  if (first_stop_signal == 0 && signal.event() == holder::Event::stop_signal) first_stop_signal = number;
   [[maybe_unused]] const auto written = ::write(pipe_end, &signal, sizeof signal);
   errno = error;
 }
@@ -54,12 +52,36 @@ void install(int number) {
   ::sigaction(number, &action, nullptr);
 }
 
+constexpr std::size_t kUndeliveredMax = 1024;
+
 std::optional<int> ended_by_signal;
 
 }  // namespace
 
-bool Signal::ends_process() const {
-  return number != SIGCONT && number != SIGWINCH;
+holder::Event Signal::event() const {
+  using holder::Event;
+  if (number == SIGTERM || number == SIGINT) return Event::stop_signal;
+  if (number == SIGHUP) return Event::hangup_signal;
+  if (number == SIGQUIT) return Event::quit_signal;
+  if (number == SIGUSR1 || number == SIGUSR2) return Event::user_signal;
+  return number == SIGCONT || number == SIGWINCH ? Event::passive_signal : Event::fatal_signal;
+}
+
+bool Signal::ends_wait(holder::Stage stage) const {
+  return holder::action_for(stage, event()) == holder::Action::give_up;
+}
+
+int stop_signal() {
+  return first_stop_signal;
+}
+
+// A handler is used, because the command would inherit SIG_IGN.
+void survive_reload_signals() {
+  for (const int number : handled_signals()) {
+    const Signal signal{number};
+    if (!signal.ends_wait() || signal.ends_wait(holder::Stage::standby)) continue;
+    if (::signal(number, [](int) {}) == SIG_IGN) ::signal(number, SIG_IGN);
+  }
 }
 
 struct Signals::Impl : std::enable_shared_from_this<Impl> {
@@ -98,9 +120,14 @@ struct Signals::Impl : std::enable_shared_from_this<Impl> {
            ::read(reader.native_handle(), &signal, sizeof signal) == static_cast<ssize_t>(sizeof signal)) {
       if (signal.number == SIGTSTP) {
         stop();
-      } else if (handler) {
-        handler(signal);
+      } else if (undelivered.size() < kUndeliveredMax) {
+        undelivered.push_back(signal);
       }
+    }
+    while (reader.is_open() && handler && !undelivered.empty()) {
+      signal = undelivered.front();
+      undelivered.pop_front();
+      handler(signal);
     }
   }
 
@@ -115,6 +142,7 @@ struct Signals::Impl : std::enable_shared_from_this<Impl> {
 
   boost::asio::posix::stream_descriptor reader;
   std::vector<std::pair<int, struct sigaction>> replaced;
+  std::deque<Signal> undelivered;
   OnSignal handler;
   BeforeStop before_stop;
 };
@@ -130,6 +158,12 @@ Signals::~Signals() {
 void Signals::handle(OnSignal on_signal, BeforeStop before_stop) {
   impl_->handler = std::move(on_signal);
   impl_->before_stop = std::move(before_stop);
+  if (impl_->handler && !impl_->undelivered.empty())
+    boost::asio::post(impl_->reader.get_executor(), [impl = impl_] { impl->receive(); });
+}
+
+void Signals::deliver() {
+  impl_->receive();
 }
 
 int ended_by(int signal) {

@@ -5,6 +5,8 @@
 #include <memory>
 #include <sys/types.h>
 
+#include "core/holder/interventions.hpp"
+
 namespace boost::asio {
 class io_context;
 }
@@ -13,12 +15,11 @@ namespace lockctl {
 
 struct Signal {
   int number = 0;
-  // The terminal sent it, for a key or a hang-up, so the whole foreground process group has received it.
-  bool from_terminal = false;
   pid_t sender = 0;  // set if a process sent it
 
-  // Returns whether the default action terminates the process.
-  bool ends_process() const;
+  holder::Event event() const;
+  // Returns whether it ends the wait for a lock, which is in the stage `waiting` or `standby`.
+  bool ends_wait(holder::Stage stage = holder::Stage::waiting) const;
 };
 
 // Catches all terminating signals that another process may send, except those that were ignored at start-up,
@@ -31,12 +32,20 @@ class Signals {
   explicit Signals(boost::asio::io_context& io);
   ~Signals();
   // Replaces the handlers. Ctrl-Z still stops this process, after `before_stop` has run.
+  // Signals that arrive while there is no handler wait for the next one.
   void handle(OnSignal on_signal, BeforeStop before_stop = nullptr);
+  // Calls the handler for the signals that have arrived, without waiting for the event loop.
+  void deliver();
 
  private:
   struct Impl;
   std::shared_ptr<Impl> impl_;
 };
+
+// Returns the first SIGTERM or SIGINT that any instance of Signals has caught, or 0.
+int stop_signal();
+// Lets this process survive the signals that do not end a standby, also while no instance of Signals exists.
+void survive_reload_signals();
 
 // Returns 128+N, the exit code for signal N. For SIGINT and SIGQUIT end_process() also raises the signal,
 // because a shell ends a script or loop only then, and not for an exit code.

@@ -16,9 +16,13 @@
 #include "core/base/lifeline.hpp"
 #include "core/base/overload.hpp"
 #include "net/client/event_loop.hpp"
+#include "net/os/clock.hpp"
+#include "net/os/timer.hpp"
 
 namespace lockctl {
 namespace {
+
+constexpr base::Duration kLingeringNoticeAfter = std::chrono::seconds(2);
 
 holder::Exit exit_of(const guard::Ended& ended) {
   const int signal = WIFSIGNALED(ended.status) ? WTERMSIG(ended.status) : 0;
@@ -28,9 +32,9 @@ holder::Exit exit_of(const guard::Ended& ended) {
 
 class GuardedCommand : public holder::Command {
  public:
-  GuardedCommand(boost::asio::io_context& io, guard::Guard& guard,
+  GuardedCommand(boost::asio::io_context& io, Signals& signals, guard::Guard& guard,
                  const std::vector<std::string>& environment)
-      : guard_(guard), environment_(environment), channel_(io, guard.channel()) {}
+      : signals_(signals), guard_(guard), environment_(environment), channel_(io, guard.channel()) {}
   ~GuardedCommand() override { channel_.release(); }
 
   void start(std::function<void()> on_report) override {
@@ -53,11 +57,17 @@ class GuardedCommand : public holder::Command {
     using Report = std::optional<holder::GuardReport>;
     const auto packet = guard::receive_packet(guard_.channel());
     if (!packet) return std::nullopt;
+    // The signal that has ended the command must be handled before the report of that end.
+    signals_.deliver();
     const auto message = guard::decode_from_guard(*packet);
     if (packet->empty() || !message) return holder::GuardGone{};
     return base::visit(base::Overload{[&](const guard::Started& started) {
                                         pid_ = started.pid;
                                         return receive();
+                                      },
+                                      [&](guard::Lingering lingering) {
+                                        pid_ = 0;
+                                        return Report(lingering);
                                       },
                                       [](const guard::Ended& ended) { return Report(exit_of(ended)); },
                                       [](const auto& other) { return Report(other); }},
@@ -66,18 +76,19 @@ class GuardedCommand : public holder::Command {
 
   void terminate_directly() override {
     guard_.wake();
+    const bool is_for_command_alone = guard_.kill_mode() == guard::KillMode::mixed && pid_ != 0;
+    if (const auto command = is_for_command_alone ? cli::find_process(pid_) : std::nullopt)
+      return signal_and_continue(*command, SIGTERM);
     signal_tree(guard_.watchdog(), SIGTERM);
   }
   // The descendants of a dead guard have been reparented to this process.
   holder::Exit kill_directly() override {
     const auto killed =
         kill_everything_below_me({.command = pid_, .session = ::getsid(0), .strangers = guard_.strangers()});
-    return exit_of({killed.status, 0, killed.not_permitted, killed.stuck});
+    return exit_of({killed.status, {}, killed.not_permitted, killed.stuck});
   }
 
-  void forward(const Signal& signal) {
-    if (!has_reached_command(signal)) send(guard::Forward{signal.number, signal.sender});
-  }
+  void forward(const Signal& signal) { send(guard::Forward{signal.number, signal.sender, net::now()}); }
   void stop_listening() { on_report_ = nullptr; }
 
  private:
@@ -95,13 +106,7 @@ class GuardedCommand : public holder::Command {
                         }));
   }
 
-  // A terminal's signal reaches the command directly if it is running in this process group. A hang-up,
-  // however, goes only to the session leader.
-  bool has_reached_command(const Signal& signal) const {
-    const bool to_leader = signal.number == SIGHUP && ::getsid(0) == ::getpid();
-    return signal.from_terminal && pid_ != 0 && ::getpgid(pid_) == ::getpgrp() && !to_leader;
-  }
-
+  Signals& signals_;
   guard::Guard& guard_;
   const std::vector<std::string>& environment_;
   boost::asio::posix::stream_descriptor channel_;
@@ -116,6 +121,8 @@ void print_supervisor_notice(const SupervisorConfig& config, const holder::Notic
   const auto max_hold = config.max_hold.count() > 0 ? std::optional(config.max_hold) : std::nullopt;
   const auto message = loss_message(
       {config.lock, "command", config.timing.ttl, max_hold, config.timing.warn_when_lost}, notice);
+  if (notice.kind == Kind::lingering)
+    return print_notice(config.quiet, message + "; see --leftover-wait and --leave-running in the help");
   if (notice.kind == Kind::killed || notice.kind == Kind::stuck) return print_notice(config.quiet, message);
   print_error(message, notice.kind == Kind::guard_killed ? cli::kFailed : cli::kLost);
 }
@@ -131,31 +138,32 @@ struct SignalScope {
 CommandEnd supervise(boost::asio::io_context& io, Signals& signals, guard::Guard& guard, holder::Lease lease,
                      const SupervisorConfig& config, const std::vector<std::string>& environment) {
   net::EventLoop loop(io);
-  GuardedCommand command(io, guard, environment);
-  bool interrupted = false;
+  // A stop signal may have come since the grant.
+  if (const int signal = stop_signal())
+    return {.exit = {cli::kSignalBase + signal, signal}, .interrupted = true, .was_stopped = true};
+  GuardedCommand command(io, signals, guard, environment);
+  net::Timer lingering(io);
+  holder::Supervisor supervisor(
+      loop, command, std::move(lease), config.timing, [&](const holder::Notice& notice) {
+        if (notice.kind != holder::Notice::Kind::lingering) return print_supervisor_notice(config, notice);
+        lingering.start(kLingeringNoticeAfter,
+                        [&config, notice] { print_supervisor_notice(config, notice); });
+      });
   const SignalScope scope{signals};
   signals.handle(
       [&](const Signal& signal) {
-        interrupted = interrupted || signal.number == SIGINT || signal.number == SIGQUIT ||
-                      signal.number == SIGTERM || signal.number == SIGHUP;
-        command.forward(signal);
+        if (supervisor.on_signal(signal.event())) command.forward(signal);
       },
       [&] {
         print_notice(config.quiet, config.lock +
                                        " is not renewed while the job is stopped; the command will be killed "
                                        "before the lease expires");
       });
-  holder::Supervisor supervisor(
-      loop, command, std::move(lease), config.timing,
-      [&](const holder::Notice& notice) { print_supervisor_notice(config, notice); });
   guard::raise_priority();
   std::optional<CommandEnd> end;
   supervisor.start([&](const CommandEnd& its) { end = its; });
   while (!end) io.run_one();
   command.stop_listening();
-  // The signal that ended the command may not have been handled yet.
-  io.poll();
-  end->interrupted = interrupted;
   return *end;
 }
 

@@ -55,11 +55,17 @@ class Watchdog {
   void check_guard() {
     int status = 0;
     for (pid_t pid; (pid = ::waitpid(-1, &status, WNOHANG)) > 0;) {
+      if (pid == config_.witness) config_.witness = -1;
       if (pid != config_.guard) continue;
-      if (WIFEXITED(status)) ::_exit(0);
+      if (WIFEXITED(status)) end();
       // If lockctl is alive, it notices when this process exits.
       kill_all(false);
     }
+  }
+
+  [[noreturn]] void end() const {
+    if (config_.witness > 0 && ::kill(config_.witness, SIGKILL) == 0) ::waitpid(config_.witness, nullptr, 0);
+    ::_exit(0);
   }
 
   [[noreturn]] void kill_all(bool out_of_time) {
@@ -67,7 +73,7 @@ class Watchdog {
     if (out_of_time) {
       send_packet(config_.to_lockctl, encode(FromGuard(OutOfTime{KillStage::kill})));
       send_packet(config_.to_lockctl,
-                  encode(FromGuard(Ended{killed.status, 0, killed.not_permitted, killed.stuck})));
+                  encode(FromGuard(Ended{killed.status, {}, killed.not_permitted, killed.stuck})));
     }
     ::_exit(0);
   }

@@ -21,6 +21,7 @@ struct WatchdogConfig {
   int to_lockctl;
   base::Duration grace;
   pid_t session;  // of whoever runs lockctl
+  pid_t witness;  // another child, or -1
 };
 
 // Until the guard is over, and all that it ran.

@@ -7,7 +7,7 @@
 #include <vector>
 
 #include "cli/common/process.hpp"
-#include "cli/lockctl/cluster/process_probe.hpp"
+#include "cli/lockctl/process/process_probe.hpp"
 
 namespace lockctl {
 

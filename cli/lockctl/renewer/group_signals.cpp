@@ -3,7 +3,7 @@
 #include <csignal>
 #include <unistd.h>
 
-#include "cli/lockctl/cluster/process_probe.hpp"
+#include "cli/lockctl/process/process_probe.hpp"
 
 namespace lockctl {
 namespace {

@@ -4,7 +4,7 @@
 #include <sys/resource.h>
 #include <utility>
 
-#include "cli/lockctl/cluster/process_probe.hpp"
+#include "cli/lockctl/process/process_probe.hpp"
 #include "core/holder/calls.hpp"
 
 namespace lockctl {

@@ -15,8 +15,9 @@
 #include "cli/lockctl/cluster/client.hpp"
 #include "cli/lockctl/cluster/own_release.hpp"
 #include "cli/lockctl/output/diagnostics.hpp"
+#include "cli/lockctl/process/descriptors.hpp"
 #include "cli/lockctl/process/loss_messages.hpp"
-#include "cli/lockctl/renewer/descriptors.hpp"
+#include "cli/lockctl/process/watchdog.hpp"
 #include "cli/lockctl/renewer/orphaned_work.hpp"
 #include "cli/lockctl/renewer/script_command.hpp"
 #include "core/holder/lease_renewer.hpp"
@@ -123,6 +124,7 @@ void detach(std::vector<int> kept) {
                                          script, inherited.errors);
   // The watchdog stays in the script's session, so no signal to one process group reaches both.
   ::setsid();
+  if (hold.kills) guard::raise_priority();
   cli::write_all(ready, std::string(1, static_cast<char>(watchdog ? 0 : errno)));
   ::close(ready);
   if (!watchdog) ::_exit(1);

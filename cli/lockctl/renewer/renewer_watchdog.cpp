@@ -14,7 +14,7 @@
 #include <utility>
 
 #include "cli/lockctl/output/diagnostics.hpp"
-#include "cli/lockctl/renewer/descriptors.hpp"
+#include "cli/lockctl/process/descriptors.hpp"
 #include "cli/lockctl/renewer/group_signals.hpp"
 #include "net/os/clock.hpp"
 

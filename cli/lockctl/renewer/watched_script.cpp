@@ -13,7 +13,8 @@
 #include <utility>
 
 #include "cli/common/exit_code.hpp"
-#include "cli/lockctl/cluster/process_probe.hpp"
+#include "cli/lockctl/process/kill_tree.hpp"
+#include "cli/lockctl/process/process_probe.hpp"
 #include "cli/lockctl/renewer/group_signals.hpp"
 #include "cli/lockctl/renewer/script_mark.hpp"
 
@@ -52,8 +53,7 @@ WatchedScript::WatchedScript(cli::Process script, int descriptor)
       descriptor_(descriptor),
       own_lineage_(lineage_of(::getpid())),
       scanned_at_(ticks_since_boot()),
-      foreground_(script),
-      had_output_(!discards_output(script.pid)) {}
+      foreground_(script) {}
 
 bool WatchedScript::may_be_signaled() const {
   return ::syscall(SYS_pidfd_send_signal, descriptor_, 0, nullptr, 0) == 0 || errno != EPERM;
@@ -144,26 +144,24 @@ bool WatchedScript::remove_ended() {
     const auto now = cli::find_process(at->first);
     const bool lives = now && is_same_process(*now, at->second.process) && now->alive();
     if (lives) at->second.process = *now;
+    if (lives && is_stopping_) at->second.is_renewer = is_renewer(at->first);
     at = lives ? std::next(at) : members_.erase(at);
   }
   return members_.size() < before;
 }
 
-// daemon(3) leaves the session, discards the output and changes to the root directory, whereas a job that was
-// started with setsid(1) only does the first. Some daemons keep their directory, so it decides only if the
-// script had no output either.
-bool WatchedScript::is_daemon(const cli::Process& orphan) const {
-  if (orphan.session == script_.session) return false;
-  return has_failed_ || (discards_output(orphan.pid) && (had_output_ || is_in_root_directory(orphan.pid)));
-}
-
-// A daemon has left the script on purpose. It is found again if the script is stopped.
+// A daemon has left the script on purpose, with its workers. It is found again if the script is stopped.
 void WatchedScript::remove_daemons() {
-  std::erase_if(members_, [this](const auto& entry) {
-    const auto& process = entry.second.process;
+  std::vector<pid_t> daemons;
+  for (const auto& [pid, member] : members_) {
+    const auto& process = member.process;
     const bool is_orphan = process.parent != script_.pid && !members_.contains(process.parent);
-    return is_orphan && !entry.second.is_survivor && is_daemon(process);
-  });
+    if (is_orphan && !member.is_survivor && is_daemon(process, script_.session)) daemons.push_back(pid);
+  }
+  for (const pid_t daemon : daemons) {
+    members_.erase(daemon);
+    for (const auto& worker : cli::descendants_of(daemon)) members_.erase(worker.pid);
+  }
 }
 
 // An orphan that is as young as the script's death may have been its child, even in another session.
@@ -176,7 +174,7 @@ void WatchedScript::add_orphans(std::optional<std::uint64_t> survivors_born_sinc
     if (!own_lineage_.empty() && is_older(*orphan, own_lineage_.front())) continue;
     if (!has_mark(pid, script_)) continue;
     const bool is_survivor = survivors_born_since && orphan->started >= *survivors_born_since;
-    if (is_stopping_ || is_survivor || !is_daemon(*orphan))
+    if (is_stopping_ || is_survivor || !is_daemon(*orphan, script_.session))
       members_.emplace(pid, Member{.process = *orphan, .is_survivor = is_survivor});
   }
 }
@@ -195,8 +193,7 @@ WatchedScript::State WatchedScript::judge_exit() {
   };
   if (std::ranges::any_of(roots(), was_left)) return State::killed;
   if (code.value_or(0) == 0 || !foreground_.has_trap()) return State::exited;
-  // The script may only have failed, so nothing that it has started in another session counts.
-  has_failed_ = true;
+  // The script may only have failed, so a daemon that it has just started does not count.
   for (auto& [pid, member] : members_) member.is_survivor = false;
   remove_daemons();
   return State::killed;
@@ -284,11 +281,17 @@ void WatchedScript::terminate() {
 
 // A scan of many processes takes longer than the margin of the lease, so the known ones are killed first.
 void WatchedScript::kill() {
-  begin_stop();
+  const bool was_stopping = std::exchange(is_stopping_, true);
   ::syscall(SYS_pidfd_send_signal, descriptor_, SIGKILL, nullptr, 0);
+  // Pids are assigned cyclically, so those of a recent scan need no check.
+  const bool is_recent =
+      was_stopping && ticks_since_boot() - scanned_at_ <= static_cast<std::uint64_t>(::sysconf(_SC_CLK_TCK));
+  std::vector<pid_t> killed;
   for (const auto& [pid, member] : members_) {
-    if (counts(member)) cli::send_signal(member.process, SIGKILL);
+    if (is_recent ? member.is_renewer : !counts(member) || lockctl::has_exited(member.process)) continue;
+    if (::kill(pid, SIGKILL) == 0) killed.push_back(pid);
   }
+  std::ranges::for_each(killed, hurry);
   signal_script(SIGKILL);
   signal_commands(SIGKILL);
 }

@@ -71,6 +71,7 @@ class WatchedScript {
     cli::Process process;
     bool is_earlier = false;   // than the request for the lock, or a descendant of such a process
     bool is_survivor = false;  // It was running when the script died.
+    bool is_renewer = false;   // as of the last scan since the stop began
   };
 
   WatchedScript(cli::Process script, int descriptor);
@@ -78,7 +79,6 @@ class WatchedScript {
   void add_descendants();
   void add_children_of(const Member& parent, std::vector<pid_t>& added);
   bool remove_ended();
-  bool is_daemon(const cli::Process& orphan) const;
   void remove_daemons();
   void add_orphans(std::optional<std::uint64_t> survivors_born_since);
   std::set<pid_t> waiting_processes() const;
@@ -99,8 +99,6 @@ class WatchedScript {
   ForegroundWatch foreground_;
   State state_ = State::running;
   bool is_stopping_ = false;
-  bool had_output_;          // when the lock was requested
-  bool has_failed_ = false;  // The script counts as killed, but may have exited by itself.
 };
 
 }  // namespace lockctl

@@ -154,10 +154,7 @@ int deliver(const Global& global, const Acquire& acquire, const Granted& granted
   const auto held = held_of(global, acquire.lock, granted);
   hold.grant = granted.grant;
   hold.title = held.title();
-  hold.names = granted.names;
-  if (hold.names.empty()) {
-    for (const auto& wanted : held.locks) hold.names.push_back(global.full_name(wanted.name));
-  }
+  hold.names = full_names_of(global, held, granted);
   if (script) script->mark();
   if (script && script->has_exited()) return release_hold(acquire, hold), fail_for_exit(acquire);
   // This process may have been stopped since the grant was checked.

@@ -148,8 +148,13 @@ LockOptions held_of(const Global& global, const LockOptions& requested, const Gr
   return held;
 }
 
-std::string full_name_of(const Global& global, const LockOptions& held, const Granted& granted) {
-  return granted.names.empty() ? global.full_name(held.name) : granted.names.front();
+std::vector<std::string> full_names_of(const Global& global, const LockOptions& held,
+                                       const Granted& granted) {
+  if (!granted.names.empty()) return granted.names;
+  std::vector<std::string> names;
+  names.reserve(held.locks.size());
+  for (const auto& wanted : held.locks) names.push_back(global.full_name(wanted.name));
+  return names;
 }
 
 LockAttempt acquire_lock(ClusterClient& cluster, Signals& signals, const Global& global,

@@ -52,8 +52,8 @@ LockAttempt acquire_lock(ClusterClient& cluster, Signals& signals, const Global&
 
 // Returns the options with the names that were granted from a pool.
 LockOptions held_of(const Global& global, const LockOptions& requested, const Granted& granted);
-// Returns the full first name of the hold. A member of a pool can be outside the caller's namespace.
-std::string full_name_of(const Global& global, const LockOptions& held, const Granted& granted);
+// Returns the full names of the hold. A member of a pool can be outside the caller's namespace.
+std::vector<std::string> full_names_of(const Global& global, const LockOptions& held, const Granted& granted);
 
 NotInTime too_late(const LockOptions& options);
 // Describes the result of a wait. It may query what blocks the request.

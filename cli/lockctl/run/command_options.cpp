@@ -1,11 +1,17 @@
 #include "cli/lockctl/run/command_options.hpp"
 
+#include <algorithm>
+#include <sys/prctl.h>
+
 #include "cli/common/environment.hpp"
 #include "cli/lockctl/args/values.hpp"
 #include "cli/lockctl/run/name_hints.hpp"
 #include "cli/lockctl/run/public_command.hpp"
 
 namespace lockctl {
+
+// A longer wait is as good as endless, and could overflow the clock.
+constexpr base::Duration kLeftoverWaitMax = std::chrono::years(10);
 
 void CommandFlags::declare(Flags& flags) {
   flags.value("-c,--command", shell_line, "LINE", "Run LINE with $SHELL or /bin/sh instead of COMMAND");
@@ -30,6 +36,12 @@ void LockedCommandFlags::declare(Flags& flags) {
   flags.section("Process options");
   flags.value("-k,--kill-after", kill_after, "DURATION",
               "Time from SIGTERM to SIGKILL (default: 5s, but at most a third of --ttl and --max-hold)");
+  flags.value("--kill-mode", kill_mode, "group|mixed",
+              "Forward signals to the command's process group, or to it alone (default: group)");
+  flags.value("--leftover-wait", leftover_wait, "DURATION",
+              "Time for background processes to finish after the command exits (default: 10s)");
+  flags.toggle("--leave-running", leave_running,
+               "Release the lock when the command exits, and leave its daemons running");
   flags.toggle("--show-args", show_args, "Show the arguments of the command to other clients",
                "LOCKD_SHOW_ARGS");
   flags.toggle("--allow-leftovers", allow_leftovers,
@@ -46,12 +58,27 @@ LockedCommand LockedCommandFlags::read(const std::string& verb, const Global& gl
   }
   if (exclusive) lock.check_exclusive(exclusive);
   const auto grace = read_maybe_duration("-k", kill_after);
+  const bool is_mixed = read_one_of("--kill-mode", kill_mode, {"group", "mixed"}) == "mixed";
+  holder::LeftoverPolicy leftovers{.leaves_running = leave_running};
+  if (const auto wait = read_maybe_duration("--leftover-wait", leftover_wait))
+    leftovers.wait = std::min<base::Duration>(*wait, kLeftoverWaitMax);
   auto options = lock.read(global, "15s");
   // The command comes last: it is also missing if a flag took the lock name as its value.
   const auto arguments = command.read(verb + " NAME");
   options.allow_leftovers = allow_leftovers;
   options.public_command = public_command(arguments, show_args);
-  return {verb, options, arguments, grace};
+  return {verb,
+          options,
+          arguments,
+          grace,
+          false,
+          leftovers,
+          is_mixed ? guard::KillMode::mixed : guard::KillMode::group};
+}
+
+guard::Guard start_guard(const LockedCommand& command, const holder::KillPlan& plan) {
+  ::prctl(PR_SET_CHILD_SUBREAPER, 1);
+  return guard::start({command.command, plan, command.leftovers, command.kill_mode});
 }
 
 }  // namespace lockctl

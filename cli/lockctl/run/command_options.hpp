@@ -5,6 +5,7 @@
 #include <string>
 #include <vector>
 
+#include "cli/lockctl/process/guard.hpp"
 #include "cli/lockctl/run/lock_options.hpp"
 
 namespace lockctl {
@@ -15,7 +16,13 @@ struct LockedCommand {
   std::vector<std::string> command;
   std::optional<base::Duration> kill_after;
   bool warn_when_lost = false;  // instead of killing the command
+  holder::LeftoverPolicy leftovers = {};
+  guard::KillMode kill_mode = guard::KillMode::group;
+  bool writes_status = false;
 };
+
+// Forks the guard processes for the command. See guard::start().
+guard::Guard start_guard(const LockedCommand& command, const holder::KillPlan& plan);
 
 struct CommandFlags {
   std::vector<std::string> arguments;  // the arguments after `--`
@@ -32,6 +39,9 @@ struct LockedCommandFlags {
   LockFlags lock;
   CommandFlags command;
   std::string kill_after;
+  std::string kill_mode = "group";
+  std::string leftover_wait;
+  bool leave_running = false;
   bool allow_leftovers = false;
   bool show_args = false;
 

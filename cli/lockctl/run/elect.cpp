@@ -1,5 +1,6 @@
 // lockctl elect: waits for the lock, runs the command while it is held, and starts over when it is lost.
 #include <thread>
+#include <unistd.h>
 
 #include "cli/common/exit_code.hpp"
 #include "cli/lockctl/output/diagnostics.hpp"
@@ -19,6 +20,9 @@ If the lock is lost, the command and all its descendants are stopped before anot
 it, and lockctl waits for the lock again. If the command exits, lockctl releases the lock and exits
 with the same code. Without -w, lockctl keeps retrying while the cluster is unreachable.
 
+After SIGTERM or SIGINT, lockctl never waits for the lock again. Without a terminal, a standby
+survives SIGHUP, SIGUSR1 and SIGUSR2, so a service can be reloaded on all machines.
+
 Examples:
   # Run one scheduler; start this on every machine that can take over
   lockctl elect scheduler -- ./scheduler
@@ -26,21 +30,35 @@ Examples:
   # Fail over within about five seconds after a crash
   lockctl elect -t 5s scheduler -- ./scheduler
 
+  # Send signals only to the daemon, which stops its own workers
+  lockctl elect --kill-mode mixed queue -- ./worker-pool
+
   # Keep one worker running for each member of a pool; LOCKD_LOCK names it
   lockctl elect --pool shards -- ./worker
 
 Exit codes:
-  As for `lockctl run`, except that a lost lock starts a new election instead of exiting with 122.
+  As for `lockctl run`, except that a lost lock starts a new election instead of exiting with 122,
+  unless lockctl has received SIGTERM or SIGINT.
 
 Environment:
   The command gets the same variables as under `lockctl run`.)";
 
-int elect(const Global& global, const LockedCommand& command) {
+// On a terminal, SIGHUP means that the user has gone.
+bool has_terminal() {
+  return ::isatty(STDIN_FILENO) == 1 || stderr_is_terminal();
+}
+
+int elect(const Global& global, LockedCommand command) {
+  if (!has_terminal()) {
+    command.lock.stage = holder::Stage::standby;
+    survive_reload_signals();
+  }
   print_name_hints(global, command.lock);
   holder::Election election(command.lock.wait.has_value());
   for (;;) {
     const auto begun = net::now();
     const auto result = run_locked(global, command);
+    if (stop_signal() != 0) election.on_stop_signal();
     const auto pause = election.pause_after(result.end, net::now() - begun);
     if (!pause) return result.code;
     if (result.end == RunEnd::lost)

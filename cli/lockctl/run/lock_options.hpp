@@ -8,6 +8,7 @@
 #include "cli/lockctl/args/verb.hpp"
 #include "core/api/command.hpp"
 #include "core/base/time.hpp"
+#include "core/holder/interventions.hpp"
 
 namespace lockctl {
 
@@ -20,11 +21,12 @@ struct LockOptions {
   std::optional<base::Duration> wait;
   lock::Millis ttl{0};
   int timeout_code = 0;
-  lock::Acquire request;             // complete but for `locks`, `any`, `wait` and `detached`
-  int watched = -1;                  // The wait ends when this pidfd is readable.
-  std::optional<lock::Token> shown;  // the token of the detached hold to re-acquire
-  bool allow_leftovers = false;      // run even if leftover processes cannot be found
-  std::string public_command;        // the part of the command that other clients may see
+  lock::Acquire request;                         // complete but for `locks`, `any`, `wait` and `detached`
+  int watched = -1;                              // The wait ends when this pidfd is readable.
+  std::optional<lock::Token> shown;              // the token of the detached hold to re-acquire
+  bool allow_leftovers = false;                  // run even if leftover processes cannot be found
+  std::string public_command;                    // the part of the command that other clients may see
+  holder::Stage stage = holder::Stage::waiting;  // decides which signals end the wait
 
   // With --pool, `name` and `locks` are the name of the pool.
   bool is_for_members() const { return request.members.has_value(); }

@@ -3,7 +3,6 @@
 #include <algorithm>
 #include <cerrno>
 #include <cstring>
-#include <sys/prctl.h>
 
 #include "cli/common/exit_code.hpp"
 #include "cli/lockctl/cluster/endpoints.hpp"
@@ -105,9 +104,7 @@ int run_once(const Global& global, const Once& once) {
   if (!endpoints) return fail(endpoints.failure());
   const auto output = OutputCapture::begin(kKeptBytes);
   if (!output) return fail(output.failure());
-  ::prctl(PR_SET_CHILD_SUBREAPER, 1);
-  const guard::GuardConfig guarded{once.command, plan.value()};
-  auto guard = guard::start(guarded);
+  auto guard = start_guard(once, plan.value());
   output.value()->restore();
   if (!guard.started()) return fail(std::string("cannot start the guard process: ") + std::strerror(errno));
 

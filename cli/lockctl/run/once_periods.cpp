@@ -59,7 +59,7 @@ int run_earlier_period(const Global& global, const Once& once, bool is_listed) {
   std::int64_t started = 0;
   hooks.on_start = [&] { started = wall_millis(); };
   hooks.on_end = [&](ClusterClient& cluster, lock::Token token, const CommandEnd& end) {
-    if (!is_listed) return;
+    if (!is_listed || end.is_cut_short()) return;
     const lock::ReportRun run{global.full_name(once.lock.name), token, *once.period, started, end.exit.code};
     if (!holder::reply_as<lock::Updated>(cluster.ask(lock::Operation(run), global.timeout).outcome))
       print_error("the run may be missing from the history of " + once.lock.name +
@@ -84,6 +84,7 @@ int run_periods(const Global& global, Once once) {
   }
   int code = 0;
   for (const auto& period : wanted.periods) {
+    if (const int signal = stop_signal()) return ended_by(signal);
     set_period(once, period, job);
     if (const int ended = run_once(global, once); ended != 0) code = ended;
   }

@@ -60,7 +60,7 @@ int OnceRunner::run(Signals& signals, guard::Guard& guard, const holder::KillPla
 bool OnceRunner::drain_output(Signals& signals, OutputCapture& output) {
   output.stop();
   bool signalled = false;
-  signals.handle([&](const Signal& signal) { signalled = signalled || signal.ends_process(); });
+  signals.handle([&](const Signal& signal) { signalled = signalled || signal.ends_wait(); });
   while (!output.done() && !signalled) cluster_.io().run_one_for(std::chrono::milliseconds(5));
   signals.handle(nullptr);
   return !signalled;

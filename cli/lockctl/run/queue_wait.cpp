@@ -109,7 +109,7 @@ QueueWait wait_in_queue(ClusterClient& cluster, Signals& signals, const Global& 
                                   silence_printer(cluster, global), on_queued});
   int first_signal = 0;
   signals.handle([&](const Signal& signal) {
-    if (first_signal != 0 || !signal.ends_process()) return;
+    if (first_signal != 0 || !signal.ends_wait(options.stage)) return;
     first_signal = signal.number;
     acquisition->interrupt();
   });

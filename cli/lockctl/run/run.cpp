@@ -13,7 +13,8 @@ Acquire the lock NAME, run the command, and release the lock when the command ex
 
 lockctl renews the lease while the command runs. If it cannot, or if lockctl itself is killed, the
 command and all its descendants get SIGTERM and then SIGKILL before the lease expires. Processes
-that outlive the command are stopped the same way before the lock is released.
+that outlive the command keep the lock until they have ended. After --leftover-wait they are stopped
+the same way, and an idle daemon is stopped at once; --leave-running leaves them alone.
 
 The command keeps the terminal, and signals sent to lockctl are forwarded to it. Ctrl-C ends both
 and the calling script. Ctrl-Z suspends both; the lease is not renewed while they are suspended.
@@ -36,6 +37,12 @@ Examples:
 
   # Run a shell command line, as with flock -c
   lockctl run deploy -c 'make | tee log'
+
+  # Record the state and the outcome, for `lockctl status deploy --wait`
+  lockctl run --status deploy -- ./deploy.sh
+
+  # Start a daemon that keeps running after the release, as with flock -o
+  lockctl run --leave-running restart -- ./start-server
 
   # Share the lock with other readers
   lockctl run -s docs -- ./read
@@ -68,7 +75,8 @@ Examples:
 
 Exit codes:
   The exit code of the command (128+N if signal N ended it), or:
-  120  Outcome unknown: the cluster became unreachable during the request
+  120  Outcome unknown: the cluster became unreachable during the request, or --status could not
+       record a success
   121  Deadlock
   122  The lock was lost while the command ran
   123  The endpoints belong to different clusters
@@ -90,6 +98,7 @@ struct RunFlags {
   LockedCommandFlags run;
   std::string on_lost = "kill";
   bool red = false;
+  bool status = false;
   std::string redis_key;
 
   void declare(Flags& flags) {
@@ -98,6 +107,9 @@ struct RunFlags {
                 "Instead of NAME, lock a key as Redis clients do with SET NX");
     flags.toggle("--red", red, "Lock a majority of clusters (Redlock): --endpoints 'A,B;C;D'");
     run.lock.declare_names(flags, {"--redis-key"});
+    flags.section("Options");
+    flags.toggle("--status", status,
+                 "Write the status record: running, then done or failed with the exit code");
     run.declare(flags);
     flags.value("--on-lost", on_lost, "kill|warn",
                 "Kill the command or only warn on lock loss (default: kill)");
@@ -108,8 +120,11 @@ struct RunFlags {
     if (red && (!run.lock.any.empty() || !run.lock.pool.empty()))
       throw UsageError(
           "--red cannot be used with --any or --pool: each cluster could choose a different lock");
+    if (status && (red || !redis_key.empty()))
+      throw UsageError("--status cannot be used with --red or --redis-key: such a lock has no status record");
     if (!redis_key.empty()) return read_key(global);
     auto command = run.read("run", global);
+    command.writes_status = status;
     command.warn_when_lost = on_lost == "warn";
     return [global, command, red = red] {
       print_name_hints(global, command.lock);

@@ -1,7 +1,6 @@
 // lockctl run --redis-key: the lock is a key, as with `SET KEY … NX` in Redis.
 #include <cerrno>
 #include <cstring>
-#include <sys/prctl.h>
 #include <unistd.h>
 
 #include "cli/common/exit_code.hpp"
@@ -58,7 +57,7 @@ std::optional<int> acquire_key(holder::KeyLock& key, const Global& global, const
   using Kind = holder::KeyResult::Kind;
   int first_signal = 0;
   signals.handle([&](const Signal& signal) {
-    if (first_signal != 0 || !signal.ends_process()) return;
+    if (first_signal != 0 || !signal.ends_wait()) return;
     first_signal = signal.number;
     key.interrupt();
   });
@@ -92,8 +91,7 @@ int run_with_key(const Global& global, const LockedCommand& requested) {
   if (const auto found = check_leftovers_found(requested.lock); !found) return fail(found.failure());
   const auto endpoints = find_endpoints(global);
   if (!endpoints) return fail(endpoints.failure());
-  ::prctl(PR_SET_CHILD_SUBREAPER, 1);
-  auto guard = guard::start({requested.command, plan.value()});
+  auto guard = start_guard(requested, plan.value());
   if (!guard.started()) return fail(std::string("cannot start the guard process: ") + std::strerror(errno));
 
   ClusterClient cluster(endpoints.value(), requested.lock.ttl,

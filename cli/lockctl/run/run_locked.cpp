@@ -3,7 +3,6 @@
 #include <cerrno>
 #include <csignal>
 #include <cstring>
-#include <sys/prctl.h>
 
 #include "cli/common/exit_code.hpp"
 #include "cli/lockctl/cluster/endpoints.hpp"
@@ -13,6 +12,7 @@
 #include "cli/lockctl/run/acquire_lock.hpp"
 #include "cli/lockctl/run/command_environment.hpp"
 #include "core/holder/kill_plan.hpp"
+#include "core/holder/run_status.hpp"
 
 namespace lockctl {
 namespace {
@@ -25,7 +25,7 @@ RunResult finish(const CommandEnd& end, ClusterClient& cluster, const Global& gl
   if (release == Release::not_held) {
     ClusterClient client(cluster.endpoints(), kSessionTtl, held.verb);
     client.await([&](const holder::Done& done) {
-      holder::confirm_break(client, full_name_of(global, held.lock, granted), granted.token, done);
+      holder::confirm_break(client, full_names_of(global, held.lock, granted).front(), granted.token, done);
     });
   } else if (release == Release::unreachable && !end.lost) {
     print_error("cannot release " + held.lock.title() +
@@ -38,6 +38,21 @@ RunResult finish(const CommandEnd& end, ClusterClient& cluster, const Global& gl
                   " ended before the command did",
               cli::kLost);
   return {cli::kLost, RunEnd::lost};
+}
+
+// Runs one step of `--status`, and reports its failure. Returns false then.
+bool write_run_status(ClusterClient& cluster, const Global& global, const std::string& context,
+                      const auto& begin) {
+  const auto failure = cluster.await_result<std::optional<client::Outcome>>(begin);
+  if (!failure) return true;
+  if (const auto* refused = holder::reply_as<lock::Refused>(*failure)) {
+    fail(*refused, cli::kFailed, context);
+  } else {
+    print_error(context + (holder::has_reply(*failure)
+                               ? "the lock is no longer held"
+                               : why_not_reached(cluster.endpoints(), global.timeout)));
+  }
+  return false;
 }
 
 }  // namespace
@@ -55,8 +70,7 @@ RunResult run_locked(const Global& global, const LockedCommand& requested, const
   if (const auto found = check_leftovers_found(requested.lock); !found) return {fail(found.failure())};
   const auto endpoints = find_endpoints(global);
   if (!endpoints) return {fail(endpoints.failure())};
-  ::prctl(PR_SET_CHILD_SUBREAPER, 1);
-  auto guard = guard::start({requested.command, plan.value()});
+  auto guard = start_guard(requested, plan.value());
   if (!guard.started()) return {fail(std::string("cannot start the guard process: ") + std::strerror(errno))};
 
   ClusterClient cluster(endpoints.value(), requested.lock.ttl,
@@ -77,16 +91,30 @@ RunResult run_locked(const Global& global, const LockedCommand& requested, const
   config.timing.plan = holder::fit_plan(config.timing, cluster, *granted, net::now());
   auto environment = command_environment(global, cluster, held.lock, granted->token, granted->slots);
   environment.insert(environment.end(), hooks.environment.begin(), hooks.environment.end());
+  holder::RunStatus status(cluster,
+                           {full_names_of(global, held.lock, *granted), granted->token, global.timeout});
+  const auto status_context = "cannot write the status of " + held.lock.title() + ": ";
+  if (held.writes_status && !write_run_status(cluster, global, status_context,
+                                              [&](const auto& done) { status.write_start(done); })) {
+    finish({.exit = {cli::kFailed}}, cluster, global, held, *granted);
+    return {cli::kFailed};
+  }
   if (hooks.on_start) hooks.on_start();
-  const auto end =
-      supervise(cluster.io(), signals, guard, holder::lease_of(cluster, granted->token, granted->ends_by),
-                config, environment);
+  auto end = supervise(cluster.io(), signals, guard,
+                       holder::lease_of(cluster, granted->token, granted->ends_by), config, environment);
   // A Ctrl-C or Ctrl-\ that arrives after the command has ended must still end the enclosing script or loop.
   std::optional<int> late;
   signals.handle([&](const Signal& signal) {
     if (signal.number == SIGINT || signal.number == SIGQUIT) late = signal.number;
   });
   if (hooks.on_end && end.exec_error == 0 && !end.lost) hooks.on_end(cluster, granted->token, end);
+  if (held.writes_status && !end.lost) {
+    const int code = end.exec_error != 0 ? code_of_exec_error(end.exec_error) : end.exit.code;
+    const auto write = [&](const auto& done) { status.write_outcome(end, code, done); };
+    // The release then turns the record into `lost`.
+    if (!write_run_status(cluster, global, status_context, write) && code == 0)
+      end.exit.code = cli::kUnknownOutcome;
+  }
   auto held_end = finish(end, cluster, global, held, *granted);
   if (late) held_end = {ended_by(*late)};
   return held_end;

@@ -3,7 +3,6 @@
 #include <cerrno>
 #include <cstring>
 #include <random>
-#include <sys/prctl.h>
 
 #include "cli/common/exit_code.hpp"
 #include "cli/lockctl/cluster/endpoints.hpp"
@@ -173,8 +172,7 @@ int run_redlock(const Global& global, const LockedCommand& held) {
   const auto plan = holder::kill_plan(held.lock.ttl, held.kill_after);
   if (!plan) return fail(plan.failure());
   if (const auto found = check_leftovers_found(held.lock); !found) return fail(found.failure());
-  ::prctl(PR_SET_CHILD_SUBREAPER, 1);
-  auto guard = guard::start({held.command, plan.value()});
+  auto guard = start_guard(held, plan.value());
   if (!guard.started()) return fail(std::string("cannot start the guard process: ") + std::strerror(errno));
 
   boost::asio::io_context io(1);
@@ -183,7 +181,7 @@ int run_redlock(const Global& global, const LockedCommand& held) {
               "run " + held.lock.public_command);
   RedlockRun run(global, held, red, io, plan->kill_after + plan->margin);
   signals.handle([&](const Signal& signal) {
-    if (signal.ends_process()) run.interrupt(signal.number);
+    if (signal.ends_wait()) run.interrupt(signal.number);
   });
   if (const auto code = run.acquire()) return run.close(), *code;
   if (global.verbose) {

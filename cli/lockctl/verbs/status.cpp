@@ -20,7 +20,8 @@ constexpr const char* kStatusHelp = R"(
 Show the holders of a lock, its wait queue and its status record, or write that record. If something
 blocks the name, the output ends with `hint` lines that explain it and `command` lines that free it;
 -q omits both. Inside `lockctl run NAME`, --set uses the token of that hold, so the write is refused
-once the lock is lost.
+once the lock is lost. If that hold expires or is broken, or its command fails, the state `running`
+becomes `lost`, unless a waiter takes over.
 
 The output also shows the pool, labels and drain reason of a pool member, and the schedule and last
 result of a job.
@@ -41,6 +42,9 @@ Examples:
   # Wait up to ten minutes for the state done, failed or lost
   lockctl status deploy --wait -w 10m
 
+  # Wait for the deployment that is running now, not for the last one
+  lockctl status deploy --wait --current
+
   # Show the status, then one line for each change
   lockctl status deploy --watch
 
@@ -50,7 +54,8 @@ Examples:
 Exit codes:
   0    There is a holder or a record; --wait: the state is done; --set, --clear: success
   1    There is neither; --wait: the state is failed or lost; --clear: there is no record;
-       --set, --clear: the index does not match, or the token no longer holds the lock
+       --set, --clear: the index does not match, or the token no longer holds the lock;
+       --current: the lock became free without a new outcome
   124  --wait: there was no outcome in time
 
 JSON output:
@@ -90,7 +95,7 @@ int execute(const Global& global, const ReadStatus& read) {
 
 struct StatusFlags {
   std::string name, set, if_index, code, value, token, ttl;
-  bool wait = false, watch = false, clear = false, is_new = false;
+  bool wait = false, current = false, watch = false, clear = false, is_new = false;
   std::string at_most;  // the timeout of --wait
   ConsistencyFlags consistency;
 
@@ -98,6 +103,7 @@ struct StatusFlags {
     declare_name(flags, name);
     flags.section("Reading options");
     flags.toggle("--wait", wait, "Wait until the state is done, failed or lost");
+    flags.toggle("--current", current, "With --wait, ignore an outcome that is older than the current hold");
     flags.value("-w", at_most, "DURATION", "Time limit of --wait (default: none)");
     flags.toggle("--watch,--follow", watch, "Show the status, then one line for each change");
     consistency.declare(flags);
@@ -119,7 +125,7 @@ struct StatusFlags {
     const auto checked = read_name(name, global);
     const auto index = read_maybe_number<std::uint64_t>("--if-index", is_new ? "0" : if_index);
     if (watch) return action_for(global, Watch{checked, std::nullopt, true});
-    if (wait) return action_for(global, WaitStatus{checked, longest_wait, read_consistency});
+    if (wait) return action_for(global, WaitStatus{checked, longest_wait, read_consistency, current});
     if (clear) return action_for(global, ClearStatus{checked, index});
     if (set.empty()) return action_for(global, ReadStatus{checked, read_consistency});
     return action_for(global, read_write(checked, index));
@@ -152,6 +158,7 @@ struct StatusFlags {
       if (given) throw UsageError(std::string(flag) + " requires " + with);
     };
     only_with(!at_most.empty() && !wait, "-w", "--wait");
+    only_with(current && !wait, "--current", "--wait");
     only_with(!if_index.empty() && set.empty() && !clear, "--if-index", "--set or --clear");
     if (is_new && !if_index.empty()) throw UsageError("--new cannot be used with --if-index");
     if (set.empty()) {

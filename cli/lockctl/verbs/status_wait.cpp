@@ -11,6 +11,7 @@
 #include "cli/lockctl/output/view_text.hpp"
 #include "cli/lockctl/output/wait_progress.hpp"
 #include "core/base/duration.hpp"
+#include "net/os/clock.hpp"
 
 namespace lockctl {
 
@@ -55,6 +56,51 @@ bool has_outcome(const lock::NameView& view) {
   return state == "done" || state == "failed" || state == "lost";
 }
 
+// Of several holders, the earliest counts as the current hold.
+bool has_outdated_outcome(const WaitStatus& wait, const lock::NameView& view) {
+  if (!wait.is_for_current_hold || !has_outcome(view) || view.holders.empty()) return false;
+  const auto& holder = view.holders.front();
+  return view.record->token ? *view.record->token < holder.token : view.record->age > holder.held_for;
+}
+
+// Waits until the record no longer has this revision. Returns the exit code, or nullopt if the wait for an
+// outcome must follow. A watch is used, because the end of a hold does not change the record.
+std::optional<int> await_change(const Global& global, const WaitStatus& wait, lock::Revision outdated) {
+  const auto endpoints = find_endpoints(global);
+  if (!endpoints) return fail(endpoints.failure(), cli::kUsage);
+  const auto name = global.full_name(wait.name);
+  const lock::Query watch = lock::Watch{name, std::nullopt};
+  OneShot request{"status --wait " + wait.name, watch, wait.wait, wait.consistency};
+  request.late = wait.name + " has no outcome of its current hold in time";
+  ClusterClient cluster(endpoints.value(), kSessionTtl, request.doing);
+  std::optional<client::Outcome> failure;
+  bool has_changed = false;
+  const ServerTimeout server_timeout(cluster, global, name, [&] {
+    request.late.clear();
+    request.within = global.timeout;
+    failure = client::TimedOut{};
+  });
+  cluster.begin(
+      watch, wait.wait,
+      [&](const client::Finished& finished) { failure = failure.value_or(finished.outcome); }, {},
+      lock::Consistency::linearizable, [&](const lock::Reply&) { has_changed = true; });
+  for (;;) {
+    while (!has_changed && !failure) cluster.io().run_one();
+    if (failure) return conclude(global, request, cluster, *failure, unexpected);
+    has_changed = false;
+    const auto read = cluster.ask(lock::Query(lock::GetStatus{name}), global.timeout).outcome;
+    const auto* view = holder::reply_as<lock::NameView>(read);
+    if (view == nullptr) {
+      failure = read;
+    } else if (view->record && view->record->revision != outdated) {
+      return has_outcome(*view) ? std::optional(print_outcome(global, *view)) : std::nullopt;
+    } else if (view->holders.empty() && view->waiters == 0) {
+      print_notice(global.quiet, wait.name + " is free, and its last holder has written no outcome");
+      return cli::kNo;
+    }
+  }
+}
+
 // With a timeout of zero, the current state is the result.
 int outcome_now(const Global& global, const WaitStatus& wait) {
   const lock::Query query = lock::GetStatus{global.full_name(wait.name)};
@@ -62,7 +108,7 @@ int outcome_now(const Global& global, const WaitStatus& wait) {
   return request_once(global, request, [&](const lock::Reply& reply) -> int {
     const auto* view = base::get_if<lock::NameView>(&reply);
     if (!view) return unexpected(reply);
-    if (has_outcome(*view)) return print_outcome(global, *view);
+    if (has_outcome(*view) && !has_outdated_outcome(wait, *view)) return print_outcome(global, *view);
     print_notice(global.quiet, wait.name + " has no outcome yet");
     return cli::kNotInTime;
   });
@@ -77,14 +123,24 @@ int execute(const Global& global, const WaitStatus& wait) {
                       wait.wait ? std::optional(std::min(*wait.wait, global.timeout)) : std::nullopt,
                       wait.consistency};
   bool is_finished = false;
+  std::optional<lock::Revision> outdated;
   const int reached = request_once(global, probe, [&](const lock::Reply& reply) -> int {
     const auto* view = base::get_if<lock::NameView>(&reply);
-    is_finished = view != nullptr && has_outcome(*view);
+    if (view != nullptr && has_outdated_outcome(wait, *view)) outdated = view->record->revision;
+    is_finished = view != nullptr && has_outcome(*view) && !outdated;
     return cli::kYes;
   });
   if (reached != cli::kYes) return reached;
   if (!wait.wait && !is_finished) hint_if_timeout_mistaken(global);
-  return await_outcome(global, wait);
+  if (!outdated) return await_outcome(global, wait);
+  const auto begun = net::now();
+  if (const auto code = await_change(global, wait, *outdated)) return *code;
+  auto rest = wait;
+  if (rest.wait) {
+    const auto left = std::chrono::ceil<lock::Millis>(*rest.wait - (net::now() - begun));
+    rest.wait = std::max(left, lock::Millis(1));
+  }
+  return await_outcome(global, rest);
 }
 
 }  // namespace lockctl

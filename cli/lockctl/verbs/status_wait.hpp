@@ -15,6 +15,7 @@ struct WaitStatus {
   std::string name;
   std::optional<base::Duration> wait;
   lock::Consistency consistency;
+  bool is_for_current_hold = false;  // An outcome from before the current hold does not count.
 };
 
 // Returns the exit code.

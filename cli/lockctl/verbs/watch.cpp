@@ -77,7 +77,7 @@ class Watcher {
     Signals signals(cluster_.io());
     signals.handle([this](const Signal& signal) {
       const bool enough = signal.number == SIGHUP || signal.number == SIGINT || signal.number == SIGTERM;
-      if (signal.ends_process()) end(enough ? int{cli::kYes} : ended_by(signal.number));
+      if (signal.ends_wait()) end(enough ? int{cli::kYes} : ended_by(signal.number));
     });
     ServerTimeout server_timeout(
         cluster_, global_,

@@ -4,45 +4,15 @@
 #include <fstream>
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
-#include <stdexcept>
 
-#include "tests/cli/lockctl_world.hpp"
-#include "tests/cli/status_json.hpp"
+#include "tests/cli/lockctl/script_fixture.hpp"
 
 namespace {
 
 using testing::HasSubstr;
 
-// Each test has one lock. Its scripts find lockctl as $L, the lock as $N and a prefix for files as $F.
-class HolderContract : public testing::Test {
+class HolderContract : public ScriptFixture {
  protected:
-  world::Running start(const std::string& script) const {
-    return {{"bash", "-c", script},
-            {{"L", world::lockctl()}, {"N", name_}, {"F", file_}, {"LOCKD_ENDPOINTS", world::endpoints()}},
-            world::folder()};
-  }
-  nlohmann::json status() const {
-    return nlohmann::json::parse(world::ctl({"status", name_, "-o", "json"}).out);
-  }
-  bool is_held() const { return !status()["holder"].is_null(); }
-  [[nodiscard]] bool becomes_free() const {
-    return world::eventually([&] { return !is_held(); });
-  }
-  [[nodiscard]] bool gets_a_waiter() const {
-    return world::eventually([&] { return status()["waiters"] == 1; });
-  }
-  // Waits for the pid that a script writes to $F.SUFFIX.
-  pid_t written_pid(const std::string& suffix) const {
-    // A signal to pid 0 would end the test program.
-    if (!world::eventually([&] { return world::pid_in(file_ + "." + suffix) > 0; }))
-      throw std::runtime_error("the script has not written " + suffix);
-    return world::pid_in(file_ + "." + suffix);
-  }
-  void create(const std::string& suffix) const { std::ofstream(file_ + "." + suffix) << "1\n"; }
-  void break_hold() const {
-    const auto token = status()["holder"]["token"].dump();
-    ASSERT_EQ(world::ctl({"break", name_, "--token", token, "--reason", "a test"}).code, 0);
-  }
   pid_t renewer_of(const world::Running& script) const {
     const auto pid = std::to_string(script.pid());
     const auto search =
@@ -57,12 +27,6 @@ class HolderContract : public testing::Test {
            world::eventually([&] { return !is_held() || held_for() > first.get<std::int64_t>() + 1000; }) &&
            is_held();
   }
-
-  // A foreground command that runs until $F.finish exists.
-  const std::string work_ = "sh -c 'echo $$ >$F.work; until [ -e $F.finish ]; do sleep 0.02; done'; true";
-  const std::string name_ = world::fresh_name();
-  const std::string file_ =
-      world::folder() + "/" + testing::UnitTest::GetInstance()->current_test_info()->name();
 };
 
 TEST_F(HolderContract, AGrantThatExpiredWhileAcquireWasStoppedIsNotPrinted) {
@@ -232,7 +196,7 @@ TEST_F(HolderContract, AWorkerThatALauncherHasOrphanedKeepsTheLockAndIsKilled) {
 
 TEST_F(HolderContract, ADaemonOfAKilledScriptDoesNotKeepTheLock) {
   auto script = start(
-      "t=$($L acquire --while-pid $$ -t 1s $N); (setsid sleep 60 &>/dev/null & echo $! >$F.daemon); "
+      "t=$($L acquire --while-pid $$ -t 1s $N); (cd /; setsid sleep 60 &>/dev/null & echo $! >$F.daemon); "
       "mkfifo $F.fifo; read <>$F.fifo");
   const pid_t daemon = written_pid("daemon");
   ASSERT_TRUE(stays_held());
@@ -254,6 +218,19 @@ TEST_F(HolderContract, AJobInItsOwnSessionKeepsTheLockOfAKilledScript) {
     ::kill(work, SIGKILL);
     ASSERT_TRUE(becomes_free());
   }
+}
+
+TEST_F(HolderContract, AServiceThatListensDoesNotKeepTheLockOfAKilledScript) {
+  if (!world::installed_or_skip("ssh-agent")) return;
+  auto script = start(
+      "t=$($L acquire --while-pid $$ -t 1s $N); (setsid ssh-agent -D &>$F.log & echo $! >$F.daemon); "
+      "read -t 60 <> <(:)");
+  const pid_t daemon = written_pid("daemon");
+  ASSERT_TRUE(stays_held());
+  script.signal(SIGKILL);
+  EXPECT_TRUE(becomes_free());
+  EXPECT_FALSE(world::dead(daemon)) << world::read_file(file_ + ".log");
+  ::kill(daemon, SIGTERM);
 }
 
 // su resets the limits in the same way.

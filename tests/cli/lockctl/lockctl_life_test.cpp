@@ -27,13 +27,13 @@ struct Pair {
 TEST(GuardChannel, TellsWhatAGuardSaidThatLeftOursUnread) {
   Pair pair;
   ASSERT_EQ(send_packet(pair.fds[0], encode(ToGuard(KillNow{}))), Sent::yes);
-  ASSERT_EQ(send_packet(pair.fds[1], encode(FromGuard(Ended{9, 0, 0}))), Sent::yes);
+  ASSERT_EQ(send_packet(pair.fds[1], encode(FromGuard(Ended{9}))), Sent::yes);
   ::close(std::exchange(pair.fds[1], -1));
   const auto packet = receive_packet(pair.fds[0]);
   ASSERT_TRUE(packet.has_value());
   const auto message = decode_from_guard(*packet);
   ASSERT_TRUE(message.ok());
-  EXPECT_EQ(message.value(), FromGuard(Ended{9, 0, 0}));
+  EXPECT_EQ(message.value(), FromGuard(Ended{9}));
   EXPECT_EQ(receive_packet(pair.fds[0]), "");
 }
 

@@ -1,4 +1,4 @@
-#include "cli/lockctl/renewer/descriptors.hpp"
+#include "cli/lockctl/process/descriptors.hpp"
 
 #include <algorithm>
 #include <unistd.h>

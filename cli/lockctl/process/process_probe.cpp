@@ -1,4 +1,4 @@
-#include "cli/lockctl/cluster/process_probe.hpp"
+#include "cli/lockctl/process/process_probe.hpp"
 
 #include <algorithm>
 #include <array>
@@ -8,6 +8,8 @@
 #include <ctime>
 #include <filesystem>
 #include <fstream>
+#include <iterator>
+#include <sstream>
 #include <string>
 #include <string_view>
 #include <sys/syscall.h>
@@ -45,6 +47,20 @@ bool has_signal_in(pid_t pid, std::string_view field, std::initializer_list<int>
   return false;
 }
 
+// In the tables of proc(5), the fourth column has the value `listens` for a listening socket.
+bool lists_listener(const std::filesystem::path& table, std::string_view listens, std::size_t inode_column,
+                    const std::set<std::string>& descriptor_targets) {
+  std::ifstream file(table);
+  for (std::string line; std::getline(file, line);) {
+    std::istringstream words(line);
+    const std::vector<std::string> columns(std::istream_iterator<std::string>(words), {});
+    if (columns.size() > inode_column && columns[3] == listens &&
+        descriptor_targets.contains("socket:[" + columns[inode_column] + "]"))
+      return true;
+  }
+  return false;
+}
+
 }  // namespace
 
 bool reads_null_device(pid_t pid) {
@@ -58,8 +74,26 @@ bool discards_output(pid_t pid) {
   });
 }
 
-bool is_in_root_directory(pid_t pid) {
-  return link_target(proc_path(pid, "cwd")) == "/";
+// A job that was started with setsid(1) has left the session too. It rarely listens, and it keeps its
+// directory, unlike a caller of daemon(3).
+bool is_daemon(const cli::Process& process, pid_t session) {
+  if (process.session == session) return false;
+  return (discards_output(process.pid) && link_target(proc_path(process.pid, "cwd")) == "/") ||
+         may_listen(process.pid);
+}
+
+bool may_listen(pid_t pid) {
+  std::error_code error;
+  std::set<std::string> targets;
+  for (std::filesystem::directory_iterator at(proc_path(pid, "fd"), error), end; at != end;
+       at.increment(error))
+    targets.insert(link_target(at->path()).string());
+  if (error == std::errc::permission_denied) return true;
+  if (std::ranges::none_of(targets, [](const auto& target) { return target.starts_with("socket:"); }))
+    return false;
+  return lists_listener(proc_path(pid, "net/unix"), "00010000", 6, targets) ||
+         lists_listener(proc_path(pid, "net/tcp"), "0A", 9, targets) ||
+         lists_listener(proc_path(pid, "net/tcp6"), "0A", 9, targets);
 }
 
 std::vector<cli::Process> lineage_of(pid_t pid) {

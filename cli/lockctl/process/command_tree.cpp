@@ -1,0 +1,86 @@
+#include "cli/lockctl/process/command_tree.hpp"
+
+#include <algorithm>
+#include <csignal>
+#include <unistd.h>
+
+#include "cli/lockctl/process/kill_tree.hpp"
+#include "cli/lockctl/process/process_probe.hpp"
+
+namespace lockctl::guard {
+namespace {
+
+// A shell without job control shields a background job from both keys.
+bool is_shielded_from(int signal, pid_t pid) {
+  return signal == SIGINT && ignores_signal(pid, SIGINT) && ignores_signal(pid, SIGQUIT);
+}
+
+}  // namespace
+
+CommandTree::CommandTree(KillMode mode)
+    : mode_(mode),
+      session_(::getsid(0)),
+      has_output_(!discards_output(::getpid())),
+      lockctl_group_(::getpgrp()) {}
+
+void CommandTree::forward(int signal, bool has_reached_group) {
+  const auto command = command_ == 0 ? std::nullopt : cli::find_process(command_);
+  // Without /proc only the command is known.
+  if (command_ != 0 && !command) {
+    if (!has_reached_group || ::getpgid(command_) != lockctl_group_) ::kill(command_, signal);
+    return;
+  }
+  const bool is_stop = signal == SIGTERM || signal == SIGINT;
+  if (is_stop) shutting_down_.clear();
+  const pid_t job = command ? command->group : lockctl_group_;
+  for (const auto& process : cli::descendants_of(::getpid())) {
+    const bool has_it = has_reached_group && process.group == lockctl_group_;
+    if (!has_it && (mode_ == KillMode::mixed ? process.pid != command_ : process.group != job)) continue;
+    has_it ? continue_for(signal, process) : signal_and_continue(process, signal);
+    if (is_stop && !is_shielded_from(signal, process.pid))
+      shutting_down_.emplace(process.pid, process.started);
+  }
+}
+
+void CommandTree::terminate() {
+  const auto tree = cli::descendants_of(::getpid());
+  if (tree.empty() && command_ != 0) ::kill(command_, SIGTERM);
+  for (const auto& process : tree) {
+    if (mode_ == KillMode::mixed && command_ != 0 && process.pid != command_) continue;
+    if (terminated_.emplace(process.pid, process.started).second) signal_and_continue(process, SIGTERM);
+  }
+}
+
+// A process that has also given up the output of lockctl is not waited for either.
+bool CommandTree::is_idle_daemon(const cli::Process& process) const {
+  if (process.session == session_ || process.state != 'S') return false;
+  return is_daemon(process, session_) || (has_output_ && discards_output(process.pid));
+}
+
+holder::Leftovers CommandTree::survey() const {
+  using holder::Leftovers;
+  const auto tree = cli::descendants_of(::getpid());
+  const auto has_stop_signal = [&](const cli::Process& one) {
+    return shutting_down_.contains({one.pid, one.started});
+  };
+  if (std::ranges::any_of(tree, has_stop_signal)) return Leftovers::shutting_down;
+  // A scan misses a process that forks and exits meanwhile, so an empty one proves nothing.
+  const auto is_idle = [this](const cli::Process& one) { return is_idle_daemon(one); };
+  if (tree.empty() || !std::ranges::all_of(tree, is_idle)) return Leftovers::working;
+  return cli::descendants_of(::getpid()) == tree ? Leftovers::idle_daemons : Leftovers::working;
+}
+
+// An agent, such as ssh-agent, only waits for clients. Any other daemon may be sleeping between two steps.
+holder::LeftBehind CommandTree::describe() const {
+  holder::LeftBehind left;
+  for (const auto& process : cli::descendants_of(::getpid())) {
+    ++left.processes;
+    if (!left.worker.empty()) continue;
+    const bool is_agent =
+        is_idle_daemon(process) && may_listen(process.pid) && cli::children_of(process.pid).empty();
+    if (!is_agent) left.worker = command_name_of(process.pid);
+  }
+  return left;
+}
+
+}  // namespace lockctl::guard

@@ -1,0 +1,50 @@
+// The guard's view of the command and its descendants: which of them get a signal, which have had one, and
+// what those are doing that outlive the command.
+#pragma once
+
+#include <cstdint>
+#include <set>
+#include <sys/types.h>
+#include <utility>
+
+#include "cli/common/process.hpp"
+#include "core/holder/command.hpp"
+
+namespace lockctl::guard {
+
+// The names are those of KillMode in systemd.kill(5).
+enum class KillMode : std::uint8_t { group, mixed };
+
+class CommandTree {
+ public:
+  // Requires that this process is still in the session and the process group of lockctl.
+  explicit CommandTree(KillMode mode);
+
+  void on_started(pid_t command) { command_ = command; }
+  void on_command_reaped() { command_ = 0; }
+
+  // Passes a signal on to the processes that have not got it from its sender.
+  void forward(int signal, bool has_reached_group);
+  // Sends SIGTERM to the processes that have not got it from this method. While the command runs in the mode
+  // `mixed`, only the command gets it.
+  void terminate();
+
+  // These describe the processes that have outlived the command.
+  holder::Leftovers survey() const;
+  holder::LeftBehind describe() const;
+
+ private:
+  using Identity = std::pair<pid_t, std::uint64_t>;  // the pid and the start time
+
+  bool is_idle_daemon(const cli::Process& process) const;
+
+  KillMode mode_;
+  pid_t session_;
+  bool has_output_;
+  pid_t lockctl_group_;
+  pid_t command_ = 0;
+  std::set<Identity> shutting_down_;
+  std::set<Identity> terminated_;
+};
+
+}  // namespace lockctl::guard

@@ -1,0 +1,28 @@
+#include "core/holder/interventions.hpp"
+
+#include <cstddef>
+
+namespace holder {
+
+Action action_for(Stage stage, Event event) {
+  using enum Action;
+  constexpr auto kStages = static_cast<std::size_t>(Stage::terminating) + 1;
+  // clang-format off
+  static constexpr Action kTable[][kStages] = {
+      // waiting  standby  running    lingering  terminating
+      {give_up,   give_up, stop,      forward,   forward},    // stop_signal
+      {give_up,   nothing, interrupt, forward,   forward},    // hangup_signal
+      {give_up,   give_up, interrupt, forward,   forward},    // quit_signal
+      {give_up,   nothing, forward,   forward,   forward},    // user_signal
+      {give_up,   give_up, forward,   forward,   forward},    // fatal_signal
+      {nothing,   nothing, forward,   forward,   forward},    // passive_signal
+      {nothing,   nothing, linger,    nothing,   terminate},  // command_exits
+      {nothing,   nothing, nothing,   terminate, nothing},    // wait_ends
+      {nothing,   nothing, terminate, terminate, nothing},    // term_time
+      {nothing,   nothing, kill,      kill,      kill},       // kill_time
+  };
+  // clang-format on
+  return kTable[static_cast<std::size_t>(event)][static_cast<std::size_t>(stage)];
+}
+
+}  // namespace holder

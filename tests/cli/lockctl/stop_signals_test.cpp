@@ -1,0 +1,129 @@
+// Which processes get a signal that is meant for lockctl or its job, and what lockctl does afterwards.
+#include <csignal>
+#include <gmock/gmock.h>
+
+#include "tests/cli/lockctl/script_fixture.hpp"
+
+namespace {
+
+class StopSignals : public ScriptFixture {
+ protected:
+  // The counter writes a line for each SIGTERM, and exits on SIGUSR1.
+  StopSignals() {
+    create("counter",
+           "trap 'echo TERM >>$F.signals' TERM; trap exit USR1; mkfifo $F.fifo; exec 5<>$F.fifo\n"
+           "echo $$ >$F.pid; while :; do read -r -t 0.01 -u 5; done");
+  }
+  // lockctl forwards signals in order, so a duplicate would precede the SIGUSR1.
+  std::string signals_until_the_end(world::Running& run) const {
+    EXPECT_TRUE(world::eventually([&] { return !read("signals").empty(); }));
+    run.signal(SIGUSR1);
+    static_cast<void>(run.wait());
+    return read("signals");
+  }
+  static pid_t child_named(pid_t parent, const std::string& name) {
+    return std::stoi(
+        world::Running({"pgrep", "-P", std::to_string(parent), "-x", name}, {}, world::folder()).wait().out);
+  }
+};
+
+TEST_F(StopSignals, ToTheGroupArriveOnce) {
+  auto run = start("exec setsid $L -q run $N -- bash $F.counter");
+  written_pid("pid");
+  ::kill(-run.pid(), SIGTERM);
+  EXPECT_EQ(signals_until_the_end(run), "TERM\n");
+}
+
+TEST_F(StopSignals, ArriveOnceThroughTwoLocks) {
+  auto run = start("exec setsid $L -q run $N -- $L -q run $N-inner -- bash $F.counter");
+  written_pid("pid");
+  run.signal(SIGTERM);
+  EXPECT_EQ(signals_until_the_end(run), "TERM\n");
+}
+
+TEST_F(StopSignals, ToTheGroupAreForwardedToACommandInAnotherGroup) {
+  auto run = start("exec setsid $L -q run $N -- setsid bash $F.counter");
+  written_pid("pid");
+  ::kill(-run.pid(), SIGTERM);
+  EXPECT_EQ(signals_until_the_end(run), "TERM\n");
+}
+
+TEST_F(StopSignals, ToAllProcessesOfLockctlAreNotLost) {
+  auto run = start("exec setsid $L -q run $N -- bash $F.counter");
+  written_pid("pid");
+  const pid_t watchdog = child_named(run.pid(), "lock-guard");
+  for (const pid_t pid :
+       {child_named(watchdog, "lock-witness"), child_named(watchdog, "lock-guard"), watchdog})
+    ::kill(pid, SIGTERM);
+  run.signal(SIGTERM);
+  EXPECT_EQ(signals_until_the_end(run), "TERM\n");
+}
+
+TEST_F(StopSignals, AreForwardedWithoutAWitness) {
+  auto run = start("exec setsid $L -q run $N -- bash $F.counter");
+  written_pid("pid");
+  ::kill(child_named(child_named(run.pid(), "lock-guard"), "lock-witness"), SIGKILL);
+  run.signal(SIGTERM);
+  EXPECT_EQ(signals_until_the_end(run), "TERM\n");
+}
+
+TEST_F(StopSignals, ArriveOnceAtAProgramWhoseScriptTheyHaveEnded) {
+  auto run = start("exec setsid $L -q run --leftover-wait 1m $N -- sh -c 'bash $F.counter; true'");
+  written_pid("pid");
+  ::kill(-run.pid(), SIGTERM);
+  const auto held_for = status()["holder"]["held_for_ms"].get<std::int64_t>();
+  ASSERT_TRUE(world::eventually([&] { return status()["holder"]["held_for_ms"] > held_for + 1'500; }));
+  EXPECT_EQ(signals_until_the_end(run), "TERM\n");
+}
+
+TEST_F(StopSignals, ReachOnlyTheCommandInTheMixedMode) {
+  create("sh", "trap 'touch $F.finish; wait; exit 0' TERM; (" + work_ + "; echo whole >$F.result) & wait");
+  auto run = start("exec $L -q elect --kill-mode mixed $N -- sh $F.sh");
+  written_pid("work");
+  run.signal(SIGTERM);
+  EXPECT_EQ(run.wait().code, 0);
+  EXPECT_EQ(read("result"), "whole\n");
+}
+
+TEST_F(StopSignals, EndAnElectionAlthoughTheLockIsLostAfterwards) {
+  auto run = start("exec $L -q elect -t 2s $N -- bash $F.counter");
+  written_pid("pid");
+  run.signal(SIGTERM);
+  ASSERT_TRUE(world::eventually([&] { return !read("signals").empty(); }));
+  break_hold();
+  EXPECT_EQ(run.wait().code, 122);
+}
+
+TEST_F(StopSignals, LeaveAJobWithoutAResultWhateverItsExitCode) {
+  create("sh", "trap 'exit 0' TERM; " + work_);
+  auto run = start("exec $L -q once $N -- sh $F.sh");
+  written_pid("work");
+  run.signal(SIGTERM);
+  EXPECT_EQ(run.wait().code, 0);
+  EXPECT_EQ(start("$L -q once $N -- echo again").wait().out, "again\n");
+}
+
+TEST_F(StopSignals, EndCatchingUp) {
+  const std::string once = "$L -q once --every 1s --catch-up $N -- ";
+  ASSERT_EQ(start(once + "true").wait().code, 0);
+  const auto three_periods_later = std::time(nullptr) + 3;
+  ASSERT_TRUE(world::eventually([&] { return std::time(nullptr) >= three_periods_later; }));
+  create("sh", "echo $LOCKD_PERIOD >>$F.periods; " + work_);
+  auto run = start("exec " + once + "sh $F.sh");
+  written_pid("work");
+  run.signal(SIGTERM);
+  EXPECT_EQ(run.wait().code, 143);
+  EXPECT_EQ(world::lines_of(file_ + ".periods").size(), 1u);
+}
+
+TEST_F(StopSignals, AloneEndAStandby) {
+  const auto token = world::acquired(name_);
+  auto standby = start("exec env --default-signal=HUP $L -q elect $N -- echo elected </dev/null");
+  ASSERT_TRUE(gets_a_waiter());
+  for (const int reload : {SIGHUP, SIGUSR1, SIGUSR2}) standby.signal(reload);
+  ASSERT_TRUE(gets_a_waiter());
+  ASSERT_EQ(world::ctl({"release", name_, "--token", token}).code, 0);
+  EXPECT_EQ(standby.wait().out, "elected\n");
+}
+
+}  // namespace

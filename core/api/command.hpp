@@ -153,10 +153,11 @@ struct Release {
   std::string name;
   Token token;
   std::optional<DetachedEntry> entry = {};  // that very one; NotHeld where it was given back
+  bool has_failed = false;                  // as that of a Leave
   bool operator==(const Release&) const = default;
   using Replies = OneOf<struct Released, struct NotHeld>;
   static constexpr base::Tag kTag{2, "release"};
-  FIELDS(name, token, SINCE(2, entry));
+  FIELDS(name, token, SINCE(2, entry), IGNORABLE_SINCE(4, has_failed));
 };
 // Gives back the one entry that this Acquire of the same session was granted; the hold ends with its last
 // entry. Answered Released or NotHeld.

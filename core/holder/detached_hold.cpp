@@ -5,7 +5,7 @@
 namespace holder {
 
 void release_entry(client::Driver& driver, const Grant& grant, Duration within,
-                   std::function<void(bool is_gone)> done) {
+                   std::function<void(bool is_gone)> done, bool has_failed) {
   // A close would confirm a provisional grant that the release has missed.
   const auto close = [&driver, done = std::move(done)](const client::Finished& finished) {
     if (!has_reply(finished.outcome)) return done(false);
@@ -14,7 +14,7 @@ void release_entry(client::Driver& driver, const Grant& grant, Duration within,
     close_session(driver, [done, is_over] { done(is_over); });
   };
   const lock::Release whole{grant.name, grant.granted.token};
-  driver.begin(lock::Operation(lock::Release{whole.name, whole.token, grant.entry}), within,
+  driver.begin(lock::Operation(lock::Release{whole.name, whole.token, grant.entry, has_failed}), within,
                [&driver, whole, within, close,
                 is_reentry = grant.granted.entries > 1](const client::Finished& finished) {
                  const auto* refused = reply_as<lock::Refused>(finished.outcome);

@@ -28,19 +28,22 @@ Action GuardSchedule::on_exit(base::Instant now) {
   return action;
 }
 
-base::Instant GuardSchedule::end_of_wait() const {
-  if (leftovers_ == Leftovers::shutting_down) return exited_at_ + policy_.wait;
-  if (policy_.leaves_running) return exited_at_ + kWaitBeforeLeaving;
-  if (leftovers_ == Leftovers::idle_daemons) return exited_at_;
-  // A command may survive a stop signal, and exit by itself much later.
-  const bool was_stopped = stopped_at_ && exited_at_ - *stopped_at_ < policy_.wait;
-  return exited_at_ + (was_stopped ? std::min(policy_.wait, kWaitAfterStop) : policy_.wait);
+// What an interrupted command leaves behind may be its work, and not a daemon.
+bool GuardSchedule::leaves_running() const {
+  return policy_.leaves_running && !stopped_at_;
 }
 
-// Processes that a signal has interrupted are no daemon that the command has meant to leave.
+base::Instant GuardSchedule::end_of_wait() const {
+  if (leaves_running()) return exited_at_ + kWaitBeforeLeaving;
+  if (leftovers_ == Leftovers::idle_daemons) return exited_at_;
+  // A command may survive a stop signal, and exit by itself much later.
+  const bool is_prompt =
+      stopped_at_ && exited_at_ - *stopped_at_ < policy_.wait && leftovers_ != Leftovers::shutting_down;
+  return exited_at_ + (is_prompt ? std::min(policy_.wait, kWaitAfterStop) : policy_.wait);
+}
+
 bool GuardSchedule::may_leave(base::Instant now) const {
-  return stage_ == Stage::lingering && policy_.leaves_running && leftovers_ != Leftovers::shutting_down &&
-         (now >= end_of_wait() || (times_ && now >= times_->term_at));
+  return stage_ == Stage::lingering && leaves_running() && now >= next_due();
 }
 
 std::optional<Event> GuardSchedule::due_event(base::Instant now) const {
@@ -53,6 +56,7 @@ std::optional<KillStage> GuardSchedule::take_due(base::Instant now) {
   const auto event = due_event(now);
   const auto action = event ? action_for(stage_, *event) : Action::nothing;
   if (action == Action::nothing) return std::nullopt;
+  if (stage_ != Stage::terminating) is_lock_at_risk_ = event != Event::wait_ends;
   if (action == Action::kill) return KillStage::kill;
   if (event == Event::wait_ends)
     times_ = {now, std::min(now + kill_after_, kill_at().value_or(base::kNever))};

@@ -34,7 +34,7 @@ class GuardSchedule {
   bool set_times(const KillTimes& times);
   // The guard may have been stopped until after the deadline.
   bool may_start(base::Instant now) const { return !times_ || now < times_->kill_at; }
-  // The user has sent SIGTERM or SIGINT.
+  // The user has sent SIGTERM or SIGINT, or any signal has ended the command.
   void on_stop_signal(base::Instant now) { stopped_at_ = now; }
   // The command has exited and has left processes behind. Returns `linger` or `terminate`.
   Action on_exit(base::Instant now);
@@ -43,6 +43,8 @@ class GuardSchedule {
   bool may_leave(base::Instant now) const;
   // Returns the signal to send now, if any. It returns `term` only once.
   std::optional<KillStage> take_due(base::Instant now);
+  // Returns true if the signals are due to the lease, and not to the end of the wait for leftovers.
+  bool is_lock_at_risk() const { return is_lock_at_risk_; }
   // Drops the times, because every process has got SIGKILL.
   void clear() { times_.reset(); }
 
@@ -51,6 +53,7 @@ class GuardSchedule {
   std::optional<base::Instant> kill_at() const;
 
  private:
+  bool leaves_running() const;
   base::Instant end_of_wait() const;
   std::optional<Event> due_event(base::Instant now) const;
 
@@ -61,6 +64,7 @@ class GuardSchedule {
   std::optional<base::Instant> stopped_at_;
   base::Instant exited_at_;
   Leftovers leftovers_ = Leftovers::working;
+  bool is_lock_at_risk_ = false;
 };
 
 }  // namespace holder

@@ -6,11 +6,10 @@ namespace holder {
 
 Action action_for(Stage stage, Event event) {
   using enum Action;
-  constexpr auto kStages = static_cast<std::size_t>(Stage::terminating) + 1;
   // clang-format off
-  static constexpr Action kTable[][kStages] = {
+  static constexpr Action kTable[][static_cast<std::size_t>(Stage::terminating) + 1] = {
       // waiting  standby  running    lingering  terminating
-      {give_up,   give_up, stop,      forward,   forward},    // stop_signal
+      {give_up,   give_up, stop,      stop,      forward},    // stop_signal
       {give_up,   nothing, interrupt, forward,   forward},    // hangup_signal
       {give_up,   give_up, interrupt, forward,   forward},    // quit_signal
       {give_up,   nothing, forward,   forward,   forward},    // user_signal

@@ -117,7 +117,8 @@ void LeaseRenewer::on_script_end(const CommandEnd& end) {
   is_ending_ = true;
   timer_->cancel();
   if (end.over_max) return close_session(driver_, done_);
-  release_entry(driver_, config_.grant, config_.grant.ttl.value(), [this](bool) { done_(); });
+  release_entry(
+      driver_, config_.grant, config_.grant.ttl.value(), [this](bool) { done_(); }, !end.has_succeeded());
 }
 
 // Once the script has got SIGTERM, it is killed whatever happens to the hold.

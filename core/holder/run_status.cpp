@@ -1,38 +1,59 @@
 #include "core/holder/run_status.hpp"
 
+#include <algorithm>
 #include <utility>
 
 namespace holder {
 
 void RunStatus::write_start(OnWritten done) {
+  unwritten_.assign(config_.names.rbegin(), config_.names.rend());
   state_ = "running";
   done_ = std::move(done);
-  continue_at(0);
+  read_next();
 }
 
 void RunStatus::write_outcome(const CommandEnd& end, int code, OnWritten done) {
+  unwritten_ = started_;
   state_ = end.has_succeeded() ? "done" : "failed";
   code_ = code;
   done_ = std::move(done);
-  continue_at(0);
+  read_next();
 }
 
-void RunStatus::continue_at(std::size_t name) {
-  if (name == config_.names.size()) return done_(std::nullopt);
-  if (!code_) return write(name, "");
-  driver_.begin(lock::Query(lock::GetStatus{config_.names[name]}), config_.timeout,
-                [this, name](const client::Finished& finished) {
+void RunStatus::read_next() {
+  if (unwritten_.empty()) return done_(std::nullopt);
+  driver_.begin(lock::Query(lock::GetStatus{unwritten_.back()}), config_.timeout,
+                [this](const client::Finished& finished) {
                   if (!has_reply(finished.outcome)) return done_(finished.outcome);
                   const auto* view = reply_as<lock::NameView>(finished.outcome);
-                  const bool is_own = view && view->record && view->record->token == config_.token;
-                  write(name, is_own ? std::string(view->record->value.view()) : "");
+                  on_read(view && view->record ? &*view->record : nullptr);
                 });
 }
 
-void RunStatus::write(std::size_t name, std::string value) {
-  const lock::SetStatus request{config_.names[name], state_, code_, std::move(value), config_.token, {}};
-  driver_.begin(lock::Operation(request), config_.timeout, [this, name](const client::Finished& finished) {
-    reply_as<lock::StatusSet>(finished.outcome) ? continue_at(name + 1) : done_(finished.outcome);
+void RunStatus::on_read(const lock::Record* record) {
+  const bool is_own = record != nullptr && record->token == config_.token;
+  if (is_own && !code_ && record->state == "running") {
+    unwritten_.pop_back();
+    return read_next();
+  }
+  lock::SetStatus request{unwritten_.back(), state_, code_, {}, config_.token, {}};
+  if (is_own) request.value = record->value.view();
+  if (record != nullptr && record->left) request.ttl = std::max(request.ttl, *record->left);
+  write(request);
+}
+
+void RunStatus::write(const lock::SetStatus& request) {
+  driver_.begin(lock::Operation(request), config_.timeout, [this, request](const client::Finished& finished) {
+    // Every cluster allows an hour, whatever its `record_ttl_max`.
+    auto shorter = request;
+    shorter.ttl = std::chrono::hours(1);
+    const auto* refused = reply_as<lock::Refused>(finished.outcome);
+    if (refused && refused->code == lock::Code::bad_record_ttl && request.ttl > shorter.ttl)
+      return write(shorter);
+    if (!reply_as<lock::StatusSet>(finished.outcome)) return done_(finished.outcome);
+    if (!code_) started_.push_back(request.name);
+    unwritten_.pop_back();
+    read_next();
   });
 }
 

@@ -10,28 +10,33 @@
 
 namespace holder {
 
+// A write keeps a longer retention of the record, and a value that was written under the same hold.
 class RunStatus {
  public:
   struct Config {
-    std::vector<std::string> names;  // of the hold
+    std::vector<std::string> names;  // that the hold has exclusively
     lock::Token token;
     Duration timeout;  // of each request
   };
-  // Receives the outcome of the first write that has failed, or nullopt.
+  // Receives the outcome of the first request that has failed, or nullopt.
   using OnWritten = std::function<void(const std::optional<client::Outcome>&)>;
 
   RunStatus(client::Driver& driver, Config config) : driver_(driver), config_(std::move(config)) {}
 
+  // Skips a name whose record an enclosing command of the same hold has set to `running`.
   void write_start(OnWritten done);
-  // Keeps a value that the command has written under the same hold. Requires that the lock was not lost.
+  // Writes to the names that write_start() has written. Requires that the lock was not lost.
   void write_outcome(const CommandEnd& end, int code, OnWritten done);
 
  private:
-  void continue_at(std::size_t name);
-  void write(std::size_t name, std::string value);
+  void read_next();
+  void on_read(const lock::Record* record);
+  void write(const lock::SetStatus& request);
 
   client::Driver& driver_;
   Config config_;
+  std::vector<std::string> unwritten_;  // the last one first
+  std::vector<std::string> started_;
   std::string state_;
   std::optional<std::int64_t> code_;
   OnWritten done_;

@@ -17,10 +17,13 @@ bool has_expiry(const Transition& step) {
 // only an expired entry had requested calls its end a release.
 bool fails(const Transition& step, const std::string& name, lock::Token token) {
   const auto* leave = step.executed<lock::Leave>();
+  const auto* release = step.executed<lock::Release>();
+  const bool is_reported =
+      (leave != nullptr && leave->has_failed) || (release != nullptr && release->has_failed);
   return std::ranges::any_of(step.applied.events, [&](const lock::Event& event) {
     const auto* ended = base::get_if<lock::HoldEnded>(&event);
     if (ended == nullptr || ended->name != name || ended->token != token) return false;
-    if (ended->reason == lock::EndReason::released) return leave ? leave->has_failed : has_expiry(step);
+    if (ended->reason == lock::EndReason::released) return is_reported || has_expiry(step);
     return ended->reason != lock::EndReason::session_closed;
   });
 }

@@ -78,6 +78,9 @@ class LockctlProcess {
   Task close();
 
   // The following require a grant.
+  bool is_exclusive() const {
+    return base::holds_alternative<lock::Exclusive>(base::get<lock::Acquire>(request_).locks.front().mode);
+  }
   // Writes `running`, as --status does. release() then writes the outcome.
   Task write_running();
   void start_command(const CommandScript& script, bool warn_when_lost = false);

@@ -165,8 +165,11 @@ void SimulatedCommand::run_guard() {
     leftover_may_work_until_ = now_ + script_.leftover_policy.wait;
     if (schedule_.on_exit(now_) == holder::Action::linger) reports_.emplace_back(holder::Lingering{});
   }
+  const bool was_lingering = schedule_.stage() == holder::Stage::lingering;
   const auto due = ended_at_ || kills ? std::nullopt : schedule_.take_due(now_);
-  if (due && is_alive_) reports_.emplace_back(holder::OutOfTime{*due});
+  const bool cuts_leftover = due && was_lingering && schedule_.is_lock_at_risk();
+  was_stopped_ = was_stopped_ || cuts_leftover;
+  if (due && (is_alive_ || cuts_leftover)) reports_.emplace_back(holder::OutOfTime{*due});
   if (due && !is_alive_) {
     exit_.left_behind.processes = 1;
     was_leftover_hurried_ =

@@ -144,7 +144,7 @@ const std::map<std::string, Prefixes> kMayInclude = {
     {"cli/lockctl/args/", below_lockctl({"args", "<CLI/"})},
     {"cli/lockctl/output/", below_lockctl({"args", "output", "<nlohmann/"})},
     {"cli/lockctl/process/", below_lockctl({"output", "process", "<boost/asio"})},
-    {"cli/lockctl/cluster/", below_lockctl({"args", "output", "cluster", "<boost/asio", "<nlohmann/"})},
+    {"cli/lockctl/cluster/", below_lockctl({"args", "output", "process", "cluster", "<boost/asio", "<nlohmann/"})},
     {"cli/lockctl/renewer/", below_lockctl({"output", "process", "cluster", "renewer", "<boost/asio"})},
     {"cli/lockctl/run/",
      below_lockctl({"args", "output", "process", "cluster", "renewer", "run", "<boost/asio"})},

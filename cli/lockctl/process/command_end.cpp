@@ -33,10 +33,10 @@ void print_leftovers(bool quiet, const CommandEnd& end, const std::string& lock)
   const auto& [count, worker] = end.exit.left_behind;
   const auto terminated = "terminated " + processes(count) + " that the command left running" +
                           (end.lost ? "" : " before releasing " + lock);
-  if (!worker.empty()) {
+  if (!worker.empty() && !end.lost) {
     print_notice(/*quiet=*/false,
                  terminated + "; " + worker + " may still have been working; use `wait` in " +
-                     "the script, a longer --leftover-wait, or --leave-running for a daemon");
+                     "the script, a longer --leftover-wait, or `run --leave-running` for a daemon");
   } else if (count > 0) {
     print_notice(quiet, terminated);
   }

@@ -5,7 +5,7 @@
 #include <unistd.h>
 
 #include "cli/lockctl/process/kill_tree.hpp"
-#include "cli/lockctl/process/process_probe.hpp"
+#include "cli/lockctl/process/process_names.hpp"
 
 namespace lockctl::guard {
 namespace {
@@ -17,24 +17,23 @@ bool is_shielded_from(int signal, pid_t pid) {
 
 }  // namespace
 
-CommandTree::CommandTree(KillMode mode)
-    : mode_(mode),
-      session_(::getsid(0)),
-      has_output_(!discards_output(::getpid())),
-      lockctl_group_(::getpgrp()) {}
+CommandTree::CommandTree(KillMode mode) : mode_(mode), session_(::getsid(0)), lockctl_group_(::getpgrp()) {}
 
-void CommandTree::forward(int signal, bool has_reached_group) {
+void CommandTree::forward(int signal, Reach reach) {
+  const auto has_reached = [&](pid_t group) {
+    return reach == Reach::all || (reach == Reach::group && group == lockctl_group_);
+  };
   const auto command = command_ == 0 ? std::nullopt : cli::find_process(command_);
   // Without /proc only the command is known.
   if (command_ != 0 && !command) {
-    if (!has_reached_group || ::getpgid(command_) != lockctl_group_) ::kill(command_, signal);
+    if (!has_reached(::getpgid(command_))) ::kill(command_, signal);
     return;
   }
   const bool is_stop = signal == SIGTERM || signal == SIGINT;
   if (is_stop) shutting_down_.clear();
   const pid_t job = command ? command->group : lockctl_group_;
   for (const auto& process : cli::descendants_of(::getpid())) {
-    const bool has_it = has_reached_group && process.group == lockctl_group_;
+    const bool has_it = has_reached(process.group);
     if (!has_it && (mode_ == KillMode::mixed ? process.pid != command_ : process.group != job)) continue;
     has_it ? continue_for(signal, process) : signal_and_continue(process, signal);
     if (is_stop && !is_shielded_from(signal, process.pid))
@@ -51,10 +50,14 @@ void CommandTree::terminate() {
   }
 }
 
-// A process that has also given up the output of lockctl is not waited for either.
+// su(1) runs a whole script in a new session, so that alone does not make a process a daemon. One that has no
+// output and no children must have started the session itself, or have left its directory.
 bool CommandTree::is_idle_daemon(const cli::Process& process) const {
-  if (process.session == session_ || process.state != 'S') return false;
-  return is_daemon(process, session_) || (has_output_ && discards_output(process.pid));
+  const pid_t pid = process.pid;
+  if (process.session == session_ || !is_asleep(process) || is_renewer(pid)) return false;
+  if (may_listen(pid)) return true;
+  return cli::children_of(pid).empty() &&
+         (is_daemon(process, session_) || (pid == process.session && discards_output(pid)));
 }
 
 holder::Leftovers CommandTree::survey() const {
@@ -78,7 +81,7 @@ holder::LeftBehind CommandTree::describe() const {
     if (!left.worker.empty()) continue;
     const bool is_agent =
         is_idle_daemon(process) && may_listen(process.pid) && cli::children_of(process.pid).empty();
-    if (!is_agent) left.worker = command_name_of(process.pid);
+    if (!is_agent && !is_renewer(process.pid)) left.worker = command_name_of(process.pid);
   }
   return left;
 }

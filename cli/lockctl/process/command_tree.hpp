@@ -15,6 +15,9 @@ namespace lockctl::guard {
 // The names are those of KillMode in systemd.kill(5).
 enum class KillMode : std::uint8_t { group, mixed };
 
+// The processes that a signal has certainly reached without the guard.
+enum class Reach : std::uint8_t { lockctl, group, all };
+
 class CommandTree {
  public:
   // Requires that this process is still in the session and the process group of lockctl.
@@ -24,7 +27,7 @@ class CommandTree {
   void on_command_reaped() { command_ = 0; }
 
   // Passes a signal on to the processes that have not got it from its sender.
-  void forward(int signal, bool has_reached_group);
+  void forward(int signal, Reach reach);
   // Sends SIGTERM to the processes that have not got it from this method. While the command runs in the mode
   // `mixed`, only the command gets it.
   void terminate();
@@ -40,7 +43,6 @@ class CommandTree {
 
   KillMode mode_;
   pid_t session_;
-  bool has_output_;
   pid_t lockctl_group_;
   pid_t command_ = 0;
   std::set<Identity> shutting_down_;

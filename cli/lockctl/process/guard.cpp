@@ -18,6 +18,7 @@
 #include "cli/lockctl/process/event_fds.hpp"
 #include "cli/lockctl/process/guard_protocol.hpp"
 #include "cli/lockctl/process/kill_tree.hpp"
+#include "cli/lockctl/process/process_names.hpp"
 #include "cli/lockctl/process/signal_witness.hpp"
 #include "cli/lockctl/process/watchdog.hpp"
 #include "core/base/overload.hpp"
@@ -121,7 +122,7 @@ class Loop {
 
   void forward_signals() {
     while (const auto due = origins_.take_due()) {
-      tree_.forward(due->signal, due->has_reached_group);
+      tree_.forward(due->signal, due->reach);
       if (due->signal == SIGTERM || due->signal == SIGINT) schedule_.on_stop_signal(net::now());
       next_survey_ = net::now();
     }
@@ -146,6 +147,7 @@ class Loop {
     if (childless_) return;
     tree_.on_command_reaped();
     exited_at_ = next_survey_ = net::now();
+    if (WIFSIGNALED(status)) schedule_.on_stop_signal(exited_at_);
     if (schedule_.on_exit(exited_at_) == holder::Action::linger) return send(Lingering{});
     left_behind_.processes = tree_.describe().processes;
     tree_.terminate();
@@ -169,7 +171,7 @@ class Loop {
     const bool was_lingering = schedule_.stage() == holder::Stage::lingering;
     const auto due = schedule_.take_due(net::now());
     if (!due) return;
-    if (!status_) send(OutOfTime{*due});
+    if (!status_ || (was_lingering && schedule_.is_lock_at_risk())) send(OutOfTime{*due});
     if (was_lingering) left_behind_ = tree_.describe();
     if (due == KillStage::kill) return kill_all();
     tree_.terminate();

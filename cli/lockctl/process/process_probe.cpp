@@ -125,6 +125,18 @@ void await_idle(pid_t pid) {
   }
 }
 
+bool is_asleep(const cli::Process& process) {
+  if (process.threads == 1) return process.state == 'S';
+  std::error_code error;
+  for (std::filesystem::directory_iterator at(proc_path(process.pid, "task"), error), end; at != end;
+       at.increment(error)) {
+    std::string line;
+    std::getline(std::ifstream(at->path() / "stat"), line);
+    if (const auto thread = cli::parse_stat(line); thread && thread->state != 'S') return false;
+  }
+  return true;
+}
+
 bool is_shell(pid_t pid) {
   constexpr std::string_view kShells[] = {"ash", "bash", "busybox", "csh",  "dash", "fish",
                                           "ksh", "mksh", "sh",      "tcsh", "yash", "zsh"};

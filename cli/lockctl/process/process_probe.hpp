@@ -23,6 +23,9 @@ bool has_exited(const cli::Process& process);
 // Waits until the process sleeps or has exited, for at most a second.
 void await_idle(pid_t pid);
 
+// Returns true if none of its threads is running or waiting for a device.
+bool is_asleep(const cli::Process& process);
+
 bool is_shell(pid_t pid);
 // Returns the name that `ps -e` shows.
 std::string command_name_of(pid_t pid);

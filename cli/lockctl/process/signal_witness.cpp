@@ -12,7 +12,7 @@
 #include <unistd.h>
 
 #include "cli/lockctl/process/descriptors.hpp"
-#include "cli/lockctl/process/process_probe.hpp"
+#include "cli/lockctl/process/process_names.hpp"
 #include "net/os/clock.hpp"
 
 namespace lockctl::guard {
@@ -20,7 +20,6 @@ namespace {
 
 using namespace std::chrono_literals;
 
-constexpr std::string_view kWitnessName = "lock-witness";
 // A sender that signals processes one by one gets this time to reach them all.
 constexpr base::Duration kSendingTime = 30ms;
 // Two processes may notice the same signal this far apart on a busy machine.
@@ -47,13 +46,13 @@ void replace_command_line() {
   const auto size = std::string(std::istreambuf_iterator<char>(file), {}).size();
   if (size == 0) return;
   std::memset(program_invocation_name, 0, size);
-  kWitnessName.copy(program_invocation_name, size - 1);
+  std::string_view(kWitnessName).copy(program_invocation_name, size - 1);
 }
 
 [[noreturn]] void run_witness(int reports, pid_t parent) {
   ::prctl(PR_SET_PDEATHSIG, SIGKILL);
   if (::getppid() != parent) ::_exit(0);
-  ::prctl(PR_SET_NAME, kWitnessName.data());
+  ::prctl(PR_SET_NAME, kWitnessName);
   replace_command_line();
   close_all_except({reports});
   for (int fd = 0; fd <= STDERR_FILENO; ++fd) ::close(fd);
@@ -131,7 +130,7 @@ std::optional<SignalOrigins::Decided> SignalOrigins::take_due() {
   }
   receive();
   undecided_.pop_front();
-  return Decided{received.signal, has_reached_group(received)};
+  return Decided{received.signal, reach_of(received)};
 }
 
 bool SignalOrigins::is_witness_behind(const Forward& received) const {
@@ -140,26 +139,29 @@ bool SignalOrigins::is_witness_behind(const Forward& received) const {
   return witness && witness->state == 'R';
 }
 
-// timeout(1) signals its child and at once its group. The kernel merges the two in a command that runs
-// directly under it, so one sighting explains both.
-bool SignalOrigins::has_reached_group(const Forward& received) {
+Reach SignalOrigins::reach_of(const Forward& received) {
   const auto is_same = [&](const Sighting& one) {
     return one.signal == received.signal && one.sender == received.sender &&
            std::chrono::abs(one.at - received.at) <= kNoticeTime;
   };
-  const auto is_in_guard = [&](const Sighting& one) {
-    return is_same(one) && (one.at <= started_at_ || !signals_all_processes(one.sender));
-  };
-  if (std::ranges::any_of(in_guard_, is_in_guard)) return false;
+  if (const auto own = std::ranges::find_if(in_guard_, is_same); own != in_guard_.end()) {
+    if (own->at <= started_at_ || !signals_all_processes(own->sender)) return Reach::lockctl;
+    in_guard_.erase(own);
+    std::erase_if(in_group_, is_same);
+    return Reach::all;
+  }
   const auto unused =
-      std::ranges::find_if(in_group_, [&](const auto& one) { return is_same(one) && !one.matched; });
+      std::ranges::find_if(in_group_, [&](const Sighting& one) { return is_same(one) && !one.matched; });
   if (unused != in_group_.end()) {
     unused->matched = received.at;
-    return true;
+    return Reach::group;
   }
-  return received.signal < SIGRTMIN && std::ranges::any_of(in_group_, [&](const Sighting& one) {
-           return is_same(one) && received.at - *one.matched <= kSendingTime;
-         });
+  // The kernel merges signals that follow each other closely, such as the two of timeout(1) or of a hang-up.
+  const auto has_absorbed_it = [&](const Sighting& one) {
+    return one.signal == received.signal && one.matched && received.at - *one.matched <= kSendingTime;
+  };
+  return received.signal < SIGRTMIN && std::ranges::any_of(in_group_, has_absorbed_it) ? Reach::group
+                                                                                       : Reach::lockctl;
 }
 
 }  // namespace lockctl::guard

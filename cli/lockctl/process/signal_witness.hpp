@@ -11,11 +11,10 @@
 #include <sys/types.h>
 #include <vector>
 
+#include "cli/lockctl/process/command_tree.hpp"
 #include "cli/lockctl/process/guard_protocol.hpp"
 
 namespace lockctl::guard {
-
-inline constexpr const char* kGuardName = "lock-guard";
 
 // Forks the witness, which writes to `reports`. Requires that all signals are blocked. Returns its pid, or
 // -1.
@@ -26,7 +25,7 @@ class SignalOrigins {
  public:
   struct Decided {
     int signal;
-    bool has_reached_group;  // of lockctl
+    Reach reach;
   };
 
   explicit SignalOrigins(int reports);
@@ -51,7 +50,7 @@ class SignalOrigins {
     std::optional<base::Instant> matched = {};  // the time of the signal to lockctl that it explains
   };
   bool is_witness_behind(const Forward& received) const;
-  bool has_reached_group(const Forward& received);
+  Reach reach_of(const Forward& received);
 
   int reports_;
   int own_signals_;

@@ -67,6 +67,7 @@ class GuardedCommand : public holder::Command {
                                       },
                                       [&](guard::Lingering lingering) {
                                         pid_ = 0;
+                                        is_lingering_ = true;
                                         return Report(lingering);
                                       },
                                       [](const guard::Ended& ended) { return Report(exit_of(ended)); },
@@ -89,6 +90,7 @@ class GuardedCommand : public holder::Command {
   }
 
   void forward(const Signal& signal) { send(guard::Forward{signal.number, signal.sender, net::now()}); }
+  bool is_lingering() const { return is_lingering_; }
   void stop_listening() { on_report_ = nullptr; }
 
  private:
@@ -113,6 +115,7 @@ class GuardedCommand : public holder::Command {
   std::function<void()> on_report_;
   std::deque<std::string> unsent_;
   pid_t pid_ = 0;
+  bool is_lingering_ = false;
   base::Lifeline lifeline_;
 };
 
@@ -122,7 +125,7 @@ void print_supervisor_notice(const SupervisorConfig& config, const holder::Notic
   const auto message = loss_message(
       {config.lock, "command", config.timing.ttl, max_hold, config.timing.warn_when_lost}, notice);
   if (notice.kind == Kind::lingering)
-    return print_notice(config.quiet, message + "; see --leftover-wait and --leave-running in the help");
+    return print_notice(config.quiet, message + "; --leftover-wait limits this wait");
   if (notice.kind == Kind::killed || notice.kind == Kind::stuck) return print_notice(config.quiet, message);
   print_error(message, notice.kind == Kind::guard_killed ? cli::kFailed : cli::kLost);
 }
@@ -149,9 +152,11 @@ CommandEnd supervise(boost::asio::io_context& io, Signals& signals, guard::Guard
         lingering.start(kLingeringNoticeAfter,
                         [&config, notice] { print_supervisor_notice(config, notice); });
       });
+  int late_stop = 0;
   const SignalScope scope{signals};
   signals.handle(
       [&](const Signal& signal) {
+        if (command.is_lingering() && signal.event() == holder::Event::stop_signal) late_stop = signal.number;
         if (supervisor.on_signal(signal.event())) command.forward(signal);
       },
       [&] {
@@ -164,6 +169,11 @@ CommandEnd supervise(boost::asio::io_context& io, Signals& signals, guard::Guard
   supervisor.start([&](const CommandEnd& its) { end = its; });
   while (!end) io.run_one();
   command.stop_listening();
+  // The exit code of the command does not show that its leftover processes were interrupted.
+  if (late_stop != 0) {
+    end->exit.code = cli::kSignalBase + late_stop;
+    end->exit.signal = late_stop;
+  }
   return *end;
 }
 

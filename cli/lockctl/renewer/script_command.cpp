@@ -58,7 +58,7 @@ void ScriptCommand::step() {
   if (script_.is_work_over()) {
     is_over_ = true;
     watchdog_.dismiss();
-    return report(holder::Exit{});
+    return report(holder::Exit{script_.has_failed() ? 1 : 0});
   }
   if (script_.is_work_orphaned() && !is_urgent) on_orphaned_();
   const auto due = schedule_.take_due(net::now());

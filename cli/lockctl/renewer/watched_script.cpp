@@ -21,11 +21,6 @@
 namespace lockctl {
 namespace {
 
-bool is_renewer(pid_t pid) {
-  const auto name = command_name_of(pid);
-  return name == kRenewerName || name == kRenewerWatchdogName;
-}
-
 // From Linux 6.15, PIDFD_GET_INFO reports the wait status of a process that has been reaped.
 std::optional<int> status_of_reaped(int pidfd) {
   struct Info {
@@ -184,6 +179,7 @@ WatchedScript::State WatchedScript::judge_exit() {
   if (is_stopping_) return State::killed;
   auto status = may_be_signaled() ? cli::status_of_zombie(script_) : std::nullopt;
   if (!status) status = status_of_reaped(descriptor_);
+  has_failed_ = status.value_or(0) != 0;
   const auto code = status ? std::optional(WEXITSTATUS(*status)) : std::nullopt;
   if (status && (WIFSIGNALED(*status) || (code > cli::kSignalBase && code < cli::kSignalBase + NSIG)))
     return State::killed;
@@ -191,7 +187,10 @@ WatchedScript::State WatchedScript::judge_exit() {
   const auto was_left = [&](const cli::Process& process) {
     return (signaled_at_ && process.started <= *signaled_at_) || foreground_.was_left_running(process, code);
   };
-  if (std::ranges::any_of(roots(), was_left)) return State::killed;
+  if (std::ranges::any_of(roots(), was_left)) {
+    has_failed_ = true;
+    return State::killed;
+  }
   if (code.value_or(0) == 0 || !foreground_.has_trap()) return State::exited;
   // The script may only have failed, so a daemon that it has just started does not count.
   for (auto& [pid, member] : members_) member.is_survivor = false;

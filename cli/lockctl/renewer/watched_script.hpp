@@ -13,14 +13,11 @@
 #include <vector>
 
 #include "cli/common/process.hpp"
+#include "cli/lockctl/process/process_names.hpp"
 #include "cli/lockctl/renewer/foreground_watch.hpp"
 #include "core/base/time.hpp"
 
 namespace lockctl {
-
-// The lease renewer and its watchdog have these names. They are no script's work.
-inline constexpr const char* kRenewerName = "lock-keeper";
-inline constexpr const char* kRenewerWatchdogName = "lock-watchdog";
 
 // A forked copy continues by itself.
 class WatchedScript {
@@ -49,6 +46,8 @@ class WatchedScript {
   // The following reflect the last scan. The work is over if the script has exited normally, or if it was
   // killed and the commands that it started since this process began have ended.
   bool is_work_over() const;
+  // Returns true if the script is known to have been killed, or to have exited with a code other than 0.
+  bool has_failed() const { return has_failed_; }
   bool is_work_orphaned() const { return state_ == State::killed; }
   // Returns the processes of the work, the oldest first. The script is one while it runs.
   std::vector<cli::Process> work() const;
@@ -99,6 +98,7 @@ class WatchedScript {
   ForegroundWatch foreground_;
   State state_ = State::running;
   bool is_stopping_ = false;
+  bool has_failed_ = false;
 };
 
 }  // namespace lockctl

@@ -40,8 +40,9 @@ void LockedCommandFlags::declare(Flags& flags) {
               "Forward signals to the command's process group, or to it alone (default: group)");
   flags.value("--leftover-wait", leftover_wait, "DURATION",
               "Time for background processes to finish after the command exits (default: 10s)");
-  flags.toggle("--leave-running", leave_running,
-               "Release the lock when the command exits, and leave its daemons running");
+  if (may_leave_running)
+    flags.toggle("--leave-running", leave_running,
+                 "Release the lock when the command exits, and leave its daemons running");
   flags.toggle("--show-args", show_args, "Show the arguments of the command to other clients",
                "LOCKD_SHOW_ARGS");
   flags.toggle("--allow-leftovers", allow_leftovers,

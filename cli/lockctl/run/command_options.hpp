@@ -41,6 +41,7 @@ struct LockedCommandFlags {
   std::string kill_after;
   std::string kill_mode = "group";
   std::string leftover_wait;
+  bool may_leave_running = true;  // If false, the subcommand has no such flag.
   bool leave_running = false;
   bool allow_leftovers = false;
   bool show_args = false;

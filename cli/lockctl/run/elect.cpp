@@ -72,6 +72,8 @@ struct ElectFlags {
 
   void declare(Flags& flags) {
     run.lock.declare_exclusive_or_pool(flags, LockedCommandFlags::kTtlAbout);
+    // The next campaign would start a second daemon beside the one that was left.
+    run.may_leave_running = false;
     run.declare(flags);
   }
   Action read(const Global& global) const {

@@ -1,4 +1,6 @@
 // lockctl run: acquires the lock, runs the command and releases the lock.
+#include <algorithm>
+
 #include "cli/lockctl/args/values.hpp"
 #include "cli/lockctl/run/name_hints.hpp"
 #include "cli/lockctl/run/run_locked.hpp"
@@ -125,6 +127,11 @@ struct RunFlags {
     if (!redis_key.empty()) return read_key(global);
     auto command = run.read("run", global);
     command.writes_status = status;
+    const auto is_exclusive = [](const lock::Wanted& one) {
+      return base::holds_alternative<lock::Exclusive>(one.mode);
+    };
+    if (status && std::ranges::none_of(command.lock.locks, is_exclusive))
+      throw UsageError("--status requires an exclusive lock, because a name has only one status record");
     command.warn_when_lost = on_lost == "warn";
     return [global, command, red = red] {
       print_name_hints(global, command.lock);

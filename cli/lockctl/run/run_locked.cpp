@@ -40,11 +40,23 @@ RunResult finish(const CommandEnd& end, ClusterClient& cluster, const Global& gl
   return {cli::kLost, RunEnd::lost};
 }
 
+// A shared name has other holders, whose records this command must not replace.
+std::vector<std::string> status_names_of(const Global& global, const LockedCommand& held,
+                                         const Granted& granted) {
+  const auto all = full_names_of(global, held.lock, granted);
+  std::vector<std::string> names;
+  for (std::size_t i = 0; i < all.size(); ++i) {
+    if (base::holds_alternative<lock::Exclusive>(held.lock.locks.at(i).mode)) names.push_back(all[i]);
+  }
+  return names;
+}
+
 // Runs one step of `--status`, and reports its failure. Returns false then.
-bool write_run_status(ClusterClient& cluster, const Global& global, const std::string& context,
+bool write_run_status(ClusterClient& cluster, const Global& global, const LockOptions& held,
                       const auto& begin) {
   const auto failure = cluster.await_result<std::optional<client::Outcome>>(begin);
   if (!failure) return true;
+  const auto context = "cannot write the status of " + held.title() + ": ";
   if (const auto* refused = holder::reply_as<lock::Refused>(*failure)) {
     fail(*refused, cli::kFailed, context);
   } else {
@@ -92,11 +104,14 @@ RunResult run_locked(const Global& global, const LockedCommand& requested, const
   auto environment = command_environment(global, cluster, held.lock, granted->token, granted->slots);
   environment.insert(environment.end(), hooks.environment.begin(), hooks.environment.end());
   holder::RunStatus status(cluster,
-                           {full_names_of(global, held.lock, *granted), granted->token, global.timeout});
-  const auto status_context = "cannot write the status of " + held.lock.title() + ": ";
-  if (held.writes_status && !write_run_status(cluster, global, status_context,
-                                              [&](const auto& done) { status.write_start(done); })) {
-    finish({.exit = {cli::kFailed}}, cluster, global, held, *granted);
+                           {status_names_of(global, held, *granted), granted->token, global.timeout});
+  const auto write_status = [&](const auto& begin) {
+    return !held.writes_status || write_run_status(cluster, global, held.lock, begin);
+  };
+  if (!write_status([&](const auto& done) { status.write_start(done); })) {
+    const CommandEnd not_started{.exit = {cli::kFailed}};
+    write_status([&](const auto& done) { status.write_outcome(not_started, cli::kFailed, done); });
+    finish(not_started, cluster, global, held, *granted);
     return {cli::kFailed};
   }
   if (hooks.on_start) hooks.on_start();
@@ -105,16 +120,14 @@ RunResult run_locked(const Global& global, const LockedCommand& requested, const
   // A Ctrl-C or Ctrl-\ that arrives after the command has ended must still end the enclosing script or loop.
   std::optional<int> late;
   signals.handle([&](const Signal& signal) {
-    if (signal.number == SIGINT || signal.number == SIGQUIT) late = signal.number;
+    if (!signal.is_ignored && (signal.number == SIGINT || signal.number == SIGQUIT)) late = signal.number;
   });
   if (hooks.on_end && end.exec_error == 0 && !end.lost) hooks.on_end(cluster, granted->token, end);
-  if (held.writes_status && !end.lost) {
-    const int code = end.exec_error != 0 ? code_of_exec_error(end.exec_error) : end.exit.code;
-    const auto write = [&](const auto& done) { status.write_outcome(end, code, done); };
-    // The release then turns the record into `lost`.
-    if (!write_run_status(cluster, global, status_context, write) && code == 0)
-      end.exit.code = cli::kUnknownOutcome;
-  }
+  const int code = end.exec_error != 0 ? code_of_exec_error(end.exec_error) : end.exit.code;
+  const bool is_recorded =
+      end.lost || write_status([&](const auto& done) { status.write_outcome(end, code, done); });
+  // The release then turns the record into `lost`.
+  if (!is_recorded && code == 0) end.exit.code = cli::kUnknownOutcome;
   auto held_end = finish(end, cluster, global, held, *granted);
   if (late) held_end = {ended_by(*late)};
   return held_end;

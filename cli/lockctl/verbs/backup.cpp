@@ -66,7 +66,9 @@ class BackupTransfer {
  public:
   BackupTransfer(const Global& global, ClusterClient& cluster)
       : global_(global), cluster_(cluster), signals_(cluster.io()) {
-    signals_.handle([this](const Signal& signal) { signal_ = signal.number; });
+    signals_.handle([this](const Signal& signal) {
+      if (signal.ends_wait()) signal_ = signal.number;
+    });
   }
 
   // Returns the exit code.

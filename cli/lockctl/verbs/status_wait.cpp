@@ -1,6 +1,7 @@
 #include "cli/lockctl/verbs/status_wait.hpp"
 
 #include <algorithm>
+#include <utility>
 
 #include "cli/common/exit_code.hpp"
 #include "cli/lockctl/cluster/endpoints.hpp"
@@ -11,7 +12,6 @@
 #include "cli/lockctl/output/view_text.hpp"
 #include "cli/lockctl/output/wait_progress.hpp"
 #include "core/base/duration.hpp"
-#include "net/os/clock.hpp"
 
 namespace lockctl {
 
@@ -63,42 +63,51 @@ bool has_outdated_outcome(const WaitStatus& wait, const lock::NameView& view) {
   return view.record->token ? *view.record->token < holder.token : view.record->age > holder.held_for;
 }
 
-// Waits until the record no longer has this revision. Returns the exit code, or nullopt if the wait for an
-// outcome must follow. A watch is used, because the end of a hold does not change the record.
-std::optional<int> await_change(const Global& global, const WaitStatus& wait, lock::Revision outdated) {
+// Waits for an outcome other than the revision `outdated`, or for the lock to become free. The end of a hold
+// does not change the record, so this watches the name. It also sends a WaitStatus once that can block, which
+// cannot miss an outcome that the next holder replaces at once.
+int await_current_outcome(const Global& global, const WaitStatus& wait, const lock::NameView& first) {
   const auto endpoints = find_endpoints(global);
   if (!endpoints) return fail(endpoints.failure(), cli::kUsage);
   const auto name = global.full_name(wait.name);
+  const auto outdated = has_outcome(first) ? first.record->revision : lock::Revision();
   const lock::Query watch = lock::Watch{name, std::nullopt};
   OneShot request{"status --wait " + wait.name, watch, wait.wait, wait.consistency};
-  request.late = wait.name + " has no outcome of its current hold in time";
+  if (wait.wait) request.late = wait.name + " has no outcome after " + base::format_duration(*wait.wait);
   ClusterClient cluster(endpoints.value(), kSessionTtl, request.doing);
-  std::optional<client::Outcome> failure;
-  bool has_changed = false;
+  std::optional<client::Outcome> end;
+  const auto on_finished = [&](const client::Finished& finished) { end = end.value_or(finished.outcome); };
   const ServerTimeout server_timeout(cluster, global, name, [&] {
     request.late.clear();
     request.within = global.timeout;
-    failure = client::TimedOut{};
+    end = client::TimedOut{};
   });
-  cluster.begin(
-      watch, wait.wait,
-      [&](const client::Finished& finished) { failure = failure.value_or(finished.outcome); }, {},
-      lock::Consistency::linearizable, [&](const lock::Reply&) { has_changed = true; });
-  for (;;) {
-    while (!has_changed && !failure) cluster.io().run_one();
-    if (failure) return conclude(global, request, cluster, *failure, unexpected);
-    has_changed = false;
-    const auto read = cluster.ask(lock::Query(lock::GetStatus{name}), global.timeout).outcome;
-    const auto* view = holder::reply_as<lock::NameView>(read);
-    if (view == nullptr) {
-      failure = read;
-    } else if (view->record && view->record->revision != outdated) {
-      return has_outcome(*view) ? std::optional(print_outcome(global, *view)) : std::nullopt;
-    } else if (view->holders.empty() && view->waiters == 0) {
+  bool has_changed = false, is_waiting = false, was_held = !first.holders.empty();
+  cluster.begin(watch, wait.wait, on_finished, {}, lock::Consistency::linearizable,
+                [&](const lock::Reply&) { has_changed = true; });
+  while (!end) {
+    if (!std::exchange(has_changed, false)) {
+      cluster.io().run_one();
+      continue;
+    }
+    const auto read = cluster.ask(lock::Query(lock::GetStatus{name}), global.timeout);
+    const auto* view = holder::reply_as<lock::NameView>(read.outcome);
+    if (end || view == nullptr || (has_outcome(*view) && view->record->revision != outdated)) {
+      on_finished(read);
+      break;
+    }
+    if (was_held && view->holders.empty() && view->waiters == 0) {
       print_notice(global.quiet, wait.name + " is free, and its last holder has written no outcome");
       return cli::kNo;
     }
+    was_held = was_held || !view->holders.empty();
+    if (!has_outcome(*view) && !std::exchange(is_waiting, true))
+      cluster.begin(lock::Query(lock::WaitStatus{name, std::nullopt}), std::nullopt, on_finished);
   }
+  return conclude(global, request, cluster, *end, [&](const lock::Reply& reply) -> int {
+    const auto* view = base::get_if<lock::NameView>(&reply);
+    return view ? print_outcome(global, *view) : unexpected(reply);
+  });
 }
 
 // With a timeout of zero, the current state is the result.
@@ -122,25 +131,16 @@ int execute(const Global& global, const WaitStatus& wait) {
   const OneShot probe{"status " + wait.name, lock::Query(lock::GetStatus{global.full_name(wait.name)}),
                       wait.wait ? std::optional(std::min(*wait.wait, global.timeout)) : std::nullopt,
                       wait.consistency};
-  bool is_finished = false;
-  std::optional<lock::Revision> outdated;
+  lock::NameView first;
   const int reached = request_once(global, probe, [&](const lock::Reply& reply) -> int {
-    const auto* view = base::get_if<lock::NameView>(&reply);
-    if (view != nullptr && has_outdated_outcome(wait, *view)) outdated = view->record->revision;
-    is_finished = view != nullptr && has_outcome(*view) && !outdated;
+    if (const auto* view = base::get_if<lock::NameView>(&reply)) first = *view;
     return cli::kYes;
   });
   if (reached != cli::kYes) return reached;
+  const bool is_finished = has_outcome(first) && !has_outdated_outcome(wait, first);
   if (!wait.wait && !is_finished) hint_if_timeout_mistaken(global);
-  if (!outdated) return await_outcome(global, wait);
-  const auto begun = net::now();
-  if (const auto code = await_change(global, wait, *outdated)) return *code;
-  auto rest = wait;
-  if (rest.wait) {
-    const auto left = std::chrono::ceil<lock::Millis>(*rest.wait - (net::now() - begun));
-    rest.wait = std::max(left, lock::Millis(1));
-  }
-  return await_outcome(global, rest);
+  if (!wait.is_for_current_hold) return await_outcome(global, wait);
+  return is_finished ? print_outcome(global, first) : await_current_outcome(global, wait, first);
 }
 
 }  // namespace lockctl

@@ -76,10 +76,11 @@ Outcome release_entry(Context& ctx, const Caller& caller, const Release& request
   const std::string by = is_own ? "" : "by " + std::string(caller.session.who.view());
   const std::string notice = is_own ? "" : "released " + by;
   if (std::ranges::all_of(hold.entries, ends)) {
-    end_hold(ctx, request.token, {EndReason::released, entry.session, by, notice, caller.id});
+    end_hold(ctx, request.token,
+             {EndReason::released, entry.session, by, notice, caller.id, false, request.has_failed});
   } else {
     notify_removed(ctx, request.token, ctx.locks.remove_entries(request.token, ctx.sessions, ends), notice);
-    continue_hold(ctx, request.token, true);
+    continue_hold(ctx, request.token, true, request.has_failed);
   }
   return Released{};
 }
@@ -169,9 +170,9 @@ Outcome execute(Context& ctx, const Caller& caller, const Leave& request) {
   ctx.locks.remove_entries(token, ctx.sessions, [&](const HoldEntry& entry) {
     return entry.session == caller.id && entry.acquire == request.acquire;
   });
+  const Ending ending{.reason = EndReason::released, .session = caller.id, .has_failed = request.has_failed};
   if (ctx.locks.holds().at(token).entries.empty()) {
-    end_hold(ctx, token,
-             {.reason = EndReason::released, .session = caller.id, .has_failed = request.has_failed});
+    end_hold(ctx, token, ending);
   } else {
     continue_hold(ctx, token, true, request.has_failed);
   }

@@ -94,14 +94,15 @@ std::optional<Outcome> refuse_operation(Context& ctx, const Caller& caller, cons
   return std::nullopt;
 }
 
-// A stored grant and its hold may have moved in different messages. Each has then gained the time that its
-// own message was in transit, so the reply is cut to what the hold has.
-Reply replay(const Context& ctx, const Outcome& outcome) {
+// The stored grant of a waiter or of a pool may have moved in another message than its hold. Each has then
+// gained the time that its own message was in transit, so the reply is cut to what the hold has.
+Reply replay(const Context& ctx, const Operation& operation, const Outcome& outcome) {
   Reply reply = ctx.to_reply(outcome);
   auto* granted = base::get_if<Granted>(&reply);
-  if (granted == nullptr || ctx.head.level < base::kLevelFourth || ctx.shards.placement() == nullptr)
+  if (granted == nullptr || (!granted->waited && granted->names.empty())) return reply;
+  if (ctx.head.level < base::kLevelFourth || ctx.shards.placement() == nullptr) return reply;
+  if (ctx.shards.other_owner(granted->names.empty() ? name_in(operation) : granted->names.front()))
     return reply;
-  if (!granted->names.empty() && ctx.shards.other_owner(granted->names.front())) return reply;
   const auto hold = ctx.locks.holds().find(granted->token);
   const bool exists = hold != ctx.locks.holds().end();
   const auto limit = [&](LogTime& end, LogTime latest) {
@@ -146,7 +147,7 @@ Reply apply(Context& ctx, const Sequenced& request) {
   acknowledge(ctx, request.session, session, request.acknowledged);
   if (request.sequence <= session.acknowledged) return StaleSequence{};
   if (const auto known = session.outcomes.find(request.sequence); known != session.outcomes.end())
-    return replay(ctx, known->second);
+    return replay(ctx, request.operation, known->second);
   if (const auto waiting = session.waiting.find(request.sequence); waiting != session.waiting.end())
     return queued(ctx.state, waiting->second, ctx.head.stamp);
   if (auto elsewhere = find_other_owner(ctx.shards, request.operation)) return std::move(*elsewhere);

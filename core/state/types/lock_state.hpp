@@ -171,7 +171,7 @@ struct RecordState {
   // This is set once the writer of `running` has failed. It is the newest token that the name had then.
   Token orphaned_at = {};
   FIELDS(state, code, value, writer, token, attempt_token, attempt, revision, written, end, cut, once, late,
-         touched, SINCE(2, begun), SPARSE_SINCE(4, orphaned_at));
+         touched, SINCE(2, begun), IGNORABLE_SINCE(4, orphaned_at));
 };
 
 struct KeyState {

@@ -168,11 +168,12 @@ lock::Queueing Generator::draw_queueing() {
 }
 
 void Generator::fill(lock::Release& request) {
-  auto& [name, token, entry] = request;
+  auto& [name, token, entry, has_failed] = request;
   const auto* grant = percent(Feature::detached, 25) ? draw_grant(Use::any) : nullptr;
   const auto target = grant ? Target{grant->names.front(), grant->token} : draw_target(Use::any);
   name = target.name;
   token = target.token;
+  has_failed = token.value % 3 == 0;
   if (!grant) return;
   auto& [session, acquire] = entry.emplace();
   session = grant->session;

@@ -45,7 +45,7 @@ TEST_F(Leftovers, ThatAreIdleAgentsDoNotDelayTheRelease) {
 
 TEST_F(Leftovers, MayBeLeftRunning) {
   create("sh", "sleep 600 >/dev/null & echo $! >$F.daemon");
-  for (const std::string verb : {"run", "elect", "once"}) {
+  for (const std::string verb : {"run", "once"}) {
     const auto end = start("$L " + verb + " --leave-running $N -- sh $F.sh").wait();
     const pid_t daemon = written_pid("daemon");
     EXPECT_EQ(end.code, 0) << end.err;
@@ -66,6 +66,26 @@ TEST_F(Leftovers, AreKilledInEveryModeIfTheLockIsAtRisk) {
     run.signal(SIGCONT);
     EXPECT_EQ(run.wait().code, 122);
   }
+}
+
+TEST_F(Leftovers, ThatAreStoppedForTheLeaseAreALoss) {
+  EXPECT_EQ(start("$L -q run --max-hold 2s $N -- sh -c 'sleep 600 &'").wait().code, 122);
+}
+
+// su(1) also runs its command in a new session.
+TEST_F(Leftovers, OfAScriptInAnotherSessionAreWaitedFor) {
+  create("sh", "echo whole > >(sleep 0.3; cat >$F.result)");
+  EXPECT_EQ(start("$L -q run $N -- sh -c 'setsid -w bash $F.sh >/dev/null 2>&1'").wait().err, "");
+  EXPECT_EQ(read("result"), "whole\n");
+}
+
+TEST_F(Leftovers, OfAnInterruptedCommandAreNotLeftRunning) {
+  create("sh", "sleep 600 & echo $! >$F.job; trap 'exit 1' TERM; echo $$ >$F.script; wait");
+  auto run = start("exec $L -q run --kill-mode mixed --leave-running $N -- sh $F.sh");
+  written_pid("script");
+  run.signal(SIGTERM);
+  EXPECT_EQ(run.wait().code, 1);
+  EXPECT_TRUE(world::dead(written_pid("job")));
 }
 
 TEST_F(Leftovers, ThatNoStopSignalHasReachedAreNotWaitedForLong) {

@@ -85,6 +85,48 @@ TEST_F(RunStatus, IsNotAwaitedFromAHoldThatHasEndedWithoutOne) {
   const auto end = start("$L acquire -t 5s $N && $L status $N --wait --current").wait();
   EXPECT_EQ(end.code, 1);
   EXPECT_THAT(end.err, HasSubstr("has written no outcome"));
+  EXPECT_EQ(exit_code_of("t=$($L acquire -t 5s $N) && $L status $N --set migrating --token $t && "
+                         "$L status $N --wait --current"),
+            1);
+}
+
+TEST_F(RunStatus, IsNotEndedByANestedRun) {
+  const auto end = start("$L run --status $N -- sh -c '$L run --status $N -- true; $L status $N'").wait();
+  EXPECT_THAT(end.out, HasSubstr("state     running"));
+  EXPECT_EQ(state(), "done");
+}
+
+TEST_F(RunStatus, OfASharedNameIsLeftAlone) {
+  ASSERT_EQ(exit_code_of("$L run --status $N -- false"), 1);
+  EXPECT_EQ(exit_code_of("$L run --status $N:s,$N-copy -- true && $L status $N-copy --wait -w 0"), 0);
+  EXPECT_EQ(state(), "failed");
+  EXPECT_EQ(exit_code_of("$L run --status -s $N -- true"), 125);
+}
+
+TEST_F(RunStatus, KeepsALongerRetention) {
+  ASSERT_EQ(exit_code_of("$L status $N --set ready -t 30d && $L run --status $N -- true"), 0);
+  EXPECT_GT(status()["record"]["left_ms"], 29LL * 24 * 3'600'000);
+}
+
+TEST_F(RunStatus, IsLostAfterAScriptWithWhilePidWasKilled) {
+  auto script = start("t=$($L acquire --while-pid $$ $N); $L status $N --set running --token $t; " + work_);
+  written_pid("work");
+  script.signal(SIGKILL);
+  ASSERT_TRUE(world::eventually([&] { return world::dead(script.pid()); }));
+  create("finish");
+  EXPECT_EQ(exit_code_of("$L status $N --wait"), 1);
+}
+
+TEST_F(RunStatus, ThatAWaiterHasTakenOverCanBeBackedUp) {
+  create("sh", "$L status $N --set running; " + work_ + "; false");
+  auto run = start("exec $L run $N -- sh $F.sh");
+  written_pid("work");
+  auto waiter = start("exec $L acquire $N");
+  ASSERT_TRUE(gets_a_waiter());
+  create("finish");
+  ASSERT_EQ(waiter.wait().code, 0);
+  EXPECT_EQ(state(), "running");
+  EXPECT_EQ(exit_code_of("$L backup $F.backup && $L health"), 0);
 }
 
 }  // namespace

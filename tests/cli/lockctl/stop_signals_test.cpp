@@ -53,7 +53,7 @@ TEST_F(StopSignals, ToAllProcessesOfLockctlAreNotLost) {
   written_pid("pid");
   const pid_t watchdog = child_named(run.pid(), "lock-guard");
   for (const pid_t pid :
-       {child_named(watchdog, "lock-witness"), child_named(watchdog, "lock-guard"), watchdog})
+       {child_named(watchdog, "signal-witness"), child_named(watchdog, "lock-guard"), watchdog})
     ::kill(pid, SIGTERM);
   run.signal(SIGTERM);
   EXPECT_EQ(signals_until_the_end(run), "TERM\n");
@@ -62,7 +62,7 @@ TEST_F(StopSignals, ToAllProcessesOfLockctlAreNotLost) {
 TEST_F(StopSignals, AreForwardedWithoutAWitness) {
   auto run = start("exec setsid $L -q run $N -- bash $F.counter");
   written_pid("pid");
-  ::kill(child_named(child_named(run.pid(), "lock-guard"), "lock-witness"), SIGKILL);
+  ::kill(child_named(child_named(run.pid(), "lock-guard"), "signal-witness"), SIGKILL);
   run.signal(SIGTERM);
   EXPECT_EQ(signals_until_the_end(run), "TERM\n");
 }
@@ -101,6 +101,23 @@ TEST_F(StopSignals, LeaveAJobWithoutAResultWhateverItsExitCode) {
   run.signal(SIGTERM);
   EXPECT_EQ(run.wait().code, 0);
   EXPECT_EQ(start("$L -q once $N -- echo again").wait().out, "again\n");
+}
+
+TEST_F(StopSignals, ThatInterruptLeftoversAreNoSuccess) {
+  create("sh", "(" + work_ + ") &");
+  auto run = start("exec $L once --leftover-wait 1m $N -- sh $F.sh");
+  ASSERT_TRUE(
+      world::eventually([&] { return run.err().find("has left processes running") != std::string::npos; }));
+  run.signal(SIGTERM);
+  EXPECT_EQ(run.wait().code, 143);
+  EXPECT_EQ(start("$L -q once $N -- echo again").wait().out, "again\n");
+}
+
+TEST_F(StopSignals, ThatLockctlIgnoresAreStillForwarded) {
+  auto run = start("trap '' TERM; exec $L -q run $N -- env --default-signal=TERM bash $F.counter");
+  written_pid("pid");
+  run.signal(SIGTERM);
+  EXPECT_EQ(signals_until_the_end(run), "TERM\n");
 }
 
 TEST_F(StopSignals, EndCatchingUp) {

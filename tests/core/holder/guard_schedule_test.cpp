@@ -42,10 +42,12 @@ TEST(GuardSchedules, WaitLongAfterAStopSignalOnlyForProcessesThatHaveGotIt) {
   EXPECT_EQ(schedule.next_due(), Instant{110s});
 }
 
-TEST(GuardSchedules, LeaveNoProcessRunningThatIsShuttingDown) {
+TEST(GuardSchedules, LeaveNoProcessOfAnInterruptedCommandRunning) {
   EXPECT_TRUE(after_exit(Leftovers::working, true).may_leave({101s}));
   EXPECT_FALSE(after_exit(Leftovers::working).may_leave({200s}));
-  EXPECT_FALSE(after_exit(Leftovers::shutting_down, true).may_leave({200s}));
+  auto stopped = after_exit(Leftovers::working, true);
+  stopped.on_stop_signal({100s});
+  EXPECT_FALSE(stopped.may_leave({200s}));
 }
 
 TEST(GuardSchedules, LeaveNothingRunningOnceTheLockIsAtRisk) {

@@ -52,7 +52,8 @@ TEST(RangeImport, GivesAStoredGrantNoMoreTimeThanItsHold) {
   Machine second = add_group(first);
   const SessionId id = open_session(first);
   // The reply is filed under "a", and the hold is of "b".
-  reply_to(first, Sequenced{open_session(first), Sequence(1), {}, Acquire{{{"a", Exclusive{}}}, true}});
+  reply_to(first,
+           Sequenced{open_session(first), Sequence(1), {}, Acquire{{{"a", Exclusive{}}}, true, {}, ""}});
   Acquire any{{{"a", Exclusive{}}, {"b", Exclusive{}}}, true, Millis(1'000), ""};
   any.any = 1;
   const Sequenced request{id, Sequence(1), {}, any};
@@ -69,8 +70,8 @@ TEST(RangeImport, BringsTheSessionThatMustConfirmABreak) {
   Machine first;
   Machine second = add_group(first);
   const SessionId id = open_session(first), other = open_session(first);
-  reply_to(first, Sequenced{other, Sequence(1), {}, Acquire{{{"a", Exclusive{}}}, true}});
-  Acquire any{{{"a", Exclusive{}}, {"b", Exclusive{}}}, true};
+  reply_to(first, Sequenced{other, Sequence(1), {}, Acquire{{{"a", Exclusive{}}}, true, {}, ""}});
+  Acquire any{{{"a", Exclusive{}}, {"b", Exclusive{}}}, true, {}, ""};
   any.any = 1;
   const Token token = base::get<Granted>(reply_to(first, Sequenced{id, Sequence(1), {}, any})).token;
   reply_to(first, Sequenced{other, Sequence(2), {}, Break{"b", token, "a test"}});

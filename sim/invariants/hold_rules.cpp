@@ -140,7 +140,10 @@ Wrong judge_hold(const Transition& step, Token token, const Hold& hold) {
 // The lock delay of a broken hold follows only if an entry has not confirmed the break in time.
 Wrong judge_block(const Transition& step, Token token, const lock::Block& block) {
   LogTime delay = delayed_until(step.before, token);
-  const bool is_unconfirmed = !block.entries.empty() && block.until <= step.after.stamp();
+  // From level 4 the block is extended for a client that may not have been told of the break.
+  const auto* kept = row_of(step.after.blocks(), token);
+  const bool is_extended = kept != nullptr && kept->confirmable && step.after.level() >= base::kLevelFourth;
+  const bool is_unconfirmed = !block.entries.empty() && block.until <= step.after.stamp() && !is_extended;
   if (step.command == nullptr && is_unconfirmed) delay = std::max(delay, block.until + block.lock_delay);
   return judge_lock_delay(step, token, delay);
 }

@@ -70,8 +70,35 @@ void expire_entries(Context& ctx, Token token, EndReason reason, const std::stri
   continue_hold(ctx, token, false);
 }
 
+// A session keeps only its newest notices. If that of a break was dropped, the client may still rely on the
+// hold, so the block lasts for another lease, and this returns true. The notice is repeated as soon as it
+// need not replace that of another block.
+bool repeat_notices(Context& ctx, Token token) {
+  const auto is_unblocked = [&](const TakenEntry& notice) {
+    return !ctx.locks.blocks().contains(notice.token);
+  };
+  LogTime until;
+  for (const HoldEntry& entry : ctx.locks.blocks().at(token).entries) {
+    Session* session = entry.detached ? nullptr : ctx.sessions.edit_if_present(entry.session);
+    if (session == nullptr || session->is_inactive) continue;
+    auto& notices = session->taken;
+    if (std::ranges::count(notices, token, &TakenEntry::token) > 0) continue;
+    until = std::max(until, ctx.head.stamp + session->ttl);
+    const auto has_room = [&] { return notices.size() < ctx.head.limits.tuning.lost_holds; };
+    if (const auto old = std::ranges::find_if(notices, is_unblocked); !has_room() && old != notices.end())
+      notices.erase(old);
+    if (has_room()) leave_notice(ctx, entry, token, "broken");
+  }
+  if (until == LogTime()) return false;
+  Block block = ctx.locks.take_block(token);
+  block.until = until;
+  ctx.locks.add_block(token, std::move(block));
+  return true;
+}
+
 // An entry that has not confirmed its release in time has ended uncleanly, so the lock delay follows.
 void expire_block(Context& ctx, Token token) {
+  if (ctx.head.level >= base::kLevelFourth && repeat_notices(ctx, token)) return;
   const Block& block = ctx.locks.blocks().at(token);
   LogTime until = block.owed_until.value_or(LogTime());
   if (!block.entries.empty() && block.lock_delay > Millis(0))

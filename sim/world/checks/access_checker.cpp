@@ -23,6 +23,10 @@ std::string encode_signed(const lock::Identity& by, lock::Command command) {
   if (auto* acquire = request ? base::get_if<lock::Acquire>(&request->operation) : nullptr)
     acquire->provisional = {};
   if (auto* renew = request ? base::get_if<lock::Renew>(&request->operation) : nullptr) renew->entry = {};
+  if (auto* leave = request ? base::get_if<lock::Leave>(&request->operation) : nullptr)
+    leave->has_failed = false;
+  if (auto* release = request ? base::get_if<lock::Release>(&request->operation) : nullptr)
+    release->has_failed = false;
   return wire::encode(std::vector{std::move(command)});
 }
 

@@ -234,5 +234,37 @@ TEST_F(Breaking, KeepsTheNewestOfWhatWasTaken) {
   EXPECT_EQ(taken(holder).size(), 64u);
 }
 
+TEST(ManyBreaks, BlockTheNameUntilItsHolderCanHaveLearnedOfIt) {
+  Limits limits;
+  limits.tuning.lost_holds = 1;
+  World world(limits);
+  const SessionId holder = world.open(Millis(1'000)), breaker = world.open();
+  const Token first = world.take(holder, "a"), second = world.take(holder, "b");
+  world.ask(breaker, Break{"a", first, "a test"});
+  world.ask(breaker, Break{"b", second, "a test"});
+  world.pass(Millis(500));
+  // This renewal extends the first hold in the client's view.
+  ASSERT_EQ(base::get<KeptAlive>(world.apply(KeepAlive{holder})).taken.at(0).token, second);
+  world.ask(holder, Release{"b", second});
+  world.pass(Millis(900));
+  EXPECT_THAT(world.ask(breaker, try_for("a")), testing::Not(is<Granted>()));
+  EXPECT_EQ(base::get<KeptAlive>(world.apply(KeepAlive{holder})).taken.at(0).token, first);
+  world.pass(Millis(1'000));
+  EXPECT_THAT(world.ask(breaker, try_for("a")), is<Granted>());
+}
+
+TEST(ManyBreaks, FreeEveryNameOfAHolderThatRenewsAndNeverReleases) {
+  Limits limits;
+  limits.tuning.lost_holds = 1;
+  World world(limits);
+  const SessionId holder = world.open(Millis(1'000)), breaker = world.open();
+  for (const char* name : {"a", "b", "c"}) world.ask(breaker, Break{name, world.take(holder, name), "a test"});
+  for (int renewal = 0; renewal < 12; ++renewal) {
+    world.pass(Millis(500));
+    ASSERT_THAT(world.apply(KeepAlive{holder}), is<KeptAlive>());
+  }
+  EXPECT_TRUE(world.machine.blocks().empty());
+}
+
 }  // namespace
 }  // namespace lock

@@ -10,10 +10,10 @@ Action action_for(Stage stage, Event event) {
   static constexpr Action kTable[][static_cast<std::size_t>(Stage::terminating) + 1] = {
       // waiting  standby  running    lingering  terminating
       {give_up,   give_up, stop,      stop,      forward},    // stop_signal
-      {give_up,   nothing, interrupt, forward,   forward},    // hangup_signal
-      {give_up,   give_up, interrupt, forward,   forward},    // quit_signal
-      {give_up,   nothing, forward,   forward,   forward},    // user_signal
-      {give_up,   give_up, forward,   forward,   forward},    // fatal_signal
+      {give_up,   nothing, interrupt, stop,      forward},    // hangup_signal
+      {give_up,   give_up, interrupt, stop,      forward},    // quit_signal
+      {give_up,   nothing, forward,   stop,      forward},    // user_signal
+      {give_up,   give_up, forward,   stop,      forward},    // fatal_signal
       {nothing,   nothing, forward,   forward,   forward},    // passive_signal
       {nothing,   nothing, linger,    nothing,   terminate},  // command_exits
       {nothing,   nothing, nothing,   terminate, nothing},    // wait_ends

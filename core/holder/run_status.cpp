@@ -32,7 +32,8 @@ void RunStatus::read_next() {
 
 void RunStatus::on_read(const lock::Record* record) {
   const bool is_own = record != nullptr && record->token == config_.token;
-  if (is_own && !code_ && record->state == "running") {
+  const auto is_finished = [&] { return record->state == "done" || record->state == "failed"; };
+  if (is_own && config_.is_nested && !code_ && !is_finished()) {
     unwritten_.pop_back();
     return read_next();
   }

@@ -16,14 +16,15 @@ class RunStatus {
   struct Config {
     std::vector<std::string> names;  // that the hold has exclusively
     lock::Token token;
-    Duration timeout;  // of each request
+    Duration timeout;        // of each request
+    bool is_nested = false;  // An enclosing command has the same hold.
   };
   // Receives the outcome of the first request that has failed, or nullopt.
   using OnWritten = std::function<void(const std::optional<client::Outcome>&)>;
 
   RunStatus(client::Driver& driver, Config config) : driver_(driver), config_(std::move(config)) {}
 
-  // Skips a name whose record an enclosing command of the same hold has set to `running`.
+  // Skips a name whose record has an unfinished state from an enclosing command.
   void write_start(OnWritten done);
   // Writes to the names that write_start() has written. Requires that the lock was not lost.
   void write_outcome(const CommandEnd& end, int code, OnWritten done);

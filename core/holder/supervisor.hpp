@@ -18,7 +18,7 @@ struct CommandEnd {
   bool over_max = false;  // It was lost because the maximum hold time was reached.
   bool session_expired = false;
   bool interrupted = false;  // A signal that usually ends a command came before its exit.
-  bool was_stopped = false;  // SIGTERM or SIGINT came before the command and its leftovers had ended.
+  bool was_stopped = false;  // That signal was SIGTERM or SIGINT, or a signal has interrupted the leftovers.
 
   bool has_succeeded() const { return exit.code == 0 && exec_error == 0 && !lost && !was_stopped; }
   // Returns true if a signal has kept the command from producing a result.

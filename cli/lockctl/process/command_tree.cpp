@@ -50,14 +50,12 @@ void CommandTree::terminate() {
   }
 }
 
-// su(1) runs a whole script in a new session, so that alone does not make a process a daemon. One that has no
-// output and no children must have started the session itself, or have left its directory.
+// A process that sleeps for a child is a script, and not a daemon.
 bool CommandTree::is_idle_daemon(const cli::Process& process) const {
   const pid_t pid = process.pid;
   if (process.session == session_ || !is_asleep(process) || is_renewer(pid)) return false;
-  if (may_listen(pid)) return true;
-  return cli::children_of(pid).empty() &&
-         (is_daemon(process, session_) || (pid == process.session && discards_output(pid)));
+  if (!cli::children_of(pid).empty()) return is_daemon(process, session_) && !is_shell(pid);
+  return is_daemon(process, session_) || (pid == process.session && discards_output(pid));
 }
 
 holder::Leftovers CommandTree::survey() const {
@@ -80,7 +78,7 @@ holder::LeftBehind CommandTree::describe() const {
     ++left.processes;
     if (!left.worker.empty()) continue;
     const bool is_agent =
-        is_idle_daemon(process) && may_listen(process.pid) && cli::children_of(process.pid).empty();
+        is_idle_daemon(process) && is_local_server(process.pid) && cli::children_of(process.pid).empty();
     if (!is_agent && !is_renewer(process.pid)) left.worker = command_name_of(process.pid);
   }
   return left;

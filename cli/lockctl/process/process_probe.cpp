@@ -47,15 +47,28 @@ bool has_signal_in(pid_t pid, std::string_view field, std::initializer_list<int>
   return false;
 }
 
+// Returns the targets of the descriptors that are sockets, or nullopt if they are hidden.
+std::optional<std::set<std::string>> sockets_of(pid_t pid) {
+  std::error_code error;
+  std::set<std::string> sockets;
+  for (std::filesystem::directory_iterator at(proc_path(pid, "fd"), error), end; at != end;
+       at.increment(error)) {
+    if (auto target = link_target(at->path()).string(); target.starts_with("socket:"))
+      sockets.insert(std::move(target));
+  }
+  return error == std::errc::permission_denied ? std::nullopt : std::optional(std::move(sockets));
+}
+
 // In the tables of proc(5), the fourth column has the value `listens` for a listening socket.
 bool lists_listener(const std::filesystem::path& table, std::string_view listens, std::size_t inode_column,
-                    const std::set<std::string>& descriptor_targets) {
+                    const std::set<std::string>& sockets) {
+  if (sockets.empty()) return false;
   std::ifstream file(table);
   for (std::string line; std::getline(file, line);) {
     std::istringstream words(line);
     const std::vector<std::string> columns(std::istream_iterator<std::string>(words), {});
     if (columns.size() > inode_column && columns[3] == listens &&
-        descriptor_targets.contains("socket:[" + columns[inode_column] + "]"))
+        sockets.contains("socket:[" + columns[inode_column] + "]"))
       return true;
   }
   return false;
@@ -74,26 +87,22 @@ bool discards_output(pid_t pid) {
   });
 }
 
-// A job that was started with setsid(1) has left the session too. It rarely listens, and it keeps its
-// directory, unlike a caller of daemon(3).
+// A job under setsid(1) or su(1) has left the session too, and may have a port for its metrics. Unlike a
+// caller of daemon(3), it keeps its directory and usually its output.
 bool is_daemon(const cli::Process& process, pid_t session) {
+  const pid_t pid = process.pid;
   if (process.session == session) return false;
-  return (discards_output(process.pid) && link_target(proc_path(process.pid, "cwd")) == "/") ||
-         may_listen(process.pid);
+  if (is_local_server(pid) || (discards_output(pid) && link_target(proc_path(pid, "cwd")) == "/"))
+    return true;
+  if (link_target(proc_path(pid, "fd/1")) != "/dev/null") return false;
+  const auto sockets = sockets_of(pid).value_or(std::set<std::string>());
+  return lists_listener(proc_path(pid, "net/tcp"), "0A", 9, sockets) ||
+         lists_listener(proc_path(pid, "net/tcp6"), "0A", 9, sockets);
 }
 
-bool may_listen(pid_t pid) {
-  std::error_code error;
-  std::set<std::string> targets;
-  for (std::filesystem::directory_iterator at(proc_path(pid, "fd"), error), end; at != end;
-       at.increment(error))
-    targets.insert(link_target(at->path()).string());
-  if (error == std::errc::permission_denied) return true;
-  if (std::ranges::none_of(targets, [](const auto& target) { return target.starts_with("socket:"); }))
-    return false;
-  return lists_listener(proc_path(pid, "net/unix"), "00010000", 6, targets) ||
-         lists_listener(proc_path(pid, "net/tcp"), "0A", 9, targets) ||
-         lists_listener(proc_path(pid, "net/tcp6"), "0A", 9, targets);
+bool is_local_server(pid_t pid) {
+  const auto sockets = sockets_of(pid);
+  return !sockets || lists_listener(proc_path(pid, "net/unix"), "00010000", 6, *sockets);
 }
 
 std::vector<cli::Process> lineage_of(pid_t pid) {

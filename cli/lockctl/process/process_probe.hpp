@@ -38,8 +38,8 @@ bool reads_null_device(pid_t pid);
 bool discards_output(pid_t pid);
 // Returns true if the process has left this session to become a service, and not to do a job.
 bool is_daemon(const cli::Process& process, pid_t session);
-// Returns true if the process listens on a socket, or hides its descriptors as ssh-agent does.
-bool may_listen(pid_t pid);
+// Returns true if the process listens on a Unix socket, or hides its descriptors as ssh-agent does.
+bool is_local_server(pid_t pid);
 
 // What the first thread of a process is doing. A process that reads a pipe may be capturing a child's output.
 enum class Activity { waits_for_children, reads_pipe, sleeps_otherwise, unknown };

@@ -32,15 +32,13 @@ std::vector<int> handled_signals() {
 }
 
 volatile std::sig_atomic_t first_stop_signal = 0;
-sigset_t ignored_signals;
 int pipe_end = -1;  // write end of the pipe to the event loop
 
 // The handler writes to a pipe. signalfd(2) would require all threads, also those of libraries, to block the
 // signals.
 void on_signal(int number, siginfo_t* info, void*) {
   const int error = errno;
-  const Signal signal{number, info->si_code <= 0 ? info->si_pid : 0,
-                      ::sigismember(&ignored_signals, number) == 1};
+  const Signal signal{number, info->si_code <= 0 ? info->si_pid : 0};
   if (first_stop_signal == 0 && signal.event() == holder::Event::stop_signal) first_stop_signal = number;
   [[maybe_unused]] const auto written = ::write(pipe_end, &signal, sizeof signal);
   errno = error;
@@ -62,7 +60,6 @@ std::optional<int> ended_by_signal;
 
 holder::Event Signal::event() const {
   using holder::Event;
-  if (is_ignored) return Event::passive_signal;
   if (number == SIGTERM || number == SIGINT) return Event::stop_signal;
   if (number == SIGHUP) return Event::hangup_signal;
   if (number == SIGQUIT) return Event::quit_signal;
@@ -94,12 +91,9 @@ struct Signals::Impl : std::enable_shared_from_this<Impl> {
     CHECK(::pipe2(pipe, O_CLOEXEC | O_NONBLOCK) == 0);
     reader.assign(pipe[0]);
     pipe_end = pipe[1];
-    ::sigemptyset(&ignored_signals);
     for (const int number : handled_signals()) {
       struct sigaction before {};
-      if (::sigaction(number, nullptr, &before) != 0) continue;
-      if (before.sa_handler == SIG_IGN && number == SIGTSTP) continue;
-      if (before.sa_handler == SIG_IGN) ::sigaddset(&ignored_signals, number);
+      if (::sigaction(number, nullptr, &before) != 0 || before.sa_handler == SIG_IGN) continue;
       replaced.emplace_back(number, before);
       install(number);
     }

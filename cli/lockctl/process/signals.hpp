@@ -16,16 +16,14 @@ namespace lockctl {
 struct Signal {
   int number = 0;
   pid_t sender = 0;  // set if a process sent it
-  // The caller has had lockctl ignore it, as nohup and background jobs do. It is only passed on, because the
-  // command may have a handler.
-  bool is_ignored = false;
 
   holder::Event event() const;
   // Returns whether it ends the wait for a lock, which is in the stage `waiting` or `standby`.
   bool ends_wait(holder::Stage stage = holder::Stage::waiting) const;
 };
 
-// Catches all terminating signals that another process may send. Only one instance may exist at a time.
+// Catches all terminating signals that another process may send, except those that were ignored at start-up,
+// as nohup and background jobs intend. Only one instance may exist at a time.
 class Signals {
  public:
   using OnSignal = std::function<void(const Signal&)>;

@@ -156,7 +156,8 @@ CommandEnd supervise(boost::asio::io_context& io, Signals& signals, guard::Guard
   const SignalScope scope{signals};
   signals.handle(
       [&](const Signal& signal) {
-        if (command.is_lingering() && signal.event() == holder::Event::stop_signal) late_stop = signal.number;
+        if (command.is_lingering() && signal.event() != holder::Event::passive_signal)
+          late_stop = signal.number;
         if (supervisor.on_signal(signal.event())) command.forward(signal);
       },
       [&] {

@@ -4,7 +4,9 @@
 #include <csignal>
 #include <cstring>
 
+#include "cli/common/environment.hpp"
 #include "cli/common/exit_code.hpp"
+#include "cli/common/held.hpp"
 #include "cli/lockctl/cluster/endpoints.hpp"
 #include "cli/lockctl/output/diagnostics.hpp"
 #include "cli/lockctl/process/guard.hpp"
@@ -103,8 +105,9 @@ RunResult run_locked(const Global& global, const LockedCommand& requested, const
   config.timing.plan = holder::fit_plan(config.timing, cluster, *granted, net::now());
   auto environment = command_environment(global, cluster, held.lock, granted->token, granted->slots);
   environment.insert(environment.end(), hooks.environment.begin(), hooks.environment.end());
-  holder::RunStatus status(cluster,
-                           {status_names_of(global, held, *granted), granted->token, global.timeout});
+  const bool is_nested = !cli::name_held(cli::environment("LOCKD_HELD"), granted->token.value).empty();
+  holder::RunStatus status(
+      cluster, {status_names_of(global, held, *granted), granted->token, global.timeout, is_nested});
   const auto write_status = [&](const auto& begin) {
     return !held.writes_status || write_run_status(cluster, global, held.lock, begin);
   };
@@ -120,7 +123,7 @@ RunResult run_locked(const Global& global, const LockedCommand& requested, const
   // A Ctrl-C or Ctrl-\ that arrives after the command has ended must still end the enclosing script or loop.
   std::optional<int> late;
   signals.handle([&](const Signal& signal) {
-    if (!signal.is_ignored && (signal.number == SIGINT || signal.number == SIGQUIT)) late = signal.number;
+    if (signal.number == SIGINT || signal.number == SIGQUIT) late = signal.number;
   });
   if (hooks.on_end && end.exec_error == 0 && !end.lost) hooks.on_end(cluster, granted->token, end);
   const int code = end.exec_error != 0 ? code_of_exec_error(end.exec_error) : end.exit.code;

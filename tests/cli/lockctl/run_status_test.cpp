@@ -96,6 +96,13 @@ TEST_F(RunStatus, IsNotEndedByANestedRun) {
   EXPECT_EQ(state(), "done");
 }
 
+TEST_F(RunStatus, IsWrittenByARetryUnderTheSameToken) {
+  const auto token = world::acquired(name_);
+  ASSERT_EQ(world::ctl({"status", name_, "--set", "running", "--token", token}).code, 0);
+  EXPECT_EQ(exit_code_of("$L run --status --token " + token + " $N -- true"), 0);
+  EXPECT_EQ(state(), "done");
+}
+
 TEST_F(RunStatus, OfASharedNameIsLeftAlone) {
   ASSERT_EQ(exit_code_of("$L run --status $N -- false"), 1);
   EXPECT_EQ(exit_code_of("$L run --status $N:s,$N-copy -- true && $L status $N-copy --wait -w 0"), 0);

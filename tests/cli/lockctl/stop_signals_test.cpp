@@ -105,19 +105,14 @@ TEST_F(StopSignals, LeaveAJobWithoutAResultWhateverItsExitCode) {
 
 TEST_F(StopSignals, ThatInterruptLeftoversAreNoSuccess) {
   create("sh", "(" + work_ + ") &");
-  auto run = start("exec $L once --leftover-wait 1m $N -- sh $F.sh");
-  ASSERT_TRUE(
-      world::eventually([&] { return run.err().find("has left processes running") != std::string::npos; }));
-  run.signal(SIGTERM);
-  EXPECT_EQ(run.wait().code, 143);
+  for (const int signal : {SIGTERM, SIGHUP}) {
+    auto run = start("exec env --default-signal=HUP $L once --leftover-wait 1m $N -- sh $F.sh");
+    ASSERT_TRUE(
+        world::eventually([&] { return run.err().find("has left processes running") != std::string::npos; }));
+    run.signal(signal);
+    EXPECT_EQ(run.wait().code, 128 + signal);
+  }
   EXPECT_EQ(start("$L -q once $N -- echo again").wait().out, "again\n");
-}
-
-TEST_F(StopSignals, ThatLockctlIgnoresAreStillForwarded) {
-  auto run = start("trap '' TERM; exec $L -q run $N -- env --default-signal=TERM bash $F.counter");
-  written_pid("pid");
-  run.signal(SIGTERM);
-  EXPECT_EQ(signals_until_the_end(run), "TERM\n");
 }
 
 TEST_F(StopSignals, EndCatchingUp) {

@@ -29,7 +29,10 @@ class Trial {
   ~Trial() {
     if (!diary_) return;
     for (auto& slot : diary_->slots) {
-      if (alive(slot)) ::kill(slot.pid, SIGKILL);
+      if (!alive(slot)) continue;
+      // A chain of forks outruns a signal to its pid.
+      const pid_t group = ::getpgid(slot.pid);
+      ::kill(group > 1 && group != ::getpgrp() ? -group : slot.pid.load(), SIGKILL);
     }
   }
 

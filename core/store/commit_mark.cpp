@@ -98,6 +98,10 @@ void CommitMark::record(std::span<const raft::Write> writes) {
       progress = {hard->term, hard->term == before.term ? before.index : raft::Index(),
                   hard->vote.has_value()};
     if (write.truncate_from && *write.truncate_from <= progress.index) progress.index = {};
+    for (const auto& part : write.parts) {
+      if (part.completes && part.completes->at.term == progress.term)
+        progress.index = std::max(progress.index, part.completes->at.index);
+    }
     if (!write.entries.empty() && write.entries.back().at.term == progress.term)
       progress.index = write.entries.back().at.index;
     if (progress == before && !write.erases) continue;

@@ -55,6 +55,14 @@ TEST_F(LostFiles, ALostTermOrVoteIsRefused) {
   refusal(Store::open(copy_without([&] { write(voting(2, base::NodeId(3))); })), Fault::damaged);
 }
 
+TEST_F(LostFiles, ALostSnapshotFromTheLeaderIsRefused) {
+  raft::Write installing;
+  installing.parts = {{0, base::Bytes("state"), raft::SnapshotMeta{an_entry(40).at, {}, some_members()}}};
+  installing.compact_to = raft::Index(40);
+  EXPECT_THAT(refusal(Store::open(copy_without([&] { write(installing); })), Fault::damaged),
+              HasSubstr("had reached entry 40"));
+}
+
 TEST_F(LostFiles, ALostEntryOfAnotherGroupIsRefused) {
   const auto in_group = [&](raft::Write its) {
     its.group = base::GroupId(5);

@@ -15,6 +15,7 @@
 
 #include "cli/lockctl/output/diagnostics.hpp"
 #include "cli/lockctl/process/descriptors.hpp"
+#include "cli/lockctl/process/watchdog.hpp"
 #include "cli/lockctl/renewer/group_signals.hpp"
 #include "net/os/clock.hpp"
 
@@ -86,6 +87,7 @@ bool RenewerWatchdog::await_renewer_exit(base::Duration pause) const {
 // guard.
 void RenewerWatchdog::run(const Config& config, WatchedScript& script, const ScriptStderr& errors) {
   const std::string action = config.kills ? "; terminating the script" : "";
+  if (config.kills) guard::raise_priority();
   base::Instant warned_of;
   for (bool is_alone = false; !shared_->is_dismissed;) {
     const auto deadline = shared_->deadline.load();

@@ -18,15 +18,15 @@ struct LockOptions {
   std::uint32_t any = 0;            // how many of the names are wanted, in this order; 0 means all
   std::string pattern;              // an unresolved pool pattern, such as gpu*
   bool no_wait = false;
+  holder::Stage stage = holder::Stage::waiting;  // decides which signals end the wait
   std::optional<base::Duration> wait;
   lock::Millis ttl{0};
   int timeout_code = 0;
-  lock::Acquire request;                         // complete but for `locks`, `any`, `wait` and `detached`
-  int watched = -1;                              // The wait ends when this pidfd is readable.
-  std::optional<lock::Token> shown;              // the token of the detached hold to re-acquire
-  bool allow_leftovers = false;                  // run even if leftover processes cannot be found
-  std::string public_command;                    // the part of the command that other clients may see
-  holder::Stage stage = holder::Stage::waiting;  // decides which signals end the wait
+  lock::Acquire request;             // complete but for `locks`, `any`, `wait` and `detached`
+  int watched = -1;                  // The wait ends when this pidfd is readable.
+  std::optional<lock::Token> shown;  // the token of the detached hold to re-acquire
+  bool allow_leftovers = false;      // run even if leftover processes cannot be found
+  std::string public_command;        // the part of the command that other clients may see
 
   // With --pool, `name` and `locks` are the name of the pool.
   bool is_for_members() const { return request.members.has_value(); }

@@ -173,7 +173,7 @@ void Generator::fill(lock::Release& request) {
   const auto target = grant ? Target{grant->names.front(), grant->token} : draw_target(Use::any);
   name = target.name;
   token = target.token;
-  has_failed = token.value % 3 == 0;
+  has_failed = token.value % 2 == 1;
   if (!grant) return;
   auto& [session, acquire] = entry.emplace();
   session = grant->session;

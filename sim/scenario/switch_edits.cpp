@@ -5,6 +5,8 @@
 #include <nlohmann/json.hpp>
 #include <utility>
 
+#include "core/base/duration.hpp"
+
 namespace sim {
 
 namespace {

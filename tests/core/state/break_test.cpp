@@ -258,7 +258,8 @@ TEST(ManyBreaks, FreeEveryNameOfAHolderThatRenewsAndNeverReleases) {
   limits.tuning.lost_holds = 1;
   World world(limits);
   const SessionId holder = world.open(Millis(1'000)), breaker = world.open();
-  for (const char* name : {"a", "b", "c"}) world.ask(breaker, Break{name, world.take(holder, name), "a test"});
+  for (const char* name : {"a", "b", "c"})
+    world.ask(breaker, Break{name, world.take(holder, name), "a test"});
   for (int renewal = 0; renewal < 12; ++renewal) {
     world.pass(Millis(500));
     ASSERT_THAT(world.apply(KeepAlive{holder}), is<KeptAlive>());

@@ -19,6 +19,7 @@
 #include "cli/lockctl/process/guard_protocol.hpp"
 #include "cli/lockctl/process/kill_tree.hpp"
 #include "cli/lockctl/process/process_names.hpp"
+#include "cli/lockctl/process/process_probe.hpp"
 #include "cli/lockctl/process/signal_witness.hpp"
 #include "cli/lockctl/process/watchdog.hpp"
 #include "core/base/overload.hpp"
@@ -122,10 +123,23 @@ class Loop {
 
   void forward_signals() {
     while (const auto due = origins_.take_due()) {
-      tree_.forward(due->signal, due->reach);
+      if (!due->was_ignored) {
+        tree_.forward(due->signal, due->reach);
+      } else if (!forward_ignored(due->signal, due->reach)) {
+        continue;
+      }
       if (due->signal == SIGTERM || due->signal == SIGINT) schedule_.on_stop_signal(net::now());
       next_survey_ = net::now();
     }
+  }
+
+  // The caller has shielded the job from this signal. Only one that is addressed to lockctl is passed on, and
+  // only to a command that has installed a handler, as if that had been started directly.
+  bool forward_ignored(int signal, Reach reach) {
+    if (reach != Reach::lockctl || pid_ == 0 || status_ || ignores_signal(pid_, signal)) return false;
+    send(Accepted{signal});
+    ::kill(pid_, signal);
+    return true;
   }
 
   void reap() {

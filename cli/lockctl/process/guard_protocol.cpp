@@ -34,6 +34,7 @@ std::string encode(const ToGuard& message) {
                               out.svarint(m.signal);
                               out.svarint(m.sender);
                               out.svarint(m.at.since_origin.count());
+                              out.boolean(m.was_ignored);
                             },
                             [](const KillNow&) {}},
              message);
@@ -55,7 +56,7 @@ std::string encode(const FromGuard& message) {
                                out.varint(m.not_permitted);
                                out.varint(m.stuck);
                              },
-                             [](const Lingering&) {}},
+                             [](const Lingering&) {}, [&](const Accepted& m) { out.svarint(m.signal); }},
               message);
   return packet;
 }
@@ -78,7 +79,8 @@ base::Result<ToGuard> decode_to_guard(std::string_view packet) {
     case 3: {
       const auto signal = static_cast<int>(in.svarint());
       const auto sender = static_cast<pid_t>(in.svarint());
-      message = Forward{signal, sender, instant(in)};
+      const auto at = instant(in);
+      message = Forward{signal, sender, at, in.boolean()};
       break;
     }
     case 4:
@@ -119,6 +121,9 @@ base::Result<FromGuard> decode_from_guard(std::string_view packet) {
     }
     case 6:
       message = Lingering{};
+      break;
+    case 7:
+      message = Accepted{static_cast<int>(in.svarint())};
       break;
     default:
       in.fail();

@@ -27,6 +27,7 @@ struct Forward {
   int signal = 0;
   pid_t sender = 0;
   base::Instant at = {};
+  bool was_ignored = false;  // lockctl and the command have inherited it as ignored.
   bool operator==(const Forward&) const = default;
 };
 // The lock is lost: no grace.
@@ -53,7 +54,12 @@ struct Ended {
   std::uint64_t stuck = 0;          // processes that are killed, and that the kernel doesn't end yet
   bool operator==(const Ended&) const = default;
 };
-using FromGuard = base::Variant<Started, NotStarted, Stuck, OutOfTime, Ended, Lingering>;
+// The command no longer ignores this signal, and is about to get it.
+struct Accepted {
+  int signal = 0;
+  bool operator==(const Accepted&) const = default;
+};
+using FromGuard = base::Variant<Started, NotStarted, Stuck, OutOfTime, Ended, Lingering, Accepted>;
 
 std::string encode(const ToGuard& message);
 std::string encode(const FromGuard& message);

@@ -130,7 +130,7 @@ std::optional<SignalOrigins::Decided> SignalOrigins::take_due() {
   }
   receive();
   undecided_.pop_front();
-  return Decided{received.signal, reach_of(received)};
+  return Decided{received.signal, reach_of(received), received.was_ignored};
 }
 
 bool SignalOrigins::is_witness_behind(const Forward& received) const {

@@ -26,6 +26,7 @@ class SignalOrigins {
   struct Decided {
     int signal;
     Reach reach;
+    bool was_ignored;
   };
 
   explicit SignalOrigins(int reports);

@@ -33,13 +33,18 @@ std::vector<int> handled_signals() {
 
 volatile std::sig_atomic_t first_stop_signal = 0;
 int pipe_end = -1;  // write end of the pipe to the event loop
+sigset_t ignored_at_start;
+
+bool was_ignored(int number) {
+  return ::sigismember(&ignored_at_start, number) == 1;
+}
 
 // The handler writes to a pipe. signalfd(2) would require all threads, also those of libraries, to block the
 // signals.
 void on_signal(int number, siginfo_t* info, void*) {
   const int error = errno;
   const Signal signal{number, info->si_code <= 0 ? info->si_pid : 0};
-  if (first_stop_signal == 0 && signal.event() == holder::Event::stop_signal) first_stop_signal = number;
+  if (!was_ignored(number)) note_stop_signal(signal);
   [[maybe_unused]] const auto written = ::write(pipe_end, &signal, sizeof signal);
   errno = error;
 }
@@ -75,6 +80,11 @@ int stop_signal() {
   return first_stop_signal;
 }
 
+void note_stop_signal(const Signal& signal) {
+  if (first_stop_signal == 0 && signal.event() == holder::Event::stop_signal)
+    first_stop_signal = signal.number;
+}
+
 // A handler is used, because the command would inherit SIG_IGN.
 void survive_reload_signals() {
   for (const int number : handled_signals()) {
@@ -91,9 +101,14 @@ struct Signals::Impl : std::enable_shared_from_this<Impl> {
     CHECK(::pipe2(pipe, O_CLOEXEC | O_NONBLOCK) == 0);
     reader.assign(pipe[0]);
     pipe_end = pipe[1];
+    ::sigemptyset(&ignored_at_start);
     for (const int number : handled_signals()) {
       struct sigaction before {};
-      if (::sigaction(number, nullptr, &before) != 0 || before.sa_handler == SIG_IGN) continue;
+      if (::sigaction(number, nullptr, &before) != 0) continue;
+      if (before.sa_handler == SIG_IGN) {
+        ::sigaddset(&ignored_at_start, number);
+        continue;
+      }
       replaced.emplace_back(number, before);
       install(number);
     }
@@ -118,7 +133,9 @@ struct Signals::Impl : std::enable_shared_from_this<Impl> {
     Signal signal;
     while (reader.is_open() &&
            ::read(reader.native_handle(), &signal, sizeof signal) == static_cast<ssize_t>(sizeof signal)) {
-      if (signal.number == SIGTSTP) {
+      if (was_ignored(signal.number)) {
+        if (on_ignored) on_ignored(signal);
+      } else if (signal.number == SIGTSTP) {
         stop();
       } else if (undelivered.size() < kUndeliveredMax) {
         undelivered.push_back(signal);
@@ -144,6 +161,7 @@ struct Signals::Impl : std::enable_shared_from_this<Impl> {
   std::vector<std::pair<int, struct sigaction>> replaced;
   std::deque<Signal> undelivered;
   OnSignal handler;
+  OnSignal on_ignored;
   BeforeStop before_stop;
 };
 
@@ -160,6 +178,14 @@ void Signals::handle(OnSignal on_signal, BeforeStop before_stop) {
   impl_->before_stop = std::move(before_stop);
   if (impl_->handler && !impl_->undelivered.empty())
     boost::asio::post(impl_->reader.get_executor(), [impl = impl_] { impl->receive(); });
+}
+
+void Signals::handle_ignored(OnSignal on_signal) {
+  impl_->on_ignored = std::move(on_signal);
+  for (const int number : handled_signals()) {
+    if (!was_ignored(number) || number == SIGTSTP) continue;
+    impl_->on_ignored ? install(number) : static_cast<void>(::signal(number, SIG_IGN));
+  }
 }
 
 void Signals::deliver() {

@@ -22,8 +22,8 @@ struct Signal {
   bool ends_wait(holder::Stage stage = holder::Stage::waiting) const;
 };
 
-// Catches all terminating signals that another process may send, except those that were ignored at start-up,
-// as nohup and background jobs intend. Only one instance may exist at a time.
+// Catches all terminating signals that another process may send. Those that were ignored at start-up, as
+// under nohup or in a background job, never reach the main handler. Only one instance may exist at a time.
 class Signals {
  public:
   using OnSignal = std::function<void(const Signal&)>;
@@ -34,6 +34,8 @@ class Signals {
   // Replaces the handlers. Ctrl-Z still stops this process, after `before_stop` has run.
   // Signals that arrive while there is no handler wait for the next one.
   void handle(OnSignal on_signal, BeforeStop before_stop = nullptr);
+  // Replaces the handler of the signals that were ignored at start-up. Without one they are ignored.
+  void handle_ignored(OnSignal on_signal);
   // Calls the handler for the signals that have arrived, without waiting for the event loop.
   void deliver();
 
@@ -44,6 +46,8 @@ class Signals {
 
 // Returns the first SIGTERM or SIGINT that any instance of Signals has caught, or 0.
 int stop_signal();
+// Counts a signal for stop_signal(). Signals does that for all that were not ignored at start-up.
+void note_stop_signal(const Signal& signal);
 // Lets this process survive the signals that do not end a standby, also while no instance of Signals exists.
 void survive_reload_signals();
 

@@ -70,6 +70,10 @@ class GuardedCommand : public holder::Command {
                                         is_lingering_ = true;
                                         return Report(lingering);
                                       },
+                                      [&](const guard::Accepted& accepted) {
+                                        on_accepted_({accepted.signal});
+                                        return receive();
+                                      },
                                       [](const guard::Ended& ended) { return Report(exit_of(ended)); },
                                       [](const auto& other) { return Report(other); }},
                        message.value());
@@ -90,6 +94,11 @@ class GuardedCommand : public holder::Command {
   }
 
   void forward(const Signal& signal) { send(guard::Forward{signal.number, signal.sender, net::now()}); }
+  void offer(const Signal& ignored) {
+    send(guard::Forward{ignored.number, ignored.sender, net::now(), true});
+  }
+  // The callback gets each offered signal that the guard passes on.
+  void set_on_accepted(Signals::OnSignal on_accepted) { on_accepted_ = std::move(on_accepted); }
   bool is_lingering() const { return is_lingering_; }
   void stop_listening() { on_report_ = nullptr; }
 
@@ -113,6 +122,7 @@ class GuardedCommand : public holder::Command {
   const std::vector<std::string>& environment_;
   boost::asio::posix::stream_descriptor channel_;
   std::function<void()> on_report_;
+  Signals::OnSignal on_accepted_;
   std::deque<std::string> unsent_;
   pid_t pid_ = 0;
   bool is_lingering_ = false;
@@ -133,7 +143,10 @@ void print_supervisor_notice(const SupervisorConfig& config, const holder::Notic
 // Removes the handlers when they go out of scope, also after an exception.
 struct SignalScope {
   Signals& signals;
-  ~SignalScope() { signals.handle(nullptr); }
+  ~SignalScope() {
+    signals.handle(nullptr);
+    signals.handle_ignored(nullptr);
+  }
 };
 
 }  // namespace
@@ -165,6 +178,11 @@ CommandEnd supervise(boost::asio::io_context& io, Signals& signals, guard::Guard
                                        " is not renewed while the job is stopped; the command will be killed "
                                        "before the lease expires");
       });
+  signals.handle_ignored([&](const Signal& signal) { command.offer(signal); });
+  command.set_on_accepted([&](const Signal& signal) {
+    note_stop_signal(signal);
+    static_cast<void>(supervisor.on_signal(signal.event()));
+  });
   guard::raise_priority();
   std::optional<CommandEnd> end;
   supervisor.start([&](const CommandEnd& its) { end = its; });

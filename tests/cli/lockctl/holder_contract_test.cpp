@@ -114,7 +114,7 @@ TEST_F(HolderContract, TheScriptIsWarnedBeforeItsMaximumHoldTime) {
 TEST_F(HolderContract, AStoppedOrKilledRenewerDoesNotLeaveTheScriptRunning) {
   for (const int signal : {SIGSTOP, SIGKILL}) {
     std::ofstream(file_ + ".work").flush();
-    auto script = start("t=$($L acquire --while-pid $$ --on-lost kill -t 4s $N); " + work_);
+    auto script = start("t=$($L acquire --while-pid $$ --on-lost kill -t 1s $N); " + work_);
     const pid_t work = written_pid("work"), keeper = renewer_of(script);
     ::kill(keeper, signal);
     ASSERT_TRUE(becomes_free());

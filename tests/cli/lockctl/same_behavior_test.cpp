@@ -19,7 +19,8 @@ void PrintTo(const Ordinary& command, std::ostream* out) {
 }
 
 // Descriptor 9 is inherited, so cat ends with the last process. flock forwards no signals unless it executes
-// the command.
+// the command. Bash treats a signal differently while it waits for a child, so `idle` hides what it prints
+// then, and no command creates `ready` in a child.
 constexpr const char* kComparison = R"(
 run() {
   mkdir "$F.$1" && cd "$F.$1" && shift || exit
@@ -31,6 +32,8 @@ run() {
     echo $? >code
   } 9>&1 2>/dev/null | cat
 }
+idle() { while ((++n < 6000)); do sleep 0.01; done 2>/dev/null; }
+export -f idle
 seq 1000 >"$F.input"
 run bare
 run flock flock ${signal:+-F} "$F.lock"
@@ -67,17 +70,14 @@ const Ordinary kCommands[] = {
     {"SignalDispositions", "grep -E '^Sig(Blk|Ign)' /proc/self/status; umask; ulimit -a"},
     {"ExitTrap", "trap 'echo clean >clean' EXIT; echo working; false"},
     {"SignalToItself", "echo dying; kill -TERM $$"},
-    {"TrapOfASignalToTheWrapper", "trap 'echo TERM; exit 7' TERM; touch ready; read -r -t 60 <> <(:)",
-     "-TERM $p"},
-    {"TrapOfASignalToTheGroup",
-     "trap 'echo TERM; n=0' TERM; touch ready; n=-9999; while ((++n < 30)); do read -r -t 0.01 <> <(:); done",
-     "-TERM -- -$p"},
-    {"InterruptOfTheGroup", "echo working; touch ready; exec sleep 60", "-INT -- -$p"},
-    {"Reload", "trap 'echo reloaded; exit' HUP; touch ready; read -r -t 60 <> <(:)", "-HUP $p"},
+    {"TrapOfASignalToTheWrapper", "trap 'echo TERM; exit 7' TERM; : >ready; idle", "-TERM $p"},
+    {"TrapOfASignalToTheGroup", "trap 'echo TERM; n=5970' TERM; : >ready; idle", "-TERM -- -$p"},
+    {"InterruptOfTheGroup", "echo working; exec tee ready <> <(:)", "-INT -- -$p"},
+    {"Reload", "trap 'echo reloaded; exit' HUP; : >ready; idle", "-HUP $p"},
     {"DaemonWithWorkers",
-     "worker() { trap 'sleep 0.3; echo finished >$1; exit' TERM; touch $1; read -r -t 60 <> <(:); }; "
-     "worker a & worker b & trap 'wait; echo stopped; exit' TERM; "
-     "until [ -e a -a -e b ]; do sleep 0.01; done; touch ready; wait",
+     "worker() { trap 'sleep 0.3; echo finished >$name; exit' TERM; : >$name; idle; }; "
+     "name=a worker & name=b worker & trap 'wait; echo stopped; exit' TERM; "
+     "until [ -e a -a -e b ]; do sleep 0.01; done; : >ready; idle",
      "-TERM -- -$p"},
 };
 

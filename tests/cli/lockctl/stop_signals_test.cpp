@@ -10,9 +10,9 @@ class StopSignals : public ScriptFixture {
  protected:
   // The counter writes a line for each SIGTERM, and exits on SIGUSR1.
   StopSignals() {
-    create("counter",
-           "trap 'echo TERM >>$F.signals' TERM; trap exit USR1; mkfifo $F.fifo; exec 5<>$F.fifo\n"
-           "echo $$ >$F.pid; while :; do read -r -t 0.01 -u 5; done");
+    create(
+        "counter",
+        "trap 'echo TERM >>$F.signals' TERM; trap exit USR1; echo $$ >$F.pid; while :; do sleep 0.01; done");
   }
   // lockctl forwards signals in order, so a duplicate would precede the SIGUSR1.
   std::string signals_until_the_end(world::Running& run) const {
@@ -101,6 +101,30 @@ TEST_F(StopSignals, LeaveAJobWithoutAResultWhateverItsExitCode) {
   run.signal(SIGTERM);
   EXPECT_EQ(run.wait().code, 0);
   EXPECT_EQ(start("$L -q once $N -- echo again").wait().out, "again\n");
+}
+
+TEST_F(StopSignals, ThatWereIgnoredReachACommandWithAHandler) {
+  create("sh", "trap 'exit 0' INT; echo $$ >$F.pid; while :; do sleep 0.01; done");
+  auto run = start("exec env --ignore-signal=INT $L -q once $N -- env --default-signal=INT sh $F.sh");
+  written_pid("pid");
+  run.signal(SIGINT);
+  EXPECT_EQ(run.wait().code, 0);
+  EXPECT_EQ(start("$L -q once $N -- echo again").wait().out, "again\n");
+}
+
+// The command is either outside the signaled group, or still ignores the signals. SIGUSR1 is forwarded last.
+TEST_F(StopSignals, ThatWereIgnoredDoNotDisturbAShieldedJob) {
+  create("finisher", "trap 'exit 0' USR1; echo $$ >$F.pid; while :; do sleep 0.01; done");
+  for (const bool is_for_group : {true, false}) {
+    create("pid", "");
+    auto run = start(std::string("exec setsid env --ignore-signal=INT,HUP $L -q run --status $N -- ") +
+                     (is_for_group ? "setsid env --default-signal=INT,HUP " : "") + "bash $F.finisher");
+    written_pid("pid");
+    for (const int signal : {SIGINT, SIGHUP}) ::kill(is_for_group ? -run.pid() : run.pid(), signal);
+    run.signal(SIGUSR1);
+    EXPECT_EQ(run.wait().code, 0);
+    EXPECT_EQ(status()["record"]["state"], "done");
+  }
 }
 
 TEST_F(StopSignals, ThatInterruptLeftoversAreNoSuccess) {

@@ -23,7 +23,8 @@ PeerLink::PeerLink(Transport& transport, Config config, Counters& counters)
       counters_(counters),
       name_("server " + std::to_string(config_.peer.value) + " at " + config_.address),
       timer_(transport.loop().make_timer()),
-      backoff_(kBackoffMin) {
+      backoff_(kBackoffMin),
+      place_(config_.address) {
   dial();
 }
 
@@ -59,7 +60,7 @@ bool PeerLink::is_admitted() const {
 // hear it.
 void PeerLink::probe_version() {
   if (!config_.probes_version || inquiry_ || !is_admitted()) return;
-  inquiry_.emplace(transport_, VersionProbe::Target{config_.hello.cluster, config_.peer, place(), is_plain_},
+  inquiry_.emplace(transport_, VersionProbe::Target{config_.hello.cluster, config_.peer, place_, is_plain_},
                    config_.announced);
 }
 
@@ -67,21 +68,21 @@ void PeerLink::look_at(const std::string& address) {
   auto endpoint = transport_.parse_address(address);
   if (!endpoint) return;
   if (endpoint.value() == config_.address) {
-    const bool was_elsewhere = std::exchange(is_elsewhere_, false);
+    const bool was_elsewhere = std::exchange(place_, config_.address) != config_.address;
     elsewhere_.reset();
     if (was_elsewhere && ready_) connection_->close("it is back at its member address");
     if (was_elsewhere && connection_ && !ready_) dial();
     return;
   }
-  if (is_elsewhere_) return;
   elsewhere_ = std::move(endpoint).value();
+  if (waiting_ && is_elsewhere()) place_ = *elsewhere_;
 }
 
 void PeerLink::dial() {
   waiting_ = false;
   timer_->cancel();
   connection_ = transport_.connect(
-      place(), is_plain_,
+      place_, is_plain_,
       {.hello = [this](bool is_tls) { return hello(is_tls); },
        .ready = [this](std::optional<lock::Identity> certificate) { on_ready(std::move(certificate)); },
        .closed = [this](Transport::Ended ended, const std::string& why) { on_closed(ended, why); }});
@@ -104,8 +105,8 @@ void PeerLink::on_ready(std::optional<lock::Identity> certificate) {
 }
 
 void PeerLink::tell_reachable() {
-  if (is_elsewhere_) {
-    const auto found = place();
+  if (is_elsewhere()) {
+    const auto found = place_;
     // With certificates it has proved which one it is, and the cluster takes its address over.
     const auto advice = transport_.has_certificate()
                             ? ""
@@ -144,7 +145,7 @@ void PeerLink::on_failed(const std::string& why, bool is_refusal) {
 
 void PeerLink::wait_and_dial() {
   waiting_ = true;
-  is_elsewhere_ = elsewhere_ && !is_elsewhere_;
+  place_ = elsewhere_ && place_ != elsewhere_ ? *elsewhere_ : config_.address;
   timer_->start(backoff_, [this] { dial(); });
   backoff_ = std::min(backoff_ * 2, kBackoffMax);
 }

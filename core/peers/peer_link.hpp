@@ -53,9 +53,11 @@ class PeerLink {
   void prove_by(std::uint64_t incarnation) { config_.hello.incarnation = incarnation; }
   bool is_connected() const { return ready_; }
   // Returns whether it looks for the peer at this address.
-  bool dials(const std::string& address) const { return address == config_.address || address == elsewhere_; }
+  bool dials(const std::string& address) const {
+    return address == config_.address || address == elsewhere_ || address == place_;
+  }
   // At its own address.
-  bool is_at_home() const { return ready_ && !is_elsewhere_; }
+  bool is_at_home() const { return ready_ && !is_elsewhere(); }
   std::size_t unsent() const { return connection_ ? connection_->unsent() : 0; }
 
  private:
@@ -63,7 +65,7 @@ class PeerLink {
   enum class Seen { not_yet, reachable, unreachable };
 
   void dial();
-  const std::string& place() const { return is_elsewhere_ ? *elsewhere_ : config_.address; }
+  bool is_elsewhere() const { return place_ != config_.address; }
   std::string hello(bool is_proven) const;
   void on_ready(std::optional<lock::Identity> certificate);
   bool is_admitted() const;
@@ -86,8 +88,8 @@ class PeerLink {
   bool ready_ = false;      // of the connection
   bool was_short_ = false;  // the last one: whether the next one lasts is seen before it is told
   base::Duration backoff_;
-  std::optional<std::string> elsewhere_;
-  bool is_elsewhere_ = false;  // the present attempt, or connection
+  std::optional<std::string> elsewhere_;  // the latest address that look_at() was given
+  std::string place_;                     // of the connection, or of the present or next attempt
   std::unique_ptr<Transport::Connection> connection_;  // also while connecting
   std::optional<lock::Identity> certificate_;  // of the peer, once the connection is ready
   std::optional<VersionProbe> inquiry_;  // while there is a connection

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <csignal>
+#include <string_view>
 #include <unistd.h>
 
 #include "cli/lockctl/process/kill_tree.hpp"
@@ -15,9 +16,25 @@ bool is_shielded_from(int signal, pid_t pid) {
   return signal == SIGINT && ignores_signal(pid, SIGINT) && ignores_signal(pid, SIGQUIT);
 }
 
+// These programs only wait for local clients. A detached ssh is the master of shared connections.
+bool is_agent(pid_t pid) {
+  constexpr std::string_view kAgents[] = {"dbus-daemon", "dirmngr", "gpg-agent",
+                                          "keyboxd",     "ssh",     "ssh-agent"};
+  return std::ranges::count(kAgents, command_name_of(pid)) != 0 && is_local_server(pid);
+}
+
 }  // namespace
 
 CommandTree::CommandTree(KillMode mode) : mode_(mode), session_(::getsid(0)), lockctl_group_(::getpgrp()) {}
+
+// A nested lockctl catches the signals that it has inherited as ignored, but only to pass them on.
+bool CommandTree::command_ignores(int signal) const {
+  return ignores_signal(command_, signal) || command_name_of(command_) == kLockctlName;
+}
+
+bool CommandTree::is_command_in_job() const {
+  return ::getpgid(command_) == lockctl_group_;
+}
 
 void CommandTree::forward(int signal, Reach reach) {
   const auto has_reached = [&](pid_t group) {
@@ -34,7 +51,8 @@ void CommandTree::forward(int signal, Reach reach) {
   const pid_t job = command ? command->group : lockctl_group_;
   for (const auto& process : cli::descendants_of(::getpid())) {
     const bool has_it = has_reached(process.group);
-    if (!has_it && (mode_ == KillMode::mixed ? process.pid != command_ : process.group != job)) continue;
+    if (!has_it && (mode_ == KillMode::mixed && command ? process.pid != command_ : process.group != job))
+      continue;
     has_it ? continue_for(signal, process) : signal_and_continue(process, signal);
     if (is_stop && !is_shielded_from(signal, process.pid))
       shutting_down_.emplace(process.pid, process.started);
@@ -54,6 +72,7 @@ void CommandTree::terminate() {
 bool CommandTree::is_idle_daemon(const cli::Process& process) const {
   const pid_t pid = process.pid;
   if (process.session == session_ || !is_asleep(process) || is_renewer(pid)) return false;
+  if (!discards_standard_output(pid) && !is_agent(pid)) return false;
   if (!cli::children_of(pid).empty()) return is_daemon(process, session_) && !is_shell(pid);
   return is_daemon(process, session_) || (pid == process.session && discards_output(pid));
 }
@@ -71,15 +90,15 @@ holder::Leftovers CommandTree::survey() const {
   return cli::descendants_of(::getpid()) == tree ? Leftovers::idle_daemons : Leftovers::working;
 }
 
-// An agent, such as ssh-agent, only waits for clients. Any other daemon may be sleeping between two steps.
+// Any daemon but an agent may be sleeping between two steps of its work.
 holder::LeftBehind CommandTree::describe() const {
   holder::LeftBehind left;
   for (const auto& process : cli::descendants_of(::getpid())) {
     ++left.processes;
     if (!left.worker.empty()) continue;
-    const bool is_agent =
-        is_idle_daemon(process) && is_local_server(process.pid) && cli::children_of(process.pid).empty();
-    if (!is_agent && !is_renewer(process.pid)) left.worker = command_name_of(process.pid);
+    const bool is_idle_agent =
+        is_agent(process.pid) && is_idle_daemon(process) && cli::children_of(process.pid).empty();
+    if (!is_idle_agent && !is_renewer(process.pid)) left.worker = command_name_of(process.pid);
   }
   return left;
 }

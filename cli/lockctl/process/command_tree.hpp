@@ -26,6 +26,11 @@ class CommandTree {
   void on_started(pid_t command) { command_ = command; }
   void on_command_reaped() { command_ = 0; }
 
+  // These also work after the command has exited, until it is reaped. The job is the process group of
+  // lockctl.
+  bool command_ignores(int signal) const;
+  bool is_command_in_job() const;
+
   // Passes a signal on to the processes that have not got it from its sender.
   void forward(int signal, Reach reach);
   // Sends SIGTERM to the processes that have not got it from this method. While the command runs in the mode

@@ -19,7 +19,6 @@
 #include "cli/lockctl/process/guard_protocol.hpp"
 #include "cli/lockctl/process/kill_tree.hpp"
 #include "cli/lockctl/process/process_names.hpp"
-#include "cli/lockctl/process/process_probe.hpp"
 #include "cli/lockctl/process/signal_witness.hpp"
 #include "cli/lockctl/process/watchdog.hpp"
 #include "core/base/overload.hpp"
@@ -133,24 +132,46 @@ class Loop {
     }
   }
 
-  // The caller has shielded the job from this signal. Only one that is addressed to lockctl is passed on, and
-  // only to a command that has installed a handler, as if that had been started directly.
+  // The caller has shielded the job from this signal, so it goes only where it would without lockctl. Returns
+  // whether the command takes notice of it.
   bool forward_ignored(int signal, Reach reach) {
-    if (reach != Reach::lockctl || pid_ == 0 || status_ || ignores_signal(pid_, signal)) return false;
-    send(Accepted{signal});
-    ::kill(pid_, signal);
-    return true;
+    if (pid_ == 0 || status_) return false;
+    const bool is_exposed =
+        !tree_.command_ignores(signal) && (reach != Reach::group || tree_.is_command_in_job());
+    if (is_exposed) send(Exposed{signal});
+    if (reach == Reach::lockctl) {
+      ::kill(pid_, signal);
+    } else if (is_exposed) {
+      tree_.forward(signal, reach);
+    }
+    return is_exposed;
+  }
+
+  // A signal to the process group may end the command before lockctl has passed it on.
+  void report_exposure_at_exit() {
+    for (const int signal : {SIGHUP, SIGINT, SIGQUIT, SIGTERM}) {
+      struct sigaction inherited {};
+      ::sigaction(signal, nullptr, &inherited);
+      if (inherited.sa_handler == SIG_IGN && tree_.is_command_in_job() && !tree_.command_ignores(signal))
+        send(Exposed{signal});
+    }
   }
 
   void reap() {
     std::optional<int> ended;
-    int status = 0;
-    pid_t pid = 0;
-    while ((pid = ::waitpid(-1, &status, WNOHANG)) > 0) {
-      if (pid == pid_) ended = status;
+    int result = 0;
+    for (;;) {
+      siginfo_t child{};
+      result = ::waitid(P_ALL, 0, &child, WEXITED | WNOHANG | WNOWAIT);
+      if (result != 0 || child.si_pid == 0) break;
+      const bool is_command = child.si_pid == pid_ && !status_;
+      if (is_command) report_exposure_at_exit();
+      int status = 0;
+      ::waitpid(child.si_pid, &status, 0);
+      if (is_command) ended = status;
     }
     // A subreaper without children has no descendants at all.
-    childless_ = pid < 0 && errno == ECHILD;
+    childless_ = result < 0 && errno == ECHILD;
     if (ended) command_ended(*ended);
   }
 

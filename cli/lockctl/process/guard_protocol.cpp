@@ -56,7 +56,7 @@ std::string encode(const FromGuard& message) {
                                out.varint(m.not_permitted);
                                out.varint(m.stuck);
                              },
-                             [](const Lingering&) {}, [&](const Accepted& m) { out.svarint(m.signal); }},
+                             [](const Lingering&) {}, [&](const Exposed& m) { out.svarint(m.signal); }},
               message);
   return packet;
 }
@@ -123,7 +123,7 @@ base::Result<FromGuard> decode_from_guard(std::string_view packet) {
       message = Lingering{};
       break;
     case 7:
-      message = Accepted{static_cast<int>(in.svarint())};
+      message = Exposed{static_cast<int>(in.svarint())};
       break;
     default:
       in.fail();

@@ -54,12 +54,12 @@ struct Ended {
   std::uint64_t stuck = 0;          // processes that are killed, and that the kernel doesn't end yet
   bool operator==(const Ended&) const = default;
 };
-// The command no longer ignores this signal, and is about to get it.
-struct Accepted {
+// The command no longer ignores this signal. If lockctl has received it, the command gets it too.
+struct Exposed {
   int signal = 0;
-  bool operator==(const Accepted&) const = default;
+  bool operator==(const Exposed&) const = default;
 };
-using FromGuard = base::Variant<Started, NotStarted, Stuck, OutOfTime, Ended, Lingering, Accepted>;
+using FromGuard = base::Variant<Started, NotStarted, Stuck, OutOfTime, Ended, Lingering, Exposed>;
 
 std::string encode(const ToGuard& message);
 std::string encode(const FromGuard& message);

@@ -7,6 +7,7 @@
 
 namespace lockctl {
 
+inline constexpr const char* kLockctlName = "lockctl";
 inline constexpr const char* kGuardName = "lock-guard";
 // A user who kills the processes with "lock" in their names must not hit the witness without the command.
 inline constexpr const char* kWitnessName = "signal-witness";

@@ -1,7 +1,6 @@
 #include "cli/lockctl/process/process_probe.hpp"
 
 #include <algorithm>
-#include <array>
 #include <charconv>
 #include <chrono>
 #include <csignal>
@@ -27,6 +26,11 @@ std::filesystem::path proc_path(pid_t pid, const char* entry) {
 std::filesystem::path link_target(const std::filesystem::path& link) {
   std::error_code unreadable;
   return std::filesystem::read_symlink(link, unreadable);
+}
+
+bool is_discarded(pid_t pid, const char* descriptor) {
+  const auto target = link_target(proc_path(pid, descriptor));
+  return target.empty() || target == "/dev/null";
 }
 
 std::vector<std::string> command_line_of(pid_t pid) {
@@ -80,11 +84,12 @@ bool reads_null_device(pid_t pid) {
   return link_target(proc_path(pid, "fd/0")) == "/dev/null";
 }
 
+bool discards_standard_output(pid_t pid) {
+  return is_discarded(pid, "fd/1");
+}
+
 bool discards_output(pid_t pid) {
-  return std::ranges::all_of(std::array{"fd/1", "fd/2"}, [&](const char* descriptor) {
-    const auto target = link_target(proc_path(pid, descriptor));
-    return target.empty() || target == "/dev/null";
-  });
+  return is_discarded(pid, "fd/1") && is_discarded(pid, "fd/2");
 }
 
 // A job under setsid(1) or su(1) has left the session too, and may have a port for its metrics. Unlike a
@@ -94,7 +99,7 @@ bool is_daemon(const cli::Process& process, pid_t session) {
   if (process.session == session) return false;
   if (is_local_server(pid) || (discards_output(pid) && link_target(proc_path(pid, "cwd")) == "/"))
     return true;
-  if (link_target(proc_path(pid, "fd/1")) != "/dev/null") return false;
+  if (!discards_standard_output(pid)) return false;
   const auto sockets = sockets_of(pid).value_or(std::set<std::string>());
   return lists_listener(proc_path(pid, "net/tcp"), "0A", 9, sockets) ||
          lists_listener(proc_path(pid, "net/tcp6"), "0A", 9, sockets);

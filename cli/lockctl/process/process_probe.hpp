@@ -34,7 +34,8 @@ bool ignores_signal(pid_t pid, int signal);
 bool catches_signal(pid_t pid, std::initializer_list<int> signals);
 bool has_pending_signal(pid_t pid, std::initializer_list<int> signals);
 bool reads_null_device(pid_t pid);
-// Returns true if standard output and standard error are each closed or /dev/null.
+// These return true if standard output, or both that and standard error, are closed, hidden or /dev/null.
+bool discards_standard_output(pid_t pid);
 bool discards_output(pid_t pid);
 // Returns true if the process has left this session to become a service, and not to do a job.
 bool is_daemon(const cli::Process& process, pid_t session);

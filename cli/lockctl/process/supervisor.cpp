@@ -4,6 +4,7 @@
 #include <csignal>
 #include <deque>
 #include <optional>
+#include <set>
 #include <sys/wait.h>
 #include <unistd.h>
 
@@ -70,8 +71,9 @@ class GuardedCommand : public holder::Command {
                                         is_lingering_ = true;
                                         return Report(lingering);
                                       },
-                                      [&](const guard::Accepted& accepted) {
-                                        on_accepted_({accepted.signal});
+                                      [&](const guard::Exposed& exposed) {
+                                        if (offered_.erase(exposed.signal) != 0)
+                                          on_accepted_({exposed.signal});
                                         return receive();
                                       },
                                       [](const guard::Ended& ended) { return Report(exit_of(ended)); },
@@ -95,9 +97,10 @@ class GuardedCommand : public holder::Command {
 
   void forward(const Signal& signal) { send(guard::Forward{signal.number, signal.sender, net::now()}); }
   void offer(const Signal& ignored) {
+    offered_.insert(ignored.number);
     send(guard::Forward{ignored.number, ignored.sender, net::now(), true});
   }
-  // The callback gets each offered signal that the guard passes on.
+  // The callback gets each offered signal that the command has not ignored.
   void set_on_accepted(Signals::OnSignal on_accepted) { on_accepted_ = std::move(on_accepted); }
   bool is_lingering() const { return is_lingering_; }
   void stop_listening() { on_report_ = nullptr; }
@@ -123,6 +126,7 @@ class GuardedCommand : public holder::Command {
   boost::asio::posix::stream_descriptor channel_;
   std::function<void()> on_report_;
   Signals::OnSignal on_accepted_;
+  std::set<int> offered_;
   std::deque<std::string> unsent_;
   pid_t pid_ = 0;
   bool is_lingering_ = false;

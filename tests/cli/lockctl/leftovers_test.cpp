@@ -43,6 +43,14 @@ TEST_F(Leftovers, ThatAreIdleAgentsDoNotDelayTheRelease) {
   EXPECT_TRUE(world::dead(written_pid("agent")));
 }
 
+// A copy of ssh-agent stands for a worker that has a control socket.
+TEST_F(Leftovers, ThatListenButAreNoKnownAgentsAreNamed) {
+  if (!world::installed_or_skip("ssh-agent")) return;
+  create("sh", "cp $(command -v ssh-agent) $F-worker; $F-worker -s >/dev/null");
+  const auto end = start("$L -q run --leftover-wait 200ms $N -- sh $F.sh").wait();
+  EXPECT_THAT(end.err, HasSubstr("may still have been working"));
+}
+
 TEST_F(Leftovers, MayBeLeftRunning) {
   create("sh", "sleep 600 >/dev/null & echo $! >$F.daemon");
   for (const std::string verb : {"run", "once"}) {

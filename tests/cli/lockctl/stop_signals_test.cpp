@@ -103,34 +103,44 @@ TEST_F(StopSignals, LeaveAJobWithoutAResultWhateverItsExitCode) {
   EXPECT_EQ(start("$L -q once $N -- echo again").wait().out, "again\n");
 }
 
-TEST_F(StopSignals, ThatWereIgnoredReachACommandWithAHandler) {
+TEST_F(StopSignals, ThatWereIgnoredInterruptACommandWithAHandler) {
   create("sh", "trap 'exit 0' INT; echo $$ >$F.pid; while :; do sleep 0.01; done");
-  auto run = start("exec env --ignore-signal=INT $L -q once $N -- env --default-signal=INT sh $F.sh");
-  written_pid("pid");
-  run.signal(SIGINT);
-  EXPECT_EQ(run.wait().code, 0);
-  EXPECT_EQ(start("$L -q once $N -- echo again").wait().out, "again\n");
+  for (const bool is_for_group : {true, false}) {
+    create("pid", "");
+    auto run =
+        start("exec setsid env --ignore-signal=INT $L -q once $N -- env --default-signal=INT sh $F.sh");
+    written_pid("pid");
+    ::kill(is_for_group ? -run.pid() : run.pid(), SIGINT);
+    EXPECT_EQ(run.wait().code, 0);
+    ASSERT_EQ(status()["record"]["state"], "pending") << is_for_group;
+  }
 }
 
 // The command is either outside the signaled group, or still ignores the signals. SIGUSR1 is forwarded last.
 TEST_F(StopSignals, ThatWereIgnoredDoNotDisturbAShieldedJob) {
-  create("finisher", "trap 'exit 0' USR1; echo $$ >$F.pid; while :; do sleep 0.01; done");
-  for (const bool is_for_group : {true, false}) {
+  create("sh", "trap 'exit 0' USR1; echo $$ >$F.pid; while :; do sleep 0.01; done");
+  const std::pair<std::string, bool> jobs[] = {{"setsid env --default-signal=INT,HUP", true},
+                                               {"", true},
+                                               {"", false},
+                                               {"$L -q run $N-inner --", false}};
+  for (const auto& [wrapper, is_for_group] : jobs) {
     create("pid", "");
-    auto run = start(std::string("exec setsid env --ignore-signal=INT,HUP $L -q run --status $N -- ") +
-                     (is_for_group ? "setsid env --default-signal=INT,HUP " : "") + "bash $F.finisher");
+    auto run =
+        start("exec setsid env --ignore-signal=INT,HUP $L -q run --status $N -- " + wrapper + " sh $F.sh");
     written_pid("pid");
     for (const int signal : {SIGINT, SIGHUP}) ::kill(is_for_group ? -run.pid() : run.pid(), signal);
     run.signal(SIGUSR1);
-    EXPECT_EQ(run.wait().code, 0);
-    EXPECT_EQ(status()["record"]["state"], "done");
+    EXPECT_EQ(run.wait().code, 0) << wrapper;
+    EXPECT_EQ(status()["record"]["state"], "done") << wrapper;
   }
 }
 
 TEST_F(StopSignals, ThatInterruptLeftoversAreNoSuccess) {
   create("sh", "(" + work_ + ") &");
   for (const int signal : {SIGTERM, SIGHUP}) {
-    auto run = start("exec env --default-signal=HUP $L once --leftover-wait 1m $N -- sh $F.sh");
+    const std::string mode = signal == SIGTERM ? "mixed" : "group";
+    auto run = start("exec env --default-signal=HUP $L once --kill-mode " + mode +
+                     " --leftover-wait 1h $N -- sh $F.sh");
     ASSERT_TRUE(
         world::eventually([&] { return run.err().find("has left processes running") != std::string::npos; }));
     run.signal(signal);

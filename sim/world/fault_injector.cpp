@@ -49,6 +49,12 @@ void FaultInjector::restart(Place place) {
 
 void FaultInjector::give_another_address(Place place) {
   if (!deployment_.is_server(place) || is_up(place)) return;
+  // The operator sends the request of a joining server, and one without members could call nobody afterwards.
+  const auto& server = deployment_.servers.at(place);
+  const auto& disk = server.disk().kept();
+  const bool knows_members =
+      server.id() && (!disk.entries.empty() || !disk.snapshot.configuration.members.empty());
+  if (!knows_members && !deployment_.safe_start.has_no_store(place)) return;
   deployment_.network.give_another_address(place);
   run_.log(server_name(place) + " moves to " + deployment_.network.address_of(place));
 }

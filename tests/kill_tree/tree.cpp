@@ -39,6 +39,7 @@ void begin(Life life) {
 // A fork that fails must not end the chain.
 [[noreturn]] void chain(Role role) {
   for (;;) {
+    if (diary->is_over) ::_exit(0);
     live_a_moment(role, 4);
     if (::fork() > 0) ::_exit(0);
   }

@@ -33,6 +33,7 @@ struct Slot {
 };
 struct Diary {
   std::array<Slot, kRoles> slots;
+  std::atomic<bool> is_over;  // ends the chains of forks, which outrun a signal to their pid
 
   Slot& of(Role role) { return slots[static_cast<std::size_t>(role)]; }
 };

@@ -28,11 +28,9 @@ class Trial {
         competitor_(io, config()) {}
   ~Trial() {
     if (!diary_) return;
+    diary_->is_over = true;
     for (auto& slot : diary_->slots) {
-      if (!alive(slot)) continue;
-      // A chain of forks outruns a signal to its pid.
-      const pid_t group = ::getpgid(slot.pid);
-      ::kill(group > 1 && group != ::getpgrp() ? -group : slot.pid.load(), SIGKILL);
+      if (alive(slot)) ::kill(slot.pid, SIGKILL);
     }
   }
 

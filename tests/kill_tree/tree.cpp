@@ -48,6 +48,7 @@ void begin(Life life) {
 [[noreturn]] void brood() {
   ::signal(SIGCHLD, SIG_IGN);
   for (;;) {
+    if (diary->is_over) ::_exit(0);
     begin([] { live_a_moment(Role::brood, 20); });
     ::usleep(5'000);
   }

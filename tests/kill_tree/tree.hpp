@@ -33,7 +33,7 @@ struct Slot {
 };
 struct Diary {
   std::array<Slot, kRoles> slots;
-  std::atomic<bool> is_over;  // ends the chains of forks, which outrun a signal to their pid
+  std::atomic<bool> is_over;  // ends the chains and the brood, which a signal to their slot misses
 
   Slot& of(Role role) { return slots[static_cast<std::size_t>(role)]; }
 };

@@ -198,9 +198,11 @@ void NameQuery::Impl::process_results() {
     }
     if (!std::ranges::all_of(questions, &Question::answered)) return await_timeout();
     // After SERVFAIL for one domain the next domain may still resolve. After a timeout it would not.
+    // c-ares 1.18 reports SERVFAIL from every name server as ECONNREFUSED.
     const auto failed = std::ranges::find_if(questions, [](const Question& question) {
       return question.status != ARES_SUCCESS && question.status != ARES_ENODATA &&
-             question.status != ARES_ENOTFOUND && question.status != ARES_ESERVFAIL;
+             question.status != ARES_ENOTFOUND && question.status != ARES_ESERVFAIL &&
+             question.status != ARES_ECONNREFUSED;
     });
     if (has_found || failed != questions.end() || candidates.empty()) {
       const int status = failed != questions.end() ? failed->status : questions.back().status;

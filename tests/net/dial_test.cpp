@@ -159,6 +159,13 @@ TEST_F(Names, AreSearchedForInOneDomainAfterTheOther) {
   EXPECT_EQ(server.queries("whole.test.a.test"), 0u);
 }
 
+TEST_F(Names, AreSearchedForBeyondADomainThatFails) {
+  use("nameserver " + own_address(0) + "\nsearch a.test b.test");
+  server.fail("lock.a.test");
+  server.set("lock.b.test", {"10.0.0.2"});
+  EXPECT_EQ(found("lock"), addresses({"10.0.0.2"}));
+}
+
 TEST_F(Names, AreTakenAsTheyAreWhereTheSearchListIsTheRoot) {
   use("nameserver " + own_address(0) + "\nsearch .");
   server.set("lock", {"10.0.0.1"});

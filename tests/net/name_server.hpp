@@ -31,6 +31,8 @@ class NameServer {
   }
   // Queries for this name get no reply from now on.
   void silence(const std::string& name) { silent_.insert(name); }
+  // Queries for this name get SERVFAIL from now on.
+  void fail(const std::string& name) { failing_.insert(name); }
   // Returns the number of queries for a name.
   std::size_t queries(const std::string& name) const {
     const auto found = queries_.find(name);
@@ -80,7 +82,10 @@ class NameServer {
         address.is_v6() ? append(address.to_v6().to_bytes()) : append(address.to_v4().to_bytes());
       }
     }
-    const std::uint16_t flags = known == names_.end() ? 0x8183 : 0x8180;  // NXDOMAIN
+    constexpr std::uint16_t kFound = 0x8180, kServerFailure = 0x8182, kNoSuchName = 0x8183;
+    const auto flags = failing_.contains(name) ? kServerFailure
+                       : known == names_.end() ? kNoSuchName
+                                               : kFound;
     const auto reply = std::string(question.substr(0, 2)) + number(flags) + number(1) + number(count) +
                        number(0) + number(0) + std::string(question.substr(kHeader, at - kHeader)) + records;
     boost::system::error_code ignored;
@@ -95,7 +100,7 @@ class NameServer {
   boost::asio::ip::udp::endpoint from_;
   std::array<char, 1500> input_{};
   std::map<std::string, std::vector<boost::asio::ip::address>> names_;
-  std::set<std::string> silent_;
+  std::set<std::string> silent_, failing_;
   std::map<std::string, std::size_t> queries_;
 };
 

@@ -24,7 +24,6 @@
 #include "net/process/run_server.hpp"
 #include "net/redis/service.hpp"
 #include "net/server/reload_signal.hpp"
-#include "net/server/slow_start.hpp"
 #include "net/tls/credential_source.hpp"
 
 namespace {
@@ -181,10 +180,7 @@ StoreOrNot prepare(net::Log& log, const lockd::Options& options, const net::Secu
     if (auto failure = check_bootstrap(options)) return *failure;
     if (auto failure = lockd::check_never_started(log, options, security)) return *failure;
   }
-  auto opened = [&] {
-    const net::SlowStart slow(log, options.data);
-    return lockd::open_store(options);
-  }();
+  auto opened = lockd::open_store(log, options);
   if (const auto* failure = base::get_if<store::Failure>(&opened)) return lockd::failed(*failure);
   auto& store = base::get<std::unique_ptr<store::Store>>(opened);
   if (auto failure = lockd::check_joined(options, security, *store)) return *failure;

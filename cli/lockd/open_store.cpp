@@ -5,11 +5,13 @@
 #include <string>
 #include <string_view>
 #include <thread>
+#include <utility>
 #include <vector>
 
 #include "core/base/bytes.hpp"
 #include "core/base/fnv1a.hpp"
 #include "core/base/random.hpp"
+#include "net/server/slow_start.hpp"
 
 namespace lockd {
 
@@ -31,6 +33,19 @@ base::Variant<std::unique_ptr<store::Store>, store::Failure> open_patiently(cons
     const bool busy = failure && failure->fault == store::Fault::busy;
     if (!busy || std::chrono::steady_clock::now() >= until) return opened;
     std::this_thread::sleep_for(20ms);
+  }
+}
+
+// Opening writes, as a running server does, and so it waits for space in the same way.
+base::Variant<std::unique_ptr<store::Store>, store::Failure> open_once_there_is_space(
+    const net::Log& log, const std::string& folder) {
+  for (bool has_logged = false;; std::this_thread::sleep_for(std::chrono::seconds(1))) {
+    const net::SlowStart slow(log, folder);
+    auto opened = open_patiently(folder);
+    const auto* failure = base::get_if<store::Failure>(&opened);
+    if (failure == nullptr || failure->cause != store::Cause::no_space) return opened;
+    if (!std::exchange(has_logged, true))
+      log.error(failure->message + "; the server starts when space is freed");
   }
 }
 
@@ -76,7 +91,8 @@ Founding founding_of(const Bootstrap& bootstrap) {
           raft::bootstrap(addresses.size(), addresses)};
 }
 
-base::Variant<std::unique_ptr<store::Store>, store::Failure> open_store(const Options& options) {
+base::Variant<std::unique_ptr<store::Store>, store::Failure> open_store(const net::Log& log,
+                                                                        const Options& options) {
   if (!store::Store::exists(options.data)) {
     if (options.bootstrap) {
       const auto founding = founding_of(*options.bootstrap);
@@ -88,7 +104,7 @@ base::Variant<std::unique_ptr<store::Store>, store::Failure> open_store(const Op
                               " contains no lockd database; create or join a cluster with --members, "
                               "--bootstrap or --join, or use the data directory of an existing server"};
   }
-  auto opened = open_patiently(options.data);
+  auto opened = open_once_there_is_space(log, options.data);
   if (!options.bootstrap || base::holds_alternative<store::Failure>(opened)) return opened;
   const auto what = other_than(founding_of(*options.bootstrap),
                                *base::get<std::unique_ptr<store::Store>>(opened), options.origins);

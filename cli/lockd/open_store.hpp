@@ -6,6 +6,7 @@
 #include "cli/lockd/options.hpp"
 #include "core/base/variant.hpp"
 #include "core/store/store.hpp"
+#include "net/log/log.hpp"
 
 namespace lockd {
 
@@ -17,6 +18,7 @@ struct Founding {
 };
 Founding founding_of(const Bootstrap& bootstrap);
 
-base::Variant<std::unique_ptr<store::Store>, store::Failure> open_store(const Options& options);
+base::Variant<std::unique_ptr<store::Store>, store::Failure> open_store(const net::Log& log,
+                                                                        const Options& options);
 
 }  // namespace lockd

@@ -274,5 +274,19 @@ TEST_F(SmallDisk, ThatIsFullHoldsTheServerUpUntilThereIsRoom) {
   EXPECT_TRUE(lockd.says("leader of term")) << lockd.output();
 }
 
+TEST_F(SmallDisk, ThatIsTooFullToOpenTheStoreDelaysTheStart) {
+  const std::vector<std::string> words{
+      "--data", (disk_ / "one").string(), "--listen", at(7101), "--bootstrap", at(7101)};
+  {
+    Program killed(words);
+    ASSERT_TRUE(killed.says("leader of term")) << killed.output();
+    fill();
+  }
+  Program lockd(words);
+  EXPECT_TRUE(lockd.says("the server starts when space is freed")) << lockd.output();
+  fs::remove(disk_ / "ballast");
+  EXPECT_TRUE(lockd.says("leader of term")) << lockd.output();
+}
+
 }  // namespace
 }  // namespace lockd_test

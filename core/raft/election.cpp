@@ -12,6 +12,9 @@ namespace {
 
 // The others notice at the same moment: whoever asks first should have its votes before the next one asks.
 constexpr std::chrono::milliseconds kAsksAfterMin{5}, kAsksAfterMax{100};
+constexpr std::uint32_t kDoublingsMax = 2;
+// A follower that is receiving a snapshot could hardly win an election, and would lose its pieces.
+constexpr std::int64_t kReceiverTimeouts = 8;
 
 }  // namespace
 
@@ -21,6 +24,19 @@ bool Raft::hears_leader(Instant now) const {
     return at && now - *at < config_.tuning.election_min;
   };
   return is_recent(heard_leader_) || is_recent(promised_);
+}
+
+// An election takes two syncs and a round trip. Once a term has committed nothing, the next ones get time for
+// two syncs like the last one here, and a timeout that doubles for the network and the other disks.
+Duration Raft::extension_of(Duration timeout) const {
+  if (terms_without_commit_ < 2) return Duration::zero();
+  const auto factor = std::int64_t{1} << std::min(terms_without_commit_ - 1, kDoublingsMax);
+  return timeout * (factor - 1) + 2 * std::min(last_write_took_, config_.tuning.write_max);
+}
+
+void Raft::await_election(Instant now) {
+  reset_election_timer(now);
+  election_deadline_ = election_deadline_ + extension_of(config_.tuning.election_min);
 }
 
 bool Raft::is_up_to_date(Position last) const {
@@ -48,7 +64,8 @@ std::uint64_t Raft::rank() const {
 void Raft::reset_election_timer(Instant now) {
   const auto& tuning = config_.tuning;
   const auto patience = random_.between(tuning.election_min.count(), tuning.election_max.count());
-  election_deadline_ = now + Duration(patience) + tuning.election_max * static_cast<std::int64_t>(rank());
+  election_deadline_ = now + Duration(patience) * (receives_snapshot() ? kReceiverTimeouts : 1) +
+                       tuning.election_max * static_cast<std::int64_t>(rank());
 }
 
 bool Raft::is_in_touch(Instant now) const {
@@ -101,14 +118,12 @@ void Raft::start_pre_vote(Instant now) {
 
 void Raft::start_election(Instant now, bool transfer) {
   fail_reads();
-  hard_ = {hard_.term.next(), config_.self};
-  hard_changed_ = true;
-  lost_touch_.reset();
+  enter_term({hard_.term.next(), config_.self});
   unsent_.clear();
   held_.clear();
   role_ = Candidate{};
   ++counters_.elections;
-  reset_election_timer(now);
+  await_election(now);
   for (const auto& member : configuration().members) {
     if (member.id != config_.self && configuration().is_voter(member.id))
       send(member.id, RequestVote{hard_.term, log_.last(), transfer});
@@ -124,8 +139,9 @@ void Raft::count_own_vote(Instant now) {
 }
 
 void Raft::become_leader(Instant now) {
+  const auto time = log_clock_floor_.behind(log_.last().term, log_.last_stamp());
   Leader leader{.peers = {},
-                .clock = LogClock(log_.last_stamp(), now, config_.tuning.election_min),
+                .clock = LogClock(time, now, config_.tuning.election_min),
                 .term_start = log_.last_index().next(),
                 .round = Round(0),
                 .rounds = {},
@@ -194,7 +210,7 @@ void Raft::on(Instant now, NodeId from, const RequestVote& m) {
     hard_changed_ = true;
     ++counters_.votes_granted;
     become_follower(now, std::nullopt);
-    reset_election_timer(now);
+    await_election(now);
   }
   send(from, VoteGranted{hard_.term});
 }
@@ -211,6 +227,7 @@ void Raft::on(Instant, NodeId, const VoteRefused&) {}
 // No pre-vote: the leader has made room (Ongaro §3.10).
 void Raft::on(Instant now, NodeId from, const TimeoutNow& m) {
   if (m.term < hard_.term || leader() != from || !may_stand()) return;
+  log_clock_floor_.learn(m.term, m.time, log_.last().term);
   start_election(now, true);
 }
 

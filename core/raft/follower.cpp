@@ -112,6 +112,7 @@ void Raft::on(Instant now, NodeId from, const Heartbeat& m) {
   if (proves_lost_entries(m, log_)) set_outdated();
   Follower* follower = follow(now, from);
   if (!follower) return;
+  log_clock_floor_.learn(m.term, m.time, log_.last().term);
   commit_ = std::max(commit_, std::min(m.commit, follower->matched));
   // A heartbeat's index stops at what the leader knows this log to have. If the leader has more, it has sent
   // an Append by now.

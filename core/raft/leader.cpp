@@ -29,11 +29,13 @@ void Raft::replicate_all(Instant now) {
 
 void Raft::replicate(Instant now, NodeId peer, Progress& progress) {
   if (auto* installing = base::get_if<Installing>(&progress.stage))
-    return send_pieces(now, peer, *installing);
+    return send_pieces(now, peer, progress.round, *installing);
   // What comes before it is no longer here: a snapshot is wanted.
   if (!log_.reaches_back_to(progress.next)) return;
   if (auto* probing = base::get_if<Probing>(&progress.stage)) {
-    if (!std::exchange(probing->sent, true)) send_append(peer, progress);
+    if (std::exchange(probing->sent, true)) return;
+    probing->sent_after = base::get<Leader>(role_).round;
+    send_append(peer, progress);
     return;
   }
   auto& replicating = base::get<Replicating>(progress.stage);
@@ -101,6 +103,7 @@ void Raft::start_round(Instant now) {
   const bool wants_promise =
       leader.lease_wanted && now - *leader.lease_wanted < config_.tuning.promises_wanted_for;
   const bool may_rest = asks_to_rest(now, leader);
+  log_clock_floor_.learn(hard_.term, leader.clock.time(), log_.last().term);
   for (auto& [peer, progress] : leader.peers) {
     auto* replicating = base::get_if<Replicating>(&progress.stage);
     // One at a time: where answers take longer than a round, the newest round's never comes.
@@ -109,6 +112,7 @@ void Raft::start_round(Instant now) {
       replicating->sent_before_sounding = progress.next.previous();
     }
     Heartbeat heartbeat{hard_.term, leader.round, std::min(commit_, progress.match), wants_promise, may_rest};
+    heartbeat.time = leader.clock.time();
     if (progress.has_forgotten && !replicating)
       heartbeat.acknowledged = Position{progress.match, log_.term_at(progress.match).value_or(Term())};
     send(peer, heartbeat);
@@ -129,10 +133,11 @@ void Raft::start_round(Instant now) {
 // commit nothing.
 void Raft::check_quorum(Instant now) {
   const auto& leader = base::get<Leader>(role_);
+  const auto window = config_.tuning.election_min + extension_of(config_.tuning.election_min);
   const bool heard = is_quorum(configuration(), [&](NodeId id) {
     const auto peer = leader.peers.find(id);
-    return id == config_.self || (peer != leader.peers.end() &&
-                                  now - peer->second.heard < config_.tuning.election_min && !is_too_old(id));
+    return id == config_.self ||
+           (peer != leader.peers.end() && now - peer->second.heard < window && !is_too_old(id));
   });
   if (heard) return;
   ++counters_.quorum_lost;
@@ -202,7 +207,7 @@ void Raft::on(Instant now, NodeId from, const HeartbeatReply& m) {
   acknowledge(*progress, m.durable);
   if (progress->match > commit_) advance_commit();
   if (auto* probing = base::get_if<Probing>(&progress->stage)) {
-    probing->sent = false;  // it may have been lost
+    if (m.round > probing->sent_after) probing->sent = false;  // it may have been lost
     if (m.matched < progress->next.previous()) return;
     // The place is found; the probe's own answer only waits for the disk there.
     progress->next = m.matched.next();

@@ -11,6 +11,16 @@ void LogClock::observe(Instant now, bool rests) {
   if (now > seen_) seen_ = now;
 }
 
+void LogClockFloor::learn(Term leader, std::optional<LogTime> reading, Term last_in_log) {
+  if (!reading || leader != last_in_log) return;
+  time_ = behind(leader, *reading);
+  term_ = leader;
+}
+
+LogTime LogClockFloor::behind(Term last_in_log, LogTime last_stamp) const {
+  return term_ == last_in_log ? std::max(time_, last_stamp) : last_stamp;
+}
+
 void LogClockBound::learn(Instant now, LogTime time, Instant since) {
   const Reading reading{time, since};
   if (!lowest_ || at(now, reading) <= at(now, *lowest_)) lowest_ = reading;

@@ -8,8 +8,8 @@
 
 namespace raft {
 
-// Starts at the newest stamp of a new leader's log and moves with that leader's monotonic clock, by at most
-// `step_max` between two observations: elections, outages and pauses make a lease longer, never shorter.
+// Starts at a new leader's LogClockFloor and moves with that leader's monotonic clock, by at most `step_max`
+// between two observations: elections, outages and pauses make a lease longer, never shorter.
 // Where the leader rests there is no lease, and time passes as it does. Never falls.
 class LogClock {
  public:
@@ -23,6 +23,18 @@ class LogClock {
   Duration elapsed_{0};
   Instant seen_;
   Duration step_max_;
+};
+
+// The time from which this server would continue the log clock. A leader's reading counts like a stamp of
+// that leader, and so only while the log ends in its term: a later leader may have begun at an earlier time.
+class LogClockFloor {
+ public:
+  void learn(Term leader, std::optional<LogTime> reading, Term last_in_log);
+  LogTime behind(Term last_in_log, LogTime last_stamp) const;
+
+ private:
+  Term term_;
+  LogTime time_;
 };
 
 // A time that the log clock has not passed, whoever leads: over any interval that clock moves by at most what

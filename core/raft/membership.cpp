@@ -149,7 +149,7 @@ void Raft::follow_change(Instant now) {
   part_with_leavers(now);
   if (configuration().is_voter(config_.self)) return promote_learners(now);
   // Removed, and known to be: the others need not wait out a time-out (Ongaro §4.2.2).
-  if (const NodeId next = successor(now)) send(next, TimeoutNow{hard_.term});
+  if (const NodeId next = successor(now)) send(next, TimeoutNow{hard_.term, log_time()});
   become_follower(now, std::nullopt);
 }
 
@@ -213,7 +213,7 @@ void Raft::follow_transfer(Instant now) {
   const auto peer = leader.peers.find(leader.transfer->to);
   if (leader.transfer->sent || peer == leader.peers.end()) return;
   if (peer->second.match != log_.last_index()) return;
-  send(leader.transfer->to, TimeoutNow{hard_.term});
+  send(leader.transfer->to, TimeoutNow{hard_.term, log_time()});
   leader.transfer->sent = true;
   leader.lease_is_void = true;
 }

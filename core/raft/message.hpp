@@ -94,9 +94,11 @@ struct Heartbeat {
   // The last entry that the receiver has acknowledged, if it seems to have lost that entry. The term is 0 if
   // the leader's log no longer has the entry.
   std::optional<Position> acknowledged = {};
+  std::optional<LogTime> time = {};  // the log clock, from which the next leader continues
   bool operator==(const Heartbeat&) const = default;
   static constexpr base::Tag kTag{10, "heartbeat"};
-  FIELDS(term, round, commit, IGNORABLE_SINCE(2, wants_promise, may_rest), IGNORABLE_SINCE(4, acknowledged));
+  FIELDS(term, round, commit, IGNORABLE_SINCE(2, wants_promise, may_rest),
+         IGNORABLE_SINCE(4, acknowledged, time));
 };
 // Answered at once, whatever the disk does.
 struct HeartbeatReply {
@@ -141,9 +143,10 @@ struct PieceAccepted {
 // Stand for election at once (Ongaro §3.10).
 struct TimeoutNow {
   Term term;
+  std::optional<LogTime> time = {};  // as in Heartbeat
   bool operator==(const TimeoutNow&) const = default;
   static constexpr base::Tag kTag{14, "timeout_now"};
-  FIELDS(term);
+  FIELDS(term, IGNORABLE_SINCE(4, time));
 };
 
 // A follower's read: up to where must be applied before it is answered? (Ongaro §6.4)

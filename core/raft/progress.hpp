@@ -14,6 +14,7 @@ namespace raft {
 // One Append at a time, until the place is found where the logs agree.
 struct Probing {
   bool sent = false;
+  Round sent_after = {};  // as in Installing
 };
 
 // Appends are sent ahead of their answers.
@@ -43,6 +44,8 @@ struct Installing {
   std::optional<Sent> next = Sent{};
   Instant progressed;      // when it last came on; what is lost is sent again a while after
   bool forgotten = false;  // the peer lacks pieces that it once answered: all are sent again then
+  // The last heartbeat before the newest piece. A reply to a later one shows that no piece is in transit.
+  Round sent_after;
 };
 
 using Stage = base::Variant<Probing, Replicating, Installing>;

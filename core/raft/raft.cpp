@@ -97,6 +97,7 @@ void Raft::durable(Instant now, WriteId id) {
   for (; !writes_.empty() && writes_.front().first <= id; writes_.pop_front()) {
     const auto took = std::max(now - writes_.front().second, Duration::zero());
     counters_.write_ns.add(static_cast<std::uint64_t>(took.count()));
+    last_write_took_ = took;
   }
   log_.written(id);
   observe(now);
@@ -124,6 +125,7 @@ Position Raft::propose(Instant now, Payload payload) {
 
 Output Raft::flush(Instant now) {
   CHECK(!piece_ && !whole_);
+  if (terms_without_commit_ != 0 && log_.term_at(commit_) == hard_.term) terms_without_commit_ = 0;
   if (is_leader() && abstains_) become_follower(now, std::nullopt);
   if (is_leader()) follow_change(now);
   if (is_leader()) follow_transfer(now);
@@ -217,11 +219,16 @@ std::optional<Index> Raft::cluster_commit() const {
   return std::max(commit_, follower->leader_commit);
 }
 
-void Raft::step_down(Instant now, Term term, std::optional<NodeId> leader) {
-  CHECK(term > hard_.term);
-  hard_ = {term, std::nullopt};
+void Raft::enter_term(HardState state) {
+  CHECK(state.term > hard_.term);
+  hard_ = state;
   hard_changed_ = true;
   lost_touch_.reset();  // it was with a former term's leader
+  ++terms_without_commit_;
+}
+
+void Raft::step_down(Instant now, Term term, std::optional<NodeId> leader) {
+  enter_term({term, std::nullopt});
   become_follower(now, leader);
   piece_.reset();
   whole_.reset();

@@ -197,6 +197,7 @@ class Raft {
   };
 
   // raft.cpp
+  void enter_term(HardState state);
   void step_down(Instant now, Term term, std::optional<NodeId> leader);
   void become_follower(Instant now, std::optional<NodeId> leader);
   void reset_election_timer(Instant now);
@@ -208,6 +209,8 @@ class Raft {
 
   // election.cpp
   bool hears_leader(Instant now) const;
+  Duration extension_of(Duration timeout) const;
+  void await_election(Instant now);
   bool is_up_to_date(Position last) const;
   bool is_elected(const std::set<NodeId>& granted) const;
   std::uint64_t rank() const;
@@ -277,7 +280,7 @@ class Raft {
 
   // snapshots.cpp
   bool wants_snapshot(NodeId peer, const Progress& progress) const;
-  void send_pieces(Instant now, NodeId peer, Installing& installing);
+  void send_pieces(Instant now, NodeId peer, Round answered, Installing& installing);
   void on(Instant now, NodeId from, const InstallSnapshot& m);
   void on(Instant now, NodeId from, const PieceAccepted& m);
 
@@ -309,10 +312,13 @@ class Raft {
   Role role_;
   base::Random random_;
   Instant election_deadline_;
+  Duration last_write_took_{0};
+  std::uint32_t terms_without_commit_ = 0;  // that this server has entered in a row
   std::optional<Instant> heard_leader_;  // for stickiness
   std::optional<Instant> lost_touch_;    // with a leader
   std::optional<Instant> promised_;      // when a leader was last promised that no other is elected
   LogClockBound log_clock_;              // of others; a leader has its own
+  LogClockFloor log_clock_floor_;
   WriteId last_write_;
   WriteId durable_;
   ReadId last_read_;

@@ -40,8 +40,9 @@ void Raft::offer_snapshot(Instant now, Index applied, std::shared_ptr<const Imag
   }
 }
 
-void Raft::send_pieces(Instant now, NodeId peer, Installing& installing) {
+void Raft::send_pieces(Instant now, NodeId peer, Round answered, Installing& installing) {
   if (known_level(peer) < installing.meta.configuration.level) return;
+  if (answered <= installing.sent_after) installing.progressed = now;
   if (!installing.unanswered.empty() && now - installing.progressed >= config_.tuning.election_max) {
     counters_.pieces_sent_again += installing.unanswered.size();
     installing.next = installing.forgotten ? Installing::Sent{} : installing.unanswered.front();
@@ -55,6 +56,7 @@ void Raft::send_pieces(Instant now, NodeId peer, Installing& installing) {
     const bool last = piece.next.empty();
     send(peer, InstallSnapshot{hard_.term, installing.meta, number, last, std::move(piece.bytes)});
     ++counters_.pieces_sent;
+    installing.sent_after = base::get<Leader>(role_).round;
     installing.unanswered.push_back(std::move(*installing.next));
     installing.next.reset();
     if (!last) installing.next = Installing::Sent{number + 1, std::move(piece.next)};
@@ -92,8 +94,10 @@ void Raft::on(Instant now, NodeId from, const InstallSnapshot& m) {
     commit_ = std::max(commit_, m.meta.at.index);
     return send_vouching(from, AppendAccepted{hard_.term, m.meta.at.index}, m.meta.at.index);
   }
-  if (m.number == 0 && (!follower->receiving || follower->receiving->meta != m.meta))
+  if (m.number == 0 && (!follower->receiving || follower->receiving->meta != m.meta)) {
     follower->receiving = Receiving{m.meta, 0};
+    if (heard_leader_) reset_election_timer(now);
+  }
   if (!follower->receiving || follower->receiving->meta != m.meta)
     return send(from, PieceAccepted{hard_.term, m.meta.at, 0});
   auto& next = follower->receiving->next;

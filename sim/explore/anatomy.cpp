@@ -88,8 +88,8 @@ struct Anatomy {
     for (unsigned name = 1; name <= rename.size(); ++name) out.boolean(by.contains(rename.whose(name)));
   }
   void stage(const Probing& probing) {
-    const auto& [sent] = probing;
-    out.boolean(sent);
+    const auto& [sent, sent_after] = probing;
+    id(sent ? sent_after.value + 1 : 0);
   }
   void stage(const Replicating& replicating) {
     // `inflight_bytes`: far below its bound.
@@ -101,7 +101,7 @@ struct Anatomy {
   }
   void stage(const Installing& installing) {
     // `progressed`: time.
-    const auto& [its_meta, image, unanswered, next, progressed, forgotten] = installing;
+    const auto& [its_meta, image, unanswered, next, progressed, forgotten, sent_after] = installing;
     meta(its_meta);
     out.text(image->piece({}).bytes.view());
     id(unanswered.size());
@@ -109,6 +109,7 @@ struct Anatomy {
     out.boolean(next.has_value());
     if (next) id(next->number);
     out.boolean(forgotten);
+    id(sent_after.value);
   }
   void progress(const Progress& progress) {
     // `heard`, `promise`: time. `has_forgotten`: nothing is decided by it here.
@@ -177,14 +178,14 @@ struct Anatomy {
   }
 
   void server(const Raft& raft) {
-    // `config`: the same for all but its name. `random`, `election_deadline`, `heard_leader`, `lost_touch`,
-    // `promised`, `log_clock`, `writes`: time and chance. `counters`: for people. `last_read`: reads go by
-    // their place.
+    // `config`: the same for all but its name. `random`, `election_deadline`, `last_write_took`,
+    // `terms_without_commit`, `heard_leader`, `lost_touch`, `promised`, `log_clock`, `log_clock_floor`,
+    // `writes`: time and chance. `counters`: for people. `last_read`: reads go by their place.
     const auto& [config, hard, hard_changed, told_that_it_left, abstains, is_outdated, may_rest, disk_is_full,
                  is_catching_up, hard_written_by, its_log, commit, read_floor, its_role, random,
-                 election_deadline, heard_leader, lost_touch, promised, log_clock, last_write, durable_write,
-                 last_read, parts, piece, whole, held, unsent, output, writes, level_written, known_levels,
-                 counters] = raft;
+                 election_deadline, last_write_took, terms_without_commit, heard_leader, lost_touch, promised,
+                 log_clock, log_clock_floor, last_write, durable_write, last_read, parts, piece, whole, held,
+                 unsent, output, writes, level_written, known_levels, counters] = raft;
     CHECK(!read_floor && known_levels.empty() && level_written == base::kLevelFirst && !abstains &&
           !is_outdated && !may_rest && !disk_is_full && !is_catching_up);
     CHECK(!hard_changed && unsent.empty() && !output.write && output.sends.empty());

@@ -11,6 +11,7 @@
 #include <sys/socket.h>
 #include <thread>
 
+#include "tests/cli/lockctl_world.hpp"
 #include "tests/cli/lockd_program.hpp"
 #include "tests/net/loopback.hpp"
 
@@ -280,8 +281,14 @@ TEST_F(SmallDisk, ThatIsTooFullToOpenTheStoreDelaysTheStart) {
   {
     Program killed(words);
     ASSERT_TRUE(killed.says("leader of term")) << killed.output();
-    fill();
+    // The next start has to move this value from the write-ahead log into the database.
+    const std::string value(60'000, 'x');
+    const auto put =
+        world::Running({world::lockctl(), "--endpoints", at(7101), "kv", "put", "key", value}, {}, folder_)
+            .wait();
+    ASSERT_EQ(put.code, 0) << put.err;
   }
+  fill();
   Program lockd(words);
   EXPECT_TRUE(lockd.says("the server starts when space is freed")) << lockd.output();
   fs::remove(disk_ / "ballast");

@@ -316,11 +316,15 @@ TEST(NodeTime, TheClockIsWrittenDownOnceAMinuteWhileAnythingCanExpire) {
 TEST(NodeTime, AnElectionNeverShortensALease) {
   auto servers = three_with_leader_1();
   const auto session = servers.open(1, lock::Millis(5'000));
+  const auto abandoned = servers.open(1, lock::Millis(5'000));
   servers.run(4s);
   servers.isolate(1);
   servers.elect(2);
-  servers.run(4'900ms);
+  servers.run(900ms);
   EXPECT_TRUE(is<lock::KeptAlive>(servers.ask(2, lock::Command(lock::KeepAlive{session}))));
+  // The time before the election still counts.
+  servers.run(300ms);
+  EXPECT_FALSE(is<lock::KeptAlive>(servers.ask(2, lock::Command(lock::KeepAlive{abandoned}))));
 }
 
 TEST(NodeTime, AllReplicasEndInTheSameState) {

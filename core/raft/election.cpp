@@ -63,8 +63,8 @@ std::uint64_t Raft::rank() const {
 // so steps in where those above don't stand or can't win.
 void Raft::reset_election_timer(Instant now) {
   const auto& tuning = config_.tuning;
-  const auto patience = random_.between(tuning.election_min.count(), tuning.election_max.count());
-  election_deadline_ = now + Duration(patience) * (receives_snapshot() ? kReceiverTimeouts : 1) +
+  const auto timeout = random_.between(tuning.election_min.count(), tuning.election_max.count());
+  election_deadline_ = now + Duration(timeout) * (receives_snapshot() ? kReceiverTimeouts : 1) +
                        tuning.election_max * static_cast<std::int64_t>(rank());
 }
 

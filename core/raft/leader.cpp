@@ -133,11 +133,10 @@ void Raft::start_round(Instant now) {
 // commit nothing.
 void Raft::check_quorum(Instant now) {
   const auto& leader = base::get<Leader>(role_);
-  const auto window = config_.tuning.election_min + extension_of(config_.tuning.election_min);
   const bool heard = is_quorum(configuration(), [&](NodeId id) {
     const auto peer = leader.peers.find(id);
-    return id == config_.self ||
-           (peer != leader.peers.end() && now - peer->second.heard < window && !is_too_old(id));
+    return id == config_.self || (peer != leader.peers.end() &&
+                                  now - peer->second.heard < config_.tuning.election_min && !is_too_old(id));
   });
   if (heard) return;
   ++counters_.quorum_lost;

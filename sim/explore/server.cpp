@@ -195,8 +195,7 @@ Effects start_round(Server& server, const Bounds& bounds) {
 }
 
 Effects cut_off(Server& server, const Bounds& bounds) {
-  // A leader waits up to four times as long after failed elections.
-  server.now = server.now + 5 * kPatience;
+  server.now = server.now + kPatience;
   server.raft.tick(server.now);
   return settle(server, bounds);
 }

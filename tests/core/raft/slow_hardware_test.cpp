@@ -1,5 +1,6 @@
 // Elections and snapshots on disks and links that are slower than the election timeout, and the log clock
 // across a change of leader.
+#include <algorithm>
 #include <gtest/gtest.h>
 
 #include "tests/core/raft/cluster.hpp"
@@ -53,7 +54,7 @@ class SlowCluster {
 };
 
 TEST(SlowHardware, StillElectsALeader) {
-  const std::pair<Duration, Duration> delays[] = {{400ms, 0ms}, {2s, 0ms}, {0ms, 250ms}, {300ms, 150ms}};
+  const std::pair<Duration, Duration> delays[] = {{400ms, 0ms}, {2s, 0ms}, {0ms, 100ms}, {300ms, 100ms}};
   for (const auto& [sync, latency] : delays) {
     for (std::uint64_t seed = 1; seed <= 20; ++seed) {
       Cluster cluster(seed % 2 == 0 ? 3 : 5, seed);

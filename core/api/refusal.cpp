@@ -314,6 +314,8 @@ constexpr Sentence kWording[] = {
     {Code::too_many_pool_members, "the limit of {} members in all pools is reached; remove unused members"},
     {Code::grants_suspended, "the server grants nothing new: {}"},
     {Code::other_cluster_name, "the cluster is named '{}', not '{}'; check the addresses and --cluster"},
+    {Code::server_disk_full, "the disk of server {} is full; free space there, or choose another server"},
+    {Code::server_out_of_service, "this server cannot serve requests ({}); retry at another server"},
 };
 
 constexpr bool is_indexed_by_code(std::span<const Sentence> sentences) {

@@ -228,4 +228,7 @@
   X(too_many_pool_members, capacity)                                     \
   /* The identity of a server and of its cluster. */                     \
   X(grants_suspended, interrupted)                                       \
-  X(other_cluster_name, conflict)
+  X(other_cluster_name, conflict)                                        \
+  /* Degraded servers. */                                                \
+  X(server_disk_full, unavailable)                                       \
+  X(server_out_of_service, unavailable)

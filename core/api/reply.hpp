@@ -9,6 +9,7 @@
 #include "core/api/admin.hpp"
 #include "core/api/command.hpp"
 #include "core/api/group_map.hpp"
+#include "core/api/service.hpp"
 #include "core/api/types.hpp"
 #include "core/base/bytes.hpp"
 #include "core/base/fields.hpp"
@@ -474,14 +475,14 @@ struct Health {
   std::uint64_t process = 0;                   // See wire::ServerHello.
   std::string cluster_name = {};               // The cluster has stored this name. It may be empty.
   std::vector<std::string> list_differences = {};  // between --members and the cluster, for people
-  bool is_suspended = false;  // The server grants nothing new, and `waiting_for` says why.
+  std::optional<ServiceState> state = {};          // nullopt: the server is older than level 4
   bool operator==(const Health&) const = default;
   static constexpr base::Tag kTag{21, "health"};
   FIELDS(node, cluster, version, role, term, leader, commit, last_index, members,
          IGNORABLE_SINCE(2, level, certificates, other_groups),
          IGNORABLE_SINCE(3, redis_address, started, empty, caught_up, waiting_for, grace_left, voters,
                          changing, can_lose),
-         IGNORABLE_SINCE(4, process, cluster_name, list_differences, is_suspended));
+         IGNORABLE_SINCE(4, process, cluster_name, list_differences, state));
 };
 
 // This server does not lead and has not proposed the request: nothing has happened, ask there.

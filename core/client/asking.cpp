@@ -36,7 +36,7 @@ void Client::send(Turn& turn, Purpose purpose, lock::Request request) {
 
 void Client::send_over(LinkId direct, Turn& turn, Purpose purpose, lock::Request&& request,
                        lock::Consistency consistency) {
-  inflight_.emplace(++last_wire_call_, Sent{purpose, direct});
+  inflight_.emplace(++last_wire_call_, Sent{purpose, direct, turn.now});
   if (direct) routes_.direct().sent(turn.now, direct, last_wire_call_);
   turn.effects.sends.emplace_back(direct ? direct : link_.id(), last_wire_call_, std::move(request),
                                   consistency, link_.passes_on());
@@ -61,7 +61,7 @@ bool Client::due(const std::optional<Asked>& asked, Instant now) const {
 
 // A request is repeated on the same link, because its reply may be lost while others keep the link alive.
 Asked Client::asked_now(Instant now, bool final_due, LinkId direct) const {
-  const auto wait = final_due ? 2 * config_.reply_timeout : config_.tuning.repeat_blocking_after;
+  const auto wait = final_due ? 2 * std::max(config_.reply_timeout, patience_) : config_.tuning.repeat_blocking_after;
   return Asked{now, now + wait, final_due, direct};
 }
 

@@ -13,6 +13,14 @@ using base::Overload;
 
 namespace {
 
+// A commit on a slow disk may take this many times Config::reply_timeout.
+constexpr std::int64_t kSlowServerTimeouts = 4;
+constexpr std::uint32_t kTimeoutsUntilSlow = 3;
+
+}  // namespace
+
+namespace {
+
 // So that instants don't overflow.
 constexpr Duration kWithinMax = std::chrono::hours(24 * 365 * 100);
 
@@ -159,6 +167,11 @@ void Client::received(Turn& turn, const Received& received) {
                         base::holds_alternative<lock::SnapshotTaken>(reply);
   heard(!from_any);
   if (!from_any) too_old_.clear();
+  // Reads are fast on slow disks, so they do not shorten the timeout of commands.
+  if (!from_any && (is_command(sent.purpose) || session_.none())) {
+    timeouts_ = 0;
+    patience_ = std::min(patience_, std::max(config_.reply_timeout, 2 * (turn.now - sent.at)));
+  }
   if (!is_direct && is_command(sent.purpose)) link_.note_command_reply();
   if (!answer(turn, sent, reply)) return leave({});
   if (received.location) routes_.note(turn.now, *received.location, link_, turn.effects);
@@ -210,7 +223,10 @@ void Client::run_deadlines(Turn& turn) {
 
 void Client::run_link(Turn& turn) {
   if (const auto ends = silence_ends(); ends && *ends <= turn.now) {
-    patience_ = std::min(2 * patience_, config_.reply_timeout);
+    // A cluster that accepts request after request without a reply is slow rather than down.
+    timeouts_ = std::min(timeouts_ + 1, kTimeoutsUntilSlow);
+    const auto limit = config_.reply_timeout * (timeouts_ == kTimeoutsUntilSlow ? kSlowServerTimeouts : 1);
+    patience_ = std::max(patience_, std::min(2 * patience_, limit));
     link_.leave_silent(turn.now, turn.effects);
     link_lost(turn);
   }

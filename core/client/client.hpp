@@ -100,6 +100,7 @@ class Client {
   struct Sent {
     Purpose purpose;
     LinkId direct;  // 0: the first link
+    Instant at;
   };
 
   // client.cpp: inputs and timers.
@@ -173,6 +174,7 @@ class Client {
   base::ClusterId cluster_;
   Link link_;
   Duration patience_;  // with a server that owes an answer
+  std::uint32_t timeouts_ = 0;  // of connected servers, since the last reply
   Session session_;
   Routes routes_;
   Window window_;

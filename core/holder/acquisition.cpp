@@ -75,8 +75,9 @@ void Acquisition::send() {
   };
   silence_.emplace(probes_, loop_,
                    SilenceTimer::Config{config_.name, config_.timeout, on_timeout, config_.on_silence});
+  silence_->probe_only_after_answer();
   if (on_status_) silence_->watch_status(false, on_status_);
-  const auto wait = failed_attempts_ > 0 && until_ ? *until_ - loop_.now() : config_.wait;
+  const auto wait = std::exchange(has_sent_, true) && until_ ? *until_ - loop_.now() : config_.wait;
   call_ = driver_.begin(
       request_, waits() ? wait : config_.timeout,
       [this](const client::Finished& finished) { on_finished(finished); },
@@ -99,8 +100,12 @@ void Acquisition::on_finished(const client::Finished& finished) {
   call_.reset();
   silence_->stop();
   result_.outcome = finished.outcome;
-  // A suspended server must not look like a lock that is held.
   const auto* timed_out = base::get_if<client::TimedOut>(&finished.outcome);
+  // A cluster that postpones the request for a rate limit is not silent.
+  const bool is_rate_limited =
+      timed_out && timed_out->why && timed_out->why->kind() == lock::RefusalKind::rate;
+  if (is_rate_limited && result_.silent && waits() && (!until_ || loop_.now() < *until_)) return attempt();
+  // A suspended server must not look like a lock that is held.
   if (timed_out && timed_out->why && timed_out->why->code == lock::Code::grants_suspended && !interrupted_)
     result_.outcome = lock::Reply(*timed_out->why);
   if (reply_as<lock::Granted>(finished.outcome)) result_.grant = Grant::of(request_, finished);

@@ -42,7 +42,7 @@ class Acquisition {
  public:
   struct Config {
     std::string name;                       // the first of the request's names
-    Duration timeout;                       // for a cluster that does not reply
+    Duration timeout;                       // until the request is queued, and then for silence
     std::optional<Duration> wait = {};      // for the lock; nullopt means no limit
     std::optional<lock::Token> shown = {};  // the detached hold to re-acquire
     // These may be empty.
@@ -97,6 +97,7 @@ class Acquisition {
   bool has_confirmed_ = false;  // A confirmation of this attempt's grant has begun.
   std::unique_ptr<client::Timer> leave_timer_;
   int failed_attempts_ = 0;
+  bool has_sent_ = false;
   bool interrupted_ = false;
   base::Lifeline lifeline_;
 };

@@ -33,13 +33,18 @@ class SilenceTimer {
   // Applies the timeout only until answered() is first called. No probe is sent before that, because a group
   // other than the caller's might reply.
   void limit_first_answer_only() { awaits_first_answer_ = true; }
+  // Sends no probe until answered() is first called. A server that cannot write still replies to a probe,
+  // which must not hide that the request itself has no reply.
+  void probe_only_after_answer() { probes_before_answer_ = false; }
   // Returns whether any server has replied since construction.
   bool reached() const { return reached_; }
   // Abandons the pending probe. No callback runs afterwards.
   void stop();
 
  private:
-  bool may_probe() const { return !pending_probe_ && !awaits_first_answer_; }
+  bool may_probe() const {
+    return !pending_probe_ && !awaits_first_answer_ && (reached_ || probes_before_answer_);
+  }
   Duration probe_after() const;
   void check();
   void sleep();
@@ -56,6 +61,7 @@ class SilenceTimer {
   std::optional<client::CallId> pending_probe_;
   bool reached_ = false;
   bool awaits_first_answer_ = false;
+  bool probes_before_answer_ = true;
   base::Lifeline lifeline_;
 };
 

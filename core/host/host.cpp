@@ -36,6 +36,7 @@ wire::ServerHello hello_of(const node::Config& config, const raft::Configuration
 Host::Host(node::Config config, node::Recovered recovered, Ports ports, const Tuning& tuning)
     : ports_(ports),
       groups_(std::move(config), tuning, std::move(recovered), ports, *this),
+      backlogs_(groups_.config().raft.tuning),
       reconciler_(groups_),
       readiness_(groups_),
       forwarding_client_(groups_, ports),
@@ -50,7 +51,9 @@ base::Status Host::peer_frame(NodeId from, const wire::Frame& frame) {
   switch (frame.type) {
     case wire::FrameType::peer:
     case wire::FrameType::group:
+      return status;
     case wire::FrameType::alive:
+      if (frame.payload == wire::kBacklogNotice) on_backlog(from);
       return status;
     case wire::FrameType::relay:
       return relay_frame(from, frame);
@@ -65,6 +68,27 @@ base::Status Host::peer_frame(NodeId from, const wire::Frame& frame) {
       break;
   }
   return base::Error{"a server sent a client frame"};
+}
+
+void Host::peer_bytes(NodeId from, bool is_partial) {
+  if (!is_partial && backlogs_.is_empty()) return;
+  backlogs_.on_bytes(ports_.clock.now(), from, is_partial);
+  if (is_partial) ports_.wakeups.soon();
+}
+
+// Only the receiver sees a backlog, but the sender waits for replies because of it.
+void Host::report_backlogs(Instant now) {
+  for (const NodeId peer : backlogs_.take_due(now)) {
+    on_backlog(peer);
+    if (groups_.level_of(peer) >= base::kLevelFourth)
+      ports_.peers.send(peer, wire::encode_frame(wire::FrameType::alive, wire::kBacklogNotice, base::kLevelFourth));
+  }
+}
+
+void Host::on_backlog(NodeId peer) {
+  groups_.on_backlog(peer);
+  forwarding_client_.on_backlog(peer);
+  forwarding_server_.on_backlog(peer);
 }
 
 base::Status Host::relay_frame(NodeId from, const wire::Frame& frame) {
@@ -152,6 +176,7 @@ void Host::hand_over() {
 
 void Host::run() {
   const auto now = ports_.clock.now();
+  report_backlogs(now);
   groups_.step(now);
   reconciler_.run();
   readiness_.run(now);
@@ -161,7 +186,7 @@ void Host::run() {
   forwarding_server_.run(now);
   driver_.run(now);
   ports_.wakeups.at(std::min(
-      {groups_.wake_at(), forwarding_client_.wake_at(), forwarding_server_.wake_at(), driver_.wake_at()}));
+      {groups_.wake_at(), backlogs_.wake_at(), forwarding_client_.wake_at(), forwarding_server_.wake_at(), driver_.wake_at()}));
 }
 
 void Host::on_reply(GroupId group, node::Ticket ticket, lock::Reply&& reply) {

@@ -10,6 +10,7 @@
 #include "core/host/calls/forwarding_server.hpp"
 #include "core/host/placement/driver.hpp"
 #include "core/host/ports/ports.hpp"
+#include "core/host/replicas/backlogs.hpp"
 #include "core/host/replicas/readiness.hpp"
 #include "core/host/replicas/reconciler.hpp"
 
@@ -33,6 +34,8 @@ class Host final : private LocalGroups::Listener {
   // Frames arrive whole and with their checksum verified; what they contain may still be wrong. A peer's
   // frame that can't be decoded is an error for the caller to log and to close that connection with.
   base::Status peer_frame(NodeId from, const wire::Frame& frame);
+  // Call this after each read from a peer's connection. `is_partial` means that a frame is incomplete.
+  void peer_bytes(NodeId from, bool is_partial);
   // `by`: who has that connection.
   void client_frame(ConnectionId from, const wire::Frame& frame, const lock::Identity& by = {});
   void client_gone(ConnectionId connection) { calls_.on_disconnect(connection); }
@@ -74,12 +77,15 @@ class Host final : private LocalGroups::Listener {
   void on_erased(GroupId group) override { dispatcher_.on_erased(group); }
 
   base::Status relay_frame(NodeId from, const wire::Frame& frame);
+  void report_backlogs(Instant now);
+  void on_backlog(NodeId peer);
   void on_direct_reply(Call& call, const ReplySource& source, lock::Reply&& reply);
   Router& attach_router(Call& call);
   void reply_with_metrics(Call& call, MetricRows first);
 
   Ports ports_;
   LocalGroups groups_;
+  Backlogs backlogs_;
   Reconciler reconciler_;
   Readiness readiness_;
   ForwardingClient forwarding_client_;

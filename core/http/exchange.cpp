@@ -2,12 +2,22 @@
 
 #include <utility>
 
+#include "core/http/responses.hpp"
+
 namespace http {
 
 namespace {
 
 // A session that is opened for one request has this lease, and is renewed until the request ends.
 constexpr lock::Millis kRequestSessionTtl{15'000};
+
+bool may_wait(const client::Question& request) {
+  if (const auto* query = base::get_if<lock::Query>(&request)) return lock::stands(*query);
+  const auto* operation = base::get_if<lock::Operation>(&request);
+  const auto* acquire = base::get_if<lock::Acquire>(operation);
+  const auto* once = base::get_if<lock::Once>(operation);
+  return (acquire != nullptr && acquire->wait) || (once != nullptr && once->wait);
+}
 
 }  // namespace
 
@@ -43,21 +53,44 @@ client::Driver& Exchange::client() {
 
 void Exchange::call(client::Question request, base::Duration timeout, Then then) {
   const auto self = shared_from_this();
+  waiting_since_ = may_wait(request) ? std::optional(loop_.now()) : std::nullopt;
   pending_call_ = client().begin(
       std::move(request), timeout,
-      [self, then = std::move(then)](const client::Finished& finished) {
-        self->pending_call_.reset();
-        then(finished);
-      },
+      [self, then = std::move(then)](const client::Finished& finished) { self->on_finished(then, finished); },
       [self](const lock::Queued& queued) { self->queued_ = queued; });
   if (is_disconnected_) client_->give_up(*pending_call_);
+}
+
+void Exchange::on_finished(const Then& then, const client::Finished& finished) {
+  pending_call_.reset();
+  if (!outage_) return then(finished);
+  // The response must report the outage, and not the holder or a wait that has run out.
+  queued_.reset();
+  auto ended = finished;
+  if (base::holds_alternative<client::TimedOut>(ended.outcome)) ended.outcome = lock::Reply(*outage_);
+  outage_.reset();
+  then(ended);
+}
+
+// A request in the client's own session is not canceled, because a retry must find it.
+void Exchange::end_wait(const std::string& reason) {
+  waiting_since_.reset();
+  if (!pending_call_ || !client_) return;
+  if (config_.resumed) {
+    const auto self = shared_from_this();
+    pending_call_.reset();
+    client_.reset();
+    return respond(problem_of(client::Unknown{}));
+  }
+  outage_ = lock::refusal(lock::Code::server_out_of_service, reason);
+  client_->give_up(*pending_call_);
 }
 
 void Exchange::call_in_any_session(client::Question request, base::Duration timeout, Then then) {
   if (client_ || keeps_session_) return call(std::move(request), timeout, std::move(then));
   client_ = sessions_.take(caller_);
-  auto on_finished = [this, request, is_reused = client_ != nullptr, until = loop_.now() + timeout,
-                      then = std::move(then)](const client::Finished& finished) {
+  auto on_reply = [this, request, is_reused = client_ != nullptr, until = loop_.now() + timeout,
+                   then = std::move(then)](const client::Finished& finished) {
     const auto* reply = base::get_if<lock::Reply>(&finished.outcome);
     if (is_reused && base::get_if<lock::SessionExpired>(reply)) {
       sessions_.close(std::move(client_));
@@ -71,7 +104,7 @@ void Exchange::call_in_any_session(client::Question request, base::Duration time
     if (release && base::get_if<lock::Released>(reply)) sessions_.on_released(*release);
     then(finished);
   };
-  call(std::move(request), timeout, std::move(on_finished));
+  call(std::move(request), timeout, std::move(on_reply));
 }
 
 void Exchange::confirm(holder::Grant grant, base::Duration timeout, holder::Confirmation::OnConfirmed then) {
@@ -102,12 +135,10 @@ void Exchange::undo(lock::Operation operation, base::Duration timeout, Then then
 
 void Exchange::watch(lock::Watch watch, client::Driver::OnNoticed on_update, Then then) {
   const auto self = shared_from_this();
+  waiting_since_ = loop_.now();
   pending_call_ = client().begin(
       lock::Query(std::move(watch)), std::nullopt,
-      [self, then = std::move(then)](const client::Finished& finished) {
-        self->pending_call_.reset();
-        then(finished);
-      },
+      [self, then = std::move(then)](const client::Finished& finished) { self->on_finished(then, finished); },
       {}, lock::Consistency::linearizable, std::move(on_update));
 }
 

@@ -66,6 +66,11 @@ class Exchange : public std::enable_shared_from_this<Exchange> {
   void push(std::string_view text) { connection_->push(text); }
   void end_stream();
 
+  // Returns since when the request has waited for a lock, an outcome or changes, or nullopt if it does not.
+  std::optional<base::Instant> waiting_since() const { return pending_call_ ? waiting_since_ : std::nullopt; }
+  // Ends that wait, because this server is out of service for the given reason.
+  void end_wait(const std::string& reason);
+
   // The client has disconnected, and will not read a response.
   void on_disconnect();
   bool is_disconnected() const { return is_disconnected_; }
@@ -76,6 +81,7 @@ class Exchange : public std::enable_shared_from_this<Exchange> {
     std::optional<lock::Token> hold;
   };
 
+  void on_finished(const Then& then, const client::Finished& finished);
   void close_session();
   void drop_driver();
 
@@ -90,6 +96,8 @@ class Exchange : public std::enable_shared_from_this<Exchange> {
   client::Config config_;
   std::unique_ptr<client::Driver> client_;
   std::optional<client::CallId> pending_call_;
+  std::optional<base::Instant> waiting_since_;
+  std::optional<lock::Refused> outage_;
   std::optional<lock::Queued> queued_;
   std::optional<Reuse> reuse_;
   std::optional<holder::Confirmation> confirmation_;

@@ -120,9 +120,13 @@ void watching(Rows& rows, const Watches& watches, const Counters& n) {
              "Blocking status queries completed by a change of the record");
 }
 
-void readiness(Rows& rows, const Context& context) {
+void readiness(Rows& rows, const Context& context, lock::Service service) {
+  rows.gauge("can_grant", service == lock::Service::grants ? 1 : 0,
+             "1 if this server can grant locks, otherwise 0");
+  rows.gauge("can_renew", service == lock::Service::none ? 0 : 1,
+             "1 if this server can renew and release holds, otherwise 0");
   rows.gauge("caught_up", context.raft().is_catching_up() ? 0 : 1,
-             "1 if this server is caught up and ready, otherwise 0");
+             "1 if this server is caught up, otherwise 0");
   rows.gauge("list_differences", context.list_findings().differences.size(),
              "Differences between this server's --members or --cluster and its cluster");
   // Prometheus stores a sample as a double, which cannot hold all 64 bits.
@@ -164,7 +168,7 @@ void state(Rows& rows, const lock::Machine& machine) {
 
 std::vector<lock::Metric> metrics_of(const Context& context, const Proposals& proposals,
                                      const BlockingQueries& blocking, const DiskMonitor& monitor,
-                                     std::size_t replies_owed) {
+                                     const ServiceCheck& service, std::size_t replies_owed) {
   const auto& raft = context.raft();
   const auto& counters = context.counters();
   Rows rows;
@@ -177,12 +181,12 @@ std::vector<lock::Metric> metrics_of(const Context& context, const Proposals& pr
              "Feature level of the cluster, as applied on this server");
   rows.gauge("applied_index", context.applied().value,
              "Index of the last log entry applied to the state machine");
-  if (!context.config().group) readiness(rows, context);
+  if (!context.config().group) readiness(rows, context, service.of_server().service());
   state(rows, context.machine());
   if (monitor.free_bytes())
     rows.gauge("disk_free_bytes", *monitor.free_bytes(), "Bytes by which the data directory can still grow");
   rows.gauge("disk_is_full", monitor.is_full() ? 1 : 0,
-             "1 if free disk space is too low for new locks and writes, otherwise 0");
+             "1 if this server has too little free disk space for a larger state, otherwise 0");
   rows.gauge("proposals_waiting", proposals.entries(),
              "Proposed log entries whose clients are waiting for a reply");
   rows.gauge("answers_owed", replies_owed, "Client requests in progress that have no reply yet");

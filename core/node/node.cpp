@@ -52,9 +52,12 @@ Effects Node::step(Instant now, std::span<const Input> inputs) {
   report_grace_period();
   outbox_.release_replies();
   catch_up_.update();
+  service_.update();
+  if (service_.misses_changes()) redirect_readers();
   for (const Ticket ticket : std::exchange(health_checks_, {})) {
     auto health = with_readiness(health_of(context_), context_, catch_up_);
     health.cluster_name = levels_.cluster_name();
+    health.state = service_.of_server();
     context_.respond(ticket, std::move(health));
   }
   for (auto& [ticket, reply] : std::exchange(rejected_, {})) context_.respond(ticket, std::move(reply));
@@ -105,8 +108,12 @@ void Node::take(const Input& input) {
                      },
                      [&](const Announced& announced) { levels_.on_announced(announced); },
                      [&](const Silent& silent) { raft.lose_touch(now, silent.peer); },
+                     [&](const Backlog& backlog) { on_backlog(backlog.server); },
                      [&](const DiskSpace& space) { disk_.set_free_bytes(space.bytes); },
-                     [&](const ServerReadiness& readiness) { catch_up_.set_server(readiness); },
+                     [&](const ServerReadiness& readiness) {
+                       catch_up_.set_server(readiness);
+                       service_.set_other_groups(readiness.other_groups);
+                     },
                      [&](const ListFindings& findings) {
                        context_.set_list_findings(findings);
                        if (!findings.suspension.empty()) proposals_.dismiss_waiters();
@@ -128,6 +135,19 @@ void Node::take(const Input& input) {
       input);
 }
 
+// A new replica knows its leader before it knows any member.
+void Node::on_backlog(NodeId server) {
+  const auto report = [&](NodeId replica) {
+    if (lock::server_of(context_.config().group, replica) == server)
+      context_.raft().on_backlog(context_.now(), replica);
+  };
+  if (const auto* leader = base::get_if<raft::Leader>(&raft().role())) {
+    for (const auto& [replica, progress] : leader->peers) report(replica);
+  } else if (const auto replica = raft().leader()) {
+    report(*replica);
+  }
+}
+
 void Node::submit(const Submitted& submitted) {
   const Ticket ticket = submitted.ticket;
   if (auto reply = admission_.admit(submitted)) return rejected_.push_back({ticket, std::move(*reply)});
@@ -136,6 +156,9 @@ void Node::submit(const Submitted& submitted) {
                      [&](const lock::Query& query) {
                        if (base::holds_alternative<lock::GetHealth>(query))
                          return health_checks_.push_back(ticket);
+                       // A first reply would make the client return at once after each redirect.
+                       if (lock::stands(query) && service_.misses_changes())
+                         return rejected_.push_back({ticket, context_.redirection()});
                        reads_.add(submitted.consistency, {ticket, submitted.by, query});
                      },
                      [&](const lock::Admin& request) { admin_.add(ticket, submitted.by, request); }},
@@ -228,7 +251,7 @@ void Node::follow_leadership() {
   led_term_ = term;
 }
 
-// A server that has no leader or has halted learns of no changes, so its clients have to try another.
+// A server that has no leader, lags or has halted learns of no changes, so its clients have to try another.
 void Node::redirect_readers() {
   blocking_.redirect_waits();
   reads_.redirect_confirmed();
@@ -246,11 +269,13 @@ void Node::report_grace_period() {
   context_.note(GracePeriodRunning{lock::time_between(context_.read_time(), grace->until)});
 }
 
-// Nothing can expire in an idle group, so its log clock may stand still until the next request.
+// Nothing can expire in an idle group, so it needs no heartbeats until the next request. Only heartbeats show
+// that a full disk has space again.
 bool Node::is_idle() const {
   return !machine().next_expiry() && applied() == raft().log().last_index() && proposals_.is_idle() &&
          outbox_.is_idle() && reads_.is_idle() && membership_.is_idle() && admin_.empty() &&
-         backups_.empty() && !snapshotter_.is_saving() && !context_.has_discarded();
+         backups_.empty() && !snapshotter_.is_saving() && !context_.has_discarded() &&
+         machine().full_disks().empty();
 }
 
 Instant Node::wake_at() const {
@@ -265,7 +290,7 @@ std::size_t Node::answers_owed() const {
 }
 
 std::vector<lock::Metric> Node::metrics() const {
-  return metrics_of(context_, proposals_, blocking_, disk_, answers_owed());
+  return metrics_of(context_, proposals_, blocking_, disk_, service_, answers_owed());
 }
 
 }  // namespace node

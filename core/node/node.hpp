@@ -8,6 +8,7 @@
 
 #include "core/node/admin/admin_queue.hpp"
 #include "core/node/admin/catch_up.hpp"
+#include "core/node/admin/service_check.hpp"
 #include "core/node/admission.hpp"
 #include "core/node/disk/disk_monitor.hpp"
 #include "core/node/step/context.hpp"
@@ -51,9 +52,11 @@ class Node {
   bool drains() const { return admin_.is_draining(); }
   std::uint64_t placed() const { return membership_.placed_version(); }
   const CatchUp& catch_up() const { return catch_up_; }
+  const ServiceCheck& service() const { return service_; }
 
  private:
   void take(const Input& input);
+  void on_backlog(NodeId server);
   void submit(const Submitted& submitted);
   bool may_defer_applying(std::span<const Input> inputs) const;
   void apply_committed();
@@ -77,6 +80,7 @@ class Node {
   Proposals proposals_{context_, reads_, outbox_};
   CatchUp catch_up_{context_};
   Levels levels_{context_};
+  ServiceCheck service_{context_, catch_up_, disk_, levels_};
   Membership membership_{context_};
   AdminQueue admin_{context_, proposals_, levels_, membership_, snapshotter_};
 

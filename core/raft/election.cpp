@@ -12,9 +12,10 @@ namespace {
 
 // The others notice at the same moment: whoever asks first should have its votes before the next one asks.
 constexpr std::chrono::milliseconds kAsksAfterMin{5}, kAsksAfterMax{100};
-constexpr std::uint32_t kDoublingsMax = 2;
 // A follower that is receiving a snapshot could hardly win an election, and would lose its pieces.
 constexpr std::int64_t kReceiverTimeouts = 8;
+// The leader's server may send data of other groups long after its replica of this one is gone.
+constexpr std::chrono::seconds kBacklogMax{30};
 
 }  // namespace
 
@@ -26,17 +27,9 @@ bool Raft::hears_leader(Instant now) const {
   return is_recent(heard_leader_) || is_recent(promised_);
 }
 
-// An election takes two syncs and a round trip. Once a term has committed nothing, the next ones get time for
-// two syncs like the last one here, and a timeout that doubles for the network and the other disks.
-Duration Raft::extension_of(Duration timeout) const {
-  if (terms_without_commit_ < 2) return Duration::zero();
-  const auto factor = std::int64_t{1} << std::min(terms_without_commit_ - 1, kDoublingsMax);
-  return timeout * (factor - 1) + 2 * std::min(last_write_took_, config_.tuning.write_max);
-}
-
 void Raft::await_election(Instant now) {
   reset_election_timer(now);
-  election_deadline_ = election_deadline_ + extension_of(config_.tuning.election_min);
+  election_deadline_ = election_deadline_ + timeouts_.election_extension();
 }
 
 bool Raft::is_up_to_date(Position last) const {
@@ -83,6 +76,15 @@ void Raft::lose_touch(Instant now, NodeId peer) {
   election_deadline_ = std::min(election_deadline_, now + patience + level);
 }
 
+void Raft::on_backlog(Instant now, NodeId peer) {
+  if (auto* leading = base::get_if<Leader>(&role_)) {
+    const auto progress = leading->peers.find(peer);
+    if (progress != leading->peers.end()) progress->second.heard = std::max(progress->second.heard, now);
+  } else if (leader() == peer && heard_leader_ && now - *heard_leader_ < kBacklogMax) {
+    reset_election_timer(now);
+  }
+}
+
 // A voter. Also one whose removal isn't known to be committed: it may be the only one that holds it, and then
 // nobody else can win (Ongaro §4.2.2).
 bool Raft::may_stand() const {
@@ -123,6 +125,7 @@ void Raft::start_election(Instant now, bool transfer) {
   held_.clear();
   role_ = Candidate{};
   ++counters_.elections;
+  timeouts_.on_election_started(now);
   await_election(now);
   for (const auto& member : configuration().members) {
     if (member.id != config_.self && configuration().is_voter(member.id))
@@ -139,7 +142,8 @@ void Raft::count_own_vote(Instant now) {
 }
 
 void Raft::become_leader(Instant now) {
-  const auto time = log_clock_floor_.behind(log_.last().term, log_.last_stamp());
+  const auto time = std::max(log_clock_floor_.behind(log_.last().term, log_.last_stamp()),
+                             log_clock_floor_.after_quiescence(now, log_.last(), config_.tuning.clock_drift_ppm));
   Leader leader{.peers = {},
                 .clock = LogClock(time, now, config_.tuning.election_min),
                 .term_start = log_.last_index().next(),
@@ -216,6 +220,7 @@ void Raft::on(Instant now, NodeId from, const RequestVote& m) {
 }
 
 void Raft::on(Instant now, NodeId from, const VoteGranted& m) {
+  if (m.term == hard_.term && hard_.vote == config_.self && !leader()) timeouts_.on_vote(now);
   auto* candidate = base::get_if<Candidate>(&role_);
   if (!candidate || m.term != hard_.term) return;
   candidate->granted.insert(from);

@@ -121,6 +121,7 @@ void Raft::on(Instant now, NodeId from, const Heartbeat& m) {
   drop_old_reads(now);
   if (m.wants_promise) promised_ = now;
   follower->rests = m.may_rest && has_the_whole_log(*follower);
+  log_clock_floor_.set_quiescent(now, log_.last(), follower->rests ? m.time : std::nullopt);
   const auto promise = m.wants_promise ? config_.tuning.election_min : Duration::zero();
   const auto promise_ms = std::chrono::floor<std::chrono::milliseconds>(promise).count();
   send(from, HeartbeatReply{hard_.term, m.round, follower->matched,

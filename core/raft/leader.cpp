@@ -148,7 +148,7 @@ Progress* Raft::answered(Instant now, NodeId from, Term term) {
   if (!leader || term != hard_.term) return nullptr;
   const auto peer = leader->peers.find(from);
   if (peer == leader->peers.end()) return nullptr;
-  peer->second.heard = now;
+  peer->second.heard = peer->second.replied = now;
   return &peer->second;
 }
 
@@ -223,6 +223,7 @@ void Raft::note_round_trip(Instant now, Round round) {
   const auto& rounds = base::get<Leader>(role_).rounds;
   const auto at = std::find_if(rounds.begin(), rounds.end(), [&](const auto& r) { return r.first == round; });
   if (at == rounds.end() || now < at->second) return;
+  timeouts_.on_round_trip(now - at->second);
   counters_.round_trip_ns.add(static_cast<std::uint64_t>((now - at->second).count()));
 }
 

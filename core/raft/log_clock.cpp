@@ -21,9 +21,22 @@ LogTime LogClockFloor::behind(Term last_in_log, LogTime last_stamp) const {
   return term_ == last_in_log ? std::max(time_, last_stamp) : last_stamp;
 }
 
-void LogClockBound::learn(Instant now, LogTime time, Instant since) {
-  const Reading reading{time, since};
-  if (!lowest_ || at(now, reading) <= at(now, *lowest_)) lowest_ = reading;
+void LogClockFloor::set_quiescent(Instant now, Position last, std::optional<LogTime> reading) {
+  quiescence_ = reading ? std::optional(Quiescence{now, last, *reading}) : std::nullopt;
+}
+
+// This clock may be as fast as permitted, and the leader's as slow.
+LogTime LogClockFloor::after_quiescence(Instant now, Position last, std::uint32_t drift_ppm) const {
+  if (!quiescence_ || quiescence_->last != last) return {};
+  const auto passed = now - quiescence_->since;
+  const Duration margin((passed.count() / 1'000'000 + 1) * 2 * drift_ppm);
+  const auto certain = std::max(passed - margin, Duration::zero());
+  return quiescence_->time + std::chrono::floor<std::chrono::milliseconds>(certain);
+}
+
+void LogClockBound::learn(Instant now, LogTime time, Instant since, Term term) {
+  const Reading reading{time, since, term};
+  if (!lowest_ || term > lowest_->term || at(now, reading) <= at(now, *lowest_)) lowest_ = reading;
 }
 
 std::optional<LogTime> LogClockBound::at(Instant now) const {

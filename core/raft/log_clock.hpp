@@ -32,9 +32,22 @@ class LogClockFloor {
   void learn(Term leader, std::optional<LogTime> reading, Term last_in_log);
   LogTime behind(Term last_in_log, LogTime last_stamp) const;
 
+  // No lease runs in a quiescent group, and its clock passes like any other. A follower therefore continues
+  // the last reading by its own clock, as long as its log still ends at `last`. Nullopt ends that.
+  void set_quiescent(Instant now, Position last, std::optional<LogTime> reading);
+  // Returns 0 unless the log has remained as it was when the group became quiescent.
+  LogTime after_quiescence(Instant now, Position last, std::uint32_t drift_ppm) const;
+
  private:
+  struct Quiescence {
+    Instant since;
+    Position last;
+    LogTime time;
+  };
+
   Term term_;
   LogTime time_;
+  std::optional<Quiescence> quiescence_;
 };
 
 // A time that the log clock has not passed, whoever leads: over any interval that clock moves by at most what
@@ -44,7 +57,8 @@ class LogClockBound {
   explicit LogClockBound(std::uint32_t drift_ppm) : drift_ppm_(drift_ppm) {}
 
   // A leader's clock showed `time` at `since` or later, when no later leader had been elected.
-  void learn(Instant now, LogTime time, Instant since);
+  // A reading of a later term replaces all others.
+  void learn(Instant now, LogTime time, Instant since, Term term = {});
   // Nothing: none has told since this server started.
   std::optional<LogTime> at(Instant now) const;
 
@@ -52,6 +66,7 @@ class LogClockBound {
   struct Reading {
     LogTime time;
     Instant since;
+    Term term;
   };
   LogTime at(Instant now, const Reading& reading) const;
 

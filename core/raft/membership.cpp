@@ -28,7 +28,7 @@ void Raft::meet(Instant now, NodeId peer) {
   base::get<Leader>(role_).peers.try_emplace(peer, Progress{.stage = Probing{},
                                                             .match = Index(0),
                                                             .next = log_.last_index().next(),
-                                                            .heard = now,
+                                                            .heard = now + timeouts_.round_trip(),
                                                             .round = Round(0)});
 }
 
@@ -106,7 +106,7 @@ bool Raft::answers(Instant now, NodeId id) const {
   const auto& peers = base::get<Leader>(role_).peers;
   const auto peer = peers.find(id);
   return peer != peers.end() && peer->second.has_answered() &&
-         now - peer->second.heard < config_.tuning.election_min && reads_log_to_its_end(id);
+         now - peer->second.replied < config_.tuning.election_min && reads_log_to_its_end(id);
 }
 
 bool Raft::has_caught_up(Instant now, NodeId id, std::uint64_t within) const {
@@ -165,15 +165,15 @@ void Raft::promote_learners(Instant now) {
 }
 
 // Of the voters that answer the furthest. Those that lack no more than is under way anyhow count as equally
-// far where their priorities differ.
+// far where their priorities differ. A voter with a full disk comes last.
 NodeId Raft::successor(Instant now) const {
   NodeId best;
-  std::tuple<int, Index> reached;
+  std::tuple<bool, int, Index> reached;
   for (const auto& [id, progress] : base::get<Leader>(role_).peers) {
     const Member* member = configuration().find(id);
     if (!member || member->suffrage != Suffrage::voter || !answers(now, id)) continue;
     const int priority = has_caught_up(now, id, config_.tuning.caught_up_within) ? member->priority : -1;
-    const std::tuple its(priority, progress.match);
+    const std::tuple its(!progress.disk_is_full, priority, progress.match);
     if (best && its <= reached) continue;
     best = id;
     reached = its;
@@ -186,13 +186,16 @@ base::Result<base::Done, Obstacle> Raft::transfer(Instant now, NodeId to) {
   if (!leader) return Obstacle{Reason::not_leading};
   if (leader->transfer) return Obstacle{Reason::second_transfer};
   if (to == config_.self) return base::Done{};
+  const auto named = leader->peers.find(to);
+  if (named != leader->peers.end() && named->second.disk_is_full && !disk_is_full_)
+    return Obstacle{Reason::server_disk_full, to};
   if (!to) to = successor(now);
   if (!to) return Obstacle{Reason::no_successor};
   const Member* member = configuration().find(to);
   if (!member || member->suffrage != Suffrage::voter) return Obstacle{Reason::not_a_voter, to};
   if (!answers(now, to)) return why_no_vote(now, to);
   ++counters_.transfers_begun;
-  leader->transfer = Transfer{to, now + config_.tuning.election_max};
+  leader->transfer = Transfer{to, now + config_.tuning.election_max + 2 * timeouts_.round_trip()};
   return base::Done{};
 }
 

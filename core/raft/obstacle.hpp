@@ -23,6 +23,7 @@ struct Obstacle {
     server_unreachable,
     server_lags,     // `number` entries are missing there.
     server_too_old,  // `number` is the level that the server knows.
+    server_disk_full,
     quorum_unreachable,
     quorum_lags,  // `number` entries are missing on `server`.
   };

@@ -54,8 +54,10 @@ struct Progress {
   Stage stage;
   Index match;    // durable there, as far as acknowledged; never falls within a term
   Index next{1};  // the next entry to send
-  // When it last answered in this term; before the first answer, when this leader began with it.
+  // When it last replied in this term, or its link showed a backlog. Before the first reply this is when that
+  // reply is expected, which may be in the future.
   Instant heard;
+  Instant replied = {};  // when it last replied in this term
   Round round;    // the newest heartbeat round it answered
   // How long after each answer it elects nobody else, as it said with the last.
   Duration promise{0};

@@ -50,7 +50,7 @@ void Raft::wake(Instant now) {
     leader->next_heartbeat = now;
     // The peers were silent on purpose, so the leader knows as little about them as a new leader.
     for (auto& [peer, progress] : leader->peers) {
-      progress.heard = now;
+      progress.heard = now + timeouts_.round_trip();
       progress.round = Round(0);
     }
   } else {

@@ -25,6 +25,7 @@ Raft::Raft(Config config, Recovered recovered, Instant now)
       commit_(log_.snapshot().at.index),
       role_(Follower{}),
       random_(config_.seed, "election"),
+      timeouts_(config_.tuning),
       log_clock_(config_.tuning.clock_drift_ppm),
       last_read_(first_read(config_.seed)),
       level_written_(configuration().level) {
@@ -97,7 +98,7 @@ void Raft::durable(Instant now, WriteId id) {
   for (; !writes_.empty() && writes_.front().first <= id; writes_.pop_front()) {
     const auto took = std::max(now - writes_.front().second, Duration::zero());
     counters_.write_ns.add(static_cast<std::uint64_t>(took.count()));
-    last_write_took_ = took;
+    timeouts_.on_write(took);
   }
   log_.written(id);
   observe(now);
@@ -125,7 +126,7 @@ Position Raft::propose(Instant now, Payload payload) {
 
 Output Raft::flush(Instant now) {
   CHECK(!piece_ && !whole_);
-  if (terms_without_commit_ != 0 && log_.term_at(commit_) == hard_.term) terms_without_commit_ = 0;
+  if (timeouts_.has_uncommitted_term() && log_.term_at(commit_) == hard_.term) timeouts_.on_commit();
   if (is_leader() && abstains_) become_follower(now, std::nullopt);
   if (is_leader()) follow_change(now);
   if (is_leader()) follow_transfer(now);
@@ -224,7 +225,7 @@ void Raft::enter_term(HardState state) {
   hard_ = state;
   hard_changed_ = true;
   lost_touch_.reset();  // it was with a former term's leader
-  ++terms_without_commit_;
+  timeouts_.on_term_entered();
 }
 
 void Raft::step_down(Instant now, Term term, std::optional<NodeId> leader) {

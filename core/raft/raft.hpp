@@ -25,6 +25,7 @@
 #include "core/raft/log.hpp"
 #include "core/raft/message.hpp"
 #include "core/raft/role.hpp"
+#include "core/raft/timeouts.hpp"
 #include "core/raft/types.hpp"
 
 namespace raft {
@@ -77,6 +78,9 @@ class Raft {
   // The connection to a peer has ended. Where that is the leader it may have died: whether others hear it is asked
   // soon, unless it was promised that nobody else is elected.
   void lose_touch(Instant now, NodeId peer);
+  // Bulk data between this server and the peer is arriving slowly, so the peer is alive, and heartbeats or
+  // their replies wait behind that data. This postpones timeouts. It confirms no read and refuses no vote.
+  void on_backlog(Instant now, NodeId peer);
   // Write `id` and all before it are on disk.
   void durable(Instant now, WriteId id);
 
@@ -160,6 +164,7 @@ class Raft {
   const Log& log() const { return log_; }
   const Role& role() const { return role_; }
   const Counters& counters() const { return counters_; }
+  const Timeouts& timeouts() const { return timeouts_; }
   // Whether it is known for certain to be no member any more: by the log, or since another said so.
   bool knows_that_it_left() const { return told_that_it_left_ || has_left(config_.self); }
   // No heartbeat is sent, or waited for: the caller has to know whether the leader's server lives, and to say
@@ -209,7 +214,6 @@ class Raft {
 
   // election.cpp
   bool hears_leader(Instant now) const;
-  Duration extension_of(Duration timeout) const;
   void await_election(Instant now);
   bool is_up_to_date(Position last) const;
   bool is_elected(const std::set<NodeId>& granted) const;
@@ -312,8 +316,7 @@ class Raft {
   Role role_;
   base::Random random_;
   Instant election_deadline_;
-  Duration last_write_took_{0};
-  std::uint32_t terms_without_commit_ = 0;  // that this server has entered in a row
+  Timeouts timeouts_;
   std::optional<Instant> heard_leader_;  // for stickiness
   std::optional<Instant> lost_touch_;    // with a leader
   std::optional<Instant> promised_;      // when a leader was last promised that no other is elected

@@ -114,7 +114,7 @@ void Raft::drop_old_reads(Instant now) {
   auto* follower = base::get_if<Follower>(&role_);
   if (!follower) return;
   std::erase_if(follower->reads, [&](const ForwardedRead& read) {
-    if (now - read.since < config_.tuning.election_max) return false;
+    if (now - read.since < timeouts_.read_timeout()) return false;
     answer_read({read.id, std::nullopt, {}, {}}, std::nullopt);
     return true;
   });
@@ -126,7 +126,9 @@ void Raft::drop_old_reads(Instant now) {
 void Raft::remember_log_clock(Instant now) {
   const auto& leader = base::get<Leader>(role_);
   const auto& [round, started] = leader.rounds.front();
-  if (commit_is_current() && round <= confirmed_round()) log_clock_.learn(now, leader.clock.time(), started);
+  const Term led = log_.last().term;
+  log_clock_floor_.learn(led, leader.clock.time(), led);
+  if (commit_is_current() && round <= confirmed_round()) log_clock_.learn(now, leader.clock.time(), started, led);
 }
 
 void Raft::on(Instant, NodeId from, const ReadIndex& m) {
@@ -143,8 +145,9 @@ void Raft::on(Instant now, NodeId from, const ReadIndexAnswer& m) {
   if (!follower || m.term != hard_.term || follower->leader != from) return;
   const auto asked = std::find_if(follower->reads.begin(), follower->reads.end(),
                                   [&](const ForwardedRead& read) { return read.id == m.read; });
-  if (asked == follower->reads.end()) return;
-  if (m.time) log_clock_.learn(now, *m.time, asked->since);
+  if (asked == follower->reads.end()) return timeouts_.on_late_read();
+  timeouts_.on_read(now - asked->since);
+  if (m.time) log_clock_.learn(now, *m.time, asked->since, m.term);
   follower->reads.erase(asked);
   answer_read({m.read, std::nullopt, {}, {}}, m.index);
 }

@@ -17,6 +17,13 @@ bool has_unreported_port(const lock::Health& health) {
   return health.version.starts_with("0.2.");
 }
 
+// Returns an empty text if the server is in service, or only lacks a leader.
+std::string fault_of(const lock::Health& health) {
+  if (!health.state || health.state->service() != lock::Service::none) return {};
+  const auto& [cause, reason] = *health.state;
+  return cause == lock::Cause::no_leader || cause == lock::Cause::no_majority ? std::string() : reason;
+}
+
 }  // namespace
 
 Monitor::Monitor(Shared& shared, Config config, Ports ports)
@@ -83,11 +90,11 @@ void Monitor::on_reply(Probe& probe, const client::Finished& finished) {
   const auto* health = reply ? base::get_if<lock::Health>(reply) : nullptr;
   const bool is_self = &probe == &self_;
   if (health && (is_self || health->cluster == self_.health->cluster)) {
-    const bool is_new_leader = health->leader != 0 && !health->is_suspended &&
-                               (!probe.health || probe.health->leader != health->leader);
+    // A server that can serve nothing counts as one without a leader.
+    const auto leader = health->state && health->state->service() == lock::Service::none ? 0 : health->leader;
+    const bool is_new_leader = leader != 0 && (!probe.health || probe.health->leader != leader);
     probe.health = *health;
-    // A server that grants nothing is no master.
-    if (health->is_suspended) probe.health->leader = 0;
+    probe.health->leader = leader;
     if (probe.has_leader()) probe.failed_for = {};
     if (is_self) follow_members();
     if (is_self && is_new_leader) {
@@ -169,12 +176,14 @@ void Monitor::publish() {
   view.master = chosen ? chosen : former;
   view.is_master_known = chosen || (has_master && former && sentinel.view().is_master_known);
   view.stands_in = has_master && self_.has_leader() && !view.master;
+  if (!view.is_healthy && self_.health) view.fault = fault_of(*self_.health);
   const auto messages = sentinel.update(std::move(view));
 
   if (sentinel.is_healthy() != was_healthy) {
-    ports_.log(was_healthy
-                   ? "the Redis port is closing its connections: this server has no leader or is stalled"
-                   : "the Redis port is serving again");
+    const auto& fault = sentinel.view().fault;
+    ports_.log(was_healthy ? "the Redis port is closing its connections: " +
+                                 (fault.empty() ? "this server has no leader or is stalled" : fault)
+                           : "the Redis port is serving again");
   }
   if (chosen && (!former || former->address != chosen->address))
     ports_.log("the Redis master is " + to_string(chosen->address));

@@ -110,7 +110,9 @@ std::optional<Reply> Sentinel::refusal(const std::string& name) const {
       "COMMAND", "CONFIG",   "INFO",      "ROLE",       "MULTI",       "DISCARD",
       "UNWATCH", "SENTINEL", "SUBSCRIBE", "PSUBSCRIBE", "UNSUBSCRIBE", "PUNSUBSCRIBE"};
   if (kAllowed.contains(name)) return std::nullopt;
-  const std::string why = "this server has no leader; use another server";
+  const auto& fault = view().fault;
+  const auto why = (fault.empty() ? "this server has no leader" : "this server is out of service: " + fault) +
+                   "; use another server";
   // Redisson repeats the PING of a new connection without end after errors such as MASTERDOWN and LOADING.
   return name == "PING" ? error(why) : Reply{Failure{"CLUSTERDOWN " + why}};
 }

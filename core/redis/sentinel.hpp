@@ -36,6 +36,7 @@ class Sentinel {
     bool is_master_known = true;
     // This server has just started and can run commands, but lacks the master's address. It names itself.
     bool stands_in = false;
+    std::string fault = {};  // why an unhealthy server is out of service; empty if it only has no leader
     std::vector<Peer> peers = {};
     // Returns true if the master may have changed unnoticed, as it may during a pause of the process.
     std::function<bool()> is_stale = [] { return false; };

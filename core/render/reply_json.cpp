@@ -97,7 +97,11 @@ json json_of(const lock::Health& health) {
                                      {"voters", Show::never},
                                      {"changing", Show::never},
                                      {"process", Show::never},
-                                     {"is_suspended", Show::never}});
+                                     {"state", Show::never}});
+  const auto& state = health.state;
+  out["service"] = state ? json(lock::name_of(state->service())) : json();
+  out["cause"] = state ? json(lock::name_of(state->cause)) : json();
+  out["reason"] = state ? state->reason : std::string();
   if (health.empty) out.update({{"caught_up", false}, {"waiting_for", health.empty->waits_for}});
   // A cluster id uses all 64 bits, which is more than many JSON readers preserve.
   out["cluster"] = std::to_string(health.cluster);

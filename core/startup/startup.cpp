@@ -166,15 +166,17 @@ base::Result<std::string> Startup::reply(const wire::Frame& frame) const {
 lock::Reply Startup::reply_to(const lock::Request& request) const {
   const auto* admin = base::get_if<lock::Admin>(&request);
   if (admin && base::holds_alternative<lock::GetMetrics>(*admin)) {
-    const lock::Metric caught_up{
-        "lockd_caught_up", "0: the server has no data yet", lock::MetricKind::gauge, 0, {}};
-    return lock::Metrics{{caught_up}};
+    lock::Metrics zeros;
+    for (const char* name : {"lockd_caught_up", "lockd_can_grant", "lockd_can_renew"})
+      zeros.metrics.push_back({name, "0: the server has no data yet", lock::MetricKind::gauge, 0, {}});
+    return zeros;
   }
   const auto* query = base::get_if<lock::Query>(&request);
   if (!query || !base::holds_alternative<lock::GetHealth>(*query)) return lock::NotLeader{};
   lock::Health health;
   health.version = version_;
   health.role = "waiting";
+  health.state = {lock::Cause::waiting, waits_for_};
   health.empty = lock::EmptyServer{record_.directory, list_hash(settings_), record_.founders,
                                    waits_for_,        record_.epoch,        record_.cluster};
   return health;

@@ -39,10 +39,13 @@ enum class FrameType : std::uint8_t {
   reply = 6,
   relay = 7,   // between servers, from level 2 on
   group = 8,   // likewise: a peer frame of a group but the first, as in_group() makes it
-  alive = 9,   // likewise, and empty: what is to be known of a server whose groups rest
+  alive = 9,   // likewise, usually empty: what is to be known of a server whose groups rest
   report = 10,  // likewise
   fragment = 11  // from level 3 on; FrameReader never returns one
 };
+
+// From level 4, an `alive` frame with this payload reports that the receiver's data is arriving slowly.
+constexpr std::string_view kBacklogNotice = "b";
 
 struct Frame {
   FrameType type;

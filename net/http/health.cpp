@@ -54,7 +54,7 @@ void respond_with_health(const ExchangePtr& exchange, bool needs_ready) {
                      return exchange->respond(
                          problem(ErrorCode::stuck, "the health check timed out; see the server's log"));
                    auto body = render::json_of(*health);
-                   const bool is_ready = health->caught_up == true;
+                   const bool is_ready = health->state && health->state->service() != lock::Service::none;
                    body["ready"] = is_ready;
                    exchange->respond(json_response(body, needs_ready && !is_ready ? 503 : 200));
                  });

@@ -7,6 +7,7 @@
 
 #include "core/http/responses.hpp"
 #include "net/http/authorization.hpp"
+#include "net/http/outage_watch.hpp"
 #include "net/http/routes.hpp"
 #include "net/http/service_loop.hpp"
 #include "net/http/target.hpp"
@@ -42,9 +43,9 @@ lock::Need need_of(const Target& target, bool has_body) {
 }
 
 // These drivers have every right, so they never carry a client's request.
-::http::OpenDriver own_drivers(boost::asio::io_context& io, const ServerAccess& server) {
-  const auto admission = [connect = server.connect](const lock::Identity& identity) {
-    return connect(identity, "the console's metric history");
+::http::OpenDriver own_drivers(boost::asio::io_context& io, const ServerAccess& server, const char* user) {
+  const auto admission = [connect = server.connect, user](const lock::Identity& identity) {
+    return connect(identity, user);
   };
   return drivers_for(io, admission, {std::string(lock::kLocalRoot)});
 }
@@ -61,7 +62,9 @@ struct Service::Impl {
 
   Impl(const Log& server_log, Security server_security, ServerAccess server, ServiceLimits service_limits,
        Site own_site, const std::string& cluster_name)
-      : loop(thread.io(), cluster_name, own_drivers(thread.io(), server)),
+      : loop(thread.io(), cluster_name, own_drivers(thread.io(), server, "the console's metric history")),
+        outages(loop, own_drivers(thread.io(), server, "the HTTP port's health check"), exchanges,
+                service_limits.outage_max),
         log(server_log),
         security(std::move(server_security)),
         limits(service_limits),
@@ -80,6 +83,9 @@ struct Service::Impl {
 
   ServiceThread thread;
   ServiceLoop loop;
+  // All live exchanges, including those that have responded.
+  OutageWatch::Exchanges exchanges;
+  OutageWatch outages;
   const Log& log;
   Security security;
   ServiceLimits limits;
@@ -87,8 +93,6 @@ struct Service::Impl {
   Gate gate;
   ::http::SessionPool sessions{loop};
   Opened opened;  // the oldest first
-  // All live exchanges, including those that have responded.
-  std::vector<std::weak_ptr<Exchange>> exchanges;
 };
 
 void Service::Impl::accept(Socket socket) {

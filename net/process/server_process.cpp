@@ -70,6 +70,7 @@ ServerProcess::ServerProcess(boost::asio::io_context& io, const Log& log, std::u
               },
           .peer_frame = [this](host::NodeId from,
                                const wire::Frame& frame) { return host_->peer_frame(from, frame); },
+          .peer_bytes = [this](host::NodeId from, bool is_partial) { host_->peer_bytes(from, is_partial); },
           .client_frame = [this](host::ConnectionId from, const wire::Frame& frame,
                                  const lock::Identity& by) { host_->client_frame(from, frame, by); },
           .client_gone = [this](host::ConnectionId connection) { host_->client_gone(connection); },

@@ -70,7 +70,7 @@ struct Service::Impl {
           std::make_unique<ClientDriver>(thread.io(), std::move(client), security));
     };
     const auto close_clients = [this] {
-      for (const auto& connection : opened) connection->close("this server has no leader");
+      for (const auto& connection : opened) connection->close("this server is out of service");
     };
     monitor.emplace(
         backend.shared(), config,

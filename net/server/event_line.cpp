@@ -66,9 +66,13 @@ std::string to_line(base::GroupId group, const node::Note& note) {
           [&](const node::DisksFull& n) {
             auto servers = n.members;
             for (auto& id : servers) id = lock::server_of(group, id);
-            return servers.empty() ? std::string("all disks have free space again")
+            return servers.empty() ? std::string("a majority of the disks has free space again")
                                    : "the disk of server " + in_words(servers) +
                                          " is full: new locks and writes are refused until space is freed";
+          },
+          [](const node::OwnDiskFull& n) -> std::string {
+            return n.is_full ? "this server's disk is nearly full; free space, or it will stop storing entries"
+                             : "this server's disk has free space again";
           },
           [](const node::BecameLeader& n) { return "leader of term " + std::to_string(n.term.value); },
           [](const node::SteppedDown& n) {
@@ -137,6 +141,7 @@ std::string to_line(base::GroupId group, const node::Note& note) {
 
 bool needs_action(const node::Note& note) {
   if (const auto* full = base::get_if<node::DisksFull>(&note)) return !full->members.empty();
+  if (const auto* own = base::get_if<node::OwnDiskFull>(&note)) return own->is_full;
   return base::holds_alternative<node::PeerForgot>(note) || base::holds_alternative<node::PeerTooOld>(note) ||
          base::holds_alternative<node::MessageTooLarge>(note) ||
          base::holds_alternative<node::Halted>(note) || base::holds_alternative<node::DiskStalled>(note) ||

@@ -1,6 +1,7 @@
 #include "net/server/server.hpp"
 
 #include <algorithm>
+#include <functional>
 #include <netinet/in.h>
 #include <netinet/tcp.h>
 #include <utility>
@@ -146,6 +147,7 @@ void Server::on_peer_hello(Caller& caller, host::ConnectionId id, const wire::Fr
   caller.connection->keep_buffers();
   caller.connection->count_in(counters_.peers);
   caller.connection->take_in(nullptr);
+  if (handlers_.peer_bytes) caller.connection->watch_input(std::bind_front(handlers_.peer_bytes, peer));
   log_.detail("server " + std::to_string(peer.value) + " connected from " + caller.connection->remote());
 }
 

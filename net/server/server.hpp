@@ -46,6 +46,8 @@ class Server final : public host::Clients {
     // What this server is; `is_full` is said by this object.
     std::function<wire::ServerHello()> hello;
     std::function<base::Status(host::NodeId, const wire::Frame&)> peer_frame;
+    // See host::Host::peer_bytes(). It may be empty.
+    std::function<void(host::NodeId, bool is_partial)> peer_bytes = {};
     std::function<void(host::ConnectionId, const wire::Frame&, const lock::Identity&)> client_frame;
     // Once for every client that sent a hello, never from within a call of this object.
     std::function<void(host::ConnectionId)> client_gone;

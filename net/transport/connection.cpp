@@ -78,6 +78,13 @@ void Connection::start(Handlers handlers) {
       [self = shared_from_this()](const std::optional<HandshakeFailure>& f) { self->on_handshake(f); });
 }
 
+void Connection::watch_input(std::function<void(bool is_partial)> on_input) {
+  on_input_ = std::move(on_input);
+  stream_.on_partial_record([this] {
+    if (open_) on_input_(true);
+  });
+}
+
 void Connection::on_handshake(const std::optional<HandshakeFailure>& failure) {
   if (!open_) return;
   if (!failure) return begin();
@@ -113,6 +120,7 @@ void Connection::on_read(const boost::system::error_code& error, std::size_t byt
   hand_over_frames();
   if (open_) report_buffered();
   if (!open_) return;
+  if (on_input_) on_input_(reader_.buffered() > 0);
   // A client may leave its connection open for ever, so its buffer stays small.
   // So does that of a local client, because the HTTP and Redis ports have one for each of their connections.
   const auto may_grow = [&] {

@@ -37,6 +37,8 @@ class Connection : public std::enable_shared_from_this<Connection> {
   Connection(Socket socket, Protection protection, Turn& turn, std::size_t payload_max);
 
   void start(Handlers handlers);
+  // Calls `on_input` whenever bytes have arrived, with whether a frame remains incomplete.
+  void watch_input(std::function<void(bool is_partial)> on_input);
   // From the next frame on.
   void limit_payload(std::size_t payload_max) {
     reader_.limit_payload(payload_max);
@@ -90,6 +92,7 @@ class Connection : public std::enable_shared_from_this<Connection> {
   std::string queued_;
   std::string writing_;
   Handlers handlers_;
+  std::function<void(bool is_partial)> on_input_;
   Traffic* traffic_ = nullptr;
   bool open_ = true;
   bool ready_ = false;

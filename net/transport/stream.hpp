@@ -44,6 +44,9 @@ class Stream {
     distrusted_ = std::move(distrusted);
   }
 
+  // Sets the callback for input that completes no TLS record, and therefore no read.
+  void on_partial_record(std::function<void()> callback) { on_partial_record_ = std::move(callback); }
+
   // Read completions run in these time slices, or immediately if `slices` is null.
   void use_slices(TimeSlices* slices) { slices_ = slices; }
 
@@ -118,7 +121,9 @@ class Stream {
                                                                std::size_t received = 0) mutable {
       if (error) return handler(error, std::size_t{0});
       if (received > 0) tls_->received(received);
-      conclude(attempt(), attempt, std::move(handler));
+      const auto outcome = attempt();
+      if (received > 0 && outcome.need == TlsSession::Need::input && on_partial_record_) on_partial_record_();
+      conclude(outcome, attempt, std::move(handler));
     };
     if (need == TlsSession::Need::input)
       return socket_.async_read_some(tls_->input_buffer(), in_time_slice(std::move(again)));
@@ -136,6 +141,7 @@ class Stream {
   std::unique_ptr<TlsSession> tls_;
   std::unique_ptr<Peer> peer_;  // from the handshake until close(), if the peer has sent a certificate
   std::function<void(const std::string& why)> distrusted_;
+  std::function<void()> on_partial_record_;
   TimeSlices* slices_ = nullptr;
   base::Lifeline lifeline_;
 };

@@ -19,6 +19,16 @@ groups:
         annotations:
           summary: "{{ $labels.job }}: a Raft group has no leader (groups with a leader: {{ $value }})"
           runbook: docs/alerts.md#lockdgroupwithoutleader
+      - alert: LockdCannotGrant
+        # A follower that is out of service does not stop the cluster.
+        expr: >-
+          lockd_can_grant == 0 and (lockd_can_renew == 1 or lockd_raft_leads == 1)
+          unless lockd_grace_period_left_seconds > 0
+        for: 30s
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $labels.instance }}: a fault prevents new locks; run lockctl health"
+          runbook: docs/alerts.md#lockdcannotgrant
       - alert: LockdServerDown
         expr: count by (job) (lockd_raft_term) < max by (job) (lockd_raft_members)
         for: 2m

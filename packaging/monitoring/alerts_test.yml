@@ -24,6 +24,11 @@ tests:
       - {series: 'lockd_cluster_id{job="lockd",instance="a"}', values: "7x240"}
       - {series: 'lockd_cluster_id{job="single",instance="d"}', values: "8x240"}
       - {series: 'lockd_disk_is_full{job="lockd",instance="a"}', values: "0x240"}
+      - {series: 'lockd_can_grant{job="lockd",instance="a"}', values: "0x240"}
+      - {series: 'lockd_can_renew{job="lockd",instance="a"}', values: "1x240"}
+      - {series: 'lockd_grace_period_left_seconds{job="lockd",instance="a"}', values: "9000-30x240"}
+      - {series: 'lockd_can_grant{job="lockd",instance="b"}', values: "0x240"}
+      - {series: 'lockd_can_renew{job="lockd",instance="b"}', values: "0x240"}
       - {series: 'lockd_disk_free_bytes{job="lockd",instance="a"}', values: "5e10x240"}
       - {series: 'lockd_disk_sync_seconds_bucket{job="lockd",instance="a",le="0.008388607"}', values: "0+100x240"}
       - {series: 'lockd_disk_sync_seconds_bucket{job="lockd",instance="a",le="+Inf"}', values: "0+100x240"}
@@ -33,6 +38,7 @@ tests:
     alert_rule_test:
       - {eval_time: 1h, alertname: LockdNoLeader}
       - {eval_time: 1h, alertname: LockdGroupWithoutLeader}
+      - {eval_time: 1h, alertname: LockdCannotGrant}
       - {eval_time: 1h, alertname: LockdServerDown}
       - {eval_time: 1h, alertname: LockdServerNotCaughtUp}
       - {eval_time: 1h, alertname: LockdCannotLoseServer}
@@ -56,6 +62,8 @@ tests:
       - {series: 'lockd_can_lose_servers{job="lockd",instance="a"}', values: "0x240"}
       - {series: 'lockd_cluster_id{job="lockd",instance="a"}', values: "7x100 _x5 8x135"}
       - {series: 'lockd_disk_is_full{job="lockd",instance="a"}', values: "1x240"}
+      - {series: 'lockd_can_grant{job="lockd",instance="a"}', values: "0x240"}
+      - {series: 'lockd_can_renew{job="lockd",instance="a"}', values: "1x240"}
       - {series: 'lockd_disk_sync_seconds_bucket{job="lockd",instance="a",le="0.134217727"}', values: "0x240"}
       - {series: 'lockd_disk_sync_seconds_bucket{job="lockd",instance="a",le="0.268435455"}', values: "0+100x240"}
       - {series: 'lockd_disk_sync_seconds_bucket{job="lockd",instance="a",le="+Inf"}', values: "0+100x240"}
@@ -68,6 +76,7 @@ tests:
         exp_samples:
           - {labels: '{alertname="LockdNoLeader"}', value: 1}
           - {labels: '{alertname="LockdGroupWithoutLeader"}', value: 1}
+          - {labels: '{alertname="LockdCannotGrant"}', value: 1}
           - {labels: '{alertname="LockdServerDown"}', value: 1}
           - {labels: '{alertname="LockdServerNotCaughtUp"}', value: 1}
           - {labels: '{alertname="LockdCannotLoseServer"}', value: 1}

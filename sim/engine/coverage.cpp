@@ -46,6 +46,7 @@ constexpr Counter kCounters[] = {
     {"founders"},
     {"fragmented_messages"},
     {"frames_corrupted", true},
+    {"frames_slowed"},
     {"grace_periods_ended"},
     {"grants_by_strays"},
     {"groups_merged"},

@@ -47,7 +47,7 @@ struct Event {
   std::uint32_t epoch = 0;  // of the actor's run: nothing where that has ended
   std::uint32_t detail = 0;
   std::uint64_t id = 0;
-  std::string bytes = {};
+  std::string bytes = {};  // A peer_frame without bytes is a part of a frame on a slow link.
   bool arrived = false;  // at its machine, which was paused
   // peer_frame: the connection that it goes with; it isn't taken in where that has ended. 0: any will do.
   std::uint64_t connection = 0;

@@ -112,8 +112,8 @@ struct Anatomy {
     id(sent_after.value);
   }
   void progress(const Progress& progress) {
-    // `heard`, `promise`: time. `has_forgotten`: nothing is decided by it here.
-    const auto& [its_stage, match, next, heard, round, promise, disk_is_full, rests, is_catching_up,
+    // `heard`, `replied`, `promise`: time. `has_forgotten`: nothing is decided by it here.
+    const auto& [its_stage, match, next, heard, replied, round, promise, disk_is_full, rests, is_catching_up,
                  has_forgotten] = progress;
     CHECK(!disk_is_full && !rests && !is_catching_up);
     id(its_stage.index());
@@ -178,12 +178,12 @@ struct Anatomy {
   }
 
   void server(const Raft& raft) {
-    // `config`: the same for all but its name. `random`, `election_deadline`, `last_write_took`,
-    // `terms_without_commit`, `heard_leader`, `lost_touch`, `promised`, `log_clock`, `log_clock_floor`,
+    // `config`: the same for all but its name. `random`, `election_deadline`, `timeouts`,
+    // `heard_leader`, `lost_touch`, `promised`, `log_clock`, `log_clock_floor`,
     // `writes`: time and chance. `counters`: for people. `last_read`: reads go by their place.
     const auto& [config, hard, hard_changed, told_that_it_left, abstains, is_outdated, may_rest, disk_is_full,
                  is_catching_up, hard_written_by, its_log, commit, read_floor, its_role, random,
-                 election_deadline, last_write_took, terms_without_commit, heard_leader, lost_touch, promised,
+                 election_deadline, timeouts, heard_leader, lost_touch, promised,
                  log_clock, log_clock_floor, last_write, durable_write, last_read, parts, piece, whole, held,
                  unsent, output, writes, level_written, known_levels, counters] = raft;
     CHECK(!read_floor && known_levels.empty() && level_written == base::kLevelFirst && !abstains &&

@@ -195,7 +195,8 @@ Effects start_round(Server& server, const Bounds& bounds) {
 }
 
 Effects cut_off(Server& server, const Bounds& bounds) {
-  server.now = server.now + kPatience;
+  // A new leader also waits a round trip for its first replies.
+  server.now = server.now + kPatience + server.raft.timeouts().round_trip();
   server.raft.tick(server.now);
   return settle(server, bounds);
 }

@@ -27,7 +27,9 @@ void Disk::write(std::vector<raft::Write> writes) {
 
 void Disk::start_sync() {
   syncing_ = std::exchange(waiting_, {});
-  auto latency = made_.faults.latency_ns.sample(made_.draws);
+  const auto& faults = made_.faults;
+  const auto own = faults.own_latency_ns.find(made_.place);
+  auto latency = (own == faults.own_latency_ns.end() ? faults.latency_ns : own->second).sample(made_.draws);
   if (troubles_.slow.hit()) {
     latency *= kSlowness;
     count(made_.coverage, "slow_syncs");

@@ -2,9 +2,11 @@
 #pragma once
 
 #include <cstdint>
+#include <map>
 #include <optional>
 
 #include "sim/engine/distribution.hpp"
+#include "sim/engine/event_queue.hpp"
 
 namespace sim {
 
@@ -14,6 +16,7 @@ enum class StoreKind { memory, sqlite };
 // Rates are in parts per million.
 struct DiskFaults {
   Distribution latency_ns = Distribution::lognormal(500'000, 5'000'000);
+  std::map<Place, Distribution> own_latency_ns;  // replaces `latency_ns` on these machines
   // Of what a loss of power finds unsynced: how often a write is lost whole, and torn by sectors.
   std::uint32_t lost = 500'000;
   std::uint32_t torn = 250'000;

@@ -17,6 +17,11 @@ constexpr Duration kGiveUpAfter = std::chrono::seconds(10);
 constexpr Duration kPeerGivesUpAfter = std::chrono::seconds(2);
 constexpr Duration kPeerKeepAlive = std::chrono::seconds(5);
 
+// The receiver of a slow frame gets a part of it after each packet, but not more often than this.
+constexpr std::uint64_t kPacketBytes = 1'448;
+constexpr Duration kPartInterval = std::chrono::milliseconds(10);
+constexpr std::uint64_t kNanosecondsPerSecond = 1'000'000'000;
+
 std::uint32_t index_of(const std::array<Place, 2>& ends, Place end) {
   CHECK(ends[0] == end || ends[1] == end);
   return ends[0] == end ? 0 : 1;
@@ -49,6 +54,7 @@ void Network::lay_links(const Tuning& tuning, const std::vector<Override>& overr
   usual.dup = drawn(tuning.dup);
   usual.reorder = drawn(tuning.reorder);
   usual.corrupt = drawn(tuning.corrupt);
+  usual.bandwidth = tuning.bandwidth;
   links_ = {usual};
   link_of_.resize(cuts_.size());
   for (const auto& own : overrides) {
@@ -72,6 +78,7 @@ void Network::lay_links(const Tuning& tuning, const std::vector<Override>& overr
           if (own.dup) link.dup = theirs.dup;
           if (own.reorder) link.reorder = theirs.reorder;
           if (own.corrupt) link.corrupt = theirs.corrupt;
+          if (own.bandwidth) link.bandwidth = *own.bandwidth;
           links_.push_back(std::move(link));
         }
         at = becomes->second;
@@ -111,9 +118,46 @@ void Network::send_datagram(Place from, Place to, std::string frame, std::uint32
   deliver(from, std::move(event), !reordered);
 }
 
+// Returns when the frame's last byte arrives. Its earlier parts arrive as events without bytes.
+Time Network::transmit(Place from, const Event& frame, Duration latency) {
+  const auto bandwidth = link(from, frame.actor).bandwidth;
+  if (bandwidth == 0) return queue_.now() + latency;
+  const auto time_for = [&](std::uint64_t bytes) {
+    return Duration(static_cast<std::int64_t>(bytes * kNanosecondsPerSecond / bandwidth));
+  };
+  auto& transmission = transmissions_[{from, frame.actor}];
+  auto& last_arrival = last_arrival_[from * places_ + frame.actor];
+  if (transmission.connection != frame.connection) {
+    // The data of a closed connection no longer occupies the link.
+    transmission = {frame.connection};
+    last_arrival = queue_.now();
+  }
+  const bool is_queued = transmission.ends > queue_.now();
+  const auto begins = std::max(transmission.ends, queue_.now());
+  transmission.ends = begins + time_for(frame.bytes.size());
+  if (!is_queued && frame.bytes.size() <= kPacketBytes) return transmission.ends + latency;
+  count(coverage_, "frames_slowed");
+  const Event part{.kind = frame.kind,
+                   .actor = frame.actor,
+                   .detail = frame.detail,
+                   .id = frame.id,
+                   .connection = frame.connection,
+                   .sent = queue_.now()};
+  for (auto at = begins; at < transmission.ends; at += std::max(time_for(kPacketBytes), kPartInterval))
+    queue_.push(std::max(at + latency, last_arrival), part);
+  return transmission.ends + latency;
+}
+
+std::size_t Network::unsent(Place from, Place to, ConnectionNumber connection) const {
+  const auto found = transmissions_.find({from, to});
+  if (found == transmissions_.end() || found->second.connection != connection) return 0;
+  const auto left = std::chrono::floor<std::chrono::milliseconds>(found->second.ends - queue_.now());
+  return static_cast<std::size_t>(std::max<std::int64_t>(left.count(), 0)) * link(from, to).bandwidth / 1'000;
+}
+
 void Network::deliver(Place from, Event event, bool in_order) {
   const auto to = event.actor;
-  auto arrival = queue_.now() + latency(from, to);
+  auto arrival = transmit(from, event, latency(from, to));
   if (in_order) {
     auto& last = last_arrival_[from * places_ + to];
     arrival = last = std::max(arrival, last);

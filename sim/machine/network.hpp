@@ -37,6 +37,7 @@ class Network : public Connections, public Links {
     Distribution dup = 0;
     Distribution reorder = 0;
     Distribution corrupt = 0;
+    std::uint64_t bandwidth = 0;  // in bytes per second between two servers; 0 is unlimited
   };
   // Links from any of these places to any of those, and what is theirs alone. Of two that fit a link the
   // later one goes first.
@@ -48,6 +49,7 @@ class Network : public Connections, public Links {
     std::optional<Distribution> dup = {};
     std::optional<Distribution> reorder = {};
     std::optional<Distribution> corrupt = {};
+    std::optional<std::uint64_t> bandwidth = {};
   };
 
   // Places below `servers` are those of servers. Each link, one way, has a stream of draws of its own:
@@ -59,6 +61,8 @@ class Network : public Connections, public Links {
   // bit. `sender` is the id of the server, `connection` is Event's.
   void send_datagram(Place from, Place to, std::string frame, std::uint32_t sender = 0,
                      ConnectionNumber connection = 0);
+  // Returns the bytes of that connection's frames that wait for a link with limited bandwidth.
+  std::size_t unsent(Place from, Place to, ConnectionNumber connection) const;
 
   std::string address_of(Place server) const override;
   // Also by a former address: clients ask the name service anew, and it knows.
@@ -103,6 +107,7 @@ class Network : public Connections, public Links {
     std::uint32_t dup = 0;
     std::uint32_t reorder = 0;
     std::uint32_t corrupt = 0;
+    std::uint64_t bandwidth = 0;
   };
   const Link& link(Place from, Place to) const { return links_[link_of_[from * places_ + to]]; }
   // How often links were cut or mended: another number, another answer of is_cut().
@@ -124,6 +129,13 @@ class Network : public Connections, public Links {
     std::array<Way, 2> ways;        // from client, from server
   };
 
+  // The frames of one connection that occupy a link with limited bandwidth.
+  struct Transmission {
+    ConnectionNumber connection = 0;
+    Time ends{0};
+  };
+
+  Time transmit(Place from, const Event& frame, Duration latency);
   void deliver(Place from, Event event, bool in_order);
   void deliver(ConnectionNumber number, Connection& connection, std::uint32_t way, std::uint32_t segment,
                std::string bytes);
@@ -155,6 +167,7 @@ class Network : public Connections, public Links {
   std::vector<Time> cut_until_;       // the last time, likewise
   std::uint64_t changes_ = 0;
   std::vector<Time> last_arrival_;  // of datagrams, likewise
+  std::map<std::pair<Place, Place>, Transmission> transmissions_;
   std::map<ConnectionNumber, Connection> connections_;
   std::map<Place, std::uint32_t> moves_;  // of those that have moved
   std::set<Place> listening_;

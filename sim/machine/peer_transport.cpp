@@ -68,7 +68,7 @@ class PeerTransport::PeerConnection : public Transport::Connection, Socket {
     if (number_ == 0) return;
     network_.send_datagram(transport_.place_, to_.place, std::string(frame), sender_, number_);
   }
-  std::size_t unsent() const override { return 0; }
+  std::size_t unsent() const override { return network_.unsent(transport_.place_, to_.place, number_); }
   void close(const std::string& why) override {
     disconnect();
     timer_->start(Duration(0), [this, why] { std::exchange(handlers_.closed, {})(Ended::refused, why); });

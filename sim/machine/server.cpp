@@ -148,6 +148,8 @@ void Server::on_peer_frame(const Event& event) {
   // A frame that has overtaken the hello is lost.
   const auto admitted = peer_connections_.find(from);
   if (admitted == peer_connections_.end() || admitted->second != event.connection) return;
+  host_->peer_bytes(from, event.bytes.empty());
+  if (event.bytes.empty()) return;
   // A damaged frame is dropped, as the real transport would reconnect.
   wire::FrameReader reader(wire::kMessageBytesMax, config_.newest_level, tuning_.fragment_bytes);
   reader.feed(event.bytes);

@@ -38,6 +38,9 @@ void look_at_network(const sim::Scenario& scenario, List& list) {
     list.otherwise("network.loss", "lost data arrives 200 ms later, as after a TCP retransmission");
   if (may_be(network.dup)) list.otherwise("network.dup", "has no effect over TCP");
   if (may_be(network.reorder)) list.otherwise("network.reorder", "has no effect over TCP");
+  const auto is_limited = [](const auto& link) { return link.bandwidth.has_value(); };
+  if (network.bandwidth != 0 || std::ranges::any_of(scenario.links, is_limited))
+    list.never("network.bandwidth", "only the simulator limits bandwidth");
 }
 
 void look_at_tuning(const sim::Scenario& scenario, List& list) {

@@ -26,7 +26,7 @@ const std::vector<std::pair<std::string, How>>& ways() {
 
 void read_disk(const Field& field, StoreKind store, DiskFaults& faults) {
   field.only({"latency", "lost", "torn", "rot", "read_error", "write_error", "fsync_error", "power_cut",
-              "full_at", "budget"});
+              "full_at", "budget", "nodes"});
   if (const auto f = field.find("latency")) faults.latency_ns = f->durations();
   const auto rate = [&](const char* key, std::uint32_t& into, bool files_only) {
     const auto f = field.find(key);

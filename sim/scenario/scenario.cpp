@@ -294,6 +294,7 @@ Duration Scenario::longest_trip() const {
   for (const auto& link : links) {
     if (link.latency_ns) longest = std::max(longest, link.latency_ns->greatest());
   }
+  for (const auto& [place, latency_ns] : disk.own_latency_ns) longest = std::max(longest, latency_ns.greatest());
   return Duration(longest);
 }
 
@@ -384,7 +385,10 @@ Scenario read_fields(const Json& json, std::string_view text, const std::string&
   read_head(root, scenario);
   if (const auto f = root.find("cluster")) read_cluster(*f, scenario);
   if (const auto f = root.find("network")) read_network(*f, scenario);
-  if (const auto f = root.find("disk")) read_disk(*f, scenario.store, scenario.disk);
+  if (const auto f = root.find("disk")) {
+    read_disk(*f, scenario.store, scenario.disk);
+    if (const auto nodes = f->find("nodes")) read_own_disks(*nodes, scenario);
+  }
   if (const auto f = root.find("limits")) read_limits(*f, scenario);
   read_lists(root, scenario);
   scenario.checks.names_move =

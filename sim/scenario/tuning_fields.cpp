@@ -123,6 +123,7 @@ std::vector<TuningKey> size_keys() {
       {"batch_bytes", 1, kLarge, AT(node_tuning.batch_bytes), {1, 100}},
       {"entry_bytes", 64, 524'288, AT(node_tuning.entry_bytes), {256, 1'024}},
       {"commands_per_step", 1, kLarge, AT(node_tuning.commands_per_step), {1, 3}},
+      {"large_value_bytes", 1, kLarge, AT(node_tuning.large_value_bytes), {1}},
       {"deferred_bytes", 1, kLarge, AT(node_tuning.deferred_bytes), {1, 400}},
       {"busy_lock_waiters", 1, kLarge, AT(node_tuning.busy_lock_waiters), {1}},
       {"busy_lock_delay", ns(1ms), ns(24h), AT(node_tuning.busy_lock_delay), {ns(50ms)}},
@@ -302,8 +303,12 @@ bool is_met(DrawnIf condition, const Scenario& scenario) {
     return latency_ns.middle() < ns(10ms) && latency_ns.greatest() < ns(200ms);
   };
   return is_fast(scenario.network.latency_ns) && is_fast(scenario.disk.latency_ns) &&
-         std::ranges::all_of(scenario.links,
-                             [&](const auto& link) { return is_fast(link.latency_ns.value_or(0)); });
+         scenario.network.bandwidth == 0 &&
+         std::ranges::all_of(scenario.disk.own_latency_ns,
+                             [&](const auto& own) { return is_fast(own.second); }) &&
+         std::ranges::all_of(scenario.links, [&](const auto& link) {
+           return is_fast(link.latency_ns.value_or(0)) && !link.bandwidth;
+         });
 }
 
 // The timeouts only grow, because shorter ones might never elect a leader at the scenario's latencies.

@@ -8,6 +8,7 @@ namespace sim {
 namespace {
 
 constexpr std::int64_t kDriftMax = 900'000;
+constexpr std::int64_t kBandwidthMin = 4'096, kBandwidthMax = 1 << 30;
 
 // What a link, or all of them, does to what travels.
 template <class Into>
@@ -17,6 +18,8 @@ void read_link(const Field& field, Into& into) {
   if (const auto f = field.find("dup")) into.dup = f->rates();
   if (const auto f = field.find("reorder")) into.reorder = f->rates();
   if (const auto f = field.find("corrupt")) into.corrupt = f->rates();
+  if (const auto f = field.find("bandwidth"))
+    into.bandwidth = static_cast<std::uint64_t>(f->integer(kBandwidthMin, kBandwidthMax));
 }
 
 OwnClock read_own_clock(const Field& field) {
@@ -38,17 +41,27 @@ void read_own_clocks(const Field& field, Scenario& scenario) {
 }  // namespace
 
 void read_network(const Field& field, Scenario& scenario) {
-  field.only({"latency", "loss", "dup", "reorder", "corrupt", "links"});
+  field.only({"latency", "loss", "dup", "reorder", "corrupt", "bandwidth", "links"});
   read_link(field, scenario.network);
   const auto links = field.find("links");
   if (!links) return;
   for (const auto& link : links->elements()) {
-    link.only({"from", "to", "latency", "loss", "dup", "reorder", "corrupt"});
+    link.only({"from", "to", "latency", "loss", "dup", "reorder", "corrupt", "bandwidth"});
     Network::Override own;
     if (const auto f = link.need("from")) own.from = read_places(*f, f->text(), scenario);
     if (const auto f = link.need("to")) own.to = read_places(*f, f->text(), scenario);
     read_link(link, own);
     scenario.links.push_back(std::move(own));
+  }
+}
+
+void read_own_disks(const Field& field, Scenario& scenario) {
+  for (const auto& [name, value] : field.members()) {
+    value.only({"latency"});
+    const auto latency = value.need("latency");
+    if (!latency) continue;
+    for (const auto place : read_places(value, name, scenario))
+      scenario.disk.own_latency_ns.insert_or_assign(place, latency->durations());
   }
 }
 

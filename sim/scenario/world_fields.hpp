@@ -8,6 +8,8 @@ namespace sim {
 
 // After the cluster.
 void read_network(const Field& field, Scenario& scenario);
+// Reads `disk.nodes`.
+void read_own_disks(const Field& field, Scenario& scenario);
 void read_clock(const Field& field, Scenario& scenario);
 
 }  // namespace sim

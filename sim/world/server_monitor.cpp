@@ -257,6 +257,7 @@ void ServerMonitor::on_first_group_note(const Server& server, const node::Note& 
           },
           [&](const node::DiskStalled&) { run_.count("disks_stalled"); },
           [](const node::DiskResumed&) {},
+          [](const node::OwnDiskFull&) {},
           [](const node::GracePeriodRunning&) {},
           [](const node::GracePeriodOver&) {},
           // A server that runs on an old copy is a stray, which this monitor does not observe.

@@ -34,7 +34,7 @@ token=$(lockctl acquire -t 10m held)
 records_bench "$members" 2000000 2>refused.log && failed "more records than the disks hold were taken"
 alive
 lockctl acquire -n another 2>why && failed "a new lock was granted"
-grep -q 'the disk of server 2 is full' why || failed "no word of the full disk: $(cat why)"
+grep -q 'the disk of server .*2.* is full' why || failed "no word of the full disk: $(cat why)"
 lockctl renew held --token "$token" -t 10m >/dev/null || failed "what is held can't be renewed"
 lockctl release held --token "$token" || failed "what is held can't be released"
 echo "full: $(cat why)"

@@ -145,5 +145,15 @@ TEST_F(NetworkTest, FlipsOneBitOfWhatItCorrupts) {
   EXPECT_EQ(flipped, 1);
 }
 
+TEST_F(NetworkTest, SendsOneFrameAfterTheOtherOnANarrowLink) {
+  auto network = make({.bandwidth = 14'480});
+  const std::string large(4'344, 'x');
+  network.send_datagram(0, 1, large);
+  network.send_datagram(0, 1, "small");
+  EXPECT_EQ(network.unsent(0, 1, 0), 4'344u);
+  EXPECT_EQ(arrivals(network), (Texts{"", "", "", large, "", "small"}));
+  EXPECT_EQ(std::chrono::floor<std::chrono::milliseconds>(queue_.now()).count(), 301);
+}
+
 }  // namespace
 }  // namespace sim

@@ -111,7 +111,7 @@ const std::vector<GlobalSetting>& global_settings() {
       {"output", "-o", "text|json", "LOCKD_OUTPUT",
        "Output format; json prints one object per line (default: text)"},
       {"timeout", "", "DURATION", "LOCKD_TIMEOUT",
-       "Give up if no server replies for this long; to limit the wait for a lock, use -w (default: 10s)"},
+       "Wait at most this long for the cluster; to limit the wait for a holder, use -w (default: 10s)"},
       {"quiet", "-q", "", "LOCKD_QUIET", "Print no notices, only results and errors"},
       {"verbose", "-v", "", "LOCKD_VERBOSE", "While waiting, report the holder at once, and every change"},
       {"ca", "", "FILE", "LOCKD_CA", "CA certificate that turns TLS on; `none` turns TLS off"},

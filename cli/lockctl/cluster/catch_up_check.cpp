@@ -11,7 +11,9 @@ namespace {
 
 std::string why_not_caught_up(const lock::Health& health) {
   if (health.empty) return " is waiting: " + health.empty->waits_for;
-  return " is not caught up" + (health.waiting_for.empty() ? "" : ": " + health.waiting_for);
+  const bool has_cause = health.state && health.state->service() == lock::Service::none;
+  const auto& why = has_cause ? health.state->reason : health.waiting_for;
+  return " is not caught up" + (why.empty() ? "" : ": " + why);
 }
 
 // Returns what the leader's list shows beyond the servers' own replies. The leader's report is enough for a

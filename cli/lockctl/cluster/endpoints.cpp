@@ -7,6 +7,7 @@
 #include "cli/common/join.hpp"
 #include "cli/lockctl/cluster/dev_cluster.hpp"
 #include "cli/lockctl/cluster/security.hpp"
+#include "cli/lockctl/cluster/server_health.hpp"
 #include "cli/lockctl/output/diagnostics.hpp"
 #include "core/base/duration.hpp"
 #include "net/client/port_probe.hpp"
@@ -16,6 +17,7 @@ namespace lockctl {
 namespace {
 
 constexpr base::Duration kProbeTimeout = std::chrono::milliseconds(300);
+constexpr base::Duration kHealthTimeout = std::chrono::seconds(1);
 
 // With a timeout this short, the final error gives the same reason soon enough.
 constexpr base::Duration kShortTimeout = std::chrono::seconds(2);
@@ -69,6 +71,18 @@ Probed probe(const std::vector<std::string>& endpoints) {
   }
   probed.tried = cli::join(tried, ", ");
   return probed;
+}
+
+// Returns the most serious fault that a server reports, with a leading separator, or an empty text.
+std::string reported_fault(const std::vector<std::string>& endpoints) {
+  std::string text;
+  auto worst = lock::Cause::disk_low;
+  for (const auto& [endpoint, health, problem] : health_of(endpoints, kHealthTimeout)) {
+    if (!health || !health->state || health->state->cause <= worst) continue;
+    worst = health->state->cause;
+    text = "; " + endpoint + " reports: " + health->state->reason;
+  }
+  return text;
 }
 
 }  // namespace
@@ -126,7 +140,7 @@ std::string why_not_reached(const std::vector<std::string>& endpoints, base::Dur
   if (probed.is_refusal()) return probed.refusal();
   return std::string(probed.any_listens ? "the cluster did not reply" : "no server was reached") +
          " within " + base::format_duration(tried_for) + ": tried " + probed.tried +
-         (probed.any_listens ? "; run `lockctl health` to see whether a majority is up" : "");
+         (probed.any_listens ? reported_fault(endpoints) + "; see `lockctl health`" : "");
 }
 
 }  // namespace lockctl

@@ -10,7 +10,7 @@ holder::SilenceTimer::OnSilence silence_printer(ClusterClient& cluster, const Gl
   return [&driver = cluster.driver(), quiet = global.quiet](base::Duration silence) {
     if (const auto& refusal = driver.certificate_refusal(); !refusal.empty())
       return print_notice(quiet, "cannot use " + refusal + "; still trying");
-    print_notice(quiet, "no server has replied for " +
+    print_notice(quiet, "waiting for the cluster: no server has replied for " +
                             format_rounded(std::chrono::floor<std::chrono::seconds>(silence)) +
                             "; still trying");
   };

@@ -21,9 +21,9 @@ namespace {
 
 constexpr const char* kHealthHelp = R"(
 Contact every server and show its role, term and version, and whether it is caught up. The leader's
-row shows how many more servers the cluster can lose. Standard error says why a server is not caught
-up, and names each certificate that expires within 14 days. It also lists the differences between a
-server's --members and the cluster. With -v, it has the cluster id too.
+row shows how many more servers the cluster can lose. Standard error names each server's fault, such
+as a full disk, and each certificate that expires within 14 days. It also lists the differences
+between a server's --members and the cluster. With -v, it has the cluster id too.
 
 With --wait, first wait until every member is caught up and no membership change is pending.
 
@@ -38,9 +38,9 @@ Examples:
   lockctl health --wait 2m
 
 Exit codes:
-  0    Every Raft group has a leader that a majority follows
-  1    A group has no such leader, a single server has suspended its grants, no server replied, or
-       --wait timed out
+  0    Every Raft group has a leader that a majority follows, and no fault prevents grants. With
+       --wait: every member is caught up
+  1    A group has no such leader, a fault prevents grants, no server replied, or --wait timed out
   123  The servers belong to different clusters, which a CLUSTER column shows, or two processes
        have the same id
 
@@ -50,7 +50,8 @@ JSON output:
   commit, last_index, members, level (the cluster's feature level), certificates (name,
   is_authority and left_ms of each one that the server uses), redis_address (empty without --redis),
   caught_up (null before 0.3.0), waiting_for (why not), can_lose (null except on the leader),
-  grace_left_ms, cluster_name (empty if it has none), list_differences)";
+  grace_left_ms, cluster_name (empty if it has none), list_differences, service (grants, renews or
+  none), cause (both null before 0.4.0) and reason)";
 
 constexpr std::chrono::seconds kHealthWithin{2};
 constexpr std::chrono::milliseconds kHealthPollInterval{100};
@@ -212,16 +213,44 @@ Findings check_groups(const Global& global, const std::vector<ServerHealth>& ser
   return findings;
 }
 
-Findings check_leaders(const Global& global, const std::vector<ServerHealth>& servers) {
-  if (const auto* leader = leader_of(servers)) {
-    if (leader->is_suspended) return {cli::kNo, {"the server grants nothing new"}};
-    return check_groups(global, servers);
+// A server that is out of service stops the cluster only if it leads. A leader that is catching up in another
+// group, or has just started, still grants.
+bool prevents_grants(const ServerHealth& server) {
+  if (!server.health || !server.health->state) return false;
+  const auto& state = *server.health->state;
+  if (state.service() == lock::Service::renews) return state.cause != lock::Cause::grace_period;
+  return state.cause > lock::Cause::catching_up && server.health->role == "leader";
+}
+
+// The grace period and the servers that are not caught up have notices of their own.
+void warn_of_faults(const Global& global, const std::vector<ServerHealth>& servers) {
+  for (const auto& [endpoint, health, problem] : servers) {
+    if (!health || !health->state || health->caught_up != true) continue;
+    const auto& [cause, reason] = *health->state;
+    if (!reason.empty() && cause != lock::Cause::grace_period)
+      print_notice(global.quiet, endpoint + ": " + reason);
   }
+}
+
+// Servers are down only if no majority of the members has replied.
+std::string describe_missing_leader(const std::vector<ServerHealth>& servers) {
+  std::set<std::uint64_t> running;
+  std::size_t members = 0;
+  for (const auto& server : servers) {
+    if (!server.health || server.health->empty) continue;
+    running.insert(server.health->node);
+    members = std::max(members, server.health->members.size());
+  }
+  return std::string("no leader has a majority, so locks cannot be granted") +
+         (running.size() * 2 > members ? ", although most servers are running"
+                                       : "; start the servers that are down");
+}
+
+Findings check_leaders(const Global& global, const std::vector<ServerHealth>& servers) {
+  if (leader_of(servers) != nullptr) return check_groups(global, servers);
   const auto leader =
       indirect_leader(servers, std::min<base::Duration>(global.timeout, kIndirectLeaderTimeout));
-  if (leader == 0)
-    return {cli::kNo,
-            {"no leader has a majority, so locks cannot be granted; start the servers that are down"}};
+  if (leader == 0) return {cli::kNo, {describe_missing_leader(servers)}};
   auto findings = check_groups(global, servers);
   findings.notices.insert(findings.notices.begin(),
                           "server " + std::to_string(leader) +
@@ -274,10 +303,15 @@ int print_health(const Global& global, std::optional<base::Duration> wait) {
   warn_of_non_members(global, servers);
   warn_of_list_differences(global, servers);
   warn_of_grace_period(global, servers);
+  warn_of_faults(global, servers);
   if (global.verbose) print_cluster_id(global, servers);
   if (!wait) {
     for (const auto& line : not_caught_up(servers, 0)) print_notice(global.quiet, line);
     findings = check_leaders(global, servers);
+    if (findings.code == cli::kYes && std::ranges::any_of(servers, prevents_grants)) {
+      findings.code = cli::kNo;
+      findings.notices.emplace_back("the cluster grants nothing new until that is fixed");
+    }
   }
   for (const auto& notice : findings.notices) print_notice(global.quiet, notice);
   return findings.code;

@@ -140,6 +140,11 @@ void ForwardingClient::give_up(node::Ticket ticket) {
   deliver(ticket, lock::LeadershipLost{});
 }
 
+void ForwardingClient::on_backlog(NodeId peer) {
+  routes_.on_activity(peer);
+  if (const auto at = peers_.find(peer); at != peers_.end()) at->second.last_received = ports_.clock.now();
+}
+
 void ForwardingClient::on_disconnect(NodeId peer) {
   const auto now = ports_.clock.now();
   routes_.on_disconnect(now, peer);

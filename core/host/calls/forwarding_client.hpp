@@ -27,6 +27,8 @@ class ForwardingClient {
   base::Status receive(NodeId from, std::uint64_t run, const wire::RelayedReply& message, base::Level level);
   base::Status receive(NodeId from, std::uint64_t run, const wire::RelayLost& message);
   void on_activity(NodeId peer) { routes_.on_activity(peer); }
+  // The peer is not silent, but its replies wait behind bulk data.
+  void on_backlog(NodeId peer);
   void on_disconnect(NodeId peer);
 
   void run(Instant now);

@@ -76,6 +76,10 @@ base::Status ForwardingServer::receive(NodeId from, std::uint64_t run, const wir
   return base::Done{};
 }
 
+void ForwardingServer::on_backlog(NodeId peer) {
+  if (const auto at = peers_.find(peer); at != peers_.end()) at->second.last_received = ports_.clock.now();
+}
+
 void ForwardingServer::run(Instant now) {
   for (auto& [server, peer] : peers_) {
     if (now - peer.last_received >= groups_.tuning().forwarder_timeout) cancel_all(peer);

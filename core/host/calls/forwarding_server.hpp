@@ -16,6 +16,8 @@ class ForwardingServer {
   base::Status receive(NodeId from, std::uint64_t run, const wire::RelayedRequest& message,
                        base::Level level);
   base::Status receive(NodeId from, std::uint64_t run, const wire::RelayPoll& poll);
+  // The peer is not silent, but its polls wait behind bulk data.
+  void on_backlog(NodeId peer);
 
   void run(Instant now);
   Instant wake_at() const;

@@ -49,6 +49,7 @@ void LocalGroups::erase(GroupId group) {
   timer_of_.erase(group);
   liveness_.forget(group);
   lagging_.erase(group);
+  degraded_.erase(group);
   metrics_.on_erase(*replicas_.at(group));
   replicas_.erase(group);
   listener_.on_erased(group);
@@ -123,6 +124,14 @@ void LocalGroups::peer_announced(NodeId peer, std::optional<node::Announcement> 
     announced_[peer] = std::move(*announcement);
   } else {
     announced_.erase(peer);
+  }
+}
+
+void LocalGroups::on_backlog(NodeId peer) {
+  liveness_.on_frame(ports_.clock.now(), peer);
+  for (const auto& [group, replica] : replicas_) {
+    if (replica->status().is_quiescent) continue;
+    if (replica->status().is_leader || replica->status().leader == peer) enqueue(group, node::Backlog{peer});
   }
 }
 
@@ -251,6 +260,7 @@ void LocalGroups::finish_step(Instant now, GroupId group, Replica& replica) {
   } else {
     lagging_.erase(group);
   }
+  if (group) track_service(group, replica);
   set_timer(group, replica.wake_at());
   if (replica.has_inputs()) mark_ready(group);
   if (replica.node().raft().is_outdated()) set_outdated();
@@ -280,6 +290,14 @@ void LocalGroups::fill_in_leader(const Replica& replica, Instant now, lock::Repl
   auto* redirect = base::get_if<lock::NotLeader>(&reply);
   if (redirect != nullptr && !status.is_leader && replica.node().raft().is_in_touch(now))
     redirect->leader = address_of(*status.leader);
+}
+
+void LocalGroups::track_service(GroupId group, const Replica& replica) {
+  if (auto state = replica.node().service().of_other_group(); state.cause != lock::Cause::healthy) {
+    degraded_[group] = std::move(state);
+  } else {
+    degraded_.erase(group);
+  }
 }
 
 void LocalGroups::track_quiescence(Instant now, GroupId group, const Replica& replica) {

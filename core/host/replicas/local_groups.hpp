@@ -44,6 +44,7 @@ class LocalGroups {
   // See Host.
   base::Status peer_frame(NodeId from, const wire::Frame& frame);
   void peer_announced(NodeId peer, std::optional<node::Announcement> announcement);
+  void on_backlog(NodeId peer);
   void durable(raft::WriteId write);
   void set_disk_free(std::uint64_t bytes);
   void set_list_findings(const node::ListFindings& findings);
@@ -82,6 +83,8 @@ class LocalGroups {
   std::string address_of(NodeId server) const;
   // Returns the groups whose replica here votes and does not keep up with its leader.
   const std::set<GroupId>& lagging() const { return lagging_; }
+  // Returns the replicas of groups other than the first that limit the server's service.
+  const std::map<GroupId, lock::ServiceState>& degraded() const { return degraded_; }
   // Returns how often the first group has reported new members.
   std::uint64_t membership_changes() const { return membership_changes_; }
   // Returns true if a group that is led here has reached its wanted members since the last call.
@@ -101,6 +104,7 @@ class LocalGroups {
   void step_groups(Instant now, const std::set<GroupId>& groups);
   void finish_step(Instant now, GroupId group, Replica& replica);
   void fill_in_leader(const Replica& replica, Instant now, lock::Reply& reply) const;
+  void track_service(GroupId group, const Replica& replica);
   void track_quiescence(Instant now, GroupId group, const Replica& replica);
   void announce_peers(GroupId group, const Replica& replica);
   void queue_write(GroupId group, NodeId replica, raft::Write write);
@@ -120,6 +124,7 @@ class LocalGroups {
   std::uint64_t membership_changes_ = 0;
   bool has_placed_ = false;
   std::set<GroupId> lagging_;
+  std::map<GroupId, lock::ServiceState> degraded_;
 
   std::set<GroupId> ready_;
   std::vector<GroupId> stepped_;  // These have finished a step on another loop.

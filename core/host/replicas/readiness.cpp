@@ -20,16 +20,19 @@ bool is_voter_behind(const Replica::Status& status) {
 
 }  // namespace
 
-Readiness::Readiness(LocalGroups& groups) : groups_(groups), reported_(kStarting) {
-  groups_.enqueue(GroupId(0), node::ServerReadiness{reported_});
+Readiness::Readiness(LocalGroups& groups) : groups_(groups), reported_{kStarting} {
+  groups_.enqueue(GroupId(0), node::Input(reported_));
 }
 
 void Readiness::run(Instant now) {
-  auto waiting_for = has_started_ ? check_lag() : check_start(now);
-  has_started_ = has_started_ || waiting_for.empty();
-  if (waiting_for == reported_) return;
-  reported_ = std::move(waiting_for);
-  groups_.enqueue(GroupId(0), node::ServerReadiness{reported_});
+  node::ServerReadiness readiness{has_started_ ? check_lag() : check_start(now)};
+  has_started_ = has_started_ || readiness.waiting_for.empty();
+  const auto& degraded = groups_.degraded();
+  const auto worst = std::ranges::max_element(degraded, {}, [](const auto& its) { return its.second.cause; });
+  if (worst != degraded.end()) readiness.other_groups = worst->second;
+  if (readiness == reported_) return;
+  reported_ = std::move(readiness);
+  groups_.enqueue(GroupId(0), node::Input(reported_));
 }
 
 std::string Readiness::check_lag() const {

@@ -25,7 +25,7 @@ class Readiness {
   bool may_receive(GroupId group, const lock::Replicas& replicas) const;
 
   LocalGroups& groups_;
-  std::string reported_;
+  node::ServerReadiness reported_;
   bool has_started_ = false;
   // The start waits only for this many replicas without a leader, and has done so since then.
   std::size_t leaderless_ = 0;

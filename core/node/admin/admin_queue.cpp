@@ -386,7 +386,8 @@ std::vector<Candidate> AdminQueue::candidates(Instant now) const {
     if (member.id.value >= lock::kServerNumbers) continue;
     if (!takes_learners && member.suffrage != raft::Suffrage::voter && !has(promoted, member.id)) continue;
     const auto peer = peers.find(member.id);
-    found.push_back({member.id, peer == peers.end() ? base::Duration(0) : now - peer->second.heard});
+    found.push_back({member.id, peer == peers.end() ? base::Duration(0)
+                                                    : std::max(now - peer->second.heard, base::Duration(0))});
   }
   return found;
 }

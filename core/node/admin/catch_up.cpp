@@ -65,6 +65,10 @@ std::string_view CatchUp::replica_waits_for() const {
 std::string_view CatchUp::server_waits_for() const {
   if (context_.raft().is_outdated()) return "the server's data is outdated";
   if (const auto& suspension = context_.list_findings().suspension; !suspension.empty()) return suspension;
+  return lag_reason();
+}
+
+std::string_view CatchUp::lag_reason() const {
   const auto own = replica_waits_for();
   return own.empty() ? std::string_view(server_waits_for_) : own;
 }

@@ -30,6 +30,10 @@ class CatchUp {
   bool is_settled_voter() const;
   // Returns why the server is not caught up, or an empty text if it is. Requires the first group.
   std::string_view server_waits_for() const;
+  // Returns the same for a server that is neither outdated nor suspended.
+  std::string_view lag_reason() const;
+  // Returns the longest delay of a write or a commit that counts as slow rather than stalled.
+  base::Duration lag_max() const;
 
  private:
   struct Goal {
@@ -39,7 +43,6 @@ class CatchUp {
 
   std::string_view replica_waits_for() const;
   void check_goal();
-  base::Duration lag_max() const;
 
   Context& context_;
   std::optional<Goal> goal_;

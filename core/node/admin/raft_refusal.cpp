@@ -30,6 +30,8 @@ lock::Refused refusal_of(const raft::Obstacle& obstacle, base::Level level) {
       return refusal(Code::not_a_voter, obstacle.server);
     case server_unreachable:
       return refusal(Code::server_unreachable, obstacle.server);
+    case server_disk_full:
+      return refusal(Code::server_disk_full, obstacle.server);
     case too_many_members:
       return refusal(Code::too_many_members, obstacle.number);
     case server_lags:

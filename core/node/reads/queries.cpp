@@ -149,7 +149,6 @@ lock::Health health_of(const Context& context) {
   health.level = context.machine().level();
   health.process = context.config().process;
   health.list_differences = context.list_findings().differences;
-  health.is_suspended = !context.list_findings().suspension.empty();
   health.other_groups = static_cast<std::uint32_t>(context.machine().map().groups.size());
   return health;
 }

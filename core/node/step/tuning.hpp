@@ -19,6 +19,8 @@ struct Tuning {
   std::size_t batch_bytes = 512u << 10;
   // A larger command is refused. This must be the same on all servers, so that a retry gets the same reply.
   std::size_t entry_bytes = 512u << 10;
+  // A retry of a request with this many bytes of values is not appended while its first copy is uncommitted.
+  std::size_t large_value_bytes = 4u << 10;
   // A longer backlog of committed commands continues in the next step.
   std::size_t commands_per_step = 2'048;
   // A follower that no client waits for applies its entries when they have this size, or at the next
@@ -43,8 +45,8 @@ struct Tuning {
   // These limit one request to another group. A larger message is sent alone.
   std::size_t delivery_messages = 64;
   std::size_t delivery_bytes = 512u << 10;
-  // After this time the request was lost, or the receiving group has no leader.
-  base::Duration delivery_timeout = std::chrono::seconds(2);
+  // The host reports a request that was lost, so this is a last resort. It must outlast a slow transfer.
+  base::Duration delivery_timeout = std::chrono::minutes(1);
   // A step of a move that would send more is refused. The rest of a frame is for headers.
   std::size_t move_message_bytes = (8u << 20) - 4'096;
 
@@ -59,7 +61,7 @@ struct Tuning {
   base::Duration backup_timeout = std::chrono::minutes(1);
   // One transaction of a restore writes about this much.
   std::size_t restore_write_bytes = 8u << 20;
-  // The files of a server that is silent for this long no longer grow, so its full disk is ignored.
+  // A server that is silent for this long counts neither as full nor as having space.
   base::Duration full_disk_silence = std::chrono::seconds(10);
 };
 

@@ -87,6 +87,10 @@ struct Announced {
 struct Silent {
   NodeId peer;
 };
+// Bulk data delays the messages between this server and another. See raft::Raft::on_backlog().
+struct Backlog {
+  NodeId server;
+};
 // The store's files can still grow by this much.
 struct DiskSpace {
   std::uint64_t bytes;
@@ -111,6 +115,8 @@ struct WantedMembers {
 // The host reports to the first group what keeps the server from being caught up, if anything does.
 struct ServerReadiness {
   std::string waiting_for;
+  lock::ServiceState other_groups = {};  // the worst that a replica of another group reports
+  bool operator==(const ServerReadiness&) const = default;
 };
 // The result of comparing --members with the cluster (core/startup). All texts are for people.
 struct ListFindings {
@@ -121,8 +127,9 @@ struct ListFindings {
 // The server has lost data that it had acknowledged, so none of its replicas may vote. As a note, this means
 // that the server must stop, and must never start under its id again.
 struct Outdated {};
-using Input = base::Variant<Received, Submitted, Abandoned, Announced, Silent, DiskSpace, TimerFired, Durable,
-                            MessagesDelivered, WantedMembers, ServerReadiness, ListFindings, Outdated>;
+using Input =
+    base::Variant<Received, Submitted, Abandoned, Announced, Silent, Backlog, DiskSpace, TimerFired, Durable,
+                  MessagesDelivered, WantedMembers, ServerReadiness, ListFindings, Outdated>;
 
 struct Response {
   Ticket ticket;
@@ -179,9 +186,14 @@ struct SnapshotInstalled {
 struct SnapshotRefused {
   std::string why;
 };
-// These members have no disk space for a larger state. An empty list means that all have space again.
+// These members have no disk space for a larger state, and the others are no majority. An empty list means
+// that the state may grow again.
 struct DisksFull {
   std::vector<NodeId> members;
+};
+// This server has too little disk space for a larger state, or has enough again.
+struct OwnDiskFull {
+  bool is_full = false;
 };
 // One write has taken longer than raft::Tuning::write_max. A leader transfers leadership if a peer replies.
 struct DiskStalled {
@@ -200,10 +212,10 @@ struct GracePeriodRunning {
 };
 // The grace period has expired, or an operator has ended it.
 struct GracePeriodOver {};
-using Note = base::Variant<DisksFull, BecameLeader, SteppedDown, Reconfigured, LevelChanged, Removed,
-                           PeerTooOld, MessageTooLarge, PeerForgot, Halted, SnapshotSaved, SnapshotInstalled,
-                           SnapshotRefused, DiskStalled, DiskResumed, WaiterDisconnected, GracePeriodRunning,
-                           GracePeriodOver, Outdated, lock::Event>;
+using Note = base::Variant<DisksFull, OwnDiskFull, BecameLeader, SteppedDown, Reconfigured, LevelChanged,
+                           Removed, PeerTooOld, MessageTooLarge, PeerForgot, Halted, SnapshotSaved,
+                           SnapshotInstalled, SnapshotRefused, DiskStalled, DiskResumed, WaiterDisconnected,
+                           GracePeriodRunning, GracePeriodOver, Outdated, lock::Event>;
 
 // The host sends these messages to the leader of `to`, and reports the result with MessagesDelivered.
 struct Delivery {

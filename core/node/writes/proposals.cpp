@@ -157,6 +157,12 @@ bool Proposals::admit(Ticket ticket, lock::Command& command, bool is_sharded) {
     return false;
   }
   const auto* request = base::get_if<lock::Sequenced>(&command);
+  if (const auto copy = request != nullptr ? large_.find_copy(*request) : std::nullopt) {
+    // The retry takes the place of the earlier attempt, whose client has usually disconnected.
+    const Ticket earlier = std::exchange(appended_.at(copy->entry).tickets.at(copy->command), ticket);
+    context_.respond(earlier, lock::LeadershipLost{});
+    return false;
+  }
   if (auto busy = request != nullptr ? reservations_.admit(*request) : std::nullopt) {
     context_.respond(ticket, std::move(*busy));
     return false;
@@ -193,6 +199,7 @@ void Proposals::append(std::vector<lock::Command> commands, std::vector<Ticket> 
     return context_.respond(tickets[0], refusal(lock::Code::request_too_large, bytes_max));
   context_.counters().batch_commands.add(commands.size());
   const auto at = context_.raft().propose(context_.now(), raft::Command{base::Bytes(std::move(encoded))});
+  large_.on_appended(at.index, commands);
   appended_[at.index] = {at.term, std::move(tickets)};
 }
 
@@ -225,6 +232,7 @@ bool Proposals::is_before_barrier() const {
 void Proposals::on_applied(raft::Position at, const std::vector<lock::Command>& commands,
                            lock::Applied& result) {
   const auto proposal = appended_.extract(at.index);
+  large_.on_applied(at.index);
   const bool ours = proposal && proposal.mapped().term == at.term;
   if (ours) context_.expect_replies(result.answers.size());
   for (auto& answer : result.answers) {
@@ -317,6 +325,7 @@ void Proposals::on_stepped_down() {
   }
   disconnected_ = {};
   reservations_.clear();
+  large_.clear();
   moves_.on_stepped_down();
   while (!queued_.empty()) respond_to_queued(queued_.begin()->first, lock::LeadershipLost{});
 }

@@ -13,6 +13,7 @@
 #include "core/node/writes/disconnected_waiters.hpp"
 #include "core/node/writes/epoch.hpp"
 #include "core/node/writes/key_reservations.hpp"
+#include "core/node/writes/large_requests.hpp"
 #include "core/node/writes/move_steps.hpp"
 #include "core/node/writes/shard_outbox.hpp"
 
@@ -83,6 +84,7 @@ class Proposals {
   CounterPacer pacer_;
   MoveSteps moves_{context_};
   KeyReservations reservations_{context_};
+  LargeRequests large_{context_.tuning().large_value_bytes};
   Batch batch_;
   std::size_t last_batch_size_ = 0;
   std::optional<raft::Index> barrier_ = raft::Index(0);  // It is nullopt until the batch is appended.

@@ -101,10 +101,13 @@ function healthSummary() {
   if (!health) return ["plain", "Connecting…"];
   if (health.role === "waiting") return ["bad", "Waiting to found or join a cluster"];
   if (!health.leader) return ["bad", "No leader: locks cannot be acquired"];
+  if (health.service !== "grants" && health.cause !== "grace_period")
+    return ["bad", `${health.service === "none" ? "Out of service" : "No new locks"}: ${health.reason}`];
   if (down.length) return ["bad", `${down.length} of ${groups.length} groups unavailable`];
   if (health.grace_left_ms) return ["warn", `Grace period: no locks for ${duration(health.grace_left_ms)}`];
   if (silent.length) return ["warn", `${silent.length} of ${servers.length} servers not responding`];
   if (behind.length) return ["warn", `${behind.length} of ${servers.length} servers not caught up`];
+  if (health.reason) return ["warn", `Server ${health.node}: ${health.reason}`];
   if (!servers.length) return ["plain", "The cluster has a leader"];
   return ["good", `Healthy · ${count(servers.length, "server")}`];
 }

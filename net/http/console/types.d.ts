@@ -34,6 +34,7 @@ interface Audit { entries: AuditEntry[]; more: boolean; missing_groups: number[]
 interface Health {
   node: number; cluster_hex: string; leader: number; level: number; version: string;
   role: string; waiting_for: string; grace_left_ms: number;
+  service: "grants" | "renews" | "none"; cause: string; reason: string;
 }
 interface Server {
   id: number; address: string; role: string; version: string; silent_for_ms: number; lag: number;

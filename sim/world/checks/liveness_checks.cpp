@@ -37,8 +37,12 @@ std::vector<std::string> not_caught_up(const Deployment& deployment, const std::
     if (!deployment.reaches(server->place(), core) || !deployment.membership.is_member(server->id()) ||
         !server->node().raft().leader())
       continue;
-    if (const auto why = server->node().catch_up().server_waits_for(); !why.empty())
+    const auto state = server->node().service().of_server();
+    if (const auto why = server->node().catch_up().server_waits_for(); !why.empty()) {
       lines.push_back(server_name(server->place()) + " is not caught up: " + std::string(why));
+    } else if (state.service() == lock::Service::none) {
+      lines.push_back(server_name(server->place()) + " is out of service: " + state.reason);
+    }
   }
   return lines;
 }

@@ -168,19 +168,19 @@ TEST_F(ServerIdentity, AListThatIsReloadedWhileTheServerWaitsAppliesAfterwards) 
   EXPECT_EQ(ctl_at(1, {"--timeout", "5s", "acquire", "-n", "x"}).code, 0);
 }
 
-TEST_F(ServerIdentity, ASuspendedServerIsNoRedisMaster) {
+TEST_F(ServerIdentity, ASuspendedServerServesRedisClientsButCreatesNoKey) {
   if (!world::installed_or_skip("redis-cli")) return;
   found_alone(2);
   found_alone(1);
+  ASSERT_EQ(ctl_at(1, {"kv", "put", "held", "me"}).code, 0);
   ASSERT_TRUE(start(1, {"--members", list(), "--redis", at(9)}).says("granting nothing new"));
-  const auto host = testing_net::own_loopback_address();
-  const auto ping = [&] {
-    return world::Running({"redis-cli", "-h", host, "-p", "7109", "PING"}, {}, directory_).wait().out;
+  const auto redis = [&](std::vector<std::string> words) {
+    words.insert(words.begin(), {"redis-cli", "-h", testing_net::own_loopback_address(), "-p", "7109"});
+    return world::Running(std::move(words), {}, directory_).wait().out;
   };
-  EXPECT_TRUE(world::eventually([&] { return !ping().starts_with("PONG"); }));
-  lose_volume(2);
-  ASSERT_TRUE(start(2).says("waiting"));
-  EXPECT_TRUE(world::eventually([&] { return ping().starts_with("PONG"); }));
+  EXPECT_TRUE(world::eventually([&] { return redis({"PING"}) == "PONG\n"; }));
+  EXPECT_THAT(redis({"SET", "new", "me", "NX"}), HasSubstr("grants nothing new"));
+  EXPECT_EQ(redis({"DEL", "held"}), "1\n");
 }
 
 TEST_F(ServerIdentity, ACopyFromBeforeTheClusterGrewDoesNotLeadAlone) {

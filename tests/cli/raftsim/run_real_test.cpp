@@ -52,6 +52,12 @@ TEST(RunReal, ServersFindAllTheirGroupsAgainAfterARestart) {
   EXPECT_EQ(ran.code, 0) << ran.said;
 }
 
+TEST(RunReal, DistantServersGrantFailOverAndCatchUp) {
+  const auto ran = raftsim("run --real --lockd " LOCKD_BINARY_DIR "/lockd " LOCKD_SOURCE_DIR
+                           "/scenarios/real/distant-servers.json");
+  EXPECT_EQ(ran.code, 0) << ran.said;
+}
+
 TEST(RunReal, RefusesWhatMakesNoSense) {
   EXPECT_EQ(raftsim("run --real --jobs 2 " + kEveryFault).code, 64);
   EXPECT_EQ(raftsim("run --until 2s " + kEveryFault).code, 64);

@@ -1,4 +1,5 @@
 // Whether a server with replicas of several groups is caught up.
+#include "core/wire/peer/codec.hpp"
 #include "tests/core/host/remote_group.hpp"
 
 namespace host {
@@ -81,6 +82,32 @@ TEST_F(GroupReadiness, AStartingServerStopsWaitingForAGroupWithoutALeader) {
   EXPECT_EQ(health(5).caught_up, false);
   cluster.run(2s);
   EXPECT_EQ(health(5).caught_up, true);
+}
+
+TEST_F(GroupReadiness, AFullMajorityOfAnotherGroupIsReportedByItsLeader) {
+  cluster.at(2).host->disk_room(0);
+  cluster.at(3).host->disk_room(0);
+  take("n");
+  cluster.run(1s);
+  EXPECT_EQ(health(1).state->cause, lock::Cause::majority_full);
+  EXPECT_THAT(health(1).state->reason, testing::StartsWith("group 1: "));
+  EXPECT_EQ(health(5).state->cause, lock::Cause::healthy);
+  cluster.run(5s);
+  cluster.at(2).host->disk_room(1u << 30);
+  cluster.run(1s);
+  EXPECT_EQ(health(1).state->cause, lock::Cause::healthy);
+}
+
+TEST_F(GroupReadiness, AnotherGroupThatCommitsNothingIsReportedByItsLeader) {
+  cluster.is_lost = [](NodeId, const std::string& frame) {
+    if (wire::type_of_frame(frame) != wire::FrameType::group) return false;
+    const auto inner = wire::out_of_group(std::string_view(frame).substr(wire::kHeaderBytes)).value();
+    const auto message = wire::decode_message(inner.message, wire::level_of_frame(frame)).value();
+    return base::holds_alternative<raft::Append>(message);
+  };
+  begin(1, lock::Command(lock::OpenSession{.ttl = 60s, .who = "test", .near = "n"}));
+  cluster.run(6s);
+  EXPECT_EQ(health(1).state->cause, lock::Cause::group_stalled);
 }
 
 }  // namespace

@@ -394,5 +394,20 @@ TEST_F(RemoteGroup, LeavesAServerBeforeThatIsRemoved) {
   EXPECT_EQ(cluster.at(3).host->replica(GroupId(1)), nullptr);
 }
 
+TEST_F(RemoteGroup, AQuiescentGroupLosesNoTimeWithItsLeader) {
+  add_group();
+  const auto log_time = [&](NodeId server) {
+    return cluster.at(server.value).host->replica(GroupId(1))->node().raft().log_time();
+  };
+  const auto before = log_time(NodeId(1));
+  cluster.run(60s);
+  ASSERT_TRUE(cluster.at(2).host->replica(GroupId(1))->status().is_quiescent);
+  isolate(1);
+  cluster.run(3s);
+  const auto after = log_time(cluster.at(2).host->replica(GroupId(1))->status().leader.value());
+  EXPECT_GE(after, before + 60s);
+  EXPECT_LE(after, before + 64s);
+}
+
 }  // namespace
 }  // namespace host

@@ -89,5 +89,34 @@ TEST_F(Batching, ItIsNotDelayedIfTheLockHasBeenHeldForLong) {
   EXPECT_EQ(servers_.replies(1, join_queue()).size(), 1u);
 }
 
+TEST(ALargeRequest, IsNotAppendedAgainWhileItsFirstCopyIsUncommitted) {
+  Servers servers(3);
+  servers.elect(1);
+  for (const std::uint64_t id : {1, 2, 3})
+    servers.announce(id, node::Announcement{base::kLevelNewest, false, ""});
+  servers.run(1s);
+  lock::SetStatus write;
+  write.name = "report";
+  write.state = "done";
+  write.value = std::string(10'000, 'x');
+  const lock::Command request = lock::Sequenced{servers.open(1), lock::Sequence(1), {}, write};
+  const auto& log = servers.at(1).node.raft().log();
+  const auto before = log.last_index();
+  servers.isolate(1);
+  const auto first = servers.submit(1, request);
+  servers.settle();
+  const auto retry = servers.submit(1, request);
+  servers.settle();
+  EXPECT_EQ(log.last_index(), before.next());
+  const auto foreign = servers.submit(1, request, lock::Consistency::linearizable, {"other"});
+  servers.settle();
+  EXPECT_EQ(log.last_index(), before.next().next()) << "the request of another caller is no copy";
+  servers.heal();
+  servers.run(200ms);
+  EXPECT_TRUE(is<lock::LeadershipLost>(servers.replies(1, first).at(0)));
+  EXPECT_TRUE(is<lock::StatusSet>(servers.replies(1, retry).at(0)));
+  EXPECT_EQ(servers.replies(1, foreign).size(), 1u);
+}
+
 }  // namespace
 }  // namespace node_test

@@ -54,7 +54,8 @@ class SlowCluster {
 };
 
 TEST(SlowHardware, StillElectsALeader) {
-  const std::pair<Duration, Duration> delays[] = {{400ms, 0ms}, {2s, 0ms}, {0ms, 100ms}, {300ms, 100ms}};
+  const std::pair<Duration, Duration> delays[] = {
+      {400ms, 0ms}, {2s, 0ms}, {0ms, 150ms}, {0ms, 500ms}, {300ms, 200ms}};
   for (const auto& [sync, latency] : delays) {
     for (std::uint64_t seed = 1; seed <= 20; ++seed) {
       Cluster cluster(seed % 2 == 0 ? 3 : 5, seed);
@@ -151,6 +152,26 @@ TEST(Handover, UsesNoReadingOfALeaderWhoseTermTheLogHasLeft) {
   EXPECT_EQ(floor.behind(Term(2), LogTime{200}), LogTime{200});
   floor.learn(Term(2), LogTime{300}, Term(2));
   EXPECT_EQ(floor.behind(Term(2), LogTime{200}), LogTime{300});
+}
+
+TEST(Handover, OfAQuiescentGroupContinuesByTheFollowersClock) {
+  LogClockFloor floor;
+  const Position last{Index(5), Term(2)};
+  const auto later = Instant() + 1000s;
+  floor.set_quiescent(Instant(), last, LogTime{7000});
+  EXPECT_EQ(floor.after_quiescence(later, last, 500), LogTime{1'005'999});
+  EXPECT_EQ(floor.after_quiescence(later, {Index(6), Term(2)}, 500), LogTime{}) << "a lease may run";
+  floor.set_quiescent(later, last, std::nullopt);
+  EXPECT_EQ(floor.after_quiescence(later, last, 500), LogTime{});
+}
+
+TEST(SlowHardware, LengthensTheTimeoutOfForwardedReadsUntilOneIsFast) {
+  Timeouts timeouts({});
+  timeouts.on_late_read();
+  timeouts.on_read(700ms);
+  EXPECT_EQ(timeouts.read_timeout(), 1200ms);
+  timeouts.on_read(1ms);
+  EXPECT_EQ(timeouts.read_timeout(), 600ms);
 }
 
 }  // namespace

@@ -85,5 +85,22 @@ TEST(HttpChanges, RefuseAForeignEventId) {
   EXPECT_EQ(server().call("GET", "/v1/changes", "", {{"Last-Event-ID", "x"}}).code(), "malformed");
 }
 
+TEST(HttpChanges, AndWaitsEndAtAServerWithoutAMajority) {
+  Servers three(3);
+  ASSERT_EQ(three.call("POST", "/v1/locks/held", R"({"lease": "10m"})").status, 200u);
+  Events events("/v1/changes?name=other", {}, three);
+  ASSERT_EQ(events.next().kind, "reset");
+  Wire for_lock(three.http_port()), for_outcome(three.http_port());
+  for_lock.send(request("POST", "/v1/locks/held?wait=1h"));
+  for_outcome.send(request("GET", "/v1/records/job?wait=1h"));
+  three.kill(1);
+  three.kill(2);
+  const auto end = events.next();
+  EXPECT_EQ(end.kind, "end");
+  EXPECT_THAT(end.data.dump(), HasSubstr("no connection to servers"));
+  EXPECT_THAT(for_lock.response().code(), testing::AnyOf("unavailable", "unknown"));
+  EXPECT_EQ(for_outcome.response().code(), "unavailable");
+}
+
 }  // namespace
 }  // namespace http_test

@@ -1,0 +1,37 @@
+#include "core/host/replicas/backlogs.hpp"
+
+#include <algorithm>
+
+namespace host {
+
+void Backlogs::on_bytes(base::Instant now, base::NodeId from, bool is_partial) {
+  Link& link = links_.try_emplace(from, Link{now}).first->second;
+  const auto passed = now - link.last_bytes;
+  link.busy = std::clamp(link.busy + (link.is_partial ? passed : -passed), base::Duration::zero(), interval_);
+  link.last_bytes = now;
+  link.is_partial = is_partial;
+  if (!is_partial && link.busy == base::Duration::zero()) links_.erase(from);
+}
+
+base::Instant Backlogs::due_at(const Link& link) const {
+  const auto at = std::max(link.next_report, link.last_bytes + (interval_ - link.busy));
+  return link.is_partial && at < link.last_bytes + gap_max_ ? at : base::kNever;
+}
+
+std::vector<base::NodeId> Backlogs::take_due(base::Instant now) {
+  std::vector<base::NodeId> peers;
+  for (auto& [peer, link] : links_) {
+    if (now < due_at(link)) continue;
+    link.next_report = now + interval_;
+    peers.push_back(peer);
+  }
+  return peers;
+}
+
+base::Instant Backlogs::wake_at() const {
+  auto at = base::kNever;
+  for (const auto& [peer, link] : links_) at = std::min(at, due_at(link));
+  return at;
+}
+
+}  // namespace host

@@ -1,0 +1,42 @@
+// Detects links on which bulk data arrives so slowly that heartbeats and replies wait behind it. The sign of
+// that is an incomplete frame: on a fast link, the rest of a frame follows at once.
+#pragma once
+
+#include <map>
+#include <vector>
+
+#include "core/base/id.hpp"
+#include "core/raft/types.hpp"
+
+namespace host {
+
+class Backlogs {
+ public:
+  explicit Backlogs(const raft::Tuning& tuning)
+      : interval_(tuning.heartbeat), gap_max_(tuning.election_max) {}
+
+  // Bytes have arrived from the peer. `is_partial` means that they end within a frame.
+  void on_bytes(base::Instant now, base::NodeId from, bool is_partial);
+  // Returns the peers that have a backlog, each once per heartbeat interval.
+  std::vector<base::NodeId> take_due(base::Instant now);
+  base::Instant wake_at() const;
+  // If this returns true, bytes that end with a frame need not be reported.
+  bool is_empty() const { return links_.empty(); }
+
+ private:
+  struct Link {
+    base::Instant last_bytes;
+    bool is_partial = false;
+    // The time spent within frames, less the time between them, so that a series of small frames counts too.
+    base::Duration busy{0};
+    base::Instant next_report = {};
+  };
+
+  base::Instant due_at(const Link& link) const;
+
+  base::Duration interval_;
+  base::Duration gap_max_;  // A link without bytes for this long is broken rather than slow.
+  std::map<base::NodeId, Link> links_;
+};
+
+}  // namespace host

@@ -13,6 +13,9 @@ namespace client {
 
 using base::Overload;
 
+// A commit on a slow disk or link may take this many times Config::reply_timeout.
+constexpr std::int64_t kSlowServerTimeouts = 4;
+
 static_assert(Tuning{}.window == lock::Limits{}.replies_per_session);
 
 void Client::ask(Turn& turn) {
@@ -28,6 +31,7 @@ void Client::ask(Turn& turn) {
   ask_queries(turn);
   ask_admin(turn);
   probe(turn);
+  check_service(turn);
 }
 
 void Client::send(Turn& turn, Purpose purpose, lock::Request request) {
@@ -36,7 +40,7 @@ void Client::send(Turn& turn, Purpose purpose, lock::Request request) {
 
 void Client::send_over(LinkId direct, Turn& turn, Purpose purpose, lock::Request&& request,
                        lock::Consistency consistency) {
-  inflight_.emplace(++last_wire_call_, Sent{purpose, direct, turn.now});
+  inflight_.emplace(++last_wire_call_, Sent{purpose, direct});
   if (direct) routes_.direct().sent(turn.now, direct, last_wire_call_);
   turn.effects.sends.emplace_back(direct ? direct : link_.id(), last_wire_call_, std::move(request),
                                   consistency, link_.passes_on());
@@ -56,12 +60,17 @@ Ancestry Client::runs_under() const {
 }
 
 bool Client::due(const std::optional<Asked>& asked, Instant now) const {
-  return !asked || asked->again <= now;
+  return !asked || repeat_at(*asked) <= now;
+}
+
+// A copy would only queue up behind the first request of a slow server.
+Instant Client::repeat_at(const Asked& asked) const {
+  return overdue_ && asked.final_due && !asked.direct ? std::max(asked.again, overdue_->until) : asked.again;
 }
 
 // A request is repeated on the same link, because its reply may be lost while others keep the link alive.
 Asked Client::asked_now(Instant now, bool final_due, LinkId direct) const {
-  const auto wait = final_due ? 2 * std::max(config_.reply_timeout, patience_) : config_.tuning.repeat_blocking_after;
+  const auto wait = final_due ? 2 * config_.reply_timeout : config_.tuning.repeat_blocking_after;
   return Asked{now, now + wait, final_due, direct};
 }
 
@@ -190,12 +199,50 @@ void Client::probe(Turn& turn) {
   }
 }
 
+// Returns when the oldest command was sent that the first link owes a reply, or nullopt.
+std::optional<Instant> Client::oldest_command() const {
+  auto oldest = session_.open() ? session_.keep_alive().awaited : std::nullopt;
+  const auto consider = [&](const std::optional<Asked>& asked) {
+    if (asked && asked->final_due && !asked->direct) oldest = std::min(asked->sent, oldest.value_or(asked->sent));
+  };
+  consider(opening_asked_);
+  for (const auto& [sequence, numbered] : window_.unanswered()) consider(numbered.asked);
+  for (const auto& [id, call] : calls_) {
+    if (base::holds_alternative<CloseSession>(call.question) || base::holds_alternative<RenewSession>(call.question))
+      consider(call.asked);
+  }
+  return oldest;
+}
+
+// The check is sent after half the timeout, so a server that is down is left as early as without it.
+std::optional<Instant> Client::service_check_due() const {
+  const auto oldest = oldest_command();
+  if (!oldest || (overdue_ && overdue_->is_probing)) return std::nullopt;
+  const auto at = std::max(link_.heard(), *oldest) + patience_ / 2;
+  if (overdue_ && at >= overdue_->until) return std::nullopt;
+  // A renewal that hangs must leave time to renew elsewhere.
+  const auto renewal = session_.open() ? session_.keep_alive().awaited : std::nullopt;
+  if (renewal && at + patience_ > *renewal + session_.period()) return std::nullopt;
+  return at;
+}
+
+void Client::check_service(Turn& turn) {
+  if (overdue_ && !oldest_command()) overdue_.reset();
+  const auto at = service_check_due();
+  if (!at || *at > turn.now) return;
+  if (!overdue_) overdue_ = Overdue{turn.now + config_.reply_timeout * kSlowServerTimeouts};
+  overdue_->is_probing = true;
+  send(turn, ForProbe{true}, lock::Query(lock::GetHealth{}));
+}
+
 // Nothing that was asked will be answered any more.
 void Client::link_lost(Turn& turn) {
   routes_.direct().close_all(turn.effects);
   routes_.ranges().forget(link_.endpoint());
   inflight_.clear();
+  ++links_lost_;
   probe_.reset();
+  overdue_.reset();
   opening_asked_.reset();
   for (auto& [sequence, numbered] : window_.unanswered()) numbered.asked.reset();
   for (auto& [id, call] : calls_) call.asked.reset();

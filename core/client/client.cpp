@@ -13,14 +13,6 @@ using base::Overload;
 
 namespace {
 
-// A commit on a slow disk may take this many times Config::reply_timeout.
-constexpr std::int64_t kSlowServerTimeouts = 4;
-constexpr std::uint32_t kTimeoutsUntilSlow = 3;
-
-}  // namespace
-
-namespace {
-
 // So that instants don't overflow.
 constexpr Duration kWithinMax = std::chrono::hours(24 * 365 * 100);
 
@@ -152,6 +144,13 @@ void Client::received(Turn& turn, const Received& received) {
   const Sent sent = found->second;
   if (!lock::is_interim(reply)) inflight_.erase(found);
 
+  if (const auto* check = base::get_if<ForProbe>(&sent.purpose); check && check->checks_service) {
+    const auto* health = base::get_if<lock::Health>(&reply);
+    if (!health || !health->state || health->state->service() == lock::Service::none) return;
+    if (overdue_) overdue_->is_probing = false;
+    return heard(false);
+  }
+  if (!is_direct && is_command(sent.purpose)) overdue_.reset();
   if (const auto* busy = base::get_if<lock::Busy>(&reply)) {
     heard(true);
     return postpone(turn.now, sent.purpose, *busy);
@@ -167,11 +166,6 @@ void Client::received(Turn& turn, const Received& received) {
                         base::holds_alternative<lock::SnapshotTaken>(reply);
   heard(!from_any);
   if (!from_any) too_old_.clear();
-  // Reads are fast on slow disks, so they do not shorten the timeout of commands.
-  if (!from_any && (is_command(sent.purpose) || session_.none())) {
-    timeouts_ = 0;
-    patience_ = std::min(patience_, std::max(config_.reply_timeout, 2 * (turn.now - sent.at)));
-  }
   if (!is_direct && is_command(sent.purpose)) link_.note_command_reply();
   if (!answer(turn, sent, reply)) return leave({});
   if (received.location) routes_.note(turn.now, *received.location, link_, turn.effects);
@@ -223,10 +217,7 @@ void Client::run_deadlines(Turn& turn) {
 
 void Client::run_link(Turn& turn) {
   if (const auto ends = silence_ends(); ends && *ends <= turn.now) {
-    // A cluster that accepts request after request without a reply is slow rather than down.
-    timeouts_ = std::min(timeouts_ + 1, kTimeoutsUntilSlow);
-    const auto limit = config_.reply_timeout * (timeouts_ == kTimeoutsUntilSlow ? kSlowServerTimeouts : 1);
-    patience_ = std::max(patience_, std::min(2 * patience_, limit));
+    patience_ = std::min(2 * patience_, config_.reply_timeout);
     link_.leave_silent(turn.now, turn.effects);
     link_lost(turn);
   }
@@ -288,7 +279,7 @@ std::optional<Instant> Client::wake_at() const {
   if (!link_.up()) return least;
 
   const auto again = [&](const std::optional<Asked>& a) {
-    if (a) earliest(least, a->again);
+    if (a) earliest(least, repeat_at(*a));
   };
   for (const auto& [sequence, numbered] : window_.unanswered()) again(numbered.asked);
   for (const auto& [id, call] : calls_) {
@@ -299,6 +290,7 @@ std::optional<Instant> Client::wake_at() const {
   if (session_.open() && !(session_.is_unmeasured() && closing())) earliest(least, session_.keep_alive().due);
   if (probe_) earliest(least, probe_->due);
   earliest(least, silence_ends());
+  earliest(least, service_check_due());
   earliest(least, routes_.direct().wake_at(patience_));
   return least;
 }

@@ -36,6 +36,8 @@ class Client {
   base::ClusterId cluster() const { return cluster_; }
   // The server that was asked last; empty: none yet.
   const std::string& endpoint() const { return link_.endpoint(); }
+  // Returns how often the client has left a server or lost its connection.
+  std::uint64_t links_lost() const { return links_lost_; }
   // Its copy of the map.
   std::vector<lock::Location> locations() const { return routes_.ranges().locations(); }
   // In that cluster.
@@ -89,7 +91,9 @@ class Client {
   struct ForKeepAlive {
     Instant sent;
   };
-  struct ForProbe {};
+  struct ForProbe {
+    bool checks_service = false;  // Its reply shows that the link is alive only if the server is in service.
+  };
   struct ForSequence {
     lock::Sequence sequence;
   };
@@ -100,7 +104,12 @@ class Client {
   struct Sent {
     Purpose purpose;
     LinkId direct;  // 0: the first link
-    Instant at;
+  };
+
+  // The reply to a command is late, so the client checks whether the server is slow rather than down.
+  struct Overdue {
+    Instant until;  // The client waits no longer than this.
+    bool is_probing = false;
   };
 
   // client.cpp: inputs and timers.
@@ -137,6 +146,10 @@ class Client {
   bool due(const std::optional<Asked>& asked, Instant now) const;
   Asked asked_now(Instant now, bool final_due, LinkId direct = {}) const;
   bool needs_probe() const;
+  std::optional<Instant> oldest_command() const;
+  std::optional<Instant> service_check_due() const;
+  void check_service(Turn& turn);
+  Instant repeat_at(const Asked& asked) const;
   void link_lost(Turn& turn);
 
   // routing.cpp: names of several groups.
@@ -174,7 +187,6 @@ class Client {
   base::ClusterId cluster_;
   Link link_;
   Duration patience_;  // with a server that owes an answer
-  std::uint32_t timeouts_ = 0;  // of connected servers, since the last reply
   Session session_;
   Routes routes_;
   Window window_;
@@ -185,8 +197,10 @@ class Client {
   std::map<lock::Sequence, Undo> undos_;
   std::optional<Asked> opening_asked_;  // while the session is being opened
   std::optional<Beat> probe_;           // while a status is waited for without a session
+  std::optional<Overdue> overdue_;
   std::map<std::uint64_t, Sent> inflight_;
   std::uint64_t last_wire_call_ = 0;
+  std::uint64_t links_lost_ = 0;
   std::set<std::string> too_old_;  // endpoints whose servers didn't know a request, since one was answered
 };
 

@@ -22,7 +22,7 @@ void Client::forget_asked_over(LinkId direct) {
 void Client::run_direct(Turn& turn) {
   if (routes_.direct().empty()) return;
   const auto [unconnected, silent, unprobed, unused] = routes_.direct().overdue(turn.now, patience_);
-  if (!silent.empty()) patience_ = std::max(patience_, std::min(2 * patience_, config_.reply_timeout));
+  if (!silent.empty()) patience_ = std::min(2 * patience_, config_.reply_timeout);
   for (const LinkId link : unconnected) lose_direct(turn, link);
   for (const LinkId link : silent) lose_direct(turn, link);
   for (const LinkId link : unused) {

@@ -104,7 +104,8 @@ void Acquisition::on_finished(const client::Finished& finished) {
   // A cluster that postpones the request for a rate limit is not silent.
   const bool is_rate_limited =
       timed_out && timed_out->why && timed_out->why->kind() == lock::RefusalKind::rate;
-  if (is_rate_limited && result_.silent && waits() && (!until_ || loop_.now() < *until_)) return attempt();
+  const bool was_abandoned = is_rate_limited && std::exchange(result_.silent, false);
+  if (was_abandoned && waits() && (!until_ || loop_.now() < *until_)) return attempt();
   // A suspended server must not look like a lock that is held.
   if (timed_out && timed_out->why && timed_out->why->code == lock::Code::grants_suspended && !interrupted_)
     result_.outcome = lock::Reply(*timed_out->why);

@@ -53,7 +53,7 @@ client::Driver& Exchange::client() {
 
 void Exchange::call(client::Question request, base::Duration timeout, Then then) {
   const auto self = shared_from_this();
-  waiting_since_ = may_wait(request) ? std::optional(loop_.now()) : std::nullopt;
+  is_waiting_ = may_wait(request);
   pending_call_ = client().begin(
       std::move(request), timeout,
       [self, then = std::move(then)](const client::Finished& finished) { self->on_finished(then, finished); },
@@ -72,10 +72,15 @@ void Exchange::on_finished(const Then& then, const client::Finished& finished) {
   then(ended);
 }
 
+std::optional<std::uint64_t> Exchange::failed_attempts() const {
+  if (!is_waiting_ || !pending_call_ || !client_) return std::nullopt;
+  return client_->protocol().links_lost();
+}
+
 // A request in the client's own session is not canceled, because a retry must find it.
 void Exchange::end_wait(const std::string& reason) {
-  waiting_since_.reset();
-  if (!pending_call_ || !client_) return;
+  if (!failed_attempts()) return;
+  is_waiting_ = false;
   if (config_.resumed) {
     const auto self = shared_from_this();
     pending_call_.reset();
@@ -135,7 +140,7 @@ void Exchange::undo(lock::Operation operation, base::Duration timeout, Then then
 
 void Exchange::watch(lock::Watch watch, client::Driver::OnNoticed on_update, Then then) {
   const auto self = shared_from_this();
-  waiting_since_ = loop_.now();
+  is_waiting_ = true;
   pending_call_ = client().begin(
       lock::Query(std::move(watch)), std::nullopt,
       [self, then = std::move(then)](const client::Finished& finished) { self->on_finished(then, finished); },

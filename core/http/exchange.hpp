@@ -66,9 +66,10 @@ class Exchange : public std::enable_shared_from_this<Exchange> {
   void push(std::string_view text) { connection_->push(text); }
   void end_stream();
 
-  // Returns since when the request has waited for a lock, an outcome or changes, or nullopt if it does not.
-  std::optional<base::Instant> waiting_since() const { return pending_call_ ? waiting_since_ : std::nullopt; }
-  // Ends that wait, because this server is out of service for the given reason.
+  // Returns how often this server has failed to serve a request that waits for a lock, an outcome or changes.
+  // Returns nullopt if the request does not wait.
+  std::optional<std::uint64_t> failed_attempts() const;
+  // Ends that wait, because this server cannot serve it for the given reason.
   void end_wait(const std::string& reason);
 
   // The client has disconnected, and will not read a response.
@@ -96,7 +97,7 @@ class Exchange : public std::enable_shared_from_this<Exchange> {
   client::Config config_;
   std::unique_ptr<client::Driver> client_;
   std::optional<client::CallId> pending_call_;
-  std::optional<base::Instant> waiting_since_;
+  bool is_waiting_ = false;
   std::optional<lock::Refused> outage_;
   std::optional<lock::Queued> queued_;
   std::optional<Reuse> reuse_;

@@ -72,7 +72,10 @@ Effects Node::step(Instant now, std::span<const Input> inputs) {
   proposals_.propose();
   reads_.start();
   snapshotter_.save_chunk(admin_.wants_snapshot(), disk_.free_bytes());
+  const bool was_full = disk_.is_full();
   disk_.check_space(snapshotter_.bytes_needed());
+  // Only the replies to heartbeats report the disk.
+  if (disk_.is_full() != was_full && raft().rests()) reads_.wake_leader();
   backups_.expire();
   context_.free_discarded();
   snapshotter_.offer();
@@ -98,6 +101,8 @@ void Node::take(const Input& input) {
   base::visit(
       base::Overload{[&](const Received& received) {
                        raft.receive(now, received.from, received.message);
+                       const auto* refusal = base::get_if<raft::PreVoteRefused>(&received.message);
+                       if (refusal != nullptr && refusal->hears_leader) service_.on_leader_elsewhere();
                        has_installed_snapshot_ |= snapshotter_.receive_chunk();
                      },
                      [&](const Submitted& submitted) { submit(submitted); },

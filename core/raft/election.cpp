@@ -184,7 +184,7 @@ void Raft::on(Instant now, NodeId from, const PreVote& m) {
     election_deadline_ = std::max(election_deadline_, now + kAsksAfterMax);
     send(from, PreVoteGranted{m.term});
   } else {
-    send(from, PreVoteRefused{hard_.term});
+    send(from, PreVoteRefused{hard_.term, {}, leader() && hears_leader(now)});
   }
 }
 

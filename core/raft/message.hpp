@@ -27,9 +27,10 @@ struct PreVoteGranted {
 struct PreVoteRefused {
   Term term;            // the refuser's own: it teaches a sender that lags behind
   NodeId removed = {};  // the sender, where it is known to have left for good: it need not ask again
+  bool hears_leader = false;  // Only health reports use this.
   bool operator==(const PreVoteRefused&) const = default;
   static constexpr base::Tag kTag{3, "pre_vote_refused"};
-  FIELDS(term, removed);
+  FIELDS(term, removed, IGNORABLE_SINCE(4, hears_leader));
 };
 
 // Raft §5.2, §5.4.1.

@@ -1,6 +1,5 @@
 #include "net/http/outage_watch.hpp"
 
-#include <algorithm>
 #include <utility>
 
 #include "core/holder/calls.hpp"
@@ -9,6 +8,8 @@ namespace net::http {
 namespace {
 
 constexpr base::Duration kPollInterval = std::chrono::milliseconds(500);
+// An attempt that lasts this long has succeeded: a client leaves a silent server earlier.
+constexpr base::Duration kServedAfter = std::chrono::seconds(3);
 
 }  // namespace
 
@@ -22,47 +23,45 @@ OutageWatch::OutageWatch(client::EventLoop& loop, ::http::OpenDriver open_driver
   schedule();
 }
 
-std::vector<std::shared_ptr<::http::Exchange>> OutageWatch::waiting() const {
-  std::vector<std::shared_ptr<::http::Exchange>> found;
-  for (const auto& weak : exchanges_) {
-    if (auto exchange = weak.lock(); exchange && exchange->waiting_since())
-      found.push_back(std::move(exchange));
-  }
-  return found;
-}
-
 void OutageWatch::schedule() {
   timer_->start(kPollInterval, [this] { poll(); });
 }
 
 void OutageWatch::poll() {
-  if (waiting().empty()) {
-    outage_since_.reset();
-    driver_.reset();
-    return schedule();
+  driver_.reset();
+  const auto now = loop_.now();
+  const auto earlier = std::exchange(failures_, {});
+  Exchanges failing;
+  for (const auto& weak : exchanges_) {
+    const auto exchange = weak.lock();
+    const auto count = exchange ? exchange->failed_attempts() : std::nullopt;
+    if (!count) continue;
+    const auto known = earlier.find(weak);
+    auto& failures = failures_[weak] = known == earlier.end() ? Failures{*count} : known->second;
+    if (std::exchange(failures.count, *count) == *count) continue;
+    if (!failures.first || now - failures.latest > kServedAfter) failures.first = now;
+    failures.latest = now;
+    if (now - *failures.first >= tolerated_) failing.push_back(weak);
   }
-  if (!driver_) {
-    client::Config config;
-    config.endpoints = {"this server"};
-    config.seed = loop_.random_seed();
-    driver_ = open_driver_(std::move(config));
-  }
-  driver_->begin(lock::Query(lock::GetHealth{}), tolerated_,
-                 [this](const client::Finished& finished) { on_health(finished); });
+  failing.empty() ? schedule() : end_with_reason(std::move(failing));
 }
 
-void OutageWatch::on_health(const client::Finished& finished) {
-  schedule();
-  const auto* health = holder::reply_as<lock::Health>(finished.outcome);
-  if (health == nullptr || !health->state) return;
-  if (health->state->service() != lock::Service::none) return outage_since_.reset();
-  const auto now = loop_.now();
-  if (!outage_since_) outage_since_ = now;
-  for (const auto& exchange : waiting()) {
-    const auto since = exchange->waiting_since();
-    if (since && now - std::max(*since, *outage_since_) >= tolerated_)
-      exchange->end_wait(health->state->reason);
-  }
+void OutageWatch::end_with_reason(Exchanges failing) {
+  client::Config config;
+  config.endpoints = {"this server"};
+  config.seed = loop_.random_seed();
+  driver_ = open_driver_(std::move(config));
+  driver_->begin(
+      lock::Query(lock::GetHealth{}), kPollInterval,
+      [this, failing = std::move(failing)](const client::Finished& finished) {
+        const auto* health = holder::reply_as<lock::Health>(finished.outcome);
+        const bool is_down = health && health->state && health->state->service() == lock::Service::none;
+        const auto reason = is_down ? health->state->reason : "it reaches no leader for these names";
+        for (const auto& weak : failing) {
+          if (const auto exchange = weak.lock()) exchange->end_wait(reason);
+        }
+        schedule();
+      });
 }
 
 }  // namespace net::http

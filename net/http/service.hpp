@@ -17,7 +17,8 @@ struct ServiceLimits {
   ConnectionLimits connection = {};
   // At the limit the oldest idle connection is closed. If none is idle, the new connection gets an error.
   std::size_t connections_max = 1'000;
-  // Streams and waits end when the server has been out of service for this long. It must outlast an election.
+  // Streams and waits end when the server has failed to serve them for this long. It must outlast an
+  // election.
   base::Duration outage_max = std::chrono::seconds(3);
 };
 

@@ -102,7 +102,7 @@ bool Network::introduced(Relay& relay, std::string& bytes) {
   if (frame.ok() && !frame.value()) return false;
   if (frame.ok() && frame.value()->type == wire::FrameType::peer_hello) {
     const auto hello = wire::decode_peer_hello(frame.value()->payload);
-    if (hello.ok()) relay.ends[0] = place_of_(hello->from.value).value_or(sim::kNobody);
+    if (hello.ok()) relay.caller = hello->from.value;
   }
   relay.hello.reset();
   bytes = std::exchange(relay.said, {});
@@ -112,6 +112,8 @@ bool Network::introduced(Relay& relay, std::string& bytes) {
 void Network::came(ConnectionNumber number, std::uint32_t which, std::string bytes) {
   auto& relay = relays_.at(number);
   if (which == 0 && !introduced(relay, bytes)) return;
+  // A server may connect before its id has been read from its log.
+  if (relay.caller != 0 && relay.ends[0] == sim::kNobody) relay.ends[0] = place_of_(relay.caller).value_or(sim::kNobody);
   put(number, relay, which, std::move(bytes));
 }
 

@@ -78,6 +78,7 @@ class Network : public sim::Connections, public sim::Links {
     std::array<std::unique_ptr<Stream>, 2> streams;  // nothing: that end is an agent
     std::array<Way, 2> ways = {};                    // from who called, from who was called
     bool between_servers = false;
+    std::uint64_t caller = 0;  // the server id in its hello
     std::optional<wire::FrameReader> hello = {};  // until the caller has said who it is
     std::string said = {};                        // meanwhile
   };

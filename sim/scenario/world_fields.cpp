@@ -60,6 +60,7 @@ void read_own_disks(const Field& field, Scenario& scenario) {
     value.only({"latency"});
     const auto latency = value.need("latency");
     if (!latency) continue;
+    if (name.starts_with("client:")) value.fail("only servers have disks");
     for (const auto place : read_places(value, name, scenario))
       scenario.disk.own_latency_ns.insert_or_assign(place, latency->durations());
   }

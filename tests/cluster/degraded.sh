@@ -92,6 +92,11 @@ crash server1
 succeeds "a new leader grants locks" grants slow
 repair_disk 2
 repair_disk 3
+slow_disk 2 1500
+slow_disk 3 1500
+succeeds "syncs of 1.5 s fit into the default timeout" lockctl run slower -- true
+repair_disk 2
+repair_disk 3
 serve 1
 settle
 
@@ -113,7 +118,7 @@ crash server2
 tc qdisc add dev to-3 root tbf rate 1mbit burst 32k latency 200ms
 term=$(http 1 /health | jq .term)
 head -c 400000 /dev/urandom >value
-succeeds "a large value is written" lockctl --timeout 30s kv put large @value
+for i in 1 2 3; do succeeds "a large value is written" lockctl kv put large @value; done
 succeeds "locks are granted" grants narrow
 succeeds "the leader has kept its term" eval 'http 1 /health | json_is ".[0].term == $term"'
 

@@ -187,6 +187,39 @@ struct Findings {
   std::vector<std::string> notices = {};
 };
 
+// Returns the groups that the server sees with a leader.
+std::set<base::GroupId> led_groups(const Global& global, const ServerHealth& server) {
+  const auto reply = query_any({server}, lock::Query(lock::GetGroups{}),
+                               std::min<base::Duration>(global.timeout, kGroupsWithin));
+  const auto* all = reply ? base::get_if<lock::Groups>(&*reply) : nullptr;
+  std::set<base::GroupId> led;
+  for (std::size_t i = 0; all != nullptr && i < all->groups.size(); ++i) {
+    if (!all->groups[i].leader.empty()) led.insert(all->groups[i].id);
+  }
+  return led;
+}
+
+// The server that listed the groups may be cut off from a leader, so the group's own servers are asked too.
+std::vector<lock::GroupView> without_leader(const Global& global, const std::vector<ServerHealth>& servers,
+                                            std::vector<lock::GroupView> groups) {
+  std::erase_if(groups, [](const auto& group) { return !group.leader.empty(); });
+  std::set<base::NodeId> running;
+  for (const auto& server : servers) {
+    if (server.health) running.emplace(server.health->node);
+  }
+  for (const auto& server : servers) {
+    const auto may_lead = [&](const lock::GroupView& group) {
+      const auto up = std::ranges::count_if(group.servers, [&](auto id) { return running.contains(id); });
+      return 2 * up > std::ssize(group.servers) &&
+             std::ranges::count(group.servers, base::NodeId(server.health->node)) != 0;
+    };
+    if (!server.health || std::ranges::none_of(groups, may_lead)) continue;
+    const auto led = led_groups(global, server);
+    std::erase_if(groups, [&](const auto& group) { return led.contains(group.id); });
+  }
+  return groups;
+}
+
 // Requires that the first group has a leader.
 Findings check_groups(const Global& global, const std::vector<ServerHealth>& servers) {
   const auto has_others = [](const auto& server) { return server.health && server.health->other_groups > 0; };
@@ -201,8 +234,7 @@ Findings check_groups(const Global& global, const std::vector<ServerHealth>& ser
              (refused ? refused->text() : "no reply in time")}};
   }
   Findings findings;
-  for (const auto& group : all->groups) {
-    if (!group.leader.empty()) continue;
+  for (const auto& group : without_leader(global, servers, all->groups)) {
     std::vector<std::string> names;
     for (const auto& range : group.names) names.push_back(lock::text_of(range));
     findings.notices.push_back(

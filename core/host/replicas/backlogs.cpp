@@ -3,11 +3,18 @@
 #include <algorithm>
 
 namespace host {
+namespace {
+
+// A lost packet stalls a slow link for longer. After this time the sender closes the connection.
+constexpr base::Duration kBacklogGapMax = std::chrono::seconds(2);
+
+}  // namespace
 
 void Backlogs::on_bytes(base::Instant now, base::NodeId from, bool is_partial) {
   Link& link = links_.try_emplace(from, Link{now}).first->second;
   const auto passed = now - link.last_bytes;
-  link.busy = std::clamp(link.busy + (link.is_partial ? passed : -passed), base::Duration::zero(), interval_);
+  link.busy = std::clamp(link.busy + (link.is_partial ? passed : -passed), base::Duration::zero(),
+                         std::max(interval_, kBacklogGapMax));
   link.last_bytes = now;
   link.is_partial = is_partial;
   if (!is_partial && link.busy == base::Duration::zero()) links_.erase(from);
@@ -15,7 +22,9 @@ void Backlogs::on_bytes(base::Instant now, base::NodeId from, bool is_partial) {
 
 base::Instant Backlogs::due_at(const Link& link) const {
   const auto at = std::max(link.next_report, link.last_bytes + (interval_ - link.busy));
-  return link.is_partial && at < link.last_bytes + gap_max_ ? at : base::kNever;
+  return link.is_partial && at < link.last_bytes + std::min(gap_ + link.busy, std::max(gap_, kBacklogGapMax))
+             ? at
+             : base::kNever;
 }
 
 std::vector<base::NodeId> Backlogs::take_due(base::Instant now) {

@@ -12,8 +12,7 @@ namespace host {
 
 class Backlogs {
  public:
-  explicit Backlogs(const raft::Tuning& tuning)
-      : interval_(tuning.heartbeat), gap_max_(tuning.election_max) {}
+  explicit Backlogs(const raft::Tuning& tuning) : interval_(tuning.heartbeat), gap_(tuning.election_max) {}
 
   // Bytes have arrived from the peer. `is_partial` means that they end within a frame.
   void on_bytes(base::Instant now, base::NodeId from, bool is_partial);
@@ -35,7 +34,8 @@ class Backlogs {
   base::Instant due_at(const Link& link) const;
 
   base::Duration interval_;
-  base::Duration gap_max_;  // A link without bytes for this long is broken rather than slow.
+  // A link without bytes for this long is broken rather than slow, unless it has been busy for a while.
+  base::Duration gap_;
   std::map<base::NodeId, Link> links_;
 };
 

@@ -22,6 +22,9 @@ std::string servers_of(base::GroupId group, std::vector<NodeId> replicas) {
 
 void ServiceCheck::update() {
   const auto& raft = context_.raft();
+  if (raft.leader() ||
+      (leader_elsewhere_ && context_.now() - leader_elsewhere_->second >= catch_up_.lag_max()))
+    leader_elsewhere_.reset();
   const auto* follower = base::get_if<raft::Follower>(&raft.role());
   const auto last = follower != nullptr ? follower->matched : raft.log().last_index();
   const raft::Position committed{raft.commit(), raft.term()};
@@ -32,6 +35,17 @@ void ServiceCheck::update() {
 
 bool ServiceCheck::is_commit_stalled() const {
   return waiting_since_ && context_.now() - *waiting_since_ >= catch_up_.lag_max();
+}
+
+void ServiceCheck::on_leader_elsewhere() {
+  const auto now = context_.now();
+  leader_elsewhere_ = {leader_elsewhere_ ? leader_elsewhere_->first : now, now};
+}
+
+// In an ordinary election, some members still follow the former leader for a moment.
+bool ServiceCheck::is_cut_off() const {
+  return leader_elsewhere_ && leader_elsewhere_->second - leader_elsewhere_->first >=
+                                  3 * context_.config().raft.tuning.election_max;
 }
 
 bool ServiceCheck::is_connected(NodeId member) const {
@@ -66,9 +80,11 @@ std::string ServiceCheck::reason_for(Cause cause) const {
   if (cause == Cause::disk_low) return "the server's disk is nearly full; free space";
   if (cause == Cause::majority_full) {
     return "too little free disk space on " + servers_of(context_.config().group, disk_.blocking_members()) +
-           ", so new locks are refused; free space";
+           ", so new locks are refused; free space, and start any server that is down";
   }
   if (cause != Cause::no_leader) return {};
+  if (is_cut_off()) return "the other servers have a leader that this server cannot reach; check the network";
+  if (disk_.is_full()) return "no leader is known, and the server's disk is nearly full; free space";
   const auto write = std::max(raft.timeouts().last_write(), raft.write_age(context_.now()));
   if (write < context_.config().raft.tuning.election_min / 3)
     return "no leader is known, although a majority is connected; if that lasts, check the network and disks";
@@ -119,10 +135,14 @@ lock::ServiceState ServiceCheck::of_other_group() const {
   const Cause own = cause();
   if (own == Cause::disk_full || own == Cause::disk_stalled || own == Cause::disk_low)
     return {own, reason_for(own)};
+  const auto in_group = [&] {
+    return "group " + std::to_string(context_.config().group.value) + ": " + reason_for(own);
+  };
+  if (own == Cause::no_leader && is_cut_off() && catch_up_.is_settled_voter())
+    return {Cause::catching_up, in_group()};
   if (!context_.raft().is_leader() || (own != Cause::commits_stalled && own != Cause::majority_full))
     return {};
-  return {own == Cause::majority_full ? own : Cause::group_stalled,
-          "group " + std::to_string(context_.config().group.value) + ": " + reason_for(own)};
+  return {own == Cause::majority_full ? own : Cause::group_stalled, in_group()};
 }
 
 bool ServiceCheck::misses_changes() const {

@@ -3,6 +3,7 @@
 
 #include <optional>
 #include <string>
+#include <utility>
 
 #include "core/api/service.hpp"
 #include "core/node/admin/catch_up.hpp"
@@ -18,12 +19,14 @@ class ServiceCheck {
 
   // A step calls this after it has taken its inputs.
   void update();
+  // Another member has a leader, and therefore refuses to vote for this one.
+  void on_leader_elsewhere();
   void set_other_groups(const lock::ServiceState& state) { other_groups_ = state; }
 
   // Requires the first group.
   lock::ServiceState of_server() const;
-  // Returns what this replica of another group contributes to of_server(). A group without a leader does not
-  // count, because it would affect all its servers alike.
+  // Returns what this replica of another group contributes to of_server(). A group that has no leader at
+  // all does not count, because it affects all its servers alike.
   lock::ServiceState of_other_group() const;
   // Returns true for a follower that knows a leader, but does not learn of its commits.
   bool misses_changes() const;
@@ -32,6 +35,7 @@ class ServiceCheck {
   lock::Cause cause() const;
   std::string reason_for(lock::Cause cause) const;
   bool is_commit_stalled() const;
+  bool is_cut_off() const;
   bool is_connected(NodeId member) const;
   std::string describe_stalled_commit() const;
   std::string describe_disconnected() const;
@@ -44,6 +48,8 @@ class ServiceCheck {
   // The commit index and the term have had these values, with later entries waiting, since that time.
   raft::Position committed_;
   std::optional<Instant> waiting_since_;
+  // The first and the latest time since this replica lost its leader at which another member had one.
+  std::optional<std::pair<Instant, Instant>> leader_elsewhere_;
 };
 
 }  // namespace node

@@ -50,6 +50,11 @@ void Reads::read_log_clock() {
   unconfirmed_[raft.read(now)] = {};
 }
 
+void Reads::wake_leader() {
+  last_read_.reset();
+  read_log_clock();
+}
+
 void Reads::on_flush(const raft::Output& output) {
   const auto take = [&](raft::ReadId id) {
     auto reads = unconfirmed_.extract(id);

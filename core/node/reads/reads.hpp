@@ -35,6 +35,8 @@ class Reads {
 
   bool is_idle() const { return unconfirmed_.empty() && confirmed_.empty(); }
   std::size_t replies_owed() const;
+  // Sends the leader of a quiescent group a read, after which its heartbeats resume.
+  void wake_leader();
 
  private:
   void read_log_clock();

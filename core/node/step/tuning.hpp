@@ -19,7 +19,7 @@ struct Tuning {
   std::size_t batch_bytes = 512u << 10;
   // A larger command is refused. This must be the same on all servers, so that a retry gets the same reply.
   std::size_t entry_bytes = 512u << 10;
-  // A retry of a request with this many bytes of values is not appended while its first copy is uncommitted.
+  // A retry of a request with this many bytes of values shares the log entry of its first copy.
   std::size_t large_value_bytes = 4u << 10;
   // A longer backlog of committed commands continues in the next step.
   std::size_t commands_per_step = 2'048;

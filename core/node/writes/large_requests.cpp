@@ -1,7 +1,12 @@
 #include "core/node/writes/large_requests.hpp"
 
+#include <cstdint>
+
 namespace node {
 namespace {
+
+// A reply is kept for this many entries. A link that needs this carries few of them until the retry.
+constexpr std::uint64_t kRepliesKeptForEntries = 32;
 
 // None of the operations that have values waits in a queue, so each has exactly one reply.
 std::size_t value_bytes(const lock::Operation& operation) {
@@ -16,26 +21,44 @@ std::size_t value_bytes(const lock::Operation& operation) {
   return bytes;
 }
 
+bool is_final_success(const lock::Answer& answer) {
+  const auto& reply = answer.reply;
+  return answer.posted.empty() && (base::holds_alternative<lock::Committed>(reply) ||
+                                   base::holds_alternative<lock::StatusSet>(reply) ||
+                                   base::holds_alternative<lock::OnceFinished>(reply));
+}
+
 }  // namespace
 
 void LargeRequests::on_appended(raft::Index entry, const std::vector<lock::Command>& commands) {
   for (std::size_t i = 0; i < commands.size(); ++i) {
     const auto* request = base::get_if<lock::Sequenced>(&commands[i]);
     if (request != nullptr && value_bytes(request->operation) >= bytes_min_)
-      requests_.try_emplace({request->session, request->sequence}, Place{entry, i}, *request);
+      copies_.try_emplace({request->session, request->sequence}, Copy{*request, entry, i});
   }
 }
 
-void LargeRequests::on_applied(raft::Index entry) {
-  std::erase_if(requests_, [&](const auto& request) { return request.second.first.entry <= entry; });
+void LargeRequests::on_applied(raft::Index entry, const std::vector<lock::Answer>& answers) {
+  if (copies_.empty()) return;
+  for (const auto& answer : answers) {
+    const auto found = copies_.find({answer.session, answer.sequence});
+    if (found == copies_.end()) continue;
+    Copy& copy = found->second;
+    if (copy.entry == entry && answer.command == copy.command && is_final_success(answer))
+      copy.reply = answer.reply;
+  }
+  std::erase_if(copies_, [&](const auto& each) {
+    const Copy& copy = each.second;
+    return copy.entry.value + (copy.reply ? kRepliesKeptForEntries : 0) <= entry.value;
+  });
 }
 
-std::optional<LargeRequests::Place> LargeRequests::find_copy(const lock::Sequenced& request) const {
-  const auto found = requests_.find({request.session, request.sequence});
-  if (found == requests_.end()) return std::nullopt;
-  auto [place, first] = found->second;
+const LargeRequests::Copy* LargeRequests::find(const lock::Sequenced& request) const {
+  const auto found = copies_.find({request.session, request.sequence});
+  if (found == copies_.end()) return nullptr;
+  auto first = found->second.request;
   first.acknowledged = request.acknowledged;
-  return first == request ? std::optional(place) : std::nullopt;
+  return first == request ? &found->second : nullptr;
 }
 
 }  // namespace node

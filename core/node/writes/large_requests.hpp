@@ -1,5 +1,5 @@
-// The requests with large values that are in uncommitted entries. On a slow link such an entry outlasts its
-// client's timeout, and each retry would put another copy on that link.
+// The latest requests with large values. On a slow link such an entry can outlast its client's timeout, and
+// each retry would put another copy on that link.
 #pragma once
 
 #include <cstddef>
@@ -10,27 +10,31 @@
 
 #include "core/api/command.hpp"
 #include "core/raft/types.hpp"
+#include "core/state/parts/applied.hpp"
 
 namespace node {
 
 class LargeRequests {
  public:
-  struct Place {
+  struct Copy {
+    lock::Sequenced request;
     raft::Index entry;
-    std::size_t command = 0;
+    std::size_t command = 0;                // its position in that entry
+    std::optional<lock::Reply> reply = {};  // nullopt until the entry is applied
   };
 
   explicit LargeRequests(std::size_t bytes_min) : bytes_min_(bytes_min) {}
 
   void on_appended(raft::Index entry, const std::vector<lock::Command>& commands);
-  void on_applied(raft::Index entry);
-  void clear() { requests_.clear(); }
-  // Returns the place of an equal request from the same caller, or nullopt.
-  std::optional<Place> find_copy(const lock::Sequenced& request) const;
+  // Keeps the replies that are final and report a success, and forgets the other requests of the entry.
+  void on_applied(raft::Index entry, const std::vector<lock::Answer>& answers);
+  void clear() { copies_.clear(); }
+  // Returns an equal request from the same caller, or null.
+  const Copy* find(const lock::Sequenced& request) const;
 
  private:
   std::size_t bytes_min_;
-  std::map<std::pair<lock::SessionId, lock::Sequence>, std::pair<Place, lock::Sequenced>> requests_;
+  std::map<std::pair<lock::SessionId, lock::Sequence>, Copy> copies_;
 };
 
 }  // namespace node

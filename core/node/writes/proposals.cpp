@@ -157,11 +157,11 @@ bool Proposals::admit(Ticket ticket, lock::Command& command, bool is_sharded) {
     return false;
   }
   const auto* request = base::get_if<lock::Sequenced>(&command);
-  if (const auto copy = request != nullptr ? large_.find_copy(*request) : std::nullopt) {
+  if (const auto* copy = request != nullptr ? large_.find(*request) : nullptr) {
+    if (copy->reply) return context_.respond(ticket, *copy->reply), false;
     // The retry takes the place of the earlier attempt, whose client has usually disconnected.
     const Ticket earlier = std::exchange(appended_.at(copy->entry).tickets.at(copy->command), ticket);
-    context_.respond(earlier, lock::LeadershipLost{});
-    return false;
+    return context_.respond(earlier, lock::LeadershipLost{}), false;
   }
   if (auto busy = request != nullptr ? reservations_.admit(*request) : std::nullopt) {
     context_.respond(ticket, std::move(*busy));
@@ -232,8 +232,9 @@ bool Proposals::is_before_barrier() const {
 void Proposals::on_applied(raft::Position at, const std::vector<lock::Command>& commands,
                            lock::Applied& result) {
   const auto proposal = appended_.extract(at.index);
-  large_.on_applied(at.index);
   const bool ours = proposal && proposal.mapped().term == at.term;
+  if (proposal && !ours) large_.clear();
+  large_.on_applied(at.index, result.answers);
   if (ours) context_.expect_replies(result.answers.size());
   for (auto& answer : result.answers) {
     if (!answer.command) {

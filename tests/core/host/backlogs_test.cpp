@@ -69,7 +69,7 @@ TEST_F(SlowLinks, CostNoGroupItsLeader) {
 
 TEST_F(SlowLinks, DoNotHideThatTheLeaderHasDied) {
   run_with_backlog(1s);
-  cluster.run(2s);
+  cluster.run(4s);
   EXPECT_FALSE(cluster.at(1).host->node().raft().is_leader());
   EXPECT_NE(cluster.at(2).host->node().raft().leader().value_or(NodeId(1)), NodeId(1));
 }

@@ -85,9 +85,10 @@ TEST_F(GroupReadiness, AStartingServerStopsWaitingForAGroupWithoutALeader) {
 }
 
 TEST_F(GroupReadiness, AFullMajorityOfAnotherGroupIsReportedByItsLeader) {
+  cluster.run(3s);
+  ASSERT_TRUE(cluster.at(2).host->replica(GroupId(1))->status().is_quiescent);
   cluster.at(2).host->disk_room(0);
   cluster.at(3).host->disk_room(0);
-  take("n");
   cluster.run(1s);
   EXPECT_EQ(health(1).state->cause, lock::Cause::majority_full);
   EXPECT_THAT(health(1).state->reason, testing::StartsWith("group 1: "));
@@ -108,6 +109,19 @@ TEST_F(GroupReadiness, AnotherGroupThatCommitsNothingIsReportedByItsLeader) {
   begin(1, lock::Command(lock::OpenSession{.ttl = 60s, .who = "test", .near = "n"}));
   cluster.run(6s);
   EXPECT_EQ(health(1).state->cause, lock::Cause::group_stalled);
+}
+
+TEST_F(GroupReadiness, AServerThatIsCutOffFromTheLeaderOfAnotherGroupIsOutOfService) {
+  reply_to(1, lock::Admin(lock::TransferLeadership{NodeId(2), GroupId(1)}));
+  cluster.run(1s);
+  take("n");
+  cluster.cut.insert({{2, 3}, {3, 2}});
+  cluster.run(5s);
+  EXPECT_EQ(health(3).state->service(), lock::Service::none);
+  EXPECT_THAT(health(3).state->reason, testing::HasSubstr("group 1: the other servers have a leader"));
+  EXPECT_EQ(health(2).state->cause, lock::Cause::healthy);
+  heal();
+  EXPECT_EQ(health(3).state->cause, lock::Cause::healthy);
 }
 
 }  // namespace

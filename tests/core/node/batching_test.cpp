@@ -89,7 +89,7 @@ TEST_F(Batching, ItIsNotDelayedIfTheLockHasBeenHeldForLong) {
   EXPECT_EQ(servers_.replies(1, join_queue()).size(), 1u);
 }
 
-TEST(ALargeRequest, IsNotAppendedAgainWhileItsFirstCopyIsUncommitted) {
+TEST(ALargeRequest, IsNotAppendedAgainWhenItIsRetried) {
   Servers servers(3);
   servers.elect(1);
   for (const std::uint64_t id : {1, 2, 3})
@@ -116,6 +116,8 @@ TEST(ALargeRequest, IsNotAppendedAgainWhileItsFirstCopyIsUncommitted) {
   EXPECT_TRUE(is<lock::LeadershipLost>(servers.replies(1, first).at(0)));
   EXPECT_TRUE(is<lock::StatusSet>(servers.replies(1, retry).at(0)));
   EXPECT_EQ(servers.replies(1, foreign).size(), 1u);
+  EXPECT_EQ(servers.ask(1, request), servers.replies(1, retry).at(0));
+  EXPECT_EQ(log.last_index(), before.next().next());
 }
 
 }  // namespace

@@ -203,12 +203,14 @@ void Client::probe(Turn& turn) {
 std::optional<Instant> Client::oldest_command() const {
   auto oldest = session_.open() ? session_.keep_alive().awaited : std::nullopt;
   const auto consider = [&](const std::optional<Asked>& asked) {
-    if (asked && asked->final_due && !asked->direct) oldest = std::min(asked->sent, oldest.value_or(asked->sent));
+    if (asked && asked->final_due && !asked->direct)
+      oldest = std::min(asked->sent, oldest.value_or(asked->sent));
   };
   consider(opening_asked_);
   for (const auto& [sequence, numbered] : window_.unanswered()) consider(numbered.asked);
   for (const auto& [id, call] : calls_) {
-    if (base::holds_alternative<CloseSession>(call.question) || base::holds_alternative<RenewSession>(call.question))
+    if (base::holds_alternative<CloseSession>(call.question) ||
+        base::holds_alternative<RenewSession>(call.question))
       consider(call.asked);
   }
   return oldest;

@@ -81,7 +81,8 @@ void Host::report_backlogs(Instant now) {
   for (const NodeId peer : backlogs_.take_due(now)) {
     on_backlog(peer);
     if (groups_.level_of(peer) >= base::kLevelFourth)
-      ports_.peers.send(peer, wire::encode_frame(wire::FrameType::alive, wire::kBacklogNotice, base::kLevelFourth));
+      ports_.peers.send(peer,
+                        wire::encode_frame(wire::FrameType::alive, wire::kBacklogNotice, base::kLevelFourth));
   }
 }
 
@@ -185,8 +186,8 @@ void Host::run() {
   forwarding_client_.run(now);
   forwarding_server_.run(now);
   driver_.run(now);
-  ports_.wakeups.at(std::min(
-      {groups_.wake_at(), backlogs_.wake_at(), forwarding_client_.wake_at(), forwarding_server_.wake_at(), driver_.wake_at()}));
+  ports_.wakeups.at(std::min({groups_.wake_at(), backlogs_.wake_at(), forwarding_client_.wake_at(),
+                              forwarding_server_.wake_at(), driver_.wake_at()}));
 }
 
 void Host::on_reply(GroupId group, node::Ticket ticket, lock::Reply&& reply) {

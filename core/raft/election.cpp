@@ -142,8 +142,9 @@ void Raft::count_own_vote(Instant now) {
 }
 
 void Raft::become_leader(Instant now) {
-  const auto time = std::max(log_clock_floor_.behind(log_.last().term, log_.last_stamp()),
-                             log_clock_floor_.after_quiescence(now, log_.last(), config_.tuning.clock_drift_ppm));
+  const auto time =
+      std::max(log_clock_floor_.behind(log_.last().term, log_.last_stamp()),
+               log_clock_floor_.after_quiescence(now, log_.last(), config_.tuning.clock_drift_ppm));
   Leader leader{.peers = {},
                 .clock = LogClock(time, now, config_.tuning.election_min),
                 .term_start = log_.last_index().next(),

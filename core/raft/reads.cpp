@@ -128,7 +128,8 @@ void Raft::remember_log_clock(Instant now) {
   const auto& [round, started] = leader.rounds.front();
   const Term led = log_.last().term;
   log_clock_floor_.learn(led, leader.clock.time(), led);
-  if (commit_is_current() && round <= confirmed_round()) log_clock_.learn(now, leader.clock.time(), started, led);
+  if (commit_is_current() && round <= confirmed_round())
+    log_clock_.learn(now, leader.clock.time(), started, led);
 }
 
 void Raft::on(Instant, NodeId from, const ReadIndex& m) {

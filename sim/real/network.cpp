@@ -113,7 +113,8 @@ void Network::came(ConnectionNumber number, std::uint32_t which, std::string byt
   auto& relay = relays_.at(number);
   if (which == 0 && !introduced(relay, bytes)) return;
   // A server may connect before its id has been read from its log.
-  if (relay.caller != 0 && relay.ends[0] == sim::kNobody) relay.ends[0] = place_of_(relay.caller).value_or(sim::kNobody);
+  if (relay.caller != 0 && relay.ends[0] == sim::kNobody)
+    relay.ends[0] = place_of_(relay.caller).value_or(sim::kNobody);
   put(number, relay, which, std::move(bytes));
 }
 

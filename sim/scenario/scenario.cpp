@@ -294,7 +294,8 @@ Duration Scenario::longest_trip() const {
   for (const auto& link : links) {
     if (link.latency_ns) longest = std::max(longest, link.latency_ns->greatest());
   }
-  for (const auto& [place, latency_ns] : disk.own_latency_ns) longest = std::max(longest, latency_ns.greatest());
+  for (const auto& [place, latency_ns] : disk.own_latency_ns)
+    longest = std::max(longest, latency_ns.greatest());
   return Duration(longest);
 }
 

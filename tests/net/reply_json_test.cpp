@@ -55,11 +55,12 @@ TEST(ReplyJson, ShowsServersAndMembers) {
   lock::Health health;
   health.certificates = {{true, "ca", Millis(5)}};
   EXPECT_EQ(render::json_of(health).dump(),
-            R"({"can_lose":null,"caught_up":null,)"
+            R"({"can_lose":null,"caught_up":null,"cause":null,)"
             R"("certificates":[{"is_authority":true,"left_ms":5,"name":"ca"}],"cluster":"0",)"
             R"("cluster_hex":"0000000000000000","cluster_name":"","commit":0,"grace_left_ms":0,)"
             R"("last_index":0,"leader":0,"level":0,"list_differences":[],"members":[],"node":0,)"
-            R"("redis_address":"","role":"","term":0,"version":"","waiting_for":""})");
+            R"("reason":"","redis_address":"","role":"","service":null,"term":0,"version":"",)"
+            R"("waiting_for":""})");
   auto expected = render::json_of(health);
   expected.update({{"caught_up", false}, {"waiting_for", "no reply from b:1"}});
   health.empty = lock::EmptyServer{1, 2, {}, "no reply from b:1"};

@@ -79,15 +79,19 @@ bool Client::answer_sequence(Turn& turn, lock::Sequence sequence, LinkId direct,
     return true;
   }
   const auto acquire = numbered->undoes.value_or(sequence);
+  // A Cancel may be sent after the grant that it reports, so only the request itself dates the grant.
+  const auto* request = window_.find(acquire);
+  const auto first_sent = request ? request->first_sent.value_or(Instant()) : Instant();
+  if (const auto* granted = base::get_if<lock::Granted>(&reply); granted && granted->ends_by)
+    session_.note_end(granted->token, {granted->lease.stamp, *granted->ends_by}, first_sent);
   if (undos_.contains(acquire)) {
-    const auto asked = *numbered;
+    auto asked = *numbered;
+    asked.first_sent = first_sent;
     window_.answered(sequence);
     return answer_undo(turn, acquire, asked, reply);
   }
   const auto call = numbered->call;
   const auto until = holds_until(*numbered, reply);
-  if (const auto* granted = base::get_if<lock::Granted>(&reply); granted && granted->ends_by)
-    session_.note_end(granted->token, {granted->lease.stamp, *granted->ends_by}, *numbered->first_sent);
   window_.answered(sequence);
   const bool stale = base::holds_alternative<lock::StaleSequence>(reply);
   if (call) finish(turn, *call, stale ? Outcome(Unknown{}) : Outcome(reply), until);
@@ -186,7 +190,7 @@ void Client::finish(Turn& turn, CallId call, Outcome outcome, std::optional<Inst
 std::optional<Instant> Client::holds_until(const Numbered& numbered, const lock::Reply& reply) const {
   // In a resumed session the request may have been sent before, by another client.
   const auto measured = [&](const lock::Lease& lease) {
-    return acknowledges_ ? std::optional(*numbered.first_sent + believed(lease, config_.clock_error_ppm))
+    return acknowledges_ ? *numbered.first_sent + believed(lease, config_.clock_error_ppm)
                          : session_.end_of(lease, *numbered.first_sent);
   };
   if (const auto* renewed = base::get_if<lock::Renewed>(&reply)) return measured(renewed->lease);

@@ -38,14 +38,11 @@ std::optional<lock::SessionId> Client::session() const {
 std::optional<Instant> Client::session_deadline() const {
   return session_.deadline();
 }
-std::optional<Instant> Client::when(lock::LogTime time) const {
-  return session_.when(time);
-}
 std::optional<Instant> Client::hold_deadline(lock::Token token, std::optional<lock::LogTime> ends_by) const {
   const auto* loss = loss_of(token);
   const auto deadline = loss ? loss->deadline : session_.deadline();
   if (!deadline || !ends_by) return deadline;
-  return std::min(*deadline, session_.noted_end(token, *ends_by).value_or(*deadline));
+  return std::min(*deadline, session_.noted_end(token, *ends_by));
 }
 
 Effects Client::step(Instant now, const Input& input) {

@@ -49,10 +49,6 @@ class Client {
   // session, or it has expired.
   std::optional<Instant> session_deadline() const;
   Duration renewal_period() const { return session_.period(); }
-  // Before this local instant the log clock certainly has not reached `time`. Measured against the renewal,
-  // or opening of a session, that tells most of it; where it may have been reached already, some instant that
-  // has passed. Nothing before the first of them.
-  std::optional<Instant> when(lock::LogTime time) const;
   // Until when a hold bound to the session certainly stands, where it ends by `ends_by` at the latest
   // (Granted::ends_by). It moves on with every renewal, until one reports a loss. Nothing without a session.
   std::optional<Instant> hold_deadline(lock::Token token, std::optional<lock::LogTime> ends_by) const;

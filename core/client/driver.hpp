@@ -48,7 +48,6 @@ class Driver {
   std::optional<lock::SessionId> session() const { return protocol().session(); }
   Ancestry runs_under() const { return protocol().runs_under(); }
   std::optional<Instant> session_deadline() const { return protocol().session_deadline(); }
-  std::optional<Instant> when(lock::LogTime time) const { return protocol().when(time); }
   std::optional<Instant> hold_deadline(lock::Token token, std::optional<lock::LogTime> ends_by) const {
     return protocol().hold_deadline(token, ends_by);
   }

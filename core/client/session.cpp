@@ -3,7 +3,6 @@
 #include <algorithm>
 #include <utility>
 
-#include "core/api/placement.hpp"
 #include "core/base/check.hpp"
 
 namespace client {
@@ -59,47 +58,33 @@ Instant Session::measured(const Anchor& anchor, lock::LogTime time) const {
   return anchor.sent + believed({anchor.stamp, time}, clock_error_ppm_);
 }
 
-std::optional<Instant> Session::when(lock::LogTime time) const {
-  return anchor_ ? std::optional(measured(*anchor_, time)) : std::nullopt;
-}
-
-// Where there are several clocks, the one that counts the hold was read after the stamp was made. So much was
-// left then, at the least, and whatever left here before that stamp left before the reading.
-std::optional<Instant> Session::end_of(const lock::Lease& lease, Instant asked) const {
-  if (!has_several_clocks_) return when(lease.end);
-  std::optional<Instant> latest;
+// The remaining time was read after the lease's stamp was made, and a renewal with an earlier stamp was sent
+// before that.
+Instant Session::end_of(const lock::Lease& lease, Instant asked) const {
+  Instant end = measured({asked, lease.stamp}, lease.end);
+  // In a resumed session, another client may have sent the request before `asked`.
+  if (resumed_at_) end = std::min(end, measured(*resumed_at_, lease.end));
   for (const Anchor& anchor : recent_) {
-    if (anchor.stamp < lease.stamp) latest = std::max(latest, std::optional(measured(anchor, lease.end)));
+    if (anchor.stamp < lease.stamp) end = std::max(end, measured(anchor, lease.end));
   }
-  if (latest) return latest;
-  // The request may be older than `asked`, if the session was resumed.
-  const auto least = measured({asked, lease.stamp}, lease.end);
-  return std::min(least, when(lease.end).value_or(least));
+  return end;
 }
 
 void Session::note_end(lock::Token token, const lock::Lease& lease, Instant asked) {
   std::erase_if(ends_, [&](const auto& noted) { return noted.second <= asked; });
   const auto end = end_of(lease, asked);
-  if (!end) return;
-  const auto [at, is_new] = ends_.try_emplace({token, lease.end}, *end);
-  if (!is_new) at->second = std::min(at->second, *end);
+  Instant& noted = ends_.try_emplace({token, lease.end}, end).first->second;
+  noted = std::min(noted, end);
 }
 
-std::optional<Instant> Session::noted_end(lock::Token token, lock::LogTime end) const {
+Instant Session::noted_end(lock::Token token, lock::LogTime end) const {
   const auto at = ends_.find({token, end});
-  return at == ends_.end() ? when(end) : std::max(when(end), std::optional(at->second));
+  return at == ends_.end() ? Instant() : at->second;
 }
 
-// What is later for one time is later for all that lie behind both stamps: believed() is linear there.
 void Session::note(const Anchor& anchor) {
   recent_.push_back(anchor);
   if (recent_.size() > renewals_known_) recent_.pop_front();
-  if (anchor_) {
-    if (has_several_clocks_) return;
-    const lock::LogTime probe{std::max(anchor.stamp.ms, anchor_->stamp.ms) + 1};
-    if (anchor.sent + believed({anchor.stamp, probe}, clock_error_ppm_) <= *when(probe)) return;
-  }
-  anchor_ = anchor;
 }
 
 void Session::gone() {
@@ -113,20 +98,15 @@ void Session::begin_opening() {
 
 void Session::opened(lock::SessionId id, const lock::Lease& lease, Instant sent) {
   CHECK(opening());
-  // Another group's clock says nothing about this one's.
-  if (home_ != lock::owning_group_of(id)) {
-    anchor_.reset();
-    recent_.clear();
-    ends_.clear();
-  }
-  home_ = lock::owning_group_of(id);
+  // The earlier session may have had the clock of another group.
+  recent_.clear();
+  resumed_at_.reset();
   note({sent, lease.stamp});
   state_ = Open{id, sent + believed(lease, clock_error_ppm_), Beat{sent + period_, std::nullopt}};
 }
 
 void Session::kept_alive(const lock::KeptAlive& kept, Instant sent) {
   const auto& lease = kept.lease;
-  has_several_clocks_ = has_several_clocks_ || !kept.visited.empty();
   note({sent, lease.stamp});
   auto& open = base::get<Open>(state_);
   // The servers repeat a loss until the client has released the hold.
@@ -138,6 +118,7 @@ void Session::kept_alive(const lock::KeptAlive& kept, Instant sent) {
   const auto length = believed(lease, clock_error_ppm_);
   open.deadline = std::max(open.deadline, sent + length);
   if (!std::exchange(open.is_resumed, false)) return;
+  resumed_at_ = recent_.back();
   period_ = std::max<Duration>(length / 3, std::chrono::milliseconds(1));
   open.keep_alive.due = sent + period_;
 }

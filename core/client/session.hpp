@@ -41,13 +41,12 @@ class Session {
   const Loss* loss_of(lock::Token token) const;
   // It was resumed, and not renewed since.
   bool is_unmeasured() const;
-  // As Client::when.
-  std::optional<Instant> when(lock::LogTime time) const;
-  // Until when to believe in a hold whose lease was told to a request that left here at `asked`.
-  std::optional<Instant> end_of(const lock::Lease& lease, Instant asked) const;
-  // The end of a hold of this session, as told in the same way.
+  // Returns the local deadline of a lease in the reply to a request that was first sent at `asked`.
+  Instant end_of(const lock::Lease& lease, Instant asked) const;
+  // Computes the end of a hold with a maximum in the same way. A later reply can only make it earlier.
   void note_end(lock::Token token, const lock::Lease& lease, Instant asked);
-  std::optional<Instant> noted_end(lock::Token token, lock::LogTime end) const;
+  // Returns an instant in the past if that end is not known, or has passed.
+  Instant noted_end(lock::Token token, lock::LogTime end) const;
 
   // How often to renew.
   Duration period() const { return period_; }
@@ -84,13 +83,11 @@ class Session {
   base::Variant<None, Opening, Open> state_;
   Instant measured(const Anchor& anchor, lock::LogTime time) const;
 
-  // The one by which `when` is latest, whatever it is asked. Of any session: they share one log clock. Where
-  // there are several it is the last from before: the clock of a session's home may have stood still while
-  // the group that counts its holds went on.
-  std::optional<Anchor> anchor_;
-  base::GroupId home_;  // whose clock that is
-  bool has_several_clocks_ = false;
-  std::deque<Anchor> recent_;  // by which an end is measured once, when it is told
+  // The latest renewals, all by the clock of one group. That clock may stand still while a hold is in another
+  // group, so no renewal says anything about a hold that was granted before it.
+  std::deque<Anchor> recent_;
+  // The first renewal of a resumed session, which is answered before any request is sent.
+  std::optional<Anchor> resumed_at_;
   // With several clocks, two holds can have the same end at different instants, so the key has the token.
   std::map<std::pair<lock::Token, lock::LogTime>, Instant> ends_;
   Duration period_;

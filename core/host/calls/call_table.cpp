@@ -100,6 +100,11 @@ void CallTable::reply(Call& call, lock::Reply&& reply, std::optional<lock::Locat
     health->certificates = ports_.observer.certificates();
     health->redis_address = ports_.observer.redis_address();
   }
+  // Clients of 0.2.0 and 0.3.0 recompute the end of a hold from each renewal, unless one has listed a group.
+  // A hold can visit another group, and gain time on its session's clock, without a renewal in between.
+  if (auto* kept = base::get_if<lock::KeptAlive>(&reply);
+      kept != nullptr && kept->visited.empty() && groups_.first().machine().placement() != nullptr)
+    kept->visited.emplace_back(0);
   if (const auto* refused = base::get_if<lock::Refused>(&reply))
     ports_.clients.refused(call.connection, *refused);
   if (location || base::holds_alternative<lock::Groups>(reply))

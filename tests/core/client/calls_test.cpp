@@ -194,7 +194,7 @@ TEST(ClientCalls, AHoldThatWasWaitedForIsMeasuredAgainstAnEarlierRenewal) {
   s.now = s.now + 90ms;
   s.reply(s.newest<lock::KeepAlive>(), lock::KeptAlive{lease(5900, 20'900), {}});
   s.now = s.now + 1s;
-  s.reply(s.newest_operation<lock::Acquire>(), granted(4, true));
+  s.reply(s.newest_operation<lock::Acquire>(), lock::Granted{lock::Token(4), lease(6900, 17'000), true});
   ASSERT_TRUE(s.outcome(call));
   EXPECT_EQ(s.outcome(call)->holds_until, sent + believed(lease(5900, 17'000), 500));
 }

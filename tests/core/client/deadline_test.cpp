@@ -18,6 +18,14 @@ struct ClientDeadline : testing::Test {
     s.open_session();
     s.reply(s.newest_operation<lock::Acquire>(), granted(1));
   }
+  void take(std::uint64_t token, std::uint64_t stamp, std::uint64_t ends_by) {
+    s.operate(acquire());
+    s.reply(s.newest_operation<lock::Acquire>(),
+            lock::Granted{lock::Token(token), lease(stamp, ends_by), false, lock::LogTime{ends_by}});
+  }
+  std::optional<Instant> end_of(std::uint64_t token, std::uint64_t ends_by) const {
+    return s.client.hold_deadline(lock::Token(token), lock::LogTime{ends_by});
+  }
   // A renewal that is sent `after` now and stamped so.
   Instant renew(std::uint64_t stamp, std::vector<lock::Taken> taken = {}) {
     s.pass(5s);
@@ -29,34 +37,41 @@ struct ClientDeadline : testing::Test {
 
 TEST(ClientDeadlineWithoutASession, IsNothing) {
   Script s;
-  EXPECT_FALSE(s.client.when({5000}));
   EXPECT_FALSE(s.client.hold_deadline({}, std::nullopt));
-}
-
-TEST_F(ClientDeadline, OfALogTimeIsCountedFromTheSendOfTheOpening) {
-  EXPECT_EQ(s.client.when({9000}), sent + believed(lease(1000, 9000), 500));
-  EXPECT_EQ(s.client.when({1000}), sent) << "it may have come already";
-  EXPECT_EQ(s.client.when({3}), sent);
-}
-
-TEST_F(ClientDeadline, OfALogTimeIsCountedFromTheRenewalThatTellsMost) {
-  const auto second = renew(6000);
-  EXPECT_EQ(s.client.when({9000}), second + believed(lease(6000, 9000), 500));
-  // On its way for 3 s: its stamp says less than the former one.
-  renew(14'000);
-  EXPECT_EQ(s.client.when({30'000}), second + believed(lease(6000, 30'000), 500));
-  // The log clock stood still meanwhile.
-  const auto fourth = renew(14'500);
-  EXPECT_EQ(s.client.when({30'000}), fourth + believed(lease(14'500, 30'000), 500));
 }
 
 TEST_F(ClientDeadline, OfAHoldIsTheEarlierOfItsSessionsEndAndItsOwn) {
   EXPECT_EQ(s.client.hold_deadline({}, std::nullopt), s.client.session_deadline());
-  EXPECT_EQ(s.client.hold_deadline({}, lock::LogTime{4000}), sent + believed(lease(1000, 4000), 500));
-  EXPECT_EQ(s.client.hold_deadline({}, lock::LogTime{400'000}), s.client.session_deadline());
-  const auto before = s.client.hold_deadline({}, lock::LogTime{400'000});
+  take(2, 1000, 4000);
+  take(3, 1000, 400'000);
+  EXPECT_EQ(end_of(2, 4000), sent + believed(lease(1000, 4000), 500));
+  const auto before = end_of(3, 400'000);
+  EXPECT_EQ(before, s.client.session_deadline());
   renew(6000);
-  EXPECT_GT(s.client.hold_deadline({}, lock::LogTime{400'000}), before);
+  EXPECT_GT(end_of(3, 400'000), before);
+}
+
+// The hold may have been in another group, whose clock kept running, and no renewal need show that.
+TEST_F(ClientDeadline, OfAHoldWithAMaximumGainsNothingFromALaterRenewal) {
+  take(2, 1000, 12'000);
+  const auto end = end_of(2, 12'000);
+  renew(1001);
+  EXPECT_EQ(end_of(2, 12'000), end);
+}
+
+TEST_F(ClientDeadline, OfAWaiterWithAMaximumCountsFromTheLastRenewalBeforeItsGrant) {
+  s.operate(acquire());
+  const auto request = s.newest_operation<lock::Acquire>();
+  s.reply(request, lock::Queued{});
+  const auto before = renew(6000);
+  renew(6500);
+  s.reply(s.newest_operation<lock::Acquire>(),
+          lock::Granted{lock::Token(2), lease(6400, 9000), true, lock::LogTime{9000}});
+  EXPECT_EQ(end_of(2, 9000), before + believed(lease(6000, 9000), 500));
+}
+
+TEST_F(ClientDeadline, OfAHoldWhoseMaximumWasNeverReportedHasPassed) {
+  EXPECT_LE(end_of(7, 400'000), s.now);
 }
 
 // The grant of token 9 may still be on its way.
@@ -75,12 +90,6 @@ TEST_F(ClientDeadline, OfAHoldIsNothingWithoutItsSession) {
   s.pass(5s);
   s.reply(s.newest<lock::KeepAlive>(), lock::SessionExpired{});
   EXPECT_FALSE(s.client.hold_deadline({}, lock::LogTime{400'000}));
-}
-
-TEST_F(ClientDeadline, OfALogTimeOutlivesTheSession) {
-  s.pass(5s);
-  s.reply(s.newest<lock::KeepAlive>(), lock::SessionExpired{});
-  EXPECT_EQ(s.client.when({9000}), sent + believed(lease(1000, 9000), 500));
 }
 
 TEST_F(ClientDeadline, AHoldThatWasEndedIsToldLostWithEveryRenewal) {
@@ -134,7 +143,7 @@ TEST(ClientDeadlineProperty, IsNeverAfterTheLogClockReachesTheTime) {
       const auto reached = [&](std::uint64_t ms) {
         return local(static_cast<std::int64_t>(ms) * 1'000'000'000 / (1'000'000 + log_ppm) + 1);
       };
-      RC_ASSERT(*session.when({time}) <= reached(time));
+      RC_ASSERT(session.end_of(lease(at + 1, time), sent) <= reached(time));
       RC_ASSERT(*session.deadline() <= reached(at + 15'000));
     }
   }));
@@ -166,7 +175,7 @@ TEST(ClientDeadlineProperty, OfAHoldOfAnotherGroupIsNeverAfterItsEnd) {
       pass(random.between(0, 3'000));
       const auto stamp = home;
       if (random.between(0, 2) > 0) {
-        session.kept_alive({lease(stamp, stamp + 15'000), {}, {base::GroupId(1)}}, at(sent));
+        session.kept_alive({lease(stamp, stamp + 15'000)}, at(sent));
       } else {
         pass(random.between(0, 1'000));
         const auto left = random.between(1, 60'000);
@@ -176,11 +185,11 @@ TEST(ClientDeadlineProperty, OfAHoldOfAnotherGroupIsNeverAfterItsEnd) {
         for (auto renewals = random.between(0, 5); renewals > 0; --renewals) {
           const auto before = now;
           pass(random.between(0, 4'000));
-          session.kept_alive({lease(home, home + 15'000), {}, {base::GroupId(1)}}, at(before));
+          session.kept_alive({lease(home, home + 15'000)}, at(before));
         }
         session.note_end(holds.back().token, {{stamp}, told}, at(sent));
       }
-      for (const auto& hold : holds) RC_ASSERT(*session.noted_end(hold.token, hold.told) <= at(hold.end));
+      for (const auto& hold : holds) RC_ASSERT(session.noted_end(hold.token, hold.told) <= at(hold.end));
     }
   }));
 }

@@ -92,7 +92,6 @@ TEST_F(GroupRemoval, ContinuesTheClockThatASessionKnows) {
 
 TEST_F(GroupRemoval, TellsTheClientThatItsHoldsHaveAnotherClock) {
   session = open_near(1, "z");
-  ASSERT_TRUE(expect<lock::KeptAlive>(renewal()).visited.empty());
   remove_groups();
   EXPECT_FALSE(expect<lock::KeptAlive>(renewal()).visited.empty());
 }

@@ -33,12 +33,28 @@ struct NameSearch {
   lock::FindRequest query;
   std::vector<GroupId> groups;
   std::size_t next = 0;
-  bool is_in_transit = false;
+  std::optional<GroupId> in_transit_from = {};
 };
+
+void continue_search(RoutedCall& call, NameSearch search);
+
+void begin_search(RoutedCall& call) {
+  const auto& command = *sequenced_in(call.request());
+  continue_search(call, {{command.session, unnamed_acquire(command)}, {call.owner_of(command.session)}});
+}
+
+// A renewal is answered once the session's holds have arrived. The request must not fail instead: the client
+// would also repeat the CloseSession that follows it, and conclude from the reply that its session had
+// expired.
+void search_again_after_transit(RoutedCall& call, GroupId from) {
+  if (!call.retry()) return;
+  call.side_request(from, lock::Command(lock::KeepAlive{sequenced_in(call.request())->session}), call.by(),
+                    [&call](const lock::Reply&) { begin_search(call); });
+}
 
 void continue_search(RoutedCall& call, NameSearch search) {
   if (search.next == search.groups.size()) {
-    if (search.is_in_transit) return call.reply(lock::NotLeader{});
+    if (search.in_transit_from) return search_again_after_transit(call, *search.in_transit_from);
     // An earlier attempt of this command may have ended the acquire. Its group then has the stored reply.
     const auto own = sequenced_in(call.request())->sequence;
     if (search.query.sequence == own) return call.submit(search.groups.front());
@@ -47,7 +63,7 @@ void continue_search(RoutedCall& call, NameSearch search) {
   }
   const GroupId group = search.groups[search.next++];
   call.side_request(group, lock::Query(search.query), server_identity(),
-                    [&call, search](const lock::Reply& reply) mutable {
+                    [&call, search, group](const lock::Reply& reply) mutable {
                       const auto* found = base::get_if<lock::RequestFound>(&reply);
                       if (found == nullptr) return call.reply(lock::NotLeader{});
                       if (!found->name.empty()) return submit_named(call, found->name);
@@ -55,7 +71,7 @@ void continue_search(RoutedCall& call, NameSearch search) {
                         if (std::ranges::count(search.groups, other) == 0 && !call.is_removed(other))
                           search.groups.push_back(other);
                       }
-                      search.is_in_transit |= found->is_in_transit;
+                      if (found->is_in_transit) search.in_transit_from = group;
                       continue_search(call, std::move(search));
                     });
 }
@@ -75,7 +91,7 @@ void submit_with_lock_name(RoutedCall& call) {
     if (candidate != nullptr && candidate->session == command.session && candidate->sequence == acquire)
       return submit_named(call, lock::name_in(other->request.request));
   }
-  continue_search(call, {{command.session, acquire}, {call.owner_of(command.session)}});
+  begin_search(call);
 }
 
 }  // namespace host

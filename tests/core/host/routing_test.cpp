@@ -84,6 +84,17 @@ TEST_F(RemoteGroup, IsFoundForTheReleaseOfAMovedHoldThatWasNotTheFirstChoice) {
   EXPECT_TRUE(base::holds_alternative<lock::Released>(reply_to(1, lock::Command(leave))));
 }
 
+// After a failure, lockctl 0.1.0 repeats its CloseSession too, and then records no release.
+TEST_F(RemoteGroup, IsFoundForTheReleaseOfAHoldInTransitThatNamesNoName) {
+  add_group();
+  const auto session = open_near(1, "a");
+  expect<lock::Granted>(sequenced(session, 1, lock_of("a")));
+  expect<lock::KeptAlive>(lock::Command(lock::KeepAlive{session, {}, lock::Sequence(1)}));
+  begin(1, lock::Admin(lock::MoveNames{lock::only("a"), GroupId(1)}));
+  while (!machine(1, 0).holds().empty()) ASSERT_TRUE(cluster.step());
+  EXPECT_THAT(reply_to(1, sequenced(session, 2, lock::Leave{lock::Sequence(1)})), is_a<lock::Released>());
+}
+
 TEST_F(RemoteGroup, IsFoundForTheReleaseOfABrokenHoldThatNamesNoName) {
   add_group();
   const auto holder = open_near(4, "a"), other = open_near(4, "a");

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "core/base/duration.hpp"
 #include "core/base/overload.hpp"
 #include "core/host/replicas/deadlocks.hpp"
 #include "core/host/routing/range_move.hpp"
@@ -111,9 +112,12 @@ void PlacementDriver::execute(const Decision& decision) {
                       {decision.group}, MoveSources::listed_only, [](const lock::Reply&) {});
   const Then done = [this, decision, weak_state = std::weak_ptr(leader_state_)](const lock::Reply& reply) {
     const auto now = ports_.clock.now();
-    if (const auto state = weak_state.lock()) state->planner.on_finished(now, decision);
-    const bool has_failed = base::holds_alternative<lock::Refused>(reply) ||
-                            base::holds_alternative<lock::NotLeader>(reply) ||
+    const auto* refused = base::get_if<lock::Refused>(&reply);
+    const auto state = weak_state.lock();
+    if (const auto pause =
+            state ? state->planner.on_finished(now, decision, refused != nullptr) : std::nullopt)
+      audit_failed_move(decision.group, *refused, *pause);
+    const bool has_failed = refused != nullptr || base::holds_alternative<lock::NotLeader>(reply) ||
                             base::holds_alternative<lock::LeadershipLost>(reply);
     if (!has_failed) ports_.observer.decided(decision);
     // A slot for the next decision is free.
@@ -157,6 +161,15 @@ void PlacementDriver::execute(const Decision& decision) {
                   },
               },
               decision.action);
+}
+
+void PlacementDriver::audit_failed_move(GroupId group, const lock::Refused& why, base::Duration pause) {
+  const lock::Announce announcement{GroupId(0),
+                                    "an automatic move out of group " + std::to_string(group.value) +
+                                        " failed, and the next one waits for " +
+                                        base::format_duration(std::chrono::floor<lock::Millis>(pause))};
+  dispatcher_.request(GroupId(0), lock::Admin(lock::ChangeMap{announcement, why.text()}), server_identity(),
+                      [](const lock::Reply&) {});
 }
 
 // This runs under a manual placement policy too, because the waiters would otherwise wait forever.

@@ -42,6 +42,7 @@ class PlacementDriver {
   void report(Instant now);
   void on_report(Instant now, NodeId from, wire::Report report);
   void execute(const Decision& decision);
+  void audit_failed_move(GroupId group, const lock::Refused& why, base::Duration pause);
   void resolve_deadlocks(Instant now);
 
   LocalGroups& groups_;

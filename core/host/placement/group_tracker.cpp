@@ -1,5 +1,6 @@
 #include "core/host/placement/group_tracker.hpp"
 
+#include <algorithm>
 #include <utility>
 
 namespace host {
@@ -9,6 +10,8 @@ namespace {
 constexpr base::Duration kReportLifetime = std::chrono::seconds(3);
 // Reports and the directory reflect a move of names after this long.
 constexpr base::Duration kMoveSettleTime = std::chrono::seconds(2);
+constexpr base::Duration kFirstPause = std::chrono::seconds(10);
+constexpr base::Duration kLongestPause = std::chrono::minutes(10);
 
 // Returns the group to which the decision moves names.
 std::optional<GroupId> destination_of(const Decision& decision) {
@@ -42,15 +45,23 @@ void GroupTracker::on_decided(Instant now, const Decision& decision) {
   if (const auto to = destination_of(decision)) states_[*to].busy_until = until;
 }
 
-void GroupTracker::on_finished(Instant now, const Decision& decision) {
-  if (base::holds_alternative<lock::AddGroup>(decision.action)) return adding_until_.reset();
+std::optional<base::Duration> GroupTracker::on_finished(Instant now, const Decision& decision,
+                                                        bool is_refused) {
   const auto to = destination_of(decision);
-  if (!to) return states_[decision.group].busy_until.reset();
+  if (!to) {
+    const bool adds_group = base::holds_alternative<lock::AddGroup>(decision.action);
+    (adds_group ? adding_until_ : states_[decision.group].busy_until).reset();
+    return std::nullopt;
+  }
   for (const GroupId group : {decision.group, *to}) {
     State& state = states_[group];
     state.busy_until = now + kMoveSettleTime;
     state.hot_since = state.cold_since = std::nullopt;
   }
+  State& source = states_[decision.group];
+  source.pause = is_refused ? std::clamp(2 * source.pause, kFirstPause, kLongestPause) : base::Duration();
+  source.paused_until = now + source.pause;
+  return is_refused ? std::optional(source.pause) : std::nullopt;
 }
 
 bool GroupTracker::has_leader(Instant now, GroupId group) {

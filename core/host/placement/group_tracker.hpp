@@ -34,13 +34,18 @@ class GroupTracker {
     std::optional<Instant> hot_since, cold_since;
     std::optional<Instant> busy_until;
     std::optional<Instant> last_placed;
+    // After a failed move, the group is not split or merged until then. The pause doubles with each failure
+    // in a row.
+    std::optional<Instant> paused_until;
+    base::Duration pause = {};
   };
 
   explicit GroupTracker(base::Duration decision_timeout) : decision_timeout_(decision_timeout) {}
 
   void on_report(Instant now, NodeId from, const wire::Report& report, const lock::PlacementPolicy& policy);
   void on_decided(Instant now, const Decision& decision);
-  void on_finished(Instant now, const Decision& decision);
+  // Returns the pause that begins if the decision was a move and was refused.
+  std::optional<base::Duration> on_finished(Instant now, const Decision& decision, bool is_refused);
 
   State& operator[](GroupId group) { return states_[group]; }
   const std::map<GroupId, State>& all() const { return states_; }

@@ -29,8 +29,10 @@ class Planner {
   std::vector<Decision> decide(Instant now, const Cluster& cluster);
   // Returns the groups whose idea of the cluster-wide quotas is out of date, each with its update.
   std::map<GroupId, lock::SetUsageElsewhere> usage_updates(Instant now, const lock::GroupMap& map);
-  // The decision has succeeded or failed.
-  void on_finished(Instant now, const Decision& decision) { groups_.on_finished(now, decision); }
+  // The decision has succeeded or failed. Returns how long its group pauses after a refused move.
+  std::optional<base::Duration> on_finished(Instant now, const Decision& decision, bool is_refused = false) {
+    return groups_.on_finished(now, decision, is_refused);
+  }
 
  private:
   Tuning tuning_;

@@ -33,7 +33,8 @@ bool is_moving(const lock::GroupMap& map, GroupId group) {
 
 // A new leader knows nothing about the decisions of its predecessor, except for the moves in the map.
 bool can_move(const Round& round, GroupId group) {
-  return round.is_ready(group) && !is_moving(round.map, group);
+  return round.is_ready(group) && !is_moving(round.map, group) &&
+         round.groups[group].paused_until <= round.now;
 }
 
 struct WantedSplit {

@@ -45,7 +45,7 @@ class Planning : public testing::Test {
       for (const auto& [server, silent_for] : silence_) cluster.candidates.push_back({server, silent_for});
       for (const auto& decision : planner_.decide(now_, cluster)) {
         all.push_back(describe(decision) + ": " + decision.why);
-        planner_.on_finished(now_, decision);
+        planner_.on_finished(now_, decision, are_refused_);
       }
     }
     return all;
@@ -72,6 +72,7 @@ class Planning : public testing::Test {
   std::map<NodeId, base::Duration> silence_;
   std::map<GroupId, std::pair<NodeId, wire::GroupReport>> reports_;
   Planner planner_;
+  bool are_refused_ = false;
 };
 
 TEST_F(Planning, LeavesAHealthyClusterAlone) {
@@ -157,6 +158,18 @@ TEST_F(Planning, SplitsOnlyWhereItIsAllowedTo) {
   EXPECT_THAT(decisions_within(1s), ElementsAre("one more" + why));
   add(3, {2, 4, 5});
   EXPECT_THAT(decisions_within(1s), ElementsAre("names from g of group 1 go to group 3" + why));
+}
+
+TEST_F(Planning, WaitsLongerAfterEachRefusedMove) {
+  map_.placement_policy.groups_max = 3;
+  map_.placement_policy.split_size = 5;
+  report_of(1).middle = "g";
+  add(3, {2, 4, 5});
+  are_refused_ = true;
+  for (const auto pause : {10s, 20s, 40s}) {
+    ASSERT_THAT(decisions_within(5s), ElementsAre(testing::StartsWith("names from g")));
+    EXPECT_THAT(decisions_within(pause - 2s), IsEmpty());
+  }
 }
 
 TEST_F(Planning, SplitsNeitherForABurstNorForOneName) {

@@ -27,20 +27,18 @@ constexpr const char* kFooter =
     R"(Use this only if a majority of the servers is permanently lost. It turns the data directory of one
 surviving server into a new cluster with that server as its only member.
 
-Stop every remaining server of the old cluster first. Then choose the survivor with the newest log:
-the last entry with the highest term, and among those the highest index. Afterwards, add the other
-servers with lockd --join and empty data directories.
+Stop every remaining server of the old cluster first. Pass one survivor's data directory to --data,
+and a copy of every other one to --with. Each name then gets the newest state that any of them has,
+whichever you choose for --data. Afterwards, add the other servers with lockd --join and empty data
+directories.
 
 Examples:
-  # Show a survivor's last entry; nothing changes unless you confirm
-  lockd recover --data three
+  # Show what would be kept and what may be lost; nothing changes unless you confirm
+  lockd recover --data three --with four --with five
 
-  # Recover from that survivor and start it
-  lockd recover --data three --yes
-  lockd --data three
-
-  # With several Raft groups, also pass copies of all other surviving data directories
+  # Recover, and start the server
   lockd recover --data three --with four --with five --yes
+  lockd --data three
 
 Exit codes:
   0   Recovered
@@ -66,12 +64,16 @@ std::string role_of(const raft::Member& member) {
 }
 
 std::string describe(base::ClusterId cluster, const Remains& remains) {
-  std::string text = "cluster    " + base::hex(cluster.value) + "\nserver     " +
-                     std::to_string(remains.self.value) + " at " + net::escape_line(remains.address) +
-                     "\nterm       " + std::to_string(remains.hard_state.term.value) + "\nsnapshot   " +
-                     (remains.snapshot ? "up to entry " + std::to_string(remains.snapshot.value) : "none") +
-                     "\nlast entry " + std::to_string(remains.last.index.value) + " of term " +
-                     std::to_string(remains.last.term.value) + "\n";
+  std::string text =
+      "cluster    " + base::hex(cluster.value) + "\nserver     " + std::to_string(remains.self.value) +
+      " at " + net::escape_line(remains.address) + "\nterm       " +
+      std::to_string(remains.hard_state.term.value) + "\nsnapshot   " +
+      (remains.snapshot ? "up to entry " + std::to_string(remains.snapshot.value) : "none") +
+      "\nlast entry " + std::to_string(remains.last.index.value) + " of term " +
+      std::to_string(remains.last.term.value) +
+      (remains.newest_log == remains.self ? ""
+                                          : ", from server " + std::to_string(remains.newest_log.value)) +
+      "\n";
   const char* title = "members    ";
   for (const auto& member : remains.members.members) {
     text += title + std::to_string(member.id.value) + " at " + net::escape_line(member.address) + ", " +
@@ -81,29 +83,54 @@ std::string describe(base::ClusterId cluster, const Remains& remains) {
   return text + "state      " + describe_state(remains) + "\n";
 }
 
+std::string advice_for(const std::vector<base::NodeId>& servers) {
+  if (servers.empty()) return "pass any other surviving data directory to --with";
+  return std::string("pass the data directory of ") +
+         (servers.size() == 1 ? "server " : "any of the servers ") + lock::list_of(servers) + " to --with";
+}
+
+std::string describe_risk(node::RangeAtRisk::Risk risk, base::GroupId group) {
+  const auto names = "These names of group " + std::to_string(group.value);
+  using enum node::RangeAtRisk::Risk;
+  if (risk == lost) return names + " are lost, except for copies that a move has left";
+  return names + (risk == outdated ? " get an outdated state" : " may lack their latest writes");
+}
+
+std::string describe_losses(const Remains& remains) {
+  std::string text;
+  if (!remains.had_groups) {
+    text = "* Writes acknowledged after entry " + std::to_string(remains.last.index.value) +
+           " are lost: grants, releases, outcomes, statuses.\n";
+    if (!remains.at_risk.empty())
+      text += "  To lose less, " + advice_for(remains.at_risk.front().servers) + ".\n";
+    return text;
+  }
+  std::map<std::pair<node::RangeAtRisk::Risk, base::GroupId>, std::string> lists;
+  for (const auto& [names, risk, group, servers] : remains.at_risk) {
+    std::string& list = lists[{risk, group}];
+    if (list.empty())
+      list = "* " + describe_risk(risk, group) + ".\n  To lose less, " + advice_for(servers) + ".\n";
+    list += "    " + net::escape_line(lock::text_of(names)) + "\n";
+  }
+  for (const auto& [key, list] : lists) text += list;
+  return text.empty()
+             ? "* These data directories contain every acknowledged write, unless one is an old copy.\n"
+             : text;
+}
+
 std::string warn(const Remains& remains, lock::Token epoch, lock::Millis grant_after) {
   std::string others;
   for (const auto& member : remains.members.members) {
     if (member.id == remains.self) continue;
     others += (others.empty() ? "" : ", ") + std::to_string(member.id.value);
   }
-  std::string text =
-      "\nRecovery makes this server the only member of a new cluster:\n"
-      "* Writes acknowledged after entry " +
-      std::to_string(remains.last.index.value) +
-      " are lost: grants, releases, outcomes, statuses.\n"
-      "  If another data directory survives, check it first: prefer the last entry with the higher term, "
-      "then\n"
-      "  the higher index. Writes that were never acknowledged may take effect.\n";
+  std::string text = "\nRecovery makes this server the only member of a new cluster:\n" +
+                     describe_losses(remains) + "* Writes that were never acknowledged may take effect.\n";
   text += kKeysGoBack;
   if (!others.empty()) {
     text += "* The other servers (" + others +
             ") must never be started again: they would continue as the old cluster and\n"
             "  grant the same locks. Delete their data directories, and add them again with lockd --join.\n";
-  }
-  for (const auto& [group, servers] : remains.missing) {
-    text += "* The names of group " + std::to_string(group.value) + " are lost: it was on servers " +
-            lock::list_of(servers) + ". Pass the data directory of one of them to --with.\n";
   }
   text += "* Fencing tokens continue above " + std::to_string(epoch.value) +
           ", so fencing rejects holders of old tokens.\n";
@@ -145,14 +172,20 @@ int carry_out(store::Store& store, const Remains& remains, const NewCluster& clu
   return EX_OK;
 }
 
-std::optional<Failed> take_groups_of(const std::string& folder, base::ClusterId cluster,
-                                     std::map<base::GroupId, raft::Recovered>& groups) {
+node::DataDirectory read_directory(store::Store& store) {
+  node::DataDirectory directory{store.identity().node, store.identity().address, {}};
+  for (const auto group : store.groups()) directory.logs.emplace(group, store.recover(group));
+  return directory;
+}
+
+std::optional<Failed> add_directory(const std::string& folder, base::ClusterId cluster,
+                                    std::vector<node::DataDirectory>& directories) {
   auto opened = store::Store::open(folder, {.accepts_loss = true});
   if (const auto* failure = base::get_if<store::Failure>(&opened)) return failed(*failure);
   auto& store = *base::get<std::unique_ptr<store::Store>>(opened);
   if (store.identity().cluster != cluster)
     return Failed{"--with: " + folder + " belongs to another cluster than --data", EX_CONFIG};
-  for (const auto group : store.groups()) node::take_newer(groups, group, store.recover(group));
+  directories.push_back(read_directory(store));
   return std::nullopt;
 }
 
@@ -161,12 +194,13 @@ int run(const RecoverWords& words, std::optional<lock::Millis> told) {
   auto opened = store::Store::open(words.data, {.accepts_loss = true});
   if (const auto* failure = base::get_if<store::Failure>(&opened)) return fail(failed(*failure));
   auto& store = *base::get<std::unique_ptr<store::Store>>(opened);
-  std::map<base::GroupId, raft::Recovered> groups;
-  for (const auto group : store.groups()) groups.emplace(group, store.recover(group));
+  std::vector<node::DataDirectory> directories;
+  directories.push_back(read_directory(store));
   for (const auto& folder : words.with) {
-    if (const auto failure = take_groups_of(folder, store.identity().cluster, groups)) return fail(*failure);
+    if (const auto failure = add_directory(folder, store.identity().cluster, directories))
+      return fail(*failure);
   }
-  const auto remains = node::look_at(store.identity().node, store.identity().address, std::move(groups));
+  const auto remains = node::look_at(std::move(directories));
   if (!remains) return fail(words.data + ": " + remains.error(), EX_DATAERR);
   if (remains->members.members.empty()) {
     return fail(words.data + ": nothing to recover: this server never received any data from its cluster",
@@ -200,8 +234,7 @@ int recover(int argc, char** argv) {
       ->type_name("DIR")
       ->required();
   app.add_option("--with", words.with,
-                 "Data directory of another survivor; repeatable. For each Raft group except the first, the "
-                 "newest log is used")
+                 "Data directory of another survivor; repeatable. The newest state of each name is used")
       ->type_name("DIR");
   app.add_flag("--yes", words.yes, "Do not prompt for confirmation; required without a terminal");
   describe_grant_after(app, words.grant_after);

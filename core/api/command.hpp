@@ -364,13 +364,19 @@ struct AcknowledgeMessages {
   FIELDS(to, through);
 };
 
-// Takes the next step of a recorded move, if one is due. The group's leader proposes it.
+// Takes the next step of a recorded move or of kRemovalOfGroups, if one is due. The group's leader proposes
+// it.
 struct ContinueMove {
   std::uint64_t move = 0;
   std::optional<Refused> failure = {};  // ends the move instead
   bool operator==(const ContinueMove&) const = default;
   static constexpr base::Tag kTag{18, "continue_move", base::kLevelThird};
   FIELDS(move, failure);
+};
+// Counts the next names that a new quota covers. The group's leader proposes it.
+struct CountQuotas {
+  bool operator==(const CountQuotas&) const = default;
+  static constexpr base::Tag kTag{22, "count_quotas", base::kLevelFourth};
 };
 // Makes the numbers of all later audit entries of the group higher than this.
 struct RaiseAuditFloor {
@@ -392,7 +398,7 @@ struct SetUsageElsewhere {
 using Command = base::Variant<OpenSession, KeepAlive, CloseSession, Sequenced, Recover, Configure,
                               ChangePolicy, FullDisks, AddGroup, MoveNames, RegisterSession, ReceiveMessages,
                               AcknowledgeMessages, ChangeMap, WithdrawWaiter, ContinueMove, RaiseAuditFloor,
-                              SetUsageElsewhere, EndGracePeriod>;
+                              SetUsageElsewhere, EndGracePeriod, CountQuotas>;
 
 // Who asks, whatever he has written there himself. What groups ask of each other says nothing.
 inline void sign(Command& command, const Identity& by) {

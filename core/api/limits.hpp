@@ -24,6 +24,7 @@ struct Tuning {
   std::size_t unsent_ranges = 65'536;  // With more changed names, a move copies everything again.
   std::size_t recorded_moves = 2'048;
   std::size_t unreported_moves = 10'000;  // A group with so many messages for the first takes no more names.
+  std::size_t quota_names = 4'096;        // that one entry counts for new quotas
   std::size_t additions_kept = 16;        // replies to AddGroup
   // The holders and waiters that deadlock searches may visit in one entry, a few milliseconds' worth.
   std::size_t deadlock_steps = 20'000;

@@ -57,6 +57,9 @@ struct SentMessage {
   bool operator==(const SentMessage&) const = default;
 };
 
+// Takes the place of the id of a move for the removal of groups (state/shards/retirement.hpp).
+inline constexpr std::uint64_t kRemovalOfGroups = ~std::uint64_t{0};
+
 // A group's part in a recorded move (state/shards/transfers.hpp).
 struct Transfer {
   enum class Phase : std::uint8_t { copying = 1, switching, cleaning, receiving };
@@ -72,8 +75,10 @@ struct Transfer {
   std::uint32_t passes = 0;        // that are complete
   std::uint64_t copied = 0;        // records and keys
   std::uint64_t last_message = 0;  // The next step waits until this one is acknowledged.
+  std::uint64_t steps = 0;         // Both groups count them from level 4.
   bool operator==(const Transfer&) const = default;
-  FIELDS(names, next, phase, failure, is_source, unsent, cursor, passes, copied, last_message);
+  FIELDS(names, next, phase, failure, is_source, unsent, cursor, passes, copied, last_message,
+         IGNORABLE_SINCE(4, steps));
 
   // Returns whether this is a source that has not switched any name yet.
   bool can_abort() const { return phase == Phase::copying || (phase == Phase::switching && cursor.empty()); }
@@ -103,11 +108,14 @@ struct Placement {
   // groups to which this one has exported it.
   std::map<SessionId, std::vector<GroupId>> expired_sessions = {};
   std::map<std::string, Usage> usage_elsewhere = {};  // of the cluster-wide quotas
-  bool is_retired = false;                            // The first group has taken over everything.
+  bool is_retired = false;                            // The group serves no more requests.
+  // Set while the group is handing everything over: the number of the last audit entry that it has sent.
+  std::optional<std::uint64_t> retiring = {};
   bool operator==(const Placement&) const = default;
   FIELDS(self, last, places, received, outboxes, gone, moves, knows_rules, map,
          IGNORABLE_SINCE(3, has_dense_lanes, has_torn_keys, transfers, expired_sessions, usage_elsewhere,
-                         is_retired));
+                         is_retired),
+         IGNORABLE_SINCE(4, retiring));
 
   bool is_gone(GroupId group) const { return group && group <= gone; }
   // The first group owns the sessions of the groups up to `gone`.

@@ -55,6 +55,7 @@ class RangeSet {
  public:
   void add(const KeyRange& names) { places_.set(names, GroupId(1)); }
   void remove(const KeyRange& names) { places_.set(names, GroupId(0)); }
+  bool contains(std::string_view name) const { return places_.at(name) == GroupId(1); }
   // Returns the first contiguous part of `names` that is in the set.
   std::optional<KeyRange> first_in(const KeyRange& names) const {
     return places_.first_at(GroupId(1), names);

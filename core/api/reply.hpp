@@ -524,8 +524,9 @@ struct MoveView {
   base::GroupId to;
   std::string phase;         // waiting, copying, switching, cleaning or aborting
   std::uint64_t copied = 0;  // the records and keys that `from` has sent
+  std::uint64_t progress = 0;  // changes with every step, in any phase
   bool operator==(const MoveView&) const = default;
-  FIELDS(id, names, from, to, phase, copied);
+  FIELDS(id, names, from, to, phase, copied, IGNORABLE_SINCE(4, progress));
 };
 struct Groups {
   std::vector<GroupView> groups;

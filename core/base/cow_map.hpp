@@ -3,6 +3,7 @@
 
 #include <algorithm>
 #include <cstddef>
+#include <cstdint>
 #include <iterator>
 #include <memory>
 #include <tuple>
@@ -58,6 +59,7 @@ class CowMap {
     pointer operator->() const { return &node_->items[slot_]; }
     const_iterator& operator++() {
       ++slot_;
+      ++map_->visits_.count;
       map_->settle(*this);
       return *this;
     }
@@ -92,6 +94,9 @@ class CowMap {
 
   std::size_t size() const { return size_; }
   bool empty() const { return size_ == 0; }
+  // Counts the elements that were iterated over, inserted or erased through this object. The simulator
+  // measures the work of a log entry by it.
+  std::uint64_t visits() const { return visits_.count; }
   // Returns an element near the middle, without counting; end() if the map is empty.
   const_iterator near_middle() const {
     if (size_ == 0) return end();
@@ -141,6 +146,7 @@ class CowMap {
   // What stands there, and whether that is new.
   template <class... Args>
   std::pair<const_iterator, bool> try_emplace(const K& key, Args&&... args) {
+    ++visits_.count;
     if (root_.empty()) plant(key);
     auto place = is_above_all(key) ? behind_last() : lower(key);
     if (is_at(place, key)) return {place, false};
@@ -323,8 +329,17 @@ class CowMap {
     }
   }
 
+  // An assignment keeps the count, so that it never falls.
+  struct Visits {
+    Visits() = default;
+    Visits(const Visits&) {}
+    Visits& operator=(const Visits&) { return *this; }  // NOLINT(cert-oop54-cpp)
+    std::uint64_t count = 0;
+  };
+
   std::vector<Child<Branch>> root_;
   std::size_t size_ = 0;
+  mutable Visits visits_;
 };
 
 // These are defined outside the class so that `extern template class` can keep their code out of other units.
@@ -365,6 +380,7 @@ void CowMap<K, V, kLeaf, kBranch>::erase(const_iterator place) {
   Leaf& leaf = own_path(place);
   leaf.items.erase(leaf.items.begin() + static_cast<std::ptrdiff_t>(place.slot_));
   --size_;
+  ++visits_.count;
   if (leaf.items.size() < kLeaf / 4) close_ranks(place);
 }
 

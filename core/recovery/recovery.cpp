@@ -41,82 +41,159 @@ raft::Entry entry_behind(const raft::Position& last, raft::Term term, base::LogT
   return {{last.index.next(), term}, stamp, std::move(payload)};
 }
 
-}  // namespace
+struct Log {
+  base::NodeId server;
+  raft::Recovered stored;
 
-namespace {
-
-struct Replayed {
-  raft::Recovered raft;
-  lock::Machine machine;
+  raft::Position last() const {
+    return stored.entries.empty() ? stored.snapshot.at : stored.entries.back().at;
+  }
+  // A server that joins a group has nothing until it has received an entry or a snapshot.
+  bool is_empty() const { return !last().index && stored.snapshot.configuration.members.empty(); }
+  raft::Configuration members() const {
+    for (auto at = stored.entries.rbegin();
+         at != stored.entries.rend() && at->at.index > stored.snapshot.at.index; ++at) {
+      if (const auto* members = base::get_if<raft::Configuration>(&at->payload)) return *members;
+    }
+    return stored.snapshot.configuration;
+  }
 };
 
-base::Result<Replayed> replay(raft::Recovered recovered, const lock::Limits& limits) {
-  auto found = node::recovered(std::move(recovered), limits);
+// Returns the logs of each group, the newest last: by the last term, then by length (Raft §5.4.1).
+std::map<base::GroupId, std::vector<Log>> logs_by_group(std::vector<DataDirectory>& directories) {
+  std::map<base::GroupId, std::vector<Log>> groups;
+  for (auto directory = directories.rbegin(); directory != directories.rend(); ++directory) {
+    for (auto& [group, stored] : directory->logs) {
+      if (Log log{directory->server, std::move(stored)}; !log.is_empty())
+        groups[group].push_back(std::move(log));
+    }
+  }
+  for (auto& [group, logs] : groups)
+    std::ranges::stable_sort(logs, {},
+                             [](const Log& log) { return std::pair(log.last().term, log.last().index); });
+  return groups;
+}
+
+// Removes the entries that a later leader has replaced, as far as the newest log shows that.
+void drop_replaced_entries(Log& log, const Log& newest) {
+  auto& entries = log.stored.entries;
+  const auto& later = newest.stored.entries;
+  const auto is_replaced = [&](const raft::Entry& entry) {
+    const auto index = entry.at.index;
+    if (index > newest.last().index) return true;
+    if (later.empty() || index < later.front().at.index) return false;
+    return later[index.value - later.front().at.index.value].at.term != entry.at.term;
+  };
+  entries.erase(std::ranges::find_if(entries, is_replaced), entries.end());
+}
+
+GroupRemains survey(base::GroupId group, const std::vector<Log>& logs) {
+  GroupRemains remains;
+  // During a change of members, either set of voters may have been the one that decided.
+  struct Voters {
+    std::size_t all = 0, absent = 0;
+  } incoming, outgoing;
+  for (const raft::Member& member : logs.back().members().members) {
+    const auto server = lock::server_of(group, member.id);
+    const std::size_t absent = std::ranges::count(logs, server, &Log::server) == 0 ? 1 : 0;
+    if (absent != 0) remains.absent.push_back(server);
+    if (member.suffrage == raft::Suffrage::voter) incoming = {incoming.all + 1, incoming.absent + absent};
+    if (member.outgoing) outgoing = {outgoing.all + 1, outgoing.absent + absent};
+  }
+  remains.has_all_commits =
+      incoming.all > 0 && 2 * incoming.absent <= incoming.all && 2 * outgoing.absent <= outgoing.all;
+  return remains;
+}
+
+// Appends the states of the logs that differ, the newest last.
+base::Status replay_group(base::GroupId group, std::vector<Log>& logs, const lock::Limits& limits,
+                          std::vector<lock::Machine>& replicas) {
+  for (Log& log : logs) {
+    const bool is_newest = &log == &logs.back();
+    if (!is_newest) drop_replaced_entries(log, logs.back());
+    if (!is_newest && log.last() == logs.back().last()) continue;
+    auto machine = replay(std::move(log.stored), limits);
+    if (!machine) {
+      return base::Error{"server " + std::to_string(log.server.value) + ", group " +
+                         std::to_string(group.value) + ": " + machine.error()};
+    }
+    // A replica that has not received its group's snapshot has no state.
+    if (machine->group() == group) replicas.push_back(std::move(machine).value());
+  }
+  return base::Done{};
+}
+
+// The map may know servers that the logs of a group do not, and groups of which no log is left.
+void add_servers_from_map(const std::vector<DataDirectory>& directories,
+                          std::map<base::GroupId, GroupRemains>& groups) {
+  const lock::Machine first = *groups.at(base::GroupId(0)).newest;
+  for (const auto& [group, replicas] : first.map().groups) {
+    auto& absent = groups[group].absent;
+    for (const base::NodeId server : replicas.servers()) {
+      if (std::ranges::count(directories, server, &DataDirectory::server) +
+              std::ranges::count(absent, server) ==
+          0)
+        absent.push_back(server);
+    }
+    std::ranges::sort(absent);
+  }
+}
+
+Remains describe_log(const DataDirectory& own, const std::vector<Log>& logs) {
+  const auto& [server, newest] = logs.back();
+  return {.self = own.server,
+                  .address = own.address,
+                  .hard_state = newest.hard_state,
+                  .snapshot = newest.snapshot.at.index,
+                  .last = logs.back().last(),
+                  .stamp = {},
+                  .members = logs.back().members(),
+                  .newest_log = server};
+}
+
+}  // namespace
+
+base::Result<lock::Machine> replay(raft::Recovered log, const lock::Limits& limits) {
+  auto found = node::recovered(std::move(log), limits);
   if (!found) return found.failure();
   for (const auto& entry : found->raft.entries) {
     if (entry.at.index <= found->raft.snapshot.at.index) continue;
     const auto status = apply(found->machine, entry);
     if (!status) return status.failure();
   }
-  return Replayed{std::move(found->raft), std::move(found->machine)};
+  return std::move(found->machine);
 }
 
-base::Result<std::map<base::GroupId, lock::Machine>> replay_others(
-    std::map<base::GroupId, raft::Recovered> recovered, const lock::Limits& limits) {
-  std::map<base::GroupId, lock::Machine> machines;
-  for (auto& [group, its] : recovered) {
-    auto replayed = replay(std::move(its), limits);
-    if (!replayed.ok()) return base::Error{"group " + std::to_string(group.value) + ": " + replayed.error()};
-    // One that this server was about to be sent has nothing yet.
-    if (replayed->machine.placement() != nullptr) machines.emplace(group, std::move(replayed->machine));
+base::Result<Remains> look_at(std::vector<DataDirectory> directories, const lock::Limits& limits) {
+  raft::Term term;
+  for (const auto& directory : directories) {
+    if (const auto first = directory.logs.find(base::GroupId(0)); first != directory.logs.end())
+      term = std::max(term, first->second.hard_state.term);
   }
-  return machines;
-}
-
-}  // namespace
-
-// By the last term, then by length (Raft §5.4.1).
-void take_newer(std::map<base::GroupId, raft::Recovered>& mine, base::GroupId group, raft::Recovered other) {
-  const auto end_of = [](const raft::Recovered& log) {
-    const auto end = log.entries.empty() ? log.snapshot.at : log.entries.back().at;
-    return std::pair(end.term, end.index);
-  };
-  if (group && end_of(other) >= end_of(mine[group])) mine[group] = std::move(other);
-}
-
-base::Result<Remains> look_at(base::NodeId self, const std::string& address,
-                              std::map<base::GroupId, raft::Recovered> recovered,
-                              const lock::Limits& limits) {
-  const auto first = recovered.extract(base::GroupId(0));
-  CHECK(first);
-  auto replayed = replay(std::move(first.mapped()), limits);
-  if (!replayed.ok()) return replayed.failure();
-  auto& [raft, machine] = replayed.value();
-  auto remains = remains_of(self, address, raft.snapshot, machine);
-  remains.hard_state = raft.hard_state;
-  for (const auto& entry : raft.entries) {
-    if (entry.at.index <= raft.snapshot.at.index) continue;
-    remains.last = entry.at;
-    remains.stamp = entry.stamp;
-    if (const auto* members = base::get_if<raft::Configuration>(&entry.payload)) remains.members = *members;
-  }
-  if (remains.members.members.empty() && !remains.last.index)
+  auto logs = logs_by_group(directories);
+  if (!logs.contains(base::GroupId(0)))
     return base::Error{"nothing to recover: this server joined a cluster but never received any of its data"};
-  if (machine.placement() != nullptr) {
-    auto machines = replay_others(std::move(recovered), limits);
-    if (!machines.ok()) return machines.failure();
-    for (const auto group : machine.map().directory.groups_of({})) {
-      const auto its = machine.map().groups.find(group);
-      if (its != machine.map().groups.end() && !machines->contains(group))
-        remains.missing[group] = its->second.servers();
-    }
-    machines->emplace(base::GroupId(0), std::move(machine));
-    auto united = lock::merge_groups(std::move(machines).value());
-    if (!united.ok()) return united.failure();
-    machine = std::move(united).value();
+  Remains remains = describe_log(directories.front(), logs.at(base::GroupId(0)));
+  remains.hard_state.term = term;
+  std::vector<lock::Machine> replicas;
+  std::map<base::GroupId, GroupRemains> groups;
+  for (auto& [group, its] : logs) {
+    GroupRemains surveyed = survey(group, its);
+    if (const auto status = replay_group(group, its, limits, replicas); !status) return status.failure();
+    if (replicas.empty() || replicas.back().group() != group) continue;
+    surveyed.newest = replicas.back();
+    remains.had_groups = remains.had_groups || group || replicas.back().shards().has_other_groups();
+    groups.emplace(group, std::move(surveyed));
   }
-  count_state(machine, remains);
-  remains.state = std::make_shared<const lock::Machine>(std::move(machine));
+  auto merged = lock::merge_groups(replicas);
+  if (!merged) return merged.failure();
+  add_servers_from_map(directories, groups);
+  remains.at_risk = find_ranges_at_risk(merged->provenance, std::move(groups));
+  remains.stamp = merged->machine.stamp();
+  // Another group may have had a higher level than the first.
+  remains.members.level = merged->machine.level();
+  count_state(merged->machine, remains);
+  remains.state = std::make_shared<const lock::Machine>(std::move(merged->machine));
   return remains;
 }
 
@@ -159,7 +236,7 @@ raft::Write refounding(const Remains& remains, lock::Token epoch, lock::Millis g
   write.entries.push_back(entry_behind(snapshot.at, term, remains.stamp, alone));
   write.entries.push_back(entry_behind(write.entries.back().at, term, remains.stamp,
                                        raft::Command{base::Bytes(wire::encode(commands, level))}));
-  if (level != remains.members.level) write.level = level;
+  write.level = level;
   return write;
 }
 

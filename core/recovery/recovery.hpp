@@ -12,6 +12,7 @@
 #include "core/base/result.hpp"
 #include "core/node/writes/epoch.hpp"
 #include "core/raft/types.hpp"
+#include "core/recovery/ranges_at_risk.hpp"
 #include "core/state/machine.hpp"
 
 namespace node {
@@ -31,17 +32,24 @@ struct Remains {
   lock::Millis longest_lease{0};  // that anybody may have, by the bounds that were known here
   // The state of all groups, merged into one. It is null for a backup, whose state is in a spool.
   std::shared_ptr<const lock::Machine> state = {};
-  std::map<base::GroupId, std::vector<base::NodeId>> missing = {};  // had names, on these other servers
+  std::vector<RangeAtRisk> at_risk = {};
+  bool had_groups = false;
+  base::NodeId newest_log = {};  // The server whose log of the first group gave `last` and `members`.
 };
 
-// Of every group but the first the newer log counts: `mine`, or that of another server's folder.
-void take_newer(std::map<base::GroupId, raft::Recovered>& mine, base::GroupId group, raft::Recovered other);
+// What a server has stored.
+struct DataDirectory {
+  base::NodeId server;
+  std::string address;
+  std::map<base::GroupId, raft::Recovered> logs;
+};
 
-// Reads the whole logs of all groups; error: what is there can't be gone on from. Term, entries and members
-// are those of the first. `limits` are those that the servers were started with.
-base::Result<Remains> look_at(base::NodeId self, const std::string& address,
-                              std::map<base::GroupId, raft::Recovered> recovered,
-                              const lock::Limits& limits = {});
+// Applies the whole log, committed or not.
+base::Result<lock::Machine> replay(raft::Recovered log, const lock::Limits& limits);
+
+// Merges all logs of the directories. The first directory is that of the server that is to continue. `limits`
+// are those that the servers were started with.
+base::Result<Remains> look_at(std::vector<DataDirectory> directories, const lock::Limits& limits = {});
 
 // Of a server that has a snapshot and nothing else, such as one that is made of a backup.
 Remains remains_of(base::NodeId self, const std::string& address, const raft::SnapshotMeta& snapshot,

@@ -1,7 +1,6 @@
 #include "core/recovery/restore.hpp"
 
 #include <algorithm>
-#include <map>
 #include <utility>
 
 #include "core/base/check.hpp"
@@ -47,11 +46,9 @@ namespace {
 base::Result<Backup> without_groups(Backup backup, Spool& spool) {
   auto whole = whole_state_of(backup, spool);
   if (!whole.ok()) return whole.failure();
-  std::map<base::GroupId, lock::Machine> first;
-  first.emplace(base::GroupId(0), std::move(whole).value());
-  auto machine = lock::merge_groups(std::move(first));
-  if (!machine.ok()) return machine.failure();
-  backup.machine = std::move(machine).value();
+  auto merged = lock::merge_groups({std::move(whole).value()});
+  if (!merged.ok()) return merged.failure();
+  backup.machine = std::move(merged->machine);
   backup.other_records = backup.other_keys = 0;
   backup.chunks.clear();
   for (const auto& part : beginning(backup.machine, {}).parts)

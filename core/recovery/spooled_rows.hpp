@@ -1,4 +1,5 @@
-// The records or the keys of several groups, kept in a spool and read back in the order of their names.
+// The records or the keys of the parts of a backup, kept in a spool and read back in the order of their
+// names.
 #pragma once
 
 #include <map>
@@ -13,16 +14,17 @@ namespace node {
 template <class Row>
 class SpooledRows {
  public:
-  using Sink = std::function<void(base::GroupId group, const std::string& name, Row& row)>;
+  using Sink = std::function<void(const std::string& name, Row& row, bool is_spooled)>;
+  using PartOf = std::function<std::size_t(const std::string& name)>;
 
   explicit SpooledRows(Spool& spool) : spool_(spool) {}
 
-  // The rows of a group come in order. They stay in memory until flush().
-  void add(base::GroupId group, const std::string& name, const Row& row);
+  // Parts are numbered from 1. The rows of a part come in order, and stay in memory until flush().
+  void add(std::size_t part, const std::string& name, const Row& row);
   void flush();
-  // Merges the rows with `others`, which are passed with kNoGroup. Of two rows with one name, only the one
-  // with the higher revision is passed.
-  void for_each(const base::CowMap<std::string, Row, 16>& others, const Sink& sink);
+  // Takes each name from the part that `part_of` returns, and merges those rows with `others`. Of two rows
+  // with one name, only the one with the higher revision is passed.
+  void for_each(const base::CowMap<std::string, Row, 16>& others, const PartOf& part_of, const Sink& sink);
 
  private:
   struct Run {
@@ -31,7 +33,7 @@ class SpooledRows {
   };
 
   Spool& spool_;
-  std::map<base::GroupId, Run> runs_;
+  std::map<std::size_t, Run> runs_;
 };
 
 extern template class SpooledRows<lock::RecordState>;

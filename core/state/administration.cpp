@@ -62,6 +62,11 @@ Reply apply(Context& ctx, const ChangePolicy& request) {
   return PolicyChanged{ctx.policy().state().last_key};
 }
 
+Reply apply(Context& ctx, const CountQuotas&) {
+  ctx.state.count_quotas();
+  return MapChanged{};
+}
+
 Reply apply(Context& ctx, const FullDisks& command) {
   ctx.head.full_disks = command.members;
   return MembersChanged{};

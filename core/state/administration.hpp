@@ -7,6 +7,7 @@ namespace lock {
 
 Reply apply(Context& ctx, const Configure& request);
 Reply apply(Context& ctx, const ChangePolicy& request);
+Reply apply(Context& ctx, const CountQuotas& command);
 Reply apply(Context& ctx, const FullDisks& command);
 // After a forced recovery, new tokens start above those of the lost cluster, and a grace period begins.
 Reply apply(Context& ctx, const Recover& request);

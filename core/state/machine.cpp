@@ -48,8 +48,10 @@ template <class AnyCommand>
 Reply execute_command(Context& ctx, const AnyCommand& command) {
   constexpr bool carries_messages =
       std::is_same_v<AnyCommand, ReceiveMessages> || std::is_same_v<AnyCommand, AcknowledgeMessages>;
-  const Placement* placement = ctx.shards.placement();
-  if (!carries_messages && placement != nullptr && placement->is_retired) return redirect_to_first(ctx);
+  if constexpr (std::is_same_v<AnyCommand, ContinueMove>) {
+    if (command.move == kRemovalOfGroups) return continue_retirement(ctx);
+  }
+  if (!carries_messages && ctx.shards.is_retired()) return redirect_to_first(ctx);
   return lock::apply(ctx, command);
 }
 
@@ -127,7 +129,7 @@ std::vector<GroupId> Machine::raise(base::Level level) {
       }
     }
   }
-  ctx.head.level = level;
+  if (std::exchange(ctx.head.level, level) >= base::kLevelThird) return {};
   // What level 2 wrote into a group that owns no keys was never readable, and must not replace the owner's
   // keys when they move here.
   if (ctx.shards.owned(key_scope()).empty()) ctx.keys.erase_range({}, ctx.keys.rows().size());

@@ -27,6 +27,7 @@ const char* flaw_of_clients(const lock::Command& command) {
           [](const lock::ReceiveMessages&) -> Flaw { return "clients cannot send inter-group messages"; },
           [](const lock::AcknowledgeMessages&) -> Flaw { return "clients cannot send inter-group messages"; },
           [](const lock::ContinueMove&) -> Flaw { return "clients cannot send inter-group messages"; },
+          [](const lock::CountQuotas&) -> Flaw { return "clients cannot send inter-group messages"; },
           [](const lock::RaiseAuditFloor&) -> Flaw { return "clients cannot send inter-group messages"; },
           [](const lock::SetUsageElsewhere&) -> Flaw { return "clients cannot send inter-group messages"; },
           [](const lock::WithdrawWaiter&) -> Flaw { return "only a leader may withdraw a waiter"; },

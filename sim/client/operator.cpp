@@ -282,7 +282,7 @@ class Operator : public Program {
   }
 
   // As lockctl backup does: all but the first piece of a group are of what the asked server has frozen.
-  // `file` stays empty where one of them is refused or doesn't come, or names have moved meanwhile.
+  // `file` stays empty where one of them is refused or doesn't come.
   Task copy(Agent& agent, std::string& file) {
     std::optional<lock::BackupPiece> piece;
     const lock::GetBackup first{0, {}, {}, true};
@@ -301,21 +301,26 @@ class Operator : public Program {
       node::MemorySpool spool;
       node::BackupParts parts(*piece, spool);
       while (const auto question = parts.next()) {
-        co_await fetch(agent, *question, piece);
+        if (parts.fruitless_rounds() > 0) co_await agent.sleep(kAgain);
+        if (parts.fruitless_rounds() > 0 && over(agent)) co_return;
+        std::optional<lock::Refused> refused;
+        co_await fetch(agent, *question, piece, &refused);
+        if (refused && parts.take(*refused)) continue;
         if (!piece) co_return;
         parts.take(*piece);
       }
-      if (parts.have_names_moved()) co_return;
       CHECK(parts.finish([&](std::string_view chunk) { written += writer.piece(chunk); }).ok());
     }
     file = written + writer.end();
   }
 
-  static Task fetch(Agent& agent, lock::GetBackup question, std::optional<lock::BackupPiece>& piece) {
+  static Task fetch(Agent& agent, lock::GetBackup question, std::optional<lock::BackupPiece>& piece,
+                    std::optional<lock::Refused>* refused = nullptr) {
     const auto consistency = question.index == 0 ? lock::Consistency::linearizable : lock::Consistency::stale;
     const auto call = agent.begin(lock::Query(question), std::chrono::seconds(3), consistency);
     co_await agent.answer(call);
     piece = agent.reply<lock::BackupPiece>(call);
+    if (refused != nullptr) *refused = agent.reply<lock::Refused>(call);
   }
 
   Task set_priority(Agent& agent, Order order) {

@@ -181,6 +181,7 @@ constexpr Counter kCounters[] = {
     {"requests_passed_on"},
     {"restores"},
     {"restores_again"},
+    {"ranges_lost_or_outdated"},
     {"revoked_keys_refused"},
     {"rights_refused"},
     {"rolling_restarts"},

@@ -201,6 +201,7 @@ Permissions::Denial Permissions::denial_for(const lock::Command& command, const 
                          [&](const lock::MoveNames& c) { return denial_for_operator(c.by); },
                          [&](const lock::ChangeMap& c) { return denial_for_operator(c.by); },
                          [](const lock::ContinueMove&) { return Denial{}; },
+                         [](const lock::CountQuotas&) { return Denial{}; },
                          [](const lock::RaiseAuditFloor&) { return Denial{}; },
                          [](const lock::SetUsageElsewhere&) { return Denial{}; },
                          [](const lock::RegisterSession&) { return Denial{}; },

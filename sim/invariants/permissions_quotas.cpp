@@ -167,7 +167,10 @@ bool Permissions::is_over_quota(const lock::Operation& operation, const lock::Ma
 std::optional<std::string> Permissions::check_usage(bool may_widen_queues, const lock::Machine& before,
                                                     const lock::Machine& after) const {
   for (const auto& [pattern, quota] : rules_->quotas()) {
-    if (quota == lock::Quota{.requests = quota.requests}) continue;
+    // A new quota limits only the names that have been counted so far.
+    if (quota == lock::Quota{.requests = quota.requests} ||
+        before.state().head.uncounted_quotas.contains(pattern))
+      continue;
     const auto was = count_under(pattern, before), is = count_under(pattern, after);
     for (const auto& measure : kMeasures) {
       const auto limit = quota.*measure.limit;

@@ -163,6 +163,7 @@ std::vector<TuningKey> size_keys() {
       {"unsent_ranges", 1, kLarge, AT(cluster_limits.tuning.unsent_ranges), {2}},
       {"recorded_moves", 1, kLarge, AT(cluster_limits.tuning.recorded_moves), {1, 2}},
       {"unreported_moves", 1, kLarge, AT(cluster_limits.tuning.unreported_moves), {1}, DrawnIf::third_level},
+      {"quota_names", 1, kLarge, AT(cluster_limits.tuning.quota_names), {1, 3}},
       {"additions_kept", 1, kLarge, AT(cluster_limits.tuning.additions_kept), {1}},
       {"returned_names", 1, kLarge, AT(host_tuning.returned_names), {1}},
       {"return_names_after", ns(1ms), ns(24h), AT(host_tuning.return_names_after), {ns(500ms)}},

@@ -66,17 +66,18 @@ std::optional<node::Remains> DisasterRecovery::recover_disk(Server& survivor) {
   if (const auto& error = disk.flaw()) run_.status.fail({"store_recovered", *error});
   auto* logs = base::get_if<Recovered>(&opened);
   if (!logs) return std::nullopt;
-  // The other readable disks may have newer logs of some groups.
+  std::vector<node::DataDirectory> directories;
+  directories.push_back({survivor.id(), deployment_.network.address_of(survivor.place()), std::move(*logs)});
   for (const auto& other : deployment_.servers) {
-    if (other.get() == &survivor || !deployment_.membership.is_readable(*other)) continue;
-    for (auto& [group, log] : other->disk().all_kept()) node::take_newer(*logs, group, std::move(log));
+    if (other.get() != &survivor && deployment_.membership.is_readable(*other))
+      directories.push_back({other->id(), {}, other->disk().all_kept()});
   }
-  const auto remains = node::look_at(survivor.id(), deployment_.network.address_of(survivor.place()),
-                                     std::move(*logs), run_.scenario.cluster_limits);
+  const auto remains = node::look_at(directories, run_.scenario.cluster_limits);
   if (!remains.ok()) {
     run_.status.fail({"core_check", "lockd recover: " + remains.error()});
     return std::nullopt;
   }
+  checks_.merges.check_recovery(directories, remains.value());
   stop_all();
   const base::ClusterId cluster(survivor.config().cluster.value + 1);
   const auto failure = disk.refound(cluster, recovery_write(remains.value(), "recovered"));
@@ -90,6 +91,7 @@ void DisasterRecovery::begin_cluster(const Server& first, const node::Remains& r
   checks_.locks.on_new_cluster(remains.token);
   checks_.pools_and_jobs.on_new_cluster();
   checks_.transitions.on_new_cluster();
+  checks_.merges.on_new_cluster();
   if (checks_.access) checks_.access->on_new_cluster();
   deployment_.surroundings.was_replaced = true;
   backup_must_cover_ = raft::Index(0);
@@ -118,9 +120,22 @@ void DisasterRecovery::begin_cluster(const Server& first, const node::Remains& r
     enqueue(deployment_.orders, {.kind = Order::Kind::add, .target = std::nullopt});
 }
 
+bool DisasterRecovery::has_lost_a_group() const {
+  const auto is_left = [&](host::NodeId id) {
+    return std::ranges::any_of(deployment_.servers, [&](const auto& server) {
+      return server->id() == id && deployment_.membership.is_readable(*server);
+    });
+  };
+  const auto states = checks_.transitions.newest_states();
+  return !states.empty() && std::ranges::any_of(states.front().map().groups, [&](const auto& entry) {
+    const auto servers = entry.second.servers();
+    return 2 * std::ranges::count_if(servers, is_left) <= std::ssize(servers);
+  });
+}
+
 bool DisasterRecovery::recover() {
   const auto& membership = deployment_.membership;
-  auto* survivor = membership.can_decide() ? nullptr : membership.newest_readable();
+  auto* survivor = membership.can_decide() && !has_lost_a_group() ? nullptr : membership.newest_readable();
   if (!survivor) return false;
   const auto remains = recover_disk(*survivor);
   if (!remains) {
@@ -137,6 +152,7 @@ bool DisasterRecovery::recover() {
 void DisasterRecovery::begin_backup() {
   backup_must_cover_ = deployment_.membership.committed();
   checks_.backups.begin_backup();
+  checks_.merges.begin_backup();
   checks_.pools_and_jobs.begin_backup();
 }
 
@@ -154,7 +170,9 @@ void DisasterRecovery::end_backup(std::string file) {
     return fail("backup_incomplete: a backup ends with entry " + entry + ", but entry " +
                 std::to_string(backup_must_cover_.value) + " was committed when it was requested");
   }
-  checks_.backups.check_backup(index, node::whole_state_of(backup.value(), spool).value());
+  const auto state = node::whole_state_of(backup.value(), spool).value();
+  checks_.backups.check_backup(index, state);
+  checks_.merges.check_backup(state);
   checks_.pools_and_jobs.check_backup(backup->machine);
   backup_ = std::move(file);
   backup_was_restored_ = false;

@@ -15,7 +15,8 @@ class DisasterRecovery {
   DisasterRecovery(RunContext& run, Deployment& deployment, SafetyChecks& checks, SimulatedCluster& cluster)
       : run_(run), deployment_(deployment), checks_(checks), cluster_(cluster) {}
 
-  // Starts a new cluster from the newest readable disk. Returns false if a majority or no such disk is left.
+  // Starts a new cluster from the readable disks. Returns false if there is none, or if each group has a
+  // majority.
   bool recover();
   // Starts a new cluster from the newest backup, on a machine of the old one. Returns false if it cannot.
   bool restore();
@@ -26,6 +27,7 @@ class DisasterRecovery {
   void check_counters();
 
  private:
+  bool has_lost_a_group() const;
   lock::Token epoch_above(lock::Token highest) const;
   raft::Write recovery_write(const node::Remains& remains, std::string note) const;
   // Stops all servers and rewrites the survivor's disk. Returns nullopt if that disk cannot be read.

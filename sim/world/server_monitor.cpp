@@ -104,6 +104,7 @@ void ServerMonitor::after_step(Server& server) {
   checks_.pools_and_jobs.after_step(server, stepped);
   checks_.backups.after_step(server);
   checks_.transitions.after_step(server, stepped);
+  checks_.merges.after_step(server, stepped);
   checks_.raft.check_rules(server, stepped);
 }
 

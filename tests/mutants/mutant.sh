@@ -36,7 +36,7 @@ read_list() { # FILE
 # The name of a test with a parameter is PREFIX/SUITE.NAME/PARAMETER.
 has_test() { # NAME
   local suite=${1%%.*} name=${1#*.}
-  grep -rqF --include='*.cpp' "(${suite#*/}, ${name%%/*})" "$root/tests"
+  grep -rqF --include='*.cpp' -e "(${suite#*/}, ${name%%/*})" -e "(${suite#*/}, ${name%%/*}, (" "$root/tests"
 }
 
 check_list() { # KIND…: the kinds that the list may use

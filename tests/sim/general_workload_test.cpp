@@ -28,7 +28,7 @@ const Paths kNotDrawn = {
     "command.sequenced.refuse_if_apart", "command.recover", "command.configure", "command.change_policy",
     "command.full_disks", "command.add_group", "command.move_names", "command.register_session",
     "command.receive_messages", "command.acknowledge_messages", "command.change_map",
-    "command.withdraw_waiter", "command.continue_move", "command.raise_audit_floor",
+    "command.withdraw_waiter", "command.continue_move", "command.raise_audit_floor", "command.count_quotas",
     "command.set_usage_elsewhere", "command.end_grace_period", "query.watch.accepts_part",
     "query.watch.for_pub_sub",
     // These change the cluster, so the operator or the program `administrator` sends them.

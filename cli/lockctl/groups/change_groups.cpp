@@ -39,11 +39,23 @@ lock::AddGroup request_for_groups(std::uint32_t count) {
   return {.count = count, .request = std::uniform_int_distribution<std::uint64_t>(1)(random)};
 }
 
-// Returns the moves in progress, or none if the servers do not reply.
-std::vector<lock::MoveView> moves_in_progress(const Global& global, ClusterClient& cluster) {
+// Returns no groups and no moves if the servers do not reply.
+lock::Groups current_groups(const Global& global, ClusterClient& cluster) {
   const auto outcome = cluster.ask(lock::Query(lock::GetGroups{}), global.timeout).outcome;
   const auto* groups = base::get_if<lock::Groups>(base::get_if<lock::Reply>(&outcome));
-  return groups != nullptr ? groups->moves : std::vector<lock::MoveView>();
+  return groups != nullptr ? *groups : lock::Groups();
+}
+
+// Waits for as long as the map keeps changing. A repeated request joins the removal that has begun.
+client::Outcome remove_groups(const Global& global, ClusterClient& cluster, const OneShot& removal,
+                              std::uint64_t version, Within within) {
+  for (;;) {
+    auto outcome = cluster.ask(removal.question, within.value_or(global.timeout)).outcome;
+    if (!base::holds_alternative<client::Unknown>(outcome)) return outcome;
+    const auto now = current_groups(global, cluster).version;
+    if (now <= version) return outcome;
+    version = now;
+  }
 }
 
 // A request for several names may take names out of the first group again while the others are moving.
@@ -60,7 +72,7 @@ int return_to_one_group(const Global& global, Within within) {
       if (!endpoints) return fail(endpoints.failure(), cli::kUsage);
       ClusterClient cluster(endpoints.value(), kSessionTtl, "groups");
       const OneShot removal{"groups", lock::Admin(lock::ChangeMap{lock::RemoveGroups{}}), within};
-      const auto outcome = cluster.ask(removal.question, within.value_or(global.timeout)).outcome;
+      const auto outcome = remove_groups(global, cluster, removal, now.version, within);
       const auto* refused = base::get_if<lock::Refused>(base::get_if<lock::Reply>(&outcome));
       if (refused != nullptr && refused->code == lock::Code::groups_not_empty && attempt < kAttemptsMax)
         continue;
@@ -140,7 +152,7 @@ int move_names(const Global& global, const lock::MoveNames& move, Within within)
   const OneShot request{"groups", lock::Admin(move), within, lock::Consistency::linearizable, cli::kNo};
   for (std::vector<lock::MoveView> before;;) {
     const auto outcome = cluster.ask(request.question, within.value_or(global.timeout)).outcome;
-    auto now = base::holds_alternative<client::Unknown>(outcome) ? moves_in_progress(global, cluster)
+    auto now = base::holds_alternative<client::Unknown>(outcome) ? current_groups(global, cluster).moves
                                                                  : std::vector<lock::MoveView>();
     const auto own = std::ranges::find_if(now, [&](const lock::MoveView& view) {
       return view.names == move.names && view.to == move.to && view.phase != "aborting";

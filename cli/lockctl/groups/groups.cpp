@@ -154,7 +154,7 @@ std::vector<std::string> row_of(const lock::GroupView& group, const lock::Groups
 
 std::string table_of(const std::vector<lock::MoveView>& moves) {
   std::vector<std::vector<std::string>> rows;
-  for (const auto& [id, names, from, to, phase, copied] : moves) {
+  for (const auto& [id, names, from, to, phase, copied, progress] : moves) {
     rows.push_back({std::to_string(id), from ? std::to_string(from->value) : "-", std::to_string(to.value),
                     phase, std::to_string(copied), lock::text_of(names)});
   }

@@ -1,6 +1,7 @@
 // lockctl backup: writes the whole state of a running cluster to a file.
 #include "core/state/snapshot/backup.hpp"
 
+#include <algorithm>
 #include <chrono>
 #include <csignal>
 
@@ -73,31 +74,35 @@ class BackupTransfer {
 
   // Returns the exit code.
   int copy_to(BackupFile& file) {
-    for (int attempt = 0; attempt < kAttemptsMax; ++attempt) {
-      if (const int code = fetch({0, {}, {}, true}); code != cli::kYes) return code;
-      source_ = chunk_.source;
-      if (chunk_.others.empty()) return copy_one_group(file);
-      cli::FileSpool spool;
-      node::BackupParts parts(chunk_, spool);
-      const int code = collect(parts);
-      if (code == cli::kYes && !parts.have_names_moved()) return write_all(parts, file);
-      if (code != cli::kYes && code != kRestart) return code;
-    }
-    return fail(
-        "cannot take a consistent backup: names or leaders kept moving between groups; try again, or "
-        "pause the moves with `lockctl groups set --manual`",
-        cli::kNo);
+    if (const int code = fetch({0, {}, {}, true}); code != cli::kYes) return code;
+    source_ = chunk_.source;
+    if (chunk_.others.empty()) return copy_one_group(file);
+    cli::FileSpool spool;
+    node::BackupParts parts(chunk_, spool);
+    const int code = collect(parts);
+    return code == cli::kYes ? write_all(parts, file) : code;
   }
   const lock::BackupSource& source() const { return source_; }
 
  private:
-  static constexpr int kAttemptsMax = 20;
-  static constexpr int kRestart = -1;  // distinct from all exit codes
+  // With their pauses, these rounds take about four minutes.
+  static constexpr std::size_t kFruitlessRoundsMax = 1'000;
+  static constexpr std::chrono::milliseconds kPauseStep{10}, kPauseMax{250};
 
-  // Only the server that froze a group has its chunks, but each request goes to the group's current leader.
   int collect(node::BackupParts& parts) {
     while (const auto query = parts.next()) {
-      if (const int code = fetch(*query, query->index != 0); code != cli::kYes) return code;
+      const auto rounds = parts.fruitless_rounds();
+      if (rounds >= kFruitlessRoundsMax)
+        return fail(
+            "cannot finish the backup: some names stay in transit between groups; see `lockctl health`",
+            cli::kNo);
+      if (rounds > 0)
+        cluster_.io().run_for(std::min(kPauseStep * static_cast<std::int64_t>(rounds), kPauseMax));
+      const auto outcome = request(*query);
+      if (!outcome) return ended_by(signal_);
+      const auto* refused = base::get_if<lock::Refused>(base::get_if<lock::Reply>(&*outcome));
+      if (refused != nullptr && parts.take(*refused)) continue;
+      if (const int code = keep_chunk(*query, *outcome); code != cli::kYes) return code;
       parts.take(chunk_);
     }
     return cli::kYes;
@@ -130,18 +135,26 @@ class BackupTransfer {
     return ended ? cli::kYes : fail(ended.failure());
   }
 
-  int fetch(const lock::GetBackup& wanted, bool may_restart = false) {
-    const lock::Query query = wanted;
-    const OneShot request{.doing = "backup", .question = query, .refused_code = cli::kNo};
-    std::optional<client::Finished> result;
+  int fetch(const lock::GetBackup& wanted) {
+    const auto outcome = request(wanted);
+    return outcome ? keep_chunk(wanted, *outcome) : ended_by(signal_);
+  }
+
+  // Returns nullopt after a signal.
+  std::optional<client::Outcome> request(const lock::GetBackup& wanted) {
+    std::optional<client::Outcome> outcome;
+    if (signal_ != 0) return outcome;
     cluster_.begin(
-        query, global_.timeout, [&](const client::Finished& finished) { result = finished; }, {},
+        lock::Query(wanted), global_.timeout,
+        [&](const client::Finished& finished) { outcome = finished.outcome; }, {},
         wanted.index != 0 ? lock::Consistency::stale : lock::Consistency::linearizable);
-    while (!result && signal_ == 0) cluster_.io().run_one();
-    if (signal_ != 0) return ended_by(signal_);
-    if (may_restart && base::get_if<lock::Refused>(base::get_if<lock::Reply>(&result->outcome)) != nullptr)
-      return kRestart;
-    return conclude(global_, request, cluster_, result->outcome, [this](const lock::Reply& reply) -> int {
+    while (!outcome && signal_ == 0) cluster_.io().run_one();
+    return signal_ == 0 ? outcome : std::nullopt;
+  }
+
+  int keep_chunk(const lock::GetBackup& wanted, const client::Outcome& outcome) {
+    const OneShot asked{.doing = "backup", .question = lock::Query(wanted), .refused_code = cli::kNo};
+    return conclude(global_, asked, cluster_, outcome, [this](const lock::Reply& reply) -> int {
       const auto* chunk = base::get_if<lock::BackupPiece>(&reply);
       if (!chunk) return unexpected(reply);
       chunk_ = *chunk;

@@ -62,6 +62,7 @@ std::vector<lock::MoveView> merge_moves(const GroupReplies& replies, std::vector
       if (move == moves.end() || row.phase == "waiting") continue;
       if (move->phase != "aborting") move->phase = row.phase;
       move->copied = std::max(move->copied, row.copied);
+      move->progress += row.progress;
     }
   }
   return moves;
@@ -92,6 +93,11 @@ lock::AuditTrail merge_audit_trails(const GroupReplies& replies, bool oldest_fir
     if (part.more && (!end || precedes(part.entries.back().number, *end))) end = part.entries.back().number;
   }
   std::ranges::sort(all.entries, precedes, &lock::AuditEntry::number);
+  // A group that is being removed still has the entries that the first group has taken over.
+  const auto is_same = [](const lock::AuditEntry& one, const lock::AuditEntry& other) {
+    return one.number == other.number && one.name == other.name && one.what == other.what;
+  };
+  all.entries.erase(std::unique(all.entries.begin(), all.entries.end(), is_same), all.entries.end());
   all.more =
       truncate(all.entries, tuning, [&](const auto& entry) { return end && precedes(*end, entry.number); }) ||
       end;

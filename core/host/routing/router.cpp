@@ -40,6 +40,9 @@ void Router::route() {
   if (!call_.groups().has_several()) return call_.submit(GroupId(0), call_.message().pass_on);
   if (base::get_if<lock::TakeSnapshot>(base::get_if<lock::Admin>(&request)))
     return take_local_snapshots(call_);
+  if (const auto* backup = base::get_if<lock::GetBackup>(base::get_if<lock::Query>(&request));
+      backup != nullptr && call_.is_removed(backup->group))
+    return call_.reply(refusal(lock::Code::no_such_group, backup->group));
   if (spans_groups(call_.groups().map(), request)) {
     scatter_gather_.emplace(call_);
     return cannot_resume ? scatter_gather_->restart() : scatter_gather_->start();

@@ -167,12 +167,12 @@ void ScatterGather::finish_listing(const lock::List& list) {
 }
 
 // A client resumes after the highest number that it has seen, so no group may issue a lower one later. The
-// entries of a single name have rising numbers anyway.
+// entries of a single name have rising numbers anyway, but a group may have added one after it was read.
 void ScatterGather::finish_audit(const lock::GetAudit& audit) {
   auto trail = merge_audit_trails(attempt_.replies, audit.after.has_value(), call_.groups().tuning());
   trail.more = trail.more || (has_later_entries_ && audit.after && !trail.entries.empty());
   trail.missing = {attempt_.missing.begin(), attempt_.missing.end()};
-  if (!audit.name.empty() || trail.entries.empty()) return call_.reply(std::move(trail));
+  if (trail.entries.empty()) return call_.reply(std::move(trail));
   const auto highest = std::max(trail.entries.front().number, trail.entries.back().number);
   std::vector<GroupId> behind;
   for (const auto& [group, reply] : attempt_.replies) {
@@ -183,10 +183,13 @@ void ScatterGather::finish_audit(const lock::GetAudit& audit) {
     return base::get<lock::AuditTrail>(one.second).floor.has_value();
   };
   if (std::ranges::all_of(attempt_.replies, has_floor)) trail.positions.clear();
-  if (behind.empty()) return call_.reply(std::move(trail));
+  const bool is_of_one_name = !audit.name.empty();
+  if (behind.empty() || (is_of_one_name && audit.before != 0)) return call_.reply(std::move(trail));
   has_later_entries_ = trail.more;
   base::get<lock::GetAudit>(base::get<lock::Query>(call_.request())).before = highest + 1;
-  raise_audit_floors(behind, highest);
+  if (!is_of_one_name) return raise_audit_floors(behind, highest);
+  call_.cancel_requests();
+  start();
 }
 
 // The groups are read again afterwards, because they may have added entries below the floor.

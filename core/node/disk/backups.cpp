@@ -45,7 +45,7 @@ lock::Reply Backups::read(const lock::GetBackup& query) {
   if (chunk.bytes.empty()) return refusal(lock::Code::bad_backup_position);
   if (level == base::kLevelThird && !chunk.next.empty()) chunk.next.insert(0, kLevel3Mark);
   // A finished backup stays until its slot is needed, because the last reply may be lost. With several groups
-  // a client may also drop a backup after its first chunk, because names have moved.
+  // a client may also drop a backup after its first chunk, if that has none of the names that it lacks.
   backup.is_evictable = chunk.next.empty() || (query.cursor.empty() && machine.placement() != nullptr);
   lock::BackupSource source{
       context_.config().cluster.value, index, backup.meta.at.term.value, {}, LOCKD_VERSION};

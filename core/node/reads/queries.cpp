@@ -24,7 +24,8 @@ std::vector<lock::MoveView> moves_of(const lock::Machine& machine) {
     const char* phase = transfer.can_abort()          ? "copying"
                         : transfer.phase == switching ? "switching"
                                                       : "cleaning";
-    moves.push_back({id, {}, {}, {}, phase, transfer.copied});
+    // Level 3 counts no steps, but its last message shows those that send one.
+    moves.push_back({id, {}, {}, {}, phase, transfer.copied, transfer.steps + transfer.last_message});
   }
   return moves;
 }

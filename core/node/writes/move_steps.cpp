@@ -4,17 +4,25 @@
 
 namespace node {
 
-std::optional<lock::ContinueMove> MoveSteps::take_due() {
+std::optional<lock::Command> MoveSteps::take_due() {
   if (is_step_pending_ || !context_.is_current()) return std::nullopt;
-  const auto move = context_.machine().shards().due_move();
-  is_step_pending_ = move.has_value();
-  return move ? std::optional(lock::ContinueMove{*move}) : std::nullopt;
+  const auto& state = context_.machine().state();
+  std::optional<lock::Command> step;
+  if (!state.head.uncounted_quotas.empty() && !state.shards.is_retired()) {
+    step = lock::CountQuotas{};
+  } else if (const auto move = state.shards.due_move()) {
+    step = lock::ContinueMove{*move};
+  }
+  is_step_pending_ = step.has_value();
+  return step;
 }
 
-void MoveSteps::on_step_applied(const lock::ContinueMove& step) {
-  is_step_pending_ = false;
+void MoveSteps::on_applied(const lock::Command& command) {
+  const auto* step = base::get_if<lock::ContinueMove>(&command);
+  if (step != nullptr || base::holds_alternative<lock::CountQuotas>(command)) is_step_pending_ = false;
+  if (step == nullptr) return;
   const auto& transfers = context_.machine().placement()->transfers;
-  const auto at = transfers.find(step.move);
+  const auto at = transfers.find(step->move);
   if (at != transfers.end() && at->second.phase != lock::Transfer::Phase::cleaning &&
       !at->second.cursor.empty())
     ++context_.counters().moves_continued;

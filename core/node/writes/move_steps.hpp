@@ -1,5 +1,6 @@
-// A leader's part in recorded moves: it proposes their steps one at a time, and replies to the requests that
-// wait for a move, or for the removal of groups, to end.
+// A leader's part in the work that takes several entries: recorded moves, the removal of groups and the count
+// for a new quota. It proposes their steps one at a time, and replies to the requests that wait for their
+// end.
 #pragma once
 
 #include <map>
@@ -14,8 +15,9 @@ class MoveSteps {
   explicit MoveSteps(Context& context) : context_(context) {}
 
   // Returns the command of a step that is due, unless the previous one has not been applied yet.
-  std::optional<lock::ContinueMove> take_due();
-  void on_step_applied(const lock::ContinueMove& step);
+  std::optional<lock::Command> take_due();
+  // Takes each command that this leader has proposed.
+  void on_applied(const lock::Command& command);
 
   void await(Ticket ticket, std::uint64_t move);
   void on_finished(const std::map<std::uint64_t, lock::Reply>& replies);

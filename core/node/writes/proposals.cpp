@@ -247,8 +247,7 @@ void Proposals::on_applied(raft::Position at, const std::vector<lock::Command>& 
     if (!ours) continue;
     if (const auto* request = base::get_if<lock::Sequenced>(&commands.at(*answer.command)))
       reservations_.on_applied(*request, answer.reply);
-    if (const auto* step = base::get_if<lock::ContinueMove>(&commands.at(*answer.command)))
-      moves_.on_step_applied(*step);
+    moves_.on_applied(commands.at(*answer.command));
     if (const auto* moved = base::get_if<lock::NamesMoved>(&answer.reply); moved != nullptr && !moved->all)
       ++context_.counters().moves_continued;
     const Ticket ticket = proposal.mapped().tickets.at(*answer.command);

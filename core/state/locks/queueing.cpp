@@ -268,17 +268,19 @@ void break_deadlocks(Context& ctx, const std::vector<WaiterId>& waiters) {
 void refuse_forbidden_waiters(Context& ctx) {
   std::set<std::string> pools;
   for (const auto& [pool, queue] : ctx.locks.pool_queues()) pools.insert(pool);
-  refuse_forbidden_waiters(ctx, pools);
+  refuse_forbidden_waiters(ctx, pools, ctx.locks.waiting_sessions());
 }
 
-void refuse_forbidden_waiters(Context& ctx, const std::set<std::string>& pools) {
+void refuse_forbidden_waiters(Context& ctx, const std::set<std::string>& pools,
+                              const std::set<SessionId>& sessions) {
   if (ctx.locks.waiters() == 0) return;
   std::vector<WaiterId> changed;
   for (const auto& pool : pools)
     std::ranges::copy(update_candidates(ctx, pool, ctx.pools.members_of(pool)), std::back_inserter(changed));
   if (ctx.policy().is_open() && changed.empty()) return;
   std::vector<std::tuple<SessionId, Sequence, Refused>> forbidden;
-  for (const auto& [id, session] : ctx.sessions.rows()) {
+  for (const SessionId id : sessions) {
+    const Session& session = ctx.sessions.at(id);
     for (const auto& [sequence, request] : session.waiting) {
       const std::vector<Wanted> pool(request.pool.empty() ? 0 : 1, {request.pool});
       const auto& names = pool.empty() ? request.locks : pool;

@@ -29,7 +29,8 @@ void break_deadlocks(Context& ctx, const std::vector<WaiterId>& waiters);
 // Ends the waiting requests of accounts that have lost the right to their names. A request for a pool with
 // members needs the right to the pool, and continues with the members that its account may lock.
 void refuse_forbidden_waiters(Context& ctx);
-// Does the same, but reviews the members only for the waiters of these pools.
-void refuse_forbidden_waiters(Context& ctx, const std::set<std::string>& pools);
+// Does the same for these sessions, and reviews the members only for the waiters of these pools.
+void refuse_forbidden_waiters(Context& ctx, const std::set<std::string>& pools,
+                              const std::set<SessionId>& sessions);
 
 }  // namespace lock

@@ -23,8 +23,6 @@ struct Answer {
   bool operator==(const Answer&) const = default;
 };
 
-inline constexpr std::uint64_t kRemovalOfGroups = ~std::uint64_t{0};
-
 struct Applied {
   std::vector<Answer> answers;
   std::vector<Event> events;

@@ -60,43 +60,49 @@ const char* name_of(AuditWhat what) {
 
 void Audit::add(std::uint64_t number, AuditRecord&& record, std::size_t max) {
   // Two at most: a bound that was lowered by very much is reached by and by.
-  for (int i = 0; i < 2 && !entries_.empty() && entries_.size() >= max; ++i) entries_.erase(entries_.begin());
-  if (max > 0) append(number, std::make_shared<const AuditRecord>(std::move(record)));
+  for (int i = 0; i < 2 && !entries_.empty() && entries_.size() >= max; ++i) erase_oldest();
+  if (max == 0) return;
+  if (newest_.empty()) newest_.resize(kBuckets);
+  auto& newest = newest_[bucket_of(record.name)];
+  entries_.try_emplace(number, Entry{std::make_shared<const AuditRecord>(std::move(record)), newest});
+  newest = number;
 }
 
-void Audit::append(std::uint64_t number, std::shared_ptr<const AuditRecord> record) {
-  if (newest_.empty()) newest_.resize(kBuckets);
-  auto& newest = newest_[bucket_of(record->name)];
-  entries_.try_emplace(number, Entry{std::move(record), newest});
-  newest = number;
+void Audit::erase_oldest() {
+  const auto oldest = entries_.begin();
+  if (oldest->second.is_merged) merged_.erase({bucket_of(oldest->second.record->name), ~oldest->first});
+  entries_.erase(oldest);
 }
 
 void Audit::merge(std::map<std::uint64_t, AuditRecord> records, std::size_t max) {
   if (records.empty()) return;
-  std::map<std::uint64_t, std::shared_ptr<const AuditRecord>> all;
-  for (const auto& [number, entry] : entries_) all.emplace_hint(all.end(), number, entry.record);
-  for (auto& [number, record] : records)
-    all.emplace(number, std::make_shared<const AuditRecord>(std::move(record)));
-  while (all.size() > max) all.erase(all.begin());
-  *this = {};
-  for (auto& [number, record] : all) append(number, std::move(record));
+  for (auto& [number, record] : records) {
+    const std::size_t bucket = bucket_of(record.name);
+    if (entries_.try_emplace(number, Entry{std::make_shared<const AuditRecord>(std::move(record)), 0, true})
+            .second)
+      merged_.try_emplace({bucket, ~number});
+  }
+  while (entries_.size() > max) erase_oldest();
 }
 
-std::uint64_t Audit::last_before(const std::string& name, std::uint64_t number) const {
-  return newest_.empty() ? 0 : find_from(name, newest_[bucket_of(name)], number);
-}
-
-std::uint64_t Audit::next_before(const std::string& name, std::uint64_t number) const {
-  return find_from(name, entries_.at(number).before, number);
-}
-
-std::uint64_t Audit::find_from(const std::string& name, std::uint64_t at, std::uint64_t end) const {
+void Audit::for_each_of(const std::string& name, std::uint64_t end,
+                        const std::function<bool(std::uint64_t)>& see) const {
+  const std::size_t bucket = bucket_of(name);
+  // A chain ends at the first entry that has been erased.
+  auto chained = entries_.find(newest_.empty() ? 0 : newest_[bucket]);
+  auto merged = merged_.upper_bound({bucket, ~end});
   for (;;) {
-    const auto entry = entries_.find(at);
-    // What came before the oldest that is kept has gone.
-    if (entry == entries_.end()) return 0;
-    if (at < end && entry->second.record->name == name) return at;
-    at = entry->second.before;
+    const bool has_merged = merged != merged_.end() && merged->first.first == bucket;
+    std::uint64_t number = has_merged ? ~merged->first.second : 0;
+    if (chained != entries_.end() && chained->first > number) {
+      number = chained->first;
+      chained = entries_.find(chained->second.before);
+    } else if (has_merged) {
+      ++merged;
+    } else {
+      return;
+    }
+    if (number < end && at(number).name == name && !see(number)) return;
   }
 }
 
@@ -127,10 +133,14 @@ void Audit::digest(Hasher& hasher, std::uint64_t last) const {
 }
 
 void Audit::check(const Validator& validator) const {
+  std::size_t merged = 0;
   for (const auto& [number, entry] : entries_) {
+    merged += entry.is_merged ? 1 : 0;
+    CHECK(!entry.is_merged || merged_.contains({bucket_of(entry.record->name), ~number}));
     check_valid(validate(number, *entry.record, validator));
     CHECK(entry.before < number);
   }
+  CHECK(merged == merged_.size());
   entries_.check();
 }
 

@@ -2,9 +2,11 @@
 #pragma once
 
 #include <cstdint>
+#include <functional>
 #include <map>
 #include <memory>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include "core/api/types.hpp"
@@ -25,6 +27,7 @@ class Audit {
   struct Entry {
     std::shared_ptr<const AuditRecord> record;
     std::uint64_t before = 0;
+    bool is_merged = false;  // It came from another group, and is not in the chain of its bucket.
   };
   using Entries = base::CowMap<std::uint64_t, Entry>;
 
@@ -32,10 +35,9 @@ class Audit {
   void add(std::uint64_t number, AuditRecord&& record, std::size_t max);
   // Inserts the entries of another group by their numbers, and keeps the newest `max`.
   void merge(std::map<std::uint64_t, AuditRecord> records, std::size_t max);
-  // The newest of that name whose number is below `number`; 0: none.
-  std::uint64_t last_before(const std::string& name, std::uint64_t number) const;
-  // The one of that name before entry `number`, which is there; 0: none.
-  std::uint64_t next_before(const std::string& name, std::uint64_t number) const;
+  // Calls `see` with the numbers of the name's entries below `end`, newest first, until it returns false.
+  void for_each_of(const std::string& name, std::uint64_t end,
+                   const std::function<bool(std::uint64_t number)>& see) const;
 
   const Entries& entries() const { return entries_; }
   const AuditRecord& at(std::uint64_t number) const { return *entries_.at(number).record; }
@@ -45,14 +47,15 @@ class Audit {
   void digest(Hasher& hasher, std::uint64_t last) const;
   void check(const Validator& validator) const;
   // As base::CowMap::shed.
-  bool shed(std::size_t& budget) { return entries_.shed(budget); }
+  bool shed(std::size_t& budget) { return entries_.shed(budget) && merged_.shed(budget); }
 
  private:
-  void append(std::uint64_t number, std::shared_ptr<const AuditRecord> record);
-  std::uint64_t find_from(const std::string& name, std::uint64_t at, std::uint64_t end) const;
+  void erase_oldest();
 
   Entries entries_;
   std::vector<std::uint64_t> newest_;  // by bucket; none before the first entry
+  // The merged entries by their bucket and the complement of their number, so that the newest comes first.
+  base::CowMap<std::pair<std::size_t, std::uint64_t>, bool> merged_;
 };
 
 }  // namespace lock

@@ -2,7 +2,9 @@
 #pragma once
 
 #include <cstdint>
+#include <map>
 #include <optional>
+#include <string>
 #include <vector>
 
 #include "core/api/group_map.hpp"
@@ -23,6 +25,9 @@ struct Counters {
   FIELDS(session, token, revision, arrival, touch, audit);
 };
 
+// The patterns of the quotas that are still being counted, each with the first name that is not counted yet.
+using UncountedQuotas = std::map<std::string, std::string>;
+
 struct Header {
   base::Level level;
   Limits limits;
@@ -33,6 +38,7 @@ struct Header {
   // The members whose disks cannot take a larger state.
   std::vector<base::NodeId> full_disks = {};
   Epoch epoch = {};
+  UncountedQuotas uncounted_quotas = {};
 
   bool is_first_level() const { return level == base::kLevelFirst; }
 

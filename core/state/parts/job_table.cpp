@@ -46,8 +46,10 @@ Job JobTable::take(const std::string& name) {
   return job;
 }
 
-UsageCounter JobTable::counted(const QuotaPatterns& patterns) const {
-  return {patterns, rows_, "", [](Usage& usage, const std::string&, const Job&) { ++usage.jobs; }};
+UsageCounter JobTable::counted(const QuotaScopes& scopes, const UsageCounter& earlier) const {
+  UsageCounter counter(scopes, earlier);
+  counter.add_rows(earlier, rows_, "", [](Usage& usage, const std::string&, const Job&) { ++usage.jobs; });
+  return counter;
 }
 
 void JobTable::export_names(const Selection& selection, ExportedState& to) {
@@ -72,7 +74,7 @@ void JobTable::digest(Hasher& hasher) const {
 
 void JobTable::check(const Validator& validator) const {
   for (const auto& [name, job] : rows_) check_valid(validate_job(name, job, validator));
-  CHECK(usage_ == counted(usage_.patterns()));
+  CHECK(usage_ == counted(usage_.scopes(), {}));
   rows_.check();
 }
 

@@ -24,7 +24,7 @@ class JobTable {
   void add(const std::string& name, Job job);
   Job& edit(const std::string& name) { return rows_.edit(name); }
   Job take(const std::string& name);
-  void count_usage(const QuotaPatterns& patterns) { usage_ = counted(patterns); }
+  void count_usage(const QuotaScopes& scopes) { usage_ = counted(scopes, usage_); }
 
   void export_names(const Selection& selection, ExportedState& to);
   void import_names(const ExportedState& from);
@@ -35,7 +35,7 @@ class JobTable {
   bool shed(std::size_t& budget) { return rows_.shed(budget); }
 
  private:
-  UsageCounter counted(const QuotaPatterns& patterns) const;
+  UsageCounter counted(const QuotaScopes& scopes, const UsageCounter& earlier) const;
 
   Rows rows_;
   UsageCounter usage_;

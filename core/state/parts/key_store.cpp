@@ -95,10 +95,14 @@ void KeyStore::index(const std::string& key, const KeyState& state, int sign) {
   }
   if (sign > 0) {
     if (state.end) expiries_.add(expiry_of(state), key);
-    if (state.session) by_session_.try_emplace({state.session, key});
+    if (!state.session) return;
+    by_session_.try_emplace({state.session, key});
+    bound_.try_emplace(scoped(key));
   } else {
     if (state.end) expiries_.remove(expiry_of(state));
-    if (state.session) by_session_.erase({state.session, key});
+    if (!state.session) return;
+    by_session_.erase({state.session, key});
+    bound_.erase(scoped(key));
   }
 }
 
@@ -116,27 +120,28 @@ KeyState KeyStore::take(const std::string& key) {
   return state;
 }
 
-UsageCounter KeyStore::counted(const QuotaPatterns& patterns) const {
-  return {patterns, rows_, kKeyScope, [](Usage& usage, const std::string& key, const KeyState& state) {
-            ++usage.records;
-            usage.bytes += key.size() + state.value.size();
-          }};
+UsageCounter KeyStore::counted(const QuotaScopes& scopes, const UsageCounter& earlier) const {
+  UsageCounter counter(scopes, earlier);
+  counter.add_rows(earlier, rows_, kKeyScope,
+                   [](Usage& usage, const std::string& key, const KeyState& state) {
+                     ++usage.records;
+                     usage.bytes += key.size() + state.value.size();
+                   });
+  return counter;
 }
 
-std::vector<std::string> KeyStore::bound_in(const KeyRange& names) const {
+std::vector<std::string> KeyStore::bound_in(const KeyRange& names, std::size_t max) const {
   std::vector<std::string> bound;
-  if (!overlap(names, key_scope())) return bound;
-  for (const auto& [binding, unused] : by_session_) {
-    if (auto name = scoped(binding.second); contains(names, name)) bound.push_back(std::move(name));
-  }
-  std::ranges::sort(bound);
+  for (auto at = bound_.lower_bound(names.first);
+       bound.size() < max && at != bound_.end() && contains(names, at->first); ++at)
+    bound.push_back(at->first);
   return bound;
 }
 
 void KeyStore::export_names(const Selection& selection, const SessionTable& sessions, ExportedState& to) {
   auto ranges = gaps(selection.range, selection.copied);
   if (!selection.copied.empty()) {
-    for (const auto& name : bound_in(selection.range)) ranges.push_back(only(name));
+    for (const auto& name : bound_in(selection.range, bound_.size())) ranges.push_back(only(name));
   }
   for (const KeyRange& names : ranges) {
     for (auto at = first_from(names.first); at != rows_.end() && contains(names, scoped(at->first));
@@ -194,20 +199,21 @@ void KeyStore::check(const SessionTable& sessions, Validator& validator) const {
   for (const auto& [key, state] : rows_) {
     check_valid(validate_key(key, state, sessions, validator));
     if (state.end) CHECK(expiries_.entries().at(expiry_of(state)) == key);
-    if (state.session) CHECK(by_session_.contains({state.session, key}));
+    if (state.session) CHECK(by_session_.contains({state.session, key}) && bound_.contains(scoped(key)));
     bytes += key.size() + state.value.size();
     bound += state.session ? 1 : 0;
     expiring += state.end ? 1 : 0;
   }
-  CHECK(bytes == bytes_ && bound == by_session_.size() && expiring == expiries_.entries().size());
-  CHECK(usage_ == counted(usage_.patterns()));
+  CHECK(bytes == bytes_ && bound == by_session_.size() && bound == bound_.size() &&
+        expiring == expiries_.entries().size());
+  CHECK(usage_ == counted(usage_.scopes(), {}));
   rows_.check();
   by_session_.check();
   expiries_.entries().check();
 }
 
 bool KeyStore::shed(std::size_t& budget) {
-  return rows_.shed(budget) && by_session_.shed(budget) && expiries_.shed(budget);
+  return rows_.shed(budget) && by_session_.shed(budget) && bound_.shed(budget) && expiries_.shed(budget);
 }
 
 }  // namespace lock

@@ -33,10 +33,10 @@ class KeyStore {
   // Adds the key or replaces it.
   void put(const std::string& key, KeyState state);
   KeyState take(const std::string& key);
-  void count_usage(const QuotaPatterns& patterns) { usage_ = counted(patterns); }
+  void count_usage(const QuotaScopes& scopes) { usage_ = counted(scopes, usage_); }
 
-  // Returns the scoped names of the keys in the range that end with a session, in order.
-  std::vector<std::string> bound_in(const KeyRange& names) const;
+  // Returns the scoped names of the first `max` keys in the range that end with a session.
+  std::vector<std::string> bound_in(const KeyRange& names, std::size_t max) const;
   // The keys in `selection.copied` stay here as copies, unless they end with a session.
   void export_names(const Selection& selection, const SessionTable& sessions, ExportedState& to);
   // Exports copies of the keys that do not end with a session.
@@ -53,10 +53,11 @@ class KeyStore {
  private:
   // `sign` is 1 to add the key to the indexes and -1 to remove it.
   void index(const std::string& key, const KeyState& state, int sign);
-  UsageCounter counted(const QuotaPatterns& patterns) const;
+  UsageCounter counted(const QuotaScopes& scopes, const UsageCounter& earlier) const;
 
   Rows rows_;
   base::CowMap<std::pair<SessionId, std::string>, bool> by_session_;
+  base::CowMap<std::string, bool> bound_;  // the scoped names of the same keys
   ExpiryQueue expiries_;
   UsageCounter usage_;
   ErasedKeys erased_;  // empty below level 3

@@ -93,6 +93,17 @@ const Hold* LockTable::find_hold(const std::string& name, Token token) const {
   return std::ranges::find(locks, name, &Wanted::name) != locks.end() ? &at->second : nullptr;
 }
 
+std::set<SessionId> LockTable::waiting_sessions() const {
+  std::set<SessionId> ids;
+  for (const auto& [name, unused] : awaited_) {
+    for (const auto& waiter : names_.at(name).queue) ids.insert(waiter.session);
+  }
+  for (const auto& [pool, queue] : pool_queues_) {
+    for (const auto& waiter : queue) ids.insert(waiter.session);
+  }
+  return ids;
+}
+
 bool LockTable::has_once_waiters(const std::string& name) const {
   const LockState* lock = find(name);
   return lock != nullptr && lock->queue.onces() > 0;
@@ -206,25 +217,35 @@ Block LockTable::take_block(Token token) {
   return block;
 }
 
+void LockTable::add_waiter(const std::string& name, const WaitQueue::Waiter& waiter) {
+  WaitQueue& queue = use_name(name).queue;
+  if (queue.empty()) awaited_.try_emplace(name);
+  CHECK(queue.insert(waiter));
+  usage_.add(name, &Usage::waiters, 1);
+  ++queue_entries_;
+}
+
+void LockTable::remove_waiter(const std::string& name, WaitQueue::Place place) {
+  WaitQueue& queue = names_.edit(name).queue;
+  queue.remove(place);
+  if (queue.empty()) awaited_.erase(name);
+  usage_.add(name, &Usage::waiters, -1);
+  --queue_entries_;
+}
+
 void LockTable::enqueue(SessionId id, Sequence sequence, SessionId owner, const Waiting& request) {
-  for (std::size_t i = 0; i < request.locks.size(); ++i) {
-    CHECK(use_name(request.locks[i].name).queue.insert(waiter_at(id, sequence, owner, request, i)));
-    usage_.add(request.locks[i].name, &Usage::waiters, 1);
-  }
+  for (std::size_t i = 0; i < request.locks.size(); ++i)
+    add_waiter(request.locks[i].name, waiter_at(id, sequence, owner, request, i));
   if (!request.pool.empty()) {
     auto queue = pool_queues_.try_emplace(request.pool).first;
     CHECK(pool_queues_.edit(queue).insert(pool_waiter(id, sequence, owner, request)));
     usage_.add(request.pool, &Usage::waiters, 1);
   }
   ++waiters_;
-  queue_entries_ += request.locks.size();
 }
 
 void LockTable::dequeue(const Waiting& request) {
-  for (const Wanted& wanted : request.locks) {
-    names_.edit(wanted.name).queue.remove(request.place);
-    usage_.add(wanted.name, &Usage::waiters, -1);
-  }
+  for (const Wanted& wanted : request.locks) remove_waiter(wanted.name, request.place);
   if (!request.pool.empty()) {
     WaitQueue& queue = pool_queues_.edit(request.pool);
     queue.remove(request.place);
@@ -232,7 +253,6 @@ void LockTable::dequeue(const Waiting& request) {
     usage_.add(request.pool, &Usage::waiters, -1);
   }
   --waiters_;
-  queue_entries_ -= request.locks.size();
 }
 
 void LockTable::set_candidate(const WaitQueue::Waiter& waiter, Waiting& request, const std::string& name,
@@ -241,30 +261,32 @@ void LockTable::set_candidate(const WaitQueue::Waiter& waiter, Waiting& request,
   CHECK(is_candidate != (at != request.locks.end() && at->name == name));
   if (is_candidate) {
     request.locks.insert(at, {name});
-    CHECK(use_name(name).queue.insert(waiter));
+    add_waiter(name, waiter);
   } else {
     request.locks.erase(at);
-    names_.edit(name).queue.remove(request.place);
+    remove_waiter(name, request.place);
   }
-  usage_.add(name, &Usage::waiters, is_candidate ? 1 : -1);
-  is_candidate ? ++queue_entries_ : --queue_entries_;
 }
 
 std::vector<WaitQueue::Waiter> LockTable::dequeue_onces(const std::string& name) {
-  auto onces = names_.edit(name).queue.take_onces();
+  WaitQueue& queue = names_.edit(name).queue;
+  auto onces = queue.take_onces();
+  if (queue.empty()) awaited_.erase(name);
   usage_.add(name, &Usage::waiters, -std::ssize(onces));
   waiters_ -= onces.size();
   queue_entries_ -= onces.size();
   return onces;
 }
 
-UsageCounter LockTable::counted(const QuotaPatterns& patterns) const {
-  UsageCounter counter(patterns, names_, "", [](Usage& usage, const std::string&, const LockState& lock) {
+UsageCounter LockTable::counted(const QuotaScopes& scopes, const UsageCounter& earlier) const {
+  UsageCounter counter(scopes, earlier);
+  counter.add_rows(earlier, names_, "", [](Usage& usage, const std::string&, const LockState& lock) {
     ++usage.locks;
     usage.waiters += lock.queue.size();
   });
-  for (const auto& [pool, queue] : pool_queues_)
-    counter.add(pool, &Usage::waiters, static_cast<std::int64_t>(queue.size()));
+  counter.add_rows(earlier, pool_queues_, "", [](Usage& usage, const std::string&, const WaitQueue& queue) {
+    usage.waiters += queue.size();
+  });
   return counter;
 }
 
@@ -392,7 +414,7 @@ void LockTable::digest(Hasher& hasher) const {
 
 void LockTable::check_name_index(const std::string& name, const LockState& lock,
                                  const SessionTable& sessions) const {
-  CHECK(!lock.idle());
+  CHECK(!lock.idle() && awaited_.contains(name) != lock.queue.empty());
   Token last;
   for (const Holding& holding : lock.holders) {
     CHECK(holding.token > std::exchange(last, holding.token) && find_hold(name, holding.token) != nullptr);
@@ -473,8 +495,9 @@ void LockTable::check(const SessionTable& sessions, Validator& validator) const 
     held -= lock.holders.size();
     blocked -= lock.blocked_by.size();
   }
+  for (const auto& [name, unused] : awaited_) CHECK(names_.contains(name));
   CHECK(queued == 0 && held == 0 && blocked == 0 && listed == 0 && expiring == expiries_.entries().size());
-  CHECK(usage_ == counted(usage_.patterns()));
+  CHECK(usage_ == counted(usage_.scopes(), {}));
   holds_.check();
   blocks_.check();
   names_.check();
@@ -483,7 +506,7 @@ void LockTable::check(const SessionTable& sessions, Validator& validator) const 
 
 bool LockTable::shed(std::size_t& budget) {
   return holds_.shed(budget) && blocks_.shed(budget) && names_.shed(budget) && pool_queues_.shed(budget) &&
-         expiries_.shed(budget);
+         awaited_.shed(budget) && expiries_.shed(budget);
 }
 
 }  // namespace lock

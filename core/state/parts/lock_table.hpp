@@ -5,6 +5,7 @@
 #pragma once
 
 #include <optional>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -22,6 +23,7 @@ class LockTable {
   using Holds = base::CowMap<Token, Hold, 8>;
   using Blocks = base::CowMap<Token, Block, 8>;
   using Names = base::CowMap<std::string, LockState, 8>;
+  using NameSet = base::CowMap<std::string, bool>;
   using PoolQueues = base::CowMap<std::string, WaitQueue>;
 
   const Holds& holds() const { return holds_; }
@@ -29,6 +31,7 @@ class LockTable {
   const Names& names() const { return names_; }
   // A request for a pool with members is in the pool's queue, and in the queues of the members it could get.
   const PoolQueues& pool_queues() const { return pool_queues_; }
+  const NameSet& awaited_names() const { return awaited_; }
   const ExpiryQueue& expiries() const { return expiries_; }
   const UsageCounter& usage() const { return usage_; }
   std::uint64_t waiters() const { return waiters_; }
@@ -40,6 +43,7 @@ class LockTable {
   const WaitQueue* find_pool_queue(const std::string& pool) const;
   // Returns null unless the hold exists and includes the name.
   const Hold* find_hold(const std::string& name, Token token) const;
+  std::set<SessionId> waiting_sessions() const;
   bool has_once_waiters(const std::string& name) const;
   // Returns whether a request at `place` could be granted the name. Without a place, waiters are ignored.
   bool is_available(const Wanted& wanted, const std::optional<WaitQueue::Place>& place) const;
@@ -70,7 +74,7 @@ class LockTable {
   std::vector<WaitQueue::Waiter> dequeue_onces(const std::string& name);
   void forget_if_idle(const std::string& name);
 
-  void count_usage(const QuotaPatterns& patterns) { usage_ = counted(patterns); }
+  void count_usage(const QuotaScopes& scopes) { usage_ = counted(scopes, usage_); }
 
   // Adds the tied names to the selection, and stops when there are more than `tied_max`.
   void select_tied(Selection& selection, const SessionTable& sessions, const PoolTable& pools,
@@ -88,16 +92,19 @@ class LockTable {
 
  private:
   LockState& use_name(const std::string& name);
+  void add_waiter(const std::string& name, const WaitQueue::Waiter& waiter);
+  void remove_waiter(const std::string& name, WaitQueue::Place place);
   void unindex_entries(Token token, Hold& hold, const std::vector<HoldEntry>& removed,
                        SessionTable& sessions);
   void set_deadline(Token token, Expiry::Kind kind, std::optional<LogTime>& field,
                     std::optional<LogTime> end);
-  UsageCounter counted(const QuotaPatterns& patterns) const;
+  UsageCounter counted(const QuotaScopes& scopes, const UsageCounter& earlier) const;
   void check_name_index(const std::string& name, const LockState& lock, const SessionTable& sessions) const;
 
   Holds holds_;
   Blocks blocks_;
   Names names_;
+  NameSet awaited_;  // the names whose queues are not empty
   PoolQueues pool_queues_;
   ExpiryQueue expiries_;
   UsageCounter usage_;

@@ -81,11 +81,13 @@ void PoolTable::count_grant(const std::string& name, Token token) {
   ++member.grants;
 }
 
-UsageCounter PoolTable::counted(const QuotaPatterns& patterns) const {
-  return {patterns, rows_, "", [](Usage& usage, const std::string& name, const PoolMember& member) {
-            ++usage.records;
-            usage.bytes += size_of(name, member);
-          }};
+UsageCounter PoolTable::counted(const QuotaScopes& scopes, const UsageCounter& earlier) const {
+  UsageCounter counter(scopes, earlier);
+  counter.add_rows(earlier, rows_, "", [](Usage& usage, const std::string& name, const PoolMember& member) {
+    ++usage.records;
+    usage.bytes += size_of(name, member);
+  });
+  return counter;
 }
 
 void PoolTable::export_names(const Selection& selection, ExportedState& to) {
@@ -119,7 +121,7 @@ void PoolTable::check(const Validator& validator) const {
     check_valid(validate_member(name, member, validator));
     CHECK(std::ranges::binary_search(members_of(member.pool), name));
   }
-  CHECK(indexed == rows_.size() && usage_ == counted(usage_.patterns()));
+  CHECK(indexed == rows_.size() && usage_ == counted(usage_.scopes(), {}));
   rows_.check();
   pools_.check();
 }

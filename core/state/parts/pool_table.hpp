@@ -35,7 +35,7 @@ class PoolTable {
   void put(const std::string& name, PoolMember member);
   PoolMember take(const std::string& name);
   void count_grant(const std::string& name, Token token);
-  void count_usage(const QuotaPatterns& patterns) { usage_ = counted(patterns); }
+  void count_usage(const QuotaScopes& scopes) { usage_ = counted(scopes, usage_); }
 
   void export_names(const Selection& selection, ExportedState& to);
   void import_names(const ExportedState& from);
@@ -46,7 +46,7 @@ class PoolTable {
   bool shed(std::size_t& budget) { return rows_.shed(budget) && pools_.shed(budget); }
 
  private:
-  UsageCounter counted(const QuotaPatterns& patterns) const;
+  UsageCounter counted(const QuotaScopes& scopes, const UsageCounter& earlier) const;
 
   Rows rows_;
   Pools pools_;

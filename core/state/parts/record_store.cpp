@@ -100,11 +100,13 @@ RecordState RecordStore::take(const std::string& name) {
   return record;
 }
 
-UsageCounter RecordStore::counted(const QuotaPatterns& patterns) const {
-  return {patterns, rows_, "", [](Usage& usage, const std::string& name, const RecordState& record) {
-            ++usage.records;
-            usage.bytes += name.size() + record.value.size();
-          }};
+UsageCounter RecordStore::counted(const QuotaScopes& scopes, const UsageCounter& earlier) const {
+  UsageCounter counter(scopes, earlier);
+  counter.add_rows(earlier, rows_, "", [](Usage& usage, const std::string& name, const RecordState& record) {
+    ++usage.records;
+    usage.bytes += name.size() + record.value.size();
+  });
+  return counter;
 }
 
 void RecordStore::export_names(const Selection& selection, const LockTable& locks, ExportedState& to) {
@@ -166,7 +168,7 @@ void RecordStore::check(const LockTable& locks, Validator& validator) const {
     finished += is_finished(record.state) ? 1 : 0;
   }
   CHECK(bytes == bytes_ && finished == finished_.size() && expiring == expiries_.entries().size());
-  CHECK(usage_ == counted(usage_.patterns()));
+  CHECK(usage_ == counted(usage_.scopes(), {}));
   for (const auto& [token, hold] : locks.holds()) {
     if (!hold.once) continue;
     const RecordState& record = rows_.at(hold.locks.front().name);

@@ -34,7 +34,7 @@ class RecordStore {
     change(record);
     index(name, record, 1);
   }
-  void count_usage(const QuotaPatterns& patterns) { usage_ = counted(patterns); }
+  void count_usage(const QuotaScopes& scopes) { usage_ = counted(scopes, usage_); }
 
   // The records in `selection.copied` stay here as copies, unless their names have locks.
   void export_names(const Selection& selection, const LockTable& locks, ExportedState& to);
@@ -53,7 +53,7 @@ class RecordStore {
  private:
   // `sign` is 1 to add the record to the indexes and -1 to remove it.
   void index(const std::string& name, const RecordState& record, int sign);
-  UsageCounter counted(const QuotaPatterns& patterns) const;
+  UsageCounter counted(const QuotaScopes& scopes, const UsageCounter& earlier) const;
 
   Rows rows_;
   ByLastUse finished_;

@@ -59,6 +59,12 @@ bool has_issued_numbers(const Outcome& outcome, const Validator& validator) {
                      outcome);
 }
 
+bool is_one_name(const UsedNames& used) {
+  if (!used.is_known || !used.range) return false;
+  const auto& [first, end] = *used.range;
+  return end.size() == first.size() + 1 && end.back() == '\0' && end.starts_with(first);
+}
+
 bool is_strictly_ascending(const auto& items) {
   return std::ranges::adjacent_find(items, std::greater_equal()) == items.end();
 }
@@ -100,6 +106,32 @@ const std::vector<SessionId>* SessionTable::showing(Token token) const {
   return at == showing_.end() ? nullptr : &at->second;
 }
 
+std::vector<SessionId> SessionTable::users_of(const Selection& selection) const {
+  std::vector<SessionId> ids;
+  const auto add_users = [&](const KeyRange& names) {
+    for (auto at = users_of_one_name_.lower_bound({names.first, {}});
+         at != users_of_one_name_.end() && contains(names, at->first.first); ++at)
+      ids.push_back(at->first.second);
+  };
+  add_users(selection.range);
+  for (const auto& name : selection.tied) {
+    if (!contains(selection.range, name)) add_users(only(name));
+  }
+  std::ranges::sort(ids);
+  const auto sorted = std::ssize(ids);
+  for (const auto& [id, unused] : users_of_a_range_) ids.push_back(id);
+  std::inplace_merge(ids.begin(), ids.begin() + sorted, ids.end());
+  return ids;
+}
+
+std::vector<SessionId> SessionTable::inactive_of(GroupId owner) const {
+  std::vector<SessionId> ids;
+  for (auto at = inactive_.upper_bound(before_first_session_of(owner));
+       at != inactive_.end() && owning_group_of(at->first) == owner; ++at)
+    ids.push_back(at->first);
+  return ids;
+}
+
 std::size_t SessionTable::count_of(std::string_view account) const {
   const auto at = counts_.find(std::string(account));
   return at == counts_.end() ? 0 : at->second;
@@ -118,6 +150,28 @@ void SessionTable::set_account(Session& session, base::Bytes account) {
   count(session, 1);
 }
 
+void SessionTable::index_used(SessionId id, const UsedNames& used, int sign) {
+  const auto update = [&](auto& index, const auto& key) {
+    sign > 0 ? void(index.try_emplace(key)) : void(index.erase(key));
+  };
+  if (is_one_name(used)) return update(users_of_one_name_, std::pair(used.range->first, id));
+  if (!used.is_known || used.range) update(users_of_a_range_, id);
+}
+
+void SessionTable::add_used(SessionId id, Session& session, const UsedNames& names) {
+  UsedNames& used = session.used;
+  if (!used.is_known || used == names) return;
+  const bool stays_indexed = used.range && !is_one_name(used);
+  if (!stays_indexed) index_used(id, used, -1);
+  used.add(names);
+  if (!stays_indexed) index_used(id, used, 1);
+}
+
+void SessionTable::activate(SessionId id) {
+  rows_.edit(id).is_inactive = false;
+  inactive_.erase(id);
+}
+
 Session* SessionTable::edit_if_present(SessionId id) {
   auto at = rows_.find(id);
   return at == rows_.end() ? nullptr : &rows_.edit(at);
@@ -133,6 +187,8 @@ void SessionTable::add(SessionId id, Session session, bool expires) {
     insert_sorted(showing_.edit(at), id);
   }
   count(session, 1);
+  index_used(id, session.used, 1);
+  if (session.is_inactive) inactive_.try_emplace(id);
   if (expires) expiries_.add(expiry_of(id, session));
   auto [row, is_new] = rows_.try_emplace(id);
   CHECK(is_new);
@@ -143,6 +199,8 @@ Session SessionTable::take(SessionId id) {
   Session session = std::move(rows_.edit(id));
   rows_.erase(id);
   count(session, -1);
+  index_used(id, session.used, -1);
+  if (session.is_inactive) inactive_.erase(id);
   if (expiries_.contains(expiry_of(id, session))) expiries_.remove(expiry_of(id, session));
   for_each_parent(id, session, [&](SessionId parent) {
     Family& family = families_.edit(parent);
@@ -200,33 +258,47 @@ Session& SessionTable::export_session(SessionId id, bool is_active, ExportedStat
   return copy;
 }
 
-void SessionTable::export_replies(const Selection& selection, GroupId group, ExportedState& to) const {
-  for (const auto& [id, session] : rows_) {
-    if (needs_mark(session, selection, group)) export_session(id, false, to);
-    for (const auto& [sequence, outcome] : session.outcomes) {
-      const auto about = session.about.find(sequence);
-      const bool stays =
-          about != session.about.end() && !about->second.empty() && !selection.has(about->second);
-      // A request for a pool is filed under its first name, but may have been granted another.
-      const auto* granted = base::get_if<Granted>(&outcome);
-      if (stays && (granted == nullptr || !to.holds.contains(granted->token))) continue;
-      Session& copy = export_session(id, false, to);
-      copy.outcomes.emplace(sequence, outcome);
-      if (about != session.about.end()) copy.about.insert(*about);
-      copy.overflowed = session.overflowed;
-    }
+// Below level 4, a reply that is not filed under a name goes along with every export.
+void SessionTable::export_replies(const Selection& selection, GroupId group, base::Level level,
+                                  ExportedState& to) const {
+  if (level < base::kLevelFourth) {
+    for (const auto& [id, session] : rows_) export_replies_of(id, session, selection, group, to);
+    return;
+  }
+  auto ids = users_of(selection);
+  const auto users = std::ssize(ids);
+  for (const auto& [id, exported] : to.sessions) {
+    if (!std::binary_search(ids.begin(), ids.begin() + users, id)) ids.push_back(id);
+  }
+  for (const SessionId id : ids) export_replies_of(id, rows_.at(id), selection, group, to);
+}
+
+void SessionTable::export_replies_of(SessionId id, const Session& session, const Selection& selection,
+                                     GroupId group, ExportedState& to) const {
+  if (needs_mark(session, selection, group)) export_session(id, false, to);
+  for (const auto& [sequence, outcome] : session.outcomes) {
+    const auto about = session.about.find(sequence);
+    const bool stays =
+        about != session.about.end() && !about->second.empty() && !selection.has(about->second);
+    // A request for a pool is filed under its first name, but may have been granted another.
+    const auto* granted = base::get_if<Granted>(&outcome);
+    if (stays && (granted == nullptr || !to.holds.contains(granted->token))) continue;
+    Session& copy = export_session(id, false, to);
+    copy.outcomes.emplace(sequence, outcome);
+    if (about != session.about.end()) copy.about.insert(*about);
+    copy.overflowed = session.overflowed;
   }
 }
 
 Session& SessionTable::import_session(SessionId id, const Session& exported, const ClockShift& shift) {
   if (!rows_.contains(id)) add(id, identity_of(exported), false);
   Session& session = rows_.edit(id);
-  session.used.add(exported.used);
+  add_used(id, session, exported.used);
   if (session.is_inactive) {
     LogTime end = exported.end;
     shift(end);
     set_end(id, session, std::max(session.end, end));
-    session.is_inactive = exported.is_inactive;
+    if (!exported.is_inactive) activate(id);
   }
   return session;
 }
@@ -309,7 +381,7 @@ void SessionTable::digest(Hasher& hasher) const {
 }
 
 void SessionTable::check(Validator& validator) const {
-  std::size_t expiring = 0, memberships = 0, shown = 0;
+  std::size_t expiring = 0, memberships = 0, shown = 0, users = 0, inactive = 0;
   std::map<std::string_view, std::size_t> counts;
   for (const auto& [key, session] : rows_) {
     const SessionId id = key;
@@ -323,6 +395,13 @@ void SessionTable::check(Validator& validator) const {
     });
     for (const Token token : session.shown) CHECK(std::ranges::binary_search(showing_.at(token), id));
     shown += session.shown.size();
+    const UsedNames& used = session.used;
+    const bool is_user = !used.is_known || used.range;
+    CHECK(is_one_name(used) ? users_of_one_name_.contains({used.range->first, id})
+                            : users_of_a_range_.contains(id) == is_user);
+    users += is_user ? 1 : 0;
+    CHECK(inactive_.contains(id) == session.is_inactive);
+    inactive += session.is_inactive ? 1 : 0;
     session.entries.check();
     ++counts[session.by.view()];
   }
@@ -334,6 +413,7 @@ void SessionTable::check(Validator& validator) const {
   }
   for (const auto& [token, ids] : showing_) shown -= ids.size();
   CHECK(expiring == expiries_.entries().size() && memberships == 0 && shown == 0);
+  CHECK(users == users_of_one_name_.size() + users_of_a_range_.size() && inactive == inactive_.size());
   rows_.check();
   families_.check();
   expiries_.entries().check();
@@ -341,7 +421,8 @@ void SessionTable::check(Validator& validator) const {
 
 bool SessionTable::shed(std::size_t& budget) {
   return rows_.shed(budget) && expiries_.shed(budget) && families_.shed(budget) && showing_.shed(budget) &&
-         counts_.shed(budget);
+         counts_.shed(budget) && users_of_one_name_.shed(budget) && users_of_a_range_.shed(budget) &&
+         inactive_.shed(budget);
 }
 
 }  // namespace lock

@@ -1,5 +1,5 @@
-// The sessions, indexed by their expiry, by the sessions that they run under and by the tokens that they
-// show.
+// The sessions, indexed by their expiry, by the sessions that they run under, by the tokens that they show
+// and by the names that they have used.
 #pragma once
 
 #include <map>
@@ -51,6 +51,10 @@ class SessionTable {
   bool any_in_family(SessionId owner, See see) const;
   // Returns the sessions that show the token, or null.
   const std::vector<SessionId>* showing(Token token) const;
+  // Returns the sessions that may have used a selected name, in order.
+  std::vector<SessionId> users_of(const Selection& selection) const;
+  // Returns the inactive sessions that the group has opened, in order.
+  std::vector<SessionId> inactive_of(GroupId owner) const;
   // The account of anonymous clients is empty.
   std::size_t count_of(std::string_view account) const;
 
@@ -58,12 +62,14 @@ class SessionTable {
   void add(SessionId id, Session session, bool expires);
   Session take(SessionId id);
   // The reference is valid until a session is added or taken. The caller must not change `end`, `owner`,
-  // `ancestors`, `by` or `shown`, which are indexed.
+  // `ancestors`, `by`, `shown`, `used` or `is_inactive`, which are indexed.
   Session& edit(SessionId id) { return rows_.edit(id); }
   Session* edit_if_present(SessionId id);
   // `session` is the result of edit(id).
   void set_end(SessionId id, Session& session, LogTime end);
   void set_account(Session& session, base::Bytes account);
+  void add_used(SessionId id, Session& session, const UsedNames& names);
+  void activate(SessionId id);
   // The session expires in this group from now on, but not before `end`.
   void expire_from(SessionId id, LogTime end);
   // `change` is 1 for a new hold and -1 for one that has ended.
@@ -74,7 +80,7 @@ class SessionTable {
   // Returns the exported copy of a session, which also stays here. An inactive copy only remembers replies.
   Session& export_session(SessionId id, bool is_active, ExportedState& to) const;
   // Exports the replies that concern the selected names, so that a retry finds them in the other group.
-  void export_replies(const Selection& selection, GroupId group, ExportedState& to) const;
+  void export_replies(const Selection& selection, GroupId group, base::Level level, ExportedState& to) const;
   // Adds the session if it is new.
   Session& import_session(SessionId id, const Session& exported, const ClockShift& shift);
   void import_replies(SessionId id, const Session& exported, const ClockShift& shift,
@@ -88,12 +94,19 @@ class SessionTable {
  private:
   Invalid validate(SessionId id, const Session& session, Validator& validator) const;
   void count(const Session& session, int change);
+  // `sign` is 1 to add the session to the index and -1 to remove it.
+  void index_used(SessionId id, const UsedNames& used, int sign);
+  void export_replies_of(SessionId id, const Session& session, const Selection& selection, GroupId group,
+                         ExportedState& to) const;
 
   Rows rows_;
   ExpiryQueue expiries_;
   base::CowMap<SessionId, Family> families_;
   base::CowMap<Token, std::vector<SessionId>> showing_;
   base::CowMap<std::string, std::size_t> counts_;  // by account
+  base::CowMap<std::pair<std::string, SessionId>, bool> users_of_one_name_;
+  base::CowMap<SessionId, bool> users_of_a_range_;  // or of names that are not known
+  base::CowMap<SessionId, bool> inactive_;
 };
 
 template <class See>

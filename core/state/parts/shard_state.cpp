@@ -90,8 +90,14 @@ bool ShardState::is_due(const Transfer& transfer) const {
          outbox->second.last - outbox->second.waiting.size() >= transfer.last_message;
 }
 
+// No session is renewed while it is in transit, so the sessions must not wait behind the audit trail.
+bool ShardState::is_retirement_due() const {
+  return placement_ && placement_->retiring && (placement_->is_retired || !in_transit(GroupId(0)));
+}
+
 std::optional<std::uint64_t> ShardState::due_move() const {
   if (!placement_) return std::nullopt;
+  if (is_retirement_due()) return kRemovalOfGroups;
   for (const auto& [id, transfer] : placement_->transfers) {
     if (is_due(transfer)) return id;
   }

@@ -61,6 +61,8 @@ class ShardState {
   // Returns a move whose next step is due.
   std::optional<std::uint64_t> due_move() const;
   bool is_due(const Transfer& transfer) const;
+  bool is_retirement_due() const;
+  bool is_retired() const { return placement_ && placement_->is_retired; }
 
   SentMessage send(GroupId to, std::shared_ptr<const GroupMessage> message);
   // Returns the newest message to the group if the group has not acknowledged it.

@@ -5,10 +5,50 @@
 namespace lock {
 namespace {
 
-std::vector<std::string> patterns_of(const Policy& policy) {
-  std::vector<std::string> patterns;
-  for (const auto& [pattern, quota] : policy.state().quotas) patterns.push_back(pattern);
-  return patterns;
+std::vector<QuotaScope> scopes_of(const State& state) {
+  std::vector<QuotaScope> scopes;
+  const auto& uncounted = state.head.uncounted_quotas;
+  for (const auto& [pattern, quota] : state.access.policy().state().quotas) {
+    const auto at = uncounted.find(pattern);
+    scopes.push_back({pattern, at == uncounted.end() ? std::nullopt : std::optional(at->second)});
+  }
+  return scopes;
+}
+
+void update_usage(State& state) {
+  const auto scopes = std::make_shared<const std::vector<QuotaScope>>(scopes_of(state));
+  state.locks.count_usage(scopes);
+  state.records.count_usage(scopes);
+  state.keys.count_usage(scopes);
+  state.jobs.count_usage(scopes);
+  state.pools.count_usage(scopes);
+}
+
+// Returns the name before which no table has more than `budget` rows to count, or nullopt if none has more in
+// all. Charges the budget.
+std::optional<std::string> end_of_step(const State& state, const std::string& pattern,
+                                       const std::string& from, std::size_t& budget) {
+  std::optional<std::string> end;
+  std::size_t most = 0;
+  const auto limit_by = [&](const auto& rows, std::string_view scope) {
+    std::size_t seen = 0;
+    for_each_covered(pattern, from, rows, scope, [&](const std::string& name, const auto&) {
+      if (seen == budget) {
+        end = std::min(name, end.value_or(name));
+        return false;
+      }
+      most = std::max(most, ++seen);
+      return true;
+    });
+  };
+  limit_by(state.locks.names(), "");
+  limit_by(state.locks.pool_queues(), "");
+  limit_by(state.records.rows(), "");
+  limit_by(state.keys.rows(), kKeyScope);
+  limit_by(state.jobs.rows(), "");
+  limit_by(state.pools.rows(), "");
+  budget -= most;
+  return end;
 }
 
 }  // namespace
@@ -29,15 +69,38 @@ Usage State::usage(std::size_t quota) const {
 }
 
 void State::set_policy(Policy policy) {
-  if (policy.state().quotas != access.policy().state().quotas) {
-    const auto patterns = std::make_shared<const std::vector<std::string>>(patterns_of(policy));
-    locks.count_usage(patterns);
-    records.count_usage(patterns);
-    keys.count_usage(patterns);
-    jobs.count_usage(patterns);
-    pools.count_usage(patterns);
+  const auto &quotas = policy.state().quotas, &earlier = access.policy().state().quotas;
+  const bool changes_quotas = quotas != earlier;
+  std::erase_if(head.uncounted_quotas, [&](const auto& entry) { return !quotas.contains(entry.first); });
+  for (const auto& [pattern, quota] : quotas) {
+    if (head.level >= base::kLevelFourth && !earlier.contains(pattern))
+      head.uncounted_quotas.emplace(pattern, "");
   }
   access.set_policy(std::move(policy));
+  if (changes_quotas) count_quotas();
+}
+
+Invalid State::restore_policy(Policy policy, UncountedQuotas uncounted) {
+  for (const auto& [pattern, from] : uncounted) {
+    if (!policy.state().quotas.contains(pattern)) return "a quota that is being counted does not exist";
+  }
+  access.set_policy(std::move(policy));
+  head.uncounted_quotas = std::move(uncounted);
+  update_usage(*this);
+  return nullptr;
+}
+
+void State::count_quotas() {
+  auto& uncounted = head.uncounted_quotas;
+  for (std::size_t budget = head.limits.tuning.quota_names; budget > 0 && !uncounted.empty();) {
+    auto& [pattern, from] = *uncounted.begin();
+    if (auto end = end_of_step(*this, pattern, from, budget)) {
+      from = std::move(*end);
+    } else {
+      uncounted.erase(uncounted.begin());
+    }
+  }
+  update_usage(*this);
 }
 
 Invalid State::validate_pool_waiters() const {
@@ -68,6 +131,7 @@ std::uint64_t State::digest() const {
   shards.digest(hasher);
   jobs.digest(hasher);
   pools.digest(hasher);
+  if (!head.uncounted_quotas.empty()) hasher(head.uncounted_quotas);
   return hasher.value();
 }
 
@@ -76,10 +140,10 @@ void State::check() const {
   const auto& grace = head.grace_period;
   CHECK(!grace || (grace->since <= head.stamp && grace->until > head.stamp));
   check_valid(shards.validate());
-  const auto patterns = patterns_of(access.policy());
+  const auto scopes = scopes_of(*this);
   for (const UsageCounter* usage :
        {&locks.usage(), &records.usage(), &keys.usage(), &jobs.usage(), &pools.usage()})
-    CHECK(usage->patterns() ? *usage->patterns() == patterns : patterns.empty());
+    CHECK(usage->scopes() ? *usage->scopes() == scopes : scopes.empty());
   sessions.check(validator);
   locks.check(sessions, validator);
   records.check(locks, validator);

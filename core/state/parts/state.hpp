@@ -26,8 +26,12 @@ struct State {
   const ExpiryQueue::Entries::value_type* next_expiry() const;
   // `quota` is an index into Policy::State::quotas.
   Usage usage(std::size_t quota) const;
-  // Recounts the usage if the quotas have changed.
+  // Counts the usage of new quotas. From level 4 it takes only the first step of that.
   void set_policy(Policy policy);
+  // Requires that the state has no rows yet.
+  Invalid restore_policy(Policy policy, UncountedQuotas uncounted);
+  // Takes the next step for Header::uncounted_quotas.
+  void count_quotas();
 
   // A request for a pool must wait only for enabled members of that pool.
   Invalid validate_pool_waiters() const;

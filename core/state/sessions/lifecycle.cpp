@@ -87,6 +87,14 @@ std::optional<Refused> refuse_over_limit(const Context& ctx, const OpenSession& 
                        : refusal(Code::session_share_used, share.own, limit);
 }
 
+// From level 4, the removal of a group does not visit the sessions that were registered there.
+void drop_removed_groups(const Context& ctx, Session& session) {
+  std::erase_if(session.registrations, [&](const SessionRegistration& registration) {
+    return ctx.head.level >= base::kLevelFourth && ctx.shards.placement() != nullptr &&
+           ctx.shards.placement()->is_gone(registration.to);
+  });
+}
+
 void report_expiry(Context& ctx, SessionId id) {
   ctx.send(ctx.shards.placement()->owning_group(id), GroupMessage{RemoteSessionEnded{id, true}});
 }
@@ -123,6 +131,7 @@ Reply apply(Context& ctx, const KeepAlive& request) {
   CHECK(end >= session->end);
   ctx.sessions.set_end(request.session, *session, end);
   KeptAlive kept{Lease{ctx.head.stamp, end}};
+  drop_removed_groups(ctx, *session);
   if (!session->registrations.empty()) kept.acknowledged = session->acknowledged;
   if (const auto& shift = session->client_clock) (*shift)(kept.lease.stamp, kept.lease.end);
   kept.is_adopted = session->client_clock.has_value();
@@ -155,7 +164,8 @@ Reply apply(Context& ctx, const CloseSession& request) {
 }
 
 Sequence end_session(Context& ctx, SessionId id, EndReason reason) {
-  const Session session = ctx.sessions.take(id);
+  Session session = ctx.sessions.take(id);
+  drop_removed_groups(ctx, session);
   const bool has_expired = reason == EndReason::session_expired;
   for (const SessionRegistration& registration : session.registrations) {
     ctx.send(registration.to, GroupMessage{RemoteSessionEnded{id, has_expired}});

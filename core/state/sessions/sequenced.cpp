@@ -154,7 +154,7 @@ Reply apply(Context& ctx, const Sequenced& request) {
   if (session.is_inactive) return Elsewhere{ctx.shards.group()};
   if (session.used.is_known) {
     const auto name = name_in(request.operation);
-    session.used.add(name.empty() ? KeyRange() : only(name));
+    ctx.sessions.add_used(request.session, session, {true, name.empty() ? KeyRange() : only(name)});
   }
   // This refusal cannot be stored, yet a duplicate of the request must never be executed later. So every new
   // request up to this number stays refused.

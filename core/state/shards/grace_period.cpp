@@ -32,9 +32,7 @@ void broadcast_end_of_grace_period(Context& ctx) {
 
 void end_grace_period(Context& ctx) {
   ctx.head.grace_period.reset();
-  for (const auto& [name, lock] : ctx.locks.names()) {
-    if (!lock.queue.empty()) ctx.freed.push_back(name);
-  }
+  for (const auto& [name, unused] : ctx.locks.awaited_names()) ctx.freed.push_back(name);
 }
 
 Reply apply(Context& ctx, const EndGracePeriod& request) {
@@ -53,8 +51,7 @@ Reply apply(Context& ctx, const EndGracePeriod& request) {
   return Updated{1};
 }
 
-// The period expires with the next millisecond instead of now, because a merge of the groups delivers this
-// message too and must grant nothing (snapshot/merge.cpp).
+// The period expires with the next millisecond, so the entry of the message grants nothing.
 void receive(Context& ctx, const GracePeriodEnded&) {
   if (auto& grace = ctx.head.grace_period) grace->until = ctx.head.stamp + Millis(1);
 }

@@ -5,22 +5,10 @@
 
 #include "core/api/split_points.hpp"
 #include "core/state/auth/authorization.hpp"
+#include "core/state/shards/step_size.hpp"
 
 namespace lock {
 namespace {
-
-constexpr std::size_t kWaiterBytes = 256;  // an estimate, also for a run of a job
-// With this estimate, the members that one step ties stay below Tuning::tied_names.
-constexpr std::size_t kMemberBytes = 1'024;
-
-// A name takes along the whole pool that it names, or of which it is a member.
-std::size_t bytes_of_job_and_pool(const State& state, const std::string& name) {
-  const Job* job = state.jobs.find(name);
-  const PoolMember* member = state.pools.find(name);
-  const std::size_t members = state.pools.members_of(name).size() +
-                              (member == nullptr ? 0 : state.pools.members_of(member->pool).size());
-  return (job == nullptr ? 0 : kWaiterBytes * job->runs.size()) + kMemberBytes * members;
-}
 
 // Registers the exported sessions at the other group and sends the message.
 void send_export(Context& ctx, GroupId to, RangeExported message) {
@@ -43,8 +31,8 @@ void send_export(Context& ctx, GroupId to, RangeExported message) {
 // If more sessions need their marks than one message takes, sends a batch of them and returns true.
 bool send_marks_first(Context& ctx, const Selection& selection, GroupId to) {
   RangeExported message{{}, begin_export(ctx.head)};
-  for (const auto& [id, session] : ctx.sessions.rows()) {
-    if (!needs_mark(session, selection, to)) continue;
+  for (const SessionId id : ctx.sessions.users_of(selection)) {
+    if (!needs_mark(ctx.sessions.at(id), selection, to)) continue;
     if (message.part.sessions.size() == ctx.head.limits.tuning.move_sessions) {
       send_export(ctx, to, std::move(message));
       return true;
@@ -78,7 +66,7 @@ void export_selection(Context& ctx, const Selection& selection, GroupId to) {
   // keys.
   const bool takes_all_keys = had_torn_keys && ctx.shards.owned(key_scope()).empty();
   ctx.keys.export_names(takes_all_keys ? Selection() : selection, ctx.sessions, message.part);
-  ctx.sessions.export_replies(selection, to, message.part);
+  ctx.sessions.export_replies(selection, to, ctx.head.level, message.part);
   message.part.audit = ctx.head.last.audit;
   message.moves = ++ctx.shards.edit().moves;
   ctx.out.left.insert(ctx.out.left.end(), message.names.begin(), message.names.end());
@@ -94,9 +82,11 @@ bool is_tied_or_busy(const State& state, const std::string& name) {
 std::vector<std::string> choose_single_names(const Context& ctx, const MoveNames& request) {
   std::vector<std::string> chosen;
   StepBudget budget{ctx.head.limits.tuning.move_names, ctx.head.limits.tuning.move_bytes};
+  TiedSets sets(ctx.state, budget.bytes);
   const auto consider = [&](const std::string& name) {
     if (budget.is_spent() || !check_name(name) || ctx.shards.other_owner(name)) return;
     if (request.idle_only && is_tied_or_busy(ctx.state, name)) return;
+    if (!sets.admit(name)) return;
     budget.charge(bytes_of(ctx.state, name) + bytes_of_job_and_pool(ctx.state, name));
     chosen.push_back(name);
   };
@@ -123,60 +113,6 @@ Reply move_single_names(Context& ctx, const MoveNames& request) {
 }
 
 }  // namespace
-
-void StepBudget::charge(std::size_t bytes_of_name) {
-  names -= std::min<std::size_t>(names, 1);
-  bytes -= std::min(bytes, bytes_of_name);
-}
-
-std::size_t bytes_of(const State& state, const std::string& name) {
-  if (is_scoped(name)) {
-    const KeyState* key = state.keys.find(name.substr(kKeyScope.size()));
-    return key == nullptr ? 0 : key->value.size();
-  }
-  const LockState* lock = state.locks.find(name);
-  const RecordState* record = state.records.find(name);
-  return (lock == nullptr ? 0 : kWaiterBytes * lock->queue.size()) +
-         (record == nullptr ? 0 : record->value.size());
-}
-
-KeyRange first_batch(const State& state, KeyRange names, StepBudget& budget) {
-  const auto& locks = state.locks.names();
-  const auto& records = state.records.rows();
-  const auto& keys = state.keys.rows();
-  auto lock = locks.lower_bound(names.first);
-  auto record = records.lower_bound(names.first);
-  auto key = state.keys.first_from(names.first);
-  for (;;) {
-    std::optional<std::string> next;
-    const auto consider = [&](const std::string& name) {
-      if (contains(names, name) && (!next || name < *next)) next = name;
-    };
-    if (lock != locks.end()) consider(lock->first);
-    if (record != records.end()) consider(record->first);
-    if (key != keys.end()) consider(scoped(key->first));
-    if (!next) return names;
-    if (budget.is_spent()) return {names.first, std::move(*next)};
-    budget.charge(bytes_of(state, *next));
-    if (lock != locks.end() && lock->first == *next) ++lock;
-    if (record != records.end() && record->first == *next) ++record;
-    if (key != keys.end() && scoped(key->first) == *next) ++key;
-  }
-}
-
-KeyRange fit_jobs_and_pools(const State& state, KeyRange names, const StepBudget& whole) {
-  const auto fit = [&](const auto& rows) {
-    StepBudget budget = whole;
-    for (auto at = rows.lower_bound(names.first); at != rows.end() && contains(names, at->first); ++at) {
-      if (budget.is_spent()) return void(names.end = at->first);
-      budget.charge(bytes_of_job_and_pool(state, at->first));
-    }
-  };
-  fit(state.jobs.rows());
-  fit(state.pools.rows());
-  fit(state.pools.pools());
-  return names;
-}
 
 ExportedState begin_export(const Header& head) {
   return {head.stamp, head.last.token, head.last.revision, {}, {}, {}, {}, {}};
@@ -212,8 +148,9 @@ Reply apply(Context& ctx, const MoveNames& request) {
   const auto owned = request.to != self ? placement->places.first_at(self, request.names) : std::nullopt;
   if (!owned) return moved;
   StepBudget budget{ctx.head.limits.tuning.move_names, ctx.head.limits.tuning.move_bytes};
-  const KeyRange names = fit_jobs_and_pools(ctx.state, *owned, budget);
-  const auto is_exported = export_names(ctx, {first_batch(ctx.state, names, budget)}, request.to);
+  const KeyRange names = first_batch(ctx.state, fit_jobs_and_pools(ctx.state, *owned, budget), budget);
+  const auto is_exported =
+      export_names(ctx, {fit_tied_names(ctx.state, names, ctx.head.limits.tuning.move_bytes)}, request.to);
   if (!is_exported) return is_exported.failure();
   if (!is_exported.value()) return NamesMoved{false};
   moved.all = !ctx.shards.placement()->places.first_at(self, request.names);

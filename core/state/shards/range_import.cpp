@@ -39,6 +39,17 @@ void import_waiters(Context& ctx, const ExportedState& from, const Arrivals& wai
   }
 }
 
+// A change of the rules does not reach a waiter that is in transit.
+void authorize_waiters(Context& ctx, const ExportedState& from) {
+  std::set<std::string> pools;
+  for (const auto& [name, member] : from.members) pools.insert(member.pool);
+  auto sessions = ctx.head.level >= base::kLevelFourth ? std::set<SessionId>() : ctx.locks.waiting_sessions();
+  for (const auto& [id, exported] : from.sessions) {
+    if (!exported.waiting.empty() && ctx.sessions.find(id) != nullptr) sessions.insert(id);
+  }
+  refuse_forbidden_waiters(ctx, pools, sessions);
+}
+
 // Reports the whole ranges around the new names. That replaces the earlier reports about them, so the
 // directory does not grow with the number of moves.
 RangeImported report_around(Placement& placement, const std::vector<KeyRange>& names) {
@@ -107,10 +118,7 @@ void import_state(Context& ctx, const ExportedState& from) {
   const Arrivals waiters = waiters_by_arrival(from);
   import_waiters(ctx, from, waiters);
   for (const SessionId id : ended) end_session(ctx, id, EndReason::session_expired);
-  // A change of the rules does not reach a waiter that is in transit.
-  std::set<std::string> pools;
-  for (const auto& [name, member] : from.members) pools.insert(member.pool);
-  if (!waiters.empty() && ctx.head.level >= base::kLevelThird) refuse_forbidden_waiters(ctx, pools);
+  if (!waiters.empty() && ctx.head.level >= base::kLevelThird) authorize_waiters(ctx, from);
   // Requests that waited in two groups may form a cycle now that they are in one.
   std::vector<WaiterId> imported;
   for (const auto& [arrival, id, sequence] : waiters) imported.emplace_back(id, sequence);

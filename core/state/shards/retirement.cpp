@@ -20,13 +20,8 @@ void retire_next(Context& ctx) {
 }
 
 void adopt_sessions(Context& ctx, GroupId from) {
-  std::vector<SessionId> adopted;
-  const auto& sessions = ctx.sessions.rows();
-  for (auto at = sessions.upper_bound(before_first_session_of(from));
-       at != sessions.end() && owning_group_of(at->first) == from; ++at)
-    adopted.push_back(at->first);
-  for (const SessionId id : adopted) {
-    ctx.sessions.edit(id).is_inactive = false;
+  for (const SessionId id : ctx.sessions.inactive_of(from)) {
+    ctx.sessions.activate(id);
     ctx.sessions.expire_from(id, ctx.head.stamp + Millis(1));
   }
   std::erase_if(ctx.shards.edit().expired_sessions,
@@ -40,11 +35,71 @@ void remove_from_map(Context& ctx, GroupId group) {
   Placement& placement = ctx.shards.edit();
   placement.gone = group;
   placement.outboxes[group].waiting = {};
+  if (ctx.head.level >= base::kLevelFourth) return;
   const auto is_there = [&](const SessionRegistration& registration) { return registration.to == group; };
   for (const auto& [id, session] : SessionTable::Rows(ctx.sessions.rows())) {
     if (std::ranges::any_of(session.registrations, is_there))
       std::erase_if(ctx.sessions.edit(id).registrations, is_there);
   }
+}
+
+GroupRetired begin_handover(const Context& ctx) {
+  GroupRetired message{ctx.shards.group(), begin_export(ctx.head), {}};
+  message.part.audit = ctx.head.last.audit;
+  return message;
+}
+
+void export_whole(const Context& ctx, SessionId id, const Session& session, ExportedState& to) {
+  // The client of a remote session may still have to learn that it has lost a hold here.
+  if (ctx.shards.is_remote(id) && session.taken.empty()) return;
+  Session& copy = ctx.sessions.export_session(id, true, to);
+  copy.taken = session.taken;
+  copy.outcomes = session.outcomes;
+  copy.overflowed = session.overflowed;
+}
+
+// This is how level 3 retires a group.
+void hand_over_at_once(Context& ctx) {
+  GroupRetired message = begin_handover(ctx);
+  const auto send_if_full = [&] {
+    if (message.part.sessions.size() + message.audit.size() >= ctx.head.limits.tuning.move_sessions)
+      ctx.send(GroupId(0), GroupMessage{std::exchange(message, begin_handover(ctx))});
+  };
+  for (const auto& [id, session] : ctx.sessions.rows()) {
+    export_whole(ctx, id, session, message.part);
+    send_if_full();
+  }
+  for (const auto& [number, entry] : ctx.state.audit.entries()) {
+    message.audit.emplace(number, *entry.record);
+    send_if_full();
+  }
+  message.is_last = true;
+  ctx.send(GroupId(0), GroupMessage{std::move(message)});
+  ctx.sessions = {};
+  ctx.shards.edit().is_retired = true;
+}
+
+// The group serves its sessions until the first group has the audit trail.
+void hand_over_one_batch(Context& ctx) {
+  const std::size_t max = ctx.head.limits.tuning.move_sessions;
+  GroupRetired message = begin_handover(ctx);
+  Placement& placement = ctx.shards.edit();
+  const auto& entries = ctx.state.audit.entries();
+  auto entry = entries.upper_bound(*placement.retiring);
+  for (; entry != entries.end() && message.audit.size() < max; ++entry) {
+    message.audit.emplace(entry->first, *entry->second.record);
+    placement.retiring = entry->first;
+  }
+  placement.is_retired = placement.is_retired || entry == entries.end();
+  const auto& sessions = ctx.sessions.rows();
+  for (std::size_t taken = 0; placement.is_retired && taken < max && !sessions.empty(); ++taken) {
+    const SessionId id = sessions.begin()->first;
+    export_whole(ctx, id, sessions.begin()->second, message.part);
+    ctx.sessions.take(id);
+  }
+  message.is_last = entry == entries.end() && sessions.empty();
+  if (message.is_last) placement.retiring.reset();
+  ctx.send(GroupId(0), GroupMessage{std::move(message)});
 }
 
 }  // namespace
@@ -62,32 +117,16 @@ Checked<std::string> change_map(Context& ctx, const RemoveGroups&) {
 }
 
 void receive(Context& ctx, const RetireGroup&) {
-  // Only a recovery can find names here: it delivers this message to a log that ends early.
   if (!ctx.shards.owned({}).empty()) return;
-  GroupRetired message{ctx.shards.group(), begin_export(ctx.head), {}};
-  message.part.audit = ctx.head.last.audit;
-  const GroupRetired empty = message;
-  const auto send_if_full = [&] {
-    if (message.part.sessions.size() + message.audit.size() >= ctx.head.limits.tuning.move_sessions)
-      ctx.send(GroupId(0), GroupMessage{std::exchange(message, empty)});
-  };
-  for (const auto& [id, session] : ctx.sessions.rows()) {
-    // The client of a remote session may still have to learn that it has lost a hold here.
-    if (ctx.shards.is_remote(id) && session.taken.empty()) continue;
-    Session& copy = ctx.sessions.export_session(id, true, message.part);
-    copy.taken = session.taken;
-    copy.outcomes = session.outcomes;
-    copy.overflowed = session.overflowed;
-    send_if_full();
-  }
-  for (const auto& [number, entry] : ctx.state.audit.entries()) {
-    message.audit.emplace(number, *entry.record);
-    send_if_full();
-  }
-  message.is_last = true;
-  ctx.send(GroupId(0), GroupMessage{std::move(message)});
-  ctx.sessions = {};
-  ctx.shards.edit().is_retired = true;
+  if (ctx.head.level < base::kLevelFourth) return hand_over_at_once(ctx);
+  ctx.shards.edit().retiring = 0;
+  hand_over_one_batch(ctx);
+}
+
+Reply continue_retirement(Context& ctx) {
+  if (ctx.shards.is_retirement_due()) hand_over_one_batch(ctx);
+  ctx.sent.clear();
+  return MapChanged{};
 }
 
 void receive(Context& ctx, const GroupRetired& message) {
@@ -98,7 +137,12 @@ void receive(Context& ctx, const GroupRetired& message) {
   }
   auto audit = message.audit;
   for (auto& [number, record] : audit) ClockShift{message.part.stamp, ctx.head.stamp}(record.at);
-  ctx.state.audit.merge(std::move(audit), ctx.head.limits.audit_entries);
+  const bool is_fourth_level = ctx.head.level >= base::kLevelFourth;
+  // A trail that is longer than a lowered limit shrinks with its new entries, not at once.
+  const std::size_t kept = is_fourth_level ? ctx.state.audit.entries().size() : 0;
+  ctx.state.audit.merge(std::move(audit), std::max(kept, ctx.head.limits.audit_entries));
+  // The version of the map shows a waiting client that the removal advances.
+  if (is_fourth_level) ctx.shards.edit_map();
   if (!message.is_last) return;
   remove_from_map(ctx, message.group);
   adopt_sessions(ctx, message.group);
@@ -107,6 +151,8 @@ void receive(Context& ctx, const GroupRetired& message) {
 
 // The reply waits until the first group has the sessions.
 Reply redirect_to_first(Context& ctx) {
+  // The last sessions have not been sent yet, so the client has to retry.
+  if (ctx.shards.placement()->retiring) return LeadershipLost{};
   if (const auto message = ctx.shards.in_transit(GroupId(0))) ctx.sent.push_back(*message);
   return Elsewhere{GroupId(0)};
 }

@@ -9,6 +9,8 @@ namespace lock {
 // Returns the text of the audit entry, or an empty text if there is none.
 Checked<std::string> change_map(Context& ctx, const RemoveGroups& request);
 void receive(Context& ctx, const RetireGroup& message);
+// Hands the next batch over, if that is due.
+Reply continue_retirement(Context& ctx);
 void receive(Context& ctx, const GroupRetired& message);
 // Returns the reply of a retired group to any command but those that carry its messages.
 Reply redirect_to_first(Context& ctx);

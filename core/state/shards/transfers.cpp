@@ -5,6 +5,7 @@
 
 #include "core/state/shards/range_export.hpp"
 #include "core/state/shards/range_import.hpp"
+#include "core/state/shards/step_size.hpp"
 
 namespace lock {
 namespace {
@@ -56,12 +57,14 @@ void copy_step(Context& ctx, std::uint64_t move, Transfer& transfer) {
   ctx.send(transfer.next, GroupMessage{std::move(message)});
 }
 
-// Returns as much of the start of the range as one switch can carry.
+StepBudget budget_of_switch(const Tuning& tuning) {
+  return {tuning.switch_names,
+          tuning.move_bytes * std::max<std::size_t>(tuning.switch_names / tuning.move_names, 1)};
+}
+
+// Returns as much of the start of the range as one switch can carry, without the names that are tied to it.
 KeyRange switchable_part(const State& state, const Transfer& transfer, KeyRange range) {
-  const Tuning& tuning = state.head.limits.tuning;
-  const StepBudget whole{
-      tuning.switch_names,
-      tuning.move_bytes * std::max<std::size_t>(tuning.switch_names / tuning.move_names, 1)};
+  const StepBudget whole = budget_of_switch(state.head.limits.tuning);
   range = fit_jobs_and_pools(state, std::move(range), whole);
   StepBudget budget = whole;
   // Charges the name, or ends the range before it.
@@ -75,7 +78,7 @@ KeyRange switchable_part(const State& state, const Transfer& transfer, KeyRange 
     if (!fits(at->first, bytes_of(state, at->first))) break;
   }
   budget = whole;
-  for (const auto& name : state.keys.bound_in(range)) {
+  for (const auto& name : state.keys.bound_in(range, whole.names + 1)) {
     if (!fits(name, bytes_of(state, name))) break;
   }
   budget = whole;
@@ -94,7 +97,8 @@ void switch_step(Context& ctx, Transfer& transfer) {
     transfer.phase = Phase::cleaning;
     return;
   }
-  const KeyRange range = switchable_part(ctx.state, transfer, *owned);
+  const KeyRange range = fit_tied_names(ctx.state, switchable_part(ctx.state, transfer, *owned),
+                                        budget_of_switch(ctx.head.limits.tuning).bytes);
   const auto is_exported =
       export_names(ctx, {range, {}, gaps(range, transfer.unsent.all_in(range))}, transfer.next);
   if (!is_exported) transfer.failure = is_exported.failure();
@@ -159,6 +163,7 @@ void receive(Context& ctx, const CopiesEnded& message) {
 Reply apply(Context& ctx, const ContinueMove& request) {
   Transfer* transfer = ctx.shards.has_transfers() ? find_transfer(ctx, request.move) : nullptr;
   if (transfer == nullptr || !ctx.shards.is_due(*transfer)) return MapChanged{};
+  if (ctx.head.level >= base::kLevelFourth) ++transfer->steps;
   if (request.failure && transfer->phase == Phase::switching) fail(*transfer, *request.failure);
   if (transfer->phase == Phase::copying) {
     copy_step(ctx, request.move, *transfer);

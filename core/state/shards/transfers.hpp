@@ -6,8 +6,7 @@
 //   switching  One message carries the ownership, the locks and the last changes. If those exceed the size of
 //              a step, the range is switched in several parts.
 //   cleaning   The source erases its copies and tells the destination, which erases those that it has not
-//   come
-//              to own and tells the first group.
+//              come to own and tells the first group.
 //
 // A move that is aborted before its first switch goes straight to cleaning.
 #pragma once

@@ -48,7 +48,8 @@ Rebuild::Head head_of(const Machine& machine) {
           machine.erased_keys().rows(),
           machine.jobs().size(),
           machine.pool_members().size(),
-          machine.state().head.epoch};
+          machine.state().head.epoch,
+          machine.state().head.uncounted_quotas};
 }
 
 // Puts elements into a piece until one is too many, and knows where that one stands.

@@ -1,26 +1,22 @@
-// Merges the machines of several groups into one, for a forced recovery or a restore.
+// Merges replicas of the groups of one cluster into one machine, for a recovery, a backup or a restore. It
+// copies rows and applies no command, so no limit of a move applies, and nothing is granted.
 #pragma once
 
-#include <cstdint>
-#include <map>
+#include <vector>
 
 #include "core/base/result.hpp"
-#include "core/state/machine.hpp"
+#include "core/state/snapshot/merge_sources.hpp"
 
 namespace lock {
 
-// When the machines' states were taken.
-enum class Moments : std::uint8_t {
-  // Each is at the end of its own log. A log may lack an export that another group has already imported; the
-  // importing group's state then counts.
-  ends_of_logs,
-  // Every name is in exactly one of the machines.
-  of_one_placement,
+struct Merged {
+  Machine machine;
+  Provenance provenance;
 };
 
-// `groups` includes the first group. Nothing is granted during the merge. A session of another group
-// continues with a full lease, unless it was opened or used in a group that is missing.
-base::Result<Machine> merge_groups(std::map<GroupId, Machine> groups,
-                                   Moments moments = Moments::ends_of_logs);
+// Each replica may be from any moment. One must be of the first group, and of two replicas of one group, the
+// later one in the list is the newer. Each name gets the newest state that any of them has. A session of
+// another group continues with a full lease, unless it was opened or used in a group that is missing.
+base::Result<Merged> merge_groups(const std::vector<Machine>& replicas);
 
 }  // namespace lock

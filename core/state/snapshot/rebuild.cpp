@@ -35,7 +35,8 @@ base::Status Rebuild::begin(const Head& head) {
     return verdict("the grace period is out of range");
   if (head.epoch.began > head.stamp) return verdict("the last recovery has a time in the future");
   state_.head = {head.level, limits, head.stamp, last, head.rest, head.full_disks, head.epoch};
-  state_.set_policy(Policy(head.policy));
+  if (const Invalid invalid = state_.restore_policy(Policy(head.policy), head.uncounted_quotas))
+    return verdict(invalid);
   if (head.placement) state_.shards = ShardState(*head.placement);
   state_.keys.erased().restore(head.erased_keys);
   validator_ = Validator(state_.head, state_.shards);

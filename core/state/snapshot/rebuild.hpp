@@ -42,9 +42,10 @@ class Rebuild {
     std::uint64_t jobs = 0;
     std::uint64_t pool_members = 0;
     Epoch epoch = {};
+    UncountedQuotas uncounted_quotas = {};
     FIELDS(stamp, counters, rest, settings, sessions, holds, blocks, records, audits,
            SINCE(2, policy, full_disks, keys, placement),
-           IGNORABLE_SINCE(3, erased_keys, jobs, pool_members, epoch));
+           IGNORABLE_SINCE(3, erased_keys, jobs, pool_members, epoch), IGNORABLE_SINCE(4, uncounted_quotas));
   };
 
   // The bounds that no setting moves are taken from `limits`.

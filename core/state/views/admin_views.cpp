@@ -23,11 +23,11 @@ std::vector<std::uint64_t> audit_numbers(const State& state, const GetAudit& que
     }
     if (!query.after) std::ranges::reverse(numbers);
   } else {
-    for (auto number = state.audit.last_before(query.name, end); number != 0 && number >= begin;
-         number = state.audit.next_before(query.name, number)) {
-      if (!query.after && numbers.size() == max) break;
+    state.audit.for_each_of(query.name, end, [&](std::uint64_t number) {
+      if (number < begin) return false;
       numbers.push_back(number);
-    }
+      return query.after || numbers.size() < max;
+    });
     if (query.after) std::ranges::reverse(numbers);
   }
   if (numbers.size() > max) numbers.resize(max);
@@ -40,7 +40,7 @@ AuditTrail view_audit(const State& state, const GetAudit& query, LogTime now) {
   const Limits& limits = state.head.limits;
   AuditTrail trail;
   if (state.shards.has_other_groups() && state.head.level >= base::kLevelThird)
-    trail.floor = state.head.last.audit;
+    trail.floor = state.shards.is_retired() ? kTokenEnd.value : state.head.last.audit;
   std::size_t bytes = 0;
   for (const std::uint64_t number : audit_numbers(state, query)) {
     const AuditRecord& record = state.audit.at(number);

@@ -7,6 +7,7 @@
 #include "sim/world/checks/backup_checks.hpp"
 #include "sim/world/checks/key_checks.hpp"
 #include "sim/world/checks/lock_checks.hpp"
+#include "sim/world/checks/merge_checks.hpp"
 #include "sim/world/checks/pool_job_checks.hpp"
 #include "sim/world/checks/raft_checks.hpp"
 #include "sim/world/checks/transition_checks.hpp"
@@ -20,7 +21,8 @@ struct SafetyChecks {
         keys(run, deployment),
         pools_and_jobs(run, deployment),
         backups(run, deployment),
-        transitions(run) {
+        transitions(run),
+        merges(run, transitions) {
     if (run.scenario.has_accounts()) access.emplace(deployment.servers);
   }
 
@@ -30,6 +32,7 @@ struct SafetyChecks {
   PoolJobChecks pools_and_jobs;
   BackupChecks backups;
   TransitionChecks transitions;
+  MergeChecks merges;
   std::optional<AccessChecker> access;  // exists if clients have accounts
 };
 

@@ -3,6 +3,7 @@
 #include "sim/invariants/hold_rules.hpp"
 #include "sim/invariants/record_rules.hpp"
 #include "sim/invariants/state_comparison.hpp"
+#include "sim/invariants/work_bound.hpp"
 
 namespace sim {
 
@@ -31,12 +32,21 @@ void TransitionChecks::on_new_cluster() {
   moved_ = {};
 }
 
+std::vector<lock::Machine> TransitionChecks::newest_states() const {
+  std::vector<lock::Machine> states;
+  states.reserve(groups_.size());
+  for (const auto& [group, replay] : groups_) states.push_back(replay.machine());
+  return states;
+}
+
 void TransitionChecks::apply(lock::Machine& machine, const raft::Entry& entry, const lock::Command* command) {
   const auto before = machine;
+  const auto earlier_work = check::work_done_by(machine);
   const auto applied =
       machine.apply(entry.stamp, command ? std::vector{*command} : std::vector<lock::Command>());
   const check::Transition step{command, applied, before, machine};
-  auto wrong = judge_refusal(step);
+  auto wrong = check::excessive_work(step, check::work_done_by(machine) - earlier_work);
+  if (!wrong) wrong = judge_refusal(step);
   const bool is_small = before.holds().size() + before.sessions().size() <= kJudgedRowsMax;
   if (!wrong && is_small) wrong = check::broken_hold_rule(step);
   if (!wrong && is_small) wrong = check::broken_record_rule(step);

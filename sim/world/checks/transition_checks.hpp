@@ -18,6 +18,8 @@ class TransitionChecks {
 
   void after_step(const Server& server, const std::vector<host::GroupId>& stepped);
   void on_new_cluster();
+  // Returns the newest state of each group that any server has applied.
+  std::vector<lock::Machine> newest_states() const;
 
  private:
   void apply(lock::Machine& machine, const raft::Entry& entry, const lock::Command* command);

@@ -39,5 +39,11 @@ TEST(MergedAuditTrail, HasNoPositionPastItsLastEntry) {
   EXPECT_EQ(merge_audit_trails(replies, true), expected);
 }
 
+TEST(MergedAuditTrail, HasTheEntriesOfAGroupThatIsBeingRemovedOnce) {
+  const GroupReplies replies = {{base::GroupId(0), trail_of({1, 2, 3}, false)},
+                                {base::GroupId(1), trail_of({2, 4}, false)}};
+  EXPECT_EQ(merge_audit_trails(replies, true).entries, trail_of({1, 2, 3, 4}, false).entries);
+}
+
 }  // namespace
 }  // namespace host

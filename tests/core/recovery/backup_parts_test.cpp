@@ -36,13 +36,22 @@ class BackupOfGroups : public testing::Test {
     for (const auto& [group, replicas] : frozen.map().groups) reply.others.push_back(group);
     return reply;
   }
-  // Returns nullopt if the backup has to start again.
   static std::optional<lock::Machine> backup_of(const lock::Machine& first, const lock::Machine& other) {
+    return backup_over({first}, {other});
+  }
+  // Each group freezes its states one after the other, and then always the last.
+  static std::optional<lock::Machine> backup_over(const std::vector<lock::Machine>& firsts,
+                                                  const std::vector<lock::Machine>& others) {
     MemorySpool spool;
-    BackupParts parts(piece_of(first), spool);
-    while (const auto question = parts.next())
-      parts.take(piece_of(question->group ? other : first, question->cursor));
-    if (parts.have_names_moved()) return std::nullopt;
+    BackupParts parts(piece_of(firsts.front()), spool);
+    std::size_t frozen[] = {1, 0};
+    while (const auto question = parts.next()) {
+      if (parts.fruitless_rounds() > 3) return std::nullopt;
+      const auto& states = question->group ? others : firsts;
+      auto& count = frozen[question->group.value];
+      if (question->index == 0) count = std::min(count + 1, states.size());
+      parts.take(piece_of(states[count - 1], question->cursor));
+    }
     lock::ImageReader reader{lock::Limits{}};
     EXPECT_TRUE(parts.finish([&](std::string_view chunk) { EXPECT_TRUE(reader.feed(chunk)); }));
     return reader.finish().value();
@@ -151,7 +160,7 @@ TEST_F(BackupOfARemoteSession, ThatItsOwningGroupHasEndedGrantsNothingBeforeTheN
 
 TEST_F(BackupOfARemoteSession, WithoutItsOwningGroupEndsItAndAllSessionsRegisteredThere) {
   first_.apply({}, {lock::RegisterSession{lock::SessionId(1), other_.placement()->self}});
-  auto merged = lock::merge_groups({{base::GroupId(0), first_}}).value();
+  auto merged = lock::merge_groups({first_}).value().machine;
   merged.apply(lock::LogTime{1}, {});
   EXPECT_FALSE(merged.sessions().contains(holder_));
   EXPECT_FALSE(merged.sessions().contains(lock::SessionId(1)));
@@ -169,11 +178,43 @@ TEST_F(BackupOfARemoteSession, LetsItRegisterInGroupsThatTheNewClusterAdds) {
   EXPECT_EQ(holder_at(added, 2), lock::SessionId(2));
 }
 
-TEST_F(BackupOfGroups, StartsAgainIfANameIsInNoPartOrInTwo) {
+// No two states of one round have all names between them.
+TEST_F(BackupOfGroups, FinishesAlthoughSomeNameIsAlwaysInTransit) {
+  other_.apply({}, {lock::MoveNames{lock::only("n"), base::GroupId(0)}});
   const auto first_before = first_, other_before = other_;
+  lock::deliver_messages(other_, first_);
+  first_.apply({}, {lock::MoveNames{lock::only("a"), base::GroupId(1)}});
+  EXPECT_FALSE(backup_of(first_before, other_before));
+  const auto all = backup_over({first_before, first_before, first_}, {other_before, other_});
+  ASSERT_TRUE(all);
+  all->check();
+  EXPECT_EQ(all->records().size(), 2u);
+}
+
+TEST_F(BackupOfGroups, TakesANameThatIsInTwoPartsFromTheNewer) {
+  const auto other_before = other_;
   move(other_, first_, lock::only("n"));
-  EXPECT_FALSE(backup_of(first_before, other_));
-  EXPECT_FALSE(backup_of(first_, other_before));
+  first_.apply({}, {lock::Sequenced{lock::SessionId(1), lock::Sequence(3), {}, lock::ClearStatus{"n", {}}}});
+  const auto all = backup_of(first_, other_before);
+  ASSERT_TRUE(all);
+  EXPECT_FALSE(all->records().contains("n"));
+}
+
+TEST_F(BackupOfGroups, FreezesAGroupAgainWhoseLeaderHasChanged) {
+  MemorySpool spool;
+  BackupParts parts(piece_of(first_), spool);
+  bool has_refused = false;
+  while (const auto question = parts.next()) {
+    if (question->group && question->index != 0 && !std::exchange(has_refused, true)) {
+      ASSERT_TRUE(parts.take(refusal(lock::Code::no_such_backup, question->index)));
+    } else {
+      parts.take(piece_of(question->group ? other_ : first_, question->cursor));
+    }
+  }
+  lock::ImageReader reader{lock::Limits{}};
+  ASSERT_TRUE(parts.finish([&](std::string_view chunk) { EXPECT_TRUE(reader.feed(chunk)); }));
+  EXPECT_TRUE(has_refused);
+  EXPECT_EQ(reader.finish().value().records().size(), 2u);
 }
 
 TEST_F(BackupOfGroups, HasANameOnceThatWentThereAndBackInBetween) {

@@ -18,9 +18,32 @@ raft::Recovered with_one_entry() {
   return found;
 }
 
+DataDirectory directory_of(std::uint64_t server, raft::Recovered log) {
+  return {base::NodeId(server), "here:1", {{base::GroupId(0), std::move(log)}}};
+}
+
+TEST(Recovery, TakesTheNewestLogWhicheverServerContinues) {
+  auto newer = with_one_entry();
+  newer.hard_state.term = raft::Term(4);
+  newer.entries.push_back({{raft::Index(2), raft::Term(4)}, {2'000}, raft::Noop{}});
+  const auto remains = look_at({directory_of(2, with_one_entry()), directory_of(3, newer)});
+  ASSERT_TRUE(remains.ok());
+  EXPECT_EQ(remains->self, base::NodeId(2));
+  EXPECT_EQ(remains->newest_log, base::NodeId(3));
+  EXPECT_EQ(remains->state->stamp().ms, 2'000u);
+  EXPECT_TRUE(remains->at_risk.empty());
+}
+
+TEST(Recovery, NamesTheServersThatCouldHaveCommittedMore) {
+  const auto remains = look_at({directory_of(2, with_one_entry())});
+  ASSERT_TRUE(remains.ok());
+  ASSERT_EQ(remains->at_risk.size(), 1u);
+  EXPECT_EQ(remains->at_risk[0].servers, std::vector({base::NodeId(1), base::NodeId(3)}));
+}
+
 // Counters restart only from level 2 on, so a log of level 1 must be raised.
 TEST(Recovery, ContinuesAtTheNewestLevelBecauseItIsTheOnlyMember) {
-  const auto remains = look_at(base::NodeId(2), "b:2", {{base::GroupId(0), with_one_entry()}});
+  const auto remains = look_at({directory_of(2, with_one_entry())});
   ASSERT_TRUE(remains.ok());
   const auto write = refounding(remains.value(), next_epoch(remains->token), lock::Millis(0), "lost");
   ASSERT_EQ(write.entries.size(), 2u);
@@ -29,7 +52,7 @@ TEST(Recovery, ContinuesAtTheNewestLevelBecauseItIsTheOnlyMember) {
 }
 
 TEST(Recovery, FailsForAServerThatNeverReceivedAnything) {
-  const auto remains = look_at(base::NodeId(4), "d:4", {{base::GroupId(0), raft::Recovered()}});
+  const auto remains = look_at({directory_of(4, {})});
   ASSERT_FALSE(remains.ok());
   EXPECT_NE(remains.error().find("never received any of its data"), std::string::npos);
 }
@@ -68,7 +91,7 @@ TEST(Epoch, IsAnotherOneAtEachMomentAndAboveAllTokens) {
 }
 
 TEST(Recovery, BeginsItsLogBeyondThePositionsOfTheOldCluster) {
-  const auto remains = look_at(base::NodeId(2), "b:2", {{base::GroupId(0), with_one_entry()}});
+  const auto remains = look_at({directory_of(2, with_one_entry())});
   ASSERT_TRUE(remains.ok());
   const auto write = refounding(remains.value(), epoch_at({}, kSince2020).value(), lock::Millis(0), "lost");
   ASSERT_FALSE(write.parts.empty());

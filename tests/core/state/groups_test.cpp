@@ -96,12 +96,7 @@ class Groups {
     RC_FAIL("a name is nowhere");
   }
 
-  std::map<GroupId, Machine> all() const {
-    std::map<GroupId, Machine> all;
-    for (std::size_t group = 0; group < machines_.size(); ++group)
-      all.emplace(GroupId(group), machines_[group]);
-    return all;
-  }
+  const std::vector<Machine>& all() const { return machines_; }
 
   bool any_blocked(LogTime now) const {
     for (int name = 0; name < kNames; ++name) {
@@ -291,21 +286,21 @@ std::ostream& operator<<(std::ostream& out, const Move& move) {
 
 // Recovers from one server's disk, on which one of the logs may end some entries earlier than the
 // others.
-void go_on_as_one(const std::vector<std::map<GroupId, Machine>>& past) {
+void go_on_as_one(const std::vector<std::vector<Machine>>& past) {
   const auto lag = std::min(*rc::gen::inRange<std::size_t>(0, 6), past.size() - 1);
-  const GroupId who_lags(*rc::gen::inRange<std::uint64_t>(0, 3));
+  const auto who_lags = *rc::gen::inRange<std::size_t>(0, 3);
   auto machines = past.back();
   machines.at(who_lags) = past.at(past.size() - 1 - lag).at(who_lags);
   const auto united = merge_groups(machines);
   if (!united.ok()) RC_FAIL(united.error());
-  united->check();
-  RC_ASSERT(united->placement()->places == Places());
-  for (const auto& [group, machine] : machines) {
-    RC_ASSERT(united->counters().token >= machine.counters().token);
+  united->machine.check();
+  RC_ASSERT(united->machine.placement()->places == Places());
+  for (const Machine& machine : machines) {
+    RC_ASSERT(united->machine.counters().token >= machine.counters().token);
     if (lag != 0) continue;
     for (const auto& [record, state] : machine.records()) {
-      RC_ASSERT(united->records().contains(record));
-      if (!state.once) RC_ASSERT(united->records().at(record).value == state.value);
+      RC_ASSERT(united->machine.records().contains(record));
+      if (!state.once) RC_ASSERT(united->machine.records().at(record).value == state.value);
     }
   }
 }
@@ -313,15 +308,15 @@ void go_on_as_one(const std::vector<std::map<GroupId, Machine>>& past) {
 TEST(Groups, AreMergedWithADetachedHoldOfASessionThatTheFirstLogLacks) {
   Groups groups(1);
   groups.move({}, GroupId(1));
-  const Machine lagging = groups.all().at(GroupId(0));
+  const Machine lagging = groups.all().front();
   const auto session = base::get<SessionOpened>(groups.ask(OpenSession{Millis(1'000), ""})).session;
   groups.ask(Sequenced{session, Sequence(1), {}, Acquire{{{"a"}}, true, Millis(5'000), ""}});
   groups.ask(CloseSession{session});
   auto machines = groups.all();
-  machines.at(GroupId(0)) = lagging;
+  machines.front() = lagging;
   const auto merged = merge_groups(machines);
   ASSERT_TRUE(merged.ok()) << merged.error();
-  EXPECT_EQ(merged->holds().size(), 1u);
+  EXPECT_EQ(merged->machine.holds().size(), 1u);
 }
 
 RC_GTEST_PROP(Groups, NobodyNoticesWhereANameIs, ()) {
@@ -337,7 +332,7 @@ RC_GTEST_PROP(Groups, NobodyNoticesWhereANameIs, ()) {
   Comparison both;
   std::size_t entry = 0;
   bool is_over = false;
-  std::vector<std::map<GroupId, Machine>> past;
+  std::vector<std::vector<Machine>> past;
   story.tell(told, [&](const Chapter& chapter) {
     if (is_over) return;
     past.push_back(both.groups.all());

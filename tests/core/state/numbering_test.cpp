@@ -29,7 +29,7 @@ TEST(Lanes, StartAgainWhenTheGroupsAreMergedByARestore) {
   World world;
   for (int i = 0; i < 20; ++i) add_group(world.machine);
   EXPECT_EQ(token_step(world), 64u);
-  world.machine = merge_groups({{GroupId(0), world.machine}}).value();
+  world.machine = merge_groups({world.machine}).value().machine;
   EXPECT_EQ(token_step(world), 1u);
   const Lane added = lane_of(add_group(world.machine).placement(), world.machine.level());
   EXPECT_EQ(std::pair(added.stride, added.offset), std::pair(std::uint64_t{64}, std::uint64_t{4}));

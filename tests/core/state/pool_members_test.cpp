@@ -319,12 +319,10 @@ TEST_F(PoolMembers, MoveBetweenGroupsWithTheirPoolAndItsWaiters) {
   EXPECT_THAT(world.ask(b, from_pool()), is<Elsewhere>());
 
   // The first group has no pool, so its part of a backup has level 2.
-  std::map<GroupId, Machine> parts;
-  parts.emplace(GroupId(0), read(Image::of_backup(world.machine, base::kLevelSecond)));
-  parts.emplace(second.group(), read(Image::of_backup(second, base::kLevelThird)));
-  const auto merged = merge_groups(std::move(parts), Moments::of_one_placement);
+  const auto merged = merge_groups({read(Image::of_backup(world.machine, base::kLevelSecond)),
+                                    read(Image::of_backup(second, base::kLevelThird))});
   ASSERT_TRUE(merged.ok()) << merged.error();
-  EXPECT_EQ(read(Image(merged.value())).pool_members().size(), 2u);
+  EXPECT_EQ(read(Image(merged->machine)).pool_members().size(), 2u);
 }
 
 TEST_F(PoolMembers, MoveInStepsIfTheMembersOfManyLargePoolsAreInterleaved) {

@@ -44,9 +44,9 @@ class StrayKeys : public testing::Test {
 
 TEST_F(StrayKeys, ThatWereWrittenAheadOfTheMoveKeepTheirValue) {
   target_.ask(in_target_, Transaction{{}, {}, {put_of(0, "new"), put_of(599, "new")}});
-  const auto united = merge_groups({{GroupId(0), source_.machine}, {GroupId(1), target_.machine}});
+  const auto united = merge_groups({source_.machine, target_.machine});
   ASSERT_TRUE(united.ok()) << united.error();
-  EXPECT_EQ(value_in(united.value(), 599), "new");
+  EXPECT_EQ(value_in(united->machine, 599), "new");
   step(source_, target_);
   EXPECT_EQ(target_.machine.keys().size(), 600u);
   EXPECT_EQ(value_in(target_.machine, 599), "new");

@@ -148,6 +148,7 @@ class Filler {
   void fill(lock::AbortMove& v) { fill(v.move); }
   void fill(lock::RemoveGroups&) {}
   void fill(lock::ContinueMove& v) { (*this)(v.move, v.failure); }
+  void fill(lock::CountQuotas&) {}
   void fill(lock::RaiseAuditFloor& v) { fill(v.floor); }
   void fill(lock::SetUsageElsewhere& v) { fill(v.usage); }
   void fill(lock::EndGracePeriod& v) { fill(v.by); }

@@ -1,0 +1,64 @@
+#include "sim/world/checks/merge_checks.hpp"
+
+#include <algorithm>
+
+#include "sim/invariants/merged_state.hpp"
+
+namespace sim {
+
+void MergeChecks::after_step(const Server& server, const std::vector<host::GroupId>& stepped) {
+  for (const auto group : stepped) {
+    const auto* replica = server.replica(group);
+    if (replica == nullptr) continue;
+    const auto index = replica->node().applied();
+    if (const auto term = replica->node().raft().log().term_at(index))
+      applied_[{server.id(), group}] = {index, *term};
+  }
+}
+
+void MergeChecks::on_new_cluster() {
+  applied_.clear();
+  before_backup_.clear();
+}
+
+// An earlier entry of the same term is in the committed log too (Raft §5.3).
+raft::Recovered MergeChecks::committed_part(host::NodeId server, host::GroupId group,
+                                            raft::Recovered log) const {
+  const auto known = applied_.find({server, group});
+  const auto applied = known == applied_.end() ? raft::Position() : known->second;
+  while (!log.entries.empty() &&
+         (log.entries.back().at.term != applied.term || log.entries.back().at.index > applied.index))
+    log.entries.pop_back();
+  return log;
+}
+
+void MergeChecks::check_recovery(const std::vector<node::DataDirectory>& directories,
+                                 const node::Remains& remains) {
+  std::vector<lock::Machine> committed, whole;
+  for (const auto& directory : directories) {
+    for (const auto& [group, log] : directory.logs) {
+      const auto add = [&, id = group](raft::Recovered part, std::vector<lock::Machine>& to) {
+        auto machine = node::replay(std::move(part), run_.scenario.cluster_limits);
+        if (machine.ok() && machine->group() == id) to.push_back(std::move(machine).value());
+      };
+      add(committed_part(directory.server, group, log), committed);
+      add(log, whole);
+    }
+  }
+  if (const auto lost = check::find_lost_row(committed, whole, *remains.state))
+    run_.status.fail({"core_check", "recovery_lost_data: on a surviving disk, " + *lost});
+  std::vector<lock::KeyRange> named;
+  for (const auto& range : remains.at_risk) {
+    named.push_back(range.names);
+    if (range.risk != node::RangeAtRisk::Risk::unconfirmed) run_.count("ranges_lost_or_outdated");
+  }
+  if (const auto lost = check::find_lost_row(transitions_.newest_states(), whole, *remains.state, named))
+    run_.status.fail({"core_check", "recovery_hid_a_loss: the summary does not name it, but " + *lost});
+}
+
+void MergeChecks::check_backup(const lock::Machine& backup) {
+  if (const auto lost = check::find_lost_row(before_backup_, transitions_.newest_states(), backup))
+    run_.status.fail({"core_check", "backup_lost_data: before the backup, " + *lost});
+}
+
+}  // namespace sim

@@ -87,12 +87,18 @@ TEST_F(RemoteGroup, IsFoundForTheReleaseOfAMovedHoldThatWasNotTheFirstChoice) {
 // After a failure, lockctl 0.1.0 repeats its CloseSession too, and then records no release.
 TEST_F(RemoteGroup, IsFoundForTheReleaseOfAHoldInTransitThatNamesNoName) {
   add_group();
-  const auto session = open_near(1, "a");
-  expect<lock::Granted>(sequenced(session, 1, lock_of("a")));
-  expect<lock::KeptAlive>(lock::Command(lock::KeepAlive{session, {}, lock::Sequence(1)}));
-  begin(1, lock::Admin(lock::MoveNames{lock::only("a"), GroupId(1)}));
-  while (!machine(1, 0).holds().empty()) ASSERT_TRUE(cluster.step());
-  EXPECT_THAT(reply_to(1, sequenced(session, 2, lock::Leave{lock::Sequence(1)})), is_a<lock::Released>());
+  expect<lock::Transferred>(lock::Admin(lock::TransferLeadership{NodeId(2), GroupId(1)}));
+  // The release arrives at every step of the move.
+  for (int steps = 0; steps < 60; ++steps) {
+    const auto name = "a" + std::to_string(steps);
+    const auto session = open_near(1, name);
+    expect<lock::Granted>(sequenced(session, 1, lock_of(name)));
+    expect<lock::KeptAlive>(lock::Command(lock::KeepAlive{session, {}, lock::Sequence(1)}));
+    begin(1, lock::Admin(lock::MoveNames{lock::only(name), GroupId(1)}));
+    for (int i = 0; i < steps; ++i) cluster.step();
+    EXPECT_THAT(reply_to(1, sequenced(session, 2, lock::Leave{lock::Sequence(1)})), is_a<lock::Released>())
+        << steps;
+  }
 }
 
 TEST_F(RemoteGroup, IsFoundForTheReleaseOfABrokenHoldThatNamesNoName) {

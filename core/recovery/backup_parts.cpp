@@ -30,7 +30,9 @@ std::size_t BackupParts::fruitless_rounds() const {
 }
 
 bool BackupParts::has_part_of(base::GroupId group) const {
-  return std::ranges::any_of(parts_, [&](const auto& entry) { return entry.second.group == group; });
+  return std::ranges::any_of(parts_, [&](const auto& entry) {
+    return entry.second.group == group && (group || entry.first > first_outdated_through_);
+  });
 }
 
 // Each group needs one part for its sessions and its audit trail.
@@ -64,7 +66,10 @@ void BackupParts::take(const lock::BackupPiece& chunk) {
   requests_.pop_front();
   const auto group = request.query.group;
   if (request.query == freeze(base::GroupId(0))) {
-    groups_ = {chunk.others.begin(), chunk.others.end()};
+    // The first group has taken over the sessions and the audit trail of a group that is gone.
+    for (const auto one : std::exchange(groups_, {chunk.others.begin(), chunk.others.end()})) {
+      if (one && !groups_.contains(one) && !has_part_of(one)) first_outdated_through_ = last_part_;
+    }
     for (const auto other : groups_) requests_.push_back({freeze(other)});
     groups_.insert(group);
   }

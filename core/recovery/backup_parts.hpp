@@ -57,6 +57,8 @@ class BackupParts {
   std::deque<Request> requests_;
   std::map<std::size_t, Part> parts_;  // Their numbers rise with the moments at which they were frozen.
   std::size_t last_part_ = 0;
+  // The first group's parts up to this number lack what a removed group has handed over.
+  std::size_t first_outdated_through_ = 0;
   std::set<base::GroupId> groups_;
   lock::RangeSet missing_;  // No part has these names.
   std::size_t rounds_since_part_ = 0;

@@ -217,6 +217,31 @@ TEST_F(BackupOfGroups, FreezesAGroupAgainWhoseLeaderHasChanged) {
   EXPECT_EQ(reader.finish().value().records().size(), 2u);
 }
 
+TEST_F(BackupOfARemoteSession, KeepsItIfItsGroupIsRemovedMeanwhile) {
+  move(other_, first_, {"", "o"});
+  move(other_, first_, {"o", ""});
+  MemorySpool spool;
+  const auto first_before = first_;
+  BackupParts parts(piece_of(first_before), spool);
+  first_.apply({}, {lock::ChangeMap{lock::RemoveGroups{}}});
+  lock::deliver_messages(first_, other_);
+  lock::deliver_messages(other_, first_);
+  ASSERT_FALSE(first_.shards().has_other_groups());
+  const lock::Machine* frozen = &first_before;
+  while (const auto question = parts.next()) {
+    if (question->group) {
+      ASSERT_TRUE(parts.take(refusal(lock::Code::no_such_group, question->group)));
+      continue;
+    }
+    if (question->index == 0) frozen = &first_;
+    parts.take(piece_of(*frozen, question->cursor));
+  }
+  lock::ImageReader reader{lock::Limits{}};
+  ASSERT_TRUE(parts.finish([&](std::string_view chunk) { EXPECT_TRUE(reader.feed(chunk)); }));
+  auto all = reader.finish().value();
+  EXPECT_EQ(holder_at(all, 9'000), holder_);
+}
+
 TEST_F(BackupOfGroups, HasANameOnceThatWentThereAndBackInBetween) {
   const auto first_before = first_;
   move(other_, first_, lock::only("n"));

@@ -194,11 +194,16 @@ void Host::on_reply(GroupId group, node::Ticket ticket, lock::Reply&& reply) {
   dispatcher_.on_reply(group, ticket, std::move(reply));
 }
 
+// Only the first group knows which groups are removed. The others would wait for them, and with them the
+// replies to the renewals of sessions that were registered there.
 void Host::send_messages(GroupId from, node::Delivery delivery) {
+  const auto last = delivery.messages.first + delivery.messages.messages.size() - 1;
   dispatcher_.request(delivery.to, lock::Command(std::move(delivery.messages)), server_identity(),
-                      [this, from, to = delivery.to](const lock::Reply& reply) {
+                      [this, from, to = delivery.to, last](const lock::Reply& reply) {
                         const auto* taken = base::get_if<lock::MessagesReceived>(&reply);
-                        const auto through = taken ? std::optional(taken->through) : std::nullopt;
+                        auto through = taken ? std::optional(taken->through) : std::nullopt;
+                        const auto* placement = groups_.first().machine().placement();
+                        if (placement != nullptr && placement->is_gone(to)) through = last;
                         groups_.enqueue(from, node::MessagesDelivered{to, through});
                       });
 }

@@ -16,7 +16,7 @@ namespace lockctl {
 namespace {
 
 constexpr std::size_t kLeewayPercent = 25;
-constexpr int kAttemptsMax = 5;
+constexpr int kAttemptsMax = 20;
 constexpr std::chrono::milliseconds kPollInterval{100};
 
 std::string group_named(base::GroupId group) {
@@ -74,8 +74,13 @@ int return_to_one_group(const Global& global, Within within) {
       const OneShot removal{"groups", lock::Admin(lock::ChangeMap{lock::RemoveGroups{}}), within};
       const auto outcome = remove_groups(global, cluster, removal, now.version, within);
       const auto* refused = base::get_if<lock::Refused>(base::get_if<lock::Reply>(&outcome));
-      if (refused != nullptr && refused->code == lock::Code::groups_not_empty && attempt < kAttemptsMax)
-        continue;
+      if (refused != nullptr && refused->code == lock::Code::groups_not_empty) {
+        if (attempt < kAttemptsMax) continue;
+        return fail(
+            "cannot go back to one group: names keep moving to the others; run `lockctl groups set --manual` "
+            "and try again",
+            cli::kNo);
+      }
       const auto accept = [](const lock::Reply&) { return cli::kYes; };
       if (const int code = refused ? cli::kYes : conclude(global, removal, cluster, outcome, accept);
           code != cli::kYes)

@@ -6,6 +6,7 @@
 #include <string_view>
 #include <vector>
 
+#include "core/api/places.hpp"
 #include "core/api/transaction.hpp"
 #include "core/state/types/clock_shift.hpp"
 
@@ -19,8 +20,12 @@ struct Selection {
 
   // The parts of the range whose records and keys the receiver has already.
   std::vector<KeyRange> copied = {};
+  // The parts of the range that other groups own. `copied` includes them, so that their copies stay.
+  RangeSet foreign = {};
 
-  bool has(std::string_view name) const { return contains(range, name) || tied.contains(name); }
+  bool has(std::string_view name) const {
+    return (contains(range, name) && !foreign.contains(name)) || tied.contains(name);
+  }
 
   // Returns the tied names, followed by the keys of `map` that lie in the range.
   std::vector<std::string> names_for(const auto& map) const {

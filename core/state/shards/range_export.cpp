@@ -54,7 +54,8 @@ void export_broken_holders(const Context& ctx, ExportedState& to) {
 
 void export_selection(Context& ctx, const Selection& selection, GroupId to) {
   const bool had_torn_keys = ctx.shards.placement()->has_torn_keys;
-  RangeExported message{{selection.range}, begin_export(ctx.head), 0, selection.copied};
+  RangeExported message{gaps(selection.range, selection.foreign.all_in({})), begin_export(ctx.head), 0,
+                        selection.copied};
   for (const auto& name : selection.tied) message.names.push_back(only(name));
   ctx.shards.set_owner(message.names, to);
   ctx.records.export_names(selection, ctx.locks, message.part);

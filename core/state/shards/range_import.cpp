@@ -61,9 +61,12 @@ RangeImported report_around(Placement& placement, const std::vector<KeyRange>& n
 void take_ownership(Context& ctx, const RangeExported& message) {
   const GroupId self = ctx.shards.group();
   const bool is_third_level = ctx.head.level >= base::kLevelThird;
+  RangeSet not_copied;
+  not_copied.add({});
+  for (const KeyRange& names : message.copied) not_copied.remove(names);
   for (const KeyRange& names : message.names) {
     if (!ctx.shards.has_transfers()) break;
-    for (const KeyRange& outdated : gaps(names, message.copied)) erase_copies(ctx, outdated);
+    for (const KeyRange& outdated : not_copied.all_in(names)) erase_copies(ctx, outdated);
     ctx.shards.mark_unsent(names, ctx.head.limits.tuning.unsent_ranges);
   }
   ctx.shards.set_owner(message.names, self);

@@ -1,6 +1,7 @@
 #include "core/state/shards/transfers.hpp"
 
 #include <algorithm>
+#include <iterator>
 #include <utility>
 
 #include "core/state/shards/range_export.hpp"
@@ -91,16 +92,42 @@ KeyRange switchable_part(const State& state, const Transfer& transfer, KeyRange 
   return range;
 }
 
+// Returns the next names that the group owns. Requests for several names can leave it with thousands of
+// ranges, so from level 4 the result spans many of them.
+std::optional<KeyRange> next_span(const State& state, KeyRange rest) {
+  const Placement& placement = *state.shards.placement();
+  auto span = placement.places.first_at(placement.self, rest);
+  if (!span || state.head.level < base::kLevelFourth || placement.has_torn_keys) return span;
+  for (std::size_t ranges = 1; ranges < state.head.limits.tuning.move_names && span->end != rest.end;
+       ++ranges) {
+    const auto next = placement.places.first_at(placement.self, {span->end, rest.end});
+    if (!next) break;
+    span->end = next->end;
+  }
+  return span;
+}
+
+Selection selection_of(const State& state, const Transfer& transfer, const KeyRange& range) {
+  Selection selection{range};
+  std::vector<KeyRange> unsent;
+  selection.foreign.add(range);
+  for (const KeyRange& owned : state.shards.owned(range)) {
+    selection.foreign.remove(owned);
+    std::ranges::move(transfer.unsent.all_in(owned), std::back_inserter(unsent));
+  }
+  selection.copied = gaps(range, unsent);
+  return selection;
+}
+
 void switch_step(Context& ctx, Transfer& transfer) {
-  const auto owned = ctx.shards.placement()->places.first_at(ctx.shards.group(), rest_of(transfer));
-  if (!owned) {
+  const auto span = next_span(ctx.state, rest_of(transfer));
+  if (!span) {
     transfer.phase = Phase::cleaning;
     return;
   }
-  const KeyRange range = fit_tied_names(ctx.state, switchable_part(ctx.state, transfer, *owned),
+  const KeyRange range = fit_tied_names(ctx.state, switchable_part(ctx.state, transfer, *span),
                                         budget_of_switch(ctx.head.limits.tuning).bytes);
-  const auto is_exported =
-      export_names(ctx, {range, {}, gaps(range, transfer.unsent.all_in(range))}, transfer.next);
+  const auto is_exported = export_names(ctx, selection_of(ctx.state, transfer, range), transfer.next);
   if (!is_exported) transfer.failure = is_exported.failure();
   if (is_exported && is_exported.value()) transfer.cursor = range.end;
   if (!is_exported || (is_exported.value() && range.end == transfer.names.end))

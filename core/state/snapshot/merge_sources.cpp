@@ -52,9 +52,11 @@ MergeSource source_of_export(const Machine& sender, const RangeExported& message
   add_all(part.jobs, source.jobs);
   add_all(part.members, source.members);
   ExportedState copied;
-  for (const KeyRange& names : message.copied) {
-    sender.state().records.copy_range(names, copied);
-    sender.state().keys.copy_range(names, copied);
+  for (const KeyRange& range : message.copied) {
+    for (const KeyRange& names : source.owned.all_in(range)) {
+      sender.state().records.copy_range(names, copied);
+      sender.state().keys.copy_range(names, copied);
+    }
   }
   const ClockShift shift{sender.stamp(), part.stamp};
   for (auto& [name, record] : copied.records) shift_times(record, shift);

@@ -62,6 +62,24 @@ TEST_F(TinySteps, ShowEachAuditEntryOfANameOnceAcrossTheRemoval) {
   EXPECT_EQ(numbers.size(), 4u);
 }
 
+TEST_F(TinySteps, DoNotDelayASessionThatWasRegisteredInARemovedGroup) {
+  expect<lock::GroupAdded>(lock::Admin(lock::AddGroup{}));
+  move({"", "m"}, 2);
+  const auto session = open_near(1, "a");
+  std::uint64_t sequence = 0;
+  ASSERT_THAT(put_keys(session, sequence, 1'000), is_a<lock::Committed>());
+  expect<lock::Granted>(sequenced(session, ++sequence, lock_of("n")));
+  move({}, 0);
+  begin(1, lock::Admin(lock::ChangeMap{lock::RemoveGroups{}}));
+  const auto removed = [&] { return machine(1, 0).placement()->gone; };
+  while (machine(1, 0).audit().entries().size() < 100) ASSERT_TRUE(cluster.step());
+  ASSERT_EQ(removed(), GroupId(1));
+  const auto call = begin(1, lock::Command(lock::CloseSession{session}));
+  while (replies_of(1, call).empty()) ASSERT_TRUE(cluster.step());
+  EXPECT_THAT(replies_of(1, call), testing::ElementsAre(is_a<lock::SessionClosed>()));
+  EXPECT_EQ(removed(), GroupId(1));
+}
+
 TEST_F(TinySteps, MarkEveryRenewalForTheClientsOfEarlierReleases) {
   const auto session = open_near(1, "a");
   remove_groups();

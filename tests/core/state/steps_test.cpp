@@ -83,6 +83,20 @@ TEST_F(Steps, MoveIndependentSetsOfNamesThatExceedTheLimitTogether) {
   EXPECT_EQ(second_.machine.holds().size(), 600u);
 }
 
+TEST_F(Steps, SwitchManyRangesAtOnce) {
+  for (int i = 0; i < 2'000; ++i) {
+    const auto name = "n" + std::to_string(i);
+    first_.take(first_.open(), name);
+    if (i % 2 == 0) first_.apply(MoveNames{only(name), GroupId(1)});
+  }
+  settle();
+  start_move({}, 0);
+  int steps = 0;
+  while (step()) ++steps;
+  EXPECT_LT(steps, 20);
+  EXPECT_EQ(first_.machine.holds().size(), 2'000u);
+}
+
 TEST_F(Steps, CountTheHoldersOfAName) {
   for (int holder = 0; holder < 400; ++holder) {
     const auto session = first_.open();

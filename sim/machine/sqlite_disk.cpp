@@ -110,6 +110,8 @@ void SqliteDisk::format(const store::Identity& identity, const raft::Configurati
   raft::Recovered found;
   found.snapshot.configuration = initial;
   kept_ = PersistedState({{base::GroupId(0), std::move(found)}});
+  // The version that last opened this disk may have been replaced since.
+  newest_ = base::kLevelNewest;
   files_->spare(true);
   const auto created = store::Store::create(kFolder, identity, initial, options(), writes);
   CHECK(base::holds_alternative<std::unique_ptr<store::Store>>(created));

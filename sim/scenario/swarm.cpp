@@ -15,7 +15,9 @@ void switch_off(Scenario& scenario, base::Random& random) {
   const Scenario calm;
   std::erase_if(scenario.timeline, [&](const Step& step) {
     const bool goes = step.added_by.empty() && off();
-    return goes && !base::holds_alternative<Heal>(step.action);
+    // A recovery is no fault: it does nothing unless a group has lost its majority.
+    return goes && !base::holds_alternative<Heal>(step.action) &&
+           !base::holds_alternative<Recovery>(step.action);
   });
   for (auto* rate : {&scenario.network.loss, &scenario.network.dup, &scenario.network.reorder,
                      &scenario.network.corrupt}) {

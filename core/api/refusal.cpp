@@ -258,8 +258,8 @@ constexpr Sentence kWording[] = {
     {Code::placement_in_progress, "group placement is in progress; retry later"},
     {Code::server_has_replicas, "group {} still has a replica on server {}; see `lockctl groups`"},
     {Code::too_many_tied_names,
-     "cannot move the range that starts at {1}: "
-     "more than {0} names are held or waited for together with its names; retry later"},
+     "cannot move {1}: "
+     "more than {0} names are held or waited for together with it or its range; retry later"},
     {Code::move_too_large,
      "cannot move these names now: {} KiB of holds, waiters and records would have to move at once, "
      "and the limit is {} KiB; retry when fewer are held together"},

@@ -1,6 +1,8 @@
 #include "core/recovery/recovery.hpp"
 
 #include <algorithm>
+#include <iterator>
+#include <set>
 #include <utility>
 
 #include "core/base/check.hpp"
@@ -123,19 +125,17 @@ base::Status replay_group(base::GroupId group, std::vector<Log>& logs, const loc
   return base::Done{};
 }
 
-// The map may know servers that the logs of a group do not, and groups of which no log is left.
+// The map may know servers that the logs of a group do not, and groups of which no log is left. A given
+// directory may lack a group, but is of no further help.
 void add_servers_from_map(const std::vector<DataDirectory>& directories,
                           std::map<base::GroupId, GroupRemains>& groups) {
   const lock::Machine first = *groups.at(base::GroupId(0)).newest;
-  for (const auto& [group, replicas] : first.map().groups) {
-    auto& absent = groups[group].absent;
-    for (const base::NodeId server : replicas.servers()) {
-      if (std::ranges::count(directories, server, &DataDirectory::server) +
-              std::ranges::count(absent, server) ==
-          0)
-        absent.push_back(server);
-    }
-    std::ranges::sort(absent);
+  for (const auto& [group, replicas] : first.map().groups)
+    std::ranges::copy(replicas.servers(), std::back_inserter(groups[group].absent));
+  for (auto& [group, remains] : groups) {
+    std::set<base::NodeId> absent(remains.absent.begin(), remains.absent.end());
+    for (const auto& directory : directories) absent.erase(directory.server);
+    remains.absent.assign(absent.begin(), absent.end());
   }
 }
 

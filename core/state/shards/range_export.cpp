@@ -123,8 +123,11 @@ Checked<bool> export_names(Context& ctx, Selection selection, GroupId to) {
   const std::size_t tied_max = ctx.head.limits.tuning.tied_names, requested = selection.tied.size();
   ctx.locks.select_tied(selection, ctx.sessions, ctx.pools, requested + tied_max);
   if (send_marks_first(ctx, selection, to)) return false;
-  if (selection.tied.size() > requested + tied_max)
-    return refusal(Code::too_many_tied_names, tied_max, selection.range.first);
+  if (selection.tied.size() > requested + tied_max) {
+    const bool names_the_set = ctx.head.level >= base::kLevelFourth && requested == 0;
+    return refusal(Code::too_many_tied_names, tied_max,
+                   names_the_set ? *selection.tied.begin() : selection.range.first);
+  }
   export_selection(ctx, selection, to);
   return true;
 }

@@ -117,6 +117,12 @@ void receive(Context& ctx, const MoveEnded& message) {
   const auto move = std::ranges::find(moves, message.move, &RecordedMove::id);
   if (move == moves.end()) return;
   if (!message.failure && !move->is_aborted && start_next_source(ctx, *move)) return;
+  if (message.failure && !move->is_aborted && ctx.head.level >= base::kLevelFourth) {
+    ctx.audit(
+        {}, AuditWhat::groups, Token(), {},
+        "move " + std::to_string(move->id) +
+            " failed, and the names that it has switched stay moved: " + released_text(*message.failure));
+  }
   if (!move->is_aborted)
     ctx.out.finished.emplace(move->id, message.failure ? Reply(*message.failure) : NamesMoved{});
   moves.erase(move);

@@ -94,7 +94,7 @@ KeyRange switchable_part(const State& state, const Transfer& transfer, KeyRange 
 
 // Returns the next names that the group owns. Requests for several names can leave it with thousands of
 // ranges, so from level 4 the result spans many of them.
-std::optional<KeyRange> next_span(const State& state, KeyRange rest) {
+std::optional<KeyRange> next_span(const State& state, const KeyRange& rest) {
   const Placement& placement = *state.shards.placement();
   auto span = placement.places.first_at(placement.self, rest);
   if (!span || state.head.level < base::kLevelFourth || placement.has_torn_keys) return span;

@@ -86,6 +86,16 @@ TEST_F(TinySteps, MarkEveryRenewalForTheClientsOfEarlierReleases) {
   EXPECT_FALSE(expect<lock::KeptAlive>(lock::Command(lock::KeepAlive{session})).visited.empty());
 }
 
+TEST_F(TinySteps, AuditAFailedMoveWithANameOfTheSetThatIsTooLarge) {
+  const lock::Acquire tied{{{"x1"}, {"x2"}, {"x3"}, {"x4"}}, true, std::nullopt, ""};
+  expect<lock::Granted>(sequenced(open_near(1, "x1"), 1, tied));
+  expect<lock::Refused>(lock::Admin(lock::MoveNames{{}, GroupId(0)}));
+  std::vector<std::string> reasons;
+  for (const auto& entry : expect<lock::AuditTrail>(lock::Query(lock::GetAudit{})).entries)
+    reasons.push_back(entry.why);
+  EXPECT_THAT(reasons, testing::Contains(testing::ContainsRegex("move . failed.*x2")));
+}
+
 TEST_F(TinySteps, AuditAnAutomaticMoveThatIsRefused) {
   const lock::Acquire tied{{{"n"}, {"o"}, {"p"}, {"q"}, {"r"}, {"s"}}, true, std::nullopt, ""};
   expect<lock::Granted>(sequenced(open_near(1, "n"), 1, tied));

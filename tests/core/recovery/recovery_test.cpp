@@ -41,6 +41,12 @@ TEST(Recovery, NamesTheServersThatCouldHaveCommittedMore) {
   EXPECT_EQ(remains->at_risk[0].servers, std::vector({base::NodeId(1), base::NodeId(3)}));
 }
 
+TEST(Recovery, DoesNotAdviseADirectoryThatWasGiven) {
+  const auto remains = look_at({directory_of(2, with_one_entry()), directory_of(3, {})});
+  ASSERT_TRUE(remains.ok());
+  EXPECT_EQ(remains->at_risk.at(0).servers, std::vector({base::NodeId(1)}));
+}
+
 // Counters restart only from level 2 on, so a log of level 1 must be raised.
 TEST(Recovery, ContinuesAtTheNewestLevelBecauseItIsTheOnlyMember) {
   const auto remains = look_at({directory_of(2, with_one_entry())});

@@ -28,7 +28,7 @@ base::Result<std::optional<lock::Millis>> read_grant_after(const std::string& su
 std::string describe_grants(const node::Remains& remains, lock::Millis grant_after, const std::string& lost);
 // This follows the item about lost writes.
 inline constexpr const char* kKeysGoBack =
-    "* Keys and counters go back to their values at that entry, so `lockctl kv next` and Redis INCR can "
+    "* Keys and counters go back to the values that were kept, so `lockctl kv next` and Redis INCR can "
     "return\n"
     "  a number a second time. Raise such counters with `lockctl kv put` before clients use them.\n";
 

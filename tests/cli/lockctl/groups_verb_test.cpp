@@ -193,12 +193,12 @@ TEST_F(LockctlGroups, AreRecoveredFromTheDirectoriesThatHaveThem) {
   does({"dev", "down", "--keep"});
   const auto lockd = (fs::path(world::lockctl()).parent_path() / "lockd").string();
   std::vector<std::string> arguments{lockd, "recover", "--data", ".lockd-dev/node1"};
-  EXPECT_THAT(
-      world::Running(arguments, {}, place_.string()).wait().out,
-      testing::AllOf(HasSubstr("1 record"), HasSubstr("The names of group 1 are lost: it was on servers 2")));
+  EXPECT_THAT(world::Running(arguments, {}, place_.string()).wait().out,
+              testing::AllOf(HasSubstr("1 record"), HasSubstr("These names of group 1 are lost"),
+                             HasSubstr("directory of server 2 to --with.\n    from m\n")));
   arguments.insert(arguments.end(), {"--with", ".lockd-dev/node2"});
   EXPECT_THAT(world::Running(arguments, {}, place_.string()).wait().out,
-              testing::AllOf(HasSubstr("2 records"), testing::Not(HasSubstr("The names of group"))));
+              testing::AllOf(HasSubstr("2 records"), testing::Not(HasSubstr("names of group 1"))));
 }
 
 TEST_F(LockctlGroups, RejectInvalidArguments) {

@@ -165,10 +165,11 @@ struct Leave {
   Sequence acquire;
   std::string name = {};    // as that of a Cancel
   bool has_failed = false;  // The work under this entry has not succeeded.
+  std::optional<RunStop> stop = {};  // has an effect only on the run of a Once
   bool operator==(const Leave&) const = default;
   using Replies = OneOf<struct Released, struct NotHeld>;
   static constexpr base::Tag kTag{7, "leave"};
-  FIELDS(acquire, IGNORABLE_SINCE(2, name), IGNORABLE_SINCE(4, has_failed));
+  FIELDS(acquire, IGNORABLE_SINCE(2, name), IGNORABLE_SINCE(4, has_failed, stop));
 };
 // What a Release would give back, from exclusive to shared, for good. Answered Downgraded, also
 // where it is shared already; NotHeld.
@@ -237,12 +238,6 @@ struct ClearStatus {
   static constexpr base::Tag kTag{6, "clear_status"};
   FIELDS(name, if_revision);
 };
-// What becomes of a job whose command failed: the next caller runs it again, as long as attempts are left, or
-// its failure is the outcome.
-enum class OnFail : std::uint8_t { next = 1, replay = 2 };
-constexpr OnFail max_value(OnFail) {
-  return OnFail::replay;
-}
 // A lock and its record in one: the first caller gets Granted (attempt 1) and runs; the others are Queued
 // until the outcome is there, then told OnceEnded. Where a runner's hold ends without a FinishOnce, the next
 // in line is Granted with attempt + 1; once all attempts are used up the outcome is `lost`. With nobody in
@@ -250,7 +245,7 @@ constexpr OnFail max_value(OnFail) {
 // caller bind the record: who differs is Refused, as is who finds a record there that no Once made.
 //
 // With a period the record is that of one period, and binds its callers alone: who asks for a later one runs
-// anew, who asks for an earlier one is told the newest outcome.
+// anew, who asks for an earlier one is told the newest outcome. With a claim, the job's row decides instead.
 struct Once {
   std::string name;
   Millis keep{24 * 3600 * 1000};  // how long the outcome is kept
@@ -263,12 +258,14 @@ struct Once {
   // An outcome counts whose run began at most so long ago; 0: any that is kept.
   Millis fresh{0};
   std::int64_t called_at = 0;  // by the clock of `period`, for the job's history; 0: unknown
+  std::optional<PeriodClaim> claim = {};  // requires `period`
+  std::optional<Millis> max_hold = {};    // as in an Acquire
   bool operator==(const Once&) const = default;
   using Replies = OneOf<struct Granted, struct Queued, struct Held, struct Cancelled, struct Superseded,
                         struct Deadlock, struct OnceEnded>;
   static constexpr base::Tag kTag{10, "once"};
   FIELDS(name, keep, attempts, on_fail, input, wait, note, SINCE(2, period), IGNORABLE_SINCE(2, fresh),
-         IGNORABLE_SINCE(3, called_at));
+         IGNORABLE_SINCE(3, called_at), SINCE(4, claim, max_hold));
 };
 // The outcome, by whoever was granted the run; its hold ends with it. Answered OnceFinished, or StaleToken
 // where the run was not its own any more: the late result is kept beside the record as evidence.
@@ -278,13 +275,15 @@ struct FinishOnce {
   std::int64_t code = 0;  // 0: done
   base::Bytes output;
   bool cut = false;  // the output is not whole
+  std::string error_output = {};  // The job keeps its end if the run has failed.
   bool operator==(const FinishOnce&) const = default;
   using Replies = OneOf<struct OnceFinished, struct StaleToken>;
   static constexpr base::Tag kTag{11, "finish_once"};
-  FIELDS(name, token, code, output, cut);
+  FIELDS(name, token, code, output, cut, IGNORABLE_SINCE(4, error_output));
 };
 using Operation = base::Variant<Acquire, Release, Renew, Cancel, SetStatus, ClearStatus, Leave, Downgrade,
-                                Break, Once, FinishOnce, Transaction, ChangePool, RemoveJob, ReportRun>;
+                                Break, Once, FinishOnce, Transaction, ChangePool, RemoveJob, ReportRun,
+                                PauseJob>;
 
 // Executed at most once: a retry gets the first answer. Everything up to `acknowledged` has been answered and
 // will never be asked again.
@@ -516,10 +515,11 @@ struct GetBackup {
   std::string cursor;       // the `next` of the piece before
   base::GroupId group = {};
   bool reads_level_3 = false;  // The client can read a snapshot of level 3.
+  bool reads_level_4 = false;
   bool operator==(const GetBackup&) const = default;
   using Replies = OneOf<struct BackupPiece>;
   static constexpr base::Tag kTag{10, "get_backup", base::kLevelSecond};
-  FIELDS(index, cursor, group, IGNORABLE_SINCE(3, reads_level_3));
+  FIELDS(index, cursor, group, IGNORABLE_SINCE(3, reads_level_3), IGNORABLE_SINCE(4, reads_level_4));
 };
 // The Raft groups of the cluster, as the asked server sees them: Groups.
 struct GetGroups {

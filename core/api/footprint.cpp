@@ -70,6 +70,7 @@ std::vector<Use> footprint_of(const Operation& operation) {
                          [](const Transaction& o) { return uses_of(o); },
                          [](const ChangePool& o) { return uses_of(o); },
                          [&](const RemoveJob& o) { return one(o.name, Right::write, true); },
+                         [&](const PauseJob& o) { return one(o.name, Right::write, true); },
                          [&](const ReportRun& o) { return one(o.name, Right::write, true); },
                          [&](const Once& o) { return one(o.name, Right::lock, true); },
                          [&](const SetStatus& o) { return one(o.name, Right::write, true); },

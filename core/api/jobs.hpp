@@ -2,7 +2,6 @@
 // history and stays until it is removed. Points in time are milliseconds since 1970 by the callers' clocks.
 #pragma once
 
-#include <algorithm>
 #include <optional>
 #include <string>
 #include <vector>
@@ -10,6 +9,47 @@
 #include "core/api/types.hpp"
 
 namespace lock {
+
+// A claim has at most this many missed periods.
+inline constexpr std::size_t kMissedPeriodsMax = 100;
+// A job keeps this much of the end of a failed run's standard error.
+inline constexpr std::size_t kErrorOutputBytes = 2'048;
+
+// With Once::period, these are the candidates among which the state machine chooses the period to run: the
+// oldest one without a result. If all have one, the reply is the result of Once::period.
+struct PeriodClaim {
+  std::vector<PeriodSpan> missed = {};   // oldest first, and all before Once::period
+  std::optional<PeriodSpan> again = {};  // This period runs instead, even if it has a result.
+  std::optional<Millis> grace = {};      // as in JobOptions
+  bool operator==(const PeriodClaim&) const = default;
+  FIELDS(missed, again, grace);
+
+  bool is_valid_for(const Period& current) const {
+    if (again) return missed.empty() && again->begins < again->ends;
+    std::int64_t next = current.begins;
+    for (auto one = missed.rbegin(); one != missed.rend(); next = (one++)->begins) {
+      if (one->begins >= one->ends || one->ends > next) return false;
+    }
+    return missed.size() <= kMissedPeriodsMax;
+  }
+};
+
+// Why a caller ends its run without a result.
+enum class StopReason : std::uint8_t {
+  not_started = 1,  // The command could not be started.
+  skipped = 2,      // The period ended while the caller waited.
+  overlong = 3,     // The run reached its maximum hold time.
+};
+constexpr StopReason max_value(StopReason) {
+  return StopReason::overlong;
+}
+struct RunStop {
+  StopReason reason = StopReason::not_started;
+  std::int64_t code = 0;  // with `not_started`: the caller's exit code
+  std::string error_output = {};
+  bool operator==(const RunStop&) const = default;
+  FIELDS(reason, code, error_output);
+};
 
 struct JobRun {
   std::int64_t period_begins = 0;
@@ -21,9 +61,87 @@ struct JobRun {
   std::uint32_t attempt = 1;
   Token token = {};
   std::string who = {};
-  bool is_rerun = false;  // The period had run before, or was run after a later one.
+  bool is_rerun = false;                  // The period had run before, or was run after a later one.
+  std::optional<StopReason> reason = {};  // `not_started` if the state is failed, `overlong` if it is lost
+  std::string error_output = {};          // Only the newest run that had any keeps it.
   bool operator==(const JobRun&) const = default;
-  FIELDS(period_begins, period_ends, started, duration, state, code, attempt, token, who, is_rerun);
+  FIELDS(period_begins, period_ends, started, duration, state, code, attempt, token, who, is_rerun,
+         IGNORABLE_SINCE(4, reason, error_output));
+};
+
+// Only `done`, `failed` and `lost` are results. A period that was skipped can still run.
+enum class PeriodState : std::uint8_t { open = 1, running, done, failed, lost, overlapped, paused };
+constexpr PeriodState max_value(PeriodState) {
+  return PeriodState::paused;
+}
+struct PeriodEntry {
+  std::int64_t begins = 0;
+  std::int64_t ends = 0;
+  std::int64_t code = 0;       // of the result
+  std::uint32_t attempts = 0;  // that have been used
+  PeriodState state = PeriodState::open;
+  bool is_early = false;  // By the job's clock, its run began long before the period.
+  bool operator==(const PeriodEntry&) const = default;
+  FIELDS(begins, ends, code, attempts, state, is_early);
+
+  bool has_result() const {
+    return state == PeriodState::done || state == PeriodState::failed || state == PeriodState::lost;
+  }
+  bool is_skipped() const { return state == PeriodState::overlapped || state == PeriodState::paused; }
+};
+// The state of the recent periods of a job. A period without an entry is open, unless it is forgotten.
+struct JobPeriods {
+  std::int64_t since = 0;                  // No period that begins before this counts as missed.
+  std::vector<PeriodEntry> entries = {};   // sorted by their beginning
+  std::vector<PeriodSpan> forgotten = {};  // sorted; they cover the results that were dropped
+  bool operator==(const JobPeriods&) const = default;
+  FIELDS(since, entries, forgotten);
+};
+
+// The wall clock that a job trusts (core/state/types/job_clock.hpp). An offset is wall time minus log time.
+struct JobClock {
+  struct Witness {
+    std::uint64_t machine = 0;  // a hash of its name
+    std::int64_t offset = 0;
+    bool operator==(const Witness&) const = default;
+    FIELDS(machine, offset);
+  };
+  PeriodSpan period;  // the newest that was current by this clock
+  std::int64_t offset = 0;
+  LogTime heard;              // when a caller last had this clock
+  bool is_steady = false;     // It kept its offset from the period before.
+  bool is_contested = false;  // A clock that is ahead has called since before this one became steady.
+  std::optional<std::int64_t> rival = {};   // the last new period of another clock
+  std::optional<std::int64_t> former = {};  // the offset of a steady clock that was replaced in its absence
+  std::vector<Witness> witnesses = {};      // the machines that called last, the newest at the end
+  bool operator==(const JobClock&) const = default;
+  FIELDS(period, offset, heard, is_steady, is_contested, rival, former, witnesses);
+};
+
+// What becomes of a job whose command failed: the next caller runs it again, as long as attempts are left, or
+// its failure is the outcome.
+enum class OnFail : std::uint8_t { next = 1, replay = 2 };
+constexpr OnFail max_value(OnFail) {
+  return OnFail::replay;
+}
+// The options of the last run that was not a rerun.
+struct JobOptions {
+  Millis keep{0};
+  std::uint32_t attempts = 0;
+  OnFail on_fail = OnFail::replay;
+  std::string input = {};
+  std::optional<Millis> grace = {};  // A run may begin this long after its period before the job is late.
+  std::optional<Millis> max_hold = {};
+  bool operator==(const JobOptions&) const = default;
+  FIELDS(keep, attempts, on_fail, input, grace, max_hold);
+};
+
+struct JobPause {
+  std::optional<std::int64_t> until = {};
+  std::string reason = {};
+  std::string who = {};
+  bool operator==(const JobPause&) const = default;
+  FIELDS(until, reason, who);
 };
 
 struct Job {
@@ -32,32 +150,21 @@ struct Job {
   // The newest run that has ended. A rerun of an earlier period does not replace it.
   std::optional<JobRun> result = {};
   std::optional<std::int64_t> last_success = {};  // when the last successful run ended
+  // The following are absent until a request at level 4 has set them.
+  std::optional<JobPeriods> periods = {};
+  std::optional<JobClock> clock = {};
+  std::optional<JobOptions> options = {};
+  std::optional<JobPause> pause = {};        // It stays when its time is over.
+  std::optional<std::int64_t> resumes = {};  // No run is due before this.
   bool operator==(const Job&) const = default;
-  FIELDS(period, runs, result, last_success);
+  FIELDS(period, runs, result, last_success, IGNORABLE_SINCE(4, periods, clock, options, pause, resumes));
 
   // Returns the active run, or null.
   const JobRun* running() const {
     return !runs.empty() && runs.back().state == "running" ? &runs.back() : nullptr;
   }
+  bool is_paused(std::int64_t now) const { return pause && (!pause->until || now < *pause->until); }
 };
-
-// Returns how long the run that follows `period` is overdue at `now`, or nullopt if the delay is tolerable.
-inline std::optional<Millis> late_by(const Period& period, std::int64_t now) {
-  if (now <= period.ends) return std::nullopt;
-  // The ends of a period can be any numbers, so their differences are unsigned.
-  const auto between = [](std::int64_t from, std::int64_t to) {
-    const auto length = static_cast<std::uint64_t>(to) - static_cast<std::uint64_t>(from);
-    return Millis(std::min<std::uint64_t>(length, Millis::max().count()));
-  };
-  const Millis late = between(period.ends, now);
-  const Millis tolerance =
-      std::min<Millis>(between(period.begins, period.ends) / 10, std::chrono::minutes(5));
-  return late > tolerance ? std::optional(late) : std::nullopt;
-}
-// A job is not late while it runs.
-inline std::optional<Millis> late_by(const Job& job, std::int64_t now) {
-  return job.running() != nullptr ? std::nullopt : late_by(job.period, now);
-}
 
 // Removes a job and its history. The status record stays, so the current period does not run again.
 struct RemoveJob {
@@ -69,7 +176,8 @@ struct RemoveJob {
 };
 
 // Adds a run of an earlier period to the history of a job, if the job exists. The status record belongs to
-// the newest period, so such a run holds the name as a plain lock. Its duration is the age of that hold.
+// the newest period, so a caller without a PeriodClaim holds the name as a plain lock for such a run. Its
+// duration is the age of that hold.
 struct ReportRun {
   std::string name;
   Token token;
@@ -80,6 +188,17 @@ struct ReportRun {
   using Replies = OneOf<struct Updated, struct StaleToken>;
   static constexpr base::Tag kTag{15, "report_run", base::kLevelThird};
   FIELDS(name, token, period, started, code);
+};
+
+// Pauses a job, or resumes it if `pause` is absent. No period starts during a pause, except as a rerun.
+struct PauseJob {
+  std::string name;
+  std::optional<JobPause> pause;        // The servers fill in `who`.
+  std::optional<std::int64_t> resumes;  // the beginning of the first period after the pause, if it has an end
+  bool operator==(const PauseJob&) const = default;
+  using Replies = OneOf<struct Updated>;
+  static constexpr base::Tag kTag{16, "pause_job", base::kLevelFourth};
+  FIELDS(name, pause, resumes);
 };
 
 }  // namespace lock

@@ -316,6 +316,15 @@ constexpr Sentence kWording[] = {
     {Code::other_cluster_name, "the cluster is named '{}', not '{}'; check the addresses and --cluster"},
     {Code::server_disk_full, "the disk of server {} is full; free space there, or choose another server"},
     {Code::server_out_of_service, "this server cannot serve requests ({}); retry at another server"},
+    {Code::bad_period_claim,
+     "invalid claim: it needs a period, and at most {} earlier ones in order or one to run again"},
+    {Code::bad_pause, "invalid pause: its reason must have at most {} bytes"},
+    {Code::job_paused, "{} is paused; see `lockctl jobs`"},
+    {Code::job_not_listed,
+     "{} cannot be listed as a job: the limit of jobs or a quota of records is reached; remove unused jobs"},
+    {Code::period_forgotten,
+     "this period of {} is too old to know whether it has run; check this machine's clock, or use --again"},
+    {Code::period_is_running, "this period of {} is running; run it again when that run has ended"},
 };
 
 constexpr bool is_indexed_by_code(std::span<const Sentence> sentences) {

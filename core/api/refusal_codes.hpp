@@ -231,4 +231,11 @@
   X(other_cluster_name, conflict)                                        \
   /* Degraded servers. */                                                \
   X(server_disk_full, unavailable)                                       \
-  X(server_out_of_service, unavailable)
+  X(server_out_of_service, unavailable)                                  \
+  /* The periods of a job. */                                            \
+  X(bad_period_claim, invalid)                                           \
+  X(bad_pause, invalid)                                                  \
+  X(job_paused, conflict)                                                \
+  X(job_not_listed, capacity)                                            \
+  X(period_forgotten, conflict)                                          \
+  X(period_is_running, conflict)

@@ -80,10 +80,12 @@ struct Granted {
   // For each counted name a number below its limit that no other holder has.
   std::map<std::string, std::uint32_t> slots = {};
   bool is_provisional = false;  // The client must confirm the grant (Provisional).
+  std::optional<PeriodSpan> period = {};  // of a Once with a claim: the period to run
+  bool is_pool_name = false;  // The request named a pool as an ordinary lock.
   bool operator==(const Granted&) const = default;
   static constexpr base::Tag kTag{5, "granted"};
   FIELDS(token, lease, waited, ends_by, entries, attempt, IGNORABLE_SINCE(2, names, slots),
-         IGNORABLE_SINCE(4, is_provisional));
+         IGNORABLE_SINCE(4, is_provisional, period, is_pool_name));
 };
 // Not final: the request stands in the queue; an answer follows.
 struct Queued {
@@ -143,14 +145,14 @@ struct OnceEnded {
   bool cut = false;  // the output is not whole, or is gone
   std::uint32_t attempt = 0;
   std::string runner;
-  Revision revision;
+  Revision revision;  // 0 if only the job's row has the result
   bool operator==(const OnceEnded&) const = default;
   static constexpr base::Tag kTag{34, "once_ended"};
   FIELDS(state, code, output, cut, attempt, runner, revision);
 };
 struct OnceFinished {
   std::string state;  // done, failed, or pending: the next caller runs
-  Revision revision;
+  Revision revision;  // 0 if the record belongs to a later period
   bool is_unlisted = false;  // The run had a period, but a limit has kept it out of the list of jobs.
   bool operator==(const OnceFinished&) const = default;
   static constexpr base::Tag kTag{35, "once_finished"};
@@ -278,6 +280,14 @@ struct BlockView {
   bool operator==(const BlockView&) const = default;
   FIELDS(token, left, broken);
 };
+// A drained member that is still in use counts as held, and not as drained.
+struct PoolSummary {
+  std::uint32_t members = 0;
+  std::uint32_t held = 0;
+  std::uint32_t drained = 0;
+  bool operator==(const PoolSummary&) const = default;
+  FIELDS(members, held, drained);
+};
 struct NameView {
   std::string name;
   std::vector<Holder> holders;  // by token, the first of them where they are many
@@ -292,11 +302,16 @@ struct NameView {
   std::optional<Millis> grace_period = {};  // the time left
   std::optional<Job> job = {};
   std::optional<PoolMember> member = {};
-  std::uint64_t pool_waiters = 0;  // of a member: the requests that wait for its pool, with any labels
+  std::uint64_t pool_waiters =
+      0;  // of a pool or a member: the requests that wait for the pool, with any labels
+  // A listing has neither of these.
+  std::vector<Waiter> pool_line = {};  // the first of those requests
+  std::optional<PoolSummary> pool = {};  // if the name is that of a pool
   bool operator==(const NameView&) const = default;
   static constexpr base::Tag kTag{18, "name_view"};
   FIELDS(name, holders, holder_count, waiters, blocked_for, record, IGNORABLE_SINCE(2, ahead, line),
-         IGNORABLE_SINCE(3, blocks, grace_period, job, member, pool_waiters));
+         IGNORABLE_SINCE(3, blocks, grace_period, job, member, pool_waiters),
+         IGNORABLE_SINCE(4, pool_line, pool));
 };
 struct Listing {
   std::vector<NameView> names;

@@ -65,6 +65,20 @@ struct Period {
   bool operator==(const Period&) const = default;
   FIELDS(begins, ends, latest, schedule);
 };
+struct PeriodSpan {
+  std::int64_t begins = 0;
+  std::int64_t ends = 0;
+  bool operator==(const PeriodSpan&) const = default;
+  FIELDS(begins, ends);
+};
+inline PeriodSpan span_of(const Period& period) {
+  return {period.begins, period.ends};
+}
+// A client can send any number as a time. Sums and differences of a few limited ones do not overflow.
+inline std::int64_t limited_time(std::int64_t time) {
+  const std::int64_t limit = std::int64_t{1} << 59;
+  return time < -limit ? -limit : time > limit ? limit : time;
+}
 
 // `/`-separated printable UTF-8 of at most 256 bytes, without spaces and `,` `=` `:`, not beginning with `-`
 // or `/`, not ending in `/`, no empty part. Says in one line what is wrong and what would be right.

@@ -69,8 +69,8 @@ bool says_nothing_of_the_hold(const Recorded& recorded) {
   return names_entry && base::holds_alternative<lock::NotHeld>(*recorded.reply);
 }
 
-// A request may have stood before others until it was refused: if its account lost the right, or if it was
-// detached and its session expired.
+// A request may have stood before others until it was refused: if its account lost the right, if it was
+// detached and its session expired, or if its job was paused.
 std::optional<Recorded> ended_in_line(const Recorded& recorded) {
   const auto* operation = base::get_if<lock::Operation>(&recorded.question);
   if (!operation || !recorded.reply || !recorded.end_ns) return std::nullopt;
@@ -79,7 +79,8 @@ std::optional<Recorded> ended_in_line(const Recorded& recorded) {
                                       refused->code == lock::Code::anonymous_lacks_right);
   const bool expired =
       base::holds_alternative<lock::SessionExpired>(*recorded.reply) && !is_bound(*operation);
-  return lost_right || expired ? given_up(recorded, *recorded.end_ns) : std::nullopt;
+  const bool is_paused = refused && refused->code == lock::Code::job_paused;
+  return lost_right || expired || is_paused ? given_up(recorded, *recorded.end_ns) : std::nullopt;
 }
 
 }  // namespace

@@ -26,7 +26,9 @@
 //   check         token -> held
 //   expire        token, [closed: true, with the session that its client closed]; never ends: from `start` on
 //                 the client's part of the hold may be over
-//   once          keep_ms, attempts, on_fail: next | replay, input, wait, [period, latest], [fresh_ms]
+//   once          keep_ms, attempts, on_fail: next | replay, input, wait, [period, latest], [fresh_ms],
+//                 [max_hold_ms], [claim: current | catch_up | again, period_ends, [earliest]]; with a claim,
+//                 `period` is the one that was granted, and `revision` is 0 if the record is not involved
 //                 -> run: true, token, attempt
 //                 -> run: false, [superseded: true], [deadlock: true]
 //                 -> outcome: done | failed | lost, code, value, attempt, revision, [cut: true]

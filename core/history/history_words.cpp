@@ -104,12 +104,25 @@ Described asked(const lock::ClearStatus& c) {
   return {c.name, "status_clear", std::move(args)};
 }
 
-Described asked(const lock::Once& o) {
+// The line of a run has the period that was granted, and that of any other outcome the caller's current one.
+void add_claim(JsonObject& args, const lock::Once& o, const std::optional<lock::Reply>& reply) {
+  const auto& claim = *o.claim;
+  const auto* granted = reply ? base::get_if<lock::Granted>(&*reply) : nullptr;
+  const auto requested = claim.again.value_or(lock::span_of(*o.period));
+  const auto period = granted && granted->period ? *granted->period : requested;
+  args.number("period", period.begins).number("latest", o.period->latest).number("period_ends", period.ends);
+  args.text("claim", claim.again ? "again" : claim.missed.empty() ? "current" : "catch_up");
+  if (!claim.missed.empty() && !granted) args.number("earliest", claim.missed.front().begins);
+}
+
+Described asked(const lock::Once& o, const std::optional<lock::Reply>& reply) {
   JsonObject args;
   args.number("keep_ms", count(o.keep)).number("attempts", std::uint64_t{o.attempts});
   args.text("on_fail", o.on_fail == lock::OnFail::next ? "next" : "replay");
   args.text("input", o.input).boolean("wait", o.wait);
-  if (o.period) args.number("period", o.period->begins).number("latest", o.period->latest);
+  if (o.period && o.claim) add_claim(args, o, reply);
+  if (o.period && !o.claim) args.number("period", o.period->begins).number("latest", o.period->latest);
+  if (o.max_hold) args.number("max_hold_ms", count(*o.max_hold));
   if (o.fresh > lock::Millis(0)) args.number("fresh_ms", count(o.fresh));
   return {o.name, "once", std::move(args)};
 }
@@ -142,6 +155,7 @@ Lines asked(const lock::Operation& operation, const Recorded& recorded) {
                          [](const ChangePool&) { return Lines(); },
                          [](const RemoveJob&) { return Lines(); },
                          [](const ReportRun&) { return Lines(); },
+                         [](const PauseJob&) { return Lines(); },
                          [](const SetStatus& s) { return Lines{asked(s)}; },
                          [](const ClearStatus& c) { return Lines{asked(c)}; },
                          [&](const Leave&) { return asked_leave(recorded.left); },
@@ -151,7 +165,7 @@ Lines asked(const lock::Operation& operation, const Recorded& recorded) {
                          [](const Break& b) {
                            return Lines{{b.name, "break", of_token(b.token).boolean("now", b.now)}};
                          },
-                         [](const Once& o) { return Lines{asked(o)}; },
+                         [&](const Once& o) { return Lines{asked(o, recorded.reply)}; },
                          [](const FinishOnce& f) { return Lines{asked(f)}; },
                          [](const Transaction&) { return Lines(); },
                      },

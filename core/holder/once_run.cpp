@@ -30,11 +30,15 @@ JobResult::Kind job_result_of(const client::Outcome& outcome) {
 }  // namespace
 
 Lease OnceRun::lease() const {
-  return lease_of(driver_, config_.token, std::nullopt);
+  return lease_of(driver_, config_.token, config_.ends_by);
 }
 
-void OnceRun::decline(Done done) {
-  give_back(lock::Leave{config_.sequence, config_.name}, std::move(done));
+void OnceRun::skip(Done done) {
+  leave(lock::RunStop{lock::StopReason::skipped}, std::move(done));
+}
+
+void OnceRun::leave(std::optional<lock::RunStop> stop, Done done) {
+  give_back(lock::Leave{config_.sequence, config_.name, false, std::move(stop)}, std::move(done));
 }
 
 void OnceRun::conclude(const CommandEnd& end, JobOutput output, OnResult done) {
@@ -45,11 +49,14 @@ void OnceRun::conclude(const CommandEnd& end, JobOutput output, OnResult done) {
   const auto then = [this](Kind kind) { return [this, kind] { done_({kind}); }; };
   // Unlike a Leave, a Release also confirms a break.
   const lock::Release release{config_.name, config_.token};
-  if (end.exec_error != 0) return decline(then(Kind::not_started));
+  if (end.exec_error != 0)
+    return leave(lock::RunStop{lock::StopReason::not_started, code_}, then(Kind::not_started));
   if (end.lost && end.session_expired) return done_({Kind::lost});
+  if (end.over_max)
+    return leave(lock::RunStop{lock::StopReason::overlong, 0, output_.errors}, then(Kind::overlong));
   if (end.lost) return give_back(release, then(Kind::lost));
   // The caller was interrupted, which is not an outcome of the job.
-  if (end.is_cut_short()) return decline(then(Kind::interrupted));
+  if (end.is_cut_short()) return leave(std::nullopt, then(Kind::interrupted));
   if (!output_.is_read) return give_back(release, then(Kind::output_unread));
   if (output_.bytes.size() <= lock::Limits().value_bytes) return store(true);
   shorten_output([this] { store(true); });
@@ -72,8 +79,9 @@ void OnceRun::shorten_output(Done done) {
 }
 
 void OnceRun::store(bool may_retry) {
-  const lock::FinishOnce finish{config_.name, config_.token, code_, base::Bytes(output_.bytes),
-                                output_.is_cut};
+  const lock::FinishOnce finish{config_.name,   config_.token,
+                                code_,          base::Bytes(output_.bytes),
+                                output_.is_cut, code_ != 0 ? output_.errors : ""};
   driver_.begin(lock::Operation(finish), std::max(config_.timeout, config_.ttl),
                 [this, may_retry](const client::Finished& finished) {
                   if (may_retry && reply_as<lock::Refused>(finished.outcome) && !output_.bytes.empty())

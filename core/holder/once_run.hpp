@@ -9,11 +9,11 @@
 
 namespace holder {
 
-// The standard output of the command.
 struct JobOutput {
-  std::string bytes;
-  bool is_cut = false;   // The command wrote more.
-  bool is_read = false;  // false if an interrupt ended the wait for it
+  std::string bytes;        // the beginning of the command's standard output
+  bool is_cut = false;      // The command wrote more.
+  bool is_read = false;     // false if an interrupt ended the wait for it
+  std::string errors = {};  // the end of its standard error, if the caller keeps that
 };
 
 struct JobResult {
@@ -21,6 +21,7 @@ struct JobResult {
     // No outcome was sent.
     not_started,
     lost,
+    overlong,
     interrupted,
     output_unread,
     // An outcome was sent.
@@ -33,6 +34,12 @@ struct JobResult {
   Kind kind;
   client::Outcome outcome = client::Unknown{};  // of the FinishOnce
   std::optional<std::size_t> cut_at = {};       // set if only so many bytes of the output were sent
+
+  // Returns whether the run has used an attempt, and nothing keeps a caller that catches up from the next
+  // one.
+  bool lets_catch_up_continue() const {
+    return kind == Kind::stored || kind == Kind::left_for_retry || kind == Kind::overlong;
+  }
 };
 
 class OnceRun {
@@ -42,7 +49,8 @@ class OnceRun {
     lock::Token token;
     lock::Sequence sequence;  // of the Once
     Duration ttl;
-    Duration timeout;  // for a cluster that does not reply
+    Duration timeout;                           // for a cluster that does not reply
+    std::optional<lock::LogTime> ends_by = {};  // as in the grant
   };
   using OnResult = std::function<void(const JobResult&)>;
 
@@ -50,10 +58,12 @@ class OnceRun {
 
   Lease lease() const;
   // The caller calls one of these. They close the session, unless it has expired or no server replies.
-  void decline(Done done);
+  void skip(Done done);
+  // If the command could not be started, `end.exit.code` is the caller's exit code.
   void conclude(const CommandEnd& end, JobOutput output, OnResult done);
 
  private:
+  void leave(std::optional<lock::RunStop> stop, Done done);
   void give_back(lock::Operation request, Done done);
   void shorten_output(Done done);
   void store(bool may_retry);

@@ -4,14 +4,21 @@
 #include "core/http/listings.hpp"
 #include "core/http/operations.hpp"
 #include "core/http/responses.hpp"
+#include "core/schedule/periods.hpp"
 
 namespace http {
 
 namespace {
 
+using nlohmann::json;
+
 void list_jobs(const ExchangePtr& exchange, const std::string&) {
   Fields fields(exchange->target(), exchange->request().body);
   respond_with_listing(exchange, fields, {{}, {}, false, lock::NameKind::jobs});
+}
+
+Response no_job(const std::string& name) {
+  return problem(ErrorCode::no_job, name + " is not a scheduled job; see GET /v1/jobs");
 }
 
 void read_job(const ExchangePtr& exchange, const std::string& name) {
@@ -22,8 +29,7 @@ void read_job(const ExchangePtr& exchange, const std::string& name) {
                      const auto* view = base::get_if<lock::NameView>(&reply);
                      if (!view) return std::nullopt;
                      if (view->job) return json_response(json_of_name(exchange, *view));
-                     return problem(ErrorCode::no_job,
-                                    view->name + " is not a scheduled job; see GET /v1/jobs");
+                     return no_job(view->name);
                    });
 }
 
@@ -38,10 +44,56 @@ void remove_job(const ExchangePtr& exchange, const std::string& name) {
                    });
 }
 
+struct PauseChange {
+  bool pauses = false;
+  std::optional<lock::Millis> length;
+  std::string reason;
+};
+
+void send_pause(const ExchangePtr& exchange, const lock::NameView& view, const PauseChange& change) {
+  const auto now = std::chrono::floor<lock::Millis>(exchange->loop().wall_time()).count();
+  const auto find_zone = [&](const std::string& name) { return exchange->find_zone(name); };
+  const auto until = change.length ? std::optional(now + change.length->count()) : std::nullopt;
+  const json body{{"paused", change.pauses}, {"until_ms", until ? json(*until) : json()}};
+  if (!change.pauses && !view.job->is_paused(now)) return exchange->respond(json_response(body));
+  const lock::Operation request = change.pauses ? client::pause_request(view, until, change.reason, find_zone)
+                                                : client::resume_request(view, now, find_zone);
+  call_and_respond(exchange, request, kReplyTimeout,
+                   [body, name = view.name, pauses = change.pauses](
+                       const lock::Reply& reply, const client::Finished&) -> std::optional<Response> {
+                     const auto* updated = base::get_if<lock::Updated>(&reply);
+                     if (!updated) return std::nullopt;
+                     return pauses && updated->count == 0 ? no_job(name) : json_response(body);
+                   });
+}
+
+// The job's schedule says when its next run is due after the pause, so the job is read first.
+void change_pause(const ExchangePtr& exchange, const std::string& name, Fields& fields, PauseChange change) {
+  if (!accept_request(exchange, fields)) return;
+  exchange->call(lock::Query(lock::GetStatus{name}), kReplyTimeout,
+                 [exchange, change = std::move(change)](const client::Finished& read) {
+                   const auto* view = holder::reply_as<lock::NameView>(read.outcome);
+                   if (view && view->job) return send_pause(exchange, *view, change);
+                   exchange->respond(view ? no_job(view->name) : problem_of(read.outcome));
+                 });
+}
+
+void pause_job(const ExchangePtr& exchange, const std::string& name) {
+  Fields fields(exchange->target(), exchange->request().body);
+  const auto length = fields.duration("for");
+  if (length == lock::Millis(0)) fields.refuse("field 'for' must be longer than 0s");
+  change_pause(exchange, name, fields, {true, length, fields.text("reason").value_or("")});
+}
+
+void resume_job(const ExchangePtr& exchange, const std::string& name) {
+  Fields fields(exchange->target(), exchange->request().body);
+  change_pause(exchange, name, fields, {});
+}
+
 constexpr Route kJobRoutes[] = {
-    {"GET", "/v1/jobs", list_jobs},
-    {"GET", "/v1/jobs/*", read_job},
-    {"DELETE", "/v1/jobs/*", remove_job},
+    {"GET", "/v1/jobs", list_jobs},         {"GET", "/v1/jobs/*", read_job},
+    {"DELETE", "/v1/jobs/*", remove_job},   {"PUT", "/v1/pauses/*", pause_job},
+    {"DELETE", "/v1/pauses/*", resume_job},
 };
 
 }  // namespace

@@ -14,8 +14,7 @@ json json_of_name(const ExchangePtr& exchange, const lock::NameView& view) {
   json out = render::json_of(view, view.name);
   if (!view.job) return out;
   const auto now = std::chrono::floor<lock::Millis>(exchange->loop().wall_time());
-  const auto late = late_by(*view.job, now.count());
-  out["late_ms"] = late ? json(late->count()) : json();
+  render::add_job_health(out, *view.job, now.count());
   return out;
 }
 

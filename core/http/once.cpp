@@ -5,7 +5,7 @@
 
 #include "core/http/operations.hpp"
 #include "core/http/responses.hpp"
-#include "core/schedule/schedule.hpp"
+#include "core/schedule/periods.hpp"
 
 namespace http {
 
@@ -21,13 +21,19 @@ constexpr const char* kUnlistedJob =
 
 struct OnceRequest : lock::Once {
   std::string warning;
+  std::optional<client::Schedule> schedule;
+  base::Duration timeout = kReplyTimeout;
 };
 
 // The default zone is UTC, because the server's zone says nothing about the client's.
 void take_period(Fields& fields, Exchange& exchange, OnceRequest& request) {
   const auto every = fields.text("every");
   const auto zone_name = fields.text("zone");
+  const auto grace = fields.duration("grace");
+  const bool catches_up = fields.flag("catch_up");
   if (!every && zone_name) fields.refuse("field 'zone' requires the field 'every'");
+  if (!every && (grace || catches_up))
+    fields.refuse("fields 'grace' and 'catch_up' require the field 'every'");
   if (!every) return;
   const auto zone = exchange.find_zone(zone_name.value_or("UTC"));
   if (!zone) return fields.refuse("invalid field 'zone': " + zone.error());
@@ -39,6 +45,9 @@ void take_period(Fields& fields, Exchange& exchange, OnceRequest& request) {
   request.period = schedule->period_at(request.called_at / 1000);
   const lock::Millis length(request.period->ends - request.period->begins);
   request.keep = std::min(kKeptForPeriods * length, lock::Limits{}.record_ttl_max);
+  request.claim = lock::PeriodClaim{.grace = grace};
+  if (catches_up) request.claim->missed = client::periods_before(schedule.value(), *request.period);
+  request.schedule = schedule.value();
 }
 
 OnceRequest once_of(Fields& fields, const std::string& name, Exchange& exchange) {
@@ -57,6 +66,7 @@ OnceRequest once_of(Fields& fields, const std::string& name, Exchange& exchange)
   request.on_fail = on_fail == "next" ? lock::OnFail::next : lock::OnFail::replay;
   request.input = fields.text("input").value_or("");
   request.note = fields.text("note").value_or("");
+  request.max_hold = fields.duration("max_hold");
   return request;
 }
 
@@ -70,12 +80,13 @@ void on_run_granted(const ExchangePtr& exchange, const holder::Grant& grant, con
     if (confirmed.kind != holder::Confirmed::Kind::valid) return exchange->respond(unless_valid(confirmed));
     // If the client has disconnected, the run ends with the session, and the next caller gets it.
     if (!exchange->is_disconnected()) exchange->keep_session();
-    exchange->respond(with_warning({{"run", true},
-                                    {"token", grant.granted.token.value},
-                                    {"attempt", grant.granted.attempt},
-                                    {"session", grant.entry.session.value},
-                                    {"left_ms", left_ms(exchange, confirmed.deadline)}},
-                                   warning));
+    json body{{"run", true},
+              {"token", grant.granted.token.value},
+              {"attempt", grant.granted.attempt},
+              {"session", grant.entry.session.value},
+              {"left_ms", left_ms(exchange, confirmed.deadline)}};
+    if (grant.granted.period) body["period_begins_ms"] = grant.granted.period->begins;
+    exchange->respond(with_warning(std::move(body), warning));
   });
 }
 
@@ -86,6 +97,42 @@ json outcome_of(const lock::OnceEnded& ended) {
           {"runner", ended.runner}, {"index", ended.revision.value}};
 }
 
+void read_job_and_send(const ExchangePtr& exchange, OnceRequest request, bool may_repeat);
+
+// `may_repeat` is for a caller that has raced the job's first one, which spells the schedule differently.
+void send_once(const ExchangePtr& exchange, OnceRequest request, bool may_repeat) {
+  const lock::Operation operation = lock::Once(request);
+  const auto timeout = request.timeout;
+  exchange->call(operation, timeout, [=, request = std::move(request)](const client::Finished& its) mutable {
+    if (const auto* ended = holder::reply_as<lock::OnceEnded>(its.outcome))
+      return exchange->respond(with_warning(outcome_of(*ended), request.warning));
+    if (holder::reply_as<lock::Granted>(its.outcome))
+      return on_run_granted(exchange, holder::Grant::of(operation, its), request.warning);
+    const auto* refused = holder::reply_as<lock::Refused>(its.outcome);
+    if (refused && refused->code == lock::Code::job_paused)
+      return exchange->respond(
+          with_warning(outcome_of({"paused", 0, {}, false, 0, {}, {}}), request.warning));
+    if (refused && refused->code == lock::Code::once_option_differs && may_repeat)
+      return read_job_and_send(exchange, std::move(request), false);
+    if (!request.claim || !request.claim->missed.empty() || !client::lacks_period_state(refused))
+      return exchange->respond(unless_acquired(exchange, its));
+    request.claim.reset();
+    send_once(exchange, std::move(request), may_repeat);
+  });
+}
+
+// An account may be allowed to run a job that it may not see, so a refusal of the read is ignored.
+void read_job_and_send(const ExchangePtr& exchange, OnceRequest request, bool may_repeat) {
+  const lock::Query read = lock::GetStatus{request.name};
+  exchange->call(read, kReplyTimeout, [=, request = std::move(request)](const client::Finished& its) mutable {
+    if (!holder::has_reply(its.outcome)) return exchange->respond(problem_of(its.outcome));
+    const auto find_zone = [&](const std::string& name) { return exchange->find_zone(name); };
+    request.period->schedule =
+        client::agreed_text(*request.schedule, holder::reply_as<lock::NameView>(its.outcome), find_zone);
+    send_once(exchange, std::move(request), may_repeat);
+  });
+}
+
 void start_once(const ExchangePtr& exchange, const std::string& name) {
   Fields fields(exchange->target(), exchange->request().body);
   auto request = once_of(fields, name, *exchange);
@@ -93,16 +140,9 @@ void start_once(const ExchangePtr& exchange, const std::string& name) {
   const auto wait = wait_of(fields).value_or(lock::Millis(0));
   if (!accept_request(exchange, fields)) return;
   request.wait = wait > lock::Millis(0);
-  const auto timeout = request.wait ? base::Duration(wait) : kReplyTimeout;
-  const lock::Operation operation = lock::Once(request);
-  exchange->call(operation, timeout,
-                 [exchange, operation, warning = request.warning](const client::Finished& its) {
-                   if (const auto* ended = holder::reply_as<lock::OnceEnded>(its.outcome))
-                     return exchange->respond(with_warning(outcome_of(*ended), warning));
-                   if (!holder::reply_as<lock::Granted>(its.outcome))
-                     return exchange->respond(unless_acquired(exchange, its));
-                   on_run_granted(exchange, holder::Grant::of(operation, its), warning);
-                 });
+  if (request.wait) request.timeout = wait;
+  if (request.schedule) return read_job_and_send(exchange, std::move(request), true);
+  send_once(exchange, std::move(request), false);
 }
 
 void finish_once(const ExchangePtr& exchange, const std::string& name) {
@@ -113,6 +153,8 @@ void finish_once(const ExchangePtr& exchange, const std::string& name) {
   outcome.code = fields.integer("code").value_or(0);
   outcome.output = base::Bytes(fields.text("output").value_or(""));
   outcome.cut = fields.flag("cut");
+  const auto errors = fields.text("stderr").value_or("");
+  outcome.error_output = errors.substr(errors.size() - std::min(errors.size(), lock::kErrorOutputBytes));
   if (!accept_request(exchange, fields)) return;
   call_and_respond(exchange, lock::Operation(std::move(outcome)), kReplyTimeout,
                    [](const lock::Reply& reply, const client::Finished&) -> std::optional<Response> {

@@ -7,13 +7,10 @@
 #include "core/state/snapshot/merge.hpp"
 
 namespace node {
-namespace {
 
 lock::GetBackup freeze(base::GroupId group) {
-  return {0, {}, group, true};
+  return {0, {}, group, true, true};
 }
-
-}  // namespace
 
 BackupParts::BackupParts(const lock::BackupPiece& first, Spool& spool) : spool_(spool) {
   missing_.add({});

@@ -15,6 +15,9 @@
 
 namespace node {
 
+// Returns the request for the first chunk of a group, by a client that can read every level.
+lock::GetBackup freeze(base::GroupId group);
+
 class BackupParts {
  public:
   // `first` is the first chunk of the first group, which lists the other groups.

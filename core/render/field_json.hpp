@@ -72,6 +72,7 @@ class JsonFields {
   static nlohmann::json render(const std::string& value) { return value; }
   static nlohmann::json render(const base::Bytes& value) { return value.view(); }
   static nlohmann::json render(lock::Millis value) { return value.count(); }
+  static nlohmann::json render(lock::LogTime value) { return value.ms; }
   template <class Kind>
   static nlohmann::json render(base::Id<Kind> value) {
     return value.value;

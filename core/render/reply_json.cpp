@@ -2,6 +2,7 @@
 
 #include <nlohmann/json.hpp>
 
+#include "core/api/job_health.hpp"
 #include "core/base/hex.hpp"
 #include "core/base/utf8.hpp"
 #include "core/render/field_json.hpp"
@@ -56,17 +57,52 @@ json json_of(const lock::Record& record) {
 }
 
 json json_of(const lock::JobRun& run) {
-  return json_of_fields(run, {{"period_begins", Show::always, "period_begins_ms"},
-                              {"period_ends", Show::always, "period_ends_ms"},
-                              {"started", Show::always, "started_ms"},
-                              {"is_rerun", Show::always, "rerun"}});
+  json out = json_of_fields(run, {{"period_begins", Show::always, "period_begins_ms"},
+                                  {"period_ends", Show::always, "period_ends_ms"},
+                                  {"started", Show::always, "started_ms"},
+                                  {"is_rerun", Show::always, "rerun"},
+                                  {"reason", Show::never},
+                                  {"error_output", Show::unless_default, "stderr"}});
+  if (run.reason) out["reason"] = run.reason == lock::StopReason::overlong ? "overlong" : "not_started";
+  return out;
+}
+
+static json json_of(const lock::PeriodEntry& entry) {
+  static constexpr const char* kStates[] = {"open", "running", "done",   "failed",
+                                            "lost", "skipped", "skipped"};
+  json out{{"period_begins_ms", entry.begins},
+           {"period_ends_ms", entry.ends},
+           {"state", kStates[static_cast<std::size_t>(entry.state) - 1]},
+           {"attempts", entry.attempts}};
+  if (entry.is_skipped()) out["reason"] = entry.state == lock::PeriodState::paused ? "paused" : "overlap";
+  return out;
 }
 
 json json_of(const lock::Job& job) {
-  json out =
-      json_of_fields(job, {{"period", Show::never}, {"last_success", Show::always, "last_success_ms"}});
+  json out = json_of_fields(job, {{"period", Show::never},
+                                  {"last_success", Show::always, "last_success_ms"},
+                                  {"periods", Show::never},
+                                  {"clock", Show::never},
+                                  {"options", Show::never},
+                                  {"pause", Show::never},
+                                  {"resumes", Show::never}});
   add_period(out, job.period);
+  if (job.periods) {
+    json& periods = out["periods"] = json::array();
+    for (const auto& entry : job.periods->entries) periods.push_back(json_of(entry));
+  }
+  if (job.options && job.options->grace) out["grace_ms"] = job.options->grace->count();
+  if (job.options && job.options->max_hold) out["max_hold_ms"] = job.options->max_hold->count();
   return out;
+}
+
+void add_job_health(json& row, const lock::Job& job, std::int64_t now) {
+  const auto health = lock::health_of(job, now);
+  row["health"] = health.name();
+  row["due_ms"] = health.due;
+  row["late_ms"] = health.late ? json(health.late->count()) : json();
+  row["pause"] =
+      health.is_paused ? json_of_fields(*job.pause, {{"until", Show::always, "until_ms"}}) : json();
 }
 
 json json_of(const lock::NameView& view, const std::string& shown_name) {
@@ -76,7 +112,9 @@ json json_of(const lock::NameView& view, const std::string& shown_name) {
                                    {"grace_period", Show::unless_default},
                                    {"job", Show::unless_default},
                                    {"member", Show::unless_default},
-                                   {"pool_waiters", Show::unless_default}});
+                                   {"pool_waiters", Show::unless_default},
+                                   {"pool_line", Show::unless_default},
+                                   {"pool", Show::unless_default}});
   out["name"] = shown_name;
   out["holder"] = view.holders.empty() ? json() : out["holders"].front();
   return out;

@@ -19,6 +19,8 @@ nlohmann::json json_of(const lock::OnceView& once);
 nlohmann::json json_of(const lock::Record& record);
 nlohmann::json json_of(const lock::JobRun& run);
 nlohmann::json json_of(const lock::Job& job);
+// Adds the fields that depend on the time to the object of a name. `now` is in milliseconds since 1970.
+void add_job_health(nlohmann::json& row, const lock::Job& job, std::int64_t now);
 nlohmann::json json_of(const lock::Change& change, const std::string& shown_name);
 nlohmann::json json_of(const lock::Health& health);
 

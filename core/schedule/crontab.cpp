@@ -137,6 +137,15 @@ bool Crontab::matches_day(std::int64_t day) const {
   return months_.test(unsigned{parts.month()}) && (either_day_ ? by_day || by_weekday : by_day && by_weekday);
 }
 
+bool Crontab::matches_like(const Crontab& other) const {
+  if (minutes_ != other.minutes_ || hours_ != other.hours_) return false;
+  // Within 28 years, every date falls on every weekday.
+  for (std::int64_t day = 0; day < 28 * 366; ++day) {
+    if (matches_day(day) != other.matches_day(day)) return false;
+  }
+  return true;
+}
+
 std::optional<LocalSeconds> Crontab::match(LocalSeconds local, int direction) const {
   const auto first = direction > 0 ? floor_of(local, 60) + 1 : floor_of(local - 1, 60);
   auto day = floor_of(first, kMinutesPerDay);

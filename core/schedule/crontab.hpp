@@ -23,6 +23,8 @@ class Crontab {
   bool any_hour() const { return any_hour_; }
   // Returns the five fields as they were written.
   const std::string& text() const { return text_; }
+  // Returns whether both match the same local times, however they are written.
+  bool matches_like(const Crontab& other) const;
 
  private:
   bool matches_day(std::int64_t day) const;

@@ -54,18 +54,20 @@ std::optional<WallSeconds> read_time(std::string_view rest, LocalSeconds midnigh
 
 }  // namespace
 
-base::Result<WallSeconds> named_period(const Schedule& schedule, const std::string& text) {
+base::Result<NamedPeriod> named_period(const Schedule& schedule, const std::string& text) {
   std::string_view rest = text;
   const auto midnight = take_date(rest);
   if (midnight && rest.empty()) {
     const auto from = schedule.zone().instant(*midnight);
     const auto to = schedule.zone().instant(*midnight + kSecondsPerDay);
     const auto edge = schedule.last(to - 1);
-    if (schedule.last(edge - 1) < from) return edge;
+    if (schedule.last(edge - 1) < from) return NamedPeriod{edge, edge >= from};
     return base::Error{"several periods begin on " + text + "; add a time, as in " + text + "T03:15"};
   }
-  if (const auto time = midnight ? read_time(rest, *midnight, schedule.zone()) : std::nullopt)
-    return schedule.last(*time);
+  if (const auto time = midnight ? read_time(rest, *midnight, schedule.zone()) : std::nullopt) {
+    const auto edge = schedule.last(*time);
+    return NamedPeriod{edge, *time < edge + schedule.calls_at(edge)};
+  }
   return base::Error{"invalid time '" + text +
                      "'; use a date or a time such as 2026-12-20, 2026-12-20T03:15 or "
                      "2026-12-20T03:15:00+01:00"};

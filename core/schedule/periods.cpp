@@ -1,6 +1,7 @@
 #include "core/schedule/periods.hpp"
 
 #include <algorithm>
+#include <utility>
 
 #include "core/api/limits.hpp"
 
@@ -19,22 +20,53 @@ void count_repeated_call(const Schedule& schedule, WallSeconds now, const lock::
     current.begins = std::min(last.begins + 1000, current.ends - 1000);
 }
 
+// Without the rules of the job's zone, the next period may begin at any time.
+std::int64_t first_period_after(const lock::Job& job, std::int64_t time, const FindZone& find_zone) {
+  const auto schedule = Schedule::from_text(job.period.schedule, find_zone);
+  if (schedule.ok()) return schedule->next(time / 1000) * 1000;
+  return time + lock::limited_time(job.period.ends) - lock::limited_time(job.period.begins);
+}
+
 }  // namespace
+
+std::optional<lock::Period> recorded_period(const lock::NameView* view) {
+  return view && view->record && view->record->once ? view->record->once->period : std::nullopt;
+}
+
+std::string agreed_text(const Schedule& schedule, const lock::NameView* view, const FindZone& find_zone) {
+  const auto last = view && view->job ? view->job->period : recorded_period(view);
+  return last && schedule.explains(*last, find_zone) ? last->schedule : schedule.text();
+}
+
+std::vector<lock::PeriodSpan> periods_before(const Schedule& schedule, const lock::Period& current) {
+  std::vector<lock::PeriodSpan> periods;
+  for (auto ends = schedule.last(current.begins / 1000);
+       ends > 0 && periods.size() < lock::kMissedPeriodsMax;) {
+    const auto begins = schedule.last(ends - 1);
+    periods.push_back({begins * 1000, std::exchange(ends, begins) * 1000});
+  }
+  std::ranges::reverse(periods);
+  return periods;
+}
+
+bool lacks_period_state(const lock::Refused* refused) {
+  return refused != nullptr &&
+         (refused->kind() == lock::RefusalKind::unsupported || refused->code == lock::Code::job_not_listed);
+}
 
 WantedPeriods wanted_periods(const Schedule& schedule, WallSeconds now,
                              const std::optional<lock::Period>& last, bool catch_up, bool last_ran_here) {
-  constexpr std::size_t kMissedMax = 100;
-  const auto current = schedule.period_at(now);
-  WantedPeriods wanted{{current}, last && last->begins > current.latest};
-  if (!last || wanted.ignores_last) return wanted;
-  auto& periods = wanted.periods;
-  if (last_ran_here) count_repeated_call(schedule, now, *last, periods.front());
-  for (auto edge = current.begins / 1000; catch_up && periods.size() <= kMissedMax;) {
-    edge = schedule.last(edge - 1);
-    if (edge * 1000 <= last->begins) break;
-    periods.push_back(schedule.period_from(edge, now));
+  auto current = schedule.period_at(now);
+  WantedPeriods wanted{{}, last && last->begins > current.latest};
+  if (last && !wanted.ignores_last) {
+    if (last_ran_here) count_repeated_call(schedule, now, *last, current);
+    for (const auto& missed :
+         catch_up ? periods_before(schedule, current) : std::vector<lock::PeriodSpan>()) {
+      if (missed.begins > last->begins)
+        wanted.periods.push_back({missed.begins, missed.ends, current.latest, current.schedule});
+    }
   }
-  std::ranges::reverse(periods);
+  wanted.periods.push_back(std::move(current));
   return wanted;
 }
 
@@ -51,6 +83,17 @@ lock::Millis keep_of(const Schedule& schedule, const lock::Period& period) {
 
 bool is_skipped(const Schedule& schedule, WallSeconds now, const lock::Period& period, bool catch_up) {
   return !catch_up && schedule.period_at(now).begins > period.begins;
+}
+
+lock::PauseJob pause_request(const lock::NameView& job, std::optional<std::int64_t> until, std::string reason,
+                             const FindZone& find_zone) {
+  lock::PauseJob request{job.name, lock::JobPause{until, std::move(reason)}, std::nullopt};
+  if (until) request.resumes = first_period_after(*job.job, *until, find_zone);
+  return request;
+}
+
+lock::PauseJob resume_request(const lock::NameView& job, std::int64_t now, const FindZone& find_zone) {
+  return {job.name, std::nullopt, first_period_after(*job.job, now, find_zone)};
 }
 
 }  // namespace client

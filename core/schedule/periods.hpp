@@ -1,12 +1,26 @@
-// Chooses the periods that a call of `lockctl once --every` requests.
+// Computes the periods that a caller of a scheduled job requests. lockctl and the HTTP port share this.
 #pragma once
 
 #include <optional>
 #include <vector>
 
+#include "core/api/reply.hpp"
 #include "core/schedule/schedule.hpp"
 
 namespace client {
+
+// Returns the period of the name's status record. `view` may be null.
+std::optional<lock::Period> recorded_period(const lock::NameView* view);
+
+// Returns the schedule's text as the job has it, if that means the same. The servers compare the texts.
+std::string agreed_text(const Schedule& schedule, const lock::NameView* view, const FindZone& find_zone);
+
+// Returns the periods before `current` that a claim with --catch-up has, oldest first.
+std::vector<lock::PeriodSpan> periods_before(const Schedule& schedule, const lock::Period& current);
+
+// Returns whether a claim was refused because the cluster cannot keep the state of the job's periods. The
+// caller then requests the periods of wanted_periods() one by one, without a claim.
+bool lacks_period_state(const lock::Refused* refused);
 
 struct WantedPeriods {
   std::vector<lock::Period> periods;  // the missed ones, oldest first, followed by the current one
@@ -23,5 +37,12 @@ lock::Millis keep_of(const Schedule& schedule, const lock::Period& period);
 
 // Returns whether a granted run is skipped, because its period ended while the caller waited.
 bool is_skipped(const Schedule& schedule, WallSeconds now, const lock::Period& period, bool catch_up);
+
+// Returns the request that pauses the job until that time, or without an end if `until` is nullopt.
+lock::PauseJob pause_request(const lock::NameView& job, std::optional<std::int64_t> until, std::string reason,
+                             const FindZone& find_zone);
+// Returns the request that resumes the job at `now`. Both require `job.job`, and take milliseconds since
+// 1970.
+lock::PauseJob resume_request(const lock::NameView& job, std::int64_t now, const FindZone& find_zone);
 
 }  // namespace client

@@ -144,10 +144,37 @@ bool Schedule::explains(const lock::Period& period, const FindZone& find_zone) c
   if (begins < 0 || begins >= kYear10000) return false;
   if (const auto edge = last(begins); begins >= edge + calls_at(edge)) return false;
   if (period.schedule == text_) return true;
-  const auto fields = crontab_.text() + ", ";
-  if (is_length() || !period.schedule.starts_with(fields)) return false;
-  const auto other = find_zone(period.schedule.substr(fields.size()));
-  return !other.ok() || zone_.agrees_with(other.value(), begins);
+  // A zone that cannot be looked up counts as this one, since the period begins at the same time.
+  const auto other = from_text(period.schedule, [&](const std::string& name) {
+    const auto zone = find_zone(name);
+    return zone.ok() ? zone.value() : zone_;
+  });
+  if (!other.ok()) return false;
+  const auto own_fields = fields(), other_fields = other->fields();
+  const auto zone_of = [](const Schedule& schedule) {
+    return schedule.is_length() ? utc_zone() : schedule.zone_;
+  };
+  return own_fields && other_fields && own_fields->matches_like(*other_fields) &&
+         zone_of(*this).agrees_with(zone_of(other.value()), begins);
+}
+
+std::optional<Crontab> Schedule::fields() const {
+  if (!is_length()) return crontab_;
+  const bool divides_hour = length_ % 60 == 0 && 3600 % length_ == 0;
+  const bool divides_day = length_ % 3600 == 0 && kSecondsPerDay % length_ == 0;
+  if (!divides_hour && !divides_day) return std::nullopt;
+  return Crontab::parse(divides_hour ? "*/" + std::to_string(length_ / 60) + " * * * *"
+                                     : "0 */" + std::to_string(length_ / 3600) + " * * *")
+      .value();
+}
+
+base::Result<Schedule> Schedule::from_text(const std::string& text, const FindZone& find_zone) {
+  if (const std::string every = "every "; text.starts_with(every))
+    return parse(text.substr(every.size()), utc_zone());
+  const auto comma = text.find(", ");
+  const auto zone = find_zone(comma == std::string::npos ? "UTC" : text.substr(comma + 2));
+  if (!zone.ok()) return base::Error{zone.error()};
+  return parse(text.substr(0, comma), zone.value());
 }
 
 }  // namespace client

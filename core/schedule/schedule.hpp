@@ -15,6 +15,8 @@ class Schedule {
  public:
   // Accepts a length such as 90, 1h or 2w, counted from 1970 in UTC, or what Crontab accepts.
   static base::Result<Schedule> parse(const std::string& text, Zone zone);
+  // Accepts what text() returns.
+  static base::Result<Schedule> from_text(const std::string& text, const FindZone& find_zone);
 
   // Return the last scheduled time up to `time`, and the first one after it.
   WallSeconds last(WallSeconds time) const { return search(time + 1, -1, Rules::cron); }
@@ -30,8 +32,8 @@ class Schedule {
   lock::Period period_at(WallSeconds now) const;
   // Returns the period that begins at this scheduled time.
   lock::Period period_from(WallSeconds edge, WallSeconds now) const;
-  // Returns whether another caller's period follows from this schedule, perhaps in a zone that has another
-  // name and the same rules.
+  // Returns whether another caller's period follows from this schedule. That caller may spell the fields
+  // differently, and its zone may have another name if it has the same rules.
   bool explains(const lock::Period& period, const FindZone& find_zone) const;
 
   // Returns the canonical form, such as "15 3 * * *, Europe/Berlin".
@@ -43,6 +45,8 @@ class Schedule {
   // 0.2.0 moves a skipped time later by the gap, and takes `*` into account only in the hour field.
   enum class Rules : std::uint8_t { cron, legacy };
 
+  // For a length, returns the fields that mean the same in UTC, if there are any.
+  std::optional<Crontab> fields() const;
   std::vector<WallSeconds> starts_of(LocalSeconds local, Rules rules) const;
   WallSeconds search(WallSeconds time, int direction, Rules rules) const;
 

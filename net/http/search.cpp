@@ -3,6 +3,7 @@
 #include <nlohmann/json.hpp>
 #include <set>
 
+#include "core/api/job_health.hpp"
 #include "core/http/listings.hpp"
 #include "core/http/operations.hpp"
 #include "core/http/responses.hpp"
@@ -19,7 +20,7 @@ constexpr int kListingsPerSearch = 20;
 using NameTest = bool (*)(const lock::NameView& view, std::int64_t now_ms);
 
 bool is_failing(const lock::NameView& view, std::int64_t now_ms) {
-  return view.job && ((view.job->result && view.job->result->state != "done") || late_by(*view.job, now_ms));
+  return view.job && !lock::health_of(*view.job, now_ms).is_ok();
 }
 
 constexpr std::pair<std::string_view, NameTest> kNameStates[] = {

@@ -4,6 +4,8 @@
 #include <limits>
 #include <utility>
 
+#include "core/api/job_health.hpp"
+
 namespace net {
 namespace {
 
@@ -28,14 +30,6 @@ std::uint64_t nanoseconds_between(std::int64_t from_ms, std::int64_t to_ms) {
   if (to_ms <= from_ms) return 0;
   const auto length = static_cast<std::uint64_t>(to_ms) - static_cast<std::uint64_t>(from_ms);
   return std::min(length, std::numeric_limits<std::uint64_t>::max() / kPerMs) * kPerMs;
-}
-
-std::optional<lock::Millis> longest_success(const lock::Job& job) {
-  std::optional<lock::Millis> longest;
-  for (const auto& run : job.runs) {
-    if (run.state == "done") longest = std::max(longest.value_or(run.duration), run.duration);
-  }
-  return longest;
 }
 
 }  // namespace
@@ -74,10 +68,13 @@ void JobMetrics::add_job(const std::string& name, const lock::Job& job, lock::Mi
     gauge(family, nanoseconds_between(0, value.count()), help);
   };
   const auto& result = job.result;
-  gauge("lockd_job_failed", result && result->state != "done" ? 1 : 0,
+  const auto health = lock::health_of(job, now.count());
+  gauge("lockd_job_failed", health.has_failed ? 1 : 0,
         "1 if the last run failed or ended without a result, otherwise 0");
-  duration("lockd_job_late_nanoseconds", late_by(job, now.count()).value_or(lock::Millis(0)),
-           "How long the next run is overdue; 0 if the job is on time or running");
+  duration("lockd_job_late_nanoseconds", health.late.value_or(lock::Millis(0)),
+           "How long the next run is overdue; 0 if the job is on time, running or paused");
+  gauge("lockd_job_overlong", health.is_overlong ? 1 : 0, "1 if the active run seems to hang, otherwise 0");
+  gauge("lockd_job_paused", health.is_paused ? 1 : 0, "1 if the job is paused, otherwise 0");
   duration("lockd_job_running_nanoseconds", job.running() ? job.running()->duration : lock::Millis(0),
            "Duration of the active run so far; 0 if there is none");
   gauge("lockd_job_period_nanoseconds", nanoseconds_between(job.period.begins, job.period.ends),

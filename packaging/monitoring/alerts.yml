@@ -114,9 +114,7 @@ groups:
       - alert: LockdJobOverlong
         expr: >-
           max by (job, name) (
-            last_over_time(lockd_job_running_seconds[2m]) > last_over_time(lockd_job_period_seconds[2m])
-            or (last_over_time(lockd_job_running_seconds[2m]) > 600)
-              > 2 * last_over_time(lockd_job_longest_success_seconds[2m]))
+            last_over_time(lockd_job_running_seconds[2m]) and last_over_time(lockd_job_overlong[2m]) == 1)
         for: 1m
         labels: {severity: warning}
         annotations:

@@ -105,15 +105,13 @@ tests:
       - {series: 'lockd_job_failed{job="lockd",instance="a",name="fine"}', values: "0x120"}
       - {series: 'lockd_job_late_seconds{job="lockd",instance="a",name="fine"}', values: "0 20 0x118"}
       - {series: 'lockd_job_running_seconds{job="lockd",instance="a",name="fine"}', values: "0+30x19 0x100"}
-      - {series: 'lockd_job_period_seconds{job="lockd",instance="a",name="fine"}', values: "3600x120"}
-      - {series: 'lockd_job_longest_success_seconds{job="lockd",instance="a",name="fine"}', values: "10x120"}
+      - {series: 'lockd_job_overlong{job="lockd",instance="a",name="fine"}', values: "0x120"}
       - {series: 'lockd_job_failed{job="lockd",instance="a",name="broken"}', values: "1x120"}
       - {series: 'lockd_job_late_seconds{job="lockd",instance="a",name="missed"}', values: "0+30x120"}
       - {series: 'lockd_job_running_seconds{job="lockd",instance="a",name="overlaps"}', values: "0+30x120"}
-      - {series: 'lockd_job_period_seconds{job="lockd",instance="a",name="overlaps"}', values: "300x120"}
+      - {series: 'lockd_job_overlong{job="lockd",instance="a",name="overlaps"}', values: "0x10 1x110"}
       - {series: 'lockd_job_running_seconds{job="lockd",instance="a",name="hangs"}', values: "0+30x120"}
-      - {series: 'lockd_job_period_seconds{job="lockd",instance="a",name="hangs"}', values: "86400x120"}
-      - {series: 'lockd_job_longest_success_seconds{job="lockd",instance="a",name="hangs"}', values: "400x120"}
+      - {series: 'lockd_job_overlong{job="lockd",instance="a",name="hangs"}', values: "0x26 1x94"}
     promql_expr_test:
       - expr: count by (alertname, name) (ALERTS{alertstate="firing"})
         eval_time: 9m

@@ -48,7 +48,8 @@ void add_record_timers(const History& history, std::vector<Timer>& timers) {
       name.shortest_ms = std::min(name.shortest_ms, set->ttl_ms);
     if (const auto* once = get_if<Once>(&operation.op))
       name.shortest_ms = std::min(name.shortest_ms, once->keep_ms);
-    if (outcome<StatusWritten>(operation) || outcome<Finished>(operation))
+    const auto* finished = outcome<Finished>(operation);
+    if (outcome<StatusWritten>(operation) || (finished && finished->revision != 0))
       name.writes.emplace(*operation.end, operation.start);
     if (found_no_record(operation)) {
       name.misses.push_back(&operation);
@@ -210,9 +211,10 @@ std::optional<NotLinearizable> check_expiry(const History& history, const Elapse
     if (revision == 0) continue;
     auto [first, ms] = names.at(operation.key).of(revision);
     const auto* once = get_if<Once>(&operation.op);
-    // Level 1 ignores `fresh`.
+    // Level 1 ignores `fresh`, and so does a claim.
     const bool knows_fresh = operation.asker && operation.asker->level >= 2;
-    if (once && knows_fresh && once->fresh_ms > 0 && once->fresh_ms < ms) ms = once->fresh_ms + 1;
+    if (once && !once->claim && knows_fresh && once->fresh_ms > 0 && once->fresh_ms < ms)
+      ms = once->fresh_ms + 1;
     if (!first || after(*first->end, ms) > operation.start) continue;
     const auto age = elapsed(*first->end, operation.start);
     if (age < ms) continue;

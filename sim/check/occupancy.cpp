@@ -32,7 +32,8 @@ void HoldEnd::learn(const Operation& operation) {
     ++granted;
     reentered |= is_reentry(operation);
     has_delay |= request->lock_delay_ms > 0;
-    has_maximum |= request->max_hold_ms > 0;
+    const auto* once = get_if<Once>(&operation.op);
+    has_maximum |= (once ? once->max_hold_ms : request->max_hold_ms) > 0;
     return;
   }
   if (has_failed(operation) || outcome<StaleToken>(operation)) return;

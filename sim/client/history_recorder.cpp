@@ -118,7 +118,8 @@ void History::finish_undone(client::Recorded recorded, const client::Finished& f
   // One that was broken before keeps its names until its lease ends, and a detached one's lease may be over
   // before its client hears of it: that, too, nobody has told.
   // A re-acquisition ends with the maximum hold of the first grant.
-  const bool ends_alone = acquire && (acquire->max_hold || acquire->detached || undone.entries > 1);
+  const bool ends_alone = acquire ? acquire->max_hold || acquire->detached || undone.entries > 1
+                                  : base::get<lock::Once>(operation).max_hold.has_value();
   const bool known_to_stand = timed_out && !ends_alone && !unwanted.may_be_over;
   for (const auto& name : client::names_granted(operation, undone.names))
     expire(recorded.client, name, undone.token, known_to_stand ? unwanted.granted : Time(recorded.start_ns),

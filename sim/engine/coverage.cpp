@@ -137,6 +137,7 @@ constexpr Counter kCounters[] = {
     {"partitions_split", true},
     {"partitions_swizzle", true},
     {"pauses", true},
+    {"periods_caught_up"},
     {"periods_run"},
     {"policy_changes"},
     {"pieces_resent"},

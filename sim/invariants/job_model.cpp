@@ -22,6 +22,23 @@ bool may_stay_unlisted(const std::string& name, const lock::Machine& machine) {
          std::ranges::any_of(machine.policy().state().quotas, is_reached);
 }
 
+std::optional<lock::PeriodSpan> claimed_period(const Transition& step, lock::Token token) {
+  for (const auto& answer : step.applied.answers) {
+    const auto* granted = base::get_if<lock::Granted>(&answer.reply);
+    if (granted && granted->token == token) return granted->period;
+  }
+  return std::nullopt;
+}
+
+// Returns whether the period had a result before the step.
+bool had_result(const Transition& step, const std::string& name, std::int64_t period) {
+  const auto job = step.before.jobs().find(name);
+  if (job == step.before.jobs().end() || !job->second.periods) return false;
+  return std::ranges::any_of(job->second.periods->entries, [&](const lock::PeriodEntry& entry) {
+    return entry.begins == period && entry.has_result();
+  });
+}
+
 }  // namespace
 
 JobModel::Job JobModel::summarize(const lock::Job& job) {
@@ -77,10 +94,11 @@ JobModel::Wrong JobModel::follow_request(const Transition& step, Reached& reache
 
 JobModel::Wrong JobModel::follow_start(const lock::LockGranted& grant, const Transition& step,
                                        Reached& reached) {
-  // A caller may run for the period of another, so the period is that of the record.
-  const auto& record = step.after.records().at(grant.name);
-  if (!record.once->period) return std::nullopt;
-  const auto& period = *record.once->period;
+  // A caller without a claim may run for the period of another, so the period is that of the record.
+  const auto claimed = claimed_period(step, grant.token);
+  if (!claimed && !step.after.records().at(grant.name).once->period) return std::nullopt;
+  const auto period = claimed ? lock::Period{claimed->begins, claimed->ends, 0, {}}
+                              : *step.after.records().at(grant.name).once->period;
   if (!jobs_.find(grant.name) && !step.after.jobs().contains(grant.name)) {
     ++reached["jobs_unlisted"];
     if (may_stay_unlisted(grant.name, step.after)) return std::nullopt;
@@ -88,17 +106,35 @@ JobModel::Wrong JobModel::follow_start(const lock::LockGranted& grant, const Tra
   }
   auto& row = jobs_.rows.insert({grant.name, {Job{period.begins}, step.after.group()}}).first->second;
   Job& job = row.value;
-  job.period = job.period > period.latest ? period.begins : std::max(job.period, period.begins);
+  if (!claimed) {
+    job.period = job.period > period.latest ? period.begins : std::max(job.period, period.begins);
+  } else if (step.after.jobs().at(grant.name).period.begins == period.begins) {
+    // Whether the job's period moves depends on the callers' clocks, which the check of the history covers.
+    job.period = period.begins;
+  }
   append(job, {grant.token, period.begins, grant.attempt}, step, reached);
   return std::nullopt;
 }
 
 void JobModel::follow_end(const lock::HoldEnded& end, const Transition& step, Reached& reached) {
   Job* job = jobs_.find(end.name);
-  if (!job || job->runs.back().token != end.token || job->runs.back().state != "running") return;
+  if (!job || job->runs.empty() || job->runs.back().token != end.token || job->runs.back().state != "running")
+    return;
   const auto* result = step.reply<lock::OnceFinished>() ? step.executed<lock::FinishOnce>() : nullptr;
   const bool has_result = result && result->token == end.token;
-  finish(*job, has_result ? std::optional(result->code) : std::nullopt);
+  const bool has_left = end.reason == lock::EndReason::released && step.after.level() >= base::kLevelFourth;
+  const auto* leave = has_left ? step.executed<lock::Leave>() : nullptr;
+  const auto* stop = leave && leave->stop ? &*leave->stop : nullptr;
+  if (stop && stop->reason == lock::StopReason::skipped) {
+    if (job->result && job->runs.back().period == job->period) job->period = job->result->period;
+    return job->runs.pop_back();
+  }
+  auto code = has_result ? std::optional(result->code) : std::nullopt;
+  if (stop && stop->reason == lock::StopReason::not_started) code = stop->code == 0 ? 1 : stop->code;
+  const auto earlier = job->result;
+  finish(*job, code);
+  // A rerun without a result leaves the earlier one.
+  if (!has_result && had_result(step, end.name, job->runs.back().period)) job->result = earlier;
   ++reached[has_result ? "job_runs_ended" : "job_runs_lost"];
 }
 

@@ -38,6 +38,9 @@ Need need_of(const lock::Operation& operation) {
                   [&](const lock::RemoveJob& o) {
                     need = {lock::Right::write, {o.name}};
                   },
+                  [&](const lock::PauseJob& o) {
+                    need = {lock::Right::write, {o.name}};
+                  },
                   [&](const lock::ReportRun& o) {
                     need = {lock::Right::write, {o.name}};
                   },

@@ -16,9 +16,33 @@ bool has_pools(const Hasher& hasher) {
   return hasher.level() >= base::kLevelThird;
 }
 
+bool has_claims(const Hasher& hasher) {
+  return hasher.level() >= base::kLevelFourth;
+}
+
+void remove_claims(lock::Session& session) {
+  for (auto at = session.waiting.begin(); at != session.waiting.end();) {
+    if (at->second.once) at->second.max_hold.reset();
+    at = at->second.claim ? session.waiting.erase(at) : std::next(at);
+  }
+  for (auto& entry : session.outcomes) {
+    if (lock::is_of_run_without_record(entry.second)) entry.second = lock::StaleSequence{};
+  }
+}
+
+void add_holds(Hasher& hasher, const Machine& machine) {
+  for (const auto& [token, stored] : machine.holds()) {
+    auto hold = stored;
+    if (hold.once && !has_claims(hasher)) hold.max_end.reset();
+    hasher(token, hold);
+  }
+  hasher(machine.blocks(), machine.counters().token);
+}
+
 void add_sessions(Hasher& hasher, const Machine& machine) {
   for (const auto& [id, stored] : machine.sessions()) {
     auto session = stored;
+    if (!has_claims(hasher)) remove_claims(session);
     if (!has_pools(hasher)) {
       std::erase_if(session.waiting, [](const auto& request) { return !request.second.pool.empty(); });
       for (auto& [sequence, outcome] : session.outcomes) {
@@ -50,7 +74,7 @@ using Part = std::pair<const char*, AddPart>;
 constexpr Part kVisibleParts[] = {
     {"limits", [](Hasher& h, const Machine& m) { h(m.settings().settings); }},
     {"access rules", [](Hasher& h, const Machine& m) { h(m.policy().state()); }},
-    {"holds", [](Hasher& h, const Machine& m) { h(m.holds(), m.blocks(), m.counters().token); }},
+    {"holds", add_holds},
     {"status records", [](Hasher& h, const Machine& m) { h(m.records()); }},
     {"keys", [](Hasher& h, const Machine& m) { h(m.keys(), m.counters().revision); }},
     {"jobs", [](Hasher& h, const Machine& m) { h(m.jobs()); }},

@@ -73,7 +73,7 @@ std::vector<std::string> keys_of(const std::string& program) {
       {"register", {"keys", "reads", "mix"}},
       {"restrict", {}},
       {"run", {"keys", "hold", "lease", "max_hold", "lock_delay", "mix"}},
-      {"scheduled", {"schedule", "clock_error", "hold"}},
+      {"scheduled", {"schedule", "clock_error", "hold", "mix"}},
       {"status", {"keys", "reads", "mix"}},
       {"tenant", {"keys", "hold", "lease"}},
       {"transactions", {"keys"}},

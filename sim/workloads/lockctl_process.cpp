@@ -104,7 +104,8 @@ void LockctlProcess::start_command(const CommandScript& script, bool warn_when_l
   command_.token = granted.token;
   command_.is_shared = request && base::holds_alternative<lock::Shared>(request->locks.front().mode);
   if (request) command_.lock_delay = request->lock_delay;
-  const auto plan = holder::kill_plan(command_.ttl, std::nullopt, request ? request->max_hold : std::nullopt);
+  const auto max_hold = request ? request->max_hold : base::get<lock::Once>(request_).max_hold;
+  const auto plan = holder::kill_plan(command_.ttl, std::nullopt, max_hold);
   holder::Supervisor::Config config{command_.ttl, plan.value(), warn_when_lost};
   if (!request) return supervise(script, holder::OnceRun(driver_, once_config()).lease(), config);
   config.plan = holder::fit_plan(config, driver_, granted, agent_.loop().now());
@@ -187,13 +188,13 @@ void LockctlProcess::check_run_outcome() const {
 }
 
 holder::OnceRun::Config LockctlProcess::once_config() const {
-  return {command_.name, acquired_.grant.granted.token, acquired_.grant.entry.acquire, command_.ttl,
-          timeout_};
+  return {command_.name, acquired_.grant.granted.token,  acquired_.grant.entry.acquire, command_.ttl,
+          timeout_,      acquired_.grant.granted.ends_by};
 }
 
-Task LockctlProcess::decline_job() {
+Task LockctlProcess::skip_job() {
   holder::OnceRun run(driver_, once_config());
-  run.decline(next_step());
+  run.skip(next_step());
   co_await agent_.until_true(step_is_done_);
 }
 

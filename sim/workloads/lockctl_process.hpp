@@ -92,7 +92,7 @@ class LockctlProcess {
   // These wait for the command first.
   Task release(holder::RunEnd& end);
   Task conclude_job(std::string output, holder::JobResult& result);
-  Task decline_job();
+  Task skip_job();
   // These require a detached grant. The first keeps it while a script works for this long, and the second
   // uses it for this long without renewals.
   Task renew_for(Duration lifetime, bool kills);

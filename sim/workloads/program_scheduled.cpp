@@ -6,13 +6,13 @@
 #include "sim/workloads/command_checks.hpp"
 #include "sim/workloads/lockctl_process.hpp"
 #include "sim/workloads/programs.hpp"
+#include "sim/workloads/rounds.hpp"
+#include "sim/workloads/scheduled_job.hpp"
 
 namespace sim {
 
 namespace {
 
-constexpr client::WallSeconds kNewYear = 1'767'225'600;  // 2026-01-01, when every run begins
-constexpr const char* kScheduledJob = "scheduled/0";
 constexpr client::WallSeconds kDay = 24 * 3600;
 
 // Returns the offset of Central Europe in 2026. Summer time lasts from 29 March to 25 October, 1:00 UTC.
@@ -66,44 +66,91 @@ class Scheduled : public Program {
     return periods.size() == 101 || periods.front().begins == caught_up_from->ends;
   }
 
+  // How one request has ended.
+  struct CallEnd {
+    bool may_continue = false;
+    bool is_unclaimed = false;
+    std::int64_t period = 0;
+  };
+
   Task run_periods(Agent& agent) {
     const auto now = wall_ns(agent) / kSecond;
+    const auto kind = pick(tuning_.mix, agent.random());
+    const bool catch_up = kind == "catch_up" || (kind == "released" && agent.random().chance(300'000));
+    const auto current = schedule_.period_at(now);
+    CallEnd end{true, kind == "released"};
+    lock::Once once = request_for(current);
+    once.claim.emplace();
+    if (catch_up) once.claim->missed = client::periods_before(schedule_, current);
+    if (kind == "again") {
+      const auto earlier = client::periods_before(schedule_, current);
+      once.claim->again = agent.random().chance(500'000) ? lock::span_of(current) : earlier.back();
+    }
+    if (agent.random().chance(100'000)) once.max_hold = lock::Millis(agent.random().between(500, 2'000));
+    while (!end.is_unclaimed && end.may_continue && end.period != current.begins && !agent.winding_down()) {
+      co_await run_job(agent, once, catch_up || kind == "again", end);
+      if (kind == "again") co_return;
+      if (end.period != current.begins && end.may_continue) agent.note("periods_caught_up");
+    }
+    if (end.is_unclaimed) co_await run_without_claim(agent, now, catch_up);
+  }
+
+  // Callers of 0.2.0 and 0.3.0 always do this, and newer ones below level 4.
+  Task run_without_claim(Agent& agent, client::WallSeconds now, bool catch_up) {
     const auto read = agent.begin(lock::Query(lock::GetStatus{kScheduledJob}), std::chrono::seconds(10));
     co_await agent.answer(read);
     const auto view = agent.reply<lock::NameView>(read);
-    const auto last = view && view->record && view->record->once ? view->record->once->period : std::nullopt;
+    const auto last = client::recorded_period(view ? &*view : nullptr);
     const bool has_missed = last && last->ends < schedule_.period_at(now).begins;
-    const bool catch_up = agent.random().chance(has_missed ? 500'000 : 50'000);
     const auto wanted = client::wanted_periods(schedule_, now, last, catch_up);
     if (!are_due(wanted.periods, has_missed && catch_up ? last : std::nullopt, now))
       agent.fail(kCommandsCheck, "wrong_periods: it does not request the periods that are due, oldest first");
     for (const auto& period : wanted.periods) {
-      co_await run_job(agent, period, catch_up);
+      CallEnd end;
+      const lock::Once once = request_for(period);
+      co_await run_job(agent, once, catch_up, end);
       if (agent.winding_down()) break;
     }
   }
 
-  Task run_job(Agent& agent, lock::Period period, bool catch_up) {
+  lock::Once request_for(const lock::Period& period) const {
     lock::Once once;
     once.name = kScheduledJob;
     once.period = period;
     once.keep = client::keep_of(schedule_, period);
     once.on_fail = lock::OnFail::next;
+    return once;
+  }
+
+  // Some callers do not wait, some wait only for a while, and some get a signal.
+  Task run_job(Agent& agent, lock::Once once, bool runs_late, CallEnd& end) {
+    auto& random = agent.random();
+    const Duration work(tuning_.hold_ns.sample(random));
+    once.called_at = wall_ns(agent) / 1'000'000;
+    once.wait = random.chance(850'000);
+    std::optional<Duration> limit;
+    if (once.wait && random.chance(200'000))
+      limit = Duration(random.between(1'000'000, 1'000'000 + work.count()));
     LockctlProcess process(agent, once.name);
+    if (random.chance(50'000)) process.interrupt_after(Duration(random.between(0, work.count())));
     const lock::Operation request = once;
-    const std::optional<Duration> no_limit;
-    co_await process.acquire(request, no_limit);
+    co_await process.acquire(request, limit);
+    const auto& acquired = process.acquired();
+    end = {acquired.verdict == holder::Verdict::job_ended,
+           client::lacks_period_state(holder::reply_as<lock::Refused>(acquired.outcome)),
+           acquired.grant.granted.period.value_or(lock::span_of(*once.period)).begins};
     if (!process.is_granted()) {
       co_await process.close();
-    } else if (client::is_skipped(schedule_, wall_ns(agent) / kSecond, period, catch_up)) {
-      co_await process.decline_job();
+    } else if (acquired.grant.granted.waited &&
+               client::is_skipped(schedule_, wall_ns(agent) / kSecond, *once.period, runs_late)) {
+      co_await process.skip_job();
     } else {
-      const Duration work(tuning_.hold_ns.sample(agent.random()));
-      const int code = agent.random().chance(50'000) ? 1 : 0;
+      const int code = random.chance(50'000) ? 1 : 0;
       process.start_command(process.script(work, code));
-      const auto output = std::to_string(number_) + "/" + std::to_string(period.begins);
+      const auto output = std::to_string(number_) + "/" + std::to_string(end.period);
       holder::JobResult result{holder::JobResult::Kind::unknown};
       co_await process.conclude_job(output, result);
+      end.may_continue = result.lets_catch_up_continue();
       if (result.kind == holder::JobResult::Kind::stored && process.command_code() == 0)
         agent.note("periods_run");
     }

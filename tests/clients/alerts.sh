@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # A real Prometheus with the unchanged rules of packaging/monitoring/alerts.yml scrapes three servers on loopback. A
-# failed, a missed and an overlong job must each raise their own alert, also after a change of leader; a healthy job
-# raises none.
+# failed, a missed and an overlong job must each raise their own alert, also after a change of leader; a healthy job,
+# a paused one and one within its grace raise none.
 set -euo pipefail
 . "$(dirname "$(readlink -f "$0")")/../lib/cluster.sh"
 
@@ -41,6 +41,9 @@ expect() {
 lockctl -q once --every 365d healthy -- true
 ! lockctl -q once --every 365d failed -- false || exit 1
 lockctl -q once --every 5s missed -- true
+lockctl -q once --every 5s paused -- true
+lockctl -q jobs paused --pause
+lockctl -q once --every 5s --grace 1h delayed -- true
 start overlong lockctl once --every 5s overlong -- sleep 1000
 lockctl -q transfer
 expect 'each job raises its alert' 'LockdJobFailed:failed LockdJobLate:missed LockdJobOverlong:overlong'

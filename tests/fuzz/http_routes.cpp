@@ -92,6 +92,7 @@ Inputs route_samples() {
       "GET /metrics\fGET /health\fGET /ready\fGET /v1/members",
       "HEAD /\fGET /?\fGET /openapi.json",
       "POST /v1/once/a?every=day\fPUT /v1/once/a?token=1\fGET /v1/jobs\fGET /v1/jobs/a\fGET /metrics"
+      "\fPUT /v1/pauses/a?for=1h&reason=b\fPOST /v1/once/a?every=1m&catch_up=true\fDELETE /v1/pauses/a"
       "\fDELETE /v1/jobs/a\fGET /v1/locks?only=jobs",
       "GET /v1/cluster\fGET /v1/caller\fGET /v1/groups\fGET /v1/metrics",
       "POST /v1/locks/a\fGET /v1/audit?name=a\fGET /v1/search?only=locks",

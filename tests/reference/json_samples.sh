@@ -51,9 +51,16 @@ records() {
 }
 
 jobs_and_pools() {
-  fails quietly lockctl once failing --every 1s -- false
+  fails quietly lockctl once failing --every 1s --grace 0s --max-hold 1h --keep-stderr -- sh -c 'echo why >&2; false'
+  fails quietly lockctl once missing --every 1d -- ./missing
   eventually 60 shows late_ms jobs failing
   sample name jobs
+  sample job-pause jobs failing --pause --for 1h
+  sample name jobs
+  sample job-pause jobs failing --pause
+  quietly lockctl once failing --every 1s -- true
+  sample name jobs
+  sample job-pause jobs failing --resume
   sample status-clear jobs failing --remove
   sample pool-change pool add rigs rig1 rig2 --label gpu=a100
   sample pool-change pool drain rigs rig1 --reason test
@@ -61,6 +68,7 @@ jobs_and_pools() {
   lockctl -q acquire --pool rigs >/dev/null &
   eventually 60 shows pool_waiters pool ls
   sample name pool ls
+  sample_failure name status rigs
   interrupt $!
 }
 

@@ -111,6 +111,8 @@ Table lock_limits() {
       {"Key or value of a label", as_size, "core/api/limits.hpp", "label_bytes"},
       {"Listed jobs in one Raft group", as_count, "core/api/limits.hpp", "jobs"},
       {"Runs in the history of a job", as_count, "core/api/limits.hpp", "job_runs"},
+      {"Periods whose state a job keeps", as_count, "core/state/types/job_periods.hpp", "kPeriodEntriesMax"},
+      {"Standard error that a job keeps", as_size, "core/api/jobs.hpp", "kErrorOutputBytes"},
       {"Jobs in the metrics", as_count, "net/render/job_metrics.hpp", "kJobsInMetricsMax"},
       {"Nesting depth of sessions", as_count, "core/api/limits.hpp", "ancestors"},
       {"Links shown of a deadlock", as_count, "core/api/limits.hpp", "deadlock_links"},
@@ -118,7 +120,7 @@ Table lock_limits() {
       {"Late results kept with a status record", as_count, "core/api/limits.hpp", "late_results"},
       {"Output that `once` captures; `value_bytes` also applies", as_size, "cli/lockctl/run/once_call.cpp",
        "kKeptBytes"},
-      {"Missed periods that `once --catch-up` runs", as_count, "core/schedule/periods.cpp", "kMissedMax"},
+      {"Missed periods that `once --catch-up` runs", as_count, "core/api/jobs.hpp", "kMissedPeriodsMax"},
       {"One page of a listing", as_size, "core/api/limits.hpp", "listed_bytes"},
   });
 }

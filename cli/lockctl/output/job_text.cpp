@@ -7,6 +7,7 @@
 
 #include "cli/common/printable.hpp"
 #include "cli/lockctl/output/diagnostics.hpp"
+#include "core/api/job_health.hpp"
 
 namespace lockctl {
 namespace {
@@ -18,6 +19,26 @@ const lock::Period* scheduled_period_of(const lock::NameView& view) {
   if (view.job) return &view.job->period;
   if (!view.record || !view.record->once || !view.record->once->period) return nullptr;
   return view.record->once->period->schedule.empty() ? nullptr : &*view.record->once->period;
+}
+
+// Requires a scheduled period. Without a job, the record stands in for it.
+lock::JobHealth health_of_name(const lock::NameView& view, std::int64_t now) {
+  auto health = lock::health_of(view.job.value_or(lock::Job{*scheduled_period_of(view)}), now);
+  if (!view.job && view.record->state == "running") health.late.reset();
+  return health;
+}
+
+std::string next_run_text(const lock::JobHealth& health, std::int64_t now) {
+  if (health.is_overlong) return "it is overlong";
+  if (health.is_paused) return "paused";
+  if (health.late) return "late by " + length_text(*health.late);
+  return health.due > now ? "next " + relative_time_text(health.due, now) : "next now";
+}
+
+std::string pause_line(const lock::JobPause& pause) {
+  return "paused    " + (pause.until ? "until " + local_time_text(*pause.until) : "until it is resumed") +
+         ", by " + cli::printable(pause.who) +
+         (pause.reason.empty() ? "" : ": " + cli::printable(pause.reason)) + "\n";
 }
 
 std::string last_start_text(const lock::NameView& view, std::int64_t now) {
@@ -34,13 +55,14 @@ std::int64_t unix_now() {
 }
 
 std::optional<lock::Millis> lateness_of(const lock::NameView& view, std::int64_t now) {
-  if (view.job) return lock::late_by(*view.job, now);
-  const auto* period = scheduled_period_of(view);
-  return period != nullptr && view.record->state != "running" ? lock::late_by(*period, now) : std::nullopt;
+  return scheduled_period_of(view) != nullptr ? health_of_name(view, now).late : std::nullopt;
 }
 
 std::string run_result_text(const lock::JobRun& run) {
-  return run.code.value_or(0) == 0 ? run.state : run.state + ", code " + std::to_string(*run.code);
+  const std::string state = !run.reason                                ? run.state
+                            : run.reason == lock::StopReason::overlong ? "overlong"
+                                                                       : "not started";
+  return run.code.value_or(0) == 0 ? state : state + ", code " + std::to_string(*run.code);
 }
 
 std::string relative_time_text(std::int64_t time, std::int64_t now) {
@@ -64,12 +86,12 @@ std::string length_text(lock::Millis length) {
 std::string job_lines(const lock::NameView& view, std::int64_t now) {
   const auto* period = scheduled_period_of(view);
   if (period == nullptr) return "";
-  const auto late = lateness_of(view, now);
-  const auto next = late                 ? "late by " + length_text(*late)
-                    : period->ends > now ? "next " + relative_time_text(period->ends, now)
-                                         : "next now";
-  std::string out = "schedule  " + cli::printable(period->schedule) + "\n          " +
-                    last_start_text(view, now) + next + "\n";
+  const auto health = health_of_name(view, now);
+  const auto grace = view.job && view.job->options ? view.job->options->grace : std::nullopt;
+  std::string out = "schedule  " + cli::printable(period->schedule) +
+                    (grace ? "; grace " + length_text(*grace) : "") + "\n          " +
+                    last_start_text(view, now) + next_run_text(health, now) + "\n";
+  if (health.is_paused) out += pause_line(*view.job->pause);
   if (!view.job || !view.job->result) return out;
   const auto& result = *view.job->result;
   const auto& success = view.job->last_success;

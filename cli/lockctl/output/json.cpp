@@ -57,9 +57,13 @@ std::string json_of(const Global& global, const lock::NameView& view) {
 
 std::string json_of_job(const Global& global, const lock::NameView& view, std::int64_t now) {
   json out = name_json(global, view);
-  const auto late = lock::late_by(*view.job, now);
-  out["late_ms"] = late ? json(late->count()) : json();
+  render::add_job_health(out, *view.job, now);
   return json_line(out);
+}
+
+std::string json_of_pause(const std::string& name, const std::optional<lock::JobPause>& pause) {
+  const auto until = pause && pause->until ? json(*pause->until) : json();
+  return json_line({{"name", name}, {"paused", pause.has_value()}, {"until_ms", until}});
 }
 
 std::optional<lock::Refused> refusal_in(const lock::AuditEntry& entry) {

@@ -19,8 +19,9 @@ namespace lockctl {
 std::optional<lock::Refused> refusal_in(const lock::AuditEntry& entry);
 
 std::string json_of(const Global& global, const lock::NameView& view);
-// Adds `late_ms`. Requires `view.job`.
+// Adds the job's health. Requires `view.job`.
 std::string json_of_job(const Global& global, const lock::NameView& view, std::int64_t now);
+std::string json_of_pause(const std::string& name, const std::optional<lock::JobPause>& pause);
 std::string json_of(const lock::AuditEntry& entry, const std::string& shown_name);
 std::string json_of(const lock::PolicyView& policy);
 std::string json_of(const lock::Change& change, const std::string& shown_name);

@@ -52,6 +52,19 @@ std::string holder_text(const lock::Holder& holder) {
   return out;
 }
 
+std::string waiters_text(const std::vector<lock::Waiter>& line, std::uint64_t count) {
+  std::string out;
+  for (const auto& waiter : line) {
+    const bool is_exclusive = base::holds_alternative<lock::Exclusive>(waiter.mode);
+    const auto mode = is_exclusive ? "" : ", " + mode_phrase(waiter.mode);
+    const auto note = waiter.note.empty() ? "" : ": " + printable(waiter.note);
+    out += "          " + printable(waiter.who) + mode + note + "\n";
+  }
+  if (!line.empty() && count > line.size())
+    out += "          and " + std::to_string(count - line.size()) + " more\n";
+  return out;
+}
+
 std::string holders_text(const lock::NameView& view) {
   std::string out;
   for (const auto& holder : view.holders) out += holder_text(holder);
@@ -60,15 +73,7 @@ std::string holders_text(const lock::NameView& view) {
   if (view.holders.empty() && view.holder_count == 0) out += "held      by nobody\n";
   if (view.blocked_for) out += "blocked   for another " + format_rounded(*view.blocked_for) + "\n";
   if (view.waiters > 0) out += "waiting   " + std::to_string(view.waiters) + "\n";
-  for (const auto& waiter : view.line) {
-    const bool is_exclusive = base::holds_alternative<lock::Exclusive>(waiter.mode);
-    const auto mode = is_exclusive ? "" : ", " + mode_phrase(waiter.mode);
-    const auto note = waiter.note.empty() ? "" : ": " + printable(waiter.note);
-    out += "          " + printable(waiter.who) + mode + note + "\n";
-  }
-  if (!view.line.empty() && view.waiters > view.line.size())
-    out += "          and " + std::to_string(view.waiters - view.line.size()) + " more\n";
-  return out;
+  return out + waiters_text(view.line, view.waiters);
 }
 
 std::string once_text(const lock::OnceView& once) {
@@ -79,11 +84,19 @@ std::string once_text(const lock::OnceView& once) {
 }
 
 std::string membership_text(const Global& global, const lock::NameView& view) {
+  // A member's own wait queue often has the same requests.
+  const bool is_listed =
+      std::ranges::equal(view.line, view.pool_line, {}, &lock::Waiter::who, &lock::Waiter::who);
+  const auto waiting = "waiting for the pool: " + std::to_string(view.pool_waiters) + "\n" +
+                       (is_listed ? "" : waiters_text(view.pool_line, view.pool_waiters));
+  if (const auto& pool = view.pool; pool && !view.member) {
+    return "pool      members: " + std::to_string(pool->members) + ", held: " + std::to_string(pool->held) +
+           ", drained: " + std::to_string(pool->drained) + ", " + waiting;
+  }
   if (!view.member) return "";
   const auto& member = *view.member;
   std::string out = "pool      " + (member.pool.empty() ? "(hidden)" : global.short_name(member.pool)) +
-                    "; grants: " + std::to_string(member.grants) +
-                    ", waiting for the pool: " + std::to_string(view.pool_waiters) + "\n";
+                    "; grants: " + std::to_string(member.grants) + ", " + waiting;
   if (!member.labels.empty()) out += "labels    " + labels_text(member.labels) + "\n";
   if (member.drained) out += "drained   " + printable(*member.drained) + "\n";
   return out;

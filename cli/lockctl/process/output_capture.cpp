@@ -18,16 +18,17 @@ constexpr int kFirstFree = 10;  // above what a shell's redirections use
 
 }  // namespace
 
-base::Result<std::unique_ptr<OutputCapture>> OutputCapture::begin(std::size_t kept_bytes) {
+base::Result<std::unique_ptr<OutputCapture>> OutputCapture::begin(int stream, std::size_t kept_bytes) {
   int pipe[2], stop[2];
-  const int out = ::fcntl(STDOUT_FILENO, F_DUPFD_CLOEXEC, kFirstFree);
+  const int out = ::fcntl(stream, F_DUPFD_CLOEXEC, kFirstFree);
   if (out < 0 || ::pipe2(pipe, O_CLOEXEC) != 0 || ::pipe2(stop, O_CLOEXEC) != 0)
     return base::Error{std::string("cannot capture the output of the command: ") + std::strerror(errno),
                        base::ErrorCode::system};
   ::fcntl(pipe[0], F_SETFL, O_NONBLOCK);
-  ::dup2(pipe[1], STDOUT_FILENO);
+  ::dup2(pipe[1], stream);
   ::close(pipe[1]);
-  return std::unique_ptr<OutputCapture>(new OutputCapture(kept_bytes, out, pipe[0], stop[0], stop[1]));
+  return std::unique_ptr<OutputCapture>(
+      new OutputCapture(stream, kept_bytes, out, pipe[0], stop[0], stop[1]));
 }
 
 OutputCapture::~OutputCapture() {
@@ -43,12 +44,12 @@ OutputCapture::~OutputCapture() {
 }
 
 void OutputCapture::restore() {
-  ::dup2(out_, STDOUT_FILENO);
+  ::dup2(out_, stream_);
 }
 
 void OutputCapture::start() {
   // Whoever closes standard output wants nothing of it.
-  if (cli::stdout_was_closed()) out_ = -1;
+  if (stream_ == STDOUT_FILENO && cli::stdout_was_closed()) out_ = -1;
   thread_ = std::thread([this] { pass(); });
 }
 
@@ -71,6 +72,12 @@ void OutputCapture::pass() {
   done_ = true;
 }
 
+void OutputCapture::keep(std::string_view chunk) {
+  cut_ = cut_ || kept_.size() + chunk.size() > most_;
+  kept_ += stream_ == STDOUT_FILENO ? chunk.substr(0, most_ - kept_.size()) : chunk;
+  kept_.erase(0, kept_.size() - std::min(kept_.size(), most_));
+}
+
 // False: every writer is gone.
 bool OutputCapture::pass_some() {
   char chunk[16 * 1024];
@@ -80,9 +87,7 @@ bool OutputCapture::pass_some() {
     if (n < 0) return true;
     if (n == 0) return false;
     const auto size = static_cast<std::size_t>(n);
-    const auto room = std::min(most_ - kept_.size(), size);
-    kept_.append(chunk, room);
-    cut_ = cut_ || room < size;
+    keep({chunk, size});
     if (out_ < 0 || cli::write_all(out_, {chunk, size})) continue;
     if (errno != EPIPE) write_error_ = errno;
     out_ = -1;

@@ -1,10 +1,12 @@
-// A command's standard output on its way: passed on as it comes, and its beginning kept.
+// Passes a command's standard output or standard error on as it comes. It keeps the beginning of the first,
+// and the end of the second.
 #pragma once
 
 #include <atomic>
 #include <cstddef>
 #include <memory>
 #include <string>
+#include <string_view>
 #include <thread>
 
 #include "core/base/result.hpp"
@@ -13,11 +15,11 @@ namespace lockctl {
 
 class OutputCapture {
  public:
-  // From here on standard output is a pipe, for what this process forks next.
-  static base::Result<std::unique_ptr<OutputCapture>> begin(std::size_t kept_bytes);
+  // From here on that descriptor is a pipe, for what this process forks next.
+  static base::Result<std::unique_ptr<OutputCapture>> begin(int stream, std::size_t kept_bytes);
   ~OutputCapture();
 
-  // Once that is forked: standard output is again what it was.
+  // Once that is forked: the descriptor is again what it was.
   void restore();
   // Begins to pass on. On a thread of its own: whoever reads may be slow, and the lease must be renewed.
   void start();
@@ -31,13 +33,15 @@ class OutputCapture {
   int write_error() const { return write_error_; }
 
  private:
-  OutputCapture(std::size_t kept_bytes, int out, int in, int stop_in, int stop_out)
-      : most_(kept_bytes), out_(out), in_(in), stop_in_(stop_in), stop_out_(stop_out) {}
+  OutputCapture(int stream, std::size_t kept_bytes, int out, int in, int stop_in, int stop_out)
+      : stream_(stream), most_(kept_bytes), out_(out), in_(in), stop_in_(stop_in), stop_out_(stop_out) {}
   void pass();
   bool pass_some();
+  void keep(std::string_view chunk);
 
+  int stream_;
   std::size_t most_;
-  int out_;  // what standard output was
+  int out_;  // what the descriptor was
   int in_;
   int stop_in_, stop_out_;
   std::string kept_;

@@ -170,6 +170,11 @@ LockAttempt acquire_lock(ClusterClient& cluster, Signals& signals, const Global&
   const auto waited = wait_in_queue(cluster, signals, global, options, request_of(global, options, detached));
   auto acquired = describe_wait(waited, cluster, global, options);
   if (auto* granted = base::get_if<Granted>(&acquired)) {
+    if (granted->is_pool_name && options.locks.size() == 1) {
+      print_hint(global.quiet, options.name +
+                                   " is a pool, and this locks only its name; to get a member, use --pool " +
+                                   options.name);
+    }
     // The request was for all names that match the pattern.
     for (const auto& wanted : options.locks) {
       if (!requested.pattern.empty() && options.any == 0)

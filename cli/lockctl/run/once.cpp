@@ -24,7 +24,9 @@ With --every, the job runs once in each period. WHEN is a duration such as 1h, c
 hour, day, week, month, year or a weekday; a word such as @daily; or five crontab fields.
 
 --again runs a period even if it has run already. TIME is a value of LOCKD_PERIOD, or a date or time
-such as 2026-12-20 or 2026-12-20T03:15 in the job's time zone.
+such as 2026-12-20 or 2026-12-20T03:15 in the job's time zone. The job keeps its options.
+
+While a job is paused (`lockctl jobs NAME --pause`), its callers skip it and exit with 0.
 
 All callers must use the same --keep, --retries, --on-fail and --input-hash as the first one. The
 status record shows the name of the program, but not its arguments unless --show-args is given.
@@ -52,7 +54,7 @@ Exit codes:
   The exit code of the command, even if another caller ran it, or:
   120  Outcome unknown: no attempt recorded a result, or the cluster became unreachable
   121  Deadlock
-  122  The lock was lost while the command ran, so its result was not accepted
+  122  The lock was lost or --max-hold was reached while the command ran; it has no result
   123  The endpoints belong to different clusters
   124  No result within -w, or with -n the job is running elsewhere; -E changes this code
   125  The command was not started: usage error, refused request or unreachable cluster
@@ -70,18 +72,19 @@ constexpr lock::Millis kFresh = std::chrono::hours(20);
 
 int run_job(const Global& global, const Once& once) {
   print_name_hints(global, once.lock);
-  if (!once.schedule) return run_once(global, once);
+  if (!once.schedule) return run_once(global, once).code;
   return once.again ? run_again(global, once) : run_periods(global, once);
 }
 
 struct OnceFlags {
   LockedCommandFlags run;
-  std::string keep, retries, on_fail = "replay", input_hash, every, zone, period;
-  bool catch_up = false, again = false;
+  std::string keep, retries, on_fail = "replay", input_hash, every, zone, period, grace;
+  bool catch_up = false, again = false, keep_stderr = false;
 
   void declare(Flags& flags) {
     flags.value("--every", every, "WHEN", "Run once per period: 1h, day, monday or '15 3 * * *'");
     run.lock.declare_exclusive(flags, LockedCommandFlags::kTtlAbout);
+    flags.value("--max-hold", run.lock.max_hold, "DURATION", "Stop a run that takes longer than this");
     flags.section("Result options");
     flags.value("--keep", keep, "DURATION", "Keep the result for this long (default: 24h)");
     flags.value("--retries", retries, "N", "Allow this many attempts after the first (default: 3)");
@@ -92,6 +95,9 @@ struct OnceFlags {
     flags.section("Schedule options");
     flags.value("--zone", zone, "ZONE", "Time zone of --every, such as Europe/Berlin (default: local)");
     flags.toggle("--catch-up", catch_up, "Also run the missed periods, oldest first (at most 100)");
+    flags.value("--grace", grace, "DURATION",
+                "The job is late if a run has not begun this long into its period");
+    flags.toggle("--keep-stderr", keep_stderr, "Keep the last lines of standard error with a failed run");
     flags.toggle("--again", again, "Run a period by hand, even if it has run already");
     flags.value("--period", period, "TIME", "Date or time of the period for --again (default: now)");
     run.declare(flags);
@@ -114,6 +120,7 @@ struct OnceFlags {
     if (every.empty()) {
       if (catch_up || again || !zone.empty())
         throw UsageError("--zone, --catch-up and --again require --every");
+      if (!grace.empty() || keep_stderr) throw UsageError("--grace and --keep-stderr require --every");
       if (keep.empty()) once.fresh = kFresh;
     } else {
       read_schedule(global, once);
@@ -142,8 +149,15 @@ struct OnceFlags {
     if (!period.empty()) {
       const auto named = client::named_period(schedule.value(), period);
       if (!named.ok()) throw UsageError("--period: " + named.error());
-      once.named_period = named.value();
+      once.named_period = named->begins;
+      if (!named->begins_then) {
+        print_error("--period: the schedule has no period that begins at " + period +
+                    "; using the period of " + iso_time(named->begins, schedule->zone()) +
+                    ", which contains it");
+      }
     }
+    if (!grace.empty()) once.grace = read_millis("--grace", grace, lock::Millis(0), std::chrono::days(366));
+    once.keeps_errors = keep_stderr;
     once.again = again;
     once.schedule = std::move(schedule).value();
     once.catch_up = catch_up;

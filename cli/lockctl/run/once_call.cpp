@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <cerrno>
 #include <cstring>
+#include <unistd.h>
 
 #include "cli/common/exit_code.hpp"
 #include "cli/lockctl/cluster/endpoints.hpp"
@@ -30,7 +31,9 @@ lock::Once request_of(const Global& global, const Once& once) {
           once.lock.request.note,
           once.period,
           once.fresh,
-          once.period ? wall_millis() : 0};
+          once.period ? wall_millis() : 0,
+          once.claim,
+          once.lock.request.max_hold};
 }
 
 // Returns the age of an outcome that existed before this request, as text.
@@ -43,21 +46,24 @@ std::string age_of(ClusterClient& cluster, const Global& global, const Once& onc
 
 int replay(ClusterClient& cluster, const Global& global, const Once& once, const lock::OnceEnded& ended,
            bool waited) {
-  const auto age = global.quiet || waited ? "" : age_of(cluster, global, once);
+  // Without a revision, the status record is that of another period.
+  const bool has_record = static_cast<bool>(ended.revision);
+  const auto age = global.quiet || waited || !has_record ? "" : age_of(cluster, global, once);
+  const auto runner = ended.runner.empty() ? "another caller" : ended.runner;
   cluster.close();
   print_unescaped(std::string(ended.output.view()));
   const auto& name = once.lock.name;
   if (ended.state == "lost") {
-    return fail(name + ": outcome unknown: attempt " + std::to_string(ended.attempt) + ", by " +
-                    ended.runner +
-                    ", was the last one allowed and recorded no result; to run the job again, use `" +
-                    status_command(global, name) + " --clear`",
+    return fail(name + ": outcome unknown: attempt " + std::to_string(ended.attempt) + ", by " + runner +
+                    ", was the last one allowed and recorded no result; to run the job again, use " +
+                    (has_record ? "`" + status_command(global, name) + " --clear`" : "--again"),
                 cli::kUnknownOutcome);
   }
-  print_notice(global.quiet, name + " was run by " + ended.runner + age + " (attempt " +
+  print_notice(global.quiet, name + " was run by " + runner + age + " (attempt " +
                                  std::to_string(ended.attempt) + ", exit code " + std::to_string(ended.code) +
-                                 ")");
-  if (ended.cut) print_error("the replayed output is truncated: the servers did not store all of it");
+                                 ")" + (has_record ? "" : "; its output is not stored"));
+  if (ended.cut && has_record)
+    print_error("the replayed output is truncated: the servers did not store all of it");
   return static_cast<int>(std::clamp<std::int64_t>(ended.code, 0, 255));
 }
 
@@ -75,14 +81,15 @@ std::optional<int> clear_outcome(ClusterClient& cluster, const Global& global, c
   return fail(context + "its result has just changed; see `" + status_command(global, once.lock.name) + "`");
 }
 
-// The servers compare schedules as text. If the first caller of the period has another name for the same
-// zone, this repeats the request with that caller's text.
+// The servers compare schedules as text. If the first caller of the period spells the same schedule
+// differently, this repeats the request with that caller's text.
 QueueWait request_run(ClusterClient& cluster, Signals& signals, const Global& global, const Once& once) {
   auto request = request_of(global, once);
   auto waited = wait_in_queue(cluster, signals, global, once.lock, request);
-  if (!request.period || !holder::reply_as<lock::Refused>(waited.outcome)) return waited;
+  const auto* refused = holder::reply_as<lock::Refused>(waited.outcome);
+  if (!request.period || !refused || refused->code != lock::Code::once_option_differs) return waited;
   const auto status = cluster.ask(lock::Query(lock::GetStatus{request.name}), global.timeout);
-  const auto stored = stored_period(holder::reply_as<lock::NameView>(status.outcome));
+  const auto stored = client::recorded_period(holder::reply_as<lock::NameView>(status.outcome));
   if (!stored || stored->schedule == request.period->schedule ||
       !once.schedule->explains(*stored, net::find_zone))
     return waited;
@@ -90,40 +97,56 @@ QueueWait request_run(ClusterClient& cluster, Signals& signals, const Global& gl
   return wait_in_queue(cluster, signals, global, once.lock, request);
 }
 
-}  // namespace
-
-std::optional<lock::Period> stored_period(const lock::NameView* view) {
-  return view && view->record && view->record->once ? view->record->once->period : std::nullopt;
+base::Result<Captures> begin_captures(const Once& once) {
+  auto output = OutputCapture::begin(STDOUT_FILENO, kKeptBytes);
+  if (!output) return output.failure();
+  if (!once.keeps_errors) return Captures{std::move(output).value(), nullptr};
+  auto errors = OutputCapture::begin(STDERR_FILENO, lock::kErrorOutputBytes);
+  if (errors) return Captures{std::move(output).value(), std::move(errors).value()};
+  output.value()->restore();
+  return errors.failure();
 }
 
-int run_once(const Global& global, const Once& once) {
-  const auto plan = holder::kill_plan(once.lock.ttl, once.kill_after);
-  if (!plan) return fail(plan.failure());
-  if (const auto found = check_leftovers_found(once.lock); !found) return fail(found.failure());
-  const auto endpoints = find_endpoints(global);
-  if (!endpoints) return fail(endpoints.failure());
-  const auto output = OutputCapture::begin(kKeptBytes);
-  if (!output) return fail(output.failure());
-  auto guard = start_guard(once, plan.value());
-  output.value()->restore();
-  if (!guard.started()) return fail(std::string("cannot start the guard process: ") + std::strerror(errno));
-
-  ClusterClient cluster(endpoints.value(), once.lock.ttl, "once " + once.lock.public_command);
-  if (const auto code = once.replaces ? clear_outcome(cluster, global, once) : std::nullopt) return *code;
-  Signals signals(cluster.io());
-  const auto waited = request_run(cluster, signals, global, once);
-  if (waited.verdict == holder::Verdict::granted) {
-    OnceRunner runner(global, once, cluster, waited);
-    if (once.period &&
-        client::is_skipped(*once.schedule, wall_millis() / 1000, *once.period, once.catch_up || once.again))
-      return runner.decline();
-    return runner.run(signals, guard, plan.value(), *output.value());
-  }
+CallEnd end_without_run(const QueueWait& waited, ClusterClient& cluster, const Global& global,
+                        const Once& once) {
   if (const auto* ended = holder::reply_as<lock::OnceEnded>(waited.outcome))
-    return replay(cluster, global, once, *ended, waited.queued.has_value());
+    return {replay(cluster, global, once, *ended, waited.queued.has_value()), true};
+  const auto* refused = holder::reply_as<lock::Refused>(waited.outcome);
   const auto result = describe_wait(waited, cluster, global, once.lock);
   cluster.close();
-  return exit_code_of(result, global, once.lock, /*runs_command=*/true);
+  if (once.claim && client::lacks_period_state(refused)) return {.code = cli::kFailed, .unclaimed = *refused};
+  if (refused == nullptr || refused->code != lock::Code::job_paused)
+    return {exit_code_of(result, global, once.lock, /*runs_command=*/true)};
+  print_notice(global.quiet, once.lock.name + " is paused, so it was skipped; see `" +
+                                 command_for(global, "jobs", once.lock.name) + "`");
+  return {cli::kYes};
+}
+
+}  // namespace
+
+CallEnd run_once(const Global& global, const Once& once) {
+  const auto plan = holder::kill_plan(once.lock.ttl, once.kill_after, once.lock.request.max_hold);
+  if (!plan) return {fail(plan.failure())};
+  if (const auto found = check_leftovers_found(once.lock); !found) return {fail(found.failure())};
+  const auto endpoints = find_endpoints(global);
+  if (!endpoints) return {fail(endpoints.failure())};
+  const auto captures = begin_captures(once);
+  if (!captures) return {fail(captures.failure())};
+  auto guard = start_guard(once, plan.value());
+  captures->output->restore();
+  if (captures->errors) captures->errors->restore();
+  if (!guard.started()) return {fail(std::string("cannot start the guard process: ") + std::strerror(errno))};
+
+  ClusterClient cluster(endpoints.value(), once.lock.ttl, "once " + once.lock.public_command);
+  if (const auto code = once.replaces ? clear_outcome(cluster, global, once) : std::nullopt) return {*code};
+  Signals signals(cluster.io());
+  const auto waited = request_run(cluster, signals, global, once);
+  if (waited.verdict != holder::Verdict::granted) return end_without_run(waited, cluster, global, once);
+  OnceRunner runner(global, once, cluster, waited);
+  if (once.period && waited.grant.granted.waited &&
+      client::is_skipped(*once.schedule, wall_millis() / 1000, *once.period, once.catch_up || once.again))
+    return {runner.skip()};
+  return runner.run(signals, guard, plan.value(), captures.value());
 }
 
 }  // namespace lockctl

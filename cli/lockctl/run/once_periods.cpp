@@ -1,5 +1,8 @@
 #include "cli/lockctl/run/once_periods.hpp"
 
+#include <map>
+
+#include "cli/common/exit_code.hpp"
 #include "cli/lockctl/cluster/endpoints.hpp"
 #include "cli/lockctl/output/diagnostics.hpp"
 #include "cli/lockctl/run/once_call.hpp"
@@ -29,7 +32,7 @@ base::Result<KnownJob> read_known_job(const Global& global, const Once& once) {
     return base::Error{refused->text()};
   const auto* view = holder::reply_as<lock::NameView>(status.outcome);
   if (view == nullptr) return base::Error{why_not_reached(cluster.endpoints(), global.timeout)};
-  KnownJob job{*view, stored_period(view)};
+  KnownJob job{*view, client::recorded_period(view)};
   // The job's history outlasts the status record.
   if (!job.last && view->job) job.last = view->job->period;
   if (!job.last) return job;
@@ -55,7 +58,7 @@ void set_period(Once& once, const lock::Period& period, const KnownJob& job) {
 
 // The status record belongs to a later period and must stay, so the command runs under a plain lock.
 int run_earlier_period(const Global& global, const Once& once, bool is_listed) {
-  RunHooks hooks{{"LOCKD_ATTEMPT=1", once.period_variable()}, {}};
+  RunHooks hooks{{"LOCKD_ATTEMPT=1", once.period_variable(once.period->begins)}, {}};
   std::int64_t started = 0;
   hooks.on_start = [&] { started = wall_millis(); };
   hooks.on_end = [&](ClusterClient& cluster, lock::Token token, const CommandEnd& end) {
@@ -68,9 +71,70 @@ int run_earlier_period(const Global& global, const Once& once, bool is_listed) {
   return run_locked(global, once, hooks).code;
 }
 
+void set_claim(Once& once, const lock::Period& current, lock::PeriodClaim claim, const KnownJob& job) {
+  once.period = current;
+  once.period->schedule = client::agreed_text(*once.schedule, &job.view, net::find_zone);
+  once.keep = client::keep_of(*once.schedule, current);
+  once.claim = std::move(claim);
+}
+
+// Returns the exit code if the caller cannot do without a claim.
+std::optional<int> drop_claim(const Global& global, Once& once, const lock::Refused& refused) {
+  once.claim.reset();
+  if (refused.code == lock::Code::job_not_listed) return std::nullopt;
+  if (once.lock.request.max_hold) return fail(refused, cli::kFailed, "cannot use --max-hold with once: ");
+  if (once.grace || once.keeps_errors)
+    print_hint(global.quiet, "--grace and --keep-stderr have no effect below feature level 4");
+  return std::nullopt;
+}
+
+// Repeats the claim until the current period has run. The code is the last non-zero one of the periods.
+CallEnd run_claimed_periods(const Global& global, Once once) {
+  std::map<std::int64_t, int> codes;
+  for (bool is_done = false; !is_done;) {
+    if (const int signal = stop_signal()) return {ended_by(signal)};
+    once.period->latest = once.schedule->period_at(wall_millis() / 1000).latest;
+    CallEnd end = run_once(global, once);
+    if (end.unclaimed) return end;
+    const auto begins = end.period ? end.period->begins : once.period->begins;
+    codes[begins] = end.code;
+    is_done = !end.may_continue || begins == once.period->begins;
+  }
+  std::erase_if(codes, [](const auto& period) { return period.second == 0; });
+  return {codes.empty() ? 0 : codes.rbegin()->second};
+}
+
+// The servers know only the newest period, so a caller that went on without a result would skip one for good.
+int run_unclaimed_periods(const Global& global, Once once, const std::vector<lock::Period>& periods,
+                          const KnownJob& job) {
+  int code = 0;
+  for (const auto& period : periods) {
+    if (const int signal = stop_signal()) return ended_by(signal);
+    set_period(once, period, job);
+    const CallEnd end = run_once(global, once);
+    if (end.code != 0) code = end.code;
+    if (!end.may_continue) break;
+  }
+  return code;
+}
+
+// The job's other callers are refused if the new record has other options than theirs.
+int run_unclaimed_again(const Global& global, Once once, const lock::Period& period, const KnownJob& job) {
+  set_period(once, period, job);
+  if (const auto& record = job.view.record; record && record->once) {
+    once.attempts = record->once->attempts;
+    once.on_fail = record->once->on_fail;
+    if (once.input.empty() && job.last && job.last->begins == period.begins) once.input = record->once->input;
+  }
+  if (const auto& last = job.last; last && last->begins >= period.begins && last->begins <= period.latest) {
+    if (last->begins >= period.ends) return run_earlier_period(global, once, job.view.job.has_value());
+    if (client::recorded_period(&job.view)) once.replaces = job.view.record->revision;
+  }
+  return run_once(global, once).code;
+}
+
 }  // namespace
 
-// Returns the last non-zero exit code, or 0.
 int run_periods(const Global& global, Once once) {
   const auto now = wall_millis() / 1000;
   // If this read fails, the request itself reports why.
@@ -78,23 +142,26 @@ int run_periods(const Global& global, Once once) {
   const auto job = known ? known.value() : KnownJob{};
   const auto wanted = client::wanted_periods(*once.schedule, now, job.last, once.catch_up, job.ran_here);
   if (wanted.ignores_last) {
-    print_error(once.lock.name + ": ignoring a result for the future period " +
+    print_error(once.lock.name + " has run for the future period " +
                 iso_time(job.last->begins / 1000, once.schedule->zone()) +
-                "; check the clocks of the machines that run this job");
+                "; either this machine's clock is slow, or that of another one was fast");
   }
-  int code = 0;
-  for (const auto& period : wanted.periods) {
-    if (const int signal = stop_signal()) return ended_by(signal);
-    set_period(once, period, job);
-    if (const int ended = run_once(global, once); ended != 0) code = ended;
-  }
-  return code;
+  const lock::Period& current = wanted.periods.back();
+  lock::PeriodClaim claim{.grace = once.grace};
+  if (once.catch_up) claim.missed = client::periods_before(*once.schedule, current);
+  set_claim(once, current, std::move(claim), job);
+  const CallEnd end = run_claimed_periods(global, once);
+  if (!end.unclaimed) return end.code;
+  if (const auto code = drop_claim(global, once, *end.unclaimed)) return *code;
+  if (!known && once.catch_up)
+    return fail("cannot find out which periods of " + once.lock.name + " were missed: " + known.error());
+  return run_unclaimed_periods(global, once, wanted.periods, job);
 }
 
 int run_again(const Global& global, Once once) {
   const auto now = wall_millis() / 1000;
   const auto current = once.schedule->period_at(now);
-  const auto period = once.named_period ? once.schedule->period_from(*once.named_period, now) : current;
+  auto period = once.named_period ? once.schedule->period_from(*once.named_period, now) : current;
   const auto context = "cannot run " + once.lock.name + " again: ";
   if (period.begins > current.begins) {
     return fail(context + "the period " + iso_time(period.begins / 1000, once.schedule->zone()) +
@@ -102,13 +169,14 @@ int run_again(const Global& global, Once once) {
   }
   const auto job = read_known_job(global, once);
   if (!job) return fail(context + job.error());
-  set_period(once, period, job.value());
-  if (const auto& last = job->last; last && last->begins >= period.begins && last->begins <= period.latest) {
-    if (last->begins >= period.ends) return run_earlier_period(global, once, job->view.job.has_value());
-    if (job->has_same_schedule) once.period->begins = last->begins;
-    if (stored_period(&job->view)) once.replaces = job->view.record->revision;
-  }
-  return run_once(global, once);
+  // After a clock change, the last of several runs for one scheduled time begins some seconds later.
+  if (job->has_same_schedule && job->last->begins > period.begins && job->last->begins < period.ends)
+    period.begins = job->last->begins;
+  set_claim(once, current, {.again = lock::span_of(period), .grace = once.grace}, job.value());
+  const CallEnd end = run_once(global, once);
+  if (!end.unclaimed) return end.code;
+  if (const auto code = drop_claim(global, once, *end.unclaimed)) return *code;
+  return run_unclaimed_again(global, once, period, job.value());
 }
 
 }  // namespace lockctl

@@ -8,9 +8,21 @@
 #include "cli/lockctl/run/command_environment.hpp"
 
 namespace lockctl {
+namespace {
 
-std::string Once::period_variable() const {
-  return "LOCKD_PERIOD=" + iso_time(period->begins / 1000, schedule->zone());
+std::string last_lines(const std::string& text) {
+  constexpr std::size_t kLines = 20;
+  std::size_t lines = 0;
+  for (std::size_t start = text.size() - (text.empty() ? 0 : 1); start > 0; --start) {
+    if (text[start - 1] == '\n' && ++lines == kLines) return text.substr(start);
+  }
+  return text;
+}
+
+}  // namespace
+
+std::string Once::period_variable(std::int64_t begins) const {
+  return "LOCKD_PERIOD=" + iso_time(begins / 1000, schedule->zone());
 }
 
 OnceRunner::OnceRunner(const Global& global, const Once& once, ClusterClient& cluster,
@@ -20,17 +32,18 @@ OnceRunner::OnceRunner(const Global& global, const Once& once, ClusterClient& cl
       cluster_(cluster),
       granted_(acquired.grant.granted),
       run_(cluster, {global.full_name(once.lock.name), granted_.token, acquired.grant.entry.acquire,
-                     once.lock.ttl, global.timeout}) {}
+                     once.lock.ttl, global.timeout, granted_.ends_by}) {}
 
-int OnceRunner::decline() {
-  cluster_.await([this](const holder::Done& done) { run_.decline(done); });
+int OnceRunner::skip() {
+  cluster_.await([this](const holder::Done& done) { run_.skip(done); });
   return fail(once_.lock.name + ": skipped because its period ended while the previous run was active; " +
                   "use --catch-up to run it anyway",
               cli::kNotInTime);
 }
 
-int OnceRunner::run(Signals& signals, guard::Guard& guard, const holder::KillPlan& plan,
-                    OutputCapture& output) {
+CallEnd OnceRunner::run(Signals& signals, guard::Guard& guard, const holder::KillPlan& plan,
+                        const Captures& captures) {
+  OutputCapture& output = *captures.output;
   if (granted_.attempt > 1) {
     print_notice(global_.quiet, once_.lock.name + ": starting attempt " + std::to_string(granted_.attempt) +
                                     " of " + std::to_string(once_.attempts) +
@@ -38,22 +51,33 @@ int OnceRunner::run(Signals& signals, guard::Guard& guard, const holder::KillPla
   }
   auto environment = command_environment(global_, cluster_, once_.lock, granted_.token);
   environment.push_back("LOCKD_ATTEMPT=" + std::to_string(granted_.attempt));
-  if (once_.period) environment.push_back(once_.period_variable());
+  if (once_.period)
+    environment.push_back(
+        once_.period_variable(granted_.period.value_or(lock::span_of(*once_.period)).begins));
   output.start();
-  auto end = supervise(cluster_.io(), signals, guard, run_.lease(),
-                       {once_.lock.name, {once_.lock.ttl, plan}, global_.quiet}, environment);
+  if (captures.errors) captures.errors->start();
+  const SupervisorConfig config{once_.lock.name,
+                                {once_.lock.ttl, plan},
+                                global_.quiet,
+                                once_.lock.request.max_hold.value_or(lock::Millis(0))};
+  auto end = supervise(cluster_.io(), signals, guard, run_.lease(), config, environment);
   // The guard processes hold the same pipe ends as the command, so they must exit too.
   guard.wake();
-  if (!drain_output(signals, output)) end.interrupted = true;
+  if (!drain_output(signals, output) || (captures.errors && !drain_output(signals, *captures.errors)))
+    end.interrupted = true;
   print_leftovers(global_.quiet, end, once_.lock.name);
+  if (end.exec_error != 0) end.exit.code = code_of_exec_error(end.exec_error);
   holder::JobOutput read;
   if (output.done()) read = {output.kept(), output.cut(), true};
+  if (captures.errors && captures.errors->done()) read.errors = last_lines(captures.errors->kept());
   const auto result = cluster_.await_result<holder::JobResult>(
       [&](const auto& done) { run_.conclude(end, std::move(read), done); });
-  const int code = report(result, end);
-  if (code != 0 || output.write_error() == 0) return code;
-  return fail(std::string("cannot write the output of the command to standard output: ") +
-              std::strerror(output.write_error()) + "; the result was recorded");
+  CallEnd call{report(result, end), result.lets_catch_up_continue(), granted_.period};
+  if (call.code == 0 && output.write_error() != 0) {
+    call.code = fail(std::string("cannot write the output of the command to standard output: ") +
+                     std::strerror(output.write_error()) + "; the result was recorded");
+  }
+  return call;
 }
 
 // The lease is renewed meanwhile. Returns false if a signal has ended the wait for a slow reader.
@@ -84,6 +108,7 @@ int OnceRunner::report(const holder::JobResult& result, const CommandEnd& end) c
     case Kind::not_started:
       return code_of_exec_error(once_.command.front(), end.exec_error);
     case Kind::lost:
+    case Kind::overlong:
       return cli::kLost;
     case Kind::output_unread:
       return fail("interrupted before the output of the command was read; the result was not recorded",

@@ -24,12 +24,28 @@ struct Once : LockedCommand {
   std::optional<client::Schedule> schedule = {};
   bool catch_up = false;
   bool again = false;
+  bool keeps_errors = false;
+  std::optional<lock::Millis> grace = {};
   std::optional<client::WallSeconds> named_period = {};  // the start of the period that --period names
   std::optional<lock::Period> period = {};               // the period of the schedule that is requested now
+  std::optional<lock::PeriodClaim> claim = {};           // lets the servers choose the period
   std::optional<lock::Revision> replaces = {};           // of the outcome that is deleted before the request
 
-  // Returns LOCKD_PERIOD as NAME=value. Requires a period.
-  std::string period_variable() const;
+  // Returns LOCKD_PERIOD as NAME=value. Requires a schedule.
+  std::string period_variable(std::int64_t begins) const;
+};
+
+// How one request has ended.
+struct CallEnd {
+  int code = 0;
+  bool may_continue = false;                    // A caller that catches up can request the next period.
+  std::optional<lock::PeriodSpan> period = {};  // that the servers chose for the run
+  std::optional<lock::Refused> unclaimed = {};  // The cluster takes no claim. Nothing was printed.
+};
+
+struct Captures {
+  std::unique_ptr<OutputCapture> output;
+  std::unique_ptr<OutputCapture> errors;  // null without --keep-stderr
 };
 
 class OnceRunner {
@@ -38,9 +54,9 @@ class OnceRunner {
   OnceRunner(const Global& global, const Once& once, ClusterClient& cluster,
              const holder::Acquired& acquired);
 
-  // Releases a run that is no longer wanted. Returns the exit code, as run() does.
-  int decline();
-  int run(Signals& signals, guard::Guard& guard, const holder::KillPlan& plan, OutputCapture& output);
+  // Releases a run whose period has ended. Returns the exit code.
+  int skip();
+  CallEnd run(Signals& signals, guard::Guard& guard, const holder::KillPlan& plan, const Captures& captures);
 
  private:
   bool drain_output(Signals& signals, OutputCapture& output);

@@ -74,7 +74,7 @@ class BackupTransfer {
 
   // Returns the exit code.
   int copy_to(BackupFile& file) {
-    if (const int code = fetch({0, {}, {}, true}); code != cli::kYes) return code;
+    if (const int code = fetch(node::freeze(base::GroupId(0))); code != cli::kYes) return code;
     source_ = chunk_.source;
     if (chunk_.others.empty()) return copy_one_group(file);
     cli::FileSpool spool;

@@ -1,45 +1,70 @@
 #include "cli/lockctl/verbs/job_history.hpp"
 
 #include <algorithm>
+#include <sstream>
 #include <vector>
 
+#include "cli/common/printable.hpp"
 #include "cli/common/table.hpp"
 #include "cli/lockctl/output/job_text.hpp"
 #include "cli/lockctl/verbs/suggested_command.hpp"
+#include "core/api/job_health.hpp"
 #include "net/zone/zone_database.hpp"
 
 namespace lockctl {
 namespace {
 
-// A run, or consecutive periods without one.
+// A run, or consecutive periods that have no run for the same reason.
 struct HistoryRow {
   std::int64_t begins = 0;
+  std::optional<std::int64_t> ends;  // nullopt if the job is still late
   const lock::JobRun* run = nullptr;
-  std::optional<std::int64_t> missed_until = {};  // nullopt if the job is still late
+  lock::PeriodState skipped = lock::PeriodState::open;  // `open` if the periods were missed
 };
 
-// Returns the rows in the order of their periods, so that a rerun fills the gap of a missed period.
-std::vector<HistoryRow> history_rows(const lock::Job& job, std::int64_t now) {
-  std::vector<const lock::JobRun*> runs;
-  for (const auto& run : job.runs) runs.push_back(&run);
-  std::ranges::stable_sort(runs, {}, &lock::JobRun::period_begins);
-  // Periods before the oldest scheduled run in the history may have had runs that are no longer kept.
+// Periods before the oldest scheduled run in the history may have had runs that are no longer kept.
+std::int64_t start_of_history(const lock::Job& job) {
   const auto oldest = std::ranges::find(job.runs, false, &lock::JobRun::is_rerun);
-  auto covered = oldest == job.runs.end() ? job.period.ends : oldest->period_ends;
+  return oldest == job.runs.end() ? job.period.ends : oldest->period_ends;
+}
+
+// Returns the runs and the skipped periods in the order of the periods.
+std::vector<HistoryRow> known_rows(const lock::Job& job) {
   std::vector<HistoryRow> rows;
-  for (const auto* run : runs) {
-    if (run->period_begins > covered) rows.push_back({covered, nullptr, run->period_begins});
-    rows.push_back({run->period_begins, run});
-    covered = std::max(covered, run->period_ends);
+  for (const auto& run : job.runs) rows.push_back({run.period_begins, run.period_ends, &run});
+  const auto periods = job.periods.value_or(lock::JobPeriods());
+  for (const auto& entry : periods.entries) {
+    if (entry.is_skipped() && entry.ends >= start_of_history(job))
+      rows.push_back({entry.begins, entry.ends, nullptr, entry.state});
   }
-  if (lock::late_by(job, now) && covered < now) rows.push_back({covered});
+  std::ranges::stable_sort(rows, {}, &HistoryRow::begins);
+  return rows;
+}
+
+// Adds the gaps, so a rerun replaces the row of a missed period.
+std::vector<HistoryRow> history_rows(const lock::Job& job, std::int64_t now) {
+  auto covered = start_of_history(job);
+  std::vector<HistoryRow> rows;
+  for (const auto& row : known_rows(job)) {
+    if (row.begins > covered) rows.push_back({covered, row.begins});
+    if (row.run == nullptr && !rows.empty() && rows.back().skipped == row.skipped) {
+      rows.back().ends = row.ends;
+    } else {
+      rows.push_back(row);
+    }
+    covered = std::max(covered, *row.ends);
+  }
+  if (lock::health_of(job, now).late && covered < now) rows.push_back({covered, std::nullopt});
   return rows;
 }
 
 std::vector<std::string> history_cells(const HistoryRow& row, std::int64_t now) {
   if (row.run == nullptr) {
-    const auto until = row.missed_until ? "until " + local_time_text(*row.missed_until) : "since then";
-    return {local_time_text(row.begins), "missed", "-", "-", "-", "(no run " + until + ")"};
+    const char* why = row.skipped == lock::PeriodState::paused       ? "skipped, paused"
+                      : row.skipped == lock::PeriodState::overlapped ? "skipped, overlap"
+                                                                     : "missed";
+    const auto until = row.ends ? "until " + local_time_text(*row.ends) : "since then";
+    return {local_time_text(row.begins), why, "-", "-", "-", "(no run " + until + ")"};
   }
   const auto& run = *row.run;
   return {local_time_text(row.begins),
@@ -54,6 +79,7 @@ std::vector<std::string> history_cells(const HistoryRow& row, std::int64_t now) 
 std::optional<std::int64_t> period_to_repeat(const std::vector<HistoryRow>& rows) {
   for (auto row = rows.rbegin(); row != rows.rend(); ++row) {
     if (row != rows.rbegin() && std::prev(row)->begins == row->begins) continue;
+    if (row->skipped == lock::PeriodState::paused) continue;
     if (row->run == nullptr || row->run->state == "failed" || row->run->state == "lost") return row->begins;
   }
   return std::nullopt;
@@ -80,6 +106,16 @@ std::string rerun_lines(const Global& global, const lock::NameView& view,
          suggested_command(global, "once", view.name, flags) + " -- COMMAND\n";
 }
 
+std::string error_output_lines(const lock::Job& job) {
+  const auto run = std::ranges::find_if(job.runs, [](const auto& one) { return !one.error_output.empty(); });
+  if (run == job.runs.end()) return "";
+  std::string text = "\nstderr    of attempt " + std::to_string(run->attempt) + " for " +
+                     local_time_text(run->period_begins) + ":\n";
+  std::istringstream lines(run->error_output);
+  for (std::string line; std::getline(lines, line);) text += "          " + cli::printable(line) + "\n";
+  return text;
+}
+
 }  // namespace
 
 std::string job_history_text(const Global& global, const lock::NameView& view, std::int64_t now) {
@@ -87,7 +123,8 @@ std::string job_history_text(const Global& global, const lock::NameView& view, s
   std::vector<std::vector<std::string>> cells;
   for (const auto& row : rows) cells.push_back(history_cells(row, now));
   const auto text = "name      " + global.short_name(view.name) + "\n" + job_lines(view, now) + "\n" +
-                    cli::table({"PERIOD", "RESULT", "STARTED", "DURATION", "ATTEMPT", "BY"}, cells);
+                    cli::table({"PERIOD", "RESULT", "STARTED", "DURATION", "ATTEMPT", "BY"}, cells) +
+                    error_output_lines(*view.job);
   return global.quiet ? text : text + "\n" + rerun_lines(global, view, period_to_repeat(rows));
 }
 

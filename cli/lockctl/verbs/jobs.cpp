@@ -1,4 +1,4 @@
-// lockctl jobs: lists the scheduled jobs, shows the history of one, or removes one.
+// lockctl jobs: lists the scheduled jobs, shows the history of one, or pauses, resumes or removes one.
 #include "cli/common/exit_code.hpp"
 #include "cli/common/table.hpp"
 #include "cli/lockctl/args/lock_flags.hpp"
@@ -9,7 +9,9 @@
 #include "cli/lockctl/output/job_text.hpp"
 #include "cli/lockctl/output/json.hpp"
 #include "cli/lockctl/verbs/job_history.hpp"
+#include "cli/lockctl/verbs/job_pause.hpp"
 #include "cli/lockctl/verbs/verbs.hpp"
+#include "core/api/job_health.hpp"
 
 namespace lockctl {
 namespace {
@@ -19,8 +21,12 @@ A job is a name that has run under `lockctl once --every`. Without NAME, list ea
 result, the duration and machine of that run, the next run and its lateness. With NAME, show the
 last 20 runs, the missed periods, and the command that runs a period again.
 
-A job is late if its next run has not started after a tenth of the period, or five minutes at most.
-It stays in the list, and late, until it runs again or is removed. Jobs need feature level 3.
+A job is late if its next run has not begun within `once --grace`. Without that option, it is late
+five minutes after its usual time, or a tenth of the period if that is less. It stays late until it
+runs again, is paused or is removed. A run is overlong if it lasts longer than its period, or more
+than ten minutes and twice as long as any recent success. With `once --max-hold`, that is the limit.
+
+Jobs need feature level 3, and --pause needs level 4.
 
 Examples:
   # List all jobs, or those below backups/
@@ -30,8 +36,11 @@ Examples:
   # Show the history of a job
   lockctl jobs nightly
 
-  # Exit with 1 if a job is late or its last run failed
+  # Exit with 1 if a job is late, hangs or has failed
   lockctl jobs --late --failed
+
+  # Let the callers skip a job for two days
+  lockctl jobs nightly --pause --for 2d --reason 'database migration'
 
   # Remove a job that is no longer scheduled
   lockctl jobs nightly --remove
@@ -43,16 +52,17 @@ Exit codes:
   125  Other failure, such as a missing permission or a feature level below 3
 
 JSON output:
-  One line for each job, with the fields of `lockctl status` and late_ms (null if it is on time).
-  --remove prints name and existed.)";
+  One line for each job, with the fields of `lockctl status`, health (ok, late, overlong or failed),
+  due_ms, late_ms (null if it is on time) and pause (null if it is not paused).
+  --remove prints name and existed; --pause and --resume print name, paused and until_ms.)";
 
 struct JobFilter {
   bool late = false, failed = false;
 
   bool is_set() const { return late || failed; }
   bool accepts(const lock::Job& job, std::int64_t now) const {
-    return !is_set() || (late && lock::late_by(job, now)) ||
-           (failed && job.result && job.result->state != "done");
+    const auto health = lock::health_of(job, now);
+    return !is_set() || (late && health.late) || (failed && (health.has_failed || health.is_overlong));
   }
 };
 
@@ -62,19 +72,24 @@ struct JobsQuery {
   lock::Consistency consistency;
 };
 
+std::string next_cell(const lock::Job& job, const lock::JobHealth& health, std::int64_t now) {
+  if (const auto* running = job.running())
+    return (health.is_overlong ? "overlong, running for " : "running for ") + length_text(running->duration);
+  if (health.is_paused) return "paused";
+  return health.due > now ? relative_time_text(health.due, now) : "due";
+}
+
 std::vector<std::string> job_cells(const Global& global, const lock::NameView& view, std::int64_t now) {
   const auto& job = *view.job;
   const auto* running = job.running();
   const auto* last = job.result ? &*job.result : running;
-  const auto late = lock::late_by(job, now);
+  const auto health = lock::health_of(job, now);
   return {global.short_name(view.name),
           last ? run_result_text(*last) : "-",
           last ? relative_time_text(last->started, now) : "-",
           last ? length_text(last->duration) : "-",
-          running                 ? "running for " + length_text(running->duration)
-          : job.period.ends > now ? relative_time_text(job.period.ends, now)
-                                  : "due",
-          late ? length_text(*late) : "-",
+          next_cell(job, health, now),
+          health.late ? length_text(*health.late) : "-",
           last ? last->who : "-"};
 }
 
@@ -143,24 +158,32 @@ struct JobsFlags {
   std::string name;
   JobFilter filter;
   bool is_prefix = false, remove = false;
+  PauseFlags pause;
   ConsistencyFlags consistency;
 
   void declare(Flags& flags) {
     flags.optional_operand("NAME|PREFIX/", name, "Job name, or a prefix that ends in / (default: all jobs)");
     flags.toggle("--prefix", is_prefix, "Treat NAME as a prefix even if it does not end in /");
     flags.toggle("--late", filter.late, "Show only late jobs, and exit with 1 if there is one");
-    flags.toggle("--failed", filter.failed, "The same for jobs whose last run failed or was lost");
+    flags.toggle("--failed", filter.failed,
+                 "The same for jobs whose last run failed, was lost or is overlong");
     flags.toggle("--remove,--rm", remove, "Remove the job NAME and its history");
+    pause.declare(flags);
     consistency.declare(flags);
   }
   Action read(const Global& global) const {
     const bool is_list = is_prefix || name.empty() || name.ends_with('/');
     const JobsQuery query{name, filter, consistency.read()};
     if (!is_list) read_name(name, global);
-    if (!remove) return [=] { return is_list ? list_jobs(global, query) : show_job(global, query); };
-    if (is_list) throw UsageError("--remove needs the name of one job; see `lockctl jobs`");
+    const auto change = pause.read();
+    if (!remove && !change)
+      return [=] { return is_list ? list_jobs(global, query) : show_job(global, query); };
+    const std::string flag = remove ? "--remove" : change->pauses ? "--pause" : "--resume";
+    if (remove && change) throw UsageError("--remove cannot be used with --pause or --resume");
+    if (is_list) throw UsageError(flag + " needs the name of one job; see `lockctl jobs`");
     if (filter.is_set() || consistency.stale || !consistency.consistency.empty())
-      throw UsageError("--remove cannot be used with --late, --failed, --stale or --consistency");
+      throw UsageError(flag + " cannot be used with --late, --failed, --stale or --consistency");
+    if (change) return [=] { return change_pause(global, query.name, *change); };
     return [global, query] { return remove_job(global, query.name); };
   }
 };

@@ -73,7 +73,9 @@ JSON output:
   job              Of a scheduled job: schedule, period_begins_ms, period_ends_ms, last_success_ms,
                    result (the last run that has ended) and runs
   member           Of a pool member: pool, labels, drained (the reason, or null), grants, last_grant
-  pool_waiters     Of a pool member: the number of requests that wait for its pool, if there are any
+  pool             Of a pool: the numbers of its members, held and drained
+  pool_waiters     Of a pool or a member: the number of requests that wait for the pool, if any
+  pool_line        The first of those requests, like line
   --set prints name and index; --clear prints name and existed.)";
 
 struct ReadStatus {

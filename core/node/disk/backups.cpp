@@ -6,11 +6,17 @@
 namespace node {
 namespace {
 
-// Readers of different versions can share a frozen state, so the cursors of level 3 begin with this mark.
-constexpr std::string_view kLevel3Mark = "+";
+// Readers of different versions can share a frozen state, so a cursor begins with one mark for each level
+// above 2.
+constexpr char kLevelMark = '+';
 
-// A backup stays readable for 0.2.0 unless it has a setting, a job or a pool that level 2 would lose.
+// A backup stays readable for 0.2.0 unless it has a setting, a job or a pool that level 2 would lose, and for
+// 0.3.0 unless a job has state of level 4.
 base::Level level_of_backup(const lock::Machine& machine, const lock::GetBackup& query) {
+  const auto is_of_level_4 = [](const auto& row) {
+    return row.second.periods || row.second.pause || row.second.resumes;
+  };
+  if (query.reads_level_4 && std::ranges::any_of(machine.jobs(), is_of_level_4)) return base::kLevelFourth;
   const auto& placement_policy = machine.map().placement_policy;
   const auto is_cluster_wide = [](const auto& entry) { return entry.second.is_cluster_wide; };
   const bool needs_level_3 = placement_policy.splits_keys || placement_policy.split_size != 0 ||
@@ -35,15 +41,13 @@ lock::Reply Backups::read(const lock::GetBackup& query) {
   }
   auto& backup = backups_.at(index);
   backup.last_read = context_.now();
-  const bool is_marked = query.cursor.starts_with(kLevel3Mark);
+  const auto marks = std::min(query.cursor.find_first_not_of(kLevelMark), query.cursor.size());
   const auto level = query.cursor.empty() ? level_of_backup(backup.state.machine(), query)
-                     : is_marked          ? base::kLevelThird
-                                          : base::kLevelSecond;
+                                          : base::Level(base::kLevelSecond.value + marks);
   auto chunk = lock::Image::of_backup(backup.state.machine(), level)
-                   .piece(query.cursor.substr(is_marked ? kLevel3Mark.size() : 0),
-                          context_.config().snapshots.piece_bytes);
+                   .piece(query.cursor.substr(marks), context_.config().snapshots.piece_bytes);
   if (chunk.bytes.empty()) return refusal(lock::Code::bad_backup_position);
-  if (level == base::kLevelThird && !chunk.next.empty()) chunk.next.insert(0, kLevel3Mark);
+  if (!chunk.next.empty()) chunk.next.insert(0, level.value - base::kLevelSecond.value, kLevelMark);
   // A finished backup stays until its slot is needed, because the last reply may be lost. With several groups
   // a client may also drop a backup after its first chunk, if that has none of the names that it lacks.
   backup.is_evictable = chunk.next.empty() || (query.cursor.empty() && machine.placement() != nullptr);

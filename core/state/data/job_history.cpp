@@ -6,6 +6,8 @@
 
 #include "core/state/auth/authorization.hpp"
 #include "core/state/auth/quota_checks.hpp"
+#include "core/state/types/job_clock.hpp"
+#include "core/state/types/job_periods.hpp"
 
 namespace lock {
 namespace {
@@ -21,43 +23,196 @@ void append_run(Job& job, JobRun run, const Tuning& tuning) {
   if (job.runs.size() > tuning.job_runs) job.runs.erase(job.runs.begin());
 }
 
-void finish_run(Job& job, Millis duration, std::optional<std::int64_t> code) {
+// A rerun does not mark its entry as running. It changes the entry only with a result, which is final.
+void end_period(Job& job, const JobRun& run, const RunEnd& end) {
+  const PeriodSpan span{run.period_begins, run.period_ends};
+  const bool has_result = end.code && !end.reason;
+  const PeriodEntry* found = find_period(*job.periods, span.begins);
+  const bool is_rerun = found == nullptr || found->state != PeriodState::running;
+  if (is_rerun && !has_result) return;
+  PeriodEntry& entry = edit_period(*job.periods, span, job.period.latest);
+  if (is_rerun) entry.attempts = run.attempt;
+  const bool may_retry = !is_rerun && job.options && entry.attempts < job.options->attempts;
+  if (end.reason == StopReason::not_started || end.reason == StopReason::skipped) {
+    entry.attempts -= std::min<std::uint32_t>(entry.attempts, 1);
+    entry.state = end.reason == StopReason::skipped ? PeriodState::overlapped : PeriodState::open;
+  } else if (!has_result) {
+    entry.state = may_retry ? PeriodState::open : PeriodState::lost;
+  } else if (end.code == 0) {
+    entry.state = PeriodState::done;
+  } else {
+    entry.state = may_retry && job.options->on_fail == OnFail::next ? PeriodState::open : PeriodState::failed;
+  }
+  entry.code = has_result ? *end.code : 0;
+}
+
+void keep_error_output(Job& job, std::string_view text) {
+  for (JobRun& run : job.runs) run.error_output.clear();
+  if (job.result) job.result->error_output.clear();
+  job.runs.back().error_output = text.substr(text.size() - std::min(text.size(), kErrorOutputBytes));
+}
+
+// The newest period is again that of the last run.
+void remove_skipped_run(Job& job) {
+  const bool was_newest = job.runs.back().period_begins == job.period.begins;
+  job.runs.pop_back();
+  if (!was_newest || !job.result) return;
+  job.period.begins = job.result->period_begins;
+  job.period.ends = job.result->period_ends;
+}
+
+void finish_run(Job& job, Millis duration, const RunEnd& end) {
   JobRun& run = job.runs.back();
+  const PeriodEntry* entry = job.periods ? find_period(*job.periods, run.period_begins) : nullptr;
+  const bool keeps_result = entry != nullptr && entry->has_result() && (!end.code || end.reason);
+  if (job.periods) end_period(job, run, end);
+  if (end.reason == StopReason::skipped) return remove_skipped_run(job);
   run.duration = duration;
-  run.code = code;
-  run.state = !code ? "lost" : *code == 0 ? "done" : "failed";
-  if (run.period_begins != job.period.begins) return;
+  run.code = end.code;
+  run.reason = end.reason;
+  run.state = !end.code ? "lost" : end.code == 0 ? "done" : "failed";
+  if (end.code != 0 && !end.error_output.empty()) keep_error_output(job, end.error_output);
+  if (run.period_begins != job.period.begins || keeps_result) return;
   job.result = run;
-  if (code == 0) job.last_success = end_of(run);
+  if (end.code == 0) job.last_success = end_of(run);
+}
+
+JobOptions options_of(const OnceTerms& terms) {
+  return {terms.keep, terms.attempts, terms.on_fail, terms.input};
+}
+
+// Returns null if there is no job. From level 4, the result has `periods`.
+Job* edit_job(Context& ctx, const std::string& name) {
+  if (ctx.jobs.find(name) == nullptr) return nullptr;
+  Job& job = ctx.jobs.edit(name);
+  if (ctx.head.level < base::kLevelFourth || job.periods) return &job;
+  const RecordState* record = ctx.records.find(name);
+  job.periods = initial_periods(&job, record, ctx.head.limits.tuning);
+  if (record != nullptr && record->once) job.options = options_of(*record->once);
+  return &job;
+}
+
+// A recovery can drop a hold and keep the row of its job.
+void end_orphaned_run(Context& ctx, const std::string& name, Job& job) {
+  const JobRun* run = job.running();
+  if (run != nullptr && ctx.locks.find_hold(name, run->token) == nullptr) finish_run(job, run->duration, {});
+}
+
+void set_options(Job& job, const RunStart& start) {
+  const auto& claim = start.request.claim;
+  JobOptions options = options_of(start.terms);
+  options.max_hold = start.request.max_hold;
+  if (claim) options.grace = claim->grace;
+  if (!job.options || (claim && !claim->again)) {
+    job.options = std::move(options);
+  } else if (claim) {
+    // Each caller derives this from the period.
+    job.options->keep = options.keep;
+  } else {
+    options.grace = job.options->grace;
+    job.options = std::move(options);
+  }
+}
+
+void start_period(Context& ctx, const std::string& name, Job& job, const RunStart& start) {
+  const Waiting& request = start.request;
+  const PeriodSpan span = span_of(start.period);
+  const bool is_rerun = request.claim && request.claim->again;
+  const bool has_new_schedule = start.period.schedule != job.period.schedule;
+  end_orphaned_run(ctx, name, job);
+  if (!job.clock && !start.has_waited && request.terms && request.terms->period)
+    observe_clock(job, {*request.terms->period, start.run.started, ctx.head.stamp, start.run.who});
+  if (has_new_schedule && !start.is_earlier)
+    job.periods->since = std::min(span.begins, limited_time(job.period.begins) + 1);
+  set_options(job, start);
+  PeriodEntry& entry = edit_period(*job.periods, span, start.period.latest);
+  // A caller without a claim can run a period that has a result, and that is a rerun too.
+  if (!is_rerun && (request.claim || !entry.has_result()))
+    entry = {span.begins, span.ends, 0, start.run.attempt, PeriodState::running};
+  if (!entry.has_result()) entry.is_early = is_early(job, span, ctx.head.stamp);
 }
 
 }  // namespace
 
-void record_start(Context& ctx, const std::string& name, const Period& period, JobRun run, bool has_waited) {
-  if (ctx.head.level < base::kLevelThird) return;
-  const Tuning& tuning = ctx.head.limits.tuning;
-  if (ctx.jobs.find(name) == nullptr) {
-    if (ctx.jobs.rows().size() >= tuning.jobs || is_job_over_quota(ctx.state, name)) return;
-    ctx.jobs.add(name, {period});
-  }
-  Job& job = ctx.jobs.edit(name);
-  if (run.started == 0) run.started = period.begins;
-  // A late caller can run an earlier period once the record is gone. A period beyond `latest` came from a
-  // wrong clock, and is replaced.
-  const bool is_earlier = period.begins < job.period.begins && job.period.begins <= period.latest;
-  if (!job.runs.empty()) {
-    if (has_waited) run.started = std::max(run.started, end_of(job.runs.back()));
-    run.is_rerun = is_earlier || (run.attempt == 1 && job.period.begins == period.begins);
-  }
-  if (!is_earlier) job.period = period;
-  append_run(job, std::move(run), tuning);
+std::optional<Refused> skip_if_paused(Context& ctx, const Waiting& request) {
+  const std::string& name = request.locks.front().name;
+  const Job* job = request.terms && request.terms->period ? ctx.jobs.find(name) : nullptr;
+  if (job == nullptr || !job->pause) return std::nullopt;
+  const Period& period = *request.terms->period;
+  const auto called_at = limited_time(request.called_at != 0 ? request.called_at : period.begins);
+  const auto waited = time_between(request.arrived.value_or(ctx.head.stamp), ctx.head.stamp);
+  if (!job->is_paused(called_at + waited.count())) return std::nullopt;
+  record_skip(ctx, name, period, PeriodState::paused);
+  return refusal(Code::job_paused, name);
 }
 
-void record_end(Context& ctx, Token token, const Hold& hold, std::optional<std::int64_t> code) {
+bool may_be_listed(const State& state, const std::string& name) {
+  return state.jobs.find(name) != nullptr ||
+         (state.jobs.rows().size() < state.head.limits.tuning.jobs && !is_job_over_quota(state, name));
+}
+
+const JobPeriods& periods_of(const State& state, const std::string& name, JobPeriods& storage) {
+  const Job* job = state.jobs.find(name);
+  if (job != nullptr && job->periods) return *job->periods;
+  storage = initial_periods(job, state.records.find(name), state.head.limits.tuning);
+  return storage;
+}
+
+void record_call(Context& ctx, const Caller& caller, const Once& request) {
+  Job& job = *edit_job(ctx, request.name);
+  end_orphaned_run(ctx, request.name, job);
+  const auto wall = request.called_at != 0 ? request.called_at : request.period->begins;
+  observe_clock(job, {*request.period, wall, ctx.head.stamp, caller.session.who.view()});
+}
+
+void record_skip(Context& ctx, const std::string& name, const Period& period, PeriodState state) {
+  Job* job = edit_job(ctx, name);
+  if (job == nullptr || is_forgotten(*job->periods, period.begins)) return;
+  PeriodEntry& entry = edit_period(*job->periods, span_of(period), period.latest);
+  if (entry.state == PeriodState::open && entry.attempts == 0) entry.state = state;
+}
+
+void record_clear(Context& ctx, const std::string& name, const Period& period) {
+  Job* job = ctx.head.level >= base::kLevelFourth ? edit_job(ctx, name) : nullptr;
+  if (job == nullptr) return;
+  PeriodEntry& entry = edit_period(*job->periods, span_of(period), period.latest);
+  if (entry.state != PeriodState::running) reopen(entry);
+}
+
+void record_start(Context& ctx, const std::string& name, RunStart start) {
+  if (ctx.head.level < base::kLevelThird || !may_be_listed(ctx.state, name)) return;
+  const Period& period = start.period;
+  if (ctx.jobs.find(name) == nullptr) {
+    Job first{period};
+    if (ctx.head.level >= base::kLevelFourth) {
+      first.periods = initial_periods(nullptr, ctx.records.find(name), ctx.head.limits.tuning);
+      first.periods->since = std::min(first.periods->since, period.begins);
+    }
+    ctx.jobs.add(name, std::move(first));
+  }
+  Job& job = *edit_job(ctx, name);
+  JobRun& run = start.run;
+  if (run.started == 0) run.started = period.begins;
+  if (!job.runs.empty()) {
+    if (start.has_waited) run.started = std::max(run.started, end_of(job.runs.back()));
+    const auto& claim = start.request.claim;
+    const bool has_run = run.attempt == 1 && job.period.begins == period.begins;
+    // An attempt that did not start is not counted, and a skipped run is not in the history.
+    const JobRun& last = job.runs.back();
+    const bool is_first = claim && !claim->again &&
+                          (last.reason == StopReason::not_started || last.period_begins != period.begins);
+    run.is_rerun = start.is_earlier || (has_run && !is_first);
+  }
+  if (job.periods) start_period(ctx, name, job, start);
+  if (!start.is_earlier) job.period = period;
+  append_run(job, std::move(run), ctx.head.limits.tuning);
+}
+
+void record_end(Context& ctx, Token token, const Hold& hold, const RunEnd& end) {
   const std::string& name = hold.locks.front().name;
   const Job* job = ctx.jobs.find(name);
   if (job == nullptr || job->running() == nullptr || job->running()->token != token) return;
-  finish_run(ctx.jobs.edit(name), time_between(hold.since, ctx.head.stamp), code);
+  finish_run(*edit_job(ctx, name), time_between(hold.since, ctx.head.stamp), end);
 }
 
 Outcome execute(Context& ctx, const Caller& caller, const RemoveJob& request) {
@@ -82,16 +237,33 @@ Outcome execute(Context& ctx, const Caller& caller, const ReportRun& request) {
   if (hold == nullptr) return StaleToken{};
   if (!ctx.may_use(hold->by))
     return refuse_foreign_token(ctx, request.name, caller.session.who, request.token);
-  if (hold->once) return refusal(Code::holds_as_once, request.token);
+  if (hold->is_run()) return refusal(Code::holds_as_once, request.token);
   if (ctx.jobs.find(request.name) == nullptr) return Updated{0};
-  Job& job = ctx.jobs.edit(request.name);
+  Job& job = *edit_job(ctx, request.name);
+  if (job.periods) end_orphaned_run(ctx, request.name, job);
   JobRun run{period.begins, period.ends, request.started, {}, {}, {}, 1, request.token};
   run.who = hold->who.view();
   run.is_rerun = true;
   append_run(job, std::move(run), ctx.head.limits.tuning);
-  finish_run(job, time_between(hold->since, ctx.head.stamp), request.code);
+  finish_run(job, time_between(hold->since, ctx.head.stamp), {request.code});
   ctx.audit(request.name, AuditWhat::job, request.token, hold->who,
             "run again with exit code " + std::to_string(request.code));
+  return Updated{1};
+}
+
+Outcome execute(Context& ctx, const Caller& caller, const PauseJob& request) {
+  if (const auto name = check_name(request.name); !name) return name.failure();
+  const auto& pause = request.pause;
+  if (pause && pause->reason.size() > ctx.head.limits.text_bytes)
+    return refusal(Code::bad_pause, ctx.head.limits.text_bytes);
+  const Job* found = ctx.jobs.find(request.name);
+  if (found == nullptr || (!pause && !found->pause)) return Updated{0};
+  Job& job = ctx.jobs.edit(request.name);
+  job.pause = pause;
+  job.resumes = request.resumes;
+  if (pause) job.pause->who = caller.session.who.view();
+  const auto reason = pause && !pause->reason.empty() ? ": " + pause->reason : "";
+  ctx.audit(request.name, AuditWhat::job, Token(), caller.session.who, pause ? "paused" + reason : "resumed");
   return Updated{1};
 }
 

@@ -1,17 +1,47 @@
-// Keeps the history of scheduled jobs, and the operations on it.
+// Keeps the row of a scheduled job up to date with its runs, and has the operations on it.
 #pragma once
 
 #include "core/state/parts/context.hpp"
 
 namespace lock {
 
-// Records that a Once with a period has begun to run, and lists its job unless a limit prevents that.
-// `run.started` is the time of the request, which may have waited.
-void record_start(Context& ctx, const std::string& name, const Period& period, JobRun run, bool has_waited);
-// Records the end of the run that had `hold`. Without a code, the run is lost.
-void record_end(Context& ctx, Token token, const Hold& hold, std::optional<std::int64_t> code);
+// Returns whether the job has a row, or no limit prevents one.
+bool may_be_listed(const State& state, const std::string& name);
+// Returns the state of the periods, also of a job whose row has none yet. `storage` may be used for it.
+const JobPeriods& periods_of(const State& state, const std::string& name, JobPeriods& storage);
+
+// Call this when a Once with a period arrives. Requires level 4, and that the job exists.
+void record_call(Context& ctx, const Caller& caller, const Once& request);
+// Marks a period that has not run as skipped. `state` says why.
+void record_skip(Context& ctx, const std::string& name, const Period& period, PeriodState state);
+// Returns the refusal of a Once whose job is paused now, by the caller's clock, and marks its period as
+// skipped.
+std::optional<Refused> skip_if_paused(Context& ctx, const Waiting& request);
+// Call this before the record of a period is cleared.
+void record_clear(Context& ctx, const std::string& name, const Period& period);
+
+struct RunStart {
+  Period period;
+  JobRun run;  // `started` is the time of the request
+  const Waiting& request;
+  const OnceTerms& terms;  // that bind the run
+  bool has_waited = false;
+  bool is_earlier = false;  // The job keeps its newest period.
+};
+// Records that a Once with a period has begun to run, and lists its job unless a limit prevents that. Call it
+// before the record changes.
+void record_start(Context& ctx, const std::string& name, RunStart start);
+
+struct RunEnd {
+  std::optional<std::int64_t> code = {};  // Without a code and a reason, the run is lost.
+  std::optional<StopReason> reason = {};
+  std::string_view error_output = {};
+};
+// Records the end of the run that had `hold`.
+void record_end(Context& ctx, Token token, const Hold& hold, const RunEnd& end);
 
 Outcome execute(Context& ctx, const Caller& caller, const RemoveJob& request);
 Outcome execute(Context& ctx, const Caller& caller, const ReportRun& request);
+Outcome execute(Context& ctx, const Caller& caller, const PauseJob& request);
 
 }  // namespace lock

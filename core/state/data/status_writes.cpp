@@ -5,6 +5,7 @@
 #include "core/state/auth/authorization.hpp"
 #include "core/state/auth/quota_checks.hpp"
 #include "core/state/data/capacity.hpp"
+#include "core/state/data/job_history.hpp"
 
 namespace lock {
 namespace {
@@ -59,6 +60,7 @@ Outcome execute(Context& ctx, const Caller& caller, const ClearStatus& request) 
   if (request.if_revision && *request.if_revision != revision_of(old))
     return RevisionMismatch{revision_of(old)};
   if (old == nullptr) return StatusCleared{false};
+  if (old->once && old->once->period) record_clear(ctx, request.name, *old->once->period);
   remove_record(ctx, request.name, caller.id, caller.session.who);
   return StatusCleared{true};
 }

@@ -6,6 +6,7 @@
 #include "core/api/modes.hpp"
 #include "core/state/locks/once_record.hpp"
 #include "core/state/locks/orphaned_records.hpp"
+#include "core/state/locks/period_claims.hpp"
 
 namespace lock {
 namespace {
@@ -70,6 +71,10 @@ void grant_waiter(Context& ctx, const WaitQueue::Waiter& waiter) {
   CHECK(!node.empty() && node.mapped().place == waiter.place);
   Waiting& request = node.mapped();
   ctx.locks.dequeue(request);
+  if (auto outcome = request.terms ? answer_by_job(ctx, request) : std::nullopt) {
+    if (request.once) update_pending_expiry(ctx, request.locks.front().name);
+    return ctx.reply_late(waiter.session, waiter.sequence, std::move(*outcome));
+  }
   const auto pool = request.any > 0 ? std::optional(request) : std::nullopt;
   ctx.reply_late(waiter.session, waiter.sequence,
                  grant(ctx, {waiter.session, session, waiter.sequence}, std::move(request), true));
@@ -132,6 +137,9 @@ Granted grant(Context& ctx, const Caller& caller, Waiting&& request, bool has_wa
   granted.waited = has_waited;
   if (hold.once)
     granted.attempt = begin_run(ctx, caller, hold.locks.front().name, token, request, has_waited);
+  if (request.claim) begin_claimed_run(ctx, caller, request, hold, granted);
+  granted.is_pool_name = ctx.head.level >= base::kLevelFourth && request.any == 0 && !hold.is_run() &&
+                         !ctx.pools.members_of(hold.locks.front().name).empty();
   for (const Wanted& lock : hold.locks) {
     CHECK(!ctx.is_copy(lock.name));
     if (!request.pool.empty()) ctx.pools.count_grant(lock.name, token);
@@ -190,6 +198,7 @@ void withdraw(Context& ctx, const Waiting& request) {
   ctx.locks.dequeue(request);
   free_places(ctx, request);
   if (request.once) update_pending_expiry(ctx, request.locks.front().name);
+  if (request.claim) give_up_claim(ctx, request);
 }
 
 }  // namespace lock

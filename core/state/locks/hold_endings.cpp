@@ -6,6 +6,7 @@
 #include "core/state/data/job_history.hpp"
 #include "core/state/locks/once_record.hpp"
 #include "core/state/locks/orphaned_records.hpp"
+#include "core/state/locks/period_claims.hpp"
 
 namespace lock {
 namespace {
@@ -106,6 +107,15 @@ void expire_block(Context& ctx, Token token) {
   lift_block(ctx, token, until);
 }
 
+RunEnd run_end_of(const Ending& ending) {
+  if (ending.reason == EndReason::over_max) return {std::nullopt, StopReason::overlong};
+  if (ending.stop == nullptr) return {};
+  RunEnd end{std::nullopt, ending.stop->reason, ending.stop->error_output};
+  // A run with the code 0 would count as a success.
+  if (end.reason == StopReason::not_started) end.code = ending.stop->code != 0 ? ending.stop->code : 1;
+  return end;
+}
+
 }  // namespace
 
 void end_hold(Context& ctx, Token token, const Ending& ending) {
@@ -119,9 +129,11 @@ void end_hold(Context& ctx, Token token, const Ending& ending) {
     block_names(ctx, token, hold, *hold.owed_until, false);
   }
   for (const Wanted& lock : hold.locks) report_end(ctx, lock.name, token, hold, ending);
-  if (!hold.once || ending.has_result) return;
-  record_end(ctx, token, hold, std::nullopt);
-  abandon_run(ctx, hold.locks.front().name, ending.session);
+  if (!hold.is_run() || ending.has_result) return;
+  const RunEnd end = run_end_of(ending);
+  record_end(ctx, token, hold, end);
+  const std::string& name = hold.locks.front().name;
+  hold.once ? abandon_run(ctx, name, ending.session, end.code) : answer_waiting_claims(ctx, name);
 }
 
 void continue_hold(Context& ctx, Token token, bool is_clean, bool has_failed) {

@@ -170,7 +170,8 @@ Outcome execute(Context& ctx, const Caller& caller, const Leave& request) {
   ctx.locks.remove_entries(token, ctx.sessions, [&](const HoldEntry& entry) {
     return entry.session == caller.id && entry.acquire == request.acquire;
   });
-  const Ending ending{.reason = EndReason::released, .session = caller.id, .has_failed = request.has_failed};
+  Ending ending{.reason = EndReason::released, .session = caller.id, .has_failed = request.has_failed};
+  if (request.stop && ctx.head.level >= base::kLevelFourth) ending.stop = &*request.stop;
   if (ctx.locks.holds().at(token).entries.empty()) {
     end_hold(ctx, token, ending);
   } else {
@@ -185,7 +186,7 @@ Outcome execute(Context& ctx, const Caller& caller, const Downgrade& request) {
   if (held == nullptr) return NotHeld{};
   if (!ctx.may_use(held->by))
     return refuse_foreign_token(ctx, request.name, caller.session.who, request.token);
-  if (held->once) return refusal(Code::downgrade_of_once);
+  if (held->is_run()) return refusal(Code::downgrade_of_once);
   const Mode mode = std::ranges::find(held->locks, request.name, &Wanted::name)->mode;
   if (base::holds_alternative<Counted>(mode)) return refusal(Code::downgrade_of_counted);
   // At level 1, any client that knows the token downgrades the hold for all its entries.

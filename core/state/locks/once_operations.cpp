@@ -2,7 +2,6 @@
 
 #include <utility>
 
-#include "core/base/duration.hpp"
 #include "core/state/auth/authorization.hpp"
 #include "core/state/auth/quota_checks.hpp"
 #include "core/state/data/capacity.hpp"
@@ -11,8 +10,10 @@
 #include "core/state/locks/grants.hpp"
 #include "core/state/locks/hold_endings.hpp"
 #include "core/state/locks/once_record.hpp"
+#include "core/state/locks/period_claims.hpp"
 #include "core/state/locks/queueing.hpp"
 #include "core/state/locks/reentry.hpp"
+#include "core/state/types/job_periods.hpp"
 
 namespace lock {
 namespace {
@@ -29,29 +30,10 @@ std::optional<Refused> refuse_malformed_once(const Once& request, const Limits& 
     return refusal(Code::bad_attempts, limits.attempts_max);
   if (request.note.size() > limits.text_bytes || request.input.size() > limits.text_bytes)
     return refusal(Code::once_note_too_long, limits.text_bytes);
-  return std::nullopt;
-}
-
-// All requests for one period must have the same terms.
-std::optional<Refused> refuse_other_terms(const std::string& name, const OnceTerms& terms,
-                                          const OnceTerms& requested, const Header& head) {
-  const auto differs = [&](const char* option, const auto& stored, const auto& other) {
-    return refusal(Code::once_option_differs, name, option, stored, other);
-  };
-  const auto text = [](OnFail on_fail) { return on_fail == OnFail::next ? "next" : "replay"; };
-  const bool is_removed_job =
-      terms.period && terms.period->schedule.empty() && head.level >= base::kLevelThird;
-  if (terms.period && !is_removed_job && terms.period->schedule != requested.period->schedule)
-    return differs("schedule", terms.period->schedule, requested.period->schedule);
-  // With a period the client derives `keep`, and lockctl and the HTTP API derive different values.
-  if (terms.keep != requested.keep && (!terms.period || head.level < base::kLevelThird))
-    return differs("keep", base::format_duration(terms.keep), base::format_duration(requested.keep));
-  if (terms.attempts != requested.attempts) return differs("attempts", terms.attempts, requested.attempts);
-  if (terms.on_fail != requested.on_fail)
-    return differs("on-fail", text(terms.on_fail), text(requested.on_fail));
-  if (requested.input.empty() || terms.input == requested.input) return std::nullopt;
-  if (!terms.input.empty()) return refusal(Code::once_input_differs, name);
-  if (!head.is_first_level()) return refusal(Code::once_had_no_input, name);
+  if (request.claim && (!period || !request.claim->is_valid_for(*period)))
+    return refusal(Code::bad_period_claim, kMissedPeriodsMax);
+  if (request.max_hold && (*request.max_hold < limits.ttl_min || *request.max_hold > limits.record_ttl_max))
+    return refusal(Code::bad_max_hold, limits.ttl_min, limits.record_ttl_max);
   return std::nullopt;
 }
 
@@ -96,44 +78,51 @@ Outcome finish_late(Context& ctx, const Caller& caller, const FinishOnce& reques
   return StaleToken{};
 }
 
-}  // namespace
-
-std::optional<Outcome> execute(Context& ctx, const Caller& caller, const Once& request) {
-  if (auto refused = refuse_malformed_once(request, ctx.head.limits)) return std::move(*refused);
-  if (auto outcome = answer_from_record(ctx, request)) return outcome;
-  if (const Holding* holding = find_reentrant(ctx, caller, request.name))
-    return refusal(Code::holds_as_lock, holding->token);
+Waiting waiting_of(const Once& request, const Header& head) {
   Waiting waiting;
   waiting.locks = {{request.name, Exclusive{}}};
   waiting.note = request.note;
-  waiting.once = true;
-  if (!ctx.head.is_first_level()) waiting.terms = terms_of(request);
-  if (ctx.head.level >= base::kLevelThird) waiting.called_at = request.called_at;
-  if (auto refused = refuse_contender(ctx, caller, waiting)) return std::move(*refused);
-  if (auto refused = refuse_locks_over_quota(ctx.state, waiting)) return std::move(*refused);
-  if (auto refused = refuse_record_over_quota(ctx.state, request.name, 0)) return std::move(*refused);
-  if (!plan_eviction(ctx.state, request.name, 0)) return store_is_full(ctx.state);
-  return grant_or_enqueue(ctx, caller, std::move(waiting), {request.wait, false, &request});
+  waiting.max_hold = request.max_hold;
+  waiting.once = !request.claim;
+  waiting.claim = request.claim;
+  if (!head.is_first_level()) waiting.terms = terms_of(request);
+  if (head.level >= base::kLevelThird) waiting.called_at = request.called_at;
+  if (head.level >= base::kLevelFourth && request.period) waiting.arrived = head.stamp;
+  return waiting;
 }
 
-Outcome execute(Context& ctx, const Caller& caller, const FinishOnce& request) {
-  if (const auto name = check_name(request.name); !name) return name.failure();
-  if (request.output.size() > ctx.head.limits.value_bytes)
-    return refusal(Code::output_too_long, ctx.head.limits.value_bytes, request.output.size());
-  const Hold* hold = ctx.locks.find_hold(request.name, request.token);
-  if (hold == nullptr) return finish_late(ctx, caller, request);
-  if (!ctx.may_use(hold->by))
-    return refuse_foreign_token(ctx, request.name, caller.session.who, request.token);
-  if (!hold->once) return refusal(Code::token_not_of_once);
-  RecordState record = ctx.records.rows().at(request.name);
-  record.writer = hold->who;
-  record_end(ctx, request.token, *hold, request.code);
-  forget_taken(caller.session, request.token);
-  const std::string notice = "released by " + std::string(caller.session.who.view());
-  end_hold(ctx, request.token,
-           {EndReason::released, hold->entries.back().session, {}, notice, caller.id, true});
-  const bool runs_again =
-      request.code != 0 && record.once->on_fail == OnFail::next && record.attempt < record.once->attempts;
+// Returns the record in which a rerun stores its result, or nullopt if the record must stay as it is.
+std::optional<RecordState> record_for_rerun(Context& ctx, const std::string& name, Token token,
+                                            const Hold& hold) {
+  const Job* job = ctx.jobs.find(name);
+  const JobRun* run = job != nullptr ? job->running() : nullptr;
+  if (run == nullptr || run->token != token || run->period_begins != job->period.begins || !job->options)
+    return std::nullopt;
+  const PeriodEntry* entry = job->periods ? find_period(*job->periods, run->period_begins) : nullptr;
+  if (entry != nullptr && entry->state == PeriodState::running) return std::nullopt;
+  const JobOptions& options = *job->options;
+  RecordState record;
+  record.once = OnceTerms{options.keep, options.attempts, options.on_fail, {}, job->period};
+  if (const RecordState* old = ctx.records.find(name)) {
+    if (!old->once) return std::nullopt;
+    if (are_for_one_period(*old->once, *record.once)) {
+      record.once = old->once;
+      record.once->keep = options.keep;
+    } else if (satisfies(*old->once, *record.once)) {
+      return std::nullopt;
+    }
+  }
+  if (refuse_record_over_quota(ctx.state, name, 0) || !make_space(ctx, name, 0)) return std::nullopt;
+  record.token = record.attempt_token = token;
+  record.attempt = 1;
+  record.begun = hold.since;
+  return record;
+}
+
+OnceFinished store_result(Context& ctx, const Caller& caller, const FinishOnce& request, RecordState record,
+                          bool may_retry) {
+  const bool runs_again = may_retry && request.code != 0 && record.once->on_fail == OnFail::next &&
+                          record.attempt < record.once->attempts;
   record.state = request.code == 0 ? "done" : runs_again ? "pending" : "failed";
   record.code = request.code;
   if (!runs_again) {
@@ -150,6 +139,77 @@ Outcome execute(Context& ctx, const Caller& caller, const FinishOnce& request) {
   finished.revision = write_record(ctx, request.name, std::move(record), caller.id);
   conclude_run(ctx, request.name);
   return finished;
+}
+
+// The job's row has the result, unless the job was removed during the run.
+OnceFinished finish_without_record(Context& ctx, const FinishOnce& request) {
+  answer_waiting_claims(ctx, request.name);
+  OnceFinished finished{request.code == 0 ? "done" : "failed", {}, true};
+  const Job* job = ctx.jobs.find(request.name);
+  if (job == nullptr || !job->periods || job->runs.empty()) return finished;
+  finished.is_unlisted = false;
+  const PeriodEntry* entry = find_period(*job->periods, job->runs.back().period_begins);
+  if (entry != nullptr && !entry->has_result()) finished.state = "pending";
+  return finished;
+}
+
+std::optional<Outcome> answer_or_enqueue(Context& ctx, const Caller& caller, const Once& request) {
+  Waiting waiting = waiting_of(request, ctx.head);
+  if (auto outcome = request.claim ? std::nullopt : answer_from_record(ctx, request)) return outcome;
+  if (auto outcome = answer_by_job(ctx, waiting)) return outcome;
+  if (const Holding* holding = find_reentrant(ctx, caller, request.name))
+    return refusal(Code::holds_as_lock, holding->token);
+  if (auto refused = refuse_contender(ctx, caller, waiting)) return std::move(*refused);
+  if (auto refused = refuse_locks_over_quota(ctx.state, waiting)) return std::move(*refused);
+  if (request.claim) {
+    auto outcome = grant_or_enqueue(ctx, caller, waiting, {request.wait});
+    if (outcome && base::holds_alternative<Held>(*outcome)) give_up_claim(ctx, waiting);
+    return outcome;
+  }
+  if (auto refused = refuse_record_over_quota(ctx.state, request.name, 0)) return std::move(*refused);
+  if (!plan_eviction(ctx.state, request.name, 0)) return store_is_full(ctx.state);
+  return grant_or_enqueue(ctx, caller, std::move(waiting), {request.wait, false, &request});
+}
+
+}  // namespace
+
+std::optional<Outcome> execute(Context& ctx, const Caller& caller, const Once& request) {
+  if (auto refused = refuse_malformed_once(request, ctx.head.limits)) return std::move(*refused);
+  const Job* job =
+      request.period && ctx.head.level >= base::kLevelFourth ? ctx.jobs.find(request.name) : nullptr;
+  if (job == nullptr) return answer_or_enqueue(ctx, caller, request);
+  // The caller's clock can reopen periods, and the decision depends on that. But a refusal has no effect.
+  Job before = *job;
+  record_call(ctx, caller, request);
+  auto outcome = answer_or_enqueue(ctx, caller, request);
+  const auto* refused = outcome ? base::get_if<Refused>(&*outcome) : nullptr;
+  if (refused != nullptr && refused->code != Code::job_paused)
+    ctx.jobs.edit(request.name) = std::move(before);
+  return outcome;
+}
+
+Outcome execute(Context& ctx, const Caller& caller, const FinishOnce& request) {
+  if (const auto name = check_name(request.name); !name) return name.failure();
+  if (request.output.size() > ctx.head.limits.value_bytes)
+    return refusal(Code::output_too_long, ctx.head.limits.value_bytes, request.output.size());
+  const Hold* hold = ctx.locks.find_hold(request.name, request.token);
+  if (hold == nullptr) return finish_late(ctx, caller, request);
+  if (!ctx.may_use(hold->by))
+    return refuse_foreign_token(ctx, request.name, caller.session.who, request.token);
+  if (!hold->is_run()) return refusal(Code::token_not_of_once);
+  const bool has_record = hold->once;
+  auto record = has_record ? std::optional(ctx.records.rows().at(request.name))
+                           : record_for_rerun(ctx, request.name, request.token, *hold);
+  if (record) record->writer = hold->who;
+  const bool keeps_errors = ctx.head.level >= base::kLevelFourth;
+  record_end(ctx, request.token, *hold,
+             {request.code, {}, keeps_errors ? std::string_view(request.error_output) : ""});
+  forget_taken(caller.session, request.token);
+  const std::string notice = "released by " + std::string(caller.session.who.view());
+  end_hold(ctx, request.token,
+           {EndReason::released, hold->entries.back().session, {}, notice, caller.id, true});
+  return record ? store_result(ctx, caller, request, std::move(*record), has_record)
+                : finish_without_record(ctx, request);
 }
 
 }  // namespace lock

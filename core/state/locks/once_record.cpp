@@ -2,8 +2,10 @@
 
 #include <utility>
 
+#include "core/base/duration.hpp"
 #include "core/state/data/job_history.hpp"
 #include "core/state/data/status_writes.hpp"
+#include "core/state/locks/period_claims.hpp"
 
 namespace lock {
 namespace {
@@ -47,6 +49,28 @@ bool satisfies(const OnceTerms& record, const OnceTerms& requested) {
          record.period->begins <= requested.period->latest;
 }
 
+std::optional<Refused> refuse_other_terms(const std::string& name, const OnceTerms& terms,
+                                          const OnceTerms& requested, const Header& head) {
+  const auto differs = [&](const char* option, const auto& stored, const auto& other) {
+    return refusal(Code::once_option_differs, name, option, stored, other);
+  };
+  const auto text = [](OnFail on_fail) { return on_fail == OnFail::next ? "next" : "replay"; };
+  const bool is_removed_job =
+      terms.period && terms.period->schedule.empty() && head.level >= base::kLevelThird;
+  if (terms.period && !is_removed_job && terms.period->schedule != requested.period->schedule)
+    return differs("schedule", terms.period->schedule, requested.period->schedule);
+  // With a period the client derives `keep`, and lockctl and the HTTP API derive different values.
+  if (terms.keep != requested.keep && (!terms.period || head.level < base::kLevelThird))
+    return differs("keep", base::format_duration(terms.keep), base::format_duration(requested.keep));
+  if (terms.attempts != requested.attempts) return differs("attempts", terms.attempts, requested.attempts);
+  if (terms.on_fail != requested.on_fail)
+    return differs("on-fail", text(terms.on_fail), text(requested.on_fail));
+  if (requested.input.empty() || terms.input == requested.input) return std::nullopt;
+  if (!terms.input.empty()) return refusal(Code::once_input_differs, name);
+  if (!head.is_first_level()) return refusal(Code::once_had_no_input, name);
+  return std::nullopt;
+}
+
 OnceOutcome outcome_of(const std::string& name, const RecordState& record) {
   OnceEnded ended;
   ended.state = record.state;
@@ -76,33 +100,45 @@ std::uint32_t begin_run(Context& ctx, const Caller& caller, const std::string& n
     record.late.clear();
   }
   CHECK(record.once && record.state == "pending" && record.attempt < record.once->attempts);
+  const auto attempt = static_cast<std::uint32_t>(record.attempt + 1);
+  if (const auto& period = record.once->period) {
+    JobRun run{period->begins, period->ends, request.called_at, {}, "running", {}, attempt, token};
+    run.who = caller.session.who.view();
+    // A late caller can run an earlier period once the record is gone. A period beyond `latest` came from a
+    // wrong clock, and is replaced.
+    const Job* job = ctx.jobs.find(name);
+    const bool is_earlier =
+        job != nullptr && period->begins < job->period.begins && job->period.begins <= period->latest;
+    record_start(ctx, name, {*period, std::move(run), request, *record.once, has_waited, is_earlier});
+  }
+  write_running(ctx, caller, name, std::move(record), token, attempt);
+  return attempt;
+}
+
+void write_running(Context& ctx, const Caller& caller, const std::string& name, RecordState record,
+                   Token token, std::uint32_t attempt) {
   record.state = "running";
   record.code.reset();
   record.writer = caller.session.who;
   record.token = record.attempt_token = token;
-  ++record.attempt;
+  record.attempt = attempt;
   record.end.reset();
   if (!ctx.head.is_first_level()) record.begun = ctx.head.stamp;
-  const auto attempt = static_cast<std::uint32_t>(record.attempt);
-  if (const auto& period = record.once->period) {
-    JobRun run{period->begins, period->ends, request.called_at, {}, "running", {}, attempt, token};
-    run.who = caller.session.who.view();
-    record_start(ctx, name, *period, std::move(run), has_waited);
-  }
   write_record(ctx, name, std::move(record), caller.id);
-  return attempt;
 }
 
-void abandon_run(Context& ctx, const std::string& name, SessionId session) {
+void abandon_run(Context& ctx, const std::string& name, SessionId session, std::optional<std::int64_t> code) {
   RecordState record = ctx.records.rows().at(name);
   CHECK(record.once && record.state == "running");
   record.state = record.attempt < record.once->attempts ? "pending" : "lost";
+  record.code = code;
   record.end = ctx.head.stamp + record.once->keep;
   write_record(ctx, name, std::move(record), session);
   conclude_run(ctx, name);
 }
 
 void conclude_run(Context& ctx, const std::string& name) {
+  answer_waiting_claims(ctx, name);
   const RecordState& record = ctx.records.rows().at(name);
   if (!is_finished(record.state)) return update_pending_expiry(ctx, name);
   const OnceOutcome outcome = outcome_of(name, record);

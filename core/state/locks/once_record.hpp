@@ -10,6 +10,9 @@ OnceTerms terms_of(const Once& request);
 bool are_for_one_period(const OnceTerms& a, const OnceTerms& b);
 // Returns whether the record's period also answers a request with these terms.
 bool satisfies(const OnceTerms& record, const OnceTerms& requested);
+// All requests for one period must have the same terms.
+std::optional<Refused> refuse_other_terms(const std::string& name, const OnceTerms& terms,
+                                          const OnceTerms& requested, const Header& head);
 OnceOutcome outcome_of(const std::string& name, const RecordState& record);
 
 // The caller is about to run or to wait. The record of an earlier period is replaced unless it is running.
@@ -17,8 +20,10 @@ void begin_record(Context& ctx, const Caller& caller, const Once& request);
 // Returns the number of the attempt. The request may have waited for the run of an earlier period.
 std::uint32_t begin_run(Context& ctx, const Caller& caller, const std::string& name, Token token,
                         const Waiting& request, bool has_waited);
-// The hold has ended without a result.
-void abandon_run(Context& ctx, const std::string& name, SessionId session);
+void write_running(Context& ctx, const Caller& caller, const std::string& name, RecordState record,
+                   Token token, std::uint32_t attempt);
+// The hold has ended without a result. `code` is the caller's if the command could not be started.
+void abandon_run(Context& ctx, const std::string& name, SessionId session, std::optional<std::int64_t> code);
 // Call this after a run. If the record is finished, its waiters get the outcome.
 void conclude_run(Context& ctx, const std::string& name);
 // A pending record does not expire while a client waits to run it.

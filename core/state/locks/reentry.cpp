@@ -78,7 +78,7 @@ std::optional<Outcome> reenter_names(Context& ctx, const Caller& caller, const W
   if (!token) return std::nullopt;
   if (held < (request.any > 0 ? request.any : names.size())) return refusal(Code::holds_some_names, *token);
   const Hold& hold = ctx.locks.holds().at(*token);
-  if (hold.once) return refusal(Code::holds_as_once, *token);
+  if (hold.is_run()) return refusal(Code::holds_as_once, *token);
   if (upgrade != nullptr) return Deadlock{{{std::string(caller.session.who.view()), upgrade->name}}};
   if (other_mode != nullptr) return refusal(Code::holds_in_other_mode, other_mode->name, *token);
   if (hold.entries.size() >= ctx.head.limits.entries_per_hold)

@@ -4,13 +4,15 @@
 
 #include "core/state/types/group_message.hpp"
 #include "core/state/types/hasher.hpp"
+#include "core/state/types/job_clock.hpp"
+#include "core/state/types/job_periods.hpp"
 
 namespace lock {
 namespace {
 
 bool is_valid_run(const JobRun& run, const Validator& validator) {
   return (is_finished(run.state) || run.state == "running") && run.period_begins < run.period_ends &&
-         validator.fits(run.who.size());
+         validator.fits(run.who.size()) && run.error_output.size() <= kErrorOutputBytes;
 }
 
 Invalid validate_job(const std::string& name, const Job& job, const Validator& validator) {
@@ -22,6 +24,14 @@ Invalid validate_job(const std::string& name, const Job& job, const Validator& v
   for (const JobRun& run : job.runs) {
     if (!is_valid_run(run, validator)) return "a job has an invalid run";
   }
+  if (job.periods && !are_valid(*job.periods)) return "a job has invalid periods";
+  if (job.clock && (!job.periods || job.clock->witnesses.size() > kClockWitnessesMax))
+    return "a job has an invalid clock";
+  if (const auto& options = job.options;
+      options && !validator.is_valid({options->keep, options->attempts, options->on_fail, options->input}))
+    return "a job has invalid options";
+  if (job.pause && (!validator.fits(job.pause->reason.size()) || !validator.fits(job.pause->who.size())))
+    return "a job has an invalid pause";
   return job.result && !is_valid_run(*job.result, validator) ? "a job has an invalid result" : nullptr;
 }
 
@@ -58,8 +68,11 @@ void JobTable::export_names(const Selection& selection, ExportedState& to) {
   }
 }
 
-void JobTable::import_names(const ExportedState& from) {
-  for (const auto& [name, job] : from.jobs) add(name, job);
+void JobTable::import_names(const ExportedState& from, const ClockShift& shift) {
+  for (const auto& [name, job] : from.jobs) {
+    add(name, job);
+    shift_times(edit(name), shift);
+  }
 }
 
 Invalid JobTable::restore(const std::string& name, Job job, const Validator& validator) {

@@ -9,6 +9,7 @@
 
 namespace lock {
 
+struct ClockShift;
 struct ExportedState;
 class Hasher;
 
@@ -27,7 +28,7 @@ class JobTable {
   void count_usage(const QuotaScopes& scopes) { usage_ = counted(scopes, usage_); }
 
   void export_names(const Selection& selection, ExportedState& to);
-  void import_names(const ExportedState& from);
+  void import_names(const ExportedState& from, const ClockShift& shift);
 
   Invalid restore(const std::string& name, Job job, const Validator& validator);
   void digest(Hasher& hasher) const;

@@ -92,11 +92,16 @@ Invalid validate(const Waiting& request, Validator& validator) {
     return "a waiting request's maximum hold is out of range";
   if (request.lock_delay > widest.lock_delay_max) return "a lock delay is out of range";
   const bool is_plain = is_one_exclusive_name(request.locks) && request.place.level == 0 && !request.newest &&
-                        !request.detached && !request.max_hold && request.lock_delay == Millis(0) &&
-                        !is_for_pool;
-  if (request.once && !is_plain) return "a waiting once has the options of a lock";
-  if (request.terms && (!request.once || !validator.is_valid(*request.terms)))
+                        !request.detached && request.lock_delay == Millis(0) && !is_for_pool;
+  const bool is_once = request.once || request.claim;
+  const bool allows_maximum = validator.head.level >= base::kLevelFourth;
+  if (is_once && (!is_plain || (request.max_hold && !allows_maximum)))
+    return "a waiting once has the options of a lock";
+  if (request.terms && (!is_once || !validator.is_valid(*request.terms)))
     return "a waiting once has invalid terms";
+  if (request.claim && (request.once || !request.terms || !request.terms->period ||
+                        !request.claim->is_valid_for(*request.terms->period)))
+    return "a waiting once has an invalid claim";
   return nullptr;
 }
 
@@ -128,9 +133,10 @@ Invalid validate(Token token, const Hold& hold, const SessionTable& sessions, Va
   }
   if (std::ranges::any_of(hold.entries, &HoldEntry::detached) != hold.detached_end.has_value())
     return "a hold has only one of a lease and a detached entry";
-  const bool is_plain =
-      is_one_exclusive_name(hold.locks) && hold.entries.size() == 1 && !hold.detached_end && !hold.max_end;
-  return hold.once && !is_plain ? "a running once has the options of a lock" : nullptr;
+  const bool is_plain = is_one_exclusive_name(hold.locks) && hold.entries.size() == 1 && !hold.detached_end &&
+                        (!hold.max_end || validator.head.level >= base::kLevelFourth) &&
+                        !(hold.once && hold.is_run_without_record);
+  return hold.is_run() && !is_plain ? "a running once has the options of a lock" : nullptr;
 }
 
 Invalid validate(Token token, const Block& block, const LockTable& locks, Validator& validator) {

@@ -46,6 +46,7 @@ Session identity_of(const Session& session) {
 
 bool has_issued_numbers(const Outcome& outcome, const Validator& validator) {
   const Revision last = validator.head.last.revision;
+  if (is_of_run_without_record(outcome)) return validator.head.level >= base::kLevelFourth;
   return base::visit(base::Overload{
                          [&](const Granted& v) { return validator.was_issued(v.token); },
                          [&](const StatusSet& v) { return validator.was_issued(v.revision); },

@@ -116,7 +116,9 @@ Reply move_single_names(Context& ctx, const MoveNames& request) {
 }  // namespace
 
 ExportedState begin_export(const Header& head) {
-  return {head.stamp, head.last.token, head.last.revision, {}, {}, {}, {}, {}};
+  ExportedState state{head.stamp, head.last.token, head.last.revision, {}, {}, {}, {}, {}};
+  state.is_of_fourth_level = head.level >= base::kLevelFourth;
+  return state;
 }
 
 Checked<bool> export_names(Context& ctx, Selection selection, GroupId to) {

@@ -28,6 +28,7 @@ void import_waiters(Context& ctx, const ExportedState& from, const Arrivals& wai
     const Session& exported = from.sessions.at(id);
     Waiting request = exported.waiting.at(sequence);
     request.place.arrival = ++ctx.head.last.arrival;
+    ClockShift{from.stamp, ctx.head.stamp}(request.arrived);
     ctx.locks.enqueue(id, sequence, exported.owner, request);
     for (const Wanted& wanted : request.locks) ctx.freed.push_back(wanted.name);
     Session& session = ctx.sessions.edit(id);
@@ -116,7 +117,7 @@ void import_state(Context& ctx, const ExportedState& from) {
   ctx.locks.import_names(from, shift, ctx.sessions);
   ctx.records.import_names(from, shift, last.touch);
   ctx.keys.import_range(from, shift);
-  ctx.jobs.import_names(from);
+  ctx.jobs.import_names(from, shift);
   ctx.pools.import_names(from);
   const Arrivals waiters = waiters_by_arrival(from);
   import_waiters(ctx, from, waiters);

@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <utility>
 
+#include "core/state/types/job_periods.hpp"
+
 namespace lock {
 namespace {
 
@@ -12,10 +14,10 @@ constexpr std::size_t kMemberBytes = 1'024;
 
 std::size_t bytes_of_job(const State& state, const std::string& name) {
   const Job* job = state.jobs.find(name);
-  return job == nullptr ? 0 : kWaiterBytes * job->runs.size();
+  return job == nullptr ? 0 : kWaiterBytes * job->runs.size() + bytes_of_fourth_level(*job);
 }
 
-// Each entry of a hold or a block brings its session along.
+// Each entry of a hold or a block brings its session along, and a claim its periods.
 std::size_t bytes_of_holders(const State& state, const std::string& name, const LockState& lock) {
   if (state.head.level < base::kLevelFourth) return 0;
   const std::size_t per_entry = kWaiterBytes + name.size();
@@ -23,6 +25,10 @@ std::size_t bytes_of_holders(const State& state, const std::string& name, const 
   for (const Holding& holding : lock.holders) {
     const Hold& hold = state.locks.holds().at(holding.token);
     bytes += hold.note.size() + (per_entry + hold.who.size()) * hold.entries.size();
+  }
+  for (const auto& waiter : lock.queue) {
+    if (const auto& claim = state.sessions.request_of(waiter).claim)
+      bytes += kPeriodBytes * claim->missed.size();
   }
   for (const Blocked& blocked : lock.blocked_by)
     bytes += per_entry * std::max<std::size_t>(state.locks.blocks().at(blocked.token).entries.size(), 1);

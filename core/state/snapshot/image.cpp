@@ -88,13 +88,27 @@ class Packer {
   static const Element& image_of(const Element& element) {
     return element;
   }
-  // These two remove what level 2 cannot express, for a backup that 0.2.0 is to read.
+  // These remove what a lower level cannot express, for a backup that an older release is to read.
   AuditRecord image_of(const Audit::Entry& entry) const {
     AuditRecord record = *entry.record;
     if (level_ < base::kLevelThird && record.what >= AuditWhat::pool) record.what = AuditWhat::policy;
     return record;
   }
+  Hold image_of(Hold hold) const {
+    if (level_ >= base::kLevelFourth) return hold;
+    hold.is_run_without_record = false;
+    if (hold.once) hold.max_end.reset();
+    return hold;
+  }
   Session image_of(Session session) const {
+    if (level_ >= base::kLevelFourth) return session;
+    std::erase_if(session.waiting, [](const auto& request) { return request.second.claim.has_value(); });
+    for (auto& [sequence, request] : session.waiting) {
+      if (request.once) request.max_hold.reset();
+    }
+    for (auto& [sequence, outcome] : session.outcomes) {
+      if (is_of_run_without_record(outcome)) outcome = StaleSequence{};
+    }
     if (level_ >= base::kLevelThird) return session;
     std::erase_if(session.waiting, [](const auto& request) { return !request.second.pool.empty(); });
     for (auto& [sequence, outcome] : session.outcomes) {

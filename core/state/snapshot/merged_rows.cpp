@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "core/base/number_set.hpp"
+#include "core/state/types/job_clock.hpp"
 
 namespace lock {
 namespace {
@@ -159,7 +160,8 @@ class RowMerger {
       if (source_of(scoped(key)) == &source) put_key(source, key, state);
     }
     for (const auto& [name, job] : source.jobs) {
-      if (source_of(name) == &source) rows_.jobs.emplace(name, job);
+      if (source_of(name) == &source)
+        shift_times(rows_.jobs.emplace(name, job).first->second, shift_of(source));
     }
     for (const auto& [name, member] : source.members) {
       if (source_of(name) == &source && ++pool_sizes_[member.pool] <= first_.limits().names_per_pool)
@@ -286,6 +288,7 @@ class RowMerger {
                               session.waiting.contains(sequence);
       if (is_settled || !can_wait(source, request)) continue;
       request.place.arrival = ++rows_.last.arrival;
+      shift_of(source)(request.arrived);
       if (request.once) awaited_onces_.insert(request.first_name());
       session.waiting.emplace(sequence, std::move(request));
     }

@@ -50,8 +50,11 @@ struct Hold {
   // the first level.
   std::vector<std::uint32_t> slots = {};
   base::Bytes by = {};  // the account of its acquirer: its token is of use to no other
+  bool is_run_without_record = false;  // like `once`, but only the job's row knows the run
   FIELDS(owner, acquirer, who, note, since, locks, entries, detached_end, max_end, lock_delay, once,
-         SINCE(2, owed_until, slots, by));
+         SINCE(2, owed_until, slots, by), SINCE(4, is_run_without_record));
+
+  bool is_run() const { return once || is_run_without_record; }
 };
 
 // Of the holders of a counted name each has a number below the limit to itself.
@@ -139,8 +142,12 @@ struct Waiting {
   MemberChoice choice = {};
   std::int64_t called_at = 0;  // of a once
   std::optional<Provisional> provisional = {};  // only with `detached`
+  // A Once with a claim has `terms` but not `once`, because it needs no record while it waits.
+  std::optional<PeriodClaim> claim = {};
+  std::optional<LogTime> arrived = {};  // of a Once with a period, when its caller's clock showed `called_at`
   FIELDS(locks, place, detached, note, max_hold, lock_delay, newest, once, SINCE(2, terms, any),
-         SINCE(3, pool, choice), IGNORABLE_SINCE(3, called_at), IGNORABLE_SINCE(4, provisional));
+         SINCE(3, pool, choice), IGNORABLE_SINCE(3, called_at), IGNORABLE_SINCE(4, provisional),
+         SINCE(4, claim), IGNORABLE_SINCE(4, arrived));
 
   // Returns the name whose owner has the request.
   const std::string& first_name() const { return pool.empty() ? locks.front().name : pool; }

@@ -30,6 +30,13 @@ using Outcome = base::Variant<Granted, Held, Released, Renewed, NotHeld, Cancell
                               RevisionMismatch, StaleToken, StaleSequence, Refused, Superseded, Deadlock,
                               Downgraded, Broken, OnceOutcome, OnceFinished, Committed, Conflict, Updated>;
 
+// From level 4, a result can be known only to the job's row. Its outcome then has no revision.
+inline bool is_of_run_without_record(const Outcome& outcome) {
+  const auto* ended = base::get_if<OnceOutcome>(&outcome);
+  const auto* finished = base::get_if<OnceFinished>(&outcome);
+  return (ended != nullptr && !ended->ended.revision) || (finished != nullptr && !finished->revision);
+}
+
 // A hold that was taken from its session, for each entry that was.
 struct TakenEntry {
   Token token;

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <functional>
 
+#include "core/state/types/job_periods.hpp"
 #include "core/state/views/obstacles.hpp"
 
 namespace lock {
@@ -25,6 +26,7 @@ std::size_t size_of(const NameView& row) {
   if (row.job) {
     bytes += 192 + row.job->period.schedule.size() + (row.job->result ? row.job->result->who.size() : 0);
     for (const JobRun& run : row.job->runs) bytes += 96 + run.who.size();
+    bytes += bytes_of_fourth_level(*row.job);
   }
   if (!row.record) return bytes;
   bytes += row.record->state.size() + row.record->value.size() + row.record->writer.size();
@@ -89,12 +91,29 @@ Job view_job(const State& state, const std::string& name, Job job, LogTime now) 
   return job;
 }
 
-void add_waiters(const State& state, const LockState& lock, NameView& view, std::size_t count) {
-  for (std::size_t i = view.line.size(); i < std::min(lock.queue.size(), count); ++i) {
-    const auto& waiter = lock.queue.begin()[i];
-    view.line.push_back({std::string(state.sessions.at(waiter.session).who.view()),
-                         state.sessions.request_of(waiter).note, waiter.mode});
+void add_waiters(const State& state, const WaitQueue& queue, std::vector<Waiter>& line, std::size_t count) {
+  for (std::size_t i = line.size(); i < std::min(queue.size(), count); ++i) {
+    const auto& waiter = queue.begin()[i];
+    line.push_back({std::string(state.sessions.at(waiter.session).who.view()),
+                    state.sessions.request_of(waiter).note, waiter.mode});
   }
+}
+
+void add_pool(const State& state, NameView& view) {
+  if (const auto& members = state.pools.members_of(view.name); !members.empty()) {
+    PoolSummary& pool = view.pool.emplace();
+    for (const auto& name : members) {
+      const LockState* lock = state.locks.find(name);
+      const bool is_held = lock != nullptr && !lock->holders.empty();
+      ++pool.members;
+      pool.held += is_held ? 1 : 0;
+      pool.drained += !is_held && state.pools.find(name)->drained ? 1 : 0;
+    }
+  }
+  const WaitQueue* queue = state.locks.find_pool_queue(view.member ? view.member->pool : view.name);
+  if (queue == nullptr) return;
+  view.pool_waiters = queue->size();
+  add_waiters(state, *queue, view.pool_line, state.head.limits.tuning.waiters_shown);
 }
 
 NameView view_row(const State& state, const std::string& name, const LockState* lock,
@@ -105,7 +124,7 @@ NameView view_row(const State& state, const std::string& name, const LockState* 
   if (lock != nullptr) {
     for (std::size_t i = 0; i < std::min(lock->holders.size(), tuning.holders_shown); ++i)
       view.holders.push_back(view_holder(state, lock->holders[i], name, now));
-    add_waiters(state, *lock, view, tuning.waiters_shown);
+    add_waiters(state, lock->queue, view.line, tuning.waiters_shown);
     if (!lock->queue.empty())
       view.line.front().with = other_names(state, state.sessions.request_of(*lock->queue.begin()), name);
     for (std::size_t i = 0; i < std::min(lock->blocked_by.size(), tuning.holders_shown); ++i) {
@@ -220,11 +239,13 @@ class Page {
 }  // namespace
 
 NameView view_name(const State& state, const std::string& name, LogTime now) {
-  return view_row(state, name, state.locks.find(name), state.records.find(name), now);
+  NameView view = view_row(state, name, state.locks.find(name), state.records.find(name), now);
+  add_pool(state, view);
+  return view;
 }
 
 void list_waiters(const State& state, NameView& view, std::size_t count) {
-  if (const LockState* lock = state.locks.find(view.name)) add_waiters(state, *lock, view, count);
+  if (const LockState* lock = state.locks.find(view.name)) add_waiters(state, lock->queue, view.line, count);
 }
 
 NameView view_for_waiter(const State& state, const std::string& name, SessionId waiter, LogTime now) {
@@ -268,6 +289,7 @@ void redact(NameView& row, const std::vector<std::string>& visible) {
   if (row.member && is_hidden(row.member->pool)) {
     row.member->pool.clear();
     row.pool_waiters = 0;
+    row.pool_line.clear();
   }
   for (Holder& holder : row.holders) std::erase_if(holder.with, is_hidden);
   for (Waiter& waiter : row.line) std::erase_if(waiter.with, is_hidden);

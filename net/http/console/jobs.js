@@ -1,31 +1,48 @@
 // @ts-check
 // Scheduled jobs and their runs.
 
+/** @param {Run} run */
+function runBadge(run) {
+  if (run.reason === "overlong") return badge("bad", "Stopped · overlong");
+  return run.reason === "not_started" ? badge("bad", `Not started · exit ${run.code}`) : resultBadge(run);
+}
+
 /** @param {Name} name */
-function jobBadges({job, late_ms}) {
+function jobBadges({job, health, late_ms, pause}) {
   const isRunning = job?.runs.at(-1)?.state === "running";
   const result = job?.result;
-  const hidesSuccess = (isRunning || late_ms) && result?.state === "done";
-  return h("div.badges", {}, isRunning && badge("busy", "Running"),
-    result && !hidesSuccess && resultBadge(result),
+  const hidesSuccess = (isRunning || late_ms || pause) && result?.state === "done";
+  return h("div.badges", {},
+    health === "overlong" ? badge("bad", "Overlong") : isRunning && badge("busy", "Running"),
+    pause && badge("plain", "Paused"), result && !hidesSuccess && runBadge(result),
     late_ms ? badge("warn", `Late by ${duration(late_ms)}`) : "");
 }
+
+/** @typedef {{begins: number, ends: number, run?: Run, skipped?: string}} Span */
 
 /**
  * Returns the runs in the order of their periods, and between them the times in which no period ran.
  * @param {Job} job @param {boolean} isLate
- * @returns {{begins: number, ends: number, run?: Run}[]}
+ * @returns {Span[]}
  */
 function timelineOf(job, isLate) {
-  const timeline = [];
   // A rerun can be older than the history, so it does not show that the periods after it were missed.
-  let covered = job.runs.find((run) => !run.rerun)?.period_ends_ms ?? Infinity;
-  for (const run of [...job.runs].sort((a, b) => a.period_begins_ms - b.period_begins_ms)) {
-    if (run.period_begins_ms > covered) timeline.push({begins: covered, ends: run.period_begins_ms});
-    timeline.push({begins: run.period_begins_ms, ends: run.period_ends_ms, run});
-    covered = Math.max(covered, run.period_ends_ms);
+  let covered = job.runs.find((run) => !run.rerun)?.period_ends_ms ?? job.period_ends_ms;
+  /** @type {Span[]} */
+  const known = job.runs.map((run) => ({begins: run.period_begins_ms, ends: run.period_ends_ms, run}));
+  for (const {period_begins_ms: begins, period_ends_ms: ends, reason} of job.periods ?? []) {
+    if (reason && ends >= covered) known.push({begins, ends, skipped: reason});
   }
-  if (isLate) timeline.push({begins: job.period_ends_ms, ends: serverTime()});
+  /** @type {Span[]} */
+  const timeline = [];
+  for (const span of known.sort((a, b) => a.begins - b.begins)) {
+    if (span.begins > covered) timeline.push({begins: covered, ends: span.begins});
+    const last = timeline.at(-1);
+    if (span.skipped && last?.skipped === span.skipped) last.ends = span.ends;
+    else timeline.push(span);
+    covered = Math.max(covered, span.ends);
+  }
+  if (isLate && covered < serverTime()) timeline.push({begins: covered, ends: serverTime()});
   return timeline;
 }
 
@@ -36,11 +53,11 @@ function timelineOf(job, isLate) {
 function runStrip({job, late_ms}) {
   if (!job) return false;
   const period = job.period_ends_ms - job.period_begins_ms;
-  const marks = timelineOf(job, Boolean(late_ms)).flatMap(({begins, ends, run}) => {
+  const marks = timelineOf(job, Boolean(late_ms)).flatMap(({begins, ends, run, skipped}) => {
     if (run) return [{state: run.state, title: `${dateAndTime(run.started_ms)}: ${run.state}`}];
     const length = Math.min(3, Math.max(1, Math.round((ends - begins) / period)));
     const title = `No run from ${dateAndTime(begins)} to ${dateAndTime(ends)}`;
-    return Array.from({length}, () => ({state: "missed", title}));
+    return Array.from({length}, () => ({state: skipped ? "skipped" : "missed", title}));
   });
   return strip(marks.slice(-24));
 }
@@ -60,12 +77,14 @@ function stripLegend(labels) {
 }
 
 function runLegend() {
-  return stripLegend({done: "done", failed: "failed or lost", missed: "missed", running: "running"});
+  return stripLegend(
+    {done: "done", failed: "failed or lost", missed: "missed", skipped: "skipped", running: "running"});
 }
 
-/** @param {Job} job */
-function nextRun({period_ends_ms}) {
-  return [h("time", {}, dateAndTime(period_ends_ms)), aside(`due ${relativeTime(period_ends_ms)}`)];
+/** @param {Name} name */
+function nextRun({due_ms = 0, pause}) {
+  if (pause?.until_ms === null) return "when it is resumed";
+  return [h("time", {}, dateAndTime(due_ms)), aside(`due ${relativeTime(due_ms)}`)];
 }
 
 /** @param {Name[]} names */
@@ -80,7 +99,7 @@ function jobTable(names) {
         aside(run.who)];
     },
     "Duration": ({job}) => job?.runs.slice(-1).map((run) => duration(run.duration_ms)),
-    "Next run": ({job}) => job && nextRun(job),
+    "Next run": nextRun,
   });
 }
 
@@ -104,13 +123,66 @@ function runTable(job, isLate) {
   return table(timelineOf(job, isLate).reverse(), ({begins, run}) => `${begins} ${run?.token}`, {
     "Period": ({begins, ends, run}) => [h("time", {}, dateAndTime(begins)),
       !run && aside(`until ${dateAndTime(ends)}`)],
-    "Result": ({run}) => run ? [resultBadge(run), run.rerun && h("span.tag", {}, "rerun"),
-      run.attempt > 1 && h("span.tag", {}, `attempt ${run.attempt}`)] : badge("warn", "Missed"),
+    "Result": ({run, skipped}) => run ? [runBadge(run), run.rerun && h("span.tag", {}, "rerun"),
+      run.attempt > 1 && h("span.tag", {}, `attempt ${run.attempt}`)] :
+      skipped ? badge("plain", `Skipped · ${skipped}`) : badge("warn", "Missed"),
     "Started": ({run}) => run && h("time", {}, dateAndTime(run.started_ms)),
     "Duration": ({run}) => run && duration(run.duration_ms),
     "Machine": ({run}) => run?.who,
     "Token": ({run}) => run && String(run.token),
   });
+}
+
+/** @param {string} text */
+function isZoneName(text) {
+  try {
+    return Boolean(new Intl.DateTimeFormat("en", {timeZone: text}));
+  } catch {
+    return false;
+  }
+}
+
+/**
+ * The text of a schedule is `every LENGTH` or `FIELDS, ZONE`. A zone without a name is the default on the
+ * job's machines.
+ * @param {string} name @param {Job} job @param {Run} run
+ */
+function rerunCommand(name, {schedule}, run) {
+  const [fields, zone = ""] = schedule.replace(/^every /, "").split(", ");
+  const period = new Date(run.period_begins_ms);
+  if (Number.isNaN(period.getTime())) return false;
+  const zoneFlags = isZoneName(zone) ? ["--zone", zone] : [];
+  return command("once", name, "--every", fields, ...zoneFlags,
+    "--again", "--period", period.toISOString().replace(/\.\d+/, ""), "--", "COMMAND");
+}
+
+/**
+ * Shows the newest run without success, unless a later run of its period has succeeded or is active.
+ * @param {string} name @param {Job} job
+ */
+function failureCard(name, job) {
+  const lastRuns = new Map(job.runs.map((run) => [run.period_begins_ms, run]));
+  const run = [...job.runs].reverse().find((one) =>
+    lastRuns.get(one.period_begins_ms) === one && (one.state === "failed" || one.state === "lost"));
+  return run && card("Last failure",
+    facts({"Result": runBadge(run), "Period": dateAndTime(run.period_begins_ms), "Machine": run.who}),
+    run.stderr && h("pre", {tabindex: 0, "aria-label": "Standard error"}, run.stderr),
+    h("div.advice", {}, "To run this period again, with the job's command as COMMAND:",
+      rerunCommand(name, job, run)));
+}
+
+/** @param {Name} view @param {Job} job */
+function jobNotices({name, health, late_ms, pause}, job) {
+  const active = job.runs.at(-1);
+  return [
+    late_ms ? notice("warn", `No machine has started the run that was due ${duration(late_ms)} ago. ` +
+      "If the job is no longer scheduled, remove it:", command("jobs", name, "--remove")) : "",
+    health === "overlong" && active && notice("warn",
+      `The run on ${active.who} has lasted ${duration(active.duration_ms)}, and no other can start. ` +
+      "If it hangs, end it:", breakCommand(name, active.token)),
+    pause && notice("plain", `Paused by ${pause.who}` +
+      (pause.until_ms === null ? "" : ` until ${dateAndTime(pause.until_ms)}`) +
+      (pause.reason ? `: ${pause.reason}. ` : ". ") + "To resume it now:", command("jobs", name, "--resume"))];
 }
 
 /** @param {Place} place @returns {Page} */
@@ -121,16 +193,17 @@ function jobPage({name}) {
     async body() {
       if (!hasLevel(3)) return levelNotice("Jobs", 3);
       const view = await readName(name);
-      const {job, late_ms} = view;
+      const {job} = view;
       if (!job) return notice("plain", "This name is not a job. ", link("locks", name, "Show the lock"));
-      return [blockNotices(view),
-        late_ms ? notice("warn", `No machine has started the run that was due ${duration(late_ms)} ago. ` +
-          "If the job is no longer scheduled, remove it:", command("jobs", name, "--remove")) : "",
+      return [blockNotices(view), jobNotices(view, job),
         card("", facts({"State": jobBadges(view), "Schedule": job.schedule,
+          "Grace": job.grace_ms !== undefined && duration(job.grace_ms),
+          "Maximum hold": job.max_hold_ms !== undefined && duration(job.max_hold_ms),
           "Last success": job.last_success_ms === null ? "never" : timestamp(job.last_success_ms),
-          "Next run": nextRun(job), "Recent runs": runStrip(view)})),
-        holdersCard(view), recordCard("Latest output", view.record?.value ? view.record : null),
-        card("Runs", runTable(job, Boolean(late_ms)))];
+          "Next run": nextRun(view), "Recent runs": runStrip(view)})),
+        failureCard(name, job), holdersCard(view),
+        recordCard("Latest output", view.record?.value ? view.record : null),
+        card("Runs", runTable(job, Boolean(view.late_ms)))];
     },
   };
 }

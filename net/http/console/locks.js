@@ -127,16 +127,26 @@ function holdersCard({name, holders, holder_count}) {
     holder_count > holders.length && emptyState(`and ${number(holder_count - holders.length)} more`));
 }
 
-/** @param {Name} lock */
-function queueCard({name, line = [], waiters, holders}) {
-  if (!waiters) return false;
-  return card("Wait queue",
+/** @param {Waiter[]} line the first ones @param {number} waiters */
+function waiterTable(line, waiters) {
+  return [
     line.length > 0 && table(line.map((waiter, i) => ({...waiter, position: i + 1})), (w) => w.position, {
       "Position": (waiter) => `#${waiter.position}`,
       "Waiter": (waiter) => [waiter.who, aside(waiter.note)],
       "Mode": (waiter) => [waiter.mode, otherLocks(waiter.with ?? [])],
     }),
-    waiters > line.length && emptyState(`${count(waiters, "waiter")} in total`),
+    waiters > line.length && emptyState(`${count(waiters, "waiter")} in total`)];
+}
+
+/** @param {Name} name a pool or one of its members */
+function poolQueueCard({pool_line = [], pool_waiters = 0}) {
+  return pool_waiters > 0 && card("Waiting for the pool", waiterTable(pool_line, pool_waiters));
+}
+
+/** @param {Name} lock */
+function queueCard({name, line = [], waiters, holders}) {
+  if (!waiters) return false;
+  return card("Wait queue", waiterTable(line, waiters),
     holders.length === 1 && h("div.advice", {}, "If the holder is stuck, this command ends its hold:",
       breakCommand(name, holders[0].token)));
 }
@@ -159,7 +169,8 @@ function lockPage({name}) {
       const drained = lock.member?.drained;
       return [h("p.summary", {}, lockBadge(lock), roleLinks(lock), lock.member && labelTags(lock.member)),
         blockNotices(lock), drained && notice("warn", h("b", {}, "Drained: "), drained),
-        holdersCard(lock), queueCard(lock), recordCard("Status record", lock.record), history];
+        holdersCard(lock), queueCard(lock), poolQueueCard(lock), recordCard("Status record", lock.record),
+        history];
     },
   };
 }

@@ -9,9 +9,12 @@ function labelTags(member) {
     h("span.tag", {}, value ? `${key}=${value}` : key));
 }
 
-/** @param {Name} name */
+/**
+ * A drained member counts as held until its holder has finished.
+ * @param {Name} name
+ */
 function memberState({member, holder_count, blocked_for_ms}) {
-  return member?.drained ? "drained" : blocked_for_ms ? "blocked" : holder_count ? "held" : "free";
+  return holder_count ? "held" : member?.drained ? "drained" : blocked_for_ms ? "blocked" : "free";
 }
 
 /** @param {Name[]} members @param {string} state */
@@ -83,12 +86,14 @@ function poolPage({name}) {
     head: detailHead("pools", "Pools", name),
     async body() {
       if (!hasLevel(3)) return levelNotice("Pools", 3);
-      const [{names: members, missing_groups}, history] =
-        await Promise.all([searchNames({only: "members", pool: name}, kMembersPerPage), historyCard(name)]);
+      const [{names: members, missing_groups}, pool, history] = await Promise.all([
+        searchNames({only: "members", pool: name}, kMembersPerPage),
+        // The search reports a missing permission or group, so this read may fail silently.
+        readName(name).catch(() => null), historyCard(name)]);
       // All members of a pool are in one group.
       if (!members.length) {
         return [missingGroupsNotice(missing_groups) || card("", emptyState("No members are visible.")),
-          history];
+          pool && poolQueueCard(pool), history];
       }
       const drained = members.filter((one) => one.member?.drained).map((one) => one.name);
       return [
@@ -98,7 +103,7 @@ function poolPage({name}) {
         card("Members", memberTable(members), drained.length > 0 &&
           h("div.advice", {}, "To use the drained members again:",
             command("pool", "enable", name, ...drained))),
-        history];
+        pool && poolQueueCard(pool), history];
     },
   };
 }

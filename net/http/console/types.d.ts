@@ -7,19 +7,24 @@ interface Holder {
 interface Run {
   period_begins_ms: number; period_ends_ms: number; started_ms: number; duration_ms: number;
   state: string; code: number | null; attempt: number; token: number; who: string; rerun: boolean;
+  reason?: "not_started" | "overlong"; stderr?: string;
 }
+interface Period { period_begins_ms: number; period_ends_ms: number; state: string; reason?: string }
 interface Job {
   schedule: string; period_begins_ms: number; period_ends_ms: number; last_success_ms: number | null;
-  result: Run | null; runs: Run[];
+  result: Run | null; runs: Run[]; periods?: Period[]; grace_ms?: number; max_hold_ms?: number;
 }
 interface Member { pool: string; labels: Record<string, string>; drained: string | null; grants: number }
 interface StatusRecord { state: string; code: number | null; value: string; writer: string; age_ms: number }
+interface Waiter { who: string; note: string; mode: string; with?: string[] }
 interface Name {
   name: string; holders: Holder[]; holder_count: number; waiters: number;
-  line?: {who: string; note: string; mode: string; with?: string[]}[];
+  line?: Waiter[];
   blocked_for_ms: number | null; blocks?: {token: number; left_ms: number; broken: boolean}[];
   grace_period_ms?: number; record: StatusRecord | null;
-  job?: Job; late_ms?: number | null; member?: Member; pool_waiters?: number;
+  job?: Job; health?: "ok" | "late" | "overlong" | "failed"; due_ms?: number; late_ms?: number | null;
+  pause?: {until_ms: number | null; reason: string; who: string} | null;
+  member?: Member; pool_waiters?: number; pool_line?: Waiter[];
 }
 interface Found { names: Name[]; after: string | null; missing_groups: number[] }
 interface Key {

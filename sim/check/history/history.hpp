@@ -104,6 +104,16 @@ struct Once {
   };
   std::optional<Period> period = {};
   std::uint64_t fresh_ms = 0;  // An outcome counts only if its run began at most so long ago; 0: no limit.
+  // The servers chose the period, which `period` has if the caller was granted a run.
+  struct Claim {
+    enum class Kind : std::uint8_t { current, catch_up, again };
+    Kind kind = Kind::current;
+    std::int64_t period_ends = 0;
+    std::int64_t earliest = 0;  // With an unknown outcome, it may have run any period from this one on.
+    bool operator==(const Claim&) const = default;
+  };
+  std::optional<Claim> claim = {};  // requires `period`
+  std::uint64_t max_hold_ms = 0;    // 0: none
   bool operator==(const Once&) const = default;
 };
 struct OnceFinish {

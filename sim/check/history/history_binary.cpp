@@ -31,7 +31,15 @@ constexpr Model kModelsByNumber[] = {Model::lock,         Model::once,
 template <class T, class Plain>
 concept Is = std::same_as<std::remove_const_t<T>, Plain>;
 
-enum Part : std::uint8_t { kEnd = 1, kGroup = 2, kQueued = 4, kAsker = 8, kFresh = 16, kCut = 32 };
+enum Part : std::uint8_t {
+  kEnd = 1,
+  kGroup = 2,
+  kQueued = 4,
+  kAsker = 8,
+  kFresh = 16,
+  kCut = 32,
+  kClaim = 64
+};
 
 // These flags share a byte with the kind of a transaction's step.
 constexpr unsigned kHasTtl = 0x80, kKeepsExpiry = 0x40;
@@ -408,6 +416,27 @@ std::uint64_t distance(std::int64_t from, std::int64_t to) {
   return static_cast<std::uint64_t>(to) - static_cast<std::uint64_t>(from);
 }
 
+// The kind is 0 for a request that has only a maximum hold time.
+void write_claim(Writer& out, const Once& once) {
+  out.field(once.max_hold_ms);
+  out.field(once.claim ? static_cast<std::uint64_t>(once.claim->kind) + 1 : std::uint64_t{0});
+  if (!once.claim) return;
+  out.field(once.claim->period_ends);
+  out.field(once.claim->earliest);
+}
+
+bool read_claim(Reader& in, Once& once) {
+  std::uint64_t kind = 0;
+  in.field(once.max_hold_ms);
+  in.field(kind);
+  if (kind == 0) return true;
+  if (kind - 1 > static_cast<std::uint64_t>(Once::Claim::Kind::again) || !once.period) return false;
+  once.claim = Once::Claim{static_cast<Once::Claim::Kind>(kind - 1)};
+  in.field(once.claim->period_ends);
+  in.field(once.claim->earliest);
+  return true;
+}
+
 void write(Writer& out, const Operation& operation, std::int64_t before) {
   out.field(operation.client);
   out.name(operation.key);
@@ -415,17 +444,19 @@ void write(Writer& out, const Operation& operation, std::int64_t before) {
   visit([&](const auto& op) { out.field(op); }, operation.op);
   const auto* once = get_if<Once>(&operation.op);
   const std::uint64_t fresh_ms = once ? once->fresh_ms : 0;
+  const bool has_claim = once && (once->claim || once->max_hold_ms > 0);
   const auto* seen = outcome<StatusSeen>(operation);
   const bool cut = seen && seen->record && seen->record->cut;
   const auto parts = (operation.end ? kEnd : 0) | (operation.group ? kGroup : 0) |
                      (operation.queued ? kQueued : 0) | (operation.asker ? kAsker : 0) |
-                     (fresh_ms > 0 ? kFresh : 0) | (cut ? kCut : 0);
+                     (fresh_ms > 0 ? kFresh : 0) | (cut ? kCut : 0) | (has_claim ? kClaim : 0);
   out.field(static_cast<std::uint64_t>(parts));
   out.field(static_cast<std::int64_t>(distance(before, operation.start)));
   if (operation.group) out.field(*operation.group);
   if (operation.queued) out.field(distance(operation.start, *operation.queued));
   if (operation.asker) out.field(*operation.asker);
   if (fresh_ms > 0) out.field(fresh_ms);
+  if (has_claim) write_claim(out, *once);
   if (!operation.end) return;
   out.field(distance(operation.start, *operation.end));
   out.field(std::uint64_t{operation.ret->index()});
@@ -449,7 +480,7 @@ bool read(Reader& in, Operation& operation, std::int64_t before, CallerCache& ca
   if (holds_alternative<Txn>(operation.op) && !operation.key.empty()) return false;
   std::uint64_t parts = 0;
   in.field(parts);
-  if (parts > (kEnd | kGroup | kQueued | kAsker | kFresh | kCut)) return false;
+  if (parts > (kEnd | kGroup | kQueued | kAsker | kFresh | kCut | kClaim)) return false;
   std::int64_t difference = 0;
   in.field(difference);
   operation.start =
@@ -474,6 +505,10 @@ bool read(Reader& in, Operation& operation, std::int64_t before, CallerCache& ca
     auto* once = get_if<Once>(&operation.op);
     if (!once) return false;
     in.field(once->fresh_ms);
+  }
+  if (parts & kClaim) {
+    auto* once = get_if<Once>(&operation.op);
+    if (!once || !read_claim(in, *once)) return false;
   }
   if (!(parts & kEnd)) return !(parts & kCut);
   in.field(distance);

@@ -221,6 +221,16 @@ Op read_once(Members& args) {
   if (args.has("wait")) once.wait = args.boolean("wait");
   if (args.has("period")) once.period = Once::Period{args.integer("period"), args.integer("latest")};
   once.fresh_ms = args.maybe_number("fresh_ms").value_or(0);
+  once.max_hold_ms = args.maybe_number("max_hold_ms").value_or(0);
+  if (once.period && args.has("claim")) {
+    using enum Once::Claim::Kind;
+    const auto kind = args.text("claim");
+    once.claim = Once::Claim{kind == "again"      ? again
+                             : kind == "catch_up" ? catch_up
+                                                  : current,
+                             args.integer("period_ends"),
+                             args.has("earliest") ? args.integer("earliest") : once.period->begins};
+  }
   return once;
 }
 
@@ -240,7 +250,7 @@ NotGranted read_not_granted(Members& ret) {
 Ret read_once_ret(Members& ret) {
   if (ret.has("outcome")) {
     JobOutcome outcome{ret.text("outcome"),   ret.integer("code"),   ret.text("value"),
-                       ret.number("attempt"), ret.token("revision"), false};
+                       ret.number("attempt"), ret.number("revision"), false};
     if (ret.has("cut")) outcome.cut = ret.boolean("cut");
     return outcome;
   }
@@ -249,7 +259,7 @@ Ret read_once_ret(Members& ret) {
 }
 
 Ret read_finished(Members& ret) {
-  if (ret.boolean("finished")) return Finished{ret.text("state"), ret.token("revision")};
+  if (ret.boolean("finished")) return Finished{ret.text("state"), ret.number("revision")};
   ret.boolean("stale_token");
   return StaleToken{};
 }

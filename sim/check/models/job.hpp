@@ -34,8 +34,15 @@ struct Job {
 // Returns whether a record with these terms serves the request. Otherwise the request replaces it.
 inline bool serves(const Once& terms, const Once& request) {
   if (!request.period) return true;
+  // A claim gets only the result of its own period.
   return terms.period && terms.period->begins >= request.period->begins &&
-         terms.period->begins <= request.period->latest;
+         terms.period->begins <= (request.claim ? request.period->begins : request.period->latest);
+}
+
+// Returns whether the model treats two requests with unknown outcomes in the same way.
+inline bool have_one_effect(const Once& a, const Once& b) {
+  if (!a.claim || !b.claim) return a == b;
+  return a.keep_ms == b.keep_ms && a.attempts == b.attempts && a.replay == b.replay;
 }
 
 }  // namespace check

@@ -276,6 +276,12 @@ struct LockModel::Attempt {
   }
 
   const Once& terms() const { return check::get<Once>(model.items_[job.terms].operation->op); }
+  // A claim with an unknown outcome counts as one for any period, which makes such claims interchangeable.
+  bool has_any_period() const { return terms().claim && !model.items_[job.terms].operation->ret; }
+  bool may_serve(const Once& request) const { return has_any_period() || serves(terms(), request); }
+  bool must_serve(const Once& request) const {
+    return !request.claim && (!request.period || (!has_any_period() && serves(terms(), request)));
+  }
   bool is_run(Token token) const { return job.phase == Job::Phase::running && job.token == token; }
   // Updates the job's record if this step has ended the hold of its run.
   void notice_end_of_run() {
@@ -307,7 +313,7 @@ struct LockModel::Attempt {
   void displace_record(const Once& request) {
     need_no_plain_record();
     need_no_run();
-    if (job.phase != Job::Phase::none && serves(terms(), request) && !may_be_stale(request)) need_no_job();
+    if (job.phase != Job::Phase::none && must_serve(request) && !may_be_stale(request)) need_no_job();
     job = {};
   }
   // Creates the record of a job that has not run yet, with the options of the item.

@@ -7,6 +7,9 @@ namespace {
 
 using Phase = Job::Phase;
 
+// The servers allow no more.
+constexpr std::uint64_t kAttemptsMax = 1'000;
+
 const Once& once_of(const Item& item) {
   return get<Once>(item.operation->op);
 }
@@ -21,8 +24,9 @@ const char* state_after(const OnceFinish& finish) {
 
 bool depends_on_record(const Operation& operation) {
   const auto& op = operation.op;
-  return holds_alternative<Once>(op) || holds_alternative<StatusGet>(op) ||
-         holds_alternative<StatusSet>(op) || holds_alternative<StatusClear>(op);
+  const auto* once = get_if<Once>(&op);
+  return (once && !once->claim) || holds_alternative<StatusGet>(op) || holds_alternative<StatusSet>(op) ||
+         holds_alternative<StatusClear>(op);
 }
 
 }  // namespace
@@ -44,8 +48,9 @@ void LockModel::learn_jobs() {
     const auto* op = get_if<Once>(&operation.op);
     if (!op) continue;
     has_periods_ |= op->period.has_value();
+    may_block_jobs_ |= op->claim.has_value();
     const auto* not_granted = outcome<NotGranted>(operation);
-    if (op->wait && !(not_granted && not_granted->refused)) job_waiters_.push_back(i);
+    if (op->wait && !op->claim && !(not_granted && not_granted->refused)) job_waiters_.push_back(i);
   }
   std::ranges::stable_sort(job_waiters_, {}, [&](std::uint32_t item) { return items_[item].start(); });
 }
@@ -66,7 +71,8 @@ void LockModel::apply_after_waiters(const Attempt& attempt) const {
   }
   // The caller itself may have waited, and another may then have replaced its record.
   auto creators = waiters;
-  if (const auto* own = get_if<Once>(&attempt.operation().op); own && own->wait && has_periods_)
+  if (const auto* own = get_if<Once>(&attempt.operation().op);
+      own && own->wait && !own->claim && has_periods_)
     creators.push_back(attempt.number);
   for (const auto first : creators) {
     Attempt without_record = attempt;
@@ -85,11 +91,12 @@ void LockModel::apply_after_waiters(const Attempt& attempt) const {
 // Returns whether the request may have created a pending record and then stopped waiting.
 bool LockModel::may_leave_pending(const Operation& operation) const {
   const auto* op = get_if<Once>(&operation.op);
-  if (!op || !op->wait) return false;
+  if (!op || !op->wait || op->claim) return false;
   // The session of a waiter for the next period may end in the same log entry as the previous run.
   if (!operation.ret) return may_block_jobs_ || op->period;
   const auto* not_granted = outcome<NotGranted>(operation);
-  return may_block_jobs_ && not_granted && !not_granted->refused;
+  // A pause can end the wait for the next period.
+  return (may_block_jobs_ || op->period) && not_granted && !not_granted->refused;
 }
 
 void LockModel::once(Attempt& attempt, const Once& op) const {
@@ -99,7 +106,7 @@ void LockModel::once(Attempt& attempt, const Once& op) const {
     run(attempt, op);
   } else if (!op.wait) {
     attempt.need_no_plain_record();
-    const bool has_answer = attempt.job.has_outcome() && serves(attempt.terms(), op);
+    const bool has_answer = attempt.job.has_outcome() && attempt.must_serve(op);
     if (has_answer && !attempt.may_be_stale(op)) attempt.need_no_job();
     return refuse(attempt, *lock_request(operation));
   } else if (!attempt.caller().is_optional()) {
@@ -130,13 +137,57 @@ void LockModel::run(const Attempt& attempt, const Once& op) const {
   };
   Attempt(attempt).end_conflicting_holds(request, [&](Attempt free) {
     free.notice_end_of_run();
-    if (free.job.phase == Phase::pending && serves(free.terms(), op) &&
+    if (op.claim) {
+      for (const auto token : tokens) run_claim(free, op, token);
+      return;
+    }
+    if (free.job.phase == Phase::pending && free.may_serve(op) &&
         accepts_options(free.terms(), free.caller()))
       begin(free);
     free.displace_record(op);
     free.create_job(free.number);
     begin(free);
   });
+}
+
+// The job's row decides a claim, and this model does not have it (see sim/check/periods.hpp). So the run may
+// leave the record alone, or replace it with any attempt.
+void LockModel::run_claim(const Attempt& free, const Once& op, Token token) const {
+  const auto* granted = outcome<Run>(free.operation());
+  Attempt held = free;
+  held.need_no_plain_record();
+  held.need_no_run();
+  held.ok &= token > held.state[0];
+  held.grant(token, *lock_request(held.operation()));
+  Attempt(held).done();
+  if (granted && op.claim->kind == Once::Claim::Kind::again) return;
+  const auto last = granted ? std::min(granted->attempt, op.attempts) : std::min(op.attempts, kAttemptsMax);
+  for (auto attempt = granted ? granted->attempt : 1; attempt <= last; ++attempt) {
+    held.job = {Phase::running, held.number, held.number, 0, attempt, token};
+    Attempt(held).done();
+  }
+}
+
+// Only a rerun writes the record then, and only if it has run the job's newest period.
+void LockModel::finish_without_record(Attempt& attempt, const OnceFinish& op) const {
+  const auto* hold = attempt.live(op.token);
+  if (!hold || hold->entries.empty()) return;
+  const Item& runner = attempt.granted(hold->entries.front());
+  const auto* once = get_if<Once>(&runner.operation->op);
+  if (!once || !once->claim) return;
+  const auto* finished = outcome<Finished>(attempt.operation());
+  attempt.erase(op.token);
+  if (!finished || finished->revision == 0) Attempt(attempt).done();
+  const bool may_be_rerun = once->claim->kind == Once::Claim::Kind::again || !runner.operation->ret;
+  if (!may_be_rerun || (finished && finished->revision == 0)) return;
+  attempt.need_no_plain_record();
+  const auto item = static_cast<std::uint32_t>(&runner - items_.data());
+  attempt.job = {Phase::finished, item, item, attempt.number, 1, op.token, attempt.caller().start()};
+  if (finished) {
+    attempt.ok &= finished->state == state_after(op);
+    attempt.need_revision(finished->revision);
+  }
+  attempt.done();
 }
 
 // A caller whose options differ from those of the record is refused. With periods, it may have joined the
@@ -158,17 +209,19 @@ bool LockModel::has_missed_its_period(const Attempt& attempt, const Once& op, Re
   if (!op.wait || attempt.caller().start() > until) return false;
   return std::ranges::any_of(job_waiters_, [&](std::uint32_t waiter) {
     const Once& later = once_of(items_[waiter]);
-    return later.period && later.period->begins > op.period->begins && !serves(attempt.terms(), later) &&
+    return later.period && later.period->begins > op.period->begins && !attempt.must_serve(later) &&
            may_be_open(items_[waiter], from, until);
   });
 }
 
 void LockModel::receive_outcome(Attempt& attempt, const Once& op, const JobOutcome& received) const {
+  // The result came from the job's row.
+  if (op.claim && received.revision == 0) return attempt.done();
   attempt.need_no_run();
   const Job& job = attempt.job;
   if (job.phase != (received.state == "lost" ? Phase::lost : Phase::finished)) return;
   attempt.ok &= received.attempt == job.attempt && accepts_options(attempt.terms(), attempt.caller());
-  attempt.ok &= serves(attempt.terms(), op) || has_missed_its_period(attempt, op, received.revision);
+  attempt.ok &= attempt.may_serve(op) || (!op.claim && has_missed_its_period(attempt, op, received.revision));
   attempt.need_revision(received.revision);
   if (job.phase == Phase::finished) {
     const auto& stored = check::get<OnceFinish>(items_[job.finish].operation->op);
@@ -194,7 +247,8 @@ void LockModel::finish(Attempt& attempt, const OnceFinish& op) const {
     attempt.need_not_live(op.token);
     return attempt.done();
   }
-  if (!attempt.is_run(op.token)) return;
+  if (!attempt.is_run(op.token)) return finish_without_record(attempt, op);
+  if (finished && finished->revision == 0) return;
   Job& job = attempt.job;
   const bool again = op.code != 0 && !attempt.terms().replay && job.attempt < attempt.terms().attempts;
   attempt.erase(op.token);

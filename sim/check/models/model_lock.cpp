@@ -57,8 +57,9 @@ LockModel::LockModel(std::span<const Item> items) : items_(items.begin(), items.
     const auto token = ended_by(*item.operation);
     const bool is_of_unknown_grant = token && !tokens_.is_given(*token);
     who_matters_ |= is_of_unknown_grant || may_share_holds(item);
-    runner_matters_ |= is_of_unknown_grant && item.operation->ret && !has_failed(*item.operation) &&
-                       !holds_alternative<Break>(item.operation->op);
+    if (is_of_unknown_grant && item.operation->ret && !has_failed(*item.operation) &&
+        !holds_alternative<Break>(item.operation->op))
+      releasers_of_unknown_.push_back(&item);
   }
   tokens_.settle();
   revisions_.settle();
@@ -198,9 +199,14 @@ void LockModel::learn(const Item& item) {
   }
   if (const auto token = token_in<Release, Break, OnceFinish>(operation.op); token && !has_failed(operation))
     cut_short_.insert(*token);
-  if (const auto* run = outcome<Run>(operation)) tokens_.give(run->token);
-  if (const auto* finished = outcome<Finished>(operation)) revisions_.give(finished->revision);
-  if (const auto* received = outcome<JobOutcome>(operation)) revisions_.give(received->revision);
+  if (const auto* run = outcome<Run>(operation)) {
+    tokens_.give(run->token);
+    if (check::get<Once>(operation.op).max_hold_ms > 0) cut_short_.insert(run->token);
+  }
+  if (const auto* finished = outcome<Finished>(operation); finished && finished->revision != 0)
+    revisions_.give(finished->revision);
+  if (const auto* received = outcome<JobOutcome>(operation); received && received->revision != 0)
+    revisions_.give(received->revision);
   if (const auto* written = outcome<StatusWritten>(operation)) revisions_.give(written->revision);
   if (const auto* differs = outcome<RevisionDiffers>(operation)) saw_revision(differs->actual, true);
   if (const auto* seen = outcome<StatusSeen>(operation)) {
@@ -237,6 +243,14 @@ Traits LockModel::traits_of(std::uint32_t number) const {
   return traits;
 }
 
+// Returns whether a known release may depend on the session of this run, whose outcome is unknown.
+bool LockModel::may_be_released(const Item& run) const {
+  return std::ranges::any_of(releasers_of_unknown_, [&](const Item* releaser) {
+    const auto& asker = releaser->operation->asker;
+    return !asker || !asker->under.empty() || is_same_session(*releaser, run);
+  });
+}
+
 // Returns whether two operations with unknown outcomes are interchangeable. The search then tries how many of
 // them took effect, and not which.
 bool LockModel::are_alike(std::uint32_t first, std::uint32_t second) const {
@@ -246,7 +260,10 @@ bool LockModel::are_alike(std::uint32_t first, std::uint32_t second) const {
     return false;
   const bool same_caller = a.asker && a.asker == b.asker;
   if (holds_alternative<StatusClear>(a.op)) return a.op == b.op;
-  if (holds_alternative<Once>(a.op)) return a.op == b.op && (!runner_matters_ || same_caller);
+  if (const auto* once = get_if<Once>(&a.op)) {
+    return have_one_effect(*once, check::get<Once>(b.op)) &&
+           (same_caller || (!may_be_released(items_[first]) && !may_be_released(items_[second])));
+  }
   if (const auto* x = get_if<StatusSet>(&a.op)) {
     const auto& y = check::get<StatusSet>(b.op);
     const auto leaves_no_trace = [&](std::uint32_t item) {

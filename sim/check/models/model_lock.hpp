@@ -84,11 +84,14 @@ class LockModel {
   void apply_after_waiters(const Attempt& attempt) const;
   void once(Attempt& attempt, const Once& op) const;
   void run(const Attempt& attempt, const Once& op) const;
+  void run_claim(const Attempt& free, const Once& op, Token token) const;
+  void finish_without_record(Attempt& attempt, const OnceFinish& op) const;
   void receive_outcome(Attempt& attempt, const Once& op, const JobOutcome& received) const;
   void finish(Attempt& attempt, const OnceFinish& op) const;
   void get_job(Attempt& attempt, const RecordSeen& seen) const;
   bool may_leave_pending(const Operation& operation) const;
   bool has_missed_its_period(const Attempt& attempt, const Once& op, Revision revision) const;
+  bool may_be_released(const Item& run) const;
   bool accepts_options(const Once& terms, const Item& caller) const;
 
   std::vector<Item> items_;
@@ -121,7 +124,7 @@ class LockModel {
 
   bool has_periods_ = false;
   bool may_block_jobs_ = false;  // A lock or a break may keep a caller waiting while no run is active.
-  bool runner_matters_ = false;  // A known release depends on the session of a run with an unknown outcome.
+  std::vector<const Item*> releasers_of_unknown_;  // They are known to have ended a hold whose grant is not.
   std::vector<std::uint32_t> job_waiters_;       // the Once requests that may wait, by their start
   std::map<Revision, std::int64_t> written_by_;  // the first reply that showed each revision of a job
   std::set<Revision> with_output_;               // the revisions that were seen with a value

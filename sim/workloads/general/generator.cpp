@@ -21,7 +21,8 @@ const std::vector<client::Question>& types_of(const std::string& kind) {
       {"acquire", {Operation(Acquire{})}},
       {"member", {Operation(Acquire{.locks = {}, .detached = {}, .note = {}, .members = MemberChoice{}})}},
       {"pool", {Operation(ChangePool{})}},
-      {"job", {Operation(ReportRun{}), Operation(ReportRun{}), Operation(RemoveJob{})}},
+      {"job",
+       {Operation(ReportRun{}), Operation(ReportRun{}), Operation(RemoveJob{}), Operation(PauseJob{})}},
       {"release", {Operation(Release{}), Operation(Release{}), Operation(Leave{})}},
       {"downgrade", {Operation(Downgrade{})}},
       {"break", {Operation(Break{})}},
@@ -217,11 +218,14 @@ void Generator::fill(lock::ClearStatus& request) {
 }
 
 void Generator::fill(lock::Leave& request) {
-  auto& [acquire, name, has_failed] = request;
+  auto& [acquire, name, has_failed, stop] = request;
   const auto* grant = draw_grant(Use::any);
   const bool exists = grant && grant->session == memory_.session;
   acquire = exists ? grant->sequence : lock::Sequence(kNeverIssued);
   has_failed = acquire.value % 2 == 1;
+  if (exists && percent(grant->is_run ? 50 : 5))
+    stop = lock::RunStop{static_cast<lock::StopReason>(random_.between(1, 3)), draw_code(),
+                         draw_text(lock::kErrorOutputBytes + 1)};
   if (percent(50)) name = exists ? pick_from(grant->names, random_) : draw_name(Use::any);
 }
 
@@ -243,7 +247,8 @@ void Generator::fill(lock::Break& request) {
 
 // All clients of a run agree on the terms of a job, unless they contradict on purpose.
 void Generator::fill(lock::Once& request) {
-  auto& [name, keep, attempts, on_fail, input, wait, note, period, fresh, called_at] = request;
+  auto& [name, keep, attempts, on_fail, input, wait, note, period, fresh, called_at, claim, max_hold] =
+      request;
   name = draw_name(Use::job);
   base::Random terms(percent(Feature::contradictions, 10) ? random_.below(100) : tuning_.variant, name);
   keep = lock::Millis(variant_.has(Feature::short_retention) ? terms.between(100, 600) : 2'000);
@@ -256,6 +261,22 @@ void Generator::fill(lock::Once& request) {
   if (percent(Feature::periods, terms.chance(700'000) ? 95 : 5)) period = draw_period();
   if (percent(Feature::fresh, 30)) fresh = lock::Millis(random_.between(1, 800));
   if (period && percent(80)) called_at = draw_start(*period);
+  if (period && percent(50)) claim = draw_claim(*period);
+  if (percent(Feature::max_hold, 10)) max_hold = lock::Millis(random_.between(100, 1'000));
+}
+
+lock::PeriodClaim Generator::draw_claim(const lock::Period& current) {
+  lock::PeriodClaim claim;
+  auto& [missed, again, grace] = claim;
+  const auto earlier = [&](std::int64_t count) {
+    const auto shift = count * (current.ends - current.begins);
+    return lock::PeriodSpan{current.begins - shift, current.ends - shift};
+  };
+  if (percent(20)) again = earlier(random_.between(0, 2));
+  for (auto count = again || percent(50) ? 0 : random_.between(1, 4); count > 0; --count)
+    missed.push_back(earlier(count));
+  if (percent(20)) grace = lock::Millis(random_.between(0, 1'000));
+  return claim;
 }
 
 // Some callers are late, some are early, and some have a wall clock that is far ahead.
@@ -274,13 +295,14 @@ lock::Period Generator::draw_period() {
 }
 
 void Generator::fill(lock::FinishOnce& request) {
-  auto& [name, token, code, output, cut] = request;
+  auto& [name, token, code, output, cut, error_output] = request;
   const auto target = draw_target(Use::job);
   name = target.name;
   token = target.token;
   if (percent(40)) code = draw_code();
   output = base::Bytes(draw_text(kDefaults.value_bytes));
   cut = percent(10);
+  if (percent(20)) error_output = draw_text(lock::kErrorOutputBytes + 1);
 }
 
 // Additions and enabling outweigh the other actions, so that most requests for a pool find members.
@@ -300,6 +322,17 @@ void Generator::fill(lock::ChangePool& request) {
 void Generator::fill(lock::RemoveJob& request) {
   auto& [name] = request;
   name = draw_name(Use::job);
+}
+
+// Most pauses end soon, so that the job keeps running.
+void Generator::fill(lock::PauseJob& request) {
+  auto& [name, pause, resumes] = request;
+  name = draw_name(Use::job);
+  const auto period = draw_period();
+  if (percent(50))
+    pause = lock::JobPause{percent(80) ? std::optional(period.ends) : std::nullopt,
+                           draw_text(kDefaults.text_bytes)};
+  if (!pause || pause->until) resumes = period.ends;
 }
 
 // It succeeds only under a plain lock on the name of a job.
@@ -378,8 +411,9 @@ void Generator::fill(lock::Watch& request) {
 }
 
 void Generator::fill(lock::GetBackup& request) {
-  auto& [index, cursor, group, reads_level_3] = request;
+  auto& [index, cursor, group, reads_level_3, reads_level_4] = request;
   reads_level_3 = percent(50);
+  reads_level_4 = reads_level_3 && percent(50);
   group = base::GroupId(random_.below(memory_.other_groups + 1));
   if (!percent(Feature::extremes, 30)) return;
   if (percent(50)) return void(group = kAbsentGroup);

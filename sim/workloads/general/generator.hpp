@@ -55,6 +55,7 @@ class Generator {
   void fill(lock::ChangePool& request);
   void fill(lock::RemoveJob& request);
   void fill(lock::ReportRun& request);
+  void fill(lock::PauseJob& request);
   void fill(lock::GetStatus& request);
   void fill(lock::WaitStatus& request);
   void fill(lock::List& request);
@@ -68,6 +69,7 @@ class Generator {
   lock::Mode draw_mode(const std::string& name);
   lock::Queueing draw_queueing();
   lock::Period draw_period();
+  lock::PeriodClaim draw_claim(const lock::Period& current);
   std::string draw_name(Use use);
   std::string draw_pool();
   lock::Labels draw_labels();

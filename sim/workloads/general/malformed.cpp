@@ -102,7 +102,9 @@ bool spoil_field(lock::SetStatus& request, RandomStream& random) {
 }
 
 bool spoil_field(lock::Once& request, RandomStream& random) {
-  const auto which = random.below(7);
+  const auto which = random.below(9);
+  if (which == 7) request.claim = lock::PeriodClaim{{{2, 1}}};
+  if (which == 8) request.max_hold = bad_duration(random);
   if (which == 0) request.keep = bad_duration(random);
   if (which == 1) request.attempts = 0;
   if (which == 2) request.attempts = lock::widest_limits({}).attempts_max + 1;

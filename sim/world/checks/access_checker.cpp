@@ -24,7 +24,9 @@ std::string encode_signed(const lock::Identity& by, lock::Command command) {
     acquire->provisional = {};
   if (auto* renew = request ? base::get_if<lock::Renew>(&request->operation) : nullptr) renew->entry = {};
   if (auto* leave = request ? base::get_if<lock::Leave>(&request->operation) : nullptr)
-    leave->has_failed = false;
+    *leave = {leave->acquire, leave->name};
+  if (auto* finish = request ? base::get_if<lock::FinishOnce>(&request->operation) : nullptr)
+    finish->error_output.clear();
   if (auto* release = request ? base::get_if<lock::Release>(&request->operation) : nullptr)
     release->has_failed = false;
   return wire::encode(std::vector{std::move(command)});

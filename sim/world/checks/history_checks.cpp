@@ -7,7 +7,9 @@
 
 #include "core/base/check.hpp"
 #include "sim/check/check_file.hpp"
+#include "sim/check/periods.hpp"
 #include "sim/check/stale.hpp"
+#include "sim/workloads/scheduled_job.hpp"
 
 namespace sim {
 
@@ -92,6 +94,9 @@ void check_linearizability(const Checks& checks, const History& seen, check::His
     result.inconclusive = first.value_or("the checker could not decide the history");
   if (const auto late = elapsed && !result.violation ? check::check_expiry(history, elapsed) : std::nullopt)
     result.violation = Violation{"linearizable", in_trace_terms(late->why, seen), {}};
+  if (const auto wrong =
+          result.violation ? std::nullopt : check::check_periods(history, kScheduledJob, kNewYear * 1000))
+    result.violation = Violation{"linearizable", in_trace_terms(wrong->why, seen), {}};
 }
 
 }  // namespace

@@ -43,9 +43,9 @@ class JobsVerb : public testing::Test {
   bool becomes_late(const std::string& name) const {
     return world::eventually([&] { return shell("lockctl jobs --late " + name).code == 1; });
   }
-  // Copies a script from docs/jobs.md into the test's directory.
-  void install_recipe(const std::string& name) const {
-    const auto page = world::read_file(LOCKD_SOURCE_DIR "/docs/jobs.md");
+  // Copies a script from a page of the docs into the test's directory.
+  void install_recipe(const std::string& name, const std::string& from = "jobs.md") const {
+    const auto page = world::read_file(LOCKD_SOURCE_DIR "/docs/" + from);
     const auto begin = page.find("#!/bin/bash\n# " + name);
     ASSERT_NE(begin, std::string::npos) << name;
     std::ofstream(place_ + "/" + name) << page.substr(begin, page.find("```", begin) - begin);
@@ -120,6 +120,53 @@ TEST_F(JobsVerb, ThePrintedCommandRunsThePeriodAgain) {
   EXPECT_EQ(out("lockctl jobs --failed"), "");
 }
 
+TEST_F(JobsVerb, ThePrintedCommandKeepsTheOptionsOfTheJob) {
+  const std::string line = "lockctl -q once --every year --on-fail next --retries 5 --input-hash a job -- ";
+  out("! " + line +
+      "false && eval \"$(lockctl jobs job | sed -n 's/^command *//; s/COMMAND$/echo new/p' | tail -n 1)\"");
+  EXPECT_EQ(out(line + "echo twice"), "new\n");
+}
+
+TEST_F(JobsVerb, APausedJobIsSkippedAndNotLate) {
+  out("lockctl once --every 1s job -- true");
+  ASSERT_TRUE(becomes_late("job"));
+  out("lockctl jobs job --pause --reason migration");
+  EXPECT_EQ(out("lockctl jobs --late --failed; lockctl -q once --every 1s job -- echo ran"), "");
+  EXPECT_THAT(out("lockctl jobs job"),
+              testing::AllOf(ContainsRegex("paused    until it is resumed, by .*: migration"),
+                             HasSubstr("skipped, paused")));
+  out("lockctl jobs job --resume");
+  EXPECT_THAT(out("lockctl audit job"), ContainsRegex("resumed\n.*paused: migration"));
+  EXPECT_EQ(out("lockctl -q once --every 1s job -- echo ran"), "ran\n");
+}
+
+TEST_F(JobsVerb, ARunThatHangsIsOverlongAndSkipsThePeriodsAfterIt) {
+  auto hanging = start("exec lockctl once --every 1s job -- sleep 300");
+  ASSERT_TRUE(world::eventually([&] { return shell("lockctl jobs --late --failed").code == 1; }));
+  EXPECT_EQ(json::parse(out("lockctl -o json jobs job"))["health"], "overlong");
+  EXPECT_TRUE(world::eventually([&] {
+    return out("! lockctl once -n --every 1s job -- true && lockctl jobs job").find("skipped, overlap") !=
+           std::string::npos;
+  }));
+  hanging.signal(SIGTERM);
+  EXPECT_NE(hanging.wait().code, 0);
+}
+
+TEST_F(JobsVerb, TheDeployRecipeSkipsAnOlderBuild) {
+  install_recipe("deploy-newest.sh", "locks.md");
+  const auto deploy = [&](const std::string& build, const std::string& command = "echo") {
+    return shell("lockctl run production -- ./deploy-newest.sh " + build + " " + command + " " + build);
+  };
+  EXPECT_EQ(deploy("9").out, "9\n");
+  EXPECT_EQ(deploy("11", "false").code, 1);
+  const auto older = deploy("10");
+  EXPECT_EQ(older.code, 0);
+  EXPECT_EQ(older.out + deploy("v12").out, "");
+  EXPECT_EQ(deploy("11").out, "11\n");
+  out("lockctl kv del deployed/production");
+  EXPECT_EQ(deploy("3").out, "3\n");
+}
+
 TEST_F(JobsVerb, ExplainsWrongInput) {
   out("lockctl once --every year a/job -- true");
   for (const auto& [arguments, code, message] : std::vector<std::tuple<std::string, int, std::string>>{
@@ -128,6 +175,10 @@ TEST_F(JobsVerb, ExplainsWrongInput) {
            {"jobs --remove", 2, "--remove needs the name of one job"},
            {"jobs a/ --remove", 2, "--remove needs the name of one job"},
            {"jobs a/job --remove --late", 2, "--remove cannot be used with"},
+           {"jobs b --pause", 1, "there is no job b; "},
+           {"jobs --resume", 2, "--resume needs the name of one job"},
+           {"jobs a/job --for 1h", 2, "require --pause"},
+           {"jobs a/job --pause --resume", 2, "--pause cannot be used with --resume"},
            {"jobs a,b", 2, "expected one lock name"},
            {"jobs rm a/job", 2, "unexpected argument"},
            {"cron", 2, "`lockctl jobs`"}}) {
@@ -184,6 +235,8 @@ TEST_F(JobsVerb, TheNotificationRecipePostsEachFailure) {
   out("! lockctl once --every year --retries 0 cron/lost -- sh -c "
       "'lockctl break cron/lost --token $LOCKD_TOKEN --reason test --now'");
   EXPECT_THAT(receiver.next(), HasSubstr("cron/lost failed with exit code unknown"));
+  out("lockctl once --every 1s cron/late -- true");
+  EXPECT_THAT(receiver.next(), HasSubstr("cron/late is late"));
   notifier.signal(SIGTERM);
   EXPECT_THAT(notifier.wait().err, Not(HasSubstr("not delivered")));
 }

@@ -93,7 +93,7 @@ TEST_F(LockctlSchedule, RunsAnEarlierPeriodAgainAndKeepsTheNewestResult) {
   ASSERT_EQ(call({}, "echo newest").code, 0);
   const auto revision = status()["record"]["index"];
   const auto earlier =
-      call({"--again", "--period", "2020-06-01"}, "echo $LOCKD_PERIOD $LOCKD_ATTEMPT; exit 4");
+      call({"--again", "--period", "2020-01-01"}, "echo $LOCKD_PERIOD $LOCKD_ATTEMPT; exit 4");
   EXPECT_EQ(earlier.code, 4);
   EXPECT_EQ(earlier.out, "2020-01-01T00:00:00+00:00 1\n");
   EXPECT_EQ(earlier.err, "");
@@ -106,11 +106,48 @@ TEST_F(LockctlSchedule, RunsAnEarlierPeriodAgainAndKeepsTheNewestResult) {
   EXPECT_EQ(after["job"]["result"]["code"], 0);
 }
 
-TEST_F(LockctlSchedule, RunsAMissedPeriodByHandAndCatchesUpAfterTheRecordIsGone) {
+TEST_F(LockctlSchedule, CatchesUpOnEveryPeriodThatHasNoResult) {
   ASSERT_EQ(call({"--again", "--period", "2020-01-01"}, "true").code, 0);
   EXPECT_THAT(call({"--again", "--period", "2022-01-01"}, "echo $LOCKD_PERIOD").out, StartsWith("2022-"));
-  ASSERT_EQ(world::ctl({"status", name_, "--clear"}).code, 0);
-  EXPECT_THAT(call({"--catch-up"}, "echo $LOCKD_PERIOD").out, StartsWith("2023-01-01T00:00:00+00:00\n2024-"));
+  EXPECT_THAT(call({"--catch-up"}, "echo $LOCKD_PERIOD").out,
+              StartsWith("2021-01-01T00:00:00+00:00\n2023-01-01T00:00:00+00:00\n2024-"));
+  EXPECT_EQ(call({"--catch-up"}, "echo twice").out.find("twice"), std::string::npos);
+}
+
+TEST_F(LockctlSchedule, StopsCatchingUpWhenItsCommandIsMissing) {
+  ASSERT_EQ(call({"--again", "--period", "2020-01-01"}, "true").code, 0);
+  const auto missing = world::ctl(
+      {"once", "--every", "year", "--zone", "UTC", "--catch-up", "--retries", "0", name_, "--", "./missing"});
+  EXPECT_EQ(missing.code, 127);
+  const auto runs = status()["job"]["runs"];
+  ASSERT_EQ(runs.size(), 2u);
+  EXPECT_EQ(runs[1]["reason"], "not_started");
+  EXPECT_THAT(call({"--catch-up", "--retries", "0"}, "echo $LOCKD_PERIOD").out, StartsWith("2021-"));
+}
+
+TEST_F(LockctlSchedule, AcceptsAnotherSpellingOfTheSchedule) {
+  ASSERT_EQ(call({}, "echo first").code, 0);
+  const auto other =
+      world::ctl({"-q", "once", "--every", "00 00 01 jan *", "--zone", "UTC", name_, "--", "echo", "twice"});
+  EXPECT_EQ(other.out + other.err, "first\n");
+}
+
+TEST_F(LockctlSchedule, ReportsAPeriodOutsideTheSchedule) {
+  const auto end = call({"--again", "--period", "2020-06-01"}, "echo $LOCKD_PERIOD");
+  EXPECT_THAT(end.out, StartsWith("2020-01-01"));
+  EXPECT_THAT(end.err, HasSubstr("no period that begins at 2020-06-01; using the period of 2020-01-01"));
+}
+
+TEST_F(LockctlSchedule, StopsARunAtItsMaximumAndKeepsTheEndOfItsErrors) {
+  const auto end = call({"--max-hold", "2s", "--keep-stderr"}, "seq 100 >&2; exec sleep 300");
+  EXPECT_EQ(end.code, 122);
+  EXPECT_THAT(end.err, StartsWith("1\n2\n"));
+  const auto result = status()["job"]["result"];
+  EXPECT_EQ(result["state"], "lost");
+  EXPECT_EQ(result["reason"], "overlong");
+  EXPECT_EQ(call({"--keep-stderr"}, "seq 100 >&2; false").code, 1);
+  EXPECT_THAT(status()["job"]["result"]["stderr"].get<std::string>(), StartsWith("81\n82\n"));
+  EXPECT_EQ(world::ctl({"once", "--max-hold", "1s", world::fresh_name(), "--", "sleep", "300"}).code, 122);
 }
 
 TEST_F(LockctlSchedule, DoesNotRunAgainWhileItRuns) {

@@ -44,7 +44,7 @@ TEST(LockctlOnce, RunsOnceAPeriodOfItsSchedule) {
   EXPECT_EQ(ctl(once(yearly, "echo second")).out.substr(0, 6), "first ");
   EXPECT_EQ(record(name)["once"]["schedule"], "0 0 1 1 *, UTC");
   EXPECT_EQ(ctl({"ls", "--late", name}).code, 0);
-  const auto other = ctl(once({"--every", "0 0 1 jan *", "--zone", "UTC", name}, "echo other"));
+  const auto other = ctl(once({"--every", "0 0 1 1 *", "--zone", "Europe/London", name}, "echo other"));
   EXPECT_EQ(other.code, 125) << "the same period by another schedule";
   EXPECT_NE(other.err.find("was started with schedule 0 0 1 1 *, UTC"), std::string::npos) << other.err;
 }

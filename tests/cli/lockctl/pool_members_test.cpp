@@ -117,6 +117,22 @@ TEST_F(PoolVerb, AWaiterIsToldWhyMembersAreDrainedAndGetsANewOne) {
   EXPECT_EQ(waiter.wait().out, "e\n");
 }
 
+TEST_F(PoolVerb, StatusNamesTheWaitersAndCountsADrainingMemberAsHeld) {
+  out("lockctl acquire a && lockctl pool drain rigs a,b --reason moving");
+  auto waiter = start("exec lockctl -v run --pool rigs --note nightly -- true");
+  ASSERT_TRUE(says(waiter, "waiting for")) << waiter.err();
+  const std::string waiting = "waiting for the pool: 1\n +[^ ]+ run true: nightly\n";
+  EXPECT_THAT(shell("lockctl status rigs").out, ContainsRegex("members: 2, held: 1, drained: 1, " + waiting));
+  EXPECT_THAT(shell("lockctl status b").out, ContainsRegex(waiting));
+  out("lockctl pool enable rigs b");
+  EXPECT_EQ(waiter.wait().code, 0);
+}
+
+TEST_F(PoolVerb, LockingThePoolsOwnNameGetsAHint) {
+  EXPECT_THAT(shell("lockctl run rigs -- true").err, HasSubstr("to get a member, use --pool rigs"));
+  EXPECT_EQ(shell("lockctl run --pool rigs -- true; lockctl run a -- true").err, "");
+}
+
 TEST_F(PoolVerb, AnElectedCommandMovesToAnotherMemberWhenItsHoldIsBroken) {
   auto worker = start(
       "exec lockctl elect -t 1s --pool rigs -- sh -c 'echo $LOCKD_LOCK; [ $LOCKD_LOCK = b ] || sleep 60'");

@@ -23,8 +23,8 @@ void forget_times(nlohmann::json& value) {
     // 0.1.0 and 0.2.0 did not report why a name is blocked, and a restore adds a reason.
     value.erase("blocks");
     value.erase("grace_period_ms");
-    // Whether a job is late depends on the reader's clock.
-    value.erase("late_ms");
+    // The health of a job depends on the reader's clock.
+    for (const char* key : {"late_ms", "health", "due_ms", "pause"}) value.erase(key);
   }
   if (value.is_structured()) {
     for (auto& element : value) forget_times(element);

@@ -65,7 +65,7 @@ struct RemoteGroup : testing::Test {
   }
   // Forwards the command to server 1 as a peer would, because clients may not send most commands.
   void propose(GroupId group, const lock::Command& command) {
-    const base::Level level(2);
+    const auto level = std::max(base::kLevelSecond, wire::level_needed(command));
     const wire::ClientRequest request{0, lock::Consistency::linearizable, command};
     const wire::RelayedRequest relayed{++calls, server_identity(), wire::encode(request, level), group};
     const wire::Frame frame{wire::FrameType::relay, wire::encode(wire::RelayMessage{99, relayed}), level};

@@ -13,7 +13,7 @@ struct BackupTest : testing::Test {
   Servers servers{3, kSmallPieces};
   lock::SessionId session;
   std::uint64_t sequence = 0;
-  bool reads_level_3 = false;
+  bool reads_level_3 = false, reads_level_4 = false;
 
   BackupTest() {
     servers.elect(1);
@@ -23,7 +23,7 @@ struct BackupTest : testing::Test {
   void set(const std::string& name) { servers.ask(1, set_status(session, ++sequence, name, "done")); }
   lock::Reply ask(std::uint64_t server, std::uint64_t index, const std::string& cursor) {
     const auto consistency = index == 0 ? lock::Consistency::linearizable : lock::Consistency::stale;
-    const lock::GetBackup query{index, cursor, {}, reads_level_3 && index == 0};
+    const lock::GetBackup query{index, cursor, {}, reads_level_3 && index == 0, reads_level_4 && index == 0};
     return servers.ask(server, lock::Query(query), consistency);
   }
   // Reads all chunks, and calls `meanwhile` after each.
@@ -109,6 +109,29 @@ TEST_F(BackupTest, HasTheFormatOfEachReaderOfOneState) {
     const auto machine = take(1);
     ASSERT_TRUE(machine.ok()) << machine.error();
     EXPECT_EQ(machine->pool_members().size(), is_new ? 1u : 0u);
+  }
+}
+
+TEST_F(BackupTest, HasThePeriodsOfJobsForAReaderThatKnowsThem) {
+  for (const std::uint64_t id : {1, 2, 3})
+    servers.announce(id, node::Announcement{base::kLevelNewest, false, ""});
+  servers.run(1s);
+  for (const bool is_rerun : {false, true}) {
+    lock::Once once;
+    once.name = is_rerun ? "again" : "limited";
+    once.period = lock::Period{1, 2, 2, "every 1ms"};
+    once.claim = lock::PeriodClaim{{}, is_rerun ? std::optional(lock::PeriodSpan{0, 1}) : std::nullopt};
+    once.max_hold = lock::Millis(60'000);
+    const lock::Command command = lock::Sequenced{session, lock::Sequence(++sequence), {}, once};
+    ASSERT_TRUE(is<lock::Granted>(servers.ask(1, command)));
+  }
+  for (const std::uint64_t level : {2, 3, 4}) {
+    reads_level_3 = level >= 3;
+    reads_level_4 = level >= 4;
+    const auto machine = take(1);
+    ASSERT_TRUE(machine.ok()) << machine.error();
+    EXPECT_EQ(machine->level().value, level);
+    EXPECT_EQ(level > 2 && machine->jobs().at("limited").periods, level == 4);
   }
 }
 

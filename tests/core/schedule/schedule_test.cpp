@@ -149,6 +149,12 @@ TEST(Schedule, ExplainsPeriodsOfTheSameFieldsAndRules) {
   };
   EXPECT_TRUE(explains(kNewYear - kHour, "0 0 * * *, Europe/Paris"));
   EXPECT_TRUE(explains(kNewYear - kHour, "0 0 * * *, localtime"));
+  EXPECT_TRUE(explains(kNewYear - kHour, "00 00 1-31 jan-dec *, Europe/Berlin"));
+  EXPECT_TRUE(explains(kNewYear - kHour, "0 0 * * 0-6, Europe/Berlin"));
+  EXPECT_FALSE(explains(kNewYear - kHour, "0 0 * * 1-6, Europe/Berlin"));
+  EXPECT_FALSE(explains(kNewYear - kHour, "every 1d")) << "it is counted in UTC";
+  EXPECT_TRUE(schedule("1h").explains({kNewYear * 1000, 0, 0, "0 * * * *, UTC"}, client::find_utc));
+  EXPECT_FALSE(schedule("7m").explains({kNewYear * 1000, 0, 0, "*/7 * * * *, UTC"}, client::find_utc));
   EXPECT_FALSE(explains(kNewYear, "0 0 * * *, localtime"));
   EXPECT_FALSE(explains(kNewYear - kHour, "0 0 * * *, Africa/Lagos")) << "it differs in the summer";
   EXPECT_FALSE(explains(kNewYear - kHour, "0 0 1 * *, Europe/Berlin"));
@@ -187,9 +193,9 @@ TEST(NamedPeriod, IsFoundByADateOrATime) {
   const auto edge = kNewYear + 2 * kHour + 15 * 60;
   for (const char* text : {"2026-01-01", "2026-01-01T03:15", "2026-01-01 03:15:00", "2026-01-02 03:14",
                            "2026-01-01T03:15:00+01:00", "2026-01-01T02:15Z", "2025-12-31T23:45:00-02:30"})
-    EXPECT_EQ(named_period(nightly, text).value(), edge) << text;
-  EXPECT_EQ(named_period(schedule("month"), "2026-01-20").value(), kNewYear - kHour);
-  EXPECT_EQ(named_period(schedule("30 2 * * *"), "2026-03-29T02:30").value(), kForward);
+    EXPECT_EQ(named_period(nightly, text)->begins, edge) << text;
+  EXPECT_EQ(named_period(schedule("month"), "2026-01-20")->begins, kNewYear - kHour);
+  EXPECT_EQ(named_period(schedule("30 2 * * *"), "2026-03-29T02:30")->begins, kForward);
   EXPECT_NE(named_period(schedule("hour"), "2026-01-01").error().find("several periods"), std::string::npos);
   for (const char* text :
        {"", "yesterday", "2026-02-30", "1969-12-31", "2026-1-1", "2026-01-01T24:00", "2026-01-01T03",

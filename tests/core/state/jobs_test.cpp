@@ -1,6 +1,7 @@
 // The list of scheduled jobs and their histories.
 #include <limits>
 
+#include "core/api/job_health.hpp"
 #include "founding.hpp"
 #include "world.hpp"
 
@@ -58,8 +59,8 @@ TEST_F(Jobs, StayLateAfterTheirRecordsHaveExpiredUntilTheyAreRemoved) {
   world.pass(Millis(100'000));
   EXPECT_FALSE(world.machine.view("job", world.now).record);
   EXPECT_EQ(listed(), 1u);
-  EXPECT_EQ(late_by(job(), 2'100'000), std::nullopt);
-  EXPECT_EQ(late_by(job(), 2'100'001), Millis(100'001));
+  EXPECT_EQ(health_of(job(), 2'100'000).late, std::nullopt);
+  EXPECT_EQ(health_of(job(), 2'100'001).late, Millis(100'001));
   const auto session = world.open();
   EXPECT_EQ(world.ask(session, RemoveJob{"job"}), Reply(Updated{1}));
   EXPECT_EQ(world.ask(session, RemoveJob{"job"}), Reply(Updated{0}));
@@ -80,7 +81,7 @@ TEST_F(Jobs, ShowAnActiveRunAndOneThatWasLost) {
   world.ask(world.open(), call(1));
   world.pass(Millis(400));
   EXPECT_EQ(job().running()->duration, Millis(400));
-  EXPECT_EQ(late_by(job(), 9'000'000), std::nullopt);
+  EXPECT_EQ(health_of(job(), 9'000'000).late, std::nullopt);
   world.pass(Millis(600));
   EXPECT_EQ(job().result->state, "lost");
   EXPECT_EQ(job().running()->attempt, 2u);
@@ -159,7 +160,7 @@ TEST_F(Jobs, AcceptAnyTimesFromAClient) {
   request.called_at = kMax;
   run(request);
   EXPECT_EQ(job().last_success, kMax);
-  EXPECT_EQ(late_by(job(), kMax), Millis::max());
+  EXPECT_GT(health_of(job(), kMax).late, std::chrono::years(1'000'000));
 }
 
 TEST_F(Jobs, AreNotKeptBelowLevel3) {
@@ -172,12 +173,17 @@ TEST_F(Jobs, MoveBetweenGroupsWithoutARecord) {
   Machine second = add_group(world.machine);
   run(call(1));
   world.pass(Millis(100'000));
-  const Job before = job();
+  Job before = job();
   world.apply(MoveNames{{"a", "k"}, second.group()});
   deliver_messages(world.machine, second);
   second.check();
   EXPECT_TRUE(world.machine.jobs().empty());
-  EXPECT_EQ(second.view("job", second.stamp()).job, before);
+  // The job's clock keeps its reading, although the two log clocks differ.
+  const Job after = second.view("job", second.stamp()).job.value();
+  EXPECT_EQ(after.clock->offset + static_cast<std::int64_t>(second.stamp().ms),
+            before.clock->offset + static_cast<std::int64_t>(world.machine.stamp().ms));
+  before.clock = after.clock;
+  EXPECT_EQ(after, before);
 }
 
 }  // namespace

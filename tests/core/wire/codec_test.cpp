@@ -142,7 +142,7 @@ TEST(WireTags, OfRequestsAreForEver) {
     return request(lock::Command(Sequenced{{}, {}, {}, std::move(o)}));
   };
   expect_tags<Operation, Acquire, Release, Renew, Cancel, SetStatus, ClearStatus, Leave, Downgrade, Break,
-              Once, FinishOnce, Transaction, ChangePool, RemoveJob, ReportRun>(7, operation);
+              Once, FinishOnce, Transaction, ChangePool, RemoveJob, ReportRun, PauseJob>(7, operation);
   // The first write stands behind three counts.
   const auto write = [&](KeyWrite w) { return operation(Transaction{{}, {}, {std::move(w)}}); };
   expect_tags<KeyWrite, PutKey, EraseKey, AddToKey>(11, write);

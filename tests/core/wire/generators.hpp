@@ -193,6 +193,8 @@ class Filler {
   void fill(lock::ChangePool& v) { (*this)(v.pool, v.action, v.members, v.labels, v.note); }
   void fill(lock::RemoveJob& v) { fill(v.name); }
   void fill(lock::ReportRun& v) { (*this)(v.name, v.token, v.period, v.started, v.code); }
+  void fill(lock::JobPause& v) { (*this)(v.until, v.reason, v.who); }
+  void fill(lock::PauseJob& v) { (*this)(v.name, v.pause, v.resumes); }
   void fill(lock::Updated& v) { fill(v.count); }
   void fill(lock::GetStatus& v) { (*this)(v.name, v.waiter); }
   void fill(lock::WaitStatus& v) { (*this)(v.name, v.after); }

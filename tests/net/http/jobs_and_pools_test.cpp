@@ -32,6 +32,27 @@ TEST(HttpJobs, ShowAFailureInTheListAndInTheMetricsUntilTheJobIsRemoved) {
   EXPECT_THAT(server().call("GET", "/metrics").body, testing::Not(HasSubstr(label)));
 }
 
+TEST(HttpJobs, ArePausedAndResumed) {
+  const auto name = fresh_name(), once = "/v1/once/" + name, pause = "/v1/pauses/" + name;
+  EXPECT_EQ(server().call("PUT", pause).code(), "no_job");
+  const std::string request = R"({"every": "0 0 1 1 *", "on_fail": "next", "catch_up": true, "grace": "1h"})";
+  const auto run = server().call("POST", once, request).json();
+  server().call("PUT", once + "?token=" + run["token"].dump(), R"({"code": 1, "stderr": "why"})");
+  EXPECT_EQ(server().call("PUT", pause, R"({"for": "1h", "reason": "test"})").json()["paused"], true);
+  const auto job = server().call("GET", "/v1/jobs/" + name).json();
+  EXPECT_EQ(job["pause"]["reason"], "test");
+  EXPECT_EQ(job["health"], "failed");
+  EXPECT_EQ(job["job"]["grace_ms"], 3'600'000);
+  EXPECT_EQ(job["job"]["result"]["stderr"], "why");
+  EXPECT_EQ(job["job"]["period_begins_ms"], run["period_begins_ms"]);
+  EXPECT_THAT(server().call("GET", "/metrics").body,
+              HasSubstr("lockd_job_paused{name=\"" + name + "\"} 1\n"));
+  EXPECT_EQ(server().call("POST", once, request).json()["state"], "paused");
+  EXPECT_EQ(server().call("DELETE", pause).json()["paused"], false);
+  EXPECT_EQ(server().call("POST", once, R"({"every": "00 00 1 jan *", "on_fail": "next"})").json()["attempt"],
+            2);
+}
+
 TEST(HttpJobs, AreNotListedAsEmptyBelowLevel3) {
   Servers held(3, 3, {"--hold-level"});
   held.leader();

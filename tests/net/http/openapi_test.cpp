@@ -147,7 +147,9 @@ TEST_F(Responses, MatchTheOpenApiDocument) {
   expect(200, "GET", records + "{name}", records + job);
   const std::string jobs = "/v1/jobs/", pools = "/v1/pools/";
   expect(200, "GET", "/v1/jobs", "/v1/jobs");
+  expect(200, "PUT", "/v1/pauses/{name}", "/v1/pauses/" + job, R"({"for": "1h", "reason": "test"})");
   expect(200, "GET", jobs + "{name}", jobs + job);
+  expect(200, "DELETE", "/v1/pauses/{name}", "/v1/pauses/" + job);
   expect(200, "DELETE", jobs + "{name}", jobs + job);
   expect(404, "GET", jobs + "{name}", jobs + job);
   const json addition = {{"action", "add"}, {"members", {fresh_name()}}, {"labels", {"gpu=t4"}}};

@@ -57,6 +57,12 @@ OrderedJson once_json(const Once& op) {
                   {"wait", op.wait}};
   if (op.period) out["period"] = op.period->begins, out["latest"] = op.period->latest;
   if (op.fresh_ms > 0) out["fresh_ms"] = op.fresh_ms;
+  if (op.max_hold_ms > 0) out["max_hold_ms"] = op.max_hold_ms;
+  if (op.claim) {
+    out["claim"] = std::array{"current", "catch_up", "again"}.at(static_cast<std::size_t>(op.claim->kind));
+    out["period_ends"] = op.claim->period_ends;
+    out["earliest"] = op.claim->earliest;
+  }
   return out;
 }
 

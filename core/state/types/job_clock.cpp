@@ -1,0 +1,151 @@
+#include "core/state/types/job_clock.hpp"
+
+#include <algorithm>
+#include <cstdlib>
+
+#include "core/state/types/hasher.hpp"
+#include "core/state/types/job_periods.hpp"
+
+namespace lock {
+namespace {
+
+// A request that is delayed on its way looks like a slow clock, so smaller differences are ignored.
+constexpr std::int64_t kClockToleranceMinMs = 60'000;
+// A steady clock stays authoritative for this many periods without a caller.
+constexpr std::int64_t kSteadyPeriods = 3;
+
+std::int64_t length_of(const PeriodSpan& period) {
+  return limited_time(period.ends) - limited_time(period.begins);
+}
+
+std::int64_t tolerance_of(const PeriodSpan& period) {
+  return std::max(length_of(period) / 2, kClockToleranceMinMs);
+}
+
+std::int64_t offset_of(std::int64_t wall, LogTime stamp) {
+  return limited_time(limited_time(wall) - static_cast<std::int64_t>(stamp.ms));
+}
+
+bool is_authoritative(const JobClock& clock, LogTime now) {
+  return clock.is_steady &&
+         time_between(clock.heard, now).count() <= kSteadyPeriods * length_of(clock.period);
+}
+
+bool is_unknown(const JobPeriods& periods, std::int64_t begins) {
+  return find_period(periods, begins) == nullptr && !is_forgotten(periods, begins);
+}
+
+// A description begins with the machine's name and a colon.
+void add_witness(JobClock& clock, std::string_view who, std::int64_t offset) {
+  Hasher machine(base::kLevelFourth);
+  machine(who.substr(0, who.find(':')));
+  std::erase_if(clock.witnesses,
+                [&](const JobClock::Witness& one) { return one.machine == machine.value(); });
+  if (clock.witnesses.size() >= kClockWitnessesMax) clock.witnesses.erase(clock.witnesses.begin());
+  clock.witnesses.push_back({machine.value(), offset});
+}
+
+std::ptrdiff_t votes_for(const JobClock& clock, std::int64_t offset, std::int64_t tolerance) {
+  return std::ranges::count_if(clock.witnesses, [&](const JobClock::Witness& one) {
+    return std::abs(limited_time(one.offset) - limited_time(offset)) <= tolerance;
+  });
+}
+
+void trust(Job& job, const PeriodSpan& period, LogTime stamp) {
+  JobClock& clock = *job.clock;
+  clock.period = period;
+  clock.heard = stamp;
+  JobPeriods& periods = *job.periods;
+  if (is_unknown(periods, period.begins)) periods.since = std::min(periods.since, period.begins);
+  reopen_early_periods(periods, period.begins);
+}
+
+// The offset falls only as fast as clocks drift. Otherwise a slow clock that is within the tolerance of a
+// long period would make the right ones look fast in a short period.
+void confirm(Job& job, const PeriodSpan& period, std::int64_t offset, LogTime stamp) {
+  JobClock& clock = *job.clock;
+  clock.offset =
+      std::max(offset, limited_time(clock.offset) - time_between(clock.heard, stamp).count() / 1'000);
+  if (period.begins > clock.period.begins) {
+    clock.is_contested = !clock.is_steady && clock.rival >= period.begins;
+    clock.is_steady = true;
+  }
+  if (clock.is_steady && !clock.is_contested) clock.rival.reset();
+  if (period.ends > clock.period.begins) trust(job, period, stamp);
+}
+
+void replace(Job& job, const PeriodSpan& period, std::int64_t offset, LogTime stamp, bool is_former) {
+  JobClock& clock = *job.clock;
+  if (is_former) {
+    clock.former.reset();
+  } else if (clock.is_steady && !is_authoritative(clock, stamp)) {
+    clock.former = clock.offset;
+  }
+  clock.offset = offset;
+  clock.is_steady = is_former;
+  clock.is_contested = false;
+  clock.rival.reset();
+  trust(job, period, stamp);
+}
+
+}  // namespace
+
+void observe_clock(Job& job, const ClockReading& reading) {
+  const PeriodSpan period = span_of(reading.period);
+  const std::int64_t offset = offset_of(reading.wall, reading.stamp);
+  const std::int64_t tolerance = tolerance_of(period);
+  const auto has_offset = [&](std::int64_t other) {
+    return std::abs(offset - limited_time(other)) <= tolerance;
+  };
+  const auto reassess = [&] {
+    reassess_periods(*job.periods, period,
+                     std::max(limited_time(reading.wall) + tolerance, reading.period.latest));
+  };
+  if (!job.clock) {
+    job.clock = JobClock{period, offset, reading.stamp};
+    reassess();
+  }
+  JobClock& clock = *job.clock;
+  add_witness(clock, reading.who, offset);
+  if (has_offset(clock.offset)) return confirm(job, period, offset, reading.stamp);
+
+  const bool is_ahead = offset > clock.offset, is_former = clock.former && has_offset(*clock.former);
+  const auto votes = votes_for(clock, offset, tolerance),
+             lead = votes - votes_for(clock, clock.offset, tolerance);
+  const bool may_change =
+      !is_authoritative(clock, reading.stamp) || (clock.is_contested && is_ahead && lead >= 0);
+  if (may_change && period.begins > clock.period.begins && period.begins <= clock.period.ends)
+    return replace(job, period, offset, reading.stamp, is_former);
+  const bool is_new = is_unknown(*job.periods, period.begins);
+  const bool continues_rival = is_new && clock.rival && period.begins > *clock.rival;
+  const bool has_votes = votes > 1 && lead > 0;
+  const bool prevails = is_ahead ? has_votes || is_former : has_votes && (may_change || is_former);
+  if (!prevails && !(may_change && continues_rival)) {
+    if (is_new) clock.rival = period.begins;
+    return;
+  }
+  reassess();
+  if (clock.rival && *clock.rival <= period.begins && !is_ahead)
+    job.periods->since = std::min(job.periods->since, *clock.rival);
+  replace(job, period, offset, reading.stamp, is_former);
+}
+
+bool is_early(const Job& job, const PeriodSpan& period, LogTime now) {
+  return job.clock && period.begins > job.clock->period.begins &&
+         offset_of(period.begins, now) - limited_time(job.clock->offset) > tolerance_of(period);
+}
+
+bool is_past(const Job& job, const PeriodSpan& period, LogTime now) {
+  return job.clock && is_authoritative(*job.clock, now) && period.ends <= job.clock->period.begins;
+}
+
+void shift_times(Job& job, const ClockShift& shift) {
+  if (!job.clock) return;
+  const auto gain = static_cast<std::int64_t>(shift.imported_at.ms - shift.exported_at.ms);
+  shift(job.clock->heard);
+  job.clock->offset = limited_time(job.clock->offset) - gain;
+  if (auto& former = job.clock->former) former = limited_time(*former) - gain;
+  for (auto& witness : job.clock->witnesses) witness.offset = limited_time(witness.offset) - gain;
+}
+
+}  // namespace lock

@@ -285,7 +285,7 @@ class Operator : public Program {
   // `file` stays empty where one of them is refused or doesn't come.
   Task copy(Agent& agent, std::string& file) {
     std::optional<lock::BackupPiece> piece;
-    const lock::GetBackup first{0, {}, {}, true};
+    const lock::GetBackup first = node::freeze(base::GroupId(0));
     co_await fetch(agent, first, piece);
     if (!piece) co_return;
     wire::BackupWriter writer;

@@ -27,6 +27,9 @@ void remove_claims(lock::Session& session) {
   }
   for (auto& entry : session.outcomes) {
     if (lock::is_of_run_without_record(entry.second)) entry.second = lock::StaleSequence{};
+    auto* refused = base::get_if<lock::Refused>(&entry.second);
+    if (refused && refused->code > lock::kLastCodeOfThirdLevel)
+      *refused = {lock::Code::other, {refused->text()}};
   }
 }
 

@@ -37,7 +37,7 @@ struct RunEnd {
   std::optional<StopReason> reason = {};
   std::string_view error_output = {};
 };
-// Records the end of the run that had `hold`.
+// Records the end of the run that had `hold`, if there is one.
 void record_end(Context& ctx, Token token, const Hold& hold, const RunEnd& end);
 
 Outcome execute(Context& ctx, const Caller& caller, const RemoveJob& request);

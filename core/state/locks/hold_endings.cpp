@@ -129,11 +129,13 @@ void end_hold(Context& ctx, Token token, const Ending& ending) {
     block_names(ctx, token, hold, *hold.owed_until, false);
   }
   for (const Wanted& lock : hold.locks) report_end(ctx, lock.name, token, hold, ending);
-  if (!hold.is_run() || ending.has_result) return;
+  if (ending.has_result) return;
+  // In a backup of level 3, a run without a record has an ordinary hold.
   const RunEnd end = run_end_of(ending);
   record_end(ctx, token, hold, end);
   const std::string& name = hold.locks.front().name;
-  hold.once ? abandon_run(ctx, name, ending.session, end.code) : answer_waiting_claims(ctx, name);
+  if (hold.once) abandon_run(ctx, name, ending.session, end.code);
+  if (hold.is_run_without_record) answer_waiting_claims(ctx, name);
 }
 
 void continue_hold(Context& ctx, Token token, bool is_clean, bool has_failed) {

@@ -113,9 +113,11 @@ struct JobClock {
   bool is_contested = false;  // A clock that is ahead has called since before this one became steady.
   std::optional<std::int64_t> rival = {};   // the last new period of another clock
   std::optional<std::int64_t> former = {};  // the offset of a steady clock that was replaced in its absence
-  std::vector<Witness> witnesses = {};      // the machines that called last, the newest at the end
+  std::optional<std::int64_t> ahead =
+      {};                               // the least offset of a clock that was too far ahead, since `heard`
+  std::vector<Witness> witnesses = {};  // the machines that called last, the newest at the end
   bool operator==(const JobClock&) const = default;
-  FIELDS(period, offset, heard, is_steady, is_contested, rival, former, witnesses);
+  FIELDS(period, offset, heard, is_steady, is_contested, rival, former, ahead, witnesses);
 };
 
 // What becomes of a job whose command failed: the next caller runs it again, as long as attempts are left, or

@@ -141,7 +141,8 @@ int run_periods(const Global& global, Once once) {
   const auto known = read_known_job(global, once);
   const auto job = known ? known.value() : KnownJob{};
   const auto wanted = client::wanted_periods(*once.schedule, now, job.last, once.catch_up, job.ran_here);
-  if (wanted.ignores_last) {
+  // The read may have taken several periods.
+  if (wanted.ignores_last && job.last->begins > once.schedule->period_at(wall_millis() / 1000).latest) {
     print_error(once.lock.name + " has run for the future period " +
                 iso_time(job.last->begins / 1000, once.schedule->zone()) +
                 "; either this machine's clock is slow, or that of another one was fast");

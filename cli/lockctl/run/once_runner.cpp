@@ -102,7 +102,7 @@ int OnceRunner::report(const holder::JobResult& result, const CommandEnd& end) c
       stored && stored->is_unlisted) {
     print_error(name +
                 " is not in the list of jobs, so no alert covers it; the limit of jobs or a quota of " +
-                "records may have been reached, or the job was removed while it ran");
+                "records may have been reached, or the job was removed or the cluster upgraded while it ran");
   }
   switch (result.kind) {
     case Kind::not_started:

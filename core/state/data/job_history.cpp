@@ -197,7 +197,7 @@ void record_start(Context& ctx, const std::string& name, RunStart start) {
     if (start.has_waited) run.started = std::max(run.started, end_of(job.runs.back()));
     const auto& claim = start.request.claim;
     const bool has_run = run.attempt == 1 && job.period.begins == period.begins;
-    // An attempt that did not start is not counted, and a skipped run is not in the history.
+    // A claim repeats attempt 1 after a run that did not start or was skipped.
     const JobRun& last = job.runs.back();
     const bool is_first = claim && !claim->again &&
                           (last.reason == StopReason::not_started || last.period_begins != period.begins);

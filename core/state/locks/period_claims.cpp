@@ -39,7 +39,7 @@ class Choice {
     return is_open(span_of(current_)) ? std::optional(span_of(current_)) : std::nullopt;
   }
 
-  // Returns the result of the current period. Requires that there is no next period.
+  // Returns the result of the current period. Requires that it is not open.
   Outcome result() const {
     const PeriodEntry* entry = entry_of(span_of(current_));
     if (entry == nullptr) return refusal(Code::period_forgotten, name_);
@@ -60,6 +60,12 @@ class Choice {
     return OnceOutcome{name_, std::move(ended)};
   }
 
+  bool is_open(const PeriodSpan& period) const {
+    const PeriodEntry* entry = entry_of(period);
+    if (entry != nullptr) return !entry->has_result();
+    return !is_forgotten(periods_, period.begins) ||
+           (has_new_schedule() && period.ends > job_->period.begins);
+  }
   std::uint32_t attempts_used(const PeriodSpan& period) const {
     const PeriodEntry* entry = entry_of(period);
     return entry == nullptr || claim_.again ? 0 : entry->attempts;
@@ -86,12 +92,6 @@ class Choice {
   const PeriodEntry* entry_of(const PeriodSpan& period) const {
     const PeriodEntry* entry = find_period(periods_, period.begins);
     return entry != nullptr && (entry->ends == period.ends || !has_new_schedule()) ? entry : nullptr;
-  }
-  bool is_open(const PeriodSpan& period) const {
-    const PeriodEntry* entry = entry_of(period);
-    if (entry != nullptr) return !entry->has_result();
-    return !is_forgotten(periods_, period.begins) ||
-           (has_new_schedule() && period.ends > job_->period.begins);
   }
   // A period beyond `latest` came from a fast clock, unless the caller's clock is known to be slow.
   bool is_after(const Period& known, const PeriodSpan& period) const {
@@ -141,7 +141,8 @@ std::optional<Outcome> answer_by_job(Context& ctx, const Waiting& request) {
     if (choice.is_of_another_schedule(*period))
       return refusal(Code::once_option_differs, name, "schedule", job->period.schedule, schedule);
   } else if (auto refused = skip_if_paused(ctx, request)) {
-    return std::move(*refused);
+    const Choice paused(ctx.state, name, request);
+    return paused.is_open(span_of(*request.terms->period)) ? Outcome(std::move(*refused)) : paused.result();
   }
   if (!choice.takes_record(*period)) return std::nullopt;
   if (auto refused = refuse_record_over_quota(ctx.state, name, 0)) return std::move(*refused);

@@ -51,41 +51,56 @@ std::ptrdiff_t votes_for(const JobClock& clock, std::int64_t offset, std::int64_
   });
 }
 
-void trust(Job& job, const PeriodSpan& period, LogTime stamp) {
+// What one call says about its caller's clock.
+struct CallerClock {
+  PeriodSpan period;
+  std::int64_t offset;
+  std::int64_t latest;  // By this clock, a period that begins later cannot have run in time.
+  LogTime stamp;
+};
+
+// A result counts as early only against a clock that is behind the one that recorded it. Otherwise the same
+// clock has returned, and only the log clock has lost time.
+void trust(Job& job, const CallerClock& caller) {
   JobClock& clock = *job.clock;
-  clock.period = period;
-  clock.heard = stamp;
   JobPeriods& periods = *job.periods;
-  if (is_unknown(periods, period.begins)) periods.since = std::min(periods.since, period.begins);
-  reopen_early_periods(periods, period.begins);
+  if (clock.ahead && caller.offset >= limited_time(*clock.ahead) - kClockToleranceMinMs)
+    reassess_periods(periods, caller.period, caller.latest);
+  clock.ahead.reset();
+  clock.period = caller.period;
+  clock.heard = caller.stamp;
+  if (is_unknown(periods, caller.period.begins))
+    periods.since = std::min(periods.since, caller.period.begins);
+  reopen_early_periods(periods, caller.period.begins);
 }
 
 // The offset falls only as fast as clocks drift. Otherwise a slow clock that is within the tolerance of a
 // long period would make the right ones look fast in a short period.
-void confirm(Job& job, const PeriodSpan& period, std::int64_t offset, LogTime stamp) {
+void confirm(Job& job, const CallerClock& caller) {
   JobClock& clock = *job.clock;
-  clock.offset =
-      std::max(offset, limited_time(clock.offset) - time_between(clock.heard, stamp).count() / 1'000);
-  if (period.begins > clock.period.begins) {
-    clock.is_contested = !clock.is_steady && clock.rival >= period.begins;
+  if (caller.period.ends <= clock.period.begins) return;
+  const std::int64_t drift = time_between(clock.heard, caller.stamp).count() / 1'000;
+  clock.offset = std::max(caller.offset, limited_time(clock.offset) - drift);
+  if (caller.period.begins > clock.period.begins) {
+    clock.is_contested = !clock.is_steady && clock.rival >= caller.period.begins;
     clock.is_steady = true;
   }
   if (clock.is_steady && !clock.is_contested) clock.rival.reset();
-  if (period.ends > clock.period.begins) trust(job, period, stamp);
+  trust(job, caller);
 }
 
-void replace(Job& job, const PeriodSpan& period, std::int64_t offset, LogTime stamp, bool is_former) {
+void replace(Job& job, const CallerClock& caller, bool is_former) {
   JobClock& clock = *job.clock;
   if (is_former) {
     clock.former.reset();
-  } else if (clock.is_steady && !is_authoritative(clock, stamp)) {
+  } else if (clock.is_steady && !is_authoritative(clock, caller.stamp)) {
     clock.former = clock.offset;
   }
-  clock.offset = offset;
+  clock.offset = caller.offset;
   clock.is_steady = is_former;
   clock.is_contested = false;
   clock.rival.reset();
-  trust(job, period, stamp);
+  trust(job, caller);
 }
 
 }  // namespace
@@ -94,40 +109,39 @@ void observe_clock(Job& job, const ClockReading& reading) {
   const PeriodSpan period = span_of(reading.period);
   const std::int64_t offset = offset_of(reading.wall, reading.stamp);
   const std::int64_t tolerance = tolerance_of(period);
+  const CallerClock caller{
+      period, offset, std::max(limited_time(reading.wall) + tolerance, reading.period.latest), reading.stamp};
   const auto has_offset = [&](std::int64_t other) {
     return std::abs(offset - limited_time(other)) <= tolerance;
   };
-  const auto reassess = [&] {
-    reassess_periods(*job.periods, period,
-                     std::max(limited_time(reading.wall) + tolerance, reading.period.latest));
-  };
   if (!job.clock) {
     job.clock = JobClock{period, offset, reading.stamp};
-    reassess();
+    reassess_periods(*job.periods, period, caller.latest);
   }
   JobClock& clock = *job.clock;
   add_witness(clock, reading.who, offset);
-  if (has_offset(clock.offset)) return confirm(job, period, offset, reading.stamp);
+  if (has_offset(clock.offset)) return confirm(job, caller);
 
   const bool is_ahead = offset > clock.offset, is_former = clock.former && has_offset(*clock.former);
-  const auto votes = votes_for(clock, offset, tolerance),
-             lead = votes - votes_for(clock, clock.offset, tolerance);
+  const auto votes = votes_for(clock, offset, tolerance);
+  const auto lead = votes - votes_for(clock, clock.offset, tolerance);
   const bool may_change =
       !is_authoritative(clock, reading.stamp) || (clock.is_contested && is_ahead && lead >= 0);
   if (may_change && period.begins > clock.period.begins && period.begins <= clock.period.ends)
-    return replace(job, period, offset, reading.stamp, is_former);
+    return replace(job, caller, is_former);
   const bool is_new = is_unknown(*job.periods, period.begins);
   const bool continues_rival = is_new && clock.rival && period.begins > *clock.rival;
   const bool has_votes = votes > 1 && lead > 0;
   const bool prevails = is_ahead ? has_votes || is_former : has_votes && (may_change || is_former);
   if (!prevails && !(may_change && continues_rival)) {
     if (is_new) clock.rival = period.begins;
+    if (is_ahead) clock.ahead = std::min(offset, clock.ahead.value_or(offset));
     return;
   }
-  reassess();
+  reassess_periods(*job.periods, period, caller.latest);
   if (clock.rival && *clock.rival <= period.begins && !is_ahead)
     job.periods->since = std::min(job.periods->since, *clock.rival);
-  replace(job, period, offset, reading.stamp, is_former);
+  replace(job, caller, is_former);
 }
 
 bool is_early(const Job& job, const PeriodSpan& period, LogTime now) {
@@ -143,9 +157,11 @@ void shift_times(Job& job, const ClockShift& shift) {
   if (!job.clock) return;
   const auto gain = static_cast<std::int64_t>(shift.imported_at.ms - shift.exported_at.ms);
   shift(job.clock->heard);
-  job.clock->offset = limited_time(job.clock->offset) - gain;
-  if (auto& former = job.clock->former) former = limited_time(*former) - gain;
-  for (auto& witness : job.clock->witnesses) witness.offset = limited_time(witness.offset) - gain;
+  const auto shift_offset = [gain](std::int64_t& offset) { offset = limited_time(offset) - gain; };
+  shift_offset(job.clock->offset);
+  if (job.clock->former) shift_offset(*job.clock->former);
+  if (job.clock->ahead) shift_offset(*job.clock->ahead);
+  for (auto& witness : job.clock->witnesses) shift_offset(witness.offset);
 }
 
 }  // namespace lock

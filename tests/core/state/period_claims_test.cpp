@@ -1,6 +1,7 @@
 // The state of each period of a job, and how the state machine chooses the period that a claim runs.
 #include <set>
 
+#include "core/base/random.hpp"
 #include "core/state/types/job_periods.hpp"
 #include "world.hpp"
 
@@ -262,6 +263,39 @@ TEST_F(Claims, OfASlowClockDoNotSetTheJobsClockBack) {
   }
 }
 
+// One machine with a right clock calls on an uneven schedule, while the log clock loses time at random.
+TEST_F(Claims, OfARightClockRunEachPeriodOnceWhateverTheLogClockLoses) {
+  for (std::uint64_t seed = 1; seed <= 40; ++seed) {
+    world = World();
+    world.checks_each_command = false;
+    base::Random random(seed, "downtime");
+    std::vector<PeriodSpan> earlier;
+    std::map<std::int64_t, int> runs;
+    for (PeriodSpan period{day(201).begins, 0}; earlier.size() < 60; period.begins = period.ends) {
+      const std::int64_t length = 60'000 * (random.chance(300'000) ? 50 : random.between(1, 3));
+      period.ends = period.begins + length;
+      for (const std::int64_t delay : {std::int64_t{0}, length / 2}) {
+        Once request = call(0);
+        request.period = Period{period.begins, period.ends, period.begins + delay + 6'000, "uneven"};
+        request.called_at = period.begins + delay;
+        request.claim->missed = earlier;
+        for (bool has_run = earlier.empty() || random.chance(800'000); has_run;) {
+          const auto session = world.open();
+          const auto reply = world.ask(session, request);
+          has_run = base::holds_alternative<Granted>(reply);
+          if (has_run) finish({session, base::get<Granted>(reply)});
+          if (has_run) ++runs[base::get<Granted>(reply).period->begins];
+        }
+        world.pass(Millis(random.chance(300'000) ? 0 : length / 2));
+      }
+      earlier.push_back(period);
+    }
+    ASSERT_GT(runs.size(), 50u);
+    for (std::size_t i = 0; i < runs.size(); ++i)
+      EXPECT_EQ(runs.at(earlier[i].begins), 1) << seed << " " << i;
+  }
+}
+
 TEST_F(Claims, KeepBoundedStateAndRefuseAPeriodThatWasDropped) {
   world.checks_each_command = false;
   for (std::int64_t today = 201; today < 801; today += 1 + today % 2) run_all(call(today));
@@ -374,8 +408,9 @@ TEST_F(Claims, StartNothingButRerunsDuringAPause) {
   EXPECT_THAT(world.late(waiter, Sequence(1)).value(), refused_because("paused"));
   EXPECT_THAT(world.ask(world.open(), released_call(203)), refused_because("paused"));
   EXPECT_EQ(state_of(203), PeriodState::paused);
-  finish(start(again(203, 202)));
-  EXPECT_THAT(run_all(catch_up(204)), ElementsAre(203, 204));
+  finish(start(again(203, 203)), 5);
+  EXPECT_EQ(base::get<OnceEnded>(world.ask(world.open(), catch_up(203))).code, 5);
+  EXPECT_THAT(run_all(catch_up(204)), ElementsAre(202, 204));
 }
 
 TEST_F(Claims, AndOlderWaitersObeyThePauseAtTheTimeOfTheirTurn) {

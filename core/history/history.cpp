@@ -69,6 +69,13 @@ bool says_nothing_of_the_hold(const Recorded& recorded) {
   return names_entry && base::holds_alternative<lock::NotHeld>(*recorded.reply);
 }
 
+// Returns whether a Once that may have waited was refused because its job is paused.
+bool ended_by_pause(const Recorded& recorded) {
+  const auto* once = base::get_if<lock::Once>(base::get_if<lock::Operation>(&recorded.question));
+  const auto* refused = recorded.reply ? base::get_if<lock::Refused>(&*recorded.reply) : nullptr;
+  return once && once->wait && refused && refused->code == lock::Code::job_paused;
+}
+
 // A request may have stood before others until it was refused: if its account lost the right, if it was
 // detached and its session expired, or if its job was paused.
 std::optional<Recorded> ended_in_line(const Recorded& recorded) {
@@ -79,8 +86,8 @@ std::optional<Recorded> ended_in_line(const Recorded& recorded) {
                                       refused->code == lock::Code::anonymous_lacks_right);
   const bool expired =
       base::holds_alternative<lock::SessionExpired>(*recorded.reply) && !is_bound(*operation);
-  const bool is_paused = refused && refused->code == lock::Code::job_paused;
-  return lost_right || expired || is_paused ? given_up(recorded, *recorded.end_ns) : std::nullopt;
+  const bool is_paused_claim = ended_by_pause(recorded) && base::get<lock::Once>(*operation).claim;
+  return lost_right || expired || is_paused_claim ? given_up(recorded, *recorded.end_ns) : std::nullopt;
 }
 
 }  // namespace
@@ -88,6 +95,8 @@ std::optional<Recorded> ended_in_line(const Recorded& recorded) {
 bool is_unknown(const Recorded& recorded) {
   if (!recorded.end_ns || !recorded.reply) return true;
   const auto* operation = base::get_if<lock::Operation>(&recorded.question);
+  // A waiter without a claim may have left a pending record.
+  if (ended_by_pause(recorded)) return !base::get<lock::Once>(*operation).claim;
   return operation && is_bound(*operation) && base::holds_alternative<lock::SessionExpired>(*recorded.reply);
 }
 

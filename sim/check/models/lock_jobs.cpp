@@ -95,8 +95,7 @@ bool LockModel::may_leave_pending(const Operation& operation) const {
   // The session of a waiter for the next period may end in the same log entry as the previous run.
   if (!operation.ret) return may_block_jobs_ || op->period;
   const auto* not_granted = outcome<NotGranted>(operation);
-  // A pause can end the wait for the next period.
-  return (may_block_jobs_ || op->period) && not_granted && !not_granted->refused;
+  return may_block_jobs_ && not_granted && !not_granted->refused;
 }
 
 void LockModel::once(Attempt& attempt, const Once& op) const {

@@ -245,7 +245,7 @@ struct ClearStatus {
 // caller bind the record: who differs is Refused, as is who finds a record there that no Once made.
 //
 // With a period the record is that of one period, and binds its callers alone: who asks for a later one runs
-// anew, who asks for an earlier one is told the newest outcome. With a claim, the job's row decides instead.
+// anew, who asks for an earlier one is told the newest outcome.
 struct Once {
   std::string name;
   Millis keep{24 * 3600 * 1000};  // how long the outcome is kept
@@ -258,7 +258,7 @@ struct Once {
   // An outcome counts whose run began at most so long ago; 0: any that is kept.
   Millis fresh{0};
   std::int64_t called_at = 0;  // by the clock of `period`, for the job's history; 0: unknown
-  std::optional<PeriodClaim> claim = {};  // requires `period`
+  std::optional<PeriodClaim> claim = {};  // Requires `period`. The job's row then chooses the period.
   std::optional<Millis> max_hold = {};    // as in an Acquire
   bool operator==(const Once&) const = default;
   using Replies = OneOf<struct Granted, struct Queued, struct Held, struct Cancelled, struct Superseded,

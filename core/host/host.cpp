@@ -53,7 +53,10 @@ base::Status Host::peer_frame(NodeId from, const wire::Frame& frame) {
     case wire::FrameType::group:
       return status;
     case wire::FrameType::alive:
-      if (frame.payload == wire::kBacklogNotice) on_backlog(from);
+      if (frame.payload != wire::kBacklogNotice) return status;
+      backlogs_.on_notice(ports_.clock.now(), from);
+      on_backlog(from);
+      ports_.wakeups.soon();
       return status;
     case wire::FrameType::relay:
       return relay_frame(from, frame);
@@ -78,6 +81,7 @@ void Host::peer_bytes(NodeId from, bool is_partial) {
 
 // Only the receiver sees a backlog, but the sender waits for replies because of it.
 void Host::report_backlogs(Instant now) {
+  for (const NodeId peer : backlogs_.take_noticed(now)) on_backlog(peer);
   for (const NodeId peer : backlogs_.take_due(now)) {
     on_backlog(peer);
     if (groups_.level_of(peer) >= base::kLevelFourth)
@@ -156,6 +160,7 @@ void Host::reply_with_metrics(Call& call, MetricRows first) {
 
 void Host::peer_announced(NodeId peer, std::optional<node::Announcement> announcement) {
   announcement ? forwarding_client_.on_activity(peer) : forwarding_client_.on_disconnect(peer);
+  if (!announcement) backlogs_.on_disconnect(peer);
   groups_.peer_announced(peer, std::move(announcement));
 }
 

@@ -37,8 +37,24 @@ std::vector<base::NodeId> Backlogs::take_due(base::Instant now) {
   return peers;
 }
 
+void Backlogs::on_notice(base::Instant now, base::NodeId from) {
+  notices_[from] = {now + kBacklogGapMax, now + interval_};
+}
+
+std::vector<base::NodeId> Backlogs::take_noticed(base::Instant now) {
+  std::erase_if(notices_, [&](const auto& each) { return each.second.valid_until <= now; });
+  std::vector<base::NodeId> peers;
+  for (auto& [peer, notice] : notices_) {
+    if (now < notice.next_report) continue;
+    notice.next_report = now + interval_;
+    peers.push_back(peer);
+  }
+  return peers;
+}
+
 base::Instant Backlogs::wake_at() const {
   auto at = base::kNever;
+  for (const auto& [peer, notice] : notices_) at = std::min(at, notice.next_report);
   for (const auto& [peer, link] : links_) at = std::min(at, due_at(link));
   return at;
 }

@@ -67,6 +67,17 @@ TEST_F(SlowLinks, CostNoGroupItsLeader) {
   EXPECT_EQ(cluster.at(2).host->replica(GroupId(1))->status().leader, NodeId(1));
 }
 
+// On a real link the notices stall, because TCP's acknowledgments for them wait behind the bulk data.
+TEST_F(SlowLinks, CostNoLeadershipIfTheirNoticesStall) {
+  take("n");
+  run_with_backlog(200ms);
+  for (std::uint64_t from = 2; from <= 5; ++from) cluster.cut.insert({from, 1});
+  run_with_backlog(1500ms);
+  EXPECT_TRUE(leads_both_groups());
+  run_with_backlog(1500ms);
+  EXPECT_FALSE(cluster.at(1).host->node().raft().is_leader());
+}
+
 TEST_F(SlowLinks, DoNotHideThatTheLeaderHasDied) {
   run_with_backlog(1s);
   cluster.run(4s);

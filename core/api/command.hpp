@@ -163,8 +163,8 @@ struct Release {
 // entry. Answered Released or NotHeld.
 struct Leave {
   Sequence acquire;
-  std::string name = {};    // as that of a Cancel
-  bool has_failed = false;  // The work under this entry has not succeeded.
+  std::string name = {};             // as that of a Cancel
+  bool has_failed = false;           // The work under this entry has not succeeded.
   std::optional<RunStop> stop = {};  // has an effect only on the run of a Once
   bool operator==(const Leave&) const = default;
   using Replies = OneOf<struct Released, struct NotHeld>;
@@ -257,7 +257,7 @@ struct Once {
   std::optional<Period> period = {};
   // An outcome counts whose run began at most so long ago; 0: any that is kept.
   Millis fresh{0};
-  std::int64_t called_at = 0;  // by the clock of `period`, for the job's history; 0: unknown
+  std::int64_t called_at = 0;             // by the clock of `period`, for the job's history; 0: unknown
   std::optional<PeriodClaim> claim = {};  // Requires `period`. The job's row then chooses the period.
   std::optional<Millis> max_hold = {};    // as in an Acquire
   bool operator==(const Once&) const = default;
@@ -274,16 +274,16 @@ struct FinishOnce {
   Token token;
   std::int64_t code = 0;  // 0: done
   base::Bytes output;
-  bool cut = false;  // the output is not whole
+  bool cut = false;               // the output is not whole
   std::string error_output = {};  // The job keeps its end if the run has failed.
   bool operator==(const FinishOnce&) const = default;
   using Replies = OneOf<struct OnceFinished, struct StaleToken>;
   static constexpr base::Tag kTag{11, "finish_once"};
   FIELDS(name, token, code, output, cut, IGNORABLE_SINCE(4, error_output));
 };
-using Operation = base::Variant<Acquire, Release, Renew, Cancel, SetStatus, ClearStatus, Leave, Downgrade,
-                                Break, Once, FinishOnce, Transaction, ChangePool, RemoveJob, ReportRun,
-                                PauseJob>;
+using Operation =
+    base::Variant<Acquire, Release, Renew, Cancel, SetStatus, ClearStatus, Leave, Downgrade, Break, Once,
+                  FinishOnce, Transaction, ChangePool, RemoveJob, ReportRun, PauseJob>;
 
 // Executed at most once: a retry gets the first answer. Everything up to `acknowledged` has been answered and
 // will never be asked again.
@@ -399,11 +399,23 @@ using Command = base::Variant<OpenSession, KeepAlive, CloseSession, Sequenced, R
                               AcknowledgeMessages, ChangeMap, WithdrawWaiter, ContinueMove, RaiseAuditFloor,
                               SetUsageElsewhere, EndGracePeriod, CountQuotas>;
 
+// The commands of one log entry, wherever they are stored.
+using CommandRefs = std::vector<const Command*>;
+inline CommandRefs refs_to(const std::vector<Command>& commands) {
+  CommandRefs refs;
+  refs.reserve(commands.size());
+  for (const Command& command : commands) refs.push_back(&command);
+  return refs;
+}
+
 // Who asks, whatever he has written there himself. What groups ask of each other says nothing.
 inline void sign(Command& command, const Identity& by) {
   base::visit(
       [&](auto& its) {
-        if constexpr (requires { its.by; }) its.by = by;
+        if constexpr (requires { its.by; }) {
+          its.by = by;
+          its.by.is_server = false;  // The log does not have this field.
+        }
       },
       command);
 }

@@ -7,12 +7,13 @@
 #include "core/api/types.hpp"
 #include "core/base/bytes.hpp"
 #include "core/base/fields.hpp"
+#include "core/base/shared_string.hpp"
 #include "core/base/variant.hpp"
 
 namespace lock {
 
 struct LockGranted {
-  std::string name;
+  base::SharedString name;
   Token token;
   SessionId session;
   base::Bytes who;
@@ -23,7 +24,7 @@ struct LockGranted {
 enum class EndReason { released, session_closed, session_expired, lease_expired, over_max, broken };
 // One event a name of the grant.
 struct HoldEnded {
-  std::string name;
+  base::SharedString name;
   Token token;
   SessionId session;  // of its last entry
   EndReason reason;

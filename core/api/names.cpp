@@ -1,3 +1,4 @@
+#include <algorithm>
 #include <array>
 #include <cstddef>
 
@@ -38,11 +39,9 @@ Checked<> check_name(std::string_view name) {
   if (name.front() == '/') return wrong(Code::name_begins_with_slash);
   if (name.back() == '/') return wrong(Code::name_ends_in_slash);
   if (name.find("//") != std::string_view::npos) return wrong(Code::name_has_empty_part);
+  const auto is_plain = [](char c) { return kIsPlain[static_cast<unsigned char>(c)]; };
+  if (std::all_of(name.begin(), name.end(), is_plain)) return base::Done{};
   for (std::string_view rest = name; !rest.empty();) {
-    if (kIsPlain[static_cast<unsigned char>(rest.front())]) {
-      rest.remove_prefix(1);
-      continue;
-    }
     const auto point = base::first_code_point(rest);
     if (point.bytes == 0) return wrong(Code::name_not_utf8);
     if (breaks_a_line(point.value)) return wrong(Code::name_has_control);

@@ -1,6 +1,18 @@
 #include "core/base/bytes.hpp"
 
+#include <new>
+
 namespace base {
+
+Bytes::Bytes(std::string_view content) {
+  if (content.empty()) return;
+  block_ = ::new (::operator new(sizeof(Block) + content.size())) Block{1, content.size()};
+  content.copy(reinterpret_cast<char*>(block_ + 1), content.size());
+}
+
+void Bytes::release() noexcept {
+  if (block_->references.fetch_sub(1, std::memory_order_acq_rel) == 1) ::operator delete(block_);
+}
 
 void Encoder::u32_fixed(std::uint32_t v) {
   for (int shift = 0; shift < 32; shift += 8) u8(static_cast<std::uint8_t>(v >> shift));
@@ -21,7 +33,7 @@ void Encoder::svarint(std::int64_t v) {
 
 void Encoder::text(std::string_view v) {
   varint(v.size());
-  out_.append(v);
+  if (!v.empty()) out_.append(v);
 }
 
 std::string_view Decoder::take(std::size_t n) {
@@ -33,17 +45,6 @@ std::string_view Decoder::take(std::size_t n) {
   const auto taken = in_.substr(0, n);
   in_.remove_prefix(n);
   return taken;
-}
-
-std::uint8_t Decoder::u8() {
-  const auto taken = take(1);
-  return taken.empty() ? 0 : static_cast<std::uint8_t>(taken[0]);
-}
-
-bool Decoder::boolean() {
-  const auto v = u8();
-  if (v > 1) fail();
-  return ok_ && v == 1;
 }
 
 std::uint32_t Decoder::u32_fixed() {
@@ -59,7 +60,7 @@ std::uint64_t Decoder::u64_fixed() {
   return v;
 }
 
-std::uint64_t Decoder::varint() {
+std::uint64_t Decoder::long_varint() {
   std::uint64_t v = 0;
   // Ten bytes hold 64 bits, so the tenth is at most 1.
   for (std::size_t i = 0; ok_ && i < in_.size() && i < 10; ++i) {

@@ -6,7 +6,10 @@
 #include <cstdint>
 #include <iterator>
 #include <memory>
+#include <string>
+#include <string_view>
 #include <tuple>
+#include <type_traits>
 #include <utility>
 #include <vector>
 
@@ -21,6 +24,9 @@ namespace base {
 //
 // Every change invalidates all iterators and references but those it returns; a copy invalidates the
 // references through which one may write.
+//
+// A large row has its own allocation, so that it never moves and is cloned alone. A map remembers the place
+// of its last search, so only the first of several accesses to one row searches the tree.
 template <class K, class V, std::size_t kLeaf = 32, std::size_t kBranch = 64>
 class CowMap {
   static_assert(kLeaf >= 4 && kBranch >= 4);
@@ -40,11 +46,19 @@ class CowMap {
     K first;  // above every key of the child before, and not above its own
     std::shared_ptr<Node> node;
   };
-  using Leaf = Part<std::pair<K, V>>;
+  using Row = std::pair<K, V>;
+  static constexpr bool kIsBoxed = sizeof(V) > 64;
+  using Stored = std::conditional_t<kIsBoxed, std::shared_ptr<Row>, Row>;
+  static const Row& row_of(const Row& row) { return row; }
+  static const Row& row_of(const std::shared_ptr<Row>& row) { return *row; }
+  static const K& key_of(const Stored& row) { return row_of(row).first; }
+  using Leaf = Part<Stored>;
   using Branch = Part<Child<Leaf>>;
 
  public:
-  using value_type = std::pair<K, V>;
+  using value_type = Row;
+  // Searches take this type, so that they need not construct a shared key.
+  using Key = std::conditional_t<std::is_convertible_v<K, std::string_view>, std::string_view, const K&>;
 
   class const_iterator {
    public:
@@ -55,8 +69,8 @@ class CowMap {
     using reference = const value_type&;
 
     const_iterator() = default;
-    reference operator*() const { return node_->items[slot_]; }
-    pointer operator->() const { return &node_->items[slot_]; }
+    reference operator*() const { return row_of(node_->items[slot_]); }
+    pointer operator->() const { return &**this; }
     const_iterator& operator++() {
       ++slot_;
       ++map_->visits_.count;
@@ -109,35 +123,32 @@ class CowMap {
   const_iterator begin() const { return size_ == 0 ? end() : at(0, 0, 0); }
   const_iterator end() const { return {}; }
 
-  const_iterator lower_bound(const K& key) const {
+  const_iterator lower_bound(Key key) const {
     auto place = lower(key);
     settle(place);
     return place;
   }
-  const_iterator upper_bound(const K& key) const {
+  const_iterator upper_bound(Key key) const {
     auto place = lower_bound(key);
     if (place != end() && !(key < place->first)) ++place;
     return place;
   }
-  const_iterator find(const K& key) const {
+  const_iterator find(Key key) const {
     const auto place = lower(key);
     return is_at(place, key) ? place : end();
   }
-  bool contains(const K& key) const { return find(key) != end(); }
+  bool contains(Key key) const { return find(key) != end(); }
   // The key is there.
-  const V& at(const K& key) const {
+  const V& at(Key key) const {
     const auto place = find(key);
     CHECK(place != end());
     return place->second;
   }
 
   // The value, to be changed. `place` is in this map, not the end, and stays valid.
-  V& edit(const_iterator& place) {
-    Leaf& leaf = own_path(place);
-    return leaf.items[place.slot_].second;
-  }
+  V& edit(const_iterator& place) { return own(own_path(place).items[place.slot_]).second; }
   // The key is there.
-  V& edit(const K& key) {
+  V& edit(Key key) {
     auto place = find(key);
     CHECK(place != end());
     return edit(place);
@@ -145,26 +156,32 @@ class CowMap {
 
   // What stands there, and whether that is new.
   template <class... Args>
-  std::pair<const_iterator, bool> try_emplace(const K& key, Args&&... args) {
+  std::pair<const_iterator, bool> try_emplace(Key key, Args&&... args) {
     ++visits_.count;
     if (root_.empty()) plant(key);
     auto place = is_above_all(key) ? behind_last() : lower(key);
     if (is_at(place, key)) return {place, false};
     place = with_room(place, key);
     Leaf& leaf = own_path(place);
-    if (place.slot_ == 0) {
-      lower_to(root_[place.branch_].first, key);
-      lower_to(root_[place.branch_].node->items[place.leaf_].first, key);
+    const auto position = leaf.items.begin() + static_cast<std::ptrdiff_t>(place.slot_);
+    auto value = std::forward_as_tuple(std::forward<Args>(args)...);
+    if constexpr (kIsBoxed) {
+      leaf.items.insert(position, std::make_shared<Row>(std::piecewise_construct, std::tuple(stored(key)),
+                                                        std::move(value)));
+    } else {
+      leaf.items.emplace(position, std::piecewise_construct, std::tuple(stored(key)), std::move(value));
     }
-    leaf.items.emplace(leaf.items.begin() + static_cast<std::ptrdiff_t>(place.slot_),
-                       std::piecewise_construct, std::forward_as_tuple(key),
-                       std::forward_as_tuple(std::forward<Args>(args)...));
+    if (place.slot_ == 0) {
+      lower_to(root_[place.branch_].first, place->first);
+      lower_to(root_[place.branch_].node->items[place.leaf_].first, place->first);
+    }
     ++size_;
+    remember(place);
     return {place, true};
   }
 
   void erase(const_iterator place);
-  std::size_t erase(const K& key) {
+  std::size_t erase(Key key) {
     const auto place = find(key);
     if (place == end()) return 0;
     erase(place);
@@ -187,7 +204,7 @@ class CowMap {
         continue;
       }
       if constexpr (requires(V value) { value.shed(budget); }) {
-        if (!leaf->items.back().second.shed(budget)) return false;
+        if (!own(leaf->items.back()).second.shed(budget)) return false;
       }
       leaf->items.pop_back();
       if (budget == 0) return false;
@@ -226,36 +243,51 @@ class CowMap {
   }
 
   template <class Node>
-  static std::size_t child_of(const std::vector<Child<Node>>& children, const K& key) {
+  static std::size_t child_of(const std::vector<Child<Node>>& children, Key key) {
     if (children.size() == 1) return 0;
     const auto above = std::upper_bound(children.begin(), children.end(), key,
-                                        [](const K& k, const Child<Node>& child) { return k < child.first; });
+                                        [](Key k, const Child<Node>& child) { return k < child.first; });
     return above == children.begin() ? 0 : static_cast<std::size_t>(above - children.begin()) - 1;
   }
 
   // Where the key is or would be: perhaps one behind the last of its leaf.
-  const_iterator lower(const K& key) const {
+  const_iterator lower(Key key) const {
     if (root_.empty()) return end();
+    if (is_last_place(key)) return at(last_.branch, last_.leaf, last_.slot);
     const std::size_t branch = child_of(root_, key);
     const auto& leaves = root_[branch].node->items;
     const std::size_t leaf = child_of(leaves, key);
     const auto& items = leaves[leaf].node->items;
     const auto slot = std::lower_bound(items.begin(), items.end(), key,
-                                       [](const value_type& item, const K& k) { return item.first < k; });
-    return at(branch, leaf, static_cast<std::size_t>(slot - items.begin()));
+                                       [](const Stored& item, Key k) { return key_of(item) < k; });
+    return remember(at(branch, leaf, static_cast<std::size_t>(slot - items.begin())));
+  }
+
+  // The map may have changed since, so only the keys at that place count.
+  bool is_last_place(Key key) const {
+    const auto [branch, leaf, slot] = last_;
+    if (branch >= root_.size() || leaf >= root_[branch].node->items.size()) return false;
+    const auto& items = root_[branch].node->items[leaf].node->items;
+    if (slot >= items.size()) return false;
+    const auto order = key_of(items[slot]) <=> key;
+    return order == 0 || (order > 0 && slot > 0 && key_of(items[slot - 1]) < key);
+  }
+  const_iterator remember(const const_iterator& place) const {
+    last_ = {place.branch_, place.leaf_, place.slot_};
+    return place;
   }
 
   // Keys often come in rising order: one comparison tells, where a search takes twenty.
-  bool is_above_all(const K& key) const {
+  bool is_above_all(Key key) const {
     const auto& last = root_.back().node->items.back().node->items;
-    return !last.empty() && last.back().first < key;
+    return !last.empty() && key_of(last.back()) < key;
   }
   const_iterator behind_last() const {
     const std::size_t leaf = root_.back().node->items.size() - 1;
     return at(root_.size() - 1, leaf, root_.back().node->items[leaf].node->items.size());
   }
 
-  static bool is_at(const const_iterator& place, const K& key) {
+  static bool is_at(const const_iterator& place, Key key) {
     return place.node_ != nullptr && place.slot_ < place.node_->items.size() && !(key < place->first);
   }
 
@@ -269,12 +301,22 @@ class CowMap {
     return *node;
   }
 
+  static Row& own(Row& row) { return row; }
+
+  static K stored(Key key) {
+    if constexpr (std::is_same_v<Key, std::string_view>) {
+      return std::string(key);
+    } else {
+      return key;
+    }
+  }
+
   Leaf& own_path(const_iterator& place);
 
-  void plant(const K& key);
+  void plant(Key key);
 
   // Where the key would be, in a leaf that has room for it.
-  const_iterator with_room(const const_iterator& place, const K& key);
+  const_iterator with_room(const const_iterator& place, Key key);
 
   // Moves what stands from `cut` on into a new child behind.
   template <class Node>
@@ -340,6 +382,7 @@ class CowMap {
   std::vector<Child<Branch>> root_;
   std::size_t size_ = 0;
   mutable Visits visits_;
+  mutable struct { std::size_t branch = 0, leaf = 0, slot = 0; } last_;
 };
 
 // These are defined outside the class so that `extern template class` can keep their code out of other units.
@@ -352,13 +395,13 @@ auto CowMap<K, V, kLeaf, kBranch>::own_path(const_iterator& place) -> Leaf& {
 }
 
 template <class K, class V, std::size_t kLeaf, std::size_t kBranch>
-void CowMap<K, V, kLeaf, kBranch>::plant(const K& key) {
-  root_.push_back({key, std::make_shared<Branch>()});
-  root_[0].node->items.push_back({key, std::make_shared<Leaf>()});
+void CowMap<K, V, kLeaf, kBranch>::plant(Key key) {
+  root_.push_back({stored(key), std::make_shared<Branch>()});
+  root_[0].node->items.push_back({root_[0].first, std::make_shared<Leaf>()});
 }
 
 template <class K, class V, std::size_t kLeaf, std::size_t kBranch>
-auto CowMap<K, V, kLeaf, kBranch>::with_room(const const_iterator& place, const K& key) -> const_iterator {
+auto CowMap<K, V, kLeaf, kBranch>::with_room(const const_iterator& place, Key key) -> const_iterator {
   if (place.node_->items.size() < kLeaf) return place;
   auto& branch = own(root_[place.branch_].node).items;
   if (branch.size() == kBranch) {
@@ -370,7 +413,7 @@ auto CowMap<K, V, kLeaf, kBranch>::with_room(const const_iterator& place, const 
   // Keys that come in rising order fill their leaves.
   const bool appends = place.slot_ == kLeaf && place.leaf_ + 1 == branch.size();
   const std::size_t cut = appends ? kLeaf : kLeaf / 2;
-  const K first = appends ? key : branch[place.leaf_].node->items[cut].first;
+  const K first = appends ? stored(key) : key_of(branch[place.leaf_].node->items[cut]);
   split(branch, place.leaf_, cut, first);
   return lower(key);
 }
@@ -399,9 +442,9 @@ void CowMap<K, V, kLeaf, kBranch>::check() const {
       CHECK(!(child.first < root_[b].first));
       CHECK(before == nullptr || *before < child.first);
       for (const auto& item : items) {
-        CHECK(!(item.first < child.first));
-        CHECK(before == nullptr || *before < item.first);
-        before = &item.first;
+        CHECK(!(key_of(item) < child.first));
+        CHECK(before == nullptr || *before < key_of(item));
+        before = &key_of(item);
       }
       counted += items.size();
     }

@@ -66,6 +66,16 @@ bool is_default(const T& value) {
   return value == T{};  // NOLINT(bugprone-invalid-enum-default-initialization): no such value is default
 }
 
+// Archives treat these alike, whatever their storage is.
+template <class T>
+concept Optional = requires(T value) {
+  value.has_value();
+};
+template <class T>
+concept List = requires(T value) {
+  value.emplace_back();
+};
+
 // `value` is a struct or one of the groups above.
 template <class Archive, class T>
 void visit_fields(Archive& archive, T& value) {

@@ -117,12 +117,10 @@ base::Status Host::relay_frame(NodeId from, const wire::Frame& frame) {
 
 void Host::client_frame(ConnectionId from, const wire::Frame& frame, const lock::Identity& by) {
   if (frame.type != wire::FrameType::request) return ports_.clients.close(from, "expected a request frame");
-  auto decoded = wire::decode_request(frame.payload, frame.level);
-  if (!decoded.ok()) return ports_.clients.close(from, decoded.error());
-  const auto number = decoded->call;
-  const auto call = calls_.open(from, frame.level, by, std::move(decoded).value());
-  if (!call) return ports_.clients.close(from, "call " + std::to_string(number) + " is still in progress");
-  const auto& request = call->request.request;
+  const auto opened = calls_.open(from, frame, by);
+  if (!opened) return ports_.clients.close(from, opened.error());
+  const auto& call = opened.value();
+  const auto& request = call->request;
   if (dispatcher_.cannot_forward(request) && !is_in_session(request) && ports_.clients.is_in_process(from)) {
     return calls_.reply(*call,
                         refusal(lock::Code::cluster_level_too_low, wire::kRelaysSince, base::kLevelFirst));
@@ -130,7 +128,7 @@ void Host::client_frame(ConnectionId from, const wire::Frame& frame, const lock:
   // Metrics describe this server, whatever groups there are.
   const bool is_local = base::get_if<lock::GetMetrics>(base::get_if<lock::Admin>(&request)) != nullptr;
   if (!is_local && needs_router(groups_, request)) return attach_router(*call).start();
-  calls_.submit(*call, GroupId(0), call->request, call->request.pass_on);
+  calls_.submit(*call);
 }
 
 void Host::on_direct_reply(Call& call, const ReplySource& source, lock::Reply&& reply) {

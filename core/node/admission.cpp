@@ -49,7 +49,7 @@ bool may_grant(const lock::Operation& operation, const lock::Machine& machine) {
 
 }  // namespace
 
-std::optional<lock::Reply> Admission::admit(const Submitted& submitted) {
+std::optional<lock::Reply> Admission::admit(const Slot& submitted) {
   const auto& machine = context_.machine();
   const auto* command = base::get_if<lock::Command>(&submitted.request);
   // This uses the committed stamp, because the next leader's clock may lag. An earlier copy of a refused

@@ -16,7 +16,7 @@ class Admission {
   explicit Admission(Context& context) : context_(context) {}
 
   // Returns the reply if the request is rejected. Otherwise it charges the request to its quotas.
-  std::optional<lock::Reply> admit(const Submitted& submitted);
+  std::optional<lock::Reply> admit(const Slot& submitted);
 
  private:
   std::optional<lock::Busy> charge(const std::vector<std::string>& names);

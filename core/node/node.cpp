@@ -134,7 +134,7 @@ void Node::take(const Input& input) {
                      },
                      [&](const MessagesDelivered& delivered) {
                        if (const auto command = outbox_.on_delivered(delivered))
-                         proposals_.add({}, {}, *command);
+                         proposals_.add({{}, *command});
                      },
                      [&](const WantedMembers& wanted) { membership_.set_wanted(wanted); }},
       input);
@@ -155,19 +155,19 @@ void Node::on_backlog(NodeId server) {
 
 void Node::submit(const Submitted& submitted) {
   const Ticket ticket = submitted.ticket;
-  if (auto reply = admission_.admit(submitted)) return rejected_.push_back({ticket, std::move(*reply)});
-  base::visit(
-      base::Overload{[&](const lock::Command& command) { proposals_.add(ticket, submitted.by, command); },
-                     [&](const lock::Query& query) {
-                       if (base::holds_alternative<lock::GetHealth>(query))
-                         return health_checks_.push_back(ticket);
-                       // A first reply would make the client return at once after each redirect.
-                       if (lock::stands(query) && service_.misses_changes())
-                         return rejected_.push_back({ticket, context_.redirection()});
-                       reads_.add(submitted.consistency, {ticket, submitted.by, query});
-                     },
-                     [&](const lock::Admin& request) { admin_.add(ticket, submitted.by, request); }},
-      submitted.request);
+  const Slot& slot = *submitted.slot;
+  if (auto reply = admission_.admit(slot)) return rejected_.push_back({ticket, std::move(*reply)});
+  base::visit(base::Overload{[&](const lock::Command&) { proposals_.add(submitted); },
+                             [&](const lock::Query& query) {
+                               if (base::holds_alternative<lock::GetHealth>(query))
+                                 return health_checks_.push_back(ticket);
+                               // A first reply would make the client return at once after each redirect.
+                               if (lock::stands(query) && service_.misses_changes())
+                                 return rejected_.push_back({ticket, context_.redirection()});
+                               reads_.add(slot.consistency, {ticket, slot.by, query});
+                             },
+                             [&](const lock::Admin& request) { admin_.add(ticket, slot.by, request); }},
+              slot.request);
 }
 
 // The write of a new entry then does not wait for older entries to be applied, and a run of entries finds the
@@ -202,19 +202,24 @@ void Node::apply_committed() {
 }
 
 std::size_t Node::apply(const raft::Entry& entry) {
-  std::vector<lock::Command> commands;
-  if (const auto* command = base::get_if<raft::Command>(&entry.payload)) {
-    auto decoded = wire::decode_commands(command->bytes.view(), machine().level());
+  auto commands = proposals_.commands_of(entry.at);
+  std::vector<lock::Command> decoded;
+  const auto* payload = base::get_if<raft::Command>(&entry.payload);
+  if (payload != nullptr && (commands.empty() || context_.config().checks_slots)) {
+    auto read = wire::decode_commands(payload->bytes.view(), machine().level());
     // A leader proposed the entry and its checksum is valid, so a newer program wrote it.
-    if (!decoded) {
+    if (!read) {
       context_.halt();
       redirect_readers();
-      context_.note(Halted{entry.at.index, decoded.error()});
+      context_.note(Halted{entry.at.index, read.error()});
       return 0;
     }
-    commands = std::move(decoded).value();
-    snapshotter_.count_applied(command->bytes.size());
+    decoded = std::move(read).value();
+    const auto is_same = [](const lock::Command* kept, const lock::Command& one) { return *kept == one; };
+    CHECK(commands.empty() || std::ranges::equal(commands, decoded, is_same));
+    if (commands.empty()) commands = lock::refs_to(decoded);
   }
+  if (payload != nullptr) snapshotter_.count_applied(payload->bytes.size());
   auto result = context_.apply(entry, commands);
   if (result.changed_rights) blocking_.on_rights_changed();
   const auto* configuration = base::get_if<raft::Configuration>(&entry.payload);

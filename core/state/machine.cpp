@@ -88,7 +88,7 @@ Machine Machine::founded(GroupId group, const Placement& first, const Limits& li
   return Machine(std::move(state));
 }
 
-Applied Machine::apply(LogTime stamp, const std::vector<Command>& commands) {
+Applied Machine::apply_in_place(LogTime stamp, const CommandRefs& commands) {
   CHECK(stamp >= state_.head.stamp);
   Context ctx(state_);
   ctx.out.answers.reserve(commands.size());
@@ -109,7 +109,7 @@ Applied Machine::apply(LogTime stamp, const std::vector<Command>& commands) {
           if constexpr (requires { command.sequence; }) sequence = command.sequence;
           return execute_command(ctx, command);
         },
-        commands[place]);
+        *commands[place]);
     CHECK(ctx.freed.empty());
     ctx.out.answers.emplace_back(place, session, sequence, std::move(reply), ctx.sent,
                                  std::exchange(ctx.awaited, 0));

@@ -35,7 +35,10 @@ class Machine {
 
   // Applies one log entry: first ends everything the stamp has passed, in the order (end, kind, id), then
   // carries out the commands in order. `stamp` is at least the last one.
-  Applied apply(LogTime stamp, const std::vector<Command>& commands);
+  Applied apply_in_place(LogTime stamp, const CommandRefs& commands);
+  Applied apply(LogTime stamp, const std::vector<Command>& commands) {
+    return apply_in_place(stamp, refs_to(commands));
+  }
 
   // From the next entry on. `level` is above the present one. Returns what Applied::written_to would.
   std::vector<GroupId> raise(base::Level level);

@@ -20,6 +20,7 @@
 #include "core/base/fields.hpp"
 #include "core/base/level.hpp"
 #include "core/base/result.hpp"
+#include "core/base/shared_string.hpp"
 #include "core/base/variant.hpp"
 
 namespace wire {
@@ -74,6 +75,7 @@ class Writer {
   void put(std::int32_t v) { out_.svarint(v); }
   void put(std::int64_t v) { out_.svarint(v); }
   void put(const std::string& v) { out_.text(v); }
+  void put(const base::SharedString& v) { out_.text(v); }
   void put(const base::Bytes& v) { out_.text(v.view()); }
   void put(lock::Millis v) {
     CHECK(v.count() >= 0 && v.count() <= kMillisMax);
@@ -98,18 +100,8 @@ class Writer {
     out_.varint(v.value);
   }
   template <class T>
-  void put(const std::optional<T>& v) {
-    out_.boolean(v.has_value());
-    if (v) put(*v);
-  }
-  template <class T>
   void put(const std::shared_ptr<const T>& v) {
     put(*v);
-  }
-  template <class T>
-  void put(const std::vector<T>& v) {
-    out_.varint(v.size());
-    for (const T& element : v) put(element);
   }
   template <class K, class V, class Less>
   void put(const std::map<K, V, Less>& v) {
@@ -132,7 +124,17 @@ class Writer {
   }
   template <class T>
   requires std::is_class_v<T>
-  void put(const T& v) { base::visit_fields(*this, v); }
+  void put(const T& v) {
+    if constexpr (base::Optional<T>) {
+      out_.boolean(v.has_value());
+      if (v) put(*v);
+    } else if constexpr (base::List<T>) {
+      out_.varint(v.size());
+      for (const auto& element : v) put(element);
+    } else {
+      base::visit_fields(*this, v);
+    }
+  }
 
   base::Encoder out_;
   base::Level level_;
@@ -196,8 +198,12 @@ class Reader {
     if (v != wide) refuse("number out of range");
   }
   void get(std::int64_t& v) { v = in_.svarint(); }
-  void get(std::string& v) { v = in_.text(); }
-  void get(base::Bytes& v) { v = base::Bytes(std::string(in_.text())); }
+  void get(std::string& v) {
+    const auto text = in_.text();
+    text.empty() ? v.clear() : void(v = std::string(text));
+  }
+  void get(base::SharedString& v) { v = std::string(in_.text()); }
+  void get(base::Bytes& v) { v = base::Bytes(in_.text()); }
   void get(lock::Millis& v) {
     v = lock::Millis(static_cast<std::int64_t>(bounded(kMillisMax, "duration longer than 100 years")));
   }
@@ -216,17 +222,12 @@ class Reader {
     v = base::Id<Kind>(bounded(kIdLimits<Kind>.read, "number out of range"));
   }
   template <class T>
-  void get(std::optional<T>& v) {
-    if (in_.boolean()) get(v.emplace());
-  }
-  template <class T>
   void get(std::shared_ptr<const T>& v) {
     T value;
     get(value);
     v = std::make_shared<const T>(std::move(value));
   }
-  template <class T>
-  void get(std::vector<T>& v) {
+  void get_list(auto& v) {
     const auto count = in_.count();
     // The count is a stranger's word: room is made for what follows it, not for what it claims.
     v.reserve(std::min<std::uint64_t>(count, 1024));
@@ -256,7 +257,15 @@ class Reader {
   }
   template <class T>
   requires std::is_class_v<T>
-  void get(T& v) { base::visit_fields(*this, v); }
+  void get(T& v) {
+    if constexpr (base::Optional<T>) {
+      if (in_.boolean()) get(v.emplace());
+    } else if constexpr (base::List<T>) {
+      get_list(v);
+    } else {
+      base::visit_fields(*this, v);
+    }
+  }
 
   base::Decoder in_;
   base::Level level_;
@@ -274,15 +283,20 @@ std::string write(const T& value, base::Level level = base::kLevelNewest) {
   return out;
 }
 
-// `what` names T in the error, with its article.
-template <class T>
-base::Result<T> read(std::string_view bytes, const char* what, base::Level level = base::kLevelNewest) {
+// `value` must be newly constructed. `what` names it in the error, with its article.
+base::Status read_into(auto& value, std::string_view bytes, const char* what, base::Level level) {
   Reader reader(bytes, level);
-  T value{};
   reader(value);
   if (const char* flaw = reader.flaw())
     return base::Error{std::string("cannot decode ") + what + ": " + flaw};
-  return value;
+  return base::Done{};
+}
+
+template <class T>
+base::Result<T> read(std::string_view bytes, const char* what, base::Level level = base::kLevelNewest) {
+  base::Result<T> result = T{};
+  if (auto status = read_into(result.value(), bytes, what, level); !status) result = status.failure();
+  return result;
 }
 
 }  // namespace wire

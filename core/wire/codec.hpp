@@ -75,6 +75,7 @@ std::string encode(const ClientRequest& m, base::Level level = base::kLevelNewes
 std::string encode(const ServerReply& m, base::Level level = base::kLevelNewest);
 // A log entry's payload: the commands of one batch, at the level of the log there.
 std::string encode(const std::vector<lock::Command>& commands, base::Level level = base::kLevelNewest);
+std::string encode_commands(const lock::CommandRefs& commands, base::Level level);
 
 std::size_t encoded_size(const std::shared_ptr<const lock::GroupMessage>& letter);
 
@@ -86,6 +87,8 @@ base::Level level_needed(const lock::Reply& reply);
 base::Result<ClientHello> decode_client_hello(std::string_view bytes);
 base::Result<ServerHello> decode_server_hello(std::string_view bytes);
 base::Result<ClientRequest> decode_request(std::string_view bytes, base::Level level = base::kLevelNewest);
+// Like decode_request(), without a move. `request` must be newly constructed.
+base::Status decode_request_into(ClientRequest& request, std::string_view bytes, base::Level level);
 // That another server passes on, or asks for a group of its own.
 base::Result<ClientRequest> decode_relayed_request(std::string_view bytes,
                                                    base::Level level = base::kLevelNewest);

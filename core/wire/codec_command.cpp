@@ -49,7 +49,14 @@ std::string encode(const ClientRequest& m, base::Level level) {
   return write(m, level);
 }
 std::string encode(const std::vector<lock::Command>& commands, base::Level level) {
-  return write(commands, level);
+  return encode_commands(lock::refs_to(commands), level);
+}
+std::string encode_commands(const lock::CommandRefs& commands, base::Level level) {
+  std::string bytes;
+  Writer writer(bytes, level);
+  writer(std::uint64_t{commands.size()});
+  for (const auto* command : commands) writer(*command);
+  return bytes;
 }
 // The receiving group may still be at level 2, where a stored refusal is a whole sentence.
 std::size_t encoded_size(const std::shared_ptr<const lock::GroupMessage>& message) {
@@ -62,10 +69,15 @@ base::Level level_needed(const lock::Command& command) {
   return LevelFinder::of(command);
 }
 
+base::Status decode_request_into(ClientRequest& request, std::string_view bytes, base::Level level) {
+  auto status = read_into(request, bytes, "a request", level);
+  if (const char* flaw = status ? flaw_of_clients(request.request) : nullptr)
+    status = base::Error{std::string("cannot decode a request: ") + flaw};
+  return status;
+}
 base::Result<ClientRequest> decode_request(std::string_view bytes, base::Level level) {
-  auto request = decode_relayed_request(bytes, level);
-  const char* flaw = request ? flaw_of_clients(request->request) : nullptr;
-  if (flaw != nullptr) return base::Error{std::string("cannot decode a request: ") + flaw};
+  ClientRequest request;
+  if (auto status = decode_request_into(request, bytes, level); !status) return status.failure();
   return request;
 }
 base::Result<ClientRequest> decode_relayed_request(std::string_view bytes, base::Level level) {

@@ -24,16 +24,8 @@ class LevelFinder {
 
  private:
   template <class T>
-  void look(const std::optional<T>& value) {
-    if (value) look(*value);
-  }
-  template <class T>
   void look(const std::shared_ptr<const T>& value) {
     look(*value);
-  }
-  template <class T>
-  void look(const std::vector<T>& value) {
-    for (const T& element : value) look(element);
   }
   template <class K, class V, class Less>
   void look(const std::map<K, V, Less>& value) {
@@ -51,6 +43,7 @@ class LevelFinder {
   template <class Kind>
   void look(base::Id<Kind>) {}
   void look(const std::string&) {}
+  void look(const base::SharedString&) {}
   void look(const base::Bytes&) {}
   void look(lock::Millis) {}
   void look(const lock::Refused&) {}
@@ -58,7 +51,13 @@ class LevelFinder {
   void look(base::LogTime) {}
   template <class T>
   void look(const T& value) {
-    if constexpr (std::is_class_v<T>) base::visit_fields(*this, value);
+    if constexpr (base::Optional<T>) {
+      if (value) look(*value);
+    } else if constexpr (base::List<T>) {
+      for (const auto& element : value) look(element);
+    } else if constexpr (std::is_class_v<T>) {
+      base::visit_fields(*this, value);
+    }
   }
 
   base::Level needed_ = base::kLevelFirst;

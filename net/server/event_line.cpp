@@ -71,8 +71,9 @@ std::string to_line(base::GroupId group, const node::Note& note) {
                                          " is full: new locks and writes are refused until space is freed";
           },
           [](const node::OwnDiskFull& n) -> std::string {
-            return n.is_full ? "this server's disk is nearly full; free space, or it will stop storing entries"
-                             : "this server's disk has free space again";
+            return n.is_full
+                       ? "this server's disk is nearly full; free space, or it will stop storing entries"
+                       : "this server's disk has free space again";
           },
           [](const node::BecameLeader& n) { return "leader of term " + std::to_string(n.term.value); },
           [](const node::SteppedDown& n) {
@@ -152,9 +153,11 @@ bool needs_action(const node::Note& note) {
 std::string to_line(const lock::Event& event) {
   return base::visit(
       base::Overload{
-          [](const lock::LockGranted& e) { return "granted " + e.name + with_token(e.token, e.session); },
+          [](const lock::LockGranted& e) {
+            return "granted " + e.name.str() + with_token(e.token, e.session);
+          },
           [](const lock::HoldEnded& e) {
-            return "ended hold on " + e.name + with_token(e.token, e.session) + ": " +
+            return "ended hold on " + e.name.str() + with_token(e.token, e.session) + ": " +
                    lock::text_of(e.reason).logged;
           },
           [](const lock::HoldDowngraded& e) {

@@ -102,7 +102,7 @@ JobModel::Wrong JobModel::follow_start(const lock::LockGranted& grant, const Tra
   if (!jobs_.find(grant.name) && !step.after.jobs().contains(grant.name)) {
     ++reached["jobs_unlisted"];
     if (may_stay_unlisted(grant.name, step.after)) return std::nullopt;
-    return "a scheduled run of " + grant.name + " did not list its job";
+    return "a scheduled run of " + grant.name.str() + " did not list its job";
   }
   auto& row = jobs_.rows.insert({grant.name, {Job{period.begins}, step.after.group()}}).first->second;
   Job& job = row.value;

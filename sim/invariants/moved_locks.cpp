@@ -37,7 +37,7 @@ class RowDigest {
   lock::Millis left(const std::optional<lock::LogTime>& end) const {
     return lock::time_between(now_, end.value_or(now_));
   }
-  std::uint64_t with(const std::vector<lock::HoldEntry>& entries) {
+  std::uint64_t with(const lock::HoldEntries& entries) {
     for (const auto& entry : entries)
       hasher_(entry.session, entry.acquire, entry.detached, entry.locks, left(entry.max_end));
     return hasher_.value();

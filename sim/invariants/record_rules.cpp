@@ -66,7 +66,7 @@ std::optional<std::string> broken_record_rule(const Transition& step) {
     if (record.state != "running" || !record.token || record.once || after->second.once) continue;
     if ((write != nullptr && write->name == name) || step.after.shards().other_owner(name)) continue;
     if (const char* wrong = judge_running(step, name, record, after->second))
-      return "untrue_status: the record of " + name + " " + wrong;
+      return "untrue_status: the record of " + name.str() + " " + wrong;
   }
   return std::nullopt;
 }

@@ -33,7 +33,7 @@ void hide_ranges(const lock::Machine& machine, const Call& call, lock::Reply& re
     });
   }
   if (!location) return;
-  const auto name = lock::name_in(call.request.request);
+  const auto name = lock::name_in(call.request);
   auto parts = caller.visible_parts(location->names);
   const auto own = std::ranges::find_if(parts, [&](const auto& part) { return lock::contains(part, name); });
   if (own == parts.end()) return location.reset();
@@ -42,16 +42,17 @@ void hide_ranges(const lock::Machine& machine, const Call& call, lock::Reply& re
 
 }  // namespace
 
-std::shared_ptr<Call> CallTable::open(ConnectionId connection, base::Level level, const lock::Identity& by,
-                                      wire::ClientRequest&& request) {
-  auto& call = calls_[connection][request.call];
-  if (call) return nullptr;
-  call = std::make_shared<Call>();
+base::Result<std::shared_ptr<Call>> CallTable::open(ConnectionId connection, const wire::Frame& frame,
+                                                    const lock::Identity& by) {
+  auto call = std::make_shared<Call>();
+  if (const auto status = wire::decode_request_into(*call, frame.payload, frame.level); !status)
+    return status.failure();
+  if (!calls_[connection].try_emplace(call->call, call).second)
+    return base::Error{"call " + std::to_string(call->call) + " is still in progress"};
   call->connection = connection;
-  call->level = level;
+  call->level = frame.level;
   call->by = by;
-  call->request = std::move(request);
-  const auto* query = base::get_if<lock::Query>(&call->request.request);
+  const auto* query = base::get_if<lock::Query>(&call->request);
   if (query == nullptr || !lock::stands(*query)) call->timed_since = ports_.clock.now();
   return call;
 }
@@ -65,19 +66,30 @@ void CallTable::on_disconnect(ConnectionId connection) {
   }
 }
 
-void CallTable::submit(Call& call, GroupId group, wire::ClientRequest request, bool may_forward) {
-  // Two pointers fit into a std::function without an allocation.
-  const auto on_reply = [this, &call](const ReplySource& source, lock::Reply&& reply) {
+// Two pointers fit into a std::function without an allocation.
+OnReply CallTable::replies_to(Call& call) {
+  return [this, &call](const ReplySource& source, lock::Reply&& reply) {
     const auto keep_alive = call.shared_from_this();
-    if (!lock::is_interim(reply)) std::erase(call.tickets, source.ticket);
+    if (!lock::is_interim(reply))
+      lock::erase_if(call.tickets, [&](node::Ticket ticket) { return ticket == source.ticket; });
     if (call.handler) return call.handler->on_reply(source, std::move(reply));
     on_direct_reply_(call, source, std::move(reply));
   };
-  call.tickets.push_back(dispatcher_.submit({group, std::move(request), call.by, on_reply}, may_forward));
+}
+
+void CallTable::submit(Call& call) {
+  call.on_reply = replies_to(call);
+  call.tickets.push_back(dispatcher_.submit(call.shared_from_this(), call.pass_on));
+}
+
+void CallTable::submit(Call& call, GroupId group, wire::ClientRequest request, bool may_forward) {
+  call.tickets.push_back(
+      dispatcher_.submit(make_submission(group, std::move(request), call.by, replies_to(call)), may_forward));
 }
 
 void CallTable::cancel_requests(Call& call) {
-  for (const auto ticket : std::exchange(call.tickets, {})) dispatcher_.cancel(ticket);
+  for (const auto ticket : call.tickets) dispatcher_.cancel(ticket);
+  call.tickets.clear();
 }
 
 Then CallTable::while_open(Call& call, Then then) {
@@ -94,7 +106,7 @@ void CallTable::reply(Call& call, lock::Reply&& reply, std::optional<lock::Locat
     if (since) latency_ns_.add(static_cast<std::uint64_t>((ports_.clock.now() - *since).count()));
     call.is_open = false;
     cancel_requests(call);
-    calls_.at(call.connection).erase(call.request.call);
+    calls_.at(call.connection).erase(call.call);
   }
   if (auto* health = base::get_if<lock::Health>(&reply)) {
     health->certificates = ports_.observer.certificates();
@@ -111,7 +123,7 @@ void CallTable::reply(Call& call, lock::Reply&& reply, std::optional<lock::Locat
     hide_ranges(groups_.first().machine(), call, reply, location);
   if (call.level < groups_.config().newest_level && wire::level_needed(reply) > call.level)
     reply = downgrade(reply);
-  const auto payload = encode_reply({call.request.call, std::move(reply), std::move(location)}, call.level);
+  const auto payload = encode_reply({call.call, std::move(reply), std::move(location)}, call.level);
   ports_.clients.send(call.connection, wire::encode_frame(wire::FrameType::reply, payload, call.level,
                                                           groups_.tuning().fragment_bytes));
 }

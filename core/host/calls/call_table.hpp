@@ -6,7 +6,6 @@
 #include <map>
 #include <memory>
 #include <optional>
-#include <vector>
 
 #include "core/base/histogram.hpp"
 #include "core/host/calls/dispatcher.hpp"
@@ -21,17 +20,16 @@ class CallHandler {
 };
 
 // The table keeps a call, and so its handler, alive while one of the call's callbacks runs.
-struct Call : std::enable_shared_from_this<Call> {
+// A direct call is its own submission. A routed one submits copies of its request.
+struct Call : Submission, std::enable_shared_from_this<Call> {
   ConnectionId connection;
-  base::Level level;  // The replies are encoded at the level of the request.
-  lock::Identity by;
-  wire::ClientRequest request;
+  base::Level level;                     // The replies are encoded at the level of the request.
   std::unique_ptr<CallHandler> handler;  // It is null while the call is direct.
 
   // Only the table uses these.
   bool is_open = true;
   std::optional<Instant> timed_since;
-  std::vector<node::Ticket> tickets;
+  lock::UsuallyOne<node::Ticket> tickets;
 };
 
 class CallTable {
@@ -46,13 +44,15 @@ class CallTable {
         ports_(ports),
         on_direct_reply_(std::move(on_direct_reply)) {}
 
-  // Returns null if the connection has an open call with the same number.
-  std::shared_ptr<Call> open(ConnectionId connection, base::Level level, const lock::Identity& by,
-                             wire::ClientRequest&& request);
+  // Decodes the frame into a new call. Fails if it is malformed or has the number of an open call.
+  base::Result<std::shared_ptr<Call>> open(ConnectionId connection, const wire::Frame& frame,
+                                           const lock::Identity& by);
   void on_disconnect(ConnectionId connection);
   const Calls& calls_of(ConnectionId connection) const { return calls_.at(connection); }
 
-  // Submits a request under the caller's identity. The request is cancelled when the call ends.
+  // These submit the call itself to the first group, or another request under the caller's identity. The
+  // request is cancelled when the call ends.
+  void submit(Call& call);
   void submit(Call& call, GroupId group, wire::ClientRequest request, bool may_forward);
   void cancel_requests(Call& call);
   // Returns a callback that runs `then` only if the call is still open.
@@ -64,6 +64,8 @@ class CallTable {
   lock::Metric latency() const;
 
  private:
+  OnReply replies_to(Call& call);
+
   const LocalGroups& groups_;
   Dispatcher& dispatcher_;
   Ports ports_;

@@ -20,18 +20,36 @@ const lock::Identity& server_identity() {
   return root;
 }
 
-node::Ticket Dispatcher::submit(Submission&& submission, bool may_forward) {
-  if (is_too_new(submission)) return refuse_for_level(std::move(submission));
+// Half of the slots stay free, so that the search for one is short.
+node::Ticket Dispatcher::occupy_slot(SubmissionPtr submission) {
+  if (2 * ++occupied_ > slots_.size()) {
+    for (auto& moved : std::exchange(slots_, std::vector<SubmissionPtr>(2 * slots_.size()))) {
+      if (moved) slot_of(moved->ticket).swap(moved);
+    }
+  }
+  while (slot_of(next_ticket())) continue;
+  submission->ticket = last_ticket_;
+  slot_of(last_ticket_) = std::move(submission);
+  return last_ticket_;
+}
+
+SubmissionPtr Dispatcher::free_slot(node::Ticket ticket) {
+  SubmissionPtr& slot = slot_of(ticket);
+  if (!slot || slot->ticket != ticket) return nullptr;
+  --occupied_;
+  return std::move(slot);
+}
+
+node::Ticket Dispatcher::submit(SubmissionPtr submission, bool may_forward) {
+  if (is_too_new(*submission)) return refuse_for_level(std::move(submission));
   std::optional<NodeId> leader;
-  if (const Replica* replica = groups_.find_usable(submission.group)) {
-    if (may_forward && needs_leader(submission.request.request)) leader = replica->remote_leader();
+  if (const Replica* replica = groups_.find_usable(submission->group)) {
+    if (may_forward && needs_leader(submission->request)) leader = replica->remote_leader();
     if (!leader || groups_.level_of(*leader) < wire::kRelaysSince)
       return submit_locally(std::move(submission));
-  } else if (groups_.other_servers_of(submission.group).empty()) {
-    pending_.emplace(next_ticket(), Pending{submission.group, std::move(submission.on_reply)});
-    unroutable_.push_back(last_ticket_);
+  } else if (groups_.other_servers_of(submission->group).empty()) {
     wakeups_.soon();
-    return last_ticket_;
+    return unroutable_.emplace_back(occupy_slot(std::move(submission)));
   }
   const auto ticket = next_ticket();
   forwarding_.forward(ticket, std::move(submission), leader);
@@ -48,7 +66,7 @@ bool Dispatcher::cannot_forward(const lock::Request& request) const {
 bool Dispatcher::is_too_new(const Submission& submission) const {
   const auto level = groups_.first().machine().level();
   if (level >= groups_.config().newest_level) return false;
-  const auto& request = submission.request.request;
+  const auto& request = submission.request;
   const auto needed = wire::level_needed(request);
   if (needed <= level) return false;
   const auto is_older = [&](NodeId server) {
@@ -63,27 +81,23 @@ bool Dispatcher::is_too_new(const Submission& submission) const {
 
 // The refusal is final for the client, so a linearizable read of the first group confirms the level. This
 // server may not know yet that the level has risen and that an earlier copy of the request was applied.
-node::Ticket Dispatcher::refuse_for_level(Submission&& submission) {
-  auto on_read = [this, group = submission.group, needed = wire::level_needed(submission.request.request),
-                  on_reply = std::move(submission.on_reply)](ReplySource source, lock::Reply&& read) {
+node::Ticket Dispatcher::refuse_for_level(SubmissionPtr submission) {
+  auto on_read = [this, group = submission->group, needed = wire::level_needed(submission->request),
+                  on_reply = submission->on_reply](ReplySource source, lock::Reply&& read) {
     const auto level = groups_.first().machine().level();
     source.group = group;
     if (!base::holds_alternative<lock::Settings>(read) || level >= needed)
       return on_reply(source, lock::NotLeader{});
     on_reply(source, refusal(lock::Code::cluster_level_too_low, needed, level));
   };
-  return submit_locally({GroupId(0),
-                         {0, lock::Consistency::linearizable, lock::Query(lock::GetSettings{})},
-                         server_identity(),
-                         std::move(on_read)});
+  return submit_locally(make_submission(GroupId(0), {.request = lock::Query(lock::GetSettings{})},
+                                        server_identity(), std::move(on_read)));
 }
 
-node::Ticket Dispatcher::submit_locally(Submission&& submission) {
-  auto& [group, request, by, on_reply] = submission;
-  const auto ticket = next_ticket();
-  pending_.emplace_hint(pending_.end(), ticket, Pending{group, std::move(on_reply)});
-  groups_.enqueue(group,
-                  node::Submitted{ticket, std::move(request.request), request.consistency, std::move(by)});
+node::Ticket Dispatcher::submit_locally(SubmissionPtr submission) {
+  const GroupId group = submission->group;
+  const auto ticket = occupy_slot(submission);
+  groups_.enqueue(group, node::Submitted{ticket, std::move(submission)});
   return ticket;
 }
 
@@ -91,13 +105,13 @@ void Dispatcher::request(GroupId group, lock::Request request, const lock::Ident
   auto on_reply = [then = std::move(then)](const ReplySource&, lock::Reply reply) {
     if (!lock::is_interim(reply)) then(std::move(reply));
   };
-  submit({group, {0, lock::Consistency::linearizable, std::move(request)}, by, std::move(on_reply)}, true);
+  submit(make_submission(group, {.request = std::move(request)}, by, std::move(on_reply)), true);
 }
 
 void Dispatcher::cancel(node::Ticket ticket) {
-  const auto pending = pending_.extract(ticket);
+  const auto pending = free_slot(ticket);
   if (!pending) return forwarding_.cancel(ticket);
-  if (std::erase(unroutable_, ticket) == 0) groups_.enqueue(pending.mapped().group, node::Abandoned{ticket});
+  if (std::erase(unroutable_, ticket) == 0) groups_.enqueue(pending->group, node::Abandoned{ticket});
 }
 
 void Dispatcher::on_reply(GroupId group, node::Ticket ticket, lock::Reply&& reply) {
@@ -109,9 +123,10 @@ void Dispatcher::on_reply(GroupId group, node::Ticket ticket, lock::Reply&& repl
 
 void Dispatcher::on_erased(GroupId group) {
   std::vector<node::Ticket> tickets;
-  for (const auto& [ticket, pending] : pending_) {
-    if (pending.group == group) tickets.push_back(ticket);
+  for (const auto& pending : slots_) {
+    if (pending && pending->group == group) tickets.push_back(pending->ticket);
   }
+  std::ranges::sort(tickets);
   for (const auto ticket : tickets) deliver(ticket, lock::LeadershipLost{});
 }
 
@@ -121,11 +136,10 @@ void Dispatcher::run() {
 
 // Returns false if the request was cancelled.
 bool Dispatcher::deliver(node::Ticket ticket, lock::Reply&& reply) {
-  const auto at = pending_.find(ticket);
-  if (at == pending_.end()) return false;
-  // The callback runs from a copy because it may cancel its own request.
-  const Pending pending = lock::is_interim(reply) ? at->second : std::move(pending_.extract(at).mapped());
-  pending.on_reply({ticket, pending.group, groups_.self()}, std::move(reply));
+  // This reference keeps the callback alive, which may cancel its own request.
+  const auto pending = lock::is_interim(reply) ? slot_of(ticket) : free_slot(ticket);
+  if (!pending || pending->ticket != ticket) return false;
+  pending->on_reply({ticket, pending->group, groups_.self()}, std::move(reply));
   return true;
 }
 

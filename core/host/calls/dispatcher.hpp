@@ -2,7 +2,6 @@
 // server. Replies always arrive later, never from within the call that submits the request.
 #pragma once
 
-#include <map>
 #include <vector>
 
 #include "core/host/calls/forwarding_client.hpp"
@@ -20,12 +19,12 @@ class Dispatcher {
   // If the local replica is a follower, a request that needs the leader is forwarded only if `may_forward`.
   // If there is no usable local replica, every request is forwarded. A request that the other server is too
   // old to decode is refused here.
-  node::Ticket submit(Submission&& submission, bool may_forward);
+  node::Ticket submit(SubmissionPtr submission, bool may_forward);
   // Returns true if the request needs the leader of the first group, and that runs 0.1.0, which takes no
   // forwarded requests.
   bool cannot_forward(const lock::Request& request) const;
   // Never forwards the request.
-  node::Ticket submit_locally(Submission&& submission);
+  node::Ticket submit_locally(SubmissionPtr submission);
   // Makes a linearizable request on this server's own initiative.
   void request(GroupId group, lock::Request request, const lock::Identity& by, Then then);
   void cancel(node::Ticket ticket);
@@ -37,22 +36,23 @@ class Dispatcher {
   void run();
 
  private:
-  struct Pending {
-    GroupId group;
-    OnReply on_reply;
-  };
-
   node::Ticket next_ticket() { return last_ticket_ = last_ticket_.next(); }
+  SubmissionPtr& slot_of(node::Ticket ticket) { return slots_[ticket.value & (slots_.size() - 1)]; }
+  node::Ticket occupy_slot(SubmissionPtr submission);
+  // Returns null if the ticket has no slot.
+  SubmissionPtr free_slot(node::Ticket ticket);
   bool is_too_new(const Submission& submission) const;
-  node::Ticket refuse_for_level(Submission&& submission);
+  node::Ticket refuse_for_level(SubmissionPtr submission);
   bool deliver(node::Ticket ticket, lock::Reply&& reply);
 
   LocalGroups& groups_;
   ForwardingClient& forwarding_;
   Wakeups& wakeups_;
   node::Ticket last_ticket_;
-  std::map<node::Ticket, Pending> pending_;  // Forwarded requests are not in here.
-  std::vector<node::Ticket> unroutable_;     // These get NotLeader in the next run.
+  // The requests that are not forwarded. A ticket is the index of its slot, modulo the size: a power of two.
+  std::vector<SubmissionPtr> slots_ = std::vector<SubmissionPtr>(64);
+  std::size_t occupied_ = 0;
+  std::vector<node::Ticket> unroutable_;  // These get NotLeader in the next run.
 };
 
 }  // namespace host

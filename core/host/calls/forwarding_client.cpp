@@ -16,14 +16,14 @@ constexpr base::Duration kLeaderTimeout = std::chrono::seconds(1);
 constexpr base::Duration kFormerLeaderTimeout = std::chrono::milliseconds(300);
 
 // A watch must not miss a reply. For a command only the final reply matters.
-bool needs_every_reply(const Submission& submission) {
-  return base::holds_alternative<lock::Query>(submission.request.request);
+bool needs_every_reply(const SubmissionPtr& submission) {
+  return base::holds_alternative<lock::Query>(submission->request);
 }
 
 }  // namespace
 
-void ForwardingClient::forward(node::Ticket ticket, Submission submission, std::optional<NodeId> leader) {
-  const GroupId group = submission.group;
+void ForwardingClient::forward(node::Ticket ticket, SubmissionPtr submission, std::optional<NodeId> leader) {
+  const GroupId group = submission->group;
   Forwarded forwarded{std::move(submission), leader ? std::nullopt : std::optional(0u)};
   send(ticket, requests_.emplace_hint(requests_.end(), ticket, std::move(forwarded))->second,
        leader ? *leader : routes_.choose(ports_.clock.now(), group, groups_.other_servers_of(group)));
@@ -38,12 +38,13 @@ void ForwardingClient::send(node::Ticket ticket, Forwarded& forwarded, NodeId to
   forwarded.number = peer.last_number = ++last_number_;
   peer.open.emplace(forwarded.number, ticket);
   routes_.on_request(now, to);
-  const auto& [group, request, by, on_reply] = forwarded.submission;
+  const Submission& request = *forwarded.submission;
   const auto level = groups_.relay_level_of(to);
   // The request counts as lost. That server is not connected, so its level is unknown.
   if (level < groups_.config().newest_level && wire::level_needed(request.request) > level) return;
   send_relay(ports_.peers, groups_.tuning(), to, level,
-             {run_, wire::RelayedRequest{forwarded.number, by, wire::encode(request, level), group}});
+             {run_, wire::RelayedRequest{forwarded.number, request.by, wire::encode(request, level),
+                                         request.group}});
 }
 
 void ForwardingClient::cancel(node::Ticket ticket) {
@@ -102,10 +103,10 @@ base::Status ForwardingClient::receive(NodeId from, std::uint64_t run, const wir
 // Returns true if the request was sent again. That is safe because NotLeader means that nothing was applied.
 bool ForwardingClient::follow_redirect(node::Ticket ticket, Forwarded& forwarded, const lock::Reply& reply) {
   if (!forwarded.redirects) return false;
-  const GroupId group = forwarded.submission.group;
+  const GroupId group = forwarded.submission->group;
   const auto* redirect = base::get_if<lock::NotLeader>(&reply);
   if (redirect == nullptr) {
-    if (base::holds_alternative<lock::Command>(forwarded.submission.request.request))
+    if (base::holds_alternative<lock::Command>(forwarded.submission->request))
       routes_.set_leader(group, forwarded.server);
     return false;
   }
@@ -129,11 +130,11 @@ void ForwardingClient::deliver(node::Ticket ticket, lock::Reply reply) {
   if (at == requests_.end()) return;
   Forwarded& forwarded = at->second;
   ++forwarded.replies;
-  const ReplySource source{ticket, forwarded.submission.group, forwarded.server};
-  // The callback runs from a copy because it may cancel its own request.
-  const OnReply on_reply = forwarded.submission.on_reply;
+  const ReplySource source{ticket, forwarded.submission->group, forwarded.server};
+  // This reference keeps the callback alive, which may cancel its own request.
+  const auto submission = forwarded.submission;
   if (!lock::is_interim(reply)) close(ticket);
-  on_reply(source, std::move(reply));
+  submission->on_reply(source, std::move(reply));
 }
 
 void ForwardingClient::give_up(node::Ticket ticket) {
@@ -154,7 +155,7 @@ void ForwardingClient::on_disconnect(NodeId peer) {
 
 bool ForwardingClient::may_lead(const Forwarded& forwarded) const {
   if (forwarded.redirects) return true;
-  const GroupId group = forwarded.submission.group;
+  const GroupId group = forwarded.submission->group;
   const Replica* replica = groups_.find_usable(group);
   return (replica != nullptr ? replica->remote_leader() : routes_.leader(group)) == forwarded.server;
 }
@@ -166,7 +167,7 @@ void ForwardingClient::run(Instant now) {
     for (auto at = peer.open.begin(); silence >= kFormerLeaderTimeout && at != peer.open.end(); ++at) {
       const Forwarded& forwarded = requests_.at(at->second);
       if (silence < kLeaderTimeout && may_lead(forwarded)) continue;
-      routes_.skip(forwarded.submission.group, server);
+      routes_.skip(forwarded.submission->group, server);
       lost.push_back(at->second);
     }
     if (now - peer.last_polled < kPollInterval) continue;

@@ -21,7 +21,7 @@ class ForwardingClient {
 
   // Sends the request to `leader`. Without one, it tries the group's other servers, which must exist, and
   // follows their redirects.
-  void forward(node::Ticket ticket, Submission submission, std::optional<NodeId> leader);
+  void forward(node::Ticket ticket, SubmissionPtr submission, std::optional<NodeId> leader);
   void cancel(node::Ticket ticket);
 
   base::Status receive(NodeId from, std::uint64_t run, const wire::RelayedReply& message, base::Level level);
@@ -36,7 +36,7 @@ class ForwardingClient {
 
  private:
   struct Forwarded {
-    Submission submission;
+    SubmissionPtr submission;
     std::optional<std::uint32_t> redirects;  // It is nullopt if the local replica named the leader.
     NodeId server = {};
     std::uint64_t number = 0;

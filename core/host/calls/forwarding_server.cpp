@@ -37,8 +37,8 @@ base::Status ForwardingServer::receive(NodeId from, std::uint64_t run, const wir
     const auto on_reply = [this, from, number](const ReplySource&, lock::Reply result) {
       reply(from, number, std::move(result));
     };
-    open.ticket =
-        dispatcher_.submit_locally({message.group, std::move(request).value(), message.by, on_reply});
+    open.ticket = dispatcher_.submit_locally(
+        make_submission(message.group, std::move(request).value(), message.by, on_reply));
   }
   return base::Done{};
 }

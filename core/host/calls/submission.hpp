@@ -2,10 +2,10 @@
 #pragma once
 
 #include <functional>
+#include <memory>
+#include <utility>
 
-#include "core/api/identity.hpp"
-#include "core/node/step/ticket.hpp"
-#include "core/wire/codec.hpp"
+#include "core/node/step/types.hpp"
 
 namespace host {
 
@@ -20,11 +20,17 @@ using OnReply = std::function<void(const ReplySource&, lock::Reply&&)>;
 // Receives only the final reply.
 using Then = std::function<void(lock::Reply)>;
 
-struct Submission {
+// A slot with what the host needs to deliver its replies. It is submitted once.
+struct Submission : node::Slot {
   base::GroupId group;
-  wire::ClientRequest request;
-  lock::Identity by;
   OnReply on_reply;
+  node::Ticket ticket = {};  // The Dispatcher sets it.
 };
+using SubmissionPtr = std::shared_ptr<Submission>;
+
+inline SubmissionPtr make_submission(base::GroupId group, wire::ClientRequest request,
+                                     const lock::Identity& by, OnReply on_reply) {
+  return std::make_shared<Submission>(Submission{{std::move(request), by}, group, std::move(on_reply)});
+}
 
 }  // namespace host

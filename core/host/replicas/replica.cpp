@@ -52,7 +52,7 @@ Replica::Replica(const node::Config& config, const Tuning& tuning, node::Recover
 
 void Replica::enqueue(node::Input&& input) {
   const auto* submitted = base::get_if<node::Submitted>(&input);
-  if (submitted != nullptr && status_.is_leader) load_.count(submitted->request);
+  if (submitted != nullptr && status_.is_leader) load_.count(submitted->slot->request);
   inputs_.push_back(std::move(input));
 }
 

@@ -87,9 +87,9 @@ void submit_with_lock_name(RoutedCall& call) {
   const auto& command = *sequenced_in(call.request());
   const auto acquire = unnamed_acquire(command);
   for (const auto& [number, other] : call.calls_of_connection()) {
-    const auto* candidate = sequenced_in(other->request.request);
+    const auto* candidate = sequenced_in(other->request);
     if (candidate != nullptr && candidate->session == command.session && candidate->sequence == acquire)
-      return submit_named(call, lock::name_in(other->request.request));
+      return submit_named(call, lock::name_in(other->request));
   }
   begin_search(call);
 }

@@ -13,8 +13,8 @@ class RoutedCall {
   RoutedCall(const LocalGroups& groups, Dispatcher& dispatcher, CallTable& calls, Call& call);
 
   // A stage may rewrite the request before it submits it.
-  lock::Request& request() const { return call_.request.request; }
-  const wire::ClientRequest& message() const { return call_.request; }
+  lock::Request& request() const { return call_.request; }
+  const wire::ClientRequest& message() const { return call_; }
   const lock::Identity& by() const { return call_.by; }
   const CallTable::Calls& calls_of_connection() const { return calls_.calls_of(call_.connection); }
 

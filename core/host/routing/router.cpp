@@ -6,11 +6,30 @@
 #include "core/api/split_points.hpp"
 #include "core/host/routing/colocation.hpp"
 #include "core/host/routing/legacy_clients.hpp"
-#include "core/host/routing/local_snapshots.hpp"
 #include "core/host/routing/range_move.hpp"
+#include "core/host/routing/routed_call.hpp"
 
 namespace host {
 namespace {
+
+void take_snapshots_from(RoutedCall& call, GroupId first, lock::SnapshotTaken sum) {
+  const auto& replicas = call.groups().replicas();
+  auto next = replicas.lower_bound(first);
+  while (next != replicas.end() && call.groups().find_usable(next->first) == nullptr) ++next;
+  if (next == replicas.end()) return call.reply(sum);
+  const GroupId group = next->first;
+  call.side_request(group, call.request(), call.by(), [&call, group, sum](lock::Reply reply) {
+    const auto* taken = base::get_if<lock::SnapshotTaken>(&reply);
+    if (taken == nullptr) return call.reply(std::move(reply));
+    take_snapshots_from(call, group.next(), {group ? sum.index : taken->index, sum.bytes + taken->bytes});
+  });
+}
+
+// Makes every replica on this server take a snapshot. The reply has the index of the first group and the size
+// of all snapshots. The groups take turns, so that the server needs the disk space of only one more snapshot.
+void take_local_snapshots(RoutedCall& call) {
+  take_snapshots_from(call, GroupId(0), {});
+}
 
 // A watch's positions may be in groups that this server does not know yet.
 bool has_unknown_position(const LocalGroups& groups, const lock::Request& request) {

@@ -10,7 +10,7 @@ namespace node {
 namespace {
 
 // About what one takes beside its texts.
-constexpr std::size_t kHappenedOverhead = sizeof(Past::Happened);
+constexpr std::size_t kHappenedOverhead = 144;
 
 std::size_t size_of(const lock::Event& event) {
   const auto* name = name_in(event);
@@ -26,8 +26,8 @@ std::size_t size_of(const lock::Event& event) {
 const std::string* name_in(const lock::Event& event) {
   using Name = const std::string*;
   return base::visit(base::Overload{
-                         [](const lock::LockGranted& e) -> Name { return &e.name; },
-                         [](const lock::HoldEnded& e) -> Name { return &e.name; },
+                         [](const lock::LockGranted& e) -> Name { return &e.name.str(); },
+                         [](const lock::HoldEnded& e) -> Name { return &e.name.str(); },
                          [](const lock::HoldDowngraded& e) -> Name { return &e.name; },
                          [](const lock::RequestSuperseded& e) -> Name { return &e.name; },
                          [](const lock::StatusChanged& e) -> Name { return &e.name; },

@@ -37,11 +37,11 @@ lock::NotLeader Context::redirection() {
   return {member && *leader != raft_.self() ? member->address : std::string()};
 }
 
-lock::Applied Context::apply(const raft::Entry& entry, const std::vector<lock::Command>& commands) {
+lock::Applied Context::apply(const raft::Entry& entry, const lock::CommandRefs& commands) {
   applied_ = entry.at.index;
   ++counters_.entries_applied;
   counters_.commands_applied += commands.size();
-  return machine_.apply(entry.stamp, commands);
+  return machine_.apply_in_place(entry.stamp, commands);
 }
 
 void Context::finish_applying() {

@@ -82,7 +82,7 @@ class Context {
   std::size_t abandoned() const { return abandoned_.size(); }
 
   // Only the loop that feeds the state machine calls these three. `commands` are those of `entry`.
-  lock::Applied apply(const raft::Entry& entry, const std::vector<lock::Command>& commands);
+  lock::Applied apply(const raft::Entry& entry, const lock::CommandRefs& commands);
   std::vector<base::GroupId> raise(base::Level level) { return machine_.raise(level); }
   void finish_applying();
   // Replaces the state with that of a snapshot.

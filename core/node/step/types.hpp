@@ -3,8 +3,10 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <memory>
 #include <optional>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include "core/api/command.hpp"
@@ -16,6 +18,7 @@
 #include "core/node/step/ticket.hpp"
 #include "core/node/step/tuning.hpp"
 #include "core/raft/raft.hpp"
+#include "core/wire/codec.hpp"
 
 namespace node {
 
@@ -53,6 +56,8 @@ struct Config {
   Tuning tuning = {};
   std::string cluster_name = {};  // The operator has set this name. It is empty otherwise.
   std::uint64_t process = 0;      // See wire::ServerHello.
+  // The simulator sets this. The leader then also decodes its own entries, and compares them with the slots.
+  bool checks_slots = false;
 };
 
 // What a peer reports about its program.
@@ -68,11 +73,22 @@ struct Received {
   NodeId from;
   raft::Message message;
 };
+// A request, decoded once. It lives until its last reply, and until its entry is applied or discarded. From
+// its submission to its first reply it belongs to the node, which signs a command and applies it from here.
+struct Slot : wire::ClientRequest {
+  lock::Identity by;
+};
 struct Submitted {
+  Submitted(Ticket number, std::shared_ptr<Slot> filled) : ticket(number), slot(std::move(filled)) {}
+  Submitted(Ticket number, lock::Request request,
+            lock::Consistency consistency = lock::Consistency::linearizable, lock::Identity by = {})
+      : Submitted(number, std::make_shared<Slot>(Slot{{0, consistency, std::move(request)}, std::move(by)})) {
+  }
+  // Requires that the request is a command.
+  lock::Command& command() const { return base::get<lock::Command>(slot->request); }
+
   Ticket ticket;
-  lock::Request request;
-  lock::Consistency consistency = lock::Consistency::linearizable;
-  lock::Identity by = {};
+  std::shared_ptr<Slot> slot;
 };
 // The client no longer waits for this ticket.
 struct Abandoned {

@@ -30,9 +30,9 @@ bool is_final_success(const lock::Answer& answer) {
 
 }  // namespace
 
-void LargeRequests::on_appended(raft::Index entry, const std::vector<lock::Command>& commands) {
+void LargeRequests::on_appended(raft::Index entry, const lock::CommandRefs& commands) {
   for (std::size_t i = 0; i < commands.size(); ++i) {
-    const auto* request = base::get_if<lock::Sequenced>(&commands[i]);
+    const auto* request = base::get_if<lock::Sequenced>(commands[i]);
     if (request != nullptr && value_bytes(request->operation) >= bytes_min_)
       copies_.try_emplace({request->session, request->sequence}, Copy{*request, entry, i});
   }

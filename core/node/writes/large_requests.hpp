@@ -25,7 +25,7 @@ class LargeRequests {
 
   explicit LargeRequests(std::size_t bytes_min) : bytes_min_(bytes_min) {}
 
-  void on_appended(raft::Index entry, const std::vector<lock::Command>& commands);
+  void on_appended(raft::Index entry, const lock::CommandRefs& commands);
   // Keeps the replies that are final and report a success, and forgets the other requests of the entry.
   void on_applied(raft::Index entry, const std::vector<lock::Answer>& answers);
   void clear() { copies_.clear(); }

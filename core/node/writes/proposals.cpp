@@ -23,41 +23,41 @@ bool is_move(const lock::Command& command) {
   return is_a<lock::MoveNames>(command) || is_a<lock::ContinueMove>(command);
 }
 
-// Removes the second half of `list` and returns it.
-template <class T>
-std::vector<T> split_off(std::vector<T>& list) {
-  const auto middle = list.begin() + std::ssize(list) / 2;
-  std::vector<T> second(std::make_move_iterator(middle), std::make_move_iterator(list.end()));
-  list.erase(middle, list.end());
-  return second;
+// The encoding of these loses nothing at the newest level. Other commands may carry rows with derived fields.
+bool is_of_client(const lock::Command* command) {
+  return is_a<lock::Sequenced>(*command) || is_a<lock::KeepAlive>(*command) ||
+         is_a<lock::OpenSession>(*command) || is_a<lock::CloseSession>(*command);
+}
+
+lock::CommandRefs commands_in(const std::vector<Submitted>& requests) {
+  lock::CommandRefs commands(requests.size());
+  std::ranges::transform(requests, commands.begin(), [](const Submitted& one) { return &one.command(); });
+  return commands;
 }
 
 }  // namespace
 
-void Proposals::add(Ticket ticket, const lock::Identity& by, lock::Command command) {
-  lock::sign(command, by);
-  if (batch_.commands.empty()) {
-    batch_.commands.reserve(last_batch_size_);
-    batch_.tickets.reserve(last_batch_size_);
-  }
+void Proposals::add(Submitted request) {
+  lock::Command& command = request.command();
+  lock::sign(command, request.slot->by);
+  if (batch_.requests.empty()) batch_.requests.reserve(last_batch_size_);
   if (const auto now = context_.now(); batch_.due > now)
     batch_.due =
         joins_busy_lock(command) ? std::min(batch_.due, now + context_.tuning().busy_lock_delay) : now;
   batch_.has_shard_commands |= is_move(command) || is_a<lock::ReceiveMessages>(command);
-  batch_.commands.push_back(std::move(command));
-  batch_.tickets.push_back(ticket);
+  batch_.requests.push_back(std::move(request));
 }
 
 void Proposals::propose() {
   auto& raft = context_.raft();
   if (!raft.is_leader()) {
-    for (const Ticket ticket : std::exchange(batch_, {}).tickets) context_.redirect(ticket);
+    for (const auto& request : std::exchange(batch_, {}).requests) context_.redirect(request.ticket);
     return;
   }
   // The batch waits for the end of a leadership transfer.
   if (!raft.takes_proposals()) return;
   withdraw_disconnected();
-  if (auto step = moves_.take_due()) add({}, {}, std::move(*step));
+  if (auto step = moves_.take_due()) add({{}, lock::Command(std::move(*step))});
   if (!must_wait()) append_batch();
   const auto tick = next_tick();
   if (tick && raft.log_time() >= *tick) raft.propose(context_.now(), raft::Noop{});
@@ -69,7 +69,7 @@ void Proposals::withdraw_disconnected() {
     if (!context_.machine().would_withdraw(withdrawal)) continue;
     ++context_.counters().waiters_withdrawn;
     context_.note(WaiterDisconnected{withdrawal.session});
-    add({}, {}, withdrawal);
+    add({{}, lock::Command(withdrawal)});
   }
 }
 
@@ -94,7 +94,7 @@ bool Proposals::joins_busy_lock(const lock::Command& command) const {
 }
 
 bool Proposals::must_wait() const {
-  if (!batch_.commands.empty() && batch_.due > context_.now()) return true;
+  if (!batch_.requests.empty() && batch_.due > context_.now()) return true;
   const auto& raft = context_.raft();
   const auto& log = raft.log();
   const auto applied = context_.applied();
@@ -103,7 +103,9 @@ bool Proposals::must_wait() const {
   if (raft.writes_under_way() > 0 && raft.commit() < log.last_index()) return true;
   // In the remaining cases admit() needs a state that is not applied yet.
   if (applied >= log.last_index()) return false;
-  const auto has = [&](auto predicate) { return std::ranges::any_of(batch_.commands, predicate); };
+  const auto has = [&](auto predicate) {
+    return std::ranges::any_of(batch_.requests, predicate, &Submitted::command);
+  };
   // An earlier leader may have moved keys.
   if (guards_level_2() && log.term_at(applied) != raft.term() && has(is_transaction)) return true;
   if (!batch_.has_shard_commands) return false;
@@ -119,31 +121,22 @@ bool Proposals::must_wait() const {
 
 // One move is proposed at a time, ahead of the other commands, so that it meets the state of its preview.
 void Proposals::append_batch() {
-  auto [commands, tickets, has_shard_commands, due] = std::exchange(batch_, {});
-  if (!commands.empty()) last_batch_size_ = commands.size();
+  auto [requests, has_shard_commands, due] = std::exchange(batch_, {});
+  if (!requests.empty()) last_batch_size_ = requests.size();
   const bool is_sharded = has_shard_commands || context_.machine().placement() != nullptr;
-  std::size_t kept = 0;
-  for (std::size_t i = 0; i < commands.size(); ++i) {
-    const bool goes_first = has_shard_commands && is_move(commands[i]);
-    if (goes_first && kept > 0 && is_move(commands[0])) {
-      batch_.commands.push_back(std::move(commands[i]));
-      batch_.tickets.push_back(tickets[i]);
+  std::vector<Submitted> kept;
+  kept.reserve(requests.size());
+  for (auto& request : requests) {
+    const bool goes_first = has_shard_commands && is_move(request.command());
+    if (goes_first && !kept.empty() && is_move(kept.front().command())) {
+      batch_.requests.push_back(std::move(request));
       batch_.has_shard_commands = true;
       batch_.due = due;
-    } else if (admit(tickets[i], commands[i], is_sharded)) {
-      const auto keep = [&](auto& list) {
-        if (kept != i) list[kept] = std::move(list[i]);
-        const auto at = list.begin() + static_cast<std::ptrdiff_t>(kept);
-        if (goes_first) std::rotate(list.begin(), at, at + 1);
-      };
-      keep(commands);
-      keep(tickets);
-      ++kept;
+    } else if (admit(request.ticket, request.command(), is_sharded)) {
+      kept.insert(goes_first ? kept.begin() : kept.end(), std::move(request));
     }
   }
-  commands.resize(kept);
-  tickets.resize(kept);
-  if (kept > 0) append(std::move(commands), std::move(tickets));
+  if (!kept.empty()) append(std::move(kept));
   if (!barrier_) barrier_ = context_.raft().log().last_index();
 }
 
@@ -160,7 +153,10 @@ bool Proposals::admit(Ticket ticket, lock::Command& command, bool is_sharded) {
   if (const auto* copy = request != nullptr ? large_.find(*request) : nullptr) {
     if (copy->reply) return context_.respond(ticket, *copy->reply), false;
     // The retry takes the place of the earlier attempt, whose client has usually disconnected.
-    const Ticket earlier = std::exchange(appended_.at(copy->entry).tickets.at(copy->command), ticket);
+    Appended& appended = appended_.at(copy->entry);
+    // The reply returns the earlier slot to the host, which may change it.
+    appended.equals_slots = false;
+    const Ticket earlier = std::exchange(appended.requests.at(copy->command).ticket, ticket);
     return context_.respond(earlier, lock::LeadershipLost{}), false;
   }
   if (auto busy = request != nullptr ? reservations_.admit(*request) : std::nullopt) {
@@ -182,25 +178,33 @@ bool Proposals::admit(Ticket ticket, lock::Command& command, bool is_sharded) {
   return false;
 }
 
-void Proposals::append(std::vector<lock::Command> commands, std::vector<Ticket> tickets) {
-  std::string encoded = wire::encode(commands, context_.raft().configuration().level);
+void Proposals::append(std::vector<Submitted> requests) {
+  const auto commands = commands_in(requests);
+  const auto level = context_.raft().configuration().level;
+  const std::string encoded = wire::encode_commands(commands, level);
   const Tuning& tuning = context_.tuning();
   if (encoded.size() > std::min(tuning.batch_bytes, tuning.entry_bytes) && commands.size() > 1) {
     ++context_.counters().batches_split;
-    auto later_commands = split_off(commands);
-    auto later_tickets = split_off(tickets);
-    append(std::move(commands), std::move(tickets));
-    return append(std::move(later_commands), std::move(later_tickets));
+    const auto middle = requests.begin() + std::ssize(requests) / 2;
+    append({requests.begin(), middle});
+    return append({middle, requests.end()});
   }
   const std::size_t bytes_max =
-      is_a<lock::ReceiveMessages>(commands[0]) ? kGroupMessageBytesMax : tuning.entry_bytes;
+      is_a<lock::ReceiveMessages>(*commands[0]) ? kGroupMessageBytesMax : tuning.entry_bytes;
   // Every server refuses such a command, so its retries get the same reply and it is never applied.
   if (encoded.size() > bytes_max)
-    return context_.respond(tickets[0], refusal(lock::Code::request_too_large, bytes_max));
+    return context_.respond(requests[0].ticket, refusal(lock::Code::request_too_large, bytes_max));
   context_.counters().batch_commands.add(commands.size());
-  const auto at = context_.raft().propose(context_.now(), raft::Command{base::Bytes(std::move(encoded))});
+  const auto at = context_.raft().propose(context_.now(), raft::Command{base::Bytes(encoded)});
   large_.on_appended(at.index, commands);
-  appended_[at.index] = {at.term, std::move(tickets)};
+  const bool is_lossless = level == base::kLevelNewest && std::ranges::all_of(commands, is_of_client);
+  appended_[at.index] = {at.term, std::move(requests), is_lossless};
+}
+
+lock::CommandRefs Proposals::commands_of(raft::Position at) const {
+  const auto found = appended_.find(at.index);
+  if (found == appended_.end() || found->second.term != at.term || !found->second.equals_slots) return {};
+  return commands_in(found->second.requests);
 }
 
 // Returns the stamp at which the log clock has to be written, or nullopt if no entry is needed.
@@ -229,8 +233,7 @@ bool Proposals::is_before_barrier() const {
   return !barrier_ || context_.applied() < std::max(*barrier_, context_.raft().commit());
 }
 
-void Proposals::on_applied(raft::Position at, const std::vector<lock::Command>& commands,
-                           lock::Applied& result) {
+void Proposals::on_applied(raft::Position at, const lock::CommandRefs& commands, lock::Applied& result) {
   const auto proposal = appended_.extract(at.index);
   const bool ours = proposal && proposal.mapped().term == at.term;
   if (proposal && !ours) large_.clear();
@@ -241,19 +244,19 @@ void Proposals::on_applied(raft::Position at, const std::vector<lock::Command>& 
       respond_to_queued({answer.session, answer.sequence}, answer.reply);
       continue;
     }
+    const lock::Command& command = *commands.at(*answer.command);
     // The client may have returned while the withdrawal was on its way. It has to repeat its request.
-    if (const auto* withdrawal = base::get_if<lock::WithdrawWaiter>(&commands.at(*answer.command)))
+    if (const auto* withdrawal = base::get_if<lock::WithdrawWaiter>(&command))
       respond_to_queued({withdrawal->session, withdrawal->sequence}, lock::LeadershipLost{});
     if (!ours) continue;
-    if (const auto* request = base::get_if<lock::Sequenced>(&commands.at(*answer.command)))
+    if (const auto* request = base::get_if<lock::Sequenced>(&command))
       reservations_.on_applied(*request, answer.reply);
-    moves_.on_applied(commands.at(*answer.command));
+    moves_.on_applied(command);
     if (const auto* moved = base::get_if<lock::NamesMoved>(&answer.reply); moved != nullptr && !moved->all)
       ++context_.counters().moves_continued;
-    const Ticket ticket = proposal.mapped().tickets.at(*answer.command);
+    const Ticket ticket = proposal.mapped().requests.at(*answer.command).ticket;
     if (lock::is_interim(answer.reply)) {
-      const auto& command = base::get<lock::Sequenced>(commands.at(*answer.command));
-      const RequestId request(command.session, command.sequence);
+      const RequestId request(answer.session, answer.sequence);
       if (context_.take_abandoned(ticket)) {
         if (!queued_.contains(request)) disconnected_.on_disconnected(context_.now(), request);
         continue;
@@ -277,7 +280,8 @@ void Proposals::on_applied(raft::Position at, const std::vector<lock::Command>& 
   moves_.on_finished(result.finished);
   if (!proposal || ours) return;
   // Another leader's entry replaced the proposal and was committed, all within one step.
-  for (const Ticket ticket : proposal.mapped().tickets) context_.respond(ticket, lock::LeadershipLost{});
+  for (const auto& request : proposal.mapped().requests)
+    context_.respond(request.ticket, lock::LeadershipLost{});
 }
 
 void Proposals::respond_to_queued(RequestId request, const lock::Reply& reply) {
@@ -321,7 +325,7 @@ void Proposals::dismiss_waiters() {
 
 void Proposals::on_stepped_down() {
   for (const auto& [index, proposal] : std::exchange(appended_, {})) {
-    for (const Ticket ticket : proposal.tickets) context_.respond(ticket, lock::LeadershipLost{});
+    for (const auto& request : proposal.requests) context_.respond(request.ticket, lock::LeadershipLost{});
   }
   disconnected_ = {};
   reservations_.clear();
@@ -344,7 +348,7 @@ bool Proposals::remove(Ticket ticket) {
 
 std::size_t Proposals::replies_owed() const {
   std::size_t owed = 0;
-  for (const auto& [index, proposal] : appended_) owed += proposal.tickets.size();
+  for (const auto& [index, proposal] : appended_) owed += proposal.requests.size();
   return owed;
 }
 

@@ -24,8 +24,8 @@ class Proposals {
   Proposals(Context& context, Reads& reads, ShardOutbox& outbox)
       : context_(context), reads_(reads), outbox_(outbox) {}
 
-  // Signs the command with `by` and adds it to the batch.
-  void add(Ticket ticket, const lock::Identity& by, lock::Command command);
+  // Signs the request, which is a command, and adds it to the batch.
+  void add(Submitted request);
   // Appends the batch unless it has to wait, and an empty entry if something expires. A follower redirects
   // it.
   void propose();
@@ -35,8 +35,11 @@ class Proposals {
   void set_barrier() { barrier_.reset(); }
   bool is_before_barrier() const;
 
+  // Returns the slots' commands if this leader has appended the entry at `at`, and nothing if the entry has
+  // to be decoded. They are valid until on_applied() returns.
+  lock::CommandRefs commands_of(raft::Position at) const;
   // Replies to the commands of the entry at `at`, and to the queued acquires that it has ended.
-  void on_applied(raft::Position at, const std::vector<lock::Command>& commands, lock::Applied& result);
+  void on_applied(raft::Position at, const lock::CommandRefs& commands, lock::Applied& result);
   void on_session_ended(lock::SessionId session);
   // Redirects the queued acquires that have moved to another group with `names`.
   void on_names_exported(const lock::KeyRange& names);
@@ -48,23 +51,22 @@ class Proposals {
   // Forgets a ticket that waits for a lock or a move. Returns false if the ticket is not one.
   bool remove(Ticket ticket);
 
-  bool is_idle() const { return appended_.empty() && batch_.commands.empty(); }
+  bool is_idle() const { return appended_.empty() && batch_.requests.empty(); }
   std::size_t replies_owed() const;
   std::size_t entries() const { return appended_.size(); }
   std::size_t queued_acquires() const { return queued_.size(); }
   std::size_t queued_tickets() const { return request_of_.size(); }
 
  private:
-  // `tickets[i]` receives the reply to `commands[i]`.
   struct Batch {
-    std::vector<lock::Command> commands;
-    std::vector<Ticket> tickets;
+    std::vector<Submitted> requests;
     bool has_shard_commands = false;  // A move or a ReceiveMessages is among the commands.
     Instant due = base::kNever;       // It waits for a release until then; see Tuning::busy_lock_delay.
   };
   struct Appended {
     raft::Term term;
-    std::vector<Ticket> tickets;
+    std::vector<Submitted> requests;
+    bool equals_slots = false;  // Decoding the entry would yield the commands in the slots.
   };
 
   void withdraw_disconnected();
@@ -74,7 +76,7 @@ class Proposals {
   void append_batch();
   // Returns false if the command must not be appended. It then gets its reply now, or after a read.
   bool admit(Ticket ticket, lock::Command& command, bool is_sharded);
-  void append(std::vector<lock::Command> commands, std::vector<Ticket> tickets);
+  void append(std::vector<Submitted> requests);
   std::optional<base::LogTime> next_tick() const;
   void respond_to_queued(RequestId request, const lock::Reply& reply);
 

@@ -143,8 +143,9 @@ Granted grant(Context& ctx, const Caller& caller, Waiting&& request, bool has_wa
   for (const Wanted& lock : hold.locks) {
     CHECK(!ctx.is_copy(lock.name));
     if (!request.pool.empty()) ctx.pools.count_grant(lock.name, token);
-    ctx.out.events.push_back(LockGranted{lock.name, token, caller.id, hold.who, granted.attempt});
-    ctx.audit({lock.name, AuditWhat::granted, token, hold.who, hold.note, now, hold.by});
+    auto name = ctx.locks.share_name(lock.name);
+    ctx.out.events.emplace_back(LockGranted{name, token, caller.id, hold.who, granted.attempt});
+    ctx.audit({std::move(name), AuditWhat::granted, token, hold.who, hold.note, now, hold.by});
   }
   ctx.locks.add_hold(token, std::move(hold), ctx.sessions);
   return granted;
@@ -184,9 +185,9 @@ bool confirm_grant(Context& ctx, Token token, SessionId session, Sequence acquir
 void grant_freed(Context& ctx) {
   while (!ctx.freed.empty()) {
     auto names = std::exchange(ctx.freed, {});
-    std::ranges::sort(names);
+    std::sort(names.begin(), names.end());
     names.erase(std::unique(names.begin(), names.end()), names.end());
-    for (const auto& name : names) {
+    for (const std::string& name : names) {
       if (!ctx.head.grace_period && ctx.locks.waiters() > 0) grant_waiters_of(ctx, name);
       settle_orphaned_record(ctx, name);
       ctx.locks.forget_if_idle(name);

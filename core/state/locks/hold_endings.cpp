@@ -37,11 +37,12 @@ bool needs_lock_delay(EndReason reason) {
 }
 
 void report_end(Context& ctx, const std::string& name, Token token, const Hold& hold, const Ending& ending) {
-  ctx.out.events.push_back(HoldEnded{name, token, ending.session, ending.reason, hold.who});
-  ctx.audit(name, audited_as(ending.reason), token, hold.who, ending.why);
+  auto shared = ctx.locks.share_name(name);
+  ctx.out.events.emplace_back(HoldEnded{shared, token, ending.session, ending.reason, hold.who});
+  ctx.audit(shared, audited_as(ending.reason), token, hold.who, ending.why);
   if (ending.has_failed || ending.reason == EndReason::broken || needs_lock_delay(ending.reason))
     orphan_record(ctx, name, token);
-  ctx.freed.push_back(name);
+  ctx.freed.push_back(std::move(shared));
 }
 
 void leave_notice(Context& ctx, const HoldEntry& entry, Token token, const std::string& notice) {
@@ -171,8 +172,7 @@ void weaken(Context& ctx, Token token, const std::string& name, const Mode& mode
   ctx.freed.push_back(name);
 }
 
-void notify_removed(Context& ctx, Token token, const std::vector<HoldEntry>& removed,
-                    const std::string& notice) {
+void notify_removed(Context& ctx, Token token, const HoldEntries& removed, const std::string& notice) {
   const auto& remaining = ctx.locks.holds().at(token).entries;
   for (const HoldEntry& entry : removed) {
     if (std::ranges::find(remaining, entry.session, &HoldEntry::session) == remaining.end())
@@ -215,7 +215,7 @@ void confirm_release(Context& ctx, Token token, SessionId session, std::optional
   if (at == ctx.locks.blocks().end() || at->second.entries.empty()) return;
   const auto owed_until = at->second.owed_until;
   auto& entries = ctx.locks.edit_block_entries(token);
-  std::erase_if(entries, [&](const HoldEntry& entry) {
+  erase_if(entries, [&](const HoldEntry& entry) {
     return entry.session == session && entry.acquire == acquire.value_or(entry.acquire);
   });
   if (entries.empty()) lift_block(ctx, token, owed_until);

@@ -25,8 +25,7 @@ void continue_hold(Context& ctx, Token token, bool is_clean, bool has_failed = f
 void shrink_to_entries(Context& ctx, Token token, bool has_failed = false);
 void weaken(Context& ctx, Token token, const std::string& name, const Mode& mode);
 // Leaves a notice for each session that has no entry of the hold any more.
-void notify_removed(Context& ctx, Token token, const std::vector<HoldEntry>& removed,
-                    const std::string& notice);
+void notify_removed(Context& ctx, Token token, const HoldEntries& removed, const std::string& notice);
 
 // A confirmable block also ends when every entry has confirmed its release.
 void block_names(Context& ctx, Token token, const Hold& hold, LogTime until, bool confirmable);

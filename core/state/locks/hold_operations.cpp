@@ -12,7 +12,7 @@ namespace {
 
 // Returns the entry that a Release or a Downgrade of `name` means: the one that it names, else one of the
 // caller's session, else a detached one, else one of the nearest ancestor. Of several, the latest counts.
-const HoldEntry* find_entry(const Context& ctx, const Caller& caller, const std::vector<HoldEntry>& entries,
+const HoldEntry* find_entry(const Context& ctx, const Caller& caller, const HoldEntries& entries,
                             const std::string& name, const std::optional<DetachedEntry>& named = {}) {
   const auto latest = [&](auto matches) {
     const auto found = std::find_if(entries.rbegin(), entries.rend(), matches);
@@ -144,10 +144,12 @@ void confirm_without_notice(Context& ctx, SessionId session, const Leave& reques
 }  // namespace
 
 Outcome execute(Context& ctx, const Caller& caller, const Release& request) {
-  if (const auto name = check_name(request.name); !name) return name.failure();
+  const Hold* hold = ctx.locks.find_hold(request.name, request.token);
+  if (hold == nullptr) {
+    if (const auto name = check_name(request.name); !name) return name.failure();
+  }
   if (ctx.head.level < base::kLevelThird || gives_up_own_hold(ctx.locks, request))
     forget_taken(caller.session, request.token);
-  const Hold* hold = ctx.locks.find_hold(request.name, request.token);
   if (hold == nullptr) return release_broken(ctx, caller, request);
   if (!ctx.may_use(hold->by))
     return refuse_foreign_token(ctx, request.name, caller.session.who, request.token);

@@ -9,6 +9,7 @@ namespace lock {
 namespace {
 
 constexpr std::size_t kBuckets = 1024;
+constexpr std::size_t kChunkRecords = 32;
 
 std::size_t bucket_of(const std::string& name) {
   const auto hash = base::fnv1a<std::uint32_t>(name);
@@ -58,13 +59,21 @@ const char* name_of(AuditWhat what) {
   return "";
 }
 
+std::shared_ptr<const AuditRecord> Audit::store(AuditRecord&& record) {
+  if (!chunk_ || chunk_->size() == kChunkRecords) {
+    chunk_ = std::make_shared<std::vector<AuditRecord>>();
+    chunk_->reserve(kChunkRecords);
+  }
+  return {chunk_, &chunk_->emplace_back(std::move(record))};
+}
+
 void Audit::add(std::uint64_t number, AuditRecord&& record, std::size_t max) {
   // Two at most: a bound that was lowered by very much is reached by and by.
   for (int i = 0; i < 2 && !entries_.empty() && entries_.size() >= max; ++i) erase_oldest();
   if (max == 0) return;
   if (newest_.empty()) newest_.resize(kBuckets);
   auto& newest = newest_[bucket_of(record.name)];
-  entries_.try_emplace(number, Entry{std::make_shared<const AuditRecord>(std::move(record)), newest});
+  entries_.try_emplace(number, Entry{store(std::move(record)), newest});
   newest = number;
 }
 
@@ -78,8 +87,7 @@ void Audit::merge(std::map<std::uint64_t, AuditRecord> records, std::size_t max)
   if (records.empty()) return;
   for (auto& [number, record] : records) {
     const std::size_t bucket = bucket_of(record.name);
-    if (entries_.try_emplace(number, Entry{std::make_shared<const AuditRecord>(std::move(record)), 0, true})
-            .second)
+    if (entries_.try_emplace(number, Entry{store(std::move(record)), 0, true}).second)
       merged_.try_emplace({bucket, ~number});
   }
   while (entries_.size() > max) erase_oldest();
@@ -108,9 +116,10 @@ void Audit::for_each_of(const std::string& name, std::uint64_t end,
 
 static Invalid validate(std::uint64_t number, const AuditRecord& record, const Validator& validator) {
   const Header& head = validator.head;
-  const bool is_of_key = is_scoped(record.name);
-  const bool has_valid_name = is_of_key ? record.name.size() <= kKeyScope.size() + kKeyBytesMax
-                                        : record.name.empty() || check_pattern(record.name).ok();
+  const std::string& name = record.name;
+  const bool is_of_key = is_scoped(name);
+  const bool has_valid_name =
+      is_of_key ? name.size() <= kKeyScope.size() + kKeyBytesMax : name.empty() || check_pattern(name).ok();
   if (!has_valid_name) return "an audit entry has an invalid name";
   if (number > head.last.audit || record.at > head.stamp ||
       record.token.value > (is_of_key ? head.last.revision.value : head.last.token.value))

@@ -50,9 +50,12 @@ class Audit {
   bool shed(std::size_t& budget) { return entries_.shed(budget) && merged_.shed(budget); }
 
  private:
+  std::shared_ptr<const AuditRecord> store(AuditRecord&& record);
   void erase_oldest();
 
   Entries entries_;
+  // New records fill this chunk, which copies of the trail share. A chunk is freed with its last record.
+  std::shared_ptr<std::vector<AuditRecord>> chunk_;
   std::vector<std::uint64_t> newest_;  // by bucket; none before the first entry
   // The merged entries by their bucket and the complement of their number, so that the newest comes first.
   base::CowMap<std::pair<std::size_t, std::uint64_t>, bool> merged_;

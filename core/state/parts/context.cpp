@@ -26,9 +26,9 @@ Revision Context::next_revision() {
   return head.last.revision;
 }
 
-void Context::audit(const std::string& name, AuditWhat what, Token token, const base::Bytes& who,
+void Context::audit(base::SharedString name, AuditWhat what, Token token, const base::Bytes& who,
                     std::string why) {
-  audit({name, what, token, who, std::move(why), head.stamp, account});
+  audit({std::move(name), what, token, who, std::move(why), head.stamp, account});
 }
 
 void Context::audit(AuditRecord&& record) {
@@ -68,10 +68,16 @@ Reply Context::to_reply(const Outcome& outcome) const {
                      outcome);
 }
 
-Reply Context::store(Session& session, Sequence sequence, Outcome&& outcome) const {
+Reply Context::store(Session& session, Sequence sequence, Outcome&& outcome) {
   Reply reply = to_reply(outcome);
   if (auto* refused = base::get_if<Refused>(&outcome)) normalize(*refused, head.level);
-  CHECK(session.outcomes.emplace(sequence, std::move(outcome)).second);
+  if (spare_reply.empty()) {
+    CHECK(session.outcomes.emplace(sequence, std::move(outcome)).second);
+  } else {
+    spare_reply.key() = sequence;
+    spare_reply.mapped() = std::move(outcome);
+    CHECK(session.outcomes.insert(std::move(spare_reply)).inserted);
+  }
   return reply;
 }
 

@@ -45,7 +45,7 @@ struct Context {
   Revision next_revision();
 
   // Appends to the audit trail, in the name of the current account.
-  void audit(const std::string& name, AuditWhat what, Token token, const base::Bytes& who,
+  void audit(base::SharedString name, AuditWhat what, Token token, const base::Bytes& who,
              std::string why = {});
   void audit(AuditRecord&& record);
 
@@ -55,7 +55,7 @@ struct Context {
   // Returns a stored outcome as it is sent: with the output of a Once, if its record still has that.
   Reply to_reply(const Outcome& outcome) const;
   // Stores the outcome for retries and returns its reply.
-  Reply store(Session& session, Sequence sequence, Outcome&& outcome) const;
+  Reply store(Session& session, Sequence sequence, Outcome&& outcome);
   // Completes a request that was waiting.
   void reply_late(SessionId id, Sequence sequence, Outcome outcome);
 
@@ -77,7 +77,9 @@ struct Context {
   // If not 0, the reply to the current command is that of this entry of Applied::finished.
   std::uint64_t awaited = 0;
   // Names that may have become available. grant_freed() empties it before a command ends.
-  std::vector<std::string> freed;
+  UsuallyOne<base::SharedString> freed;
+  // The node of the last acknowledged reply, in which the next reply is stored.
+  decltype(Session::outcomes)::node_type spare_reply;
   // The holders and waiters that deadlock searches may still visit in this entry.
   // A request beyond that waits, even if it is in a deadlock. Level 1 has no limit.
   std::size_t search_steps = head.limits.tuning.deadlock_steps;

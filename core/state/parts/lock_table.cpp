@@ -48,18 +48,18 @@ WaitQueue::Waiter pool_waiter(SessionId id, Sequence sequence, SessionId owner, 
 }
 
 template <class Item>
-void insert_by_token(std::vector<Item>& items, const Item& item) {
+void insert_by_token(auto& items, const Item& item) {
   items.insert(std::ranges::upper_bound(items, item.token, {}, &Item::token), item);
 }
 
-template <class Item>
-auto find_by_token(std::vector<Item>& items, Token token) {
-  const auto at = std::ranges::lower_bound(items, token, {}, &Item::token);
+template <class Items>
+auto find_by_token(Items& items, Token token) {
+  const auto at = std::ranges::lower_bound(items, token, {}, &Items::value_type::token);
   CHECK(at != items.end() && at->token == token);
   return at;
 }
 
-void unlist_entries(const std::vector<HoldEntry>& entries, SessionTable& sessions) {
+void unlist_entries(const HoldEntries& entries, SessionTable& sessions) {
   for (const HoldEntry& entry : entries) {
     if (Session* session = sessions.edit_if_present(entry.session)) session->entries.erase(entry.acquire);
   }
@@ -116,9 +116,14 @@ bool LockTable::is_available(const Wanted& wanted, const std::optional<WaitQueue
   return !lock->is_in_the_way_of(wanted.mode, earlier);
 }
 
-LockState& LockTable::use_name(const std::string& name) {
-  auto [at, is_new] = names_.try_emplace(name);
+LockTable::Names::const_iterator LockTable::use_name(const std::string& name) {
+  const auto [at, is_new] = names_.try_emplace(name);
   if (is_new) usage_.add(name, &Usage::locks, 1);
+  return at;
+}
+
+LockState& LockTable::edit_name(const std::string& name) {
+  auto at = use_name(name);
   return names_.edit(at);
 }
 
@@ -133,7 +138,7 @@ void LockTable::add_hold(Token token, Hold&& hold, SessionTable& sessions) {
   hold.entry_end = first_entry_end(hold);
   for_each_expiry(token, hold, [&](const Expiry& expiry) { expiries_.add(expiry); });
   for (std::size_t i = 0; i < hold.locks.size(); ++i)
-    insert_by_token(use_name(hold.locks[i].name).holders, holding_at(token, hold, i));
+    insert_by_token(edit_name(hold.locks[i].name).holders, holding_at(token, hold, i));
   for (const HoldEntry& entry : hold.entries) {
     if (Session* session = sessions.edit_if_present(entry.session))
       session->entries.try_emplace(entry.acquire, token);
@@ -172,8 +177,7 @@ void LockTable::add_entry(Token token, HoldEntry entry, SessionTable& sessions) 
   set_deadline(token, Expiry::Kind::entry, hold.entry_end, first_entry_end(hold));
 }
 
-void LockTable::unindex_entries(Token token, Hold& hold, const std::vector<HoldEntry>& removed,
-                                SessionTable& sessions) {
+void LockTable::unindex_entries(Token token, Hold& hold, const HoldEntries& removed, SessionTable& sessions) {
   unlist_entries(removed, sessions);
   set_deadline(token, Expiry::Kind::entry, hold.entry_end, first_entry_end(hold));
   if (std::ranges::none_of(hold.entries, &HoldEntry::detached))
@@ -201,7 +205,7 @@ void LockTable::remove_name(Token token, const std::string& name) {
 
 void LockTable::add_block(Token token, Block block) {
   for (std::size_t i = 0; i < block.names.size(); ++i)
-    insert_by_token(use_name(block.names[i]).blocked_by, blocked_at(token, block, i));
+    insert_by_token(edit_name(block.names[i]).blocked_by, blocked_at(token, block, i));
   expiries_.add(expiry_of(token, block));
   CHECK(blocks_.try_emplace(token, std::move(block)).second);
 }
@@ -218,7 +222,7 @@ Block LockTable::take_block(Token token) {
 }
 
 void LockTable::add_waiter(const std::string& name, const WaitQueue::Waiter& waiter) {
-  WaitQueue& queue = use_name(name).queue;
+  WaitQueue& queue = edit_name(name).queue;
   if (queue.empty()) awaited_.try_emplace(name);
   CHECK(queue.insert(waiter));
   usage_.add(name, &Usage::waiters, 1);

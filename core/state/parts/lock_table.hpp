@@ -22,7 +22,7 @@ class LockTable {
  public:
   using Holds = base::CowMap<Token, Hold, 8>;
   using Blocks = base::CowMap<Token, Block, 8>;
-  using Names = base::CowMap<std::string, LockState, 8>;
+  using Names = base::CowMap<base::SharedString, LockState, 8>;
   using NameSet = base::CowMap<std::string, bool>;
   using PoolQueues = base::CowMap<std::string, WaitQueue>;
 
@@ -48,6 +48,8 @@ class LockTable {
   // Returns whether a request at `place` could be granted the name. Without a place, waiters are ignored.
   bool is_available(const Wanted& wanted, const std::optional<WaitQueue::Place>& place) const;
 
+  // Adds the name if it is new. Returns the table's copy, which events and audit records share.
+  base::SharedString share_name(const std::string& name) { return use_name(name)->first; }
   void add_hold(Token token, Hold&& hold, SessionTable& sessions);
   Hold take_hold(Token token, SessionTable& sessions);
   // The reference is valid until a hold is added or taken. The methods below change the indexed fields.
@@ -55,7 +57,7 @@ class LockTable {
   void add_entry(Token token, HoldEntry entry, SessionTable& sessions);
   // Returns the removed entries. The lease ends with the last detached entry.
   template <class Matches>
-  std::vector<HoldEntry> remove_entries(Token token, SessionTable& sessions, Matches matches);
+  HoldEntries remove_entries(Token token, SessionTable& sessions, Matches matches);
   // Starts or extends the lease of the detached entries; never shortens it.
   void extend_lease(Token token, LogTime end);
   void set_mode(Token token, const std::string& name, const Mode& mode);
@@ -63,7 +65,7 @@ class LockTable {
 
   void add_block(Token token, Block block);
   Block take_block(Token token);
-  std::vector<HoldEntry>& edit_block_entries(Token token) { return blocks_.edit(token).entries; }
+  HoldEntries& edit_block_entries(Token token) { return blocks_.edit(token).entries; }
 
   void enqueue(SessionId id, Sequence sequence, SessionId owner, const Waiting& request);
   void dequeue(const Waiting& request);
@@ -91,11 +93,11 @@ class LockTable {
   bool shed(std::size_t& budget);
 
  private:
-  LockState& use_name(const std::string& name);
+  Names::const_iterator use_name(const std::string& name);
+  LockState& edit_name(const std::string& name);
   void add_waiter(const std::string& name, const WaitQueue::Waiter& waiter);
   void remove_waiter(const std::string& name, WaitQueue::Place place);
-  void unindex_entries(Token token, Hold& hold, const std::vector<HoldEntry>& removed,
-                       SessionTable& sessions);
+  void unindex_entries(Token token, Hold& hold, const HoldEntries& removed, SessionTable& sessions);
   void set_deadline(Token token, Expiry::Kind kind, std::optional<LogTime>& field,
                     std::optional<LogTime> end);
   UsageCounter counted(const QuotaScopes& scopes, const UsageCounter& earlier) const;
@@ -113,11 +115,11 @@ class LockTable {
 };
 
 template <class Matches>
-std::vector<HoldEntry> LockTable::remove_entries(Token token, SessionTable& sessions, Matches matches) {
+HoldEntries LockTable::remove_entries(Token token, SessionTable& sessions, Matches matches) {
   Hold& hold = holds_.edit(token);
-  std::vector<HoldEntry> removed;
+  HoldEntries removed;
   std::ranges::copy_if(hold.entries, std::back_inserter(removed), matches);
-  std::erase_if(hold.entries, matches);
+  erase_if(hold.entries, matches);
   unindex_entries(token, hold, removed, sessions);
   return removed;
 }
@@ -126,5 +128,5 @@ std::vector<HoldEntry> LockTable::remove_entries(Token token, SessionTable& sess
 
 extern template class base::CowMap<lock::Token, lock::Hold, 8>;
 extern template class base::CowMap<lock::Token, lock::Block, 8>;
-extern template class base::CowMap<std::string, lock::LockState, 8>;
+extern template class base::CowMap<base::SharedString, lock::LockState, 8>;
 extern template class base::CowMap<std::string, lock::WaitQueue>;

@@ -3,7 +3,7 @@
 
 template class base::CowMap<lock::SessionId, lock::Session, 8>;
 template class base::CowMap<lock::Token, lock::Hold, 8>;
-template class base::CowMap<std::string, lock::LockState, 8>;
+template class base::CowMap<base::SharedString, lock::LockState, 8>;
 template class base::CowMap<lock::Token, lock::Block, 8>;
 template class base::CowMap<std::string, lock::RecordState, 16>;
 template class base::CowMap<lock::SessionId, lock::Family>;

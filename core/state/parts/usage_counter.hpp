@@ -34,7 +34,7 @@ void for_each_covered(std::string_view pattern, std::string_view from, const aut
   const auto first = std::max({prefix, from, scope});
   if (!first.starts_with(scope)) return;
   for (auto at = rows.lower_bound(std::string(first.substr(scope.size()))); at != rows.end(); ++at) {
-    const auto name = std::string(scope) + at->first;
+    const auto name = std::string(scope).append(std::string_view(at->first));
     if (!covers(pattern, name) || !see(name, *at)) return;
   }
 }

@@ -58,7 +58,7 @@ Session describe_session(const Context& ctx, SessionId id, const OpenSession& re
   constexpr Limits defaults;
   if (request.ttl >= defaults.ttl_min) session.ttl = std::max(request.ttl, ctx.head.limits.ttl_min);
   if (request.who.size() <= defaults.text_bytes && request.who.size() > ctx.head.limits.text_bytes)
-    session.who = base::Bytes(std::string(truncated(request.who, ctx.head.limits.text_bytes)));
+    session.who = base::Bytes(truncated(request.who, ctx.head.limits.text_bytes));
   session.used.is_known = ctx.head.level >= base::kLevelThird && ctx.shards.has_other_groups();
   session.ancestors = ancestors_for(ctx, request);
   session.shown = request.shown;
@@ -217,8 +217,9 @@ void expire_session(Context& ctx, SessionId id) {
 void acknowledge(Context& ctx, SessionId id, Session& session, Sequence mark) {
   if (mark <= session.acknowledged) return;
   session.acknowledged = mark;
-  session.outcomes.erase(session.outcomes.begin(), session.outcomes.upper_bound(mark));
-  session.about.erase(session.about.begin(), session.about.upper_bound(mark));
+  while (!session.outcomes.empty() && session.outcomes.begin()->first <= mark)
+    ctx.spare_reply = session.outcomes.extract(session.outcomes.begin());
+  if (!session.about.empty()) session.about.erase(session.about.begin(), session.about.upper_bound(mark));
   while (!session.waiting.empty() && session.waiting.begin()->first <= mark) {
     const auto request = session.waiting.extract(session.waiting.begin());
     withdraw(ctx, request.mapped());

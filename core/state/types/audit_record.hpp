@@ -7,6 +7,7 @@
 #include "core/api/types.hpp"
 #include "core/base/bytes.hpp"
 #include "core/base/fields.hpp"
+#include "core/base/shared_string.hpp"
 
 namespace lock {
 
@@ -38,7 +39,7 @@ constexpr AuditWhat max_value(AuditWhat) {
 }
 
 struct AuditRecord {
-  std::string name;  // empty for an entry about the cluster
+  base::SharedString name;  // empty for an entry about the cluster
   AuditWhat what = AuditWhat::granted;
   Token token;  // of a key the revision that created it
   base::Bytes who;

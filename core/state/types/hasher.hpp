@@ -13,6 +13,7 @@
 #include "core/api/rights.hpp"
 #include "core/base/bytes.hpp"
 #include "core/base/fields.hpp"
+#include "core/base/shared_string.hpp"
 #include "core/base/variant.hpp"
 
 namespace lock {
@@ -46,6 +47,7 @@ class Hasher {
     for (const char c : v) byte(static_cast<std::uint8_t>(c));
   }
   void add(const std::string& v) { add(std::string_view(v)); }
+  void add(const base::SharedString& v) { add(v.str()); }
   void add(const base::Bytes& v) { add(v.view()); }
   void add(LogTime v) { number(v.ms); }
   void add(Millis v) { number(static_cast<std::uint64_t>(v.count())); }
@@ -57,16 +59,6 @@ class Hasher {
   void add(base::Id<Kind> v) {
     number(v.value);
   }
-  template <class T>
-  void add(const std::optional<T>& v) {
-    number(v ? 1 : 0);
-    if (v) add(*v);
-  }
-  template <class T>
-  void add(const std::vector<T>& v) {
-    number(v.size());
-    for (const T& element : v) add(element);
-  }
   template <class... Ts>
   void add(const base::Variant<Ts...>& v) {
     number(v.index());
@@ -76,6 +68,12 @@ class Hasher {
   void add(const T& v) {
     if constexpr (std::is_integral_v<T> || std::is_enum_v<T>) {
       number(static_cast<std::uint64_t>(v));
+    } else if constexpr (base::Optional<T>) {
+      number(v ? 1 : 0);
+      if (v) add(*v);
+    } else if constexpr (base::List<T>) {
+      number(v.size());
+      for (const auto& element : v) add(element);
     } else if constexpr (requires { v.begin()->second; }) {
       number(v.size());
       for (const auto& [key, element] : v) (*this)(key, element);

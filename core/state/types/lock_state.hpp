@@ -1,12 +1,15 @@
 // Names, holds and status records as the state machine keeps them.
 #pragma once
 
+#include <algorithm>
+#include <boost/container/small_vector.hpp>
 #include <optional>
 #include <string>
 #include <vector>
 
 #include "core/api/command.hpp"
 #include "core/api/types.hpp"
+#include "core/base/boxed_optional.hpp"
 #include "core/base/bytes.hpp"
 #include "core/base/fields.hpp"
 #include "core/state/types/wait_queue.hpp"
@@ -30,6 +33,15 @@ struct HoldEntry {
   bool operator==(const HoldEntry&) const = default;
   FIELDS(session, acquire, detached, SINCE(2, locks, max_end), IGNORABLE_SINCE(4, is_provisional));
 };
+// Nearly every hold has one entry, and nearly every name one holder, so the first needs no allocation.
+template <class T>
+using UsuallyOne = boost::container::small_vector<T, 1>;
+template <class T>
+void erase_if(UsuallyOne<T>& items, auto matches) {
+  items.erase(std::remove_if(items.begin(), items.end(), matches), items.end());
+}
+using HoldEntries = UsuallyOne<HoldEntry>;
+
 // One grant: all its names under one token. It lives while any of its entries does.
 struct Hold {
   SessionId owner;
@@ -38,7 +50,7 @@ struct Hold {
   std::string note;
   LogTime since;
   std::vector<Wanted> locks;            // by name
-  std::vector<HoldEntry> entries;       // in the order of their coming
+  HoldEntries entries;                  // in the order of their coming
   std::optional<LogTime> detached_end;  // of all its detached entries together
   std::optional<LogTime> max_end;
   Millis lock_delay{0};
@@ -49,7 +61,7 @@ struct Hold {
   // Of each name its slot, kNoSlot where it isn't counted; none: it has no counted name, or was granted at
   // the first level.
   std::vector<std::uint32_t> slots = {};
-  base::Bytes by = {};  // the account of its acquirer: its token is of use to no other
+  base::Bytes by = {};                 // the account of its acquirer: its token is of use to no other
   bool is_run_without_record = false;  // like `once`, but only the job's row knows the run
   FIELDS(owner, acquirer, who, note, since, locks, entries, detached_end, max_end, lock_delay, once,
          SINCE(2, owed_until, slots, by), SINCE(4, is_run_without_record));
@@ -75,7 +87,7 @@ struct Blocked {
 };
 // Held, waited for, or blocked. A name of several may be waited for while nobody holds it.
 struct LockState {
-  std::vector<Holding> holders;  // by token; all of them go together
+  UsuallyOne<Holding> holders;  // by token; all of them go together
   WaitQueue queue;
   std::vector<Blocked> blocked_by;  // by token
 
@@ -97,7 +109,7 @@ struct Block {
   bool confirmable = false;        // was broken: it is over, too, once every entry has let go
   // Of a broken hold, those that have not yet. None where it was broken at the first level: any Release of
   // the token will do.
-  std::vector<HoldEntry> entries = {};
+  HoldEntries entries = {};
   // Of each name, how it was held; none: nobody gets any of them, as at the first level.
   std::vector<Mode> modes = {};
   std::vector<std::uint32_t> slots = {};  // as those of the hold
@@ -140,7 +152,7 @@ struct Waiting {
   // none.
   std::string pool = {};
   MemberChoice choice = {};
-  std::int64_t called_at = 0;  // of a once
+  std::int64_t called_at = 0;                   // of a once
   std::optional<Provisional> provisional = {};  // only with `detached`
   // A Once with a claim has `terms` but not `once`, because it needs no record while it waits.
   std::optional<PeriodClaim> claim = {};
@@ -171,7 +183,7 @@ struct RecordState {
   LogTime written;
   std::optional<LogTime> end;  // nothing: of a Once that runs or is waited for
   bool cut = false;
-  std::optional<OnceTerms> once;
+  base::BoxedOptional<OnceTerms> once;
   std::vector<LateState> late;        // the last few
   std::uint64_t touched = 0;          // by which touch of all records
   std::optional<LogTime> begun = {};  // of a Once: its last run. The first level doesn't keep it

@@ -45,7 +45,7 @@ AuditTrail view_audit(const State& state, const GetAudit& query, LogTime now) {
   for (const std::uint64_t number : audit_numbers(state, query)) {
     const AuditRecord& record = state.audit.at(number);
     auto why = why_of(record);
-    bytes += 64 + record.name.size() + record.who.size() + why.size() + record.by.size();
+    bytes += 64 + record.name.str().size() + record.who.size() + why.size() + record.by.size();
     trail.more =
         !trail.entries.empty() && (trail.entries.size() >= limits.listed || bytes > limits.listed_bytes);
     if (trail.more) break;

@@ -189,7 +189,7 @@ class Page {
 
   void add_rows(const auto& rows, const std::string& prefix) {
     for (auto at = query_.after < prefix ? rows.lower_bound(prefix) : rows.upper_bound(query_.after);
-         !listing.more && at != rows.end() && at->first.starts_with(prefix); ++at)
+         !listing.more && at != rows.end() && std::string_view(at->first).starts_with(prefix); ++at)
       add(at->first);
   }
 
@@ -210,11 +210,11 @@ class Page {
     auto record = after < prefix ? records.lower_bound(prefix) : records.upper_bound(after);
     while (!listing.more) {
       record = skip_copies(record);
-      const bool has_lock = lock != locks.end() && lock->first.starts_with(prefix);
+      const bool has_lock = lock != locks.end() && lock->first.str().starts_with(prefix);
       const bool has_record = record != records.end() && record->first.starts_with(prefix);
       if (!has_lock && !has_record) return;
       const std::string& name =
-          has_lock && (!has_record || lock->first <= record->first) ? lock->first : record->first;
+          has_lock && (!has_record || lock->first <= record->first) ? lock->first.str() : record->first;
       const LockState* its_lock = has_lock && lock->first == name ? &(lock++)->second : nullptr;
       const RecordState* its_record = has_record && record->first == name ? &(record++)->second : nullptr;
       add(name, its_lock, its_record);

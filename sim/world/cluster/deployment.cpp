@@ -46,6 +46,7 @@ node::Config node_config(const Scenario& scenario) {
   node::Config config;
   config.raft.tuning = scenario.tuning;
   config.cluster = base::ClusterId(1);
+  config.checks_slots = true;
   config.snapshots = scenario.snapshots;
   config.tuning = scenario.node_tuning;
   config.limits = scenario.cluster_limits;

@@ -41,8 +41,8 @@ class NodeModule : public testing::Test {
       std::vector<lock::Command> commands;
       if (const auto* command = base::get_if<raft::Command>(&entry.payload))
         commands = wire::decode_commands(command->bytes.view(), base::kLevelNewest).value();
-      auto applied = context.apply(entry, commands);
-      proposals.on_applied(entry.at, commands, applied);
+      auto applied = context.apply(entry, lock::refs_to(commands));
+      proposals.on_applied(entry.at, lock::refs_to(commands), applied);
     }
   }
 
@@ -76,7 +76,7 @@ class ReservedKeys : public NodeModule {
     for (const std::uint64_t ticket : {101, 102}) send(ticket, open_session());
   }
   void send(std::uint64_t ticket, lock::Command command) {
-    proposals.add(Ticket(ticket), {}, std::move(command));
+    proposals.add({Ticket(ticket), std::move(command)});
     proposals.propose();
     commit();
   }
@@ -129,8 +129,8 @@ TEST_F(NodeModule, ContextDropsTheReplyToAnAbandonedTicketAndForgetsIt) {
 }
 
 TEST_F(NodeModule, ProposalsPutABatchIntoOneEntryAndReplyWhenItIsApplied) {
-  proposals.add(Ticket(1), {}, open_session());
-  proposals.add(Ticket(2), {}, open_session());
+  proposals.add({Ticket(1), open_session()});
+  proposals.add({Ticket(2), open_session()});
   proposals.propose();
   EXPECT_EQ(proposals.entries(), 1u);
   EXPECT_EQ(replies(), 0u);
@@ -140,7 +140,7 @@ TEST_F(NodeModule, ProposalsPutABatchIntoOneEntryAndReplyWhenItIsApplied) {
 }
 
 TEST_F(NodeModule, ProposalsReportAnAppendedCommandAsUnknownAfterSteppingDown) {
-  proposals.add(Ticket(1), {}, open_session());
+  proposals.add({Ticket(1), open_session()});
   proposals.propose();
   proposals.on_stepped_down();
   EXPECT_TRUE(got<lock::LeadershipLost>(1));
@@ -259,12 +259,12 @@ TEST_F(NodeModule, AdminQueueRefusesTheRequestOverItsLimit) {
 }
 
 TEST_F(NodeModule, AdmissionRejectsTheQueryOverAQuota) {
-  proposals.add(Ticket(1), {}, lock::ChangePolicy{{lock::SetQuota{"a", {.requests = 1}}}});
+  proposals.add({Ticket(1), lock::Command(lock::ChangePolicy{{lock::SetQuota{"a", {.requests = 1}}}})});
   proposals.propose();
   commit();
   node::Admission admission(context);
   const auto status = [](const char* name) {
-    return node::Submitted{Ticket(2), lock::Query(lock::GetStatus{name})};
+    return node::Slot{{.request = lock::Query(lock::GetStatus{name})}, {}};
   };
   EXPECT_FALSE(admission.admit(status("a")));
   EXPECT_TRUE(is<lock::Busy>(admission.admit(status("a")).value()));

@@ -159,7 +159,7 @@ TEST(Expiry, EndsEverythingInTheOrderOfEndThenKindThenId) {
   for (const auto& event : world.events) {
     if (const auto* ended = base::get_if<SessionEnded>(&event))
       story.push_back(ended->session == early ? "early" : "late");
-    if (const auto* ended = base::get_if<HoldEnded>(&event)) story.push_back("hold " + ended->name);
+    if (const auto* ended = base::get_if<HoldEnded>(&event)) story.push_back("hold " + ended->name.str());
     if (const auto* changed = base::get_if<StatusChanged>(&event)) story.push_back("record " + changed->name);
   }
   EXPECT_THAT(story,

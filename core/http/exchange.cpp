@@ -32,7 +32,7 @@ Exchange::Exchange(client::EventLoop& loop, SessionPool& sessions, OpenDriver op
       request_(std::move(request)),
       target_(std::move(target)),
       find_zone_(std::move(find_zone)) {
-  // With an in-process connection, any endpoint name leads to this server.
+  // Within the server's process, any endpoint name leads to this server.
   config_.endpoints = {"this server"};
   config_.session_ttl = kRequestSessionTtl;
   config_.who = caller_.who;

@@ -13,6 +13,7 @@ namespace {
 
 // Another server is asked meanwhile, and the lookup goes on.
 constexpr base::Duration kLookupMax = std::chrono::milliseconds(250);
+constexpr lock::Millis kFullChannelRetry{10};
 
 }  // namespace
 
@@ -45,12 +46,18 @@ void ClientConnection::dial() {
 }
 
 void ClientConnection::enter() {
-  const int socket = security_.connect_in_process();
-  boost::asio::post(io_, [self = shared_from_this(), socket] {
-    if (socket < 0) return self->gone({"cannot create a socket"});
-    Socket opened(self->io_, Socket::protocol_type(AF_UNIX, 0), socket);
-    if (!self->closed_) self->connected(std::move(opened));
-  });
+  channel_ = security_.connect_in_process();
+  await_hello();
+  const auto weak = weak_from_this();
+  channel_->start(io_, turn_, nullptr,
+                  {.frame =
+                       [weak](const wire::Frame& frame) {
+                         if (const auto self = weak.lock()) self->on_frame(frame);
+                       },
+                   .closed =
+                       [weak] {
+                         if (const auto self = weak.lock()) self->gone({"closed by the server"});
+                       }});
 }
 
 void ClientConnection::connected(Socket socket) {
@@ -77,7 +84,8 @@ void ClientConnection::connected(Socket socket) {
 void ClientConnection::await_hello() {
   hello_timer_.start(patience_, [weak = weak_from_this()] {
     const auto self = weak.lock();
-    if (self) self->connection_->has_unread() ? self->await_hello() : self->gone({"timed out"});
+    if (!self) return;
+    self->connection_ && self->connection_->has_unread() ? self->await_hello() : self->gone({"timed out"});
   });
 }
 
@@ -93,16 +101,16 @@ void ClientConnection::on_closed(Connection::Ended ended, const std::string& why
 void ClientConnection::on_frame(const wire::Frame& frame) {
   if (closed_) return;
   const auto expected = hello_ ? wire::FrameType::reply : wire::FrameType::server_hello;
-  if (frame.type != expected) return connection_->close("unexpected frame type");
+  if (frame.type != expected) return gone({"unexpected frame type", !hello_});
   if (!hello_) {
     const auto hello = wire::decode_server_hello(frame.payload);
-    if (!hello) return connection_->close(hello.error());
+    if (!hello) return gone({hello.error(), true});
     hello_timer_.cancel();
     hello_ = hello.value();
     return handlers_.connected(*hello_);
   }
   auto reply = wire::decode_reply(frame.payload, frame.level);
-  if (!reply) return connection_->close(reply.error());
+  if (!reply) return gone({reply.error()});
   handlers_.reply(std::move(reply).value());
 }
 
@@ -111,15 +119,21 @@ std::optional<base::Level> ClientConnection::send(const wire::ClientRequest& req
   const auto level = std::min(hello_->newest, base::kLevelNewest);
   if (level < base::kLevelNewest && wire::level_needed(request.request) > level) return level;
   const auto payload = wire::encode(request, level);
-  if (payload.size() <= wire::kClientPayloadBytesMax) {
-    connection_->send(wire::encode_frame(wire::FrameType::request, payload, level));
-    return std::nullopt;
+  const auto reply_locally = [&](lock::Reply reply) {
+    boost::asio::post(io_, [self = shared_from_this(), call = request.call, reply = std::move(reply)] {
+      if (!self->closed_) self->handlers_.reply({call, reply});
+    });
+  };
+  if (payload.size() > wire::kClientPayloadBytesMax) {
+    // Every server would close the connection, and the client would retry until its timeout.
+    reply_locally(refusal(lock::Code::frame_too_large, wire::kClientPayloadBytesMax));
+  } else if (channel_ && channel_->unread() >= Channel::kWindowBytes) {
+    reply_locally(
+        lock::Busy{kFullChannelRetry, refusal(lock::Code::server_out_of_service, "its queue is full")});
+  } else {
+    const auto frame = wire::encode_frame(wire::FrameType::request, payload, level);
+    channel_ ? channel_->send(frame) : connection_->send(frame);
   }
-  // Every server would close the connection, and the client would retry until its timeout.
-  boost::asio::post(io_, [self = shared_from_this(), call = request.call] {
-    const auto refused = refusal(lock::Code::frame_too_large, wire::kClientPayloadBytesMax);
-    if (!self->closed_) self->handlers_.reply({call, refused});
-  });
   return std::nullopt;
 }
 
@@ -136,6 +150,7 @@ void ClientConnection::close() {
   hello_timer_.cancel();
   // Not abandon(): one of its handlers may be what runs us.
   if (connection_) connection_->close("no longer needed");
+  if (channel_) channel_->close();
 }
 
 }  // namespace net

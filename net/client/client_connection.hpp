@@ -10,6 +10,7 @@
 #include "core/wire/codec.hpp"
 #include "net/os/timer.hpp"
 #include "net/tls/security.hpp"
+#include "net/transport/channel.hpp"
 #include "net/transport/connection.hpp"
 #include "net/transport/dial.hpp"
 #include "net/transport/turn.hpp"
@@ -67,6 +68,7 @@ class ClientConnection : public std::enable_shared_from_this<ClientConnection> {
   std::optional<Dial> dial_;
   Timer hello_timer_;
   std::shared_ptr<Connection> connection_;
+  std::shared_ptr<Channel> channel_;  // in place of the connection, within the server's process
   std::optional<wire::ServerHello> hello_;
   bool closed_ = false;
 };

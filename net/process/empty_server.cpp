@@ -35,9 +35,8 @@ class EmptyServer {
         // Without a cluster id, it admits no peer.
         peers_(transport_, {{}, {}, settings.self}, nullptr, {}, {}, {}),
         access_(in_process_access(
-            io, lifeline_.guard([this](Socket& socket, const lock::Identity& by, const std::string& origin) {
-              server_.admit(std::move(socket), by, origin);
-            }))),
+            io, lifeline_.guard([this](const std::shared_ptr<Channel>& channel, const lock::Identity& by,
+                                       const std::string& origin) { server_.admit(channel, by, origin); }))),
         server_(io, turn_, log, security, limits,
                 {.hello = [this] { return startup_.hello(); },
                  .peer_frame = {},

@@ -1,8 +1,6 @@
 #include "net/process/listeners.hpp"
 
-#include <array>
 #include <boost/asio/post.hpp>
-#include <sys/socket.h>
 #include <utility>
 
 namespace net {
@@ -24,15 +22,11 @@ base::Variant<Listeners, CannotListen> open_listeners(boost::asio::io_context& i
   return listeners;
 }
 
-ServerAccess in_process_access(boost::asio::io_context& io, AdmitSocket admit) {
-  return {[&io, on_socket = std::move(admit)](const lock::Identity& by, const std::string& origin) {
-    std::array<int, 2> ends{};
-    if (::socketpair(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0, ends.data()) != 0) return -1;
-    Socket server_end(io, Socket::protocol_type(AF_UNIX, 0), ends[0]);
-    boost::asio::post(io, [on_socket, by, origin, socket = std::move(server_end)]() mutable {
-      on_socket(socket, by, origin);
-    });
-    return ends[1];
+ServerAccess in_process_access(boost::asio::io_context& io, AdmitChannel admit) {
+  return {[&io, on_channel = std::move(admit)](const lock::Identity& by, const std::string& origin) {
+    auto ends = Channel::open();
+    boost::asio::post(io, std::bind_front(on_channel, std::move(ends.server), by, origin));
+    return ends.client;
   }};
 }
 

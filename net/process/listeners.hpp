@@ -1,4 +1,4 @@
-// How clients reach a server process: its listening sockets, and connections from its own threads.
+// How clients reach a server process: its listening sockets, and channels from its own threads.
 #pragma once
 
 #include <boost/asio/io_context.hpp>
@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "net/process/run_server.hpp"
+#include "net/transport/channel.hpp"
 #include "net/transport/listen.hpp"
 #include "net/transport/unix_socket.hpp"
 
@@ -22,8 +23,9 @@ struct Listeners {
 base::Variant<Listeners, CannotListen> open_listeners(boost::asio::io_context& io,
                                                       const ServeOptions& options);
 
-// `admit` runs on the event loop, with the server's end of each new connection.
-using AdmitSocket = std::function<void(Socket&, const lock::Identity&, const std::string& origin)>;
-ServerAccess in_process_access(boost::asio::io_context& io, AdmitSocket admit);
+// `admit` runs on the event loop, with the server's end of each new channel.
+using AdmitChannel =
+    std::function<void(std::shared_ptr<Channel>, const lock::Identity&, const std::string& origin)>;
+ServerAccess in_process_access(boost::asio::io_context& io, AdmitChannel admit);
 
 }  // namespace net

@@ -110,10 +110,10 @@ ServerProcess::ServerProcess(boost::asio::io_context& io, const Log& log, std::u
 ServerProcess::~ServerProcess() = default;
 
 ServerAccess ServerProcess::make_access() {
-  return in_process_access(
-      io_, lifeline_.guard([this](Socket& socket, const lock::Identity& by, const std::string& origin) {
-        if (!stopped_) server_->admit(std::move(socket), by, origin);
-      }));
+  return in_process_access(io_, lifeline_.guard([this](const std::shared_ptr<Channel>& channel,
+                                                       const lock::Identity& by, const std::string& origin) {
+    if (!stopped_) server_->admit(channel, by, origin);
+  }));
 }
 
 void ServerProcess::set_listed_members(std::vector<std::string> members) {

@@ -23,7 +23,7 @@ class Backend {
   Backend& operator=(const Backend&) = delete;
 
   ::redis::Shared& shared() { return shared_; }
-  // Returns a client with an in-process connection to the server.
+  // Returns a client with a channel to the server.
   std::unique_ptr<client::Driver> open_driver(const Admission& admission, client::Config config,
                                               const lock::Identity& identity);
 

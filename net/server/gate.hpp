@@ -23,8 +23,8 @@ namespace net {
 
 // How a port reaches its server from any thread.
 struct ServerAccess {
-  // Opens an in-process connection. `origin` describes the real client in the log.
-  std::function<int(const lock::Identity&, const std::string& origin)> connect = {};
+  // Opens a channel. `origin` describes the real client in the log.
+  std::function<std::shared_ptr<Channel>(const lock::Identity&, const std::string& origin)> connect = {};
   std::shared_ptr<PolicyFeed> policy = std::make_shared<PolicyFeed>();
   std::shared_ptr<RedisHooks> redis = std::make_shared<RedisHooks>();
 };
@@ -110,7 +110,7 @@ class Gate::Pass {
   // Reports the connection's incomplete requests and unsent replies, and closes it if they exceed its share.
   void set_buffered(std::size_t bytes);
 
-  // Opens in-process connections in this client's name.
+  // Opens channels in this client's name.
   Admission admission() const;
   void log_refusal(const std::string& why);
   void log_closed(const std::string& why);

@@ -1,6 +1,7 @@
 #include "net/server/server.hpp"
 
 #include <algorithm>
+#include <boost/asio/post.hpp>
 #include <functional>
 #include <netinet/in.h>
 #include <netinet/tcp.h>
@@ -49,6 +50,7 @@ Server::Server(boost::asio::io_context& io, Turn& turn, const Log& log, Security
 
 Server::~Server() {
   for (auto& [id, caller] : callers_) caller.connection->abandon();
+  for (auto& [id, client] : port_clients_) client.channel->close();
 }
 
 void Server::accept_at(Acceptor acceptor) {
@@ -56,15 +58,33 @@ void Server::accept_at(Acceptor acceptor) {
                                                   [this](Socket socket) { welcome(std::move(socket)); }));
 }
 
-void Server::admit(Socket socket, lock::Identity identity, const std::string& origin) {
-  welcome(std::move(socket), std::move(identity), origin);
+void Server::admit(const std::shared_ptr<Channel>& channel, lock::Identity identity,
+                   const std::string& origin) {
+  const auto id = last_id_ = last_id_.next();
+  // A port takes no requests to join, for which a server's certificate would have to be checked.
+  identity.is_server = false;
+  auto pass = gate_.enter(origin, {.close = [](const std::string&) {}});
+  pass->admit(identity);
+  pass->leave();
+  port_clients_.emplace(id, PortClient{channel, std::move(pass)});
+  const auto on_frame = [this, id, by = std::move(identity)](const wire::Frame& frame) {
+    ++counters_.clients.frames_in;
+    counters_.clients.bytes_in += wire::kHeaderBytes + frame.payload.size();
+    handlers_.client_frame(id, frame, by);
+  };
+  channel->start(io_, turn_, &slices_, {on_frame, [this, id] { remove_port_client(id); }});
+  channel->send(wire::encode_frame(wire::FrameType::server_hello, wire::encode(handlers_.hello())));
+}
+
+void Server::remove_port_client(host::ConnectionId id) {
+  if (port_clients_.erase(id) != 0) handlers_.client_gone(id);
 }
 
 void Server::stop_accepting() {
   for (const auto& door : listeners_) door->close();
 }
 
-void Server::welcome(Socket socket, std::optional<lock::Identity> known_as, const std::string& origin) {
+void Server::welcome(Socket socket) {
   set_no_delay(socket);
   set_keep_alive(socket, kClientSilentSecondsMax, kAskedEverySeconds);
   const auto id = last_id_ = last_id_.next();
@@ -75,11 +95,10 @@ void Server::welcome(Socket socket, std::optional<lock::Identity> known_as, cons
   ++counters_.accepted;
   auto patience = std::make_unique<Timer>(io_);
   patience->start(limits_.hello_within, [connection] { connection->close("timed out waiting for a hello"); });
-  auto pass = gate_.enter(origin.empty() ? connection->remote() : origin,
+  auto pass = gate_.enter(connection->remote(),
                           {.close = [connection](const std::string& why) { connection->close(why); }});
   auto& counted = *pass;
-  callers_.emplace(id,
-                   Caller{connection, std::move(pass), Stranger{std::move(patience), std::move(known_as)}});
+  callers_.emplace(id, Caller{connection, std::move(pass), Stranger{std::move(patience)}});
   connection->start({
       .frame = [this, id](const wire::Frame& frame) { on_frame(id, frame); },
       .ready = {},
@@ -164,9 +183,7 @@ void Server::recheck_peers() {
 void Server::on_client_hello(Caller& caller, host::ConnectionId id, const wire::Frame& frame) {
   const auto said = wire::decode_client_hello(frame.payload);
   if (!said) return caller.connection->close(said.error());
-  const auto& known_as = base::get<Stranger>(caller.as).known_as;
-  auto identity = known_as ? base::Result<lock::Identity>(*known_as)
-                           : identity_of(caller.connection->stream(), said->access_key);
+  auto identity = identity_of(caller.connection->stream(), said->access_key);
   if (!identity && !caller.connection->stream().is_tls()) return caller.connection->close(identity.error());
   auto hello = handlers_.hello();
   hello.is_full = identity && !caller.pass->admit(identity.value());
@@ -178,7 +195,7 @@ void Server::on_client_hello(Caller& caller, host::ConnectionId id, const wire::
     return caller.pass->log_refusal(identity.error());
   }
   if (hello.is_full) let_visit(id);
-  caller.as = Client{std::move(identity).value(), hello.is_full, known_as.has_value()};
+  caller.as = Client{std::move(identity).value(), hello.is_full};
   if (gate_.admitted() <= kClientsWithBuffersMax) caller.connection->keep_buffers();
   caller.connection->count_in(counters_.clients);
 }
@@ -253,13 +270,15 @@ void Server::on_closed(host::ConnectionId id, Connection::Ended ended, const std
               caller.mapped().as);
 }
 
-bool Server::is_in_process(host::ConnectionId id) const {
-  const auto caller = callers_.find(id);
-  const auto* client = caller == callers_.end() ? nullptr : base::get_if<Client>(&caller->second.as);
-  return client != nullptr && client->is_in_process;
-}
-
 void Server::send(host::ConnectionId to, std::string frame) {
+  if (const auto client = port_clients_.find(to); client != port_clients_.end()) {
+    // The channel holds requests back long before this. Only a watch goes on sending to a stalled port.
+    if (client->second.channel->unread() > limits_.clients_held_bytes_max)
+      return close(to, "the port is not reading its replies");
+    ++counters_.clients.frames_out;
+    counters_.clients.bytes_out += frame.size();
+    return client->second.channel->send(frame);
+  }
   const auto caller = callers_.find(to);
   if (caller == callers_.end()) return;
   auto& connection = *caller->second.connection;
@@ -269,6 +288,11 @@ void Server::send(host::ConnectionId to, std::string frame) {
 }
 
 void Server::close(host::ConnectionId id, const std::string& why) {
+  if (const auto client = port_clients_.find(id); client != port_clients_.end()) {
+    client->second.pass->log_closed(why);
+    client->second.channel->close();
+    return boost::asio::post(io_, lifeline_.guard([this, id] { remove_port_client(id); }));
+  }
   const auto caller = callers_.find(id);
   if (caller != callers_.end()) caller->second.connection->close(why);
 }
@@ -277,8 +301,11 @@ void Server::refused(host::ConnectionId id, const lock::Refused& refusal) {
   using enum lock::RefusalKind;
   const auto kind = refusal.kind();
   const bool is_logged = kind == unauthenticated || kind == forbidden || kind == quota || kind == capacity;
-  const auto caller = callers_.find(id);
-  if (is_logged && caller != callers_.end()) caller->second.pass->log_refusal(refusal.text());
+  if (!is_logged) return;
+  if (const auto caller = callers_.find(id); caller != callers_.end())
+    caller->second.pass->log_refusal(refusal.text());
+  if (const auto client = port_clients_.find(id); client != port_clients_.end())
+    client->second.pass->log_refusal(refusal.text());
 }
 
 std::vector<lock::Metric> Server::metrics() const {

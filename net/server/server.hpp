@@ -22,6 +22,7 @@
 #include "net/server/gate.hpp"
 #include "net/server/listener.hpp"
 #include "net/tls/security.hpp"
+#include "net/transport/channel.hpp"
 #include "net/transport/connection.hpp"
 #include "net/transport/turn.hpp"
 
@@ -63,12 +64,12 @@ class Server final : public host::Clients {
   void send(host::ConnectionId to, std::string frame) override;
   void close(host::ConnectionId connection, const std::string& why) override;
   void refused(host::ConnectionId connection, const lock::Refused& refusal) override;
-  bool is_in_process(host::ConnectionId id) const override;
+  bool is_in_process(host::ConnectionId id) const override { return port_clients_.contains(id); }
 
   // Lets callers in there, too.
   void accept_at(Acceptor acceptor);
-  // A client of which this process has made sure itself who it is.
-  void admit(Socket socket, lock::Identity identity, const std::string& origin);
+  // Serves a client whose identity a port of this process has checked. That port also limits their number.
+  void admit(const std::shared_ptr<Channel>& channel, lock::Identity identity, const std::string& origin);
   // Nobody is let in any more; who is there is served on.
   void stop_accepting();
   // Closes the peer connections that a change of rules or members no longer allows.
@@ -79,8 +80,7 @@ class Server final : public host::Clients {
  private:
   struct Stranger {
     std::unique_ptr<Timer> patience;
-    std::optional<lock::Identity> known_as = {};  // of whom admit() has told
-    std::optional<lock::Refused> refusal = {};    // the reply to its requests, if its certificate is unusable
+    std::optional<lock::Refused> refusal = {};  // the reply to its requests, if its certificate is unusable
   };
   struct Peer {
     host::NodeId id;
@@ -89,7 +89,6 @@ class Server final : public host::Clients {
   struct Client {
     lock::Identity identity;
     bool is_visitor = false;
-    bool is_in_process = false;
   };
   struct Caller {
     std::shared_ptr<Connection> connection;
@@ -97,7 +96,13 @@ class Server final : public host::Clients {
     base::Variant<Stranger, Peer, Client> as = Stranger{};
   };
 
-  void welcome(Socket socket, std::optional<lock::Identity> known_as = {}, const std::string& origin = {});
+  struct PortClient {
+    std::shared_ptr<Channel> channel;
+    std::unique_ptr<Gate::Pass> pass;  // only for the log
+  };
+
+  void welcome(Socket socket);
+  void remove_port_client(host::ConnectionId id);
   void on_frame(host::ConnectionId id, const wire::Frame& frame);
   void on_closed(host::ConnectionId id, Connection::Ended ended, const std::string& why);
   void on_hello(Caller& caller, host::ConnectionId id, const wire::Frame& frame);
@@ -124,6 +129,7 @@ class Server final : public host::Clients {
   // A client's id here is its ConnectionId; strangers and peers share the numbers. Never walked through to
   // decide anything.
   std::unordered_map<host::ConnectionId, Caller> callers_;
+  std::unordered_map<host::ConnectionId, PortClient> port_clients_;
   std::map<host::NodeId, host::ConnectionId> peers_;  // the newest connection of each
   std::set<host::ConnectionId> visitors_;             // the oldest first
   struct Counters {

@@ -9,10 +9,11 @@
 
 namespace net {
 
+class Channel;
 class CredentialSource;
 
-// Opens an in-process connection with the given identity, which the server trusts without a proof.
-using Admission = std::function<int(const lock::Identity&)>;
+// Opens a channel to the server with the given identity, which the server trusts without a proof.
+using Admission = std::function<std::shared_ptr<Channel>(const lock::Identity&)>;
 
 struct Security {
   std::shared_ptr<CredentialSource> credentials = {};  // null if TLS is off
@@ -20,8 +21,8 @@ struct Security {
   bool plain_too = false;
   // A client sends this key over TLS and Unix sockets, never over plain TCP.
   std::string access_key = {};
-  // A client inside the server's process uses this to get a connected socket in place of any endpoint.
-  std::function<int()> connect_in_process = {};
+  // A client inside the server's process uses this to get a channel in place of any endpoint.
+  std::function<std::shared_ptr<Channel>()> connect_in_process = {};
 };
 
 }  // namespace net

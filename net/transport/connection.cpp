@@ -122,13 +122,9 @@ void Connection::on_read(const boost::system::error_code& error, std::size_t byt
   if (!open_) return;
   if (on_input_) on_input_(reader_.buffered() > 0);
   // A client may leave its connection open for ever, so its buffer stays small.
-  // So does that of a local client, because the HTTP and Redis ports have one for each of their connections.
-  const auto may_grow = [&] {
-    if (bytes < kClientInputBytesMax) return true;
-    return bytes < kInputBytesMax && payload_max_ > wire::kClientPayloadBytesMax &&
-           !is_local(stream_.socket());
-  };
-  if (bytes == input_.size() && may_grow()) input_.assign(bytes * 2, '\0');
+  const bool is_client = payload_max_ <= wire::kClientPayloadBytesMax;
+  if (bytes == input_.size() && bytes < (is_client ? kClientInputBytesMax : kInputBytesMax))
+    input_.assign(bytes * 2, '\0');
   read();
 }
 

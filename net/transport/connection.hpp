@@ -17,7 +17,7 @@
 
 namespace net {
 
-class Connection : public std::enable_shared_from_this<Connection> {
+class Connection : public Turn::Output, public std::enable_shared_from_this<Connection> {
  public:
   // Who ended it: this side, for a reason, or the other side or the network. `no_tls`: this side has dialled
   // with TLS, and the other one speaks none. `certificate_refused`: the other side has refused this side's
@@ -50,7 +50,7 @@ class Connection : public std::enable_shared_from_this<Connection> {
   // After the end of the connection: dropped.
   void send(std::string_view frame);
   // Starts writing what was sent, unless a write is under way.
-  void flush();
+  void flush() override;
   // Something has come that this process has not got round to.
   bool has_unread() const;
   // Bytes that the kernel has not taken yet.

@@ -3,11 +3,9 @@
 #include <boost/asio/post.hpp>
 #include <utility>
 
-#include "net/transport/connection.hpp"
-
 namespace net {
 
-void Turn::has_output(std::shared_ptr<Connection> connection) {
+void Turn::has_output(std::shared_ptr<Output> connection) {
   if (waiting_.empty() && !under_way_) boost::asio::post(io_, lifeline_.guard([this] { flush(); }));
   waiting_.push_back(std::move(connection));
 }

@@ -9,14 +9,18 @@
 
 namespace net {
 
-class Connection;
-
 class Turn {
  public:
+  class Output {
+   public:
+    virtual ~Output() = default;
+    virtual void flush() = 0;
+  };
+
   explicit Turn(boost::asio::io_context& io) : io_(io) {}
 
   // The connection has output that nobody is writing. Flushed by end(), or, outside begin() and end(), soon.
-  void has_output(std::shared_ptr<Connection> connection);
+  void has_output(std::shared_ptr<Output> connection);
 
   void begin() { under_way_ = true; }
   void end();
@@ -25,8 +29,8 @@ class Turn {
   void flush();
 
   boost::asio::io_context& io_;
-  std::vector<std::shared_ptr<Connection>> waiting_;
-  std::vector<std::shared_ptr<Connection>> flushing_;
+  std::vector<std::shared_ptr<Output>> waiting_;
+  std::vector<std::shared_ptr<Output>> flushing_;
   bool under_way_ = false;
   base::Lifeline lifeline_;
 };

@@ -10,7 +10,7 @@ namespace {
 
 constexpr base::ClusterId kLocalCluster(7);
 constexpr base::NodeId kLocalNode(1);
-constexpr std::size_t kHandlersMax = 2'000;
+constexpr std::size_t kHandlersMax = 200'000;  // of both sides, for all requests of one input
 
 node::Node lone_node() {
   node::Config config;
@@ -48,37 +48,29 @@ LocalServer::LocalServer() : node_(lone_node()) {
 }
 
 net::Admission LocalServer::admission() {
-  return [this](const lock::Identity&) { return links_.emplace_back().socket.other_end(); };
+  return [this](const lock::Identity&) {
+    const auto ends = net::Channel::open();
+    auto& channel = *channels_.emplace_back(ends.server);
+    channel.start(io_, turn_, nullptr,
+                  {std::bind_front(&LocalServer::serve, this, std::ref(channel)), [] {}});
+    const wire::ServerHello hello{
+        .cluster = kLocalCluster, .node = kLocalNode, .newest = base::kLevelNewest, .version = "0"};
+    channel.send(wire::encode_frame(wire::FrameType::server_hello, wire::encode(hello)));
+    return ends.client;
+  };
 }
 
 void LocalServer::settle() {
-  for (bool is_busy = true; is_busy;) {
-    io_.restart();
-    std::size_t handlers = 0;
-    // A front end that spins while it waits for the server never runs out of handlers.
-    while (io_.poll_one() > 0) CHECK(++handlers < kHandlersMax);
-    is_busy = handlers > 0;
-    for (auto& link : links_) is_busy |= serve(link);
-  }
+  io_.restart();
+  // A front end that spins while it waits for the server never runs out of handlers.
+  for (std::size_t handlers = 0; io_.poll_one() > 0;) CHECK(++handlers < kHandlersMax);
 }
 
 // value() throws where the front end has sent what a server cannot read.
-bool LocalServer::serve(Link& link) {
-  std::string received;
-  if (!link.socket.transfer(received)) return false;
-  link.reader.feed(received);
-  while (const auto frame = link.reader.next().value()) {
-    if (frame->type == wire::FrameType::client_hello) {
-      const wire::ServerHello hello{
-          .cluster = kLocalCluster, .node = kLocalNode, .newest = base::kLevelNewest, .version = "0"};
-      link.socket.send(wire::encode_frame(wire::FrameType::server_hello, wire::encode(hello)));
-      continue;
-    }
-    auto request = wire::decode_request(frame->payload, frame->level).value();
-    calls_.push_back({&link, request.call});
-    step(node::Submitted{node::Ticket(calls_.size()), std::move(request.request), request.consistency});
-  }
-  return true;
+void LocalServer::serve(net::Channel& channel, const wire::Frame& frame) {
+  auto request = wire::decode_request(frame.payload, frame.level).value();
+  calls_.push_back({&channel, request.call});
+  step(node::Submitted{node::Ticket(calls_.size()), std::move(request.request), request.consistency});
 }
 
 void LocalServer::step(node::Input input) {
@@ -90,7 +82,7 @@ void LocalServer::step(node::Input input) {
     if (effects.write) inputs.emplace_back(node::Durable{effects.write->id});
     for (const auto& [ticket, reply] : effects.responses) {
       const auto& call = calls_.at(ticket.value - 1);
-      call.link->socket.send(
+      call.channel->send(
           wire::encode_frame(wire::FrameType::reply, wire::encode(wire::ServerReply{call.number, reply})));
     }
   }

@@ -2,11 +2,13 @@
 #pragma once
 
 #include <boost/asio/io_context.hpp>
-#include <list>
+#include <memory>
+#include <vector>
 
 #include "core/node/node.hpp"
 #include "core/wire/frame.hpp"
 #include "net/tls/security.hpp"
+#include "net/transport/channel.hpp"
 
 namespace fuzz {
 
@@ -39,22 +41,19 @@ class LocalServer {
   void settle();
 
  private:
-  struct Link {
-    SocketEnd socket;
-    wire::FrameReader reader{wire::kClientPayloadBytesMax};
-  };
   struct Call {
-    Link* link;
+    net::Channel* channel;
     std::uint64_t number;
   };
 
-  bool serve(Link& link);
+  void serve(net::Channel& channel, const wire::Frame& frame);
   void step(node::Input input);
 
   node::Node node_;
-  std::list<Link> links_;
   std::vector<Call> calls_;  // by ticket, from 1
   boost::asio::io_context io_{1};
+  net::Turn turn_{io_};
+  std::vector<std::shared_ptr<net::Channel>> channels_;
 };
 
 }  // namespace fuzz

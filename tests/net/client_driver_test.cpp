@@ -332,17 +332,46 @@ TEST(ClientDriver, ReportsNoClusterMismatchAfterItWasDestroyed) {
   EXPECT_TRUE(reported);
 }
 
-TEST(ClientDriver, ClosesAnInProcessSocketUnusedIfItIsDestroyedBeforeConnecting) {
-  std::array<int, 2> ends{};
-  ASSERT_EQ(::socketpair(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0, ends.data()), 0);
+TEST(ClientDriver, ClosesAChannelUnusedIfItIsDestroyedBeforeTheHello) {
   boost::asio::io_context io;
+  Turn turn(io);
+  const auto ends = Channel::open();
+  bool is_closed = false;
+  ends.server->start(io, turn, nullptr,
+                     {[](const wire::Frame&) { ADD_FAILURE(); }, [&] { is_closed = true; }});
   Security security;
-  security.connect_in_process = [&] { return ends[0]; };
+  security.connect_in_process = [&] { return ends.client; };
   ClientDriver(io, config({"this server"}), security).begin(kAcquire, 10s, [](const client::Finished&) {});
   io.poll();
-  char byte = 0;
-  EXPECT_EQ(::recv(ends[1], &byte, 1, MSG_DONTWAIT), 0);
-  ::close(ends[1]);
+  EXPECT_TRUE(is_closed);
+}
+
+TEST(ClientDriver, HoldsRequestsBackWhileTheServerTakesNoneFromItsChannel) {
+  boost::asio::io_context io, stalled;
+  Turn turn(stalled);
+  const auto ends = Channel::open();
+  std::size_t received = 0;
+  ends.server->start(stalled, turn, nullptr,
+                     {[&](const wire::Frame&) { ++received; }, [] { ADD_FAILURE(); }});
+  const wire::ServerHello hello{.cluster = {}, .node = {}, .newest = base::kLevelNewest, .version = "0"};
+  ends.server->send(wire::encode_frame(wire::FrameType::server_hello, wire::encode(hello)));
+  ends.server->flush();
+  Security security;
+  security.connect_in_process = [&] { return ends.client; };
+  auto patient = config({"this server"});
+  patient.first_reply_timeout = patient.reply_timeout = 1h;
+  ClientDriver driver(io, patient, security);
+  constexpr std::size_t kRequests = 20, kBytes = 512u << 10;
+  for (std::size_t i = 0; i < kRequests; ++i)
+    driver.begin(lock::Query(lock::GetStatus{std::string(kBytes, 'x')}), {}, [](const client::Finished&) {});
+  io.poll();
+  EXPECT_GE(ends.client->unread(), Channel::kWindowBytes);
+  EXPECT_LE(ends.client->unread(), Channel::kWindowBytes + kBytes);
+  EXPECT_TRUE(run_until(io, [&] {
+    stalled.restart();
+    stalled.poll();
+    return received == kRequests;
+  }));
 }
 
 TEST(ClientDriver, AsksNoOtherServerWhereAllEndpointsAreMembers) {

@@ -2,6 +2,7 @@
 #include "net/os/timer.hpp"
 
 #include <array>
+#include <boost/asio/ip/tcp.hpp>
 #include <gtest/gtest.h>
 #include <memory>
 #include <sys/socket.h>
@@ -68,11 +69,12 @@ TEST_F(ExpiredTimer, KeepsItsCallbackAliveWhileThatDestroysIt) {
 }
 
 TEST(HelloTimeout, SparesAClientWhoseHelloWasAcceptedInTheSameTurn) {
-  std::array<int, 2> ends{};
-  ASSERT_EQ(::socketpair(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0, ends.data()), 0);
-  const auto hello = wire::encode_frame(wire::FrameType::client_hello, {});
-  ASSERT_EQ(::write(ends[1], hello.data(), hello.size()), std::ssize(hello));
   boost::asio::io_context io;
+  using boost::asio::ip::tcp;
+  tcp::acceptor acceptor(io, {boost::asio::ip::address_v4::loopback(), 0});
+  tcp::socket client(io);
+  client.connect(acceptor.local_endpoint());
+  client.send(boost::asio::buffer(wire::encode_frame(wire::FrameType::client_hello, {})));
   Turn turn(io);
   const Log log("test", Verbosity::errors);
   bool greeted = false, closed = false;
@@ -85,11 +87,10 @@ TEST(HelloTimeout, SparesAClientWhoseHelloWasAcceptedInTheSameTurn) {
   PeerTransport transport(io, turn, log, {});
   peers::Peers peers(transport, {}, nullptr, {}, {}, {});
   Server server(io, turn, log, {}, {.hello_within = 0s}, std::move(handlers), peers);
-  server.admit(Socket(io, Socket::protocol_type(AF_UNIX, 0), ends[0]), {}, "a client");
+  server.accept_at(Acceptor(std::move(acceptor)));
   io.poll();
   EXPECT_TRUE(greeted);
   EXPECT_FALSE(closed);
-  ::close(ends[1]);
 }
 
 }  // namespace

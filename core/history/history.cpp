@@ -1,5 +1,6 @@
 #include "core/history/history.hpp"
 
+#include <algorithm>
 #include <utility>
 
 #include "core/base/check.hpp"
@@ -76,6 +77,17 @@ bool ended_by_pause(const Recorded& recorded) {
   return once && once->wait && refused && refused->code == lock::Code::job_paused;
 }
 
+// Describes an Acquire or a Once that gave up waiting. Returns nullopt if the history needs no line for it.
+std::optional<Recorded> given_up(Recorded waited, std::int64_t end_ns) {
+  const auto* operation = base::get_if<lock::Operation>(&waited.question);
+  const auto* acquire = base::get_if<lock::Acquire>(operation);
+  const auto* once = base::get_if<lock::Once>(operation);
+  if (!(acquire && acquire->wait) && !(once && once->wait)) return std::nullopt;
+  waited.end_ns = end_ns;
+  waited.reply = lock::Held{};
+  return waited;
+}
+
 // A request may have stood before others until it was refused: if its account lost the right, if it was
 // detached and its session expired, or if its job was paused.
 std::optional<Recorded> ended_in_line(const Recorded& recorded) {
@@ -126,22 +138,56 @@ std::optional<std::string> history_line(const Recorded& recorded) {
   return std::move(lines.front());
 }
 
-Recorded given_back(const Recorded& taken, const Undone& undone, std::int64_t granted_ns) {
-  const auto& operation = base::get<lock::Operation>(taken.question);
-  Recorded leave{taken.client, lock::Operation(lock::Leave{}), granted_ns, std::nullopt, std::nullopt};
-  leave.left = Grant{names_granted(operation, undone.names), undone.token};
-  leave.asker = taken.asker;
-  return leave;
+bool Recorder::record(Recorded call, const Finished& finished, std::int64_t end_ns,
+                      std::optional<LateGrant> late) {
+  if (finished.undone) {
+    const LateGrant own{std::max(finished.undone->granted.since_origin.count(), call.start_ns)};
+    record_late_grant(std::move(call), finished, late.value_or(own));
+    return false;
+  }
+  if (base::holds_alternative<TimedOut>(finished.outcome)) {
+    if (const auto waited = given_up(std::move(call), end_ns)) add(*waited);
+    return true;
+  }
+  if (const auto* reply = base::get_if<lock::Reply>(&finished.outcome)) {
+    call.end_ns = end_ns;
+    call.reply = *reply;
+  }
+  add(call);
+  return !is_unknown(call);
 }
 
-std::optional<Recorded> given_up(Recorded waited, std::int64_t end_ns) {
-  const auto* operation = base::get_if<lock::Operation>(&waited.question);
-  const auto* acquire = operation ? base::get_if<lock::Acquire>(operation) : nullptr;
-  const auto* once = operation ? base::get_if<lock::Once>(operation) : nullptr;
-  if (!(acquire && acquire->wait) && !(once && once->wait)) return std::nullopt;
-  waited.end_ns = end_ns;
-  waited.reply = lock::Held{};
-  return waited;
+void Recorder::record_late_grant(Recorded call, const Finished& finished, LateGrant late) {
+  const Undone& undone = *finished.undone;
+  const auto& operation = base::get<lock::Operation>(call.question);
+  const auto* acquire = base::get_if<lock::Acquire>(&operation);
+  // The client does not learn which attempt a run was, so the outcome of a Once stays unknown.
+  if (acquire != nullptr) {
+    lock::Granted granted{undone.token, {}, true};
+    granted.names = undone.names;
+    granted.entries = undone.entries;
+    call.end_ns = late.granted_ns;
+    call.reply = std::move(granted);
+  }
+  add(call);
+  const auto names = names_granted(operation, undone.names);
+  // A TimedOut does not tell whether the hold was still there, so the outcome of the Leave is unknown.
+  const bool has_left = base::holds_alternative<TimedOut>(finished.outcome);
+  if (has_left)
+    add({call.client,
+         lock::Operation(lock::Leave{}),
+         late.granted_ns,
+         {},
+         {},
+         Grant{names, undone.token},
+         call.asker});
+  // A re-acquisition ends with the maximum hold of the first grant.
+  const bool ends_by_itself = acquire != nullptr
+                                  ? acquire->max_hold || acquire->detached || undone.entries > 1
+                                  : base::get<lock::Once>(operation).max_hold.has_value();
+  const bool was_held = has_left && !ends_by_itself && !late.may_have_ended;
+  for (const auto& name : names)
+    add_expiry(call.client, name, undone.token, was_held ? late.granted_ns : call.start_ns, !has_left);
 }
 
 std::string expiry_line(std::uint64_t client, const std::string& name, lock::Token token,

@@ -51,9 +51,9 @@
 //   ["add", KEY, N]    add to a whole number, to none as to 0; in `ret` N is the sum
 // sim/check/histories.md describes the expiry of a write, and the steps "exists" and "range".
 //
-// release, break, renew, check and expire are one line, under the name they were asked with, and concern every
-// name of the hold. A downgrade concerns one name. A leave is a line a name. The `value` of a record or a job
-// that is no UTF-8 is written like that of a key.
+// release, break, renew, check and expire are one line, under the name they were asked with, and concern
+// every name of the hold. A downgrade concerns one name. A leave is a line a name. The `value` of a record or
+// a job that is no UTF-8 is written like that of a key.
 #pragma once
 
 #include <cstdint>
@@ -78,10 +78,6 @@ struct Asker {
 };
 
 // One question from call to outcome, on one clock for all clients of a history.
-//
-// Of a Finished with `undone` the caller records two: the Acquire or Once as Granted that token, from its
-// start to undone.granted; then with TimedOut what given_back() makes of it, with SessionExpired an expiry of
-// each of its names from its start.
 struct Recorded {
   std::uint64_t client = 0;  // after an unknown outcome the next operation gets a new one
   Question question;
@@ -97,13 +93,29 @@ struct Recorded {
 // session that has expired, whose hold others may have seen.
 bool is_unknown(const Recorded& recorded);
 
-// The Leave by which the client gave back what `taken`, an Acquire or a Once, had been granted unwanted. Its
-// outcome is unknown: a TimedOut does not tell whether the hold was still there, or broken or over before.
-Recorded given_back(const Recorded& taken, const Undone& undone, std::int64_t granted_ns);
+// Decides which operations a call leaves in a history. The simulator, `lockctl --history` and `lockctl bench`
+// differ only in where they write them.
+class Recorder {
+ public:
+  // Describes a grant that arrived after its call was given up, and that the client has given back.
+  struct LateGrant {
+    std::int64_t granted_ns = 0;
+    bool may_have_ended = true;  // Another client may have ended the hold before.
+  };
 
-// An Acquire or a Once that gave up waiting, and was never granted: until then it stood before others.
-// Returns nullopt if the history needs no line for it.
-std::optional<Recorded> given_up(Recorded waited, std::int64_t end_ns);
+  virtual ~Recorder() = default;
+  // `call` has no end yet. Returns false if an operation of unknown outcome was added; the client then needs
+  // a new number.
+  bool record(Recorded call, const Finished& finished, std::int64_t end_ns,
+              std::optional<LateGrant> late = {});
+  virtual void add(const Recorded& recorded) = 0;
+
+ private:
+  // The arguments are those of expiry_line().
+  virtual void add_expiry(std::uint64_t client, const std::string& name, lock::Token token,
+                          std::int64_t start_ns, bool closed) = 0;
+  void record_late_grant(Recorded call, const Finished& finished, LateGrant late);
+};
 
 // Without their newlines; none for what constrains no history (TimedOut, refused, NotLeader, CloseSession,
 // Cancel, GetHealth, List, Watch, a read of unknown outcome). `next_line`: the number of the first of them in

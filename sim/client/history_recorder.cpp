@@ -5,13 +5,9 @@
 
 #include "core/api/footprint.hpp"
 #include "core/base/check.hpp"
-#include "core/base/overload.hpp"
-#include "core/client/fit.hpp"
 #include "sim/check/history/history_file.hpp"
 
 namespace sim {
-
-using base::Overload;
 
 namespace {
 
@@ -67,68 +63,28 @@ bool History::finish(OperationNumber number, const client::Finished& finished, T
   auto recorded = node.mapped();
   const bool stale = stale_.erase(number) != 0;
   const auto stood = queued_.extract(number);
-  if (finished.undone) {
-    finish_undone(std::move(recorded), finished, unwanted);
-    return true;
+  const auto* reply = finished.undone ? nullptr : base::get_if<lock::Reply>(&finished.outcome);
+  // A waiter's status read may show another name of its request.
+  if (const auto* view = base::get_if<lock::NameView>(reply))
+    recorded.question = lock::Query(lock::GetStatus{view->name});
+  if (reply != nullptr && stood && stood.mapped()) recorded.queued_ns = stood.mapped()->count();
+  if (!stale || !base::holds_alternative<lock::Query>(recorded.question)) {
+    const LateGrant late{unwanted.granted.count(), unwanted.may_be_over};
+    return record(std::move(recorded), finished, now.count(), late) || finished.undone;
   }
-  return base::visit(Overload{
-                        [&](const lock::Reply& reply) {
-                          recorded.end_ns = now.count();
-                          recorded.reply = reply;
-                          // A waiter's status read may show another name of its request.
-                          if (const auto* view = base::get_if<lock::NameView>(&reply))
-                            recorded.question = lock::Query(lock::GetStatus{view->name});
-                          if (!stale) {
-                            if (stood && stood.mapped()) recorded.queued_ns = stood.mapped()->count();
-                            add(recorded);
-                          } else if (const auto line = client::history_line(recorded);
-                                     line && is_modeled(recorded)) {
-                            stale_lines_ += *line + "\n";
-                            tell(*line, " (stale)");
-                          }
-                          return !client::is_unknown(recorded);
-                        },
-                        [&](const client::TimedOut&) {
-                          if (const auto waited = client::given_up(recorded, now.count())) add(*waited);
-                          return true;
-                        },
-                        [&](const client::Unknown&) {
-                          if (!stale) add(recorded);
-                          return false;
-                        },
-                    },
-                    finished.outcome);
+  if (reply == nullptr) return base::holds_alternative<client::TimedOut>(finished.outcome);
+  recorded.end_ns = now.count();
+  recorded.reply = *reply;
+  if (const auto line = client::history_line(recorded); line && is_modeled(recorded)) {
+    stale_lines_ += *line + "\n";
+    tell(*line, " (stale)");
+  }
+  return true;
 }
 
-// Which attempt an unwanted run was, nobody has learnt.
-void History::finish_undone(client::Recorded recorded, const client::Finished& finished, Unwanted unwanted) {
-  const auto& undone = *finished.undone;
-  const auto& operation = base::get<lock::Operation>(recorded.question);
-  if (!base::holds_alternative<lock::Once>(operation)) {
-    recorded.end_ns = unwanted.granted.count();
-    lock::Granted granted{undone.token, {}, true};
-    granted.names = undone.names;
-    granted.entries = undone.entries;
-    recorded.reply = std::move(granted);
-  }
-  add(recorded);
-  const auto* acquire = base::get_if<lock::Acquire>(&operation);
-  const bool timed_out = base::holds_alternative<client::TimedOut>(finished.outcome);
-  if (timed_out) add(client::given_back(recorded, undone, unwanted.granted.count()));
-  // One that was broken before keeps its names until its lease ends, and a detached one's lease may be over
-  // before its client hears of it: that, too, nobody has told.
-  // A re-acquisition ends with the maximum hold of the first grant.
-  const bool ends_alone = acquire ? acquire->max_hold || acquire->detached || undone.entries > 1
-                                  : base::get<lock::Once>(operation).max_hold.has_value();
-  const bool known_to_stand = timed_out && !ends_alone && !unwanted.may_be_over;
-  for (const auto& name : client::names_granted(operation, undone.names))
-    expire(recorded.client, name, undone.token, known_to_stand ? unwanted.granted : Time(recorded.start_ns),
-           !timed_out);
-}
-
-void History::expire(std::uint64_t client, const std::string& name, lock::Token token, Time from,
-                     bool closed) {
-  if (is_modeled(name)) add(client::expiry_line(client, name, token, from.count(), closed));
+void History::add_expiry(std::uint64_t client, const std::string& name, lock::Token token,
+                         std::int64_t start_ns, bool closed) {
+  if (is_modeled(name)) add(client::expiry_line(client, name, token, start_ns, closed));
 }
 
 void History::expire_at(std::uint64_t client, const std::string& name, lock::Token token, Time deadline) {

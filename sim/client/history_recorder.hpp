@@ -19,7 +19,7 @@ namespace sim {
 
 using OperationNumber = std::uint64_t;
 
-class History {
+class History final : private client::Recorder {
  public:
   // The history omits invalid names and those that end like this, which malformed requests use.
   static constexpr std::string_view kUnmodeledSuffix = "/unmodeled";
@@ -52,7 +52,9 @@ class History {
   bool finish(OperationNumber operation, const client::Finished& finished, Time now, Unwanted unwanted);
   // What is still open stays so: its outcome is unknown.
   void expire(std::uint64_t client, const std::string& name, lock::Token token, Time from,
-              bool closed = false);
+              bool closed = false) {
+    add_expiry(client, name, token, from.count(), closed);
+  }
   // Like expire(), for a lease that ends in the future. A later call for the same hold can extend it.
   void expire_at(std::uint64_t client, const std::string& name, lock::Token token, Time deadline);
 
@@ -67,16 +69,17 @@ class History {
   const std::string& stale_text() const { return stale_lines_; }
 
  private:
-  void add(const client::Recorded& recorded);
+  void add(const client::Recorded& recorded) override;
   void add(const std::string& line);
-  void finish_undone(client::Recorded recorded, const client::Finished& finished, Unwanted unwanted);
+  void add_expiry(std::uint64_t client, const std::string& name, lock::Token token, std::int64_t start_ns,
+                  bool closed) override;
   void tell(const std::string& line, const char* remark);
 
   const Queue& queue_;
   Trace& trace_;
   std::vector<std::string> names_;  // of the clients, by their numbers from 1
   std::map<OperationNumber, client::Recorded> open_;
-  std::set<OperationNumber> stale_;  // of those that are open
+  std::set<OperationNumber> stale_;                        // of those that are open
   std::map<OperationNumber, std::optional<Time>> queued_;  // nullopt: withdrawn
   std::map<std::tuple<std::uint64_t, std::string, lock::Token>, Time> deadlines_;
   OperationNumber last_ = 0;

@@ -16,17 +16,22 @@ class Mixed : public LoadClient {
         id_(seed),
         prefix_(std::move(prefix)),
         names_(names),
-        recorder_(history) {}
+        history_(history),
+        number_(history ? history->new_client() : 0) {}
 
-  ~Mixed() override { recorder_.end(); }
+  ~Mixed() override {
+    if (pending_) history_->add(*pending_);
+  }
 
  private:
   using Then = void (Mixed::*)(const client::Finished&);
 
   void ask(const client::Question& question, base::Duration within, Then then) {
-    recorder_.begin(question, net::now());
+    if (history_) pending_ = client::Recorded{number_, question, net::now().since_origin.count(), {}, {}};
     driver_.begin(question, within, [this, then](const client::Finished& finished) {
-      recorder_.finish(finished, net::now());
+      if (pending_ &&
+          !history_->record(*std::exchange(pending_, {}), finished, net::now().since_origin.count()))
+        number_ = history_->new_client();
       count(finished);
       (this->*then)(finished);
     });
@@ -85,8 +90,8 @@ class Mixed : public LoadClient {
 
   void released(const client::Finished& finished) {
     const bool released = reply_of<lock::Released>(finished) != nullptr;
-    if (!released && !base::holds_alternative<client::Unknown>(finished.outcome))
-      recorder_.expire(name_, token_, stands_until_);
+    if (history_ && !released && !base::holds_alternative<client::Unknown>(finished.outcome))
+      history_->add_expiry(number_, name_, token_, stands_until_.since_origin.count(), false);
     if (released && samples_.measuring) {
       const auto now = net::now();
       samples_.add(now, now - asked_, granted_ - asked_);
@@ -102,7 +107,9 @@ class Mixed : public LoadClient {
   std::uint64_t written_ = 0;
   std::string prefix_;
   std::uint64_t names_;
-  Recorder recorder_;
+  HistoryFile* history_;  // null if nothing is recorded
+  std::uint64_t number_;
+  std::optional<client::Recorded> pending_;
 
   std::string name_;
   lock::Token token_;

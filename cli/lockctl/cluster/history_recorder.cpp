@@ -91,9 +91,8 @@ void HistoryRecorder::finish(const client::Question& question, base::Instant beg
   if (client_ == 0) return;
   const auto end_ns = ns(net::now());
   client::Recorded recorded{client_, question, ns(begun), std::nullopt, std::nullopt, {}, asker_};
-  if (finished.undone) return undone(std::move(recorded), finished);
-  if (base::holds_alternative<client::TimedOut>(finished.outcome)) {
-    if (const auto waited = client::given_up(recorded, end_ns)) add(*waited);
+  if (finished.undone || base::holds_alternative<client::TimedOut>(finished.outcome)) {
+    if (!record(std::move(recorded), finished, end_ns)) client_ = new_number();
     return;
   }
   if (const auto* reply = base::get_if<lock::Reply>(&finished.outcome)) {
@@ -142,9 +141,7 @@ void HistoryRecorder::granted(const client::Recorded& taken, std::optional<base:
   const auto* acquire = base::get_if<lock::Acquire>(operation);
   const bool detached = acquire && acquire->detached;
   const auto from = stands_until ? ns(*stands_until) : taken.start_ns;
-  std::vector<std::string> lines;
-  lines.push_back(client::expiry_line(client_, names.front(), grant->token, from));
-  write(lines);
+  add_expiry(client_, names.front(), grant->token, from, false);
   if (!detached) bound_.push_back({names, grant->token});
 }
 
@@ -160,31 +157,9 @@ void HistoryRecorder::closed(const client::Recorded& close) {
   if (!close.reply) client_ = new_number();
 }
 
-// A grant that nobody wanted any more, and that is over: two operations to everybody else.
-void HistoryRecorder::undone(client::Recorded taken, const client::Finished& finished) {
-  // Which attempt it was is not told: what became of it stays open.
-  if (base::holds_alternative<lock::Once>(base::get<lock::Operation>(taken.question))) {
-    add(taken);
-    client_ = new_number();
-    return;
-  }
-  const auto granted_ns = std::max(ns(finished.undone->granted), taken.start_ns);
-  taken.end_ns = granted_ns;
-  lock::Granted grant;
-  grant.token = finished.undone->token;
-  grant.waited = true;
-  grant.names = finished.undone->names;
-  taken.reply = grant;
-  add(taken);
-  if (base::holds_alternative<client::TimedOut>(finished.outcome)) {
-    add(client::given_back(taken, *finished.undone, granted_ns));
-    client_ = new_number();
-    return;
-  }
-  std::vector<std::string> lines;
-  for (const auto& name : client::names_granted(base::get<lock::Operation>(taken.question), grant.names))
-    lines.push_back(client::expiry_line(client_, name, grant.token, taken.start_ns));
-  write(lines);
+void HistoryRecorder::add_expiry(std::uint64_t client, const std::string& name, lock::Token token,
+                                 std::int64_t start_ns, bool closed) {
+  write({client::expiry_line(client, name, token, start_ns, closed)});
 }
 
 }  // namespace lockctl

@@ -18,10 +18,10 @@ namespace lockctl {
 base::Status begin_history(const std::string& path, const std::string& origin);
 
 // One client's part: which operations it began, and what it holds by them. Without a file it records nothing.
-class HistoryRecorder {
+class HistoryRecorder final : private client::Recorder {
  public:
   HistoryRecorder();
-  ~HistoryRecorder();
+  ~HistoryRecorder() override;
 
   // What is told after its session's end was asked by that session.
   void set_asker(client::Asker asker) { asker_ = std::move(asker); }
@@ -41,9 +41,10 @@ class HistoryRecorder {
 
   void follow_confirmation(const client::Recorded& next);
   void add_provisional(bool is_confirmed);
-  void add(const client::Recorded& recorded);
+  void add(const client::Recorded& recorded) override;
+  void add_expiry(std::uint64_t client, const std::string& name, lock::Token token, std::int64_t start_ns,
+                  bool closed) override;
   void write(const std::vector<std::string>& lines);
-  void undone(client::Recorded taken, const client::Finished& finished);
   void granted(const client::Recorded& taken, std::optional<base::Instant> stands_until);
   void closed(const client::Recorded& close);
 

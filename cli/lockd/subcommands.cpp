@@ -2,20 +2,56 @@
 
 #include <CLI/CLI.hpp>
 #include <cstdio>
+#include <string>
 #include <sysexits.h>
 #include <vector>
 
 #include "cli/common/help_formatter.hpp"
 #include "cli/common/nearest.hpp"
-#include "cli/lockd/check.hpp"
+#include "cli/lockd/backup_file.hpp"
 #include "cli/lockd/help.hpp"
 #include "cli/lockd/options.hpp"
 #include "cli/lockd/recover.hpp"
+#include "cli/lockd/recovery_command.hpp"
 #include "cli/lockd/restore.hpp"
 #include "cli/lockd/usage_error.hpp"
 
 namespace lockd {
 namespace {
+
+constexpr const char* kCheckSummary = "Verify a backup and show what it contains";
+
+constexpr const char* kCheckFooter =
+    R"(Verifies every checksum in a file written by lockctl backup. No server is contacted.
+
+Examples:
+  # Verify a backup
+  lockd check cluster.backup
+
+Exit codes:
+  0   The backup is intact
+  64  Usage error
+  65  The file is corrupt, truncated, not a backup, or from a newer version
+  74  Cannot read the file
+)";
+
+// Verifies a backup and shows what it contains. `argv` starts with "check". Returns the exit code.
+int check(int argc, char** argv) {
+  CLI::App app(kCheckSummary, "lockd check");
+  std::string file;
+  app.footer(kCheckFooter);
+  app.add_option("FILE", file, "Backup file, or - for standard input")->required();
+  if (const auto code = parse(app, argc, argv)) return *code;
+  const auto read = read_backup(file, "lockd check -", nullptr);
+  if (const auto* failure = base::get_if<Failed>(&read)) return fail("check", *failure);
+  const auto& backup = base::get<node::Backup>(read);
+  const auto remains = node::remains_of(backup, {});
+  std::printf("%sstate      %s\nbackup     intact: %llu bytes of state, format %llu\n",
+              describe_backup(backup.head).c_str(), describe_state(remains).c_str(),
+              static_cast<unsigned long long>(backup.bytes),
+              static_cast<unsigned long long>(backup.head.format));
+  return EX_OK;
+}
 
 constexpr const char* kHelpSummary = "Print the help of lockd or of a subcommand";
 constexpr const char* kVersionSummary = "Print the version";

@@ -1,9 +1,14 @@
 #include "sim/explain/examine.hpp"
 
 #include <algorithm>
+#include <optional>
+#include <string>
 
+#include "sim/check/check_file.hpp"
 #include "sim/check/history/history_file.hpp"
-#include "sim/explain/conflict.hpp"
+#include "sim/check/linearizability.hpp"
+#include "sim/engine/violation.hpp"
+#include "sim/scenario/scenario.hpp"
 #include "sim/scenario/switches.hpp"
 #include "sim/world/checks/history_checks.hpp"
 #include "sim/world/checks/lock_checks.hpp"
@@ -11,6 +16,21 @@
 namespace sim {
 
 namespace {
+
+// Finds the operations that cannot all have happened as the clients saw them. `history` is the
+// RunResult::history of a run that violates `linearizable`. Returns nullopt if no reply shows the violation,
+// or if the whole history does not: after a forced recovery only a prefix is checked.
+std::optional<check::NotLinearizable> conflict_of(const Checks& checks, const std::string& history,
+                                                  const Violation& violation) {
+  if (violation.check != "linearizable" || violation.lines.empty()) return std::nullopt;
+  auto seen = check::parse_json(history, "history");
+  if (!seen.ok()) return std::nullopt;
+  auto& operations = seen.value();
+  std::erase_if(operations, [&](const check::Operation& one) { return !is_checked(checks, one.key); });
+  const auto report = check::check_history(operations, check::Model::lock, {}, token_order(checks));
+  const auto found = report.ok() ? report->counterexample : std::nullopt;
+  return found && found->why == violation.what ? found : std::nullopt;
+}
 
 // A run up to this length is recorded from its beginning.
 constexpr auto kShort = std::chrono::seconds(20);

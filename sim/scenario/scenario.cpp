@@ -4,12 +4,13 @@
 #include <algorithm>
 #include <set>
 
+#include "core/api/placement.hpp"
 #include "core/base/duration.hpp"
 #include "sim/check/history/read_text.hpp"
+#include "sim/client/operator_orders.hpp"
 #include "sim/engine/digest.hpp"
 #include "sim/engine/fault_overlaps.hpp"
 #include "sim/scenario/disk_fields.hpp"
-#include "sim/scenario/group_fields.hpp"
 #include "sim/scenario/json_fields.hpp"
 #include "sim/scenario/node_selectors.hpp"
 #include "sim/scenario/schedule_fields.hpp"
@@ -22,6 +23,38 @@
 namespace sim {
 
 namespace {
+
+// Reads `cluster.groups`.
+Order read_arrangement(const Field& field) {
+  field.only({"spread", "replicas", "max", "split_above", "split_after", "merge_below", "merge_after",
+              "replace_after", "manual", "split_keys", "split_size"});
+  const auto number = [&](const char* key, std::int64_t least, std::int64_t most) {
+    const auto f = field.find(key);
+    return f ? std::optional(static_cast<std::uint32_t>(f->integer(least, most))) : std::nullopt;
+  };
+  const auto time = [&](const char* key) {
+    const auto f = field.find(key);
+    return f ? std::optional(std::chrono::ceil<lock::Millis>(f->duration())) : std::nullopt;
+  };
+  const auto manual = field.find("manual"), split_keys = field.find("split_keys");
+  constexpr std::int64_t kMost = lock::kGroups - 1, kRateMax = 1'000'000'000;
+  Order order;
+  order.kind = Order::Kind::arrange;
+  order.groups = number("spread", 1, kMost).value_or(1);
+  order.steer = {manual ? std::optional(manual->truth()) : std::nullopt,
+                 number("replicas", 1, lock::kVotersMax),
+                 number("max", 1, kMost),
+                 number("split_above", 1, kRateMax),
+                 number("merge_below", 0, kRateMax),
+                 time("split_after"),
+                 time("merge_after"),
+                 time("replace_after"),
+                 split_keys ? std::optional(split_keys->truth()) : std::nullopt,
+                 number("split_size", 2, kRateMax)};
+  if (const auto sound = lock::check(lock::changed_policy({}, order.steer)); !sound)
+    field.fail(sound.error());
+  return order;
+}
 
 void read_seeds(const Field& field, Scenario& scenario) {
   scenario.seeds.clear();
@@ -42,8 +75,8 @@ void read_seeds(const Field& field, Scenario& scenario) {
 
 void read_cluster(const Field& field, Scenario& scenario) {
   field.only({"servers", "joiners", "clients", "priorities", "store", "tuning", "limits", "start", "zones",
-              "cpu", "program", "hold_level", "safe_start", "peer_cpu", "peer_cpu_per_kib", "loops",
-              "groups", "clock_tokens"});
+              "cpu", "program", "hold_level", "safe_start", "peer_cpu", "peer_cpu_per_kib", "loops", "groups",
+              "clock_tokens"});
   if (const auto f = field.find("servers")) scenario.servers = static_cast<std::uint32_t>(f->integer(1, 200));
   if (const auto f = field.find("joiners")) scenario.joiners = static_cast<std::uint32_t>(f->integer(0, 9));
   if (const auto f = field.find("priorities")) {
@@ -214,8 +247,9 @@ void check_mistakes(const Field& timeline, const Scenario& scenario) {
   });
   const bool has_second_cluster = scenario.has_mistake(foreign) || scenario.has_mistake(clone);
   if (has_second_cluster && (runs("http") || runs("redis"))) {
-    timeline.fail("the mistakes 'clone' and 'foreign' cannot be combined with the programs 'http' and "
-                  "'redis', whose clients do not notice another cluster");
+    timeline.fail(
+        "the mistakes 'clone' and 'foreign' cannot be combined with the programs 'http' and "
+        "'redis', whose clients do not notice another cluster");
   }
   if (scenario.has_mistake(foreign) && scenario.servers < 3)
     timeline.fail("the mistake 'foreign' requires at least three servers, so that clients can notice it");

@@ -40,10 +40,18 @@ struct OpenSession {
   std::string near = {};
   // The client wants to release a hold, so it may use the sessions that are kept in reserve for that.
   bool is_for_release = false;
+  // A random number by which a Sequenced can name the session before the reply has arrived. A repetition gets
+  // the same session. The session does not get the nonce if an earlier one may have had it, which is so if
+  // any session later than `after` has ended.
+  std::uint64_t nonce = 0;
+  SessionId after = {};  // ServerHello::last_session
+  // The client will abandon the session. While its end can affect nothing, no entry is written for its
+  // expiry.
+  bool is_temporary = false;
   bool operator==(const OpenSession&) const = default;
   static constexpr base::Tag kTag{1, "open_session"};
-  FIELDS(ttl, who, parent, IGNORABLE_SINCE(2, ancestors, shown, by, near),
-         IGNORABLE_SINCE(3, is_for_release));
+  FIELDS(ttl, who, parent, IGNORABLE_SINCE(2, ancestors, shown, by, near), IGNORABLE_SINCE(3, is_for_release),
+         SINCE(4, nonce, after), IGNORABLE_SINCE(4, is_temporary));
 };
 // Extends the session, and with it every hold bound to it, to the entry's stamp plus its ttl.
 struct KeepAlive {
@@ -154,10 +162,11 @@ struct Release {
   Token token;
   std::optional<DetachedEntry> entry = {};  // that very one; NotHeld where it was given back
   bool has_failed = false;                  // as that of a Leave
+  bool reports_end = false;                 // See Released.
   bool operator==(const Release&) const = default;
   using Replies = OneOf<struct Released, struct NotHeld>;
   static constexpr base::Tag kTag{2, "release"};
-  FIELDS(name, token, SINCE(2, entry), IGNORABLE_SINCE(4, has_failed));
+  FIELDS(name, token, SINCE(2, entry), IGNORABLE_SINCE(4, has_failed, reports_end));
 };
 // Gives back the one entry that this Acquire of the same session was granted; the hold ends with its last
 // entry. Answered Released or NotHeld.
@@ -296,10 +305,11 @@ struct Sequenced {
   // Set by a server that cannot bring the names or keys of the request into one group. The refusal has to
   // come from the log, because another copy of the request may still be carried out.
   bool refuse_if_apart = false;
+  std::uint64_t nonce = 0;  // If this is not 0, it replaces `session`: see OpenSession.
   bool operator==(const Sequenced&) const = default;
   static constexpr base::Tag kTag{4, "sequenced"};
   FIELDS(session, sequence, acknowledged, operation, IGNORABLE_SINCE(2, by),
-         IGNORABLE_SINCE(3, refuse_if_apart));
+         IGNORABLE_SINCE(3, refuse_if_apart), SINCE(4, nonce));
 };
 
 // An operator forced a cluster to go on from a log that may lack its end. Never asked by a client: whoever

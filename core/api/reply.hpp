@@ -29,9 +29,11 @@ struct Lease {
 struct SessionOpened {
   SessionId session;
   Lease lease;
+  bool has_nonce = false;  // See OpenSession for these two.
+  bool is_temporary = false;
   bool operator==(const SessionOpened&) const = default;
   static constexpr base::Tag kTag{1, "session_opened"};
-  FIELDS(session, lease);
+  FIELDS(session, lease, IGNORABLE_SINCE(4, has_nonce, is_temporary));
 };
 // A hold of the session that somebody or its own time has ended: broken, released by its token, over its
 // maximum. Told with every renewal until the session releases it or ends.
@@ -79,9 +81,9 @@ struct Granted {
   std::vector<std::string> names = {};  // of a pool, which of them; else none
   // For each counted name a number below its limit that no other holder has.
   std::map<std::string, std::uint32_t> slots = {};
-  bool is_provisional = false;  // The client must confirm the grant (Provisional).
+  bool is_provisional = false;            // The client must confirm the grant (Provisional).
   std::optional<PeriodSpan> period = {};  // of a Once with a claim: the period to run
-  bool is_pool_name = false;  // The request named a pool as an ordinary lock.
+  bool is_pool_name = false;              // The request named a pool as an ordinary lock.
   bool operator==(const Granted&) const = default;
   static constexpr base::Tag kTag{5, "granted"};
   FIELDS(token, lease, waited, ends_by, entries, attempt, IGNORABLE_SINCE(2, names, slots),
@@ -151,8 +153,8 @@ struct OnceEnded {
   FIELDS(state, code, output, cut, attempt, runner, revision);
 };
 struct OnceFinished {
-  std::string state;  // done, failed, or pending: the next caller runs
-  Revision revision;  // 0 if the record belongs to a later period
+  std::string state;         // done, failed, or pending: the next caller runs
+  Revision revision;         // 0 if the record belongs to a later period
   bool is_unlisted = false;  // The run had a period, but a limit has kept it out of the list of jobs.
   bool operator==(const OnceFinished&) const = default;
   static constexpr base::Tag kTag{35, "once_finished"};
@@ -166,8 +168,10 @@ struct Updated {
   FIELDS(count);
 };
 struct Released {
+  bool has_ended = false;  // The hold had no other entry. It is set only for a Release with `reports_end`.
   bool operator==(const Released&) const = default;
   static constexpr base::Tag kTag{8, "released"};
+  FIELDS(IGNORABLE_SINCE(4, has_ended));
 };
 struct Renewed {
   Lease lease;
@@ -305,7 +309,7 @@ struct NameView {
   std::uint64_t pool_waiters =
       0;  // of a pool or a member: the requests that wait for the pool, with any labels
   // A listing has neither of these.
-  std::vector<Waiter> pool_line = {};  // the first of those requests
+  std::vector<Waiter> pool_line = {};    // the first of those requests
   std::optional<PoolSummary> pool = {};  // if the name is that of a pool
   bool operator==(const NameView&) const = default;
   static constexpr base::Tag kTag{18, "name_view"};
@@ -537,8 +541,8 @@ struct MoveView {
   KeyRange names;
   std::optional<base::GroupId> from;  // nullopt: the move is waiting for an earlier one
   base::GroupId to;
-  std::string phase;         // waiting, copying, switching, cleaning or aborting
-  std::uint64_t copied = 0;  // the records and keys that `from` has sent
+  std::string phase;           // waiting, copying, switching, cleaning or aborting
+  std::uint64_t copied = 0;    // the records and keys that `from` has sent
   std::uint64_t progress = 0;  // changes with every step, in any phase
   bool operator==(const MoveView&) const = default;
   FIELDS(id, names, from, to, phase, copied, IGNORABLE_SINCE(4, progress));

@@ -27,7 +27,13 @@ bool Client::answer(Turn& turn, const Sent& sent, const lock::Reply& reply) {
             if (probe_ && !sent.direct) probe_->awaited.reset();
             return base::holds_alternative<lock::Health>(reply);
           },
-          [&](const ForSequence& f) { return answer_sequence(turn, f.sequence, sent.direct, reply); },
+          [&](const ForSequence& f) {
+            if (!f.is_early || (session_.open() && !base::holds_alternative<lock::SessionExpired>(reply)))
+              return answer_sequence(turn, f.sequence, sent.direct, reply);
+            // The session has no nonce, or its id has not arrived. The request is repeated with the id.
+            if (auto* numbered = window_.find(f.sequence)) numbered->asked.reset();
+            return true;
+          },
           [&](const ForCall& f) { return answer_call(turn, f.call, reply); },
       },
       sent.purpose);
@@ -37,7 +43,16 @@ bool Client::answer(Turn& turn, const Sent& sent, const lock::Reply& reply) {
 bool Client::answer_opening(Turn& turn, const ForOpening& asked, const lock::Reply& reply) {
   if (const auto* opened = base::get_if<lock::SessionOpened>(&reply); opened && opened->session) {
     if (!session_.opening()) return true;
+    // An earlier copy may have opened a session, applied the operation, and expired since.
+    if (early_ && early_->copies > 1 && !opened->has_nonce &&
+        turn.now >=
+            early_->sent + believed({{}, lock::LogTime() + config_.session_ttl}, config_.clock_error_ppm)) {
+      session_gone(turn, true);
+      return true;
+    }
+    early_.reset();
     opening_asked_.reset();
+    is_session_temporary_ = opened->is_temporary;
     session_.opened(opened->session, opened->lease, asked.sent);
     finish_renewals(turn, reply);
     return true;
@@ -46,7 +61,26 @@ bool Client::answer_opening(Turn& turn, const ForOpening& asked, const lock::Rep
   if (!session_.opening()) return true;
   for (const auto id : std::exchange(waiting_, {})) finish(turn, id, reply);
   finish_renewals(turn, reply);
-  session_gone(turn, true);
+  const bool is_certain = forget_early_request();
+  if (is_certain) {
+    for (const auto& [sequence, numbered] : std::exchange(window_.unanswered(), {})) {
+      if (numbered.call) finish(turn, *numbered.call, reply);
+    }
+  }
+  session_gone(turn, is_certain);
+  return true;
+}
+
+// A server has rejected an OpenSession. Returns false if another copy may have opened the session.
+bool Client::forget_early_request() {
+  if (!early_ || early_->copies > 1) return !early_;
+  early_.reset();
+  std::erase_if(inflight_,
+                [](const auto& sent) { return base::holds_alternative<ForSequence>(sent.second.purpose); });
+  for (auto& [sequence, numbered] : window_.unanswered()) {
+    numbered.in_doubt = 0;
+    numbered.asked.reset();
+  }
   return true;
 }
 
@@ -151,7 +185,10 @@ bool Client::answer_watch(Turn& turn, CallId id, Call& call, const lock::Reply& 
 
 // The server has not proposed it: of this request it is certain that nothing has happened.
 void Client::not_proposed(const Purpose& purpose) {
-  if (const auto* f = base::get_if<ForSequence>(&purpose)) {
+  if (base::holds_alternative<ForOpening>(purpose)) {
+    // An operation that is being canceled keeps its session.
+    if (undos_.empty()) forget_early_request();
+  } else if (const auto* f = base::get_if<ForSequence>(&purpose)) {
     if (auto* numbered = window_.find(f->sequence)) --numbered->in_doubt;
   } else if (const auto* c = base::get_if<ForCall>(&purpose)) {
     const auto call = calls_.find(c->call);
@@ -183,8 +220,10 @@ void Client::finish(Turn& turn, CallId call, Outcome outcome, std::optional<Inst
   const auto ended = calls_.extract(call);
   CHECK(ended);
   if (auto* timed_out = base::get_if<TimedOut>(&outcome)) timed_out->why = ended.mapped().busy;
+  const bool is_unopened = early_ || session_.opening();
   turn.effects.finished.emplace_back(call, std::move(outcome), holds_until, std::move(undone),
-                                     ended.mapped().sequence, session_.id().value_or(lock::SessionId()));
+                                     is_unopened ? lock::Sequence() : ended.mapped().sequence,
+                                     session_.id().value_or(lock::SessionId()));
 }
 
 std::optional<Instant> Client::holds_until(const Numbered& numbered, const lock::Reply& reply) const {
@@ -243,6 +282,7 @@ void Client::session_gone(Turn& turn, bool certain) {
     if (numbered.call) finish(turn, *numbered.call, ended_with_session(numbered, certain));
   }
   window_.restart();
+  early_.reset();
   for (const auto id : std::exchange(waiting_, {})) {
     auto& call = calls_.at(id);
     if (std::exchange(call.after_close, false)) {

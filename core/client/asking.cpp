@@ -18,6 +18,13 @@ constexpr std::int64_t kSlowServerTimeouts = 4;
 
 static_assert(Tuning{}.window == lock::Limits{}.replies_per_session);
 
+// These are the requests for which a client opens a session and that never have large values.
+static bool may_go_early(const lock::Operation& operation) {
+  return base::holds_alternative<lock::Acquire>(operation) ||
+         base::holds_alternative<lock::Once>(operation) ||
+         base::holds_alternative<lock::Release>(operation) || base::holds_alternative<lock::Renew>(operation);
+}
+
 void Client::ask(Turn& turn) {
   ask_session(turn);
   if (session_.open()) {
@@ -74,19 +81,45 @@ Asked Client::asked_now(Instant now, bool final_due, LinkId direct) const {
   return Asked{now, now + wait, final_due, direct};
 }
 
-void Client::ask_session(Turn& turn) {
-  if (session_.opening() && due(opening_asked_, turn.now)) {
-    opening_asked_ = asked_now(turn.now, true);
-    const auto above = runs_under();
-    const auto parent = above.sessions.empty() ? lock::SessionId() : above.sessions.back();
-    lock::OpenSession open{config_.session_ttl, config_.who, parent, above.sessions, above.tokens};
-    if (!waiting_.empty()) {
-      const auto& first = base::get<lock::Operation>(calls_.at(waiting_.front()).question);
-      open.near = lock::name_in(first);
-      open.is_for_release = base::holds_alternative<lock::Release>(first);
-    }
-    send(turn, ForOpening{turn.now}, lock::Command(std::move(open)));
+void Client::open_session(Turn& turn) {
+  opening_asked_ = asked_now(turn.now, true);
+  const auto above = runs_under();
+  const auto parent = above.sessions.empty() ? lock::SessionId() : above.sessions.back();
+  lock::OpenSession open{config_.session_ttl, config_.who, parent, above.sessions, above.tokens};
+  open.is_temporary = config_.is_temporary;
+  auto& numbered = window_.unanswered();
+  const lock::Operation* first = !numbered.empty() ? &numbered.begin()->second.operation : nullptr;
+  if (first == nullptr && !waiting_.empty())
+    first = &base::get<lock::Operation>(calls_.at(waiting_.front()).question);
+  if (first != nullptr) open.near = lock::name_in(*first);
+  open.is_for_release = base::get_if<lock::Release>(first) != nullptr;
+  const auto after = std::exchange(last_session_, std::nullopt);
+  // A history can judge the request of a nested session only if it has that session's id.
+  if (!early_ && after && first != nullptr && may_go_early(*first) && above == Ancestry{} && !closing()) {
+    const auto seed = config_.seed ^ static_cast<std::uint64_t>(turn.now.since_origin.count());
+    early_ = Early{base::Random(seed, config_.who).next() | 1U, *after, turn.now};
+    if (numbered.empty()) number_next_operation();
   }
+  if (early_) {
+    open.nonce = early_->nonce;
+    open.after = early_->after;
+  }
+  send(turn, ForOpening{turn.now}, lock::Command(std::move(open)));
+  if (!early_ || ++early_->copies > 1) return;
+  auto& [sequence, request] = *numbered.begin();
+  request.asked = asked_now(turn.now, true);
+  request.first_sent = turn.now;
+  ++request.in_doubt;
+  send(turn, ForSequence{sequence, true},
+       lock::Command(lock::Sequenced{.session = {},
+                                     .sequence = sequence,
+                                     .acknowledged = {},
+                                     .operation = request.operation,
+                                     .nonce = early_->nonce}));
+}
+
+void Client::ask_session(Turn& turn) {
+  if (session_.opening() && due(opening_asked_, turn.now)) open_session(turn);
   if (!session_.open()) return;
   auto& beat = session_.keep_alive();
   if (beat.due > turn.now) return;
@@ -105,12 +138,17 @@ void Client::number_operations() {
     undo_waiting_.pop_front();
   }
   while (!waiting_.empty() && window_.width() <= config_.tuning.window / 2) {
-    const auto id = waiting_.front();
-    auto& call = calls_.at(id);
+    const auto& call = calls_.at(waiting_.front());
     if (call.after_close || is_taken_back(call)) return;
-    waiting_.pop_front();
-    call.sequence = window_.add(Numbered{base::get<lock::Operation>(call.question), id, std::nullopt});
+    number_next_operation();
   }
+}
+
+void Client::number_next_operation() {
+  auto& call = calls_.at(waiting_.front());
+  call.sequence =
+      window_.add(Numbered{base::get<lock::Operation>(call.question), waiting_.front(), std::nullopt});
+  waiting_.pop_front();
 }
 
 // Of a name whose former request is still being taken back, a new one would find the session in its own way.

@@ -104,12 +104,13 @@ void Client::connected(Turn& turn, const Connected& connected) {
   }
   if (!link_.is(connected.link)) return;
   link_.connected(turn.now, connected.is_full);
+  last_session_ = connected.last_session;
   if (!connected.cluster) return;
   const bool is_another = cluster_ && cluster_ != connected.cluster;
   cluster_ = connected.cluster;
   if (!is_another) return;
   routes_.ranges().clear();
-  if (session_.open()) session_gone(turn, false);
+  if (session_.open() || early_) session_gone(turn, false);
   for (auto& [id, call] : calls_) {
     auto* query = base::get_if<lock::Query>(&call.question);
     if (auto* watch = query ? base::get_if<lock::Watch>(query) : nullptr) *watch = lock::from_start(*watch);
@@ -238,6 +239,7 @@ bool Client::wanted() const {
 }
 
 bool Client::wants_session() const {
+  if (!window_.unanswered().empty() || !undos_.empty()) return true;
   return !waiting_.empty() || std::any_of(calls_.begin(), calls_.end(), [](const auto& entry) {
     return base::holds_alternative<RenewSession>(entry.second.question);
   });
@@ -278,7 +280,9 @@ std::optional<Instant> Client::wake_at() const {
   const auto again = [&](const std::optional<Asked>& a) {
     if (a) earliest(least, repeat_at(*a));
   };
-  for (const auto& [sequence, numbered] : window_.unanswered()) again(numbered.asked);
+  for (const auto& [sequence, numbered] : window_.unanswered()) {
+    if (session_.open()) again(numbered.asked);
+  }
   for (const auto& [id, call] : calls_) {
     if (!base::holds_alternative<CloseSession>(call.question) || may_close()) again(call.asked);
   }

@@ -44,6 +44,10 @@ class Client {
   Ancestry runs_under() const;
   // The session, once there is one.
   std::optional<lock::SessionId> session() const;
+  // Returns true if an operation may have been applied in a session whose id has not arrived yet.
+  bool has_early_request() const { return early_.has_value(); }
+  // Returns true if abandoning the session costs no log entry.
+  bool is_session_temporary() const { return session_.open() && is_session_temporary_; }
   // Until when every hold bound to the session certainly stands: the local time before the first send of the
   // last acknowledged renewal, plus what of the lease is believed (session.hpp). Nothing: there is no
   // session, or it has expired.
@@ -92,6 +96,7 @@ class Client {
   };
   struct ForSequence {
     lock::Sequence sequence;
+    bool is_early = false;  // It names its session by the nonce.
   };
   struct ForCall {
     CallId call;
@@ -100,6 +105,14 @@ class Client {
   struct Sent {
     Purpose purpose;
     LinkId direct;  // 0: the first link
+  };
+
+  // The first operation was sent together with the OpenSession, so that they share a log entry.
+  struct Early {
+    std::uint64_t nonce = 0;
+    lock::SessionId after;
+    Instant sent;
+    std::uint32_t copies = 0;  // of the OpenSession
   };
 
   // The reply to a command is late, so the client checks whether the server is slow rather than down.
@@ -127,6 +140,8 @@ class Client {
   // asking.cpp: what goes out on a link.
   void ask(Turn& turn);
   void ask_session(Turn& turn);
+  void open_session(Turn& turn);
+  void number_next_operation();
   void ask_operations(Turn& turn);
   void ask_queries(Turn& turn);
   void ask_admin(Turn& turn);
@@ -161,6 +176,7 @@ class Client {
   bool answer_call(Turn& turn, CallId id, const lock::Reply& reply);
   bool answer_watch(Turn& turn, CallId id, Call& call, const lock::Reply& reply);
   void not_proposed(const Purpose& purpose);
+  bool forget_early_request();
   void postpone(Instant now, const Purpose& purpose, const lock::Busy& busy);
   void finish(Turn& turn, CallId call, Outcome outcome, std::optional<Instant> holds_until = {},
               std::optional<Undone> undone = {});
@@ -192,6 +208,9 @@ class Client {
   std::deque<Numbered> undo_waiting_;  // Cancels and Leaves without one
   std::map<lock::Sequence, Undo> undos_;
   std::optional<Asked> opening_asked_;  // while the session is being opened
+  std::optional<Early> early_;          // likewise
+  std::optional<lock::SessionId> last_session_;  // from the link's hello, until it is used
+  bool is_session_temporary_ = false;
   std::optional<Beat> probe_;           // while a status is waited for without a session
   std::optional<Overdue> overdue_;
   std::map<std::uint64_t, Sent> inflight_;

@@ -49,7 +49,7 @@ std::optional<std::string> describe_mismatch(const std::vector<EndpointCluster>&
 // cluster of a direct connection.
 ClusterIdCheck::ClusterIdCheck(const std::vector<std::string>& endpoints, const Connect& connect,
                                const Hello& hello, base::ClusterId previous)
-    : connected_{connect.link, hello.cluster, hello.is_full},
+    : connected_{connect.link, hello.cluster, hello.is_full, hello.last_session},
       previous_(previous),
       is_lone_(hello.is_lone),
       is_exempt_(!hello.cluster || connect.is_direct),

@@ -49,6 +49,7 @@ class ClusterIdCheck {
     base::NodeId node = {};
     std::uint64_t process = 0;
     std::string address = {};
+    std::optional<lock::SessionId> last_session = {};
   };
   // `previous` is the cluster that the client has used before, or 0. No other cluster replaces it while any
   // endpoint belongs to it.

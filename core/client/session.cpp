@@ -102,7 +102,9 @@ void Session::opened(lock::SessionId id, const lock::Lease& lease, Instant sent)
   recent_.clear();
   resumed_at_.reset();
   note({sent, lease.stamp});
-  state_ = Open{id, sent + believed(lease, clock_error_ppm_), Beat{sent + period_, std::nullopt}};
+  // A repeated OpenSession may get only the rest of a lease.
+  const auto length = believed(lease, clock_error_ppm_);
+  state_ = Open{id, sent + length, Beat{sent + std::min(period_, length / 2), std::nullopt}};
 }
 
 void Session::kept_alive(const lock::KeptAlive& kept, Instant sent) {

@@ -73,6 +73,7 @@ struct Config {
   // A request that is granted while it is being canceled ends as Granted and is not released, because another
   // client may have taken over the hold. A resumed session always behaves like this.
   bool keeps_late_grants = false;
+  bool is_temporary = false;  // See lock::OpenSession.
   std::uint64_t seed = 0;
   // The bound on a clock's rate error, rho of the lease rule, in parts per million.
   std::uint32_t clock_error_ppm = 500;
@@ -122,6 +123,7 @@ struct Connected {
   LinkId link;
   base::ClusterId cluster = {};  // 0: the server doesn't tell
   bool is_full = false;          // of clients: the server answers what is asked in passing
+  std::optional<lock::SessionId> last_session = {};  // See wire::ServerHello.
 };
 // Also: the attempt failed.
 struct Disconnected {
@@ -186,6 +188,7 @@ struct Finished {
   std::optional<Instant> holds_until;
   std::optional<Undone> undone;  // with TimedOut or SessionExpired
   // Of an Operation that was given one: what a Leave of it names, in the same session.
+  // It is 0 if the client has not learned that session's id.
   lock::Sequence sequence = {};
   lock::SessionId session = {};  // that was open when the call ended, or 0
 };

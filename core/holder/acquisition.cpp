@@ -109,6 +109,12 @@ void Acquisition::on_finished(const client::Finished& finished) {
   // A suspended server must not look like a lock that is held.
   if (timed_out && timed_out->why && timed_out->why->code == lock::Code::grants_suspended && !interrupted_)
     result_.outcome = lock::Reply(*timed_out->why);
+  // The request was sent with its OpenSession. Any grant ends with that session, which nobody renews or
+  // closes.
+  if (!finished.sequence && base::holds_alternative<client::Unknown>(finished.outcome))
+    result_.outcome = client::TimedOut{};
+  if (!finished.sequence && reply_as<lock::SessionExpired>(finished.outcome) && !interrupted_)
+    return repeat_or_finish(Verdict::session_lost);
   if (reply_as<lock::Granted>(finished.outcome)) result_.grant = Grant::of(request_, finished);
   // A request gets its sequence number when a server has opened the session.
   result_.reached = finished.sequence || has_reply(finished.outcome) || driver_.session();

@@ -22,7 +22,9 @@ bool is_in_session(const lock::Request& request) {
 
 }  // namespace
 
-wire::ServerHello hello_of(const node::Config& config, const raft::Configuration& cluster) {
+wire::ServerHello Host::hello() const {
+  const auto& config = groups_.config();
+  const auto& cluster = node().raft().configuration();
   wire::ServerHello hello{config.cluster,       config.raft.self, config.newest_level,
                           config.holds_level, false,            LOCKD_VERSION};
   for (const auto& member : cluster.members) hello.members.push_back(member.address);
@@ -30,6 +32,8 @@ wire::ServerHello hello_of(const node::Config& config, const raft::Configuration
   hello.process = config.process;
   if (const auto* self = cluster.find(config.raft.self)) hello.address = self->address;
   hello.cluster_name = config.cluster_name;
+  if (const auto& machine = node().machine(); machine.level() >= base::kLevelFourth && !groups_.has_several())
+    hello.last_session = machine.counters().session;
   return hello;
 }
 

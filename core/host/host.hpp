@@ -16,9 +16,6 @@
 
 namespace host {
 
-// What a server says of itself and of its cluster to whoever connects.
-wire::ServerHello hello_of(const node::Config& config, const raft::Configuration& cluster);
-
 class Router;
 
 class Host final : private LocalGroups::Listener {
@@ -31,6 +28,8 @@ class Host final : private LocalGroups::Listener {
   // Another group that was found on the disk. Before anything else is told.
   void add(GroupId group, node::Recovered recovered) { groups_.add(group, std::move(recovered)); }
 
+  // What a server says of itself and of its cluster to whoever connects.
+  wire::ServerHello hello() const;
   // Frames arrive whole and with their checksum verified; what they contain may still be wrong. A peer's
   // frame that can't be decoded is an error for the caller to log and to close that connection with.
   base::Status peer_frame(NodeId from, const wire::Frame& frame);

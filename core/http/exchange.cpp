@@ -94,6 +94,7 @@ void Exchange::end_wait(const std::string& reason) {
 void Exchange::call_in_any_session(client::Question request, base::Duration timeout, Then then) {
   if (client_ || keeps_session_) return call(std::move(request), timeout, std::move(then));
   client_ = sessions_.take(caller_);
+  config_.is_temporary = true;
   auto on_reply = [this, request, is_reused = client_ != nullptr, until = loop_.now() + timeout,
                    then = std::move(then)](const client::Finished& finished) {
     const auto* reply = base::get_if<lock::Reply>(&finished.outcome);
@@ -106,7 +107,8 @@ void Exchange::call_in_any_session(client::Question request, base::Duration time
     if (reply && !base::holds_alternative<lock::SessionExpired>(*reply))
       reuse_ = Reuse{granted ? std::optional(granted->token) : std::nullopt};
     const auto* release = base::get_if<lock::Release>(base::get_if<lock::Operation>(&request));
-    if (release && base::get_if<lock::Released>(reply)) sessions_.on_released(*release);
+    const auto* released = base::get_if<lock::Released>(reply);
+    if (release && released && released->has_ended) sessions_.on_hold_ended(release->token);
     then(finished);
   };
   call(std::move(request), timeout, std::move(on_reply));

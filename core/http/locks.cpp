@@ -59,8 +59,9 @@ void release_lock(const ExchangePtr& exchange, const std::string& name) {
   const bool at_once = fields.flag("now");
   if (at_once && !reason) fields.refuse("field 'now' is only for breaking a hold; add a 'reason'");
   if (!accept_request(exchange, fields)) return;
-  const auto operation = reason ? lock::Operation(lock::Break{name, token, *reason, at_once})
-                                : lock::Operation(lock::Release{name, token});
+  const auto operation =
+      reason ? lock::Operation(lock::Break{name, token, *reason, at_once})
+             : lock::Operation(lock::Release{.name = name, .token = token, .reports_end = true});
   call_and_respond(exchange, operation, kReplyTimeout,
                    [](const lock::Reply& reply, const client::Finished&) -> std::optional<Response> {
                      if (base::holds_alternative<lock::Released>(reply)) return json_response(json::object());

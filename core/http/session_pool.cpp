@@ -27,31 +27,26 @@ void SessionPool::put(Caller caller, std::unique_ptr<client::Driver> driver,
   close_overdue();
 }
 
-void SessionPool::on_released(const lock::Release& release) {
-  const auto holder = std::ranges::find(idle_, release.token, &Idle::hold);
-  if (holder == idle_.end()) return;
-  const auto on_checked = [this, hold = release.token](const client::Finished& finished) {
-    const auto found = std::ranges::find(idle_, hold, &Idle::hold);
-    if (found != idle_.end() && base::get_if<lock::NotHeld>(base::get_if<lock::Reply>(&finished.outcome)))
-      found->hold.reset();
-  };
-  holder->driver->begin(lock::Query(lock::CheckHold{release.name, release.token}), idle_timeout_,
-                        lifeline_.guard(on_checked));
+void SessionPool::on_hold_ended(lock::Token hold) {
+  const auto holder = std::ranges::find(idle_, hold, &Idle::hold);
+  if (holder != idle_.end()) holder->hold.reset();
 }
 
-void SessionPool::close(std::unique_ptr<client::Driver> driver) {
+void SessionPool::close(std::unique_ptr<client::Driver> driver, bool may_abandon) {
   const auto closing = closing_.insert(closing_.end(), std::move(driver));
   const auto destroy = [this, closing] {
     loop_.post(lifeline_.guard([this, closing] { closing_.erase(closing); }));
   };
-  if (!(*closing)->session()) return destroy();
+  if (!(*closing)->session() || (may_abandon && (*closing)->protocol().is_session_temporary()))
+    return destroy();
   (*closing)->begin(client::CloseSession{}, kCloseTimeout, [destroy](const client::Finished&) { destroy(); });
 }
 
 void SessionPool::close_overdue() {
   const auto now = loop_.now();
+  // Only sessions that have timed out are abandoned, which limits their number.
   for (; !idle_.empty() && (idle_.size() > idle_max_ || idle_.front().until <= now); idle_.pop_front())
-    close(std::move(idle_.front().driver));
+    close(std::move(idle_.front().driver), idle_.front().until <= now);
   if (idle_.empty() || std::exchange(is_timer_running_, true)) return;
   timer_->start(idle_.front().until - now, [this] {
     is_timer_running_ = false;

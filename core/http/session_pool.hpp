@@ -1,5 +1,5 @@
-// Keeps the temporary sessions of requests without `Lockd-Session` open for a moment. The next request of the
-// same caller then needs one log entry instead of three.
+// Keeps the temporary sessions of requests without `Lockd-Session` open for a moment, so that the next
+// request of the same caller needs no new one.
 #pragma once
 
 #include <list>
@@ -33,10 +33,10 @@ class SessionPool {
   std::unique_ptr<client::Driver> take(const Caller& caller);
   // A session that was granted `hold` would re-acquire that lock, so it is not used while the hold may exist.
   void put(Caller caller, std::unique_ptr<client::Driver> driver, std::optional<lock::Token> hold);
-  // Asks whether the release has ended the hold. If the lock was re-acquired, it has ended only one entry.
-  void on_released(const lock::Release& release);
-  // Closes the driver's session, if it has one, and then destroys the driver.
-  void close(std::unique_ptr<client::Driver> driver);
+  void on_hold_ended(lock::Token hold);
+  // Closes the driver's session, if it has one, and then destroys the driver. If `may_abandon`, a session
+  // that expires without a log entry is left open.
+  void close(std::unique_ptr<client::Driver> driver, bool may_abandon = false);
 
   bool empty() const { return idle_.empty() && closing_.empty(); }
 

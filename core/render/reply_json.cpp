@@ -1,5 +1,6 @@
 #include "core/render/reply_json.hpp"
 
+#include <algorithm>
 #include <nlohmann/json.hpp>
 
 #include "core/api/job_health.hpp"
@@ -17,6 +18,7 @@ using nlohmann::json;
 // some of them: U+009B begins a control sequence.
 std::string json_line(const json& value) {
   const auto text = value.dump(-1, ' ', false, json::error_handler_t::replace);
+  if (std::ranges::all_of(text, [](char c) { return c >= ' ' && c <= '~'; })) return text + "\n";
   std::string out;
   for (std::string_view rest = text; !rest.empty();) {
     const auto point = base::first_code_point(rest);

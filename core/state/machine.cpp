@@ -106,6 +106,7 @@ Applied Machine::apply_in_place(LogTime stamp, const CommandRefs& commands) {
     Reply reply = base::visit(
         [&](const auto& command) {
           if constexpr (requires { command.session, command.by; }) session = command.session;
+          if constexpr (requires { command.operation; }) session = state_.session_of(command);
           if constexpr (requires { command.sequence; }) sequence = command.sequence;
           return execute_command(ctx, command);
         },
@@ -214,7 +215,7 @@ std::shared_ptr<const GroupMessage> Machine::preview(const ContinueMove& request
 }
 
 std::optional<LogTime> Machine::next_expiry() const {
-  const auto* next = state_.next_expiry();
+  const auto* next = state_.next_expiry(false);
   return earlier(next ? std::optional(next->first.end) : std::nullopt,
                  rest() ? std::optional(rest()->until) : std::nullopt);
 }

@@ -73,6 +73,7 @@ class Machine {
   std::shared_ptr<const GroupMessage> preview(const ContinueMove& request) const;
 
   // When the earliest lease, hold, block, record or rest ends.
+  // Temporary sessions are left out, because their expiry needs no entry.
   std::optional<LogTime> next_expiry() const;
   // The same, or when an access key expires if that is earlier.
   std::optional<LogTime> next_deadline() const;

@@ -43,10 +43,12 @@ struct ServerHello {
   std::uint64_t process = 0;
   std::string address = {};       // This is the server's own entry in `members`.
   std::string cluster_name = {};  // The server is configured with this name. It may be empty.
+  // The newest session, if the cluster takes a request together with its OpenSession.
+  std::optional<lock::SessionId> last_session = {};
   bool operator==(const ServerHello&) const = default;
   // `newest` decides which fields the hello has.
   FIELDS(cluster, node, newest, holds_level, is_full, version, members, is_lone,
-         IGNORABLE_SINCE(4, process, address, cluster_name));
+         IGNORABLE_SINCE(4, process, address, cluster_name, last_session));
 };
 
 // A client's request; `call` is echoed in every reply to it.

@@ -63,8 +63,8 @@ client::Config client_config(const std::vector<std::string>& endpoints, lock::Mi
   client::Config config;
   config.endpoints = endpoints;
   config.session_ttl = session_ttl;
-  config.who = (host_prefix() + std::to_string(::getpid()) + " " + doing)
-                   .substr(0, lock::Limits().text_bytes);
+  config.who =
+      (host_prefix() + std::to_string(::getpid()) + " " + doing).substr(0, lock::Limits().text_bytes);
   config.seed = random_number();
   return config;
 }
@@ -217,10 +217,10 @@ void ClientDriver::Impl::connect(const client::Connect& wanted) {
 }
 
 void ClientDriver::Impl::greeted(const client::Connect& wanted, const wire::ServerHello& hello) {
-  client::ClusterIdCheck check(
-      endpoints, wanted,
-      {hello.cluster, hello.members, hello.is_lone, hello.is_full, hello.node, hello.process, hello.address},
-      client.cluster());
+  client::ClusterIdCheck check(endpoints, wanted,
+                               {hello.cluster, hello.members, hello.is_lone, hello.is_full, hello.node,
+                                hello.process, hello.address, hello.last_session},
+                               client.cluster());
   if (check.verdict() != client::ClusterIdCheck::Verdict::pending) return conclude(check);
   poll = std::make_unique<ClusterPoll>(io, turn, security, std::move(check), patience,
                                        [this](const client::ClusterIdCheck& decided) { conclude(decided); });

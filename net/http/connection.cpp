@@ -69,8 +69,9 @@ void Connection::on_read(const boost::system::error_code& error, std::size_t byt
   if (closes_after_flush_) return read();
   const bool begins = !has_request_ && !reader_.has_begun();
   reader_.feed(std::string_view(input_).substr(0, bytes));
-  if (begins) close_after(limits_.request_timeout, "timed out reading the request");
   dispatch();
+  if (begins && is_open_ && !has_request_ && !closes_after_flush_ && reader_.has_begun())
+    close_after(limits_.request_timeout, "timed out reading the request");
   report_buffered();
   read();
 }
@@ -131,6 +132,7 @@ void Connection::respond(const Response& response) {
   if (response.is_stream || closes_after_flush_) return;
   has_request_ = false;
   close_after(reader_.has_begun() ? limits_.request_timeout : limits_.idle_timeout, "idle timeout");
+  if (is_reading_ && !reader_.has_begun()) return;
   // The next request must not start inside the caller of this function.
   boost::asio::post(stream_.executor(), [self = shared_from_this()] {
     self->dispatch();
@@ -155,14 +157,16 @@ void Connection::write(std::string_view text) {
   if (!is_open_) return;
   queued_ += text;
   flush();
-  report_buffered();
+  if (is_open_) report_buffered();
 }
 
 void Connection::flush() {
   if (!writing_.empty() || queued_.empty()) return;
   std::swap(queued_, writing_);
+  const auto sent = stream_.write_at_once(writing_);
+  if (sent == writing_.size()) return on_written({});
   write_deadline_.start(limits_.write_timeout, [this] { close("timed out writing the response"); });
-  stream_.write(boost::asio::buffer(writing_),
+  stream_.write(boost::asio::buffer(writing_) + sent,
                 [self = shared_from_this()](const boost::system::error_code& error, std::size_t) {
                   self->on_written(error);
                 });

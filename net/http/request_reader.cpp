@@ -179,10 +179,13 @@ std::string_view interim_response_for(const Request& request) {
 
 std::string text_of(const Response& response, bool keeps_alive, bool has_body) {
   const auto reason = beast::obsolete_reason(beast::int_to_status(response.status));
-  std::string text = "HTTP/1.1 " + std::to_string(response.status) + " " + std::string(reason) + "\r\n";
+  constexpr std::size_t kUsualHeadBytes = 256;
+  std::string text;
+  text.reserve(kUsualHeadBytes + response.body.size());
+  text.append("HTTP/1.1 ").append(std::to_string(response.status)).append(" ").append(reason).append("\r\n");
   const auto add = [&](std::string_view name, std::string_view value) {
     // Untrusted text must not start another header or the body.
-    if (value.find_first_of("\r\n") != std::string_view::npos) return;
+    if (value.find('\r') != std::string_view::npos || value.find('\n') != std::string_view::npos) return;
     text.append(name).append(": ").append(value).append("\r\n");
   };
   add("Date", current_date());
@@ -197,7 +200,8 @@ std::string text_of(const Response& response, bool keeps_alive, bool has_body) {
   // An HTTP/1.0 client assumes `close` (RFC 9112 §9.3).
   add("Connection", keeps_alive && !response.is_stream ? "keep-alive" : "close");
   text += "\r\n";
-  return has_body ? text + response.body : text;
+  if (has_body) text += response.body;
+  return text;
 }
 
 }  // namespace net::http

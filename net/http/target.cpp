@@ -15,7 +15,7 @@ base::Result<Target> parse_target(std::string_view text, std::string_view prefix
   // Clients such as curl send quotes, brackets and UTF-8 unescaped, which the strict parser would refuse.
   constexpr auto kUnescaped = urls::pchars + urls::grammar::lut_chars("/?");
   for (const char c : text.substr(0, text.find('#'))) {
-    escaped += c == '%' || kUnescaped(c) ? std::string(1, c) : urls::encode({&c, 1}, kUnescaped);
+    c == '%' || kUnescaped(c) ? escaped += c : escaped += urls::encode({&c, 1}, kUnescaped);
   }
   const auto url = urls::parse_origin_form(escaped);
   if (!url) return base::Error{"invalid URL: '%' must be followed by two hexadecimal digits"};

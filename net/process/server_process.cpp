@@ -64,10 +64,7 @@ ServerProcess::ServerProcess(boost::asio::io_context& io, const Log& log, std::u
   server_ = std::make_unique<Server>(
       io, turn_, log, config.security, config.limits,
       Server::Handlers{
-          .hello =
-              [this, host_config] {
-                return host::hello_of(host_config, host_->node().raft().configuration());
-              },
+          .hello = [this] { return host_->hello(); },
           .peer_frame = [this](host::NodeId from,
                                const wire::Frame& frame) { return host_->peer_frame(from, frame); },
           .peer_bytes = [this](host::NodeId from, bool is_partial) { host_->peer_bytes(from, is_partial); },

@@ -159,6 +159,7 @@ void Agent::fail(const std::string& check, const std::string& what) {
 void Agent::step(const client::Input& input) {
   auto effects = holds_.step(input);
   publish_session();
+  if (machine_.protocol->has_early_request()) calls_.on_early_request();
   const auto unsupported = links_.apply(effects);
   for (const auto& lost : effects.lost)
     machine_.world.told_taken.try_emplace({place(), lost.token}, machine_.now());

@@ -63,6 +63,12 @@ void CallTracker::on_session(lock::SessionId session) {
   }
 }
 
+void CallTracker::on_early_request() {
+  for (auto& [id, call] : pending_) {
+    if (!std::exchange(call.may_be_early, true)) machine_.count("early_requests");
+  }
+}
+
 void CallTracker::on_effects(const client::Effects& effects) {
   for (const auto& progress : effects.progress) {
     const auto call = pending_.find(progress.call);
@@ -175,7 +181,7 @@ void CallTracker::on_crash() {
   count(machine_.world.coverage, "ops_unknown", pending_.size());
   // An operation is sent only in a session. In the history it could belong to any session, at any later time.
   for (const auto& [id, call] : pending_) {
-    if (!call.session && base::holds_alternative<lock::Operation>(call.request))
+    if (!call.session && !call.may_be_early && base::holds_alternative<lock::Operation>(call.request))
       machine_.world.history.discard(call.operation);
   }
   pending_.clear();

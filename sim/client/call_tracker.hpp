@@ -26,6 +26,8 @@ class CallTracker {
                       lock::Consistency consistency);
   // Records the session of the requests that were begun without one.
   void on_session(lock::SessionId session);
+  // Records that a request was sent together with its OpenSession.
+  void on_early_request();
   // Records the queueing, the watch events and the outcomes of one step.
   void on_effects(const client::Effects& effects);
   // The pending requests stay open in the history.

@@ -22,6 +22,7 @@ struct PendingCall {
   std::optional<client::CallId> left = {};  // the call whose grant a Leave releases
   lock::SessionId session = {};             // that sends it; 0 until that is open
   bool queued = false;
+  bool may_be_early = false;  // It may have been sent together with its OpenSession.
   std::optional<Watchers::Number> watch = {};
 };
 

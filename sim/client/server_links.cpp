@@ -124,10 +124,11 @@ void ServerLinks::on_reset(ConnectionNumber connection) {
 
 void ServerLinks::on_hello(const client::Connect& wanted, const wire::ServerHello& hello) {
   if (!machine_.world.has_strays)
-    return deliver_(client::Connected{wanted.link, hello.cluster, hello.is_full});
+    return deliver_(client::Connected{wanted.link, hello.cluster, hello.is_full, hello.last_session});
   const client::ClusterIdCheck check(
       endpoints_, wanted,
-      {hello.cluster, hello.members, hello.is_lone, hello.is_full, hello.node, hello.process, hello.address},
+      {hello.cluster, hello.members, hello.is_lone, hello.is_full, hello.node, hello.process, hello.address,
+       hello.last_session},
       protocol_->cluster() ? protocol_->cluster() : machine_.world.known_cluster);
   if (check.verdict() != CheckVerdict::pending) return conclude(check);
   poll_.emplace(ClusterPoll{check, {}});

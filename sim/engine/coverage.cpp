@@ -37,6 +37,7 @@ constexpr Counter kCounters[] = {
     {"disks_replaced"},
     {"disks_stalled"},
     {"downgrades"},
+    {"early_requests"},
     {"elections"},
     {"elections_in_groups"},
     {"elections_in_joint"},

@@ -60,7 +60,7 @@ std::optional<std::string> Permissions::check_reply(const lock::Command& command
                        : close      ? close->session
                                     : lock::SessionId();
   // Any caller may learn that a session does not exist.
-  if (session && !before.sessions().contains(session)) return std::nullopt;
+  if ((session || sequenced) && !before.sessions().contains(session)) return std::nullopt;
   // The first group takes over the sessions of a removed group without a move.
   if (session && !sessions_.contains(session) && lock::owning_group_of(session) != before.group()) {
     sessions_[session] = before.sessions().at(session).by.view();

@@ -137,7 +137,7 @@ void Server::end(Disk::End how) {
 }
 
 wire::ServerHello Server::own_hello() const {
-  auto hello = host::hello_of(config_, node().raft().configuration());
+  auto hello = host_->hello();
   hello.version = "simulated";  // so that the digest of a run does not change with each release
   return hello;
 }

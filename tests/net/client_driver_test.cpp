@@ -12,6 +12,7 @@
 
 #include "core/wire/codec.hpp"
 #include "core/wire/frame.hpp"
+#include "net/transport/channel.hpp"
 
 namespace net {
 namespace {

@@ -77,6 +77,8 @@ GroupId Router::choose_group() const {
     return backup->group;
   // A child session opens in its parent's group, unless it lists all its ancestors.
   const auto* open = base::get_if<lock::OpenSession>(base::get_if<lock::Command>(&request));
+  // An earlier copy may have opened the session there, while that was the only group.
+  if (open != nullptr && open->nonce != 0) return GroupId(0);
   if (open != nullptr && !open->near.empty() && (!open->parent || !open->ancestors.empty()))
     return call_.owner_of(open->near);
   return call_.owner_of(session_in(request));

@@ -75,14 +75,15 @@ Outcome release_entry(Context& ctx, const Caller& caller, const Release& request
   };
   const std::string by = is_own ? "" : "by " + std::string(caller.session.who.view());
   const std::string notice = is_own ? "" : "released " + by;
-  if (std::ranges::all_of(hold.entries, ends)) {
+  const bool is_last = std::ranges::all_of(hold.entries, ends);
+  if (is_last) {
     end_hold(ctx, request.token,
              {EndReason::released, entry.session, by, notice, caller.id, false, request.has_failed});
   } else {
     notify_removed(ctx, request.token, ctx.locks.remove_entries(request.token, ctx.sessions, ends), notice);
     continue_hold(ctx, request.token, true, request.has_failed);
   }
-  return Released{};
+  return Released{is_last && request.reports_end};
 }
 
 // The former holder of a broken hold confirms that it has stopped.

@@ -94,6 +94,11 @@ const Session* SessionTable::find(SessionId id) const {
   return at == rows_.end() ? nullptr : &at->second;
 }
 
+SessionId SessionTable::with_nonce(std::uint64_t nonce) const {
+  const auto at = nonces_.lower_bound({nonce, {}});
+  return at != nonces_.end() && at->first.first == nonce ? at->first.second : SessionId();
+}
+
 std::map<SessionId, std::uint64_t> SessionTable::holds_through_families() const {
   std::map<SessionId, std::uint64_t> holds;
   for (const auto& [owner, family] : families_) {
@@ -190,7 +195,8 @@ void SessionTable::add(SessionId id, Session session, bool expires) {
   count(session, 1);
   index_used(id, session.used, 1);
   if (session.is_inactive) inactive_.try_emplace(id);
-  if (expires) expiries_.add(expiry_of(id, session));
+  if (session.nonce != 0) nonces_.try_emplace({session.nonce, id});
+  if (expires) queue_of(session).add(expiry_of(id, session));
   auto [row, is_new] = rows_.try_emplace(id);
   CHECK(is_new);
   rows_.edit(row) = std::move(session);
@@ -202,7 +208,9 @@ Session SessionTable::take(SessionId id) {
   count(session, -1);
   index_used(id, session.used, -1);
   if (session.is_inactive) inactive_.erase(id);
-  if (expiries_.contains(expiry_of(id, session))) expiries_.remove(expiry_of(id, session));
+  if (session.nonce != 0) nonces_.erase({session.nonce, id});
+  if (auto& queue = queue_of(session); queue.contains(expiry_of(id, session)))
+    queue.remove(expiry_of(id, session));
   for_each_parent(id, session, [&](SessionId parent) {
     Family& family = families_.edit(parent);
     erase_sorted(family.sessions, id);
@@ -217,12 +225,20 @@ Session SessionTable::take(SessionId id) {
 }
 
 void SessionTable::set_end(SessionId id, Session& session, LogTime end) {
-  if (expiries_.contains(expiry_of(id, session))) expiries_.move(expiry_of(id, session), end);
+  if (auto& queue = queue_of(session); queue.contains(expiry_of(id, session)))
+    queue.move(expiry_of(id, session), end);
   session.end = end;
+}
+
+void SessionTable::end_temporary(SessionId id, Session& session) {
+  if (!std::exchange(session.is_temporary, false)) return;
+  temporary_expiries_.remove(expiry_of(id, session));
+  expiries_.add(expiry_of(id, session));
 }
 
 void SessionTable::expire_from(SessionId id, LogTime end) {
   Session& session = rows_.edit(id);
+  end_temporary(id, session);
   set_end(id, session, std::max(session.end, end));
   if (!expiries_.contains(expiry_of(id, session))) expiries_.add(expiry_of(id, session));
 }
@@ -294,6 +310,7 @@ void SessionTable::export_replies_of(SessionId id, const Session& session, const
 Session& SessionTable::import_session(SessionId id, const Session& exported, const ClockShift& shift) {
   if (!rows_.contains(id)) add(id, identity_of(exported), false);
   Session& session = rows_.edit(id);
+  end_temporary(id, session);
   add_used(id, session, exported.used);
   if (session.is_inactive) {
     LogTime end = exported.end;
@@ -350,6 +367,7 @@ Invalid SessionTable::validate(SessionId id, const Session& session, Validator& 
   const bool expires = expires_here(id, session, validator.shards, validator.head.level);
   if ((session.end <= stamp && expires) || session.end > stamp + session.ttl)
     return "a session's expiry is out of range";
+  if (session.is_temporary && !expires) return "a session of another group is temporary";
   if (!validator.fits(session.who.size())) return "a client's description is too long";
   // A Cancel that takes the last place stores two replies. An import adds the replies of another group.
   if (session.outcomes.size() + session.waiting.size() > widest.replies_per_session + 1 && !has_groups)
@@ -382,13 +400,16 @@ void SessionTable::digest(Hasher& hasher) const {
 }
 
 void SessionTable::check(Validator& validator) const {
-  std::size_t expiring = 0, memberships = 0, shown = 0, users = 0, inactive = 0;
+  std::size_t expiring = 0, memberships = 0, shown = 0, users = 0, inactive = 0, nonces = 0;
   std::map<std::string_view, std::size_t> counts;
   for (const auto& [key, session] : rows_) {
     const SessionId id = key;
     check_valid(validate(id, session, validator));
     const bool expires = expires_here(id, session, validator.shards, validator.head.level);
-    CHECK(expiries_.contains(expiry_of(id, session)) == expires);
+    CHECK((session.is_temporary ? temporary_expiries_ : expiries_).contains(expiry_of(id, session)) ==
+          expires);
+    CHECK(nonces_.contains({session.nonce, id}) == (session.nonce != 0));
+    nonces += session.nonce != 0 ? 1 : 0;
     expiring += expires ? 1 : 0;
     for_each_parent(id, session, [&](SessionId parent) {
       CHECK(std::ranges::binary_search(families_.at(parent).sessions, id));
@@ -413,7 +434,8 @@ void SessionTable::check(Validator& validator) const {
     memberships -= family.sessions.size();
   }
   for (const auto& [token, ids] : showing_) shown -= ids.size();
-  CHECK(expiring == expiries_.entries().size() && memberships == 0 && shown == 0);
+  CHECK(expiring == expiries_.entries().size() + temporary_expiries_.entries().size());
+  CHECK(memberships == 0 && shown == 0 && nonces == nonces_.size());
   CHECK(users == users_of_one_name_.size() + users_of_a_range_.size() && inactive == inactive_.size());
   rows_.check();
   families_.check();
@@ -423,7 +445,7 @@ void SessionTable::check(Validator& validator) const {
 bool SessionTable::shed(std::size_t& budget) {
   return rows_.shed(budget) && expiries_.shed(budget) && families_.shed(budget) && showing_.shed(budget) &&
          counts_.shed(budget) && users_of_one_name_.shed(budget) && users_of_a_range_.shed(budget) &&
-         inactive_.shed(budget);
+         inactive_.shed(budget) && temporary_expiries_.shed(budget) && nonces_.shed(budget);
 }
 
 }  // namespace lock

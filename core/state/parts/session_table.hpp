@@ -37,7 +37,10 @@ class SessionTable {
 
   const Rows& rows() const { return rows_; }
   const ExpiryQueue& expiries() const { return expiries_; }
+  const ExpiryQueue& temporary_expiries() const { return temporary_expiries_; }
   const Session* find(SessionId id) const;
+  // Returns 0 if no session has the nonce.
+  SessionId with_nonce(std::uint64_t nonce) const;
   const Session& at(SessionId id) const { return rows_.at(id); }
   const Waiting& request_of(const WaitQueue::Waiter& waiter) const {
     return at(waiter.session).waiting.at(waiter.sequence);
@@ -62,11 +65,12 @@ class SessionTable {
   void add(SessionId id, Session session, bool expires);
   Session take(SessionId id);
   // The reference is valid until a session is added or taken. The caller must not change `end`, `owner`,
-  // `ancestors`, `by`, `shown`, `used` or `is_inactive`, which are indexed.
+  // `ancestors`, `by`, `shown`, `used`, `is_inactive`, `nonce` or `is_temporary`, which are indexed.
   Session& edit(SessionId id) { return rows_.edit(id); }
   Session* edit_if_present(SessionId id);
   // `session` is the result of edit(id).
   void set_end(SessionId id, Session& session, LogTime end);
+  void end_temporary(SessionId id, Session& session);
   void set_account(Session& session, base::Bytes account);
   void add_used(SessionId id, Session& session, const UsedNames& names);
   void activate(SessionId id);
@@ -94,6 +98,9 @@ class SessionTable {
  private:
   Invalid validate(SessionId id, const Session& session, Validator& validator) const;
   void count(const Session& session, int change);
+  ExpiryQueue& queue_of(const Session& session) {
+    return session.is_temporary ? temporary_expiries_ : expiries_;
+  }
   // `sign` is 1 to add the session to the index and -1 to remove it.
   void index_used(SessionId id, const UsedNames& used, int sign);
   void export_replies_of(SessionId id, const Session& session, const Selection& selection, GroupId group,
@@ -101,6 +108,8 @@ class SessionTable {
 
   Rows rows_;
   ExpiryQueue expiries_;
+  ExpiryQueue temporary_expiries_;
+  base::CowMap<std::pair<std::uint64_t, SessionId>, bool> nonces_;
   base::CowMap<SessionId, Family> families_;
   base::CowMap<Token, std::vector<SessionId>> showing_;
   base::CowMap<std::string, std::size_t> counts_;  // by account

@@ -53,14 +53,21 @@ std::optional<std::string> end_of_step(const State& state, const std::string& pa
 
 }  // namespace
 
-const ExpiryQueue::Entries::value_type* State::next_expiry() const {
+const ExpiryQueue::Entries::value_type* State::next_expiry(bool of_temporary_sessions_too) const {
   const ExpiryQueue::Entries::value_type* next = nullptr;
-  for (const auto* queue : {&sessions.expiries(), &locks.expiries(), &records.expiries(), &keys.expiries()}) {
-    if (queue->entries().empty()) continue;
+  for (const auto* queue : {&sessions.expiries(), &locks.expiries(), &records.expiries(), &keys.expiries(),
+                            of_temporary_sessions_too ? &sessions.temporary_expiries() : nullptr}) {
+    if (queue == nullptr || queue->entries().empty()) continue;
     const auto& first = *queue->entries().begin();
     if (next == nullptr || first.first < next->first) next = &first;
   }
   return next;
+}
+
+// With several groups, the servers route a request by its session's id.
+SessionId State::session_of(const Sequenced& request) const {
+  if (request.nonce == 0) return request.session;
+  return shards.has_other_groups() ? SessionId() : sessions.with_nonce(request.nonce);
 }
 
 Usage State::usage(std::size_t quota) const {

@@ -23,7 +23,9 @@ struct State {
   PoolTable pools = {};
 
   // Returns the earliest expiry of any part, with the name of its record or key; null if nothing expires.
-  const ExpiryQueue::Entries::value_type* next_expiry() const;
+  const ExpiryQueue::Entries::value_type* next_expiry(bool of_temporary_sessions_too = true) const;
+  // Returns 0 if the request has a nonce that names no session.
+  SessionId session_of(const Sequenced& request) const;
   // `quota` is an index into Policy::State::quotas.
   Usage usage(std::size_t quota) const;
   // Counts the usage of new quotas. From level 4 it takes only the first step of that.

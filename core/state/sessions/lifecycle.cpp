@@ -87,6 +87,17 @@ std::optional<Refused> refuse_over_limit(const Context& ctx, const OpenSession& 
                        : refusal(Code::session_share_used, share.own, limit);
 }
 
+// Returns true if every session after `after` is still open. Once that is false, it stays so. A late copy of
+// an OpenSession therefore cannot give its nonce to a second session, in which its request would be applied
+// again.
+bool are_all_open_after(const Context& ctx, SessionId after) {
+  constexpr std::uint64_t kLaterSessionsMax = 64;
+  const SessionId last = ctx.head.last.session;
+  if (after > last || last.value - after.value > kLaterSessionsMax) return false;
+  while (after < last && ctx.sessions.find(after.next()) != nullptr) after = after.next();
+  return after == last;
+}
+
 // From level 4, the removal of a group does not visit the sessions that were registered there.
 void drop_removed_groups(const Context& ctx, Session& session) {
   std::erase_if(session.registrations, [&](const SessionRegistration& registration) {
@@ -103,6 +114,10 @@ void report_expiry(Context& ctx, SessionId id) {
 
 Reply apply(Context& ctx, const OpenSession& request) {
   if (auto refused = authorize(ctx, request)) return std::move(*refused);
+  const SessionId earlier = ctx.sessions.with_nonce(request.nonce);
+  // This is no renewal, because that would have to reach the groups to which the session's holds have moved.
+  if (const Session* found = ctx.sessions.find(earlier); found != nullptr && ctx.may_use(found->by))
+    return SessionOpened{earlier, {ctx.head.stamp, found->end}, true, found->is_temporary};
   const Limits& limits = ctx.head.limits;
   const SessionId id = ctx.head.last.session.next();
   Session session = describe_session(ctx, id, request);
@@ -112,11 +127,16 @@ Reply apply(Context& ctx, const OpenSession& request) {
   if (auto refused = refuse_over_limit(ctx, request)) return std::move(*refused);
   if (session.ancestors.size() > limits.tuning.ancestors || request.shown.size() > limits.tuning.ancestors)
     return refusal(Code::too_many_ancestors, limits.tuning.ancestors);
+  if (!ctx.shards.has_other_groups()) {
+    if (request.nonce != 0 && !earlier && are_all_open_after(ctx, request.after))
+      session.nonce = request.nonce;
+    session.is_temporary = request.is_temporary && ctx.head.level >= base::kLevelFourth;
+  }
   ctx.head.last.session = id;
   session.end = ctx.head.stamp + session.ttl;
-  const Lease lease{ctx.head.stamp, session.end};
+  const SessionOpened opened{id, {ctx.head.stamp, session.end}, session.nonce != 0, session.is_temporary};
   ctx.sessions.add(id, std::move(session), true);
-  return SessionOpened{id, lease};
+  return opened;
 }
 
 Reply apply(Context& ctx, const KeepAlive& request) {

@@ -94,6 +94,14 @@ std::optional<Outcome> refuse_operation(Context& ctx, const Caller& caller, cons
   return std::nullopt;
 }
 
+// Returns false only if the end of the session cannot change what the operation has done.
+bool may_depend_on_session(const Operation& operation, const Outcome& outcome) {
+  const auto* acquire = base::get_if<Acquire>(&operation);
+  if (const auto* granted = base::get_if<Granted>(&outcome))
+    return acquire == nullptr || !acquire->detached || granted->is_provisional;
+  return !sessions_in(operation).empty();
+}
+
 // The stored grant of a waiter or of a pool may have moved in another message than its hold. Each has then
 // gained the time that its own message was in transit, so the reply is cut to what the hold has.
 Reply replay(const Context& ctx, const Operation& operation, const Outcome& outcome) {
@@ -135,6 +143,12 @@ static Outcome execute(Context& ctx, const Caller& caller, const Cancel& request
 }
 
 Reply apply(Context& ctx, const Sequenced& request) {
+  if (request.nonce != 0) {
+    Sequenced named = request;
+    named.session = ctx.state.session_of(request);
+    named.nonce = 0;
+    return named.session ? apply(ctx, named) : SessionExpired{};
+  }
   Session* found = ctx.sessions.edit_if_present(request.session);
   if (found == nullptr) {
     if (auto elsewhere = find_other_owner(ctx.shards, request.operation)) return std::move(*elsewhere);
@@ -179,6 +193,8 @@ Reply apply(Context& ctx, const Sequenced& request) {
       check_footprint(ctx, request, events);
     grant_freed(ctx);
   }
+  if (session.is_temporary && (!outcome || may_depend_on_session(request.operation, *outcome)))
+    ctx.sessions.end_temporary(request.session, session);
   if (!outcome) return queued(ctx.state, session.waiting.at(request.sequence), ctx.head.stamp);
   if (ctx.head.level >= base::kLevelThird ? ctx.shards.has_other_groups() : ctx.shards.placement() != nullptr)
     session.about[request.sequence] = name_in(request.operation);

@@ -169,11 +169,12 @@ lock::Queueing Generator::draw_queueing() {
 }
 
 void Generator::fill(lock::Release& request) {
-  auto& [name, token, entry, has_failed] = request;
+  auto& [name, token, entry, has_failed, reports_end] = request;
   const auto* grant = percent(Feature::detached, 25) ? draw_grant(Use::any) : nullptr;
   const auto target = grant ? Target{grant->names.front(), grant->token} : draw_target(Use::any);
   name = target.name;
   token = target.token;
+  reports_end = token.value % 2 == 0;
   has_failed = token.value % 2 == 1;
   if (!grant) return;
   auto& [session, acquire] = entry.emplace();

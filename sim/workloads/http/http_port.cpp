@@ -67,6 +67,7 @@ http::SessionPool& HttpPort::sessions_of(Place server) {
 void HttpPort::observe(const std::shared_ptr<PortClient>& own, const client::Client& client,
                        const client::Effects& effects) {
   own->session = client.session();
+  own->may_abandon = client.is_session_temporary();
   const auto user = std::ranges::find_if(connections_, [&](const auto& connection) {
     const auto exchange = connection->exchange.lock();
     return exchange && exchange->uses(client);
@@ -90,7 +91,7 @@ void HttpPort::reap() {
   std::erase_if(connections_, [](const auto& connection) { return connection->is_over(); });
   std::erase_if(clients_, [&](const auto& client) {
     if (client.use_count() > 1) return false;
-    if (client->session && !client->last_request->may_keep_session) {
+    if (client->session && !client->may_abandon && !client->last_request->may_keep_session) {
       agent_.fail("core_check", "http_session_left: the port did not close its temporary session " +
                                     std::to_string(client->session->value));
     }

@@ -61,6 +61,7 @@ class HttpPort {
   struct PortClient {
     std::shared_ptr<HttpConnection> last_request;
     std::optional<lock::SessionId> session;
+    bool may_abandon = false;
   };
 
   http::SessionPool& sessions_of(Place server);

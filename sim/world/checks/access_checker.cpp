@@ -14,7 +14,8 @@ namespace {
 std::string encode_signed(const lock::Identity& by, lock::Command command) {
   lock::sign(command, by);
   // A log below level 3 omits these fields.
-  if (auto* open = base::get_if<lock::OpenSession>(&command)) open->is_for_release = false;
+  if (auto* open = base::get_if<lock::OpenSession>(&command))
+    open->is_for_release = open->is_temporary = false;
   auto* request = base::get_if<lock::Sequenced>(&command);
   if (auto* transaction = request ? base::get_if<lock::Transaction>(&request->operation) : nullptr)
     *transaction = check::at_level_2(std::move(*transaction));
@@ -28,7 +29,7 @@ std::string encode_signed(const lock::Identity& by, lock::Command command) {
   if (auto* finish = request ? base::get_if<lock::FinishOnce>(&request->operation) : nullptr)
     finish->error_output.clear();
   if (auto* release = request ? base::get_if<lock::Release>(&request->operation) : nullptr)
-    release->has_failed = false;
+    release->has_failed = release->reports_end = false;
   return wire::encode(std::vector{std::move(command)});
 }
 

@@ -6,6 +6,7 @@
 #include "core/base/check.hpp"
 #include "core/state/types/group_message.hpp"
 #include "core/wire/codec.hpp"
+#include "sim/world/checks/log_replay.hpp"
 
 namespace sim {
 
@@ -65,7 +66,8 @@ void AccessLog::replay(const raft::Entry& entry, const Context& context) {
   apply(entry.stamp, nullptr, context);
   for (const auto& command : with_single_messages(commands)) {
     context.on_command(entry.at.index, command, machine_);
-    apply(entry.stamp, &command, context);
+    const auto named = with_session_id(machine_, command);
+    apply(entry.stamp, &named, context);
   }
   // The commands of an entry share one budget for deadlock searches, which they do not if applied singly.
   if (std::exchange(has_found_deadlock_, false)) {

@@ -8,6 +8,14 @@
 
 namespace sim {
 
+lock::Command with_session_id(const lock::Machine& machine, lock::Command command) {
+  if (auto* request = base::get_if<lock::Sequenced>(&command)) {
+    request->session = machine.state().session_of(*request);
+    if (request->session) request->nonce = 0;
+  }
+  return command;
+}
+
 bool LogReplay::follow(const node::Node& node, const Apply& apply) {
   const auto& log = node.raft().log();
   const bool is_behind = applied_ < node.applied();
@@ -34,7 +42,10 @@ void LogReplay::replay(const raft::Entry& entry, const Apply& apply) {
   if (const auto* bytes = base::get_if<raft::Command>(&entry.payload)) {
     const auto commands = wire::decode_commands(bytes->bytes.view(), machine_.level());
     CHECK(commands.ok());
-    for (const auto& command : commands.value()) apply(machine_, entry, &command);
+    for (const auto& command : commands.value()) {
+      const auto named = with_session_id(machine_, command);
+      apply(machine_, entry, &named);
+    }
   }
   const auto* configuration = base::get_if<raft::Configuration>(&entry.payload);
   if (configuration && configuration->level > machine_.level()) machine_.raise(configuration->level);

@@ -8,6 +8,9 @@
 
 namespace sim {
 
+// Returns the command with the id of its session in place of a nonce, if that names one.
+lock::Command with_session_id(const lock::Machine& machine, lock::Command command);
+
 class LogReplay {
  public:
   // Applies the command to the machine. A null command is the passage of time before the entry's commands.

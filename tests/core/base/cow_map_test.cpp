@@ -1,5 +1,6 @@
 #include "core/base/cow_map.hpp"
 
+#include <array>
 #include <gtest/gtest.h>
 #include <map>
 #include <rapidcheck/gtest.h>
@@ -10,6 +11,17 @@ namespace {
 
 // So small that a few dozen elements make three levels.
 using Small = CowMap<int, std::string, 4, 4>;
+
+TEST(CowMap, KeepsALargeRowInPlaceAndClonesOnlyTheOneThatChanges) {
+  CowMap<int, std::array<int, 100>, 4, 4> map;
+  const auto* first = &map.try_emplace(50).first->second;
+  for (int key = 100; key > 0; --key) map.try_emplace(key);
+  const auto frozen = map;
+  map.edit(51).front() = 1;
+  EXPECT_EQ(&map.at(50), first);
+  EXPECT_EQ(frozen.at(51).front(), 0);
+  EXPECT_EQ(map.at(51).front(), 1);
+}
 using Model = std::map<int, std::string>;
 
 void assert_same(const Small& map, const Model& model) {

@@ -35,6 +35,24 @@ lock::Record record() {
 
 constexpr const char* kStart = R"({"client": 3, "key": "jobs/42", )";
 
+TEST(History, HasALateGrantAsAHoldWhoseEndIsUnknown) {
+  struct Lines : Recorder {
+    void add(const Recorded& recorded) override { lines.push_back(history_line(recorded).value()); }
+    void add_expiry(std::uint64_t client, const std::string& name, lock::Token token, std::int64_t start_ns,
+                    bool closed) override {
+      lines.push_back(expiry_line(client, name, token, start_ns, closed));
+    }
+    std::vector<std::string> lines;
+  } history;
+  const Finished late{{}, TimedOut{}, {}, Undone{lock::Token(57), Instant{Duration(5000)}}};
+  EXPECT_FALSE(history.record({3, acquire_operation(), 1200, {}, {}}, late, 9100));
+  EXPECT_THAT(history.lines,
+              testing::ElementsAre(
+                  testing::HasSubstr(R"("end": 5000, "ret": {"granted": true, "token": 57})"),
+                  testing::HasSubstr(R"("leave", "args": {"token": 57}, "start": 5000, "end": null)"),
+                  testing::HasSubstr(R"("expire", "args": {"token": 57}, "start": 1200)")));
+}
+
 TEST(History, WritesAGrantWithItsToken) {
   EXPECT_EQ(line(acquire_operation(), lock::Granted{lock::Token(57), {}, false}),
             std::string(kStart) + R"("op": "acquire", "args": {"mode": "exclusive", "wait": true}, )"

@@ -57,8 +57,7 @@ TEST_F(SharedSessions, TwoSessionsServeAnyNumberOfPairs) {
     acquire();
     grant(holder, static_cast<std::uint64_t>(token));
     release(token);
-    drivers_.at(1 - holder)->reply<lock::Release>(lock::Released{});
-    drivers_.at(holder)->reply<lock::CheckHold>(lock::NotHeld{});
+    drivers_.at(1 - holder)->reply<lock::Release>(lock::Released{true});
     loop_.pass(200ms);
   }
   EXPECT_EQ(drivers_.size(), 2u);
@@ -123,7 +122,6 @@ TEST_F(SharedSessions, ASessionIsNotUsedIfItsHoldOutlivesARelease) {
   grant(0, 1);
   release(1);
   drivers_.at(1)->reply<lock::Release>(lock::Released{});
-  drivers_.at(0)->reply<lock::CheckHold>(lock::HoldStands{});
   acquire();
   acquire();
   EXPECT_EQ(drivers_.size(), 3u);

@@ -125,7 +125,7 @@ TEST(Session, IsNotLockedOutByABoundThatWasMoved) {
   world.apply(Configure{{{"ttl_min", 20'000}, {"text_bytes", 64}}});
   const auto opened = world.apply(OpenSession{Millis(15'000), std::string(63, 'x') + "\xC3\xA4"});
   ASSERT_THAT(opened, is<SessionOpened>());
-  const auto& [session, lease] = base::get<SessionOpened>(opened);
+  const auto& [session, lease, has_nonce, is_temporary] = base::get<SessionOpened>(opened);
   EXPECT_EQ(lease.end - lease.stamp, Millis(20'000));
   EXPECT_EQ(world.machine.sessions().at(session).who.view(), std::string(63, 'x'));
 }

@@ -114,7 +114,7 @@ class Filler {
   void fill(raft::ReadIndexAnswer& v) { (*this)(v.term, v.read, v.index, v.time); }
 
   void fill(lock::OpenSession& v) {
-    (*this)(v.ttl, v.who, v.parent, v.ancestors, v.shown, v.by, v.near, v.is_for_release);
+    (*this)(v.ttl, v.who, v.parent, v.ancestors, v.shown, v.by, v.near, v.is_for_release, v.is_temporary);
   }
   void fill(lock::Identity& v) { (*this)(v.name, v.key, v.is_unauthenticated); }
   void fill(lock::KeepAlive& v) { (*this)(v.session, v.by, v.acknowledged); }
@@ -239,7 +239,7 @@ class Filler {
   void fill(lock::RaiseLevel&) {}
 
   void fill(lock::Lease& v) { (*this)(v.stamp, v.end); }
-  void fill(lock::SessionOpened& v) { (*this)(v.session, v.lease); }
+  void fill(lock::SessionOpened& v) { (*this)(v.session, v.lease, v.has_nonce, v.is_temporary); }
   void fill(lock::Taken& v) { (*this)(v.token, v.why); }
   void fill(lock::KeptAlive& v) { (*this)(v.lease, v.taken, v.visited, v.acknowledged); }
   void fill(lock::SessionClosed&) {}
@@ -247,7 +247,7 @@ class Filler {
   void fill(lock::Granted& v) { (*this)(v.token, v.lease, v.waited, v.ends_by, v.entries, v.attempt); }
   void fill(lock::Queued& v) { (*this)(v.holder, v.held_for, v.ahead); }
   void fill(lock::Held& v) { (*this)(v.holder, v.held_for); }
-  void fill(lock::Released&) {}
+  void fill(lock::Released& v) { fill(v.has_ended); }
   void fill(lock::Renewed& v) { fill(v.lease); }
   void fill(lock::NotHeld&) {}
   void fill(lock::Cancelled&) {}

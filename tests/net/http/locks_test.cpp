@@ -32,6 +32,19 @@ TEST(HttpLocks, ThatAreBlockedWithoutAHolderNameNoHolder) {
   EXPECT_THAT(response.body, HasSubstr(client::Blocked::kMessage));
 }
 
+TEST(HttpLocks, CostTwoLogEntriesAlsoInSessionsOfTheirOwn) {
+  const Servers servers;
+  const auto entries = [&] {
+    const auto text = servers.call("GET", "/metrics").body;
+    return std::stoi(text.substr(text.find(' ', text.find("\nlockd_entries_applied_total"))));
+  };
+  ASSERT_EQ(servers.call("GET", lock_path("a")).status, 200u);
+  const int before = entries();
+  const auto granted = servers.call("POST", lock_path("a"));
+  EXPECT_EQ(servers.call("DELETE", held_as("a", granted)).status, 200u);
+  EXPECT_EQ(entries() - before, 2);
+}
+
 TEST(HttpLocks, OutliveTheConnectionAndAreReleasedByTheirToken) {
   const auto name = fresh_name();
   const auto granted = server().call("POST", lock_path(name), R"({"lease": "30s", "note": "moving house"})");

@@ -58,6 +58,20 @@ TEST(RedisService, HasTheSameLockAtEveryServer) {
   EXPECT_EQ(second.call("DEL lock"), ":1");
 }
 
+TEST(RedisService, ReadsMoreValuesAtOnceThanAClientMayLeaveUnread) {
+  const Servers servers;
+  Client client(servers.redis_port());
+  const std::string value(25'000, 'x');
+  std::string keys;
+  for (int i = 0; i < 200; ++i) {
+    keys += " k" + std::to_string(i);
+    ASSERT_EQ(client.call("SET k" + std::to_string(i) + " " + value), "+OK");
+  }
+  ASSERT_EQ(client.call("MGET" + keys), "*200");
+  for (int i = 0; i < 200; ++i) EXPECT_EQ(client.next().size(), value.size());
+  EXPECT_EQ(client.call("DEL" + keys), ":200");
+}
+
 TEST(RedisService, ReturnsATokenOnlyToTheHolder) {
   Client first(three().redis_port(0)), second(three().redis_port(1));
   const auto take = [](Client& client, const std::string& who) {

@@ -1,0 +1,92 @@
+// The first operation of a session is sent together with the OpenSession.
+#include "tests/core/client/script.hpp"
+
+namespace client {
+namespace {
+
+class EarlyRequest : public testing::Test {
+ protected:
+  CallId begin(lock::Operation operation = acquire(), std::optional<Duration> within = {}) {
+    const auto call = s_.operate(std::move(operation), within);
+    greet();
+    return call;
+  }
+  void greet() { s_.step(Connected{s_.link, {}, false, lock::SessionId(4)}); }
+  void open(bool has_nonce, std::uint64_t end = 16'000) {
+    s_.reply(s_.newest<lock::OpenSession>(),
+             lock::SessionOpened{lock::SessionId(5), lease(1000, end), has_nonce});
+  }
+  lock::OpenSession opening() const {
+    return *Script::as<lock::OpenSession>(*s_.newest<lock::OpenSession>());
+  }
+  const Send* last_request() const { return s_.newest<lock::Sequenced>(); }
+  lock::Sequenced request() const { return *Script::as<lock::Sequenced>(*last_request()); }
+
+  Script s_;
+};
+
+TEST_F(EarlyRequest, NeedsNoSecondRoundTrip) {
+  const auto call = begin();
+  ASSERT_EQ(s_.last.sends.size(), 2u);
+  EXPECT_NE(request().nonce, 0u);
+  EXPECT_EQ(request().nonce, opening().nonce);
+  open(true);
+  s_.reply(last_request(), granted(9));
+  EXPECT_TRUE(s_.replied<lock::Granted>(call));
+  EXPECT_EQ(s_.sent.size(), 2u);
+}
+
+TEST_F(EarlyRequest, IsRepeatedWithTheIdIfTheSessionHasNoNonce) {
+  const auto call = begin();
+  open(false);
+  s_.reply(last_request(), lock::SessionExpired{});
+  EXPECT_FALSE(s_.outcome(call));
+  EXPECT_EQ(request().session, lock::SessionId(5));
+  EXPECT_EQ(request().sequence, lock::Sequence(1));
+}
+
+TEST_F(EarlyRequest, FindsItsSessionAfterALostConnectionAndRenewsItInTime) {
+  begin();
+  const auto first = opening();
+  s_.disconnected();
+  s_.step(Connected{s_.link, {}, false, lock::SessionId(9)});
+  EXPECT_EQ(opening(), first);
+  open(true, 3'000);
+  EXPECT_EQ(request().session, lock::SessionId(5));
+  s_.pass(1s);
+  EXPECT_TRUE(s_.newest<lock::KeepAlive>());
+}
+
+TEST_F(EarlyRequest, IsNotRepeatedIfItsSessionMayHaveExpired) {
+  const auto call = begin(acquire_detached());
+  s_.now = s_.now + 15s;
+  s_.disconnected();
+  greet();
+  open(false);
+  EXPECT_TRUE(s_.ended<Unknown>(call));
+  EXPECT_FALSE(request().session);
+}
+
+TEST_F(EarlyRequest, CertainlyHasNoEffectIfAFollowerRejectsItsOpenSession) {
+  const auto call = begin(acquire(), 1s);
+  s_.reply(s_.newest<lock::OpenSession>(), lock::NotLeader{});
+  s_.pass(1s);
+  EXPECT_TRUE(s_.ended<TimedOut>(call));
+}
+
+TEST_F(EarlyRequest, GetsTheRefusalOfItsOpenSession) {
+  const auto call = begin();
+  s_.reply(s_.newest<lock::OpenSession>(), refusal(lock::Code::too_many_sessions, 1));
+  EXPECT_TRUE(s_.replied<lock::Refused>(call));
+}
+
+TEST_F(EarlyRequest, IsCanceledOnceItsSessionIsKnown) {
+  const auto call = begin(acquire(), 1s);
+  s_.pass(1s);
+  open(true);
+  s_.reply(s_.newest_operation<lock::Cancel>(), lock::Cancelled{});
+  EXPECT_TRUE(s_.ended<TimedOut>(call));
+}
+
+}  // namespace
+}  // namespace client

@@ -41,6 +41,16 @@ bool Client::answer(Turn& turn, const Sent& sent, const lock::Reply& reply) {
 
 // The first answer wins. The session of another attempt expires unused.
 bool Client::answer_opening(Turn& turn, const ForOpening& asked, const lock::Reply& reply) {
+  const bool has_majority = base::holds_alternative<lock::Settings>(reply);
+  // The reply is to the read that precedes an early request. If that is refused, no request is sent early.
+  if (has_majority || (last_session_ && !early_ && base::holds_alternative<lock::Refused>(reply))) {
+    if (!session_.opening() || !last_session_) return true;
+    const auto seed = config_.seed ^ static_cast<std::uint64_t>(turn.now.since_origin.count());
+    if (has_majority) early_ = Early{base::Random(seed, config_.who).next() | 1U, *last_session_, turn.now};
+    last_session_.reset();
+    opening_asked_.reset();
+    return true;
+  }
   if (const auto* opened = base::get_if<lock::SessionOpened>(&reply); opened && opened->session) {
     if (!session_.opening()) return true;
     // An earlier copy may have opened a session, applied the operation, and expired since.
@@ -198,6 +208,8 @@ void Client::not_proposed(const Purpose& purpose) {
 
 // Nothing of it stands at the server until then.
 void Client::postpone(Instant now, const Purpose& purpose, const lock::Busy& busy) {
+  if (base::holds_alternative<ForOpening>(purpose) && std::exchange(last_session_, std::nullopt))
+    opening_asked_.reset();
   not_proposed(purpose);
   const Asked later{now, now + std::min<Duration>(busy.again, kBusyMax), false};
   const auto put_off = [&](CallId id) {

@@ -18,11 +18,12 @@ constexpr std::int64_t kSlowServerTimeouts = 4;
 
 static_assert(Tuning{}.window == lock::Limits{}.replies_per_session);
 
-// These are the requests for which a client opens a session and that never have large values.
+// Returns true for requests that are small, and that leave at most a lease if their client never learns the
+// session's id, which it needs to cancel them. A Once would use up an attempt.
 static bool may_go_early(const lock::Operation& operation) {
-  return base::holds_alternative<lock::Acquire>(operation) ||
-         base::holds_alternative<lock::Once>(operation) ||
-         base::holds_alternative<lock::Release>(operation) || base::holds_alternative<lock::Renew>(operation);
+  if (const auto* acquire = base::get_if<lock::Acquire>(&operation))
+    return acquire->lock_delay == lock::Millis(0);
+  return base::holds_alternative<lock::Release>(operation) || base::holds_alternative<lock::Renew>(operation);
 }
 
 void Client::ask(Turn& turn) {
@@ -93,12 +94,16 @@ void Client::open_session(Turn& turn) {
     first = &base::get<lock::Operation>(calls_.at(waiting_.front()).question);
   if (first != nullptr) open.near = lock::name_in(*first);
   open.is_for_release = base::get_if<lock::Release>(first) != nullptr;
-  const auto after = std::exchange(last_session_, std::nullopt);
   // A history can judge the request of a nested session only if it has that session's id.
-  if (!early_ && after && first != nullptr && may_go_early(*first) && above == Ancestry{} && !closing()) {
-    const auto seed = config_.seed ^ static_cast<std::uint64_t>(turn.now.since_origin.count());
-    early_ = Early{base::Random(seed, config_.who).next() | 1U, *after, turn.now};
-    if (numbered.empty()) number_next_operation();
+  const bool is_suitable = first != nullptr && may_go_early(*first) && above == Ancestry{} && !closing();
+  // A leader without a majority would append the request, and might commit it after the client has given up.
+  // A read shows that there is a majority, and needs no disk.
+  if (last_session_ && !early_ && is_suitable)
+    return send(turn, ForOpening{turn.now}, lock::Query(lock::GetSettings{}));
+  last_session_.reset();
+  if (early_ && early_->copies == 0) {
+    if (!is_suitable) early_.reset();
+    if (is_suitable && numbered.empty()) number_next_operation();
   }
   if (early_) {
     open.nonce = early_->nonce;

@@ -164,7 +164,8 @@ void Client::received(Turn& turn, const Received& received) {
                         base::holds_alternative<lock::SnapshotTaken>(reply);
   heard(!from_any);
   if (!from_any) too_old_.clear();
-  if (!is_direct && is_command(sent.purpose)) link_.note_command_reply();
+  if (!is_direct && is_command(sent.purpose) && !base::holds_alternative<lock::Settings>(reply))
+    link_.note_command_reply();
   if (!answer(turn, sent, reply)) return leave({});
   if (received.location) routes_.note(turn.now, *received.location, link_, turn.effects);
 }

@@ -44,9 +44,8 @@ void SessionPool::close(std::unique_ptr<client::Driver> driver, bool may_abandon
 
 void SessionPool::close_overdue() {
   const auto now = loop_.now();
-  // Only sessions that have timed out are abandoned, which limits their number.
   for (; !idle_.empty() && (idle_.size() > idle_max_ || idle_.front().until <= now); idle_.pop_front())
-    close(std::move(idle_.front().driver), idle_.front().until <= now);
+    close(std::move(idle_.front().driver), true);
   if (idle_.empty() || std::exchange(is_timer_running_, true)) return;
   timer_->start(idle_.front().until - now, [this] {
     is_timer_running_ = false;

@@ -23,10 +23,6 @@ using ::http::Exchange;
 
 namespace {
 
-// At most this many sessions are abandoned per timeout, so they use at most 15% of the default limit.
-constexpr std::size_t kIdleSessionsMax = 1'000;
-constexpr std::chrono::seconds kIdleSessionTimeout{1};
-
 // Clients without TLS are accepted and then get an HTTP error, because most programs display a response and
 // none displays a TLS alert.
 Protection protection_of(const Security& security) {
@@ -74,9 +70,7 @@ struct Service::Impl {
         limits(service_limits),
         site(std::move(own_site)),
         gate(thread.io(), server_log, std::move(server),
-             {limits.connections_max, limits.connections_max + 8}) {
-    sessions.set_idle_max(kIdleSessionsMax);
-  }
+             {limits.connections_max, limits.connections_max + 8}) {}
 
   void accept(Socket socket);
   using Refuse = std::function<void(const Response&)>;
@@ -97,7 +91,7 @@ struct Service::Impl {
   ServiceLimits limits;
   Site site;
   Gate gate;
-  ::http::SessionPool sessions{loop, kIdleSessionTimeout};
+  ::http::SessionPool sessions{loop};
   Opened opened;  // the oldest first
 };
 
@@ -150,6 +144,8 @@ void Service::Impl::screen(Connection& connection, const Request& request, bool 
 void Service::Impl::on_request(Open& open, Request request) {
   const auto whole = std::make_shared<Request>(std::move(request));
   const auto serve = [this, &open, whole](const lock::Identity& caller, const Target& target) {
+    // A client needs two sessions for a lock and its release.
+    sessions.set_idle_max(std::min(2 * opened.size(), limits.connections_max / 2));
     const auto exchange = std::make_shared<Exchange>(
         loop, sessions, drivers_for(thread.io(), open.connection->pass().admission(), caller),
         open.connection, std::move(*whole), target, ::http::Caller{caller, open.remote + " by HTTP"},

@@ -130,7 +130,10 @@ Reply apply(Context& ctx, const OpenSession& request) {
   if (!ctx.shards.has_other_groups()) {
     if (request.nonce != 0 && !earlier && are_all_open_after(ctx, request.after))
       session.nonce = request.nonce;
-    session.is_temporary = request.is_temporary && ctx.head.level >= base::kLevelFourth;
+    // Abandoned sessions must not take the places of others.
+    constexpr std::size_t kTemporaryShare = 10;
+    session.is_temporary = request.is_temporary && ctx.head.level >= base::kLevelFourth &&
+                           ctx.sessions.rows().size() < limits.sessions / kTemporaryShare;
   }
   ctx.head.last.session = id;
   session.end = ctx.head.stamp + session.ttl;

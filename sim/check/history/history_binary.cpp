@@ -28,8 +28,8 @@ constexpr Model kModelsByNumber[] = {Model::lock,         Model::once,
                                      Model::fenced_mutex, Model::reentrant_fenced_mutex,
                                      Model::semaphore};
 
-template <class T, class Plain>
-concept Is = std::same_as<std::remove_const_t<T>, Plain>;
+template <class T, class... Plain>
+concept Is = (std::same_as<std::remove_const_t<T>, Plain> || ...);
 
 enum Part : std::uint8_t {
   kEnd = 1,
@@ -172,201 +172,136 @@ class Reader {
   std::vector<Text> names_;
 };
 
-template <class Codec>
-void walk(Codec& codec, Is<Acquire> auto& it) {
-  codec.field(it.wait);
-  codec.field(it.detached_ms);
-  codec.field(it.mode);
+void fields(auto& codec, auto&... values) {
+  (codec.field(values), ...);
+}
+
+void walk(auto& codec, Is<Acquire> auto& it) {
+  fields(codec, it.wait, it.detached_ms, it.mode);
   if (it.mode == Mode::counted) codec.nonzero(it.limit);
-  codec.field(it.lock_delay_ms);
-  codec.field(it.max_hold_ms);
-  codec.field(it.queue);
-  codec.field(it.level);
-  codec.field(it.any);
-  codec.field(it.of);
+  fields(codec, it.lock_delay_ms, it.max_hold_ms, it.queue, it.level, it.any, it.of);
   codec.require(it.any == 0 || !it.of.empty());
 }
-template <class Codec>
-void walk(Codec& codec, Is<Renew> auto& it) {
+void walk(auto& codec, Is<Renew> auto& it) {
   codec.nonzero(it.token);
   codec.field(it.ttl_ms);
 }
-template <class Codec>
-void walk(Codec& codec, Is<Break> auto& it) {
+void walk(auto& codec, Is<Break> auto& it) {
   codec.nonzero(it.token);
   codec.field(it.now);
 }
-template <class Codec>
-void walk(Codec& codec, Is<Expire> auto& it) {
+void walk(auto& codec, Is<Expire> auto& it) {
   codec.nonzero(it.token);
   codec.field(it.closed);
 }
-template <class Codec, class T>
-void walk(Codec& codec,
-          T& it) requires Is<T, Release> || Is<T, CheckHold> || Is<T, Leave> || Is<T, Downgrade> {
+void walk(auto& codec, Is<Release, CheckHold, Leave, Downgrade> auto& it) {
   codec.nonzero(it.token);
 }
-template <class Codec>
-void walk(Codec& codec, Is<StatusSet> auto& it) {
-  codec.field(it.state);
-  codec.field(it.code);
-  codec.field(it.value);
+void walk(auto& codec, Is<StatusSet> auto& it) {
+  fields(codec, it.state, it.code, it.value);
   codec.nonzero(it.token);
-  codec.field(it.if_revision);
-  codec.field(it.ttl_ms);
+  fields(codec, it.if_revision, it.ttl_ms);
 }
-template <class Codec>
-void walk(Codec& codec, Is<StatusClear> auto& it) {
+void walk(auto& codec, Is<StatusClear> auto& it) {
   codec.field(it.if_revision);
 }
-template <class Codec>
-void walk(Codec& codec, Is<Once::Period> auto& it) {
-  codec.field(it.begins);
-  codec.field(it.latest);
+void walk(auto& codec, Is<Once::Period> auto& it) {
+  fields(codec, it.begins, it.latest);
 }
-template <class Codec>
-void walk(Codec& codec, Is<Once> auto& it) {
-  codec.field(it.keep_ms);
-  codec.field(it.attempts);
-  codec.field(it.replay);
-  codec.field(it.input);
-  codec.field(it.wait);
-  codec.field(it.period);
+void walk(auto& codec, Is<Once> auto& it) {
+  fields(codec, it.keep_ms, it.attempts, it.replay, it.input, it.wait, it.period);
 }
-template <class Codec>
-void walk(Codec& codec, Is<OnceFinish> auto& it) {
+void walk(auto& codec, Is<OnceFinish> auto& it) {
   codec.nonzero(it.token);
-  codec.field(it.code);
-  codec.field(it.value);
-  codec.field(it.cut);
+  fields(codec, it.code, it.value, it.cut);
 }
-template <class Codec>
-void walk(Codec& codec, Is<Cas> auto& it) {
-  codec.field(it.from);
-  codec.field(it.to);
+void walk(auto& codec, Is<Cas> auto& it) {
+  fields(codec, it.from, it.to);
 }
-template <class Codec, class T>
-void walk(Codec& codec,
-          T& it) requires Is<T, Write> || Is<T, Put> || Is<T, Append> || Is<T, Add> || Is<T, ValueSeen> {
+void walk(auto& codec, Is<Write, Put, Append, Add, ValueSeen> auto& it) {
   codec.field(it.value);
 }
-template <class Codec>
-void walk(Codec& codec, Is<MutexAcquire> auto& it) {
+void walk(auto& codec, Is<MutexAcquire> auto& it) {
   codec.field(it.owner);
   codec.nonzero(it.permits);
 }
-template <class Codec>
-void walk(Codec& codec, Is<MutexRelease> auto& it) {
+void walk(auto& codec, Is<MutexRelease> auto& it) {
   codec.field(it.owner);
 }
-template <class Codec>
-void walk(Codec& codec, Is<ListTxn::Step> auto& it) {
-  codec.field(it.key);
-  codec.field(it.appended);
+void walk(auto& codec, Is<ListTxn::Step> auto& it) {
+  fields(codec, it.key, it.appended);
 }
-template <class Codec>
-void walk(Codec& codec, Is<ListTxn> auto& it) {
+void walk(auto& codec, Is<ListTxn> auto& it) {
   codec.field(it.steps);
 }
-template <class Codec>
-void walk(Codec& codec, Is<Elements> auto& it) {
+void walk(auto& codec, Is<Elements> auto& it) {
   codec.field(it.all);
 }
-template <class Codec>
-void walk(Codec& codec, Is<ListsSeen> auto& it) {
+void walk(auto& codec, Is<ListsSeen> auto& it) {
   codec.field(it.lists);
 }
-template <class Codec, class T>
-void walk(Codec&,
-          T&) requires Is<T, StatusGet> || Is<T, Read> || Is<T, Get> || Is<T, StaleToken> || Is<T, Done> {}
+void walk(auto&, Is<StatusGet, Read, Get, StaleToken, Done> auto&) {}
 
-template <class Codec, class T>
-void walk(Codec& codec, T& it) requires Is<T, Granted> {
+template <class T>
+void walk(auto& codec, T& it) requires Is<T, Granted> {
   auto token = it.token;
   auto entries = it.entries();
   auto slot = it.slot();
   codec.nonzero(token);
-  codec.field(entries);
-  codec.field(slot);
+  fields(codec, entries, slot);
   if constexpr (!std::is_const_v<T>) it = Granted(token, entries, slot);
 }
-template <class Codec>
-void walk(Codec& codec, Is<NotGranted> auto& it) {
+void walk(auto& codec, Is<NotGranted> auto& it) {
   codec.field(it.refused);
   if (it.refused) codec.field(it.superseded);
 }
-template <class Codec, class T>
-void walk(Codec& codec, T& it) requires Is<T, Stood> || Is<T, Swapped> {
+void walk(auto& codec, Is<Stood, Swapped> auto& it) {
   codec.field(it.yes);
 }
-template <class Codec>
-void walk(Codec& codec, Is<StatusWritten> auto& it) {
+void walk(auto& codec, Is<StatusWritten> auto& it) {
   codec.nonzero(it.revision);
 }
-template <class Codec>
-void walk(Codec& codec, Is<RevisionDiffers> auto& it) {
+void walk(auto& codec, Is<RevisionDiffers> auto& it) {
   codec.field(it.actual);
 }
-template <class Codec>
-void walk(Codec& codec, Is<Cleared> auto& it) {
+void walk(auto& codec, Is<Cleared> auto& it) {
   codec.field(it.existed);
 }
-template <class Codec>
-void walk(Codec& codec, Is<RecordSeen> auto& it) {
-  codec.field(it.state);
-  codec.field(it.code);
-  codec.field(it.value);
+void walk(auto& codec, Is<RecordSeen> auto& it) {
+  fields(codec, it.state, it.code, it.value);
   codec.nonzero(it.revision);
   codec.nonzero(it.token);
 }
-template <class Codec>
-void walk(Codec& codec, Is<StatusSeen> auto& it) {
-  codec.field(it.record);
-  codec.field(it.holders);
-  codec.field(it.more);
+void walk(auto& codec, Is<StatusSeen> auto& it) {
+  fields(codec, it.record, it.holders, it.more);
 }
-template <class Codec>
-void walk(Codec& codec, Is<Run> auto& it) {
+void walk(auto& codec, Is<Run> auto& it) {
   codec.nonzero(it.token);
   codec.field(it.attempt);
 }
-template <class Codec>
-void walk(Codec& codec, Is<JobOutcome> auto& it) {
-  codec.field(it.state);
-  codec.field(it.code);
-  codec.field(it.value);
-  codec.field(it.attempt);
+void walk(auto& codec, Is<JobOutcome> auto& it) {
+  fields(codec, it.state, it.code, it.value, it.attempt);
   codec.nonzero(it.revision);
   codec.field(it.cut);
 }
-template <class Codec>
-void walk(Codec& codec, Is<Finished> auto& it) {
+void walk(auto& codec, Is<Finished> auto& it) {
   codec.field(it.state);
   codec.nonzero(it.revision);
 }
-template <class Codec>
-void walk(Codec& codec, Is<MicroOp> auto& it) {
+void walk(auto& codec, Is<MicroOp> auto& it) {
   codec.kind(it);
-  codec.field(it.key);
-  codec.field(it.value);
+  fields(codec, it.key, it.value);
   if (it.ttl_ms) codec.field(*it.ttl_ms);
 }
-template <class Codec, class T>
-void walk(Codec& codec, T& it) requires Is<T, Txn> || Is<T, Committed> {
+void walk(auto& codec, Is<Txn, Committed> auto& it) {
   codec.field(it.ops);
   codec.require(is_sound(it.ops));
 }
-template <class Codec>
-void walk(Codec& codec, Is<ValueDiffers> auto& it) {
-  codec.field(it.key);
-  codec.field(it.value);
+void walk(auto& codec, Is<ValueDiffers> auto& it) {
+  fields(codec, it.key, it.value);
 }
-template <class Codec>
-void walk(Codec& codec, Is<Asker> auto& it) {
-  codec.field(it.session);
-  codec.field(it.under);
-  codec.field(it.shown);
-  codec.field(it.level);
+void walk(auto& codec, Is<Asker> auto& it) {
+  fields(codec, it.session, it.under, it.shown, it.level);
 }
 
 // The file numbers operations and outcomes in this order. A later version may only append to it.

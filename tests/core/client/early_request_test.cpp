@@ -9,9 +9,15 @@ class EarlyRequest : public testing::Test {
   CallId begin(lock::Operation operation = acquire(), std::optional<Duration> within = {}) {
     const auto call = s_.operate(std::move(operation), within);
     greet();
+    answer_read(lock::Settings{});
     return call;
   }
   void greet() { s_.step(Connected{s_.link, {}, false, lock::SessionId(4)}); }
+  void answer_read(const lock::Reply& reply) {
+    ASSERT_EQ(s_.sent.size(), 1U);
+    ASSERT_TRUE(base::holds_alternative<lock::Query>(s_.sent.back().request));
+    s_.reply(&s_.sent.back(), reply);
+  }
   void open(bool has_nonce, std::uint64_t end = 16'000) {
     s_.reply(s_.newest<lock::OpenSession>(),
              lock::SessionOpened{lock::SessionId(5), lease(1000, end), has_nonce});
@@ -25,7 +31,7 @@ class EarlyRequest : public testing::Test {
   Script s_;
 };
 
-TEST_F(EarlyRequest, NeedsNoSecondRoundTrip) {
+TEST_F(EarlyRequest, NeedsNoSecondCommit) {
   const auto call = begin();
   ASSERT_EQ(s_.last.sends.size(), 2u);
   EXPECT_NE(request().nonce, 0u);
@@ -33,7 +39,33 @@ TEST_F(EarlyRequest, NeedsNoSecondRoundTrip) {
   open(true);
   s_.reply(last_request(), granted(9));
   EXPECT_TRUE(s_.replied<lock::Granted>(call));
-  EXPECT_EQ(s_.sent.size(), 2u);
+  EXPECT_EQ(s_.sent.size(), 3u);
+}
+
+TEST_F(EarlyRequest, IsNotSentToALeaderWithoutAMajority) {
+  const auto call = s_.operate(acquire(), 1s);
+  greet();
+  s_.pass(1s);
+  EXPECT_TRUE(s_.ended<TimedOut>(call));
+  EXPECT_FALSE(last_request());
+}
+
+TEST_F(EarlyRequest, WaitsForItsSessionIfItWouldStartALockDelay) {
+  auto delayed = acquire();
+  delayed.lock_delay = lock::Millis(1);
+  s_.operate(delayed);
+  greet();
+  EXPECT_EQ(opening().nonce, 0u);
+  EXPECT_FALSE(last_request());
+}
+
+TEST_F(EarlyRequest, WaitsForItsSessionIfTheReadIsRefused) {
+  const auto call = s_.operate(acquire());
+  greet();
+  answer_read(refusal(lock::Code::has_no_rights, std::string("a")));
+  EXPECT_FALSE(s_.outcome(call));
+  EXPECT_EQ(opening().nonce, 0u);
+  EXPECT_FALSE(last_request());
 }
 
 TEST_F(EarlyRequest, IsRepeatedWithTheIdIfTheSessionHasNoNonce) {

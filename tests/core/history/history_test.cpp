@@ -35,15 +35,21 @@ lock::Record record() {
 
 constexpr const char* kStart = R"({"client": 3, "key": "jobs/42", )";
 
+struct RecordedLines : Recorder {
+  void add(const Recorded& recorded) override {
+    operations.push_back(recorded);
+    for (auto& text : history_lines(recorded, 1)) lines.push_back(std::move(text));
+  }
+  void add_expiry(std::uint64_t client, const std::string& name, lock::Token token, std::int64_t start_ns,
+                  bool closed) override {
+    lines.push_back(expiry_line(client, name, token, start_ns, closed));
+  }
+  std::vector<Recorded> operations;
+  std::vector<std::string> lines;
+};
+
 TEST(History, HasALateGrantAsAHoldWhoseEndIsUnknown) {
-  struct Lines : Recorder {
-    void add(const Recorded& recorded) override { lines.push_back(history_line(recorded).value()); }
-    void add_expiry(std::uint64_t client, const std::string& name, lock::Token token, std::int64_t start_ns,
-                    bool closed) override {
-      lines.push_back(expiry_line(client, name, token, start_ns, closed));
-    }
-    std::vector<std::string> lines;
-  } history;
+  RecordedLines history;
   const Finished late{{}, TimedOut{}, {}, Undone{lock::Token(57), Instant{Duration(5000)}}};
   EXPECT_FALSE(history.record({3, acquire_operation(), 1200, {}, {}}, late, 9100));
   EXPECT_THAT(history.lines,
@@ -223,7 +229,9 @@ TEST(History, WritesWhatWasGivenBackUnderEveryNameOfItsGrant) {
   lock::Acquire a;
   a.locks = {{"x", {}}, {"y", {}}};
   const Recorded taken{3, lock::Operation(a), 1200, std::nullopt, std::nullopt};
-  const auto leave = given_back(taken, Undone{lock::Token(9), {}}, 2000);
+  RecordedLines history;
+  history.record(taken, {{}, TimedOut{}, {}, Undone{lock::Token(9), Instant{Duration(2000)}}}, 2100);
+  const auto leave = history.operations.at(1);
   const std::string rest = R"("op": "leave", "args": {"token": 9}, "group": 4, "start": 2000, "end": null})";
   EXPECT_THAT(history_lines(leave, 4), testing::ElementsAre(R"({"client": 3, "key": "x", )" + rest,
                                                             R"({"client": 3, "key": "y", )" + rest));
@@ -282,7 +290,10 @@ TEST(History, WritesTheRetentionAndTheFreshnessOfAOnceSeparately) {
 }
 
 TEST(History, WritesAWaiterThatGaveUpOrLostItsRightAsNotGranted) {
-  EXPECT_TRUE(given_up({3, lock::Operation(lock::Once{}), 1, std::nullopt, std::nullopt}, 2));
+  RecordedLines history;
+  history.record({3, lock::Operation(lock::Once{}), 1, std::nullopt, std::nullopt}, {{}, TimedOut{}, {}, {}},
+                 2);
+  EXPECT_EQ(history.operations.size(), 1U);
   const lock::Refused refused{lock::Code::lacks_right};
   EXPECT_EQ(line(acquire_operation(), refused), line(acquire_operation(), lock::Cancelled{}));
   EXPECT_EQ(line(acquire_operation(false), refused), "nothing");

@@ -43,6 +43,14 @@ TEST_F(EarlyRequests, AreNotAppliedAgainAfterTheirSessionHasEnded) {
   EXPECT_FALSE(world_.holder("a"));
 }
 
+TEST_F(EarlyRequests, LeaveMostSessionsToOtherClients) {
+  for (std::size_t i = 1; i < Limits{}.sessions / 10; ++i) world_.open();
+  OpenSession request{Millis(10'000), "someone"};
+  request.is_temporary = true;
+  EXPECT_TRUE(base::get<SessionOpened>(world_.apply(request)).is_temporary);
+  EXPECT_FALSE(base::get<SessionOpened>(world_.apply(request)).is_temporary);
+}
+
 TEST_F(EarlyRequests, NeedARecentHello) {
   for (int i = 0; i < 65; ++i) world_.open();
   EXPECT_FALSE(open().has_nonce);

@@ -138,10 +138,10 @@ TEST_P(Allocations, StayWithinTheLimit) {
 }
 
 INSTANTIATE_TEST_SUITE_P(Workloads, Allocations,
-                         testing::Values(Workload{"OneClient", 1, 1, false, 275},
-                                         Workload{"ManyClients", 64, 64, false, 133},
-                                         Workload{"Contended", 64, 1, false, 226},
-                                         Workload{"Reads", 64, 64, true, 25}),
+                         testing::Values(Workload{"OneClient", 1, 1, false, 223},
+                                         Workload{"ManyClients", 64, 64, false, 76},
+                                         Workload{"Contended", 64, 1, false, 174},
+                                         Workload{"Reads", 64, 64, true, 22}),
                          [](const auto& each) { return each.param.name; });
 
 }  // namespace

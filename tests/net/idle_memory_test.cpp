@@ -2,6 +2,7 @@
 #include <gtest/gtest.h>
 #include <malloc.h>
 
+#include "net/transport/channel.hpp"
 #include "tests/net/tls_link.hpp"
 
 namespace testing_net {
@@ -12,27 +13,23 @@ std::size_t allocated_bytes() {
   return info.uordblks + info.hblkhd;
 }
 
-// The HTTP and Redis ports have such a pair for each of their connections.
-TEST(IdleMemory, OfALocalPairOfConnectionsStaysSmall) {
+// The HTTP and Redis ports have a channel for each of their connections.
+TEST(IdleMemory, OfAChannelStaysSmall) {
   boost::asio::io_context io;
   net::Turn turn(io);
-  auto [one, other] = socket_pair(io);
-  const auto server =
-      std::make_shared<net::Connection>(std::move(one), net::Plain{}, turn, wire::kClientPayloadBytesMax);
-  const auto client =
-      std::make_shared<net::Connection>(std::move(other), net::Plain{}, turn, wire::kMessageBytesMax);
+  const auto [client, server] = net::Channel::open();
   int frames = 0;
   for (const auto& end : {server, client})
-    end->start({.frame = [&](const wire::Frame&) { ++frames; }, .ready = {}, .closed = {}});
+    end->start(io, turn, nullptr, {[&](const wire::Frame&) { ++frames; }, {}});
   const auto before = allocated_bytes();
   for (const std::size_t bytes : {500'000, 100'000, 100'000}) {
     frames = 0;
     for (const auto& end : {server, client})
       end->send(wire::encode_frame(wire::FrameType::reply, std::string(bytes, 'x'), base::kLevelNewest));
-    ASSERT_TRUE(run_loop_until(io, [&] { return frames == 2 && server->unsent() + client->unsent() == 0; }));
+    ASSERT_TRUE(run_loop_until(io, [&] { return frames == 2; }));
     EXPECT_LT(allocated_bytes(), before + (128u << 10)) << bytes;
   }
-  for (const auto& end : {server, client}) end->abandon();
+  for (const auto& end : {server, client}) end->close();
 }
 
 }  // namespace

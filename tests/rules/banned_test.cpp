@@ -20,8 +20,11 @@ const std::vector<Ban> kBans = {
      "time arrives as data"},
     {R"(\bstd::(this_thread|thread|jthread|mutex|condition_variable|async)\b)",
      "nothing runs beside the step"},
-    // Another thread reads these measurements, and no decision depends on them.
-    {R"(\bstd::atomic\b)", "nothing runs beside the step", {"core/redis/counters.hpp"}},
+    // Another thread reads the measurements, and shares the bytes as it would through a std::shared_ptr. No
+    // decision depends on either count.
+    {R"(\bstd::atomic\b)",
+     "nothing runs beside the step",
+     {"core/redis/counters.hpp", "core/base/bytes.hpp"}},
     {R"(\b(random_device|mt19937|default_random_engine|drand48)\b)",
      "base::Random is the one source of chance"},
     {R"(\bstd::\w+_distribution\b)", "differs between standard libraries"},

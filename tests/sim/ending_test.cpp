@@ -26,12 +26,14 @@ Scenario late(const std::string& within) {
 }
 
 TEST(Ending, GivesClientsThatAreDemandedLateAllOfTheirTime) {
-  for (const std::uint64_t seed : {12u, 22u, 25u}) {
+  int late_runs = 0;
+  for (std::uint64_t seed = 1; seed <= 60; ++seed) {
     const auto outcome = run_seed(late("3s"), seed);
     EXPECT_FALSE(outcome.violation) << "seed " << seed << ": " << outcome.violation->what;
     EXPECT_FALSE(outcome.coverage.contains("liveness_not_demanded"));
-    EXPECT_GT(outcome.simulated, std::chrono::seconds(6));
+    late_runs += outcome.simulated > std::chrono::seconds(6) ? 1 : 0;
   }
+  EXPECT_GE(late_runs, 3);
 }
 
 TEST(Ending, GivesThemNoMoreThanThat) {

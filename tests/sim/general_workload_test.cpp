@@ -20,7 +20,8 @@ const Paths kNotDrawn = {
     "command.open_session.ancestors", "command.open_session.shown", "command.open_session.near",
     "command.open_session.is_for_release", "command.keep_alive.session", "command.keep_alive.acknowledged",
     "command.close_session.session", "command.sequenced.session", "command.sequenced.sequence",
-    "command.sequenced.acknowledged",
+    "command.sequenced.acknowledged", "command.open_session.nonce", "command.open_session.after",
+    "command.open_session.is_temporary", "command.sequenced.nonce",
     // Requests for keys have a generator of their own.
     "command.sequenced.operation.transaction", "query.get_keys",
     // Only servers set or send these.

@@ -174,7 +174,7 @@ void Generator::fill(lock::Release& request) {
   const auto target = grant ? Target{grant->names.front(), grant->token} : draw_target(Use::any);
   name = target.name;
   token = target.token;
-  reports_end = token.value % 2 == 0;
+  reports_end = token.value % 3 == 1;
   has_failed = token.value % 2 == 1;
   if (!grant) return;
   auto& [session, acquire] = entry.emplace();

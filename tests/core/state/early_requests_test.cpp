@@ -77,7 +77,9 @@ TEST_F(EarlyRequests, LeaveATemporarySessionThatExpiresWithTheNextEntry) {
 TEST_F(EarlyRequests, EndTheirSessionInTimeIfAHoldOrAWaiterDependsOnIt) {
   auto provisional = detached("a", Millis(60'000));
   provisional.provisional = Provisional::always;
-  for (const auto& request : {wait_for("a"), provisional, detached("busy", Millis(60'000))}) {
+  auto waiter = detached("busy", Millis(60'000));
+  waiter.wait = true;
+  for (const auto& request : {wait_for("a"), provisional, waiter}) {
     world_ = World();
     world_.take(world_.open(Millis(60'000)), "busy");
     open();

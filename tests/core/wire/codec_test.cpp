@@ -221,7 +221,8 @@ std::string renewal(std::uint64_t ttl_ms) {
   base::Encoder out(bytes);
   out.varint(ttl_ms);
   out.text("me");
-  for (int i = 0; i < 9; ++i) out.varint(0);  // no parent, ancestors, tokens, account, name, nor other server
+  for (int i = 0; i < 12; ++i)
+    out.varint(0);  // no parent, ancestors, tokens, account, name, nor other server
   return bytes;
 }
 

@@ -44,7 +44,10 @@ TEST_F(EarlyRequests, AreNotAppliedAgainAfterTheirSessionHasEnded) {
 }
 
 TEST_F(EarlyRequests, LeaveMostSessionsToOtherClients) {
-  for (std::size_t i = 1; i < Limits{}.sessions / 10; ++i) world_.open();
+  Limits limits;
+  limits.sessions = 100;
+  world_ = World(limits);
+  for (int i = 1; i < 10; ++i) world_.open();
   OpenSession request{Millis(10'000), "someone"};
   request.is_temporary = true;
   EXPECT_TRUE(base::get<SessionOpened>(world_.apply(request)).is_temporary);

@@ -97,7 +97,7 @@ bool is_unknown(const Recorded& recorded);
 // differ only in where they write them.
 class Recorder {
  public:
-  // Describes a grant that arrived after its call was given up, and that the client has given back.
+  // Describes a grant that arrived after its call had timed out, and that the client has released.
   struct LateGrant {
     std::int64_t granted_ns = 0;
     bool may_have_ended = true;  // Another client may have ended the hold before.

@@ -28,7 +28,7 @@ class Host final : private LocalGroups::Listener {
   // Another group that was found on the disk. Before anything else is told.
   void add(GroupId group, node::Recovered recovered) { groups_.add(group, std::move(recovered)); }
 
-  // What a server says of itself and of its cluster to whoever connects.
+  // Describes this server and its cluster for a new connection.
   wire::ServerHello hello() const;
   // Frames arrive whole and with their checksum verified; what they contain may still be wrong. A peer's
   // frame that can't be decoded is an error for the caller to log and to close that connection with.

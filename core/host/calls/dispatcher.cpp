@@ -82,13 +82,13 @@ bool Dispatcher::is_too_new(const Submission& submission) const {
 // The refusal is final for the client, so a linearizable read of the first group confirms the level. This
 // server may not know yet that the level has risen and that an earlier copy of the request was applied.
 node::Ticket Dispatcher::refuse_for_level(SubmissionPtr submission) {
-  auto on_read = [this, group = submission->group, needed = wire::level_needed(submission->request),
-                  on_reply = submission->on_reply](ReplySource source, lock::Reply&& read) {
+  auto on_read = [this, refused = std::move(submission)](ReplySource source, lock::Reply&& read) {
     const auto level = groups_.first().machine().level();
-    source.group = group;
+    const auto needed = wire::level_needed(refused->request);
+    source.group = refused->group;
     if (!base::holds_alternative<lock::Settings>(read) || level >= needed)
-      return on_reply(source, lock::NotLeader{});
-    on_reply(source, refusal(lock::Code::cluster_level_too_low, needed, level));
+      return refused->on_reply(source, lock::NotLeader{});
+    refused->on_reply(source, refusal(lock::Code::cluster_level_too_low, needed, level));
   };
   return submit_locally(make_submission(GroupId(0), {.request = lock::Query(lock::GetSettings{})},
                                         server_identity(), std::move(on_read)));

@@ -38,7 +38,9 @@ TEST(HttpLocks, CostTwoLogEntriesAlsoInSessionsOfTheirOwn) {
     const auto text = servers.call("GET", "/metrics").body;
     return std::stoi(text.substr(text.find(' ', text.find("\nlockd_entries_applied_total"))));
   };
-  ASSERT_EQ(servers.call("GET", lock_path("a")).status, 200u);
+  // After this read the cluster has its feature level. Unlike a read of a lock, it leaves no connection from
+  // before then to the next request.
+  ASSERT_EQ(servers.call("GET", "/v1/records/a").status, 404u);
   const int before = entries();
   const auto granted = servers.call("POST", lock_path("a"));
   EXPECT_EQ(servers.call("DELETE", held_as("a", granted)).status, 200u);

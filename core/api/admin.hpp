@@ -1,6 +1,7 @@
 // What operators ask of a cluster beside its locks, and what they are told.
 #pragma once
 
+#include <map>
 #include <optional>
 #include <string>
 #include <vector>
@@ -25,7 +26,7 @@ struct AddMember {
   bool promote = true;            // becomes a voter when it has caught up
   std::uint8_t priority = 1;
   base::Level newest = base::kLevelFirst;  // that the server knows which joins
-  bool replaces = false;  // A silent member at the same address is removed in the same change.
+  bool replaces = false;          // A silent member at the same address is removed in the same change.
   std::string cluster_name = {};  // A cluster that has another name refuses the server. It may be empty.
   bool operator==(const AddMember&) const = default;
   using Replies = OneOf<struct MemberAdded>;
@@ -228,9 +229,24 @@ struct EndGracePeriod {
   static constexpr base::Tag kTag{21, "end_grace_period", base::kLevelThird};
   FIELDS(by);
 };
-using Admin =
-    base::Variant<AddMember, ChangeMembers, TransferLeadership, TakeSnapshot, GetMembers, GetMetrics,
-                  Configure, RaiseLevel, ChangePolicy, AddGroup, MoveNames, ChangeMap, EndGracePeriod>;
+// Asks a server for what only its Redis port knows. That server replies at once, and needs no majority. The
+// caller must be a server or an administrator.
+struct AskRedisPort {
+  std::string account;                     // of the Redis client whose command needs this
+  std::vector<std::string> channels = {};  // selects these, and the patterns that match them
+  std::vector<std::string> prefixes = {};  // selects the channels that begin with one of these
+  bool selects_patterns = false;           // selects all patterns
+  std::vector<std::string> digests = {};   // selects scripts
+  bool flushes_own_scripts = false;        // those of `account`
+  bool flushes_all_scripts = false;
+  bool operator==(const AskRedisPort&) const = default;
+  using Replies = OneOf<struct RedisPortState>;
+  static constexpr base::Tag kTag{23, "ask_redis_port", base::kLevelFourth};
+  FIELDS(account, channels, prefixes, selects_patterns, digests, flushes_own_scripts, flushes_all_scripts);
+};
+using Admin = base::Variant<AddMember, ChangeMembers, TransferLeadership, TakeSnapshot, GetMembers,
+                            GetMetrics, Configure, RaiseLevel, ChangePolicy, AddGroup, MoveNames, ChangeMap,
+                            EndGracePeriod, AskRedisPort>;
 
 // One server of a new cluster.
 struct Founder {
@@ -347,6 +363,17 @@ struct Metrics {
   bool operator==(const Metrics&) const = default;
   static constexpr base::Tag kTag{29, "metrics"};
   FIELDS(metrics);
+};
+
+// What an AskRedisPort has selected. It is empty for a server without a Redis port.
+struct RedisPortState {
+  std::map<std::string, std::uint64_t> channels = {};  // each with the number of its subscribers
+  std::map<std::string, std::uint64_t> patterns = {};  // likewise
+  std::vector<std::string> scripts = {};
+  bool is_cut = false;  // Some channels or patterns did not fit.
+  bool operator==(const RedisPortState&) const = default;
+  static constexpr base::Tag kTag{57, "redis_port_state", base::kLevelFourth};
+  FIELDS(channels, patterns, scripts, is_cut);
 };
 
 }  // namespace lock

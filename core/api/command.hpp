@@ -53,14 +53,24 @@ struct OpenSession {
   FIELDS(ttl, who, parent, IGNORABLE_SINCE(2, ancestors, shown, by, near), IGNORABLE_SINCE(3, is_for_release),
          SINCE(4, nonce, after), IGNORABLE_SINCE(4, is_temporary));
 };
+// Identifies the content of the request that will have this number.
+struct Fingerprint {
+  Sequence sequence;
+  std::uint64_t hash = 0;
+  bool operator==(const Fingerprint&) const = default;
+  FIELDS(sequence, hash);
+};
 // Extends the session, and with it every hold bound to it, to the entry's stamp plus its ttl.
 struct KeepAlive {
   SessionId session;
   Identity by = {};
   Sequence acknowledged = {};  // as of a Sequenced
+  // The session keeps the first fingerprint of each number, and the renewal is refused if this one differs.
+  // It travels here because the group of the session sees every renewal, but not every request.
+  std::optional<Fingerprint> announced = {};
   bool operator==(const KeepAlive&) const = default;
   static constexpr base::Tag kTag{2, "keep_alive"};
-  FIELDS(session, IGNORABLE_SINCE(2, by, acknowledged));
+  FIELDS(session, IGNORABLE_SINCE(2, by, acknowledged), IGNORABLE_SINCE(4, announced));
 };
 // A clean end: its holds are released, its waiters leave. It confirms the session's provisional grants.
 struct CloseSession {

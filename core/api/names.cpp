@@ -53,4 +53,8 @@ Checked<> check_name(std::string_view name) {
   return base::Done{};
 }
 
+bool is_finished(std::string_view state) {
+  return state == "done" || state == "failed" || state == "lost";
+}
+
 }  // namespace lock

@@ -325,6 +325,11 @@ constexpr Sentence kWording[] = {
     {Code::period_forgotten,
      "this period of {} is too old to know whether it has run; check this machine's clock, or use --again"},
     {Code::period_is_running, "this period of {} is running; run it again when that run has ended"},
+    {Code::server_busy, "the server is busy with other requests of this account; retry later"},
+    {Code::memory_share_used,
+     "this account has used its share of the server's memory for requests; send fewer or smaller ones"},
+    {Code::idempotency_key_reused,
+     "this Idempotency-Key was used for a request with other names or data; use a new key"},
 };
 
 constexpr bool is_indexed_by_code(std::span<const Sentence> sentences) {

@@ -238,4 +238,8 @@
   X(job_paused, conflict)                                                \
   X(job_not_listed, capacity)                                            \
   X(period_forgotten, conflict)                                          \
-  X(period_is_running, conflict)
+  X(period_is_running, conflict)                                         \
+  /* The ports. */                                                       \
+  X(server_busy, unavailable)                                            \
+  X(memory_share_used, capacity)                                         \
+  X(idempotency_key_reused, conflict)

@@ -594,7 +594,7 @@ using Reply =
                   Deadlock, Downgraded, Broken, OnceEnded, OnceFinished, AuditTrail, Settings, Changes, Reset,
                   LevelRaised, PolicyView, PolicyChanged, Busy, BackupPiece, Committed, Conflict, Keys,
                   GroupAdded, NamesMoved, Elsewhere, SessionRegistered, MessagesReceived, Groups, MapChanged,
-                  RequestFound, Updated>;
+                  RequestFound, Updated, RedisPortState>;
 
 // Whether another answer to the same request follows.
 inline bool is_interim(const Reply& reply) {

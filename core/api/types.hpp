@@ -84,4 +84,7 @@ inline std::int64_t limited_time(std::int64_t time) {
 // or `/`, not ending in `/`, no empty part. Says in one line what is wrong and what would be right.
 Checked<> check_name(std::string_view name);
 
+// Returns true for the states of a record that are outcomes: done, failed and lost.
+bool is_finished(std::string_view state);
+
 }  // namespace lock

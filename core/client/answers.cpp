@@ -99,6 +99,12 @@ bool Client::answer_keep_alive(Turn& turn, const ForKeepAlive& asked, const lock
     session_gone(turn, true);
     return true;
   }
+  // The fingerprint of a resumed session was refused. No operation has been sent.
+  if (base::holds_alternative<lock::Refused>(reply) && session_.is_unmeasured()) {
+    for (const auto id : std::exchange(waiting_, {})) finish(turn, id, reply);
+    session_.keep_alive().awaited.reset();
+    return true;
+  }
   const auto* kept = base::get_if<lock::KeptAlive>(&reply);
   if (!kept) return false;
   session_.kept_alive(*kept, asked.sent);

@@ -131,9 +131,10 @@ void Client::ask_session(Turn& turn) {
   // Whoever may only close a session learns by that whether it was his.
   if (session_.is_unmeasured() && closing()) return;
   beat = Beat{turn.now + session_.period(), beat.awaited.value_or(turn.now)};
-  send(turn, ForKeepAlive{turn.now},
-       lock::Command(
-           lock::KeepAlive{*session_.id(), {}, acknowledges_ ? window_.acknowledged() : lock::Sequence()}));
+  lock::KeepAlive renewal{*session_.id(), {}, acknowledges_ ? window_.acknowledged() : lock::Sequence()};
+  if (const auto& resumed = config_.resumed; session_.is_unmeasured() && resumed && resumed->fingerprint)
+    renewal.announced = {resumed->first, *resumed->fingerprint};
+  send(turn, ForKeepAlive{turn.now}, lock::Command(std::move(renewal)));
 }
 
 // In the order in which they were begun, but taking back goes first.

@@ -1,5 +1,7 @@
 #include "core/client/fit.hpp"
 
+#include "core/api/memory.hpp"
+
 namespace client {
 
 namespace {
@@ -45,7 +47,14 @@ std::vector<std::string> names_granted(const lock::Operation& operation,
 
 bool only_asks(const lock::Admin& request) {
   return base::holds_alternative<lock::GetMembers>(request) ||
-         base::holds_alternative<lock::GetMetrics>(request);
+         base::holds_alternative<lock::GetMetrics>(request) ||
+         base::holds_alternative<lock::AskRedisPort>(request);
+}
+
+std::size_t memory_of(const Question& question) {
+  if (const auto* operation = base::get_if<lock::Operation>(&question)) return lock::memory_of(*operation);
+  const auto* query = base::get_if<lock::Query>(&question);
+  return query != nullptr ? lock::memory_of(*query) : sizeof(question);
 }
 
 }  // namespace client

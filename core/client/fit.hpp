@@ -22,4 +22,7 @@ std::vector<std::string> names_granted(const lock::Operation& operation,
 // Whether it only asks: it has no effect, so its outcome is never in doubt, and its answer is due at once.
 bool only_asks(const lock::Admin& request);
 
+// See lock::memory_of().
+std::size_t memory_of(const Question& question);
+
 }  // namespace client

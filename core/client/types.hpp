@@ -37,6 +37,8 @@ struct Ancestry {
 struct Resumed {
   lock::SessionId session;
   lock::Sequence first;  // the number of this client's first operation
+  // If this is set, the operations are refused if an earlier client gave `first` another fingerprint.
+  std::optional<std::uint64_t> fingerprint = {};
 };
 
 // The sizes and thresholds of a client. Programs use the defaults; the simulator also draws tiny values.

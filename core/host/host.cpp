@@ -125,6 +125,14 @@ void Host::client_frame(ConnectionId from, const wire::Frame& frame, const lock:
   if (!opened) return ports_.clients.close(from, opened.error());
   const auto& call = opened.value();
   const auto& request = call->request;
+  if (!calls_.reserve_memory(*call, frame.payload.size())) return;
+  if (const auto* ask = base::get_if<lock::AskRedisPort>(base::get_if<lock::Admin>(&request))) {
+    const auto& machine = node().machine();
+    auto refused = machine.access().refuse(by, lock::Right::administer, "*", machine.stamp());
+    if (refused && !by.is_server) return calls_.reply(*call, std::move(*refused));
+    const auto reply = [this, &open = *call](lock::Reply state) { calls_.reply(open, std::move(state)); };
+    return ports_.observer.ask_redis_port(*ask, CallTable::while_open(*call, reply));
+  }
   if (dispatcher_.cannot_forward(request) && !is_in_session(request) && ports_.clients.is_in_process(from)) {
     return calls_.reply(*call,
                         refusal(lock::Code::cluster_level_too_low, wire::kRelaysSince, base::kLevelFirst));

@@ -1,7 +1,10 @@
 #include "core/http/exchange.hpp"
 
+#include <algorithm>
 #include <utility>
 
+#include "core/api/memory.hpp"
+#include "core/client/fit.hpp"
 #include "core/http/responses.hpp"
 
 namespace http {
@@ -53,16 +56,37 @@ client::Driver& Exchange::client() {
 
 void Exchange::call(client::Question request, base::Duration timeout, Then then) {
   const auto self = shared_from_this();
+  // The handler, the driver and the channel to the server each have copies of the request.
+  constexpr std::size_t kCopies = 6;
+  if (!connection_->reserve(2 * memory_of(request_) + kCopies * client::memory_of(request) + reply_bytes_)) {
+    return loop_.post([self, then = std::move(then)] {
+      then({{}, lock::Reply(lock::refusal(lock::Code::memory_share_used)), {}, {}});
+    });
+  }
   is_waiting_ = may_wait(request);
+  const bool may_queue = is_waiting_ && base::holds_alternative<lock::Operation>(request);
   pending_call_ = client().begin(
-      std::move(request), timeout,
+      std::move(request), may_queue ? timeout + kReplyTimeout : timeout,
       [self, then = std::move(then)](const client::Finished& finished) { self->on_finished(then, finished); },
-      [self](const lock::Queued& queued) { self->queued_ = queued; });
+      [self, timeout](const lock::Queued& queued) {
+        if (!std::exchange(self->queued_, queued)) self->limit_wait(timeout);
+      });
+  if (may_queue) limit_wait(std::max<base::Duration>(timeout, kReplyTimeout));
   if (is_disconnected_) client_->give_up(*pending_call_);
+}
+
+void Exchange::limit_wait(base::Duration limit) {
+  if (!wait_timer_) wait_timer_ = loop_.make_timer();
+  wait_timer_->start(limit, [this] {
+    if (client_ && pending_call_) client_->give_up(*pending_call_);
+  });
 }
 
 void Exchange::on_finished(const Then& then, const client::Finished& finished) {
   pending_call_.reset();
+  wait_timer_.reset();
+  if (const auto* reply = base::get_if<lock::Reply>(&finished.outcome))
+    reply_bytes_ += lock::memory_of(*reply);
   if (!outage_) return then(finished);
   // The response must report the outage, and not the holder or a wait that has run out.
   queued_.reset();

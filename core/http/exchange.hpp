@@ -15,6 +15,9 @@
 
 namespace http {
 
+// A majority of the servers must reply within this time.
+inline constexpr std::chrono::seconds kReplyTimeout{10};
+
 // Returns a driver that connects to this server with the identity of the request's sender.
 using OpenDriver = std::function<std::unique_ptr<client::Driver>(client::Config)>;
 
@@ -26,7 +29,10 @@ class Exchange : public std::enable_shared_from_this<Exchange> {
            std::shared_ptr<Responder> connection, Request request, Target target, Caller caller,
            client::FindZone find_zone = client::find_utc);
   // Stops at once, and no callback runs afterwards. Pending calls own the exchange, so this releases it.
-  void abandon() { client_.reset(); }
+  void abandon() {
+    wait_timer_.reset();
+    client_.reset();
+  }
 
   const Request& request() const { return request_; }
   const Target& target() const { return target_; }
@@ -41,7 +47,9 @@ class Exchange : public std::enable_shared_from_this<Exchange> {
   // Sets the name that is displayed with the holds. It does not change the caller's identity.
   void set_display_name(const std::string& who) { config_.who = who + ", " + config_.who; }
 
-  // Makes one call at a time. `then` may make the next call, or respond.
+  // Makes one call at a time. `then` may make the next call, or respond. For a request that waits for a lock
+  // or a run, `timeout` limits the time in the queue. The call is refused if the sender's account has no room
+  // for the request and for the replies so far.
   void call(client::Question request, base::Duration timeout, Then then);
   // Like call(), but may use the session of an earlier request and leave it to a later one. The request must
   // bind nothing to the session, and the session must have the default settings unless it is kept.
@@ -83,6 +91,7 @@ class Exchange : public std::enable_shared_from_this<Exchange> {
   };
 
   void on_finished(const Then& then, const client::Finished& finished);
+  void limit_wait(base::Duration limit);
   void close_session();
   void drop_driver();
 
@@ -97,6 +106,8 @@ class Exchange : public std::enable_shared_from_this<Exchange> {
   client::Config config_;
   std::unique_ptr<client::Driver> client_;
   std::optional<client::CallId> pending_call_;
+  std::unique_ptr<client::Timer> wait_timer_;
+  std::size_t reply_bytes_ = 0;
   bool is_waiting_ = false;
   std::optional<lock::Refused> outage_;
   std::optional<lock::Queued> queued_;

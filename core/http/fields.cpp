@@ -2,8 +2,10 @@
 
 #include <nlohmann/json.hpp>
 
+#include "core/base/bytes.hpp"
 #include "core/base/duration.hpp"
 #include "core/base/parse_integer.hpp"
+#include "core/base/random.hpp"
 #include "core/json/parse.hpp"
 
 namespace http {
@@ -57,6 +59,21 @@ Fields::Fields(const Target& target, const std::string& body) : impl_(std::make_
 }
 
 Fields::~Fields() = default;
+
+std::uint64_t Fields::fingerprint() const {
+  const auto dump = [](const json& value) {
+    return value.dump(-1, ' ', false, json::error_handler_t::replace);
+  };
+  std::string all;
+  base::Encoder out(all);
+  for (const auto& [name, value] : impl_->remaining.items()) {
+    if (value.is_null()) continue;
+    out.text(name);
+    out.text(value.is_string() ? value.get_ref<const std::string&>() : dump(value));
+  }
+  // Servers of every version must compute the same number, and a stream of base::Random never changes.
+  return base::Random(0, all).next();
+}
 
 std::optional<std::string> Fields::text(const std::string& name) {
   const auto value = impl_->take(name);

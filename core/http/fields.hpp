@@ -29,6 +29,10 @@ class Fields {
   std::optional<std::uint64_t> number(const std::string& name);
   bool flag(const std::string& name);
 
+  // Returns a hash of the fields that have not been consumed. It does not depend on their order, or on
+  // whether they are in the query or in the body.
+  std::uint64_t fingerprint() const;
+
   void refuse(const std::string& why);
   base::Status check();
 

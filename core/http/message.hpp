@@ -20,6 +20,8 @@ struct Request {
   const std::string& header(const std::string& name) const;
 };
 
+std::size_t memory_of(const Request& request);
+
 struct Target {
   std::string path;                               // decoded; begins with '/'
   std::map<std::string, std::string> query = {};  // decoded; a name alone has an empty value

@@ -79,7 +79,14 @@ bool accept_request(const ExchangePtr& exchange, Fields& fields) {
   // The method and the path count, or a key that is reused for another request would get an unrelated reply.
   const auto whole = request.method + " " + exchange->target().path + " " +
                      (key.empty() ? std::to_string(exchange->loop().random_seed()) : key);
-  exchange->resume({lock::SessionId(*id), sequence_of(whole)});
+  client::Resumed resumed{lock::SessionId(*id), sequence_of(whole)};
+  if (!key.empty() && request.method != "GET" && request.method != "HEAD") {
+    Fields content(exchange->target(), request.body);
+    // A retry may wait for as long as its client has left.
+    content.duration("wait");
+    resumed.fingerprint = content.fingerprint();
+  }
+  exchange->resume(resumed);
   return true;
 }
 

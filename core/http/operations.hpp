@@ -12,8 +12,6 @@
 
 namespace http {
 
-// A majority of the servers must reply within this time.
-inline constexpr std::chrono::seconds kReplyTimeout{10};
 inline constexpr lock::Millis kLockLease = std::chrono::seconds(60);
 
 // Returns false after responding with an error. Call it when all fields have been consumed.

@@ -18,6 +18,19 @@ std::optional<Response> record_in(const lock::Reply& reply) {
   return json_response(render::json_of(*view->record));
 }
 
+// A short wait ends before any reply, and a long one is silent also in an outage. A read tells these apart.
+void end_wait(const ExchangePtr& exchange, const std::string& name) {
+  exchange->call(
+      lock::Query(lock::GetStatus{name}), kReplyTimeout, [exchange, name](const client::Finished& read) {
+        const auto* view = holder::reply_as<lock::NameView>(read.outcome);
+        if (!view) return exchange->respond(problem_of(read.outcome));
+        if (view->record && lock::is_finished(view->record->state))
+          return exchange->respond(json_response(render::json_of(*view->record)));
+        exchange->respond(problem(ErrorCode::no_outcome,
+                                  "timed out waiting for an outcome of " + name + "; retry to keep waiting"));
+      });
+}
+
 // With `wait`, the response comes when the record has an outcome: done, failed or lost.
 void read_record(const ExchangePtr& exchange, const std::string& name) {
   Fields fields(exchange->target(), exchange->request().body);
@@ -25,15 +38,14 @@ void read_record(const ExchangePtr& exchange, const std::string& name) {
   if (!accept_request(exchange, fields)) return;
   const auto query = wait ? lock::Query(lock::WaitStatus{name, {}}) : lock::Query(lock::GetStatus{name});
   const auto timeout = wait ? base::Duration(*wait) : kReplyTimeout;
-  exchange->call(
-      query, timeout, [exchange, name, waits = wait.has_value()](const client::Finished& finished) {
-        const auto* reply = base::get_if<lock::Reply>(&finished.outcome);
-        if (auto response = reply ? record_in(*reply) : std::nullopt) return exchange->respond(*response);
-        if (waits && base::holds_alternative<client::TimedOut>(finished.outcome))
-          return exchange->respond(problem(ErrorCode::no_outcome, "timed out waiting for an outcome of " +
-                                                                      name + "; retry to keep waiting"));
-        exchange->respond(problem_of(finished.outcome));
-      });
+  exchange->call(query, timeout,
+                 [exchange, name, waits = wait.has_value()](const client::Finished& finished) {
+                   const auto* reply = base::get_if<lock::Reply>(&finished.outcome);
+                   if (auto response = reply ? record_in(*reply) : std::nullopt)
+                     return exchange->respond(*response);
+                   if (waits && !reply && !exchange->is_disconnected()) return end_wait(exchange, name);
+                   exchange->respond(problem_of(finished.outcome));
+                 });
 }
 
 void write_record(const ExchangePtr& exchange, const std::string& name) {

@@ -48,4 +48,14 @@ void serve(const ExchangePtr& exchange, const Routes& table) {
   exchange->respond(refusal);
 }
 
+// The target may begin with the prefix of a proxy.
+bool is_renewal_or_release(const Request& request) {
+  if (request.method == "UNLOCK") return true;
+  if (request.method != "PUT" && request.method != "DELETE") return false;
+  const auto route =
+      std::string_view(request.target).substr(std::min(request.target.find("/v1/"), request.target.size()));
+  return route.starts_with("/v1/locks/") || route.starts_with("/v1/sessions/") ||
+         route.starts_with("/v1/once/");
+}
+
 }  // namespace http

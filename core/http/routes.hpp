@@ -38,4 +38,7 @@ Routes api_routes();
 // Runs the matching handler, or responds with 404 or 405. HEAD is served as GET.
 void serve(const ExchangePtr& exchange, const Routes& table);
 
+// Returns true for a request that keeps or ends a hold. A busy port serves those first.
+bool is_renewal_or_release(const Request& request);
+
 }  // namespace http

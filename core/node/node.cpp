@@ -166,7 +166,10 @@ void Node::submit(const Submitted& submitted) {
                                  return rejected_.push_back({ticket, context_.redirection()});
                                reads_.add(slot.consistency, {ticket, slot.by, query});
                              },
-                             [&](const lock::Admin& request) { admin_.add(ticket, slot.by, request); }},
+                             [&](const lock::Admin& request) {
+                               if (auto reply = admin_.add(ticket, slot.by, request))
+                                 rejected_.push_back({ticket, std::move(*reply)});
+                             }},
               slot.request);
 }
 

@@ -3,8 +3,10 @@
 #include <algorithm>
 #include <utility>
 
+#include "core/api/memory.hpp"
 #include "core/api/refusal_class.hpp"
 #include "core/base/overload.hpp"
+#include "core/client/fit.hpp"
 
 namespace redis {
 
@@ -33,18 +35,31 @@ Reply failure_of(const client::Outcome& outcome) {
       outcome);
 }
 
+Reply no_memory_share() {
+  return failure_of(lock::Reply(refusal(lock::Code::memory_share_used)));
+}
+
 void CommandCalls::begin(client::Question question, client::Driver::OnFinished finished) {
+  // The driver has two copies of a request, and the channel to the server a third.
+  constexpr std::size_t kCopies = 3;
   // After a pause of the server, the end of the client's input may not have been read yet.
   if (!has_hung_up_ && loop_.now() - start_ >= kHangUpGrace && !is_connected_()) on_hang_up();
-  if (is_expired()) {
-    return loop_.post([self = shared_from_this(), finished = std::move(finished)] {
-      if (self->driver_) finished({{}, client::TimedOut{}, {}, {}});
+  const auto refuse = [&](std::optional<lock::Refused> why) {
+    loop_.post([self = shared_from_this(), finished = std::move(finished), why = std::move(why)] {
+      if (self->driver_) finished({{}, client::TimedOut{why}, {}, {}});
     });
-  }
+  };
+  if (is_expired())
+    return refuse(has_hung_up_ ? std::nullopt : std::optional(refusal(lock::Code::server_busy)));
+  if (!keep(kept_ + kCopies * client::memory_of(question)))
+    return refuse(refusal(lock::Code::memory_share_used));
   const auto call = std::make_shared<client::CallId>();
-  const auto finish = [self = shared_from_this(),
+  const auto finish = [self = shared_from_this(), is_query = base::holds_alternative<lock::Query>(question),
                        finished = std::move(finished)](const client::Finished& end) {
-    if (self->calls_.erase(end.call) != 0) finished(end);
+    if (self->calls_.erase(end.call) == 0) return;
+    const auto* reply = is_query ? base::get_if<lock::Reply>(&end.outcome) : nullptr;
+    if (reply == nullptr || self->keep(self->kept_ + lock::memory_of(*reply))) return finished(end);
+    finished({end.call, lock::Reply(refusal(lock::Code::memory_share_used)), {}, {}});
   };
   client::Driver::OnNoticed noticed;
   if (base::get_if<lock::Watch>(base::get_if<lock::Query>(&question))) {

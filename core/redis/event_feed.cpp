@@ -9,6 +9,18 @@ namespace {
 
 // Lock libraries subscribe only while they wait, so the watch outlasts short breaks.
 constexpr std::chrono::seconds kFeedIdleCheck{5};
+// One part of the backlog takes a few milliseconds.
+constexpr std::size_t kStepsPerPart = 500'000;
+constexpr std::size_t kBacklogBytesMax = 16u << 20;
+
+std::size_t memory_of(const lock::Change& change) {
+  return sizeof(change) + change.name.size() + change.who.size() + change.detail.size() +
+         change.events.size();
+}
+
+Reply missed_messages() {
+  return error("this server has missed some messages; subscribe again");
+}
 
 }  // namespace
 
@@ -28,7 +40,7 @@ void EventFeed::start() {
   }
   const auto on_refused = [this](const client::Finished& finished) {
     state_ = State::stopped;
-    subscribers_.report_gap(failure_of(finished.outcome));
+    report_gap(failure_of(finished.outcome));
   };
   driver_->begin(
       lock::Query(lock::Watch{.name = std::string(lock::kKeyScope), .since = {}, .for_pub_sub = true}),
@@ -39,12 +51,29 @@ void EventFeed::start() {
 
 void EventFeed::on_reply(const lock::Reply& reply) {
   if (const auto* changes = base::get_if<lock::Changes>(&reply)) {
-    for (const auto& change : changes->changes) subscribers_.deliver(change);
+    for (const auto& change : changes->changes) backlog_bytes_ += memory_of(backlog_.emplace_back(change));
+    if (backlog_bytes_ > kBacklogBytesMax) return report_gap(missed_messages());
+    if (!is_delivery_posted_) deliver_backlog();
   } else if (std::exchange(state_, State::running) == State::running) {
-    subscribers_.report_gap(error("this server has missed some messages; subscribe again"));
+    report_gap(missed_messages());
   } else {
     while (!waiting_.empty()) waiting_.extract(waiting_.begin()).mapped()();
   }
+}
+
+void EventFeed::deliver_backlog() {
+  for (std::size_t steps = 0; !backlog_.empty() && steps < kStepsPerPart; backlog_.pop_front()) {
+    backlog_bytes_ -= memory_of(backlog_.front());
+    steps += subscribers_.deliver(backlog_.front());
+  }
+  is_delivery_posted_ = !backlog_.empty();
+  if (is_delivery_posted_) loop_.post(lifeline_.guard([this] { deliver_backlog(); }));
+}
+
+void EventFeed::report_gap(const Reply& error) {
+  backlog_.clear();
+  backlog_bytes_ = 0;
+  subscribers_.report_gap(error);
 }
 
 void EventFeed::stop_when_unused() {

@@ -3,10 +3,12 @@
 #pragma once
 
 #include <cstdint>
+#include <deque>
 #include <functional>
 #include <map>
 #include <memory>
 
+#include "core/base/lifeline.hpp"
 #include "core/client/driver.hpp"
 #include "core/client/event_loop.hpp"
 #include "core/redis/subscribers.hpp"
@@ -30,6 +32,8 @@ class EventFeed {
  private:
   void start();
   void on_reply(const lock::Reply& reply);
+  void deliver_backlog();
+  void report_gap(const Reply& error);
   void stop_when_unused();
 
   client::EventLoop& loop_;
@@ -39,6 +43,10 @@ class EventFeed {
   std::unique_ptr<client::Timer> timer_;
   enum class State : std::uint8_t { stopped, starting, running } state_ = State::stopped;
   std::map<std::int64_t, std::function<void()>> waiting_;
+  std::deque<lock::Change> backlog_;  // It is delivered in parts, so that commands run in between.
+  std::size_t backlog_bytes_ = 0;
+  bool is_delivery_posted_ = false;
+  base::Lifeline lifeline_;
 };
 
 }  // namespace redis

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "core/base/heap_bytes.hpp"
 #include "core/redis/key_reads.hpp"
 
 namespace redis {
@@ -20,7 +21,17 @@ const TransactionBuffer::Known* WriteCache::find(const std::string& key) const {
   return at == keys_.end() ? nullptr : &at->second;
 }
 
+std::size_t WriteCache::memory() const {
+  std::size_t bytes = 0;
+  for (const auto& entry : keys_)
+    bytes += sizeof(entry) + 2 * entry.first.size() + memory_of(entry.second.value);
+  return bytes;
+}
+
 namespace {
+
+// A command has this much for all its runs, however often it restarts to read a key.
+constexpr std::chrono::milliseconds kCpuTimeMax{500};
 
 // After this many conflicts a command reserves its keys. The time doubles with each further conflict, until
 // it is enough for the command to read and run.
@@ -98,43 +109,53 @@ void Execution::read(std::vector<std::string> keys) {
   read_keys(calls_, keys, false, [self = shared_from_this()](const KeysRead& read) {
     if (read.failure) return self->end(*read.failure);
     self->reads_ += read.is_snapshot ? 1 : 2;
-    for (const auto& [name, key] : read.keys) self->buffer_.load(name, key.view ? &*key.view : nullptr);
+    try {
+      for (const auto& [name, key] : read.keys) self->buffer_.load(name, key.view ? &*key.view : nullptr);
+    } catch (const LimitExceeded& exceeded) {
+      return self->end(exceeded.reply);
+    }
     self->run();
   });
 }
 
-void Execution::list(const std::string& prefix, const std::string& from, TransactionBuffer::Listing listing) {
+void Execution::list(const std::string& prefix, const std::string& from) {
+  if (!calls_->keep(buffer_.memory() + listing_.memory)) return end(no_memory_share());
   auto range = lock::beginning_with(prefix);
   if (!from.empty()) range.first = from;
   calls_->begin(lock::Query(lock::GetKeys{std::move(range), 0, true}),
-                [self = shared_from_this(), prefix,
-                 listing = std::move(listing)](const client::Finished& finished) mutable {
+                [self = shared_from_this(), prefix](const client::Finished& finished) {
                   const auto* page = reply_as<lock::Keys>(finished);
                   if (!page) return self->end(failure_of(finished.outcome));
+                  auto& listing = self->listing_;
                   for (const auto& view : page->keys) {
-                    listing.names.push_back(view.key);
+                    listing.memory +=
+                        sizeof(std::string) + base::heap_bytes(listing.names.emplace_back(view.key));
                     listing.newest = std::max(listing.newest, view.revision);
                   }
-                  if (page->more) return self->list(prefix, page->keys.back().key + '\0', std::move(listing));
+                  if (page->more) return self->list(prefix, page->keys.back().key + '\0');
                   ++self->reads_;
-                  self->buffer_.load(prefix, std::move(listing));
+                  self->buffer_.load(prefix, std::exchange(listing, {}));
                   self->run();
                 });
 }
 
 void Execution::run() {
-  // All scripts of a command share this limit, however often they restart to read a key.
-  constexpr std::chrono::milliseconds kCpuTimeMax{500};
+  // A run has a second copy of the buffer, to roll back to.
+  if (!calls_->keep(2 * buffer_.memory())) return end(no_memory_share());
   buffer_.select(request_.database_prefix);
   const auto before = buffer_.saved();
   const auto begun = shared_.cpu_clock.thread_time();
   timing_.cpu_deadline = begun + kCpuTimeMax - cpu_used_;
+  next_cpu_reading_ = shared_.cpu_clock.coarse_time() + kCpuTimeMax - cpu_used_;
+  buffer_.limit_time([this] { check_cpu_time(); });
   const auto discard_run = [&] {
     cpu_used_ += shared_.cpu_clock.thread_time() - begun;
     buffer_.restore(before);
   };
   try {
     auto result = request_.run(buffer_, Timing(timing_));
+    // The reply is kept during the commit, and is then copied into the connection's output.
+    if (!calls_->keep(buffer_.memory() + 2 * memory_of(result))) throw LimitExceeded{no_memory_share()};
     if (buffer_.has_changes()) return commit(std::move(result));
     if ((reads_ <= 1 || !request_.is_atomic) && !buffer_.needs_validation()) return end(std::move(result));
     // Nothing is written that would show whether the assumptions hold.
@@ -146,12 +167,22 @@ void Execution::run() {
   } catch (const TransactionBuffer::Missing& missing) {
     discard_run();
     const auto& prefix = buffer_.database_prefix();
-    if (missing.is_prefix) return list(prefix + missing.key, {}, {});
+    if (missing.is_prefix) return list(prefix + missing.key, {});
     std::vector keys{prefix + missing.key};
     buffer_.forget(keys.front());
     for (const auto& key : missing.others) keys.push_back(prefix + key);
     read(std::move(keys));
   }
+}
+
+void Execution::check_cpu_time() {
+  const auto now = shared_.cpu_clock.coarse_time();
+  if (now < next_cpu_reading_) return;
+  const auto left = timing_.cpu_deadline - shared_.cpu_clock.thread_time();
+  next_cpu_reading_ = now + left;
+  if (left > left.zero()) return;
+  throw LimitExceeded{error("command took too long: the limit is " + std::to_string(kCpuTimeMax.count()) +
+                            " ms of CPU time; nothing was written")};
 }
 
 bool Execution::read_assumed() {
@@ -204,6 +235,7 @@ void Execution::retry_after_conflict(const std::string& key) {
   auto keys = buffer_.names();
   for (const auto& name : keys) cache_.forget(name);
   buffer_.clear();
+  calls_->keep(0);
   ++shared_.counters.retries;
   const auto retry = [self = shared_from_this(), keys = std::move(keys)] {
     self->is_queue_head_ = true;
@@ -216,8 +248,7 @@ void Execution::retry_after_conflict(const std::string& key) {
   queued_at_ = key;
   calls_->on_deadline([weak = weak_from_this()] {
     if (const auto self = weak.lock())
-      self->end(
-          {Failure{"CLUSTERDOWN timed out waiting for other commands on the key; nothing was written"}});
+      self->end({Failure{"BUSY timed out waiting for other commands on the key; nothing was written"}});
   });
   shared_.retry_queues.enter(key, retry);
 }
@@ -230,6 +261,7 @@ void Execution::end(Reply result) {
   // The session keeps this object until its next command, which an idle client never sends.
   request_ = {};
   buffer_ = TransactionBuffer();
+  listing_ = {};
   if (done) done(std::move(result));
 }
 

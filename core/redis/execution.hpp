@@ -22,6 +22,7 @@ class WriteCache {
   void remember(TransactionBuffer::Known known);
   void forget(const std::string& key) { keys_.erase(key); }
   const TransactionBuffer::Known* find(const std::string& key) const;
+  std::size_t memory() const;
 
  private:
   static constexpr std::size_t kKeysMax = 16, kBytesMax = 1'024;  // of a value
@@ -51,8 +52,9 @@ class Execution : public std::enable_shared_from_this<Execution> {
   void begin_attempt();
   void read(std::vector<std::string> keys);
   // Lists the keys with this prefix, starting at `from`.
-  void list(const std::string& prefix, const std::string& from, TransactionBuffer::Listing listing);
+  void list(const std::string& prefix, const std::string& from);
   void run();
+  void check_cpu_time();
   // Runs again with the keys read that were only assumed. Returns false if there are none.
   bool read_assumed();
   void commit(Reply result);
@@ -67,9 +69,11 @@ class Execution : public std::enable_shared_from_this<Execution> {
   Request request_;
   Done done_;
   TransactionBuffer buffer_;
+  TransactionBuffer::Listing listing_;  // while its pages are read
   Timing timing_;
-  std::chrono::nanoseconds cpu_used_{};  // by runs that had to start again
-  std::size_t reads_ = 0;                // the moments at which this attempt has read
+  std::chrono::nanoseconds next_cpu_reading_{};  // in the coarse time
+  std::chrono::nanoseconds cpu_used_{};          // by runs that had to start again
+  std::size_t reads_ = 0;                        // the moments at which this attempt has read
   int conflicts_ = 0;
   std::optional<std::string> queued_at_;
   bool is_queue_head_ = false;

@@ -1,6 +1,10 @@
 #include "core/redis/interpreter.hpp"
 
 #include <algorithm>
+#include <array>
+#include <utility>
+
+#include "core/api/memory.hpp"
 
 namespace redis {
 namespace {
@@ -26,9 +30,9 @@ Reply no_script() {
 
 Reply script_help() {
   Array lines;
-  for (const char* line : {"SCRIPT LOAD <script>: cache a script on this server and return its digest",
-                           "SCRIPT EXISTS <digest>...: report which scripts this server has",
-                           "SCRIPT FLUSH [ASYNC|SYNC]: remove scripts from this server"})
+  for (const char* line : {"SCRIPT LOAD <script>: cache a script and return its digest",
+                           "SCRIPT EXISTS <digest>...: report which scripts are cached",
+                           "SCRIPT FLUSH [ASYNC|SYNC]: remove cached scripts"})
     lines.items.push_back({Status{line}});
   return {std::move(lines)};
 }
@@ -40,6 +44,24 @@ std::vector<std::string> Interpreter::command_names() {
   names.insert(names.end(), std::begin(kScriptCommands), std::end(kScriptCommands));
   names.emplace_back("PUBLISH");
   return names;
+}
+
+void Interpreter::set_others(lock::RedisPortState others) {
+  for (const auto& source : std::exchange(others.scripts, {})) scripts_.add(account_, source);
+  others_ = std::move(others);
+  others_bytes_ = others_ == lock::RedisPortState{} ? 0 : lock::memory_of(lock::Reply(others_));
+}
+
+// Lock libraries renew and release with short scripts that call PEXPIRE or DEL.
+bool Interpreter::is_renewal_or_release(const Arguments& args) const {
+  constexpr std::size_t kShortScriptBytes = 2u << 10;
+  if (args.size() < 2) return false;
+  const auto name = to_upper(args.front().substr(0, 16));
+  if (!is_script(name)) return name == "DEL" || name == "UNLINK" || name.find("EXPIRE") != std::string::npos;
+  const auto* source = name.starts_with("EVALSHA") ? scripts_.find(args[1]) : &args[1];
+  if (!source || source->size() > kShortScriptBytes) return false;
+  return std::ranges::any_of(std::array{"expire", "EXPIRE", "del", "DEL"},
+                             [&](const char* word) { return source->find(word) != std::string::npos; });
 }
 
 bool Interpreter::knows(const std::string& name) {
@@ -64,8 +86,9 @@ Reply Interpreter::run(TransactionBuffer& buffer, const Arguments& args, const T
   const auto name = to_upper(args.front());
   if (const auto* command = find_command(name)) return command->run(buffer, args, timing);
   if (is_script(name)) return run_script(buffer, args, timing);
+  buffer.check_time();
   buffer.publish(args[1], args[2]);
-  return {subscribers_.of(args[1])};
+  return {subscribers_.of(args[1], others_)};
 }
 
 Reply Interpreter::run_script(TransactionBuffer& buffer, const Arguments& args, const Timing& timing) {

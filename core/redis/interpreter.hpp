@@ -22,6 +22,16 @@ class Interpreter {
     is_administrator_ = is_administrator;
   }
 
+  // Sets what the other servers have reported for the current command, and loads their scripts.
+  void set_others(lock::RedisPortState others);
+  const lock::RedisPortState& others() const { return others_; }
+
+  // Returns the memory of the Lua state and of others().
+  std::size_t memory() const { return engine_.memory() + others_bytes_; }
+  void release_lua_state() { engine_.release_memory(); }
+  // Returns true if the command seems to keep or end a lock.
+  bool is_renewal_or_release(const Arguments& args) const;
+
   // Command names are in upper case.
   static std::vector<std::string> command_names();
   static bool knows(const std::string& name);
@@ -44,6 +54,8 @@ class Interpreter {
   ScriptEngine engine_;
   std::string account_;
   bool is_administrator_ = true;
+  lock::RedisPortState others_;
+  std::size_t others_bytes_ = 0;
 };
 
 }  // namespace redis

@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <utility>
 
+#include "core/redis/commands/transaction_buffer.hpp"
+
 namespace redis {
 namespace {
 
@@ -12,6 +14,7 @@ struct Reading : std::enable_shared_from_this<Reading> {
   std::function<void(const KeysRead&)> done;
   KeysRead result;
   std::size_t queries = 0;  // in progress
+  std::size_t value_bytes = 0;
 
   void read(std::vector<std::string> keys) {
     lock::GetKeys query{lock::only(keys.front()), 0, without_values};
@@ -21,14 +24,19 @@ struct Reading : std::enable_shared_from_this<Reading> {
     ++queries;
     calls->begin(lock::Query(std::move(query)),
                  [self = shared_from_this(), keys = std::move(keys)](const client::Finished& finished) {
+                   if (self->result.failure) return;
                    const auto* page = reply_as<lock::Keys>(finished);
                    page ? self->take(keys, *page) : void(self->result.failure = failure_of(finished.outcome));
-                   if (--self->queries == 0) self->done(self->result);
+                   if (--self->queries == 0 || self->result.failure) self->done(self->result);
                  });
   }
 
   void take(const std::vector<std::string>& keys, const lock::Keys& page) {
-    for (const auto& view : page.keys) result.keys[view.key] = {view, {view.key, view.revision}};
+    for (const auto& view : page.keys) {
+      result.keys[view.key] = {view, {view.key, view.revision}};
+      value_bytes += view.value.size();
+    }
+    if (value_bytes > kValueMemoryMax) return void(result.failure = values_too_large());
     for (std::size_t i = 0; i < keys.size(); ++i) {
       if (i <= page.also_read) {
         result.keys.try_emplace(keys[i], KeysRead::Key{std::nullopt, {keys[i], {}, page.revision}});

@@ -56,6 +56,21 @@ void Monitor::poll_now() {
   poll(self_);
 }
 
+std::vector<std::string> Monitor::live_ports() const {
+  std::vector<std::string> members;
+  for (const auto& [member, peer] : peers_) {
+    if (peer.health && !peer.health->redis_address.empty() && is_up(peer) && !is_self(member))
+      members.push_back(member);
+  }
+  return members;
+}
+
+bool Monitor::is_self(const std::string& member) const {
+  const auto peer = peers_.find(member);
+  return member == config_.member_address ||
+         (peer != peers_.end() && peer->second.health && peer->second.health->node == self_.health->node);
+}
+
 bool Monitor::is_tick_late() const {
   return !peers_.empty() && shared_.loop.now() - last_tick_ > config_.tuning.no_master_after;
 }
@@ -88,19 +103,19 @@ void Monitor::on_reply(Probe& probe, const client::Finished& finished) {
   probe.is_pending = false;
   const auto* reply = base::get_if<lock::Reply>(&finished.outcome);
   const auto* health = reply ? base::get_if<lock::Health>(reply) : nullptr;
-  const bool is_self = &probe == &self_;
-  if (health && (is_self || health->cluster == self_.health->cluster)) {
+  const bool is_own = &probe == &self_;
+  if (health && (is_own || health->cluster == self_.health->cluster)) {
     // A server that can serve nothing counts as one without a leader.
     const auto leader = health->state && health->state->service() == lock::Service::none ? 0 : health->leader;
     const bool is_new_leader = leader != 0 && (!probe.health || probe.health->leader != leader);
     probe.health = *health;
     probe.health->leader = leader;
     if (probe.has_leader()) probe.failed_for = {};
-    if (is_self) follow_members();
-    if (is_self && is_new_leader) {
+    if (is_own) follow_members();
+    if (is_own && is_new_leader) {
       for (auto& [member, peer] : peers_) poll(peer);
     }
-  } else if (!is_self) {
+  } else if (!is_own) {
     probe.health.reset();
   } else if (probe.health) {
     probe.health->leader = 0;

@@ -71,6 +71,11 @@ class Monitor {
   // failover.
   void poll_now();
 
+  // Returns the member addresses of the other servers that are up and report a Redis port.
+  std::vector<std::string> live_ports() const;
+  // A server that has moved is also among the members under its other address.
+  bool is_self(const std::string& member) const;
+
  private:
   struct Probe {
     std::unique_ptr<client::Driver> driver = {};

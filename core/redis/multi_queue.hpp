@@ -5,9 +5,9 @@
 #include <utility>
 #include <vector>
 
+#include "core/base/heap_bytes.hpp"
 #include "core/redis/commands/transaction_buffer.hpp"
 #include "core/redis/protocol/limits.hpp"
-#include "core/redis/protocol/memory.hpp"
 
 namespace redis {
 
@@ -18,7 +18,7 @@ class MultiQueue {
     for (const auto& argument : args) payload_bytes_ += argument.size();
     if (!is_aborted_) {
       args.shrink_to_fit();
-      argument_memory_ += heap_bytes(args);
+      argument_memory_ += base::heap_bytes(args);
       commands_.push_back(std::move(args));
     }
     if (payload_bytes_ > 2 * lock::kTransactionBytesMax || commands_.size() > kQueuedMax ||
@@ -35,6 +35,7 @@ class MultiQueue {
     commands_ = std::vector<Arguments>();
     argument_memory_ = 0;
   }
+  const std::vector<Arguments>& commands() const { return commands_; }
   // Returns nullopt if the transaction was aborted.
   std::optional<std::vector<Arguments>> take() && {
     return is_aborted_ ? std::nullopt : std::optional(std::move(commands_));

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <array>
+#include <map>
 #include <set>
 #include <utility>
 
@@ -42,12 +43,13 @@ Reply describe_replica(const Sentinel::Peer& peer, const ServerAddress& master) 
 
 }  // namespace
 
-Reply Sentinel::reply(const Arguments& args, const ServerAddress& reached) {
+Reply Sentinel::reply(const Arguments& args, const ServerAddress& reached, Asker asker) {
+  if (!asker.account.empty()) asker.client = 0;
   const auto subcommand = subcommand_of(args);
   const auto& master = view_.master && !view_.master->is_where_reached ? view_.master->address : reached;
   if (subcommand == "GET-MASTER-ADDR-BY-NAME" || subcommand == "MASTER") {
     if (args.size() != 3) return error("wrong number of arguments for 'sentinel' command");
-    remember(args[2]);
+    remember(args[2], asker);
     if (subcommand == "MASTER") return describe_master(args[2], master);
     if (view_.stands_in) owes_announcement_ = true;
     if (names_master()) return texts({master.host, master.port});
@@ -93,13 +95,32 @@ std::vector<Sentinel::Peer> Sentinel::replicas() const {
 }
 
 // Clients split a message at spaces, so a name that contains one could forge an address for another name.
-void Sentinel::remember(const std::string& name) {
+void Sentinel::remember(const std::string& name, const Asker& asker) {
   const auto is_separator = [](unsigned char byte) { return byte <= ' '; };
   if (name.empty() || name.size() > kMasterNameBytesMax || std::ranges::any_of(name, is_separator)) return;
   if (std::ranges::find(kListedNames, name) != kListedNames.end()) return;
-  std::erase(names_, name);
-  if (names_.size() == kMasterNamesMax) names_.pop_front();
-  names_.push_back(name);
+  const auto known = std::ranges::find(names_, name, &std::pair<std::string, Asker>::first);
+  if (known != names_.end()) {
+    // Otherwise a client could take over another's name, and then displace it.
+    const bool takes_over = known->second.account.empty() && !asker.account.empty();
+    if (known->second != asker && !takes_over) return;
+    names_.erase(known);
+  }
+  names_.emplace_back(name, asker);
+  if (names_.size() > kMasterNamesMax) forget_one_name();
+}
+
+// Anonymous clients lose a name before accounts do. Among them, the one that has the most loses its oldest.
+// If each has one, the newest goes, so that many connections displace no more than a single one.
+void Sentinel::forget_one_name() {
+  std::map<Asker, std::size_t> counts;
+  for (const auto& [name, asker] : names_) ++counts[asker];
+  const auto rank = [&](const auto& entry) {
+    return std::pair(entry.second.account.empty(), counts.at(entry.second));
+  };
+  const auto oldest = std::ranges::max_element(names_, {}, rank);
+  if (rank(*oldest).second > 1) return void(names_.erase(oldest));
+  names_.erase(std::next(std::ranges::max_element(names_.rbegin(), names_.rend(), {}, rank)).base());
 }
 
 std::optional<Reply> Sentinel::refusal(const std::string& name) const {
@@ -129,7 +150,7 @@ std::vector<std::string> Sentinel::update(View view) {
   std::vector<std::string> messages;
   messages.reserve(kListedNames.size() + names_.size());
   for (const char* name : kListedNames) messages.push_back(name + change);
-  for (const auto& name : names_) messages.push_back(name + change);
+  for (const auto& [name, asker] : names_) messages.push_back(name + change);
   return messages;
 }
 

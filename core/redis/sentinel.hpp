@@ -42,8 +42,14 @@ class Sentinel {
     std::function<bool()> is_stale = [] { return false; };
   };
 
+  struct Asker {
+    std::string account;      // empty if it is anonymous
+    std::int64_t client = 0;  // tells anonymous askers apart
+    auto operator<=>(const Asker&) const = default;
+  };
+
   // `reached` is the address at which the client has reached this server.
-  Reply reply(const Arguments& args, const ServerAddress& reached);
+  Reply reply(const Arguments& args, const ServerAddress& reached, Asker asker = {{}, 0});
   // Returns nullopt if the command may run. `name` is in upper case.
   std::optional<Reply> refusal(const std::string& name) const;
   bool is_healthy() const { return view_.is_healthy; }
@@ -54,12 +60,14 @@ class Sentinel {
 
  private:
   bool names_master() const { return (view_.is_master_known || view_.stands_in) && !view_.is_stale(); }
-  void remember(const std::string& name);
+  void remember(const std::string& name, const Asker& asker);
+  void forget_one_name();
   Reply describe_master(const std::string& name, const ServerAddress& master) const;
   std::vector<Peer> replicas() const;
 
   View view_;
-  std::deque<std::string> names_;   // the master names that clients have used, the most recent last
+  // The master names that clients have used, the most recent last.
+  std::deque<std::pair<std::string, Asker>> names_;
   bool owes_announcement_ = false;  // a client has got nil or a stand-in
 };
 

@@ -2,10 +2,10 @@
 
 #include <algorithm>
 
+#include "core/base/heap_bytes.hpp"
 #include "core/redis/commands/databases.hpp"
 #include "core/redis/flush.hpp"
 #include "core/redis/key_reads.hpp"
-#include "core/redis/protocol/memory.hpp"
 
 namespace redis {
 namespace {
@@ -21,6 +21,10 @@ bool sets_if_absent(const std::string& name, const Arguments& args) {
 bool is_queued_by_multi(const std::string& name) {
   static const std::set<std::string> kImmediate = {"QUIT", "RESET", "EXEC", "DISCARD", "MULTI", "WATCH"};
   return !kImmediate.contains(name);
+}
+
+bool frees_memory(const std::string& name) {
+  return name == "QUIT" || name == "RESET" || name == "DISCARD" || name.ends_with("UNSUBSCRIBE");
 }
 
 lock::Need need_of(const std::string& name) {
@@ -89,12 +93,13 @@ const std::map<std::string, Session::Handler>& Session::handlers() {
       {"SENTINEL",
        {-2, nullptr,
         [](Session& self, Args args, Buffer) {
-          return self.context_.shared.sentinel.reply(args, self.context_.server);
+          return self.context_.shared.sentinel.reply(args, self.context_.server,
+                                                     {self.privileges_.account(), self.options_.id});
         }}},
       {"PUBSUB",
        {-2, nullptr,
         [](Session& self, Args args, Buffer) {
-          return self.context_.shared.subscribers.pubsub(args, self.privileges_);
+          return self.context_.shared.subscribers.pubsub(args, self.privileges_, self.interpreter_.others());
         }}},
   };
   return all;
@@ -135,8 +140,8 @@ base::Status Session::begin() {
   auto identity = context_.identify({});
   if (!identity) return identity.failure();
   identity_ = std::move(identity).value();
-  open_driver();
   context_.authorize(identity_, lock::Need::nothing, [](const auto&) {});
+  open_driver();
   return base::Done{};
 }
 
@@ -174,10 +179,13 @@ void Session::open_driver() {
 std::shared_ptr<CommandCalls> Session::start_calls() {
   // The name is displayed with the client's holds, unless its cluster session was opened earlier.
   if (driver_name_ != options_.name && !driver_->session() && !blocked_) open_driver();
-  calls_ = std::make_shared<CommandCalls>(context_.shared.loop, *driver_, [this] {
-    has_hung_up_ = has_hung_up_ || !context_.is_connected();
-    return !has_hung_up_;
-  });
+  calls_ = std::make_shared<CommandCalls>(
+      context_.shared.loop, *driver_,
+      [this] {
+        has_hung_up_ = has_hung_up_ || !context_.is_connected();
+        return !has_hung_up_;
+      },
+      [this](std::size_t bytes) { return reserve(bytes); });
   if (has_hung_up_) calls_->on_hang_up();
   return calls_;
 }
@@ -185,16 +193,25 @@ std::shared_ptr<CommandCalls> Session::start_calls() {
 std::size_t Session::transaction_bytes() const {
   std::size_t bytes = multi_ ? multi_->bytes() : 0;
   for (const auto& entry : watched_)
-    bytes += kMapNodeBytes + sizeof(entry) + heap_bytes(entry.first) + heap_bytes(entry.second.key);
+    bytes += base::kMapNodeBytes + sizeof(entry) + base::heap_bytes(entry.first) +
+             base::heap_bytes(entry.second.key);
   return bytes;
 }
 
 std::size_t Session::buffered() const {
-  // A request has the arguments and a copy of the keys among them. A blocked command keeps a second request.
-  const std::size_t command_copies = blocked_ ? 4 : 2;
+  // A request has the arguments and two copies of the keys among them. A blocked command keeps a second
+  // request.
+  const std::size_t command_copies = blocked_ ? 6 : 3;
   // The driver has a copy of its name. The identity and the port's gate each have a copy of the access key.
   return command_copies * command_bytes_ + transaction_bytes() + subscriptions_.bytes() +
-         heap_bytes(options_.name) + 2 * heap_bytes(driver_name_) + 3 * heap_bytes(options_.access_key);
+         interpreter_.memory() + cache_.memory() + base::heap_bytes(options_.name) +
+         2 * base::heap_bytes(driver_name_) + 3 * base::heap_bytes(options_.access_key);
+}
+
+bool Session::reserve(std::size_t more) {
+  if (context_.reserve(buffered() + more)) return true;
+  interpreter_.release_lua_state();
+  return context_.reserve(buffered() + more);
 }
 
 void Session::hang_up() {
@@ -207,6 +224,7 @@ void Session::stop_command() {
   if (calls_) std::exchange(calls_, {})->abandon();
   if (execution_) std::exchange(execution_, {})->abandon();
   blocked_.reset();
+  peer_request_.reset();
   subscriptions_.clear();
 }
 
@@ -237,12 +255,18 @@ void Session::respond(const Reply& reply) {
   if (reply.is_failure()) ++counters.errors;
   if (reply.is_failure() && calls_ && calls_->is_expired())
     ++(has_hung_up_ ? counters.cancelled : counters.timeouts);
+  // This gives the command's memory to its reply.
+  command_bytes_ = 0;
+  reserve();
   if (options_.are_replies_on && options_.replies_to_skip == 0) context_.send(reply, options_.protocol);
   finish_command();
 }
 
 void Session::finish_command() {
   command_bytes_ = 0;
+  peer_request_.reset();
+  interpreter_.set_others({});
+  reserve();
   if (calls_) std::exchange(calls_, {})->abandon();
   if (options_.replies_to_skip > 0) --options_.replies_to_skip;
   if (const auto done = std::exchange(done_, {})) done();
@@ -251,7 +275,7 @@ void Session::finish_command() {
 void Session::handle(Arguments args, std::function<void()> done) {
   done_ = std::move(done);
   if (args.empty()) return finish_command();
-  command_bytes_ = heap_bytes(args);
+  command_bytes_ = base::heap_bytes(args);
   const auto name = to_upper(args.front());
   ++context_.shared.counters.commands;
   if (name.starts_with("EVAL")) ++context_.shared.counters.scripts;
@@ -260,6 +284,7 @@ void Session::handle(Arguments args, std::function<void()> done) {
     is_over_ = true;
     return respond(error("HTTP request on the Redis port; use the address of lockd --http"));
   }
+  if (!reserve() && !frees_memory(name)) return refuse(name, no_memory_share());
   const bool is_for_sentinel =
       name.ends_with("SUBSCRIBE") && std::all_of(args.begin() + 1, args.end(), [&](const auto& channel) {
         return is_sentinel_channel({name.starts_with('P'), channel});
@@ -317,7 +342,36 @@ void Session::route(const std::string& name, Arguments args) {
     if (handler && !handler->reply) return refuse(name, error("Command not allowed inside a transaction"));
     return respond(multi_->add(std::move(args)));
   }
-  if (!handler) return run_now(std::move(args));
+  if (!consult_peers(name, args)) run(name, std::move(args));
+}
+
+bool Session::consult_peers(const std::string& name, Arguments& args) {
+  auto& shared = context_.shared;
+  if (shared.peers == nullptr) return false;
+  PeerPorts::Request request{{privileges_.account()}};
+  const auto add = [&](const Arguments& command) {
+    request.add(command, shared.scripts, privileges_.allow(lock::Right::administer, "*"));
+  };
+  name == "EXEC" && multi_ ? void(std::ranges::for_each(multi_->commands(), add)) : add(args);
+  if (request.is_empty()) return false;
+  request.done = [this, name, args = std::move(args)](PeerPorts::Answer answer) {
+    // A wrong count could give a lock to two clients.
+    if (peer_request_->needs_all && !answer.failure.empty()) return refuse(name, error(answer.failure));
+    interpreter_.set_others(std::move(answer.state));
+    if (!reserve()) return refuse(name, no_memory_share());
+    context_.in_turn([self = shared_from_this(), name, args] {
+      if (self->done_) self->run(name, args);
+    });
+  };
+  shared.peers->ask(
+      std::shared_ptr(peer_request_ = std::make_shared<PeerPorts::Request>(std::move(request))));
+  return true;
+}
+
+void Session::run(const std::string& name, Arguments args) {
+  const auto found = handlers().find(name);
+  if (found == handlers().end()) return run_now(std::move(args));
+  const Handler* handler = &found->second;
   if (handler->run) return (this->*handler->run)(args);
   TransactionBuffer buffer(options_.database_prefix);
   const auto reply = handler->reply(*this, args, buffer);
@@ -449,11 +503,15 @@ void Session::exec(const Arguments&) {
   request.run = [this, commands = std::move(*commands)](TransactionBuffer& buffer, const Timing& timing) {
     Array replies;
     ReplySize size;
+    std::size_t memory = 0;
     for (const auto& args : commands) {
+      buffer.check_time();
       const auto handler = handlers().find(to_upper(args.front()));
       replies.items.push_back(handler == handlers().end() ? interpreter_.run(buffer, args, timing)
                                                           : handler->second.reply(*this, args, buffer));
       size.add(bytes_in(replies.items.back()));
+      memory += memory_of(replies.items.back());
+      if (memory > kValueMemoryMax) throw LimitExceeded{values_too_large()};
     }
     return Reply{std::move(replies)};
   };

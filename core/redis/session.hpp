@@ -17,6 +17,7 @@
 #include "core/redis/execution.hpp"
 #include "core/redis/interpreter.hpp"
 #include "core/redis/multi_queue.hpp"
+#include "core/redis/peer_ports.hpp"
 #include "core/redis/server_commands.hpp"
 #include "core/redis/subscriptions.hpp"
 
@@ -44,6 +45,10 @@ class Session : public std::enable_shared_from_this<Session> {
     // Decides whether a command may start, possibly later. The cluster checks its keys in any case.
     std::function<void(const lock::Identity&, lock::Need, Decided)> authorize =
         [](const lock::Identity&, lock::Need, const Decided& decided) { decided(lock::Privileges()); };
+    // Sets the memory that the session keeps. Returns false if the client's account has no room.
+    std::function<bool(std::size_t bytes)> reserve = [](std::size_t) { return true; };
+    // Runs the work in the client's turn, possibly later.
+    std::function<void(std::function<void()>)> in_turn = [](const std::function<void()>& work) { work(); };
   };
 
   explicit Session(Context context);
@@ -60,8 +65,10 @@ class Session : public std::enable_shared_from_this<Session> {
   void handle(Arguments args, std::function<void()> done);
   bool is_over() const { return is_over_; }
   // Returns the memory of what the client has sent and the session keeps: the current command, the commands
-  // that MULTI has queued, watched keys, subscriptions, the client's name and its access key.
+  // that MULTI has queued, watched keys, subscriptions, the Lua state, the client's name and its access key.
   std::size_t buffered() const;
+  // A busy port serves these commands first.
+  bool is_renewal_or_release(const Arguments& args) const { return interpreter_.is_renewal_or_release(args); }
   // Returns true while a command such as BLPOP waits, possibly forever.
   bool is_blocked() const { return blocked_ != nullptr; }
   // The client sends nothing more. From now on, a command that takes longer than kHangUpGrace is stopped.
@@ -88,6 +95,11 @@ class Session : public std::enable_shared_from_this<Session> {
   // Responds with the error, and aborts the transaction if there is one.
   void refuse(const std::string& name, const Reply& error);
   void route(const std::string& name, Arguments args);
+  // Returns true if the command continues when the other servers have replied.
+  bool consult_peers(const std::string& name, Arguments& args);
+  void run(const std::string& name, Arguments args);
+  // Reserves buffered() and this much more.
+  bool reserve(std::size_t more = 0);
   // Switches to the access key, which may be empty, and calls `then`. On failure it responds instead, and the
   // identity stays as it was.
   void authenticate(const std::string& key, std::function<void()> then);
@@ -124,6 +136,7 @@ class Session : public std::enable_shared_from_this<Session> {
   Subscriptions subscriptions_;
   std::shared_ptr<Execution> execution_;
   std::shared_ptr<BlockedCommand> blocked_;
+  std::shared_ptr<PeerPorts::Request> peer_request_;
   WriteCache cache_;
   std::function<void()> done_;
   std::size_t command_bytes_ = 0;  // the memory of one copy of the current command

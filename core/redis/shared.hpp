@@ -15,6 +15,7 @@
 
 namespace redis {
 
+class PeerPorts;
 class Session;
 
 struct Shared {
@@ -34,6 +35,7 @@ struct Shared {
   Subscribers subscribers = {};
   EventFeed feed{loop, open_feed, subscribers};
   std::set<std::shared_ptr<Session>> closing = {};
+  PeerPorts* peers = nullptr;  // If it is null, this server replies for itself alone.
 };
 
 }  // namespace redis

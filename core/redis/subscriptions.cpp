@@ -3,8 +3,8 @@
 #include <utility>
 
 #include "core/api/footprint.hpp"
+#include "core/base/heap_bytes.hpp"
 #include "core/redis/commands/commands.hpp"
-#include "core/redis/protocol/memory.hpp"
 
 namespace redis {
 namespace {
@@ -21,6 +21,10 @@ bool is_after(const lock::Change& change, const lock::Positions& start, bool is_
   return at == start.end() ? !is_in_scope : change.index > at->second;
 }
 
+std::string rights_for(const std::string& scope) {
+  return lock::pattern_of(lock::watched_keys(scope));
+}
+
 }  // namespace
 
 void Subscriptions::subscribe(const Arguments& args, std::shared_ptr<CommandCalls> calls, Done done) {
@@ -33,6 +37,13 @@ Topic Subscriptions::requested() const {
   return {to_upper(request_->args.front()) == "PSUBSCRIBE", request_->args[request_->at]};
 }
 
+// If the client may see none of them, the cluster refuses the narrowest.
+std::string Subscriptions::choose_scope(const Topic& topic) const {
+  const auto scopes = scopes_of(topic);
+  return *std::find_if(scopes.begin(), scopes.end() - 1,
+                       [&](const std::string& scope) { return client_.may_see(rights_for(scope)); });
+}
+
 void Subscriptions::subscribe_next() {
   while (request_ && request_->at < request_->args.size()) {
     const auto topic = requested();
@@ -40,7 +51,8 @@ void Subscriptions::subscribe_next() {
       if (topics_.size() >= kSubscriptionsMax) return end_request(too_many_subscriptions());
       if (const auto invalid = check_pattern(topic.name)) return end_request(invalid);
       if (topics_.empty()) ++shared_.counters.subscribers;
-      topics_[topic].rights = lock::pattern_of(lock::watched_keys(scope_of(topic)));
+      const auto scope = choose_scope(topic);
+      topics_[topic] = {scope, rights_for(scope)};
       shared_.subscribers.add(topic, client_.id, *this);
       if (!is_sentinel_channel(topic)) {
         request_->calls->on_deadline([this] { end_request(failure_of(client::TimedOut{})); });
@@ -57,7 +69,8 @@ void Subscriptions::subscribe_next() {
 void Subscriptions::find_start() {
   const auto topic = requested();
   request_->calls->on_deadline({});
-  const lock::Watch watch{.name = scope_of(topic), .since = {}, .for_pub_sub = true};
+  request_->calls->keep(0);
+  const lock::Watch watch{.name = topics_.at(topic).scope, .since = {}, .for_pub_sub = true};
   request_->calls->begin(lock::Query(watch), [this, topic](const client::Finished& finished) {
     const auto* reset = reply_as<lock::Reset>(finished);
     if (!reset) return end_request(failure_of(finished.outcome));
@@ -71,9 +84,10 @@ void Subscriptions::find_start() {
 void Subscriptions::activate(const Topic& topic, lock::Positions start) {
   auto& subscription = topics_.at(topic);
   // Subscribers has another copy of the topic, in a map of maps.
-  subscription.bytes =
-      3 * kMapNodeBytes + 2 * (sizeof(Topic) + heap_bytes(topic.name) + sizeof(Subscription)) +
-      heap_bytes(subscription.rights) + start.size() * (kMapNodeBytes + sizeof(lock::Positions::value_type));
+  subscription.bytes = base::heap_bytes(subscription.scope) + 5 * base::kMapNodeBytes +
+                       2 * (sizeof(Topic) + base::heap_bytes(topic.name) + sizeof(Subscription)) +
+                       base::heap_bytes(subscription.rights) +
+                       start.size() * (base::kMapNodeBytes + sizeof(lock::Positions::value_type));
   subscription.start = std::move(start);
   bytes_ += subscription.bytes;
 }
@@ -122,11 +136,11 @@ void Subscriptions::remove(const Topic& topic) {
 }
 
 void Subscriptions::on_message(const Topic& topic, const Message& message) {
-  const auto& [rights, start, bytes] = topics_.at(topic);
+  const auto& [scope, rights, start, bytes] = topics_.at(topic);
   if (!start) return;
   if (const auto* change = message.change) {
     // A pattern such as `*` also matches the events of keys, which the client may not be permitted to see.
-    const bool is_in_scope = lock::contains(lock::watched_names(scope_of(topic)), change->name);
+    const bool is_in_scope = lock::contains(lock::watched_names(scope), change->name);
     if (!is_after(*change, *start, is_in_scope) || (!is_in_scope && !client_.may_see(change->name))) return;
     if (is_in_scope && !client_.may_see(rights))
       return on_gap({Failure{"NOPERM the permission for a subscription was revoked"}});

@@ -41,6 +41,7 @@ class Subscriptions : Subscriber {
 
  private:
   struct Subscription {
+    std::string scope;                          // one of scopes_of()
     std::string rights;                         // the names that the client must be permitted to see
     std::optional<lock::Positions> start = {};  // nullopt until it is confirmed
     std::size_t bytes = 0;                      // its part of bytes_
@@ -53,6 +54,7 @@ class Subscriptions : Subscriber {
   };
 
   Topic requested() const;
+  std::string choose_scope(const Topic& topic) const;
   void subscribe_next();
   void find_start();
   void activate(const Topic& topic, lock::Positions start);

@@ -88,6 +88,7 @@ class FrameReader {
   // length, checksum), saying which.
   base::Result<std::optional<Frame>> next();
   std::size_t buffered() const { return buffer_.size() - consumed_; }
+  std::size_t memory() const { return buffer_.capacity() + fragments_.capacity(); }
 
  private:
   // What is wrong with the part of the next header that is there; said before its payload is waited for.

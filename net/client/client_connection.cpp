@@ -49,7 +49,7 @@ void ClientConnection::enter() {
   channel_ = security_.connect_in_process();
   await_hello();
   const auto weak = weak_from_this();
-  channel_->start(io_, turn_, nullptr,
+  channel_->start(io_, turn_,
                   {.frame =
                        [weak](const wire::Frame& frame) {
                          if (const auto self = weak.lock()) self->on_frame(frame);
@@ -85,7 +85,8 @@ void ClientConnection::await_hello() {
   hello_timer_.start(patience_, [weak = weak_from_this()] {
     const auto self = weak.lock();
     if (!self) return;
-    self->connection_ && self->connection_->has_unread() ? self->await_hello() : self->gone({"timed out"});
+    const bool is_late = self->awaits_turn() || (self->connection_ && self->connection_->has_unread());
+    is_late ? self->await_hello() : self->gone({"timed out"});
   });
 }
 
@@ -128,11 +129,10 @@ std::optional<base::Level> ClientConnection::send(const wire::ClientRequest& req
     // Every server would close the connection, and the client would retry until its timeout.
     reply_locally(refusal(lock::Code::frame_too_large, wire::kClientPayloadBytesMax));
   } else if (channel_ && channel_->unread() >= Channel::kWindowBytes) {
-    reply_locally(
-        lock::Busy{kFullChannelRetry, refusal(lock::Code::server_out_of_service, "its queue is full")});
+    reply_locally(lock::Busy{kFullChannelRetry, refusal(lock::Code::server_busy)});
   } else {
     const auto frame = wire::encode_frame(wire::FrameType::request, payload, level);
-    channel_ ? channel_->send(frame) : connection_->send(frame);
+    channel_ ? void(channel_->send(frame)) : connection_->send(frame);
   }
   return std::nullopt;
 }

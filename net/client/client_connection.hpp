@@ -49,6 +49,8 @@ class ClientConnection : public std::enable_shared_from_this<ClientConnection> {
   std::optional<base::Level> send(const wire::ClientRequest& request);
   // Nothing is called back any more.
   void close();
+  // Returns true if replies from this process's own server have arrived, but have not had their turn.
+  bool awaits_turn() const { return channel_ && channel_->has_input(); }
 
  private:
   void dial();

@@ -25,6 +25,7 @@ namespace {
 // The timer's clock stands still while the machine is suspended; ours doesn't. So look again at least so
 // often.
 constexpr Duration kTimerMax = std::chrono::seconds(1);
+constexpr Duration kTurnCheckInterval = std::chrono::milliseconds(100);
 
 // How much longer than at first a TLS handshake may take. It costs both ends a millisecond: where all
 // time-outs come too early, because everybody is busy with handshakes, beginning anew would go on for ever.
@@ -101,6 +102,10 @@ struct ClientDriver::Impl : std::enable_shared_from_this<ClientDriver::Impl> {
   void call_back(const client::Effects& effects);
   void wake_at(std::optional<Instant> when);
   void arm();
+  // A server is not silent while its reply waits here.
+  bool awaits_turn() const {
+    return std::ranges::any_of(connections, [](const auto& link) { return link.second->awaits_turn(); });
+  }
 
   boost::asio::io_context& io;
   Security security;
@@ -275,12 +280,13 @@ void ClientDriver::Impl::wake_at(std::optional<Instant> when) {
 void ClientDriver::Impl::arm() {
   const auto from = now();
   armed_for = std::min(*wish, from + kTimerMax);
+  if (*wish <= from && awaits_turn()) armed_for = from + kTurnCheckInterval;
   timer.start(std::max(*armed_for - from, Duration::zero()), [weak = weak_from_this()] {
     const auto self = weak.lock();
     if (!self || self->stopped) return;
     self->armed_for.reset();
     if (!self->wish) return;
-    if (*self->wish <= now()) return self->input(client::TimerFired{});
+    if (*self->wish <= now() && !self->awaits_turn()) return self->input(client::TimerFired{});
     self->arm();
   });
 }

@@ -10,8 +10,7 @@
 #include "core/http/responder.hpp"
 #include "net/http/request_reader.hpp"
 #include "net/os/timer.hpp"
-#include "net/server/gate.hpp"
-#include "net/transport/stream.hpp"
+#include "net/server/port_connection.hpp"
 
 namespace net::http {
 
@@ -29,7 +28,7 @@ struct ConnectionLimits {
 // HAProxy, as Debian configures it, gives up on a silent server after 50 s, and nginx after 60 s.
 inline constexpr std::chrono::seconds kInterimIntervalForProxies{45};
 
-class Connection : public ::http::Responder, public std::enable_shared_from_this<Connection> {
+class Connection : public ::http::Responder, public PortConnection {
  public:
   struct Handlers {
     // Receives a request without its body, if the body arrives later. May be empty.
@@ -50,48 +49,41 @@ class Connection : public ::http::Responder, public std::enable_shared_from_this
   // Disconnects a client that does not read the stream.
   void push(std::string_view text) override;
   void end_stream() override;
-  void close(const std::string& why);
-  void abandon();
+  bool reserve(std::size_t bytes) override { return request_memory_.resize(bytes); }
+  // Runs `work` for the current request in a turn of the account that has sent it.
+  void work_on_request(std::function<void()> work);
 
   // Returns true if no request or response is in progress.
-  bool is_idle() const { return !has_request_ && !reader_.has_begun() && writing_.empty(); }
-  bool is_open() const { return is_open_; }
-  const Stream& stream() const { return stream_; }
-  // Requires an open connection.
-  Gate::Pass& pass() { return *pass_; }
+  bool is_idle() const { return !has_request_ && !reader_.has_begun() && unsent() == 0; }
 
  private:
-  void on_handshake(const std::optional<HandshakeFailure>& failure);
-  void refuse_connection(const std::string& why);
-  void report_buffered();
-  void read();
-  void on_read(const boost::system::error_code& error, std::size_t bytes);
+  void on_ready() override { read(); }
+  bool wants_input() const override;
+  void on_input(std::string_view bytes) override;
+  void on_end_of_input(const std::string& why) override { end(why); }
+  void on_written() override;
+  void on_closing(bool) override { deadline_.cancel(); }
+  void resume();
   void dispatch();
   void schedule_interim(std::string_view text);
   void refuse(const RequestReader::Malformed& malformed);
   void abort_request(const Response& response);
-  void write(std::string_view text);
-  void flush();
-  void on_written(const boost::system::error_code& error);
   // Closes the connection after `timeout`. A later call replaces the timer.
   void close_after(base::Duration timeout, const char* why);
 
-  Stream stream_;
   ConnectionLimits limits_;
   RequestReader reader_;
   Handlers handlers_;
-  std::string input_;
-  std::string queued_;
-  std::string writing_;
   Timer deadline_;
-  Timer write_deadline_;
-  std::unique_ptr<Gate::Pass> pass_;
-  bool is_open_ = true;
-  bool is_reading_ = false;
-  bool has_request_ = false;  // a request awaits its response
-  bool is_head_ = false;      // its response has no body
+  Reservation request_memory_;
+  bool is_paused_ = false;  // until the client has read its responses
+  bool is_urgent_ = false;
+  bool is_read_only_ = false;  // the request changes nothing
+  bool has_request_ = false;   // a request awaits its response
+  bool is_head_ = false;       // its response has no body
   bool keeps_alive_ = true;
   bool closes_after_flush_ = false;
+  bool is_lingering_ = false;  // after the last response
 };
 
 }  // namespace net::http

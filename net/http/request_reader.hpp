@@ -46,8 +46,8 @@ class RequestReader {
   // Returns true if bytes have arrived of a request that next() has not returned.
   bool has_begun() const { return pending_ || !input_.empty(); }
   std::size_t unread() const { return input_.size(); }
-  // Also counts the part of a body that has been read.
-  std::size_t buffered() const { return input_.size() + (pending_ ? pending_->request.body.size() : 0); }
+  // Returns the memory of the input, and of the headers and the part of a body that have been read.
+  std::size_t buffered() const { return input_.capacity() + (pending_ ? memory_of(pending_->request) : 0); }
 
  private:
   // A request whose headers have been read.

@@ -4,6 +4,7 @@
 #include <set>
 
 #include "core/api/job_health.hpp"
+#include "core/api/memory.hpp"
 #include "core/http/listings.hpp"
 #include "core/http/operations.hpp"
 #include "core/http/responses.hpp"
@@ -16,6 +17,7 @@ namespace {
 
 // One request reads at most this many listings. The client continues with `after`.
 constexpr int kListingsPerSearch = 20;
+constexpr std::size_t kPageBytesMax = 2u << 20;
 
 using NameTest = bool (*)(const lock::NameView& view, std::int64_t now_ms);
 
@@ -73,8 +75,9 @@ class NameSearch : public std::enable_shared_from_this<NameSearch> {
     const auto now = std::chrono::floor<lock::Millis>(exchange_->loop().wall_time());
     for (const auto& view : listing.names) {
       if (has_state_(view, now.count()) && contains_ignoring_case(view.name, part_)) {
-        if (names_.size() == limit_) return finish(true);
+        if (names_.size() == limit_ || bytes_ > kPageBytesMax) return finish(true);
         names_.push_back(::http::json_of_name(exchange_, view));
+        bytes_ += lock::memory_of(lock::Reply(view));
       }
       query_.after = view.name;
     }
@@ -98,6 +101,7 @@ class NameSearch : public std::enable_shared_from_this<NameSearch> {
   nlohmann::json names_ = nlohmann::json::array();
   std::set<base::GroupId> missing_;
   int listings_ = 0;
+  std::size_t bytes_ = 0;  // of the names before they became JSON
 };
 
 void search_names(const ExchangePtr& exchange, const std::string&) {

@@ -13,7 +13,6 @@
 #include "net/http/target.hpp"
 #include "net/server/service_thread.hpp"
 #include "net/transport/caller.hpp"
-#include "net/transport/connection.hpp"
 #include "net/zone/zone_database.hpp"
 
 namespace net::http {
@@ -99,7 +98,6 @@ void Service::Impl::accept(Socket socket) {
   boost::system::error_code endpoint_error;
   const auto remote = socket.remote_endpoint(endpoint_error);
   if (endpoint_error) return;
-  set_no_delay(socket);
   const auto connection =
       std::make_shared<Connection>(std::move(socket), protection_of(security), limits.connection);
   const auto open =
@@ -158,8 +156,11 @@ void Service::Impl::on_request(Open& open, Request request) {
     exchanges.push_back(exchange);
     ::http::serve(exchange, all_routes());
   };
-  screen(*open.connection, *whole, !whole->body.empty(),
-         std::bind_front(&Connection::respond, open.connection.get()), serve);
+  auto& connection = *open.connection;
+  screen(connection, *whole, !whole->body.empty(), std::bind_front(&Connection::respond, &connection),
+         [&connection, serve](const lock::Identity& caller, const Target& target) {
+           connection.work_on_request([serve, caller, target] { serve(caller, target); });
+         });
 }
 
 void Service::Impl::closed(Opened::iterator open, const std::string& why) {

@@ -1,5 +1,6 @@
 #include "net/process/server_process.hpp"
 
+#include <boost/asio/post.hpp>
 #include <utility>
 
 #include "core/base/overload.hpp"
@@ -196,6 +197,17 @@ std::vector<lock::Metric> ServerProcess::metrics() const {
   if (credentials_) append(all, credentials_->metrics());
   if (access_.redis->metrics) append(all, access_.redis->metrics());
   return all;
+}
+
+void ServerProcess::ask_redis_port(const lock::AskRedisPort& question,
+                                   const std::function<void(lock::Reply)>& reply) {
+  if (!access_.redis->ask) return reply(lock::RedisPortState{});
+  const auto deliver = lifeline_.guard([this, reply](const lock::RedisPortState& state) {
+    if (!stopped_) reply(state);
+  });
+  access_.redis->ask(question, [&io = io_, deliver](lock::RedisPortState state) {
+    boost::asio::post(io, std::bind_front(deliver, std::move(state)));
+  });
 }
 
 std::vector<lock::CertificateExpiry> ServerProcess::certificates() const {

@@ -35,9 +35,9 @@ class ServerProcess final : private host::Observer {
     std::uint64_t seed = 0;    // of the election timeouts
     bool holds_level = false;  // see node::Config
     Security security = {};
-    std::string reached_at = {};  // as of ServeOptions; empty: where it is known
-    std::size_t loops = 1;        // on which groups step, its own among them
-    std::size_t work_min = 64;    // see host::Loops
+    std::string reached_at = {};                 // as of ServeOptions; empty: where it is known
+    std::size_t loops = 1;                       // on which groups step, its own among them
+    std::size_t work_min = 64;                   // see host::Loops
     std::string cluster_name = {};               // see node::Config
     std::optional<startup::Settings> list = {};  // of a server that runs with --members
   };
@@ -88,6 +88,8 @@ class ServerProcess final : private host::Observer {
   void erased(host::GroupId group, host::NodeId replica) override;
   std::vector<lock::Metric> metrics() const override;
   std::vector<lock::CertificateExpiry> certificates() const override;
+  void ask_redis_port(const lock::AskRedisPort& question,
+                      const std::function<void(lock::Reply)>& reply) override;
   std::string redis_address() const override { return access_.redis->address; }
 
   boost::asio::io_context& io_;

@@ -1,12 +1,12 @@
 #include "net/redis/connection.hpp"
 
 #include <boost/asio/ip/tcp.hpp>
-#include <boost/asio/post.hpp>
 #include <cstring>
 #include <netinet/in.h>
 #include <netinet/tcp.h>
 #include <utility>
 
+#include "core/base/heap_bytes.hpp"
 #include "core/redis/protocol/limits.hpp"
 #include "net/transport/caller.hpp"
 
@@ -15,7 +15,8 @@ namespace {
 
 using ::redis::kCommandBytesMax;
 
-constexpr std::size_t kReadBytes = 16u << 10;
+// A client without a permission gets no further ahead than this with its input or its unread replies.
+constexpr std::size_t kBacklogWithoutRights = 4u << 10;
 // The server disconnects a subscriber that leaves this much unread.
 constexpr std::size_t kUnsentBytesMax = 8u << 20;
 constexpr std::chrono::seconds kHandshakeTimeout{10};
@@ -29,87 +30,85 @@ std::pair<std::string, std::string> host_and_port(const Socket::endpoint_type& e
 
 }  // namespace
 
-Connection::Connection(Socket socket, Protection protection, Backend& backend, boost::asio::io_context& io,
-                       bool allows_plain)
-    : stream_(std::move(socket), std::move(protection)),
+Connection::Connection(Socket socket, Protection protection, Backend& backend, bool allows_plain)
+    : PortConnection(std::move(socket), std::move(protection), {kHandshakeTimeout, kWriteTimeout}),
       backend_(backend),
-      io_(io),
       allows_plain_(allows_plain),
-      reader_(kCommandBytesMax),
-      deadline_(stream_.executor()),
-      input_(kReadBytes, '\0') {}
+      reader_(kCommandBytesMax) {}
 
-void Connection::start(Gate& gate, Closed closed) {
-  closed_ = std::move(closed);
+void Connection::start(Gate& gate, const Closed& closed) {
   // These fail only if the client has disconnected, which the first read reports.
   boost::system::error_code ignored;
-  const auto [host, port] = host_and_port(stream_.socket().local_endpoint(ignored));
-  const auto [remote_host, remote_port] = host_and_port(stream_.socket().remote_endpoint(ignored));
+  const auto [host, port] = host_and_port(stream().socket().local_endpoint(ignored));
+  const auto [remote_host, remote_port] = host_and_port(stream().socket().remote_endpoint(ignored));
   local_ = {host, port};
   remote_ = remote_host + ":" + remote_port;
-  const auto refuse = [this](const std::string& why) { refuse_connection(why); };
-  pass_ = gate.enter(remote_ + " by Redis", {.close = refuse});
-  stream_.on_distrust(refuse);
-  if (!stream_.needs_handshake()) return open_session();
-  deadline_.start(kHandshakeTimeout, [this] { close("TLS handshake timed out"); });
-  stream_.handshake([self = shared_from_this()](const std::optional<HandshakeFailure>& failure) {
-    if (!self->is_open_) return;
-    if (!failure) return self->open_session();
-    failure->kind == HandshakeFailure::Kind::refused ? self->refuse_connection(failure->why)
-                                                     : self->close(failure->why);
-  });
+  open(gate, remote_ + " by Redis",
+       [closed, remote = remote_](const std::string& why) { closed(remote + ": " + why); });
 }
 
-void Connection::refuse_connection(const std::string& why) {
-  if (is_open_) pass_->log_closed(why);
-  close(why);
+// The session may outlive the connection. Only a command in progress calls the functions that do not check.
+Session::Context Connection::session_context() {
+  const std::weak_ptr weak = std::static_pointer_cast<Connection>(shared_from_this());
+  const auto if_open = [weak] {
+    auto self = weak.lock();
+    return self && self->is_open() ? self : nullptr;
+  };
+  const auto identify = [this](const std::string& key) -> base::Result<lock::Identity> {
+    if (!key.empty() && !stream().is_tls())
+      return base::Error{"access keys are accepted only over TLS; use TLS or omit the password"};
+    return identity_of(stream(), key);
+  };
+  return {.shared = backend_.shared(),
+          .remote = remote_,
+          .server = local_,
+          .identify = identify,
+          .open_driver =
+              [this](client::Config config, const lock::Identity& identity) {
+                return backend_.open_driver(pass().admission(), std::move(config), identity);
+              },
+          .send =
+              [if_open](const Reply& reply, int protocol) {
+                if (const auto self = if_open()) self->send(reply, protocol);
+              },
+          .is_connected =
+              [if_open] {
+                const auto self = if_open();
+                return self && !self->peer_state().has_hung_up;
+              },
+          .disconnect =
+              [if_open] {
+                if (const auto self = if_open()) self->disconnect();
+              },
+          .may_see = std::bind_front(&Gate::Pass::may_see, &pass()),
+          .authorize = std::bind_front(&Gate::Pass::authorize, &pass()),
+          .reserve =
+              [if_open](std::size_t bytes) {
+                const auto self = if_open();
+                return self && self->session_memory_.resize(bytes);
+              },
+          .in_turn =
+              [if_open](std::function<void()> work) {
+                if (const auto self = if_open()) self->in_turn(std::move(work));
+              }};
 }
 
-void Connection::report_buffered() {
-  if (!is_open_) return;
-  pass_->set_buffered(reader_.buffered() + session_->buffered() + queued_.capacity() + writing_.capacity());
-}
-
-void Connection::open_session() {
-  deadline_.cancel();
-  const std::weak_ptr<Connection> weak = weak_from_this();
-  session_ = std::make_shared<Session>(Session::Context{
-      backend_.shared(), remote_, local_,
-      [weak](const std::string& key) -> base::Result<lock::Identity> {
-        const auto self = weak.lock();
-        if (!self) return base::Error{"the client disconnected"};
-        if (!key.empty() && !self->stream_.is_tls())
-          return base::Error{"access keys are accepted only over TLS; use TLS or omit the password"};
-        return identity_of(self->stream_, key);
-      },
-      std::bind_front(&Backend::open_driver, &backend_, pass_->admission()),
-      [weak](const Reply& reply, int protocol) {
-        if (const auto self = weak.lock()) self->write(reply, protocol);
-      },
-      [weak] {
-        const auto self = weak.lock();
-        return self && self->is_open_ && !self->peer_state().has_hung_up;
-      },
-      [weak] {
-        if (const auto self = weak.lock()) self->disconnect();
-      },
-      std::bind_front(&Gate::Pass::may_see, pass_.get()),
-      std::bind_front(&Gate::Pass::authorize, pass_.get())});
+void Connection::on_ready() {
+  session_memory_ = Reservation(pass().memory());
+  const auto session = session_ = std::make_shared<Session>(session_context());
   std::string rejection;
-  if (!stream_.is_tls() && !allows_plain_) rejection = "this port requires TLS";
-  if (const auto status = session_->begin(); !status) rejection = status.error();
-  if (!rejection.empty()) {
-    pass_->log_refusal(rejection);
-    closes_after_flush_ = true;
-    return write({::redis::Failure{"NOAUTH " + rejection}}, 2);
-  }
-  read();
+  if (!stream().is_tls() && !allows_plain_) rejection = "this port requires TLS";
+  if (const auto status = session->begin(); !status) rejection = status.error();
+  if (rejection.empty()) return read();
+  pass().log_refusal(rejection);
+  closes_after_flush_ = true;
+  send({::redis::Failure{"NOAUTH " + rejection}}, 2);
 }
 
 Connection::PeerState Connection::peer_state() {
   tcp_info info{};
   socklen_t size = sizeof(info);
-  if (::getsockopt(stream_.native_handle(), IPPROTO_TCP, TCP_INFO, &info, &size) != 0) return {};
+  if (::getsockopt(writable_stream().native_handle(), IPPROTO_TCP, TCP_INFO, &info, &size) != 0) return {};
   return {info.tcpi_state != TCP_ESTABLISHED, std::chrono::milliseconds(info.tcpi_last_data_recv)};
 }
 
@@ -122,131 +121,89 @@ bool Connection::is_input_outdated() {
 }
 
 void Connection::disconnect() {
-  if (!is_open_) return;
+  pass().log_closed("the subscriber would have missed a message, or has lost its permission");
   session_->end();
   has_command_ = false;
   closes_after_flush_ = true;
-  flush();
+  dispatch();
 }
 
 // Reading continues during a command, so that a disconnect is noticed.
-void Connection::read() {
-  if (!is_open_ || is_input_closed_ || is_reading_ || reader_.unread() > kCommandBytesMax) return;
-  is_reading_ = true;
-  stream_.read_some(boost::asio::buffer(input_),
-                    [self = shared_from_this()](const boost::system::error_code& error, std::size_t bytes) {
-                      self->is_reading_ = false;
-                      if (!self->is_open_) return;
-                      if (error) return self->on_end_of_input(self->stream_.explain(error));
-                      self->reader_.feed(std::string_view(self->input_).substr(0, bytes));
-                      self->dispatch();
-                      self->read();
-                    });
+bool Connection::wants_input() const {
+  const bool is_ahead = (has_command_ || unsent() > 0) && reader_.unread() > kBacklogWithoutRights;
+  return !is_input_closed_ && reader_.unread() <= kCommandBytesMax && (!is_ahead || has_rights());
+}
+
+void Connection::on_input(std::string_view bytes) {
+  reader_.feed(bytes);
+  dispatch();
 }
 
 void Connection::on_end_of_input(const std::string& why) {
-  if (!is_open_) return;
   is_input_closed_ = true;
   // A blocked command may never finish, and no client waits for it now.
-  if (!session_ || session_->is_blocked()) return close(why);
+  if (!session_ || session_->is_blocked()) return end(why);
   session_->hang_up();
   dispatch();
 }
 
 void Connection::dispatch() {
-  // The loop avoids recursion when commands finish synchronously. It pauses while the client leaves too many
-  // replies unread.
-  while (is_open_ && !has_command_ && !closes_after_flush_ &&
-         queued_.size() + writing_.size() < kUnsentBytesMax) {
-    auto next = reader_.next();
-    if (base::holds_alternative<CommandReader::Incomplete>(next)) {
-      closes_after_flush_ = is_input_closed_;
-      break;
-    }
-    if (const auto* malformed = base::get_if<CommandReader::Malformed>(&next)) {
-      pass_->log_refusal(malformed->why);
-      closes_after_flush_ = true;
-      write(::redis::error(malformed->why), 2);
-      break;
-    }
-    if (is_input_outdated()) {
-      ++backend_.shared().counters.cancelled;
-      return close("the client hung up before its command could start");
-    }
-    has_command_ = true;
-    // The connection may close during the command, which resets session_.
-    const auto session = session_;
-    const auto is_synchronous = std::make_shared<bool>(true);
-    session->handle(std::move(base::get<::redis::Arguments>(next)),
-                    [self = shared_from_this(), is_synchronous] {
-                      self->has_command_ = false;
-                      if (self->session_ && self->session_->is_over()) self->closes_after_flush_ = true;
-                      if (*is_synchronous) return;
-                      // The next command may replace the driver, so it must not run inside this callback of
-                      // the driver.
-                      boost::asio::post(self->io_, [self] {
-                        self->dispatch();
-                        self->read();
-                      });
-                    });
-    *is_synchronous = false;
-  }
-  flush();
-  report_buffered();
+  // No command starts while the client leaves too many replies unread.
+  if (is_open() && !has_command_ && !closes_after_flush_ &&
+      unsent() < (has_rights() ? kUnsentBytesMax : kBacklogWithoutRights))
+    take_command();
+  if (closes_after_flush_ && !has_command_ && unsent() == 0) return end("last reply sent");
+  if (reserve_input(reader_.buffered() + waiting_command_bytes_) && !closes_after_flush_) read();
 }
 
-void Connection::write(const Reply& reply, int protocol) {
-  if (!is_open_ || is_output_closed_) return;
-  const bool is_push = base::holds_alternative<::redis::Push>(reply.value);
-  if (is_push && queued_.size() + writing_.size() > kUnsentBytesMax)
-    return close("the client is not reading its pub/sub messages");
-  ::redis::write(reply, protocol, queued_);
-  flush();
-  // The session may be in the middle of a command, and must not end there.
-  if (queued_.size() + writing_.size() > kReadBytes)
-    boost::asio::post(io_, [self = shared_from_this()] { self->report_buffered(); });
-}
-
-void Connection::flush() {
-  if (!is_open_ || !writing_.empty()) return;
-  if (queued_.empty()) {
-    if (closes_after_flush_ && !has_command_) close("last reply sent");
+void Connection::take_command() {
+  auto next = reader_.next();
+  if (base::holds_alternative<CommandReader::Incomplete>(next)) {
+    closes_after_flush_ = is_input_closed_;
     return;
   }
-  std::swap(queued_, writing_);
-  deadline_.start(kWriteTimeout, [this] { close("timed out writing a reply"); });
-  stream_.write(boost::asio::buffer(writing_),
-                [self = shared_from_this()](const boost::system::error_code& error, std::size_t) {
-                  self->writing_.clear();
-                  if (self->writing_.capacity() > kReadBytes) self->writing_.shrink_to_fit();
-                  self->report_buffered();
-                  self->deadline_.cancel();
-                  if (error) {
-                    self->is_output_closed_ = true;
-                    self->queued_.clear();
-                    return self->on_end_of_input(self->stream_.explain(error));
-                  }
-                  self->dispatch();
-                });
+  if (const auto* malformed = base::get_if<CommandReader::Malformed>(&next)) {
+    pass().log_closed(malformed->why);
+    closes_after_flush_ = true;
+    return send(::redis::error(malformed->why), 2);
+  }
+  auto& command = base::get<::redis::Arguments>(next);
+  has_command_ = true;
+  waiting_command_bytes_ = base::heap_bytes(command);
+  pass().turns()->set_urgent(session_->is_renewal_or_release(command));
+  in_turn([this, command = std::move(command)]() mutable { run(std::move(command)); });
 }
 
-void Connection::close(const std::string& why) {
-  if (!std::exchange(is_open_, false)) return;
-  deadline_.cancel();
-  stream_.close();
-  if (const auto session = std::exchange(session_, {})) session->end();
-  if (pass_) pass_->leave();
-  boost::asio::post(stream_.executor(), [self = shared_from_this(), why] {
-    self->pass_.reset();
-    if (const auto closed = std::exchange(self->closed_, {})) closed(self->remote_ + ": " + why);
+void Connection::run(::redis::Arguments command) {
+  waiting_command_bytes_ = 0;
+  if (closes_after_flush_ || !reserve_input(reader_.buffered())) return;
+  if (is_input_outdated()) {
+    ++backend_.shared().counters.cancelled;
+    return end("the client hung up before its command could start");
+  }
+  // The connection may close during the command, which resets session_.
+  const auto session = session_;
+  is_starting_ = true;
+  session->handle(std::move(command), [this, self = shared_from_this()] {
+    has_command_ = false;
+    if (session_ && session_->is_over()) closes_after_flush_ = true;
+    // The next command may replace the driver, so it must not run inside this callback of the driver.
+    if (!is_starting_) post([this] { dispatch(); });
   });
+  is_starting_ = false;
+  dispatch();
 }
 
-void Connection::abandon() {
-  closed_ = {};
-  if (const auto session = std::exchange(session_, {})) session->abandon();
-  close({});
-  pass_.reset();
+void Connection::send(const Reply& reply, int protocol) {
+  if (base::holds_alternative<::redis::Push>(reply.value) && unsent() > kUnsentBytesMax)
+    return close("the client is not reading its pub/sub messages");
+  std::string bytes;
+  ::redis::write(reply, protocol, bytes);
+  write(bytes);
+}
+
+void Connection::on_closing(bool is_abandoned) {
+  if (const auto session = std::exchange(session_, {})) is_abandoned ? session->abandon() : session->end();
 }
 
 }  // namespace net::redis

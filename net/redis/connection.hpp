@@ -2,15 +2,12 @@
 #pragma once
 
 #include <chrono>
-#include <functional>
 #include <memory>
 #include <string>
 
 #include "core/redis/protocol/resp.hpp"
-#include "net/os/timer.hpp"
 #include "net/redis/backend.hpp"
-#include "net/server/gate.hpp"
-#include "net/transport/stream.hpp"
+#include "net/server/port_connection.hpp"
 
 namespace net::redis {
 
@@ -18,18 +15,13 @@ using ::redis::CommandReader;
 using ::redis::Reply;
 using ::redis::Session;
 
-class Connection : public std::enable_shared_from_this<Connection> {
+class Connection : public PortConnection {
  public:
-  using Closed = std::function<void(const std::string& why)>;
-
   // `allows_plain` accepts clients without TLS even if the server has a certificate.
-  Connection(Socket socket, Protection protection, Backend& backend, boost::asio::io_context& io,
-             bool allows_plain);
+  Connection(Socket socket, Protection protection, Backend& backend, bool allows_plain);
 
   // Calls `closed` once, unless the connection is abandoned.
-  void start(Gate& gate, Closed closed);
-  void close(const std::string& why);
-  void abandon();
+  void start(Gate& gate, const Closed& closed);
 
  private:
   struct PeerState {
@@ -37,41 +29,38 @@ class Connection : public std::enable_shared_from_this<Connection> {
     std::chrono::milliseconds silence{0};  // since its last data arrived
   };
 
-  void open_session();
+  void on_ready() override;
+  bool wants_input() const override;
+  void on_input(std::string_view bytes) override;
+  // The client sends nothing more. Commands that have arrived still run.
+  void on_end_of_input(const std::string& why) override;
+  void on_written() override { dispatch(); }
+  void on_closing(bool is_abandoned) override;
+
+  Session::Context session_context();
   PeerState peer_state();
   bool is_input_outdated();
   // Ends the session, and closes the connection when its output has been sent.
   void disconnect();
-  void refuse_connection(const std::string& why);
-  void report_buffered();
-  void read();
+  // Gives the next command its turn, or closes the connection if none will come.
   void dispatch();
-  void write(const Reply& reply, int protocol);
-  void flush();
-  // The client sends nothing more. Commands that have arrived still run.
-  void on_end_of_input(const std::string& why);
+  void take_command();
+  void run(::redis::Arguments command);
+  void send(const Reply& reply, int protocol);
 
-  Stream stream_;
   Backend& backend_;
-  boost::asio::io_context& io_;
   bool allows_plain_;
   CommandReader reader_;
   std::shared_ptr<Session> session_;
-  std::unique_ptr<Gate::Pass> pass_;
-  Closed closed_;
+  Reservation session_memory_;
   ::redis::ServerAddress local_;
   std::string remote_;                                // address and port
-  Timer deadline_;                                    // for the handshake, and then for each write
   std::chrono::steady_clock::time_point last_start_;  // of a command
-  std::string input_;
-  std::string queued_;
-  std::string writing_;
-  bool is_open_ = true;
-  bool is_reading_ = false;
-  bool has_command_ = false;  // a command has not finished
+  bool has_command_ = false;                          // a command waits for its turn, or has not finished
+  bool is_starting_ = false;                          // Session::handle() has not returned
+  std::size_t waiting_command_bytes_ = 0;
   bool closes_after_flush_ = false;
   bool is_input_closed_ = false;
-  bool is_output_closed_ = false;  // replies are discarded
 };
 
 }  // namespace net::redis

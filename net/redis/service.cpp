@@ -9,11 +9,11 @@
 #include "core/api/admin.hpp"
 #include "core/redis/counters.hpp"
 #include "core/redis/monitor.hpp"
+#include "core/redis/peer_ports.hpp"
 #include "net/client/client_driver.hpp"
 #include "net/redis/connection.hpp"
 #include "net/render/metric_rows.hpp"
 #include "net/server/service_thread.hpp"
-#include "net/transport/connection.hpp"
 
 namespace net::redis {
 namespace {
@@ -72,12 +72,11 @@ struct Service::Impl {
                 [server](const lock::Identity& by) { return server.connect(by, "the Redis port"); }) {}
 
   void accept(Socket socket) {
-    set_no_delay(socket);
     Protection protection = Plain{};
     if (security.credentials) protection = TlsServer{security.credentials->current(), security.plain_too};
     const bool allows_plain = !security.credentials || security.plain_too;
-    const auto connection = std::make_shared<Connection>(std::move(socket), std::move(protection), backend,
-                                                         thread.io(), allows_plain);
+    const auto connection =
+        std::make_shared<Connection>(std::move(socket), std::move(protection), backend, allows_plain);
     opened.insert(connection);
     ++backend.shared().counters.accepted;
     backend.shared().counters.connections = opened.size();
@@ -107,6 +106,8 @@ struct Service::Impl {
     monitor.emplace(
         backend.shared(), config,
         Monitor::Ports{open_driver, close_clients, [this](const std::string& line) { log.event(line); }});
+    backend.shared().peers =
+        &peers.emplace(backend.shared().loop, *monitor, config.member_address, open_driver);
   }
 
   ServiceThread thread;
@@ -117,6 +118,7 @@ struct Service::Impl {
   Backend backend;
   std::set<std::shared_ptr<Connection>> opened;
   std::optional<Monitor> monitor;
+  std::optional<::redis::PeerPorts> peers;
 };
 
 base::Result<std::unique_ptr<Service>> Service::open(const Log& log, const Config& config,
@@ -134,6 +136,13 @@ base::Result<std::unique_ptr<Service>> Service::open(const Log& log, const Confi
   hooks.metrics = [&counters = impl->backend.shared().counters] { return metrics_of(counters); };
   hooks.leader_changed = [service = impl.get()] {
     boost::asio::post(service->thread.io(), [service] { service->monitor->poll_now(); });
+  };
+  hooks.ask = [service = impl.get()](const lock::AskRedisPort& question, const auto& reply) {
+    boost::asio::post(service->thread.io(), [service, question, reply] {
+      service->gate.turns_of(question.account)->run([service, question, reply] {
+        reply(::redis::answer_peer(service->backend.shared(), question));
+      });
+    });
   };
   return std::unique_ptr<Service>(new Service(std::move(impl)));
 }

@@ -4,20 +4,14 @@
 #include <utility>
 
 #include "net/client/client_driver.hpp"
+#include "net/transport/channel.hpp"
 
 namespace net {
 namespace {
 
-// A connection may always buffer this much, which is enough for most requests.
-constexpr std::size_t kBytesAlwaysAllowed = 64u << 10;
-constexpr std::size_t kBytesAlwaysAllowedWithoutRights = 16u << 10;
 // This lets the refusals of a revoked key's open requests reach the client before its connection closes.
 constexpr std::chrono::milliseconds kRecheckDelay{200};
 constexpr std::chrono::seconds kRulesTimeout{10};
-
-bool fits(const lock::Share& share, bool has_rules, bool has_rights) {
-  return share.has_room(has_rules) && (has_rights || share.own < share.spare());
-}
 
 }  // namespace
 
@@ -49,7 +43,7 @@ bool Gate::has_room(const lock::Privileges& caller, const Pass* without) const {
   lock::Share share{limits_.admitted_max, admitted_, own == accounts_.end() ? 0 : own->second.connections};
   if (without != nullptr) --share.total;
   if (without != nullptr && without->account_ == caller.account()) --share.own;
-  return fits(share, caller.has_rules(), caller.has_any_right());
+  return share.has_room(caller.has_rules()) && (caller.has_any_right() || share.own < share.spare());
 }
 
 bool Gate::make_room(const lock::Privileges& caller) {
@@ -108,15 +102,18 @@ void Gate::read_rules() {
 }
 
 Gate::Pass::Pass(Gate& gate, std::string origin, Handlers handlers)
-    : gate_(gate), number_(++gate.last_number_), origin_(std::move(origin)), handlers_(std::move(handlers)) {
+    : gate_(gate),
+      number_(++gate.last_number_),
+      origin_(std::move(origin)),
+      handlers_(std::move(handlers)),
+      memory_(gate.server_.memory->add_client()),
+      turns_(gate.turns_of("")) {
   gate_.passes_.emplace(number_, this);
   count_in(&gate_.pending_usage_);
 }
 
 void Gate::Pass::count_in(Usage* usage) {
   if (usage_ != nullptr) {
-    usage_->bytes -= bytes_;
-    gate_.bytes_ -= bytes_;
     --usage_->connections;
     gate_.pending_.erase(number_);
   }
@@ -126,8 +123,6 @@ void Gate::Pass::count_in(Usage* usage) {
   }
   usage_ = usage;
   if (usage_ == nullptr) return;
-  usage_->bytes += bytes_;
-  gate_.bytes_ += bytes_;
   ++usage_->connections;
   is_admitted() ? void(++gate_.admitted_) : void(gate_.pending_.emplace(number_, this));
 }
@@ -160,9 +155,13 @@ bool Gate::Pass::admit(const lock::Identity& caller) {
 bool Gate::Pass::admit(const lock::Identity& caller, const lock::Privileges& privileges) {
   if (usage_ == nullptr) return false;
   caller_ = caller;
+  const bool is_other_account = account_ != privileges.account();
+  if (is_other_account) turns_ = gate_.turns_of(privileges.account());
+  if (is_other_account || has_rules_ != privileges.has_rules() || has_rights_ != privileges.has_any_right())
+    memory_->set_account(privileges.account(), privileges.has_rules(), privileges.has_any_right());
   has_rules_ = privileges.has_rules();
   has_rights_ = privileges.has_any_right();
-  if (is_admitted() && account_ == privileges.account()) return true;
+  if (is_admitted() && !is_other_account) return true;
   count_in(&gate_.pending_usage_);
   account_ = privileges.account();
   if (!gate_.make_room(privileges)) return false;
@@ -196,21 +195,11 @@ void Gate::Pass::conclude(const lock::Identity& caller, lock::Need need,
   decided(checked);
 }
 
-void Gate::Pass::set_buffered(std::size_t bytes) {
-  if (usage_ == nullptr) return;
-  const bool grows = bytes > bytes_;
-  usage_->bytes += bytes - bytes_;
-  gate_.bytes_ += bytes - bytes_;
-  bytes_ = bytes;
-  const bool has_rights = has_rights_ && is_admitted();
-  if (!grows || bytes <= (has_rights ? kBytesAlwaysAllowed : kBytesAlwaysAllowedWithoutRights)) return;
-  if (!fits({gate_.limits_.buffered_bytes_max, gate_.bytes_, usage_->bytes}, has_rules_, has_rights))
-    close("buffer limit exceeded: the account has used its share of the port's memory");
-}
-
 Admission Gate::Pass::admission() const {
-  return [connect = gate_.server_.connect, origin = origin_](const lock::Identity& identity) {
-    return connect(identity, origin);
+  return [connect = gate_.server_.connect, origin = origin_, turns = turns_](const lock::Identity& identity) {
+    auto channel = connect(identity, origin);
+    channel->take_turns(turns);
+    return channel;
   };
 }
 

@@ -1,6 +1,6 @@
 // Admits the connections and requests of one port. The native port with its Unix socket, HTTP and Redis each
-// have a Gate, which checks callers against the access rules, divides connections and buffers among accounts,
-// closes the connections of revoked access keys and logs refusals. See README.md in this directory.
+// have a Gate, which checks callers against the access rules, divides connections, memory and time among
+// accounts, closes the connections of revoked access keys and logs refusals. See README.md in this directory.
 #pragma once
 
 #include <boost/asio/io_context.hpp>
@@ -15,9 +15,11 @@
 #include "core/base/lifeline.hpp"
 #include "core/client/driver.hpp"
 #include "net/log/refusal_log.hpp"
+#include "net/os/time_slices.hpp"
 #include "net/server/policy_feed.hpp"
 #include "net/server/redis_hooks.hpp"
 #include "net/tls/security.hpp"
+#include "net/transport/memory_shares.hpp"
 
 namespace net {
 
@@ -27,12 +29,12 @@ struct ServerAccess {
   std::function<std::shared_ptr<Channel>(const lock::Identity&, const std::string& origin)> connect = {};
   std::shared_ptr<PolicyFeed> policy = std::make_shared<PolicyFeed>();
   std::shared_ptr<RedisHooks> redis = std::make_shared<RedisHooks>();
+  std::shared_ptr<MemoryShares> memory = std::make_shared<MemoryShares>();
 };
 
 struct GateLimits {
   std::size_t admitted_max = 0;
   std::size_t pending_max = 0;  // Beyond this many, the oldest pending connection is closed.
-  std::size_t buffered_bytes_max = 256u << 20;
 };
 
 class Gate {
@@ -53,13 +55,19 @@ class Gate {
   // Registers a new connection as pending. `origin` describes it in the log.
   std::unique_ptr<Pass> enter(std::string origin, Handlers handlers);
 
+  // All TLS handshakes of the port take their turns as one client.
+  const std::shared_ptr<TimeSlices::Client>& handshakes() const { return handshakes_; }
+  // For work of the account that has no connection here.
+  std::shared_ptr<TimeSlices::Client> turns_of(const std::string& account) {
+    return slices_.add_client(account);
+  }
+
   std::size_t admitted() const { return admitted_; }
   std::size_t pending() const { return pending_.size(); }
 
  private:
   struct Usage {
     std::size_t connections = 0;
-    std::size_t bytes = 0;
   };
   using Accounts = std::map<std::string, Usage>;
 
@@ -79,11 +87,13 @@ class Gate {
   std::map<std::uint64_t, Pass*> passes_, pending_;  // the oldest first
   Accounts accounts_;                                // of the admitted connections
   Usage pending_usage_;
-  std::size_t admitted_ = 0, bytes_ = 0;
+  std::size_t admitted_ = 0;
   Timer recheck_;
   bool is_recheck_due_ = false;
   std::unique_ptr<client::Driver> reader_;  // while a read is in progress
   std::vector<std::function<void(bool)>> awaiting_;
+  TimeSlices slices_{io_};
+  std::shared_ptr<TimeSlices::Client> handshakes_ = slices_.add_background_client();
   base::Lifeline lifeline_;
 };
 
@@ -107,10 +117,14 @@ class Gate::Pass {
   bool may_see(const lock::Identity& caller, const std::string& names) const;
   // Stops counting the connection, which is closing or has limits of its own.
   void leave();
-  // Reports the connection's incomplete requests and unsent replies, and closes it if they exceed its share.
-  void set_buffered(std::size_t bytes);
 
-  // Opens channels in this client's name.
+  // Everything that is kept for the connection is charged to this.
+  const std::shared_ptr<MemoryShares::Client>& memory() const { return memory_; }
+  // The connection's work runs in these turns. They are replaced when its account changes.
+  const std::shared_ptr<TimeSlices::Client>& turns() const { return turns_; }
+  bool has_rights() const { return has_rights_; }
+
+  // Opens channels in this client's name, whose replies are handled in its present turns.
   Admission admission() const;
   void log_refusal(const std::string& why);
   void log_closed(const std::string& why);
@@ -123,7 +137,7 @@ class Gate::Pass {
                 const Decided& decided);
   bool admit(const lock::Identity& caller, const lock::Privileges& privileges);
   bool is_admitted() const { return usage_ != nullptr && usage_ != &gate_.pending_usage_; }
-  // Moves the connection and its bytes to other counters, or to none.
+  // Moves the connection to other counters, or to none.
   void count_in(Usage* usage);
   void close(const std::string& why);
 
@@ -135,7 +149,8 @@ class Gate::Pass {
   std::string account_;  // empty while the caller is anonymous or its access key is unknown
   bool has_rules_ = true, has_rights_ = false;
   Usage* usage_ = nullptr;  // null after leave()
-  std::size_t bytes_ = 0;
+  std::shared_ptr<MemoryShares::Client> memory_;
+  std::shared_ptr<TimeSlices::Client> turns_;
   base::Lifeline lifeline_;
 };
 

@@ -3,6 +3,7 @@
 #include <utility>
 
 #include "net/os/clock.hpp"
+#include "net/transport/connection.hpp"
 
 namespace net {
 
@@ -12,6 +13,8 @@ namespace {
 constexpr base::Duration kAcceptPause = std::chrono::milliseconds(100);
 // At the limit of descriptors, accept fails and succeeds in turn, so the log is rate-limited.
 constexpr base::Duration kFailureLogInterval = std::chrono::seconds(10);
+// A client whose machine has vanished is noticed within about two minutes.
+constexpr int kClientSilentSecondsMax = 60, kProbeEverySeconds = 15;
 
 }  // namespace
 
@@ -31,6 +34,8 @@ void Listener::accept() {
     if (!acceptor_.is_open()) return;
     if (error == boost::asio::error::connection_aborted) return accept();
     if (error) return pause(error.message());
+    set_no_delay(socket);
+    set_keep_alive(socket, kClientSilentSecondsMax, kProbeEverySeconds);
     on_accept_(std::move(socket));
     accept();
   }));

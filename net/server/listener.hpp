@@ -1,4 +1,4 @@
-// Accepts connections on one port or Unix socket until it is closed.
+// Accepts connections on one port or Unix socket until it is closed, and turns on their TCP keepalive.
 #pragma once
 
 #include <boost/asio/io_context.hpp>

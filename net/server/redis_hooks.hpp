@@ -14,6 +14,8 @@ struct RedisHooks {
   std::string address = {};  // reported as lock::Health::redis_address
   std::function<std::vector<lock::Metric>()> metrics = {};
   std::function<void()> leader_changed = {};  // of the first group
+  // The callback runs on the port's thread.
+  std::function<void(const lock::AskRedisPort&, std::function<void(lock::RedisPortState)>)> ask = {};
 };
 
 }  // namespace net

@@ -21,8 +21,26 @@ namespace {
 constexpr std::size_t kHelloBytesMax = 320;
 // Of TLS, which take 32 KiB each. Further ones wait more than they speak.
 constexpr std::size_t kClientsWithBuffersMax = 2'000;
-// A client whose machine vanished without a word is noticed within about two minutes.
-constexpr int kClientSilentSecondsMax = 60, kAskedEverySeconds = 15;
+// A larger request is not decoded to find out whether it is urgent.
+constexpr std::size_t kUrgentPayloadBytesMax = 1u << 10;
+
+struct ReservedCharge : host::Charge {
+  explicit ReservedCharge(std::shared_ptr<MemoryShares::Client> client) : reservation(std::move(client)) {}
+  Reservation reservation;
+};
+
+bool is_renewal_or_release(const wire::Frame& frame) {
+  if (frame.type != wire::FrameType::request || frame.payload.size() > kUrgentPayloadBytesMax) return false;
+  const auto asked = wire::decode_request(frame.payload, frame.level);
+  const auto* command = asked ? base::get_if<lock::Command>(&asked->request) : nullptr;
+  const auto* sequenced = base::get_if<lock::Sequenced>(command);
+  if (sequenced == nullptr)
+    return base::get_if<lock::KeepAlive>(command) || base::get_if<lock::CloseSession>(command);
+  const auto& operation = sequenced->operation;
+  return base::holds_alternative<lock::Release>(operation) ||
+         base::holds_alternative<lock::Renew>(operation) || base::holds_alternative<lock::Leave>(operation) ||
+         base::holds_alternative<lock::FinishOnce>(operation);
+}
 
 bool is_asked_in_passing(const wire::Frame& frame) {
   const auto asked = wire::decode_request(frame.payload, frame.level);
@@ -39,14 +57,15 @@ Server::Server(boost::asio::io_context& io, Turn& turn, const Log& log, Security
     : io_(io),
       turn_(turn),
       log_(log),
-      gate_(io, log, std::move(access),
-            {limits.clients_max, limits.strangers_max, limits.clients_held_bytes_max}),
+      memory_(access.memory),
+      gate_(io, log, std::move(access), {limits.clients_max, limits.strangers_max}),
       security_(std::move(security)),
       limits_(limits),
       handlers_(std::move(handlers)),
       outgoing_(peers),
-      admission_(admission),
-      slices_(io) {}
+      admission_(admission) {
+  memory_->set_limit(limits.clients_held_bytes_max);
+}
 
 Server::~Server() {
   for (auto& [id, caller] : callers_) caller.connection->abandon();
@@ -66,13 +85,15 @@ void Server::admit(const std::shared_ptr<Channel>& channel, lock::Identity ident
   auto pass = gate_.enter(origin, {.close = [](const std::string&) {}});
   pass->admit(identity);
   pass->leave();
+  channel->take_turns(pass->turns());
+  channel->charge_to(pass->memory());
   port_clients_.emplace(id, PortClient{channel, std::move(pass)});
   const auto on_frame = [this, id, by = std::move(identity)](const wire::Frame& frame) {
     ++counters_.clients.frames_in;
     counters_.clients.bytes_in += wire::kHeaderBytes + frame.payload.size();
     handlers_.client_frame(id, frame, by);
   };
-  channel->start(io_, turn_, &slices_, {on_frame, [this, id] { remove_port_client(id); }});
+  channel->start(io_, turn_, {on_frame, [this, id] { remove_port_client(id); }, is_renewal_or_release});
   channel->send(wire::encode_frame(wire::FrameType::server_hello, wire::encode(handlers_.hello())));
 }
 
@@ -85,25 +106,24 @@ void Server::stop_accepting() {
 }
 
 void Server::welcome(Socket socket) {
-  set_no_delay(socket);
-  set_keep_alive(socket, kClientSilentSecondsMax, kAskedEverySeconds);
   const auto id = last_id_ = last_id_.next();
   const auto protection = is_local(socket) ? Protection(Plain{}) : from_callers(security_);
   const auto connection = std::make_shared<Connection>(std::move(socket), protection, turn_, kHelloBytesMax);
   connection->count_in(counters_.strangers);
-  connection->take_in(&slices_);
+  connection->shake_hands_in(gate_.handshakes());
   ++counters_.accepted;
   auto patience = std::make_unique<Timer>(io_);
   patience->start(limits_.hello_within, [connection] { connection->close("timed out waiting for a hello"); });
   auto pass = gate_.enter(connection->remote(),
                           {.close = [connection](const std::string& why) { connection->close(why); }});
-  auto& counted = *pass;
+  connection->take_turns(pass->turns());
+  connection->charge_to(pass->memory());
   callers_.emplace(id, Caller{connection, std::move(pass), Stranger{std::move(patience)}});
   connection->start({
       .frame = [this, id](const wire::Frame& frame) { on_frame(id, frame); },
       .ready = {},
       .closed = [this, id](Connection::Ended ended, const std::string& why) { on_closed(id, ended, why); },
-      .buffered = [&counted](std::size_t bytes) { counted.set_buffered(bytes); },
+      .is_urgent = is_renewal_or_release,
   });
 }
 
@@ -165,7 +185,8 @@ void Server::on_peer_hello(Caller& caller, host::ConnectionId id, const wire::Fr
   caller.connection->limit_payload(wire::kMessageBytesMax);
   caller.connection->keep_buffers();
   caller.connection->count_in(counters_.peers);
-  caller.connection->take_in(nullptr);
+  caller.connection->take_turns(nullptr);
+  caller.connection->charge_to(nullptr);
   if (handlers_.peer_bytes) caller.connection->watch_input(std::bind_front(handlers_.peer_bytes, peer));
   log_.detail("server " + std::to_string(peer.value) + " connected from " + caller.connection->remote());
 }
@@ -187,6 +208,7 @@ void Server::on_client_hello(Caller& caller, host::ConnectionId id, const wire::
   if (!identity && !caller.connection->stream().is_tls()) return caller.connection->close(identity.error());
   auto hello = handlers_.hello();
   hello.is_full = identity && !caller.pass->admit(identity.value());
+  caller.connection->take_turns(caller.pass->turns());
   caller.connection->send(wire::encode_frame(wire::FrameType::server_hello, wire::encode(hello)));
   caller.connection->limit_payload(limits_.client_payload_bytes_max);
   // A closed connection would look like an outage, so the client gets the reason as a reply.
@@ -272,12 +294,10 @@ void Server::on_closed(host::ConnectionId id, Connection::Ended ended, const std
 
 void Server::send(host::ConnectionId to, std::string frame) {
   if (const auto client = port_clients_.find(to); client != port_clients_.end()) {
-    // The channel holds requests back long before this. Only a watch goes on sending to a stalled port.
-    if (client->second.channel->unread() > limits_.clients_held_bytes_max)
-      return close(to, "the port is not reading its replies");
     ++counters_.clients.frames_out;
     counters_.clients.bytes_out += frame.size();
-    return client->second.channel->send(frame);
+    if (!client->second.channel->send(frame)) close(to, kNoMemoryShare);
+    return;
   }
   const auto caller = callers_.find(to);
   if (caller == callers_.end()) return;
@@ -301,11 +321,26 @@ void Server::refused(host::ConnectionId id, const lock::Refused& refusal) {
   using enum lock::RefusalKind;
   const auto kind = refusal.kind();
   const bool is_logged = kind == unauthenticated || kind == forbidden || kind == quota || kind == capacity;
-  if (!is_logged) return;
-  if (const auto caller = callers_.find(id); caller != callers_.end())
-    caller->second.pass->log_refusal(refusal.text());
-  if (const auto client = port_clients_.find(id); client != port_clients_.end())
-    client->second.pass->log_refusal(refusal.text());
+  if (auto* pass = is_logged ? find_pass(id) : nullptr) pass->log_refusal(refusal.text());
+}
+
+Gate::Pass* Server::find_pass(host::ConnectionId id) const {
+  if (const auto caller = callers_.find(id); caller != callers_.end()) return caller->second.pass.get();
+  const auto client = port_clients_.find(id);
+  return client == port_clients_.end() ? nullptr : client->second.pass.get();
+}
+
+bool Server::has_room(host::ConnectionId id, std::size_t bytes) const {
+  const auto* pass = find_pass(id);
+  return pass == nullptr || pass->memory()->has_room(bytes);
+}
+
+std::unique_ptr<host::Charge> Server::charge(host::ConnectionId id, std::size_t bytes) {
+  const auto* pass = find_pass(id);
+  if (pass == nullptr) return nullptr;
+  auto charge = std::make_unique<ReservedCharge>(pass->memory());
+  charge->reservation.force(bytes);
+  return charge;
 }
 
 std::vector<lock::Metric> Server::metrics() const {
@@ -319,6 +354,8 @@ std::vector<lock::Metric> Server::metrics() const {
       gauge("lockd_connections_strangers", "Connections that have not completed the handshake",
             gate_.pending() - std::min(gate_.pending(), visitors_.size())),
       gauge("lockd_client_unsent_bytes", "Bytes queued for sending to clients", unsent),
+      gauge("lockd_client_reserved_bytes", "Memory reserved for the clients of all ports, beyond 16 KiB each",
+            memory_->used()),
       counter("lockd_connections_accepted_total", "Connections accepted", counters_.accepted),
       counter("lockd_connections_ended_total", "Connections closed by this server", counters_.refused),
       counter("lockd_client_received_frames_total", "Frames received from clients",

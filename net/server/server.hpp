@@ -65,6 +65,8 @@ class Server final : public host::Clients {
   void close(host::ConnectionId connection, const std::string& why) override;
   void refused(host::ConnectionId connection, const lock::Refused& refusal) override;
   bool is_in_process(host::ConnectionId id) const override { return port_clients_.contains(id); }
+  bool has_room(host::ConnectionId id, std::size_t bytes) const override;
+  std::unique_ptr<host::Charge> charge(host::ConnectionId id, std::size_t bytes) override;
 
   // Lets callers in there, too.
   void accept_at(Acceptor acceptor);
@@ -98,9 +100,11 @@ class Server final : public host::Clients {
 
   struct PortClient {
     std::shared_ptr<Channel> channel;
-    std::unique_ptr<Gate::Pass> pass;  // only for the log
+    std::unique_ptr<Gate::Pass> pass;  // for the log, the memory and the turns
   };
 
+  // Returns null if the client has gone.
+  Gate::Pass* find_pass(host::ConnectionId id) const;
   void welcome(Socket socket);
   void remove_port_client(host::ConnectionId id);
   void on_frame(host::ConnectionId id, const wire::Frame& frame);
@@ -117,6 +121,7 @@ class Server final : public host::Clients {
   boost::asio::io_context& io_;
   Turn& turn_;
   const Log& log_;
+  std::shared_ptr<MemoryShares> memory_;
   Gate gate_;
   std::vector<std::unique_ptr<Listener>> listeners_;
   Security security_;
@@ -138,7 +143,6 @@ class Server final : public host::Clients {
     Traffic strangers, peers, clients;
   };
   Counters counters_;
-  TimeSlices slices_;  // for whoever is no peer
   base::Lifeline lifeline_;
 };
 

@@ -46,6 +46,7 @@ class TlsSession {
   bool has_input() const;
   // Returns the buffer for the next receive. Requires that all earlier input has been consumed.
   boost::asio::mutable_buffer input_buffer();
+  std::size_t input_memory() const { return input_buffer_.size(); }
   void received(std::size_t bytes) { input_ = std::string_view(input_buffer_).substr(0, bytes); }
 
   SSL* ssl() const { return ssl_.get(); }

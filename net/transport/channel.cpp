@@ -8,11 +8,12 @@ namespace net {
 
 struct Channel::Queue {
   std::string bytes;
+  std::vector<Reservation> memory;
   std::atomic<std::size_t> size = 0;        // of `bytes`, for readers without the mutex
   bool has_ended = false;                   // Its writer has closed.
   boost::asio::io_context* loop = nullptr;  // null unless the reader has started and is open
   std::weak_ptr<Channel> reader;
-  bool is_reader_woken = false;
+  bool is_reader_woken = false;  // until it has handled what it took
 };
 
 struct Channel::Shared {
@@ -32,9 +33,8 @@ Channel::Ends Channel::open() {
           std::shared_ptr<Channel>(new Channel(shared, true))};
 }
 
-void Channel::start(boost::asio::io_context& io, Turn& turn, TimeSlices* slices, Handlers handlers) {
+void Channel::start(boost::asio::io_context& io, Turn& turn, Handlers handlers) {
   turn_ = &turn;
-  slices_ = slices;
   handlers_ = std::move(handlers);
   const std::lock_guard lock(shared_->mutex);
   in_.loop = &io;
@@ -47,21 +47,27 @@ void Channel::wake_reader(Queue& queue) {
   if (std::exchange(queue.is_reader_woken, true)) return;
   boost::asio::post(*queue.loop, [reader = queue.reader] {
     const auto self = reader.lock();
-    if (!self || !self->is_open_) return;
-    self->slices_ != nullptr ? self->slices_->run([self] { self->receive(); }) : self->receive();
+    if (self && self->is_open_) self->receive();
   });
 }
 
-void Channel::send(std::string_view frames) {
-  if (!is_open_) return;
-  if (unflushed_.empty()) turn_->has_output(shared_from_this());
+bool Channel::send(std::string_view frames) {
+  if (!is_open_) return true;
+  if (unflushed_.empty()) {
+    turn_->has_output(shared_from_this());
+    unflushed_memory_ = Reservation(memory_);
+  }
+  // A string that grows may have twice the memory that it needs.
+  if (!unflushed_memory_.resize(2 * (unflushed_.size() + frames.size()))) return false;
   unflushed_ += frames;
+  return true;
 }
 
 void Channel::flush() {
   if (!is_open_) return;
   const std::lock_guard lock(shared_->mutex);
   out_.bytes.empty() ? out_.bytes.swap(unflushed_) : void(out_.bytes += std::exchange(unflushed_, {}));
+  if (memory_) out_.memory.push_back(std::move(unflushed_memory_));
   out_.size = out_.bytes.size();
   wake_reader(out_);
 }
@@ -70,25 +76,41 @@ std::size_t Channel::unread() const {
   return unflushed_.size() + out_.size;
 }
 
+bool Channel::has_input() const {
+  return is_open_ && (next_frame_ || in_.size > 0);
+}
+
 void Channel::receive() {
   std::unique_lock lock(shared_->mutex);
-  in_.is_reader_woken = false;
   // The client wakes the server again when it takes its replies.
-  if (!is_open_ || (is_server_ && out_.bytes.size() >= kWindowBytes && !in_.has_ended)) return;
-  const auto bytes = std::exchange(in_.bytes, {});
+  in_.is_reader_woken = !is_server_ || out_.bytes.size() < kWindowBytes || in_.has_ended;
+  if (!in_.is_reader_woken) return;
+  auto bytes = std::exchange(in_.bytes, {});
+  reader_memory_.swap(in_.memory);
   const bool has_ended = in_.has_ended;
   in_.size = 0;
   if (!is_server_) wake_reader(out_);
   lock.unlock();
-  reader_.feed(bytes);
-  while (is_open_) {
-    const auto frame = reader_.next();
-    if (!frame.value()) break;
-    handlers_.frame(*frame.value());
+  reader_.feed(std::exchange(bytes, {}));
+  next_frame_ = reader_.next().value();
+  if (!turns_) return hand_over(has_ended);
+  if (handlers_.is_urgent)
+    turns_->set_urgent(next_frame_ && turns_->is_contended() && handlers_.is_urgent(*next_frame_));
+  turns_->run([self = shared_from_this(), has_ended] { self->hand_over(has_ended); });
+}
+
+void Channel::hand_over(bool has_ended) {
+  for (auto frame = std::exchange(next_frame_, {}); frame && is_open_; frame = reader_.next().value())
+    handlers_.frame(*frame);
+  reader_memory_.clear();
+  if (!is_open_) return;
+  if (has_ended) {
+    close();
+    return handlers_.closed();
   }
-  if (!is_open_ || !has_ended) return;
-  close();
-  handlers_.closed();
+  const std::lock_guard lock(shared_->mutex);
+  in_.is_reader_woken = false;
+  wake_reader(in_);
 }
 
 void Channel::close() {

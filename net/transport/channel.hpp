@@ -6,12 +6,15 @@
 #include <cstddef>
 #include <functional>
 #include <memory>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <utility>
+#include <vector>
 
 #include "core/wire/frame.hpp"
 #include "net/os/time_slices.hpp"
+#include "net/transport/memory_shares.hpp"
 #include "net/transport/turn.hpp"
 
 namespace net {
@@ -22,6 +25,8 @@ class Channel final : public Turn::Output, public std::enable_shared_from_this<C
   struct Handlers {
     std::function<void(const wire::Frame&)> frame;
     std::function<void()> closed;  // The other end has closed, and all its frames were delivered.
+    // As in Connection. If it is empty, the urgency of the turns stays as it is.
+    std::function<bool(const wire::Frame&)> is_urgent = {};
   };
   struct Ends {
     std::shared_ptr<Channel> client, server;
@@ -32,13 +37,19 @@ class Channel final : public Turn::Output, public std::enable_shared_from_this<C
   static Ends open();
   ~Channel() override { close(); }
 
-  // `turn` and `slices` must outlive this end until it is closed. `slices` may be null.
-  void start(boost::asio::io_context& io, Turn& turn, TimeSlices* slices, Handlers handlers);
-  // The other end gets the frames at the end of the turn.
-  void send(std::string_view frames);
+  // Frames are handled in this client's turns. Their TimeSlices must outlive this end until it is closed.
+  void take_turns(std::shared_ptr<TimeSlices::Client> turns) { turns_ = std::move(turns); }
+  // What this end sends is charged to the client until the other end has handled it.
+  void charge_to(std::shared_ptr<MemoryShares::Client> client) { memory_ = std::move(client); }
+  // `turn` must outlive this end until it is closed.
+  void start(boost::asio::io_context& io, Turn& turn, Handlers handlers);
+  // The other end gets the frames at the end of the turn. Returns false if the client's account has no room.
+  bool send(std::string_view frames);
   void flush() override;
   // Returns the bytes that were sent and that the other end has not taken yet.
   std::size_t unread() const;
+  // Returns whether frames have arrived that wait for their turn.
+  bool has_input() const;
   // No handler runs afterwards.
   void close();
 
@@ -50,6 +61,7 @@ class Channel final : public Turn::Output, public std::enable_shared_from_this<C
   // Requires the mutex.
   static void wake_reader(Queue& queue);
   void receive();
+  void hand_over(bool has_ended);
 
   std::shared_ptr<Shared> shared_;
   Queue& in_;
@@ -57,10 +69,14 @@ class Channel final : public Turn::Output, public std::enable_shared_from_this<C
   bool is_server_;
   bool is_open_ = true;
   Turn* turn_ = nullptr;
-  TimeSlices* slices_ = nullptr;
+  std::shared_ptr<TimeSlices::Client> turns_;
+  std::shared_ptr<MemoryShares::Client> memory_;
   Handlers handlers_;
   std::string unflushed_;
+  Reservation unflushed_memory_;
   wire::FrameReader reader_;
+  std::optional<wire::Frame> next_frame_;   // waits for a turn
+  std::vector<Reservation> reader_memory_;  // of the other end
 };
 
 }  // namespace net

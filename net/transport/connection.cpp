@@ -21,8 +21,6 @@ namespace {
 constexpr std::size_t kInputBytesMin = 4u << 10;
 constexpr std::size_t kInputBytesMax = 256u << 10;
 constexpr std::size_t kClientInputBytesMax = 32u << 10;
-// What an outburst has allocated is given back.
-constexpr std::size_t kOutputBytesKept = 16u << 10;
 
 constexpr std::string_view kNoHttpHere =
     "HTTP/1.1 400 Bad Request\r\nContent-Type: text/plain\r\nConnection: close\r\n\r\n"
@@ -67,8 +65,17 @@ Connection::Connection(Socket socket, Protection protection, Turn& turn, std::si
       payload_max_(payload_max),
       input_(kInputBytesMin, '\0') {}
 
-void Connection::report_buffered() {
-  if (handlers_.buffered) handlers_.buffered(reader_.buffered() + unsent());
+void Connection::charge_to(const std::shared_ptr<MemoryShares::Client>& client) {
+  input_memory_ = Reservation(client);
+  output_.charge_to(client);
+}
+
+// Every connection has the smallest buffers for the socket and for TLS, so those are not charged.
+bool Connection::reserve_input(std::size_t frame_bytes) {
+  const auto grown = input_.size() + std::max(stream_.input_memory(), kInputBytesMin) - 2 * kInputBytesMin;
+  if (input_memory_.resize(grown + reader_.memory() + frame_bytes)) return true;
+  close(kNoMemoryShare);
+  return false;
 }
 
 void Connection::start(Handlers handlers) {
@@ -117,25 +124,31 @@ void Connection::on_read(const boost::system::error_code& error, std::size_t byt
                stream_.explain(error));
   if (traffic_) traffic_->bytes_in += bytes;
   reader_.feed(std::string_view(input_).substr(0, bytes));
-  hand_over_frames();
-  if (open_) report_buffered();
+  auto first = reader_.next();
+  if (!turns_) return hand_over_frames(std::move(first), bytes);
+  const auto* frame = first && first.value() ? &*first.value() : nullptr;
+  if (!reserve_input(frame != nullptr ? frame->payload.size() : 0)) return;
+  turns_->set_urgent(frame != nullptr && turns_->is_contended() && handlers_.is_urgent &&
+                     handlers_.is_urgent(*frame));
+  turns_->run([self = shared_from_this(), first = std::move(first), bytes]() mutable {
+    self->hand_over_frames(std::move(first), bytes);
+  });
+}
+
+void Connection::hand_over_frames(base::Result<std::optional<wire::Frame>> first, std::size_t bytes_read) {
+  for (auto frame = std::move(first); open_ && !closes_when_sent_; frame = reader_.next()) {
+    if (!frame) refuse(frame.error());
+    if (!frame || !frame.value()) break;
+    if (traffic_) ++traffic_->frames_in;
+    handlers_.frame(*frame.value());
+  }
   if (!open_) return;
   if (on_input_) on_input_(reader_.buffered() > 0);
   // A client may leave its connection open for ever, so its buffer stays small.
   const bool is_client = payload_max_ <= wire::kClientPayloadBytesMax;
-  if (bytes == input_.size() && bytes < (is_client ? kClientInputBytesMax : kInputBytesMax))
-    input_.assign(bytes * 2, '\0');
-  read();
-}
-
-void Connection::hand_over_frames() {
-  while (open_ && !closes_when_sent_) {
-    auto frame = reader_.next();
-    if (!frame) return refuse(frame.error());
-    if (!frame.value()) return;
-    if (traffic_) ++traffic_->frames_in;
-    handlers_.frame(*frame.value());
-  }
+  if (bytes_read == input_.size() && bytes_read < (is_client ? kClientInputBytesMax : kInputBytesMax))
+    input_.assign(bytes_read * 2, '\0');
+  if (reserve_input(0)) read();
 }
 
 // Whoever has come to the wrong port is told, in his own words where he speaks HTTP.
@@ -158,32 +171,29 @@ void Connection::refuse(const std::string& why) {
 
 void Connection::send(std::string_view frame) {
   if (!open_) return;
-  if (queued_.empty() && writing_.empty()) turn_.has_output(shared_from_this());
-  queued_ += frame;
+  if (output_.size() == 0) turn_.has_output(shared_from_this());
+  if (!output_.append(frame)) return close(kNoMemoryShare);
   if (traffic_) ++traffic_->frames_out;
-  report_buffered();
 }
 
 void Connection::flush() {
-  if (!open_ || !ready_ || !writing_.empty() || queued_.empty()) return;
-  std::swap(queued_, writing_);
+  const auto bytes = open_ && ready_ ? output_.begin_write() : std::string_view();
+  if (bytes.empty()) return;
   // Nearly every write completes here, without a further pass through the event loop.
-  const auto sent = stream_.write_at_once(writing_);
-  if (sent == writing_.size()) return on_written({});
-  stream_.write(boost::asio::buffer(writing_) + sent,
+  const auto sent = stream_.write_at_once(bytes);
+  if (sent == bytes.size()) return on_written({});
+  stream_.write(boost::asio::buffer(bytes) + sent,
                 [self = shared_from_this()](const boost::system::error_code& error, std::size_t) {
                   self->on_written(error);
                 });
 }
 
 void Connection::on_written(const boost::system::error_code& error) {
-  if (traffic_ && !error) traffic_->bytes_out += writing_.size();
-  writing_.clear();
-  if (writing_.capacity() > kOutputBytesKept) writing_.shrink_to_fit();
+  const auto written = output_.end_write();
+  if (traffic_ && !error) traffic_->bytes_out += written;
   if (!open_) return;
-  report_buffered();
   if (error) return end(Ended::by_them, stream_.explain(error));
-  if (closes_when_sent_ && queued_.empty()) return end(Ended::by_us, *closes_when_sent_);
+  if (closes_when_sent_ && output_.size() == 0) return end(Ended::by_us, *closes_when_sent_);
   flush();
 }
 
@@ -191,9 +201,9 @@ void Connection::end(Ended ended, std::string why) {
   if (!open_) return;
   open_ = false;
   traffic_ = nullptr;
-  stream_.use_slices(nullptr);
+  turns_.reset();
   stream_.close();
-  queued_.clear();
+  output_.drop_queued();
   boost::asio::post(stream_.executor(), [self = shared_from_this(), ended, why = std::move(why)] {
     const auto closed = std::exchange(self->handlers_, {}).closed;
     if (closed) closed(ended, why);

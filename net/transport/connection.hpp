@@ -11,6 +11,7 @@
 #include <utility>
 
 #include "core/wire/frame.hpp"
+#include "net/transport/output_buffer.hpp"
 #include "net/transport/stream.hpp"
 #include "net/transport/traffic.hpp"
 #include "net/transport/turn.hpp"
@@ -30,8 +31,8 @@ class Connection : public Turn::Output, public std::enable_shared_from_this<Conn
     std::function<void()> ready = {};
     // Exactly once, unless abandoned; never from within a call of this object. `why` is for the log.
     std::function<void(Ended, const std::string& why)> closed;
-    // Receives the bytes of incomplete and unsent frames, and may close the connection. May be empty.
-    std::function<void(std::size_t)> buffered = {};
+    // Returns whether a frame is served before those of other connections. May be empty.
+    std::function<bool(const wire::Frame&)> is_urgent = {};
   };
 
   Connection(Socket socket, Protection protection, Turn& turn, std::size_t payload_max);
@@ -54,7 +55,7 @@ class Connection : public Turn::Output, public std::enable_shared_from_this<Conn
   // Something has come that this process has not got round to.
   bool has_unread() const;
   // Bytes that the kernel has not taken yet.
-  std::size_t unsent() const { return queued_.size() + writing_.size(); }
+  std::size_t unsent() const { return output_.size(); }
 
   // No frame is handed over after this, and what was not sent is dropped.
   void close(std::string why) { end(Ended::by_us, std::move(why)); }
@@ -69,19 +70,25 @@ class Connection : public Turn::Output, public std::enable_shared_from_this<Conn
   const Stream& stream() const { return stream_; }
   // For one that is busy, or has few beside it.
   void keep_buffers() { stream_.keep_buffers(); }
-  // As Stream::use_slices, until its end.
-  void take_in(TimeSlices* slices) { stream_.use_slices(slices); }
+  void shake_hands_in(std::shared_ptr<TimeSlices::Client> turns) { stream_.shake_hands_in(std::move(turns)); }
+  // From now on, frames are handled in this client's turns, or at once if it is null.
+  void take_turns(std::shared_ptr<TimeSlices::Client> turns) { turns_ = std::move(turns); }
+  // From now on the buffers are charged to this client, or to none, and the connection closes if they do not
+  // fit.
+  void charge_to(const std::shared_ptr<MemoryShares::Client>& client);
 
  private:
   void on_handshake(const std::optional<HandshakeFailure>& failure);
   void begin();
   void read();
   void on_read(const boost::system::error_code& error, std::size_t bytes);
-  void hand_over_frames();
+  // `first` is the result of reading the first frame.
+  void hand_over_frames(base::Result<std::optional<wire::Frame>> first, std::size_t bytes_read);
   void refuse(const std::string& why);
   void on_written(const boost::system::error_code& error);
   void end(Ended ended, std::string why);
-  void report_buffered();
+  // Returns false after closing the connection. `frame_bytes` have been taken out of the reader.
+  bool reserve_input(std::size_t frame_bytes);
 
   Stream stream_;
   Turn& turn_;
@@ -89,8 +96,9 @@ class Connection : public Turn::Output, public std::enable_shared_from_this<Conn
   wire::FrameReader reader_;
   std::size_t payload_max_;
   std::string input_;
-  std::string queued_;
-  std::string writing_;
+  Reservation input_memory_;
+  OutputBuffer output_;
+  std::shared_ptr<TimeSlices::Client> turns_;
   Handlers handlers_;
   std::function<void(bool is_partial)> on_input_;
   Traffic* traffic_ = nullptr;

@@ -7,6 +7,7 @@
 #include <poll.h>
 #include <sys/socket.h>
 
+#include "net/os/readiness.hpp"
 #include "net/tls/trust.hpp"
 #include "net/transport/trust_watch.hpp"
 
@@ -137,13 +138,10 @@ void Stream::handshake(OnHandshake done) {
 
 // Peeks at the first byte to distinguish TLS from plaintext.
 void Stream::detect_protocol(const OnHandshake& done) {
-  socket_.async_wait(Socket::wait_read, [this, done](const boost::system::error_code& error) {
+  await_input(socket_, lifeline_, [this, done](const boost::system::error_code& error) {
     char first = 0;
     const auto got = error ? -1 : ::recv(socket_.native_handle(), &first, 1, MSG_PEEK | MSG_DONTWAIT);
-    // On an overloaded server the client may have given up already. Its handshake would delay the clients
-    // that still wait.
-    if (got <= 0 || (first == kHandshakeRecord && has_hung_up(socket_.native_handle())))
-      return done(HandshakeFailure{HandshakeFailure::Kind::closed, kClosedByThem});
+    if (got <= 0) return done(HandshakeFailure{HandshakeFailure::Kind::closed, kClosedByThem});
     auto& dialled = base::get<TlsServer>(protection_);
     if (first == kHandshakeRecord) {
       dialled.credentials = dialled.credentials->latest();
@@ -159,13 +157,22 @@ void Stream::detect_protocol(const OnHandshake& done) {
 void Stream::begin_tls(SslPtr ssl, TlsSession::Side side, OnHandshake done) {
   tls_ = std::make_unique<TlsSession>(std::move(ssl), side, socket_);
   boost::asio::post(executor(), [this, done = std::move(done)] {
-    const auto attempt = [this] { return tls_->handshake(); };
+    const auto attempt = [this]() -> TlsSession::Outcome {
+      // On an overloaded server the client may have given up already. Its handshake would delay the clients
+      // that still wait.
+      const bool is_first =
+          SSL_is_server(tls_->ssl()) == 1 && BIO_number_read(SSL_get_rbio(tls_->ssl())) == 0;
+      if (is_first && (!socket_.is_open() || has_hung_up(socket_.native_handle())))
+        return {.error = boost::asio::error::eof};
+      return tls_->handshake();
+    };
     conclude(attempt(), attempt,
              [this, done](const boost::system::error_code& error, std::size_t) { on_tls(error, done); });
   });
 }
 
 void Stream::on_tls(const boost::system::error_code& error, const OnHandshake& done) {
+  handshake_turns_.reset();
   if (error) return done(failure(error));
   const auto* client = base::get_if<TlsClient>(&protection_);
   if (client) keep_buffers();
@@ -217,6 +224,7 @@ void Stream::end_output() {
 }
 
 void Stream::close() {
+  handshake_turns_.reset();
   peer_.reset();
   if (tls_ && socket_.is_open()) tls_->close_output();
   boost::system::error_code ignored;

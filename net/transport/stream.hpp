@@ -47,13 +47,13 @@ class Stream {
   // Sets the callback for input that completes no TLS record, and therefore no read.
   void on_partial_record(std::function<void()> callback) { on_partial_record_ = std::move(callback); }
 
-  // Read completions run in these time slices, or immediately if `slices` is null.
-  void use_slices(TimeSlices* slices) { slices_ = slices; }
+  // The steps of the handshake run in this client's turns.
+  void shake_hands_in(std::shared_ptr<TimeSlices::Client> turns) { handshake_turns_ = std::move(turns); }
 
   template <class Handler>
   void read_some(boost::asio::mutable_buffer into, Handler handler) {
     if (tls_) return read_tls(into, std::move(handler));
-    socket_.async_read_some(into, in_time_slice(std::move(handler)));
+    socket_.async_read_some(into, std::move(handler));
   }
   template <class Handler>
   void write(boost::asio::const_buffer from, Handler handler) {
@@ -73,6 +73,9 @@ class Stream {
   // tenth of its time.
   void keep_buffers();
 
+  // Returns the size of the buffer for encrypted input, which grows with the traffic.
+  std::size_t input_memory() const { return tls_ ? tls_->input_memory() : 0; }
+
   const Socket& socket() const { return socket_; }
   int native_handle() { return socket_.native_handle(); }
   Socket::executor_type executor() { return socket_.get_executor(); }
@@ -89,11 +92,12 @@ class Stream {
   HandshakeFailure failure(const boost::system::error_code& error) const;
 
   template <class Handler>
-  auto in_time_slice(Handler handler) {
+  auto in_handshake_turn(Handler handler) {
     return [this, handler = std::move(handler)](const boost::system::error_code& error,
                                                 std::size_t bytes) mutable {
-      if (!slices_) return handler(error, bytes);
-      slices_->run([handler = std::move(handler), error, bytes]() mutable { handler(error, bytes); });
+      if (!handshake_turns_) return handler(error, bytes);
+      handshake_turns_->run(
+          [handler = std::move(handler), error, bytes]() mutable { handler(error, bytes); });
     };
   }
   template <class Handler>
@@ -126,7 +130,7 @@ class Stream {
       conclude(outcome, attempt, std::move(handler));
     };
     if (need == TlsSession::Need::input)
-      return socket_.async_read_some(tls_->input_buffer(), in_time_slice(std::move(again)));
+      return socket_.async_read_some(tls_->input_buffer(), in_handshake_turn(std::move(again)));
     socket_.async_wait(Socket::wait_write, std::move(again));
   }
   template <class Attempt, class Handler>
@@ -142,7 +146,7 @@ class Stream {
   std::unique_ptr<Peer> peer_;  // from the handshake until close(), if the peer has sent a certificate
   std::function<void(const std::string& why)> distrusted_;
   std::function<void()> on_partial_record_;
-  TimeSlices* slices_ = nullptr;
+  std::shared_ptr<TimeSlices::Client> handshake_turns_;  // null after the handshake
   base::Lifeline lifeline_;
 };
 

@@ -138,6 +138,7 @@ std::vector<TuningKey> size_keys() {
       {"event_buffer", 1, kLarge, AT(node_tuning.events.changes), {1, 8}},
       {"event_buffer_bytes", 1, kLarge, AT(node_tuning.events.bytes), {1, 2'048}},
       {"event_buffer_moves", 1, kLarge, AT(node_tuning.events.moves), {1, 2}},
+      {"reply_bytes_per_step", 1, kLarge, AT(node_tuning.reply_bytes_per_step), {1, 2'000}},
       {"watch_message_bytes", 1, kLarge, AT(node_tuning.watch_message_bytes), {1, 200}},
       {"delivery_messages", 1, kLarge, AT(node_tuning.delivery_messages), {1, 2}},
       {"delivery_bytes", 1, kLarge, AT(node_tuning.delivery_bytes), {1, 200}},

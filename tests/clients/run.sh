@@ -56,6 +56,7 @@ issue_certificates() {
 
 add_rules() {
   admin access allow alice to administer && admin access allow ci to lock states/ jobs/ &&
+    admin access allow ci to write kv:jobs/ &&
     admin access allow other to lock states/ && admin access allow operator to break states/ &&
     admin access allow prometheus to see public/ && admin access key ci >ci.access-key
 }
@@ -86,7 +87,7 @@ http {
   ssl_certificate server.pem; ssl_certificate_key server-key.pem; ssl_protocols TLSv1.3; proxy_ssl_protocols TLSv1.3;
   proxy_ssl_verify on; proxy_ssl_trusted_certificate ca.pem; proxy_ssl_name lock1.example;
   log_format lock escape=none '\$request_method\t\$http_transfer_encoding\t\$request_body';
-  server { listen $nginx ssl; location /lockd/ { proxy_pass https://${http[0]}/; } }
+  server { listen $nginx ssl; location /lockd/ { proxy_pass https://${http[0]}; } }
   server { listen $states; root store; dav_methods PUT DELETE; }
   server { listen $recorder; access_log requests lock; location / { proxy_pass https://${http[0]}; } }
 }
@@ -139,7 +140,13 @@ check_long_requests() {
 }
 
 check_curl() {
-  local url=https://${http[1]}
+  local url=https://${http[1]} proxy key
+  for proxy in "${!proxies[@]}"; do
+    for key in "jobs/$proxy//a" "jobs/$proxy/./b" "jobs/$proxy/c/../d"; do
+      web --path-as-is -X PUT -H "$bearer" -d '{"value": "kept"}' "${proxies[$proxy]}/v1/keys/$key" >/dev/null
+      check "$proxy passes the key $key unchanged" prints kept admin kv get "$key"
+    done
+  done
   check 'curl without credentials is refused' prints 401 status -X POST "$url/v1/locks/jobs/a"
   check 'curl sends a chunked body' prints 200 status --cert ci.crt --key ci.key -H 'Transfer-Encoding: chunked' \
     -d '{"lease": "5s"}' "$url/v1/locks/jobs/a"

@@ -17,7 +17,7 @@ class Channels : public testing::Test {
 
     void start(std::shared_ptr<Channel> channel) {
       end = std::move(channel);
-      end->start(io, turn, nullptr,
+      end->start(io, turn,
                  {[this](const wire::Frame& frame) { received.push_back(frame.payload.substr(0, 8)); },
                   [this] { received.emplace_back("closed"); }});
     }

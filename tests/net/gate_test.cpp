@@ -38,8 +38,7 @@ class GateShares : public testing::Test {
   Lines lines_;
   net::Log log_{"lockd", net::Verbosity::events, lines_.sink()};
   net::ServerAccess access_;
-  net::Gate gate_{
-      io_, log_, access_, {.admitted_max = 100, .pending_max = 3, .buffered_bytes_max = 20u << 20}};
+  net::Gate gate_{io_, log_, access_, {.admitted_max = 100, .pending_max = 3}};
   std::vector<std::unique_ptr<net::Gate::Pass>> passes_;
   int closed_ = 0;
 };
@@ -62,17 +61,20 @@ TEST_F(GateShares, CloseOnlyTheOldestPendingConnections) {
 }
 
 TEST_F(GateShares, LeaveBuffersForOtherAccounts) {
+  access_.memory->set_limit(20u << 20);
+  std::vector<net::Reservation> reservations;
   const auto buffers = [&](const std::string& account, std::size_t bytes) {
-    const int before = closed_;
     auto& pass = enter();
     pass.admit({account});
-    pass.set_buffered(bytes);
-    return closed_ == before;
+    return reservations.emplace_back(pass.memory()).resize(bytes + net::MemoryShares::kAllowanceBytes);
   };
-  EXPECT_FALSE(buffers("", 1u << 20));
+  EXPECT_FALSE(buffers("", 2u << 20));
   EXPECT_TRUE(buffers("greedy", 17u << 20));
   EXPECT_FALSE(buffers("greedy", 1u << 20));
+  EXPECT_TRUE(buffers("greedy", 0));
   EXPECT_TRUE(buffers("modest", 1u << 20));
+  reservations.clear();
+  EXPECT_EQ(access_.memory->used(), 0u);
 }
 
 TEST_F(GateShares, CloseTheConnectionOfAnExpiredKeyButNotOfOneThatIsNotKnownYet) {

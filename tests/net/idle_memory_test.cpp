@@ -19,8 +19,7 @@ TEST(IdleMemory, OfAChannelStaysSmall) {
   net::Turn turn(io);
   const auto [client, server] = net::Channel::open();
   int frames = 0;
-  for (const auto& end : {server, client})
-    end->start(io, turn, nullptr, {[&](const wire::Frame&) { ++frames; }, {}});
+  for (const auto& end : {server, client}) end->start(io, turn, {[&](const wire::Frame&) { ++frames; }, {}});
   const auto before = allocated_bytes();
   for (const std::size_t bytes : {500'000, 100'000, 100'000}) {
     frames = 0;

@@ -17,7 +17,7 @@ TEST(TimeSlices, LetOthersInAfterOneOfThem) {
   TimeSlices slices(io, [&] { return now; });
   std::vector<std::string> done;
   const auto client = [&](const std::string& name) {
-    slices.run([&, name] {
+    slices.add_client("")->run([&, name] {
       now += 3ms;
       done.push_back(name);
     });
@@ -40,7 +40,7 @@ TEST(TimeSlices, ServeABurstAfterReadingAllSockets) {
   const std::function<void(int)> report_more = [&](int batches) {
     if (batches == 0) return void(served_before_the_server = served);
     for (int i = 0; i < 100; ++i) {
-      slices.run([&] {
+      slices.add_client("")->run([&] {
         now += 1ms;
         ++served;
       });
@@ -60,7 +60,7 @@ TEST(TimeSlices, KeepTheOrderAmongClients) {
   std::vector<int> done;
   for (int i = 0; i < 9; ++i) {
     boost::asio::post(io, [&, i] {
-      slices.run([&, i] {
+      slices.add_client("")->run([&, i] {
         now += 2ms;
         done.push_back(i);
       });
@@ -68,6 +68,66 @@ TEST(TimeSlices, KeepTheOrderAmongClients) {
   }
   io.run();
   EXPECT_THAT(done, testing::ElementsAre(0, 1, 2, 3, 4, 5, 6, 7, 8));
+}
+
+class Turns : public testing::Test {
+ protected:
+  // Gives the client a turn of this length.
+  void work(const std::shared_ptr<TimeSlices::Client>& client, char name, std::chrono::milliseconds length) {
+    client->run([this, name, length] {
+      skipped_ += length;
+      done_ += name;
+    });
+  }
+
+  boost::asio::io_context io_;
+  std::chrono::milliseconds skipped_{0};
+  // The timer that ends a rest needs a clock that also runs by itself.
+  TimeSlices slices_{io_, [this] { return std::chrono::steady_clock::now() + skipped_; }};
+  std::string done_;
+};
+
+TEST_F(Turns, GoToAnotherAccountHoweverManyConnectionsOneHas) {
+  for (int i = 0; i < 5; ++i) work(slices_.add_client("red"), 'r', 200ms);
+  work(slices_.add_client("blue"), 'b', 1ms);
+  io_.run();
+  EXPECT_EQ(done_, "rbrrrr");
+}
+
+TEST_F(Turns, GoToTheConnectionOfAnAccountThatHasUsedLess) {
+  const auto heavy = slices_.add_client("");
+  for (int i = 0; i < 4; ++i) work(heavy, 'h', 200ms);
+  work(slices_.add_client(""), 'l', 1ms);
+  io_.run();
+  EXPECT_EQ(done_, "hlhhh");
+}
+
+TEST_F(Turns, GoFirstToUrgentWork) {
+  for (int i = 0; i < 4; ++i) work(slices_.add_client(""), 'n', 200ms);
+  const auto renewer = slices_.add_client("");
+  renewer->set_urgent(true);
+  work(renewer, 'u', 1ms);
+  io_.run();
+  EXPECT_EQ(done_, "nunnn");
+}
+
+TEST_F(Turns, AreNotKeptByWorkThatClaimsToBeUrgent) {
+  for (int i = 0; i < 4; ++i) {
+    const auto client = slices_.add_client("red");
+    client->set_urgent(true);
+    work(client, 'r', 200ms);
+  }
+  work(slices_.add_client("blue"), 'b', 1ms);
+  io_.run();
+  EXPECT_EQ(done_, "rbrrr");
+}
+
+TEST_F(Turns, OfTheBackgroundLetTheEventLoopRunAfterEach) {
+  const auto handshakes = slices_.add_background_client();
+  for (int i = 0; i < 3; ++i) work(handshakes, 'h', 1ms);
+  boost::asio::post(io_, [this] { done_ += 'e'; });
+  io_.run();
+  EXPECT_EQ(done_, "hehh");
 }
 
 }  // namespace

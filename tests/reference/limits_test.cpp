@@ -174,6 +174,7 @@ Table cluster_limits() {
 
 Table connection_limits() {
   const char *server = "net/server/server.hpp", *frame = "core/wire/frame.hpp";
+  const char* memory = "net/transport/memory_shares.hpp";
   return table_of({
       {"Client connections per server", as_count, server, "clients_max"},
       {"Short-lived connections above that limit", as_count, server, "visitors_max"},
@@ -185,7 +186,9 @@ Table connection_limits() {
       {"Message in several frames, from feature level 3", as_size, frame, "kMessageBytesMax"},
       {"Unread replies of one client; one larger reply is sent whole", as_size, server,
        "client_unsent_bytes_max"},
-      {"Incomplete requests and unread replies of all clients", as_size, server, "clients_held_bytes_max"},
+      {"Memory for the clients of all ports", as_size, server, "clients_held_bytes_max"},
+      {"Memory that each connection may use besides that", as_size, memory, "kAllowanceBytes"},
+      {"Memory for all clients without a permission", as_size, memory, "kBytesWithoutRights"},
   });
 }
 
@@ -225,7 +228,9 @@ Table redis_limits() {
       {"Deleted keys remembered for `WATCH`", as_count, "core/api/limits.hpp", "erased_keys"},
       {"Subscriptions of a client", as_count, "core/redis/subscriptions.cpp", "kSubscriptionsMax"},
       {"Script cache of a server", as_size, "core/redis/lua/script_cache.hpp", "kBytesMax"},
-      {"CPU time of all scripts of one command", as_time, "core/redis/execution.cpp", "kCpuTimeMax"},
+      {"Memory of the values of one command", as_size, "core/redis/commands/transaction_buffer.hpp",
+       "kValueMemoryMax"},
+      {"CPU time of one command, script or `MULTI`", as_time, "core/redis/execution.cpp", "kCpuTimeMax"},
       {"Instructions of a script", as_count, budget, "instructions"},
       {"Memory of a script", as_size, budget, "bytes"},
       {"Elements in the reply of a script", as_count, script, "kReplyElementsMax"},

@@ -21,6 +21,7 @@
 #include "cli/lockctl/renewer/orphaned_work.hpp"
 #include "cli/lockctl/renewer/script_command.hpp"
 #include "core/holder/lease_renewer.hpp"
+#include "net/os/readiness.hpp"
 
 namespace lockctl {
 namespace {
@@ -66,10 +67,13 @@ struct Inherited {
 void follow_release(LocalSockets::socket accepted, pid_t script, holder::LeaseRenewer& renewer) {
   if (!is_trusted_releaser(accepted.native_handle(), script)) return;
   renewer.on_release_begun();
-  const auto connection = std::make_shared<LocalSockets::socket>(std::move(accepted));
-  connection->async_wait(
-      LocalSockets::socket::wait_read,
-      [connection, &renewer](const boost::system::error_code&) { renewer.on_release_ended(); });
+  struct Release {
+    LocalSockets::socket socket;
+    base::Lifeline lifeline = {};
+  };
+  const std::shared_ptr<Release> release(new Release{std::move(accepted)});
+  net::await_input(release->socket, release->lifeline,
+                   [release, &renewer](const boost::system::error_code&) { renewer.on_release_ended(); });
 }
 
 void renew_while_watched(const RenewedHold& hold, WatchedScript& script, const Inherited& inherited,
@@ -84,8 +88,8 @@ void renew_while_watched(const RenewedHold& hold, WatchedScript& script, const I
                        {{hold.cluster, hold.grant.granted.token}, hold.owners, hold.names, announce});
   ScriptCommand command(cluster.loop(), script, watchdog, inherited.plan, [&] { orphans.update(); });
   boost::asio::posix::stream_descriptor exit(cluster.io(), script.descriptor());
-  exit.async_wait(boost::asio::posix::stream_descriptor::wait_read,
-                  [&](const boost::system::error_code&) { command.on_exit(); });
+  const base::Lifeline lifeline;
+  net::await_input(exit, lifeline, [&](const boost::system::error_code&) { command.on_exit(); });
   const auto on_notice = [&](const holder::Notice& notice) {
     watchdog.set_warned(notice.kind != holder::Notice::Kind::renewed);
     inherited.errors.print(script, loss_message({hold.title, "script", ttl, {}, !hold.kills}, notice));

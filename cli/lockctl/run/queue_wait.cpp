@@ -12,6 +12,7 @@
 #include "cli/lockctl/output/wait_progress.hpp"
 #include "cli/lockctl/run/blocker.hpp"
 #include "core/base/lifeline.hpp"
+#include "net/os/readiness.hpp"
 #include "net/os/timer.hpp"
 
 namespace lockctl {
@@ -117,8 +118,7 @@ QueueWait wait_in_queue(ClusterClient& cluster, Signals& signals, const Global& 
   boost::asio::posix::stream_descriptor watched(cluster.io());
   if (const int copy = options.watched < 0 ? -1 : ::dup(options.watched); copy >= 0) {
     watched.assign(copy);
-    watched.async_wait(boost::asio::posix::stream_descriptor::wait_read,
-                       lifeline.guard([&](const boost::system::error_code&) { acquisition->interrupt(); }));
+    net::await_input(watched, lifeline, [&](const boost::system::error_code&) { acquisition->interrupt(); });
   }
   const auto acquired = cluster.await_result<holder::Acquired>(
       [&](const auto& done) { acquisition->start(std::move(operation), done); });

@@ -4,11 +4,25 @@
 #include <iterator>
 #include <utility>
 
+#include "core/api/memory.hpp"
 #include "core/api/privileges.hpp"
 #include "core/host/calls/reply_encoding.hpp"
 
 namespace host {
 namespace {
+
+// A call with its entries in the tables of the host, the node and the state machine.
+constexpr std::size_t kCallBytes = 768;
+// A watch or a wait also gets a share of each step's replies.
+constexpr std::size_t kStandingQueryBytes = 4u << 10;
+// A smaller request or reply is not measured.
+constexpr std::size_t kSmallPayloadBytes = 1u << 10;
+// A write is copied into the log entry, the disk's queue, and a frame and a buffer for each other voter.
+constexpr std::size_t kPayloadCopies = 12;
+
+lock::Busy no_room() {
+  return {lock::Millis(50), refusal(lock::Code::memory_share_used)};
+}
 
 // Replaces a reply that the client's level cannot express.
 lock::Reply downgrade(const lock::Reply& reply) {
@@ -54,7 +68,17 @@ base::Result<std::shared_ptr<Call>> CallTable::open(ConnectionId connection, con
   call->by = by;
   const auto* query = base::get_if<lock::Query>(&call->request);
   if (query == nullptr || !lock::stands(*query)) call->timed_since = ports_.clock.now();
+  call->is_query = query != nullptr;
   return call;
+}
+
+bool CallTable::reserve_memory(Call& call, std::size_t payload_bytes) {
+  auto bytes = (call.timed_since ? kCallBytes : kStandingQueryBytes) + payload_bytes;
+  if (payload_bytes > kSmallPayloadBytes)
+    bytes += kPayloadCopies * payload_bytes + lock::memory_of(call.request);
+  if (!ports_.clients.has_room(call.connection, bytes)) return reply(call, no_room()), false;
+  call.memory = ports_.clients.charge(call.connection, bytes);
+  return true;
 }
 
 void CallTable::on_disconnect(ConnectionId connection) {
@@ -100,6 +124,10 @@ Then CallTable::while_open(Call& call, Then then) {
 
 void CallTable::reply(Call& call, lock::Reply&& reply, std::optional<lock::Location> location) {
   if (!call.is_open) return;
+  // The client repeats the query, or resumes the watch, when it has read its earlier replies.
+  if (const auto bytes = call.is_query ? lock::memory_of(reply) : 0;
+      bytes > kSmallPayloadBytes && !ports_.clients.has_room(call.connection, 2 * bytes))
+    reply = no_room();
   // A queued acquire is not timed: it takes as long as other clients hold the lock.
   const auto since = std::exchange(call.timed_since, std::nullopt);
   if (!lock::is_interim(reply)) {

@@ -28,6 +28,8 @@ struct Call : Submission, std::enable_shared_from_this<Call> {
 
   // Only the table uses these.
   bool is_open = true;
+  bool is_query = false;  // It may be repeated after any reply.
+  std::unique_ptr<Charge> memory;
   std::optional<Instant> timed_since;
   lock::UsuallyOne<node::Ticket> tickets;
 };
@@ -47,6 +49,9 @@ class CallTable {
   // Decodes the frame into a new call. Fails if it is malformed or has the number of an open call.
   base::Result<std::shared_ptr<Call>> open(ConnectionId connection, const wire::Frame& frame,
                                            const lock::Identity& by);
+  // Charges the call to its client for as long as it exists. If the client has no room, this replies with
+  // Busy and returns false.
+  bool reserve_memory(Call& call, std::size_t payload_bytes);
   void on_disconnect(ConnectionId connection);
   const Calls& calls_of(ConnectionId connection) const { return calls_.at(connection); }
 

@@ -3,6 +3,7 @@
 
 #include <cstdint>
 #include <functional>
+#include <memory>
 #include <string>
 #include <vector>
 
@@ -46,6 +47,12 @@ class Peers {
   virtual void members(const raft::Configuration& configuration) = 0;
 };
 
+// Memory that is charged to a client until this object is destroyed, which any thread may do.
+class Charge {
+ public:
+  virtual ~Charge() = default;
+};
+
 class Clients {
  public:
   virtual ~Clients() = default;
@@ -56,6 +63,9 @@ class Clients {
   virtual void refused(ConnectionId, const lock::Refused&) {}
   // Returns true for a client of the HTTP or Redis port, which cannot connect to another server.
   virtual bool is_in_process(ConnectionId) const { return false; }
+  // Returns whether the client's account may use this much more memory.
+  virtual bool has_room(ConnectionId, std::size_t /*bytes*/) const { return true; }
+  virtual std::unique_ptr<Charge> charge(ConnectionId, std::size_t /*bytes*/) { return nullptr; }
 };
 
 class Disk {
@@ -99,6 +109,10 @@ class Observer {
   virtual std::vector<lock::CertificateExpiry> certificates() const { return {}; }
   // Returns the address at which Redis clients reach this server, or "" if it has no Redis port.
   virtual std::string redis_address() const { return {}; }
+  // Calls `reply` at most once, at once or later.
+  virtual void ask_redis_port(const lock::AskRedisPort&, const std::function<void(lock::Reply)>& reply) {
+    reply(lock::RedisPortState{});
+  }
 };
 
 struct Ports {

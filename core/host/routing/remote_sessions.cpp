@@ -95,6 +95,7 @@ void RemoteSessions::read_clock(GroupId group, std::function<void(lock::LogTime)
 void RemoteSessions::renew_in(const std::vector<GroupId>& groups) {
   auto renewal = base::get<lock::KeepAlive>(base::get<lock::Command>(call_.request()));
   renewal.acknowledged = std::max(renewal.acknowledged, renewal_.acknowledged);
+  renewal.announced.reset();
   for (const GroupId group : groups) {
     if (call_.is_removed(group) || !renewed_in_.insert(group).second) continue;
     ++pending_renewals_;

@@ -12,6 +12,9 @@
 namespace node {
 namespace {
 
+// This limits the work of one step for a caller, except for the changes of an administrator.
+constexpr std::ptrdiff_t kRequestsPerCaller = 32;
+
 // Translates an obstacle of Raft into a refusal for the client. `level` is the cluster's level.
 lock::Refused refusal_of(const raft::Obstacle& obstacle, base::Level level) {
   using lock::Code;
@@ -125,8 +128,18 @@ bool is_empty(const raft::Change& change) {
 
 }  // namespace
 
-void AdminQueue::add(Ticket ticket, const lock::Identity& by, const lock::Admin& request) {
-  queue_.push_back({ticket, by, request, context_.now()});
+std::optional<lock::Reply> AdminQueue::add(Ticket ticket, const lock::Identity& by,
+                                           const lock::Admin& request) {
+  Pending pending{ticket, by, request, context_.now()};
+  if (auto reply = find_obstacle(pending)) return reply;
+  // Every account may read these two. The state machine refuses some others only when they are in the log.
+  const bool is_limited =
+      is_one_of<lock::GetMembers, lock::GetMetrics>(request) ||
+      context_.machine().access().refuse(by, lock::Right::administer, "*", context_.read_time());
+  if (is_limited && std::ranges::count(queue_, by, &Pending::by) >= kRequestsPerCaller)
+    return context_.reply_budget().postpone(by);
+  queue_.push_back(std::move(pending));
+  return std::nullopt;
 }
 
 bool AdminQueue::remove(Ticket ticket) {
@@ -151,15 +164,22 @@ void AdminQueue::serve(const MetricSource& metrics) {
   }
 }
 
-AdminQueue::Outcome AdminQueue::advance(Pending& pending, const MetricSource& metrics) {
+AdminQueue::Outcome AdminQueue::find_obstacle(const Pending& pending) {
   if (!context_.raft().is_leader() &&
       !is_one_of<lock::TakeSnapshot, lock::GetMetrics, lock::TransferLeadership>(pending.request)) {
     if (pending.is_started) return lock::LeadershipLost{};
     return context_.redirection();
   }
   if (auto refused = check_rights(pending)) return std::move(*refused);
+  return std::nullopt;
+}
+
+AdminQueue::Outcome AdminQueue::advance(Pending& pending, const MetricSource& metrics) {
+  if (auto reply = find_obstacle(pending)) return reply;
   return base::visit(
       base::Overload{[&](const lock::GetMetrics&) { return Outcome(lock::Metrics{metrics()}); },
+                     // The host replies to this itself, unless a server has wrongly forwarded it.
+                     [](const lock::AskRedisPort&) { return Outcome(lock::NotLeader{}); },
                      [&](const auto& request) { return handle(pending, request); }},
       std::as_const(pending.request));
 }

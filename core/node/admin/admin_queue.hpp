@@ -4,6 +4,7 @@
 #pragma once
 
 #include <concepts>
+#include <deque>
 #include <functional>
 #include <optional>
 #include <vector>
@@ -28,7 +29,8 @@ class AdminQueue {
         membership_(membership),
         snapshotter_(snapshotter) {}
 
-  void add(Ticket ticket, const lock::Identity& by, const lock::Admin& request);
+  // Returns the reply to a request that is not queued, so that only permitted ones can fill the queue.
+  std::optional<lock::Reply> add(Ticket ticket, const lock::Identity& by, const lock::Admin& request);
   // Forgets the request without a reply. Returns false if the ticket is not here.
   bool remove(Ticket ticket);
   void serve(const MetricSource& metrics);
@@ -56,6 +58,7 @@ class AdminQueue {
   // Nullopt means that there is no reply yet.
   using Outcome = std::optional<lock::Reply>;
 
+  Outcome find_obstacle(const Pending& pending);
   Outcome advance(Pending& pending, const MetricSource& metrics);
   std::optional<lock::Refused> check_rights(const Pending& pending) const;
   Outcome handle(Pending& pending, const lock::AddMember& request);
@@ -82,7 +85,7 @@ class AdminQueue {
   const Levels& levels_;
   const Membership& membership_;
   const Snapshotter& snapshotter_;
-  std::vector<Pending> queue_;
+  std::deque<Pending> queue_;
 };
 
 }  // namespace node

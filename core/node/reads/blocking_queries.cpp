@@ -61,7 +61,7 @@ void BlockingQueries::add(Ticket ticket, const lock::Identity& by, const lock::W
   if (const auto valid = lock::check_name(wait.name); !valid)
     return context_.respond(ticket, valid.failure());
   if (context_.machine().wait_is_over(wait))
-    return context_.respond(ticket, status_of(context_, by, {wait.name}));
+    return context_.respond_to_query(ticket, by, status_of(context_, by, {wait.name}));
   if (context_.take_abandoned(ticket)) return;
   queries_.emplace(ticket, Blocked{by, wait});
   waits_[wait.name].insert(ticket);
@@ -77,10 +77,11 @@ void BlockingQueries::add(Ticket ticket, const lock::Identity& by, const lock::W
   auto missed = watches_.stand(ticket, own, is_confirmed);
   queries_.emplace(ticket, Blocked{by, own});
   ++context_.counters().watch_messages;
-  if (missed) return context_.respond(ticket, with_positions(context_.config().group, std::move(*missed)));
+  if (missed)
+    return context_.respond_to_query(ticket, by, with_positions(context_.config().group, std::move(*missed)));
   ++context_.counters().watch_resets;
   if (watch.since) ++context_.counters().watches_overrun;
-  context_.respond(ticket, reset_of(watch, by));
+  context_.respond_to_query(ticket, by, reset_of(watch, by));
 }
 
 bool BlockingQueries::remove(Ticket ticket) {
@@ -106,7 +107,18 @@ void BlockingQueries::notify_watches() {
   // Consecutive watches of one name and one client identity share a Reset.
   std::optional<lock::Reset> reset;
   std::tuple<std::string, bool, lock::Identity> reset_key;
-  for (auto& message : watches_.tell()) {
+  auto& budget = context_.reply_budget();
+  const auto may_tell = [&](Ticket ticket, std::size_t bytes) {
+    const auto& by = queries_.at(ticket).by;
+    return budget.has_room(by) && (budget.charge(by, bytes), true);
+  };
+  for (auto& message : watches_.tell(std::cref(may_tell))) {
+    if (const auto& by = queries_.at(message.ticket).by;
+        message.is_postponed || (!message.changes && !budget.has_room(by))) {
+      context_.respond(message.ticket, budget.postpone(by));
+      remove(message.ticket);
+      continue;
+    }
     ++context_.counters().watch_messages;
     if (message.changes) {
       context_.respond(message.ticket, with_positions(context_.config().group, std::move(*message.changes)));
@@ -121,7 +133,7 @@ void BlockingQueries::notify_watches() {
       reset = reset_of(watch, by);
       reset_key = {watch.name, watch.for_pub_sub, by};
     }
-    context_.respond(message.ticket, *reset);
+    context_.respond_to_query(message.ticket, by, *reset);
   }
 }
 
@@ -145,9 +157,10 @@ void BlockingQueries::on_status_changed(const std::string& name) {
     const auto& [by, query] = queries_.at(ticket);
     if (!context_.machine().wait_is_over(base::get<lock::WaitStatus>(query))) return false;
     if (!last || last->first != by) last = {by, status_of(context_, by, {name})};
-    queries_.erase(ticket);
     ++context_.counters().waits_ended;
+    // A wait cannot be postponed, because the outcome may be gone when it is repeated. Its value is shared.
     context_.respond(ticket, last->second);
+    queries_.erase(ticket);
     return true;
   });
   if (waits->second.empty()) waits_.erase(waits);

@@ -12,6 +12,14 @@ namespace {
 // This interval applies until a leader has reported its clock.
 constexpr base::Duration kClockRetryInterval = std::chrono::seconds(1);
 
+// Clients send the others to confirm a hold or to check the server, and a backup has its own limits.
+bool may_be_large(const lock::Query& query) {
+  return !base::holds_alternative<lock::CheckHold>(query) &&
+         !base::holds_alternative<lock::GetSettings>(query) &&
+         !base::holds_alternative<lock::FindRequest>(query) &&
+         !base::holds_alternative<lock::GetHealth>(query) && !base::holds_alternative<lock::GetBackup>(query);
+}
+
 }  // namespace
 
 void Reads::start() {
@@ -93,7 +101,7 @@ void Reads::redirect(const std::vector<Read>& reads) {
 
 void Reads::serve(const Read& read, bool is_confirmed) {
   const auto& machine = context_.machine();
-  const auto reply = [&](auto value) { context_.respond(read.ticket, std::move(value)); };
+  const auto reply = [&](auto value) { context_.respond_to_query(read.ticket, read.by, std::move(value)); };
   if (const auto* needed = base::get_if<base::Level>(&read.query)) {
     // If the level has risen meanwhile, NotLeader makes the client retry.
     if (machine.level() >= *needed) return reply(lock::NotLeader{});
@@ -106,6 +114,8 @@ void Reads::serve(const Read& read, bool is_confirmed) {
     if (auto refused = check_query(context_, read.by, query)) return reply(std::move(*refused));
   }
   if (elsewhere) return reply(std::move(*elsewhere));
+  if (auto& budget = context_.reply_budget(); !budget.has_room(read.by) && may_be_large(query))
+    return reply(budget.postpone(read.by));
   const auto now = context_.read_time();
   base::visit(
       base::Overload{[&](const lock::GetStatus& q) { reply(status_of(context_, read.by, q)); },

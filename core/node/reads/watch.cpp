@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "core/api/memory.hpp"
 #include "core/base/check.hpp"
 
 namespace node {
@@ -152,19 +153,26 @@ std::map<std::string_view, Watches::Gathered> Watches::gather(std::uint64_t sinc
   return found;
 }
 
-std::vector<Watches::Told> Watches::tell() {
+std::vector<Watches::Told> Watches::tell(const std::function<bool(Ticket, std::size_t bytes)>& may_tell) {
   std::vector<Told> out;
+  const auto postpones = [&](Ticket ticket, const std::optional<lock::Changes>& changes) {
+    if (!may_tell || !changes || may_tell(ticket, lock::memory_of(*changes))) return false;
+    out.push_back({ticket, {}, {}, false, true});
+    return true;
+  };
   const auto from = std::exchange(told_, past_.through());
   for (auto& [ticket, feed] : feeds_) {
-    if (auto told = next_message(ticket, feed)) out.push_back(std::move(*told));
+    auto told = next_message(ticket, feed);
+    if (told && !postpones(ticket, told->changes)) out.push_back(std::move(*told));
   }
   if (standing_.empty()) return out;
   for (const auto& [name, gathered] : gather(from)) {
     // Whoever stood before shares one message; whoever came since has been told the beginning already.
     for (const auto& [ticket, told] : standing_.find(name)->second) {
-      auto changes = told <= from ? gathered.changes : missed(name, told);
-      if (changes && changes->changes.empty()) continue;
-      out.push_back({ticket, std::string(name), std::move(changes)});
+      const auto own = told <= from ? std::nullopt : missed(name, told);
+      const auto& changes = told <= from ? gathered.changes : own;
+      if ((changes && changes->changes.empty()) || postpones(ticket, changes)) continue;
+      out.push_back({ticket, std::string(name), changes});
     }
   }
   return out;

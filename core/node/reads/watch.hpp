@@ -5,6 +5,7 @@
 // (lock::Reset), by whoever has them.
 #pragma once
 
+#include <functional>
 #include <map>
 #include <optional>
 #include <string>
@@ -24,6 +25,7 @@ class Watches {
     std::string name;                      // as it was asked for
     std::optional<lock::Changes> changes;  // nothing: a Reset
     bool is_partial = false;               // The watch has to be requested again for the rest.
+    bool is_postponed = false;             // It has to be requested again, and gets no message now.
   };
 
   // `message_bytes`: of one Changes, about.
@@ -49,7 +51,8 @@ class Watches {
 
   // What has happened since the last time, to whoever stands: one message each, in the order of what they
   // watch.
-  std::vector<Told> tell();
+  // `may_tell` receives the size of a message, and returns false to postpone it.
+  std::vector<Told> tell(const std::function<bool(Ticket, std::size_t bytes)>& may_tell = {});
 
   std::size_t size() const { return size_ + feeds_.size(); }
   const Past& past() const { return past_; }

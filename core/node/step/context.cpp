@@ -2,6 +2,8 @@
 
 #include <algorithm>
 
+#include "core/api/memory.hpp"
+
 namespace node {
 
 Context::Context(Config config, raft::Recovered log, lock::Machine machine, Instant now)
@@ -13,6 +15,7 @@ Context::Context(Config config, raft::Recovered log, lock::Machine machine, Inst
 void Context::begin_step(Instant now) {
   now_ = now;
   raft_.observe(now);
+  reply_budget_.begin_step();
 }
 
 base::LogTime Context::read_time() const {
@@ -28,6 +31,11 @@ void Context::respond(Ticket ticket, lock::Reply reply) {
   if (!ticket || take_abandoned(ticket)) return;
   ++counters_.replies;
   effects_.responses.emplace_back(ticket, std::move(reply));
+}
+
+void Context::respond_to_query(Ticket ticket, const lock::Identity& by, lock::Reply reply) {
+  reply_budget_.charge(by, lock::memory_of(reply));
+  respond(ticket, std::move(reply));
 }
 
 lock::NotLeader Context::redirection() {

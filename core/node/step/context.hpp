@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "core/base/histogram.hpp"
+#include "core/node/step/reply_budget.hpp"
 #include "core/node/step/types.hpp"
 #include "core/state/machine.hpp"
 
@@ -68,6 +69,9 @@ class Context {
   void note(Note note) { effects_.notes.push_back(std::move(note)); }
   // Drops the reply if the ticket is abandoned or 0, which marks a command of the server itself.
   void respond(Ticket ticket, lock::Reply reply);
+  // Also charges the reply to the caller's budget.
+  void respond_to_query(Ticket ticket, const lock::Identity& by, lock::Reply reply);
+  ReplyBudget& reply_budget() { return reply_budget_; }
   // Makes room for the first replies of a step, which are expensive to move.
   void expect_replies(std::size_t count) {
     if (effects_.responses.empty()) effects_.responses.reserve(count);
@@ -108,6 +112,7 @@ class Context {
   Counters counters_;
   ListFindings list_findings_;
   Effects effects_;
+  ReplyBudget reply_budget_{config_.tuning.reply_bytes_per_step};
   std::set<Ticket> abandoned_;
   std::vector<lock::Machine> discarded_;
 };

@@ -42,6 +42,9 @@ struct Tuning {
   // The approximate size of one Changes.
   std::size_t watch_message_bytes = 512u << 10;
 
+  // The large replies to queries that one caller gets in a step.
+  std::size_t reply_bytes_per_step = 8u << 20;
+
   // These limit one request to another group. A larger message is sent alone.
   std::size_t delivery_messages = 64;
   std::size_t delivery_bytes = 512u << 10;

@@ -225,7 +225,8 @@ base::Variant<ScanOptions, Reply> scan_options(const Arguments& args, std::size_
   return options;
 }
 
-Reply scan_collection(const Arguments& args, const std::optional<std::vector<Scanned>>& items) {
+Reply scan_collection(const TransactionBuffer& keys, const Arguments& args,
+                      const std::optional<std::vector<Scanned>>& items) {
   if (!parse_cursor(args[2])) return invalid_cursor();
   if (!items) return wrong_type();
   // Redis does not look at the options if the key is absent.
@@ -235,6 +236,7 @@ Reply scan_collection(const Arguments& args, const std::optional<std::vector<Sca
   const auto& pattern = base::get<ScanOptions>(options).pattern;
   Array found;
   for (const auto& [name, value] : *items) {
+    keys.check_time();
     if (!matches(pattern, name)) continue;
     found.items.push_back({name});
     if (value) found.items.push_back(*value);

@@ -114,7 +114,8 @@ struct Scanned {
   std::string name;
   std::optional<Reply> value = {};
 };
-Reply scan_collection(const Arguments& args, const std::optional<std::vector<Scanned>>& items);
+Reply scan_collection(const TransactionBuffer& keys, const Arguments& args,
+                      const std::optional<std::vector<Scanned>>& items);
 // Returns the sum as Redis formats it, or an error if the sum is not finite.
 Reply sum_of(long double number, long double by);
 // Limits a reply that can repeat a string any number of times.

@@ -122,10 +122,10 @@ Reply hash_length(TransactionBuffer& keys, const Arguments& args, const Timing&)
 
 Reply hash_scan(TransactionBuffer& keys, const Arguments& args, const Timing&) {
   const auto* hash = value_of<Hash>(keys, args[1]);
-  if (!hash) return scan_collection(args, std::nullopt);
+  if (!hash) return scan_collection(keys, args, std::nullopt);
   std::vector<Scanned> items;
   for (const auto& [field, text] : *hash) items.push_back({field, Reply{text}});
-  return scan_collection(args, std::move(items));
+  return scan_collection(keys, args, std::move(items));
 }
 
 constexpr Command kHashCommands[] = {

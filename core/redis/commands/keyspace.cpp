@@ -10,7 +10,10 @@ namespace {
 std::vector<std::string> names_like(TransactionBuffer& keys, const std::string& pattern) {
   if (auto invalid = check_pattern(pattern)) throw LimitExceeded{*invalid};
   auto names = keys.keys_with_prefix(std::string(literal_prefix(pattern)));
-  std::erase_if(names, [&](const std::string& name) { return !matches(pattern, name); });
+  std::erase_if(names, [&](const std::string& name) {
+    keys.check_time();
+    return !matches(pattern, name);
+  });
   return names;
 }
 

@@ -137,10 +137,10 @@ Reply set_combine(TransactionBuffer& keys, const Arguments& args, const Timing&)
 
 Reply set_scan(TransactionBuffer& keys, const Arguments& args, const Timing&) {
   const auto* set = value_of<Set>(keys, args[1]);
-  if (!set) return scan_collection(args, std::nullopt);
+  if (!set) return scan_collection(keys, args, std::nullopt);
   std::vector<Scanned> items;
   for (const auto& member : *set) items.push_back({member});
-  return scan_collection(args, std::move(items));
+  return scan_collection(keys, args, std::move(items));
 }
 
 constexpr Command kSetCommands[] = {

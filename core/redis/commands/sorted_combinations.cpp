@@ -63,12 +63,13 @@ std::optional<SortedSet> scores_of(TransactionBuffer& keys, const std::string& k
   return scores;
 }
 
-SortedSet combined(Combination& combination, bool is_union) {
+SortedSet combined(const TransactionBuffer& keys, Combination& combination, bool is_union) {
   // Redis begins with the smallest set, and the order decides how sums are rounded.
   std::ranges::stable_sort(combination.sources, {},
                            [](const Source& source) { return source.scores->size(); });
   SortedSet result;
   for (const auto& source : combination.sources) {
+    keys.check_time();
     const bool adds = is_union || &source == &combination.sources.front();
     if (!adds) std::erase_if(result, [&](const auto& one) { return !source.scores->contains(one.first); });
     for (const auto& [member, score] : *source.scores) {
@@ -104,7 +105,7 @@ Reply sorted_combine(TransactionBuffer& keys, const Arguments& args, const Timin
   }
   if (auto invalid = read_options(args, count_at + names->size() + 1, stores, combination)) return *invalid;
   const bool is_union = name.starts_with("zunion");
-  auto result = combined(combination, is_union);
+  auto result = combined(keys, combination, is_union);
   if (!stores) return members_of(result, combination.with_scores);
   const auto size = static_cast<std::int64_t>(result.size());
   replace_key(keys, args[1], std::move(result), is_union ? "zunionstore" : "zinterstore");

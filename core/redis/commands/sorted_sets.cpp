@@ -351,10 +351,10 @@ Reply sorted_pop_blocking(TransactionBuffer& keys, const Arguments& args, const 
 
 Reply sorted_scan(TransactionBuffer& keys, const Arguments& args, const Timing&) {
   const auto* set = value_of<SortedSet>(keys, args[1]);
-  if (!set) return scan_collection(args, std::nullopt);
+  if (!set) return scan_collection(keys, args, std::nullopt);
   std::vector<Scanned> items;
   for (const auto& [member, score] : *set) items.push_back({member, Reply{text_of(score)}});
-  return scan_collection(args, std::move(items));
+  return scan_collection(keys, args, std::move(items));
 }
 
 constexpr Command kSortedSetCommands[] = {

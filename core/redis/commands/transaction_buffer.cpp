@@ -1,7 +1,6 @@
 #include "core/redis/commands/transaction_buffer.hpp"
 
 #include <algorithm>
-#include <set>
 
 #include "core/redis/commands/databases.hpp"
 
@@ -39,10 +38,32 @@ Reply transaction_too_large() {
                   " keys and " + std::to_string(lock::kTransactionBytesMax / 1'024) + " KiB"}};
 }
 
+Reply values_too_large() {
+  return {Failure{"OOM the values of this command are too large: the limit is " +
+                  std::to_string(kValueMemoryMax >> 20) + " MiB of memory; use fewer keys"}};
+}
+
+void TransactionBuffer::store(Key& entry, Value value) {
+  entry.memory = memory_of(value);
+  entry.value = std::move(value);
+  std::size_t total = 0;
+  for (const auto& [name, key] : keys_) total += key.memory;
+  if (total > kValueMemoryMax) throw LimitExceeded{values_too_large()};
+}
+
+std::size_t TransactionBuffer::memory() const {
+  std::size_t bytes = 0;
+  for (const auto& [name, key] : keys_) bytes += sizeof(key) + name.size() + key.memory;
+  for (const auto& [prefix, listing] : listings_) bytes += listing.memory;
+  for (const auto& [channel, message] : messages_) bytes += channel.size() + message.size();
+  return bytes;
+}
+
 void TransactionBuffer::load(const std::string& key, const lock::KeyView* view) {
-  Key entry;
-  if (view) entry = {decode(view->value.view()), view->left, view->created, {}, view->revision};
-  keys_[key] = std::move(entry);
+  Key& entry = keys_[key] = Key{};
+  if (!view) return;
+  entry = {std::nullopt, view->left, view->created, {}, view->revision};
+  store(entry, decode(view->value.view()));
 }
 
 void TransactionBuffer::assume(const std::string& key, std::optional<Value> value, lock::Revision revision) {
@@ -53,6 +74,7 @@ void TransactionBuffer::assume(const std::string& key, std::optional<Value> valu
 }
 
 TransactionBuffer::Key& TransactionBuffer::at(const std::string& key) {
+  check_time();
   if (database_prefix_.empty() && key.starts_with(kDatabasePrefix)) {
     throw LimitExceeded{error("the key prefix " + std::string(kDatabasePrefix) +
                               " is reserved for other databases; use SELECT")};
@@ -76,14 +98,21 @@ std::vector<std::string> TransactionBuffer::keys_with_prefix(const std::string& 
   const auto full = database_prefix_ + prefix;
   const auto listing = listings_.find(full);
   if (listing == listings_.end()) throw Missing{prefix, true};
-  std::set<std::string> all(listing->second.names.begin(), listing->second.names.end());
-  for (auto key = keys_.lower_bound(full); key != keys_.end() && key->first.starts_with(full); ++key)
-    key->second.value ? void(all.insert(key->first)) : void(all.erase(key->first));
+  check_time();
   std::vector<std::string> names;
-  for (const auto& name : all) {
+  const auto add = [&](const std::string& name) {
     if (!database_prefix_.empty() || (!name.starts_with(kDatabasePrefix) && !channel_of(name)))
       names.push_back(name.substr(database_prefix_.size()));
+  };
+  auto listed = listing->second.names.begin();
+  const auto end = listing->second.names.end();
+  for (auto key = keys_.lower_bound(full); key != keys_.end() && key->first.starts_with(full); ++key) {
+    for (; listed != end && *listed <= key->first; ++listed) {
+      if (*listed != key->first) add(*listed);
+    }
+    if (key->second.value) add(key->first);
   }
+  std::for_each(listed, end, add);
   return names;
 }
 
@@ -109,14 +138,14 @@ void TransactionBuffer::change(const std::string& key, Value value) {
   if (is_empty(value)) return erase(key);
   Key& entry = at(key);
   entry.changed_at = ++changes_;
-  entry.value = as_stored(std::move(value));
+  store(entry, as_stored(std::move(value)));
 }
 
 void TransactionBuffer::set(const std::string& key, Value value, std::optional<lock::Millis> ttl) {
   check_size(value);
   Key& entry = at(key);
   entry.changed_at = ++changes_;
-  entry.value = as_stored(std::move(value));
+  store(entry, as_stored(std::move(value)));
   entry.left = ttl;
   entry.keeps_expiry = false;
 }
@@ -126,6 +155,7 @@ void TransactionBuffer::erase(const std::string& key) {
   ++changes_;
   if (!entry.value) return;
   entry.value.reset();
+  entry.memory = 0;
   entry.left.reset();
   entry.changed_at = changes_;
   entry.keeps_expiry = false;

@@ -2,6 +2,7 @@
 // transaction, which commits only if nothing that was read has changed.
 #pragma once
 
+#include <functional>
 #include <map>
 #include <optional>
 #include <string>
@@ -18,6 +19,9 @@ namespace redis {
 // The limit on the reply of one command, script or MULTI.
 inline constexpr std::size_t kReplyBytesMax = 8u << 20;
 
+// The limit on the memory of the values that one command, script or MULTI reads and writes.
+inline constexpr std::size_t kValueMemoryMax = 32u << 20;
+
 // The keyspace events that one script or MULTI reports for one key.
 inline constexpr std::size_t kEventsPerKeyMax = 256;
 
@@ -29,6 +33,8 @@ struct LimitExceeded {
 
 // The reply to a request that does not fit into one transaction.
 Reply transaction_too_large();
+// The reply at kValueMemoryMax.
+Reply values_too_large();
 
 class TransactionBuffer {
  public:
@@ -48,6 +54,7 @@ class TransactionBuffer {
     bool is_assumed = false;       // it was not read, so the transaction must validate it
     std::uint64_t changed_at = 0;  // changes() after the last change; 0: the key is unchanged
     bool keeps_expiry = true;
+    std::size_t memory = 0;  // of the value
   };
 
   // Commands name keys without the prefix of the selected database. load(), assume(), forget() and the
@@ -57,11 +64,22 @@ class TransactionBuffer {
   const std::string& database_prefix() const { return database_prefix_; }
   void select(std::string database_prefix) { database_prefix_ = std::move(database_prefix); }
 
+  // `check` throws LimitExceeded if the command has run too long. Every access to a key calls it.
+  void limit_time(std::function<void()> check) { check_time_ = std::move(check); }
+  // A command calls this in a slow loop that accesses no key.
+  void check_time() const {
+    if (check_time_) check_time_();
+  }
+  // Returns the memory of the values, listings and messages.
+  std::size_t memory() const;
+
+  // Like change() and set(), this throws LimitExceeded at kValueMemoryMax.
   void load(const std::string& key, const lock::KeyView* view);
   // The keys that have some prefix.
   struct Listing {
     std::vector<std::string> names;  // complete and sorted
     lock::Revision newest;
+    std::size_t memory = 0;
   };
   void load(const std::string& prefix, Listing listing) { listings_[prefix] = std::move(listing); }
   // Assumes what this client wrote last, or that the key is absent. `left` and `created` are unknown.
@@ -132,6 +150,7 @@ class TransactionBuffer {
   std::vector<const std::pair<const std::string, Key>*> changed_keys() const;
   bool is_last_key_put() const;
   static void check_size(const Value& value);
+  void store(Key& entry, Value value);
 
   std::string database_prefix_;
   std::map<std::string, Key> keys_;
@@ -140,6 +159,7 @@ class TransactionBuffer {
   std::vector<std::pair<std::string, std::string>> messages_;
   std::uint64_t changes_ = 0;
   std::optional<std::string> written_last_;
+  std::function<void()> check_time_;
 };
 
 // The key of a message consists of lock::kMessageKeys, the channel, a slash and a number. Returns nullopt for

@@ -4,6 +4,7 @@
 #include <cmath>
 
 #include "core/base/bytes.hpp"
+#include "core/base/heap_bytes.hpp"
 #include "core/base/overload.hpp"
 
 namespace redis {
@@ -92,6 +93,25 @@ Value decode(std::string_view bytes) {
 const char* type_of(const Value& value) {
   constexpr const char* kNames[] = {"string", "hash", "list", "set", "zset"};
   return kNames[value.index()];
+}
+
+std::size_t memory_of(const Value& value) {
+  const auto of_texts = [](const auto& collection, std::size_t node_bytes) {
+    std::size_t bytes = collection.size() * (node_bytes + sizeof(*collection.begin()));
+    for (const auto& item : collection) {
+      if constexpr (requires { item.second.size(); }) bytes += base::heap_bytes(item.second);
+      if constexpr (requires { item.first; }) {
+        bytes += base::heap_bytes(item.first);
+      } else {
+        bytes += base::heap_bytes(item);
+      }
+    }
+    return bytes;
+  };
+  return base::visit(base::Overload{[](const std::string& text) { return base::heap_bytes(text); },
+                                    [&](const List& list) { return of_texts(list, 0); },
+                                    [&](const auto& tree) { return of_texts(tree, base::kMapNodeBytes); }},
+                     value);
 }
 
 bool is_empty(const Value& value) {

@@ -24,5 +24,6 @@ Value decode(std::string_view bytes);
 const char* type_of(const Value& value);
 // Returns true for an empty collection, whose key is erased.
 bool is_empty(const Value& value);
+std::size_t memory_of(const Value& value);
 
 }  // namespace redis

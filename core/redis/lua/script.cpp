@@ -574,6 +574,14 @@ ScriptEngine::ScriptEngine(CpuClock& clock, ScriptLimits limits)
     : impl_(std::make_unique<Impl>(clock, limits)) {}
 ScriptEngine::~ScriptEngine() = default;
 
+std::size_t ScriptEngine::memory() const {
+  return impl_->budget.bytes_used();
+}
+
+void ScriptEngine::release_memory() {
+  impl_->end();
+}
+
 namespace {
 
 // The arguments of run_loaded(), which does everything that may raise a Lua error inside a protected call.
@@ -585,6 +593,7 @@ struct ScriptCall {
 
 int run_loaded(lua_State* lua) {
   auto& script_call = *static_cast<ScriptCall*>(lua_touserdata(lua, 2));
+  reset_environment(lua, 1);
   reset_cjson(lua);
   set_global_array(lua, "KEYS", script_call.keys);
   set_global_array(lua, "ARGV", script_call.arguments);

@@ -39,6 +39,10 @@ class ScriptEngine {
   // Returns the compile error, or nullopt if the script compiles.
   std::optional<Reply> check(const std::string& source);
 
+  // These two require that no script is running. The next script creates a new state if there is none.
+  std::size_t memory() const;
+  void release_memory();
+
  private:
   struct Impl;
   std::unique_ptr<Impl> impl_;

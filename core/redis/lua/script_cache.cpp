@@ -5,21 +5,30 @@
 #include "core/redis/lua/script.hpp"
 
 namespace redis {
+namespace {
+
+// Counts the digests and the entries in the tables too.
+std::size_t memory_of(const std::string& source) {
+  constexpr std::size_t kEntryBytes = 384;
+  return source.size() + kEntryBytes;
+}
+
+}  // namespace
 
 std::string ScriptCache::add(const std::string& account, const std::string& source) {
   auto digest = digest_of_script(source);
   if (const auto known = scripts_.find(digest); known != scripts_.end()) {
     if (known->second.accounts.contains(account)) return digest;
   } else {
-    while (bytes_ + source.size() > kBytesMax && !accounts_.empty())
+    while (bytes_ + memory_of(source) > kBytesMax && !accounts_.empty())
       evict_oldest(std::ranges::max_element(accounts_, {}, [](const auto& one) { return one.second.bytes; }));
     scripts_.emplace(digest, Script{source});
-    bytes_ += source.size();
+    bytes_ += memory_of(source);
   }
   scripts_.at(digest).accounts.insert(account);
   auto& loaded = accounts_[account];
   loaded.digests.push_back(digest);
-  loaded.bytes += source.size();
+  loaded.bytes += memory_of(source);
   return digest;
 }
 
@@ -35,7 +44,7 @@ void ScriptCache::flush(const std::string& account) {
 void ScriptCache::evict_oldest(Accounts::iterator account) {
   auto& loaded = account->second;
   const auto script = scripts_.find(loaded.digests.front());
-  const auto size = script->second.source.size();
+  const auto size = memory_of(script->second.source);
   script->second.accounts.erase(account->first);
   if (script->second.accounts.empty()) {
     bytes_ -= size;

@@ -64,6 +64,39 @@ int read_through_proxy(lua_State* lua) {
   return lua_gettop(lua);
 }
 
+// The iterator of `pairs` for a proxy. It never shows the real table to the script.
+int next_through_proxy(lua_State* lua) {
+  luaL_checktype(lua, 1, LUA_TTABLE);
+  lua_settop(lua, 2);
+  if (is_proxy(lua, 1)) {
+    luaL_getmetafield(lua, 1, "__index");
+    lua_replace(lua, 1);
+  }
+  return lua_next(lua, 1) != 0 ? 2 : (lua_pushnil(lua), 1);
+}
+
+int pairs_through_proxy(lua_State* lua) {
+  luaL_checktype(lua, 1, LUA_TTABLE);
+  if (!is_proxy(lua, 1)) return read_through_proxy(lua);
+  lua_pushcfunction(lua, next_through_proxy);
+  lua_pushvalue(lua, 1);
+  lua_pushnil(lua);
+  return 3;
+}
+
+// The metatable of strings leads to the real library, so scripts get a read-only copy that leads to the
+// proxy.
+void protect_string_metatable(lua_State* lua, int hidden) {
+  lua_pushliteral(lua, "");
+  lua_getmetatable(lua, -1);
+  lua_newtable(lua);
+  lua_getglobal(lua, "string");
+  lua_setfield(lua, -2, "__index");
+  make_proxy(lua, hidden);
+  lua_setfield(lua, -2, "__metatable");
+  lua_pop(lua, 2);
+}
+
 void wrap_global(lua_State* lua, const char* name, lua_CFunction wrapper) {
   lua_getglobal(lua, name);
   lua_pushcclosure(lua, wrapper, 1);
@@ -74,7 +107,8 @@ void wrap_global(lua_State* lua, const char* name, lua_CFunction wrapper) {
 
 void protect_globals(lua_State* lua) {
   for (const char* name : {"rawset", "setmetatable"}) wrap_global(lua, name, change_unless_proxy);
-  for (const char* name : {"rawget", "pairs"}) wrap_global(lua, name, read_through_proxy);
+  wrap_global(lua, "rawget", read_through_proxy);
+  wrap_global(lua, "pairs", pairs_through_proxy);
   lua_pushboolean(lua, 0);
   const int hidden = lua_gettop(lua);
   for (const char* name : {"redis", "string", "table", "math", "bit", "cjson", "cmsgpack", "struct"}) {
@@ -82,6 +116,7 @@ void protect_globals(lua_State* lua) {
     make_proxy(lua, hidden);
     lua_setglobal(lua, name);
   }
+  protect_string_metatable(lua, hidden);
   // A forgotten `local` or a misspelt name is an error, as in Redis.
   lua_newtable(lua);
   lua_pushcfunction(lua, refuse_absent_global);
@@ -98,6 +133,19 @@ void protect_globals(lua_State* lua) {
   lua_setglobal(lua, "_G");
   lua_replace(lua, LUA_GLOBALSINDEX);
   lua_settop(lua, hidden - 1);
+}
+
+bool is_read_only(lua_State* lua, int at) {
+  return is_proxy(lua, at);
+}
+
+void reset_environment(lua_State* lua, int function) {
+  lua_getfield(lua, LUA_REGISTRYINDEX, kGlobalsKey);
+  lua_getfield(lua, -1, "_G");
+  lua_pushvalue(lua, -1);
+  lua_replace(lua, LUA_GLOBALSINDEX);
+  lua_setfenv(lua, function);
+  lua_pop(lua, 1);
 }
 
 void set_protected_global(lua_State* lua, const char* name) {

@@ -95,6 +95,7 @@ int guarded_shift(lua_State* lua, bool has_position) {
 }
 
 int guarded_insert(lua_State* lua) {
+  if (is_read_only(lua, 1)) return luaL_error(lua, "Attempt to modify a readonly table");
   return guarded_shift(lua, lua_gettop(lua) == 3);
 }
 

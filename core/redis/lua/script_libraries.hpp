@@ -18,5 +18,9 @@ void reset_cjson(lua_State* lua);
 void protect_globals(lua_State* lua);
 // Pops a value and assigns it to a global variable, which scripts can only read.
 void set_protected_global(lua_State* lua, const char* name);
+// Returns true for a table that protect_globals() has made read-only.
+bool is_read_only(lua_State* lua, int at);
+// Undoes what `setfenv` has done to the thread and to the script at this absolute index.
+void reset_environment(lua_State* lua, int function);
 
 }  // namespace redis

@@ -30,11 +30,17 @@ bool is_in_set(std::string_view& pattern, char c) {
 
 }  // namespace
 
-// Backtracks only to the last `*`, so the time is at most the product of the two lengths.
 bool matches(std::string_view pattern, std::string_view text) {
+  std::size_t steps = 0;
+  return matches(pattern, text, steps);
+}
+
+// Backtracks only to the last `*`, so the time is at most the product of the two lengths.
+bool matches(std::string_view pattern, std::string_view text, std::size_t& steps) {
   std::string_view pattern_after_star, text_after_star;
   bool has_star = false;
   while (!text.empty() || !pattern.empty()) {
+    ++steps;
     if (pattern.starts_with('*')) {
       pattern.remove_prefix(1);
       pattern_after_star = pattern;
@@ -46,6 +52,7 @@ bool matches(std::string_view pattern, std::string_view text) {
     bool fits = !text.empty() && !rest.empty();
     if (fits && rest.front() == '[') {
       fits = is_in_set(rest, text.front());
+      steps += pattern.size() - rest.size();
     } else if (fits) {
       const bool is_any = rest.front() == '?';
       if (rest.front() == '\\' && rest.size() > 1) rest.remove_prefix(1);

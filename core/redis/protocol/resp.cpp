@@ -7,11 +7,11 @@
 #include <cstdlib>
 #include <utility>
 
+#include "core/base/heap_bytes.hpp"
 #include "core/base/overload.hpp"
 #include "core/base/parse_integer.hpp"
 #include "core/base/redact.hpp"
 #include "core/redis/protocol/limits.hpp"
-#include "core/redis/protocol/memory.hpp"
 
 namespace redis {
 namespace {
@@ -102,7 +102,7 @@ std::optional<Arguments> split_arguments(std::string_view text) {
   Arguments args;
   for (;;) {
     while (!text.empty() && is_blank(text.front())) text.remove_prefix(1);
-    if (text.empty()) return args;
+    if (text.empty() || args.size() > kArgumentsMax) return args;
     auto& argument = args.emplace_back(text.substr(0, text.find_first_of(" \t\r\n\"'")));
     text.remove_prefix(argument.size());
     if (text.empty() || is_blank(text.front())) continue;
@@ -146,6 +146,22 @@ std::size_t bytes_in(const Reply& reply) {
                          [](const auto&) { return std::size_t{8}; },
                      },
                      reply.value);
+}
+
+std::size_t memory_of(const Reply& reply) {
+  return sizeof(reply) + base::visit(
+                             [&](const auto& value) {
+                               std::size_t bytes = 0;
+                               if constexpr (requires { value.items; }) {
+                                 for (const auto& item : value.items) bytes += memory_of(item);
+                               } else if constexpr (requires { value.text; }) {
+                                 bytes = value.text.size();
+                               } else {
+                                 bytes = bytes_in(reply);
+                               }
+                               return bytes;
+                             },
+                             reply.value);
 }
 
 void write(const Reply& reply, int protocol, std::string& out) {
@@ -201,7 +217,7 @@ void CommandReader::feed(std::string_view bytes) {
 }
 
 std::size_t CommandReader::buffered() const {
-  return heap_bytes(input_) + arguments_.capacity() * sizeof(std::string) + argument_memory_;
+  return base::heap_bytes(input_) + arguments_.capacity() * sizeof(std::string) + argument_memory_;
 }
 
 std::optional<std::string_view> CommandReader::take_line() {
@@ -243,7 +259,7 @@ std::optional<CommandReader::Next> CommandReader::take_argument() {
     argument_bytes_ = static_cast<std::size_t>(*size);
   }
   if (input_.size() < parsed_ + *argument_bytes_ + 2) return incomplete();
-  argument_memory_ += heap_bytes(arguments_.emplace_back(input_, parsed_, *argument_bytes_));
+  argument_memory_ += base::heap_bytes(arguments_.emplace_back(input_, parsed_, *argument_bytes_));
   parsed_ += *argument_bytes_ + 2;
   argument_bytes_.reset();
   return std::nullopt;
@@ -259,6 +275,10 @@ CommandReader::Next CommandReader::next() {
     if (!line->starts_with('*')) {
       auto args = split_arguments(*line);
       if (!args) return Malformed{"Protocol error: unbalanced quotes in request"};
+      if (args->size() > kArgumentsMax) {
+        return Malformed{"Protocol error: too many arguments in an inline command: the limit is " +
+                         std::to_string(kArgumentsMax)};
+      }
       return complete(std::move(*args));
     }
     const auto count = integer_of(line->substr(1));

@@ -113,12 +113,13 @@ std::string text_of(double number);
 
 // Returns the total size of the reply's strings.
 std::size_t bytes_in(const Reply& reply);
+std::size_t memory_of(const Reply& reply);
 void write(const Reply& reply, int protocol, std::string& out);
 
 using Arguments = std::vector<std::string>;
 
 // Splits a line at white space, with the quotes and escapes of redis-cli. Returns nullopt if a quote is not
-// closed, or does not end its argument.
+// closed, or does not end its argument. It stops after one argument more than a command may have.
 std::optional<Arguments> split_arguments(std::string_view text);
 
 // Parses commands: arrays of strings, or inline commands. Arrays do not nest.

@@ -142,12 +142,30 @@ Reply apply(Context& ctx, const OpenSession& request) {
   return opened;
 }
 
+static std::optional<Refused> record_fingerprint(const Context& ctx, Session& session,
+                                                 const Fingerprint& announced) {
+  // Each group limits its own replies, so a session with several groups can have more requests.
+  constexpr std::size_t kFingerprintsPerReply = 4;
+  auto& fingerprints = session.fingerprints;
+  if (const auto first = fingerprints.find(announced.sequence); first != fingerprints.end())
+    return first->second == announced.hash ? std::nullopt
+                                           : std::optional(refusal(Code::idempotency_key_reused));
+  const auto replies_max = ctx.head.limits.replies_per_session;
+  if (fingerprints.size() >= kFingerprintsPerReply * replies_max)
+    return refusal(Code::too_many_replies, replies_max);
+  fingerprints.emplace(announced.sequence, announced.hash);
+  return std::nullopt;
+}
+
 Reply apply(Context& ctx, const KeepAlive& request) {
   // The owning group ignores the first report if it still runs level 2.
   if (ctx.shards.has_expired(request.session)) report_expiry(ctx, request.session);
   Session* session = ctx.sessions.edit_if_present(request.session);
   if (session == nullptr || !authenticate(ctx, request.session, *session, request.by))
     return SessionExpired{};
+  if (request.announced && ctx.head.level >= base::kLevelFourth && !ctx.shards.is_remote(request.session)) {
+    if (auto refused = record_fingerprint(ctx, *session, *request.announced)) return std::move(*refused);
+  }
   acknowledge(ctx, request.session, *session, request.acknowledged);
   // The stamp never decreases and the time to live is fixed, so this cannot shorten the lease.
   const LogTime end = ctx.head.stamp + session->ttl;

@@ -95,6 +95,8 @@ void hand_over_one_batch(Context& ctx) {
   for (std::size_t taken = 0; placement.is_retired && taken < max && !sessions.empty(); ++taken) {
     const SessionId id = sessions.begin()->first;
     export_whole(ctx, id, sessions.begin()->second, message.part);
+    if (const auto copy = message.part.sessions.find(id); copy != message.part.sessions.end())
+      copy->second.fingerprints = sessions.begin()->second.fingerprints;
     ctx.sessions.take(id);
   }
   message.is_last = entry == entries.end() && sessions.empty();
@@ -133,7 +135,9 @@ void receive(Context& ctx, const GroupRetired& message) {
   import_state(ctx, message.part);
   for (const auto& [id, exported] : message.part.sessions) {
     Session* session = owning_group_of(id) == message.group ? ctx.sessions.edit_if_present(id) : nullptr;
-    if (session != nullptr) session->client_clock = ClockShift{ctx.head.stamp, message.part.stamp};
+    if (session == nullptr) continue;
+    session->client_clock = ClockShift{ctx.head.stamp, message.part.stamp};
+    session->fingerprints = exported.fingerprints;
   }
   auto audit = message.audit;
   for (auto& [number, record] : audit) ClockShift{message.part.stamp, ctx.head.stamp}(record.at);

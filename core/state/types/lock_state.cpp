@@ -67,8 +67,4 @@ bool is_state(std::string_view state) {
   return !state.empty() && state.size() <= kStateBytes && std::all_of(state.begin(), state.end(), allowed);
 }
 
-bool is_finished(std::string_view state) {
-  return state == "done" || state == "failed" || state == "lost";
-}
-
 }  // namespace lock

@@ -123,8 +123,6 @@ struct Block {
 // A word of a-z 0-9 _ -, of 1 to 32 bytes.
 inline constexpr std::size_t kStateBytes = 32;
 bool is_state(std::string_view state);
-// done, failed, lost
-bool is_finished(std::string_view state);
 
 // What binds every caller of a Once.
 struct OnceTerms {

@@ -98,10 +98,11 @@ struct Session {
   std::optional<ClockShift> client_clock = {};
   std::uint64_t nonce = 0;    // See OpenSession.
   bool is_temporary = false;  // Nothing depends on its end, so it expires with whichever entry comes next.
+  std::map<Sequence, std::uint64_t> fingerprints = {};  // See KeepAlive.
   // `entries` is left out: it is rebuilt from the holds.
   FIELDS(ttl, who, owner, end, acknowledged, overflowed, outcomes, waiting, taken,
          SINCE(2, ancestors, shown, by), SPARSE_SINCE(2, registrations, about, is_inactive),
-         IGNORABLE_SINCE(3, used, client_clock), IGNORABLE_SINCE(4, nonce, is_temporary));
+         IGNORABLE_SINCE(3, used, client_clock), IGNORABLE_SINCE(4, nonce, is_temporary, fingerprints));
 
   // As base::CowMap::shed: a session may hold very much.
   bool shed(std::size_t& budget) { return entries.shed(budget); }

@@ -304,5 +304,20 @@ TEST(RedisConfig, ClaimsOnlyTheEventClassesThatExist) {
   EXPECT_EQ(flatten(config_reply({"CONFIG", "GET", "notify-*"})), "notify-keyspace-events g$lshzxKE ");
 }
 
+TEST(SentinelNames, AreNotDisplacedByAnonymousClients) {
+  Sentinel sentinel;
+  const auto ask = [&](const std::string& name, const Sentinel::Asker& asker) {
+    sentinel.reply({"SENTINEL", "MASTER", name}, {"a", "1"}, asker);
+  };
+  sentinel.update({.master = Sentinel::Master{1, {"a", "1"}}});
+  ask("of-team", {"team", 1});
+  ask("of-anonymous", {"", 2});
+  for (const char* name : {"of-team", "of-anonymous"}) ask(name, {"", 3});
+  for (int i = 0; i < 300; ++i) ask("one-" + std::to_string(i), {"", 3});
+  for (int i = 0; i < 300; ++i) ask("many-" + std::to_string(i), {"", 4 + i});
+  const auto messages = sentinel.update({.master = Sentinel::Master{2, {"b", "1"}}});
+  EXPECT_THAT(messages, testing::IsSupersetOf({"of-team a 1 b 1", "of-anonymous a 1 b 1"}));
+}
+
 }  // namespace
 }  // namespace redis::sentinel_test

@@ -13,6 +13,7 @@ namespace {
 using namespace std::chrono_literals;
 using holder::FakeDriver;
 using testing::ElementsAre;
+using testing::HasSubstr;
 using testing::IsEmpty;
 using testing::StartsWith;
 
@@ -123,6 +124,32 @@ TEST_F(RedisSession, QueuesNothingForAnAnonymousClientWithoutPermissions) {
   has_account = false;
   for (const char* name : {"MULTI", "PING", "DISCARD", "PING"}) send({name});
   EXPECT_THAT(received(), ElementsAre("+OK ", StartsWith("-NOPERM"), "+OK ", "+PONG "));
+}
+
+TEST_F(RedisSession, WatchesOnlyThePrefixOfAPatternIfTheClientMayNotSeeAllChannels) {
+  hidden = "kv:__message__/*";
+  send({"PSUBSCRIBE", "red/job-*"});
+  from_feed(lock::Reset{1, {}});
+  EXPECT_EQ(own->reply<lock::Watch>(lock::Reset{10, {}}).name, "kv:__message__/red/");
+  received();
+  write(11, "__message__/red/job-1/0");
+  EXPECT_THAT(received(), ElementsAre(HasSubstr("pmessage")));
+}
+
+TEST_F(RedisSession, DisconnectsASubscriberWhosePatternsTakeTooLong) {
+  for (int i = 0; i < 8; ++i) subscribe({"PSUBSCRIBE", "red/*" + std::string(500, 'a') + std::to_string(i)});
+  write(11, "__message__/blue/" + std::string(1'000, 'a') + "/0");
+  EXPECT_FALSE(was_disconnected);
+  write(12, "__message__/red/" + std::string(1'000, 'a') + "/0");
+  EXPECT_TRUE(was_disconnected);
+}
+
+TEST_F(RedisSession, DoesNotBlameTheClusterForTimeThatACommandHasSpentElsewhere) {
+  send({"INCR", "a"});
+  loop.pass(kCommandTimeout - std::chrono::seconds(1));
+  own->reply<lock::GetKeys>(lock::Keys{});
+  loop.pass(std::chrono::milliseconds(1));
+  EXPECT_THAT(received(), ElementsAre(StartsWith("-BUSY")));
 }
 
 TEST_F(RedisSession, CountsATransactionUntilItHasRun) {

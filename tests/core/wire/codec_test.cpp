@@ -133,6 +133,7 @@ TEST(WireTags, OfRequestsAreForEver) {
   EXPECT_EQ(encode(request(Admin(MoveNames{}))).at(3), 12);
   EXPECT_EQ(encode(request(Admin(ChangeMap{}))).at(3), 16);
   EXPECT_EQ(encode(request(Admin(EndGracePeriod{}))).at(3), 21);
+  EXPECT_EQ(encode(request(Admin(AskRedisPort{}))).at(3), 23);
   const auto map = [&](MapChange c) { return request(Admin(ChangeMap{std::move(c)})); };
   expect_tags<MapChange, PlaceReplicas, ReplicasPlaced, SetPlacementPolicy, Announce, StartMove, AbortMove,
               RemoveGroups>(4, map);
@@ -160,9 +161,10 @@ TEST(WireTags, OfRepliesAreForEver) {
               MembersChanged, Transferred, SnapshotTaken, Members, Metrics, Superseded, Deadlock, Downgraded,
               Broken, OnceEnded, OnceFinished, AuditTrail, Settings, Changes, Reset, LevelRaised, PolicyView,
               PolicyChanged, Busy, BackupPiece, Committed, Conflict, Keys, GroupAdded, NamesMoved, Elsewhere,
-              SessionRegistered, MessagesReceived, Groups, MapChanged, RequestFound, Updated>(1, [](Reply reply) {
-    return ServerReply{0, std::move(reply)};
-  });
+              SessionRegistered, MessagesReceived, Groups, MapChanged, RequestFound, Updated, RedisPortState>(
+      1, [](Reply reply) {
+        return ServerReply{0, std::move(reply)};
+      });
 }
 
 TEST(WireLayout, OfAnEntryIsAsDocumented) {

@@ -117,7 +117,8 @@ class Filler {
     (*this)(v.ttl, v.who, v.parent, v.ancestors, v.shown, v.by, v.near, v.is_for_release, v.is_temporary);
   }
   void fill(lock::Identity& v) { (*this)(v.name, v.key, v.is_unauthenticated); }
-  void fill(lock::KeepAlive& v) { (*this)(v.session, v.by, v.acknowledged); }
+  void fill(lock::Fingerprint& v) { (*this)(v.sequence, v.hash); }
+  void fill(lock::KeepAlive& v) { (*this)(v.session, v.by, v.acknowledged, v.announced); }
   void fill(lock::CloseSession& v) { (*this)(v.session, v.by); }
   void fill(lock::Sequenced& v) { (*this)(v.session, v.sequence, v.acknowledged, v.operation, v.by); }
   void fill(lock::Recover& v) { (*this)(v.epoch_floor, v.no_grants_for, v.note); }
@@ -322,6 +323,11 @@ class Filler {
   }
   void fill(lock::Members& v) { (*this)(v.term, v.commit, v.changing, v.members, v.level, v.level_held_by); }
   void fill(lock::Metric& v) { (*this)(v.name, v.help, v.kind, v.value, v.buckets); }
+  void fill(lock::AskRedisPort& v) {
+    (*this)(v.account, v.channels, v.prefixes, v.selects_patterns, v.digests, v.flushes_own_scripts,
+            v.flushes_all_scripts);
+  }
+  void fill(lock::RedisPortState& v) { (*this)(v.channels, v.patterns, v.scripts, v.is_cut); }
   void fill(lock::Metrics& v) { fill(v.metrics); }
 
   void fill(wire::PeerHello& v) { (*this)(v.cluster, v.from, v.to, v.address, v.incarnation); }

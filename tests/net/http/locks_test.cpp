@@ -90,6 +90,26 @@ TEST(HttpLocks, ThatHaveExpiredAreNotGrantedToARetry) {
   EXPECT_EQ(retry.code(), "lease_over");
 }
 
+TEST(HttpLocks, LimitOnlyTheTimeInTheQueueByTheirWait) {
+  const auto name = fresh_name();
+  EXPECT_EQ(server().call("POST", lock_path(name) + "?wait=1ms").status, 200u);
+  for (int i = 0; i < 20; ++i) EXPECT_EQ(server().call("POST", lock_path(name) + "?wait=1ms").code(), "held");
+  server().call("PUT", "/v1/records/" + name + "?state=done");
+  EXPECT_EQ(server().call("GET", "/v1/records/" + name + "?wait=0s").status, 200u);
+}
+
+TEST(HttpLocks, RefuseAnIdempotencyKeyThatWasUsedForOtherData) {
+  const auto first = fresh_name(), second = fresh_name();
+  const auto headers = keyed("take");
+  const auto take = [&](const std::string& name, const std::string& rest) {
+    return server().call("POST", "/v1/locks", R"({"names": [")" + name + R"("], )" + rest + "}", headers);
+  };
+  const auto granted = take(first, R"("lease": "1m", "wait": "2s")");
+  EXPECT_EQ(take(second, R"("lease": "1m")").json()["refusal"], "idempotency_key_reused");
+  EXPECT_EQ(take(first, R"("lease": "1h")").status, 422u);
+  EXPECT_EQ(take(first, R"("wait":"1s","lease":"1m")").json()["token"], granted.json()["token"]);
+}
+
 TEST(HttpLocks, AreWaitedFor) {
   const auto name = fresh_name();
   const auto first = server().call("POST", lock_path(name));

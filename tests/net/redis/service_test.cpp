@@ -132,6 +132,69 @@ TEST(RedisService, NotifiesSubscribersAtOtherServers) {
   EXPECT_EQ(read(4), "*3 message news it is out ");
 }
 
+TEST(RedisService, CountsTheSubscribersOfAllServers) {
+  Servers servers(3);
+  const int leader = servers.leader(), second = (leader + 1) % 3, third = (leader + 2) % 3;
+  Client asker(servers.redis_port(leader));
+  Wire by_name(servers.redis_port(second)), by_pattern(servers.redis_port(third));
+  by_name.send("SUBSCRIBE deploy\r\n");
+  by_name.read_until(":1\r\n");
+  by_pattern.send("PSUBSCRIBE dep*\r\n");
+  by_pattern.read_until(":1\r\n");
+  EXPECT_EQ(asker.call("PUBSUB NUMSUB deploy"), "*2");
+  EXPECT_EQ(asker.next(), "deploy");
+  EXPECT_EQ(asker.next(), ":1");
+  EXPECT_EQ(asker.call("PUBSUB CHANNELS de*"), "*1");
+  EXPECT_EQ(asker.next(), "deploy");
+  EXPECT_EQ(asker.call("PUBSUB NUMPAT"), ":1");
+  EXPECT_EQ(asker.call("PUBLISH deploy now"), ":2");
+  servers.kill(second);
+  EXPECT_THAT(asker.call("PUBSUB NUMSUB deploy"), StartsWith("-ERR cannot count the subscribers of server"));
+  EXPECT_EQ(asker.call("PUBLISH deploy now"), ":1");
+}
+
+TEST(RedisService, SharesScriptsAmongServers) {
+  Client first(three().redis_port(0)), second(three().redis_port(1));
+  for (auto* client : {&first, &second}) ASSERT_EQ(client->call("PUBSUB NUMPAT"), ":0");
+  const auto digest = first.call("SCRIPT LOAD \"return 76\"");
+  EXPECT_EQ(second.call("EVALSHA " + digest + " 0"), ":76");
+  EXPECT_EQ(second.call("SCRIPT FLUSH"), "+OK");
+  EXPECT_THAT(first.call("EVALSHA " + digest + " 0"), StartsWith("-NOSCRIPT"));
+}
+
+TEST(RedisService, LetsNoScriptChangeTheLibrariesOfALaterOne) {
+  const Servers servers;
+  Client client(servers.redis_port());
+  for (const char* change : {"getmetatable('').__index.len = nil", "getmetatable('').__index = {}",
+                             "select(2, pairs(string)).len = nil", "select(2, pairs(_G)).string = {}",
+                             "setfenv(0, {})", "table.insert(string, 'x')"}) {
+    client.call(std::string("EVAL \"") + change + "\" 0");
+    EXPECT_EQ(client.call(std::string("EVAL \"return string.len('a') + ('b'):len() + #string --") + change +
+                          "\" 0"),
+              ":2")
+        << change;
+  }
+  EXPECT_EQ(client.call("EVAL \"for k in pairs(string) do if k == 'len' then return 1 end end\" 0"), ":1");
+}
+
+TEST(RedisService, LimitsTheArgumentsOfAnInlineCommand) {
+  const Servers servers;
+  std::string command = "EXISTS";
+  for (int i = 0; i < 100'000; ++i) command += " a";
+  EXPECT_THAT(Client(servers.redis_port()).call(command), HasSubstr("the limit is 100000"));
+}
+
+TEST(RedisService, NamesTheLimitOfACommandWithTooLargeValues) {
+  const Servers servers;
+  Client client(servers.redis_port());
+  std::string keys;
+  for (int i = 0; i < 80; ++i) {
+    keys += " k" + std::to_string(i);
+    ASSERT_EQ(client.call("SETRANGE k" + std::to_string(i) + " 500000 x"), ":500001");
+  }
+  EXPECT_THAT(client.call("EXISTS" + keys), AllOf(StartsWith("-OOM"), HasSubstr("32 MiB")));
+}
+
 TEST(RedisService, KeepsNumberedDatabasesApart) {
   Client first(three().redis_port(0)), second(three().redis_port(1)), subscriber(three().redis_port(2));
   EXPECT_EQ(second.call("SELECT 1"), "+OK");

@@ -5,7 +5,7 @@
 #include <string>
 #include <vector>
 
-namespace redis {
+namespace base {
 
 // An allocator's header and rounding.
 inline constexpr std::size_t kAllocationOverheadBytes = 16;
@@ -23,4 +23,4 @@ inline std::size_t heap_bytes(const std::vector<std::string>& texts) {
   return bytes;
 }
 
-}  // namespace redis
+}  // namespace base

@@ -1,0 +1,168 @@
+#include "core/redis/peer_ports.hpp"
+
+#include <algorithm>
+#include <utility>
+
+#include "core/redis/command_calls.hpp"
+#include "core/redis/flush.hpp"
+#include "core/redis/protocol/pattern.hpp"
+#include "core/redis/shared.hpp"
+
+namespace redis {
+namespace {
+
+constexpr std::chrono::milliseconds kBriefTimeout{250};
+constexpr std::chrono::seconds kFullTimeout{3};
+constexpr std::size_t kRequestsPerAccount = 8;
+constexpr std::size_t kDigestsMax = 256, kDigestBytes = 40;
+// A reply has no further script after this many bytes.
+constexpr std::size_t kScriptBytesMax = 256u << 10;
+
+void add_counts(std::map<std::string, std::uint64_t>& sum, const std::map<std::string, std::uint64_t>& more) {
+  for (const auto& [name, count] : more) sum[name] += count;
+}
+
+std::string reason_of(const client::Finished& finished) {
+  const auto* refused = reply_as<lock::Refused>(finished);
+  return refused ? refused->text() : "it does not reply";
+}
+
+}  // namespace
+
+void PeerPorts::Request::add(const Arguments& command, const ScriptCache& scripts, bool is_administrator) {
+  if (command.size() < 2) return;
+  const auto name = to_upper(command.front());
+  const auto add_digest = [&](const std::string& digest) {
+    if (digest.size() == kDigestBytes && question.digests.size() < kDigestsMax && !scripts.find(digest))
+      question.digests.push_back(digest);
+  };
+  if (name == "PUBLISH" && command[1].size() <= lock::kKeyBytesMax) question.channels.push_back(command[1]);
+  if (name.starts_with("EVALSHA")) add_digest(command[1]);
+  if (name != "SCRIPT" && name != "PUBSUB") return;
+  const auto subcommand = subcommand_of(command);
+  if (name == "SCRIPT") {
+    if (subcommand == "EXISTS") std::for_each(command.begin() + 2, command.end(), add_digest);
+    if (subcommand == "FLUSH" && !check_flush({command.begin() + 1, command.end()}))
+      (is_administrator ? question.flushes_all_scripts : question.flushes_own_scripts) = true;
+    return;
+  }
+  needs_all |= subcommand == "NUMSUB" || subcommand == "NUMPAT" || subcommand == "CHANNELS";
+  if (subcommand == "NUMSUB")
+    question.channels.insert(question.channels.end(), command.begin() + 2, command.end());
+  if (subcommand == "NUMPAT") question.selects_patterns = true;
+  if (subcommand == "CHANNELS")
+    question.prefixes.emplace_back(command.size() > 2 ? literal_prefix(command[2]) : "");
+}
+
+bool PeerPorts::Request::is_empty() const {
+  return question == lock::AskRedisPort{question.account};
+}
+
+struct PeerPorts::Round {
+  std::weak_ptr<Request> request;
+  std::string account;
+  Answer answer = {};
+  std::size_t missing = 0;  // replies
+};
+
+PeerPorts::PeerPorts(client::EventLoop& loop, const Monitor& monitor, std::string own_address,
+                     OpenDriver open_driver)
+    : loop_(loop),
+      monitor_(monitor),
+      own_address_(std::move(own_address)),
+      open_driver_(std::move(open_driver)) {}
+
+client::Driver& PeerPorts::driver_of(const std::string& member) {
+  auto& driver = drivers_[member];
+  if (driver) return *driver;
+  client::Config config;
+  config.endpoints = {member};
+  config.seed = loop_.random_seed();
+  config.first_reply_timeout = config.reply_timeout;
+  config.backoff_max = kBriefTimeout;
+  return *(driver = open_driver_(std::move(config)));
+}
+
+void PeerPorts::ask(const std::shared_ptr<Request>& request) {
+  if (!request->needs_all && monitor_.live_ports().empty()) return request->done({});
+  lanes_[request->question.account].waiting.push_back(request);
+  start_waiting(request->question.account);
+}
+
+void PeerPorts::start_waiting(const std::string& account) {
+  auto& lane = lanes_.at(account);
+  while (lane.running < kRequestsPerAccount && !lane.waiting.empty()) {
+    const auto request = lane.waiting.front().lock();
+    lane.waiting.pop_front();
+    if (!request) continue;
+    ++lane.running;
+    const auto round = std::make_shared<Round>(Round{request, account});
+    request->needs_all ? find_members(round) : ask_members(round, monitor_.live_ports());
+  }
+  if (lane.running == 0) lanes_.erase(account);
+}
+
+// After a linearizable read, this server knows every member that may have confirmed a subscription.
+void PeerPorts::find_members(const std::shared_ptr<Round>& round) {
+  const auto fail = [this, round] {
+    round->answer.failure = "this server cannot confirm the members of the cluster";
+    finish(*round);
+  };
+  const auto on_health = [this, round, fail](const client::Finished& finished) {
+    const auto* health = reply_as<lock::Health>(finished);
+    if (!health) return fail();
+    auto members = health->members;
+    std::erase_if(members, [&](const std::string& member) {
+      return health->members.size() == 1 || monitor_.is_self(member);
+    });
+    ask_members(round, members);
+  };
+  driver_of(own_address_)
+      .begin(lock::Query(lock::GetSettings{}), kFullTimeout,
+             [this, on_health, fail](const client::Finished& read) {
+               if (!reply_as<lock::Settings>(read)) return fail();
+               driver_of(own_address_).begin(lock::Query(lock::GetHealth{}), kFullTimeout, on_health);
+             });
+}
+
+void PeerPorts::ask_members(const std::shared_ptr<Round>& round, const std::vector<std::string>& members) {
+  const auto request = round->request.lock();
+  if (!request || members.empty()) return loop_.post(lifeline_.guard([this, round] { finish(*round); }));
+  round->missing = members.size();
+  for (const auto& member : members) {
+    const auto on_finished = [this, round, member](const client::Finished& finished) {
+      auto& [sum, failure] = round->answer;
+      if (const auto* state = reply_as<lock::RedisPortState>(finished)) {
+        add_counts(sum.channels, state->channels);
+        add_counts(sum.patterns, state->patterns);
+        sum.scripts.insert(sum.scripts.end(), state->scripts.begin(), state->scripts.end());
+        sum.is_cut |= state->is_cut;
+      } else {
+        failure = "cannot count the subscribers of server " + member + ": " + reason_of(finished);
+      }
+      if (--round->missing == 0) finish(*round);
+    };
+    driver_of(member).begin(lock::Admin(request->question),
+                            request->needs_all ? base::Duration(kFullTimeout) : kBriefTimeout, on_finished);
+  }
+}
+
+void PeerPorts::finish(Round& round) {
+  --lanes_.at(round.account).running;
+  start_waiting(round.account);
+  if (const auto request = round.request.lock()) request->done(std::move(round.answer));
+}
+
+lock::RedisPortState answer_peer(Shared& shared, const lock::AskRedisPort& question) {
+  auto state = shared.subscribers.select(question);
+  std::size_t bytes = 0;
+  for (const auto& digest : question.digests) {
+    if (const auto* source = bytes < kScriptBytesMax ? shared.scripts.find(digest) : nullptr)
+      bytes += state.scripts.emplace_back(*source).size();
+  }
+  if (question.flushes_own_scripts) shared.scripts.flush(question.account);
+  if (question.flushes_all_scripts) shared.scripts = {};
+  return state;
+}
+
+}  // namespace redis

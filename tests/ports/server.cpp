@@ -1,0 +1,118 @@
+#include "tests/ports/server.hpp"
+
+#include <fstream>
+#include <iterator>
+#include <stdexcept>
+#include <unistd.h>
+
+#include "tests/ports/tls_client.hpp"
+
+namespace ports_test {
+namespace {
+
+void lockctl(std::vector<std::string> arguments) {
+  lockd_test::Program program(std::move(arguments), {{"LOCKCTL_CONFIG", "none"}},
+                              LOCKD_BINARY_DIR "/lockctl");
+  if (program.exit_code() != 0) throw std::runtime_error("lockctl has failed: " + program.output());
+}
+
+std::string read_file(const std::string& path) {
+  std::ifstream file(path);
+  return {std::istreambuf_iterator<char>(file), {}};
+}
+
+void run(TlsClient& client, const std::vector<std::string>& command) {
+  const auto reply = client.call_redis(redis_command(command));
+  if (reply.starts_with('-')) throw std::runtime_error(command.front() + " has failed: " + reply);
+}
+
+void call(TlsClient& client, const std::string& request) {
+  const auto response = client.call_http(request);
+  if (!response.starts_with("HTTP/1.1 200")) throw std::runtime_error("a request has failed: " + response);
+}
+
+}  // namespace
+
+// The ports lie below the range of ephemeral ones.
+Server::Server()
+    : directory_(std::filesystem::temp_directory_path() / ("exhaust." + std::to_string(::getpid()))),
+      first_port_(26'000 + ::getpid() % 1'000 * 3) {
+  std::filesystem::create_directory(directory_);
+  std::filesystem::current_path(directory_);
+  lockctl({"cert", "ca"});
+  lockctl({"cert", "server", "127.0.0.1"});
+  for (const char* account : {"admin", "red", "blue"}) lockctl({"cert", "client", account});
+  const auto address = [&](Port which) { return "127.0.0.1:" + std::to_string(port(which)); };
+  const auto native = address(Port::native);
+  const auto command = "ulimit -c 0 -d 1048576; echo $$ >pid; echo started; exec " LOCKD_BINARY_DIR
+                       "/lockd --data data --listen " +
+                       native + " --bootstrap " + native + " --http " + address(Port::http) + " --redis " +
+                       address(Port::redis) +
+                       " --cert 127.0.0.1.crt --key 127.0.0.1.key --ca ca.crt >log 2>&1";
+  program_.emplace(std::vector<std::string>{"-c", command}, std::map<std::string, std::string>{},
+                   "/bin/bash");
+  program_->says("started");
+  process_ = "/proc/" + std::to_string(std::stoi(read_file("pid")));
+  const auto allow = [&](std::vector<std::string> rule) {
+    rule.insert(rule.begin(), {"--endpoints", native, "--ca", "ca.crt", "--cert", "admin.crt", "--key",
+                               "admin.key", "access", "allow"});
+    lockctl(std::move(rule));
+  };
+  allow({"admin", "to", "administer"});
+  for (const std::string team : {"red", "blue"})
+    allow({team, "to", "lock,write,break", team + "/", "kv:" + team + "/", "kv:__message__/" + team + "/"});
+}
+
+Server::~Server() {
+  program_.reset();
+  std::filesystem::remove_all(directory_);
+}
+
+void Server::fill() const {
+  TlsClient redis(port(Port::redis), "red"), http(port(Port::http), "red");
+  // JSON needs six bytes for each of these characters.
+  const std::string large(kLargeBytes, '\1');
+  for (std::size_t i = 0; i < kLargeKeys; ++i) run(redis, {"SET", "red/big/" + std::to_string(i), large});
+  for (int i = 0; i < 2'000; ++i)
+    run(redis, {"SET", "red/long/" + std::string(980, 'a') + std::to_string(i), ""});
+  run(redis, {"SET", "red/first/s", large});
+  std::vector<std::string> command(90'002);
+  command[1] = "red/first/l";
+  command[0] = "RPUSH";
+  for (int i = 0; i < 5; ++i) run(redis, command);
+  command.resize(2);
+  for (int i = 0; i < 60'000; ++i) command.push_back(std::to_string(i / 2));
+  for (const auto& [name, key] : {std::pair("HSET", "h"), {"SADD", "e"}, {"ZADD", "z"}}) {
+    command[0] = name;
+    command[1] = std::string("red/first/") + key;
+    run(redis, command);
+  }
+  std::string record = R"({"state": "done", "value": ")";
+  for (int i = 0; i < 30'000; ++i) record += "\\u0001";
+  record += R"("})";
+  for (int i = 0; i < 700; ++i)
+    call(http, http_request("PUT", "/v1/records/red/records/" + std::to_string(i), record));
+  call(http, http_request("POST", "/v1/locks/red/held?lease=24h"));
+  call(http, http_request("PATCH", "/v1/pools/red/pool", R"({"action": "add", "members": ["red/member"]})"));
+}
+
+void Server::restore_keys() const {
+  TlsClient redis(port(Port::redis), "admin");
+  for (const std::string key : {"s", "l", "h", "e", "z"})
+    run(redis, {"COPY", "red/first/" + key, "red/" + key, "REPLACE"});
+}
+
+std::size_t Server::take_peak_memory() const {
+  constexpr std::string_view kField = "VmHWM:";
+  const auto status = read_file(process_ + "/status");
+  const auto at = status.find(kField);
+  if (at == std::string::npos) throw std::runtime_error("the server has ended");
+  std::ofstream(process_ + "/clear_refs") << "5";
+  return std::stoul(status.substr(at + kField.size())) >> 10;
+}
+
+std::string Server::log() const {
+  return read_file(directory_ / "log");
+}
+
+}  // namespace ports_test

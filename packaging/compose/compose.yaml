@@ -12,7 +12,8 @@ x-server: &server
   <<: *container
   restart: unless-stopped
   healthcheck:
-    test: [CMD, wget, -q, -O, /dev/null, "http://127.0.0.1:7180/ready"]
+    # BusyBox would use the proxy of the Docker client even for an address in no_proxy.
+    test: [CMD, wget, -Y, "off", -q, -O, /dev/null, "http://127.0.0.1:7180/ready"]
     interval: 2s
     timeout: 3s
     start_period: 1m

@@ -1,7 +1,8 @@
 // The grants of this job. Each use of the action has a directory in RUNNER_TEMP, which the runner empties
 // between jobs. lockctl writes its grant there, so the post step finds it even if the main step was killed.
-import {mkdtempSync, openSync, readFileSync, readdirSync, writeFileSync} from "node:fs";
+import {chownSync, mkdtempSync, openSync, readFileSync, readdirSync, statSync, writeFileSync} from "node:fs";
 import {objectsIn} from "./lockctl.mjs";
+import {renewersOf} from "./renewers.mjs";
 import {runnerVariable} from "./runner.mjs";
 
 const kPrefix = "lockd-action-";
@@ -17,7 +18,14 @@ function readObject(path) {
 
 /** @param {Client} client @param {string[]} names @returns {{directory: string, descriptor: number}} */
 export function createGrantFile(client, names) {
-  const directory = mkdtempSync(`${runnerVariable("RUNNER_TEMP")}/${kPrefix}`);
+  const temporary = runnerVariable("RUNNER_TEMP");
+  const directory = mkdtempSync(`${temporary}/${kPrefix}`);
+  try {
+    // A container job runs as root. If it dies, the runner must be able to delete the directory.
+    chownSync(directory, statSync(temporary).uid, statSync(temporary).gid);
+  } catch {
+    // This user is not root.
+  }
   writeFileSync(`${directory}/request.json`, JSON.stringify({client, names}));
   return {directory, descriptor: openSync(`${directory}/grant.json`, "w")};
 }
@@ -30,14 +38,17 @@ export function readGrant(directory) {
 }
 
 /**
- * Returns the grant with which this job already holds one of the names.
+ * Returns the grant with which this job already holds one of the names. The directory of a dead job has no
+ * renewer in this one.
  * @param {Client} client @param {string[]} names
  */
 export function findGrant({cluster}, names) {
   const temporary = runnerVariable("RUNNER_TEMP");
   return readdirSync(temporary)
     .filter((entry) => entry.startsWith(kPrefix))
-    .map((entry) => readGrant(`${temporary}/${entry}`))
+    .map((entry) => `${temporary}/${entry}`)
+    .filter((directory) => renewersOf(directory).length > 0)
+    .map(readGrant)
     .find((grant) => grant && JSON.stringify(grant.client.cluster) === JSON.stringify(cluster) &&
       grant.names.some((name) => names.includes(name)));
 }

@@ -73,10 +73,11 @@ export function objectsIn(text) {
  * Starts lockctl with JSON output, and logs its notices as they arrive.
  * @param {Client} client @param {string[]} args
  * @param {number | "pipe"} stdout is a file descriptor if the output must outlive this process.
+ * @param {Record<string, string>} variables are added to its environment.
  */
-export function startLockctl(client, args, stdout = "pipe") {
+export function startLockctl(client, args, stdout = "pipe", variables = {}) {
   const child = spawn(client.program, ["--output=json", ...args],
-    {env: environmentOf(client), stdio: ["ignore", stdout, "pipe"]});
+    {env: {...environmentOf(client), ...variables}, stdio: ["ignore", stdout, "pipe"]});
   let output = "";
   let lastNotice = "";
   /** @type {string[]} */

@@ -1,7 +1,8 @@
 // The main step acquires the lock. lockctl leaves a process that renews the lease while the job runs.
 import {createGrantFile, findGrant, readGrant} from "./grants.mjs";
 import {clientOfInputs, maskSecrets, startLockctl} from "./lockctl.mjs";
-import {identify, jobProcess} from "./processes.mjs";
+import {ownProcess, statusOf} from "./processes.mjs";
+import {kUseVariable, startMonitor} from "./renewers.mjs";
 import {requestArguments, requestedNames} from "./request.mjs";
 import {log, runStep, saveState, setOutput} from "./runner.mjs";
 
@@ -16,12 +17,15 @@ runStep(async () => {
 
   const {directory, descriptor} = createGrantFile(client, requestedNames());
   saveState("directory", directory);
-  const {child, result} =
-    startLockctl(client, ["--verbose", "acquire", `--while-pid=${jobProcess()}`, ...request], descriptor);
+  saveState("since", ownProcess().started);
+  const {child, result} = startLockctl(client,
+    ["--verbose", "acquire", `--while-pid=${startMonitor(directory)}`, ...request], descriptor,
+    {[kUseVariable]: directory});
   // The runner signals only this process when the job is canceled. lockctl then leaves the wait queue.
   let isCanceled = false;
   for (const event of ["SIGINT", "SIGTERM", "exit"]) process.on(event, () => isCanceled = child.kill());
-  if (child.pid) saveState("waiter", identify(child.pid));
+  const waiter = child.pid && statusOf(child.pid);
+  if (waiter) saveState("waiter", waiter);
 
   const {code, problem} = await result;
   const grant = readGrant(directory);

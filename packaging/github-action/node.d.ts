@@ -1,10 +1,13 @@
 // The parts of Node.js that the action uses, so that the type check needs no package.
 
 declare const process: {
+  argv: string[];
   env: Record<string, string | undefined>;
+  execPath: string;
   exitCode?: number;
+  pid: number;
   platform: string;
-  ppid: number;
+  title: string;
   kill(pid: number, signal: string): void;
   on(event: string, listener: () => void): void;
 };
@@ -19,11 +22,13 @@ declare module "node:child_process" {
     stdout: Readable | null;
     stderr: Readable;
     kill(): boolean;
+    unref(): void;
     on(event: "error", listener: (error: Error & {code: string}) => void): this;
     on(event: "close", listener: (code: number | null, signal: string | null) => void): this;
   }
   function spawn(program: string, args: string[],
-    options: {env: typeof process.env, stdio: ["ignore", number | "pipe", "pipe"]}): ChildProcess;
+    options: {env: typeof process.env, stdio: "ignore" | ["ignore", number | "pipe", "pipe"], detached?: boolean}):
+    ChildProcess;
 }
 
 declare module "node:crypto" {
@@ -32,12 +37,15 @@ declare module "node:crypto" {
 
 declare module "node:fs" {
   function appendFileSync(path: string, text: string): void;
+  function chownSync(path: string, uid: number, gid: number): void;
   function existsSync(path: string): boolean;
   function mkdtempSync(prefix: string): string;
   function openSync(path: string, flags: "w"): number;
   function readFileSync(path: string, encoding: "utf8"): string;
   function readdirSync(path: string): string[];
+  function readlinkSync(path: string): string;
   function rmSync(path: string, options: {recursive: boolean, force: boolean}): void;
+  function statSync(path: string): {uid: number, gid: number};
   function writeFileSync(path: string, text: string): void;
 }
 
@@ -48,4 +56,8 @@ declare module "node:readline" {
 
 declare module "node:timers/promises" {
   function setTimeout(ms: number): Promise<void>;
+}
+
+declare module "node:url" {
+  function fileURLToPath(url: URL): string;
 }

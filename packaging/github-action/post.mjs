@@ -1,8 +1,11 @@
-// The post step releases the lock, and fails the job if the lock was not held until now.
+// The post step stops what still runs under the lock, and releases it. It fails the job if the lock was not held
+// until then.
 import {rmSync} from "node:fs";
 import {readGrant} from "./grants.mjs";
+import {stopLeftovers} from "./leftovers.mjs";
 import {objectsIn, startLockctl} from "./lockctl.mjs";
 import {stop} from "./processes.mjs";
+import {killRenewers} from "./renewers.mjs";
 import {log, runStep, savedState, warn} from "./runner.mjs";
 
 // lockctl needs this long to leave the wait queue only if no server replies.
@@ -31,6 +34,27 @@ async function problemOf(grant) {
     "check what the job changed, because another client may have had the lock meanwhile";
 }
 
+/** @param {ProcessStatus[]} processes */
+function listOf(processes) {
+  const shown = processes.slice(0, 10).map(({name, pid}) => `${name} (${pid})`).join(", ");
+  return processes.length > 10 ? `${shown} and ${processes.length - 10} more` : shown;
+}
+
+/** @param {Grant} grant @param {boolean} wasUsed is true if later steps have run under the lock. */
+async function release(grant, wasUsed) {
+  const title = grant.names.join(",");
+  const since = savedState("since");
+  const remaining = wasUsed && since !== null ?
+    await stopLeftovers(since, (found) => log(`stopping ${listOf(found)} before ${title} is released`)) : [];
+  const problem = wasUsed ? await problemOf(grant) : "";
+  // A broken lock is released too, because it stays blocked until its holder confirms that it has stopped.
+  const released = remaining.length > 0 ? {code: null, problem: `cannot stop ${listOf(remaining)}`} :
+    await runOn("release", grant);
+  if (problem) throw new Error(problem);
+  if (released.code === 0) log(`released ${title}`);
+  else warn(`cannot release ${title}, which is free when its lease expires: ${released.problem}`);
+}
+
 runStep(async () => {
   const directory = savedState("directory");
   if (!directory) return;
@@ -40,13 +64,9 @@ runStep(async () => {
   const used = savedState("grant");
   const grant = used ?? readGrant(directory);
   rmSync(directory, {recursive: true, force: true});
-  if (!grant) return;
-
-  const problem = used ? await problemOf(used) : "";
-  // A broken lock is released too, because it stays blocked until its holder confirms that it has stopped.
-  const released = await runOn("release", grant);
-  if (problem) throw new Error(problem);
-  const title = grant.names.join(",");
-  if (released.code === 0) log(`released ${title}`);
-  else warn(`cannot release ${title}, which is free when its lease expires: ${released.problem}`);
+  try {
+    if (grant) await release(grant, used !== null);
+  } finally {
+    killRenewers(directory);
+  }
 });

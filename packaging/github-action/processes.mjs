@@ -1,5 +1,5 @@
 // Finds and stops processes through /proc.
-import {readFileSync} from "node:fs";
+import {readFileSync, readdirSync, readlinkSync} from "node:fs";
 import {setTimeout} from "node:timers/promises";
 
 // GitHub's runner starts one worker for each job. act runs workflows on a developer's machine.
@@ -7,9 +7,9 @@ const kRunners = ["Runner.Worker", "act"];
 
 /**
  * Returns null if the process has exited. That includes zombies, which a job's container never reaps.
- * @param {number} pid
+ * @param {number} pid @returns {ProcessStatus | null}
  */
-function statusOf(pid) {
+export function statusOf(pid) {
   let stat;
   try {
     stat = readFileSync(`/proc/${pid}/stat`, "utf8");
@@ -18,41 +18,86 @@ function statusOf(pid) {
   }
   const end = stat.lastIndexOf(")");
   const fields = stat.slice(end + 2).split(" ");
-  if (fields[0] === "Z") return null;
-  return {name: stat.slice(stat.indexOf("(") + 1, end), parent: Number(fields[1]), started: fields[19]};
+  // The first thread of a process can exit before the others.
+  if (fields[0] === "Z" && Number(fields[17]) <= 1) return null;
+  const name = stat.slice(stat.indexOf("(") + 1, end);
+  return {pid, name, parent: Number(fields[1]), started: Number(fields[19])};
+}
+
+/** @returns {ProcessStatus[]} */
+export function allProcesses() {
+  return readdirSync("/proc").filter((entry) => /^\d+$/.test(entry))
+    .flatMap((pid) => statusOf(Number(pid)) ?? []);
+}
+
+/** @param {ProcessStatus} child @returns {ProcessStatus[]} its parent first */
+export function ancestorsOf(child) {
+  const parent = statusOf(child.parent);
+  return parent ? [parent, ...ancestorsOf(parent)] : [];
+}
+
+/** @returns {ProcessStatus} */
+export function ownProcess() {
+  const own = statusOf(process.pid);
+  if (!own) throw new Error("cannot read /proc; mount it in the job's container");
+  return own;
 }
 
 /**
- * Returns a process that lives at least as long as the job: the runner, or else the first process of the
- * container. Any other ancestor may be a wrapper that exits with this step.
+ * Returns the value that a variable had when the process started, "" if it had none, and null if this user may
+ * not read it.
+ * @param {ProcessId} target @param {string} name
  */
-export function jobProcess() {
-  for (let pid = process.ppid, status; (status = statusOf(pid)); pid = status.parent)
-    if (kRunners.includes(status.name)) return pid;
-  return 1;
+export function variableOf({pid}, name) {
+  try {
+    const entries = readFileSync(`/proc/${pid}/environ`, "utf8").split("\0");
+    return entries.find((entry) => entry.startsWith(`${name}=`))?.slice(name.length + 1) ?? "";
+  } catch {
+    return null;
+  }
 }
 
-/** @param {number} pid @returns {ProcessId} */
-export function identify(pid) {
-  return {pid, started: statusOf(pid)?.started ?? ""};
+/** Returns true if the process is known to have other mounts than this one. @param {ProcessId} target */
+export function isInOtherContainer({pid}) {
+  try {
+    return readlinkSync(`/proc/${pid}/ns/mnt`) !== readlinkSync("/proc/self/ns/mnt");
+  } catch {
+    return false;
+  }
+}
+
+/** Returns the runner's process for this job, which a step in a container cannot see. */
+export function findRunner() {
+  return ancestorsOf(ownProcess()).find(({name}) => kRunners.includes(name));
+}
+
+/** @param {ProcessId} target */
+export function isRunning({pid, started}) {
+  return statusOf(pid)?.started === started;
+}
+
+/** @param {ProcessId} target @param {string} signal */
+export function send(target, signal) {
+  try {
+    if (isRunning(target)) process.kill(target.pid, signal);
+  } catch {
+    // The process has just exited, or belongs to another user.
+  }
+}
+
+/** Returns false if the time ends first. @param {() => boolean} condition @param {number} ms */
+export async function waitUntil(condition, ms) {
+  for (const until = performance.now() + ms; !condition(); await setTimeout(50))
+    if (performance.now() >= until) return false;
+  return true;
 }
 
 /**
  * Sends SIGTERM and waits until the process has exited. Sends SIGKILL after `graceMs`.
  * @param {ProcessId} target @param {number} graceMs
  */
-export async function stop({pid, started}, graceMs) {
-  const isRunning = () => statusOf(pid)?.started === started;
-  /** @param {string} signal */
-  const send = (signal) => {
-    try {
-      if (isRunning()) process.kill(pid, signal);
-    } catch {
-      // The process has just exited.
-    }
-  };
-  send("SIGTERM");
-  for (const until = performance.now() + graceMs; isRunning() && performance.now() < until;)
-    await setTimeout(20);
-  send("SIGKILL");
+export async function stop(target, graceMs) {
+  send(target, "SIGTERM");
+  await waitUntil(() => !isRunning(target), graceMs);
+  send(target, "SIGKILL");
 }

@@ -14,12 +14,18 @@ interface Grant {
 /** The start time distinguishes a process from a later one with the same PID. */
 interface ProcessId {
   pid: number;
-  started: string;
+  started: number;
+}
+
+interface ProcessStatus extends ProcessId {
+  name: string;
+  parent: number;
 }
 
 /** What the main step leaves for the post step. It contains no credentials. */
 interface State {
   directory: string;
+  since: number;  // the start time of the main step
   waiter: ProcessId;
   grant: Grant;
 }

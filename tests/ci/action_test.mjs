@@ -120,7 +120,7 @@ describe("The action", {concurrency: 3, timeout: 240_000}, () => {
     await server.assertFree("late");
   });
 
-  it("releases the lock when the runner dies", async () => {
+  it("lets the lease expire when the runner dies", async () => {
     const worker = `${newDirectory()}/Runner.Worker`;
     symlinkSync("/bin/sh", worker);
     // The inner shell is a wrapper that exits with the step.
@@ -130,7 +130,49 @@ describe("The action", {concurrency: 3, timeout: 240_000}, () => {
     await isRenewed("orphaned", 3000);
     step.child.kill("SIGKILL");
     await until("the lock is free", async () => !await holderOf("orphaned"));
-    assert.equal((await server.json("audit", "orphaned"))[0].what, "released");
+    assert.match(JSON.stringify((await server.json("audit", "orphaned"))[0]), /expired/);
+  });
+
+  it("stops what the job has started under the lock before it releases, and nothing else", async () => {
+    const job = newJob();
+    const isRunning = ({child}) => child.exitCode === null && child.signalCode === null;
+    const service = await job.run("echo started; while :; do sleep 0.1 || exit; done");
+    const outer = await succeeds(job.use({name: "outer"}));
+    const step = await succeeds(job.use({name: "stopped"}));
+    const others = [await newJob().run(), await job.run(undefined, {RUNNER_TRACKING_ID: ""})];
+    const deploy = await job.run(
+      "trap 'echo cleaning up; read line; exit' TERM; echo started; while :; do sleep 0.1; done");
+    const post = step.post();
+    await deploy.shows("cleaning up");
+    assert.equal(String((await holderOf("stopped")).token), step.outputs().token);
+    deploy.child.stdin.end();
+    assert.match((await succeeds(post)).log, /stopping sh [^]*released stopped/);
+    await server.assertFree("stopped");
+    assert([service, ...others].every(isRunning));
+    await succeeds(outer.post());
+    await until("no renewer is left", () =>
+      !jobProcesses(job).some((pid) => processesWith("LOCKD_ACTION_DIRECTORY",
+        JSON.parse(outer.state().directory)).includes(pid)));
+  });
+
+  it("kills a process that ignores SIGTERM", async () => {
+    const job = newJob();
+    const step = await succeeds(job.use({name: "stubborn"}));
+    const stubborn = await job.run("trap '' TERM; echo started; exec sleep 1000");
+    await succeeds(step.post());
+    await stubborn.done;
+    await server.assertFree("stubborn");
+  });
+
+  it("ignores the grant that a dead job has left in RUNNER_TEMP", async () => {
+    const dead = newJob();
+    const held = await succeeds(dead.use({name: "inherited", ttl: "1h"}));
+    const later = () => newJob({RUNNER_TEMP: dead.env.RUNNER_TEMP});
+    await failsWithOneError(later().use({name: "inherited", wait: "0"}), /not acquired/);
+    dead.killOrphans();
+    assert(await holderOf("inherited"));
+    await server.lockctl("release", "inherited", `--token=${held.outputs().token}`);
+    await succeeds(later().use({name: "inherited", wait: "0"}));
   });
 
   it("lets the lease expire when the job's processes are killed, and reports the loss", async () => {
@@ -196,12 +238,13 @@ describe("The action", {concurrency: 3, timeout: 240_000}, () => {
       assert.equal((await server.json("audit", account))[0].account, account);
       assert.deepEqual(step.commands(), [{name: "add-mask", data: inputs[secret].trim()}]);
 
-      const [renewer] = jobProcesses(job);
-      assert.doesNotMatch(readFileSync(`/proc/${renewer}/environ`, "utf8"), /runtime-token/);
+      const renewers = jobProcesses(job);
+      assert(renewers.length > 0);
+      for (const pid of renewers) assert.doesNotMatch(readFileSync(`/proc/${pid}/environ`, "utf8"), /runtime-token/);
       const directory = JSON.parse(step.state().directory);
       const visible = [step.log.replace(/^::add-mask::.*/, ""),
         JSON.stringify([step.state(), step.outputs()]),
-        readFileSync(`/proc/${renewer}/cmdline`),
+        ...renewers.map((pid) => readFileSync(`/proc/${pid}/cmdline`)),
         ...readdirSync(directory).map((file) => readFileSync(`${directory}/${file}`)),
         (await succeeds(step.post())).log].join();
       for (const line of inputs[secret].trim().split("\n")) assert(!visible.includes(line));

@@ -71,6 +71,14 @@ export class Job {
     return Object.assign(main, {post: () => this.#step("post", inputs, main.state())});
   }
 
+  // Starts a `run` step that stays behind, and returns when it has printed "started".
+  async run(script = "echo started; exec sleep 1000", env = {}) {
+    const [program, ...args] = [...this.wrapper, "sh", "-c", script];
+    const step = start(program, args, {env: {...this.env, ...env}, cwd: this.workspace});
+    await step.shows("started");
+    return step;
+  }
+
   // The runner does this after the last post step.
   killOrphans() {
     signalAll("RUNNER_TRACKING_ID", this.env.RUNNER_TRACKING_ID, "SIGKILL");

@@ -1,6 +1,6 @@
 // Runs the examples of docs/ci.md as they are written. Start it with systems.sh.
 import assert from "node:assert/strict";
-import {cpSync, existsSync, mkdirSync, readFileSync, writeFileSync} from "node:fs";
+import {cpSync, existsSync, mkdirSync, readFileSync, renameSync, writeFileSync} from "node:fs";
 import {createRequire} from "node:module";
 import {dirname} from "node:path";
 import {afterEach, beforeEach, describe, it} from "node:test";
@@ -61,8 +61,9 @@ const systems = {
   },
 
   // The wrapper and the signal are those of shells/bash.go and helpers/process in GitLab Runner.
-  async "GitLab CI"(name) {
+  async "GitLab CI"(name, prepare = () => {}) {
     const {directory, finish} = newRepository();
+    prepare({directory});
     const jobs = yaml.load(readFileSync(`${directory}/.gitlab-ci.yml`, "utf8"));
     const {before_script = [], script, variables} = {...jobs[jobs[name].extends], ...jobs[name]};
     const lines = [...before_script, ...script];
@@ -77,8 +78,9 @@ const systems = {
     return Object.assign(run, {finish, link, cancel: () => process.kill(-run.child.pid, "SIGTERM")});
   },
 
-  async "Jenkins"(name) {
+  async "Jenkins"(name, prepare = () => {}) {
     const {directory, finish} = newRepository();
+    prepare({directory});
     // The Jenkinsfile has the stages of both jobs.
     for (const other of name === "test" ? ["migrate", "deploy"] : ["test"]) finish(other);
     const link = "https://jenkins.example/job/shop/7/";
@@ -169,12 +171,34 @@ describe("The examples", {timeout: 600_000}, () => {
       // act sends SIGKILL at once.
       if (system !== "GitHub Actions under act") {
         await job.shows("./migrate.sh is stopping");
-        if (system === "GitLab CI") assert.equal((await holderOf("production"))?.token, job.holder.token);
+        assert.equal((await holderOf("production"))?.token, job.holder.token);
         job.finish("migrate");
       }
       assert.doesNotMatch((await job.done).log, /deploy.sh has started/);
-      await server.assertFree("production");
+      await until("the lock is released", async () => !await holderOf("production"));
+      assert.equal((await server.json("audit", "production"))[0].what, "released");
     });
+
+    // act kills all processes of a step at once.
+    if (system !== "GitHub Actions under act") {
+      it(`of ${system} keep the lock while a child of a canceled command cleans up`, async () => {
+        const job = await startJob("deploy", ({directory}) => {
+          renameSync(`${directory}/migrate.sh`, `${directory}/child.sh`);
+          writeFileSync(`${directory}/migrate.sh`, "#!/bin/sh\n./child.sh\nexit\n", {mode: 0o755});
+        });
+        await job.shows("./child.sh has started");
+        const {token, held_for_ms} = await holderOf("production");
+        job.cancel();
+        await job.shows("./child.sh is stopping");
+        await until("the hold has lasted for three more seconds", async () => {
+          const holder = await holderOf("production");
+          assert.equal(holder?.token, token);
+          return holder.held_for_ms > held_for_ms + 3000;
+        });
+        job.finish("migrate");
+        await until("the lock is released", async () => !await holderOf("production"));
+      });
+    }
 
     it(`of ${system} leave the queue when canceled`, async () => {
       const token = await server.lockctl("acquire", "--ttl=1h", "production");
@@ -187,22 +211,37 @@ describe("The examples", {timeout: 600_000}, () => {
     });
   }
 
-  // As in Docker, the first process reaps no orphans, and a step has no parent and receives no signal.
+  it("let the lease expire if a command of another user cannot be stopped", async () => {
+    const job = new Job(server.env, ["setpriv", "--bounding-set=-all", "--inh-caps=-all"]);
+    const step = await succeeds(job.use({name: "foreign", ttl: "2s"}));
+    await new Job(job.env).run(`setpriv --reuid=65534 sh -c 'echo started; exec sleep 1000' &
+      exec setpriv --bounding-set=-all sleep 1000`);
+    assert.match((await succeeds(step.post())).log, /::warning::.*cannot stop sleep/);
+    await until("the lease expires", async () => !await holderOf("foreign"));
+    assert.match(JSON.stringify((await server.json("audit", "foreign"))[0]), /expired/);
+  });
+
+  // As in Docker, the first process reaps no orphans, and a step has no parent, no tracking id and no signal.
   it("work in a container job", async () => {
     const container = start("unshare", ["--pid", "--fork", "--mount-proc", "sh", "-c",
       "echo started; exec tail -f /dev/null"]);
     await container.shows("started");
     const {pid} = container.child;
     const first = Number(readFileSync(`/proc/${pid}/task/${pid}/children`, "utf8"));
-    const newJob = () => new Job(server.env, ["nsenter", `--target=${first}`, "--pid", "--mount"]);
+    const newJob = () => new Job({...server.env, RUNNER_TRACKING_ID: undefined},
+      ["nsenter", `--target=${first}`, "--pid", "--mount"]);
 
+    const service = await newJob().run();
     const holding = await succeeds(newJob().use({name: "contained", ttl: "2s"}));
+    const canceled = await newJob().run();
     await until("the hold outlasts its lease", async () => (await holderOf("contained")).held_for_ms > 3000);
     const waiting = newJob().use({name: "contained"});
     await waiting.shows("waiting for contained");
     waiting.child.kill("SIGKILL");
     await succeeds(waiting.post());
-    await succeeds(holding.post());
+    assert.match((await succeeds(holding.post())).log, /stopping sleep/);
+    await canceled.done;
+    assert.equal(service.child.exitCode, null);
     await server.assertFree("contained");
 
     await succeeds(newJob().use({name: "contained", ttl: "2s"}));

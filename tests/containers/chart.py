@@ -2,6 +2,7 @@
 import json
 import re
 import shlex
+import shutil
 import time
 from pathlib import Path
 
@@ -81,8 +82,12 @@ def run_examples(release):
 
 
 def back_up(release):
-    directory = release.node.volume("lockd-backups") / "lockd"
     release.run_cronjob("lockd-backup", "backup-a")
+    [directory] = (release.node.volume("lockd-backups") / "lockd").iterdir()
+    # Earlier releases filed a backup without its cluster.
+    [first] = directory.iterdir()
+    shutil.copy(first, directory.parent / "20030101T000000Z.backup")
+    (directory.parent / "20030101T000000Z.backup").chmod(0o644)
     for name in ("20010101T000000Z.backup", "20020101T000000Z.backup", "mine.backup.txt"):
         (directory / name).touch()
     release.run_cronjob("lockd-backup", "backup-b")
@@ -173,6 +178,17 @@ def scale(release, load):
         assert min(release.settle(5)[3:]) > max(five)
         output_of(release.helm("rollback", "lockd"))
         assert release.settle(3) == ids
+    with load.during("scaling from 5 to 3 while the two surplus pods are Pending"):
+        release.upgrade("replicas=5")
+        release.settle(5)
+        surplus = [release.pod(3), release.pod(4)]
+        release.node.unschedulable = {pod.name for pod in surplus}
+        release.kubectl("delete", "pod", "--wait=false", *release.node.unschedulable)
+        until("the surplus pods have ended", lambda: not any(pod.is_alive() for pod in surplus))
+        refused(release.try_upgrade("replicas=3,tls.adminSecretName=app-tls"), "lockd-scale-down")
+        release.upgrade("replicas=3,tls.adminSecretName=lockd-admin-tls")
+        assert release.settle(3) == ids
+        release.kubectl("delete", "pvc", "data-lockd-3", "data-lockd-4")
     assert release.servers() == pods, "scaling has restarted a server"
 
 
@@ -208,15 +224,62 @@ def lose_majority(release, app):
     return load
 
 
-def restart_from(release, job):
-    """Runs an example Job without its grace period, and returns the new cluster's first token."""
+def create_job(release, job, backup=""):
+    """Creates an example Job without its grace period."""
     manifest = (EXAMPLES / f"{job}-job.yaml").read_text()
-    manifest = manifest.replace("--yes", "--yes, --grant-after=now")
-    release.kubectl("create", "-f", "-", stdin=manifest.replace("--listen", "--grant-after=now --listen"))
+    manifest = manifest.replace("--yes", "--yes, --grant-after=now").replace('value: ""', f'value: "{backup}"')
+    release.kubectl("apply", "-f", "-", stdin=manifest.replace("--listen", "--grant-after=now --listen"))
+
+
+def restart_from(release, job, backup=""):
+    """Runs an example Job, and returns the new cluster's first token."""
+    create_job(release, job, backup)
     release.finish_job(f"lockd-{job}")
     release.scale(3)
     release.settle(3)
     return int(release.admin.run("acquire", "-w", "10s", job))
+
+
+def lose_everything(release, app):
+    def delete_volumes():
+        release.scale(0)
+        release.kubectl("delete", "pvc", "--selector=app.kubernetes.io/instance=lockd")
+
+    directory = release.node.volume("lockd-backups") / "lockd"
+    good = sorted(directory.glob("*/*.backup"))
+    release.scale(0)
+    release.kubectl("delete", "pvc", *(f"data-lockd-{number}" for number in range(3)))
+    release.scale(3)
+    release.settle(3)
+    for name in "cdef":
+        release.run_cronjob("lockd-backup", f"backup-{name}")
+    assert good and all(file.exists() for file in good), "the empty cluster has deleted backups"
+    delete_volumes()
+    create_job(release, "restore")
+    assert "set BACKUP to a file" in release.finish_job("lockd-restore", succeeds=False)
+    restart_from(release, "restore", "20030101T000000Z.backup")
+    assert int(app.run("kv", "get", "counter")) > 0
+    passed("after a total loss, the old backups are kept, and the example Job asks which one to restore")
+
+
+def repair_installation(release, values):
+    """Installs a wrong image, and follows the notes of the upgrade that corrects it."""
+    release.install(f"{values},image.tag=typo")
+    until("the pods exist", lambda: len(release.servers()) == 3)
+    notes = output_of(release.try_upgrade("image.tag="))
+    [command] = re.findall(r"kubectl delete pod .*", notes)
+    assert command.split()[-1] in (SOURCE / "docs/containers.md").read_text()
+    run(*command.split())
+    release.settle(3)
+    passed("the command in the chart's notes repairs an installation with a wrong image")
+
+
+def test_repair(node):
+    print("The chart after a failed installation")
+    release = Release(node)
+    release.admin = release.client()
+    repair_installation(release, "tls.insecure=true")
+    output_of(release.helm("uninstall", "lockd"))
 
 
 def test_faults(node):
@@ -246,6 +309,7 @@ def test_faults(node):
     assert restart_from(release, "restore") > recovered
     assert int(app.run("kv", "get", "counter")) > 0
     passed("the example Job restores the newest backup")
+    lose_everything(release, app)
     output_of(release.helm("uninstall", "lockd"))
 
 

@@ -44,7 +44,8 @@ class Project:
                 self.hosts[name],
                 service.get("entrypoint"),
                 service.get("command") or (),
-                service["environment"],
+                # Docker adds these if its client has a proxy.
+                service["environment"] | {"http_proxy": "http://127.0.0.1:9", "no_proxy": "127.0.0.1"},
                 [self._volume(volume) for volume in service["volumes"]],
                 service["image"],
             ).start()

@@ -10,7 +10,7 @@ from control_plane import ControlPlane
 from node import Node
 from runtime import Runtime
 
-PARTS = ["manifests", "compose", "chart", "growth"]
+PARTS = ["manifests", "compose", "chart", "growth", "repair"]
 
 
 def main(directory, archive, *parts):
@@ -40,6 +40,8 @@ def main(directory, archive, *parts):
             chart.test_faults(Node(api, runtime, "faults"))
         if "growth" in parts:
             chart.test_growth(Node(api, runtime, "growth"))
+        if "repair" in parts:
+            chart.test_repair(Node(api, runtime, "repair"))
 
 
 main(*sys.argv[1:])

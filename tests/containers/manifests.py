@@ -1,6 +1,9 @@
 """Validates the chart and the examples with kube-apiserver, and checks that wrong values are refused."""
 import itertools
+import json
 import re
+import shutil
+from pathlib import Path
 
 from common import CHART, EXAMPLES, SOURCE, attempt, output_of, passed, refused, run
 
@@ -78,6 +81,21 @@ def validate(documents):
     )
 
 
+def check_dependency():
+    parent = Path("shop")
+    shutil.copytree(CHART, parent / "charts/lockd")
+    dependency = {"name": "lockd", "version": "*", "condition": "lockd.enabled"}
+    chart = {"apiVersion": "v2", "name": "shop", "version": "1.0.0", "dependencies": [dependency]}
+    (parent / "Chart.yaml").write_text(json.dumps(chart))
+    values = {"enabled": True, "image": {"repository": "lockd"}, "tls": {"insecure": True}, "replicas": 5}
+    (parent / "values.yaml").write_text(json.dumps({"lockd": values, "global": {"stage": "test"}}))
+    text = run("helm", "template", "shop", parent, "--namespace=manifests")
+    assert "shop-lockd-4.shop-lockd-peers" in text
+    output_of(validate([text]))
+    assert "StatefulSet" not in run("helm", "template", "shop", parent, "--set=lockd.enabled=false")
+    passed("the chart works as a conditional dependency")
+
+
 def test(api):
     print("Manifests")
     api.create_namespace("manifests")
@@ -102,3 +120,4 @@ def test(api):
     for release in ("x" * 40, "1st", "a.b"):
         refused(render(release, "tls.insecure=true"), "choose a release name")
     passed("wrong values are refused")
+    check_dependency()

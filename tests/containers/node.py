@@ -29,6 +29,7 @@ class Node:
         self.domain = f"{namespace}.svc.cluster.local"
         self.search = f"{self.domain} svc.cluster.local cluster.local"
         self.pods = {}  # by name
+        self.unschedulable = set()  # the names of pods that stay Pending
         self.next_addresses = {}  # by pod name; any other pod gets an address that was never used
         threading.Thread(target=self._watch, daemon=True).start()
 
@@ -155,6 +156,9 @@ class Pod(threading.Thread):
     def _run_containers(self):
         """Returns the pod's last phase."""
         self.volumes = {}
+        has_image = self.spec["containers"][0]["image"] in self.node.runtime.roots
+        while self.name in self.node.unschedulable or not has_image:
+            self._pause()
         for volume in self.spec.get("volumes", []):
             while not (directory := self._prepare(volume)):
                 self._pause(0.3)

@@ -85,8 +85,8 @@ class Release:
         self.kubectl("scale", "statefulset", "lockd", f"--replicas={replicas}")
         until(f"there are {replicas} pods", lambda: len(self.servers()) == replicas)
 
-    def finish_job(self, name):
-        """Waits for a job to succeed, deletes it, and returns its output."""
+    def finish_job(self, name, succeeds=True):
+        """Waits for a job to end, deletes it, and returns its output."""
 
         def outcome():
             job = self.node.api.call("GET", f"/apis/batch/v1/namespaces/{self.node.namespace}/jobs/{name}")
@@ -94,7 +94,7 @@ class Release:
 
         succeeded = until(f"the job {name} has ended", outcome) == {"succeeded"}
         output = "".join(log.read_text() for log in Path("logs").glob(f"{name}-?????.log"))
-        assert succeeded, f"the job {name} failed:\n{output}"
+        assert succeeded == succeeds, f"the job {name} has not ended as expected:\n{output}"
         self.kubectl("delete", "job", name, "--cascade=foreground")
         return output
 

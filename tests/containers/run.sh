@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # Tests the image, the Compose file and the Helm chart. README.md describes how.
 #
-#   tests/containers/run.sh ARCHIVE [PART...]     the parts are manifests, compose, chart and growth
+#   tests/containers/run.sh ARCHIVE [PART...]     the parts are manifests, compose, chart, growth and repair
 #
 # Exit status: 0 passed, 1 failed, 69 a program is missing, 77 skipped because this user may not run containers.
 set -euo pipefail

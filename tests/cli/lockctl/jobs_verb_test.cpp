@@ -243,15 +243,18 @@ TEST_F(JobsVerb, TheNotificationRecipePostsEachFailure) {
 
 TEST_F(JobsVerb, TheBackupRecipeKeepsTheNewestBackups) {
   install_recipe("backup.sh");
-  out("mkdir store && touch store/other store/lockd-200{1,2,3}0101T000000Z.backup");
+  out("lockctl backup first && mkdir -p store/lost && touch store/lost/lockd-20000101T000000Z.backup");
+  const auto own = "store/" + out(R"(lockd check first | awk '$1 == "cluster" { printf "%s", $2 }')");
+  out("mkdir " + own + " && touch " + own + "/{other,lockd-200{1,2,3}0101T000000Z.backup}");
   out("for machine in 1 2; do lockctl once --every year cron/backup -- ./backup.sh store 2 || exit; done");
-  EXPECT_THAT(out("LC_ALL=C ls store"),
+  EXPECT_THAT(out("LC_ALL=C ls " + own),
               testing::MatchesRegex("lockd-20030101T000000Z.backup\nlockd-[0-9TZ]+.backup\nother\n"));
-  EXPECT_THAT(out("lockd check $(ls store/lockd-* | tail -n 1)"), HasSubstr("intact"));
+  EXPECT_THAT(out("lockd check $(ls " + own + "/lockd-* | tail -n 1)"), HasSubstr("intact"));
+  EXPECT_EQ(out("ls store/lost"), "lockd-20000101T000000Z.backup\n") << "the backup of another cluster";
   // A backup that fails deletes nothing.
   EXPECT_NE(shell("lockctl once --every year cron/failing -- env LOCKD_TIMEOUT=x ./backup.sh store 1").code,
             0);
-  EXPECT_EQ(out("ls store | wc -l"), "3\n");
+  EXPECT_EQ(out("ls " + own + " | wc -l"), "3\n");
   EXPECT_THAT(shell("lockctl jobs --failed").out, HasSubstr("cron/failing"));
 }
 

@@ -1,9 +1,13 @@
-# Writes a backup to /backups and verifies it. Then deletes all but the newest $KEEP backups of this cluster.
+# Writes a backup to /backups/$NAME/CLUSTER_ID and verifies it. Then deletes all but the newest $KEEP backups there.
+# A cluster that is founded after the loss of all volumes has a new id, so it deletes none of the lost one's.
 set -eu
-directory=/backups/$NAME
-mkdir -p "$directory"
-cd "$directory"
+mkdir -p "/backups/$NAME"
+cd "/backups/$NAME"
 lockctl backup --replace --timeout 1m unverified
-lockd check unverified
-mv unverified "$(date -u +%Y%m%dT%H%M%SZ).backup"
+report=$(lockd check unverified)
+echo "$report"
+cluster=$(echo "$report" | sed -n 's/^cluster  *\([0-9a-f]*\).*/\1/p')
+mkdir -p "${cluster:?lockd check has not named the cluster}"
+cd "$cluster"
+mv ../unverified "$(date -u +%Y%m%dT%H%M%SZ).backup"
 printf '%s\n' [0-9]*T[0-9]*Z.backup | sort -r | tail -n "+$((KEEP + 1))" | xargs -r rm

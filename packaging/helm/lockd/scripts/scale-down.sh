@@ -1,32 +1,40 @@
-# Removes the members whose pods are about to be deleted: those numbered $REPLICAS or higher.
-# A pod's host name is $NAME-NUMBER.$DOMAIN. A failure stops the upgrade before any pod is deleted.
+# Removes the members numbered $REPLICAS or higher, whether or not their pods run. A pod's host name is
+# $NAME-NUMBER.$DOMAIN. $INSTALLED_MEMBERS is the list of the release before this upgrade, if there is one.
+# A failure stops the upgrade before any pod is deleted.
 set -eu
 
-# Succeeds unless DNS confirms that there is no surplus pod. A cluster has at most nine.
-may_have_surplus_pods() {
-  for number in $(seq "$REPLICAS" 8); do
-    nslookup -type=a "$NAME-$number.$DOMAIN." 2>&1 | grep -q NXDOMAIN || return 0
-  done
-  return 1
+# Prints the lines of its input that have the address of a surplus pod. A cluster has at most nine pods.
+with_surplus() {
+  [ "$REPLICAS" -le 8 ] && grep -F "$(seq "$REPLICAS" 8 | sed "s/.*/$NAME-&.$DOMAIN:7101/")"
 }
 
 # Other upgrades must work without a majority and without credentials, because they may be the repair.
-if ! may_have_surplus_pods; then
-  echo "no pod is to be deleted"
-  exit
-fi
+is_scaling_down=yes
+[ -z "${INSTALLED_MEMBERS:-}" ] || echo "$INSTALLED_MEMBERS" | with_surplus >/dev/null || is_scaling_down=
 
 refuse() {
-  echo "cannot lower replicas to $REPLICAS: $1" >&2
-  exit 1
+  echo "cannot remove the members numbered $REPLICAS or higher: $1" >&2
+  [ -z "$is_scaling_down" ] || exit 1
+  echo "the upgrade continues, because it deletes no pod" >&2
+  exit 0
 }
+
+# Any server reports the members that it knows, without a majority and without a permission.
+health=$(lockctl health --output json --timeout 3s --endpoints "${INSTALLED_MEMBERS:-$LOCKD_ENDPOINTS}" \
+  2>/dev/null) || true
+if ! echo "$health" | grep -o '"members":[^]]*' | with_surplus >/dev/null; then
+  # An installation that has never formed a cluster has no members.
+  waiting=$(echo "$health" | grep -c '"role":"waiting"') || true
+  reachable=$(echo "$health" | grep -c '"reachable":true') || true
+  if [ -z "$is_scaling_down" ] || [ -z "${INSTALLED_MEMBERS:-}" ] ||
+    { [ "$waiting" = "$reachable" ] && [ "$waiting" -ge "$REPLICAS" ]; }; then
+    echo "no member is to be removed"
+    exit
+  fi
+fi
 
 members=$(lockctl members --output json) ||
   refuse "cannot list the members; this needs a majority, and with TLS an administrator's certificate"
-ids=
-for number in $(seq "$REPLICAS" 8); do
-  address=$NAME-$number.$DOMAIN:7101
-  ids=$ids$(echo "$members" | grep -F "\"address\":\"$address\"" | sed 's/.*"id":\([0-9]*\).*/ \1/')
-done
+ids=$(echo "$members" | with_surplus | sed 's/.*"id":\([0-9]*\).*/\1/' | xargs)
 # shellcheck disable=SC2086
-[ -z "$ids" ] || lockctl members remove --wait 1m $ids || refuse "the members$ids were not removed"
+[ -z "$ids" ] || lockctl members remove --wait 1m $ids || refuse "the members $ids were not removed"

@@ -26,6 +26,9 @@ spec:
             - {name: DOMAIN, value: {{ include "lockd.domain" . }}}
             - {name: REPLICAS, value: {{ quote .Values.replicas }}}
             - {name: LOCKD_ENDPOINTS, value: {{ include "lockd.members" . | quote }}}
+            # Helm changes the ConfigMap only after this hook.
+            - name: INSTALLED_MEMBERS
+              valueFrom: {configMapKeyRef: {name: {{ include "lockd.name" . }}, key: members, optional: true}}
       {{- if $secret }}
             {{- include "lockd.tlsEnv" . | nindent 12 }}
           volumeMounts:

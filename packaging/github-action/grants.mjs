@@ -2,6 +2,7 @@
 // between jobs. lockctl writes its grant there, so the post step finds it even if the main step was killed.
 import {chownSync, mkdtempSync, openSync, readFileSync, readdirSync, statSync, writeFileSync} from "node:fs";
 import {objectsIn} from "./lockctl.mjs";
+import {ownProcess, trackingIdOf} from "./processes.mjs";
 import {renewersOf} from "./renewers.mjs";
 import {runnerVariable} from "./runner.mjs";
 
@@ -44,10 +45,12 @@ export function readGrant(directory) {
  */
 export function findGrant({cluster}, names) {
   const temporary = runnerVariable("RUNNER_TEMP");
+  const id = trackingIdOf(ownProcess());
+  const mayBeOfJob = (/** @type {ProcessId} */ renewer) => !id || [id, ""].includes(trackingIdOf(renewer));
   return readdirSync(temporary)
     .filter((entry) => entry.startsWith(kPrefix))
     .map((entry) => `${temporary}/${entry}`)
-    .filter((directory) => renewersOf(directory).length > 0)
+    .filter((directory) => renewersOf(directory).some(mayBeOfJob))
     .map(readGrant)
     .find((grant) => grant && JSON.stringify(grant.client.cluster) === JSON.stringify(cluster) &&
       grant.names.some((name) => names.includes(name)));

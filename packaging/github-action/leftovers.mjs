@@ -1,31 +1,35 @@
 // Stops what the job's steps have left running under the lock. The runner would do so only after the post steps.
+import {readFileSync, readdirSync, writeFileSync} from "node:fs";
 import {allProcesses, ancestorsOf, findRunner, isInOtherContainer, isRunning, ownProcess, send, variableOf,
   waitUntil} from "./processes.mjs";
 import {kUseVariable} from "./renewers.mjs";
+import {runnerVariable, warn} from "./runner.mjs";
+
+/** @typedef {{id: string, since: number}} Job has the tracking id and the start time of the main step. */
 
 // `lockctl run` gives the processes that its command has left behind the same time.
 const kTermMs = 10_000;
 const kKillMs = 5_000;
+const kSurvivorsPrefix = "lockd-survivors-";
 
 /**
  * Returns a test for the processes that the runner kills at the end of the job. On the machine, those have the
  * job's tracking id. A job's container does not get the id, and is removed with all its processes.
- * @param {ProcessStatus[]} step is this process and its ancestors.
+ * @param {string} id @param {ProcessStatus[]} step is this process and its ancestors.
  * @returns {(each: ProcessStatus) => boolean}
  */
-function jobTest(step) {
-  const id = process.env.RUNNER_TRACKING_ID;
+function jobTest(id, step) {
   if (id) return (each) => variableOf(each, "RUNNER_TRACKING_ID") === id;
   // The step enters the container from outside, directly or through a shell.
   const isEntered = step.length <= 3 && step.every(({pid}) => pid !== 1) && step[step.length - 1].parent === 0;
   return isEntered && !findRunner() ? (each) => each.pid !== 1 && !isInOtherContainer(each) : () => false;
 }
 
-/** @param {number} since is in the unit of a start time. @returns {ProcessStatus[]} */
-function findLeftovers(since) {
+/** @param {Job} job @returns {ProcessStatus[]} */
+function findLeftovers({id, since}) {
   const own = ownProcess();
   const step = [own, ...ancestorsOf(own)];
-  const isOfJob = jobTest(step);
+  const isOfJob = jobTest(id, step);
   const isOfStep = (/** @type {ProcessId} */ {pid}) => step.some((each) => each.pid === pid);
   // A service that was started before the lock may have started workers since.
   const isOlderService = (/** @type {ProcessStatus} */ each) =>
@@ -35,31 +39,57 @@ function findLeftovers(since) {
 }
 
 /**
- * Returns the commands of other users, as under `sudo`, that these processes have started.
+ * Returns the commands that these processes have started and whose tracking id is unknown: those of other users,
+ * as under `sudo`, and those that have cleared their environment.
  * @param {ProcessStatus[]} leftovers
  */
-function findForeignCommands(leftovers) {
+function findUnmarkedCommands(leftovers) {
   const pids = new Set(leftovers.map(({pid}) => pid));
-  return allProcesses().filter((each) => !pids.has(each.pid) && variableOf(each, kUseVariable) === null &&
-    ancestorsOf(each).some(({pid}) => pids.has(pid)));
+  return allProcesses().filter((each) => !pids.has(each.pid) && variableOf(each, "RUNNER_TRACKING_ID") === null &&
+    !variableOf(each, kUseVariable) && ancestorsOf(each).some(({pid}) => pids.has(pid)));
 }
 
 /**
- * @param {number} since @param {(processes: ProcessStatus[]) => void} onFound is called if there are any.
+ * Returns what the post steps of the job's other locks could not stop. Nothing else links those processes to the
+ * job any more.
+ * @param {Job} job @returns {ProcessStatus[]}
+ */
+function earlierSurvivors({since}) {
+  const temporary = runnerVariable("RUNNER_TEMP");
+  const read = (/** @type {string} */ file) => {
+    try {
+      return JSON.parse(readFileSync(`${temporary}/${file}`, "utf8"));
+    } catch {
+      // A dead job has left this file.
+      return [];
+    }
+  };
+  return readdirSync(temporary).filter((file) => file.startsWith(kSurvivorsPrefix)).flatMap(read)
+    .filter((each) => each.started >= since && isRunning(each));
+}
+
+/**
+ * @param {Job} job @param {(processes: ProcessStatus[]) => void} onFound is called if there are any.
  * @returns {Promise<ProcessStatus[]>} the processes that are still running
  */
-export async function stopLeftovers(since, onFound) {
-  const first = findLeftovers(since);
-  if (first.length === 0) return [];
+export async function stopLeftovers(job, onFound) {
+  if (!job.id && process.env.RUNNER_TRACKING_ID !== undefined)
+    warn("cannot find the job's processes, because the workflow has replaced RUNNER_TRACKING_ID; set it for " +
+      "single steps only");
+  const first = findLeftovers(job);
+  if (first.length === 0) return earlierSurvivors(job);
   onFound(first);
-  const foreign = findForeignCommands(first);
-  const remaining = () => [...findLeftovers(since), ...foreign.filter(isRunning)];
+  const unmarked = findUnmarkedCommands(first);
+  const remaining = () => [...findLeftovers(job), ...unmarked.filter(isRunning)];
   // What a process starts in order to clean up gets no SIGTERM.
   for (const each of first) send(each, "SIGTERM");
-  if (await waitUntil(() => remaining().length === 0, kTermMs)) return [];
+  if (await waitUntil(() => remaining().length === 0, kTermMs)) return earlierSurvivors(job);
   await waitUntil(() => {
-    for (const each of findLeftovers(since)) send(each, "SIGKILL");
+    for (const each of findLeftovers(job)) send(each, "SIGKILL");
     return remaining().length === 0;
   }, kKillMs);
-  return remaining();
+  const survivors = [...remaining(), ...earlierSurvivors(job)];
+  const {pid, started} = ownProcess();
+  writeFileSync(`${runnerVariable("RUNNER_TEMP")}/${kSurvivorsPrefix}${pid}-${started}`, JSON.stringify(survivors));
+  return survivors;
 }

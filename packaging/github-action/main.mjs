@@ -1,7 +1,7 @@
 // The main step acquires the lock. lockctl leaves a process that renews the lease while the job runs.
 import {createGrantFile, findGrant, readGrant} from "./grants.mjs";
 import {clientOfInputs, maskSecrets, startLockctl} from "./lockctl.mjs";
-import {ownProcess, statusOf} from "./processes.mjs";
+import {ownProcess, statusOf, trackingIdOf} from "./processes.mjs";
 import {kUseVariable, startMonitor} from "./renewers.mjs";
 import {requestArguments, requestedNames} from "./request.mjs";
 import {log, runStep, saveState, setOutput} from "./runner.mjs";
@@ -17,7 +17,7 @@ runStep(async () => {
 
   const {directory, descriptor} = createGrantFile(client, requestedNames());
   saveState("directory", directory);
-  saveState("since", ownProcess().started);
+  saveState("job", {id: trackingIdOf(ownProcess()), since: ownProcess().started});
   const {child, result} = startLockctl(client,
     ["--verbose", "acquire", `--while-pid=${startMonitor(directory)}`, ...request], descriptor,
     {[kUseVariable]: directory});

@@ -43,9 +43,9 @@ function listOf(processes) {
 /** @param {Grant} grant @param {boolean} wasUsed is true if later steps have run under the lock. */
 async function release(grant, wasUsed) {
   const title = grant.names.join(",");
-  const since = savedState("since");
-  const remaining = wasUsed && since !== null ?
-    await stopLeftovers(since, (found) => log(`stopping ${listOf(found)} before ${title} is released`)) : [];
+  const job = savedState("job");
+  const remaining = wasUsed && job !== null ?
+    await stopLeftovers(job, (found) => log(`stopping ${listOf(found)} before ${title} is released`)) : [];
   const problem = wasUsed ? await problemOf(grant) : "";
   // A broken lock is released too, because it stays blocked until its holder confirms that it has stopped.
   const released = remaining.length > 0 ? {code: null, problem: `cannot stop ${listOf(remaining)}`} :

@@ -44,17 +44,27 @@ export function ownProcess() {
 }
 
 /**
- * Returns the value that a variable had when the process started, "" if it had none, and null if this user may
- * not read it.
+ * Returns the value that a variable had when the process started, or null if it had none or this user may not
+ * read it.
  * @param {ProcessId} target @param {string} name
  */
 export function variableOf({pid}, name) {
   try {
     const entries = readFileSync(`/proc/${pid}/environ`, "utf8").split("\0");
-    return entries.find((entry) => entry.startsWith(`${name}=`))?.slice(name.length + 1) ?? "";
+    return entries.find((entry) => entry.startsWith(`${name}=`))?.slice(name.length + 1) ?? null;
   } catch {
     return null;
   }
+}
+
+/**
+ * Returns the id with which the runner has marked the process as one of a job, or "". A workflow may replace it
+ * with a constant, which identifies no job.
+ * @param {ProcessId} target
+ */
+export function trackingIdOf(target) {
+  const id = variableOf(target, "RUNNER_TRACKING_ID");
+  return id?.startsWith("github_") ? id : "";
 }
 
 /** Returns true if the process is known to have other mounts than this one. @param {ProcessId} target */

@@ -1,23 +1,18 @@
 // The processes that one use of the action leaves running: those of lockctl that renew the lease, and the
-// monitor of the runner. Each has the directory of that use in a variable.
+// monitor of the runner.
 import {spawn} from "node:child_process";
 import {fileURLToPath} from "node:url";
 import {allProcesses, findRunner, isInOtherContainer, send, variableOf} from "./processes.mjs";
 
+// The renewers have the directory of their use in this variable, and the monitor has "monitor".
 export const kUseVariable = "LOCKD_ACTION_DIRECTORY";
 
-/** @param {string} directory @returns {ProcessStatus[]} those that belong to this job */
+/** @param {string} directory @returns {ProcessStatus[]} */
 export function renewersOf(directory) {
-  return allProcesses().filter((each) => each.pid !== process.pid &&
-    variableOf(each, kUseVariable) === directory && !isInOtherContainer(each) &&
-    variableOf(each, "RUNNER_TRACKING_ID") === (process.env.RUNNER_TRACKING_ID ?? ""));
+  return allProcesses().filter((each) => variableOf(each, kUseVariable) === directory && !isInOtherContainer(each));
 }
 
-/**
- * Ends the renewals without a release, so that the lease expires. The monitor is the oldest and goes last,
- * because lockctl releases the lock when the process that it watches has ended.
- * @param {string} directory
- */
+/** Ends the renewals without a release, so that the lease expires. @param {string} directory */
 export function killRenewers(directory) {
   const newestFirst = renewersOf(directory).sort((a, b) => b.started - a.started || b.pid - a.pid);
   for (const each of newestFirst) send(each, "SIGKILL");
@@ -31,12 +26,12 @@ export function killRenewers(directory) {
 export function startMonitor(directory) {
   const runner = findRunner();
   if (!runner) return 1;
-  // Without this variable, the monitor is spared when the runner kills the job's processes. Its death would
+  // Without a tracking id, the monitor is spared when the runner kills the job's processes. Its death would
   // release the lock while others of them still run.
-  const {RUNNER_TRACKING_ID: trackingId = "", LD_LIBRARY_PATH} = process.env;
+  const {LD_LIBRARY_PATH} = process.env;
   const monitor = spawn(process.execPath,
-    [fileURLToPath(new URL("monitor.mjs", import.meta.url)), JSON.stringify({runner, trackingId})],
-    {env: {LD_LIBRARY_PATH, [kUseVariable]: directory}, stdio: "ignore", detached: true});
+    [fileURLToPath(new URL("monitor.mjs", import.meta.url)), JSON.stringify({runner, directory})],
+    {env: {LD_LIBRARY_PATH, [kUseVariable]: "monitor"}, stdio: "ignore", detached: true});
   monitor.unref();
   if (!monitor.pid) throw new Error(`cannot start ${process.execPath}`);
   return monitor.pid;

@@ -164,6 +164,35 @@ describe("The action", {concurrency: 3, timeout: 240_000}, () => {
     await server.assertFree("stubborn");
   });
 
+  it("keeps all its locks while a command without the job's id runs", async () => {
+    const job = newJob();
+    const outer = await succeeds(job.use({name: "unmarked/outer", ttl: "1h"}));
+    const inner = await succeeds(job.use({name: "unmarked/inner", ttl: "1h"}));
+    const shell = await job.run(`env -i sh -c 'echo "$$ started"; exec sleep 100'; exit`);
+    for (const step of [inner, outer]) assert.match((await succeeds(step.post())).log, /cannot stop sleep/);
+    process.kill(Number.parseInt(shell.log), "SIGKILL");
+    assert(await holderOf("unmarked/outer"));
+  });
+
+  it("does not take a constant for the id of a job", async () => {
+    const [job, other] = [newJob({RUNNER_TRACKING_ID: "0"}), newJob({RUNNER_TRACKING_ID: "0"})];
+    const step = await succeeds(job.use({name: "constant"}));
+    const neighbor = await other.run();
+    assert.match((await succeeds(step.post())).log, /has replaced RUNNER_TRACKING_ID/);
+    assert(neighbor.child.kill(), "the other job's process has ended");
+  });
+
+  it("keeps the job's id when a later step clears it", async () => {
+    const job = newJob();
+    const outer = await succeeds(job.use({name: "cleared"}));
+    const leftover = await job.run();
+    job.env.RUNNER_TRACKING_ID = "";
+    await succeeds((await succeeds(job.use({name: "cleared", wait: "0"}))).post());
+    await succeeds(outer.post());
+    await leftover.done;
+    await server.assertFree("cleared");
+  });
+
   it("ignores the grant that a dead job has left in RUNNER_TEMP", async () => {
     const dead = newJob();
     const held = await succeeds(dead.use({name: "inherited", ttl: "1h"}));

@@ -19,18 +19,14 @@ refuse() {
   exit 0
 }
 
-# Any server reports the members that it knows, without a majority and without a permission.
+# Any server reports the members that it knows, without a majority and without a permission. That is not enough
+# for deleting pods: a server that knows no members may have lost its volume.
 health=$(lockctl health --output json --timeout 3s --endpoints "${INSTALLED_MEMBERS:-$LOCKD_ENDPOINTS}" \
   2>/dev/null) || true
-if ! echo "$health" | grep -o '"members":[^]]*' | with_surplus >/dev/null; then
-  # An installation that has never formed a cluster has no members.
-  waiting=$(echo "$health" | grep -c '"role":"waiting"') || true
-  reachable=$(echo "$health" | grep -c '"reachable":true') || true
-  if [ -z "$is_scaling_down" ] || [ -z "${INSTALLED_MEMBERS:-}" ] ||
-    { [ "$waiting" = "$reachable" ] && [ "$waiting" -ge "$REPLICAS" ]; }; then
-    echo "no member is to be removed"
-    exit
-  fi
+if ! echo "$health" | grep -o '"members":[^]]*' | with_surplus >/dev/null &&
+  { [ -z "$is_scaling_down" ] || [ -z "${INSTALLED_MEMBERS:-}" ]; }; then
+  echo "no member is to be removed"
+  exit
 fi
 
 members=$(lockctl members --output json) ||

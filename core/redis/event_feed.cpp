@@ -1,5 +1,6 @@
 #include "core/redis/event_feed.hpp"
 
+#include <algorithm>
 #include <utility>
 
 #include "core/redis/command_calls.hpp"
@@ -51,8 +52,10 @@ void EventFeed::start() {
 
 void EventFeed::on_reply(const lock::Reply& reply) {
   if (const auto* changes = base::get_if<lock::Changes>(&reply)) {
+    for (const auto& [account, subscribers] : subscribers_.accounts())
+      cursors_.try_emplace(account, first_number_ + backlog_.size());
     for (const auto& change : changes->changes) backlog_bytes_ += memory_of(backlog_.emplace_back(change));
-    if (backlog_bytes_ > kBacklogBytesMax) return report_gap(missed_messages());
+    if (backlog_bytes_ > kBacklogBytesMax) trim_backlog();
     if (!is_delivery_posted_) deliver_backlog();
   } else if (std::exchange(state_, State::running) == State::running) {
     report_gap(missed_messages());
@@ -62,18 +65,43 @@ void EventFeed::on_reply(const lock::Reply& reply) {
 }
 
 void EventFeed::deliver_backlog() {
-  for (std::size_t steps = 0; !backlog_.empty() && steps < kStepsPerPart; backlog_.pop_front()) {
-    backlog_bytes_ -= memory_of(backlog_.front());
-    steps += subscribers_.deliver(backlog_.front());
+  const auto accounts = subscribers_.accounts();
+  const auto end = first_number_ + backlog_.size();
+  std::erase_if(cursors_, [&](const auto& cursor) { return !accounts.contains(cursor.first); });
+  const auto behind =
+      std::ranges::count_if(cursors_, [&](const auto& cursor) { return cursor.second < end; });
+  const auto share = 1 + kStepsPerPart / std::max<std::size_t>(behind, 1);
+  for (auto& [account, next] : cursors_) {
+    auto& subscribers = *accounts.at(account);
+    for (std::size_t steps = 0; next < end && steps < share; ++next)
+      steps += subscribers.deliver(backlog_[next - first_number_]);
   }
+  trim_backlog();
   is_delivery_posted_ = !backlog_.empty();
   if (is_delivery_posted_) loop_.post(lifeline_.guard([this] { deliver_backlog(); }));
 }
 
+// Drops what all accounts have received. Beyond the limit, it disconnects the accounts that are furthest
+// behind.
+void EventFeed::trim_backlog() {
+  auto needed = first_number_ + backlog_.size();
+  for (const auto& [account, next] : cursors_) needed = std::min(needed, next);
+  for (; first_number_ < needed || backlog_bytes_ > kBacklogBytesMax; ++first_number_) {
+    backlog_bytes_ -= memory_of(backlog_.front());
+    backlog_.pop_front();
+  }
+  if (first_number_ == needed) return;
+  for (const auto& [account, subscribers] : subscribers_.accounts()) {
+    if (const auto at = cursors_.find(account); at != cursors_.end() && at->second < first_number_)
+      subscribers->report_gap(missed_messages());
+  }
+  std::erase_if(cursors_, [&](const auto& cursor) { return cursor.second < first_number_; });
+}
+
 void EventFeed::report_gap(const Reply& error) {
-  backlog_.clear();
-  backlog_bytes_ = 0;
-  subscribers_.report_gap(error);
+  cursors_.clear();
+  trim_backlog();
+  for (const auto& [account, subscribers] : subscribers_.accounts()) subscribers->report_gap(error);
 }
 
 void EventFeed::stop_when_unused() {

@@ -33,6 +33,7 @@ class EventFeed {
   void start();
   void on_reply(const lock::Reply& reply);
   void deliver_backlog();
+  void trim_backlog();
   void report_gap(const Reply& error);
   void stop_when_unused();
 
@@ -45,6 +46,9 @@ class EventFeed {
   std::map<std::int64_t, std::function<void()>> waiting_;
   std::deque<lock::Change> backlog_;  // It is delivered in parts, so that commands run in between.
   std::size_t backlog_bytes_ = 0;
+  std::uint64_t first_number_ = 0;  // of the backlog's first change
+  // The number of each account's next change. An account with slow patterns delays only itself.
+  std::map<std::string, std::uint64_t> cursors_;
   bool is_delivery_posted_ = false;
   base::Lifeline lifeline_;
 };

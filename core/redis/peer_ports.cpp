@@ -12,6 +12,7 @@ namespace redis {
 namespace {
 
 constexpr std::chrono::milliseconds kBriefTimeout{250};
+// This includes the time that a request waits in its lane.
 constexpr std::chrono::seconds kFullTimeout{3};
 constexpr std::size_t kRequestsPerAccount = 8;
 constexpr std::size_t kDigestsMax = 256, kDigestBytes = 40;
@@ -60,7 +61,8 @@ bool PeerPorts::Request::is_empty() const {
 
 struct PeerPorts::Round {
   std::weak_ptr<Request> request;
-  std::string account;
+  LaneId lane;
+  base::Instant deadline;
   Answer answer = {};
   std::size_t missing = 0;  // replies
 };
@@ -85,21 +87,26 @@ client::Driver& PeerPorts::driver_of(const std::string& member) {
 
 void PeerPorts::ask(const std::shared_ptr<Request>& request) {
   if (!request->needs_all && monitor_.live_ports().empty()) return request->done({});
-  lanes_[request->question.account].waiting.push_back(request);
-  start_waiting(request->question.account);
+  const LaneId id{request->question.account, request->needs_all};
+  lanes_[id].waiting.push_back(std::make_shared<Round>(Round{request, id, loop_.now() + kFullTimeout}));
+  start_waiting(id);
 }
 
-void PeerPorts::start_waiting(const std::string& account) {
-  auto& lane = lanes_.at(account);
+void PeerPorts::start_waiting(const LaneId& id) {
+  auto& lane = lanes_.at(id);
   while (lane.running < kRequestsPerAccount && !lane.waiting.empty()) {
-    const auto request = lane.waiting.front().lock();
+    const auto round = std::move(lane.waiting.front());
     lane.waiting.pop_front();
+    const auto request = round->request.lock();
     if (!request) continue;
     ++lane.running;
-    const auto round = std::make_shared<Round>(Round{request, account});
     request->needs_all ? find_members(round) : ask_members(round, monitor_.live_ports());
   }
-  if (lane.running == 0) lanes_.erase(account);
+  if (lane.running == 0) lanes_.erase(id);
+}
+
+base::Duration PeerPorts::time_left(const Round& round) const {
+  return std::max<base::Duration>(round.deadline - loop_.now(), std::chrono::milliseconds(1));
 }
 
 // After a linearizable read, this server knows every member that may have confirmed a subscription.
@@ -118,10 +125,10 @@ void PeerPorts::find_members(const std::shared_ptr<Round>& round) {
     ask_members(round, members);
   };
   driver_of(own_address_)
-      .begin(lock::Query(lock::GetSettings{}), kFullTimeout,
-             [this, on_health, fail](const client::Finished& read) {
+      .begin(lock::Query(lock::GetSettings{}), time_left(*round),
+             [this, round, on_health, fail](const client::Finished& read) {
                if (!reply_as<lock::Settings>(read)) return fail();
-               driver_of(own_address_).begin(lock::Query(lock::GetHealth{}), kFullTimeout, on_health);
+               driver_of(own_address_).begin(lock::Query(lock::GetHealth{}), time_left(*round), on_health);
              });
 }
 
@@ -142,14 +149,16 @@ void PeerPorts::ask_members(const std::shared_ptr<Round>& round, const std::vect
       }
       if (--round->missing == 0) finish(*round);
     };
-    driver_of(member).begin(lock::Admin(request->question),
-                            request->needs_all ? base::Duration(kFullTimeout) : kBriefTimeout, on_finished);
+    driver_of(member).begin(
+        lock::Admin(request->question),
+        std::min<base::Duration>(time_left(*round), request->needs_all ? kFullTimeout : kBriefTimeout),
+        on_finished);
   }
 }
 
 void PeerPorts::finish(Round& round) {
-  --lanes_.at(round.account).running;
-  start_waiting(round.account);
+  --lanes_.at(round.lane).running;
+  start_waiting(round.lane);
   if (const auto request = round.request.lock()) request->done(std::move(round.answer));
 }
 

@@ -42,16 +42,19 @@ class PeerPorts {
 
  private:
   struct Round;
-  // The requests of an account take turns, because all accounts share the connections.
+  // The requests of an account take turns, because all accounts share the connections. Those that need all
+  // servers have a lane of their own, because they wait for a server that is down.
+  using LaneId = std::pair<std::string, bool>;
   struct Lane {
     std::size_t running = 0;
-    std::deque<std::weak_ptr<Request>> waiting;
+    std::deque<std::shared_ptr<Round>> waiting;
   };
 
   client::Driver& driver_of(const std::string& member);
-  void start_waiting(const std::string& account);
+  void start_waiting(const LaneId& id);
   void find_members(const std::shared_ptr<Round>& round);
   void ask_members(const std::shared_ptr<Round>& round, const std::vector<std::string>& members);
+  base::Duration time_left(const Round& round) const;
   void finish(Round& round);
 
   client::EventLoop& loop_;
@@ -59,7 +62,7 @@ class PeerPorts {
   std::string own_address_;
   OpenDriver open_driver_;
   std::map<std::string, std::unique_ptr<client::Driver>> drivers_;  // by member address
-  std::map<std::string, Lane> lanes_;                               // by account
+  std::map<LaneId, Lane> lanes_;
   base::Lifeline lifeline_;
 };
 

@@ -11,6 +11,15 @@ namespace redis {
 namespace {
 
 constexpr lock::Millis kSessionTtl{15'000};
+// Pools keep many idle connections, and a new Lua state is cheap.
+constexpr std::chrono::seconds kLuaStateLifetime{2};
+
+// A request has the arguments and two copies of the keys among them.
+std::size_t memory_of_command(const Arguments& args) {
+  auto bytes = 3 * base::heap_bytes(args);
+  for (const auto& argument : args) bytes -= argument.size() > lock::kKeyBytesMax ? 2 * argument.size() : 0;
+  return bytes;
+}
 
 bool sets_if_absent(const std::string& name, const Arguments& args) {
   const auto is_nx = [](const std::string& argument) { return to_upper(argument) == "NX"; };
@@ -119,6 +128,7 @@ Session::Session(Context context)
       subscriptions_(
           context_.shared,
           {.id = options_.id,
+           .account = [this] { return privileges_.account(); },
            .send = [this](const Reply& reply) { context_.send(reply, options_.protocol); },
            .may_see = [this](const std::string& names) { return context_.may_see(identity_, names); },
            .disconnect =
@@ -199,9 +209,8 @@ std::size_t Session::transaction_bytes() const {
 }
 
 std::size_t Session::buffered() const {
-  // A request has the arguments and two copies of the keys among them. A blocked command keeps a second
-  // request.
-  const std::size_t command_copies = blocked_ ? 6 : 3;
+  // A blocked command keeps its arguments three more times.
+  const std::size_t command_copies = blocked_ ? 4 : 1;
   // The driver has a copy of its name. The identity and the port's gate each have a copy of the access key.
   return command_copies * command_bytes_ + transaction_bytes() + subscriptions_.bytes() +
          interpreter_.memory() + cache_.memory() + base::heap_bytes(options_.name) +
@@ -212,6 +221,16 @@ bool Session::reserve(std::size_t more) {
   if (context_.reserve(buffered() + more)) return true;
   interpreter_.release_lua_state();
   return context_.reserve(buffered() + more);
+}
+
+void Session::release_lua_state_later() {
+  if (std::exchange(is_lua_timer_running_, true)) return;
+  if (!lua_timer_) lua_timer_ = context_.shared.loop.make_timer();
+  lua_timer_->start(kLuaStateLifetime, [this] {
+    is_lua_timer_running_ = false;
+    interpreter_.release_lua_state();
+    if (!done_) reserve();
+  });
 }
 
 void Session::hang_up() {
@@ -246,6 +265,7 @@ void Session::end() {
 
 void Session::abandon() {
   stop_command();
+  lua_timer_.reset();
   driver_.reset();
   context_.shared.closing.erase(shared_from_this());
 }
@@ -267,6 +287,7 @@ void Session::finish_command() {
   peer_request_.reset();
   interpreter_.set_others({});
   reserve();
+  if (interpreter_.memory() > 0) release_lua_state_later();
   if (calls_) std::exchange(calls_, {})->abandon();
   if (options_.replies_to_skip > 0) --options_.replies_to_skip;
   if (const auto done = std::exchange(done_, {})) done();
@@ -275,7 +296,7 @@ void Session::finish_command() {
 void Session::handle(Arguments args, std::function<void()> done) {
   done_ = std::move(done);
   if (args.empty()) return finish_command();
-  command_bytes_ = base::heap_bytes(args);
+  command_bytes_ = memory_of_command(args);
   const auto name = to_upper(args.front());
   ++context_.shared.counters.commands;
   if (name.starts_with("EVAL")) ++context_.shared.counters.scripts;
@@ -488,7 +509,7 @@ void Session::discard(const Arguments&) {
 
 void Session::exec(const Arguments&) {
   if (!multi_) return respond(error("EXEC without MULTI"));
-  command_bytes_ += transaction_bytes();
+  command_bytes_ += 3 * transaction_bytes();
   auto commands = std::exchange(multi_, {}).value().take();
   Execution::Request request{.database_prefix = options_.database_prefix,
                              .watched = std::exchange(watched_, {})};

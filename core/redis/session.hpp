@@ -111,6 +111,7 @@ class Session : public std::enable_shared_from_this<Session> {
 
   Execution::Request request_for(Arguments args);
   void execute(Execution::Request request, Execution::Done done);
+  void release_lua_state_later();
   void run_now(Arguments args);
   void block(const Arguments& args, std::chrono::milliseconds timeout, const Reply& on_timeout);
 
@@ -130,6 +131,8 @@ class Session : public std::enable_shared_from_this<Session> {
   Context context_;
   ClientOptions options_;
   Interpreter interpreter_;
+  std::unique_ptr<client::Timer> lua_timer_;
+  bool is_lua_timer_running_ = false;
   std::unique_ptr<client::Driver> driver_;
   std::string driver_name_;  // the client's name when the driver was opened
   std::shared_ptr<CommandCalls> calls_;

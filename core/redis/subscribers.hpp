@@ -1,58 +1,36 @@
-// The subscribers of one server, by channel and pattern. PeerPorts fetches those of other servers.
+// The subscribers of one server, by account, and their counts. PeerPorts fetches those of other servers.
 #pragma once
 
 #include <cstdint>
 #include <map>
-#include <set>
+#include <memory>
 #include <string>
 #include <vector>
 
 #include "core/api/privileges.hpp"
 #include "core/api/reply.hpp"
+#include "core/redis/account_subscribers.hpp"
 #include "core/redis/protocol/resp.hpp"
 
 namespace redis {
 
-struct Topic {
-  bool is_pattern = false;
-  std::string name;
-  auto operator<=>(const Topic&) const = default;
-};
-
 // Returns the names of watches, the widest first. A permission for any of them allows the subscription. Only
 // a pattern has more than one.
 std::vector<std::string> scopes_of(const Topic& topic);
-// Returns true for the channels on which this server itself announces changes of the master.
-bool is_sentinel_channel(const Topic& topic);
-
-struct Message {
-  const std::string& channel;
-  const std::string& payload;
-  const lock::Change* change = nullptr;  // null for an announcement
-};
-
-class Subscriber {
- public:
-  virtual ~Subscriber() = default;
-  // Both may add and remove subscriptions.
-  virtual void on_message(const Topic& topic, const Message& message) = 0;
-  virtual void on_gap(const Reply& error) = 0;
-};
 
 class Subscribers {
  public:
-  void add(const Topic& topic, std::int64_t client_id, Subscriber& subscriber);
-  void remove(const Topic& topic, std::int64_t client_id);
+  using Accounts = std::map<std::string, std::shared_ptr<AccountSubscribers>>;
 
-  // Delivers the message, or the keyspace events, of a change. Returns the work, in steps of matching.
-  std::size_t deliver(const lock::Change& change);
+  // A subscription receives messages from now on, but is counted only after confirm().
+  void add(const std::string& account, const Topic& topic, std::int64_t client_id, Subscriber& subscriber);
+  void confirm(const Topic& topic) { ++confirmed_[topic]; }
+  void remove(const std::string& account, const Topic& topic, std::int64_t client_id, bool was_confirmed);
+
+  // Returns a copy, because a delivery may end subscriptions.
+  Accounts accounts() const { return accounts_; }
   // Delivers a message that no other server knows of.
-  void announce(const std::string& channel, const std::string& payload) {
-    std::size_t steps = 0;
-    deliver(receivers_of(channel, steps), {channel, payload}, steps);
-  }
-  // Notifies the subscribers that depend on the cluster's events that some of those are lost.
-  void report_gap(const Reply& error);
+  void announce(const std::string& channel, const std::string& payload);
   bool need_events() const { return cluster_topics_ > 0; }
 
   // In these two, `others` has the subscriptions at the other servers.
@@ -65,26 +43,15 @@ class Subscribers {
   lock::RedisPortState select(const lock::AskRedisPort& question) const;
 
  private:
-  using Topics = std::map<Topic, std::map<std::int64_t, Subscriber*>>;
-  struct Matches {
-    std::vector<Topics::const_iterator> topics;
-    std::vector<Topics::const_iterator> skipped;  // patterns that would have taken too long
-  };
+  using Counts = std::map<Topic, std::int64_t>;
 
-  Matches match(const std::string& channel, std::size_t& steps) const;
-  Topics::const_iterator first_pattern() const { return topics_.lower_bound({true, {}}); }
-  Subscriber* find(const Topic& topic, std::int64_t client_id) const;
-  // Returns a copy, because a delivery may end subscriptions. Disconnects the subscribers of skipped
-  // patterns.
-  Topics receivers_of(const std::string& channel, std::size_t& steps);
-  void deliver(const Topics& receivers, const Message& message, std::size_t& steps);
+  std::vector<Counts::const_iterator> match(const std::string& channel, std::size_t& steps) const;
+  Counts::const_iterator first_pattern() const { return confirmed_.lower_bound({true, {}}); }
   Reply list_channels(const std::string& pattern, const lock::Privileges& caller,
                       const lock::RedisPortState& others) const;
 
-  Topics topics_;
-  // Each pattern after its literal prefix, so that a team's patterns cost nothing on other teams' channels.
-  // The texts belong to topics_.
-  std::map<std::pair<std::string_view, std::string_view>, Topics::const_iterator> patterns_;
+  Accounts accounts_;
+  Counts confirmed_;
   std::size_t cluster_topics_ = 0;  // counts the subscriptions that are not to a Sentinel channel
 };
 

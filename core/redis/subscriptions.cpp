@@ -52,8 +52,8 @@ void Subscriptions::subscribe_next() {
       if (const auto invalid = check_pattern(topic.name)) return end_request(invalid);
       if (topics_.empty()) ++shared_.counters.subscribers;
       const auto scope = choose_scope(topic);
-      topics_[topic] = {scope, rights_for(scope)};
-      shared_.subscribers.add(topic, client_.id, *this);
+      topics_[topic] = {client_.account(), scope, rights_for(scope)};
+      shared_.subscribers.add(client_.account(), topic, client_.id, *this);
       if (!is_sentinel_channel(topic)) {
         request_->calls->on_deadline([this] { end_request(failure_of(client::TimedOut{})); });
         return shared_.feed.await(client_.id, [this] { find_start(); });
@@ -83,13 +83,15 @@ void Subscriptions::find_start() {
 
 void Subscriptions::activate(const Topic& topic, lock::Positions start) {
   auto& subscription = topics_.at(topic);
-  // Subscribers has another copy of the topic, in a map of maps.
-  subscription.bytes = base::heap_bytes(subscription.scope) + 5 * base::kMapNodeBytes +
-                       2 * (sizeof(Topic) + base::heap_bytes(topic.name) + sizeof(Subscription)) +
+  // Subscribers has two more copies of the topic.
+  subscription.bytes = base::heap_bytes(subscription.scope) + 6 * base::kMapNodeBytes +
+                       base::heap_bytes(subscription.account) +
+                       3 * (sizeof(Topic) + base::heap_bytes(topic.name) + sizeof(Subscription)) +
                        base::heap_bytes(subscription.rights) +
                        start.size() * (base::kMapNodeBytes + sizeof(lock::Positions::value_type));
   subscription.start = std::move(start);
   bytes_ += subscription.bytes;
+  shared_.subscribers.confirm(topic);
 }
 
 void Subscriptions::confirm() {
@@ -131,12 +133,12 @@ void Subscriptions::remove(const Topic& topic) {
   const auto removed = topics_.extract(topic);
   if (!removed) return;
   bytes_ -= removed.mapped().bytes;
-  shared_.subscribers.remove(topic, client_.id);
+  shared_.subscribers.remove(removed.mapped().account, topic, client_.id, removed.mapped().start.has_value());
   if (topics_.empty()) --shared_.counters.subscribers;
 }
 
 void Subscriptions::on_message(const Topic& topic, const Message& message) {
-  const auto& [scope, rights, start, bytes] = topics_.at(topic);
+  const auto& [account, scope, rights, start, bytes] = topics_.at(topic);
   if (!start) return;
   if (const auto* change = message.change) {
     // A pattern such as `*` also matches the events of keys, which the client may not be permitted to see.

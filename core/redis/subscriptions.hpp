@@ -17,6 +17,7 @@ class Subscriptions : Subscriber {
  public:
   struct Client {
     std::int64_t id = 0;
+    std::function<std::string()> account;
     std::function<void(const Reply&)> send;
     std::function<bool(const std::string& names)> may_see;
     // Sends the error and closes the connection.
@@ -41,6 +42,7 @@ class Subscriptions : Subscriber {
 
  private:
   struct Subscription {
+    std::string account;                        // the client's account when it subscribed
     std::string scope;                          // one of scopes_of()
     std::string rights;                         // the names that the client must be permitted to see
     std::optional<lock::Positions> start = {};  // nullopt until it is confirmed

@@ -51,8 +51,7 @@ net::Admission LocalServer::admission() {
   return [this](const lock::Identity&) {
     const auto ends = net::Channel::open();
     auto& channel = *channels_.emplace_back(ends.server);
-    channel.start(io_, turn_, nullptr,
-                  {std::bind_front(&LocalServer::serve, this, std::ref(channel)), [] {}});
+    channel.start(io_, turn_, {std::bind_front(&LocalServer::serve, this, std::ref(channel)), [] {}});
     const wire::ServerHello hello{
         .cluster = kLocalCluster, .node = kLocalNode, .newest = base::kLevelNewest, .version = "0"};
     channel.send(wire::encode_frame(wire::FrameType::server_hello, wire::encode(hello)));

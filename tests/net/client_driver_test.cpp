@@ -338,8 +338,7 @@ TEST(ClientDriver, ClosesAChannelUnusedIfItIsDestroyedBeforeTheHello) {
   Turn turn(io);
   const auto ends = Channel::open();
   bool is_closed = false;
-  ends.server->start(io, turn, nullptr,
-                     {[](const wire::Frame&) { ADD_FAILURE(); }, [&] { is_closed = true; }});
+  ends.server->start(io, turn, {[](const wire::Frame&) { ADD_FAILURE(); }, [&] { is_closed = true; }});
   Security security;
   security.connect_in_process = [&] { return ends.client; };
   ClientDriver(io, config({"this server"}), security).begin(kAcquire, 10s, [](const client::Finished&) {});
@@ -352,8 +351,7 @@ TEST(ClientDriver, HoldsRequestsBackWhileTheServerTakesNoneFromItsChannel) {
   Turn turn(stalled);
   const auto ends = Channel::open();
   std::size_t received = 0;
-  ends.server->start(stalled, turn, nullptr,
-                     {[&](const wire::Frame&) { ++received; }, [] { ADD_FAILURE(); }});
+  ends.server->start(stalled, turn, {[&](const wire::Frame&) { ++received; }, [] { ADD_FAILURE(); }});
   const wire::ServerHello hello{.cluster = {}, .node = {}, .newest = base::kLevelNewest, .version = "0"};
   ends.server->send(wire::encode_frame(wire::FrameType::server_hello, wire::encode(hello)));
   ends.server->flush();

@@ -19,6 +19,9 @@ constexpr std::size_t kStandingQueryBytes = 4u << 10;
 constexpr std::size_t kSmallPayloadBytes = 1u << 10;
 // A write is copied into the log entry, the disk's queue, and a frame and a buffer for each other voter.
 constexpr std::size_t kPayloadCopies = 12;
+// A write that is too much for now is repeated, whereas input that does not fit closes its connection. A
+// caller's large writes therefore leave most of its share to those that are still arriving.
+constexpr std::size_t kLargeWriteBytes = 64u << 10, kLargeWritesMemoryMax = 48u << 20;
 
 lock::Busy no_room() {
   return {lock::Millis(50), refusal(lock::Code::memory_share_used)};
@@ -76,8 +79,23 @@ bool CallTable::reserve_memory(Call& call, std::size_t payload_bytes) {
   auto bytes = (call.timed_since ? kCallBytes : kStandingQueryBytes) + payload_bytes;
   if (payload_bytes > kSmallPayloadBytes)
     bytes += kPayloadCopies * payload_bytes + lock::memory_of(call.request);
-  if (!ports_.clients.has_room(call.connection, bytes)) return reply(call, no_room()), false;
+  const auto* command = base::get_if<lock::Sequenced>(base::get_if<lock::Command>(&call.request));
+  const bool is_large_write = payload_bytes >= kLargeWriteBytes && command != nullptr &&
+                              base::holds_alternative<lock::Transaction>(command->operation);
+  if (!ports_.clients.has_room(call.connection, bytes) || (is_large_write && !admit_large_write(call, bytes)))
+    return reply(call, no_room()), false;
   call.memory = ports_.clients.charge(call.connection, bytes);
+  return true;
+}
+
+bool CallTable::admit_large_write(Call& call, std::size_t bytes) {
+  std::erase_if(large_writes_, [](const auto& write) { return write.first.expired(); });
+  std::size_t own = 0;
+  for (const auto& [weak, its_bytes] : large_writes_) {
+    if (const auto other = weak.lock(); other && other->is_open && other->by == call.by) own += its_bytes;
+  }
+  if (own >= kLargeWritesMemoryMax) return false;
+  large_writes_.emplace_back(call.weak_from_this(), bytes);
   return true;
 }
 

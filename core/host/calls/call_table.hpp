@@ -70,12 +70,14 @@ class CallTable {
 
  private:
   OnReply replies_to(Call& call);
+  bool admit_large_write(Call& call, std::size_t bytes);
 
   const LocalGroups& groups_;
   Dispatcher& dispatcher_;
   Ports ports_;
   OnDirectReply on_direct_reply_;
   std::map<ConnectionId, Calls> calls_;
+  std::vector<std::pair<std::weak_ptr<Call>, std::size_t>> large_writes_;  // with their memory
   base::Histogram latency_ns_;
 };
 

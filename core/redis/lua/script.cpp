@@ -523,7 +523,7 @@ struct ScriptEngine::Impl {
   template <class Work>
   Reply within_budget(std::chrono::nanoseconds cpu_deadline, const Work& work) {
     // Many clients may be idle.
-    constexpr std::size_t kKeptBytesMax = 1u << 20;
+    constexpr std::size_t kKeptBytesMax = 256u << 10;
     begin();
     budget.begin_run(cpu_deadline);
     Reply reply;

@@ -137,7 +137,9 @@ TEST(RedisScripts, CountTheSubscribersOfAMessage) {
     void on_gap(const Reply&) override {}
   } subscriber;
   MemoryKeys keys;
-  keys.subscribers.add({.name = "news"}, 1, subscriber);
+  keys.subscribers.add({}, {.name = "news"}, 1, subscriber);
+  EXPECT_EQ(wire_text(keys.eval("return redis.call('publish', 'news', 'x')")), ":0");
+  keys.subscribers.confirm({.name = "news"});
   EXPECT_EQ(wire_text(keys.eval("return redis.call('publish', 'news', 'x')")), ":1");
 }
 

@@ -144,6 +144,45 @@ TEST_F(RedisSession, DisconnectsASubscriberWhosePatternsTakeTooLong) {
   EXPECT_TRUE(was_disconnected);
 }
 
+TEST_F(RedisSession, IsNotAffectedByTheSlowPatternsOfAnotherAccount) {
+  struct Neighbor : Subscriber {
+    void on_message(const Topic&, const Message&) override {}
+    void on_gap(const Reply&) override { was_disconnected = true; }
+    bool was_disconnected = false;
+  } neighbor;
+  subscribe({"PSUBSCRIBE", "blue/*"});
+  shared.subscribers.add("red", {true, "*" + std::string(500, 'a') + "b"}, 100, neighbor);
+  lock::Change change;
+  change.index = 11;
+  change.name = lock::scoped("__message__/blue/" + std::string(1'000, 'a') + "/0");
+  change.what = "written";
+  change.detail = std::string(50'000, 'm');
+  from_feed(lock::Changes{11, std::vector(20, change)});
+  EXPECT_EQ(received().size(), 20u);
+  // These fit into the backlog, but not together with those that still wait for the neighbor.
+  from_feed(lock::Changes{11, std::vector(320, change)});
+  loop.pass({});
+  EXPECT_EQ(received().size(), 320u);
+  EXPECT_TRUE(neighbor.was_disconnected);
+  EXPECT_FALSE(was_disconnected);
+}
+
+TEST_F(RedisSession, CountsASubscriptionOnlyOnceItIsPermitted) {
+  send({"SUBSCRIBE", "lock"});
+  EXPECT_EQ(shared.subscribers.of("lock"), 0);
+  from_feed(lock::Reset{1, {}});
+  own->reply<lock::Watch>(lock::Reset{10, {}});
+  EXPECT_EQ(shared.subscribers.of("lock"), 1);
+}
+
+TEST_F(RedisSession, FreesTheLuaStateOfAnIdleClient) {
+  const auto idle = session->buffered();
+  send({"EVAL", "return 1", "0"});
+  EXPECT_GT(session->buffered(), idle);
+  loop.pass(std::chrono::seconds(3));
+  EXPECT_EQ(session->buffered(), idle);
+}
+
 TEST_F(RedisSession, DoesNotBlameTheClusterForTimeThatACommandHasSpentElsewhere) {
   send({"INCR", "a"});
   loop.pass(kCommandTimeout - std::chrono::seconds(1));

@@ -1,4 +1,5 @@
 // Real servers with Redis clients.
+#include <deque>
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 #include <thread>
@@ -70,6 +71,15 @@ TEST(RedisService, ReadsMoreValuesAtOnceThanAClientMayLeaveUnread) {
   ASSERT_EQ(client.call("MGET" + keys), "*200");
   for (int i = 0; i < 200; ++i) EXPECT_EQ(client.next().size(), value.size());
   EXPECT_EQ(client.call("DEL" + keys), ":200");
+}
+
+TEST(RedisService, AcceptsLargeValuesFromManyClientsAtOnce) {
+  const Servers servers;
+  const auto value = " " + std::string(400'000, 'x');
+  std::deque<Client> clients;
+  for (int i = 0; i < 48; ++i) clients.emplace_back(servers.redis_port());
+  for (std::size_t i = 0; i < clients.size(); ++i) clients[i].send("SET k" + std::to_string(i) + value);
+  for (auto& client : clients) EXPECT_EQ(client.next(), "+OK");
 }
 
 TEST(RedisService, ReturnsATokenOnlyToTheHolder) {

@@ -111,8 +111,8 @@ void Execution::read(std::vector<std::string> keys) {
     self->reads_ += read.is_snapshot ? 1 : 2;
     try {
       for (const auto& [name, key] : read.keys) self->buffer_.load(name, key.view ? &*key.view : nullptr);
-    } catch (const LimitExceeded& exceeded) {
-      return self->end(exceeded.reply);
+    } catch (const LimitExceeded& too_large) {
+      return self->end(too_large.reply);
     }
     self->run();
   });

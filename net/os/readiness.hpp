@@ -2,7 +2,7 @@
 // earlier descriptor whose state it has reused.
 #pragma once
 
-#include <boost/system/error_code.hpp>
+#include <boost/asio/error.hpp>
 #include <poll.h>
 #include <utility>
 

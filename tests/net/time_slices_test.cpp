@@ -74,6 +74,7 @@ class Turns : public testing::Test {
  protected:
   // Gives the client a turn of this length.
   void work(const std::shared_ptr<TimeSlices::Client>& client, char name, std::chrono::milliseconds length) {
+    clients_.push_back(client);
     client->run([this, name, length] {
       skipped_ += length;
       done_ += name;
@@ -84,6 +85,7 @@ class Turns : public testing::Test {
   std::chrono::milliseconds skipped_{0};
   // The timer that ends a rest needs a clock that also runs by itself.
   TimeSlices slices_{io_, [this] { return std::chrono::steady_clock::now() + skipped_; }};
+  std::vector<std::shared_ptr<TimeSlices::Client>> clients_;  // An account lasts as long as its clients.
   std::string done_;
 };
 

@@ -24,14 +24,16 @@ const Paths kNotDrawn = {
     "command.open_session.is_temporary", "command.sequenced.nonce",
     // Requests for keys have a generator of their own.
     "command.sequenced.operation.transaction", "query.get_keys",
+    // The program `http` sends this through the HTTP port.
+    "command.keep_alive.announced",
     // Only servers set or send these.
-    "command.open_session.by", "command.keep_alive.by", "command.close_session.by", "command.sequenced.by",
-    "command.sequenced.refuse_if_apart", "command.recover", "command.configure", "command.change_policy",
-    "command.full_disks", "command.add_group", "command.move_names", "command.register_session",
-    "command.receive_messages", "command.acknowledge_messages", "command.change_map",
-    "command.withdraw_waiter", "command.continue_move", "command.raise_audit_floor", "command.count_quotas",
-    "command.set_usage_elsewhere", "command.end_grace_period", "query.watch.accepts_part",
-    "query.watch.for_pub_sub", "command.sequenced.operation.pause_job.pause.who",
+    "admin.ask_redis_port", "command.open_session.by", "command.keep_alive.by", "command.close_session.by",
+    "command.sequenced.by", "command.sequenced.refuse_if_apart", "command.recover", "command.configure",
+    "command.change_policy", "command.full_disks", "command.add_group", "command.move_names",
+    "command.register_session", "command.receive_messages", "command.acknowledge_messages",
+    "command.change_map", "command.withdraw_waiter", "command.continue_move", "command.raise_audit_floor",
+    "command.count_quotas", "command.set_usage_elsewhere", "command.end_grace_period",
+    "query.watch.accepts_part", "query.watch.for_pub_sub", "command.sequenced.operation.pause_job.pause.who",
     // These change the cluster, so the operator or the program `administrator` sends them.
     "admin.add_member", "admin.change_members", "admin.transfer_leadership", "admin.configure",
     "admin.raise_level", "admin.change_policy", "admin.add_group", "admin.move_names", "admin.change_map",

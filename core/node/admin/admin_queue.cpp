@@ -13,7 +13,7 @@ namespace node {
 namespace {
 
 // This limits the work of one step for a caller, except for the changes of an administrator.
-constexpr std::ptrdiff_t kRequestsPerCaller = 32;
+constexpr std::int64_t kRequestsPerCaller = 32;
 
 // Translates an obstacle of Raft into a refusal for the client. `level` is the cluster's level.
 lock::Refused refusal_of(const raft::Obstacle& obstacle, base::Level level) {

@@ -41,10 +41,10 @@ TEST(RedisMultiQueue, AcceptsTheMostCommandsWithTheMostBytesInShortArguments) {
 
 TEST(RedisScriptCache, EvictsTheOldestScriptWhenItIsFull) {
   ScriptCache cache;
-  const auto first = cache.add("ci", std::string(4u << 20, 'a')),
-             second = cache.add("ci", std::string(4u << 20, 'b'));
+  const auto first = cache.add("ci", std::string((4u << 20) - 1'000, 'a')),
+             second = cache.add("ci", std::string((4u << 20) - 1'000, 'b'));
   EXPECT_NE(cache.find(first), nullptr);
-  cache.add("ci", "c");
+  cache.add("ci", std::string(2'000, 'c'));
   EXPECT_EQ(cache.find(first), nullptr);
   EXPECT_NE(cache.find(second), nullptr);
 }

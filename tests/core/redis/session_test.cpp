@@ -245,14 +245,14 @@ TEST_F(RedisSession, ValidatesKeysThatTheClusterHasReadOneByOne) {
 
 TEST_F(RedisSession, HasOneDeadlineForAllRetries) {
   send({"INCR", "a"});
-  for (auto left = kCommandTimeout; left > 0s; left -= 2s) {
+  for (auto left = kCommandTimeout; left > kLeastCallTime; left -= 2s) {
     own->reply<lock::GetKeys>(found("a", 0));
     loop.pass(2s);
     own->reply<lock::Transaction>(lock::Conflict{"a", {}});
   }
   loop.pass(0s);
   EXPECT_EQ(own->find<lock::GetKeys>(), nullptr);
-  EXPECT_THAT(received(), ElementsAre(StartsWith("-CLUSTERDOWN")));
+  EXPECT_THAT(received(), ElementsAre(StartsWith("-BUSY")));
   EXPECT_EQ(shared.counters.timeouts, 1u);
 }
 

@@ -5,8 +5,6 @@ import {allProcesses, ancestorsOf, findRunner, isInOtherContainer, isRunning, ow
 import {kUseVariable} from "./renewers.mjs";
 import {runnerVariable, warn} from "./runner.mjs";
 
-/** @typedef {{id: string, since: number}} Job has the tracking id and the start time of the main step. */
-
 // `lockctl run` gives the processes that its command has left behind the same time.
 const kTermMs = 10_000;
 const kKillMs = 5_000;

@@ -67,7 +67,10 @@ export function trackingIdOf(target) {
   return id?.startsWith("github_") ? id : "";
 }
 
-/** Returns true if the process is known to have other mounts than this one. @param {ProcessId} target */
+/**
+ * Returns true if the process is known to have other mounts than this one.
+ * @param {ProcessId} target
+ */
 export function isInOtherContainer({pid}) {
   try {
     return readlinkSync(`/proc/${pid}/ns/mnt`) !== readlinkSync("/proc/self/ns/mnt");
@@ -95,7 +98,10 @@ export function send(target, signal) {
   }
 }
 
-/** Returns false if the time ends first. @param {() => boolean} condition @param {number} ms */
+/**
+ * Returns false if the time ends first.
+ * @param {() => boolean} condition @param {number} ms
+ */
 export async function waitUntil(condition, ms) {
   for (const until = performance.now() + ms; !condition(); await setTimeout(50))
     if (performance.now() >= until) return false;

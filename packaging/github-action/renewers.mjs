@@ -12,7 +12,10 @@ export function renewersOf(directory) {
   return allProcesses().filter((each) => variableOf(each, kUseVariable) === directory && !isInOtherContainer(each));
 }
 
-/** Ends the renewals without a release, so that the lease expires. @param {string} directory */
+/**
+ * Ends the renewals without a release, so that the lease expires.
+ * @param {string} directory
+ */
 export function killRenewers(directory) {
   const newestFirst = renewersOf(directory).sort((a, b) => b.started - a.started || b.pid - a.pid);
   for (const each of newestFirst) send(each, "SIGKILL");

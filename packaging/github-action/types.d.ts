@@ -22,10 +22,15 @@ interface ProcessStatus extends ProcessId {
   parent: number;
 }
 
+interface Job {
+  id: string;  // the runner's tracking id, or ""
+  since: number;  // the start time of the main step
+}
+
 /** What the main step leaves for the post step. It contains no credentials. */
 interface State {
   directory: string;
-  since: number;  // the start time of the main step
+  job: Job;
   waiter: ProcessId;
   grant: Grant;
 }

@@ -422,6 +422,14 @@ Models:
   Objects       register, register-zero, kv, set, counter
   Transactions  txn, multi-register, list-append
 
+Assumptions, which raftsim asks for if the verdict depends on one:
+  A read of nil                 nil-is-any, nil-is-nil
+  Times that contradict lines   time-order, line-order
+  A lock call that gives false  spurious-refusals, true-refusals
+  A missing owner               any-owner, process-is-owner
+  A missing fencing token       valid-tokens
+  An unknown result             ok-is-success
+
 Exit codes:
   0   The history is linearizable
   1   The history is not linearizable
@@ -437,6 +445,11 @@ void add_check(CLI::App& app, CheckAsked& asked, int& code) {
       ->required();
   verb->add_option("--model", asked.model, "One of the models below (default: detected from the operations)")
       ->type_name("MODEL");
+  verb->add_option("--assume", asked.assumptions,
+                   "Decide what the history leaves open, as listed below; separate several with commas")
+      ->type_name("NAME")
+      ->allow_extra_args(false)
+      ->delimiter(',');
   verb->add_option("--permits", asked.permits, "Number of permits, for --model semaphore")
       ->type_name("N")
       ->check(CLI::Range(1, 1'000'000).description(""));

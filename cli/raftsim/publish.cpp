@@ -4,8 +4,8 @@
 #include <cstdlib>
 #include <filesystem>
 
+#include "cli/raftsim/histories/history_page.hpp"
 #include "cli/raftsim/output_file.hpp"
-#include "cli/raftsim/history_page.hpp"
 #include "cli/raftsim/render.hpp"
 #include "cli/raftsim/verbs.hpp"
 

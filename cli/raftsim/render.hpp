@@ -4,8 +4,8 @@
 #include <string>
 #include <vector>
 
-#include "cli/raftsim/checked_files.hpp"
 #include "cli/raftsim/failure_groups.hpp"
+#include "cli/raftsim/histories/checked_files.hpp"
 #include "sim/campaign/results.hpp"
 
 namespace raftsim {

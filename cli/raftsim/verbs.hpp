@@ -65,6 +65,7 @@ int report(const ReportAsked& asked);
 struct CheckAsked {
   std::vector<std::string> files;
   std::string model;
+  std::vector<std::string> assumptions;
   std::string isolation;
   std::uint64_t permits = 0;
   std::string format;

@@ -9,6 +9,7 @@
 #include "sim/check/lockctl_gaps.hpp"
 #include "sim/check/member_gaps.hpp"
 #include "sim/check/models/callers.hpp"
+#include "sim/check/periods.hpp"
 #include "sim/check/util/timestamps.hpp"
 
 namespace check {
@@ -42,6 +43,7 @@ struct Occurs {
   bool several_groups = false;  // a session belongs to another Raft group than the first
   bool lockctl = false;
   bool members = false;
+  bool claims = false;
 };
 
 Occurs occurring_in(const History& history) {
@@ -61,7 +63,9 @@ Occurs occurring_in(const History& history) {
     if (!acquire) continue;
     const auto* granted = outcome<Granted>(operation);
     const auto* refused = outcome<NotGranted>(operation);
-    occurs.expiries |= holds_alternative<Once>(operation.op);
+    const auto* once = get_if<Once>(&operation.op);
+    occurs.expiries |= once != nullptr;
+    occurs.claims |= once && once->claim;
     occurs.superseded |= refused && refused->superseded;
     occurs.refusals |=
         refused && (refused->refused ? !refused->superseded : operation.group && !acquire->wait);
@@ -95,6 +99,7 @@ std::optional<Flaw> flaw_of_locks(const History& history, const Occurs& occurs, 
       {occurs.superseded, "queues", check_superseded},
       {occurs.pools, "pools", check_pools},
       {occurs.slots, "pools", check_slots},
+      {occurs.claims, "periods", check_all_periods},
       {occurs.expiries && has_one_clock, "expiry", check_lifetimes}};
   for (const auto& [is_due, name, check] : checks) {
     if (auto found = is_due ? check(history) : std::nullopt) return Flaw{name, *std::move(found)};
@@ -172,15 +177,6 @@ base::Result<Report> check_history(const History& history, std::optional<Model> 
   report = check_one_model(others, model, budget, order);
   if (!report.ok()) return base::Error{"in the operations other than transactions: " + report.error()};
   return together(std::move(report).value(), std::move(its).value());
-}
-
-base::Result<Report> check_recording(const Recording& recording, const Budget& budget, TokenOrder order) {
-  if (std::ranges::any_of(recording.history, [](const Operation& one) { return one.ret.has_value(); }))
-    return check_history(recording.history, recording.model, budget, order);
-  Report nothing;
-  nothing.answer = Answer::undecided;
-  nothing.lines = {"nothing to check: no operation succeeded with a known result"};
-  return nothing;
 }
 
 }  // namespace check

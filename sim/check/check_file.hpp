@@ -16,8 +16,8 @@ enum class Answer { pass, violation, undecided };
 
 struct Report {
   Answer answer = Answer::pass;
-  // which failed or gave up: "linearizable", "serializable", "tokens", "requests", "queues", "pools" or
-  // "expiry"
+  // which failed or gave up: "linearizable", "serializable", "tokens", "requests", "queues", "pools",
+  // "periods", "expiry" or "assumptions"
   std::string check;
   std::vector<std::string> lines;  // for people
   // The tokens are out of order only between names, as they may be in a cluster with several groups.
@@ -29,9 +29,5 @@ struct Report {
 // else there is, whatever the model of that.
 base::Result<Report> check_history(const History& history, std::optional<Model> model,
                                    const Budget& budget = {}, TokenOrder order = TokenOrder::of_cluster);
-
-// Like check_history(), but the answer is `undecided` if no operation has succeeded.
-base::Result<Report> check_recording(const Recording& recording, const Budget& budget = {},
-                                     TokenOrder order = TokenOrder::of_cluster);
 
 }  // namespace check

@@ -1,6 +1,7 @@
 #include "sim/check/periods.hpp"
 
 #include <algorithm>
+#include <limits>
 #include <map>
 #include <vector>
 
@@ -12,8 +13,16 @@ namespace {
 
 using ClaimKind = Once::Claim::Kind;
 
+// A job compares the clocks of its last five machines, and each may have called in three periods.
+constexpr std::size_t kRecentCalls = 15;
 constexpr std::int64_t kWindow = 100;
 constexpr std::int64_t kToleranceMinMs = 60'000;
+
+// A file may have any numbers, so the result saturates.
+std::int64_t difference(std::int64_t later, std::int64_t earlier) {
+  std::int64_t result = 0;
+  return __builtin_sub_overflow(later, earlier, &result) ? kNever : result;
+}
 
 struct JobCall {
   const Operation* operation;
@@ -22,7 +31,7 @@ struct JobCall {
   const Operation* finish = nullptr;  // of that run
 
   std::int64_t period() const { return once->period->begins; }
-  std::int64_t length() const { return once->claim->period_ends - period(); }
+  std::int64_t length() const { return difference(once->claim->period_ends, period()); }
   bool is(ClaimKind kind) const { return once->claim && once->claim->kind == kind; }
   // A caller without a claim may run for a later period that is pending.
   bool may_have_run(std::int64_t begins) const {
@@ -38,21 +47,31 @@ struct JobCall {
 
 class PeriodCheck {
  public:
-  PeriodCheck(const History& history, const std::string& name, std::int64_t epoch_ms)
-      : name_(name), epoch_ms_(epoch_ms) {
+  // `operations` are all those of one name.
+  PeriodCheck(const std::vector<const Operation*>& operations, std::optional<std::int64_t> epoch_ms)
+      : epoch_ms_(epoch_ms) {
     std::map<Token, const Operation*> finishes;
-    for (const auto& operation : history) {
-      if (operation.key != name) continue;
-      const auto* once = get_if<Once>(&operation.op);
-      if (once && once->period) calls_.push_back({&operation, once, outcome<Run>(operation)});
-      const auto* finish = get_if<OnceFinish>(&operation.op);
-      if (finish && !outcome<StaleToken>(operation)) finishes.emplace(finish->token, &operation);
+    for (const Operation* operation : operations) {
+      const auto* once = get_if<Once>(&operation->op);
+      if (once && once->period) calls_.push_back({operation, once, outcome<Run>(*operation)});
+      if (once) shortest_keep_ms_ = std::min(shortest_keep_ms_, once->claim ? once->keep_ms : 0);
+      const auto* finish = get_if<OnceFinish>(&operation->op);
+      if (finish && !outcome<StaleToken>(*operation)) finishes.emplace(finish->token, operation);
+      if (holds_alternative<StatusClear>(operation->op)) clears_.push_back(operation);
+      is_also_a_lock_ |= holds_alternative<Acquire>(operation->op);
     }
+    std::ranges::stable_sort(calls_, {}, [](const JobCall& call) { return call.operation->start; });
     for (auto& call : calls_) {
       if (call.run && finishes.contains(call.run->token)) call.finish = finishes.at(call.run->token);
+      if (call.finish)
+        (call.once->claim ? finished_[call.period()] : finished_without_claim_).push_back(&call);
+      if (call.once->claim && outcome<JobOutcome>(*call.operation)) {
+        auto& first = first_outcomes_.try_emplace(call.period(), &call).first->second;
+        if (*call.operation->end < *first->operation->end) first = &call;
+      }
       if (!call.once->claim || !call.run) continue;
       first_token_ = std::min(first_token_.value_or(call.run->token), call.run->token);
-      if (is_on_time(call) && !call.is(ClaimKind::again))
+      if (epoch_ms_ && is_on_time(call) && !call.is(ClaimKind::again))
         first_period_ = std::min(first_period_, call.period());
       has_one_length_ = has_one_length_ && call.length() == length_.value_or(call.length());
       length_ = call.length();
@@ -63,21 +82,25 @@ class PeriodCheck {
     for (const auto& call : calls_) {
       if (!call.once->claim || call.is(ClaimKind::again)) continue;
       const bool has_outcome = outcome<JobOutcome>(*call.operation) != nullptr;
-      auto found = call.run ? find_repetition(call) : has_outcome ? find_early_result(call) : std::nullopt;
-      if (!found && call.is(ClaimKind::catch_up) && (call.run || has_outcome)) found = find_lost_period(call);
+      if (!call.run && !has_outcome) continue;
+      auto found = call.run ? find_repetition(call) : find_unfounded_result(call);
+      if (!found && has_outcome) found = find_other_input(call);
+      if (!found && epoch_ms_ && has_outcome) found = find_early_result(call);
+      if (!found && epoch_ms_ && call.is(ClaimKind::catch_up)) found = find_lost_period(call);
       if (found) return found;
     }
     return std::nullopt;
   }
 
  private:
-  std::int64_t wall_of(std::int64_t time) const { return epoch_ms_ + time / 1'000'000; }
+  std::int64_t wall_of(std::int64_t time) const { return *epoch_ms_ + time / 1'000'000; }
   bool is_on_time(const JobCall& call) const {
     const auto since_begin = wall_of(call.operation->start) - call.period();
     return since_begin >= -call.length() / 10 && since_begin < call.length();
   }
-  NotLinearizable violation(History operations, const JobCall& call, const std::string& what) const {
-    return counterexample(std::move(operations), name_ + ": " + client_of(*call.operation) + " " + what);
+  static NotLinearizable violation(History operations, const JobCall& call, const std::string& what) {
+    return counterexample(std::move(operations),
+                          call.operation->key + ": " + client_of(*call.operation) + " " + what);
   }
 
   bool has_run_its_own_period(const JobCall& call) const {
@@ -87,17 +110,105 @@ class PeriodCheck {
            });
   }
 
+  // Returns the runs that may have been for the period, and that have a finish.
+  std::vector<const JobCall*> finished_runs(std::int64_t begins) const {
+    const auto claimed = finished_.find(begins);
+    auto runs = claimed == finished_.end() ? std::vector<const JobCall*>() : claimed->second;
+    for (const auto* run : finished_without_claim_) {
+      if (run->may_have_run(begins)) runs.push_back(run);
+    }
+    return runs;
+  }
+
+  // Without the true time, a run may be early if a recent caller of an earlier period may have had a clock
+  // that was slower by half a period. The period of a rerun says nothing about its caller's clock.
+  bool may_be_early(const JobCall& run, const JobCall& repetition) const {
+    if (epoch_ms_) return run.period() - wall_of(run.operation->start) > kToleranceMinMs;
+    const auto tolerance = std::max(repetition.length() / 2, kToleranceMinMs);
+    std::size_t recent = 0;
+    for (auto other = calls_.rbegin(); other != calls_.rend() && recent < kRecentCalls; ++other) {
+      const Operation& call = *other->operation;
+      if (other->period() >= run.period() || other->is(ClaimKind::again) ||
+          call.start > *repetition.operation->end)
+        continue;
+      const auto elapsed_ms = run.operation->start / 1'000'000 - call.end.value_or(call.start) / 1'000'000;
+      if (elapsed_ms + tolerance < difference(run.period(), other->period())) return true;
+      if (call.start < run.operation->start) ++recent;
+    }
+    return false;
+  }
+
+  bool may_be_cleared(const JobCall& run, const JobCall& repetition) const {
+    return std::ranges::any_of(clears_, [&](const Operation* clear) {
+      return clear->start <= *repetition.operation->end && clear->end.value_or(kNever) >= run.finish->start;
+    });
+  }
+
+  // Returns the reply that shows the result of the run to have been stored before the repetition, or nullptr.
+  const Operation* proof_of_result(const JobCall& run, const JobCall& repetition) const {
+    if (run.has_stored_result()) return run.finish;
+    const auto first = first_outcomes_.find(run.period());
+    if (first == first_outcomes_.end()) return nullptr;
+    const Operation* reply = first->second->operation;
+    const bool is_between = *reply->end < repetition.operation->start && *reply->end >= run.finish->start;
+    return is_between && outcome<JobOutcome>(*reply)->state != "lost" ? reply : nullptr;
+  }
+
   // A job that has run only below level 3 knows just its last period, so the check begins with the first
   // claim.
   std::optional<NotLinearizable> find_repetition(const JobCall& call) const {
-    for (const auto& earlier : calls_) {
-      if (earlier.period() != call.period() || !earlier.has_stored_result()) continue;
-      const bool was_early = call.period() - wall_of(earlier.operation->start) > kToleranceMinMs;
-      if (was_early || earlier.run->token >= call.run->token || earlier.run->token < first_token_ ||
-          !has_run_its_own_period(earlier))
+    for (const auto* earlier : finished_runs(call.period())) {
+      const auto token = earlier->run->token;
+      if (earlier->period() != call.period() || token >= call.run->token || token < first_token_) continue;
+      const auto& claim = earlier->once->claim;
+      const auto* proof = proof_of_result(*earlier, call);
+      if (!proof || (claim && claim->period_ends != call.once->claim->period_ends) ||
+          may_be_cleared(*earlier, call) || may_be_early(*earlier, call) || !has_run_its_own_period(*earlier))
         continue;
-      return violation({*earlier.operation, *earlier.finish, *call.operation}, call,
+      return violation({*earlier->operation, *proof, *call.operation}, call,
                        "ran the period " + std::to_string(call.period()) + " again after its result");
+    }
+    return std::nullopt;
+  }
+
+  // The model of a lock checks the results that come from the record. A rerun by lockctl 0.3.0 is a plain
+  // hold, and its exit code is not recorded.
+  std::optional<NotLinearizable> find_unfounded_result(const JobCall& call) const {
+    const auto& received = *outcome<JobOutcome>(*call.operation);
+    if (received.revision != 0 || received.state == "lost" || is_also_a_lock_) return std::nullopt;
+    const auto is_source = [&](const JobCall* run) {
+      const auto& stored = get<OnceFinish>(run->finish->op);
+      return stored.code == received.code && (received.value.empty() || received.value == stored.value) &&
+             run->finish->start <= *call.operation->end;
+    };
+    if (received.state == (received.code == 0 ? "done" : "failed") &&
+        std::ranges::any_of(finished_runs(call.period()), is_source))
+      return std::nullopt;
+    return violation(
+        {*call.operation}, call,
+        "got a result for the period " + std::to_string(call.period()) + " that no run of it had");
+  }
+
+  // A rerun keeps the input of the period's record. That input binds callers until the record expires, is
+  // cleared, or is replaced by that of another period.
+  std::optional<NotLinearizable> find_other_input(const JobCall& call) const {
+    if (call.once->input.empty()) return std::nullopt;
+    for (const auto* run : finished_runs(call.period())) {
+      if (run->is(ClaimKind::again) || run->once->input.empty() || run->once->input == call.once->input ||
+          !run->has_stored_result() || outcome<Finished>(*run->finish)->revision == 0)
+        continue;
+      const auto may_replace = [&](const JobCall& other) {
+        const bool is_earlier_rerun = other.is(ClaimKind::again) && other.period() < call.period();
+        return (other.period() != call.period() || other.length() != call.length()) && !is_earlier_rerun &&
+               other.operation->start <= *call.operation->end &&
+               other.operation->end.value_or(kNever) >= run->operation->start;
+      };
+      if (*run->finish->end >= call.operation->start ||
+          after(run->finish->start, shortest_keep_ms_) <= *call.operation->end ||
+          may_be_cleared(*run, call) || std::ranges::any_of(calls_, may_replace))
+        continue;
+      return violation({*run->operation, *run->finish, *call.operation}, call,
+                       "got the result of a run with another input");
     }
     return std::nullopt;
   }
@@ -142,10 +253,15 @@ class PeriodCheck {
     return std::nullopt;
   }
 
-  std::string name_;
-  std::int64_t epoch_ms_;
+  std::optional<std::int64_t> epoch_ms_;
   std::vector<JobCall> calls_;
-  std::optional<Token> first_token_;    // of a claim
+  std::map<std::int64_t, std::vector<const JobCall*>> finished_;  // claims, by period
+  std::vector<const JobCall*> finished_without_claim_;
+  std::map<std::int64_t, const JobCall*> first_outcomes_;  // of claims, by period
+  std::vector<const Operation*> clears_;
+  bool is_also_a_lock_ = false;
+  std::uint64_t shortest_keep_ms_ = std::numeric_limits<std::uint64_t>::max();  // 0 if a caller has no claim
+  std::optional<Token> first_token_;                                            // of a claim
   std::int64_t first_period_ = kNever;  // that a claim has run on time
   std::optional<std::int64_t> length_;
   bool has_one_length_ = true;
@@ -155,7 +271,20 @@ class PeriodCheck {
 
 std::optional<NotLinearizable> check_periods(const History& history, const std::string& name,
                                              std::int64_t epoch_ms) {
-  return PeriodCheck(history, name, epoch_ms).run();
+  std::vector<const Operation*> operations;
+  for (const auto& operation : history) {
+    if (operation.key == name) operations.push_back(&operation);
+  }
+  return PeriodCheck(operations, epoch_ms).run();
+}
+
+std::optional<NotLinearizable> check_all_periods(const History& history) {
+  std::map<std::string_view, std::vector<const Operation*>> names;
+  for (const auto& operation : history) names[operation.key].push_back(&operation);
+  for (const auto& [name, operations] : names) {
+    if (auto found = PeriodCheck(operations, std::nullopt).run()) return found;
+  }
+  return std::nullopt;
 }
 
 }  // namespace check

@@ -31,7 +31,14 @@ std::optional<NotLinearizable> check_grant(const PoolLines& grant, const PoolLin
                                                " of a pool but was granted " + std::to_string(grant.size()));
   }
   // A history does not show the members of a pool, their labels or which of them are drained.
-  if (is_for_members(acquire)) return std::nullopt;
+  if (is_for_members(acquire)) {
+    for (const auto& [key, operation] : grant) {
+      if (get<Acquire>(operation->op).mode == Mode::exclusive) continue;
+      return counterexample({*operation},
+                            client + " was granted the member " + key + ", but not exclusively");
+    }
+    return std::nullopt;
+  }
   for (const auto& [key, operation] : grant) {
     if (std::ranges::find(acquire.of, key) == acquire.of.end())
       return counterexample(std::move(core), client + " was granted " + key + ", which is not in its pool");

@@ -23,8 +23,10 @@ Format guess_format(std::string_view text) {
     if (first_key.starts_with(':')) return Format::edn;
     return is_jepsen_json(rest) ? Format::jepsen_json : Format::json;
   }
-  // An event may quote a line of the log.
-  if (inner.starts_with('#')) return Format::edn;
+  // An event or a comment may quote a line of the log.
+  EdnReader edn(rest);
+  if (!edn.take('(')) edn.take('[');
+  if (edn.peek() == '#' || edn.peek() == '{') return Format::edn;
   if (is_jepsen_log(rest)) return Format::jepsen_etcd;
   return rest.starts_with('[') || rest.starts_with('(') || rest.starts_with(';') ? Format::edn : Format::json;
 }
@@ -46,24 +48,12 @@ base::Result<std::string> file_at(const std::string& path) {
   return base::Error{path + ": is a directory; expected a history file, or a directory with history.edn"};
 }
 
-// Knossos starts a single register at 0.
-bool is_one_register(const History& history) {
-  return !history.empty() && std::ranges::all_of(history, [](const Operation& one) {
-    return one.key.empty() && (holds_alternative<Read>(one.op) || holds_alternative<Write>(one.op) ||
-                               holds_alternative<Cas>(one.op));
-  });
-}
-
 base::Result<Recording> parse_events(Format format, std::string_view text, const ReadOptions& options) {
   auto calls = format == Format::edn           ? read_edn_events(text)
                : format == Format::jepsen_json ? read_json_events(text)
                                                : read_logged_events(text);
   if (!calls.ok()) return calls.failure();
-  auto recording = recording_of(std::move(calls).value(), options);
-  if (recording.ok() && !recording->model && format != Format::jepsen_etcd &&
-      is_one_register(recording->history))
-    recording->model = Model::register_zero;
-  return recording;
+  return recording_of(std::move(calls).value(), options);
 }
 
 }  // namespace

@@ -343,8 +343,9 @@ bool fits(const Op& op, const Ret& ret) {
   if (is_one_of<Read>(op)) return is_one_of<ValueSeen, Elements>(ret);
   if (is_one_of<Get>(op)) return is_one_of<ValueSeen>(ret);
   if (is_one_of<Cas>(op)) return is_one_of<Swapped>(ret);
-  if (is_one_of<MutexAcquire>(op)) return is_one_of<Granted, Done>(ret);
-  return is_one_of<Write, Put, Append, Add, MutexRelease>(op) && is_one_of<Done>(ret);
+  if (is_one_of<MutexAcquire>(op)) return is_one_of<Granted, NotGranted, Done>(ret);
+  if (is_one_of<MutexRelease>(op)) return is_one_of<Stood, Done>(ret);
+  return is_one_of<Write, Put, Append, Add>(op) && is_one_of<Done>(ret);
 }
 
 std::uint64_t distance(std::int64_t from, std::int64_t to) {

@@ -13,6 +13,8 @@
 #include "sim/check/history/caller_cache.hpp"
 #include "sim/check/history/history_file.hpp"
 #include "sim/check/history/micro_ops_json.hpp"
+#include "sim/check/history/read_text.hpp"
+#include "sim/check/history/typed_values.hpp"
 
 namespace check {
 
@@ -68,9 +70,16 @@ class Members {
   Value value(const char* key) {
     const Json* found = find(key, "a string, an integer or null");
     if (!found || found->IsNull()) return std::nullopt;
-    if (found->IsString()) return text_of(*found);
+    if (found->IsString()) return text_of_string(text_of(*found));
     if (found->IsUint64() || found->IsInt64()) return written(*found);
     return mistyped(key, "a string, an integer or null"), std::nullopt;
+  }
+  std::string one_of(const char* key, std::initializer_list<std::string_view> words) {
+    auto word = text(key);
+    if (std::ranges::find(words, word) != words.end() || !error_.empty()) return word;
+    std::string all;
+    for (const auto one : words) all += (all.empty() ? "one of " : ", ") + std::string(one);
+    return mistyped(key, all.c_str()), word;
   }
   Token token(const char* key) {
     const auto v = number(key);
@@ -103,7 +112,8 @@ class Members {
   MicroOps micro_ops(const char* key) {
     constexpr auto expected =
         "an array of [\"r\", KEY], [\"r\", KEY, VALUE], [\"w\", KEY, VALUE], [\"w\", KEY, VALUE, EXPIRY], "
-        "[\"add\", KEY, NUMBER], [\"exists\", KEY] or [\"range\", KEY, VALUE], where VALUE is a string or null";
+        "[\"add\", KEY, NUMBER], [\"exists\", KEY] or [\"range\", KEY, VALUE], where VALUE is a string or "
+        "null";
     const Json* found = find(key, expected);
     auto ops = found ? read_micro_ops(*found) : MicroOps();
     if (!ops) mistyped(key, expected);
@@ -133,6 +143,8 @@ class Members {
     const auto keys = known();
     for (const auto& member_of : object_->GetObject()) {
       const auto key = text_of(member_of.name);
+      if (object_->FindMember(member_of.name)->value != member_of.value)
+        return fail(member(key) + " has two values; expected each key once");
       if (std::ranges::find(keys, key) != keys.end()) continue;
       std::string all;
       for (const auto& one : keys) all += (all.empty() ? "" : ", ") + std::string(one);
@@ -216,7 +228,7 @@ Op read_once(Members& args) {
   Once once;
   once.keep_ms = args.number("keep_ms");
   once.attempts = args.number("attempts");
-  once.replay = args.text("on_fail") == "replay";
+  once.replay = args.one_of("on_fail", {"next", "replay"}) == "replay";
   if (args.has("input")) once.input = args.text("input");
   if (args.has("wait")) once.wait = args.boolean("wait");
   if (args.has("period")) once.period = Once::Period{args.integer("period"), args.integer("latest")};
@@ -224,7 +236,7 @@ Op read_once(Members& args) {
   once.max_hold_ms = args.maybe_number("max_hold_ms").value_or(0);
   if (once.period && args.has("claim")) {
     using enum Once::Claim::Kind;
-    const auto kind = args.text("claim");
+    const auto kind = args.one_of("claim", {"current", "catch_up", "again"});
     once.claim = Once::Claim{kind == "again"      ? again
                              : kind == "catch_up" ? catch_up
                                                   : current,
@@ -249,7 +261,7 @@ NotGranted read_not_granted(Members& ret) {
 
 Ret read_once_ret(Members& ret) {
   if (ret.has("outcome")) {
-    JobOutcome outcome{ret.text("outcome"),   ret.integer("code"),   ret.text("value"),
+    JobOutcome outcome{ret.text("outcome"),   ret.integer("code"),    ret.text("value"),
                        ret.number("attempt"), ret.number("revision"), false};
     if (ret.has("cut")) outcome.cut = ret.boolean("cut");
     return outcome;
@@ -308,6 +320,8 @@ Ret read_status_seen(Members& ret) {
   const bool one = ret.has("holder") && !ret.is_null("holder");
   if (ret.has("holders")) {
     seen.holders = ret.tokens("holders");
+    if (ret.has("holder") && seen.holders != (one ? std::vector{ret.token("holder")} : std::vector<Token>()))
+      ret.fail("\"ret.holder\" contradicts \"ret.holders\"; expected the same token, or only the list");
   } else if (one) {
     seen.holders = {ret.token("holder")};
   } else if (!ret.has("holder")) {
@@ -320,6 +334,10 @@ Ret read_status_seen(Members& ret) {
 Ret read_txn_ret(Members& ret) {
   if (ret.has("differs")) return ret.key_and_value("differs");
   return Committed{ret.micro_ops("txn")};
+}
+
+Ret read_string_seen(Members& ret) {
+  return ValueSeen{ret.is_null("value") ? Value() : Value(ret.view("value"))};
 }
 
 struct Shape {
@@ -364,7 +382,7 @@ const std::map<std::string_view, Shape>& shapes() {
           return Cas{a.value("from"), a.value("to")};
         },
         [](Members& r) -> Ret { return Swapped{r.boolean("swapped")}; }}},
-      {"get", {[](Members&) -> Op { return Get{}; }, read_value_seen}},
+      {"get", {[](Members&) -> Op { return Get{}; }, read_string_seen}},
       {"put", {[](Members& a) -> Op { return Put{a.view("value")}; }, read_done}},
       {"append", {[](Members& a) -> Op { return Append{a.view("value")}; }, read_done}},
       {"leave",
@@ -449,8 +467,8 @@ void read_line(const Json& json, Operation& operation, CallerCache& callers, std
   line.finish();
 }
 
-// lockctl 0.1.0 and 0.2.0 write the value of a record or a job as it is, even if it is not UTF-8. This returns
-// the line with that value in today's form.
+// lockctl 0.1.0 and 0.2.0 write the value of a record or a job as it is, even if it is not UTF-8. This
+// returns the line with that value in today's form.
 std::string with_binary_value_as_text(std::string_view line) {
   rapidjson::Document json;
   json.Parse(line.data(), line.size());
@@ -491,6 +509,7 @@ base::Result<History> parse_json(std::string_view text, const std::string& file)
     text = newline == std::string_view::npos ? std::string_view() : text.substr(newline + 1);
     if (line.find_first_not_of(" \t\r") == std::string_view::npos) continue;
     const auto where = [&] { return file + ":" + std::to_string(line_number) + ": "; };
+    if (line.find('\0') != std::string_view::npos) return base::Error{where() + kZeroByteError};
     if (history.empty() && line[line.find_first_not_of(" \t\r")] == '[')
       return base::Error{where() +
                          "found a JSON array; expected one object per line (convert it with `jq -c '.[]'`)"};

@@ -43,20 +43,6 @@ std::optional<std::string> gunzip(std::string_view bytes) {
   return status == Z_STREAM_END ? std::optional(std::move(plain)) : std::nullopt;
 }
 
-void append_utf8(std::string& text, char32_t c) {
-  const auto add = [&](char32_t bits) { text.push_back(static_cast<char>(bits)); };
-  if (c < 0x80) return add(c);
-  if (c < 0x800) return add(0xC0 | c >> 6), add(0x80 | (c & 0x3F));
-  if (c < 0x10000) {
-    add(0xE0 | c >> 12);
-  } else {
-    add(0xF0 | c >> 18);
-    add(0x80 | (c >> 12 & 0x3F));
-  }
-  add(0x80 | (c >> 6 & 0x3F));
-  add(0x80 | (c & 0x3F));
-}
-
 // Nothing: a character is broken.
 std::optional<std::string> from_utf16(std::string_view bytes, bool little) {
   if (bytes.size() % 2 != 0) return std::nullopt;
@@ -89,6 +75,20 @@ std::optional<bool> is_little_utf16(std::string_view bytes) {
 }
 
 }  // namespace
+
+void append_utf8(std::string& text, char32_t c) {
+  const auto add = [&](char32_t bits) { text.push_back(static_cast<char>(bits)); };
+  if (c < 0x80) return add(c);
+  if (c < 0x800) return add(0xC0 | c >> 6), add(0x80 | (c & 0x3F));
+  if (c < 0x10000) {
+    add(0xE0 | c >> 12);
+  } else {
+    add(0xF0 | c >> 18);
+    add(0x80 | (c >> 12 & 0x3F));
+  }
+  add(0x80 | (c >> 6 & 0x3F));
+  add(0x80 | (c & 0x3F));
+}
 
 base::Result<std::string> plain_text(std::string bytes) {
   constexpr std::string_view kMark = "\xEF\xBB\xBF";

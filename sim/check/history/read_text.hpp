@@ -7,6 +7,9 @@
 
 namespace check {
 
+inline constexpr const char* kZeroByteError =
+    "a zero byte, which may have replaced events; record the history again, or remove it with `tr -d '\\0'`";
+
 // What a file may be compressed with.
 enum class Compression { none, gzip };
 
@@ -18,5 +21,7 @@ base::Result<std::string> read_text(const std::string& path, const std::string& 
 
 // The same of bytes; an error says what they are instead.
 base::Result<std::string> plain_text(std::string bytes);
+
+void append_utf8(std::string& text, char32_t c);
 
 }  // namespace check

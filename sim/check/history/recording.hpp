@@ -1,12 +1,14 @@
 // A history, and what else its file records.
 #pragma once
 
+#include <map>
 #include <memory>
 #include <optional>
 #include <string>
 #include <utility>
 #include <vector>
 
+#include "sim/check/history/assumptions.hpp"
 #include "sim/check/history/history.hpp"
 #include "sim/check/history/model.hpp"
 
@@ -30,12 +32,34 @@ struct Recording {
   std::int64_t last_position = 0;  // 0 if the file has no Jepsen events
   // The bytes of a binary file, to which the long strings of `history` refer.
   std::shared_ptr<const std::string> bytes = {};
+  // How many parts of the file no check uses, by their description in the singular and in the plural.
+  std::map<std::pair<std::string, std::string>, std::uint64_t> ignored = {};
+
+  // The assumptions that the user has not decided, with the first line that each concerns.
+  std::map<Assumption, std::size_t> open = {};
+  // For each operation, the assumptions that change it. It is empty for lockd's own formats.
+  std::vector<Assumptions> affected_by = {};
+  // Replaces `model` with `zero_at_first`, or if `any_holder` is open and not assumed.
+  std::optional<Model> other_model = {};
+  // The position of each event in the order of the times, if that contradicts the lines. It is sorted.
+  std::vector<std::pair<std::int64_t, std::int64_t>> positions_by_time = {};
 };
 
 // What the user knows about a file.
 struct ReadOptions {
   std::optional<Model> model = {};
   std::uint64_t permits = 0;  // of a semaphore; 0 if they are not given
+  Decisions decisions = {};
 };
+
+Assumptions open_assumptions(const Recording& recording);
+// Returns whether assume() would change an operation or its times.
+bool changes_history(const Recording& recording, Assumptions assumed);
+// Changes the operations and their times according to the assumptions. The model stays as it is.
+void assume(Recording& recording, Assumptions assumed);
+// Returns the model for a choice among the open assumptions.
+std::optional<Model> model_under(const Recording& recording, Assumptions assumed);
+// Returns a line such as "ignored: 2 failed calls", or nullopt if everything is used.
+std::optional<std::string> ignored_line(const Recording& recording);
 
 }  // namespace check

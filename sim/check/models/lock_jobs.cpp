@@ -22,6 +22,10 @@ const char* state_after(const OnceFinish& finish) {
   return finish.code == 0 ? "done" : "failed";
 }
 
+bool are_for_one_period(const Once& a, const Once& b) {
+  return a.period && b.period ? a.period->begins == b.period->begins : a.period == b.period;
+}
+
 bool depends_on_record(const Operation& operation) {
   const auto& op = operation.op;
   const auto* once = get_if<Once>(&op);
@@ -32,6 +36,7 @@ bool depends_on_record(const Operation& operation) {
 }  // namespace
 
 void LockModel::learn_jobs() {
+  const Once* first_once = nullptr;
   for (std::uint32_t i = 0; i < items_.size(); ++i) {
     const Operation& operation = *items_[i].operation;
     const auto saw = [&](Revision revision, const std::string& value) {
@@ -48,6 +53,9 @@ void LockModel::learn_jobs() {
     const auto* op = get_if<Once>(&operation.op);
     if (!op) continue;
     has_periods_ |= op->period.has_value();
+    if (!first_once) first_once = op;
+    has_several_periods_ |= !are_for_one_period(*op, *first_once);
+    may_run_with_input_ |= !op->input.empty() && !outcome<JobOutcome>(operation);
     may_block_jobs_ |= op->claim.has_value();
     const auto* not_granted = outcome<NotGranted>(operation);
     if (op->wait && !op->claim && !(not_granted && not_granted->refused)) job_waiters_.push_back(i);
@@ -140,9 +148,7 @@ void LockModel::run(const Attempt& attempt, const Once& op) const {
       for (const auto token : tokens) run_claim(free, op, token);
       return;
     }
-    if (free.job.phase == Phase::pending && free.may_serve(op) &&
-        accepts_options(free.terms(), free.caller()))
-      begin(free);
+    if (free.job.phase == Phase::pending && free.may_serve(op) && accepts_options(free, op.wait)) begin(free);
     free.displace_record(op);
     free.create_job(free.number);
     begin(free);
@@ -189,21 +195,32 @@ void LockModel::finish_without_record(Attempt& attempt, const OnceFinish& op) co
   attempt.done();
 }
 
-// A caller whose options differ from those of the record is refused. With periods, it may have joined the
-// queue while the record was that of another period.
-bool LockModel::accepts_options(const Once& terms, const Item& caller) const {
-  if (has_periods_) return true;
+// A caller whose options differ from those of the record is refused, if both are for one period. But a caller
+// without a claim may have joined the queue while the record was that of another period or caller.
+bool LockModel::accepts_options(const Attempt& attempt, bool may_have_waited) const {
+  const Once& terms = attempt.terms();
+  const Item& caller = attempt.caller();
   const Once& op = once_of(caller);
+  const bool is_rerun = terms.claim && terms.claim->kind == Once::Claim::Kind::again;
+  if (!are_for_one_period(terms, op) || is_rerun || attempt.has_any_period()) return true;
+  if (!op.claim && may_have_waited && (has_several_periods_ || terms.claim)) return true;
+  // A claim without an input keeps that of an earlier run, and one with an input accepts the record of a
+  // rerun.
+  const bool may_lack_input = terms.claim || op.claim ? may_run_with_input_ : may_be_at_first_level(caller);
   const bool same_input =
-      op.input.empty() || op.input == terms.input || (terms.input.empty() && may_be_at_first_level(caller));
+      op.input.empty() || op.input == terms.input || (terms.input.empty() && may_lack_input);
   return op.attempts == terms.attempts && op.replay == terms.replay && same_input;
+}
+
+std::int64_t LockModel::written_by(Revision revision) const {
+  const auto written = written_by_.find(revision);
+  return written == written_by_.end() ? kNever : written->second;
 }
 
 // When a run ends, only the waiters for the newest period stay in the queue. The others receive its outcome.
 // So the caller and a waiter for a later period must both have been waiting when this outcome was stored.
 bool LockModel::has_missed_its_period(const Attempt& attempt, const Once& op, Revision revision) const {
-  const auto written = written_by_.find(revision);
-  const auto until = written == written_by_.end() ? kNever : written->second;
+  const auto until = written_by(revision);
   const auto from = std::max(attempt.caller().start(), attempt.job.idle_from);
   if (!op.wait || attempt.caller().start() > until) return false;
   return std::ranges::any_of(job_waiters_, [&](std::uint32_t waiter) {
@@ -219,7 +236,8 @@ void LockModel::receive_outcome(Attempt& attempt, const Once& op, const JobOutco
   attempt.need_no_run();
   const Job& job = attempt.job;
   if (job.phase != (received.state == "lost" ? Phase::lost : Phase::finished)) return;
-  attempt.ok &= received.attempt == job.attempt && accepts_options(attempt.terms(), attempt.caller());
+  const bool may_have_waited = op.wait && attempt.caller().start() <= written_by(received.revision);
+  attempt.ok &= received.attempt == job.attempt && accepts_options(attempt, may_have_waited);
   attempt.ok &= attempt.may_serve(op) || (!op.claim && has_missed_its_period(attempt, op, received.revision));
   attempt.need_revision(received.revision);
   if (job.phase == Phase::finished) {

@@ -92,7 +92,8 @@ class LockModel {
   bool may_leave_pending(const Operation& operation) const;
   bool has_missed_its_period(const Attempt& attempt, const Once& op, Revision revision) const;
   bool may_be_released(const Item& run) const;
-  bool accepts_options(const Once& terms, const Item& caller) const;
+  bool accepts_options(const Attempt& attempt, bool may_have_waited) const;
+  std::int64_t written_by(Revision revision) const;
 
   std::vector<Item> items_;
   std::vector<Traits> traits_;
@@ -123,11 +124,13 @@ class LockModel {
   std::map<std::int64_t, Revision> lowest_revision_from_;
 
   bool has_periods_ = false;
+  bool has_several_periods_ = false;  // Requests without a period count as one more.
+  bool may_run_with_input_ = false;
   bool may_block_jobs_ = false;  // A lock or a break may keep a caller waiting while no run is active.
   std::vector<const Item*> releasers_of_unknown_;  // They are known to have ended a hold whose grant is not.
-  std::vector<std::uint32_t> job_waiters_;       // the Once requests that may wait, by their start
-  std::map<Revision, std::int64_t> written_by_;  // the first reply that showed each revision of a job
-  std::set<Revision> with_output_;               // the revisions that were seen with a value
+  std::vector<std::uint32_t> job_waiters_;         // the Once requests that may wait, by their start
+  std::map<Revision, std::int64_t> written_by_;    // the first reply that showed each revision of a job
+  std::set<Revision> with_output_;                 // the revisions that were seen with a value
 };
 
 }  // namespace check

@@ -17,15 +17,6 @@ class MutexModel {
   // The number of the holders, the highest token so far, and whether that is the token of the current hold.
   using State = std::array<std::uint64_t, 3>;
 
-  MutexModel(std::span<const Item> items, Model model);
-
-  State initial() const { return {}; }
-  void step(const State& state, std::uint32_t item, std::int64_t now, std::vector<State>& out) const;
-  std::span<const Traits> traits() const { return traits_; }
-
-  static bool fits(const Operation& operation);
-
- private:
   static constexpr std::uint32_t kAnyOwner = ~std::uint32_t{0};
 
   struct Request {
@@ -33,13 +24,28 @@ class MutexModel {
     std::uint32_t owner = 0;
     std::uint64_t permits = 1;
     Token token = 0;  // 0 if it is unknown or not checked
+    bool is_refused = false;
     auto operator<=>(const Request&) const = default;
   };
 
+  MutexModel(std::span<const Item> items, Model model);
+
+  State initial() const { return {}; }
+  void step(const State& state, std::uint32_t item, std::int64_t now, std::vector<State>& out) const;
+  std::span<const Traits> traits() const { return traits_; }
+  std::span<const Request> requests() const { return requests_; }
+  bool is_reentrant() const { return is_reentrant_; }
+
+  static bool fits(const Operation& operation);
+
+ private:
+  bool may_acquire(const State& state, const Request& request, std::uint32_t owner) const;
+  bool holds(const State& state, std::uint32_t owner) const;
   void acquire(State state, const Request& request, std::uint32_t owner, std::vector<State>& out) const;
   void release(State state, std::uint32_t owner, std::vector<State>& out) const;
 
   bool is_reentrant_;
+  bool has_owners_;
   std::uint32_t owners_ = 0;
   std::vector<Request> requests_;
   std::vector<Traits> traits_;

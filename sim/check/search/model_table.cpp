@@ -10,6 +10,7 @@
 #include "sim/check/models/model_mutex.hpp"
 #include "sim/check/models/model_register.hpp"
 #include "sim/check/models/model_txn.hpp"
+#include "sim/check/models/mutex_holders.hpp"
 #include "sim/check/models/set_order.hpp"
 #include "sim/check/models/stale_read.hpp"
 #include "sim/check/search/search.hpp"
@@ -63,6 +64,10 @@ Judged search_counter(Items items, const Budget& budget) {
 
 template <Model kModel>
 Judged search_mutex(Items items, const Budget& budget) {
+  // Where acquisitions wait, every earlier one is needed to prove a violation, so shrinking would keep them
+  // all.
+  const bool is_whole = std::ranges::none_of(items, &Item::unconfirmed);
+  if (auto wrong = is_whole ? find_wrong_holders(items, kModel) : std::nullopt) return {*std::move(wrong)};
   return search_with<MutexModel>(items, budget, kModel);
 }
 

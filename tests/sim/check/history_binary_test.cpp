@@ -5,7 +5,7 @@
 
 #include "core/base/bytes.hpp"
 #include "generate.hpp"
-#include "sim/check/check_file.hpp"
+#include "sim/check/check_recording.hpp"
 #include "tests/sim/check/writer/history_write.hpp"
 
 namespace check {
@@ -133,10 +133,10 @@ TEST(BinaryHistory, GetsTheVerdictOfItsSourceFile) {
   std::filesystem::create_directories(folder);
   const auto edn = folder / "h.edn";
   const auto binary = folder / "h.bin";
-  // The register starts at 0, which only the format implies.
+  // The register starts at 0, which only the option says.
   std::ofstream(edn)
       << "{:process 0, :type :invoke, :f :read, :value nil}\n{:process 0, :type :ok, :f :read, :value 0}\n";
-  const auto source = read_recording(edn).value();
+  const auto source = read_recording(edn, {}, {.model = Model::register_zero}).value();
   std::ofstream(binary) << to_binary(source.history, source.model);
   const auto first = check_recording(source);
   const auto second = check_recording(read_recording(binary).value());

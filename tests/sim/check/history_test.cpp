@@ -79,9 +79,8 @@ TEST(HistoryFile, StoresARepeatedCallerOnce) {
 TEST(HistoryFile, FindsAnUnknownKeyAmongMany) {
   std::string line = R"({"client": 1, "key": "k", "op": "read", "start": 1, "end": null)";
   EXPECT_TRUE(parse_json(line + "}", "h").ok());
-  // If a key is repeated, the first value counts.
-  EXPECT_EQ(parse_json(line + R"(, "client": 2})", "h").value().front().client, 1u);
-  for (int i = 0; i < 70; ++i) line += R"(, "client": 2)";
+  EXPECT_NE(parse_json(line + R"(, "client": 2})", "h").error().find("has two values"), std::string::npos);
+  for (int i = 0; i < 70; ++i) line += R"(, "client": 1)";
   EXPECT_TRUE(parse_json(line + "}", "h").ok());
   EXPECT_NE(parse_json(line + R"(, "who": 1})", "h").error().find("unknown key \"who\""), std::string::npos);
 }

@@ -5,7 +5,7 @@
 #include <gmock/gmock.h>
 #include <unistd.h>
 
-#include "sim/check/check_file.hpp"
+#include "sim/check/check_recording.hpp"
 
 namespace check {
 namespace {
@@ -110,7 +110,7 @@ TEST(JepsenFiles, MayBeJsonInAnArrayOrInLines) {
        {"[\n" + call + ",\n" + fault + "," + reply + "]", "\n" + call + "\n" + fault + reply}) {
     const auto recording = recording_in(text);
     ASSERT_TRUE(recording.ok()) << recording.error();
-    EXPECT_EQ(recording->history, (History{{0, "7", Cas{Value(), "nil"}, 2, 4, Swapped{true}}}));
+    EXPECT_EQ(recording->history, (History{{0, "7", Cas{Value(), "\"nil\""}, 2, 4, Swapped{true}}}));
     EXPECT_EQ(recording->faults, (std::vector<FaultPeriod>{{"kill", 3}}));
   }
   EXPECT_NE(recording_in(call + "\n{\"type\": ").error().find(":2: expected an event"), std::string::npos);
@@ -119,23 +119,13 @@ TEST(JepsenFiles, MayBeJsonInAnArrayOrInLines) {
 }
 
 TEST(JepsenFiles, ShowTwoHoldersOfAMutex) {
-  EXPECT_EQ(
-      outcome_of(one_by_one({{"1", "acquire", "nil", "nil"},
-                             {"2", "release", "nil", "nil"},
-                             {"2", "acquire", "nil", "nil"},
-                             {"3", "acquire", "nil", "nil"}})),
-      "mutex | client 3's acquire returned \"ok\" at 8, which conflicts with: client 2's acquire returned "
-      "\"ok\" at 6");
-}
-
-TEST(JepsenFiles, ShowTheReleasesBetweenConflictingAcquisitions) {
-  const Events events{{"1", "invoke", "acquire", "nil"}, {"2", "invoke", "acquire", "nil"},
-                      {"3", "invoke", "acquire", "nil"}, {"1", "ok", "acquire", "nil"},
-                      {"1", "invoke", "release", "nil"}, {"1", "ok", "release", "nil"},
-                      {"2", "ok", "acquire", "nil"},     {"3", "ok", "acquire", "nil"}};
-  EXPECT_EQ(outcome_of(events),
-            "mutex | client 3's acquire returned \"ok\" at 8, which cannot be linearized with 2 other "
-            "acquisitions and 1 release");
+  EXPECT_EQ(outcome_of(one_by_one({{"1", "acquire", "nil", "nil"},
+                                   {"2", "release", "nil", "nil"},
+                                   {"2", "acquire", "nil", "nil"},
+                                   {"3", "acquire", "nil", "nil"}})),
+            "mutex | client 3's acquire returned \"ok\" at 8, while client 2 still held the lock that it had "
+            "acquired "
+            "at 6");
 }
 
 TEST(JepsenFiles, NameOwnersAndFencingTokens) {
@@ -147,7 +137,7 @@ TEST(JepsenFiles, NameOwnersAndFencingTokens) {
   };
   const auto passes = "fenced-mutex | linearizable: 4 operations on 1 key, model fenced-mutex";
   EXPECT_EQ(second_hold("{:client \"n2\" :fence 6}"), passes);
-  EXPECT_EQ(second_hold("{:client \"n2\" :fence 0}"), passes);
+  EXPECT_THAT(second_hold("{:client \"n2\" :fence 0}"), HasSubstr("--assume valid-tokens"));
   EXPECT_NE(second_hold("{:client \"n2\" :fence 5}").find("conflicts with: client 1's acquire by n1"),
             std::string::npos);
   EXPECT_NE(second_hold("{:client \"n3\" :fence 6}").find("client 3's release by n2"), std::string::npos);
@@ -158,7 +148,7 @@ TEST(JepsenFiles, NameOwnersAndFencingTokens) {
 TEST(JepsenFiles, NeedThePermitsOfASemaphore) {
   const auto events = one_by_one({{"1", "acquire", "nil", "nil"}, {"2", "acquire", "nil", "nil"}});
   EXPECT_NE(outcome_of(events, {Model::semaphore}).find("add --permits N"), std::string::npos);
-  EXPECT_NE(outcome_of(events, {Model::semaphore, 1}).find("conflicts"), std::string::npos);
+  EXPECT_NE(outcome_of(events, {Model::semaphore, 1}).find("still held"), std::string::npos);
   EXPECT_NE(outcome_of(events, {Model::semaphore, 2}).find("| linearizable"), std::string::npos);
 }
 
@@ -187,10 +177,12 @@ TEST(JepsenFiles, ShowCyclesOfTransactionsOnLists) {
 }
 
 TEST(JepsenFiles, FollowKnossosForSeveralRegisters) {
-  EXPECT_EQ(outcome_of(one_by_one(
-                {{"1", "txn", "[[:write :y 2]]", "[[:write :y 2]]"},
-                 {"1", "txn", "[[:read :x nil] [:read :y nil]]", "[[:read :x 0] [:read :y nil]]"}})),
-            "multi-register | strictly serializable: 2 operations on 2 keys, model multi-register");
+  EXPECT_EQ(
+      outcome_of(
+          one_by_one({{"1", "txn", "[[:write :y 2]]", "[[:write :y 2]]"},
+                      {"1", "txn", "[[:read :x nil] [:read :y nil]]", "[[:read :x 0] [:read :y nil]]"}}),
+          {.model = Model::multi_register, .decisions = {.accepted = {Assumption::nil_is_any}}}),
+      "multi-register | strictly serializable: 2 operations on 2 keys, model multi-register");
 }
 
 TEST(JepsenFiles, AreValidEvenIfNothingSucceeded) {

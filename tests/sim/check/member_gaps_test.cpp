@@ -43,11 +43,21 @@ class MemberHistories : public testing::Test {
     const auto report = check_history(parse_json(text_, "history").value(), Model::lock).value();
     return report.answer == Answer::pass ? "" : report.check;
   }
+  void replace(const std::string& part, const std::string& other) {
+    text_.replace(text_.find(part), part.size(), other);
+  }
 
  private:
   std::uint64_t clients_ = 0;
   std::string text_;
 };
+
+TEST_F(MemberHistories, GrantMembersOnlyExclusively) {
+  record(from_pool(), 10, 20, grant(1, {"rig/1"}));
+  EXPECT_EQ(failure(), "");
+  replace("exclusive", "shared");
+  EXPECT_EQ(failure(), "pools");
+}
 
 TEST_F(MemberHistories, ShowTwoHoldersOfOneMember) {
   record(from_pool(2), 0, 10, grant(1, {"r1", "r2"}));

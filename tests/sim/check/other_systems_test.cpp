@@ -27,6 +27,12 @@ struct Reference {
 
   // Each returns whether the operation is possible, and applies it.
   bool apply(const Operation& one, const std::string& owner) {
+    if (outcome<Stood>(one) && model == Model::mutex) return true;
+    if (outcome<NotGranted>(one) || outcome<Stood>(one)) {
+      Operation granted = one;
+      granted.ret = Done{};
+      return !Reference(*this).apply(granted, owner);
+    }
     if (const auto* its = get_if<MutexAcquire>(&one.op)) return acquire(one, *its, owner);
     if (holds_alternative<MutexRelease>(one.op)) return release(owner);
     if (const auto* add = get_if<Add>(&one.op)) {
@@ -143,6 +149,8 @@ class Generator {
       one.op = one_in(2) ? Op(MutexAcquire{owner, 2}) : MutexRelease{owner};
       if (holds_alternative<MutexAcquire>(one.op) && !one_in(4))
         one.ret = Granted{std::max<Token>(1, object_.highest_token + random_.below(3))};
+      if (one_in(6))
+        one.ret = holds_alternative<MutexAcquire>(one.op) ? Ret(NotGranted{}) : Ret(Stood{false});
     } else if (is_transactional(model) || one_in(2)) {
       if (is_transactional(model)) one.op = transaction();
       one.ret = Reference(object_).run(one.op);

@@ -4,6 +4,8 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
+#include "sim/check/check_file.hpp"
+
 namespace check {
 namespace {
 
@@ -35,6 +37,13 @@ class JobHistory : public testing::Test {
     return found ? found->why : "";
   }
 
+  // Returns what `raftsim check` finds, which does not know the true time.
+  std::string verdict_of_file() const {
+    const auto report = check_history(history, Model::lock).value();
+    return report.answer == Answer::pass ? "" : report.lines.front();
+  }
+  Once& request(std::size_t index) { return *get_if<Once>(&history[index].op); }
+
   History history;
   std::int64_t now = 1;
   Token token = 0;
@@ -46,6 +55,72 @@ TEST_F(JobHistory, MayRepeatAPeriodOnlyAsARerun) {
   EXPECT_EQ(verdict(), "");
   run(1);
   EXPECT_THAT(verdict(), HasSubstr("again after its result"));
+}
+
+TEST_F(JobHistory, IsNotExcusedByAnUnansweredCall) {
+  run(1);
+  claim(1, Once::Claim::Kind::current, std::nullopt);
+  claim(2, Once::Claim::Kind::current, std::nullopt);
+  EXPECT_EQ(verdict_of_file(), "");
+  run(1);
+  EXPECT_THAT(verdict_of_file(), HasSubstr("again after its result"));
+}
+
+TEST_F(JobHistory, ShowsAResultByItsReplayIfTheFinishIsUnanswered) {
+  claim(1, Once::Claim::Kind::current, check::Run{++token, 1});
+  add(OnceFinish{token, 0, "", false}, std::nullopt);
+  claim(1, Once::Claim::Kind::current, JobOutcome{"done", 0, "", 1, 1, false});
+  run(1);
+  EXPECT_THAT(verdict_of_file(), HasSubstr("again after its result"));
+}
+
+TEST_F(JobHistory, MayRepeatAPeriodThatWasClearedOrMayHaveRunEarly) {
+  run(1);
+  add(StatusClear{}, Cleared{true});
+  run(1);
+  run(5);
+  now = 5;
+  run(5);
+  EXPECT_EQ(verdict_of_file(), "");
+}
+
+TEST_F(JobHistory, ReplaysOnlyTheResultOfARun) {
+  run(1);
+  claim(1, Once::Claim::Kind::current, JobOutcome{"done", 0, "", 1, 0, false});
+  EXPECT_EQ(verdict_of_file(), "");
+  claim(1, Once::Claim::Kind::current, JobOutcome{"failed", 3, "", 1, 0, false});
+  EXPECT_THAT(verdict_of_file(), HasSubstr("that no run of it had"));
+}
+
+TEST_F(JobHistory, ReplaysAResultOnlyForTheSameInput) {
+  run(1);
+  claim(1, Once::Claim::Kind::current, JobOutcome{"done", 0, "", 1, 1, false});
+  for (const bool has_claims : {true, false}) {
+    if (!has_claims) request(0).claim = request(2).claim = std::nullopt;
+    request(0).input = request(2).input = "a";
+    EXPECT_EQ(verdict_of_file(), "");
+    request(2).input = "b";
+    EXPECT_NE(verdict_of_file(), "");
+  }
+}
+
+TEST_F(JobHistory, KeepsItsInputThroughARerun) {
+  run(1);
+  run(1, Once::Claim::Kind::again);
+  claim(1, Once::Claim::Kind::current, JobOutcome{"done", 0, "", 1, token, false});
+  request(0).input = request(4).input = "a";
+  EXPECT_EQ(verdict_of_file(), "");
+  request(4).input = "b";
+  EXPECT_THAT(verdict_of_file(), HasSubstr("another input"));
+}
+
+TEST_F(JobHistory, DoesNotTakeARerunForASlowClock) {
+  now = 5;
+  run(5);
+  run(1, Once::Claim::Kind::again);
+  history.back().ret = Finished{"done", 0};
+  run(5);
+  EXPECT_THAT(verdict_of_file(), HasSubstr("again after its result"));
 }
 
 TEST_F(JobHistory, MustRunAPeriodThatRanFarTooEarly) {

@@ -5,7 +5,7 @@
 #include <fstream>
 #include <gtest/gtest.h>
 
-#include "sim/check/check_file.hpp"
+#include "sim/check/check_recording.hpp"
 
 namespace check {
 namespace {
@@ -43,7 +43,9 @@ void judge_all(const std::string& prefix, Format format) {
   const auto all = cases(prefix);
   ASSERT_FALSE(all.empty()) << folder() << "/verdicts.tsv lists no history below " << prefix;
   for (const auto& c : all) {
-    const auto history = read_recording(folder() + "/" + c.file, format);
+    ReadOptions options;
+    if (prefix == "knossos/") options.decisions.accepted = {Assumption::nil_is_any};
+    const auto history = read_recording(folder() + "/" + c.file, format, options);
     ASSERT_TRUE(history.ok()) << history.error();
     const auto verdict = check(history->history, model_of(c));
     EXPECT_FALSE(base::holds_alternative<Undecided>(verdict)) << c.file;

@@ -26,10 +26,11 @@ std::string keyword(const Edn& value) {
   return ":" + word;
 }
 
-std::optional<Function> function_named(const Edn& f) {
-  const auto* known = std::ranges::find(kFunctions, f.name());
-  if (known == std::end(kFunctions)) return std::nullopt;
-  return static_cast<Function>(known - kFunctions);
+// A nemesis may have any keyword as its name, but a client that has one must not be ignored.
+bool is_of_nemesis(const Event& event) {
+  const auto type = event.type.name();
+  return event.process.name() == "nemesis" || (event.process.atom.starts_with(':') && type != "ok" &&
+                                               type != "fail" && !function_named(event.f.name()));
 }
 
 // Elle's examples omit the :process and the :f of such events.
@@ -39,7 +40,7 @@ bool has_steps(const Event& event) {
 
 base::Result<Function> function_of(const Event& event) {
   const Edn& f = event.f;
-  if (const auto known = function_named(f)) return *known;
+  if (const auto known = function_named(f.name())) return *known;
   if (f.is_nil() && (has_steps(event) || event.type.name() != "invoke")) return Function::txn;
   std::string message = f.is_nil() ? "missing :f" : "unknown :f " + keyword(f);
   for (const auto& [name, workload] : kOtherWorkloads) {
@@ -65,21 +66,27 @@ const char* name_of(Function function) {
   return kFunctions[static_cast<std::size_t>(function)];
 }
 
+std::optional<Function> function_named(std::string_view name) {
+  const auto* known = std::ranges::find(kFunctions, name);
+  if (known == std::end(kFunctions)) return std::nullopt;
+  return static_cast<Function>(known - kFunctions);
+}
+
 base::Status Calls::add(Event event) {
+  using enum EventTimes::Role;
   auto& now = recording.last_position;
   now = std::max(now + 1, static_cast<std::int64_t>(event.line));
-  if (event.time) recording.clock.emplace_back(now, *event.time);
-  // A nemesis may have any keyword as its name, but a client that has one must not be ignored.
-  if (event.process.name() == "nemesis" ||
-      (event.process.atom.starts_with(':') && !function_named(event.f))) {
+  if (is_of_nemesis(event)) {
+    add_time(event, other);
     add_fault(event.f.name());
+    ++recording.ignored[{"event of the nemesis", "events of the nemesis"}];
     return base::Done{};
   }
   const bool is_omitted = event.process.is_nil() && has_steps(event);
   const auto process = is_omitted ? 0 : base::parse_integer<std::uint64_t>(event.process.atom);
   if (!process) return base::Error{"missing numeric :process; expected an event such as {:process 0, …}"};
   const auto type = event.type.name();
-  if (type != "invoke" && type != "ok" && type != "fail" && type != "info")
+  if (!is_event_type(type))
     return base::Error{"unknown :type " + keyword(event.type) + "; expected :invoke, :ok, :fail or :info"};
   const auto function = function_of(event);
   if (!function.ok()) return function.failure();
@@ -89,6 +96,8 @@ base::Status Calls::add(Event event) {
                        (type == "invoke" ? ", which has a pending operation; expected its outcome first"
                                          : ", which has no pending operation; expected :invoke first")};
   }
+  const bool is_success = type == "ok";
+  add_time(event, type == "invoke" ? invocation : is_success ? completion : other);
   if (type == "invoke") {
     pending_[*process] = calls.size();
     calls.push_back({.process = *process,
@@ -101,14 +110,28 @@ base::Status Calls::add(Event event) {
   }
   Call& call = calls[pending->second];
   pending_.erase(pending);
-  if (type == "ok" && function.value() != call.function)
-    return base::Error{std::string(":ok of :") + name_of(function.value()) +
+  return complete(call, event, event.f.is_nil() && !is_success ? call.function : function.value());
+}
+
+void Calls::add_time(const Event& event, EventTimes::Role role) {
+  const auto time = parse_event_time(event.time);
+  times.add(recording.last_position, event.line, role, time);
+  if (time && whole_number(event.time.atom))
+    recording.clock.emplace_back(recording.last_position, time->whole);
+  if (!time && !event.time.is_nil())
+    ++recording.ignored[{"time of an unknown form", "times of an unknown form"}];
+}
+
+base::Status Calls::complete(Call& call, Event& event, Function function) const {
+  if (function != call.function)
+    return base::Error{keyword(event.type) + " of :" + name_of(function) +
                        "; expected :" + name_of(call.function)};
-  if (type == "ok" && !event.key.is_nil() && call.key != event.key.text())
-    return base::Error{":ok with another :key; expected the key that was invoked"};
+  if (!event.key.is_nil() && call.key != event.key.text())
+    return base::Error{keyword(event.type) + " with another :key; expected the key that was invoked"};
+  const auto type = event.type.name();
   call.outcome = type == "ok" ? Call::Outcome::ok : type == "fail" ? Call::Outcome::failed : call.outcome;
   call.result = std::move(event.value);
-  call.end = now;
+  call.end = recording.last_position;
   call.end_line = event.line;
   return base::Done{};
 }

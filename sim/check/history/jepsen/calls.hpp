@@ -7,21 +7,26 @@
 
 #include "core/base/result.hpp"
 #include "sim/check/history/jepsen/edn.hpp"
+#include "sim/check/history/jepsen/event_times.hpp"
 #include "sim/check/history/recording.hpp"
 
 namespace check {
 
 enum class Function : std::uint8_t { read, write, cas, get, put, append, txn, add, acquire, release };
 const char* name_of(Function function);
+std::optional<Function> function_named(std::string_view name);
+inline bool is_event_type(std::string_view name) {
+  return name == "invoke" || name == "ok" || name == "fail" || name == "info";
+}
 
 struct Event {
   std::size_t line = 0;
-  Edn process;
-  Edn type;
-  Edn f;
+  Edn process = {};
+  Edn type = {};
+  Edn f = {};
   Edn value = {};
   Edn key = {};
-  std::optional<std::int64_t> time = {};
+  Edn time = {};
 };
 
 struct Call {
@@ -45,10 +50,13 @@ class Calls {
 
   std::vector<Call> calls;
   Recording recording;  // without operations
+  EventTimes times;
   // Porcupine's etcd logs follow its conventions for failed swaps and for nil, not those of Knossos.
   bool is_of_porcupine = false;
 
  private:
+  void add_time(const Event& event, EventTimes::Role role);
+  base::Status complete(Call& call, Event& event, Function function) const;
   void add_fault(std::string_view name);
 
   std::map<std::uint64_t, std::size_t> pending_;  // the call of each process

@@ -15,23 +15,25 @@ inline constexpr int kEdnDepthMax = 64;
 inline constexpr std::size_t kEdnValuesMax = 1'000'000;
 
 struct Edn {
-  // A word is a keyword with its colon, a number or a symbol. A list may be a vector or a set.
-  enum class Kind : std::uint8_t { nil, word, string, list, map };
+  // A word is a keyword with its colon, a number in the form of text_of_number(), a boolean, a character or a
+  // tagged atom. A list may be a vector.
+  enum class Kind : std::uint8_t { nil, word, symbol, string, list, set, map };
 
   Kind kind = Kind::nil;
-  std::string atom = {};        // of a word or a string
+  std::string atom = {};        // of a word, a symbol or a string
   std::vector<Edn> items = {};  // The items of a map are its keys and values, alternating.
 
   bool is_nil() const { return kind == Kind::nil; }
   bool is_list() const { return kind == Kind::list; }
   bool is_atom() const { return kind < Kind::list; }
+  bool is_word(std::string_view word) const { return kind == Kind::word && atom == word; }
   // Returns the atom without a leading colon, so that a keyword equals its form in JSON.
   std::string_view name() const { return std::string_view(atom).substr(atom.starts_with(':') ? 1 : 0); }
   // Returns the value of the key with that name, or nullptr if there is none or this is not a map.
   const Edn* find(std::string_view key) const;
-  Edn* find(std::string_view key);
-  // Returns the atom, or the items between brackets.
+  // Two values have the same text if and only if they are equal.
   std::string text() const;
+  bool equals(const Edn& other) const;
 };
 
 // Returns the message for a value beyond one of the limits, or nullopt.
@@ -44,9 +46,11 @@ class EdnReader {
   std::size_t line() const { return line_; }
   // Returns the next significant character, or 0 at the end.
   char peek();
+  // Returns the text from the next significant character on.
+  std::string_view rest();
   bool take(char c);
-  // Skips tags (`#inst`, `#jepsen.history.Op`). Returns nullopt if the value is incomplete or exceeds a
-  // limit.
+  // Skips the tags of collections, such as `#jepsen.history.Op`. Returns nullopt if the value is incomplete
+  // or exceeds a limit.
   std::optional<Edn> value(int depth = 0);
   // Names the limit that value() has exceeded; empty if it has exceeded none.
   const std::string& exceeded() const { return exceeded_; }
@@ -56,6 +60,9 @@ class EdnReader {
  private:
   void skip();
   std::optional<std::string> quoted();
+  void unescape(std::string& out);
+  std::optional<Edn> collection(Edn::Kind kind, int depth);
+  std::optional<Edn> tagged(const std::string& tag, int depth);
 
   std::string_view text_;
   std::size_t at_ = 0;

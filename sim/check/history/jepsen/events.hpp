@@ -14,7 +14,7 @@ namespace check {
 base::Result<Calls> read_edn_events(std::string_view text);
 // An array of objects, or a sequence of objects.
 base::Result<Calls> read_json_events(std::string_view text);
-// history.txt, jepsen.log or console output. Lines that are not events are skipped.
+// history.txt, jepsen.log or console output. Lines without any part of an event are counted and skipped.
 base::Result<Calls> read_logged_events(std::string_view text);
 
 bool is_jepsen_log(std::string_view text);

@@ -4,6 +4,8 @@
 #include <rapidjson/memorystream.h>
 #include <rapidjson/reader.h>
 
+#include "sim/check/history/typed_values.hpp"
+
 namespace check {
 
 namespace {
@@ -16,7 +18,8 @@ class EdnBuilder : public rapidjson::BaseReaderHandler<rapidjson::UTF8<>, EdnBui
   bool Null() { return count() && add({}); }
   bool Bool(bool value) { return count() && add({Edn::Kind::word, value ? "true" : "false"}); }
   bool RawNumber(const char* text, rapidjson::SizeType size, bool) {
-    return count() && add({Edn::Kind::word, {text, size}});
+    auto number = text_of_number({text, size}, Notation::json);
+    return number && count() && add({Edn::Kind::word, *std::move(number)});
   }
   bool String(const char* text, rapidjson::SizeType size, bool) {
     return count() && add({Edn::Kind::string, {text, size}});
@@ -64,6 +67,11 @@ void JsonReader::consume(std::size_t bytes) {
 char JsonReader::peek() {
   consume(text_.find_first_not_of(" \t\r\n,"));
   return text_.empty() ? '\0' : text_.front();
+}
+
+std::string_view JsonReader::rest() {
+  peek();
+  return text_;
 }
 
 bool JsonReader::take(char c) {

@@ -12,6 +12,7 @@ class JsonReader {
   std::size_t line() const { return line_; }
   // Skips the blanks and commas between values.
   char peek();
+  std::string_view rest();
   bool take(char c);
   std::optional<Edn> value();
   const std::string& exceeded() const { return exceeded_; }

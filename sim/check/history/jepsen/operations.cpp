@@ -3,56 +3,24 @@
 #include <algorithm>
 
 #include "core/base/parse_integer.hpp"
+#include "sim/check/history/jepsen/conventions.hpp"
+#include "sim/check/util/timestamps.hpp"
 
 namespace check {
 
 namespace {
 
-bool has_succeeded(const Call& call) {
-  return call.outcome == Call::Outcome::ok;
-}
-
 Value value_of(const Edn& edn) {
   return edn.is_nil() ? Value() : Value(edn.text());
 }
 
-// `[key value]` is the form in which jepsen.independent records many objects.
-bool is_pair(const Edn& edn) {
-  return edn.is_list() && edn.items.size() == 2 && edn.items[0].is_atom();
-}
-
-bool is_step(const Edn& edn) {
-  return edn.is_list() && edn.items.size() == 3 && edn.items[0].is_atom() && edn.items[1].is_atom();
-}
-
-const Edn& without_key(const Edn& edn, bool has_key) {
-  return has_key && is_pair(edn) ? edn.items[1] : edn;
-}
-const Edn& without_key(Edn&& temporary, bool has_key) = delete;
-
-// Some workloads name a transaction :read or :write.
-bool is_txn(const Call& call) {
-  const Edn& steps = without_key(call.argument, true);
-  return call.function == Function::txn || (call.function <= Function::write && steps.is_list() &&
-                                            !steps.items.empty() && is_step(steps.items[0]));
-}
-
-// Returns the fencing token that an acquisition has returned as a number or in a map.
-const Edn* token_in(const Edn& result) {
-  if (result.is_atom() && !result.is_nil()) return &result;
-  return result.find("fence") ? result.find("fence") : result.find("token");
-}
-
-bool is_fenced(std::optional<Model> model) {
-  return model == Model::fenced_mutex || model == Model::reentrant_fenced_mutex;
-}
-
-// Without any token, a fenced model would pass a history whose tokens it has not checked.
+// Without any token, a fenced model has nothing to check.
 base::Status require_a_token(const std::vector<Call>& calls) {
   std::optional<std::size_t> first_line;
   for (const auto& call : calls) {
-    if (call.function != Function::acquire || !has_succeeded(call)) continue;
-    if (token_in(without_key(call.result, is_pair(call.argument)))) return base::Done{};
+    const Edn& result = without_key(call.result, has_key(call));
+    if (call.function != Function::acquire || !has_succeeded(call) || result.is_word("false")) continue;
+    if (token_in(result)) return base::Done{};
     first_line = first_line.value_or(call.end_line);
   }
   if (!first_line) return base::Done{};
@@ -60,88 +28,110 @@ base::Status require_a_token(const std::vector<Call>& calls) {
                      ": no acquisition has a fencing token; expected a :value such as 7 or {:token 7}"};
 }
 
-// Returns the model that the call suggests. Returns nullopt if model_for() can tell it from the operation.
-std::optional<Model> model_shown_by(const Call& call) {
-  const Edn& result = without_key(call.result, is_pair(call.argument));
-  if (call.function == Function::acquire && result.kind == Edn::Kind::map && token_in(result))
-    return Model::fenced_mutex;
-  if (call.function == Function::acquire || call.function == Function::release) return Model::mutex;
-  if (call.function == Function::add)
-    return whole_number(without_key(call.argument, true).atom) ? Model::counter : Model::set;
-  if (!is_txn(call)) return std::nullopt;
-  for (const auto& step : (has_succeeded(call) ? result : without_key(call.argument, true)).items) {
-    if (!is_step(step)) break;
-    const auto name = step.items[0].name();
-    if (name == "append" || step.items[2].is_list()) return Model::list_append;
-    if (name == "read" || name == "write") return Model::multi_register;
+// Returns whether a register's first value may have been seen as 0.
+bool may_start_at_zero(const History& history) {
+  auto first_write = kNever, first_zero = kNever;
+  for (const auto& operation : history) {
+    const auto* seen = outcome<ValueSeen>(operation);
+    const auto* cas = get_if<Cas>(&operation.op);
+    const auto* swapped = outcome<Swapped>(operation);
+    if (outcome<Committed>(operation)) return true;
+    if ((seen && seen->value == Value("0")) || (cas && (cas->from == Value("0") || !cas->from)))
+      first_zero = std::min(first_zero, operation.start);
+    if (outcome<Done>(operation) || (swapped && swapped->yes))
+      first_write = std::min(first_write, *operation.end);
   }
-  return std::nullopt;
+  return first_zero < first_write;
 }
 
-std::optional<Model> detect_model(const std::vector<Call>& calls) {
-  std::optional<Model> model;
-  bool reads_lists = false;
-  for (const auto& call : calls) {
-    const auto shown = model_shown_by(call);
-    if (shown && (!model || shown == Model::set || shown == Model::fenced_mutex)) model = shown;
-    reads_lists |= call.function == Function::read && has_succeeded(call) &&
-                   without_key(call.result, is_pair(call.argument)).is_list();
-  }
-  return model == Model::counter && reads_lists ? Model::set : model;
-}
-
-// Pairs are the elements of one set, unless every call has a key.
-bool are_sets_keyed(const std::vector<Call>& calls) {
-  return std::ranges::all_of(calls, [](const Call& call) {
-    return is_pair(call.argument) && (!has_succeeded(call) || is_pair(call.result));
-  });
-}
-
+// Appends operations to a recording. It makes no assumption, and notes those that would change something.
 class Translator {
  public:
-  Translator(const Calls& calls, const ReadOptions& options)
-      : model_(options.model ? options.model : detect_model(calls.calls)),
+  Translator(const Calls& calls, const ReadOptions& options, Recording& recording)
+      : conventions_(conventions_of(calls.calls, options.model)),
+        model_(conventions_.model),
         permits_(std::max<std::uint64_t>(options.permits, 1)),
         is_of_porcupine_(calls.is_of_porcupine),
-        may_have_keys_(model_ != Model::set || are_sets_keyed(calls.calls)) {}
-
-  std::optional<Model> model() const { return model_; }
+        checks_tokens_(is_fenced(model_) || is_fenced(conventions_.other_model)),
+        recording_(recording) {
+    recording.model = model_;
+    recording.other_model = conventions_.other_model;
+  }
 
   // Appends the operation of the call, unless the call shows nothing.
-  base::Status add(const Call& call, History& history) {
-    const bool has_key = may_have_keys_ && is_pair(call.argument) &&
-                         (call.function != Function::cas || call.argument.items[1].is_list());
+  base::Status add(const Call& call) {
     call_ = &call;
-    if (has_key && has_succeeded(call) && is_pair(call.result) &&
-        call.result.items[0].atom != call.argument.items[0].atom)
+    const bool is_keyed = conventions_.has_keys && has_key(call);
+    if (conventions_.has_keys && !is_keyed && call.outcome != Call::Outcome::failed)
+      return invalid(false, "[key value], as in other calls");
+    if (conventions_.has_key_fields && call.key.empty() && call.outcome != Call::Outcome::failed)
+      return base::Error{std::to_string(call.start_line) + ": missing :key; expected one, as in other calls"};
+    if (is_keyed && has_succeeded(call) && is_pair(call.result) &&
+        !call.result.items[0].equals(call.argument.items[0]))
       return invalid(true, "the key that was invoked");
-    argument_ = &without_key(call.argument, has_key);
-    result_ = &without_key(call.result, has_key);
-    operation_ = {call.process, has_key ? Text(call.argument.items[0].text()) : call.key,
+    argument_ = &without_key(call.argument, is_keyed);
+    result_ = &without_key(call.result, is_keyed);
+    operation_ = {call.process, is_keyed ? within(call.key, call.argument.items[0]) : call.key,
                   Read{},       call.start,
                   std::nullopt, std::nullopt};
     if (has_succeeded(call)) operation_.ret = Done{};
-    is_kept_ = call.outcome != Call::Outcome::failed;
+    has_failed_ = call.outcome == Call::Outcome::failed;
+    affected_by_ = {};
     if (auto translated = translate(); !translated) return translated;
+    if (has_failed_) {
+      ++failed_calls_;
+      return base::Done{};
+    }
     if (operation_.ret) operation_.end = call.end;
-    if (is_kept_) history.push_back(std::move(operation_));
+    recording_.history.push_back(std::move(operation_));
+    recording_.affected_by.push_back(affected_by_);
     return base::Done{};
   }
 
+  // Notes what only the whole history shows.
+  void finish(const EventTimes& times) {
+    if (failed_calls_ > 0) recording_.ignored[{"failed call", "failed calls"}] = failed_calls_;
+    if (const auto line = times.first_contradiction()) {
+      recording_.open.emplace(Assumption::time_order, *line);
+      recording_.positions_by_time = times.positions_by_time();
+    }
+    if (first_without_owner_ && names_owners_) name_missing_owners();
+    if (!conventions_.other_model) return;
+    if (model_ == Model::mutex) {
+      recording_.open.emplace(Assumption::any_holder, 0);
+    } else if (!is_of_porcupine_ && (times.first_contradiction() || may_start_at_zero(recording_.history))) {
+      recording_.open.emplace(Assumption::zero_at_first, 0);
+    }
+  }
+
  private:
+  static Text within(const Text& outer, const Edn& key) {
+    return outer.empty() ? key.text() : "[" + outer + " " + key.text() + "]";
+  }
+
+  void ask(Assumption assumption) {
+    recording_.open.try_emplace(assumption, call_->end_line);
+    affected_by_.add(assumption);
+  }
+
   base::Status translate() {
     if (is_txn(*call_)) return model_ == Model::list_append ? list_txn() : register_txn();
     const auto function = call_->function;
     if (function == Function::acquire || function == Function::release) return mutex_call();
     if (function == Function::cas) return swap();
-    if (function == Function::add && model_ == Model::counter && !whole_number(argument_->atom))
+    if (function == Function::add && model_ == Model::counter && !is_integer(*argument_))
       return invalid(false, "an integer");
     if (!argument_->is_atom() && model_ != Model::set) return invalid(false, "a value or [key value]");
     if (function == Function::read || function == Function::get) return read();
     if (function == Function::write) operation_.op = Write{value_of(*argument_)};
-    if (function == Function::put) operation_.op = Put{argument_->atom};
-    if (function == Function::append) operation_.op = Append{argument_->atom};
-    if (function == Function::add) operation_.op = Add{argument_->text()};
+    if (function == Function::add)
+      operation_.op = Add{model_ == Model::counter ? argument_->atom : argument_->text()};
+    if (function == Function::put || function == Function::append) {
+      const auto text = string_in(*argument_, false);
+      if (!text.ok()) return text.failure();
+      operation_.op = function == Function::put ? Op(Put{text.value()}) : Op(Append{text.value()});
+    }
+    has_failed_ |= is_refused();
     return base::Done{};
   }
 
@@ -150,24 +140,58 @@ class Translator {
             ": invalid :value for :" + name_of(call_->function) + "; expected " + expected};
   }
 
+  bool is_integer(const Edn& value) const {
+    return whole_number(value.atom) && (value.kind == Edn::Kind::word || !conventions_.mixes_types);
+  }
+
+  // Values of different types can be compared, but not concatenated.
+  base::Result<std::string> string_in(const Edn& value, bool is_result) const {
+    if (!conventions_.mixes_types || value.atom.empty()) return value.atom;
+    if (!conventions_.has_appends) return value.text();
+    if (value.kind == Edn::Kind::string) return value.atom;
+    return invalid(is_result, "a string, as in other calls");
+  }
+
+  // Returns whether an :ok has the result false. Notes a result that does not clearly mean success either.
+  bool is_refused(bool is_understood = false) {
+    if (!has_succeeded(*call_) || result_->is_nil() || result_->equals(*argument_)) return false;
+    if (result_->is_word("false")) return true;
+    const auto word = result_->name();
+    if (!is_understood && !result_->is_word("true") && word != "ok" && word != "OK")
+      ask(Assumption::unknown_outcomes);
+    return false;
+  }
+
+  // In Knossos' models, which have no keys, nil stands for any value.
+  void note_read_of_nil(bool may_follow_knossos) {
+    may_follow_knossos ? ask(Assumption::nil_is_any) : affected_by_.add(Assumption::nil_is_any);
+  }
+
   base::Status read() {
-    if (call_->function == Function::get) operation_.op = Get{};
+    const bool is_get = call_->function == Function::get;
+    if (is_get) operation_.op = Get{};
     if (!has_succeeded(*call_)) return base::Done{};
     if (model_ == Model::set) {
-      if (!result_->is_list() && !result_->is_nil()) return invalid(true, "the elements of the set");
+      if (result_->kind == Edn::Kind::map || (result_->is_atom() && !result_->is_nil()))
+        return invalid(true, "the elements of the set");
       operation_.ret = elements_of(*result_);
       return base::Done{};
     }
     if (result_->kind == Edn::Kind::map)
       return invalid(true, "one value; the bank workload, which reads maps, is not supported");
     if (!result_->is_atom()) return invalid(true, "a value or [key value]; for a set, use --model set");
-    if (model_ == Model::counter && !result_->is_nil() && !whole_number(result_->atom))
-      return invalid(true, "an integer");
-    operation_.ret = ValueSeen{value_of(*result_)};
-    // For Knossos, nil stands for any value.
-    const bool is_of_knossos =
-        call_->function == Function::read && !is_of_porcupine_ && operation_.key.empty();
-    if (result_->is_nil() && (model_ == Model::counter || is_of_knossos)) is_kept_ = false;
+    const bool is_counter = model_ == Model::counter;
+    if (result_->is_nil()) {
+      operation_.ret = ValueSeen{is_counter ? Value("0") : Value()};
+      if (!is_get) note_read_of_nil(is_counter || (!is_of_porcupine_ && operation_.key.empty()));
+    } else if (is_get) {
+      const auto text = string_in(*result_, true);
+      if (!text.ok()) return text.failure();
+      operation_.ret = ValueSeen{text.value()};
+    } else {
+      if (is_counter && !is_integer(*result_)) return invalid(true, "an integer");
+      operation_.ret = ValueSeen{is_counter ? result_->atom : result_->text()};
+    }
     return base::Done{};
   }
 
@@ -182,26 +206,66 @@ class Translator {
     if (!is_pair(*argument_) || !argument_->items[1].is_atom())
       return invalid(false, "[from to] or [key [from to]]");
     operation_.op = Cas{value_of(argument_->items[0]), value_of(argument_->items[1])};
-    is_kept_ |= is_of_porcupine_;
-    if (call_->outcome != Call::Outcome::unknown) operation_.ret = Swapped{has_succeeded(*call_)};
+    if (call_->outcome != Call::Outcome::unknown)
+      operation_.ret = Swapped{has_succeeded(*call_) && !is_refused()};
+    has_failed_ &= !is_of_porcupine_;
     return base::Done{};
   }
 
   // A call that names no owner has the one that its process named last.
-  base::Status mutex_call() {
+  Value owner_of_call() {
     Value& owner = owners_[call_->process];
     for (const Edn* value : {argument_, result_}) {
-      if (const Edn* named = value->find("client") ? value->find("client") : value->find("owner"))
-        owner = value_of(*named);
+      if (const Edn* named = owner_in(*value)) owner = value_of(*named);
     }
-    if (call_->function == Function::release) {
-      operation_.op = MutexRelease{owner};
+    names_owners_ |= owner.has_value();
+    if (!owner && !has_failed_ && !first_without_owner_) first_without_owner_ = call_->start_line;
+    return owner;
+  }
+
+  void name_missing_owners() {
+    if (model_ == Model::mutex && !conventions_.other_model) return;
+    recording_.open.emplace(Assumption::any_owner, *first_without_owner_);
+    for (std::size_t i = 0; i < recording_.history.size(); ++i) {
+      Operation& operation = recording_.history[i];
+      const auto* acquire = get_if<MutexAcquire>(&operation.op);
+      const auto* release = get_if<MutexRelease>(&operation.op);
+      if (acquire ? acquire->owner.has_value() : !release || release->owner.has_value()) continue;
+      const Value owner("process " + std::to_string(operation.client));
+      operation.op = acquire ? Op(MutexAcquire{owner, permits_}) : Op(MutexRelease{owner});
+      recording_.affected_by[i].add(Assumption::any_owner);
+    }
+  }
+
+  // A map may also report a failure, as in {:owner "a" :acquired false}.
+  bool describes_hold(const Edn* token) const {
+    if (result_->is_atom()) return token && (checks_tokens_ || whole_number(token->atom) > 0);
+    return (token_in(*result_) || owner_in(*result_)) &&
+           std::ranges::none_of(result_->items, [](const Edn& item) { return item.is_word("false"); });
+  }
+
+  base::Status mutex_call() {
+    const bool acquires = call_->function == Function::acquire;
+    operation_.op =
+        acquires ? Op(MutexAcquire{owner_of_call(), permits_}) : Op(MutexRelease{owner_of_call()});
+    if (!argument_->is_nil() && !owner_in(*argument_) && !has_failed_)
+      ++recording_.ignored[{"argument of a lock call", "arguments of lock calls"}];
+    if (!has_succeeded(*call_)) return base::Done{};
+    const Edn* token = acquires ? token_in(*result_) : nullptr;
+    if (is_refused(describes_hold(token))) {
+      operation_.ret = acquires ? Ret(NotGranted{}) : Ret(Stood{false});
+      ask(Assumption::spurious_refusals);
       return base::Done{};
     }
-    operation_.op = MutexAcquire{owner, permits_};
-    const Edn* token = is_fenced(model_) && has_succeeded(*call_) ? token_in(*result_) : nullptr;
+    return acquires && checks_tokens_ ? read_token(token) : base::Done{};
+  }
+
+  base::Status read_token(const Edn* token) {
     // Hazelcast reports an unknown token as 0 or -1.
-    if (!token || token->is_nil() || token->atom == "0" || token->atom == "-1") return base::Done{};
+    if (!token || token->is_nil() || token->atom == "0" || token->atom == "-1") {
+      recording_.open.try_emplace(Assumption::valid_tokens, call_->end_line);
+      return base::Done{};
+    }
     const auto number = base::parse_integer<Token>(token->atom);
     if (!number || *number == 0) return invalid(true, "a fencing token that is a positive integer");
     operation_.ret = Granted{*number};
@@ -209,9 +273,7 @@ class Translator {
   }
 
   // All transactions of a history are checked together, so the key of the call becomes part of their keys.
-  Text key_of(const Edn& step) const {
-    return operation_.key.empty() ? step.items[1].text() : operation_.key + "/" + step.items[1].text();
-  }
+  Text key_of(const Edn& step) const { return within(operation_.key, step.items[1]); }
 
   // Returns the steps with the results of their reads if the call has succeeded, and otherwise as invoked.
   base::Result<const Edn*> steps(std::string_view write, const std::string& example) const {
@@ -233,8 +295,8 @@ class Translator {
     if (!are_valid(*result_)) return invalid(true, "steps such as " + example);
     const bool matches =
         std::ranges::equal(argument_->items, result_->items, [&](const Edn& a, const Edn& b) {
-          return reads(a) == reads(b) && a.items[1].atom == b.items[1].atom &&
-                 (reads(a) || a.items[2].text() == b.items[2].text());
+          return reads(a) == reads(b) && a.items[1].equals(b.items[1]) &&
+                 (reads(a) || a.items[2].equals(b.items[2]));
         });
     if (!matches) return invalid(true, "the steps that were invoked");
     return result_;
@@ -246,8 +308,9 @@ class Translator {
     MicroOps requested, seen;
     for (const auto& step : all.value()->items) {
       const bool writes = step.items[0].name().starts_with('w');
-      // For Knossos, nil stands for any value.
-      if (!writes && model_ == Model::multi_register && step.items[2].is_nil()) continue;
+      if (!writes && has_succeeded(*call_) && step.items[2].is_nil())
+        note_read_of_nil(model_ == Model::multi_register ||
+                         conventions_.other_model == Model::multi_register);
       seen.push_back(
           {writes ? MicroOp::What::write : MicroOp::What::read, key_of(step), value_of(step.items[2])});
       requested.push_back(seen.back());
@@ -275,33 +338,42 @@ class Translator {
     return base::Done{};
   }
 
+  const Conventions conventions_;
   const std::optional<Model> model_;
   const std::uint64_t permits_;
   const bool is_of_porcupine_;
-  const bool may_have_keys_;
+  const bool checks_tokens_;
+  Recording& recording_;
+  std::uint64_t failed_calls_ = 0;
   std::map<std::uint64_t, Value> owners_;  // by process
+  bool names_owners_ = false;
+  std::optional<std::size_t> first_without_owner_;  // a line
   // The call that is being translated, and its values without the key.
   const Call* call_ = nullptr;
   const Edn* argument_ = nullptr;
   const Edn* result_ = nullptr;
   Operation operation_;
-  bool is_kept_ = false;
+  Assumptions affected_by_;
+  bool has_failed_ = false;
 };
 
 }  // namespace
 
 base::Result<Recording> recording_of(Calls calls, const ReadOptions& options) {
-  Translator translator(calls, options);
-  if (is_fenced(translator.model())) {
+  Recording recording = std::move(calls.recording);
+  Translator translator(calls, options, recording);
+  if (is_fenced(recording.model)) {
     if (const auto found = require_a_token(calls.calls); !found) return found.failure();
   }
-  Recording recording = std::move(calls.recording);
-  recording.model = translator.model();
   recording.history.reserve(calls.calls.size());
   for (auto& call : calls.calls) {
-    if (const auto added = translator.add(call, recording.history); !added) return added.failure();
+    if (const auto added = translator.add(call); !added) return added.failure();
     call = {};
   }
+  translator.finish(calls.times);
+  assume(recording, options.decisions.accepted);
+  for (const auto decided : (options.decisions.accepted | options.decisions.rejected).list())
+    recording.open.erase(decided);
   return recording;
 }
 

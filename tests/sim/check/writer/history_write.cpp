@@ -26,6 +26,13 @@ OrderedJson value_json(const Value& value) {
   return value ? OrderedJson(std::string(*value)) : OrderedJson(nullptr);
 }
 
+// The value of a register has a type.
+OrderedJson typed_json(const Value& value) {
+  if (const auto number = value ? whole_number(*value) : std::nullopt) return *number;
+  const auto quoted = OrderedJson::parse(value.value_or(""), nullptr, false);
+  return quoted.is_string() ? quoted : value_json(value);
+}
+
 OrderedJson set_json(const StatusSet& op) {
   OrderedJson out{{"state", op.state}};
   if (op.code) out["code"] = *op.code;
@@ -112,10 +119,10 @@ OrderedJson args_json(const Op& op) {
           },
           [](const Read&) { return OrderedJson(OrderedJson::object()); },
           [](const Write& o) {
-            return OrderedJson{{"value", value_json(o.value)}};
+            return OrderedJson{{"value", typed_json(o.value)}};
           },
           [](const Cas& o) {
-            return OrderedJson{{"from", value_json(o.from)}, {"to", value_json(o.to)}};
+            return OrderedJson{{"from", typed_json(o.from)}, {"to", typed_json(o.to)}};
           },
           [](const Get&) { return OrderedJson(OrderedJson::object()); },
           [](const Put& o) {
@@ -255,6 +262,8 @@ std::string to_json(const Operation& operation) {
   if (operation.queued) out["queued"] = *operation.queued;
   out["end"] = operation.end ? OrderedJson(*operation.end) : OrderedJson(nullptr);
   if (operation.ret) out["ret"] = ret_json(operation.op, *operation.ret);
+  if (const auto* seen = outcome<ValueSeen>(operation); seen && holds_alternative<Read>(operation.op))
+    out["ret"]["value"] = typed_json(seen->value);
   return out.dump(-1, ' ', false, OrderedJson::error_handler_t::replace);
 }
 

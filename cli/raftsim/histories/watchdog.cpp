@@ -1,4 +1,4 @@
-#include "cli/raftsim/watchdog.hpp"
+#include "cli/raftsim/histories/watchdog.hpp"
 
 #include <fstream>
 #include <future>

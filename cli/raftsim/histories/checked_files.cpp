@@ -1,4 +1,4 @@
-#include "cli/raftsim/checked_files.hpp"
+#include "cli/raftsim/histories/checked_files.hpp"
 
 #include <cstdio>
 #include <utility>

@@ -4,7 +4,7 @@
 #include <string>
 #include <vector>
 
-#include "cli/raftsim/checked_files.hpp"
+#include "cli/raftsim/histories/checked_files.hpp"
 
 namespace raftsim {
 

@@ -7,12 +7,12 @@
 #include <vector>
 
 #include "cli/common/huge_pages.hpp"
-#include "cli/raftsim/checked_files.hpp"
+#include "cli/raftsim/histories/checked_files.hpp"
 #include "cli/raftsim/output_file.hpp"
 #include "cli/raftsim/verbs.hpp"
-#include "cli/raftsim/watchdog.hpp"
+#include "cli/raftsim/histories/watchdog.hpp"
 #include "core/base/duration.hpp"
-#include "sim/check/check_file.hpp"
+#include "sim/check/check_recording.hpp"
 #include "sim/scenario/scenario.hpp"
 
 namespace raftsim {
@@ -49,6 +49,11 @@ base::Result<CheckSettings> check_settings(const CheckAsked& asked) {
     if (!named.ok()) return base::Error{"--model: " + named.error()};
     settings.options.model = named.value();
   }
+  const auto decisions = ::check::decisions_named(asked.assumptions);
+  if (!decisions.ok()) return base::Error{"--assume: " + decisions.error()};
+  settings.options.decisions = decisions.value();
+  // Its alias cas-register is the name of Knossos' model, in which nil may stand for any value.
+  if (asked.model == "register") settings.options.decisions.rejected.add(::check::Assumption::nil_is_any);
   settings.options.permits = asked.permits;
   if (asked.permits > 0 && settings.options.model != ::check::Model::semaphore)
     return base::Error{"--permits needs --model semaphore"};
@@ -80,20 +85,32 @@ std::string violation_verdict(const ::check::Recording& recording) {
          (model.ok() ? std::string(", model ") + name_of(model.value()) : "");
 }
 
+base::Status save(const ::check::Recording& recording, const std::string& path) {
+  OutputFile out(path);
+  out.stream() << ::check::to_binary(recording.history, recording.model);
+  return out.flush();
+}
+
 CheckedFile check_one(const std::string& path, const CheckAsked& asked, const CheckSettings& settings,
                       ::check::Budget budget, CheckedFiles& results) {
   auto recording = ::check::read_recording(path, settings.format, settings.options);
   if (!recording.ok()) return {path, std::nullopt, recording.error()};
-  if (!asked.write.empty()) {
-    OutputFile out(asked.write);
-    out.stream() << ::check::to_binary(recording->history, recording->model);
-    if (const auto written = out.flush(); !written) return {path, std::nullopt, written.error()};
-  }
+  // The binary format cannot keep a question open, so such a history is saved only if its verdict is certain.
+  const bool saves_first = !asked.write.empty() && recording->open.empty();
+  if (const auto saved = saves_first ? save(recording.value(), asked.write) : base::Done{}; !saved)
+    return {path, std::nullopt, saved.error()};
   budget.on_violation = [&] { results.announce_violation(violation_verdict(recording.value())); };
   const auto order = asked.groups ? ::check::TokenOrder::of_each_name : ::check::TokenOrder::of_cluster;
   auto report = ::check::check_recording(recording.value(), budget, order);
   if (!report.ok()) return {path, std::nullopt, path + ": " + report.error()};
   auto& lines = report->lines;
+  if (!asked.write.empty() && !saves_first) {
+    if (report->answer == ::check::Answer::undecided) {
+      lines.push_back(asked.write + " was not written, because the binary format cannot keep a question open");
+    } else if (const auto saved = save(recording.value(), asked.write); !saved) {
+      return {path, std::nullopt, saved.error()};
+    }
+  }
   if (report->answer != ::check::Answer::violation)
     return {path, report->answer, lines.front(), {lines.begin() + 1, lines.end()}};
   if (report->fits_groups)
@@ -101,6 +118,7 @@ CheckedFile check_one(const std::string& path, const CheckAsked& asked, const Ch
         "tokens increase for each name separately; if the cluster had several Raft groups, use --groups");
   auto verdict = violation_verdict(recording.value());
   recording->history = ::check::History();
+  recording->affected_by = {};
   recording->bytes.reset();
   return {path, report->answer, std::move(verdict), std::move(lines), std::move(report->counterexample),
           std::move(recording).value()};

@@ -1,4 +1,4 @@
-#include "cli/raftsim/history_page.hpp"
+#include "cli/raftsim/histories/history_page.hpp"
 
 #include <algorithm>
 #include <map>
@@ -202,7 +202,9 @@ std::string file_article(const CheckedFile& file) {
     for (const auto& line : file.explanation) html += "<p>" + cli::markup(line) + "</p>\n";
     return html + "</article>\n";
   }
+  const auto ignored = ::check::ignored_line(file.context);
   return html + "<p class=\"why\">" + cli::markup(file.counterexample->why) + "</p>\n" +
+         (ignored ? "<p>" + cli::markup(*ignored) + "</p>\n" : "") +
          (file.counterexample->core.empty() ? "" : ViolationView(file).html()) + "</article>\n";
 }
 

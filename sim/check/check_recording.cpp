@@ -1,0 +1,124 @@
+#include "sim/check/check_recording.hpp"
+
+#include <algorithm>
+#include <map>
+#include <utility>
+
+namespace check {
+
+namespace {
+
+// While one of these is open, the history lacks a fact that a pass needs.
+constexpr Assumptions kUnverifiable = {Assumption::unknown_outcomes, Assumption::valid_tokens};
+
+// Returns every subset, the empty one first.
+std::vector<Assumptions> subsets_of(Assumptions all) {
+  std::vector<Assumptions> subsets(1);
+  for (const auto one : all.list()) {
+    for (std::size_t i = 0, size = subsets.size(); i < size; ++i)
+      subsets.push_back(subsets[i] | Assumptions{one});
+  }
+  return subsets;
+}
+
+// A reading is a subset of the open assumptions. Each is checked at most once.
+class Readings {
+ public:
+  Readings(const Recording& recording, const Budget& budget, TokenOrder order)
+      : recording_(recording), budget_(budget), order_(order), open_(open_assumptions(recording)) {}
+
+  base::Result<Report> run() {
+    const auto lenient = open_ & kLenient;
+    // A violation is announced only when the last reading that could avoid it has one.
+    const auto on_violation = std::exchange(budget_.on_violation, [] {});
+    const auto choices = subsets_of(open_ ^ lenient);
+    for (const auto& choice : choices) {
+      if (&choice == &choices.back()) budget_.on_violation = on_violation;
+      const auto& report = report_of(lenient | choice);
+      budget_.on_violation = [] {};
+      if (!report.ok() || report->answer == Answer::undecided) return report;
+      if (report->answer == Answer::pass) return confirm(lenient | choice);
+    }
+    return report_of(lenient);
+  }
+
+ private:
+  const base::Result<Report>& report_of(Assumptions reading) {
+    reading = reading ^ (reading & Assumptions{Assumption::valid_tokens});
+    auto known = reports_.find(reading);
+    if (known == reports_.end()) known = reports_.emplace(reading, check_reading(reading)).first;
+    return known->second;
+  }
+
+  base::Result<Report> check_reading(Assumptions reading) const {
+    const auto model = model_under(recording_, reading);
+    if (!changes_history(recording_, reading))
+      return check_history(recording_.history, model, budget_, order_);
+    Recording changed = recording_;
+    assume(changed, reading);
+    return check_history(changed.history, model, budget_, order_);
+  }
+
+  // Requires that the reading passes. The history passes if it does so without assumptions, in either order.
+  base::Result<Report> confirm(Assumptions passing) {
+    for (const auto strict : subsets_of(open_ & Assumptions{Assumption::time_order})) {
+      const auto& report = report_of(strict);
+      if (!report.ok()) return report;
+      if (report->answer == Answer::pass) continue;
+      return undecided(needed(passing, strict) | (open_ & kUnverifiable), report.value());
+    }
+    if (!(open_ & kUnverifiable).empty()) return undecided(open_ & kUnverifiable, {});
+    return report_of(open_ & Assumptions{Assumption::any_holder});
+  }
+
+  // Returns a minimal part of the difference between the two readings that still separates their verdicts.
+  Assumptions needed(Assumptions passing, Assumptions other) {
+    for (const auto one : (passing ^ other).list()) {
+      const auto& report = report_of(passing ^ Assumptions{one});
+      if (report.ok() && report->answer == Answer::pass) passing = passing ^ Assumptions { one };
+    }
+    return passing ^ other;
+  }
+
+  std::string question(Assumption assumption) const {
+    const auto line = recording_.open.at(assumption);
+    auto options = options_deciding(assumption);
+    if (options.empty())
+      options = std::string("--model ") + name_of(*recording_.model) + " or --model " +
+                name_of(*recording_.other_model);
+    return std::string("on whether ") + question_of(assumption) +
+           (line > 0 ? " (line " + std::to_string(line) + ")" : "") + "; use " + options;
+  }
+
+  Report undecided(Assumptions deciding, const Report& strict) const {
+    Report report{Answer::undecided, "assumptions", {}};
+    for (const auto one : deciding.list())
+      report.lines.push_back((report.lines.empty() ? "undecided: the verdict depends " : "and ") +
+                             question(one));
+    if (strict.answer != Answer::violation) return report;
+    report.lines.push_back("in one reading, " + strict.lines.front());
+    report.lines.insert(report.lines.end(), strict.lines.begin() + 1, strict.lines.end());
+    return report;
+  }
+
+  const Recording& recording_;
+  Budget budget_;
+  TokenOrder order_;
+  Assumptions open_;
+  std::map<Assumptions, base::Result<Report>> reports_;
+};
+
+}  // namespace
+
+base::Result<Report> check_recording(const Recording& recording, const Budget& budget, TokenOrder order) {
+  const bool has_results =
+      std::ranges::any_of(recording.history, [](const Operation& one) { return one.ret.has_value(); });
+  auto report =
+      has_results
+          ? Readings(recording, budget, order).run()
+          : Report{Answer::undecided, "", {"nothing to check: no operation succeeded with a known result"}};
+  if (const auto ignored = ignored_line(recording); ignored && report.ok()) report->lines.push_back(*ignored);
+  return report;
+}
+
+}  // namespace check

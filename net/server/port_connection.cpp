@@ -1,6 +1,7 @@
 #include "net/server/port_connection.hpp"
 
 #include <boost/asio/post.hpp>
+#include <poll.h>
 #include <utility>
 
 namespace net {
@@ -8,6 +9,7 @@ namespace {
 
 // The buffer for one read grows when a client with a permission fills it.
 constexpr std::size_t kReadBytesMin = 2u << 10, kReadBytesMax = 16u << 10;
+constexpr std::chrono::seconds kResetCheckInterval{1};
 
 }  // namespace
 
@@ -15,6 +17,7 @@ PortConnection::PortConnection(Socket socket, Protection protection, Config conf
     : stream_(std::move(socket), std::move(protection)),
       config_(config),
       deadline_(stream_.executor()),
+      reset_check_(stream_.executor()),
       input_(kReadBytesMin, '\0') {}
 
 void PortConnection::open(Gate& gate, std::string origin, Closed closed, std::function<bool()> is_idle) {
@@ -38,7 +41,8 @@ void PortConnection::on_handshake(const std::optional<HandshakeFailure>& failure
 }
 
 void PortConnection::read() {
-  if (!is_open_ || is_reading_ || !wants_input()) return;
+  if (!is_open_ || is_reading_) return;
+  if (!wants_input()) return watch_for_reset();
   is_reading_ = true;
   stream_.read_some(
       boost::asio::buffer(input_),
@@ -50,6 +54,19 @@ void PortConnection::read() {
         is_reading_ = false;
         read();
       });
+}
+
+// Without a read, nothing else reports a reset or a failed keepalive. A client that has only shut down its
+// output still gets its replies.
+void PortConnection::watch_for_reset() {
+  if (std::exchange(is_watching_for_reset_, true)) return;
+  reset_check_.start(kResetCheckInterval, [this] {
+    is_watching_for_reset_ = false;
+    pollfd socket{.fd = stream_.native_handle(), .events = 0, .revents = 0};
+    if (is_reading_ || ::poll(&socket, 1, 0) <= 0) return read();
+    is_reading_ = true;
+    on_end_of_input("the connection was reset");
+  });
 }
 
 bool PortConnection::reserve_input(std::size_t bytes) {
@@ -124,6 +141,7 @@ void PortConnection::abandon() {
 void PortConnection::shut(const std::string& why, bool is_abandoned) {
   if (!std::exchange(is_open_, false)) return;
   deadline_.cancel();
+  reset_check_.cancel();
   stream_.close();
   output_.drop_queued();
   on_closing(is_abandoned);

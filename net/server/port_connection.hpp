@@ -71,6 +71,7 @@ class PortConnection : public std::enable_shared_from_this<PortConnection> {
   virtual void on_closing(bool is_abandoned) = 0;
 
   void on_handshake(const std::optional<HandshakeFailure>& failure);
+  void watch_for_reset();
   void flush();
   void finish_write(const boost::system::error_code& error);
   void shut(const std::string& why, bool is_abandoned);
@@ -80,11 +81,13 @@ class PortConnection : public std::enable_shared_from_this<PortConnection> {
   std::unique_ptr<Gate::Pass> pass_;
   Closed closed_;
   Timer deadline_;  // for the handshake, and then for each write
+  Timer reset_check_;
   std::string input_;
   Reservation input_memory_;
   OutputBuffer output_;
   bool is_open_ = true;
   bool is_reading_ = false;
+  bool is_watching_for_reset_ = false;
   bool is_output_closed_ = false;
 };
 

@@ -69,7 +69,7 @@ Server::~Server() {
 }
 
 void Server::fill() const {
-  TlsClient redis(port(Port::redis), "red"), http(port(Port::http), "red");
+  TlsClient redis(port(Port::redis), "red");
   // JSON needs six bytes for each of these characters.
   const std::string large(kLargeBytes, '\1');
   for (std::size_t i = 0; i < kLargeKeys; ++i) run(redis, {"SET", "red/big/" + std::to_string(i), large});
@@ -87,6 +87,8 @@ void Server::fill() const {
     command[1] = std::string("red/first/") + key;
     run(redis, command);
   }
+  // The server closes an HTTP connection that waits for ten seconds before its first request.
+  TlsClient http(port(Port::http), "red");
   std::string record = R"({"state": "done", "value": ")";
   for (int i = 0; i < 30'000; ++i) record += "\\u0001";
   record += R"("})";

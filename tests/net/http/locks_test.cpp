@@ -136,6 +136,20 @@ TEST(HttpLocks, AreNotGrantedToADisconnectedClient) {
   EXPECT_EQ(server().call("POST", lock_path(name)).status, 200u);
 }
 
+TEST(HttpLocks, AreNotAwaitedByAClientThatWasResetWhileItsInputWasUnread) {
+  const auto name = fresh_name();
+  server().call("POST", lock_path(name));
+  {
+    // The response to the first request is never read, so closing the socket resets the connection.
+    Wire waiting(server().http_port());
+    waiting.send(request("GET", "/health") + request("POST", lock_path(name), R"({"wait": "1h"})") +
+                 request("POST", lock_path(name), std::string(50'000, ' ')));
+    while (server().call("GET", lock_path(name)).json()["waiters"] != 1) std::this_thread::yield();
+  }
+  while (server().call("GET", lock_path(name)).json()["waiters"] != 0) std::this_thread::yield();
+  EXPECT_EQ(server().call("POST", lock_path(name)).code(), "held");
+}
+
 TEST(HttpLocks, AreAcquiredTogetherOrFromAPool) {
   const auto one = fresh_name(), two = fresh_name();
   const auto names = R"([")" + one + R"(", ")" + two + R"("])";

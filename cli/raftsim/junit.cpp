@@ -91,29 +91,25 @@ std::string junit(const std::vector<sim::Results>& all) {
   return junit_document(totals(tests, failures, errors), suites);
 }
 
-std::string junit(const std::vector<CheckedFile>& files) {
+std::string junit(const std::string& suite, const std::vector<JunitCase>& files) {
   std::string cases;
   std::size_t failures = 0;
   std::size_t errors = 0;
   std::uint64_t ns = 0;
   for (const auto& file : files) {
-    std::string lines = file.verdict + "\n";
-    for (const auto& line : file.explanation) lines += line + "\n";
     std::string body;
-    if (file.answer == ::check::Answer::violation) {
-      ++failures;
-      body = wrong("failure", "violation", file.counterexample ? file.counterexample->why : file.verdict,
-                   lines);
-    } else if (file.answer != ::check::Answer::pass) {
-      ++errors;
-      body = wrong("error", file.answer ? "inconclusive" : "invalid", file.verdict, lines);
+    if (file.result != JunitCase::Result::pass) {
+      const bool is_failure = file.result == JunitCase::Result::failure;
+      ++(is_failure ? failures : errors);
+      body = wrong(is_failure ? "failure" : "error", file.type, file.message, file.details);
     }
     ns += file.elapsed_ns;
-    cases += test_case("check", file.path, file.path, seconds(file.elapsed_ns), body);
+    cases += test_case(suite, file.file, file.file, seconds(file.elapsed_ns), body);
   }
   const auto all = totals(files.size(), failures, errors);
-  return junit_document(all, "  <testsuite name=\"check\"" + all + " skipped=\"0\" time=\"" + seconds(ns) +
-                                 "\">\n" + cases + "  </testsuite>\n");
+  return junit_document(all, "  <testsuite name=\"" + cli::markup(suite) + "\"" + all +
+                                 " skipped=\"0\" time=\"" + seconds(ns) + "\">\n" + cases +
+                                 "  </testsuite>\n");
 }
 
 }  // namespace raftsim

@@ -4,7 +4,6 @@
 #include <cstdlib>
 #include <filesystem>
 
-#include "cli/raftsim/histories/history_page.hpp"
 #include "cli/raftsim/output_file.hpp"
 #include "cli/raftsim/render.hpp"
 #include "cli/raftsim/verbs.hpp"
@@ -74,17 +73,6 @@ base::Status publish(const Outlets& outlets, const std::vector<sim::Results>& al
   const char* summary = std::getenv("GITHUB_STEP_SUMMARY");
   if (summary && *summary) return write(summary, markdown(all), OutputFile::Mode::append);
   return base::Done{};
-}
-
-base::Status publish(const Outlets& outlets, const std::vector<CheckedFile>& files) {
-  if (!outlets.junit.empty()) {
-    if (auto written = write(outlets.junit, junit(files)); !written) return written;
-  }
-  if (outlets.report.empty()) return base::Done{};
-  const auto path = (std::filesystem::path(outlets.report) / "index.html").string();
-  auto written = write(path, history_page(files));
-  if (written) complain("wrote " + path);
-  return written;
 }
 
 }  // namespace raftsim

@@ -9,8 +9,6 @@
 
 namespace raftsim {
 
-struct CheckedFile;
-
 // Files; empty: none.
 struct Outlets {
   std::string report;  // a folder: index.html and summary.md in it
@@ -24,7 +22,5 @@ struct Outlets {
 // Before a long run: whether the folder is there or can be made, and whether the files can be written.
 base::Status prepare(const Outlets& outlets);
 base::Status publish(const Outlets& outlets, const std::vector<sim::Results>& all);
-// Writes index.html and the JUnit file.
-base::Status publish(const Outlets& outlets, const std::vector<CheckedFile>& files);
 
 }  // namespace raftsim

@@ -5,7 +5,6 @@
 #include <vector>
 
 #include "cli/raftsim/failure_groups.hpp"
-#include "cli/raftsim/histories/checked_files.hpp"
 #include "sim/campaign/results.hpp"
 
 namespace raftsim {
@@ -17,8 +16,20 @@ std::string markdown(const std::vector<sim::Results>& all);
 // JUnit's XML: a suite for each scenario, with a case for all of its seeds together and one for each of the
 // first that failed.
 std::string junit(const std::vector<sim::Results>& all);
-// One suite, with a case for each history.
-std::string junit(const std::vector<CheckedFile>& files);
+
+struct JunitCase {
+  enum class Result : std::uint8_t { pass, failure, error };
+
+  std::string file;
+  std::uint64_t elapsed_ns = 0;
+  Result result = Result::pass;
+  std::string type = {};
+  std::string message = {};
+  std::string details = {};
+};
+// Returns a document with one suite.
+std::string junit(const std::string& suite, const std::vector<JunitCase>& files);
+
 // Workflow commands of GitHub Actions, one a line: an error for each failed seed that is kept and for each
 // scenario that came to no verdict.
 std::string github_annotations(const std::vector<sim::Results>& all);

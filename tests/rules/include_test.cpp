@@ -141,6 +141,7 @@ const std::map<std::string, Prefixes> kMayInclude = {
     {"cli/common/", {"core/", "cli/common/"}},
     {"cli/lockd/", {"core/", "net/", "cli/common/", "cli/lockd/", "<CLI/"}},
     {"cli/raftsim/", {"core/", "sim/", "cli/common/", "cli/raftsim/", "<CLI/", "<nlohmann/"}},
+    {"cli/raftsim/histories/", {"core/", "sim/check/", "sim/scenario/", "cli/common/", "cli/raftsim/"}},
     {"cli/raftsim/page/", {"core/", "sim/", "cli/common/", "<nlohmann/"}},
     {"cli/lockctl/", {"core/", "cli/common/", "cli/lockctl/"}},
     {"cli/lockctl/args/", below_lockctl({"args", "<CLI/"})},

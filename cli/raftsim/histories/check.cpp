@@ -8,9 +8,10 @@
 
 #include "cli/common/huge_pages.hpp"
 #include "cli/raftsim/histories/checked_files.hpp"
+#include "cli/raftsim/histories/result_files.hpp"
+#include "cli/raftsim/histories/watchdog.hpp"
 #include "cli/raftsim/output_file.hpp"
 #include "cli/raftsim/verbs.hpp"
-#include "cli/raftsim/histories/watchdog.hpp"
 #include "core/base/duration.hpp"
 #include "sim/check/check_recording.hpp"
 #include "sim/scenario/scenario.hpp"
@@ -106,7 +107,8 @@ CheckedFile check_one(const std::string& path, const CheckAsked& asked, const Ch
   auto& lines = report->lines;
   if (!asked.write.empty() && !saves_first) {
     if (report->answer == ::check::Answer::undecided) {
-      lines.push_back(asked.write + " was not written, because the binary format cannot keep a question open");
+      lines.push_back(asked.write +
+                      " was not written, because the binary format cannot keep a question open");
     } else if (const auto saved = save(recording.value(), asked.write); !saved) {
       return {path, std::nullopt, saved.error()};
     }
@@ -120,7 +122,11 @@ CheckedFile check_one(const std::string& path, const CheckAsked& asked, const Ch
   recording->history = ::check::History();
   recording->affected_by = {};
   recording->bytes.reset();
-  return {path, report->answer, std::move(verdict), std::move(lines), std::move(report->counterexample),
+  return {path,
+          report->answer,
+          std::move(verdict),
+          std::move(lines),
+          std::move(report->counterexample),
           std::move(recording).value()};
 }
 
@@ -152,11 +158,11 @@ int check(const CheckAsked& asked) {
     for (const auto& path : asked.files)
       results.add(check_one(path, asked, settings.value(), budget, results));
   });
-  const auto files = results.close(end == Watchdog::End::out_of_time
-                                       ? "the time limit was reached; raise --budget"
-                                       : "the memory limit was reached; raise --memory");
+  const auto files =
+      results.close(end == Watchdog::End::out_of_time ? "the time limit was reached; raise --budget"
+                                                      : "the memory limit was reached; raise --memory");
   auto code = exit_code_of(files);
-  if (const auto published = publish(asked.outlets, files); !published) {
+  if (const auto published = write_result_files(asked.outlets, files); !published) {
     complain(published.error());
     if (code == kPass) code = kInternal;
   }

@@ -49,8 +49,13 @@ std::string next_steps(const ServerOptions& options, const std::vector<IssuedFil
   const auto cluster =
       is_cluster ? " --members " + cli::shell_word(cli::join(members, ",")) : " --join HOST:PORT";
   std::string copy = "# Copy the files to each server:\n";
-  std::string start = is_cluster ? "# Then start lockd on each server:\n"
-                                 : "# Then start lockd; HOST:PORT is any server of the cluster:\n";
+  std::string start =
+      "# On a server that already runs, as with the Debian package, set cert, key and ca in\n"
+      "# /etc/lockd/lockd.toml and restart it. ";
+  start +=
+      is_cluster
+          ? "Otherwise start lockd on each server.\n# To extend a cluster, add its servers to --members:\n"
+          : "Otherwise start lockd; HOST:PORT is any\n# server of the cluster:\n";
   for (std::size_t i = 0; i < issued.size(); ++i) {
     const auto stem = file_stem(options.servers[i].host);
     copy += copy_line({options.directory.ca_certificate(), issued[i].certificate_path, issued[i].key_path},

@@ -90,11 +90,13 @@ std::string text_of_string(std::string_view content) {
   return text + "\"";
 }
 
+bool is_plain_integer(std::string_view written) {
+  return !written.empty() && written.size() <= 20 && (written.front() != '0' || written.size() == 1) &&
+         std::ranges::all_of(written, [](char c) { return c >= '0' && c <= '9'; });
+}
+
 std::optional<std::string> text_of_number(std::string_view written, Notation notation) {
-  const bool is_short_integer = !written.empty() && written.size() <= 20 &&
-                                (written.front() != '0' || written.size() == 1) &&
-                                std::ranges::all_of(written, [](char c) { return c >= '0' && c <= '9'; });
-  if (is_short_integer) return std::string(written);
+  if (is_plain_integer(written)) return std::string(written);
   const bool is_edn = notation == Notation::edn;
   const bool is_exact = is_edn && written.ends_with('M');
   const bool is_integer = written.find_first_of(".eE") == std::string_view::npos;

@@ -16,5 +16,7 @@ std::string text_of_string(std::string_view content);
 enum class Notation : std::uint8_t { json, edn };
 // Returns nullopt if `written` is not a decimal number.
 std::optional<std::string> text_of_number(std::string_view written, Notation notation);
+// Returns whether text_of_number() would certainly return `written` unchanged.
+bool is_plain_integer(std::string_view written);
 
 }  // namespace check

@@ -72,7 +72,7 @@ std::optional<Function> function_named(std::string_view name) {
   return static_cast<Function>(known - kFunctions);
 }
 
-base::Status Calls::add(Event event) {
+base::Status Calls::add(Event&& event) {
   using enum EventTimes::Role;
   auto& now = recording.last_position;
   now = std::max(now + 1, static_cast<std::int64_t>(event.line));

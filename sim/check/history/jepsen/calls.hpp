@@ -46,7 +46,7 @@ struct Call {
 
 class Calls {
  public:
-  base::Status add(Event event);
+  base::Status add(Event&& event);
 
   std::vector<Call> calls;
   Recording recording;  // without operations

@@ -24,16 +24,19 @@ bool is_delimiter(char c) {
   return kDelimiters[static_cast<unsigned char>(c)];
 }
 
-Edn bare_atom(std::string word) {
+// `out` must be nil.
+void set_bare_atom(std::string_view word, Edn& out) {
   const auto is_digit = [](char c) { return c >= '0' && c <= '9'; };
   const char first = word.front();
-  if (first == ':' || first == '\\' || first == '#' || word == "true" || word == "false")
-    return {Edn::Kind::word, std::move(word)};
-  if (word == "nil") return {};
-  if (!is_digit(first) && !((first == '-' || first == '+') && word.size() > 1 && is_digit(word[1])))
-    return {Edn::Kind::symbol, std::move(word)};
-  auto number = text_of_number(word, Notation::edn);
-  return {Edn::Kind::word, number ? *std::move(number) : std::move(word)};
+  if (word == "nil") return;
+  const bool is_number =
+      is_digit(first) || ((first == '-' || first == '+') && word.size() > 1 && is_digit(word[1]));
+  const bool is_word =
+      is_number || first == ':' || first == '\\' || first == '#' || word == "true" || word == "false";
+  out.kind = is_word ? Edn::Kind::word : Edn::Kind::symbol;
+  const auto number =
+      is_number && !is_plain_integer(word) ? text_of_number(word, Notation::edn) : std::nullopt;
+  out.atom.append(number ? std::string_view(*number) : word);
 }
 
 }  // namespace
@@ -105,12 +108,18 @@ bool EdnReader::take(char c) {
 
 std::optional<std::string> EdnReader::atom() {
   if (peek() == '"') return quoted();
+  const auto word = bare_word();
+  return word.empty() ? std::nullopt : std::optional(std::string(word));
+}
+
+std::string_view EdnReader::bare_word() {
   const auto from = at_;
+  auto end = from;
   // A character literal such as \; may be a delimiter.
-  if (at_ + 1 < text_.size() && text_[at_] == '\\' && text_[at_ + 1] > ' ') at_ += 2;
-  while (at_ < text_.size() && !is_delimiter(text_[at_])) ++at_;
-  if (at_ == from) return std::nullopt;
-  return std::string(text_.substr(from, at_ - from));
+  if (end + 1 < text_.size() && text_[end] == '\\' && text_[end + 1] > ' ') end += 2;
+  while (end < text_.size() && !is_delimiter(text_[end])) ++end;
+  at_ = end;
+  return text_.substr(from, end - from);
 }
 
 std::optional<std::string> EdnReader::quoted() {
@@ -146,42 +155,65 @@ void EdnReader::unescape(std::string& out) {
   out += control == std::string_view::npos ? text_[at_] : "\n\t\r\b\f"[control];
 }
 
-std::optional<Edn> EdnReader::value(int depth) {
-  values_ = depth == 0 ? 1 : values_ + 1;
-  if (auto limit = exceeded_edn_limit(depth, values_)) exceeded_ = *std::move(limit);
-  if (!exceeded_.empty()) return std::nullopt;
-  const char open = peek();
-  if (open == '{') return collection(Edn::Kind::map, depth);
-  if (open == '[' || open == '(') return collection(Edn::Kind::list, depth);
-  if (open == '#' && rest().starts_with("#_")) {
-    at_ += 2;
-    return value(depth + 1) ? value(depth + 1) : std::nullopt;
-  }
-  auto word = atom();
-  if (!word) return std::nullopt;
-  if (open == '"') return Edn{Edn::Kind::string, std::move(*word)};
-  // ##Inf and ##NaN are numbers, and #'name is a variable.
-  if (open != '#' || word->starts_with("##") || word->starts_with("#'")) return bare_atom(std::move(*word));
-  return *word == "#" && peek() == '{' ? collection(Edn::Kind::set, depth) : tagged(*word, depth);
+std::optional<Edn> EdnReader::value() {
+  values_ = 0;
+  std::optional<Edn> out = Edn();
+  skip();
+  if (!read(*out, 0)) out.reset();
+  return out;
 }
 
-std::optional<Edn> EdnReader::collection(Edn::Kind kind, int depth) {
+// Values are built in place, because moving them would take a third of the time.
+bool EdnReader::read(Edn& out, int depth) {
+  if (++values_ > kEdnValuesMax || depth > kEdnDepthMax) {
+    exceeded_ = exceeded_edn_limit(depth, values_).value_or("");
+    return false;
+  }
+  const char open = at_ < text_.size() ? text_[at_] : '\0';
+  if (open == '{') return read_collection(out, Edn::Kind::map, depth);
+  if (open == '[' || open == '(') return read_collection(out, Edn::Kind::list, depth);
+  if (open == '#') return read_tagged(out, depth);
+  if (open == '"') {
+    auto content = quoted();
+    if (content) out = {Edn::Kind::string, *std::move(content)};
+    return !out.is_nil();
+  }
+  const auto word = bare_word();
+  if (!word.empty()) set_bare_atom(word, out);
+  return !word.empty();
+}
+
+bool EdnReader::read_collection(Edn& out, Edn::Kind kind, int depth) {
   const char open = text_[at_++];
   const char close = open == '{' ? '}' : open == '[' ? ']' : ')';
-  Edn all{kind};
-  all.items.reserve(depth == 0 && kind == Edn::Kind::map ? 16 : 2);
+  out.kind = kind;
+  out.items.reserve(depth == 0 && kind == Edn::Kind::map ? 16 : 2);
   while (!take(close)) {
-    auto item = value(depth + 1);
-    if (!item) return std::nullopt;
-    all.items.push_back(std::move(*item));
+    if (!read(out.items.emplace_back(), depth + 1)) return false;
   }
-  return all;
+  return true;
 }
 
-std::optional<Edn> EdnReader::tagged(const std::string& tag, int depth) {
-  auto content = value(depth + 1);
-  if (!content || !content->is_atom()) return content;
-  return Edn{Edn::Kind::word, tag + " " + content->text()};
+bool EdnReader::read_tagged(Edn& out, int depth) {
+  const auto read_next = [&](Edn& next) {
+    skip();
+    return read(next, depth + 1);
+  };
+  if (text_.substr(at_).starts_with("#_")) {
+    at_ += 2;
+    Edn discarded;
+    return read_next(discarded) && read_next(out);
+  }
+  const auto tag = bare_word();
+  // ##Inf and ##NaN are numbers, and #'name is a variable.
+  if (tag.starts_with("##") || tag.starts_with("#'")) {
+    set_bare_atom(tag, out);
+    return true;
+  }
+  if (tag == "#" && peek() == '{') return read_collection(out, Edn::Kind::set, depth);
+  if (!read_next(out)) return false;
+  if (out.is_atom()) out = {Edn::Kind::word, std::string(tag) + " " + out.text()};
+  return true;
 }
 
 }  // namespace check

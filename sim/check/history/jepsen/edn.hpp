@@ -51,7 +51,7 @@ class EdnReader {
   bool take(char c);
   // Skips the tags of collections, such as `#jepsen.history.Op`. Returns nullopt if the value is incomplete
   // or exceeds a limit.
-  std::optional<Edn> value(int depth = 0);
+  std::optional<Edn> value();
   // Names the limit that value() has exceeded; empty if it has exceeded none.
   const std::string& exceeded() const { return exceeded_; }
   // Returns a string's content or a bare word, and nullopt for anything else.
@@ -61,8 +61,11 @@ class EdnReader {
   void skip();
   std::optional<std::string> quoted();
   void unescape(std::string& out);
-  std::optional<Edn> collection(Edn::Kind kind, int depth);
-  std::optional<Edn> tagged(const std::string& tag, int depth);
+  std::string_view bare_word();
+  // These start at a significant character, and require `out` to be nil.
+  bool read(Edn& out, int depth);
+  bool read_collection(Edn& out, Edn::Kind kind, int depth);
+  bool read_tagged(Edn& out, int depth);
 
   std::string_view text_;
   std::size_t at_ = 0;

@@ -49,7 +49,7 @@ constexpr std::pair<std::string_view, Edn Event::*> kEventFields[] = {
     {"process", &Event::process}, {"type", &Event::type}, {"f", &Event::f},
     {"value", &Event::value},     {"key", &Event::key},   {"time", &Event::time}};
 
-base::Result<Event> event_of(Edn map, std::size_t line, IgnoredFields& ignored) {
+base::Result<Event> event_of(Edn& map, std::size_t line, IgnoredFields& ignored) {
   if (map.items.size() % 2 != 0)
     return base::Error{"a field has no value; expected names and values in pairs"};
   Event event{line};
@@ -83,7 +83,7 @@ base::Result<Calls> read_maps(Reader in, const std::string& example) {
     auto map = in.value();
     if (!in.exceeded().empty()) return at_line(line, in.exceeded());
     if (!map || map->kind != Edn::Kind::map) return unexpected(line, "expected an event such as " + example);
-    auto event = event_of(*std::move(map), line, ignored);
+    auto event = event_of(*map, line, ignored);
     if (!event.ok()) return at_line(line, event.error());
     if (const auto added = calls.add(std::move(event).value()); !added) return at_line(line, added.error());
   }

@@ -212,7 +212,7 @@ class Pod(threading.Thread):
             elif entry := source.get("configMapKeyRef"):
                 value = self.node.get(f"configmaps/{entry['name']}")["data"][entry["key"]]
             else:
-                value = expand(variable["value"], env)
+                value = expand(variable.get("value", ""), env)
             env[variable["name"]] = value
         command, args = ([expand(word, env) for word in spec.get(key, [])] for key in ("command", "args"))
         mounts = [

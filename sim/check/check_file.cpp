@@ -9,7 +9,6 @@
 #include "sim/check/lockctl_gaps.hpp"
 #include "sim/check/member_gaps.hpp"
 #include "sim/check/models/callers.hpp"
-#include "sim/check/periods.hpp"
 #include "sim/check/util/timestamps.hpp"
 
 namespace check {
@@ -43,7 +42,6 @@ struct Occurs {
   bool several_groups = false;  // a session belongs to another Raft group than the first
   bool lockctl = false;
   bool members = false;
-  bool claims = false;
 };
 
 Occurs occurring_in(const History& history) {
@@ -63,9 +61,7 @@ Occurs occurring_in(const History& history) {
     if (!acquire) continue;
     const auto* granted = outcome<Granted>(operation);
     const auto* refused = outcome<NotGranted>(operation);
-    const auto* once = get_if<Once>(&operation.op);
-    occurs.expiries |= once != nullptr;
-    occurs.claims |= once && once->claim;
+    occurs.expiries |= holds_alternative<Once>(operation.op);
     occurs.superseded |= refused && refused->superseded;
     occurs.refusals |=
         refused && (refused->refused ? !refused->superseded : operation.group && !acquire->wait);
@@ -99,7 +95,6 @@ std::optional<Flaw> flaw_of_locks(const History& history, const Occurs& occurs, 
       {occurs.superseded, "queues", check_superseded},
       {occurs.pools, "pools", check_pools},
       {occurs.slots, "pools", check_slots},
-      {occurs.claims, "periods", check_all_periods},
       {occurs.expiries && has_one_clock, "expiry", check_lifetimes}};
   for (const auto& [is_due, name, check] : checks) {
     if (auto found = is_due ? check(history) : std::nullopt) return Flaw{name, *std::move(found)};

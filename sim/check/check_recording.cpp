@@ -4,6 +4,8 @@
 #include <map>
 #include <utility>
 
+#include "sim/check/periods.hpp"
+
 namespace check {
 
 namespace {
@@ -19,6 +21,17 @@ std::vector<Assumptions> subsets_of(Assumptions all) {
       subsets.push_back(subsets[i] | Assumptions{one});
   }
   return subsets;
+}
+
+// This is not part of check_history(), because scenarios remove jobs, which no history records.
+void add_period_violation(const History& history, Report& report) {
+  const auto is_claim = [](const Operation& operation) {
+    const auto* once = get_if<Once>(&operation.op);
+    return once != nullptr && once->claim.has_value();
+  };
+  if (report.answer == Answer::violation || std::ranges::none_of(history, is_claim)) return;
+  if (const auto found = check_all_periods(history))
+    report = {Answer::violation, "periods", {found->why}, false, found};
 }
 
 // A reading is a subset of the open assumptions. Each is checked at most once.
@@ -117,6 +130,7 @@ base::Result<Report> check_recording(const Recording& recording, const Budget& b
       has_results
           ? Readings(recording, budget, order).run()
           : Report{Answer::undecided, "", {"nothing to check: no operation succeeded with a known result"}};
+  if (report.ok()) add_period_violation(recording.history, report.value());
   if (const auto ignored = ignored_line(recording); ignored && report.ok()) report->lines.push_back(*ignored);
   return report;
 }

@@ -73,7 +73,7 @@ bool is_bare_word(std::string_view text) {
   const auto is_letter = [](unsigned char c) {
     return c >= 0x80 || ((c | 0x20) >= 'a' && (c | 0x20) <= 'z');
   };
-  return !text.empty() && is_letter(static_cast<unsigned char>(text.front())) &&
+  return !text.empty() && (is_letter(static_cast<unsigned char>(text.front())) || text.front() == '<') &&
          text.find_first_of(" \"[]{}") == std::string_view::npos && text != "nil" && text != "true" &&
          text != "false";
 }

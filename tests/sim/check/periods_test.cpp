@@ -4,7 +4,7 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
-#include "sim/check/check_file.hpp"
+#include "sim/check/check_recording.hpp"
 
 namespace check {
 namespace {
@@ -39,7 +39,7 @@ class JobHistory : public testing::Test {
 
   // Returns what `raftsim check` finds, which does not know the true time.
   std::string verdict_of_file() const {
-    const auto report = check_history(history, Model::lock).value();
+    const auto report = check_recording({history, Model::lock}).value();
     return report.answer == Answer::pass ? "" : report.lines.front();
   }
   Once& request(std::size_t index) { return *get_if<Once>(&history[index].op); }

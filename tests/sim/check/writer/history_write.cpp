@@ -3,6 +3,7 @@
 #include <nlohmann/json.hpp>
 
 #include "core/base/overload.hpp"
+#include "core/base/parse_integer.hpp"
 
 namespace check {
 
@@ -29,8 +30,12 @@ OrderedJson value_json(const Value& value) {
 // The value of a register has a type.
 OrderedJson typed_json(const Value& value) {
   if (const auto number = value ? whole_number(*value) : std::nullopt) return *number;
-  const auto quoted = OrderedJson::parse(value.value_or(""), nullptr, false);
-  return quoted.is_string() ? quoted : value_json(value);
+  const auto text = value.value_or("");
+  if (const auto number = base::parse_integer<std::uint64_t>(text)) return *number;
+  if (!text.starts_with('"')) return value_json(value);
+  std::string content;
+  for (std::size_t i = 1; i + 1 < text.size(); ++i) content += text[text[i] == '\\' ? ++i : i];
+  return content;
 }
 
 OrderedJson set_json(const StatusSet& op) {

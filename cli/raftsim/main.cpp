@@ -429,6 +429,7 @@ Assumptions, which raftsim asks for if the verdict depends on one:
   A missing owner               any-owner, process-is-owner
   A missing fencing token       valid-tokens
   An unknown result             ok-is-success
+  Arguments of lock calls       unused-arguments
 
 Exit codes:
   0   The history is linearizable

@@ -10,8 +10,11 @@ namespace check {
 
 namespace {
 
+// These select no other reading, so they change no report.
+constexpr Assumptions kWithoutReading = {Assumption::valid_tokens, Assumption::unused_arguments,
+                                         Assumption::is_counter};
 // While one of these is open, the history lacks a fact that a pass needs.
-constexpr Assumptions kUnverifiable = {Assumption::unknown_outcomes, Assumption::valid_tokens};
+constexpr Assumptions kUnverifiable = kWithoutReading | Assumptions{Assumption::unknown_outcomes};
 
 // Returns every subset, the empty one first.
 std::vector<Assumptions> subsets_of(Assumptions all) {
@@ -57,7 +60,7 @@ class Readings {
 
  private:
   const base::Result<Report>& report_of(Assumptions reading) {
-    reading = reading ^ (reading & Assumptions{Assumption::valid_tokens});
+    reading = reading ^ (reading & kWithoutReading);
     auto known = reports_.find(reading);
     if (known == reports_.end()) known = reports_.emplace(reading, check_reading(reading)).first;
     return known->second;

@@ -22,6 +22,8 @@ constexpr AssumptionRow kAssumptionRows[] = {
     {"valid-tokens", "", "the missing fencing tokens were in order"},
     {"", "", "a register is nil or 0 at first"},
     {"time-order", "line-order", "the events happened in the order of their lines or of their times"},
+    {"unused-arguments", "", "the :value of a lock call is irrelevant, unlike a name, which belongs in :key"},
+    {"", "", "the object is a counter or a set"},
 };
 
 const AssumptionRow& row_of(Assumption assumption) {

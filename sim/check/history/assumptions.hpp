@@ -20,6 +20,8 @@ enum class Assumption : std::uint8_t {
   valid_tokens,       // The fencing tokens that are missing were in order.
   zero_at_first,      // The registers of a detected model are 0 at first.
   time_order,         // The events happened in the order of their times, not of their lines.
+  unused_arguments,   // The arguments of lock calls name no locks, owners or tokens.
+  is_counter,         // An object to which integers are added, and whose reads all give nil, is not a set.
 };
 
 class Assumptions {
@@ -42,17 +44,18 @@ class Assumptions {
  private:
   static constexpr Assumptions of(int bits) {
     Assumptions all;
-    all.bits_ = static_cast<std::uint8_t>(bits);
+    all.bits_ = static_cast<std::uint16_t>(bits);
     return all;
   }
 
-  std::uint8_t bits_ = 0;
+  std::uint16_t bits_ = 0;
 };
 
 // Each of these can only turn a violation into a pass. The others can also do the opposite.
-inline constexpr Assumptions kLenient = {Assumption::nil_is_any, Assumption::spurious_refusals,
-                                         Assumption::any_owner,  Assumption::unknown_outcomes,
-                                         Assumption::any_holder, Assumption::valid_tokens};
+inline constexpr Assumptions kLenient = {Assumption::nil_is_any,       Assumption::spurious_refusals,
+                                         Assumption::any_owner,        Assumption::unknown_outcomes,
+                                         Assumption::any_holder,       Assumption::valid_tokens,
+                                         Assumption::unused_arguments, Assumption::is_counter};
 
 // What the user has decided.
 struct Decisions {

@@ -11,6 +11,7 @@
 #include "sim/check/models/model_register.hpp"
 #include "sim/check/models/model_txn.hpp"
 #include "sim/check/models/mutex_holders.hpp"
+#include "sim/check/models/release_deadlines.hpp"
 #include "sim/check/models/set_order.hpp"
 #include "sim/check/models/stale_read.hpp"
 #include "sim/check/search/search.hpp"
@@ -68,7 +69,8 @@ Judged search_mutex(Items items, const Budget& budget) {
   // all.
   const bool is_whole = std::ranges::none_of(items, &Item::unconfirmed);
   if (auto wrong = is_whole ? find_wrong_holders(items, kModel) : std::nullopt) return {*std::move(wrong)};
-  return search_with<MutexModel>(items, budget, kModel);
+  const ReleaseDeadlines limited(items, kModel);
+  return search_with<MutexModel>(limited.items(), budget, kModel);
 }
 
 template <Found (*kOrder)(Items)>

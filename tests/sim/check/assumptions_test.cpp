@@ -86,6 +86,28 @@ TEST(OpenAssumptions, CoverMissingOwnersAndTokens) {
   EXPECT_THAT(verdict(without_token + call(3, "acquire")), StartsWith("violation"));
 }
 
+TEST(OpenAssumptions, CoverTheArgumentsOfLockCalls) {
+  const auto names = call(1, "acquire", ":a") + call(1, "release", ":b") + call(2, "acquire", ":a");
+  const auto tokens = call(1, "acquire", "7") + call(1, "release") + call(2, "acquire", "5");
+  for (const auto& text : {names, tokens}) {
+    EXPECT_THAT(verdict(text), AllOf(StartsWith("undecided"), HasSubstr("--assume unused-arguments")));
+    EXPECT_THAT(verdict(text, {"unused-arguments"}), StartsWith("pass"));
+  }
+  EXPECT_THAT(verdict(tokens, {}, Model::fenced_mutex), StartsWith("violation"));
+  EXPECT_THAT(verdict(call(1, "acquire", "5") + call(1, "release") + call(2, "acquire", "7"), {},
+                      Model::fenced_mutex),
+              StartsWith("pass"));
+  EXPECT_THAT(verdict(call(1, "acquire", ":a") + call(1, "release", ":a")), StartsWith("pass"));
+  EXPECT_THAT(verdict(call(1, "acquire", "nil", "5") + call(1, "release", "5") +
+                      call(1, "acquire", "nil", "7") + call(1, "release", "7")),
+              StartsWith("pass"));
+}
+
+TEST(OpenAssumptions, CoverACounterThatMayBeASet) {
+  expect_decided_by(call(1, "add", "0") + reading("nil"), Model::counter, Model::set);
+  EXPECT_THAT(verdict(call(1, "add", "0") + reading("nil") + reading("0")), StartsWith("pass"));
+}
+
 TEST(OpenAssumptions, CoverTimesThatContradictTheLines) {
   const auto at = [](std::string text, const std::string& start, const std::string& end) {
     text.insert(text.rfind('{') + 1, ":time " + end + " ");
@@ -195,6 +217,16 @@ std::size_t size_of_counterexample(const std::string& text, Model model) {
   const auto recording = parse_recording(Format::edn, text, "file", {model, 2}).value();
   const auto counterexample = check_recording(recording)->counterexample;
   return counterexample ? counterexample->core.size() : 0;
+}
+
+TEST(ExpiredLeases, AreCheckedInMemoryThatGrowsWithTheirNumber) {
+  std::string text;
+  for (int hold = 1; hold <= 20'000; ++hold)
+    text += call(hold, "acquire") + event(hold, "invoke", "release") + event(hold, "info", "release");
+  const auto recording = parse_recording(Format::edn, text, "file", {Model::owner_mutex}).value();
+  Budget budget;
+  budget.bytes = 8U << 20;
+  EXPECT_EQ(check_recording(recording, budget).value().answer, Answer::pass);
 }
 
 TEST(WrongHolders, AreExplainedByTheirOwnOperations) {

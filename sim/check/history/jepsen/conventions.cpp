@@ -69,6 +69,19 @@ bool mixes_types(const std::vector<Call>& calls, bool is_counter) {
   return has_strings && has_others;
 }
 
+// Nil is a counter of 0 or an empty set. These differ only if some additions can have a sum of 0.
+bool may_be_a_set(const std::vector<Call>& calls) {
+  bool reads_nil = false, may_cancel = false;
+  for (const auto& call : calls) {
+    if (call.function == Function::add)
+      may_cancel |= whole_number(without_key(call.argument, true).atom) <= 0;
+    if (call.function != Function::read || !has_succeeded(call)) continue;
+    if (!result_of(call).is_nil()) return false;
+    reads_nil = true;
+  }
+  return reads_nil && may_cancel;
+}
+
 }  // namespace
 
 bool is_pair(const Edn& edn) {
@@ -119,6 +132,8 @@ Conventions conventions_of(const std::vector<Call>& calls, std::optional<Model> 
     found.other_model = std::exchange(found.model, Model::txn);
   } else if (found.model == Model::mutex) {
     found.other_model = std::ranges::any_of(calls, returns_token) ? Model::fenced_mutex : Model::owner_mutex;
+  } else if (found.model == Model::counter && may_be_a_set(calls)) {
+    found.other_model = Model::set;
   } else if (!calls.empty() && std::ranges::all_of(calls, is_of_one_register)) {
     found.model = Model::register_nil;
     found.other_model = Model::register_zero;

@@ -99,6 +99,8 @@ class Translator {
     if (!conventions_.other_model) return;
     if (model_ == Model::mutex) {
       recording_.open.emplace(Assumption::any_holder, 0);
+    } else if (model_ == Model::counter) {
+      recording_.open.emplace(Assumption::is_counter, 0);
     } else if (!is_of_porcupine_ && (times.first_contradiction() || may_start_at_zero(recording_.history))) {
       recording_.open.emplace(Assumption::zero_at_first, 0);
     }
@@ -244,12 +246,25 @@ class Translator {
            std::ranges::none_of(result_->items, [](const Edn& item) { return item.is_word("false"); });
   }
 
+  // Arguments can be ignored if they are all equal, or repeat the result of the process's acquisition.
+  void note_argument(bool acquires) {
+    const bool is_token =
+        acquires && is_fenced(model_) && token_in(*argument_) && result_->equals(*argument_);
+    if (acquires && has_succeeded(*call_) && !result_->is_nil() && !result_->equals(*argument_))
+      last_results_[call_->process] = result_->text();
+    if (argument_->is_nil() || owner_in(*argument_) || is_token) return;
+    ++recording_.ignored[{"argument of a lock call", "arguments of lock calls"}];
+    const Text argument = argument_->text();
+    if (!acquires && last_results_[call_->process] == argument) return;
+    if (first_arguments_.try_emplace(std::string(operation_.key), argument).first->second != argument)
+      recording_.open.try_emplace(Assumption::unused_arguments, call_->start_line);
+  }
+
   base::Status mutex_call() {
     const bool acquires = call_->function == Function::acquire;
     operation_.op =
         acquires ? Op(MutexAcquire{owner_of_call(), permits_}) : Op(MutexRelease{owner_of_call()});
-    if (!argument_->is_nil() && !owner_in(*argument_) && !has_failed_)
-      ++recording_.ignored[{"argument of a lock call", "arguments of lock calls"}];
+    if (!has_failed_) note_argument(acquires);
     if (!has_succeeded(*call_)) return base::Done{};
     const Edn* token = acquires ? token_in(*result_) : nullptr;
     if (is_refused(describes_hold(token))) {
@@ -345,7 +360,9 @@ class Translator {
   const bool checks_tokens_;
   Recording& recording_;
   std::uint64_t failed_calls_ = 0;
-  std::map<std::uint64_t, Value> owners_;  // by process
+  std::map<std::uint64_t, Value> owners_;        // by process
+  std::map<std::uint64_t, Text> last_results_;   // of acquisitions, by process
+  std::map<std::string, Text> first_arguments_;  // of lock calls, by key
   bool names_owners_ = false;
   std::optional<std::size_t> first_without_owner_;  // a line
   // The call that is being translated, and its values without the key.

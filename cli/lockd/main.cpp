@@ -26,6 +26,12 @@
 #include "net/server/reload_signal.hpp"
 #include "net/tls/credential_source.hpp"
 
+// jemalloc keeps the address space of each arena at its peak, which counts against `ulimit -v` and `ulimit
+// -d`. With one arena, all threads and all sizes reuse the same space.
+extern "C" {
+const char* malloc_conf = "narenas:1,oversize_threshold:0";
+}
+
 namespace {
 
 using lockd::Failed;

@@ -396,12 +396,27 @@ int call_protected(lua_State* lua) {
   return lua_gettop(lua);
 }
 
+// The compiler takes quadratic time for some expressions, so it gets the code in pieces. A stopped script
+// gets no more.
+const char* next_piece(lua_State* lua, void* code, std::size_t* size) {
+  constexpr std::size_t kPieceBytes = 256;
+  auto& rest = *static_cast<std::string_view*>(code);
+  const auto piece = rest.substr(0, ScriptBudget::of(lua).may_continue() ? kPieceBytes : 0);
+  rest.remove_prefix(piece.size());
+  *size = piece.size();
+  return piece.data();
+}
+
 // Pushes the compiled code, or pushes an error message and returns false.
 bool compile(lua_State* lua, std::string_view code, const char* name) {
   // Only precompiled bytecode begins with this byte. Lua does not verify it safely.
-  if (!code.starts_with('\x1b')) return luaL_loadbuffer(lua, code.data(), code.size(), name) == 0;
-  lua_pushstring(lua, "precompiled bytecode is not supported");
-  return false;
+  if (code.starts_with('\x1b')) {
+    lua_pushstring(lua, "precompiled bytecode is not supported");
+    return false;
+  }
+  const bool is_compiled = lua_load(lua, next_piece, &code, name) == 0;
+  // Only a part of the code may have been compiled, which must not be cached.
+  return is_compiled && ScriptBudget::of(lua).may_continue();
 }
 
 int load_string(lua_State* lua) {

@@ -44,6 +44,8 @@ class ScriptBudget {
   // Unwinds the script if it is stopped or out of time. A C function calls this in each loop that can be
   // slow.
   void check();
+  // Returns false where check() would throw.
+  bool may_continue();
   [[noreturn]] void stop(const std::exception_ptr& reason);
 
  private:
@@ -51,7 +53,6 @@ class ScriptBudget {
   static void hook(lua_State* lua, lua_Debug* event);
 
   void record(const std::exception_ptr& reason);
-  bool may_continue();
 
   CpuClock& clock_;
   ScriptLimits limits_;

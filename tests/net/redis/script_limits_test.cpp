@@ -107,6 +107,16 @@ TEST_F(RedisLimits, StopWhatRunsFewInstructions) {
   }
 }
 
+// The compiler allocates nothing while it works through this chain, in quadratic time.
+TEST_F(RedisLimits, StopTheCompiler) {
+  std::string source = "local a ";
+  for (int i = 0; i < 66'000; ++i) source += "x=x ";
+  source += "return a";
+  for (int i = 0; i < 42'000; ++i) source += " or a";
+  EXPECT_THAT(call({"SCRIPT", "LOAD", source}), HasSubstr("took too long"));
+  EXPECT_THAT(write_then(source), HasSubstr("took too long"));
+}
+
 TEST_F(RedisLimits, LeaveEarlierWritesAfterAnErrorThatRedisHasToo) {
   for (const char* source :
        {"error('mine')", "redis.call('lpush', KEYS[1], 'x')", "unpack({}, 1, 9000)",

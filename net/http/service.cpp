@@ -130,7 +130,7 @@ void Service::Impl::screen(Connection& connection, const Request& request, bool 
   const auto identity = identity_of(stream, key.value());
   if (!identity) return deny(ErrorCode::rejected_credentials, identity.error());
   const auto need = need_of(target.value(), has_body);
-  connection.pass().authorize(identity.value(), need,
+  connection.pass().authorize(identity.value(), need, ::http::is_renewal_or_release(request),
                               [&connection, refuse, serve, caller = identity.value(),
                                parsed = std::move(target).value()](const auto& checked) {
                                 if (!connection.is_open()) return;

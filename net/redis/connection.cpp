@@ -81,7 +81,12 @@ Session::Context Connection::session_context() {
                 if (const auto self = if_open()) self->disconnect();
               },
           .may_see = std::bind_front(&Gate::Pass::may_see, &pass()),
-          .authorize = std::bind_front(&Gate::Pass::authorize, &pass()),
+          .authorize =
+              [this](const lock::Identity& caller, lock::Need need, Gate::Pass::Decided decided) {
+                // A client may have to authenticate before it can release its lock.
+                pass().authorize(caller, need, is_urgent_ || need == lock::Need::identity,
+                                 std::move(decided));
+              },
           .reserve =
               [if_open](std::size_t bytes) {
                 const auto self = if_open();
@@ -170,7 +175,8 @@ void Connection::take_command() {
   auto& command = base::get<::redis::Arguments>(next);
   has_command_ = true;
   waiting_command_bytes_ = base::heap_bytes(command);
-  pass().turns()->set_urgent(session_->is_renewal_or_release(command));
+  is_urgent_ = session_->is_renewal_or_release(command);
+  pass().turns()->set_urgent(is_urgent_);
   in_turn([this, command = std::move(command)]() mutable { run(std::move(command)); });
 }
 

@@ -59,6 +59,7 @@ class Connection : public PortConnection {
   bool has_command_ = false;                          // a command waits for its turn, or has not finished
   bool is_starting_ = false;                          // Session::handle() has not returned
   std::size_t waiting_command_bytes_ = 0;
+  bool is_urgent_ = false;  // The last command may renew or release a lock.
   bool closes_after_flush_ = false;
   bool is_input_closed_ = false;
 };

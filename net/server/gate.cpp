@@ -171,19 +171,22 @@ bool Gate::Pass::admit(const lock::Identity& caller, const lock::Privileges& pri
 
 // The rules on this server may lack a key or a right that the cluster has just acknowledged, so a refusal
 // waits for the current ones.
-void Gate::Pass::authorize(const lock::Identity& caller, lock::Need need, Decided decided) {
-  if (auto checked = check(caller, need)) return conclude(caller, need, std::move(checked), decided);
-  gate_.await_current_rules(lifeline_.guard([this, caller, need, then = std::move(decided)](bool is_current) {
-    conclude(caller, need, is_current ? check(caller, need) : refusal(lock::Code::rules_unavailable), then);
-  }));
+void Gate::Pass::authorize(const lock::Identity& caller, lock::Need need, bool is_urgent, Decided decided) {
+  if (auto checked = check(caller, need))
+    return conclude(caller, need, is_urgent, std::move(checked), decided);
+  gate_.await_current_rules(
+      lifeline_.guard([this, caller, need, is_urgent, then = std::move(decided)](bool is_current) {
+        conclude(caller, need, is_urgent,
+                 is_current ? check(caller, need) : refusal(lock::Code::rules_unavailable), then);
+      }));
 }
 
-void Gate::Pass::conclude(const lock::Identity& caller, lock::Need need,
+void Gate::Pass::conclude(const lock::Identity& caller, lock::Need need, bool is_urgent,
                           lock::Checked<lock::Privileges> checked, const Decided& decided) {
   // Health checks are answered at the limit of connections too.
   const bool is_optional = need == lock::Need::nothing;
   if (checked && (!is_optional || checked->has_any_right()) && !admit(caller, checked.value()) &&
-      !is_optional) {
+      !is_optional && !is_urgent) {
     const auto own = gate_.accounts_.find(account_);
     checked = refusal(lock::Code::too_many_connections, gate_.admitted_,
                       own == gate_.accounts_.end() ? 0 : own->second.connections);

@@ -111,8 +111,9 @@ class Gate::Pass {
   // connection is then pending.
   bool admit(const lock::Identity& caller);
   // Decides whether a request may be worked on, logs a refusal, and admits the connection. `decided` may run
-  // at once, and never runs after the pass was destroyed.
-  void authorize(const lock::Identity& caller, lock::Need need, Decided decided);
+  // at once, and never runs after the pass was destroyed. An urgent request is also served if there is no
+  // room, so that waiters cannot keep out the holder; its connection then stays pending.
+  void authorize(const lock::Identity& caller, lock::Need need, bool is_urgent, Decided decided);
   // Decides by the rules that this server has applied.
   bool may_see(const lock::Identity& caller, const std::string& names) const;
   // Stops counting the connection, which is closing or has limits of its own.
@@ -133,8 +134,8 @@ class Gate::Pass {
   friend class Gate;
 
   lock::Checked<lock::Privileges> check(const lock::Identity& caller, lock::Need need) const;
-  void conclude(const lock::Identity& caller, lock::Need need, lock::Checked<lock::Privileges> checked,
-                const Decided& decided);
+  void conclude(const lock::Identity& caller, lock::Need need, bool is_urgent,
+                lock::Checked<lock::Privileges> checked, const Decided& decided);
   bool admit(const lock::Identity& caller, const lock::Privileges& privileges);
   bool is_admitted() const { return usage_ != nullptr && usage_ != &gate_.pending_usage_; }
   // Moves the connection to other counters, or to none.

@@ -52,6 +52,19 @@ TEST_F(GateShares, LeaveConnectionsForOtherAccounts) {
   EXPECT_EQ(fill("greedy"), 90);
 }
 
+TEST_F(GateShares, ServeUrgentRequestsBeyondTheShare) {
+  fill("greedy");
+  const auto is_served = [&](const std::string& account, bool is_urgent) {
+    bool is_allowed = false;
+    enter().authorize({account}, lock::Need::account, is_urgent,
+                      [&](const auto& checked) { is_allowed = checked.ok(); });
+    return is_allowed;
+  };
+  EXPECT_FALSE(is_served("greedy", false));
+  EXPECT_TRUE(is_served("greedy", true));
+  EXPECT_EQ(gate_.admitted(), 90u);
+}
+
 TEST_F(GateShares, CloseOnlyTheOldestPendingConnections) {
   ASSERT_TRUE(enter().admit({"modest"}));
   for (int i = 0; i < 10; ++i) enter();

@@ -197,8 +197,16 @@ bool Node::may_defer_applying(std::span<const Input> inputs) const {
 }
 
 void Node::apply_committed() {
-  for (std::size_t work = 0; has_backlog() && work < context_.tuning().commands_per_step;)
-    work += apply(raft().log().at(applied().next()));
+  // A watch gets one message per step, and loses its place if the events of a step do not fit. They can be
+  // several times as large as their commands.
+  constexpr std::size_t kEventGrowth = 4;
+  const bool is_watched = blocking_.watches().size() > 0;
+  for (std::size_t work = 0, bytes = 0; has_backlog() && work < context_.tuning().commands_per_step;) {
+    const raft::Entry& entry = raft().log().at(applied().next());
+    if (const auto* command = base::get_if<raft::Command>(&entry.payload)) bytes += command->bytes.size();
+    if (is_watched && work > 0 && kEventGrowth * bytes > context_.tuning().watch_message_bytes) break;
+    work += apply(entry);
+  }
   if (has_backlog()) ++context_.counters().steps_that_left_a_backlog;
   reads_.serve_confirmed();
   context_.finish_applying();

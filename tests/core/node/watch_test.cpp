@@ -318,6 +318,20 @@ TEST_F(NodeWatch, IsToldTheNamesAsTheyAreAndThenWhatHappens) {
   EXPECT_EQ(changes.changes.at(0).name, "jobs/b");
 }
 
+TEST_F(NodeWatch, KeepsItsPlaceInABurstThatExceedsTheEventBuffer) {
+  const auto ticket = watch(1, "jobs/");
+  for (std::uint64_t sequence = 1; sequence <= 20; ++sequence) {
+    const lock::PutKey put{"large", base::Bytes(std::string(400'000, 'x'))};
+    servers.submit(1, lock::Command(lock::Sequenced{
+                          session, lock::Sequence(sequence), {}, lock::Transaction{.writes = {put}}}));
+  }
+  servers.run(200ms);
+  servers.ask(1, acquire(session, 21, "jobs/b"));
+  const auto replies = servers.replies(1, ticket);
+  ASSERT_EQ(replies.size(), 2u);
+  EXPECT_EQ(as<lock::Changes>(replies[1]).changes.at(0).name, "jobs/b");
+}
+
 TEST_F(NodeWatch, StandsAtAFollowerAndGoesOnAtAnotherServer) {
   const auto ticket = watch(2, "a");
   servers.ask(1, set_status(session, 1, "a", "running"));

@@ -305,6 +305,33 @@ void go_on_as_one(const std::vector<std::vector<Machine>>& past) {
   }
 }
 
+TEST(Groups, AreMergedWithTheirRulesHoldsBlocksAndExpiries) {
+  Groups groups(1);
+  groups.move({}, GroupId(1));
+  const auto as_alice = [&](Command command) {
+    sign(command, {"alice"});
+    return groups.ask(command);
+  };
+  as_alice(ChangePolicy{{Allow{"alice", "*", {Right::administer}}}, {}});
+  const auto session = base::get<SessionOpened>(as_alice(OpenSession{Millis(9'000), ""})).session;
+  const auto ask = [&, sequence = Sequence()](Operation operation) mutable {
+    return as_alice(Sequenced{session, sequence = sequence.next(), {}, std::move(operation)});
+  };
+  const auto held = base::get<Granted>(ask(Acquire{{{"a"}}, true, Millis(5'000), ""})).token;
+  const auto broken = base::get<Granted>(ask(Acquire{{{"b"}}, true, Millis(5'000), ""})).token;
+  ask(Break{"b", broken, "stuck"});
+  ask(Transaction{.writes = {PutKey{"key", base::Bytes("value"), Millis(7'000)}}});
+
+  const Machine merged = merge_groups(groups.all()).value().machine;
+  EXPECT_TRUE(merged.policy().allows("alice", Right::administer, "a"));
+  EXPECT_FALSE(merged.policy().is_open());
+  ASSERT_TRUE(merged.holds().contains(held));
+  EXPECT_EQ(merged.holds().at(held).by.view(), "alice");
+  EXPECT_EQ(merged.holds().at(held).detached_end, merged.stamp() + Millis(5'000));
+  EXPECT_TRUE(merged.blocks().contains(broken));
+  EXPECT_EQ(merged.keys().at("key").end, merged.stamp() + Millis(7'000));
+}
+
 TEST(Groups, AreMergedWithADetachedHoldOfASessionThatTheFirstLogLacks) {
   Groups groups(1);
   groups.move({}, GroupId(1));

@@ -71,6 +71,7 @@ Reply Context::to_reply(const Outcome& outcome) const {
 Reply Context::store(Session& session, Sequence sequence, Outcome&& outcome) {
   Reply reply = to_reply(outcome);
   if (auto* refused = base::get_if<Refused>(&outcome)) normalize(*refused, head.level);
+  sessions.count_reply(session, outcome, 1);
   if (spare_reply.empty()) {
     CHECK(session.outcomes.emplace(sequence, std::move(outcome)).second);
   } else {

@@ -1,6 +1,7 @@
 #include "core/state/parts/session_table.hpp"
 
 #include <algorithm>
+#include <array>
 #include <functional>
 #include <utility>
 
@@ -58,6 +59,45 @@ bool has_issued_numbers(const Outcome& outcome, const Validator& validator) {
                          [](const auto&) { return true; },
                      },
                      outcome);
+}
+
+// Returns the approximate size of the reply's texts and lists, or 0 if it is small.
+std::size_t size_if_large(const Outcome& outcome) {
+  constexpr std::size_t kTextOverhead = 32, kSmallBytesMax = 256;
+  std::size_t bytes = 0;
+  const auto add = [&](const std::string& text) { bytes += kTextOverhead + text.size(); };
+  base::visit(base::Overload{
+                  [&](const Granted& v) {
+                    std::ranges::for_each(v.names, add);
+                    for (const auto& [name, slot] : v.slots) add(name);
+                  },
+                  [&](const Deadlock& v) {
+                    for (const auto& link : v.cycle)
+                      std::ranges::for_each(std::array{link.who, link.waits_for}, add);
+                  },
+                  [&](const Refused& v) { std::ranges::for_each(v.arguments, add); },
+                  [&](const Held& v) { add(v.holder); },
+                  [&](const Superseded& v) { add(v.by); },
+                  [&](const OnceOutcome& v) { add(v.name); },
+                  [&](const Conflict& v) { add(v.key); },
+                  [&](const Committed& v) { bytes = v.sums.size() * sizeof(std::int64_t); },
+                  [](const auto&) {},
+              },
+              outcome);
+  return bytes > kSmallBytesMax ? bytes : 0;
+}
+
+std::size_t amount_of(const base::CowMap<std::string, std::size_t>& amounts, std::string_view account) {
+  const auto at = amounts.find(std::string(account));
+  return at == amounts.end() ? 0 : at->second;
+}
+
+// `change` wraps around if it is negative.
+void add_amount(base::CowMap<std::string, std::size_t>& amounts, const Session& session, std::size_t change) {
+  auto at = amounts.try_emplace(std::string(session.by.view())).first;
+  std::size_t& amount = amounts.edit(at);
+  amount += change;
+  if (amount == 0) amounts.erase(at);
 }
 
 bool is_one_name(const UsedNames& used) {
@@ -139,15 +179,23 @@ std::vector<SessionId> SessionTable::inactive_of(GroupId owner) const {
 }
 
 std::size_t SessionTable::count_of(std::string_view account) const {
-  const auto at = counts_.find(std::string(account));
-  return at == counts_.end() ? 0 : at->second;
+  return amount_of(counts_, account);
+}
+
+std::size_t SessionTable::large_reply_bytes_of(std::string_view account) const {
+  return amount_of(large_replies_, account);
 }
 
 void SessionTable::count(const Session& session, int change) {
-  auto at = counts_.try_emplace(std::string(session.by.view())).first;
-  std::size_t& sessions = counts_.edit(at);
-  sessions += static_cast<std::size_t>(change);
-  if (sessions == 0) counts_.erase(at);
+  add_amount(counts_, session, static_cast<std::size_t>(change));
+  for (const auto& [sequence, outcome] : session.outcomes) count_reply(session, outcome, change);
+}
+
+void SessionTable::count_reply(const Session& session, const Outcome& outcome, int change) {
+  const std::size_t bytes = size_if_large(outcome) * static_cast<std::size_t>(change);
+  if (bytes == 0) return;
+  add_amount(large_replies_, session, bytes);
+  large_reply_bytes_ += bytes;
 }
 
 void SessionTable::set_account(Session& session, base::Bytes account) {
@@ -329,9 +377,13 @@ void SessionTable::import_replies(SessionId id, const Session& exported, const C
     if (sequence <= session.acknowledged || session.waiting.contains(sequence)) continue;
     // If the reply's name arrives with it, a reply that is stored here dates from before that name left.
     const auto about = exported.about.find(sequence);
-    if (about != exported.about.end() && !about->second.empty()) session.outcomes.erase(sequence);
-    if (const auto [at, is_new] = session.outcomes.emplace(sequence, outcome); is_new)
+    if (about != exported.about.end() && !about->second.empty()) {
+      if (const auto old = session.outcomes.extract(sequence)) count_reply(session, old.mapped(), -1);
+    }
+    if (const auto [at, is_new] = session.outcomes.emplace(sequence, outcome); is_new) {
       shift_times(at->second, shift);
+      count_reply(session, outcome, 1);
+    }
   }
   for (const auto& [sequence, name] : exported.about) {
     if (session.outcomes.contains(sequence)) session.about.emplace(sequence, name);
@@ -401,7 +453,7 @@ void SessionTable::digest(Hasher& hasher) const {
 
 void SessionTable::check(Validator& validator) const {
   std::size_t expiring = 0, memberships = 0, shown = 0, users = 0, inactive = 0, nonces = 0;
-  std::map<std::string_view, std::size_t> counts;
+  std::map<std::string_view, std::size_t> counts, replies;
   for (const auto& [key, session] : rows_) {
     const SessionId id = key;
     check_valid(validate(id, session, validator));
@@ -426,7 +478,15 @@ void SessionTable::check(Validator& validator) const {
     inactive += session.is_inactive ? 1 : 0;
     session.entries.check();
     ++counts[session.by.view()];
+    for (const auto& [sequence, outcome] : session.outcomes)
+      replies[session.by.view()] += size_if_large(outcome);
   }
+  std::size_t reply_bytes = 0;
+  for (const auto& [account, bytes] : replies) {
+    CHECK(large_reply_bytes_of(account) == bytes);
+    reply_bytes += bytes;
+  }
+  CHECK(reply_bytes == large_reply_bytes_);
   CHECK(counts.size() == counts_.size());
   for (const auto& [account, sessions] : counts) CHECK(count_of(account) == sessions);
   for (const auto& [owner, family] : families_) {
@@ -445,7 +505,8 @@ void SessionTable::check(Validator& validator) const {
 bool SessionTable::shed(std::size_t& budget) {
   return rows_.shed(budget) && expiries_.shed(budget) && families_.shed(budget) && showing_.shed(budget) &&
          counts_.shed(budget) && users_of_one_name_.shed(budget) && users_of_a_range_.shed(budget) &&
-         inactive_.shed(budget) && temporary_expiries_.shed(budget) && nonces_.shed(budget);
+         inactive_.shed(budget) && temporary_expiries_.shed(budget) && nonces_.shed(budget) &&
+         large_replies_.shed(budget);
 }
 
 }  // namespace lock

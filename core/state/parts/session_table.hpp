@@ -60,17 +60,24 @@ class SessionTable {
   std::vector<SessionId> inactive_of(GroupId owner) const;
   // The account of anonymous clients is empty.
   std::size_t count_of(std::string_view account) const;
+  // The size of the stored replies that are large, of all accounts or of one. The limits of sessions and of
+  // their replies bound the small ones.
+  std::size_t large_reply_bytes() const { return large_reply_bytes_; }
+  std::size_t large_reply_bytes_of(std::string_view account) const;
 
   // `expires` is false for a session whose end another group decides.
   void add(SessionId id, Session session, bool expires);
   Session take(SessionId id);
   // The reference is valid until a session is added or taken. The caller must not change `end`, `owner`,
-  // `ancestors`, `by`, `shown`, `used`, `is_inactive`, `nonce` or `is_temporary`, which are indexed.
+  // `ancestors`, `by`, `shown`, `used`, `is_inactive`, `nonce` or `is_temporary`, which are indexed. It must
+  // report each change of `outcomes` to count_reply().
   Session& edit(SessionId id) { return rows_.edit(id); }
   Session* edit_if_present(SessionId id);
   // `session` is the result of edit(id).
   void set_end(SessionId id, Session& session, LogTime end);
   void end_temporary(SessionId id, Session& session);
+  // `change` is 1 for a reply that is stored and -1 for one that is removed.
+  void count_reply(const Session& session, const Outcome& outcome, int change);
   void set_account(Session& session, base::Bytes account);
   void add_used(SessionId id, Session& session, const UsedNames& names);
   void activate(SessionId id);
@@ -112,7 +119,9 @@ class SessionTable {
   base::CowMap<std::pair<std::uint64_t, SessionId>, bool> nonces_;
   base::CowMap<SessionId, Family> families_;
   base::CowMap<Token, std::vector<SessionId>> showing_;
-  base::CowMap<std::string, std::size_t> counts_;  // by account
+  base::CowMap<std::string, std::size_t> counts_;         // by account
+  base::CowMap<std::string, std::size_t> large_replies_;  // bytes, by account
+  std::size_t large_reply_bytes_ = 0;
   base::CowMap<std::pair<std::string, SessionId>, bool> users_of_one_name_;
   base::CowMap<SessionId, bool> users_of_a_range_;  // or of names that are not known
   base::CowMap<SessionId, bool> inactive_;

@@ -258,8 +258,10 @@ void expire_session(Context& ctx, SessionId id) {
 void acknowledge(Context& ctx, SessionId id, Session& session, Sequence mark) {
   if (mark <= session.acknowledged) return;
   session.acknowledged = mark;
-  while (!session.outcomes.empty() && session.outcomes.begin()->first <= mark)
+  while (!session.outcomes.empty() && session.outcomes.begin()->first <= mark) {
     ctx.spare_reply = session.outcomes.extract(session.outcomes.begin());
+    ctx.sessions.count_reply(session, ctx.spare_reply.mapped(), -1);
+  }
   if (!session.about.empty()) session.about.erase(session.about.begin(), session.about.upper_bound(mark));
   while (!session.waiting.empty() && session.waiting.begin()->first <= mark) {
     const auto request = session.waiting.extract(session.waiting.begin());

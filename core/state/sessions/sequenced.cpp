@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "core/api/privileges.hpp"
 #include "core/base/overload.hpp"
 #include "core/state/auth/authorization.hpp"
 #include "core/state/data/capacity.hpp"
@@ -22,6 +23,21 @@ namespace {
 
 Refused too_many_replies(const Context& ctx) {
   return refusal(Code::too_many_replies, ctx.head.limits.replies_per_session);
+}
+
+bool is_full(const Context& ctx, const Session& session) {
+  return session.outcomes.size() + session.waiting.size() >= ctx.head.limits.replies_per_session;
+}
+
+// From level 4, an account whose stored replies have used its share can only renew and end what it has.
+bool exceeds_reply_share(const Context& ctx, const Session& session, const Operation& operation) {
+  constexpr std::size_t kLargeReplyBytesMax = 64u << 20;
+  const std::size_t total = ctx.sessions.large_reply_bytes();
+  if (total == 0 || ctx.head.level < base::kLevelFourth) return false;
+  const Share share{kLargeReplyBytesMax, total, ctx.sessions.large_reply_bytes_of(session.by.view())};
+  if (share.has_room(!ctx.policy().is_open())) return false;
+  return base::holds_alternative<Acquire>(operation) || base::holds_alternative<Once>(operation) ||
+         base::holds_alternative<Transaction>(operation) || base::holds_alternative<ChangePool>(operation);
 }
 
 // Returns the owner of the operation's first name if that is another group.
@@ -172,10 +188,11 @@ Reply apply(Context& ctx, const Sequenced& request) {
   }
   // This refusal cannot be stored, yet a duplicate of the request must never be executed later. So every new
   // request up to this number stays refused.
-  if (request.sequence > session.overflowed &&
-      session.outcomes.size() + session.waiting.size() >= ctx.head.limits.replies_per_session)
+  const bool exceeds_share = exceeds_reply_share(ctx, session, request.operation);
+  if (request.sequence > session.overflowed && (exceeds_share || is_full(ctx, session)))
     session.overflowed = request.sequence;
-  if (request.sequence <= session.overflowed) return too_many_replies(ctx);
+  if (request.sequence <= session.overflowed)
+    return exceeds_share ? refusal(Code::memory_share_used) : too_many_replies(ctx);
 
   const Caller caller{request.session, session, request.sequence};
   auto outcome = refuse_operation(ctx, caller, request.operation);

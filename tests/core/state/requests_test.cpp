@@ -19,6 +19,29 @@ TEST(Retry, GetsTheFirstAnswerAndDoesNothing) {
   EXPECT_FALSE(world.holder("a"));
 }
 
+TEST(StoredReplies, AreLimitedInBytes) {
+  World world;
+  world.checks_each_command = false;
+  const auto holder = world.open();
+  const auto token = world.take(holder, "held");
+  const Transaction failing{.keys = {KeyRead{std::string(1'000, 'k'), Revision(1)}}};
+  SessionId session;
+  Reply reply = Conflict{};
+  std::size_t count = 0;
+  for (; base::holds_alternative<Conflict>(reply) && count < 100'000; ++count) {
+    if (count % 50 == 0) session = world.open();
+    reply = world.ask(session, failing);
+  }
+  EXPECT_THAT(reply, refused_because("its share of the server's memory"));
+  EXPECT_GT(count, 60'000u);
+  world.checks_each_command = true;
+  EXPECT_EQ(world.ask(holder, Release{"held", token}), Reply(Released{}));
+  const auto refused = world.last(session);
+  world.apply(CloseSession{holder.next()});
+  EXPECT_THAT(world.ask(session, failing), is<Conflict>());
+  EXPECT_THAT(world.ask_as(session, refused.value, failing), is<Refused>());
+}
+
 TEST(Retry, OfARefusedRequestStaysRefused) {
   World world;
   const auto holder = world.open(), session = world.open();

@@ -144,6 +144,9 @@ std::vector<State> Results::add(const RunResult& outcome) {
 
 void Results::close(bool partly) {
   std::sort(summary.inconclusive.begin(), summary.inconclusive.end());
+  // A scenario that runs for a budget of time lists no seeds, so none would be missed.
+  if (scenario.seeds.empty() && summary.seeds == 0)
+    summary.inconclusive.emplace_back("no seed has run; increase --budget");
   if (partly) return;
   summary.close(scenario);
   std::size_t missing = 0;

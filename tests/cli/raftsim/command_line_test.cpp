@@ -110,6 +110,15 @@ TEST_F(CommandLine, ACountOfOneHasASingularNoun) {
     EXPECT_THAT(text, Not(HasSubstr(wrong)));
 }
 
+TEST_F(CommandLine, AScenarioForWhichTheBudgetHadNoTimeDoesNotPass) {
+  const auto text = shell(
+      "sed '0,/\"name\": *\"/s//&second-/' passing.json >second.json; "
+      "raftsim run passing.json second.json --budget 1us --report out; echo exit $?; "
+      "raftsim report out; echo report $?");
+  EXPECT_THAT(text, HasSubstr("no seed has run"));
+  EXPECT_THAT(text, testing::AllOf(HasSubstr("exit 2\n"), HasSubstr("report 2\n")));
+}
+
 TEST_F(CommandLine, ShrinkDoesNotReadItsOutputBack) {
   EXPECT_THAT(shell("raftsim shrink failing.json --seed 1 --budget 1ms -o /dev/null"),
               HasSubstr("fails by availability_min"));

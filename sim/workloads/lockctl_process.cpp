@@ -96,6 +96,14 @@ Task LockctlProcess::write_running() {
   std::optional<client::Outcome> failure;
   status_->write_start(next_step(failure));
   co_await agent_.until_true(step_is_done_);
+  if (!failure) co_return;
+  constexpr int kNotStarted = 125;
+  end_ = holder::CommandEnd{.exit = {kNotStarted}};
+  status_->write_outcome(*end_, kNotStarted, next_step(failure));
+  co_await agent_.until_true(step_is_done_);
+  auto released = holder::Release::done;
+  holder::release_hold(driver_, acquired_.grant, *end_, next_step(released));
+  co_await agent_.until_true(step_is_done_);
 }
 
 void LockctlProcess::start_command(const CommandScript& script, bool warn_when_lost) {

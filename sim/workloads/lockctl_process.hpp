@@ -81,7 +81,8 @@ class LockctlProcess {
   bool is_exclusive() const {
     return base::holds_alternative<lock::Exclusive>(base::get<lock::Acquire>(request_).locks.front().mode);
   }
-  // Writes `running`, as --status does. release() then writes the outcome.
+  // Writes `running`, as --status does. release() then writes the outcome. If the write fails, the
+  // lock is released, and the command counts as ended without having started.
   Task write_running();
   void start_command(const CommandScript& script, bool warn_when_lost = false);
   bool command_has_ended() const { return end_.has_value(); }

@@ -169,6 +169,7 @@ class RunCommands : public Rounds {
     // The length of the work is random, and also selects the exit code and --status.
     const auto variant = work.count() / 1'000 % 8;
     if (variant < 2 && process.is_exclusive()) co_await process.write_running();
+    if (process.command_has_ended()) co_return;
     process.start_command(process.script(work, variant % 4 == 1 ? 1 : 0), warn_when_lost);
     auto end = holder::RunEnd::over;
     co_await process.release(end);

@@ -21,6 +21,7 @@ std::string encode_signed(const lock::Identity& by, lock::Command command) {
     *transaction = check::at_level_2(std::move(*transaction));
   if (auto* once = request ? base::get_if<lock::Once>(&request->operation) : nullptr) once->called_at = 0;
   // A log below level 4 omits these.
+  if (auto* renewal = base::get_if<lock::KeepAlive>(&command)) renewal->announced.reset();
   if (auto* acquire = request ? base::get_if<lock::Acquire>(&request->operation) : nullptr)
     acquire->provisional = {};
   if (auto* renew = request ? base::get_if<lock::Renew>(&request->operation) : nullptr) renew->entry = {};

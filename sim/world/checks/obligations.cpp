@@ -75,8 +75,8 @@ std::vector<std::string> leftovers_in(const Scenario& scenario, const Deployment
   std::vector<std::string> lines;
   bool kept = false;
   for (const auto& [id, session] : machine.sessions()) {
-    // A session whose TTL may outlast the run proves nothing.
-    const bool may_remain = is_kept(id) || session.ttl > within / 2;
+    // A session whose TTL may outlast the run proves nothing. A temporary one stays until the next entry.
+    const bool may_remain = is_kept(id) || session.is_temporary || session.ttl > within / 2;
     kept |= may_remain;
     if (!may_remain)
       lines.push_back("session " + std::to_string(id.value) + " is still open although its client is gone");

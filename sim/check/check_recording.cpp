@@ -12,7 +12,7 @@ namespace {
 
 // These select no other reading, so they change no report.
 constexpr Assumptions kWithoutReading = {Assumption::valid_tokens, Assumption::unused_arguments,
-                                         Assumption::is_counter};
+                                         Assumption::is_counter, Assumption::unread_times};
 // While one of these is open, the history lacks a fact that a pass needs.
 constexpr Assumptions kUnverifiable = kWithoutReading | Assumptions{Assumption::unknown_outcomes};
 
@@ -47,15 +47,17 @@ class Readings {
     const auto lenient = open_ & kLenient;
     // A violation is announced only when the last reading that could avoid it has one.
     const auto on_violation = std::exchange(budget_.on_violation, [] {});
+    const bool may_name_locks = open_.has(Assumption::unused_arguments);
     const auto choices = subsets_of(open_ ^ lenient);
     for (const auto& choice : choices) {
-      if (&choice == &choices.back()) budget_.on_violation = on_violation;
+      if (&choice == &choices.back() && !may_name_locks) budget_.on_violation = on_violation;
       const auto& report = report_of(lenient | choice);
       budget_.on_violation = [] {};
       if (!report.ok() || report->answer == Answer::undecided) return report;
       if (report->answer == Answer::pass) return confirm(lenient | choice);
     }
-    return report_of(lenient);
+    const auto& violation = report_of(lenient);
+    return may_name_locks ? undecided({Assumption::unused_arguments}, violation.value()) : violation;
   }
 
  private:

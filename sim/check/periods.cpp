@@ -17,6 +17,8 @@ using ClaimKind = Once::Claim::Kind;
 constexpr std::size_t kRecentCalls = 15;
 constexpr std::int64_t kWindow = 100;
 constexpr std::int64_t kToleranceMinMs = 60'000;
+// `Period::latest` is at most this far ahead of its caller's clock.
+constexpr std::int64_t kLatestLeadMaxMs = 600'000;
 
 // A file may have any numbers, so the result saturates.
 std::int64_t difference(std::int64_t later, std::int64_t earlier) {
@@ -32,6 +34,12 @@ struct JobCall {
 
   std::int64_t period() const { return once->period->begins; }
   std::int64_t length() const { return difference(once->claim->period_ends, period()); }
+  // Returns the earliest time that the caller's clock may have shown.
+  std::int64_t wall_at_least() const {
+    return difference(once->period->latest, period()) > kLatestLeadMaxMs && once->period->latest > period()
+               ? once->period->latest - kLatestLeadMaxMs
+               : period();
+  }
   bool is(ClaimKind kind) const { return once->claim && once->claim->kind == kind; }
   // A caller without a claim may run for a later period that is pending.
   bool may_have_run(std::int64_t begins) const {
@@ -132,7 +140,7 @@ class PeriodCheck {
           call.start > *repetition.operation->end)
         continue;
       const auto elapsed_ms = run.operation->start / 1'000'000 - call.end.value_or(call.start) / 1'000'000;
-      if (elapsed_ms + tolerance < difference(run.period(), other->period())) return true;
+      if (elapsed_ms + tolerance < difference(run.period(), other->wall_at_least())) return true;
       if (call.start < run.operation->start) ++recent;
     }
     return false;

@@ -24,6 +24,7 @@ constexpr AssumptionRow kAssumptionRows[] = {
     {"time-order", "line-order", "the events happened in the order of their lines or of their times"},
     {"unused-arguments", "", "the :value of a lock call is irrelevant, unlike a name, which belongs in :key"},
     {"", "", "the object is a counter or a set"},
+    {"line-order", "", "times of an unknown form agree with the order of the lines"},
 };
 
 const AssumptionRow& row_of(Assumption assumption) {
@@ -34,7 +35,7 @@ std::string all_assumption_names() {
   std::string names;
   for (const auto& row : kAssumptionRows) {
     for (const auto name : {row.accepting, row.rejecting}) {
-      if (!name.empty()) names += (names.empty() ? "" : ", ") + std::string(name);
+      if (names.find(name) == std::string::npos) names += (names.empty() ? "" : ", ") + std::string(name);
     }
   }
   return names;

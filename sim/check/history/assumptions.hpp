@@ -22,6 +22,7 @@ enum class Assumption : std::uint8_t {
   time_order,         // The events happened in the order of their times, not of their lines.
   unused_arguments,   // The arguments of lock calls name no locks, owners or tokens.
   is_counter,         // An object to which integers are added, and whose reads all give nil, is not a set.
+  unread_times,       // The times of an unknown form agree with the order of the lines.
 };
 
 class Assumptions {
@@ -52,10 +53,10 @@ class Assumptions {
 };
 
 // Each of these can only turn a violation into a pass. The others can also do the opposite.
-inline constexpr Assumptions kLenient = {Assumption::nil_is_any,       Assumption::spurious_refusals,
-                                         Assumption::any_owner,        Assumption::unknown_outcomes,
-                                         Assumption::any_holder,       Assumption::valid_tokens,
-                                         Assumption::unused_arguments, Assumption::is_counter};
+inline constexpr Assumptions kLenient = {
+    Assumption::nil_is_any,       Assumption::spurious_refusals, Assumption::any_owner,
+    Assumption::unknown_outcomes, Assumption::any_holder,        Assumption::valid_tokens,
+    Assumption::unused_arguments, Assumption::is_counter,        Assumption::unread_times};
 
 // What the user has decided.
 struct Decisions {

@@ -103,6 +103,34 @@ TEST(OpenAssumptions, CoverTheArgumentsOfLockCalls) {
               StartsWith("pass"));
 }
 
+TEST(OpenAssumptions, CoverFieldsBesideAnOwner) {
+  const auto first = call(1, "acquire", "{:owner :a}"), second = call(2, "acquire", "{:owner :b}");
+  EXPECT_THAT(verdict(first + call(1, "release", "{:owner :a}") + second), StartsWith("pass"));
+  EXPECT_THAT(verdict(first + call(1, "release", "{:owner :a}", "{:owner :a :released 0}") + second),
+              AllOf(StartsWith("undecided"), HasSubstr("ok-is-success")));
+  EXPECT_THAT(verdict(first + call(1, "release", "{:owner :a :lock :y}") + second),
+              AllOf(StartsWith("undecided"), HasSubstr("unused-arguments")));
+  EXPECT_THAT(verdict(first + call(2, "release", "{:owner :b}", "{:owner :a}") + second),
+              StartsWith("invalid"));
+  EXPECT_THAT(verdict(call(1, "acquire", "2") + call(2, "acquire", "2"), {}, Model::semaphore),
+              StartsWith("undecided"));
+}
+
+TEST(OpenAssumptions, CoverAReleaseWithAnotherToken) {
+  for (const auto& [old, current] : {std::pair("5", "6"), {"{:owner :a :token 5}", "{:owner :a :token 6}"}}) {
+    const auto holds =
+        call(1, "acquire", "nil", old) + call(1, "release", old) + call(1, "acquire", "nil", current);
+    EXPECT_THAT(verdict(holds + call(1, "release", current), {}, Model::fenced_mutex), StartsWith("pass"));
+    EXPECT_THAT(verdict(holds + call(1, "release", old), {}, Model::fenced_mutex), StartsWith("undecided"));
+  }
+}
+
+TEST(OpenAssumptions, CoverTwoLocksThatAreNamedByArguments) {
+  const auto text = call(1, "acquire", ":x") + call(2, "acquire", ":y");
+  EXPECT_THAT(verdict(text), AllOf(StartsWith("undecided"), HasSubstr(":key")));
+  EXPECT_THAT(verdict(text, {"unused-arguments"}), StartsWith("violation"));
+}
+
 TEST(OpenAssumptions, CoverACounterThatMayBeASet) {
   expect_decided_by(call(1, "add", "0") + reading("nil"), Model::counter, Model::set);
   EXPECT_THAT(verdict(call(1, "add", "0") + reading("nil") + reading("0")), StartsWith("pass"));
@@ -120,6 +148,14 @@ TEST(OpenAssumptions, CoverTimesThatContradictTheLines) {
       at(call(1, "write", "1"), "\"2026-01-31T10:00:00.5Z\"", "#inst \"2026-01-31T10:00:01Z\"") +
           at(reading("1"), "\"2026-01-31T10:59:59+01:00\"", "\"2026-01-31 11:00:00,25+0100\""),
       "line-order", "time-order");
+  const auto write_then_read = [&](const std::string& written, const std::string& read) {
+    return at(call(1, "write", "1"), written, written) + at(reading("1"), read, read);
+  };
+  expect_decided_by(write_then_read("\"2026-04-30T23:00:09Z\"", "\"2026-05-01 01:00:04.5 +0200 CEST\""),
+                    "line-order", "time-order");
+  EXPECT_THAT(verdict(write_then_read(":noon", ":dawn")),
+              AllOf(StartsWith("undecided"), HasSubstr("line-order")));
+  EXPECT_THAT(verdict(write_then_read(":noon", ":dawn"), {"line-order"}), StartsWith("pass"));
   EXPECT_THAT(verdict(old_read + at(call(1, "write", "2"), "1", "2")), StartsWith("violation"));
 }
 

@@ -84,6 +84,14 @@ TEST_F(JobHistory, MayRepeatAPeriodThatWasClearedOrMayHaveRunEarly) {
   EXPECT_EQ(verdict_of_file(), "");
 }
 
+TEST_F(JobHistory, DoesNotTakeACallerThatCatchesUpForASlowClock) {
+  now = 4;
+  for (const std::int64_t hour : {1, 2}) run(hour, Once::Claim::Kind::catch_up);
+  EXPECT_EQ(verdict_of_file(), "");
+  run(2, Once::Claim::Kind::catch_up);
+  EXPECT_THAT(verdict_of_file(), HasSubstr("again after its result"));
+}
+
 TEST_F(JobHistory, ReplaysOnlyTheResultOfARun) {
   run(1);
   claim(1, Once::Claim::Kind::current, JobOutcome{"done", 0, "", 1, 0, false});

@@ -118,8 +118,9 @@ void Calls::add_time(const Event& event, EventTimes::Role role) {
   times.add(recording.last_position, event.line, role, time);
   if (time && whole_number(event.time.atom))
     recording.clock.emplace_back(recording.last_position, time->whole);
-  if (!time && !event.time.is_nil())
-    ++recording.ignored[{"time of an unknown form", "times of an unknown form"}];
+  if (time || event.time.is_nil()) return;
+  ++recording.ignored[{"time of an unknown form", "times of an unknown form"}];
+  if (role != EventTimes::Role::other) recording.open.try_emplace(Assumption::unread_times, event.line);
 }
 
 base::Status Calls::complete(Call& call, Event& event, Function function) const {

@@ -1,6 +1,8 @@
 #include "sim/check/history/jepsen/event_times.hpp"
 
 #include <algorithm>
+#include <array>
+#include <chrono>
 
 #include "core/base/parse_integer.hpp"
 
@@ -14,29 +16,31 @@ std::optional<std::int64_t> fraction_of(std::string_view digits) {
   return base::parse_integer<std::int64_t>(padded);
 }
 
-// The result has the order of the dates, but counts each month as 31 days. An offset can therefore misplace
-// an event on the first or last day of a month.
 std::optional<EventTime> parse_date_time(std::string_view text) {
   constexpr std::string_view kExample = "2026-01-31T09:26:53";
   if (text.size() < kExample.size() || text[4] != '-') return std::nullopt;
-  struct Field {
-    std::size_t at, size;
-    std::int64_t radix;
-  };
-  EventTime time;
-  for (const auto [at, size, radix] :
-       {Field{0, 4, 1}, {5, 2, 12}, {8, 2, 31}, {11, 2, 24}, {14, 2, 60}, {17, 2, 60}}) {
-    const auto number = base::parse_integer<std::uint16_t>(text.substr(at, size));
+  std::array<std::uint16_t, 6> fields{};
+  for (std::size_t i = 0; i < fields.size(); ++i) {
+    const auto number =
+        base::parse_integer<std::uint16_t>(i == 0 ? text.substr(0, 4) : text.substr(2 + 3 * i, 2));
     if (!number) return std::nullopt;
-    time.whole = time.whole * radix + *number;
+    fields[i] = *number;
   }
+  const auto [year, month, day, hour, minute, second] = fields;
+  const auto date = std::chrono::year(year) / month / day;
+  if (!date.ok()) return std::nullopt;
+  const std::int64_t days = std::chrono::sys_days(date).time_since_epoch().count();
+  EventTime time{((days * 24 + hour) * 60 + minute) * 60 + second};
   text.remove_prefix(kExample.size());
   if (text.starts_with('.') || text.starts_with(',')) {
     const auto digits = text.substr(1, text.find_first_not_of("0123456789", 1) - 1);
     time.fraction = fraction_of(digits).value_or(0);
     text.remove_prefix(1 + digits.size());
   }
-  if (text.size() < 5) return time;
+  // Go prints a space before the offset.
+  if (text.starts_with(' ')) text.remove_prefix(1);
+  if (text.empty() || text[0] == 'Z' || text[0] == 'z' || text[0] == '"') return time;
+  if (text.size() < 5 || (text[0] != '+' && text[0] != '-')) return std::nullopt;
   const auto hours = base::parse_integer<std::uint8_t>(text.substr(1, 2));
   const auto minutes = base::parse_integer<std::uint8_t>(text.substr(text[3] == ':' ? 4 : 3, 2));
   if (!hours || !minutes) return std::nullopt;

@@ -28,6 +28,17 @@ base::Status require_a_token(const std::vector<Call>& calls) {
                      ": no acquisition has a fencing token; expected a :value such as 7 or {:token 7}"};
 }
 
+// Returns whether the value is a map with a field that is no owner and no token, and that `echoed` lacks.
+bool has_unknown_field(const Edn& value, const Edn& echoed = {}) {
+  if (value.kind != Edn::Kind::map) return false;
+  for (std::size_t i = 0; i + 1 < value.items.size(); i += 2) {
+    const Edn* field = &value.items[i + 1];
+    const Edn* same = echoed.find(value.items[i].name());
+    if (field != owner_in(value) && field != token_in(value) && !(same && same->equals(*field))) return true;
+  }
+  return false;
+}
+
 // Returns whether a register's first value may have been seen as 0.
 bool may_start_at_zero(const History& history) {
   auto first_write = kNever, first_zero = kNever;
@@ -242,29 +253,39 @@ class Translator {
   // A map may also report a failure, as in {:owner "a" :acquired false}.
   bool describes_hold(const Edn* token) const {
     if (result_->is_atom()) return token && (checks_tokens_ || whole_number(token->atom) > 0);
-    return (token_in(*result_) || owner_in(*result_)) &&
-           std::ranges::none_of(result_->items, [](const Edn& item) { return item.is_word("false"); });
+    return (token_in(*result_) || owner_in(*result_)) && !has_unknown_field(*result_, *argument_);
   }
 
-  // Arguments can be ignored if they are all equal, or repeat the result of the process's acquisition.
-  void note_argument(bool acquires) {
-    const bool is_token =
-        acquires && is_fenced(model_) && token_in(*argument_) && result_->equals(*argument_);
-    if (acquires && has_succeeded(*call_) && !result_->is_nil() && !result_->equals(*argument_))
-      last_results_[call_->process] = result_->text();
-    if (argument_->is_nil() || owner_in(*argument_) || is_token) return;
+  // An argument can be ignored if all calls have the same, or if it is the token of the hold.
+  void note_argument(bool acquires, const Value& owner) {
+    const auto holder = std::pair(owner, owner ? 0 : call_->process);
+    const Edn* given = token_in(*argument_);
+    const Edn* returned = acquires && has_succeeded(*call_) ? token_in(*result_) : nullptr;
+    const bool is_echo = result_->equals(*argument_);
+    if (returned && (!is_echo || is_fenced(model_))) tokens_[holder] = returned->text();
+    const auto held = tokens_.find(holder);
+    const bool is_token = given && held != tokens_.end() && held->second == given->text();
+    const bool is_map = argument_->kind == Edn::Kind::map;
+    const bool is_unknown =
+        has_unknown_field(*argument_) ||
+        (given && !is_token && (is_map || !tokens_.empty() || model_ == Model::semaphore));
+    if (!is_unknown && (argument_->is_nil() || is_map || is_token)) return;
     ++recording_.ignored[{"argument of a lock call", "arguments of lock calls"}];
     const Text argument = argument_->text();
-    if (!acquires && last_results_[call_->process] == argument) return;
-    if (first_arguments_.try_emplace(std::string(operation_.key), argument).first->second != argument)
+    if (is_unknown ||
+        first_arguments_.try_emplace(std::string(operation_.key), argument).first->second != argument)
       recording_.open.try_emplace(Assumption::unused_arguments, call_->start_line);
   }
 
   base::Status mutex_call() {
     const bool acquires = call_->function == Function::acquire;
-    operation_.op =
-        acquires ? Op(MutexAcquire{owner_of_call(), permits_}) : Op(MutexRelease{owner_of_call()});
-    if (!has_failed_) note_argument(acquires);
+    const Edn* caller = owner_in(*argument_);
+    const Edn* reported = has_succeeded(*call_) ? owner_in(*result_) : nullptr;
+    if (caller && reported && !caller->is_nil() && !caller->equals(*reported))
+      return invalid(true, "the owner that was invoked");
+    const Value owner = owner_of_call();
+    operation_.op = acquires ? Op(MutexAcquire{owner, permits_}) : Op(MutexRelease{owner});
+    if (!has_failed_) note_argument(acquires, owner);
     if (!has_succeeded(*call_)) return base::Done{};
     const Edn* token = acquires ? token_in(*result_) : nullptr;
     if (is_refused(describes_hold(token))) {
@@ -360,9 +381,9 @@ class Translator {
   const bool checks_tokens_;
   Recording& recording_;
   std::uint64_t failed_calls_ = 0;
-  std::map<std::uint64_t, Value> owners_;        // by process
-  std::map<std::uint64_t, Text> last_results_;   // of acquisitions, by process
-  std::map<std::string, Text> first_arguments_;  // of lock calls, by key
+  std::map<std::uint64_t, Value> owners_;                   // by process
+  std::map<std::pair<Value, std::uint64_t>, Text> tokens_;  // the last of each owner, or else of each process
+  std::map<std::string, Text> first_arguments_;             // of lock calls, by key
   bool names_owners_ = false;
   std::optional<std::size_t> first_without_owner_;  // a line
   // The call that is being translated, and its values without the key.

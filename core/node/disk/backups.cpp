@@ -10,13 +10,25 @@ namespace {
 // above 2.
 constexpr char kLevelMark = '+';
 
-// A backup stays readable for 0.2.0 unless it has a setting, a job or a pool that level 2 would lose, and for
-// 0.3.0 unless a job has state of level 4.
-base::Level level_of_backup(const lock::Machine& machine, const lock::GetBackup& query) {
-  const auto is_of_level_4 = [](const auto& row) {
-    return row.second.periods || row.second.pause || row.second.resumes;
+// Waiting requests do not count, because their clients send them again.
+bool needs_level_4(const lock::Machine& machine) {
+  const auto has = [](const auto& rows, const auto& matches) {
+    return std::ranges::any_of(rows, [&](const auto& row) { return matches(row.second); });
   };
-  if (query.reads_level_4 && std::ranges::any_of(machine.jobs(), is_of_level_4)) return base::kLevelFourth;
+  const auto is_special_run = [](const lock::Hold& hold) {
+    return hold.is_run_without_record || (hold.once && hold.max_end);
+  };
+  return has(machine.jobs(), [](const lock::Job& job) { return job.periods || job.pause || job.resumes; }) ||
+         has(machine.sessions(), [](const lock::Session& one) { return !one.fingerprints.empty(); }) ||
+         has(machine.holds(), is_special_run) || has(machine.records(), [](const lock::RecordState& one) {
+           return one.orphaned_at != lock::Token();
+         });
+}
+
+// A backup stays readable for 0.2.0 unless it has a setting, a job or a pool that level 2 would lose, and for
+// 0.3.0 unless it has state of level 4.
+base::Level level_of_backup(const lock::Machine& machine, const lock::GetBackup& query) {
+  if (query.reads_level_4 && needs_level_4(machine)) return base::kLevelFourth;
   const auto& placement_policy = machine.map().placement_policy;
   const auto is_cluster_wide = [](const auto& entry) { return entry.second.is_cluster_wide; };
   const bool needs_level_3 = placement_policy.splits_keys || placement_policy.split_size != 0 ||

@@ -89,6 +89,9 @@ class RowMerger {
                    {},       {},       {}};
       session.acknowledged = std::max(session.acknowledged, from.acknowledged);
       session.overflowed = std::max(session.overflowed, from.overflowed);
+      // Only the group that owns the session has these.
+      session.fingerprints.insert(from.fingerprints.begin(), from.fingerprints.end());
+      if (session.nonce == 0) session.nonce = from.nonce;
       for (const auto& [sequence, outcome] : from.outcomes) {
         if (const auto [stored, is_added] = session.outcomes.emplace(sequence, outcome); is_added)
           shift_times(stored->second, shift_of(source));

@@ -135,6 +135,45 @@ TEST_F(BackupTest, HasThePeriodsOfJobsForAReaderThatKnowsThem) {
   }
 }
 
+struct BackupAtLevel4 : BackupTest {
+  BackupAtLevel4() {
+    for (const std::uint64_t id : {1, 2, 3})
+      servers.announce(id, node::Announcement{base::kLevelNewest, false, ""});
+    servers.run(1s);
+    reads_level_3 = reads_level_4 = true;
+  }
+  lock::Reply execute(lock::Operation operation) {
+    return servers.ask(
+        1, lock::Command(lock::Sequenced{session, lock::Sequence(++sequence), {}, std::move(operation)}));
+  }
+};
+
+TEST_F(BackupAtLevel4, HasTheFingerprintsOfSessions) {
+  EXPECT_EQ(take(1).value().level(), base::kLevelSecond);
+  servers.ask(1, lock::Command(lock::KeepAlive{session, {}, {}, lock::Fingerprint{lock::Sequence(99), 7}}));
+  EXPECT_EQ(take(1).value().sessions().at(session).fingerprints.size(), 1u);
+}
+
+TEST_F(BackupAtLevel4, HasTheMaximumOfARunWithoutAJob) {
+  lock::Once once;
+  once.name = "limited";
+  once.max_hold = lock::Millis(60'000);
+  const auto token = base::get<lock::Granted>(execute(once)).token;
+  EXPECT_TRUE(take(1).value().holds().at(token).max_end);
+}
+
+TEST_F(BackupAtLevel4, KnowsThatTheWriterOfARecordHasFailed) {
+  lock::SetStatus running;
+  running.name = "build";
+  running.state = "running";
+  running.token = base::get<lock::Granted>(servers.ask(1, acquire(session, ++sequence, "build"))).token;
+  ASSERT_TRUE(is<lock::StatusSet>(execute(running)));
+  servers.submit(1, acquire(servers.open(1), 1, "build"));
+  servers.settle();
+  ASSERT_TRUE(is<lock::Broken>(execute(lock::Break{"build", *running.token, "dead", true})));
+  EXPECT_EQ(take(1).value().records().at("build").orphaned_at, running.token);
+}
+
 TEST_F(BackupTest, NeedsTheRightToAdminister) {
   for (const std::uint64_t id : {1, 2, 3})
     servers.announce(id, node::Announcement{base::kLevelNewest, false, ""});

@@ -346,6 +346,18 @@ TEST(Groups, AreMergedWithADetachedHoldOfASessionThatTheFirstLogLacks) {
   EXPECT_EQ(merged->machine.holds().size(), 1u);
 }
 
+TEST(Groups, AreMergedWithTheFingerprintsOfTheirSessions) {
+  Groups groups(1);
+  groups.move({}, GroupId(1));
+  const auto session = base::get<SessionOpened>(groups.ask(OpenSession{Millis(1'000), ""})).session;
+  groups.ask(KeepAlive{session, {}, {}, Fingerprint{Sequence(1), 7}});
+  groups.ask(Sequenced{session, Sequence(1), {}, Acquire{{{"a"}}, true, Millis(5'000), ""}});
+  Machine merged = merge_groups(groups.all()).value().machine;
+  const auto applied =
+      merged.apply(merged.stamp(), {KeepAlive{session, {}, {}, Fingerprint{Sequence(1), 8}}});
+  EXPECT_EQ(applied.answers.at(0).reply, Reply(refusal(Code::idempotency_key_reused)));
+}
+
 RC_GTEST_PROP(Groups, NobodyNoticesWhereANameIs, ()) {
   auto told = *steps();
   // Limits apply to each group separately.

@@ -33,13 +33,19 @@ void remove_claims(lock::Session& session) {
   }
 }
 
+auto confirmed(auto hold_or_block) {
+  for (auto& entry : hold_or_block.entries) entry.is_provisional = false;
+  return hold_or_block;
+}
+
 void add_holds(Hasher& hasher, const Machine& machine) {
   for (const auto& [token, stored] : machine.holds()) {
-    auto hold = stored;
+    auto hold = confirmed(stored);
     if (hold.once && !has_claims(hasher)) hold.max_end.reset();
     hasher(token, hold);
   }
-  hasher(machine.blocks(), machine.counters().token);
+  for (const auto& [token, block] : machine.blocks()) hasher(token, confirmed(block));
+  hasher(machine.counters().token);
 }
 
 void add_sessions(Hasher& hasher, const Machine& machine) {
@@ -84,6 +90,10 @@ constexpr Part kVisibleParts[] = {
     {"pools", [](Hasher& h, const Machine& m) { h(m.pool_members()); }},
 };
 
+constexpr Part kPartsOmittedFromBackups[] = {
+    {"provisional grants", [](Hasher& h, const Machine& m) { h(m.holds(), m.blocks()); }},
+};
+
 constexpr Part kInternalParts[] = {
     {"counters", [](Hasher& h, const Machine& m) { h(m.stamp(), m.counters(), m.rest(), m.full_disks()); }},
     {"sessions", add_sessions},
@@ -114,11 +124,12 @@ std::uint64_t replica_digest(const Machine& machine) {
 }
 
 const char* visible_difference(const Machine& before, const Machine& after) {
-  return first_difference(kVisibleParts, before, after);
+  const char* part = first_difference(kVisibleParts, before, after);
+  return part != nullptr ? part : first_difference(kPartsOmittedFromBackups, before, after);
 }
 
 const char* backup_difference(const Machine& source, const Machine& backup) {
-  const char* visible = visible_difference(source, backup);
+  const char* visible = first_difference(kVisibleParts, source, backup);
   return visible != nullptr ? visible : first_difference(kInternalParts, source, backup);
 }
 

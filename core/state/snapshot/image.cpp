@@ -55,7 +55,8 @@ Rebuild::Head head_of(const Machine& machine) {
 // Puts elements into a piece until one is too many, and knows where that one stands.
 class Packer {
  public:
-  Packer(base::Level level, std::size_t bytes_max) : level_(level), bytes_max_(bytes_max) {}
+  Packer(base::Level level, std::size_t bytes_max, bool is_backup)
+      : level_(level), bytes_max_(bytes_max), is_backup_(is_backup) {}
 
   // Whether it is in.
   bool add(Kind kind, const auto&... parts) {
@@ -88,13 +89,22 @@ class Packer {
   static const Element& image_of(const Element& element) {
     return element;
   }
+  // The client may confirm its grant after the backup, and the restored cluster would not know that.
+  void confirm_in_backup(HoldEntries& entries) const {
+    for (HoldEntry& entry : entries) entry.is_provisional = entry.is_provisional && !is_backup_;
+  }
   // These remove what a lower level cannot express, for a backup that an older release is to read.
   AuditRecord image_of(const Audit::Entry& entry) const {
     AuditRecord record = *entry.record;
     if (level_ < base::kLevelThird && record.what >= AuditWhat::pool) record.what = AuditWhat::policy;
     return record;
   }
+  Block image_of(Block block) const {
+    confirm_in_backup(block.entries);
+    return block;
+  }
   Hold image_of(Hold hold) const {
+    confirm_in_backup(hold.entries);
     if (level_ >= base::kLevelFourth) return hold;
     hold.is_run_without_record = false;
     if (hold.once) hold.max_end.reset();
@@ -119,6 +129,7 @@ class Packer {
 
   base::Level level_;
   std::size_t bytes_max_;
+  bool is_backup_;
 };
 
 base::Error refusal(const char* flaw) {
@@ -164,7 +175,7 @@ Rebuild::Head Image::head() const {
 ImagePiece Image::piece(const std::string& from, std::size_t bytes_max) const {
   const auto first = from.empty() ? Kind::head : static_cast<Kind>(from.front());
   if (first > Kind::member || (!from.empty() && first <= Kind::head)) return {};
-  Packer packer(level_, bytes_max);
+  Packer packer(level_, bytes_max, is_backup_);
   if (from.empty()) packer.add(Kind::head, format_of(level_), head());
   bool is_known = true;
   // Whether the piece may go on with the next kind.
@@ -191,7 +202,7 @@ ImagePiece Image::piece(const std::string& from, std::size_t bytes_max) const {
 
 void write_image(const Machine& machine, const StreamedRows& rows, std::size_t bytes_max,
                  const std::function<void(std::string_view piece)>& emit) {
-  Packer packer(machine.level(), bytes_max);
+  Packer packer(machine.level(), bytes_max, /*is_backup=*/false);
   const auto sink_of = [&](Kind kind) {
     return [&, kind](const auto& key, const auto& element) {
       while (!packer.add(kind, key, element)) emit(std::exchange(packer.bytes, {}));

@@ -1,4 +1,5 @@
 // Tests grants that end with their session unless the client confirms them.
+#include "core/state/snapshot/image.hpp"
 #include "tests/core/state/world.hpp"
 
 namespace lock {
@@ -27,6 +28,19 @@ TEST(ProvisionalGrants, EndWhenTheirSessionExpires) {
   EXPECT_TRUE(world.has(dead));
   world.pass(10s);
   EXPECT_TRUE(world.has(next));
+}
+
+TEST(ProvisionalGrants, AreConfirmedInABackupButNotInASnapshot) {
+  for (const bool is_backup : {false, true}) {
+    World world;
+    grant_of(world, world.open(10s), provisional("a"));
+    const auto image = is_backup ? Image::of_backup(world.machine, base::kLevelFourth) : Image(world.machine);
+    ImageReader reader{Limits{}};
+    ASSERT_TRUE(reader.feed(image.piece({}, 1u << 20).bytes).ok());
+    world.machine = reader.finish().value();
+    world.pass(10s);
+    EXPECT_EQ(world.machine.holds().size(), is_backup ? 1u : 0u);
+  }
 }
 
 TEST(ProvisionalGrants, EndWithALeaseThatIsShorterThanTheSession) {

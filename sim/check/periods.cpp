@@ -197,18 +197,19 @@ class PeriodCheck {
         "got a result for the period " + std::to_string(call.period()) + " that no run of it had");
   }
 
-  // A rerun keeps the input of the period's record. That input binds callers until the record expires, is
-  // cleared, or is replaced by that of another period.
+  // The input of the period's record binds callers until the record expires, is cleared, or is replaced by
+  // that of another period or of a rerun with their input.
   std::optional<NotLinearizable> find_other_input(const JobCall& call) const {
     if (call.once->input.empty()) return std::nullopt;
     for (const auto* run : finished_runs(call.period())) {
-      if (run->is(ClaimKind::again) || run->once->input.empty() || run->once->input == call.once->input ||
-          !run->has_stored_result() || outcome<Finished>(*run->finish)->revision == 0)
+      if (run->once->input.empty() || run->once->input == call.once->input || !run->has_stored_result() ||
+          outcome<Finished>(*run->finish)->revision == 0)
         continue;
       const auto may_replace = [&](const JobCall& other) {
         const bool is_earlier_rerun = other.is(ClaimKind::again) && other.period() < call.period();
-        return (other.period() != call.period() || other.length() != call.length()) && !is_earlier_rerun &&
-               other.operation->start <= *call.operation->end &&
+        const bool sets_input = other.is(ClaimKind::again) && other.once->input == call.once->input;
+        return (other.period() != call.period() || other.length() != call.length() || sets_input) &&
+               !is_earlier_rerun && other.operation->start <= *call.operation->end &&
                other.operation->end.value_or(kNever) >= run->operation->start;
       };
       if (*run->finish->end >= call.operation->start ||

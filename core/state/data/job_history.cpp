@@ -106,8 +106,9 @@ void set_options(Job& job, const RunStart& start) {
   if (!job.options || (claim && !claim->again)) {
     job.options = std::move(options);
   } else if (claim) {
-    // Each caller derives this from the period.
+    // These belong to the period and to the run. The rerun's record gets them when it ends.
     job.options->keep = options.keep;
+    job.options->input = std::move(options.input);
   } else {
     options.grace = job.options->grace;
     job.options = std::move(options);

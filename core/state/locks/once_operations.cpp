@@ -54,7 +54,7 @@ std::optional<Outcome> answer_from_record(Context& ctx, const Once& request) {
   if (has_ended && (!satisfies(*record->once, requested) || is_stale(*record, request.fresh, ctx.head.stamp)))
     return std::nullopt;
   if (are_for_one_period(*record->once, requested)) {
-    if (auto refused = refuse_other_terms(request.name, *record->once, requested, ctx.head))
+    if (auto refused = refuse_other_terms(request.name, *record, requested, ctx.head))
       return std::move(*refused);
   }
   if (!has_ended) return std::nullopt;
@@ -91,9 +91,9 @@ Waiting waiting_of(const Once& request, const Header& head) {
   return waiting;
 }
 
-// Returns the record in which a rerun stores its result, or nullopt if the record must stay as it is.
-std::optional<RecordState> record_for_rerun(Context& ctx, const std::string& name, Token token,
-                                            const Hold& hold) {
+// Returns the record in which a rerun stores its result, or nullopt if the record must stay as it is. The
+// record has no `begun`; see is_result_of_rerun().
+std::optional<RecordState> record_for_rerun(Context& ctx, const std::string& name, Token token) {
   const Job* job = ctx.jobs.find(name);
   const JobRun* run = job != nullptr ? job->running() : nullptr;
   if (run == nullptr || run->token != token || run->period_begins != job->period.begins || !job->options)
@@ -112,10 +112,10 @@ std::optional<RecordState> record_for_rerun(Context& ctx, const std::string& nam
       return std::nullopt;
     }
   }
+  if (!options.input.empty()) record.once->input = options.input;
   if (refuse_record_over_quota(ctx.state, name, 0) || !make_space(ctx, name, 0)) return std::nullopt;
   record.token = record.attempt_token = token;
   record.attempt = 1;
-  record.begun = hold.since;
   return record;
 }
 
@@ -199,7 +199,7 @@ Outcome execute(Context& ctx, const Caller& caller, const FinishOnce& request) {
   if (!hold->is_run()) return refusal(Code::token_not_of_once);
   const bool has_record = hold->once;
   auto record = has_record ? std::optional(ctx.records.rows().at(request.name))
-                           : record_for_rerun(ctx, request.name, request.token, *hold);
+                           : record_for_rerun(ctx, request.name, request.token);
   if (record) record->writer = hold->who;
   const bool keeps_errors = ctx.head.level >= base::kLevelFourth;
   record_end(ctx, request.token, *hold,

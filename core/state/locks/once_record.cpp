@@ -33,6 +33,21 @@ void write_pending(Context& ctx, const std::string& name, const OnceTerms& terms
   write_record(ctx, name, std::move(record), session);
 }
 
+// Every other run of a period sets `begun` when it starts.
+bool is_result_of_rerun(const RecordState& record) {
+  return record.once->period && is_finished(record.state) && !record.begun;
+}
+
+// A rerun by hand need not have the options of the job's callers, and none of them retries it.
+OnceTerms binding_terms(const RecordState& record, const OnceTerms& requested, const Header& head) {
+  OnceTerms terms = *record.once;
+  if (head.level < base::kLevelFourth || !is_result_of_rerun(record)) return terms;
+  terms.attempts = requested.attempts;
+  terms.on_fail = requested.on_fail;
+  if (terms.input.empty()) terms.input = requested.input;
+  return terms;
+}
+
 }  // namespace
 
 OnceTerms terms_of(const Once& request) {
@@ -49,8 +64,9 @@ bool satisfies(const OnceTerms& record, const OnceTerms& requested) {
          record.period->begins <= requested.period->latest;
 }
 
-std::optional<Refused> refuse_other_terms(const std::string& name, const OnceTerms& terms,
+std::optional<Refused> refuse_other_terms(const std::string& name, const RecordState& record,
                                           const OnceTerms& requested, const Header& head) {
+  const OnceTerms terms = binding_terms(record, requested, head);
   const auto differs = [&](const char* option, const auto& stored, const auto& other) {
     return refusal(Code::once_option_differs, name, option, stored, other);
   };

@@ -10,8 +10,9 @@ OnceTerms terms_of(const Once& request);
 bool are_for_one_period(const OnceTerms& a, const OnceTerms& b);
 // Returns whether the record's period also answers a request with these terms.
 bool satisfies(const OnceTerms& record, const OnceTerms& requested);
-// All requests for one period must have the same terms.
-std::optional<Refused> refuse_other_terms(const std::string& name, const OnceTerms& terms,
+// All requests for one period must have the same terms. The result of a rerun binds them only to its
+// schedule, and to its input if it has one.
+std::optional<Refused> refuse_other_terms(const std::string& name, const RecordState& record,
                                           const OnceTerms& requested, const Header& head);
 OnceOutcome outcome_of(const std::string& name, const RecordState& record);
 

@@ -114,12 +114,7 @@ std::optional<Refused> refuse_by_record(const Context& ctx, const std::string& n
   if (record == nullptr) return std::nullopt;
   if (!record->once) return refusal(Code::record_not_of_once, name);
   if (request.claim->again || !are_for_one_period(*record->once, *request.terms)) return std::nullopt;
-  OnceTerms requested = *request.terms;
-  // A rerun records no input.
-  const Job* job = ctx.jobs.find(name);
-  if (record->once->input.empty() && job != nullptr && job->options && !job->options->input.empty())
-    requested.input.clear();
-  return refuse_other_terms(name, *record->once, requested, ctx.head);
+  return refuse_other_terms(name, *record, *request.terms, ctx.head);
 }
 
 }  // namespace

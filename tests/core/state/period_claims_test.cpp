@@ -357,6 +357,36 @@ TEST_F(Claims, GetTheResultOfARerunThatLackedTheirInput) {
   EXPECT_EQ(base::get<OnceEnded>(world.ask(world.open(), usual)).output.view(), "by hand");
 }
 
+TEST_F(Claims, MustHaveTheInputOfARerun) {
+  const auto with_input = [](Once request, const char* input) { return request.input = input, request; };
+  finish(start(with_input(call(201), "a")));
+  stop(start(with_input(again(201, 201), "lost")));
+  finish(start(again(201, 201)));
+  EXPECT_THAT(world.ask(world.open(), with_input(call(201), "a")), is<OnceEnded>());
+  for (const std::int64_t today : {201, 202}) {
+    finish(start(with_input(again(today, today), "b")));
+    finish(start(again(today, today)));
+    for (const Once& request : {call(today), released_call(today)}) {
+      EXPECT_THAT(world.ask(world.open(), with_input(request, "b")), is<OnceEnded>());
+      EXPECT_THAT(world.ask(world.open(), with_input(request, "a")), refused_because("different input"));
+    }
+  }
+}
+
+TEST_F(Claims, GetTheResultOfARerunWhateverTheirRetries) {
+  run_all(call(201));
+  finish(start(again(202, 202)));
+  for (Once request : {call(202), released_call(202)}) {
+    request.attempts = 1;
+    request.on_fail = OnFail::next;
+    EXPECT_THAT(world.ask(world.open(), request), is<OnceEnded>());
+  }
+  run_all(call(203));
+  Once other = call(203);
+  other.attempts = 1;
+  EXPECT_THAT(world.ask(world.open(), other), refused_because("attempts"));
+}
+
 TEST_F(Claims, DoNotRunAPeriodAgainUnderAnotherSchedule) {
   run_all(call(201));
   Once other = again(201, 201);

@@ -122,6 +122,17 @@ TEST_F(JobHistory, KeepsItsInputThroughARerun) {
   EXPECT_THAT(verdict_of_file(), HasSubstr("another input"));
 }
 
+TEST_F(JobHistory, TakesTheInputOfARerunThatHasOne) {
+  run(1);
+  run(1, Once::Claim::Kind::again);
+  claim(1, Once::Claim::Kind::current, JobOutcome{"done", 0, "", 1, token, false});
+  request(0).input = "a";
+  request(2).input = request(4).input = "b";
+  EXPECT_EQ(verdict_of_file(), "");
+  request(4).input = "a";
+  EXPECT_THAT(verdict_of_file(), HasSubstr("another input"));
+}
+
 TEST_F(JobHistory, DoesNotTakeARerunForASlowClock) {
   now = 5;
   run(5);

@@ -242,6 +242,8 @@ std::size_t Node::apply(const raft::Entry& entry) {
   for (const auto& event : result.events) {
     if (const auto* changed = base::get_if<lock::StatusChanged>(&event))
       blocking_.on_status_changed(changed->name);
+    // A rerun can end without a write of its record.
+    if (const auto* ended = base::get_if<lock::HoldEnded>(&event)) blocking_.on_status_changed(ended->name);
     if (const auto* ended = base::get_if<lock::SessionEnded>(&event))
       proposals_.on_session_ended(ended->session);
     if (notes_events_) context_.note(event);

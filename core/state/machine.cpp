@@ -170,10 +170,19 @@ std::optional<Millis> Machine::hold_left(const std::string& name, Token token, L
   return time_between(now, hold_end(*hold, state_.sessions, stamp()));
 }
 
+// A rerun of the job's newest period leaves the record as it is until it ends.
+static bool is_rerun_active(const State& state, const std::string& name) {
+  const Job* job = state.jobs.find(name);
+  const JobRun* run = job != nullptr ? job->running() : nullptr;
+  if (run == nullptr || run->period_begins != job->period.begins) return false;
+  const Hold* hold = state.locks.find_hold(name, run->token);
+  return hold != nullptr && hold->is_run_without_record;
+}
+
 bool Machine::wait_is_over(const WaitStatus& wait) const {
   const RecordState* record = state_.records.find(wait.name);
   if (record == nullptr) return false;
-  return is_finished(record->state) ||
+  return (is_finished(record->state) && !is_rerun_active(state_, wait.name)) ||
          (wait.after &&
           (record->revision > *wait.after || state_.head.epoch.went_back(*wait.after, record->revision)));
 }

@@ -56,9 +56,16 @@ bool has_outcome(const lock::NameView& view) {
   return state == "done" || state == "failed" || state == "lost";
 }
 
+bool is_newest_period_running(const lock::NameView& view) {
+  const lock::JobRun* run = view.job ? view.job->running() : nullptr;
+  return run != nullptr && run->period_begins == view.job->period.begins &&
+         run->token == view.holders.front().token;
+}
+
 // Of several holders, the earliest counts as the current hold.
 bool has_outdated_outcome(const WaitStatus& wait, const lock::NameView& view) {
-  if (!wait.is_for_current_hold || !has_outcome(view) || view.holders.empty()) return false;
+  if (!has_outcome(view) || view.holders.empty()) return false;
+  if (!wait.is_for_current_hold) return is_newest_period_running(view);
   const auto& holder = view.holders.front();
   return view.record->token ? *view.record->token < holder.token : view.record->age > holder.held_for;
 }

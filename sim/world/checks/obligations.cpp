@@ -10,10 +10,17 @@ namespace sim {
 
 namespace {
 
+bool is_newest_period_running(const lock::Machine& machine, const std::string& name) {
+  const auto job = machine.jobs().find(name);
+  const auto* run = job != machine.jobs().end() ? job->second.running() : nullptr;
+  return run && run->period_begins == job->second.period.begins && machine.holds().contains(run->token);
+}
+
 // Returns whether the record has the change that a blocking query waits for.
-bool ends_wait(const lock::RecordState& record, const lock::WaitStatus& wait) {
+bool ends_wait(const lock::Machine& machine, const lock::RecordState& record, const lock::WaitStatus& wait) {
   const bool has_ended = record.state == "done" || record.state == "failed" || record.state == "lost";
-  return has_ended || (wait.after && record.revision > *wait.after);
+  return (has_ended && !is_newest_period_running(machine, wait.name)) ||
+         (wait.after && record.revision > *wait.after);
 }
 
 }  // namespace
@@ -22,7 +29,7 @@ std::vector<std::string> owed_to(const Agent& agent, const lock::Machine& machin
   std::vector<std::string> all;
   for (const auto& [since, wait] : agent.calls().status_waits()) {
     const auto record = machine.records().find(wait.name);
-    if (record != machine.records().end() && ends_wait(record->second, wait))
+    if (record != machine.records().end() && ends_wait(machine, record->second, wait))
       all.push_back("started to wait for a change of " + wait.name + " at " + told(since) +
                     " and has not been notified of the changed record");
   }

@@ -258,6 +258,27 @@ TEST_F(JobsVerb, TheBackupRecipeKeepsTheNewestBackups) {
   EXPECT_THAT(shell("lockctl jobs --failed").out, HasSubstr("cron/failing"));
 }
 
+TEST_F(JobsVerb, StatusWaitsForARerun) {
+  const auto start_rerun = [&] {
+    out("rm -f gate started");
+    return start(
+        "exec lockctl once --every year --again j -- "
+        "sh -c 'touch started; until [ -e gate ]; do sleep 0.02; done; exit 7'");
+  };
+  out("lockctl once --every year j -- true");
+  for (const bool has_result : {false, true}) {
+    auto rerun = start_rerun();
+    ASSERT_TRUE(world::eventually([&] { return fs::exists(place_ + "/started"); }));
+    auto waiter = start("exec lockctl status j --wait -w 20s");
+    EXPECT_EQ(shell("lockctl status j --wait -w 0").code, 124);
+    EXPECT_EQ(shell("lockctl status j --wait -w 500ms").code, 124);
+    if (has_result) out("touch gate");
+    if (!has_result) rerun.signal(SIGTERM);
+    EXPECT_EQ(waiter.wait().code, has_result ? 1 : 0);
+    rerun.wait();
+  }
+}
+
 constexpr std::int64_t kHour = 3'600'000;
 
 lock::JobRun run_of_hour(std::int64_t hour, std::int64_t code = 0, bool is_rerun = false) {

@@ -23,6 +23,9 @@ struct OnceRequest : lock::Once {
   std::string warning;
   std::optional<client::Schedule> schedule;
   base::Duration timeout = kReplyTimeout;
+  bool catches_up = false;
+  // These are requested one by one, oldest first, to catch up on a job that is not listed.
+  std::vector<lock::Period> unclaimed_periods;
 };
 
 // The default zone is UTC, because the server's zone says nothing about the client's.
@@ -48,6 +51,7 @@ void take_period(Fields& fields, Exchange& exchange, OnceRequest& request) {
   request.claim = lock::PeriodClaim{.grace = grace};
   if (catches_up) request.claim->missed = client::periods_before(schedule.value(), *request.period);
   request.schedule = schedule.value();
+  request.catches_up = catches_up;
 }
 
 OnceRequest once_of(Fields& fields, const std::string& name, Exchange& exchange) {
@@ -90,6 +94,37 @@ void on_run_granted(const ExchangePtr& exchange, const holder::Grant& grant, con
   });
 }
 
+// Without a claim, only the record says which period was granted. A retry of the request may have asked for
+// another one.
+void on_unclaimed_run_granted(const ExchangePtr& exchange, holder::Grant grant, const OnceRequest& request) {
+  const lock::Query read = lock::GetStatus{request.name};
+  exchange->call(read, kReplyTimeout, [=, warning = request.warning](const client::Finished& its) mutable {
+    const auto* view = holder::reply_as<lock::NameView>(its.outcome);
+    if (view == nullptr) return exchange->respond(problem_of(its.outcome));
+    if (const auto period = client::recorded_period(view)) grant.granted.period = lock::span_of(*period);
+    on_run_granted(exchange, grant, warning);
+  });
+}
+
+// Returns false if no period is left.
+bool take_unclaimed_period(OnceRequest& request) {
+  auto& periods = request.unclaimed_periods;
+  if (periods.empty()) return false;
+  periods.front().schedule = request.period->schedule;
+  request.period = std::move(periods.front());
+  periods.erase(periods.begin());
+  return true;
+}
+
+// Returns false if the request cannot be repeated without its claim.
+bool drop_claim(OnceRequest& request, const lock::Refused* refused) {
+  if (!request.claim || !client::lacks_period_state(refused)) return false;
+  if (request.catches_up && (refused->code != lock::Code::job_not_listed || !take_unclaimed_period(request)))
+    return false;
+  request.claim.reset();
+  return true;
+}
+
 json outcome_of(const lock::OnceEnded& ended) {
   return {{"run", false},           {"state", ended.state},
           {"code", ended.code},     {"output", std::string(ended.output.view())},
@@ -104,19 +139,24 @@ void send_once(const ExchangePtr& exchange, OnceRequest request, bool may_repeat
   const lock::Operation operation = lock::Once(request);
   const auto timeout = request.timeout;
   exchange->call(operation, timeout, [=, request = std::move(request)](const client::Finished& its) mutable {
-    if (const auto* ended = holder::reply_as<lock::OnceEnded>(its.outcome))
+    const bool is_unclaimed_catch_up = request.catches_up && !request.claim;
+    if (const auto* ended = holder::reply_as<lock::OnceEnded>(its.outcome)) {
+      if (is_unclaimed_catch_up && take_unclaimed_period(request))
+        return send_once(exchange, std::move(request), false);
       return exchange->respond(with_warning(outcome_of(*ended), request.warning));
-    if (holder::reply_as<lock::Granted>(its.outcome))
-      return on_run_granted(exchange, holder::Grant::of(operation, its), request.warning);
+    }
+    if (holder::reply_as<lock::Granted>(its.outcome)) {
+      const auto grant = holder::Grant::of(operation, its);
+      if (is_unclaimed_catch_up) return on_unclaimed_run_granted(exchange, grant, request);
+      return on_run_granted(exchange, grant, request.warning);
+    }
     const auto* refused = holder::reply_as<lock::Refused>(its.outcome);
     if (refused && refused->code == lock::Code::job_paused)
       return exchange->respond(
           with_warning(outcome_of({"paused", 0, {}, false, 0, {}, {}}), request.warning));
     if (refused && refused->code == lock::Code::once_option_differs && may_repeat)
       return read_job_and_send(exchange, std::move(request), false);
-    if (!request.claim || !request.claim->missed.empty() || !client::lacks_period_state(refused))
-      return exchange->respond(unless_acquired(exchange, its));
-    request.claim.reset();
+    if (!drop_claim(request, refused)) return exchange->respond(unless_acquired(exchange, its));
     send_once(exchange, std::move(request), may_repeat);
   });
 }
@@ -127,8 +167,14 @@ void read_job_and_send(const ExchangePtr& exchange, OnceRequest request, bool ma
   exchange->call(read, kReplyTimeout, [=, request = std::move(request)](const client::Finished& its) mutable {
     if (!holder::has_reply(its.outcome)) return exchange->respond(problem_of(its.outcome));
     const auto find_zone = [&](const std::string& name) { return exchange->find_zone(name); };
-    request.period->schedule =
-        client::agreed_text(*request.schedule, holder::reply_as<lock::NameView>(its.outcome), find_zone);
+    const auto* view = holder::reply_as<lock::NameView>(its.outcome);
+    request.period->schedule = client::agreed_text(*request.schedule, view, find_zone);
+    if (request.catches_up && request.claim && view != nullptr && !view->job) {
+      const auto last = client::recorded_period(view);
+      request.unclaimed_periods =
+          client::wanted_periods(*request.schedule, request.called_at / 1000, last, /*catch_up=*/true)
+              .periods;
+    }
     send_once(exchange, std::move(request), may_repeat);
   });
 }

@@ -53,6 +53,30 @@ TEST(HttpJobs, ArePausedAndResumed) {
             2);
 }
 
+TEST(HttpJobs, CatchUpAlthoughTheyAreNotListed) {
+  Servers own;
+  const auto lockctl = LOCKD_BINARY_DIR "/lockctl -q --endpoints " + own.endpoints();
+  ASSERT_EQ(
+      run(lockctl + " access quota t/ records=1 >/dev/null && " + lockctl +
+          " once --every year t/listed -- true && " + lockctl + " status t/listed --clear && " + lockctl +
+          " once --every year --zone UTC --again --period 2020-01-01 t/job -- echo ran 2>/dev/null"),
+      "ran\n");
+  const auto call = [&] {
+    return own.call("POST", "/v1/once/t/job", R"({"every": "year", "catch_up": true})").json();
+  };
+  std::vector<std::int64_t> periods;
+  json reply = call();
+  for (; reply.value("run", false); reply = call()) {
+    periods.push_back(reply.at("period_begins_ms"));
+    ASSERT_EQ(own.call("PUT", "/v1/once/t/job?token=" + reply["token"].dump()).status, 200u);
+  }
+  EXPECT_EQ(reply["state"], "done") << reply;
+  ASSERT_GE(periods.size(), 2u);
+  EXPECT_EQ(periods[0], 1'609'459'200'000);  // 2021-01-01
+  EXPECT_EQ(periods[1], 1'640'995'200'000);
+  EXPECT_EQ(own.call("GET", "/v1/jobs/t/job").code(), "no_job");
+}
+
 TEST(HttpJobs, AreNotListedAsEmptyBelowLevel3) {
   Servers held(3, 3, {"--hold-level"});
   held.leader();

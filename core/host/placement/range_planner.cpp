@@ -11,6 +11,7 @@ namespace {
 
 // A move that takes no step for so long has lost the server that drove it.
 constexpr base::Duration kMoveStalledAfter = std::chrono::seconds(1);
+constexpr std::uint64_t kMergedPercentMax = 50;
 
 std::string group_named(GroupId group) {
   return "group " + std::to_string(group.value);
@@ -99,6 +100,9 @@ void merge(Round& round, const std::vector<lock::Directory::Range>& ranges, bool
     if ((keeps_first_empty && !to) || !is_cold(to) || !is_cold(from)) continue;
     const auto names = round.groups[to].report.names + round.groups[from].report.names;
     if (names > round.tuning.merged_names || (policy.split_size != 0 && names > policy.split_size / 2))
+      continue;
+    // The limits apply to each group, and the merged one needs free space to grow.
+    if (round.groups[to].report.used_percent + round.groups[from].report.used_percent > kMergedPercentMax)
       continue;
     const auto earlier = round.decisions.size();
     decide_move(round, from, {{}, to},

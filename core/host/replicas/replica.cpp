@@ -21,10 +21,23 @@ constexpr std::size_t kInputsKept = 512;
 constexpr base::Duration kSummaryInterval = std::chrono::milliseconds(250);
 
 // Returns the parts of a report that come from the state machine.
+std::uint64_t used_percent_of(const lock::Machine& machine) {
+  const auto percent = [](std::uint64_t used, std::uint64_t limit) {
+    return used == 0 ? 0 : (100 * used - 1) / std::max<std::uint64_t>(limit, 1) + 1;
+  };
+  const auto& limits = machine.limits();
+  const auto& state = machine.state();
+  return std::max({percent(machine.locks().size(), limits.locks),
+                   percent(machine.records().size() + machine.keys().size(), limits.records),
+                   percent(state.records.bytes() + state.keys.bytes(), limits.record_bytes),
+                   percent(machine.jobs().size(), limits.tuning.jobs)});
+}
+
 wire::GroupReport summary_of(const lock::Machine& machine) {
   const auto& records = machine.records();
   const auto& keys = machine.keys();
   wire::GroupReport summary{.group = {}, .names = machine.locks().size() + records.size() + keys.size()};
+  summary.used_percent = used_percent_of(machine);
   if (keys.size() > records.size()) summary.middle = lock::scoped(keys.near_middle()->first);
   if (keys.size() <= records.size() && !records.empty()) summary.middle = records.near_middle()->first;
   if (machine.placement() == nullptr) return summary;

@@ -27,9 +27,11 @@ struct GroupReport {
   // For each cluster-wide quota: what the group uses, and what it believes that the others use.
   std::map<std::string, lock::Usage> usage = {};
   std::map<std::string, lock::Usage> usage_elsewhere = {};
+  std::uint64_t used_percent = 0;  // of the limit of locks, records, bytes or jobs that it is closest to
   bool operator==(const GroupReport&) const = default;
   FIELDS(group, placed, rate, names, split_point,
-         IGNORABLE_SINCE(3, key_split_point, middle, usage, usage_elsewhere));
+         IGNORABLE_SINCE(3, key_split_point, middle, usage, usage_elsewhere),
+         IGNORABLE_SINCE(4, used_percent));
 };
 
 // The wait-for edges between sessions that have been waiting for some time.

@@ -196,6 +196,16 @@ TEST_F(Planning, MergesNeighboursThatAreColdAndSmall) {
           "all names of group 2 go to group 1: both have had fewer than 100 requests per second for 10m"));
 }
 
+TEST_F(Planning, MergesOnlyWhatFitsIntoHalfOfTheLimits) {
+  map_.placement_policy.groups_max = 8;
+  report_of(1).rate = report_of(2).rate = 0;
+  report_of(1).used_percent = 25;
+  report_of(2).used_percent = 26;
+  EXPECT_THAT(decisions_within(1h), IsEmpty());
+  report_of(2).used_percent = 25;
+  EXPECT_THAT(decisions_within(1s), ElementsAre(testing::StartsWith("all names of group 2 go to group 1")));
+}
+
 TEST_F(Planning, SpreadsLeadersAmongTheHighestPriority) {
   reports_.at(GroupId(1)).first = NodeId(3);
   members_.members[0].priority = 0;

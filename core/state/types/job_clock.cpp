@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <cstdlib>
+#include <utility>
 
 #include "core/state/types/hasher.hpp"
 #include "core/state/types/job_periods.hpp"
@@ -35,20 +36,26 @@ bool is_unknown(const JobPeriods& periods, std::int64_t begins) {
   return find_period(periods, begins) == nullptr && !is_forgotten(periods, begins);
 }
 
-// A description begins with the machine's name and a colon.
-void add_witness(JobClock& clock, std::string_view who, std::int64_t offset) {
+// A description begins with the machine's name and a colon. Returns the offset of the machine's previous
+// call, if it was a witness.
+std::optional<std::int64_t> add_witness(JobClock& clock, std::string_view who, std::int64_t offset) {
   Hasher machine(base::kLevelFourth);
   machine(who.substr(0, who.find(':')));
-  std::erase_if(clock.witnesses,
-                [&](const JobClock::Witness& one) { return one.machine == machine.value(); });
+  const auto known = std::ranges::find(clock.witnesses, machine.value(), &JobClock::Witness::machine);
+  const auto previous = known != clock.witnesses.end() ? std::optional(known->offset) : std::nullopt;
+  if (previous) clock.witnesses.erase(known);
   if (clock.witnesses.size() >= kClockWitnessesMax) clock.witnesses.erase(clock.witnesses.begin());
   clock.witnesses.push_back({machine.value(), offset});
+  return previous;
+}
+
+bool is_near(std::int64_t offset, std::int64_t other, std::int64_t tolerance) {
+  return std::abs(limited_time(offset) - limited_time(other)) <= tolerance;
 }
 
 std::ptrdiff_t votes_for(const JobClock& clock, std::int64_t offset, std::int64_t tolerance) {
-  return std::ranges::count_if(clock.witnesses, [&](const JobClock::Witness& one) {
-    return std::abs(limited_time(one.offset) - limited_time(offset)) <= tolerance;
-  });
+  return std::ranges::count_if(
+      clock.witnesses, [&](const JobClock::Witness& one) { return is_near(one.offset, offset, tolerance); });
 }
 
 // What one call says about its caller's clock.
@@ -103,6 +110,14 @@ void replace(Job& job, const CallerClock& caller, bool is_former) {
   trust(job, caller);
 }
 
+// The job's clock has moved ahead with this caller, so it stays steady.
+void advance(Job& job, const CallerClock& caller) {
+  JobClock& clock = *job.clock;
+  clock.former = std::exchange(clock.offset, caller.offset);
+  reassess_periods(*job.periods, caller.period, caller.latest);
+  confirm(job, caller);
+}
+
 }  // namespace
 
 void observe_clock(Job& job, const ClockReading& reading) {
@@ -111,20 +126,20 @@ void observe_clock(Job& job, const ClockReading& reading) {
   const std::int64_t tolerance = tolerance_of(period);
   const CallerClock caller{
       period, offset, std::max(limited_time(reading.wall) + tolerance, reading.period.latest), reading.stamp};
-  const auto has_offset = [&](std::int64_t other) {
-    return std::abs(offset - limited_time(other)) <= tolerance;
-  };
+  const auto has_offset = [&](std::int64_t other) { return is_near(offset, other, tolerance); };
   if (!job.clock) {
     job.clock = JobClock{period, offset, reading.stamp};
     reassess_periods(*job.periods, period, caller.latest);
   }
   JobClock& clock = *job.clock;
-  add_witness(clock, reading.who, offset);
+  const auto previous = add_witness(clock, reading.who, offset);
   if (has_offset(clock.offset)) return confirm(job, caller);
 
   const bool is_ahead = offset > clock.offset, is_former = clock.former && has_offset(*clock.former);
   const auto votes = votes_for(clock, offset, tolerance);
   const auto lead = votes - votes_for(clock, clock.offset, tolerance);
+  const bool was_trusted = previous && is_near(*previous, clock.offset, tolerance);
+  if (is_ahead && was_trusted && lead >= 0 && clock.witnesses.size() > 1) return advance(job, caller);
   const bool may_change =
       !is_authoritative(clock, reading.stamp) || (clock.is_contested && is_ahead && lead >= 0);
   if (may_change && period.begins > clock.period.begins && period.begins <= clock.period.ends)

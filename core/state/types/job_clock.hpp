@@ -12,6 +12,10 @@
 // Trusting a fast clock only makes periods run early, but trusting a slow one repeats them. So the job
 // changes more readily to a clock that is ahead: if more of the last five machines have it, or if it has
 // returned from an absence. An authoritative clock gives way to one that is behind only if both apply.
+//
+// If a slow machine has lost as much time in an outage as the log clock, the right machines seem to have
+// jumped ahead. So the job follows a trusted machine that moves ahead, unless more machines have kept the
+// job's clock, or no other machine calls. `former` lets the job return once that machine is corrected.
 #pragma once
 
 #include <string_view>

@@ -193,6 +193,29 @@ TEST_F(Claims, RepeatNothingAfterTheLogClockHasLostDays) {
   EXPECT_EQ(view().job->clock->period, day(214));
 }
 
+TEST_F(Claims, RepeatNothingIfOneOfTwoMachinesLosesTheTimeOfAnOutage) {
+  for (const bool is_slow_first : {false, true}) {
+    world = World();
+    std::multiset<std::int64_t> days;
+    for (std::int64_t step = 0; step < 30; ++step, world.pass(Millis(kDay))) {
+      const auto lost = 3 * (step / 10);
+      for (const bool is_slow : {is_slow_first, !is_slow_first}) {
+        const Days ran = is_slow ? run_all(call(201 + step), "slow") : run_all(call(201 + step + lost));
+        days.insert(ran.begin(), ran.end());
+      }
+    }
+    for (const auto ran : days) EXPECT_EQ(days.count(ran), 1u) << ran << " " << is_slow_first;
+  }
+}
+
+TEST_F(Claims, RunAgainWhatOneOfTwoMachinesHasRunAheadOnceItIsCorrected) {
+  run_daily(201, 203);
+  run_all(call(203), "web2");
+  EXPECT_THAT(run_all(catch_up(206)), ElementsAre(204, 205, 206));
+  world.pass(Millis(kDay));
+  run_daily(204, 207);
+}
+
 TEST_F(Claims, FollowMostMachinesIfTheFirstOneHadAWrongClock) {
   for (const std::int64_t error : {-3, 3}) {
     world = World();

@@ -123,8 +123,10 @@ void start_period(Context& ctx, const std::string& name, Job& job, const RunStar
   end_orphaned_run(ctx, name, job);
   if (!job.clock && !start.has_waited && request.terms && request.terms->period)
     observe_clock(job, {*request.terms->period, start.run.started, ctx.head.stamp, start.run.who});
-  if (has_new_schedule && !start.is_earlier)
+  if (has_new_schedule && !start.is_earlier) {
     job.periods->since = std::min(span.begins, limited_time(job.period.begins) + 1);
+    job.resumes.reset();  // It was a period of the old schedule.
+  }
   set_options(job, start);
   PeriodEntry& entry = edit_period(*job.periods, span, start.period.latest);
   // A caller without a claim can run a period that has a result, and that is a rerun too.

@@ -466,6 +466,15 @@ TEST_F(Claims, StartNothingButRerunsDuringAPause) {
   EXPECT_THAT(run_all(catch_up(204)), ElementsAre(202, 204));
 }
 
+TEST_F(Claims, OfANewScheduleAreNotDueWhenTheOldOneResumes) {
+  run_all(call(201));
+  world.ask(world.open(), PauseJob{"job", JobPause{day(202).begins}, day(230).begins});
+  Once changed = call(203);
+  changed.period->schedule = "another";
+  EXPECT_THAT(run_all(changed), ElementsAre(203));
+  EXPECT_FALSE(view().job->resumes);
+}
+
 TEST_F(Claims, AndOlderWaitersObeyThePauseAtTheTimeOfTheirTurn) {
   for (const bool has_ended : {false, true}) {
     for (const Once& request : {call(201), released_call(201)}) {

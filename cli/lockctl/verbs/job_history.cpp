@@ -9,6 +9,7 @@
 #include "cli/lockctl/output/job_text.hpp"
 #include "cli/lockctl/verbs/suggested_command.hpp"
 #include "core/api/job_health.hpp"
+#include "core/schedule/schedule.hpp"
 #include "net/zone/zone_database.hpp"
 
 namespace lockctl {
@@ -41,12 +42,29 @@ std::vector<HistoryRow> known_rows(const lock::Job& job) {
   return rows;
 }
 
+// Returns the start of the newest period of the job's schedule that begins within the row, or nullopt if
+// there is none. If the schedule cannot be read, that is the start of the row.
+std::optional<std::int64_t> newest_period_in(const HistoryRow& row, const lock::Job& job, std::int64_t now) {
+  const auto schedule = client::Schedule::from_text(job.period.schedule, net::find_zone);
+  const auto ends = std::min(row.ends.value_or(now), now);
+  if (!schedule.ok() || ends <= std::max<std::int64_t>(row.begins, 0)) return row.begins;
+  const auto begins = schedule->last((ends - 1) / 1000) * 1000;
+  return begins >= row.begins ? std::optional(begins) : std::nullopt;
+}
+
+// A change of the schedule leaves a gap in which no period begins.
+bool has_missed_period(const HistoryRow& gap, const lock::Job& job, std::int64_t now) {
+  const bool is_before_change = job.periods && *gap.ends < job.periods->since;
+  return is_before_change || newest_period_in(gap, job, now);
+}
+
 // Adds the gaps, so a rerun replaces the row of a missed period.
 std::vector<HistoryRow> history_rows(const lock::Job& job, std::int64_t now) {
   auto covered = start_of_history(job);
   std::vector<HistoryRow> rows;
   for (const auto& row : known_rows(job)) {
-    if (row.begins > covered) rows.push_back({covered, row.begins});
+    if (const HistoryRow gap{covered, row.begins}; row.begins > covered && has_missed_period(gap, job, now))
+      rows.push_back(gap);
     if (row.run == nullptr && !rows.empty() && rows.back().skipped == row.skipped) {
       rows.back().ends = row.ends;
     } else {
@@ -76,11 +94,16 @@ std::vector<std::string> history_cells(const HistoryRow& row, std::int64_t now) 
 }
 
 // Returns the start of the newest period that was missed or whose last run did not succeed.
-std::optional<std::int64_t> period_to_repeat(const std::vector<HistoryRow>& rows) {
+std::optional<std::int64_t> period_to_repeat(const std::vector<HistoryRow>& rows, const lock::Job& job,
+                                             std::int64_t now) {
   for (auto row = rows.rbegin(); row != rows.rend(); ++row) {
     if (row != rows.rbegin() && std::prev(row)->begins == row->begins) continue;
     if (row->skipped == lock::PeriodState::paused) continue;
-    if (row->run == nullptr || row->run->state == "failed" || row->run->state == "lost") return row->begins;
+    if (row->run == nullptr) {
+      if (const auto begins = newest_period_in(*row, job, now)) return begins;
+    } else if (row->run->state == "failed" || row->run->state == "lost") {
+      return row->begins;
+    }
   }
   return std::nullopt;
 }
@@ -125,7 +148,8 @@ std::string job_history_text(const Global& global, const lock::NameView& view, s
   const auto text = "name      " + global.short_name(view.name) + "\n" + job_lines(view, now) + "\n" +
                     cli::table({"PERIOD", "RESULT", "STARTED", "DURATION", "ATTEMPT", "BY"}, cells) +
                     error_output_lines(*view.job);
-  return global.quiet ? text : text + "\n" + rerun_lines(global, view, period_to_repeat(rows));
+  return global.quiet ? text
+                      : text + "\n" + rerun_lines(global, view, period_to_repeat(rows, *view.job, now));
 }
 
 }  // namespace lockctl

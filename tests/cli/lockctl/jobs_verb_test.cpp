@@ -303,11 +303,18 @@ TEST(JobHistoryText, ShowsGapsUntilRerunsFillThem) {
   const auto gap = history_of({run_of_hour(16), run_of_hour(19)});
   EXPECT_THAT(gap, HasSubstr(hour_text(17) + "  missed"));
   EXPECT_THAT(gap, HasSubstr("no run until " + hour_text(19)));
-  EXPECT_THAT(gap.substr(gap.find("--period")), HasSubstr(hour_text(17)));
+  EXPECT_THAT(gap.substr(gap.find("--period")), HasSubstr(hour_text(18)));
   EXPECT_THAT(history_of({run_of_hour(16), run_of_hour(19), run_of_hour(17, 0, true)}),
               HasSubstr(hour_text(18) + "  missed"));
   EXPECT_THAT(history_of({run_of_hour(17), run_of_hour(19), run_of_hour(18, 0, true)}),
               Not(HasSubstr("missed")));
+}
+
+TEST(JobHistoryText, DoesNotCallTheGapBeforeANewScheduleMissed) {
+  lock::NameView view;
+  view.name = "job";
+  view.job = lock::Job{{24 * kHour, 48 * kHour, 0, "every 1d"}, {run_of_hour(16), run_of_hour(24)}};
+  EXPECT_THAT(lockctl::job_history_text({}, view, 25 * kHour), Not(HasSubstr("missed")));
 }
 
 TEST(JobHistoryText, DoesNotCallPeriodsBeforeTheHistoryMissed) {

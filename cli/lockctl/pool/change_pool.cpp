@@ -1,5 +1,6 @@
 // lockctl pool add, rm, drain and enable: change the members of a pool.
 #include <algorithm>
+#include <map>
 #include <optional>
 #include <set>
 #include <string>
@@ -38,17 +39,24 @@ class HolderWait {
   HolderWait(const Global& global, std::optional<base::Duration> limit)
       : global_(global), progress_(global), limit_(limit) {}
 
+  // Records the current holds of the name, which await() then waits for.
+  int record_holds(const std::string& full_name) {
+    const int code = read(full_name);
+    awaited_[full_name] = unfinished_holds(view_);
+    return code;
+  }
+
   int await(const std::string& full_name) {
     const auto name = global_.short_name(full_name);
     const auto own = cli::token_held(cli::environment("LOCKD_HELD"), name);
-    std::optional<std::set<lock::Token>> awaited;
+    auto& awaited = awaited_.at(full_name);
+    if (awaited.empty()) return cli::kYes;
     for (;; std::this_thread::sleep_for(kHolderPollInterval)) {
       if (const int code = read(full_name); code != cli::kYes) return code;
       const auto current = unfinished_holds(view_);
-      if (!awaited) awaited = current;
-      std::erase_if(*awaited,
+      std::erase_if(awaited,
                     [&](lock::Token token) { return !current.contains(token) || token.value == own; });
-      if (awaited->empty()) return cli::kYes;
+      if (awaited.empty()) return cli::kYes;
       const auto state = view_.holders.empty() ? "blocked by a hold that did not end cleanly"
                                                : "held by " + view_.holders.front().who;
       if (limit_ && net::now() - begun_ >= *limit_) {
@@ -75,6 +83,7 @@ class HolderWait {
   std::optional<base::Duration> limit_;
   base::Instant begun_ = net::now();
   lock::NameView view_;
+  std::map<std::string, std::set<lock::Token>> awaited_;
 };
 
 // Waits until the current holds of these names have ended, and returns the exit code. A later hold, such as
@@ -83,6 +92,9 @@ int await_holders(const Global& global, const std::vector<std::string>& full_nam
                   std::optional<base::Duration> limit) {
   if (!limit) hint_if_timeout_mistaken(global);
   HolderWait wait(global, limit);
+  for (const auto& name : full_names) {
+    if (const int code = wait.record_holds(name); code != cli::kYes) return code;
+  }
   for (const auto& name : full_names) {
     if (const int code = wait.await(name); code != cli::kYes) return code;
   }

@@ -101,6 +101,14 @@ TEST_F(PoolVerb, TheHolderOfADrainedMemberFinishes) {
   EXPECT_EQ(granted("--pool rigs"), "a");
 }
 
+TEST_F(PoolVerb, DrainingDoesNotWaitForALaterHoldOfAnotherMember) {
+  out("lockctl acquire -t 1h a >token");
+  auto drain = start("exec lockctl -v pool drain rigs a b --reason update -w 10s");
+  ASSERT_TRUE(says(drain, "waiting for a: held by")) << drain.err();
+  out("lockctl acquire -t 1h b && lockctl release a --token $(cat token)");
+  EXPECT_EQ(drain.wait().code, 0);
+}
+
 TEST_F(PoolVerb, DrainingDoesNotWaitForTheCallersOwnHold) {
   out("lockctl run --pool rigs -- lockctl pool drain rigs a --reason self-test -w 5s");
 }

@@ -19,6 +19,12 @@ std::string last_lines(const std::string& text) {
   return text;
 }
 
+const char* after_interruption(const Once& once, const lock::Granted& granted) {
+  if (once.claim && once.claim->again) return "its period stays as it was before this rerun";
+  return granted.attempt < once.attempts ? "the next caller will run it"
+                                         : "that was its last attempt, so its outcome is lost";
+}
+
 }  // namespace
 
 std::string Once::period_variable(std::int64_t begins) const {
@@ -123,7 +129,7 @@ int OnceRunner::report(const holder::JobResult& result, const CommandEnd& end) c
                       why_not_reached(cluster_.endpoints(), global_.timeout),
                   cli::kUnknownOutcome);
     case Kind::interrupted:
-      print_notice(global_.quiet, name + " was interrupted; the next caller will run it");
+      print_notice(global_.quiet, name + " was interrupted; " + after_interruption(once_, granted_));
       break;
     case Kind::left_for_retry:
       print_notice(global_.quiet, name + " failed; the next caller will retry it");

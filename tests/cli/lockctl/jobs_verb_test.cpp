@@ -279,6 +279,20 @@ TEST_F(JobsVerb, StatusWaitsForARerun) {
   }
 }
 
+TEST_F(JobsVerb, AnInterruptedRunPromisesARetryOnlyIfThereIsOne) {
+  const auto notice = [&](const std::string& arguments) {
+    out("rm -f started");
+    auto run =
+        start("exec lockctl once --every year " + arguments + " -- sh -c 'touch started; exec sleep 300'");
+    EXPECT_TRUE(world::eventually([&] { return fs::exists(place_ + "/started"); }));
+    run.signal(SIGTERM);
+    return run.wait().err;
+  };
+  EXPECT_THAT(notice("--retries 1 j"), HasSubstr("the next caller will run it"));
+  EXPECT_THAT(notice("--retries 1 j"), HasSubstr("its outcome is lost"));
+  EXPECT_THAT(notice("--again j"), HasSubstr("stays as it was"));
+}
+
 constexpr std::int64_t kHour = 3'600'000;
 
 lock::JobRun run_of_hour(std::int64_t hour, std::int64_t code = 0, bool is_rerun = false) {

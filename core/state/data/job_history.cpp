@@ -149,6 +149,13 @@ std::optional<Refused> skip_if_paused(Context& ctx, const Waiting& request) {
   return refusal(Code::job_paused, name);
 }
 
+bool is_paused_now(const State& state, const std::string& name) {
+  const Job* job = state.jobs.find(name);
+  if (job == nullptr) return false;
+  const auto stamp = static_cast<std::int64_t>(state.head.stamp.ms);
+  return job->is_paused(job->clock ? limited_time(job->clock->offset) + stamp : job->period.begins);
+}
+
 bool may_be_listed(const State& state, const std::string& name) {
   return state.jobs.find(name) != nullptr ||
          (state.jobs.rows().size() < state.head.limits.tuning.jobs && !is_job_over_quota(state, name));

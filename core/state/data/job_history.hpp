@@ -17,6 +17,8 @@ void record_skip(Context& ctx, const std::string& name, const Period& period, Pe
 // Returns the refusal of a Once whose job is paused now, by the caller's clock, and marks its period as
 // skipped.
 std::optional<Refused> skip_if_paused(Context& ctx, const Waiting& request);
+// Returns whether the job is paused by its own clock, for a request that has no wall time.
+bool is_paused_now(const State& state, const std::string& name);
 // Call this before the record of a period is cleared.
 void record_clear(Context& ctx, const std::string& name, const Period& period);
 

@@ -60,7 +60,12 @@ Outcome execute(Context& ctx, const Caller& caller, const ClearStatus& request) 
   if (request.if_revision && *request.if_revision != revision_of(old))
     return RevisionMismatch{revision_of(old)};
   if (old == nullptr) return StatusCleared{false};
-  if (old->once && old->once->period) record_clear(ctx, request.name, *old->once->period);
+  if (old->once && old->once->period) {
+    // `once --again` of 0.3.0 clears the record like this, and the pause would then refuse its run.
+    if (request.if_revision && is_paused_now(ctx.state, request.name))
+      return refusal(Code::job_paused, request.name);
+    record_clear(ctx, request.name, *old->once->period);
+  }
   remove_record(ctx, request.name, caller.id, caller.session.who);
   return StatusCleared{true};
 }

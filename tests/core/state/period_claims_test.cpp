@@ -475,6 +475,16 @@ TEST_F(Claims, OfANewScheduleAreNotDueWhenTheOldOneResumes) {
   EXPECT_FALSE(view().job->resumes);
 }
 
+TEST_F(Claims, KeepTheirResultIfAnOlderCallerBeginsARerunDuringAPause) {
+  run_all(call(201));
+  const ClearStatus clear{"job", view().record->revision};
+  world.ask(world.open(), PauseJob{"job", JobPause{call(201).called_at + 5'000}, day(202).begins});
+  EXPECT_THAT(world.ask(world.open(), clear), refused_because("paused"));
+  EXPECT_EQ(state_of(201), PeriodState::done);
+  world.pass(Millis(5'000));
+  EXPECT_THAT(world.ask(world.open(), clear), is<StatusCleared>());
+}
+
 TEST_F(Claims, AndOlderWaitersObeyThePauseAtTheTimeOfTheirTurn) {
   for (const bool has_ended : {false, true}) {
     for (const Once& request : {call(201), released_call(201)}) {

@@ -58,12 +58,18 @@ void LeaseRenewer::on_release_ended() {
   renew();
 }
 
+void LeaseRenewer::on_released() {
+  if (!is_ending_) finish();
+}
+
 // The servers may have kept a hold whose deadline has passed here, so renewals continue until they say no.
+// Any entry protects the script, unless the script has given up its own or has limited its time.
 void LeaseRenewer::renew() {
   if (is_ending_ || std::exchange(is_renewing_, true)) return;
   timer_->cancel();
   const auto& grant = config_.grant;
-  const lock::Renew renewal{grant.name, grant.granted.token, grant.ttl.value()};
+  lock::Renew renewal{grant.name, grant.granted.token, grant.ttl.value()};
+  if (releases_ > 0 || grant.granted.ends_by) renewal.entry = grant.entry;
   driver_.begin(
       lock::Operation(renewal), renewal.ttl,
       lifeline_.guard([this, begun = loop_.now(), seen = ended_releases_](const client::Finished& its) {

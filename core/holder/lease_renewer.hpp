@@ -32,7 +32,9 @@ class LeaseRenewer {
   void start(Done done);
   // The script is releasing the lock by its token, so an end of the hold is no loss.
   void on_release_begun() { ++releases_; }
+  // Each release ends with one of these. After the first, its effect on this entry is not known yet.
   void on_release_ended();
+  void on_released();
 
  private:
   Lease lease();

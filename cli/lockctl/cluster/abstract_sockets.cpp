@@ -50,6 +50,20 @@ int close_unless(bool has_succeeded, int fd) {
   return -1;
 }
 
+// A message of one byte with space for one descriptor; see SCM_RIGHTS in unix(7).
+struct DescriptorMessage {
+  DescriptorMessage() {
+    header.msg_iov = &data;
+    header.msg_iovlen = 1;
+    header.msg_control = control;
+    header.msg_controllen = sizeof control;
+  }
+  char byte = 0;
+  iovec data{&byte, 1};
+  alignas(cmsghdr) char control[CMSG_SPACE(sizeof(int))] = {};
+  msghdr header{};
+};
+
 }  // namespace
 
 int listen_on(const SocketName& name) {
@@ -78,6 +92,26 @@ std::vector<SocketName> listening_sockets(const std::string& kind) {
       names.push_back({kind, std::move(*numbers)});
   }
   return names;
+}
+
+void send_descriptor(int connection, int descriptor) {
+  DescriptorMessage message;
+  cmsghdr* rights = CMSG_FIRSTHDR(&message.header);
+  rights->cmsg_level = SOL_SOCKET;
+  rights->cmsg_type = SCM_RIGHTS;
+  rights->cmsg_len = CMSG_LEN(sizeof descriptor);
+  std::memcpy(CMSG_DATA(rights), &descriptor, sizeof descriptor);
+  ::sendmsg(connection, &message.header, MSG_DONTWAIT | MSG_NOSIGNAL);
+}
+
+int receive_descriptor(int connection) {
+  DescriptorMessage message;
+  if (::recvmsg(connection, &message.header, MSG_DONTWAIT | MSG_CMSG_CLOEXEC) != 1) return -1;
+  const cmsghdr* rights = CMSG_FIRSTHDR(&message.header);
+  int descriptor = -1;
+  if (rights && rights->cmsg_type == SCM_RIGHTS)
+    std::memcpy(&descriptor, CMSG_DATA(rights), sizeof descriptor);
+  return descriptor;
 }
 
 bool is_peer_owner_of(int connection, pid_t process) {

@@ -22,6 +22,10 @@ int connect_to(const SocketName& name);
 // Returns the listening sockets of this kind in this PID namespace.
 std::vector<SocketName> listening_sockets(const std::string& kind);
 
+// These pass a descriptor over a connection, and never block. The second returns -1 if none has arrived.
+void send_descriptor(int connection, int descriptor);
+int receive_descriptor(int connection);
+
 // Returns whether the other end of a connection belongs to root or to the owner of the process.
 bool is_peer_owner_of(int connection, pid_t process);
 

@@ -1,66 +1,196 @@
 #include "cli/lockctl/cluster/own_release.hpp"
 
 #include <algorithm>
+#include <functional>
+#include <poll.h>
+#include <sys/socket.h>
+#include <tuple>
 #include <unistd.h>
 
 #include "cli/lockctl/cluster/abstract_sockets.hpp"
 #include "cli/lockctl/process/process_probe.hpp"
+#include "cli/lockctl/process/script_mark.hpp"
 
 namespace lockctl {
 namespace {
 
-// The numbers of a socket are the token, the pid and start time of the script, and the pid of `lockctl
-// acquire`.
 constexpr const char* kReleaseSockets = "lockctl-renews";
-constexpr std::size_t kReleaseSocketNumbers = 4;
+constexpr const char* kRegistrationSockets = "lockctl-adds";
+// A renewer that is stopped does not reply.
+constexpr int kConfirmationTimeoutMs = 1000;
 
-std::vector<SocketName> renewers_of(lock::Token token) {
-  auto names = listening_sockets(kReleaseSockets);
-  std::erase_if(names, [&](const SocketName& name) {
-    return name.numbers.size() != kReleaseSocketNumbers || name.numbers[0] != token.value;
-  });
-  return names;
+// What the name of a socket says.
+struct LocalEntry {
+  lock::Token token;
+  cli::Process script;
+  lock::DetachedEntry id;
+  pid_t owner = 0;              // It ran the `acquire --while-pid`.
+  pid_t registrant = 0;         // It ran the plain `acquire`; 0 for the renewer's own entry.
+  std::uint64_t name_hash = 0;  // 0 if the entry has several names
+
+  SocketName socket(const char* kind) const {
+    const auto number = [](pid_t pid) { return static_cast<std::uint64_t>(pid); };
+    return {kind,
+            {token.value, number(script.pid), script.started, id.session.value, id.acquire.value,
+             number(owner), number(registrant), name_hash}};
+  }
+};
+
+std::vector<LocalEntry> entries_of(lock::Token token) {
+  constexpr std::size_t kNumbers = 8;
+  std::vector<LocalEntry> entries;
+  for (const auto& [kind, numbers] : listening_sockets(kReleaseSockets)) {
+    if (numbers.size() != kNumbers || numbers[0] != token.value) continue;
+    entries.push_back({.token = token,
+                       .script = {.pid = static_cast<pid_t>(numbers[1]), .started = numbers[2]},
+                       .id = {lock::SessionId(numbers[3]), lock::Sequence(numbers[4])},
+                       .owner = static_cast<pid_t>(numbers[5]),
+                       .registrant = static_cast<pid_t>(numbers[6]),
+                       .name_hash = numbers[7]});
+  }
+  return entries;
 }
 
-cli::Process script_of(const SocketName& renewer) {
-  return {.pid = static_cast<pid_t>(renewer.numbers[1]), .started = renewer.numbers[2]};
+// The name of a socket has room for only a few digits.
+std::uint64_t hash_of(const std::vector<std::string>& names) {
+  constexpr std::uint64_t kHashes = 9999;
+  return names.size() == 1 ? 1 + std::hash<std::string>()(names.front()) % kHashes : 0;
 }
 
-bool is_for_ancestor(const SocketName& renewer) {
-  return is_among(script_of(renewer), lineage_of(::getpid()));
+bool is_for_ancestor(const LocalEntry& entry) {
+  return is_among(entry.script, lineage_of(::getpid()));
+}
+
+using Lineage = std::vector<cli::Process>;
+
+bool includes(const Lineage& lineage, pid_t pid) {
+  return std::ranges::count(lineage, pid, &cli::Process::pid) > 0;
+}
+
+// Returns the process that has run this `acquire`. With `--while-pid $!` that is not the owner of the hold.
+pid_t caller_in(const OwnerChain& owners, const cli::Process& script) {
+  const bool is_caller = !owners.empty() && includes(lineage_of(::getpid()), owners.back().process.pid);
+  return is_caller ? owners.back().process.pid : script.pid;
+}
+
+// Returns how far up the lineage the entry was acquired, or nullopt if it belongs to another script. The
+// commands of a killed script are no longer its descendants, but they have its mark.
+std::optional<std::ptrdiff_t> distance_to(const LocalEntry& entry, const Lineage& lineage) {
+  const auto is_script = [&](const cli::Process& one) { return is_same_process(one, entry.script); };
+  auto top = std::ranges::find_if(lineage, is_script);
+  if (top == lineage.end()) {
+    if (!has_exited(entry.script)) return std::nullopt;
+    top = std::ranges::find_if(lineage, [&](const auto& one) { return !has_mark(one.pid, entry.script); });
+    if (top == lineage.begin()) return std::nullopt;
+    --top;
+  }
+  return std::ranges::find(lineage.begin(), top, entry.owner, &cli::Process::pid) - lineage.begin();
+}
+
+bool is_of_other_job(const LocalEntry& entry, const Lineage& lineage) {
+  const pid_t acquirer = entry.registrant != 0 ? entry.registrant : entry.owner;
+  const auto process = cli::find_process(acquirer);
+  return process && process->alive() && !includes(lineage, acquirer);
+}
+
+struct Connected {
+  LocalEntry entry;
+  int connection;
+};
+
+// Of equally near entries the latest counts, but a renewer's own entry outlasts those that are left to it.
+// Any user may bind such a name, so the socket must belong to root or to this process's or the script's user.
+std::optional<Connected> connect_to_nearest(const std::vector<LocalEntry>& entries, const char* kind) {
+  if (entries.empty()) return std::nullopt;
+  const auto lineage = lineage_of(::getpid());
+  std::vector<std::tuple<std::ptrdiff_t, bool, bool, std::uint64_t, const LocalEntry*>> ranked;
+  for (const auto& one : entries) {
+    if (const auto distance = distance_to(one, lineage))
+      ranked.emplace_back(*distance, is_of_other_job(one, lineage), one.registrant == 0,
+                          ~one.id.session.value, &one);
+  }
+  std::ranges::sort(ranked);
+  for (const auto& rank : ranked) {
+    const auto& entry = *std::get<const LocalEntry*>(rank);
+    const int connection = connect_to(entry.socket(kind));
+    if (connection < 0) continue;
+    if (is_trusted_releaser(connection, entry.script.pid)) return Connected{entry, connection};
+    ::close(connection);
+  }
+  return std::nullopt;
 }
 
 }  // namespace
 
-int listen_for_releases(pid_t watched, lock::Token token) {
+RenewerSockets listen_for_releases(pid_t watched, const OwnerChain& owners, const AcquiredEntry& entry) {
   const auto own = lineage_of(::getpid()), its = lineage_of(watched);
-  if (its.empty()) return -1;
+  if (its.empty()) return {};
   const auto common = std::ranges::find_first_of(own, its, is_same_process);
   const bool is_related = common != own.end() && (common->pid != 1 || common->pid == its.front().parent);
   const auto& script = is_related ? *common : its.front();
-  return listen_on({kReleaseSockets,
-                    {token.value, static_cast<std::uint64_t>(script.pid), script.started,
-                     static_cast<std::uint64_t>(::getpid())}});
+  const LocalEntry local{entry.token, script, entry.id, caller_in(owners, script), 0, hash_of(entry.names)};
+  return {listen_on(local.socket(kReleaseSockets)), listen_on(local.socket(kRegistrationSockets))};
 }
 
 bool is_trusted_releaser(int connection, pid_t watched) {
   return is_peer_owner_of(connection, ::getpid()) || is_peer_owner_of(connection, watched);
 }
 
+bool has_released(int connection) {
+  char unused = 0;
+  return ::recv(connection, &unused, 1, MSG_DONTWAIT) == 1;
+}
+
+// The socket listens while it is in transit, so this process need not wait for the renewer.
+void register_entry(const AcquiredEntry& entry) {
+  auto renewers = entries_of(entry.token);
+  std::erase_if(renewers, [](const LocalEntry& one) { return one.registrant != 0; });
+  const auto renewer = connect_to_nearest(renewers, kRegistrationSockets);
+  if (!renewer) return;
+  auto local = renewer->entry;
+  local.id = entry.id;
+  local.registrant = caller_in(find_owner_chain(local.script.pid), local.script);
+  local.name_hash = hash_of(entry.names);
+  if (const int socket = listen_on(local.socket(kReleaseSockets)); socket >= 0) {
+    send_descriptor(renewer->connection, socket);
+    ::close(socket);
+  }
+  ::close(renewer->connection);
+}
+
 bool is_renewed_for_ancestor(lock::Token token) {
-  return std::ranges::any_of(renewers_of(token), is_for_ancestor);
+  return std::ranges::any_of(entries_of(token), is_for_ancestor);
 }
 
 OwnRelease::OwnRelease(lock::Token token) {
-  for (const auto& name : renewers_of(token)) {
+  for (const auto& entry : entries_of(token)) {
     // The commands of a killed script are no longer its descendants.
-    if (!is_for_ancestor(name) && !has_exited(script_of(name))) continue;
-    if (const int connection = connect_to(name); connection >= 0) connections_.push_back(connection);
+    if (!is_for_ancestor(entry) && !has_exited(entry.script)) continue;
+    if (const int connection = connect_to(entry.socket(kReleaseSockets)); connection >= 0)
+      connections_.push_back(connection);
   }
+}
+
+OwnRelease::OwnRelease(lock::Token token, const std::string& name) {
+  auto entries = entries_of(token);
+  std::erase_if(entries, [hash = hash_of({name})](const LocalEntry& one) {
+    return one.name_hash != 0 && one.name_hash != hash;
+  });
+  const auto nearest = connect_to_nearest(entries, kReleaseSockets);
+  if (!nearest) return;
+  connections_.push_back(nearest->connection);
+  entry_ = nearest->entry.id;
 }
 
 OwnRelease::~OwnRelease() {
   for (const int connection : connections_) ::close(connection);
+}
+
+void OwnRelease::confirm() const {
+  for (const int connection : connections_) {
+    pollfd closed{connection, POLLIN, 0};
+    if (::send(connection, "", 1, MSG_NOSIGNAL) == 1) ::poll(&closed, 1, kConfirmationTimeoutMs);
+  }
 }
 
 }  // namespace lockctl

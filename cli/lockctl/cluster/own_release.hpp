@@ -1,33 +1,65 @@
-// Lets the lease renewer of `acquire --while-pid` tell the script's own `lockctl release` from a loss of the
-// lock. The releasing process stays connected to the renewer for as long as its request is pending.
+// Lets `lockctl release` find its caller's entry, because all entries of a hold have the same token.
+//
+// The lease renewer of `acquire --while-pid` listens on a socket whose name describes its entry. It does the
+// same for each entry that a plain `acquire` adds below its script. The releasing process stays connected for
+// as long as its request is pending, so the renewer can also tell that release from a loss of the lock.
 #pragma once
 
+#include <optional>
+#include <string>
 #include <sys/types.h>
 #include <vector>
 
-#include "core/api/types.hpp"
+#include "cli/lockctl/cluster/hold_owners.hpp"
+#include "core/api/command.hpp"
 
 namespace lockctl {
 
-// Returns a listening socket, or -1. Releases count as the script's own if they come from below `watched`, or
-// from below the process that started both `watched` and this one.
-int listen_for_releases(pid_t watched, lock::Token token);
+struct AcquiredEntry {
+  lock::Token token;
+  lock::DetachedEntry id;
+  std::vector<std::string> names;  // as the servers know them
+};
+
+// Each is a listening socket, or -1.
+struct RenewerSockets {
+  int releases = -1;
+  int registrations = -1;  // A connection brings the socket of an entry; see register_entry().
+};
+
+// Releases count as the script's own if they come from below `watched`, or from below the process that
+// started both `watched` and this one.
+RenewerSockets listen_for_releases(pid_t watched, const OwnerChain& owners, const AcquiredEntry& entry);
 // Any user may connect, and could otherwise suppress the report of a loss.
 bool is_trusted_releaser(int connection, pid_t watched);
+// Returns true if the releasing process has reported that the entry is gone. It never blocks.
+bool has_released(int connection);
+
+// Leaves an entry without a renewer to the nearest renewer of its hold, if there is one.
+void register_entry(const AcquiredEntry& entry);
 
 // Returns true if the hold with this token lasts as long as a script that this process runs in.
 bool is_renewed_for_ancestor(lock::Token token);
 
-// Announces a release to the renewers of this process's scripts for as long as it exists.
+// Announces a release to renewers for as long as it exists.
 class OwnRelease {
  public:
+  // Announces a release that names no entry to the renewers of all scripts of this process.
   explicit OwnRelease(lock::Token token);
+  // Announces the release of the nearest entry that this process or an ancestor has acquired.
+  OwnRelease(lock::Token token, const std::string& name);
   OwnRelease(const OwnRelease&) = delete;
   OwnRelease& operator=(const OwnRelease&) = delete;
   ~OwnRelease();
 
+  // Returns nullopt if no such entry is known.
+  const std::optional<lock::DetachedEntry>& entry() const { return entry_; }
+  // Reports that the entry is gone, and waits until the script's next command can no longer find it.
+  void confirm() const;
+
  private:
   std::vector<int> connections_;
+  std::optional<lock::DetachedEntry> entry_;
 };
 
 }  // namespace lockctl

@@ -4,14 +4,15 @@
 #include <boost/asio/local/stream_protocol.hpp>
 #include <boost/asio/posix/stream_descriptor.hpp>
 #include <csignal>
-#include <deque>
 #include <fcntl.h>
+#include <map>
 #include <memory>
 #include <sys/prctl.h>
 #include <sys/wait.h>
 #include <unistd.h>
 
 #include "cli/common/write_all.hpp"
+#include "cli/lockctl/cluster/abstract_sockets.hpp"
 #include "cli/lockctl/cluster/client.hpp"
 #include "cli/lockctl/cluster/own_release.hpp"
 #include "cli/lockctl/output/diagnostics.hpp"
@@ -31,50 +32,98 @@ using LocalSockets = boost::asio::local::stream_protocol;
 // Passes each connection to a listening socket to a callback.
 class Listeners {
  public:
-  using OnConnection = std::function<void(LocalSockets::socket)>;
+  using Id = std::uint64_t;
+  using OnConnection = std::function<void(LocalSockets::socket, Id)>;
   explicit Listeners(boost::asio::io_context& io) : io_(io) {}
 
   void add(int socket, const OnConnection& on_connection) {
-    auto& listener = listeners_.emplace_back(io_);
+    auto& listener = listeners_.try_emplace(++last_id_, io_).first->second;
     boost::system::error_code failed;
     listener.assign(LocalSockets(), socket, failed);
-    if (!failed) accept(listener, on_connection);
+    if (!failed) accept(last_id_, on_connection);
+  }
+  void close(Id id) { listeners_.erase(id); }
+  void keep_latest(std::size_t count) {
+    while (listeners_.size() > count) listeners_.erase(listeners_.begin());
   }
 
  private:
-  static void accept(LocalSockets::acceptor& listener, const OnConnection& on_connection) {
-    listener.async_accept(
-        [&listener, on_connection](const boost::system::error_code& error, LocalSockets::socket connection) {
+  void accept(Id id, const OnConnection& on_connection) {
+    if (!listeners_.contains(id)) return;
+    listeners_.at(id).async_accept(
+        [this, id, on_connection](const boost::system::error_code& error, LocalSockets::socket connection) {
           if (error) return;
-          on_connection(std::move(connection));
-          accept(listener, on_connection);
+          on_connection(std::move(connection), id);
+          accept(id, on_connection);
         });
   }
 
   boost::asio::io_context& io_;
-  std::deque<LocalSockets::acceptor> listeners_;
+  std::map<Id, LocalSockets::acceptor> listeners_;
+  Id last_id_ = 0;
 };
 
 // What the renewer inherits. It exists before the token is printed, so that the script's next command finds
 // it.
 struct Inherited {
   std::vector<int> announcements;
-  int releases;  // see own_release.hpp
+  RenewerSockets sockets;
   ScriptStderr errors;
   holder::KillPlan plan;
 };
 
-void follow_release(LocalSockets::socket accepted, pid_t script, holder::LeaseRenewer& renewer) {
-  if (!is_trusted_releaser(accepted.native_handle(), script)) return;
-  renewer.on_release_begun();
-  struct Release {
-    LocalSockets::socket socket;
-    base::Lifeline lifeline = {};
-  };
-  const std::shared_ptr<Release> release(new Release{std::move(accepted)});
-  net::await_input(release->socket, release->lifeline,
-                   [release, &renewer](const boost::system::error_code&) { renewer.on_release_ended(); });
-}
+// Serves the sockets of own_release.hpp.
+class ReleaseService {
+ public:
+  ReleaseService(boost::asio::io_context& io, const RenewerSockets& sockets, pid_t script,
+                 holder::LeaseRenewer& renewer)
+      : script_(script), renewer_(renewer), own_(io), registered_(io) {
+    own_.add(sockets.releases, [this](LocalSockets::socket connection, Listeners::Id) {
+      if (follow(std::move(connection), [this](int its) { on_release_ended(its); }))
+        renewer_.on_release_begun();
+    });
+    own_.add(sockets.registrations, [this](LocalSockets::socket connection, Listeners::Id) {
+      follow(std::move(connection), [this](int its) { serve_registered(receive_descriptor(its)); });
+    });
+  }
+
+ private:
+  // The socket of an entry remains if that is released in another way, such as by HTTP.
+  static constexpr std::size_t kRegisteredMax = 256;
+
+  // Calls `on_input` once the peer has written or closed, and then closes. Returns false for an untrusted
+  // peer.
+  bool follow(LocalSockets::socket accepted, std::function<void(int connection)> on_input) {
+    if (!is_trusted_releaser(accepted.native_handle(), script_)) return false;
+    const auto socket = std::make_shared<LocalSockets::socket>(std::move(accepted));
+    net::await_input(*socket, lifeline_,
+                     [socket, on_input = std::move(on_input)](const boost::system::error_code&) {
+                       on_input(socket->native_handle());
+                     });
+    return true;
+  }
+
+  void on_release_ended(int connection) {
+    if (!has_released(connection)) return renewer_.on_release_ended();
+    own_.keep_latest(0);
+    renewer_.on_released();
+  }
+
+  void serve_registered(int socket) {
+    if (socket < 0) return;
+    registered_.add(socket, [this](LocalSockets::socket connection, Listeners::Id id) {
+      follow(std::move(connection), [this, id](int its) {
+        if (has_released(its)) registered_.close(id);
+      });
+    });
+    registered_.keep_latest(kRegisteredMax);
+  }
+
+  pid_t script_;
+  holder::LeaseRenewer& renewer_;
+  Listeners own_, registered_;
+  base::Lifeline lifeline_;
+};
 
 void renew_while_watched(const RenewedHold& hold, WatchedScript& script, const Inherited& inherited,
                          RenewerWatchdog& watchdog) {
@@ -82,7 +131,9 @@ void renew_while_watched(const RenewedHold& hold, WatchedScript& script, const I
   ClusterClient cluster(hold.endpoints, std::max(kSessionTtl, ttl), "keep " + hold.grant.name);
   Listeners listeners(cluster.io());
   // A connection that is not accepted would stay in the limited backlog until the renewer exits.
-  const auto announce = [&](int socket) { listeners.add(socket, [](const LocalSockets::socket&) {}); };
+  const auto announce = [&](int socket) {
+    listeners.add(socket, [](const LocalSockets::socket&, Listeners::Id) {});
+  };
   std::ranges::for_each(inherited.announcements, announce);
   OrphanedWork orphans(cluster, script,
                        {{hold.cluster, hold.grant.granted.token}, hold.owners, hold.names, announce});
@@ -97,9 +148,7 @@ void renew_while_watched(const RenewedHold& hold, WatchedScript& script, const I
   holder::LeaseRenewer renewer(cluster, cluster.loop(), command,
                                {hold.grant, inherited.plan, hold.kills, on_notice,
                                 [&](base::Instant deadline) { watchdog.set_deadline(deadline); }});
-  listeners.add(inherited.releases, [&](LocalSockets::socket connection) {
-    follow_release(std::move(connection), script.pid(), renewer);
-  });
+  ReleaseService releases(cluster.io(), inherited.sockets, script.pid(), renewer);
   cluster.await([&](const holder::Done& done) { renewer.start(done); });
 }
 
@@ -117,8 +166,8 @@ void detach(std::vector<int> kept) {
 [[noreturn]] void run_renewer(const RenewedHold& hold, WatchedScript& script, const Inherited& inherited,
                               int orphaned, int ready) {
   auto kept = inherited.announcements;
-  kept.insert(kept.end(),
-              {inherited.releases, inherited.errors.descriptor(), script.descriptor(), orphaned, ready});
+  kept.insert(kept.end(), {inherited.sockets.releases, inherited.sockets.registrations,
+                           inherited.errors.descriptor(), script.descriptor(), orphaned, ready});
   detach(std::move(kept));
   char unused = 0;
   [[maybe_unused]] const auto ended = ::read(orphaned, &unused, 1);
@@ -157,10 +206,11 @@ pid_t fork_ignoring_signals() {
 
 bool start_lease_renewer(const RenewedHold& hold, WatchedScript& script) {
   const auto token = hold.grant.granted.token;
-  const Inherited inherited{.announcements = announce_hold(hold.owners, {hold.cluster, token}),
-                            .releases = listen_for_releases(script.pid(), token),
-                            .errors = ScriptStderr(script),
-                            .plan = holder::plan_for(hold.grant, net::now())};
+  const Inherited inherited{
+      .announcements = announce_hold(hold.owners, {hold.cluster, token}),
+      .sockets = listen_for_releases(script.pid(), hold.owners, {token, hold.grant.entry, hold.names}),
+      .errors = ScriptStderr(script),
+      .plan = holder::plan_for(hold.grant, net::now())};
   int orphaned[2], ready[2];
   if (::pipe2(orphaned, O_CLOEXEC) != 0 || ::pipe2(ready, O_CLOEXEC) != 0) return false;
   const pid_t child = fork_ignoring_signals();

@@ -15,8 +15,8 @@
 #include "cli/common/exit_code.hpp"
 #include "cli/lockctl/process/kill_tree.hpp"
 #include "cli/lockctl/process/process_probe.hpp"
+#include "cli/lockctl/process/script_mark.hpp"
 #include "cli/lockctl/renewer/group_signals.hpp"
-#include "cli/lockctl/renewer/script_mark.hpp"
 
 namespace lockctl {
 namespace {

@@ -237,7 +237,8 @@ Outcome execute(Context& ctx, const Caller& caller, const Renew& request) {
   if (held == nullptr) return NotHeld{};
   if (!ctx.may_use(held->by))
     return refuse_foreign_token(ctx, request.name, caller.session.who, request.token);
-  if (request.entry && ctx.head.level >= base::kLevelFourth) {
+  const bool names_entry = request.entry && ctx.head.level >= base::kLevelFourth;
+  if (names_entry) {
     if (find_entry(ctx, caller, held->entries, request.name, request.entry) == nullptr) return NotHeld{};
     confirm_grant(ctx, request.token, request.entry->session, request.entry->acquire);
   } else if (!held->detached_end) {
@@ -246,10 +247,11 @@ Outcome execute(Context& ctx, const Caller& caller, const Renew& request) {
   ctx.locks.extend_lease(request.token, ctx.head.stamp + request.ttl);
   Hold& hold = ctx.locks.edit_hold(request.token);
   if (hold.by.size() == 0) hold.by = ctx.account;
-  // The reply has the end of the detached entry that lasts longest.
+  // The reply has the end of the named entry, or else of the detached entry that lasts longest.
   const LogTime lease = *hold.detached_end;
   LogTime end;
   for (const HoldEntry& entry : hold.entries) {
+    if (names_entry && *request.entry != DetachedEntry{entry.session, entry.acquire}) continue;
     if (entry.detached) end = std::max(end, std::min(lease, entry.max_end.value_or(lease)));
   }
   return Renewed{Lease{ctx.head.stamp, std::min(end, hold.max_end.value_or(end))}};

@@ -201,6 +201,15 @@ TEST_F(Reentry, ARenewalPromisesNoMoreThanTheEntrysMaximum) {
             Reply(Renewed{Lease{world.now, world.now + Millis(10'000)}}));
 }
 
+TEST_F(Reentry, TheRenewalOfANamedEntryEndsWithItsMaximum) {
+  enter(child, detached("x", Millis(8'000)));
+  auto request = detached("x", Millis(8'000));
+  request.max_hold = Millis(10'000);
+  const auto token = enter(child, request).token;
+  EXPECT_EQ(world.ask(other, Renew{"x", token, Millis(60'000), DetachedEntry{child, Sequence(2)}}),
+            Reply(Renewed{Lease{world.now, world.now + Millis(10'000)}}));
+}
+
 TEST_F(Reentry, WhatEndsOfASessionThatGoesOnHoldingIsNotTaken) {
   enter(child, wait_for("x"));
   auto request = wait_for("x");

@@ -1,0 +1,112 @@
+// Tests which entry of a hold `lockctl release` ends, and what becomes of the lease renewers.
+#include <gmock/gmock.h>
+
+#include "tests/cli/lockctl/script_fixture.hpp"
+
+namespace {
+
+class OwnEntry : public ScriptFixture {
+ protected:
+  // `step NAME` reports that the script has got so far, and waits for $F.NAME.go. A helper gets its name as
+  // $1.
+  OwnEntry() {
+    create("steps",
+           "step() { echo $$ >$F.$1; until [ -e $F.$1.go ]; do sleep 0.02; done; }\n"
+           "await() { until [ -e $F.$1 ]; do sleep 0.02; done; }\n"
+           "keepers() { for p in $(pgrep -x lock-keeper); do grep -qzx $$ /proc/$p/cmdline && echo $p; done; "
+           "}\n");
+  }
+  void write_helper(const std::string& flags) const {
+    create("helper", ". $F.steps; t=$($L acquire " + flags + " $N); step $1; $L release $N --token $t");
+  }
+  world::Running start_script(const std::string& script) const { return start(". $F.steps; " + script); }
+  [[nodiscard]] bool gets_entries(int count) const {
+    return world::eventually([&] { return status()["holder"]["entries"] == count; });
+  }
+  void expect_clean_end(world::Running& script) const {
+    create("end.go");
+    const auto end = script.wait();
+    EXPECT_EQ(end.code, 0);
+    EXPECT_EQ(end.err, "");
+    EXPECT_TRUE(becomes_free());
+  }
+
+  const std::string acquire_ = "t=$($L acquire --while-pid $$ --on-lost kill $N); ";
+};
+
+TEST_F(OwnEntry, HelpersThatEndInTheOrderOfTheirStartLeaveTheOuterEntry) {
+  write_helper("--while-pid $$");
+  auto script = start_script(acquire_ +
+                             "bash $F.helper a & a=$!; await a; bash $F.helper b & await b; touch $F.a.go; "
+                             "wait $a || exit; step between; touch $F.b.go; wait $! && step end");
+  written_pid("between");
+  EXPECT_EQ(status()["holder"]["entries"], 2);
+  create("between.go");
+  written_pid("end");
+  EXPECT_EQ(status()["holder"]["entries"], 1);
+  expect_clean_end(script);
+}
+
+TEST_F(OwnEntry, AScriptThatReleasesLeavesTheEntryOfItsJob) {
+  for (const std::string flags : {"--while-pid $$", ""}) {
+    SCOPED_TRACE(flags);
+    write_helper(flags);
+    auto script = start_script("rm -f $F.job*; " + acquire_ +
+                               "bash $F.helper job & await job; $L release $N --token $t; "
+                               "while [ -n \"$(keepers)\" ]; do sleep 0.02; done; $L check $N --token $t; "
+                               "touch $F.job.go; wait $!");
+    const auto end = script.wait();
+    EXPECT_EQ(end.code, 0) << end.err;
+    EXPECT_THAT(end.out, testing::HasSubstr("is held"));
+    ASSERT_FALSE(is_held());
+  }
+}
+
+TEST_F(OwnEntry, EachRenewerEndsWithItsRelease) {
+  auto script = start_script(acquire_ + "outer=$(keepers); " + acquire_ + acquire_ +
+                             "$L release $N --token $t; $L release $N --token $t; "
+                             "until [ \"$(keepers)\" = $outer ]; do sleep 0.02; done; step end");
+  written_pid("end");
+  EXPECT_EQ(status()["holder"]["entries"], 1);
+  expect_clean_end(script);
+}
+
+TEST_F(OwnEntry, APlainAcquireIsReleasedBeforeTheEntryOfItsScript) {
+  auto script = start_script(acquire_ +
+                             "for i in 1 2 3; do sh -c '$L acquire $N; true' >/dev/null; "
+                             "$L release $N --token $t || exit; done; step end");
+  written_pid("end");
+  EXPECT_EQ(status()["holder"]["entries"], 1);
+  expect_clean_end(script);
+}
+
+TEST_F(OwnEntry, AReleaseSkipsAnEntryForAnotherName) {
+  auto script = start_script(
+      "t=$($L acquire --while-pid $$ $N,$N-b); u=$($L acquire --while-pid $$ $N); "
+      "u=$($L acquire --while-pid $$ $N-b); $L release $N --token $t && $L release $N --token $t && step "
+      "end");
+  written_pid("end");
+  EXPECT_FALSE(is_held());
+  expect_clean_end(script);
+}
+
+TEST_F(OwnEntry, AHelperReleasesTheEntryThatAnOuterHolderHasLeftInExchange) {
+  const auto token = world::acquired(name_);
+  write_helper("--while-pid $$ --token " + token);
+  auto helper = start("bash $F.helper end");
+  written_pid("end");
+  ASSERT_EQ(world::ctl({"release", name_, "--token", token}).code, 0);
+  EXPECT_TRUE(is_held());
+  expect_clean_end(helper);
+}
+
+TEST_F(OwnEntry, AnInnerMaximumStopsOnlyTheInnerScript) {
+  create("helper", ". $F.steps; t=$($L acquire --while-pid $$ --max-hold 1s --on-lost kill $N); step never");
+  auto script = start_script(acquire_ + "{ bash $F.helper; } 2>$F.log; step end");
+  written_pid("end");
+  EXPECT_THAT(read("log"), testing::HasSubstr("--max-hold reached"));
+  EXPECT_TRUE(gets_entries(1));
+  expect_clean_end(script);
+}
+
+}  // namespace

@@ -27,6 +27,11 @@ class HolderContract : public ScriptFixture {
            world::eventually([&] { return !is_held() || held_for() > first.get<std::int64_t>() + 1000; }) &&
            is_held();
   }
+  bool may_create_pid_namespace() const { return start_as_init("true").wait().code == 0; }
+  world::Running start_as_init(const std::string& script) const {
+    create("init", script);
+    return start("exec unshare --pid --fork --kill-child --mount-proc bash $F.init");
+  }
 };
 
 TEST_F(HolderContract, AGrantThatExpiredWhileAcquireWasStoppedIsNotPrinted) {
@@ -329,9 +334,14 @@ TEST_F(HolderContract, WatchingLockctlItselfGetsAHint) {
 }
 
 TEST_F(HolderContract, OnLostKillRefusesAProcessThatSignalsCannotEnd) {
-  const auto end = world::ctl({"acquire", "--while-pid", "1", "--on-lost", "kill", name_});
-  EXPECT_EQ(end.code, 2);
+  if (!may_create_pid_namespace()) GTEST_SKIP() << "this user may not create a pid namespace";
+  const auto end = start_as_init(
+                       "marks() { ulimit -x; cat /proc/self/timerslack_ns; }; marks >$F.before; "
+                       "$L acquire --while-pid $$ --on-lost kill $N; echo $?; marks >$F.after")
+                       .wait();
+  EXPECT_EQ(end.out, "2\n");
   EXPECT_THAT(end.err, HasSubstr("init process"));
+  EXPECT_EQ(read("after"), read("before"));
 }
 
 TEST_F(HolderContract, OnLostRequiresAProcess) {

@@ -29,8 +29,10 @@ bool includes_mark(std::uint64_t limit, std::uint64_t mark) {
 // A marked slack, in nanoseconds, is above the kernel's default and below twice that.
 constexpr std::uint64_t kDefaultSlack = 50'000;
 
+// Every process may inherit the slack of process 1, so no other script gets the same one.
 std::uint64_t slack_for(const cli::Process& script) {
-  return kDefaultSlack + 1 + static_cast<std::uint64_t>(script.pid) % (kDefaultSlack - 1);
+  if (script.pid == 1) return kDefaultSlack + 1;
+  return kDefaultSlack + 2 + static_cast<std::uint64_t>(script.pid) % (kDefaultSlack - 2);
 }
 
 // Only a process with CAP_SYS_NICE can read or write this file of another one.
@@ -44,11 +46,21 @@ std::uint64_t slack_of(pid_t pid) {
   return slack;
 }
 
-// A slack that the user has chosen stays.
+// A slack that the user has chosen stays. The descendants of a real-time process, such as the guard, have none.
 void mark_slack(pid_t pid, const cli::Process& script) {
   const auto slack = slack_of(pid);
-  if (slack >= kDefaultSlack && slack < 2 * kDefaultSlack)
+  if (slack == 0 || (slack >= kDefaultSlack && slack < 2 * kDefaultSlack))
     std::ofstream(slack_file_of(pid)) << slack_for(script);
+}
+
+// Unlike prlimit(2), the file shows the limits of another user's process too.
+std::uint64_t limit_of(pid_t pid) {
+  std::ifstream limits("/proc/" + std::to_string(pid) + "/limits");
+  std::string word;
+  while (limits >> word && word != "locks") continue;
+  std::uint64_t limit = 0;
+  limits >> limit;
+  return limit;
 }
 
 }  // namespace
@@ -63,15 +75,12 @@ void add_mark(pid_t pid, const cli::Process& script) {
   ::prlimit(pid, RLIMIT_LOCKS, &limit, nullptr);
 }
 
-// Unlike prlimit(2), the file shows the limits of another user's process too.
+// The limit has more bits, so the slack counts only if the limit has been reset. pam_limits(8) resets it to
+// that of process 1, which may be marked.
 bool has_mark(pid_t pid, const cli::Process& script) {
-  std::ifstream limits("/proc/" + std::to_string(pid) + "/limits");
-  std::string word;
-  while (limits >> word && word != "locks") continue;
-  std::uint64_t limit = 0;
-  // The limit has more bits, so the slack counts only if the limit has been reset.
-  if (limits >> limit && is_marked(limit)) return includes_mark(limit, mark_for(script));
-  return slack_of(pid) == slack_for(script);
+  const auto limit = limit_of(pid);
+  if (includes_mark(limit, mark_for(script))) return true;
+  return (!is_marked(limit) || limit == limit_of(1)) && slack_of(pid) == slack_for(script);
 }
 
 }  // namespace lockctl

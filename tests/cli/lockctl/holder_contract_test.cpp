@@ -251,6 +251,35 @@ TEST_F(HolderContract, OnLostKillStopsAnOrphanWhoseLimitsWereReset) {
     ASSERT_TRUE(world::eventually([&] { return world::dead(std::stoi(line)); }));
 }
 
+// The guard has a real-time priority, and so passes on no timer slack.
+TEST_F(HolderContract, OnLostKillUnderRunStopsAnOrphanWhoseLimitsWereReset) {
+  if (!std::ifstream("/proc/1/timerslack_ns").ignore()) GTEST_SKIP() << "this test needs CAP_SYS_NICE";
+  create("sh",
+         "t=$($L acquire --while-pid $$ --on-lost kill -t 1s $N); for i in 1 2 3 4 5; do "
+         "(ulimit -x unlimited; sleep 60 & echo $! >>$F.orphans); done; " +
+             work_);
+  auto run = start("exec $L -q run $N-outer -- sh -c 'bash $F.sh; exec sleep 60'");
+  written_pid("work");
+  break_hold();
+  for (const auto& line : world::lines_of(file_ + ".orphans"))
+    ASSERT_TRUE(world::eventually([&] { return world::dead(std::stoi(line)); }));
+}
+
+// su copies the limits of process 1.
+TEST_F(HolderContract, OnLostKillStopsAnOrphanThatHasTheMarkOfProcessOne) {
+  if (!may_create_pid_namespace()) GTEST_SKIP() << "this user may not create a pid namespace";
+  create("sh",
+         "t=$($L acquire --while-pid $$ --on-lost kill -t 1s $N); exec 8>$F.file; flock 8; "
+         "for i in 1 2 3 4 5; do (ulimit -S -x $1; sleep 60 &); done; " +
+             work_);
+  auto init = start_as_init(
+      "t=$($L acquire --while-pid $$ $N-init); $L release $N-init --token $t; "
+      "bash $F.sh $(ulimit -x); flock -w 10 $F.file true; exit $?");
+  written_pid("work");
+  break_hold();
+  EXPECT_EQ(init.wait().code, 0);
+}
+
 TEST_F(HolderContract, AScriptThatWaitsForItsOwnFinishedSubshellGetsAHint) {
   auto script = start("for i in 1 2; do (t=$($L -v acquire --while-pid $$ $N) || exit; true); done");
   EXPECT_TRUE(world::eventually(

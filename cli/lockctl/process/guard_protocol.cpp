@@ -23,21 +23,21 @@ std::string encode(const ToGuard& message) {
   base::Encoder out(packet);
   out.u8(static_cast<std::uint8_t>(message.index() + 1));
   base::visit(base::Overload{[&](const Start& m) {
-                              out.varint(m.environment.size());
-                              for (const auto& entry : m.environment) out.text(entry);
-                            },
-                            [&](const Deadline& m) {
-                              out.svarint(m.times.term_at.since_origin.count());
-                              out.svarint(m.times.kill_at.since_origin.count());
-                            },
-                            [&](const Forward& m) {
-                              out.svarint(m.signal);
-                              out.svarint(m.sender);
-                              out.svarint(m.at.since_origin.count());
-                              out.boolean(m.was_ignored);
-                            },
-                            [](const KillNow&) {}},
-             message);
+                               out.varint(m.environment.size());
+                               for (const auto& entry : m.environment) out.text(entry);
+                             },
+                             [&](const Deadline& m) {
+                               out.svarint(m.times.term_at.since_origin.count());
+                               out.svarint(m.times.kill_at.since_origin.count());
+                             },
+                             [&](const Forward& m) {
+                               out.svarint(m.signal);
+                               out.svarint(m.sender);
+                               out.svarint(m.at.since_origin.count());
+                               out.boolean(m.was_ignored);
+                             },
+                             [](const KillNow&) {}},
+              message);
   return packet;
 }
 
@@ -151,6 +151,16 @@ std::optional<std::string> receive_packet(int fd) {
     packet.resize(n < 0 ? 0 : static_cast<std::size_t>(n));
     return packet;
   }
+}
+
+pid_t peek_started(int fd) {
+  std::string packet(kPacketMax, '\0');
+  const auto n = ::recv(fd, packet.data(), packet.size(), MSG_DONTWAIT | MSG_PEEK);
+  if (n <= 0) return 0;
+  packet.resize(static_cast<std::size_t>(n));
+  const auto message = decode_from_guard(packet);
+  const auto* started = message ? base::get_if<Started>(&message.value()) : nullptr;
+  return started ? started->pid : 0;
 }
 
 }  // namespace lockctl::guard

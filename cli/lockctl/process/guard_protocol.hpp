@@ -48,7 +48,7 @@ using holder::OutOfTime;
 using holder::Stuck;
 // The command has ended, and with it everything that it had started.
 struct Ended {
-  int status = 0;                   // as wait(2) gives it
+  int status = 0;  // as wait(2) gives it
   holder::LeftBehind left_behind = {};
   std::uint64_t not_permitted = 0;  // processes that lockctl may not signal, and that may still run
   std::uint64_t stuck = 0;          // processes that are killed, and that the kernel doesn't end yet
@@ -71,5 +71,7 @@ enum class Sent { yes, full, gone };
 Sent send_packet(int fd, const std::string& packet);
 // An empty packet: the other side is gone. Nothing: none is there yet.
 std::optional<std::string> receive_packet(int fd);
+// Returns the pid of the command if the next packet is a Started, or else 0. The packet remains unread.
+pid_t peek_started(int fd);
 
 }  // namespace lockctl::guard

@@ -85,6 +85,10 @@ void note_stop_signal(const Signal& signal) {
     first_stop_signal = signal.number;
 }
 
+void forget_stop_signal() {
+  first_stop_signal = 0;
+}
+
 // A handler is used, because the command would inherit SIG_IGN.
 void survive_reload_signals() {
   for (const int number : handled_signals()) {

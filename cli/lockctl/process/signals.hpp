@@ -48,6 +48,8 @@ class Signals {
 int stop_signal();
 // Counts a signal for stop_signal(). Signals does that for all that were not ignored at start-up.
 void note_stop_signal(const Signal& signal);
+// Lets stop_signal() return 0 again, because the signal was not meant for this process.
+void forget_stop_signal();
 // Lets this process survive the signals that do not end a standby, also while no instance of Signals exists.
 void survive_reload_signals();
 

@@ -1,5 +1,6 @@
 #include "cli/lockctl/process/supervisor.hpp"
 
+#include <algorithm>
 #include <boost/asio/posix/stream_descriptor.hpp>
 #include <csignal>
 #include <deque>
@@ -13,6 +14,7 @@
 #include "cli/lockctl/process/guard_protocol.hpp"
 #include "cli/lockctl/process/kill_tree.hpp"
 #include "cli/lockctl/process/loss_messages.hpp"
+#include "cli/lockctl/process/process_probe.hpp"
 #include "cli/lockctl/process/watchdog.hpp"
 #include "core/base/lifeline.hpp"
 #include "core/base/overload.hpp"
@@ -58,9 +60,11 @@ class GuardedCommand : public holder::Command {
     using Report = std::optional<holder::GuardReport>;
     const auto packet = guard::receive_packet(guard_.channel());
     if (!packet) return std::nullopt;
+    const auto message = guard::decode_from_guard(*packet);
+    if (const auto* started = message ? base::get_if<guard::Started>(&message.value()) : nullptr)
+      command_ = started->pid;
     // The signal that has ended the command must be handled before the report of that end.
     signals_.deliver();
-    const auto message = guard::decode_from_guard(*packet);
     if (packet->empty() || !message) return holder::GuardGone{};
     return base::visit(base::Overload{[&](const guard::Started& started) {
                                         pid_ = started.pid;
@@ -102,6 +106,13 @@ class GuardedCommand : public holder::Command {
   }
   // The callback gets each offered signal that the command has not ignored.
   void set_on_accepted(Signals::OnSignal on_accepted) { on_accepted_ = std::move(on_accepted); }
+  // Returns true if the command or one of its processes has sent the signal. Of those that have been reaped,
+  // only the command is known.
+  bool has_sent(const Signal& signal) const {
+    if (signal.sender <= 0) return false;
+    if (std::ranges::count(lineage_of(signal.sender), guard_.watchdog(), &cli::Process::pid) > 0) return true;
+    return signal.sender == (command_ != 0 ? command_ : guard::peek_started(guard_.channel()));
+  }
   bool is_lingering() const { return is_lingering_; }
   void stop_listening() { on_report_ = nullptr; }
 
@@ -129,8 +140,32 @@ class GuardedCommand : public holder::Command {
   std::set<int> offered_;
   std::deque<std::string> unsent_;
   pid_t pid_ = 0;
+  pid_t command_ = 0;  // Unlike `pid_`, it remains after the exit.
   bool is_lingering_ = false;
   base::Lifeline lifeline_;
+};
+
+// A command that ends its helpers with `kill 0` was not told to stop, so its success counts, as after SIGHUP.
+class SignalMeanings {
+ public:
+  explicit SignalMeanings(const GuardedCommand& command) : command_(command) {}
+
+  holder::Event event_of(const Signal& signal) {
+    if (signal.event() != holder::Event::stop_signal) return signal.event();
+    if (!command_.has_sent(signal)) return note(signal);
+    if (!is_told_to_stop_) forget_stop_signal();
+    return holder::Event::hangup_signal;
+  }
+  // The signal has come from outside.
+  holder::Event note(const Signal& signal) {
+    note_stop_signal(signal);
+    is_told_to_stop_ = is_told_to_stop_ || signal.event() == holder::Event::stop_signal;
+    return signal.event();
+  }
+
+ private:
+  const GuardedCommand& command_;
+  bool is_told_to_stop_ = false;
 };
 
 void print_supervisor_notice(const SupervisorConfig& config, const holder::Notice& notice) {
@@ -170,12 +205,13 @@ CommandEnd supervise(boost::asio::io_context& io, Signals& signals, guard::Guard
                         [&config, notice] { print_supervisor_notice(config, notice); });
       });
   int late_stop = 0;
+  SignalMeanings meanings(command);
   const SignalScope scope{signals};
   signals.handle(
       [&](const Signal& signal) {
         if (command.is_lingering() && signal.event() != holder::Event::passive_signal)
           late_stop = signal.number;
-        if (supervisor.on_signal(signal.event())) command.forward(signal);
+        if (supervisor.on_signal(meanings.event_of(signal))) command.forward(signal);
       },
       [&] {
         print_notice(config.quiet, config.lock +
@@ -183,10 +219,8 @@ CommandEnd supervise(boost::asio::io_context& io, Signals& signals, guard::Guard
                                        "before the lease expires");
       });
   signals.handle_ignored([&](const Signal& signal) { command.offer(signal); });
-  command.set_on_accepted([&](const Signal& signal) {
-    note_stop_signal(signal);
-    static_cast<void>(supervisor.on_signal(signal.event()));
-  });
+  command.set_on_accepted(
+      [&](const Signal& signal) { static_cast<void>(supervisor.on_signal(meanings.note(signal))); });
   guard::raise_priority();
   std::optional<CommandEnd> end;
   supervisor.start([&](const CommandEnd& its) { end = its; });

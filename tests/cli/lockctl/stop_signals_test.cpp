@@ -103,6 +103,22 @@ TEST_F(StopSignals, LeaveAJobWithoutAResultWhateverItsExitCode) {
   EXPECT_EQ(start("$L -q once $N -- echo again").wait().out, "again\n");
 }
 
+TEST_F(StopSignals, ThatTheJobSendsToItsOwnGroupLeaveItsResult) {
+  create("sh", "sleep 60 & trap '' TERM; echo first; kill 0; exit 0");
+  EXPECT_EQ(start("setsid -w $L -q once $N -- sh $F.sh").wait().code, 0);
+  EXPECT_EQ(start("$L -q once $N -- echo again").wait().out, "first\n");
+}
+
+TEST_F(StopSignals, ThatTheJobSendsToItsOwnGroupDoNotEndCatchingUp) {
+  const std::string once = "setsid -w $L -q once --every 1s --catch-up $N -- ";
+  ASSERT_EQ(start(once + "true").wait().code, 0);
+  const auto three_periods_later = std::time(nullptr) + 3;
+  ASSERT_TRUE(world::eventually([&] { return std::time(nullptr) >= three_periods_later; }));
+  create("sh", "echo $LOCKD_PERIOD >>$F.periods; trap '' TERM; kill 0");
+  EXPECT_EQ(start(once + "sh $F.sh").wait().code, 0);
+  EXPECT_GE(world::lines_of(file_ + ".periods").size(), 3u);
+}
+
 TEST_F(StopSignals, ThatWereIgnoredInterruptACommandWithAHandler) {
   create("sh", "trap 'exit 0' INT; echo $$ >$F.pid; while :; do sleep 0.01; done");
   for (const bool is_for_group : {true, false}) {

@@ -2,9 +2,30 @@
 
 #include <algorithm>
 #include <csignal>
+#include <filesystem>
+#include <string>
 #include <utility>
 
 namespace lockctl {
+namespace {
+
+// Returns true if the script reads the output of the child as for `$(...)`. A script need not read a pipe to
+// its end if that is its standard input, as with `read < <(...)`. bash runs no trap before the end of
+// `$(...)`.
+bool captures_output(pid_t script, pid_t child) {
+  namespace fs = std::filesystem;
+  const auto directory = fs::path("/proc") / std::to_string(script);
+  std::error_code unreadable;
+  if (fs::read_symlink(directory / "exe", unreadable).filename().string().starts_with("bash")) return false;
+  const auto input = fs::read_symlink(directory / "fd/0", unreadable);
+  const auto own = open_pipes_of(script), its = open_pipes_of(child);
+  return std::ranges::any_of(its.written, [&](std::uint64_t pipe) {
+    return own.read.contains(pipe) && !its.read.contains(pipe) &&
+           input != "pipe:[" + std::to_string(pipe) + "]";
+  });
+}
+
+}  // namespace
 
 std::vector<cli::Process> ForegroundWatch::living_children() const {
   std::vector<cli::Process> children;
@@ -25,10 +46,13 @@ void ForegroundWatch::look() {
   const auto now = ticks_since_boot();
   const auto before = living_children();
   auto activity = activity_of(script_.pid);
+  if (activity == Activity::reads_pipe && !before.empty() && captures_output(script_.pid, before.back().pid))
+    activity = Activity::waits_for_children;
   auto children = living_children();
   const bool is_now_shell = is_shell(script_.pid), now_ignores_sigint = ignores_signal(script_.pid, SIGINT),
              now_reads_null_device = reads_null_device(script_.pid);
-  const bool now_has_trap = catches_signal(script_.pid, {SIGTERM, SIGHUP});
+  const bool now_has_trap = catches_signal(script_.pid, {SIGTERM, SIGHUP}),
+             now_ignores_sighup = ignores_signal(script_.pid, SIGHUP);
   if (has_exited(script_)) return;
   if (!std::ranges::equal(before, children, is_same_process)) activity = Activity::unknown;
   // An interactive shell leaves its wait for a job that is stopped, and reads its next command.
@@ -51,6 +75,7 @@ void ForegroundWatch::look() {
   // bash removes its handlers when it begins to exit.
   has_trap_ = has_trap_ || now_has_trap;
   ignores_sigint_ = now_ignores_sigint;
+  ignores_sighup_ = now_ignores_sighup;
   reads_null_device_ = now_reads_null_device;
 }
 
@@ -69,6 +94,10 @@ bool ForegroundWatch::was_left_running(const cli::Process& process, std::optiona
   if (!may_be_foreground(process)) return false;
   if (!is_among(process, children_)) return process.started >= looked_at_;
   return !is_shell_ || is_it(foreground_) || is_it(abandoned_writer_);
+}
+
+bool ForegroundWatch::is_detached(const cli::Process& process) const {
+  return process.session != script_.session || (!ignores_sighup_ && ignores_signal(process.pid, SIGHUP));
 }
 
 // A shell without job control starts a background job with SIGINT and SIGQUIT ignored, and with /dev/null as

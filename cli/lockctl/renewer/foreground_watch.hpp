@@ -22,6 +22,8 @@ class ForegroundWatch {
   // Returns whether a process that has outlived the script shows that the script has not run to its end. If
   // the exit code is unknown, a doubt counts too.
   bool was_left_running(const cli::Process& process, std::optional<int> exit_code) const;
+  // Returns true if the process was started to outlive the script, as by nohup(1) or setsid(1).
+  bool is_detached(const cli::Process& process) const;
 
  private:
   std::vector<cli::Process> living_children() const;
@@ -36,6 +38,7 @@ class ForegroundWatch {
   bool is_shell_ = false;
   bool has_trap_ = false;
   bool ignores_sigint_ = false;
+  bool ignores_sighup_ = false;
   bool reads_null_device_ = false;
   // The youngest child, unless a shell has continued without it.
   std::optional<cli::Process> foreground_;

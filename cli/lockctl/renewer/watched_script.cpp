@@ -145,13 +145,17 @@ bool WatchedScript::remove_ended() {
   return members_.size() < before;
 }
 
+bool WatchedScript::is_service(const cli::Process& orphan) const {
+  return is_daemon(orphan, script_.session) || (is_signal_in_doubt_ && foreground_.is_detached(orphan));
+}
+
 // A daemon has left the script on purpose, with its workers. It is found again if the script is stopped.
 void WatchedScript::remove_daemons() {
   std::vector<pid_t> daemons;
   for (const auto& [pid, member] : members_) {
     const auto& process = member.process;
     const bool is_orphan = process.parent != script_.pid && !members_.contains(process.parent);
-    if (is_orphan && !member.is_survivor && is_daemon(process, script_.session)) daemons.push_back(pid);
+    if (is_orphan && !member.is_survivor && is_service(process)) daemons.push_back(pid);
   }
   for (const pid_t daemon : daemons) {
     members_.erase(daemon);
@@ -169,7 +173,7 @@ void WatchedScript::add_orphans(std::optional<std::uint64_t> survivors_born_sinc
     if (!own_lineage_.empty() && is_older(*orphan, own_lineage_.front())) continue;
     if (!has_mark(pid, script_)) continue;
     const bool is_survivor = survivors_born_since && orphan->started >= *survivors_born_since;
-    if (is_stopping_ || is_survivor || !is_daemon(*orphan, script_.session))
+    if (is_stopping_ || is_survivor || !is_service(*orphan))
       members_.emplace(pid, Member{.process = *orphan, .is_survivor = is_survivor});
   }
 }
@@ -192,8 +196,9 @@ WatchedScript::State WatchedScript::judge_exit() {
     return State::killed;
   }
   if (code.value_or(0) == 0 || !foreground_.has_trap()) return State::exited;
-  // The script may only have failed, so a daemon that it has just started does not count.
+  // The script may only have failed, so a service that it has started does not count.
   for (auto& [pid, member] : members_) member.is_survivor = false;
+  is_signal_in_doubt_ = true;
   remove_daemons();
   return State::killed;
 }

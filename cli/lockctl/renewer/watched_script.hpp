@@ -78,6 +78,7 @@ class WatchedScript {
   void add_descendants();
   void add_children_of(const Member& parent, std::vector<pid_t>& added);
   bool remove_ended();
+  bool is_service(const cli::Process& orphan) const;
   void remove_daemons();
   void add_orphans(std::optional<std::uint64_t> survivors_born_since);
   std::set<pid_t> waiting_processes() const;
@@ -99,6 +100,7 @@ class WatchedScript {
   State state_ = State::running;
   bool is_stopping_ = false;
   bool has_failed_ = false;
+  bool is_signal_in_doubt_ = false;  // The script has failed, and may have done so in a trap.
 };
 
 }  // namespace lockctl

@@ -397,6 +397,32 @@ TEST_F(HolderContract, ATrapKeepsTheLockWhateverTheScriptWasDoing) {
   }
 }
 
+TEST_F(HolderContract, ADetachedServiceDoesNotKeepTheLockOfAFailedScriptWithATrap) {
+  for (const std::string launcher : {"nohup", "setsid"}) {
+    create("sh", "trap true EXIT; rm -f $F.work; t=$($L acquire --while-pid $$ $N); " + launcher +
+                     " sh -c 'echo $$ >$F.work; exec sleep 60' >$F.log 2>&1 & "
+                     "until [ -s $F.work ]; do :; done; exit 1");
+    EXPECT_EQ(start("exec env --default-signal=HUP bash $F.sh").wait().code, 1);
+    const pid_t service = written_pid("work");
+    EXPECT_TRUE(becomes_free()) << launcher;
+    EXPECT_FALSE(world::dead(service));
+    ::kill(service, SIGKILL);
+  }
+}
+
+TEST_F(HolderContract, ATrapThatExitsWithZeroKeepsTheLockForACapturedCommand) {
+  if (!world::installed_or_skip("zsh")) return;
+  create("sh", "trap 'exit 0' TERM; t=$($L acquire --while-pid $$ -t 1s $N); output=$(" + work_ + "); true");
+  auto script = start("exec zsh $F.sh");
+  written_pid("work");
+  ASSERT_TRUE(stays_held());
+  script.signal(SIGTERM);
+  EXPECT_EQ(script.wait().code, 0);
+  EXPECT_TRUE(stays_held());
+  create("finish");
+  EXPECT_TRUE(becomes_free());
+}
+
 // The jobs ignore SIGINT, and their parent and the script end.
 TEST_F(HolderContract, ASignalToTheProcessGroupKeepsTheLockWhateverTheExitCode) {
   std::ofstream(file_ + ".sh")

@@ -1,7 +1,8 @@
-// Calls write(2) until all bytes are written.
+// Calls write(2) until all bytes are written, also to a descriptor that is non-blocking.
 #pragma once
 
 #include <cerrno>
+#include <poll.h>
 #include <string_view>
 #include <unistd.h>
 
@@ -12,6 +13,11 @@ inline bool write_all(int fd, std::string_view text) {
   while (!text.empty()) {
     const auto n = ::write(fd, text.data(), text.size());
     if (n < 0 && errno == EINTR) continue;
+    if (n < 0 && errno == EAGAIN) {
+      pollfd writable{fd, POLLOUT, 0};
+      ::poll(&writable, 1, -1);
+      continue;
+    }
     if (n <= 0) return false;
     text.remove_prefix(static_cast<std::size_t>(n));
   }

@@ -1,20 +1,41 @@
 #include <csignal>
+#include <fcntl.h>
 #include <gtest/gtest.h>
 #include <rapidcheck/gtest.h>
+#include <thread>
 #include <unistd.h>
 
 #include "cli/common/held.hpp"
-#include "core/holder/kill_plan.hpp"
 #include "cli/common/nearest.hpp"
 #include "cli/common/percentile.hpp"
 #include "cli/common/printable.hpp"
 #include "cli/common/process.hpp"
 #include "cli/common/table.hpp"
+#include "cli/common/write_all.hpp"
 #include "core/client/ancestry.hpp"
+#include "core/holder/kill_plan.hpp"
 
 namespace {
 
 using namespace std::chrono_literals;
+
+TEST(WriteAll, WaitsForANonBlockingPipe) {
+  int ends[2];
+  ASSERT_EQ(::pipe(ends), 0);
+  ASSERT_EQ(::fcntl(ends[1], F_SETFL, O_NONBLOCK), 0);
+  const std::string text(1'000'000, 'x');
+  std::size_t received = 0;
+  std::thread reader([&] {
+    char chunk[64];
+    for (ssize_t n = 0; (n = ::read(ends[0], chunk, sizeof chunk)) > 0;)
+      received += static_cast<std::size_t>(n);
+  });
+  EXPECT_TRUE(cli::write_all(ends[1], text));
+  ::close(ends[1]);
+  reader.join();
+  ::close(ends[0]);
+  EXPECT_EQ(received, text.size());
+}
 
 TEST(Held, TellsTheTokenOfANameItHas) {
   EXPECT_EQ(cli::token_held("a=41 b/c=42", "b/c"), 42u);

@@ -42,9 +42,10 @@ OnceRunner::OnceRunner(const Global& global, const Once& once, ClusterClient& cl
 
 int OnceRunner::skip() {
   cluster_.await([this](const holder::Done& done) { run_.skip(done); });
-  return fail(once_.lock.name + ": skipped because its period ended while the previous run was active; " +
+  print_error(once_.lock.name + ": skipped because its period ended while the previous run was active; " +
                   "use --catch-up to run it anyway",
               cli::kNotInTime);
+  return once_.lock.timeout_code;
 }
 
 CallEnd OnceRunner::run(Signals& signals, guard::Guard& guard, const holder::KillPlan& plan,

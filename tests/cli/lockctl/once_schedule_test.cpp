@@ -1,5 +1,6 @@
 // lockctl once --every, with real processes: time zones, and periods that are run again.
 #include <ctime>
+#include <fstream>
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 #include <nlohmann/json.hpp>
@@ -39,6 +40,28 @@ TEST_F(LockctlSchedule, IsSharedByMachinesWithTheSameRules) {
     EXPECT_THAT(other.out, HasSubstr("+09:00")) << tz;
     EXPECT_EQ(other.err, "") << tz;
   }
+}
+
+TEST_F(LockctlSchedule, APeriodThatEndsDuringTheWaitGivesTheConflictCode) {
+  const auto finish = world::folder() + "/skipped.finish";
+  const auto caller = [&](const std::string& script) {
+    return world::Running(
+        world::ctl_words({"once", "-E", "7", "--every", "1s", name_, "--", "sh", "-c", script}), {},
+        world::folder());
+  };
+  const auto passes_a_period = [] {
+    return world::eventually([next = std::time(nullptr) + 1] { return std::time(nullptr) > next; });
+  };
+  auto first = caller("until [ -e " + finish + " ]; do sleep 0.02; done");
+  ASSERT_TRUE(world::eventually([&] { return !status()["holder"].is_null(); }));
+  ASSERT_TRUE(passes_a_period());
+  auto second = caller("true");
+  ASSERT_TRUE(world::eventually([&] { return status()["waiters"] == 1; }));
+  ASSERT_TRUE(passes_a_period());
+  std::ofstream(finish) << "";
+  const auto end = second.wait();
+  EXPECT_THAT(end.err, HasSubstr("its period ended"));
+  EXPECT_EQ(end.code, 7);
 }
 
 TEST_F(LockctlSchedule, KeepsTheNameOfItsZoneWhenAMachineWithoutOneRuns) {

@@ -20,7 +20,6 @@ constexpr std::size_t kInputsKept = 512;
 // A replica that is stepping on another loop reports a summary of this age.
 constexpr base::Duration kSummaryInterval = std::chrono::milliseconds(250);
 
-// Returns the parts of a report that come from the state machine.
 std::uint64_t used_percent_of(const lock::Machine& machine) {
   const auto percent = [](std::uint64_t used, std::uint64_t limit) {
     return used == 0 ? 0 : (100 * used - 1) / std::max<std::uint64_t>(limit, 1) + 1;
@@ -33,6 +32,7 @@ std::uint64_t used_percent_of(const lock::Machine& machine) {
                    percent(machine.jobs().size(), limits.tuning.jobs)});
 }
 
+// Returns the parts of a report that come from the state machine.
 wire::GroupReport summary_of(const lock::Machine& machine) {
   const auto& records = machine.records();
   const auto& keys = machine.keys();

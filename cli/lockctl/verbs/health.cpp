@@ -41,8 +41,8 @@ Exit codes:
   0    Every Raft group has a leader that a majority follows, and no fault prevents grants. With
        --wait: every member is caught up
   1    A group has no such leader, a fault prevents grants, no server replied, or --wait timed out
-  123  The servers belong to different clusters, which a CLUSTER column shows, or two processes
-       have the same id
+  123  The servers belong to different clusters, which a CLUSTER column shows, two processes have
+       the same id, or two leaders each have a majority
 
 JSON output:
   One line for each server: endpoint, reachable, and either problem or these fields: node, cluster
@@ -129,6 +129,20 @@ bool has_cluster(const ServerHealth& server) {
   return server.health && server.health->cluster != 0;
 }
 
+// Each leader counts its majority among the members that it knows, and an old copy may know only itself.
+std::optional<std::string> find_second_leader(const std::vector<ServerHealth>& servers) {
+  const auto* first = leader_of(servers);
+  if (first == nullptr) return std::nullopt;
+  auto others = servers;
+  std::erase_if(others,
+                [&](const auto& server) { return server.health && server.health->node == first->node; });
+  const auto* second = leader_of(others);
+  if (second == nullptr) return std::nullopt;
+  return "servers " + std::to_string(first->node) + " and " + std::to_string(second->node) +
+         " both lead, with different members, and could grant the same locks; stop the one that runs on an "
+         "old copy of its data";
+}
+
 std::optional<std::string> find_mismatch(const std::vector<ServerHealth>& servers) {
   std::vector<client::EndpointCluster> affiliations;
   for (const auto& [endpoint, health, problem] : servers) {
@@ -136,7 +150,8 @@ std::optional<std::string> find_mismatch(const std::vector<ServerHealth>& server
       affiliations.push_back(
           {endpoint, base::ClusterId(health->cluster), base::NodeId(health->node), health->process});
   }
-  return client::describe_mismatch(affiliations);
+  const auto mismatch = client::describe_mismatch(affiliations);
+  return mismatch ? mismatch : find_second_leader(servers);
 }
 
 // A server that restarts between its replies at two addresses looks like two processes, but only in one poll.

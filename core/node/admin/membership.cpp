@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <utility>
 
+#include "core/node/admin/member_health.hpp"
+
 namespace node {
 namespace {
 
@@ -48,7 +50,7 @@ void Membership::report_lost_entries() {
   const auto* leader = base::get_if<raft::Leader>(&context_.raft().role());
   if (!leader) return lost_entries_.clear();
   for (const auto& [peer, progress] : leader->peers) {
-    if (!progress.has_forgotten) {
+    if (!node::has_lost_entries(progress)) {
       lost_entries_.erase(peer);
     } else if (lost_entries_.insert(peer).second) {
       context_.note(PeerForgot{peer});

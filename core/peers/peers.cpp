@@ -131,6 +131,41 @@ base::Status Peers::check_hello(const wire::PeerHello& hello) const {
   return base::Done{};
 }
 
+// A copy would replace the member's connection, and receive its messages whenever that is dialed again. A
+// member that never connects from its member address may have two addresses, so it is not protected.
+base::Status Peers::check_not_copy(const wire::PeerHello& hello) const {
+  const auto way = ways_.find(hello.from);
+  if (way == ways_.end() || !way->second.member) return base::Done{};
+  const auto& address = way->second.address;
+  if (hello.address == address || way->second.calls_from != address || !is_reached(hello.from))
+    return base::Done{};
+  return base::Error{"server " + std::to_string(hello.from.value) + " is connected at " + address +
+                     ", so the process at " + hello.address + " runs on a copy of its data; stop the copy"};
+}
+
+// A single server commits every new member itself. So the caller's log has diverged from this server's, and
+// Raft must not compare them.
+base::Status Peers::check_known(const wire::PeerHello& hello) {
+  const bool is_single = configuration_.members.size() == 1 && configuration_.find(self_.id) != nullptr;
+  if (!is_single || hello.from <= configuration_.last_id) return base::Done{};
+  const auto address = transport_.parse_address(hello.address);
+  if (!address) return address.failure();
+  const auto now = transport_.loop().now();
+  std::erase_if(unknown_members_, [&](const auto& entry) { return entry.second <= now; });
+  if (unknown_members_.size() < limits_.guests_max)
+    unknown_members_[address.value()] = now + limits_.guests_kept;
+  return base::Error{"server " + std::to_string(hello.from.value) +
+                     " has joined this cluster, but this server's data does not show that"};
+}
+
+std::vector<std::string> Peers::unknown_members() const {
+  std::vector<std::string> addresses;
+  for (const auto& [address, until] : unknown_members_) {
+    if (transport_.loop().now() < until) addresses.push_back(address);
+  }
+  return addresses;
+}
+
 base::Status Peers::admit(const wire::PeerHello& hello, const Caller& caller) {
   if (auto addressed = check_hello(hello); !addressed) return addressed;
   const auto from = std::to_string(hello.from.value);
@@ -148,6 +183,8 @@ base::Status Peers::admit(const wire::PeerHello& hello, const Caller& caller) {
     return base::Error{"server " + from + ": " + proved.error() + (known_at == hello.address ? "" : advice)};
   }
   if (auto admitted = check_admitted(hello.from, caller.certificate); !admitted) return admitted;
+  if (auto original = check_not_copy(hello); !original) return original;
+  if (auto known = check_known(hello); !known) return known;
   auto welcome = called(hello.from, hello.address, has_proved);
   return welcome ? welcome : base::Error{"server " + from + ": " + welcome.error()};
 }

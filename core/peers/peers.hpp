@@ -21,7 +21,7 @@ class Peers final : public host::Peers {
   struct Self {
     base::ClusterId cluster;
     base::NodeId id;
-    std::string address;  // where the others answer it, as far as they don't know better
+    std::string address;          // where the others answer it, as far as they don't know better
     bool probes_versions = true;  // see PeerLink::Config
   };
   struct Limits {
@@ -62,6 +62,9 @@ class Peers final : public host::Peers {
   void look_for(host::NodeId member, const std::string& address);
   // Returns whether this server looks for the peer at this address.
   bool dials(host::NodeId peer, const std::string& address) const;
+  // Returns the addresses of the servers that were recently refused because this single server has never
+  // added them to its cluster.
+  std::vector<std::string> unknown_members() const;
   Counters counters() const;
 
  private:
@@ -77,6 +80,8 @@ class Peers final : public host::Peers {
 
   base::Status check_hello(const wire::PeerHello& hello) const;
   bool is_reached(host::NodeId peer) const;
+  base::Status check_not_copy(const wire::PeerHello& hello) const;
+  base::Status check_known(const wire::PeerHello& hello);
   // `has_proved`: it is that member, wherever it calls from.
   base::Status called(host::NodeId peer, const std::string& address, bool has_proved);
   void lead_to(host::NodeId peer, Way& way, const std::string& address);
@@ -95,6 +100,7 @@ class Peers final : public host::Peers {
   raft::Configuration configuration_;
   PeerLink::Counters counters_;
   std::map<host::NodeId, Way> ways_;
+  std::map<std::string, base::Instant> unknown_members_;  // when each address is forgotten
   std::unique_ptr<client::Timer> sweeper_;
   bool sweeping_ = false;
 };

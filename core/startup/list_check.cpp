@@ -37,13 +37,25 @@ bool is_twin(const OwnView& own, const Answer& answer) {
          health->process != own.process;
 }
 
-// A lone server commits a member before that member can have a store. So this server lacks that entry, unless
-// a clone has added the member.
-bool proves_growth(const Settings& settings, const OwnView& own, const Answer& answer) {
+// A single server commits a member before that member can have a store. So this server lacks that entry,
+// unless a clone has added the member.
+bool is_unknown_member(const OwnView& own, const Answer& answer) {
   const auto* health = stored_health(answer);
-  return health != nullptr && health->cluster == own.cluster.value && health->node != own.id.value &&
-         health->leader != 0 && health->leader != own.id.value &&
-         std::ranges::count(health->members, settings.self) != 0;
+  return own.is_single() && own.configuration.find(own.id) != nullptr && health != nullptr &&
+         health->cluster == own.cluster.value && health->node > own.configuration.last_id.value;
+}
+
+bool proves_growth(const Settings& settings, const OwnView& own, const Answer& answer) {
+  if (!is_unknown_member(own, answer)) return false;
+  const auto& health = answer.health.value();
+  return health.leader != 0 && health.leader != own.id.value &&
+         std::ranges::count(health.members, settings.self) != 0;
+}
+
+// A twin that is not caught up may lack entries that this process has acknowledged. A leader then makes the
+// twin discard its data, and this process has the only valid copy.
+bool is_current_twin(const OwnView& own, const Answer& answer) {
+  return is_twin(own, answer) && answer.health->caught_up.value_or(true);
 }
 
 std::string describe_listed(const OwnView& own, const Answer& answer) {
@@ -65,15 +77,18 @@ std::string describe_listed(const OwnView& own, const Answer& answer) {
 
 std::vector<std::string> addresses_to_poll(const Settings& settings, const OwnView& own) {
   auto addresses = settings.members;
+  const auto add = [&](const std::string& address) {
+    if (std::ranges::count(addresses, address) == 0) addresses.push_back(address);
+  };
+  std::ranges::for_each(own.unknown_members, add);
   const auto* self = own.configuration.find(own.id);
-  if (self != nullptr && self->address != settings.self && !own.is_single() &&
-      std::ranges::count(addresses, self->address) == 0)
-    addresses.push_back(self->address);
+  if (self != nullptr && !own.is_single()) add(self->address);
   if (is_at_address_of_other(settings, own)) return addresses;
   std::erase_if(addresses, [&](const std::string& address) {
     const auto* member = member_at(own, address);
     if (member == nullptr) return false;
-    return member->id == own.id ? address == settings.self : own.connected.contains(member->id);
+    if (member->id != own.id) return own.connected.contains(member->id);
+    return address == settings.self && !settings.must_check_self;
   });
   return addresses;
 }
@@ -89,6 +104,11 @@ std::optional<base::NodeId> moved_member(const OwnView& own, const Answer& answe
 std::string describe_rival(const OwnView& own, const Answer& answer) {
   const auto* health = stored_health(answer);
   if (!own.is_single() || health == nullptr || health->process == own.process) return {};
+  if (is_unknown_member(own, answer)) {
+    return server_named(health->node) + " at " + answer.address +
+           " has joined this cluster, but this server's data does not show that; if the data is an old copy, "
+           "stop lockd, empty the data directory and start it with all servers in --members";
+  }
   // The list of a cluster that has shrunk may be outdated. One backup may have been restored several times.
   const bool is_second_restore = own.is_restored && health->members.size() == 1;
   if (!own.is_lone() && !is_twin(own, answer) && !is_second_restore) return {};
@@ -106,10 +126,10 @@ std::string why_outdated(const Settings& settings, const OwnView& own, const std
   const auto* self = own.configuration.find(own.id);
   const auto has_twin = std::ranges::any_of(answers, [&](const Answer& one) { return is_twin(own, one); });
   for (const auto& answer : answers) {
-    if (own.is_lone() && !has_twin && proves_growth(settings, own, answer))
+    if (!has_twin && proves_growth(settings, own, answer))
       return answer.address + " has joined this server's cluster after this data directory was copied";
     if (!own.is_single() && self != nullptr && answer.address == self->address &&
-        answer.address != settings.self && is_twin(own, answer))
+        is_current_twin(own, answer))
       return server_named(own.id.value) + " runs at " + answer.address + ", so this data directory is a copy";
   }
   return {};
@@ -117,6 +137,7 @@ std::string why_outdated(const Settings& settings, const OwnView& own, const std
 
 std::vector<std::string> find_differences(const Settings& settings, const OwnView& own,
                                           const std::vector<Answer>& answers) {
+  if (settings.members.empty()) return {};
   std::vector<std::string> lines;
   for (const auto& address : settings.members) {
     const auto polled = std::ranges::find(answers, address, &Answer::address);

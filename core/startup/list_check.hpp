@@ -21,15 +21,16 @@ struct OwnView {
   std::uint64_t process = 0;
   raft::Configuration configuration;
   std::set<base::NodeId> connected = {};
-  bool is_restored = false;  // A restore or a recovery has created the cluster.
+  bool is_restored = false;                       // A restore or a recovery has created the cluster.
+  std::vector<std::string> unknown_members = {};  // See peers::Peers::unknown_members().
 
   bool is_single() const { return configuration.members.size() == 1; }
   // Returns true if the cluster has never had a second server.
   bool is_lone() const { return configuration.last_id == base::NodeId(1); }
 };
 
-// Returns the listed addresses that are not known to lead to the member that has them, and the server's own
-// member address if it runs elsewhere.
+// Returns the listed addresses that are not known to lead to the member that has them, those of unknown
+// members, and the server's own member address if it may run elsewhere.
 std::vector<std::string> addresses_to_poll(const Settings& settings, const OwnView& own);
 
 // Returns the other member that has replied, if its member address is another one.

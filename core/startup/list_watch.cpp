@@ -38,6 +38,7 @@ OwnView ListWatch::own_view() const {
   for (const auto& member : own.configuration.members) {
     if (host_.is_connected(member.id)) own.connected.insert(member.id);
   }
+  own.unknown_members = peers_.unknown_members();
   return own;
 }
 
@@ -57,6 +58,8 @@ void ListWatch::on_answers(const std::vector<Answer>& answers) {
   // Two members that have swapped addresses would otherwise each dial only themselves.
   for (const auto& answer : answers) {
     if (const auto member = moved_member(own, answer)) peers_.look_for(*member, answer.address);
+    if (answer.address == settings_.self && answer.health && answer.health->process == own.process)
+      settings_.must_check_self = false;
   }
   update_rivals(own, answers);
   update_differences(own, answers);
@@ -78,7 +81,7 @@ void ListWatch::update_rivals(const OwnView& own, const std::vector<Answer>& ans
   const auto suspension = rivals_.empty() ? std::string() : rivals_.begin()->second.description;
   if (std::exchange(reported_.suspension, suspension) == suspension) return;
   if (suspension.empty())
-    return transport_.log(Severity::event, "no listed server conflicts any more; granting again");
+    return transport_.log(Severity::event, "no other server conflicts any more; granting again");
   transport_.log(Severity::error, "granting nothing new: " + suspension);
 }
 

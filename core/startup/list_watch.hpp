@@ -1,5 +1,5 @@
-// Runs the list check for a server that has a store and --members: at its start, and then once a second. It
-// reports the results to the host and to the log.
+// Runs the list check for a server that has a store: at its start, and then once a second. It reports the
+// results to the host and to the log.
 #pragma once
 
 #include <map>

@@ -9,11 +9,13 @@ namespace startup {
 
 // All addresses are in canonical form.
 struct Settings {
-  std::string cluster_name;  // This is --cluster or its default, and is part of a new cluster's id.
-  std::vector<std::string> members;
-  std::string self;                // may be missing from `members`
-  std::string explicit_name = {};  // This is node::Config::cluster_name.
-  std::uint64_t epoch = 0;         // With --clock-tokens, this is the epoch at the start of the process.
+  std::string cluster_name;          // This is --cluster or its default, and is part of a new cluster's id.
+  std::vector<std::string> members;  // is empty without --members
+  std::string self;                  // may be missing from `members`
+  std::string explicit_name = {};    // This is node::Config::cluster_name.
+  std::uint64_t epoch = 0;           // With --clock-tokens, this is the epoch at the start of the process.
+  // The server is not bound to `self`, which leads to the original if this machine is a clone.
+  bool must_check_self = false;
 };
 
 }  // namespace startup

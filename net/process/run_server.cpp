@@ -36,6 +36,13 @@ std::string serving_line(const store::Identity& identity, const std::string& kno
          known_as + ", data in " + options.data;
 }
 
+// A server without --members still checks its member address and its unknown members.
+startup::Settings list_settings(const ServeOptions& options, const std::string& reached_at) {
+  auto settings = options.list.value_or(startup::Settings{{}, {}, reached_at});
+  settings.must_check_self = options.listen && to_string(*options.listen) != settings.self;
+  return settings;
+}
+
 // A lower limit of clients is logged. The usual limit of open files allows more.
 constexpr std::size_t kFewClients = 10'000;
 
@@ -171,7 +178,7 @@ End run_server(const Log& log, std::unique_ptr<store::Store> store, const ServeO
                           .reached_at = reached_at,
                           .loops = options.loops,
                           .cluster_name = options.cluster_name,
-                          .list = options.list},
+                          .list = list_settings(options, reached_at)},
                          {.failed = [&](const store::Failure& failure) { shutdown.failed(failure); },
                           .removed = [&] { shutdown.removed(); },
                           .outdated = [&] { shutdown.outdated(options.data, identity); }});

@@ -157,6 +157,43 @@ TEST_F(ServerIdentity, TheCloneOfAMemberGivesUpItsId) {
   EXPECT_TRUE(servers_[2]->says("members: voters 1, 2, 3 and 4\n")) << servers_[2]->output();
 }
 
+TEST_F(ServerIdentity, ClonesWithoutAListAreRefusedAndStop) {
+  start_all();
+  servers_.clear();
+  for (const int server : {1, 2, 3}) fs::copy(data(server), data(server + 3));
+  start_all();
+  for (const int clone : {4, 5, 6}) start(clone, {});
+  for (const int clone : {4, 5, 6}) expect_end(*servers_[clone], 78, "this data directory is a copy");
+  for (const int server : {1, 2, 3}) EXPECT_TRUE(servers_[server]->says("stop the copy"));
+  EXPECT_EQ(ctl({"health", "--wait", "30s"}).code, 0);
+}
+
+TEST_F(ServerIdentity, ACloneThatIsAheadOfItsOriginalKeepsItsData) {
+  start_all();
+  servers_.clear();
+  lose_volume(3);
+  fs::copy(data(1), data(3));
+  start(2);
+  start(3);
+  ASSERT_EQ(ctl({"transfer", "2"}).code, 0);
+  ASSERT_EQ(ctl({"acquire", "-t", "1h", "deploy"}).code, 0);
+  ASSERT_TRUE(start(1).says("moved the outdated files")) << servers_[1]->output();
+  // The leader refuses this until the clone has replied again.
+  ASSERT_TRUE(world::eventually([&] { return ctl({"members", "address", "1", at(3)}).code == 0; }));
+  EXPECT_TRUE(servers_[1]->says("as server 4")) << servers_[1]->output();
+  EXPECT_EQ(ctl({"acquire", "-n", "deploy"}).code, 124);
+}
+
+TEST_F(ServerIdentity, ACloneThatAdvertisesTheAddressOfItsOriginalGrantsNothing) {
+  found_alone(1);
+  stop(1);
+  fs::copy(data(1), data(2));
+  found_alone(1);
+  ASSERT_TRUE(start(2, {"--members", at(1), "--advertise", at(1)}).says("granting nothing new"));
+  EXPECT_THAT(ctl_at(2, {"--timeout", "1s", "acquire", "-n", "x"}).err, HasSubstr("runs on a copy"));
+  EXPECT_EQ(ctl_at(1, {"acquire", "-n", "x"}).code, 0);
+}
+
 TEST_F(ServerIdentity, AListThatIsReloadedWhileTheServerWaitsAppliesAfterwards) {
   found_alone(2, {"--cluster", "staging"});
   const auto file = directory_ + "/lockd.toml";
@@ -194,6 +231,29 @@ TEST_F(ServerIdentity, ACopyFromBeforeTheClusterGrewDoesNotLeadAlone) {
   fs::rename(data(9), data(1));
   EXPECT_TRUE(start(1).says("as server 4")) << servers_[1]->output();
   EXPECT_EQ(ctl_at(1, {"acquire", "-n", "deploy"}).code, 124);
+}
+
+TEST_F(ServerIdentity, ACopyFromBeforeTheClusterGrewNoticesMembersThatItDoesNotList) {
+  found_alone(1);
+  stop(1);
+  fs::copy(data(1), data(9));
+  start_all();
+  ASSERT_TRUE(servers_[1]->says("members: voters 1, 2 and 3\n"));
+  lose_volume(1);
+  ASSERT_EQ(ctl({"acquire", "-t", "1h", "deploy"}).code, 0);
+  // No member dials this address, so only a client can see both leaders.
+  fs::copy(data(9), data(4));
+  ASSERT_TRUE(start(4, {}).says("leader of term"));
+  const auto health =
+      world::Running({world::lockctl(), "--endpoints", at(2) + "," + at(4), "health"}, {}, directory_).wait();
+  EXPECT_EQ(health.code, 123);
+  EXPECT_THAT(health.err, HasSubstr("both lead"));
+
+  fs::copy(data(9), data(1));
+  expect_end(start(1, {}), 78, "after this data directory was copied");
+  lose_volume(1);
+  fs::copy(data(9), data(1));
+  EXPECT_TRUE(start(1, {"--members", at(1)}).says("moved the outdated files")) << servers_[1]->output();
 }
 
 TEST_F(ServerIdentity, ASingleServerWithoutItsLogIsRefusedUntilItIsRecovered) {

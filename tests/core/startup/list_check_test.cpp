@@ -82,6 +82,31 @@ TEST(ListCheck, OfTwoCopiesOfAMemberTheOneAtAnotherAddressIsOutdated) {
   EXPECT_EQ(why_outdated(listing({"a", "d"}), own, {reply_of("d", kOwnCluster, 1, 80)}), "");
 }
 
+TEST(ListCheck, ACopyKeepsItsDataUntilTheOriginalIsCaughtUp) {
+  const Settings copy{"lockd", {"a", "b", "c"}, "c"};
+  auto original = reply_of("a", kOwnCluster, 1, 80);
+  original.health->caught_up = false;
+  EXPECT_EQ(why_outdated(copy, first_of({"a", "b", "c"}), {original}), "");
+  original.health->caught_up = true;
+  EXPECT_NE(why_outdated(copy, first_of({"a", "b", "c"}), {original}), "");
+}
+
+TEST(ListCheck, AServerThatIsNotBoundToItsAddressPollsIt) {
+  auto settings = listing({"a"});
+  settings.must_check_self = true;
+  EXPECT_THAT(addresses_to_poll(settings, first_of({"a"})), ElementsAre("a"));
+  EXPECT_NE(why_outdated(settings, first_of({"a", "b", "c"}), {reply_of("a", kOwnCluster, 1, 80)}), "");
+}
+
+TEST(ListCheck, AMemberThatASingleServerNeverAddedIsARivalButAFormerMemberIsNot) {
+  auto own = first_of({"a"});
+  own.configuration.last_id = base::NodeId(3);
+  own.unknown_members = {"d"};
+  EXPECT_THAT(addresses_to_poll(listing({}), own), ElementsAre("d"));
+  EXPECT_EQ(describe_rival(own, reply_of("c", kOwnCluster, 3, 80)), "");
+  EXPECT_THAT(describe_rival(own, reply_of("d", kOwnCluster, 4, 80)), HasSubstr("server 4 at d has joined"));
+}
+
 TEST(ListCheck, NamesEveryDifference) {
   auto own = first_of({"a", "b", "c", "d"});
   own.configuration.name = "prod";

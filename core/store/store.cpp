@@ -131,6 +131,12 @@ struct Store::Impl {
   std::optional<Failure> check_files() {
     if (failed) return failed;
     const auto loss = open_files->check(database.wal_pages());
+    // A checkpoint must not write into a changed file.
+    if ((!loss || loss->needs_checkpoint) && database.is_file_changed()) {
+      return fail(
+          loss_failure(database_path(folder) + " was overwritten or truncated while the server was running"),
+          false);
+    }
     if (!loss) return std::nullopt;
     if (loss->needs_checkpoint && attempt([this] { database.checkpoint(true); })) return failed;
     return fail(loss->failure, false);
@@ -295,6 +301,9 @@ std::uint64_t Store::room() {
 
 std::optional<Failure> Store::checkpoint() {
   if (impl_->failed) return impl_->failed;
+  // A checkpoint would hide that the file has changed.
+  if (impl_->database.wal_pages() >= impl_->options.checkpoint_pages && impl_->check_files())
+    return impl_->failed;
   if (const int error = impl_->mark->sync_if_needed())
     return impl_->fail(disk_failure("sync", impl_->folder + "/" + kCommitMarkName, error), true);
   return impl_->attempt([&] { impl_->checkpoint_at(impl_->options.checkpoint_pages); });

@@ -112,6 +112,24 @@ TEST_F(LostFiles, AReplacedDatabaseStopsTheStore) {
               HasSubstr("lockd.db was deleted, moved or replaced"));
 }
 
+TEST_F(LostFiles, ATruncatedDatabaseStopsAnIdleStore) {
+  const auto path = database_path(scratch.folder());
+  fs::resize_file(path, fs::file_size(path) - 1024);
+  EXPECT_THAT(store->shrink().value().message, HasSubstr("lockd.db was overwritten or truncated"));
+}
+
+TEST_F(LostFiles, ADatabaseThatIsOverwrittenWithAnOlderCopyStopsTheStore) {
+  const auto path = database_path(scratch.folder());
+  auto older = content_of(path);
+  append(1, 200);
+  store.reset();
+  store = must(Store::open(scratch.folder()));
+  older.resize(fs::file_size(path));
+  put_content(path, older);
+  EXPECT_THAT(write_one(*store, voting(2)).value().message,
+              HasSubstr("lockd.db was overwritten or truncated"));
+}
+
 TEST_F(LostFiles, AnOutdatedStoreStaysRefusedWhileAndAfterItIsSetAside) {
   append(1, 3);
   store.reset();

@@ -1,7 +1,7 @@
 // Stops what the job's steps have left running under the lock. The runner would do so only after the post steps.
 import {readFileSync, readdirSync, writeFileSync} from "node:fs";
-import {allProcesses, ancestorsOf, findRunner, isInOtherContainer, isRunning, ownProcess, send, variableOf,
-  waitUntil} from "./processes.mjs";
+import {allProcesses, ancestorsOf, findRunner, isInOtherContainer, isRetitled, isRunning, ownProcess, send,
+  variableOf, waitUntil} from "./processes.mjs";
 import {kUseVariable} from "./renewers.mjs";
 import {runnerVariable, warn} from "./runner.mjs";
 
@@ -48,6 +48,21 @@ function findUnmarkedCommands(leftovers) {
 }
 
 /**
+ * Returns the orphans in the runner's session that have overwritten their tracking id with a title. Two runners
+ * can share a session, so these get no signal.
+ * @param {Job} job
+ */
+function findRetitledOrphans({id, since}) {
+  if (!id) return [];
+  const own = ownProcess();
+  const reapers = new Set(ancestorsOf(own).map(({pid}) => pid));
+  const mayBeOfJob = (/** @type {ProcessStatus} */ each) =>
+    each.started >= since && variableOf(each, "RUNNER_TRACKING_ID") === null;
+  return allProcesses().filter((each) => each.session === own.session && !reapers.has(each.pid) && mayBeOfJob(each) &&
+    isRetitled(each) && ancestorsOf(each).every((ancestor) => reapers.has(ancestor.pid) || mayBeOfJob(ancestor)));
+}
+
+/**
  * Returns what the post steps of the job's other locks could not stop. Nothing else links those processes to the
  * job any more.
  * @param {Job} job @returns {ProcessStatus[]}
@@ -66,6 +81,11 @@ function earlierSurvivors({since}) {
     .filter((each) => each.started >= since && isRunning(each));
 }
 
+/** @param {ProcessStatus[]} processes */
+function withoutDuplicates(processes) {
+  return [...new Map(processes.map((each) => [each.pid, each])).values()];
+}
+
 /**
  * @param {Job} job @param {(processes: ProcessStatus[]) => void} onFound is called if there are any.
  * @returns {Promise<ProcessStatus[]>} the processes that are still running
@@ -75,10 +95,10 @@ export async function stopLeftovers(job, onFound) {
     warn("cannot find the job's processes, because the workflow has replaced RUNNER_TRACKING_ID; set it for " +
       "single steps only");
   const first = findLeftovers(job);
-  if (first.length === 0) return earlierSurvivors(job);
-  onFound(first);
   const unmarked = findUnmarkedCommands(first);
-  const remaining = () => [...findLeftovers(job), ...unmarked.filter(isRunning)];
+  const remaining = () => withoutDuplicates(
+    [...findLeftovers(job), ...unmarked.filter(isRunning), ...findRetitledOrphans(job)]);
+  if (first.length > 0) onFound(first);
   // What a process starts in order to clean up gets no SIGTERM.
   for (const each of first) send(each, "SIGTERM");
   if (await waitUntil(() => remaining().length === 0, kTermMs)) return earlierSurvivors(job);
@@ -86,7 +106,7 @@ export async function stopLeftovers(job, onFound) {
     for (const each of findLeftovers(job)) send(each, "SIGKILL");
     return remaining().length === 0;
   }, kKillMs);
-  const survivors = [...remaining(), ...earlierSurvivors(job)];
+  const survivors = withoutDuplicates([...remaining(), ...earlierSurvivors(job)]);
   const {pid, started} = ownProcess();
   writeFileSync(`${runnerVariable("RUNNER_TEMP")}/${kSurvivorsPrefix}${pid}-${started}`, JSON.stringify(survivors));
   return survivors;

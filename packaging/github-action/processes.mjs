@@ -21,7 +21,7 @@ export function statusOf(pid) {
   // The first thread of a process can exit before the others.
   if (fields[0] === "Z" && Number(fields[17]) <= 1) return null;
   const name = stat.slice(stat.indexOf("(") + 1, end);
-  return {pid, name, parent: Number(fields[1]), started: Number(fields[19])};
+  return {pid, name, parent: Number(fields[1]), session: Number(fields[3]), started: Number(fields[19])};
 }
 
 /** @returns {ProcessStatus[]} */
@@ -43,18 +43,30 @@ export function ownProcess() {
   return own;
 }
 
+/** @param {ProcessId} target @returns {string[]} no entries if this user may not read them */
+function environmentOf({pid}) {
+  try {
+    return readFileSync(`/proc/${pid}/environ`, "utf8").split("\0").slice(0, -1);
+  } catch {
+    return [];
+  }
+}
+
+/**
+ * Returns true if the process has overwritten its initial environment, as setproctitle() and Perl's `$0` do.
+ * @param {ProcessId} target
+ */
+export function isRetitled(target) {
+  return environmentOf(target).some((entry) => !entry.includes("="));
+}
+
 /**
  * Returns the value that a variable had when the process started, or null if it had none or this user may not
  * read it.
  * @param {ProcessId} target @param {string} name
  */
-export function variableOf({pid}, name) {
-  try {
-    const entries = readFileSync(`/proc/${pid}/environ`, "utf8").split("\0");
-    return entries.find((entry) => entry.startsWith(`${name}=`))?.slice(name.length + 1) ?? null;
-  } catch {
-    return null;
-  }
+export function variableOf(target, name) {
+  return environmentOf(target).find((entry) => entry.startsWith(`${name}=`))?.slice(name.length + 1) ?? null;
 }
 
 /**

@@ -20,6 +20,7 @@ interface ProcessId {
 interface ProcessStatus extends ProcessId {
   name: string;
   parent: number;
+  session: number;
 }
 
 interface Job {

@@ -174,6 +174,17 @@ describe("The action", {concurrency: 3, timeout: 240_000}, () => {
     assert(await holderOf("unmarked/outer"));
   });
 
+  it("keeps its lock while an orphan runs that has overwritten its environment with a title", async () => {
+    const job = newJob();
+    const step = await succeeds(job.use({name: "retitled", ttl: "1h"}));
+    // The orphan and the post step get a session that no other test shares.
+    const orphan = '$0 = "deploy"; exit if fork; close STDOUT; close STDERR; sleep 100';
+    job.wrapper = ["setsid", "--wait", "sh", "-c", `perl -e '${orphan}'; exec "$@"`, "-"];
+    const [, pid] = (await succeeds(step.post())).log.match(/cannot stop deploy \((\d+)\)/) ?? assert.fail("released");
+    process.kill(Number(pid), "SIGKILL");
+    assert(await holderOf("retitled"));
+  });
+
   it("does not take a constant for the id of a job", async () => {
     const [job, other] = [newJob({RUNNER_TRACKING_ID: "0"}), newJob({RUNNER_TRACKING_ID: "0"})];
     const step = await succeeds(job.use({name: "constant"}));

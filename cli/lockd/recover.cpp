@@ -96,11 +96,17 @@ std::string describe_risk(node::RangeAtRisk::Risk risk, base::GroupId group) {
   return names + (risk == outdated ? " get an outdated state" : " may lack their latest writes");
 }
 
-std::string describe_losses(const Remains& remains) {
+// `incomplete` names the directories that are known to have lost writes.
+std::string describe_losses(const Remains& remains, const std::vector<std::string>& incomplete) {
   std::string text;
+  for (const auto& folder : incomplete) {
+    text += "* " + net::escape_line(folder) +
+            " lacks writes that its server had acknowledged. They may concern any name, and are lost\n"
+            "  unless another of these data directories has them.\n";
+  }
   if (!remains.had_groups) {
-    text = "* Writes acknowledged after entry " + std::to_string(remains.last.index.value) +
-           " are lost: grants, releases, outcomes, statuses.\n";
+    text += "* Writes acknowledged after entry " + std::to_string(remains.last.index.value) +
+            " are lost: grants, releases, outcomes, statuses.\n";
     if (!remains.at_risk.empty())
       text += "  To lose less, " + advice_for(remains.at_risk.front().servers) + ".\n";
     return text;
@@ -118,14 +124,16 @@ std::string describe_losses(const Remains& remains) {
              : text;
 }
 
-std::string warn(const Remains& remains, lock::Token epoch, lock::Millis grant_after) {
+std::string warn(const Remains& remains, const std::vector<std::string>& incomplete, lock::Token epoch,
+                 lock::Millis grant_after) {
   std::string others;
   for (const auto& member : remains.members.members) {
     if (member.id == remains.self) continue;
     others += (others.empty() ? "" : ", ") + std::to_string(member.id.value);
   }
   std::string text = "\nRecovery makes this server the only member of a new cluster:\n" +
-                     describe_losses(remains) + "* Writes that were never acknowledged may take effect.\n";
+                     describe_losses(remains, incomplete) +
+                     "* Writes that were never acknowledged may take effect.\n";
   text += kKeysGoBack;
   if (!others.empty()) {
     text += "* The other servers (" + others +
@@ -178,9 +186,22 @@ node::DataDirectory read_directory(store::Store& store) {
   return directory;
 }
 
+// Adds the directory to `incomplete` if a server would refuse it because it has lost writes.
+base::Variant<std::unique_ptr<store::Store>, store::Failure> open_survivor(
+    const std::string& folder, std::vector<std::string>& incomplete) {
+  auto opened = store::Store::open(folder);
+  const auto* failure = base::get_if<store::Failure>(&opened);
+  if (failure == nullptr ||
+      (failure->fault != store::Fault::damaged && failure->fault != store::Fault::identity))
+    return opened;
+  incomplete.push_back(folder);
+  return store::Store::open(folder, {.accepts_loss = true});
+}
+
 std::optional<Failed> add_directory(const std::string& folder, base::ClusterId cluster,
-                                    std::vector<node::DataDirectory>& directories) {
-  auto opened = store::Store::open(folder, {.accepts_loss = true});
+                                    std::vector<node::DataDirectory>& directories,
+                                    std::vector<std::string>& incomplete) {
+  auto opened = open_survivor(folder, incomplete);
   if (const auto* failure = base::get_if<store::Failure>(&opened)) return failed(*failure);
   auto& store = *base::get<std::unique_ptr<store::Store>>(opened);
   if (store.identity().cluster != cluster)
@@ -191,13 +212,14 @@ std::optional<Failed> add_directory(const std::string& folder, base::ClusterId c
 
 int run(const RecoverWords& words, std::optional<lock::Millis> told) {
   if (const auto removed = check_not_removed(words.data)) return fail(*removed);
-  auto opened = store::Store::open(words.data, {.accepts_loss = true});
+  std::vector<std::string> incomplete;
+  auto opened = open_survivor(words.data, incomplete);
   if (const auto* failure = base::get_if<store::Failure>(&opened)) return fail(failed(*failure));
   auto& store = *base::get<std::unique_ptr<store::Store>>(opened);
   std::vector<node::DataDirectory> directories;
   directories.push_back(read_directory(store));
   for (const auto& folder : words.with) {
-    if (const auto failure = add_directory(folder, store.identity().cluster, directories))
+    if (const auto failure = add_directory(folder, store.identity().cluster, directories, incomplete))
       return fail(*failure);
   }
   const auto remains = node::look_at(std::move(directories));
@@ -212,7 +234,7 @@ int run(const RecoverWords& words, std::optional<lock::Millis> told) {
   if (const auto* failure = base::get_if<Failed>(&drawn)) return fail(*failure);
   const auto& cluster = base::get<NewCluster>(drawn);
   std::fputs((describe(store.identity().cluster, remains.value()) +
-              warn(remains.value(), cluster.epoch, grant_after))
+              warn(remains.value(), incomplete, cluster.epoch, grant_after))
                  .c_str(),
              stdout);
   if (words.yes) return carry_out(store, remains.value(), cluster, grant_after);

@@ -256,6 +256,22 @@ TEST_F(ServerIdentity, ACopyFromBeforeTheClusterGrewNoticesMembersThatItDoesNotL
   EXPECT_TRUE(start(1, {"--members", at(1)}).says("moved the outdated files")) << servers_[1]->output();
 }
 
+TEST_F(ServerIdentity, RecoveryReportsALostLogOfSeveralGroups) {
+  found_alone(1);
+  ASSERT_EQ(ctl_at(1, {"groups", "split", "m"}).code, 0);
+  stop(1);
+  Program intact({"recover", "--data", data(1)});
+  EXPECT_TRUE(intact.says("contain every acknowledged write")) << intact.output();
+  ASSERT_EQ(intact.exit_code(), 1);
+  found_alone(1);
+  ASSERT_EQ(ctl_at(1, {"acquire", "-t", "1h", "z"}).code, 0);
+  servers_.clear();
+  fs::remove(data(1) + "/lockd.db-wal");
+  Program recover({"recover", "--data", data(1), "--yes"});
+  expect_end(recover, 0, "lacks writes that its server had acknowledged");
+  EXPECT_THAT(recover.output(), testing::Not(HasSubstr("contain every acknowledged write")));
+}
+
 TEST_F(ServerIdentity, ASingleServerWithoutItsLogIsRefusedUntilItIsRecovered) {
   found_alone(1);
   ASSERT_EQ(ctl_at(1, {"acquire", "-t", "1h", "deploy"}).code, 0);

@@ -2,6 +2,7 @@
 
 #include <utility>
 
+#include "cli/lockd/open_store.hpp"
 #include "core/base/overload.hpp"
 #include "core/store/folder.hpp"
 #include "net/os/random.hpp"
@@ -87,9 +88,8 @@ base::Variant<std::unique_ptr<store::Store>, Failed> join(const net::Log& log, c
   if (refused != nullptr) return *refused;
   const auto& added = base::get<lock::MemberAdded>(answer);
   log.event("joined as server " + std::to_string(added.id.value));
-  auto made = store::Store::create(
-      options.data, {.cluster = added.cluster, .node = added.id, .address = to_string(options.join->address)},
-      {});
+  const store::Identity identity{added.cluster, added.id, to_string(options.join->address)};
+  auto made = open_once_there_is_space(log, [&] { return store::Store::create(options.data, identity, {}); });
   if (const auto* failure = base::get_if<store::Failure>(&made)) return failed(*failure);
   if (auto kept = store::remove_file(files, options.data, kIncarnationName)) return failed(*kept);
   return base::get<std::unique_ptr<store::Store>>(std::move(made));

@@ -1,5 +1,6 @@
 #include "cli/lockd/open_store.hpp"
 
+#include <boost/asio/executor_work_guard.hpp>
 #include <chrono>
 #include <optional>
 #include <string>
@@ -11,6 +12,7 @@
 #include "core/base/bytes.hpp"
 #include "core/base/fnv1a.hpp"
 #include "core/base/random.hpp"
+#include "net/server/service_manager.hpp"
 #include "net/server/slow_start.hpp"
 
 namespace lockd {
@@ -24,7 +26,7 @@ std::uint64_t hash(std::string_view text) {
 }
 
 // One that was killed a moment ago may still be on its way out.
-base::Variant<std::unique_ptr<store::Store>, store::Failure> open_patiently(const std::string& folder) {
+Opened open_patiently(const std::string& folder) {
   using namespace std::chrono_literals;
   const auto until = std::chrono::steady_clock::now() + 2s;
   for (;;) {
@@ -33,19 +35,6 @@ base::Variant<std::unique_ptr<store::Store>, store::Failure> open_patiently(cons
     const bool busy = failure && failure->fault == store::Fault::busy;
     if (!busy || std::chrono::steady_clock::now() >= until) return opened;
     std::this_thread::sleep_for(20ms);
-  }
-}
-
-// Opening writes, as a running server does, and so it waits for space in the same way.
-base::Variant<std::unique_ptr<store::Store>, store::Failure> open_once_there_is_space(
-    const net::Log& log, const std::string& folder) {
-  for (bool has_logged = false;; std::this_thread::sleep_for(std::chrono::seconds(1))) {
-    const net::SlowStart slow(log, folder);
-    auto opened = open_patiently(folder);
-    const auto* failure = base::get_if<store::Failure>(&opened);
-    if (failure == nullptr || failure->cause != store::Cause::no_space) return opened;
-    if (!std::exchange(has_logged, true))
-      log.error(failure->message + "; the server starts when space is freed");
   }
 }
 
@@ -91,8 +80,21 @@ Founding founding_of(const Bootstrap& bootstrap) {
           raft::bootstrap(addresses.size(), addresses)};
 }
 
-base::Variant<std::unique_ptr<store::Store>, store::Failure> open_store(const net::Log& log,
-                                                                        const Options& options) {
+Opened open_once_there_is_space(const net::Log& log, const std::function<Opened()>& open) {
+  boost::asio::io_context io(1);
+  const auto keeps_running = boost::asio::make_work_guard(io);
+  net::ServiceManager service_manager(io);
+  for (bool has_logged = false;; io.run_for(std::chrono::seconds(1))) {
+    auto opened = open();
+    const auto* failure = base::get_if<store::Failure>(&opened);
+    if (failure == nullptr || failure->cause != store::Cause::no_space) return opened;
+    if (std::exchange(has_logged, true)) continue;
+    service_manager.ready();
+    log.error(failure->message + "; the server starts when space is freed");
+  }
+}
+
+Opened open_store(const net::Log& log, const Options& options) {
   if (!store::Store::exists(options.data)) {
     if (options.bootstrap) {
       const auto founding = founding_of(*options.bootstrap);
@@ -104,7 +106,11 @@ base::Variant<std::unique_ptr<store::Store>, store::Failure> open_store(const ne
                               " contains no lockd database; create or join a cluster with --members, "
                               "--bootstrap or --join, or use the data directory of an existing server"};
   }
-  auto opened = open_once_there_is_space(log, options.data);
+  // Opening writes, as a running server does, and so it waits for space in the same way.
+  auto opened = open_once_there_is_space(log, [&] {
+    const net::SlowStart slow(log, options.data);
+    return open_patiently(options.data);
+  });
   if (!options.bootstrap || base::holds_alternative<store::Failure>(opened)) return opened;
   const auto what = other_than(founding_of(*options.bootstrap),
                                *base::get<std::unique_ptr<store::Store>>(opened), options.origins);

@@ -1,6 +1,7 @@
 // Which store a server runs on: the one that is there, or, bootstrapping, a new one.
 #pragma once
 
+#include <functional>
 #include <memory>
 
 #include "cli/lockd/options.hpp"
@@ -18,7 +19,11 @@ struct Founding {
 };
 Founding founding_of(const Bootstrap& bootstrap);
 
-base::Variant<std::unique_ptr<store::Store>, store::Failure> open_store(const net::Log& log,
-                                                                        const Options& options);
+using Opened = base::Variant<std::unique_ptr<store::Store>, store::Failure>;
+
+// Repeats `open` while it fails for lack of space. The service manager sees a running server meanwhile.
+Opened open_once_there_is_space(const net::Log& log, const std::function<Opened()>& open);
+
+Opened open_store(const net::Log& log, const Options& options);
 
 }  // namespace lockd

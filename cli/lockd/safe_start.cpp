@@ -49,8 +49,11 @@ base::Variant<std::unique_ptr<store::Store>, Failed> create_store(const net::Log
   const auto& [cluster, id, founders, epoch] = placement;
   std::vector<raft::Write> first_writes;
   if (epoch != 0) first_writes.push_back(node::founding_write(founders, {}, lock::Token(epoch)));
-  auto made = store::Store::create(options.data, {cluster, id, to_string(options.members->self)}, founders,
-                                   {}, first_writes);
+  // The cluster already counts on this member.
+  const store::Identity identity{cluster, id, to_string(options.members->self)};
+  auto made = open_once_there_is_space(log, [&] {
+    return store::Store::create(options.data, identity, placement.founders, {}, first_writes);
+  });
   if (const auto* failure = base::get_if<store::Failure>(&made)) return failed(*failure);
   if (auto failure = remove_startup_file(options.data)) return *failure;
   log.event((founders.members.empty() ? "joined cluster " : "founded cluster ") + base::hex(cluster.value) +

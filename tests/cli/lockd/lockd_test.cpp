@@ -1,6 +1,8 @@
 // lockd's command line: what it says and how it ends when something is wrong.
 #include <algorithm>
 #include <arpa/inet.h>
+#include <boost/asio/io_context.hpp>
+#include <boost/asio/local/datagram_protocol.hpp>
 #include <chrono>
 #include <csignal>
 #include <filesystem>
@@ -273,6 +275,26 @@ TEST_F(SmallDisk, ThatIsFullHoldsTheServerUpUntilThereIsRoom) {
   EXPECT_TRUE(lockd.says("writes are paused until space is freed")) << lockd.output();
   fs::remove(disk_ / "ballast");
   EXPECT_TRUE(lockd.says("leader of term")) << lockd.output();
+}
+
+TEST_F(SmallDisk, ThatIsTooFullForAStoreDelaysAServerThatHasJoined) {
+  Program first(alone());
+  ASSERT_TRUE(first.says("leader of term")) << first.output();
+  boost::asio::io_context io;
+  const auto expect_delay = [&](const std::string& name, std::vector<std::string> words) {
+    fill();
+    fs::resize_file(disk_ / "ballast", 56 << 20);
+    const auto path = (folder_ / name).string();
+    const boost::asio::local::datagram_protocol::socket service_manager(io, path);
+    words.insert(words.end(), {"--data", (disk_ / name).string()});
+    Program joiner(words, {{"NOTIFY_SOCKET", path}});
+    ASSERT_TRUE(joiner.says("the server starts when space is freed")) << joiner.output();
+    EXPECT_GT(service_manager.available(), 0U);
+    fs::remove(disk_ / "ballast");
+    EXPECT_TRUE(joiner.says("serving on")) << joiner.output();
+  };
+  expect_delay("two", {"--listen", at(7102), "--join", at(7101), "--learner"});
+  expect_delay("three", {"--listen", at(7103), "--members", at(7101) + "," + at(7103)});
 }
 
 TEST_F(SmallDisk, ThatIsTooFullToOpenTheStoreDelaysTheStart) {

@@ -10,11 +10,12 @@ class OwnEntry : public ScriptFixture {
   // `step NAME` reports that the script has got so far, and waits for $F.NAME.go. A helper gets its name as
   // $1.
   OwnEntry() {
-    create("steps",
-           "step() { echo $$ >$F.$1; until [ -e $F.$1.go ]; do sleep 0.02; done; }\n"
-           "await() { until [ -e $F.$1 ]; do sleep 0.02; done; }\n"
-           "keepers() { for p in $(pgrep -x lock-keeper); do grep -qzx $$ /proc/$p/cmdline && echo $p; done; "
-           "}\n");
+    create(
+        "steps",
+        "step() { echo $$ >$F.$1; until [ -e $F.$1.go ]; do sleep 0.02; done; }\n"
+        "await() { until [ -e $F.$1 ]; do sleep 0.02; done; }\n"
+        "keepers() { for p in $(pgrep -x lock-keeper); do grep -sqzx $$ /proc/$p/cmdline && echo $p; done; "
+        "}\n");
   }
   void write_helper(const std::string& flags) const {
     create("helper", ". $F.steps; t=$($L acquire " + flags + " $N); step $1; $L release $N --token $t");

@@ -275,7 +275,7 @@ TEST_F(JobsVerb, StatusWaitsForARerun) {
     if (has_result) out("touch gate");
     if (!has_result) rerun.signal(SIGTERM);
     EXPECT_EQ(waiter.wait().code, has_result ? 1 : 0);
-    rerun.wait();
+    EXPECT_EQ(rerun.wait().code, has_result ? 7 : 128 + SIGTERM);
   }
 }
 

@@ -208,12 +208,15 @@ TEST_F(Claims, RepeatNothingIfOneOfTwoMachinesLosesTheTimeOfAnOutage) {
   }
 }
 
+// The period that has begun by then keeps its result, as at every change of the job's clock.
 TEST_F(Claims, RunAgainWhatOneOfTwoMachinesHasRunAheadOnceItIsCorrected) {
   run_daily(201, 203);
   run_all(call(203), "web2");
   EXPECT_THAT(run_all(catch_up(206)), ElementsAre(204, 205, 206));
   world.pass(Millis(kDay));
-  run_daily(204, 207);
+  EXPECT_THAT(run_all(call(204)), ElementsAre());
+  world.pass(Millis(kDay));
+  run_daily(205, 207);
 }
 
 TEST_F(Claims, FollowMostMachinesIfTheFirstOneHadAWrongClock) {

@@ -46,7 +46,8 @@ std::uint64_t slack_of(pid_t pid) {
   return slack;
 }
 
-// A slack that the user has chosen stays. The descendants of a real-time process, such as the guard, have none.
+// A slack that the user has chosen stays. The descendants of a real-time process, such as the guard, have
+// none.
 void mark_slack(pid_t pid, const cli::Process& script) {
   const auto slack = slack_of(pid);
   if (slack == 0 || (slack >= kDefaultSlack && slack < 2 * kDefaultSlack))

@@ -321,9 +321,9 @@ TEST_F(NodeWatch, IsToldTheNamesAsTheyAreAndThenWhatHappens) {
 TEST_F(NodeWatch, KeepsItsPlaceInABurstThatExceedsTheEventBuffer) {
   const auto ticket = watch(1, "jobs/");
   for (std::uint64_t sequence = 1; sequence <= 20; ++sequence) {
-    const lock::PutKey put{"large", base::Bytes(std::string(400'000, 'x'))};
+    const lock::PutKey put{"large", base::Bytes(std::string(400'000, 'x')), {}, {}};
     servers.submit(1, lock::Command(lock::Sequenced{
-                          session, lock::Sequence(sequence), {}, lock::Transaction{.writes = {put}}}));
+                          session, lock::Sequence(sequence), {}, lock::Transaction{{}, {}, {put}}}));
   }
   servers.run(200ms);
   servers.ask(1, acquire(session, 21, "jobs/b"));

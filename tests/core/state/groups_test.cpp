@@ -314,13 +314,13 @@ TEST(Groups, AreMergedWithTheirRulesHoldsBlocksAndExpiries) {
   };
   as_alice(ChangePolicy{{Allow{"alice", "*", {Right::administer}}}, {}});
   const auto session = base::get<SessionOpened>(as_alice(OpenSession{Millis(9'000), ""})).session;
-  const auto ask = [&, sequence = Sequence()](Operation operation) mutable {
+  auto ask = [&, sequence = Sequence()](Operation operation) mutable {
     return as_alice(Sequenced{session, sequence = sequence.next(), {}, std::move(operation)});
   };
   const auto held = base::get<Granted>(ask(Acquire{{{"a"}}, true, Millis(5'000), ""})).token;
   const auto broken = base::get<Granted>(ask(Acquire{{{"b"}}, true, Millis(5'000), ""})).token;
   ask(Break{"b", broken, "stuck"});
-  ask(Transaction{.writes = {PutKey{"key", base::Bytes("value"), Millis(7'000)}}});
+  ask(Transaction{{}, {}, {PutKey{"key", base::Bytes("value"), Millis(7'000), {}}}});
 
   const Machine merged = merge_groups(groups.all()).value().machine;
   EXPECT_TRUE(merged.policy().allows("alice", Right::administer, "a"));

@@ -24,7 +24,7 @@ TEST(StoredReplies, AreLimitedInBytes) {
   world.checks_each_command = false;
   const auto holder = world.open();
   const auto token = world.take(holder, "held");
-  const Transaction failing{.keys = {KeyRead{std::string(1'000, 'k'), Revision(1)}}};
+  const Transaction failing{{KeyRead{std::string(1'000, 'k'), Revision(1)}}, {}, {}};
   SessionId session;
   Reply reply = Conflict{};
   std::size_t count = 0;

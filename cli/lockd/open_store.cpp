@@ -1,6 +1,5 @@
 #include "cli/lockd/open_store.hpp"
 
-#include <boost/asio/executor_work_guard.hpp>
 #include <chrono>
 #include <optional>
 #include <string>
@@ -12,7 +11,7 @@
 #include "core/base/bytes.hpp"
 #include "core/base/fnv1a.hpp"
 #include "core/base/random.hpp"
-#include "net/server/service_manager.hpp"
+#include "net/server/delayed_start.hpp"
 #include "net/server/slow_start.hpp"
 
 namespace lockd {
@@ -81,15 +80,13 @@ Founding founding_of(const Bootstrap& bootstrap) {
 }
 
 Opened open_once_there_is_space(const net::Log& log, const std::function<Opened()>& open) {
-  boost::asio::io_context io(1);
-  const auto keeps_running = boost::asio::make_work_guard(io);
-  net::ServiceManager service_manager(io);
-  for (bool has_logged = false;; io.run_for(std::chrono::seconds(1))) {
+  net::DelayedStart delay;
+  for (bool has_logged = false;; delay.wait(std::chrono::seconds(1))) {
     auto opened = open();
     const auto* failure = base::get_if<store::Failure>(&opened);
     if (failure == nullptr || failure->cause != store::Cause::no_space) return opened;
     if (std::exchange(has_logged, true)) continue;
-    service_manager.ready();
+    delay.report_ready();
     log.error(failure->message + "; the server starts when space is freed");
   }
 }

@@ -1,4 +1,4 @@
-// The error codes of the HTTP API. A test checks that docs/http.md and openapi.json list the same ones.
+// The error codes of the HTTP API. A test checks that the reference and openapi.json list the same ones.
 #pragma once
 
 #include <cstdint>
@@ -45,7 +45,7 @@ struct ErrorDefinition {
   ErrorCode code;
   unsigned status;
   const char* name;     // `code` in the response body; it never changes
-  const char* meaning;  // in Markdown, as docs/http.md shows it
+  const char* meaning;  // in Markdown, as docs/reference/http.md shows it
 };
 
 // Includes the codes that lock::RefusalClass assigns to the cluster's refusals. Sorted by status.

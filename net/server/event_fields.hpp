@@ -1,4 +1,4 @@
-// The fields that the JSON log has for a node's events. docs/operations.md lists them.
+// The fields that the JSON log has for a node's events. docs/reference/log.md lists them.
 #pragma once
 
 #include "core/base/id.hpp"

@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # Puts three servers with the default settings on full, slow and hanging disks and on slow or cut links. Checks what
-# still works and what each port reports, as in the table "Degraded states" of docs/operations.md.
+# still works and what each port reports, as in the table "Degraded states" of docs/reference/health.md.
 #
 #   tests/cluster/degraded.sh       lockd and lockctl on PATH
 #

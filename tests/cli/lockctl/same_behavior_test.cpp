@@ -1,5 +1,5 @@
 // Runs ordinary commands bare, under flock(1) and under lockctl, and compares their files, output, exit codes
-// and signals. docs/scripts.md lists the differences that remain.
+// and signals. docs/reference/processes.md lists the differences that remain.
 #include <gtest/gtest.h>
 
 #include "tests/cli/lockctl/script_fixture.hpp"

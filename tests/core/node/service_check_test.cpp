@@ -1,4 +1,4 @@
-// Each degraded state has its cause and its service, as in the table of docs/operations.md.
+// Each degraded state has its cause and its service, as in the table of docs/reference/health.md.
 #include <algorithm>
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>

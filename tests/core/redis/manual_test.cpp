@@ -8,7 +8,7 @@ namespace {
 
 TEST(RedisManual, ListsExactlyTheSupportedCommands) {
   const auto supported = Session::command_names();
-  const auto table = http_test::table_under("docs/redis.md", "Supported commands");
+  const auto table = http_test::table_under("docs/reference/redis.md", "Supported commands");
   EXPECT_EQ(http_test::all_matches(table, "`([^`]+)`"), std::set(supported.begin(), supported.end()));
 }
 

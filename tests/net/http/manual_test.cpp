@@ -1,4 +1,4 @@
-// docs/http.md lists the routes and the error codes that the code defines.
+// docs/reference/http.md lists the routes and the error codes that the code defines.
 #include <gtest/gtest.h>
 
 #include "core/http/error_codes.hpp"
@@ -13,7 +13,7 @@ TEST(HttpManual, ListsExactlyTheRoutes) {
   for (const auto& routes : net::http::all_routes()) {
     for (const auto& route : routes) served.insert(std::string(route.method) + " " + route.path);
   }
-  const auto table = std::regex_replace(table_under("docs/http.md", "Routes"), std::regex("/[A-Z]+`"), "/*`");
+  const auto table = std::regex_replace(table_under("docs/reference/http.md", "Routes"), std::regex("/[A-Z]+`"), "/*`");
   EXPECT_EQ(all_matches(table, R"(\n\| `([^`]+)`)"), served);
 }
 
@@ -22,7 +22,7 @@ TEST(HttpManual, ListsExactlyTheErrorCodes) {
   table << "| Status | `code` | Meaning |\n|---|---|---|\n";
   for (const auto& error : http::all_errors())
     table << "| " << error.status << " | `" << error.name << "` | " << error.meaning << " |\n";
-  EXPECT_EQ(table_under("docs/http.md", "Errors"), table.str());
+  EXPECT_EQ(table_under("docs/reference/http.md", "Errors"), table.str());
 }
 
 }  // namespace

@@ -1,4 +1,4 @@
-// Translates Jepsen's calls into operations. docs/jepsen.md lists the conventions.
+// Translates Jepsen's calls into operations. docs/reference/histories.md lists the conventions.
 #pragma once
 
 #include "sim/check/history/jepsen/calls.hpp"

@@ -54,10 +54,17 @@ write_pools_and_jobs() {
   lockctl acquire -t 20h --pool rigs >/dev/null
   lockctl -q once --every day --zone UTC import -- true
 }
+write_job_states() {
+  lockctl -q once --every day --zone UTC --grace 1h --keep-stderr export -- sh -c 'echo no space >&2; exit 3' \
+    2>/dev/null || [ $? = 3 ]
+  lockctl -q once --every day --zone UTC --again --period 2026-03-01 export -- true
+  lockctl -q jobs export --pause --reason migration
+}
 write_all() {
   write_names
   if has kv; then write_keys; fi
   if has pool; then write_pools_and_jobs; fi
+  if lockctl help jobs 2>/dev/null | grep -e --pause >/dev/null; then write_job_states; fi
 }
 describe() {
   lockctl --output json ls >"$1.names.jsonl"

@@ -7,6 +7,7 @@
 
 #include "core/base/random.hpp"
 #include "tests/core/state/story.hpp"
+#include "tests/released/record/fourth_level.hpp"
 #include "tests/released/record/recorded_cluster.hpp"
 
 namespace released {
@@ -360,13 +361,16 @@ void record_refusals(RecordedCluster& cluster, base::Random& random) {
 void record(RecordedCluster& cluster, std::uint64_t seed, std::size_t entries) {
   base::Random random(seed);
   Features features(cluster, random);
+  FourthLevel fourth_level(cluster, random);
   std::vector<lock::Story> stories(kGroupsRecorded);
   for (std::size_t round = 0; cluster.entries() < entries; ++round) {
     const lock::Identity root{std::string(lock::kLocalRoot)};
     if (round % 150 == 50) cluster.apply(GroupId(0), {lock::Configure{next_settings(random), root}});
     if (round % 1'000 == 100) record_refusals(cluster, random);
     if (round == 300) features.move_many_keys();
+    if (round == 400) fourth_level.count_quota();
     if (random.below(4) == 0) features.step();
+    if (random.below(4) == 0) fourth_level.step();
     // A scenario stays in one group for a while, so that its sessions interact.
     const GroupId group(round / 300 % kGroupsRecorded);
     if (round % 5 == 0) cluster.move({"a", "d"}, group);
@@ -397,6 +401,7 @@ void record(RecordedCluster& cluster, std::uint64_t seed, std::size_t entries) {
   for (int i = 0; i < 20; ++i) features.step();
   cluster.move({}, GroupId(0));
   cluster.apply(GroupId(0), {lock::ChangeMap{lock::RemoveGroups{}, "why", {std::string(lock::kLocalRoot)}}});
+  while (cluster.continue_moves()) features.step();
 }
 
 }  // namespace

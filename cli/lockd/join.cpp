@@ -74,11 +74,13 @@ base::Variant<std::unique_ptr<store::Store>, Failed> join(const net::Log& log, c
   if (auto used = store::Store::check_unused(options.data)) return failed(*used);
   if (auto cannot = check_can_serve(options)) return *cannot;
   store::OsFiles files;
-  if (auto unmade = store::make_folder(files, options.data)) return failed(*unmade);
   const bool is_repeated = files.exists(options.data + "/" + kIncarnationName);
   const auto number = std::to_string(net::random_number() | 1U) + "\n";
-  if (auto failure = store::write_file(files, options.data, kIncarnationName, number))
-    return failed(*failure);
+  const auto unwritten = write_once_there_is_space(log, [&] {
+    const auto unmade = store::make_folder(files, options.data);
+    return unmade ? unmade : store::write_file(files, options.data, kIncarnationName, number);
+  });
+  if (unwritten) return failed(*unwritten);
   const auto answer = ask(log, options, security, is_repeated);
   // A refused attempt has added no member.
   const auto* refused = base::get_if<Failed>(&answer);
@@ -89,7 +91,7 @@ base::Variant<std::unique_ptr<store::Store>, Failed> join(const net::Log& log, c
   const auto& added = base::get<lock::MemberAdded>(answer);
   log.event("joined as server " + std::to_string(added.id.value));
   const store::Identity identity{added.cluster, added.id, to_string(options.join->address)};
-  auto made = open_once_there_is_space(log, [&] { return store::Store::create(options.data, identity, {}); });
+  auto made = create_once_there_is_space(log, options.data, identity);
   if (const auto* failure = base::get_if<store::Failure>(&made)) return failed(*failure);
   if (auto kept = store::remove_file(files, options.data, kIncarnationName)) return failed(*kept);
   return base::get<std::unique_ptr<store::Store>>(std::move(made));

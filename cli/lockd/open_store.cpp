@@ -37,6 +37,16 @@ Opened open_patiently(const std::string& folder) {
   }
 }
 
+Opened open_once_there_is_space(const net::Log& log, const std::function<Opened()>& open) {
+  Opened opened;
+  (void)write_once_there_is_space(log, [&] {
+    opened = open();
+    const auto* failure = base::get_if<store::Failure>(&opened);
+    return failure ? std::optional(*failure) : std::nullopt;
+  });
+  return opened;
+}
+
 std::string list_of(const raft::Configuration& configuration) {
   std::string list;
   for (const auto& member : configuration.members) list += (list.empty() ? "" : ",") + member.address;
@@ -79,16 +89,28 @@ Founding founding_of(const Bootstrap& bootstrap) {
           raft::bootstrap(addresses.size(), addresses)};
 }
 
-Opened open_once_there_is_space(const net::Log& log, const std::function<Opened()>& open) {
-  net::DelayedStart delay;
-  for (bool has_logged = false;; delay.wait(std::chrono::seconds(1))) {
-    auto opened = open();
-    const auto* failure = base::get_if<store::Failure>(&opened);
-    if (failure == nullptr || failure->cause != store::Cause::no_space) return opened;
-    if (std::exchange(has_logged, true)) continue;
-    delay.report_ready();
+std::optional<store::Failure> write_once_there_is_space(
+    const net::Log& log, const std::function<std::optional<store::Failure>()>& write) {
+  std::optional<net::DelayedStart> delay;
+  for (;; delay->wait(std::chrono::seconds(1))) {
+    auto failure = write();
+    if (!failure || failure->cause != store::Cause::no_space) return failure;
+    if (delay) continue;
+    delay.emplace().report_ready();
     log.error(failure->message + "; the server starts when space is freed");
   }
+}
+
+Opened create_once_there_is_space(const net::Log& log, const std::string& folder,
+                                  const store::Identity& identity, const raft::Configuration& initial,
+                                  std::span<const raft::Write> first_writes) {
+  bool is_retry = false;
+  return open_once_there_is_space(log, [&] {
+    // An earlier attempt may have failed after it had created the database.
+    const bool is_created = std::exchange(is_retry, true) && store::Store::exists(folder);
+    return is_created ? store::Store::open(folder)
+                      : store::Store::create(folder, identity, initial, {}, first_writes);
+  });
 }
 
 Opened open_store(const net::Log& log, const Options& options) {

@@ -22,6 +22,11 @@ constexpr base::Duration kBootstrapPollTimeout = std::chrono::seconds(1);
 
 constexpr std::uint64_t kEpochOf2024 = std::uint64_t{1} << 48;
 
+std::optional<store::Failure> save_record(const net::Log& log, const Options& options,
+                                          const startup::Record& record) {
+  return write_once_there_is_space(log, [&] { return write_startup_file(options.data, record); });
+}
+
 // The record names the cluster before any file moves, so that no interruption lets the server found one.
 base::Variant<startup::Record, Failed> prepare_directory(const net::Log& log, const Options& options) {
   store::OsFiles files;
@@ -34,7 +39,7 @@ base::Variant<startup::Record, Failed> prepare_directory(const net::Log& log, co
   if (const auto* failure = base::get_if<Failed>(&stored)) return *failure;
   const auto record = startup::resume(base::get<startup::Record>(stored), to_string(options.members->self),
                                       net::random_number() | 1U, net::random_number() | 1U);
-  if (auto failure = write_startup_file(options.data, record)) return failed(*failure);
+  if (auto failure = save_record(log, options, record)) return failed(*failure);
   if (!outdated) return record;
   const auto moved = store::set_aside(files, options.data, *outdated);
   if (const auto* failure = base::get_if<store::Failure>(&moved)) return failed(*failure);
@@ -49,11 +54,8 @@ base::Variant<std::unique_ptr<store::Store>, Failed> create_store(const net::Log
   const auto& [cluster, id, founders, epoch] = placement;
   std::vector<raft::Write> first_writes;
   if (epoch != 0) first_writes.push_back(node::founding_write(founders, {}, lock::Token(epoch)));
-  // The cluster already counts on this member.
   const store::Identity identity{cluster, id, to_string(options.members->self)};
-  auto made = open_once_there_is_space(log, [&] {
-    return store::Store::create(options.data, identity, placement.founders, {}, first_writes);
-  });
+  auto made = create_once_there_is_space(log, options.data, identity, founders, first_writes);
   if (const auto* failure = base::get_if<store::Failure>(&made)) return failed(*failure);
   if (auto failure = remove_startup_file(options.data)) return *failure;
   log.event((founders.members.empty() ? "joined cluster " : "founded cluster ") + base::hex(cluster.value) +
@@ -86,21 +88,27 @@ base::Variant<std::unique_ptr<store::Store>, Failed> found_or_join(const net::Lo
       return Failed{"this machine's clock is years behind, so tokens would not rise; set the clock",
                     EX_UNAVAILABLE, "clock-tokens"};
   }
-  if (auto failure = store::make_folder(files, options.data)) return failed(*failure);
-  auto lock = store::lock_folder(files, options.data);
-  if (const auto* failure = base::get_if<store::Failure>(&lock)) return failed(*failure);
+  store::FolderLock lock;
+  const auto unusable = write_once_there_is_space(log, [&]() -> std::optional<store::Failure> {
+    if (auto failure = store::make_folder(files, options.data)) return failure;
+    auto locked = store::lock_folder(files, options.data);
+    if (const auto* failure = base::get_if<store::Failure>(&locked)) return *failure;
+    lock = base::get<store::FolderLock>(std::move(locked));
+    return std::nullopt;
+  });
+  if (unusable) return failed(*unusable);
   const auto record = prepare_directory(log, options);
   if (const auto* failure = base::get_if<Failed>(&record)) return *failure;
-  const auto waited = net::wait_for_cluster(
-      log, serving, settings, base::get<startup::Record>(record),
-      [&](const startup::Record& next) { return write_startup_file(options.data, next); });
+  const auto waited =
+      net::wait_for_cluster(log, serving, settings, base::get<startup::Record>(record),
+                            [&](const startup::Record& next) { return save_record(log, options, next); });
   if (const auto* failure = base::get_if<net::CannotListen>(&waited))
     return failed(*failure, options.listen_setting());
   if (const auto* failure = base::get_if<store::Failure>(&waited)) return failed(*failure);
   const auto* placement = base::get_if<startup::Placement>(&waited);
   if (!placement) return std::unique_ptr<store::Store>();
   // The store takes the lock itself.
-  base::get<store::FolderLock>(lock).reset();
+  lock.reset();
   return create_store(log, options, *placement);
 }
 

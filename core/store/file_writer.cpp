@@ -1,7 +1,9 @@
 #include "core/store/file_writer.hpp"
 
 #include <algorithm>
+#include <array>
 #include <cerrno>
+#include <string_view>
 
 namespace store {
 
@@ -9,6 +11,8 @@ namespace {
 
 // Two of these stay below the 128 KiB that SQLite's own file layer writes at most.
 constexpr sqlite3_int64 kStepBytes = 60 << 10;
+// The header of a frame has this size, and ends with a checksum of all earlier frames.
+constexpr std::size_t kComparedBytes = 24;
 
 }  // namespace
 
@@ -57,6 +61,7 @@ int FileWriter::write(const char* bytes, int count, sqlite3_int64 offset) {
 int FileWriter::truncate(sqlite3_int64 size) {
   if (const int code = flush(); code != SQLITE_OK) return code;
   size_ = std::min(size_, size);
+  last_.clear();
   return until_there_is_space([&] { return original_.xTruncate(&file_, size); });
 }
 
@@ -71,8 +76,17 @@ int FileWriter::flush() {
   const int code = until_there_is_space([&] {
     return original_.xWrite(&file_, pending_.data(), static_cast<int>(pending_.size()), pending_at_);
   });
+  if (kind_ == Kind::wal) last_.assign(pending_, 0, code == SQLITE_OK ? kComparedBytes : 0);
+  last_at_ = pending_at_;
   pending_.clear();
   return code;
+}
+
+bool FileWriter::is_overwritten() {
+  std::array<char, kComparedBytes> found{};
+  return !last_.empty() &&
+         original_.xRead(&file_, found.data(), static_cast<int>(last_.size()), last_at_) == SQLITE_OK &&
+         std::string_view(found.data(), last_.size()) != last_;
 }
 
 }  // namespace store

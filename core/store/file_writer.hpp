@@ -26,6 +26,8 @@ class FileWriter {
   FileWriter& operator=(const FileWriter&) = delete;
 
   void wait_when_full(Wait wait) { wait_ = std::move(wait); }
+  // Returns true if a WAL no longer has the bytes that were written last. A failed read proves nothing.
+  bool is_overwritten();
 
  private:
   // The file points to this table, which is how the callbacks find their object.
@@ -50,6 +52,8 @@ class FileWriter {
   Wait wait_;
   std::string pending_;
   sqlite3_int64 pending_at_ = 0;
+  std::string last_;  // the beginning of the last write to a WAL
+  sqlite3_int64 last_at_ = 0;
   sqlite3_int64 size_ = 0;  // The file is at least this long.
 };
 

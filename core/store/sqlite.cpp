@@ -193,6 +193,10 @@ bool Database::is_file_changed() {
   return found && fingerprint_ && found != fingerprint_;
 }
 
+bool Database::is_wal_overwritten() {
+  return writers_.back()->is_overwritten();
+}
+
 void Database::use_file_writers() {
   CHECK(writers_.empty());
   for (const int which : {SQLITE_FCNTL_FILE_POINTER, SQLITE_FCNTL_JOURNAL_POINTER}) {

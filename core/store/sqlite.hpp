@@ -85,6 +85,8 @@ class Database {
   // Returns true if the size or the header of the database file has changed since the last checkpoint, which
   // is the only operation that writes to it.
   bool is_file_changed();
+  // Requires use_file_writers().
+  bool is_wal_overwritten();
   // Closing must not touch the files any more.
   void abandon();
   // Applies a FileWriter to the database file and the WAL, which must be open. Call it at most once.

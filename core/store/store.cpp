@@ -132,14 +132,19 @@ struct Store::Impl {
     if (failed) return failed;
     const auto loss = open_files->check(database.wal_pages());
     // A checkpoint must not write into a changed file.
-    if ((!loss || loss->needs_checkpoint) && database.is_file_changed()) {
-      return fail(
-          loss_failure(database_path(folder) + " was overwritten or truncated while the server was running"),
-          false);
+    if (!loss || loss->needs_checkpoint) {
+      if (database.is_file_changed()) return fail_as_overwritten(database_path(folder));
+      if (database.is_wal_overwritten()) return fail_as_overwritten(wal_path(folder));
     }
     if (!loss) return std::nullopt;
     if (loss->needs_checkpoint && attempt([this] { database.checkpoint(true); })) return failed;
     return fail(loss->failure, false);
+  }
+
+  // The files may now be a consistent older copy, which a restart would otherwise serve.
+  Failure fail_as_overwritten(const std::string& path) {
+    (void)mark_outdated(*options.files, folder, meta.identity);
+    return fail(loss_failure(path + " was overwritten or truncated while the server was running"), false);
   }
 
   void checkpoint_at(int pages) {

@@ -281,9 +281,9 @@ TEST_F(SmallDisk, ThatIsTooFullForAStoreDelaysAServerThatHasJoined) {
   Program first(alone());
   ASSERT_TRUE(first.says("leader of term")) << first.output();
   boost::asio::io_context io;
-  const auto expect_delay = [&](const std::string& name, std::vector<std::string> words) {
+  const auto expect_delay = [&](const std::string& name, std::vector<std::string> words, bool has_no_byte) {
     fill();
-    fs::resize_file(disk_ / "ballast", 56 << 20);
+    if (!has_no_byte) fs::resize_file(disk_ / "ballast", 56 << 20);
     const auto path = (folder_ / name).string();
     const boost::asio::local::datagram_protocol::socket service_manager(io, path);
     words.insert(words.end(), {"--data", (disk_ / name).string()});
@@ -293,8 +293,9 @@ TEST_F(SmallDisk, ThatIsTooFullForAStoreDelaysAServerThatHasJoined) {
     fs::remove(disk_ / "ballast");
     EXPECT_TRUE(joiner.says("serving on")) << joiner.output();
   };
-  expect_delay("two", {"--listen", at(7102), "--join", at(7101), "--learner"});
-  expect_delay("three", {"--listen", at(7103), "--members", at(7101) + "," + at(7103)});
+  expect_delay("two", {"--listen", at(7102), "--join", at(7101), "--learner"}, false);
+  expect_delay("three", {"--listen", at(7104), "--join", at(7101), "--learner"}, true);
+  expect_delay("four", {"--listen", at(7103), "--members", at(7101) + "," + at(7103)}, true);
 }
 
 TEST_F(SmallDisk, ThatIsTooFullToOpenTheStoreDelaysTheStart) {

@@ -130,6 +130,19 @@ TEST_F(LostFiles, ADatabaseThatIsOverwrittenWithAnOlderCopyStopsTheStore) {
               HasSubstr("lockd.db was overwritten or truncated"));
 }
 
+TEST_F(LostFiles, AWalThatIsOverwrittenWithAnOlderCopyStopsTheStoreForGood) {
+  const auto wal = wal_path(scratch.folder()), mark = scratch.folder() + "/committed";
+  const auto older_wal = content_of(wal), older_mark = content_of(mark);
+  append(1, 2);
+  ASSERT_EQ(fs::file_size(wal), older_wal.size());
+  put_content(wal, older_wal);
+  put_content(mark, older_mark);
+  EXPECT_THAT(write_one(*store, voting(2)).value_or(Failure()).message,
+              HasSubstr("lockd.db-wal was overwritten"));
+  store.reset();
+  refusal(Store::open(scratch.folder()), Fault::identity);
+}
+
 TEST_F(LostFiles, AnOutdatedStoreStaysRefusedWhileAndAfterItIsSetAside) {
   append(1, 3);
   store.reset();

@@ -31,7 +31,7 @@ function findLeftovers({id, since}) {
   const isOfStep = (/** @type {ProcessId} */ {pid}) => step.some((each) => each.pid === pid);
   // A service that was started before the lock may have started workers since.
   const isOlderService = (/** @type {ProcessStatus} */ each) =>
-    each.started < since && !isOfStep(each) && isOfJob(each);
+    each.started < since && !isOfStep(each) && (isOfJob(each) || isRetitled(each));
   return allProcesses().filter((each) => each.started >= since && !isOfStep(each) && isOfJob(each) &&
     !variableOf(each, kUseVariable) && !ancestorsOf(each).some(isOlderService));
 }
@@ -48,18 +48,19 @@ function findUnmarkedCommands(leftovers) {
 }
 
 /**
- * Returns the orphans in the runner's session that have overwritten their tracking id with a title. Two runners
- * can share a session, so these get no signal.
+ * Returns the orphans in the runner's session whose tracking id is unknown, as under `sudo` or `env -i`, or
+ * overwritten with a title. Two runners can share a session, so these get no signal.
  * @param {Job} job
  */
-function findRetitledOrphans({id, since}) {
+function findUnmarkedOrphans({id, since}) {
   if (!id) return [];
   const own = ownProcess();
   const reapers = new Set(ancestorsOf(own).map(({pid}) => pid));
   const mayBeOfJob = (/** @type {ProcessStatus} */ each) =>
     each.started >= since && variableOf(each, "RUNNER_TRACKING_ID") === null;
   return allProcesses().filter((each) => each.session === own.session && !reapers.has(each.pid) && mayBeOfJob(each) &&
-    isRetitled(each) && ancestorsOf(each).every((ancestor) => reapers.has(ancestor.pid) || mayBeOfJob(ancestor)));
+    !variableOf(each, kUseVariable) &&
+    ancestorsOf(each).every((ancestor) => reapers.has(ancestor.pid) || mayBeOfJob(ancestor)));
 }
 
 /**
@@ -97,7 +98,7 @@ export async function stopLeftovers(job, onFound) {
   const first = findLeftovers(job);
   const unmarked = findUnmarkedCommands(first);
   const remaining = () => withoutDuplicates(
-    [...findLeftovers(job), ...unmarked.filter(isRunning), ...findRetitledOrphans(job)]);
+    [...findLeftovers(job), ...unmarked.filter(isRunning), ...findUnmarkedOrphans(job)]);
   if (first.length > 0) onFound(first);
   // What a process starts in order to clean up gets no SIGTERM.
   for (const each of first) send(each, "SIGTERM");

@@ -51,8 +51,9 @@ async function release(grant, wasUsed) {
   const released = remaining.length > 0 ? {code: null, problem: `cannot stop ${listOf(remaining)}`} :
     await runOn("release", grant);
   if (problem) throw new Error(problem);
-  if (released.code === 0) log(`released ${title}`);
-  else warn(`cannot release ${title}, which is free when its lease expires: ${released.problem}`);
+  if (released.code !== 0) warn(`cannot release ${title}, which is free when its lease expires: ${released.problem}`);
+  else if ((await runOn("check", grant)).code !== 0) log(`released ${title}`);
+  else log(`released ${title} once; it stays held because the job has also acquired it elsewhere`);
 }
 
 runStep(async () => {

@@ -185,6 +185,15 @@ describe("The action", {concurrency: 3, timeout: 240_000}, () => {
     assert(await holderOf("retitled"));
   });
 
+  it("keeps its lock while an orphan runs that has cleared its environment", async () => {
+    const job = newJob();
+    const step = await succeeds(job.use({name: "emptied", ttl: "1h"}));
+    job.wrapper = ["setsid", "--wait", "sh", "-c", '(env -i sleep 100 >/dev/null 2>&1 &); exec "$@"', "-"];
+    const [, pid] = (await succeeds(step.post())).log.match(/cannot stop sleep \((\d+)\)/) ?? assert.fail("released");
+    process.kill(Number(pid), "SIGKILL");
+    assert(await holderOf("emptied"));
+  });
+
   it("does not take a constant for the id of a job", async () => {
     const [job, other] = [newJob({RUNNER_TRACKING_ID: "0"}), newJob({RUNNER_TRACKING_ID: "0"})];
     const step = await succeeds(job.use({name: "constant"}));

@@ -119,6 +119,8 @@ std::string describe_losses(const Remains& remains, const std::vector<std::strin
     list += "    " + net::escape_line(lock::text_of(names)) + "\n";
   }
   for (const auto& [key, list] : lists) text += list;
+  if (remains.may_lack_settings)
+    text += "* Access rules, access keys, limits and the settings of groups may lack their latest changes.\n";
   return text.empty()
              ? "* These data directories contain every acknowledged write, unless one is an old copy.\n"
              : text;

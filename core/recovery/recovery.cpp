@@ -142,13 +142,13 @@ void add_servers_from_map(const std::vector<DataDirectory>& directories,
 Remains describe_log(const DataDirectory& own, const std::vector<Log>& logs) {
   const auto& [server, newest] = logs.back();
   return {.self = own.server,
-                  .address = own.address,
-                  .hard_state = newest.hard_state,
-                  .snapshot = newest.snapshot.at.index,
-                  .last = logs.back().last(),
-                  .stamp = {},
-                  .members = logs.back().members(),
-                  .newest_log = server};
+          .address = own.address,
+          .hard_state = newest.hard_state,
+          .snapshot = newest.snapshot.at.index,
+          .last = logs.back().last(),
+          .stamp = {},
+          .members = logs.back().members(),
+          .newest_log = server};
 }
 
 }  // namespace
@@ -188,6 +188,7 @@ base::Result<Remains> look_at(std::vector<DataDirectory> directories, const lock
   auto merged = lock::merge_groups(replicas);
   if (!merged) return merged.failure();
   add_servers_from_map(directories, groups);
+  remains.may_lack_settings = !groups[base::GroupId(0)].has_all_commits;
   remains.at_risk = find_ranges_at_risk(merged->provenance, std::move(groups));
   remains.stamp = merged->machine.stamp();
   // Another group may have had a higher level than the first.

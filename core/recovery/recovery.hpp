@@ -34,7 +34,8 @@ struct Remains {
   std::shared_ptr<const lock::Machine> state = {};
   std::vector<RangeAtRisk> at_risk = {};
   bool had_groups = false;
-  base::NodeId newest_log = {};  // The server whose log of the first group gave `last` and `members`.
+  bool may_lack_settings = false;  // The first group could commit entries without the given servers.
+  base::NodeId newest_log = {};    // The server whose log of the first group gave `last` and `members`.
 };
 
 // What a server has stored.

@@ -32,6 +32,7 @@ TEST(Recovery, TakesTheNewestLogWhicheverServerContinues) {
   EXPECT_EQ(remains->newest_log, base::NodeId(3));
   EXPECT_EQ(remains->state->stamp().ms, 2'000u);
   EXPECT_TRUE(remains->at_risk.empty());
+  EXPECT_FALSE(remains->may_lack_settings);
 }
 
 TEST(Recovery, NamesTheServersThatCouldHaveCommittedMore) {
@@ -39,6 +40,7 @@ TEST(Recovery, NamesTheServersThatCouldHaveCommittedMore) {
   ASSERT_TRUE(remains.ok());
   ASSERT_EQ(remains->at_risk.size(), 1u);
   EXPECT_EQ(remains->at_risk[0].servers, std::vector({base::NodeId(1), base::NodeId(3)}));
+  EXPECT_TRUE(remains->may_lack_settings);
 }
 
 TEST(Recovery, DoesNotAdviseADirectoryThatWasGiven) {

@@ -47,6 +47,14 @@ class QueueEdges {
     for (const auto* earlier : counted_) add_edge(earlier->owner, true);
   }
 
+  // Adds the owners of the waiters that later ones wait for.
+  void list_front(std::set<SessionId>& owners) const {
+    for (const auto* first : first_of_mode_) {
+      if (first != nullptr) owners.insert(first->owner);
+    }
+    for (const auto* waiter : counted_) owners.insert(waiter->owner);
+  }
+
   // Call it for every waiter in order, after add().
   void pass(const lock::LockState& lock, const lock::WaitQueue::Waiter& waiter) {
     auto& first = first_of_mode_.at(waiter.mode.index());
@@ -169,17 +177,40 @@ class StuckGraph {
   std::vector<Node> nodes_;
 };
 
+// Returns false if the session certainly holds nothing in any group, and no holder waits for it as a
+// relative.
+bool may_be_waited_for(const lock::State& state, SessionId id) {
+  const auto& session = state.sessions.at(id);
+  return !session.entries.empty() || !session.ancestors.empty() || !session.shown.empty() ||
+         session.owner != id || !session.registrations.empty() || state.shards.is_remote(id) ||
+         state.sessions.has_family(id);
+}
+
 }  // namespace
 
+// A report is limited, so it omits the waiters that cannot be part of a cycle, and has the queues with the
+// most edges last.
 wire::Waits waits_in(const lock::Machine& machine, Waiters& before, std::size_t waits_max) {
   Waiters now;
   wire::Waits found;
+  std::set<SessionId> at_front;
+  std::vector<std::tuple<std::size_t, const std::string*, const lock::LockState*>> queues;
   for (const auto& [name, lock] : machine.locks()) {
+    if (lock.queue.empty()) continue;
+    QueueEdges edges(machine, found, waits_max);
+    for (const auto& waiter : lock.queue) edges.pass(lock, waiter);
+    edges.list_front(at_front);
+    queues.emplace_back(lock.queue.size() * (lock.holders.size() + 1), &name.str(), &lock);
+  }
+  std::ranges::stable_sort(queues, {}, [](const auto& queue) { return std::get<0>(queue); });
+  for (const auto& [cost, name, state] : queues) {
+    const lock::LockState& lock = *state;
     QueueEdges edges(machine, found, waits_max);
     for (const auto& waiter : lock.queue) {
       now.emplace(waiter.session, waiter.sequence);
-      if (before.contains({waiter.session, waiter.sequence}) && found.waits.size() < waits_max)
-        edges.add(name, lock, waiter);
+      if (before.contains({waiter.session, waiter.sequence}) && found.waits.size() < waits_max &&
+          (at_front.contains(waiter.owner) || may_be_waited_for(machine.state(), waiter.session)))
+        edges.add(*name, lock, waiter);
       edges.pass(lock, waiter);
     }
   }

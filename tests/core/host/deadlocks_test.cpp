@@ -46,6 +46,18 @@ TEST_F(DeadlocksAcrossGroups, AreFoundInTheSecondScan) {
   EXPECT_THAT(found(), ElementsAre("a", "b"));
 }
 
+TEST_F(DeadlocksAcrossGroups, AreFoundBesideABusySemaphore) {
+  auto permit = acquire_of("a-busy");
+  permit.locks.front().mode = lock::Counted{100};
+  for (int i = 0; i < 220; ++i) one.ask(one.open(), permit);
+  one.take(SessionId(1), "b");
+  two.take(SessionId(2), "c");
+  one.ask(SessionId(2), acquire_of("b"));
+  two.ask(SessionId(1), acquire_of("c"));
+  EXPECT_THAT(found(), IsEmpty());
+  EXPECT_THAT(found(), ElementsAre("b", "c"));
+}
+
 TEST_F(DeadlocksAcrossGroups, IncludeTheWaitsOfChildSessions) {
   const auto child = one.open(lock::Millis(10'000), "child", SessionId(1));
   two.open(lock::Millis(10'000), "child", SessionId(1));

@@ -25,6 +25,7 @@ constexpr AssumptionRow kAssumptionRows[] = {
     {"unused-arguments", "", "the :value of a lock call is irrelevant, unlike a name, which belongs in :key"},
     {"", "", "the object is a counter or a set"},
     {"line-order", "", "times of an unknown form agree with the order of the lines"},
+    {"", "line-order", "calls with equal times were concurrent, which finer times would show"},
 };
 
 const AssumptionRow& row_of(Assumption assumption) {

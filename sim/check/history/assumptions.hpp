@@ -23,6 +23,7 @@ enum class Assumption : std::uint8_t {
   unused_arguments,   // The arguments of lock calls name no locks, owners or tokens.
   is_counter,         // An object to which integers are added, and whose reads all give nil, is not a set.
   unread_times,       // The times of an unknown form agree with the order of the lines.
+  concurrent_ties,    // In the order of times, calls that touch are concurrent even within a process.
 };
 
 class Assumptions {
@@ -53,10 +54,11 @@ class Assumptions {
 };
 
 // Each of these can only turn a violation into a pass. The others can also do the opposite.
-inline constexpr Assumptions kLenient = {
-    Assumption::nil_is_any,       Assumption::spurious_refusals, Assumption::any_owner,
-    Assumption::unknown_outcomes, Assumption::any_holder,        Assumption::valid_tokens,
-    Assumption::unused_arguments, Assumption::is_counter,        Assumption::unread_times};
+inline constexpr Assumptions kLenient = {Assumption::nil_is_any,       Assumption::spurious_refusals,
+                                         Assumption::any_owner,        Assumption::unknown_outcomes,
+                                         Assumption::any_holder,       Assumption::valid_tokens,
+                                         Assumption::unused_arguments, Assumption::is_counter,
+                                         Assumption::unread_times,     Assumption::concurrent_ties};
 
 // What the user has decided.
 struct Decisions {

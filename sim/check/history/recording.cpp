@@ -43,8 +43,7 @@ bool weaken(Operation& operation, Assumptions assumed, Recording& recording) {
   return true;
 }
 
-void order_by_time(Recording& recording) {
-  const auto positions = std::exchange(recording.positions_by_time, {});
+void move_events(Recording& recording, const std::vector<std::pair<std::int64_t, std::int64_t>>& positions) {
   const auto moved = [&](std::int64_t position) {
     return std::ranges::lower_bound(positions, position, {}, [](const auto& one) { return one.first; })
         ->second;
@@ -65,6 +64,12 @@ bool reorders(const Recording& recording, Assumptions assumed) {
   return assumed.has(Assumption::time_order) && !recording.positions_by_time.empty();
 }
 
+// Requires that the events are in the order of their times.
+bool merges_ties(const Recording& recording, Assumptions assumed) {
+  return assumed.has(Assumption::concurrent_ties) && recording.positions_by_time.empty() &&
+         !recording.positions_of_ties.empty();
+}
+
 }  // namespace
 
 Assumptions open_assumptions(const Recording& recording) {
@@ -74,14 +79,15 @@ Assumptions open_assumptions(const Recording& recording) {
 }
 
 bool changes_history(const Recording& recording, Assumptions assumed) {
-  return reorders(recording, assumed) || std::ranges::any_of(recording.affected_by, [&](Assumptions its) {
-           return !(its & assumed).empty();
-         });
+  return reorders(recording, assumed) || merges_ties(recording, assumed) ||
+         std::ranges::any_of(recording.affected_by,
+                             [&](Assumptions its) { return !(its & assumed).empty(); });
 }
 
 void assume(Recording& recording, Assumptions assumed) {
   if (!changes_history(recording, assumed)) return;
-  if (reorders(recording, assumed)) order_by_time(recording);
+  if (reorders(recording, assumed)) move_events(recording, std::exchange(recording.positions_by_time, {}));
+  if (merges_ties(recording, assumed)) move_events(recording, std::exchange(recording.positions_of_ties, {}));
   History kept;
   kept.reserve(recording.history.size());
   for (std::size_t i = 0; i < recording.history.size(); ++i) {

@@ -43,6 +43,8 @@ struct Recording {
   std::optional<Model> other_model = {};
   // The position of each event in the order of the times, if that contradicts the lines. It is sorted.
   std::vector<std::pair<std::int64_t, std::int64_t>> positions_by_time = {};
+  // Maps those positions to one for each time, if that can make a difference. It is sorted.
+  std::vector<std::pair<std::int64_t, std::int64_t>> positions_of_ties = {};
 };
 
 // What the user knows about a file.

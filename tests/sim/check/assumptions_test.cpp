@@ -9,6 +9,7 @@ namespace {
 
 using testing::AllOf;
 using testing::HasSubstr;
+using testing::Not;
 using testing::StartsWith;
 
 std::string event(int process, const std::string& type, const std::string& f,
@@ -136,11 +137,40 @@ TEST(OpenAssumptions, CoverACounterThatMayBeASet) {
   EXPECT_THAT(verdict(call(1, "add", "0") + reading("nil") + reading("0")), StartsWith("pass"));
 }
 
-TEST(OpenAssumptions, CoverTimesThatContradictTheLines) {
-  const auto at = [](std::string text, const std::string& start, const std::string& end) {
-    text.insert(text.rfind('{') + 1, ":time " + end + " ");
-    return text.insert(1, ":time " + start + " ");
+std::string at(std::string text, const std::string& start, const std::string& end) {
+  text.insert(text.rfind('{') + 1, ":time " + end + " ");
+  return text.insert(1, ":time " + start + " ");
+}
+
+TEST(OpenAssumptions, KeepTheOrderOfAProcessAmongEqualTimes) {
+  const auto stale_read = [](const std::string& other, const std::string& written, const std::string& read) {
+    return verdict(at(call(2, "read", "nil", "2"), other, "31") + at(call(1, "write", "1"), "10", "11") +
+                       at(call(1, "write", "2"), written, "13") + at(call(1, "read", "nil", "1"), read, "15"),
+                   {"time-order"});
   };
+  EXPECT_THAT(stale_read("30", "12", "14"), StartsWith("violation"));
+  EXPECT_THAT(stale_read("30", "13", "13"), Not(StartsWith("pass")));
+  EXPECT_THAT(stale_read("13", "12", "13"), AllOf(StartsWith("undecided"), HasSubstr("finer times")));
+  EXPECT_THAT(stale_read("30", "12", "5"), Not(StartsWith("pass")));
+  EXPECT_THAT(verdict(at(reading("2"), "1", "9") + at(call(1, "write", "1"), "1", "1") +
+                          at(call(1, "write", "2"), "1", "1"),
+                      {"time-order"}),
+              StartsWith("pass"));
+}
+
+TEST(LockCalls, DoNotTakeTheirOwnerFromAFailure) {
+  const auto text = call(1, "acquire", "{:owner :a}") + event(2, "invoke", "acquire", "{:owner :b}") +
+                    event(2, "fail", "acquire", "{:owner :a}") + call(2, "release") +
+                    call(3, "acquire", "{:owner :c}");
+  EXPECT_THAT(verdict(text, {}, Model::owner_mutex), StartsWith("violation"));
+}
+
+TEST(LockCalls, DoNotTakeAResultOfZeroForAGrant) {
+  EXPECT_THAT(verdict(call(1, "acquire", "nil", "1") + call(2, "acquire", "nil", "0")),
+              StartsWith("undecided"));
+}
+
+TEST(OpenAssumptions, CoverTimesThatContradictTheLines) {
   const auto old_read = at(reading("1"), "5.5", "6"), first = at(call(1, "write", "1"), "1", "2");
   expect_decided_by(first + old_read + at(call(2, "write", "2"), "3", "5.25"), "line-order", "time-order");
   expect_decided_by(first + at(call(2, "write", "2"), "7", "8") + old_read, "time-order", "line-order");

@@ -77,7 +77,7 @@ base::Status Calls::add(Event&& event) {
   auto& now = recording.last_position;
   now = std::max(now + 1, static_cast<std::int64_t>(event.line));
   if (is_of_nemesis(event)) {
-    add_time(event, other);
+    add_time(event, other, std::nullopt);
     add_fault(event.f.name());
     ++recording.ignored[{"event of the nemesis", "events of the nemesis"}];
     return base::Done{};
@@ -97,7 +97,7 @@ base::Status Calls::add(Event&& event) {
                                          : ", which has no pending operation; expected :invoke first")};
   }
   const bool is_success = type == "ok";
-  add_time(event, type == "invoke" ? invocation : is_success ? completion : other);
+  add_time(event, type == "invoke" ? invocation : is_success ? completion : other, *process);
   if (type == "invoke") {
     pending_[*process] = calls.size();
     calls.push_back({.process = *process,
@@ -113,9 +113,9 @@ base::Status Calls::add(Event&& event) {
   return complete(call, event, event.f.is_nil() && !is_success ? call.function : function.value());
 }
 
-void Calls::add_time(const Event& event, EventTimes::Role role) {
+void Calls::add_time(const Event& event, EventTimes::Role role, std::optional<std::uint64_t> process) {
   const auto time = parse_event_time(event.time);
-  times.add(recording.last_position, event.line, role, time);
+  times.add(recording.last_position, event.line, role, process, time);
   if (time && whole_number(event.time.atom))
     recording.clock.emplace_back(recording.last_position, time->whole);
   if (time || event.time.is_nil()) return;

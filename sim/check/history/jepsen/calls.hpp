@@ -55,7 +55,7 @@ class Calls {
   bool is_of_porcupine = false;
 
  private:
-  void add_time(const Event& event, EventTimes::Role role);
+  void add_time(const Event& event, EventTimes::Role role, std::optional<std::uint64_t> process);
   base::Status complete(Call& call, Event& event, Function function) const;
   void add_fault(std::string_view name);
 

@@ -62,8 +62,16 @@ std::optional<EventTime> parse_event_time(const Edn& time) {
   return EventTime{*whole, text.starts_with('-') ? -*fraction : *fraction};
 }
 
-void EventTimes::add(std::int64_t position, std::size_t line, Role role, std::optional<EventTime> time) {
-  events_.emplace_back(time || events_.empty() ? time : events_.back().first, position);
+void EventTimes::add(std::int64_t position, std::size_t line, Role role, std::optional<std::uint64_t> process,
+                     std::optional<EventTime> time) {
+  Event event{time || events_.empty() ? time : events_.back().time, 0, position};
+  if (process && event.time) {
+    Event& last = last_of_process_[*process];
+    event.turn = event.time <= last.time ? last.turn + 1 : role == Role::invocation ? 0 : 1;
+    event.time = std::max(event.time, last.time);
+    last = event;
+  }
+  events_.push_back(event);
   if (!time || role == Role::other) return;
   auto& own = role == Role::invocation ? last_invocation_ : last_completion_;
   const auto& opposite = role == Role::invocation ? last_completion_ : last_invocation_;
@@ -71,15 +79,29 @@ void EventTimes::add(std::int64_t position, std::size_t line, Role role, std::op
   own = std::max(own, time);
 }
 
-std::vector<std::pair<std::int64_t, std::int64_t>> EventTimes::positions_by_time() const {
+std::vector<EventTimes::Event> EventTimes::sorted_events() const {
   auto sorted = events_;
   std::ranges::sort(sorted);
-  std::vector<std::pair<std::int64_t, std::int64_t>> positions;
-  for (std::size_t i = 0; i < sorted.size(); ++i) {
-    const bool is_tie = i > 0 && sorted[i].first && sorted[i].first == sorted[i - 1].first;
-    positions.emplace_back(sorted[i].second, is_tie ? positions.back().second : events_[i].second);
-  }
+  return sorted;
+}
+
+EventTimes::Positions EventTimes::positions_by_time() const {
+  const auto sorted = sorted_events();
+  Positions positions;
+  for (std::size_t i = 0; i < sorted.size(); ++i)
+    positions.emplace_back(sorted[i].position, events_[i].position);
   std::ranges::sort(positions);
+  return positions;
+}
+
+EventTimes::Positions EventTimes::positions_of_ties() const {
+  if (std::ranges::all_of(events_, [](const Event& event) { return event.turn <= 1; })) return {};
+  const auto sorted = sorted_events();
+  Positions positions;
+  for (std::size_t i = 0; i < sorted.size(); ++i) {
+    const bool is_tie = i > 0 && sorted[i].time && sorted[i].time == sorted[i - 1].time;
+    positions.emplace_back(events_[i].position, is_tie ? positions.back().second : events_[i].position);
+  }
   return positions;
 }
 

@@ -3,6 +3,7 @@
 
 #include <compare>
 #include <cstdint>
+#include <map>
 #include <optional>
 #include <utility>
 #include <vector>
@@ -25,15 +26,32 @@ class EventTimes {
  public:
   enum class Role : std::uint8_t { invocation, completion, other };
 
-  // An event without a time gets that of the previous one.
-  void add(std::int64_t position, std::size_t line, Role role, std::optional<EventTime> time);
+  using Positions = std::vector<std::pair<std::int64_t, std::int64_t>>;
+
+  // An event without a time gets that of the previous one. The events of one process keep their order.
+  void add(std::int64_t position, std::size_t line, Role role, std::optional<std::uint64_t> process,
+           std::optional<EventTime> time);
   // Returns the first line at which the times and the lines disagree on whether a call preceded another.
   std::optional<std::size_t> first_contradiction() const { return first_contradiction_; }
-  // Pairs each position with its replacement in the order of the times. Equal times get one position.
-  std::vector<std::pair<std::int64_t, std::int64_t>> positions_by_time() const;
+  // Pairs each position with its replacement in the order of the times. Among equal times, each process
+  // begins and ends its first call before any begins its second.
+  Positions positions_by_time() const;
+  // Pairs each of those replacements with one position for all that have its time. It is empty if no process
+  // begins a call at the time at which its previous one has ended.
+  Positions positions_of_ties() const;
 
  private:
-  std::vector<std::pair<std::optional<EventTime>, std::int64_t>> events_;
+  struct Event {
+    std::optional<EventTime> time;
+    std::uint64_t turn = 0;  // among the events of its process at this time; even for an invocation
+    std::int64_t position = 0;
+    auto operator<=>(const Event&) const = default;
+  };
+
+  std::vector<Event> sorted_events() const;
+
+  std::vector<Event> events_;
+  std::map<std::uint64_t, Event> last_of_process_;
   std::optional<EventTime> last_invocation_;
   std::optional<EventTime> last_completion_;
   std::optional<std::size_t> first_contradiction_;

@@ -105,6 +105,8 @@ class Translator {
     if (const auto line = times.first_contradiction()) {
       recording_.open.emplace(Assumption::time_order, *line);
       recording_.positions_by_time = times.positions_by_time();
+      recording_.positions_of_ties = times.positions_of_ties();
+      if (!recording_.positions_of_ties.empty()) recording_.open.emplace(Assumption::concurrent_ties, 0);
     }
     if (first_without_owner_ && names_owners_) name_missing_owners();
     if (!conventions_.other_model) return;
@@ -228,7 +230,8 @@ class Translator {
   // A call that names no owner has the one that its process named last.
   Value owner_of_call() {
     Value& owner = owners_[call_->process];
-    for (const Edn* value : {argument_, result_}) {
+    // The result of a failed call may name the holder.
+    for (const Edn* value : {argument_, has_succeeded(*call_) ? result_ : argument_}) {
       if (const Edn* named = owner_in(*value)) owner = value_of(*named);
     }
     names_owners_ |= owner.has_value();
@@ -252,7 +255,7 @@ class Translator {
 
   // A map may also report a failure, as in {:owner "a" :acquired false}.
   bool describes_hold(const Edn* token) const {
-    if (result_->is_atom()) return token && (checks_tokens_ || whole_number(token->atom) > 0);
+    if (result_->is_atom()) return token && (is_fenced(model_) || whole_number(token->atom) > 0);
     return (token_in(*result_) || owner_in(*result_)) && !has_unknown_field(*result_, *argument_);
   }
 

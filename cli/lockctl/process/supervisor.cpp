@@ -46,7 +46,11 @@ class GuardedCommand : public holder::Command {
     send(guard::Start{environment_});
     listen();
   }
-  void set_kill_times(const holder::KillTimes& times) override { send(guard::Deadline{times}); }
+  void set_kill_times(const holder::KillTimes& times) override {
+    // The sender of a signal may have been reaped when the signal arrives.
+    if (pid_ != 0) last_seen_ = cli::descendants_of(guard_.watchdog());
+    send(guard::Deadline{times});
+  }
   void kill_now() override { send(guard::KillNow{}); }
 
   // A stopped guard does not read. Its messages are queued here, so that lease renewal continues.
@@ -107,10 +111,11 @@ class GuardedCommand : public holder::Command {
   // The callback gets each offered signal that the command has not ignored.
   void set_on_accepted(Signals::OnSignal on_accepted) { on_accepted_ = std::move(on_accepted); }
   // Returns true if the command or one of its processes has sent the signal. Of those that have been reaped,
-  // only the command is known.
+  // only the command and those of the last renewal are known.
   bool has_sent(const Signal& signal) const {
     if (signal.sender <= 0) return false;
     if (std::ranges::count(lineage_of(signal.sender), guard_.watchdog(), &cli::Process::pid) > 0) return true;
+    if (std::ranges::count(last_seen_, signal.sender, &cli::Process::pid) > 0) return true;
     return signal.sender == (command_ != 0 ? command_ : guard::peek_started(guard_.channel()));
   }
   bool is_lingering() const { return is_lingering_; }
@@ -138,6 +143,7 @@ class GuardedCommand : public holder::Command {
   std::function<void()> on_report_;
   Signals::OnSignal on_accepted_;
   std::set<int> offered_;
+  std::vector<cli::Process> last_seen_;
   std::deque<std::string> unsent_;
   pid_t pid_ = 0;
   pid_t command_ = 0;  // Unlike `pid_`, it remains after the exit.
@@ -145,7 +151,7 @@ class GuardedCommand : public holder::Command {
   base::Lifeline lifeline_;
 };
 
-// A command that ends its helpers with `kill 0` was not told to stop, so its success counts, as after SIGHUP.
+// A command that ends its helpers with `kill 0` was not told to stop, so its exit code is its result.
 class SignalMeanings {
  public:
   explicit SignalMeanings(const GuardedCommand& command) : command_(command) {}
@@ -154,7 +160,7 @@ class SignalMeanings {
     if (signal.event() != holder::Event::stop_signal) return signal.event();
     if (!command_.has_sent(signal)) return note(signal);
     if (!is_told_to_stop_) forget_stop_signal();
-    return holder::Event::hangup_signal;
+    return holder::Event::user_signal;
   }
   // The signal has come from outside.
   holder::Event note(const Signal& signal) {

@@ -185,8 +185,10 @@ WatchedScript::State WatchedScript::judge_exit() {
   if (!status) status = status_of_reaped(descriptor_);
   has_failed_ = status.value_or(0) != 0;
   const auto code = status ? std::optional(WEXITSTATUS(*status)) : std::nullopt;
-  if (status && (WIFSIGNALED(*status) || (code > cli::kSignalBase && code < cli::kSignalBase + NSIG)))
-    return State::killed;
+  // SIGPIPE is an ordinary failure of a pipeline under `pipefail`.
+  const bool reports_signal =
+      code > cli::kSignalBase && code < cli::kSignalBase + NSIG && code != cli::kSignalBase + SIGPIPE;
+  if (status && (WIFSIGNALED(*status) || reports_signal)) return State::killed;
   // A script may survive a signal to its group, and what it starts afterwards proves nothing.
   const auto was_left = [&](const cli::Process& process) {
     return (signaled_at_ && process.started <= *signaled_at_) || foreground_.was_left_running(process, code);

@@ -410,6 +410,15 @@ TEST_F(HolderContract, ADetachedServiceDoesNotKeepTheLockOfAFailedScriptWithATra
   }
 }
 
+TEST_F(HolderContract, ABrokenPipeIsAnOrdinaryFailureOfAScript) {
+  create("sh",
+         "set -eo pipefail; t=$($L acquire --while-pid $$ $N); sleep 60 >$F.log 2>&1 & echo $! >$F.work; "
+         "yes | head -1 >/dev/null");
+  EXPECT_EQ(start("exec env --default-signal=PIPE bash $F.sh").wait().code, 141);
+  EXPECT_TRUE(becomes_free());
+  ::kill(written_pid("work"), SIGKILL);
+}
+
 TEST_F(HolderContract, ATrapThatExitsWithZeroKeepsTheLockForACapturedCommand) {
   if (!world::installed_or_skip("zsh")) return;
   create("sh", "trap 'exit 0' TERM; t=$($L acquire --while-pid $$ -t 1s $N); output=$(" + work_ + "); true");

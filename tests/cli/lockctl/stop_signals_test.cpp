@@ -109,6 +109,27 @@ TEST_F(StopSignals, ThatTheJobSendsToItsOwnGroupLeaveItsResult) {
   EXPECT_EQ(start("$L -q once $N -- echo again").wait().out, "first\n");
 }
 
+TEST_F(StopSignals, ThatTheJobSendsToItsOwnGroupLeaveItsFailure) {
+  create("sh", "sleep 60 & trap '' TERM; kill 0; exit 3");
+  EXPECT_EQ(start("setsid -w $L -q once $N -- sh $F.sh").wait().code, 3);
+  EXPECT_EQ(start("$L -q once $N -- true").wait().code, 3);
+}
+
+TEST_F(StopSignals, ThatAReapedSubscriptHasSentDoNotEndElect) {
+  create("daemon", "trap 'kill 0' EXIT; echo $$ >$F.pid; sleep 100 & wait");
+  create("sh", "trap : TERM; echo $LOCKD_TOKEN >$F.token; bash $F.daemon; exit $?");
+  auto elect = start("exec setsid nice $L -q elect -t 1s $N -- bash $F.sh 2>$F.log");
+  for (int round = 0; round < 8; ++round) {
+    written_pid("pid");
+    create("pid", "");
+    const auto token = world::lines_of(file_ + ".token").at(0);
+    ASSERT_EQ(world::ctl({"break", name_, "--token", token, "--reason", "test"}).code, 0);
+  }
+  written_pid("pid");
+  elect.signal(SIGTERM);
+  elect.wait();
+}
+
 TEST_F(StopSignals, ThatTheJobSendsToItsOwnGroupDoNotEndCatchingUp) {
   const std::string once = "setsid -w $L -q once --every 1s --catch-up $N -- ";
   ASSERT_EQ(start(once + "true").wait().code, 0);

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <cstdlib>
 #include <utility>
+#include <vector>
 
 #include "core/state/types/hasher.hpp"
 #include "core/state/types/job_periods.hpp"
@@ -36,16 +37,21 @@ bool is_unknown(const JobPeriods& periods, std::int64_t begins) {
   return find_period(periods, begins) == nullptr && !is_forgotten(periods, begins);
 }
 
-// A description begins with the machine's name and a colon. Returns the offset of the machine's previous
-// call, if it was a witness.
-std::optional<std::int64_t> add_witness(JobClock& clock, std::string_view who, std::int64_t offset) {
+// A description begins with the machine's name and a colon.
+std::uint64_t machine_of(std::string_view who) {
   Hasher machine(base::kLevelFourth);
   machine(who.substr(0, who.find(':')));
-  const auto known = std::ranges::find(clock.witnesses, machine.value(), &JobClock::Witness::machine);
+  return machine.value();
+}
+
+// Returns the offset of the machine's previous call, if it was a witness.
+std::optional<std::int64_t> add_witness(JobClock& clock, std::string_view who, std::int64_t offset) {
+  const auto machine = machine_of(who);
+  const auto known = std::ranges::find(clock.witnesses, machine, &JobClock::Witness::machine);
   const auto previous = known != clock.witnesses.end() ? std::optional(known->offset) : std::nullopt;
   if (previous) clock.witnesses.erase(known);
   if (clock.witnesses.size() >= kClockWitnessesMax) clock.witnesses.erase(clock.witnesses.begin());
-  clock.witnesses.push_back({machine.value(), offset});
+  clock.witnesses.push_back({machine, offset});
   return previous;
 }
 
@@ -66,13 +72,40 @@ struct CallerClock {
   LogTime stamp;
 };
 
+// Returns whether the period's last run began early by the caller's clock. The lead of a machine that has not
+// called since an outage is underestimated, so a period is not repeated in doubt. But if a machine was ahead,
+// and is behind a clock that `has_jumped`, that jump was an outage.
+bool has_run_early(const Job& job, const PeriodEntry& entry, const CallerClock& caller, bool has_jumped) {
+  const auto run =
+      std::ranges::find(job.runs.rbegin(), job.runs.rend(), entry.begins, &JobRun::period_begins);
+  if (run == job.runs.rend()) return false;
+  const auto& witnesses = job.clock->witnesses;
+  const auto runner = std::ranges::find(witnesses, machine_of(run->who), &JobClock::Witness::machine);
+  if (runner == witnesses.end()) return false;
+  const auto lead = limited_time(limited_time(runner->offset) - caller.offset);
+  const auto began = limited_time(limited_time(run->started) - lead);
+  const auto tolerance = tolerance_of(caller.period);
+  return limited_time(entry.begins) - began > tolerance || (has_jumped && lead < -tolerance / 3);
+}
+
+// After an outage the right clocks seem to have jumped ahead, which does not excuse the runs of a fast one.
+void reassess(Job& job, const CallerClock& caller, bool has_jumped = false) {
+  std::vector<std::size_t> still_early;
+  auto& entries = job.periods->entries;
+  for (std::size_t i = 0; i < entries.size(); ++i) {
+    if (entries[i].is_early && has_run_early(job, entries[i], caller, has_jumped)) still_early.push_back(i);
+  }
+  reassess_periods(*job.periods, caller.period, caller.latest);
+  for (const auto i : still_early) entries[i].is_early = true;
+}
+
 // A result counts as early only against a clock that is behind the one that recorded it. Otherwise the same
 // clock has returned, and only the log clock has lost time.
 void trust(Job& job, const CallerClock& caller) {
   JobClock& clock = *job.clock;
   JobPeriods& periods = *job.periods;
   if (clock.ahead && caller.offset >= limited_time(*clock.ahead) - kClockToleranceMinMs)
-    reassess_periods(periods, caller.period, caller.latest);
+    reassess(job, caller);
   clock.ahead.reset();
   clock.period = caller.period;
   clock.heard = caller.stamp;
@@ -114,7 +147,8 @@ void replace(Job& job, const CallerClock& caller, bool is_former) {
 void advance(Job& job, const CallerClock& caller) {
   JobClock& clock = *job.clock;
   clock.former = std::exchange(clock.offset, caller.offset);
-  reassess_periods(*job.periods, caller.period, caller.latest);
+  reassess(job, caller, true);
+  clock.ahead.reset();
   confirm(job, caller);
 }
 
@@ -153,7 +187,7 @@ void observe_clock(Job& job, const ClockReading& reading) {
     if (is_ahead) clock.ahead = std::min(offset, clock.ahead.value_or(offset));
     return;
   }
-  reassess_periods(*job.periods, period, caller.latest);
+  reassess(job, caller);
   if (clock.rival && *clock.rival <= period.begins && !is_ahead)
     job.periods->since = std::min(job.periods->since, *clock.rival);
   replace(job, caller, is_former);

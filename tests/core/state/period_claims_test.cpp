@@ -208,6 +208,19 @@ TEST_F(Claims, RepeatNothingIfOneOfTwoMachinesLosesTheTimeOfAnOutage) {
   }
 }
 
+// The outage lasts two days, for which the log clock stands still.
+TEST_F(Claims, RunAgainWhatAFastMachineHasRunBeforeAnOutage) {
+  for (std::int64_t today = 201; today <= 203; ++today, world.pass(Millis(today <= 203 ? kDay : 0))) {
+    for (const char* machine : {"web1", "web2"}) run_all(call(today), machine);
+  }
+  EXPECT_THAT(run_all(catch_up(208), "fast"), ElementsAre(204, 205, 206, 207, 208));
+  world.pass(Millis(kDay));
+  Days days;
+  for (const char* machine : {"web1", "web2"})
+    std::ranges::copy(run_all(call(206), machine), std::back_inserter(days));
+  EXPECT_THAT(days, ElementsAre(206));
+}
+
 // The period that has begun by then keeps its result, as at every change of the job's clock.
 TEST_F(Claims, RunAgainWhatOneOfTwoMachinesHasRunAheadOnceItIsCorrected) {
   run_daily(201, 203);

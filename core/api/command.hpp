@@ -38,7 +38,8 @@ struct OpenSession {
   Identity by = {};
   // A name that it is about to ask for: where a cluster has several groups, the session is that group's.
   std::string near = {};
-  // The client wants to release a hold, so it may use the sessions that are kept in reserve for that.
+  // The client wants to renew or release a lock, so it may use the sessions that are kept in reserve for
+  // that.
   bool is_for_release = false;
   // A random number by which a Sequenced can name the session before the reply has arrived. A repetition gets
   // the same session. The session does not get the nonce if an earlier one may have had it, which is so if
@@ -163,6 +164,14 @@ struct DetachedEntry {
   bool operator==(const DetachedEntry&) const = default;
   FIELDS(session, acquire);
 };
+// With this, a request does not mean a detached entry that was acquired before that of a session under which
+// the caller runs, because that session is nearer to the caller.
+struct EntryHints {
+  std::vector<DetachedEntry> foreign = {};         // These are meant only if no other entry can be.
+  static constexpr std::size_t kForeignMax = 256;  // Further ones are ignored.
+  bool operator==(const EntryHints&) const = default;
+  FIELDS(foreign);
+};
 // Gives back what the caller's session has of the hold with this token; else one detached entry of it that
 // asked for the name; else the entry of the nearest session that the caller runs under. The hold ends with
 // its last entry. Who means none of them is refused: somebody's running hold is ended by a Break. At the
@@ -173,10 +182,11 @@ struct Release {
   std::optional<DetachedEntry> entry = {};  // that very one; NotHeld where it was given back
   bool has_failed = false;                  // as that of a Leave
   bool reports_end = false;                 // See Released.
+  std::optional<EntryHints> hints = {};
   bool operator==(const Release&) const = default;
   using Replies = OneOf<struct Released, struct NotHeld>;
   static constexpr base::Tag kTag{2, "release"};
-  FIELDS(name, token, SINCE(2, entry), IGNORABLE_SINCE(4, has_failed, reports_end));
+  FIELDS(name, token, SINCE(2, entry), IGNORABLE_SINCE(4, has_failed, reports_end, hints));
 };
 // Gives back the one entry that this Acquire of the same session was granted; the hold ends with its last
 // entry. Answered Released or NotHeld.
@@ -195,10 +205,12 @@ struct Leave {
 struct Downgrade {
   std::string name;
   Token token;
+  std::optional<DetachedEntry> entry = {};  // as in a Release
+  std::optional<EntryHints> hints = {};
   bool operator==(const Downgrade&) const = default;
   using Replies = OneOf<struct Downgraded, struct NotHeld>;
   static constexpr base::Tag kTag{8, "downgrade"};
-  FIELDS(name, token);
+  FIELDS(name, token, IGNORABLE_SINCE(4, entry, hints));
 };
 // Ends somebody's hold, on the record. Nobody gets its names before its lease would have ended or its holder
 // has confirmed the end by a Release of the token; `now`: at once, while the holder may still act. Answered

@@ -37,7 +37,7 @@ struct PeriodClaim {
 // Why a caller ends its run without a result.
 enum class StopReason : std::uint8_t {
   not_started = 1,  // The command could not be started.
-  skipped = 2,      // The period ended while the caller waited.
+  skipped = 2,      // The caller has given up, or its period ended while it waited.
   overlong = 3,     // The run reached its maximum hold time.
 };
 constexpr StopReason max_value(StopReason) {

@@ -330,6 +330,12 @@ constexpr Sentence kWording[] = {
      "this account has used its share of the server's memory for requests; send fewer or smaller ones"},
     {Code::idempotency_key_reused,
      "this Idempotency-Key was used for a request with other names or data; use a new key"},
+    {Code::too_many_holders,
+     "too many holders of shared locks and semaphores: the limit is {}; retry later or raise it with "
+     "`lockctl limits waiters=N`"},
+    {Code::quota_holders,
+     "quota exceeded for {} (further holders of shared locks, like waiters: at most {}); retry later or see "
+     "`lockctl access quota`"},
 };
 
 constexpr bool is_indexed_by_code(std::span<const Sentence> sentences) {

@@ -242,4 +242,7 @@
   /* The ports. */                                                       \
   X(server_busy, unavailable)                                            \
   X(memory_share_used, capacity)                                         \
-  X(idempotency_key_reused, conflict)
+  X(idempotency_key_reused, conflict)                                    \
+  /* Shared locks and semaphores. */                                     \
+  X(too_many_holders, capacity)                                          \
+  X(quota_holders, quota)

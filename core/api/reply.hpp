@@ -84,11 +84,19 @@ struct Granted {
   bool is_provisional = false;            // The client must confirm the grant (Provisional).
   std::optional<PeriodSpan> period = {};  // of a Once with a claim: the period to run
   bool is_pool_name = false;              // The request named a pool as an ordinary lock.
+  // Of a Once: less than half of the lease is left, so the client renews before it starts the job. If the
+  // session expires first, the run has used no attempt.
+  bool is_late = false;
   bool operator==(const Granted&) const = default;
   static constexpr base::Tag kTag{5, "granted"};
   FIELDS(token, lease, waited, ends_by, entries, attempt, IGNORABLE_SINCE(2, names, slots),
-         IGNORABLE_SINCE(4, is_provisional, period, is_pool_name));
+         IGNORABLE_SINCE(4, is_provisional, period, is_pool_name, is_late));
 };
+// Returns the request that releases a grant under which no work has begun.
+inline Leave leave_unused(Sequence acquire, const std::string& name, const Granted& granted) {
+  return {acquire, name, false,
+          granted.attempt > 0 ? std::optional(RunStop{StopReason::skipped}) : std::nullopt};
+}
 // Not final: the request stands in the queue; an answer follows.
 struct Queued {
   std::string holder;  // who

@@ -122,10 +122,13 @@ struct Transaction {
   // After a conflict, the leader postpones other sessions' writes to `keys` for up to this long, or until the
   // next transaction of this session.
   Millis reserve_for{0};
+  // It probably renews or releases a lock. It may then use the sessions that are kept for releases, and a
+  // separate allowance of the quota `requests`.
+  bool is_urgent = false;
   bool operator==(const Transaction&) const = default;
   using Replies = OneOf<struct Committed, struct Conflict>;
   static constexpr base::Tag kTag{12, "transaction", base::kLevelSecond};
-  FIELDS(keys, ranges, writes, values, IGNORABLE_SINCE(3, reserve_for));
+  FIELDS(keys, ranges, writes, values, IGNORABLE_SINCE(3, reserve_for), IGNORABLE_SINCE(4, is_urgent));
 };
 // Checks the transaction's limits, except the configurable limit on a single value.
 Checked<> check(const Transaction& transaction);
@@ -154,10 +157,11 @@ struct GetKeys {
   bool without_values = false;
   // Further keys to read at the same moment. The reply says how many of them it covers.
   std::vector<std::string> also = {};
+  bool is_urgent = false;  // as that of the Transaction that may follow
   bool operator==(const GetKeys&) const = default;
   using Replies = OneOf<struct Keys>;
   static constexpr base::Tag kTag{11, "get_keys", base::kLevelSecond};
-  FIELDS(range, limit, without_values, IGNORABLE_SINCE(3, also));
+  FIELDS(range, limit, without_values, IGNORABLE_SINCE(3, also), IGNORABLE_SINCE(4, is_urgent));
 };
 struct KeyView {
   std::string key;

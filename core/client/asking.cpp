@@ -93,7 +93,9 @@ void Client::open_session(Turn& turn) {
   if (first == nullptr && !waiting_.empty())
     first = &base::get<lock::Operation>(calls_.at(waiting_.front()).question);
   if (first != nullptr) open.near = lock::name_in(*first);
-  open.is_for_release = base::get_if<lock::Release>(first) != nullptr;
+  const auto* transaction = base::get_if<lock::Transaction>(first);
+  open.is_for_release = base::get_if<lock::Release>(first) || base::get_if<lock::Renew>(first) ||
+                        (transaction && transaction->is_urgent);
   // A history can judge the request of a nested session only if it has that session's id.
   const bool is_suitable = first != nullptr && may_go_early(*first) && above == Ancestry{} && !closing();
   // A leader without a majority would append the request, and might commit it after the client has given up.

@@ -109,7 +109,8 @@ void Client::give_back(Turn& turn, lock::Sequence acquire, const lock::Granted& 
   undo.granted = Undone{granted.token, turn.now, granted.names, granted.entries};
   forget_requests(acquire);
   const auto& names = granted.names.empty() ? undo.names : granted.names;
-  undo_waiting_.push_back(Numbered{lock::Leave{acquire, names.front()}, std::nullopt, acquire});
+  undo_waiting_.push_back(
+      Numbered{lock::leave_unused(acquire, names.front(), granted), std::nullopt, acquire});
 }
 
 void Client::undo_settled(Turn& turn, lock::Sequence acquire, Outcome outcome) {

@@ -66,7 +66,9 @@ bool says_nothing_of_the_hold(const Recorded& recorded) {
   const auto* operation = base::get_if<lock::Operation>(&recorded.question);
   const auto* release = operation ? base::get_if<lock::Release>(operation) : nullptr;
   const auto* renew = operation ? base::get_if<lock::Renew>(operation) : nullptr;
-  const bool names_entry = (release && release->entry) || (renew && renew->entry);
+  const auto* downgrade = operation ? base::get_if<lock::Downgrade>(operation) : nullptr;
+  const bool names_entry =
+      (release && release->entry) || (renew && renew->entry) || (downgrade && downgrade->entry);
   return names_entry && base::holds_alternative<lock::NotHeld>(*recorded.reply);
 }
 

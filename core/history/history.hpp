@@ -27,8 +27,10 @@
 //   expire        token, [closed: true, with the session that its client closed]; never ends: from `start` on
 //                 the client's part of the hold may be over
 //   once          keep_ms, attempts, on_fail: next | replay, input, wait, [period, latest], [fresh_ms],
-//                 [max_hold_ms], [claim: current | catch_up | again, period_ends, [earliest]]; with a claim,
-//                 `period` is the one that was granted, and `revision` is 0 if the record is not involved
+//                 [max_hold_ms], [claim: current | catch_up | again, period_ends, [earliest], [called_at]];
+//                 with a claim, `period` is the one that was granted, and `revision` is 0 if the record is
+//                 not involved
+//                 [refund: if_left | possible]: when a run without a result may have used no attempt
 //                 -> run: true, token, attempt
 //                 -> run: false, [superseded: true], [deadlock: true]
 //                 -> outcome: done | failed | lost, code, value, attempt, revision, [cut: true]

@@ -113,6 +113,7 @@ void add_claim(JsonObject& args, const lock::Once& o, const std::optional<lock::
   args.number("period", period.begins).number("latest", o.period->latest).number("period_ends", period.ends);
   args.text("claim", claim.again ? "again" : claim.missed.empty() ? "current" : "catch_up");
   if (!claim.missed.empty() && !granted) args.number("earliest", claim.missed.front().begins);
+  if (o.called_at != 0) args.number("called_at", o.called_at);
 }
 
 Described asked(const lock::Once& o, const std::optional<lock::Reply>& reply) {
@@ -123,6 +124,9 @@ Described asked(const lock::Once& o, const std::optional<lock::Reply>& reply) {
   if (o.period && o.claim) add_claim(args, o, reply);
   if (o.period && !o.claim) args.number("period", o.period->begins).number("latest", o.period->latest);
   if (o.max_hold) args.number("max_hold_ms", count(*o.max_hold));
+  const auto* granted = reply ? base::get_if<lock::Granted>(&*reply) : nullptr;
+  if (granted || !reply || base::holds_alternative<lock::SessionExpired>(*reply))
+    args.text("refund", granted && !granted->is_late ? "if_left" : "possible");
   if (o.fresh > lock::Millis(0)) args.number("fresh_ms", count(o.fresh));
   return {o.name, "once", std::move(args)};
 }

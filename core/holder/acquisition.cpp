@@ -1,6 +1,7 @@
 #include "core/holder/acquisition.hpp"
 
 #include <algorithm>
+#include <limits>
 #include <utility>
 
 #include "core/api/refusal_class.hpp"
@@ -119,7 +120,8 @@ void Acquisition::on_finished(const client::Finished& finished) {
   // A request gets its sequence number when a server has opened the session.
   result_.reached = finished.sequence || has_reply(finished.outcome) || driver_.session();
   if (reply_as<lock::OnceEnded>(finished.outcome)) return finish(Verdict::job_ended);
-  if (interrupted_ && !acquire()) return finish(Verdict::interrupted);
+  if (interrupted_ && !acquire() && !reply_as<lock::Granted>(finished.outcome))
+    return finish(Verdict::interrupted);
   const bool may_have_expired = config_.wait && !result_.silent;
   if (!may_have_expired || result_.reached || !config_.tests_reachability)
     return conclude(classify(may_have_expired));
@@ -165,14 +167,27 @@ void Acquisition::conclude(Verdict verdict) {
                           Confirmation::Config{config_.timeout, is_detached()});
     return confirmation_->start([this](const Confirmed& confirmed) { on_confirmed(confirmed); });
   }
-  if (!interrupted_ && verdict == Verdict::session_lost && config_.outlasts_session)
-    return repeat_or_finish(verdict);
+  // A request for the newest place must not replace one that has arrived since.
+  const bool is_newest = acquire() && base::holds_alternative<lock::Newest>(acquire()->queueing);
+  if (!interrupted_ && !is_newest) {
+    if (verdict == Verdict::session_lost) return repeat_or_finish(verdict);
+    if (verdict == Verdict::deadlock && overtake_waiters()) return repeat_or_finish(verdict);
+  }
   if (!interrupted_) return finish(verdict);
   // A detached hold outlives the session, so an interrupt must not hide that one may exist.
   const auto report = [this](bool is_gone) {
     finish(is_detached() && !is_gone ? Verdict::outcome_unknown : Verdict::interrupted);
   };
   verdict == Verdict::granted ? discard(report) : report(verdict != Verdict::outcome_unknown);
+}
+
+// A cycle may lead through an earlier waiter that needs one of the caller's locks too. It does not exist at
+// the head of the queue. Returns false if the request cannot move there.
+bool Acquisition::overtake_waiters() {
+  const lock::Queueing first = lock::Priority{std::numeric_limits<std::int32_t>::max()};
+  const auto* deadlock = reply_as<lock::Deadlock>(result_.outcome);
+  if (!acquire() || !deadlock || deadlock->cycle.size() < 2) return false;
+  return std::exchange(base::get<lock::Acquire>(request_).queueing, first) != first;
 }
 
 void Acquisition::on_confirmed(const Confirmed& confirmed) {
@@ -210,7 +225,7 @@ void Acquisition::discard(std::function<void(bool is_gone)> done) {
   };
   leave_timer_ = loop_.make_timer();
   leave_timer_->start(kCleanupTimeout, [report] { report(false); });
-  driver_.begin(lock::Operation(grant.leave()), std::nullopt,
+  driver_.begin(lock::Operation(grant.leave_unused()), std::nullopt,
                 lifeline_.guard([report](const client::Finished& left) { report(has_reply(left.outcome)); }));
 }
 

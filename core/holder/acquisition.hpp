@@ -50,14 +50,13 @@ class Acquisition {
     client::Driver::OnProgress on_queued = {};
     // After a wait that no server has replied to, one more request tells `timed_out` from `not_reached`.
     bool tests_reachability = true;
-    // For a session that outlives its holds: if it has expired, the request is repeated in a new one.
-    bool outlasts_session = false;
   };
   using OnAcquired = std::function<void(const Acquired&)>;
 
   // `probes` drives the same client as `driver`. It sends the queries that only test for silence.
   Acquisition(client::Driver& driver, client::Driver& probes, client::EventLoop& loop, Config config);
 
+  // A request whose session expires is repeated in a new one.
   // Requires an Acquire or a Once. The session stays open, except after a detached grant, which its close
   // confirms. After Verdict::outcome_unknown the caller must leave the session to expire.
   void start(lock::Operation request, OnAcquired done);
@@ -71,6 +70,7 @@ class Acquisition {
   void send();
   bool waits() const;
   void give_up();
+  bool overtake_waiters();
   void on_finished(const client::Finished& finished);
   Verdict classify(bool wait_expired) const;
   void conclude(Verdict verdict);

@@ -20,6 +20,7 @@ struct Grant {
   // Returns the request with which the grant's own session releases it. The name routes it to the hold's
   // group.
   lock::Leave leave() const { return {entry.acquire, name}; }
+  lock::Leave leave_unused() const { return lock::leave_unused(entry.acquire, name, granted); }
 
   lock::DetachedEntry entry = {};  // the session and the request
   lock::Granted granted = {};

@@ -28,8 +28,7 @@ std::optional<SessionLocks::Id> SessionLocks::acquire(Request request) {
   const Acquisition::Config config{.name = request.name,
                                    .timeout = ttl_,
                                    .wait = wanted.wait ? request.wait : std::nullopt,
-                                   .tests_reachability = false,
-                                   .outlasts_session = true};
+                                   .tests_reachability = false};
   const Id id = ++last_id_;
   by_name_.emplace(request.name, id);
   auto& entry = *(entries_[id] = std::make_unique<Entry>());

@@ -41,7 +41,7 @@ json grant_of(const lock::Granted& granted, const std::vector<std::string>& name
 // The client disconnected before the response, so the lock is released before the session closes.
 void leave(const ExchangePtr& exchange, const holder::Grant& grant) {
   const bool is_in_session = exchange->client().session() == grant.entry.session;
-  exchange->undo(is_in_session ? lock::Operation(grant.leave())
+  exchange->undo(is_in_session ? lock::Operation(grant.leave_unused())
                                : lock::Release{grant.name, grant.granted.token, grant.entry},
                  kReplyTimeout, [exchange](const client::Finished&) { exchange->respond({}); });
 }

@@ -35,6 +35,13 @@ NameList charged_names(const lock::Query& query) {
   return names;
 }
 
+bool is_urgent(const lock::Request& request) {
+  const auto* read = base::get_if<lock::GetKeys>(base::get_if<lock::Query>(&request));
+  const auto* sequenced = base::get_if<lock::Sequenced>(base::get_if<lock::Command>(&request));
+  const auto* transaction = sequenced ? base::get_if<lock::Transaction>(&sequenced->operation) : nullptr;
+  return (read && read->is_urgent) || (transaction && transaction->is_urgent);
+}
+
 // A new key may be a Redis lock, and a counter may issue tokens.
 bool may_grant(const lock::Operation& operation, const lock::Machine& machine) {
   const auto* transaction = base::get_if<lock::Transaction>(&operation);
@@ -68,13 +75,14 @@ std::optional<lock::Reply> Admission::admit(const Slot& submitted) {
   std::erase_if(names, [&](const std::string& name) {
     return machine.access().refuse(submitted.by, lock::Right::see, name, context_.read_time()).has_value();
   });
-  auto busy = charge(names);
+  auto busy = charge(names, is_urgent(submitted.request));
   if (busy) ++context_.counters().rate_limited;
   return busy;
 }
 
 // Charges either all quotas that cover one of the names, or none of them.
-std::optional<lock::Busy> Admission::charge(const NameList& names) {
+std::optional<lock::Busy> Admission::charge(const NameList& names, bool is_urgent) {
+  auto& arrival_times = is_urgent ? urgent_arrival_times_ : arrival_times_;
   const auto now = context_.now();
   const auto& quotas = context_.machine().policy().state().quotas;
   std::vector<std::pair<const std::string*, Instant>> charges;
@@ -85,13 +93,13 @@ std::optional<lock::Busy> Admission::charge(const NameList& names) {
     if (*quota.requests == 0) return lock::Busy{std::chrono::milliseconds(1000), why};
     const auto interval =
         kBurst / static_cast<std::int64_t>(std::min<std::uint64_t>(*quota.requests, 1'000'000'000));
-    const auto last = arrival_times_.find(pattern);
-    const auto next = std::max(last == arrival_times_.end() ? now : last->second, now) + interval;
+    const auto last = arrival_times.find(pattern);
+    const auto next = std::max(last == arrival_times.end() ? now : last->second, now) + interval;
     if (next - now > kBurst) return lock::Busy{std::chrono::ceil<lock::Millis>(next - now - kBurst), why};
     charges.emplace_back(&pattern, next);
   }
-  for (const auto& [pattern, next] : charges) arrival_times_[*pattern] = next;
-  std::erase_if(arrival_times_, [&](const auto& each) { return !quotas.contains(each.first); });
+  for (const auto& [pattern, next] : charges) arrival_times[*pattern] = next;
+  std::erase_if(arrival_times, [&](const auto& each) { return !quotas.contains(each.first); });
   return std::nullopt;
 }
 

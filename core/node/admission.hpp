@@ -19,11 +19,12 @@ class Admission {
   std::optional<lock::Reply> admit(const Slot& submitted);
 
  private:
-  std::optional<lock::Busy> charge(const std::vector<std::string>& names);
+  std::optional<lock::Busy> charge(const std::vector<std::string>& names, bool is_urgent);
 
   Context& context_;
   // Each quota has the theoretical arrival time of the generic cell rate algorithm.
-  std::map<std::string, Instant> arrival_times_;
+  // Urgent requests have their own, so that clients that poll for a lock cannot starve its holder.
+  std::map<std::string, Instant> arrival_times_, urgent_arrival_times_;
 };
 
 }  // namespace node

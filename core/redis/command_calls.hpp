@@ -62,6 +62,8 @@ class CommandCalls : public std::enable_shared_from_this<CommandCalls> {
     kept_ = 0;
   }
   void on_hang_up();
+  // See lock::Transaction::is_urgent.
+  void set_urgent(bool is_urgent) { is_urgent_ = is_urgent; }
   // Stops all calls. No callback runs afterwards, and the driver may be destroyed.
   void abandon();
 
@@ -81,6 +83,7 @@ class CommandCalls : public std::enable_shared_from_this<CommandCalls> {
   std::size_t kept_ = 0;
   base::Instant start_;
   bool has_hung_up_ = false;
+  bool is_urgent_ = false;
   std::set<client::CallId> calls_;
   std::function<void()> expired_;
   std::unique_ptr<client::Timer> timer_;

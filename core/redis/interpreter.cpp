@@ -52,16 +52,22 @@ void Interpreter::set_others(lock::RedisPortState others) {
   others_bytes_ = others_ == lock::RedisPortState{} ? 0 : lock::memory_of(lock::Reply(others_));
 }
 
-// Lock libraries renew and release with short scripts that call PEXPIRE or DEL.
+// Lock libraries renew and release with short scripts that extend or remove something. The first call of such
+// a script is an EVALSHA with an unknown digest, and then a SCRIPT LOAD.
 bool Interpreter::is_renewal_or_release(const Arguments& args) const {
   constexpr std::size_t kShortScriptBytes = 2u << 10;
+  const auto extends_or_removes = [](const std::string& text) {
+    const auto upper = to_upper(text);
+    return std::ranges::any_of(std::array{"EXPIRE", "DEL", "UNLINK", "ZREM", "SREM", "LREM"},
+                               [&](const char* word) { return upper.find(word) != std::string::npos; });
+  };
   if (args.size() < 2) return false;
   const auto name = to_upper(args.front().substr(0, 16));
-  if (!is_script(name)) return name == "DEL" || name == "UNLINK" || name.find("EXPIRE") != std::string::npos;
-  const auto* source = name.starts_with("EVALSHA") ? scripts_.find(args[1]) : &args[1];
-  if (!source || source->size() > kShortScriptBytes) return false;
-  return std::ranges::any_of(std::array{"expire", "EXPIRE", "del", "DEL"},
-                             [&](const char* word) { return source->find(word) != std::string::npos; });
+  if (name != "SCRIPT" && !is_script(name)) return extends_or_removes(name);
+  const auto* source = name == "SCRIPT"              ? &args.back()
+                       : name.starts_with("EVALSHA") ? scripts_.find(args[1])
+                                                     : &args[1];
+  return !source || (source->size() <= kShortScriptBytes && extends_or_removes(*source));
 }
 
 bool Interpreter::knows(const std::string& name) {

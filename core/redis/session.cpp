@@ -196,6 +196,7 @@ std::shared_ptr<CommandCalls> Session::start_calls() {
         return !has_hung_up_;
       },
       [this](std::size_t bytes) { return reserve(bytes); });
+  calls_->set_urgent(is_urgent_);
   if (has_hung_up_) calls_->on_hang_up();
   return calls_;
 }
@@ -293,10 +294,23 @@ void Session::finish_command() {
   if (const auto done = std::exchange(done_, {})) done();
 }
 
+bool Session::is_renewal_or_release(const Arguments& args) const {
+  constexpr std::size_t kShortTransactionCommands = 16;
+  const auto is_urgent = [this](const Arguments& command) {
+    return interpreter_.is_renewal_or_release(command);
+  };
+  const bool is_exec =
+      multi_ && args.size() == 1 && args.front().size() == 4 && to_upper(args.front()) == "EXEC";
+  if (!is_exec) return is_urgent(args);
+  return multi_->commands().size() <= kShortTransactionCommands &&
+         std::ranges::any_of(multi_->commands(), is_urgent);
+}
+
 void Session::handle(Arguments args, std::function<void()> done) {
   done_ = std::move(done);
   if (args.empty()) return finish_command();
   command_bytes_ = memory_of_command(args);
+  is_urgent_ = is_renewal_or_release(args);
   const auto name = to_upper(args.front());
   ++context_.shared.counters.commands;
   if (name.starts_with("EVAL")) ++context_.shared.counters.scripts;

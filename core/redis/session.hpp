@@ -68,7 +68,7 @@ class Session : public std::enable_shared_from_this<Session> {
   // that MULTI has queued, watched keys, subscriptions, the Lua state, the client's name and its access key.
   std::size_t buffered() const;
   // A busy port serves these commands first.
-  bool is_renewal_or_release(const Arguments& args) const { return interpreter_.is_renewal_or_release(args); }
+  bool is_renewal_or_release(const Arguments& args) const;
   // Returns true while a command such as BLPOP waits, possibly forever.
   bool is_blocked() const { return blocked_ != nullptr; }
   // The client sends nothing more. From now on, a command that takes longer than kHangUpGrace is stopped.
@@ -148,6 +148,7 @@ class Session : public std::enable_shared_from_this<Session> {
   std::map<std::string, lock::KeyRead> watched_;  // by full key name
   std::optional<MultiQueue> multi_;
   bool last_lock_was_free_ = true;  // the next SET NX then assumes that its key is absent
+  bool is_urgent_ = false;          // The current command may renew or release a lock.
   bool has_hung_up_ = false;
   bool is_over_ = false;
 };

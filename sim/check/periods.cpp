@@ -36,6 +36,7 @@ struct JobCall {
   std::int64_t length() const { return difference(once->claim->period_ends, period()); }
   // Returns the earliest time that the caller's clock may have shown.
   std::int64_t wall_at_least() const {
+    if (once->claim && once->claim->called_at != 0) return once->claim->called_at;
     return difference(once->period->latest, period()) > kLatestLeadMaxMs && once->period->latest > period()
                ? once->period->latest - kLatestLeadMaxMs
                : period();
@@ -65,8 +66,9 @@ class PeriodCheck {
       if (once) shortest_keep_ms_ = std::min(shortest_keep_ms_, once->claim ? once->keep_ms : 0);
       const auto* finish = get_if<OnceFinish>(&operation->op);
       if (finish && !outcome<StaleToken>(*operation)) finishes.emplace(finish->token, operation);
-      if (holds_alternative<StatusClear>(operation->op)) clears_.push_back(operation);
-      is_also_a_lock_ |= holds_alternative<Acquire>(operation->op);
+      if (holds_alternative<StatusClear>(operation->op) && (!operation->ret || outcome<Cleared>(*operation)))
+        clears_.push_back(operation);
+      if (holds_alternative<Acquire>(operation->op)) acquisitions_.push_back(operation);
     }
     std::ranges::stable_sort(calls_, {}, [](const JobCall& call) { return call.operation->start; });
     for (auto& call : calls_) {
@@ -79,8 +81,6 @@ class PeriodCheck {
       }
       if (!call.once->claim || !call.run) continue;
       first_token_ = std::min(first_token_.value_or(call.run->token), call.run->token);
-      if (epoch_ms_ && is_on_time(call) && !call.is(ClaimKind::again))
-        first_period_ = std::min(first_period_, call.period());
       has_one_length_ = has_one_length_ && call.length() == length_.value_or(call.length());
       length_ = call.length();
     }
@@ -179,18 +179,38 @@ class PeriodCheck {
     return std::nullopt;
   }
 
-  // The model of a lock checks the results that come from the record. A rerun by lockctl 0.3.0 is a plain
-  // hold, and its exit code is not recorded.
+  // Returns the latest start of a run of the period whose result was stored before the call.
+  std::int64_t last_result_before(const JobCall& call) const {
+    auto last = std::numeric_limits<std::int64_t>::min();
+    for (const auto* run : finished_runs(call.period())) {
+      if (run->once->claim && run->length() == call.length() && run->has_stored_result() &&
+          *run->finish->end < call.operation->start)
+        last = std::max(last, run->operation->start);
+    }
+    return last;
+  }
+
+  // The model of a lock checks the results that come from the record.
   std::optional<NotLinearizable> find_unfounded_result(const JobCall& call) const {
     const auto& received = *outcome<JobOutcome>(*call.operation);
-    if (received.revision != 0 || received.state == "lost" || is_also_a_lock_) return std::nullopt;
+    if (received.revision != 0) return std::nullopt;
+    const auto replaced_until = last_result_before(call);
+    const auto may_count = [&](const Operation* source) {
+      return source->start <= *call.operation->end && source->end.value_or(kNever) >= replaced_until;
+    };
     const auto is_source = [&](const JobCall* run) {
       const auto& stored = get<OnceFinish>(run->finish->op);
       return stored.code == received.code && (received.value.empty() || received.value == stored.value) &&
-             run->finish->start <= *call.operation->end;
+             may_count(run->finish);
     };
-    if (received.state == (received.code == 0 ? "done" : "failed") &&
-        std::ranges::any_of(finished_runs(call.period()), is_source))
+    const auto may_be_lost = [&](const JobCall& run) {
+      return run.may_have_run(call.period()) && !run.has_stored_result() && may_count(run.operation);
+    };
+    // A rerun by lockctl 0.3.0 is a plain hold, and its exit code is not recorded.
+    if (std::ranges::any_of(acquisitions_, may_count)) return std::nullopt;
+    if (received.state == "lost" ? std::ranges::any_of(calls_, may_be_lost)
+                                 : received.state == (received.code == 0 ? "done" : "failed") &&
+                                       std::ranges::any_of(finished_runs(call.period()), is_source))
       return std::nullopt;
     return violation(
         {*call.operation}, call,
@@ -248,11 +268,28 @@ class PeriodCheck {
     return known + unknown >= by.once->attempts;
   }
 
+  // Returns the first period that a claim had run on time when the call began. Periods count from the job's
+  // first run, unless its clock was wrong by more than the tolerance.
+  std::int64_t first_period_before(const JobCall& call) const {
+    std::int64_t first = kNever;
+    for (const auto& other : calls_) {
+      if (other.run && other.once->claim && !other.is(ClaimKind::again) && is_on_time(other) &&
+          *other.operation->end <= call.operation->start)
+        first = std::min(first, other.period());
+    }
+    const auto opening = std::ranges::find_if(
+        calls_, [&](const JobCall& one) { return one.run && one.run->token == first_token_; });
+    const bool is_tolerated =
+        opening != calls_.end() && opening->period() - wall_of(opening->operation->start) <= kToleranceMinMs;
+    return is_tolerated ? std::max(first, opening->period()) : first;
+  }
+
   // The history has only the periods that somebody has requested, so the others follow from a fixed length.
   std::optional<NotLinearizable> find_lost_period(const JobCall& call) const {
     if (!has_one_length_ || call.length() != length_ || call.length() <= 0) return std::nullopt;
     // The window ends at the caller's current period, which is at most `latest`.
-    const auto from = std::max(first_period_, call.once->period->latest - kWindow * call.length());
+    const auto from =
+        std::max(first_period_before(call), call.once->period->latest - kWindow * call.length());
     for (auto begins = call.period() - call.length(); begins >= from; begins -= call.length()) {
       if (may_have_result(begins, call)) continue;
       return violation({*call.operation}, call,
@@ -268,10 +305,9 @@ class PeriodCheck {
   std::vector<const JobCall*> finished_without_claim_;
   std::map<std::int64_t, const JobCall*> first_outcomes_;  // of claims, by period
   std::vector<const Operation*> clears_;
-  bool is_also_a_lock_ = false;
+  std::vector<const Operation*> acquisitions_;
   std::uint64_t shortest_keep_ms_ = std::numeric_limits<std::uint64_t>::max();  // 0 if a caller has no claim
   std::optional<Token> first_token_;                                            // of a claim
-  std::int64_t first_period_ = kNever;  // that a claim has run on time
   std::optional<std::int64_t> length_;
   bool has_one_length_ = true;
 };

@@ -39,6 +39,14 @@ bool had_result(const Transition& step, const std::string& name, std::int64_t pe
   });
 }
 
+// A client renews before it starts a job if less than half of its lease is left.
+bool has_expired_unstarted(const lock::HoldEnded& end, const Transition& step) {
+  const auto hold = step.before.holds().find(end.token);
+  const auto* session = step.before.state().sessions.find(end.session);
+  return end.reason == lock::EndReason::session_expired && step.after.level() >= base::kLevelFourth &&
+         hold != step.before.holds().end() && session && session->end < hold->second.since + session->ttl / 2;
+}
+
 }  // namespace
 
 JobModel::Job JobModel::summarize(const lock::Job& job) {
@@ -48,6 +56,7 @@ JobModel::Job JobModel::summarize(const lock::Job& job) {
   Job summary{job.period.begins};
   for (const auto& run : job.runs) summary.runs.push_back(of_run(run));
   if (job.result) summary.result = of_run(*job.result);
+  summary.pause = job.pause;
   return summary;
 }
 
@@ -92,6 +101,23 @@ JobModel::Wrong JobModel::follow_request(const Transition& step, Reached& reache
   return std::nullopt;
 }
 
+// Only calls that are answered at once are judged, because the time of a waiter is not its `called_at`.
+JobModel::Wrong JobModel::follow_pause(const Transition& step) {
+  if (const auto* request = step.executed<lock::PauseJob>(); request && step.reply<lock::Updated>()) {
+    if (Job* job = jobs_.find(request->name)) job->pause = request->pause;
+  }
+  const auto* call = step.executed<lock::Once>();
+  const Job* job = call && call->period && call->called_at != 0 ? jobs_.find(call->name) : nullptr;
+  if (!job) return std::nullopt;
+  const bool must_skip = job->pause && call->called_at < job->pause->until.value_or(call->called_at + 1) &&
+                         !(call->claim && call->claim->again);
+  if (must_skip && step.reply<lock::Granted>()) return "the paused job " + call->name + " has run";
+  const auto* refused = step.reply<lock::Refused>();
+  if (!must_skip && refused && refused->code == lock::Code::job_paused)
+    return "a call of " + call->name + " was skipped outside a pause";
+  return std::nullopt;
+}
+
 JobModel::Wrong JobModel::follow_start(const lock::LockGranted& grant, const Transition& step,
                                        Reached& reached) {
   // A caller without a claim may run for the period of another, so the period is that of the record.
@@ -125,7 +151,7 @@ void JobModel::follow_end(const lock::HoldEnded& end, const Transition& step, Re
   const bool has_left = end.reason == lock::EndReason::released && step.after.level() >= base::kLevelFourth;
   const auto* leave = has_left ? step.executed<lock::Leave>() : nullptr;
   const auto* stop = leave && leave->stop ? &*leave->stop : nullptr;
-  if (stop && stop->reason == lock::StopReason::skipped) {
+  if ((stop && stop->reason == lock::StopReason::skipped) || has_expired_unstarted(end, step)) {
     if (job->result && job->runs.back().period == job->period) job->period = job->result->period;
     return job->runs.pop_back();
   }
@@ -141,6 +167,8 @@ void JobModel::follow_end(const lock::HoldEnded& end, const Transition& step, Re
 std::optional<std::string> JobModel::follow(const Transition& step, Reached& reached) {
   if (step.after.level() < base::kLevelThird) return std::nullopt;
   if (auto wrong = follow_request(step, reached)) return wrong;
+  if (auto wrong = follow_pause(step)) return wrong;
+  if (auto wrong = rules_.follow(step)) return wrong;
   // A run that ends in the step that starts it, when several sessions expire, leaves no record of its period.
   std::set<std::string> unknown;
   for (const auto& event : step.applied.events) {
@@ -161,6 +189,7 @@ std::optional<std::string> JobModel::follow(const Transition& step, Reached& rea
     const Job actual = summarize(job);
     if (actual.runs != expected.runs) return "has a history that differs from its runs";
     if (actual.period != expected.period) return "has another period than its newest scheduled run";
+    if (actual.pause.has_value() != expected.pause.has_value()) return "has another pause than was requested";
     return actual.result == expected.result ? nullptr : "has another result than its newest period";
   };
   const auto wrong = jobs_.compare(step.after, step.after.jobs(), differs, reached["jobs_moved"]);

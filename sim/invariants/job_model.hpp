@@ -3,6 +3,7 @@
 
 #include <vector>
 
+#include "sim/invariants/job_rules.hpp"
 #include "sim/invariants/moving_rows.hpp"
 
 namespace check {
@@ -28,16 +29,19 @@ class JobModel {
     std::int64_t period = 0;
     std::vector<Run> runs = {};
     std::optional<Run> result = {};
+    std::optional<lock::JobPause> pause = {};
   };
 
   static Job summarize(const lock::Job& job);
   static void append(Job& job, Run run, const Transition& step, Reached& reached);
   static void finish(Job& job, std::optional<std::int64_t> code);
   Wrong follow_request(const Transition& step, Reached& reached);
+  Wrong follow_pause(const Transition& step);
   Wrong follow_start(const lock::LockGranted& grant, const Transition& step, Reached& reached);
   void follow_end(const lock::HoldEnded& end, const Transition& step, Reached& reached);
 
   MovingRows<Job> jobs_;
+  JobRules rules_;
 };
 
 }  // namespace check

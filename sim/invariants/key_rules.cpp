@@ -115,6 +115,7 @@ std::string events_of(const lock::KeyWrite& write) {
 
 lock::Transaction at_level_2(lock::Transaction transaction) {
   transaction.reserve_for = {};
+  transaction.is_urgent = false;
   for (auto& read : transaction.keys) read.absent_since.reset();
   for (auto& write : transaction.writes)
     base::visit(base::Overload{[](lock::AddToKey&) {}, [](auto& other) { other.events.clear(); }}, write);
@@ -131,7 +132,7 @@ std::optional<Code> validation_error(const lock::KeyRange& range) {
 }
 
 std::optional<Code> validation_error(const lock::Transaction& transaction) {
-  const auto& [keys, ranges, writes, values, reserve_for] = transaction;
+  const auto& [keys, ranges, writes, values, reserve_for, is_urgent] = transaction;
   std::size_t bytes = 0;
   for (const auto& read : keys) {
     if (!has_valid_size(read.key)) return Code::bad_key_size;

@@ -50,6 +50,19 @@ int close_unless(bool has_succeeded, int fd) {
   return -1;
 }
 
+std::optional<uid_t> user_of_peer(int connection) {
+  ucred peer{};
+  socklen_t size = sizeof peer;
+  if (::getsockopt(connection, SOL_SOCKET, SO_PEERCRED, &peer, &size) != 0) return std::nullopt;
+  return peer.uid;
+}
+
+std::optional<uid_t> user_of_process(pid_t process) {
+  struct stat owner {};
+  if (::stat(("/proc/" + std::to_string(process)).c_str(), &owner) != 0) return std::nullopt;
+  return owner.st_uid;
+}
+
 // A message of one byte with space for one descriptor; see SCM_RIGHTS in unix(7).
 struct DescriptorMessage {
   DescriptorMessage() {
@@ -115,12 +128,16 @@ int receive_descriptor(int connection) {
 }
 
 bool is_peer_owner_of(int connection, pid_t process) {
-  struct stat owner {};
-  ucred peer{};
-  socklen_t size = sizeof peer;
-  if (::getsockopt(connection, SOL_SOCKET, SO_PEERCRED, &peer, &size) != 0) return false;
-  return ::stat(("/proc/" + std::to_string(process)).c_str(), &owner) == 0 &&
-         (peer.uid == 0 || peer.uid == owner.st_uid);
+  const auto peer = user_of_peer(connection), owner = user_of_process(process);
+  return peer && owner && (*peer == 0 || peer == owner);
+}
+
+bool is_peer_of_own_user(int connection) {
+  return user_of_peer(connection) == ::geteuid();
+}
+
+bool is_of_own_user(pid_t process) {
+  return user_of_process(process) == ::geteuid();
 }
 
 }  // namespace lockctl

@@ -28,5 +28,8 @@ int receive_descriptor(int connection);
 
 // Returns whether the other end of a connection belongs to root or to the owner of the process.
 bool is_peer_owner_of(int connection, pid_t process);
+// These return whether the other end, or the process, has the effective user of this process.
+bool is_peer_of_own_user(int connection);
+bool is_of_own_user(pid_t process);
 
 }  // namespace lockctl

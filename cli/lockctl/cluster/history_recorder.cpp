@@ -1,5 +1,6 @@
 #include "cli/lockctl/cluster/history_recorder.hpp"
 
+#include <algorithm>
 #include <cerrno>
 #include <cstring>
 #include <fcntl.h>
@@ -7,6 +8,7 @@
 #include <unistd.h>
 #include <utility>
 
+#include "cli/lockctl/output/diagnostics.hpp"
 #include "core/base/overload.hpp"
 #include "core/client/fit.hpp"
 #include "core/history/history_keys.hpp"
@@ -60,7 +62,7 @@ HistoryRecorder::HistoryRecorder() : client_(path().empty() ? 0 : new_number()) 
 // What is given back by its token does not end with the session, whichever of them is answered first.
 base::Instant HistoryRecorder::begin(const client::Question& question) {
   const auto forget = [&](lock::Token token) {
-    std::erase_if(bound_, [&](const client::Grant& grant) { return grant.token == token; });
+    std::erase_if(bound_, [&](const BoundGrant& bound) { return bound.grant.token == token; });
   };
   if (const auto* operation = base::get_if<lock::Operation>(&question)) {
     if (const auto* release = base::get_if<lock::Release>(operation)) forget(release->token);
@@ -75,9 +77,10 @@ void HistoryRecorder::write(const std::vector<std::string>& lines) {
   for (const auto& line : lines) text += line + "\n";
   if (text.empty()) return;
   const int fd = open_file();
-  if (fd < 0) return;
-  [[maybe_unused]] const auto written = ::write(fd, text.data(), text.size());
-  ::close(fd);
+  const bool is_written = fd >= 0 && ::write(fd, text.data(), text.size()) == std::ssize(text);
+  if (!is_written && !std::exchange(has_lost_lines_, true))
+    print_error("cannot write to the history " + path() + "; it is incomplete, so do not check it");
+  if (fd >= 0) ::close(fd);
 }
 
 // How many lines the others have written nobody knows: the number of a group is one that nobody else has.
@@ -99,6 +102,8 @@ void HistoryRecorder::finish(const client::Question& question, base::Instant beg
     recorded.end_ns = end_ns;
     recorded.reply = *reply;
   }
+  if (const auto* leave = base::get_if<lock::Leave>(base::get_if<lock::Operation>(&question)))
+    recorded.left = take_grant(leave->acquire);
   if (provisional_) follow_confirmation(recorded);
   if (base::holds_alternative<client::CloseSession>(question)) {
     return closed(recorded);
@@ -109,11 +114,19 @@ void HistoryRecorder::finish(const client::Question& question, base::Instant beg
   }
   add(recorded);
   if (client::is_unknown(recorded)) client_ = new_number();
-  granted(recorded, finished.holds_until ? finished.holds_until : stands_until);
+  granted(recorded, finished.sequence, finished.holds_until ? finished.holds_until : stands_until);
 }
 
 HistoryRecorder::~HistoryRecorder() {
   if (provisional_) add_provisional(false);
+}
+
+std::optional<client::Grant> HistoryRecorder::take_grant(lock::Sequence sequence) {
+  const auto bound = std::ranges::find(bound_, sequence, &BoundGrant::sequence);
+  if (bound == bound_.end()) return std::nullopt;
+  auto grant = std::move(bound->grant);
+  bound_.erase(bound);
+  return grant;
 }
 
 // A renewal may follow a close that has not confirmed the grant.
@@ -128,12 +141,13 @@ void HistoryRecorder::follow_confirmation(const client::Recorded& next) {
 void HistoryRecorder::add_provisional(bool is_confirmed) {
   const auto grant = *std::exchange(provisional_, std::nullopt);
   add(grant.recorded);
-  granted(grant.recorded, is_confirmed ? grant.holds_until : std::nullopt);
+  granted(grant.recorded, grant.sequence, is_confirmed ? grant.holds_until : std::nullopt);
 }
 
 // When it may end by itself is written with the grant: this process may not live to tell. Renewals only make
 // the hold longer, so nothing is said that is wrong.
-void HistoryRecorder::granted(const client::Recorded& taken, std::optional<base::Instant> stands_until) {
+void HistoryRecorder::granted(const client::Recorded& taken, lock::Sequence sequence,
+                              std::optional<base::Instant> stands_until) {
   const auto* operation = base::get_if<lock::Operation>(&taken.question);
   const auto* grant = taken.reply ? base::get_if<lock::Granted>(&*taken.reply) : nullptr;
   if (!operation || !grant) return;
@@ -142,7 +156,7 @@ void HistoryRecorder::granted(const client::Recorded& taken, std::optional<base:
   const bool detached = acquire && acquire->detached;
   const auto from = stands_until ? ns(*stands_until) : taken.start_ns;
   add_expiry(client_, names.front(), grant->token, from, false);
-  if (!detached) bound_.push_back({names, grant->token});
+  if (!detached) bound_.push_back({{names, grant->token}, sequence});
 }
 
 // A hold ends with the last entry of it, so the session's end gives back one of each: some time after the
@@ -150,9 +164,10 @@ void HistoryRecorder::granted(const client::Recorded& taken, std::optional<base:
 void HistoryRecorder::closed(const client::Recorded& close) {
   const bool expired = close.reply && base::holds_alternative<lock::SessionExpired>(*close.reply);
   const auto given_back = close.reply ? std::optional<lock::Reply>(lock::Released{}) : std::nullopt;
-  for (const auto& grant : std::exchange(bound_, {})) {
+  for (const auto& bound : std::exchange(bound_, {})) {
     if (expired) continue;
-    add({client_, lock::Operation(lock::Leave{}), close.start_ns, close.end_ns, given_back, grant, asker_});
+    add({client_, lock::Operation(lock::Leave{}), close.start_ns, close.end_ns, given_back, bound.grant,
+         asker_});
   }
   if (!close.reply) client_ = new_number();
 }

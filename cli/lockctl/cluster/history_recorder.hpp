@@ -39,19 +39,27 @@ class HistoryRecorder final : private client::Recorder {
     std::optional<base::Instant> holds_until;
   };
 
+  struct BoundGrant {
+    client::Grant grant;
+    lock::Sequence sequence;
+  };
+
+  std::optional<client::Grant> take_grant(lock::Sequence sequence);
   void follow_confirmation(const client::Recorded& next);
   void add_provisional(bool is_confirmed);
   void add(const client::Recorded& recorded) override;
   void add_expiry(std::uint64_t client, const std::string& name, lock::Token token, std::int64_t start_ns,
                   bool closed) override;
   void write(const std::vector<std::string>& lines);
-  void granted(const client::Recorded& taken, std::optional<base::Instant> stands_until);
+  void granted(const client::Recorded& taken, lock::Sequence sequence,
+               std::optional<base::Instant> stands_until);
   void closed(const client::Recorded& close);
 
   std::uint64_t client_ = 0;  // 0: nothing is recorded
+  bool has_lost_lines_ = false;
   std::optional<client::Asker> asker_;
   std::optional<ProvisionalGrant> provisional_;
-  std::vector<client::Grant> bound_;  // what ends with the session
+  std::vector<BoundGrant> bound_;  // what ends with the session
 };
 
 }  // namespace lockctl

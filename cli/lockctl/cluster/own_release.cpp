@@ -14,25 +14,32 @@
 namespace lockctl {
 namespace {
 
-constexpr const char* kReleaseSockets = "lockctl-renews";
-constexpr const char* kRegistrationSockets = "lockctl-adds";
+constexpr const char* kReleaseSockets = "lockctl-own";
+constexpr const char* kRegistrationSockets = "lockctl-add";
 // A renewer that is stopped does not reply.
 constexpr int kConfirmationTimeoutMs = 1000;
+
+// The name of a socket has room for only a few digits of each hash.
+constexpr std::uint64_t kHashes = 10'000;
 
 // What the name of a socket says.
 struct LocalEntry {
   lock::Token token;
   cli::Process script;
   lock::DetachedEntry id;
-  pid_t owner = 0;              // It ran the `acquire --while-pid`.
-  pid_t registrant = 0;         // It ran the plain `acquire`; 0 for the renewer's own entry.
+  pid_t owner = 0;  // It ran the `acquire --while-pid`.
+  pid_t user =
+      0;  // It works under the entry: the caller of a plain `acquire`, or the job of `--while-pid $!`.
+  bool is_registered = false;  // It is not the renewer's own entry.
+  std::uint64_t cluster_hash = 0;
   std::uint64_t name_hash = 0;  // 0 if the entry has several names
 
   SocketName socket(const char* kind) const {
     const auto number = [](pid_t pid) { return static_cast<std::uint64_t>(pid); };
-    return {kind,
-            {token.value, number(script.pid), script.started, id.session.value, id.acquire.value,
-             number(owner), number(registrant), name_hash}};
+    return {
+        kind,
+        {token.value, number(script.pid), script.started, id.session.value, id.acquire.value, number(owner),
+         number(user), ((is_registered ? kHashes : 0) + cluster_hash) * kHashes + name_hash}};
   }
 };
 
@@ -45,16 +52,22 @@ std::vector<LocalEntry> entries_of(lock::Token token) {
                        .script = {.pid = static_cast<pid_t>(numbers[1]), .started = numbers[2]},
                        .id = {lock::SessionId(numbers[3]), lock::Sequence(numbers[4])},
                        .owner = static_cast<pid_t>(numbers[5]),
-                       .registrant = static_cast<pid_t>(numbers[6]),
-                       .name_hash = numbers[7]});
+                       .user = static_cast<pid_t>(numbers[6]),
+                       .is_registered = numbers[7] >= kHashes * kHashes,
+                       .cluster_hash = numbers[7] / kHashes % kHashes,
+                       .name_hash = numbers[7] % kHashes});
   }
   return entries;
 }
 
-// The name of a socket has room for only a few digits.
+std::vector<LocalEntry> entries_of(base::ClusterId cluster, lock::Token token) {
+  auto entries = entries_of(token);
+  std::erase_if(entries, [&](const LocalEntry& one) { return one.cluster_hash != cluster.value % kHashes; });
+  return entries;
+}
+
 std::uint64_t hash_of(const std::vector<std::string>& names) {
-  constexpr std::uint64_t kHashes = 9999;
-  return names.size() == 1 ? 1 + std::hash<std::string>()(names.front()) % kHashes : 0;
+  return names.size() == 1 ? 1 + std::hash<std::string>()(names.front()) % (kHashes - 1) : 0;
 }
 
 bool is_for_ancestor(const LocalEntry& entry) {
@@ -88,9 +101,15 @@ std::optional<std::ptrdiff_t> distance_to(const LocalEntry& entry, const Lineage
 }
 
 bool is_of_other_job(const LocalEntry& entry, const Lineage& lineage) {
-  const pid_t acquirer = entry.registrant != 0 ? entry.registrant : entry.owner;
-  const auto process = cli::find_process(acquirer);
-  return process && process->alive() && !includes(lineage, acquirer);
+  const auto process = cli::find_process(entry.user);
+  return process && process->alive() && !includes(lineage, entry.user);
+}
+
+// Any user may bind such a name, so the socket must belong to root or to this process's or the script's user.
+// The renewer must trust this process in the same way, or it knows nothing of this process's entries.
+bool has_mutual_trust(int connection, pid_t script) {
+  const bool is_trusted = ::geteuid() == 0 || is_peer_of_own_user(connection) || is_of_own_user(script);
+  return is_trusted && is_trusted_releaser(connection, script);
 }
 
 struct Connected {
@@ -99,22 +118,21 @@ struct Connected {
 };
 
 // Of equally near entries the latest counts, but a renewer's own entry outlasts those that are left to it.
-// Any user may bind such a name, so the socket must belong to root or to this process's or the script's user.
 std::optional<Connected> connect_to_nearest(const std::vector<LocalEntry>& entries, const char* kind) {
   if (entries.empty()) return std::nullopt;
   const auto lineage = lineage_of(::getpid());
   std::vector<std::tuple<std::ptrdiff_t, bool, bool, std::uint64_t, const LocalEntry*>> ranked;
   for (const auto& one : entries) {
     if (const auto distance = distance_to(one, lineage))
-      ranked.emplace_back(*distance, is_of_other_job(one, lineage), one.registrant == 0,
-                          ~one.id.session.value, &one);
+      ranked.emplace_back(*distance, is_of_other_job(one, lineage), !one.is_registered, ~one.id.session.value,
+                          &one);
   }
   std::ranges::sort(ranked);
   for (const auto& rank : ranked) {
     const auto& entry = *std::get<const LocalEntry*>(rank);
     const int connection = connect_to(entry.socket(kind));
     if (connection < 0) continue;
-    if (is_trusted_releaser(connection, entry.script.pid)) return Connected{entry, connection};
+    if (has_mutual_trust(connection, entry.script.pid)) return Connected{entry, connection};
     ::close(connection);
   }
   return std::nullopt;
@@ -128,7 +146,14 @@ RenewerSockets listen_for_releases(pid_t watched, const OwnerChain& owners, cons
   const auto common = std::ranges::find_first_of(own, its, is_same_process);
   const bool is_related = common != own.end() && (common->pid != 1 || common->pid == its.front().parent);
   const auto& script = is_related ? *common : its.front();
-  const LocalEntry local{entry.token, script, entry.id, caller_in(owners, script), 0, hash_of(entry.names)};
+  const pid_t owner = caller_in(owners, script);
+  const LocalEntry local{.token = entry.token,
+                         .script = script,
+                         .id = entry.id,
+                         .owner = owner,
+                         .user = watched == script.pid ? owner : watched,
+                         .cluster_hash = entry.cluster.value % kHashes,
+                         .name_hash = hash_of(entry.names)};
   return {listen_on(local.socket(kReleaseSockets)), listen_on(local.socket(kRegistrationSockets))};
 }
 
@@ -143,13 +168,14 @@ bool has_released(int connection) {
 
 // The socket listens while it is in transit, so this process need not wait for the renewer.
 void register_entry(const AcquiredEntry& entry) {
-  auto renewers = entries_of(entry.token);
-  std::erase_if(renewers, [](const LocalEntry& one) { return one.registrant != 0; });
+  auto renewers = entries_of(entry.cluster, entry.token);
+  std::erase_if(renewers, [](const LocalEntry& one) { return one.is_registered; });
   const auto renewer = connect_to_nearest(renewers, kRegistrationSockets);
   if (!renewer) return;
   auto local = renewer->entry;
   local.id = entry.id;
-  local.registrant = caller_in(find_owner_chain(local.script.pid), local.script);
+  local.is_registered = true;
+  local.user = caller_in(find_owner_chain(local.script.pid), local.script);
   local.name_hash = hash_of(entry.names);
   if (const int socket = listen_on(local.socket(kReleaseSockets)); socket >= 0) {
     send_descriptor(renewer->connection, socket);
@@ -162,6 +188,10 @@ bool is_renewed_for_ancestor(lock::Token token) {
   return std::ranges::any_of(entries_of(token), is_for_ancestor);
 }
 
+bool has_local_entries(lock::Token token) {
+  return !entries_of(token).empty();
+}
+
 OwnRelease::OwnRelease(lock::Token token) {
   for (const auto& entry : entries_of(token)) {
     // The commands of a killed script are no longer its descendants.
@@ -171,12 +201,15 @@ OwnRelease::OwnRelease(lock::Token token) {
   }
 }
 
-OwnRelease::OwnRelease(lock::Token token, const std::string& name) {
-  auto entries = entries_of(token);
+OwnRelease::OwnRelease(base::ClusterId cluster, lock::Token token, const std::string& name) {
+  auto entries = entries_of(cluster, token);
   std::erase_if(entries, [hash = hash_of({name})](const LocalEntry& one) {
     return one.name_hash != 0 && one.name_hash != hash;
   });
   const auto nearest = connect_to_nearest(entries, kReleaseSockets);
+  for (const auto& one : entries) {
+    if (!nearest || one.id != nearest->entry.id) hints_.foreign.push_back(one.id);
+  }
   if (!nearest) return;
   connections_.push_back(nearest->connection);
   entry_ = nearest->entry.id;

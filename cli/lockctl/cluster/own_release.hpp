@@ -1,4 +1,5 @@
-// Lets `lockctl release` find its caller's entry, because all entries of a hold have the same token.
+// Lets `release` and `downgrade` find their caller's entry, because all entries of a hold have the same
+// token.
 //
 // The lease renewer of `acquire --while-pid` listens on a socket whose name describes its entry. It does the
 // same for each entry that a plain `acquire` adds below its script. The releasing process stays connected for
@@ -16,6 +17,7 @@
 namespace lockctl {
 
 struct AcquiredEntry {
+  base::ClusterId cluster;
   lock::Token token;
   lock::DetachedEntry id;
   std::vector<std::string> names;  // as the servers know them
@@ -41,25 +43,32 @@ void register_entry(const AcquiredEntry& entry);
 // Returns true if the hold with this token lasts as long as a script that this process runs in.
 bool is_renewed_for_ancestor(lock::Token token);
 
+// Returns true if a renewer on this machine knows an entry with this token, in any cluster.
+bool has_local_entries(lock::Token token);
+
 // Announces a release to renewers for as long as it exists.
 class OwnRelease {
  public:
   // Announces a release that names no entry to the renewers of all scripts of this process.
   explicit OwnRelease(lock::Token token);
-  // Announces the release of the nearest entry that this process or an ancestor has acquired.
-  OwnRelease(lock::Token token, const std::string& name);
+  // Announces the release of the nearest entry that this process or an ancestor has acquired. It has no
+  // effect on the entry unless it is confirmed.
+  OwnRelease(base::ClusterId cluster, lock::Token token, const std::string& name);
   OwnRelease(const OwnRelease&) = delete;
   OwnRelease& operator=(const OwnRelease&) = delete;
   ~OwnRelease();
 
   // Returns nullopt if no such entry is known.
   const std::optional<lock::DetachedEntry>& entry() const { return entry_; }
+  // Lists the other entries that renewers know.
+  const lock::EntryHints& hints() const { return hints_; }
   // Reports that the entry is gone, and waits until the script's next command can no longer find it.
   void confirm() const;
 
  private:
   std::vector<int> connections_;
   std::optional<lock::DetachedEntry> entry_;
+  lock::EntryHints hints_;
 };
 
 }  // namespace lockctl

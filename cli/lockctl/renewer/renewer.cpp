@@ -208,7 +208,8 @@ bool start_lease_renewer(const RenewedHold& hold, WatchedScript& script) {
   const auto token = hold.grant.granted.token;
   const Inherited inherited{
       .announcements = announce_hold(hold.owners, {hold.cluster, token}),
-      .sockets = listen_for_releases(script.pid(), hold.owners, {token, hold.grant.entry, hold.names}),
+      .sockets =
+          listen_for_releases(script.pid(), hold.owners, {hold.cluster, token, hold.grant.entry, hold.names}),
       .errors = ScriptStderr(script),
       .plan = holder::plan_for(hold.grant, net::now())};
   int orphaned[2], ready[2];

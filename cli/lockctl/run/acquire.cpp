@@ -168,7 +168,8 @@ int deliver(const Global& global, const Acquire& acquire, const Granted& granted
     release_hold(acquire, hold);
     return exit_code_of(too_late(held), global, held, /*runs_command=*/false);
   }
-  if (!script && granted.entries > 1) register_entry({granted.token, hold.grant.entry, hold.names});
+  if (!script && granted.entries > 1)
+    register_entry({hold.cluster, granted.token, hold.grant.entry, hold.names});
   ::signal(SIGPIPE, SIG_IGN);
   if (print(global.output == Output::json ? json_of_hold(global, held, granted) : text_of(held, granted)))
     return cli::kYes;

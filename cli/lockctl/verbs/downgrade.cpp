@@ -1,6 +1,8 @@
 // lockctl downgrade: changes a hold from exclusive to shared.
 #include "cli/common/exit_code.hpp"
+#include "cli/lockctl/cluster/endpoints.hpp"
 #include "cli/lockctl/cluster/one_shot.hpp"
+#include "cli/lockctl/cluster/own_entry.hpp"
 #include "cli/lockctl/output/diagnostics.hpp"
 #include "cli/lockctl/output/json.hpp"
 #include "cli/lockctl/verbs/hold.hpp"
@@ -30,9 +32,15 @@ JSON output:
 struct Downgrade : Hold {};
 
 int execute(const Global& global, const Downgrade& downgrade) {
-  const lock::Operation operation = lock::Downgrade{global.full_name(downgrade.name), downgrade.token};
-  return request_once(
-      global, {"downgrade " + downgrade.name, operation, {}, lock::Consistency::linearizable, cli::kNo},
+  const auto endpoints = find_endpoints(global);
+  if (!endpoints) return fail(endpoints.failure(), cli::kUsage);
+  const lock::Downgrade operation{global.full_name(downgrade.name), downgrade.token};
+  const OneShot request{.doing = "downgrade " + downgrade.name,
+                        .question = lock::Operation(operation),
+                        .refused_code = cli::kNo};
+  ClusterClient cluster(endpoints.value(), kSessionTtl, request.doing);
+  return conclude(
+      global, request, cluster, ask_for_own_entry(cluster, operation, global.timeout),
       [&](const lock::Reply& reply) -> int {
         if (base::holds_alternative<lock::NotHeld>(reply)) {
           return print_not_held(global, downgrade, downgrade.title() + ": no longer held");

@@ -2,12 +2,11 @@
 #include "cli/common/exit_code.hpp"
 #include "cli/lockctl/cluster/endpoints.hpp"
 #include "cli/lockctl/cluster/one_shot.hpp"
-#include "cli/lockctl/cluster/own_release.hpp"
+#include "cli/lockctl/cluster/own_entry.hpp"
 #include "cli/lockctl/output/diagnostics.hpp"
 #include "cli/lockctl/output/json.hpp"
 #include "cli/lockctl/verbs/hold.hpp"
 #include "cli/lockctl/verbs/verbs.hpp"
-#include "core/holder/calls.hpp"
 
 namespace lockctl {
 namespace {
@@ -36,34 +35,13 @@ JSON output:
 
 struct Release : Hold {};
 
-// Level 1 cannot release one entry. An outer holder that knows only the token may have released the caller's
-// entry, and has then left its own in exchange.
-bool needs_unnamed_release(const client::Outcome& outcome) {
-  const auto* refused = holder::reply_as<lock::Refused>(outcome);
-  return holder::reply_as<lock::NotHeld>(outcome) ||
-         (refused && refused->kind() == lock::RefusalKind::unsupported);
-}
-
-client::Outcome release_own_entry(ClusterClient& cluster, const lock::Release& unnamed,
-                                  base::Duration within) {
-  const OwnRelease own(unnamed.token, unnamed.name);
-  if (own.entry()) {
-    const lock::Release named{unnamed.name, unnamed.token, own.entry()};
-    auto outcome = cluster.ask(lock::Operation(named), within).outcome;
-    if (holder::reply_as<lock::Released>(outcome)) own.confirm();
-    if (!needs_unnamed_release(outcome)) return outcome;
-  }
-  const OwnRelease announced(unnamed.token);
-  return cluster.ask(lock::Operation(unnamed), within).outcome;
-}
-
 int execute(const Global& global, const Release& release) {
   const auto endpoints = find_endpoints(global);
   if (!endpoints) return fail(endpoints.failure(), cli::kUsage);
   const lock::Release operation{global.full_name(release.name), release.token};
   const OneShot request{"release", lock::Operation(operation)};
   ClusterClient cluster(endpoints.value(), kSessionTtl, request.doing);
-  const auto outcome = release_own_entry(cluster, operation, global.timeout);
+  const auto outcome = ask_for_own_entry(cluster, operation, global.timeout);
   return conclude(global, request, cluster, outcome, [&](const lock::Reply& reply) -> int {
     if (base::holds_alternative<lock::NotHeld>(reply)) {
       return print_not_held(

@@ -167,8 +167,7 @@ void CallTable::reply(Call& call, lock::Reply&& reply, std::optional<lock::Locat
     ports_.clients.refused(call.connection, *refused);
   if (location || base::holds_alternative<lock::Groups>(reply))
     hide_ranges(groups_.first().machine(), call, reply, location);
-  if (call.level < groups_.config().newest_level && wire::level_needed(reply) > call.level)
-    reply = downgrade(reply);
+  if (call.level < base::kLevelNewest && wire::level_needed(reply) > call.level) reply = downgrade(reply);
   const auto payload = encode_reply({call.call, std::move(reply), std::move(location)}, call.level);
   ports_.clients.send(call.connection, wire::encode_frame(wire::FrameType::reply, payload, call.level,
                                                           groups_.tuning().fragment_bytes));

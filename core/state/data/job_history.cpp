@@ -33,7 +33,7 @@ void end_period(Job& job, const JobRun& run, const RunEnd& end) {
   PeriodEntry& entry = edit_period(*job.periods, span, job.period.latest);
   if (is_rerun) entry.attempts = run.attempt;
   const bool may_retry = !is_rerun && job.options && entry.attempts < job.options->attempts;
-  if (end.reason == StopReason::not_started || end.reason == StopReason::skipped) {
+  if (end.is_unstarted()) {
     entry.attempts -= std::min<std::uint32_t>(entry.attempts, 1);
     entry.state = end.reason == StopReason::skipped ? PeriodState::overlapped : PeriodState::open;
   } else if (!has_result) {

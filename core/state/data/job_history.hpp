@@ -38,6 +38,9 @@ struct RunEnd {
   std::optional<std::int64_t> code = {};  // Without a code and a reason, the run is lost.
   std::optional<StopReason> reason = {};
   std::string_view error_output = {};
+
+  // Such a run uses no attempt.
+  bool is_unstarted() const { return reason == StopReason::not_started || reason == StopReason::skipped; }
 };
 // Records the end of the run that had `hold`, if there is one.
 void record_end(Context& ctx, Token token, const Hold& hold, const RunEnd& end);

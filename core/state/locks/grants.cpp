@@ -138,6 +138,7 @@ Granted grant(Context& ctx, const Caller& caller, Waiting&& request, bool has_wa
   if (hold.once)
     granted.attempt = begin_run(ctx, caller, hold.locks.front().name, token, request, has_waited);
   if (request.claim) begin_claimed_run(ctx, caller, request, hold, granted);
+  granted.is_late = is_late_run(ctx.head, caller.session, hold);
   granted.is_pool_name = ctx.head.level >= base::kLevelFourth && request.any == 0 && !hold.is_run() &&
                          !ctx.pools.members_of(hold.locks.front().name).empty();
   for (const Wanted& lock : hold.locks) {
@@ -149,6 +150,10 @@ Granted grant(Context& ctx, const Caller& caller, Waiting&& request, bool has_wa
   }
   ctx.locks.add_hold(token, std::move(hold), ctx.sessions);
   return granted;
+}
+
+bool is_late_run(const Header& head, const Session& session, const Hold& hold) {
+  return head.level >= base::kLevelFourth && hold.is_run() && session.end < hold.since + session.ttl / 2;
 }
 
 Granted granted_reply(const Context& ctx, const Caller& caller, Token token, const Hold& hold,

@@ -23,4 +23,7 @@ HoldEntry new_entry(const Caller& caller, const Waiting& request, bool has_waite
 // Returns false unless the hold has a provisional entry of this request.
 bool confirm_grant(Context& ctx, Token token, SessionId session, Sequence acquire);
 
+// See Granted::is_late. It is false once the session has been renewed after the grant.
+bool is_late_run(const Header& head, const Session& session, const Hold& hold);
+
 }  // namespace lock

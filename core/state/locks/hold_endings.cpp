@@ -135,7 +135,7 @@ void end_hold(Context& ctx, Token token, const Ending& ending) {
   const RunEnd end = run_end_of(ending);
   record_end(ctx, token, hold, end);
   const std::string& name = hold.locks.front().name;
-  if (hold.once) abandon_run(ctx, name, ending.session, end.code);
+  if (hold.once) abandon_run(ctx, name, ending.session, end);
   if (hold.is_run_without_record) answer_waiting_claims(ctx, name);
 }
 

@@ -1,6 +1,7 @@
 #include "core/state/locks/hold_operations.hpp"
 
 #include <algorithm>
+#include <ranges>
 
 #include "core/state/auth/authorization.hpp"
 #include "core/state/locks/grants.hpp"
@@ -10,31 +11,48 @@
 namespace lock {
 namespace {
 
+bool is_entry(const HoldEntry& entry, const DetachedEntry& id) {
+  return entry.detached && entry.session == id.session && entry.acquire == id.acquire;
+}
+
+bool is_foreign(const HoldEntry& entry, const EntryHints& hints) {
+  return std::ranges::any_of(hints.foreign | std::views::take(EntryHints::kForeignMax),
+                             [&](const DetachedEntry& id) { return is_entry(entry, id); });
+}
+
 // Returns the entry that a Release or a Downgrade of `name` means: the one that it names, else one of the
 // caller's session, else a detached one, else one of the nearest ancestor. Of several, the latest counts.
 const HoldEntry* find_entry(const Context& ctx, const Caller& caller, const HoldEntries& entries,
-                            const std::string& name, const std::optional<DetachedEntry>& named = {}) {
+                            const std::string& name, const std::optional<DetachedEntry>& named,
+                            const std::optional<EntryHints>& hints = {}) {
   const auto latest = [&](auto matches) {
     const auto found = std::find_if(entries.rbegin(), entries.rend(), matches);
     return found == entries.rend() ? nullptr : &*found;
   };
-  if (named) {
-    return latest([&](const HoldEntry& one) {
-      return one.detached && one.session == named->session && one.acquire == named->acquire;
-    });
-  }
   const auto has_name = [&](const HoldEntry& one) {
     return one.locks.empty() || std::ranges::find(one.locks, name, &Wanted::name) != one.locks.end();
   };
   const auto of_session = [&](SessionId id) {
     return latest([&](const HoldEntry& one) { return one.session == id && has_name(one); });
   };
+  const auto of_ancestor = [&] {
+    const SessionId ancestor =
+        nearest_ancestor(ctx, caller.session, [&](SessionId id) { return of_session(id) != nullptr; });
+    return ancestor ? of_session(ancestor) : nullptr;
+  };
+  const bool has_hints = hints && ctx.head.level >= base::kLevelFourth;
+  // The entries are in the order of their grants.
+  const HoldEntry* enclosing = has_hints ? of_ancestor() : nullptr;
+  const auto is_near = [&](const HoldEntry& one) { return enclosing == nullptr || &one >= enclosing; };
+  if (named) return latest([&](const HoldEntry& one) { return is_entry(one, *named) && is_near(one); });
   if (const HoldEntry* own = of_session(caller.id)) return own;
-  if (const HoldEntry* detached = latest([&](const HoldEntry& one) { return one.detached && has_name(one); }))
-    return detached;
-  const SessionId ancestor =
-      nearest_ancestor(ctx, caller.session, [&](SessionId id) { return of_session(id) != nullptr; });
-  return ancestor ? of_session(ancestor) : nullptr;
+  const auto is_detached = [&](const HoldEntry& one) { return one.detached && has_name(one); };
+  const auto is_preferred = [&](const HoldEntry& one) {
+    return is_detached(one) && is_near(one) && !(has_hints && is_foreign(one, *hints));
+  };
+  if (const HoldEntry* detached = latest(is_preferred)) return detached;
+  const HoldEntry* ancestor = of_ancestor();
+  return ancestor ? ancestor : latest(is_detached);
 }
 
 // Returns the block that a Break of this hold has left, or null.
@@ -65,7 +83,7 @@ Outcome release_whole(Context& ctx, const Caller& caller, Token token, const Hol
 
 // Only one entry ends, because a script that locks for itself may run under another that holds the lock.
 Outcome release_entry(Context& ctx, const Caller& caller, const Release& request, const Hold& hold) {
-  const HoldEntry* found = find_entry(ctx, caller, hold.entries, request.name, request.entry);
+  const HoldEntry* found = find_entry(ctx, caller, hold.entries, request.name, request.entry, request.hints);
   if (found == nullptr && request.entry) return NotHeld{};
   if (found == nullptr) return refusal(Code::release_of_attached, hold.who.view());
   const HoldEntry entry = *found;
@@ -96,7 +114,8 @@ Outcome release_broken(Context& ctx, const Caller& caller, const Release& reques
     lift_block(ctx, request.token, block->owed_until);
     return Released{};
   }
-  const HoldEntry* entry = find_entry(ctx, caller, block->entries, request.name, request.entry);
+  const HoldEntry* entry =
+      find_entry(ctx, caller, block->entries, request.name, request.entry, request.hints);
   if (entry == nullptr) return NotHeld{};
   confirm_release(ctx, request.token, entry->session,
                   entry->session == caller.id ? std::nullopt : std::optional(entry->acquire));
@@ -197,12 +216,14 @@ Outcome execute(Context& ctx, const Caller& caller, const Downgrade& request) {
     if (base::holds_alternative<Exclusive>(mode)) weaken(ctx, request.token, request.name, Shared{});
     return Downgraded{};
   }
-  const HoldEntry* found = find_entry(ctx, caller, held->entries, request.name);
+  const auto named = ctx.head.level >= base::kLevelFourth ? request.entry : std::nullopt;
+  const HoldEntry* found = find_entry(ctx, caller, held->entries, request.name, named, request.hints);
+  if (found == nullptr && named) return NotHeld{};
   if (found == nullptr) return refusal(Code::downgrade_of_attached, held->who.view());
   const HoldEntry meant = *found;
   Hold& hold = ctx.locks.edit_hold(request.token);
   for (HoldEntry& entry : hold.entries) {
-    if (entry != meant && (meant.session != caller.id || entry.session != caller.id)) continue;
+    if (entry != meant && (named || meant.session != caller.id || entry.session != caller.id)) continue;
     if (entry.locks.empty()) entry.locks = hold.locks;
     for (Wanted& lock : entry.locks) {
       if (lock.name == request.name) lock.mode = Shared{};

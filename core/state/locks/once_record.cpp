@@ -143,11 +143,15 @@ void write_running(Context& ctx, const Caller& caller, const std::string& name, 
   write_record(ctx, name, std::move(record), caller.id);
 }
 
-void abandon_run(Context& ctx, const std::string& name, SessionId session, std::optional<std::int64_t> code) {
+void abandon_run(Context& ctx, const std::string& name, SessionId session, const RunEnd& end) {
   RecordState record = ctx.records.rows().at(name);
   CHECK(record.once && record.state == "running");
+  if (end.is_unstarted() && --record.attempt == 0) {
+    record.token.reset();
+    record.attempt_token = Token();
+  }
   record.state = record.attempt < record.once->attempts ? "pending" : "lost";
-  record.code = code;
+  record.code = end.code;
   record.end = ctx.head.stamp + record.once->keep;
   write_record(ctx, name, std::move(record), session);
   conclude_run(ctx, name);

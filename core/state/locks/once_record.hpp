@@ -2,6 +2,7 @@
 // then pending again, done, failed or lost.
 #pragma once
 
+#include "core/state/data/job_history.hpp"
 #include "core/state/parts/context.hpp"
 
 namespace lock {
@@ -24,7 +25,7 @@ std::uint32_t begin_run(Context& ctx, const Caller& caller, const std::string& n
 void write_running(Context& ctx, const Caller& caller, const std::string& name, RecordState record,
                    Token token, std::uint32_t attempt);
 // The hold has ended without a result. `code` is the caller's if the command could not be started.
-void abandon_run(Context& ctx, const std::string& name, SessionId session, std::optional<std::int64_t> code);
+void abandon_run(Context& ctx, const std::string& name, SessionId session, const RunEnd& end);
 // Call this after a run. If the record is finished, its waiters get the outcome.
 void conclude_run(Context& ctx, const std::string& name);
 // A pending record does not expire while a client waits to run it.

@@ -191,6 +191,7 @@ std::optional<Refused> refuse_contender(const Context& ctx, const Caller& caller
       return refusal(Code::limit_differs, wanted.name, *lock->limit(), base::get<Counted>(wanted.mode).limit);
   }
   if (auto refused = refuse_second_wait(ctx.sessions, caller, request)) return refused;
+  if (auto refused = refuse_further_holder(ctx.state, request)) return refused;
   if (new_names > 0 && ctx.locks.names().size() + new_names > ctx.head.limits.locks)
     return refusal(Code::too_many_locks, ctx.head.limits.locks);
   return std::nullopt;

@@ -137,8 +137,10 @@ void LockTable::forget_if_idle(const std::string& name) {
 void LockTable::add_hold(Token token, Hold&& hold, SessionTable& sessions) {
   hold.entry_end = first_entry_end(hold);
   for_each_expiry(token, hold, [&](const Expiry& expiry) { expiries_.add(expiry); });
-  for (std::size_t i = 0; i < hold.locks.size(); ++i)
+  for (std::size_t i = 0; i < hold.locks.size(); ++i) {
     insert_by_token(edit_name(hold.locks[i].name).holders, holding_at(token, hold, i));
+    count_holding(hold.locks[i].name, 1);
+  }
   for (const HoldEntry& entry : hold.entries) {
     if (Session* session = sessions.edit_if_present(entry.session))
       session->entries.try_emplace(entry.acquire, token);
@@ -156,6 +158,7 @@ Hold LockTable::take_hold(Token token, SessionTable& sessions) {
   for (const Wanted& lock : hold.locks) {
     auto& holders = names_.edit(lock.name).holders;
     holders.erase(find_by_token(holders, token));
+    count_holding(lock.name, -1);
   }
   unlist_entries(hold.entries, sessions);
   sessions.count_hold(hold, -1);
@@ -197,6 +200,7 @@ void LockTable::set_mode(Token token, const std::string& name, const Mode& mode)
 void LockTable::remove_name(Token token, const std::string& name) {
   auto& holders = names_.edit(name).holders;
   holders.erase(find_by_token(holders, token));
+  count_holding(name, -1);
   Hold& hold = holds_.edit(token);
   const auto at = std::ranges::find(hold.locks, name, &Wanted::name);
   if (!hold.slots.empty()) hold.slots.erase(hold.slots.begin() + (at - hold.locks.begin()));
@@ -204,8 +208,10 @@ void LockTable::remove_name(Token token, const std::string& name) {
 }
 
 void LockTable::add_block(Token token, Block block) {
-  for (std::size_t i = 0; i < block.names.size(); ++i)
+  for (std::size_t i = 0; i < block.names.size(); ++i) {
     insert_by_token(edit_name(block.names[i]).blocked_by, blocked_at(token, block, i));
+    count_holding(block.names[i], 1);
+  }
   expiries_.add(expiry_of(token, block));
   CHECK(blocks_.try_emplace(token, std::move(block)).second);
 }
@@ -217,6 +223,7 @@ Block LockTable::take_block(Token token) {
   for (const auto& name : block.names) {
     auto& blocked_by = names_.edit(name).blocked_by;
     blocked_by.erase(find_by_token(blocked_by, token));
+    count_holding(name, -1);
   }
   return block;
 }
@@ -292,6 +299,24 @@ UsageCounter LockTable::counted(const QuotaScopes& scopes, const UsageCounter& e
     usage.waiters += queue.size();
   });
   return counter;
+}
+
+UsageCounter LockTable::counted_holdings(const QuotaScopes& scopes, const UsageCounter& earlier) const {
+  UsageCounter counter(scopes, earlier);
+  counter.add_rows(earlier, names_, "", [](Usage& usage, const std::string&, const LockState& lock) {
+    usage.locks += lock.holders.size() + lock.blocked_by.size();
+  });
+  return counter;
+}
+
+void LockTable::count_usage(const QuotaScopes& scopes) {
+  usage_ = counted(scopes, usage_);
+  holdings_usage_ = counted_holdings(scopes, holdings_usage_);
+}
+
+void LockTable::count_holding(const std::string& name, std::int64_t change) {
+  holdings_ += static_cast<std::uint64_t>(change);
+  holdings_usage_.add(name, &Usage::locks, change);
 }
 
 void LockTable::select_tied(Selection& selection, const SessionTable& sessions, const PoolTable& pools,
@@ -493,6 +518,7 @@ void LockTable::check(const SessionTable& sessions, Validator& validator) const 
       CHECK(found != nullptr && found->mode == expected.mode && found->slot == expected.slot);
     }
   }
+  CHECK(held + blocked == holdings_ && holdings_usage_ == counted_holdings(usage_.scopes(), {}));
   for (const auto& [name, lock] : names_) {
     check_name_index(name, lock, sessions);
     queued -= lock.queue.size();

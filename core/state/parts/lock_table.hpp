@@ -34,6 +34,9 @@ class LockTable {
   const NameSet& awaited_names() const { return awaited_; }
   const ExpiryQueue& expiries() const { return expiries_; }
   const UsageCounter& usage() const { return usage_; }
+  // These count each name of each hold and block; the second does so as Usage::locks.
+  std::uint64_t holdings() const { return holdings_; }
+  const UsageCounter& holdings_usage() const { return holdings_usage_; }
   std::uint64_t waiters() const { return waiters_; }
   // A request waits in the queue of each of its names.
   std::uint64_t queue_entries() const { return queue_entries_; }
@@ -76,7 +79,7 @@ class LockTable {
   std::vector<WaitQueue::Waiter> dequeue_onces(const std::string& name);
   void forget_if_idle(const std::string& name);
 
-  void count_usage(const QuotaScopes& scopes) { usage_ = counted(scopes, usage_); }
+  void count_usage(const QuotaScopes& scopes);
 
   // Adds the tied names to the selection, and stops when there are more than `tied_max`.
   void select_tied(Selection& selection, const SessionTable& sessions, const PoolTable& pools,
@@ -101,6 +104,8 @@ class LockTable {
   void set_deadline(Token token, Expiry::Kind kind, std::optional<LogTime>& field,
                     std::optional<LogTime> end);
   UsageCounter counted(const QuotaScopes& scopes, const UsageCounter& earlier) const;
+  UsageCounter counted_holdings(const QuotaScopes& scopes, const UsageCounter& earlier) const;
+  void count_holding(const std::string& name, std::int64_t change);
   void check_name_index(const std::string& name, const LockState& lock, const SessionTable& sessions) const;
 
   Holds holds_;
@@ -110,6 +115,8 @@ class LockTable {
   PoolQueues pool_queues_;
   ExpiryQueue expiries_;
   UsageCounter usage_;
+  UsageCounter holdings_usage_;
+  std::uint64_t holdings_ = 0;
   std::uint64_t waiters_ = 0;
   std::uint64_t queue_entries_ = 0;
 };

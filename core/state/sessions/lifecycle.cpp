@@ -234,7 +234,9 @@ Sequence end_session(Context& ctx, SessionId id, EndReason reason) {
         [&, own = acquire](const HoldEntry& entry) { return is_attached(entry) && entry.acquire == own; });
     const auto& remaining = ctx.locks.holds().at(token).entries;
     if (remaining.empty()) {
-      end_hold(ctx, token, {reason, id});
+      const RunStop unstarted{StopReason::skipped};
+      const bool is_unstarted = has_expired && is_late_run(ctx.head, session, ctx.locks.holds().at(token));
+      end_hold(ctx, token, {.reason = reason, .session = id, .stop = is_unstarted ? &unstarted : nullptr});
     } else if (!removed.empty() && std::ranges::none_of(remaining, is_attached)) {
       continue_hold(ctx, token, !has_expired);
     }

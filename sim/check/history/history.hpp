@@ -109,11 +109,15 @@ struct Once {
     enum class Kind : std::uint8_t { current, catch_up, again };
     Kind kind = Kind::current;
     std::int64_t period_ends = 0;
-    std::int64_t earliest = 0;  // With an unknown outcome, it may have run any period from this one on.
+    std::int64_t earliest = 0;   // With an unknown outcome, it may have run any period from this one on.
+    std::int64_t called_at = 0;  // by the caller's wall clock; 0 if it is unknown
     bool operator==(const Claim&) const = default;
   };
   std::optional<Claim> claim = {};  // requires `period`
   std::uint64_t max_hold_ms = 0;    // 0: none
+  // When a run that ends without a result may have used no attempt, because its command never started.
+  enum class Refund : std::uint8_t { never, if_left, possible };
+  Refund refund = Refund::never;
   bool operator==(const Once&) const = default;
 };
 struct OnceFinish {

@@ -44,7 +44,7 @@ enum Part : std::uint8_t {
 // These flags share a byte with the kind of a transaction's step.
 constexpr unsigned kHasTtl = 0x80, kKeepsExpiry = 0x40;
 
-// Writer and Reader share the field lists in walk(). Tokens and revisions are never 0.
+// Writer and Reader share the field lists in walk(). Tokens and the revisions of records are never 0.
 class Writer {
  public:
   explicit Writer(std::string& out) : out_(out) {}
@@ -281,12 +281,12 @@ void walk(auto& codec, Is<Run> auto& it) {
 }
 void walk(auto& codec, Is<JobOutcome> auto& it) {
   fields(codec, it.state, it.code, it.value, it.attempt);
-  codec.nonzero(it.revision);
+  codec.field(it.revision);
   codec.field(it.cut);
 }
 void walk(auto& codec, Is<Finished> auto& it) {
   codec.field(it.state);
-  codec.nonzero(it.revision);
+  codec.field(it.revision);
 }
 void walk(auto& codec, Is<MicroOp> auto& it) {
   codec.kind(it);
@@ -352,24 +352,30 @@ std::uint64_t distance(std::int64_t from, std::int64_t to) {
   return static_cast<std::uint64_t>(to) - static_cast<std::uint64_t>(from);
 }
 
-// The kind is 0 for a request that has only a maximum hold time.
+// The kind is 0 for a request that has no claim.
 void write_claim(Writer& out, const Once& once) {
   out.field(once.max_hold_ms);
+  out.field(static_cast<std::uint64_t>(once.refund));
   out.field(once.claim ? static_cast<std::uint64_t>(once.claim->kind) + 1 : std::uint64_t{0});
   if (!once.claim) return;
   out.field(once.claim->period_ends);
   out.field(once.claim->earliest);
+  out.field(once.claim->called_at);
 }
 
 bool read_claim(Reader& in, Once& once) {
-  std::uint64_t kind = 0;
+  std::uint64_t refund = 0, kind = 0;
   in.field(once.max_hold_ms);
+  in.field(refund);
+  if (refund > static_cast<std::uint64_t>(Once::Refund::possible)) return false;
+  once.refund = static_cast<Once::Refund>(refund);
   in.field(kind);
   if (kind == 0) return true;
   if (kind - 1 > static_cast<std::uint64_t>(Once::Claim::Kind::again) || !once.period) return false;
   once.claim = Once::Claim{static_cast<Once::Claim::Kind>(kind - 1)};
   in.field(once.claim->period_ends);
   in.field(once.claim->earliest);
+  in.field(once.claim->called_at);
   return true;
 }
 
@@ -380,7 +386,8 @@ void write(Writer& out, const Operation& operation, std::int64_t before) {
   visit([&](const auto& op) { out.field(op); }, operation.op);
   const auto* once = get_if<Once>(&operation.op);
   const std::uint64_t fresh_ms = once ? once->fresh_ms : 0;
-  const bool has_claim = once && (once->claim || once->max_hold_ms > 0);
+  const bool has_claim =
+      once && (once->claim || once->max_hold_ms > 0 || once->refund != Once::Refund::never);
   const auto* seen = outcome<StatusSeen>(operation);
   const bool cut = seen && seen->record && seen->record->cut;
   const auto parts = (operation.end ? kEnd : 0) | (operation.group ? kGroup : 0) |

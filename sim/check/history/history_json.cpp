@@ -234,6 +234,10 @@ Op read_once(Members& args) {
   if (args.has("period")) once.period = Once::Period{args.integer("period"), args.integer("latest")};
   once.fresh_ms = args.maybe_number("fresh_ms").value_or(0);
   once.max_hold_ms = args.maybe_number("max_hold_ms").value_or(0);
+  if (args.has("refund")) {
+    const bool is_possible = args.one_of("refund", {"if_left", "possible"}) == "possible";
+    once.refund = is_possible ? Once::Refund::possible : Once::Refund::if_left;
+  }
   if (once.period && args.has("claim")) {
     using enum Once::Claim::Kind;
     const auto kind = args.one_of("claim", {"current", "catch_up", "again"});
@@ -241,7 +245,8 @@ Op read_once(Members& args) {
                              : kind == "catch_up" ? catch_up
                                                   : current,
                              args.integer("period_ends"),
-                             args.has("earliest") ? args.integer("earliest") : once.period->begins};
+                             args.has("earliest") ? args.integer("earliest") : once.period->begins,
+                             args.has("called_at") ? args.integer("called_at") : 0};
   }
   return once;
 }

@@ -26,6 +26,7 @@ struct Job {
   Token token = 0;                 // of the last run; 0 before the first
   std::int64_t idle_from = kEver;  // the earliest time from which the record's retention may count
   bool revision_known = false;     // If false, its revision is above the last one that the model knows.
+  bool is_unstarted = false;       // The current run uses no attempt if it ends without an outcome.
 
   bool has_outcome() const { return phase == Phase::finished || phase == Phase::lost; }
   auto operator<=>(const Job&) const = default;
@@ -42,7 +43,7 @@ inline bool serves(const Once& terms, const Once& request) {
 // Returns whether the model treats two requests with unknown outcomes in the same way.
 inline bool have_one_effect(const Once& a, const Once& b) {
   if (!a.claim || !b.claim) return a == b;
-  return a.keep_ms == b.keep_ms && a.attempts == b.attempts && a.replay == b.replay;
+  return a.keep_ms == b.keep_ms && a.attempts == b.attempts && a.replay == b.replay && a.refund == b.refund;
 }
 
 }  // namespace check

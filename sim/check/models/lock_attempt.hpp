@@ -286,9 +286,10 @@ struct LockModel::Attempt {
   // Updates the job's record if this step has ended the hold of its run.
   void notice_end_of_run() {
     if (job.phase != Job::Phase::running || live(job.token)) return;
+    const bool ends_it = ended_by(operation()) == job.token && !has_failed(operation());
+    if (std::exchange(job.is_unstarted, false) && --job.attempt == 0) job.token = 0;
     job.phase = job.attempt >= terms().attempts ? Job::Phase::lost : Job::Phase::pending;
     job.revision_known = false;
-    const bool ends_it = ended_by(operation()) == job.token && !has_failed(operation());
     job.idle_from = ends_it ? caller().start() : model.over_from_[job.runner];
   }
   void need_no_run() {

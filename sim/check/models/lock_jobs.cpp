@@ -50,6 +50,7 @@ void LockModel::learn_jobs() {
     if (const auto* received = outcome<JobOutcome>(operation)) saw(received->revision, received->value);
     if (const auto* seen = outcome<StatusSeen>(operation); seen && seen->record)
       saw(seen->record->revision, seen->record->value);
+    if (const auto* leave = get_if<Leave>(&operation.op)) left_.insert(leave->token);
     const auto* op = get_if<Once>(&operation.op);
     if (!op) continue;
     has_periods_ |= op->period.has_value();
@@ -127,6 +128,15 @@ void LockModel::once(Attempt& attempt, const Once& op) const {
   attempt.done();
 }
 
+// Whether the command starts shows only later, so both cases are followed from here.
+void LockModel::start_run(Attempt running, const Once& op) const {
+  Attempt(running).done();
+  running.job.is_unstarted = true;
+  if (op.refund == Once::Refund::possible ||
+      (op.refund == Once::Refund::if_left && left_.contains(running.job.token)))
+    running.done();
+}
+
 // The run is the next attempt of a pending job, or the first of a new one.
 void LockModel::run(const Attempt& attempt, const Once& op) const {
   const Acquire& request = *lock_request(attempt.operation());
@@ -139,7 +149,7 @@ void LockModel::run(const Attempt& attempt, const Once& op) const {
       next.ok &= token > next.state[0];
       next.grant(token, request);
       next.job = {Phase::running, pending.job.terms, next.number, 0, pending.job.attempt + 1, token};
-      next.done();
+      start_run(next, op);
     }
   };
   Attempt(attempt).end_conflicting_holds(request, [&](Attempt free) {
@@ -169,7 +179,7 @@ void LockModel::run_claim(const Attempt& free, const Once& op, Token token) cons
   const auto last = granted ? std::min(granted->attempt, op.attempts) : std::min(op.attempts, kAttemptsMax);
   for (auto attempt = granted ? granted->attempt : 1; attempt <= last; ++attempt) {
     held.job = {Phase::running, held.number, held.number, 0, attempt, token};
-    Attempt(held).done();
+    start_run(held, op);
   }
 }
 
@@ -271,6 +281,7 @@ void LockModel::finish(Attempt& attempt, const OnceFinish& op) const {
   attempt.erase(op.token);
   job.phase = again ? Phase::pending : Phase::finished;
   job.finish = attempt.number;
+  job.is_unstarted = false;
   job.idle_from = attempt.caller().start();
   job.revision_known = false;
   if (finished) {

@@ -84,6 +84,7 @@ class LockModel {
   void apply_after_waiters(const Attempt& attempt) const;
   void once(Attempt& attempt, const Once& op) const;
   void run(const Attempt& attempt, const Once& op) const;
+  void start_run(Attempt running, const Once& op) const;
   void run_claim(const Attempt& free, const Once& op, Token token) const;
   void finish_without_record(Attempt& attempt, const OnceFinish& op) const;
   void receive_outcome(Attempt& attempt, const Once& op, const JobOutcome& received) const;
@@ -128,6 +129,7 @@ class LockModel {
   bool may_run_with_input_ = false;
   bool may_block_jobs_ = false;  // A lock or a break may keep a caller waiting while no run is active.
   std::vector<const Item*> releasers_of_unknown_;  // They are known to have ended a hold whose grant is not.
+  std::set<Token> left_;                           // the tokens that a Leave names
   std::vector<std::uint32_t> job_waiters_;         // the Once requests that may wait, by their start
   std::map<Revision, std::int64_t> written_by_;    // the first reply that showed each revision of a job
   std::set<Revision> with_output_;                 // the revisions that were seen with a value

@@ -169,17 +169,19 @@ lock::Queueing Generator::draw_queueing() {
 }
 
 void Generator::fill(lock::Release& request) {
-  auto& [name, token, entry, has_failed, reports_end] = request;
+  auto& [name, token, entry, has_failed, reports_end, hints] = request;
   const auto* grant = percent(Feature::detached, 25) ? draw_grant(Use::any) : nullptr;
   const auto target = grant ? Target{grant->names.front(), grant->token} : draw_target(Use::any);
   name = target.name;
   token = target.token;
   reports_end = token.value % 3 == 1;
   has_failed = token.value % 2 == 1;
+  if (token.value % 4 < 2) hints.emplace();
   if (!grant) return;
   auto& [session, acquire] = entry.emplace();
   session = grant->session;
   acquire = percent(20) ? grant->sequence.next() : grant->sequence;
+  if (hints && acquire.value % 2 == 0) hints->foreign.push_back(*std::exchange(entry, std::nullopt));
 }
 
 void Generator::fill(lock::Renew& request) {
@@ -231,10 +233,13 @@ void Generator::fill(lock::Leave& request) {
 }
 
 void Generator::fill(lock::Downgrade& request) {
-  auto& [name, token] = request;
-  const auto target = draw_target(Use::lock);
+  auto& [name, token, entry, hints] = request;
+  const auto* grant = percent(Feature::detached, 25) ? draw_grant(Use::lock) : nullptr;
+  const auto target = grant ? Target{grant->names.front(), grant->token} : draw_target(Use::lock);
   name = target.name;
   token = target.token;
+  if (token.value % 4 < 2) hints.emplace();
+  if (grant) entry = lock::DetachedEntry{grant->session, grant->sequence};
 }
 
 void Generator::fill(lock::Break& request) {

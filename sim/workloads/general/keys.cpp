@@ -65,11 +65,12 @@ Task KeyRequests::read(Agent& agent) {
   lock::GetKeys query;
   {
     // The program `redis` uses `also`.
-    [[maybe_unused]] auto& [range, limit, without_values, also] = query;
+    [[maybe_unused]] auto& [range, limit, without_values, also, is_urgent] = query;
     range = draw_range(random);
     constexpr std::uint32_t kLimits[] = {1, 2, 3, 5, std::numeric_limits<std::uint32_t>::max()};
     if (key_percent(random, 25)) limit = key_choice(random, kLimits);
     without_values = key_percent(random, 10);
+    is_urgent = limit % 2 == 1;
   }
   const auto call = agent.begin(lock::Query(query), kKeyRequestTimeout, draw_key_consistency(random));
   co_await agent.answer(call);
@@ -158,7 +159,7 @@ lock::Transaction KeyRequests::draw_transaction(Agent& agent) {
   auto& random = agent.random();
   if (key_percent(random, 12)) return draw_single_condition(random);
   lock::Transaction transaction;
-  auto& [keys, ranges, writes, values, reserve_for] = transaction;
+  auto& [keys, ranges, writes, values, reserve_for, is_urgent] = transaction;
   if (key_percent(random, 10)) reserve_for = lock::Millis(random.between(1, 40));
   while (keys.size() < 3 && key_percent(random, 25)) keys.push_back(draw_revision_condition(random));
   while (values.size() < 3 && key_percent(random, 15)) values.push_back(draw_value_condition(random));
@@ -172,6 +173,7 @@ lock::Transaction KeyRequests::draw_transaction(Agent& agent) {
       if (written.insert(key).second) writes.push_back(draw_write(agent, key));
     }
   }
+  is_urgent = writes.size() == 1;
   if (key_percent(random, 2)) exceed_a_limit(random, transaction);
   return transaction;
 }

@@ -30,7 +30,9 @@ std::string encode_signed(const lock::Identity& by, lock::Command command) {
   if (auto* finish = request ? base::get_if<lock::FinishOnce>(&request->operation) : nullptr)
     finish->error_output.clear();
   if (auto* release = request ? base::get_if<lock::Release>(&request->operation) : nullptr)
-    release->has_failed = release->reports_end = false;
+    *release = {release->name, release->token, release->entry};
+  if (auto* downgrade = request ? base::get_if<lock::Downgrade>(&request->operation) : nullptr)
+    *downgrade = {downgrade->name, downgrade->token};
   return wire::encode(std::vector{std::move(command)});
 }
 

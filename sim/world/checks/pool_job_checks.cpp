@@ -34,6 +34,10 @@ PoolJobChecks::Rows PoolJobChecks::durable_rows(const lock::Machine& machine) {
     auto& text = rows["job " + name] = std::to_string(job.period.begins);
     for (const auto& run : job.runs)
       text += " " + std::to_string(run.token.value) + (run.code ? ":" + std::to_string(*run.code) : "");
+    if (job.pause) text += " paused";
+    for (const auto& entry : job.periods ? job.periods->entries : std::vector<lock::PeriodEntry>()) {
+      if (entry.state == lock::PeriodState::done) text += " done:" + std::to_string(entry.begins);
+    }
   }
   return rows;
 }

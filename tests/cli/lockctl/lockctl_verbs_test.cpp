@@ -3,6 +3,7 @@
 #include <fstream>
 #include <gtest/gtest.h>
 #include <map>
+#include <memory>
 #include <nlohmann/json.hpp>
 #include <sstream>
 
@@ -54,6 +55,25 @@ TEST(LockctlList, SaysThatItsAnswerDidNotGetThrough) {
           .wait();
   EXPECT_EQ(end.code, 125);
   EXPECT_NE(end.err.find("cannot write to standard output"), std::string::npos) << end.err;
+}
+
+// The next holder may get the lock before a failed run closes its session.
+TEST(LockctlHistory, HasTheReleaseOfAFailedCommandAtItsOwnTime) {
+  const auto name = world::fresh_name(), file = world::folder() + "/" + name;
+  std::vector<std::unique_ptr<world::Running>> runs;
+  for (int i = 0; i < 12; ++i) {
+    runs.push_back(
+        std::make_unique<world::Running>(world::ctl_words({"--history", file, "run", name, "--", "false"}),
+                                         world::Environment(), world::folder()));
+  }
+  for (auto& run : runs) EXPECT_EQ(run->wait().code, 1);
+  const auto check = world::Running({LOCKD_BINARY_DIR "/raftsim", "check", file}, {}, world::folder()).wait();
+  EXPECT_EQ(check.code, 0) << check.out;
+}
+
+TEST(LockctlHistory, ReportsLinesThatItCannotWrite) {
+  const auto end = ctl({"--history", "/dev/full", "run", world::fresh_name(), "--", "true"});
+  EXPECT_NE(end.err.find("cannot write to the history"), std::string::npos) << end.err;
 }
 
 // Every operation of a run is in it, and no line is cut off.

@@ -91,7 +91,7 @@ TEST_F(OwnEntry, AReleaseSkipsAnEntryForAnotherName) {
   expect_clean_end(script);
 }
 
-TEST_F(OwnEntry, AHelperReleasesTheEntryThatAnOuterHolderHasLeftInExchange) {
+TEST_F(OwnEntry, AHelperReleasesItsEntryAfterTheOuterHolder) {
   const auto token = world::acquired(name_);
   write_helper("--while-pid $$ --token " + token);
   auto helper = start("bash $F.helper end");
@@ -99,6 +99,66 @@ TEST_F(OwnEntry, AHelperReleasesTheEntryThatAnOuterHolderHasLeftInExchange) {
   ASSERT_EQ(world::ctl({"release", name_, "--token", token}).code, 0);
   EXPECT_TRUE(is_held());
   expect_clean_end(helper);
+}
+
+TEST_F(OwnEntry, AnInnerRunIsNearerThanTheScript) {
+  for (const std::string verb : {"release", "downgrade"}) {
+    SCOPED_TRACE(verb);
+    create("end", "");
+    auto script =
+        start_script("rm -f $F.end.go; " + acquire_ + "$L run $N -- $L " + verb + " $N 2>$F.log; step end");
+    written_pid("end");
+    EXPECT_EQ(world::ctl({"run", "-n", "-s", name_, "--", "true"}).code, 124);
+    expect_clean_end(script);
+  }
+}
+
+TEST_F(OwnEntry, AScriptThatDowngradesLeavesItsJobExclusive) {
+  write_helper("--while-pid $$");
+  const auto end =
+      start_script(acquire_ + "bash $F.helper job >$F.log 2>&1 & await job; $L downgrade $N --token $t")
+          .wait();
+  ASSERT_EQ(end.code, 0) << end.err;
+  ASSERT_TRUE(gets_entries(1));
+  EXPECT_EQ(world::ctl({"run", "-n", "-s", name_, "--", "true"}).code, 124);
+  create("job.go");
+  EXPECT_TRUE(becomes_free());
+}
+
+TEST_F(OwnEntry, AScriptThatReleasesLeavesTheEntryThatItHasGivenToAJob) {
+  const auto end = start_script(acquire_ +
+                                "step job >$F.log 2>&1 & u=$($L acquire --while-pid $! $N); "
+                                "$L release $N --token $t")
+                       .wait();
+  ASSERT_EQ(end.code, 0) << end.err;
+  EXPECT_TRUE(stays_held());
+  create("job.go");
+  EXPECT_TRUE(becomes_free());
+}
+
+TEST_F(OwnEntry, AHolderWithoutARenewerLeavesTheEntryOfOneThatHasOne) {
+  const auto token = world::acquired(name_);
+  create("helper", ". $F.steps; t=$($L acquire --while-pid $$ --token " + token + " $N); step end");
+  auto helper = start("bash $F.helper");
+  written_pid("end");
+  ASSERT_EQ(world::ctl({"release", name_, "--token", token}).code, 0);
+  expect_clean_end(helper);
+}
+
+TEST_F(OwnEntry, AReleaseInAnotherClusterLeavesTheRenewer) {
+  create("sh", R"(export LOCKCTL_CONFIG=none; unset LOCKD_ENDPOINTS; program=${L%% *}
+    mkdir $F.a $F.b; trap 'for c in a b; do (cd $F.$c; $program -q dev down); done' EXIT
+    on() { (cd $F.$1; shift; exec $program "$@"); }
+    for c in a b; do on $c -q dev up --servers 1 >/dev/null; done
+    cd $F.a; t=$($program acquire --while-pid $$ db); cd $F.b; t=$($program acquire --while-pid $$ db)
+    for c in b a; do cd $F.$c; $program release db --token $t || exit; done
+    for c in a b; do cd $F.$c; t=$($program acquire --while-pid $$ db); done
+    cd $F.a; $program release db --token $t; . $F.steps
+    until [ $(keepers | wc -l) = 1 ]; do sleep 0.02; done
+    cd $F.b; $program release db --token $t; until [ -z "$(keepers)" ]; do sleep 0.02; done)");
+  const auto end = start("bash $F.sh").wait();
+  EXPECT_EQ(end.code, 0);
+  EXPECT_EQ(end.err, "");
 }
 
 TEST_F(OwnEntry, AnInnerMaximumStopsOnlyTheInnerScript) {

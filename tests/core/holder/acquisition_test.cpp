@@ -70,9 +70,19 @@ TEST(Elections, BackOffUntilAHoldHasLasted) {
   EXPECT_EQ(Election(true).pause_after(RunEnd::not_reached, 1s), std::nullopt);
 }
 
-TEST_F(Acquisitions, ARequestInAnExpiredSessionOfTheLibraryIsRepeated) {
+TEST_F(Acquisitions, ADeadlockIsReportedOnlyIfItAlsoExistsAtTheHeadOfTheQueue) {
   driver.open_session();
-  start({.name = "a", .timeout = 10s, .wait = 20s, .outlasts_session = true});
+  start({.name = "a", .timeout = 10s});
+  const lock::Deadlock deadlock{{{"caller", "a"}, {"waiter", "b"}}};
+  driver.reply<lock::Acquire>(deadlock);
+  EXPECT_FALSE(acquired);
+  driver.reply<lock::Acquire>(deadlock);
+  EXPECT_EQ(acquired.value().verdict, Verdict::deadlock);
+}
+
+TEST_F(Acquisitions, ARequestInAnExpiredSessionIsRepeated) {
+  driver.open_session();
+  start({.name = "a", .timeout = 10s, .wait = 20s});
   driver.reply<lock::Acquire>(lock::SessionExpired{});
   EXPECT_FALSE(acquired);
   loop.pass(20s);

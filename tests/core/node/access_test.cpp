@@ -122,5 +122,15 @@ TEST_F(AccessTest, OnlyRequestsForNamesWithAQuotaAreRateLimited) {
   EXPECT_TRUE(busy("a/x"));
 }
 
+TEST_F(AccessTest, UrgentRequestsHaveTheirOwnAllowance) {
+  change({lock::SetQuota{"kv:*", {.requests = 5}}});
+  for (const bool is_urgent : {false, true}) {
+    const lock::GetKeys read{.range = lock::only("lock"), .is_urgent = is_urgent};
+    int admitted = 0;
+    while (admitted < 100 && !is<lock::Busy>(ask(root, lock::Query(read)))) ++admitted;
+    EXPECT_EQ(admitted, 5);
+  }
+}
+
 }  // namespace
 }  // namespace node_test

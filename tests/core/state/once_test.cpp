@@ -47,6 +47,27 @@ TEST_F(OnceJob, IsRunByTheFirstAndToldToTheOthers) {
   EXPECT_TRUE(world.machine.locks().empty());
 }
 
+TEST_F(OnceJob, UsesNoAttemptForACommandThatHasNotStarted) {
+  for (const auto reason : {StopReason::not_started, StopReason::skipped, StopReason::not_started}) {
+    const auto session = world.open();
+    run(session);
+    EXPECT_THAT(world.ask(session, Leave{Sequence(1), "job", false, RunStop{reason}}), is<Released>());
+    EXPECT_EQ(record().state, "pending");
+  }
+  EXPECT_EQ(base::get<Granted>(world.ask(b, job())).attempt, 1u);
+}
+
+TEST_F(OnceJob, UsesNoAttemptForAWaiterWhoseSessionWasAboutToExpire) {
+  const auto departed = world.open(Millis(11'000), "departed");
+  run(a);
+  world.ask(departed, job());
+  world.ask(b, job());
+  world.pass(Millis(10'000));
+  EXPECT_TRUE(base::get<Granted>(world.late(departed, Sequence(1)).value()).is_late);
+  world.pass(Millis(1'000));
+  EXPECT_EQ(base::get<Granted>(world.late(b, Sequence(1)).value()).attempt, 2u);
+}
+
 TEST_F(OnceJob, IsNotRunAgainAsLongAsItsOutcomeIsKept) {
   finish(a, run(a));
   world.pass(Millis(59'999));

@@ -29,6 +29,17 @@ TEST_F(Quotas, LimitHeldNames) {
   EXPECT_EQ(used("team/*").locks, 2u);
 }
 
+TEST_F(Quotas, LimitTheFurtherHoldersOfSharedLocks) {
+  bound("team/*", {.locks = 1, .waiters = 1});
+  const auto reader = acquire({{"team/1", Shared{}}});
+  const auto first = base::get<Granted>(world.ask(a, reader)).token;
+  EXPECT_THAT(world.ask(b, reader), is<Granted>());
+  EXPECT_THAT(world.ask(c, reader), refused_because("further holders"));
+  EXPECT_THAT(world.ask(b, reader), is<Granted>());
+  world.ask(a, Release{"team/1", first});
+  EXPECT_THAT(world.ask(c, reader), is<Granted>());
+}
+
 // A waiter is granted all its names, whatever has been acquired in the meantime.
 TEST_F(Quotas, CountNamesThatAreWaitedForOrKeptClosed) {
   bound("team/*", {.locks = 2});

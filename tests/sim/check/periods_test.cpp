@@ -5,6 +5,7 @@
 #include <gtest/gtest.h>
 
 #include "sim/check/check_recording.hpp"
+#include "tests/sim/check/writer/history_write.hpp"
 
 namespace check {
 namespace {
@@ -98,6 +99,49 @@ TEST_F(JobHistory, ReplaysOnlyTheResultOfARun) {
   EXPECT_EQ(verdict_of_file(), "");
   claim(1, Once::Claim::Kind::current, JobOutcome{"failed", 3, "", 1, 0, false});
   EXPECT_THAT(verdict_of_file(), HasSubstr("that no run of it had"));
+}
+
+TEST_F(JobHistory, JudgesTheClockOfACallerByItsRecordedTime) {
+  now = 4;
+  for (const std::int64_t hour : {1, 4, 4}) run(hour, Once::Claim::Kind::catch_up);
+  // The periods are now a minute long, so that `latest` says nothing about the clock.
+  for (const std::size_t index : {0, 2, 4}) {
+    auto& once = request(index);
+    once.period = Once::Period{once.period->begins / 60, once.period->latest / 60};
+    once.claim =
+        Once::Claim{once.claim->kind, once.period->begins + 60'000, once.period->begins, once.period->latest};
+  }
+  EXPECT_THAT(verdict_of_file(), HasSubstr("again after its result"));
+}
+
+TEST_F(JobHistory, IsNotExcusedByARefusedClear) {
+  run(1);
+  add(StatusClear{99}, RevisionDiffers{1});
+  run(1);
+  EXPECT_THAT(verdict(), HasSubstr("again after its result"));
+}
+
+TEST_F(JobHistory, ReplaysOnlyTheNewestResult) {
+  add(Acquire{}, Granted{++token});
+  add(Release{token}, std::nullopt);
+  run(1);
+  claim(1, Once::Claim::Kind::again, check::Run{++token, 1});
+  add(OnceFinish{token, 3, "", false}, Finished{"failed", 0});
+  for (const std::string state : {"failed", "done", "lost"}) {
+    claim(1, Once::Claim::Kind::current, JobOutcome{state, state == "failed" ? 3 : 0, "", 1, 0, false});
+    EXPECT_EQ(verdict().empty(), state == "failed") << state;
+    history.pop_back();
+  }
+}
+
+TEST_F(JobHistory, IsSavedWithResultsThatHaveNoRecord) {
+  claim(1, Once::Claim::Kind::again, check::Run{++token, 1});
+  add(OnceFinish{token, 0, "", false}, Finished{"done", 0});
+  claim(1, Once::Claim::Kind::current, JobOutcome{"done", 0, "", 1, 0, false});
+  request(2).claim->called_at = kHourMs;
+  const auto read = parse_binary(to_binary(history), "h.bin");
+  ASSERT_TRUE(read.ok()) << read.error();
+  EXPECT_EQ(read.value(), history);
 }
 
 TEST_F(JobHistory, ReplaysAResultOnlyForTheSameInput) {

@@ -127,6 +127,7 @@ class Model {
   Reply cancel(SessionId id, Sequence sequence, const Cancel& request);
   Reply recover(const Recover& request);
 
+  static void refund_attempt(Status& status);
   void end_session(SessionId id, bool expired);
   void end_hold(Token token, EndReason reason, SessionId session, const std::string& why,
                 const std::string& taken, SessionId knows, bool finished = false);

@@ -23,6 +23,12 @@ LogTime Model::end_of(const Grant& hold) const {
   return hold.max_end ? std::min(end, *hold.max_end) : end;
 }
 
+void Model::refund_attempt(Status& status) {
+  if (--status.record.attempt > 0) return;
+  status.record.token.reset();
+  status.attempt_token = Token();
+}
+
 void Model::end_session(SessionId id, bool expired) {
   const Client client = clients_.at(id);
   clients_.erase(id);
@@ -48,6 +54,9 @@ void Model::end_session(SessionId id, bool expired) {
     std::erase_if(entries,
                   [&, gone = acquire](const Entry& e) { return e.session == id && e.acquire == gone; });
     if (entries.empty()) {
+      if (const Grant& hold = holds_.at(token);
+          expired && hold.once && client.end < hold.since + client.ttl / 2)
+        refund_attempt(records_.at(hold.locks.front().name));
       end_hold(token, expired ? EndReason::session_expired : EndReason::session_closed, id, {}, {}, {});
     } else if (std::none_of(entries.begin(), entries.end(),
                             [&](const Entry& e) { return e.session == id && !e.detached; })) {

@@ -431,6 +431,7 @@ Granted Model::grant(Request request, bool waited) {
     status.record.writer = client.who;
     status.record.token = status.attempt_token = token;
     granted.attempt = static_cast<std::uint32_t>(++status.record.attempt);
+    granted.is_late = client.end < now_ + client.ttl / 2;
     status.end.reset();
     status.begun = now_;
     put(request.locks.front().name, status, request.session);

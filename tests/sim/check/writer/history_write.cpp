@@ -70,10 +70,13 @@ OrderedJson once_json(const Once& op) {
   if (op.period) out["period"] = op.period->begins, out["latest"] = op.period->latest;
   if (op.fresh_ms > 0) out["fresh_ms"] = op.fresh_ms;
   if (op.max_hold_ms > 0) out["max_hold_ms"] = op.max_hold_ms;
+  if (op.refund != Once::Refund::never)
+    out["refund"] = op.refund == Once::Refund::if_left ? "if_left" : "possible";
   if (op.claim) {
     out["claim"] = std::array{"current", "catch_up", "again"}.at(static_cast<std::size_t>(op.claim->kind));
     out["period_ends"] = op.claim->period_ends;
     out["earliest"] = op.claim->earliest;
+    if (op.claim->called_at != 0) out["called_at"] = op.claim->called_at;
   }
   return out;
 }

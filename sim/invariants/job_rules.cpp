@@ -1,0 +1,88 @@
+#include "sim/invariants/job_rules.hpp"
+
+#include <algorithm>
+
+namespace check {
+
+namespace {
+
+using Wrong = std::optional<std::string>;
+
+const lock::Job* job_in(const lock::Machine& machine, const std::string& name) {
+  const auto at = machine.jobs().find(name);
+  return at == machine.jobs().end() ? nullptr : &at->second;
+}
+
+const lock::PeriodEntry* entry_of(const lock::Job& job, std::int64_t begins) {
+  if (!job.periods) return nullptr;
+  const auto at = std::ranges::find(job.periods->entries, begins, &lock::PeriodEntry::begins);
+  return at == job.periods->entries.end() ? nullptr : &*at;
+}
+
+// The time by the job's clock does not depend on the log clock of its group.
+std::int64_t wall_time_of(const lock::Job& job, const Transition& step) {
+  return job.clock ? job.clock->offset + static_cast<std::int64_t>(step.after.stamp().ms) : 0;
+}
+
+Wrong check_call(const Transition& step) {
+  const auto* call = step.executed<lock::Once>();
+  const auto* granted = step.reply<lock::Granted>();
+  if (!call || !granted) return std::nullopt;
+  const auto end = call->max_hold ? std::optional(step.after.stamp() + *call->max_hold) : std::nullopt;
+  if (granted->ends_by != end) return "a run of " + call->name + " has another maximum than was requested";
+  const auto *before = job_in(step.before, call->name), *after = job_in(step.after, call->name);
+  if (!call->claim || !call->claim->again || !before || !before->options || !after) return std::nullopt;
+  if (after->options.value().attempts == before->options->attempts) return std::nullopt;
+  return "a rerun has changed the options of " + call->name;
+}
+
+Wrong check_change(const Transition& step, const std::string& name, const lock::Job& before,
+                   const lock::Job& after) {
+  const auto* finish = step.executed<lock::FinishOnce>();
+  const auto* report = step.executed<lock::ReportRun>();
+  if (after.last_success != before.last_success && !(finish && finish->code == 0) &&
+      !(report && report->code == 0))
+    return name + " has a new last success without one";
+  const auto* run = before.running();
+  const auto* was = run ? entry_of(before, run->period_begins) : nullptr;
+  if (!was || was->state != lock::PeriodState::running || !before.options) return std::nullopt;
+  const auto ended = std::ranges::find(after.runs, run->token, &lock::JobRun::token);
+  const auto* now = entry_of(after, run->period_begins);
+  if (ended == after.runs.end() || ended->state != "lost" || !now) return std::nullopt;
+  if ((now->state == lock::PeriodState::lost) == (was->attempts >= before.options->attempts))
+    return std::nullopt;
+  return "a period of " + name + " does not get exactly its attempts";
+}
+
+}  // namespace
+
+// An import can also answer waiters, which changes the periods.
+Wrong JobRules::follow_moves(const Transition& step) {
+  for (const auto& [name, job] : step.before.jobs()) {
+    if (!job_in(step.after, name) && !step.executed<lock::RemoveJob>())
+      in_transit_.insert_or_assign(name, std::pair(job, wall_time_of(job, step)));
+  }
+  const bool has_answered =
+      !std::ranges::all_of(step.applied.answers, [](const auto& one) { return one.command.has_value(); });
+  for (const auto& [name, job] : step.after.jobs()) {
+    const auto sent = in_transit_.extract(name);
+    if (!sent || has_answered || step.request()) continue;
+    const auto& [expected, wall_time] = sent.mapped();
+    if (job.periods != expected.periods || job.options != expected.options || job.pause != expected.pause ||
+        job.resumes != expected.resumes || wall_time_of(job, step) != wall_time)
+      return "the job " + name + " has changed in a move";
+  }
+  return std::nullopt;
+}
+
+Wrong JobRules::follow(const Transition& step) {
+  if (step.after.level() < base::kLevelFourth) return std::nullopt;
+  if (auto wrong = check_call(step)) return wrong;
+  for (const auto& [name, after] : step.after.jobs()) {
+    const auto* before = job_in(step.before, name);
+    if (auto wrong = before ? check_change(step, name, *before, after) : std::nullopt) return wrong;
+  }
+  return follow_moves(step);
+}
+
+}  // namespace check

@@ -28,11 +28,8 @@ std::optional<store::Failure> save_record(const net::Log& log, const Options& op
 }
 
 // The record names the cluster before any file moves, so that no interruption lets the server found one.
-base::Variant<startup::Record, Failed> prepare_directory(const net::Log& log, const Options& options) {
-  store::OsFiles files;
-  const auto mark = store::read_outdated_mark(files, options.data);
-  if (const auto* failure = base::get_if<store::Failure>(&mark)) return failed(*failure);
-  const auto& outdated = base::get<std::optional<store::Identity>>(mark);
+base::Variant<startup::Record, Failed> prepare_directory(const net::Log& log, const Options& options,
+                                                         const std::optional<store::Identity>& outdated) {
   if (auto used = outdated ? std::nullopt : store::Store::check_unused(options.data)) return failed(*used);
   const auto stored =
       outdated ? startup::Record{.cluster = outdated->cluster} : read_startup_file(options.data);
@@ -40,13 +37,26 @@ base::Variant<startup::Record, Failed> prepare_directory(const net::Log& log, co
   const auto record = startup::resume(base::get<startup::Record>(stored), to_string(options.members->self),
                                       net::random_number() | 1U, net::random_number() | 1U);
   if (auto failure = save_record(log, options, record)) return failed(*failure);
-  if (!outdated) return record;
-  const auto moved = store::set_aside(files, options.data, *outdated);
-  if (const auto* failure = base::get_if<store::Failure>(&moved)) return failed(*failure);
-  log.error("moved the outdated files of server " + std::to_string(outdated->node.value) + " to " +
-            base::get<std::string>(moved) + "; you can delete them once this server has joined cluster " +
-            base::hex(outdated->cluster.value) + " as a new member");
+  if (outdated) {
+    log.error("the files of server " + std::to_string(outdated->node.value) +
+              " are outdated, so it waits to rejoin cluster " + base::hex(outdated->cluster.value) +
+              " as a new member; if no other server has the data, stop it and run `lockd recover` or `lockd "
+              "restore`");
+  }
   return record;
+}
+
+// Called only after the cluster has accepted the server, because until then the files may be the only data.
+std::optional<store::Failure> move_outdated_files(const net::Log& log, const Options& options,
+                                                  const store::Identity& outdated) {
+  return write_once_there_is_space(log, [&]() -> std::optional<store::Failure> {
+    store::OsFiles files;
+    const auto moved = store::set_aside(files, options.data, outdated);
+    if (const auto* failure = base::get_if<store::Failure>(&moved)) return *failure;
+    log.error("moved the outdated files of server " + std::to_string(outdated.node.value) + " to " +
+              base::get<std::string>(moved) + "; you can delete them once this server has caught up");
+    return std::nullopt;
+  });
 }
 
 base::Variant<std::unique_ptr<store::Store>, Failed> create_store(const net::Log& log, const Options& options,
@@ -97,7 +107,10 @@ base::Variant<std::unique_ptr<store::Store>, Failed> found_or_join(const net::Lo
     return std::nullopt;
   });
   if (unusable) return failed(*unusable);
-  const auto record = prepare_directory(log, options);
+  const auto mark = store::read_outdated_mark(files, options.data);
+  if (const auto* failure = base::get_if<store::Failure>(&mark)) return failed(*failure);
+  const auto& outdated = base::get<std::optional<store::Identity>>(mark);
+  const auto record = prepare_directory(log, options, outdated);
   if (const auto* failure = base::get_if<Failed>(&record)) return *failure;
   const auto waited =
       net::wait_for_cluster(log, serving, settings, base::get<startup::Record>(record),
@@ -107,6 +120,8 @@ base::Variant<std::unique_ptr<store::Store>, Failed> found_or_join(const net::Lo
   if (const auto* failure = base::get_if<store::Failure>(&waited)) return failed(*failure);
   const auto* placement = base::get_if<startup::Placement>(&waited);
   if (!placement) return std::unique_ptr<store::Store>();
+  if (auto failure = outdated ? move_outdated_files(log, options, *outdated) : std::nullopt)
+    return failed(*failure);
   // The store takes the lock itself.
   lock.reset();
   return create_store(log, options, *placement);

@@ -9,7 +9,6 @@
 namespace store {
 namespace {
 
-constexpr const char* kIdentityName = "identity";
 // The last line of a mark that was left before there was a store.
 constexpr const char* kNoStoreYet = "no store was here yet";
 constexpr const char* kReplaceServer =

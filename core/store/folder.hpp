@@ -10,6 +10,8 @@
 
 namespace store {
 
+inline constexpr const char* kIdentityName = "identity";
+
 std::string database_path(const std::string& folder);
 std::string wal_path(const std::string& folder);
 

@@ -30,7 +30,11 @@ std::optional<Failure> move_file(Files& files, const std::string& folder, const 
 }  // namespace
 
 std::optional<Failure> mark_outdated(Files& files, const std::string& folder, const Identity& identity) {
-  return write_file(files, folder, kOutdatedName, mark_text(identity));
+  auto failure = write_file(files, folder, kOutdatedName, mark_text(identity));
+  if (!failure || failure->cause != Cause::no_space) return failure;
+  // A rename needs no space, and the identity file begins with the text of the mark.
+  if (files.rename(folder + "/" + kIdentityName, folder + "/" + kOutdatedName) != 0) return failure;
+  return sync_folder(files, folder);
 }
 
 std::optional<Failure> remove_outdated_mark(Files& files, const std::string& folder) {
@@ -46,7 +50,8 @@ base::Variant<std::optional<Identity>, Failure> read_outdated_mark(Files& files,
   std::string label;
   Identity identity;
   words >> label >> std::hex >> identity.cluster.value >> label >> std::dec >> identity.node.value;
-  if (identity.cluster && mark_text(identity) == base::get<std::string>(text)) return std::optional(identity);
+  if (identity.cluster && base::get<std::string>(text).starts_with(mark_text(identity)))
+    return std::optional(identity);
   return damage_failure(path, "it does not name a cluster and a server");
 }
 
@@ -70,7 +75,7 @@ base::Variant<std::string, Failure> set_aside(Files& files, const std::string& f
   for (int number = 2; files.exists(target + "/" + kOutdatedName); ++number)
     target = stem + "." + std::to_string(number);
   if (auto failure = make_folder(files, target)) return *failure;
-  for (const char* name : {"lockd.db", "lockd.db-wal", kCommitMarkName, "identity", kOutdatedName}) {
+  for (const char* name : {"lockd.db", "lockd.db-wal", kCommitMarkName, kIdentityName, kOutdatedName}) {
     if (auto failure = move_file(files, folder, target, name)) return *failure;
   }
   return target;

@@ -137,14 +137,21 @@ struct Store::Impl {
       if (database.is_wal_overwritten()) return fail_as_overwritten(wal_path(folder));
     }
     if (!loss) return std::nullopt;
-    if (loss->needs_checkpoint && attempt([this] { database.checkpoint(true); })) return failed;
+    if (!loss->needs_checkpoint) return fail_as_outdated(loss->failure);
+    if (attempt([this] { database.checkpoint(true); })) return failed;
     return fail(loss->failure, false);
   }
 
-  // The files may now be a consistent older copy, which a restart would otherwise serve.
   Failure fail_as_overwritten(const std::string& path) {
-    (void)mark_outdated(*options.files, folder, meta.identity);
-    return fail(loss_failure(path + " was overwritten or truncated while the server was running"), false);
+    return fail_as_outdated(
+        loss_failure(path + " was overwritten or truncated while the server was running"));
+  }
+
+  // The files may now be a consistent older copy, which a restart would otherwise serve.
+  Failure fail_as_outdated(Failure failure) {
+    if (options.files->exists(database_path(folder)))
+      (void)mark_outdated(*options.files, folder, meta.identity);
+    return fail(std::move(failure), false);
   }
 
   void checkpoint_at(int pages) {

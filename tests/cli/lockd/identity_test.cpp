@@ -177,7 +177,7 @@ TEST_F(ServerIdentity, ACloneThatIsAheadOfItsOriginalKeepsItsData) {
   start(3);
   ASSERT_EQ(ctl({"transfer", "2"}).code, 0);
   ASSERT_EQ(ctl({"acquire", "-t", "1h", "deploy"}).code, 0);
-  ASSERT_TRUE(start(1).says("moved the outdated files")) << servers_[1]->output();
+  ASSERT_TRUE(start(1).says("waits to rejoin")) << servers_[1]->output();
   // The leader refuses this until the clone has replied again.
   ASSERT_TRUE(world::eventually([&] { return ctl({"members", "address", "1", at(3)}).code == 0; }));
   EXPECT_TRUE(servers_[1]->says("as server 4")) << servers_[1]->output();
@@ -254,6 +254,17 @@ TEST_F(ServerIdentity, ACopyFromBeforeTheClusterGrewNoticesMembersThatItDoesNotL
   lose_volume(1);
   fs::copy(data(9), data(1));
   EXPECT_TRUE(start(1, {"--members", at(1)}).says("moved the outdated files")) << servers_[1]->output();
+}
+
+TEST_F(ServerIdentity, ASingleServerLeavesItsOutdatedFilesForARecovery) {
+  found_alone(1);
+  stop(1);
+  std::ofstream(data(1) + "/outdated") << std::ifstream(data(1) + "/identity").rdbuf();
+  ASSERT_TRUE(start(1, {"--members", at(1)}).says("`lockd recover`")) << servers_[1]->output();
+  stop(1);
+  Program recovery({"recover", "--data", data(1), "--yes"});
+  ASSERT_EQ(recovery.exit_code(), 0) << recovery.output();
+  EXPECT_TRUE(start(1, {"--members", at(1)}).says("leader of term")) << servers_[1]->output();
 }
 
 TEST_F(ServerIdentity, RecoveryReportsALostLogOfSeveralGroups) {

@@ -103,7 +103,26 @@ TEST_F(LostFiles, ATruncatedWalStopsAnIdleStore) {
   fs::resize_file(wal_path(scratch.folder()), 0);
   EXPECT_THAT(store->shrink().value().message, HasSubstr("was truncated"));
   store.reset();
-  refusal(Store::open(scratch.folder()), Fault::damaged);
+  refusal(Store::open(scratch.folder()), Fault::identity);
+}
+
+TEST_F(LostFiles, FilesThatAreReplacedWithAnOlderCopyStopTheStoreForGood) {
+  const auto older = scratch.crashed_copy();
+  append(1, 2);
+  for (const std::string name : {"/lockd.db", "/lockd.db-wal", "/committed"})
+    fs::rename(older + name, scratch.folder() + name);
+  ASSERT_TRUE(write_one(*store, voting(2)));
+  store.reset();
+  refusal(Store::open(scratch.folder()), Fault::identity);
+}
+
+TEST_F(LostFiles, AStoreIsMarkedAsOutdatedOnAFullDisk) {
+  store.reset();
+  TestFiles full;
+  full.write_error = ENOSPC;
+  ASSERT_FALSE(mark_outdated(full, scratch.folder(), some_identity()));
+  EXPECT_THAT(refusal(Store::open(scratch.folder()), Fault::identity), HasSubstr("must never vote again"));
+  EXPECT_TRUE(base::holds_alternative<std::string>(set_aside(files, scratch.folder(), some_identity())));
 }
 
 TEST_F(LostFiles, AReplacedDatabaseStopsTheStore) {

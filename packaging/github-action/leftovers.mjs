@@ -55,11 +55,14 @@ function findUnmarkedCommands(leftovers) {
 function findUnmarkedOrphans({id, since}) {
   if (!id) return [];
   const own = ownProcess();
-  const reapers = new Set(ancestorsOf(own).map(({pid}) => pid));
+  const above = ancestorsOf(own);
+  const ancestors = new Set(above.map(({pid}) => pid));
+  // A child of the script that has started the runner is no orphan.
+  const reapers = new Set(above.filter(({pid, session}) => pid === 1 || session !== own.session).map(({pid}) => pid));
   const mayBeOfJob = (/** @type {ProcessStatus} */ each) =>
     each.started >= since && variableOf(each, "RUNNER_TRACKING_ID") === null;
-  return allProcesses().filter((each) => each.session === own.session && !reapers.has(each.pid) && mayBeOfJob(each) &&
-    !variableOf(each, kUseVariable) &&
+  return allProcesses().filter((each) => each.session === own.session && !ancestors.has(each.pid) &&
+    mayBeOfJob(each) && !variableOf(each, kUseVariable) &&
     ancestorsOf(each).every((ancestor) => reapers.has(ancestor.pid) || mayBeOfJob(ancestor)));
 }
 

@@ -3,17 +3,17 @@ import {createGrantFile, findGrant, readGrant} from "./grants.mjs";
 import {clientOfInputs, maskSecrets, startLockctl} from "./lockctl.mjs";
 import {ownProcess, statusOf, trackingIdOf} from "./processes.mjs";
 import {kUseVariable, startMonitor} from "./renewers.mjs";
-import {requestArguments, requestedNames} from "./request.mjs";
+import {reentryArguments, requestArguments, requestedNames} from "./request.mjs";
 import {log, runStep, saveState, setOutput} from "./runner.mjs";
 
 runStep(async () => {
   maskSecrets();
   if (process.platform !== "linux") throw new Error("lockctl runs only on Linux; use a Linux runner");
-  const request = requestArguments();
+  let request = requestArguments();
   const client = clientOfInputs();
   // A job that requests a lock twice re-acquires it, instead of waiting for itself.
   const earlier = findGrant(client, requestedNames());
-  if (earlier) request.unshift(`--token=${earlier.token}`);
+  if (earlier) request = reentryArguments(request, earlier.token);
 
   const {directory, descriptor} = createGrantFile(client, requestedNames());
   saveState("directory", directory);

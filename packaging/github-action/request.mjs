@@ -1,5 +1,5 @@
 // Turns the inputs into arguments of `lockctl acquire`, which checks their values.
-import {input, runnerVariable} from "./runner.mjs";
+import {input, runnerVariable, warn} from "./runner.mjs";
 
 // These inputs have the names of their flags.
 const kValues = ["semaphore", "pool", "wait", "queue", "ttl", "max-hold", "lock-delay"];
@@ -53,4 +53,13 @@ export function requestArguments() {
     `--note=${note()}`,
     ...(isSet("name") ? ["--", input("name")] : []),
   ];
+}
+
+/**
+ * The post step releases by token. If a time limit had ended its own entry, it would end that of the first use.
+ * @param {string[]} request @param {number} token @returns {string[]}
+ */
+export function reentryArguments(request, token) {
+  if (isSet("max-hold")) warn("input `max-hold` has no effect, because the job already holds the lock");
+  return [`--token=${token}`, ...request.filter((argument) => !argument.startsWith("--max-hold="))];
 }

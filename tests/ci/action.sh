@@ -7,4 +7,5 @@
 set -euo pipefail
 . "$(dirname "$(readlink -f "$0")")/../lib/cluster.sh"
 require surroundings node
-PATH=$(readlink -f "$1"):$PATH exec node "$(dirname "$0")/action_test.mjs"
+# The action waits for the orphans in its session, so those of other tests must not be in it.
+PATH=$(readlink -f "$1"):$PATH exec setsid --wait node "$(dirname "$0")/action_test.mjs"

@@ -89,6 +89,16 @@ describe("The action", {concurrency: 3, timeout: 240_000}, () => {
     await server.assertFree("twice");
   });
 
+  it("ignores max-hold in a second use", async () => {
+    const job = newJob();
+    const outer = await succeeds(job.use({name: "limited"}));
+    const inner = job.use({name: "limited", "max-hold": "1s"});
+    assert.match((await succeeds(inner)).log, /`max-hold` has no effect/);
+    await succeeds(inner.post());
+    assert.equal((await holderOf("limited")).entries, 1);
+    await succeeds(outer.post());
+  });
+
   it("does not enter a hold whose token is in the job's environment", async () => {
     const LOCKD_TOKEN = await server.lockctl("acquire", "--ttl=1h", "foreign");
     await failsWithOneError(newJob({LOCKD_TOKEN}).use({name: "foreign", wait: "0"}), /not acquired/);
@@ -165,7 +175,8 @@ describe("The action", {concurrency: 3, timeout: 240_000}, () => {
   });
 
   it("keeps all its locks while a command without the job's id runs", async () => {
-    const job = newJob();
+    // The command becomes an orphan, which the other tests must not find in their session.
+    const job = newJob({}, ["setsid", "--wait"]);
     const outer = await succeeds(job.use({name: "unmarked/outer", ttl: "1h"}));
     const inner = await succeeds(job.use({name: "unmarked/inner", ttl: "1h"}));
     const shell = await job.run(`env -i sh -c 'echo "$$ started"; exec sleep 100'; exit`);
@@ -192,6 +203,14 @@ describe("The action", {concurrency: 3, timeout: 240_000}, () => {
     const [, pid] = (await succeeds(step.post())).log.match(/cannot stop sleep \((\d+)\)/) ?? assert.fail("released");
     process.kill(Number(pid), "SIGKILL");
     assert(await holderOf("emptied"));
+  });
+
+  it("releases its lock beside a process that the runner's parent has started", async () => {
+    const job = newJob();
+    const step = await succeeds(job.use({name: "bystander", ttl: "1h"}));
+    job.wrapper = ["setsid", "--wait", "sh", "-c", 'env -i sleep 100 >/dev/null 2>&1 & "$@"; kill $!', "-"];
+    await succeeds(step.post());
+    await server.assertFree("bystander");
   });
 
   it("does not take a constant for the id of a job", async () => {

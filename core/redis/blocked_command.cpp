@@ -4,31 +4,41 @@
 #include <utility>
 
 namespace redis {
+namespace {
+
+// The second key of these two commands is their destination.
+bool is_move(const std::string& name) {
+  return name == "BLMOVE" || name == "BRPOPLPUSH";
+}
+
+std::string_view awaited_type(const std::string& name) {
+  return name.starts_with("BZ") ? "zset" : "list";
+}
+
+}  // namespace
 
 Reply retry_blocked(TransactionBuffer& buffer, Arguments args, const Timing& timing) {
   const auto name = to_upper(args.front());
   const Command& command = *find_command(name);
-  // The second key of these two is their destination.
-  const bool moves = name == "BLMOVE" || name == "BRPOPLPUSH";
   const auto first = args.begin() + (command.key_count_at > 0 ? command.key_count_at + 1 : command.first_key);
-  const auto last = first + (moves ? 1 : std::ssize(keys_of(command, args)));
+  const auto last = first + (is_move(name) ? 1 : std::ssize(keys_of(command, args)));
   const auto ready = std::find_if(first, last, [&](const std::string& key) {
     const auto& value = buffer.read(key).value;
-    return value && type_of(*value) == std::string_view(name.starts_with("BZ") ? "zset" : "list");
+    return value && type_of(*value) == awaited_type(name);
   });
   if (ready == last) return {NilArray{}};
   std::iter_swap(first, ready);
   return command.run(buffer, args, timing);
 }
 
-bool BlockedQueues::enter(const std::string& key, BlockedCommand* command) {
-  auto& queue = queues_[key];
+bool BlockedQueues::enter(const Awaited& awaited, BlockedCommand* command) {
+  auto& queue = queues_[awaited];
   queue.push_back(command);
   return queue.size() == 1;
 }
 
-BlockedCommand* BlockedQueues::leave(const std::string& key, BlockedCommand* command) {
-  const auto queue = queues_.find(key);
+BlockedCommand* BlockedQueues::leave(const Awaited& awaited, BlockedCommand* command) {
+  const auto queue = queues_.find(awaited);
   const bool was_first = queue->second.front() == command;
   queue->second.erase(std::ranges::find(queue->second, command));
   if (queue->second.empty()) return queues_.erase(queue), nullptr;
@@ -50,7 +60,7 @@ BlockedCommand::~BlockedCommand() {
   --queues_.commands;
   for (const auto watch : watches_) client_.give_up(watch);
   for (const auto& key : keys_) {
-    BlockedCommand* next = queues_.leave(key, this);
+    BlockedCommand* next = queues_.leave({key, type_}, this);
     if (!next) continue;
     // This command may have left data for the next one.
     loop_.post([weak = next->weak_from_this(), key] {
@@ -62,7 +72,7 @@ BlockedCommand::~BlockedCommand() {
   }
 }
 
-void BlockedCommand::begin(const std::vector<std::string>& keys) {
+void BlockedCommand::begin(const std::string& name, const std::vector<std::string>& keys) {
   if (timeout_) {
     timer_->start(*timeout_, [weak = weak_from_this()] {
       const auto self = weak.lock();
@@ -71,11 +81,13 @@ void BlockedCommand::begin(const std::vector<std::string>& keys) {
       if (!self->is_running_) self->callbacks_.timed_out();
     });
   }
+  type_ = awaited_type(name);
   keys_ = keys;
+  if (is_move(name)) keys_.resize(1);
   std::ranges::sort(keys_);
   keys_.erase(std::unique(keys_.begin(), keys_.end()), keys_.end());
   for (const auto& key : keys_) {
-    if (queues_.enter(key, this)) watch(key);
+    if (queues_.enter({key, type_}, this)) watch(key);
   }
 }
 

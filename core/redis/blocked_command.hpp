@@ -9,6 +9,8 @@
 #include <memory>
 #include <optional>
 #include <string>
+#include <string_view>
+#include <utility>
 #include <vector>
 
 #include "core/client/driver.hpp"
@@ -22,18 +24,20 @@ Reply retry_blocked(TransactionBuffer& buffer, Arguments args, const Timing& tim
 
 class BlockedCommand;
 
-// The blocked commands of a server, by key. Only the head of a queue watches its key.
+// The blocked commands of a server, by what they wait for. Only the head of a queue watches its key.
 class BlockedQueues {
  public:
+  using Awaited = std::pair<std::string, std::string_view>;  // a key and a type
+
   // Returns true if the command is the head of the queue.
-  bool enter(const std::string& key, BlockedCommand* command);
+  bool enter(const Awaited& awaited, BlockedCommand* command);
   // Returns the new head, or nullptr if the head is unchanged or the queue is empty.
-  BlockedCommand* leave(const std::string& key, BlockedCommand* command);
+  BlockedCommand* leave(const Awaited& awaited, BlockedCommand* command);
 
   std::size_t commands = 0;
 
  private:
-  std::map<std::string, std::deque<BlockedCommand*>> queues_;
+  std::map<Awaited, std::deque<BlockedCommand*>> queues_;
 };
 
 class BlockedCommand : public std::enable_shared_from_this<BlockedCommand> {
@@ -51,7 +55,8 @@ class BlockedCommand : public std::enable_shared_from_this<BlockedCommand> {
   BlockedCommand(const BlockedCommand&) = delete;
   BlockedCommand& operator=(const BlockedCommand&) = delete;
 
-  void begin(const std::vector<std::string>& keys);
+  // `name` is in upper case, and `keys` are the full keys of the command, in order.
+  void begin(const std::string& name, const std::vector<std::string>& keys);
   void found_nothing();
 
  private:
@@ -65,6 +70,7 @@ class BlockedCommand : public std::enable_shared_from_this<BlockedCommand> {
   Callbacks callbacks_;
   std::optional<std::chrono::milliseconds> timeout_;
   std::unique_ptr<client::Timer> timer_;
+  std::string_view type_;
   std::vector<std::string> keys_;
   std::vector<client::CallId> watches_;
   bool is_running_ = false;

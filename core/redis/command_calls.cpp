@@ -55,8 +55,10 @@ void CommandCalls::begin(client::Question question, client::Driver::OnFinished f
     return refuse(refusal(lock::Code::memory_share_used));
   if (auto* read = base::get_if<lock::GetKeys>(base::get_if<lock::Query>(&question)))
     read->is_urgent = is_urgent_;
-  if (auto* write = base::get_if<lock::Transaction>(base::get_if<lock::Operation>(&question)))
+  if (auto* write = base::get_if<lock::Transaction>(base::get_if<lock::Operation>(&question))) {
     write->is_urgent = is_urgent_;
+    has_written_ = has_written_ || !write->writes.empty();
+  }
   const auto call = std::make_shared<client::CallId>();
   const auto finish = [self = shared_from_this(), is_query = base::holds_alternative<lock::Query>(question),
                        finished = std::move(finished)](const client::Finished& end) {

@@ -67,6 +67,8 @@ class CommandCalls : public std::enable_shared_from_this<CommandCalls> {
   // Stops all calls. No callback runs afterwards, and the driver may be destroyed.
   void abandon();
 
+  // Returns true if a write was sent, whatever its outcome.
+  bool has_written() const { return has_written_; }
   // Returns true if no further call may begin.
   bool is_expired() const { return left() <= (has_hung_up_ ? base::Duration::zero() : kLeastCallTime); }
 
@@ -84,6 +86,7 @@ class CommandCalls : public std::enable_shared_from_this<CommandCalls> {
   base::Instant start_;
   bool has_hung_up_ = false;
   bool is_urgent_ = false;
+  bool has_written_ = false;
   std::set<client::CallId> calls_;
   std::function<void()> expired_;
   std::unique_ptr<client::Timer> timer_;

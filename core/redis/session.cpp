@@ -176,11 +176,13 @@ void Session::authenticate(const std::string& key, std::function<void()> then) {
 }
 
 void Session::open_driver() {
+  constexpr std::size_t kShownNameBytes = 160;  // A description has at most 256 bytes.
   client::Config config;
   config.endpoints = {"this server"};
   config.session_ttl = kSessionTtl;
   driver_name_ = options_.name;
-  config.who = (driver_name_.empty() ? "" : driver_name_ + " at ") + context_.remote + " by Redis";
+  config.who = (driver_name_.empty() ? "" : driver_name_.substr(0, kShownNameBytes) + " at ") +
+               context_.remote + " by Redis";
   config.seed = context_.shared.loop.random_seed();
   cache_ = {};
   driver_ = context_.open_driver(std::move(config), identity_);
@@ -276,6 +278,11 @@ void Session::respond(const Reply& reply) {
   if (reply.is_failure()) ++counters.errors;
   if (reply.is_failure() && calls_ && calls_->is_expired())
     ++(has_hung_up_ ? counters.cancelled : counters.timeouts);
+  if (calls_ && calls_->has_written()) {
+    polls_.on_write();
+  } else if (script_ && !reply.is_failure()) {
+    polls_.on_no_change(*script_);
+  }
   // This gives the command's memory to its reply.
   command_bytes_ = 0;
   reserve();
@@ -301,7 +308,7 @@ bool Session::is_renewal_or_release(const Arguments& args) const {
   };
   const bool is_exec =
       multi_ && args.size() == 1 && args.front().size() == 4 && to_upper(args.front()) == "EXEC";
-  if (!is_exec) return is_urgent(args);
+  if (!is_exec) return is_urgent(args) && !polls_.is_poll(PollFilter::call_of(args));
   return multi_->commands().size() <= kShortTransactionCommands &&
          std::ranges::any_of(multi_->commands(), is_urgent);
 }
@@ -314,6 +321,8 @@ void Session::handle(Arguments args, std::function<void()> done) {
   const auto name = to_upper(args.front());
   ++context_.shared.counters.commands;
   if (name.starts_with("EVAL")) ++context_.shared.counters.scripts;
+  script_ = is_urgent_ && !multi_ && name.starts_with("EVAL") ? std::optional(PollFilter::call_of(args))
+                                                              : std::nullopt;
   // A web page can send an HTTP request to this port, and its lines would run as commands.
   if (name == "POST" || name == "HOST:") {
     is_over_ = true;
@@ -469,7 +478,7 @@ void Session::block(const Arguments& args, std::chrono::milliseconds timeout, co
       timeout.count() == 0 ? std::nullopt : std::optional(timeout),
       BlockedCommand::Callbacks{retry, [unblock, on_timeout] { unblock(on_timeout); },
                                 [unblock](const client::Outcome& outcome) { unblock(failure_of(outcome)); }});
-  blocked_->begin(request.keys);
+  blocked_->begin(to_upper(args.front()), request.keys);
 }
 
 void Session::hello(const Arguments& args) {

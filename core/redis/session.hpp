@@ -18,6 +18,7 @@
 #include "core/redis/interpreter.hpp"
 #include "core/redis/multi_queue.hpp"
 #include "core/redis/peer_ports.hpp"
+#include "core/redis/poll_filter.hpp"
 #include "core/redis/server_commands.hpp"
 #include "core/redis/subscriptions.hpp"
 
@@ -147,6 +148,9 @@ class Session : public std::enable_shared_from_this<Session> {
   lock::Privileges privileges_;                   // as of the current command
   std::map<std::string, lock::KeyRead> watched_;  // by full key name
   std::optional<MultiQueue> multi_;
+  PollFilter polls_;
+  std::optional<PollFilter::Call>
+      script_;                      // the current command, if it is a script that looks like a renewal
   bool last_lock_was_free_ = true;  // the next SET NX then assumes that its key is absent
   bool is_urgent_ = false;          // The current command may renew or release a lock.
   bool has_hung_up_ = false;

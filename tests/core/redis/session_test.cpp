@@ -86,6 +86,39 @@ TEST_F(RedisSession, ReadsSeveralKeysWithOneQuery) {
   EXPECT_THAT(received(), ElementsAre("*2 $-1 $1 1 "));
 }
 
+TEST_F(RedisSession, MarksTheRequestsOfARenewalOrReleaseAsUrgent) {
+  for (const std::string command : {"INCRBY", "PEXPIRE"}) {
+    send({command, "a" + command, "1000"});
+    EXPECT_EQ(own->reply<lock::GetKeys>(found("a" + command, 0)).is_urgent, command == "PEXPIRE");
+    EXPECT_EQ(own->reply<lock::Transaction>(lock::Committed{}).is_urgent, command == "PEXPIRE");
+  }
+}
+
+TEST_F(RedisSession, RecognizesEveryStepOfARelease) {
+  EXPECT_TRUE(session->is_renewal_or_release({"EVALSHA", std::string(40, 'a'), "1", "lock"}));
+  EXPECT_TRUE(session->is_renewal_or_release({"SCRIPT", "LOAD", "return redis.call('del', KEYS[1])"}));
+  EXPECT_FALSE(session->is_renewal_or_release({"SCRIPT", "LOAD", "return 1"}));
+  EXPECT_TRUE(session->is_renewal_or_release({"ZREM", "semaphore", "me"}));
+  send({"MULTI"});
+  EXPECT_FALSE(session->is_renewal_or_release({"EXEC"}));
+  send({"DEL", "lock"});
+  EXPECT_TRUE(session->is_renewal_or_release({"EXEC"}));
+}
+
+TEST_F(RedisSession, DoesNotTakeAPollForARenewal) {
+  const Arguments poll{
+      "EVAL", "if redis.call('exists', KEYS[1]) == 0 then redis.call('expire', KEYS[1], 9) end", "1", "a"};
+  send(poll);
+  EXPECT_TRUE(own->reply<lock::GetKeys>(found("a", 0)).is_urgent);
+  ASSERT_EQ(received().size(), 1u);
+  EXPECT_FALSE(session->is_renewal_or_release(poll));
+  EXPECT_TRUE(session->is_renewal_or_release({"EVAL", "redis.call('expire', KEYS[1], 9)", "1", "a"}));
+  send({"INCR", "b"});
+  own->reply<lock::GetKeys>(found("b", 0));
+  own->reply<lock::Transaction>(lock::Committed{});
+  EXPECT_TRUE(session->is_renewal_or_release(poll));
+}
+
 TEST_F(RedisSession, FlushesNoKeyOfAnotherDatabase) {
   send({"SELECT", "1"});
   send({"GET", "a"});

@@ -250,6 +250,38 @@ TEST(RedisService, WaitsForAnItemUntilItComesOrTheTimeIsUp) {
   EXPECT_EQ(other.call("DEL done elsewhere"), ":2");
 }
 
+TEST(RedisService, WakesAWaiterBehindOneThatWaitsForSomethingElse) {
+  Client other(three().redis_port(0));
+  const auto has_blocked = [&](int count) {
+    const auto deadline = std::chrono::steady_clock::now() + std::chrono::seconds(20);
+    while (std::chrono::steady_clock::now() < deadline) {
+      Wire info(three().redis_port(0));
+      info.send("INFO\r\n");
+      info.read_until("blocked_clients:");
+      if (std::stoi(info.read_until("\r\n")) == count) return true;
+      std::this_thread::sleep_for(std::chrono::milliseconds(10));
+    }
+    return false;
+  };
+  for (const auto* first : {"BRPOPLPUSH unused behind 0", "BZPOPMIN behind 0"}) {
+    ASSERT_TRUE(has_blocked(0));
+    Client head(three().redis_port(0)), waiting(three().redis_port(0));
+    head.send(first);
+    ASSERT_TRUE(has_blocked(1));
+    waiting.send("BLPOP behind 10");
+    ASSERT_TRUE(has_blocked(2));
+    EXPECT_EQ(other.call("RPUSH behind a"), ":1");
+    EXPECT_EQ(waiting.next(), "*2") << first;
+  }
+}
+
+TEST(RedisService, WritesForAClientWithALongName) {
+  Client client(three().redis_port(0));
+  EXPECT_EQ(client.call("CLIENT SETNAME " + std::string(300, 'n')), "+OK");
+  EXPECT_EQ(client.call("SET named 1"), "+OK");
+  EXPECT_EQ(client.call("DEL named"), ":1");
+}
+
 TEST(RedisService, TakesNothingForAClientThatHasLeft) {
   Client other(three().redis_port(0));
   {

@@ -88,6 +88,7 @@ class PeriodCheck {
 
   std::optional<NotLinearizable> run() const {
     for (const auto& call : calls_) {
+      if (auto found = call.once->claim ? find_wrong_attempt(call) : std::nullopt) return found;
       if (!call.once->claim || call.is(ClaimKind::again)) continue;
       const bool has_outcome = outcome<JobOutcome>(*call.operation) != nullptr;
       if (!call.run && !has_outcome) continue;
@@ -175,6 +176,42 @@ class PeriodCheck {
         continue;
       return violation({*earlier->operation, *proof, *call.operation}, call,
                        "ran the period " + std::to_string(call.period()) + " again after its result");
+    }
+    return std::nullopt;
+  }
+
+  // Returns the reply to a finish that contradicts the run's exit code or options, or an empty string.
+  static std::string wrong_state_of(const JobCall& call) {
+    const auto* finished = call.finish ? outcome<Finished>(*call.finish) : nullptr;
+    if (!finished) return "";
+    const bool has_failed = get<OnceFinish>(call.finish->op).code != 0;
+    const bool is_retried = has_failed && !call.once->replay && call.run->attempt < call.once->attempts;
+    const bool fits =
+        finished->state == "pending" ? is_retried : finished->state == (has_failed ? "failed" : "done");
+    return fits ? "" : finished->state;
+  }
+
+  // Only a run that has reported its failure has certainly used an attempt.
+  std::optional<NotLinearizable> find_wrong_attempt(const JobCall& call) const {
+    const auto period = std::to_string(call.period());
+    if (call.is(ClaimKind::again) && outcome<JobOutcome>(*call.operation))
+      return violation({*call.operation}, call,
+                       "got a result instead of running the period " + period + " again");
+    if (!call.run) return std::nullopt;
+    if (call.run->attempt > call.once->attempts)
+      return violation({*call.operation}, call,
+                       "got more attempts for the period " + period + " than it allows");
+    if (const auto state = wrong_state_of(call); !state.empty())
+      return violation({*call.operation, *call.finish}, call, "was told that its run is " + state);
+    if (call.is(ClaimKind::again)) return std::nullopt;
+    for (const auto* earlier : finished_runs(call.period())) {
+      if (!earlier->once->claim || earlier->is(ClaimKind::again) || earlier->length() != call.length() ||
+          !outcome<Finished>(*earlier->finish) || earlier->run->token >= call.run->token ||
+          call.run->attempt >= std::min(earlier->run->attempt + 1, call.once->attempts) ||
+          earlier->has_stored_result() || may_be_cleared(*earlier, call) || may_be_early(*earlier, call))
+        continue;
+      return violation({*earlier->operation, *earlier->finish, *call.operation}, call,
+                       "repeated an attempt of the period " + period);
     }
     return std::nullopt;
   }

@@ -4,6 +4,7 @@
 #include <filesystem>
 
 #include "sim/check/history/history_file.hpp"
+#include "sim/check/history/jepsen/conventions.hpp"
 #include "sim/check/history/jepsen/events.hpp"
 #include "sim/check/history/jepsen/operations.hpp"
 #include "sim/check/history/read_text.hpp"
@@ -56,6 +57,16 @@ base::Result<Recording> parse_events(Format format, std::string_view text, const
   return recording_of(std::move(calls).value(), options);
 }
 
+// A saved history has the permits of its first check, and tokens only if that check has used them.
+bool has_lost_facts(const History& saved, std::optional<Model> model, const ReadOptions& options) {
+  const auto permits = options.model == Model::semaphore ? options.permits : options.model ? 1 : 0;
+  return std::ranges::any_of(saved, [&](const Operation& operation) {
+    const auto* acquire = get_if<MutexAcquire>(&operation.op);
+    return acquire && ((permits != 0 && acquire->permits != permits) ||
+                       (model && is_fenced(options.model) && !is_fenced(model)));
+  });
+}
+
 }  // namespace
 
 base::Result<Format> format_named(std::string_view name) {
@@ -99,6 +110,8 @@ base::Result<Recording> read_recording(const std::string& path, std::optional<Fo
     // The strings are not copied, because the page faults would cost more than the check.
     auto history = parse_binary(*text, name, true);
     if (!history.ok()) return history.failure();
+    if (has_lost_facts(history.value(), model_in_binary(*text), options))
+      return base::Error{name + ": it was saved for another --model or --permits; check the original file"};
     return Recording{.history = std::move(history).value(),
                      .model = options.model ? options.model : model_in_binary(*text),
                      .bytes = text};

@@ -33,6 +33,8 @@ std::optional<std::vector<PlainHold>> holds_of(std::span<const Item> items) {
   for (std::uint32_t i = 0; i < items.size(); ++i) {
     const Operation& operation = *items[i].operation;
     if (items[i].indirect) return std::nullopt;
+    // lockctl records the end of the first lease only, and the model extends it by the renewals.
+    if (holds_alternative<Renew>(operation.op) && is_from_lockctl(operation)) return std::nullopt;
     const auto* acquire = get_if<Acquire>(&operation.op);
     if (!acquire) continue;
     // lockctl records a successful leave even if the hold has reached its maximum before.

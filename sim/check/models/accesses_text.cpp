@@ -27,6 +27,18 @@ class Texts {
   bool add_put(std::string_view text, std::uint32_t item) { return add(text, item, false); }
   bool add_suffix(std::string_view text, std::uint32_t item) { return add(text, item, true); }
 
+  // Call it after the last write is added. If one written string begins with another, a longer string can be
+  // parsed differently than its beginning was.
+  void find_prefixes() {
+    for (std::uint32_t i = 0; i < texts_.size() && !has_prefixes_; ++i) {
+      const auto text = texts_.text(i);
+      has_prefixes_ = std::ranges::any_of(lengths_, [&](const Length& length) {
+        return length.size < text.size() && length.last[static_cast<unsigned char>(text[length.size - 1])] &&
+               texts_.find(text.substr(0, length.size)) != none;
+      });
+    }
+  }
+
   struct Found {
     bool is_unambiguous = true;
     std::uint32_t value = none;  // the value that was read; none if no writer can have produced it
@@ -36,7 +48,7 @@ class Texts {
     // A string usually extends the one that was read last. Any other string is parsed only once.
     const bool extends_last = text.starts_with(last_);
     if (extends_last && text.size() == last_.size()) return {true, last_value_};
-    const bool continues = last_value_ != 0 && extends_last;
+    const bool continues = last_value_ != 0 && extends_last && !has_prefixes_;
     if (!continues) {
       if (const auto known = seen_.find(text); known != none) return {true, values_[known]};
     }
@@ -110,6 +122,7 @@ class Texts {
   std::vector<std::uint32_t> values_;
   std::string_view last_;
   std::uint32_t last_value_ = 0;
+  bool has_prefixes_ = false;
 };
 
 // These are always inlined, because GCC 12 would drop a call as having no effect.
@@ -144,6 +157,7 @@ std::optional<Accesses> accesses_of_text(std::span<const Item> items) {
       reader.push_back(seen->value.value_or(""));
     }
   }
+  texts.find_prefixes();
   for (std::size_t i = 0; i < reader.size(); ++i) {
     if (i + 12 < reader.size()) prefetch(reader[i + 12]);
     const auto found = texts.find(reader[i], reads.items[i]);

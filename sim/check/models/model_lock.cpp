@@ -85,8 +85,14 @@ void LockModel::learn_ends() {
     ++part_of(parts[*token], *item.operation);
   }
   Speakers speakers;
+  std::map<Token, std::int64_t> renewed_until;
   for (const auto& item : items_) {
     if (const auto* expire = get_if<Expire>(&item.operation->op)) speakers[expire->token].push_back(&item);
+    const auto* renew = get_if<Renew>(&item.operation->op);
+    if (const auto* stood = outcome<Stood>(*item.operation); renew && stood && stood->yes) {
+      auto& until = renewed_until[renew->token];
+      until = std::max(until, after(item.operation->start, renew->ttl_ms));
+    }
   }
   over_from_.assign(items_.size(), kNever);
   closed_from_.assign(items_.size(), kNever);
@@ -106,6 +112,12 @@ void LockModel::learn_ends() {
       if (check::get<Expire>(expire->operation->op).closed)
         closed_from_[i] = std::min(closed_from_[i], expire->start());
     }
+    // lockctl records the end of the first lease only. A grant that it has not confirmed may end at once.
+    const auto& clients = entered[*token];
+    if (is_from_lockctl(*item.operation) && is_detached(item) &&
+        lock_request(*item.operation)->max_hold_ms == 0 && clients.size() == 1 &&
+        clients.begin()->second.all == 1 && over_from_[i] > item.start())
+      over_from_[i] = std::max(over_from_[i], renewed_until[*token]);
   }
 }
 

@@ -158,6 +158,18 @@ TEST(OpenAssumptions, KeepTheOrderOfAProcessAmongEqualTimes) {
               StartsWith("pass"));
 }
 
+TEST(OpenAssumptions, TakeCallsThatTouchAsConcurrentInTheOrderOfTimes) {
+  const auto text = at(reading("1"), "10", "11") + at(call(1, "write", "1"), "11", "12");
+  EXPECT_THAT(verdict(text, {"time-order"}, Model::register_nil), StartsWith("pass"));
+}
+
+TEST(Strings, MayBeginWithOneThatWasReadBefore) {
+  std::string text;
+  for (const std::string value : {"\"1\"", "\"10\""})
+    text += call(1, "put", value) + call(1, "get", "nil", value);
+  EXPECT_THAT(verdict(text), StartsWith("pass"));
+}
+
 TEST(LockCalls, DoNotTakeTheirOwnerFromAFailure) {
   const auto text = call(1, "acquire", "{:owner :a}") + event(2, "invoke", "acquire", "{:owner :b}") +
                     event(2, "fail", "acquire", "{:owner :a}") + call(2, "release") +

@@ -146,5 +146,20 @@ TEST(BinaryHistory, GetsTheVerdictOfItsSourceFile) {
   EXPECT_EQ(second->lines, first->lines);
 }
 
+TEST(BinaryHistory, IsNotCheckedWithOtherPermits) {
+  const auto stem = std::filesystem::temp_directory_path() / ("raftsim-permits-" + std::to_string(getpid()));
+  const auto edn = stem.string() + ".edn", binary = stem.string() + ".bin";
+  std::ofstream(edn) << "{:process 0, :type :invoke, :f :acquire}\n{:process 0, :type :ok, :f :acquire}\n";
+  const auto source = read_recording(edn, {}, {.model = Model::semaphore, .permits = 2}).value();
+  std::ofstream(binary) << to_binary(source.history, source.model);
+  const auto same = read_recording(binary, {}, {.model = Model::semaphore, .permits = 2});
+  const auto other = read_recording(binary, {}, {.model = Model::semaphore, .permits = 1});
+  std::filesystem::remove(edn);
+  std::filesystem::remove(binary);
+  EXPECT_TRUE(same.ok());
+  ASSERT_FALSE(other.ok());
+  EXPECT_NE(other.error().find("another --model or --permits"), std::string::npos);
+}
+
 }  // namespace
 }  // namespace check

@@ -114,6 +114,23 @@ TEST_F(JobHistory, JudgesTheClockOfACallerByItsRecordedTime) {
   EXPECT_THAT(verdict_of_file(), HasSubstr("again after its result"));
 }
 
+TEST_F(JobHistory, CountsTheAttemptsOfAPeriod) {
+  const auto fail = [&](std::uint64_t attempt, const std::string& state) {
+    claim(1, Once::Claim::Kind::current, check::Run{++token, attempt});
+    request(history.size() - 1).replay = false;
+    add(OnceFinish{token, 1, "", false}, Finished{state, token});
+    auto found = verdict();
+    if (!found.empty()) history.resize(history.size() - 2);
+    return found;
+  };
+  EXPECT_THAT(fail(1, "done"), HasSubstr("its run is done"));
+  EXPECT_EQ(fail(1, "pending"), "");
+  EXPECT_THAT(fail(1, "pending"), HasSubstr("repeated an attempt"));
+  EXPECT_THAT(fail(2, "pending"), HasSubstr("its run is pending"));
+  EXPECT_THAT(fail(3, "failed"), HasSubstr("more attempts"));
+  EXPECT_EQ(fail(2, "failed"), "");
+}
+
 TEST_F(JobHistory, IsNotExcusedByARefusedClear) {
   run(1);
   add(StatusClear{99}, RevisionDiffers{1});

@@ -100,10 +100,10 @@ class Translator {
   }
 
   // Notes what only the whole history shows.
-  void finish(const EventTimes& times) {
+  void finish(const EventTimes& times, Assumptions accepted) {
     if (failed_calls_ > 0) recording_.ignored[{"failed call", "failed calls"}] = failed_calls_;
-    if (const auto line = times.first_contradiction()) {
-      recording_.open.emplace(Assumption::time_order, *line);
+    if (const auto line = times.first_contradiction(); line || accepted.has(Assumption::time_order)) {
+      recording_.open.emplace(Assumption::time_order, line.value_or(0));
       recording_.positions_by_time = times.positions_by_time();
       recording_.positions_of_ties = times.positions_of_ties();
       if (!recording_.positions_of_ties.empty()) recording_.open.emplace(Assumption::concurrent_ties, 0);
@@ -411,7 +411,7 @@ base::Result<Recording> recording_of(Calls calls, const ReadOptions& options) {
     if (const auto added = translator.add(call); !added) return added.failure();
     call = {};
   }
-  translator.finish(calls.times);
+  translator.finish(calls.times, options.decisions.accepted);
   assume(recording, options.decisions.accepted);
   for (const auto decided : (options.decisions.accepted | options.decisions.rejected).list())
     recording.open.erase(decided);

@@ -60,11 +60,14 @@ Ending due_ending(const Transition& step, const Hold& hold, const HoldEntry& ent
   return Ending::none;
 }
 
-// A Release ends the entries of its own session, or one entry of another.
+// A Release ends the entry that it names, or else the entries of its own session, or one entry of another.
 bool may_end_on_request(const Transition& step, Token token, const HoldEntry& entry, std::size_t ended) {
   if (executed_on<lock::Break>(step, token) || executed_on<lock::FinishOnce>(step, token)) return true;
   const bool is_own = step.request() != nullptr && step.request()->session == entry.session;
-  if (executed_on<lock::Release>(step, token)) return is_own || ended == 1;
+  if (const auto* release = executed_on<lock::Release>(step, token)) {
+    if (!release->entry || step.after.level() < base::kLevelFourth) return is_own || ended == 1;
+    return *release->entry == lock::DetachedEntry{entry.session, entry.acquire};
+  }
   const auto* leave = step.executed<lock::Leave>();
   return leave != nullptr && is_own && leave->acquire == entry.acquire;
 }
@@ -104,10 +107,17 @@ Wrong judge_break(const Transition& step, Token token, const Hold& hold) {
 Wrong judge_lease(const Transition& step, Token token, const Hold& hold, const Hold& kept) {
   if (kept.max_end != hold.max_end || kept.note != hold.note || kept.lock_delay < hold.lock_delay)
     return describe("terms_changed", token, "has another maximum hold time, note or lock delay");
+  if (hold.owed_until > step.after.stamp() && kept.locks != hold.locks &&
+      !executed_on<lock::Downgrade>(step, token))
+    return describe("wrong_lock_delay", token, "gives up a name or a mode during its lock delay");
   if (!hold.detached_end || !kept.detached_end) return std::nullopt;
   std::optional<lock::Millis> requested;
-  if (const auto* renew = executed_on<lock::Renew>(step, token); renew && step.reply<lock::Renewed>())
+  if (const auto* renew = executed_on<lock::Renew>(step, token); renew && step.reply<lock::Renewed>()) {
+    if (renew->entry && step.after.level() >= base::kLevelFourth &&
+        !find_entry(&hold, renew->entry->session, renew->entry->acquire))
+      return describe("wrong_lease", token, "is renewed for an entry that has ended");
     requested = renew->ttl;
+  }
   if (const auto* acquire = step.executed<lock::Acquire>();
       acquire && kept.entries.size() > hold.entries.size())
     requested = acquire->detached;

@@ -170,9 +170,13 @@ std::optional<std::string> JobModel::follow(const Transition& step, Reached& rea
   if (auto wrong = follow_pause(step)) return wrong;
   if (auto wrong = rules_.follow(step)) return wrong;
   // A run that ends in the step that starts it, when several sessions expire, leaves no record of its period.
+  // Of one that ends in the step that imports its job, the earlier state is unknown.
   std::set<std::string> unknown;
   for (const auto& event : step.applied.events) {
-    if (const auto* end = base::get_if<lock::HoldEnded>(&event)) follow_end(*end, step, reached);
+    if (const auto* end = base::get_if<lock::HoldEnded>(&event)) {
+      follow_end(*end, step, reached);
+      if (!step.before.jobs().contains(end->name) && jobs_.find(end->name)) unknown.insert(end->name);
+    }
     const auto* grant = base::get_if<lock::LockGranted>(&event);
     if (!grant || grant->attempt == 0) continue;
     if (!step.after.holds().contains(grant->token)) {

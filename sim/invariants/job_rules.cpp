@@ -28,12 +28,40 @@ Wrong check_call(const Transition& step) {
   const auto* call = step.executed<lock::Once>();
   const auto* granted = step.reply<lock::Granted>();
   if (!call || !granted) return std::nullopt;
-  const auto end = call->max_hold ? std::optional(step.after.stamp() + *call->max_hold) : std::nullopt;
+  // The times of a reply are on the clock of the session's group.
+  const auto end = call->max_hold ? std::optional(granted->lease.stamp + *call->max_hold) : std::nullopt;
   if (granted->ends_by != end) return "a run of " + call->name + " has another maximum than was requested";
   const auto *before = job_in(step.before, call->name), *after = job_in(step.after, call->name);
   if (!call->claim || !call->claim->again || !before || !before->options || !after) return std::nullopt;
   if (after->options.value().attempts == before->options->attempts) return std::nullopt;
   return "a rerun has changed the options of " + call->name;
+}
+
+template <class Event>
+bool has_event(const Transition& step, const std::string& name) {
+  return std::ranges::any_of(step.applied.events, [&](const auto& event) {
+    const auto* found = base::get_if<Event>(&event);
+    return found && found->name.str() == name;
+  });
+}
+
+// Checks the period of a run that its own client has ended in this step.
+Wrong check_reported_end(const Transition& step, const std::string& name, const lock::JobOptions& options,
+                         const lock::PeriodEntry& was, const lock::PeriodEntry& now) {
+  if (!has_event<lock::HoldEnded>(step, name) || has_event<lock::LockGranted>(step, name))
+    return std::nullopt;
+  const auto* finish = step.executed<lock::FinishOnce>();
+  if (finish && finish->code != 0 && !was.is_early) {
+    const bool is_retried = options.on_fail == lock::OnFail::next && was.attempts < options.attempts;
+    if ((now.state == lock::PeriodState::failed) == is_retried)
+      return "a failed period of " + name + " does not follow its --on-fail";
+  }
+  const auto* leave = step.executed<lock::Leave>();
+  const auto reason = leave && leave->stop ? std::optional(leave->stop->reason) : std::nullopt;
+  const bool is_unstarted = reason == lock::StopReason::not_started || reason == lock::StopReason::skipped;
+  if (is_unstarted && was.attempts > 0 && now.attempts != was.attempts - 1)
+    return "a run of " + name + " that never started has used an attempt";
+  return std::nullopt;
 }
 
 Wrong check_change(const Transition& step, const std::string& name, const lock::Job& before,
@@ -48,6 +76,8 @@ Wrong check_change(const Transition& step, const std::string& name, const lock::
   if (!was || was->state != lock::PeriodState::running || !before.options) return std::nullopt;
   const auto ended = std::ranges::find(after.runs, run->token, &lock::JobRun::token);
   const auto* now = entry_of(after, run->period_begins);
+  if (auto wrong = now ? check_reported_end(step, name, *before.options, *was, *now) : std::nullopt)
+    return wrong;
   if (ended == after.runs.end() || ended->state != "lost" || !now) return std::nullopt;
   if ((now->state == lock::PeriodState::lost) == (was->attempts >= before.options->attempts))
     return std::nullopt;
@@ -56,7 +86,7 @@ Wrong check_change(const Transition& step, const std::string& name, const lock::
 
 }  // namespace
 
-// An import can also answer waiters, which changes the periods.
+// An import can also answer waiters and end a run, which changes the periods.
 Wrong JobRules::follow_moves(const Transition& step) {
   for (const auto& [name, job] : step.before.jobs()) {
     if (!job_in(step.after, name) && !step.executed<lock::RemoveJob>())
@@ -66,7 +96,7 @@ Wrong JobRules::follow_moves(const Transition& step) {
       !std::ranges::all_of(step.applied.answers, [](const auto& one) { return one.command.has_value(); });
   for (const auto& [name, job] : step.after.jobs()) {
     const auto sent = in_transit_.extract(name);
-    if (!sent || has_answered || step.request()) continue;
+    if (!sent || has_answered || step.request() || has_event<lock::HoldEnded>(step, name)) continue;
     const auto& [expected, wall_time] = sent.mapped();
     if (job.periods != expected.periods || job.options != expected.options || job.pause != expected.pause ||
         job.resumes != expected.resumes || wall_time_of(job, step) != wall_time)

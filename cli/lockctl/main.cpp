@@ -48,5 +48,7 @@ int carry_out(int argc, char** argv) {
 
 int main(int argc, char** argv) {
   cli::take_over_process();
-  return lockctl::end_process(carry_out(argc, argv));
+  const int code = carry_out(argc, argv);
+  lockctl::finish_messages();
+  return lockctl::end_process(code);
 }

@@ -5,6 +5,8 @@
 #include <csignal>
 #include <cstring>
 #include <cwchar>
+#include <deque>
+#include <poll.h>
 #include <string_view>
 #include <sys/ioctl.h>
 #include <unistd.h>
@@ -24,12 +26,24 @@ namespace {
 
 int stdout_error = 0;  // the errno of the last print that failed
 
+std::deque<std::string> pending_messages;
+constexpr std::size_t kPendingMessagesMax = 256;
+
 // Each line is one write, so that lines of several processes do not interleave. If the reader is gone, the
 // line is lost but the process continues.
-void write_to_stderr(const std::string& text) {
+void write_oldest_message() {
   const auto before = ::signal(SIGPIPE, SIG_IGN);
-  cli::write_all(STDERR_FILENO, text);
+  cli::write_all(STDERR_FILENO, pending_messages.front());
   ::signal(SIGPIPE, before);
+  pending_messages.pop_front();
+}
+
+// A stalled reader, such as a terminal after Ctrl-S, must not stop the renewals of a lease.
+void write_to_stderr(const std::string& text) {
+  // Most messages of a long stall are lines of progress, so the newest are kept.
+  if (pending_messages.size() == kPendingMessagesMax) pending_messages.pop_front();
+  pending_messages.push_back(text);
+  write_pending_messages();
 }
 
 std::size_t columns() {
@@ -101,6 +115,15 @@ const char* name_of_exit_code(int code) {
 }
 
 }  // namespace
+
+void write_pending_messages() {
+  pollfd writable{STDERR_FILENO, POLLOUT, 0};
+  while (!pending_messages.empty() && ::poll(&writable, 1, 0) > 0) write_oldest_message();
+}
+
+void finish_messages() {
+  while (!pending_messages.empty()) write_oldest_message();
+}
 
 void print_errors_as_json() {
   errors_are_json = true;

@@ -10,6 +10,11 @@
 
 namespace lockctl {
 
+// A message that standard error does not accept at once is kept. This writes as many as it accepts now.
+void write_pending_messages();
+// Waits until all of them are written.
+void finish_messages();
+
 // From now on, errors are JSON objects with `code` and `message`. Notices stay as they are.
 void print_errors_as_json();
 

@@ -229,6 +229,7 @@ class Loop {
   }
 
   [[noreturn]] void finish(const Killed& killed) {
+    for (const auto& signal : origins_.sent_to_group()) send(signal);
     send(Ended{*status_, left_behind_, killed.not_permitted, killed.stuck});
     ::_exit(0);
   }

@@ -56,7 +56,11 @@ std::string encode(const FromGuard& message) {
                                out.varint(m.not_permitted);
                                out.varint(m.stuck);
                              },
-                             [](const Lingering&) {}, [&](const Exposed& m) { out.svarint(m.signal); }},
+                             [](const Lingering&) {}, [&](const Exposed& m) { out.svarint(m.signal); },
+                             [&](const SentToGroup& m) {
+                               out.svarint(m.signal);
+                               out.svarint(m.sender);
+                             }},
               message);
   return packet;
 }
@@ -124,6 +128,9 @@ base::Result<FromGuard> decode_from_guard(std::string_view packet) {
       break;
     case 7:
       message = Exposed{static_cast<int>(in.svarint())};
+      break;
+    case 8:
+      message = SentToGroup{static_cast<int>(in.svarint()), static_cast<pid_t>(in.svarint())};
       break;
     default:
       in.fail();

@@ -59,7 +59,14 @@ struct Exposed {
   int signal = 0;
   bool operator==(const Exposed&) const = default;
 };
-using FromGuard = base::Variant<Started, NotStarted, Stuck, OutOfTime, Ended, Lingering, Exposed>;
+// This terminating signal was sent to the whole process group. It is reported just before Ended.
+struct SentToGroup {
+  int signal = 0;
+  pid_t sender = 0;
+  bool operator==(const SentToGroup&) const = default;
+};
+using FromGuard =
+    base::Variant<Started, NotStarted, Stuck, OutOfTime, Ended, Lingering, Exposed, SentToGroup>;
 
 std::string encode(const ToGuard& message);
 std::string encode(const FromGuard& message);

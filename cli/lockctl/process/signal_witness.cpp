@@ -9,6 +9,7 @@
 #include <sys/prctl.h>
 #include <sys/signalfd.h>
 #include <sys/socket.h>
+#include <thread>
 #include <unistd.h>
 
 #include "cli/lockctl/process/descriptors.hpp"
@@ -25,6 +26,7 @@ constexpr base::Duration kSendingTime = 30ms;
 // Two processes may notice the same signal this far apart on a busy machine.
 constexpr base::Duration kNoticeTime = 1s;
 constexpr std::size_t kSightingsMax = 1024;
+constexpr std::size_t kSentToGroupMax = 32;
 
 struct Report {
   pid_t witness;
@@ -102,6 +104,10 @@ void SignalOrigins::receive() {
     if (size <= 0) ::close(std::exchange(reports_, -1));
     witness_ = size > 0 ? report.witness : 0;
     if (size > 0 && report.signal != 0) note(in_group_, report.signal, report.sender);
+    const int signal = size > 0 ? report.signal : 0;
+    if (signal != SIGHUP && signal != SIGINT && signal != SIGQUIT && signal != SIGTERM) continue;
+    if (sent_to_group_.size() == kSentToGroupMax) sent_to_group_.pop_front();
+    sent_to_group_.push_back({signal, report.sender});
   }
 }
 
@@ -131,6 +137,13 @@ std::optional<SignalOrigins::Decided> SignalOrigins::take_due() {
   receive();
   undecided_.pop_front();
   return Decided{received.signal, reach_of(received), received.was_ignored};
+}
+
+const std::deque<SentToGroup>& SignalOrigins::sent_to_group() {
+  const Forward now{.at = net::now()};
+  while (is_witness_behind(now)) std::this_thread::sleep_for(1ms);
+  receive();
+  return sent_to_group_;
 }
 
 bool SignalOrigins::is_witness_behind(const Forward& received) const {

@@ -42,6 +42,9 @@ class SignalOrigins {
   // Returns the oldest signal to lockctl, once its sender has had the time to reach the other processes.
   std::optional<Decided> take_due();
   std::optional<base::Instant> next_due() const;
+  // Returns the last terminating signals to the group. It waits briefly for a witness that is about to
+  // report.
+  const std::deque<SentToGroup>& sent_to_group();
 
  private:
   struct Sighting {
@@ -60,6 +63,7 @@ class SignalOrigins {
   base::Instant postponed_until_;
   std::deque<Forward> undecided_;
   std::vector<Sighting> in_group_, in_guard_;
+  std::deque<SentToGroup> sent_to_group_;
 };
 
 }  // namespace lockctl::guard

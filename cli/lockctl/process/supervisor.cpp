@@ -46,11 +46,7 @@ class GuardedCommand : public holder::Command {
     send(guard::Start{environment_});
     listen();
   }
-  void set_kill_times(const holder::KillTimes& times) override {
-    // The sender of a signal may have been reaped when the signal arrives.
-    if (pid_ != 0) last_seen_ = cli::descendants_of(guard_.watchdog());
-    send(guard::Deadline{times});
-  }
+  void set_kill_times(const holder::KillTimes& times) override { send(guard::Deadline{times}); }
   void kill_now() override { send(guard::KillNow{}); }
 
   // A stopped guard does not read. Its messages are queued here, so that lease renewal continues.
@@ -84,6 +80,10 @@ class GuardedCommand : public holder::Command {
                                           on_accepted_({exposed.signal});
                                         return receive();
                                       },
+                                      [&](const guard::SentToGroup& sent) {
+                                        sent_to_group_.push_back(sent);
+                                        return receive();
+                                      },
                                       [](const guard::Ended& ended) { return Report(exit_of(ended)); },
                                       [](const auto& other) { return Report(other); }},
                        message.value());
@@ -110,13 +110,20 @@ class GuardedCommand : public holder::Command {
   }
   // The callback gets each offered signal that the command has not ignored.
   void set_on_accepted(Signals::OnSignal on_accepted) { on_accepted_ = std::move(on_accepted); }
-  // Returns true if the command or one of its processes has sent the signal. Of those that have been reaped,
-  // only the command and those of the last renewal are known.
-  bool has_sent(const Signal& signal) const {
-    if (signal.sender <= 0) return false;
-    if (std::ranges::count(lineage_of(signal.sender), guard_.watchdog(), &cli::Process::pid) > 0) return true;
-    if (std::ranges::count(last_seen_, signal.sender, &cli::Process::pid) > 0) return true;
-    return signal.sender == (command_ != 0 ? command_ : guard::peek_started(guard_.channel()));
+  enum class Sender : std::uint8_t { command, other, vanished };
+  // Any descendant counts as the command. Of the processes that have been reaped, only the command is known.
+  Sender sender_of(const Signal& signal) const {
+    if (signal.sender <= 0) return Sender::other;
+    if (signal.sender == (command_ != 0 ? command_ : guard::peek_started(guard_.channel())))
+      return Sender::command;
+    const auto lineage = lineage_of(signal.sender);
+    if (std::ranges::count(lineage, guard_.watchdog(), &cli::Process::pid) > 0) return Sender::command;
+    // A lineage that does not reach the first process was cut short by an exit.
+    return !lineage.empty() && lineage.back().parent == 0 ? Sender::other : Sender::vanished;
+  }
+  // Requires that the command has ended.
+  bool was_sent_to_group(const Signal& signal) const {
+    return std::ranges::count(sent_to_group_, guard::SentToGroup{signal.number, signal.sender}) > 0;
   }
   bool is_lingering() const { return is_lingering_; }
   void stop_listening() { on_report_ = nullptr; }
@@ -143,7 +150,7 @@ class GuardedCommand : public holder::Command {
   std::function<void()> on_report_;
   Signals::OnSignal on_accepted_;
   std::set<int> offered_;
-  std::vector<cli::Process> last_seen_;
+  std::vector<guard::SentToGroup> sent_to_group_;
   std::deque<std::string> unsent_;
   pid_t pid_ = 0;
   pid_t command_ = 0;  // Unlike `pid_`, it remains after the exit.
@@ -157,21 +164,53 @@ class SignalMeanings {
   explicit SignalMeanings(const GuardedCommand& command) : command_(command) {}
 
   holder::Event event_of(const Signal& signal) {
-    if (signal.event() != holder::Event::stop_signal) return signal.event();
-    if (!command_.has_sent(signal)) return note(signal);
+    using enum GuardedCommand::Sender;
+    const auto event = signal.event();
+    const bool interrupts = event == holder::Event::stop_signal || event == holder::Event::hangup_signal ||
+                            event == holder::Event::quit_signal;
+    const auto sender = interrupts || command_.is_lingering() ? command_.sender_of(signal) : other;
+    if (sender == other || (sender == vanished && !interrupts)) return note(signal, command_.is_lingering());
+    if (sender == vanished && doubtful_.size() < kDoubtfulMax)
+      doubtful_.push_back({signal, command_.is_lingering()});
     if (!is_told_to_stop_) forget_stop_signal();
-    return holder::Event::user_signal;
+    return holder::Event::passive_signal;
   }
   // The signal has come from outside.
-  holder::Event note(const Signal& signal) {
+  holder::Event note(const Signal& signal, bool is_late = false) {
     note_stop_signal(signal);
     is_told_to_stop_ = is_told_to_stop_ || signal.event() == holder::Event::stop_signal;
+    if (is_late && signal.event() != holder::Event::passive_signal) late_stop_ = signal.number;
     return signal.event();
   }
 
+  // A vanished sender that has signaled the whole group was probably a process of the command, so a success
+  // counts. A failure does not, because an outside `kill` may have caused it.
+  void conclude(CommandEnd& end) {
+    for (const auto& [signal, is_late] : doubtful_) {
+      if (command_.was_sent_to_group(signal)) {
+        end.interrupted = end.interrupted || !is_late;
+        continue;
+      }
+      end.interrupted = true;
+      end.was_stopped = note(signal, is_late) == holder::Event::stop_signal || is_late || end.was_stopped;
+    }
+    // The exit code of the command does not show that its leftover processes were interrupted.
+    if (late_stop_ == 0) return;
+    end.exit.code = cli::kSignalBase + late_stop_;
+    end.exit.signal = late_stop_;
+  }
+
  private:
+  static constexpr std::size_t kDoubtfulMax = 32;
+  struct Doubtful {
+    Signal signal;
+    bool is_late;  // The command had exited.
+  };
+
   const GuardedCommand& command_;
+  std::vector<Doubtful> doubtful_;
   bool is_told_to_stop_ = false;
+  int late_stop_ = 0;
 };
 
 void print_supervisor_notice(const SupervisorConfig& config, const holder::Notice& notice) {
@@ -210,13 +249,10 @@ CommandEnd supervise(boost::asio::io_context& io, Signals& signals, guard::Guard
         lingering.start(kLingeringNoticeAfter,
                         [&config, notice] { print_supervisor_notice(config, notice); });
       });
-  int late_stop = 0;
   SignalMeanings meanings(command);
   const SignalScope scope{signals};
   signals.handle(
       [&](const Signal& signal) {
-        if (command.is_lingering() && signal.event() != holder::Event::passive_signal)
-          late_stop = signal.number;
         if (supervisor.on_signal(meanings.event_of(signal))) command.forward(signal);
       },
       [&] {
@@ -230,13 +266,12 @@ CommandEnd supervise(boost::asio::io_context& io, Signals& signals, guard::Guard
   guard::raise_priority();
   std::optional<CommandEnd> end;
   supervisor.start([&](const CommandEnd& its) { end = its; });
-  while (!end) io.run_one();
-  command.stop_listening();
-  // The exit code of the command does not show that its leftover processes were interrupted.
-  if (late_stop != 0) {
-    end->exit.code = cli::kSignalBase + late_stop;
-    end->exit.signal = late_stop;
+  while (!end) {
+    io.run_one();
+    write_pending_messages();
   }
+  command.stop_listening();
+  meanings.conclude(*end);
   return *end;
 }
 

@@ -1,5 +1,7 @@
 #include "cli/lockctl/run/command_environment.hpp"
 
+#include <filesystem>
+
 #include "cli/common/environment.hpp"
 #include "cli/common/held.hpp"
 #include "cli/common/join.hpp"
@@ -35,6 +37,10 @@ std::vector<std::string> command_environment(const Global& global, ClusterClient
   if (!numbers.empty() || !cli::environment("LOCKD_SLOT").empty())
     entries.push_back("LOCKD_SLOT=" + cli::join(numbers, ","));
   if (!global.ns.empty()) entries.push_back("LOCKD_NS=" + global.ns);
+  // A history without the nested calls would show violations. A pipe or a terminal is not passed on.
+  std::error_code error;
+  if (!global.history.empty() && std::filesystem::is_regular_file(global.history, error))
+    entries.push_back("LOCKD_HISTORY=" + std::filesystem::canonical(global.history, error).string());
   return entries;
 }
 

@@ -132,6 +132,7 @@ int exec_command(const Fence& fence) {
   std::vector<char*> arguments;
   for (const auto& argument : fence.command) arguments.push_back(const_cast<char*>(argument.c_str()));
   arguments.push_back(nullptr);
+  finish_messages();
   cli::inherited_signals().restore();
   ::execvp(arguments[0], arguments.data());
   return code_of_exec_error(fence.command.front(), errno);

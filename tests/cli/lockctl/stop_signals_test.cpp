@@ -115,6 +115,36 @@ TEST_F(StopSignals, ThatTheJobSendsToItsOwnGroupLeaveItsFailure) {
   EXPECT_EQ(start("$L -q once $N -- true").wait().code, 3);
 }
 
+// lockctl is stopped until the sender has been reaped.
+TEST_F(StopSignals, ThatAVanishedHelperHasSentLeaveASuccess) {
+  create("sh",
+         "trap : TERM; echo $$ >$F.pid; until [ -e $F.go ]; do sleep 0.01; done; (trap '' TERM; kill 0); "
+         "echo first; echo $$ >$F.sent");
+  auto once = start("exec setsid $L -q once $N -- sh $F.sh");
+  written_pid("pid");
+  once.signal(SIGSTOP);
+  create("go");
+  written_pid("sent");
+  once.signal(SIGCONT);
+  EXPECT_EQ(once.wait().code, 0);
+  EXPECT_EQ(start("$L -q once $N -- echo again").wait().out, "first\n");
+}
+
+TEST_F(StopSignals, ThatALeftoverProcessSendsDoNotChangeTheExitCode) {
+  create("sh", "(trap '' TERM; while [ -e /proc/$$ ]; do sleep 0.01; done; kill 0; sleep 0.1) &");
+  EXPECT_EQ(start("setsid -w $L -q run $N -- sh $F.sh").wait().code, 0);
+}
+
+TEST_F(StopSignals, AreNotCausedByAStalledStandardError) {
+  create("sh", "head -c 65536 /dev/zero >&2; (sleep 3; echo $$ >$F.finished) &");
+  auto run = start(
+      "set -o pipefail; $L run -t 1s $N -- sh $F.sh 2>&1 | { until [ -e $F.go ]; do sleep 0.02; done; cat "
+      ">/dev/null; }");
+  written_pid("finished");
+  create("go");
+  EXPECT_EQ(run.wait().code, 0);
+}
+
 TEST_F(StopSignals, ThatAReapedSubscriptHasSentDoNotEndElect) {
   create("daemon", "trap 'kill 0' EXIT; echo $$ >$F.pid; sleep 100 & wait");
   create("sh", "trap : TERM; echo $LOCKD_TOKEN >$F.token; bash $F.daemon; exit $?");
@@ -127,7 +157,7 @@ TEST_F(StopSignals, ThatAReapedSubscriptHasSentDoNotEndElect) {
   }
   written_pid("pid");
   elect.signal(SIGTERM);
-  elect.wait();
+  EXPECT_NE(elect.wait().code, 122);
 }
 
 TEST_F(StopSignals, ThatTheJobSendsToItsOwnGroupDoNotEndCatchingUp) {

@@ -164,8 +164,8 @@ struct DetachedEntry {
   bool operator==(const DetachedEntry&) const = default;
   FIELDS(session, acquire);
 };
-// With this, a request does not mean a detached entry that was acquired before that of a session under which
-// the caller runs, because that session is nearer to the caller.
+// With this, a request does not mean the entry that it names if a session under which the caller runs has a
+// later one. Nor does it mean the entry of such a session under which a detached one was acquired.
 struct EntryHints {
   std::vector<DetachedEntry> foreign = {};         // These are meant only if no other entry can be.
   static constexpr std::size_t kForeignMax = 256;  // Further ones are ignored.
@@ -567,9 +567,11 @@ struct GetBackup {
 };
 // The Raft groups of the cluster, as the asked server sees them: Groups.
 struct GetGroups {
+  bool only_leaders = false;  // The reply has only ids, servers and leaders, and needs no permission.
   bool operator==(const GetGroups&) const = default;
   using Replies = OneOf<struct Groups>;
   static constexpr base::Tag kTag{12, "get_groups", base::kLevelSecond};
+  FIELDS(IGNORABLE_SINCE(4, only_leaders));
 };
 // Which name a request of a session was about: servers ask it for a client that doesn't say, as 83c91c0's.
 // Answered RequestFound.

@@ -57,16 +57,18 @@ struct Usage {
   std::uint64_t records = 0;
   std::uint64_t bytes = 0;
   std::uint64_t jobs = 0;  // The quota of records limits them too, but separately.
+  // The holders of a name after its first. The quota of waiters limits them too, but separately.
+  std::uint64_t holders = 0;
   bool operator==(const Usage&) const = default;
-  FIELDS(locks, waiters, records, bytes, IGNORABLE_SINCE(3, jobs));
+  FIELDS(locks, waiters, records, bytes, IGNORABLE_SINCE(3, jobs), IGNORABLE_SINCE(4, holders));
 
   Usage operator+(const Usage& other) const {
-    return {locks + other.locks, waiters + other.waiters, records + other.records, bytes + other.bytes,
-            jobs + other.jobs};
+    return {locks + other.locks, waiters + other.waiters, records + other.records,
+            bytes + other.bytes, jobs + other.jobs,       holders + other.holders};
   }
   Usage operator-(const Usage& part) const {
-    return {locks - part.locks, waiters - part.waiters, records - part.records, bytes - part.bytes,
-            jobs - part.jobs};
+    return {locks - part.locks, waiters - part.waiters, records - part.records,
+            bytes - part.bytes, jobs - part.jobs,       holders - part.holders};
   }
 };
 

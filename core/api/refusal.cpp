@@ -336,6 +336,8 @@ constexpr Sentence kWording[] = {
     {Code::quota_holders,
      "quota exceeded for {} (further holders of shared locks, like waiters: at most {}); retry later or see "
      "`lockctl access quota`"},
+    {Code::inner_entry_has_ended,
+     "the entry of `acquire` on {} has already ended or expired; the enclosing command keeps the lock"},
 };
 
 constexpr bool is_indexed_by_code(std::span<const Sentence> sentences) {

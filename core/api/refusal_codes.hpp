@@ -245,4 +245,6 @@
   X(idempotency_key_reused, conflict)                                    \
   /* Shared locks and semaphores. */                                     \
   X(too_many_holders, capacity)                                          \
-  X(quota_holders, quota)
+  X(quota_holders, quota)                                                \
+  /* Nested locks. */                                                    \
+  X(inner_entry_has_ended, conflict)

@@ -566,6 +566,13 @@ struct Groups {
   static constexpr base::Tag kTag{53, "groups", base::kLevelSecond};
   FIELDS(groups, version, placement_policy, moving, IGNORABLE_SINCE(3, moves));
 };
+// Returns the reply to GetGroups::only_leaders.
+inline Groups leaders_of(const Groups& all) {
+  Groups part;
+  for (const auto& group : all.groups)
+    part.groups.push_back({.id = group.id, .leader = group.leader, .names = {}, .servers = group.servers});
+  return part;
+}
 // Told to servers alone: nothing has happened, and that group knows more of the name. The group that was
 // asked itself: it doesn't know the session, whose home has to send it.
 struct Elsewhere {

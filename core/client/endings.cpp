@@ -109,8 +109,8 @@ void Client::give_back(Turn& turn, lock::Sequence acquire, const lock::Granted& 
   undo.granted = Undone{granted.token, turn.now, granted.names, granted.entries};
   forget_requests(acquire);
   const auto& names = granted.names.empty() ? undo.names : granted.names;
-  undo_waiting_.push_back(
-      Numbered{lock::leave_unused(acquire, names.front(), granted), std::nullopt, acquire});
+  const auto leave = lock::leave_unused(acquire, names.front(), granted);
+  undo_waiting_.push_back(Numbered{leave, std::nullopt, acquire});
 }
 
 void Client::undo_settled(Turn& turn, lock::Sequence acquire, Outcome outcome) {

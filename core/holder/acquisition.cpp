@@ -208,6 +208,7 @@ void Acquisition::on_confirmed(const Confirmed& confirmed) {
 
 void Acquisition::repeat_or_finish(Verdict verdict) {
   const bool is_wait_over = waits() && until_ && *until_ <= loop_.now();
+  if (is_wait_over && verdict == Verdict::session_lost && !is_detached()) return finish(Verdict::timed_out);
   if (is_wait_over || ++failed_attempts_ == kAttemptsMax) return finish(verdict);
   attempt();
 }

@@ -58,6 +58,11 @@ void LeaseRenewer::on_release_ended() {
   renew();
 }
 
+void LeaseRenewer::on_release_withdrawn() {
+  --releases_;
+  renew();
+}
+
 void LeaseRenewer::on_released() {
   if (!is_ending_) finish();
 }
@@ -86,6 +91,9 @@ void LeaseRenewer::renew() {
 // Most refusals are temporary: the session limit may be reached, or a limit may have changed.
 void LeaseRenewer::on_renewal(const client::Finished& finished, Instant begun) {
   if (reply_as<lock::NotHeld>(finished.outcome) && releases_ == 0) return explain_end();
+  // Only the outcome of a pending release shows whether the lock was lost.
+  if (reply_as<lock::NotHeld>(finished.outcome) && ended_releases_ == 0)
+    return timer_->start(kRetryAfter, [this] { renew(); });
   // If only running commands remain in the hold, they protect the script.
   if (has_lease_ended(finished.outcome)) return finish();
   const auto* renewed = reply_as<lock::Renewed>(finished.outcome);
@@ -107,7 +115,7 @@ void LeaseRenewer::explain_end() {
       lock::Query(lock::GetAudit{config_.grant.name}), kExplanationTimeout,
       lifeline_.guard([this](const client::Finished& finished) {
         if (is_ending_) return;
-        if (releases_ > 0) return finish();
+        if (ended_releases_ > 0) return finish();
         on_ended(why_ended(reply_as<lock::AuditTrail>(finished.outcome), config_.grant.granted.token));
       }));
 }

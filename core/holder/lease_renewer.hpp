@@ -35,6 +35,7 @@ class LeaseRenewer {
   // Each release ends with one of these. After the first, its effect on this entry is not known yet.
   void on_release_ended();
   void on_released();
+  void on_release_withdrawn();
 
  private:
   Lease lease();

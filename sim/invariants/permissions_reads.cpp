@@ -44,25 +44,26 @@ std::vector<std::string> names_shown(const lock::Reply& reply) {
 bool may_query(const PermissionRules& rules, const std::string& account, const lock::Query& query) {
   const auto may_see = [&](const std::string& names) { return rules.may_see(account, names); };
   // There is no default case, so that a new query does not compile until it is listed.
-  return base::visit(base::Overload{
-                         [&](const lock::GetStatus& q) { return may_see(q.name); },
-                         [&](const lock::WaitStatus& q) { return may_see(q.name); },
-                         [&](const lock::CheckHold& q) { return may_see(q.name); },
-                         [&](const lock::GetAudit& q) { return may_see(q.name.empty() ? "*" : q.name); },
-                         [&](const lock::Watch& q) {
-                           const bool are_many = q.name.empty() || q.name == "kv:" || q.name.back() == '/';
-                           return may_see(are_many ? q.name + "*" : q.name);
-                         },
-                         [&](const lock::GetKeys& q) { return rules.may_see(account, q.range); },
-                         [&](const lock::GetSettings&) { return rules.may_anything(account); },
-                         [&](const lock::GetGroups&) { return rules.may_anything(account); },
-                         [&](const lock::GetBackup&) { return rules.may_administer_all(account); },
-                         [&](const lock::FindRequest&) { return rules.may_administer_all(account); },
-                         [](const lock::List&) { return true; },
-                         [](const lock::GetPolicy&) { return true; },
-                         [](const lock::GetHealth&) { return true; },
-                     },
-                     query);
+  return base::visit(
+      base::Overload{
+          [&](const lock::GetStatus& q) { return may_see(q.name); },
+          [&](const lock::WaitStatus& q) { return may_see(q.name); },
+          [&](const lock::CheckHold& q) { return may_see(q.name); },
+          [&](const lock::GetAudit& q) { return may_see(q.name.empty() ? "*" : q.name); },
+          [&](const lock::Watch& q) {
+            const bool are_many = q.name.empty() || q.name == "kv:" || q.name.back() == '/';
+            return may_see(are_many ? q.name + "*" : q.name);
+          },
+          [&](const lock::GetKeys& q) { return rules.may_see(account, q.range); },
+          [&](const lock::GetSettings&) { return rules.may_anything(account); },
+          [&](const lock::GetGroups& q) { return q.only_leaders || rules.may_anything(account); },
+          [&](const lock::GetBackup&) { return rules.may_administer_all(account); },
+          [&](const lock::FindRequest&) { return rules.may_administer_all(account); },
+          [](const lock::List&) { return true; },
+          [](const lock::GetPolicy&) { return true; },
+          [](const lock::GetHealth&) { return true; },
+      },
+      query);
 }
 
 // Commands are checked when they are applied.

@@ -72,6 +72,10 @@ void print_policy(const lock::PolicyView& policy) {
   const bool has_jobs =
       std::ranges::any_of(policy.quotas, [](const auto& quota) { return quota.second.usage.jobs > 0; });
   if (has_jobs) quota_columns.emplace_back("JOBS");
+  const bool has_holders = std::ranges::any_of(policy.quotas, [](const auto& quota) {
+    return quota.second.quota.waiters && quota.second.usage.holders > 0;
+  });
+  if (has_holders) quota_columns.emplace_back("FURTHER HOLDERS");
   for (const auto& [names, entry] : policy.quotas) {
     const auto& [quota, usage] = entry;
     quotas.push_back({names + (quota.is_cluster_wide ? " (cluster-wide)" : ""),
@@ -79,6 +83,7 @@ void print_policy(const lock::PolicyView& policy) {
                       usage_text(quota.records, usage.records), usage_text(quota.bytes, usage.bytes),
                       quota.requests ? std::to_string(*quota.requests) + "/s" : "-"});
     if (has_jobs) quotas.back().push_back(usage_text(quota.records, usage.jobs));
+    if (has_holders) quotas.back().push_back(usage_text(quota.waiters, usage.holders));
   }
   if (!rules.empty()) text += "\n" + cli::table({"WHO", "MAY", "NAMES"}, rules);
   if (!groups.empty()) text += "\n" + cli::table({"GROUP", "ACCOUNTS"}, groups);

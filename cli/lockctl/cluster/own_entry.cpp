@@ -1,5 +1,6 @@
 #include "cli/lockctl/cluster/own_entry.hpp"
 
+#include <type_traits>
 #include <utility>
 
 #include "cli/lockctl/cluster/own_release.hpp"
@@ -16,11 +17,22 @@ bool needs_unnamed_request(const client::Outcome& outcome) {
          (refused && refused->kind() == lock::RefusalKind::unsupported);
 }
 
+// Sends the request, and tells the announced renewers if it has certainly ended no entry.
+template <class Request>
+client::Outcome ask_announced(ClusterClient& cluster, const Request& request, base::Duration within,
+                              const OwnRelease& announced) {
+  auto outcome = cluster.ask(lock::Operation(request), within).outcome;
+  const bool may_have_released =
+      std::is_same_v<Request, lock::Release> &&
+      (holder::reply_as<lock::Released>(outcome) || base::holds_alternative<client::Unknown>(outcome));
+  if (!may_have_released) announced.withdraw();
+  return outcome;
+}
+
 template <class Request>
 client::Outcome ask_for_entry(ClusterClient& cluster, Request request, base::Duration within) {
-  const auto ask = [&] { return cluster.ask(lock::Operation(request), within).outcome; };
   request.hints.emplace();
-  if (!has_local_entries(request.token)) return ask();
+  if (!has_local_entries(request.token)) return cluster.ask(lock::Operation(request), within).outcome;
   // Two clusters can issue the same token, and any reply shows which one this is.
   if (!holder::has_reply(cluster.ask(lock::Query(lock::GetHealth{}), within).outcome))
     return client::TimedOut{};
@@ -28,14 +40,14 @@ client::Outcome ask_for_entry(ClusterClient& cluster, Request request, base::Dur
     const OwnRelease own(cluster.driver().cluster(), request.token, request.name);
     request.hints = own.hints();
     if (request.entry = own.entry(); request.entry) {
-      auto outcome = ask();
+      auto outcome = ask_announced(cluster, request, within, own);
       if (holder::reply_as<lock::Released>(outcome)) own.confirm();
       if (!needs_unnamed_request(outcome)) return outcome;
+      request.hints->foreign.push_back(*own.entry());
     }
   }
   request.entry.reset();
-  const OwnRelease announced(request.token);
-  return ask();
+  return ask_announced(cluster, request, within, OwnRelease(request.token));
 }
 
 }  // namespace

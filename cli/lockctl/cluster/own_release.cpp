@@ -161,9 +161,10 @@ bool is_trusted_releaser(int connection, pid_t watched) {
   return is_peer_owner_of(connection, ::getpid()) || is_peer_owner_of(connection, watched);
 }
 
-bool has_released(int connection) {
-  char unused = 0;
-  return ::recv(connection, &unused, 1, MSG_DONTWAIT) == 1;
+ReleaseReport receive_report(int connection) {
+  auto report = ReleaseReport::unknown;
+  ::recv(connection, &report, 1, MSG_DONTWAIT);
+  return report;
 }
 
 // The socket listens while it is in transit, so this process need not wait for the renewer.
@@ -219,10 +220,10 @@ OwnRelease::~OwnRelease() {
   for (const int connection : connections_) ::close(connection);
 }
 
-void OwnRelease::confirm() const {
+void OwnRelease::report(ReleaseReport what) const {
   for (const int connection : connections_) {
     pollfd closed{connection, POLLIN, 0};
-    if (::send(connection, "", 1, MSG_NOSIGNAL) == 1) ::poll(&closed, 1, kConfirmationTimeoutMs);
+    if (::send(connection, &what, 1, MSG_NOSIGNAL) == 1) ::poll(&closed, 1, kConfirmationTimeoutMs);
   }
 }
 

@@ -34,8 +34,10 @@ struct RenewerSockets {
 RenewerSockets listen_for_releases(pid_t watched, const OwnerChain& owners, const AcquiredEntry& entry);
 // Any user may connect, and could otherwise suppress the report of a loss.
 bool is_trusted_releaser(int connection, pid_t watched);
-// Returns true if the releasing process has reported that the entry is gone. It never blocks.
-bool has_released(int connection);
+// What the releasing process has reported. `unknown` means that it may have ended any entry of the hold.
+enum class ReleaseReport : char { unknown, released, withdrawn };
+// It never blocks.
+ReleaseReport receive_report(int connection);
 
 // Leaves an entry without a renewer to the nearest renewer of its hold, if there is one.
 void register_entry(const AcquiredEntry& entry);
@@ -63,9 +65,13 @@ class OwnRelease {
   // Lists the other entries that renewers know.
   const lock::EntryHints& hints() const { return hints_; }
   // Reports that the entry is gone, and waits until the script's next command can no longer find it.
-  void confirm() const;
+  void confirm() const { report(ReleaseReport::released); }
+  // Reports that no entry was released, so that an end of the hold is a loss.
+  void withdraw() const { report(ReleaseReport::withdrawn); }
 
  private:
+  void report(ReleaseReport what) const;
+
   std::vector<int> connections_;
   std::optional<lock::DetachedEntry> entry_;
   lock::EntryHints hints_;

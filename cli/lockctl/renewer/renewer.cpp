@@ -104,7 +104,9 @@ class ReleaseService {
   }
 
   void on_release_ended(int connection) {
-    if (!has_released(connection)) return renewer_.on_release_ended();
+    const auto report = receive_report(connection);
+    if (report == ReleaseReport::withdrawn) return renewer_.on_release_withdrawn();
+    if (report != ReleaseReport::released) return renewer_.on_release_ended();
     own_.keep_latest(0);
     renewer_.on_released();
   }
@@ -113,7 +115,7 @@ class ReleaseService {
     if (socket < 0) return;
     registered_.add(socket, [this](LocalSockets::socket connection, Listeners::Id id) {
       follow(std::move(connection), [this, id](int its) {
-        if (has_released(its)) registered_.close(id);
+        if (receive_report(its) == ReleaseReport::released) registered_.close(id);
       });
     });
     registered_.keep_latest(kRegisteredMax);

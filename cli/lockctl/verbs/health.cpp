@@ -204,7 +204,7 @@ struct Findings {
 
 // Returns the groups that the server sees with a leader.
 std::set<base::GroupId> led_groups(const Global& global, const ServerHealth& server) {
-  const auto reply = query_any({server}, lock::Query(lock::GetGroups{}),
+  const auto reply = query_any({server}, lock::Query(lock::GetGroups{.only_leaders = true}),
                                std::min<base::Duration>(global.timeout, kGroupsWithin));
   const auto* all = reply ? base::get_if<lock::Groups>(&*reply) : nullptr;
   std::set<base::GroupId> led;
@@ -239,10 +239,15 @@ std::vector<lock::GroupView> without_leader(const Global& global, const std::vec
 Findings check_groups(const Global& global, const std::vector<ServerHealth>& servers) {
   const auto has_others = [](const auto& server) { return server.health && server.health->other_groups > 0; };
   if (std::ranges::none_of(servers, has_others)) return {};
-  const auto reply = query_any(servers, lock::Query(lock::GetGroups{}),
-                               std::min<base::Duration>(global.timeout, kGroupsWithin));
+  const auto ask = [&](lock::GetGroups query) {
+    return query_any(servers, lock::Query(query), std::min<base::Duration>(global.timeout, kGroupsWithin));
+  };
+  auto reply = ask({});
+  const bool are_names_hidden = reply && base::holds_alternative<lock::Refused>(*reply);
+  if (are_names_hidden) reply = ask({.only_leaders = true});
   const auto* all = reply ? base::get_if<lock::Groups>(&*reply) : nullptr;
   if (all == nullptr) {
+    // Servers before 0.4.0 tell nothing to a caller without permissions.
     const auto* refused = reply ? base::get_if<lock::Refused>(&*reply) : nullptr;
     return {refused ? cli::kYes : cli::kNo,
             {"cannot check the leaders of the other groups: " +
@@ -252,9 +257,10 @@ Findings check_groups(const Global& global, const std::vector<ServerHealth>& ser
   for (const auto& group : without_leader(global, servers, all->groups)) {
     std::vector<std::string> names;
     for (const auto& range : group.names) names.push_back(lock::text_of(range));
-    findings.notices.push_back(
-        "group " + std::to_string(group.id.value) + " (servers " + lock::list_of(group.servers) +
-        ") has no leader; affected names: " + (names.empty() ? "none" : cli::join(names, ", ")));
+    const auto affected = "; affected names: " + (names.empty() ? "none" : cli::join(names, ", "));
+    findings.notices.push_back("group " + std::to_string(group.id.value) + " (servers " +
+                               lock::list_of(group.servers) + ") has no leader" +
+                               (are_names_hidden ? "" : affected));
     findings.code = cli::kNo;
   }
   return findings;

@@ -7,6 +7,7 @@
 #include "cli/lockctl/output/json.hpp"
 #include "cli/lockctl/verbs/hold.hpp"
 #include "cli/lockctl/verbs/verbs.hpp"
+#include "core/holder/calls.hpp"
 
 namespace lockctl {
 namespace {
@@ -39,9 +40,11 @@ int execute(const Global& global, const Release& release) {
   const auto endpoints = find_endpoints(global);
   if (!endpoints) return fail(endpoints.failure(), cli::kUsage);
   const lock::Release operation{global.full_name(release.name), release.token};
-  const OneShot request{"release", lock::Operation(operation)};
+  OneShot request{"release", lock::Operation(operation)};
   ClusterClient cluster(endpoints.value(), kSessionTtl, request.doing);
   const auto outcome = ask_for_own_entry(cluster, operation, global.timeout);
+  const auto* refused = holder::reply_as<lock::Refused>(outcome);
+  if (refused && refused->code == lock::Code::inner_entry_has_ended) request.refused_code = cli::kNo;
   return conclude(global, request, cluster, outcome, [&](const lock::Reply& reply) -> int {
     if (base::holds_alternative<lock::NotHeld>(reply)) {
       return print_not_held(

@@ -68,9 +68,13 @@ void PlacementDriver::track_leadership(Instant now) {
 
 void PlacementDriver::report(Instant now) {
   wire::Report report;
+  std::vector<const wire::Waits*> waits;
   for (const auto& [group, replica] : groups_.replicas()) {
-    if (replica->status().is_leader) replica->add_to(report, now);
+    if (!replica->status().is_leader) continue;
+    replica->add_to(report, now);
+    waits.push_back(&replica->waits());
   }
+  report.waits = merge_waits(waits, groups_.tuning().reported_waits);
   const auto leader = groups_.first().raft().leader();
   if (!leader || report.groups.empty()) return;
   if (leader == groups_.self()) return on_report(now, *leader, std::move(report));
@@ -176,9 +180,9 @@ void PlacementDriver::audit_failed_move(GroupId group, const lock::Refused& why,
 void PlacementDriver::resolve_deadlocks(Instant now) {
   std::erase_if(leader_state_->waiting,
                 [&](const auto& entry) { return now - entry.second.reported >= kWaitsLifetime; });
-  wire::Waits all;
-  for (const auto& [server, entry] : leader_state_->waiting)
-    add_waits(all, entry.waits, groups_.tuning().reported_waits);
+  std::vector<const wire::Waits*> reported;
+  for (const auto& [server, entry] : leader_state_->waiting) reported.push_back(&entry.waits);
+  const auto all = merge_waits(reported, groups_.tuning().reported_waits);
   const auto& directory = groups_.map().directory;
   const auto earlier = std::exchange(leader_state_->deadlocks, {});
   for (const auto& names : find_deadlocks(all)) {

@@ -218,11 +218,26 @@ wire::Waits waits_in(const lock::Machine& machine, Waiters& before, std::size_t 
   return found;
 }
 
-void add_waits(wire::Waits& all, const wire::Waits& more, std::size_t waits_max) {
-  if (all.waits.size() >= waits_max) return;
-  all.waits.insert(all.waits.end(), more.waits.begin(), more.waits.end());
-  all.parties.insert(more.parties.begin(), more.parties.end());
-  all.owners.insert(more.owners.begin(), more.owners.end());
+wire::Waits merge_waits(const std::vector<const wire::Waits*>& parts, std::size_t waits_max) {
+  wire::Waits all;
+  std::set<SessionId> sessions;
+  auto unfinished = parts;
+  for (std::size_t turn = 0; !unfinished.empty() && all.waits.size() < waits_max; ++turn) {
+    std::erase_if(unfinished, [&](const auto* part) { return part->waits.size() <= turn; });
+    for (const auto* part : unfinished) {
+      const auto& wait = all.waits.emplace_back(part->waits[turn]);
+      sessions.insert({wait.from, wait.on});
+    }
+  }
+  for (const auto* part : parts) {
+    for (const auto& party : part->parties) {
+      if (sessions.contains(party.first)) all.parties.insert(party);
+    }
+    for (const auto& owner : part->owners) {
+      if (sessions.contains(owner.second)) all.owners.insert(owner);
+    }
+  }
+  return all;
 }
 
 std::vector<std::vector<std::string>> find_deadlocks(const wire::Waits& all) {

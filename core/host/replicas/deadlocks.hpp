@@ -19,8 +19,9 @@ using Waiters = std::set<std::pair<lock::SessionId, lock::Sequence>>;
 // `before` with the current waiters.
 wire::Waits waits_in(const lock::Machine& machine, Waiters& before,
                      std::size_t waits_max = Tuning{}.reported_waits);
-// Adds nothing once `all` has reached a limit.
-void add_waits(wire::Waits& all, const wire::Waits& more, std::size_t waits_max = Tuning{}.reported_waits);
+// Takes the waits from the parts in turns, so that a busy group or server cannot use up the limit of all.
+wire::Waits merge_waits(const std::vector<const wire::Waits*>& parts,
+                        std::size_t waits_max = Tuning{}.reported_waits);
 
 // Returns the names of each deadlock, sorted. Once they are in one group, that group decides.
 std::vector<std::vector<std::string>> find_deadlocks(const wire::Waits& all);

@@ -175,7 +175,6 @@ void Replica::add_to(wire::Report& report, Instant now) {
   row.rate = rate;
   row.split_point = split_point;
   row.key_split_point = key_split_point;
-  add_waits(report.waits, waits_, tuning_.reported_waits);
 }
 
 }  // namespace host

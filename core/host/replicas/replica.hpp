@@ -74,6 +74,7 @@ class Replica {
 
   // The replica must be the leader.
   void add_to(wire::Report& report, Instant now);
+  const wire::Waits& waits() const { return waits_; }
 
   std::optional<node::WantedMembers> wanted;  // The node has last received these.
 

@@ -138,9 +138,9 @@ lock::PolicyView merge_policies(const GroupReplies& replies) {
         most = most + quota.usage;
         continue;
       }
-      most = {std::max(most.locks, quota.usage.locks), std::max(most.waiters, quota.usage.waiters),
+      most = {std::max(most.locks, quota.usage.locks),     std::max(most.waiters, quota.usage.waiters),
               std::max(most.records, quota.usage.records), std::max(most.bytes, quota.usage.bytes),
-              std::max(most.jobs, quota.usage.jobs)};
+              std::max(most.jobs, quota.usage.jobs),       std::max(most.holders, quota.usage.holders)};
     }
   }
   return policy;

@@ -209,7 +209,10 @@ void ScatterGather::finish() {
   const Tuning& tuning = call_.groups().tuning();
   if (const auto* list = base::get_if<lock::List>(&query())) return finish_listing(*list);
   if (attempt_.groups_in_map != call_.groups().map().groups.size()) return restart();
-  if (base::holds_alternative<lock::GetGroups>(query())) return call_.reply(merge_group_views(replies));
+  if (const auto* groups = base::get_if<lock::GetGroups>(&query())) {
+    auto all = merge_group_views(replies);
+    return call_.reply(groups->only_leaders ? lock::leaders_of(all) : std::move(all));
+  }
   if (base::holds_alternative<lock::GetPolicy>(query())) {
     auto policy = merge_policies(replies);
     policy.missing = {attempt_.missing.begin(), attempt_.missing.end()};

@@ -48,6 +48,8 @@ std::optional<lock::Elsewhere> find_unowned(const lock::Machine& machine, const 
 std::optional<lock::Refused> check_query(const Context& context, const lock::Identity& by,
                                          const lock::Query& query) {
   if (base::holds_alternative<lock::GetHealth>(query)) return std::nullopt;
+  if (const auto* groups = base::get_if<lock::GetGroups>(&query); groups && groups->only_leaders)
+    return std::nullopt;
   const auto* keys = base::get_if<lock::GetKeys>(&query);
   if (const auto status = keys ? lock::check(keys->range) : base::Done{}; !status) return status.failure();
   const auto& machine = context.machine();

@@ -134,7 +134,9 @@ void Reads::serve(const Read& read, bool is_confirmed) {
                      [&](const lock::GetAudit& q) { reply(machine.audit(q, now)); },
                      [&](const lock::GetSettings&) { reply(machine.settings()); },
                      [&](const lock::GetPolicy&) { reply(machine.policy(read.by, now)); },
-                     [&](const lock::GetGroups&) { reply(groups_of(context_)); },
+                     [&](const lock::GetGroups& q) {
+                       reply(q.only_leaders ? lock::leaders_of(groups_of(context_)) : groups_of(context_));
+                     },
                      [&](const lock::FindRequest& q) { reply(machine.find_request(q)); },
                      [&](const lock::GetBackup& q) { reply(backups_.read(q)); },
                      [&](const lock::Watch& q) { blocking_.add(read.ticket, read.by, q, is_confirmed); },

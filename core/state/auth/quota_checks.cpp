@@ -59,23 +59,23 @@ Verdict refuse_locks_over_quota(const State& state, const Waiting& request) {
 Verdict refuse_further_holder(const State& state, const Waiting& request) {
   const LockTable& locks = state.locks;
   const auto is_further = [&](const Wanted& wanted) {
-    return !base::holds_alternative<Exclusive>(wanted.mode) && locks.find(wanted.name) != nullptr;
+    const LockState* lock = locks.find(wanted.name);
+    if (lock == nullptr || base::holds_alternative<Exclusive>(wanted.mode)) return false;
+    // A waiter for a full semaphore can only replace a holder.
+    const auto* counted = base::get_if<Counted>(&wanted.mode);
+    return counted == nullptr || lock->holders.size() < counted->limit;
   };
   if (state.head.level < base::kLevelFourth || std::ranges::none_of(request.locks, is_further))
     return std::nullopt;
   const std::size_t limit = std::max(state.head.limits.waiters, Limits().waiters);
   if (locks.holdings() >= locks.names().size() + limit) return refusal(Code::too_many_holders, limit);
-  std::size_t index = 0;
-  for (const auto& [pattern, quota] : state.access.policy().state().quotas) {
-    const auto names = locks.usage().at(index).locks;
-    const auto holdings = locks.holdings_usage().at(index++).locks;
-    const auto counts = [&, &by = pattern](const Wanted& one) {
-      return covers(by, one.name) && is_further(one);
-    };
-    if (quota.waiters && holdings >= names + *quota.waiters && std::ranges::any_of(request.locks, counts))
-      return refusal(Code::quota_holders, pattern, *quota.waiters);
-  }
-  return std::nullopt;
+  return check_quotas(
+      state, [&](const std::string& pattern, const Quota& quota, const Usage& used) -> Verdict {
+        const auto counts = [&](const Wanted& one) { return covers(pattern, one.name) && is_further(one); };
+        if (!exceeds(used.holders, 1, quota.waiters) || std::ranges::none_of(request.locks, counts))
+          return std::nullopt;
+        return refusal(Code::quota_holders, pattern, *quota.waiters);
+      });
 }
 
 Verdict refuse_waiter_over_quota(const State& state, const Waiting& request) {

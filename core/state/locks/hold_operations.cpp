@@ -48,11 +48,17 @@ const HoldEntry* find_entry(const Context& ctx, const Caller& caller, const Hold
   if (const HoldEntry* own = of_session(caller.id)) return own;
   const auto is_detached = [&](const HoldEntry& one) { return one.detached && has_name(one); };
   const auto is_preferred = [&](const HoldEntry& one) {
-    return is_detached(one) && is_near(one) && !(has_hints && is_foreign(one, *hints));
+    return is_detached(one) && !(has_hints && is_foreign(one, *hints));
   };
   if (const HoldEntry* detached = latest(is_preferred)) return detached;
   const HoldEntry* ancestor = of_ancestor();
   return ancestor ? ancestor : latest(is_detached);
+}
+
+// Returns whether the request may be a late or repeated one for an entry that `found` has enclosed.
+bool may_mean_ended_entry(const Caller& caller, const HoldEntry& found,
+                          const std::optional<EntryHints>& hints) {
+  return hints && found.encloses_detached && found.session != caller.id;
 }
 
 // Returns the block that a Break of this hold has left, or null.
@@ -86,6 +92,8 @@ Outcome release_entry(Context& ctx, const Caller& caller, const Release& request
   const HoldEntry* found = find_entry(ctx, caller, hold.entries, request.name, request.entry, request.hints);
   if (found == nullptr && request.entry) return NotHeld{};
   if (found == nullptr) return refusal(Code::release_of_attached, hold.who.view());
+  if (may_mean_ended_entry(caller, *found, request.hints))
+    return refusal(Code::inner_entry_has_ended, request.name);
   const HoldEntry entry = *found;
   const bool is_own = entry.session == caller.id;
   const auto ends = [&](const HoldEntry& other) {
@@ -220,6 +228,8 @@ Outcome execute(Context& ctx, const Caller& caller, const Downgrade& request) {
   const HoldEntry* found = find_entry(ctx, caller, held->entries, request.name, named, request.hints);
   if (found == nullptr && named) return NotHeld{};
   if (found == nullptr) return refusal(Code::downgrade_of_attached, held->who.view());
+  if (may_mean_ended_entry(caller, *found, request.hints))
+    return refusal(Code::inner_entry_has_ended, request.name);
   const HoldEntry meant = *found;
   Hold& hold = ctx.locks.edit_hold(request.token);
   for (HoldEntry& entry : hold.entries) {

@@ -37,9 +37,13 @@ std::optional<Refused> refuse_malformed_once(const Once& request, const Limits& 
   return std::nullopt;
 }
 
-// Level 1 does not store when a run began, so such an outcome counts as fresh for half as long.
-bool is_stale(const RecordState& record, Millis fresh, LogTime now) {
+// Level 1 does not store when a run began, so such an outcome counts as fresh for half as long. Nor does a
+// rerun, whose outcome counts from its end.
+bool is_stale(const RecordState& record, Millis fresh, const Header& head) {
   if (fresh == Millis(0)) return false;
+  const LogTime now = head.stamp;
+  if (head.level >= base::kLevelFourth && record.once->period && !record.begun)
+    return time_between(record.written, now) > fresh;
   return record.begun ? time_between(*record.begun, now) > fresh
                       : 2 * time_between(record.written, now) > fresh;
 }
@@ -51,7 +55,7 @@ std::optional<Outcome> answer_from_record(Context& ctx, const Once& request) {
   if (!record->once) return refusal(Code::record_not_of_once, request.name);
   const OnceTerms requested = terms_of(request);
   const bool has_ended = is_finished(record->state);
-  if (has_ended && (!satisfies(*record->once, requested) || is_stale(*record, request.fresh, ctx.head.stamp)))
+  if (has_ended && (!satisfies(*record->once, requested) || is_stale(*record, request.fresh, ctx.head)))
     return std::nullopt;
   if (are_for_one_period(*record->once, requested)) {
     if (auto refused = refuse_other_terms(request.name, *record, requested, ctx.head))

@@ -71,8 +71,12 @@ SessionId State::session_of(const Sequenced& request) const {
 }
 
 Usage State::usage(std::size_t quota) const {
-  return locks.usage().at(quota) + records.usage().at(quota) + keys.usage().at(quota) +
-         jobs.usage().at(quota) + pools.usage().at(quota);
+  Usage sum = locks.usage().at(quota) + records.usage().at(quota) + keys.usage().at(quota) +
+              jobs.usage().at(quota) + pools.usage().at(quota);
+  const auto holdings = locks.holdings_usage().at(quota).locks;
+  if (head.level >= base::kLevelFourth)
+    sum.holders = holdings - std::min(holdings, locks.usage().at(quota).locks);
+  return sum;
 }
 
 void State::set_policy(Policy policy) {

@@ -30,8 +30,12 @@ struct HoldEntry {
   std::vector<Wanted> locks = {};
   std::optional<LogTime> max_end = {};  // its own, of one that entered again
   bool is_provisional = false;          // It is detached, but ends if its session expires.
+  // A detached entry was added while this one was bound to its session. A late request for that entry must
+  // not be applied to this one.
+  bool encloses_detached = false;
   bool operator==(const HoldEntry&) const = default;
-  FIELDS(session, acquire, detached, SINCE(2, locks, max_end), IGNORABLE_SINCE(4, is_provisional));
+  FIELDS(session, acquire, detached, SINCE(2, locks, max_end),
+         IGNORABLE_SINCE(4, is_provisional, encloses_detached));
 };
 // Nearly every hold has one entry, and nearly every name one holder, so the first needs no allocation.
 template <class T>

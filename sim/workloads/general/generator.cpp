@@ -176,7 +176,7 @@ void Generator::fill(lock::Release& request) {
   token = target.token;
   reports_end = token.value % 3 == 1;
   has_failed = token.value % 2 == 1;
-  if (token.value % 4 < 2) hints.emplace();
+  if (token.value % 4 != 2) hints.emplace();
   if (!grant) return;
   auto& [session, acquire] = entry.emplace();
   session = grant->session;
@@ -238,8 +238,10 @@ void Generator::fill(lock::Downgrade& request) {
   const auto target = grant ? Target{grant->names.front(), grant->token} : draw_target(Use::lock);
   name = target.name;
   token = target.token;
-  if (token.value % 4 < 2) hints.emplace();
-  if (grant) entry = lock::DetachedEntry{grant->session, grant->sequence};
+  if (token.value % 4 != 2) hints.emplace();
+  if (!grant) return;
+  entry = lock::DetachedEntry{grant->session, grant->sequence};
+  if (hints && percent(30)) hints->foreign.push_back(*std::exchange(entry, std::nullopt));
 }
 
 void Generator::fill(lock::Break& request) {
@@ -425,6 +427,11 @@ void Generator::fill(lock::GetBackup& request) {
   if (percent(50)) return void(group = kAbsentGroup);
   index = 1 + random_.below(100);
   cursor = unique_;
+}
+
+void Generator::fill(lock::GetGroups& request) {
+  auto& [only_leaders] = request;
+  only_leaders = percent(50);
 }
 
 void Generator::fill(lock::FindRequest& request) {

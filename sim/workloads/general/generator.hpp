@@ -63,6 +63,7 @@ class Generator {
   void fill(lock::GetAudit& request);
   void fill(lock::Watch& request);
   void fill(lock::GetBackup& request);
+  void fill(lock::GetGroups& request);
   void fill(lock::FindRequest& request);
 
   void draw_names(lock::Acquire& request);

@@ -19,14 +19,6 @@ class HolderContract : public ScriptFixture {
         "for p in $(pgrep -x lock-keeper); do grep -qzx " + pid + " /proc/$p/cmdline && echo $p; done";
     return std::stoi(start(search).wait().out);
   }
-  // The renewer renews every 333 ms, so a second of rising time shows that it keeps the lock.
-  [[nodiscard]] bool stays_held() const {
-    const auto held_for = [&] { return status()["holder"]["held_for_ms"]; };
-    const auto first = held_for();
-    return first.is_number() &&
-           world::eventually([&] { return !is_held() || held_for() > first.get<std::int64_t>() + 1000; }) &&
-           is_held();
-  }
   bool may_create_pid_namespace() const { return start_as_init("true").wait().code == 0; }
   world::Running start_as_init(const std::string& script) const {
     create("init", script);

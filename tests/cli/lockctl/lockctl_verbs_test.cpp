@@ -57,9 +57,13 @@ TEST(LockctlList, SaysThatItsAnswerDidNotGetThrough) {
   EXPECT_NE(end.err.find("cannot write to standard output"), std::string::npos) << end.err;
 }
 
+std::string history_of(const std::string& name) {
+  return name.substr(name.rfind('/') + 1) + ".jsonl";
+}
+
 // The next holder may get the lock before a failed run closes its session.
 TEST(LockctlHistory, HasTheReleaseOfAFailedCommandAtItsOwnTime) {
-  const auto name = world::fresh_name(), file = world::folder() + "/" + name;
+  const auto name = world::fresh_name(), file = world::folder() + "/" + history_of(name);
   std::vector<std::unique_ptr<world::Running>> runs;
   for (int i = 0; i < 12; ++i) {
     runs.push_back(
@@ -69,6 +73,30 @@ TEST(LockctlHistory, HasTheReleaseOfAFailedCommandAtItsOwnTime) {
   for (auto& run : runs) EXPECT_EQ(run->wait().code, 1);
   const auto check = world::Running({LOCKD_BINARY_DIR "/raftsim", "check", file}, {}, world::folder()).wait();
   EXPECT_EQ(check.code, 0) << check.out;
+}
+
+TEST(LockctlHistory, HasTheCallsOfTheCommand) {
+  const auto name = world::fresh_name();
+  ASSERT_EQ(ctl({"--history", history_of(name), "run", name, "--", "sh", "-c",
+                 "cd /; $0 status $1 --set done", world::lockctl(), name})
+                .code,
+            0);
+  EXPECT_NE(world::read_file(world::folder() + "/" + history_of(name)).find("status_set"), std::string::npos);
+}
+
+TEST(LockctlHistory, ShowsASecondHolderWithinARenewedLease) {
+  const auto name = world::fresh_name(), file = world::folder() + "/" + history_of(name);
+  const auto granted = ctl({"--history", file, "acquire", "-t", "2s", name});
+  const auto token = granted.out.substr(0, granted.out.find('\n'));
+  ASSERT_EQ(ctl({"--history", file, "renew", "-t", "60s", name, "--token", token}).code, 0);
+  auto second = nlohmann::json::parse(world::lines_of(file).front());
+  for (const char* time : {"start", "end"}) second[time] = second[time].get<std::int64_t>() + 30'000'000'000;
+  second["client"] = second["client"].get<std::uint64_t>() + 1;
+  second["session"] = second["session"].get<std::uint64_t>() + 100;
+  second["ret"]["token"] = std::stoull(token) + 1;
+  std::ofstream(file, std::ios::app) << second << "\n";
+  const auto check = world::Running({LOCKD_BINARY_DIR "/raftsim", "check", file}, {}, world::folder()).wait();
+  EXPECT_EQ(check.code, 1) << check.out << check.err;
 }
 
 TEST(LockctlHistory, ReportsLinesThatItCannotWrite) {

@@ -155,10 +155,34 @@ TEST_F(OwnEntry, AReleaseInAnotherClusterLeavesTheRenewer) {
     for c in a b; do cd $F.$c; t=$($program acquire --while-pid $$ db); done
     cd $F.a; $program release db --token $t; . $F.steps
     until [ $(keepers | wc -l) = 1 ]; do sleep 0.02; done
-    cd $F.b; $program release db --token $t; until [ -z "$(keepers)" ]; do sleep 0.02; done)");
+    cd $F.b; $program release db --token $t; until [ $(keepers | wc -l) = 0 ]; do sleep 0.02; done)");
   const auto end = start("bash $F.sh").wait();
   EXPECT_EQ(end.code, 0);
   EXPECT_EQ(end.err, "");
+}
+
+TEST_F(OwnEntry, ALateRequestForAnInnerEntryLeavesTheEnclosingRun) {
+  create("sh",
+         ". $F.steps; t=$($L acquire $N); $L release $N --token $t; "
+         "for verb in release downgrade; do $L $verb $N --token $t 2>>$F.log; echo $?; done; step end");
+  auto run = start("$L run $N -- bash $F.sh");
+  written_pid("end");
+  EXPECT_EQ(world::ctl({"run", "-n", "-s", name_, "--", "true"}).code, 124);
+  create("end.go");
+  EXPECT_EQ(run.wait().out, "1\n1\n");
+}
+
+TEST_F(OwnEntry, ARunUnderAReservationMayEndTheReservation) {
+  const auto token = " --token " + world::acquired(name_);
+  EXPECT_EQ(start("$L run" + token + " $N -- $L release $N" + token).wait().code, 0);
+  EXPECT_FALSE(is_held());
+}
+
+TEST_F(OwnEntry, AFailedRequestDoesNotHideALostLock) {
+  auto script = start_script(
+      acquire_ + "$L -q break --now $N --token $t --reason test; $L -q downgrade $N --token $t; step never");
+  const auto end = script.wait();
+  EXPECT_THAT(end.err, testing::HasSubstr("was lost"));
 }
 
 TEST_F(OwnEntry, AnInnerMaximumStopsOnlyTheInnerScript) {

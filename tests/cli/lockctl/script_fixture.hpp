@@ -23,6 +23,14 @@ class ScriptFixture : public testing::Test {
   [[nodiscard]] bool becomes_free() const {
     return world::eventually([&] { return !is_held(); });
   }
+  // A second of rising time shows that the hold is kept. The shortest leases are renewed every 333 ms.
+  [[nodiscard]] bool stays_held() const {
+    const auto held_for = [&] { return status()["holder"]["held_for_ms"]; };
+    const auto first = held_for();
+    return first.is_number() &&
+           world::eventually([&] { return !is_held() || held_for() > first.get<std::int64_t>() + 1000; }) &&
+           is_held();
+  }
   [[nodiscard]] bool gets_a_waiter() const {
     return world::eventually([&] { return status()["waiters"] == 1; });
   }

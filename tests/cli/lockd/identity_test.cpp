@@ -134,8 +134,9 @@ TEST_F(ServerIdentity, AnOldCopyIsSetAsideAndJoinsAsANewMember) {
   expect_end(start(2, {}), 78, "must never vote again");
   expect_end(start(2, {}), 78, "must never vote again");
   ASSERT_TRUE(start(2, {"--members", at(2)}).says("former data belongs")) << servers_[2]->output();
-  EXPECT_TRUE(fs::exists(data(2) + "/outdated-server-2/lockd.db"));
+  EXPECT_TRUE(fs::exists(data(2) + "/lockd.db"));
   EXPECT_TRUE(start(2).says("as server 4")) << servers_[2]->output();
+  EXPECT_TRUE(fs::exists(data(2) + "/outdated-server-2/lockd.db"));
   ASSERT_EQ(ctl({"health", "--wait", "30s"}).code, 0);
   EXPECT_EQ(ctl({"acquire", "-n", "deploy"}).code, 124);
 }
@@ -253,7 +254,7 @@ TEST_F(ServerIdentity, ACopyFromBeforeTheClusterGrewNoticesMembersThatItDoesNotL
   expect_end(start(1, {}), 78, "after this data directory was copied");
   lose_volume(1);
   fs::copy(data(9), data(1));
-  EXPECT_TRUE(start(1, {"--members", at(1)}).says("moved the outdated files")) << servers_[1]->output();
+  EXPECT_TRUE(start(1, {"--members", at(1)}).says("waits to rejoin")) << servers_[1]->output();
 }
 
 TEST_F(ServerIdentity, ASingleServerLeavesItsOutdatedFilesForARecovery) {
@@ -261,7 +262,7 @@ TEST_F(ServerIdentity, ASingleServerLeavesItsOutdatedFilesForARecovery) {
   stop(1);
   std::ofstream(data(1) + "/outdated") << std::ifstream(data(1) + "/identity").rdbuf();
   ASSERT_TRUE(start(1, {"--members", at(1)}).says("`lockd recover`")) << servers_[1]->output();
-  stop(1);
+  servers_.clear();
   Program recovery({"recover", "--data", data(1), "--yes"});
   ASSERT_EQ(recovery.exit_code(), 0) << recovery.output();
   EXPECT_TRUE(start(1, {"--members", at(1)}).says("leader of term")) << servers_[1]->output();

@@ -215,7 +215,8 @@ class World {
   void check_given_back(lock::Sequence acquire) const {
     if (!client_.session()) return;  // Its holds have ended with it.
     const auto session = machine_.sessions().find(*client_.session());
-    RC_ASSERT(session == machine_.sessions().end() || !session->second.entries.contains(acquire));
+    // RC_ASSERT evaluates both sides of `||`.
+    if (session != machine_.sessions().end()) RC_ASSERT(!session->second.entries.contains(acquire));
   }
 
   // Requests that were on the way may still arrive at some server.

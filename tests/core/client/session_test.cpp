@@ -38,6 +38,20 @@ TEST(ClientSession, IsOpenedByTheFirstOperationAndNotByAQuery) {
   EXPECT_EQ(Script::as<lock::Sequenced>(*s.newest_operation<lock::Acquire>())->session, lock::SessionId(5));
 }
 
+TEST(ClientSession, MayUseTheReserveForARenewalOrRelease) {
+  const auto uses_reserve = [](lock::Operation first) {
+    Script s;
+    s.operate(std::move(first));
+    s.connected();
+    return Script::as<lock::OpenSession>(*s.newest<lock::OpenSession>())->is_for_release;
+  };
+  EXPECT_TRUE(uses_reserve(lock::Renew{"a", lock::Token(1), lock::Millis(1'000)}));
+  lock::Transaction erasure{{}, {}, {lock::EraseKey{"a"}}};
+  EXPECT_FALSE(uses_reserve(erasure));
+  erasure.is_urgent = true;
+  EXPECT_TRUE(uses_reserve(erasure));
+}
+
 TEST(ClientSession, ItsFirstDeadlineIsMeasuredFromTheRequestThatWasAnswered) {
   Script s;
   s.operate(acquire());

@@ -271,7 +271,9 @@ TEST(History, WritesWhatAOnceLedTo) {
                            R"("start": 1200, "end": 9100, "ret": )");
   lock::Granted run{lock::Token(7), {}, true};
   run.attempt = 2;
-  EXPECT_EQ(line(lock::Operation(once), run), begin + R"({"run": true, "token": 7, "attempt": 2}})");
+  auto of_run = begin;
+  of_run.insert(of_run.find("}, "), R"(, "refund": "if_left")");
+  EXPECT_EQ(line(lock::Operation(once), run), of_run + R"({"run": true, "token": 7, "attempt": 2}})");
   EXPECT_EQ(line(lock::Operation(once), lock::Cancelled{}), begin + R"({"run": false}})");
   lock::OnceEnded ended{"failed", 3, base::Bytes("out"), true, 2, "who", lock::Revision(8)};
   EXPECT_EQ(

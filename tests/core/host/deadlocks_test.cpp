@@ -27,12 +27,22 @@ struct DeadlocksAcrossGroups : testing::Test {
     }
   }
   std::vector<std::string> found() {
-    auto all = waits_in(one.machine, before_in_one);
-    add_waits(all, waits_in(two.machine, before_in_two));
-    const auto deadlocks = find_deadlocks(all);
+    const auto first = waits_in(one.machine, before_in_one), second = waits_in(two.machine, before_in_two);
+    const auto deadlocks = find_deadlocks(merge_waits({&first, &second}));
     return deadlocks.empty() ? std::vector<std::string>() : deadlocks.front();
   }
 };
+
+TEST(MergedWaits, KeepACycleBesideAGroupThatFillsTheLimit) {
+  wire::Waits busy;
+  for (std::uint64_t i = 10; i < 110; ++i) busy.waits.push_back({SessionId(i), SessionId(9), "slots"});
+  const wire::Waits one{{{SessionId(1), SessionId(2), "b"}}, {}, {}},
+      two{{{SessionId(2), SessionId(1), "a"}}, {}, {}};
+  const auto of_server = merge_waits({&busy, &one}, 100);
+  const auto all = merge_waits({&of_server, &two}, 100);
+  EXPECT_EQ(all.waits.size(), 100U);
+  EXPECT_EQ(find_deadlocks(all), (std::vector<std::vector<std::string>>{{"a", "b"}}));
+}
 
 TEST_F(DeadlocksAcrossGroups, AreFoundInTheSecondScan) {
   one.take(SessionId(1), "a");
@@ -74,6 +84,8 @@ TEST_F(DeadlocksAcrossGroups, AreNotFoundWhileAPermitMayBeReleased) {
   permit.locks.push_back({"a", lock::Counted{2}});
   one.ask(SessionId(1), permit);
   one.ask(SessionId(3), permit);
+  // The two worlds are unrelated, so only a hold in both shows that others may wait for this session.
+  two.take(SessionId(3), "c");
   two.take(SessionId(2), "b");
   one.ask(SessionId(2), permit);
   two.ask(SessionId(1), acquire_of("b"));

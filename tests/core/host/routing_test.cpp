@@ -369,6 +369,31 @@ TEST_F(RemoteGroup, HasItsUseOfAQuotaShown) {
   EXPECT_EQ(policy.quotas.at("n").usage.locks, 1u);
 }
 
+TEST_F(RemoteGroup, CountsItsFurtherHoldersForAClusterWideQuota) {
+  add_group();
+  reply_to(1, lock::Admin(lock::ChangePolicy{{lock::SetQuota{"*", {.waiters = 1}, true}}}));
+  const auto share = [&](const char* name) {
+    const lock::Acquire shared{{{name, lock::Shared{}}}, false, std::nullopt, ""};
+    return reply_to(1, sequenced(open_near(1, name), 1, shared));
+  };
+  for (const char* name : {"n", "n", "a"}) EXPECT_TRUE(base::holds_alternative<lock::Granted>(share(name)));
+  cluster.run(4s);
+  EXPECT_TRUE(base::holds_alternative<lock::Refused>(share("a")));
+}
+
+TEST_F(RemoteGroup, TellsItsLeaderButNotItsNamesToACallerWithoutPermissions) {
+  add_group();
+  by = {"root", {}};
+  reply_to(1, lock::Admin(lock::ChangePolicy{{lock::Allow{"root", "*", {lock::Right::administer}}}}));
+  cluster.run(1s);
+  by = {};
+  EXPECT_TRUE(base::holds_alternative<lock::Refused>(reply_to(4, lock::Query(lock::GetGroups{}))));
+  const auto all = base::get<lock::Groups>(reply_to(4, lock::Query(lock::GetGroups{.only_leaders = true})));
+  ASSERT_EQ(all.groups.size(), 2u);
+  EXPECT_FALSE(all.groups[1].leader.empty());
+  EXPECT_TRUE(all.groups[1].names.empty());
+}
+
 TEST_F(RemoteGroup, IsNotPlacedOnFewerServersThanIsSet) {
   add_group();
   const lock::PlaceReplicas place{GroupId(1), {NodeId(1), NodeId(2)}};

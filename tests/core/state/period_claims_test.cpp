@@ -396,6 +396,16 @@ TEST_F(Claims, GetTheResultOfARerunThatLackedTheirInput) {
   EXPECT_EQ(base::get<OnceEnded>(world.ask(world.open(), usual)).output.view(), "by hand");
 }
 
+TEST_F(Claims, LeaveTheResultOfARerunFreshForItsWholeTime) {
+  finish(start(call(201)));
+  finish(start(again(201, 201)));
+  Once plain = released_call(201);
+  plain.period.reset();
+  plain.fresh = Millis(10'000);
+  world.now = world.now + Millis(6'000);
+  EXPECT_THAT(world.ask(world.open(), plain), is<OnceEnded>());
+}
+
 TEST_F(Claims, MustHaveTheInputOfARerun) {
   const auto with_input = [](Once request, const char* input) { return request.input = input, request; };
   finish(start(with_input(call(201), "a")));

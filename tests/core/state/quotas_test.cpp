@@ -35,9 +35,17 @@ TEST_F(Quotas, LimitTheFurtherHoldersOfSharedLocks) {
   const auto first = base::get<Granted>(world.ask(a, reader)).token;
   EXPECT_THAT(world.ask(b, reader), is<Granted>());
   EXPECT_THAT(world.ask(c, reader), refused_because("further holders"));
+  EXPECT_EQ(used("team/*").holders, 1u);
   EXPECT_THAT(world.ask(b, reader), is<Granted>());
   world.ask(a, Release{"team/1", first});
   EXPECT_THAT(world.ask(c, reader), is<Granted>());
+}
+
+TEST_F(Quotas, LetAClientWaitForAFullSemaphore) {
+  bound("team/*", {.waiters = 1});
+  const Acquire permit{{{"team/1", Counted{2}}}, true, std::nullopt, ""};
+  for (const auto holder : {a, b}) EXPECT_THAT(world.ask(holder, permit), is<Granted>());
+  EXPECT_THAT(world.ask(c, permit), is<Queued>());
 }
 
 // A waiter is granted all its names, whatever has been acquired in the meantime.

@@ -13,7 +13,8 @@ TEST(HttpManual, ListsExactlyTheRoutes) {
   for (const auto& routes : net::http::all_routes()) {
     for (const auto& route : routes) served.insert(std::string(route.method) + " " + route.path);
   }
-  const auto table = std::regex_replace(table_under("docs/reference/http.md", "Routes"), std::regex("/[A-Z]+`"), "/*`");
+  const auto table =
+      std::regex_replace(table_under("docs/reference/http.md", "Routes"), std::regex("/[A-Z]+`"), "/*`");
   EXPECT_EQ(all_matches(table, R"(\n\| `([^`]+)`)"), served);
 }
 

@@ -97,7 +97,7 @@ base::Status Calls::add(Event&& event) {
                                          : ", which has no pending operation; expected :invoke first")};
   }
   const bool is_success = type == "ok";
-  add_time(event, type == "invoke" ? invocation : is_success ? completion : other, *process);
+  add_time(event, type == "invoke" ? invocation : is_success ? completion : other, process);
   if (type == "invoke") {
     pending_[*process] = calls.size();
     calls.push_back({.process = *process,

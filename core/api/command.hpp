@@ -164,8 +164,8 @@ struct DetachedEntry {
   bool operator==(const DetachedEntry&) const = default;
   FIELDS(session, acquire);
 };
-// With this, a request does not mean the entry that it names if a session under which the caller runs has a
-// later one. Nor does it mean the entry of such a session under which a detached one was acquired.
+// A request with hints skips its named entry if an enclosing session has a later one. It is refused if it
+// would select an enclosing session's entry that has `encloses_detached`.
 struct EntryHints {
   std::vector<DetachedEntry> foreign = {};         // These are meant only if no other entry can be.
   static constexpr std::size_t kForeignMax = 256;  // Further ones are ignored.

@@ -28,8 +28,8 @@ struct LocalEntry {
   cli::Process script;
   lock::DetachedEntry id;
   pid_t owner = 0;  // It ran the `acquire --while-pid`.
-  pid_t user =
-      0;  // It works under the entry: the caller of a plain `acquire`, or the job of `--while-pid $!`.
+  // It works under the entry: the caller of a plain `acquire`, or the job of `--while-pid $!`.
+  pid_t user = 0;
   bool is_registered = false;  // It is not the renewer's own entry.
   std::uint64_t cluster_hash = 0;
   std::uint64_t name_hash = 0;  // 0 if the entry has several names

@@ -37,8 +37,8 @@ std::optional<Refused> refuse_malformed_once(const Once& request, const Limits& 
   return std::nullopt;
 }
 
-// Level 1 does not store when a run began, so such an outcome counts as fresh for half as long. Nor does a
-// rerun, whose outcome counts from its end.
+// Level 1 does not store when a run began, so such an outcome counts as fresh for half as long. The outcome
+// of a rerun counts from the end of the run.
 bool is_stale(const RecordState& record, Millis fresh, const Header& head) {
   if (fresh == Millis(0)) return false;
   const LogTime now = head.stamp;

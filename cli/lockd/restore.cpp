@@ -100,7 +100,10 @@ std::optional<store::Failure> make_store(const std::string& directory, const sto
   const int error = failure ? 0 : files.rename(from, to);
   if (error != 0) failure = store::disk_failure("rename", from, error);
   std::filesystem::remove_all(draft, ignored);
-  return failure ? failure : store::sync_folder(files, directory);
+  if (!failure) failure = store::sync_folder(files, directory);
+  // A server that still runs on an earlier directory of this name must not mark the new store as outdated.
+  if (!failure) (void)store::leave_identity(files, directory, identity);
+  return failure;
 }
 
 int carry_out(const RestoreArguments& arguments, const std::string& address,

@@ -146,6 +146,13 @@ std::optional<Failure> leave_identity(Files& files, const std::string& folder, c
   return write_file(files, folder, kIdentityName, text);
 }
 
+bool is_of_other_cluster(Files& files, const std::string& folder, const Identity& identity) {
+  const auto there = read_file(files, folder + "/" + kIdentityName);
+  const auto* text = base::get_if<std::string>(&there);
+  const auto line_end = text != nullptr ? text->find('\n') : std::string::npos;
+  return line_end != std::string::npos && !identity_text(identity).starts_with(text->substr(0, line_end + 1));
+}
+
 std::optional<Failure> check_no_trace(Files& files, const std::string& folder) {
   const auto identity = folder + "/" + kIdentityName;
   if (files.exists(identity)) {

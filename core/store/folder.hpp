@@ -42,6 +42,8 @@ base::Variant<std::string, Failure> read_file(Files& files, const std::string& p
 
 // For people, and for check_no_trace: who works here, in a file beside the database.
 std::optional<Failure> leave_identity(Files& files, const std::string& folder, const Identity& identity);
+// Returns true if the folder's identity file is readable and names another cluster.
+bool is_of_other_cluster(Files& files, const std::string& folder, const Identity& identity);
 // Of a folder without a database: what a store that was here has left. SQLite would take a log or a journal
 // for the new store's, and whoever worked here has forgotten its votes.
 std::optional<Failure> check_no_trace(Files& files, const std::string& folder);

@@ -26,25 +26,26 @@ OpenFiles::State OpenFiles::state_of(const File& file, std::uint64_t size_min) c
   if (const auto* error = base::get_if<int>(&found))
     return *error == ENOENT || *error == ENOTDIR ? State::gone : State::intact;
   const auto& [inode, size] = base::get<Files::Status>(found);
-  if (inode != file.inode.value_or(inode)) return State::gone;
+  if (inode != file.inode.value_or(inode)) return State::replaced;
   return size < size_min ? State::truncated : State::intact;
 }
 
 std::optional<OpenFiles::Loss> OpenFiles::check(int wal_pages) const {
   const auto damage = [](const File& file, State state) {
-    const std::string what = state == State::gone ? "deleted, moved or replaced" : "truncated";
+    const std::string what = state == State::truncated ? "truncated" : "deleted, moved or replaced";
     return Loss{loss_failure(file.path + " was " + what + " while the server was running")};
   };
   if (const auto state = state_of(database_, kPageBytesMin); state != State::intact)
     return damage(database_, state);
   const auto state = state_of(wal_, static_cast<std::uint64_t>(wal_pages) * kPageBytesMin);
   if (state == State::intact) return std::nullopt;
-  if (state == State::truncated) return damage(wal_, state);
-  return Loss{{Fault::disk,
-               wal_.path + " was deleted or replaced while the server was running; its content was saved "
-                           "in lockd.db, so start the server again, and keep other programs out of the "
-                           "data directory"},
-              true};
+  // The next start would apply another file to the database, even after a checkpoint.
+  if (state != State::gone) return damage(wal_, state);
+  return Loss{
+      {Fault::disk, wal_.path + " was deleted while the server was running; its content was saved "
+                                "in lockd.db, so start the server again, and keep other programs out of the "
+                                "data directory"},
+      true};
 }
 
 }  // namespace store

@@ -27,7 +27,7 @@ class OpenFiles {
     std::string path;
     std::optional<std::uint64_t> inode;
   };
-  enum class State { intact, gone, truncated };
+  enum class State { intact, gone, replaced, truncated };
 
   File find(const std::string& path) const;
   State state_of(const File& file, std::uint64_t size_min) const;

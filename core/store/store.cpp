@@ -147,9 +147,11 @@ struct Store::Impl {
         loss_failure(path + " was overwritten or truncated while the server was running"));
   }
 
-  // The files may now be a consistent older copy, which a restart would otherwise serve.
+  // The files may now be a consistent older copy, which a restart would otherwise serve. They may also be a
+  // new store, such as a restored one.
   Failure fail_as_outdated(Failure failure) {
-    if (options.files->exists(database_path(folder)))
+    if (options.files->exists(database_path(folder)) &&
+        !is_of_other_cluster(*options.files, folder, meta.identity))
       (void)mark_outdated(*options.files, folder, meta.identity);
     return fail(std::move(failure), false);
   }

@@ -80,6 +80,20 @@ TEST_F(BackupAndRestore, BringsBackWhatWasAcknowledged) {
   EXPECT_THAT(ctl(2, "status lockd/recovered").out, HasSubstr("from a backup of cluster"));
 }
 
+TEST_F(BackupAndRestore, IsNotSpoiledByAServerWhoseDirectoryWasMovedAway) {
+  take();
+  ASSERT_EQ(restore("new").code, 0);
+  Program old(Arguments{"--data", in("new")});
+  ASSERT_TRUE(old.says("leader of term")) << old.output();
+  old.signal(SIGSTOP);
+  ASSERT_EQ(sh("mv new old").code, 0);
+  ASSERT_EQ(restore("new").code, 0);
+  old.signal(SIGCONT);
+  EXPECT_NE(old.exit_code(), 0);
+  Program restored(Arguments{"--data", in("new")});
+  EXPECT_TRUE(restored.says("leader of term")) << restored.output();
+}
+
 TEST_F(BackupAndRestore, GivesNoTokenTwiceIfOneBackupIsRestoredTwice) {
   take();
   std::vector<std::uint64_t> first;

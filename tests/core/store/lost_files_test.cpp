@@ -116,6 +116,28 @@ TEST_F(LostFiles, FilesThatAreReplacedWithAnOlderCopyStopTheStoreForGood) {
   refusal(Store::open(scratch.folder()), Fault::identity);
 }
 
+TEST_F(LostFiles, AWalThatIsReplacedWithAnOlderCopyStopsTheStoreForGood) {
+  const auto older = scratch.crashed_copy();
+  append(1, 2);
+  for (const std::string name : {"/lockd.db-wal", "/committed"})
+    fs::rename(older + name, scratch.folder() + name);
+  ASSERT_TRUE(write_one(*store, voting(2)));
+  store.reset();
+  refusal(Store::open(scratch.folder()), Fault::identity);
+}
+
+TEST_F(LostFiles, AStoreThatHasTakenThePlaceOfAnOpenOneIsNotMarked) {
+  const Scratch other;
+  auto identity = some_identity();
+  identity.cluster = identity.cluster.next();
+  must(Store::create(other.folder(), identity, some_members())).reset();
+  fs::rename(scratch.folder(), other.folder() + ".old");
+  fs::rename(other.folder(), scratch.folder());
+  ASSERT_TRUE(write_one(*store, voting(2)));
+  store.reset();
+  EXPECT_FALSE(check_not_outdated(files, scratch.folder()));
+}
+
 TEST_F(LostFiles, AStoreIsMarkedAsOutdatedOnAFullDisk) {
   store.reset();
   TestFiles full;

@@ -114,10 +114,12 @@ void LockModel::learn_ends() {
     }
     // lockctl records the end of the first lease only. A grant that it has not confirmed may end at once.
     const auto& clients = entered[*token];
-    if (is_from_lockctl(*item.operation) && is_detached(item) &&
-        lock_request(*item.operation)->max_hold_ms == 0 && clients.size() == 1 &&
-        clients.begin()->second.all == 1 && over_from_[i] > item.start())
-      over_from_[i] = std::max(over_from_[i], renewed_until[*token]);
+    if (!is_from_lockctl(*item.operation) || !is_detached(item) || clients.size() != 1 ||
+        clients.begin()->second.all != 1 || over_from_[i] <= item.start())
+      continue;
+    const auto max_hold_ms = lock_request(*item.operation)->max_hold_ms;
+    const auto max_end = max_hold_ms > 0 ? after(item.start(), max_hold_ms) : kNever;
+    over_from_[i] = std::max(over_from_[i], std::min(renewed_until[*token], max_end));
   }
 }
 

@@ -163,6 +163,12 @@ TEST(OpenAssumptions, TakeCallsThatTouchAsConcurrentInTheOrderOfTimes) {
   EXPECT_THAT(verdict(text, {"time-order"}, Model::register_nil), StartsWith("pass"));
 }
 
+TEST(OpenAssumptions, KeepTheOrderOfLinesWithoutATime) {
+  const auto text =
+      at(call(1, "write", "1"), "10", "11") + call(1, "write", "2") + call(2, "read", "nil", "1");
+  EXPECT_THAT(verdict(text, {"time-order"}), StartsWith("violation"));
+}
+
 TEST(Strings, MayBeginWithOneThatWasReadBefore) {
   std::string text;
   for (const std::string value : {"\"1\"", "\"10\""})

@@ -65,6 +65,7 @@ std::optional<EventTime> parse_event_time(const Edn& time) {
 void EventTimes::add(std::int64_t position, std::size_t line, Role role, std::optional<std::uint64_t> process,
                      std::optional<EventTime> time) {
   Event event{time || events_.empty() ? time : events_.back().time, 0, position};
+  if (!time && event.time) ++event.time->fraction;
   if (process && event.time) {
     Event& last = last_of_process_[*process];
     event.turn = event.time <= last.time ? last.turn + 1 : role == Role::invocation ? 0 : 1;

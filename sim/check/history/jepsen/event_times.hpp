@@ -28,7 +28,7 @@ class EventTimes {
 
   using Positions = std::vector<std::pair<std::int64_t, std::int64_t>>;
 
-  // An event without a time gets that of the previous one. The events of one process keep their order.
+  // An event without a time directly follows the previous one. The events of one process keep their order.
   void add(std::int64_t position, std::size_t line, Role role, std::optional<std::uint64_t> process,
            std::optional<EventTime> time);
   // Returns the first line at which the times and the lines disagree on whether a call preceded another.

@@ -55,6 +55,12 @@ bool moves_servers(const Scenario& scenario) {
   });
 }
 
+bool has_fast_wall_clock(const Scenario& scenario) {
+  return std::ranges::any_of(scenario.workload, [](const Workload& workload) {
+    return Duration(workload.tuning.clock_error_ns.greatest()) > std::chrono::minutes(1);
+  });
+}
+
 bool replaces_cluster(const Scenario& scenario) {
   return has_action<Recovery>(scenario) || has_action<Restoration>(scenario);
 }
@@ -136,6 +142,8 @@ const char* obstacle_to_levels(const Scenario& scenario) {
   const auto& moves = scenario.cluster_limits.tuning;
   if (moves.move_names != lock::Tuning().move_names || moves.move_bytes != lock::Tuning().move_bytes)
     return "the scenario moves keys in small steps, during which 0.2.0 loses writes";
+  if (has_fast_wall_clock(scenario))
+    return "a job could trust a fast clock that calls first after the upgrade";
   if (replaces_cluster(scenario)) return "the scenario recovers or restores, which needs the newest version";
   return obstacle_to_maintenance(scenario);
 }

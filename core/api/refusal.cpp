@@ -334,8 +334,8 @@ constexpr Sentence kWording[] = {
      "too many holders of shared locks and semaphores: the limit is {}; retry later or raise it with "
      "`lockctl limits waiters=N`"},
     {Code::quota_holders,
-     "quota exceeded for {} (further holders of shared locks, like waiters: at most {}); retry later or see "
-     "`lockctl access quota`"},
+     "quota exceeded for {}: `waiters` allows at most {} further holders of shared locks and semaphores; "
+     "retry later or see `lockctl access quota`"},
     {Code::inner_entry_has_ended,
      "the entry of `acquire` on {} has already ended or expired; the enclosing command keeps the lock"},
 };

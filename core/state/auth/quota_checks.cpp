@@ -61,6 +61,10 @@ Verdict refuse_further_holder(const State& state, const Waiting& request) {
   const auto is_further = [&](const Wanted& wanted) {
     const LockState* lock = locks.find(wanted.name);
     if (lock == nullptr || base::holds_alternative<Exclusive>(wanted.mode)) return false;
+    // The first waiter behind a writer will be the first holder.
+    if (lock->queue.empty() &&
+        (lock->holders.empty() || base::holds_alternative<Exclusive>(lock->holders.begin()->mode)))
+      return false;
     // A waiter for a full semaphore can only replace a holder.
     const auto* counted = base::get_if<Counted>(&wanted.mode);
     return counted == nullptr || lock->holders.size() < counted->limit;

@@ -42,7 +42,7 @@ std::optional<Refused> refuse_malformed_once(const Once& request, const Limits& 
 bool is_stale(const RecordState& record, Millis fresh, const Header& head) {
   if (fresh == Millis(0)) return false;
   const LogTime now = head.stamp;
-  if (head.level >= base::kLevelFourth && record.once->period && !record.begun)
+  if (head.level >= base::kLevelFourth && is_result_of_rerun(record))
     return time_between(record.written, now) > fresh;
   return record.begun ? time_between(*record.begun, now) > fresh
                       : 2 * time_between(record.written, now) > fresh;

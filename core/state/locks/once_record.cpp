@@ -33,11 +33,6 @@ void write_pending(Context& ctx, const std::string& name, const OnceTerms& terms
   write_record(ctx, name, std::move(record), session);
 }
 
-// Every other run of a period sets `begun` when it starts.
-bool is_result_of_rerun(const RecordState& record) {
-  return record.once->period && is_finished(record.state) && !record.begun;
-}
-
 // A rerun by hand need not have the options of the job's callers, and none of them retries it.
 OnceTerms binding_terms(const RecordState& record, const OnceTerms& requested, const Header& head) {
   OnceTerms terms = *record.once;
@@ -49,6 +44,11 @@ OnceTerms binding_terms(const RecordState& record, const OnceTerms& requested, c
 }
 
 }  // namespace
+
+// Every other run of a period sets `begun` when it starts.
+bool is_result_of_rerun(const RecordState& record) {
+  return record.once->period && is_finished(record.state) && !record.begun;
+}
 
 OnceTerms terms_of(const Once& request) {
   return {request.keep, request.attempts, request.on_fail, request.input, request.period};

@@ -7,6 +7,7 @@
 
 namespace lock {
 
+bool is_result_of_rerun(const RecordState& record);
 OnceTerms terms_of(const Once& request);
 bool are_for_one_period(const OnceTerms& a, const OnceTerms& b);
 // Returns whether the record's period also answers a request with these terms.

@@ -41,6 +41,14 @@ TEST_F(Quotas, LimitTheFurtherHoldersOfSharedLocks) {
   EXPECT_THAT(world.ask(c, reader), is<Granted>());
 }
 
+TEST_F(Quotas, LetTheFirstReaderWaitForAWriter) {
+  bound("team/*", {.waiters = 1});
+  const auto reader = [](const char* name) { return Acquire{{{name, Shared{}}}, true, std::nullopt, ""}; };
+  for (const auto holder : {a, b}) EXPECT_THAT(world.ask(holder, reader("team/1")), is<Granted>());
+  EXPECT_THAT(world.ask(a, Acquire{{{"team/2", Exclusive{}}}, true, std::nullopt, ""}), is<Granted>());
+  EXPECT_THAT(world.ask(c, reader("team/2")), is<Queued>());
+}
+
 TEST_F(Quotas, LetAClientWaitForAFullSemaphore) {
   bound("team/*", {.waiters = 1});
   const Acquire permit{{{"team/1", Counted{2}}}, true, std::nullopt, ""};

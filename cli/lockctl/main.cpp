@@ -1,5 +1,6 @@
 #include <exception>
 
+#include "cli/common/environment.hpp"
 #include "cli/common/exit_code.hpp"
 #include "cli/common/inherited.hpp"
 #include "cli/lockctl/args/command_line.hpp"
@@ -15,8 +16,14 @@ namespace {
 int carry_out(const lockctl::Invocation& invocation) {
   if (invocation.global.output == lockctl::Output::json) lockctl::print_errors_as_json();
   if (const auto& file = invocation.global.history; !file.empty()) {
-    const auto begun = lockctl::begin_history(file, invocation.global.origin_of("history").name);
-    if (!begun) return lockctl::fail(begun.failure());
+    const auto origin = invocation.global.origin_of("history");
+    if (const auto begun = lockctl::begin_history(file, origin.name); !begun) {
+      // An enclosing lockctl passes its history on, also to the commands of other users.
+      const bool is_inherited =
+          origin.kind == lockctl::Origin::Kind::variable && !cli::environment("LOCKD_SESSION").empty();
+      if (!is_inherited) return lockctl::fail(begun.failure());
+      lockctl::print_notice(false, begun.error() + "; the history is incomplete, so do not check it");
+    }
   }
   return lockctl::check_printed(invocation.action());
 }

@@ -107,6 +107,13 @@ std::vector<SocketName> listening_sockets(const std::string& kind) {
   return names;
 }
 
+bool has_kind(int socket, const std::string& kind) {
+  sockaddr_un address{};
+  socklen_t length = sizeof address;
+  return ::getsockname(socket, reinterpret_cast<sockaddr*>(&address), &length) == 0 &&
+         std::string_view(address.sun_path + 1, sizeof address.sun_path - 1).starts_with(kind + "/");
+}
+
 void send_descriptor(int connection, int descriptor) {
   DescriptorMessage message;
   cmsghdr* rights = CMSG_FIRSTHDR(&message.header);
@@ -130,6 +137,14 @@ int receive_descriptor(int connection) {
 bool is_peer_owner_of(int connection, pid_t process) {
   const auto peer = user_of_peer(connection), owner = user_of_process(process);
   return peer && owner && (*peer == 0 || peer == owner);
+}
+
+bool is_socket_of_owner(const SocketName& name, pid_t process) {
+  const int fd = connect_to(name);
+  if (fd < 0) return false;
+  const bool is_of_owner = is_peer_owner_of(fd, process);
+  ::close(fd);
+  return is_of_owner;
 }
 
 bool is_peer_of_own_user(int connection) {

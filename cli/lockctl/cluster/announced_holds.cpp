@@ -49,16 +49,6 @@ std::optional<Announcement> parse_announcement(const SocketName& socket) {
                       .rank = fields[5]};
 }
 
-// Any user may bind such a name, so the socket must belong to root or to the owner of the process, who could
-// mislead it in other ways anyway.
-bool is_of_owner(const SocketName& name, const cli::Process& process) {
-  const int fd = connect_to(name);
-  if (fd < 0) return false;
-  const bool is_trusted = is_peer_owner_of(fd, process.pid);
-  ::close(fd);
-  return is_trusted;
-}
-
 // Returns the announcements of each chain.
 std::vector<std::vector<Announcement>> read_chains() {
   std::map<std::tuple<std::uint64_t, std::uint64_t, pid_t>, std::vector<Announcement>> by_acquire;
@@ -94,7 +84,9 @@ bool is_owned_within(const std::vector<Announcement>& chain, const std::vector<c
     if (earlier->rank == next_rank) ++next_rank;
   }
   // The process of a link that is missing from the list may still be working.
-  return next_rank >= nearest->rank && is_of_owner(nearest->socket, nearest->link.process);
+  if (next_rank < nearest->rank) return false;
+  // The owner of the process could mislead it in other ways anyway.
+  return is_socket_of_owner(nearest->socket, nearest->link.process.pid);
 }
 
 }  // namespace

@@ -44,15 +44,17 @@ int open_file() {
 
 base::Status begin_history(const std::string& file, const std::string& origin) {
   std::error_code error;
-  path() = std::filesystem::absolute(file, error).string();
   // The reader of a named pipe leaves after the first close, and the next open would block while a lock is
   // held. An inherited pipe, such as /dev/stdout, stays open and has no path of its own.
   if (std::filesystem::is_fifo(std::filesystem::canonical(file, error), error))
     return base::Error{origin + ": " + file + " is a named pipe; use a regular file"};
+  path() = std::filesystem::absolute(file, error).string();
   const int fd = open_file();
-  if (fd < 0)
-    return base::Error{origin + ": cannot write " + file + ": " + std::strerror(errno),
-                       base::ErrorCode::system};
+  if (fd < 0) {
+    const std::string why = std::strerror(errno);
+    path().clear();
+    return base::Error{origin + ": cannot write " + file + ": " + why, base::ErrorCode::system};
+  }
   ::close(fd);
   return base::Done{};
 }

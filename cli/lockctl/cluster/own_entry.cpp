@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "cli/lockctl/cluster/own_release.hpp"
+#include "core/api/refusal.hpp"
 #include "core/holder/calls.hpp"
 
 namespace lockctl {
@@ -43,7 +44,10 @@ client::Outcome ask_for_entry(ClusterClient& cluster, Request request, base::Dur
       auto outcome = ask_announced(cluster, request, within, own);
       if (holder::reply_as<lock::Released>(outcome)) own.confirm();
       if (!needs_unnamed_request(outcome)) return outcome;
+      if (own.is_nested() && holder::reply_as<lock::NotHeld>(outcome)) return outcome;
       request.hints->foreign.push_back(*own.entry());
+    } else if (own.is_nested()) {
+      return lock::Reply(lock::refusal(lock::Code::inner_entry_has_ended, request.name));
     }
   }
   request.entry.reset();
@@ -56,7 +60,11 @@ client::Outcome ask_for_own_entry(ClusterClient& cluster, lock::Release request,
   return ask_for_entry(cluster, std::move(request), within);
 }
 
-client::Outcome ask_for_own_entry(ClusterClient& cluster, lock::Downgrade request, base::Duration within) {
+// Without --token, a command under `run` means the entry of that run, so its request is not a late one.
+client::Outcome ask_for_own_entry(ClusterClient& cluster, lock::Downgrade request, base::Duration within,
+                                  bool is_token_given) {
+  if (!is_token_given && !has_local_entries(request.token))
+    return cluster.ask(lock::Operation(request), within).outcome;
   return ask_for_entry(cluster, std::move(request), within);
 }
 

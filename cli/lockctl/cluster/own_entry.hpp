@@ -8,6 +8,7 @@ namespace lockctl {
 
 // The request must not name an entry.
 client::Outcome ask_for_own_entry(ClusterClient& cluster, lock::Release request, base::Duration within);
-client::Outcome ask_for_own_entry(ClusterClient& cluster, lock::Downgrade request, base::Duration within);
+client::Outcome ask_for_own_entry(ClusterClient& cluster, lock::Downgrade request, base::Duration within,
+                                  bool is_token_given);
 
 }  // namespace lockctl

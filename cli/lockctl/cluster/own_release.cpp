@@ -8,6 +8,7 @@
 #include <unistd.h>
 
 #include "cli/lockctl/cluster/abstract_sockets.hpp"
+#include "cli/lockctl/cluster/inner_acquirers.hpp"
 #include "cli/lockctl/process/process_probe.hpp"
 #include "cli/lockctl/process/script_mark.hpp"
 
@@ -138,23 +139,55 @@ std::optional<Connected> connect_to_nearest(const std::vector<LocalEntry>& entri
   return std::nullopt;
 }
 
-}  // namespace
+// Returns the nearest renewer that accepts this process's sockets.
+std::optional<LocalEntry> find_renewer(const AcquiredEntry& entry) {
+  auto renewers = entries_of(entry.cluster, entry.token);
+  std::erase_if(renewers, [](const LocalEntry& one) { return one.is_registered; });
+  const auto renewer = connect_to_nearest(renewers, kRegistrationSockets);
+  if (!renewer) return std::nullopt;
+  ::close(renewer->connection);
+  return renewer->entry;
+}
 
-RenewerSockets listen_for_releases(pid_t watched, const OwnerChain& owners, const AcquiredEntry& entry) {
+// The socket listens while it is in transit, so this process need not wait for the renewer.
+void leave_to(const LocalEntry& renewer, int socket) {
+  if (socket < 0) return;
+  if (const int connection = connect_to(renewer.socket(kRegistrationSockets)); connection >= 0) {
+    if (has_mutual_trust(connection, renewer.script.pid)) send_descriptor(connection, socket);
+    ::close(connection);
+  }
+  ::close(socket);
+}
+
+void leave_acquirer_to(const LocalEntry& renewer, const AcquiredEntry& entry, pid_t acquirer) {
+  if (acquirer != renewer.owner)
+    leave_to(renewer, record_inner_acquirer({entry.cluster, entry.token}, acquirer));
+}
+
+// Describes the entry of a renewer. Returns nullopt if `watched` has exited.
+std::optional<LocalEntry> describe_renewed(pid_t watched, const OwnerChain& owners,
+                                           const AcquiredEntry& entry) {
   const auto own = lineage_of(::getpid()), its = lineage_of(watched);
-  if (its.empty()) return {};
+  if (its.empty()) return std::nullopt;
   const auto common = std::ranges::find_first_of(own, its, is_same_process);
   const bool is_related = common != own.end() && (common->pid != 1 || common->pid == its.front().parent);
   const auto& script = is_related ? *common : its.front();
   const pid_t owner = caller_in(owners, script);
-  const LocalEntry local{.token = entry.token,
-                         .script = script,
-                         .id = entry.id,
-                         .owner = owner,
-                         .user = watched == script.pid ? owner : watched,
-                         .cluster_hash = entry.cluster.value % kHashes,
-                         .name_hash = hash_of(entry.names)};
-  return {listen_on(local.socket(kReleaseSockets)), listen_on(local.socket(kRegistrationSockets))};
+  return LocalEntry{.token = entry.token,
+                    .script = script,
+                    .id = entry.id,
+                    .owner = owner,
+                    .user = watched == script.pid ? owner : watched,
+                    .cluster_hash = entry.cluster.value % kHashes,
+                    .name_hash = hash_of(entry.names)};
+}
+
+}  // namespace
+
+RenewerSockets listen_for_releases(pid_t watched, const OwnerChain& owners, const AcquiredEntry& entry) {
+  const auto local = describe_renewed(watched, owners, entry);
+  if (!local) return {};
+  return {listen_on(local->socket(kReleaseSockets)), listen_on(local->socket(kRegistrationSockets))};
 }
 
 bool is_trusted_releaser(int connection, pid_t watched) {
@@ -167,22 +200,22 @@ ReleaseReport receive_report(int connection) {
   return report;
 }
 
-// The socket listens while it is in transit, so this process need not wait for the renewer.
 void register_entry(const AcquiredEntry& entry) {
-  auto renewers = entries_of(entry.cluster, entry.token);
-  std::erase_if(renewers, [](const LocalEntry& one) { return one.is_registered; });
-  const auto renewer = connect_to_nearest(renewers, kRegistrationSockets);
+  const auto renewer = find_renewer(entry);
   if (!renewer) return;
-  auto local = renewer->entry;
+  auto local = *renewer;
   local.id = entry.id;
   local.is_registered = true;
   local.user = caller_in(find_owner_chain(local.script.pid), local.script);
   local.name_hash = hash_of(entry.names);
-  if (const int socket = listen_on(local.socket(kReleaseSockets)); socket >= 0) {
-    send_descriptor(renewer->connection, socket);
-    ::close(socket);
-  }
-  ::close(renewer->connection);
+  leave_to(*renewer, listen_on(local.socket(kReleaseSockets)));
+  leave_acquirer_to(*renewer, entry, local.user);
+}
+
+void register_acquirer(pid_t watched, const OwnerChain& owners, const AcquiredEntry& entry) {
+  const auto renewer = find_renewer(entry);
+  const auto local = renewer ? describe_renewed(watched, owners, entry) : std::nullopt;
+  if (renewer && local) leave_acquirer_to(*renewer, entry, local->owner);
 }
 
 bool is_renewed_for_ancestor(lock::Token token) {
@@ -207,7 +240,12 @@ OwnRelease::OwnRelease(base::ClusterId cluster, lock::Token token, const std::st
   std::erase_if(entries, [hash = hash_of({name})](const LocalEntry& one) {
     return one.name_hash != 0 && one.name_hash != hash;
   });
-  const auto nearest = connect_to_nearest(entries, kReleaseSockets);
+  const auto outer = above_inner_acquirer({cluster, token});
+  auto candidates = entries;
+  is_nested_ = std::erase_if(candidates, [&](const LocalEntry& one) {
+                 return !one.is_registered && includes(outer, one.owner);
+               }) > 0;
+  const auto nearest = connect_to_nearest(candidates, kReleaseSockets);
   for (const auto& one : entries) {
     if (!nearest || one.id != nearest->entry.id) hints_.foreign.push_back(one.id);
   }

@@ -26,7 +26,7 @@ struct AcquiredEntry {
 // Each is a listening socket, or -1.
 struct RenewerSockets {
   int releases = -1;
-  int registrations = -1;  // A connection brings the socket of an entry; see register_entry().
+  int registrations = -1;  // A connection brings a socket; see register_entry().
 };
 
 // Releases count as the script's own if they come from below `watched`, or from below the process that
@@ -39,8 +39,10 @@ enum class ReleaseReport : char { unknown, released, withdrawn };
 // It never blocks.
 ReleaseReport receive_report(int connection);
 
-// Leaves an entry without a renewer to the nearest renewer of its hold, if there is one.
+// These leave sockets to the nearest renewer of the hold, if there is one. The first is for an entry without
+// a renewer, and the second for one whose renewer is about to start.
 void register_entry(const AcquiredEntry& entry);
+void register_acquirer(pid_t watched, const OwnerChain& owners, const AcquiredEntry& entry);
 
 // Returns true if the hold with this token lasts as long as a script that this process runs in.
 bool is_renewed_for_ancestor(lock::Token token);
@@ -62,6 +64,8 @@ class OwnRelease {
 
   // Returns nullopt if no such entry is known.
   const std::optional<lock::DetachedEntry>& entry() const { return entry_; }
+  // Returns true if the caller has acquired the hold under another script, whose entry it must leave.
+  bool is_nested() const { return is_nested_; }
   // Lists the other entries that renewers know.
   const lock::EntryHints& hints() const { return hints_; }
   // Reports that the entry is gone, and waits until the script's next command can no longer find it.
@@ -75,6 +79,7 @@ class OwnRelease {
   std::vector<int> connections_;
   std::optional<lock::DetachedEntry> entry_;
   lock::EntryHints hints_;
+  bool is_nested_ = false;
 };
 
 }  // namespace lockctl

@@ -32,6 +32,7 @@ std::vector<int> handled_signals() {
 }
 
 volatile std::sig_atomic_t first_stop_signal = 0;
+int doubtful_stop_signal = 0;
 int pipe_end = -1;  // write end of the pipe to the event loop
 sigset_t ignored_at_start;
 
@@ -87,6 +88,14 @@ void note_stop_signal(const Signal& signal) {
 
 void forget_stop_signal() {
   first_stop_signal = 0;
+}
+
+int possible_stop_signal() {
+  return stop_signal() != 0 ? stop_signal() : doubtful_stop_signal;
+}
+
+void note_possible_stop_signal(const Signal& signal) {
+  if (signal.event() == holder::Event::stop_signal) doubtful_stop_signal = signal.number;
 }
 
 // A handler is used, because the command would inherit SIG_IGN.

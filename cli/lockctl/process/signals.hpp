@@ -50,6 +50,9 @@ int stop_signal();
 void note_stop_signal(const Signal& signal);
 // Lets stop_signal() return 0 again, because the signal was not meant for this process.
 void forget_stop_signal();
+// These are like the first two, but also count a signal that may have come from the command itself.
+int possible_stop_signal();
+void note_possible_stop_signal(const Signal& signal);
 // Lets this process survive the signals that do not end a standby, also while no instance of Signals exists.
 void survive_reload_signals();
 

@@ -118,8 +118,11 @@ class GuardedCommand : public holder::Command {
       return Sender::command;
     const auto lineage = lineage_of(signal.sender);
     if (std::ranges::count(lineage, guard_.watchdog(), &cli::Process::pid) > 0) return Sender::command;
-    // A lineage that does not reach the first process was cut short by an exit.
-    return !lineage.empty() && lineage.back().parent == 0 ? Sender::other : Sender::vanished;
+    // A lineage that does not reach the first process was cut short by an exit, or by the mount option
+    // hidepid.
+    const pid_t unseen = lineage.empty() ? signal.sender : lineage.back().parent;
+    const bool is_hidden = unseen != 0 && ::kill(unseen, 0) != 0 && errno == EPERM;
+    return unseen == 0 || is_hidden ? Sender::other : Sender::vanished;
   }
   // Requires that the command has ended.
   bool was_sent_to_group(const Signal& signal) const {
@@ -189,6 +192,7 @@ class SignalMeanings {
     for (const auto& [signal, is_late] : doubtful_) {
       if (command_.was_sent_to_group(signal)) {
         end.interrupted = end.interrupted || !is_late;
+        note_possible_stop_signal(signal);
         continue;
       }
       end.interrupted = true;

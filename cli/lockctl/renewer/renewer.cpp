@@ -14,6 +14,7 @@
 #include "cli/common/write_all.hpp"
 #include "cli/lockctl/cluster/abstract_sockets.hpp"
 #include "cli/lockctl/cluster/client.hpp"
+#include "cli/lockctl/cluster/inner_acquirers.hpp"
 #include "cli/lockctl/cluster/own_release.hpp"
 #include "cli/lockctl/output/diagnostics.hpp"
 #include "cli/lockctl/process/descriptors.hpp"
@@ -77,7 +78,7 @@ class ReleaseService {
  public:
   ReleaseService(boost::asio::io_context& io, const RenewerSockets& sockets, pid_t script,
                  holder::LeaseRenewer& renewer)
-      : script_(script), renewer_(renewer), own_(io), registered_(io) {
+      : script_(script), renewer_(renewer), own_(io), registered_(io), acquirers_(io) {
     own_.add(sockets.releases, [this](LocalSockets::socket connection, Listeners::Id) {
       if (follow(std::move(connection), [this](int its) { on_release_ended(its); }))
         renewer_.on_release_begun();
@@ -88,7 +89,8 @@ class ReleaseService {
   }
 
  private:
-  // The socket of an entry remains if that is released in another way, such as by HTTP.
+  // The socket of an entry remains if that is released in another way, such as by HTTP. The record of an
+  // acquirer always remains.
   static constexpr std::size_t kRegisteredMax = 256;
 
   // Calls `on_input` once the peer has written or closed, and then closes. Returns false for an untrusted
@@ -113,6 +115,10 @@ class ReleaseService {
 
   void serve_registered(int socket) {
     if (socket < 0) return;
+    if (is_inner_acquirer_record(socket)) {
+      acquirers_.add(socket, [](const LocalSockets::socket&, Listeners::Id) {});
+      return acquirers_.keep_latest(kRegisteredMax);
+    }
     registered_.add(socket, [this](LocalSockets::socket connection, Listeners::Id id) {
       follow(std::move(connection), [this, id](int its) {
         if (receive_report(its) == ReleaseReport::released) registered_.close(id);
@@ -123,7 +129,7 @@ class ReleaseService {
 
   pid_t script_;
   holder::LeaseRenewer& renewer_;
-  Listeners own_, registered_;
+  Listeners own_, registered_, acquirers_;
   base::Lifeline lifeline_;
 };
 

@@ -157,7 +157,11 @@ int deliver(const Global& global, const Acquire& acquire, const Granted& granted
   hold.names = full_names_of(global, held, granted);
   if (script) script->mark();
   if (script && script->has_exited()) return release_hold(acquire, hold), fail_for_exit(acquire);
-  // This process may have been stopped since the grant was checked.
+  const AcquiredEntry entry{hold.cluster, granted.token, hold.grant.entry, hold.names};
+  if (script && granted.entries > 1) register_acquirer(script->pid(), hold.owners, entry);
+  // This process may have been stopped since the grant was checked, and a stalled stderr would delay its
+  // exit.
+  finish_messages();
   const auto is_late = [&] { return net::now() >= hold.grant.deadline; };
   if (script && !is_late() && !start_lease_renewer(hold, *script)) {
     const std::string why = std::strerror(errno);
@@ -168,8 +172,7 @@ int deliver(const Global& global, const Acquire& acquire, const Granted& granted
     release_hold(acquire, hold);
     return exit_code_of(too_late(held), global, held, /*runs_command=*/false);
   }
-  if (!script && granted.entries > 1)
-    register_entry({hold.cluster, granted.token, hold.grant.entry, hold.names});
+  if (!script && granted.entries > 1) register_entry(entry);
   ::signal(SIGPIPE, SIG_IGN);
   if (print(global.output == Output::json ? json_of_hold(global, held, granted) : text_of(held, granted)))
     return cli::kYes;

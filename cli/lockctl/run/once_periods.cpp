@@ -92,7 +92,7 @@ std::optional<int> drop_claim(const Global& global, Once& once, const lock::Refu
 CallEnd run_claimed_periods(const Global& global, Once once) {
   std::map<std::int64_t, int> codes;
   for (bool is_done = false; !is_done;) {
-    if (const int signal = stop_signal()) return {ended_by(signal)};
+    if (const int signal = possible_stop_signal()) return {ended_by(signal)};
     once.period->latest = once.schedule->period_at(wall_millis() / 1000).latest;
     CallEnd end = run_once(global, once);
     if (end.unclaimed) return end;
@@ -109,7 +109,7 @@ int run_unclaimed_periods(const Global& global, Once once, const std::vector<loc
                           const KnownJob& job) {
   int code = 0;
   for (const auto& period : periods) {
-    if (const int signal = stop_signal()) return ended_by(signal);
+    if (const int signal = possible_stop_signal()) return ended_by(signal);
     set_period(once, period, job);
     const CallEnd end = run_once(global, once);
     if (end.code != 0) code = end.code;

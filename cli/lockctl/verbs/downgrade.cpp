@@ -40,7 +40,8 @@ int execute(const Global& global, const Downgrade& downgrade) {
                         .refused_code = cli::kNo};
   ClusterClient cluster(endpoints.value(), kSessionTtl, request.doing);
   return conclude(
-      global, request, cluster, ask_for_own_entry(cluster, operation, global.timeout),
+      global, request, cluster,
+      ask_for_own_entry(cluster, operation, global.timeout, downgrade.is_token_given),
       [&](const lock::Reply& reply) -> int {
         if (base::holds_alternative<lock::NotHeld>(reply)) {
           return print_not_held(global, downgrade, downgrade.title() + ": no longer held");

@@ -18,7 +18,7 @@ void HoldFlags::declare(Flags& flags) {
 
 Hold HoldFlags::read(const Global& global) const {
   const auto shown = read_token(token, name);
-  return {read_name(name, global), shown};
+  return {read_name(name, global), shown, !token.empty()};
 }
 
 int print_not_held(const Global& global, const Hold& hold, const std::string& line) {

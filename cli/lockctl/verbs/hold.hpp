@@ -11,6 +11,7 @@ namespace lockctl {
 struct Hold {
   std::string name;
   lock::Token token;
+  bool is_token_given = true;  // It is not from the environment.
 
   // Returns text such as `deploy with token 41`.
   std::string title() const;

@@ -172,6 +172,42 @@ TEST_F(OwnEntry, ALateRequestForAnInnerEntryLeavesTheEnclosingRun) {
   EXPECT_EQ(run.wait().out, "1\n1\n");
 }
 
+TEST_F(OwnEntry, ALateRequestOfAHelperLeavesTheEntryOfTheOuterScript) {
+  const std::string await_end =
+      "until $L --output json status $N | grep -Eq '\"entries\": ?1[,}]'; do sleep 0.02; done";
+  const std::vector<std::string> ended_entries = {
+      "t=$($L acquire $N); $L release $N --token $t",
+      "t=$($L acquire --while-pid $$ $N); $L release $N --token $t",
+      "t=$($L acquire --max-hold 1s $N); " + await_end,
+      "step job >$F.log 2>&1 & t=$($L acquire --while-pid $! $N); touch $F.job.go; wait; " + await_end};
+  for (const auto& ended : ended_entries) {
+    SCOPED_TRACE(ended);
+    create("helper",
+           ". $F.steps; " + ended +
+               "; for verb in release downgrade; do $L $verb $N --token $t 2>>$F.log; echo $?; done");
+    const auto end = start_script(acquire_ + "bash $F.helper; $L release $N --token $t").wait();
+    EXPECT_EQ(end.out, "1\n1\n");
+    EXPECT_EQ(end.code, 0) << end.err;
+    ASSERT_TRUE(becomes_free());
+  }
+}
+
+TEST_F(OwnEntry, AHelperThatHasNotAcquiredMayReleaseForTheScript) {
+  write_helper("");
+  create("unlock", "$L release $N --token $1");
+  const auto end = start_script("touch $F.a.go; " + acquire_ + "bash $F.helper a; bash $F.unlock $t && " +
+                                "! $L -q check $N --token $t")
+                       .wait();
+  EXPECT_EQ(end.code, 0) << end.err;
+}
+
+TEST_F(OwnEntry, ACommandMayDowngradeItsRunAfterAHelper) {
+  write_helper("--while-pid $$");
+  create("a.go");
+  const auto end = start("$L run $N -- sh -c 'bash $F.helper a && $L downgrade $N'").wait();
+  EXPECT_EQ(end.code, 0) << end.err;
+}
+
 TEST_F(OwnEntry, ARunUnderAReservationMayEndTheReservation) {
   const auto token = " --token " + world::acquired(name_);
   EXPECT_EQ(start("$L run" + token + " $N -- $L release $N" + token).wait().code, 0);

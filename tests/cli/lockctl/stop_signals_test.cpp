@@ -130,6 +130,36 @@ TEST_F(StopSignals, ThatAVanishedHelperHasSentLeaveASuccess) {
   EXPECT_EQ(start("$L -q once $N -- echo again").wait().out, "first\n");
 }
 
+TEST_F(StopSignals, OfAVanishedSenderEndACatchUp) {
+  create("sh", "trap 'echo $$ >$F.ended; exit 0' TERM; echo >>$F.runs; echo $$ >$F.pid; sleep 100 & wait");
+  const std::string call = "$L -q once --every 1s --catch-up $N -- ";
+  ASSERT_EQ(start(call + "true").wait().code, 0);
+  const auto first = std::time(nullptr);
+  ASSERT_TRUE(world::eventually([&] { return std::time(nullptr) >= first + 3; }));
+  auto once = start("exec setsid " + call + "sh $F.sh");
+  written_pid("pid");
+  once.signal(SIGSTOP);
+  ASSERT_EQ(start("kill -TERM -- -" + std::to_string(once.pid())).wait().code, 0);
+  written_pid("ended");
+  create("sh", "echo >>$F.runs");
+  once.signal(SIGCONT);
+  EXPECT_EQ(once.wait().code, 143);
+  EXPECT_EQ(read("runs"), "\n");
+}
+
+TEST_F(StopSignals, OfASenderWhoseAncestorsAreHiddenComeFromOutside) {
+  if (start("unshare -mpf mount -t proc -o hidepid=2 proc /proc").wait().code != 0)
+    GTEST_SKIP() << "mounting /proc needs root";
+  create("sh", R"(mount -t proc -o hidepid=2 proc /proc; mkdir -m 777 $F.home; cd $F.home; cp $L .
+    as_nobody() { setpriv --reuid 65534 --regid 65534 --clear-groups env HOME=. "$@"; }
+    as_nobody timeout 100 ./lockctl -q once $N -- sh -c 'trap "exit 0" TERM; : >started; sleep 100 & wait' &
+    until [ -e started ]; do sleep 0.02; done
+    kill -ALRM $(pgrep -x timeout); wait
+    as_nobody ./lockctl -q once $N -- echo again)");
+  const auto end = start("unshare -mpf bash $F.sh").wait();
+  EXPECT_EQ(end.out, "again\n") << end.err;
+}
+
 TEST_F(StopSignals, ThatALeftoverProcessSendsDoNotChangeTheExitCode) {
   create("sh", "(trap '' TERM; while [ -e /proc/$$ ]; do sleep 0.01; done; kill 0; sleep 0.1) &");
   EXPECT_EQ(start("setsid -w $L -q run $N -- sh $F.sh").wait().code, 0);
@@ -143,6 +173,19 @@ TEST_F(StopSignals, AreNotCausedByAStalledStandardError) {
   written_pid("finished");
   create("go");
   EXPECT_EQ(run.wait().code, 0);
+}
+
+TEST_F(StopSignals, AStalledStandardErrorDoesNotDelayAcquireBeyondItsLease) {
+  const auto token = world::acquired(name_);
+  auto acquire = start(
+      "set -o pipefail; { head -c 65536 /dev/zero; $L --verbose acquire -t 1s $N 2>&1 >$F.token; } | "
+      "{ until [ -e $F.go ]; do sleep 0.02; done; cat >/dev/null; }");
+  ASSERT_TRUE(gets_a_waiter());
+  ASSERT_EQ(world::ctl({"release", name_, "--token", token}).code, 0);
+  world::acquired(name_);
+  create("go");
+  EXPECT_NE(acquire.wait().code, 0);
+  EXPECT_EQ(read("token"), "");
 }
 
 TEST_F(StopSignals, ThatAReapedSubscriptHasSentDoNotEndElect) {

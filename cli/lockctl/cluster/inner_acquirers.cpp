@@ -1,0 +1,44 @@
+#include "cli/lockctl/cluster/inner_acquirers.hpp"
+
+#include <algorithm>
+#include <unistd.h>
+
+#include "cli/lockctl/cluster/abstract_sockets.hpp"
+#include "cli/lockctl/process/process_names.hpp"
+#include "cli/lockctl/process/process_probe.hpp"
+
+namespace lockctl {
+namespace {
+
+constexpr const char* kAcquirerSockets = "lockctl-inner";
+
+SocketName record_of(const AnnouncedHold& hold, const cli::Process& acquirer) {
+  return {kAcquirerSockets,
+          {hold.cluster.value, hold.token.value, static_cast<std::uint64_t>(acquirer.pid), acquirer.started}};
+}
+
+bool is_wrapper(const cli::Process& process) {
+  const auto name = command_name_of(process.pid);
+  return name == kLockctlName || name == kGuardName;
+}
+
+}  // namespace
+
+int record_inner_acquirer(const AnnouncedHold& hold, pid_t acquirer) {
+  const auto process = cli::find_process(acquirer);
+  return process ? listen_on(record_of(hold, *process)) : -1;
+}
+
+bool is_inner_acquirer_record(int socket) {
+  return has_kind(socket, kAcquirerSockets);
+}
+
+std::vector<cli::Process> above_inner_acquirer(const AnnouncedHold& hold) {
+  const auto ancestors = lineage_of(::getppid());
+  for (auto one = ancestors.begin(); one != ancestors.end() && !is_wrapper(*one); ++one) {
+    if (is_socket_of_owner(record_of(hold, *one), one->pid)) return {one + 1, ancestors.end()};
+  }
+  return {};
+}
+
+}  // namespace lockctl

@@ -102,7 +102,8 @@ TEST_P(ReleasedLog, HasEveryKindOfCommand) {
 INSTANTIATE_TEST_SUITE_P(Releases, ReleasedLog,
                          testing::Values(Release{"83c91c0", base::kLevelFirst, 1, 6, 11},
                                          Release{"c2c429b", base::Level(2), 3, 14, 12},
-                                         Release{"c1d0e16", base::Level(3), 3, 19, 15}),
+                                         Release{"c1d0e16", base::Level(3), 3, 19, 15},
+                                         Release{"0_4_0", base::Level(4), 3, 20, 16}),
                          [](const auto& release) { return std::string(release.param.name); });
 
 }  // namespace

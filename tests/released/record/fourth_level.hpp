@@ -1,5 +1,5 @@
 // Generates the requests that level 4 has added: sessions with nonces and fingerprints, provisional grants,
-// claims of periods, pauses, and quotas that are counted in steps.
+// claims of periods, pauses, hints for the choice of an entry, and new rules of quotas.
 #pragma once
 
 #include <string>
@@ -15,11 +15,13 @@ class FourthLevel {
 
   void step() {
     if (!open_session()) return;
-    const auto kind = below(8);
+    const auto kind = below(10);
     if (kind < 4)
       run_job();
     else if (kind < 7)
       hold_provisionally();
+    else if (kind < 9)
+      end_nested_entries();
     else
       pause_job();
     if (below(3) != 0)
@@ -40,6 +42,7 @@ class FourthLevel {
         cluster_.apply(group, {lock::CountQuotas{}});
     }
     for (int batch = 0; batch < kBatches + 2; ++batch) write_keys(batch, true);
+    exceed_quota_of_holders();
   }
 
  private:
@@ -50,10 +53,11 @@ class FourthLevel {
   std::uint64_t below(std::uint64_t count) { return random_.below(count); }
   std::string job() { return "job/claimed" + std::to_string(below(2)); }
 
-  bool open_session() {
+  bool open_session(lock::SessionId parent = {}) {
     machine_ = below(4);
     lock::OpenSession open{
         .ttl = lock::Millis(1'000), .who = "m" + std::to_string(machine_) + ":1", .by = root()};
+    open.parent = parent;
     open.nonce = below(2) == 0 ? 0 : 1 + below(50);
     open.after = below(4) == 0 ? lock::SessionId() : session_;
     open.is_temporary = below(3) == 0;
@@ -140,6 +144,43 @@ class FourthLevel {
     ask(lock::SetStatus{name, "running", {}, "", granted->token, {}, lock::Millis(5'000)});
     if (below(2) == 0) ask(lock::Renew{name, granted->token, lock::Millis(1'000), entry});
     if (below(4) != 0) ask(lock::Release{name, granted->token, entry, below(2) == 0, below(2) == 0});
+  }
+
+  // Inner sessions add detached entries to the hold of a `run`. Others end some, and perhaps too many.
+  void end_nested_entries() {
+    const lock::SessionId outer = session_;
+    const std::string name = "nested/" + std::to_string(outer.value);
+    lock::Acquire acquire;
+    acquire.locks = {{name, lock::Exclusive{}}};
+    const auto reply = ask(acquire);
+    const auto* granted = base::get_if<lock::Granted>(&reply);
+    if (granted == nullptr) return;
+    acquire.detached = lock::Millis(2'000);
+    std::vector<lock::DetachedEntry> entries;
+    for (auto count = 1 + below(2); count > 0 && open_session(outer); --count) {
+      ask(acquire);
+      entries.push_back({session_, sequence_});
+    }
+    if (entries.empty() || !open_session(outer)) return;
+    for (int step = 0; step < 4; ++step) {
+      const auto& one = entries[below(entries.size())];
+      const auto named = below(3) == 0 ? std::optional(one) : std::nullopt;
+      lock::EntryHints hints;
+      if (!named && below(2) == 0) hints.foreign = {one};
+      if (below(4) == 0)
+        ask(lock::Downgrade{name, granted->token, named, hints});
+      else
+        ask(lock::Release{name, granted->token, named, false, true, hints});
+    }
+  }
+
+  void exceed_quota_of_holders() {
+    cluster_.apply(GroupId(0), {lock::ChangePolicy{{lock::SetQuota{"readers/*", {{}, 2, {}, {}}}}, root()}});
+    lock::Acquire acquire;
+    acquire.locks = {{"readers/a", lock::Shared{}}};
+    for (int reader = 0; reader < 6; ++reader) {
+      if (open_session()) ask(acquire);
+    }
   }
 
   void write_keys(int batch, bool erases) {

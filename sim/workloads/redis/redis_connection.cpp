@@ -7,6 +7,7 @@
 
 #include "core/base/check.hpp"
 #include "core/base/parse_integer.hpp"
+#include "core/redis/command_calls.hpp"
 #include "sim/workloads/redis/redis_requests.hpp"
 #include "sim/workloads/redis/redis_run.hpp"
 
@@ -160,6 +161,7 @@ void RedisConnection::start(const observed::Arguments& command) {
   after_hang_up_ = {};
   if (!is_open()) return void(record_ = {});
   is_running_ = true;
+  started_at_ = now();
   cpu_at_start_ = port_.cpu_clock.used;
   session_->handle(transmit(command, port_.agent.random()), [this] { on_done(); });
 }
@@ -203,6 +205,8 @@ observed::Operation::Outcome RedisConnection::outcome_of(const observed::Operati
   const auto code = reply_.code();
   if (code == "UNKNOWN") return Outcome::unknown;
   if (code == "CLUSTERDOWN" || was_refused_) return Outcome::no_effect;
+  if (code == "BUSY" && now() - started_at_ >= redis::kCommandTimeout - redis::kLeastCallTime)
+    return Outcome::no_effect;
   const bool may_reach_limit =
       port_.cpu_clock.used != cpu_at_start_ ||
       std::ranges::count(operation.calls, observed::Call::Ending::exceeds_limit, &observed::Call::ending) > 0;

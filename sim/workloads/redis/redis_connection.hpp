@@ -119,6 +119,7 @@ class RedisConnection {
   observed::Reply reply_;
   std::function<void()> record_;  // runs when the command has finished
   bool was_refused_ = false;      // The cluster has refused a request of the command.
+  Instant started_at_;
   Duration cpu_at_start_{0};
   std::optional<Instant> hang_up_at_;
   std::optional<Instant> hung_up_at_;

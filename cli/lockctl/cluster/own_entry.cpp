@@ -1,5 +1,6 @@
 #include "cli/lockctl/cluster/own_entry.hpp"
 
+#include <algorithm>
 #include <type_traits>
 #include <utility>
 
@@ -30,26 +31,39 @@ client::Outcome ask_announced(ClusterClient& cluster, const Request& request, ba
   return outcome;
 }
 
+// No renewer may know the caller's entry, so only the servers can tell that it has ended.
+bool has_only_entries(ClusterClient& cluster, const std::string& name, lock::Token token, std::size_t count,
+                      base::Duration within) {
+  const auto outcome = cluster.ask(lock::Query(lock::GetStatus{name}), within).outcome;
+  const auto* view = holder::reply_as<lock::NameView>(outcome);
+  return view != nullptr && std::ranges::any_of(view->holders, [&](const lock::Holder& one) {
+           return one.token == token && one.entries <= count;
+         });
+}
+
+// The servers refuse a request that may be late only if it has hints.
 template <class Request>
-client::Outcome ask_for_entry(ClusterClient& cluster, Request request, base::Duration within) {
-  request.hints.emplace();
+client::Outcome ask_for_entry(ClusterClient& cluster, Request request, base::Duration within,
+                              bool may_be_late) {
+  if (may_be_late) request.hints.emplace();
   if (!has_local_entries(request.token)) return cluster.ask(lock::Operation(request), within).outcome;
   // Two clusters can issue the same token, and any reply shows which one this is.
   if (!holder::has_reply(cluster.ask(lock::Query(lock::GetHealth{}), within).outcome))
     return client::TimedOut{};
+  std::size_t outer_entries = 0;
   {
     const OwnRelease own(cluster.driver().cluster(), request.token, request.name);
-    request.hints = own.hints();
+    outer_entries = own.outer_entries();
+    if (own.entry() || !own.hints().foreign.empty()) request.hints = own.hints();
     if (request.entry = own.entry(); request.entry) {
       auto outcome = ask_announced(cluster, request, within, own);
       if (holder::reply_as<lock::Released>(outcome)) own.confirm();
       if (!needs_unnamed_request(outcome)) return outcome;
-      if (own.is_nested() && holder::reply_as<lock::NotHeld>(outcome)) return outcome;
       request.hints->foreign.push_back(*own.entry());
-    } else if (own.is_nested()) {
-      return lock::Reply(lock::refusal(lock::Code::inner_entry_has_ended, request.name));
     }
   }
+  if (outer_entries > 0 && has_only_entries(cluster, request.name, request.token, outer_entries, within))
+    return lock::Reply(lock::refusal(lock::Code::inner_entry_has_ended, request.name));
   request.entry.reset();
   return ask_announced(cluster, request, within, OwnRelease(request.token));
 }
@@ -57,15 +71,13 @@ client::Outcome ask_for_entry(ClusterClient& cluster, Request request, base::Dur
 }  // namespace
 
 client::Outcome ask_for_own_entry(ClusterClient& cluster, lock::Release request, base::Duration within) {
-  return ask_for_entry(cluster, std::move(request), within);
+  return ask_for_entry(cluster, std::move(request), within, true);
 }
 
 // Without --token, a command under `run` means the entry of that run, so its request is not a late one.
 client::Outcome ask_for_own_entry(ClusterClient& cluster, lock::Downgrade request, base::Duration within,
                                   bool is_token_given) {
-  if (!is_token_given && !has_local_entries(request.token))
-    return cluster.ask(lock::Operation(request), within).outcome;
-  return ask_for_entry(cluster, std::move(request), within);
+  return ask_for_entry(cluster, std::move(request), within, is_token_given);
 }
 
 }  // namespace lockctl

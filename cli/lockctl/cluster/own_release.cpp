@@ -242,12 +242,17 @@ OwnRelease::OwnRelease(base::ClusterId cluster, lock::Token token, const std::st
   });
   const auto outer = above_inner_acquirer({cluster, token});
   auto candidates = entries;
-  is_nested_ = std::erase_if(candidates, [&](const LocalEntry& one) {
-                 return !one.is_registered && includes(outer, one.owner);
-               }) > 0;
+  outer_entries_ = std::erase_if(
+      candidates, [&](const LocalEntry& one) { return !one.is_registered && includes(outer, one.owner); });
   const auto nearest = connect_to_nearest(candidates, kReleaseSockets);
+  const auto lineage = lineage_of(::getpid());
+  // Without a renewer that trusts this process, the entry may be any of its scripts'.
+  std::erase_if(candidates, [&](const LocalEntry& one) {
+    return nearest ? one.id != nearest->entry.id
+                   : !distance_to(one, lineage) || is_of_other_job(one, lineage);
+  });
   for (const auto& one : entries) {
-    if (!nearest || one.id != nearest->entry.id) hints_.foreign.push_back(one.id);
+    if (std::ranges::count(candidates, one.id, &LocalEntry::id) == 0) hints_.foreign.push_back(one.id);
   }
   if (!nearest) return;
   connections_.push_back(nearest->connection);

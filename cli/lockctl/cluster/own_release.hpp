@@ -64,9 +64,9 @@ class OwnRelease {
 
   // Returns nullopt if no such entry is known.
   const std::optional<lock::DetachedEntry>& entry() const { return entry_; }
-  // Returns true if the caller has acquired the hold under another script, whose entry it must leave.
-  bool is_nested() const { return is_nested_; }
-  // Lists the other entries that renewers know.
+  // Returns the number of entries of the outer scripts under which the caller has acquired the hold.
+  std::size_t outer_entries() const { return outer_entries_; }
+  // Lists the entries that renewers know and that are not the caller's.
   const lock::EntryHints& hints() const { return hints_; }
   // Reports that the entry is gone, and waits until the script's next command can no longer find it.
   void confirm() const { report(ReleaseReport::released); }
@@ -79,7 +79,7 @@ class OwnRelease {
   std::vector<int> connections_;
   std::optional<lock::DetachedEntry> entry_;
   lock::EntryHints hints_;
-  bool is_nested_ = false;
+  std::size_t outer_entries_ = 0;
 };
 
 }  // namespace lockctl

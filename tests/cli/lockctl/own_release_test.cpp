@@ -192,6 +192,30 @@ TEST_F(OwnEntry, ALateRequestOfAHelperLeavesTheEntryOfTheOuterScript) {
   }
 }
 
+TEST_F(OwnEntry, AJobReleasesItsEntryAfterTheHelperThatStartedIt) {
+  write_helper("");
+  create("middle",
+         ". $F.steps; t=$($L acquire --while-pid $$ $N); bash $F.helper job & await job; "
+         "$L release $N --token $t; touch $F.job.go; wait $!");
+  const auto end = start_script(acquire_ + "bash $F.middle && $L release $N --token $t").wait();
+  EXPECT_EQ(end.code, 0) << end.err;
+  EXPECT_FALSE(is_held());
+}
+
+TEST_F(OwnEntry, AHelperMayReleaseAsAnotherUser) {
+  if (::geteuid() != 0) GTEST_SKIP() << "changing the user needs root";
+  create("helper",
+         "mkdir -p $F.home; cd $F.home; cp $L .; t=$($L acquire $1 ${1:+$$} $N); "
+         "setpriv --reuid 65534 --regid 65534 --clear-groups ./lockctl release $N --token $t");
+  for (const std::string& outer : {acquire_, std::string("$L run $N -- ")}) {
+    for (const char* flag : {"", "--while-pid"}) {
+      const auto end = start_script(outer + "bash $F.helper " + flag + " || exit; :").wait();
+      EXPECT_EQ(end.code, 0) << outer << flag << ": " << end.err;
+      ASSERT_TRUE(becomes_free());
+    }
+  }
+}
+
 TEST_F(OwnEntry, AHelperThatHasNotAcquiredMayReleaseForTheScript) {
   write_helper("");
   create("unlock", "$L release $N --token $1");

@@ -1,8 +1,10 @@
 #include "tests/ports/server.hpp"
 
+#include <chrono>
 #include <fstream>
 #include <iterator>
 #include <stdexcept>
+#include <thread>
 #include <unistd.h>
 
 #include "tests/ports/tls_client.hpp"
@@ -29,6 +31,27 @@ void run(TlsClient& client, const std::vector<std::string>& command) {
 void call(TlsClient& client, const std::string& request) {
   const auto response = client.call_http(request);
   if (!response.starts_with("HTTP/1.1 200")) throw std::runtime_error("a request has failed: " + response);
+}
+
+double reserved_bytes(TlsClient& client) {
+  constexpr std::string_view kMetric = "\nlockd_client_reserved_bytes";
+  const auto metrics = client.call_http(http_request("GET", "/metrics"));
+  const auto at = metrics.find(kMetric);
+  if (at == std::string::npos) throw std::runtime_error("a metric is missing: " + metrics);
+  return std::stod(metrics.substr(metrics.find(' ', at)));
+}
+
+// Commands of a closed connection may still run. While they use 90% of the memory, the share of a second
+// account is too small to copy a large collection.
+void await_free_memory(int http_port) {
+  using namespace std::chrono_literals;
+  TlsClient http(http_port, "admin");
+  const auto deadline = std::chrono::steady_clock::now() + 30s;
+  while (reserved_bytes(http) > 128 << 20) {
+    if (std::chrono::steady_clock::now() > deadline)
+      throw std::runtime_error("the server keeps the memory of closed connections");
+    std::this_thread::sleep_for(20ms);
+  }
 }
 
 }  // namespace
@@ -99,6 +122,7 @@ void Server::fill() const {
 }
 
 void Server::restore_keys() const {
+  await_free_memory(port(Port::http));
   TlsClient redis(port(Port::redis), "admin");
   for (const std::string key : {"s", "l", "h", "e", "z"})
     run(redis, {"COPY", "red/first/" + key, "red/" + key, "REPLACE"});

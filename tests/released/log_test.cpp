@@ -99,6 +99,27 @@ TEST_P(ReleasedLog, HasEveryKindOfCommand) {
   EXPECT_EQ(operations.size(), GetParam().operations);
 }
 
+// A log that never reaches a refusal could not reveal a change in its condition. too_many_holders is
+// left out, because it needs more holders than the log has entries.
+TEST(FourthLevelLog, ReachesTheRefusalsOfItsLevel) {
+  const base::Level level(4);
+  std::set<lock::Code> reached;
+  for (base::GroupId group; group.value < 3; group = group.next()) {
+    auto machine = initial_state(level, group);
+    for (const auto& entry : read_log("0_4_0", group)) {
+      const auto commands = wire::decode_commands(entry.commands, level);
+      ASSERT_TRUE(commands.ok());
+      for (const auto& answer : machine.apply(entry.stamp, commands.value()).answers) {
+        if (const auto* refused = base::get_if<lock::Refused>(&answer.reply)) reached.insert(refused->code);
+      }
+    }
+  }
+  using enum lock::Code;
+  for (const auto code : {bad_period_claim, bad_pause, job_paused, job_not_listed, period_forgotten,
+                          period_is_running, quota_holders, inner_entry_has_ended})
+    EXPECT_TRUE(reached.contains(code)) << lock::name_of(code);
+}
+
 INSTANTIATE_TEST_SUITE_P(Releases, ReleasedLog,
                          testing::Values(Release{"83c91c0", base::kLevelFirst, 1, 6, 11},
                                          Release{"c2c429b", base::Level(2), 3, 14, 12},

@@ -5,6 +5,7 @@
 #include <string>
 
 #include "core/base/random.hpp"
+#include "core/state/types/job_periods.hpp"
 #include "tests/released/record/recorded_cluster.hpp"
 
 namespace released {
@@ -42,7 +43,11 @@ class FourthLevel {
         cluster_.apply(group, {lock::CountQuotas{}});
     }
     for (int batch = 0; batch < kBatches + 2; ++batch) write_keys(batch, true);
+  }
+
+  void reach_rare_refusals() {
     exceed_quota_of_holders();
+    refuse_calls_of_jobs();
   }
 
  private:
@@ -86,15 +91,20 @@ class FourthLevel {
     return elapsed.count() + (machine_ == 3 ? 13 : 10) * kPeriodMs;
   }
 
-  lock::Once call_of_job() {
-    const auto number = wall_time() / kPeriodMs;
+  lock::Once call_for_period(const std::string& name, std::int64_t number) const {
     lock::Once once;
-    once.name = job();
+    once.name = name;
     once.keep = lock::Millis(20'000);
     once.attempts = 2;
     once.on_fail = once.name.back() == '0' ? lock::OnFail::next : lock::OnFail::replay;
     once.period = lock::Period{span(number).begins, span(number).ends, span(number + 1).ends, "every 4s"};
     once.called_at = wall_time();
+    return once;
+  }
+
+  lock::Once call_of_job() {
+    const auto number = wall_time() / kPeriodMs;
+    auto once = call_for_period(job(), number);
     if (below(4) == 0) once.max_hold = lock::Millis(600);
     // Callers of 0.3.0 send no claim.
     if (below(8) == 0) return once;
@@ -181,6 +191,36 @@ class FourthLevel {
     for (int reader = 0; reader < 6; ++reader) {
       if (open_session()) ask(acquire);
     }
+  }
+
+  void refuse_calls_of_jobs() {
+    const std::string name = "refused/a";
+    const auto now = wall_time() / kPeriodMs;
+    const auto call = [&](const std::string& job, std::int64_t number, const lock::PeriodClaim& claim) {
+      auto once = call_for_period(job, number);
+      once.claim = claim;
+      return open_session() ? ask(once) : lock::Reply();
+    };
+    const auto rerun_of = [](const lock::PeriodSpan& period) {
+      lock::PeriodClaim claim;
+      claim.again = period;
+      return claim;
+    };
+    // The job forgets its oldest period.
+    const auto oldest = now - static_cast<std::int64_t>(lock::kPeriodEntriesMax);
+    for (auto number = oldest; number < now; ++number) {
+      const auto reply = call(name, now, rerun_of(span(number)));
+      if (const auto* granted = base::get_if<lock::Granted>(&reply))
+        ask(lock::FinishOnce{name, granted->token, 0, {}});
+      cluster_.apply(lock::owning_group_of(session_), {lock::CloseSession{session_, root()}});
+    }
+    call(name, now, {});
+    call(name, oldest, {});
+    call(name, now, rerun_of(span(now)));
+    call(name, now, rerun_of({}));
+    ask(lock::PauseJob{name, lock::JobPause{{}, std::string(lock::Limits().text_bytes + 1, 'r')}, {}});
+    cluster_.apply(GroupId(0), {lock::ChangePolicy{{lock::SetQuota{"refused/*", {{}, {}, 1, {}}}}, root()}});
+    call("refused/b", now, {});
   }
 
   void write_keys(int batch, bool erases) {

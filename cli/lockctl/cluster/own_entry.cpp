@@ -1,8 +1,8 @@
 #include "cli/lockctl/cluster/own_entry.hpp"
 
-#include <algorithm>
 #include <type_traits>
 #include <utility>
+#include <vector>
 
 #include "cli/lockctl/cluster/own_release.hpp"
 #include "core/api/refusal.hpp"
@@ -31,14 +31,27 @@ client::Outcome ask_announced(ClusterClient& cluster, const Request& request, ba
   return outcome;
 }
 
-// No renewer may know the caller's entry, so only the servers can tell that it has ended.
-bool has_only_entries(ClusterClient& cluster, const std::string& name, lock::Token token, std::size_t count,
-                      base::Duration within) {
-  const auto outcome = cluster.ask(lock::Query(lock::GetStatus{name}), within).outcome;
-  const auto* view = holder::reply_as<lock::NameView>(outcome);
-  return view != nullptr && std::ranges::any_of(view->holders, [&](const lock::Holder& one) {
-           return one.token == token && one.entries <= count;
-         });
+// Returns whether the hold may have entries that the request has passed over. A broken hold replies NotHeld.
+bool has_found_no_entry(const client::Outcome& outcome) {
+  const auto* refused = holder::reply_as<lock::Refused>(outcome);
+  return holder::reply_as<lock::NotHeld>(outcome) ||
+         (refused && (refused->code == lock::Code::release_of_attached ||
+                      refused->code == lock::Code::downgrade_of_attached));
+}
+
+// Lets the servers choose the entry, because the renewers do not know all of them.
+template <class Request>
+client::Outcome ask_unnamed(ClusterClient& cluster, Request request, base::Duration within,
+                            bool may_end_foreign) {
+  request.entry.reset();
+  auto outcome = ask_announced(cluster, request, within, OwnRelease(request.token));
+  if (!request.hints || request.hints->foreign.empty() || !has_found_no_entry(outcome)) return outcome;
+  if (may_end_foreign) {
+    request.hints.reset();
+    return ask_announced(cluster, request, within, OwnRelease(request.token));
+  }
+  if (holder::reply_as<lock::NotHeld>(outcome)) return outcome;
+  return lock::Reply(lock::refusal(lock::Code::inner_entry_has_ended, request.name));
 }
 
 // The servers refuse a request that may be late only if it has hints.
@@ -50,22 +63,25 @@ client::Outcome ask_for_entry(ClusterClient& cluster, Request request, base::Dur
   // Two clusters can issue the same token, and any reply shows which one this is.
   if (!holder::has_reply(cluster.ask(lock::Query(lock::GetHealth{}), within).outcome))
     return client::TimedOut{};
-  std::size_t outer_entries = 0;
-  {
-    const OwnRelease own(cluster.driver().cluster(), request.token, request.name);
-    outer_entries = own.outer_entries();
+  bool may_end_foreign = true;
+  for (std::vector<lock::DetachedEntry> expired;;) {
+    const OwnRelease own(cluster.driver().cluster(), request.token, request.name, expired);
     if (own.entry() || !own.hints().foreign.empty()) request.hints = own.hints();
-    if (request.entry = own.entry(); request.entry) {
-      auto outcome = ask_announced(cluster, request, within, own);
-      if (holder::reply_as<lock::Released>(outcome)) own.confirm();
-      if (!needs_unnamed_request(outcome)) return outcome;
-      request.hints->foreign.push_back(*own.entry());
+    if (request.entry = own.entry(); !request.entry) {
+      may_end_foreign = !own.is_nested();
+      break;
     }
+    auto outcome = ask_announced(cluster, request, within, own);
+    if (holder::reply_as<lock::Released>(outcome)) own.confirm();
+    if (!needs_unnamed_request(outcome)) return outcome;
+    // Without a maximum hold time, the entry has been exchanged for another one.
+    if (!own.is_nested() || !own.has_max_hold()) {
+      request.hints->foreign.push_back(*request.entry);
+      break;
+    }
+    expired.push_back(*request.entry);
   }
-  if (outer_entries > 0 && has_only_entries(cluster, request.name, request.token, outer_entries, within))
-    return lock::Reply(lock::refusal(lock::Code::inner_entry_has_ended, request.name));
-  request.entry.reset();
-  return ask_announced(cluster, request, within, OwnRelease(request.token));
+  return ask_unnamed(cluster, std::move(request), within, may_end_foreign);
 }
 
 }  // namespace

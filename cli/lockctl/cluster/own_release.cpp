@@ -22,6 +22,8 @@ constexpr int kConfirmationTimeoutMs = 1000;
 
 // The name of a socket has room for only a few digits of each hash.
 constexpr std::uint64_t kHashes = 10'000;
+// These bits stand in the digit before the hashes.
+constexpr std::uint64_t kIsRegistered = 1, kHasMaxHold = 2;
 
 // What the name of a socket says.
 struct LocalEntry {
@@ -32,15 +34,16 @@ struct LocalEntry {
   // It works under the entry: the caller of a plain `acquire`, or the job of `--while-pid $!`.
   pid_t user = 0;
   bool is_registered = false;  // It is not the renewer's own entry.
+  bool has_max_hold = false;
   std::uint64_t cluster_hash = 0;
-  std::uint64_t name_hash = 0;  // 0 if the entry has several names
+  std::uint64_t name_hash = kSeveralNames;
 
   SocketName socket(const char* kind) const {
     const auto number = [](pid_t pid) { return static_cast<std::uint64_t>(pid); };
-    return {
-        kind,
-        {token.value, number(script.pid), script.started, id.session.value, id.acquire.value, number(owner),
-         number(user), ((is_registered ? kHashes : 0) + cluster_hash) * kHashes + name_hash}};
+    const std::uint64_t flags = (is_registered ? kIsRegistered : 0) | (has_max_hold ? kHasMaxHold : 0);
+    return {kind,
+            {token.value, number(script.pid), script.started, id.session.value, id.acquire.value,
+             number(owner), number(user), (flags * kHashes + cluster_hash) * kHashes + name_hash}};
   }
 };
 
@@ -49,12 +52,14 @@ std::vector<LocalEntry> entries_of(lock::Token token) {
   std::vector<LocalEntry> entries;
   for (const auto& [kind, numbers] : listening_sockets(kReleaseSockets)) {
     if (numbers.size() != kNumbers || numbers[0] != token.value) continue;
+    const std::uint64_t flags = numbers[7] / kHashes / kHashes;
     entries.push_back({.token = token,
                        .script = {.pid = static_cast<pid_t>(numbers[1]), .started = numbers[2]},
                        .id = {lock::SessionId(numbers[3]), lock::Sequence(numbers[4])},
                        .owner = static_cast<pid_t>(numbers[5]),
                        .user = static_cast<pid_t>(numbers[6]),
-                       .is_registered = numbers[7] >= kHashes * kHashes,
+                       .is_registered = (flags & kIsRegistered) != 0,
+                       .has_max_hold = (flags & kHasMaxHold) != 0,
                        .cluster_hash = numbers[7] / kHashes % kHashes,
                        .name_hash = numbers[7] % kHashes});
   }
@@ -68,7 +73,7 @@ std::vector<LocalEntry> entries_of(base::ClusterId cluster, lock::Token token) {
 }
 
 std::uint64_t hash_of(const std::vector<std::string>& names) {
-  return names.size() == 1 ? 1 + std::hash<std::string>()(names.front()) % (kHashes - 1) : 0;
+  return names.size() == 1 ? 1 + std::hash<std::string>()(names.front()) % (kHashes - 1) : kSeveralNames;
 }
 
 bool is_for_ancestor(const LocalEntry& entry) {
@@ -93,6 +98,9 @@ std::optional<std::ptrdiff_t> distance_to(const LocalEntry& entry, const Lineage
   const auto is_script = [&](const cli::Process& one) { return is_same_process(one, entry.script); };
   auto top = std::ranges::find_if(lineage, is_script);
   if (top == lineage.end()) {
+    // A job leaves the script's process tree when the helper that started it exits.
+    const auto user = std::ranges::find(lineage, entry.user, &cli::Process::pid);
+    if (user != lineage.end()) return user - lineage.begin();
     if (!has_exited(entry.script)) return std::nullopt;
     top = std::ranges::find_if(lineage, [&](const auto& one) { return !has_mark(one.pid, entry.script); });
     if (top == lineage.begin()) return std::nullopt;
@@ -104,6 +112,11 @@ std::optional<std::ptrdiff_t> distance_to(const LocalEntry& entry, const Lineage
 bool is_of_other_job(const LocalEntry& entry, const Lineage& lineage) {
   const auto process = cli::find_process(entry.user);
   return process && process->alive() && !includes(lineage, entry.user);
+}
+
+// A script may release the entry that it has given to its job with `--while-pid $!`.
+bool is_of_unrelated_job(const LocalEntry& entry, const Lineage& lineage) {
+  return is_of_other_job(entry, lineage) && (entry.is_registered || !includes(lineage, entry.owner));
 }
 
 // Any user may bind such a name, so the socket must belong to root or to this process's or the script's user.
@@ -160,8 +173,7 @@ void leave_to(const LocalEntry& renewer, int socket) {
 }
 
 void leave_acquirer_to(const LocalEntry& renewer, const AcquiredEntry& entry, pid_t acquirer) {
-  if (acquirer != renewer.owner)
-    leave_to(renewer, record_inner_acquirer({entry.cluster, entry.token}, acquirer));
+  leave_to(renewer, record_inner_acquirer({entry.cluster, entry.token}, hash_of(entry.names), acquirer));
 }
 
 // Describes the entry of a renewer. Returns nullopt if `watched` has exited.
@@ -178,6 +190,7 @@ std::optional<LocalEntry> describe_renewed(pid_t watched, const OwnerChain& owne
                     .id = entry.id,
                     .owner = owner,
                     .user = watched == script.pid ? owner : watched,
+                    .has_max_hold = entry.has_max_hold,
                     .cluster_hash = entry.cluster.value % kHashes,
                     .name_hash = hash_of(entry.names)};
 }
@@ -206,6 +219,7 @@ void register_entry(const AcquiredEntry& entry) {
   auto local = *renewer;
   local.id = entry.id;
   local.is_registered = true;
+  local.has_max_hold = entry.has_max_hold;
   local.user = caller_in(find_owner_chain(local.script.pid), local.script);
   local.name_hash = hash_of(entry.names);
   leave_to(*renewer, listen_on(local.socket(kReleaseSockets)));
@@ -235,17 +249,23 @@ OwnRelease::OwnRelease(lock::Token token) {
   }
 }
 
-OwnRelease::OwnRelease(base::ClusterId cluster, lock::Token token, const std::string& name) {
+OwnRelease::OwnRelease(base::ClusterId cluster, lock::Token token, const std::string& name,
+                       const std::vector<lock::DetachedEntry>& ended) {
+  const auto hash = hash_of({name});
   auto entries = entries_of(cluster, token);
-  std::erase_if(entries, [hash = hash_of({name})](const LocalEntry& one) {
-    return one.name_hash != 0 && one.name_hash != hash;
+  std::erase_if(entries, [&](const LocalEntry& one) {
+    return (one.name_hash != kSeveralNames && one.name_hash != hash) || std::ranges::count(ended, one.id) > 0;
   });
-  const auto outer = above_inner_acquirer({cluster, token});
-  auto candidates = entries;
-  outer_entries_ = std::erase_if(
-      candidates, [&](const LocalEntry& one) { return !one.is_registered && includes(outer, one.owner); });
-  const auto nearest = connect_to_nearest(candidates, kReleaseSockets);
   const auto lineage = lineage_of(::getpid());
+  const auto above = above_inner_acquirer({cluster, token}, hash);
+  auto candidates = entries;
+  is_nested_ =
+      above && std::erase_if(candidates, [&](const LocalEntry& one) {
+                 return !one.is_registered && (includes(*above, one.owner) || !distance_to(one, lineage));
+               }) > 0;
+  if (is_nested_)
+    std::erase_if(candidates, [&](const auto& one) { return is_of_unrelated_job(one, lineage); });
+  const auto nearest = connect_to_nearest(candidates, kReleaseSockets);
   // Without a renewer that trusts this process, the entry may be any of its scripts'.
   std::erase_if(candidates, [&](const LocalEntry& one) {
     return nearest ? one.id != nearest->entry.id
@@ -257,6 +277,7 @@ OwnRelease::OwnRelease(base::ClusterId cluster, lock::Token token, const std::st
   if (!nearest) return;
   connections_.push_back(nearest->connection);
   entry_ = nearest->entry.id;
+  has_max_hold_ = nearest->entry.has_max_hold;
 }
 
 OwnRelease::~OwnRelease() {

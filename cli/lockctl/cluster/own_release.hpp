@@ -21,6 +21,7 @@ struct AcquiredEntry {
   lock::Token token;
   lock::DetachedEntry id;
   std::vector<std::string> names;  // as the servers know them
+  bool has_max_hold = false;
 };
 
 // Each is a listening socket, or -1.
@@ -56,16 +57,18 @@ class OwnRelease {
   // Announces a release that names no entry to the renewers of all scripts of this process.
   explicit OwnRelease(lock::Token token);
   // Announces the release of the nearest entry that this process or an ancestor has acquired. It has no
-  // effect on the entry unless it is confirmed.
-  OwnRelease(base::ClusterId cluster, lock::Token token, const std::string& name);
+  // effect on the entry unless it is confirmed. The entries in `ended` are passed over.
+  OwnRelease(base::ClusterId cluster, lock::Token token, const std::string& name,
+             const std::vector<lock::DetachedEntry>& ended);
   OwnRelease(const OwnRelease&) = delete;
   OwnRelease& operator=(const OwnRelease&) = delete;
   ~OwnRelease();
 
   // Returns nullopt if no such entry is known.
   const std::optional<lock::DetachedEntry>& entry() const { return entry_; }
-  // Returns the number of entries of the outer scripts under which the caller has acquired the hold.
-  std::size_t outer_entries() const { return outer_entries_; }
+  bool has_max_hold() const { return has_max_hold_; }
+  // Returns true if the caller has acquired the name under another script, whose entry it must leave.
+  bool is_nested() const { return is_nested_; }
   // Lists the entries that renewers know and that are not the caller's.
   const lock::EntryHints& hints() const { return hints_; }
   // Reports that the entry is gone, and waits until the script's next command can no longer find it.
@@ -79,7 +82,8 @@ class OwnRelease {
   std::vector<int> connections_;
   std::optional<lock::DetachedEntry> entry_;
   lock::EntryHints hints_;
-  std::size_t outer_entries_ = 0;
+  bool has_max_hold_ = false;
+  bool is_nested_ = false;
 };
 
 }  // namespace lockctl

@@ -15,7 +15,6 @@
 #include "cli/lockctl/cluster/abstract_sockets.hpp"
 #include "cli/lockctl/cluster/client.hpp"
 #include "cli/lockctl/cluster/inner_acquirers.hpp"
-#include "cli/lockctl/cluster/own_release.hpp"
 #include "cli/lockctl/output/diagnostics.hpp"
 #include "cli/lockctl/process/descriptors.hpp"
 #include "cli/lockctl/process/loss_messages.hpp"
@@ -214,12 +213,10 @@ pid_t fork_ignoring_signals() {
 
 bool start_lease_renewer(const RenewedHold& hold, WatchedScript& script) {
   const auto token = hold.grant.granted.token;
-  const Inherited inherited{
-      .announcements = announce_hold(hold.owners, {hold.cluster, token}),
-      .sockets =
-          listen_for_releases(script.pid(), hold.owners, {hold.cluster, token, hold.grant.entry, hold.names}),
-      .errors = ScriptStderr(script),
-      .plan = holder::plan_for(hold.grant, net::now())};
+  const Inherited inherited{.announcements = announce_hold(hold.owners, {hold.cluster, token}),
+                            .sockets = listen_for_releases(script.pid(), hold.owners, hold.entry()),
+                            .errors = ScriptStderr(script),
+                            .plan = holder::plan_for(hold.grant, net::now())};
   int orphaned[2], ready[2];
   if (::pipe2(orphaned, O_CLOEXEC) != 0 || ::pipe2(ready, O_CLOEXEC) != 0) return false;
   const pid_t child = fork_ignoring_signals();

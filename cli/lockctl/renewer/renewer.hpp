@@ -5,6 +5,7 @@
 #include <vector>
 
 #include "cli/lockctl/cluster/announced_holds.hpp"
+#include "cli/lockctl/cluster/own_release.hpp"
 #include "cli/lockctl/renewer/watched_script.hpp"
 #include "core/holder/confirmation.hpp"
 
@@ -18,6 +19,9 @@ struct RenewedHold {
   base::ClusterId cluster = {};
   OwnerChain owners = {};
   bool kills = false;  // the script if the lock is lost
+  bool has_max_hold = false;
+
+  AcquiredEntry entry() const { return {cluster, grant.granted.token, grant.entry, names, has_max_hold}; }
 };
 
 // Starts the renewer in its own session, without this process's terminal and pipes. It exits when the

@@ -155,9 +155,10 @@ int deliver(const Global& global, const Acquire& acquire, const Granted& granted
   hold.grant = granted.grant;
   hold.title = held.title();
   hold.names = full_names_of(global, held, granted);
+  hold.has_max_hold = acquire.lock.request.max_hold.has_value();
   if (script) script->mark();
   if (script && script->has_exited()) return release_hold(acquire, hold), fail_for_exit(acquire);
-  const AcquiredEntry entry{hold.cluster, granted.token, hold.grant.entry, hold.names};
+  const AcquiredEntry entry = hold.entry();
   if (script && granted.entries > 1) register_acquirer(script->pid(), hold.owners, entry);
   // This process may have been stopped since the grant was checked, and a stalled stderr would delay its
   // exit.

@@ -21,7 +21,8 @@ bool is_foreign(const HoldEntry& entry, const EntryHints& hints) {
 }
 
 // Returns the entry that a Release or a Downgrade of `name` means: the one that it names, else one of the
-// caller's session, else a detached one, else one of the nearest ancestor. Of several, the latest counts.
+// caller's session, else a detached one that is not foreign, else one of the nearest ancestor. Of several,
+// the latest counts.
 const HoldEntry* find_entry(const Context& ctx, const Caller& caller, const HoldEntries& entries,
                             const std::string& name, const std::optional<DetachedEntry>& named,
                             const std::optional<EntryHints>& hints = {}) {
@@ -46,13 +47,15 @@ const HoldEntry* find_entry(const Context& ctx, const Caller& caller, const Hold
   const auto is_near = [&](const HoldEntry& one) { return enclosing == nullptr || &one >= enclosing; };
   if (named) return latest([&](const HoldEntry& one) { return is_entry(one, *named) && is_near(one); });
   if (const HoldEntry* own = of_session(caller.id)) return own;
-  const auto is_detached = [&](const HoldEntry& one) { return one.detached && has_name(one); };
-  const auto is_preferred = [&](const HoldEntry& one) {
-    return is_detached(one) && !(has_hints && is_foreign(one, *hints));
+  // An `acquire` whose unconfirmed entry is released asks again, and that entry would then stay.
+  const auto is_anothers = [&](const HoldEntry& one) {
+    return is_foreign(one, *hints) || (one.is_provisional && &one != &entries.front());
   };
-  if (const HoldEntry* detached = latest(is_preferred)) return detached;
-  const HoldEntry* ancestor = of_ancestor();
-  return ancestor ? ancestor : latest(is_detached);
+  const auto may_be_meant = [&](const HoldEntry& one) {
+    return one.detached && has_name(one) && !(has_hints && is_anothers(one));
+  };
+  if (const HoldEntry* detached = latest(may_be_meant)) return detached;
+  return of_ancestor();
 }
 
 // Returns whether the request may be a late or repeated one for an entry that `found` has enclosed.

@@ -192,11 +192,106 @@ TEST_F(OwnEntry, ALateRequestOfAHelperLeavesTheEntryOfTheOuterScript) {
   }
 }
 
+TEST_F(OwnEntry, ALateReleaseIsRefusedWhateverElseTheHoldHas) {
+  write_helper("");
+  // Its argument is the number of entries that remain after the expiry.
+  create("late",
+         "t=$($L acquire --max-hold 1s $N); "
+         "until $L --output json status $N | grep -Eq '\"entries\": ?'$1'[,}]'; do sleep 0.02; done; "
+         "for again in 1 2; do $L release $N --token $t 2>>$F.log; echo $?; done");
+  for (const char* job : {"$L run $N -- bash -c '. $F.steps; step job'", "bash $F.helper job",
+                          "bash -c '. $F.steps; t=$($L acquire --while-pid $$ $N); step job'",
+                          "$L run $N-b -- bash -c '. $F.steps; step job'"}) {
+    SCOPED_TRACE(job);
+    const auto end =
+        start_script(std::string("rm -f $F.job*; t=$($L acquire --while-pid $$ $N,$N-b); ") + job +
+                     " & await job; bash $F.late 2; touch $F.job.go; "
+                     "wait $! && $L release $N --token $t")
+            .wait();
+    EXPECT_EQ(end.out, "1\n1\n");
+    EXPECT_EQ(end.code, 0) << end.err;
+    ASSERT_TRUE(becomes_free());
+  }
+}
+
+TEST_F(OwnEntry, ASurplusReleaseIsRefusedWhileTheHelperHoldsAnotherName) {
+  create("helper",
+         "t=$($L acquire --while-pid $$ $N-b); t=$($L acquire $N); "
+         "for i in 1 2; do $L release $N --token $t 2>$F.log; echo $?; done");
+  const auto end = start_script("t=$($L acquire --while-pid $$ $N,$N-b); bash $F.helper; true").wait();
+  EXPECT_EQ(end.out, "0\n1\n");
+}
+
+TEST_F(OwnEntry, ALateReleaseIsRefusedIfTheStatusOmitsItsHolder) {
+  create("helper",
+         "t=$($L acquire -s $N); for i in 1 2; do $L release $N --token $t 2>$F.log; echo $?; done");
+  const auto end = start_script(
+                       "for i in $(seq 20); do $L acquire -s -t 1m $N >$F.log; done; "
+                       "t=$($L acquire -s --while-pid $$ $N); bash $F.helper; $L check $N --token $t >$F.log")
+                       .wait();
+  EXPECT_EQ(end.out, "0\n1\n");
+  EXPECT_EQ(end.code, 0) << end.err;
+}
+
+TEST_F(OwnEntry, AHelperReleasesItsFirstEntryAfterItsSecondHasExpired) {
+  create("helper",
+         "t=$($L acquire $N); t=$($L acquire --max-hold 1s $N); "
+         "until $L --output json status $N | grep -Eq '\"entries\": ?2[,}]'; do sleep 0.02; done; "
+         "for i in 1 2; do $L release $N --token $t 2>$F.log; echo $?; done");
+  const auto end = start_script(acquire_ + "bash $F.helper; $L release $N --token $t").wait();
+  EXPECT_EQ(end.out, "0\n1\n");
+  EXPECT_EQ(end.code, 0) << end.err;
+  EXPECT_FALSE(is_held());
+}
+
+// The release of an unrelated process names no entry, so it ends the latest one.
+TEST_F(OwnEntry, AHelperReleasesTheEntryThatItHasGotInExchange) {
+  write_helper("");
+  auto script = start_script("t=$($L acquire --while-pid $$ $N); bash $F.helper job && step end");
+  written_pid("job");
+  ASSERT_EQ(world::ctl({"release", name_, "--token", status()["holder"]["token"].dump()}).code, 0);
+  create("job.go");
+  written_pid("end");
+  EXPECT_FALSE(is_held());
+  expect_clean_end(script);
+}
+
+TEST_F(OwnEntry, AHelperMayReleaseANameThatItHasNotAcquired) {
+  create("helper", "t=$($L acquire $N-b); $L release $N-b --token $t && $L release $N --token $t");
+  const auto end =
+      start_script("t=$($L acquire --while-pid $$ $N,$N-b); bash $F.helper && ! $L -q check $N --token $t")
+          .wait();
+  EXPECT_EQ(end.code, 0) << end.err;
+}
+
+TEST_F(OwnEntry, AJobThatHasOutlivedItsHelperReleasesOnlyItsEntry) {
+  create("orphan",
+         ". $F.steps; t=$($L acquire $N); step job; "
+         "for i in 1 2; do $L release $N --token $t 2>$F.log; echo $?; done >$F.codes; touch $F.done");
+  const auto end = start_script(acquire_ +
+                                "(bash $F.orphan & await job); touch $F.job.go; await done; "
+                                "$L release $N --token $t")
+                       .wait();
+  EXPECT_EQ(read("codes"), "0\n1\n");
+  EXPECT_EQ(end.code, 0) << end.err;
+  EXPECT_FALSE(is_held());
+}
+
+TEST_F(OwnEntry, ParallelJobsOfAHelperLeaveNoEntry) {
+  create("helper",
+         "pairs() { for i in $(seq 15); do t=$($L acquire $1 $N); $L release $N --token $t; done; }; "
+         "pairs & pairs \"--while-pid $$\" & pairs \"--while-pid $$\" & wait");
+  const auto end = start_script(acquire_ + "bash $F.helper; $L release $N --token $t").wait();
+  EXPECT_EQ(end.err, "");
+  EXPECT_FALSE(is_held());
+}
+
 TEST_F(OwnEntry, AJobReleasesItsEntryAfterTheHelperThatStartedIt) {
   write_helper("");
-  create("middle",
-         ". $F.steps; t=$($L acquire --while-pid $$ $N); bash $F.helper job & await job; "
-         "$L release $N --token $t; touch $F.job.go; wait $!");
+  create(
+      "middle",
+      ". $F.steps; t=$($L acquire --while-pid $$ $N); bash $F.helper job & await job; "
+      "$L release $N --token $t; while [ -n \"$(keepers)\" ]; do sleep 0.02; done; touch $F.job.go; wait $!");
   const auto end = start_script(acquire_ + "bash $F.middle && $L release $N --token $t").wait();
   EXPECT_EQ(end.code, 0) << end.err;
   EXPECT_FALSE(is_held());

@@ -132,8 +132,10 @@ Task GroupOperator::arrange(Agent& agent, const Order& order) {
   const client::Question get_groups = lock::Query(lock::GetGroups{});
   // A request whose reply was lost may have added the groups.
   while (groups_.size() < first + order.groups && !agent.winding_down()) {
-    const client::Question add = lock::Admin(
-        lock::AddGroup{.count = static_cast<std::uint32_t>(first + order.groups - groups_.size())});
+    // The client resends the request, and the servers recognize a copy by its number.
+    const client::Question add = lock::Admin(lock::AddGroup{
+        .count = static_cast<std::uint32_t>(first + order.groups - groups_.size()),
+        .request = 1 + static_cast<std::uint64_t>(Duration(agent.world_now() - Time()).count())});
     co_await send_request(agent, site_, add, reply);
     co_await retry_until_done(agent, get_groups, reply);
     const auto* now = base::get_if<lock::Groups>(&reply);

@@ -24,6 +24,12 @@ std::int64_t wall_time_of(const lock::Job& job, const Transition& step) {
   return job.clock ? job.clock->offset + static_cast<std::int64_t>(step.after.stamp().ms) : 0;
 }
 
+// A move limits an absurd offset, so that its shift cannot overflow.
+lock::Job with_limited_clock(lock::Job job) {
+  if (job.clock) job.clock->offset = lock::limited_time(job.clock->offset);
+  return job;
+}
+
 Wrong check_call(const Transition& step) {
   const auto* call = step.executed<lock::Once>();
   const auto* granted = step.reply<lock::Granted>();
@@ -90,7 +96,7 @@ Wrong check_change(const Transition& step, const std::string& name, const lock::
 Wrong JobRules::follow_moves(const Transition& step) {
   for (const auto& [name, job] : step.before.jobs()) {
     if (!job_in(step.after, name) && !step.executed<lock::RemoveJob>())
-      in_transit_.insert_or_assign(name, std::pair(job, wall_time_of(job, step)));
+      in_transit_.insert_or_assign(name, std::pair(job, wall_time_of(with_limited_clock(job), step)));
   }
   const bool has_answered =
       !std::ranges::all_of(step.applied.answers, [](const auto& one) { return one.command.has_value(); });

@@ -47,6 +47,30 @@ std::vector<std::string> not_caught_up(const Deployment& deployment, const std::
   return lines;
 }
 
+// Returns how long the narrowest link needs for a small snapshot chunk, behind which other messages wait.
+Duration longest_transmission(const Scenario& scenario) {
+  constexpr std::uint64_t kChunkBytes = 8'192;
+  Duration longest{0};
+  const auto include = [&](std::uint64_t bandwidth) {
+    if (bandwidth != 0)
+      longest = std::max<Duration>(longest, std::chrono::milliseconds(1'000 * kChunkBytes / bandwidth));
+  };
+  include(scenario.network.bandwidth);
+  for (const auto& link : scenario.links) include(link.bandwidth.value_or(0));
+  return longest;
+}
+
+// A server that runs on an old copy of its disk has yet to join again.
+std::vector<std::string> old_copies_in_use(const Deployment& deployment) {
+  std::vector<std::string> lines;
+  for (const auto& server : deployment.servers) {
+    const auto place = server->place();
+    if (deployment.strays.occupies(place) && deployment.membership.was_wiped(place))
+      lines.push_back(server_name(place) + " still runs on an old copy of its disk");
+  }
+  return lines;
+}
+
 }  // namespace
 
 LivenessChecks::LivenessChecks(RunContext& run, Deployment& deployment, const Faults& faults,
@@ -63,7 +87,8 @@ LivenessChecks::LivenessChecks(RunContext& run, Deployment& deployment, const Fa
                     .tell = [this](const std::string& text) { run_.log(text); },
                     .heal = std::move(heal),
                     .can_decide = [this] { return deployment_.membership.can_decide(); }}),
-      progress_(run.scenario.longest_trip(), run.scenario.tuning.election_max) {}
+      progress_(run.scenario.longest_trip() + longest_transmission(run.scenario),
+                run.scenario.tuning.election_max) {}
 
 std::vector<Place> LivenessChecks::core() const {
   const auto& servers = deployment_.servers;
@@ -128,6 +153,7 @@ std::vector<std::string> LivenessChecks::unfinished_work() {
   if (!final_index_) final_index_ = membership.committed();
   const auto core = this->core();
   auto lines = owed_between_servers(deployment_, core, *final_index_);
+  if (lines.empty() && !faults_.go_on()) lines = old_copies_in_use(deployment_);
   if (lines.empty() && !faults_.go_on()) lines = deployment_.safe_start.unfinished();
   if (lines.empty() && !faults_.go_on()) lines = missing_voters(run_.scenario, membership.configuration());
   // After a forced recovery, clients have lost their holds, and excluded servers never learn of it.

@@ -77,6 +77,7 @@ client::Outcome ask_for_entry(ClusterClient& cluster, Request request, base::Dur
     // Without a maximum hold time, the entry has been exchanged for another one.
     if (!own.is_nested() || !own.has_max_hold()) {
       request.hints->foreign.push_back(*request.entry);
+      may_end_foreign = expired.empty();
       break;
     }
     expired.push_back(*request.entry);

@@ -256,6 +256,20 @@ TEST_F(OwnEntry, AHelperReleasesTheEntryThatItHasGotInExchange) {
   expect_clean_end(script);
 }
 
+TEST_F(OwnEntry, AnExpiredEntryIsNotTakenForAnExchangedOne) {
+  create("helper",
+         ". $F.steps; t=$($L acquire $N); step job; t=$($L acquire --max-hold 1s $N); "
+         "until $L --output json status $N | grep -Eq '\"entries\": ?1[,}]'; do sleep 0.02; done; "
+         "$L release $N --token $t 2>$F.log; echo $?");
+  auto script = start_script(acquire_ + "bash $F.helper; $L release $N --token $t");
+  written_pid("job");
+  ASSERT_EQ(world::ctl({"release", name_, "--token", status()["holder"]["token"].dump()}).code, 0);
+  create("job.go");
+  const auto end = script.wait();
+  EXPECT_EQ(end.out, "1\n");
+  EXPECT_EQ(end.code, 0) << end.err;
+}
+
 TEST_F(OwnEntry, AHelperMayReleaseANameThatItHasNotAcquired) {
   create("helper", "t=$($L acquire $N-b); $L release $N-b --token $t && $L release $N --token $t");
   const auto end =

@@ -47,10 +47,12 @@ std::vector<std::string> not_caught_up(const Deployment& deployment, const std::
   return lines;
 }
 
-// Returns how long the narrowest link needs for a small snapshot chunk, behind which other messages wait.
+// Groups share their connections, so the messages of one may wait behind the snapshot chunks of another.
+// Returns how long the narrowest link needs for a small chunk.
 Duration longest_transmission(const Scenario& scenario) {
   constexpr std::uint64_t kChunkBytes = 8'192;
   Duration longest{0};
+  if (!scenario.checks.names_move) return longest;
   const auto include = [&](std::uint64_t bandwidth) {
     if (bandwidth != 0)
       longest = std::max<Duration>(longest, std::chrono::milliseconds(1'000 * kChunkBytes / bandwidth));

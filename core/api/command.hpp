@@ -167,7 +167,7 @@ struct DetachedEntry {
 // A request with hints skips its named entry if an enclosing session has a later one. It is refused if it
 // would select an enclosing session's entry that has `encloses_detached`.
 struct EntryHints {
-  std::vector<DetachedEntry> foreign = {};         // These are meant only if no other entry can be.
+  std::vector<DetachedEntry> foreign = {};         // Neither these nor unconfirmed re-entries are meant.
   static constexpr std::size_t kForeignMax = 256;  // Further ones are ignored.
   bool operator==(const EntryHints&) const = default;
   FIELDS(foreign);

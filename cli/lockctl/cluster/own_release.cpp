@@ -152,11 +152,17 @@ std::optional<Connected> connect_to_nearest(const std::vector<LocalEntry>& entri
   return std::nullopt;
 }
 
-// Returns the nearest renewer that accepts this process's sockets.
+// Returns the nearest renewer that accepts this process's sockets. That of another job comes last, because
+// the sockets would vanish with that job's release.
 std::optional<LocalEntry> find_renewer(const AcquiredEntry& entry) {
   auto renewers = entries_of(entry.cluster, entry.token);
   std::erase_if(renewers, [](const LocalEntry& one) { return one.is_registered; });
-  const auto renewer = connect_to_nearest(renewers, kRegistrationSockets);
+  auto enclosing = renewers;
+  std::erase_if(enclosing, [lineage = lineage_of(::getpid())](const LocalEntry& one) {
+    return is_of_unrelated_job(one, lineage);
+  });
+  auto renewer = connect_to_nearest(enclosing, kRegistrationSockets);
+  if (!renewer) renewer = connect_to_nearest(renewers, kRegistrationSockets);
   if (!renewer) return std::nullopt;
   ::close(renewer->connection);
   return renewer->entry;

@@ -291,6 +291,17 @@ TEST_F(OwnEntry, AJobThatHasOutlivedItsHelperReleasesOnlyItsEntry) {
   EXPECT_FALSE(is_held());
 }
 
+TEST_F(OwnEntry, AJobReleasesItsEntryAfterAnotherJobHasReleased) {
+  create("helper",
+         ". $F.steps; (t=$($L acquire --while-pid $$ $N); step a; $L release $N --token $t) & a=$!; await a; "
+         "(t=$($L acquire $N); step b; $L release $N --token $t) & await b; touch $F.a.go; wait $a; "
+         "while [ -n \"$(keepers)\" ]; do sleep 0.02; done; touch $F.b.go; wait $!");
+  const auto end =
+      start_script(acquire_ + "bash $F.helper && $L run -n $N -- true && $L release $N --token $t").wait();
+  EXPECT_EQ(end.code, 0) << end.err;
+  EXPECT_FALSE(is_held());
+}
+
 TEST_F(OwnEntry, ParallelJobsOfAHelperLeaveNoEntry) {
   create("helper",
          "pairs() { for i in $(seq 15); do t=$($L acquire $1 $N); $L release $N --token $t; done; }; "

@@ -154,7 +154,8 @@ TEST_F(Terminal, CommandInTheBackgroundReadsInTheForeground) {
 }
 
 TEST_F(Terminal, TellsTheCommandOnceOfAKey) {
-  run("trap \"echo 1 >> " + at("keys") + "\" INT; while ! test -e " + at("enough") + "; do sleep 0.05; done");
+  run("trap \"echo 1 >> " + at("keys") + "\" INT; while ! test -e " + at("enough") +
+      "; do sleep 0.05; done; true");
   press("C-c");
   ASSERT_TRUE(soon([&] { return !world::lines_of(at("keys")).empty(); })) << screen();
   std::ofstream(at("enough")).flush();

@@ -150,12 +150,14 @@ struct Acquire {
   std::uint32_t any = 0;  // less than there are names; 0: all of them
   std::optional<MemberChoice> members = {};
   std::optional<Provisional> provisional = {};  // has no effect without `detached`
+  // Describes the requesting process in the client's own format. It is stored with the entry; see GetEntries.
+  std::string origin = {};
   bool operator==(const Acquire&) const = default;
   using Replies =
       OneOf<struct Granted, struct Queued, struct Held, struct Cancelled, struct Superseded, struct Deadlock>;
   static constexpr base::Tag kTag{1, "acquire"};
   FIELDS(locks, wait, detached, note, max_hold, lock_delay, queueing, SINCE(2, any), SINCE(3, members),
-         IGNORABLE_SINCE(4, provisional));
+         IGNORABLE_SINCE(4, provisional, origin));
 };
 // Which detached entry of a hold: that of this Acquire, of a session that may be over.
 struct DetachedEntry {
@@ -164,29 +166,44 @@ struct DetachedEntry {
   bool operator==(const DetachedEntry&) const = default;
   FIELDS(session, acquire);
 };
-// A request with hints skips its named entry if an enclosing session has a later one. It is refused if it
-// would select an enclosing session's entry that has `encloses_detached`.
-struct EntryHints {
-  std::vector<DetachedEntry> foreign = {};         // Neither these nor unconfirmed re-entries are meant.
-  static constexpr std::size_t kForeignMax = 256;  // Further ones are ignored.
-  bool operator==(const EntryHints&) const = default;
-  FIELDS(foreign);
+inline constexpr std::size_t kOriginBytesMax = 256;
+
+enum class EntryEnd : std::uint8_t {
+  lapsed = 1,    // It has expired, or its lease renewer has released it.
+  released = 2,  // The script that acquired it has released it.
+  exchanged = 3  // Another client has released it, so the script may release another entry instead.
+};
+constexpr EntryEnd max_value(EntryEnd) {
+  return EntryEnd::exchanged;
+}
+// A hold remembers its latest ended entries that had an origin, so that a late release can be recognized.
+struct EndedEntry {
+  std::string origin;
+  EntryEnd how = EntryEnd::lapsed;
+  static constexpr std::size_t kPerHoldMax = 64;
+  bool operator==(const EndedEntry&) const = default;
+  FIELDS(origin, how);
 };
 // Gives back what the caller's session has of the hold with this token; else one detached entry of it that
 // asked for the name; else the entry of the nearest session that the caller runs under. The hold ends with
 // its last entry. Who means none of them is refused: somebody's running hold is ended by a Break. At the
 // first level he ends it.
+//
+// From level 4, `entry` may also name the entry of a session that the caller runs under.
 struct Release {
   std::string name;
   Token token;
   std::optional<DetachedEntry> entry = {};  // that very one; NotHeld where it was given back
   bool has_failed = false;                  // as that of a Leave
   bool reports_end = false;                 // See Released.
-  std::optional<EntryHints> hints = {};
+  // The request is refused with `entry_not_named` if the hold has several entries or remembers an ended one.
+  bool refuses_nested = false;
+  // The hold remembers this. By default, a named entry counts as lapsed and any other as exchanged.
+  std::optional<EndedEntry> record = {};
   bool operator==(const Release&) const = default;
   using Replies = OneOf<struct Released, struct NotHeld>;
   static constexpr base::Tag kTag{2, "release"};
-  FIELDS(name, token, SINCE(2, entry), IGNORABLE_SINCE(4, has_failed, reports_end, hints));
+  FIELDS(name, token, SINCE(2, entry), IGNORABLE_SINCE(4, has_failed, reports_end, refuses_nested, record));
 };
 // Gives back the one entry that this Acquire of the same session was granted; the hold ends with its last
 // entry. Answered Released or NotHeld.
@@ -206,11 +223,11 @@ struct Downgrade {
   std::string name;
   Token token;
   std::optional<DetachedEntry> entry = {};  // as in a Release
-  std::optional<EntryHints> hints = {};
+  bool refuses_nested = false;              // likewise
   bool operator==(const Downgrade&) const = default;
   using Replies = OneOf<struct Downgraded, struct NotHeld>;
   static constexpr base::Tag kTag{8, "downgrade"};
-  FIELDS(name, token, IGNORABLE_SINCE(4, entry, hints));
+  FIELDS(name, token, IGNORABLE_SINCE(4, entry, refuses_nested));
 };
 // Ends somebody's hold, on the record. Nobody gets its names before its lease would have ended or its holder
 // has confirmed the end by a Release of the token; `now`: at once, while the holder may still act. Answered
@@ -583,8 +600,18 @@ struct FindRequest {
   static constexpr base::Tag kTag{13, "find_request", base::kLevelSecond};
   FIELDS(session, sequence);
 };
+// Lists the entries of a hold, also of a broken one, so that the client can name its own in a Release. Like a
+// Release, it needs only the token and the holder's account.
+struct GetEntries {
+  std::string name;
+  Token token;
+  bool operator==(const GetEntries&) const = default;
+  using Replies = OneOf<struct EntryList, struct NotHeld>;
+  static constexpr base::Tag kTag{14, "get_entries", base::kLevelFourth};
+  FIELDS(name, token);
+};
 using Query = base::Variant<GetStatus, WaitStatus, List, CheckHold, GetHealth, GetAudit, GetSettings, Watch,
-                            GetPolicy, GetBackup, GetKeys, GetGroups, FindRequest>;
+                            GetPolicy, GetBackup, GetKeys, GetGroups, FindRequest, GetEntries>;
 // Whether it may be answered whenever something happens.
 inline bool stands(const Query& query) {
   return base::holds_alternative<WaitStatus>(query) || base::holds_alternative<Watch>(query);

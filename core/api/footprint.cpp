@@ -93,6 +93,7 @@ std::optional<Use> footprint_of(const Query& query) {
                          [&](const GetStatus& q) { return one(q.name); },
                          [&](const WaitStatus& q) { return one(q.name); },
                          [&](const CheckHold& q) { return one(q.name); },
+                         [](const GetEntries& q) { return Found(Use{q.name}); },
                          [](const GetKeys& q) { return Found(use_of_keys(q.range, true)); },
                          [](const Watch& q) { return Found(use_of(q)); },
                          [](const GetAudit& q) { return Found(use_of(q)); },

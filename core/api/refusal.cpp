@@ -338,6 +338,8 @@ constexpr Sentence kWording[] = {
      "retry later or see `lockctl access quota`"},
     {Code::inner_entry_has_ended,
      "the entry of `acquire` on {} has already ended or expired; the enclosing command keeps the lock"},
+    {Code::entry_not_named, "the hold of {} has had several entries; list them and name one"},
+    {Code::origin_too_long, "the origin of the entry is too long: the limit is {} bytes"},
 };
 
 constexpr bool is_indexed_by_code(std::span<const Sentence> sentences) {

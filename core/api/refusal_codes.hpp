@@ -247,4 +247,6 @@
   X(too_many_holders, capacity)                                          \
   X(quota_holders, quota)                                                \
   /* Nested locks. */                                                    \
-  X(inner_entry_has_ended, conflict)
+  X(inner_entry_has_ended, conflict)                                     \
+  X(entry_not_named, conflict)                                           \
+  X(origin_too_long, invalid)

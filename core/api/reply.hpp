@@ -590,6 +590,22 @@ struct RequestFound {
   static constexpr base::Tag kTag{55, "request_found", base::kLevelSecond};
   FIELDS(name, visited, is_in_transit);
 };
+struct ListedEntry {
+  SessionId session;
+  Sequence acquire;
+  bool is_detached = false;
+  bool is_provisional = false;
+  std::string origin = {};
+  bool operator==(const ListedEntry&) const = default;
+  FIELDS(session, acquire, is_detached, is_provisional, origin);
+};
+struct EntryList {
+  std::vector<ListedEntry> entries = {};  // those with the name, in the order of their grants
+  std::vector<EndedEntry> ended = {};     // of all names of the hold
+  bool operator==(const EntryList&) const = default;
+  static constexpr base::Tag kTag{58, "entry_list", base::kLevelFourth};
+  FIELDS(entries, ended);
+};
 struct SessionRegistered {
   bool operator==(const SessionRegistered&) const = default;
   static constexpr base::Tag kTag{51, "visit_begun", base::kLevelSecond};
@@ -609,7 +625,7 @@ using Reply =
                   Deadlock, Downgraded, Broken, OnceEnded, OnceFinished, AuditTrail, Settings, Changes, Reset,
                   LevelRaised, PolicyView, PolicyChanged, Busy, BackupPiece, Committed, Conflict, Keys,
                   GroupAdded, NamesMoved, Elsewhere, SessionRegistered, MessagesReceived, Groups, MapChanged,
-                  RequestFound, Updated, RedisPortState>;
+                  RequestFound, Updated, RedisPortState, EntryList>;
 
 // Whether another answer to the same request follows.
 inline bool is_interim(const Reply& reply) {

@@ -17,6 +17,7 @@
 #include "core/state/shards/rules_broadcast.hpp"
 #include "core/state/shards/transfers.hpp"
 #include "core/state/views/admin_views.hpp"
+#include "core/state/views/entry_list.hpp"
 #include "core/state/views/name_views.hpp"
 #include "core/state/views/obstacles.hpp"
 
@@ -209,6 +210,11 @@ bool Machine::is_session_of(SessionId id, const Identity& by, LogTime now) const
   const Session* session = state_.sessions.find(id);
   const auto account = policy().account_of(by, now);
   return session != nullptr && account && (session->by.size() == 0 || session->by.view() == *account);
+}
+
+std::optional<EntryList> Machine::entries(const GetEntries& query, const Identity& by, LogTime now) const {
+  const auto account = policy().account_of(by, now);
+  return account ? list_entries(state_, query, *account) : std::nullopt;
 }
 
 RequestFound Machine::find_request(const FindRequest& query) const {

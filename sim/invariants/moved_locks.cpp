@@ -19,17 +19,17 @@ class RowDigest {
 
   std::uint64_t of(const lock::Hold& hold) {
     hasher_(hold.note, hold.locks, hold.lock_delay, hold.once, hold.slots, hold.by, left(hold.detached_end),
-            left(hold.max_end), left(hold.owed_until));
+            left(hold.max_end), left(hold.owed_until), hold.ended);
     return with(hold.entries);
   }
   std::uint64_t of(const lock::Block& block) {
     hasher_(block.names, block.confirmable, block.modes, block.slots, block.lock_delay, left(block.until),
-            left(block.owed_until));
+            left(block.owed_until), block.ended);
     return with(block.entries);
   }
   std::uint64_t of(const lock::WaitQueue::Waiter& waiter, const lock::Waiting& request) {
     hasher_(waiter.session, waiter.sequence, waiter.mode, request.place.level, request.detached, request.note,
-            request.max_hold, request.lock_delay, request.newest, request.once, request.any);
+            request.max_hold, request.lock_delay, request.newest, request.once, request.any, request.origin);
     return hasher_.value();
   }
 
@@ -39,7 +39,7 @@ class RowDigest {
   }
   std::uint64_t with(const lock::HoldEntries& entries) {
     for (const auto& entry : entries)
-      hasher_(entry.session, entry.acquire, entry.detached, entry.locks, left(entry.max_end));
+      hasher_(entry.session, entry.acquire, entry.detached, entry.locks, left(entry.max_end), entry.origin);
     return hasher_.value();
   }
 

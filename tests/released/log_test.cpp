@@ -116,7 +116,7 @@ TEST(FourthLevelLog, ReachesTheRefusalsOfItsLevel) {
   }
   using enum lock::Code;
   for (const auto code : {bad_period_claim, bad_pause, job_paused, job_not_listed, period_forgotten,
-                          period_is_running, quota_holders, inner_entry_has_ended})
+                          period_is_running, quota_holders, entry_not_named, origin_too_long})
     EXPECT_TRUE(reached.contains(code)) << lock::name_of(code);
 }
 

@@ -63,20 +63,6 @@ std::optional<uid_t> user_of_process(pid_t process) {
   return owner.st_uid;
 }
 
-// A message of one byte with space for one descriptor; see SCM_RIGHTS in unix(7).
-struct DescriptorMessage {
-  DescriptorMessage() {
-    header.msg_iov = &data;
-    header.msg_iovlen = 1;
-    header.msg_control = control;
-    header.msg_controllen = sizeof control;
-  }
-  char byte = 0;
-  iovec data{&byte, 1};
-  alignas(cmsghdr) char control[CMSG_SPACE(sizeof(int))] = {};
-  msghdr header{};
-};
-
 }  // namespace
 
 int listen_on(const SocketName& name) {
@@ -107,33 +93,6 @@ std::vector<SocketName> listening_sockets(const std::string& kind) {
   return names;
 }
 
-bool has_kind(int socket, const std::string& kind) {
-  sockaddr_un address{};
-  socklen_t length = sizeof address;
-  return ::getsockname(socket, reinterpret_cast<sockaddr*>(&address), &length) == 0 &&
-         std::string_view(address.sun_path + 1, sizeof address.sun_path - 1).starts_with(kind + "/");
-}
-
-void send_descriptor(int connection, int descriptor) {
-  DescriptorMessage message;
-  cmsghdr* rights = CMSG_FIRSTHDR(&message.header);
-  rights->cmsg_level = SOL_SOCKET;
-  rights->cmsg_type = SCM_RIGHTS;
-  rights->cmsg_len = CMSG_LEN(sizeof descriptor);
-  std::memcpy(CMSG_DATA(rights), &descriptor, sizeof descriptor);
-  ::sendmsg(connection, &message.header, MSG_DONTWAIT | MSG_NOSIGNAL);
-}
-
-int receive_descriptor(int connection) {
-  DescriptorMessage message;
-  if (::recvmsg(connection, &message.header, MSG_DONTWAIT | MSG_CMSG_CLOEXEC) != 1) return -1;
-  const cmsghdr* rights = CMSG_FIRSTHDR(&message.header);
-  int descriptor = -1;
-  if (rights && rights->cmsg_type == SCM_RIGHTS)
-    std::memcpy(&descriptor, CMSG_DATA(rights), sizeof descriptor);
-  return descriptor;
-}
-
 bool is_peer_owner_of(int connection, pid_t process) {
   const auto peer = user_of_peer(connection), owner = user_of_process(process);
   return peer && owner && (*peer == 0 || peer == owner);
@@ -145,14 +104,6 @@ bool is_socket_of_owner(const SocketName& name, pid_t process) {
   const bool is_of_owner = is_peer_owner_of(fd, process);
   ::close(fd);
   return is_of_owner;
-}
-
-bool is_peer_of_own_user(int connection) {
-  return user_of_peer(connection) == ::geteuid();
-}
-
-bool is_of_own_user(pid_t process) {
-  return user_of_process(process) == ::geteuid();
 }
 
 }  // namespace lockctl

@@ -21,18 +21,10 @@ int connect_to(const SocketName& name);
 
 // Returns the listening sockets of this kind in this PID namespace.
 std::vector<SocketName> listening_sockets(const std::string& kind);
-bool has_kind(int socket, const std::string& kind);
-
-// These pass a descriptor over a connection, and never block. The second returns -1 if none has arrived.
-void send_descriptor(int connection, int descriptor);
-int receive_descriptor(int connection);
 
 // Returns whether the other end of a connection belongs to root or to the owner of the process.
 bool is_peer_owner_of(int connection, pid_t process);
 // Returns whether the socket listens and belongs to one of these two. Any user may bind any name.
 bool is_socket_of_owner(const SocketName& name, pid_t process);
-// These return whether the other end, or the process, has the effective user of this process.
-bool is_peer_of_own_user(int connection);
-bool is_of_own_user(pid_t process);
 
 }  // namespace lockctl

@@ -4,6 +4,7 @@
 #include <utility>
 #include <vector>
 
+#include "cli/lockctl/cluster/entry_choice.hpp"
 #include "cli/lockctl/cluster/own_release.hpp"
 #include "core/api/refusal.hpp"
 #include "core/holder/calls.hpp"
@@ -11,90 +12,65 @@
 namespace lockctl {
 namespace {
 
-// Level 1 cannot release one entry. The entry is not held if an enclosing `run` is nearer, or if an outer
-// holder that knows only the token has released it and left its own in exchange.
-bool needs_unnamed_request(const client::Outcome& outcome) {
-  const auto* refused = holder::reply_as<lock::Refused>(outcome);
-  return holder::reply_as<lock::NotHeld>(outcome) ||
-         (refused && refused->kind() == lock::RefusalKind::unsupported);
+std::vector<lock::SessionId> enclosing_sessions(ClusterClient& cluster) {
+  std::vector<lock::SessionId> sessions;
+  for (const auto& [id, ancestry] : cluster.ancestry()) {
+    if (!id || id == cluster.driver().cluster())
+      sessions.insert(sessions.end(), ancestry.sessions.begin(), ancestry.sessions.end());
+  }
+  return sessions;
 }
 
-// Sends the request, and tells the announced renewers if it has certainly ended no entry.
+// Leaves the chosen entry in `request`. If another client ends that entry first, the choice is made again.
 template <class Request>
-client::Outcome ask_announced(ClusterClient& cluster, const Request& request, base::Duration within,
-                              const OwnRelease& announced) {
+client::Outcome ask_for_nested(ClusterClient& cluster, Request& request, base::Duration within,
+                               EntryUse use) {
+  request.refuses_nested = false;
+  for (;;) {
+    auto listed = cluster.ask(lock::Query(lock::GetEntries{request.name, request.token}), within).outcome;
+    const auto* list = holder::reply_as<lock::EntryList>(listed);
+    if (list == nullptr) return listed;
+    const auto choice = choose_entry(*list, request.name, enclosing_sessions(cluster), use);
+    if (!choice) {
+      // The servers' refusal names the holder.
+      request.entry.reset();
+      return cluster.ask(lock::Operation(request), within).outcome;
+    }
+    if (choice->is_late) return lock::Reply(lock::refusal(lock::Code::inner_entry_has_ended, request.name));
+    if (std::exchange(request.entry, choice->entry) == choice->entry) return lock::Reply(lock::NotHeld{});
+    if constexpr (std::is_same_v<Request, lock::Release>) request.record = choice->record;
+    auto outcome = cluster.ask(lock::Operation(request), within).outcome;
+    if (!holder::reply_as<lock::NotHeld>(outcome)) return outcome;
+  }
+}
+
+// Most holds have one entry, and need only one request. Below level 4, the servers always choose the entry.
+template <class Request>
+client::Outcome ask_for_entry(ClusterClient& cluster, Request& request, base::Duration within, EntryUse use) {
+  request.refuses_nested = true;
   auto outcome = cluster.ask(lock::Operation(request), within).outcome;
-  const bool may_have_released =
-      std::is_same_v<Request, lock::Release> &&
-      (holder::reply_as<lock::Released>(outcome) || base::holds_alternative<client::Unknown>(outcome));
-  if (!may_have_released) announced.withdraw();
-  return outcome;
-}
-
-// Returns whether the hold may have entries that the request has passed over. A broken hold replies NotHeld.
-bool has_found_no_entry(const client::Outcome& outcome) {
   const auto* refused = holder::reply_as<lock::Refused>(outcome);
-  return holder::reply_as<lock::NotHeld>(outcome) ||
-         (refused && (refused->code == lock::Code::release_of_attached ||
-                      refused->code == lock::Code::downgrade_of_attached));
-}
-
-// Lets the servers choose the entry, because the renewers do not know all of them.
-template <class Request>
-client::Outcome ask_unnamed(ClusterClient& cluster, Request request, base::Duration within,
-                            bool may_end_foreign) {
-  request.entry.reset();
-  auto outcome = ask_announced(cluster, request, within, OwnRelease(request.token));
-  if (!request.hints || request.hints->foreign.empty() || !has_found_no_entry(outcome)) return outcome;
-  if (may_end_foreign) {
-    request.hints.reset();
-    return ask_announced(cluster, request, within, OwnRelease(request.token));
-  }
-  if (holder::reply_as<lock::NotHeld>(outcome)) return outcome;
-  return lock::Reply(lock::refusal(lock::Code::inner_entry_has_ended, request.name));
-}
-
-// The servers refuse a request that may be late only if it has hints.
-template <class Request>
-client::Outcome ask_for_entry(ClusterClient& cluster, Request request, base::Duration within,
-                              bool may_be_late) {
-  if (may_be_late) request.hints.emplace();
-  if (!has_local_entries(request.token)) return cluster.ask(lock::Operation(request), within).outcome;
-  // Two clusters can issue the same token, and any reply shows which one this is.
-  if (!holder::has_reply(cluster.ask(lock::Query(lock::GetHealth{}), within).outcome))
-    return client::TimedOut{};
-  bool may_end_foreign = true;
-  for (std::vector<lock::DetachedEntry> expired;;) {
-    const OwnRelease own(cluster.driver().cluster(), request.token, request.name, expired);
-    if (own.entry() || !own.hints().foreign.empty()) request.hints = own.hints();
-    if (request.entry = own.entry(); !request.entry) {
-      may_end_foreign = !own.is_nested();
-      break;
-    }
-    auto outcome = ask_announced(cluster, request, within, own);
-    if (holder::reply_as<lock::Released>(outcome)) own.confirm();
-    if (!needs_unnamed_request(outcome)) return outcome;
-    // Without a maximum hold time, the entry has been exchanged for another one.
-    if (!own.is_nested() || !own.has_max_hold()) {
-      request.hints->foreign.push_back(*request.entry);
-      may_end_foreign = expired.empty();
-      break;
-    }
-    expired.push_back(*request.entry);
-  }
-  return ask_unnamed(cluster, std::move(request), within, may_end_foreign);
+  if (refused == nullptr || refused->code != lock::Code::entry_not_named) return outcome;
+  return ask_for_nested(cluster, request, within, use);
 }
 
 }  // namespace
 
 client::Outcome ask_for_own_entry(ClusterClient& cluster, lock::Release request, base::Duration within) {
-  return ask_for_entry(cluster, std::move(request), within, true);
+  const OwnRelease announced(request.token);
+  auto outcome = ask_for_entry(cluster, request, within, EntryUse::release);
+  if (holder::reply_as<lock::Released>(outcome)) {
+    if (request.entry) announced.confirm(cluster.driver().cluster(), *request.entry);
+  } else if (!base::holds_alternative<client::Unknown>(outcome)) {
+    announced.withdraw();
+  }
+  return outcome;
 }
 
-// Without --token, a command under `run` means the entry of that run, so its request is not a late one.
 client::Outcome ask_for_own_entry(ClusterClient& cluster, lock::Downgrade request, base::Duration within,
                                   bool is_token_given) {
-  return ask_for_entry(cluster, std::move(request), within, is_token_given);
+  return ask_for_entry(cluster, request, within,
+                       is_token_given ? EntryUse::downgrade : EntryUse::downgrade_without_token);
 }
 
 }  // namespace lockctl

@@ -213,6 +213,10 @@ bool wraps(pid_t outer, pid_t inner) {
          std::equal(part.rbegin(), part.rend() - 1, whole.rbegin());
 }
 
+bool runs_same_command(pid_t one, pid_t other) {
+  return command_line_of(one) == command_line_of(other);
+}
+
 OpenPipes open_pipes_of(pid_t pid) {
   namespace fs = std::filesystem;
   constexpr std::string_view kPipeLink = "pipe:[";

@@ -55,6 +55,9 @@ bool is_among(const cli::Process& process, const std::vector<cli::Process>& proc
 // does.
 bool wraps(pid_t outer, pid_t inner);
 
+// Returns true if both have the same command line, as a shell and its subshell do.
+bool runs_same_command(pid_t one, pid_t other);
+
 // The anonymous pipes that a process has open, by inode.
 struct OpenPipes {
   std::set<std::uint64_t> read, written;

@@ -5,16 +5,14 @@
 #include <boost/asio/posix/stream_descriptor.hpp>
 #include <csignal>
 #include <fcntl.h>
-#include <map>
+#include <list>
 #include <memory>
 #include <sys/prctl.h>
 #include <sys/wait.h>
 #include <unistd.h>
 
 #include "cli/common/write_all.hpp"
-#include "cli/lockctl/cluster/abstract_sockets.hpp"
 #include "cli/lockctl/cluster/client.hpp"
-#include "cli/lockctl/cluster/inner_acquirers.hpp"
 #include "cli/lockctl/output/diagnostics.hpp"
 #include "cli/lockctl/process/descriptors.hpp"
 #include "cli/lockctl/process/loss_messages.hpp"
@@ -32,103 +30,72 @@ using LocalSockets = boost::asio::local::stream_protocol;
 // Passes each connection to a listening socket to a callback.
 class Listeners {
  public:
-  using Id = std::uint64_t;
-  using OnConnection = std::function<void(LocalSockets::socket, Id)>;
+  using OnConnection = std::function<void(LocalSockets::socket)>;
   explicit Listeners(boost::asio::io_context& io) : io_(io) {}
 
   void add(int socket, const OnConnection& on_connection) {
-    auto& listener = listeners_.try_emplace(++last_id_, io_).first->second;
+    auto& listener = listeners_.emplace_back(io_);
     boost::system::error_code failed;
     listener.assign(LocalSockets(), socket, failed);
-    if (!failed) accept(last_id_, on_connection);
+    if (!failed) accept(listener, on_connection);
   }
-  void close(Id id) { listeners_.erase(id); }
-  void keep_latest(std::size_t count) {
-    while (listeners_.size() > count) listeners_.erase(listeners_.begin());
+  void close() {
+    boost::system::error_code ignored;
+    for (auto& listener : listeners_) listener.close(ignored);
   }
 
  private:
-  void accept(Id id, const OnConnection& on_connection) {
-    if (!listeners_.contains(id)) return;
-    listeners_.at(id).async_accept(
-        [this, id, on_connection](const boost::system::error_code& error, LocalSockets::socket connection) {
+  static void accept(LocalSockets::acceptor& listener, const OnConnection& on_connection) {
+    listener.async_accept(
+        [&listener, on_connection](const boost::system::error_code& error, LocalSockets::socket connection) {
           if (error) return;
-          on_connection(std::move(connection), id);
-          accept(id, on_connection);
+          on_connection(std::move(connection));
+          accept(listener, on_connection);
         });
   }
 
   boost::asio::io_context& io_;
-  std::map<Id, LocalSockets::acceptor> listeners_;
-  Id last_id_ = 0;
+  std::list<LocalSockets::acceptor> listeners_;
 };
 
 // What the renewer inherits. It exists before the token is printed, so that the script's next command finds
 // it.
 struct Inherited {
   std::vector<int> announcements;
-  RenewerSockets sockets;
+  int releases;  // a socket of own_release.hpp
   ScriptStderr errors;
   holder::KillPlan plan;
 };
 
-// Serves the sockets of own_release.hpp.
+// Tells the lease renewer about the releases of its script.
 class ReleaseService {
  public:
-  ReleaseService(boost::asio::io_context& io, const RenewerSockets& sockets, pid_t script,
-                 holder::LeaseRenewer& renewer)
-      : script_(script), renewer_(renewer), own_(io), registered_(io), acquirers_(io) {
-    own_.add(sockets.releases, [this](LocalSockets::socket connection, Listeners::Id) {
-      if (follow(std::move(connection), [this](int its) { on_release_ended(its); }))
-        renewer_.on_release_begun();
-    });
-    own_.add(sockets.registrations, [this](LocalSockets::socket connection, Listeners::Id) {
-      follow(std::move(connection), [this](int its) { serve_registered(receive_descriptor(its)); });
+  ReleaseService(boost::asio::io_context& io, int socket, pid_t script, holder::LeaseRenewer& renewer)
+      : renewer_(renewer), listeners_(io) {
+    listeners_.add(socket, [this, script](LocalSockets::socket connection) {
+      if (is_trusted_releaser(connection.native_handle(), script)) follow(std::move(connection));
     });
   }
 
  private:
-  // The socket of an entry remains if that is released in another way, such as by HTTP. The record of an
-  // acquirer always remains.
-  static constexpr std::size_t kRegisteredMax = 256;
-
-  // Calls `on_input` once the peer has written or closed, and then closes. Returns false for an untrusted
-  // peer.
-  bool follow(LocalSockets::socket accepted, std::function<void(int connection)> on_input) {
-    if (!is_trusted_releaser(accepted.native_handle(), script_)) return false;
+  // The connection is closed once the peer has written or closed.
+  void follow(LocalSockets::socket accepted) {
     const auto socket = std::make_shared<LocalSockets::socket>(std::move(accepted));
-    net::await_input(*socket, lifeline_,
-                     [socket, on_input = std::move(on_input)](const boost::system::error_code&) {
-                       on_input(socket->native_handle());
-                     });
-    return true;
+    net::await_input(*socket, lifeline_, [this, socket](const boost::system::error_code&) {
+      on_release_ended(receive_report(socket->native_handle()));
+    });
+    renewer_.on_release_begun();
   }
 
-  void on_release_ended(int connection) {
-    const auto report = receive_report(connection);
+  void on_release_ended(ReleaseReport report) {
     if (report == ReleaseReport::withdrawn) return renewer_.on_release_withdrawn();
     if (report != ReleaseReport::released) return renewer_.on_release_ended();
-    own_.keep_latest(0);
+    listeners_.close();
     renewer_.on_released();
   }
 
-  void serve_registered(int socket) {
-    if (socket < 0) return;
-    if (is_inner_acquirer_record(socket)) {
-      acquirers_.add(socket, [](const LocalSockets::socket&, Listeners::Id) {});
-      return acquirers_.keep_latest(kRegisteredMax);
-    }
-    registered_.add(socket, [this](LocalSockets::socket connection, Listeners::Id id) {
-      follow(std::move(connection), [this, id](int its) {
-        if (receive_report(its) == ReleaseReport::released) registered_.close(id);
-      });
-    });
-    registered_.keep_latest(kRegisteredMax);
-  }
-
-  pid_t script_;
   holder::LeaseRenewer& renewer_;
-  Listeners own_, registered_, acquirers_;
+  Listeners listeners_;
   base::Lifeline lifeline_;
 };
 
@@ -138,9 +105,7 @@ void renew_while_watched(const RenewedHold& hold, WatchedScript& script, const I
   ClusterClient cluster(hold.endpoints, std::max(kSessionTtl, ttl), "keep " + hold.grant.name);
   Listeners listeners(cluster.io());
   // A connection that is not accepted would stay in the limited backlog until the renewer exits.
-  const auto announce = [&](int socket) {
-    listeners.add(socket, [](const LocalSockets::socket&, Listeners::Id) {});
-  };
+  const auto announce = [&](int socket) { listeners.add(socket, [](const LocalSockets::socket&) {}); };
   std::ranges::for_each(inherited.announcements, announce);
   OrphanedWork orphans(cluster, script,
                        {{hold.cluster, hold.grant.granted.token}, hold.owners, hold.names, announce});
@@ -155,7 +120,7 @@ void renew_while_watched(const RenewedHold& hold, WatchedScript& script, const I
   holder::LeaseRenewer renewer(cluster, cluster.loop(), command,
                                {hold.grant, inherited.plan, hold.kills, on_notice,
                                 [&](base::Instant deadline) { watchdog.set_deadline(deadline); }});
-  ReleaseService releases(cluster.io(), inherited.sockets, script.pid(), renewer);
+  ReleaseService releases(cluster.io(), inherited.releases, script.pid(), renewer);
   cluster.await([&](const holder::Done& done) { renewer.start(done); });
 }
 
@@ -173,8 +138,8 @@ void detach(std::vector<int> kept) {
 [[noreturn]] void run_renewer(const RenewedHold& hold, WatchedScript& script, const Inherited& inherited,
                               int orphaned, int ready) {
   auto kept = inherited.announcements;
-  kept.insert(kept.end(), {inherited.sockets.releases, inherited.sockets.registrations,
-                           inherited.errors.descriptor(), script.descriptor(), orphaned, ready});
+  kept.insert(kept.end(),
+              {inherited.releases, inherited.errors.descriptor(), script.descriptor(), orphaned, ready});
   detach(std::move(kept));
   char unused = 0;
   [[maybe_unused]] const auto ended = ::read(orphaned, &unused, 1);
@@ -212,11 +177,12 @@ pid_t fork_ignoring_signals() {
 }  // namespace
 
 bool start_lease_renewer(const RenewedHold& hold, WatchedScript& script) {
-  const auto token = hold.grant.granted.token;
-  const Inherited inherited{.announcements = announce_hold(hold.owners, {hold.cluster, token}),
-                            .sockets = listen_for_releases(script.pid(), hold.owners, hold.entry()),
-                            .errors = ScriptStderr(script),
-                            .plan = holder::plan_for(hold.grant, net::now())};
+  const AnnouncedHold announced{hold.cluster, hold.grant.granted.token};
+  const Inherited inherited{
+      .announcements = announce_hold(hold.owners, announced),
+      .releases = listen_for_releases(script.pid(), hold.owners, announced, hold.grant.entry),
+      .errors = ScriptStderr(script),
+      .plan = holder::plan_for(hold.grant, net::now())};
   int orphaned[2], ready[2];
   if (::pipe2(orphaned, O_CLOEXEC) != 0 || ::pipe2(ready, O_CLOEXEC) != 0) return false;
   const pid_t child = fork_ignoring_signals();

@@ -19,9 +19,6 @@ struct RenewedHold {
   base::ClusterId cluster = {};
   OwnerChain owners = {};
   bool kills = false;  // the script if the lock is lost
-  bool has_max_hold = false;
-
-  AcquiredEntry entry() const { return {cluster, grant.granted.token, grant.entry, names, has_max_hold}; }
 };
 
 // Starts the renewer in its own session, without this process's terminal and pipes. It exits when the

@@ -92,6 +92,7 @@ AcquireResult take(const Global& global, const Acquire& acquire, int watched, Re
   Signals signals(cluster.io());
   auto options = acquire.lock;
   options.watched = watched;
+  options.watched_pid = acquire.while_pid;
   auto acquired = acquire_lock(cluster, signals, global, options, options.ttl).result;
   hold.cluster = cluster.driver().cluster();
   if (!base::holds_alternative<OutcomeUnknown>(acquired)) cluster.close();
@@ -155,11 +156,8 @@ int deliver(const Global& global, const Acquire& acquire, const Granted& granted
   hold.grant = granted.grant;
   hold.title = held.title();
   hold.names = full_names_of(global, held, granted);
-  hold.has_max_hold = acquire.lock.request.max_hold.has_value();
   if (script) script->mark();
   if (script && script->has_exited()) return release_hold(acquire, hold), fail_for_exit(acquire);
-  const AcquiredEntry entry = hold.entry();
-  if (script && granted.entries > 1) register_acquirer(script->pid(), hold.owners, entry);
   // This process may have been stopped since the grant was checked, and a stalled stderr would delay its
   // exit.
   finish_messages();
@@ -173,7 +171,6 @@ int deliver(const Global& global, const Acquire& acquire, const Granted& granted
     release_hold(acquire, hold);
     return exit_code_of(too_late(held), global, held, /*runs_command=*/false);
   }
-  if (!script && granted.entries > 1) register_entry(entry);
   ::signal(SIGPIPE, SIG_IGN);
   if (print(global.output == Output::json ? json_of_hold(global, held, granted) : text_of(held, granted)))
     return cli::kYes;

@@ -1,11 +1,13 @@
 #include "cli/lockctl/run/acquire_lock.hpp"
 
+#include <algorithm>
 #include <fnmatch.h>
 #include <string>
 
 #include "cli/common/exit_code.hpp"
 #include "cli/lockctl/cluster/client.hpp"
 #include "cli/lockctl/cluster/endpoints.hpp"
+#include "cli/lockctl/cluster/entry_origin.hpp"
 #include "cli/lockctl/output/diagnostics.hpp"
 #include "cli/lockctl/run/blocker.hpp"
 #include "cli/lockctl/run/lock_options.hpp"
@@ -73,6 +75,19 @@ lock::Acquire request_of(const Global& global, const LockOptions& options,
   request.detached = detached;
   request.any = options.any;
   return request;
+}
+
+// A `run` that re-acquires no hold is the outermost entry, which needs no origin.
+std::string encoded_origin(const ClusterClient& cluster, const LockOptions& options,
+                           const lock::Acquire& request) {
+  const auto encloses = [](const auto& one) {
+    return !one.second.sessions.empty() || !one.second.tokens.empty();
+  };
+  if (!request.detached && !options.shown && std::ranges::none_of(cluster.ancestry(), encloses)) return {};
+  std::vector<std::string> names;
+  if (!request.members && request.locks.size() == 1) names = {request.locks.front().name};
+  return (request.detached ? EntryOrigin::of_acquire(names, options.watched_pid) : EntryOrigin::of_run(names))
+      .encode();
 }
 
 // Formats one line per link of the cycle. The first link is the caller's request.
@@ -218,7 +233,9 @@ LockAttempt acquire_lock(ClusterClient& cluster, Signals& signals, const Global&
       return {none->reached ? AcquireResult(Refused{none->why}) : NotReached{none->why}};
     options = base::get<LockOptions>(std::move(pool));
   }
-  const auto waited = wait_in_queue(cluster, signals, global, options, request_of(global, options, detached));
+  auto request = request_of(global, options, detached);
+  request.origin = encoded_origin(cluster, options, request);
+  const auto waited = wait_in_queue(cluster, signals, global, options, request);
   auto acquired = describe_wait(waited, cluster, global, options);
   if (auto* granted = base::get_if<Granted>(&acquired)) {
     if (granted->is_pool_name && options.locks.size() == 1) {

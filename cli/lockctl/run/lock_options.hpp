@@ -24,6 +24,7 @@ struct LockOptions {
   int timeout_code = 0;
   lock::Acquire request;             // complete but for `locks`, `any`, `wait` and `detached`
   int watched = -1;                  // The wait ends when this pidfd is readable.
+  std::optional<int> watched_pid;    // the same process
   std::optional<lock::Token> shown;  // the token of the detached hold to re-acquire
   bool allow_leftovers = false;      // run even if leftover processes cannot be found
   std::string public_command;        // the part of the command that other clients may see

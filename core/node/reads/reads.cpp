@@ -131,6 +131,10 @@ void Reads::serve(const Read& read, bool is_confirmed) {
                        const auto left = machine.hold_left(q.name, q.token, now);
                        left ? reply(lock::HoldStands{*left}) : reply(lock::NotHeld{});
                      },
+                     [&](const lock::GetEntries& q) {
+                       auto list = machine.entries(q, read.by, now);
+                       list ? reply(std::move(*list)) : reply(lock::NotHeld{});
+                     },
                      [&](const lock::GetAudit& q) { reply(machine.audit(q, now)); },
                      [&](const lock::GetSettings&) { reply(machine.settings()); },
                      [&](const lock::GetPolicy&) { reply(machine.policy(read.by, now)); },

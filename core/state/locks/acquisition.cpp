@@ -18,6 +18,7 @@ Waiting to_waiting(const Context& ctx, const Acquire& request) {
   Waiting waiting{request.locks, {}, request.detached, request.note, request.max_hold, request.lock_delay};
   waiting.any = request.any;
   if (request.detached && ctx.head.level >= base::kLevelFourth) waiting.provisional = request.provisional;
+  if (ctx.head.level >= base::kLevelFourth) waiting.origin = base::Bytes(request.origin);
   auto& locks = waiting.locks;
   if (request.members) {
     waiting.pool = locks.front().name;
@@ -131,6 +132,7 @@ std::optional<Outcome> execute(Context& ctx, const Caller& caller, const Acquire
   if (auto refused = refuse_malformed(request, ctx.head.limits)) return std::move(*refused);
   if (auto refused = refuse_repeated_name(request.locks)) return std::move(*refused);
   Waiting waiting = to_waiting(ctx, request);
+  if (waiting.origin.size() > kOriginBytesMax) return refusal(Code::origin_too_long, kOriginBytesMax);
   const QueueOptions options{request.wait, base::holds_alternative<Barge>(request.queueing)};
   if (request.members) return acquire_members(ctx, caller, std::move(waiting), options);
   if (auto refused = refuse_locks_over_quota(ctx.state, waiting)) return std::move(*refused);

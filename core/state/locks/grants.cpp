@@ -111,6 +111,7 @@ bool is_grantable(const LockTable& locks, const Waiting& request,
 HoldEntry new_entry(const Caller& caller, const Waiting& request, bool has_waited) {
   HoldEntry entry{caller.id, caller.sequence, request.detached.has_value()};
   entry.is_provisional = request.provisional && (has_waited || request.provisional == Provisional::always);
+  entry.origin = request.origin;
   return entry;
 }
 

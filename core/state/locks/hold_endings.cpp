@@ -184,6 +184,7 @@ void block_names(Context& ctx, Token token, const Hold& hold, LogTime until, boo
   Block block{until, {}, confirmable};
   if (confirmable && !ctx.head.is_first_level()) {
     block.entries = hold.entries;
+    block.ended = hold.ended;
     block.lock_delay = hold.lock_delay;
     block.owed_until = hold.owed_until;
   }
@@ -205,6 +206,7 @@ void lift_block(Context& ctx, Token token, std::optional<LogTime> not_before) {
   block.until = *not_before;
   block.confirmable = false;
   block.entries.clear();
+  block.ended.clear();
   block.lock_delay = Millis(0);
   block.owed_until.reset();
   ctx.locks.add_block(token, std::move(block));

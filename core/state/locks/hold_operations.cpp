@@ -1,7 +1,6 @@
 #include "core/state/locks/hold_operations.hpp"
 
 #include <algorithm>
-#include <ranges>
 
 #include "core/state/auth/authorization.hpp"
 #include "core/state/locks/grants.hpp"
@@ -11,57 +10,43 @@
 namespace lock {
 namespace {
 
-bool is_entry(const HoldEntry& entry, const DetachedEntry& id) {
-  return entry.detached && entry.session == id.session && entry.acquire == id.acquire;
-}
-
-bool is_foreign(const HoldEntry& entry, const EntryHints& hints) {
-  return std::ranges::any_of(hints.foreign | std::views::take(EntryHints::kForeignMax),
-                             [&](const DetachedEntry& id) { return is_entry(entry, id); });
-}
-
 // Returns the entry that a Release or a Downgrade of `name` means: the one that it names, else one of the
-// caller's session, else a detached one that is not foreign, else one of the nearest ancestor. Of several,
-// the latest counts.
+// caller's session, else a detached one, else one of the nearest ancestor. Of several, the latest counts.
 const HoldEntry* find_entry(const Context& ctx, const Caller& caller, const HoldEntries& entries,
-                            const std::string& name, const std::optional<DetachedEntry>& named,
-                            const std::optional<EntryHints>& hints = {}) {
+                            const std::string& name, const std::optional<DetachedEntry>& named) {
   const auto latest = [&](auto matches) {
     const auto found = std::find_if(entries.rbegin(), entries.rend(), matches);
     return found == entries.rend() ? nullptr : &*found;
   };
-  const auto has_name = [&](const HoldEntry& one) {
-    return one.locks.empty() || std::ranges::find(one.locks, name, &Wanted::name) != one.locks.end();
-  };
   const auto of_session = [&](SessionId id) {
-    return latest([&](const HoldEntry& one) { return one.session == id && has_name(one); });
+    return latest([&](const HoldEntry& one) { return one.session == id && one.has_name(name); });
   };
-  const auto of_ancestor = [&] {
-    const SessionId ancestor =
-        nearest_ancestor(ctx, caller.session, [&](SessionId id) { return of_session(id) != nullptr; });
-    return ancestor ? of_session(ancestor) : nullptr;
-  };
-  const bool has_hints = hints && ctx.head.level >= base::kLevelFourth;
-  // The entries are in the order of their grants.
-  const HoldEntry* enclosing = has_hints ? of_ancestor() : nullptr;
-  const auto is_near = [&](const HoldEntry& one) { return enclosing == nullptr || &one >= enclosing; };
-  if (named) return latest([&](const HoldEntry& one) { return is_entry(one, *named) && is_near(one); });
+  if (named) {
+    const bool is_enclosing = ctx.head.level >= base::kLevelFourth &&
+                              std::ranges::binary_search(caller.session.ancestors, named->session);
+    return latest([&](const HoldEntry& one) {
+      return (one.detached || is_enclosing) && *named == DetachedEntry{one.session, one.acquire};
+    });
+  }
   if (const HoldEntry* own = of_session(caller.id)) return own;
-  // An `acquire` whose unconfirmed entry is released asks again, and that entry would then stay.
-  const auto is_anothers = [&](const HoldEntry& one) {
-    return is_foreign(one, *hints) || (one.is_provisional && &one != &entries.front());
-  };
-  const auto may_be_meant = [&](const HoldEntry& one) {
-    return one.detached && has_name(one) && !(has_hints && is_anothers(one));
-  };
-  if (const HoldEntry* detached = latest(may_be_meant)) return detached;
-  return of_ancestor();
+  const HoldEntry* detached =
+      latest([&](const HoldEntry& one) { return one.detached && one.has_name(name); });
+  if (detached != nullptr) return detached;
+  const SessionId ancestor =
+      nearest_ancestor(ctx, caller.session, [&](SessionId id) { return of_session(id) != nullptr; });
+  return ancestor ? of_session(ancestor) : nullptr;
 }
 
-// Returns whether the request may be a late or repeated one for an entry that `found` has enclosed.
-bool may_mean_ended_entry(const Caller& caller, const HoldEntry& found,
-                          const std::optional<EntryHints>& hints) {
-  return hints && found.encloses_detached && found.session != caller.id;
+// `hold` is a Hold or a Block.
+bool is_refused_as_nested(const Context& ctx, const auto& request, const auto& hold) {
+  return request.refuses_nested && ctx.head.level >= base::kLevelFourth &&
+         (hold.entries.size() > 1 || !hold.ended.empty());
+}
+
+// Returns what the hold remembers of a released entry.
+EndedEntry record_of(const Context& ctx, const Release& request, const HoldEntry& entry) {
+  if (request.record && ctx.head.level >= base::kLevelFourth) return *request.record;
+  return {std::string(entry.origin.view()), request.entry ? EntryEnd::lapsed : EntryEnd::exchanged};
 }
 
 // Returns the block that a Break of this hold has left, or null.
@@ -92,11 +77,10 @@ Outcome release_whole(Context& ctx, const Caller& caller, Token token, const Hol
 
 // Only one entry ends, because a script that locks for itself may run under another that holds the lock.
 Outcome release_entry(Context& ctx, const Caller& caller, const Release& request, const Hold& hold) {
-  const HoldEntry* found = find_entry(ctx, caller, hold.entries, request.name, request.entry, request.hints);
+  if (is_refused_as_nested(ctx, request, hold)) return refusal(Code::entry_not_named, request.name);
+  const HoldEntry* found = find_entry(ctx, caller, hold.entries, request.name, request.entry);
   if (found == nullptr && request.entry) return NotHeld{};
   if (found == nullptr) return refusal(Code::release_of_attached, hold.who.view());
-  if (may_mean_ended_entry(caller, *found, request.hints))
-    return refusal(Code::inner_entry_has_ended, request.name);
   const HoldEntry entry = *found;
   const bool is_own = entry.session == caller.id;
   const auto ends = [&](const HoldEntry& other) {
@@ -109,7 +93,9 @@ Outcome release_entry(Context& ctx, const Caller& caller, const Release& request
     end_hold(ctx, request.token,
              {EndReason::released, entry.session, by, notice, caller.id, false, request.has_failed});
   } else {
-    notify_removed(ctx, request.token, ctx.locks.remove_entries(request.token, ctx.sessions, ends), notice);
+    const auto record = record_of(ctx, request, entry);
+    notify_removed(ctx, request.token, ctx.locks.remove_entries(request.token, ctx.sessions, ends, &record),
+                   notice);
     continue_hold(ctx, request.token, true, request.has_failed);
   }
   return Released{is_last && request.reports_end};
@@ -125,11 +111,13 @@ Outcome release_broken(Context& ctx, const Caller& caller, const Release& reques
     lift_block(ctx, request.token, block->owed_until);
     return Released{};
   }
-  const HoldEntry* entry =
-      find_entry(ctx, caller, block->entries, request.name, request.entry, request.hints);
+  if (is_refused_as_nested(ctx, request, *block)) return refusal(Code::entry_not_named, request.name);
+  const HoldEntry* entry = find_entry(ctx, caller, block->entries, request.name, request.entry);
   if (entry == nullptr) return NotHeld{};
-  confirm_release(ctx, request.token, entry->session,
-                  entry->session == caller.id ? std::nullopt : std::optional(entry->acquire));
+  const DetachedEntry id{entry->session, entry->acquire};
+  ctx.locks.remember_in_block(request.token, record_of(ctx, request, *entry));
+  confirm_release(ctx, request.token, id.session,
+                  id.session == caller.id ? std::nullopt : std::optional(id.acquire));
   return Released{};
 }
 
@@ -179,6 +167,9 @@ Outcome execute(Context& ctx, const Caller& caller, const Release& request) {
   if (hold == nullptr) {
     if (const auto name = check_name(request.name); !name) return name.failure();
   }
+  if (request.record && request.record->origin.size() > kOriginBytesMax &&
+      ctx.head.level >= base::kLevelFourth)
+    return refusal(Code::origin_too_long, kOriginBytesMax);
   if (ctx.head.level < base::kLevelThird || gives_up_own_hold(ctx.locks, request))
     forget_taken(caller.session, request.token);
   if (hold == nullptr) return release_broken(ctx, caller, request);
@@ -227,12 +218,11 @@ Outcome execute(Context& ctx, const Caller& caller, const Downgrade& request) {
     if (base::holds_alternative<Exclusive>(mode)) weaken(ctx, request.token, request.name, Shared{});
     return Downgraded{};
   }
+  if (is_refused_as_nested(ctx, request, *held)) return refusal(Code::entry_not_named, request.name);
   const auto named = ctx.head.level >= base::kLevelFourth ? request.entry : std::nullopt;
-  const HoldEntry* found = find_entry(ctx, caller, held->entries, request.name, named, request.hints);
+  const HoldEntry* found = find_entry(ctx, caller, held->entries, request.name, named);
   if (found == nullptr && named) return NotHeld{};
   if (found == nullptr) return refusal(Code::downgrade_of_attached, held->who.view());
-  if (may_mean_ended_entry(caller, *found, request.hints))
-    return refusal(Code::inner_entry_has_ended, request.name);
   const HoldEntry meant = *found;
   Hold& hold = ctx.locks.edit_hold(request.token);
   for (HoldEntry& entry : hold.entries) {
@@ -273,7 +263,8 @@ Outcome execute(Context& ctx, const Caller& caller, const Renew& request) {
     return refuse_foreign_token(ctx, request.name, caller.session.who, request.token);
   const bool names_entry = request.entry && ctx.head.level >= base::kLevelFourth;
   if (names_entry) {
-    if (find_entry(ctx, caller, held->entries, request.name, request.entry) == nullptr) return NotHeld{};
+    const HoldEntry* named = find_entry(ctx, caller, held->entries, request.name, request.entry);
+    if (named == nullptr || !named->detached) return NotHeld{};
     confirm_grant(ctx, request.token, request.entry->session, request.entry->acquire);
   } else if (!held->detached_end) {
     return refusal(Code::renewal_of_attached);

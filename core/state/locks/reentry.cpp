@@ -51,9 +51,6 @@ Granted add_entry(Context& ctx, const Caller& caller, const Waiting& request,
     if (request.max_hold) entry.max_end = ctx.head.stamp + *request.max_hold;
     hold.lock_delay = std::max(hold.lock_delay, request.lock_delay);
   }
-  if (entry.detached && ctx.head.level >= base::kLevelFourth) {
-    for (HoldEntry& outer : hold.entries) outer.encloses_detached = !outer.detached;
-  }
   ctx.locks.add_entry(token, std::move(entry), ctx.sessions);
   if (request.detached) ctx.locks.extend_lease(token, ctx.head.stamp + *request.detached);
   for (const Wanted& wanted : names)

@@ -58,9 +58,11 @@ class LockTable {
   // The reference is valid until a hold is added or taken. The methods below change the indexed fields.
   Hold& edit_hold(Token token) { return holds_.edit(token); }
   void add_entry(Token token, HoldEntry entry, SessionTable& sessions);
-  // Returns the removed entries. The lease ends with the last detached entry.
+  // Returns the removed entries. The lease ends with the last detached entry. The hold remembers `record`, or
+  // else each detached entry as lapsed.
   template <class Matches>
-  HoldEntries remove_entries(Token token, SessionTable& sessions, Matches matches);
+  HoldEntries remove_entries(Token token, SessionTable& sessions, Matches matches,
+                             const EndedEntry* record = nullptr);
   // Starts or extends the lease of the detached entries; never shortens it.
   void extend_lease(Token token, LogTime end);
   void set_mode(Token token, const std::string& name, const Mode& mode);
@@ -69,6 +71,9 @@ class LockTable {
   void add_block(Token token, Block block);
   Block take_block(Token token);
   HoldEntries& edit_block_entries(Token token) { return blocks_.edit(token).entries; }
+  void remember_in_block(Token token, EndedEntry entry) {
+    remember(blocks_.edit(token).ended, std::move(entry));
+  }
 
   void enqueue(SessionId id, Sequence sequence, SessionId owner, const Waiting& request);
   void dequeue(const Waiting& request);
@@ -122,11 +127,16 @@ class LockTable {
 };
 
 template <class Matches>
-HoldEntries LockTable::remove_entries(Token token, SessionTable& sessions, Matches matches) {
+HoldEntries LockTable::remove_entries(Token token, SessionTable& sessions, Matches matches,
+                                      const EndedEntry* record) {
   Hold& hold = holds_.edit(token);
   HoldEntries removed;
   std::ranges::copy_if(hold.entries, std::back_inserter(removed), matches);
   erase_if(hold.entries, matches);
+  if (record != nullptr) remember(hold.ended, *record);
+  for (const HoldEntry& entry : removed) {
+    if (record == nullptr && entry.detached) remember(hold.ended, {std::string(entry.origin.view())});
+  }
   unindex_entries(token, hold, removed, sessions);
   return removed;
 }

@@ -46,6 +46,12 @@ bool is_one_exclusive_name(const std::vector<Wanted>& locks) {
   return locks.size() == 1 && base::holds_alternative<Exclusive>(locks.front().mode);
 }
 
+Invalid validate_ended(const std::vector<EndedEntry>& ended) {
+  if (ended.size() > EndedEntry::kPerHoldMax) return "a hold remembers too many entries";
+  const auto is_too_long = [](const EndedEntry& entry) { return entry.origin.size() > kOriginBytesMax; };
+  return std::ranges::any_of(ended, is_too_long) ? "an ended entry's origin is too long" : nullptr;
+}
+
 Invalid validate_entry(const HoldEntry& entry, Token token, const Hold& hold, const SessionTable& sessions,
                        const Validator& validator) {
   if (!validator.was_issued(entry.session) || !entry.acquire) return "a hold has an invalid entry";
@@ -56,6 +62,7 @@ Invalid validate_entry(const HoldEntry& entry, Token token, const Hold& hold, co
   if (!validator.is_deadline(entry.max_end, validator.widest.record_ttl_max))
     return "an entry's expiry is out of range";
   if (entry.is_provisional && !entry.detached) return "a provisional entry is not detached";
+  if (entry.origin.size() > kOriginBytesMax) return "an entry's origin is too long";
   const Session* session = sessions.find(entry.session);
   if (session == nullptr) return entry.detached ? nullptr : "a holder's session is missing";
   if (validator.head.is_first_level() && session->owner != hold.owner) return "a holder has another owner";
@@ -82,6 +89,7 @@ Invalid validate(const Waiting& request, Validator& validator) {
                                           : validate_names(request.locks, widest.names_per_request))
     return invalid;
   if (!validator.fits(request.note.size())) return "a waiting request's note is too long";
+  if (request.origin.size() > kOriginBytesMax) return "a waiting request's origin is too long";
   const std::uint64_t arrival = request.place.arrival;
   if (arrival == 0 || arrival > validator.head.last.arrival || !validator.arrivals.insert(arrival))
     return "a queue position was never issued, or issued twice";
@@ -131,6 +139,7 @@ Invalid validate(Token token, const Hold& hold, const SessionTable& sessions, Va
   for (const HoldEntry& entry : hold.entries) {
     if (const Invalid invalid = validate_entry(entry, token, hold, sessions, validator)) return invalid;
   }
+  if (const Invalid invalid = validate_ended(hold.ended)) return invalid;
   if (std::ranges::any_of(hold.entries, &HoldEntry::detached) != hold.detached_end.has_value())
     return "a hold has only one of a lease and a detached entry";
   const bool is_plain = is_one_exclusive_name(hold.locks) && hold.entries.size() == 1 && !hold.detached_end &&
@@ -150,6 +159,7 @@ Invalid validate(Token token, const Block& block, const LockTable& locks, Valida
   for (const HoldEntry& entry : block.entries) {
     if (!validator.was_issued(entry.session) || !entry.acquire) return "a block has an invalid entry";
   }
+  if (const Invalid invalid = validate_ended(block.ended)) return invalid;
   if (!block.modes.empty() && block.modes.size() != size) return "a block lacks one mode per name";
   if (!block.slots.empty() && block.slots.size() != size) return "a block lacks one slot per name";
   if (block.lock_delay > widest.lock_delay_max) return "a lock delay is out of range";

@@ -17,6 +17,12 @@ std::size_t bytes_of_job(const State& state, const std::string& name) {
   return job == nullptr ? 0 : kWaiterBytes * job->runs.size() + bytes_of_fourth_level(*job);
 }
 
+std::size_t bytes_of_origins(const auto& entries) {
+  std::size_t bytes = 0;
+  for (const auto& entry : entries) bytes += entry.origin.size();
+  return bytes;
+}
+
 // Each entry of a hold or a block brings its session along, and a claim its periods.
 std::size_t bytes_of_holders(const State& state, const std::string& name, const LockState& lock) {
   if (state.head.level < base::kLevelFourth) return 0;
@@ -25,13 +31,17 @@ std::size_t bytes_of_holders(const State& state, const std::string& name, const 
   for (const Holding& holding : lock.holders) {
     const Hold& hold = state.locks.holds().at(holding.token);
     bytes += hold.note.size() + (per_entry + hold.who.size()) * hold.entries.size();
+    bytes += bytes_of_origins(hold.entries) + bytes_of_origins(hold.ended);
   }
   for (const auto& waiter : lock.queue) {
-    if (const auto& claim = state.sessions.request_of(waiter).claim)
-      bytes += kPeriodBytes * claim->missed.size();
+    const Waiting& request = state.sessions.request_of(waiter);
+    bytes += request.origin.size() + (request.claim ? kPeriodBytes * request.claim->missed.size() : 0);
   }
-  for (const Blocked& blocked : lock.blocked_by)
-    bytes += per_entry * std::max<std::size_t>(state.locks.blocks().at(blocked.token).entries.size(), 1);
+  for (const Blocked& blocked : lock.blocked_by) {
+    const Block& block = state.locks.blocks().at(blocked.token);
+    bytes += per_entry * std::max<std::size_t>(block.entries.size(), 1);
+    bytes += bytes_of_origins(block.entries) + bytes_of_origins(block.ended);
+  }
   return bytes;
 }
 

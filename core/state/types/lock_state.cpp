@@ -67,4 +67,11 @@ bool is_state(std::string_view state) {
   return !state.empty() && state.size() <= kStateBytes && std::all_of(state.begin(), state.end(), allowed);
 }
 
+void remember(std::vector<EndedEntry>& ended, EndedEntry entry) {
+  if (entry.origin.empty()) return;
+  std::erase(ended, entry);
+  if (ended.size() == EndedEntry::kPerHoldMax) ended.erase(ended.begin());
+  ended.push_back(std::move(entry));
+}
+
 }  // namespace lock

@@ -30,12 +30,14 @@ struct HoldEntry {
   std::vector<Wanted> locks = {};
   std::optional<LogTime> max_end = {};  // its own, of one that entered again
   bool is_provisional = false;          // It is detached, but ends if its session expires.
-  // A detached entry was added while this one was bound to its session. A late request for that entry must
-  // not be applied to this one.
-  bool encloses_detached = false;
+  base::Bytes origin = {};              // that of the Acquire
   bool operator==(const HoldEntry&) const = default;
   FIELDS(session, acquire, detached, SINCE(2, locks, max_end),
-         IGNORABLE_SINCE(4, is_provisional, encloses_detached));
+         IGNORABLE_SINCE(4, is_provisional, origin));
+
+  bool has_name(const std::string& name) const {
+    return locks.empty() || std::ranges::find(locks, name, &Wanted::name) != locks.end();
+  }
 };
 // Nearly every hold has one entry, and nearly every name one holder, so the first needs no allocation.
 template <class T>
@@ -45,6 +47,9 @@ void erase_if(UsuallyOne<T>& items, auto matches) {
   items.erase(std::remove_if(items.begin(), items.end(), matches), items.end());
 }
 using HoldEntries = UsuallyOne<HoldEntry>;
+
+// Adds an entry to the list of a hold or a block, unless it has no origin.
+void remember(std::vector<EndedEntry>& ended, EndedEntry entry);
 
 // One grant: all its names under one token. It lives while any of its entries does.
 struct Hold {
@@ -67,8 +72,9 @@ struct Hold {
   std::vector<std::uint32_t> slots = {};
   base::Bytes by = {};                 // the account of its acquirer: its token is of use to no other
   bool is_run_without_record = false;  // like `once`, but only the job's row knows the run
+  std::vector<EndedEntry> ended = {};  // the oldest first
   FIELDS(owner, acquirer, who, note, since, locks, entries, detached_end, max_end, lock_delay, once,
-         SINCE(2, owed_until, slots, by), SINCE(4, is_run_without_record));
+         SINCE(2, owed_until, slots, by), SINCE(4, is_run_without_record), IGNORABLE_SINCE(4, ended));
 
   bool is_run() const { return once || is_run_without_record; }
 };
@@ -121,7 +127,9 @@ struct Block {
   Millis lock_delay{0};
   std::optional<LogTime> owed_until = {};
   base::Bytes by = {};  // as that of the hold
-  FIELDS(until, names, confirmable, SINCE(2, entries, modes, lock_delay, owed_until, slots, by));
+  std::vector<EndedEntry> ended = {};  // likewise, for as long as it has entries
+  FIELDS(until, names, confirmable, SINCE(2, entries, modes, lock_delay, owed_until, slots, by),
+         IGNORABLE_SINCE(4, ended));
 };
 
 // A word of a-z 0-9 _ -, of 1 to 32 bytes.
@@ -159,9 +167,10 @@ struct Waiting {
   // A Once with a claim has `terms` but not `once`, because it needs no record while it waits.
   std::optional<PeriodClaim> claim = {};
   std::optional<LogTime> arrived = {};  // of a Once with a period, when its caller's clock showed `called_at`
+  base::Bytes origin = {};
   FIELDS(locks, place, detached, note, max_hold, lock_delay, newest, once, SINCE(2, terms, any),
          SINCE(3, pool, choice), IGNORABLE_SINCE(3, called_at), IGNORABLE_SINCE(4, provisional),
-         SINCE(4, claim), IGNORABLE_SINCE(4, arrived));
+         SINCE(4, claim), IGNORABLE_SINCE(4, arrived, origin));
 
   // Returns the name whose owner has the request.
   const std::string& first_name() const { return pool.empty() ? locks.front().name : pool; }

@@ -38,8 +38,8 @@ const std::vector<client::Question>& types_of(const std::string& kind) {
       {"backup", {Query(GetBackup{})}},
       {"other",
        {Query(GetHealth{}), Query(GetSettings{}), Query(GetPolicy{}), Query(GetGroups{}),
-        Query(FindRequest{}), Admin(GetMembers{}), Admin(GetMetrics{}), Admin(TakeSnapshot{}),
-        Operation(Cancel{}), client::RenewSession{}}}};
+        Query(FindRequest{}), Query(GetEntries{}), Admin(GetMembers{}), Admin(GetMetrics{}),
+        Admin(TakeSnapshot{}), Operation(Cancel{}), client::RenewSession{}}}};
   return kTypes.at(kind);
 }
 
@@ -105,7 +105,8 @@ std::optional<lock::Operation> Generator::draw_end(const OwnGrant& grant) {
 }
 
 void Generator::fill(lock::Acquire& request) {
-  auto& [locks, wait, detached, note, max_hold, lock_delay, queueing, any, members, provisional] = request;
+  auto& [locks, wait, detached, note, max_hold, lock_delay, queueing, any, members, provisional, origin] =
+      request;
   if (members) {
     auto& [labels, is_even] = *members;
     locks = {{draw_pool()}};
@@ -120,6 +121,7 @@ void Generator::fill(lock::Acquire& request) {
   if (percent(Feature::provisional, detached ? 50 : 3))
     provisional = percent(50) ? lock::Provisional::always : lock::Provisional::after_wait;
   note = draw_text(kDefaults.text_bytes);
+  if (note.size() % 3 != 0) origin = note;
   if (percent(Feature::max_hold, 30))
     max_hold = percent(Feature::extremes, 10) ? kDefaults.record_ttl_max : draw_millis(*tuning_.max_hold_ns);
   if (percent(Feature::lock_delay, 25)) lock_delay = draw_millis(*tuning_.lock_delay_ns);
@@ -169,19 +171,19 @@ lock::Queueing Generator::draw_queueing() {
 }
 
 void Generator::fill(lock::Release& request) {
-  auto& [name, token, entry, has_failed, reports_end, hints] = request;
+  auto& [name, token, entry, has_failed, reports_end, refuses_nested, record] = request;
   const auto* grant = percent(Feature::detached, 25) ? draw_grant(Use::any) : nullptr;
   const auto target = grant ? Target{grant->names.front(), grant->token} : draw_target(Use::any);
   name = target.name;
   token = target.token;
   reports_end = token.value % 3 == 1;
   has_failed = token.value % 2 == 1;
-  if (token.value % 4 != 2) hints.emplace();
+  refuses_nested = !grant && token.value % 4 == 3;
   if (!grant) return;
   auto& [session, acquire] = entry.emplace();
   session = grant->session;
   acquire = percent(20) ? grant->sequence.next() : grant->sequence;
-  if (hints && acquire.value % 2 == 0) hints->foreign.push_back(*std::exchange(entry, std::nullopt));
+  if (acquire.value % 2 == 0) record = {std::to_string(session.value), lock::EntryEnd::released};
 }
 
 void Generator::fill(lock::Renew& request) {
@@ -233,15 +235,13 @@ void Generator::fill(lock::Leave& request) {
 }
 
 void Generator::fill(lock::Downgrade& request) {
-  auto& [name, token, entry, hints] = request;
+  auto& [name, token, entry, refuses_nested] = request;
   const auto* grant = percent(Feature::detached, 25) ? draw_grant(Use::lock) : nullptr;
   const auto target = grant ? Target{grant->names.front(), grant->token} : draw_target(Use::lock);
   name = target.name;
   token = target.token;
-  if (token.value % 4 != 2) hints.emplace();
-  if (!grant) return;
-  entry = lock::DetachedEntry{grant->session, grant->sequence};
-  if (hints && percent(30)) hints->foreign.push_back(*std::exchange(entry, std::nullopt));
+  refuses_nested = !grant && token.value % 4 == 3;
+  if (grant) entry = lock::DetachedEntry{grant->session, grant->sequence};
 }
 
 void Generator::fill(lock::Break& request) {
@@ -432,6 +432,13 @@ void Generator::fill(lock::GetBackup& request) {
 void Generator::fill(lock::GetGroups& request) {
   auto& [only_leaders] = request;
   only_leaders = percent(50);
+}
+
+void Generator::fill(lock::GetEntries& request) {
+  auto& [name, token] = request;
+  const auto target = draw_target(Use::any);
+  name = target.name;
+  token = target.token;
 }
 
 void Generator::fill(lock::FindRequest& request) {

@@ -65,6 +65,7 @@ class Generator {
   void fill(lock::GetBackup& request);
   void fill(lock::GetGroups& request);
   void fill(lock::FindRequest& request);
+  void fill(lock::GetEntries& request);
 
   void draw_names(lock::Acquire& request);
   lock::Mode draw_mode(const std::string& name);

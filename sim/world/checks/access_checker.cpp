@@ -22,8 +22,10 @@ std::string encode_signed(const lock::Identity& by, lock::Command command) {
   if (auto* once = request ? base::get_if<lock::Once>(&request->operation) : nullptr) once->called_at = 0;
   // A log below level 4 omits these.
   if (auto* renewal = base::get_if<lock::KeepAlive>(&command)) renewal->announced.reset();
-  if (auto* acquire = request ? base::get_if<lock::Acquire>(&request->operation) : nullptr)
+  if (auto* acquire = request ? base::get_if<lock::Acquire>(&request->operation) : nullptr) {
     acquire->provisional = {};
+    acquire->origin.clear();
+  }
   if (auto* renew = request ? base::get_if<lock::Renew>(&request->operation) : nullptr) renew->entry = {};
   if (auto* leave = request ? base::get_if<lock::Leave>(&request->operation) : nullptr)
     *leave = {leave->acquire, leave->name};

@@ -2,6 +2,7 @@
 #include <gmock/gmock.h>
 
 #include "tests/cli/lockctl/script_fixture.hpp"
+#include "tests/cli/released.hpp"
 
 namespace {
 
@@ -14,6 +15,8 @@ class OwnEntry : public ScriptFixture {
         "steps",
         "step() { echo $$ >$F.$1; until [ -e $F.$1.go ]; do sleep 0.02; done; }\n"
         "await() { until [ -e $F.$1 ]; do sleep 0.02; done; }\n"
+        "await_entries() { until $L -o json status $N | grep -Eq \"entries.: ?$1[,}]\"; do sleep 0.02; done; "
+        "}\n"
         "keepers() { for p in $(pgrep -x lock-keeper); do grep -sqzx $$ /proc/$p/cmdline && echo $p; done; "
         "}\n");
   }
@@ -300,6 +303,168 @@ TEST_F(OwnEntry, AJobReleasesItsEntryAfterAnotherJobHasReleased) {
       start_script(acquire_ + "bash $F.helper && $L run -n $N -- true && $L release $N --token $t").wait();
   EXPECT_EQ(end.code, 0) << end.err;
   EXPECT_FALSE(is_held());
+}
+
+TEST_F(OwnEntry, AScriptReleasesItsEntryAfterThatOfItsHelperHasExpired) {
+  create("helper", ". $F.steps; t=$($L acquire --max-hold 1s $N); await_entries 2");
+  create("middle",
+         ". $F.steps; t=$($L acquire --while-pid $$ $N); bash $F.helper; $L release $N --token $t || exit; "
+         "while [ -n \"$(keepers)\" ]; do sleep 0.02; done");
+  create("outer", "bash $F.middle && $L check $N >$F.log");
+  for (const char* script : {"export LOCKD_TOKEN=$($L acquire -t 1m $N); bash $F.outer && $L release $N",
+                             "$L run $N -- bash $F.outer"}) {
+    const auto end = start_script(script).wait();
+    EXPECT_EQ(end.code, 0) << script << ": " << end.err;
+    ASSERT_TRUE(becomes_free());
+  }
+}
+
+TEST_F(OwnEntry, ALateReleaseLeavesAPlainOuterEntry) {
+  create("helper",
+         ". $F.steps; t=$($L acquire --max-hold 1s $N); await_entries 1; $L release $N 2>$F.log; echo $?");
+  const auto end = start_script("export LOCKD_TOKEN=$($L acquire $N); bash $F.helper; $L release $N").wait();
+  EXPECT_EQ(end.out, "1\n");
+  EXPECT_EQ(end.code, 0) << end.err;
+}
+
+TEST_F(OwnEntry, AJobReleasesItsEntryAfterTheFunctionThatStartedIt) {
+  write_helper("");
+  const auto end = start_script(acquire_ + "outer=$(keepers); " + acquire_ +
+                                "bash $F.helper job & await job; $L release $N --token $t; "
+                                "until [ \"$(keepers)\" = $outer ]; do sleep 0.02; done; touch $F.job.go; "
+                                "wait $! && bash -c '$L run -n $N -- true; exit'")
+                       .wait();
+  EXPECT_EQ(end.code, 0) << end.err;
+  EXPECT_TRUE(becomes_free());
+}
+
+TEST_F(OwnEntry, AJobThatHasAcquiredFirstLeavesTheEntryOfItsParent) {
+  create("job", ". $F.steps; $L acquire $N >$F.token; step first; $L release $N --token $(cat $F.token)");
+  auto script = start_script(
+      "bash $F.job & await first; t=$($L acquire --while-pid $$ --token $(cat $F.token) $N); "
+      "touch $F.first.go; wait $! && step end");
+  written_pid("end");
+  expect_clean_end(script);
+}
+
+TEST_F(OwnEntry, ParallelJobsWithPlainEntriesReleaseTheirOwn) {
+  write_helper("$2");
+  create("jobs",
+         ". $F.steps; rm -f $F.[ab] $F.[ab].go; bash $F.helper a & a=$!; await a; bash $F.helper b -s & "
+         "await b; "
+         "touch $F.a.go; wait $a; $L downgrade $N; "
+         "env -u LOCKD_TOKEN -u LOCKD_SESSIONS -u LOCKD_SESSION $L run -n -s $N -- true; code=$?; "
+         "touch $F.b.go; wait $! && [ $code = 0 ]");
+  for (const char* script :
+       {"export LOCKD_TOKEN=$($L acquire $N); . $F.jobs && $L release $N", "$L run $N -- bash $F.jobs"}) {
+    const auto end = start_script(script).wait();
+    EXPECT_EQ(end.code, 0) << script << ": " << end.err;
+    ASSERT_TRUE(becomes_free());
+  }
+}
+
+TEST_F(OwnEntry, AScriptMayReleaseATokenThatItWasGivenAfterItsOwnEntry) {
+  const auto end = start("export LOCKD_TOKEN=" + world::acquired(name_) +
+                         "; t=$($L acquire $N); $L release $N && $L release $N; exit")
+                       .wait();
+  EXPECT_EQ(end.code, 0) << end.err;
+  EXPECT_FALSE(is_held());
+}
+
+TEST_F(OwnEntry, TheNextStageOfAPipelineMayReleaseForAHelper) {
+  create("helper",
+         ". $F.steps; rm -f $F.done; { $L acquire --while-pid $$ $N; await done; } | "
+         "{ read t; $L release $N --token $t; touch $F.done; }");
+  create("outer",
+         ". $F.steps; " + acquire_ + "bash $F.helper; $L run -n $N -- true && $L release $N --token $t");
+  for (const char* script : {"bash $F.outer", "$L run $N -- bash -c 'bash $F.helper; $L check $N'"}) {
+    const auto end = start_script(script).wait();
+    EXPECT_EQ(end.code, 0) << script << ": " << end.err;
+    ASSERT_TRUE(becomes_free());
+  }
+}
+
+TEST_F(OwnEntry, AHelperReleasesTheEntryThatAnotherProgramHasAcquiredForIt) {
+  const auto released = lockd_test::released_programs("0.3.0");
+  if (!released) GTEST_SKIP() << released.error();
+  create("helper", ". $F.steps; step job; $L release $N --token $1; exit");
+  auto script = start_script(acquire_ + "bash $F.helper $t && $L run -n $N -- true && step end");
+  written_pid("job");
+  const auto token = status()["holder"]["token"].dump();
+  const auto old =
+      world::Running({(released.value() / "lockctl").string(), "acquire", "--token", token, name_},
+                     {{"LOCKD_ENDPOINTS", world::endpoints()}}, world::folder())
+          .wait();
+  ASSERT_EQ(old.code, 0) << old.err;
+  create("job.go");
+  written_pid("end");
+  expect_clean_end(script);
+}
+
+TEST_F(OwnEntry, AScriptMayReleaseATokenThatItWasGivenAfterItsJobHasEnded) {
+  const auto end = start_script("export LOCKD_TOKEN=" + world::acquired(name_) +
+                                "; step job & t=$($L acquire --while-pid $! $N); touch $F.job.go; wait; "
+                                "await_entries 1; $L release $N; exit")
+                       .wait();
+  EXPECT_EQ(end.code, 0) << end.err;
+  EXPECT_FALSE(is_held());
+}
+
+TEST_F(OwnEntry, AHelperLeavesTheEntryOfAContainerThatItHasNotStarted) {
+  if (start("unshare -pf --mount-proc true").wait().code != 0)
+    GTEST_SKIP() << "cannot create a PID namespace";
+  write_helper("$2");
+  create("for-script", "$L $1 $N; exit");
+  create("own", "unshare -pf --mount-proc sh -c '$L acquire -s $N; exit' >$F.log; $L release $N; exit");
+  for (const std::string flags : {"", "\"--while-pid 1\""}) {
+    SCOPED_TRACE(flags);
+    auto script = start_script(
+        "rm -f $F.job* $F.end*; export LOCKD_TOKEN=$($L acquire $N); "
+        "unshare -pf --mount-proc bash $F.helper job " +
+        flags +
+        " & await job; bash $F.own && bash $F.for-script downgrade && "
+        "bash $F.for-script release && step end; wait $!");
+    ASSERT_TRUE(world::eventually([&] { return !read("end").empty(); }));
+    EXPECT_EQ(world::ctl({"run", "-n", "-s", name_, "--", "true"}).code, 124);
+    create("job.go");
+    expect_clean_end(script);
+    create("end", "");
+  }
+}
+
+TEST_F(OwnEntry, ADowngradeUnderARunLeavesAPlainOuterEntry) {
+  const auto token = world::acquired(name_);
+  EXPECT_EQ(start("$L run --token " + token + " $N -- $L downgrade $N").wait().code, 0);
+  EXPECT_EQ(world::ctl({"run", "-n", "-s", name_, "--", "true"}).code, 124);
+}
+
+TEST_F(OwnEntry, AnEntryPassesUpThroughManyProcesses) {
+  create("deep", "if [ $1 = 0 ]; then $L acquire $N; else bash $F.deep $(($1 - 1)); fi; exit");
+  create("sh", "for depth in 0 25; do bash $F.deep $depth >$F.log; $L release $N || exit; done");
+  const auto end = start("$L run $N -- bash $F.sh").wait();
+  EXPECT_EQ(end.code, 0) << end.err;
+  EXPECT_FALSE(is_held());
+}
+
+TEST_F(OwnEntry, ALateReleaseDoesNotConfirmABreak) {
+  create("helper",
+         ". $F.steps; t=$($L acquire --max-hold 1s $N); await_entries 1; "
+         "$L -q break $N --token $t --reason test >$F.log; $L release $N 2>$F.log; echo $?");
+  const auto end = start_script("export LOCKD_TOKEN=$($L acquire $N); bash $F.helper; exit").wait();
+  EXPECT_EQ(end.out, "1\n");
+  EXPECT_EQ(world::ctl({"run", "-n", name_, "--", "true"}).code, 124);
+}
+
+TEST_F(OwnEntry, TheLatestEntryIsReleasedAfterAMoveBetweenGroups) {
+  create("sh", R"(export LOCKCTL_CONFIG=none; unset LOCKD_ENDPOINTS; . $F.steps; set -e
+    mkdir $F.c; cd $F.c; trap '$L -q dev down' EXIT; $L -q dev up --servers 1 >/dev/null
+    $L groups set --manual; $L groups add; $L groups move $N 1
+    t=$($L acquire --while-pid $$ $N); outer=$(keepers); $L groups move $N 0
+    t=$($L acquire --while-pid $$ $N); $L release $N --token $t
+    until [ $(keepers | wc -l) = 1 ]; do sleep 0.02; done
+    [ $(keepers) = $outer ]; $L release $N --token $t)");
+  const auto end = start("bash $F.sh").wait();
+  EXPECT_EQ(end.code, 0) << end.err;
 }
 
 TEST_F(OwnEntry, ParallelJobsOfAHelperLeaveNoEntry) {

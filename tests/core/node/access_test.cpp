@@ -43,6 +43,18 @@ TEST_F(AccessTest, QueriesNeedTheRightToSeeTheName) {
   EXPECT_TRUE(is<lock::Health>(ask(anonymous, lock::Query(lock::GetHealth{}))));
 }
 
+TEST_F(AccessTest, OnlyTheHoldersAccountMayListTheEntriesOfAHold) {
+  const auto opened = ask(ci, lock::Command(lock::OpenSession{lock::Millis(10'000), "ci", {}, {}, {}}));
+  lock::Acquire acquire;
+  acquire.locks = {{"a/x"}};
+  const auto session = base::get<lock::SessionOpened>(opened).session;
+  const auto granted = ask(ci, lock::Command(lock::Sequenced{session, lock::Sequence(1), {}, acquire}));
+  const lock::Query query = lock::GetEntries{"a/x", base::get<lock::Granted>(granted).token};
+  EXPECT_TRUE(is<lock::NotHeld>(ask(root, query)));
+  EXPECT_TRUE(is<lock::NotHeld>(ask(anonymous, query)));
+  EXPECT_TRUE(is<lock::EntryList>(ask(ci, query)));
+}
+
 TEST_F(AccessTest, TheIdentityInACommandIsIgnored) {
   const lock::OpenSession open{lock::Millis(10'000), "eve", {}, {}, {}, root};
   EXPECT_TRUE(is<lock::Refused>(ask(anonymous, lock::Command(open))));

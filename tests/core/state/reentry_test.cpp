@@ -247,23 +247,6 @@ TEST_F(Reentry, AReleaseOfOneDetachedEntryNeverTakesAnother) {
   EXPECT_EQ(world.holder("x")->entries, 2u);
 }
 
-TEST_F(Reentry, ARequestWithHintsLeavesForeignEntries) {
-  const auto token = enter(parent, detached("x", Millis(30'000))).token;
-  const EntryHints hints{{{parent, Sequence(1)}}};
-  EXPECT_THAT(world.ask(other, Downgrade{"x", token, {}, hints}), is<Refused>());
-  EXPECT_THAT(world.ask(other, Release{"x", token, {}, false, false, hints}), is<Refused>());
-  EXPECT_THAT(world.ask(other, Release{"x", token}), is<Released>());
-}
-
-TEST_F(Reentry, AReleaseWithHintsLeavesAnUnconfirmedReentry) {
-  auto request = detached("x", Millis(30'000));
-  request.provisional = Provisional::always;
-  const auto token = enter(parent, request).token;
-  enter(child, request);
-  EXPECT_THAT(world.ask(other, Release{"x", token, {}, false, false, EntryHints{}}), is<Released>());
-  EXPECT_EQ(world.apply(CloseSession{child}), Reply(SessionClosed{Sequence(1)}));
-}
-
 TEST_F(Reentry, AReleaseGivesBackAnEntryThatAskedForTheName) {
   const auto request = acquire({{"x", Exclusive{}}, {"y", Exclusive{}}});
   const auto token = enter(parent, request).token;

@@ -121,7 +121,7 @@ TEST(WireTags, OfRequestsAreForEver) {
   EXPECT_EQ(encode(request(lock::Command(Configure{}))).at(3), 7);
   EXPECT_EQ(encode(request(lock::Command(ChangePolicy{}))).at(3), 9);
   expect_tags<Query, GetStatus, WaitStatus, List, CheckHold, GetHealth, GetAudit, GetSettings, Watch,
-              GetPolicy, GetBackup, GetKeys, GetGroups, FindRequest>(3, request);
+              GetPolicy, GetBackup, GetKeys, GetGroups, FindRequest, GetEntries>(3, request);
   using First = base::Variant<AddMember, ChangeMembers, TransferLeadership, TakeSnapshot, GetMembers,
                               GetMetrics, Configure, RaiseLevel, ChangePolicy>;
   expect_tags<First, AddMember, ChangeMembers, TransferLeadership, TakeSnapshot, GetMembers, GetMetrics,
@@ -161,7 +161,8 @@ TEST(WireTags, OfRepliesAreForEver) {
               MembersChanged, Transferred, SnapshotTaken, Members, Metrics, Superseded, Deadlock, Downgraded,
               Broken, OnceEnded, OnceFinished, AuditTrail, Settings, Changes, Reset, LevelRaised, PolicyView,
               PolicyChanged, Busy, BackupPiece, Committed, Conflict, Keys, GroupAdded, NamesMoved, Elsewhere,
-              SessionRegistered, MessagesReceived, Groups, MapChanged, RequestFound, Updated, RedisPortState>(
+              SessionRegistered, MessagesReceived, Groups, MapChanged, RequestFound, Updated, RedisPortState,
+              EntryList>(
       1, [](Reply reply) {
         return ServerReply{0, std::move(reply)};
       });

@@ -1,5 +1,5 @@
 // Generates the requests that level 4 has added: sessions with nonces and fingerprints, provisional grants,
-// claims of periods, pauses, hints for the choice of an entry, and new rules of quotas.
+// claims of periods, pauses, the origins of entries, and new rules of quotas.
 #pragma once
 
 #include <string>
@@ -166,21 +166,23 @@ class FourthLevel {
     const auto* granted = base::get_if<lock::Granted>(&reply);
     if (granted == nullptr) return;
     acquire.detached = lock::Millis(2'000);
-    std::vector<lock::DetachedEntry> entries;
+    std::vector<lock::DetachedEntry> entries{{outer, sequence_}};
     for (auto count = 1 + below(2); count > 0 && open_session(outer); --count) {
+      acquire.origin = std::string(below(20) == 0 ? lock::kOriginBytesMax + 1 : below(3), 'o');
       ask(acquire);
       entries.push_back({session_, sequence_});
     }
-    if (entries.empty() || !open_session(outer)) return;
+    if (!open_session(outer)) return;
     for (int step = 0; step < 4; ++step) {
       const auto& one = entries[below(entries.size())];
-      const auto named = below(3) == 0 ? std::optional(one) : std::nullopt;
-      lock::EntryHints hints;
-      if (!named && below(2) == 0) hints.foreign = {one};
+      const auto named = below(2) == 0 ? std::optional(one) : std::nullopt;
+      const bool refuses_nested = !named && below(2) == 0;
+      std::optional<lock::EndedEntry> record;
+      if (below(2) == 0) record = {"r", lock::EntryEnd::released};
       if (below(4) == 0)
-        ask(lock::Downgrade{name, granted->token, named, hints});
+        ask(lock::Downgrade{name, granted->token, named, refuses_nested});
       else
-        ask(lock::Release{name, granted->token, named, false, true, hints});
+        ask(lock::Release{name, granted->token, named, false, true, refuses_nested, record});
     }
   }
 

@@ -153,7 +153,8 @@ std::optional<std::size_t> Model::meant(SessionId id, const std::vector<Entry>& 
   for (std::size_t i = 0; i < entries.size(); ++i) {
     const auto& entry = entries[i];
     if (one) {
-      if (entry.detached && entry.session == one->session && entry.acquire == one->acquire) return i;
+      const bool may_be_named = entry.detached || (entry.session != id && is_under(id, entry.session));
+      if (may_be_named && entry.session == one->session && entry.acquire == one->acquire) return i;
       continue;
     }
     std::pair<int, std::uint64_t> rank{0, 0};

@@ -1,0 +1,196 @@
+#include "cli/lockctl/cluster/entry_choice.hpp"
+
+#include <algorithm>
+#include <chrono>
+#include <limits>
+#include <ranges>
+#include <tuple>
+
+#include "cli/lockctl/cluster/entry_origin.hpp"
+#include "cli/lockctl/process/process_probe.hpp"
+
+namespace lockctl {
+namespace {
+
+// The distance of an entry whose owner is not among this process's ancestors.
+constexpr std::size_t kFar = std::numeric_limits<std::size_t>::max();
+// A job that computes all the time cannot be told from one that is about to exit.
+constexpr std::chrono::seconds kHandoverWaitMax{1};
+
+enum class Kind { plain, renewed, run, unconfirmed };
+
+struct Candidate {
+  const lock::ListedEntry* listed;
+  EntryOrigin origin;
+  Kind kind;
+  std::optional<Kinship> kinship = {};
+
+  std::size_t distance() const { return kinship ? kinship->distance : kFar; }
+  bool is_acquired() const { return kind == Kind::plain || kind == Kind::renewed; }
+};
+
+std::size_t distance_of(const Candidate* candidate) {
+  return candidate != nullptr ? candidate->distance() : kFar;
+}
+
+// Returns the latest of the matching candidates with the lowest rank, or null.
+const Candidate* find_best(const std::vector<Candidate>& candidates, auto matches, auto rank) {
+  const Candidate* best = nullptr;
+  for (const auto& one : candidates) {
+    if (matches(one) && (best == nullptr || !(rank(*best) < rank(one)))) best = &one;
+  }
+  return best;
+}
+
+Kind kind_of(const lock::ListedEntry& entry, const EntryOrigin& origin) {
+  if (!entry.is_detached) return Kind::run;
+  if (entry.is_provisional) return Kind::unconfirmed;
+  return origin.watched ? Kind::renewed : Kind::plain;
+}
+
+class Chooser {
+ public:
+  Chooser(const lock::EntryList& list, const std::vector<lock::SessionId>& enclosing, EntryUse use)
+      : ended_(list.ended), use_(use) {
+    for (const auto& entry : list.entries) {
+      if (!entry.is_detached && std::ranges::count(enclosing, entry.session) == 0) continue;
+      const auto origin = EntryOrigin::decode(entry.origin);
+      candidates_.push_back({&entry, origin, kind_of(entry, origin)});
+    }
+    find_owners();
+    await_handovers();
+    find_owners();
+  }
+
+  std::optional<EntryChoice> choose(const std::string& name) const {
+    const Candidate* own = find_own();
+    const Candidate* other = own != nullptr ? find_nearer_than(*own) : find_for_exchange();
+    const Candidate* chosen = other != nullptr ? other : own;
+    if (chosen == nullptr) return std::nullopt;
+    const auto end = nearest_end(name, std::min(distance_of(own), distance_of(nearest_run())));
+    if (end == lock::EntryEnd::exchanged) return in_exchange(*find_for_exchange());
+    auto choice = chosen == own || chosen->kind == Kind::run ? as_own(*chosen) : in_exchange(*chosen);
+    choice.is_late = end == lock::EntryEnd::lapsed || (end && !may_release_for_another(*chosen));
+    return choice;
+  }
+
+ private:
+  void find_owners() {
+    for (auto& one : candidates_) {
+      if (one.kind != Kind::unconfirmed) one.kinship = lineage_.kinship_to(one.origin);
+    }
+  }
+
+  void await_handovers() const {
+    const auto nearest = distance_of(nearest_acquired());
+    const auto until = std::chrono::steady_clock::now() + kHandoverWaitMax;
+    for (const auto& one : candidates_ | std::views::reverse) {
+      if (std::chrono::steady_clock::now() >= until) return;
+      const auto common = lineage_.distance_to_common(one.origin);
+      if (!one.kinship && common && *common <= nearest) lineage_.await_handover(one.origin);
+    }
+  }
+
+  const Candidate* nearest_acquired() const {
+    return find_best(
+        candidates_, [](const Candidate& one) { return one.kinship && one.is_acquired(); },
+        [](const Candidate& one) { return std::tuple(one.distance(), one.kinship->is_given); });
+  }
+
+  const Candidate* nearest_run() const {
+    return find_best(
+        candidates_, [](const Candidate& one) { return one.kind == Kind::run; },
+        [](const Candidate& one) { return one.distance(); });
+  }
+
+  // A command under `run` may end a plain entry around that run, which is a reservation, but no script's.
+  const Candidate* find_own() const {
+    const Candidate* acquired = nearest_acquired();
+    const Candidate* run = nearest_run();
+    if (acquired == nullptr || run == nullptr || acquired->distance() < run->distance()) return acquired;
+    if (use_ == EntryUse::downgrade_without_token) return run;
+    const auto is_of_script = [](const Candidate& one) { return one.kinship && one.kind == Kind::renewed; };
+    return std::ranges::any_of(candidates_, is_of_script) ? run : acquired;
+  }
+
+  bool is_of_other_job_under_run(const Candidate& one) const {
+    return one.kind != Kind::run && !one.kinship && lineage_.is_local(one.origin) && nearest_run() != nullptr;
+  }
+
+  // A helper that has no entry means that of its job, or of the other side of its pipeline, rather than that
+  // of its caller. It may also have acquired in a container or with another program.
+  const Candidate* find_nearer_than(const Candidate& own) const {
+    const auto script = lineage_.distance_to_script();
+    const auto distance = [&](const Candidate& one) {
+      if (lineage_.is_local(one.origin)) return lineage_.distance_to_common(one.origin).value_or(kFar);
+      const bool may_be_of_helper = use_ == EntryUse::release && one.kind == Kind::plain && &one > &own &&
+                                    lineage_.may_have_started(script, one.origin);
+      return may_be_of_helper ? script : kFar;
+    };
+    const auto is_nearer = [&](const Candidate& one) {
+      return one.is_acquired() && !one.kinship && may_stand_in(one) && distance(one) < own.distance();
+    };
+    return find_best(candidates_, is_nearer, distance);
+  }
+
+  // After a release, the other job can release another entry in exchange. A downgrade has no such remedy.
+  bool may_stand_in(const Candidate& one) const {
+    if (use_ == EntryUse::downgrade_without_token && nearest_run() != nullptr) return one.kind == Kind::run;
+    return use_ == EntryUse::release || !is_of_other_job_under_run(one);
+  }
+
+  // This is the order in which the servers choose, except that an `acquire` that is still running comes last.
+  const Candidate* find_for_exchange() const {
+    return find_best(
+        candidates_, [&](const Candidate& one) { return may_stand_in(one); },
+        [](const Candidate& one) { return std::max(one.kind, Kind::renewed); });
+  }
+
+  // A script may release a plain entry after its own, because it may have been given that token.
+  bool may_release_for_another(const Candidate& chosen) const {
+    return chosen.kind == Kind::plain && !is_of_other_job_under_run(chosen);
+  }
+
+  // Returns how the caller's nearest entry has ended, if that was nearer than `distance`.
+  std::optional<lock::EntryEnd> nearest_end(const std::string& name, std::size_t distance) const {
+    if (use_ == EntryUse::downgrade_without_token) return std::nullopt;
+    // An entry that its script has released explains no further request, so it counts last.
+    std::optional<std::tuple<std::size_t, bool, lock::EntryEnd>> nearest;
+    for (const auto& ended : ended_) {
+      const auto origin = EntryOrigin::decode(ended.origin);
+      const auto kinship = origin.may_have_name(name) ? lineage_.kinship_to(origin) : std::nullopt;
+      if (!kinship || kinship->distance >= distance) continue;
+      // The end of the --while-pid process takes the place of the script's release.
+      const bool is_over =
+          ended.how == lock::EntryEnd::lapsed && origin.watched && has_exited(*origin.watched);
+      const auto how = is_over ? lock::EntryEnd::released : ended.how;
+      const std::tuple rank(kinship->distance, how == lock::EntryEnd::released, how);
+      nearest = std::min(nearest.value_or(rank), rank);
+    }
+    return nearest ? std::optional(std::get<lock::EntryEnd>(*nearest)) : std::nullopt;
+  }
+
+  EntryChoice as_own(const Candidate& one) const {
+    constexpr std::size_t kParent = 1;
+    const auto owner = lineage_.origin_at(one.kinship ? one.distance() : kParent, one.origin.name_hash);
+    return {{one.listed->session, one.listed->acquire}, {owner.encode(), lock::EntryEnd::released}};
+  }
+
+  static EntryChoice in_exchange(const Candidate& one) {
+    return {{one.listed->session, one.listed->acquire}, {one.listed->origin, lock::EntryEnd::exchanged}};
+  }
+
+  const OwnLineage lineage_;
+  const std::vector<lock::EndedEntry>& ended_;
+  EntryUse use_;
+  std::vector<Candidate> candidates_;  // in the order of their grants
+};
+
+}  // namespace
+
+std::optional<EntryChoice> choose_entry(const lock::EntryList& list, const std::string& name,
+                                        const std::vector<lock::SessionId>& enclosing, EntryUse use) {
+  return Chooser(list, enclosing, use).choose(name);
+}
+
+}  // namespace lockctl

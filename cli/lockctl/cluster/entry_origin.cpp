@@ -1,0 +1,165 @@
+#include "cli/lockctl/cluster/entry_origin.hpp"
+
+#include <algorithm>
+#include <fstream>
+#include <sys/stat.h>
+#include <unistd.h>
+#include <utility>
+
+#include "cli/lockctl/process/process_probe.hpp"
+#include "cli/lockctl/process/script_mark.hpp"
+#include "core/api/command.hpp"
+#include "core/base/bytes.hpp"
+
+namespace lockctl {
+namespace {
+
+constexpr std::uint8_t kFormat = 1;
+// The same number of processes as ownership can pass through.
+constexpr std::size_t kLineageMax = 32;
+constexpr int kBootShift = 32;
+
+// Containers share the boot id, while their processes may have equal pids.
+std::uint64_t this_machine() {
+  std::string boot;
+  std::ifstream("/proc/sys/kernel/random/boot_id") >> boot;
+  struct stat pids {};
+  if (boot.empty() || ::stat("/proc/self/ns/pid", &pids) != 0) return 0;
+  return std::uint64_t{base::crc32c(boot)} << kBootShift ^ pids.st_ino;
+}
+
+std::uint64_t hash_of(const std::string& name) {
+  return std::uint64_t{base::crc32c(name)} + 1;
+}
+
+EntryOrigin origin_of(const std::vector<std::string>& names, std::vector<cli::Process> lineage) {
+  lineage.resize(std::min(lineage.size(), kLineageMax));
+  return {this_machine(), names.size() == 1 ? hash_of(names.front()) : 0, std::nullopt, std::move(lineage)};
+}
+
+// A start time takes fewer bytes as a difference from that of the previous process.
+void write_process(base::Encoder& out, const cli::Process& process, std::uint64_t& previous) {
+  out.varint(static_cast<std::uint64_t>(process.pid));
+  out.svarint(static_cast<std::int64_t>(process.started - std::exchange(previous, process.started)));
+}
+
+cli::Process read_process(base::Decoder& in, std::uint64_t& previous) {
+  const auto pid = static_cast<pid_t>(in.varint());
+  previous += static_cast<std::uint64_t>(in.svarint());
+  return {.pid = pid, .started = previous};
+}
+
+}  // namespace
+
+EntryOrigin EntryOrigin::of_acquire(const std::vector<std::string>& names, std::optional<pid_t> watched) {
+  auto own = lineage_of(::getpid());
+  const auto its = watched ? lineage_of(*watched) : std::vector<cli::Process>();
+  const auto common = std::ranges::find_first_of(own, its, is_same_process);
+  if (common != own.end()) own.erase(common + 1, own.end());
+  auto origin = origin_of(names, std::move(own));
+  if (!its.empty()) origin.watched = its.front();
+  return origin;
+}
+
+EntryOrigin EntryOrigin::of_run(const std::vector<std::string>& names) {
+  const auto self = cli::find_process(::getpid());
+  return self ? origin_of(names, {*self}) : EntryOrigin();
+}
+
+EntryOrigin EntryOrigin::decode(std::string_view bytes) {
+  base::Decoder in(bytes);
+  if (in.u8() != kFormat) return {};
+  EntryOrigin origin;
+  origin.machine = in.u64_fixed();
+  origin.name_hash = in.varint();
+  std::uint64_t started = 0;
+  if (in.boolean()) origin.watched = read_process(in, started);
+  for (auto left = in.count(); left > 0; --left) origin.lineage.push_back(read_process(in, started));
+  return in.finished() ? origin : EntryOrigin();
+}
+
+std::string EntryOrigin::encode() const {
+  std::string bytes;
+  base::Encoder out(bytes);
+  out.u8(kFormat);
+  out.u64_fixed(machine);
+  out.varint(name_hash);
+  out.boolean(watched.has_value());
+  std::uint64_t started = 0;
+  if (watched) write_process(out, *watched, started);
+  out.varint(lineage.size());
+  for (const auto& process : lineage) write_process(out, process, started);
+  if (bytes.size() <= lock::kOriginBytesMax) return bytes;
+  auto shorter = *this;
+  shorter.lineage.pop_back();
+  return shorter.encode();
+}
+
+bool EntryOrigin::may_have_name(const std::string& name) const {
+  return name_hash == 0 || name_hash == hash_of(name);
+}
+
+OwnLineage::OwnLineage() : machine_(this_machine()), processes_(lineage_of(::getpid())) {}
+
+std::optional<std::size_t> OwnLineage::distance_to(const cli::Process& process) const {
+  const auto found =
+      std::ranges::find_if(processes_, [&](const auto& one) { return is_same_process(one, process); });
+  if (found == processes_.end()) return std::nullopt;
+  return static_cast<std::size_t>(found - processes_.begin());
+}
+
+// The commands of a killed script are no longer its descendants, but they have its mark.
+std::optional<Kinship> OwnLineage::kinship_of_orphan(const cli::Process& script) const {
+  if (!has_exited(script)) return std::nullopt;
+  std::size_t marked = 0;
+  while (marked < processes_.size() && has_mark(processes_[marked].pid, script)) ++marked;
+  return marked > 0 ? std::optional(Kinship{marked - 1}) : std::nullopt;
+}
+
+std::optional<Kinship> OwnLineage::kinship_to(const EntryOrigin& origin) const {
+  if (!is_local(origin)) return std::nullopt;
+  const bool is_given = origin.watched && !is_among(*origin.watched, origin.lineage);
+  if (const auto distance = is_given ? distance_to(*origin.watched) : std::nullopt) return Kinship{*distance};
+  const auto owner = std::ranges::find_if_not(origin.lineage, has_exited);
+  const bool has_owner = owner != origin.lineage.end();
+  if (const auto distance = has_owner ? distance_to(*owner) : std::nullopt)
+    return Kinship{*distance, is_given};
+  if (!origin.watched || (has_owner && !is_given)) return std::nullopt;
+  return kinship_of_orphan(*origin.watched);
+}
+
+std::optional<std::size_t> OwnLineage::distance_to_common(const EntryOrigin& origin) const {
+  const auto common = std::ranges::find_first_of(origin.lineage, processes_, is_same_process);
+  return is_local(origin) && common != origin.lineage.end() ? distance_to(*common) : std::nullopt;
+}
+
+std::size_t OwnLineage::distance_to_script() const {
+  std::size_t distance = 1;
+  for (; distance + 1 < processes_.size(); ++distance) {
+    const pid_t pid = processes_[distance].pid;
+    if (!wraps(pid, ::getpid()) && !runs_same_command(pid, processes_[distance + 1].pid)) break;
+  }
+  return distance;
+}
+
+bool OwnLineage::may_have_started(std::size_t distance, const EntryOrigin& origin) const {
+  if (origin.lineage.empty()) return true;
+  return distance < processes_.size() && origin.machine >> kBootShift == machine_ >> kBootShift &&
+         origin.lineage.front().started >= processes_[distance].started;
+}
+
+void OwnLineage::await_handover(const EntryOrigin& origin) const {
+  for (const auto& process : origin.lineage) {
+    if (distance_to(process)) return;
+    if (has_exited(process)) continue;
+    await_idle(process.pid);
+    if (!has_exited(process)) return;
+  }
+}
+
+EntryOrigin OwnLineage::origin_at(std::size_t distance, std::uint64_t name_hash) const {
+  if (distance >= processes_.size()) return {};
+  return {machine_, name_hash, std::nullopt, {processes_[distance]}};
+}
+
+}  // namespace lockctl

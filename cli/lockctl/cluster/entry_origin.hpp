@@ -1,0 +1,69 @@
+// Records which processes an entry of a hold comes from, and finds how they are related to this process.
+//
+// The servers store the record with the entry, without reading it. An entry belongs to the nearest process of
+// its lineage that has not exited, so that of a helper passes to the script that called the helper.
+#pragma once
+
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <sys/types.h>
+#include <vector>
+
+#include "cli/common/process.hpp"
+
+namespace lockctl {
+
+struct EntryOrigin {
+  // These return the origin of this process's request. `names` are as the servers know them, or empty if the
+  // servers choose them. The entry of `--while-pid` never passes above the watched process.
+  static EntryOrigin of_acquire(const std::vector<std::string>& names, std::optional<pid_t> watched);
+  static EntryOrigin of_run(const std::vector<std::string>& names);
+
+  // Returns an empty origin for the entry of another program.
+  static EntryOrigin decode(std::string_view bytes);
+  std::string encode() const;
+
+  bool may_have_name(const std::string& name) const;
+
+  std::uint64_t machine = 0;            // identifies the boot and the PID namespace; 0 if they are unknown
+  std::uint64_t name_hash = 0;          // 0 if the entry may have any name of the hold
+  std::optional<cli::Process> watched;  // that of `--while-pid`
+  std::vector<cli::Process> lineage;    // the nearest first
+};
+
+struct Kinship {
+  std::size_t distance = 0;  // the position of the entry's owner in this process's lineage
+  bool is_given = false;     // The owner has given the entry to another job, with `--while-pid $!`.
+};
+
+// This process and its ancestors.
+class OwnLineage {
+ public:
+  OwnLineage();
+
+  bool is_local(const EntryOrigin& origin) const { return machine_ != 0 && origin.machine == machine_; }
+  // Returns nullopt if the entry belongs to none of these processes.
+  std::optional<Kinship> kinship_to(const EntryOrigin& origin) const;
+  // Returns the distance of the nearest ancestor that the entry's processes share with this one.
+  std::optional<std::size_t> distance_to_common(const EntryOrigin& origin) const;
+  // Returns the distance of the script that runs this process, beyond any wrappers and subshells.
+  std::size_t distance_to_script() const;
+  // Returns false if the entry is from another machine, or older than the process at this distance.
+  bool may_have_started(std::size_t distance, const EntryOrigin& origin) const;
+  // After `read token < <(...)` the shell continues while the processes that wrote the token are still
+  // exiting. This waits for them.
+  void await_handover(const EntryOrigin& origin) const;
+  // Returns an origin that has only the process at this distance, and that passes to no other.
+  EntryOrigin origin_at(std::size_t distance, std::uint64_t name_hash) const;
+
+ private:
+  std::optional<std::size_t> distance_to(const cli::Process& process) const;
+  std::optional<Kinship> kinship_of_orphan(const cli::Process& script) const;
+
+  std::uint64_t machine_;
+  std::vector<cli::Process> processes_;
+};
+
+}  // namespace lockctl

@@ -2,6 +2,7 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 #include <thread>
+#include <utility>
 
 #include "core/client/acquire_result.hpp"
 #include "core/http/responses.hpp"
@@ -34,13 +35,15 @@ TEST(HttpLocks, ThatAreBlockedWithoutAHolderNameNoHolder) {
 
 TEST(HttpLocks, CostTwoLogEntriesAlsoInSessionsOfTheirOwn) {
   const Servers servers;
-  const auto entries = [&] {
+  const auto metric = [&](const std::string& name) {
     const auto text = servers.call("GET", "/metrics").body;
-    return std::stoi(text.substr(text.find(' ', text.find("\nlockd_entries_applied_total"))));
+    return std::stoi(text.substr(text.find(' ', text.find("\nlockd_" + name + " "))));
   };
-  // After this read the cluster has its feature level. Unlike a read of a lock, it leaves no connection from
-  // before then to the next request.
-  ASSERT_EQ(servers.call("GET", "/v1/records/a").status, 404u);
+  const auto entries = [&] { return metric("entries_applied_total"); };
+  // A new cluster is ready before it has raised its feature level.
+  const auto end = std::chrono::steady_clock::now() + std::chrono::seconds(30);
+  while (std::cmp_less(metric("level"), base::kLevelFourth.value))
+    ASSERT_LT(std::chrono::steady_clock::now(), end);
   const int before = entries();
   const auto granted = servers.call("POST", lock_path("a"));
   EXPECT_EQ(servers.call("DELETE", held_as("a", granted)).status, 200u);

@@ -75,17 +75,21 @@ void LeaseRenewer::renew() {
   const auto& grant = config_.grant;
   lock::Renew renewal{grant.name, grant.granted.token, grant.ttl.value()};
   if (releases_ > 0 || grant.granted.ends_by) renewal.entry = grant.entry;
-  driver_.begin(
-      lock::Operation(renewal), renewal.ttl,
-      lifeline_.guard([this, begun = loop_.now(), seen = ended_releases_](const client::Finished& its) {
-        is_renewing_ = false;
-        if (reply_as<lock::Renewed>(its.outcome)) {
-          // These releases have ended other entries of the hold, or none.
-          releases_ -= seen;
-          ended_releases_ -= seen;
-        }
-        if (!is_ending_) on_renewal(its, begun);
-      }));
+  const bool is_for_release = releases_ > 0;
+  driver_.begin(lock::Operation(renewal), renewal.ttl,
+                lifeline_.guard([this, is_for_release, begun = loop_.now(),
+                                 seen = ended_releases_](const client::Finished& its) {
+                  is_renewing_ = false;
+                  // The release has been withdrawn meanwhile, so another entry may still protect the script.
+                  if (is_for_release && releases_ == 0 && reply_as<lock::NotHeld>(its.outcome))
+                    return renew();
+                  if (reply_as<lock::Renewed>(its.outcome)) {
+                    // These releases have ended other entries of the hold, or none.
+                    releases_ -= seen;
+                    ended_releases_ -= seen;
+                  }
+                  if (!is_ending_) on_renewal(its, begun);
+                }));
 }
 
 // Most refusals are temporary: the session limit may be reached, or a limit may have changed.
@@ -116,6 +120,11 @@ void LeaseRenewer::explain_end() {
       lifeline_.guard([this](const client::Finished& finished) {
         if (is_ending_) return;
         if (ended_releases_ > 0) return finish();
+        // The script's release can be announced after the reply that shows its effect.
+        if (releases_ > 0) {
+          is_renewing_ = false;
+          return renew();
+        }
         on_ended(why_ended(reply_as<lock::AuditTrail>(finished.outcome), config_.grant.granted.token));
       }));
 }

@@ -128,7 +128,9 @@ class Chooser {
       return may_be_of_helper ? script : kFar;
     };
     const auto is_nearer = [&](const Candidate& one) {
-      return one.is_acquired() && !one.kinship && may_stand_in(one) && distance(one) < own.distance();
+      if (!one.is_acquired() || one.kinship || !may_stand_in(one)) return false;
+      if (distance(one) != own.distance()) return distance(one) < own.distance();
+      return &one > &own && lineage_.is_downstream_of(one.origin);
     };
     return find_best(candidates_, is_nearer, distance);
   }

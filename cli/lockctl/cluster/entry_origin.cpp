@@ -34,7 +34,8 @@ std::uint64_t hash_of(const std::string& name) {
 
 EntryOrigin origin_of(const std::vector<std::string>& names, std::vector<cli::Process> lineage) {
   lineage.resize(std::min(lineage.size(), kLineageMax));
-  return {this_machine(), names.size() == 1 ? hash_of(names.front()) : 0, std::nullopt, std::move(lineage)};
+  return {this_machine(), names.size() == 1 ? hash_of(names.front()) : 0, std::nullopt, std::move(lineage),
+          kLineageMax};
 }
 
 // A start time takes fewer bytes as a difference from that of the previous process.
@@ -52,11 +53,10 @@ cli::Process read_process(base::Decoder& in, std::uint64_t& previous) {
 }  // namespace
 
 EntryOrigin EntryOrigin::of_acquire(const std::vector<std::string>& names, std::optional<pid_t> watched) {
-  auto own = lineage_of(::getpid());
+  auto origin = origin_of(names, lineage_of(::getpid()));
   const auto its = watched ? lineage_of(*watched) : std::vector<cli::Process>();
-  const auto common = std::ranges::find_first_of(own, its, is_same_process);
-  if (common != own.end()) own.erase(common + 1, own.end());
-  auto origin = origin_of(names, std::move(own));
+  const auto common = std::ranges::find_first_of(origin.lineage, its, is_same_process);
+  origin.owners_max = static_cast<std::size_t>(common - origin.lineage.begin()) + 1;
   if (!its.empty()) origin.watched = its.front();
   return origin;
 }
@@ -72,6 +72,7 @@ EntryOrigin EntryOrigin::decode(std::string_view bytes) {
   EntryOrigin origin;
   origin.machine = in.u64_fixed();
   origin.name_hash = in.varint();
+  origin.owners_max = in.varint();
   std::uint64_t started = 0;
   if (in.boolean()) origin.watched = read_process(in, started);
   for (auto left = in.count(); left > 0; --left) origin.lineage.push_back(read_process(in, started));
@@ -84,6 +85,7 @@ std::string EntryOrigin::encode() const {
   out.u8(kFormat);
   out.u64_fixed(machine);
   out.varint(name_hash);
+  out.varint(owners_max);
   out.boolean(watched.has_value());
   std::uint64_t started = 0;
   if (watched) write_process(out, *watched, started);
@@ -97,6 +99,10 @@ std::string EntryOrigin::encode() const {
 
 bool EntryOrigin::may_have_name(const std::string& name) const {
   return name_hash == 0 || name_hash == hash_of(name);
+}
+
+std::span<const cli::Process> EntryOrigin::possible_owners() const {
+  return std::span(lineage).first(std::min(owners_max, lineage.size()));
 }
 
 OwnLineage::OwnLineage() : machine_(this_machine()), processes_(lineage_of(::getpid())) {}
@@ -120,8 +126,9 @@ std::optional<Kinship> OwnLineage::kinship_to(const EntryOrigin& origin) const {
   if (!is_local(origin)) return std::nullopt;
   const bool is_given = origin.watched && !is_among(*origin.watched, origin.lineage);
   if (const auto distance = is_given ? distance_to(*origin.watched) : std::nullopt) return Kinship{*distance};
-  const auto owner = std::ranges::find_if_not(origin.lineage, has_exited);
-  const bool has_owner = owner != origin.lineage.end();
+  const auto owners = origin.possible_owners();
+  const auto owner = std::ranges::find_if_not(owners, has_exited);
+  const bool has_owner = owner != owners.end();
   if (const auto distance = has_owner ? distance_to(*owner) : std::nullopt)
     return Kinship{*distance, is_given};
   if (!origin.watched || (has_owner && !is_given)) return std::nullopt;
@@ -148,8 +155,29 @@ bool OwnLineage::may_have_started(std::size_t distance, const EntryOrigin& origi
          origin.lineage.front().started >= processes_[distance].started;
 }
 
+// The stages of a pipeline are children of one shell.
+bool OwnLineage::is_downstream_of(const EntryOrigin& origin) const {
+  const auto shell = distance_to_common(origin);
+  const auto owner = std::ranges::find_if_not(origin.lineage, has_exited);
+  if (!shell || *shell == 0 || owner == origin.lineage.end()) return false;
+  const auto input = open_pipes_of(processes_[*shell - 1].pid).standard_input;
+  auto pipe = open_pipes_of(owner->pid).standard_output;
+  if (!input || !pipe) return false;
+  std::vector<OpenPipes> stages;
+  for (const pid_t child : cli::children_of(processes_[*shell].pid)) stages.push_back(open_pipes_of(child));
+  while (pipe && pipe != input) {
+    const auto next = std::ranges::find(stages, pipe, &OpenPipes::standard_input);
+    if (next == stages.end()) return false;
+    pipe = next->standard_output;
+    stages.erase(next);
+  }
+  return pipe.has_value();
+}
+
 void OwnLineage::await_handover(const EntryOrigin& origin) const {
-  for (const auto& process : origin.lineage) {
+  const auto owners = origin.possible_owners();
+  if (std::ranges::find_first_of(owners, processes_, is_same_process) == owners.end()) return;
+  for (const auto& process : owners) {
     if (distance_to(process)) return;
     if (has_exited(process)) continue;
     await_idle(process.pid);
@@ -159,7 +187,7 @@ void OwnLineage::await_handover(const EntryOrigin& origin) const {
 
 EntryOrigin OwnLineage::origin_at(std::size_t distance, std::uint64_t name_hash) const {
   if (distance >= processes_.size()) return {};
-  return {machine_, name_hash, std::nullopt, {processes_[distance]}};
+  return {machine_, name_hash, std::nullopt, {processes_[distance]}, 1};
 }
 
 }  // namespace lockctl

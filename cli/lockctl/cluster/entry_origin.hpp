@@ -6,6 +6,7 @@
 
 #include <cstdint>
 #include <optional>
+#include <span>
 #include <string>
 #include <string_view>
 #include <sys/types.h>
@@ -26,11 +27,14 @@ struct EntryOrigin {
   std::string encode() const;
 
   bool may_have_name(const std::string& name) const;
+  // Returns the part of the lineage to which the entry can pass.
+  std::span<const cli::Process> possible_owners() const;
 
   std::uint64_t machine = 0;            // identifies the boot and the PID namespace; 0 if they are unknown
   std::uint64_t name_hash = 0;          // 0 if the entry may have any name of the hold
   std::optional<cli::Process> watched;  // that of `--while-pid`
   std::vector<cli::Process> lineage;    // the nearest first
+  std::size_t owners_max = 0;           // the entry passes to no further process of the lineage
 };
 
 struct Kinship {
@@ -52,6 +56,8 @@ class OwnLineage {
   std::size_t distance_to_script() const;
   // Returns false if the entry is from another machine, or older than the process at this distance.
   bool may_have_started(std::size_t distance, const EntryOrigin& origin) const;
+  // Returns true if the entry's owner is an earlier stage of a pipeline that this process is part of.
+  bool is_downstream_of(const EntryOrigin& origin) const;
   // After `read token < <(...)` the shell continues while the processes that wrote the token are still
   // exiting. This waits for them.
   void await_handover(const EntryOrigin& origin) const;

@@ -21,7 +21,26 @@ std::vector<lock::SessionId> enclosing_sessions(ClusterClient& cluster) {
   return sessions;
 }
 
-// Leaves the chosen entry in `request`. If another client ends that entry first, the choice is made again.
+client::Outcome send_for_entry(ClusterClient& cluster, const lock::Downgrade& request,
+                               base::Duration within) {
+  return cluster.ask(lock::Operation(request), within).outcome;
+}
+
+// Each request is announced separately, because its entry may be newer than the previous request.
+client::Outcome send_for_entry(ClusterClient& cluster, lock::Release request, base::Duration within) {
+  const OwnRelease announced(request.token);
+  request.reports_end = request.entry.has_value();
+  auto outcome = cluster.ask(lock::Operation(request), within).outcome;
+  const auto* released = holder::reply_as<lock::Released>(outcome);
+  if (released == nullptr) {
+    if (!base::holds_alternative<client::Unknown>(outcome)) announced.withdraw();
+    return outcome;
+  }
+  if (request.entry) announced.confirm(cluster.driver().cluster(), *request.entry, released->has_ended);
+  return lock::Reply(lock::Released{});
+}
+
+// If another client ends that entry first, the choice is made again.
 template <class Request>
 client::Outcome ask_for_nested(ClusterClient& cluster, Request& request, base::Duration within,
                                EntryUse use) {
@@ -34,12 +53,12 @@ client::Outcome ask_for_nested(ClusterClient& cluster, Request& request, base::D
     if (!choice) {
       // The servers' refusal names the holder.
       request.entry.reset();
-      return cluster.ask(lock::Operation(request), within).outcome;
+      return send_for_entry(cluster, request, within);
     }
     if (choice->is_late) return lock::Reply(lock::refusal(lock::Code::inner_entry_has_ended, request.name));
     if (std::exchange(request.entry, choice->entry) == choice->entry) return lock::Reply(lock::NotHeld{});
     if constexpr (std::is_same_v<Request, lock::Release>) request.record = choice->record;
-    auto outcome = cluster.ask(lock::Operation(request), within).outcome;
+    auto outcome = send_for_entry(cluster, request, within);
     if (!holder::reply_as<lock::NotHeld>(outcome)) return outcome;
   }
 }
@@ -48,7 +67,7 @@ client::Outcome ask_for_nested(ClusterClient& cluster, Request& request, base::D
 template <class Request>
 client::Outcome ask_for_entry(ClusterClient& cluster, Request& request, base::Duration within, EntryUse use) {
   request.refuses_nested = true;
-  auto outcome = cluster.ask(lock::Operation(request), within).outcome;
+  auto outcome = send_for_entry(cluster, request, within);
   const auto* refused = holder::reply_as<lock::Refused>(outcome);
   if (refused == nullptr || refused->code != lock::Code::entry_not_named) return outcome;
   return ask_for_nested(cluster, request, within, use);
@@ -57,14 +76,7 @@ client::Outcome ask_for_entry(ClusterClient& cluster, Request& request, base::Du
 }  // namespace
 
 client::Outcome ask_for_own_entry(ClusterClient& cluster, lock::Release request, base::Duration within) {
-  const OwnRelease announced(request.token);
-  auto outcome = ask_for_entry(cluster, request, within, EntryUse::release);
-  if (holder::reply_as<lock::Released>(outcome)) {
-    if (request.entry) announced.confirm(cluster.driver().cluster(), *request.entry);
-  } else if (!base::holds_alternative<client::Unknown>(outcome)) {
-    announced.withdraw();
-  }
-  return outcome;
+  return ask_for_entry(cluster, request, within, EntryUse::release);
 }
 
 client::Outcome ask_for_own_entry(ClusterClient& cluster, lock::Downgrade request, base::Duration within,

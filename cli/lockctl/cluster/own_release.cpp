@@ -98,9 +98,11 @@ OwnRelease::~OwnRelease() {
   for (const auto& renewer : renewers_) ::close(renewer.connection);
 }
 
-void OwnRelease::confirm(base::ClusterId cluster, const lock::DetachedEntry& entry) const {
+void OwnRelease::confirm(base::ClusterId cluster, const lock::DetachedEntry& entry,
+                         bool has_hold_ended) const {
   for (const auto& renewer : renewers_) {
-    const bool is_released = renewer.entry == entry && renewer.cluster_hash == hash_of(cluster);
+    const bool is_released =
+        (has_hold_ended || renewer.entry == entry) && renewer.cluster_hash == hash_of(cluster);
     const auto report = is_released ? ReleaseReport::released : ReleaseReport::withdrawn;
     pollfd closed{renewer.connection, POLLIN, 0};
     if (::send(renewer.connection, &report, 1, MSG_NOSIGNAL) == 1 && is_released)

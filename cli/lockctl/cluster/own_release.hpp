@@ -34,10 +34,11 @@ class OwnRelease {
   OwnRelease& operator=(const OwnRelease&) = delete;
   ~OwnRelease();
 
-  // Reports that this entry is gone and no other, and waits until the script's next command cannot find it.
-  void confirm(base::ClusterId cluster, const lock::DetachedEntry& entry) const;
+  // Reports that this entry is gone, and waits until the script's next command cannot find it. The end of the
+  // hold also ends the renewers that have missed the release of their own entries.
+  void confirm(base::ClusterId cluster, const lock::DetachedEntry& entry, bool has_hold_ended) const;
   // Reports that no entry was released, so that an end of the hold is a loss.
-  void withdraw() const { confirm({}, {}); }
+  void withdraw() const { confirm({}, {}, false); }
 
  private:
   struct Renewer {

@@ -231,6 +231,7 @@ OpenPipes open_pipes_of(pid_t pid) {
     const auto mode = fs::symlink_status(at->path(), closed).permissions();
     if (closed) continue;
     ((mode & fs::perms::owner_write) != fs::perms::none ? pipes.written : pipes.read).insert(pipe);
+    if (at->path().filename() == "0") pipes.standard_input = pipe;
     if (at->path().filename() == "1") pipes.standard_output = pipe;
   }
   return pipes;

@@ -61,7 +61,7 @@ bool runs_same_command(pid_t one, pid_t other);
 // The anonymous pipes that a process has open, by inode.
 struct OpenPipes {
   std::set<std::uint64_t> read, written;
-  std::optional<std::uint64_t> standard_output;
+  std::optional<std::uint64_t> standard_input, standard_output;
 };
 OpenPipes open_pipes_of(pid_t pid);
 

@@ -384,6 +384,60 @@ TEST_F(OwnEntry, TheNextStageOfAPipelineMayReleaseForAHelper) {
   }
 }
 
+TEST_F(OwnEntry, APipelineOfTheHolderReleasesItsOwnEntry) {
+  create("stages",
+         "produce() { $L acquire $N; await done; }\n"
+         "consume() { read u; $L release $N --token $u; touch $F.done; }\n");
+  for (const char* pipeline :
+       {"produce | consume", "produce | cat | cat | consume", "consume < <(produce)"}) {
+    const auto end = start_script(". $F.stages; rm -f $F.done; " + acquire_ + pipeline +
+                                  "; $L run -n $N -- true && $L release $N --token $t")
+                         .wait();
+    EXPECT_EQ(end.code, 0) << pipeline << ": " << end.err;
+    ASSERT_FALSE(is_held());
+  }
+}
+
+TEST_F(OwnEntry, APipelineLeavesTheEntryOfAnotherPipeline) {
+  write_helper("");
+  const auto end =
+      start_script(acquire_ +
+                   "bash $F.helper job | cat & await job; echo $t | xargs $L release $N --token; "
+                   "while [ -n \"$(keepers)\" ]; do sleep 0.02; done; touch $F.job.go; wait")
+          .wait();
+  EXPECT_EQ(end.err, "");
+  EXPECT_FALSE(is_held());
+}
+
+TEST_F(OwnEntry, AHelperReleasesTheRenewedEntryOfItsJob) {
+  create("worker", ". $F.steps; $L acquire --while-pid $$ $N >$F.token; step job");
+  create(
+      "helper",
+      ". $F.steps; bash $F.worker & await job; $L release $N --token $(cat $F.token); touch $F.job.go; wait");
+  const auto end =
+      start_script(acquire_ + "bash $F.helper; $L run -n $N -- true && $L release $N --token $t").wait();
+  EXPECT_EQ(end.code, 0) << end.err;
+  EXPECT_FALSE(is_held());
+}
+
+TEST_F(OwnEntry, JobsThatReleaseWhileTheScriptAcquiresCauseNoReportOfALoss) {
+  const auto end = start_script(acquire_ + "for i in $(seq 24); do " + acquire_ +
+                                "$L release $N --token $t & done; wait; $L release $N --token $t; "
+                                "while [ -n \"$(keepers)\" ]; do sleep 0.02; done")
+                       .wait();
+  EXPECT_EQ(end.code, 0);
+  EXPECT_EQ(end.err, "");
+}
+
+TEST_F(OwnEntry, TheLastReleaseEndsARenewerWhoseEntryWasReleasedElsewhere) {
+  auto script = start_script(acquire_ + acquire_ +
+                             "step end; $L release $N --token $t; "
+                             "while [ -n \"$(keepers)\" ]; do sleep 0.02; done");
+  written_pid("end");
+  ASSERT_EQ(world::ctl({"release", name_, "--token", status()["holder"]["token"].dump()}).code, 0);
+  expect_clean_end(script);
+}
+
 TEST_F(OwnEntry, AHelperReleasesTheEntryThatAnotherProgramHasAcquiredForIt) {
   const auto released = lockd_test::released_programs("0.3.0");
   if (!released) GTEST_SKIP() << released.error();

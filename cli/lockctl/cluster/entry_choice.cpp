@@ -130,7 +130,9 @@ class Chooser {
     const auto is_nearer = [&](const Candidate& one) {
       if (!one.is_acquired() || one.kinship || !may_stand_in(one)) return false;
       if (distance(one) != own.distance()) return distance(one) < own.distance();
-      return &one > &own && lineage_.is_downstream_of(one.origin);
+      // A producer with a lease renewer holds its entry for its own work.
+      return use_ == EntryUse::release && one.kind == Kind::plain && &one > &own &&
+             lineage_.is_downstream_of(one.origin);
     };
     return find_best(candidates_, is_nearer, distance);
   }

@@ -155,17 +155,20 @@ bool OwnLineage::may_have_started(std::size_t distance, const EntryOrigin& origi
          origin.lineage.front().started >= processes_[distance].started;
 }
 
-// The stages of a pipeline are children of one shell.
+// The stages between the two are children of the owner's ancestors.
 bool OwnLineage::is_downstream_of(const EntryOrigin& origin) const {
   const auto shell = distance_to_common(origin);
   const auto owner = std::ranges::find_if_not(origin.lineage, has_exited);
   if (!shell || *shell == 0 || owner == origin.lineage.end()) return false;
-  const auto input = open_pipes_of(processes_[*shell - 1].pid).standard_input;
+  const auto inputs = open_pipes_of(processes_[*shell - 1].pid).read;
   auto pipe = open_pipes_of(owner->pid).standard_output;
-  if (!input || !pipe) return false;
+  if (inputs.empty() || !pipe) return false;
   std::vector<OpenPipes> stages;
-  for (const pid_t child : cli::children_of(processes_[*shell].pid)) stages.push_back(open_pipes_of(child));
-  while (pipe && pipe != input) {
+  for (const auto& parent : std::span(owner + 1, origin.lineage.end())) {
+    for (const pid_t child : cli::children_of(parent.pid)) stages.push_back(open_pipes_of(child));
+    if (distance_to(parent)) break;
+  }
+  while (pipe && !inputs.contains(*pipe)) {
     const auto next = std::ranges::find(stages, pipe, &OpenPipes::standard_input);
     if (next == stages.end()) return false;
     pipe = next->standard_output;

@@ -1,5 +1,6 @@
 #include "cli/lockctl/cluster/own_entry.hpp"
 
+#include <algorithm>
 #include <type_traits>
 #include <utility>
 #include <vector>
@@ -27,9 +28,8 @@ client::Outcome send_for_entry(ClusterClient& cluster, const lock::Downgrade& re
 }
 
 // Each request is announced separately, because its entry may be newer than the previous request.
-client::Outcome send_for_entry(ClusterClient& cluster, lock::Release request, base::Duration within) {
+client::Outcome send_for_entry(ClusterClient& cluster, const lock::Release& request, base::Duration within) {
   const OwnRelease announced(request.token);
-  request.reports_end = request.entry.has_value();
   auto outcome = cluster.ask(lock::Operation(request), within).outcome;
   const auto* released = holder::reply_as<lock::Released>(outcome);
   if (released == nullptr) {
@@ -57,7 +57,12 @@ client::Outcome ask_for_nested(ClusterClient& cluster, Request& request, base::D
     }
     if (choice->is_late) return lock::Reply(lock::refusal(lock::Code::inner_entry_has_ended, request.name));
     if (std::exchange(request.entry, choice->entry) == choice->entry) return lock::Reply(lock::NotHeld{});
-    if constexpr (std::is_same_v<Request, lock::Release>) request.record = choice->record;
+    if constexpr (std::is_same_v<Request, lock::Release>) {
+      request.record = choice->record;
+      // A script whose entry another client has ended is still working, so the end of the hold is its loss.
+      request.reports_end =
+          std::ranges::count(list->ended, lock::EntryEnd::exchanged, &lock::EndedEntry::how) == 0;
+    }
     auto outcome = send_for_entry(cluster, request, within);
     if (!holder::reply_as<lock::NotHeld>(outcome)) return outcome;
   }

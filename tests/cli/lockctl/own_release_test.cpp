@@ -387,9 +387,9 @@ TEST_F(OwnEntry, TheNextStageOfAPipelineMayReleaseForAHelper) {
 TEST_F(OwnEntry, APipelineOfTheHolderReleasesItsOwnEntry) {
   create("stages",
          "produce() { $L acquire $N; await done; }\n"
-         "consume() { read u; $L release $N --token $u; touch $F.done; }\n");
-  for (const char* pipeline :
-       {"produce | consume", "produce | cat | cat | consume", "consume < <(produce)"}) {
+         "consume() { read -u ${1:-0} u; $L release $N --token $u; touch $F.done; }\n");
+  for (const char* pipeline : {"produce | consume", "produce | cat | cat | consume", "consume < <(produce)",
+                               "consume < <(produce | cat)", "consume 3 3< <(produce)"}) {
     const auto end = start_script(". $F.stages; rm -f $F.done; " + acquire_ + pipeline +
                                   "; $L run -n $N -- true && $L release $N --token $t")
                          .wait();
@@ -429,12 +429,35 @@ TEST_F(OwnEntry, JobsThatReleaseWhileTheScriptAcquiresCauseNoReportOfALoss) {
   EXPECT_EQ(end.err, "");
 }
 
-TEST_F(OwnEntry, TheLastReleaseEndsARenewerWhoseEntryWasReleasedElsewhere) {
-  auto script = start_script(acquire_ + acquire_ +
-                             "step end; $L release $N --token $t; "
-                             "while [ -n \"$(keepers)\" ]; do sleep 0.02; done");
-  written_pid("end");
+TEST_F(OwnEntry, AReleaseAsAnotherUserCausesNoReportOfALoss) {
+  if (::geteuid() != 0) GTEST_SKIP() << "changing the user needs root";
+  const auto end =
+      start_script("mkdir -p $F.home; cd $F.home; cp $L .; " + acquire_ + acquire_ +
+                   "setpriv --reuid 65534 --regid 65534 --clear-groups ./lockctl release $N --token $t; "
+                   "$L release $N --token $t; while [ -n \"$(keepers)\" ]; do sleep 0.02; done")
+          .wait();
+  EXPECT_EQ(end.code, 0);
+  EXPECT_EQ(end.err, "");
+}
+
+TEST_F(OwnEntry, AJobWhoseEntryWasReleasedElsewhereLearnsOfTheLoss) {
+  auto script = start_script(
+      "t=$($L acquire --while-pid $$ $N); (u=$($L acquire --while-pid $$ $N); step job) & "
+      "await go; $L release $N --token $t; "
+      "while [ -n \"$(keepers)\" ]; do sleep 0.02; done; touch $F.job.go; wait");
+  written_pid("job");
   ASSERT_EQ(world::ctl({"release", name_, "--token", status()["holder"]["token"].dump()}).code, 0);
+  create("go");
+  EXPECT_THAT(script.wait().err, testing::HasSubstr("was lost"));
+}
+
+TEST_F(OwnEntry, AConsumerLeavesTheRenewedEntryOfItsProducer) {
+  create("worker", ". $F.steps; t=$($L acquire --while-pid $$ $N); echo ready; step job");
+  auto script = start_script(acquire_ +
+                             "bash $F.worker | { read ready; $L release $N --token $t; touch $F.job.go; }; "
+                             "step end");
+  written_pid("end");
+  EXPECT_TRUE(becomes_free());
   expect_clean_end(script);
 }
 

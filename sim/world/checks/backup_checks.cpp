@@ -16,8 +16,8 @@ void BackupChecks::begin_backup() {
 
 void BackupChecks::after_step(const Server& server) {
   // The operator may abandon a backup.
-  constexpr std::size_t kStatesMax = 10'000;
-  if (states_ && states_->size() < kStatesMax)
+  constexpr std::size_t kKeptStatesMax = 10'000;
+  if (states_ && states_->size() < kKeptStatesMax)
     states_->try_emplace(server.node().applied(), server.node().machine());
 }
 

@@ -2,6 +2,8 @@
 
 #include <algorithm>
 #include <fstream>
+#include <ranges>
+#include <set>
 #include <sys/stat.h>
 #include <unistd.h>
 #include <utility>
@@ -17,6 +19,8 @@ namespace {
 constexpr std::uint8_t kFormat = 1;
 // The same number of processes as ownership can pass through.
 constexpr std::size_t kLineageMax = 32;
+// This reaches the job behind a wrapper and nested command substitutions.
+constexpr std::size_t kOutputsMax = 6;
 constexpr int kBootShift = 32;
 
 // Containers share the boot id, while their processes may have equal pids.
@@ -50,6 +54,18 @@ cli::Process read_process(base::Decoder& in, std::uint64_t& previous) {
   return {.pid = pid, .started = previous};
 }
 
+// Returns true if `pipe` is one of `inputs`, or reaches one through some of the stages.
+bool leads_to(std::optional<std::uint64_t> pipe, const std::set<std::uint64_t>& inputs,
+              std::vector<OpenPipes> stages) {
+  while (pipe && !inputs.contains(*pipe)) {
+    const auto next = std::ranges::find(stages, pipe, &OpenPipes::standard_input);
+    if (next == stages.end()) return false;
+    pipe = next->standard_output;
+    stages.erase(next);
+  }
+  return pipe.has_value();
+}
+
 }  // namespace
 
 EntryOrigin EntryOrigin::of_acquire(const std::vector<std::string>& names, std::optional<pid_t> watched) {
@@ -58,6 +74,8 @@ EntryOrigin EntryOrigin::of_acquire(const std::vector<std::string>& names, std::
   const auto common = std::ranges::find_first_of(origin.lineage, its, is_same_process);
   origin.owners_max = static_cast<std::size_t>(common - origin.lineage.begin()) + 1;
   if (!its.empty()) origin.watched = its.front();
+  for (const auto& process : origin.lineage | std::views::take(watched ? 0 : kOutputsMax))
+    origin.outputs.push_back(output_pipe_of(process.pid).value_or(0));
   return origin;
 }
 
@@ -76,6 +94,7 @@ EntryOrigin EntryOrigin::decode(std::string_view bytes) {
   std::uint64_t started = 0;
   if (in.boolean()) origin.watched = read_process(in, started);
   for (auto left = in.count(); left > 0; --left) origin.lineage.push_back(read_process(in, started));
+  for (auto left = in.count(); left > 0; --left) origin.outputs.push_back(in.varint());
   return in.finished() ? origin : EntryOrigin();
 }
 
@@ -91,6 +110,8 @@ std::string EntryOrigin::encode() const {
   if (watched) write_process(out, *watched, started);
   out.varint(lineage.size());
   for (const auto& process : lineage) write_process(out, process, started);
+  out.varint(outputs.size());
+  for (const auto pipe : outputs) out.varint(pipe);
   if (bytes.size() <= lock::kOriginBytesMax) return bytes;
   auto shorter = *this;
   shorter.lineage.pop_back();
@@ -161,20 +182,16 @@ bool OwnLineage::is_downstream_of(const EntryOrigin& origin) const {
   const auto owner = std::ranges::find_if_not(origin.lineage, has_exited);
   if (!shell || *shell == 0 || owner == origin.lineage.end()) return false;
   const auto inputs = open_pipes_of(processes_[*shell - 1].pid).read;
-  auto pipe = open_pipes_of(owner->pid).standard_output;
-  if (inputs.empty() || !pipe) return false;
+  if (inputs.empty()) return false;
   std::vector<OpenPipes> stages;
   for (const auto& parent : std::span(owner + 1, origin.lineage.end())) {
     for (const pid_t child : cli::children_of(parent.pid)) stages.push_back(open_pipes_of(child));
     if (distance_to(parent)) break;
   }
-  while (pipe && !inputs.contains(*pipe)) {
-    const auto next = std::ranges::find(stages, pipe, &OpenPipes::standard_input);
-    if (next == stages.end()) return false;
-    pipe = next->standard_output;
-    stages.erase(next);
-  }
-  return pipe.has_value();
+  // A shell redirects its own output while it runs `work >log`, which may be now or during the `acquire`.
+  const auto position = static_cast<std::size_t>(owner - origin.lineage.begin());
+  return leads_to(output_pipe_of(owner->pid), inputs, stages) ||
+         (position < origin.outputs.size() && leads_to(origin.outputs[position], inputs, stages));
 }
 
 void OwnLineage::await_handover(const EntryOrigin& origin) const {

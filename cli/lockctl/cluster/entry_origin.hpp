@@ -35,6 +35,8 @@ struct EntryOrigin {
   std::optional<cli::Process> watched;  // that of `--while-pid`
   std::vector<cli::Process> lineage;    // the nearest first
   std::size_t owners_max = 0;           // the entry passes to no further process of the lineage
+  // The standard outputs of the nearest processes during a plain `acquire`: the inode of a pipe, or 0.
+  std::vector<std::uint64_t> outputs = {};
 };
 
 struct Kinship {

@@ -78,6 +78,15 @@ bool lists_listener(const std::filesystem::path& table, std::string_view listens
   return false;
 }
 
+std::optional<std::uint64_t> pipe_behind(const std::filesystem::path& descriptor) {
+  constexpr std::string_view kPipeLink = "pipe:[";
+  const auto target = link_target(descriptor).string();
+  if (!target.starts_with(kPipeLink)) return std::nullopt;
+  std::uint64_t pipe = 0;
+  std::from_chars(target.data() + kPipeLink.size(), target.data() + target.size(), pipe);
+  return pipe;
+}
+
 }  // namespace
 
 bool reads_null_device(pid_t pid) {
@@ -219,22 +228,23 @@ bool runs_same_command(pid_t one, pid_t other) {
 
 OpenPipes open_pipes_of(pid_t pid) {
   namespace fs = std::filesystem;
-  constexpr std::string_view kPipeLink = "pipe:[";
   OpenPipes pipes;
   std::error_code error, closed;
   for (fs::directory_iterator at(proc_path(pid, "fd"), error), end; at != end; at.increment(error)) {
-    const auto target = link_target(at->path()).string();
-    if (!target.starts_with(kPipeLink)) continue;
-    std::uint64_t pipe = 0;
-    std::from_chars(target.data() + kPipeLink.size(), target.data() + target.size(), pipe);
+    const auto pipe = pipe_behind(at->path());
+    if (!pipe) continue;
     // The permissions of the link are the access mode of the descriptor.
     const auto mode = fs::symlink_status(at->path(), closed).permissions();
     if (closed) continue;
-    ((mode & fs::perms::owner_write) != fs::perms::none ? pipes.written : pipes.read).insert(pipe);
+    ((mode & fs::perms::owner_write) != fs::perms::none ? pipes.written : pipes.read).insert(*pipe);
     if (at->path().filename() == "0") pipes.standard_input = pipe;
     if (at->path().filename() == "1") pipes.standard_output = pipe;
   }
   return pipes;
+}
+
+std::optional<std::uint64_t> output_pipe_of(pid_t pid) {
+  return pipe_behind(proc_path(pid, "fd/1"));
 }
 
 JobKind job_kind_of(const cli::Process& child, const cli::Process& shell) {

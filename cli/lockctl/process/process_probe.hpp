@@ -64,6 +64,8 @@ struct OpenPipes {
   std::optional<std::uint64_t> standard_input, standard_output;
 };
 OpenPipes open_pipes_of(pid_t pid);
+// Returns `standard_output` without reading the other descriptors.
+std::optional<std::uint64_t> output_pipe_of(pid_t pid);
 
 // How a shell started its child. A shell without job control shields a background job from SIGINT and gives
 // it /dev/null as input (POSIX, Shell Command Language §2.9.3). That is visible only if the shell itself

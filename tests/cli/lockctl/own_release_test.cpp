@@ -398,6 +398,33 @@ TEST_F(OwnEntry, APipelineOfTheHolderReleasesItsOwnEntry) {
   }
 }
 
+TEST_F(OwnEntry, APipelineReleasesItsEntryWhileItsProducerIsRedirected) {
+  create("stages",
+         "work() { touch $F.busy; await done; }\n"
+         "consume() { read u; await busy; $L release $N --token $u; touch $F.done; }\n");
+  for (const char* stages :
+       {"{ $L acquire $N; work >$F.log; }", "{ u=$($L acquire $N); echo $u; exec >$F.log; work; }",
+        "{ { u=$($L acquire $N); } > >(cat >$F.log); echo $u; work; }"}) {
+    const auto end = start_script(". $F.stages; rm -f $F.busy $F.done; " + acquire_ + stages +
+                                  " | consume; $L run -n $N -- true && $L release $N --token $t")
+                         .wait();
+    EXPECT_EQ(end.code, 0) << stages << ": " << end.err;
+    ASSERT_FALSE(is_held());
+  }
+}
+
+// The job can write to a pipe that the script can read, as under `make -j`.
+TEST_F(OwnEntry, AScriptThatHasReleasedWaitsForItsJob) {
+  write_helper("");
+  create("sh", ". $F.steps; exec 3< <(:) 4>/dev/fd/3; " + acquire_ +
+                   "bash $F.helper job 3<&- & await job; $L release $N --token $t; "
+                   "$L -q run -n $N -- true; echo $?; touch $F.job.go; wait $!");
+  const auto end = start("bash $F.sh").wait();
+  EXPECT_EQ(end.out, "124\n");
+  EXPECT_EQ(end.code, 0) << end.err;
+  EXPECT_FALSE(is_held());
+}
+
 TEST_F(OwnEntry, APipelineLeavesTheEntryOfAnotherPipeline) {
   write_helper("");
   const auto end =

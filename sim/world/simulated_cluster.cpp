@@ -20,6 +20,10 @@ raft::Configuration first_configuration(const Scenario& scenario) {
   auto configuration = raft::bootstrap(scenario.servers, addresses);
   for (std::size_t i = 0; i < scenario.priorities.size(); ++i)
     configuration.members[i].priority = scenario.priorities[i];
+  // A session that is opened at level 1 belongs to no account, so an intruder could change its history.
+  const auto is_confined = [](const Workload& entry) { return entry.tuning.is_confined; };
+  if (std::ranges::any_of(scenario.workload, is_confined) && !scenario.program.holds_level)
+    configuration.level = std::min(base::kLevelSecond, scenario.program.newest);
   // Servers beyond the limit of voters are learners, as if they had joined after the level was raised.
   for (std::size_t i = lock::kVotersMax; i < scenario.servers; ++i) {
     configuration.members[i].suffrage = raft::Suffrage::learner;
@@ -303,7 +307,11 @@ void SimulatedCluster::rejoin(Place place) {
 }
 
 bool SimulatedCluster::may_corrupt(Place place) const {
-  return !run_.scenario.disk.recoverable || deployment_.membership.may_rot(place);
+  if (!run_.scenario.disk.recoverable) return true;
+  // Only a running server shows whether every group can lose a replica.
+  const auto is_up = [](const auto& server) { return server->is_up(); };
+  if (run_.scenario.checks.names_move && std::ranges::none_of(deployment_.servers, is_up)) return false;
+  return deployment_.membership.may_rot(place);
 }
 
 bool SimulatedCluster::corrupt_disk(Place place) {

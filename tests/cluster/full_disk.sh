@@ -34,7 +34,12 @@ token=$(lockctl acquire -t 10m held)
 records_bench "$members" 2000000 2>refused.log && failed "more records than the disks hold were taken"
 alive
 lockctl acquire -n another 2>why && failed "a new lock was granted"
-grep -q 'the disk of server .*2.* is full' why || failed "no word of the full disk: $(cat why)"
+# Once server 2 cannot store a new term, a new leader learns only of the other two disks.
+named=$(sed -n 's/.*the disk of server \([0-9, ]*\) is full.*/\1/p' why)
+[[ $named = *2* || $named = '1, 3' ]] || failed "no word of the full disk: $(cat why)"
+for i in ${named//,/}; do
+  eventually 5 grep -q "this server's disk is nearly full" "server$i.log" || failed "server $i has space: $(cat why)"
+done
 lockctl renew held --token "$token" -t 10m >/dev/null || failed "what is held can't be renewed"
 lockctl release held --token "$token" || failed "what is held can't be released"
 echo "full: $(cat why)"

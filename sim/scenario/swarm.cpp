@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "core/base/random.hpp"
+#include "sim/scenario/switch_edits.hpp"
 #include "sim/scenario/switches.hpp"
 #include "sim/scenario/tuning_fields.hpp"
 
@@ -10,11 +11,18 @@ namespace sim {
 
 namespace {
 
+// A job trusts the clock that calls first, so a scenario with a fast one starts that caller later.
+bool may_delay_fast_clock(const Scenario& scenario, const Step& step) {
+  const auto* at = base::get_if<At>(&step.trigger);
+  return at != nullptr && Duration(at->time_ns.greatest()) < std::chrono::seconds(1) &&
+         base::holds_alternative<Crash>(step.action) && has_fast_wall_clock(scenario);
+}
+
 void switch_off(Scenario& scenario, base::Random& random) {
   const auto off = [&] { return random.below(2) == 0; };
   const Scenario calm;
   std::erase_if(scenario.timeline, [&](const Step& step) {
-    const bool goes = step.added_by.empty() && off();
+    const bool goes = step.added_by.empty() && off() && !may_delay_fast_clock(scenario, step);
     // A recovery is no fault: it does nothing unless a group has lost its majority.
     return goes && !base::holds_alternative<Heal>(step.action) &&
            !base::holds_alternative<Recovery>(step.action);

@@ -55,12 +55,6 @@ bool moves_servers(const Scenario& scenario) {
   });
 }
 
-bool has_fast_wall_clock(const Scenario& scenario) {
-  return std::ranges::any_of(scenario.workload, [](const Workload& workload) {
-    return Duration(workload.tuning.clock_error_ns.greatest()) > std::chrono::minutes(1);
-  });
-}
-
 bool replaces_cluster(const Scenario& scenario) {
   return has_action<Recovery>(scenario) || has_action<Restoration>(scenario);
 }
@@ -282,6 +276,12 @@ constexpr Switch kAllSwitches[] = {{"sqlite", 250'000, obstacle_to_sqlite, add_s
                                    {"accounts", 500'000, obstacle_to_accounts, add_accounts}};
 
 }  // namespace
+
+bool has_fast_wall_clock(const Scenario& scenario) {
+  return std::ranges::any_of(scenario.workload, [](const Workload& workload) {
+    return Duration(workload.tuning.clock_error_ns.greatest()) > std::chrono::minutes(1);
+  });
+}
 
 std::span<const Switch> all_switches() {
   return kAllSwitches;

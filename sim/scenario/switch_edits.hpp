@@ -30,6 +30,9 @@ struct Switch {
   void (*apply)(SwitchedText& text);
 };
 
+// Returns true if a caller of a scheduled job may be further ahead than the servers tolerate.
+bool has_fast_wall_clock(const Scenario& scenario);
+
 // Returns all switches in the order in which they are applied.
 std::span<const Switch> all_switches();
 

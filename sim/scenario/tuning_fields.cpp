@@ -353,6 +353,7 @@ void draw_tunings(Scenario& scenario, std::uint64_t seed) {
   base::Random shared(seed, "swarm tuning");
   draw_timeouts(scenario.tuning, shared);
   const auto given = scenario.tuning;
+  const auto given_tick = scenario.node_tuning.tick_interval;
   Scenario defaults;
   for (const auto& group : tuning_table()) {
     for (const auto& key : group.keys) {
@@ -375,6 +376,14 @@ void draw_tunings(Scenario& scenario, std::uint64_t seed) {
     drawn.append_entries_max = given.append_entries_max;
     drawn.inflight_messages_max = given.inflight_messages_max;
   }
+  // Nor does one snapshot chunk for each round trip, if chunks are lost.
+  if (drawn.inflight_pieces_max == 1 && scenario.network.loss.greatest() > 0)
+    scenario.node_tuning.tick_interval = given_tick;
+  // A server whose usual commit of two writes takes longer than this stays out of service.
+  auto usual_write = scenario.disk.latency_ns.middle();
+  for (const auto& own : scenario.disk.own_latency_ns)
+    usual_write = std::max(usual_write, own.second.middle());
+  if (Duration(usual_write) >= drawn.write_max / 2) drawn.write_max = given.write_max;
   draw_idle_period(scenario, seed);
 }
 

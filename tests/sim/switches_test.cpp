@@ -85,6 +85,23 @@ TEST(Switches, AreDrawnByASwarmUnlessTheOptionListsThem) {
   EXPECT_TRUE(switches_of(scenario, 1).empty());
 }
 
+TEST(SwarmMode, StaysWithinTheDocumentedLimits) {
+  const auto drawn = [](Scenario scenario, std::uint64_t seed) {
+    scenario.swarm = true;
+    scenario.with_option = {"none"};
+    return swarmed(std::move(scenario), seed);
+  };
+  const auto clocks = standing("wrong-clocks"), slow = standing("slow-disks"),
+             lossy = standing("hurried-operator");
+  for (std::uint64_t seed = 1; seed <= 100; ++seed) {
+    EXPECT_EQ(drawn(clocks, seed).timeline.front().path, "timeline[0]");
+    EXPECT_EQ(drawn(slow, seed).tuning.write_max, slow.tuning.write_max);
+    const auto one = drawn(lossy, seed);
+    EXPECT_TRUE(one.tuning.inflight_pieces_max > 1 ||
+                one.node_tuning.tick_interval == lossy.node_tuning.tick_interval);
+  }
+}
+
 TEST(Switches, ThatCannotApplyAreReported) {
   auto scenario = standing("permanent-partition");
   scenario.with_option = {"members", "sqlite"};

@@ -1,5 +1,6 @@
 #include "sim/campaign/trials.hpp"
 
+#include <algorithm>
 #include <nlohmann/json.hpp>
 
 #include "core/json/parse.hpp"
@@ -8,9 +9,18 @@ namespace sim {
 
 namespace {
 
-nlohmann::json to_json(const RunResult& outcome) {
+std::vector<FaultSite> forced_decisions(const Recording& recording) {
+  std::vector<FaultSite> sites;
+  for (const auto& [name, stream] : recording.streams)
+    sites.insert(sites.end(), stream.forced.begin(), stream.forced.end());
+  std::ranges::sort(sites);
+  return sites;
+}
+
+nlohmann::json to_json(const RunResult& outcome, const Recording& recording) {
   nlohmann::json line{{"digest", outcome.digest},
                       {"events", outcome.events},
+                      {"forced", forced_decisions(recording)},
                       {"operations", outcome.operations},
                       {"sim_ns", outcome.simulated.count()}};
   if (outcome.inconclusive) line["inconclusive"] = *outcome.inconclusive;
@@ -26,6 +36,7 @@ Tried tried_of(const nlohmann::json& line) {
   Tried tried;
   tried.digest = line.at("digest");
   tried.events = line.at("events");
+  line.at("forced").get_to(tried.forced);
   tried.operations = line.at("operations");
   tried.simulated = Time(line.at("sim_ns").get<std::int64_t>());
   if (line.contains("inconclusive")) tried.inconclusive = line.at("inconclusive").get<std::string>();
@@ -84,7 +95,7 @@ std::string run_closely(const Scenario& scenario) {
   RunOptions options;
   options.recording = &recording;
   options.deeds = &deeds;
-  auto line = to_json(run_seed(scenario, scenario.seeds.front(), options));
+  auto line = to_json(run_seed(scenario, scenario.seeds.front(), options), recording);
   line["deeds"] = nlohmann::json::array();
   for (const auto& deed : deeds) line["deeds"].push_back(to_json(deed));
   line["streams"] = nlohmann::json::object();
@@ -100,7 +111,11 @@ nlohmann::json json_of_answer(const std::string& text) {
 
 std::vector<Tried> try_each(const std::vector<Scenario>& scenarios, unsigned jobs, const Stop& stop) {
   const auto run = [&](std::size_t i) {
-    return dump(to_json(run_seed(scenarios[i], scenarios[i].seeds.front())));
+    const auto& scenario = scenarios[i];
+    Recording recording;
+    RunOptions options;
+    if (scenario.schedule && !scenario.schedule->draws.empty()) options.recording = &recording;
+    return dump(to_json(run_seed(scenario, scenario.seeds.front(), options), recording));
   };
   std::vector<Tried> tried;
   for (const auto& answer : each_in_a_process(scenarios.size(), jobs, run, stop)) {

@@ -20,6 +20,8 @@ struct Tried {
   std::uint64_t operations = 0;
   Time simulated{0};
   bool stopped = false;  // before its end: nothing is known of it
+  // Recording::Stream::forced of all streams, sorted.
+  std::vector<FaultSite> forced;
 };
 
 // Each under its schedule or else its first seed, in a process of its own, `jobs` >= 1 at a time: one that

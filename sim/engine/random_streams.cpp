@@ -41,13 +41,15 @@ std::uint64_t RandomStream::scripted_next() {
   return scripted(random_.next(), ~std::uint64_t{0}, hash == 0 ? 1 : hash);
 }
 
-bool RandomStream::scripted_chance(bool drawn, FaultSite site) {
+bool RandomStream::scripted_chance(bool drawn, std::uint32_t ppm, FaultSite site) {
   auto& script = *script_;
   const auto k = ++script.sites[static_cast<std::size_t>(site)];
   const auto wanted = std::pair(site, k);
   const bool flipped = std::find(script.flips.begin(), script.flips.end(), wanted) != script.flips.end();
   if (script.recording) script.recording->sites[static_cast<std::size_t>(site)] = k;
-  return scripted(drawn ? 1 : 0, 1, 0) != 0 || flipped;
+  const bool value = scripted(drawn ? 1 : 0, 1, 0) != 0;
+  if (script.recording && value && ppm == 0) script.recording->forced.push_back(site);
+  return value || flipped;
 }
 
 RandomStreams::RandomStreams(Schedule schedule, Recording* recording)

@@ -68,6 +68,8 @@ struct Recording {
   struct Stream {
     std::vector<Draw> draws;
     std::uint64_t sites[kFaultSites] = {};  // how often each could have struck
+    // The site of each decision with a probability of zero that an overridden draw made true.
+    std::vector<FaultSite> forced;
   };
   std::map<std::string, Stream> streams;
 };
@@ -93,7 +95,7 @@ class RandomStream {
   // True with a probability of ppm parts per million; plain: false.
   bool chance(std::uint32_t ppm, FaultSite site = FaultSite::other) {
     const bool drawn = ppm != 0 && random_.chance(ppm);
-    return script_ ? scripted_chance(drawn, site) : drawn;
+    return script_ ? scripted_chance(drawn, ppm, site) : drawn;
   }
 
   // For Distribution, which has a shape of its own: draws from random() and has it counted as one draw.
@@ -121,7 +123,7 @@ class RandomStream {
   };
   std::uint64_t scripted(std::uint64_t drawn, std::uint64_t greatest, std::uint64_t plain);
   std::uint64_t scripted_next();
-  bool scripted_chance(bool drawn, FaultSite site);
+  bool scripted_chance(bool drawn, std::uint32_t ppm, FaultSite site);
 
   base::Random random_;
   std::unique_ptr<Script> script_;  // where more is asked than the seed's own draws

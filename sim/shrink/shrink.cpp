@@ -77,6 +77,13 @@ class Shrinker {
     return size;
   }
 
+  // An edit can move a recorded draw to another decision, where it forces a fault that the scenario does not
+  // enable. Such a run can fail without a bug.
+  bool reproduces_failure(const Tried& tried) const {
+    return tried.violation && signature(*tried.violation) == signature_ &&
+           std::ranges::includes(tried_.forced, tried.forced);
+  }
+
   // The first of them that still fails becomes the best one; its number.
   std::optional<std::size_t> take_first(const std::vector<Story>& stories) {
     for (std::size_t from = 0; from < stories.size() && !spent(); from += options_.jobs) {
@@ -94,7 +101,7 @@ class Shrinker {
       const auto tried = try_each(scenarios, options_.jobs, options_.stop);
       shrunk_.runs += tried.size();
       for (std::size_t i = 0; i < tried.size(); ++i) {
-        if (!tried[i].violation || signature(*tried[i].violation) != signature_) continue;
+        if (!reproduces_failure(tried[i])) continue;
         best_ = stories[numbers[i]];
         tried_ = tried[i];
         shrunk_.violation = *tried[i].violation;
@@ -314,7 +321,7 @@ class Shrinker {
     auto story = best_;
     story.schedule = trace().written;
     const auto tried = try_each({scenario_of(story).value()}, 1, options_.stop).front();
-    if (tried.violation && signature(*tried.violation) == signature_) best_ = story;
+    if (reproduces_failure(tried)) best_ = story;
   }
 
   const ShrinkOptions& options_;

@@ -65,6 +65,42 @@ TEST(Shrink, LeavesWhatFails) {
   EXPECT_EQ(outcome.violation->check, "linearizable");
 }
 
+// One slow write can make this scenario miss its deadline, and so can a few crashes.
+std::string slow_disk(const std::string& fields) {
+  return R"({"raftsim": 1, "name": "slow", "cluster": {"servers": 1, "clients": 1},
+   "disk": {"latency": {"dist": "lognormal", "p50": "20ms", "p99": "5s"}},
+   "workload": [{"program": "locks", "ttl": "1s", "hold": "1ms"}],
+   "checks": [{"converge_within": "2s"}], "limits": {"sim": "10s"}, )" +
+         fields + "}";
+}
+
+std::uint64_t server_crashes(const Shrunk& shrunk) {
+  return run_seed(parse_scenario(shrunk.text, "small").value(), 0).coverage["server_crashes"];
+}
+
+// Removing the crash moves the disk's recorded latencies to its decisions about crashes.
+TEST(Shrink, AddsNoFaultThatTheScenarioDoesNotEnable) {
+  const auto text = slow_disk(R"("timeline": [
+    {"at": "100ms", "do": "crash", "select": "server:1", "for": "10ms"}, {"at": "1s", "do": "heal"}])");
+  int failing = 0;
+  for (std::uint64_t seed = 1; seed <= 40; ++seed) {
+    const auto shrunk = shrink(text, seed, "small", {});
+    if (!shrunk.ok()) continue;
+    ++failing;
+    EXPECT_LE(server_crashes(shrunk.value()), shrunk->after.steps - 1) << shrunk->text;
+  }
+  EXPECT_GE(failing, 5);
+}
+
+TEST(Shrink, ReducesARunWhoseOwnDrawsForceFaults) {
+  const auto text = slow_disk(R"("timeline": [{"at": "1s", "do": "heal"}],
+    "schedule": {"plain": true, "draws": {"disk 1": [[32, 1], [38, 1], [42, 1]], "clock c1": [[0, 7]]}})");
+  const auto shrunk = shrink(text, 0, "small", {});
+  ASSERT_TRUE(shrunk.ok()) << shrunk.error();
+  EXPECT_LT(shrunk->after.draws, shrunk->before.draws);
+  EXPECT_GT(server_crashes(shrunk.value()), 0u);
+}
+
 TEST(Shrink, MakesNothingOfARunThatPasses) {
   auto text = std::string(kPlanted);
   text.replace(text.find("300000"), 6, "0");

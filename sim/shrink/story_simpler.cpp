@@ -136,6 +136,7 @@ std::vector<Story> simpler_steps(const Story& story, std::size_t number) {
   std::vector<Story> stories;
   const auto& step = story.doc["timeline"][number];
   const auto offer = [&](const ordered_json& other) {
+    if (other == step) return;
     stories.push_back(story);
     stories.back().doc["timeline"][number] = other;
   };
@@ -174,7 +175,13 @@ std::vector<Story> simpler_worlds(const Story& story) {
   const auto change = [&](const std::function<void(ordered_json&)>& how) {
     stories.push_back(story);
     how(stories.back().doc);
-    if (stories.back().doc == story.doc) stories.pop_back();
+    // These faults are enabled by default.
+    for (const auto* fault : {"lost", "torn"}) {
+      if (story.doc.value("disk", ordered_json::object()).value(fault, ordered_json()) == 0)
+        stories.back().doc["disk"][fault] = 0;
+    }
+    // A new order of keys is no change.
+    if (nlohmann::json(stories.back().doc) == nlohmann::json(story.doc)) stories.pop_back();
   };
   change([](ordered_json& doc) { doc["network"] = {{"latency", "1ms"}}; });
   change([](ordered_json& doc) { doc["disk"] = {{"latency", "1ms"}}; });

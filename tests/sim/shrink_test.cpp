@@ -165,6 +165,20 @@ TEST(Story, WhoseTuningIsLeftToChanceCanBeMadeSimpler) {
       worlds, [](const Story& simpler) { return !simpler.doc["cluster"].contains("tuning"); }));
 }
 
+TEST(Story, DoesNotShortenAStepOfNoDuration) {
+  auto story = story_of(kPlanted, 1);
+  story.doc["timeline"][0] = {{"at", "1s"}, {"do", "crash"}, {"select", "server:1"}, {"for", "0s"}};
+  EXPECT_TRUE(simpler_steps(story, 0).empty());
+}
+
+TEST(Story, KeepsDiskFaultsDisabled) {
+  auto story = story_of(kPlanted, 1);
+  story.doc["disk"] = {{"lost", 0}, {"torn", 0.0}, {"latency", "1ms"}};
+  const auto worlds = simpler_worlds(story);
+  ASSERT_FALSE(worlds.empty());
+  for (const auto& simpler : worlds) EXPECT_EQ(simpler.doc["disk"], story.doc["disk"]);
+}
+
 TEST(Shrink, TakesASeedOfASwarm) {
   auto scenario = parse_scenario(kPlanted, "planted").value();
   scenario.swarm = true;

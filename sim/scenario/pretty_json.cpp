@@ -9,8 +9,23 @@ namespace {
 using nlohmann::ordered_json;
 constexpr std::size_t kColumns = 108;
 
+// The only fractions in a scenario are probabilities, which have no exponent and at most six decimals.
+// dump() can write 5e-05, or more digits than were read.
+std::string probability_text(const std::string& dumped) {
+  const auto exponent = dumped.find("e-");
+  auto digits = dumped.substr(0, exponent);
+  std::erase(digits, '.');
+  if (exponent != std::string::npos) digits.insert(0, std::stoul(dumped.substr(exponent + 2)), '0');
+  digits.resize(8, '0');  // the units and seven decimals
+  const auto ppm = (std::stoul(digits) + 5) / 10;
+  auto decimals = std::to_string(1'000'000 + ppm % 1'000'000).substr(1);
+  decimals.erase(decimals.find_last_not_of('0') + 1);
+  return std::to_string(ppm / 1'000'000) + (decimals.empty() ? "" : "." + decimals);
+}
+
 // With a blank behind every comma and colon.
 std::string on_one_line(const ordered_json& json) {
+  if (json.is_number_float()) return probability_text(json.dump());
   if (!json.is_structured()) return json.dump();
   std::string text;
   for (const auto& [key, value] : json.items()) {
@@ -40,17 +55,18 @@ void write(const ordered_json& json, std::size_t indent, std::size_t column, std
   std::size_t at = 0;  // where the line is that is being filled; 0: a new one is needed
   for (const auto& [key, value] : json.items()) {
     const auto name = object ? ordered_json(key).dump() + ": " : std::string();
-    const bool fills = is_flat(json) && !object && at != 0 && at + value.dump().size() + 3 <= kColumns;
+    const auto text = on_one_line(value);
+    const bool fills = is_flat(json) && !object && at != 0 && at + text.size() + 3 <= kColumns;
     if (fills) {
-      into += ", " + value.dump();
-      at += value.dump().size() + 2;
+      into += ", " + text;
+      at += text.size() + 2;
       continue;
     }
     if (into.back() != '{' && into.back() != '[') into += ',';
     into += "\n" + margin + name;
     at = margin.size() + name.size();
     write(value, indent + 1, at, into);
-    at += on_one_line(value).size();
+    at += text.size();
   }
   into += object ? "}" : "]";
 }

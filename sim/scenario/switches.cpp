@@ -6,6 +6,7 @@
 
 #include "core/base/check.hpp"
 #include "core/json/parse.hpp"
+#include "sim/scenario/pretty_json.hpp"
 #include "sim/scenario/switch_edits.hpp"
 
 namespace sim {
@@ -52,7 +53,7 @@ Rewritten rewrite(const Scenario& scenario, const Switches& switches, std::uint6
   }
   // Reading a long range of seeds again would take longer than the run.
   doc.erase("seeds");
-  return {doc.dump(), std::move(added_by)};
+  return {pretty(doc), std::move(added_by)};
 }
 
 }  // namespace

@@ -145,7 +145,7 @@ std::string text_of(const Story& story) {
   for (auto& step : doc["timeline"]) step.erase(kWas);
   // Machines may have gone whose draws it still tells.
   doc["schedule"] = write_schedule({1, {}, {}});
-  const auto scenario = parse_scenario(doc.dump(), "story");
+  const auto scenario = parse_scenario(pretty(doc), "story");
   doc["schedule"] =
       write_schedule(scenario.ok() ? possible(story.schedule, scenario.value()) : story.schedule);
   return pretty(doc);
@@ -199,6 +199,10 @@ ordered_json concrete_step(const ordered_json& step, const Step& read, const Dee
   for (const auto& [from, to] : deed.cut)
     made["links"].push_back({place_name(from, scenario.machines()), place_name(to, scenario.machines())});
   return made;
+}
+
+bool lists_idle_clients(const ordered_json& workload) {
+  return workload.value("program", "") == "idle" && workload.value("clients", ordered_json()).is_array();
 }
 
 bool is_timed_heal(const ordered_json& step) {
@@ -269,7 +273,7 @@ Story healed_at(const Story& story, const Scenario& scenario, Time at) {
 std::vector<std::uint32_t> busy_clients(const Story& story, const Scenario& scenario) {
   std::vector<std::uint32_t> idle;
   const auto& last = story.doc["workload"].back();
-  if (last.value("program", "") == "idle") idle = last["clients"].get<std::vector<std::uint32_t>>();
+  if (lists_idle_clients(last)) idle = last["clients"].get<std::vector<std::uint32_t>>();
   std::vector<std::uint32_t> busy;
   for (std::uint32_t client = 1; client <= scenario.clients; ++client) {
     if (std::ranges::find(idle, client) == idle.end()) busy.push_back(client);
@@ -281,7 +285,7 @@ Story with_idle(const Story& story, const std::vector<std::uint32_t>& clients) {
   auto made = story;
   auto& workload = made.doc["workload"];
   if (clients.empty()) return made;
-  const bool has = workload.back().value("program", "") == "idle";
+  const bool has = lists_idle_clients(workload.back());
   if (!has) workload.push_back({{"clients", ordered_json::array()}, {"program", "idle"}});
   auto idle = workload.back()["clients"].get<std::vector<std::uint32_t>>();
   idle.insert(idle.end(), clients.begin(), clients.end());

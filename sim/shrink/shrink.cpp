@@ -29,6 +29,12 @@ class Shrinker {
 
   void work() {
     make_concrete();
+    // Less load, less time or fewer servers would lower the availability without a bug.
+    if (shrunk_.violation.check == "availability_min") {
+      drop_steps();
+      simplify_steps();
+      return;
+    }
     rounds(60);
     write_draws();
     rounds(95);
@@ -44,7 +50,7 @@ class Shrinker {
       traced.draws = shrunk_.before.draws;  // about: they are not counted again
     }
     shrunk_.after = size(traced);
-    shrunk_.finished = !spent();
+    shrunk_.finished = !spent() && !is_cut_short_;
     shrunk_.text = text_of(best_);
     return shrunk_;
   }
@@ -182,6 +188,7 @@ class Shrinker {
       if (!best_.schedule.seed) make_plain();
       simplify_steps();
     } while (changed_ && !spent());
+    is_cut_short_ = spent();
     limit_ = 100;
   }
 
@@ -331,6 +338,7 @@ class Shrinker {
   Shrunk shrunk_;
   unsigned limit_ = 100;  // per cent of the time that the present passes may use up
   bool changed_ = false;
+  bool is_cut_short_ = false;  // the last call of rounds() ran out of time
 };
 
 }  // namespace

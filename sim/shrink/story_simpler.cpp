@@ -190,7 +190,9 @@ std::vector<Story> simpler_worlds(const Story& story) {
     if (!story.doc.contains(part)) continue;
     for (const auto& [key, value] : story.doc[part].items()) {
       const bool plain = (key == "latency" || key == "offset") && value.is_string();
-      if (key != "servers" && key != "clients" && !plain)
+      // An override may exempt machines from the section's faults, so it is removed only with the section.
+      const bool is_override = key == "links" || key == "nodes" || key == "client_drift_ppm";
+      if (key != "servers" && key != "clients" && !plain && !is_override)
         change([&, name = key](ordered_json& doc) { doc[part].erase(name); });
     }
   }

@@ -101,6 +101,51 @@ TEST(Shrink, ReducesARunWhoseOwnDrawsForceFaults) {
   EXPECT_GT(server_crashes(shrunk.value()), 0u);
 }
 
+std::string outage(const std::string& program) {
+  return R"({"raftsim": 1, "name": "outage", "cluster": {"servers": 1, "clients": 1},
+   "timeline": [{"at": "100ms", "do": "crash", "select": "server:1"}, {"at": "5s", "do": "heal"}],
+   "checks": [{"availability_min": 0.5}], "limits": {"sim": "10s"}, "workload": [{"program": ")" +
+         program + "\"}]}";
+}
+
+TEST(Shrink, KeepsTheFaultThatLowersTheAvailability) {
+  const auto shrunk = shrink(outage("register"), 1, "small", {});
+  ASSERT_TRUE(shrunk.ok()) << shrunk.error();
+  EXPECT_EQ(shrunk->after.clients, 1u);
+  EXPECT_EQ(server_crashes(shrunk.value()), 1u);
+}
+
+TEST(Shrink, AcceptsAnIdleWorkloadWithoutAListOfClients) {
+  EXPECT_TRUE(shrink(outage("idle"), 1, "small", {}).ok());
+}
+
+TEST(Shrink, IsNotFinishedIfItsLastRoundHadNoTime) {
+  ShrinkOptions options;
+  options.percent_spent = [] { return 96u; };
+  EXPECT_FALSE(shrink(kPlanted, failing_seed(), "small", options).value().finished);
+}
+
+TEST(Story, KeepsSmallProbabilitiesWithASwitch) {
+  const auto text = slow_disk(R"("network": {"loss": 0.00005, "dup": 0.000649}, "with": "sqlite",
+    "timeline": [{"at": "1s", "do": "heal"}])");
+  const auto scenario = scenario_of(story_of(text, 1));
+  ASSERT_TRUE(scenario.ok()) << scenario.error();
+  EXPECT_EQ(scenario->network.loss.greatest(), 50);
+  EXPECT_EQ(scenario->network.dup.greatest(), 649);
+}
+
+TEST(Story, KeepsAnExemptionAsLongAsItsFault) {
+  auto story = story_of(kPlanted, 1);
+  story.doc["network"]["links"].push_back({{"from", "any"}, {"to", "any"}, {"loss", 0}});
+  story.doc["clock"]["client_drift_ppm"] = 0;
+  const auto worlds = simpler_worlds(story);
+  ASSERT_FALSE(worlds.empty());
+  for (const auto& [doc, schedule] : worlds) {
+    EXPECT_TRUE(doc["network"].contains("links") || !doc["network"].contains("loss"));
+    EXPECT_TRUE(doc["clock"].contains("client_drift_ppm") || !doc["clock"].contains("drift_ppm"));
+  }
+}
+
 TEST(Shrink, MakesNothingOfARunThatPasses) {
   auto text = std::string(kPlanted);
   text.replace(text.find("300000"), 6, "0");

@@ -17,8 +17,8 @@ class OwnEntry : public ScriptFixture {
         "await() { until [ -e $F.$1 ]; do sleep 0.02; done; }\n"
         "await_entries() { until $L -o json status $N | grep -Eq \"entries.: ?$1[,}]\"; do sleep 0.02; done; "
         "}\n"
-        "keepers() { for p in $(pgrep -x lock-keeper); do grep -sqzx $$ /proc/$p/cmdline && echo $p; done; "
-        "}\n");
+        "keepers() { for p in $(pgrep -x lock-keeper); do "
+        "if grep -sqzx $$ /proc/$p/cmdline; then echo $p; fi; done; }\n");
   }
   void write_helper(const std::string& flags) const {
     create("helper", ". $F.steps; t=$($L acquire " + flags + " $N); step $1; $L release $N --token $t");

@@ -28,13 +28,9 @@ class Shrinker {
   }
 
   void work() {
+    // Removing load, time, a server or a step that ends a fault can lower the availability without a bug.
+    if (shrunk_.violation.check == "availability_min") return;
     make_concrete();
-    // Less load, less time or fewer servers would lower the availability without a bug.
-    if (shrunk_.violation.check == "availability_min") {
-      drop_steps();
-      simplify_steps();
-      return;
-    }
     rounds(60);
     write_draws();
     rounds(95);

@@ -103,7 +103,8 @@ TEST(Shrink, ReducesARunWhoseOwnDrawsForceFaults) {
 
 std::string outage(const std::string& program) {
   return R"({"raftsim": 1, "name": "outage", "cluster": {"servers": 1, "clients": 1},
-   "timeline": [{"at": "100ms", "do": "crash", "select": "server:1"}, {"at": "5s", "do": "heal"}],
+   "timeline": [{"at": "100ms", "do": "crash", "select": "server:1"},
+                {"at": "4s", "do": "restart", "select": "server:1"}, {"at": "5s", "do": "heal"}],
    "checks": [{"availability_min": 0.5}], "limits": {"sim": "10s"}, "workload": [{"program": ")" +
          program + "\"}]}";
 }
@@ -112,6 +113,7 @@ TEST(Shrink, KeepsTheFaultThatLowersTheAvailability) {
   const auto shrunk = shrink(outage("register"), 1, "small", {});
   ASSERT_TRUE(shrunk.ok()) << shrunk.error();
   EXPECT_EQ(shrunk->after.clients, 1u);
+  EXPECT_EQ(shrunk->after.steps, 3u);
   EXPECT_EQ(server_crashes(shrunk.value()), 1u);
 }
 

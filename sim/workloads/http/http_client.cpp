@@ -52,6 +52,9 @@ void record_lease(Agent& agent, HttpCall& call, const HttpResult& result) {
 }
 
 void on_keyed_response(Agent& agent, HttpCall& call, const HttpResult& result) {
+  // The client never uses a key twice for one method and path.
+  if (result.is_refusal && result.essence.find("idempotency_key_reused") != std::string::npos)
+    agent.fail("core_check", "http_new_key_refused: " + call.method + " " + call.target.path);
   // A refusal may come before the cluster looks up the key, so it says nothing about the other copies.
   if (result.code == "unknown" || result.code == "lease_over" || (result.is_refusal && call.copies > 1))
     return;

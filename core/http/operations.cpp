@@ -38,22 +38,27 @@ json grant_of(const lock::Granted& granted, const std::vector<std::string>& name
   return body;
 }
 
-// The client disconnected before the response, so the lock is released before the session closes.
-void leave(const ExchangePtr& exchange, const holder::Grant& grant) {
+// The client will not get the token, so the lock is released before the session closes.
+void leave(const ExchangePtr& exchange, const holder::Grant& grant, const Response& response = {}) {
   const bool is_in_session = exchange->client().session() == grant.entry.session;
   exchange->undo(is_in_session ? lock::Operation(grant.leave_unused())
                                : lock::Release{grant.name, grant.granted.token, grant.entry},
-                 kReplyTimeout, [exchange](const client::Finished&) { exchange->respond({}); });
+                 kReplyTimeout,
+                 [exchange, response](const client::Finished&) { exchange->respond(response); });
 }
 
 void on_granted(const ExchangePtr& exchange, const std::vector<std::string>& names,
                 const holder::Grant& grant) {
   if (exchange->is_disconnected()) return leave(exchange, grant);
   exchange->confirm(grant, kReplyTimeout, [exchange, names, grant](const holder::Confirmed& confirmed) {
-    if (confirmed.kind != holder::Confirmed::Kind::valid) return exchange->respond(unless_valid(confirmed));
+    using Kind = holder::Confirmed::Kind;
     // A retry in the client's own session must find the hold.
-    if (exchange->is_disconnected() && exchange->request().header("lockd-session").empty())
-      return leave(exchange, grant);
+    if (exchange->request().header("lockd-session").empty()) {
+      if (exchange->is_disconnected()) return leave(exchange, grant);
+      // The servers may have extended the lease by a renewal whose reply came too late.
+      if (confirmed.kind == Kind::ended) return leave(exchange, grant, unless_valid(confirmed));
+    }
+    if (confirmed.kind != Kind::valid) return exchange->respond(unless_valid(confirmed));
     exchange->respond(json_response(grant_of(grant.granted, names, left_ms(exchange, confirmed.deadline))));
   });
 }

@@ -81,6 +81,18 @@ TEST_F(SharedSessions, ASessionIsNotUsedWhileItsHoldMayExist) {
   EXPECT_EQ(connection_->statuses.back(), 409u);
 }
 
+TEST_F(SharedSessions, AGrantThatIsConfirmedTooLateIsReleasedBeforeTheResponse) {
+  wait_for_provisional_grant();
+  loop_.pass(60s);
+  auto& driver = *drivers_.at(0);
+  for (int renewal = 0; renewal < 2; ++renewal)
+    driver.finish<lock::Renew>(lock::Reply(lock::Renewed{}), loop_.now());
+  ASSERT_TRUE(connection_->statuses.empty());
+  driver.reply<lock::Leave>(lock::Released{});
+  EXPECT_EQ(connection_->statuses, std::vector{409u});
+  EXPECT_TRUE(is_closing(0));
+}
+
 TEST_F(SharedSessions, OtherCallersGetTheirOwnAndTheOldestIsClosed) {
   const Caller callers[] = {{{}, "here"}, {{}, "there"}, {{"ci"}, "here"}, {{"", "key"}, "here"}};
   for (const auto& caller : callers) {

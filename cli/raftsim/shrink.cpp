@@ -100,11 +100,13 @@ int shrink(const ShrinkAsked& asked) {
     return print_out("%s", shrunk->text.c_str()), kUsage;
   }
   print("before:", shrunk->before);
-  print("after:", shrunk->after);
+  const bool is_unchanged = shrunk->finished && shrunk->runs == 0;
+  print("after:", is_unchanged ? shrunk->before : shrunk->after);
   print_out("%s; %s\n", short_count_of(shrunk->runs, "run").c_str(),
-            shrunk->finished ? "no further reduction found"
-            : interrupted()  ? "interrupted; wrote the smallest run so far"
-                             : "time limit reached (--budget)");
+            is_unchanged       ? "this failure cannot be shrunk; wrote the run unchanged"
+            : shrunk->finished ? "no further reduction found"
+            : interrupted()    ? "interrupted; wrote the smallest run so far"
+                               : "time limit reached (--budget)");
   print_out("fails by %s: %s\n", shrunk->violation.check.c_str(), shrunk->violation.what.c_str());
   print_out("to see it: raftsim replay %s\n", asked.out.c_str());
   return interrupted() ? kPass : verify(asked.out, shrunk.value());

@@ -119,7 +119,7 @@ std::string lines(const std::vector<sim::TraceLine>& trace_lines) {
 
 std::string passing(const sim::Examined& run) {
   const bool plain = std::ranges::all_of(run.faults, [](const auto& fault) { return fault.what == "heal"; });
-  if (run.passing.empty() && run.shrunk && run.shrunk->finished && plain)
+  if (run.passing.empty() && run.shrunk && run.shrunk->finished && run.shrunk->after.draws == 0 && plain)
     return "<h4>Conditions for the failure</h4>\n<p>The failure needs no fault and no special timing: all "
            "messages, disk writes and timers in this run have their default delays.</p>\n";
   if (run.passing.empty()) return "";

@@ -124,6 +124,21 @@ TEST_F(CommandLine, ShrinkDoesNotReadItsOutputBack) {
               HasSubstr("fails by availability_min"));
 }
 
+TEST_F(CommandLine, ShrinkSaysThatItLeavesAnAvailabilityFailureUnchanged) {
+  EXPECT_THAT(shell("raftsim shrink failing.json --seed 1 -o same.json"),
+              HasSubstr("wrote the run unchanged"));
+}
+
+TEST_F(CommandLine, AReportDoesNotCallRandomDelaysTheDefaultOnes) {
+  write("slow.json", R"({"raftsim": 1, "name": "slow", "seeds": [1], "cluster": {"servers": 3, "clients": 1},
+   "workload": [{"program": "register"}], "network": {"latency": {"uniform": ["1ms", "150ms"]}, "loss": 0.1},
+   "timeline": [{"at": "5s", "do": "heal"}], "checks": [{"availability_min": 0.9}], "limits": {"sim": "60s"}})");
+  shell("raftsim run slow.json --report report", 1);
+  const auto page = shell("cat report/index.html");
+  EXPECT_THAT(page, HasSubstr("availability_min"));
+  EXPECT_THAT(page, Not(HasSubstr("default delays")));
+}
+
 TEST_F(CommandLine, TextFromFilesIsEscapedOnATerminal) {
   write("unknown.json", R"({"raftsim": 1, "name": "s", "b\u009b": 1})");
   write("history.jsonl",

@@ -205,7 +205,8 @@ std::vector<Story> simpler_worlds(const Story& story) {
       change([&, name = key](ordered_json& doc) { doc["cluster"][part].erase(name); });
   }
   change([](ordered_json& doc) { doc.erase("idle"); });
-  for (std::size_t i = 0; i < story.doc["checks"].size(); ++i)
+  // Without a check, the result would be inconclusive once its bug is fixed.
+  for (std::size_t i = 0, checks = story.doc["checks"].size(); checks > 1 && i < checks; ++i)
     change([i](ordered_json& doc) { doc["checks"].erase(i); });
   for (std::size_t i = 0; i < story.doc["workload"].size(); ++i) {
     // Who is idle stays so.

@@ -51,14 +51,14 @@ void on_granted(const ExchangePtr& exchange, const std::vector<std::string>& nam
                 const holder::Grant& grant) {
   if (exchange->is_disconnected()) return leave(exchange, grant);
   exchange->confirm(grant, kReplyTimeout, [exchange, names, grant](const holder::Confirmed& confirmed) {
-    using Kind = holder::Confirmed::Kind;
     // A retry in the client's own session must find the hold.
-    if (exchange->request().header("lockd-session").empty()) {
-      if (exchange->is_disconnected()) return leave(exchange, grant);
-      // The servers may have extended the lease by a renewal whose reply came too late.
-      if (confirmed.kind == Kind::ended) return leave(exchange, grant, unless_valid(confirmed));
+    const bool may_leave = exchange->request().header("lockd-session").empty();
+    if (confirmed.kind != holder::Confirmed::Kind::valid) {
+      // A renewal may have taken effect although its reply is late or missing.
+      const auto failure = unless_valid(confirmed);
+      return may_leave ? leave(exchange, grant, failure) : exchange->respond(failure);
     }
-    if (confirmed.kind != Kind::valid) return exchange->respond(unless_valid(confirmed));
+    if (may_leave && exchange->is_disconnected()) return leave(exchange, grant);
     exchange->respond(json_response(grant_of(grant.granted, names, left_ms(exchange, confirmed.deadline))));
   });
 }

@@ -125,7 +125,17 @@ TEST_F(SharedSessions, AGrantAfterAWaitIsConfirmedBeforeTheResponse) {
 TEST_F(SharedSessions, AGrantThatEndsBeforeItsConfirmationIsNotReported) {
   wait_for_provisional_grant();
   drivers_.at(0)->reply<lock::Renew>(lock::NotHeld{});
+  drivers_.at(0)->reply<lock::Leave>(lock::NotHeld{});
   EXPECT_EQ(connection_->statuses, std::vector{409u});
+}
+
+TEST_F(SharedSessions, AGrantWhoseConfirmationTimesOutIsReleased) {
+  wait_for_provisional_grant();
+  loop_.pass(10s);
+  drivers_.at(0)->finish<lock::Renew>(client::Unknown{});
+  ASSERT_NE(drivers_.at(0)->find<lock::Leave>(), nullptr);
+  drivers_.at(0)->finish<lock::Leave>(client::Unknown{});
+  EXPECT_EQ(connection_->statuses, std::vector{504u});
 }
 
 // Another client has re-acquired the hold with its token, and the release ends only that entry.

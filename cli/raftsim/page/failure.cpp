@@ -139,7 +139,7 @@ std::string passing(const sim::Examined& run) {
 }
 
 std::string size_of(const sim::Examined& run) {
-  if (!run.shrunk) return "";
+  if (!run.shrunk || run.shrunk->runs == 0) return "";
   const auto& size = run.shrunk->after;
   std::string text;
   const auto add = [&](std::size_t count, const std::string& what) {

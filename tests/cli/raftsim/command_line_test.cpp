@@ -137,6 +137,7 @@ TEST_F(CommandLine, AReportDoesNotCallRandomDelaysTheDefaultOnes) {
   const auto page = shell("cat report/index.html");
   EXPECT_THAT(page, HasSubstr("availability_min"));
   EXPECT_THAT(page, Not(HasSubstr("default delays")));
+  EXPECT_THAT(page, Not(HasSubstr("Smallest run")));
 }
 
 TEST_F(CommandLine, TextFromFilesIsEscapedOnATerminal) {

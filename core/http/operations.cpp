@@ -39,12 +39,20 @@ json grant_of(const lock::Granted& granted, const std::vector<std::string>& name
 }
 
 // The client will not get the token, so the lock is released before the session closes.
-void leave(const ExchangePtr& exchange, const holder::Grant& grant, const Response& response = {}) {
-  const bool is_in_session = exchange->client().session() == grant.entry.session;
+void leave(const ExchangePtr& exchange, const holder::Grant& grant, const Response& response = {},
+           base::Duration within = kReplyTimeout) {
+  const auto session = exchange->client().session();
+  const bool is_in_session = session == grant.entry.session;
+  const auto on_finished = [=, until = exchange->loop().now() + within](const client::Finished&) {
+    // A request may end with its session, while the hold does not.
+    const bool has_session_ended = session && exchange->client().session() != session;
+    const auto now = exchange->loop().now();
+    if (has_session_ended && now < until) return leave(exchange, grant, response, until - now);
+    exchange->respond(response);
+  };
   exchange->undo(is_in_session ? lock::Operation(grant.leave_unused())
                                : lock::Release{grant.name, grant.granted.token, grant.entry},
-                 kReplyTimeout,
-                 [exchange, response](const client::Finished&) { exchange->respond(response); });
+                 within, on_finished);
 }
 
 void on_granted(const ExchangePtr& exchange, const std::vector<std::string>& names,

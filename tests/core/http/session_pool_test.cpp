@@ -138,6 +138,17 @@ TEST_F(SharedSessions, AGrantWhoseConfirmationTimesOutIsReleased) {
   EXPECT_EQ(connection_->statuses, std::vector{504u});
 }
 
+TEST_F(SharedSessions, AnUnconfirmedGrantIsReleasedAgainIfItsSessionEndsFirst) {
+  wait_for_provisional_grant();
+  loop_.pass(20s);
+  auto& driver = *drivers_.at(0);
+  driver.finish<lock::Renew>(client::Unknown{});
+  driver.reach_another_cluster();
+  driver.reply<lock::Leave>(lock::SessionExpired{});
+  EXPECT_EQ(driver.reply<lock::Release>(lock::Released{}).token, lock::Token(1));
+  EXPECT_EQ(connection_->statuses, std::vector{504u});
+}
+
 // Another client has re-acquired the hold with its token, and the release ends only that entry.
 TEST_F(SharedSessions, ASessionIsNotUsedIfItsHoldOutlivesARelease) {
   acquire();

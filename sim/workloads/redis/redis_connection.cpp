@@ -205,8 +205,8 @@ observed::Operation::Outcome RedisConnection::outcome_of(const observed::Operati
   const auto code = reply_.code();
   if (code == "UNKNOWN") return Outcome::unknown;
   if (code == "CLUSTERDOWN" || was_refused_) return Outcome::no_effect;
-  if (code == "BUSY" && now() - started_at_ >= redis::kCommandTimeout - redis::kLeastCallTime)
-    return Outcome::no_effect;
+  const Duration allowed = hung_up_at_ ? redis::kHangUpGrace : redis::kCommandTimeout - redis::kLeastCallTime;
+  if (code == "BUSY" && now() - started_at_ >= allowed) return Outcome::no_effect;
   const bool may_reach_limit =
       port_.cpu_clock.used != cpu_at_start_ ||
       std::ranges::count(operation.calls, observed::Call::Ending::exceeds_limit, &observed::Call::ending) > 0;

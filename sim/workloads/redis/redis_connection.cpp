@@ -211,7 +211,7 @@ observed::Operation::Outcome RedisConnection::outcome_of(const observed::Operati
       port_.cpu_clock.used != cpu_at_start_ ||
       std::ranges::count(operation.calls, observed::Call::Ending::exceeds_limit, &observed::Call::ending) > 0;
   // Redis has no codes for the errors of scripts, so a user can only read the message.
-  const bool names_limit = code == "OOM" || reply_.text.ends_with("nothing was written");
+  const bool names_limit = code == "OOM" || (code == "ERR" && reply_.text.ends_with("nothing was written"));
   if (!may_reach_limit || !names_limit) return Outcome::replied;
   port_.agent.note("redis_scripts_stopped");
   return Outcome::no_effect;

@@ -77,6 +77,9 @@ void BlockingQueries::add(Ticket ticket, const lock::Identity& by, const lock::W
   auto missed = watches_.stand(ticket, own, is_confirmed);
   queries_.emplace(ticket, Blocked{by, own});
   ++context_.counters().watch_messages;
+  // The backlog of a subscription follows in this step, so its empty first reply must not use up the budget.
+  if (missed && missed->changes.empty())
+    return context_.respond(ticket, with_positions(context_.config().group, std::move(*missed)));
   if (missed)
     return context_.respond_to_query(ticket, by, with_positions(context_.config().group, std::move(*missed)));
   ++context_.counters().watch_resets;

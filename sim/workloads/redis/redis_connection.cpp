@@ -157,7 +157,8 @@ void RedisConnection::reset() {
 void RedisConnection::start(const observed::Arguments& command) {
   CHECK(!is_running_);
   reply_ = {};
-  has_reply_ = was_refused_ = false;
+  has_reply_ = was_unanswered_ = false;
+  refusal_codes_.clear();
   after_hang_up_ = {};
   if (!is_open()) return void(record_ = {});
   is_running_ = true;
@@ -198,15 +199,18 @@ void RedisConnection::start(observed::KeySet& key_set, observed::Operation opera
   start(commands.front());
 }
 
-// An error that says that nothing was written is believed only if it has a cause.
+// An error that Redis itself would not send is accepted only if it has a cause.
 observed::Operation::Outcome RedisConnection::outcome_of(const observed::Operation& operation) const {
   using Outcome = observed::Operation::Outcome;
   if (!reply_.is(ReplyKind::error)) return Outcome::replied;
   const auto code = reply_.code();
-  if (code == "UNKNOWN") return Outcome::unknown;
-  if (code == "CLUSTERDOWN" || was_refused_) return Outcome::no_effect;
+  if (std::ranges::count(refusal_codes_, code) > 0) return Outcome::no_effect;
   const Duration allowed = hung_up_at_ ? redis::kHangUpGrace : redis::kCommandTimeout - redis::kLeastCallTime;
-  if (code == "BUSY" && now() - started_at_ >= allowed) return Outcome::no_effect;
+  const bool is_late = now() - started_at_ >= allowed;
+  if (code == "BUSY" && is_late) return Outcome::no_effect;
+  if (code == "UNKNOWN" && (is_late || was_unanswered_)) return Outcome::unknown;
+  if (code == "CLUSTERDOWN" && (is_late || was_unanswered_ || !port_.shared.sentinel.is_healthy()))
+    return Outcome::no_effect;
   const bool may_reach_limit =
       port_.cpu_clock.used != cpu_at_start_ ||
       std::ranges::count(operation.calls, observed::Call::Ending::exceeds_limit, &observed::Call::ending) > 0;
@@ -255,8 +259,9 @@ void RedisConnection::start_listening(observed::Subscriber& subscriber) {
 
 void RedisConnection::on_effects(const client::Effects& effects) {
   for (const auto& finished : effects.finished) {
-    if (!is_refusal(finished.outcome)) continue;
-    was_refused_ = true;
+    if (!base::holds_alternative<lock::Reply>(finished.outcome)) was_unanswered_ = true;
+    if (is_refusal(finished.outcome))
+      refusal_codes_.emplace_back(observe(redis::failure_of(finished.outcome)).code());
   }
 }
 

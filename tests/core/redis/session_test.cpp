@@ -141,6 +141,13 @@ TEST_F(RedisSession, ReportsAWriteWithoutAReplyAsUnknown) {
   EXPECT_THAT(received(), ElementsAre(StartsWith("-UNKNOWN")));
 }
 
+TEST_F(RedisSession, ReportsARefusedWriteWithTheCodeOfTheRefusal) {
+  send({"INCR", "a"});
+  own->reply<lock::GetKeys>(lock::Keys{});
+  own->reply<lock::Transaction>(lock::refusal(lock::Code::memory_share_used));
+  EXPECT_THAT(received(), ElementsAre(StartsWith("-OOM")));
+}
+
 TEST_F(RedisSession, FreesTheRequestOfACommandThatHasEnded) {
   const auto captured = std::make_shared<int>();
   WriteCache cache;

@@ -117,8 +117,8 @@ class RedisConnection {
   bool is_running_ = false;
   bool has_reply_ = false;
   observed::Reply reply_;
-  std::function<void()> record_;  // runs when the command has finished
-  bool was_unanswered_ = false;   // A request of the command has ended without a reply.
+  std::function<void()> record_;            // runs when the command has finished
+  bool was_unanswered_ = false;             // A request of the command has ended without a reply.
   std::vector<std::string> refusal_codes_;  // of the requests that the cluster has refused
   Instant started_at_;
   Duration cpu_at_start_{0};

@@ -4,6 +4,7 @@ import re
 import shlex
 import shutil
 import time
+from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 
 from common import EXAMPLES, SOURCE, attempt, output_of, passed, refused, run, until
@@ -161,6 +162,31 @@ def survive_faults(release, load):
         assert release.settle(3) == ids
 
 
+def scale_down_during_partition(release):
+    """The hook has to wait for lockd-3, which is cut off from its peers. Meanwhile lockd-4 joins again."""
+
+    def is_marked(number):
+        return (release.node.volume(f"data-lockd-{number}") / "data/removed").exists()
+
+    def count_waits():
+        logs = Path("logs").glob("lockd-scale-down-*.log")
+        return sum(log.read_text().count("waiting for") for log in logs)
+
+    host, earlier_waits = release.pod(3).host, count_waits()
+    host.block(release.pod(number).host for number in (0, 1, 2, 4))
+    with ThreadPoolExecutor() as executor:
+        upgrade = executor.submit(release.upgrade, "replicas=3")
+        until("the hook waits or has ended", lambda: count_waits() > earlier_waits + 1 or upgrade.done())
+        if not upgrade.done():
+            until("lockd-4 has learned of its removal", lambda: is_marked(4))
+            release.kubectl("delete", "pod", "--wait=false", "lockd-4")
+            until("lockd-4 votes again", lambda: release.address(4) in (release.admin.members() or {}))
+            host.unblock()
+        upgrade.result()
+    for number in (3, 4):
+        assert is_marked(number), f"the volume of lockd-{number} is not marked as removed"
+
+
 def scale(release, load):
     ids, pods = release.settle(3), release.servers()
     with load.during("scaling from 3 to 5"):
@@ -177,6 +203,11 @@ def scale(release, load):
         release.upgrade("replicas=5")
         assert min(release.settle(5)[3:]) > max(five)
         output_of(release.helm("rollback", "lockd"))
+        assert release.settle(3) == ids
+    with load.during("scaling from 5 to 3 while one server learns of it late and one joins again"):
+        release.upgrade("replicas=5")
+        release.settle(5)
+        scale_down_during_partition(release)
         assert release.settle(3) == ids
     with load.during("scaling from 5 to 3 while the two surplus pods are Pending"):
         release.upgrade("replicas=5")

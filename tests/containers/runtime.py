@@ -116,6 +116,14 @@ class Host:
     def disconnect(self):
         run("ip", "link", "set", self.namespace, "down")
 
+    def block(self, hosts):
+        """Drops the packets to these hosts until unblock()."""
+        for host in hosts:
+            run("ip", "-n", self.namespace, "route", "add", "blackhole", host.address)
+
+    def unblock(self):
+        run("ip", "-n", self.namespace, "route", "flush", "type", "blackhole")
+
     def remove(self):
         run("ip", "link", "delete", self.namespace)
         run("ip", "netns", "delete", self.namespace)

@@ -177,11 +177,11 @@ def scale_down_during_partition(release):
     with ThreadPoolExecutor() as executor:
         upgrade = executor.submit(release.upgrade, "replicas=3")
         until("the hook waits or has ended", lambda: count_waits() > earlier_waits + 1 or upgrade.done())
-        if not upgrade.done():
-            until("lockd-4 has learned of its removal", lambda: is_marked(4))
-            release.kubectl("delete", "pod", "--wait=false", "lockd-4")
-            until("lockd-4 votes again", lambda: release.address(4) in (release.admin.members() or {}))
-            host.unblock()
+        assert not upgrade.done(), upgrade.exception() or "the hook has not waited for lockd-3"
+        until("lockd-4 has learned of its removal", lambda: is_marked(4))
+        release.kubectl("delete", "pod", "--wait=false", "lockd-4")
+        until("lockd-4 votes again", lambda: release.address(4) in (release.admin.members() or {}))
+        host.unblock()
         upgrade.result()
     for number in (3, 4):
         assert is_marked(number), f"the volume of lockd-{number} is not marked as removed"

@@ -129,9 +129,12 @@ void start_period(Context& ctx, const std::string& name, Job& job, const RunStar
   }
   set_options(job, start);
   PeriodEntry& entry = edit_period(*job.periods, span, start.period.latest);
+  // Without a claim, the number of the attempt comes from the record, which may have been replaced.
+  const bool continues_entry = !request.claim && (entry.ends == span.ends || !has_new_schedule);
+  const auto attempts = continues_entry ? std::max(start.run.attempt, entry.attempts + 1) : start.run.attempt;
   // A caller without a claim can run a period that has a result, and that is a rerun too.
   if (!is_rerun && (request.claim || !entry.has_result()))
-    entry = {span.begins, span.ends, 0, start.run.attempt, PeriodState::running};
+    entry = {span.begins, span.ends, 0, attempts, PeriodState::running};
   if (!entry.has_result()) entry.is_early = is_early(job, span, ctx.head.stamp);
 }
 

@@ -115,6 +115,22 @@ TEST_F(Claims, RetryALostPeriodUntilItsAttemptsAreUsedUp) {
   EXPECT_THAT(run_all(catch_up(204)), ElementsAre(203));
 }
 
+TEST_F(Claims, KeepTheirUsedAttemptsIfAnOlderCallerRunsThePeriodWithANewRecord) {
+  for (const bool has_started : {false, true}) {
+    world = World();
+    stop(start(call(201)));
+    run_all(call(202));
+    const Run older = start(released_call(201));
+    EXPECT_EQ(older.granted.attempt, 1u);
+    stop(older, has_started ? std::nullopt : std::optional(RunStop{StopReason::not_started, 127}));
+    if (has_started) {
+      EXPECT_EQ(state_of(201), PeriodState::lost);
+    } else {
+      EXPECT_EQ(start(call(201)).granted.attempt, 2u);
+    }
+  }
+}
+
 TEST_F(Claims, GiveEachWaiterItsOwnPeriod) {
   const Run first = start(call(201));
   const auto later = world.open(), latest = world.open(), same = world.open();

@@ -43,8 +43,13 @@ class HealthVerb : public testing::Test {
 };
 
 TEST_F(HealthVerb, WaitsForAMemberThatIsDown) {
+  // The leader learns only from a follower's next reply that it has caught up.
+  const auto can_lose_one = [&] {
+    return testing::Value(ctl({"health"}).out, ContainsRegex("leader .* yes +1\n"));
+  };
   for (const int server : {1, 2, 3}) start(server, {"--members", three()});
-  EXPECT_THAT(await_health(three()).out, ContainsRegex("leader .* yes +1\n"));
+  EXPECT_THAT(await_health(three()).out, ContainsRegex("( yes .*){3}"));
+  EXPECT_TRUE(world::eventually(can_lose_one));
   servers_.erase(3);
   const auto early = ctl({"health", "--wait", "0s"}, three());
   EXPECT_EQ(early.code, 1);
@@ -55,7 +60,8 @@ TEST_F(HealthVerb, WaitsForAMemberThatIsDown) {
   EXPECT_THAT(degraded.out, ContainsRegex("leader .* yes +0\n"));
   EXPECT_THAT(ctl({"health", "-w", "0s"}, three()).err, HasSubstr(at(3) + " does not reply"));
   start(3, {"--members", three()});
-  EXPECT_THAT(await_health().out, ContainsRegex("leader .* yes +1\n"));
+  EXPECT_THAT(await_health().out, ContainsRegex("( yes .*){3}"));
+  EXPECT_TRUE(world::eventually(can_lose_one));
 }
 
 TEST_F(HealthVerb, AcceptsOneVoterAndDoesNotCountItsLearner) {

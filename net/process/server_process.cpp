@@ -123,11 +123,12 @@ void ServerProcess::publish_policy() {
   access_.policy->publish(machine.access().shared_policy(), machine.stamp());
 }
 
-void ServerProcess::publish_leader() {
-  const auto& changed = access_.redis->leader_changed;
+void ServerProcess::publish_health() {
+  const auto& changed = access_.redis->health_changed;
   if (!changed) return;
-  const auto leader = host_->node().raft().leader();
-  if (std::exchange(published_leader_, leader) != leader) changed();
+  const auto& raft = host_->node().raft();
+  const std::pair health(raft.leader(), raft.is_catching_up());
+  if (std::exchange(published_health_, health) != health) changed();
 }
 
 void ServerProcess::run() {
@@ -136,7 +137,7 @@ void ServerProcess::run() {
   host_->run();
   // This precedes the replies, so a port that has read from this server has the rules of that read.
   publish_policy();
-  publish_leader();
+  publish_health();
   turn_.end();
   if (!stopped_) server_->recheck_peers();
   if (shutdown_) shutdown_->after_run();

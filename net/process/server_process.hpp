@@ -80,7 +80,7 @@ class ServerProcess final : private host::Observer {
  private:
   ServerAccess make_access();
   void publish_policy();
-  void publish_leader();
+  void publish_health();
   void run();
   void durable(raft::WriteId write);
   void noted(host::GroupId group, const node::Note& note) override;
@@ -112,7 +112,8 @@ class ServerProcess final : private host::Observer {
 
   std::optional<startup::ListWatch> list_watch_;
   raft::Tuning tuning_;
-  std::optional<host::NodeId> published_leader_;
+  // The leader, and whether this server is catching up.
+  std::pair<std::optional<host::NodeId>, bool> published_health_;
   std::optional<host::Shutdown> shutdown_;
   base::Lifeline lifeline_;
   ServerAccess access_ = make_access();

@@ -134,7 +134,7 @@ base::Result<std::unique_ptr<Service>> Service::open(const Log& log, const Confi
   auto& hooks = *impl->hooks;
   hooks.address = to_string(monitor.address);
   hooks.metrics = [&counters = impl->backend.shared().counters] { return metrics_of(counters); };
-  hooks.leader_changed = [service = impl.get()] {
+  hooks.health_changed = [service = impl.get()] {
     boost::asio::post(service->thread.io(), [service] { service->monitor->poll_now(); });
   };
   hooks.ask = [service = impl.get()](const lock::AskRedisPort& question, const auto& reply) {

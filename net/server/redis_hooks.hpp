@@ -13,7 +13,8 @@ namespace net {
 struct RedisHooks {
   std::string address = {};  // reported as lock::Health::redis_address
   std::function<std::vector<lock::Metric>()> metrics = {};
-  std::function<void()> leader_changed = {};  // of the first group
+  // The first group has another leader, or this server has caught up or fallen behind.
+  std::function<void()> health_changed = {};
   // The callback runs on the port's thread.
   std::function<void(const lock::AskRedisPort&, std::function<void(lock::RedisPortState)>)> ask = {};
 };

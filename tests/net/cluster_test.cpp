@@ -1,4 +1,5 @@
 // Three servers on real sockets and disks.
+#include <future>
 #include <gtest/gtest.h>
 
 #include "tests/net/support.hpp"
@@ -56,6 +57,23 @@ TEST(Cluster, GoesOnWithoutOneServerAndTakesItBack) {
   cluster.stop(1);
   // Two of three are left, so server 1 must have caught up for this to be answered.
   EXPECT_TRUE(ask_leader(cluster, {0, 2}, open_session()));
+}
+
+TEST(Cluster, TellsTheRedisPortWhenTheServerHasCaughtUp) {
+  std::promise<void> told;
+  bool is_told = false;
+  Cluster cluster(2);
+  // The server starts alone, so it has no leader until the hook is set.
+  cluster.kill(0);
+  cluster.kill(1);
+  cluster.start(0);
+  cluster.with_server(0, [&](const net::ServerProcess& server) {
+    server.access().redis->health_changed = [&, &raft = server.host().node().raft()] {
+      if (raft.leader() && !raft.is_catching_up() && !std::exchange(is_told, true)) told.set_value();
+    };
+  });
+  cluster.start(1);
+  EXPECT_EQ(told.get_future().wait_for(std::chrono::seconds(20)), std::future_status::ready);
 }
 
 TEST(Cluster, SaysOnceThatAPeerIsGoneAndOnceThatItIsBack) {

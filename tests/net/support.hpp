@@ -96,6 +96,10 @@ class Cluster {
   // Leaves it to hand leadership over first; waits for that.
   void retire(std::size_t server);
   bool leads(std::size_t server);
+  // Calls `use` on the server's thread.
+  void with_server(std::size_t server, const std::function<void(const net::ServerProcess&)>& use) {
+    loop_.run([&] { use(*servers_.at(server)); });
+  }
 
   net::Endpoint endpoint(std::size_t server) const { return members_.at(server); }
   const std::vector<std::string>& addresses() const { return addresses_; }

@@ -1,12 +1,14 @@
-// lockctl health on real servers that stop, wait and return.
+// lockctl health on servers that stop, wait and return.
 #include <filesystem>
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 #include <map>
 #include <memory>
+#include <thread>
 
 #include "tests/cli/lockctl_world.hpp"
 #include "tests/cli/lockd_program.hpp"
+#include "tests/net/little_server.hpp"
 #include "tests/net/loopback.hpp"
 
 namespace {
@@ -43,13 +45,8 @@ class HealthVerb : public testing::Test {
 };
 
 TEST_F(HealthVerb, WaitsForAMemberThatIsDown) {
-  // The leader learns only from a follower's next reply that it has caught up.
-  const auto can_lose_one = [&] {
-    return testing::Value(ctl({"health"}).out, ContainsRegex("leader .* yes +1\n"));
-  };
   for (const int server : {1, 2, 3}) start(server, {"--members", three()});
-  EXPECT_THAT(await_health(three()).out, ContainsRegex("( yes .*){3}"));
-  EXPECT_TRUE(world::eventually(can_lose_one));
+  EXPECT_THAT(await_health(three()).out, ContainsRegex("leader .* yes +1\n"));
   servers_.erase(3);
   const auto early = ctl({"health", "--wait", "0s"}, three());
   EXPECT_EQ(early.code, 1);
@@ -60,8 +57,25 @@ TEST_F(HealthVerb, WaitsForAMemberThatIsDown) {
   EXPECT_THAT(degraded.out, ContainsRegex("leader .* yes +0\n"));
   EXPECT_THAT(ctl({"health", "-w", "0s"}, three()).err, HasSubstr(at(3) + " does not reply"));
   start(3, {"--members", three()});
-  EXPECT_THAT(await_health().out, ContainsRegex("( yes .*){3}"));
-  EXPECT_TRUE(world::eventually(can_lose_one));
+  EXPECT_THAT(await_health().out, ContainsRegex("leader .* yes +1\n"));
+}
+
+TEST_F(HealthVerb, CountsAMemberThatCatchesUpDuringTheLastCheck) {
+  lock::Health leader;
+  leader.node = leader.leader = leader.term = leader.cluster = 1;
+  leader.role = "leader";
+  leader.caught_up = true;
+  leader.can_lose = 0;
+  boost::asio::io_context io;
+  testing_net::LittleServer server(io, [&](const lock::Request& request) -> std::vector<lock::Reply> {
+    if (!base::holds_alternative<lock::Admin>(request)) return {leader};
+    leader.can_lose = 1;
+    return {lock::Members{}};
+  });
+  const auto endpoint = server.endpoint();
+  const std::jthread serving([&] { io.run(); });
+  EXPECT_THAT(await_health(endpoint).out, ContainsRegex("leader .* yes +1\n"));
+  io.stop();
 }
 
 TEST_F(HealthVerb, AcceptsOneVoterAndDoesNotCountItsLearner) {

@@ -28,9 +28,11 @@ class LittleServer {
   const std::vector<wire::FrameType>& frames() const { return frames_; }
   void greet(bool yes) { greets_ = yes; }
   // Without this call the hello is empty, as in 0.1.0.
-  void belong_to(std::uint64_t cluster, std::vector<std::string> members) {
+  void belong_to(std::uint64_t cluster, std::vector<std::string> members,
+                 base::Level newest = base::kLevelFirst) {
     wire::ServerHello hello;
     hello.cluster = base::ClusterId(cluster);
+    hello.newest = newest;
     hello.members = std::move(members);
     hello_ = wire::encode(hello);
   }

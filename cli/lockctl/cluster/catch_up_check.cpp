@@ -50,6 +50,25 @@ std::vector<std::string> silent_members(const lock::Health& leader,
   return lines;
 }
 
+// Returns true if the leader's count of spare servers is lower than the sizes of the groups allow. The list
+// of members is no substitute: it is newer than the poll, and it needs a permission.
+bool lacks_spare_servers(const lock::Health& leader, const std::vector<ServerHealth>& servers,
+                         lock::GetGroups query, base::Duration within) {
+  if (!leader.can_lose) return false;
+  const auto allows_more = [&](const std::vector<base::NodeId>& group) {
+    const auto voters =
+        std::ranges::count_if(group, [&](auto id) { return std::ranges::count(leader.voters, id) != 0; });
+    return voters - (std::ssize(group) / 2 + 1) > *leader.can_lose;
+  };
+  if (!allows_more(leader.voters)) return false;
+  if (leader.other_groups == 0) return true;
+  const auto reply = query_any(servers, lock::Query(query), within);
+  const auto* all = reply ? base::get_if<lock::Groups>(&*reply) : nullptr;
+  // A group that is changing its servers can lower the count too.
+  return all != nullptr && all->moving.empty() &&
+         std::ranges::all_of(all->groups, allows_more, &lock::GroupView::servers);
+}
+
 }  // namespace
 
 bool is_caught_up(const lock::Health& health, std::uint64_t index) {
@@ -87,6 +106,8 @@ std::vector<std::string> CatchUpCheck::pending(const std::vector<ServerHealth>& 
   lines.insert(lines.end(), more.begin(), more.end());
   if (members ? members->changing : leader->changing)
     lines.emplace_back("a membership change is in progress");
+  if (lines.empty() && leader && lacks_spare_servers(*leader, servers, {.only_leaders = !members}, within))
+    lines.emplace_back("a server lags, according to the leader");
   return lines;
 }
 

@@ -21,7 +21,7 @@ class CatchUpCheck {
   CatchUpCheck();
 
   // Returns one line for each thing to wait for, or none if all members are caught up and no membership
-  // change is pending. It also requests the list of members, for at most `within`.
+  // change is pending. It also requests the lists of members and groups, each for at most `within`.
   std::vector<std::string> pending(const std::vector<ServerHealth>& servers, base::Duration within);
 
  private:

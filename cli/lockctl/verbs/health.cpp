@@ -311,15 +311,6 @@ Findings check_leaders(const Global& global, const std::vector<ServerHealth>& se
   return findings;
 }
 
-// The check reads the leader's list after the poll, so the poll's count may lack the last member to catch up.
-void refresh_can_lose(std::vector<ServerHealth>& servers, base::Duration within) {
-  for (auto& [endpoint, health, problem] : servers) {
-    if (!health || !health->can_lose) continue;
-    const auto latest = health_of({endpoint}, within).front().health;
-    if (latest && latest->can_lose) health->can_lose = latest->can_lose;
-  }
-}
-
 // Polls until there is nothing to wait for, the servers turn out to be mixed, or `wait` has passed. `servers`
 // receives the last poll.
 Findings await_caught_up(const Global& global, const std::vector<std::string>& endpoints, base::Duration wait,
@@ -348,7 +339,6 @@ int print_health(const Global& global, std::optional<base::Duration> wait) {
   Findings findings;
   if (wait) {
     findings = await_caught_up(global, endpoints.value(), *wait, servers);
-    if (findings.code == cli::kYes) refresh_can_lose(servers, within);
   } else {
     servers = poll_servers(endpoints.value(), within);
   }

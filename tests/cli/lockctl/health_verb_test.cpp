@@ -2,6 +2,7 @@
 #include <filesystem>
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
+#include <list>
 #include <map>
 #include <memory>
 #include <thread>
@@ -60,24 +61,6 @@ TEST_F(HealthVerb, WaitsForAMemberThatIsDown) {
   EXPECT_THAT(await_health().out, ContainsRegex("leader .* yes +1\n"));
 }
 
-TEST_F(HealthVerb, CountsAMemberThatCatchesUpDuringTheLastCheck) {
-  lock::Health leader;
-  leader.node = leader.leader = leader.term = leader.cluster = 1;
-  leader.role = "leader";
-  leader.caught_up = true;
-  leader.can_lose = 0;
-  boost::asio::io_context io;
-  testing_net::LittleServer server(io, [&](const lock::Request& request) -> std::vector<lock::Reply> {
-    if (!base::holds_alternative<lock::Admin>(request)) return {leader};
-    leader.can_lose = 1;
-    return {lock::Members{}};
-  });
-  const auto endpoint = server.endpoint();
-  const std::jthread serving([&] { io.run(); });
-  EXPECT_THAT(await_health(endpoint).out, ContainsRegex("leader .* yes +1\n"));
-  io.stop();
-}
-
 TEST_F(HealthVerb, AcceptsOneVoterAndDoesNotCountItsLearner) {
   start(1, {"--members", at(1)});
   EXPECT_THAT(await_health().out, ContainsRegex("leader .* yes +0\n"));
@@ -110,5 +93,70 @@ TEST_F(HealthVerb, ReportsTheGracePeriod) {
   EXPECT_THAT(ctl({"health", "-o", "json"}).out, ContainsRegex(R"("grace_left_ms":3[56][0-9]{5},)"));
   EXPECT_THAT(ctl({"metrics"}).out, ContainsRegex("\nlockd_grace_period_left_seconds 3[56][0-9]{2}\n"));
 }
+
+// Three fake servers report that they are caught up. The parameter is whether the caller may list the
+// members.
+class HealthSpareServers : public HealthVerb, public testing::WithParamInterface<bool> {
+ protected:
+  lock::Reply reply_of(std::uint64_t node, std::uint32_t can_lose, const lock::Request& request) const {
+    const auto* query = base::get_if<lock::Query>(&request);
+    if (query == nullptr) return GetParam() ? lock::Reply(lock::Members{}) : refusal_;
+    if (const auto* groups = base::get_if<lock::GetGroups>(query)) {
+      if (groups->only_leaders) return lock::leaders_of(groups_);
+      return GetParam() ? lock::Reply(groups_) : refusal_;
+    }
+    lock::Health health;
+    health.node = node;
+    health.leader = health.term = health.cluster = 1;
+    health.role = node == 1 ? "leader" : "follower";
+    health.caught_up = true;
+    health.other_groups = static_cast<std::uint32_t>(groups_.groups.size());
+    health.voters = voters_;
+    if (node == 1) health.can_lose = can_lose;
+    return health;
+  }
+  world::Outcome check_with(std::uint32_t can_lose) const {
+    boost::asio::io_context io;
+    std::list<testing_net::LittleServer> fakes;
+    std::string endpoints;
+    for (const auto id : voters_) {
+      fakes.emplace_back(io, [this, id, can_lose](const lock::Request& request) {
+        return std::vector{reply_of(id.value, can_lose, request)};
+      });
+      fakes.back().belong_to(1, {}, base::kLevelNewest);
+      endpoints += (endpoints.empty() ? "" : ",") + fakes.back().endpoint();
+    }
+    const std::jthread serving([&](const std::stop_token& stop) {
+      const std::stop_callback on_stop(stop, [&] { io.stop(); });
+      io.run();
+    });
+    return ctl({"health", "--wait", "0s"}, endpoints);
+  }
+  void add_group(const std::vector<base::NodeId>& servers) {
+    groups_.groups.push_back(
+        {.id = base::GroupId(groups_.groups.size() + 1), .leader = "a:1", .names = {}, .servers = servers});
+  }
+
+  std::vector<base::NodeId> voters_{base::NodeId(1), base::NodeId(2), base::NodeId(3)};
+  lock::Reply refusal_ = lock::Refused{};
+  lock::Groups groups_;
+};
+
+TEST_P(HealthSpareServers, WaitsUntilTheLeaderCountsEveryVoter) {
+  const auto early = check_with(0);
+  EXPECT_EQ(early.code, 1);
+  EXPECT_THAT(early.err, HasSubstr("a server lags, according to the leader"));
+  EXPECT_EQ(check_with(1).code, 0);
+}
+
+TEST_P(HealthSpareServers, ExpectsOnlyWhatTheSmallestGroupAllows) {
+  add_group(voters_);
+  EXPECT_EQ(check_with(0).code, 1);
+  EXPECT_EQ(check_with(1).code, 0);
+  add_group({voters_[0], voters_[1]});
+  EXPECT_EQ(check_with(0).code, 0);
+}
+
+INSTANTIATE_TEST_SUITE_P(Permission, HealthSpareServers, testing::Bool());
 
 }  // namespace

@@ -1,6 +1,7 @@
 #include "cli/lockctl/cluster/catch_up_check.hpp"
 
 #include <algorithm>
+#include <set>
 #include <utility>
 
 #include "cli/lockctl/cluster/server_health.hpp"
@@ -55,9 +56,13 @@ std::vector<std::string> silent_members(const lock::Health& leader,
 bool lacks_spare_servers(const lock::Health& leader, const std::vector<ServerHealth>& servers,
                          lock::GetGroups query, base::Duration within) {
   if (!leader.can_lose) return false;
+  // A learner can vote in other groups. A server that has been removed will never count again.
+  std::set<base::NodeId> members(leader.voters.begin(), leader.voters.end());
+  for (const auto& server : servers) {
+    if (server.health) members.emplace(server.health->node);
+  }
   const auto allows_more = [&](const std::vector<base::NodeId>& group) {
-    const auto voters =
-        std::ranges::count_if(group, [&](auto id) { return std::ranges::count(leader.voters, id) != 0; });
+    const auto voters = std::ranges::count_if(group, [&](auto id) { return members.contains(id); });
     return voters - (std::ssize(group) / 2 + 1) > *leader.can_lose;
   };
   if (!allows_more(leader.voters)) return false;

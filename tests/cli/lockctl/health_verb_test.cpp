@@ -94,7 +94,7 @@ TEST_F(HealthVerb, ReportsTheGracePeriod) {
   EXPECT_THAT(ctl({"metrics"}).out, ContainsRegex("\nlockd_grace_period_left_seconds 3[56][0-9]{2}\n"));
 }
 
-// Three fake servers report that they are caught up. The parameter is whether the caller may list the
+// Four fake servers report that they are caught up. The parameter is whether the caller may list the
 // members.
 class HealthSpareServers : public HealthVerb, public testing::WithParamInterface<bool> {
  protected:
@@ -119,7 +119,7 @@ class HealthSpareServers : public HealthVerb, public testing::WithParamInterface
     boost::asio::io_context io;
     std::list<testing_net::LittleServer> fakes;
     std::string endpoints;
-    for (const auto id : voters_) {
+    for (const auto id : {voters_[0], voters_[1], voters_[2], learner_}) {
       fakes.emplace_back(io, [this, id, can_lose](const lock::Request& request) {
         return std::vector{reply_of(id.value, can_lose, request)};
       });
@@ -138,6 +138,7 @@ class HealthSpareServers : public HealthVerb, public testing::WithParamInterface
   }
 
   std::vector<base::NodeId> voters_{base::NodeId(1), base::NodeId(2), base::NodeId(3)};
+  base::NodeId learner_{4};
   lock::Reply refusal_ = lock::Refused{};
   lock::Groups groups_;
 };
@@ -154,6 +155,13 @@ TEST_P(HealthSpareServers, ExpectsOnlyWhatTheSmallestGroupAllows) {
   EXPECT_EQ(check_with(0).code, 1);
   EXPECT_EQ(check_with(1).code, 0);
   add_group({voters_[0], voters_[1]});
+  EXPECT_EQ(check_with(0).code, 0);
+}
+
+TEST_P(HealthSpareServers, ExpectsAReplicaOnALearnerButNoneOnARemovedServer) {
+  add_group({voters_[0], voters_[1], learner_});
+  EXPECT_EQ(check_with(0).code, 1);
+  add_group({voters_[0], voters_[1], base::NodeId(5)});
   EXPECT_EQ(check_with(0).code, 0);
 }
 

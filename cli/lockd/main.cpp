@@ -24,6 +24,7 @@
 #include "net/process/run_server.hpp"
 #include "net/redis/service.hpp"
 #include "net/server/reload_signal.hpp"
+#include "net/server/stop_signal.hpp"
 #include "net/tls/credential_source.hpp"
 
 // jemalloc keeps the address space of each arena at its peak, which counts against `ulimit -v` and `ulimit
@@ -261,6 +262,7 @@ std::optional<Failed> serve_if_possible(net::Log& log, const lockd::Options& opt
 }
 
 int serve(const lockd::Options& options, const lockd::Reload::Read& read) {
+  net::handle_stop_signals();
   net::block_reload_signal();
   net::prepare_for_crashes();
   auto& standard_error = net::LogWriter::standard_error();

@@ -1,8 +1,6 @@
 #include "net/process/empty_server.hpp"
 
 #include <algorithm>
-#include <boost/asio/signal_set.hpp>
-#include <csignal>
 #include <memory>
 #include <utility>
 
@@ -15,6 +13,7 @@
 #include "net/server/reload_signal.hpp"
 #include "net/server/server.hpp"
 #include "net/server/service_manager.hpp"
+#include "net/server/stop_signal.hpp"
 
 namespace net {
 
@@ -93,10 +92,10 @@ Waited wait_for_cluster(const Log& log, const ServeOptions& options, const start
                         const startup::Record& record, const SaveRecord& save) {
   const auto budget = prepare_process(options);
   boost::asio::io_context io(1);
+  StopSignal stop_signal(io);
   auto opened = open_listeners(io, options);
   if (const auto* failure = base::get_if<CannotListen>(&opened)) return *failure;
   Waited end = Stopped{};
-  bool is_signalled = false;
   const auto stop = [&](Waited result) {
     end = std::move(result);
     io.stop();
@@ -107,11 +106,7 @@ Waited wait_for_cluster(const Log& log, const ServeOptions& options, const start
     return !failure;
   };
   end_on_bug([&] {
-    boost::asio::signal_set signals(io, SIGINT, SIGTERM);
-    signals.async_wait([&](const boost::system::error_code& cancelled, int) {
-      is_signalled = !cancelled;
-      io.stop();
-    });
+    stop_signal.await([&] { io.stop(); });
     EmptyServer server(io, log, options.security, settings, record, {save_or_stop, stop}, budget.limits);
     for (auto& acceptor : base::get<Listeners>(opened).acceptors) server.accept_at(std::move(acceptor));
     std::shared_ptr<void> services;
@@ -129,11 +124,11 @@ Waited wait_for_cluster(const Log& log, const ServeOptions& options, const start
     started.start(kStartedAfter, [&] { service_manager.ready(); });
     io.run();
     services.reset();
-    // A signal that has arrived meanwhile must not be lost.
+    // A SIGHUP that has arrived meanwhile must not be lost.
     io.restart();
     io.poll();
   });
-  return is_signalled ? Stopped{} : end;
+  return stop_signal.finish() ? Stopped{} : end;
 }
 
 std::vector<startup::Answer> poll_health(const Log& log, const Security& security,

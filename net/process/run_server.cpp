@@ -1,7 +1,6 @@
 #include "net/process/run_server.hpp"
 
 #include <boost/asio/post.hpp>
-#include <boost/asio/signal_set.hpp>
 #include <csignal>
 #include <map>
 #include <utility>
@@ -18,6 +17,7 @@
 #include "net/server/reload_signal.hpp"
 #include "net/server/service_manager.hpp"
 #include "net/server/slow_start.hpp"
+#include "net/server/stop_signal.hpp"
 #include "net/transport/listen.hpp"
 
 namespace net {
@@ -53,13 +53,9 @@ constexpr base::Duration kLinger = std::chrono::milliseconds(500);
 // Controls the time from the first signal, or from the removal, to the exit.
 class Shutdown {
  public:
-  Shutdown(boost::asio::io_context& io, const Log& log, End& end, ServiceManager& service_manager)
-      : io_(io),
-        log_(log),
-        end_(end),
-        service_manager_(service_manager),
-        signals_(io, SIGINT, SIGTERM),
-        linger_(io) {}
+  Shutdown(boost::asio::io_context& io, const Log& log, End& end, ServiceManager& service_manager,
+           StopSignal& signal)
+      : io_(io), log_(log), end_(end), service_manager_(service_manager), signal_(signal), linger_(io) {}
 
   void watch(ServerProcess& server) {
     server_ = &server;
@@ -81,7 +77,7 @@ class Shutdown {
     store::OsFiles files;
     if (const auto failure = store::mark_outdated(files, data, identity)) return failed(*failure);
     linger_.start(kLinger, [this] {
-      if (!signalled_) end_ = Outdated{};
+      end_ = Outdated{};
       stop();
     });
   }
@@ -89,9 +85,7 @@ class Shutdown {
  private:
   // A second signal stops the server without waiting for a new leader.
   void await_signal() {
-    signals_.async_wait(lifeline_.guard([this](const boost::system::error_code& cancelled, int) {
-      if (cancelled) return;
-      if (base::holds_alternative<Outdated>(end_)) end_ = Stopped{};
+    signal_.await(lifeline_.guard([this] {
       if (std::exchange(signalled_, true)) return stop();
       log_.event("stopping");
       service_manager_.stopping();
@@ -110,7 +104,7 @@ class Shutdown {
   const Log& log_;
   End& end_;
   ServiceManager& service_manager_;
-  boost::asio::signal_set signals_;
+  StopSignal& signal_;
   Timer linger_;
   ServerProcess* server_ = nullptr;
   bool signalled_ = false;
@@ -160,13 +154,14 @@ End run_server(const Log& log, std::unique_ptr<store::Store> store, const ServeO
   }
   auto first = std::move(groups.extract(base::GroupId(0)).mapped());
   boost::asio::io_context io(1);
+  StopSignal stop_signal(io);
   auto opened = open_listeners(io, options);
   if (const auto* failure = base::get_if<CannotListen>(&opened)) return *failure;
 
   End end = Stopped{};
   end_on_bug([&] {
     ServiceManager service_manager(io);
-    Shutdown shutdown(io, log, end, service_manager);
+    Shutdown shutdown(io, log, end, service_manager, stop_signal);
     ServerProcess server(io, log, std::move(store), std::move(first),
                          {.tuning = options.tuning,
                           .snapshots = options.snapshots,
@@ -211,7 +206,8 @@ End run_server(const Log& log, std::unique_ptr<store::Store> store, const ServeO
                 "; raise it with ulimit -n, or LimitNOFILE= in the systemd unit");
     io.run();
   });
-  return end;
+  // An outdated server would otherwise start again.
+  return stop_signal.finish() && base::holds_alternative<Outdated>(end) ? Stopped{} : end;
 }
 
 }  // namespace net

@@ -127,6 +127,11 @@ void Raft::start_election(Instant now, bool transfer) {
   ++counters_.elections;
   timeouts_.on_election_started(now);
   await_election(now);
+  // A transfer has stopped the group, so it must not fail only because the vote takes long to store. If the
+  // measurement is outdated, the other servers still time out as usual.
+  if (const auto write = std::min(timeouts_.last_write(), config_.tuning.write_max);
+      transfer && write >= config_.tuning.election_min)
+    election_deadline_ = election_deadline_ + 2 * write;
   for (const auto& member : configuration().members) {
     if (member.id != config_.self && configuration().is_voter(member.id))
       send(member.id, RequestVote{hard_.term, log_.last(), transfer});

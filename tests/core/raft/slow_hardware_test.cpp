@@ -2,6 +2,7 @@
 // across a change of leader.
 #include <algorithm>
 #include <gtest/gtest.h>
+#include <optional>
 
 #include "tests/core/raft/cluster.hpp"
 
@@ -24,6 +25,11 @@ class SlowCluster {
     }
     return false;
   }
+  // From now on, the other servers sync at once.
+  void keep_slow(NodeId server) { only_slow_ = server; }
+  void run(Duration time) {
+    for (const auto end = now_ + time; now_ < end;) advance();
+  }
 
  private:
   static constexpr Duration kSlice = 10ms;
@@ -41,7 +47,8 @@ class SlowCluster {
         cluster_.complete(id, sync->second.writes);
         syncs_.erase(sync);
       }
-      if (!server.pending.empty()) syncs_.try_emplace(id, Sync{now_ + sync_, server.pending.size()});
+      const auto sync = only_slow_.value_or(id) == id ? sync_ : Duration(0);
+      if (!server.pending.empty()) syncs_.try_emplace(id, Sync{now_ + sync, server.pending.size()});
     }
     arrivals_.resize(cluster_.bag().size(), now_ + latency_);
     for (; !arrivals_.empty() && arrivals_.front() <= now_; arrivals_.pop_front()) cluster_.deliver(0);
@@ -49,6 +56,7 @@ class SlowCluster {
 
   Cluster& cluster_;
   Duration sync_, latency_, now_{0};
+  std::optional<NodeId> only_slow_;
   std::map<NodeId, Sync> syncs_;
   std::deque<Duration> arrivals_;  // of the messages in the bag
 };
@@ -62,6 +70,25 @@ TEST(SlowHardware, StillElectsALeader) {
       EXPECT_TRUE(SlowCluster(cluster, sync, latency).commits_within(40s))
           << sync.count() << " " << latency.count() << " " << seed;
     }
+  }
+}
+
+// The third server is cut off, so the majority needs the slow one.
+TEST(SlowHardware, TransfersLeadershipInOneTerm) {
+  for (std::uint64_t seed = 1; seed <= 20; ++seed) {
+    Cluster cluster(3, seed);
+    SlowCluster slow(cluster, 2s, 0ms);
+    ASSERT_TRUE(slow.commits_within(40s));
+    slow.run(10s);
+    const auto from = cluster.leader().value().value;
+    const auto to = from % 3 + 1;
+    const auto term = cluster.raft(from).term();
+    slow.keep_slow(NodeId(to));
+    cluster.isolate(to % 3 + 1);
+    ASSERT_TRUE(cluster.transfer(from, to).ok());
+    slow.run(10s);
+    EXPECT_EQ(cluster.leader(), NodeId(to)) << seed;
+    EXPECT_EQ(cluster.raft(to).term(), term.next()) << seed;
   }
 }
 

@@ -16,6 +16,20 @@ constexpr base::Duration kReportInterval = std::chrono::seconds(1);
 constexpr base::Duration kRunSoonDelay = std::chrono::milliseconds(20);
 constexpr base::Duration kWaitsLifetime = std::chrono::seconds(2);
 
+// Requires a leader.
+std::vector<NodeId> slow_followers(const raft::Raft& raft) {
+  constexpr lock::Millis kLagMax{1'000};
+  const auto& log = raft.log();
+  std::vector<NodeId> slow;
+  for (const auto& [server, progress] : base::get<raft::Leader>(raft.role()).peers) {
+    const auto missing = progress.match.next();
+    if (missing > log.last_index()) continue;
+    if (missing < log.first_index() || log.at(missing).stamp + kLagMax <= raft.log_time())
+      slow.push_back(server);
+  }
+  return slow;
+}
+
 }  // namespace
 
 PlacementDriver::PlacementDriver(LocalGroups& groups, Dispatcher& dispatcher, Ports ports)
@@ -44,7 +58,8 @@ void PlacementDriver::run(Instant now) {
   const auto& first = groups_.first();
   // The map is current only once the leader has applied all committed entries.
   if (!leader_state_ || !first.raft().commit_is_current() || first.applied() < first.raft().commit()) return;
-  const Planner::Cluster cluster{groups_.map(), first.raft().configuration(), first.candidates(now)};
+  const Planner::Cluster cluster{groups_.map(), first.raft().configuration(), first.candidates(now),
+                                 slow_followers(first.raft())};
   for (const auto& decision : leader_state_->planner.decide(now, cluster)) execute(decision);
   for (auto& [group, update] : leader_state_->planner.usage_updates(now, groups_.map())) {
     if (!groups_.map().groups.empty())

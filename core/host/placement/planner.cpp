@@ -8,6 +8,7 @@ namespace host {
 std::vector<Decision> Planner::decide(Instant now, const Cluster& cluster) {
   Round round{now, tuning_, cluster.map, cluster.members, groups_};
   for (const auto& [server, silent_for] : cluster.candidates) round.silence[server] = silent_for;
+  for (const NodeId server : cluster.slow) replicas_.on_slow(now, server);
   replicas_.repair(round);
   ranges_.finish_key_move(round);
   borrowed_.give_back(round);
@@ -16,6 +17,13 @@ std::vector<Decision> Planner::decide(Instant now, const Cluster& cluster) {
     replicas_.balance(round);
   }
   return std::move(round.decisions);
+}
+
+std::optional<base::Duration> Planner::on_finished(Instant now, const Decision& decision, bool is_refused) {
+  // A transfer that has timed out may still succeed, and no report counts it for its target until then.
+  const auto* transfer = base::get_if<lock::TransferLeadership>(&decision.action);
+  if (transfer != nullptr && is_refused) replicas_.on_slow(now, transfer->to);
+  return groups_.on_finished(now, decision, is_refused);
 }
 
 // A group that is down counts with its last report to this leader.

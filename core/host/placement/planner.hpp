@@ -18,6 +18,8 @@ class Planner {
     const lock::GroupMap& map;
     const raft::Configuration& members;
     std::vector<node::Candidate> candidates;
+    std::vector<NodeId> slow =
+        {};  // They have yet to store an entry of the first group that is a second old.
   };
 
   explicit Planner(const Tuning& tuning = {}) : tuning_(tuning), groups_(tuning.decision_timeout) {}
@@ -30,9 +32,7 @@ class Planner {
   // Returns the groups whose idea of the cluster-wide quotas is out of date, each with its update.
   std::map<GroupId, lock::SetUsageElsewhere> usage_updates(Instant now, const lock::GroupMap& map);
   // The decision has succeeded or failed. Returns how long its group pauses after a refused move.
-  std::optional<base::Duration> on_finished(Instant now, const Decision& decision, bool is_refused = false) {
-    return groups_.on_finished(now, decision, is_refused);
-  }
+  std::optional<base::Duration> on_finished(Instant now, const Decision& decision, bool is_refused = false);
 
  private:
   Tuning tuning_;

@@ -59,11 +59,18 @@ void ReplicaPlanner::track_servers(const Round& round) {
       responsive_since_.erase(server);
     }
   }
+  std::erase_if(slow_at_,
+                [&](const auto& server) { return round.now - server.second > round.tuning.steady_after; });
 }
 
 bool ReplicaPlanner::is_steady(const Round& round, NodeId server) const {
   const auto since = responsive_since_.find(server);
   return since != responsive_since_.end() && round.now - since->second >= round.tuning.steady_after;
+}
+
+// A transfer stops the group for two syncs of its target.
+bool ReplicaPlanner::may_take_leadership(const Round& round, NodeId server) const {
+  return is_steady(round, server) && !slow_at_.contains(server);
 }
 
 // Returns the server with the fewest replicas that has none of this group, or nullopt if there is none.
@@ -186,8 +193,9 @@ void ReplicaPlanner::spread_leaders(Round& round, bool busy_ones) {
     if (round.now - state.leader_since < round.tuning.steady_after) continue;
     auto servers = replicas.servers();
     const auto highest = priority_of(*std::ranges::max_element(servers, {}, priority_of));
-    std::erase_if(servers,
-                  [&](NodeId server) { return priority_of(server) < highest || !is_steady(round, server); });
+    std::erase_if(servers, [&](NodeId server) {
+      return priority_of(server) < highest || !may_take_leadership(round, server);
+    });
     const auto to = std::ranges::min_element(servers, {}, [&](NodeId server) { return led[server]; });
     if (to == servers.end() || led[state.leader] < led[*to] + 2) continue;
     round.decide(group, lock::TransferLeadership{*to, group},

@@ -12,10 +12,13 @@ class ReplicaPlanner {
   void repair(Round& round);
   // Spreads votes, replicas and leaders. It must follow repair() in the same round.
   void balance(Round& round);
+  // The server gets no leadership for `steady_after`.
+  void on_slow(Instant now, NodeId server) { slow_at_[server] = now; }
 
  private:
   void track_servers(const Round& round);
   bool is_steady(const Round& round, NodeId server) const;
+  bool may_take_leadership(const Round& round, NodeId server) const;
   void repair(Round& round, GroupId group, const lock::Replicas& replicas);
   std::optional<NodeId> emptiest(const Round& round, const lock::Replicas& replicas,
                                  const std::vector<NodeId>& taken, bool must_respond) const;
@@ -25,6 +28,7 @@ class ReplicaPlanner {
   void spread_leaders(Round& round, bool busy_ones);
 
   std::map<NodeId, Instant> responsive_since_;
+  std::map<NodeId, Instant> slow_at_;  // It has the servers that were slow within `steady_after`.
   // These are computed again in every round.
   std::map<NodeId, std::size_t> replica_counts_;
   std::size_t moving_ = 0;  // It counts recent placements that are not finished.

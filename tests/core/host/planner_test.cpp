@@ -41,7 +41,7 @@ class Planning : public testing::Test {
     for (const auto end = now_ + time; now_ < end && all.empty(); now_ = now_ + 1s) {
       for (const auto& [group, report] : reports_)
         planner_.on_report(now_, report.first, {{report.second}}, map_.placement_policy);
-      Planner::Cluster cluster{map_, members_, {}};
+      Planner::Cluster cluster{map_, members_, {}, slow_};
       for (const auto& [server, silent_for] : silence_) cluster.candidates.push_back({server, silent_for});
       for (const auto& decision : planner_.decide(now_, cluster)) {
         all.push_back(describe(decision) + ": " + decision.why);
@@ -70,6 +70,7 @@ class Planning : public testing::Test {
   lock::GroupMap map_;
   raft::Configuration members_;
   std::map<NodeId, base::Duration> silence_;
+  std::vector<NodeId> slow_;
   std::map<GroupId, std::pair<NodeId, wire::GroupReport>> reports_;
   Planner planner_;
   bool are_refused_ = false;
@@ -212,6 +213,25 @@ TEST_F(Planning, SpreadsLeadersAmongTheHighestPriority) {
   EXPECT_THAT(decisions_within(10s), IsEmpty());
   EXPECT_THAT(decisions_within(1s),
               ElementsAre("server 2 is to lead group 1: server 3 leads 2 busy groups, server 2 leads 0"));
+}
+
+TEST_F(Planning, GivesNoLeadershipToAServerThatWasSlow) {
+  reports_.at(GroupId(1)).first = NodeId(3);
+  slow_ = {NodeId(1), NodeId(2), NodeId(4), NodeId(5)};
+  EXPECT_THAT(decisions_within(30s), IsEmpty());
+  slow_ = {NodeId(1), NodeId(4), NodeId(5)};
+  EXPECT_THAT(decisions_within(10s), IsEmpty());
+  EXPECT_THAT(decisions_within(1s), ElementsAre(testing::StartsWith("server 2 is to lead group 1")));
+}
+
+TEST_F(Planning, GivesNoLeadershipToAServerAfterAFailedTransfer) {
+  silence_.erase(NodeId(4));
+  silence_.erase(NodeId(5));
+  map_.groups.at(GroupId(2)).wanted = {NodeId(1), NodeId(2), NodeId(3)};
+  reports_.at(GroupId(1)).first = NodeId(3);
+  are_refused_ = true;
+  EXPECT_THAT(decisions_within(11s), ElementsAre(testing::StartsWith("server 1 is to lead group 1")));
+  EXPECT_THAT(decisions_within(1s), ElementsAre(testing::StartsWith("server 2 is to lead group 2")));
 }
 
 Load::Measurement load_of(const std::vector<std::pair<std::string, int>>& requests) {

@@ -106,7 +106,8 @@ void SimulatedCommand::notify_lockctl() {
   timer_->start(*next - clock_.now(), [this] {
     advance();
     on_report_();
-    if (!guard_has_ended_) notify_lockctl();
+    // A supervisor that leaves a report unread has given up the command.
+    if (!guard_has_ended_ && reports_.empty()) notify_lockctl();
   });
 }
 

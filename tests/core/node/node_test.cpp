@@ -109,6 +109,35 @@ TEST(Node, ARequestWhosePlaceAnotherLeadersEntryTookIsAnsweredAllTheSame) {
   EXPECT_EQ(servers.replies(1, asked), std::vector<Reply>{lock::LeadershipLost{}});
 }
 
+// The first entry of a new leader has no commands, so the former leader must lose two.
+TEST(Node, AFormerLeaderAppliesTheCommandThatReplacedItsProposal) {
+  auto servers = three_with_leader_1();
+  // Only at the newest level does a leader apply its proposals without decoding them.
+  for (const std::uint64_t id : {1, 2, 3})
+    servers.announce(id, node::Announcement{base::kLevelNewest, false, ""});
+  servers.run(1s);
+  const auto session = servers.open(1);
+  const auto& former = servers.at(1).node;
+  const raft::Position shared = former.raft().log().last();
+  servers.isolate(1);
+  for (const std::uint64_t sequence : {1, 2}) {
+    servers.submit(1, acquire(session, sequence, "a" + std::to_string(sequence)));
+    servers.settle();
+  }
+  ASSERT_EQ(last_index(servers, 1), shared.index.value + 2);
+  servers.elect(2);
+  servers.ask(2, set_status(session, 3, "b", "running"));
+  const auto& newer = servers.at(2).node.raft();
+  raft::Append append{newer.term(), shared, newer.commit(), {}};
+  for (auto i = shared.index.next(); i <= newer.commit(); i = i.next())
+    append.entries.push_back(newer.log().at(i));
+  ASSERT_TRUE(former.raft().is_leader());
+  servers.at(1).inputs.push_back(node::Received{base::NodeId(2), append});
+  servers.step(1);
+  EXPECT_TRUE(former.machine().holds().empty());
+  EXPECT_EQ(former.machine().records().size(), 1u);
+}
+
 TEST(Node, ARequestTooLargeForAnEntryIsRefusedAndTheOthersAreNot) {
   auto servers = three_with_leader_1();
   const auto session = servers.open(1);

@@ -68,7 +68,11 @@ class Chooser {
     const Candidate* chosen = other != nullptr ? other : own;
     if (chosen == nullptr) return std::nullopt;
     const auto end = nearest_end(name, std::min(distance_of(own), distance_of(nearest_run())));
-    if (end == lock::EntryEnd::exchanged) return in_exchange(*find_for_exchange());
+    if (end == lock::EntryEnd::exchanged) {
+      auto choice = in_exchange(*find_for_exchange());
+      choice.replaces_own = true;
+      return choice;
+    }
     auto choice = chosen == own || chosen->kind == Kind::run ? as_own(*chosen) : in_exchange(*chosen);
     choice.is_late = end == lock::EntryEnd::lapsed || (end && !may_release_for_another(*chosen));
     return choice;

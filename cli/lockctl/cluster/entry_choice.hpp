@@ -19,8 +19,9 @@ enum class EntryUse {
 
 struct EntryChoice {
   lock::DetachedEntry entry;
-  lock::EndedEntry record;  // what the hold is to remember after a release
-  bool is_late = false;     // The caller's own entry has ended, and it must leave this one alone.
+  lock::EndedEntry record;    // what the hold is to remember after a release
+  bool is_late = false;       // The caller's own entry has ended, and it must leave this one alone.
+  bool replaces_own = false;  // Another client has released the caller's entry, and left this one to it.
 };
 
 // `enclosing` are the sessions that this process runs under. Returns nullopt if it may use none of the

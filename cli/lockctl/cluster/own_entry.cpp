@@ -59,9 +59,10 @@ client::Outcome ask_for_nested(ClusterClient& cluster, Request& request, base::D
     if (std::exchange(request.entry, choice->entry) == choice->entry) return lock::Reply(lock::NotHeld{});
     if constexpr (std::is_same_v<Request, lock::Release>) {
       request.record = choice->record;
-      // A script whose entry another client has ended is still working, so the end of the hold is its loss.
-      request.reports_end =
-          std::ranges::count(list->ended, lock::EntryEnd::exchanged, &lock::EndedEntry::how) == 0;
+      // Another script whose entry a client has ended is still working, so the end of the hold is its loss.
+      const auto exchanged =
+          std::ranges::count(list->ended, lock::EntryEnd::exchanged, &lock::EndedEntry::how);
+      request.reports_end = exchanged == (choice->replaces_own ? 1 : 0);
     }
     auto outcome = send_for_entry(cluster, request, within);
     if (!holder::reply_as<lock::NotHeld>(outcome)) return outcome;

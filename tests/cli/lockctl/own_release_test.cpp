@@ -259,6 +259,18 @@ TEST_F(OwnEntry, AHelperReleasesTheEntryThatItHasGotInExchange) {
   expect_clean_end(script);
 }
 
+TEST_F(OwnEntry, AReleaseInExchangeCausesNoReportOfALoss) {
+  create("helper",
+         ". $F.steps; t=$($L acquire --while-pid $$ $N); step job; $L release $N --token $t || exit; "
+         "while [ -n \"$(keepers)\" ]; do sleep 0.02; done");
+  auto script = start_script("export LOCKD_TOKEN=$($L acquire $N); bash $F.helper && step end");
+  written_pid("job");
+  ASSERT_EQ(world::ctl({"release", name_, "--token", status()["holder"]["token"].dump()}).code, 0);
+  create("job.go");
+  written_pid("end");
+  expect_clean_end(script);
+}
+
 TEST_F(OwnEntry, AnExpiredEntryIsNotTakenForAnExchangedOne) {
   create("helper",
          ". $F.steps; t=$($L acquire $N); step job; t=$($L acquire --max-hold 1s $N); "

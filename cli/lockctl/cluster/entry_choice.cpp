@@ -6,7 +6,6 @@
 #include <ranges>
 #include <tuple>
 
-#include "cli/lockctl/cluster/entry_origin.hpp"
 #include "cli/lockctl/process/process_probe.hpp"
 
 namespace lockctl {
@@ -27,6 +26,15 @@ struct Candidate {
 
   std::size_t distance() const { return kinship ? kinship->distance : kFar; }
   bool is_acquired() const { return kind == Kind::plain || kind == Kind::renewed; }
+};
+
+struct NearEnd {
+  std::size_t distance;
+  lock::EntryEnd how;
+  EntryOrigin origin;
+
+  // An entry that its script has released explains no further request, so it counts last.
+  auto rank() const { return std::tuple(distance, how == lock::EntryEnd::released, how); }
 };
 
 std::size_t distance_of(const Candidate* candidate) {
@@ -68,13 +76,13 @@ class Chooser {
     const Candidate* chosen = other != nullptr ? other : own;
     if (chosen == nullptr) return std::nullopt;
     const auto end = nearest_end(name, std::min(distance_of(own), distance_of(nearest_run())));
-    if (end == lock::EntryEnd::exchanged) {
+    if (end && end->how == lock::EntryEnd::exchanged) {
       auto choice = in_exchange(*find_for_exchange());
-      choice.replaces_own = true;
+      choice.replaced = end->origin;
       return choice;
     }
     auto choice = chosen == own || chosen->kind == Kind::run ? as_own(*chosen) : in_exchange(*chosen);
-    choice.is_late = end == lock::EntryEnd::lapsed || (end && !may_release_for_another(*chosen));
+    choice.is_late = end && (end->how == lock::EntryEnd::lapsed || !may_release_for_another(*chosen));
     return choice;
   }
 
@@ -160,10 +168,9 @@ class Chooser {
   }
 
   // Returns how the caller's nearest entry has ended, if that was nearer than `distance`.
-  std::optional<lock::EntryEnd> nearest_end(const std::string& name, std::size_t distance) const {
+  std::optional<NearEnd> nearest_end(const std::string& name, std::size_t distance) const {
     if (use_ == EntryUse::downgrade_without_token) return std::nullopt;
-    // An entry that its script has released explains no further request, so it counts last.
-    std::optional<std::tuple<std::size_t, bool, lock::EntryEnd>> nearest;
+    std::optional<NearEnd> nearest;
     for (const auto& ended : ended_) {
       const auto origin = EntryOrigin::decode(ended.origin);
       const auto kinship = origin.may_have_name(name) ? lineage_.kinship_to(origin) : std::nullopt;
@@ -171,11 +178,10 @@ class Chooser {
       // The end of the --while-pid process takes the place of the script's release.
       const bool is_over =
           ended.how == lock::EntryEnd::lapsed && origin.watched && has_exited(*origin.watched);
-      const auto how = is_over ? lock::EntryEnd::released : ended.how;
-      const std::tuple rank(kinship->distance, how == lock::EntryEnd::released, how);
-      nearest = std::min(nearest.value_or(rank), rank);
+      const NearEnd one{kinship->distance, is_over ? lock::EntryEnd::released : ended.how, origin};
+      if (!nearest || one.rank() <= nearest->rank()) nearest = one;
     }
-    return nearest ? std::optional(std::get<lock::EntryEnd>(*nearest)) : std::nullopt;
+    return nearest;
   }
 
   EntryChoice as_own(const Candidate& one) const {

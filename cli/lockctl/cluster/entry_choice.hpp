@@ -6,6 +6,7 @@
 #include <string>
 #include <vector>
 
+#include "cli/lockctl/cluster/entry_origin.hpp"
 #include "core/api/reply.hpp"
 
 namespace lockctl {
@@ -19,9 +20,10 @@ enum class EntryUse {
 
 struct EntryChoice {
   lock::DetachedEntry entry;
-  lock::EndedEntry record;    // what the hold is to remember after a release
-  bool is_late = false;       // The caller's own entry has ended, and it must leave this one alone.
-  bool replaces_own = false;  // Another client has released the caller's entry, and left this one to it.
+  lock::EndedEntry record;  // what the hold is to remember after a release
+  bool is_late = false;     // The caller's own entry has ended, and it must leave this one alone.
+  // If another client has released the caller's entry and left this one to it: the origin of the former.
+  std::optional<EntryOrigin> replaced = {};
 };
 
 // `enclosing` are the sessions that this process runs under. Returns nullopt if it may use none of the

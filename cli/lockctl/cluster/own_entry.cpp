@@ -1,6 +1,7 @@
 #include "cli/lockctl/cluster/own_entry.hpp"
 
 #include <algorithm>
+#include <optional>
 #include <type_traits>
 #include <utility>
 #include <vector>
@@ -22,13 +23,15 @@ std::vector<lock::SessionId> enclosing_sessions(ClusterClient& cluster) {
   return sessions;
 }
 
-client::Outcome send_for_entry(ClusterClient& cluster, const lock::Downgrade& request,
-                               base::Duration within) {
+client::Outcome send_for_entry(ClusterClient& cluster, const lock::Downgrade& request, base::Duration within,
+                               const std::optional<lock::DetachedEntry>& = {}) {
   return cluster.ask(lock::Operation(request), within).outcome;
 }
 
 // Each request is announced separately, because its entry may be newer than the previous request.
-client::Outcome send_for_entry(ClusterClient& cluster, const lock::Release& request, base::Duration within) {
+// The renewer of `given_up` ends if the release succeeds.
+client::Outcome send_for_entry(ClusterClient& cluster, const lock::Release& request, base::Duration within,
+                               const std::optional<lock::DetachedEntry>& given_up = {}) {
   const OwnRelease announced(request.token);
   auto outcome = cluster.ask(lock::Operation(request), within).outcome;
   const auto* released = holder::reply_as<lock::Released>(outcome);
@@ -36,7 +39,7 @@ client::Outcome send_for_entry(ClusterClient& cluster, const lock::Release& requ
     if (!base::holds_alternative<client::Unknown>(outcome)) announced.withdraw();
     return outcome;
   }
-  if (request.entry) announced.confirm(cluster.driver().cluster(), *request.entry, released->has_ended);
+  if (request.entry) announced.confirm(cluster.driver().cluster(), given_up, released->has_ended);
   return lock::Reply(lock::Released{});
 }
 
@@ -59,12 +62,14 @@ client::Outcome ask_for_nested(ClusterClient& cluster, Request& request, base::D
     if (std::exchange(request.entry, choice->entry) == choice->entry) return lock::Reply(lock::NotHeld{});
     if constexpr (std::is_same_v<Request, lock::Release>) {
       request.record = choice->record;
-      // Another script whose entry a client has ended is still working, so the end of the hold is its loss.
-      const auto exchanged =
-          std::ranges::count(list->ended, lock::EntryEnd::exchanged, &lock::EndedEntry::how);
-      request.reports_end = exchanged == (choice->replaces_own ? 1 : 0);
+      // A script whose entry another client has ended is still working, so the end of the hold is its loss.
+      request.reports_end =
+          std::ranges::count(list->ended, lock::EntryEnd::exchanged, &lock::EndedEntry::how) == 0;
     }
-    auto outcome = send_for_entry(cluster, request, within);
+    // After an exchange, the script of the chosen entry has not released, and still needs its renewer.
+    const auto given_up =
+        choice->replaced ? find_renewed_entry(request.token, *choice->replaced, *list) : choice->entry;
+    auto outcome = send_for_entry(cluster, request, within, given_up);
     if (!holder::reply_as<lock::NotHeld>(outcome)) return outcome;
   }
 }

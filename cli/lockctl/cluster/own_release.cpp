@@ -87,6 +87,27 @@ bool is_renewed_for_ancestor(lock::Token token) {
   return std::ranges::any_of(entries_of(token), is_for_ancestor);
 }
 
+// The servers remember no id of an ended entry, so the renewer is recognized by its processes.
+std::optional<lock::DetachedEntry> find_renewed_entry(lock::Token token, const EntryOrigin& origin,
+                                                      const lock::EntryList& list) {
+  auto jobs = std::vector(origin.possible_owners().begin(), origin.possible_owners().end());
+  if (!origin.watched || jobs.empty()) return std::nullopt;
+  const auto script = jobs.back();
+  jobs.push_back(*origin.watched);
+  const auto renewed = entries_of(token);
+  for (const auto& job : jobs) {
+    for (const auto& one : renewed) {
+      const auto is_it = [&](const auto& listed) {
+        return one.id == lock::DetachedEntry{listed.session, listed.acquire};
+      };
+      if (one.job == job.pid && is_same_process(one.script, script) &&
+          std::ranges::none_of(list.entries, is_it))
+        return one.id;
+    }
+  }
+  return std::nullopt;
+}
+
 OwnRelease::OwnRelease(lock::Token token) {
   for (const auto& entry : entries_of(token)) {
     const int connection = may_be_own(entry) ? connect_to(entry.socket()) : -1;
@@ -98,7 +119,7 @@ OwnRelease::~OwnRelease() {
   for (const auto& renewer : renewers_) ::close(renewer.connection);
 }
 
-void OwnRelease::confirm(base::ClusterId cluster, const lock::DetachedEntry& entry,
+void OwnRelease::confirm(base::ClusterId cluster, const std::optional<lock::DetachedEntry>& entry,
                          bool has_hold_ended) const {
   for (const auto& renewer : renewers_) {
     const bool is_released =

@@ -4,11 +4,13 @@
 // as long as its request is pending.
 #pragma once
 
+#include <optional>
 #include <sys/types.h>
 #include <vector>
 
 #include "cli/lockctl/cluster/announced_holds.hpp"
-#include "core/api/command.hpp"
+#include "cli/lockctl/cluster/entry_origin.hpp"
+#include "core/api/reply.hpp"
 
 namespace lockctl {
 
@@ -26,6 +28,10 @@ ReleaseReport receive_report(int connection);
 // Returns true if the hold with this token lasts as long as a script that this process runs in.
 bool is_renewed_for_ancestor(lock::Token token);
 
+// Returns the entry of this origin if the hold no longer lists it, while its renewer is still running.
+std::optional<lock::DetachedEntry> find_renewed_entry(lock::Token token, const EntryOrigin& origin,
+                                                      const lock::EntryList& list);
+
 // Announces a release to the renewers of all scripts of this process, for as long as it exists.
 class OwnRelease {
  public:
@@ -34,9 +40,10 @@ class OwnRelease {
   OwnRelease& operator=(const OwnRelease&) = delete;
   ~OwnRelease();
 
-  // Reports that this entry is gone, and waits until the script's next command cannot find it. The end of the
-  // hold also ends the renewers that have missed the release of their own entries.
-  void confirm(base::ClusterId cluster, const lock::DetachedEntry& entry, bool has_hold_ended) const;
+  // Reports that the script of this entry has released, and waits until the script's next command cannot find
+  // the entry. The end of the hold also ends the renewers that have missed the release of their own entries.
+  void confirm(base::ClusterId cluster, const std::optional<lock::DetachedEntry>& entry,
+               bool has_hold_ended) const;
   // Reports that no entry was released, so that an end of the hold is a loss.
   void withdraw() const { confirm({}, {}, false); }
 

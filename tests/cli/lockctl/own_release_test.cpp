@@ -250,23 +250,40 @@ TEST_F(OwnEntry, AHelperReleasesItsFirstEntryAfterItsSecondHasExpired) {
 // The release of an unrelated process names no entry, so it ends the latest one.
 TEST_F(OwnEntry, AHelperReleasesTheEntryThatItHasGotInExchange) {
   write_helper("");
-  auto script = start_script("t=$($L acquire --while-pid $$ $N); bash $F.helper job && step end");
+  auto script =
+      start_script("exec 2>$F.log; t=$($L acquire --while-pid $$ $N); bash $F.helper job && step end");
   written_pid("job");
   ASSERT_EQ(world::ctl({"release", name_, "--token", status()["holder"]["token"].dump()}).code, 0);
   create("job.go");
   written_pid("end");
   EXPECT_FALSE(is_held());
+  EXPECT_TRUE(world::eventually([&] { return read("log").find("was lost") != std::string::npos; }));
   expect_clean_end(script);
 }
 
-TEST_F(OwnEntry, AReleaseInExchangeCausesNoReportOfALoss) {
-  create("helper",
-         ". $F.steps; t=$($L acquire --while-pid $$ $N); step job; $L release $N --token $t || exit; "
-         "while [ -n \"$(keepers)\" ]; do sleep 0.02; done");
-  auto script = start_script("export LOCKD_TOKEN=$($L acquire $N); bash $F.helper && step end");
+TEST_F(OwnEntry, AScriptKeepsTheLockIfItsHelperReleasesItsEntryInExchange) {
+  write_helper("-t 2s");
+  create("sh",
+         ". $F.steps; t=$($L acquire -t 2s --while-pid $$ --token $($L acquire -t 2s $N) $N); "
+         "bash $F.helper job && step end");
+  auto script = start("bash $F.sh");
   written_pid("job");
   ASSERT_EQ(world::ctl({"release", name_, "--token", status()["holder"]["token"].dump()}).code, 0);
   create("job.go");
+  written_pid("end");
+  EXPECT_EQ(world::ctl({"run", "-w", "3s", name_, "--", "true"}).code, 124);
+  expect_clean_end(script);
+}
+
+TEST_F(OwnEntry, ReleasesInExchangeCauseNoReportOfALoss) {
+  auto script = start_script(
+      "export LOCKD_TOKEN=$($L acquire $N); "
+      "job() { t=$($L acquire --while-pid $$ $N); step $1; $L release $N --token $t; }; "
+      "job a & a=$!; await a; job b & wait $! && touch $F.a.go && wait $a || exit; "
+      "while [ -n \"$(keepers)\" ]; do sleep 0.02; done; step end");
+  written_pid("b");
+  ASSERT_EQ(world::ctl({"release", name_, "--token", status()["holder"]["token"].dump()}).code, 0);
+  create("b.go");
   written_pid("end");
   expect_clean_end(script);
 }

@@ -1,11 +1,9 @@
 #include "net/peers/peer_transport.hpp"
 
-#include <netinet/in.h>
-#include <netinet/tcp.h>
-
 #include "core/base/lifeline.hpp"
 #include "net/client/client_connection.hpp"
 #include "net/os/timer.hpp"
+#include "net/peers/acknowledgment_timeout.hpp"
 #include "net/render/metric_rows.hpp"
 #include "net/tls/protection.hpp"
 #include "net/transport/caller.hpp"
@@ -19,12 +17,8 @@ namespace {
 constexpr Dial::Timeouts kPeerDialTimeouts{.lookup = std::chrono::seconds(1),
                                            .address = std::chrono::seconds(1)};
 constexpr base::Duration kPeerHandshakeTimeout = std::chrono::seconds(2);
-// After a partition, messages must not wait in the kernel behind ever slower retransmissions.
-constexpr unsigned kUnacknowledgedMsMax = 2000;
 // Followers send each other nothing, but must notice that one of them is gone.
 constexpr int kSilentSecondsMax = 5;
-
-using UserTimeout = boost::asio::detail::socket_option::integer<IPPROTO_TCP, TCP_USER_TIMEOUT>;
 
 class ProbeConnection : public peers::Transport::ClientConnection {
  public:
@@ -76,15 +70,18 @@ class PeerTransport::PeerConnection : public Transport::Connection {
     if (connection_) connection_->abandon();
   }
 
-  void send(std::string_view frame) override { connection_->send(frame); }
+  void send(std::string_view frame) override {
+    if (connection_->is_open()) acknowledgment_timeout_.update(socket_);
+    connection_->send(frame);
+  }
   std::size_t unsent() const override { return connection_ ? connection_->unsent() : 0; }
   void close(const std::string& why) override { connection_->close(why); }
 
  private:
   void start(Socket socket) {
-    boost::system::error_code ignored;
+    socket_ = socket.native_handle();
+    acknowledgment_timeout_.update(socket_);
     set_no_delay(socket);
-    socket.set_option(UserTimeout(kUnacknowledgedMsMax), ignored);
     set_keep_alive(socket, kSilentSecondsMax, 1);
     const auto protection = is_plaintext_ ? Protection(Plain{}) : towards(endpoint_, transport_.security_);
     // A peer sends nothing on a connection that it did not open, so the payload limit is 0.
@@ -119,6 +116,8 @@ class PeerTransport::PeerConnection : public Transport::Connection {
   std::optional<Dial> dial_;
   Timer handshake_;
   std::shared_ptr<net::Connection> connection_;
+  int socket_ = -1;  // Valid while `connection_` is open.
+  AcknowledgmentTimeout acknowledgment_timeout_;
 };
 
 void PeerTransport::log(Severity severity, const std::string& text) {

@@ -34,6 +34,10 @@ slow_disk() {
   eventually 10 grep -q attached "strace$1.log"
 }
 repair_disk() { crash "strace$1" && rm "strace$1.log"; }
+# FIELD MILLISECONDS: `ss` shows at least this time for the connection on which server 1 sends bulk data to server 3.
+bulk_connection_has() {
+  [ "$(on 10.9.0.1 ss -HOtin dst 10.9.0.3 | awk '$3 > 10000' | grep -oP -m 1 " $1:\K[0-9]+")" -ge "$2" ]
+}
 
 for i in 1 2 3; do
   machine 10.9.0.$i
@@ -121,5 +125,13 @@ head -c 400000 /dev/urandom >value
 for i in 1 2 3; do succeeds "a large value is written" lockctl kv put large @value; done
 succeeds "locks are granted" grants narrow
 succeeds "the leader has kept its term" eval 'http 1 /health | json_is ".[0].term == $term"'
+
+say "A congested link that loses packets for a while"
+tc qdisc change dev to-3 root tbf rate 1mbit burst 32k latency 10s
+start put lockctl kv put large @value
+eventually 10 bulk_connection_has rtt 500
+ip link set to-3 nomaster
+succeeds "its connection outlasts a few retransmissions" eventually 15 bulk_connection_has lastack 7000
+succeeds "and is closed in the end" eventually 20 eval '! bulk_connection_has lastack 0'
 
 [ "$failures" = 0 ]

@@ -5,7 +5,7 @@
 namespace host {
 namespace {
 
-// A lost packet stalls a slow link for longer. After this time the sender closes the connection.
+// A lost packet stalls a slow link for longer. After this time the link counts as broken.
 constexpr base::Duration kBacklogGapMax = std::chrono::seconds(2);
 
 }  // namespace

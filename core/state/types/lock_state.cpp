@@ -67,10 +67,16 @@ bool is_state(std::string_view state) {
   return !state.empty() && state.size() <= kStateBytes && std::all_of(state.begin(), state.end(), allowed);
 }
 
+// The script of an exchanged entry may still have to release, so other entries cannot displace those from
+// their half of the list.
 void remember(std::vector<EndedEntry>& ended, EndedEntry entry) {
   if (entry.origin.empty()) return;
   std::erase(ended, entry);
-  if (ended.size() == EndedEntry::kPerHoldMax) ended.erase(ended.begin());
+  if (ended.size() == EndedEntry::kPerHoldMax) {
+    const auto is_exchanged = [](const EndedEntry& one) { return one.how == EntryEnd::exchanged; };
+    const auto exchanged = static_cast<std::size_t>(std::ranges::count_if(ended, is_exchanged));
+    ended.erase(std::ranges::find(ended, exchanged > EndedEntry::kPerHoldMax / 2, is_exchanged));
+  }
   ended.push_back(std::move(entry));
 }
 

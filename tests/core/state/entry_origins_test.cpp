@@ -93,6 +93,19 @@ TEST_F(EntryOrigins, AreLimitedInSizeAndNumber) {
   EXPECT_EQ(list().ended.front().origin, "1");
 }
 
+TEST(EndedEntries, OfEitherKindKeepHalfOfTheList) {
+  for (const auto& [old, recent] : {std::pair(EntryEnd::exchanged, EntryEnd::released),
+                                    std::pair(EntryEnd::released, EntryEnd::exchanged)}) {
+    std::vector<EndedEntry> ended;
+    for (const auto how : {old, recent}) {
+      for (int i = 0; i < 100; ++i) remember(ended, {std::to_string(i), how});
+    }
+    EXPECT_EQ(ended.size(), EndedEntry::kPerHoldMax);
+    EXPECT_GE(std::ranges::count(ended, old, &EndedEntry::how), 31);
+    EXPECT_EQ(ended.back(), (EndedEntry{"99", recent}));
+  }
+}
+
 TEST_F(EntryOrigins, MakeARequestThatRefusesNestedHoldsFail) {
   const Release release{.name = "x", .token = token, .refuses_nested = true};
   const Downgrade downgrade{.name = "x", .token = token, .refuses_nested = true};

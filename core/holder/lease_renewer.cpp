@@ -59,7 +59,7 @@ void LeaseRenewer::on_release_ended() {
 }
 
 void LeaseRenewer::on_release_withdrawn() {
-  --releases_;
+  if (--releases_ == 0) is_giving_up_entry_ = false;
   renew();
 }
 
@@ -74,7 +74,8 @@ void LeaseRenewer::renew() {
   timer_->cancel();
   const auto& grant = config_.grant;
   lock::Renew renewal{grant.name, grant.granted.token, grant.ttl.value()};
-  if (releases_ > 0 || grant.granted.ends_by) renewal.entry = grant.entry;
+  if (releases_ == 0) is_giving_up_entry_ = false;
+  if (is_giving_up_entry_ || grant.granted.ends_by) renewal.entry = grant.entry;
   const bool is_for_release = releases_ > 0;
   driver_.begin(lock::Operation(renewal), renewal.ttl,
                 lifeline_.guard([this, is_for_release, begun = loop_.now(),
@@ -94,11 +95,14 @@ void LeaseRenewer::renew() {
 
 // Most refusals are temporary: the session limit may be reached, or a limit may have changed.
 void LeaseRenewer::on_renewal(const client::Finished& finished, Instant begun) {
-  if (reply_as<lock::NotHeld>(finished.outcome) && releases_ == 0) return explain_end();
+  const bool is_not_held = reply_as<lock::NotHeld>(finished.outcome) != nullptr;
+  // If only running commands remain in the hold, one of them may enclose the script and protect it. That is
+  // impossible if the script has begun the hold.
+  const bool is_unprotected =
+      is_not_held || (has_lease_ended(finished.outcome) && config_.grant.granted.entries == 1);
+  if (is_unprotected && releases_ == 0) return explain_end(is_not_held);
   // Only the outcome of a pending release shows whether the lock was lost.
-  if (reply_as<lock::NotHeld>(finished.outcome) && ended_releases_ == 0)
-    return timer_->start(kRetryAfter, [this] { renew(); });
-  // If only running commands remain in the hold, they protect the script.
+  if (is_unprotected && ended_releases_ == 0) return timer_->start(kRetryAfter, [this] { renew(); });
   if (has_lease_ended(finished.outcome)) return finish();
   const auto* renewed = reply_as<lock::Renewed>(finished.outcome);
   if (!renewed) return timer_->start(kRetryAfter, [this] { renew(); });
@@ -113,11 +117,11 @@ void LeaseRenewer::on_renewal(const client::Finished& finished, Instant begun) {
   supervisor_.on_renewal();
 }
 
-void LeaseRenewer::explain_end() {
+void LeaseRenewer::explain_end(bool has_hold_ended) {
   is_renewing_ = true;
   driver_.begin(
       lock::Query(lock::GetAudit{config_.grant.name}), kExplanationTimeout,
-      lifeline_.guard([this](const client::Finished& finished) {
+      lifeline_.guard([this, has_hold_ended](const client::Finished& finished) {
         if (is_ending_) return;
         if (ended_releases_ > 0) return finish();
         // The script's release can be announced after the reply that shows its effect.
@@ -125,6 +129,7 @@ void LeaseRenewer::explain_end() {
           is_renewing_ = false;
           return renew();
         }
+        if (!has_hold_ended) return on_ended("the script's entry was released or has expired");
         on_ended(why_ended(reply_as<lock::AuditTrail>(finished.outcome), config_.grant.granted.token));
       }));
 }

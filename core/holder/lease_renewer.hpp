@@ -32,6 +32,8 @@ class LeaseRenewer {
   void start(Done done);
   // The script is releasing the lock by its token, so an end of the hold is no loss.
   void on_release_begun() { ++releases_; }
+  // A pending release is meant for this entry. Any other release can only end the whole hold.
+  void on_release_of_entry() { is_giving_up_entry_ = true; }
   // Each release ends with one of these. After the first, its effect on this entry is not known yet.
   void on_release_ended();
   void on_released();
@@ -41,7 +43,7 @@ class LeaseRenewer {
   Lease lease();
   void renew();
   void on_renewal(const client::Finished& finished, Instant begun);
-  void explain_end();
+  void explain_end(bool has_hold_ended);
   void on_ended(const std::string& why);
   void on_script_end(const CommandEnd& end);
   void finish();
@@ -56,8 +58,9 @@ class LeaseRenewer {
   bool is_at_max_hold_;
   bool is_renewing_ = false;  // A renewal is pending.
   bool is_ending_ = false;
-  int releases_ = 0;        // of the script, whose effect is not known yet
-  int ended_releases_ = 0;  // of those; the next renewal shows their effect
+  bool is_giving_up_entry_ = false;  // One of `releases_` is meant for this entry.
+  int releases_ = 0;                 // of the script, whose effect is not known yet
+  int ended_releases_ = 0;           // of those; the next renewal shows their effect
   base::Lifeline lifeline_;
 };
 

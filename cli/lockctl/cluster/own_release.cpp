@@ -1,6 +1,7 @@
 #include "cli/lockctl/cluster/own_release.hpp"
 
 #include <algorithm>
+#include <array>
 #include <poll.h>
 #include <sys/socket.h>
 #include <unistd.h>
@@ -91,8 +92,9 @@ bool is_renewed_for_ancestor(lock::Token token) {
 std::optional<lock::DetachedEntry> find_renewed_entry(lock::Token token, const EntryOrigin& origin,
                                                       const lock::EntryList& list) {
   auto jobs = std::vector(origin.possible_owners().begin(), origin.possible_owners().end());
-  if (!origin.watched || jobs.empty()) return std::nullopt;
-  const auto script = jobs.back();
+  if (!origin.watched) return std::nullopt;
+  // The watched process counts as the script if it is unrelated to `acquire`.
+  const std::array scripts{jobs.empty() ? *origin.watched : jobs.back(), *origin.watched};
   jobs.push_back(*origin.watched);
   const auto renewed = entries_of(token);
   for (const auto& job : jobs) {
@@ -100,7 +102,8 @@ std::optional<lock::DetachedEntry> find_renewed_entry(lock::Token token, const E
       const auto is_it = [&](const auto& listed) {
         return one.id == lock::DetachedEntry{listed.session, listed.acquire};
       };
-      if (one.job == job.pid && is_same_process(one.script, script) &&
+      const auto is_its_script = [&](const auto& script) { return is_same_process(one.script, script); };
+      if (one.job == job.pid && std::ranges::any_of(scripts, is_its_script) &&
           std::ranges::none_of(list.entries, is_it))
         return one.id;
     }
@@ -117,6 +120,14 @@ OwnRelease::OwnRelease(lock::Token token) {
 
 OwnRelease::~OwnRelease() {
   for (const auto& renewer : renewers_) ::close(renewer.connection);
+}
+
+void OwnRelease::choose(base::ClusterId cluster, const lock::DetachedEntry& entry) const {
+  constexpr auto kReport = ReleaseReport::chosen;
+  for (const auto& renewer : renewers_) {
+    if (renewer.entry == entry && renewer.cluster_hash == hash_of(cluster))
+      ::send(renewer.connection, &kReport, 1, MSG_NOSIGNAL);
+  }
 }
 
 void OwnRelease::confirm(base::ClusterId cluster, const std::optional<lock::DetachedEntry>& entry,

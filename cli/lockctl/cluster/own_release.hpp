@@ -20,8 +20,9 @@ int listen_for_releases(pid_t watched, const OwnerChain& owners, const Announced
                         const lock::DetachedEntry& entry);
 // Any user may connect, and could otherwise suppress the report of a loss.
 bool is_trusted_releaser(int connection, pid_t watched);
-// What the releasing process has reported. `unknown` means that it may have ended any entry of the hold.
-enum class ReleaseReport : char { unknown, released, withdrawn };
+// What the releasing process has reported. `chosen` precedes a request that is meant for the renewer's entry.
+// The others are outcomes, and `unknown` means that the request may have been applied.
+enum class ReleaseReport : char { unknown, released, withdrawn, chosen };
 // It never blocks.
 ReleaseReport receive_report(int connection);
 
@@ -40,6 +41,8 @@ class OwnRelease {
   OwnRelease& operator=(const OwnRelease&) = delete;
   ~OwnRelease();
 
+  // Reports that the request is meant for this entry, in case its outcome is never reported.
+  void choose(base::ClusterId cluster, const lock::DetachedEntry& entry) const;
   // Reports that the script of this entry has released, and waits until the script's next command cannot find
   // the entry. The end of the hold also ends the renewers that have missed the release of their own entries.
   void confirm(base::ClusterId cluster, const std::optional<lock::DetachedEntry>& entry,

@@ -78,13 +78,19 @@ class ReleaseService {
   }
 
  private:
-  // The connection is closed once the peer has written or closed.
   void follow(LocalSockets::socket accepted) {
-    const auto socket = std::make_shared<LocalSockets::socket>(std::move(accepted));
-    net::await_input(*socket, lifeline_, [this, socket](const boost::system::error_code&) {
-      on_release_ended(receive_report(socket->native_handle()));
-    });
+    await_report(std::make_shared<LocalSockets::socket>(std::move(accepted)));
     renewer_.on_release_begun();
+  }
+
+  // The connection is closed once the peer has reported the outcome or closed.
+  void await_report(const std::shared_ptr<LocalSockets::socket>& socket) {
+    net::await_input(*socket, lifeline_, [this, socket](const boost::system::error_code&) {
+      const auto report = receive_report(socket->native_handle());
+      if (report != ReleaseReport::chosen) return on_release_ended(report);
+      renewer_.on_release_of_entry();
+      await_report(socket);
+    });
   }
 
   void on_release_ended(ReleaseReport report) {

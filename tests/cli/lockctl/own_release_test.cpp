@@ -275,6 +275,51 @@ TEST_F(OwnEntry, AScriptKeepsTheLockIfItsHelperReleasesItsEntryInExchange) {
   expect_clean_end(script);
 }
 
+TEST_F(OwnEntry, AnInterruptedReleaseOfAHelperLeavesTheRenewerOfAnExchangedEntry) {
+  create("helper",
+         "t=$($L acquire -t 2s --while-pid $$ $N); "
+         "LOCKD_ENDPOINTS=unix:$F.none timeout 1 $L release $N --token $t; [ $? = 124 ]");
+  create("sh",
+         ". $F.steps; t=$($L acquire -t 2s --while-pid $$ --token $($L acquire -t 2s $N) $N); "
+         "step job; bash $F.helper; code=$?; step end; exit $code");
+  auto script = start("bash $F.sh");
+  written_pid("job");
+  const auto token = status()["holder"]["token"].dump();
+  ASSERT_EQ(world::ctl({"release", name_, "--token", token}).code, 0);
+  create("job.go");
+  written_pid("end");
+  EXPECT_EQ(world::ctl({"run", "-w", "3s", name_, "--", "true"}).code, 124);
+  expect_clean_end(script);
+}
+
+TEST_F(OwnEntry, AScriptLearnsOfTheLossIfOnlyAnInnerRunRemains) {
+  auto script = start_script(
+      "exec 2>$F.log; t=$($L acquire -t 2s --while-pid $$ $N); "
+      "$L run $N -- bash -c '. $F.steps; step end'; exit");
+  written_pid("end");
+  ASSERT_EQ(world::ctl({"release", name_, "--token", status()["holder"]["token"].dump()}).code, 0);
+  EXPECT_TRUE(
+      world::eventually([&] { return read("log").find("was lost: the script's") != std::string::npos; }));
+  expect_clean_end(script);
+}
+
+TEST_F(OwnEntry, AReleaseInExchangeEndsTheRenewerOfAnUnrelatedProcess) {
+  create("worker", ". $F.steps; step job; $L release $N; step end");
+  create("sh",
+         ". $F.steps; export LOCKD_TOKEN=$($L acquire $N); "
+         "(setsid bash -c 'bash $F.worker; exit' >$F.log 2>&1 &); until [ -s $F.job ]; do sleep 0.02; done; "
+         "worker=$(cat $F.job); $L acquire --while-pid $worker $N >/dev/null; step between; "
+         "while pgrep -f \"while-pid $worker \" >/dev/null; do sleep 0.02; done; touch $F.end.go");
+  auto script = start("bash $F.sh");
+  written_pid("between");
+  ASSERT_EQ(world::ctl({"release", name_, "--token", status()["holder"]["token"].dump()}).code, 0);
+  create("job.go");
+  create("between.go");
+  EXPECT_EQ(script.wait().err, "");
+  EXPECT_EQ(read("log"), "");
+  EXPECT_FALSE(is_held());
+}
+
 TEST_F(OwnEntry, ReleasesInExchangeCauseNoReportOfALoss) {
   auto script = start_script(
       "export LOCKD_TOKEN=$($L acquire $N); "

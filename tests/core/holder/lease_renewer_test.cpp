@@ -25,11 +25,23 @@ struct RenewerDuringARelease : testing::Test {
 TEST_F(RenewerDuringARelease, RenewsTheHoldIfOnlyItsEntryIsGone) {
   driver.reply<lock::Renew>(lock::Renewed{});
   renewer.on_release_begun();
+  renewer.on_release_of_entry();
   loop.pass(1s);
   renewer.on_release_withdrawn();
   ASSERT_TRUE(driver.reply<lock::Renew>(lock::NotHeld{}).entry);
   EXPECT_EQ(driver.find<lock::GetAudit>(), nullptr);
   EXPECT_FALSE(driver.reply<lock::Renew>(lock::Renewed{}).entry);
+  EXPECT_FALSE(notice);
+}
+
+TEST_F(RenewerDuringARelease, EndsIfAnInterruptedReleaseHasEndedItsEntry) {
+  driver.reply<lock::Renew>(lock::Renewed{});
+  renewer.on_release_begun();
+  renewer.on_release_of_entry();
+  renewer.on_release_ended();
+  ASSERT_TRUE(driver.reply<lock::Renew>(lock::NotHeld{}).entry);
+  loop.pass(5s);
+  EXPECT_EQ(driver.find<lock::Renew>(), nullptr);
   EXPECT_FALSE(notice);
 }
 

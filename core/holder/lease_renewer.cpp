@@ -95,14 +95,12 @@ void LeaseRenewer::renew() {
 
 // Most refusals are temporary: the session limit may be reached, or a limit may have changed.
 void LeaseRenewer::on_renewal(const client::Finished& finished, Instant begun) {
-  const bool is_not_held = reply_as<lock::NotHeld>(finished.outcome) != nullptr;
-  // If only running commands remain in the hold, one of them may enclose the script and protect it. That is
-  // impossible if the script has begun the hold.
-  const bool is_unprotected =
-      is_not_held || (has_lease_ended(finished.outcome) && config_.grant.granted.entries == 1);
-  if (is_unprotected && releases_ == 0) return explain_end(is_not_held);
+  if (reply_as<lock::NotHeld>(finished.outcome) && releases_ == 0) return explain_end();
   // Only the outcome of a pending release shows whether the lock was lost.
-  if (is_unprotected && ended_releases_ == 0) return timer_->start(kRetryAfter, [this] { renew(); });
+  if (reply_as<lock::NotHeld>(finished.outcome) && ended_releases_ == 0)
+    return timer_->start(kRetryAfter, [this] { renew(); });
+  // If only running commands remain in the hold, they may enclose the script, or the script may have released
+  // with a program that does not announce it. Neither is a loss.
   if (has_lease_ended(finished.outcome)) return finish();
   const auto* renewed = reply_as<lock::Renewed>(finished.outcome);
   if (!renewed) return timer_->start(kRetryAfter, [this] { renew(); });
@@ -117,11 +115,11 @@ void LeaseRenewer::on_renewal(const client::Finished& finished, Instant begun) {
   supervisor_.on_renewal();
 }
 
-void LeaseRenewer::explain_end(bool has_hold_ended) {
+void LeaseRenewer::explain_end() {
   is_renewing_ = true;
   driver_.begin(
       lock::Query(lock::GetAudit{config_.grant.name}), kExplanationTimeout,
-      lifeline_.guard([this, has_hold_ended](const client::Finished& finished) {
+      lifeline_.guard([this](const client::Finished& finished) {
         if (is_ending_) return;
         if (ended_releases_ > 0) return finish();
         // The script's release can be announced after the reply that shows its effect.
@@ -129,7 +127,6 @@ void LeaseRenewer::explain_end(bool has_hold_ended) {
           is_renewing_ = false;
           return renew();
         }
-        if (!has_hold_ended) return on_ended("the script's entry was released or has expired");
         on_ended(why_ended(reply_as<lock::AuditTrail>(finished.outcome), config_.grant.granted.token));
       }));
 }

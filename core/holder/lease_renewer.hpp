@@ -43,7 +43,7 @@ class LeaseRenewer {
   Lease lease();
   void renew();
   void on_renewal(const client::Finished& finished, Instant begun);
-  void explain_end(bool has_hold_ended);
+  void explain_end();
   void on_ended(const std::string& why);
   void on_script_end(const CommandEnd& end);
   void finish();

@@ -33,7 +33,7 @@ client::Outcome send_for_entry(ClusterClient& cluster, const lock::Downgrade& re
 client::Outcome send_for_entry(ClusterClient& cluster, const lock::Release& request, base::Duration within,
                                const std::optional<lock::DetachedEntry>& given_up = {}) {
   const OwnRelease announced(request.token);
-  if (given_up) announced.choose(cluster.driver().cluster(), *given_up);
+  if (request.entry) announced.choose(cluster.driver().cluster(), given_up, request.reports_end);
   auto outcome = cluster.ask(lock::Operation(request), within).outcome;
   const auto* released = holder::reply_as<lock::Released>(outcome);
   if (released == nullptr) {

@@ -122,11 +122,12 @@ OwnRelease::~OwnRelease() {
   for (const auto& renewer : renewers_) ::close(renewer.connection);
 }
 
-void OwnRelease::choose(base::ClusterId cluster, const lock::DetachedEntry& entry) const {
-  constexpr auto kReport = ReleaseReport::chosen;
+void OwnRelease::choose(base::ClusterId cluster, const std::optional<lock::DetachedEntry>& entry,
+                        bool reports_end) const {
   for (const auto& renewer : renewers_) {
-    if (renewer.entry == entry && renewer.cluster_hash == hash_of(cluster))
-      ::send(renewer.connection, &kReport, 1, MSG_NOSIGNAL);
+    const bool is_chosen = renewer.entry == entry && renewer.cluster_hash == hash_of(cluster);
+    const auto report = is_chosen ? ReleaseReport::chosen : ReleaseReport::withdrawn;
+    if (is_chosen || !reports_end) ::send(renewer.connection, &report, 1, MSG_NOSIGNAL);
   }
 }
 

@@ -41,8 +41,10 @@ class OwnRelease {
   OwnRelease& operator=(const OwnRelease&) = delete;
   ~OwnRelease();
 
-  // Reports that the request is meant for this entry, in case its outcome is never reported.
-  void choose(base::ClusterId cluster, const lock::DetachedEntry& entry) const;
+  // Reports which entry the request is meant for, in case its outcome is never reported. Without
+  // `reports_end`, no outcome ends the other renewers, so the release is withdrawn from them.
+  void choose(base::ClusterId cluster, const std::optional<lock::DetachedEntry>& entry,
+              bool reports_end) const;
   // Reports that the script of this entry has released, and waits until the script's next command cannot find
   // the entry. The end of the hold also ends the renewers that have missed the release of their own entries.
   void confirm(base::ClusterId cluster, const std::optional<lock::DetachedEntry>& entry,

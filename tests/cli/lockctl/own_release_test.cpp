@@ -1,10 +1,36 @@
 // Tests which entry of a hold `lockctl release` ends, and what becomes of the lease renewers.
+#include "cli/lockctl/cluster/own_release.hpp"
+
 #include <gmock/gmock.h>
+#include <sys/socket.h>
+#include <unistd.h>
 
 #include "tests/cli/lockctl/script_fixture.hpp"
 #include "tests/cli/released.hpp"
 
 namespace {
+
+// The releasing process ends without reporting an outcome.
+TEST(OwnRelease, TellsARenewerBeforeTheRequestWhetherItIsAffected) {
+  using lockctl::ReleaseReport;
+  // No cluster of another test reaches this token.
+  const lockctl::AnnouncedHold hold{base::ClusterId(1), lock::Token(1'000'000'000'000)};
+  const lock::DetachedEntry own{lock::SessionId(1), lock::Sequence(1)};
+  const lock::DetachedEntry other{lock::SessionId(2), lock::Sequence(1)};
+  const auto report_for = [&](const lock::DetachedEntry& chosen, bool reports_end) {
+    const int listener = lockctl::listen_for_releases(::getpid(), {}, hold, own);
+    lockctl::OwnRelease(hold.token).choose(hold.cluster, chosen, reports_end);
+    const int connection = ::accept(listener, nullptr, nullptr);
+    EXPECT_GE(connection, 0);
+    const auto report = lockctl::receive_report(connection);
+    ::close(connection);
+    ::close(listener);
+    return report;
+  };
+  EXPECT_EQ(report_for(own, false), ReleaseReport::chosen);
+  EXPECT_EQ(report_for(other, false), ReleaseReport::withdrawn);
+  EXPECT_EQ(report_for(other, true), ReleaseReport::unknown);
+}
 
 class OwnEntry : public ScriptFixture {
  protected:
@@ -292,14 +318,13 @@ TEST_F(OwnEntry, AnInterruptedReleaseOfAHelperLeavesTheRenewerOfAnExchangedEntry
   expect_clean_end(script);
 }
 
-TEST_F(OwnEntry, AScriptLearnsOfTheLossIfOnlyAnInnerRunRemains) {
+TEST_F(OwnEntry, AScriptThatHasBecomeARunOutlastsTheReleaseOfItsEntry) {
   auto script = start_script(
-      "exec 2>$F.log; t=$($L acquire -t 2s --while-pid $$ $N); "
-      "$L run $N -- bash -c '. $F.steps; step end'; exit");
+      "t=$($L acquire -t 2s --while-pid $$ --on-lost kill $N); "
+      "exec $L run $N -- bash -c '. $F.steps; step end'");
   written_pid("end");
   ASSERT_EQ(world::ctl({"release", name_, "--token", status()["holder"]["token"].dump()}).code, 0);
-  EXPECT_TRUE(
-      world::eventually([&] { return read("log").find("was lost: the script's") != std::string::npos; }));
+  EXPECT_EQ(world::ctl({"run", "-w", "2s", name_, "--", "true"}).code, 124);
   expect_clean_end(script);
 }
 

@@ -126,7 +126,7 @@ void OwnRelease::choose(base::ClusterId cluster, const std::optional<lock::Detac
                         bool reports_end) const {
   for (const auto& renewer : renewers_) {
     const bool is_chosen = renewer.entry == entry && renewer.cluster_hash == hash_of(cluster);
-    const auto report = is_chosen ? ReleaseReport::chosen : ReleaseReport::withdrawn;
+    const auto report = is_chosen ? ReleaseReport::chosen : ReleaseReport::unrelated;
     if (is_chosen || !reports_end) ::send(renewer.connection, &report, 1, MSG_NOSIGNAL);
   }
 }

@@ -20,9 +20,16 @@ int listen_for_releases(pid_t watched, const OwnerChain& owners, const Announced
                         const lock::DetachedEntry& entry);
 // Any user may connect, and could otherwise suppress the report of a loss.
 bool is_trusted_releaser(int connection, pid_t watched);
-// What the releasing process has reported. `chosen` precedes a request that is meant for the renewer's entry.
-// The others are outcomes, and `unknown` means that the request may have been applied.
-enum class ReleaseReport : char { unknown, released, withdrawn, chosen };
+// What the releasing process has reported.
+enum class ReleaseReport : char {
+  // The outcomes. `unknown` means that the request may have been applied.
+  unknown,
+  released,
+  withdrawn,
+  // Before the request: it is meant for the renewer's entry, or it counts as withdrawn whatever its outcome.
+  chosen,
+  unrelated
+};
 // It never blocks.
 ReleaseReport receive_report(int connection);
 
@@ -42,7 +49,7 @@ class OwnRelease {
   ~OwnRelease();
 
   // Reports which entry the request is meant for, in case its outcome is never reported. Without
-  // `reports_end`, no outcome ends the other renewers, so the release is withdrawn from them.
+  // `reports_end`, it is unrelated to the other renewers.
   void choose(base::ClusterId cluster, const std::optional<lock::DetachedEntry>& entry,
               bool reports_end) const;
   // Reports that the script of this entry has released, and waits until the script's next command cannot find

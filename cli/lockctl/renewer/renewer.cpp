@@ -84,9 +84,10 @@ class ReleaseService {
   }
 
   // The connection is closed once the peer has reported the outcome or closed.
-  void await_report(const std::shared_ptr<LocalSockets::socket>& socket) {
-    net::await_input(*socket, lifeline_, [this, socket](const boost::system::error_code&) {
-      const auto report = receive_report(socket->native_handle());
+  void await_report(const std::shared_ptr<LocalSockets::socket>& socket, bool is_unrelated = false) {
+    net::await_input(*socket, lifeline_, [this, socket, is_unrelated](const boost::system::error_code&) {
+      const auto report = is_unrelated ? ReleaseReport::withdrawn : receive_report(socket->native_handle());
+      if (report == ReleaseReport::unrelated) return await_report(socket, true);
       if (report != ReleaseReport::chosen) return on_release_ended(report);
       renewer_.on_release_of_entry();
       await_report(socket);

@@ -28,7 +28,7 @@ TEST(OwnRelease, TellsARenewerBeforeTheRequestWhetherItIsAffected) {
     return report;
   };
   EXPECT_EQ(report_for(own, false), ReleaseReport::chosen);
-  EXPECT_EQ(report_for(other, false), ReleaseReport::withdrawn);
+  EXPECT_EQ(report_for(other, false), ReleaseReport::unrelated);
   EXPECT_EQ(report_for(other, true), ReleaseReport::unknown);
 }
 
@@ -566,9 +566,10 @@ TEST_F(OwnEntry, AReleaseAsAnotherUserCausesNoReportOfALoss) {
   EXPECT_EQ(end.err, "");
 }
 
+// The lease is so long that only the end of the script's release can prompt the report.
 TEST_F(OwnEntry, AJobWhoseEntryWasReleasedElsewhereLearnsOfTheLoss) {
   auto script = start_script(
-      "t=$($L acquire --while-pid $$ $N); (u=$($L acquire --while-pid $$ $N); step job) & "
+      "t=$($L acquire --while-pid $$ $N); (u=$($L acquire -t 1h --while-pid $$ $N); step job) & "
       "await go; $L release $N --token $t; "
       "while [ -n \"$(keepers)\" ]; do sleep 0.02; done; touch $F.job.go; wait");
   written_pid("job");

@@ -47,7 +47,10 @@ bool is_one_exclusive_name(const std::vector<Wanted>& locks) {
 }
 
 Invalid validate_ended(const std::vector<EndedEntry>& ended) {
-  if (ended.size() > EndedEntry::kPerHoldMax) return "a hold remembers too many entries";
+  const auto exchanged =
+      static_cast<std::size_t>(std::ranges::count(ended, EntryEnd::exchanged, &EndedEntry::how));
+  if (std::max(exchanged, ended.size() - exchanged) > EndedEntry::kPerHoldMax)
+    return "a hold remembers too many entries";
   const auto is_too_long = [](const EndedEntry& entry) { return entry.origin.size() > kOriginBytesMax; };
   return std::ranges::any_of(ended, is_too_long) ? "an ended entry's origin is too long" : nullptr;
 }

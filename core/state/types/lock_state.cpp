@@ -67,16 +67,16 @@ bool is_state(std::string_view state) {
   return !state.empty() && state.size() <= kStateBytes && std::all_of(state.begin(), state.end(), allowed);
 }
 
-// The script of an exchanged entry may still have to release, so other entries cannot displace those from
-// their half of the list.
+// The script of an exchanged or expired entry may still release. The limit therefore applies to exchanged
+// entries and to the others separately, so that many of one kind cannot displace the other kind.
 void remember(std::vector<EndedEntry>& ended, EndedEntry entry) {
   if (entry.origin.empty()) return;
   std::erase(ended, entry);
-  if (ended.size() == EndedEntry::kPerHoldMax) {
-    const auto is_exchanged = [](const EndedEntry& one) { return one.how == EntryEnd::exchanged; };
-    const auto exchanged = static_cast<std::size_t>(std::ranges::count_if(ended, is_exchanged));
-    ended.erase(std::ranges::find(ended, exchanged > EndedEntry::kPerHoldMax / 2, is_exchanged));
-  }
+  const auto is_same_kind = [&](const EndedEntry& one) {
+    return (one.how == EntryEnd::exchanged) == (entry.how == EntryEnd::exchanged);
+  };
+  if (static_cast<std::size_t>(std::ranges::count_if(ended, is_same_kind)) == EndedEntry::kPerHoldMax)
+    ended.erase(std::ranges::find_if(ended, is_same_kind));
   ended.push_back(std::move(entry));
 }
 

@@ -1,4 +1,5 @@
 // Tests what a hold records about the origins of its entries, and the requests that rely on that.
+#include "core/state/snapshot/image.hpp"
 #include "world.hpp"
 
 namespace lock {
@@ -93,17 +94,25 @@ TEST_F(EntryOrigins, AreLimitedInSizeAndNumber) {
   EXPECT_EQ(list().ended.front().origin, "1");
 }
 
-TEST(EndedEntries, OfEitherKindKeepHalfOfTheList) {
-  for (const auto& [old, recent] : {std::pair(EntryEnd::exchanged, EntryEnd::released),
-                                    std::pair(EntryEnd::released, EntryEnd::exchanged)}) {
-    std::vector<EndedEntry> ended;
-    for (const auto how : {old, recent}) {
-      for (int i = 0; i < 100; ++i) remember(ended, {std::to_string(i), how});
+TEST_F(EntryOrigins, OfExchangedEntriesAndOfOthersDoNotDisplaceEachOther) {
+  constexpr auto kMax = EndedEntry::kPerHoldMax;
+  for (const auto how : {EntryEnd::exchanged, EntryEnd::lapsed, EntryEnd::exchanged, EntryEnd::released}) {
+    for (std::size_t i = 0; i <= kMax; ++i) {
+      child = world.open(Millis(20'000), "child", parent);
+      other = world.open(Millis(20'000), "other");
+      ASSERT_THAT(enter("a"), is<Granted>());
+      ASSERT_THAT(world.ask(other, release_latest({std::to_string(i), how})), is<Released>());
     }
-    EXPECT_EQ(ended.size(), EndedEntry::kPerHoldMax);
-    EXPECT_GE(std::ranges::count(ended, old, &EndedEntry::how), 31);
-    EXPECT_EQ(ended.back(), (EndedEntry{"99", recent}));
+    EXPECT_EQ(std::ranges::count(list().ended, how, &EndedEntry::how), kMax);
+    EXPECT_EQ(std::ranges::count(list().ended, EntryEnd::exchanged, &EndedEntry::how), kMax);
   }
+  EXPECT_EQ(list().ended.size(), 2 * kMax);
+  EXPECT_EQ(list().ended.front(), (EndedEntry{"1", EntryEnd::exchanged}));
+
+  ImageReader reader{Limits{}};
+  const auto fed = reader.feed(Image(world.machine).piece({}, 1u << 20).bytes);
+  ASSERT_TRUE(fed.ok()) << fed.error();
+  EXPECT_EQ(reader.finish()->digest(), world.machine.digest());
 }
 
 TEST_F(EntryOrigins, MakeARequestThatRefusesNestedHoldsFail) {

@@ -18,9 +18,15 @@ bool needs_level_4(const lock::Machine& machine) {
   const auto is_special_run = [](const lock::Hold& hold) {
     return hold.is_run_without_record || (hold.once && hold.max_end);
   };
+  // `lockctl release` chooses among the entries of a nested hold by their origins.
+  const auto is_nested = [](const auto& hold) {
+    const auto has_origin = [](const lock::HoldEntry& entry) { return entry.origin.size() != 0; };
+    return !hold.ended.empty() || (hold.entries.size() > 1 && std::ranges::any_of(hold.entries, has_origin));
+  };
   return has(machine.jobs(), [](const lock::Job& job) { return job.periods || job.pause || job.resumes; }) ||
          has(machine.sessions(), [](const lock::Session& one) { return !one.fingerprints.empty(); }) ||
-         has(machine.holds(), is_special_run) || has(machine.records(), [](const lock::RecordState& one) {
+         has(machine.holds(), is_special_run) || has(machine.holds(), is_nested) ||
+         has(machine.blocks(), is_nested) || has(machine.records(), [](const lock::RecordState& one) {
            return one.orphaned_at != lock::Token();
          });
 }

@@ -162,6 +162,25 @@ TEST_F(BackupAtLevel4, HasTheMaximumOfARunWithoutAJob) {
   EXPECT_TRUE(take(1).value().holds().at(token).max_end);
 }
 
+TEST_F(BackupAtLevel4, HasTheOriginsOfANestedHold) {
+  lock::Acquire request{{{"x", lock::Exclusive{}}}, false, lock::Millis(60'000), ""};
+  request.origin = "outer";
+  const auto token = base::get<lock::Granted>(execute(request)).token;
+  EXPECT_EQ(take(1).value().level(), base::kLevelSecond);
+
+  request.origin = "inner";
+  const lock::DetachedEntry inner{session, lock::Sequence(sequence + 1)};
+  ASSERT_TRUE(is<lock::Granted>(execute(request)));
+  EXPECT_EQ(take(1).value().holds().at(token).entries.at(1).origin.view(), "inner");
+
+  ASSERT_TRUE(is<lock::Released>(execute(lock::Release{"x", token, inner})));
+  const std::vector<lock::EndedEntry> ended{{"inner", lock::EntryEnd::lapsed}};
+  EXPECT_EQ(take(1).value().holds().at(token).ended, ended);
+
+  ASSERT_TRUE(is<lock::Broken>(execute(lock::Break{"x", token, "a test"})));
+  EXPECT_EQ(take(1).value().blocks().at(token).ended, ended);
+}
+
 TEST_F(BackupAtLevel4, KnowsThatTheWriterOfARecordHasFailed) {
   lock::SetStatus running;
   running.name = "build";

@@ -232,7 +232,7 @@ int run(const RecoverWords& words, std::optional<lock::Millis> told) {
   }
   // Nobody's lease is longer, unless the bound was raised behind the end of this log.
   const auto grant_after = told.value_or(remains->longest_lease);
-  const auto drawn = draw_cluster(remains->highest);
+  const auto drawn = draw_cluster(store.identity().cluster, remains->highest);
   if (const auto* failure = base::get_if<Failed>(&drawn)) return fail(*failure);
   const auto& cluster = base::get<NewCluster>(drawn);
   std::fputs((describe(store.identity().cluster, remains.value()) +

@@ -7,6 +7,7 @@
 
 #include "cli/lockd/unit_hint.hpp"
 #include "core/api/limits.hpp"
+#include "core/base/cluster_family.hpp"
 #include "core/base/duration.hpp"
 #include "core/base/plural.hpp"
 #include "core/base/redact.hpp"
@@ -81,16 +82,18 @@ std::string describe_grants(const node::Remains& remains, lock::Millis grant_aft
          ") may then have\n  two holders, which only fencing tokens can tell apart.\n";
 }
 
+base::Result<lock::Token> current_epoch(lock::Token last) {
+  return node::epoch_at(last, std::chrono::system_clock::now() - k2020);
+}
+
 // The id comes from the operating system's random source.
-base::Variant<NewCluster, Failed> draw_cluster(lock::Token last) {
-  std::uint64_t id = 0;
-  while (id == 0) {
-    if (::getrandom(&id, sizeof id, 0) != sizeof id)
-      return Failed{"cannot generate a cluster id: getrandom failed", EX_OSERR};
-  }
-  const auto epoch = node::epoch_at(last, std::chrono::system_clock::now() - k2020);
+base::Variant<NewCluster, Failed> draw_cluster(base::ClusterId predecessor, lock::Token last) {
+  std::uint64_t random = 0;
+  if (::getrandom(&random, sizeof random, 0) != sizeof random)
+    return Failed{"cannot generate a cluster id: getrandom failed", EX_OSERR};
+  const auto epoch = current_epoch(last);
   if (!epoch) return Failed{epoch.error(), EX_CONFIG};
-  return NewCluster{base::ClusterId(id), epoch.value()};
+  return NewCluster{base::successor_of(predecessor, random), epoch.value()};
 }
 
 std::string date_of(std::int64_t ms) {

@@ -32,12 +32,15 @@ inline constexpr const char* kKeysGoBack =
     "return\n"
     "  a number a second time. Raise such counters with `lockctl kv put` before clients use them.\n";
 
-// The id is unique, and the epoch is node::epoch_at() for the current time.
+// Returns node::epoch_at() for the current time.
+base::Result<lock::Token> current_epoch(lock::Token last);
+
+// The id is a new one of the predecessor's family (cluster_family.hpp).
 struct NewCluster {
   base::ClusterId id;
   lock::Token epoch;
 };
-base::Variant<NewCluster, Failed> draw_cluster(lock::Token last);
+base::Variant<NewCluster, Failed> draw_cluster(base::ClusterId predecessor, lock::Token last);
 
 // Formats milliseconds since 1970 as UTC, to the second.
 std::string date_of(std::int64_t ms);

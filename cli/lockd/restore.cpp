@@ -117,7 +117,7 @@ int carry_out(const RestoreArguments& arguments, const std::string& address,
   if (const auto* failure = base::get_if<Failed>(&read)) return fail("restore", *failure);
   const auto& backup = base::get<node::Backup>(read);
   const auto remains = node::remains_of(backup, address);
-  const auto drawn = draw_cluster(remains.highest);
+  const auto drawn = draw_cluster(base::ClusterId(backup.head.source.cluster), remains.highest);
   if (const auto* failure = base::get_if<Failed>(&drawn)) return fail("restore", *failure);
   const auto& cluster = base::get<NewCluster>(drawn);
   const auto grant_after = requested_grace.value_or(remains.longest_lease);

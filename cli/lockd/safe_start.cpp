@@ -91,9 +91,9 @@ base::Variant<std::unique_ptr<store::Store>, Failed> found_or_join(const net::Lo
   store::OsFiles files;
   auto settings = startup_settings(options);
   if (options.clock_tokens) {
-    const auto drawn = draw_cluster({});
-    if (const auto* failure = base::get_if<Failed>(&drawn)) return *failure;
-    settings.epoch = base::get<NewCluster>(drawn).epoch.value;
+    const auto epoch = current_epoch({});
+    if (!epoch) return Failed{epoch.error(), EX_CONFIG};
+    settings.epoch = epoch.value().value;
     if (settings.epoch < kEpochOf2024)
       return Failed{"this machine's clock is years behind, so tokens would not rise; set the clock",
                     EX_UNAVAILABLE, "clock-tokens"};

@@ -1,10 +1,10 @@
 // What a client sends: everything that stands unanswered and was not yet asked on this link, or too long ago.
 #include <algorithm>
-#include <set>
 #include <utility>
 
 #include "core/api/footprint.hpp"
 #include "core/base/check.hpp"
+#include "core/base/cluster_family.hpp"
 #include "core/base/overload.hpp"
 #include "core/client/client.hpp"
 #include "core/client/fit.hpp"
@@ -56,13 +56,13 @@ void Client::send_over(LinkId direct, Turn& turn, Purpose purpose, lock::Request
 
 Ancestry Client::runs_under() const {
   Ancestry all;
-  for (const auto cluster : std::set{cluster_, base::ClusterId()}) {
-    const auto under = config_.under.find(cluster);
-    if (under == config_.under.end()) continue;
-    const auto& [sessions, tokens] = under->second;
-    // In the order of the set 0 comes first, and it lies below.
-    all.sessions.insert(all.sessions.begin(), sessions.begin(), sessions.end());
-    all.tokens.insert(all.tokens.end(), tokens.begin(), tokens.end());
+  for (const auto& [cluster, ancestry] : config_.under) {
+    const auto& [sessions, tokens] = ancestry;
+    // The map begins with cluster 0, whose sessions are the innermost.
+    if (!cluster || cluster == cluster_)
+      all.sessions.insert(all.sessions.begin(), sessions.begin(), sessions.end());
+    if (!cluster || base::family_of(cluster) == base::family_of(cluster_))
+      all.tokens.insert(all.tokens.end(), tokens.begin(), tokens.end());
   }
   return all;
 }

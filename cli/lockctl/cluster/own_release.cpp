@@ -2,38 +2,35 @@
 
 #include <algorithm>
 #include <array>
+#include <cstring>
 #include <poll.h>
 #include <sys/socket.h>
 #include <unistd.h>
 
 #include "cli/lockctl/cluster/abstract_sockets.hpp"
 #include "cli/lockctl/process/process_probe.hpp"
+#include "core/base/cluster_family.hpp"
 
 namespace lockctl {
 namespace {
 
 constexpr const char* kReleaseSockets = "lockctl-own";
 // A renewer that is stopped does not reply.
-constexpr int kConfirmationTimeoutMs = 1000;
-
-// Two clusters can issue the same token. The name of a socket has room for only a part of the id.
-std::uint64_t hash_of(base::ClusterId cluster) {
-  return cluster.value % 1'000'000'000;
-}
+constexpr int kReplyTimeoutMs = 1000;
 
 // What the name of a socket says.
 struct RenewedEntry {
   lock::Token token;
   cli::Process script;
   lock::DetachedEntry id;
-  pid_t job = 0;  // It works under the entry, and may leave the script's process tree.
-  std::uint64_t cluster_hash = 0;
+  pid_t job = 0;             // It works under the entry, and may leave the script's process tree.
+  std::uint64_t family = 0;  // Clusters of different families can issue the same token.
 
   SocketName socket() const {
     const auto number = [](pid_t pid) { return static_cast<std::uint64_t>(pid); };
     return {kReleaseSockets,
             {token.value, number(script.pid), script.started, id.session.value, id.acquire.value, number(job),
-             cluster_hash}};
+             family}};
   }
 };
 
@@ -46,9 +43,13 @@ std::vector<RenewedEntry> entries_of(lock::Token token) {
                        .script = {.pid = static_cast<pid_t>(numbers[1]), .started = numbers[2]},
                        .id = {lock::SessionId(numbers[3]), lock::Sequence(numbers[4])},
                        .job = static_cast<pid_t>(numbers[5]),
-                       .cluster_hash = numbers[6]});
+                       .family = numbers[6]});
   }
   return entries;
+}
+
+lock::DetachedEntry id_of(const lock::ListedEntry& entry) {
+  return {entry.session, entry.acquire};
 }
 
 bool is_for_ancestor(const RenewedEntry& entry) {
@@ -61,6 +62,34 @@ bool may_be_own(const RenewedEntry& entry) {
          std::ranges::count(lineage_of(::getpid()), entry.job, &cli::Process::pid) > 0;
 }
 
+// Only `released` is followed by the cluster's id.
+bool send_report(int connection, ReleaseReport report, base::ClusterId cluster = {}) {
+  std::array<char, 1 + sizeof cluster.value> message{static_cast<char>(report)};
+  std::memcpy(&message[1], &cluster.value, sizeof cluster.value);
+  const auto bytes = report == ReleaseReport::released ? message.size() : 1;
+  return ::send(connection, message.data(), bytes, MSG_NOSIGNAL) > 0;
+}
+
+// Waits until the renewer has replied or closed the connection.
+void await_reply(int connection) {
+  pollfd reply{connection, POLLIN, 0};
+  ::poll(&reply, 1, kReplyTimeoutMs);
+}
+
+// Returns an empty origin if no trusted process supplies one. Any user may bind any name.
+std::string request_origin(const RenewedEntry& entry) {
+  const int connection = connect_to(entry.socket());
+  if (connection < 0) return {};
+  std::array<char, lock::kOriginBytesMax> origin{};
+  ssize_t bytes = 0;
+  if (send_report(connection, ReleaseReport::needs_origin) && is_trusted_peer(connection, entry.script.pid)) {
+    await_reply(connection);
+    bytes = ::recv(connection, origin.data(), origin.size(), MSG_DONTWAIT);
+  }
+  ::close(connection);
+  return {origin.data(), static_cast<std::size_t>(std::max<ssize_t>(bytes, 0))};
+}
+
 }  // namespace
 
 int listen_for_releases(pid_t watched, const OwnerChain& owners, const AnnouncedHold& hold,
@@ -71,10 +100,10 @@ int listen_for_releases(pid_t watched, const OwnerChain& owners, const Announced
   const bool is_related = common != own.end() && (common->pid != 1 || common->pid == its.front().parent);
   const auto& script = is_related ? *common : its.front();
   const pid_t job = owners.empty() ? watched : owners.back().process.pid;
-  return listen_on(RenewedEntry{hold.token, script, entry, job, hash_of(hold.cluster)}.socket());
+  return listen_on(RenewedEntry{hold.token, script, entry, job, base::family_of(hold.cluster)}.socket());
 }
 
-bool is_trusted_releaser(int connection, pid_t watched) {
+bool is_trusted_peer(int connection, pid_t watched) {
   return is_peer_owner_of(connection, ::getpid()) || is_peer_owner_of(connection, watched);
 }
 
@@ -82,6 +111,31 @@ ReleaseReport receive_report(int connection) {
   auto report = ReleaseReport::unknown;
   ::recv(connection, &report, 1, MSG_DONTWAIT);
   return report;
+}
+
+base::ClusterId receive_cluster(int connection) {
+  base::ClusterId cluster;
+  ::recv(connection, &cluster.value, sizeof cluster.value, MSG_DONTWAIT);
+  return cluster;
+}
+
+void send_origin(int connection, const std::string& origin) {
+  ::send(connection, origin.data(), origin.size(), MSG_NOSIGNAL | MSG_DONTWAIT);
+}
+
+// Several entries without an origin stay as they are. Releases below level 4 may have exchanged them, and
+// those leave no record.
+lock::EntryList with_first_origin(lock::EntryList list, const AnnouncedHold& hold) {
+  const auto lacks_origin = [](const lock::ListedEntry& one) {
+    return one.is_detached && one.origin.empty();
+  };
+  if (std::ranges::count_if(list.entries, lacks_origin) != 1) return list;
+  auto& first = list.entries.front();
+  for (const auto& renewed : entries_of(hold.token)) {
+    if (lacks_origin(first) && renewed.id == id_of(first) && renewed.family == base::family_of(hold.cluster))
+      first.origin = request_origin(renewed);
+  }
+  return list;
 }
 
 bool is_renewed_for_ancestor(lock::Token token) {
@@ -99,12 +153,9 @@ std::optional<lock::DetachedEntry> find_renewed_entry(lock::Token token, const E
   const auto renewed = entries_of(token);
   for (const auto& job : jobs) {
     for (const auto& one : renewed) {
-      const auto is_it = [&](const auto& listed) {
-        return one.id == lock::DetachedEntry{listed.session, listed.acquire};
-      };
       const auto is_its_script = [&](const auto& script) { return is_same_process(one.script, script); };
       if (one.job == job.pid && std::ranges::any_of(scripts, is_its_script) &&
-          std::ranges::none_of(list.entries, is_it))
+          std::ranges::count(list.entries, one.id, id_of) == 0)
         return one.id;
     }
   }
@@ -114,7 +165,7 @@ std::optional<lock::DetachedEntry> find_renewed_entry(lock::Token token, const E
 OwnRelease::OwnRelease(lock::Token token) {
   for (const auto& entry : entries_of(token)) {
     const int connection = may_be_own(entry) ? connect_to(entry.socket()) : -1;
-    if (connection >= 0) renewers_.push_back({connection, entry.cluster_hash, entry.id});
+    if (connection >= 0) renewers_.push_back({connection, entry.family, entry.id});
   }
 }
 
@@ -125,9 +176,9 @@ OwnRelease::~OwnRelease() {
 void OwnRelease::choose(base::ClusterId cluster, const std::optional<lock::DetachedEntry>& entry,
                         bool reports_end) const {
   for (const auto& renewer : renewers_) {
-    const bool is_chosen = renewer.entry == entry && renewer.cluster_hash == hash_of(cluster);
+    const bool is_chosen = renewer.entry == entry && renewer.family == base::family_of(cluster);
     const auto report = is_chosen ? ReleaseReport::chosen : ReleaseReport::unrelated;
-    if (is_chosen || !reports_end) ::send(renewer.connection, &report, 1, MSG_NOSIGNAL);
+    if (is_chosen || !reports_end) send_report(renewer.connection, report);
   }
 }
 
@@ -135,11 +186,9 @@ void OwnRelease::confirm(base::ClusterId cluster, const std::optional<lock::Deta
                          bool has_hold_ended) const {
   for (const auto& renewer : renewers_) {
     const bool is_released =
-        (has_hold_ended || renewer.entry == entry) && renewer.cluster_hash == hash_of(cluster);
+        (has_hold_ended || renewer.entry == entry) && renewer.family == base::family_of(cluster);
     const auto report = is_released ? ReleaseReport::released : ReleaseReport::withdrawn;
-    pollfd closed{renewer.connection, POLLIN, 0};
-    if (::send(renewer.connection, &report, 1, MSG_NOSIGNAL) == 1 && is_released)
-      ::poll(&closed, 1, kConfirmationTimeoutMs);
+    if (send_report(renewer.connection, report, cluster) && is_released) await_reply(renewer.connection);
   }
 }
 

@@ -5,6 +5,7 @@
 #pragma once
 
 #include <optional>
+#include <string>
 #include <sys/types.h>
 #include <vector>
 
@@ -19,7 +20,7 @@ namespace lockctl {
 int listen_for_releases(pid_t watched, const OwnerChain& owners, const AnnouncedHold& hold,
                         const lock::DetachedEntry& entry);
 // Any user may connect, and could otherwise suppress the report of a loss.
-bool is_trusted_releaser(int connection, pid_t watched);
+bool is_trusted_peer(int connection, pid_t watched);
 // What the releasing process has reported.
 enum class ReleaseReport : char {
   // The outcomes. `unknown` means that the request may have been applied.
@@ -28,10 +29,20 @@ enum class ReleaseReport : char {
   withdrawn,
   // Before the request: it is meant for the renewer's entry, or it counts as withdrawn whatever its outcome.
   chosen,
-  unrelated
+  unrelated,
+  // No release is pending. The renewer replies with send_origin().
+  needs_origin
 };
 // It never blocks.
 ReleaseReport receive_report(int connection);
+// Call it after `released`. Returns the cluster that has applied the release, which may be any of the hold's
+// family (cluster_family.hpp).
+base::ClusterId receive_cluster(int connection);
+void send_origin(int connection, const std::string& origin);
+
+// The servers lack the origin of an entry that was acquired below level 4, or restored from a backup of such
+// a level. If only the first entry lacks it, this requests it from that entry's renewer.
+lock::EntryList with_first_origin(lock::EntryList list, const AnnouncedHold& hold);
 
 // Returns true if the hold with this token lasts as long as a script that this process runs in.
 bool is_renewed_for_ancestor(lock::Token token);
@@ -62,7 +73,7 @@ class OwnRelease {
  private:
   struct Renewer {
     int connection;
-    std::uint64_t cluster_hash;
+    std::uint64_t family;
     lock::DetachedEntry entry;
   };
 

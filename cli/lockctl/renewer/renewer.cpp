@@ -70,10 +70,11 @@ struct Inherited {
 // Tells the lease renewer about the releases of its script.
 class ReleaseService {
  public:
-  ReleaseService(boost::asio::io_context& io, int socket, pid_t script, holder::LeaseRenewer& renewer)
-      : renewer_(renewer), listeners_(io) {
+  ReleaseService(ClusterClient& cluster, int socket, pid_t script, std::string origin,
+                 holder::LeaseRenewer& renewer)
+      : cluster_(cluster), origin_(std::move(origin)), renewer_(renewer), listeners_(cluster.io()) {
     listeners_.add(socket, [this, script](LocalSockets::socket connection) {
-      if (is_trusted_releaser(connection.native_handle(), script)) follow(std::move(connection));
+      if (is_trusted_peer(connection.native_handle(), script)) follow(std::move(connection));
     });
   }
 
@@ -88,21 +89,33 @@ class ReleaseService {
     net::await_input(*socket, lifeline_, [this, socket, is_unrelated](const boost::system::error_code&) {
       const auto report = is_unrelated ? ReleaseReport::withdrawn : receive_report(socket->native_handle());
       if (report == ReleaseReport::unrelated) return await_report(socket, true);
-      if (report != ReleaseReport::chosen) return on_release_ended(report);
+      if (report != ReleaseReport::chosen) return on_release_ended(report, socket);
       renewer_.on_release_of_entry();
       await_report(socket);
     });
   }
 
-  void on_release_ended(ReleaseReport report) {
+  void on_release_ended(ReleaseReport report, const std::shared_ptr<LocalSockets::socket>& socket) {
+    if (report == ReleaseReport::needs_origin) {
+      send_origin(socket->native_handle(), origin_);
+      return renewer_.on_release_withdrawn();
+    }
     if (report == ReleaseReport::withdrawn) return renewer_.on_release_withdrawn();
     if (report != ReleaseReport::released) return renewer_.on_release_ended();
+    // The other cluster has either replaced this one or is a restored copy beside it. A renewal shows which.
+    if (receive_cluster(socket->native_handle()) != cluster_.cluster()) {
+      unverified_ = socket;
+      return renewer_.on_release_ended();
+    }
     listeners_.close();
     renewer_.on_released();
   }
 
+  const client::Driver& cluster_;
+  std::string origin_;
   holder::LeaseRenewer& renewer_;
   Listeners listeners_;
+  std::shared_ptr<LocalSockets::socket> unverified_;  // It stays open, so that its peer waits for the exit.
   base::Lifeline lifeline_;
 };
 
@@ -127,7 +140,7 @@ void renew_while_watched(const RenewedHold& hold, WatchedScript& script, const I
   holder::LeaseRenewer renewer(cluster, cluster.loop(), command,
                                {hold.grant, inherited.plan, hold.kills, on_notice,
                                 [&](base::Instant deadline) { watchdog.set_deadline(deadline); }});
-  ReleaseService releases(cluster.io(), inherited.releases, script.pid(), renewer);
+  ReleaseService releases(cluster, inherited.releases, script.pid(), hold.origin, renewer);
   cluster.await([&](const holder::Done& done) { renewer.start(done); });
 }
 

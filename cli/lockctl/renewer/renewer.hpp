@@ -18,7 +18,8 @@ struct RenewedHold {
   std::vector<std::string> endpoints;
   base::ClusterId cluster = {};
   OwnerChain owners = {};
-  bool kills = false;  // the script if the lock is lost
+  std::string origin = {};  // an encoded EntryOrigin
+  bool kills = false;       // the script if the lock is lost
 };
 
 // Starts the renewer in its own session, without this process's terminal and pipes. It exits when the

@@ -154,6 +154,7 @@ int deliver(const Global& global, const Acquire& acquire, const Granted& granted
             std::optional<WatchedScript>& script) {
   const auto held = held_of(global, acquire.lock, granted);
   hold.grant = granted.grant;
+  hold.origin = granted.origin;
   hold.title = held.title();
   hold.names = full_names_of(global, held, granted);
   if (script) script->mark();

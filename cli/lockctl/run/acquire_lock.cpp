@@ -238,6 +238,7 @@ LockAttempt acquire_lock(ClusterClient& cluster, Signals& signals, const Global&
   const auto waited = wait_in_queue(cluster, signals, global, options, request);
   auto acquired = describe_wait(waited, cluster, global, options);
   if (auto* granted = base::get_if<Granted>(&acquired)) {
+    granted->origin = request.origin;
     if (granted->is_pool_name && options.locks.size() == 1) {
       print_hint(global.quiet, options.name +
                                    " is a pool, and this locks only its name; to get a member, use --pool " +

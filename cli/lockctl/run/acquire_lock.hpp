@@ -16,6 +16,7 @@ namespace lockctl {
 
 struct Granted : lock::Granted {
   holder::Grant grant;
+  std::string origin = {};  // that of the request
 };
 struct NotInTime {
   std::string why;

@@ -1,5 +1,6 @@
 #include "core/client/session.hpp"
 
+#include "core/base/cluster_family.hpp"
 #include "tests/core/client/script.hpp"
 
 namespace client {
@@ -303,6 +304,17 @@ TEST(ClientSession, TellsWhatItRunsUnderInThatCluster) {
     EXPECT_EQ(open.ancestors.size(), is_there ? 2u : 0u);
     EXPECT_EQ(open.shown.size(), is_there ? 2u : 1u);
   }
+}
+
+TEST(ClientSession, ShowsOnlyItsTokensToARestoredCluster) {
+  auto c = config();
+  c.under[base::ClusterId(1)] = {{lock::SessionId(3)}, {lock::Token(9)}};
+  Script s(c);
+  s.operate(lock::SetStatus{"a", "done", {}, {}, {}, {}});
+  s.step(Connected{s.link, base::successor_of(base::ClusterId(1), 0)});
+  const auto& open = *Script::as<lock::OpenSession>(*s.newest<lock::OpenSession>());
+  EXPECT_TRUE(open.ancestors.empty());
+  EXPECT_EQ(open.shown, std::vector{lock::Token(9)});
 }
 
 }  // namespace client

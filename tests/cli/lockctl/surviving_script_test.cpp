@@ -1,0 +1,138 @@
+// Tests scripts that hold a lock with `acquire --while-pid` while their cluster is restored or recovered.
+#include <csignal>
+#include <gtest/gtest.h>
+#include <optional>
+
+#include "tests/cli/lockctl/script_fixture.hpp"
+#include "tests/cli/lockd_program.hpp"
+#include "tests/cli/released.hpp"
+#include "tests/net/loopback.hpp"
+
+namespace {
+
+class SurvivingScript : public ScriptFixture {
+ protected:
+  using Words = std::vector<std::string>;
+
+  SurvivingScript() {
+    create("prelude", "export LOCKD_ENDPOINTS=" + address_ + " COPY=" + copy_address_ + R"sh(
+      set -e
+      await() { until [ -e $F.$1 ]; do kill -0 $$; sleep 0.02; done; }
+      step() { echo $$ >$F.$1; await $1.go; }
+      hold() { $L acquire -n -t 1m --while-pid $$ --on-lost kill $N; }
+      renewers() { grep -c " 00010000 .*@lockctl-own/[0-9]*/$t/$$/" /proc/net/unix || true; }
+      await_renewers() { until [ "$(renewers)" = $1 ]; do kill -0 $$; sleep 0.02; done; }
+    )sh");
+    serve(server_, {"--data", file_ + ".old", "--listen", address_, "--members", address_});
+  }
+
+  static void serve(std::optional<lockd_test::Program>& server, Words arguments) {
+    server.emplace(std::move(arguments));
+    EXPECT_TRUE(server->says("leader of term")) << server->output();
+  }
+  static void run_lockd(Words arguments) {
+    lockd_test::Program program(std::move(arguments));
+    EXPECT_EQ(program.exit_code(), 0) << program.output();
+  }
+  // The script writes the backup.
+  void restore(std::optional<lockd_test::Program>& server, const std::string& address) const {
+    server.reset();
+    run_lockd({"restore", file_ + ".backup", "--data", file_ + ".new", "--listen", address, "--grant-after",
+               "now"});
+    serve(server, {"--data", file_ + ".new"});
+  }
+  // Calls `replace` between the two parts of a script, and returns the script's output.
+  std::string run_around(const std::string& before, const std::function<void()>& replace,
+                         const std::string& after) const {
+    auto script = start(". $F.prelude; " + before + "; step ready; " + after);
+    written_pid("ready");
+    replace();
+    create("ready.go");
+    const auto end = script.wait();
+    EXPECT_EQ(end.code, 0);
+    EXPECT_EQ(end.err, "");
+    return end.out;
+  }
+  std::string run_around_restore(const std::string& before, const std::string& after) {
+    return run_around(
+        before + back_up_, [&] { restore(server_, address_); }, after);
+  }
+
+  const std::string address_ = testing_net::own_loopback_address() + ":7431";
+  const std::string copy_address_ = testing_net::own_loopback_address() + ":7432";
+  const std::string back_up_ = "; $L -q backup $F.backup";
+  const std::string release_ = "$L release $N --token $t; ";
+  std::optional<lockd_test::Program> server_;
+};
+
+TEST_F(SurvivingScript, ReacquiresItsLockAfterARestore) {
+  EXPECT_EQ(run_around_restore("t=$(hold)", "$L run -n $N -- echo nested; " + release_), "nested\n");
+}
+
+TEST_F(SurvivingScript, ReacquiresItsLockAfterARecovery) {
+  const auto recover = [&] {
+    server_.reset();
+    run_lockd({"recover", "--data", file_ + ".old", "--yes", "--grant-after", "now"});
+    serve(server_, {"--data", file_ + ".old"});
+  };
+  EXPECT_EQ(run_around("t=$(hold)", recover, "$L run -n $N -- echo nested; " + release_), "nested\n");
+}
+
+TEST_F(SurvivingScript, ReleasesNestedEntriesWithoutALoss) {
+  EXPECT_EQ(run_around_restore("t=$(hold); t=$(hold)", release_ + release_ + "await_renewers 0; echo alive"),
+            "alive\n");
+}
+
+// The backup has level 2, and so lacks the origin of the script's entry.
+TEST_F(SurvivingScript, ReleasesItsOwnEntryAndNotThatOfItsJob) {
+  const auto job = "($L acquire -n -t 1m --token $t $N >/dev/null; step job; " + release_ + ") & await job; ";
+  EXPECT_EQ(run_around_restore("t=$(hold)", job + release_ +
+                                                "await_renewers 0; $L -q check $N --token $t >/dev/null; "
+                                                "touch $F.job.go; wait $!; echo alive"),
+            "alive\n");
+}
+
+TEST_F(SurvivingScript, AJobReleasesTheEntryThatItsExitedHelperAcquired) {
+  const auto inner =
+      "($L acquire -n -t 1m --token $t $N >/dev/null; step job; " + release_ + ") & await job; ";
+  EXPECT_EQ(run_around_restore("( (hold >$F.token; true); t=$(cat $F.token)",
+                               inner + release_ + "await_renewers 0; touch $F.job.go; wait $! ); echo alive"),
+            "alive\n");
+}
+
+TEST_F(SurvivingScript, ReleasesTheLatestEntryIfAnOriginStaysUnknown) {
+  const auto programs = lockd_test::released_programs("0.3.0");
+  if (!programs) GTEST_SKIP() << programs.error();
+  const auto old = (programs.value() / "lockctl").string();
+  const auto before = "t=$(hold); t=$($L acquire -n -t 1m $N); " + old + " -q backup $F.backup";
+  EXPECT_EQ(run_around(
+                before, [&] { restore(server_, address_); }, release_ + "renewers; " + release_),
+            "1\n");
+}
+
+// The first job's release has ended the second one's entry, which a backup by 0.3.0 does not record.
+TEST_F(SurvivingScript, KeepsTheOuterEntryAfterAnUnrecordedExchange) {
+  const auto programs = lockd_test::released_programs("0.3.0");
+  if (!programs) GTEST_SKIP() << programs.error();
+  const auto before = "old=" + (programs.value() / "lockctl").string() + R"sh(
+    job() { pid=$BASHPID; t=$($L acquire -n -t 1m --while-pid $pid $N); step $1; $2 release $N --token $t; }
+    t=$(hold)
+    (job a $old; step released) & await a
+    job b $L & await b
+    touch $F.a.go; await released; $old -q backup $F.backup)sh";
+  EXPECT_EQ(run_around(
+                before, [&] { restore(server_, address_); },
+                "touch $F.b.go; wait $!; renewers; touch $F.released.go; wait"),
+            "1\n");
+}
+
+TEST_F(SurvivingScript, KeepsItsRenewersIfItReleasesInARestoredCopy) {
+  std::optional<lockd_test::Program> copy;
+  const auto in_copy = "LOCKD_ENDPOINTS=$COPY " + release_;
+  EXPECT_EQ(run_around(
+                "t=$(hold); t=$(hold)" + back_up_, [&] { restore(copy, copy_address_); },
+                in_copy + in_copy + "renewers; " + release_ + release_),
+            "2\n");
+}
+
+}  // namespace

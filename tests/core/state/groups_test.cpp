@@ -16,9 +16,10 @@ namespace {
 template <class Id>
 class Twins {
  public:
-  Id of(Id one) const {
+  Id of(Id one) const { return find(one).value_or(one); }
+  std::optional<Id> find(Id one) const {
     const auto at = twins_.find(one);
-    return at == twins_.end() ? one : at->second;
+    return at == twins_.end() ? std::nullopt : std::optional(at->second);
   }
   void meet(Id one, Id other) {
     if (!one && !other) return;
@@ -98,11 +99,40 @@ class Groups {
 
   const std::vector<Machine>& all() const { return machines_; }
 
-  bool any_blocked(LogTime now) const {
-    for (int name = 0; name < kNames; ++name) {
-      if (at(name_at(name)).view(name_at(name), now).blocked_for) return true;
-    }
-    return false;
+  // Only the owning group knows the lease deadline of a remote session, and learns of its release first. A
+  // broken hold may therefore block its names for longer than in `one`, or begin its lock delay later.
+  bool has_later_blocks_than(const Machine& one) const {
+    // A block ends in steps: each holder confirms or expires, and then the lock delay passes.
+    const auto count_steps = [](const Machine& machine) {
+      std::size_t steps = 0;
+      for (const auto& [token, block] : machine.blocks()) steps += block.entries.size() + 1;
+      return steps;
+    };
+    std::size_t steps = 0;
+    for (const Machine& machine : machines_) steps += count_steps(machine);
+    return steps > count_steps(one);
+  }
+
+  bool are_apart(const std::vector<std::string>& names) const {
+    return std::ranges::any_of(names, [&](const auto& name) { return &at(name) != &at(names.front()); });
+  }
+
+  // Returns true if the session waits in a group that does not have this name.
+  bool waits_apart(SessionId id, const std::string& name) const {
+    return std::ranges::any_of(machines_, [&](const Machine& machine) {
+      const Session* session = machine.state().sessions.find(id);
+      return &machine != &at(name) && session != nullptr && !session->waiting.empty();
+    });
+  }
+
+  // A waiter that shows a token closes a cycle when that hold gets a detached entry. No search follows that
+  // entry, but one follows each move.
+  bool has_found_late_deadlock() const {
+    return std::ranges::any_of(late, [&](const Answer& answer) {
+      if (!base::holds_alternative<Deadlock>(answer.reply)) return false;
+      const auto& sessions = machines_[owning_group_of(answer.session).value].sessions();
+      return !sessions.contains(answer.session) || !sessions.at(answer.session).shown.empty();
+    });
   }
 
   void check() const {
@@ -184,6 +214,7 @@ class Groups {
 
 struct Comparison {
   Groups groups{2};
+  Machine single;  // It gets one command at a time, as the groups do.
   Twins<SessionId> sessions;
   Twins<Token> tokens;
   Twins<Revision> revisions;
@@ -197,6 +228,10 @@ struct Comparison {
       can_be = can_be && at != asked.end();
       return at == asked.end() ? std::string() : at->second;
     };
+    // A record that no client has seen may have had the revision.
+    const auto translate_revision = [&](std::optional<Revision>& revision) {
+      if (revision && *revision) revision = revisions.find(*revision).value_or(Revision(1'000'000));
+    };
     const auto operation = base::Overload{
         [&](SessionId, Release& o) {
           o.token = tokens.of(o.token);
@@ -204,11 +239,9 @@ struct Comparison {
         },
         [&](SessionId, SetStatus& o) {
           if (o.token) o.token = tokens.of(*o.token);
-          if (o.if_revision) o.if_revision = revisions.of(*o.if_revision);
+          translate_revision(o.if_revision);
         },
-        [&](SessionId, ClearStatus& o) {
-          if (o.if_revision) o.if_revision = revisions.of(*o.if_revision);
-        },
+        [&](SessionId, ClearStatus& o) { translate_revision(o.if_revision); },
         [&](SessionId session, Cancel& o) { o.name = name_of_request(session, o.acquire); },
         [&](SessionId session, Leave& o) { o.name = name_of_request(session, o.acquire); },
         [&](SessionId, auto& o) {
@@ -242,6 +275,23 @@ struct Comparison {
   void learn(SessionId session, Sequence sequence, const Reply& reply) {
     const auto* granted = base::get_if<Granted>(&reply);
     if (granted != nullptr && !granted->names.empty()) asked[{session, sequence}] = granted->names.front();
+  }
+
+  // Returns true for the replies that may differ, after which the states differ too.
+  bool may_differ(const Command& command, const Reply& one, const Reply& other) const {
+    // The servers, not the machines, find deadlocks across groups.
+    if (base::holds_alternative<Deadlock>(one) && base::holds_alternative<Queued>(other)) return true;
+    const auto* request = base::get_if<Sequenced>(&command);
+    const auto* acquire = request != nullptr ? base::get_if<Acquire>(&request->operation) : nullptr;
+    if (acquire == nullptr || one.index() == other.index() || !base::holds_alternative<Granted>(other))
+      return false;
+    // A request for any name of a list gets a free one without a look at the names in other groups.
+    if (const auto* refused = base::get_if<Refused>(&one))
+      return refused->code == Code::limit_differs && acquire->any > 0 &&
+             groups.are_apart(names_in(request->operation));
+    // A session that waits does not barge, but a group knows only its own waiters.
+    return base::holds_alternative<Barge>(acquire->queueing) &&
+           groups.waits_apart(request->session, acquire->locks.front().name);
   }
 
   void compare(const Reply& one, const Reply& other) {
@@ -358,6 +408,92 @@ TEST(Groups, AreMergedWithTheFingerprintsOfTheirSessions) {
   EXPECT_EQ(applied.answers.at(0).reply, Reply(refusal(Code::idempotency_key_reused)));
 }
 
+// These two return false at a permitted difference.
+bool compare_commands(Comparison& both, const Chapter& chapter) {
+  both.groups.pass(chapter.stamp);
+  both.single.apply(chapter.stamp, {});
+  for (std::size_t i = 0; i < chapter.commands.size(); ++i) {
+    const auto command = both.translated(chapter.commands[i]);
+    if (!command || both.groups.has_later_blocks_than(both.single)) return false;
+    const auto its = std::ranges::find(chapter.applied.answers, std::optional(i), &Answer::command);
+    const auto reply = both.groups.ask(*command);
+    both.single.apply(chapter.stamp, {chapter.commands[i]});
+    if (both.may_differ(*command, its->reply, reply)) return false;
+    both.compare(its->reply, reply);
+    both.learn(its->session, its->sequence, its->reply);
+    if (const auto* request = base::get_if<Sequenced>(&*command))
+      both.groups.acknowledge(request->session, request->acknowledged);
+  }
+  return !both.groups.has_later_blocks_than(both.single) && !both.groups.has_found_late_deadlock();
+}
+
+bool compare_late_replies(Comparison& both, const Chapter& chapter) {
+  std::size_t ended = 0;
+  for (const auto& event : chapter.applied.events) ended += base::holds_alternative<SessionEnded>(event);
+  // The order of sessions that end together is unspecified.
+  if (ended > 1) return false;
+  std::vector<const Answer*> late;
+  for (const Answer& answer : chapter.applied.answers) {
+    if (!answer.command && !is_cancelled(answer)) late.push_back(&answer);
+  }
+  std::erase_if(both.groups.late, is_cancelled);
+  RC_ASSERT(late.size() == both.groups.late.size());
+  for (const Answer* one : late) {
+    const auto other = std::ranges::find_if(both.groups.late, [&](const Answer& answer) {
+      return answer.session == both.sessions.of(one->session) && answer.sequence == one->sequence;
+    });
+    RC_ASSERT(other != both.groups.late.end());
+    // The owning group reports the end of a remote session, and other events may precede that.
+    if (base::holds_alternative<SessionExpired>(one->reply) &&
+        !base::holds_alternative<SessionExpired>(other->reply))
+      return false;
+    both.compare(one->reply, other->reply);
+    both.learn(one->session, one->sequence, one->reply);
+  }
+  return true;
+}
+
+void compare_views(Comparison& both, const Machine& single) {
+  for (int name = 0; name < kNames; ++name) {
+    const auto one = single.view(name_at(name), single.stamp());
+    const auto other = both.groups.at(name_at(name)).view(name_at(name), single.stamp());
+    RC_ASSERT(one.holder_count == other.holder_count);
+    RC_ASSERT(one.waiters == other.waiters);
+    // Only the owning group knows the lease deadline of a remote session's broken hold.
+    RC_ASSERT(one.blocked_for.value_or(Millis(0)) <= other.blocked_for.value_or(Millis(0)));
+    RC_ASSERT(one.record.has_value() == other.record.has_value());
+    if (!one.record) continue;
+    RC_ASSERT(one.record->state == other.record->state && one.record->left == other.record->left);
+    both.revisions.meet(one.record->revision, other.record->revision);
+  }
+}
+
+// Returns the groups' states before each entry, up to the first permitted difference.
+std::vector<std::vector<Machine>> compare_with_one_machine(const std::vector<Step>& steps,
+                                                           const std::vector<Move>& moves) {
+  Story story;
+  story.machine = Machine();
+  Comparison both;
+  bool is_over = false;
+  std::vector<std::vector<Machine>> past;
+  story.tell(steps, [&](const Chapter& chapter) {
+    if (is_over) return;
+    past.push_back(both.groups.all());
+    both.groups.late.clear();
+    if (past.size() <= moves.size()) {
+      const Move& move = moves[past.size() - 1];
+      const auto end = move.name + move.names + 1;
+      both.groups.move({name_at(move.name), end < kNames ? name_at(end) : ""},
+                       GroupId(static_cast<std::uint64_t>(move.to)));
+    }
+    is_over = both.groups.has_found_late_deadlock() || !compare_commands(both, chapter);
+    both.groups.check();
+    is_over = is_over || !compare_late_replies(both, chapter);
+    if (!is_over) compare_views(both, story.machine);
+  });
+  return past;
+}
+
 RC_GTEST_PROP(Groups, NobodyNoticesWhereANameIs, ()) {
   auto told = *steps();
   // Limits apply to each group separately.
@@ -366,90 +502,70 @@ RC_GTEST_PROP(Groups, NobodyNoticesWhereANameIs, ()) {
   const auto moves = *rc::gen::container<std::vector<Move>>(
       rc::gen::build<Move>(rc::gen::set(&Move::name, below(kNames)), rc::gen::set(&Move::names, below(3)),
                            rc::gen::set(&Move::to, below(3))));
-  Story story;
-  story.machine = Machine();
-  Comparison both;
-  std::size_t entry = 0;
-  bool is_over = false;
-  std::vector<std::vector<Machine>> past;
-  story.tell(told, [&](const Chapter& chapter) {
-    if (is_over) return;
-    past.push_back(both.groups.all());
-    std::size_t ended = 0;
-    for (const auto& event : chapter.applied.events) ended += base::holds_alternative<SessionEnded>(event);
-    both.groups.late.clear();
-    if (entry++ < moves.size()) {
-      const Move& move = moves[entry - 1];
-      const auto end = move.name + move.names + 1;
-      both.groups.move({name_at(move.name), end < kNames ? name_at(end) : ""},
-                       GroupId(static_cast<std::uint64_t>(move.to)));
-    }
-    both.groups.pass(chapter.stamp);
-    std::vector<std::pair<Reply, Reply>> replies;
-    for (std::size_t i = 0; i < chapter.commands.size() && !is_over; ++i) {
-      const auto command = both.translated(chapter.commands[i]);
-      if (!command) {
-        is_over = true;
-        return;
-      }
-      const auto its = std::ranges::find(chapter.applied.answers, std::optional(i), &Answer::command);
-      const auto reply = both.groups.ask(*command);
-      // The servers, not the machines, find deadlocks across groups.
-      if (base::holds_alternative<Deadlock>(its->reply) && base::holds_alternative<Queued>(reply)) {
-        is_over = true;
-        return;
-      }
-      // A remote session confirms a break in its owning group, so the name may stay blocked longer.
-      if (its->reply.index() != reply.index() && both.groups.any_blocked(chapter.stamp)) {
-        is_over = true;
-        return;
-      }
-      both.compare(its->reply, reply);
-      both.learn(its->session, its->sequence, its->reply);
-      if (const auto* request = base::get_if<Sequenced>(&*command))
-        both.groups.acknowledge(request->session, request->acknowledged);
-    }
-    // The order of sessions that end together is unspecified.
-    if (ended > 1) is_over = true;
-    both.groups.check();
-    if (is_over) return;
-    std::vector<const Answer*> late;
-    for (const Answer& answer : chapter.applied.answers) {
-      if (!answer.command && !is_cancelled(answer)) late.push_back(&answer);
-    }
-    std::erase_if(both.groups.late, is_cancelled);
-    if (late.size() != both.groups.late.size() && both.groups.any_blocked(chapter.stamp)) {
-      is_over = true;
-      return;
-    }
-    RC_ASSERT(late.size() == both.groups.late.size());
-    for (const Answer* one : late) {
-      const auto other = std::ranges::find_if(both.groups.late, [&](const Answer& answer) {
-        return answer.session == both.sessions.of(one->session) && answer.sequence == one->sequence;
-      });
-      RC_ASSERT(other != both.groups.late.end());
-      // The owning group reports the end of a remote session, and other events may precede that.
-      if (base::holds_alternative<SessionExpired>(one->reply) &&
-          !base::holds_alternative<SessionExpired>(other->reply)) {
-        is_over = true;
-        return;
-      }
-      both.compare(one->reply, other->reply);
-      both.learn(one->session, one->sequence, one->reply);
-    }
-    for (int name = 0; name < kNames; ++name) {
-      const auto one = story.machine.view(name_at(name), chapter.stamp);
-      const auto other = both.groups.at(name_at(name)).view(name_at(name), chapter.stamp);
-      RC_ASSERT(one.holder_count == other.holder_count);
-      RC_ASSERT(one.waiters == other.waiters);
-      // Only the owning group knows the lease deadline of a remote session's broken hold.
-      RC_ASSERT(one.blocked_for.value_or(Millis(0)) <= other.blocked_for.value_or(Millis(0)));
-      RC_ASSERT(one.record.has_value() == other.record.has_value());
-      if (one.record)
-        RC_ASSERT(one.record->state == other.record->state && one.record->left == other.record->left);
-    }
-  });
+  const auto past = compare_with_one_machine(told, moves);
   if (!past.empty()) go_on_as_one(past);
+}
+
+// The property rarely draws a case like one of these. Each differs in its last entry.
+void expect_permitted_difference(const std::vector<Step>& steps, const std::vector<Move>& moves = {}) {
+  const auto entries =
+      1 + std::count_if(steps.begin() + 1, steps.end(), [](const Step& one) { return one.pause > 0; });
+  EXPECT_TRUE(rc::check([&] { RC_ASSERT(std::ssize(compare_with_one_machine(steps, moves)) == entries); }));
+}
+
+TEST(Groups, MayGrantAFreeNameOfAListDespiteAnotherHolderLimitElsewhere) {
+  expect_permitted_difference(
+      {{1, 4, 0, 2, 1, 1}, {1, 5, 2, 9, 7, 4}, {8, 2, 2, 3, 3, 3}, {13, 0, 1, 6, 5, 4}},
+      {{0, 2, 1}, {2, 1, 2}});
+}
+
+TEST(Groups, MayLetASessionBargeThatWaitsInAnotherGroup) {
+  expect_permitted_difference({{1, 6, 0, 0, 4, 1},
+                               {1, 6, 1, 10, 5, 5},
+                               {2, 4, 1, 0, 6, 1},
+                               {1, 9, 0, 11, 4, 0},
+                               {6, 3, 0, 8, 4, 5},
+                               {2, 4, 0, 11, 8, 1},
+                               {7, 8, 2, 0, 10, 2},
+                               {2, 1, 1, 9, 10, 1},
+                               {10, 6, 2, 3, 7, 4},
+                               {9, 1, 0, 7, 9, 5},
+                               {10, 1, 2, 1, 10, 0}},
+                              {{0, 1, 1}});
+}
+
+TEST(Groups, MayFindADeadlockDuringAMove) {
+  expect_permitted_difference({{0, 5, 0, 7, 10, 5},
+                               {3, 7, 0, 9, 10, 3},
+                               {8, 1, 0, 11, 0, 0},
+                               {1, 2, 1, 4, 3, 4},
+                               {9, 0, 0, 11, 9, 2},
+                               {7, 3, 0, 0, 0, 2},
+                               {11, 9, 0, 4, 0, 1}},
+                              {{0, 0, 1}, {2, 2, 2}, {1, 0, 2}, {2, 1, 0}, {1, 1, 1}, {0, 2, 2}});
+}
+
+TEST(Groups, MayBeginTheLockDelayOfABrokenHoldLater) {
+  expect_permitted_difference({{1, 2, 2, 5, 7, 4},
+                               {0, 8, 1, 8, 6, 1},
+                               {6, 0, 0, 11, 4, 2},
+                               {11, 5, 2, 5, 0, 3},
+                               {1, 5, 2, 8, 1, 0},
+                               {24, 4, 2, 10, 8, 2},
+                               {22, 4, 0, 4, 10, 3},
+                               {22, 7, 1, 3, 2, 4}});
+}
+
+TEST(Groups, MayGiveTheRecordOfAJobAnotherRevision) {
+  expect_permitted_difference({{1, 1, 2, 5, 6, 4},
+                               {0, 5, 1, 10, 11, 1},
+                               {1, 9, 2, 7, 0, 5},
+                               {0, 5, 1, 1, 0, 4},
+                               {21, 6, 2, 1, 10, 4},
+                               {23, 0, 1, 6, 2, 3},
+                               {6, 9, 0, 0, 7, 4},
+                               {1, 9, 0, 9, 10, 2},
+                               {30, 9, 1, 4, 0, 2}});
 }
 
 }  // namespace

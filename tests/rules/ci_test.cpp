@@ -15,6 +15,7 @@ class CiScript : public testing::Test {
   void SetUp() override {
     shell_.write("dev", R"(#!/bin/sh
 echo "$*" >>calls
+[ "$1" != test ] || echo "$RC_PARAMS" >parameters
 [ "$1" != test ] || echo '<testsuite><testcase name="a" status="run"/></testsuite>' >"$3"
 [ "$1" != "$FAILS" ] || exit "$STATUS"
 )");
@@ -42,6 +43,24 @@ TEST_F(CiScript, RunsTheSameChecksEveryTimeAndPrintsTheirTimes) {
   EXPECT_THAT(first, Not(HasSubstr("mutants")));
   EXPECT_EQ(run("").status, 0);
   EXPECT_EQ(calls(), first);
+}
+
+TEST_F(CiScript, SeedsThePropertyTestsFromTheCommit) {
+  const auto commit = [&] {
+    const auto made = shell_.run(
+        "git init -q && git -c user.name=test -c user.email=test@example.org commit -q --allow-empty -m "
+        "test");
+    EXPECT_EQ(made.status, 0) << made.output;
+  };
+  const auto parameters = [&] {
+    return shell_.run("RC_PARAMS= .ci/run test >log 2>&1; cat parameters").output;
+  };
+  commit();
+  const auto first = parameters();
+  EXPECT_THAT(first, ContainsRegex("^seed=[0-9]+ "));
+  EXPECT_EQ(parameters(), first);
+  commit();
+  EXPECT_NE(parameters(), first);
 }
 
 TEST_F(CiScript, FailsAtTheEndIfAStepOfAnyJobFails) {

@@ -15,7 +15,7 @@ mkdir -p "$results/reports"
 options=log_path=$results/reports/report:external_symbolizer_path=$(command -v addr2line)
 export ASAN_OPTIONS=$options TSAN_OPTIONS=$options UBSAN_OPTIONS=$options:print_stacktrace=1
 # The optimised build tries many more cases of each property and each parser, at a fraction of the cost.
-export RC_PARAMS=${RC_PARAMS:-max_success=10} LOCKD_FUZZ_CASES=${LOCKD_FUZZ_CASES:-1000}
+export RC_PARAMS="max_success=10 ${RC_PARAMS:-}" LOCKD_FUZZ_CASES=${LOCKD_FUZZ_CASES:-1000}
 # This test only repeats one write at length, and would take a minute here. The optimised build runs it.
 export GTEST_FILTER=-RestoredCluster.WithGroupsStaysBehindTheClockAndStillWritesQuickly
 

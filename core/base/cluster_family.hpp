@@ -1,6 +1,6 @@
 // A restore or a recovery creates a cluster with a new id, but with the detached holds of its predecessor.
-// The two ids end in the same nine decimal digits, which are their family. A token means the same hold
-// throughout a family, whereas a session id is valid in only one cluster.
+// The two ids end in the same nine decimal digits, which are their family. A cluster of the same family has
+// replaced another only if it is at the same endpoints. Otherwise it may be a copy with holders of its own.
 #pragma once
 
 #include <cstdint>

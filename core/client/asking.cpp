@@ -57,11 +57,13 @@ void Client::send_over(LinkId direct, Turn& turn, Purpose purpose, lock::Request
 Ancestry Client::runs_under() const {
   Ancestry all;
   for (const auto& [cluster, ancestry] : config_.under) {
-    const auto& [sessions, tokens] = ancestry;
+    if (cluster && cluster != cluster_) continue;
     // The map begins with cluster 0, whose sessions are the innermost.
-    if (!cluster || cluster == cluster_)
-      all.sessions.insert(all.sessions.begin(), sessions.begin(), sessions.end());
-    if (!cluster || base::family_of(cluster) == base::family_of(cluster_))
+    all.sessions.insert(all.sessions.begin(), ancestry.sessions.begin(), ancestry.sessions.end());
+    all.tokens.insert(all.tokens.end(), ancestry.tokens.begin(), ancestry.tokens.end());
+  }
+  for (const auto& [cluster, tokens] : config_.renewed_here) {
+    if (cluster != cluster_ && base::family_of(cluster) == base::family_of(cluster_))
       all.tokens.insert(all.tokens.end(), tokens.begin(), tokens.end());
   }
   return all;

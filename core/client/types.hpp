@@ -71,6 +71,9 @@ struct Config {
   base::ClusterId cluster = {};
   // What it runs under in each cluster; that of 0 in whatever cluster is asked, below the others.
   std::map<base::ClusterId, Ancestry> under = {};
+  // The tokens of `under` whose holds are renewed at `endpoints`. They are also shown to a cluster that has
+  // replaced theirs (cluster_family.hpp).
+  std::map<base::ClusterId, std::vector<lock::Token>> renewed_here = {};
   std::optional<Resumed> resumed = {};
   // A request that is granted while it is being canceled ends as Granted and is not released, because another
   // client may have taken over the hold. A resumed session always behaves like this.

@@ -45,4 +45,19 @@ client::AncestryMap ancestry_of_this_process(const std::vector<std::string>& end
   return ancestries;
 }
 
+std::map<base::ClusterId, std::vector<lock::Token>> tokens_renewed_at(
+    const std::vector<std::string>& endpoints, const client::AncestryMap& ancestries) {
+  // Most commands run under no detached hold, and need not list the sockets.
+  if (std::ranges::all_of(ancestries, [](const auto& entry) { return entry.second.tokens.empty(); }))
+    return {};
+  const auto holds = holds_renewed_at(endpoints);
+  std::map<base::ClusterId, std::vector<lock::Token>> renewed;
+  for (const auto& [cluster, ancestry] : ancestries) {
+    for (const auto token : ancestry.tokens) {
+      if (std::ranges::count(holds, AnnouncedHold{cluster, token}) > 0) renewed[cluster].push_back(token);
+    }
+  }
+  return renewed;
+}
+
 }  // namespace lockctl

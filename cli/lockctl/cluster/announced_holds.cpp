@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <map>
 #include <optional>
+#include <set>
 #include <string>
 #include <tuple>
 #include <unistd.h>
@@ -10,11 +11,14 @@
 #include "cli/lockctl/cluster/abstract_sockets.hpp"
 #include "cli/lockctl/cluster/own_release.hpp"
 #include "cli/lockctl/process/process_probe.hpp"
+#include "core/base/fnv1a.hpp"
 
 namespace lockctl {
 namespace {
 
 constexpr const char* kAnnouncementSockets = "lockctl-keeps";
+// Their numbers are CLUSTER/TOKEN/ENDPOINTS/ACQUIRER, where ENDPOINTS is a hash.
+constexpr const char* kEndpointSockets = "lockctl-uses";
 
 // The numbers of the socket of one link are PID/STARTED/CLUSTER/TOKEN/ACQUIRER/RANK/OWNER. The last three are
 // left out for a chain of one link; lockctl 0.2.0 reads and writes only that form.
@@ -89,6 +93,13 @@ bool is_owned_within(const std::vector<Announcement>& chain, const std::vector<c
   return is_socket_of_owner(nearest->socket, nearest->link.process.pid);
 }
 
+std::uint64_t hash_of_endpoints(const std::vector<std::string>& endpoints) {
+  auto hash = base::kFnvOffsetBasis<std::uint64_t>;
+  for (const auto& endpoint : std::set(endpoints.begin(), endpoints.end()))
+    hash = base::fnv1a(endpoint + ",", hash);
+  return hash;
+}
+
 }  // namespace
 
 std::vector<int> announce_hold(const OwnerChain& owners, const AnnouncedHold& hold) {
@@ -108,6 +119,22 @@ std::vector<AnnouncedHold> announced_holds() {
   std::vector<AnnouncedHold> found;
   for (const auto& chain : chains) {
     if (is_owned_within(chain, lineage)) found.push_back(chain.front().hold);
+  }
+  return found;
+}
+
+int announce_endpoints(const AnnouncedHold& hold, const std::vector<std::string>& endpoints) {
+  const auto acquirer = static_cast<std::uint64_t>(::getpid());
+  return listen_on(
+      {kEndpointSockets, {hold.cluster.value, hold.token.value, hash_of_endpoints(endpoints), acquirer}});
+}
+
+std::vector<AnnouncedHold> holds_renewed_at(const std::vector<std::string>& endpoints) {
+  const auto hash = hash_of_endpoints(endpoints);
+  std::vector<AnnouncedHold> found;
+  for (const auto& [kind, numbers] : listening_sockets(kEndpointSockets)) {
+    if (numbers.size() == 4 && numbers[2] == hash)
+      found.push_back({base::ClusterId(numbers[0]), lock::Token(numbers[1])});
   }
   return found;
 }

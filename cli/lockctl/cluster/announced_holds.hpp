@@ -7,6 +7,7 @@
 #pragma once
 
 #include <optional>
+#include <string>
 #include <sys/types.h>
 #include <vector>
 
@@ -19,6 +20,7 @@ namespace lockctl {
 struct AnnouncedHold {
   base::ClusterId cluster;
   lock::Token token;
+  bool operator==(const AnnouncedHold&) const = default;
 };
 
 // Returns the sockets, which are closed on exec. If one cannot be opened, its link and the later ones do not
@@ -27,6 +29,11 @@ std::vector<int> announce_hold(const OwnerChain& owners, const AnnouncedHold& ho
 
 // Returns the holds that belong to this process or to one of its ancestors.
 std::vector<AnnouncedHold> announced_holds();
+
+// Publishes where this process's renewer renews the hold. Returns a socket like those above, or -1.
+int announce_endpoints(const AnnouncedHold& hold, const std::vector<std::string>& endpoints);
+// Returns the holds of any process that are renewed at these endpoints, in whichever order.
+std::vector<AnnouncedHold> holds_renewed_at(const std::vector<std::string>& endpoints);
 
 // Returns true if an ancestor keeps the hold with this token for a subshell that has exited.
 bool is_left_by_subshell(lock::Token token);

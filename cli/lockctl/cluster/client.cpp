@@ -24,6 +24,7 @@ client::Config nested_config_of(const std::vector<std::string>& endpoints, lock:
   auto config = config_of(endpoints, session_ttl, doing);
   if (last_cluster.endpoints == endpoints) config.cluster = last_cluster.cluster;
   config.under = under;
+  config.renewed_here = tokens_renewed_at(endpoints, under);
   if (shown) config.under[base::ClusterId()].tokens = {*shown};
   return config;
 }

@@ -36,11 +36,14 @@ client::Outcome send_for_entry(ClusterClient& cluster, const lock::Release& requ
   if (request.entry) announced.choose(cluster.driver().cluster(), given_up, request.reports_end);
   auto outcome = cluster.ask(lock::Operation(request), within).outcome;
   const auto* released = holder::reply_as<lock::Released>(outcome);
-  if (released == nullptr) {
-    if (!base::holds_alternative<client::Unknown>(outcome)) announced.withdraw();
-    return outcome;
+  if (released == nullptr && !base::holds_alternative<client::Unknown>(outcome)) {
+    announced.withdraw();
+  } else if (released != nullptr && request.entry) {
+    announced.confirm(cluster.driver().cluster(), given_up, released->has_ended);
+  } else {
+    announced.report_unknown(cluster.driver().cluster());
   }
-  if (request.entry) announced.confirm(cluster.driver().cluster(), given_up, released->has_ended);
+  if (released == nullptr) return outcome;
   return lock::Reply(lock::Released{});
 }
 

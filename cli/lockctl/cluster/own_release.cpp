@@ -24,7 +24,7 @@ struct RenewedEntry {
   cli::Process script;
   lock::DetachedEntry id;
   pid_t job = 0;             // It works under the entry, and may leave the script's process tree.
-  std::uint64_t family = 0;  // Clusters of different families can issue the same token.
+  std::uint64_t family = 0;  // It keeps the names of equal entries in two clusters apart.
 
   SocketName socket() const {
     const auto number = [](pid_t pid) { return static_cast<std::uint64_t>(pid); };
@@ -62,12 +62,12 @@ bool may_be_own(const RenewedEntry& entry) {
          std::ranges::count(lineage_of(::getpid()), entry.job, &cli::Process::pid) > 0;
 }
 
-// Only `released` is followed by the cluster's id.
-bool send_report(int connection, ReleaseReport report, base::ClusterId cluster = {}) {
-  std::array<char, 1 + sizeof cluster.value> message{static_cast<char>(report)};
-  std::memcpy(&message[1], &cluster.value, sizeof cluster.value);
-  const auto bytes = report == ReleaseReport::released ? message.size() : 1;
-  return ::send(connection, message.data(), bytes, MSG_NOSIGNAL) > 0;
+using MessageBytes = std::array<char, 1 + sizeof(base::ClusterId::value)>;
+
+bool send_message(int connection, const ReleaseMessage& message) {
+  MessageBytes bytes{static_cast<char>(message.report)};
+  std::memcpy(&bytes[1], &message.cluster.value, bytes.size() - 1);
+  return ::send(connection, bytes.data(), bytes.size(), MSG_NOSIGNAL) > 0;
 }
 
 // Waits until the renewer has replied or closed the connection.
@@ -77,12 +77,13 @@ void await_reply(int connection) {
 }
 
 // Returns an empty origin if no trusted process supplies one. Any user may bind any name.
-std::string request_origin(const RenewedEntry& entry) {
+std::string request_origin(const RenewedEntry& entry, base::ClusterId cluster) {
   const int connection = connect_to(entry.socket());
   if (connection < 0) return {};
   std::array<char, lock::kOriginBytesMax> origin{};
   ssize_t bytes = 0;
-  if (send_report(connection, ReleaseReport::needs_origin) && is_trusted_peer(connection, entry.script.pid)) {
+  if (send_message(connection, {ReleaseReport::needs_origin, cluster}) &&
+      is_trusted_peer(connection, entry.script.pid)) {
     await_reply(connection);
     bytes = ::recv(connection, origin.data(), origin.size(), MSG_DONTWAIT);
   }
@@ -107,16 +108,12 @@ bool is_trusted_peer(int connection, pid_t watched) {
   return is_peer_owner_of(connection, ::getpid()) || is_peer_owner_of(connection, watched);
 }
 
-ReleaseReport receive_report(int connection) {
-  auto report = ReleaseReport::unknown;
-  ::recv(connection, &report, 1, MSG_DONTWAIT);
-  return report;
-}
-
-base::ClusterId receive_cluster(int connection) {
-  base::ClusterId cluster;
-  ::recv(connection, &cluster.value, sizeof cluster.value, MSG_DONTWAIT);
-  return cluster;
+ReleaseMessage receive_message(int connection) {
+  MessageBytes bytes{};
+  ::recv(connection, bytes.data(), bytes.size(), MSG_DONTWAIT);
+  ReleaseMessage message{static_cast<ReleaseReport>(bytes[0])};
+  std::memcpy(&message.cluster.value, &bytes[1], bytes.size() - 1);
+  return message;
 }
 
 void send_origin(int connection, const std::string& origin) {
@@ -132,8 +129,8 @@ lock::EntryList with_first_origin(lock::EntryList list, const AnnouncedHold& hol
   if (std::ranges::count_if(list.entries, lacks_origin) != 1) return list;
   auto& first = list.entries.front();
   for (const auto& renewed : entries_of(hold.token)) {
-    if (lacks_origin(first) && renewed.id == id_of(first) && renewed.family == base::family_of(hold.cluster))
-      first.origin = request_origin(renewed);
+    if (lacks_origin(first) && renewed.id == id_of(first))
+      first.origin = request_origin(renewed, hold.cluster);
   }
   return list;
 }
@@ -165,7 +162,7 @@ std::optional<lock::DetachedEntry> find_renewed_entry(lock::Token token, const E
 OwnRelease::OwnRelease(lock::Token token) {
   for (const auto& entry : entries_of(token)) {
     const int connection = may_be_own(entry) ? connect_to(entry.socket()) : -1;
-    if (connection >= 0) renewers_.push_back({connection, entry.family, entry.id});
+    if (connection >= 0) renewers_.push_back({connection, entry.id});
   }
 }
 
@@ -176,20 +173,23 @@ OwnRelease::~OwnRelease() {
 void OwnRelease::choose(base::ClusterId cluster, const std::optional<lock::DetachedEntry>& entry,
                         bool reports_end) const {
   for (const auto& renewer : renewers_) {
-    const bool is_chosen = renewer.entry == entry && renewer.family == base::family_of(cluster);
+    const bool is_chosen = renewer.entry == entry;
     const auto report = is_chosen ? ReleaseReport::chosen : ReleaseReport::unrelated;
-    if (is_chosen || !reports_end) send_report(renewer.connection, report);
+    if (is_chosen || !reports_end) send_message(renewer.connection, {report, cluster});
   }
 }
 
 void OwnRelease::confirm(base::ClusterId cluster, const std::optional<lock::DetachedEntry>& entry,
                          bool has_hold_ended) const {
   for (const auto& renewer : renewers_) {
-    const bool is_released =
-        (has_hold_ended || renewer.entry == entry) && renewer.family == base::family_of(cluster);
+    const bool is_released = has_hold_ended || renewer.entry == entry;
     const auto report = is_released ? ReleaseReport::released : ReleaseReport::withdrawn;
-    if (send_report(renewer.connection, report, cluster) && is_released) await_reply(renewer.connection);
+    if (send_message(renewer.connection, {report, cluster}) && is_released) await_reply(renewer.connection);
   }
+}
+
+void OwnRelease::report_unknown(base::ClusterId cluster) const {
+  for (const auto& renewer : renewers_) send_message(renewer.connection, {ReleaseReport::unknown, cluster});
 }
 
 }  // namespace lockctl

@@ -33,11 +33,14 @@ enum class ReleaseReport : char {
   // No release is pending. The renewer replies with send_origin().
   needs_origin
 };
+struct ReleaseMessage {
+  ReleaseReport report = ReleaseReport::unknown;
+  // The cluster that the request went to, or 0 if that is not known. Several clusters can issue the same
+  // token, and a restore changes the hold's cluster, so only the renewer can tell whether its hold is meant.
+  base::ClusterId cluster = {};
+};
 // It never blocks.
-ReleaseReport receive_report(int connection);
-// Call it after `released`. Returns the cluster that has applied the release, which may be any of the hold's
-// family (cluster_family.hpp).
-base::ClusterId receive_cluster(int connection);
+ReleaseMessage receive_message(int connection);
 void send_origin(int connection, const std::string& origin);
 
 // The servers lack the origin of an entry that was acquired below level 4, or restored from a backup of such
@@ -67,13 +70,14 @@ class OwnRelease {
   // the entry. The end of the hold also ends the renewers that have missed the release of their own entries.
   void confirm(base::ClusterId cluster, const std::optional<lock::DetachedEntry>& entry,
                bool has_hold_ended) const;
+  // Reports that any entry in this cluster may have been released.
+  void report_unknown(base::ClusterId cluster) const;
   // Reports that no entry was released, so that an end of the hold is a loss.
   void withdraw() const { confirm({}, {}, false); }
 
  private:
   struct Renewer {
     int connection;
-    std::uint64_t family;
     lock::DetachedEntry entry;
   };
 

@@ -70,52 +70,63 @@ struct Inherited {
 // Tells the lease renewer about the releases of its script.
 class ReleaseService {
  public:
-  ReleaseService(ClusterClient& cluster, int socket, pid_t script, std::string origin,
+  ReleaseService(ClusterClient& cluster, const RenewedHold& hold, int socket, pid_t script,
                  holder::LeaseRenewer& renewer)
-      : cluster_(cluster), origin_(std::move(origin)), renewer_(renewer), listeners_(cluster.io()) {
+      : driver_(cluster.driver()), hold_(hold), renewer_(renewer), listeners_(cluster.io()) {
     listeners_.add(socket, [this, script](LocalSockets::socket connection) {
       if (is_trusted_peer(connection.native_handle(), script)) follow(std::move(connection));
     });
   }
 
  private:
+  // It is closed once the outcome of its release has been handled.
+  using Connection = std::shared_ptr<LocalSockets::socket>;
+
   void follow(LocalSockets::socket accepted) {
-    await_report(std::make_shared<LocalSockets::socket>(std::move(accepted)));
+    await_message(std::make_shared<LocalSockets::socket>(std::move(accepted)), {});
     renewer_.on_release_begun();
   }
 
-  // The connection is closed once the peer has reported the outcome or closed.
-  void await_report(const std::shared_ptr<LocalSockets::socket>& socket, bool is_unrelated = false) {
-    net::await_input(*socket, lifeline_, [this, socket, is_unrelated](const boost::system::error_code&) {
-      const auto report = is_unrelated ? ReleaseReport::withdrawn : receive_report(socket->native_handle());
-      if (report == ReleaseReport::unrelated) return await_report(socket, true);
-      if (report != ReleaseReport::chosen) return on_release_ended(report, socket);
-      renewer_.on_release_of_entry();
-      await_report(socket);
+  void await_message(const Connection& connection, ReleaseMessage previous) {
+    net::await_input(*connection, lifeline_, [this, connection, previous](const boost::system::error_code&) {
+      if (previous.report == ReleaseReport::unrelated) return renewer_.on_release_withdrawn();
+      auto message = receive_message(connection->native_handle());
+      if (!message.cluster) message.cluster = previous.cluster;
+      if (message.report == ReleaseReport::chosen) renewer_.on_release_of_entry();
+      if (message.report == ReleaseReport::chosen || message.report == ReleaseReport::unrelated)
+        return await_message(connection, message);
+      check_cluster(connection, message);
     });
   }
 
-  void on_release_ended(ReleaseReport report, const std::shared_ptr<LocalSockets::socket>& socket) {
-    if (report == ReleaseReport::needs_origin) {
-      send_origin(socket->native_handle(), origin_);
-      return renewer_.on_release_withdrawn();
-    }
-    if (report == ReleaseReport::withdrawn) return renewer_.on_release_withdrawn();
-    if (report != ReleaseReport::released) return renewer_.on_release_ended();
-    // The other cluster has either replaced this one or is a restored copy beside it. A renewal shows which.
-    if (receive_cluster(socket->native_handle()) != cluster_.cluster()) {
-      unverified_ = socket;
-      return renewer_.on_release_ended();
-    }
+  bool may_be_own_cluster(base::ClusterId cluster) const {
+    const auto own = driver_.cluster() ? driver_.cluster() : hold_.cluster;
+    return !cluster || !own || cluster == own;
+  }
+
+  // Another cluster may have replaced the hold's since the last renewal. Any request shows whether it has.
+  void check_cluster(const Connection& connection, ReleaseMessage message) {
+    if (message.report == ReleaseReport::withdrawn || may_be_own_cluster(message.cluster))
+      return on_outcome(connection, message.report);
+    driver_.begin(lock::Query(lock::GetStatus{hold_.grant.name}), hold_.grant.ttl,
+                  lifeline_.guard([this, connection, message](const client::Finished&) {
+                    on_outcome(connection, may_be_own_cluster(message.cluster) ? message.report
+                                                                               : ReleaseReport::withdrawn);
+                  }));
+  }
+
+  void on_outcome(const Connection& connection, ReleaseReport report) {
+    if (report == ReleaseReport::unknown) return renewer_.on_release_ended();
+    if (report == ReleaseReport::needs_origin) send_origin(connection->native_handle(), hold_.origin);
+    if (report != ReleaseReport::released) return renewer_.on_release_withdrawn();
     listeners_.close();
     renewer_.on_released();
   }
 
-  const client::Driver& cluster_;
-  std::string origin_;
+  client::Driver& driver_;
+  const RenewedHold& hold_;
   holder::LeaseRenewer& renewer_;
   Listeners listeners_;
-  std::shared_ptr<LocalSockets::socket> unverified_;  // It stays open, so that its peer waits for the exit.
   base::Lifeline lifeline_;
 };
 
@@ -140,7 +151,7 @@ void renew_while_watched(const RenewedHold& hold, WatchedScript& script, const I
   holder::LeaseRenewer renewer(cluster, cluster.loop(), command,
                                {hold.grant, inherited.plan, hold.kills, on_notice,
                                 [&](base::Instant deadline) { watchdog.set_deadline(deadline); }});
-  ReleaseService releases(cluster, inherited.releases, script.pid(), hold.origin, renewer);
+  ReleaseService releases(cluster, hold, inherited.releases, script.pid(), renewer);
   cluster.await([&](const holder::Done& done) { renewer.start(done); });
 }
 
@@ -198,8 +209,11 @@ pid_t fork_ignoring_signals() {
 
 bool start_lease_renewer(const RenewedHold& hold, WatchedScript& script) {
   const AnnouncedHold announced{hold.cluster, hold.grant.granted.token};
+  auto announcements = announce_hold(hold.owners, announced);
+  if (const int socket = announce_endpoints(announced, hold.endpoints); socket >= 0)
+    announcements.push_back(socket);
   const Inherited inherited{
-      .announcements = announce_hold(hold.owners, announced),
+      .announcements = std::move(announcements),
       .releases = listen_for_releases(script.pid(), hold.owners, announced, hold.grant.entry),
       .errors = ScriptStderr(script),
       .plan = holder::plan_for(hold.grant, net::now())};

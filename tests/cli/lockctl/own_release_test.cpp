@@ -22,7 +22,7 @@ TEST(OwnRelease, TellsARenewerBeforeTheRequestWhetherItIsAffected) {
     lockctl::OwnRelease(hold.token).choose(hold.cluster, chosen, reports_end);
     const int connection = ::accept(listener, nullptr, nullptr);
     EXPECT_GE(connection, 0);
-    const auto report = lockctl::receive_report(connection);
+    const auto report = lockctl::receive_message(connection).report;
     ::close(connection);
     ::close(listener);
     return report;

@@ -62,6 +62,9 @@ class SurvivingScript : public ScriptFixture {
   const std::string copy_address_ = testing_net::own_loopback_address() + ":7432";
   const std::string back_up_ = "; $L -q backup $F.backup";
   const std::string release_ = "$L release $N --token $t; ";
+  const std::string release_before_job_ =
+      "($L acquire -n -t 1m --token $t $N >/dev/null; step job; " + release_ + ") & await job; " + release_ +
+      "await_renewers 0; $L -q check $N --token $t >/dev/null; touch $F.job.go; wait $!; echo alive";
   std::optional<lockd_test::Program> server_;
 };
 
@@ -85,10 +88,22 @@ TEST_F(SurvivingScript, ReleasesNestedEntriesWithoutALoss) {
 
 // The backup has level 2, and so lacks the origin of the script's entry.
 TEST_F(SurvivingScript, ReleasesItsOwnEntryAndNotThatOfItsJob) {
-  const auto job = "($L acquire -n -t 1m --token $t $N >/dev/null; step job; " + release_ + ") & await job; ";
-  EXPECT_EQ(run_around_restore("t=$(hold)", job + release_ +
-                                                "await_renewers 0; $L -q check $N --token $t >/dev/null; "
-                                                "touch $F.job.go; wait $!; echo alive"),
+  EXPECT_EQ(run_around_restore("t=$(hold)", release_before_job_), "alive\n");
+}
+
+// The new cluster is not of the old one's family.
+TEST_F(SurvivingScript, ReleasesItsOwnEntryAfterARestoreByAnOlderLockd) {
+  const auto programs = lockd_test::released_programs("0.3.0");
+  if (!programs) GTEST_SKIP() << programs.error();
+  const auto restored =
+      "; " + (programs.value() / "lockd").string() +
+      " restore $F.backup --data $F.new --listen $LOCKD_ENDPOINTS --grant-after now >$F.log 2>&1";
+  const auto replace = [&] {
+    server_.reset();
+    serve(server_, {"--data", file_ + ".new"});
+  };
+  EXPECT_EQ(run_around("t=$(hold)" + back_up_ + restored, replace,
+                       "$L -q members raise-level >/dev/null; " + release_before_job_),
             "alive\n");
 }
 
@@ -133,6 +148,34 @@ TEST_F(SurvivingScript, KeepsItsRenewersIfItReleasesInARestoredCopy) {
                 "t=$(hold); t=$(hold)" + back_up_, [&] { restore(copy, copy_address_); },
                 in_copy + in_copy + "renewers; " + release_ + release_),
             "2\n");
+}
+
+TEST_F(SurvivingScript, DoesNotReacquireItsLockInARestoredCopy) {
+  std::optional<lockd_test::Program> copy;
+  EXPECT_EQ(run_around(
+                "t=$(hold)" + back_up_, [&] { restore(copy, copy_address_); },
+                "LOCKD_ENDPOINTS=$COPY $L run -n $N -- echo entered 2>/dev/null || echo $?"),
+            "124\n");
+}
+
+TEST_F(SurvivingScript, DoesNotReacquireTheOriginalOfALockThatItHoldsInARestoredCopy) {
+  std::optional<lockd_test::Program> copy;
+  EXPECT_EQ(run_around(
+                "t=$($L acquire -n -t 1m $N)" + back_up_, [&] { restore(copy, copy_address_); },
+                "LOCKD_ENDPOINTS=$COPY $L acquire -n --token $t --while-pid $$ $N >/dev/null; "
+                "$L run -n $N -- echo entered 2>/dev/null || echo $?"),
+            "124\n");
+}
+
+// The next renewal is not due for hours, so the release is what makes the renewer find the loss.
+TEST_F(SurvivingScript, IsToldOfALossAfterItsReleaseInARestoredCopy) {
+  std::optional<lockd_test::Program> copy;
+  EXPECT_EQ(run_around(
+                "t=$($L acquire -n -t 12h --while-pid $$ $N 2>$F.loss)" + back_up_,
+                [&] { restore(copy, copy_address_); },
+                "$L -q break $N --token $t --reason test --now >/dev/null; LOCKD_ENDPOINTS=$COPY " +
+                    release_ + "await_renewers 0; grep -c 'was lost' $F.loss || true"),
+            "1\n");
 }
 
 }  // namespace

@@ -306,12 +306,15 @@ TEST(ClientSession, TellsWhatItRunsUnderInThatCluster) {
   }
 }
 
-TEST(ClientSession, ShowsOnlyItsTokensToARestoredCluster) {
+TEST(ClientSession, ShowsARestoredClusterOnlyTheTokensThatAreRenewedAtItsEndpoints) {
+  const base::ClusterId original(1), unrelated(2);
   auto c = config();
-  c.under[base::ClusterId(1)] = {{lock::SessionId(3)}, {lock::Token(9)}};
+  c.under[original] = {{lock::SessionId(3)}, {lock::Token(8), lock::Token(9)}};
+  c.under[unrelated].tokens = {lock::Token(7)};
+  c.renewed_here = {{original, {lock::Token(9)}}, {unrelated, {lock::Token(7)}}};
   Script s(c);
   s.operate(lock::SetStatus{"a", "done", {}, {}, {}, {}});
-  s.step(Connected{s.link, base::successor_of(base::ClusterId(1), 0)});
+  s.step(Connected{s.link, base::successor_of(original, 0)});
   const auto& open = *Script::as<lock::OpenSession>(*s.newest<lock::OpenSession>());
   EXPECT_TRUE(open.ancestors.empty());
   EXPECT_EQ(open.shown, std::vector{lock::Token(9)});

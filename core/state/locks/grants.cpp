@@ -65,6 +65,11 @@ std::vector<std::uint32_t> choose_slots(const LockTable& locks, const std::vecto
   return slots;
 }
 
+bool is_pending(const Context& ctx, const std::string& name) {
+  const RecordState* record = ctx.records.find(name);
+  return record != nullptr && record->once && record->state == "pending";
+}
+
 void grant_waiter(Context& ctx, const WaitQueue::Waiter& waiter) {
   Session& session = ctx.sessions.edit(waiter.session);
   auto node = session.waiting.extract(waiter.sequence);
@@ -75,6 +80,9 @@ void grant_waiter(Context& ctx, const WaitQueue::Waiter& waiter) {
     if (request.once) update_pending_expiry(ctx, request.locks.front().name);
     return ctx.reply_late(waiter.session, waiter.sequence, std::move(*outcome));
   }
+  // Below level 4, a move can let the record of a job expire under its waiters. Older servers abort here.
+  if (request.once && !is_pending(ctx, request.locks.front().name))
+    return ctx.reply_late(waiter.session, waiter.sequence, Cancelled{});
   const auto pool = request.any > 0 ? std::optional(request) : std::nullopt;
   ctx.reply_late(waiter.session, waiter.sequence,
                  grant(ctx, {waiter.session, session, waiter.sequence}, std::move(request), true));

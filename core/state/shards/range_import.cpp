@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "core/state/locks/grants.hpp"
+#include "core/state/locks/once_record.hpp"
 #include "core/state/locks/queueing.hpp"
 #include "core/state/sessions/lifecycle.hpp"
 
@@ -33,6 +34,9 @@ void import_waiters(Context& ctx, const ExportedState& from, const Arrivals& wai
     for (const Wanted& wanted : request.locks) ctx.freed.push_back(wanted.name);
     Session& session = ctx.sessions.edit(id);
     if (sequence > session.acknowledged && !session.outcomes.contains(sequence)) {
+      // The withdrawal of an earlier waiter may have given the job's record an expiry.
+      if (request.once && ctx.head.level >= base::kLevelFourth)
+        update_pending_expiry(ctx, request.locks.front().name);
       session.waiting.emplace(sequence, std::move(request));
     } else {
       withdraw(ctx, request);  // The client cancelled it while it was in transit.

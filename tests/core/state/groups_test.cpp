@@ -3,9 +3,11 @@
 #include <rapidcheck/gtest.h>
 
 #include "core/base/overload.hpp"
+#include "core/state/parts/lock_validation.hpp"
 #include "core/state/snapshot/image.hpp"
 #include "core/state/snapshot/merge.hpp"
 #include "core/state/types/group_message.hpp"
+#include "core/state/views/deadlock.hpp"
 #include "founding.hpp"
 #include "story.hpp"
 
@@ -113,8 +115,24 @@ class Groups {
     return steps > count_steps(one);
   }
 
-  bool are_apart(const std::vector<std::string>& names) const {
-    return std::ranges::any_of(names, [&](const auto& name) { return &at(name) != &at(names.front()); });
+  // Returns true if only names in other groups than the first one have another holder limit.
+  bool has_other_limit_apart(const std::vector<Wanted>& locks) const {
+    bool found = false;
+    for (const Wanted& wanted : locks) {
+      const Machine& machine = at(wanted.name);
+      if (has_other_limit(machine.state().locks.find(wanted.name), wanted.mode)) {
+        if (&machine == &at(locks.front().name)) return false;
+        found = true;
+      }
+    }
+    return found;
+  }
+
+  bool has_waiters_apart(const std::vector<Wanted>& locks) const {
+    return std::ranges::any_of(locks, [&](const Wanted& wanted) {
+      const Machine& machine = at(wanted.name);
+      return &machine != &at(locks.front().name) && machine.view(wanted.name, stamp_).waiters > 0;
+    });
   }
 
   // Returns true if the session waits in a group that does not have this name.
@@ -122,16 +140,6 @@ class Groups {
     return std::ranges::any_of(machines_, [&](const Machine& machine) {
       const Session* session = machine.state().sessions.find(id);
       return &machine != &at(name) && session != nullptr && !session->waiting.empty();
-    });
-  }
-
-  // A waiter that shows a token closes a cycle when that hold gets a detached entry. No search follows that
-  // entry, but one follows each move.
-  bool has_found_late_deadlock() const {
-    return std::ranges::any_of(late, [&](const Answer& answer) {
-      if (!base::holds_alternative<Deadlock>(answer.reply)) return false;
-      const auto& sessions = machines_[owning_group_of(answer.session).value].sessions();
-      return !sessions.contains(answer.session) || !sessions.at(answer.session).shown.empty();
     });
   }
 
@@ -277,6 +285,19 @@ struct Comparison {
     if (granted != nullptr && !granted->names.empty()) asked[{session, sequence}] = granted->names.front();
   }
 
+  // A waiter that shows a token closes a cycle when that hold gets a detached entry. No search follows that
+  // entry, but one follows each move.
+  bool has_move_found_a_real_deadlock() const {
+    return std::ranges::any_of(single.sessions(), [&](const auto& entry) {
+      const auto is_refusal = [&](const Answer& answer) {
+        return answer.session == sessions.of(entry.first) && base::holds_alternative<Deadlock>(answer.reply);
+      };
+      std::size_t steps = 1'000;
+      return std::ranges::any_of(groups.late, is_refusal) &&
+             find_deadlock(single.state(), entry.second, steps);
+    });
+  }
+
   // Returns true for the replies that may differ, after which the states differ too.
   bool may_differ(const Command& command, const Reply& one, const Reply& other) const {
     // The servers, not the machines, find deadlocks across groups.
@@ -286,9 +307,11 @@ struct Comparison {
     if (acquire == nullptr || one.index() == other.index() || !base::holds_alternative<Granted>(other))
       return false;
     // A request for any name of a list gets a free one without a look at the names in other groups.
-    if (const auto* refused = base::get_if<Refused>(&one))
-      return refused->code == Code::limit_differs && acquire->any > 0 &&
-             groups.are_apart(names_in(request->operation));
+    if (const auto* refused = base::get_if<Refused>(&one)) {
+      if (refused->code == Code::limit_differs) return groups.has_other_limit_apart(acquire->locks);
+      return refused->code == Code::already_waiting && acquire->any > 0 &&
+             groups.has_waiters_apart(acquire->locks);
+    }
     // A session that waits does not barge, but a group knows only its own waiters.
     return base::holds_alternative<Barge>(acquire->queueing) &&
            groups.waits_apart(request->session, acquire->locks.front().name);
@@ -311,6 +334,8 @@ struct Comparison {
               its.token = v.token;
               // A remote session is renewed in another group.
               its.lease = v.lease;
+              // The repeated reply of a hold that has ended promises no more time.
+              if (its.ends_by < v.ends_by && !single.holds().contains(v.token)) its.ends_by = v.ends_by;
               RC_ASSERT(its == v);
             },
             [&](const StatusSet& v) { revisions.meet(v.revision, base::get<StatusSet>(other).revision); },
@@ -417,6 +442,7 @@ bool compare_commands(Comparison& both, const Chapter& chapter) {
     if (!command || both.groups.has_later_blocks_than(both.single)) return false;
     const auto its = std::ranges::find(chapter.applied.answers, std::optional(i), &Answer::command);
     const auto reply = both.groups.ask(*command);
+    if (both.has_move_found_a_real_deadlock()) return false;
     both.single.apply(chapter.stamp, {chapter.commands[i]});
     if (both.may_differ(*command, its->reply, reply)) return false;
     both.compare(its->reply, reply);
@@ -424,7 +450,7 @@ bool compare_commands(Comparison& both, const Chapter& chapter) {
     if (const auto* request = base::get_if<Sequenced>(&*command))
       both.groups.acknowledge(request->session, request->acknowledged);
   }
-  return !both.groups.has_later_blocks_than(both.single) && !both.groups.has_found_late_deadlock();
+  return !both.groups.has_later_blocks_than(both.single);
 }
 
 bool compare_late_replies(Comparison& both, const Chapter& chapter) {
@@ -486,7 +512,7 @@ std::vector<std::vector<Machine>> compare_with_one_machine(const std::vector<Ste
       both.groups.move({name_at(move.name), end < kNames ? name_at(end) : ""},
                        GroupId(static_cast<std::uint64_t>(move.to)));
     }
-    is_over = both.groups.has_found_late_deadlock() || !compare_commands(both, chapter);
+    is_over = both.has_move_found_a_real_deadlock() || !compare_commands(both, chapter);
     both.groups.check();
     is_over = is_over || !compare_late_replies(both, chapter);
     if (!is_over) compare_views(both, story.machine);

@@ -45,6 +45,8 @@ jobs:
       options: --privileged --init
     env:
       XDG_CACHE_HOME: /cache
+      # Each night the property tests get new cases, although the commit may be the same.
+      RC_PARAMS: ${{ github.event_name == 'schedule' && format('seed={0}', github.run_id) || '' }}
     steps:
       # Without git, the checkout is an archive with no repository.
       - name: Install git

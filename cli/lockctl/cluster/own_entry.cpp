@@ -56,7 +56,7 @@ client::Outcome ask_for_nested(ClusterClient& cluster, Request& request, base::D
     auto listed = cluster.ask(lock::Query(lock::GetEntries{request.name, request.token}), within).outcome;
     const auto* list = holder::reply_as<lock::EntryList>(listed);
     if (list == nullptr) return listed;
-    const auto completed = with_first_origin(*list, {cluster.driver().cluster(), request.token});
+    const auto completed = with_first_origin(*list, request.name, request.token);
     const auto choice = choose_entry(completed, request.name, enclosing_sessions(cluster), use);
     if (!choice) {
       // The servers' refusal names the holder.

@@ -9,7 +9,6 @@
 
 #include "cli/lockctl/cluster/abstract_sockets.hpp"
 #include "cli/lockctl/process/process_probe.hpp"
-#include "core/base/cluster_family.hpp"
 
 namespace lockctl {
 namespace {
@@ -23,14 +22,14 @@ struct RenewedEntry {
   lock::Token token;
   cli::Process script;
   lock::DetachedEntry id;
-  pid_t job = 0;             // It works under the entry, and may leave the script's process tree.
-  std::uint64_t family = 0;  // It keeps the names of equal entries in two clusters apart.
+  pid_t job = 0;       // It works under the entry, and may leave the script's process tree.
+  pid_t acquirer = 0;  // It keeps the names apart if two clusters have issued the same numbers.
 
   SocketName socket() const {
     const auto number = [](pid_t pid) { return static_cast<std::uint64_t>(pid); };
     return {kReleaseSockets,
             {token.value, number(script.pid), script.started, id.session.value, id.acquire.value, number(job),
-             family}};
+             number(acquirer)}};
   }
 };
 
@@ -43,7 +42,7 @@ std::vector<RenewedEntry> entries_of(lock::Token token) {
                        .script = {.pid = static_cast<pid_t>(numbers[1]), .started = numbers[2]},
                        .id = {lock::SessionId(numbers[3]), lock::Sequence(numbers[4])},
                        .job = static_cast<pid_t>(numbers[5]),
-                       .family = numbers[6]});
+                       .acquirer = static_cast<pid_t>(numbers[6])});
   }
   return entries;
 }
@@ -77,12 +76,12 @@ void await_reply(int connection) {
 }
 
 // Returns an empty origin if no trusted process supplies one. Any user may bind any name.
-std::string request_origin(const RenewedEntry& entry, base::ClusterId cluster) {
+std::string request_origin(const RenewedEntry& entry) {
   const int connection = connect_to(entry.socket());
   if (connection < 0) return {};
   std::array<char, lock::kOriginBytesMax> origin{};
   ssize_t bytes = 0;
-  if (send_message(connection, {ReleaseReport::needs_origin, cluster}) &&
+  if (send_message(connection, {ReleaseReport::needs_origin}) &&
       is_trusted_peer(connection, entry.script.pid)) {
     await_reply(connection);
     bytes = ::recv(connection, origin.data(), origin.size(), MSG_DONTWAIT);
@@ -93,7 +92,7 @@ std::string request_origin(const RenewedEntry& entry, base::ClusterId cluster) {
 
 }  // namespace
 
-int listen_for_releases(pid_t watched, const OwnerChain& owners, const AnnouncedHold& hold,
+int listen_for_releases(pid_t watched, const OwnerChain& owners, lock::Token token,
                         const lock::DetachedEntry& entry) {
   const auto own = lineage_of(::getpid()), its = lineage_of(watched);
   if (its.empty()) return -1;
@@ -101,7 +100,7 @@ int listen_for_releases(pid_t watched, const OwnerChain& owners, const Announced
   const bool is_related = common != own.end() && (common->pid != 1 || common->pid == its.front().parent);
   const auto& script = is_related ? *common : its.front();
   const pid_t job = owners.empty() ? watched : owners.back().process.pid;
-  return listen_on(RenewedEntry{hold.token, script, entry, job, base::family_of(hold.cluster)}.socket());
+  return listen_on(RenewedEntry{token, script, entry, job, ::getpid()}.socket());
 }
 
 bool is_trusted_peer(int connection, pid_t watched) {
@@ -122,15 +121,17 @@ void send_origin(int connection, const std::string& origin) {
 
 // Several entries without an origin stay as they are. Releases below level 4 may have exchanged them, and
 // those leave no record.
-lock::EntryList with_first_origin(lock::EntryList list, const AnnouncedHold& hold) {
+lock::EntryList with_first_origin(lock::EntryList list, const std::string& name, lock::Token token) {
   const auto lacks_origin = [](const lock::ListedEntry& one) {
     return one.is_detached && one.origin.empty();
   };
   if (std::ranges::count_if(list.entries, lacks_origin) != 1) return list;
   auto& first = list.entries.front();
-  for (const auto& renewed : entries_of(hold.token)) {
-    if (lacks_origin(first) && renewed.id == id_of(first))
-      first.origin = request_origin(renewed, hold.cluster);
+  for (const auto& renewed : entries_of(token)) {
+    if (!lacks_origin(first) || renewed.id != id_of(first) || !may_be_own(renewed)) continue;
+    // The script may hold another lock with the same numbers in another cluster.
+    if (auto origin = request_origin(renewed); EntryOrigin::decode(origin).may_have_name(name))
+      first.origin = std::move(origin);
   }
   return list;
 }

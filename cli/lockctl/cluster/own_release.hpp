@@ -9,15 +9,15 @@
 #include <sys/types.h>
 #include <vector>
 
-#include "cli/lockctl/cluster/announced_holds.hpp"
 #include "cli/lockctl/cluster/entry_origin.hpp"
+#include "cli/lockctl/cluster/hold_owners.hpp"
 #include "core/api/reply.hpp"
 
 namespace lockctl {
 
 // Returns a listening socket, or -1. Releases count as the script's own if they come from below `watched`, or
 // from below the process that started both `watched` and this one.
-int listen_for_releases(pid_t watched, const OwnerChain& owners, const AnnouncedHold& hold,
+int listen_for_releases(pid_t watched, const OwnerChain& owners, lock::Token token,
                         const lock::DetachedEntry& entry);
 // Any user may connect, and could otherwise suppress the report of a loss.
 bool is_trusted_peer(int connection, pid_t watched);
@@ -44,8 +44,8 @@ ReleaseMessage receive_message(int connection);
 void send_origin(int connection, const std::string& origin);
 
 // The servers lack the origin of an entry that was acquired below level 4, or restored from a backup of such
-// a level. If only the first entry lacks it, this requests it from that entry's renewer.
-lock::EntryList with_first_origin(lock::EntryList list, const AnnouncedHold& hold);
+// a level. If only the first entry lacks it, this requests it from the renewers of this process's scripts.
+lock::EntryList with_first_origin(lock::EntryList list, const std::string& name, lock::Token token);
 
 // Returns true if the hold with this token lasts as long as a script that this process runs in.
 bool is_renewed_for_ancestor(lock::Token token);

@@ -12,6 +12,7 @@
 #include <unistd.h>
 
 #include "cli/common/write_all.hpp"
+#include "cli/lockctl/cluster/announced_holds.hpp"
 #include "cli/lockctl/cluster/client.hpp"
 #include "cli/lockctl/output/diagnostics.hpp"
 #include "cli/lockctl/process/descriptors.hpp"
@@ -214,7 +215,7 @@ bool start_lease_renewer(const RenewedHold& hold, WatchedScript& script) {
     announcements.push_back(socket);
   const Inherited inherited{
       .announcements = std::move(announcements),
-      .releases = listen_for_releases(script.pid(), hold.owners, announced, hold.grant.entry),
+      .releases = listen_for_releases(script.pid(), hold.owners, announced.token, hold.grant.entry),
       .errors = ScriptStderr(script),
       .plan = holder::plan_for(hold.grant, net::now())};
   int orphaned[2], ready[2];

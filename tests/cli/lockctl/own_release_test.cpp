@@ -2,9 +2,12 @@
 #include "cli/lockctl/cluster/own_release.hpp"
 
 #include <gmock/gmock.h>
+#include <poll.h>
 #include <sys/socket.h>
 #include <unistd.h>
 
+#include "cli/lockctl/cluster/abstract_sockets.hpp"
+#include "cli/lockctl/process/process_probe.hpp"
 #include "tests/cli/lockctl/script_fixture.hpp"
 #include "tests/cli/released.hpp"
 
@@ -14,12 +17,12 @@ namespace {
 TEST(OwnRelease, TellsARenewerBeforeTheRequestWhetherItIsAffected) {
   using lockctl::ReleaseReport;
   // No cluster of another test reaches this token.
-  const lockctl::AnnouncedHold hold{base::ClusterId(1), lock::Token(1'000'000'000'000)};
+  const lock::Token token(1'000'000'000'000);
   const lock::DetachedEntry own{lock::SessionId(1), lock::Sequence(1)};
   const lock::DetachedEntry other{lock::SessionId(2), lock::Sequence(1)};
   const auto report_for = [&](const lock::DetachedEntry& chosen, bool reports_end) {
-    const int listener = lockctl::listen_for_releases(::getpid(), {}, hold, own);
-    lockctl::OwnRelease(hold.token).choose(hold.cluster, chosen, reports_end);
+    const int listener = lockctl::listen_for_releases(::getpid(), {}, token, own);
+    lockctl::OwnRelease(token).choose(base::ClusterId(1), chosen, reports_end);
     const int connection = ::accept(listener, nullptr, nullptr);
     EXPECT_GE(connection, 0);
     const auto report = lockctl::receive_message(connection).report;
@@ -30,6 +33,26 @@ TEST(OwnRelease, TellsARenewerBeforeTheRequestWhetherItIsAffected) {
   EXPECT_EQ(report_for(own, false), ReleaseReport::chosen);
   EXPECT_EQ(report_for(other, false), ReleaseReport::unrelated);
   EXPECT_EQ(report_for(other, true), ReleaseReport::unknown);
+}
+
+// A renewer of an unrelated script, perhaps in another cluster, has the same token and entry.
+TEST(OwnRelease, RequestsNoOriginFromTheRenewerOfAnotherScript) {
+  const lock::Token token(1'000'000'000'001);
+  const lock::DetachedEntry id{lock::SessionId(1), lock::Sequence(1)};
+  lock::EntryList list;
+  list.entries.push_back({.session = id.session, .acquire = id.acquire, .is_detached = true});
+  const auto is_asked = [&](const cli::Process& script) {
+    const int listener = lockctl::listen_on(
+        {"lockctl-own", {token.value, static_cast<std::uint64_t>(script.pid), script.started, 1, 1, 0, 0}});
+    EXPECT_EQ(lockctl::with_first_origin(list, "a", token).entries.front().origin, "");
+    pollfd connection{listener, POLLIN, 0};
+    const bool has_connection = ::poll(&connection, 1, 0) == 1;
+    ::close(listener);
+    return has_connection;
+  };
+  const world::Running other({"sleep", "1000"}, {}, world::folder());
+  EXPECT_FALSE(is_asked(lockctl::lineage_of(other.pid()).front()));
+  EXPECT_TRUE(is_asked(lockctl::lineage_of(::getpid()).front()));
 }
 
 class OwnEntry : public ScriptFixture {

@@ -167,6 +167,27 @@ TEST_F(SurvivingScript, DoesNotReacquireTheOriginalOfALockThatItHoldsInARestored
             "124\n");
 }
 
+// These servers report no cluster id, and both issue the same token to the same session id.
+TEST_F(SurvivingScript, TellsItsLocksInTwoClustersOfTheFirstReleaseApart) {
+  const auto programs = lockd_test::released_programs("0.1.0");
+  if (!programs) GTEST_SKIP() << programs.error();
+  std::optional<lockd_test::Program> other;
+  const auto serve_old = [&](auto& server, const std::string& address) {
+    server.emplace(Words{"--data", file_ + address, "--listen", address, "--bootstrap", address},
+                   std::map<std::string, std::string>(), programs.value() / "lockd");
+    EXPECT_TRUE(server->says("leader of term")) << server->output();
+  };
+  const auto replace = [&] {
+    serve_old(server_, address_);
+    serve_old(other, copy_address_);
+  };
+  EXPECT_EQ(run_around("true", replace,
+                       "t=$(hold); u=$(LOCKD_ENDPOINTS=$COPY hold); echo $((u - t)); renewers; "
+                       "LOCKD_ENDPOINTS=$COPY " +
+                           release_ + "await_renewers 1; " + release_ + "await_renewers 0"),
+            "0\n2\n");
+}
+
 // The next renewal is not due for hours, so the release is what makes the renewer find the loss.
 TEST_F(SurvivingScript, IsToldOfALossAfterItsReleaseInARestoredCopy) {
   std::optional<lockd_test::Program> copy;

@@ -80,6 +80,10 @@ Invalid validate_entry(const HoldEntry& entry, Token token, const Hold& hold, co
 
 }  // namespace
 
+bool allows_waiters_without_record(const Validator& validator) {
+  return validator.head.level < base::kLevelFourth && validator.shards.placement() != nullptr;
+}
+
 bool has_other_limit(const LockState* lock, const Mode& mode) {
   const auto* counted = base::get_if<Counted>(&mode);
   return lock != nullptr && counted != nullptr && lock->limit().value_or(counted->limit) != counted->limit;

@@ -2,6 +2,7 @@
 
 #include <utility>
 
+#include "core/state/parts/lock_validation.hpp"
 #include "core/state/types/hasher.hpp"
 
 namespace lock {
@@ -14,7 +15,9 @@ Expiry expiry_of(const RecordState& record) {
 // The record of a Once has no expiry while it runs or is waited for.
 Invalid validate_once(const std::string& name, const RecordState& record, const LockTable& locks,
                       const Validator& validator) {
-  const bool is_waited_for = locks.has_once_waiters(name);
+  const bool has_stray_expiry =
+      record.end && (!record.once || record.state == "pending") && allows_waiters_without_record(validator);
+  const bool is_waited_for = locks.has_once_waiters(name) && !has_stray_expiry;
   if (!record.once)
     return !record.end || is_waited_for ? "a plain record is used as that of a once" : nullptr;
   if (name == kRecoveryRecord) return "a once has a reserved name";
@@ -174,7 +177,8 @@ void RecordStore::check(const LockTable& locks, Validator& validator) const {
     const RecordState& record = rows_.at(hold.locks.front().name);
     CHECK(record.state == "running" && record.token == token);
   }
-  for (const auto& [name, lock] : locks.names()) CHECK(lock.queue.onces() == 0 || rows_.contains(name));
+  for (const auto& [name, lock] : locks.names())
+    CHECK(lock.queue.onces() == 0 || rows_.contains(name) || allows_waiters_without_record(validator));
   rows_.check();
   finished_.check();
   expiries_.entries().check();

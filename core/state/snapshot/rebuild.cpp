@@ -2,6 +2,8 @@
 
 #include <utility>
 
+#include "core/state/parts/lock_validation.hpp"
+
 namespace lock {
 namespace {
 
@@ -61,7 +63,9 @@ Invalid Rebuild::count(Kind kind, const Key& key, Key& previous) {
 base::Status Rebuild::add(SessionId id, Session session) {
   if (const char* flaw = count(Kind::session, id, last_session_)) return verdict(flaw);
   if (const char* flaw = state_.locks.restore_waiters(id, session, validator_)) return verdict(flaw);
-  for (const auto& [sequence, waiting] : session.waiting) onces_without_record_ += waiting.once ? 1 : 0;
+  if (!allows_waiters_without_record(validator_)) {
+    for (const auto& [sequence, waiting] : session.waiting) onces_without_record_ += waiting.once ? 1 : 0;
+  }
   return verdict(state_.sessions.restore(id, std::move(session), validator_));
 }
 
@@ -78,7 +82,8 @@ base::Status Rebuild::add(Token token, Block block) {
 
 base::Status Rebuild::add(const std::string& name, RecordState record) {
   if (const char* flaw = count(Kind::record, name, last_name_)) return verdict(flaw);
-  if (const LockState* lock = state_.locks.find(name)) onces_without_record_ -= lock->queue.onces();
+  const LockState* lock = allows_waiters_without_record(validator_) ? nullptr : state_.locks.find(name);
+  if (lock != nullptr) onces_without_record_ -= lock->queue.onces();
   if (record.once && record.state == "running") --onces_without_record_;
   // Equal texts share their bytes.
   if (record.writer == last_writer_) record.writer = last_writer_;

@@ -1,4 +1,5 @@
 // A job's wait queue moves to a group that already knows that its first waiter has given up.
+#include "core/state/snapshot/image.hpp"
 #include "founding.hpp"
 #include "world.hpp"
 
@@ -12,15 +13,14 @@ class MovedJobQueue {
 
   explicit MovedJobQueue(base::Level level) : source_({}, level) {
     target.machine = add_group(source_.machine);
-    target.checks_each_command = false;
     deliver_messages(source_.machine, target.machine);
     source_.take_detached(source_.open(), "job", kHeldFor);
     const SessionId first = source_.open();
-    second = source_.open();
+    second_ = source_.open();
     Once job;
     job.name = "job";
     job.keep = kKeep;
-    for (const SessionId waiter : {first, second}) EXPECT_THAT(source_.ask(waiter, job), is<Queued>());
+    for (const SessionId waiter : {first, second_}) EXPECT_THAT(source_.ask(waiter, job), is<Queued>());
     source_.apply(RegisterSession{first, target.machine.group()});
     deliver_messages(source_.machine, target.machine);
     target.apply(KeepAlive{.session = first, .acknowledged = Sequence(1)});
@@ -28,34 +28,42 @@ class MovedJobQueue {
     deliver_messages(source_.machine, target.machine);
   }
 
-  // World::pass() would check the state.
-  Reply reply_when_the_name_is_free() {
-    const auto applied = target.machine.apply(target.now + kHeldFor, {});
-    EXPECT_EQ(applied.answers.size(), 1u);
-    EXPECT_EQ(applied.answers.at(0).session, second);
-    return applied.answers.at(0).reply;
+  std::optional<Reply> reply_when_the_name_is_free() {
+    target.pass(kHeldFor);
+    return target.late(second_, Sequence(1));
+  }
+  // Returns the error of loading a snapshot, or an empty string.
+  std::string error_of_snapshot() const {
+    ImageReader reader{Limits{}};
+    const auto fed = reader.feed(Image(target.machine).piece({}, 1u << 20).bytes);
+    if (!fed) return fed.error();
+    const auto read = reader.finish();
+    return read.ok() ? "" : read.error();
   }
 
   World target;
-  SessionId second;
 
  private:
   World source_;
+  SessionId second_;
 };
 
 TEST(MovedWaiters, KeepTheRecordOfTheirJobFromExpiring) {
   MovedJobQueue moved(base::kLevelFourth);
   EXPECT_FALSE(moved.target.machine.records().at("job").end);
-  moved.target.machine.check();
-  EXPECT_THAT(moved.reply_when_the_name_is_free(), is<Granted>());
+  EXPECT_EQ(moved.error_of_snapshot(), "");
+  EXPECT_THAT(moved.reply_when_the_name_is_free(), testing::Optional(is<Granted>()));
 }
 
 TEST(MovedWaiters, AreCanceledIfTheRecordOfTheirJobHasExpiredBelowLevel4) {
   for (const auto level : {base::Level(2), base::kLevelThird}) {
     MovedJobQueue moved(level);
     EXPECT_TRUE(moved.target.machine.records().at("job").end);
-    EXPECT_THAT(moved.reply_when_the_name_is_free(), is<Cancelled>());
-    moved.target.machine.check();
+    EXPECT_EQ(moved.error_of_snapshot(), "");
+    moved.target.pass(2 * MovedJobQueue::kKeep);
+    EXPECT_FALSE(moved.target.machine.records().contains("job"));
+    EXPECT_EQ(moved.error_of_snapshot(), "");
+    EXPECT_THAT(moved.reply_when_the_name_is_free(), testing::Optional(is<Cancelled>()));
   }
 }
 

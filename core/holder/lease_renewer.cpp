@@ -13,11 +13,9 @@ constexpr Duration kRetryAfter = std::chrono::milliseconds(100);
 // The reason only improves the message, so the script is not kept waiting for it.
 constexpr Duration kExplanationTimeout = std::chrono::milliseconds(250);
 
-std::string why_ended(const lock::AuditTrail* trail, lock::Token token) {
+std::string why_ended(const lock::AuditEntry* last) {
   constexpr const char* kUnexplained = "the hold has ended";
-  if (!trail) return kUnexplained;
-  const auto last = std::ranges::find(trail->entries, token, &lock::AuditEntry::token);
-  if (last == trail->entries.end()) return kUnexplained;
+  if (last == nullptr) return kUnexplained;
   if (last->what == "broken") return "broken by " + last->why;
   if (last->what == "released")
     return last->why.empty() ? "released with its token" : "released " + last->why;
@@ -31,6 +29,13 @@ KillPlan plan_for(const Grant& grant, Instant now) {
   const auto left = std::max<Duration>(grant.deadline - now, std::chrono::milliseconds(1));
   const Duration ttl = grant.ttl.value_or(lock::Millis(0));
   return kill_plan(ttl, std::nullopt, grant.granted.ends_by ? std::optional(left) : std::nullopt).value();
+}
+
+const lock::AuditEntry* last_event_of(lock::Token token, const client::Outcome& audit) {
+  const auto* trail = reply_as<lock::AuditTrail>(audit);
+  if (trail == nullptr) return nullptr;
+  const auto last = std::ranges::find(trail->entries, token, &lock::AuditEntry::token);
+  return last == trail->entries.end() ? nullptr : &*last;
 }
 
 LeaseRenewer::LeaseRenewer(client::Driver& driver, client::EventLoop& loop, Command& script, Config config)
@@ -117,18 +122,17 @@ void LeaseRenewer::on_renewal(const client::Finished& finished, Instant begun) {
 
 void LeaseRenewer::explain_end() {
   is_renewing_ = true;
-  driver_.begin(
-      lock::Query(lock::GetAudit{config_.grant.name}), kExplanationTimeout,
-      lifeline_.guard([this](const client::Finished& finished) {
-        if (is_ending_) return;
-        if (ended_releases_ > 0) return finish();
-        // The script's release can be announced after the reply that shows its effect.
-        if (releases_ > 0) {
-          is_renewing_ = false;
-          return renew();
-        }
-        on_ended(why_ended(reply_as<lock::AuditTrail>(finished.outcome), config_.grant.granted.token));
-      }));
+  driver_.begin(lock::Query(lock::GetAudit{config_.grant.name}), kExplanationTimeout,
+                lifeline_.guard([this](const client::Finished& finished) {
+                  if (is_ending_) return;
+                  if (ended_releases_ > 0) return finish();
+                  // The script's release can be announced after the reply that shows its effect.
+                  if (releases_ > 0) {
+                    is_renewing_ = false;
+                    return renew();
+                  }
+                  on_ended(why_ended(last_event_of(config_.grant.granted.token, finished.outcome)));
+                }));
 }
 
 // A script that is killed then confirms a break by its release.

@@ -10,6 +10,8 @@
 #include <sys/un.h>
 #include <unistd.h>
 
+#include "cli/lockctl/process/process_probe.hpp"
+
 namespace lockctl {
 namespace {
 
@@ -50,11 +52,11 @@ int close_unless(bool has_succeeded, int fd) {
   return -1;
 }
 
-std::optional<uid_t> user_of_peer(int connection) {
+std::optional<ucred> peer_of(int connection) {
   ucred peer{};
   socklen_t size = sizeof peer;
   if (::getsockopt(connection, SOL_SOCKET, SO_PEERCRED, &peer, &size) != 0) return std::nullopt;
-  return peer.uid;
+  return peer;
 }
 
 std::optional<uid_t> user_of_process(pid_t process) {
@@ -94,8 +96,14 @@ std::vector<SocketName> listening_sockets(const std::string& kind) {
 }
 
 bool is_peer_owner_of(int connection, pid_t process) {
-  const auto peer = user_of_peer(connection), owner = user_of_process(process);
-  return peer && owner && (*peer == 0 || peer == owner);
+  const auto peer = peer_of(connection);
+  const auto owner = user_of_process(process);
+  return peer && owner && (peer->uid == 0 || peer->uid == owner);
+}
+
+bool is_peer_below(int connection, pid_t process) {
+  const auto peer = peer_of(connection);
+  return peer && std::ranges::count(lineage_of(peer->pid), process, &cli::Process::pid) > 0;
 }
 
 bool is_socket_of_owner(const SocketName& name, pid_t process) {

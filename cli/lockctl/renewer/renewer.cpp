@@ -12,6 +12,7 @@
 #include <unistd.h>
 
 #include "cli/common/write_all.hpp"
+#include "cli/lockctl/cluster/abstract_sockets.hpp"
 #include "cli/lockctl/cluster/announced_holds.hpp"
 #include "cli/lockctl/cluster/client.hpp"
 #include "cli/lockctl/output/diagnostics.hpp"
@@ -75,29 +76,37 @@ class ReleaseService {
                  holder::LeaseRenewer& renewer)
       : driver_(cluster.driver()), hold_(hold), renewer_(renewer), listeners_(cluster.io()) {
     listeners_.add(socket, [this, script](LocalSockets::socket connection) {
-      if (is_trusted_peer(connection.native_handle(), script)) follow(std::move(connection));
+      const bool is_trusted = is_trusted_peer(connection.native_handle(), script);
+      if (is_trusted || is_peer_below(connection.native_handle(), script))
+        follow({std::move(connection), is_trusted});
     });
   }
 
  private:
+  struct Peer {
+    LocalSockets::socket socket;
+    bool is_trusted;  // It is false for a command that the script runs as another user.
+  };
   // It is closed once the outcome of its release has been handled.
-  using Connection = std::shared_ptr<LocalSockets::socket>;
+  using Connection = std::shared_ptr<Peer>;
 
-  void follow(LocalSockets::socket accepted) {
-    await_message(std::make_shared<LocalSockets::socket>(std::move(accepted)), {});
+  void follow(Peer accepted) {
+    await_message(std::make_shared<Peer>(std::move(accepted)), {});
     renewer_.on_release_begun();
   }
 
   void await_message(const Connection& connection, ReleaseMessage previous) {
-    net::await_input(*connection, lifeline_, [this, connection, previous](const boost::system::error_code&) {
-      if (previous.report == ReleaseReport::unrelated) return renewer_.on_release_withdrawn();
-      auto message = receive_message(connection->native_handle());
-      if (!message.cluster) message.cluster = previous.cluster;
-      if (message.report == ReleaseReport::chosen) renewer_.on_release_of_entry();
-      if (message.report == ReleaseReport::chosen || message.report == ReleaseReport::unrelated)
-        return await_message(connection, message);
-      check_cluster(connection, message);
-    });
+    net::await_input(
+        connection->socket, lifeline_, [this, connection, previous](const boost::system::error_code&) {
+          if (previous.report == ReleaseReport::unrelated) return renewer_.on_release_withdrawn();
+          auto message = receive_message(connection->socket.native_handle());
+          if (!message.cluster) message.cluster = previous.cluster;
+          if (message.report == ReleaseReport::chosen && connection->is_trusted)
+            renewer_.on_release_of_entry();
+          if (message.report == ReleaseReport::chosen || message.report == ReleaseReport::unrelated)
+            return await_message(connection, message);
+          check_cluster(connection, message);
+        });
   }
 
   bool may_be_own_cluster(base::ClusterId cluster) const {
@@ -117,11 +126,25 @@ class ReleaseService {
   }
 
   void on_outcome(const Connection& connection, ReleaseReport report) {
+    if (!connection->is_trusted) {
+      const bool claims_release = report == ReleaseReport::unknown || report == ReleaseReport::released;
+      return claims_release ? check_audit_trail() : renewer_.on_release_withdrawn();
+    }
     if (report == ReleaseReport::unknown) return renewer_.on_release_ended();
-    if (report == ReleaseReport::needs_origin) send_origin(connection->native_handle(), hold_.origin);
+    if (report == ReleaseReport::needs_origin) send_origin(connection->socket.native_handle(), hold_.origin);
     if (report != ReleaseReport::released) return renewer_.on_release_withdrawn();
     listeners_.close();
     renewer_.on_released();
+  }
+
+  // Another user must not be able to hide a break or an expiry, so the servers have to confirm its release.
+  void check_audit_trail() {
+    driver_.begin(lock::Query(lock::GetAudit{hold_.grant.name}), hold_.grant.ttl,
+                  lifeline_.guard([this](const client::Finished& finished) {
+                    const auto* last = holder::last_event_of(hold_.grant.granted.token, finished.outcome);
+                    last != nullptr && last->what == "released" ? renewer_.on_release_ended()
+                                                                : renewer_.on_release_withdrawn();
+                  }));
   }
 
   client::Driver& driver_;

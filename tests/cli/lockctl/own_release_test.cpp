@@ -589,6 +589,22 @@ TEST_F(OwnEntry, AReleaseAsAnotherUserCausesNoReportOfALoss) {
   EXPECT_EQ(end.err, "");
 }
 
+// Only the release makes the renewer of such a long lease look at the hold.
+TEST_F(OwnEntry, AReleaseAsAnotherUserIsNoLossButHidesNone) {
+  if (::geteuid() != 0) GTEST_SKIP() << "only root can change the user";
+  const auto errors_after = [&](const std::string& meanwhile) {
+    return start_script("mkdir -p $F.home; cd $F.home; cp $L .; t=$($L acquire -t 12h --while-pid $$ $N); " +
+                        meanwhile +
+                        "setpriv --reuid 65534 --regid 65534 --clear-groups ./lockctl release $N --token $t; "
+                        "while [ -n \"$(keepers)\" ]; do sleep 0.02; done")
+        .wait()
+        .err;
+  };
+  EXPECT_EQ(errors_after(""), "");
+  EXPECT_THAT(errors_after("$L -q break $N --token $t --reason test >/dev/null; "),
+              testing::HasSubstr("was lost: broken"));
+}
+
 // The lease is so long that only the end of the script's release can prompt the report.
 TEST_F(OwnEntry, AJobWhoseEntryWasReleasedElsewhereLearnsOfTheLoss) {
   auto script = start_script(

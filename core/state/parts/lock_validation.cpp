@@ -81,7 +81,7 @@ Invalid validate_entry(const HoldEntry& entry, Token token, const Hold& hold, co
 }  // namespace
 
 bool allows_waiters_without_record(const Validator& validator) {
-  return validator.head.level < base::kLevelFourth && validator.shards.placement() != nullptr;
+  return validator.shards.placement() != nullptr;
 }
 
 bool has_other_limit(const LockState* lock, const Mode& mode) {

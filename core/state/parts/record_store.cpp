@@ -177,8 +177,10 @@ void RecordStore::check(const LockTable& locks, Validator& validator) const {
     const RecordState& record = rows_.at(hold.locks.front().name);
     CHECK(record.state == "running" && record.token == token);
   }
-  for (const auto& [name, lock] : locks.names())
-    CHECK(lock.queue.onces() == 0 || rows_.contains(name) || allows_waiters_without_record(validator));
+  // A snapshot of level 4 may have inherited such waiters, but that level must not produce any.
+  if (validator.head.level >= base::kLevelFourth || !allows_waiters_without_record(validator)) {
+    for (const auto& [name, lock] : locks.names()) CHECK(lock.queue.onces() == 0 || !rows_.at(name).end);
+  }
   rows_.check();
   finished_.check();
   expiries_.entries().check();

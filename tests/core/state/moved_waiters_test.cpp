@@ -67,5 +67,15 @@ TEST(MovedWaiters, AreCanceledIfTheRecordOfTheirJobHasExpiredBelowLevel4) {
   }
 }
 
+TEST(MovedWaiters, WithoutARecordSurviveTheRiseToLevel4) {
+  for (const Millis waited : {Millis(0), 2 * MovedJobQueue::kKeep}) {
+    MovedJobQueue moved(base::kLevelThird);
+    moved.target.pass(waited);
+    moved.target.machine.raise(base::kLevelFourth);
+    EXPECT_EQ(moved.error_of_snapshot(), "");
+    EXPECT_THAT(moved.reply_when_the_name_is_free(), testing::Optional(is<Cancelled>()));
+  }
+}
+
 }  // namespace
 }  // namespace lock

@@ -21,6 +21,7 @@
 #include "cli/lockctl/process/watchdog.hpp"
 #include "cli/lockctl/renewer/orphaned_work.hpp"
 #include "cli/lockctl/renewer/script_command.hpp"
+#include "core/holder/calls.hpp"
 #include "core/holder/lease_renewer.hpp"
 #include "net/os/readiness.hpp"
 
@@ -101,8 +102,7 @@ class ReleaseService {
           if (previous.report == ReleaseReport::unrelated) return renewer_.on_release_withdrawn();
           auto message = receive_message(connection->socket.native_handle());
           if (!message.cluster) message.cluster = previous.cluster;
-          if (message.report == ReleaseReport::chosen && connection->is_trusted)
-            renewer_.on_release_of_entry();
+          if (message.report == ReleaseReport::chosen) renewer_.on_release_of_entry();
           if (message.report == ReleaseReport::chosen || message.report == ReleaseReport::unrelated)
             return await_message(connection, message);
           check_cluster(connection, message);
@@ -137,13 +137,18 @@ class ReleaseService {
     renewer_.on_released();
   }
 
-  // Another user must not be able to hide a break or an expiry, so the servers have to confirm its release.
+  // Another user must not be able to hide a break or an expiry, or to end the renewals of an entry that
+  // exists. The audit trail rules out the former, and the next renewal the latter.
   void check_audit_trail() {
     driver_.begin(lock::Query(lock::GetAudit{hold_.grant.name}), hold_.grant.ttl,
                   lifeline_.guard([this](const client::Finished& finished) {
                     const auto* last = holder::last_event_of(hold_.grant.granted.token, finished.outcome);
-                    last != nullptr && last->what == "released" ? renewer_.on_release_ended()
-                                                                : renewer_.on_release_withdrawn();
+                    const bool is_lost =
+                        last != nullptr &&
+                        (last->what == "broken" || last->what == "expired" || last->what == "over-max");
+                    if (is_lost || !holder::reply_as<lock::AuditTrail>(finished.outcome))
+                      return renewer_.on_release_withdrawn();
+                    renewer_.on_release_ended();
                   }));
   }
 

@@ -589,6 +589,18 @@ TEST_F(OwnEntry, AReleaseAsAnotherUserCausesNoReportOfALoss) {
   EXPECT_EQ(end.err, "");
 }
 
+TEST_F(OwnEntry, AReleaseAsAnotherUserEndsTheRenewerOfAnInnerEntry) {
+  if (::geteuid() != 0) GTEST_SKIP() << "only root can change the user";
+  create(
+      "helper",
+      ". $F.steps; mkdir -p $F.home; cd $F.home; cp $L .; t=$($L acquire --max-hold 1h --while-pid $$ $N); "
+      "setpriv --reuid 65534 --regid 65534 --clear-groups ./lockctl release $N --token $t; "
+      "while [ -n \"$(keepers)\" ]; do sleep 0.02; done");
+  const auto end = start_script(acquire_ + "bash $F.helper && $L -q check $N --token $t").wait();
+  EXPECT_EQ(end.code, 0);
+  EXPECT_EQ(end.err, "");
+}
+
 // Only the release makes the renewer of such a long lease look at the hold.
 TEST_F(OwnEntry, AReleaseAsAnotherUserIsNoLossButHidesNone) {
   if (::geteuid() != 0) GTEST_SKIP() << "only root can change the user";

@@ -55,9 +55,8 @@ bool is_for_ancestor(const RenewedEntry& entry) {
   return is_among(entry.script, lineage_of(::getpid()));
 }
 
-// The commands of a killed script are no longer its descendants.
-bool may_be_own(const RenewedEntry& entry) {
-  return is_for_ancestor(entry) || has_exited(entry.script) ||
+bool is_of_this_script(const RenewedEntry& entry) {
+  return is_for_ancestor(entry) ||
          std::ranges::count(lineage_of(::getpid()), entry.job, &cli::Process::pid) > 0;
 }
 
@@ -128,7 +127,7 @@ lock::EntryList with_first_origin(lock::EntryList list, const std::string& name,
   if (std::ranges::count_if(list.entries, lacks_origin) != 1) return list;
   auto& first = list.entries.front();
   for (const auto& renewed : entries_of(token)) {
-    if (!lacks_origin(first) || renewed.id != id_of(first) || !may_be_own(renewed)) continue;
+    if (!lacks_origin(first) || renewed.id != id_of(first) || !is_of_this_script(renewed)) continue;
     // The script may hold another lock with the same numbers in another cluster.
     if (auto origin = request_origin(renewed); EntryOrigin::decode(origin).may_have_name(name))
       first.origin = std::move(origin);
@@ -162,8 +161,10 @@ std::optional<lock::DetachedEntry> find_renewed_entry(lock::Token token, const E
 
 OwnRelease::OwnRelease(lock::Token token) {
   for (const auto& entry : entries_of(token)) {
-    const int connection = may_be_own(entry) ? connect_to(entry.socket()) : -1;
-    if (connection >= 0) renewers_.push_back({connection, entry.id});
+    const bool is_own = is_of_this_script(entry);
+    // The commands of a killed script are no longer its descendants.
+    const int connection = is_own || has_exited(entry.script) ? connect_to(entry.socket()) : -1;
+    if (connection >= 0) renewers_.push_back({connection, entry.id, is_own});
   }
 }
 
@@ -185,7 +186,8 @@ void OwnRelease::confirm(base::ClusterId cluster, const std::optional<lock::Deta
   for (const auto& renewer : renewers_) {
     const bool is_released = has_hold_ended || renewer.entry == entry;
     const auto report = is_released ? ReleaseReport::released : ReleaseReport::withdrawn;
-    if (send_message(renewer.connection, {report, cluster}) && is_released) await_reply(renewer.connection);
+    if (send_message(renewer.connection, {report, cluster}) && is_released && renewer.is_of_this_script)
+      await_reply(renewer.connection);
   }
 }
 

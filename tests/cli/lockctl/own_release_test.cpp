@@ -51,7 +51,11 @@ TEST(OwnRelease, RequestsNoOriginFromTheRenewerOfAnotherScript) {
     return has_connection;
   };
   const world::Running other({"sleep", "1000"}, {}, world::folder());
-  EXPECT_FALSE(is_asked(lockctl::lineage_of(other.pid()).front()));
+  const auto running = lockctl::lineage_of(other.pid()).front();
+  auto exited = running;
+  --exited.started;
+  EXPECT_FALSE(is_asked(running));
+  EXPECT_FALSE(is_asked(exited));
   EXPECT_TRUE(is_asked(lockctl::lineage_of(::getpid()).front()));
 }
 

@@ -131,6 +131,10 @@ std::vector<GroupId> Machine::raise(base::Level level) {
       }
     }
   }
+  if (level >= base::kLevelFourth) {
+    for (const auto& [id, session] : SessionTable::Rows(ctx.sessions.rows()))
+      ctx.locks.relist_entries(id, ctx.sessions);
+  }
   if (std::exchange(ctx.head.level, level) >= base::kLevelThird) return {};
   // What level 2 wrote into a group that owns no keys was never readable, and must not replace the owner's
   // keys when they move here.

@@ -59,10 +59,9 @@ auto find_by_token(Items& items, Token token) {
   return at;
 }
 
-void unlist_entries(const HoldEntries& entries, SessionTable& sessions) {
-  for (const HoldEntry& entry : entries) {
-    if (Session* session = sessions.edit_if_present(entry.session)) session->entries.erase(entry.acquire);
-  }
+// A group's own sessions never come back.
+bool may_be_relisted(const HoldEntry& entry, GroupId self, const SessionTable& sessions) {
+  return owning_group_of(entry.session) != self && sessions.find(entry.session) == nullptr;
 }
 
 }  // namespace
@@ -178,6 +177,29 @@ void LockTable::add_entry(Token token, HoldEntry entry, SessionTable& sessions) 
   Hold& hold = holds_.edit(token);
   hold.entries.push_back(std::move(entry));
   set_deadline(token, Expiry::Kind::entry, hold.entry_end, first_entry_end(hold));
+}
+
+void LockTable::index_unlisted_entries(Token token, GroupId self, const SessionTable& sessions) {
+  for (const HoldEntry& entry : holds_.at(token).entries) {
+    if (may_be_relisted(entry, self, sessions))
+      unlisted_entries_.try_emplace({entry.session, entry.acquire}, token);
+  }
+}
+
+void LockTable::relist_entries(SessionId id, SessionTable& sessions) {
+  for (;;) {
+    const auto at = unlisted_entries_.lower_bound({id, {}});
+    if (at == unlisted_entries_.end() || at->first.first != id) return;
+    sessions.edit(id).entries.try_emplace(at->first.second, at->second);
+    unlisted_entries_.erase(at);
+  }
+}
+
+void LockTable::unlist_entries(const HoldEntries& entries, SessionTable& sessions) {
+  for (const HoldEntry& entry : entries) {
+    if (Session* session = sessions.edit_if_present(entry.session)) session->entries.erase(entry.acquire);
+    unlisted_entries_.erase({entry.session, entry.acquire});
+  }
 }
 
 void LockTable::unindex_entries(Token token, Hold& hold, const HoldEntries& removed, SessionTable& sessions) {
@@ -428,6 +450,7 @@ Invalid LockTable::restore(Token token, Hold hold, SessionTable& sessions, Valid
   const Session* acquirer = sessions.find(hold.acquirer);
   if (acquirer != nullptr && acquirer->who == hold.who) hold.who = acquirer->who;
   add_hold(token, std::move(hold), sessions);
+  index_unlisted_entries(token, validator.shards.group(), sessions);
   return nullptr;
 }
 
@@ -463,7 +486,7 @@ void LockTable::check_name_index(const std::string& name, const LockState& lock,
 
 // Finds the index entries of every row, and then counts the entries to show that there are no others.
 void LockTable::check(const SessionTable& sessions, Validator& validator) const {
-  std::size_t for_pools = 0;
+  std::size_t for_pools = 0, unlisted = 0;
   std::size_t waiters = 0, queued = 0, held = 0, blocked = 0, expiring = blocks_.size(), listed = 0;
   for (const auto& [id, session] : sessions.rows()) {
     for (const auto& [sequence, request] : session.waiting) {
@@ -496,6 +519,10 @@ void LockTable::check(const SessionTable& sessions, Validator& validator) const 
       ++expiring;
     });
     for (const HoldEntry& entry : hold.entries) {
+      if (may_be_relisted(entry, validator.shards.group(), sessions)) {
+        CHECK(unlisted_entries_.at({entry.session, entry.acquire}) == token);
+        ++unlisted;
+      }
       const Session* session = sessions.find(entry.session);
       if (session == nullptr) continue;
       CHECK(session->entries.at(entry.acquire) == token);
@@ -508,7 +535,7 @@ void LockTable::check(const SessionTable& sessions, Validator& validator) const 
     }
     if (hold.acquirer != hold.owner) ++through_family[hold.owner];
   }
-  CHECK(sessions.holds_through_families() == through_family);
+  CHECK(sessions.holds_through_families() == through_family && unlisted == unlisted_entries_.size());
   for (const auto& [token, block] : blocks_) {
     check_valid(validate(token, block, *this, validator));
     CHECK(expiries_.contains(expiry_of(token, block)));
@@ -536,7 +563,7 @@ void LockTable::check(const SessionTable& sessions, Validator& validator) const 
 
 bool LockTable::shed(std::size_t& budget) {
   return holds_.shed(budget) && blocks_.shed(budget) && names_.shed(budget) && pool_queues_.shed(budget) &&
-         awaited_.shed(budget) && expiries_.shed(budget);
+         awaited_.shed(budget) && unlisted_entries_.shed(budget) && expiries_.shed(budget);
 }
 
 }  // namespace lock

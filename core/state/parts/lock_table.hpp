@@ -7,6 +7,7 @@
 #include <optional>
 #include <set>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include "core/state/parts/pool_table.hpp"
@@ -68,6 +69,12 @@ class LockTable {
   void set_mode(Token token, const std::string& name, const Mode& mode);
   void remove_name(Token token, const std::string& name);
 
+  // A detached entry outlives its session, and a late move can bring a session of another group back. The
+  // session must then list that entry again, as it does after a snapshot has been loaded. The first method
+  // notes the hold's entries of such absent sessions, and the second lists those of a session that is back.
+  void index_unlisted_entries(Token token, GroupId self, const SessionTable& sessions);
+  void relist_entries(SessionId id, SessionTable& sessions);
+
   void add_block(Token token, Block block);
   Block take_block(Token token);
   HoldEntries& edit_block_entries(Token token) { return blocks_.edit(token).entries; }
@@ -105,6 +112,7 @@ class LockTable {
   LockState& edit_name(const std::string& name);
   void add_waiter(const std::string& name, const WaitQueue::Waiter& waiter);
   void remove_waiter(const std::string& name, WaitQueue::Place place);
+  void unlist_entries(const HoldEntries& entries, SessionTable& sessions);
   void unindex_entries(Token token, Hold& hold, const HoldEntries& removed, SessionTable& sessions);
   void set_deadline(Token token, Expiry::Kind kind, std::optional<LogTime>& field,
                     std::optional<LogTime> end);
@@ -118,6 +126,7 @@ class LockTable {
   Names names_;
   NameSet awaited_;  // the names whose queues are not empty
   PoolQueues pool_queues_;
+  base::CowMap<std::pair<SessionId, Sequence>, Token> unlisted_entries_;
   ExpiryQueue expiries_;
   UsageCounter usage_;
   UsageCounter holdings_usage_;

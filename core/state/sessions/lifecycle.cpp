@@ -232,6 +232,7 @@ Sequence end_session(Context& ctx, SessionId id, EndReason reason) {
     const auto removed = ctx.locks.remove_entries(
         token, ctx.sessions,
         [&, own = acquire](const HoldEntry& entry) { return is_attached(entry) && entry.acquire == own; });
+    ctx.locks.index_unlisted_entries(token, ctx.shards.group(), ctx.sessions);
     const auto& remaining = ctx.locks.holds().at(token).entries;
     if (remaining.empty()) {
       const RunStop unstarted{StopReason::skipped};

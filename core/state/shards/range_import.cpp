@@ -110,8 +110,10 @@ void import_state(Context& ctx, const ExportedState& from) {
   std::vector<SessionId> ended;
   for (const auto& [id, exported] : from.sessions) {
     const bool is_remote = ctx.shards.is_remote(id);
-    if (is_remote ? ctx.shards.has_expired(id) : ctx.sessions.find(id) == nullptr) ended.push_back(id);
+    const bool has_ended = is_remote ? ctx.shards.has_expired(id) : ctx.sessions.find(id) == nullptr;
+    if (has_ended) ended.push_back(id);
     acknowledge(ctx, id, ctx.sessions.import_session(id, exported, shift), exported.acknowledged);
+    if (!has_ended && ctx.head.level >= base::kLevelFourth) ctx.locks.relist_entries(id, ctx.sessions);
     ctx.sessions.import_replies(id, exported, shift, ctx.head.limits.tuning.lost_holds);
     if (!is_remote || exported.is_inactive || ctx.head.level < base::kLevelThird) continue;
     LogTime end = lease_end(exported, from.stamp);
@@ -119,6 +121,8 @@ void import_state(Context& ctx, const ExportedState& from) {
     ctx.sessions.expire_from(id, end);
   }
   ctx.locks.import_names(from, shift, ctx.sessions);
+  for (const auto& [token, hold] : from.holds)
+    ctx.locks.index_unlisted_entries(token, ctx.shards.group(), ctx.sessions);
   ctx.records.import_names(from, shift, last.touch);
   ctx.keys.import_range(from, shift);
   ctx.jobs.import_names(from, shift);

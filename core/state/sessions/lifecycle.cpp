@@ -1,6 +1,7 @@
 #include "core/state/sessions/lifecycle.hpp"
 
 #include <algorithm>
+#include <set>
 #include <utility>
 
 #include "core/api/privileges.hpp"
@@ -227,12 +228,14 @@ Sequence end_session(Context& ctx, SessionId id, EndReason reason) {
     return entry.session == id && (!entry.detached || (entry.is_provisional && has_expired));
   };
   Sequence confirmed;
+  std::set<Token> indexed;
   for (const auto& [acquire, token] : session.entries) {
     if (!has_expired && confirm_grant(ctx, token, id, acquire)) confirmed = acquire;
     const auto removed = ctx.locks.remove_entries(
         token, ctx.sessions,
         [&, own = acquire](const HoldEntry& entry) { return is_attached(entry) && entry.acquire == own; });
-    ctx.locks.index_unlisted_entries(token, ctx.shards.group(), ctx.sessions);
+    if (removed.empty() && owning_group_of(id) != ctx.shards.group() && indexed.insert(token).second)
+      ctx.locks.index_unlisted_entries(token, ctx.shards.group(), ctx.sessions);
     const auto& remaining = ctx.locks.holds().at(token).entries;
     if (remaining.empty()) {
       const RunStop unstarted{StopReason::skipped};

@@ -182,6 +182,9 @@ Reply apply(Context& ctx, const Sequenced& request) {
     return queued(ctx.state, waiting->second, ctx.head.stamp);
   if (auto elsewhere = find_other_owner(ctx.shards, request.operation)) return std::move(*elsewhere);
   if (session.is_inactive) return Elsewhere{ctx.shards.group()};
+  // Only the end of the session, of which this group may not know yet, drops the reply to a grant.
+  if (ctx.head.level >= base::kLevelFourth && session.entries.contains(request.sequence))
+    return SessionExpired{};
   if (session.used.is_known) {
     const auto name = name_in(request.operation);
     ctx.sessions.add_used(request.session, session, {true, name.empty() ? KeyRange() : only(name)});

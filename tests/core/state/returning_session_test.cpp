@@ -19,21 +19,31 @@ class ClosedSession {
  public:
   ClosedSession(base::Level level, Arrival of_early) : owner_({}, level) {
     for (World* group : {&target, &uninformed_}) group->machine = add_group(owner_.machine);
-    const SessionId session = owner_.open();
-    child_ = owner_.open(kLease, "child", session);
-    early_ = owner_.take_detached(session, "early", kLease);
-    owner_.take_detached(session, "late", kLease);
+    session_ = owner_.open();
+    child_ = owner_.open(kLease, "child", session_);
+    early_ = owner_.take_detached(session_, "early", kLease);
+    owner_.take_detached(session_, "late", kLease);
     owner_.apply(RegisterSession{child_, target.machine.group()});
     deliver_messages(owner_.machine, target.machine);
     move("late", owner_, uninformed_);
     if (of_early == Arrival::before_the_close) move("early", owner_, target);
-    owner_.apply(CloseSession{session});
+    owner_.apply(CloseSession{session_});
     if (of_early == Arrival::after_the_close) move("early", owner_, target);
     deliver_messages(owner_.machine, target.machine);
-    EXPECT_FALSE(target.machine.sessions().contains(session));
+    EXPECT_FALSE(target.machine.sessions().contains(session_));
   }
 
   void bring_back() { move("late", uninformed_, target); }
+
+  // The uninformed group gets the hold without the session, and so without the stored reply.
+  World& move_early_to_uninformed_group() {
+    move("early", target, uninformed_);
+    return uninformed_;
+  }
+
+  Reply repeat_first_request(World& group) const {
+    return group.ask_as(session_, 1, detached("early", kLease));
+  }
 
   void close_again() {
     deliver_messages(owner_.machine, uninformed_.machine);
@@ -63,6 +73,7 @@ class ClosedSession {
 
   World owner_;
   World uninformed_;
+  SessionId session_;
   SessionId child_;
   Token early_;
 };
@@ -76,6 +87,18 @@ TEST(ReturningSession, HasTheSameEntriesAsInASnapshot) {
       closed.expect_same_result_as_from_a_snapshot(is<Granted>());
     }
   }
+}
+
+// The check after each command would find a request that was granted twice.
+TEST(ReturningSession, IsNotGrantedARequestAgain) {
+  ClosedSession closed(base::kLevelFourth, Arrival::before_the_close);
+  closed.bring_back();
+  EXPECT_THAT(closed.repeat_first_request(closed.target), is<SessionExpired>());
+}
+
+TEST(ReturningSession, IsNotGrantedARequestAgainInTheUninformedGroup) {
+  ClosedSession closed(base::kLevelFourth, Arrival::before_the_close);
+  EXPECT_THAT(closed.repeat_first_request(closed.move_early_to_uninformed_group()), is<SessionExpired>());
 }
 
 TEST(ReturningSession, LeavesItsDetachedHoldsWhenItEndsAgain) {

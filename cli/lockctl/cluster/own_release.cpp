@@ -9,6 +9,7 @@
 
 #include "cli/lockctl/cluster/abstract_sockets.hpp"
 #include "cli/lockctl/process/process_probe.hpp"
+#include "cli/lockctl/process/script_mark.hpp"
 
 namespace lockctl {
 namespace {
@@ -55,8 +56,9 @@ bool is_for_ancestor(const RenewedEntry& entry) {
   return is_among(entry.script, lineage_of(::getpid()));
 }
 
+// The commands of a killed script are no longer its descendants, but they have its mark.
 bool is_of_this_script(const RenewedEntry& entry) {
-  return is_for_ancestor(entry) ||
+  return is_for_ancestor(entry) || (has_exited(entry.script) && has_mark(::getpid(), entry.script)) ||
          std::ranges::count(lineage_of(::getpid()), entry.job, &cli::Process::pid) > 0;
 }
 
@@ -162,7 +164,7 @@ std::optional<lock::DetachedEntry> find_renewed_entry(lock::Token token, const E
 OwnRelease::OwnRelease(lock::Token token) {
   for (const auto& entry : entries_of(token)) {
     const bool is_own = is_of_this_script(entry);
-    // The commands of a killed script are no longer its descendants.
+    // A command of a killed script may also have lost the mark.
     const int connection = is_own || has_exited(entry.script) ? connect_to(entry.socket()) : -1;
     if (connection >= 0) renewers_.push_back({connection, entry.id, is_own});
   }

@@ -109,9 +109,11 @@ class ReleaseService {
         });
   }
 
+  // Servers of 0.1.0 report no id.
+  base::ClusterId own_cluster() const { return driver_.cluster() ? driver_.cluster() : hold_.cluster; }
+
   bool may_be_own_cluster(base::ClusterId cluster) const {
-    const auto own = driver_.cluster() ? driver_.cluster() : hold_.cluster;
-    return !cluster || !own || cluster == own;
+    return !cluster || !own_cluster() || cluster == own_cluster();
   }
 
   // Another cluster may have replaced the hold's since the last renewal. Any request shows whether it has.
@@ -130,7 +132,9 @@ class ReleaseService {
       const bool claims_release = report == ReleaseReport::unknown || report == ReleaseReport::released;
       return claims_release ? check_audit_trail() : renewer_.on_release_withdrawn();
     }
-    if (report == ReleaseReport::unknown) return renewer_.on_release_ended();
+    // Without an id, only a renewal shows whether the release was in this cluster.
+    if (report == ReleaseReport::unknown || (report == ReleaseReport::released && !own_cluster()))
+      return renewer_.on_release_ended();
     if (report == ReleaseReport::needs_origin) send_origin(connection->socket.native_handle(), hold_.origin);
     if (report != ReleaseReport::released) return renewer_.on_release_withdrawn();
     listeners_.close();

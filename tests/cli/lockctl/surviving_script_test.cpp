@@ -115,6 +115,17 @@ TEST_F(SurvivingScript, AJobReleasesTheEntryThatItsExitedHelperAcquired) {
             "alive\n");
 }
 
+TEST_F(SurvivingScript, ACommandOfAKilledScriptReleasesTheEntryOfThatScript) {
+  create("killed", R"sh(outer=$PPID; . $F.prelude; t=$(hold); echo $t $$ >$F.token
+    (until [ -e $F.release ]; do kill -0 $outer; sleep 0.02; done; $L release $N --token $t) &
+    kill -KILL $$)sh");
+  EXPECT_EQ(run_around_restore("{ bash $F.killed; } 2>$F.log || true; read t killed <$F.token",
+                               "u=$($L acquire -n -t 1m --token $t --while-pid $$ $N); touch $F.release; "
+                               "while grep -q @lockctl-own/[0-9]*/$t/$killed/ /proc/net/unix; do sleep 0.02; "
+                               "done; $L -q check $N --token $t >/dev/null; echo held"),
+            "held\n");
+}
+
 TEST_F(SurvivingScript, ReleasesTheLatestEntryIfAnOriginStaysUnknown) {
   const auto programs = lockd_test::released_programs("0.3.0");
   if (!programs) GTEST_SKIP() << programs.error();
@@ -186,6 +197,23 @@ TEST_F(SurvivingScript, TellsItsLocksInTwoClustersOfTheFirstReleaseApart) {
                        "LOCKD_ENDPOINTS=$COPY " +
                            release_ + "await_renewers 1; " + release_ + "await_renewers 0"),
             "0\n2\n");
+}
+
+TEST_F(SurvivingScript, KeepsItsLockInAClusterOfTheFirstReleaseAfterANestedReleaseInAnother) {
+  const auto programs = lockd_test::released_programs("0.1.0");
+  if (!programs) GTEST_SKIP() << programs.error();
+  lockd_test::Program old(
+      {"--data", file_ + ".first", "--listen", copy_address_, "--bootstrap", copy_address_}, {},
+      programs.value() / "lockd");
+  ASSERT_TRUE(old.says("leader of term")) << old.output();
+  EXPECT_EQ(run_around(
+                "t=$(hold); u=$(LOCKD_ENDPOINTS=$COPY hold); echo $((u - t))", [] {},
+                "($L acquire -n -t 1m --token $t $N >/dev/null; step job; " + release_ + ") & await job; " +
+                    release_ +
+                    "while [ $(renewers) = 2 ]; do sleep 0.02; done; touch $F.job.go; wait $!; "
+                    "renewers; LOCKD_ENDPOINTS=$COPY " +
+                    release_ + "await_renewers 0"),
+            "0\n1\n");
 }
 
 // The next renewal is not due for hours, so the release is what makes the renewer find the loss.

@@ -23,27 +23,27 @@ struct RenewedEntry {
   lock::Token token;
   cli::Process script;
   lock::DetachedEntry id;
-  pid_t job = 0;       // It works under the entry, and may leave the script's process tree.
+  cli::Process job;    // It works under the entry, and may leave the script's process tree.
   pid_t acquirer = 0;  // It keeps the names apart if two clusters have issued the same numbers.
 
   SocketName socket() const {
     const auto number = [](pid_t pid) { return static_cast<std::uint64_t>(pid); };
     return {kReleaseSockets,
-            {token.value, number(script.pid), script.started, id.session.value, id.acquire.value, number(job),
-             number(acquirer)}};
+            {token.value, number(script.pid), script.started, id.session.value, id.acquire.value,
+             number(job.pid), job.started, number(acquirer)}};
   }
 };
 
 std::vector<RenewedEntry> entries_of(lock::Token token) {
-  constexpr std::size_t kNumbers = 7;
+  constexpr std::size_t kNumbers = 8;
   std::vector<RenewedEntry> entries;
   for (const auto& [kind, numbers] : listening_sockets(kReleaseSockets)) {
     if (numbers.size() != kNumbers || numbers[0] != token.value) continue;
     entries.push_back({.token = token,
                        .script = {.pid = static_cast<pid_t>(numbers[1]), .started = numbers[2]},
                        .id = {lock::SessionId(numbers[3]), lock::Sequence(numbers[4])},
-                       .job = static_cast<pid_t>(numbers[5]),
-                       .acquirer = static_cast<pid_t>(numbers[6])});
+                       .job = {.pid = static_cast<pid_t>(numbers[5]), .started = numbers[6]},
+                       .acquirer = static_cast<pid_t>(numbers[7])});
   }
   return entries;
 }
@@ -56,10 +56,13 @@ bool is_for_ancestor(const RenewedEntry& entry) {
   return is_among(entry.script, lineage_of(::getpid()));
 }
 
-// The commands of a killed script are no longer its descendants, but they have its mark.
+// The watched process is the script or the job. Once it has been killed, its commands are no longer its
+// descendants, but they have its mark.
 bool is_of_this_script(const RenewedEntry& entry) {
-  return is_for_ancestor(entry) || (has_exited(entry.script) && has_mark(::getpid(), entry.script)) ||
-         std::ranges::count(lineage_of(::getpid()), entry.job, &cli::Process::pid) > 0;
+  const auto lineage = lineage_of(::getpid());
+  return std::ranges::any_of(std::array{entry.script, entry.job}, [&](const cli::Process& process) {
+    return is_among(process, lineage) || (has_exited(process) && has_mark(::getpid(), process));
+  });
 }
 
 using MessageBytes = std::array<char, 1 + sizeof(base::ClusterId::value)>;
@@ -100,7 +103,7 @@ int listen_for_releases(pid_t watched, const OwnerChain& owners, lock::Token tok
   const auto common = std::ranges::find_first_of(own, its, is_same_process);
   const bool is_related = common != own.end() && (common->pid != 1 || common->pid == its.front().parent);
   const auto& script = is_related ? *common : its.front();
-  const pid_t job = owners.empty() ? watched : owners.back().process.pid;
+  const auto& job = owners.empty() ? its.front() : owners.back().process;
   return listen_on(RenewedEntry{token, script, entry, job, ::getpid()}.socket());
 }
 
@@ -153,7 +156,7 @@ std::optional<lock::DetachedEntry> find_renewed_entry(lock::Token token, const E
   for (const auto& job : jobs) {
     for (const auto& one : renewed) {
       const auto is_its_script = [&](const auto& script) { return is_same_process(one.script, script); };
-      if (one.job == job.pid && std::ranges::any_of(scripts, is_its_script) &&
+      if (is_same_process(one.job, job) && std::ranges::any_of(scripts, is_its_script) &&
           std::ranges::count(list.entries, one.id, id_of) == 0)
         return one.id;
     }

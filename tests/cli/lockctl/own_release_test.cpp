@@ -42,8 +42,9 @@ TEST(OwnRelease, RequestsNoOriginFromTheRenewerOfAnotherScript) {
   lock::EntryList list;
   list.entries.push_back({.session = id.session, .acquire = id.acquire, .is_detached = true});
   const auto is_asked = [&](const cli::Process& script) {
+    const auto pid = static_cast<std::uint64_t>(script.pid);
     const int listener = lockctl::listen_on(
-        {"lockctl-own", {token.value, static_cast<std::uint64_t>(script.pid), script.started, 1, 1, 0, 0}});
+        {"lockctl-own", {token.value, pid, script.started, 1, 1, pid, script.started, 0}});
     EXPECT_EQ(lockctl::with_first_origin(list, "a", token).entries.front().origin, "");
     pollfd connection{listener, POLLIN, 0};
     const bool has_connection = ::poll(&connection, 1, 0) == 1;

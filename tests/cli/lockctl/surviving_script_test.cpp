@@ -126,6 +126,21 @@ TEST_F(SurvivingScript, ACommandOfAKilledScriptReleasesTheEntryOfThatScript) {
             "held\n");
 }
 
+TEST_F(SurvivingScript, ACommandOfAKilledJobReleasesTheEntryOfThatJob) {
+  create("killed", R"sh(outer=$PPID
+    pause() { until [ -s $F.$1 ]; do kill -0 $outer || exit; sleep 0.02; done; }
+    pause token; (pause release; $L release $N --token $(cat $F.token); touch $F.released) &
+    kill -KILL $$)sh");
+  create("other",
+         ". $F.prelude; u=$($L acquire -n -t 1m --token $1 --while-pid $$ $N); echo go >$F.release; "
+         "await released; $L -o json status $N | grep -Eq 'entries.: ?1[,}]'; await_renewers 1; "
+         "$L release $N --token $1; echo released");
+  EXPECT_EQ(run_around_restore("bash $F.killed & job=$!; t=$($L acquire -n -t 1m --while-pid $job $N); "
+                               "{ echo $t >$F.token; wait $job; } 2>$F.log || true",
+                               "t=$t bash $F.other $t"),
+            "released\n");
+}
+
 TEST_F(SurvivingScript, ReleasesTheLatestEntryIfAnOriginStaysUnknown) {
   const auto programs = lockd_test::released_programs("0.3.0");
   if (!programs) GTEST_SKIP() << programs.error();

@@ -91,6 +91,15 @@ std::optional<Process> find_process(pid_t pid) {
   return parse_stat(read_proc(std::to_string(pid) + "/stat"));
 }
 
+// proc(5): field 9 has the kernel's PF_* flags.
+bool is_plain_fork(pid_t pid) {
+  constexpr std::uint64_t kForkedWithoutExec = 0x40;
+  const auto line = read_proc(std::to_string(pid) + "/stat");
+  std::uint64_t flags = 0;
+  return parse_stat(line) && parse_field(std::string_view(line).substr(line.rfind(')') + 4), 5, flags) &&
+         (flags & kForkedWithoutExec) != 0;
+}
+
 std::optional<int> status_of_zombie(const Process& process) {
   const auto line = read_proc(std::to_string(process.pid) + "/stat");
   const auto now = parse_stat(line);

@@ -10,8 +10,6 @@
 #include <sys/un.h>
 #include <unistd.h>
 
-#include "cli/lockctl/process/process_probe.hpp"
-
 namespace lockctl {
 namespace {
 
@@ -101,9 +99,9 @@ bool is_peer_owner_of(int connection, pid_t process) {
   return peer && owner && (peer->uid == 0 || peer->uid == owner);
 }
 
-bool is_peer_below(int connection, pid_t process) {
+pid_t peer_process_of(int connection) {
   const auto peer = peer_of(connection);
-  return peer && std::ranges::count(lineage_of(peer->pid), process, &cli::Process::pid) > 0;
+  return peer ? peer->pid : 0;
 }
 
 bool is_socket_of_owner(const SocketName& name, pid_t process) {

@@ -26,7 +26,7 @@ std::vector<SocketName> listening_sockets(const std::string& kind);
 bool is_peer_owner_of(int connection, pid_t process);
 // Returns whether the socket listens and belongs to one of these two. Any user may bind any name.
 bool is_socket_of_owner(const SocketName& name, pid_t process);
-// Returns whether the other end of a connection is a running descendant of the process.
-bool is_peer_below(int connection, pid_t process);
+// Returns the process that has connected, or that has begun to listen even if it has exited since; or 0.
+pid_t peer_process_of(int connection);
 
 }  // namespace lockctl

@@ -6,6 +6,7 @@
 #include <ranges>
 #include <tuple>
 
+#include "cli/lockctl/cluster/own_release.hpp"
 #include "cli/lockctl/process/process_probe.hpp"
 
 namespace lockctl {
@@ -56,10 +57,18 @@ Kind kind_of(const lock::ListedEntry& entry, const EntryOrigin& origin) {
   return origin.watched ? Kind::renewed : Kind::plain;
 }
 
+std::vector<EntryOrigin> origins_in(const lock::EntryList& list) {
+  std::vector<EntryOrigin> origins;
+  origins.reserve(list.entries.size() + list.ended.size());
+  for (const auto& entry : list.entries) origins.push_back(EntryOrigin::decode(entry.origin));
+  for (const auto& ended : list.ended) origins.push_back(EntryOrigin::decode(ended.origin));
+  return origins;
+}
+
 class Chooser {
  public:
   Chooser(const lock::EntryList& list, const std::vector<lock::SessionId>& enclosing, EntryUse use)
-      : ended_(list.ended), use_(use) {
+      : lineage_(lineage_with_killed_scripts(origins_in(list))), ended_(list.ended), use_(use) {
     for (const auto& entry : list.entries) {
       if (!entry.is_detached && std::ranges::count(enclosing, entry.session) == 0) continue;
       const auto origin = EntryOrigin::decode(entry.origin);

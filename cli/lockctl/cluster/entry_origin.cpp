@@ -9,7 +9,6 @@
 #include <utility>
 
 #include "cli/lockctl/process/process_probe.hpp"
-#include "cli/lockctl/process/script_mark.hpp"
 #include "core/api/command.hpp"
 #include "core/base/bytes.hpp"
 
@@ -135,12 +134,13 @@ std::optional<std::size_t> OwnLineage::distance_to(const cli::Process& process) 
   return static_cast<std::size_t>(found - processes_.begin());
 }
 
-// The commands of a killed script are no longer its descendants, but they have its mark.
-std::optional<Kinship> OwnLineage::kinship_of_orphan(const cli::Process& script) const {
-  if (!has_exited(script)) return std::nullopt;
-  std::size_t marked = 0;
-  while (marked < processes_.size() && has_mark(processes_[marked].pid, script)) ++marked;
-  return marked > 0 ? std::optional(Kinship{marked - 1}) : std::nullopt;
+void OwnLineage::add_killed_script(const cli::Process& script, pid_t orphan) {
+  const auto below = std::ranges::find(processes_, orphan, &cli::Process::pid);
+  if (below == processes_.end() || distance_to(script)) return;
+  const auto is_inner_script = [&](const cli::Process& one) {
+    return is_older(script, one) && has_exited(one);
+  };
+  processes_.insert(std::find_if_not(below + 1, processes_.end(), is_inner_script), script);
 }
 
 std::optional<Kinship> OwnLineage::kinship_to(const EntryOrigin& origin) const {
@@ -148,12 +148,11 @@ std::optional<Kinship> OwnLineage::kinship_to(const EntryOrigin& origin) const {
   const bool is_given = origin.watched && !is_among(*origin.watched, origin.lineage);
   if (const auto distance = is_given ? distance_to(*origin.watched) : std::nullopt) return Kinship{*distance};
   const auto owners = origin.possible_owners();
-  const auto owner = std::ranges::find_if_not(owners, has_exited);
-  const bool has_owner = owner != owners.end();
-  if (const auto distance = has_owner ? distance_to(*owner) : std::nullopt)
-    return Kinship{*distance, is_given};
-  if (!origin.watched || (has_owner && !is_given)) return std::nullopt;
-  return kinship_of_orphan(*origin.watched);
+  // A killed script keeps its entries for the commands that it has left behind.
+  const auto owner = std::ranges::find_if(
+      owners, [&](const cli::Process& one) { return distance_to(one) || !has_exited(one); });
+  const auto distance = owner != owners.end() ? distance_to(*owner) : std::nullopt;
+  return distance ? std::optional(Kinship{*distance, is_given}) : std::nullopt;
 }
 
 std::optional<std::size_t> OwnLineage::distance_to_common(const EntryOrigin& origin) const {
@@ -165,7 +164,11 @@ std::size_t OwnLineage::distance_to_script() const {
   std::size_t distance = 1;
   for (; distance + 1 < processes_.size(); ++distance) {
     const pid_t pid = processes_[distance].pid;
-    if (!wraps(pid, ::getpid()) && !runs_same_command(pid, processes_[distance + 1].pid)) break;
+    const auto& parent = processes_[distance + 1];
+    // A killed script has no command line any more.
+    const bool is_subshell =
+        has_exited(parent) ? cli::is_plain_fork(pid) : runs_same_command(pid, parent.pid);
+    if (!wraps(pid, ::getpid()) && !is_subshell) break;
   }
   return distance;
 }
@@ -185,7 +188,9 @@ bool OwnLineage::is_downstream_of(const EntryOrigin& origin) const {
   if (inputs.empty()) return false;
   std::vector<OpenPipes> stages;
   for (const auto& parent : std::span(owner + 1, origin.lineage.end())) {
-    for (const pid_t child : cli::children_of(parent.pid)) stages.push_back(open_pipes_of(child));
+    // The children of a killed script have passed to the same process.
+    const pid_t pid = distance_to(parent) && has_exited(parent) ? processes_[*shell - 1].parent : parent.pid;
+    for (const pid_t child : cli::children_of(pid)) stages.push_back(open_pipes_of(child));
     if (distance_to(parent)) break;
   }
   // A shell redirects its own output while it runs `work >log`, which may be now or during the `acquire`.
@@ -207,7 +212,11 @@ void OwnLineage::await_handover(const EntryOrigin& origin) const {
 
 EntryOrigin OwnLineage::origin_at(std::size_t distance, std::uint64_t name_hash) const {
   if (distance >= processes_.size()) return {};
-  return {machine_, name_hash, std::nullopt, {processes_[distance]}, 1};
+  const auto& process = processes_[distance];
+  std::size_t living = distance;
+  while (living > 0 && has_exited(processes_[living])) --living;
+  if (living == distance) return {machine_, name_hash, std::nullopt, {process}, 1};
+  return {machine_, name_hash, process, {process, processes_[living]}, 2};
 }
 
 }  // namespace lockctl

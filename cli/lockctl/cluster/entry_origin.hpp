@@ -44,10 +44,12 @@ struct Kinship {
   bool is_given = false;     // The owner has given the entry to another job, with `--while-pid $!`.
 };
 
-// This process and its ancestors.
+// This process and its ancestors, including the killed scripts that have been added.
 class OwnLineage {
  public:
   OwnLineage();
+  // Puts a script that has exited back above the process that it has left behind.
+  void add_killed_script(const cli::Process& script, pid_t orphan);
 
   bool is_local(const EntryOrigin& origin) const { return machine_ != 0 && origin.machine == machine_; }
   // Returns nullopt if the entry belongs to none of these processes.
@@ -63,12 +65,12 @@ class OwnLineage {
   // After `read token < <(...)` the shell continues while the processes that wrote the token are still
   // exiting. This waits for them.
   void await_handover(const EntryOrigin& origin) const;
-  // Returns an origin that has only the process at this distance, and that passes to no other.
+  // Returns an origin that has only the process at this distance, and that passes to no other. That of a
+  // killed script passes to its orphan, which may not find the script again.
   EntryOrigin origin_at(std::size_t distance, std::uint64_t name_hash) const;
 
  private:
   std::optional<std::size_t> distance_to(const cli::Process& process) const;
-  std::optional<Kinship> kinship_of_orphan(const cli::Process& script) const;
 
   std::uint64_t machine_;
   std::vector<cli::Process> processes_;

@@ -34,17 +34,23 @@ struct RenewedEntry {
   }
 };
 
-std::vector<RenewedEntry> entries_of(lock::Token token) {
+std::vector<RenewedEntry> renewed_entries() {
   constexpr std::size_t kNumbers = 8;
   std::vector<RenewedEntry> entries;
   for (const auto& [kind, numbers] : listening_sockets(kReleaseSockets)) {
-    if (numbers.size() != kNumbers || numbers[0] != token.value) continue;
-    entries.push_back({.token = token,
+    if (numbers.size() != kNumbers) continue;
+    entries.push_back({.token = lock::Token(numbers[0]),
                        .script = {.pid = static_cast<pid_t>(numbers[1]), .started = numbers[2]},
                        .id = {lock::SessionId(numbers[3]), lock::Sequence(numbers[4])},
                        .job = {.pid = static_cast<pid_t>(numbers[5]), .started = numbers[6]},
                        .acquirer = static_cast<pid_t>(numbers[7])});
   }
+  return entries;
+}
+
+std::vector<RenewedEntry> entries_of(lock::Token token) {
+  auto entries = renewed_entries();
+  std::erase_if(entries, [&](const RenewedEntry& entry) { return entry.token != token; });
   return entries;
 }
 
@@ -54,15 +60,6 @@ lock::DetachedEntry id_of(const lock::ListedEntry& entry) {
 
 bool is_for_ancestor(const RenewedEntry& entry) {
   return is_among(entry.script, lineage_of(::getpid()));
-}
-
-// The watched process is the script or the job. Once it has been killed, its commands are no longer its
-// descendants, but they have its mark.
-bool is_of_this_script(const RenewedEntry& entry) {
-  const auto lineage = lineage_of(::getpid());
-  return std::ranges::any_of(std::array{entry.script, entry.job}, [&](const cli::Process& process) {
-    return is_among(process, lineage) || (has_exited(process) && has_mark(::getpid(), process));
-  });
 }
 
 using MessageBytes = std::array<char, 1 + sizeof(base::ClusterId::value)>;
@@ -94,6 +91,42 @@ std::string request_origin(const RenewedEntry& entry) {
   return {origin.data(), static_cast<std::size_t>(std::max<ssize_t>(bytes, 0))};
 }
 
+// Returns 0 unless the renewer has found this process among the commands of its killed script. The socket
+// must be that of the entry's `acquire`, whichever user ran it.
+pid_t request_orphan(const RenewedEntry& entry) {
+  const int connection = connect_to(entry.socket());
+  if (connection < 0) return 0;
+  pid_t orphan = 0;
+  if (send_message(connection, {ReleaseReport::needs_orphan}) &&
+      peer_process_of(connection) == entry.acquirer) {
+    await_reply(connection);
+    ::recv(connection, &orphan, sizeof orphan, MSG_DONTWAIT);
+  }
+  ::close(connection);
+  return orphan;
+}
+
+// Returns the last of this process and its ancestors that have the mark, or 0.
+pid_t find_marked_orphan(const cli::Process& script) {
+  pid_t orphan = 0;
+  for (const auto& process : lineage_of(::getpid())) {
+    if (!has_mark(process.pid, script)) break;
+    orphan = process.pid;
+  }
+  return orphan;
+}
+
+// The watched process, which may have been killed, is the script or the job.
+bool is_of_this_script(const RenewedEntry& entry) {
+  const auto lineage = lineage_of(::getpid());
+  const std::array processes{entry.script, entry.job};
+  const auto is_above = [&](const cli::Process& one) {
+    return is_among(one, lineage) || (has_exited(one) && has_mark(::getpid(), one));
+  };
+  return std::ranges::any_of(processes, is_above) ||
+         (std::ranges::any_of(processes, has_exited) && request_orphan(entry) != 0);
+}
+
 }  // namespace
 
 int listen_for_releases(pid_t watched, const OwnerChain& owners, lock::Token token,
@@ -121,6 +154,30 @@ ReleaseMessage receive_message(int connection) {
 
 void send_origin(int connection, const std::string& origin) {
   ::send(connection, origin.data(), origin.size(), MSG_NOSIGNAL | MSG_DONTWAIT);
+}
+
+void send_orphan(int connection, pid_t orphan) {
+  ::send(connection, &orphan, sizeof orphan, MSG_NOSIGNAL | MSG_DONTWAIT);
+}
+
+OwnLineage lineage_with_killed_scripts(const std::vector<EntryOrigin>& origins) {
+  OwnLineage lineage;
+  std::optional<std::vector<RenewedEntry>> renewed;
+  for (const auto& origin : origins) {
+    if (!lineage.is_local(origin) || !origin.watched || origin.lineage.empty() ||
+        !has_exited(*origin.watched))
+      continue;
+    pid_t orphan = find_marked_orphan(*origin.watched);
+    if (orphan == 0) {
+      if (!renewed) renewed = renewed_entries();
+      const auto entry = std::ranges::find_if(*renewed, [&](const RenewedEntry& one) {
+        return one.acquirer == origin.lineage.front().pid && is_among(*origin.watched, {one.script, one.job});
+      });
+      if (entry != renewed->end()) orphan = request_orphan(*entry);
+    }
+    lineage.add_killed_script(*origin.watched, orphan);
+  }
+  return lineage;
 }
 
 // Several entries without an origin stay as they are. Releases below level 4 may have exchanged them, and
@@ -166,10 +223,8 @@ std::optional<lock::DetachedEntry> find_renewed_entry(lock::Token token, const E
 
 OwnRelease::OwnRelease(lock::Token token) {
   for (const auto& entry : entries_of(token)) {
-    const bool is_own = is_of_this_script(entry);
-    // A command of a killed script may also have lost the mark.
-    const int connection = is_own || has_exited(entry.script) ? connect_to(entry.socket()) : -1;
-    if (connection >= 0) renewers_.push_back({connection, entry.id, is_own});
+    const int connection = is_of_this_script(entry) ? connect_to(entry.socket()) : -1;
+    if (connection >= 0) renewers_.push_back({connection, entry.id});
   }
 }
 
@@ -191,8 +246,7 @@ void OwnRelease::confirm(base::ClusterId cluster, const std::optional<lock::Deta
   for (const auto& renewer : renewers_) {
     const bool is_released = has_hold_ended || renewer.entry == entry;
     const auto report = is_released ? ReleaseReport::released : ReleaseReport::withdrawn;
-    if (send_message(renewer.connection, {report, cluster}) && is_released && renewer.is_of_this_script)
-      await_reply(renewer.connection);
+    if (send_message(renewer.connection, {report, cluster}) && is_released) await_reply(renewer.connection);
   }
 }
 

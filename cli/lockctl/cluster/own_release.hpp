@@ -30,8 +30,9 @@ enum class ReleaseReport : char {
   // Before the request: it is meant for the renewer's entry, or it counts as withdrawn whatever its outcome.
   chosen,
   unrelated,
-  // No release is pending. The renewer replies with send_origin().
-  needs_origin
+  // No release is pending. The renewer replies with send_origin() or send_orphan().
+  needs_origin,
+  needs_orphan
 };
 struct ReleaseMessage {
   ReleaseReport report = ReleaseReport::unknown;
@@ -42,6 +43,12 @@ struct ReleaseMessage {
 // It never blocks.
 ReleaseMessage receive_message(int connection);
 void send_origin(int connection, const std::string& origin);
+// `orphan` is the peer or the ancestor of it that the killed script has left behind, or 0.
+void send_orphan(int connection, pid_t orphan);
+
+// Returns this process's lineage with those watched processes of the origins that it has outlived. A command
+// inherits the mark of its script but can lose it, so the lease renewer is asked too.
+OwnLineage lineage_with_killed_scripts(const std::vector<EntryOrigin>& origins);
 
 // The servers lack the origin of an entry that was acquired below level 4, or restored from a backup of such
 // a level. If only the first entry lacks it, this requests it from the renewers of this process's scripts.
@@ -79,7 +86,6 @@ class OwnRelease {
   struct Renewer {
     int connection;
     lock::DetachedEntry entry;
-    bool is_of_this_script;  // Otherwise its script has exited, and may have been unrelated.
   };
 
   std::vector<Renewer> renewers_;

@@ -73,13 +73,15 @@ struct Inherited {
 // Tells the lease renewer about the releases of its script.
 class ReleaseService {
  public:
-  ReleaseService(ClusterClient& cluster, const RenewedHold& hold, int socket, pid_t script,
+  ReleaseService(ClusterClient& cluster, const RenewedHold& hold, int socket, const WatchedScript& script,
                  holder::LeaseRenewer& renewer)
       : driver_(cluster.driver()), hold_(hold), renewer_(renewer), listeners_(cluster.io()) {
-    listeners_.add(socket, [this, script](LocalSockets::socket connection) {
-      const bool is_trusted = is_trusted_peer(connection.native_handle(), script);
-      if (is_trusted || is_peer_below(connection.native_handle(), script))
-        follow({std::move(connection), is_trusted});
+    listeners_.add(socket, [this, &script](LocalSockets::socket connection) {
+      const pid_t peer = peer_process_of(connection.native_handle());
+      const pid_t orphan = script.find_orphan_above(peer);
+      const bool is_trusted = is_trusted_peer(connection.native_handle(), script.pid());
+      if (is_trusted || orphan != 0 || is_among(script.process(), lineage_of(peer)))
+        follow({std::move(connection), is_trusted, orphan});
     });
   }
 
@@ -87,6 +89,7 @@ class ReleaseService {
   struct Peer {
     LocalSockets::socket socket;
     bool is_trusted;  // It is false for a command that the script runs as another user.
+    pid_t orphan;
   };
   // It is closed once the outcome of its release has been handled.
   using Connection = std::shared_ptr<Peer>;
@@ -128,6 +131,8 @@ class ReleaseService {
   }
 
   void on_outcome(const Connection& connection, ReleaseReport report) {
+    if (report == ReleaseReport::needs_orphan)
+      send_orphan(connection->socket.native_handle(), connection->orphan);
     if (!connection->is_trusted) {
       const bool claims_release = report == ReleaseReport::unknown || report == ReleaseReport::released;
       return claims_release ? check_audit_trail() : renewer_.on_release_withdrawn();
@@ -184,7 +189,7 @@ void renew_while_watched(const RenewedHold& hold, WatchedScript& script, const I
   holder::LeaseRenewer renewer(cluster, cluster.loop(), command,
                                {hold.grant, inherited.plan, hold.kills, on_notice,
                                 [&](base::Instant deadline) { watchdog.set_deadline(deadline); }});
-  ReleaseService releases(cluster, hold, inherited.releases, script.pid(), renewer);
+  ReleaseService releases(cluster, hold, inherited.releases, script, renewer);
   cluster.await([&](const holder::Done& done) { renewer.start(done); });
 }
 

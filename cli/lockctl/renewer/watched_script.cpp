@@ -234,6 +234,16 @@ std::vector<cli::Process> WatchedScript::roots() const {
   return roots;
 }
 
+pid_t WatchedScript::find_orphan_above(pid_t pid) const {
+  if (!has_exited()) return 0;
+  pid_t orphan = 0;
+  for (const auto& process : lineage_of(pid)) {
+    const auto member = members_.find(process.pid);
+    if (member != members_.end() && is_same_process(member->second.process, process)) orphan = process.pid;
+  }
+  return orphan;
+}
+
 void WatchedScript::set_waiters(const std::vector<pid_t>& pids) {
   waiters_.clear();
   for (const pid_t pid : pids) {

@@ -53,6 +53,9 @@ class WatchedScript {
   std::vector<cli::Process> work() const;
   // Returns those whose parent is not among them.
   std::vector<cli::Process> roots() const;
+  // Returns the process or its farthest ancestor that the script has left behind. Returns 0 if no scan has
+  // found one, or if the script is running.
+  pid_t find_orphan_above(pid_t pid) const;
   // These processes wait for the lock, so they keep it no longer, nor do those that only wait for them. A pid
   // that is not of the work is ignored.
   void set_waiters(const std::vector<pid_t>& pids);

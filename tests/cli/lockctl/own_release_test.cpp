@@ -43,13 +43,18 @@ TEST(OwnRelease, RequestsNoOriginFromTheRenewerOfAnotherScript) {
   list.entries.push_back({.session = id.session, .acquire = id.acquire, .is_detached = true});
   const auto is_asked = [&](const cli::Process& script) {
     const auto pid = static_cast<std::uint64_t>(script.pid);
-    const int listener = lockctl::listen_on(
-        {"lockctl-own", {token.value, pid, script.started, 1, 1, pid, script.started, 0}});
+    const int listener =
+        lockctl::listen_on({"lockctl-own", {token.value, pid, script.started, 1, 1, pid, script.started, 0}});
     EXPECT_EQ(lockctl::with_first_origin(list, "a", token).entries.front().origin, "");
-    pollfd connection{listener, POLLIN, 0};
-    const bool has_connection = ::poll(&connection, 1, 0) == 1;
+    bool is_asked_for_origin = false;
+    for (pollfd pending{listener, POLLIN, 0}; ::poll(&pending, 1, 0) == 1;) {
+      const int connection = ::accept(listener, nullptr, nullptr);
+      is_asked_for_origin |=
+          lockctl::receive_message(connection).report == lockctl::ReleaseReport::needs_origin;
+      ::close(connection);
+    }
     ::close(listener);
-    return has_connection;
+    return is_asked_for_origin;
   };
   const world::Running other({"sleep", "1000"}, {}, world::folder());
   const auto running = lockctl::lineage_of(other.pid()).front();
@@ -103,6 +108,84 @@ TEST_F(OwnEntry, HelpersThatEndInTheOrderOfTheirStartLeaveTheOuterEntry) {
   written_pid("end");
   EXPECT_EQ(status()["holder"]["entries"], 1);
   expect_clean_end(script);
+}
+
+// The marks of two further scripts have replaced that of the killed one.
+TEST_F(OwnEntry, ACommandThatHasLostTheMarkOfItsKilledScriptReleasesTheEntryOfThatScript) {
+  create("inner",
+         "u=$($L acquire --while-pid $$ $N.inner); . $F.steps; step deep; "
+         "$L release $N --token $(cat $F.token); touch $F.released");
+  create("outer", "u=$($L acquire --while-pid $$ $N.outer); bash $F.inner; true");
+  create("killed", ". $F.steps; await token; bash $F.outer; true");
+  create("other",
+         "u=$($L acquire -n --token $1 --while-pid $$ $N); . $F.steps; touch $F.deep.go; await released; "
+         "await_entries 1; step end; $L release $N --token $1");
+  auto script = start_script(
+      "bash $F.killed & job=$!; t=$($L acquire --while-pid $job --on-lost kill $N); echo $t >$F.token; await "
+      "deep; "
+      "{ kill -KILL $job; wait $job; } 2>$F.log; bash $F.other $t");
+  written_pid("end");
+  expect_clean_end(script);
+}
+
+// The killed script is still farther away than the helper, so its entry is not the helper's.
+TEST_F(OwnEntry, AHelperOfAKilledScriptIsRefusedASecondRelease) {
+  create("helper",
+         ". $F.steps; t=$($L acquire --while-pid $$ $N); $L release $N --token $t; step inner; "
+         "$L release $N --token $t 2>$F.log; echo $? >$F.code; step refused");
+  create("killed", ". $F.steps; " + acquire_ + "bash $F.helper & await inner; kill -KILL $$");
+  auto script = start_script(
+      "{ bash $F.killed; } 2>$F.log; touch $F.inner.go; await refused; "
+      "touch $F.refused.go; cat $F.code");
+  EXPECT_EQ(script.wait().out, "1\n");
+  EXPECT_TRUE(becomes_free());
+}
+
+class KilledScript : public OwnEntry {
+ protected:
+  // Runs `command` after the script has been killed, and returns its output. A worker keeps the lock
+  // meanwhile.
+  std::string output_after_kill(const std::string& acquires, const std::string& command) const {
+    create("killed", ". $F.steps; " + acquires + "await end >/dev/null & (" + command + ") & kill -KILL $$");
+    return start_script(
+               "{ bash $F.killed >$F.out; } 2>$F.log; touch $F.dead; await done; cat $F.out; touch $F.end")
+        .wait()
+        .out;
+  }
+
+  const std::string release_ = "$L release $N --token $t; echo $?; ";
+  const std::string count_renewers_ =
+      "grep -c \" 00010000 .*@lockctl-own/[0-9]*/$t/$$/\" /proc/net/unix; touch $F.done";
+};
+
+TEST_F(KilledScript, HasBothOfItsEntriesReleasedByOneCommand) {
+  EXPECT_EQ(output_after_kill(acquire_ + acquire_, "await dead; " + release_ + release_ + "touch $F.done"),
+            "0\n0\n");
+}
+
+// Only the outer entry has a lease renewer.
+TEST_F(KilledScript, HasItsInnerPlainEntryReleasedFirst) {
+  const auto acquires = acquire_ + "$L acquire --token $t $N >/dev/null; ";
+  EXPECT_EQ(output_after_kill(acquires, "await dead; " + release_ + count_renewers_), "0\n1\n");
+}
+
+// A helper would release the later entry, because it has no origin on this machine.
+TEST_F(KilledScript, HasItsOwnEntryReleasedByItsSubshell) {
+  const auto programs = lockd_test::released_programs("0.3.0");
+  if (!programs) GTEST_SKIP() << programs.error();
+  const auto foreign = (programs.value() / "lockctl").string() + " acquire --token $t $N >/dev/null; ";
+  EXPECT_EQ(output_after_kill(acquire_, "await dead; " + foreign + release_ + count_renewers_), "0\n0\n");
+}
+
+TEST_F(KilledScript, HasItsCommandStoppedAfterAnUnrelatedRelease) {
+  create("killed",
+         "t=$($L acquire -t 3s --while-pid $$ --on-lost kill $N); sleep 1000 & echo $! >$F.work; "
+         "echo $t >$F.token; kill -KILL $$");
+  auto script = start_script("bash $F.killed 2>$F.log; $L release $N --token $(cat $F.token)");
+  const auto work = written_pid("work");
+  EXPECT_EQ(script.wait().code, 0);
+  EXPECT_TRUE(world::eventually(
+      [&] { return !cli::find_process(work).value_or(cli::Process{.state = 'X'}).alive(); }));
 }
 
 TEST_F(OwnEntry, AScriptThatReleasesLeavesTheEntryOfItsJob) {

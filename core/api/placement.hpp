@@ -8,6 +8,7 @@
 #include <cstdint>
 #include <map>
 #include <memory>
+#include <optional>
 #include <vector>
 
 #include "core/api/group_map.hpp"
@@ -15,6 +16,7 @@
 #include "core/api/policy.hpp"
 #include "core/api/positions.hpp"
 #include "core/api/types.hpp"
+#include "core/api/used_names.hpp"
 #include "core/base/fields.hpp"
 
 namespace lock {
@@ -84,6 +86,29 @@ struct Transfer {
   bool can_abort() const { return phase == Phase::copying || (phase == Phase::switching && cursor.empty()); }
 };
 
+// A session that has ended while another group may still have an active copy
+// (state/sessions/ended_sessions.hpp). The lists are ascending.
+struct EndedSession {
+  std::vector<GroupId> groups;            // to which this one has exported the session or reported its end
+  UsedNames used = {};                    // The end is reported before one of these names moves.
+  std::vector<GroupId> informed = {};     // have been sent a report with all of `used`
+  std::vector<GroupId> unconfirmed = {};  // have been sent an active copy, and have not confirmed its end
+  std::optional<GroupId> asked_by = {};   // the group whose request for a confirmation came first
+  bool was_closed = false;                // Otherwise it has expired.
+  bool operator==(const EndedSession&) const = default;
+  // A backup may be written at a lower level.
+  FIELDS(groups, IGNORABLE_SINCE(4, used, informed, unconfirmed, asked_by, was_closed));
+};
+
+// The sessions whose EndedSession has been removed recently. Both lists are ascending.
+struct ForgottenSessions {
+  std::vector<SessionId> newer;
+  std::vector<SessionId> older;
+  LogTime newer_since;
+  bool operator==(const ForgottenSessions&) const = default;
+  FIELDS(newer, older, newer_since);
+};
+
 struct Placement {
   GroupId self;
   GroupId last;   // the newest group; only the first group knows of all
@@ -104,18 +129,17 @@ struct Placement {
   // write now could not be ordered against such a copy, so none is applied until the move is complete.
   bool has_torn_keys = false;
   std::map<std::uint64_t, Transfer> transfers = {};  // by the id of their move
-  // The remote sessions that have expired here and may still live in their owning groups, each with the
-  // groups to which this one has exported it.
-  std::map<SessionId, std::vector<GroupId>> expired_sessions = {};
+  std::map<SessionId, EndedSession> ended_sessions = {};
   std::map<std::string, Usage> usage_elsewhere = {};  // of the cluster-wide quotas
   bool is_retired = false;                            // The group serves no more requests.
   // Set while the group is handing everything over: the number of the last audit entry that it has sent.
   std::optional<std::uint64_t> retiring = {};
+  ForgottenSessions forgotten = {};
   bool operator==(const Placement&) const = default;
   FIELDS(self, last, places, received, outboxes, gone, moves, knows_rules, map,
-         IGNORABLE_SINCE(3, has_dense_lanes, has_torn_keys, transfers, expired_sessions, usage_elsewhere,
+         IGNORABLE_SINCE(3, has_dense_lanes, has_torn_keys, transfers, ended_sessions, usage_elsewhere,
                          is_retired),
-         IGNORABLE_SINCE(4, retiring));
+         IGNORABLE_SINCE(4, retiring, forgotten));
 
   bool is_gone(GroupId group) const { return group && group <= gone; }
   // The first group owns the sessions of the groups up to `gone`.

@@ -154,7 +154,7 @@ std::optional<std::string> KeyModel::expire(const Step& step, Effect& effect) {
     const auto& [key, row] = *next++;
     const bool is_due = row.end && *row.end <= step.after.stamp();
     if (!is_due && !ended.contains(row.session)) continue;
-    if (!is_due && open_sessions_.contains(row.session) && !step.after.shards().has_expired(row.session)) {
+    if (!is_due && open_sessions_.contains(row.session) && !step.after.shards().has_ended(row.session)) {
       return "the key " + key_text({view_of(key, row, step.after.stamp())}) +
              " is erased although its session is open in its own group";
     }

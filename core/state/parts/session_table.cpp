@@ -100,12 +100,6 @@ void add_amount(base::CowMap<std::string, std::size_t>& amounts, const Session& 
   if (amount == 0) amounts.erase(at);
 }
 
-bool is_one_name(const UsedNames& used) {
-  if (!used.is_known || !used.range) return false;
-  const auto& [first, end] = *used.range;
-  return end.size() == first.size() + 1 && end.back() == '\0' && end.starts_with(first);
-}
-
 bool is_strictly_ascending(const auto& items) {
   return std::ranges::adjacent_find(items, std::greater_equal()) == items.end();
 }
@@ -118,15 +112,20 @@ SessionRegistration& registration_at(Session& session, GroupId group) {
   return at != all.end() && at->to == group ? *at : *all.insert(at, {group, Sequence(), true});
 }
 
+bool may_have_used(const UsedNames& used, const Selection& selection) {
+  if (used.overlaps(selection.range)) return true;
+  if (!used.names.empty())
+    return std::ranges::any_of(used.names, [&](const auto& name) { return selection.tied.contains(name); });
+  const auto tied = used.range ? selection.tied.lower_bound(used.range->first) : selection.tied.end();
+  return tied != selection.tied.end() && contains(*used.range, *tied);
+}
+
 bool needs_mark(const Session& session, const Selection& selection, GroupId group) {
   const auto& all = session.registrations;
   const auto at = std::ranges::lower_bound(all, group, {}, &SessionRegistration::to);
   if (session.acknowledged <= (at != all.end() && at->to == group ? at->acknowledged : Sequence()))
     return false;
-  const auto& used = session.used;
-  if (used.overlaps(selection.range)) return true;
-  const auto tied = used.range ? selection.tied.lower_bound(used.range->first) : selection.tied.end();
-  return tied != selection.tied.end() && contains(*used.range, *tied);
+  return may_have_used(session.used, selection);
 }
 
 const Session* SessionTable::find(SessionId id) const {
@@ -208,16 +207,20 @@ void SessionTable::index_used(SessionId id, const UsedNames& used, int sign) {
   const auto update = [&](auto& index, const auto& key) {
     sign > 0 ? void(index.try_emplace(key)) : void(index.erase(key));
   };
-  if (is_one_name(used)) return update(users_of_one_name_, std::pair(used.range->first, id));
+  if (used.is_one_name()) return update(users_of_one_name_, std::pair(used.range->first, id));
   if (!used.is_known || used.range) update(users_of_a_range_, id);
 }
 
-void SessionTable::add_used(SessionId id, Session& session, const UsedNames& names) {
+void SessionTable::add_used(SessionId id, Session& session, const UsedNames& names, base::Level level) {
   UsedNames& used = session.used;
-  if (!used.is_known || used == names) return;
-  const bool stays_indexed = used.range && !is_one_name(used);
+  if (used.includes(names)) return;
+  if (level >= base::kLevelFourth) {
+    // A group passes a mark on only for the names that came with it, so each group needs it again.
+    for (SessionRegistration& registration : session.registrations) registration.acknowledged = {};
+  }
+  const bool stays_indexed = used.range && !used.is_one_name();
   if (!stays_indexed) index_used(id, used, -1);
-  used.add(names);
+  used.add(names, level);
   if (!stays_indexed) index_used(id, used, 1);
 }
 
@@ -335,7 +338,13 @@ void SessionTable::export_replies(const Selection& selection, GroupId group, bas
   for (const auto& [id, exported] : to.sessions) {
     if (!std::binary_search(ids.begin(), ids.begin() + users, id)) ids.push_back(id);
   }
-  for (const SessionId id : ids) export_replies_of(id, rows_.at(id), selection, group, to);
+  for (const SessionId id : ids) {
+    const Session& session = rows_.at(id);
+    export_replies_of(id, session, selection, group, to);
+    // A request that was refused for lack of room has no reply, and must stay refused in the other group.
+    if (session.overflowed > session.acknowledged && may_have_used(session.used, selection))
+      export_session(id, false, to).overflowed = session.overflowed;
+  }
 }
 
 void SessionTable::export_replies_of(SessionId id, const Session& session, const Selection& selection,
@@ -355,11 +364,12 @@ void SessionTable::export_replies_of(SessionId id, const Session& session, const
   }
 }
 
-Session& SessionTable::import_session(SessionId id, const Session& exported, const ClockShift& shift) {
+Session& SessionTable::import_session(SessionId id, const Session& exported, const ClockShift& shift,
+                                      base::Level level) {
   if (!rows_.contains(id)) add(id, identity_of(exported), false);
   Session& session = rows_.edit(id);
   end_temporary(id, session);
-  add_used(id, session, exported.used);
+  add_used(id, session, exported.used, level);
   if (session.is_inactive) {
     LogTime end = exported.end;
     shift(end);
@@ -471,8 +481,8 @@ void SessionTable::check(Validator& validator) const {
     shown += session.shown.size();
     const UsedNames& used = session.used;
     const bool is_user = !used.is_known || used.range;
-    CHECK(is_one_name(used) ? users_of_one_name_.contains({used.range->first, id})
-                            : users_of_a_range_.contains(id) == is_user);
+    CHECK(used.is_one_name() ? users_of_one_name_.contains({used.range->first, id})
+                             : users_of_a_range_.contains(id) == is_user);
     users += is_user ? 1 : 0;
     CHECK(inactive_.contains(id) == session.is_inactive);
     inactive += session.is_inactive ? 1 : 0;

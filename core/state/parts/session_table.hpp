@@ -26,6 +26,7 @@ inline bool expires_here(SessionId id, const Session& session, const ShardState&
 
 // Adds an inactive registration if the session has none at that group.
 SessionRegistration& registration_at(Session& session, GroupId group);
+bool may_have_used(const UsedNames& used, const Selection& selection);
 // Returns whether the session has acknowledged requests for the selected names that the group may not know
 // of. A group recognizes a late copy of a request by the acknowledged mark, so the mark must arrive before
 // the name.
@@ -79,7 +80,7 @@ class SessionTable {
   // `change` is 1 for a reply that is stored and -1 for one that is removed.
   void count_reply(const Session& session, const Outcome& outcome, int change);
   void set_account(Session& session, base::Bytes account);
-  void add_used(SessionId id, Session& session, const UsedNames& names);
+  void add_used(SessionId id, Session& session, const UsedNames& names, base::Level level);
   void activate(SessionId id);
   // The session expires in this group from now on, but not before `end`.
   void expire_from(SessionId id, LogTime end);
@@ -93,7 +94,7 @@ class SessionTable {
   // Exports the replies that concern the selected names, so that a retry finds them in the other group.
   void export_replies(const Selection& selection, GroupId group, base::Level level, ExportedState& to) const;
   // Adds the session if it is new.
-  Session& import_session(SessionId id, const Session& exported, const ClockShift& shift);
+  Session& import_session(SessionId id, const Session& exported, const ClockShift& shift, base::Level level);
   void import_replies(SessionId id, const Session& exported, const ClockShift& shift,
                       std::size_t lost_holds_max);
 

@@ -39,8 +39,8 @@ class ShardState {
 
   // Returns whether the cluster has other groups at present.
   bool has_other_groups() const { return placement_ && placement_->last > placement_->gone; }
-  // Returns whether the remote session has expired in this group.
-  bool has_expired(SessionId id) const { return placement_ && placement_->expired_sessions.contains(id); }
+  // Returns whether this group remembers that the session has ended.
+  bool has_ended(SessionId id) const { return placement_ && placement_->ended_sessions.contains(id); }
 
   // Returns the group that is last known to own the name, or nullopt if this group owns it.
   std::optional<GroupId> other_owner(std::string_view name) const;

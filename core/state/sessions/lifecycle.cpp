@@ -9,6 +9,7 @@
 #include "core/state/data/key_writes.hpp"
 #include "core/state/locks/grants.hpp"
 #include "core/state/locks/hold_endings.hpp"
+#include "core/state/sessions/ended_sessions.hpp"
 
 namespace lock {
 namespace {
@@ -160,7 +161,8 @@ static std::optional<Refused> record_fingerprint(const Context& ctx, Session& se
 
 Reply apply(Context& ctx, const KeepAlive& request) {
   // The owning group ignores the first report if it still runs level 2.
-  if (ctx.shards.has_expired(request.session)) report_expiry(ctx, request.session);
+  if (ctx.shards.has_ended(request.session) && ctx.shards.is_remote(request.session))
+    report_expiry(ctx, request.session);
   Session* session = ctx.sessions.edit_if_present(request.session);
   if (session == nullptr || !authenticate(ctx, request.session, *session, request.by))
     return SessionExpired{};
@@ -209,11 +211,7 @@ Sequence end_session(Context& ctx, SessionId id, EndReason reason) {
   Session session = ctx.sessions.take(id);
   drop_removed_groups(ctx, session);
   const bool has_expired = reason == EndReason::session_expired;
-  for (const SessionRegistration& registration : session.registrations) {
-    ctx.send(registration.to, GroupMessage{RemoteSessionEnded{id, has_expired}});
-    // An inactive session has nothing in that group, so the reply need not wait.
-    if (registration.is_inactive) ctx.sent.pop_back();
-  }
+  announce_end(ctx, id, session, reason);
   ctx.out.events.push_back(SessionEnded{id, has_expired});
   for (const auto& [sequence, request] : session.waiting) {
     withdraw(ctx, request);
@@ -248,17 +246,20 @@ Sequence end_session(Context& ctx, SessionId id, EndReason reason) {
   return confirmed;
 }
 
+void end_and_remember(Context& ctx, SessionId id, EndReason reason) {
+  Session* session = ctx.sessions.edit_if_present(id);
+  if (ctx.shards.is_remote(id))
+    remember_end(ctx, id, session != nullptr ? std::exchange(session->registrations, {}) : Registrations(),
+                 reason);
+  if (session != nullptr) end_session(ctx, id, reason);
+}
+
 // The client cannot rely on the session any more, because each renewal that it knows of was applied here. The
 // group remembers the session until its owning group has ended it, so that no import revives it: a later
 // renewal would then succeed although the holds are gone.
 void expire_session(Context& ctx, SessionId id) {
-  if (ctx.shards.is_remote(id)) {
-    auto& groups = ctx.shards.edit().expired_sessions[id];
-    for (const auto& registration : std::exchange(ctx.sessions.edit(id).registrations, {}))
-      groups.push_back(registration.to);
-    report_expiry(ctx, id);
-  }
-  end_session(ctx, id, EndReason::session_expired);
+  if (ctx.shards.is_remote(id)) report_expiry(ctx, id);
+  end_and_remember(ctx, id, EndReason::session_expired);
 }
 
 void acknowledge(Context& ctx, SessionId id, Session& session, Sequence mark) {

@@ -15,11 +15,17 @@
 #include "core/state/locks/hold_operations.hpp"
 #include "core/state/locks/once_operations.hpp"
 #include "core/state/locks/pool_operations.hpp"
+#include "core/state/sessions/ended_sessions.hpp"
 #include "core/state/sessions/lifecycle.hpp"
 #include "core/state/views/obstacles.hpp"
 
 namespace lock {
 namespace {
+
+UsedNames first_name_of(const Operation& operation) {
+  const auto name = name_in(operation);
+  return {true, name.empty() ? KeyRange() : only(name)};
+}
 
 Refused too_many_replies(const Context& ctx) {
   return refusal(Code::too_many_replies, ctx.head.limits.replies_per_session);
@@ -168,8 +174,10 @@ Reply apply(Context& ctx, const Sequenced& request) {
   Session* found = ctx.sessions.edit_if_present(request.session);
   if (found == nullptr) {
     if (auto elsewhere = find_other_owner(ctx.shards, request.operation)) return std::move(*elsewhere);
-    if (ctx.shards.is_remote(request.session) && !ctx.shards.has_expired(request.session))
+    if (ctx.shards.is_remote(request.session) && !ctx.shards.has_ended(request.session))
       return Elsewhere{ctx.shards.group()};
+    // A copy of the request must get the same reply wherever its name moves.
+    add_used_names(ctx, request.session, first_name_of(request.operation));
     return SessionExpired{};
   }
   Session& session = *found;
@@ -182,13 +190,11 @@ Reply apply(Context& ctx, const Sequenced& request) {
     return queued(ctx.state, waiting->second, ctx.head.stamp);
   if (auto elsewhere = find_other_owner(ctx.shards, request.operation)) return std::move(*elsewhere);
   if (session.is_inactive) return Elsewhere{ctx.shards.group()};
-  // Only the end of the session, of which this group may not know yet, drops the reply to a grant.
+  // A session that has ended below level 4 can meet its grants again without their replies.
   if (ctx.head.level >= base::kLevelFourth && session.entries.contains(request.sequence))
     return SessionExpired{};
-  if (session.used.is_known) {
-    const auto name = name_in(request.operation);
-    ctx.sessions.add_used(request.session, session, {true, name.empty() ? KeyRange() : only(name)});
-  }
+  if (session.used.is_known)
+    ctx.sessions.add_used(request.session, session, first_name_of(request.operation), ctx.head.level);
   // This refusal cannot be stored, yet a duplicate of the request must never be executed later. So every new
   // request up to this number stays refused.
   const bool exceeds_share = exceeds_reply_share(ctx, session, request.operation);

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "core/state/locks/grants.hpp"
+#include "core/state/sessions/ended_sessions.hpp"
 #include "core/state/sessions/lifecycle.hpp"
 #include "core/state/shards/grace_period.hpp"
 #include "core/state/shards/range_import.hpp"
@@ -13,14 +14,23 @@
 
 namespace lock {
 
+static EndReason reason_of(const auto& message) {
+  return message.expired ? EndReason::session_expired : EndReason::session_closed;
+}
+
+static void receive(Context& ctx, const SessionEnding& message) {
+  if (!message.confirm_to && is_forgotten(ctx, message.session)) return;
+  end_and_remember(ctx, message.session, reason_of(message));
+  add_used_names(ctx, message.session, message.used);
+  grant_freed(ctx);
+  if (message.confirm_to) confirm_end(ctx, message.session, *message.confirm_to);
+}
+
 static void receive(Context& ctx, const RemoteSessionEnded& message) {
-  if (ctx.shards.has_expired(message.session)) {
-    const auto expired = ctx.shards.edit().expired_sessions.extract(message.session);
-    for (const GroupId group : expired.mapped()) ctx.send(group, GroupMessage{message});
-  }
+  if (ctx.shards.is_remote(message.session)) forget_end(ctx, message);
   if (ctx.sessions.find(message.session) == nullptr) return;
   if (!ctx.shards.is_remote(message.session) && ctx.head.level < base::kLevelThird) return;
-  end_session(ctx, message.session, message.expired ? EndReason::session_expired : EndReason::session_closed);
+  end_session(ctx, message.session, reason_of(message));
   grant_freed(ctx);
 }
 

@@ -5,6 +5,7 @@
 
 #include "core/api/split_points.hpp"
 #include "core/state/auth/authorization.hpp"
+#include "core/state/sessions/ended_sessions.hpp"
 #include "core/state/shards/step_size.hpp"
 
 namespace lock {
@@ -19,6 +20,8 @@ void send_export(Context& ctx, GroupId to, RangeExported message) {
       if (message.part.blocks.contains(entry.token)) copy.taken.push_back(entry);
     }
     copy.is_inactive = copy.is_inactive && copy.taken.empty();
+    // A detached hold can meet an inactive copy of its session after the session has ended.
+    if (session.is_inactive && ctx.head.level >= base::kLevelFourth) copy.is_inactive = true;
     SessionRegistration& registration = registration_at(session, to);
     registration.acknowledged = session.acknowledged;
     if (copy.is_inactive || !std::exchange(registration.is_inactive, false)) continue;
@@ -124,7 +127,7 @@ ExportedState begin_export(const Header& head) {
 Checked<bool> export_names(Context& ctx, Selection selection, GroupId to) {
   const std::size_t tied_max = ctx.head.limits.tuning.tied_names, requested = selection.tied.size();
   ctx.locks.select_tied(selection, ctx.sessions, ctx.pools, requested + tied_max);
-  if (send_marks_first(ctx, selection, to)) return false;
+  if (!report_ends(ctx, selection, to) || send_marks_first(ctx, selection, to)) return false;
   if (selection.tied.size() > requested + tied_max) {
     const bool names_the_set = ctx.head.level >= base::kLevelFourth && requested == 0;
     return refusal(Code::too_many_tied_names, tied_max,

@@ -7,7 +7,8 @@ namespace lock {
 
 // Returns the group's time and counters.
 ExportedState begin_export(const Header& head);
-// Exports the selected names and those tied to them. Returns false if it has only sent sessions in advance.
+// Exports the selected names and those tied to them. Returns false if it has only sent sessions or their ends
+// in advance.
 Checked<bool> export_names(Context& ctx, Selection selection, GroupId to);
 
 // Exports the first part of the range that this group owns.

@@ -7,6 +7,7 @@
 #include "core/state/locks/grants.hpp"
 #include "core/state/locks/once_record.hpp"
 #include "core/state/locks/queueing.hpp"
+#include "core/state/sessions/ended_sessions.hpp"
 #include "core/state/sessions/lifecycle.hpp"
 
 namespace lock {
@@ -53,6 +54,13 @@ void authorize_waiters(Context& ctx, const ExportedState& from) {
     if (!exported.waiting.empty() && ctx.sessions.find(id) != nullptr) sessions.insert(id);
   }
   refuse_forbidden_waiters(ctx, pools, sessions);
+}
+
+// This group may have forgotten how a session of its own has ended, so that always counts as an expiry.
+EndReason reason_of_end(const Context& ctx, SessionId id) {
+  const bool was_closed =
+      ctx.shards.is_remote(id) && ctx.shards.placement()->ended_sessions.at(id).was_closed;
+  return was_closed ? EndReason::session_closed : EndReason::session_expired;
 }
 
 // Reports the whole ranges around the new names. That replaces the earlier reports about them, so the
@@ -110,9 +118,12 @@ void import_state(Context& ctx, const ExportedState& from) {
   std::vector<SessionId> ended;
   for (const auto& [id, exported] : from.sessions) {
     const bool is_remote = ctx.shards.is_remote(id);
-    const bool has_ended = is_remote ? ctx.shards.has_expired(id) : ctx.sessions.find(id) == nullptr;
+    if (is_remote && exported.is_inactive && is_forgotten(ctx, id) && ctx.sessions.find(id) == nullptr)
+      continue;
+    const bool has_ended = is_remote ? ctx.shards.has_ended(id) : ctx.sessions.find(id) == nullptr;
     if (has_ended) ended.push_back(id);
-    acknowledge(ctx, id, ctx.sessions.import_session(id, exported, shift), exported.acknowledged);
+    Session& session = ctx.sessions.import_session(id, exported, shift, ctx.head.level);
+    acknowledge(ctx, id, session, exported.acknowledged);
     if (!has_ended && ctx.head.level >= base::kLevelFourth) ctx.locks.relist_entries(id, ctx.sessions);
     ctx.sessions.import_replies(id, exported, shift, ctx.head.limits.tuning.lost_holds);
     if (!is_remote || exported.is_inactive || ctx.head.level < base::kLevelThird) continue;
@@ -129,7 +140,7 @@ void import_state(Context& ctx, const ExportedState& from) {
   ctx.pools.import_names(from);
   const Arrivals waiters = waiters_by_arrival(from);
   import_waiters(ctx, from, waiters);
-  for (const SessionId id : ended) end_session(ctx, id, EndReason::session_expired);
+  for (const SessionId id : ended) end_session(ctx, id, reason_of_end(ctx, id));
   if (!waiters.empty() && ctx.head.level >= base::kLevelThird) authorize_waiters(ctx, from);
   // Requests that waited in two groups may form a cycle now that they are in one.
   std::vector<WaiterId> imported;

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "core/state/sessions/lifecycle.hpp"
 #include "core/state/shards/range_export.hpp"
 #include "core/state/shards/range_import.hpp"
 
@@ -16,15 +17,22 @@ void retire_next(Context& ctx) {
   placement.map.is_removing_groups = false;
   placement.map.directory = {};
   placement.usage_elsewhere = {};
+  placement.ended_sessions.clear();
+  placement.forgotten = {};
   ctx.out.finished.emplace(kRemovalOfGroups, MapChanged{});
 }
 
 void adopt_sessions(Context& ctx, GroupId from) {
   for (const SessionId id : ctx.sessions.inactive_of(from)) {
+    // The handover would have activated it if the group had not ended it.
+    if (ctx.head.level >= base::kLevelFourth) {
+      end_session(ctx, id, EndReason::session_expired);
+      continue;
+    }
     ctx.sessions.activate(id);
     ctx.sessions.expire_from(id, ctx.head.stamp + Millis(1));
   }
-  std::erase_if(ctx.shards.edit().expired_sessions,
+  std::erase_if(ctx.shards.edit().ended_sessions,
                 [&](const auto& entry) { return owning_group_of(entry.first) == from; });
 }
 

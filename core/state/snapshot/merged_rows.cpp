@@ -117,7 +117,7 @@ class RowMerger {
   // A session ends if a group has ended it, or if it may have had holds in a missing group. Its client learns
   // that with the next renewal.
   bool has_ended(SessionId id) const {
-    if (expired_.contains(id) || is_missing(home_of(id))) return true;
+    if (ended_.contains(id) || is_missing(home_of(id))) return true;
     const Machine& home = sources_.newest.at(home_of(id));
     const Session* session = home.state().sessions.find(id);
     if (session == nullptr)
@@ -131,7 +131,7 @@ class RowMerger {
   void finish_sessions() {
     for (const auto& [group, machine] : sources_.newest) {
       if (machine.placement() == nullptr) continue;
-      for (const auto& [id, groups] : machine.placement()->expired_sessions) expired_.insert(id);
+      for (const auto& [id, ended] : machine.placement()->ended_sessions) ended_.insert(id);
     }
     for (auto& [id, session] : rows_.sessions) {
       session.outcomes.erase(session.outcomes.begin(), session.outcomes.upper_bound(session.acknowledged));
@@ -326,7 +326,7 @@ class RowMerger {
   MergedRows rows_;
   // The newest replica of each group, and the sources that provide names. The newest comes first.
   std::vector<const MergeSource*> used_;
-  std::set<SessionId> expired_;
+  std::set<SessionId> ended_;
   std::set<std::pair<SessionId, Sequence>> granted_;
   std::map<std::string, std::size_t> pool_sizes_;
   std::vector<std::string> unfinished_onces_;

@@ -2,6 +2,7 @@
 #pragma once
 
 #include <map>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -100,8 +101,24 @@ struct RangeImported {
   static constexpr base::Tag kTag{5, "range_imported"};
   FIELDS(names, at, moves);
 };
-// A session that is registered with the receiver has ended. Its owning group receives this if the session has
-// expired in another group.
+// Reports the end of a session before names move, or asks for its confirmation
+// (state/sessions/ended_sessions.hpp).
+struct SessionEnding {
+  SessionId session;
+  bool expired = false;
+  UsedNames used = no_names();
+  std::optional<GroupId> confirm_to = {};  // the sender, if it asks for a confirmation
+  static constexpr base::Tag kTag{14, "session_ending", base::kLevelFourth};
+  FIELDS(session, expired, used, confirm_to);
+};
+struct SessionEndConfirmed {
+  SessionId session;
+  GroupId by;
+  static constexpr base::Tag kTag{15, "session_end_confirmed", base::kLevelFourth};
+  FIELDS(session, by);
+};
+// A session has ended, and the receiver need not remember it. Its owning group receives this if the session
+// has expired in another group.
 struct RemoteSessionEnded {
   SessionId session;
   bool expired = false;
@@ -132,7 +149,7 @@ struct GracePeriodEnded {
 struct GroupMessage {
   base::Variant<RangeExported, RemoteSessionEnded, RemoteSessionMoved, RulesChanged, RangeImported,
                 MoveStarted, RangeCopied, MoveAborted, CopiesEnded, MoveEnded, RetireGroup, GroupRetired,
-                GracePeriodEnded>
+                GracePeriodEnded, SessionEnding, SessionEndConfirmed>
       what;
   FIELDS(what);
 };

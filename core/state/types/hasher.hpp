@@ -88,8 +88,9 @@ class Hasher {
     (*this)(v.self, v.last, v.gone, v.places, v.received);
     for (const auto& [to, outbox] : v.outboxes) (*this)(to, outbox.last, outbox.waiting.size());
     (*this)(v.moves, v.knows_rules, v.map.version);
-    since(base::kLevelThird, v.has_dense_lanes, v.has_torn_keys, v.transfers, v.expired_sessions,
+    since(base::kLevelThird, v.has_dense_lanes, v.has_torn_keys, v.transfers, v.ended_sessions,
           v.usage_elsewhere, v.is_retired, v.map.moves, v.map.has_split_keys, v.map.is_removing_groups);
+    since(base::kLevelFourth, v.forgotten);
     for (const auto& [id, group] : v.map.groups) (*this)(id, group.wanted, group.leaving, group.version);
     for (const auto& [name, arrival] : v.map.directory.pieces()) (*this)(name, arrival);
   }

@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "core/api/reply.hpp"
+#include "core/api/used_names.hpp"
 #include "core/base/bytes.hpp"
 #include "core/base/cow_map.hpp"
 #include "core/base/fields.hpp"
@@ -52,19 +53,6 @@ struct SessionRegistration {
   bool is_inactive = false;  // as far as is known here
   bool operator==(const SessionRegistration&) const = default;
   FIELDS(to, acknowledged, is_inactive);
-};
-
-// The smallest range that contains the first name of every request of a session in one group. A late copy of
-// a request can only be for one of these names, so other names move without the session.
-struct UsedNames {
-  bool is_known = false;  // Otherwise the session may have used any name.
-  std::optional<KeyRange> range = {};
-  bool operator==(const UsedNames&) const = default;
-  FIELDS(is_known, range);
-
-  void add(const KeyRange& names);
-  void add(const UsedNames& other);
-  bool overlaps(const KeyRange& names) const { return !is_known || (range && overlap(*range, names)); }
 };
 
 struct Session {

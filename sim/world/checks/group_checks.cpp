@@ -155,9 +155,8 @@ std::vector<std::string> owed_by_groups(const Servers& servers, const raft::Conf
         std::any_of(machine.records().begin(), machine.records().end(), is_record_copy) ||
         std::any_of(machine.keys().begin(), machine.keys().end(), is_key_copy))
       lines.push_back(group_named(group) + " still has copies of a move");
-    for (const auto& [id, groups] : placement->expired_sessions)
-      lines.push_back(group_named(group) + " still remembers the expired session " +
-                      std::to_string(id.value));
+    for (const auto& [id, ended] : placement->ended_sessions)
+      lines.push_back(group_named(group) + " still remembers the ended session " + std::to_string(id.value));
     for (const auto& [to, outbox] : placement->outboxes) {
       if (!outbox.waiting.empty())
         lines.push_back(group_named(group) + " has undelivered messages for " + group_named(to));

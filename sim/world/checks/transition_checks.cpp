@@ -30,6 +30,7 @@ void TransitionChecks::after_step(const Server& server, const std::vector<host::
 void TransitionChecks::on_new_cluster() {
   groups_.clear();
   moved_ = {};
+  session_ends_ = {};
 }
 
 std::vector<lock::Machine> TransitionChecks::newest_states() const {
@@ -51,6 +52,7 @@ void TransitionChecks::apply(lock::Machine& machine, const raft::Entry& entry, c
   if (!wrong && is_small) wrong = check::broken_hold_rule(step);
   if (!wrong && is_small) wrong = check::broken_record_rule(step);
   if (!wrong) wrong = moved_.follow(step);
+  if (!wrong) wrong = session_ends_.follow(step);
   if (!wrong) return;
   run_.status.fail({"core_check", *wrong + " (entry " + std::to_string(entry.at.index.value) + " of group " +
                                       std::to_string(machine.group().value) + ")"});

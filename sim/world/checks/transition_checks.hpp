@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "sim/invariants/moved_locks.hpp"
+#include "sim/invariants/session_ends.hpp"
 #include "sim/world/checks/log_replay.hpp"
 #include "sim/world/cluster/deployment.hpp"
 
@@ -28,6 +29,7 @@ class TransitionChecks {
   RunContext& run_;
   std::map<host::GroupId, LogReplay> groups_;
   check::MovedLocks moved_;
+  check::SessionEnds session_ends_;
 };
 
 }  // namespace sim

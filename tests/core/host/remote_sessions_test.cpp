@@ -45,7 +45,7 @@ TEST_F(RemoteHolder, IsNeverRenewedAfterItHasExpiredInOneGroup) {
   cluster.cut.clear();
   expect<lock::SessionExpired>(renewal());
   cluster.run(1s);
-  EXPECT_THAT(machine(1, 0).placement()->expired_sessions, IsEmpty());
+  EXPECT_THAT(machine(1, 0).placement()->ended_sessions, IsEmpty());
 }
 
 using GroupRemoval = RemoteHolder;

@@ -12,7 +12,8 @@ Reply reply_to(Machine& machine, const Command& command) {
 }
 
 TEST(RangeImport, LeavesAStateThatASnapshotRestoresWhenADetachedHoldOvertakesTheEndOfItsSession) {
-  Machine owner;
+  // From level 4, the end of the session travels ahead of the hold.
+  Machine owner(Limits{}, base::kLevelThird);
   Machine importer = add_group(owner), exporter = add_group(owner);
   OpenSession open;
   open.ttl = Millis(10'000);

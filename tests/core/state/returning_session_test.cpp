@@ -1,4 +1,4 @@
-// A session has been closed in one group, and a move from a group that does not know this yet brings it back.
+// A session has been closed at level 3, and a move from a group that does not know this yet brings it back.
 #include "core/state/snapshot/image.hpp"
 #include "founding.hpp"
 #include "world.hpp"
@@ -17,7 +17,8 @@ enum class Arrival { before_the_close, after_the_close };
 // The session has detached holds of "early" in the target group and of "late" in the uninformed group.
 class ClosedSession {
  public:
-  ClosedSession(base::Level level, Arrival of_early) : owner_({}, level) {
+  // The groups reach `level` after the close.
+  ClosedSession(base::Level level, Arrival of_early) : owner_({}, base::kLevelThird) {
     for (World* group : {&target, &uninformed_}) group->machine = add_group(owner_.machine);
     session_ = owner_.open();
     child_ = owner_.open(kLease, "child", session_);
@@ -31,6 +32,9 @@ class ClosedSession {
     if (of_early == Arrival::after_the_close) move("early", owner_, target);
     deliver_messages(owner_.machine, target.machine);
     EXPECT_FALSE(target.machine.sessions().contains(session_));
+    for (World* group : {&owner_, &target, &uninformed_}) {
+      if (level > base::kLevelThird) group->machine.raise(level);
+    }
   }
 
   void bring_back() { move("late", uninformed_, target); }

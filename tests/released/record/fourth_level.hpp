@@ -2,6 +2,7 @@
 // claims of periods, pauses, the origins of entries, and new rules of quotas.
 #pragma once
 
+#include <array>
 #include <string>
 
 #include "core/base/random.hpp"
@@ -43,6 +44,32 @@ class FourthLevel {
         cluster_.apply(group, {lock::CountQuotas{}});
     }
     for (int batch = 0; batch < kBatches + 2; ++batch) write_keys(batch, true);
+  }
+
+  // The end of a session reaches one group late. Names move from or to that group in the meantime.
+  void move_during_end_of_session() {
+    if (!open_session()) return;
+    const auto after_owner = [&](std::uint64_t steps) {
+      return GroupId((lock::owning_group_of(session_).value + steps) % kGroupsRecorded);
+    };
+    const std::array groups{after_owner(1), after_owner(2)};
+    const std::array<std::string, 2> names{"ending/informed", "ending/uninformed"};
+    lock::Acquire acquire;
+    acquire.detached = lock::Millis(300);
+    acquire.provisional = lock::Provisional::always;
+    for (const std::size_t i : {0u, 1u}) {
+      cluster_.move(lock::only(names.at(i)), groups.at(i));
+      acquire.locks = {{names.at(i), lock::Exclusive{}}};
+      ask(acquire);
+    }
+    cluster_.delay(std::pair(after_owner(0), groups[1]));
+    cluster_.apply(after_owner(0), {lock::CloseSession{session_, root()}});
+    const auto from = below(2);
+    cluster_.apply(groups.at(from),
+                   {lock::MoveNames{lock::only(names.at(from)), groups.at(1 - from), root()}});
+    for (const GroupId group : groups)
+      cluster_.apply(group, {lock::Sequenced{session_, sequence_, {}, acquire, root()}});
+    cluster_.delay(std::nullopt);
   }
 
   void reach_rare_refusals() {

@@ -370,6 +370,7 @@ void record(RecordedCluster& cluster, std::uint64_t seed, std::size_t entries) {
     if (round == 300) features.move_many_keys();
     if (round == 400) fourth_level.count_quota();
     if (round == 400) fourth_level.reach_rare_refusals();
+    if (round % 40 == 0) fourth_level.move_during_end_of_session();
     if (random.below(4) == 0) features.step();
     if (random.below(4) == 0) fourth_level.step();
     // A scenario stays in one group for a while, so that its sessions interact.

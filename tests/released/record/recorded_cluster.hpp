@@ -34,6 +34,12 @@ class RecordedCluster {
   // The clock of the group that applies the next entry. The other clocks move as far from where they are.
   void advance_to(lock::LogTime stamp) { next_stamp_ = stamp; }
 
+  // Holds back the messages from one group to another until the next call.
+  void delay(std::optional<std::pair<GroupId, GroupId>> link) {
+    delayed_ = link;
+    deliver();
+  }
+
   // Returns the reply to the last command.
   lock::Reply apply(GroupId group, const std::vector<lock::Command>& commands) {
     if (next_stamp_ && *next_stamp_ > machine(group).stamp()) {
@@ -109,7 +115,7 @@ class RecordedCluster {
       for (GroupId from; from.value < kGroupsRecorded; from = from.next()) {
         const auto outboxes = machine(from).placement()->outboxes;
         for (const auto& [to, outbox] : outboxes) {
-          if (outbox.waiting.empty()) continue;
+          if (outbox.waiting.empty() || delayed_ == std::pair(from, to)) continue;
           any = true;
           append(to, {lock::ReceiveMessages{from, outbox.last - outbox.waiting.size() + 1, outbox.waiting}});
           append(from, {lock::AcknowledgeMessages{to, outbox.last}});
@@ -122,6 +128,7 @@ class RecordedCluster {
   std::vector<std::vector<LogEntry>> logs_;
   lock::Millis elapsed_[kGroupsRecorded] = {};  // since each group's last entry
   std::optional<lock::LogTime> next_stamp_;
+  std::optional<std::pair<GroupId, GroupId>> delayed_;
   std::size_t entries_ = 0;
 };
 

@@ -23,14 +23,19 @@ struct RenewedEntry {
   lock::Token token;
   cli::Process script;
   lock::DetachedEntry id;
-  cli::Process job;    // It works under the entry, and may leave the script's process tree.
-  pid_t acquirer = 0;  // It keeps the names apart if two clusters have issued the same numbers.
+  pid_t job = 0;                  // It works under the entry, and may leave the script's process tree.
+  std::uint64_t job_started = 0;  // if the job is the watched process, and otherwise 0
+  pid_t acquirer = 0;             // It keeps the names apart if two clusters have issued the same numbers.
+
+  cli::Process watched() const {
+    return job_started != 0 ? cli::Process{.pid = job, .started = job_started} : script;
+  }
 
   SocketName socket() const {
     const auto number = [](pid_t pid) { return static_cast<std::uint64_t>(pid); };
     return {kReleaseSockets,
-            {token.value, number(script.pid), script.started, id.session.value, id.acquire.value,
-             number(job.pid), job.started, number(acquirer)}};
+            {token.value, number(script.pid), script.started, id.session.value, id.acquire.value, number(job),
+             job_started, number(acquirer)}};
   }
 };
 
@@ -42,7 +47,8 @@ std::vector<RenewedEntry> renewed_entries() {
     entries.push_back({.token = lock::Token(numbers[0]),
                        .script = {.pid = static_cast<pid_t>(numbers[1]), .started = numbers[2]},
                        .id = {lock::SessionId(numbers[3]), lock::Sequence(numbers[4])},
-                       .job = {.pid = static_cast<pid_t>(numbers[5]), .started = numbers[6]},
+                       .job = static_cast<pid_t>(numbers[5]),
+                       .job_started = numbers[6],
                        .acquirer = static_cast<pid_t>(numbers[7])});
   }
   return entries;
@@ -116,15 +122,11 @@ pid_t find_marked_orphan(const cli::Process& script) {
   return orphan;
 }
 
-// The watched process, which may have been killed, is the script or the job.
 bool is_of_this_script(const RenewedEntry& entry) {
-  const auto lineage = lineage_of(::getpid());
-  const std::array processes{entry.script, entry.job};
-  const auto is_above = [&](const cli::Process& one) {
-    return is_among(one, lineage) || (has_exited(one) && has_mark(::getpid(), one));
-  };
-  return std::ranges::any_of(processes, is_above) ||
-         (std::ranges::any_of(processes, has_exited) && request_orphan(entry) != 0);
+  if (is_for_ancestor(entry) || std::ranges::count(lineage_of(::getpid()), entry.job, &cli::Process::pid) > 0)
+    return true;
+  const auto watched = entry.watched();
+  return has_exited(watched) && (has_mark(::getpid(), watched) || request_orphan(entry) != 0);
 }
 
 }  // namespace
@@ -136,8 +138,9 @@ int listen_for_releases(pid_t watched, const OwnerChain& owners, lock::Token tok
   const auto common = std::ranges::find_first_of(own, its, is_same_process);
   const bool is_related = common != own.end() && (common->pid != 1 || common->pid == its.front().parent);
   const auto& script = is_related ? *common : its.front();
-  const auto& job = owners.empty() ? its.front() : owners.back().process;
-  return listen_on(RenewedEntry{token, script, entry, job, ::getpid()}.socket());
+  const pid_t job = owners.empty() ? watched : owners.back().process.pid;
+  const auto job_started = job == watched ? its.front().started : 0;
+  return listen_on(RenewedEntry{token, script, entry, job, job_started, ::getpid()}.socket());
 }
 
 bool is_trusted_peer(int connection, pid_t watched) {
@@ -171,7 +174,7 @@ OwnLineage lineage_with_killed_scripts(const std::vector<EntryOrigin>& origins) 
     if (orphan == 0) {
       if (!renewed) renewed = renewed_entries();
       const auto entry = std::ranges::find_if(*renewed, [&](const RenewedEntry& one) {
-        return one.acquirer == origin.lineage.front().pid && is_among(*origin.watched, {one.script, one.job});
+        return one.acquirer == origin.lineage.front().pid && is_same_process(one.watched(), *origin.watched);
       });
       if (entry != renewed->end()) orphan = request_orphan(*entry);
     }
@@ -213,7 +216,7 @@ std::optional<lock::DetachedEntry> find_renewed_entry(lock::Token token, const E
   for (const auto& job : jobs) {
     for (const auto& one : renewed) {
       const auto is_its_script = [&](const auto& script) { return is_same_process(one.script, script); };
-      if (is_same_process(one.job, job) && std::ranges::any_of(scripts, is_its_script) &&
+      if (one.job == job.pid && std::ranges::any_of(scripts, is_its_script) &&
           std::ranges::count(list.entries, one.id, id_of) == 0)
         return one.id;
     }
@@ -223,8 +226,11 @@ std::optional<lock::DetachedEntry> find_renewed_entry(lock::Token token, const E
 
 OwnRelease::OwnRelease(lock::Token token) {
   for (const auto& entry : entries_of(token)) {
-    const int connection = is_of_this_script(entry) ? connect_to(entry.socket()) : -1;
-    if (connection >= 0) renewers_.push_back({connection, entry.id});
+    const bool is_own = is_of_this_script(entry);
+    // After `t=$(job & lockctl acquire --while-pid $! NAME)`, nothing shows which script has the token.
+    const bool may_be_own = !is_same_process(entry.watched(), entry.script) && has_exited(entry.script);
+    const int connection = is_own || may_be_own ? connect_to(entry.socket()) : -1;
+    if (connection >= 0) renewers_.push_back({connection, entry.id, is_own});
   }
 }
 
@@ -246,7 +252,8 @@ void OwnRelease::confirm(base::ClusterId cluster, const std::optional<lock::Deta
   for (const auto& renewer : renewers_) {
     const bool is_released = has_hold_ended || renewer.entry == entry;
     const auto report = is_released ? ReleaseReport::released : ReleaseReport::withdrawn;
-    if (send_message(renewer.connection, {report, cluster}) && is_released) await_reply(renewer.connection);
+    if (send_message(renewer.connection, {report, cluster}) && is_released && renewer.is_of_this_script)
+      await_reply(renewer.connection);
   }
 }
 

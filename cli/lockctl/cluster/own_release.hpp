@@ -86,6 +86,7 @@ class OwnRelease {
   struct Renewer {
     int connection;
     lock::DetachedEntry entry;
+    bool is_of_this_script;  // Otherwise the caller of `acquire` has exited, and may have been unrelated.
   };
 
   std::vector<Renewer> renewers_;

@@ -141,6 +141,16 @@ TEST_F(OwnEntry, AHelperOfAKilledScriptIsRefusedASecondRelease) {
   EXPECT_TRUE(becomes_free());
 }
 
+TEST_F(OwnEntry, AScriptReleasesWhatItsExitedSubshellHasAcquiredForAJob) {
+  auto script = start_script(
+      "t=$( (await released; touch $F.survived) >/dev/null & "
+      "$L acquire --while-pid $! --on-lost kill $N); $L release $N --token $t; "
+      "while grep -q @lockctl-own/[0-9]*/$t/ /proc/net/unix; do sleep 0.02; done; "
+      "touch $F.released; await survived; step end");
+  written_pid("end");
+  expect_clean_end(script);
+}
+
 class KilledScript : public OwnEntry {
  protected:
   // Runs `command` after the script has been killed, and returns its output. A worker keeps the lock

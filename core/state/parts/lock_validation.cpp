@@ -70,8 +70,8 @@ Invalid validate_entry(const HoldEntry& entry, Token token, const Hold& hold, co
   if (session == nullptr) return entry.detached ? nullptr : "a holder's session is missing";
   if (validator.head.is_first_level() && session->owner != hold.owner) return "a holder has another owner";
   if (entry.acquire <= session->acknowledged) return nullptr;
-  // The exporting group may have learned of the session's end, and dropped its replies, before this group.
-  if (entry.detached && validator.shards.is_remote(entry.session)) return nullptr;
+  // The exporting group may have ended the session, and dropped its replies, before this group.
+  if (entry.detached && validator.shards.placement() != nullptr) return nullptr;
   const auto outcome = session->outcomes.find(entry.acquire);
   const auto* granted =
       outcome == session->outcomes.end() ? nullptr : base::get_if<Granted>(&outcome->second);

@@ -108,6 +108,10 @@ void drop_removed_groups(const Context& ctx, Session& session) {
   });
 }
 
+void add_names_of_hold(Context& ctx, SessionId id, const Hold& hold) {
+  for (const Wanted& lock : hold.locks) add_used_names(ctx, id, {true, only(lock.name)});
+}
+
 void report_expiry(Context& ctx, SessionId id) {
   ctx.send(ctx.shards.placement()->owning_group(id), GroupMessage{RemoteSessionEnded{id, true}});
 }
@@ -217,8 +221,12 @@ Sequence end_session(Context& ctx, SessionId id, EndReason reason) {
     withdraw(ctx, request);
     ctx.out.answers.push_back({std::nullopt, id, sequence, SessionExpired{}});
   }
-  while (const auto key = ctx.keys.first_bound_to(id))
+  // The end also travels with what it has freed, so that no group has both that and the living session.
+  const bool is_remembered = has_expired && ctx.shards.has_ended(id);
+  while (const auto key = ctx.keys.first_bound_to(id)) {
+    if (is_remembered) add_used_names(ctx, id, {true, only(scoped(*key))});
     remove_key(ctx, *key, KeyErased::Reason::session_ended, id, session.who);
+  }
   if (!has_expired) {
     for (const TakenEntry& entry : session.taken) confirm_release(ctx, entry.token, id, entry.acquire);
   }
@@ -229,6 +237,7 @@ Sequence end_session(Context& ctx, SessionId id, EndReason reason) {
   std::set<Token> indexed;
   for (const auto& [acquire, token] : session.entries) {
     if (!has_expired && confirm_grant(ctx, token, id, acquire)) confirmed = acquire;
+    if (is_remembered) add_names_of_hold(ctx, id, ctx.locks.holds().at(token));
     const auto removed = ctx.locks.remove_entries(
         token, ctx.sessions,
         [&, own = acquire](const HoldEntry& entry) { return is_attached(entry) && entry.acquire == own; });

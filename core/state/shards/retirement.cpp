@@ -103,8 +103,10 @@ void hand_over_one_batch(Context& ctx) {
   for (std::size_t taken = 0; placement.is_retired && taken < max && !sessions.empty(); ++taken) {
     const SessionId id = sessions.begin()->first;
     export_whole(ctx, id, sessions.begin()->second, message.part);
-    if (const auto copy = message.part.sessions.find(id); copy != message.part.sessions.end())
+    if (const auto copy = message.part.sessions.find(id); copy != message.part.sessions.end()) {
       copy->second.fingerprints = sessions.begin()->second.fingerprints;
+      copy->second.registrations = sessions.begin()->second.registrations;
+    }
     ctx.sessions.take(id);
   }
   message.is_last = entry == entries.end() && sessions.empty();
@@ -146,6 +148,11 @@ void receive(Context& ctx, const GroupRetired& message) {
     if (session == nullptr) continue;
     session->client_clock = ClockShift{ctx.head.stamp, message.part.stamp};
     session->fingerprints = exported.fingerprints;
+    // A group that is removed later may have the notice of a lost hold, so renewals must still go there.
+    for (const SessionRegistration& there : exported.registrations) {
+      if (there.to > message.group && !there.is_inactive)
+        registration_at(*session, there.to).is_inactive = false;
+    }
   }
   auto audit = message.audit;
   for (auto& [number, record] : audit) ClockShift{message.part.stamp, ctx.head.stamp}(record.at);

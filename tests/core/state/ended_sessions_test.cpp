@@ -332,6 +332,60 @@ TEST(EndsOfSessions, AreNotUndoneByTheRemovalOfTheirGroup) {
   EXPECT_THAT(groups[0].ask_as(session, 1, write("x", "done")), is<SessionExpired>());
 }
 
+// The request's first name is taken, so the hold has only the second.
+struct HoldOfASecondName : testing::Test {
+  static Acquire any_of_two(Acquire request) {
+    request.locks.push_back({"b"});
+    request.any = 1;
+    return request;
+  }
+
+  // The session expires in group 1 while its owning group has renewed it.
+  SessionId expire_holder(std::size_t owner, const Acquire& request) {
+    for (const auto* name : {"a", "b"}) groups.move(name, 0, 1);
+    groups[1].take_detached(groups[1].open(), "a", 3 * kTtl);
+    const auto session = groups[owner].open(kTtl);
+    groups[owner].apply(RegisterSession{session, GroupId(1)});
+    groups.deliver_all();
+    EXPECT_THAT(groups[1].ask_as(session, 1, any_of_two(request)), is<Granted>());
+    groups.move("a", 1, 3);
+    groups[1].pass(kTtl);
+    return session;
+  }
+
+  StagedGroups groups;
+};
+
+TEST_F(HoldOfASecondName, LeavesAValidSnapshotInTheOwningGroup) {
+  expire_holder(0, detached("a", 3 * kTtl));
+  groups.move("b", 1, 2);
+  groups.move("b", 2, 0);
+  groups.restart(0);
+  EXPECT_TRUE(groups[0].holder("b"));
+}
+
+TEST_F(HoldOfASecondName, IsNotRenewedAfterTheRemovalOfTheGroupInWhichItHasExpired) {
+  const auto session = expire_holder(2, try_for("a"));
+  groups.remove_groups();
+  for (const std::size_t group : {1u, 2u, 3u}) {
+    groups.deliver(0, group);
+    groups.deliver(group, 0);
+  }
+  ASSERT_FALSE(groups[0].machine.shards().has_other_groups());
+  EXPECT_THAT(groups[0].apply(KeepAlive{session}), is<SessionExpired>());
+}
+
+TEST(AdoptedSession, IsStillRenewedInTheGroupsThatAreRemovedLater) {
+  StagedGroups groups;
+  const auto session = groups[1].open(kTtl);
+  groups[1].apply(RegisterSession{session, GroupId(2)});
+  groups.deliver_all();
+  groups.remove_groups();
+  groups.deliver_all(2);
+  EXPECT_THAT(base::get<KeptAlive>(groups[0].apply(KeepAlive{session})).visited,
+              testing::Contains(GroupId(2)));
+}
+
 TEST(UsedNames, AreListedOnlyWhileTheyAreFew) {
   for (const auto& [count, padding] : {std::pair(16, 0u), {2, 252u}}) {
     const auto name_of = [size = padding](int number) {

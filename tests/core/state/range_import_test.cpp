@@ -44,6 +44,27 @@ TEST(RangeImport, LeavesAStateThatASnapshotRestoresWhenADetachedHoldOvertakesThe
   importer.check();
 }
 
+// Level 3 lets the hold overtake the report of the expiry.
+TEST(RangeImport, LeavesAValidStateWhenADetachedHoldOfAnExpiredSessionReachesItsOwningGroup) {
+  Machine owner(Limits{}, base::kLevelThird);
+  Machine holder = add_group(owner), between = add_group(owner);
+  const SessionId id = base::get<SessionOpened>(reply_to(owner, OpenSession{Millis(1'000), "", {}})).session;
+  reply_to(owner, MoveNames{only("n"), holder.group()});
+  reply_to(owner, RegisterSession{id, holder.group()});
+  for (Machine* group : {&holder, &between}) deliver_messages(owner, *group);
+  reply_to(holder, Sequenced{id, Sequence(1), {}, Acquire{{{"n", Exclusive{}}}, true, Millis(10'000), ""}});
+  holder.apply(holder.stamp() + Millis(1'000), {MoveNames{only("n"), between.group()}});
+  deliver_messages(holder, between);
+  reply_to(between, MoveNames{only("n"), owner.group()});
+  deliver_messages(between, owner);
+  ASSERT_TRUE(owner.sessions().contains(id));
+  ASSERT_FALSE(owner.holds().empty());
+
+  ImageReader reader{Limits{}};
+  const auto fed = reader.feed(Image(owner).piece({}, 1u << 20).bytes);
+  EXPECT_TRUE(fed.ok()) << fed.error();
+}
+
 SessionId open_session(Machine& machine) {
   return base::get<SessionOpened>(reply_to(machine, OpenSession{Millis(10'000), "", {}})).session;
 }

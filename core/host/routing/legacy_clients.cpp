@@ -34,6 +34,7 @@ struct NameSearch {
   std::vector<GroupId> groups;
   std::size_t next = 0;
   std::optional<GroupId> in_transit_from = {};
+  bool is_second_pass = false;
 };
 
 void continue_search(RoutedCall& call, NameSearch search);
@@ -55,10 +56,11 @@ void search_again_after_transit(RoutedCall& call, GroupId from) {
 void continue_search(RoutedCall& call, NameSearch search) {
   if (search.next == search.groups.size()) {
     if (search.in_transit_from) return search_again_after_transit(call, *search.in_transit_from);
-    // An earlier attempt of this command may have ended the acquire. Its group then has the stored reply.
     const auto own = sequenced_in(call.request())->sequence;
     if (search.query.sequence == own) return call.submit(search.groups.front());
-    search.query.sequence = own;
+    // The hold may have moved to a group that had already replied. If the second pass fails too, an earlier
+    // attempt of this command may have ended the acquire. Its group then has the stored reply.
+    if (std::exchange(search.is_second_pass, true) || search.groups.size() == 1) search.query.sequence = own;
     search.next = 0;
   }
   const GroupId group = search.groups[search.next++];

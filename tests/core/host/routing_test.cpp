@@ -101,6 +101,41 @@ TEST_F(RemoteGroup, IsFoundForTheReleaseOfAHoldInTransitThatNamesNoName) {
   }
 }
 
+// The search has asked groups 1 and 0, and waits for group 2 while the hold moves from there to group 0.
+TEST_F(RemoteGroup, IsFoundForTheReleaseOfAReturningHoldThatNamesNoName) {
+  add_group();
+  expect<lock::GroupAdded>(lock::Admin(lock::AddGroup{}));
+  reply_to(1,
+           lock::Admin(lock::ChangeMap{lock::PlaceReplicas{GroupId(2), {NodeId(1), NodeId(2), NodeId(3)}}}));
+  cluster.run(3s);
+  reply_to(1, lock::Admin(lock::TransferLeadership{NodeId(2), GroupId(2)}));
+  move({"x", ""}, 2);
+  cluster.run(1s);
+  // One message of the search after the other is delayed.
+  for (int position = 0; position < 4; ++position) {
+    const auto name = "x" + std::to_string(position);
+    const auto session = open_near(1, "n");
+    expect<lock::Granted>(sequenced(session, 1, lock_of(name)));
+    expect<lock::Granted>(sequenced(session, 2, lock_of("a" + name)));
+    expect<lock::KeptAlive>(lock::Command(lock::KeepAlive{session, {}, lock::Sequence(2)}));
+    std::optional<TestCluster::Sent> delayed;
+    cluster.is_lost = [&, earlier = position](NodeId to, const std::string& frame) mutable {
+      if (to.value > 3 || wire::type_of_frame(frame) != wire::FrameType::relay || earlier-- != 0)
+        return false;
+      delayed = {NodeId(4), to, frame};
+      return true;
+    };
+    const auto leave = begin(4, sequenced(session, 3, lock::Leave{lock::Sequence(1)}));
+    cluster.settle();
+    cluster.is_lost = nullptr;
+    move(lock::only(name), 0);
+    cluster.run(20ms);
+    if (delayed) cluster.sent.push_back(*delayed);
+    cluster.run(100ms);
+    EXPECT_STREQ(lock::name_of(replies_of(4, leave).at(0)), "released") << position;
+  }
+}
+
 TEST_F(RemoteGroup, IsFoundForTheReleaseOfABrokenHoldThatNamesNoName) {
   add_group();
   const auto holder = open_near(4, "a"), other = open_near(4, "a");

@@ -210,7 +210,10 @@ class Pod(threading.Thread):
             if field := source.get("fieldRef"):
                 value = self.object["metadata"][field["fieldPath"].removeprefix("metadata.")]
             elif entry := source.get("configMapKeyRef"):
-                value = self.node.get(f"configmaps/{entry['name']}")["data"][entry["key"]]
+                # The kubelet starts no container while its ConfigMap is missing, as during an uninstall.
+                while not (config := self.node.get(f"configmaps/{entry['name']}")):
+                    self._pause(0.3)
+                value = config["data"][entry["key"]]
             else:
                 value = expand(variable.get("value", ""), env)
             env[variable["name"]] = value

@@ -1,5 +1,5 @@
 // Selects the entry that `release` or `downgrade` means, because all entries of a hold have the same token.
-// docs/nesting.md has the rules.
+// docs/nesting.md and docs/reference/nesting.md have the rules.
 #pragma once
 
 #include <optional>

@@ -1,5 +1,5 @@
 // Decides which process took the lock of `acquire --while-pid`. Only commands below that process re-acquire
-// the hold (docs/nesting.md).
+// the hold (docs/reference/nesting.md).
 //
 // It is not the process of --while-pid: background jobs of a script all pass the same $$. Nor is it the
 // parent: in `token=$(lockctl acquire ... 2>/dev/null)` that is a subshell that exits at once. A hold

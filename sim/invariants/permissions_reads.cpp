@@ -67,6 +67,19 @@ bool may_query(const PermissionRules& rules, const std::string& account, const l
       query);
 }
 
+// Like a server's health, the servers and leaders of the groups are shown to every caller.
+bool is_public(const lock::Request& requested, const lock::Reply& reply) {
+  if (base::holds_alternative<lock::Health>(reply)) return true;
+  const auto* query = base::get_if<lock::GetGroups>(base::get_if<lock::Query>(&requested));
+  const auto* shown = base::get_if<lock::Groups>(&reply);
+  if (query == nullptr || !query->only_leaders || shown == nullptr) return false;
+  const auto has_only_members = [](const lock::GroupView& group) {
+    return group ==
+           lock::GroupView{.id = group.id, .leader = group.leader, .names = {}, .servers = group.servers};
+  };
+  return *shown == lock::Groups{shown->groups} && std::ranges::all_of(shown->groups, has_only_members);
+}
+
 // Commands are checked when they are applied.
 bool is_a_command(const lock::Request& requested) {
   const auto* admin = base::get_if<lock::Admin>(&requested);
@@ -112,6 +125,8 @@ Wrong check_query(const PermissionRules& rules, const std::string& account, cons
       !may && !name.empty() && !base::holds_alternative<lock::Refused>(reply))
     return "may not see " + name + ", but received " + lock::name_of(reply);
   if (auto wrong = check_decision(may, base::tag_name(query), reply)) return wrong;
+  if (base::holds_alternative<lock::Groups>(reply) && !rules.may_anything(account))
+    return "has no permission, but received more than the leaders of the groups";
   for (const auto& name : names_shown(reply)) {
     if (!rules.may_see(account, name)) return "received the name " + name + ", which it may not see";
   }
@@ -136,8 +151,7 @@ Wrong check_read(const PermissionRules& rules, lock::LogTime now, const lock::Id
                  const lock::Request& requested, const lock::Reply& reply) {
   const bool says_nothing = base::holds_alternative<lock::NotLeader>(reply) ||
                             base::holds_alternative<lock::LeadershipLost>(reply) ||
-                            base::holds_alternative<lock::Busy>(reply) ||
-                            base::holds_alternative<lock::Health>(reply);
+                            base::holds_alternative<lock::Busy>(reply);
   const auto* admin = base::get_if<lock::Admin>(&requested);
   const auto* refused = base::get_if<lock::Refused>(&reply);
   // A server may refuse to open a session without consulting the log.
@@ -145,7 +159,8 @@ Wrong check_read(const PermissionRules& rules, lock::LogTime now, const lock::Id
       refused && base::get_if<lock::OpenSession>(base::get_if<lock::Command>(&requested)) != nullptr &&
       refused->code != lock::Code::foreign_parent_session && refused->code != lock::Code::foreign_token;
   const bool is_joining = by.is_server && base::get_if<lock::AddMember>(admin) != nullptr;
-  if (says_nothing || is_joining || (is_a_command(requested) && !is_refused_session)) return std::nullopt;
+  if (says_nothing || is_public(requested, reply) || is_joining) return std::nullopt;
+  if (is_a_command(requested) && !is_refused_session) return std::nullopt;
   const auto account = rules.account_of(by, now);
   if (!account) {
     if (refused) return std::nullopt;

@@ -148,6 +148,26 @@ TEST_F(PermissionsTest, SeesAReadOfKeysGroupsOrABackupThatNoRuleAllows) {
   EXPECT_NE(read("eve", lock::GetGroups{}, lock::Groups{}), "");
 }
 
+TEST_F(PermissionsTest, LetsACallerWithoutPermissionsSeeOnlyTheLeadersOfGroups) {
+  both_know({administered});
+  lock::Groups leaders;
+  leaders.groups.push_back({.id = {}, .leader = "a:1", .names = {}, .servers = {base::NodeId(1)}});
+  auto with_names = leaders, with_counts = leaders, with_moves = leaders;
+  with_names.groups.front().names = {lock::beginning_with("a/")};
+  with_counts.groups.front().locks = 1;
+  with_moves.moves.emplace_back();
+  const lock::Query only_leaders = lock::GetGroups{.only_leaders = true}, everything = lock::GetGroups{};
+  const lock::Identity without_rules{"eve"}, with_unknown_key{"", std::string(32, 'k')};
+  for (const auto& by : {without_rules, with_unknown_key}) {
+    const auto read = [&](const lock::Query& query, const lock::Groups& shown) {
+      return check_read(*checker.rules(), kNow, by, query, shown).value_or("");
+    };
+    EXPECT_EQ(read(only_leaders, leaders), "");
+    EXPECT_NE(read(everything, leaders), "");
+    for (const auto& more : {with_names, with_counts, with_moves}) EXPECT_NE(read(only_leaders, more), "");
+  }
+}
+
 TEST_F(PermissionsTest, KnowsWhichAccessKeysOpen) {
   const std::string digest(32, 'k');
   both_know({administered, lock::Allow{"ci", "*", {Right::lock}}, lock::AddKey{"ci", digest, {}, ""}});

@@ -153,7 +153,9 @@ TEST(ProcessEnvironment, WaitsIdlyForAnUninterruptibleProcess) {
       {}, world::folder());
   EXPECT_TRUE(eventually([&] { return running.err().find("still holding") != std::string::npos; }))
       << running.err();
-  const auto guards = by_shell("ps -eo comm,cputimes | awk '$1 == \"lock-guard\" { print $2 }' | sort -u");
+  const auto guards = by_shell("children=$(pgrep -d, -P " + std::to_string(running.pid()) +
+                               "); ps -o comm,cputimes -p $children --ppid $children | awk '$1 == "
+                               "\"lock-guard\" { print $2 }' | sort -u");
   EXPECT_EQ(guards.out, "0\n") << guards.err;
   thaw();
   EXPECT_EQ(running.wait().code, 0) << running.err();

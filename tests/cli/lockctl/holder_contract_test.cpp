@@ -16,7 +16,8 @@ class HolderContract : public ScriptFixture {
   pid_t renewer_of(const world::Running& script) const {
     const auto pid = std::to_string(script.pid());
     const auto search =
-        "for p in $(pgrep -x lock-keeper); do grep -qzx " + pid + " /proc/$p/cmdline && echo $p; done";
+        "for p in $(pgrep -x lock-keeper); do grep -szxA1 -e --while-pid /proc/$p/cmdline | grep -qzx " +
+        pid + " && echo $p; done";
     return std::stoi(start(search).wait().out);
   }
   bool may_create_pid_namespace() const { return start_as_init("true").wait().code == 0; }

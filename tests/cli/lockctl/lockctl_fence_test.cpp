@@ -1,3 +1,4 @@
+#include <algorithm>
 #include <filesystem>
 #include <fstream>
 #include <gtest/gtest.h>
@@ -97,7 +98,11 @@ TEST(LockctlFence, ANewerHolderWaitsForTheOldersCommand) {
   ASSERT_TRUE(eventually([&] { return lines_of(diary).size() == 1; }));
   const auto newer = begin(2, "echo newer >> " + diary);
   // Until it stands at the file: it says nothing, but the kernel does.
-  ASSERT_TRUE(eventually([&] { return world::read_file("/proc/locks").find("->") != std::string::npos; }));
+  const auto is_newer_waiting = [&](const std::string& line) {
+    return line.find("->") != std::string::npos &&
+           line.find(" WRITE " + std::to_string(newer->pid()) + " ") != std::string::npos;
+  };
+  ASSERT_TRUE(eventually([&] { return std::ranges::any_of(lines_of("/proc/locks"), is_newer_waiting); }));
   EXPECT_EQ(lines_of(diary), (std::vector<std::string>{"begun"}));
   EXPECT_EQ(world::Running({"touch", go}, {}, world::folder()).wait().code, 0);
   EXPECT_EQ(older->wait().code, 0);

@@ -77,7 +77,7 @@ class OwnEntry : public ScriptFixture {
         "await_entries() { until $L -o json status $N | grep -Eq \"entries.: ?$1[,}]\"; do sleep 0.02; done; "
         "}\n"
         "keepers() { for p in $(pgrep -x lock-keeper); do "
-        "if grep -sqzx $$ /proc/$p/cmdline; then echo $p; fi; done; }\n");
+        "if grep -szxA1 -e --while-pid /proc/$p/cmdline | grep -qzx $$; then echo $p; fi; done; }\n");
   }
   void write_helper(const std::string& flags) const {
     create("helper", ". $F.steps; t=$($L acquire " + flags + " $N); step $1; $L release $N --token $t");
@@ -141,11 +141,14 @@ TEST_F(OwnEntry, AHelperOfAKilledScriptIsRefusedASecondRelease) {
   EXPECT_TRUE(becomes_free());
 }
 
+// Other clusters issue the same token, so the renewer's socket is recognized by the pid of the subshell.
 TEST_F(OwnEntry, AScriptReleasesWhatItsExitedSubshellHasAcquiredForAJob) {
   auto script = start_script(
-      "t=$( (await released; touch $F.survived) >/dev/null & "
-      "$L acquire --while-pid $! --on-lost kill $N); $L release $N --token $t; "
-      "while grep -q @lockctl-own/[0-9]*/$t/ /proc/net/unix; do sleep 0.02; done; "
+      "t=$( (await released; touch $F.survived) >/dev/null & echo $BASHPID >$F.subshell; "
+      "$L acquire --while-pid $! --on-lost kill $N); "
+      "has_renewer() { grep -q @lockctl-own/[0-9]*/$t/$(cat $F.subshell)/ /proc/net/unix; }; "
+      "has_renewer || echo 'no renewer was found' >&2; $L release $N --token $t; "
+      "while has_renewer; do sleep 0.02; done; "
       "touch $F.released; await survived; step end");
   written_pid("end");
   expect_clean_end(script);

@@ -13,6 +13,7 @@
 #include <unistd.h>
 
 #include "cli/common/process.hpp"
+#include "tests/isolation.hpp"
 
 namespace world {
 namespace {
@@ -50,7 +51,6 @@ struct Cluster {
   std::vector<char*> arguments;
   for (const auto& word : command) arguments.push_back(const_cast<char*>(word.c_str()));
   arguments.push_back(nullptr);
-  ::setenv("LOCKCTL_CONFIG", "none", 1);  // the machine's own lockctl.toml must not matter
   for (const auto& [name, value] : environment) ::setenv(name.c_str(), value.c_str(), 1);
   ::dup2(::open("/dev/null", O_RDONLY), 0);
   ::dup2(::open((file + ".out").c_str(), O_WRONLY | O_CREAT | O_TRUNC, 0600), 1);

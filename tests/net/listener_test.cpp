@@ -34,7 +34,7 @@ TEST(Listeners, LogIntermittentAcceptFailuresOnce) {
   testing_net::Lines lines;
   const Log log("lockd", Verbosity::events, lines.sink());
   boost::asio::io_context io;
-  const Endpoint endpoint{testing_net::own_loopback_address(), 7101};
+  const Endpoint endpoint{testing_net::own_loopback_address(), 7901};
   auto acceptor = listen(io, endpoint, false).value();
   std::vector<std::unique_ptr<testing_net::RawClient>> clients;
   for (std::size_t i = 0; i < kClients; ++i)

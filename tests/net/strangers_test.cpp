@@ -6,8 +6,8 @@
 #include <string>
 #include <vector>
 
-#include "net/client/port_probe.hpp"
 #include "core/peers/peers.hpp"
+#include "net/client/port_probe.hpp"
 #include "net/transport/listen.hpp"
 #include "tests/net/support.hpp"
 
@@ -66,7 +66,7 @@ class Strangers : public testing::Test {
   }
 
   std::string peer_hello(std::uint64_t cluster, std::uint64_t from, std::uint64_t to,
-                         const std::string& address = own_loopback_address() + ":7109") {
+                         const std::string& address = own_loopback_address() + ":7909") {
     return encode_frame(FrameType::peer_hello,
                         wire::encode(wire::PeerHello{.cluster = base::ClusterId(cluster),
                                                      .from = base::NodeId(from),

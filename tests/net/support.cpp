@@ -9,6 +9,7 @@
 #include <unistd.h>
 
 #include "net/transport/listen.hpp"
+#include "tests/isolation.hpp"
 
 namespace testing_net {
 
@@ -52,11 +53,11 @@ Loop::~Loop() {
   thread_.join();
 }
 
-// Ports 7101 to 7109; the first so many make the cluster.
+// Ports 7901 to 7909; the first so many make the cluster.
 Cluster::Cluster(std::size_t servers, net::ServerLimits limits, SecurityOf security_of)
     : limits_(limits), security_of_(std::move(security_of)) {
   const auto address = own_loopback_address();
-  for (std::uint16_t port = 7101; port <= 7109; ++port) {
+  for (std::uint16_t port = 7901; port <= 7909; ++port) {
     members_.push_back({address, port});
     addresses_.push_back(to_string(members_.back()));
   }

@@ -77,14 +77,14 @@ class GuardedServer {
                                         const lock::Identity& by) { callers.push_back(by); },
                  .client_gone = [](host::ConnectionId) {}},
                 peers_) {
-    auto configuration = raft::bootstrap(2, {at(), own_loopback_address() + ":7102"});
+    auto configuration = raft::bootstrap(2, {at(), own_loopback_address() + ":7902"});
     configuration.members.back().incarnation = kIncarnation;
     peers_.members(configuration);
     server_.accept_at(net::listen(io, place, false).value());
   }
   void accept_at(net::Acceptor acceptor) { server_.accept_at(std::move(acceptor)); }
 
-  const net::Endpoint place{own_loopback_address(), 7101};
+  const net::Endpoint place{own_loopback_address(), 7901};
   std::string at() const { return to_string(place); }
 
   Lines lines;
@@ -244,7 +244,7 @@ TEST_F(Tls, NoPeerIsAcceptedAtAUnixSocket) {
   server.accept_at(file.take_acceptor());
   boost::asio::local::stream_protocol::socket user(io_);
   user.connect(boost::asio::local::stream_protocol::endpoint(path));
-  const wire::PeerHello hello{base::ClusterId(7), base::NodeId(2), base::NodeId(1), "127.0.0.1:7102"};
+  const wire::PeerHello hello{base::ClusterId(7), base::NodeId(2), base::NodeId(1), "127.0.0.1:7902"};
   boost::asio::write(
       user, boost::asio::buffer(wire::encode_frame(wire::FrameType::peer_hello, wire::encode(hello))));
   EXPECT_TRUE(run_until([&] { return server.lines.count("not a Unix socket") > 0; }));

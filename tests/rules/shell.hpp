@@ -8,6 +8,7 @@
 #include <string>
 #include <sys/wait.h>
 
+#include "tests/isolation.hpp"
 #include "tests/rules/source_tree.hpp"
 
 namespace rules {

@@ -9,6 +9,8 @@
 #include <string>
 #include <sys/wait.h>
 
+#include "tests/isolation.hpp"
+
 namespace {
 
 using testing::HasSubstr;

@@ -11,6 +11,8 @@
 #include <thread>
 #include <unistd.h>
 
+#include "tests/isolation.hpp"
+
 namespace http_test {
 
 namespace {
@@ -19,7 +21,7 @@ constexpr int kTimeoutMs = 20'000;
 
 // Each cluster gets twenty ports.
 int next_port() {
-  static int last = 7081;
+  static int last = 7881;
   return last += 20;
 }
 

@@ -11,6 +11,7 @@
 #include <unistd.h>
 
 #include "net/pki/certificate.hpp"
+#include "tests/isolation.hpp"
 
 namespace pki_test {
 namespace {

@@ -77,22 +77,25 @@ export async function fails(run, pattern) {
   return run;
 }
 
+// No other process uses this address (see tests/net/loopback.hpp), so its ports stay free for lockd.
+const host = `127.${64 + (process.pid >> 16)}.${process.pid >> 8 & 255}.${process.pid & 255}`;
+
 async function freeAddress() {
-  const listener = createServer().listen(0, "127.0.0.1");
+  const listener = createServer().listen(0, host);
   await once(listener, "listening");
   const {port} = listener.address();
   await once(listener.close(), "close");
-  return `127.0.0.1:${port}`;
+  return `${host}:${port}`;
 }
 
 // `directory` has ca.crt, ci.crt and ci.key. `accessKey` belongs to the account `runner`.
 export async function startServer() {
   const directory = newDirectory();
   const endpoints = await freeAddress();
-  for (const args of [["ca"], ["server", "127.0.0.1"], ["client", "ci"]])
+  for (const args of [["ca"], ["server", host], ["client", "ci"]])
     await succeeds(start("lockctl", ["cert", ...args], {cwd: directory}));
   const lockd = start("lockd", ["--data=data", `--listen=${endpoints}`, `--bootstrap=${endpoints}`,
-    "--ca=ca.crt", "--cert=127.0.0.1.crt", "--key=127.0.0.1.key"], {cwd: directory});
+    "--ca=ca.crt", `--cert=${host}.crt`, `--key=${host}.key`], {cwd: directory});
   const env = {LOCKD_ENDPOINTS: endpoints, LOCKD_CA: `${directory}/ca.crt`, LOCKD_CERT: `${directory}/ci.crt`,
     LOCKD_KEY: `${directory}/ci.key`, LOCKD_TIMEOUT: "60s"};
   const lockctl = async (...args) => (await succeeds(start("lockctl", args, {env}))).stdout.trim();

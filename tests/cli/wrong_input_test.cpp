@@ -127,8 +127,9 @@ TEST_F(WrongInput, OfServers) {
   expect("lockctl transfer two", "'two' is not a server id", 2);
   expect("lockctl snapshot --all --server 127.0.0.1:1", "--all cannot be used with --server", 2);
   expect("lockctl metrics --server nowhere:0", "--server: 'nowhere:0' has no port", 2);
-  const std::string nobody = "lockctl --timeout 300ms --endpoints 127.0.0.1:1 ";
-  const std::string line = "no server was reached within 300ms: tried 127.0.0.1:1 .Connection refused";
+  const std::string nobody = "lockctl --timeout 300ms --endpoints " + testing_net::refusing_endpoint() + " ";
+  const std::string line = "no server was reached within 300ms: tried " + testing_net::refusing_endpoint() +
+                           " .Connection refused";
   expect(nobody + "members", line, 124);
   expect(nobody + "members remove 3", line, 124);
   expect(nobody + "transfer", line, 124);
@@ -154,8 +155,7 @@ TEST_F(WrongInput, OfWords) {
   expect("lockctl acquire --while-pid abc x", "--while-pid: 'abc' is not a number", 2);
   expect("lockctl release x", "missing token; pass --token or set LOCKD_TOKEN", 2);
   expect("lockctl release x --token abc", "--token: 'abc' is not a fencing token", 2);
-  expect("lockctl status x --set done --value @/tmp", "--value: cannot read file '/tmp': Is a directory",
-         2);
+  expect("lockctl status x --set done --value @/tmp", "--value: cannot read file '/tmp': Is a directory", 2);
   expect("lockctl kv txn " + std::string(300, '['), "nested more than 256 levels deep", 2);
   expect("lockctl kv txn @/dev/zero", "too large; the limit is 520192 bytes", 2);
   expect({"lockctl", "status", "x", "--set", ""}, "--set", 2);
@@ -173,9 +173,9 @@ TEST_F(WrongInput, OfWords) {
 }
 
 TEST_F(WrongInput, OfAClusterThatIsNotThere) {
-  const std::string nobody = "lockctl --endpoints 127.0.0.1:1,127.0.0.1:2 --timeout 300ms ";
-  const std::string line =
-      "no server was reached within .*: tried 127.0.0.1:1 .Connection refused., 127.0.0.1:2";
+  const auto one = testing_net::refusing_endpoint(), two = testing_net::refusing_endpoint(2);
+  const std::string nobody = "lockctl --endpoints " + one + "," + two + " --timeout 300ms ";
+  const std::string line = "no server was reached within .*: tried " + one + " .Connection refused., " + two;
   expect(nobody + "run x -- true", line, 125);
   expect(nobody + "acquire x", line, 124);
   expect(nobody + "release x --token 4", line, 124);
@@ -189,9 +189,9 @@ TEST_F(WrongInput, OfAClusterThatIsNotThere) {
   expect(nobody + "audit x", line, 124);
   expect(nobody + "limits", line, 124);
   expect(nobody + "limits waiters=5", line, 124);
-  expect("lockctl --timeout 300ms --endpoints 127.0.0.1:1;127.0.0.1:2 run --red x -- true",
-         "no majority of the 2 clusters is reachable: no server was reached within 300ms: tried 127.0.0.1:1 "
-         ".Connection refused.; no server was reached within 300ms: tried 127.0.0.1:2",
+  expect("lockctl --timeout 300ms --endpoints " + one + ";" + two + " run --red x -- true",
+         "no majority of the 2 clusters is reachable: no server was reached within 300ms: tried " + one +
+             " .Connection refused.; no server was reached within 300ms: tried " + two,
          125);
   expect("lockctl --endpoints 127.0.0.1:1;127.0.0.1:2,127.0.0.1:1 run --red x -- true",
          "127.0.0.1:1 is listed in two clusters", 125);
@@ -226,8 +226,8 @@ TEST_F(WrongInput, OfAPortInUseAStoreInUseAndAStoreOfAnotherServer) {
   }
   expect(first + " --bootstrap " + here + "," + address(7122) + " --id 2",
          "one belongs to a cluster with other initial members", 78);
-  expect("lockd --data " + at("two"), "two contains no lockd database; create or join a cluster with --members",
-         78);
+  expect("lockd --data " + at("two"),
+         "two contains no lockd database; create or join a cluster with --members", 78);
   fs::resize_file(at("one/lockd.db"), fs::file_size(at("one/lockd.db")) / 2);
   expect(first, "lockd.db is corrupt: .*; keep the directory", 65);
 }

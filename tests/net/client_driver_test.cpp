@@ -14,6 +14,7 @@
 #include "core/wire/frame.hpp"
 #include "net/transport/channel.hpp"
 #include "tests/net/little_server.hpp"
+#include "tests/net/loopback.hpp"
 
 namespace net {
 namespace {
@@ -127,7 +128,7 @@ TEST(ClientDriver, TellsOnceOfAHoldThatWasEnded) {
 TEST(ClientDriver, NeverCallsBackFromWithinBegin) {
   boost::asio::io_context io;
   Outcomes outcomes;
-  ClientDriver driver(io, config({"127.0.0.1:1"}));
+  ClientDriver driver(io, config({testing_net::refusing_endpoint()}));
   driver.begin(client::CloseSession{}, std::nullopt, outcomes.keep());
   EXPECT_TRUE(outcomes.all.empty());
   ASSERT_TRUE(run_until(io, [&] { return !outcomes.all.empty(); }));
@@ -138,7 +139,7 @@ TEST(ClientDriver, GoesOnToTheNextEndpointPastBadAndDeadOnes) {
   boost::asio::io_context io;
   LittleServer server(io, grants);
   Outcomes outcomes;
-  ClientDriver driver(io, config({"no port", "127.0.0.1:1", server.endpoint()}));
+  ClientDriver driver(io, config({"no port", testing_net::refusing_endpoint(), server.endpoint()}));
   driver.begin(kAcquire, 10s, outcomes.keep());
   ASSERT_TRUE(run_until(io, [&] { return !outcomes.all.empty(); }));
   EXPECT_TRUE(outcomes.last_is<lock::Granted>());
@@ -159,7 +160,7 @@ TEST(ClientDriver, ResolvesNames) {
 TEST(ClientDriver, TimesOutWhereNobodyAnswers) {
   boost::asio::io_context io;
   Outcomes outcomes;
-  ClientDriver driver(io, config({"127.0.0.1:1"}));
+  ClientDriver driver(io, config({testing_net::refusing_endpoint()}));
   driver.begin(kAcquire, 100ms, outcomes.keep());
   ASSERT_TRUE(run_until(io, [&] { return !outcomes.all.empty(); }));
   EXPECT_TRUE(base::holds_alternative<client::TimedOut>(outcomes.all[0].outcome));
@@ -335,7 +336,7 @@ TEST(ClientDriver, StaysWithTheClusterThatItKnows) {
 TEST(ClientDriver, GivingUpEndsACallThatWaits) {
   boost::asio::io_context io;
   Outcomes outcomes;
-  ClientDriver driver(io, config({"127.0.0.1:1"}));
+  ClientDriver driver(io, config({testing_net::refusing_endpoint()}));
   const auto call = driver.begin(kAcquire, std::nullopt, outcomes.keep());
   driver.give_up(call);
   ASSERT_TRUE(run_until(io, [&] { return !outcomes.all.empty(); }));

@@ -30,7 +30,7 @@ class AccessVerb : public testing::Test {
       ASSERT_EQ(shell("lockctl cert client " + account).code, 0);
     const auto file = [](const std::string& name) { return (place_ / name).string(); };
     server_ = std::make_unique<lockd_test::Program>(std::vector<std::string>{
-        "--data", file("data"), "--bootstrap", host_ + ":7101", "--id", "1", "--cert", file(host_ + ".crt"),
+        "--data", file("data"), "--bootstrap", host_ + ":7901", "--id", "1", "--cert", file(host_ + ".crt"),
         "--key", file(host_ + ".key"), "--ca", file("ca.crt"), "--socket", file("socket")});
     ASSERT_TRUE(server_->says("leader of term")) << server_->output();
     ASSERT_EQ(as("alice", "access allow alice to administer").code, 0);
@@ -43,7 +43,7 @@ class AccessVerb : public testing::Test {
   static world::Outcome shell(const std::string& command, world::Environment environment = {}) {
     environment["PATH"] = LOCKD_BINARY_DIR ":" + std::string(std::getenv("PATH"));
     environment["XDG_CONFIG_HOME"] = (place_ / "config").string();
-    environment.try_emplace("LOCKD_ENDPOINTS", host_ + ":7101");
+    environment.try_emplace("LOCKD_ENDPOINTS", host_ + ":7901");
     return world::Running({"sh", "-c", command}, environment, place_.string()).wait();
   }
   static world::Outcome as(const std::string& account, const std::string& arguments) {
@@ -151,9 +151,9 @@ TEST_F(AccessVerb, ReportsARevokedCertificate) {
 
 TEST_F(AccessVerb, AServerDoesNotBecomeAMemberWithTheCertificateOfAnotherHost) {
   const auto other = testing_net::own_loopback_address(1);
-  const auto lockd = "lockd --data elsewhere --listen " + other + ":7101 --ca ca.crt --cert " + host_ +
+  const auto lockd = "lockd --data elsewhere --listen " + other + ":7901 --ca ca.crt --cert " + host_ +
                      ".crt --key " + host_ + ".key ";
-  for (const auto& how : {"--join " + host_ + ":7101", "--bootstrap " + other + ":7101," + other + ":7102"}) {
+  for (const auto& how : {"--join " + host_ + ":7901", "--bootstrap " + other + ":7901," + other + ":7902"}) {
     const auto end = shell(lockd + how);
     EXPECT_EQ(end.code, 78) << how;
     EXPECT_THAT(end.err, HasSubstr("the certificate is not valid for " + other));
@@ -163,7 +163,7 @@ TEST_F(AccessVerb, AServerDoesNotBecomeAMemberWithTheCertificateOfAnotherHost) {
 TEST_F(AccessVerb, ALoneServerLogsThatItsCertificateIsForAnotherHost) {
   const auto other = testing_net::own_loopback_address(1);
   const auto own = (place_ / host_).string();
-  lockd_test::Program lone({"--data", (place_ / "lone").string(), "--bootstrap", other + ":7101", "--id", "1",
+  lockd_test::Program lone({"--data", (place_ / "lone").string(), "--bootstrap", other + ":7901", "--id", "1",
                             "--cert", own + ".crt", "--key", own + ".key", "--ca",
                             (place_ / "ca.crt").string()});
   EXPECT_TRUE(lone.says("the certificate is not valid for " + other)) << lone.output();
@@ -230,11 +230,11 @@ TEST_F(AccessVerb, IsAuditedWithRefusals) {
 
 TEST_F(AccessVerb, ASocketIsEnoughForAClusterOfOne) {
   const auto socket = (place_ / "alone").string();
-  lockd_test::Program alone({"--data", (place_ / "data-alone").string(), "--bootstrap", host_ + ":7102",
+  lockd_test::Program alone({"--data", (place_ / "data-alone").string(), "--bootstrap", host_ + ":7902",
                              "--id", "1", "--listen", "none", "--socket", socket});
   ASSERT_TRUE(alone.says("leader of term")) << alone.output();
   EXPECT_EQ(shell("lockctl run a -- true", {{"LOCKD_ENDPOINTS", "unix:" + socket}}).code, 0);
-  EXPECT_EQ(shell("lockctl --timeout 1s --ca none status a", {{"LOCKD_ENDPOINTS", host_ + ":7102"}}).code,
+  EXPECT_EQ(shell("lockctl --timeout 1s --ca none status a", {{"LOCKD_ENDPOINTS", host_ + ":7902"}}).code,
             124);
 }
 

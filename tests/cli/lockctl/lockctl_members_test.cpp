@@ -8,6 +8,7 @@
 #include <unistd.h>
 
 #include "tests/cli/lockctl_world.hpp"
+#include "tests/net/loopback.hpp"
 
 namespace {
 
@@ -107,9 +108,10 @@ TEST_F(LockctlMembers, AreLookedForOnlyWhereTheyAnswer) {
   const auto here = members();
   const auto move = [&](const std::string& to) { return run({"members", "address", "1", to}); };
   const std::string unseen = ", or use --unseen if only the other servers can reach it\n";
-  const auto nobody = move("127.0.0.1:1");
+  const auto nobody = move(testing_net::refusing_endpoint());
   EXPECT_EQ(nobody.code, 1);
-  EXPECT_EQ(nobody.err, "lockctl: server 1 does not reply at 127.0.0.1:1; start it there first" + unseen);
+  EXPECT_EQ(nobody.err, "lockctl: server 1 does not reply at " + testing_net::refusing_endpoint() +
+                            "; start it there first" + unseen);
   const std::string second = here[1]["address"];
   const auto another = move(second);
   EXPECT_EQ(another.code, 1);
@@ -269,9 +271,10 @@ TEST_F(LockctlMembers, TheLastServerIsNotRemovedButTheClusterEnded) {
 }
 
 TEST_F(LockctlMembers, ASnapshotOfAServerThatIsNotThereIsComplainedAboutSoon) {
-  const auto end = run({"snapshot", "--server", "127.0.0.1:1"});
+  const auto end = run({"snapshot", "--server", testing_net::refusing_endpoint()});
   EXPECT_EQ(end.code, 124);
-  EXPECT_NE(end.err.find("127.0.0.1:1 (Connection refused)"), std::string::npos) << end.err;
+  EXPECT_NE(end.err.find(testing_net::refusing_endpoint() + " (Connection refused)"), std::string::npos)
+      << end.err;
 }
 
 }  // namespace

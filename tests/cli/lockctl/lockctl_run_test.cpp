@@ -148,14 +148,14 @@ TEST(LockctlRun, DeletesAKeyThatWasPutWithRunWhenItEnds) {
 
 TEST(LockctlRun, WithARedisKeyAndARedisClientExcludeEachOther) {
   if (!world::installed_or_skip("redis-cli")) return;
-  const auto host = testing_net::own_loopback_address(), at = host + ":7101";
+  const auto host = testing_net::own_loopback_address(), at = host + ":7901";
   lockd_test::Program lockd(
-      {"--data", world::folder() + "/redis-key", "--listen", at, "--members", at, "--redis", host + ":7102"});
+      {"--data", world::folder() + "/redis-key", "--listen", at, "--members", at, "--redis", host + ":7902"});
   ASSERT_TRUE(lockd.says("feature level is now")) << lockd.output();
   const auto sh = [&](const std::string& line) {
     return world::Running({"sh", "-c", line}, {{"LOCKD_ENDPOINTS", at}}, world::folder()).wait();
   };
-  const auto redis = "redis-cli --no-raw -h " + host + " -p 7102 ";
+  const auto redis = "redis-cli --no-raw -h " + host + " -p 7902 ";
   const auto under_key = world::lockctl() + " run -n --redis-key job -- ";
 
   const auto holder = sh(under_key + redis + "SET job mine NX");
@@ -204,10 +204,10 @@ TEST(LockctlRun, TakesNothingBehindAnEqualsSignForNothing) {
 TEST(LockctlRun, AsksNoOtherClusterWhereEndpointsIsEmpty) {
   const auto end = world::Running({world::lockctl(), "--timeout", "300ms", "--endpoints", "", "run",
                                    world::fresh_name(), "--", "true"},
-                                  {{"LOCKD_ENDPOINTS", "127.0.0.1:1"}}, world::folder())
+                                  {{"LOCKD_ENDPOINTS", testing_net::refusing_endpoint()}}, world::folder())
                        .wait();
   EXPECT_EQ(end.code, 125);
-  EXPECT_NE(end.err.find("127.0.0.1:1"), std::string::npos) << end.err;
+  EXPECT_NE(end.err.find(testing_net::refusing_endpoint()), std::string::npos) << end.err;
 }
 
 TEST(LockctlRun, RunsAsSoonAsTheHolderReleases) {

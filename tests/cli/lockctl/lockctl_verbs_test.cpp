@@ -8,6 +8,7 @@
 #include <sstream>
 
 #include "tests/cli/lockctl_world.hpp"
+#include "tests/net/loopback.hpp"
 
 namespace {
 
@@ -345,14 +346,14 @@ TEST(LockctlUsage, ShowsWhereTheCommandGoes) {
 }
 
 TEST(LockctlHealth, SaysInOneLineThatNobodyIsThere) {
-  const std::vector<std::string> words = {world::lockctl(), "--endpoints", "127.0.0.1:1,127.0.0.1:2",
+  const auto first = testing_net::refusing_endpoint(), both = first + "," + testing_net::refusing_endpoint(2);
+  const std::vector<std::string> words = {world::lockctl(), "--endpoints", both,
                                           "--timeout",      "300ms",       "health"};
   const auto end = world::Running(words, {}, world::folder()).wait();
   EXPECT_EQ(end.code, 1);
   EXPECT_EQ(end.out, "");
   EXPECT_EQ(std::count(end.err.begin(), end.err.end(), '\n'), 1) << end.err;
-  EXPECT_NE(end.err.find("no server was reached within 300ms: tried 127.0.0.1:1"), std::string::npos)
-      << end.err;
+  EXPECT_NE(end.err.find("no server was reached within 300ms: tried " + first), std::string::npos) << end.err;
 }
 
 TEST(LockctlUsage, TakesTheNameOfAVerbForALock) {
@@ -360,7 +361,7 @@ TEST(LockctlUsage, TakesTheNameOfAVerbForALock) {
 }
 
 TEST(LockctlUsage, NamesTheEndpointsThatDidNotAnswer) {
-  const std::string nobody = "127.0.0.1:1";
+  const std::string nobody = testing_net::refusing_endpoint();
   const auto with = [&](std::vector<std::string> words) {
     words.insert(words.begin(), {world::lockctl(), "--timeout", "300ms", "--endpoints", nobody});
     return world::Running(words, {}, world::folder()).wait();

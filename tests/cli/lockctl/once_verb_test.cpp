@@ -153,7 +153,7 @@ class OnceWithoutKeep : public testing::Test {
     return world::Running(arguments, {}, world::folder()).wait();
   }
 
-  const std::string at_ = testing_net::own_loopback_address() + ":7101";
+  const std::string at_ = testing_net::own_loopback_address() + ":7901";
   const std::string clock_ = file();
   std::chrono::nanoseconds offset_{0};
   std::unique_ptr<lockd_test::Program> server_;

@@ -6,6 +6,7 @@
 
 #include "tests/cli/lockctl_world.hpp"
 #include "tests/cli/status_json.hpp"
+#include "tests/net/loopback.hpp"
 
 namespace {
 
@@ -118,7 +119,7 @@ TEST(LockctlStatusWatch, BeginsWithTheStatus) {
 }
 
 TEST(LockctlWatch, SaysThatNoServerAnswers) {
-  const std::vector<std::string> words = {world::lockctl(), "--endpoints", "127.0.0.1:1",
+  const std::vector<std::string> words = {world::lockctl(), "--endpoints", testing_net::refusing_endpoint(),
                                           "--timeout",      "300ms",       "watch"};
   const auto end = world::Running(words, {}, world::folder()).wait();
   EXPECT_EQ(end.code, 124);

@@ -113,7 +113,8 @@ TEST_F(BackupAndRestore, MakesAClusterThatNewServersJoinButOldOnesDoNot) {
   ASSERT_EQ(restore("new").code, 0);
   Program alone(Arguments{"--data", in("new")});
   ASSERT_TRUE(alone.says("serving on")) << alone.output();
-  const auto of_three = sh("lockctl --endpoints " + at(2) + "," + at(3) + ",127.0.0.1:1 status report");
+  const auto of_three = sh("lockctl --endpoints " + at(2) + "," + at(3) + "," +
+                           testing_net::refusing_endpoint() + " status report");
   EXPECT_EQ(of_three.code, 0) << "it is what is left of a cluster: " << of_three.err;
   Program joined(Arguments{"--data", in("more"), "--listen", at(3), "--join", at(2)});
   ASSERT_TRUE(joined.says("serving on")) << joined.output();

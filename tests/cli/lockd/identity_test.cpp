@@ -213,7 +213,7 @@ TEST_F(ServerIdentity, ASuspendedServerServesRedisClientsButCreatesNoKey) {
   ASSERT_EQ(ctl_at(1, {"kv", "put", "held", "me"}).code, 0);
   ASSERT_TRUE(start(1, {"--members", list(), "--redis", at(9)}).says("granting nothing new"));
   const auto redis = [&](std::vector<std::string> words) {
-    words.insert(words.begin(), {"redis-cli", "-h", testing_net::own_loopback_address(), "-p", "7109"});
+    words.insert(words.begin(), {"redis-cli", "-h", testing_net::own_loopback_address(), "-p", "7909"});
     return world::Running(std::move(words), {}, directory_).wait().out;
   };
   EXPECT_TRUE(world::eventually([&] { return redis({"PING"}) == "PONG\n"; }));

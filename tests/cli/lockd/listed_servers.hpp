@@ -19,7 +19,7 @@ class ListedServers : public testing::Test {
 
   std::string data(int server) const { return directory_ + "/" + std::to_string(server); }
   static std::string at(int server) {
-    return testing_net::own_loopback_address() + ":" + std::to_string(7100 + server);
+    return testing_net::own_loopback_address() + ":" + std::to_string(7900 + server);
   }
   static std::string list() { return at(1) + "," + at(2) + "," + at(3); }
 

@@ -22,7 +22,7 @@ class LockdLog : public testing::Test {
  protected:
   ~LockdLog() override { fs::remove_all(folder_); }
 
-  const std::string at_ = testing_net::own_loopback_address() + ":7101";
+  const std::string at_ = testing_net::own_loopback_address() + ":7901";
   const std::string folder_ = world::folder() + "/log" + world::fresh_name().substr(5);
   const std::string file_ = folder_ + ".toml";
 

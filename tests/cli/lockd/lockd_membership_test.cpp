@@ -34,7 +34,7 @@ class LockdMembers : public testing::Test {
 
   std::string data(int server) const { return (folder_ / std::to_string(server)).string(); }
   std::string at(int server) const {
-    return testing_net::own_loopback_address() + ":" + std::to_string(7100 + server);
+    return testing_net::own_loopback_address() + ":" + std::to_string(7900 + server);
   }
   std::string founders() const { return at(1) + "," + at(2) + "," + at(3); }
 

@@ -36,7 +36,7 @@ class Lockd : public testing::Test {
   std::string data(const std::string& name = "one") const { return (folder_ / name).string(); }
   std::string at(int port) const { return testing_net::own_loopback_address() + ":" + std::to_string(port); }
   std::vector<std::string> alone() const {
-    return {"--data", data(), "--listen", at(7101), "--bootstrap", at(7101)};
+    return {"--data", data(), "--listen", at(7901), "--bootstrap", at(7901)};
   }
 
   // One line says what is wrong, and the code which kind of wrong it is.
@@ -67,10 +67,10 @@ TEST_F(Lockd, SaysItsVersionAndHowItIsUsed) {
 }
 
 TEST_F(Lockd, RefusesWrongUsageWith64) {
-  const auto a = at(7101), b = at(7102);
+  const auto a = at(7901), b = at(7902);
   expect_end({}, 64, "--data: missing");
   expect_end({"--dat", "x"}, 64, "--dat");
-  expect_end({"--data", data(), "--listen", "7101"}, 64, "--listen: '7101' has no port");
+  expect_end({"--data", data(), "--listen", "7901"}, 64, "--listen: '7901' has no port");
   expect_end({"--data", data(), "--bootstrap", a + "," + a, "--id", "1"}, 64, "listed twice");
   expect_end({"--data", data(), "--bootstrap", a + ",", "--id", "1"}, 64,
              "--bootstrap: '" + a + ",' ends in a comma; add the missing member");
@@ -85,7 +85,7 @@ TEST_F(Lockd, RefusesWrongUsageWith64) {
   expect_end({"--data", data(), "--listen", a, "--bootstrap", a, "--join", b}, 64,
              "--join: cannot be combined with --bootstrap");
   expect_end({"--data", data(), "--join", b}, 64, "this server's address is unknown");
-  expect_end({"--data", data(), "--listen", "0.0.0.0:7101", "--join", b}, 64, "set --advertise");
+  expect_end({"--data", data(), "--listen", "0.0.0.0:7901", "--join", b}, 64, "set --advertise");
   expect_end({"--data", data(), "--listen", a, "--join", "b"}, 64, "--join: 'b' has no port");
   expect_end({"--data", data(), "--listen", a, "--join", b, "--priority", "256"}, 64,
              "256 is out of range; use 0 to 255");
@@ -101,8 +101,8 @@ TEST_F(Lockd, RefusesWrongUsageWith64) {
              "--election-max: 300ms is too short: it must be longer than --election-min");
   expect_end({"--data", data(), "-v", "-q"}, 64, "--quiet: cannot be combined with --verbose");
   expect_end({"--data", data(), "--config", data("none.toml")}, 64, "none.toml");
-  std::string ten = at(7101);
-  for (int port = 7102; port <= 7110; ++port) ten += "," + at(port);
+  std::string ten = at(7901);
+  for (int port = 7902; port <= 7910; ++port) ten += "," + at(port);
   expect_end({"--data", data(), "--bootstrap", ten, "--id", "1"}, 64, "10 members are too many");
   EXPECT_FALSE(fs::exists(data()));
 }
@@ -116,8 +116,8 @@ TEST_F(Lockd, StopsCleanlyOnTermAndStartsAgainByTheSameWordsOrByItsFolder) {
 TEST_F(Lockd, SaysWhereItServes) {
   Program lockd(alone());
   ASSERT_TRUE(lockd.says("\n"));
-  EXPECT_THAT(lockd.output(), HasSubstr("lockd[1]: serving on " + at(7101) + ", cluster "));
-  EXPECT_THAT(lockd.output(), HasSubstr(", member address " + at(7101) + ", data in " + data()));
+  EXPECT_THAT(lockd.output(), HasSubstr("lockd[1]: serving on " + at(7901) + ", cluster "));
+  EXPECT_THAT(lockd.output(), HasSubstr(", member address " + at(7901) + ", data in " + data()));
 }
 
 TEST_F(Lockd, RefusesAFolderWithoutAStoreWith78) {
@@ -128,14 +128,14 @@ TEST_F(Lockd, RefusesAFolderWithoutAStoreWith78) {
 TEST_F(Lockd, RefusesAnotherIdentityWith78) {
   serve_once(alone());
   const auto other = alone();
-  expect_end({"--data", data(), "--bootstrap", at(7101) + "," + at(7102), "--id", "1"}, 78,
+  expect_end({"--data", data(), "--bootstrap", at(7901) + "," + at(7902), "--id", "1"}, 78,
              "with other initial members");
-  expect_end({"--data", data(), "--bootstrap", at(7101), "--id", "1", "--cluster", "b"}, 78,
+  expect_end({"--data", data(), "--bootstrap", at(7901), "--id", "1", "--cluster", "b"}, 78,
              "with another name than that in --cluster");
 }
 
 TEST_F(Lockd, RefusesAStoreOfAnotherNodeWith78) {
-  const auto members = at(7101) + "," + at(7102);
+  const auto members = at(7901) + "," + at(7902);
   {
     Program lockd({"--data", data(), "--bootstrap", members, "--id", "1"});
     ASSERT_TRUE(lockd.says("serving on"));
@@ -147,34 +147,34 @@ TEST_F(Lockd, RefusesAStoreOfAnotherNodeWith78) {
 TEST_F(Lockd, RefusesAPortInUseWith69AndMakesNothing) {
   Program first(alone());
   ASSERT_TRUE(first.says("serving on"));
-  expect_end({"--data", data("two"), "--listen", at(7101), "--bootstrap", at(7101)}, 69,
-             "--listen: cannot listen on " + at(7101));
+  expect_end({"--data", data("two"), "--listen", at(7901), "--bootstrap", at(7901)}, 69,
+             "--listen: cannot listen on " + at(7901));
   EXPECT_FALSE(fs::exists(data("two")));
 }
 
 TEST_F(Lockd, RefusesAnAddressThatIsNotLoopbackWith64) {
-  expect_end({"--data", data(), "--listen", "0.0.0.0:7101", "--bootstrap", at(7101), "--id", "1"}, 64,
+  expect_end({"--data", data(), "--listen", "0.0.0.0:7901", "--bootstrap", at(7901), "--id", "1"}, 64,
              "--insecure");
   EXPECT_FALSE(fs::exists(data()));
   serve_once(alone());
-  expect_end({"--data", data(), "--listen", "0.0.0.0:7101"}, 64, "--insecure");
+  expect_end({"--data", data(), "--listen", "0.0.0.0:7901"}, 64, "--insecure");
 }
 
 TEST_F(Lockd, RefusesAnHttpOrRedisAddressThatIsNotLoopbackBeforeItBinds) {
   // This server occupies the port, so an attempt to bind it would fail with 69 and expose nothing.
-  Program occupant({"--data", data("two"), "--listen", at(7102), "--bootstrap", at(7102)});
+  Program occupant({"--data", data("two"), "--listen", at(7902), "--bootstrap", at(7902)});
   ASSERT_TRUE(occupant.says("serving on")) << occupant.output();
   for (const std::string flag : {"--http", "--redis"}) {
     for (const std::string start : {"--members", "--bootstrap"}) {
-      expect_end({"--data", data(flag + start), "--listen", at(7101), start, at(7101), flag, "0.0.0.0:7102"},
-                 64, flag + ": 0.0.0.0:7102 is not a loopback address");
+      expect_end({"--data", data(flag + start), "--listen", at(7901), start, at(7901), flag, "0.0.0.0:7902"},
+                 64, flag + ": 0.0.0.0:7902 is not a loopback address");
     }
   }
 }
 
 TEST_F(Lockd, RefusesAnAddressThatCannotBeResolvedWith69) {
-  expect_end({"--data", data(), "--listen", "nowhere.invalid:7101", "--bootstrap", at(7101), "--id", "1"}, 69,
-             "--listen: cannot resolve nowhere.invalid:7101");
+  expect_end({"--data", data(), "--listen", "nowhere.invalid:7901", "--bootstrap", at(7901), "--id", "1"}, 69,
+             "--listen: cannot resolve nowhere.invalid:7901");
   EXPECT_FALSE(fs::exists(data()));
 }
 
@@ -197,18 +197,18 @@ TEST_F(Lockd, RefusesADamagedStoreWith65) {
 }
 
 TEST_F(Lockd, LetsFlagsWinOverTheEnvironmentAndThatOverTheFile) {
-  std::ofstream(data("lockd.toml")) << "data = \"" << data("file") << "\"\nlisten = \"" << at(7103)
-                                    << "\"\nbootstrap = [\"" << at(7101) << "\", \"" << at(7102) << "\", \""
-                                    << at(7103) << "\"]\n";
-  Program lockd({"--config", data("lockd.toml"), "--listen", at(7101)},
-                {{"LOCKD_LISTEN", at(7102)}, {"LOCKD_DATA", data("environment")}});
+  std::ofstream(data("lockd.toml")) << "data = \"" << data("file") << "\"\nlisten = \"" << at(7903)
+                                    << "\"\nbootstrap = [\"" << at(7901) << "\", \"" << at(7902) << "\", \""
+                                    << at(7903) << "\"]\n";
+  Program lockd({"--config", data("lockd.toml"), "--listen", at(7901)},
+                {{"LOCKD_LISTEN", at(7902)}, {"LOCKD_DATA", data("environment")}});
   ASSERT_TRUE(lockd.says("serving on")) << lockd.output();
-  EXPECT_THAT(lockd.output(), HasSubstr("lockd[1]: serving on " + at(7101)));
+  EXPECT_THAT(lockd.output(), HasSubstr("lockd[1]: serving on " + at(7901)));
   EXPECT_THAT(lockd.output(), HasSubstr("data in " + data("environment")));
 }
 
 TEST_F(Lockd, RefusesAFileWithAnUnknownKey) {
-  std::ofstream(data("lockd.toml")) << "lisen = \"" << at(7103) << "\"\n";
+  std::ofstream(data("lockd.toml")) << "lisen = \"" << at(7903) << "\"\n";
   expect_end({"--config", data("lockd.toml"), "--data", data()}, 64, "lisen");
 }
 
@@ -233,7 +233,7 @@ TEST_F(Lockd, SaysNothingWhenQuiet) {
   auto arguments = alone();
   arguments.push_back("-q");
   Program lockd(arguments);
-  ASSERT_TRUE(is_served(testing_net::own_loopback_address(), 7101));
+  ASSERT_TRUE(is_served(testing_net::own_loopback_address(), 7901));
   lockd.signal(SIGTERM);
   EXPECT_EQ(lockd.exit_code(), 0);
   EXPECT_EQ(lockd.output(), "");
@@ -263,12 +263,12 @@ class SmallDisk : public Lockd {
 
 TEST_F(SmallDisk, ThatIsFullRefusesANewStoreWith74) {
   fill();
-  expect_end({"--data", (disk_ / "one").string(), "--listen", at(7101), "--bootstrap", at(7101)}, 74, "");
+  expect_end({"--data", (disk_ / "one").string(), "--listen", at(7901), "--bootstrap", at(7901)}, 74, "");
 }
 
 TEST_F(SmallDisk, ThatIsFullHoldsTheServerUpUntilThereIsRoom) {
   const std::vector<std::string> words{
-      "--data", (disk_ / "one").string(), "--listen", at(7101), "--bootstrap", at(7101)};
+      "--data", (disk_ / "one").string(), "--listen", at(7901), "--bootstrap", at(7901)};
   serve_once(words);
   fill();
   Program lockd(words);
@@ -293,21 +293,21 @@ TEST_F(SmallDisk, ThatIsTooFullForAStoreDelaysAServerThatHasJoined) {
     fs::remove(disk_ / "ballast");
     EXPECT_TRUE(joiner.says("serving on")) << joiner.output();
   };
-  expect_delay("two", {"--listen", at(7102), "--join", at(7101), "--learner"}, false);
-  expect_delay("three", {"--listen", at(7104), "--join", at(7101), "--learner"}, true);
-  expect_delay("four", {"--listen", at(7103), "--members", at(7101) + "," + at(7103)}, true);
+  expect_delay("two", {"--listen", at(7902), "--join", at(7901), "--learner"}, false);
+  expect_delay("three", {"--listen", at(7904), "--join", at(7901), "--learner"}, true);
+  expect_delay("four", {"--listen", at(7903), "--members", at(7901) + "," + at(7903)}, true);
 }
 
 TEST_F(SmallDisk, ThatIsTooFullToOpenTheStoreDelaysTheStart) {
   const std::vector<std::string> words{
-      "--data", (disk_ / "one").string(), "--listen", at(7101), "--bootstrap", at(7101)};
+      "--data", (disk_ / "one").string(), "--listen", at(7901), "--bootstrap", at(7901)};
   {
     Program killed(words);
     ASSERT_TRUE(killed.says("leader of term")) << killed.output();
     // The next start has to move this value from the write-ahead log into the database.
     const std::string value(60'000, 'x');
     const auto put =
-        world::Running({world::lockctl(), "--endpoints", at(7101), "kv", "put", "key", value}, {}, folder_)
+        world::Running({world::lockctl(), "--endpoints", at(7901), "kv", "put", "key", value}, {}, folder_)
             .wait();
     ASSERT_EQ(put.code, 0) << put.err;
   }

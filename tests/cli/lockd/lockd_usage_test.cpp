@@ -76,7 +76,7 @@ class LockdSettings : public testing::Test {
   }
   std::string one_member() const { return "listen = \"" + at_ + "\"\nbootstrap = \"" + at_ + "\""; }
 
-  const std::string at_ = testing_net::own_loopback_address() + ":7101";
+  const std::string at_ = testing_net::own_loopback_address() + ":7901";
   const std::string data_ = world::folder() + "/usage" + world::fresh_name().substr(5);
   const std::string file_ = data_ + ".toml";
 };

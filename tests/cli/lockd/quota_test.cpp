@@ -24,7 +24,7 @@ class DiskQuota : public testing::Test {
     return world::Running(std::move(words), {}, world::folder()).wait();
   }
 
-  std::string address_ = testing_net::own_loopback_address() + ":7101";
+  std::string address_ = testing_net::own_loopback_address() + ":7901";
   std::string data_ =
       world::folder() + "/quota-" + testing::UnitTest::GetInstance()->current_test_info()->name();
   std::string quota_file_ = data_ + ".quota";

@@ -17,7 +17,7 @@ inline constexpr Level kLevelFirst{1};
 inline constexpr Level kLevelSecond{2};
 // Version 0.3.0 (c1d0e16) has this level.
 inline constexpr Level kLevelThird{3};
-// Version 0.4.0 has this level.
+// Version 0.4.0 (6609a03) has this level.
 inline constexpr Level kLevelFourth{4};
 inline constexpr Level kLevelNewest = kLevelFourth;
 

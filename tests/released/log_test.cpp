@@ -106,7 +106,7 @@ TEST(FourthLevelLog, ReachesTheRefusalsOfItsLevel) {
   std::set<lock::Code> reached;
   for (base::GroupId group; group.value < 3; group = group.next()) {
     auto machine = initial_state(level, group);
-    for (const auto& entry : read_log("0_4_0", group)) {
+    for (const auto& entry : read_log("6609a03", group)) {
       const auto commands = wire::decode_commands(entry.commands, level);
       ASSERT_TRUE(commands.ok());
       for (const auto& answer : machine.apply(entry.stamp, commands.value()).answers) {
@@ -124,7 +124,7 @@ INSTANTIATE_TEST_SUITE_P(Releases, ReleasedLog,
                          testing::Values(Release{"83c91c0", base::kLevelFirst, 1, 6, 11},
                                          Release{"c2c429b", base::Level(2), 3, 14, 12},
                                          Release{"c1d0e16", base::Level(3), 3, 19, 15},
-                                         Release{"0_4_0", base::Level(4), 3, 20, 16}),
+                                         Release{"6609a03", base::Level(4), 3, 20, 16}),
                          [](const auto& release) { return std::string(release.param.name); });
 
 }  // namespace

@@ -169,7 +169,7 @@ class UpgradeFromRelease : public Upgrade, public testing::WithParamInterface<co
   std::string release() const override { return GetParam(); }
 };
 
-// Only 0.3.0 has --members, so the servers of the other releases get the list with the new program.
+// The releases before 0.3.0 have no --members, so the servers get the list with the new program.
 TEST_P(UpgradeFromRelease, WorksWithAnOutdatedListAndDifferentNames) {
   start_all(old_program("lockd"));
   ASSERT_EQ(ctl({"acquire", "-t", "1h", "deploy"}).code, 0);
@@ -202,7 +202,7 @@ TEST_P(UpgradeFromRelease, EitherLockctlWorksWithEitherServers) {
   }
 }
 
-INSTANTIATE_TEST_SUITE_P(Every, UpgradeFromRelease, testing::Values("0.1.0", "0.2.0", "0.3.0"),
+INSTANTIATE_TEST_SUITE_P(Every, UpgradeFromRelease, testing::Values("0.1.0", "0.2.0", "0.3.0", "0.4.0"),
                          [](const auto& version) {
                            std::string name = version.param;
                            std::ranges::replace(name, '.', '_');

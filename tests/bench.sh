@@ -14,7 +14,7 @@ rows() {
   require bench lockd lockctl
   set_up
   cd "$directory"
-  lockctl -q dev up --servers 3 >/dev/null
+  lockctl -q dev up --dir . --servers 3 >/dev/null
   for clients in ${CLIENTS:-1 16 64 256}; do
     lockctl --output result bench --clients "$clients" --secs "$SECS" --workload uncontended
   done

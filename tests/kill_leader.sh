@@ -16,7 +16,7 @@ folder=$directory
 cd "$folder"
 
 say() { printf '%s\n' "$*"; }
-lockctl -q dev up --servers 5 >/dev/null
+lockctl -q dev up --dir . --servers 5 >/dev/null
 violations=0 undecided=0
 for ((trial = 1; trial <= trials; ++trial)); do
   history=$folder/history.$trial

@@ -91,6 +91,14 @@ std::optional<Process> find_process(pid_t pid) {
   return parse_stat(read_proc(std::to_string(pid) + "/stat"));
 }
 
+std::vector<std::string> arguments_of(pid_t pid) {
+  const auto text = read_proc(std::to_string(pid) + "/cmdline");
+  std::vector<std::string> arguments;
+  for (std::size_t at = 0; at < text.size(); at += arguments.back().size() + 1)
+    arguments.emplace_back(text.c_str() + at);
+  return arguments;
+}
+
 // proc(5): field 9 has the kernel's PF_* flags.
 bool is_plain_fork(pid_t pid) {
   constexpr std::uint64_t kForkedWithoutExec = 0x40;

@@ -3,6 +3,7 @@
 
 #include <cstdint>
 #include <optional>
+#include <string>
 #include <string_view>
 #include <sys/types.h>
 #include <vector>
@@ -28,6 +29,8 @@ struct Process {
 std::optional<Process> parse_stat(std::string_view line);
 // Nothing: there is no such process.
 std::optional<Process> find_process(pid_t pid);
+// Returns the command line, which is empty if the process has exited.
+std::vector<std::string> arguments_of(pid_t pid);
 // Returns true if the process has been forked and has started no other program, like a subshell.
 bool is_plain_fork(pid_t pid);
 // Returns the wait status of a process that has exited and has not been reaped. It reads as 0 for a process of

@@ -5,7 +5,7 @@
 set -euo pipefail
 here=$(cd "$(dirname "$0")" && pwd)
 for program in lockd lockctl; do
-  command -v $program >/dev/null || { echo "demo: $program is not on PATH; run ./dev demo" >&2; exit 1; }
+  command -v $program >/dev/null || { echo "demo: $program is not on PATH; run ./dev try" >&2; exit 1; }
 done
 # The demo must use its own cluster, regardless of the user's variables and lockctl.toml.
 unset "${!LOCKD_@}"
@@ -39,7 +39,7 @@ until_true() {
 headline "Five servers, ten clients, one upload"
 cd "$dir"
 leader() { lockctl health | awk '$3 == "leader" {print $1}'; }
-lockctl -q dev up --servers 5 >/dev/null
+lockctl -q dev up --dir . --servers 5 >/dev/null
 report "five lockd servers are running on loopback; server $(leader) is the leader"
 mkdir target
 head -c 6M /dev/urandom >original

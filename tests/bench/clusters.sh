@@ -12,7 +12,7 @@ result_field() { sed 's/^RESULT //' | jq -cser ".[0] | values | $1 | values" | g
 # up NAME SERVERS [LOOPS]
 up() {
   mkdir "$directory/$1"
-  (cd "$directory/$1" && env ${3:+"LOCKD_LOOPS=$3"} lockctl -q dev up --servers "$2" >/dev/null)
+  (cd "$directory/$1" && env ${3:+"LOCKD_LOOPS=$3"} lockctl -q dev up --dir . --servers "$2" >/dev/null)
 }
 down() { in_cluster "$1" -q dev down && rmdir "$directory/$1"; }
 # NAME FIELD: prints that field of each server, separated by commas.

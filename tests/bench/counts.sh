@@ -19,7 +19,7 @@ start_cluster() {
   cp "$programs/lockctl" "$directory/$name/bin"
   printf '#!/bin/sh\nexec %s %q "$@"\n' "$*" "$programs/lockd" >"$directory/$name/bin/lockd"
   chmod +x "$directory/$name/bin/lockd"
-  own "$name" -q dev up --servers 3 >/dev/null
+  own "$name" -q dev up --dir . --servers 3 >/dev/null
   server_pids=$(of_servers "$name" pid)
 }
 own() { (cd "$directory/$1" && shift && bin/lockctl "$@"); }

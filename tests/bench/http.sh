@@ -4,7 +4,7 @@
 . "$(dirname "$0")/clusters.sh"
 require 'bench http' wrk
 cd "$directory"
-url=$(lockctl -q dev up --servers 3 --http)
+url=$(lockctl -q dev up --dir . --servers 3 --http)
 cat >pairs.lua <<'LUA'
 -- What a run holds at its end lives on: the next one has other names.
 local run, threads, token = os.time(), 0, nil

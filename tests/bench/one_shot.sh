@@ -41,7 +41,7 @@ one_etcdctl() { etcdctl lock job true >/dev/null; }
 one_flock() { flock "$directory/flock" true; }
 one_redis() { sh redis_lock.sh "$redis_port"; }
 
-lockctl -q dev up --servers 3 >/dev/null
+lockctl -q dev up --dir . --servers 3 >/dev/null
 ways=(true lockctl)
 ! has flock || ways+=(flock)
 if has etcd && has etcdctl && start_etcd; then ways+=(etcdctl); else echo "one_shot: no etcd here: left out" >&2; fi

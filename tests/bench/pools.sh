@@ -39,7 +39,7 @@ crowd() { # FUNCTION
   for i in "${scripts[@]}"; do wait "$i"; done
 }
 
-lockctl -q dev up --servers 3 >/dev/null
+lockctl -q dev up --dir . --servers 3 >/dev/null
 crowd by_lockctl
 crowd by_flock
 

@@ -11,7 +11,7 @@ rounds=${1:-3}
 require 'bench redis' redis-server redis-cli redis_pairs
 cd "$directory"
 
-endpoints=$(lockctl -q dev up --servers 3 --redis)
+endpoints=$(lockctl -q dev up --dir . --servers 3 --redis)
 choose_ports
 start redis redis-server --bind 127.0.0.1 --port "$port" --save "" --appendonly yes --appendfsync always
 eventually 10 redis-cli -p "$port" ping

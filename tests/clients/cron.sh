@@ -27,7 +27,7 @@ set_up
 cd "$directory"
 unset TZ TZDIR
 daemons=()
-lockctl -q dev up --servers 3 >/dev/null
+lockctl -q dev up --dir . --servers 3 >/dev/null
 endpoints=$(lockctl -q run endpoints -- printenv LOCKD_ENDPOINTS)
 preload=$(faketime -f +0 printenv LD_PRELOAD)
 : >calls >runs >errors

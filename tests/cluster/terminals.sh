@@ -8,7 +8,7 @@ require terminals tmux flock timeout ssh-keygen ps lockd lockctl
 set_up
 terminal() { tmux -S "$directory/tmux" "$@"; }
 before_clean_up() { terminal kill-server 2>/dev/null; }
-cluster=$(cd "$directory" && lockctl -q dev up --servers 3) || exit 1
+cluster=$(cd "$directory" && lockctl -q dev up --dir . --servers 3) || exit 1
 ssh-keygen -q -t ed25519 -N secret -f "$directory/key" </dev/null || exit 1
 
 type_keys() { terminal send-keys -t t "$@"; }

@@ -12,7 +12,7 @@ seeds=${1:-10}
 require 'redis beside' lockd lockctl redis-server redis-cli /usr/bin/python3
 set_up
 cd "$directory"
-endpoints=$(lockctl -q dev up --servers 3 --redis)
+endpoints=$(lockctl -q dev up --dir . --servers 3 --redis)
 IFS=, read -r leader follower _ <<<"${endpoints//127.0.0.1:/}"
 lockctl -q transfer 1
 choose_ports

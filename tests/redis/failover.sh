@@ -55,7 +55,7 @@ kill_primary() {
   start_redis "${ports[1]}" --replicaof 127.0.0.1 "${ports[0]}"
 }
 
-endpoints=$(lockctl -q dev up --servers 3 --redis)
+endpoints=$(lockctl -q dev up --dir . --servers 3 --redis)
 IFS=, read -ra lockd_ports <<<"${endpoints//127.0.0.1:/}"
 run_and_check lockd kill_leader "${lockd_ports[@]}"
 code=$((verdict != 0))

@@ -147,7 +147,7 @@ recovery() {
 
 cluster() {
   unset ${!LOCKD_*}
-  sample dev-up dev up --servers 2 --http --redis
+  sample dev-up dev up --dir . --servers 2 --http --redis
   sample dev-add dev add
   sample dev-status dev status
   sample members members

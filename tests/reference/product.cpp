@@ -1,10 +1,8 @@
 #include "tests/reference/product.hpp"
 
 #include <algorithm>
-#include <netinet/in.h>
-#include <sys/socket.h>
-#include <unistd.h>
 
+#include "tests/net/reserved_port.hpp"
 #include "tests/reference/page.hpp"
 #include "tests/rules/shell.hpp"
 
@@ -21,31 +19,6 @@ void add_with_subcommands(const Help& help, std::vector<Help>& tree) {
   }
 }
 
-// A port of 127.0.0.1 that the kernel assigns to no other socket, also while the server restarts. lockd can
-// listen on it, because both sockets have SO_REUSEADDR and this one does not listen.
-class ReservedPort {
- public:
-  ReservedPort() {
-    const int yes = 1;
-    socklen_t size = sizeof address_;
-    address_.sin_family = AF_INET;
-    address_.sin_addr.s_addr = htonl(INADDR_LOOPBACK);
-    auto* address = reinterpret_cast<sockaddr*>(&address_);
-    if (::setsockopt(socket_, SOL_SOCKET, SO_REUSEADDR, &yes, sizeof yes) != 0 ||
-        ::bind(socket_, address, size) != 0 || ::getsockname(socket_, address, &size) != 0)
-      throw std::runtime_error("cannot reserve a port");
-  }
-  ReservedPort(const ReservedPort&) = delete;
-  ReservedPort& operator=(const ReservedPort&) = delete;
-  ~ReservedPort() { ::close(socket_); }
-
-  std::string text() const { return std::to_string(ntohs(address_.sin_port)); }
-
- private:
-  int socket_ = ::socket(AF_INET, SOCK_STREAM | SOCK_CLOEXEC, 0);
-  sockaddr_in address_{};
-};
-
 }  // namespace
 
 std::string output_of(const std::string& script) {
@@ -58,7 +31,7 @@ std::string output_of(const std::string& script) {
 }
 
 std::string output_with_server(const std::string& script) {
-  const ReservedPort port, redis_port;
+  const testing_net::ReservedPort port, redis_port;
   return output_of("port=" + port.text() + "\nredis_port=" + redis_port.text() + "\nstart_server\n" + script);
 }
 

@@ -20,7 +20,7 @@ export PATH=$directory:$PATH LOCKD_LOOPS=2
 # A failed CHECK aborts, which must leave a report too.
 export ASAN_OPTIONS=${ASAN_OPTIONS:-}:handle_abort=1 TSAN_OPTIONS=${TSAN_OPTIONS:-}:handle_abort=1
 
-cluster=$(lockctl -q --output json dev up --servers 3 --http --redis)
+cluster=$(lockctl -q --output json dev up --dir . --servers 3 --http --redis)
 http=$(jq -r '.http | split(",")[0]' <<<"$cluster")
 redis=$(jq -r '.redis | split(",")[0]' <<<"$cluster")
 

@@ -1,5 +1,6 @@
 #include "cli/lockctl/cluster/dev_cluster.hpp"
 
+#include <algorithm>
 #include <cerrno>
 #include <cstring>
 #include <fcntl.h>
@@ -37,6 +38,23 @@ DevServer parse_server(const nlohmann::json& entry) {
   return server;
 }
 
+// The pids in cluster.json are those of the original in a copy of the file, and mean nothing in a container.
+void verify_processes(DevCluster& cluster) {
+  for (auto& server : cluster.servers) {
+    const auto in_use = cluster.is_database_in_use(server);
+    if (in_use == false && server.running()) server.pid = 0;
+    server.is_unmanaged = in_use == true && !server.running();
+  }
+}
+
+base::Error access_error(const std::string& action, const std::string& path, int error) {
+  return {
+      "cannot " + action + " " + path + ": " + std::strerror(error) +
+          (error == EACCES ? "; run this as the user that started the cluster, or use --dir for another one"
+                           : ""),
+      base::ErrorCode::system};
+}
+
 }  // namespace
 
 // Whoever ends a cluster removes its folder, and this file with it: a lock on a file that is gone is none.
@@ -44,7 +62,13 @@ DevLock::DevLock(const std::string& folder) {
   const auto path = (fs::path(folder) / "lock").string();
   for (;;) {
     fd_ = ::open(path.c_str(), O_RDWR | O_CREAT | O_CLOEXEC, 0644);
-    if (fd_ < 0) return;
+    // In a shared directory, the file may belong to another user.
+    if (fd_ < 0 && errno == EACCES && ::access(folder.c_str(), W_OK) == 0)
+      fd_ = ::open(path.c_str(), O_RDONLY | O_CLOEXEC);
+    if (fd_ < 0) {
+      status_ = access_error("change", folder, errno);
+      return;
+    }
     while (::flock(fd_, LOCK_EX) != 0 && errno == EINTR) {
     }
     struct stat held {
@@ -60,6 +84,7 @@ DevLock::~DevLock() {
 }
 
 bool DevServer::running() const {
+  if (is_unmanaged) return true;
   if (pid == 0) return false;
   const auto process = cli::find_process(pid);
   return process && process->started == started && process->alive();
@@ -71,6 +96,14 @@ std::vector<std::string> DevCluster::endpoints() const {
   return all;
 }
 
+std::vector<std::string> DevCluster::running_endpoints() const {
+  std::vector<std::string> running;
+  for (const auto& server : servers) {
+    if (server.running()) running.push_back(server.endpoint);
+  }
+  return running;
+}
+
 std::string DevCluster::data_of(const DevServer& server) const {
   return (fs::path(folder) / server.name).string();
 }
@@ -79,8 +112,30 @@ std::string DevCluster::log_of(const DevServer& server) const {
   return data_of(server) + ".log";
 }
 
+bool DevCluster::has_moved_under(const DevServer& server) const {
+  if (server.is_unmanaged || !server.running()) return false;
+  const auto arguments = cli::arguments_of(server.pid);
+  const auto flag = std::ranges::find(arguments, "--data");
+  std::error_code missing;
+  return arguments.end() - flag >= 2 &&
+         !fs::equivalent(fs::path(*std::next(flag)).parent_path(), folder, missing);
+}
+
+// The store keeps SQLite's lock for as long as it is open. Asking for its holder does not take it.
+std::optional<bool> DevCluster::is_database_in_use(const DevServer& server) const {
+  const int fd = ::open((data_of(server) + "/lockd.db").c_str(), O_RDONLY | O_NONBLOCK | O_CLOEXEC);
+  if (fd < 0) return std::nullopt;
+  struct flock lock {};
+  lock.l_type = F_WRLCK;
+  const bool is_known = ::fcntl(fd, F_GETLK, &lock) == 0;
+  ::close(fd);
+  return is_known ? std::optional(lock.l_type != F_UNLCK) : std::nullopt;
+}
+
 base::Result<std::optional<DevCluster>> load_dev_cluster(const std::string& folder) {
   std::ifstream file(file_of(folder));
+  if (!file && errno == EACCES && ::access(folder.c_str(), F_OK) == 0)
+    return access_error("read", file_of(folder).string(), EACCES);
   if (!file) return std::optional<DevCluster>();
   std::ostringstream text;
   text << file.rdbuf();
@@ -101,8 +156,14 @@ std::string dev_folder_of(const std::string& folder) {
   return (fs::absolute(folder.empty() ? "." : folder) / kDevFolder).lexically_normal().string();
 }
 
+base::Result<std::optional<DevCluster>> chosen_dev_cluster(const std::string& folder) {
+  auto found = folder.empty() ? find_dev_cluster() : load_dev_cluster(dev_folder_of(folder));
+  if (found && found.value()) verify_processes(*found.value());
+  return found;
+}
+
 base::Result<DevCluster> existing_dev_cluster(const std::string& folder) {
-  const auto found = folder.empty() ? find_dev_cluster() : load_dev_cluster(dev_folder_of(folder));
+  const auto found = chosen_dev_cluster(folder);
   if (!found) return found.failure();
   if (!found.value()) {
     return base::Error{"no local cluster in " + (folder.empty() ? "this directory or above" : folder) +
@@ -115,7 +176,9 @@ base::Result<LockedDevCluster> lock_dev_cluster(const std::string& folder) {
   const auto unlocked = existing_dev_cluster(folder);
   if (!unlocked) return unlocked.failure();
   auto lock = std::make_unique<DevLock>(unlocked->folder);
-  auto cluster = existing_dev_cluster(folder);
+  // The cluster may have been deleted meanwhile, and one in a parent directory must not take its place.
+  auto cluster = existing_dev_cluster(fs::path(unlocked->folder).parent_path().string());
+  if (cluster && !lock->status()) return lock->status().failure();
   if (!cluster) return cluster.failure();
   return LockedDevCluster{std::move(lock), std::move(cluster).value()};
 }

@@ -23,6 +23,8 @@ struct DevServer {
   std::string name;           // of its folder and log
   std::string http = {};      // where it speaks HTTP; empty: nowhere
   std::string redis = {};     // where it serves clients of Redis; empty: nowhere
+  // Its database is open in a process that is not `pid` here, as seen from a container. Not in the file.
+  bool is_unmanaged = false;
 
   bool running() const;
   bool operator==(const DevServer&) const = default;
@@ -36,8 +38,15 @@ struct DevCluster {
   bool begun = false;           // has served: whoever lost its store since has forgotten its votes
 
   std::vector<std::string> endpoints() const;
+  // The port of a server that is down may belong to another cluster by now.
+  std::vector<std::string> running_endpoints() const;
   std::string data_of(const DevServer& server) const;
   std::string log_of(const DevServer& server) const;
+  // Returns true if the server is running, but the directory has been renamed since its start. Such a server
+  // exits at its next write.
+  bool has_moved_under(const DevServer& server) const;
+  // Returns whether a process has the server's database open, or nullopt if this user cannot tell.
+  std::optional<bool> is_database_in_use(const DevServer& server) const;
   bool operator==(const DevCluster&) const = default;
 };
 
@@ -50,14 +59,20 @@ class DevLock {
   DevLock& operator=(const DevLock&) = delete;
   ~DevLock();
 
+  // Fails if this user may not change the cluster.
+  const base::Status& status() const { return status_; }
+
  private:
   int fd_ = -1;
+  base::Status status_ = base::Done{};
 };
 
 // Of this very folder (…/.lockd-dev). Nothing: there is none.
 base::Result<std::optional<DevCluster>> load_dev_cluster(const std::string& folder);
-// The one that a verb other than `up` means: of this folder, or where it is empty, of the current one or
-// above.
+// Returns the cluster in `folder`, which is the value of --dir, or else that of find_dev_cluster(). Its
+// processes are verified.
+base::Result<std::optional<DevCluster>> chosen_dev_cluster(const std::string& folder);
+// The same, but fails if there is none.
 base::Result<DevCluster> existing_dev_cluster(const std::string& folder);
 // The same for who changes it: read once it is locked.
 struct LockedDevCluster {

@@ -85,16 +85,47 @@ std::string reported_fault(const std::vector<std::string>& endpoints) {
   return text;
 }
 
+// Returns advice with a leading separator if the endpoints are those of a local cluster that lacks servers.
+std::string dev_up_hint(const std::vector<std::string>& endpoints) {
+  const auto found = chosen_dev_cluster("");
+  if (!found || !found.value() || !is_local_cluster(*found.value(), endpoints)) return "";
+  const auto& local = *found.value();
+  const auto running = local.running_endpoints().size();
+  if (running == local.servers.size()) return "";
+  return "; the local cluster in " + local.folder +
+         (running == 0 ? " is stopped; start it" : " has servers that are down; start them") +
+         " with `lockctl dev up`";
+}
+
 }  // namespace
 
 std::optional<std::string> dev_cluster_conflict(const Global& global, const DevCluster& local) {
   const auto origin = global.origin_of("endpoints");
-  if (origin.kind != Origin::Kind::file) return std::nullopt;
+  if (global.endpoints.empty() || origin.kind == Origin::Kind::flag) return std::nullopt;
   const auto endpoints = net::normalize_client_endpoints(global.endpoints);
   if (endpoints && is_local_cluster(local, endpoints.value())) return std::nullopt;
+  if (origin.kind == Origin::Kind::variable) {
+    return origin.name + " sends commands to " + global.endpoints + " instead of the cluster in " +
+           local.folder + "; unset it to use that cluster";
+  }
   return origin.name + ": this names one cluster, and `lockctl dev up` has started another in " +
          local.folder +
          "; choose with --endpoints or LOCKD_ENDPOINTS, or set LOCKCTL_CONFIG=none to use the local one";
+}
+
+base::Status check_no_foreign_server(const DevCluster& local) {
+  for (const auto& server : local.servers) {
+    const auto is_down = [&] { return local.is_database_in_use(server) == false; };
+    // The server may be starting meanwhile, but it replies only after it has opened its database.
+    if (!is_down() || !probe({server.endpoint}).any_listens ||
+        !health_of({server.endpoint}, kHealthTimeout).front().health || !is_down())
+      continue;
+    return base::Error{"another lockd is using " + server.endpoint + ", the address of server " +
+                       std::to_string(server.node) + " in " + local.folder +
+                       "; stop it and run `lockctl dev up`, or delete one of the two clusters with `lockctl "
+                       "dev down`"};
+  }
+  return base::Done{};
 }
 
 base::Result<std::vector<std::string>> find_endpoints(const Global& global) {
@@ -102,16 +133,19 @@ base::Result<std::vector<std::string>> find_endpoints(const Global& global) {
   const auto local = find_dev_cluster();
   const auto origin = global.origin_of("endpoints");
   const bool is_explicit = !global.endpoints.empty() && origin.kind != Origin::Kind::file;
-  if (!local && !is_explicit) return local.failure();
+  // Another user's private cluster does not conflict with a file.
+  if (!local && !is_explicit && (global.endpoints.empty() || local.failure().code != base::ErrorCode::system))
+    return local.failure();
   const auto* dev = local && local.value() ? &*local.value() : nullptr;
   if (global.endpoints.empty()) {
     if (!dev) return no_cluster(global);
     disable_tls(global);
+    if (auto alone = check_no_foreign_server(*dev); !alone) return alone.failure();
     return dev->endpoints();
   }
   auto endpoints = net::normalize_client_endpoints(global.endpoints);
   if (!endpoints) return base::Error{origin.name + ": " + endpoints.error()};
-  if (const auto conflict = dev ? dev_cluster_conflict(global, *dev) : std::nullopt)
+  if (const auto conflict = dev && !is_explicit ? dev_cluster_conflict(global, *dev) : std::nullopt)
     return base::Error{*conflict};
   if (dev && is_local_cluster(*dev, endpoints.value())) {
     disable_tls(global);
@@ -140,7 +174,8 @@ std::string why_not_reached(const std::vector<std::string>& endpoints, base::Dur
   if (probed.is_refusal()) return probed.refusal();
   return std::string(probed.any_listens ? "the cluster did not reply" : "no server was reached") +
          " within " + base::format_duration(tried_for) + ": tried " + probed.tried +
-         (probed.any_listens ? reported_fault(endpoints) + "; see `lockctl health`" : "");
+         (probed.any_listens ? reported_fault(endpoints) + "; see `lockctl health`" : "") +
+         dev_up_hint(endpoints);
 }
 
 }  // namespace lockctl

@@ -15,9 +15,12 @@ namespace lockctl {
 // `lockctl dev up` in the current directory or above. Fails if there is neither, or if they conflict.
 base::Result<std::vector<std::string>> find_endpoints(const Global& global);
 
-// Returns a message if a configuration file names another cluster than `local`, and no flag or variable
-// chooses between them.
+// Returns a message if a variable or a configuration file names another cluster than `local`.
 std::optional<std::string> dev_cluster_conflict(const Global& global, const DevCluster& local);
+
+// Fails if a lockd replies at the address of a server that is down. That one would grant the locks that are
+// held in `local`, and a server of `local` could join its cluster if one is a copy of the other.
+base::Status check_no_foreign_server(const DevCluster& local);
 
 // For ClientDriver::on_incompatible. Prints one notice per process.
 void report_incompatible(const std::string& endpoint, const std::string& why);

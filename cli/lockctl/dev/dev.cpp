@@ -1,5 +1,6 @@
 #include "cli/lockctl/dev/dev.hpp"
 
+#include "cli/lockctl/args/values.hpp"
 #include "cli/lockctl/dev/verbs.hpp"
 
 namespace lockctl {
@@ -8,9 +9,10 @@ namespace {
 
 constexpr const char* kDevHelp = R"(
 A development cluster runs on loopback without TLS and keeps its data and logs in .lockd-dev/.
-lockctl finds it automatically in that directory and its subdirectories, unless --endpoints or
-LOCKD_ENDPOINTS is set. If a lockctl.toml names another cluster, set LOCKCTL_CONFIG=none to use the
-local one. To test partitions of single network links, which need privileges, use raftsim.
+Every command uses the nearest one in the current directory or above. `lockctl dev` uses another one
+with --dir, and the other commands with --endpoints or LOCKD_ENDPOINTS. If a lockctl.toml names
+another cluster, set LOCKCTL_CONFIG=none to use the local one. To test partitions of single network
+links, which need privileges, use raftsim.
 
 Examples:
   # Start three servers in the current directory
@@ -26,7 +28,14 @@ Examples:
 }  // namespace
 
 void DirFlags::declare(Flags& flags) {
-  flags.value("--dir", folder, "DIR", "Directory that contains .lockd-dev/ (default: current directory)");
+  flags.value("--dir", folder, "DIR", "Directory that contains .lockd-dev/ (default: the nearest one)");
+}
+
+std::optional<std::uint16_t> read_first_port(std::optional<std::uint32_t> port, std::uint32_t count) {
+  if (!port) return std::nullopt;
+  const auto highest = 65'536 - count;
+  if (*port < 1 || *port > highest) throw UsageError("--port: must be from 1 to " + std::to_string(highest));
+  return static_cast<std::uint16_t>(*port);
 }
 
 Verb dev_verb() {

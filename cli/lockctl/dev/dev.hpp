@@ -1,9 +1,13 @@
-// The subcommands of `lockctl dev`, which manage a local test cluster in the current directory.
+// The subcommands of `lockctl dev`, which manage a local test cluster.
 #pragma once
 
+#include <cstdint>
+#include <optional>
 #include <string>
+#include <vector>
 
 #include "cli/lockctl/args/verb.hpp"
+#include "cli/lockctl/cluster/dev_cluster.hpp"
 
 namespace lockctl {
 
@@ -13,6 +17,12 @@ struct DirFlags {
 
   void declare(Flags& flags);
 };
+
+// Checks the value of --port, which is the first of `count` ports. Throws UsageError.
+std::optional<std::uint16_t> read_first_port(std::optional<std::uint32_t> port, std::uint32_t count);
+
+// Returns the ids of the servers that are no longer members, and prints a notice about each.
+std::vector<std::uint64_t> skip_removed_servers(const Global& global, const DevCluster& cluster);
 
 Verb dev_up_verb();
 Verb dev_status_verb();

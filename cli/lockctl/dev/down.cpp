@@ -11,7 +11,8 @@ namespace lockctl {
 namespace {
 
 constexpr const char* kDevDownHelp = R"(
-This deletes .lockd-dev/ unless --keep is given. It never acts on a cluster in a parent directory.
+This deletes .lockd-dev/ unless --keep is given. To delete the one of a parent directory, name that
+directory with --dir.
 
 Examples:
   # Stop all servers and delete their data
@@ -32,27 +33,35 @@ struct DevDown {
   bool keep = false;
 };
 
-// Because this subcommand is destructive, it does not act on a cluster in a parent directory.
-int execute(const Global& global, const DevDown& down) {
-  const auto cluster = existing_dev_cluster(down.folder.empty() ? "." : down.folder);
-  if (!cluster) {
-    const auto above = find_dev_cluster();
-    if (!down.folder.empty()) return fail(cluster.failure(), cli::kNo);
-    if (!above || !above.value()) return fail(existing_dev_cluster("").error(), cli::kNo);
-    const auto folder = fs::path(above.value()->folder).parent_path().string();
-    return fail(
-        "no local cluster in this directory; to stop the one in a parent directory, run `lockctl dev down" +
-            std::string(down.keep ? " --keep" : "") + " --dir " + cli::shell_word(folder) + "`",
-        cli::kNo);
+// cluster.json goes last, so that the command can be repeated after a failure.
+base::Status remove_cluster(const DevCluster& cluster) {
+  for (const auto& server : cluster.servers) {
+    if (auto removed = remove_files(cluster, server); !removed) return removed;
   }
-  const DevLock lock(cluster->folder);
-  stop_servers(cluster->servers);
   std::error_code error;
-  if (!down.keep) fs::remove_all(cluster->folder, error);
-  if (error) return fail("cannot remove " + cluster->folder + ": " + error.message(), cli::kFailed);
-  print_notice(global.quiet, down.keep ? "stopped the cluster; its data stays in " + cluster->folder +
+  fs::remove_all(cluster.folder, error);
+  if (error) return base::Error{"cannot remove " + cluster.folder + ": " + error.message()};
+  return base::Done{};
+}
+
+int execute(const Global& global, const DevDown& down) {
+  const auto found = lock_dev_cluster(down.folder);
+  if (!found) return fail(found.failure(), cli::kNo);
+  const auto& cluster = found->cluster;
+  // A script that cleans up its own directory must not delete the data of the project around it.
+  if (!down.keep && cluster.folder != dev_folder_of(down.folder)) {
+    return fail("the local cluster is in a parent directory; to delete it, run `lockctl dev down --dir " +
+                    cli::shell_word(fs::path(cluster.folder).parent_path().string()) + "`",
+                cli::kNo);
+  }
+  if (const auto stopped = stop_servers(cluster.servers); !stopped)
+    return fail(stopped.failure(), cli::kFailed);
+  if (!down.keep) {
+    if (const auto removed = remove_cluster(cluster); !removed) return fail(removed.failure(), cli::kFailed);
+  }
+  print_notice(global.quiet, down.keep ? "stopped the cluster; its data stays in " + cluster.folder +
                                              " for the next `lockctl dev up`"
-                                       : "stopped the cluster and removed " + cluster->folder);
+                                       : "stopped the cluster and removed " + cluster.folder);
   return cli::kYes;
 }
 

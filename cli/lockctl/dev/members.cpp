@@ -1,6 +1,5 @@
 // lockctl dev add, remove: changes the members of the running local cluster.
 #include <algorithm>
-#include <filesystem>
 #include <thread>
 
 #include "cli/common/exit_code.hpp"
@@ -34,18 +33,23 @@ Examples:
   lockctl dev remove 4)";
 
 using namespace std::chrono_literals;
-namespace fs = std::filesystem;
 
 bool votes(const lock::MemberView& member) {
   return member.role == "voter" || member.role == "leader";
 }
 
+// Returns nullopt if the cluster does not reply in time.
+std::optional<lock::Members> members_within(ClusterClient& client, base::Duration within) {
+  const auto outcome = client.ask(lock::Admin(lock::GetMembers{}), within).outcome;
+  const auto* reply = base::get_if<lock::Reply>(&outcome);
+  const auto* members = reply ? base::get_if<lock::Members>(reply) : nullptr;
+  return members ? std::optional(*members) : std::nullopt;
+}
+
 // Returns the member at `address` once it votes or, if the cluster has the maximum number of voters, has
 // caught up.
 std::optional<lock::MemberView> member_at(ClusterClient& client, const std::string& address) {
-  const auto outcome = client.ask(lock::Admin(lock::GetMembers{}), 1s).outcome;
-  const auto* reply = base::get_if<lock::Reply>(&outcome);
-  const auto* members = reply ? base::get_if<lock::Members>(reply) : nullptr;
+  const auto members = members_within(client, 1s);
   if (!members) return std::nullopt;
   const auto voters = static_cast<std::size_t>(std::ranges::count_if(members->members, votes));
   for (const auto& member : members->members) {
@@ -55,9 +59,8 @@ std::optional<lock::MemberView> member_at(ClusterClient& client, const std::stri
   return std::nullopt;
 }
 
-base::Result<lock::MemberView> await_member(const DevCluster& cluster, const DevServer& server) {
-  auto others = cluster.endpoints();
-  std::erase(others, server.endpoint);
+base::Result<lock::MemberView> await_member(const DevCluster& cluster, const DevServer& server,
+                                            const std::vector<std::string>& others) {
   ClusterClient client(others, kSessionTtl, "dev add");
   const auto end = net::now() + kServerTimeout;
   while (net::now() < end) {
@@ -68,40 +71,45 @@ base::Result<lock::MemberView> await_member(const DevCluster& cluster, const Dev
   return base::Error{"the new server is running but is not a voter yet; see " + cluster.log_of(server)};
 }
 
-void delete_server(DevCluster& cluster, std::vector<DevServer>::iterator server) {
-  std::error_code ignored;
-  fs::remove_all(cluster.data_of(*server), ignored);
-  fs::remove(cluster.log_of(*server), ignored);
+base::Status delete_server(DevCluster& cluster, std::vector<DevServer>::iterator server) {
+  if (auto removed = remove_files(cluster, *server); !removed) return removed;
   cluster.servers.erase(server);
+  return save_dev_cluster(cluster);
 }
 
-int add_server(const Global& global, const std::string& folder) {
-  auto found = lock_dev_cluster(folder);
+struct DevAdd {
+  std::string folder;
+  std::optional<std::uint16_t> port;
+};
+
+int execute(const Global& global, const DevAdd& add) {
+  auto found = lock_dev_cluster(add.folder);
   if (!found) return fail(found.failure(), cli::kNo);
   auto& cluster = found->cluster;
+  const auto others = endpoints_in_service(cluster);
+  if (!others) return fail(others.failure(), cli::kFailed);
   const auto lockd = find_lockd();
   if (!lockd) return fail(lockd.failure(), cli::kFailed);
-  const auto ports = free_ports(1);
+  const auto ports = choose_ports(add.port, 1);
   if (!ports) return fail(ports.failure(), cli::kFailed);
+  const auto endpoint = "127.0.0.1:" + std::to_string(ports->front());
+  if (const auto owner = std::ranges::find(cluster.servers, endpoint, &DevServer::endpoint);
+      owner != cluster.servers.end())
+    return fail(endpoint + " is the address of " + title_of(*owner) + "; choose another --port",
+                cli::kFailed);
   const auto number = ++cluster.last_node;
-  cluster.servers.push_back(
-      {number, "127.0.0.1:" + std::to_string(ports->front()), 0, 0, true, "node" + std::to_string(number)});
+  cluster.servers.push_back({number, endpoint, 0, 0, true, "node" + std::to_string(number)});
   auto& server = cluster.servers.back();
-  const auto started = start_server(lockd.value(), cluster, server);
-  const auto saved = save_dev_cluster(cluster);
-  if (!started || !saved) {
-    stop_servers({server});
-    return fail(started ? saved.error() : started.error(), cli::kFailed);
+  if (const auto started = start_server(lockd.value(), cluster, server); !started)
+    return fail(started.error(), cli::kFailed);
+  const auto joined = await_member(cluster, server, others.value());
+  if (!joined) {
+    if (!server.running()) static_cast<void>(delete_server(cluster, std::prev(cluster.servers.end())));
+    return fail(joined.error(), cli::kFailed);
   }
-  const auto joined = await_member(cluster, server);
-  if (joined) {
-    server.node = joined->id.value;
-    cluster.last_node = std::max(cluster.last_node, server.node);
-  } else if (!server.running()) {
-    delete_server(cluster, std::prev(cluster.servers.end()));
-  }
-  const auto noted = save_dev_cluster(cluster);
-  if (!joined || !noted) return fail(joined ? noted.error() : joined.error(), cli::kFailed);
+  server.node = joined->id.value;
+  cluster.last_node = std::max(cluster.last_node, server.node);
+  if (const auto saved = save_dev_cluster(cluster); !saved) return fail(saved.error(), cli::kFailed);
   if (global.output == Output::json)
     print(json_object({{"node", server.node}, {"endpoint", server.endpoint}, {"folder", cluster.folder}}));
   print_notice(global.quiet, title_of(server) + " joined on " + server.endpoint +
@@ -124,26 +132,35 @@ int execute(const Global& global, const DevRemove& remove) {
     return fail(
         "cannot remove " + title_of(*server.value()) + ": it is the last server; use `lockctl dev down`",
         cli::kNo);
-  ClusterClient client(cluster.endpoints(), kSessionTtl, "dev remove");
+  const auto endpoints = endpoints_in_service(cluster);
+  if (!endpoints) return fail(endpoints.failure(), cli::kNotInTime);
+  ClusterClient client(endpoints.value(), kSessionTtl, "dev remove");
   const auto outcome =
       client.ask(lock::Admin(lock::ChangeMembers{{}, {base::NodeId(remove.node)}, {}}), kServerTimeout)
           .outcome;
   const auto* reply = base::get_if<lock::Reply>(&outcome);
-  if (!reply) return fail(why_not_reached(cluster.endpoints(), kServerTimeout), cli::kNotInTime);
+  if (!reply) return fail(why_not_reached(endpoints.value(), kServerTimeout), cli::kNotInTime);
   if (const auto* refused = base::get_if<lock::Refused>(reply)) return fail(*refused, cli::kNo);
   // A server that learns of its removal exits by itself.
-  if (!await_end_of(*server.value(), 3s)) stop_servers({*server.value()});
+  await_end_of(*server.value(), 3s);
+  if (const auto stopped = stop_servers({*server.value()}); !stopped)
+    return fail(stopped.failure(), cli::kFailed);
   const auto notice = "removed " + title_of(*server.value()) + " and its data";
-  delete_server(cluster, server.value());
-  const auto saved = save_dev_cluster(cluster);
-  if (!saved) return fail(saved.failure(), cli::kFailed);
+  if (const auto deleted = delete_server(cluster, server.value()); !deleted)
+    return fail(deleted.failure(), cli::kFailed);
   print_notice(global.quiet, notice);
   return cli::kYes;
 }
 
 struct DevAddFlags : DirFlags {
+  std::optional<std::uint32_t> port;
+
+  void declare(Flags& flags) {
+    flags.value("--port", port, "N", "Port of the new server (default: a free one)");
+    DirFlags::declare(flags);
+  }
   Action read(const Global& global) const {
-    return [global, folder = folder] { return add_server(global, folder); };
+    return action_for(global, DevAdd{folder, read_first_port(port, 1)});
   }
 };
 
@@ -160,6 +177,24 @@ struct DevRemoveFlags : DirFlags {
 };
 
 }  // namespace
+
+std::vector<std::uint64_t> skip_removed_servers(const Global& global, const DevCluster& cluster) {
+  std::vector<std::uint64_t> removed;
+  const auto endpoints = endpoints_in_service(cluster);
+  if (!endpoints) return removed;
+  ClusterClient client(endpoints.value(), kSessionTtl, "dev");
+  const auto members = members_within(client, kServerTimeout);
+  if (!members) return removed;
+  for (const auto& server : cluster.servers) {
+    if (std::ranges::count(members->members, server.endpoint, &lock::MemberView::address) != 0) continue;
+    print_notice(global.quiet,
+                 title_of(server) +
+                     " is no longer a member and was skipped; delete it with `lockctl dev remove " +
+                     std::to_string(server.node) + "`");
+    removed.push_back(server.node);
+  }
+  return removed;
+}
 
 Verb dev_add_verb() {
   return {.name = "add",

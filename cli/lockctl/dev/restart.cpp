@@ -5,7 +5,7 @@
 #include "cli/common/exit_code.hpp"
 #include "cli/lockctl/args/values.hpp"
 #include "cli/lockctl/cluster/catch_up_check.hpp"
-#include "cli/lockctl/cluster/client.hpp"
+#include "cli/lockctl/cluster/endpoints.hpp"
 #include "cli/lockctl/cluster/server_health.hpp"
 #include "cli/lockctl/dev/dev.hpp"
 #include "cli/lockctl/dev/server.hpp"
@@ -29,9 +29,10 @@ using namespace std::chrono_literals;
 base::Status await_caught_up(const DevCluster& cluster, const DevServer& server, std::uint64_t commit) {
   const auto end = net::now() + kServerTimeout;
   while (net::now() < end) {
-    const auto servers = health_of_cluster({server.endpoint}, 500ms);
-    const auto& health = servers.front().health;
-    if (health && is_caught_up(*health, commit) && leader_of(servers)) return base::Done{};
+    const auto servers = health_of_own(cluster, 500ms);
+    const auto its = std::ranges::find(servers, server.endpoint, &ServerHealth::endpoint);
+    if (its != servers.end() && its->health && is_caught_up(*its->health, commit) && leader_of(servers))
+      return base::Done{};
     if (!server.running())
       return base::Error{title_of(server) + " exited: " + last_log_line(cluster, server)};
     std::this_thread::sleep_for(20ms);
@@ -40,32 +41,9 @@ base::Status await_caught_up(const DevCluster& cluster, const DevServer& server,
 }
 
 base::Status restart(const std::string& lockd, DevCluster& cluster, DevServer& server, std::uint64_t commit) {
-  stop_servers({server});
-  const auto started = start_server(lockd, cluster, server);
-  const auto saved = save_dev_cluster(cluster);
-  if (!started) return started;
-  return saved ? await_caught_up(cluster, server, commit) : saved;
-}
-
-// Returns the servers that were removed from the cluster, which would never catch up.
-std::vector<std::uint64_t> removed_servers(const Global& global, const DevCluster& cluster) {
-  ClusterClient client(cluster.endpoints(), kSessionTtl, "dev restart");
-  const auto outcome = client.ask(lock::Admin(lock::GetMembers{}), kServerTimeout).outcome;
-  const auto* reply = base::get_if<lock::Reply>(&outcome);
-  const auto* members = reply ? base::get_if<lock::Members>(reply) : nullptr;
-  std::vector<std::uint64_t> out;
-  if (!members) return out;
-  for (const auto& server : cluster.servers) {
-    if (std::ranges::find(members->members, server.endpoint, &lock::MemberView::address) !=
-        members->members.end())
-      continue;
-    print_notice(global.quiet,
-                 title_of(server) +
-                     " is no longer a member and was skipped; delete it with `lockctl dev remove " +
-                     std::to_string(server.node) + "`");
-    out.push_back(server.node);
-  }
-  return out;
+  if (auto stopped = stop_servers({server}); !stopped) return stopped;
+  if (auto started = start_server(lockd, cluster, server); !started) return started;
+  return await_caught_up(cluster, server, commit);
 }
 
 // The leader is restarted last, so that leadership moves only once.
@@ -94,10 +72,14 @@ int execute(const Global& global, const DevRestart& wanted) {
     if (const auto known = find_server(cluster, wanted.node); !known)
       return fail(known.failure(), cli::kUsage);
   }
+  if (const auto alone = check_no_foreign_server(cluster); !alone) return fail(alone.failure(), cli::kFailed);
+  if (const auto running = endpoints_in_service(cluster); !running && wanted.node == 0)
+    return fail(running.failure(), cli::kFailed);
   const std::size_t count = wanted.node != 0 ? 1 : cluster.servers.size();
-  auto done = wanted.node != 0 ? std::vector<std::uint64_t>() : removed_servers(global, cluster);
+  // A server that was removed would never catch up.
+  auto done = wanted.node != 0 ? std::vector<std::uint64_t>() : skip_removed_servers(global, cluster);
   while (done.size() < count) {
-    const auto health = health_of_cluster(cluster.endpoints(), 2s);
+    const auto health = health_of_own(cluster, 2s);
     const auto* leader = leader_of(health);
     auto server = wanted.node != 0 ? find_server(cluster, wanted.node).value()
                                    : next_of(cluster, done, leader ? leader->node : 0);

@@ -34,9 +34,23 @@ int listen_on(std::uint16_t port) {
   address.sin_family = AF_INET;
   address.sin_port = htons(port);
   address.sin_addr.s_addr = htonl(INADDR_LOOPBACK);
-  if (fd >= 0 && ::bind(fd, reinterpret_cast<sockaddr*>(&address), sizeof address) == 0) return fd;
+  // Like lockd, this ignores the closed connections of an earlier server.
+  const int on = 1;
+  if (fd >= 0 && ::setsockopt(fd, SOL_SOCKET, SO_REUSEADDR, &on, sizeof on) == 0 &&
+      ::bind(fd, reinterpret_cast<sockaddr*>(&address), sizeof address) == 0 && ::listen(fd, 1) == 0)
+    return fd;
+  const int error = errno;
   if (fd >= 0) ::close(fd);
+  errno = error;
   return -1;
+}
+
+// Returns the errno for which a server could not listen on the port, or 0.
+int listen_error(std::uint16_t port) {
+  const int fd = listen_on(port);
+  if (fd < 0) return errno;
+  ::close(fd);
+  return 0;
 }
 
 // Its settings come by flags alone, but for its loops: the servers share the cores of one machine.
@@ -70,9 +84,10 @@ std::vector<std::string> command_line(const std::string& lockd, const DevCluster
   if (!server.http.empty()) words.insert(words.end(), {"--http", server.http});
   if (!server.redis.empty()) words.insert(words.end(), {"--redis", server.redis});
   if (server.joined) {
-    auto others = cluster.endpoints();
+    // Only a new server needs the list, and `dev add` starts one only beside running servers.
+    auto others = cluster.running_endpoints();
     std::erase(others, server.endpoint);
-    words.insert(words.end(), {"--join", cli::join(others, ",")});
+    if (!others.empty()) words.insert(words.end(), {"--join", cli::join(others, ",")});
   } else if (!cluster.begun) {
     words.insert(words.end(),
                  {"--bootstrap", cli::join(cluster.endpoints(), ","), "--cluster", cluster.name});
@@ -88,10 +103,18 @@ void await_end(const DevServer& server, int timeout_ms) {
   ::close(fd);
 }
 
-void signal_server(const DevServer& server, int signal) {
-  if (const auto process = cli::find_process(server.pid); process && process->started == server.started) {
-    cli::send_signal(*process, signal);
-  }
+cli::Signalled send_to(const DevServer& server, int signal) {
+  if (server.is_unmanaged) return cli::Signalled::not_permitted;
+  return cli::send_signal({.pid = server.pid, .started = server.started}, signal);
+}
+
+base::Error signal_refusal(const DevServer& server) {
+  return {
+      title_of(server) + (server.is_unmanaged
+                              ? " was started by hand or in another container; stop or signal it from there"
+                              : " (pid " + std::to_string(server.pid) +
+                                    ") belongs to another user; run this as the user that started it"),
+      base::ErrorCode::system};
 }
 
 }  // namespace
@@ -128,6 +151,20 @@ base::Result<std::vector<std::uint16_t>> free_ports(std::size_t count) {
   return ports;
 }
 
+base::Result<std::vector<std::uint16_t>> choose_ports(std::optional<std::uint16_t> first, std::size_t count) {
+  if (!first) return free_ports(count);
+  std::vector<std::uint16_t> ports;
+  for (std::size_t port = *first; port < *first + count; ++port) {
+    ports.push_back(static_cast<std::uint16_t>(port));
+    if (const int error = listen_error(ports.back())) {
+      return base::Error{"cannot listen on 127.0.0.1:" + std::to_string(port) + ": " + std::strerror(error) +
+                             "; choose another --port, or omit it",
+                         base::ErrorCode::system};
+    }
+  }
+  return ports;
+}
+
 base::Status start_server(const std::string& lockd, const DevCluster& cluster, DevServer& server) {
   const auto spawned = cli::spawn({.command = command_line(lockd, cluster, server),
                                    .environment = variables_of_lockd(),
@@ -138,7 +175,22 @@ base::Status start_server(const std::string& lockd, const DevCluster& cluster, D
   const auto process = cli::find_process(spawned.pid);
   server.pid = spawned.pid;
   server.started = process ? process->started : 0;
-  return base::Done{};
+  auto saved = save_dev_cluster(cluster);
+  // A server that is not recorded could not be stopped later.
+  if (!saved) send_to(server, SIGKILL);
+  return saved;
+}
+
+base::Status signal_server(const DevServer& server, int signal) {
+  const auto sent = send_to(server, signal);
+  if (sent == cli::Signalled::yes) return base::Done{};
+  if (sent == cli::Signalled::not_permitted) return signal_refusal(server);
+  return base::Error{title_of(server) + " is not running; start it with `lockctl dev up`"};
+}
+
+bool is_paused(const DevServer& server) {
+  const auto process = server.running() ? cli::find_process(server.pid) : std::nullopt;
+  return process && process->state == 'T';
 }
 
 bool await_end_of(const DevServer& server, base::Duration within) {
@@ -146,15 +198,48 @@ bool await_end_of(const DevServer& server, base::Duration within) {
   return !server.running();
 }
 
-void stop_servers(const std::vector<DevServer>& servers) {
+base::Status stop_servers(const std::vector<DevServer>& servers) {
+  for (const auto& server : servers) {
+    if (send_to(server, 0) == cli::Signalled::not_permitted) return signal_refusal(server);
+  }
   for (const int signal : {SIGTERM, SIGKILL}) {
     for (const auto& server : servers) {
-      if (!server.running()) continue;
-      signal_server(server, signal);
-      signal_server(server, SIGCONT);
+      send_to(server, signal);
+      send_to(server, SIGCONT);
     }
     for (const auto& server : servers) await_end(server, 5000);
   }
+  const auto left = std::ranges::find_if(servers, &DevServer::running);
+  if (left == servers.end()) return base::Done{};
+  return base::Error{title_of(*left) + " (pid " + std::to_string(left->pid) +
+                     ") has not exited after SIGKILL; check its disk, and try again"};
+}
+
+std::vector<ServerHealth> health_of_own(const DevCluster& cluster, base::Duration within) {
+  auto servers = health_of_cluster(cluster.running_endpoints(), within);
+  std::erase_if(servers, [&](const ServerHealth& reply) {
+    const auto server = std::ranges::find(cluster.servers, reply.endpoint, &DevServer::endpoint);
+    return server != cluster.servers.end() && !server->running();
+  });
+  return servers;
+}
+
+base::Result<std::vector<std::string>> endpoints_in_service(const DevCluster& cluster) {
+  auto endpoints = cluster.running_endpoints();
+  if (!endpoints.empty()) return endpoints;
+  return base::Error{"the local cluster in " + cluster.folder +
+                     " is stopped; start it with `lockctl dev up`"};
+}
+
+base::Status remove_files(const DevCluster& cluster, const DevServer& server) {
+  // The name comes from a file, and must not lead out of the cluster's directory.
+  if (!server.name.starts_with("node") || server.name.find('/') != std::string::npos) return base::Done{};
+  for (const auto& path : {cluster.data_of(server), cluster.log_of(server)}) {
+    std::error_code error;
+    fs::remove_all(path, error);
+    if (error) return base::Error{"cannot remove " + path + ": " + error.message()};
+  }
+  return base::Done{};
 }
 
 std::string last_log_line(const DevCluster& cluster, const DevServer& server) {

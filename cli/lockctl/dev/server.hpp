@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "cli/lockctl/cluster/dev_cluster.hpp"
+#include "cli/lockctl/cluster/server_health.hpp"
 #include "core/base/time.hpp"
 
 namespace lockctl {
@@ -26,14 +27,30 @@ base::Result<std::string> find_lockd();
 // connections: a server that is down for a moment must find its port free again.
 base::Result<std::vector<std::uint16_t>> free_ports(std::size_t count);
 
-// Notes its pid and start time in `server`. It outlives this process; what it says goes to its log file.
+// Returns `count` consecutive ports from `first`, or free_ports() if that is nullopt. Fails if one is in use.
+base::Result<std::vector<std::uint16_t>> choose_ports(std::optional<std::uint16_t> first, std::size_t count);
+
+// Starts `server`, which is one of `cluster`, and saves its process in cluster.json. It outlives this process
+// and writes to its log file.
 base::Status start_server(const std::string& lockd, const DevCluster& cluster, DevServer& server);
 
-// TERM, then KILL after a while; returns when they are gone.
-void stop_servers(const std::vector<DevServer>& servers);
+// Fails if the server is not running, or if this user may not signal it.
+base::Status signal_server(const DevServer& server, int signal);
+bool is_paused(const DevServer& server);
+
+// TERM, then KILL after a while; returns when they are gone. Stops none if one cannot be signalled.
+base::Status stop_servers(const std::vector<DevServer>& servers);
+
+// Queries the running servers and the members that they name, except at the address of a server that is down.
+std::vector<ServerHealth> health_of_own(const DevCluster& cluster, base::Duration within);
+// Returns the running servers' endpoints, or fails if the cluster is stopped.
+base::Result<std::vector<std::string>> endpoints_in_service(const DevCluster& cluster);
 
 // Whether it has ended within that time, by itself.
 bool await_end_of(const DevServer& server, base::Duration within);
+
+// Deletes the data directory and the log of a server that is down.
+base::Status remove_files(const DevCluster& cluster, const DevServer& server);
 
 // The last line of its log.
 std::string last_log_line(const DevCluster& cluster, const DevServer& server);

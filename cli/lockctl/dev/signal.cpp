@@ -1,16 +1,15 @@
 // lockctl dev kill, pause, resume: sends signals to a server of the local cluster.
 #include <algorithm>
-#include <charconv>
 #include <chrono>
 #include <csignal>
 #include <thread>
 
 #include "cli/common/exit_code.hpp"
-#include "cli/common/process.hpp"
 #include "cli/lockctl/cluster/server_health.hpp"
 #include "cli/lockctl/dev/dev.hpp"
 #include "cli/lockctl/dev/server.hpp"
 #include "cli/lockctl/output/diagnostics.hpp"
+#include "core/base/parse_integer.hpp"
 
 namespace lockctl {
 namespace {
@@ -51,17 +50,22 @@ std::string undo_hint(int signal, std::uint64_t node) {
   return signal == SIGKILL || signal == SIGTERM ? "; start it again with `lockctl dev up`" : "";
 }
 
-// Returns nullopt if the server is not running.
-std::optional<char> state_of(const DevServer& server) {
-  const auto process = server.running() ? cli::find_process(server.pid) : std::nullopt;
-  return process ? std::optional(process->state) : std::nullopt;
-}
-
-// A thread that is in fsync stops only after that call returns.
-void await_stop(const DevServer& server) {
-  const auto until = std::chrono::steady_clock::now() + 2s;
-  while (state_of(server).value_or('T') != 'T' && std::chrono::steady_clock::now() < until)
+// Waits for the effect of a signal, so that the next command does not take a dying server for a running one.
+base::Status await_effect(const DevServer& server, int signal) {
+  const auto late = [&](const std::string& what) {
+    return base::Error{title_of(server) + " (pid " + std::to_string(server.pid) + ") has not " + what +
+                       " yet; see `lockctl dev status`"};
+  };
+  if (signal == SIGKILL || ((signal == SIGTERM || signal == SIGINT) && !is_paused(server))) {
+    if (!await_end_of(server, kServerTimeout)) return late("exited");
+  }
+  // A thread that is in fsync stops only after that call returns.
+  const auto until = std::chrono::steady_clock::now() + kServerTimeout;
+  while (signal == SIGSTOP && server.running() && !is_paused(server)) {
+    if (std::chrono::steady_clock::now() > until) return late("paused");
     std::this_thread::sleep_for(1ms);
+  }
+  return base::Done{};
 }
 
 int execute(const Global& global, const DevKill& kill) {
@@ -73,25 +77,22 @@ int execute(const Global& global, const DevKill& kill) {
                 cli::kUsage);
   std::uint64_t node = 0;
   if (kill.target == "leader") {
-    const auto health = health_of_cluster(cluster->endpoints(), 2s);
+    if (const auto running = endpoints_in_service(cluster.value()); !running)
+      return fail(running.failure(), cli::kNo);
+    const auto health = health_of_own(cluster.value(), 2s);
     const auto* leader = leader_of(health);
     if (!leader) return fail("the cluster has no leader; see `lockctl dev status`", cli::kNo);
     node = leader->node;
   } else {
-    std::from_chars(kill.target.data(), kill.target.data() + kill.target.size(), node);
+    node = base::parse_integer<std::uint64_t>(kill.target).value_or(0);
   }
   const auto server = std::ranges::find(cluster->servers, node, &DevServer::node);
   if (server == cluster->servers.end()) {
     return fail("unknown server '" + kill.target + "'; use `leader` or an id from `lockctl dev status`",
                 cli::kUsage);
   }
-  const auto process = cli::find_process(server->pid);
-  if (!server->running() || cli::send_signal(*process, *signal) != cli::Signalled::yes) {
-    return fail("server " + std::to_string(node) + " is not running", cli::kNo);
-  }
-  if (*signal == SIGSTOP) await_stop(*server);
-  // Otherwise `lockctl dev up` could take the dying server for a running one.
-  if (*signal == SIGKILL) await_end_of(*server, kServerTimeout);
+  if (const auto sent = signal_server(*server, *signal); !sent) return fail(sent.failure(), cli::kNo);
+  if (const auto done = await_effect(*server, *signal); !done) return fail(done.failure(), cli::kFailed);
   print_notice(global.quiet, "sent " + kill.signal + " to server " + std::to_string(node) + " (pid " +
                                  std::to_string(server->pid) + ", " + server->endpoint + ")" +
                                  undo_hint(*signal, node));
@@ -104,33 +105,28 @@ struct DevResume {
 };
 
 int resume(const Global& global, const DevServer& server) {
-  const auto title = "server " + std::to_string(server.node);
-  const auto state = state_of(server);
-  if (!state) return fail(title + " is not running; start it with `lockctl dev up`", cli::kNo);
-  cli::send_signal(*cli::find_process(server.pid), SIGCONT);
-  print_notice(global.quiet, title + (*state == 'T' ? " resumed" : " was not paused"));
+  const bool was_paused = is_paused(server);
+  if (const auto sent = signal_server(server, SIGCONT); !sent) return fail(sent.failure(), cli::kNo);
+  print_notice(global.quiet, title_of(server) + (was_paused ? " resumed" : " was not paused"));
   return cli::kYes;
 }
 
 int resume_all(const Global& global, const DevCluster& cluster) {
-  std::size_t paused = 0;
+  if (std::ranges::none_of(cluster.servers, is_paused)) print_notice(global.quiet, "no server is paused");
+  int code = cli::kYes;
   for (const auto& server : cluster.servers) {
-    if (state_of(server) != 'T') continue;
-    ++paused;
-    resume(global, server);
+    if (is_paused(server)) code = std::max(code, resume(global, server));
   }
-  if (paused == 0) print_notice(global.quiet, "no server is paused");
-  return cli::kYes;
+  return code;
 }
 
 int execute(const Global& global, const DevResume& wanted) {
   const auto cluster = existing_dev_cluster(wanted.folder);
   if (!cluster) return fail(cluster.failure(), cli::kNo);
   if (wanted.target == "all") return resume_all(global, cluster.value());
-  std::uint64_t node = 0;
-  std::from_chars(wanted.target.data(), wanted.target.data() + wanted.target.size(), node);
+  const auto node = base::parse_integer<std::uint64_t>(wanted.target);
   for (const auto& server : cluster->servers) {
-    if (server.node == node && node != 0) return resume(global, server);
+    if (server.node == node) return resume(global, server);
   }
   return fail("unknown server '" + wanted.target + "'; use `all` or an id from `lockctl dev status`",
               cli::kUsage);

@@ -1,4 +1,6 @@
 // lockctl dev status: lists the servers of the local cluster.
+#include <algorithm>
+
 #include "cli/common/exit_code.hpp"
 #include "cli/common/table.hpp"
 #include "cli/lockctl/cluster/server_health.hpp"
@@ -27,11 +29,11 @@ using namespace std::chrono_literals;
 int print_servers(const Global& global, const std::string& folder) {
   const auto cluster = existing_dev_cluster(folder);
   if (!cluster) return fail(cluster.failure(), cli::kNo);
-  const auto health = health_of_cluster(cluster->endpoints(), 2s);
+  const auto health = health_of_own(cluster.value(), 2s);
   std::vector<std::vector<std::string>> rows;
-  for (std::size_t i = 0; i < cluster->servers.size(); ++i) {
-    const auto& server = cluster->servers[i];
-    const auto& reported = health[i].health;
+  for (const auto& server : cluster->servers) {
+    const auto reply = std::ranges::find(health, server.endpoint, &ServerHealth::endpoint);
+    const auto reported = reply == health.end() ? std::nullopt : reply->health;
     const std::string role = reported ? reported->role : server.running() ? "no answer" : "down";
     if (global.output == Output::json) {
       print(json_object({{"node", server.node},
@@ -46,6 +48,8 @@ int print_servers(const Global& global, const std::string& folder) {
   }
   if (global.output != Output::json)
     print(cli::table({"NODE", "ADDRESS", "PID", "ROLE", "COMMIT", "LOG"}, rows));
+  if (const auto running = endpoints_in_service(cluster.value()); !running)
+    print_notice(global.quiet, running.error());
   return leader_of(health) ? cli::kYes : cli::kNo;
 }
 

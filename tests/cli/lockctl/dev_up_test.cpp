@@ -21,7 +21,8 @@ TEST(DevUp, WaitsUntilEveryServerOfANewClusterHasItsDatabase) {
   fs::permissions(directory / "lockd", fs::perms::owner_all);
 
   const auto up =
-      world::Running({directory / "lockctl", "dev", "up", "--servers", "3"}, {}, directory).wait();
+      world::Running({directory / "lockctl", "dev", "up", "--dir", ".", "--servers", "3"}, {}, directory)
+          .wait();
   EXPECT_EQ(up.code, 0) << up.err;
   EXPECT_TRUE(fs::exists(directory / ".lockd-dev" / "node3" / "lockd.db"));
   EXPECT_EQ(world::Running({directory / "lockctl", "dev", "down"}, {}, directory).wait().code, 0);

@@ -28,7 +28,7 @@ class DevVerb : public testing::Test {
 };
 
 TEST_F(DevVerb, StopKeepsTheDataForTheNextStart) {
-  ASSERT_EQ(shell("lockctl dev start --servers 1; lockctl kv put a kept; lockctl dev stop").code, 0);
+  ASSERT_EQ(shell("lockctl dev start --dir . --servers 1; lockctl kv put a kept; lockctl dev stop").code, 0);
   EXPECT_THAT(shell("lockctl dev ls").out, HasSubstr(" down "));
   EXPECT_EQ(shell("lockctl dev start >/dev/null; lockctl kv get a").out, "kept");
   EXPECT_THAT(shell("lockctl dev rm 1").err, HasSubstr("it is the last server"));
@@ -37,13 +37,13 @@ TEST_F(DevVerb, StopKeepsTheDataForTheNextStart) {
 TEST_F(DevVerb, UpMentionsAConfigurationFileThatNamesAnotherCluster) {
   std::ofstream(directory_ / "other.toml")
       << "endpoints = \"unix:" << (directory_ / "socket").string() << "\"\n";
-  const auto up = shell("lockctl dev up --servers 1", {{"LOCKCTL_CONFIG", "other.toml"}});
+  const auto up = shell("lockctl dev up --dir . --servers 1", {{"LOCKCTL_CONFIG", "other.toml"}});
   EXPECT_EQ(up.code, 0) << up.err;
   EXPECT_THAT(up.err, testing::AllOf(HasSubstr("other.toml:1"), HasSubstr("LOCKCTL_CONFIG=none")));
 }
 
 TEST_F(DevVerb, BenchWritesItsReportIntoANamedPipe) {
-  ASSERT_EQ(shell("lockctl dev up --servers 1; mkfifo pipe").code, 0);
+  ASSERT_EQ(shell("lockctl dev up --dir . --servers 1; mkfifo pipe").code, 0);
   world::Running reader({"cat", "pipe"}, {}, directory_.string());
   EXPECT_EQ(shell("exec lockctl bench --clients 1 --warmup 0s --duration 1s --report pipe").code, 0);
   const auto page = reader.wait().out;

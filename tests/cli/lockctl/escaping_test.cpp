@@ -59,7 +59,7 @@ class Escaping : public testing::Test {
  protected:
   Escaping() {
     std::filesystem::create_directories(directory_);
-    const auto up = start("lockctl dev up --servers 1").wait();
+    const auto up = start("lockctl dev up --dir . --servers 1").wait();
     EXPECT_EQ(up.code, 0) << up.err;
   }
   ~Escaping() override { EXPECT_EQ(start("lockctl dev down").wait().code, 0); }

@@ -20,7 +20,7 @@ class LockctlGroups : public testing::Test {
  protected:
   LockctlGroups() {
     fs::create_directories(place_);
-    const auto up = run({"dev", "up", "--servers", "3"});
+    const auto up = run({"dev", "up", "--dir", ".", "--servers", "3"});
     EXPECT_EQ(up.code, 0) << up.err;
   }
   ~LockctlGroups() override {

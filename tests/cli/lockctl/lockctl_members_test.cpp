@@ -20,7 +20,7 @@ class LockctlMembers : public testing::Test {
  protected:
   LockctlMembers() {
     fs::create_directories(place_);
-    const auto up = run({"dev", "up", "--servers", "3"});
+    const auto up = run({"dev", "up", "--dir", ".", "--servers", "3"});
     EXPECT_EQ(up.code, 0) << up.err;
   }
   ~LockctlMembers() override {
@@ -88,7 +88,7 @@ TEST_F(LockctlMembers, ThatAreLeftComeUpWithoutOneThatCannotStart) {
   for (const char* server : {"1", "2", "3"}) ASSERT_EQ(run({"dev", "kill", server}).code, 0);
   fs::remove_all(place_ / ".lockd-dev" / "node3");
   const auto up = run({"dev", "up"});
-  EXPECT_EQ(up.code, 0) << up.err;
+  EXPECT_EQ(up.code, 125) << up.err;
   EXPECT_NE(up.err.find("server 3 on"), std::string::npos) << up.err;
   EXPECT_TRUE(serves());
 }

@@ -302,7 +302,7 @@ TEST_F(OwnEntry, AReleaseInAnotherClusterLeavesTheRenewer) {
   create("sh", R"(export LOCKCTL_CONFIG=none; unset LOCKD_ENDPOINTS; program=${L%% *}
     mkdir $F.a $F.b; trap 'for c in a b; do (cd $F.$c; $program -q dev down); done' EXIT
     on() { (cd $F.$1; shift; exec $program "$@"); }
-    for c in a b; do on $c -q dev up --servers 1 >/dev/null; done
+    for c in a b; do on $c -q dev up --dir . --servers 1 >/dev/null; done
     cd $F.a; t=$($program acquire --while-pid $$ db); cd $F.b; t=$($program acquire --while-pid $$ db)
     for c in b a; do cd $F.$c; $program release db --token $t || exit; done
     for c in a b; do cd $F.$c; t=$($program acquire --while-pid $$ db); done
@@ -813,7 +813,7 @@ TEST_F(OwnEntry, ALateReleaseDoesNotConfirmABreak) {
 
 TEST_F(OwnEntry, TheLatestEntryIsReleasedAfterAMoveBetweenGroups) {
   create("sh", R"(export LOCKCTL_CONFIG=none; unset LOCKD_ENDPOINTS; . $F.steps; set -e
-    mkdir $F.c; cd $F.c; trap '$L -q dev down' EXIT; $L -q dev up --servers 1 >/dev/null
+    mkdir $F.c; cd $F.c; trap '$L -q dev down' EXIT; $L -q dev up --dir . --servers 1 >/dev/null
     $L groups set --manual; $L groups add; $L groups move $N 1
     t=$($L acquire --while-pid $$ $N); outer=$(keepers); $L groups move $N 0
     t=$($L acquire --while-pid $$ $N); $L release $N --token $t

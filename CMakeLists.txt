@@ -1,17 +1,25 @@
 cmake_minimum_required(VERSION 3.25)
-project(lockd VERSION 0.4.0 DESCRIPTION "A replicated lock service for shell scripts and CI" LANGUAGES CXX)
+project(lockd VERSION 0.5.0 DESCRIPTION "A replicated lock service for shell scripts and CI" LANGUAGES CXX)
 
 set(CMAKE_CXX_STANDARD 20)
 set(CMAKE_CXX_STANDARD_REQUIRED ON)
 set(CMAKE_CXX_EXTENSIONS OFF)
 set(CMAKE_EXPORT_COMPILE_COMMANDS ON)
-if(NOT CMAKE_BUILD_TYPE)
+if(NOT CMAKE_BUILD_TYPE AND PROJECT_IS_TOP_LEVEL)
   set(CMAKE_BUILD_TYPE RelWithDebInfo)
+elseif(NOT CMAKE_BUILD_TYPE)
+  # Another project installs only the files of its own build type, so a subproject must not choose a different one.
+  string(PREPEND CMAKE_CXX_FLAGS "-O2 ")
 endif()
 
 option(LOCKD_WERROR "Treat warnings as errors" OFF)
+# .ci/run sets the variable. The build directory keeps the setting, since a change recompiles everything.
+if(DEFINED ENV{LOCKD_WERROR} AND PROJECT_IS_TOP_LEVEL)
+  set_property(CACHE LOCKD_WERROR PROPERTY VALUE "$ENV{LOCKD_WERROR}")
+endif()
 option(LOCKD_TESTS "Build the tests" ON)
 option(LOCKD_UNITY "Compile sources of a folder together" ON)
+option(LOCKD_MERGED "Build only the programs, from a few large units" OFF)
 option(LOCKD_FUZZ "Build libFuzzer's programs (clang)" OFF)
 option(LOCKD_STATIC "Link programs that take nothing from the machine they run on" OFF)
 set(LOCKD_SANITIZE "" CACHE STRING "Sanitizers to build with, such as address,undefined or thread")
@@ -66,27 +74,14 @@ endif()
 if(LOCKD_FUZZ)
   add_compile_options(-fsanitize=fuzzer-no-link)
 endif()
-add_compile_definitions(LOCKD_VERSION="${PROJECT_VERSION}")
+add_compile_definitions(LOCKD_VERSION="${PROJECT_VERSION}" $<$<CONFIG:Debug>:LOCKD_UNOPTIMIZED>)
 
 if(LOCKD_STATIC)
   set(CMAKE_FIND_LIBRARY_SUFFIXES .a)
   set(OPENSSL_USE_STATIC_LIBS ON)
   add_link_options(-static-pie)
 endif()
-find_package(Threads REQUIRED)
-find_package(Boost 1.81 REQUIRED)
-# Shared, so that the system's security updates reach it: that costs `lockctl` a millisecond when it starts.
-find_package(OpenSSL 3.0 REQUIRED)
-# Debian's c-ares has no CMake package. Linked statically: a program that is copied to another machine needs no package
-# there for it.
-find_path(CARES_INCLUDE_DIR ares.h)
-find_library(CARES_LIBRARY NAMES libcares.a cares)
-if(NOT CARES_INCLUDE_DIR OR NOT CARES_LIBRARY)
-  message(FATAL_ERROR "c-ares is missing: install the package libc-ares-dev")
-endif()
-add_library(cares UNKNOWN IMPORTED)
-set_target_properties(cares PROPERTIES IMPORTED_LOCATION ${CARES_LIBRARY}
-  INTERFACE_INCLUDE_DIRECTORIES ${CARES_INCLUDE_DIR})
+include(packaging/dependencies.cmake)
 
 # Asio's non-template half is compiled once, in net/os/asio.cpp.
 add_library(lockd::asio INTERFACE IMPORTED)
@@ -130,9 +125,6 @@ endfunction()
 lockd_library(core/base FOR_CLIENTS LINKS Boost::headers)
 lockd_library(core/api FOR_CLIENTS WITH ../state/types LINKS core_base)
 # Header-only, so that no program loads another shared library.
-if(NOT TARGET fmt::fmt-header-only)
-  find_package(fmt 9 REQUIRED)
-endif()
 target_link_libraries(${prefix}core_api PRIVATE fmt::fmt-header-only)
 lockd_library(core/wire FOR_CLIENTS LINKS core_api)
 lockd_library(core/client FOR_CLIENTS LINKS core_api)
@@ -154,26 +146,6 @@ if(NOT PROJECT_IS_TOP_LEVEL)
   return()
 endif()
 
-find_package(SQLite3 REQUIRED)
-find_package(nlohmann_json 3.11 REQUIRED)
-# Reads histories: a million lines in half the time.
-find_package(RapidJSON REQUIRED)
-find_package(CLI11 2.1 REQUIRED)
-# Its headers only: the library that Debian has beside them would have to be on every server.
-find_package(tomlplusplus 3 REQUIRED)
-# lockd_archives(RESULT PACKAGE NAME...) finds the static libraries libNAME.a of a Debian package.
-function(lockd_archives result package)
-  set(archives "")
-  foreach(name ${ARGN})
-    find_library(ARCHIVE_${name} NAMES lib${name}.a)
-    if(NOT ARCHIVE_${name})
-      message(FATAL_ERROR "lib${name}.a is missing: install the package ${package}")
-    endif()
-    list(APPEND archives ${ARCHIVE_${name}})
-  endforeach()
-  set(${result} ${archives} PARENT_SCOPE)
-endfunction()
-
 lockd_library(core/json LINKS core_base nlohmann_json::nlohmann_json)
 lockd_library(core/raft LINKS core_base)
 lockd_library(core/wire/peer LINKS core_wire core_raft)
@@ -191,9 +163,6 @@ lockd_library(net/render LINKS core_render)
 lockd_library(net/server WITH ../log ../peers LINKS net_client net_render core_host core_peers)
 # Apart, since every library that lockctl loads delays each of its commands.
 lockd_library(net/process LINKS net_server core_store)
-lockd_archives(URL_LIBRARY libboost-url1.81-dev boost_url)
-# Abseil's time zones are cctz, which Debian ships by itself only as a shared library.
-lockd_archives(CCTZ_LIBRARY libabsl-dev absl_time_zone)
 lockd_library(net/zone LINKS core_history ${CCTZ_LIBRARY})
 lockd_library(net/http LINKS net_server net_zone core_http ${URL_LIBRARY})
 # Writes the files that match PATTERN to net/http/NAME.inc, as string literals separated by commas.
@@ -213,13 +182,9 @@ foreach(extension html css js)
   lockd_embed(console.${extension} console/*.${extension} console.cpp)
 endforeach()
 target_include_directories(net_http PRIVATE ${PROJECT_BINARY_DIR})
-# Compiled as C++, so that its errors unwind what called it. Linked statically, as jemalloc is.
-lockd_archives(LUA_LIBRARY liblua5.1-0-dev lua5.1-c++)
-lockd_archives(BITOP_LIBRARY lua-bitop-dev lua5.1-bitop)
 lockd_library(core/redis WITH protocol commands lua
   LINKS core_client OpenSSL::Crypto ${BITOP_LIBRARY} ${LUA_LIBRARY} ${CMAKE_DL_LIBS})
 lockd_library(net/redis LINKS net_server core_redis)
-lockd_archives(ZLIB_LIBRARY zlib1g-dev z)
 lockd_library(sim/check WITH util history history/jepsen models search LINKS core_json ${ZLIB_LIBRARY})
 lockd_library(sim/check/redis LINKS core_base)
 lockd_library(sim/invariants LINKS core_node)
@@ -287,13 +252,12 @@ set_target_properties(cli_lockctl PROPERTIES UNITY_BUILD_BATCH_SIZE 80)
 # It spares a busy server an eighth of its processor time. Linked statically, so that a program that is copied to another
 # machine needs no package there for it.
 if(NOT LOCKD_SANITIZE AND NOT LOCKD_FUZZ)
-  lockd_archives(JEMALLOC_LIBRARY libjemalloc-dev jemalloc_pic)
   target_link_libraries(lockd PRIVATE ${JEMALLOC_LIBRARY})
   target_link_libraries(raftsim PRIVATE ${JEMALLOC_LIBRARY})
 endif()
 
-# Tests, and code that runs once per command or per simulated run, are optimised only lightly. GCC compiles with -Og as
-# fast as with -O0, in 0.6 of the time of -O2.
+# Code that runs once per command or per simulated run is optimised only lightly. GCC compiles with -Og in 0.6 of the
+# time of -O2.
 function(lockd_optimise_lightly)
   foreach(target ${ARGN})
     target_compile_options(${target} PRIVATE $<$<AND:$<CXX_COMPILER_ID:GNU>,$<NOT:$<CONFIG:Debug>>>:-Og>)
@@ -302,8 +266,16 @@ endfunction()
 lockd_optimise_lightly(cli_common cli_lockd cli_lockctl cli_raftsim net_pki
   sim_scenario sim_campaign sim_shrink sim_explain sim_real)
 
+if(LOCKD_MERGED)
+  include(cli/demo/merged_units.cmake)
+  return()
+endif()
+
 add_subdirectory(cli/man)
-add_subdirectory(packaging)
+# Unoptimized programs are never packaged.
+if(NOT CMAKE_BUILD_TYPE STREQUAL "Debug")
+  add_subdirectory(packaging)
+endif()
 
 # Every header compiles alone: those that a source of their own includes first do so there; of any other one source is
 # made, compiled and thrown away. Not part of a build: `./dev alone`.

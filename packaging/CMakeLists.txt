@@ -6,8 +6,9 @@ install(FILES lockd.service DESTINATION /lib/systemd/system COMPONENT lockd EXCL
 install(FILES lockd.toml DESTINATION /etc/lockd COMPONENT lockd EXCLUDE_FROM_ALL)
 
 # The notices of the libraries that are compiled or linked into the programs, from their Debian packages.
-set(embedded libabsl-dev libboost1.81-dev libc-ares-dev libcli11-dev libfmt-dev libjemalloc-dev liblua5.1-0-dev
-  libtomlplusplus-dev lua-bitop-dev nlohmann-json3-dev rapidjson-dev zlib1g-dev)
+set(embedded libabsl-dev libboost${Boost_VERSION_MAJOR}.${Boost_VERSION_MINOR}-dev libc-ares-dev
+  libcli11-dev libfmt-dev libjemalloc-dev liblua5.1-0-dev libtomlplusplus-dev lua-bitop-dev
+  nlohmann-json3-dev rapidjson-dev zlib1g-dev)
 if(LOCKD_STATIC)
   list(APPEND embedded libc6-dev libsqlite3-dev libssl-dev)
 endif()

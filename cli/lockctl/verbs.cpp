@@ -1,5 +1,6 @@
 #include "cli/lockctl/verbs.hpp"
 
+#include "cli/common/version.hpp"
 #include "cli/lockctl/access/verbs.hpp"
 #include "cli/lockctl/args/help.hpp"
 #include "cli/lockctl/bench/verbs.hpp"
@@ -41,12 +42,13 @@ Verb help_verb() {
 }
 
 Verb version_verb() {
-  return {
-      .name = "version",
-      .about = "Print the version of lockctl",
-      .help = "Examples:\n  # The same as `lockctl --version`\n  lockctl version",
-      .declare = [](Flags&) -> ReadFlags { return [](const Global&) { return print_action(kVersionLine); }; },
-      .ignores_settings = true};
+  return {.name = "version",
+          .about = "Print the version of lockctl",
+          .help = "Examples:\n  # The same as `lockctl --version`\n  lockctl version",
+          .declare = [](Flags&) -> ReadFlags {
+            return [](const Global&) { return print_action(cli::version_line("lockctl") + "\n"); };
+          },
+          .ignores_settings = true};
 }
 
 }  // namespace

@@ -3,8 +3,6 @@
 
 namespace lockd {
 
-inline constexpr const char* kVersionLine = "lockd " LOCKD_VERSION;
-
 inline constexpr const char* kHelpAbout = "Run one server of a replicated lock service";
 
 inline constexpr const char* kHelpFooter =

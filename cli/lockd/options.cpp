@@ -12,6 +12,7 @@
 #include <utility>
 
 #include "cli/common/help_formatter.hpp"
+#include "cli/common/version.hpp"
 #include "cli/lockd/config_file.hpp"
 #include "cli/lockd/help.hpp"
 #include "cli/lockd/settings.hpp"
@@ -198,7 +199,7 @@ void describe_tuning(CLI::App& app, Words& words) {
 }
 
 void describe(CLI::App& app, Words& words) {
-  app.set_version_flag("-V,--version", kVersionLine);
+  app.set_version_flag("-V,--version", cli::version_line("lockd"));
   app.footer(kHelpFooter);
   describe_common(app, words);
   describe_cluster(app, words);

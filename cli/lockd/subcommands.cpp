@@ -8,6 +8,7 @@
 
 #include "cli/common/help_formatter.hpp"
 #include "cli/common/nearest.hpp"
+#include "cli/common/version.hpp"
 #include "cli/lockd/backup_file.hpp"
 #include "cli/lockd/help.hpp"
 #include "cli/lockd/options.hpp"
@@ -75,7 +76,7 @@ int print_help(int argc, char** argv) {
 int print_version(int argc, char** argv) {
   CLI::App app(kVersionSummary, "lockd version");
   if (const auto code = parse(app, argc, argv)) return *code;
-  std::puts(kVersionLine);
+  std::puts(cli::version_line("lockd").c_str());
   return EX_OK;
 }
 

@@ -62,7 +62,7 @@ describe() {
 }
 
 help=$($emulator "$program" --help)
-version=$($emulator "$program" --version | sed 's/.* //')
+version=$($emulator "$program" --version | cut -d' ' -f2)
 printf '.TH %s 1 "%s" "%s %s" "User Commands"\n' "$(printf %s "$name" | tr a-z A-Z)" "$date" "$name" "$version"
 printf '.nh\n.ad l\n'
 printf '%s\n' "$help" | roff 1

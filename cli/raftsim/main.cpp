@@ -6,10 +6,11 @@
 #include "cli/common/help_formatter.hpp"
 #include "cli/common/inherited.hpp"
 #include "cli/common/nearest.hpp"
+#include "cli/common/version.hpp"
 #include "cli/raftsim/interruption.hpp"
 #include "cli/raftsim/verbs.hpp"
-#include "sim/scenario/switches.hpp"
 #include "core/base/parse_integer.hpp"
+#include "sim/scenario/switches.hpp"
 
 namespace raftsim {
 
@@ -599,7 +600,7 @@ int main(int argc, char** argv) {
   CLI::App app{"raftsim: deterministic fault simulator and history checker for lockd", "raftsim"};
   cli::use_help_formatter(app);
   app.require_subcommand(1);
-  app.set_version_flag("-V,--version", "raftsim " LOCKD_VERSION);
+  app.set_version_flag("-V,--version", cli::version_line("raftsim"));
   int code = kPass;
 
   RunAsked run_asked;
@@ -632,7 +633,7 @@ int main(int argc, char** argv) {
       ->callback([&] { code = help(app, topic); })
       ->add_option("SUBCOMMAND", topic, "Subcommand to describe");
   app.add_subcommand("version", "Print the version")->group(kOtherCommands)->callback([] {
-    print_out("raftsim " LOCKD_VERSION "\n");
+    print_out("%s\n", cli::version_line("raftsim").c_str());
   });
   // Subcommands would inherit an earlier footer.
   app.footer(kMainFooter);

@@ -35,17 +35,17 @@ Child start_child(const std::function<void(int out)>& work, const std::vector<in
   CHECK(pid >= 0);
   if (pid == 0) {
     live_with(parent);
-    for (const auto fd : others) close(fd);
-    close(ends[0]);
+    for (const auto fd : others) ::close(fd);
+    ::close(ends[0]);
     run(work, ends[1]);
   }
-  close(ends[1]);
+  ::close(ends[1]);
   return {pid, ends[0]};
 }
 
 void say(int out, std::string_view text) {
   while (!text.empty()) {
-    const auto n = write(out, text.data(), text.size());
+    const auto n = ::write(out, text.data(), text.size());
     if (n < 0 && errno == EINTR) continue;
     if (n <= 0) _exit(70);
     text.remove_prefix(static_cast<std::size_t>(n));
@@ -54,13 +54,13 @@ void say(int out, std::string_view text) {
 
 bool hear(const Child& child, std::string& text) {
   char chunk[65536];
-  const auto n = read(child.fd, chunk, sizeof chunk);
+  const auto n = ::read(child.fd, chunk, sizeof chunk);
   if (n > 0) text.append(chunk, static_cast<std::size_t>(n));
   return n > 0 || (n < 0 && errno == EINTR);
 }
 
 std::optional<std::string> end_of(const Child& child) {
-  close(child.fd);
+  ::close(child.fd);
   int status = 0;
   while (waitpid(child.pid, &status, 0) < 0 && errno == EINTR) {
   }

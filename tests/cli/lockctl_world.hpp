@@ -15,6 +15,13 @@ struct [[nodiscard]] Outcome {
   std::string out, err;
 };
 
+// What follows the number in the output of --version.
+#ifdef LOCKD_UNOPTIMIZED
+constexpr const char* kVersionSuffix = " (unoptimized build)\n";
+#else
+constexpr const char* kVersionSuffix = "\n";
+#endif
+
 using Environment = std::map<std::string, std::string>;
 
 // A program on its way, its standard output and error in files. Killed, if it still runs, when this ends.

@@ -23,7 +23,7 @@ awk '/^```cpp$/ {on = !seen++; next} /^```$/ {on = 0} on' "$root/docs/library.md
 project() {
   # ccache keeps the user's cache.
   local -x XDG_CACHE_HOME=$cache
-  cmake -G Ninja -S project -B "$1" -DCMAKE_BUILD_TYPE=Debug -DCMAKE_CXX_FLAGS_DEBUG=-O0 "${@:2}" &&
+  cmake -G Ninja -S project -B "$1" -DCMAKE_CXX_FLAGS=-O0 "${@:2}" &&
     cmake --build "$1"
 }
 built() {
@@ -34,7 +34,7 @@ built() {
 # Runs the programs against a cluster of one server, which is killed when a check requests it.
 run_checks() {
   local endpoint word token
-  endpoint=$(lockctl -q dev up --servers 1)
+  endpoint=$(lockctl -q dev up --servers 1 --dir .)
   export LOCKD_ENDPOINTS=$endpoint
   "$1/example" | grep 'deploying with token [1-9]'
   # Under the same lock, the example re-acquires it.
@@ -49,21 +49,21 @@ run_checks() {
   unset LOCKD_ENDPOINTS
 }
 
-# A program of a release ignores LOCKD_NS, so it finds the lock `taken` held.
+# A program of a release finds the lock `taken` held. Before 0.4.0, it ignores LOCKD_NS.
 run_released_programs() {
-  local commit header expected flags
-  LOCKD_ENDPOINTS=$(lockctl -q dev up --servers 1)
+  local commit expected flags namespace=team
+  LOCKD_ENDPOINTS=$(lockctl -q dev up --servers 1 --dir .)
   export LOCKD_ENDPOINTS
   lockctl acquire -t 1h taken >/dev/null
-  for commit in c2c429b c1d0e16; do
+  for commit in c2c429b c1d0e16 6609a03; do
     mkdir -p "$commit/lockd"
-    header=$(git -C "$root" ls-tree -r --name-only $commit | grep 'include/lockd/client.hpp$')
-    git -C "$root" show "$commit:$header" >"$commit/lockd/client.hpp"
+    cp "$root/tests/released/$commit/client.hpp.txt" "$commit/lockd/client.hpp"
     flags=() expected='not held,held'
     [ $commit = c2c429b ] || flags=(-DHAS_REFUSAL) expected+=,held,held
     c++ -std=c++20 -I$commit "${flags[@]}" "$root/tests/library/released_program.cpp" -o $commit/program "$1" \
       -Wl,-rpath,"$(dirname "$1")"
-    [ "$(LOCKD_NS=team $commit/program taken | paste -sd,)" = "$expected" ] || die 1 "the program of $commit fails"
+    [ $commit != 6609a03 ] || namespace=
+    [ "$(LOCKD_NS=$namespace $commit/program taken | paste -sd,)" = "$expected" ] || die 1 "the program of $commit fails"
     echo "ok      a program with the header of $commit runs"
   done
   lockctl -q dev down
@@ -101,7 +101,7 @@ git init -q -b main repository
 git -C "$root" ls-files -z --cached --others --exclude-standard |
   tar -C "$root" --null --ignore-failed-read -T - -cf - | tar -xf - -C repository
 git -C repository add -A
-git -C repository -c user.name=test -c user.email=test@example.invalid commit -q -m library
+GIT_CONFIG_GLOBAL=/dev/null git -C repository -c user.name=test -c user.email=test@example.invalid commit -q -m library
 built fetched -DLOCKD_REPOSITORY="file://$directory/repository"
 cmake --build fetched --target help >targets
 if grep -E '^(lockd|lockctl|raftsim|test_.*|net):' targets; then
@@ -109,3 +109,8 @@ if grep -E '^(lockd|lockctl|raftsim|test_.*|net):' targets; then
   exit 1
 fi
 run_checks fetched
+
+# The project has no build type. What it installs of the library is a package that another project can use.
+cmake --install fetched --prefix "$directory/fetched-prefix" >/dev/null
+built downstream -DCMAKE_PREFIX_PATH="$directory/fetched-prefix"
+grep -q "^lockd_DIR:PATH=$directory/fetched-prefix/" downstream/CMakeCache.txt || die 1 "another package was found"

@@ -8,6 +8,7 @@
 # missing, 77 skipped because this user or kernel may not run a container.
 set -euo pipefail
 . "$(dirname "$(readlink -f "$0")")/../lib/cluster.sh"
+. "$root/tests/lib/debian_root.sh"
 . "$root/tests/lib/histories.sh"
 cd "$root"
 packages=$(readlink -f "${1:?the folder with the packages}")
@@ -16,19 +17,11 @@ packages=$(readlink -f "${1:?the folder with the packages}")
 require service debootstrap systemd-nspawn systemd-analyze nsenter dpkg-deb pgrep g++ jq
 require_namespaces --net mount -t tmpfs none /mnt
 suite=$(. /etc/os-release && echo "${VERSION_CODENAME:-}")
-mirror=$(apt-get indextargets --format '$(SITE)' 'Created-By: Packages' "Codename: $suite" 2>/dev/null |
-  sed -n 1p)
-[ -n "$mirror" ] || die 1 "no Debian archive is known to apt; run apt-get update"
 
 # The root is built only once, because that takes a minute or two.
 image=$PWD/build/debian-$suite
-if [ ! -d "$image" ]; then
-  rm -rf "$image.part"
-  debootstrap --variant=minbase --include=systemd-sysv,dbus,adduser,libsqlite3-0,libssl3,libc-ares2,curl \
-    "$suite" "$image.part" "$mirror" >"$image.log" 2>&1 ||
-    { tail -n 3 "$image.log" >&2; die 1 "debootstrap has failed; see $image.log"; }
-  mv "$image.part" "$image"
-fi
+[ -d "$image" ] ||
+  create_debian_root "$suite" "$image" systemd-sysv,dbus,adduser,libsqlite3-0,libssl3,libc-ares2,curl
 
 set_up
 # systemd-nspawn releases the container's resources only if it can shut down.

@@ -7,6 +7,7 @@
 
 #include "cli/common/environment.hpp"
 #include "cli/common/exit_code.hpp"
+#include "cli/common/version.hpp"
 #include "cli/lockctl/args/global_flags.hpp"
 #include "cli/lockctl/args/guesses.hpp"
 #include "cli/lockctl/args/help.hpp"
@@ -72,7 +73,7 @@ CommandLine parse_scanned(CLI::App& app, const GlobalFlags& global, const std::v
   } catch (const CLI::CallForHelp&) {
     return HelpText{help_text(*innermost(app), scan.declared)};
   } catch (const CLI::CallForVersion&) {
-    return HelpText{kVersionLine};
+    return HelpText{cli::version_line("lockctl") + "\n"};
   } catch (const CLI::ParseError& error) {
     problem = usage::reworded(error.what(), *innermost(app));
   }

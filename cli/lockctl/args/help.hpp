@@ -1,4 +1,4 @@
-// The text of --help and --version.
+// The text of --help.
 #pragma once
 
 #include <string>
@@ -7,8 +7,6 @@
 #include "cli/lockctl/args/declared_verbs.hpp"
 
 namespace lockctl {
-
-inline constexpr const char* kVersionLine = "lockctl " LOCKD_VERSION "\n";
 
 // `verb` is the program itself or one of `declared`.
 std::string help_text(const CLI::App& verb, const DeclaredVerbs& declared);

@@ -15,6 +15,7 @@
 #include "cli/common/join.hpp"
 #include "cli/common/percentile.hpp"
 #include "cli/common/table.hpp"
+#include "cli/common/version.hpp"
 #include "cli/lockctl/args/values.hpp"
 #include "cli/lockctl/bench/leader_watch.hpp"
 #include "cli/lockctl/bench/load_client.hpp"
@@ -269,6 +270,11 @@ int execute(const Global& global, const Bench& bench) {
   std::ofstream probe;
   if (!bench.report.empty()) probe.open(bench.report, std::ios::app);
   if (!probe) return fail(no_report + ": " + std::strerror(errno), cli::kUsage);
+  if (cli::kIsUnoptimized) {
+    print_notice(false,
+                 "this is an unoptimized build, which is several times slower; measure the programs of "
+                 "`./dev install` or of a package");
+  }
   auto measured = measure(bench, endpoints.value(), pids_of(bench), history.get());
   if (history) {
     if (const auto closed = history->close(); !closed) return fail(closed.failure(), cli::kFailed);

@@ -10,6 +10,7 @@
 #include "cli/common/page_style.hpp"
 #include "cli/common/percentile.hpp"
 #include "cli/common/svg.hpp"
+#include "cli/common/version.hpp"
 
 namespace lockctl {
 namespace {
@@ -172,7 +173,8 @@ std::string bench_page(const std::string& title, const std::vector<Measurement>&
          chart.draw({p50, p99}, leaders, "latency over time") +
          "<p>A vertical line marks a leader change. A shaded area marks a period without a leader. "
          "The latency has a gap where no operation finished.</p>\n"
-         "<footer>lockctl " LOCKD_VERSION "</footer>\n</main>\n</body>\n</html>\n";
+         "<footer>" +
+         cli::version_line("lockctl") + "</footer>\n</main>\n</body>\n</html>\n";
 }
 
 }  // namespace lockctl

@@ -23,7 +23,7 @@ std::string cache_folder() {
   return home.empty() ? "" : home + "/.cache/lockd";
 }
 
-bool is_among(const std::vector<std::string>& endpoints, const std::string& server) {
+bool is_endpoint(const std::vector<std::string>& endpoints, const std::string& server) {
   return std::ranges::find(endpoints, server) != endpoints.end();
 }
 
@@ -56,7 +56,7 @@ std::vector<std::string> read_leaders(const std::string& folder) {
 
 std::string latest_of(const std::vector<std::string>& endpoints, const std::vector<std::string>& leaders) {
   const auto found =
-      std::ranges::find_if(leaders, [&](const auto& leader) { return is_among(endpoints, leader); });
+      std::ranges::find_if(leaders, [&](const auto& leader) { return is_endpoint(endpoints, leader); });
   return found == leaders.end() ? "" : *found;
 }
 
@@ -83,7 +83,7 @@ std::string last_leader(const std::vector<std::string>& endpoints) {
 
 void remember_leader(const std::vector<std::string>& endpoints, const std::string& leader) {
   const auto folder = cache_folder();
-  if (folder.empty() || endpoints.size() == 1 || !is_among(endpoints, leader)) return;
+  if (folder.empty() || endpoints.size() == 1 || !is_endpoint(endpoints, leader)) return;
   auto leaders = read_leaders(folder);
   if (latest_of(endpoints, leaders) == leader) return;
   std::erase(leaders, leader);
@@ -97,7 +97,7 @@ std::vector<lock::Location> last_locations(const std::vector<std::string>& endpo
   const auto folder = cache_folder();
   if (folder.empty() || endpoints.size() == 1) return {};
   auto locations = read_locations(folder);
-  std::erase_if(locations, [&](const auto& location) { return !is_among(endpoints, location.server); });
+  std::erase_if(locations, [&](const auto& location) { return !is_endpoint(endpoints, location.server); });
   return locations;
 }
 
@@ -107,11 +107,11 @@ void remember_locations(const std::vector<std::string>& endpoints,
   if (folder.empty() || endpoints.size() == 1) return;
   std::vector<lock::Location> all;
   for (const auto& location : locations) {
-    if (is_among(endpoints, location.server)) all.push_back({location.names, location.server});
+    if (is_endpoint(endpoints, location.server)) all.push_back({location.names, location.server});
   }
   std::vector<lock::Location> before, others;
   for (auto& location : read_locations(folder))
-    (is_among(endpoints, location.server) ? before : others).push_back(std::move(location));
+    (is_endpoint(endpoints, location.server) ? before : others).push_back(std::move(location));
   if (all == before) return;
   all.insert(all.end(), others.begin(), others.end());
   all.resize(std::min(all.size(), kLocationsMax));

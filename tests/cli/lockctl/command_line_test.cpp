@@ -90,7 +90,8 @@ TEST(ProgramHelp, IsAlsoASubcommandThatWorksWithInvalidSettings) {
   EXPECT_EQ(lockctl_line("help kv del", invalid).out, text_for_line("kv rm --help"));
   EXPECT_THAT(text_for_line("help kv gte"), HasSubstr("did you mean get?"));
   for (const char* line : {"version", "-V", "--version"})
-    EXPECT_EQ(lockctl_line(line, invalid).out, "lockctl " LOCKD_VERSION "\n") << line;
+    EXPECT_EQ(lockctl_line(line, invalid).out, std::string("lockctl " LOCKD_VERSION) + world::kVersionSuffix)
+        << line;
 }
 
 TEST(UsersCommand, StartsAfterTheNameWithoutDashes) {

@@ -60,7 +60,7 @@ class Lockd : public testing::Test {
 TEST_F(Lockd, SaysItsVersionAndHowItIsUsed) {
   Program version({"--version"});
   EXPECT_EQ(version.exit_code(), 0);
-  EXPECT_EQ(version.output(), "lockd " LOCKD_VERSION "\n");
+  EXPECT_EQ(version.output(), std::string("lockd " LOCKD_VERSION) + world::kVersionSuffix);
   Program help({"--help"});
   EXPECT_EQ(help.exit_code(), 0);
   EXPECT_THAT(help.output(), HasSubstr("--members $members"));

@@ -53,7 +53,7 @@ TEST(LockdHelp, IsAlsoASubcommandAndFitsInOneHundredColumns) {
 
 TEST(LockdHelp, PrintsTheVersionUnderThreeNames) {
   for (const auto* name : {"--version", "-V", "version"})
-    EXPECT_EQ(output_of({name}), "lockd " LOCKD_VERSION "\n");
+    EXPECT_EQ(output_of({name}), std::string("lockd " LOCKD_VERSION) + world::kVersionSuffix);
 }
 
 TEST(LockdHelp, ExplainsAMistakenCommandLine) {

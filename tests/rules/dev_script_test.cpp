@@ -1,0 +1,110 @@
+// ./dev, with a package manager and build tools that only log their arguments.
+#include <gmock/gmock.h>
+
+#include "tests/rules/shell.hpp"
+
+namespace rules::dev_script {
+namespace {
+
+using testing::HasSubstr;
+using testing::Not;
+
+class DevScript : public testing::Test {
+ protected:
+  // PATH has only these programs. The files `installed` and `offered` list packages.
+  void SetUp() override {
+    const auto made = shell_.run(R"script(set -e
+mkdir -p bin tests/released; cp "$SOURCE/dev" .; touch installed offered calls
+for program in bash sh env dirname readlink nproc cat awk sed grep mkdir flock tail paste; do
+  ln -s "$(command -v $program)" bin
+done
+program() { printf '#!/bin/sh\n%s\n' "$2" >"$1"; chmod +x "$1"; }
+for name in apt-get cmake ninja; do program bin/$name "echo $name \"\$*\" >>calls"; done
+program bin/id 'echo ${AS_USER:-0}'
+program bin/dpkg-query '! grep -qxF "$4" installed || echo installed'
+program bin/apt-cache '! grep -qxF "$2" offered || printf "%s:\n  Installed: (none)\n  Candidate: 1\n" "$2"'
+program bin/ctest 'cat results; exit 8'
+program bin/promtool :
+program tests/released/build.sh :
+)script");
+    ASSERT_EQ(made.status, 0) << made.output;
+  }
+  Shell::Result dev(const std::string& arguments, const std::string& before = "") const {
+    return shell_.run(before + "\nPATH=$PWD/bin ./dev " + arguments);
+  }
+  std::string calls() const { return read(shell_.folder() / "calls"); }
+
+  Shell shell_;
+};
+
+TEST_F(DevScript, InstallsTheAlternativeThatAptOffers) {
+  shell_.write("offered", "libboost-url1.81-dev\n");
+  EXPECT_EQ(dev("build").status, 0);
+  EXPECT_THAT(calls(), HasSubstr(" install libboost-url1.81-dev\n"));
+  shell_.write("offered", "libboost-url-dev\n");
+  EXPECT_EQ(dev("build").status, 0);
+  EXPECT_THAT(calls(), HasSubstr(" install libboost-url-dev\n"));
+}
+
+TEST_F(DevScript, KeepsAnAlternativeThatIsInstalled) {
+  shell_.write("offered", "libboost-url-dev\nmold\n");
+  shell_.write("installed", "libboost-url1.81-dev\n");
+  EXPECT_EQ(dev("build").status, 0);
+  EXPECT_THAT(calls(), HasSubstr(" install mold\n"));
+}
+
+TEST_F(DevScript, BuildsWithoutAptOrWithoutTheRightToUseIt) {
+  const auto [status, output] = dev("build", "export AS_USER=1000");
+  EXPECT_EQ(status, 0);
+  EXPECT_THAT(output, HasSubstr("run as root: apt-get install "));
+  EXPECT_EQ(dev("build debug", "rm bin/apt-* bin/dpkg-query").status, 0);
+  EXPECT_THAT(calls(), testing::AllOf(HasSubstr("ninja -C build/release"), HasSubstr("ninja -C build/debug"),
+                                      Not(HasSubstr("apt-get"))));
+}
+
+TEST_F(DevScript, CMakeListsEveryMissingLibrary) {
+  const auto [status, output] = shell_.run(
+      "cmake -G Ninja -S \"$SOURCE\" -B objects -DCMAKE_DISABLE_FIND_PACKAGE_fmt=ON "
+      "-DCMAKE_DISABLE_FIND_PACKAGE_CLI11=ON");
+  EXPECT_NE(status, 0);
+  EXPECT_THAT(output, testing::AllOf(HasSubstr("fmt 9 (libfmt-dev)"), HasSubstr("CLI11 2.1 (libcli11-dev)"),
+                                     Not(HasSubstr("libssl-dev"))));
+}
+
+TEST_F(DevScript, TestShowsFailuresAndNotThePassedTests) {
+  shell_.write("results",
+               "      Start  1: Good.One\n"
+               " 1/2 Test  #1: Good.One ..........   Passed    0.01 sec\n"
+               " 2/2 Test  #2: Bad.One ...........***Failed    0.02 sec\n"
+               "the reason\n"
+               " 3/3 Test  #3: Bad.Two ....Subprocess aborted***Exception:   0.02 sec\n");
+  const auto [status, output] = dev("test");
+  EXPECT_NE(status, 0);
+  EXPECT_THAT(output,
+              HasSubstr("FAILED Bad.One: Failed    0.02 sec\nthe reason\nFAILED Bad.Two: Exception:"));
+  EXPECT_THAT(output, Not(HasSubstr("Good.One")));
+}
+
+TEST_F(DevScript, EveryRowNamesAFunctionOrAProgram) {
+  const auto [status, output] = shell_.run(R"script(cd "$SOURCE"
+scripts=$(awk -F '|' '/^  [a-z][^|]* \| .*\|.*\| [a-z_.\/]+$/ {print $4}' dev)
+[ "$(wc -l <<<"$scripts")" = "$(./dev help | grep -c '^  [a-z]')" ] || echo 'a row is malformed'
+for script in $scripts; do
+  [[ -x $script || $script = build/* || $script = true ]] || grep -q "^$script() {" dev || echo "$script"
+done
+)script");
+  EXPECT_EQ(status, 0);
+  EXPECT_EQ(output, "");
+}
+
+TEST_F(DevScript, PassesTheArgumentsAfterTheLongestName) {
+  const std::string scripts =
+      "mkdir -p tests/bench; echo 'echo \"$0 $*\"' | tee tests/bench.sh >tests/bench/tls.sh; "
+      "chmod +x tests/bench.sh tests/bench/tls.sh";
+  EXPECT_THAT(dev("bench tls 3", scripts).output, testing::EndsWith("tests/bench/tls.sh 3\n"));
+  EXPECT_THAT(dev("bench 3").output, testing::EndsWith("tests/bench.sh 3\n"));
+  EXPECT_THAT(dev("nothing").output, HasSubstr("unknown subcommand 'nothing'"));
+}
+
+}  // namespace
+}  // namespace rules::dev_script

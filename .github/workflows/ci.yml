@@ -1,5 +1,5 @@
 # Runs the jobs of .ci/run in parallel: those of `.ci/run` for every commit, and those of `.ci/run --all` every night,
-# for a release tag and on request.
+# for a release tag and on request. If they pass for a tag, it publishes the packages as a release.
 name: ci
 
 on:
@@ -65,8 +65,51 @@ jobs:
         with:
           path: |
             /cache/ccache
+            /cache/lockd-first-run
             /cache/lockd-lint
             build/released
           key: ${{ matrix.job }}-${{ github.sha }}
           restore-keys: ${{ matrix.job }}-
       - run: .ci/run ${{ matrix.job }}
+
+  # Debian 12's packages also install on later releases.
+  packages:
+    if: github.event_name == 'push' && github.ref_type == 'tag'
+    runs-on: ubuntu-latest
+    timeout-minutes: 90
+    container: debian:12
+    env:
+      LOCKD_WERROR: 'ON'
+    steps:
+      - uses: actions/checkout@v4
+      - run: ./dev package
+      - name: Check that the tag names this version
+        run: test "$(build/release/lockctl --version)" = "lockctl ${GITHUB_REF_NAME#v}"
+      - run: ./dev package arm64
+      - uses: actions/upload-artifact@v4
+        with:
+          name: packages
+          path: build/packages
+          if-no-files-found: error
+
+  release:
+    needs: [ci, packages]
+    runs-on: ubuntu-latest
+    permissions:
+      contents: write
+    env:
+      GH_TOKEN: ${{ github.token }}
+      GH_REPO: ${{ github.repository }}
+    steps:
+      - uses: actions/download-artifact@v4
+        with:
+          name: packages
+      - run: sha256sum --check SHA256SUMS
+      # A tag that was created on GitHub has its release already.
+      - name: Attach the packages, the archives and their checksums to the release
+        run: |
+          if gh release view "$GITHUB_REF_NAME" >/dev/null; then
+            gh release upload "$GITHUB_REF_NAME" --clobber ./*
+          else
+            gh release create "$GITHUB_REF_NAME" --verify-tag --generate-notes ./*
+          fi

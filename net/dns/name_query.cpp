@@ -15,6 +15,7 @@
 #include <utility>
 
 #include "core/base/check.hpp"
+#include "net/dns/search_list.hpp"
 #include "net/os/timer.hpp"
 
 namespace net {
@@ -85,7 +86,6 @@ struct NameQuery::Impl : std::enable_shared_from_this<NameQuery::Impl> {
 
   void start(const ResolverSettings& settings);
   void read_hosts_file();
-  void list_candidates();
   void query_next_candidate();
   void process_results();
   void close();
@@ -130,7 +130,10 @@ void NameQuery::Impl::start(const ResolverSettings& settings) {
     return handlers.ended(ares_strerror(status));
   }
   read_hosts_file();
-  if (!has_found) list_candidates();
+  // Each candidate is queried for both families together. With one search per family, c-ares could resolve
+  // them in different domains, that is, to different machines.
+  if (!has_found) candidates = names_to_query(name, resolv_conf);
+  std::ranges::reverse(candidates);
   if (!is_done) process_results();
 }
 
@@ -152,24 +155,6 @@ void NameQuery::Impl::read_hosts_file() {
   if (found.empty()) return;
   has_found = true;
   handlers.found(found);
-}
-
-// Applies "search" and "ndots" of resolv.conf(5). Each candidate is queried for both families together. With
-// one search per family, c-ares could resolve them in different domains, that is, to different machines.
-void NameQuery::Impl::list_candidates() {
-  const bool is_absolute = name.ends_with('.');
-  ares_options options{};
-  int mask = 0;
-  candidates = {name};
-  if (!is_absolute && ares_save_options(channel, &options, &mask) == ARES_SUCCESS) {
-    const bool is_first = std::ranges::count(name, '.') >= options.ndots;
-    for (int i = 0; i < options.ndomains; ++i) {
-      // "search ." means the bare name.
-      const std::string domain = options.domains[i];
-      if (domain != ".") candidates.insert(candidates.begin() + (is_first ? 0 : 1), name + "." + domain);
-    }
-  }
-  ares_destroy_options(&options);
 }
 
 void NameQuery::Impl::query_next_candidate() {

@@ -159,6 +159,16 @@ TEST_F(Names, AreSearchedForInOneDomainAfterTheOther) {
   EXPECT_EQ(server.queries("whole.test.a.test"), 0u);
 }
 
+TEST_F(Names, WithFewerDotsThanNdotsAreSearchedForInTheLastListFirst) {
+  use("nameserver " + own_address(0) + "\nsearch a.test\ndomain b.test # c.test\noptions rotate ndots:2");
+  server.set("lock.x", {"10.0.0.1"});
+  server.set("lock.x.a.test", {"10.0.0.2"});
+  server.set("lock.x.b.test", {"10.0.0.3"});
+  server.set("only.x", {"10.0.0.4"});
+  EXPECT_EQ(found("lock.x"), addresses({"10.0.0.3"}));
+  EXPECT_EQ(found("only.x"), addresses({"10.0.0.4"}));
+}
+
 TEST_F(Names, AreSearchedForBeyondADomainThatFails) {
   use("nameserver " + own_address(0) + "\nsearch a.test b.test");
   server.fail("lock.a.test");

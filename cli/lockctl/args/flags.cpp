@@ -6,6 +6,21 @@
 #include <optional>
 
 namespace lockctl {
+namespace {
+
+// Recent versions of CLI11 reject names such as HOST:PORT and NAME=VALUE, and have no setter for a name.
+struct OperandName : CLI::Option {
+  static constexpr auto kMember = &OperandName::pname_;
+};
+
+template <class T>
+CLI::Option* add_operand(CLI::App& verb, const char* name, T& value, const char* about) {
+  auto* operand = verb.add_option("unnamed", value, about);
+  operand->*OperandName::kMember = name;
+  return operand;
+}
+
+}  // namespace
 
 template <class T>
 void Flags::value(const char* names, T& value, const char* type, const char* about) {
@@ -28,21 +43,21 @@ void Flags::toggle(const char* names, bool& given, const char* about, const char
 
 template <class T>
 void Flags::operand(const char* name, T& value, const char* about) {
-  verb_.add_option(name, value, about)->required();
+  add_operand(verb_, name, value, about)->required();
 }
 template void Flags::operand(const char*, std::string&, const char*);
 template void Flags::operand(const char*, std::vector<std::string>&, const char*);
 
 template <class T>
 void Flags::optional_operand(const char* name, T& value, const char* about) {
-  verb_.add_option(name, value, about);
+  add_operand(verb_, name, value, about);
 }
 template void Flags::optional_operand(const char*, std::string&, const char*);
 template void Flags::optional_operand(const char*, std::vector<std::string>&, const char*);
 
 void Flags::operand_unless(const std::vector<const char*>& flags, const char* name, std::string& value,
                            const char* about) {
-  const auto* operand = verb_.add_option(name, value, about);
+  const auto* operand = add_operand(verb_, name, value, about);
   for (const char* flag : flags) replace_operand_.push_back(verb_.get_option(flag));
   verb_.callback([operand, instead = replace_operand_] {
     auto given = operand->count();

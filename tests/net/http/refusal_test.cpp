@@ -23,7 +23,8 @@ TEST(HttpRefusal, BlamesAQuotaOnTheClientAndAFullClusterOnTheServer) {
 
 TEST(HttpRefusal, AlwaysHasAStatusAndACodeFromTheErrorTable) {
   for (std::size_t number = 0; number < lock::kCodeCount; ++number) {
-    const auto& its = lock::class_of({static_cast<lock::Code>(number)});
+    const lock::Refused refused{static_cast<lock::Code>(number)};
+    const auto& its = lock::class_of(refused);
     const auto is_same = [&](const ErrorDefinition& error) {
       return error.status == its.http_status && std::string_view(error.name) == its.http_code;
     };

@@ -67,7 +67,8 @@ TEST_F(LocalCluster, UpWarnsOnlyIfAVariableNamesAnotherCluster) {
 }
 
 TEST_F(LocalCluster, GitIgnoresItsDirectory) {
-  EXPECT_EQ(does("project", "git init -q; lockctl dev up --dir . --servers 1 >&2; git status --porcelain"),
+  EXPECT_EQ(does("project",
+                 "git init -q; lockctl dev up --dir . --servers 1 >&2; git status --porcelain .lockd-dev"),
             "");
 }
 

@@ -87,8 +87,8 @@ TEST_F(DevScript, TestShowsFailuresAndNotThePassedTests) {
 
 TEST_F(DevScript, EveryRowNamesAFunctionOrAProgram) {
   const auto [status, output] = shell_.run(R"script(cd "$SOURCE"
-scripts=$(awk -F '|' '/^  [a-z][^|]* \| .*\|.*\| [a-z0-9_.\/]+$/ {print $4}' dev)
-[ "$(wc -l <<<"$scripts")" = "$(./dev help | grep -c '^  [a-z]')" ] || echo 'a row is malformed'
+scripts=$(awk -F '|' '/^  [a-z].* \| / {print $NF}' dev)
+[ "$(wc -w <<<"$scripts")" = "$(./dev help | grep -c '^  [a-z]')" ] || echo 'a row is malformed'
 for script in $scripts; do
   [[ -x $script || $script = build/* || $script = true ]] || grep -q "^$script() {" dev || echo "$script"
 done

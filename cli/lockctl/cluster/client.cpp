@@ -1,6 +1,7 @@
 #include "cli/lockctl/cluster/client.hpp"
 
 #include <boost/asio/io_context.hpp>
+#include <utility>
 
 #include "cli/lockctl/cluster/endpoints.hpp"
 #include "cli/lockctl/cluster/security.hpp"
@@ -86,7 +87,9 @@ client::CallId ClusterClient::start(client::Question question, std::optional<bas
        finished = std::move(handlers.finished)](const client::Finished& answer) {
         const auto* reply = base::get_if<lock::Reply>(&answer.outcome);
         const auto* granted = reply ? base::get_if<lock::Granted>(reply) : nullptr;
-        if (reply) has_had_reply = true;
+        if (reply && !std::exchange(has_had_reply, true)) {
+          if (const auto own = confirm_local_cluster(); !own) throw_mismatch(own.error());
+        }
         // Only a leader opens a session.
         if (reply && driver_.session()) leader_ = driver_.endpoint();
         if (const auto session = driver_.session()) history_.set_asker({*session, driver_.runs_under()});

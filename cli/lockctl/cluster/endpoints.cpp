@@ -28,6 +28,8 @@ constexpr base::Duration kRefusalProbeInterval = std::chrono::milliseconds(400);
 
 // Whether report_incompatible() prints. find_endpoints() sets it.
 bool reports_incompatible = false;
+// The local cluster whose endpoints find_endpoints() has chosen.
+std::optional<DevCluster> chosen_local;
 
 // Returns whether the endpoints belong to the local cluster of `lockctl dev up`, as when a locked command
 // inherits them in LOCKD_ENDPOINTS. That cluster listens only on loopback.
@@ -141,6 +143,7 @@ base::Result<std::vector<std::string>> find_endpoints(const Global& global) {
     if (!dev) return no_cluster(global);
     disable_tls(global);
     if (auto alone = check_no_foreign_server(*dev); !alone) return alone.failure();
+    chosen_local = *dev;
     return dev->endpoints();
   }
   auto endpoints = net::normalize_client_endpoints(global.endpoints);
@@ -153,6 +156,10 @@ base::Result<std::vector<std::string>> find_endpoints(const Global& global) {
   }
   if (auto opened = open_security(global, endpoints.value()); !opened) return opened.failure();
   return endpoints;
+}
+
+base::Status confirm_local_cluster() {
+  return chosen_local ? check_no_foreign_server(*chosen_local) : base::Done{};
 }
 
 void report_incompatible(const std::string& endpoint, const std::string& why) {

@@ -22,6 +22,10 @@ std::optional<std::string> dev_cluster_conflict(const Global& global, const DevC
 // held in `local`, and a server of `local` could join its cluster if one is a copy of the other.
 base::Status check_no_foreign_server(const DevCluster& local);
 
+// Repeats that check if find_endpoints() has chosen the local cluster. Another cluster may have taken its
+// ports while the command was waiting for a first reply.
+base::Status confirm_local_cluster();
+
 // For ClientDriver::on_incompatible. Prints one notice per process.
 void report_incompatible(const std::string& endpoint, const std::string& why);
 

@@ -103,6 +103,18 @@ TEST_F(LocalCluster, LeavesAloneAnotherClusterOnOneOfItsPorts) {
   EXPECT_EQ(does("other", "lockctl -o json members | wc -l"), "1\n");
 }
 
+TEST_F(LocalCluster, AWaitingCommandDoesNotRunUnderAClusterThatTakesItsPort) {
+  does("project", "lockctl dev up --dir . --servers 1; lockctl dev stop");
+  // `run` starts a child process after it has chosen the endpoints.
+  const auto end = in("project",
+                      "lockctl --timeout 50s run a -- echo ran & "
+                      "until pgrep -P $! >/dev/null; do sleep 0.02; done; "
+                      "lockctl -q dev up --dir ../other --servers 1 --port " +
+                          port_of(1) + " >&2; wait $!");
+  EXPECT_EQ(end.code, 123) << end.err;
+  EXPECT_EQ(end.out, "");
+}
+
 TEST_F(LocalCluster, UpFailsIfAnotherProgramHasThePortOfOneServer) {
   does("project", "lockctl dev up --dir . --servers 3; lockctl dev stop");
   const testing_net::ReservedPort taken(static_cast<std::uint16_t>(std::stoi(port_of(3))));

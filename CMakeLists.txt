@@ -56,7 +56,7 @@ if(NOT CMAKE_SYSTEM_PROCESSOR STREQUAL "x86_64")
 endif()
 # Two trees with the same sources give the same objects, and ccache one.
 add_compile_options(-fmacro-prefix-map=${PROJECT_SOURCE_DIR}/=)
-if(LOCKD_WERROR)
+if(LOCKD_WERROR AND NOT LOCKD_MERGED)
   add_compile_options(-Werror)
 endif()
 if(LOCKD_SANITIZE)

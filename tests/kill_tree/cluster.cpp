@@ -25,7 +25,7 @@ Servers::Servers(boost::asio::io_context& io, const std::string& programs, const
     : io_(io), lockctl_(programs + "/lockctl"), folder_(folder) {
   std::filesystem::create_directories(folder);
   environment_ = {{"SKEWED_CLOCK_PPM", std::to_string(clock_ppm)}};
-  const auto said = ask({"-q", "dev", "up", "--dir", ".", "--servers", "3"});
+  const auto said = ask({"-q", "dev", "up", "--servers", "3"});
   endpoints_ = said.substr(0, said.find('\n'));
   if (endpoints_.find(':') == std::string::npos) throw std::runtime_error("no cluster: " + said);
 }

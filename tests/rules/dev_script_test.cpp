@@ -87,7 +87,7 @@ TEST_F(DevScript, TestShowsFailuresAndNotThePassedTests) {
 
 TEST_F(DevScript, EveryRowNamesAFunctionOrAProgram) {
   const auto [status, output] = shell_.run(R"script(cd "$SOURCE"
-scripts=$(awk -F '|' '/^  [a-z].* \| / {print $NF}' dev)
+scripts=$(awk -F '|' '/^TABLE$/ {exit} is_table && /^  [a-z]/ {print $NF} /<<.TABLE/ {is_table = 1}' dev)
 [ "$(wc -w <<<"$scripts")" = "$(./dev help | grep -c '^  [a-z]')" ] || echo 'a row is malformed'
 for script in $scripts; do
   [[ -x $script || $script = build/* || $script = true ]] || grep -q "^$script() {" dev || echo "$script"

@@ -35,6 +35,7 @@ class Strangers : public testing::Test {
     for (;;) {
       const auto reply = client.ask(lock::Admin(lock::GetMetrics{}));
       ASSERT_TRUE(reply);
+      ASSERT_STREQ(lock::name_of(*reply), "metrics");
       const auto& metrics = base::get<lock::Metrics>(*reply).metrics;
       // Each of the two others calls and asks; the client is the fifth.
       const bool all_asked = value_of(metrics, "lockd_connections_accepted_total") >= 5;
@@ -173,8 +174,9 @@ TEST_F(Strangers, OfThisClusterAreAnsweredWhereTheySayThatTheyAre) {
     while (auto frame = reader.next().value()) frames.push_back(*frame);
   }
   EXPECT_EQ(wire::decode_peer_hello(frames[0].payload)->to, base::NodeId(4));
-  const auto answer = wire::decode_message(frames[1].payload).value();
-  EXPECT_EQ(std::string(raft::name_of(answer)).substr(0, 7), "PreVote");
+  const auto answer = wire::decode_message(frames[1].payload, frames[1].level);
+  ASSERT_TRUE(answer.ok()) << answer.error();
+  EXPECT_EQ(std::string(raft::name_of(answer.value())).substr(0, 7), "PreVote");
 }
 
 TEST_F(Strangers, OfThisClusterAreBounded) {

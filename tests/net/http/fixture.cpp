@@ -11,6 +11,7 @@
 #include <thread>
 #include <unistd.h>
 
+#include "core/base/level.hpp"
 #include "tests/isolation.hpp"
 
 namespace http_test {
@@ -127,7 +128,10 @@ Servers::Servers(int count, int started, std::vector<std::string> flags)
   folder_ = pattern;
   for (int i = 0; i < std::min(count, started); ++i) start(i);
   const bool is_plain = flags_.empty();
-  if (started >= count && is_plain) leader();
+  if (started < count || !is_plain) return;
+  leader();
+  for (int i = 0; i < count; ++i)
+    EXPECT_TRUE(program(i).says("feature level is now " + std::to_string(base::kLevelNewest.value)));
 }
 
 Servers::~Servers() {

@@ -50,7 +50,8 @@ class Wire {
 
 class Servers {
  public:
-  // Starts `started` of `count` servers. Waits for a leader if all are started and there are no flags.
+  // Starts `started` of `count` servers. If all are started and there are no flags, it waits for a leader
+  // and the newest feature level.
   explicit Servers(int count = 1, int started = 9, std::vector<std::string> flags = {});
   ~Servers();
 

@@ -212,10 +212,14 @@ struct Leave {
   std::string name = {};             // as that of a Cancel
   bool has_failed = false;           // The work under this entry has not succeeded.
   std::optional<RunStop> stop = {};  // has an effect only on the run of a Once
+  // Without `stop`, these explain why such a run has no result. See FinishOnce.
+  std::string warning = {};
+  std::string error_output = {};
   bool operator==(const Leave&) const = default;
   using Replies = OneOf<struct Released, struct NotHeld>;
   static constexpr base::Tag kTag{7, "leave"};
-  FIELDS(acquire, IGNORABLE_SINCE(2, name), IGNORABLE_SINCE(4, has_failed, stop));
+  FIELDS(acquire, IGNORABLE_SINCE(2, name), IGNORABLE_SINCE(4, has_failed, stop),
+         IGNORABLE_SINCE(5, warning, error_output));
 };
 // What a Release would give back, from exclusive to shared, for good. Answered Downgraded, also
 // where it is shared already; NotHeld.
@@ -249,10 +253,11 @@ struct Renew {
   Millis ttl;
   // Confirms this entry if it is provisional. The reply is NotHeld if the hold no longer has it.
   std::optional<DetachedEntry> entry = {};
+  std::string kept_for = {};  // The script has ended, and the hold is renewed for these processes.
   bool operator==(const Renew&) const = default;
   using Replies = OneOf<struct Renewed, struct NotHeld>;
   static constexpr base::Tag kTag{3, "renew"};
-  FIELDS(name, token, ttl, IGNORABLE_SINCE(4, entry));
+  FIELDS(name, token, ttl, IGNORABLE_SINCE(4, entry), IGNORABLE_SINCE(5, kept_for));
 };
 // Gives up an Acquire or a Once of the same session that may still wait: answered Cancelled, or what it was
 // answered where it was too late.
@@ -273,10 +278,11 @@ struct SetStatus {
   std::optional<Token> token;           // refused unless this hold of the same name is live
   std::optional<Revision> if_revision;  // refused unless the record has it; 0: unless there is no record
   Millis ttl{24 * 3600 * 1000};
+  std::string warning = {};  // as in a FinishOnce
   bool operator==(const SetStatus&) const = default;
   using Replies = OneOf<struct StatusSet, struct RevisionMismatch, struct StaleToken>;
   static constexpr base::Tag kTag{5, "set_status"};
-  FIELDS(name, state, code, value, token, if_revision, ttl);
+  FIELDS(name, state, code, value, token, if_revision, ttl, IGNORABLE_SINCE(5, warning));
 };
 struct ClearStatus {
   std::string name;
@@ -324,10 +330,11 @@ struct FinishOnce {
   base::Bytes output;
   bool cut = false;               // the output is not whole
   std::string error_output = {};  // The job keeps its end if the run has failed.
+  std::string warning = {};       // Every reader of the result gets it.
   bool operator==(const FinishOnce&) const = default;
   using Replies = OneOf<struct OnceFinished, struct StaleToken>;
   static constexpr base::Tag kTag{11, "finish_once"};
-  FIELDS(name, token, code, output, cut, IGNORABLE_SINCE(4, error_output));
+  FIELDS(name, token, code, output, cut, IGNORABLE_SINCE(4, error_output), IGNORABLE_SINCE(5, warning));
 };
 using Operation =
     base::Variant<Acquire, Release, Renew, Cancel, SetStatus, ClearStatus, Leave, Downgrade, Break, Once,
@@ -577,10 +584,12 @@ struct GetBackup {
   base::GroupId group = {};
   bool reads_level_3 = false;  // The client can read a snapshot of level 3.
   bool reads_level_4 = false;
+  bool reads_level_5 = false;
   bool operator==(const GetBackup&) const = default;
   using Replies = OneOf<struct BackupPiece>;
   static constexpr base::Tag kTag{10, "get_backup", base::kLevelSecond};
-  FIELDS(index, cursor, group, IGNORABLE_SINCE(3, reads_level_3), IGNORABLE_SINCE(4, reads_level_4));
+  FIELDS(index, cursor, group, IGNORABLE_SINCE(3, reads_level_3), IGNORABLE_SINCE(4, reads_level_4),
+         IGNORABLE_SINCE(5, reads_level_5));
 };
 // The Raft groups of the cluster, as the asked server sees them: Groups.
 struct GetGroups {

@@ -29,14 +29,40 @@ Millis usual_delay(const Job& job) {
   return delays.empty() ? 0ms : delays[(delays.size() - 1) / 2];
 }
 
+// An older caller states no limit. The words for a day or more stand for fields that begin with "0 0".
+Millis delay_max(const Job& job) {
+  if (job.options && job.options->delay_max) return std::max(*job.options->delay_max, Millis(0));
+  const Millis length = between(job.period.begins, job.period.ends);
+  const Millis whole = length - lateness_tolerance(length);
+  const std::string& text = job.period.schedule;
+  return text.starts_with("every ") || text.starts_with("0 0 ") ? whole : std::min(whole, kDeclaredDelayMax);
+}
+
 std::optional<Millis> lateness(const Job& job, Millis overdue) {
   if (job.options && job.options->grace) {
     return overdue > *job.options->grace ? std::optional(overdue) : std::nullopt;
   }
-  const auto tolerance = std::min<Millis>(between(job.period.begins, job.period.ends) / 10, 5min);
+  const Millis tolerance = lateness_tolerance(between(job.period.begins, job.period.ends));
   // Cron itself starts a job up to a minute late.
-  if (const Millis delay = usual_delay(job); delay > tolerance / 5) overdue -= delay;
+  if (const Millis delay = usual_delay(job); delay > tolerance / 5)
+    overdue -= std::min(delay, delay_max(job));
   return overdue > tolerance ? std::optional(overdue) : std::nullopt;
+}
+
+std::vector<std::int64_t> failed_periods(const JobPeriods& periods) {
+  const auto success = std::ranges::find(periods.entries.rbegin(), periods.entries.rend(), PeriodState::done,
+                                         &PeriodEntry::state);
+  // A caller that is slightly early already belongs to the period.
+  const auto is_obsolete = [&](std::int64_t failed_at) {
+    if (success == periods.entries.rend()) return false;
+    const Millis lead = lateness_tolerance(between(success->begins, success->ends));
+    return between(failed_at, success->begins) > std::chrono::floor<std::chrono::seconds>(lead);
+  };
+  std::vector<std::int64_t> failed;
+  for (const PeriodEntry& entry : periods.entries) {
+    if (entry.failed_at && !is_obsolete(*entry.failed_at)) failed.push_back(entry.begins);
+  }
+  return failed;
 }
 
 // A maximum hold time states how long a run may take, and ends the run then.
@@ -58,7 +84,8 @@ const char* JobHealth::name() const {
 JobHealth health_of(const Job& job, std::int64_t now) {
   JobHealth health;
   health.due = std::max(job.period.ends, job.resumes.value_or(job.period.ends));
-  health.has_failed = job.result && job.result->state != "done";
+  if (job.periods) health.failed_periods = failed_periods(*job.periods);
+  health.has_failed = (job.result && job.result->state != "done") || !health.failed_periods.empty();
   health.is_paused = job.is_paused(now);
   if (const JobRun* run = job.running()) {
     health.is_overlong = is_overlong(job, *run);
@@ -66,6 +93,29 @@ JobHealth health_of(const Job& job, std::int64_t now) {
     health.late = lateness(job, between(health.due, now));
   }
   return health;
+}
+
+std::optional<bool> has_period_succeeded(const Job& job, std::int64_t from, std::int64_t to) {
+  const auto counts = [&](std::int64_t begins) {
+    return from <= begins && begins <= to &&
+           (job.running() == nullptr || job.running()->period_begins != begins);
+  };
+  const auto& result = job.result;
+  // Below level 4 a job has no table of periods.
+  if (!job.periods)
+    return result && counts(result->period_begins) ? std::optional(result->state == "done") : std::nullopt;
+  for (const PeriodEntry& entry : job.periods->entries) {
+    if (!counts(entry.begins)) continue;
+    if (entry.has_result()) return entry.state == PeriodState::done;
+    const bool could_not_start =
+        result && result->period_begins == entry.begins && result->reason == StopReason::not_started;
+    if (entry.attempts > 0 || could_not_start) return false;
+  }
+  return std::nullopt;
+}
+
+Millis lateness_tolerance(Millis length) {
+  return std::min<Millis>(length / 10, 5min);
 }
 
 std::optional<Millis> longest_success(const Job& job) {

@@ -2,6 +2,7 @@
 #pragma once
 
 #include <optional>
+#include <vector>
 
 #include "core/api/jobs.hpp"
 
@@ -11,8 +12,11 @@ struct JobHealth {
   std::int64_t due = 0;             // the beginning of the next period that must run
   std::optional<Millis> late = {};  // how long that run is overdue
   bool is_overlong = false;         // The active run seems to hang.
-  bool has_failed = false;          // The last run has failed or was lost.
+  bool has_failed = false;          // The last run has failed or was lost, or `failed_periods` has one.
   bool is_paused = false;
+  // The beginnings of the periods that were run after their end and have failed, and that no period which
+  // began after the failure has made obsolete by its success.
+  std::vector<std::int64_t> failed_periods = {};
 
   bool is_ok() const { return !late && !is_overlong && !has_failed; }
   // Returns the first that applies of "overlong", "late", "failed" and "ok".
@@ -21,6 +25,16 @@ struct JobHealth {
 
 // `now` is in milliseconds since 1970.
 JobHealth health_of(const Job& job, std::int64_t now);
+
+// Returns whether the first period that begins in [`from`, `to`] and has an outcome has succeeded. A run that
+// has failed or was lost is an outcome even if a later caller may retry it. Returns nullopt if there is no
+// such period, or while that period runs again.
+std::optional<bool> has_period_succeeded(const Job& job, std::int64_t from, std::int64_t to);
+
+// Five crontab fields declare when a job starts, so its history excuses at most this delay.
+inline constexpr Millis kDeclaredDelayMax = std::chrono::hours(1);
+// Returns how long after its usual time the run of a period of this length is still on time.
+Millis lateness_tolerance(Millis length);
 
 // Returns the duration of the longest successful run in the history.
 std::optional<Millis> longest_success(const Job& job);

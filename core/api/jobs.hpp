@@ -21,8 +21,9 @@ struct PeriodClaim {
   std::vector<PeriodSpan> missed = {};   // oldest first, and all before Once::period
   std::optional<PeriodSpan> again = {};  // This period runs instead, even if it has a result.
   std::optional<Millis> grace = {};      // as in JobOptions
+  std::optional<Millis> delay_max = {};  // likewise
   bool operator==(const PeriodClaim&) const = default;
-  FIELDS(missed, again, grace);
+  FIELDS(missed, again, grace, IGNORABLE_SINCE(5, delay_max));
 
   bool is_valid_for(const Period& current) const {
     if (again) return missed.empty() && again->begins < again->ends;
@@ -64,9 +65,10 @@ struct JobRun {
   bool is_rerun = false;                  // The period had run before, or was run after a later one.
   std::optional<StopReason> reason = {};  // `not_started` if the state is failed, `overlong` if it is lost
   std::string error_output = {};          // Only the newest run that had any keeps it.
+  std::string warning = {};
   bool operator==(const JobRun&) const = default;
   FIELDS(period_begins, period_ends, started, duration, state, code, attempt, token, who, is_rerun,
-         IGNORABLE_SINCE(4, reason, error_output));
+         IGNORABLE_SINCE(4, reason, error_output), IGNORABLE_SINCE(5, warning));
 };
 
 // Only `done`, `failed` and `lost` are results. A period that was skipped can still run.
@@ -81,8 +83,10 @@ struct PeriodEntry {
   std::uint32_t attempts = 0;  // that have been used
   PeriodState state = PeriodState::open;
   bool is_early = false;  // By the job's clock, its run began long before the period.
+  // This is set if the last run began after the period and has not succeeded. It is the end of that run.
+  std::optional<std::int64_t> failed_at = {};
   bool operator==(const PeriodEntry&) const = default;
-  FIELDS(begins, ends, code, attempts, state, is_early);
+  FIELDS(begins, ends, code, attempts, state, is_early, IGNORABLE_SINCE(5, failed_at));
 
   bool has_result() const {
     return state == PeriodState::done || state == PeriodState::failed || state == PeriodState::lost;
@@ -134,8 +138,10 @@ struct JobOptions {
   std::string input = {};
   std::optional<Millis> grace = {};  // A run may begin this long after its period before the job is late.
   std::optional<Millis> max_hold = {};
+  // Without `grace`, the usual delay of earlier runs excuses at most this much of the next one's.
+  std::optional<Millis> delay_max = {};
   bool operator==(const JobOptions&) const = default;
-  FIELDS(keep, attempts, on_fail, input, grace, max_hold);
+  FIELDS(keep, attempts, on_fail, input, grace, max_hold, IGNORABLE_SINCE(5, delay_max));
 };
 
 struct JobPause {
@@ -195,8 +201,9 @@ struct ReportRun {
 // Pauses a job, or resumes it if `pause` is absent. No period starts during a pause, except as a rerun.
 struct PauseJob {
   std::string name;
-  std::optional<JobPause> pause;        // The servers fill in `who`.
-  std::optional<std::int64_t> resumes;  // the beginning of the first period after the pause, if it has an end
+  std::optional<JobPause> pause;  // The servers fill in `who`.
+  // The beginning of the first period after the pause, if it has an end, or of one that is already overdue.
+  std::optional<std::int64_t> resumes;
   bool operator==(const PauseJob&) const = default;
   using Replies = OneOf<struct Updated>;
   static constexpr base::Tag kTag{16, "pause_job", base::kLevelFourth};

@@ -156,9 +156,10 @@ struct OnceEnded {
   std::uint32_t attempt = 0;
   std::string runner;
   Revision revision;  // 0 if only the job's row has the result
+  base::Bytes warning = {};
   bool operator==(const OnceEnded&) const = default;
   static constexpr base::Tag kTag{34, "once_ended"};
-  FIELDS(state, code, output, cut, attempt, runner, revision);
+  FIELDS(state, code, output, cut, attempt, runner, revision, IGNORABLE_SINCE(5, warning));
 };
 struct OnceFinished {
   std::string state;         // done, failed, or pending: the next caller runs
@@ -257,8 +258,10 @@ struct Record {
   bool cut = false;            // the value is not whole
   std::optional<OnceView> once;
   std::vector<LateResult> late;
+  std::string warning = {};
   bool operator==(const Record&) const = default;
-  FIELDS(state, code, value, writer, token, attempt, revision, age, left, cut, once, late);
+  FIELDS(state, code, value, writer, token, attempt, revision, age, left, cut, once, late,
+         IGNORABLE_SINCE(5, warning));
 };
 struct Holder {
   Token token;
@@ -272,8 +275,10 @@ struct Holder {
   std::vector<std::string> with;  // the other names of the same grant
   std::optional<std::uint32_t> slot = {};
   std::string by = {};  // the account; empty: nobody has vouched for it
+  std::string kept_for = {};  // See Renew.
   bool operator==(const Holder&) const = default;
-  FIELDS(token, who, note, mode, detached, entries, held_for, left, with, IGNORABLE_SINCE(2, slot, by));
+  FIELDS(token, who, note, mode, detached, entries, held_for, left, with, IGNORABLE_SINCE(2, slot, by),
+         IGNORABLE_SINCE(5, kept_for));
 };
 // Who stands in line.
 struct Waiter {

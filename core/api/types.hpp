@@ -33,6 +33,9 @@ struct RevisionKind;
 // write.
 using Revision = base::Id<RevisionKind>;
 
+// The servers keep this much of a client's warning about a result, or of its list of processes.
+inline constexpr std::size_t kRemarkBytes = 256;
+
 // A request's `Replies`: those that can answer it, apart from the ones that answer any request of its kind.
 template <class... Replies>
 struct OneOf {};

@@ -9,11 +9,13 @@ namespace base {
 namespace {
 
 using Unit = std::pair<std::string_view, std::int64_t>;
-constexpr std::array<Unit, 7> kUnits = {{{"ns", 1},
+constexpr std::array<Unit, 9> kUnits = {{{"ns", 1},
                                          {"us", 1'000},
                                          {"ms", 1'000'000},
                                          {"s", 1'000'000'000},
+                                         {"sec", 1'000'000'000},
                                          {"m", 60'000'000'000},
+                                         {"min", 60'000'000'000},
                                          {"h", 3'600'000'000'000},
                                          {"d", 86'400'000'000'000}}};
 __extension__ using Wide = __int128;

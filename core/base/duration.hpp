@@ -1,5 +1,5 @@
-// Durations as people write them: a number and a unit, `500ms`, `15s`, `2m`, `24h`, `1.5s`, `.5s`; also `us`
-// and `d`; or several from the longest unit down, `1m30s`.
+// Durations as people write them: a number and a unit, `500ms`, `15s`, `2m`, `24h`, `1.5s`, `.5s`; also `us`,
+// `sec`, `min` and `d`; or several from the longest unit down, `1m30s`.
 #pragma once
 
 #include <string>

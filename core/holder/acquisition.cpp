@@ -17,6 +17,16 @@ namespace {
 constexpr int kAttemptsMax = 5;
 // A longer wait could overflow an Instant.
 constexpr Duration kWaitMax = std::chrono::hours(24 * 365 * 100);
+// The wall clock can jump, so the end of a period is looked for.
+constexpr Duration kPeriodCheckInterval = std::chrono::seconds(1);
+constexpr Duration kPeriodQueryTimeout = std::chrono::seconds(10);
+
+bool is_period_running(const lock::NameView& view, std::int64_t begins) {
+  if (view.job) return view.job->running() != nullptr && view.job->running()->period_begins == begins;
+  const auto& record = view.record;
+  return record && record->state == "running" && record->once && record->once->period &&
+         record->once->period->begins == begins;
+}
 
 // Returns true if only the end of the owner's own hold could free the name.
 bool waits_for_itself(const lock::Refused& refused) {
@@ -39,6 +49,7 @@ Acquisition::Acquisition(client::Driver& driver, client::Driver& probes, client:
 void Acquisition::start(lock::Operation request, OnAcquired done) {
   request_ = std::move(request);
   done_ = std::move(done);
+  called_at_ = loop_.now();
   if (is_detached()) base::get<lock::Acquire>(request_).provisional = lock::Provisional::always;
   if (config_.wait) until_ = loop_.now() + std::min(*config_.wait, kWaitMax);
   attempt();
@@ -78,6 +89,10 @@ void Acquisition::send() {
                    SilenceTimer::Config{config_.name, config_.timeout, on_timeout, config_.on_silence});
   silence_->probe_only_after_answer();
   if (on_status_) silence_->watch_status(false, on_status_);
+  if (auto* once = base::get_if<lock::Once>(&request_); once && once->called_at != 0) {
+    const auto elapsed = loop_.now() - std::exchange(called_at_, loop_.now());
+    once->called_at = lock::limited_time(once->called_at) + std::chrono::floor<lock::Millis>(elapsed).count();
+  }
   const auto wait = std::exchange(has_sent_, true) && until_ ? *until_ - loop_.now() : config_.wait;
   call_ = driver_.begin(
       request_, waits() ? wait : config_.timeout,
@@ -85,6 +100,10 @@ void Acquisition::send() {
       [this](const lock::Queued& queued) {
         silence_->answered();
         result_.queued = queued;
+        if (config_.has_period_ended && !period_timer_) {
+          period_timer_ = loop_.make_timer();
+          watch_period();
+        }
         if (config_.on_queued) config_.on_queued(queued);
       });
 }
@@ -95,6 +114,25 @@ bool Acquisition::waits() const {
 
 void Acquisition::give_up() {
   if (call_) driver_.give_up(*call_);
+}
+
+void Acquisition::watch_period() {
+  period_timer_->start(kPeriodCheckInterval, [this] {
+    call_&& config_.has_period_ended() ? leave_unless_period_runs() : watch_period();
+  });
+}
+
+// A caller that may not see the job cannot tell, and stays.
+void Acquisition::leave_unless_period_runs() {
+  probes_.begin(lock::Query(lock::GetStatus{config_.name}), kPeriodQueryTimeout,
+                lifeline_.guard([this](const client::Finished& finished) {
+                  const auto* view = reply_as<lock::NameView>(finished.outcome);
+                  const auto begins = base::get<lock::Once>(request_).period.value().begins;
+                  if (view ? is_period_running(*view, begins) : has_reply(finished.outcome)) return;
+                  is_period_over_ = true;
+                  until_ = loop_.now();
+                  give_up();
+                }));
 }
 
 void Acquisition::on_finished(const client::Finished& finished) {
@@ -231,7 +269,8 @@ void Acquisition::discard(std::function<void(bool is_gone)> done) {
 }
 
 void Acquisition::finish(Verdict verdict) {
-  result_.verdict = verdict;
+  if (period_timer_) period_timer_->cancel();
+  result_.verdict = is_period_over_ && verdict == Verdict::timed_out ? Verdict::period_ended : verdict;
   done_(result_);
 }
 

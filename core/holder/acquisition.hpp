@@ -13,10 +13,11 @@ namespace holder {
 
 enum class Verdict : std::uint8_t {
   granted,
-  job_ended,  // A Once received the outcome of another client's run.
-  blocked,    // The request did not wait for a holder or a blocked name, or was superseded.
-  timed_out,  // The cluster was reachable.
-  too_late,   // The hold had ended when its grant arrived, and no time or attempt was left for another.
+  job_ended,     // A Once received the outcome of another client's run.
+  blocked,       // The request did not wait for a holder or a blocked name, or was superseded.
+  timed_out,     // The cluster was reachable.
+  period_ended,  // A Once can neither run nor get a result any more.
+  too_late,      // The hold had ended when its grant arrived, and no time or attempt was left for another.
   not_reached,
   outcome_unknown,  // The lock may be held until its lease ends.
   session_lost,     // The session expired during the wait, for example because this process was stopped.
@@ -50,6 +51,9 @@ class Acquisition {
     client::Driver::OnProgress on_queued = {};
     // After a wait that no server has replied to, one more request tells `timed_out` from `not_reached`.
     bool tests_reachability = true;
+    // Returns whether the period of a Once has ended. Its request then leaves the queue, unless that period
+    // is running. This is empty if the caller would also run its period late.
+    std::function<bool()> has_period_ended = {};
   };
   using OnAcquired = std::function<void(const Acquired&)>;
 
@@ -70,6 +74,8 @@ class Acquisition {
   void send();
   bool waits() const;
   void give_up();
+  void watch_period();
+  void leave_unless_period_runs();
   bool overtake_waiters();
   void on_finished(const client::Finished& finished);
   Verdict classify(bool wait_expired) const;
@@ -96,6 +102,9 @@ class Acquisition {
   bool is_confirming_ = false;
   bool has_confirmed_ = false;  // A confirmation of this attempt's grant has begun.
   std::unique_ptr<client::Timer> leave_timer_;
+  std::unique_ptr<client::Timer> period_timer_;
+  Instant called_at_;  // the moment that Once::called_at stands for
+  bool is_period_over_ = false;
   int failed_attempts_ = 0;
   bool has_sent_ = false;
   bool interrupted_ = false;

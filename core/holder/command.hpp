@@ -29,6 +29,8 @@ struct OutOfTime {
 };
 // The command has exited, and the guard waits for processes that it has left behind.
 struct Lingering {
+  int code = 0;  // as in Exit
+  int signal = 0;
   bool operator==(const Lingering&) const = default;
 };
 // The processes that outlived the command and were ended.

@@ -9,9 +9,9 @@ RunEnd run_end_of(const Acquired& acquired) {
   return acquired.may_succeed_later() ? RunEnd::not_reached : RunEnd::over;
 }
 
-RunEnd run_end_of(const CommandEnd& end, Release release) {
-  if (end.exec_error != 0) return RunEnd::over;
-  return end.lost || release == Release::not_held ? RunEnd::lost : RunEnd::over;
+RunEnd run_end_of(const CommandOutcome& outcome, Release release) {
+  if (outcome.kind == CommandOutcome::Kind::not_started) return RunEnd::over;
+  return outcome.is_lock_lost() || release == Release::not_held ? RunEnd::lost : RunEnd::over;
 }
 
 std::optional<Duration> Election::pause_after(RunEnd end, Duration took) {

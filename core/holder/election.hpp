@@ -17,7 +17,7 @@ enum class RunEnd : std::uint8_t {
 };
 // Requires that the lock was not granted.
 RunEnd run_end_of(const Acquired& acquired);
-RunEnd run_end_of(const CommandEnd& end, Release release);
+RunEnd run_end_of(const CommandOutcome& outcome, Release release);
 
 class Election {
  public:

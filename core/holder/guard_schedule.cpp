@@ -21,6 +21,11 @@ bool GuardSchedule::set_times(const KillTimes& times) {
   return true;
 }
 
+void GuardSchedule::on_killed(base::Instant now) {
+  was_killed_ = true;
+  if (!policy_.is_wait_explicit) stopped_at_ = now;
+}
+
 Action GuardSchedule::on_exit(base::Instant now) {
   exited_at_ = now;
   const auto action = action_for(stage_, Event::command_exits);
@@ -30,12 +35,13 @@ Action GuardSchedule::on_exit(base::Instant now) {
 
 // What an interrupted command leaves behind may be its work, and not a daemon.
 bool GuardSchedule::leaves_running() const {
-  return policy_.leaves_running && !stopped_at_;
+  return policy_.leaves_running && !stopped_at_ && !was_killed_;
 }
 
 base::Instant GuardSchedule::end_of_wait() const {
   if (leaves_running()) return exited_at_ + kWaitBeforeLeaving;
-  if (leftovers_ == Leftovers::idle_daemons) return exited_at_;
+  if (leftovers_ == Leftovers::idle_agents) return exited_at_;
+  if (leftovers_ == Leftovers::idle_daemons && !policy_.is_wait_explicit) return exited_at_;
   // A command may survive a stop signal, and exit by itself much later.
   const bool is_prompt =
       stopped_at_ && exited_at_ - *stopped_at_ < policy_.wait && leftovers_ != Leftovers::shutting_down;

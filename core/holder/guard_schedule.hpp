@@ -15,10 +15,12 @@ enum class KillStage : std::uint8_t { term, kill };
 struct LeftoverPolicy {
   base::Duration wait = std::chrono::seconds(10);  // under the lock, before SIGTERM
   bool leaves_running = false;                     // after the release
+  bool is_wait_explicit = false;  // The user has stated `wait`, so only agents are stopped earlier.
 };
 
 // Describes these processes by the one that needs the most time.
 enum class Leftovers : std::uint8_t {
+  idle_agents,
   idle_daemons,
   working,
   shutting_down,  // It has got the same stop signal as the command.
@@ -34,8 +36,10 @@ class GuardSchedule {
   bool set_times(const KillTimes& times);
   // The guard may have been stopped until after the deadline.
   bool may_start(base::Instant now) const { return !times_ || now < times_->kill_at; }
-  // The user has sent SIGTERM or SIGINT, or any signal has ended the command.
+  // The user has sent SIGTERM or SIGINT.
   void on_stop_signal(base::Instant now) { stopped_at_ = now; }
+  // Any signal has ended the command.
+  void on_killed(base::Instant now);
   // The command has exited and has left processes behind. Returns `linger` or `terminate`.
   Action on_exit(base::Instant now);
   void set_leftovers(Leftovers leftovers) { leftovers_ = leftovers; }
@@ -64,6 +68,7 @@ class GuardSchedule {
   std::optional<base::Instant> stopped_at_;
   base::Instant exited_at_;
   Leftovers leftovers_ = Leftovers::working;
+  bool was_killed_ = false;
   bool is_lock_at_risk_ = false;
 };
 

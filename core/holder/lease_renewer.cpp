@@ -68,6 +68,10 @@ void LeaseRenewer::on_release_withdrawn() {
   renew();
 }
 
+void LeaseRenewer::set_kept_for(std::string processes) {
+  if (std::exchange(kept_for_, std::move(processes)).empty()) renew();
+}
+
 void LeaseRenewer::on_released() {
   if (!is_ending_) finish();
 }
@@ -79,6 +83,7 @@ void LeaseRenewer::renew() {
   timer_->cancel();
   const auto& grant = config_.grant;
   lock::Renew renewal{grant.name, grant.granted.token, grant.ttl.value()};
+  renewal.kept_for = kept_for_;
   if (releases_ == 0) is_giving_up_entry_ = false;
   if (is_giving_up_entry_ || grant.granted.ends_by) renewal.entry = grant.entry;
   const bool is_for_release = releases_ > 0;
@@ -147,7 +152,8 @@ void LeaseRenewer::on_script_end(const CommandEnd& end) {
   timer_->cancel();
   if (end.over_max) return close_session(driver_, done_);
   release_entry(
-      driver_, config_.grant, config_.grant.ttl.value(), [this](bool) { done_(); }, !end.has_succeeded());
+      driver_, config_.grant, config_.grant.ttl.value(), [this](bool) { done_(); },
+      !outcome_of(end).has_succeeded());
 }
 
 // Once the script has got SIGTERM, it is killed whatever happens to the hold.

@@ -41,6 +41,8 @@ class LeaseRenewer {
   void on_release_ended();
   void on_released();
   void on_release_withdrawn();
+  // The script has ended, and these processes keep the lock. The renewals report them to the servers.
+  void set_kept_for(std::string processes);
 
  private:
   Lease lease();
@@ -58,6 +60,7 @@ class LeaseRenewer {
   std::unique_ptr<client::Timer> timer_;
   Done done_;
   Lease::OnTaken on_taken_;
+  std::string kept_for_;
   bool is_at_max_hold_;
   bool is_renewing_ = false;  // A renewal is pending.
   bool is_ending_ = false;

@@ -9,6 +9,8 @@ namespace holder {
 
 namespace {
 
+constexpr const char* kCrashWarning = "the command was killed by SIGKILL";
+
 std::size_t value_limit_in(const client::Outcome& outcome) {
   if (const auto* settings = reply_as<lock::Settings>(outcome)) {
     for (const auto& setting : settings->settings) {
@@ -41,23 +43,36 @@ void OnceRun::leave(std::optional<lock::RunStop> stop, Done done) {
   give_back(lock::Leave{config_.sequence, config_.name, false, std::move(stop)}, std::move(done));
 }
 
-void OnceRun::conclude(const CommandEnd& end, JobOutput output, OnResult done) {
-  using Kind = JobResult::Kind;
-  code_ = end.exit.code;
+void OnceRun::conclude(const CommandOutcome& outcome, JobOutput output, OnResult done) {
+  using Kind = CommandOutcome::Kind;
+  outcome_ = outcome;
   output_ = std::move(output);
   done_ = std::move(done);
-  const auto then = [this](Kind kind) { return [this, kind] { done_({kind}); }; };
-  // Unlike a Leave, a Release also confirms a break.
-  const lock::Release release{config_.name, config_.token};
-  if (end.exec_error != 0)
-    return leave(lock::RunStop{lock::StopReason::not_started, code_}, then(Kind::not_started));
-  if (end.lost && end.session_expired) return done_({Kind::lost});
-  if (end.over_max)
-    return leave(lock::RunStop{lock::StopReason::overlong, 0, output_.errors}, then(Kind::overlong));
-  if (end.lost) return give_back(release, then(Kind::lost));
-  // The caller was interrupted, which is not an outcome of the job.
-  if (end.is_cut_short()) return leave(std::nullopt, then(Kind::interrupted));
-  if (!output_.is_read) return give_back(release, then(Kind::output_unread));
+  const auto without_result = [this] {
+    const bool continues = outcome_.kind == Kind::overlong || outcome_.kind == Kind::crashed;
+    done_({.kind = JobResult::Kind::no_result,
+           .lets_catch_up_continue = continues && !outcome_.is_session_gone});
+  };
+  if (outcome.is_lock_lost() && outcome.is_session_gone) return without_result();
+  switch (outcome.kind) {
+    case Kind::not_started:
+      return leave(lock::RunStop{lock::StopReason::not_started, outcome.code}, without_result);
+    case Kind::overlong:
+      return leave(lock::RunStop{lock::StopReason::overlong, 0, output_.errors}, without_result);
+    case Kind::interrupted:
+      return leave(std::nullopt, without_result);
+    case Kind::lost:
+    case Kind::output_unread:
+      // Unlike a Leave, a Release also confirms a break.
+      return give_back(lock::Release{config_.name, config_.token}, without_result);
+    case Kind::crashed:
+      if (config_.stores_crash) break;
+      return give_back(lock::Leave{config_.sequence, config_.name, false, {}, kCrashWarning, output_.errors},
+                       without_result);
+    case Kind::succeeded:
+    case Kind::failed:
+      break;
+  }
   if (output_.bytes.size() <= lock::Limits().value_bytes) return store(true);
   shorten_output([this] { store(true); });
 }
@@ -79,9 +94,13 @@ void OnceRun::shorten_output(Done done) {
 }
 
 void OnceRun::store(bool may_retry) {
-  const lock::FinishOnce finish{config_.name,   config_.token,
-                                code_,          base::Bytes(output_.bytes),
-                                output_.is_cut, code_ != 0 ? output_.errors : ""};
+  const lock::FinishOnce finish{.name = config_.name,
+                                .token = config_.token,
+                                .code = outcome_.code,
+                                .output = base::Bytes(output_.bytes),
+                                .cut = output_.is_cut,
+                                .error_output = outcome_.code != 0 ? output_.errors : "",
+                                .warning = outcome_.warning};
   driver_.begin(lock::Operation(finish), std::max(config_.timeout, config_.ttl),
                 [this, may_retry](const client::Finished& finished) {
                   if (may_retry && reply_as<lock::Refused>(finished.outcome) && !output_.bytes.empty())
@@ -92,6 +111,7 @@ void OnceRun::store(bool may_retry) {
 
 void OnceRun::report(const client::Outcome& outcome) {
   JobResult result{job_result_of(outcome), outcome};
+  result.lets_catch_up_continue = reply_as<lock::OnceFinished>(outcome) != nullptr;
   if (output_.is_cut) result.cut_at = output_.bytes.size();
   if (!has_reply(outcome)) return done_(result);
   close_session(driver_, [this, result] { done_(result); });

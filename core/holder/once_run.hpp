@@ -5,26 +5,20 @@
 #include <optional>
 #include <string>
 
-#include "core/holder/supervisor.hpp"
+#include "core/holder/lease.hpp"
+#include "core/holder/outcome.hpp"
 
 namespace holder {
 
 struct JobOutput {
   std::string bytes;        // the beginning of the command's standard output
   bool is_cut = false;      // The command wrote more.
-  bool is_read = false;     // false if an interrupt ended the wait for it
   std::string errors = {};  // the end of its standard error, if the caller keeps that
 };
 
 struct JobResult {
   enum class Kind : std::uint8_t {
-    // No outcome was sent.
-    not_started,
-    lost,
-    overlong,
-    interrupted,
-    output_unread,
-    // An outcome was sent.
+    no_result,  // The command has none, so nothing was sent.
     stored,
     left_for_retry,  // The failure was stored, and the next caller runs the job.
     too_late,        // The run was lost first.
@@ -34,12 +28,8 @@ struct JobResult {
   Kind kind;
   client::Outcome outcome = client::Unknown{};  // of the FinishOnce
   std::optional<std::size_t> cut_at = {};       // set if only so many bytes of the output were sent
-
-  // Returns whether the run has used an attempt, and nothing keeps a caller that catches up from the next
-  // one.
-  bool lets_catch_up_continue() const {
-    return kind == Kind::stored || kind == Kind::left_for_retry || kind == Kind::overlong;
-  }
+  // The run has used an attempt, and nothing keeps a caller that catches up from the next one.
+  bool lets_catch_up_continue = false;
 };
 
 class OnceRun {
@@ -51,6 +41,7 @@ class OnceRun {
     Duration ttl;
     Duration timeout;                           // for a cluster that does not reply
     std::optional<lock::LogTime> ends_by = {};  // as in the grant
+    bool stores_crash = false;  // as a failure; otherwise the run ends as if its caller had died
   };
   using OnResult = std::function<void(const JobResult&)>;
 
@@ -59,8 +50,7 @@ class OnceRun {
   Lease lease() const;
   // The caller calls one of these. They close the session, unless it has expired or no server replies.
   void skip(Done done);
-  // If the command could not be started, `end.exit.code` is the caller's exit code.
-  void conclude(const CommandEnd& end, JobOutput output, OnResult done);
+  void conclude(const CommandOutcome& outcome, JobOutput output, OnResult done);
 
  private:
   void leave(std::optional<lock::RunStop> stop, Done done);
@@ -71,7 +61,7 @@ class OnceRun {
 
   client::Driver& driver_;
   Config config_;
-  int code_ = 0;
+  CommandOutcome outcome_;
   JobOutput output_;
   OnResult done_;
 };

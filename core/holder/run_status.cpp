@@ -12,10 +12,11 @@ void RunStatus::write_start(OnWritten done) {
   read_next();
 }
 
-void RunStatus::write_outcome(const CommandEnd& end, int code, OnWritten done) {
+void RunStatus::write_outcome(const CommandOutcome& outcome, OnWritten done) {
   unwritten_ = started_;
-  state_ = end.has_succeeded() ? "done" : "failed";
-  code_ = code;
+  state_ = outcome.has_succeeded() ? "done" : "failed";
+  code_ = outcome.code;
+  warning_ = outcome.warning;
   done_ = std::move(done);
   read_next();
 }
@@ -38,6 +39,7 @@ void RunStatus::on_read(const lock::Record* record) {
     return read_next();
   }
   lock::SetStatus request{unwritten_.back(), state_, code_, {}, config_.token, {}};
+  request.warning = warning_;
   if (is_own) request.value = record->value.view();
   if (record != nullptr && record->left) request.ttl = std::max(request.ttl, *record->left);
   write(request);

@@ -6,7 +6,8 @@
 #include <string>
 #include <vector>
 
-#include "core/holder/supervisor.hpp"
+#include "core/holder/calls.hpp"
+#include "core/holder/outcome.hpp"
 
 namespace holder {
 
@@ -27,7 +28,7 @@ class RunStatus {
   // Skips a name whose record has an unfinished state from an enclosing command.
   void write_start(OnWritten done);
   // Writes to the names that write_start() has written. Requires that the lock was not lost.
-  void write_outcome(const CommandEnd& end, int code, OnWritten done);
+  void write_outcome(const CommandOutcome& outcome, OnWritten done);
 
  private:
   void read_next();
@@ -40,6 +41,7 @@ class RunStatus {
   std::vector<std::string> started_;
   std::string state_;
   std::optional<std::int64_t> code_;
+  std::string warning_;
   OnWritten done_;
 };
 

@@ -32,11 +32,11 @@ KillPlan fit_plan(const Supervisor::Config& config, const client::Driver& driver
   return shorter && shorter->kill_after < config.plan.kill_after ? shorter.value() : config.plan;
 }
 
-void release_hold(client::Driver& driver, const Grant& grant, const CommandEnd& end,
+void release_hold(client::Driver& driver, const Grant& grant, const CommandOutcome& outcome,
                   std::function<void(Release)> done) {
   // A hold that reaches its maximum time is left to expire. A release would end it cleanly, without its lock
   // delay.
-  if (end.session_expired || end.over_max) return done(Release::done);
+  if (outcome.is_session_gone || outcome.kind == CommandOutcome::Kind::overlong) return done(Release::done);
   struct Pending {
     std::function<void(Release)> done;
     int calls = 2;
@@ -50,7 +50,7 @@ void release_hold(client::Driver& driver, const Grant& grant, const CommandEnd& 
     if (--pending->calls == 0) pending->done(pending->result);
   };
   auto leave = grant.leave();
-  leave.has_failed = !end.has_succeeded();
+  leave.has_failed = !outcome.has_succeeded();
   // CloseSession is pipelined after the release, so that both take one round trip.
   if (!leave.has_failed) {
     driver.begin(lock::Operation(leave), kCleanupTimeout, on_finished);

@@ -49,6 +49,8 @@ Duration SilenceTimer::probe_after() const {
 
 void SilenceTimer::check() {
   const auto now = loop_.now();
+  // No server could reply while this process was not running, as during a suspend of its machine.
+  if (now > next_check_) last_reply_ = std::min(now, last_reply_ + (now - next_check_));
   const auto silence = now - last_reply_;
   if (timeout_ && silence >= *timeout_) return config_.on_timeout();
   if (now - last_report_ >= kReportInterval) {
@@ -63,7 +65,9 @@ void SilenceTimer::sleep() {
   auto next = last_report_ + kReportInterval;
   if (may_probe()) next = std::min(next, last_reply_ + probe_after());
   if (timeout_) next = std::min(next, last_reply_ + *timeout_);
-  timer_->start(std::clamp<Duration>(next - loop_.now(), 1ms, 1s), [this] { check(); });
+  const auto pause = std::clamp<Duration>(next - loop_.now(), 1ms, 1s);
+  next_check_ = loop_.now() + pause;
+  timer_->start(pause, [this] { check(); });
 }
 
 // No hold has token 1, so CheckHold is the cheapest query that needs a leader with a majority.

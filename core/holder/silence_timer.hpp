@@ -58,6 +58,7 @@ class SilenceTimer {
   std::unique_ptr<client::Timer> timer_;
   Instant last_reply_;
   Instant last_report_;
+  Instant next_check_;
   std::optional<client::CallId> pending_probe_;
   bool reached_ = false;
   bool awaits_first_answer_ = false;

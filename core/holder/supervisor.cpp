@@ -55,7 +55,7 @@ void Supervisor::on_renewal() {
 }
 
 bool Supervisor::on_signal(Event signal) {
-  const auto action = action_for(stage_, signal);
+  const auto action = action_for(lingering_ ? Stage::lingering : Stage::running, signal);
   end_.was_stopped = end_.was_stopped || action == Action::stop;
   end_.interrupted = end_.interrupted || action == Action::stop || action == Action::interrupt;
   return action != Action::nothing;
@@ -168,13 +168,12 @@ void Supervisor::receive() {
                                  notify_({Notice::Kind::stuck, {}, stuck.processes});
                                },
                                [&](const OutOfTime& late) { on_out_of_time(late.how); },
-                               [&](Lingering) {
-                                 stage_ = Stage::lingering;
+                               [&](const Lingering& lingering) {
+                                 lingering_ = lingering;
                                  notify_({Notice::Kind::lingering});
                                },
                                [&](const Exit& exit) {
-                                 end_.exit = exit;
-                                 is_over_ = true;
+                                 set_exit(exit);
                                  // The lease may have been lost since the last check.
                                  check_lease();
                                },
@@ -183,8 +182,10 @@ void Supervisor::receive() {
   }
 }
 
+// A command that has finished keeps its result at the maximum hold time, as at the end of the leftover wait.
 void Supervisor::announce_termination() {
-  if (std::exchange(end_.lost, true)) return;
+  is_wait_cut_ = is_wait_cut_ || (lingering_ && !end_.lost && is_at_max_hold());
+  if (is_wait_cut_ || std::exchange(end_.lost, true)) return;
   end_.over_max = is_at_max_hold();
   notify_({end_.over_max ? Notice::Kind::terminating_for_max_hold : Notice::Kind::terminating_for_lease});
 }
@@ -199,9 +200,18 @@ void Supervisor::kill_without_guard() {
   const bool is_unreported = !end_.lost || (is_terminated_ && !guard_acts_);
   if (is_unreported && sent_deadline_ && loop_.now() >= config_.plan.at(*sent_deadline_).kill_at)
     on_out_of_time(KillStage::kill);
-  if (!end_.lost) notify_({Notice::Kind::guard_killed});
-  end_.exit = command_.kill_directly();
+  if (!end_.lost && !is_wait_cut_) notify_({Notice::Kind::guard_killed});
+  set_exit(command_.kill_directly());
+}
+
+// If the watchdog or this object has killed the leftovers, `exit` knows neither them nor the command.
+void Supervisor::set_exit(const Exit& exit) {
+  end_.exit = exit;
   is_over_ = true;
+  if (!is_wait_cut_) return;
+  end_.exit.code = lingering_->code;
+  end_.exit.signal = lingering_->signal;
+  if (exit.left_behind.processes == 0) end_.exit.left_behind = {1, "a process"};
 }
 
 }  // namespace holder

@@ -8,22 +8,9 @@
 
 #include "core/holder/command.hpp"
 #include "core/holder/lease_watch.hpp"
+#include "core/holder/outcome.hpp"
 
 namespace holder {
-
-struct CommandEnd {
-  Exit exit;
-  int exec_error = 0;     // set if the command could not be started
-  bool lost = false;      // The lock ended, or may have ended, before the command did.
-  bool over_max = false;  // It was lost because the maximum hold time was reached.
-  bool session_expired = false;
-  bool interrupted = false;  // A signal that usually ends a command came before its exit.
-  bool was_stopped = false;  // That signal was SIGTERM or SIGINT, or a signal has interrupted the leftovers.
-
-  bool has_succeeded() const { return exit.code == 0 && exec_error == 0 && !lost && !was_stopped; }
-  // Returns true if a signal has kept the command from producing a result.
-  bool is_cut_short() const { return was_stopped || (interrupted && exit.code != 0); }
-};
 
 class Supervisor {
  public:
@@ -63,6 +50,7 @@ class Supervisor {
   void announce_termination();
   void on_out_of_time(KillStage stage);
   void kill_without_guard();
+  void set_exit(const Exit& exit);
   void finish_if_over();
 
   client::EventLoop& loop_;
@@ -75,7 +63,8 @@ class Supervisor {
   std::optional<LeaseWatch> warnings_;    // only with `warn_when_lost`
   std::optional<Instant> sent_deadline_;  // the last one that the guard was given
   CommandEnd end_;
-  Stage stage_ = Stage::running;
+  std::optional<Lingering> lingering_;
+  bool is_wait_cut_ = false;    // The maximum hold time has ended the wait for leftovers.
   bool guard_acts_ = false;     // The guard has reported that it is ending the command.
   bool is_terminated_ = false;  // This object has sent SIGTERM in the guard's place.
   bool is_taken_ = false;

@@ -56,8 +56,9 @@ void send_pause(const ExchangePtr& exchange, const lock::NameView& view, const P
   const auto until = change.length ? std::optional(now + change.length->count()) : std::nullopt;
   const json body{{"paused", change.pauses}, {"until_ms", until ? json(*until) : json()}};
   if (!change.pauses && !view.job->is_paused(now)) return exchange->respond(json_response(body));
-  const lock::Operation request = change.pauses ? client::pause_request(view, until, change.reason, find_zone)
-                                                : client::resume_request(view, now, find_zone);
+  const lock::Operation request = change.pauses
+                                      ? client::pause_request(view, now, until, change.reason, find_zone)
+                                      : client::resume_request(view, now, find_zone);
   call_and_respond(exchange, request, kReplyTimeout,
                    [body, name = view.name, pauses = change.pauses](
                        const lock::Reply& reply, const client::Finished&) -> std::optional<Response> {

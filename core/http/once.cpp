@@ -42,14 +42,14 @@ void take_period(Fields& fields, Exchange& exchange, OnceRequest& request) {
   if (!zone) return fields.refuse("invalid field 'zone': " + zone.error());
   const auto schedule = client::Schedule::parse(*every, zone.value());
   if (!schedule) return fields.refuse("invalid field 'every': " + schedule.error());
+  request.warning = schedule->warning();
   if (schedule->is_length() && zone_name)
     request.warning = "field 'zone' has no effect: periods of a fixed length are counted in UTC";
   request.called_at = std::chrono::floor<lock::Millis>(exchange.loop().wall_time()).count();
   request.period = schedule->period_at(request.called_at / 1000);
   const lock::Millis length(request.period->ends - request.period->begins);
   request.keep = std::min(kKeptForPeriods * length, lock::Limits{}.record_ttl_max);
-  request.claim = lock::PeriodClaim{.grace = grace};
-  if (catches_up) request.claim->missed = client::periods_before(schedule.value(), *request.period);
+  request.claim = client::claim_of(schedule.value(), *request.period, catches_up, grace);
   request.schedule = schedule.value();
   request.catches_up = catches_up;
 }
@@ -143,7 +143,8 @@ void send_once(const ExchangePtr& exchange, OnceRequest request, bool may_repeat
     if (const auto* ended = holder::reply_as<lock::OnceEnded>(its.outcome)) {
       if (is_unclaimed_catch_up && take_unclaimed_period(request))
         return send_once(exchange, std::move(request), false);
-      return exchange->respond(with_warning(outcome_of(*ended), request.warning));
+      const auto warning = ended->warning.size() != 0 ? std::string(ended->warning.view()) : request.warning;
+      return exchange->respond(with_warning(outcome_of(*ended), warning));
     }
     if (holder::reply_as<lock::Granted>(its.outcome)) {
       const auto grant = holder::Grant::of(operation, its);

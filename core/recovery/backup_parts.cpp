@@ -9,7 +9,7 @@
 namespace node {
 
 lock::GetBackup freeze(base::GroupId group) {
-  return {0, {}, group, true, true};
+  return {0, {}, group, true, true, true};
 }
 
 BackupParts::BackupParts(const lock::BackupPiece& first, Spool& spool) : spool_(spool) {

@@ -34,7 +34,9 @@ std::string json_line(const json& value) {
 }
 
 json json_of(const lock::Holder& holder) {
-  return json_of_fields(holder, {{"slot", Show::unless_default}, {"by", Show::unless_default, "account"}});
+  return json_of_fields(holder, {{"slot", Show::unless_default},
+                                 {"by", Show::unless_default, "account"},
+                                 {"kept_for", Show::unless_default}});
 }
 
 json json_of(const lock::Waiter& waiter) {
@@ -55,7 +57,7 @@ json json_of(const lock::OnceView& once) {
 }
 
 json json_of(const lock::Record& record) {
-  return json_of_fields(record, {{"revision", Show::always, "index"}});
+  return json_of_fields(record, {{"revision", Show::always, "index"}, {"warning", Show::unless_default}});
 }
 
 json json_of(const lock::JobRun& run) {
@@ -64,7 +66,8 @@ json json_of(const lock::JobRun& run) {
                                   {"started", Show::always, "started_ms"},
                                   {"is_rerun", Show::always, "rerun"},
                                   {"reason", Show::never},
-                                  {"error_output", Show::unless_default, "stderr"}});
+                                  {"error_output", Show::unless_default, "stderr"},
+                                  {"warning", Show::unless_default}});
   if (run.reason) out["reason"] = run.reason == lock::StopReason::overlong ? "overlong" : "not_started";
   return out;
 }
@@ -103,6 +106,7 @@ void add_job_health(json& row, const lock::Job& job, std::int64_t now) {
   row["health"] = health.name();
   row["due_ms"] = health.due;
   row["late_ms"] = health.late ? json(health.late->count()) : json();
+  if (!health.failed_periods.empty()) row["failed_periods_ms"] = health.failed_periods;
   row["pause"] =
       health.is_paused ? json_of_fields(*job.pause, {{"until", Show::always, "until_ms"}}) : json();
 }

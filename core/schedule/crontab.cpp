@@ -106,6 +106,7 @@ std::string fields_of(const std::string& text) {
 base::Result<Crontab> Crontab::parse(const std::string& text) {
   Crontab crontab;
   crontab.text_ = fields_of(text);
+  crontab.is_word_ = crontab.text_ != text;
   std::istringstream stream(crontab.text_);
   std::vector<std::string> parts;
   for (std::string word; stream >> word;) parts.push_back(word);

@@ -21,6 +21,8 @@ class Crontab {
   // Cron treats a clock change differently if the minute or the hour field begins with `*`.
   bool any_minute() const { return any_minute_; }
   bool any_hour() const { return any_hour_; }
+  // Returns whether the text was a word, and not five fields.
+  bool is_word() const { return is_word_; }
   // Returns the five fields as they were written.
   const std::string& text() const { return text_; }
   // Returns whether both match the same local times, however they are written.
@@ -31,6 +33,7 @@ class Crontab {
 
   std::string text_;
   std::bitset<60> minutes_, hours_, days_, months_, weekdays_;
+  bool is_word_ = false;
   bool any_minute_ = false;
   bool any_hour_ = false;
   bool either_day_ = false;  // Both day fields are restricted, so a day needs to match only one.

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "core/api/job_health.hpp"
 #include "core/api/limits.hpp"
 
 namespace client {
@@ -27,6 +28,14 @@ std::int64_t first_period_after(const lock::Job& job, std::int64_t time, const F
   return time + lock::limited_time(job.period.ends) - lock::limited_time(job.period.begins);
 }
 
+// Returns the time at which a run was due, if the job is late or was late when its pause began. A pause keeps
+// that time in `resumes`, which is otherwise in the future for as long as the pause lasts.
+std::optional<std::int64_t> overdue_since(const lock::Job& job, std::int64_t now) {
+  const auto health = lock::health_of(job, now);
+  const bool was_late = health.is_paused && job.resumes == health.due && health.due <= now;
+  return health.late || was_late ? std::optional(health.due) : std::nullopt;
+}
+
 }  // namespace
 
 std::optional<lock::Period> recorded_period(const lock::NameView* view) {
@@ -49,6 +58,17 @@ std::vector<lock::PeriodSpan> periods_before(const Schedule& schedule, const loc
   return periods;
 }
 
+lock::PeriodClaim claim_of(const Schedule& schedule, const lock::Period& current, bool catch_up,
+                           std::optional<lock::Millis> grace) {
+  // The job is late at the end of the next period at the latest.
+  const lock::Millis next_length(schedule.next(current.ends / 1000) * 1000 - current.ends);
+  auto delay_max = next_length - lock::lateness_tolerance(lock::Millis(current.ends - current.begins));
+  if (schedule.declares_time()) delay_max = std::min(delay_max, lock::kDeclaredDelayMax);
+  lock::PeriodClaim claim{.grace = grace, .delay_max = std::max(delay_max, lock::Millis(0))};
+  if (catch_up) claim.missed = periods_before(schedule, current);
+  return claim;
+}
+
 bool lacks_period_state(const lock::Refused* refused) {
   return refused != nullptr &&
          (refused->kind() == lock::RefusalKind::unsupported || refused->code == lock::Code::job_not_listed);
@@ -62,7 +82,7 @@ WantedPeriods wanted_periods(const Schedule& schedule, WallSeconds now,
     if (last_ran_here) count_repeated_call(schedule, now, *last, current);
     for (const auto& missed :
          catch_up ? periods_before(schedule, current) : std::vector<lock::PeriodSpan>()) {
-      if (missed.begins > last->begins)
+      if (last->schedule == current.schedule ? missed.begins > last->begins : missed.begins >= last->ends)
         wanted.periods.push_back({missed.begins, missed.ends, current.latest, current.schedule});
     }
   }
@@ -85,15 +105,23 @@ bool is_skipped(const Schedule& schedule, WallSeconds now, const lock::Period& p
   return !catch_up && schedule.period_at(now).begins > period.begins;
 }
 
-lock::PauseJob pause_request(const lock::NameView& job, std::optional<std::int64_t> until, std::string reason,
-                             const FindZone& find_zone) {
-  lock::PauseJob request{job.name, lock::JobPause{until, std::move(reason)}, std::nullopt};
-  if (until) request.resumes = first_period_after(*job.job, *until, find_zone);
+// Without the rules of the job's zone, any period after the job's last one may be the current one.
+std::int64_t current_period_of(const lock::Job& job, std::int64_t now, const FindZone& find_zone) {
+  const auto schedule = Schedule::from_text(job.period.schedule, find_zone);
+  if (schedule.ok()) return schedule->period_at(now / 1000).begins;
+  return now < job.period.ends ? job.period.begins : job.period.ends;
+}
+
+lock::PauseJob pause_request(const lock::NameView& job, std::int64_t now, std::optional<std::int64_t> until,
+                             std::string reason, const FindZone& find_zone) {
+  lock::PauseJob request{job.name, lock::JobPause{until, std::move(reason)}, overdue_since(*job.job, now)};
+  if (until && !request.resumes) request.resumes = first_period_after(*job.job, *until, find_zone);
   return request;
 }
 
 lock::PauseJob resume_request(const lock::NameView& job, std::int64_t now, const FindZone& find_zone) {
-  return {job.name, std::nullopt, first_period_after(*job.job, now, find_zone)};
+  return {job.name, std::nullopt,
+          overdue_since(*job.job, now).value_or(first_period_after(*job.job, now, find_zone))};
 }
 
 }  // namespace client

@@ -18,6 +18,10 @@ std::string agreed_text(const Schedule& schedule, const lock::NameView* view, co
 // Returns the periods before `current` that a claim with --catch-up has, oldest first.
 std::vector<lock::PeriodSpan> periods_before(const Schedule& schedule, const lock::Period& current);
 
+// Returns the claim of a caller in the period `current`.
+lock::PeriodClaim claim_of(const Schedule& schedule, const lock::Period& current, bool catch_up,
+                           std::optional<lock::Millis> grace);
+
 // Returns whether a claim was refused because the cluster cannot keep the state of the job's periods. The
 // caller then requests the periods of wanted_periods() one by one, without a claim.
 bool lacks_period_state(const lock::Refused* refused);
@@ -38,9 +42,14 @@ lock::Millis keep_of(const Schedule& schedule, const lock::Period& period);
 // Returns whether a granted run is skipped, because its period ended while the caller waited.
 bool is_skipped(const Schedule& schedule, WallSeconds now, const lock::Period& period, bool catch_up);
 
-// Returns the request that pauses the job until that time, or without an end if `until` is nullopt.
-lock::PauseJob pause_request(const lock::NameView& job, std::optional<std::int64_t> until, std::string reason,
-                             const FindZone& find_zone);
+// Returns the beginning of the period to which a caller of the job belongs at `now`, in milliseconds since
+// 1970.
+std::int64_t current_period_of(const lock::Job& job, std::int64_t now, const FindZone& find_zone);
+
+// Returns the request that pauses the job until that time, or without an end if `until` is nullopt. A job
+// that is late at `now` is late again after the pause.
+lock::PauseJob pause_request(const lock::NameView& job, std::int64_t now, std::optional<std::int64_t> until,
+                             std::string reason, const FindZone& find_zone);
 // Returns the request that resumes the job at `now`. Both require `job.job`, and take milliseconds since
 // 1970.
 lock::PauseJob resume_request(const lock::NameView& job, std::int64_t now, const FindZone& find_zone);

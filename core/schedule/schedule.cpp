@@ -67,6 +67,8 @@ base::Result<Schedule> Schedule::parse(const std::string& text, Zone zone) {
     if (schedule.length_ <= 0 || std::chrono::seconds(schedule.length_) != length.value())
       return base::Error{"invalid period '" + text + "': it must be a positive whole number of seconds"};
     schedule.text_ = "every " + base::format_duration(length.value());
+    if (text.ends_with('M'))
+      schedule.warning_ = "M in '" + text + "' means minutes; for months, use month or five crontab fields";
     return schedule;
   }
   auto crontab = Crontab::parse(lowered);

@@ -40,6 +40,10 @@ class Schedule {
   const std::string& text() const { return text_; }
   const Zone& zone() const { return zone_; }
   bool is_length() const { return length_ > 0; }
+  // Returns whether the user has written five fields, and so has stated when the job starts.
+  bool declares_time() const { return !is_length() && !crontab_.is_word(); }
+  // Returns a warning if the text that was parsed probably means something else, or "".
+  const std::string& warning() const { return warning_; }
 
  private:
   // 0.2.0 moves a skipped time later by the gap, and takes `*` into account only in the hour field.
@@ -51,6 +55,7 @@ class Schedule {
   WallSeconds search(WallSeconds time, int direction, Rules rules) const;
 
   std::string text_;
+  std::string warning_;
   Zone zone_;
   WallSeconds length_ = 0;  // 0 if `crontab_` applies
   Crontab crontab_;

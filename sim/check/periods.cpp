@@ -328,7 +328,7 @@ class PeriodCheck {
     const auto from =
         std::max(first_period_before(call), call.once->period->latest - kWindow * call.length());
     for (auto begins = call.period() - call.length(); begins >= from; begins -= call.length()) {
-      if (may_have_result(begins, call)) continue;
+      if (begins > wall_of(call.operation->start) || may_have_result(begins, call)) continue;
       return violation({*call.operation}, call,
                        "caught up to the period " + std::to_string(call.period()) + ", but the period " +
                            std::to_string(begins) + " has no result");

@@ -17,7 +17,8 @@ std::optional<NotLinearizable> check_all_periods(const History& history);
 
 // Checks one job with the true wall time at the history's time 0, which shows two more properties:
 //
-// * A caller that catches up runs a period, or gets its result, only if every earlier one may have a result.
+// * A caller that catches up runs a period, or gets its result, only if every earlier one that has
+//   begun may have a result.
 // * A caller whose clock is right does not get a result that was recorded long before the period began.
 //
 // Requires that no client clears the job's record, removes the job or changes its schedule, and that the job

@@ -24,6 +24,7 @@ constexpr Counter kCounters[] = {
     {"clients_excused"},
     {"clock_jumps", true},
     {"clones", true},
+    {"commands_crashed"},
     {"commands_run"},
     {"commands_stopped"},
     {"connections_broken"},

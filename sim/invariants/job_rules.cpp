@@ -43,6 +43,17 @@ Wrong check_call(const Transition& step) {
   return "a rerun has changed the options of " + call->name;
 }
 
+Wrong check_result(const Transition& step) {
+  const auto* call = step.executed<lock::Once>();
+  if (!call || !call->claim || !step.reply<lock::OnceEnded>() || step.after.level() < base::kLevelFifth)
+    return std::nullopt;
+  const auto* job = job_in(step.after, call->name);
+  const auto* run = job ? job->running() : nullptr;
+  if (!run || run->period_begins != call->period->begins || !step.after.holds().contains(run->token))
+    return std::nullopt;
+  return "a caller of " + call->name + " has got the result of a period that is being run again";
+}
+
 template <class Event>
 bool has_event(const Transition& step, const std::string& name) {
   return std::ranges::any_of(step.applied.events, [&](const auto& event) {
@@ -114,6 +125,7 @@ Wrong JobRules::follow_moves(const Transition& step) {
 Wrong JobRules::follow(const Transition& step) {
   if (step.after.level() < base::kLevelFourth) return std::nullopt;
   if (auto wrong = check_call(step)) return wrong;
+  if (auto wrong = check_result(step)) return wrong;
   for (const auto& [name, after] : step.after.jobs()) {
     const auto* before = job_in(step.before, name);
     if (auto wrong = before ? check_change(step, name, *before, after) : std::nullopt) return wrong;

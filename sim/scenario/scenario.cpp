@@ -276,15 +276,16 @@ void check_times(const Field& root, const Scenario& scenario) {
   }
 }
 
-// In scenarios for 0.3.0, level 3 was the newest program, which alone can start safely, recover and restore.
-void promote_third_level(Scenario& scenario) {
+// In scenarios for 0.3.0 and 0.4.0, level 3 or 4 was the newest program, which alone can start safely, recover
+// and restore.
+void promote_released_programs(Scenario& scenario) {
   const auto replaces_cluster = [](const Step& step) {
     return base::holds_alternative<Recovery>(step.action) ||
            base::holds_alternative<Restoration>(step.action);
   };
   if (!scenario.safe_start && std::ranges::none_of(scenario.timeline, replaces_cluster)) return;
   const auto promote = [](InstalledProgram& program) {
-    if (program.newest == base::kLevelThird) program.newest = base::kLevelNewest;
+    if (program.newest >= base::kLevelThird) program.newest = base::kLevelNewest;
   };
   promote(scenario.program);
   for (auto& step : scenario.timeline) {
@@ -437,7 +438,7 @@ Scenario read_fields(const Json& json, std::string_view text, const std::string&
     return order && order->program;
   });
   if (is_upgraded && !(cluster && cluster->find("program"))) scenario.program.newest = base::kLevelFirst;
-  promote_third_level(scenario);
+  promote_released_programs(scenario);
   if (scenario.safe_start) check_safe_start(*cluster->find("safe_start"), scenario);
   if (const auto f = root.find("timeline")) check_mistakes(*f, scenario);
   if (const auto f = root.find("clock")) read_clock(*f, scenario);

@@ -67,7 +67,8 @@ CommandScript LockctlProcess::script(std::optional<Duration> runs_for, int code)
 
 Task LockctlProcess::acquire(lock::Operation request, std::optional<Duration> wait) {
   request_ = request;
-  const holder::Acquisition::Config config{command_.name, timeout_, wait};
+  const holder::Acquisition::Config config{
+      .name = command_.name, .timeout = timeout_, .wait = wait, .has_period_ended = has_period_ended_};
   holder::Acquisition acquisition(driver_, driver_, agent_.loop(), config);
   on_signal_ = [&acquisition] { acquisition.interrupt(); };
   auto& checks = HolderChecks::of(agent_.world());
@@ -99,10 +100,11 @@ Task LockctlProcess::write_running() {
   if (!failure) co_return;
   constexpr int kNotStarted = 125;
   end_ = holder::CommandEnd{.exit = {kNotStarted}};
-  status_->write_outcome(*end_, kNotStarted, next_step(failure));
+  const auto outcome = holder::outcome_of(*end_);
+  status_->write_outcome(outcome, next_step(failure));
   co_await agent_.until_true(step_is_done_);
   auto released = holder::Release::done;
-  holder::release_hold(driver_, acquired_.grant, *end_, next_step(released));
+  holder::release_hold(driver_, acquired_.grant, outcome, next_step(released));
   co_await agent_.until_true(step_is_done_);
 }
 
@@ -156,7 +158,9 @@ Task LockctlProcess::await_command() {
   Agent::Until ended;
   ended.condition = [this] { return command_has_ended(); };
   co_await agent_.until(ended);
-  if (!command_.processes->was_stopped()) co_return;
+  // At the maximum hold time, a command that has finished keeps its result.
+  const bool is_cut = command_.processes->was_leftover_cut() && !acquired_.grant.granted.ends_by;
+  if (!command_.processes->was_stopped() && !is_cut) co_return;
   agent_.note("commands_stopped");
   if (!end_->lost) fail("loss_not_reported", "stopped its command, but does not report the lock as lost");
 }
@@ -167,16 +171,17 @@ bool LockctlProcess::command_ran_to_its_end() const {
 
 Task LockctlProcess::release(holder::RunEnd& end) {
   co_await await_command();
-  if (status_ && !end_->lost) {
+  const auto outcome = holder::outcome_of(*end_);
+  if (status_ && !outcome.is_lock_lost()) {
     std::optional<client::Outcome> failure;
-    status_->write_outcome(*end_, end_->exit.code, next_step(failure));
+    status_->write_outcome(outcome, next_step(failure));
     co_await agent_.until_true(step_is_done_);
   }
   auto released = holder::Release::done;
-  holder::release_hold(driver_, acquired_.grant, *end_, next_step(released));
+  holder::release_hold(driver_, acquired_.grant, outcome, next_step(released));
   co_await agent_.until_true(step_is_done_);
   check_run_outcome();
-  end = holder::run_end_of(*end_, released);
+  end = holder::run_end_of(outcome, released);
   if (released != holder::Release::not_held) co_return;
   holder::confirm_break(driver_, command_.name, command_.token, next_step());
   co_await agent_.until_true(step_is_done_);
@@ -196,8 +201,18 @@ void LockctlProcess::check_run_outcome() const {
 }
 
 holder::OnceRun::Config LockctlProcess::once_config() const {
-  return {command_.name, acquired_.grant.granted.token,  acquired_.grant.entry.acquire, command_.ttl,
-          timeout_,      acquired_.grant.granted.ends_by};
+  return {command_.name,
+          acquired_.grant.granted.token,
+          acquired_.grant.entry.acquire,
+          command_.ttl,
+          timeout_,
+          acquired_.grant.granted.ends_by,
+          stores_crash()};
+}
+
+// Some callers have an explicit --on-fail.
+bool LockctlProcess::stores_crash() const {
+  return acquired_.grant.granted.token.value % 4 == 0;
 }
 
 Task LockctlProcess::skip_job() {
@@ -210,10 +225,17 @@ Task LockctlProcess::conclude_job(std::string output, holder::JobResult& result)
   co_await await_command();
   holder::OnceRun run(driver_, once_config());
   // An interrupt may also end the wait for the output.
-  const bool is_read = !is_interrupted_ || !agent_.random().chance(300'000);
-  run.conclude(*end_, holder::JobOutput{output, false, is_read}, next_step(result));
+  end_->is_output_unread = is_interrupted_ && agent_.random().chance(300'000);
+  const auto outcome = holder::outcome_of(*end_);
+  if (outcome.kind == holder::CommandOutcome::Kind::crashed) agent_.note("commands_crashed");
+  run.conclude(outcome, holder::JobOutput{output}, next_step(result));
   co_await agent_.until_true(step_is_done_);
   check_job(output, result);
+}
+
+void LockctlProcess::check_warning(const std::string& warning) const {
+  if (command_.processes->was_leftover_cut() && warning.empty())
+    fail("wrong_outcome", "records a result without a warning about the work that it has stopped");
 }
 
 // The history shows that the servers keep an outcome that they have confirmed.
@@ -231,6 +253,9 @@ void LockctlProcess::check_job(const std::string& output, const holder::JobResul
   if (!command_ran_to_its_end())
     return fail("wrong_outcome", "sent the outcome of a command that it had stopped");
   if (is_command_stopped_) return fail("wrong_outcome", "sent the outcome of an interrupted command");
+  if (command_.processes->was_killed() && !stores_crash())
+    return fail("wrong_outcome", "sent the outcome of a command that has crashed");
+  check_warning(sent.warning);
   if (sent.code != command_.processes->code() || !output.starts_with(sent.output.view()) ||
       sent.cut != (sent.output.size() < output.size()))
     fail("wrong_outcome", "sent another exit code or output than that of its command");
@@ -256,6 +281,7 @@ Task LockctlProcess::renew_for(Duration lifetime, bool kills) {
   const auto plan = holder::plan_for(grant, loop.now());
   auto work = script(lifetime);
   work.can_start = true;
+  work.is_killed = false;
   work.fault = CommandScript::Fault::none;
   command_.token = grant.granted.token;
   command_.ttl = *grant.ttl;

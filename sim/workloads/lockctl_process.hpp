@@ -71,6 +71,8 @@ class LockctlProcess {
   // Returns a script for a command that runs for this long, or until finish_command().
   CommandScript script(std::optional<Duration> runs_for, int code = 0);
 
+  // See holder::Acquisition::Config.
+  void set_period_check(std::function<bool()> has_ended) { has_period_ended_ = std::move(has_ended); }
   // Sends an Acquire or a Once.
   Task acquire(lock::Operation request, std::optional<Duration> wait);
   const holder::Acquired& acquired() const { return acquired_; }
@@ -86,6 +88,7 @@ class LockctlProcess {
   Task write_running();
   void start_command(const CommandScript& script, bool warn_when_lost = false);
   bool command_has_ended() const { return end_.has_value(); }
+  bool has_lost_lock() const { return end_->lost && !end_->over_max; }
   void finish_command(int code) { command_.processes->exit(code); }
   int command_code() const { return command_.processes->code(); }
   // Returns whether the command was started and was not signaled in order to protect the lock.
@@ -109,7 +112,9 @@ class LockctlProcess {
   void supervise(const CommandScript& script, holder::Lease lease, const holder::Supervisor::Config& config);
   Task await_command();
   holder::OnceRun::Config once_config() const;
+  bool stores_crash() const;
   void check_job(const std::string& output, const holder::JobResult& result) const;
+  void check_warning(const std::string& warning) const;
   void check_run_outcome() const;
   void check_renewer_works(const Belief& belief, lock::Millis ttl) const;
   void fail(const char* promise, const std::string& what) const;
@@ -128,6 +133,7 @@ class LockctlProcess {
   Duration timeout_;  // as --timeout sets it
   std::unique_ptr<client::Timer> signal_timer_;
   std::function<void()> on_signal_;
+  std::function<bool()> has_period_ended_;
   bool has_stop_signal_ = false;
   bool is_interrupted_ = false;      // while any process of the command existed
   bool is_command_stopped_ = false;  // before the command itself exited

@@ -64,7 +64,7 @@ class OnceJobs : public Rounds {
     holder::JobResult result{Kind::unknown};
     co_await process.conclude_job(output, result);
     co_await process.exit();
-    if (result.kind == Kind::lost || result.kind == Kind::too_late) co_await finish_late(agent, finish);
+    if (process.has_lost_lock() || result.kind == Kind::too_late) co_await finish_late(agent, finish);
   }
 
   // Other clients than lockctl may send the outcome of a run that they have lost. The servers must refuse it.
@@ -109,9 +109,10 @@ class UploadOnce : public Uploads {
     // The command reports success only for a stored object. Its transfer continues after it is killed.
     auto script = process.script(std::nullopt);
     script.term_code = 1;
+    script.is_killed = agent.random().chance(100'000);
     process.start_command(script);
     bool stored = false;
-    if (script.can_start && !process.command_has_ended())
+    if (script.can_start && !script.is_killed && !process.command_has_ended())
       co_await upload(agent, name, process.acquired().grant.granted.token, asked_at, stored);
     process.finish_command(stored ? 0 : 1);
     holder::JobResult result{holder::JobResult::Kind::unknown};

@@ -80,8 +80,7 @@ class Scheduled : public Program {
     const auto current = schedule_.period_at(now);
     CallEnd end{true, kind == "released"};
     lock::Once once = request_for(current);
-    once.claim.emplace();
-    if (catch_up) once.claim->missed = client::periods_before(schedule_, current);
+    once.claim = client::claim_of(schedule_, current, catch_up, std::nullopt);
     if (kind == "again") {
       const auto earlier = client::periods_before(schedule_, current);
       once.claim->again = agent.random().chance(500'000) ? lock::span_of(current) : earlier.back();
@@ -133,6 +132,11 @@ class Scheduled : public Program {
       limit = Duration(random.between(1'000'000, 1'000'000 + work.count()));
     LockctlProcess process(agent, once.name);
     if (random.chance(50'000)) process.interrupt_after(Duration(random.between(0, work.count())));
+    if (!runs_late) {
+      process.set_period_check([this, &agent, period = *once.period] {
+        return client::is_skipped(schedule_, wall_ns(agent) / kSecond, period, false);
+      });
+    }
     const lock::Operation request = once;
     co_await process.acquire(request, limit);
     const auto& acquired = process.acquired();
@@ -150,7 +154,7 @@ class Scheduled : public Program {
       const auto output = std::to_string(number_) + "/" + std::to_string(end.period);
       holder::JobResult result{holder::JobResult::Kind::unknown};
       co_await process.conclude_job(output, result);
-      end.may_continue = result.lets_catch_up_continue();
+      end.may_continue = result.lets_catch_up_continue;
       if (result.kind == holder::JobResult::Kind::stored && process.command_code() == 0)
         agent.note("periods_run");
     }

@@ -5,6 +5,8 @@
 
 namespace sim {
 
+constexpr int kSigKill = 9;
+
 CommandScript draw_script(RandomStream& random, Duration ttl) {
   using Fault = CommandScript::Fault;
   const auto up_to = [&](Duration longest) { return Duration(random.between(0, longest.count())); };
@@ -15,6 +17,7 @@ CommandScript draw_script(RandomStream& random, Duration ttl) {
   if (random.chance(300'000)) script.term_code = 0;
   if (random.chance(100'000)) script.leftover = up_to(ttl / 2);
   script.leftover_policy.wait = ttl / 4;
+  script.is_killed = script.term_delay && script.term_delay->count() % 16 == 1;
   if (!random.chance(150'000)) return script;
   constexpr Fault kFaults[] = {Fault::guard_starves, Fault::guard_and_watchdog_starve,
                                Fault::guard_is_killed};
@@ -139,6 +142,7 @@ void SimulatedCommand::step() {
   if (guard_has_ended_) return;
   if (is_alive_ && exits_at_ <= now_) {
     is_alive_ = false;
+    if (script_.is_killed) exit_ = {128 + kSigKill, kSigKill};
     if (script_.leftover) leftover_ends_at_ = now_ + *script_.leftover;
   }
   if (leftover_ends_at_ && *leftover_ends_at_ <= now_) leftover_ends_at_.reset();
@@ -164,15 +168,16 @@ void SimulatedCommand::run_guard() {
   if (!was_started_) return;
   if (!is_alive_ && !std::exchange(is_reaped_, true) && leftover_ends_at_) {
     leftover_may_work_until_ = now_ + script_.leftover_policy.wait;
-    if (schedule_.on_exit(now_) == holder::Action::linger) reports_.emplace_back(holder::Lingering{});
+    if (schedule_.on_exit(now_) == holder::Action::linger)
+      reports_.emplace_back(holder::Lingering{exit_.code, exit_.signal});
   }
   const bool was_lingering = schedule_.stage() == holder::Stage::lingering;
   const auto due = ended_at_ || kills ? std::nullopt : schedule_.take_due(now_);
   const bool cuts_leftover = due && was_lingering && schedule_.is_lock_at_risk();
-  was_stopped_ = was_stopped_ || cuts_leftover;
+  was_leftover_cut_ = was_leftover_cut_ || cuts_leftover;
   if (due && (is_alive_ || cuts_leftover)) reports_.emplace_back(holder::OutOfTime{*due});
   if (due && !is_alive_) {
-    exit_.left_behind.processes = 1;
+    exit_.left_behind = {1, "leftover"};
     was_leftover_hurried_ =
         was_leftover_hurried_ || (now_ < leftover_may_work_until_ && (!term_at_ || now_ < term_at_));
   }
@@ -195,7 +200,6 @@ void SimulatedCommand::deliver_term() {
 }
 
 void SimulatedCommand::kill_all() {
-  constexpr int kSigKill = 9;
   if (std::exchange(is_alive_, false)) exit_ = {128 + kSigKill, kSigKill};
   leftover_ends_at_.reset();
   if (!ended_at_) ended_at_ = now_;

@@ -17,6 +17,7 @@ struct CommandScript {
   std::optional<Duration> runs_for;  // nullopt: until exit() is called
   int code = 0;
   bool can_start = true;
+  bool is_killed = false;  // SIGKILL ends the command alone, when it would otherwise have exited.
   std::optional<Duration> term_delay =
       Duration(0);  // from SIGTERM to its exit; nullopt if it ignores SIGTERM
   int term_code = 143;
@@ -65,11 +66,14 @@ class SimulatedCommand : public holder::Command {
   bool was_started() const { return was_started_; }
   // Returns whether the guard, the watchdog or lockctl signaled the command in order to protect the lock.
   bool was_stopped() const { return was_stopped_; }
+  // Returns whether the guard signaled the leftover process because the hold was about to end.
+  bool was_leftover_cut() const { return was_leftover_cut_; }
   // Returns whether the guard signaled the leftover process before its time, although the lock was safe.
   bool was_leftover_hurried() const { return was_leftover_hurried_; }
   // Returns when the last process ended. Requires that the command was started and is not running.
   Time ended_at() const { return clock_.when(*ended_at_); }
   int code() const { return exit_.code; }
+  bool was_killed() const { return exit_.signal != 0; }
   bool is_abandoned() const { return timer_ == nullptr; }
   // Returns whether only lockctl could have stopped the command at some time.
   bool depended_on_lockctl() const {
@@ -109,6 +113,7 @@ class SimulatedCommand : public holder::Command {
   holder::Exit exit_;
   std::optional<Instant> term_at_;  // as lockctl has last sent it
   Instant leftover_may_work_until_;
+  bool was_leftover_cut_ = false;
   bool was_leftover_hurried_ = false;
   bool was_started_ = false;
   bool is_alive_ = false;  // the command itself

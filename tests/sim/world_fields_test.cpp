@@ -94,7 +94,7 @@ TEST(TimelineFields, AnUpgradeBeginsWithTheFirstReleaseUnlessTheClusterSaysOther
       parse(R"("cluster": {"program": 2}, "timeline": [{"at": "1s", "do": "upgrade", "program": 1}])");
   ASSERT_TRUE(back.ok()) << back.error();
   EXPECT_EQ(back->program.newest, base::Level(2));
-  EXPECT_NE(world_error(R"("timeline": [{"at": "1s", "do": "upgrade", "program": 5}])").find("from 1 to 4"),
+  EXPECT_NE(world_error(R"("timeline": [{"at": "1s", "do": "upgrade", "program": 6}])").find("from 1 to 5"),
             std::string::npos);
 }
 

@@ -64,6 +64,15 @@ Invocation invocation_of(const DeclaredVerb& verb, const GlobalFlags& flags) {
   return {global, std::move(action)};
 }
 
+// The flag may be meant for the command, and exit code 0 would then say that the command has succeeded.
+void refuse_beside_command(const Scan& scan, const std::string& flag) {
+  if (!scan.may_have_command) return;
+  const auto verb = "lockctl " + scan.verb->get_name();
+  throw UsageError("nothing was run, because " + flag +
+                   " is an option of lockctl here; put the whole command " + "after the first `--`, as in `" +
+                   verb + " NAME -- COMMAND [ARG...]`, or see `" + verb + " --help`");
+}
+
 // Throws UsageError.
 CommandLine parse_scanned(CLI::App& app, const GlobalFlags& global, const std::vector<Verb>& verbs,
                           const Scan& scan) {
@@ -71,8 +80,10 @@ CommandLine parse_scanned(CLI::App& app, const GlobalFlags& global, const std::v
   try {
     app.parse(reversed(with_empty_values(scan.own)));
   } catch (const CLI::CallForHelp&) {
+    refuse_beside_command(scan, "-h or --help");
     return HelpText{help_text(*innermost(app), scan.declared)};
   } catch (const CLI::CallForVersion&) {
+    refuse_beside_command(scan, "-V or --version");
     return HelpText{cli::version_line("lockctl") + "\n"};
   } catch (const CLI::ParseError& error) {
     problem = usage::reworded(error.what(), *innermost(app));

@@ -43,6 +43,8 @@ class Scanner {
     scan_.own.assign(arguments_.begin(), runs_command() ? own_end : arguments_.end());
     if (runs_command() && own_end != arguments_.end())
       scan_.command.assign(next_ == dashes_ ? own_end + 1 : own_end, arguments_.end());
+    scan_.may_have_command =
+        runs_command() && (scan_.may_have_command || has_shell_line_ || !scan_.command.empty());
     return std::move(scan_);
   }
 
@@ -63,6 +65,7 @@ class Scanner {
     }
     const auto is_operand = [](const CLI::Option* option) { return option->get_positional(); };
     if (!scan_.verb->get_options(is_operand).empty()) {
+      scan_.may_have_command = scan_.may_have_command || has_operand_;
       has_operand_ = true;
       return;
     }
@@ -99,6 +102,7 @@ class Scanner {
   bool read_flag(const std::string& flag, std::optional<std::string> attached) {
     const auto* option = find_flag(scan_.verb, flag);
     has_unknown_flag_ = has_unknown_flag_ || !option;
+    if (has_operand_ && (flag == "-h" || flag == "-V")) scan_.may_have_command = true;
     if (!option || option->get_items_expected_max() == 0) return false;
     const auto value = attached ? *std::move(attached) : next_ < dashes_ ? arguments_[next_++] : "";
     if (option == app_.get_option("--output")) scan_.output = value;

@@ -25,6 +25,9 @@ struct Scan {
   // These are known even if CLI11 rejects the line.
   std::optional<std::string> output, config;
   bool has_flock_close = false;  // -o is used as in flock(1), without an output format
+  // The line may have been meant to run something: it has a command, a second word after the subcommand, or a
+  // short flag for help or the version after the first, as `run df -h` has.
+  bool may_have_command = false;
 };
 
 // `app` has the global flags. For a fast start, only the subcommand that `arguments` name is declared in it,

@@ -7,7 +7,7 @@
 
 #include "cli/common/printable.hpp"
 #include "cli/lockctl/output/diagnostics.hpp"
-#include "core/api/job_health.hpp"
+#include "core/base/plural.hpp"
 
 namespace lockctl {
 namespace {
@@ -62,7 +62,16 @@ std::string run_result_text(const lock::JobRun& run) {
   const std::string state = !run.reason                                ? run.state
                             : run.reason == lock::StopReason::overlong ? "overlong"
                                                                        : "not started";
-  return run.code.value_or(0) == 0 ? state : state + ", code " + std::to_string(*run.code);
+  return (run.code.value_or(0) == 0 ? state : state + ", code " + std::to_string(*run.code)) +
+         (run.warning.empty() ? "" : ", with a warning");
+}
+
+std::string earlier_failures_text(const lock::Job& job, const lock::JobHealth& health) {
+  const auto is_earlier = [&](std::int64_t begins) {
+    return !job.result || begins != job.result->period_begins;
+  };
+  const auto count = static_cast<std::uint64_t>(std::ranges::count_if(health.failed_periods, is_earlier));
+  return count == 0 ? "" : base::count_of(count, "earlier period") + " failed";
 }
 
 std::string relative_time_text(std::int64_t time, std::int64_t now) {
@@ -96,8 +105,12 @@ std::string job_lines(const lock::NameView& view, std::int64_t now) {
   const auto& result = *view.job->result;
   const auto& success = view.job->last_success;
   out += "result    " + cli::printable(run_result_text(result)) + ", after " + length_text(result.duration);
-  if (result.state == "done") return out + "\n";
-  return out + (success ? "; last success " + relative_time_text(*success, now) : "; no success yet") + "\n";
+  if (result.state != "done")
+    out += success ? "; last success " + relative_time_text(*success, now) : "; no success yet";
+  if (!result.warning.empty()) out += "\n          " + cli::printable(result.warning);
+  if (const auto earlier = earlier_failures_text(*view.job, health); !earlier.empty())
+    out += "\n          " + earlier + ", beginning with " + local_time_text(health.failed_periods.front());
+  return out + "\n";
 }
 
 }  // namespace lockctl

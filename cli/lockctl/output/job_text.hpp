@@ -5,6 +5,7 @@
 #include <optional>
 #include <string>
 
+#include "core/api/job_health.hpp"
 #include "core/api/reply.hpp"
 
 namespace lockctl {
@@ -17,6 +18,8 @@ std::optional<lock::Millis> lateness_of(const lock::NameView& view, std::int64_t
 
 // Returns text such as `done` or `failed, code 3`.
 std::string run_result_text(const lock::JobRun& run);
+// Returns text such as `2 earlier periods failed`, or "" if only the job's result can have failed.
+std::string earlier_failures_text(const lock::Job& job, const lock::JobHealth& health);
 // Returns text such as `in 5m` or `2h 10m ago`.
 std::string relative_time_text(std::int64_t time, std::int64_t now);
 // Returns a time such as 2026-12-20T03:15:00+01:00, in the zone of this machine.

@@ -48,6 +48,8 @@ std::string holder_text(const lock::Holder& holder) {
     for (const auto& name : holder.with) with += (with.empty() ? "" : ", ") + printable(name);
     out += "          together with " + with + "\n";
   }
+  if (!holder.kept_for.empty())
+    out += "          its script has ended; kept for the processes " + printable(holder.kept_for) + "\n";
   if (!holder.note.empty()) out += "note      " + printable(holder.note) + "\n";
   return out;
 }
@@ -114,6 +116,7 @@ std::string record_text(const lock::NameView& view) {
   std::string out = "state     " + printable(record.state);
   if (record.code) out += ", code " + std::to_string(*record.code);
   out += "\n";
+  if (!record.warning.empty()) out += "warning   " + printable(record.warning) + "\n";
   if (record.value.size() > 0) out += "value     " + value_text(record) + "\n";
   out += "written   " + format_rounded(record.age) + " ago by " + printable(record.writer);
   if (record.token) out += ", token " + std::to_string(record.token->value);

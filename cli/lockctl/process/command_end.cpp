@@ -1,6 +1,5 @@
 #include "cli/lockctl/process/command_end.hpp"
 
-#include <cerrno>
 #include <cstring>
 
 #include "cli/common/exit_code.hpp"
@@ -16,20 +15,23 @@ std::string processes(std::uint64_t count) {
 
 }  // namespace
 
-int exit_code_of(const holder::Exit& exit) {
-  return exit.signal != 0 ? ended_by(exit.signal) : exit.code;
+static_assert(holder::kCodeUnknown == cli::kUnknownOutcome && holder::kCodeLost == cli::kLost &&
+              holder::kCodeFailed == cli::kFailed && holder::kCodeNotExecutable == cli::kNotExecutable &&
+              holder::kCodeNotFound == cli::kNotFound);
+
+int exit_code_of(const CommandOutcome& outcome) {
+  return outcome.signal != 0 ? ended_by(outcome.signal) : outcome.code;
 }
 
-int code_of_exec_error(int error) {
-  return error == ENOENT || error == ENOTDIR ? cli::kNotFound : cli::kNotExecutable;
-}
-
-int code_of_exec_error(const std::string& command, int error) {
+int report_exec_error(const std::string& command, int error) {
   print_error("cannot execute '" + command + "': " + std::strerror(error));
-  return code_of_exec_error(error);
+  return holder::code_of_exec_error(error);
 }
 
-void print_leftovers(bool quiet, const CommandEnd& end, const std::string& lock) {
+void print_end(bool quiet, const CommandEnd& end, const std::string& command, const std::string& lock) {
+  if (end.exec_error != 0) report_exec_error(command, end.exec_error);
+  if (!end.write_error.empty())
+    print_error("cannot write the output of the command to standard output: " + end.write_error);
   const auto& [count, worker] = end.exit.left_behind;
   const auto terminated = "terminated " + processes(count) + " that the command left running" +
                           (end.lost ? "" : " before releasing " + lock);

@@ -87,7 +87,9 @@ holder::Leftovers CommandTree::survey() const {
   // A scan misses a process that forks and exits meanwhile, so an empty one proves nothing.
   const auto is_idle = [this](const cli::Process& one) { return is_idle_daemon(one); };
   if (tree.empty() || !std::ranges::all_of(tree, is_idle)) return Leftovers::working;
-  return cli::descendants_of(::getpid()) == tree ? Leftovers::idle_daemons : Leftovers::working;
+  if (cli::descendants_of(::getpid()) != tree) return Leftovers::working;
+  return std::ranges::all_of(tree, is_agent, &cli::Process::pid) ? Leftovers::idle_agents
+                                                                 : Leftovers::idle_daemons;
 }
 
 // Any daemon but an agent may be sleeping between two steps of its work.

@@ -182,8 +182,10 @@ class Loop {
     if (childless_) return;
     tree_.on_command_reaped();
     exited_at_ = next_survey_ = net::now();
-    if (WIFSIGNALED(status)) schedule_.on_stop_signal(exited_at_);
-    if (schedule_.on_exit(exited_at_) == holder::Action::linger) return send(Lingering{});
+    if (WIFSIGNALED(status)) schedule_.on_killed(exited_at_);
+    const auto exit = exit_of({status});
+    if (schedule_.on_exit(exited_at_) == holder::Action::linger)
+      return send(Lingering{exit.code, exit.signal});
     left_behind_.processes = tree_.describe().processes;
     tree_.terminate();
   }

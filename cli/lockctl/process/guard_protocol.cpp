@@ -2,7 +2,9 @@
 
 #include <cerrno>
 #include <sys/socket.h>
+#include <sys/wait.h>
 
+#include "cli/common/exit_code.hpp"
 #include "core/base/bytes.hpp"
 #include "core/base/overload.hpp"
 
@@ -17,6 +19,12 @@ base::Instant instant(base::Decoder& in) {
 }
 
 }  // namespace
+
+holder::Exit exit_of(const Ended& ended) {
+  const int signal = WIFSIGNALED(ended.status) ? WTERMSIG(ended.status) : 0;
+  return {signal != 0 ? cli::kSignalBase + signal : WEXITSTATUS(ended.status), signal, ended.left_behind,
+          ended.not_permitted, ended.stuck};
+}
 
 std::string encode(const ToGuard& message) {
   std::string packet;
@@ -56,7 +64,11 @@ std::string encode(const FromGuard& message) {
                                out.varint(m.not_permitted);
                                out.varint(m.stuck);
                              },
-                             [](const Lingering&) {}, [&](const Exposed& m) { out.svarint(m.signal); },
+                             [&](const Lingering& m) {
+                               out.svarint(m.code);
+                               out.svarint(m.signal);
+                             },
+                             [&](const Exposed& m) { out.svarint(m.signal); },
                              [&](const SentToGroup& m) {
                                out.svarint(m.signal);
                                out.svarint(m.sender);
@@ -124,7 +136,7 @@ base::Result<FromGuard> decode_from_guard(std::string_view packet) {
       break;
     }
     case 6:
-      message = Lingering{};
+      message = Lingering{static_cast<int>(in.svarint()), static_cast<int>(in.svarint())};
       break;
     case 7:
       message = Exposed{static_cast<int>(in.svarint())};

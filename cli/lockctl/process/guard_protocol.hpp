@@ -54,6 +54,7 @@ struct Ended {
   std::uint64_t stuck = 0;          // processes that are killed, and that the kernel doesn't end yet
   bool operator==(const Ended&) const = default;
 };
+holder::Exit exit_of(const Ended& ended);
 // The command no longer ignores this signal. If lockctl has received it, the command gets it too.
 struct Exposed {
   int signal = 0;

@@ -125,7 +125,8 @@ std::optional<bool> reap(const KillTree& tree, Killed& killed) {
 // Without /proc only the command itself can be found.
 Killed kill_command_alone(const KillTree& tree) {
   Killed killed{SIGKILL};
-  if (tree.command > 1) ::kill(tree.command, SIGKILL);
+  if (tree.command <= 1) return killed;
+  ::kill(tree.command, SIGKILL);
   const auto begun = net::now();
   for (auto pause = kFirstPause; net::now() - begun < kStuckAfter;
        pause = std::min(2 * pause, kLongestPause)) {

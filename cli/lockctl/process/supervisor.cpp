@@ -6,7 +6,6 @@
 #include <deque>
 #include <optional>
 #include <set>
-#include <sys/wait.h>
 #include <unistd.h>
 
 #include "cli/common/exit_code.hpp"
@@ -26,12 +25,6 @@ namespace lockctl {
 namespace {
 
 constexpr base::Duration kLingeringNoticeAfter = std::chrono::seconds(2);
-
-holder::Exit exit_of(const guard::Ended& ended) {
-  const int signal = WIFSIGNALED(ended.status) ? WTERMSIG(ended.status) : 0;
-  return {signal != 0 ? cli::kSignalBase + signal : WEXITSTATUS(ended.status), signal, ended.left_behind,
-          ended.not_permitted, ended.stuck};
-}
 
 class GuardedCommand : public holder::Command {
  public:
@@ -84,7 +77,7 @@ class GuardedCommand : public holder::Command {
                                         sent_to_group_.push_back(sent);
                                         return receive();
                                       },
-                                      [](const guard::Ended& ended) { return Report(exit_of(ended)); },
+                                      [](const guard::Ended& ended) { return Report(guard::exit_of(ended)); },
                                       [](const auto& other) { return Report(other); }},
                        message.value());
   }
@@ -100,7 +93,7 @@ class GuardedCommand : public holder::Command {
   holder::Exit kill_directly() override {
     const auto killed =
         kill_everything_below_me({.command = pid_, .session = ::getsid(0), .strangers = guard_.strangers()});
-    return exit_of({killed.status, {}, killed.not_permitted, killed.stuck});
+    return guard::exit_of({killed.status, {}, killed.not_permitted, killed.stuck});
   }
 
   void forward(const Signal& signal) { send(guard::Forward{signal.number, signal.sender, net::now()}); }

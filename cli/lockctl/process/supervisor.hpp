@@ -8,6 +8,7 @@
 #include "cli/lockctl/process/guard.hpp"
 #include "cli/lockctl/process/signals.hpp"
 #include "core/api/types.hpp"
+#include "core/holder/supervisor.hpp"
 
 namespace lockctl {
 

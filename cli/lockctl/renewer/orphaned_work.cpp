@@ -31,7 +31,20 @@ void OrphanedWork::update() {
   pass_hold_on();
   if (pending_queries_ > 0 || net::now() < next_query_) return;
   next_query_ = net::now() + kWaiterQueryPeriod;
+  // The commands of an interrupted script usually end right after it.
+  if (++rounds_ > 1) name_keepers();
   find_waiters();
+}
+
+void OrphanedWork::name_keepers() const {
+  constexpr std::size_t kNamedMax = 8;
+  const auto keepers = script_.keepers();
+  std::string text;
+  for (std::size_t i = 0; i < std::min(keepers.size(), kNamedMax); ++i)
+    text +=
+        (i > 0 ? ", " : "") + std::to_string(keepers[i].pid) + " (" + command_name_of(keepers[i].pid) + ")";
+  if (keepers.size() > kNamedMax) text += " and " + std::to_string(keepers.size() - kNamedMax) + " more";
+  if (!text.empty()) config_.on_kept(text);
 }
 
 // The commands that could re-acquire the lock as descendants of the script still can as orphans.

@@ -1,4 +1,4 @@
-// Keeps the commands of a killed script from waiting for the lock that is being kept for them.
+// Names the commands of a killed script for which its lock is kept, and keeps them from waiting for it.
 #pragma once
 
 #include <functional>
@@ -20,6 +20,8 @@ class OrphanedWork {
     OwnerChain owners;
     std::vector<std::string> names;            // of the hold
     std::function<void(int socket)> announce;  // serves a socket of announce_hold()
+    // Receives text such as `4711 (ssh), 4712 (sleep)` every second, once the work has lasted for a moment.
+    std::function<void(const std::string&)> on_kept;
   };
   OrphanedWork(ClusterClient& cluster, WatchedScript& script, Config config);
 
@@ -28,6 +30,7 @@ class OrphanedWork {
 
  private:
   void pass_hold_on();
+  void name_keepers() const;
   void find_waiters();
   void on_status(const client::Outcome& outcome);
 
@@ -37,6 +40,7 @@ class OrphanedWork {
   std::size_t heirs_max_;
   std::set<pid_t> heirs_;
   base::Instant next_query_;
+  int rounds_ = 0;
   std::size_t pending_queries_ = 0;
   std::vector<pid_t> waiters_;  // that the pending round of queries has found
   base::Lifeline lifeline_;

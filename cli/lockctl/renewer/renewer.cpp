@@ -7,9 +7,11 @@
 #include <fcntl.h>
 #include <list>
 #include <memory>
+#include <optional>
 #include <sys/prctl.h>
 #include <sys/wait.h>
 #include <unistd.h>
+#include <utility>
 
 #include "cli/common/write_all.hpp"
 #include "cli/lockctl/cluster/abstract_sockets.hpp"
@@ -176,8 +178,18 @@ void renew_while_watched(const RenewedHold& hold, WatchedScript& script, const I
   // A connection that is not accepted would stay in the limited backlog until the renewer exits.
   const auto announce = [&](int socket) { listeners.add(socket, [](const LocalSockets::socket&) {}); };
   std::ranges::for_each(inherited.announcements, announce);
-  OrphanedWork orphans(cluster, script,
-                       {{hold.cluster, hold.grant.granted.token}, hold.owners, hold.names, announce});
+  std::optional<holder::LeaseRenewer> renewer;
+  const auto on_kept = [&, is_reported = false](const std::string& processes) mutable {
+    renewer->set_kept_for(processes);
+    if (std::exchange(is_reported, true)) return;
+    inherited.errors.print(
+        script,
+        "still holding " + hold.title + ": the script has ended, but has left these processes: " + processes,
+        /*is_error=*/false);
+  };
+  OrphanedWork orphans(
+      cluster, script,
+      {{hold.cluster, hold.grant.granted.token}, hold.owners, hold.names, announce, on_kept});
   ScriptCommand command(cluster.loop(), script, watchdog, inherited.plan, [&] { orphans.update(); });
   boost::asio::posix::stream_descriptor exit(cluster.io(), script.descriptor());
   const base::Lifeline lifeline;
@@ -186,11 +198,12 @@ void renew_while_watched(const RenewedHold& hold, WatchedScript& script, const I
     watchdog.set_warned(notice.kind != holder::Notice::Kind::renewed);
     inherited.errors.print(script, loss_message({hold.title, "script", ttl, {}, !hold.kills}, notice));
   };
-  holder::LeaseRenewer renewer(cluster, cluster.loop(), command,
-                               {hold.grant, inherited.plan, hold.kills, on_notice,
-                                [&](base::Instant deadline) { watchdog.set_deadline(deadline); }});
-  ReleaseService releases(cluster, hold, inherited.releases, script, renewer);
-  cluster.await([&](const holder::Done& done) { renewer.start(done); });
+  renewer.emplace(
+      cluster, cluster.loop(), command,
+      holder::LeaseRenewer::Config{hold.grant, inherited.plan, hold.kills, on_notice,
+                                   [&](base::Instant deadline) { watchdog.set_deadline(deadline); }});
+  ReleaseService releases(cluster, hold, inherited.releases, script, *renewer);
+  cluster.await([&](const holder::Done& done) { renewer->start(done); });
 }
 
 void detach(std::vector<int> kept) {

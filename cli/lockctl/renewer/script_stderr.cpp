@@ -81,7 +81,7 @@ int ScriptStderr::open_stream_of(pid_t pid) const {
   return is_kept ? ::dup(file_) : reopen();
 }
 
-void ScriptStderr::print(const WatchedScript& script, const std::string& line) const {
+void ScriptStderr::print(const WatchedScript& script, const std::string& line, bool is_error) const {
   for (const auto& process : script.work()) {
     // The script may discard only the errors of one command. Its other descriptors may hold data.
     const bool is_discarded = is_null_device(process.pid, descriptor_in(process.pid));
@@ -91,12 +91,12 @@ void ScriptStderr::print(const WatchedScript& script, const std::string& line) c
     const bool is_usable = accepts_a_line(stream) && ::dup2(stream, STDERR_FILENO) >= 0;
     ::close(stream);
     if (!is_usable) break;
-    print_error(line, cli::kLost);
+    is_error ? print_error(line, cli::kLost) : print_notice(/*quiet=*/false, line);
     ::dup2(STDIN_FILENO, STDERR_FILENO);
     return;
   }
   ::openlog("lockctl", LOG_PID, LOG_USER);
-  ::syslog(LOG_ERR, "%s", cli::printable(base::redact(line)).c_str());
+  ::syslog(is_error ? LOG_ERR : LOG_NOTICE, "%s", cli::printable(base::redact(line)).c_str());
   ::closelog();
 }
 

@@ -226,6 +226,14 @@ std::vector<cli::Process> WatchedScript::work() const {
   return processes;
 }
 
+std::vector<cli::Process> WatchedScript::keepers() const {
+  if (state_ != State::killed || is_stopping_) return {};
+  auto processes = work();
+  const auto waiting = waiting_processes();
+  std::erase_if(processes, [&](const cli::Process& process) { return waiting.contains(process.pid); });
+  return processes;
+}
+
 std::vector<cli::Process> WatchedScript::roots() const {
   std::vector<cli::Process> roots;
   for (const auto& [pid, member] : members_) {

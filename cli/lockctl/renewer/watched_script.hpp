@@ -51,6 +51,8 @@ class WatchedScript {
   bool is_work_orphaned() const { return state_ == State::killed; }
   // Returns the processes of the work, the oldest first. The script is one while it runs.
   std::vector<cli::Process> work() const;
+  // Returns those that keep the lock after the script has ended.
+  std::vector<cli::Process> keepers() const;
   // Returns those whose parent is not among them.
   std::vector<cli::Process> roots() const;
   // Returns the process or its farthest ancestor that the script has left behind. Returns 0 if no scan has

@@ -174,6 +174,7 @@ AcquireResult describe_wait(const QueueWait& waited, ClusterClient& cluster, con
       return Granted{waited.grant.granted, waited.grant};
     case Verdict::blocked:
     case Verdict::timed_out:
+    case Verdict::period_ended:
       return NotInTime{options.not_acquired() + why_not_in_time(waited, cluster, global, options)};
     case Verdict::too_late:
       return too_late(options);

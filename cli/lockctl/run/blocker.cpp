@@ -43,6 +43,7 @@ Blocker blocker_of(const lock::Holder* holder, const Global& global, const LockO
   if (holder) {
     blocker.holder = holder->who;
     blocker.note = holder->note;
+    blocker.kept_for = holder->kept_for;
     blocker.others = view.holder_count - 1;
     blocker.since = net::now() - holder->held_for;
   }
@@ -97,6 +98,7 @@ std::string name_state_of(const Blocker& blocker) {
   return subject + "held for " + format_rounded(net::now() - blocker.since) + " by " + blocker.holder +
          (blocker.others > 0 ? " and " + std::to_string(blocker.others) + " more" : "") +
          (blocker.note.empty() ? "" : " (note: " + blocker.note + ")") +
+         (blocker.kept_for.empty() ? "" : ", whose script has ended but has left " + blocker.kept_for) +
          (restriction.empty() ? "" : " and " + restriction);
 }
 

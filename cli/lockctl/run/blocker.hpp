@@ -15,6 +15,7 @@ struct Blocker {
   bool is_one_of_several = false;  // several names were requested
   std::string holder;              // empty if the name has no holder
   std::string note;                // the holder's note
+  std::string kept_for;            // See lock::Renew.
   std::uint64_t others = 0;        // the number of further holders
   base::Instant since;
   std::optional<base::Instant> blocked_until;

@@ -7,11 +7,18 @@
 #include "cli/lockctl/args/values.hpp"
 #include "cli/lockctl/run/name_hints.hpp"
 #include "cli/lockctl/run/public_command.hpp"
+#include "core/base/duration.hpp"
 
 namespace lockctl {
 
-// A longer wait is as good as endless, and could overflow the clock.
-constexpr base::Duration kLeftoverWaitMax = std::chrono::years(10);
+static base::Duration read_leftover_wait(const std::string& text) {
+  // A longer wait is as good as endless, and could overflow the clock.
+  constexpr base::Duration kLongest = std::chrono::years(10);
+  if (text == "unlimited" || text == "infinity" || text == "inf") return kLongest;
+  const auto wait = base::parse_duration(text);
+  if (!wait) throw UsageError("--leftover-wait: " + wait.error() + "; for no limit, use unlimited");
+  return std::min(wait.value(), kLongest);
+}
 
 void CommandFlags::declare(Flags& flags) {
   flags.value("-c,--command", shell_line, "LINE", "Run LINE with $SHELL or /bin/sh instead of COMMAND");
@@ -39,7 +46,7 @@ void LockedCommandFlags::declare(Flags& flags) {
   flags.value("--kill-mode", kill_mode, "group|mixed",
               "Forward signals to the command's process group, or to it alone (default: group)");
   flags.value("--leftover-wait", leftover_wait, "DURATION",
-              "Time for background processes to finish after the command exits (default: 10s)");
+              "Time for background processes to finish, or `unlimited` (default: 10s)");
   if (may_leave_running)
     flags.toggle("--leave-running", leave_running,
                  "Release the lock when the command exits, and leave its daemons running");
@@ -61,8 +68,10 @@ LockedCommand LockedCommandFlags::read(const std::string& verb, const Global& gl
   const auto grace = read_maybe_duration("-k", kill_after);
   const bool is_mixed = read_one_of("--kill-mode", kill_mode, {"group", "mixed"}) == "mixed";
   holder::LeftoverPolicy leftovers{.leaves_running = leave_running};
-  if (const auto wait = read_maybe_duration("--leftover-wait", leftover_wait))
-    leftovers.wait = std::min<base::Duration>(*wait, kLeftoverWaitMax);
+  if (!leftover_wait.empty()) {
+    leftovers.wait = read_leftover_wait(leftover_wait);
+    leftovers.is_wait_explicit = true;
+  }
   auto options = lock.read(global, "15s");
   // The command comes last: it is also missing if a flag took the lock name as its value.
   const auto arguments = command.read(verb + " NAME");

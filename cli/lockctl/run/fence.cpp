@@ -135,7 +135,7 @@ int exec_command(const Fence& fence) {
   finish_messages();
   cli::inherited_signals().restore();
   ::execvp(arguments[0], arguments.data());
-  return code_of_exec_error(fence.command.front(), errno);
+  return report_exec_error(fence.command.front(), errno);
 }
 
 int run_fenced(const Global& global, const Fence& fence) {

@@ -15,13 +15,16 @@ constexpr const char* kOnceHelp = R"help(
 The first caller runs the command. Other callers with the same NAME wait for it, print its recorded
 standard output and exit with its exit code. Output beyond value_bytes (see `lockctl limits`) is
 truncated, with a warning. If the caller that runs the command dies, the next waiter runs it again
-after the lease expires.
+after the lease expires. If SIGKILL ends only the command, as the out-of-memory killer does, the next
+waiter runs it at once; with an explicit --on-fail, that is a failure with exit code 137 instead.
 
 The result is kept for --keep. Without --keep it is kept for 24 hours, but a call more than 20 hours
 after the run started runs the job again. `lockctl status NAME --clear` deletes the result.
 
 With --every, the job runs once in each period. WHEN is a duration such as 1h, counted in UTC;
 hour, day, week, month, year or a weekday; a word such as @daily; or five crontab fields.
+Without -n or --timeout, such a call waits for an unreachable cluster as long as its -w, or else for
+five minutes, but not beyond its period.
 
 --again runs a period even if it has run already. TIME is a value of LOCKD_PERIOD, or a date or time
 such as 2026-12-20 or 2026-12-20T03:15 in the job's time zone. The job keeps its options.
@@ -56,8 +59,10 @@ Exit codes:
   121  Deadlock
   122  The lock was lost or --max-hold was reached while the command ran; it has no result
   123  The endpoints belong to different clusters
-  124  No result within -w, or with -n the job is running elsewhere; -E changes this code
-  125  The command was not started: usage error, refused request or unreachable cluster
+  124  No result within -w or within the period, or with -n the job is running elsewhere; -E changes
+       this code
+  125  The command was not started: usage error, refused request or unreachable cluster; or its
+       output could not be written
   126  The command is not executable
   127  The command was not found
 
@@ -78,7 +83,7 @@ int run_job(const Global& global, const Once& once) {
 
 struct OnceFlags {
   LockedCommandFlags run;
-  std::string keep, retries, on_fail = "replay", input_hash, every, zone, period, grace;
+  std::string keep, retries, on_fail, input_hash, every, zone, period, grace;
   bool catch_up = false, again = false, keep_stderr = false;
 
   void declare(Flags& flags) {
@@ -105,7 +110,7 @@ struct OnceFlags {
 
   Action read(const Global& global) const {
     const auto limits = lock::widest_limits(lock::Limits());
-    read_one_of("--on-fail", on_fail, {"next", "replay"});
+    if (!on_fail.empty()) read_one_of("--on-fail", on_fail, {"next", "replay"});
     if (input_hash.size() > limits.text_bytes)
       throw UsageError(
           "--input-hash: the value is longer than 256 bytes; use a hash, for example from sha256sum");
@@ -115,6 +120,7 @@ struct OnceFlags {
         retries.empty() ? 3 : read_number<std::uint32_t>("--retries", retries, 0, limits.attempts_max - 1);
     const auto after_failure = on_fail == "next" ? lock::OnFail::next : lock::OnFail::replay;
     Once once{{}, kept, retry_count + 1, after_failure, input_hash};
+    once.typed = {keep, retries, on_fail, every, zone};
     if (!period.empty() && !again) throw UsageError("--period requires --again");
     if (again && catch_up) throw UsageError("--again runs one period and cannot be used with --catch-up");
     if (every.empty()) {
@@ -136,6 +142,7 @@ struct OnceFlags {
     if (!local.ok()) throw UsageError("--zone: " + local.error());
     auto schedule = client::Schedule::parse(every, local.value());
     if (!schedule.ok()) throw UsageError("--every: " + schedule.error());
+    if (!schedule->warning().empty()) print_notice(/*quiet=*/false, "--every: " + schedule->warning());
     if (schedule->is_length() && !zone.empty()) {
       print_hint(global.quiet,
                  "--zone does not move the periods of `--every " + every +

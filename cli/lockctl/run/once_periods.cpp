@@ -4,10 +4,12 @@
 
 #include "cli/common/exit_code.hpp"
 #include "cli/lockctl/cluster/endpoints.hpp"
+#include "cli/lockctl/cluster/server_timeout.hpp"
 #include "cli/lockctl/output/diagnostics.hpp"
 #include "cli/lockctl/run/once_call.hpp"
 #include "cli/lockctl/run/run_locked.hpp"
 #include "core/schedule/periods.hpp"
+#include "net/os/clock.hpp"
 #include "net/zone/zone_database.hpp"
 
 namespace lockctl {
@@ -21,17 +23,30 @@ struct KnownJob {
   bool ran_here = false;                  // This machine wrote the status record.
 };
 
-// Warns if the job last ran by another schedule.
-base::Result<KnownJob> read_known_job(const Global& global, const Once& once) {
+// Reads the status of the job. After an outage, `once` has only the rest of its -w.
+client::Outcome read_status(ClusterClient& cluster, const Global& global, Once& once) {
+  const auto begun = net::now();
+  const auto name = global.full_name(once.lock.name);
+  holder::SilenceTimer notices(cluster.driver(), cluster.loop(),
+                               {name, 2 * global.timeout, [] {}, silence_printer(cluster, global)});
+  notices.probe_only_after_answer();
+  const auto status = cluster.ask(lock::Query(lock::GetStatus{name}), global.timeout);
+  const base::Duration took = std::chrono::floor<std::chrono::seconds>(net::now() - begun);
+  if (auto& wait = once.lock.wait; wait && holder::has_reply(status.outcome))
+    wait = std::max(*wait - took, std::min<base::Duration>(*wait, std::chrono::seconds(1)));
+  return status.outcome;
+}
+
+// Warns if the job last ran by another schedule. The error of an unreachable cluster is a `system` error.
+base::Result<KnownJob> read_known_job(const Global& global, Once& once) {
   const auto endpoints = find_endpoints(global);
   if (!endpoints) return endpoints.failure();
   ClusterClient cluster(endpoints.value(), once.lock.ttl, "once");
-  const auto status =
-      cluster.ask(lock::Query(lock::GetStatus{global.full_name(once.lock.name)}), global.timeout);
-  if (const auto* refused = holder::reply_as<lock::Refused>(status.outcome))
-    return base::Error{refused->text()};
-  const auto* view = holder::reply_as<lock::NameView>(status.outcome);
-  if (view == nullptr) return base::Error{why_not_reached(cluster.endpoints(), global.timeout)};
+  const auto status = read_status(cluster, global, once);
+  if (const auto* refused = holder::reply_as<lock::Refused>(status)) return base::Error{refused->text()};
+  const auto* view = holder::reply_as<lock::NameView>(status);
+  if (view == nullptr)
+    return base::Error{why_not_reached(cluster.endpoints(), global.timeout), base::ErrorCode::system};
   KnownJob job{*view, client::recorded_period(view)};
   // The job's history outlasts the status record.
   if (!job.last && view->job) job.last = view->job->period;
@@ -42,8 +57,8 @@ base::Result<KnownJob> read_known_job(const Global& global, const Once& once) {
   // The record of a job that was removed has no schedule.
   if (!job.has_same_schedule && !job.last->schedule.empty()) {
     print_error(once.lock.name + " last ran for " + iso_time(job.last->begins / 1000, once.schedule->zone()) +
-                " by the schedule '" + job.last->schedule + "', which differs from this machine's '" +
-                once.schedule->text() + "'; if callers differ in --every or --zone, the job can run twice");
+                " by the schedule '" + job.last->schedule + "', which differs from this machine's " +
+                once.typed_schedule() + "; if callers differ in --every or --zone, the job can run twice");
   }
   return job;
 }
@@ -61,9 +76,9 @@ int run_earlier_period(const Global& global, const Once& once, bool is_listed) {
   RunHooks hooks{{"LOCKD_ATTEMPT=1", once.period_variable(once.period->begins)}, {}};
   std::int64_t started = 0;
   hooks.on_start = [&] { started = wall_millis(); };
-  hooks.on_end = [&](ClusterClient& cluster, lock::Token token, const CommandEnd& end) {
-    if (!is_listed || end.is_cut_short()) return;
-    const lock::ReportRun run{global.full_name(once.lock.name), token, *once.period, started, end.exit.code};
+  hooks.on_end = [&](ClusterClient& cluster, lock::Token token, const CommandOutcome& outcome) {
+    if (!is_listed || (!outcome.has_succeeded() && outcome.kind != CommandOutcome::Kind::failed)) return;
+    const lock::ReportRun run{global.full_name(once.lock.name), token, *once.period, started, outcome.code};
     if (!holder::reply_as<lock::Updated>(cluster.ask(lock::Operation(run), global.timeout).outcome))
       print_error("the run may be missing from the history of " + once.lock.name +
                   ": the cluster did not confirm it");
@@ -137,8 +152,11 @@ int run_unclaimed_again(const Global& global, Once once, const lock::Period& per
 
 int run_periods(const Global& global, Once once) {
   const auto now = wall_millis() / 1000;
-  // If this read fails, the request itself reports why.
-  const auto known = read_known_job(global, once);
+  const Global patient = with_outage_timeout(global, once);
+  const auto known = read_known_job(patient, once);
+  // After any other failure of this read, the request itself reports why.
+  if (!known && known.failure().code == base::ErrorCode::system && patient.timeout > global.timeout)
+    return fail(known.error());
   const auto job = known ? known.value() : KnownJob{};
   const auto wanted = client::wanted_periods(*once.schedule, now, job.last, once.catch_up, job.ran_here);
   // The read may have taken several periods.
@@ -148,9 +166,7 @@ int run_periods(const Global& global, Once once) {
                 "; either this machine's clock is slow, or that of another one was fast");
   }
   const lock::Period& current = wanted.periods.back();
-  lock::PeriodClaim claim{.grace = once.grace};
-  if (once.catch_up) claim.missed = client::periods_before(*once.schedule, current);
-  set_claim(once, current, std::move(claim), job);
+  set_claim(once, current, client::claim_of(*once.schedule, current, once.catch_up, once.grace), job);
   const CallEnd end = run_claimed_periods(global, once);
   if (!end.unclaimed) return end.code;
   if (const auto code = drop_claim(global, once, *end.unclaimed)) return *code;
@@ -168,7 +184,7 @@ int run_again(const Global& global, Once once) {
     return fail(context + "the period " + iso_time(period.begins / 1000, once.schedule->zone()) +
                 " has not begun; name an earlier one with --period");
   }
-  const auto job = read_known_job(global, once);
+  const auto job = read_known_job(with_outage_timeout(global, once), once);
   if (!job) return fail(context + job.error());
   // After a clock change, the last of several runs for one scheduled time begins some seconds later.
   if (job->has_same_schedule && job->last->begins > period.begins && job->last->begins < period.ends)

@@ -3,9 +3,11 @@
 #include <cstring>
 
 #include "cli/common/exit_code.hpp"
+#include "cli/common/shell_word.hpp"
 #include "cli/lockctl/cluster/endpoints.hpp"
 #include "cli/lockctl/output/diagnostics.hpp"
 #include "cli/lockctl/run/command_environment.hpp"
+#include "cli/lockctl/run/run_locked.hpp"
 
 namespace lockctl {
 namespace {
@@ -27,8 +29,21 @@ const char* after_interruption(const Once& once, const lock::Granted& granted) {
 
 }  // namespace
 
+std::string Once::typed_schedule() const {
+  return "--every " + cli::shell_word(typed.every) +
+         (typed.zone.empty() ? "" : " --zone " + cli::shell_word(typed.zone)) + " ('" + schedule->text() +
+         "')";
+}
+
 std::string Once::period_variable(std::int64_t begins) const {
   return "LOCKD_PERIOD=" + iso_time(begins / 1000, schedule->zone());
+}
+
+int report_skipped_period(const Once& once) {
+  print_error(once.lock.name + ": skipped because its period ended while the previous run was active; " +
+                  "use --catch-up to run it anyway",
+              cli::kNotInTime);
+  return once.lock.timeout_code;
 }
 
 OnceRunner::OnceRunner(const Global& global, const Once& once, ClusterClient& cluster,
@@ -38,14 +53,11 @@ OnceRunner::OnceRunner(const Global& global, const Once& once, ClusterClient& cl
       cluster_(cluster),
       granted_(acquired.grant.granted),
       run_(cluster, {global.full_name(once.lock.name), granted_.token, acquired.grant.entry.acquire,
-                     once.lock.ttl, global.timeout, granted_.ends_by}) {}
+                     once.lock.ttl, global.timeout, granted_.ends_by, !once.typed.on_fail.empty()}) {}
 
 int OnceRunner::skip() {
   cluster_.await([this](const holder::Done& done) { run_.skip(done); });
-  print_error(once_.lock.name + ": skipped because its period ended while the previous run was active; " +
-                  "use --catch-up to run it anyway",
-              cli::kNotInTime);
-  return once_.lock.timeout_code;
+  return report_skipped_period(once_);
 }
 
 CallEnd OnceRunner::run(Signals& signals, guard::Guard& guard, const holder::KillPlan& plan,
@@ -72,19 +84,17 @@ CallEnd OnceRunner::run(Signals& signals, guard::Guard& guard, const holder::Kil
   guard.wake();
   if (!drain_output(signals, output) || (captures.errors && !drain_output(signals, *captures.errors)))
     end.interrupted = true;
-  print_leftovers(global_.quiet, end, once_.lock.name);
-  if (end.exec_error != 0) end.exit.code = code_of_exec_error(end.exec_error);
+  end.is_output_unread = !output.done();
   holder::JobOutput read;
-  if (output.done()) read = {output.kept(), output.cut(), true};
-  if (captures.errors && captures.errors->done()) read.errors = last_lines(captures.errors->kept());
-  const auto result = cluster_.await_result<holder::JobResult>(
-      [&](const auto& done) { run_.conclude(end, std::move(read), done); });
-  CallEnd call{report(result, end), result.lets_catch_up_continue(), granted_.period};
-  if (call.code == 0 && output.write_error() != 0) {
-    call.code = fail(std::string("cannot write the output of the command to standard output: ") +
-                     std::strerror(output.write_error()) + "; the result was recorded");
+  if (!end.is_output_unread) {
+    read = {output.kept(), output.cut()};
+    if (output.write_error() != 0) end.write_error = std::strerror(output.write_error());
   }
-  return call;
+  if (captures.errors && captures.errors->done()) read.errors = last_lines(captures.errors->kept());
+  const auto outcome = report_end(end, global_, once_);
+  const auto result = cluster_.await_result<holder::JobResult>(
+      [&](const auto& done) { run_.conclude(outcome, std::move(read), done); });
+  return {report(result, outcome), result.lets_catch_up_continue, granted_.period};
 }
 
 // The lease is renewed meanwhile. Returns false if a signal has ended the wait for a slow reader.
@@ -97,10 +107,22 @@ bool OnceRunner::drain_output(Signals& signals, OutputCapture& output) {
   return !signalled;
 }
 
-int OnceRunner::report(const holder::JobResult& result, const CommandEnd& end) const {
+// The other causes have been reported already.
+void OnceRunner::report_missing_result(const CommandOutcome& outcome) const {
+  using Kind = CommandOutcome::Kind;
+  if (outcome.kind == Kind::output_unread) {
+    print_error("interrupted before the output of the command was read; the result was not recorded",
+                cli::kUnknownOutcome);
+  } else if (outcome.kind == Kind::interrupted || outcome.kind == Kind::crashed) {
+    const char* what = outcome.kind == Kind::crashed ? " was killed by SIGKILL; " : " was interrupted; ";
+    print_notice(global_.quiet, once_.lock.name + what + after_interruption(once_, granted_));
+  }
+}
+
+int OnceRunner::report(const holder::JobResult& result, const CommandOutcome& outcome) const {
   using Kind = holder::JobResult::Kind;
   const auto& name = once_.lock.name;
-  const auto exited = name + " exited with code " + std::to_string(end.exit.code);
+  const auto exited = name + " exited with code " + std::to_string(outcome.code);
   if (result.cut_at) {
     print_notice(global_.quiet, "only the first " + std::to_string(*result.cut_at) +
                                     " bytes of the output are stored for other callers");
@@ -112,14 +134,9 @@ int OnceRunner::report(const holder::JobResult& result, const CommandEnd& end) c
                 "records may have been reached, or the job was removed or the cluster upgraded while it ran");
   }
   switch (result.kind) {
-    case Kind::not_started:
-      return code_of_exec_error(once_.command.front(), end.exec_error);
-    case Kind::lost:
-    case Kind::overlong:
-      return cli::kLost;
-    case Kind::output_unread:
-      return fail("interrupted before the output of the command was read; the result was not recorded",
-                  cli::kUnknownOutcome);
+    case Kind::no_result:
+      report_missing_result(outcome);
+      break;
     case Kind::too_late:
       return fail(name + " was lost before the result was recorded; another caller may run the job again",
                   cli::kLost);
@@ -129,16 +146,13 @@ int OnceRunner::report(const holder::JobResult& result, const CommandEnd& end) c
       return fail(exited + ", but it is unknown whether the result was recorded: " +
                       why_not_reached(cluster_.endpoints(), global_.timeout),
                   cli::kUnknownOutcome);
-    case Kind::interrupted:
-      print_notice(global_.quiet, name + " was interrupted; " + after_interruption(once_, granted_));
-      break;
     case Kind::left_for_retry:
       print_notice(global_.quiet, name + " failed; the next caller will retry it");
       break;
     case Kind::stored:
       break;
   }
-  return exit_code_of(end.exit);
+  return exit_code_of(outcome);
 }
 
 int OnceRunner::report_refusal(const lock::Reply& reply, const std::string& exited) {

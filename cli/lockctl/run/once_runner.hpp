@@ -30,7 +30,13 @@ struct Once : LockedCommand {
   std::optional<lock::Period> period = {};               // the period of the schedule that is requested now
   std::optional<lock::PeriodClaim> claim = {};           // lets the servers choose the period
   std::optional<lock::Revision> replaces = {};           // of the outcome that is deleted before the request
+  // The values of the options that all callers must share, as the user has typed them. They may be empty.
+  struct Typed {
+    std::string keep, retries, on_fail, every, zone;
+  } typed = {};
 
+  // Returns --every and --zone as the user has typed them, and what they mean. Requires a schedule.
+  std::string typed_schedule() const;
   // Returns LOCKD_PERIOD as NAME=value. Requires a schedule.
   std::string period_variable(std::int64_t begins) const;
 };
@@ -48,6 +54,9 @@ struct Captures {
   std::unique_ptr<OutputCapture> errors;  // null without --keep-stderr
 };
 
+// Reports that the period of a caller has ended before its turn, and returns the exit code.
+int report_skipped_period(const Once& once);
+
 class OnceRunner {
  public:
   // Requires that the run was granted.
@@ -60,7 +69,8 @@ class OnceRunner {
 
  private:
   bool drain_output(Signals& signals, OutputCapture& output);
-  int report(const holder::JobResult& result, const CommandEnd& end) const;
+  void report_missing_result(const CommandOutcome& outcome) const;
+  int report(const holder::JobResult& result, const CommandOutcome& outcome) const;
   static int report_refusal(const lock::Reply& reply, const std::string& exited);
 
   const Global& global_;

@@ -94,7 +94,8 @@ class BlockerDisplay {
 }  // namespace
 
 QueueWait wait_in_queue(ClusterClient& cluster, Signals& signals, const Global& global,
-                        const LockOptions& options, lock::Operation operation) {
+                        const LockOptions& options, lock::Operation operation,
+                        std::function<bool()> has_period_ended) {
   BlockerDisplay display(cluster, global, options);
   std::optional<lock::Queued> place;
   std::optional<holder::Acquisition> acquisition;
@@ -107,7 +108,8 @@ QueueWait wait_in_queue(ClusterClient& cluster, Signals& signals, const Global& 
   acquisition.emplace(
       cluster, cluster.driver(), cluster.loop(),
       holder::Acquisition::Config{global.full_name(options.name), global.timeout, options.wait, options.shown,
-                                  silence_printer(cluster, global), on_queued});
+                                  silence_printer(cluster, global), on_queued, /*tests_reachability=*/true,
+                                  std::move(has_period_ended)});
   int first_signal = 0;
   signals.handle([&](const Signal& signal) {
     if (first_signal != 0 || !signal.ends_wait(options.stage)) return;

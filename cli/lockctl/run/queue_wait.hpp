@@ -13,8 +13,9 @@ struct QueueWait : holder::Acquired {
 };
 
 // Sends an Acquire or a Once and waits for its outcome. Meanwhile it prints what blocks the request
-// (wait_progress.hpp).
+// (wait_progress.hpp). See holder::Acquisition::Config for `has_period_ended`.
 QueueWait wait_in_queue(ClusterClient& cluster, Signals& signals, const Global& global,
-                        const LockOptions& options, lock::Operation operation);
+                        const LockOptions& options, lock::Operation operation,
+                        std::function<bool()> has_period_ended = {});
 
 }  // namespace lockctl

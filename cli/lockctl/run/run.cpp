@@ -16,7 +16,8 @@ Acquire the lock NAME, run the command, and release the lock when the command ex
 lockctl renews the lease while the command runs. If it cannot, or if lockctl itself is killed, the
 command and all its descendants get SIGTERM and then SIGKILL before the lease expires. Processes
 that outlive the command keep the lock until they have ended. After --leftover-wait they are stopped
-the same way, and an idle daemon is stopped at once; --leave-running leaves them alone.
+the same way. Without that option, an idle daemon is stopped at once. --leave-running leaves them
+alone.
 
 The command keeps the terminal, and signals sent to lockctl are forwarded to it. Ctrl-C ends both
 and the calling script. Ctrl-Z suspends both; the lease is not renewed while they are suspended.

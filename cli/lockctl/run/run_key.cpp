@@ -109,7 +109,7 @@ int run_with_key(const Global& global, const LockedCommand& requested) {
   environment.emplace_back("LOCKD_LOCK");
   const auto end = supervise(cluster.io(), signals, guard, key.lease(), config, environment);
   const bool was_held = cluster.await_result<bool>([&](const auto& done) { key.release(end, done); });
-  const int code = code_of(end, global, requested);
+  const int code = exit_code_of(report_end(end, global, requested));
   if (was_held || end.lost || end.exec_error != 0) return code;
   print_error("key " + requested.lock.name + " was lost before the command exited", cli::kLost);
   return cli::kLost;

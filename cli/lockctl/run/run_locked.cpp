@@ -19,23 +19,25 @@
 namespace lockctl {
 namespace {
 
-RunResult finish(const CommandEnd& end, ClusterClient& cluster, const Global& global,
-                 const LockedCommand& held, const Granted& granted) {
+// An outcome that `is_recorded` under the hold's token proves that the hold has outlasted the command.
+RunResult finish(const CommandOutcome& outcome, bool is_recorded, ClusterClient& cluster,
+                 const Global& global, const LockedCommand& held, const Granted& granted) {
   using holder::Release;
   const auto release = cluster.await_result<Release>(
-      [&](const auto& done) { holder::release_hold(cluster, granted.grant, end, done); });
+      [&](const auto& done) { holder::release_hold(cluster, granted.grant, outcome, done); });
   if (release == Release::not_held) {
     ClusterClient client(cluster.endpoints(), kSessionTtl, held.verb);
     client.await([&](const holder::Done& done) {
       holder::confirm_break(client, full_names_of(global, held.lock, granted).front(), granted.token, done);
     });
-  } else if (release == Release::unreachable && !end.lost) {
+  } else if (release == Release::unreachable && !outcome.is_lock_lost()) {
     print_error("cannot release " + held.lock.title() +
                 ": the cluster is unreachable; the lock expires with its " + format_rounded(held.lock.ttl) +
                 " lease");
   }
-  const RunResult result{code_of(end, global, held), holder::run_end_of(end, release)};
-  if (result.end != RunEnd::lost || end.lost) return result;
+  const RunResult result{exit_code_of(outcome),
+                         holder::run_end_of(outcome, is_recorded ? Release::done : release)};
+  if (result.end != RunEnd::lost || outcome.is_lock_lost()) return result;
   print_error(held.lock.title() + " was lost: the hold with token " + std::to_string(granted.token.value) +
                   " ended before the command did",
               cli::kLost);
@@ -71,10 +73,9 @@ bool write_run_status(ClusterClient& cluster, const Global& global, const LockOp
 
 }  // namespace
 
-int code_of(const CommandEnd& end, const Global& global, const LockedCommand& held) {
-  if (end.exec_error != 0) return code_of_exec_error(held.command.front(), end.exec_error);
-  print_leftovers(global.quiet, end, held.lock.title());
-  return end.lost ? cli::kLost : exit_code_of(end.exit);
+CommandOutcome report_end(const CommandEnd& end, const Global& global, const LockedCommand& held) {
+  print_end(global.quiet, end, held.command.front(), held.lock.title());
+  return holder::outcome_of(end);
 }
 
 RunResult run_locked(const Global& global, const LockedCommand& requested, const RunHooks& hooks) {
@@ -112,26 +113,29 @@ RunResult run_locked(const Global& global, const LockedCommand& requested, const
     return !held.writes_status || write_run_status(cluster, global, held.lock, begin);
   };
   if (!write_status([&](const auto& done) { status.write_start(done); })) {
-    const CommandEnd not_started{.exit = {cli::kFailed}};
-    write_status([&](const auto& done) { status.write_outcome(not_started, cli::kFailed, done); });
-    finish(not_started, cluster, global, held, *granted);
+    const CommandOutcome not_started{CommandOutcome::Kind::not_started, cli::kFailed};
+    write_status([&](const auto& done) { status.write_outcome(not_started, done); });
+    finish(not_started, false, cluster, global, held, *granted);
     return {cli::kFailed};
   }
   if (hooks.on_start) hooks.on_start();
-  auto end = supervise(cluster.io(), signals, guard,
-                       holder::lease_of(cluster, granted->token, granted->ends_by), config, environment);
+  const auto end =
+      supervise(cluster.io(), signals, guard, holder::lease_of(cluster, granted->token, granted->ends_by),
+                config, environment);
   // A Ctrl-C or Ctrl-\ that arrives after the command has ended must still end the enclosing script or loop.
   std::optional<int> late;
   signals.handle([&](const Signal& signal) {
     if (signal.number == SIGINT || signal.number == SIGQUIT) late = signal.number;
   });
-  if (hooks.on_end && end.exec_error == 0 && !end.lost) hooks.on_end(cluster, granted->token, end);
-  const int code = end.exec_error != 0 ? code_of_exec_error(end.exec_error) : end.exit.code;
+  auto outcome = report_end(end, global, held);
+  if (hooks.on_end) hooks.on_end(cluster, granted->token, outcome);
+  const bool has_status = held.writes_status && !outcome.is_lock_lost();
   const bool is_recorded =
-      end.lost || write_status([&](const auto& done) { status.write_outcome(end, code, done); });
+      has_status && write_status([&](const auto& done) { status.write_outcome(outcome, done); });
   // The release then turns the record into `lost`.
-  if (!is_recorded && code == 0) end.exit.code = cli::kUnknownOutcome;
-  auto held_end = finish(end, cluster, global, held, *granted);
+  if (has_status && !is_recorded && outcome.code == 0)
+    outcome = {CommandOutcome::Kind::failed, cli::kUnknownOutcome};
+  auto held_end = finish(outcome, is_recorded, cluster, global, held, *granted);
   if (late) held_end = {ended_by(*late)};
   return held_end;
 }

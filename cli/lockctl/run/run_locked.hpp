@@ -17,8 +17,8 @@ struct RunResult {
 struct RunHooks {
   std::vector<std::string> environment;  // further variables for the command, as NAME=value
   std::function<void()> on_start = {};
-  // Is called before the release, if the command has run and the lock is still held.
-  std::function<void(ClusterClient&, lock::Token, const CommandEnd&)> on_end = {};
+  // Is called before the release.
+  std::function<void(ClusterClient&, lock::Token, const CommandOutcome&)> on_end = {};
 };
 
 // Prints an error for every failure.
@@ -29,7 +29,7 @@ int run_redlock(const Global& global, const LockedCommand& held);
 // Holds the key `held.lock.name` as the lock (run_key.cpp). Returns the exit code.
 int run_with_key(const Global& global, const LockedCommand& held);
 
-// Prints the notices about the command's end and returns the exit code.
-int code_of(const CommandEnd& end, const Global& global, const LockedCommand& held);
+// Prints the notices about the command's end, and returns its outcome.
+CommandOutcome report_end(const CommandEnd& end, const Global& global, const LockedCommand& held);
 
 }  // namespace lockctl

@@ -3,6 +3,7 @@
 #include <cerrno>
 #include <cstring>
 #include <random>
+#include <utility>
 
 #include "cli/common/exit_code.hpp"
 #include "cli/lockctl/cluster/endpoints.hpp"
@@ -87,13 +88,17 @@ class RedlockRun {
   void step() {
     if (io_.stopped()) io_.restart();
     io_.run_one_for(5ms);
+    if (const auto now = net::now(); now - std::exchange(last_step_, now) > 1s) awake_since_ = now;
   }
 
   // The wait may be very short, so the clusters get a second to show that they are reachable.
   bool too_late() const {
     return until_ && net::now() >= *until_ && (redlock_.has_any_reply() || redlock_.silent_for() >= 1s);
   }
-  bool silent() const { return redlock_.silent_for() >= global_.timeout; }
+  // No server could reply while this process was not running, as during a suspend of its machine.
+  bool silent() const {
+    return std::min(redlock_.silent_for(), last_step_ - awake_since_) >= global_.timeout;
+  }
 
   bool is_unreachable() const {
     if (silent() || (!redlock_.has_any_reply() && too_late())) return true;
@@ -148,6 +153,8 @@ class RedlockRun {
   boost::asio::io_context& io_;
   base::Duration needed_;
   std::optional<base::Instant> until_;
+  base::Instant last_step_ = net::now();
+  base::Instant awake_since_ = last_step_;
   std::optional<int> signal_;
   WaitProgress progress_{global_};
 };
@@ -194,7 +201,7 @@ int run_redlock(const Global& global, const LockedCommand& held) {
   const auto end = supervise(io, signals, guard, {[&] { return red.deadline(); }}, config,
                              {"LOCKD_LOCK=" + held.lock.title(), "LOCKD_TOKEN", "LOCKD_SESSION"});
   run.close();
-  return code_of(end, global, held);
+  return exit_code_of(report_end(end, global, held));
 }
 
 }  // namespace lockctl

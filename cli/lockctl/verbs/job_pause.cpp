@@ -30,7 +30,7 @@ int send_change(const Global& global, const std::string& name, const lock::NameV
   if (!change.pauses && !view.job->is_paused(now))
     return report_state(global, name, {}, name + " is not paused");
   const auto until = change.length ? std::optional(now + change.length->count()) : std::nullopt;
-  const auto request = change.pauses ? client::pause_request(view, until, change.reason, net::find_zone)
+  const auto request = change.pauses ? client::pause_request(view, now, until, change.reason, net::find_zone)
                                      : client::resume_request(view, now, net::find_zone);
   const std::string notice =
       !change.pauses ? "resumed " + name + "; callers with --catch-up also run the periods of the pause"

@@ -8,6 +8,7 @@
 #include "cli/lockctl/output/diagnostics.hpp"
 #include "cli/lockctl/output/job_text.hpp"
 #include "cli/lockctl/output/json.hpp"
+#include "cli/lockctl/verbs/empty_check.hpp"
 #include "cli/lockctl/verbs/job_history.hpp"
 #include "cli/lockctl/verbs/job_pause.hpp"
 #include "cli/lockctl/verbs/verbs.hpp"
@@ -22,9 +23,12 @@ result, the duration and machine of that run, the next run and its lateness. Wit
 last 20 runs, the missed periods, and the command that runs a period again.
 
 A job is late if its next run has not begun within `once --grace`. Without that option, it is late
-five minutes after its usual time, or a tenth of the period if that is less. It stays late until it
-runs again, is paused or is removed. A run is overlong if it lasts longer than its period, or more
-than ten minutes and twice as long as any recent success. With `once --max-hold`, that is the limit.
+five minutes after its usual time, or a tenth of the period if that is less. With five crontab
+fields, the usual time is at most an hour into the period. The job stays late until it runs again or
+is removed, but does not count as late while it is paused. A period that fails when it is caught up
+counts as failed until it is repaired, or a period that began after the failure has succeeded. A run
+is overlong if it lasts longer than its period, or more than ten minutes and twice as long as any
+recent success. With `once --max-hold`, that is the limit.
 
 Jobs need feature level 3, and --pause needs level 4.
 
@@ -46,14 +50,15 @@ Examples:
   lockctl jobs nightly --remove
 
 Exit codes:
-  0    Success, also if the list is empty
+  0    Success, also if the list is empty; --late and --failed then warn
   1    --late, --failed: at least one job matches; NAME: there is no such job
   124  Timeout, or the list lacks the jobs of a Raft group that is unavailable
-  125  Other failure, such as a missing permission or a feature level below 3
+  125  Other failure, such as a feature level below 3, or a check without any permission
 
 JSON output:
   One line for each job, with the fields of `lockctl status`, health (ok, late, overlong or failed),
-  due_ms, late_ms (null if it is on time) and pause (null if it is not paused).
+  due_ms, late_ms (null if it is on time), pause (null if it is not paused) and failed_periods_ms
+  (if periods have failed when they were caught up).
   --remove prints name and existed; --pause and --resume print name, paused and until_ms.)";
 
 struct JobFilter {
@@ -84,8 +89,9 @@ std::vector<std::string> job_cells(const Global& global, const lock::NameView& v
   const auto* running = job.running();
   const auto* last = job.result ? &*job.result : running;
   const auto health = lock::health_of(job, now);
+  const auto earlier = earlier_failures_text(job, health);
   return {global.short_name(view.name),
-          last ? run_result_text(*last) : "-",
+          (last ? run_result_text(*last) : "-") + (earlier.empty() ? "" : "; " + earlier),
           last ? relative_time_text(last->started, now) : "-",
           last ? length_text(last->duration) : "-",
           next_cell(job, health, now),
@@ -98,7 +104,9 @@ int list_jobs(const Global& global, const JobsQuery& query) {
   std::vector<std::vector<std::string>> rows;
   PartialReplies replies;
   const lock::List list{global.full_name(query.name), "", true, lock::NameKind::jobs};
-  const int code = replies.list(global, list, query.consistency, [&](const lock::NameView& view) {
+  bool has_jobs = false;
+  int code = replies.list(global, list, query.consistency, [&](const lock::NameView& view) {
+    has_jobs = true;
     const auto now = unix_now();
     if (!view.job || !query.filter.accepts(*view.job, now)) return;
     rows.push_back(job_cells(global, view, now));
@@ -110,7 +118,9 @@ int list_jobs(const Global& global, const JobsQuery& query) {
   } else if (global.output != Output::json) {
     print(cli::table({"NAME", "RESULT", "STARTED", "DURATION", "NEXT", "LATE", "BY"}, rows));
   }
-  return replies.finish(query.filter.is_set() && !rows.empty() ? cli::kNo : cli::kYes, "jobs");
+  code = replies.finish(query.filter.is_set() && !rows.empty() ? cli::kNo : cli::kYes, "jobs");
+  const bool is_empty_check = code == cli::kYes && query.filter.is_set() && !has_jobs;
+  return is_empty_check ? report_empty_check(global, query.name, query.consistency) : code;
 }
 
 int report_missing_job(const Global& global, const JobsQuery& query) {

@@ -10,7 +10,9 @@
 #include "cli/lockctl/output/job_text.hpp"
 #include "cli/lockctl/output/json.hpp"
 #include "cli/lockctl/output/view_text.hpp"
+#include "cli/lockctl/verbs/empty_check.hpp"
 #include "cli/lockctl/verbs/verbs.hpp"
+#include "core/schedule/periods.hpp"
 
 namespace lockctl {
 namespace {
@@ -95,9 +97,10 @@ int list_late(const Global& global, const List& list) {
   const auto now = unix_now();
   std::map<std::string, lock::NameView> late;
   PartialReplies replies;
-  bool is_empty = true;
-  const int code = for_each_record_and_job(global, list, replies, [&](const lock::NameView& view) {
+  bool is_empty = true, has_jobs = false;
+  int code = for_each_record_and_job(global, list, replies, [&](const lock::NameView& view) {
     is_empty = false;
+    has_jobs = has_jobs || view.job || client::recorded_period(&view);
     if (lateness_of(view, now)) late[view.name] = view;
   });
   if (code != cli::kYes) return code;
@@ -111,7 +114,11 @@ int list_late(const Global& global, const List& list) {
   auto columns = name_columns();
   columns.emplace_back("LATE");
   if (global.output != Output::json && !rows.empty()) print(cli::table(columns, rows));
-  return replies.finish(late.empty() ? cli::kYes : cli::kNo, "names");
+  code = replies.finish(late.empty() ? cli::kYes : cli::kNo, "names");
+  if (code != cli::kYes || has_jobs) return code;
+  return request_level(global, list.consistency, [&](base::Level level) -> int {
+    return level == base::kLevelFirst ? cli::kYes : report_empty_check(global, list.prefix, list.consistency);
+  });
 }
 
 int execute(const Global& global, const List& list) {

@@ -7,6 +7,7 @@
 #include "cli/lockctl/args/values.hpp"
 #include "cli/lockctl/cluster/one_shot.hpp"
 #include "cli/lockctl/output/diagnostics.hpp"
+#include "cli/lockctl/output/job_text.hpp"
 #include "cli/lockctl/verbs/status_hints.hpp"
 #include "cli/lockctl/verbs/status_wait.hpp"
 #include "cli/lockctl/verbs/status_write.hpp"
@@ -45,6 +46,9 @@ Examples:
   # Wait for the deployment that is running now, not for the last one
   lockctl status deploy --wait --current
 
+  # Wait for the run of a job's current period, also if it has not begun
+  lockctl status nightly --wait --current -w 2h
+
   # Show the status, then one line for each change
   lockctl status deploy --watch
 
@@ -55,21 +59,22 @@ Exit codes:
   0    There is a holder or a record; --wait: the state is done; --set, --clear: success
   1    There is neither; --wait: the state is failed or lost; --clear: there is no record;
        --set, --clear: the index does not match, or the token no longer holds the lock;
-       --current: the lock became free without a new outcome
+       --current: the lock became free without a new outcome, or the run of a job was lost
   124  --wait: there was no outcome in time
 
 JSON output:
   name, holder_count, waiters (a count), and:
   holders          token, who, note, mode (exclusive, shared or counted), limit and slot (if
-                   counted), detached, entries, with (its other names), held_for_ms, left_ms
+                   counted), detached, entries, with (its other names), held_for_ms, left_ms,
+                   kept_for (if its script has ended)
   holder           The first holder, or null
   line             The first waiters, if there are any: who, note, mode, with (if any)
   blocked_for_ms   Time until the lock can be granted again, or null
   blocks           Ended holds that still block the lock, if there are any: token, broken, left_ms
   grace_period_ms  Time left of the grace period after a recovery, if there is one
   record           null, or state, code, value, cut, writer, token, attempt, index, age_ms, left_ms,
-                   once (null, or attempts, on_fail, input), and late (results that arrived too
-                   late: token, code, who, age_ms)
+                   once (null, or attempts, on_fail, input), warning (if any), and late
+                   (results that arrived too late: token, code, who, age_ms)
   job              Of a scheduled job: schedule, period_begins_ms, period_ends_ms, last_success_ms,
                    result (the last run that has ended) and runs
   member           Of a pool member: pool, labels, drained (the reason, or null), grants, last_grant
@@ -105,7 +110,8 @@ struct StatusFlags {
     declare_name(flags, name);
     flags.section("Reading options");
     flags.toggle("--wait", wait, "Wait until the state is done, failed or lost");
-    flags.toggle("--current", current, "With --wait, ignore an outcome that is older than the current hold");
+    flags.toggle("--current", current,
+                 "With --wait, ignore an outcome from before the current hold or period");
     flags.value("-w", at_most, "DURATION", "Time limit of --wait (default: none)");
     flags.toggle("--watch,--follow", watch, "Show the status, then one line for each change");
     consistency.declare(flags);
@@ -127,7 +133,8 @@ struct StatusFlags {
     const auto checked = read_name(name, global);
     const auto index = read_maybe_number<std::uint64_t>("--if-index", is_new ? "0" : if_index);
     if (watch) return action_for(global, Watch{checked, std::nullopt, true});
-    if (wait) return action_for(global, WaitStatus{checked, longest_wait, read_consistency, current});
+    if (wait)
+      return action_for(global, WaitStatus{checked, longest_wait, read_consistency, current, unix_now()});
     if (clear) return action_for(global, ClearStatus{checked, index});
     if (set.empty()) return action_for(global, ReadStatus{checked, read_consistency});
     return action_for(global, read_write(checked, index));

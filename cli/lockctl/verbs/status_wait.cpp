@@ -8,10 +8,14 @@
 #include "cli/lockctl/cluster/one_shot.hpp"
 #include "cli/lockctl/cluster/server_timeout.hpp"
 #include "cli/lockctl/output/diagnostics.hpp"
+#include "cli/lockctl/output/job_text.hpp"
 #include "cli/lockctl/output/json.hpp"
 #include "cli/lockctl/output/view_text.hpp"
 #include "cli/lockctl/output/wait_progress.hpp"
+#include "core/api/job_health.hpp"
 #include "core/base/duration.hpp"
+#include "core/schedule/periods.hpp"
+#include "net/zone/zone_database.hpp"
 
 namespace lockctl {
 
@@ -64,13 +68,36 @@ bool is_newest_period_running(const lock::NameView& view) {
 
 // Of several holders, the earliest counts as the current hold.
 bool has_outdated_outcome(const WaitStatus& wait, const lock::NameView& view) {
-  if (!has_outcome(view) || view.holders.empty()) return false;
-  if (!wait.is_for_current_hold) return is_newest_period_running(view);
+  if (!has_outcome(view)) return false;
+  if (!wait.is_for_current_hold) return !view.holders.empty() && is_newest_period_running(view);
+  if (const auto period = client::recorded_period(&view); period && period->ends <= unix_now()) return true;
+  if (view.holders.empty()) return false;
   const auto& holder = view.holders.front();
   return view.record->token ? *view.record->token < holder.token : view.record->age > holder.held_for;
 }
 
-// Waits for an outcome other than the revision `outdated`, or for the lock to become free. The end of a hold
+// Prints the outcome of the period that was current at the start of the wait, or of a later one, and returns
+// the exit code. Returns nullopt if there is none yet.
+std::optional<int> print_period_outcome(const Global& global, const WaitStatus& wait,
+                                        const lock::NameView& view) {
+  const auto from = client::current_period_of(*view.job, wait.called_at, net::find_zone);
+  const auto to = client::current_period_of(*view.job, unix_now(), net::find_zone);
+  const auto has_succeeded = lock::has_period_succeeded(*view.job, from, std::max(to, unix_now()));
+  if (!has_succeeded) return std::nullopt;
+  print_status(global, view);
+  return *has_succeeded ? cli::kYes : cli::kNo;
+}
+
+// Does the same for any name.
+std::optional<int> print_any_outcome(const Global& global, const WaitStatus& wait,
+                                     const lock::NameView& view) {
+  if (wait.is_for_current_hold && view.job) return print_period_outcome(global, wait, view);
+  if (!has_outcome(view) || has_outdated_outcome(wait, view)) return std::nullopt;
+  return print_outcome(global, view);
+}
+
+// Waits for the outcome of a job's current period. For any other name it waits for an outcome other than the
+// revision `outdated`, or for the lock to become free. The end of a hold
 // does not change the record, so this watches the name. It also sends a WaitStatus once that can block, which
 // cannot miss an outcome that the next holder replaces at once.
 int await_current_outcome(const Global& global, const WaitStatus& wait, const lock::NameView& first) {
@@ -99,6 +126,10 @@ int await_current_outcome(const Global& global, const WaitStatus& wait, const lo
     }
     const auto read = cluster.ask(lock::Query(lock::GetStatus{name}), global.timeout);
     const auto* view = holder::reply_as<lock::NameView>(read.outcome);
+    if (!end && view != nullptr && view->job) {
+      if (const auto code = print_period_outcome(global, wait, *view)) return *code;
+      continue;
+    }
     if (end || view == nullptr || (has_outcome(*view) && view->record->revision != outdated)) {
       on_finished(read);
       break;
@@ -124,7 +155,7 @@ int outcome_now(const Global& global, const WaitStatus& wait) {
   return request_once(global, request, [&](const lock::Reply& reply) -> int {
     const auto* view = base::get_if<lock::NameView>(&reply);
     if (!view) return unexpected(reply);
-    if (has_outcome(*view) && !has_outdated_outcome(wait, *view)) return print_outcome(global, *view);
+    if (const auto code = print_any_outcome(global, wait, *view)) return *code;
     print_notice(global.quiet, wait.name + " has no outcome yet");
     return cli::kNotInTime;
   });
@@ -144,10 +175,12 @@ int execute(const Global& global, const WaitStatus& wait) {
     return cli::kYes;
   });
   if (reached != cli::kYes) return reached;
-  const bool is_finished = has_outcome(first) && !has_outdated_outcome(wait, first);
+  if (const auto code = wait.is_for_current_hold ? print_any_outcome(global, wait, first) : std::nullopt)
+    return *code;
+  const bool is_finished =
+      !wait.is_for_current_hold && has_outcome(first) && !has_outdated_outcome(wait, first);
   if (!wait.wait && !is_finished) hint_if_timeout_mistaken(global);
-  if (!wait.is_for_current_hold) return await_outcome(global, wait);
-  return is_finished ? print_outcome(global, first) : await_current_outcome(global, wait, first);
+  return wait.is_for_current_hold ? await_current_outcome(global, wait, first) : await_outcome(global, wait);
 }
 
 }  // namespace lockctl

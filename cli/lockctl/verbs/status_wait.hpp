@@ -15,7 +15,8 @@ struct WaitStatus {
   std::string name;
   std::optional<base::Duration> wait;
   lock::Consistency consistency;
-  bool is_for_current_hold = false;  // An outcome from before the current hold does not count.
+  bool is_for_current_hold = false;  // An outcome from before the current hold or period does not count.
+  std::int64_t called_at = 0;        // in milliseconds since 1970
 };
 
 // Returns the exit code.

@@ -10,11 +10,21 @@ namespace {
 // above 2.
 constexpr char kLevelMark = '+';
 
+bool has(const auto& rows, const auto& matches) {
+  return std::ranges::any_of(rows, [&](const auto& row) { return matches(row.second); });
+}
+
+bool needs_level_5(const lock::Machine& machine) {
+  const auto has_warning = [](const auto& one) { return one.warning.size() != 0; };
+  const auto has_failure = [](const lock::PeriodEntry& entry) { return entry.failed_at.has_value(); };
+  return has(machine.records(), has_warning) || has(machine.jobs(), [&](const lock::Job& job) {
+           return (job.options && job.options->delay_max) || std::ranges::any_of(job.runs, has_warning) ||
+                  (job.periods && std::ranges::any_of(job.periods->entries, has_failure));
+         });
+}
+
 // Waiting requests do not count, because their clients send them again.
 bool needs_level_4(const lock::Machine& machine) {
-  const auto has = [](const auto& rows, const auto& matches) {
-    return std::ranges::any_of(rows, [&](const auto& row) { return matches(row.second); });
-  };
   const auto is_special_run = [](const lock::Hold& hold) {
     return hold.is_run_without_record || (hold.once && hold.max_end);
   };
@@ -32,8 +42,9 @@ bool needs_level_4(const lock::Machine& machine) {
 }
 
 // A backup stays readable for 0.2.0 unless it has a setting, a job or a pool that level 2 would lose, and for
-// 0.3.0 unless it has state of level 4.
+// each later release unless it has state of a higher level.
 base::Level level_of_backup(const lock::Machine& machine, const lock::GetBackup& query) {
+  if (query.reads_level_5 && needs_level_5(machine)) return base::kLevelFifth;
   if (query.reads_level_4 && needs_level_4(machine)) return base::kLevelFourth;
   const auto& placement_policy = machine.map().placement_policy;
   const auto is_cluster_wide = [](const auto& entry) { return entry.second.is_cluster_wide; };

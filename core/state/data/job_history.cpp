@@ -24,7 +24,7 @@ void append_run(Job& job, JobRun run, const Tuning& tuning) {
 }
 
 // A rerun does not mark its entry as running. It changes the entry only with a result, which is final.
-void end_period(Job& job, const JobRun& run, const RunEnd& end) {
+void end_period(Job& job, const JobRun& run, const RunEnd& end, const Rules& rules) {
   const PeriodSpan span{run.period_begins, run.period_ends};
   const bool has_result = end.code && !end.reason;
   const PeriodEntry* found = find_period(*job.periods, span.begins);
@@ -44,6 +44,11 @@ void end_period(Job& job, const JobRun& run, const RunEnd& end) {
     entry.state = may_retry && job.options->on_fail == OnFail::next ? PeriodState::open : PeriodState::failed;
   }
   entry.code = has_result ? *end.code : 0;
+  if (entry.state == PeriodState::done) {
+    entry.failed_at.reset();
+  } else if (rules.keeps_alert_times && run.started >= span.ends && end.reason != StopReason::skipped) {
+    entry.failed_at = end_of(run);
+  }
 }
 
 void keep_error_output(Job& job, std::string_view text) {
@@ -61,13 +66,14 @@ void remove_skipped_run(Job& job) {
   job.period.ends = job.result->period_ends;
 }
 
-void finish_run(Job& job, Millis duration, const RunEnd& end) {
+void finish_run(Job& job, Millis duration, const RunEnd& end, const Rules& rules) {
   JobRun& run = job.runs.back();
   const PeriodEntry* entry = job.periods ? find_period(*job.periods, run.period_begins) : nullptr;
   const bool keeps_result = entry != nullptr && entry->has_result() && (!end.code || end.reason);
-  if (job.periods) end_period(job, run, end);
-  if (end.reason == StopReason::skipped) return remove_skipped_run(job);
   run.duration = duration;
+  if (job.periods) end_period(job, run, end, rules);
+  if (end.reason == StopReason::skipped) return remove_skipped_run(job);
+  run.warning = end.warning;
   run.code = end.code;
   run.reason = end.reason;
   run.state = !end.code ? "lost" : end.code == 0 ? "done" : "failed";
@@ -95,14 +101,16 @@ Job* edit_job(Context& ctx, const std::string& name) {
 // A recovery can drop a hold and keep the row of its job.
 void end_orphaned_run(Context& ctx, const std::string& name, Job& job) {
   const JobRun* run = job.running();
-  if (run != nullptr && ctx.locks.find_hold(name, run->token) == nullptr) finish_run(job, run->duration, {});
+  if (run != nullptr && ctx.locks.find_hold(name, run->token) == nullptr)
+    finish_run(job, run->duration, {}, ctx.head.rules());
 }
 
-void set_options(Job& job, const RunStart& start) {
+void set_options(Job& job, const RunStart& start, const Rules& rules) {
   const auto& claim = start.request.claim;
   JobOptions options = options_of(start.terms);
   options.max_hold = start.request.max_hold;
   if (claim) options.grace = claim->grace;
+  if (claim && rules.keeps_alert_times) options.delay_max = claim->delay_max;
   if (!job.options || (claim && !claim->again)) {
     job.options = std::move(options);
   } else if (claim) {
@@ -124,17 +132,19 @@ void start_period(Context& ctx, const std::string& name, Job& job, const RunStar
   if (!job.clock && !start.has_waited && request.terms && request.terms->period)
     observe_clock(job, {*request.terms->period, start.run.started, ctx.head.stamp, start.run.who});
   if (has_new_schedule && !start.is_earlier) {
-    job.periods->since = std::min(span.begins, limited_time(job.period.begins) + 1);
+    const bool skips_overlap = ctx.head.rules().catches_up_only_missed;
+    job.periods->since =
+        std::min(span.begins, skips_overlap ? job.period.ends : limited_time(job.period.begins) + 1);
     job.resumes.reset();  // It was a period of the old schedule.
   }
-  set_options(job, start);
+  set_options(job, start, ctx.head.rules());
   PeriodEntry& entry = edit_period(*job.periods, span, start.period.latest);
   // Without a claim, the number of the attempt comes from the record, which may have been replaced.
   const bool continues_entry = !request.claim && (entry.ends == span.ends || !has_new_schedule);
   const auto attempts = continues_entry ? std::max(start.run.attempt, entry.attempts + 1) : start.run.attempt;
   // A caller without a claim can run a period that has a result, and that is a rerun too.
   if (!is_rerun && (request.claim || !entry.has_result()))
-    entry = {span.begins, span.ends, 0, attempts, PeriodState::running};
+    entry = {span.begins, span.ends, 0, attempts, PeriodState::running, false, entry.failed_at};
   if (!entry.has_result()) entry.is_early = is_early(job, span, ctx.head.stamp);
 }
 
@@ -206,6 +216,8 @@ void record_start(Context& ctx, const std::string& name, RunStart start) {
   Job& job = *edit_job(ctx, name);
   JobRun& run = start.run;
   if (run.started == 0) run.started = period.begins;
+  if (start.has_waited && start.request.arrived && ctx.head.rules().starts_runs_at_grant)
+    run.started = limited_time(run.started) + time_between(*start.request.arrived, ctx.head.stamp).count();
   if (!job.runs.empty()) {
     if (start.has_waited) run.started = std::max(run.started, end_of(job.runs.back()));
     const auto& claim = start.request.claim;
@@ -225,7 +237,7 @@ void record_end(Context& ctx, Token token, const Hold& hold, const RunEnd& end) 
   const std::string& name = hold.locks.front().name;
   const Job* job = ctx.jobs.find(name);
   if (job == nullptr || job->running() == nullptr || job->running()->token != token) return;
-  finish_run(*edit_job(ctx, name), time_between(hold.since, ctx.head.stamp), end);
+  finish_run(*edit_job(ctx, name), time_between(hold.since, ctx.head.stamp), end, ctx.head.rules());
 }
 
 Outcome execute(Context& ctx, const Caller& caller, const RemoveJob& request) {
@@ -258,7 +270,7 @@ Outcome execute(Context& ctx, const Caller& caller, const ReportRun& request) {
   run.who = hold->who.view();
   run.is_rerun = true;
   append_run(job, std::move(run), ctx.head.limits.tuning);
-  finish_run(job, time_between(hold->since, ctx.head.stamp), {request.code});
+  finish_run(job, time_between(hold->since, ctx.head.stamp), {request.code}, ctx.head.rules());
   ctx.audit(request.name, AuditWhat::job, request.token, hold->who,
             "run again with exit code " + std::to_string(request.code));
   return Updated{1};

@@ -38,6 +38,7 @@ struct RunEnd {
   std::optional<std::int64_t> code = {};  // Without a code and a reason, the run is lost.
   std::optional<StopReason> reason = {};
   std::string_view error_output = {};
+  std::string_view warning = {};
 
   // Such a run uses no attempt.
   bool is_unstarted() const { return reason == StopReason::not_started || reason == StopReason::skipped; }

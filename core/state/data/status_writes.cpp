@@ -81,6 +81,7 @@ Revision write_status(Context& ctx, const SetStatus& request, const base::Bytes&
   record.code = request.code;
   record.value = base::Bytes(request.value);
   record.writer = writer;
+  record.warning = base::Bytes(ctx.head.kept_warning(request.warning));
   record.token = request.token;
   if (request.token && *request.token != record.attempt_token) {
     record.attempt_token = *request.token;

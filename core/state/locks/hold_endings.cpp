@@ -108,15 +108,6 @@ void expire_block(Context& ctx, Token token) {
   lift_block(ctx, token, until);
 }
 
-RunEnd run_end_of(const Ending& ending) {
-  if (ending.reason == EndReason::over_max) return {std::nullopt, StopReason::overlong};
-  if (ending.stop == nullptr) return {};
-  RunEnd end{std::nullopt, ending.stop->reason, ending.stop->error_output};
-  // A run with the code 0 would count as a success.
-  if (end.reason == StopReason::not_started) end.code = ending.stop->code != 0 ? ending.stop->code : 1;
-  return end;
-}
-
 }  // namespace
 
 void end_hold(Context& ctx, Token token, const Ending& ending) {
@@ -132,7 +123,8 @@ void end_hold(Context& ctx, Token token, const Ending& ending) {
   for (const Wanted& lock : hold.locks) report_end(ctx, lock.name, token, hold, ending);
   if (ending.has_result) return;
   // In a backup of level 3, a run without a record has an ordinary hold.
-  const RunEnd end = run_end_of(ending);
+  const RunEnd end =
+      ending.reason == EndReason::over_max ? RunEnd{std::nullopt, StopReason::overlong} : ending.run;
   record_end(ctx, token, hold, end);
   const std::string& name = hold.locks.front().name;
   if (hold.once) abandon_run(ctx, name, ending.session, end);
@@ -142,6 +134,7 @@ void end_hold(Context& ctx, Token token, const Ending& ending) {
 void continue_hold(Context& ctx, Token token, bool is_clean, bool has_failed) {
   if (ctx.head.is_first_level()) return;
   Hold& hold = ctx.locks.edit_hold(token);
+  hold.kept_for = {};
   if (!is_clean && hold.lock_delay > Millis(0)) hold.owed_until = ctx.head.stamp + hold.lock_delay;
   shrink_to_entries(ctx, token, has_failed || !is_clean);
 }

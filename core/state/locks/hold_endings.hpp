@@ -2,6 +2,7 @@
 // add to Context::freed and grant nothing.
 #pragma once
 
+#include "core/state/data/job_history.hpp"
 #include "core/state/parts/context.hpp"
 
 namespace lock {
@@ -14,7 +15,7 @@ struct Ending {
   SessionId requester = {};  // This session needs no notice.
   bool has_result = false;   // A FinishOnce ends the hold, and writes the record itself.
   bool has_failed = false;   // The holder releases the lock, but its work has not succeeded.
-  const RunStop* stop = nullptr;  // why the holder ends the run of a Once
+  RunEnd run = {};           // what the holder reports about the run of a Once
 };
 
 void end_hold(Context& ctx, Token token, const Ending& ending);

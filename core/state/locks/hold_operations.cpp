@@ -160,6 +160,17 @@ void confirm_without_notice(Context& ctx, SessionId session, const Leave& reques
   if (found) confirm_release(ctx, found, session, request.acquire);
 }
 
+RunEnd run_end_of(const Leave& request, const Header& head) {
+  if (!request.stop || head.level < base::kLevelFourth) {
+    if (!head.rules().keeps_warnings) return {};
+    return {.error_output = request.error_output, .warning = head.kept_warning(request.warning)};
+  }
+  RunEnd end{std::nullopt, request.stop->reason, request.stop->error_output};
+  // A run with the code 0 would count as a success.
+  if (end.reason == StopReason::not_started) end.code = request.stop->code != 0 ? request.stop->code : 1;
+  return end;
+}
+
 }  // namespace
 
 Outcome execute(Context& ctx, const Caller& caller, const Release& request) {
@@ -195,7 +206,7 @@ Outcome execute(Context& ctx, const Caller& caller, const Leave& request) {
     return entry.session == caller.id && entry.acquire == request.acquire;
   });
   Ending ending{.reason = EndReason::released, .session = caller.id, .has_failed = request.has_failed};
-  if (request.stop && ctx.head.level >= base::kLevelFourth) ending.stop = &*request.stop;
+  ending.run = run_end_of(request, ctx.head);
   if (ctx.locks.holds().at(token).entries.empty()) {
     end_hold(ctx, token, ending);
   } else {
@@ -272,6 +283,8 @@ Outcome execute(Context& ctx, const Caller& caller, const Renew& request) {
   ctx.locks.extend_lease(request.token, ctx.head.stamp + request.ttl);
   Hold& hold = ctx.locks.edit_hold(request.token);
   if (hold.by.size() == 0) hold.by = ctx.account;
+  if (!request.kept_for.empty() && ctx.head.rules().keeps_holding_processes)
+    hold.kept_for = base::Bytes(request.kept_for.substr(0, kRemarkBytes));
   // The reply has the end of the named entry, or else of the detached entry that lasts longest.
   const LogTime lease = *hold.detached_end;
   LogTime end;

@@ -129,6 +129,7 @@ OnceFinished store_result(Context& ctx, const Caller& caller, const FinishOnce& 
                           record.attempt < record.once->attempts;
   record.state = request.code == 0 ? "done" : runs_again ? "pending" : "failed";
   record.code = request.code;
+  record.warning = base::Bytes(ctx.head.kept_warning(request.warning));
   if (!runs_again) {
     // The outcome is always kept; the output only if it fits.
     const bool fits = !refuse_record_over_quota(ctx.state, request.name, request.output.size()) &&
@@ -207,7 +208,10 @@ Outcome execute(Context& ctx, const Caller& caller, const FinishOnce& request) {
   if (record) record->writer = hold->who;
   const bool keeps_errors = ctx.head.level >= base::kLevelFourth;
   record_end(ctx, request.token, *hold,
-             {request.code, {}, keeps_errors ? std::string_view(request.error_output) : ""});
+             {request.code,
+              {},
+              keeps_errors ? std::string_view(request.error_output) : "",
+              ctx.head.kept_warning(request.warning)});
   forget_taken(caller.session, request.token);
   const std::string notice = "released by " + std::string(caller.session.who.view());
   end_hold(ctx, request.token,

@@ -94,6 +94,7 @@ OnceOutcome outcome_of(const std::string& name, const RecordState& record) {
   ended.attempt = static_cast<std::uint32_t>(record.attempt);
   ended.runner = record.writer.view();
   ended.revision = record.revision;
+  ended.warning = record.warning;
   return OnceOutcome{name, std::move(ended)};
 }
 
@@ -135,6 +136,7 @@ void write_running(Context& ctx, const Caller& caller, const std::string& name, 
                    Token token, std::uint32_t attempt) {
   record.state = "running";
   record.code.reset();
+  record.warning = {};
   record.writer = caller.session.who;
   record.token = record.attempt_token = token;
   record.attempt = attempt;
@@ -152,6 +154,7 @@ void abandon_run(Context& ctx, const std::string& name, SessionId session, const
   }
   record.state = record.attempt < record.once->attempts ? "pending" : "lost";
   record.code = end.code;
+  record.warning = base::Bytes(end.warning);
   record.end = ctx.head.stamp + record.once->keep;
   write_record(ctx, name, std::move(record), session);
   conclude_run(ctx, name);

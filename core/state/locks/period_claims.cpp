@@ -23,6 +23,7 @@ class Choice {
         claim_(*request.claim),
         current_(*request.terms->period),
         now_(state.head.stamp),
+        rules_(state.head.rules()),
         job_(state.jobs.find(name)),
         record_(state.records.find(name)),
         periods_(periods_of(state, name, storage_)) {}
@@ -31,9 +32,7 @@ class Choice {
   std::optional<PeriodSpan> next_period() const {
     if (claim_.again) return claim_.again;
     for (const PeriodSpan& missed : claim_.missed) {
-      // A new schedule has missed nothing before the last run of the old one.
-      if (missed.begins < periods_.since || (has_new_schedule() && missed.begins <= job_->period.begins))
-        continue;
+      if (!may_be_missed(missed)) continue;
       if (is_open(missed)) return missed;
     }
     return is_open(span_of(current_)) ? std::optional(span_of(current_)) : std::nullopt;
@@ -54,7 +53,9 @@ class Choice {
     ended.attempt = entry->attempts;
     if (job_ != nullptr) {
       for (const JobRun& run : job_->runs) {
-        if (run.period_begins == entry->begins && run.state == ended.state) ended.runner = run.who;
+        if (run.period_begins != entry->begins || run.state != ended.state) continue;
+        ended.runner = run.who;
+        ended.warning = base::Bytes(run.warning);
       }
     }
     return OnceOutcome{name_, std::move(ended)};
@@ -84,6 +85,13 @@ class Choice {
   }
 
  private:
+  // A new schedule has missed nothing before the last run of the old one.
+  bool may_be_missed(const PeriodSpan& period) const {
+    if (period.begins < periods_.since || (has_new_schedule() && period.begins <= job_->period.begins))
+      return false;
+    if (job_ == nullptr || !rules_.catches_up_only_missed) return true;
+    return !(has_new_schedule() && period.begins < job_->period.ends) && !has_not_begun(*job_, period, now_);
+  }
   bool has_new_schedule() const { return job_ != nullptr && job_->period.schedule != current_.schedule; }
   const Period* recorded_period() const {
     return record_ != nullptr && record_->once && record_->once->period ? &*record_->once->period : nullptr;
@@ -103,11 +111,20 @@ class Choice {
   const PeriodClaim& claim_;
   const Period& current_;
   LogTime now_;
+  Rules rules_;
   const Job* job_;
   const RecordState* record_;
   JobPeriods storage_;
   const JobPeriods& periods_;
 };
+
+// A recovery can drop a hold and keep the row of its job.
+bool waits_for_rerun(const Context& ctx, const std::string& name, const Waiting& request) {
+  const Job* job = ctx.head.rules().waits_for_reruns ? ctx.jobs.find(name) : nullptr;
+  const JobRun* run = job != nullptr ? job->running() : nullptr;
+  return run != nullptr && run->period_begins == request.terms->period->begins &&
+         ctx.locks.find_hold(name, run->token) != nullptr;
+}
 
 std::optional<Refused> refuse_by_record(const Context& ctx, const std::string& name, const Waiting& request) {
   const RecordState* record = ctx.records.find(name);
@@ -125,7 +142,7 @@ std::optional<Outcome> answer_by_job(Context& ctx, const Waiting& request) {
   if (auto refused = refuse_by_record(ctx, name, request)) return std::move(*refused);
   const Choice choice(ctx.state, name, request);
   const auto period = choice.next_period();
-  if (!period) return choice.result();
+  if (!period) return waits_for_rerun(ctx, name, request) ? std::nullopt : std::optional(choice.result());
   if (!may_be_listed(ctx.state, name)) return refusal(Code::job_not_listed, name);
   const Job* job = ctx.jobs.find(name);
   if (request.claim->again) {

@@ -11,6 +11,7 @@
 #include "core/api/limits.hpp"
 #include "core/base/level.hpp"
 #include "core/state/types/lock_state.hpp"
+#include "core/state/types/rules.hpp"
 
 namespace lock {
 
@@ -40,7 +41,13 @@ struct Header {
   Epoch epoch = {};
   UncountedQuotas uncounted_quotas = {};
 
+  Rules rules() const { return Rules(level); }
   bool is_first_level() const { return level == base::kLevelFirst; }
+
+  // Returns the part of a client's warning that the state keeps.
+  std::string_view kept_warning(std::string_view text) const {
+    return text.substr(0, rules().keeps_warnings ? kRemarkBytes : 0);
+  }
 
   // Starts or extends the grace period; never shortens it.
   void grant_nothing_before(LogTime end) {

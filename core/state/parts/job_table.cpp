@@ -12,7 +12,8 @@ namespace {
 
 bool is_valid_run(const JobRun& run, const Validator& validator) {
   return (is_finished(run.state) || run.state == "running") && run.period_begins < run.period_ends &&
-         validator.fits(run.who.size()) && run.error_output.size() <= kErrorOutputBytes;
+         validator.fits(run.who.size()) && run.error_output.size() <= kErrorOutputBytes &&
+         run.warning.size() <= kRemarkBytes;
 }
 
 Invalid validate_job(const std::string& name, const Job& job, const Validator& validator) {

@@ -147,6 +147,7 @@ Invalid validate(Token token, const Hold& hold, const SessionTable& sessions, Va
     if (const Invalid invalid = validate_entry(entry, token, hold, sessions, validator)) return invalid;
   }
   if (const Invalid invalid = validate_ended(hold.ended)) return invalid;
+  if (hold.kept_for.size() > kRemarkBytes) return "a hold lists too many processes";
   if (std::ranges::any_of(hold.entries, &HoldEntry::detached) != hold.detached_end.has_value())
     return "a hold has only one of a lease and a detached entry";
   const bool is_plain = is_one_exclusive_name(hold.locks) && hold.entries.size() == 1 && !hold.detached_end &&

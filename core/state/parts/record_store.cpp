@@ -38,7 +38,8 @@ Invalid validate_record(const std::string& name, const RecordState& record, cons
   const Header& head = validator.head;
   if (!check_name(name)) return "a record has an invalid name";
   if (!is_state(record.state)) return "a record has an invalid state";
-  if (record.value.size() > validator.widest.value_bytes || !validator.fits(record.writer.size()))
+  if (record.value.size() > validator.widest.value_bytes || !validator.fits(record.writer.size()) ||
+      record.warning.size() > kRemarkBytes)
     return "a record is too large";
   if (!validator.was_issued(record.revision) || !validator.revisions.insert(record.revision.value))
     return "a revision was never issued, or issued twice";

@@ -245,9 +245,9 @@ Sequence end_session(Context& ctx, SessionId id, EndReason reason) {
       ctx.locks.index_unlisted_entries(token, ctx.shards.group(), ctx.sessions);
     const auto& remaining = ctx.locks.holds().at(token).entries;
     if (remaining.empty()) {
-      const RunStop unstarted{StopReason::skipped};
+      const RunEnd unstarted{.reason = StopReason::skipped};
       const bool is_unstarted = has_expired && is_late_run(ctx.head, session, ctx.locks.holds().at(token));
-      end_hold(ctx, token, {.reason = reason, .session = id, .stop = is_unstarted ? &unstarted : nullptr});
+      end_hold(ctx, token, {.reason = reason, .session = id, .run = is_unstarted ? unstarted : RunEnd()});
     } else if (!removed.empty() && std::ranges::none_of(remaining, is_attached)) {
       continue_hold(ctx, token, !has_expired);
     }

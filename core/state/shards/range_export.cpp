@@ -121,6 +121,7 @@ Reply move_single_names(Context& ctx, const MoveNames& request) {
 ExportedState begin_export(const Header& head) {
   ExportedState state{head.stamp, head.last.token, head.last.revision, {}, {}, {}, {}, {}};
   state.is_of_fourth_level = head.level >= base::kLevelFourth;
+  state.is_of_fifth_level = head.rules().exports_fifth_level;
   return state;
 }
 

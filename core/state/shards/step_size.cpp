@@ -14,7 +14,7 @@ constexpr std::size_t kMemberBytes = 1'024;
 
 std::size_t bytes_of_job(const State& state, const std::string& name) {
   const Job* job = state.jobs.find(name);
-  return job == nullptr ? 0 : kWaiterBytes * job->runs.size() + bytes_of_fourth_level(*job);
+  return job == nullptr ? 0 : kWaiterBytes * job->runs.size() + bytes_of_details(*job);
 }
 
 std::size_t bytes_of_origins(const auto& entries) {
@@ -30,7 +30,7 @@ std::size_t bytes_of_holders(const State& state, const std::string& name, const 
   std::size_t bytes = 0;
   for (const Holding& holding : lock.holders) {
     const Hold& hold = state.locks.holds().at(holding.token);
-    bytes += hold.note.size() + (per_entry + hold.who.size()) * hold.entries.size();
+    bytes += hold.note.size() + hold.kept_for.size() + (per_entry + hold.who.size()) * hold.entries.size();
     bytes += bytes_of_origins(hold.entries) + bytes_of_origins(hold.ended);
   }
   for (const auto& waiter : lock.queue) {
@@ -60,7 +60,7 @@ std::size_t bytes_of(const State& state, const std::string& name) {
   const LockState* lock = state.locks.find(name);
   const RecordState* record = state.records.find(name);
   return (lock == nullptr ? 0 : kWaiterBytes * lock->queue.size() + bytes_of_holders(state, name, *lock)) +
-         (record == nullptr ? 0 : record->value.size());
+         (record == nullptr ? 0 : record->value.size() + record->warning.size());
 }
 
 std::size_t bytes_of_job_and_pool(const State& state, const std::string& name) {

@@ -30,10 +30,11 @@ struct ExportedState {
   std::uint64_t audit = 0;  // the sender's last audit number; the receiver continues above it
   std::map<std::string, Job> jobs = {};
   std::map<std::string, PoolMember> members = {};
-  // The receiver then takes the message only at level 4, because its log would drop fields of the rows.
+  // The receiver then takes the message only at that level, because its log would drop fields of the rows.
   bool is_of_fourth_level = false;
+  bool is_of_fifth_level = false;
   FIELDS(stamp, token, revision, sessions, holds, blocks, records, keys, audit, SINCE(3, jobs, members),
-         SINCE(4, is_of_fourth_level));
+         SINCE(4, is_of_fourth_level), SINCE(5, is_of_fifth_level));
 };
 
 // The receiver owns these names from now on. Without names, the message registers a session that is about to

@@ -198,6 +198,10 @@ bool is_early(const Job& job, const PeriodSpan& period, LogTime now) {
          offset_of(period.begins, now) - limited_time(job.clock->offset) > tolerance_of(period);
 }
 
+bool has_not_begun(const Job& job, const PeriodSpan& period, LogTime now) {
+  return is_early(job, period, now) && votes_for(*job.clock, job.clock->offset, tolerance_of(period)) > 0;
+}
+
 bool is_past(const Job& job, const PeriodSpan& period, LogTime now) {
   return job.clock && is_authoritative(*job.clock, now) && period.ends <= job.clock->period.begins;
 }

@@ -40,6 +40,9 @@ void observe_clock(Job& job, const ClockReading& reading);
 
 // Returns whether the period is still far ahead by the job's clock.
 bool is_early(const Job& job, const PeriodSpan& period, LogTime now);
+// Returns whether it is, and one of the machines that have called last still has that clock. If none has, the
+// log clock may have stood still instead.
+bool has_not_begun(const Job& job, const PeriodSpan& period, LogTime now);
 // Returns whether the period is certainly over by the job's clock.
 bool is_past(const Job& job, const PeriodSpan& period, LogTime now);
 

@@ -119,10 +119,13 @@ bool are_valid(const JobPeriods& periods) {
          are_sorted(periods.entries) && are_sorted(periods.forgotten);
 }
 
-std::size_t bytes_of_fourth_level(const Job& job) {
-  std::size_t bytes = job.result ? job.result->error_output.size() : 0;
-  for (const JobRun& run : job.runs) bytes += run.error_output.size();
-  if (job.periods) bytes += kPeriodBytes * (job.periods->entries.size() + kForgottenSpansMax);
+std::size_t bytes_of_details(const Job& job) {
+  std::size_t bytes = job.result ? job.result->error_output.size() + job.result->warning.size() : 0;
+  for (const JobRun& run : job.runs) bytes += run.error_output.size() + run.warning.size();
+  if (job.periods) {
+    bytes += kPeriodBytes * (job.periods->entries.size() + kForgottenSpansMax);
+    for (const PeriodEntry& entry : job.periods->entries) bytes += entry.failed_at ? kPeriodBytes : 0;
+  }
   if (job.clock) bytes += kPeriodBytes * (job.clock->witnesses.size() + 2);
   if (job.options) bytes += kPeriodBytes + job.options->input.size();
   return job.pause ? bytes + kPeriodBytes + job.pause->reason.size() + job.pause->who.size() : bytes;

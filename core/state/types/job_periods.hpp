@@ -32,7 +32,7 @@ bool are_valid(const JobPeriods& periods);
 
 // An upper bound of the encoded size of a span or an entry.
 inline constexpr std::size_t kPeriodBytes = 40;
-// Returns an upper bound of the encoded size of what level 4 has added to the job.
-std::size_t bytes_of_fourth_level(const Job& job);
+// Returns an upper bound of the encoded size of what levels 4 and 5 have added to the job.
+std::size_t bytes_of_details(const Job& job);
 
 }  // namespace lock

@@ -73,8 +73,10 @@ struct Hold {
   base::Bytes by = {};                 // the account of its acquirer: its token is of use to no other
   bool is_run_without_record = false;  // like `once`, but only the job's row knows the run
   std::vector<EndedEntry> ended = {};  // the oldest first
+  base::Bytes kept_for = {};           // See Renew. It is cleared when an entry ends.
   FIELDS(owner, acquirer, who, note, since, locks, entries, detached_end, max_end, lock_delay, once,
-         SINCE(2, owed_until, slots, by), SINCE(4, is_run_without_record), IGNORABLE_SINCE(4, ended));
+         SINCE(2, owed_until, slots, by), SINCE(4, is_run_without_record), IGNORABLE_SINCE(4, ended),
+         IGNORABLE_SINCE(5, kept_for));
 
   bool is_run() const { return once || is_run_without_record; }
 };
@@ -200,8 +202,9 @@ struct RecordState {
   std::optional<LogTime> begun = {};  // of a Once: its last run. The first level doesn't keep it
   // This is set once the writer of `running` has failed. It is the newest token that the name had then.
   Token orphaned_at = {};
+  base::Bytes warning = {};
   FIELDS(state, code, value, writer, token, attempt_token, attempt, revision, written, end, cut, once, late,
-         touched, SINCE(2, begun), IGNORABLE_SINCE(4, orphaned_at));
+         touched, SINCE(2, begun), IGNORABLE_SINCE(4, orphaned_at), IGNORABLE_SINCE(5, warning));
 };
 
 struct KeyState {

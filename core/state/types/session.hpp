@@ -24,7 +24,8 @@ struct OnceOutcome {
   OnceEnded ended;  // without the output
   bool operator==(const OnceOutcome&) const = default;
   static constexpr base::Tag kTag{128, "once_outcome"};
-  FIELDS(name, ended.state, ended.code, ended.attempt, ended.runner, ended.revision);
+  FIELDS(name, ended.state, ended.code, ended.attempt, ended.runner, ended.revision,
+         IGNORABLE_SINCE(5, ended.warning));
 };
 // The final answer to a sequenced request: what may be stored. An interim Queued can't be.
 using Outcome = base::Variant<Granted, Held, Released, Renewed, NotHeld, Cancelled, StatusSet, StatusCleared,

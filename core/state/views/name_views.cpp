@@ -13,7 +13,7 @@ namespace {
 std::size_t size_of(const NameView& row) {
   std::size_t bytes = row.name.size() + 144 + 24 * row.blocks.size();
   for (const Holder& holder : row.holders) {
-    bytes += 64 + holder.who.size() + holder.note.size() + holder.by.size();
+    bytes += 64 + holder.who.size() + holder.note.size() + holder.by.size() + holder.kept_for.size();
     for (const auto& name : holder.with) bytes += 8 + name.size();
   }
   for (const Waiter& waiter : row.line) {
@@ -26,10 +26,11 @@ std::size_t size_of(const NameView& row) {
   if (row.job) {
     bytes += 192 + row.job->period.schedule.size() + (row.job->result ? row.job->result->who.size() : 0);
     for (const JobRun& run : row.job->runs) bytes += 96 + run.who.size();
-    bytes += bytes_of_fourth_level(*row.job);
+    bytes += bytes_of_details(*row.job);
   }
   if (!row.record) return bytes;
-  bytes += row.record->state.size() + row.record->value.size() + row.record->writer.size();
+  bytes += row.record->state.size() + row.record->value.size() + row.record->writer.size() +
+           row.record->warning.size();
   if (row.record->once) bytes += 32 + row.record->once->input.size();
   for (const LateResult& late : row.record->late) bytes += 48 + late.who.size();
   return bytes;
@@ -47,6 +48,7 @@ Record view_record(const RecordState& record, LogTime now) {
   view.age = time_between(record.written, now);
   if (record.end) view.left = time_between(now, *record.end);
   view.cut = record.cut;
+  view.warning = record.warning.view();
   if (const auto& terms = record.once) {
     view.once = OnceView{terms->attempts, terms->on_fail, terms->input, terms->period, {}};
     if (record.begun) view.once->begun = time_between(*record.begun, now);
@@ -69,6 +71,7 @@ Holder view_holder(const State& state, const Holding& holding, const std::string
   view.left = time_between(now, hold_end(hold, state.sessions, state.head.stamp));
   if (holding.slot != kNoSlot) view.slot = holding.slot;
   view.by = hold.by.view();
+  view.kept_for = hold.kept_for.view();
   for (const Wanted& lock : hold.locks) {
     if (lock.name != name) view.with.push_back(lock.name);
   }

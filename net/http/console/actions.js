@@ -7,12 +7,16 @@ function dialogElement(selector) {
 }
 
 /** @param {DOMStringMap} hold */
-function openBreakDialog({name, token, who}) {
+function openBreakDialog({action, name, token, who, detached}) {
   const dialog = dialogElement("#break-dialog");
   Object.assign(dialog.dataset, {name, token});
   dialog.querySelector("form")?.reset();
-  show(element("#break-title"), `Break the hold on ${name}?`);
-  show(element("#break-holder"), `${who} holds this lock with token ${token}.`);
+  const isBroken = action === "free";
+  inputElement("#at-once").checked = isBroken;
+  show(element("#break-title"), isBroken ? `Free ${name} now?` : `Break the hold on ${name}?`);
+  show(element("#break-holder"), isBroken ? `The broken hold with token ${token} still keeps this lock.` :
+    [`${who} holds this lock with token ${token}.`, detached && " This hold outlives its owner. If the " +
+      "owner is gone, free the lock immediately; otherwise it stays blocked until the lease expires."]);
   element("#break-problem").hidden = true;
   dialog.showModal();
 }
@@ -61,7 +65,7 @@ function listenForActions() {
   document.addEventListener("click", ({target}) => {
     if (!(target instanceof HTMLButtonElement)) return;
     const {action} = target.dataset;
-    if (action === "break") openBreakDialog(target.dataset);
+    if (action === "break" || action === "free") openBreakDialog(target.dataset);
     if (action === "copy") copyCommand(target);
     if (action === "key") dialogElement("#key-dialog").showModal();
     if (action === "cancel") target.closest("dialog")?.close();

@@ -40,6 +40,14 @@ function relativeTime(ms) {
 }
 
 /**
+ * Removes the escape sequences with which a program colors its output or moves the cursor (ECMA-48 §5.4).
+ * @param {string} output
+ */
+function plainText(output) {
+  return output.replace(/\x1b(\[[0-?]*[ -/]*[@-~]|\][^\x07\x1b]*(\x07|\x1b\\)|[ -/]*[0-~])/g, "");
+}
+
+/**
  * Quotes an argument for a POSIX shell. Invisible characters become escapes.
  * @param {string} word
  */

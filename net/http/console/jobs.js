@@ -8,13 +8,15 @@ function runBadge(run) {
 }
 
 /** @param {Name} name */
-function jobBadges({job, health, late_ms, pause}) {
+function jobBadges({job, health, late_ms, pause, failed_periods_ms = []}) {
   const isRunning = job?.runs.at(-1)?.state === "running";
   const result = job?.result;
-  const hidesSuccess = (isRunning || late_ms || pause) && result?.state === "done";
+  const earlier = failed_periods_ms.filter((begins) => begins !== result?.period_begins_ms).length;
+  const hidesSuccess = (isRunning || late_ms || pause || earlier > 0) && result?.state === "done";
   return h("div.badges", {},
     health === "overlong" ? badge("bad", "Overlong") : isRunning && badge("busy", "Running"),
     pause && badge("plain", "Paused"), result && !hidesSuccess && runBadge(result),
+    earlier > 0 && badge("bad", `${count(earlier, "earlier period")} failed`),
     late_ms ? badge("warn", `Late by ${duration(late_ms)}`) : "");
 }
 
@@ -124,7 +126,7 @@ function runTable(job, isLate) {
     "Period": ({begins, ends, run}) => [h("time", {}, dateAndTime(begins)),
       !run && aside(`until ${dateAndTime(ends)}`)],
     "Result": ({run, skipped}) => run ? [runBadge(run), run.rerun && h("span.tag", {}, "rerun"),
-      run.attempt > 1 && h("span.tag", {}, `attempt ${run.attempt}`)] :
+      run.attempt > 1 && h("span.tag", {}, `attempt ${run.attempt}`), aside(run.warning)] :
       skipped ? badge("plain", `Skipped · ${skipped}`) : badge("warn", "Missed"),
     "Started": ({run}) => run && h("time", {}, dateAndTime(run.started_ms)),
     "Duration": ({run}) => run && duration(run.duration_ms),
@@ -165,8 +167,9 @@ function failureCard(name, job) {
   const run = [...job.runs].reverse().find((one) =>
     lastRuns.get(one.period_begins_ms) === one && (one.state === "failed" || one.state === "lost"));
   return run && card("Last failure",
-    facts({"Result": runBadge(run), "Period": dateAndTime(run.period_begins_ms), "Machine": run.who}),
-    run.stderr && h("pre", {tabindex: 0, "aria-label": "Standard error"}, run.stderr),
+    facts({"Result": runBadge(run), "Period": dateAndTime(run.period_begins_ms), "Machine": run.who,
+      "Warning": run.warning}),
+    run.stderr && h("pre", {tabindex: 0, "aria-label": "Standard error"}, plainText(run.stderr)),
     h("div.advice", {}, "To run this period again, with the job's command as COMMAND:",
       rerunCommand(name, job, run)));
 }

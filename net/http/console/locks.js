@@ -51,7 +51,7 @@ function recordTable(names) {
   return table(names, ({name}) => name, {
     "Name": (lock) => [link("locks", lock.name), roleLinks(lock)],
     "State": ({record}) => record && resultBadge(record),
-    "Value": ({record}) => record?.value && h("div.excerpt", {}, record.value.slice(0, 200)),
+    "Value": ({record}) => record?.value && h("div.excerpt", {}, plainText(record.value).slice(0, 200)),
     "Writer": ({record}) => record?.writer,
     "Written": ({record}) => record && timestamp(serverTime() - record.age_ms),
   });
@@ -91,7 +91,9 @@ function blockNotices({name, blocked_for_ms, blocks = [], grace_period_ms}) {
   if (!blocked_for_ms) return [];
   const causes = blocks.map(({token, left_ms, broken}) => broken ?
     [`The hold with token ${token} was broken. It keeps the lock until its holder stops, for up to ` +
-      `${duration(left_ms)}. If the holder is dead, free the lock now:`, breakCommand(name, token, "--now")] :
+      `${duration(left_ms)}. If the holder is dead, free the lock now: `,
+    h("button", {type: "button", "data-action": "free", "data-name": name, "data-token": token}, "Free now…"),
+    breakCommand(name, token, "--now")] :
     [`The hold with token ${token} ended uncleanly. Its lock delay expires in ${duration(left_ms)} and ` +
       "cannot be shortened."]);
   if (grace_period_ms) {
@@ -115,14 +117,16 @@ function holdersCard({name, holders, holder_count}) {
   if (!holders.length) return false;
   return card("Holders",
     table(holders, (holder) => holder.token, {
-      "Holder": (holder) => [holder.who, aside(holder.note)],
+      "Holder": (holder) => [holder.who, aside(holder.note),
+        aside(holder.kept_for && `Its script has ended; kept for the processes ${holder.kept_for}`)],
       "Account": (holder) => holder.account,
       "Token": (holder) => String(holder.token),
       "Mode": (holder) => [holder.mode, otherLocks(holder.with)],
       "Acquired": (holder) => timestamp(serverTime() - holder.held_for_ms),
       "Lease left": (holder) => duration(holder.left_ms),
-      "Action": ({token, who}) => h("button", {type: "button", "data-action": "break", "data-name": name,
-        "data-token": token, "data-who": who, "aria-label": `Break the hold of ${who}`}, "Break…"),
+      "Action": ({token, who, detached}) => h("button", {type: "button", "data-action": "break",
+        "data-name": name, "data-token": token, "data-who": who, "data-detached": detached && "true",
+        "aria-label": `Break the hold of ${who}`}, "Break…"),
     }),
     holder_count > holders.length && emptyState(`and ${number(holder_count - holders.length)} more`));
 }
@@ -155,8 +159,8 @@ function queueCard({name, line = [], waiters, holders}) {
 function recordCard(title, record) {
   return record && card(title,
     facts({"State": resultBadge(record), "Writer": record.writer,
-      "Written": timestamp(serverTime() - record.age_ms)}),
-    record.value && h("pre", {tabindex: 0}, record.value));
+      "Written": timestamp(serverTime() - record.age_ms), "Warning": record.warning}),
+    record.value && h("pre", {tabindex: 0}, plainText(record.value)));
 }
 
 /** @param {Place} place @returns {Page} */

@@ -2,12 +2,12 @@
 
 interface Holder {
   token: number; who: string; note: string; mode: string; limit?: number; account?: string;
-  held_for_ms: number; left_ms: number; with: string[];
+  held_for_ms: number; left_ms: number; with: string[]; detached: boolean; kept_for?: string;
 }
 interface Run {
   period_begins_ms: number; period_ends_ms: number; started_ms: number; duration_ms: number;
   state: string; code: number | null; attempt: number; token: number; who: string; rerun: boolean;
-  reason?: "not_started" | "overlong"; stderr?: string;
+  reason?: "not_started" | "overlong"; stderr?: string; warning?: string;
 }
 interface Period { period_begins_ms: number; period_ends_ms: number; state: string; reason?: string }
 interface Job {
@@ -15,7 +15,9 @@ interface Job {
   result: Run | null; runs: Run[]; periods?: Period[]; grace_ms?: number; max_hold_ms?: number;
 }
 interface Member { pool: string; labels: Record<string, string>; drained: string | null; grants: number }
-interface StatusRecord { state: string; code: number | null; value: string; writer: string; age_ms: number }
+interface StatusRecord {
+  state: string; code: number | null; value: string; writer: string; age_ms: number; warning?: string;
+}
 interface Waiter { who: string; note: string; mode: string; with?: string[] }
 interface Name {
   name: string; holders: Holder[]; holder_count: number; waiters: number;
@@ -24,6 +26,7 @@ interface Name {
   grace_period_ms?: number; record: StatusRecord | null;
   job?: Job; health?: "ok" | "late" | "overlong" | "failed"; due_ms?: number; late_ms?: number | null;
   pause?: {until_ms: number | null; reason: string; who: string} | null;
+  failed_periods_ms?: number[];
   member?: Member; pool_waiters?: number; pool_line?: Waiter[];
 }
 interface Found { names: Name[]; after: string | null; missing_groups: number[] }

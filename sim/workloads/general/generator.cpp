@@ -186,14 +186,20 @@ void Generator::fill(lock::Release& request) {
   if (acquire.value % 2 == 0) record = {std::to_string(session.value), lock::EntryEnd::released};
 }
 
+// A quarter of the numbers give a warning or a list of processes, and some of those exceed the limit.
+static std::string remark_for(std::uint64_t number) {
+  return std::string(number % 4 != 1 ? 0 : number % 3 == 0 ? lock::kRemarkBytes + 1 : 8, 'w');
+}
+
 void Generator::fill(lock::Renew& request) {
-  auto& [name, token, ttl, entry] = request;
+  auto& [name, token, ttl, entry, kept_for] = request;
   const auto* grant = percent(Feature::provisional, 50) ? draw_grant(Use::any) : nullptr;
   const auto target = grant ? Target{grant->names.front(), grant->token} : draw_target(Use::any);
   if (grant) entry = {grant->session, percent(10) ? grant->sequence.next() : grant->sequence};
   name = target.name;
   token = target.token;
   ttl = draw_millis(tuning_.lease_ns);
+  kept_for = remark_for(token.value + static_cast<std::uint64_t>(ttl.count()));
 }
 
 // The client protocol cancels the requests that exist, when their call times out or is given up.
@@ -204,7 +210,7 @@ void Generator::fill(lock::Cancel& request) {
 }
 
 void Generator::fill(lock::SetStatus& request) {
-  auto& [name, state, code, value, token, if_revision, ttl] = request;
+  auto& [name, state, code, value, token, if_revision, ttl, warning] = request;
   const auto target = draw_target(Use::lock);
   name = target.name;
   static constexpr const char* kStates[] = {"running", "pending", "done", "failed", "lost", "step-2"};
@@ -214,6 +220,7 @@ void Generator::fill(lock::SetStatus& request) {
   if (percent(40)) token = target.token;
   if (percent(40)) if_revision = draw_revision(name);
   ttl = draw_retention();
+  warning = remark_for(value.size() + state.size());
 }
 
 void Generator::fill(lock::ClearStatus& request) {
@@ -223,11 +230,12 @@ void Generator::fill(lock::ClearStatus& request) {
 }
 
 void Generator::fill(lock::Leave& request) {
-  auto& [acquire, name, has_failed, stop] = request;
+  auto& [acquire, name, has_failed, stop, warning, error_output] = request;
   const auto* grant = draw_grant(Use::any);
   const bool exists = grant && grant->session == memory_.session;
   acquire = exists ? grant->sequence : lock::Sequence(kNeverIssued);
   has_failed = acquire.value % 2 == 1;
+  warning = error_output = remark_for(acquire.value);
   if (exists && percent(grant->is_run ? 50 : 5))
     stop = lock::RunStop{static_cast<lock::StopReason>(random_.between(1, 3)), draw_code(),
                          draw_text(lock::kErrorOutputBytes + 1)};
@@ -275,7 +283,8 @@ void Generator::fill(lock::Once& request) {
 
 lock::PeriodClaim Generator::draw_claim(const lock::Period& current) {
   lock::PeriodClaim claim;
-  auto& [missed, again, grace] = claim;
+  auto& [missed, again, grace, delay_max] = claim;
+  if (current.latest % 2 == 0) delay_max = lock::Millis((current.ends - current.begins) / 2);
   const auto earlier = [&](std::int64_t count) {
     const auto shift = count * (current.ends - current.begins);
     return lock::PeriodSpan{current.begins - shift, current.ends - shift};
@@ -303,7 +312,7 @@ lock::Period Generator::draw_period() {
 }
 
 void Generator::fill(lock::FinishOnce& request) {
-  auto& [name, token, code, output, cut, error_output] = request;
+  auto& [name, token, code, output, cut, error_output, warning] = request;
   const auto target = draw_target(Use::job);
   name = target.name;
   token = target.token;
@@ -311,6 +320,7 @@ void Generator::fill(lock::FinishOnce& request) {
   output = base::Bytes(draw_text(kDefaults.value_bytes));
   cut = percent(10);
   if (percent(20)) error_output = draw_text(lock::kErrorOutputBytes + 1);
+  warning = remark_for(token.value);
 }
 
 // Additions and enabling outweigh the other actions, so that most requests for a pool find members.
@@ -419,9 +429,9 @@ void Generator::fill(lock::Watch& request) {
 }
 
 void Generator::fill(lock::GetBackup& request) {
-  auto& [index, cursor, group, reads_level_3, reads_level_4] = request;
+  auto& [index, cursor, group, reads_level_3, reads_level_4, reads_level_5] = request;
   reads_level_3 = percent(50);
-  reads_level_4 = reads_level_3 && percent(50);
+  reads_level_5 = reads_level_4 = reads_level_3 && percent(50);
   group = base::GroupId(random_.below(memory_.other_groups + 1));
   if (!percent(Feature::extremes, 30)) return;
   if (percent(50)) return void(group = kAbsentGroup);

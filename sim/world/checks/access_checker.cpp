@@ -19,18 +19,24 @@ std::string encode_signed(const lock::Identity& by, lock::Command command) {
   auto* request = base::get_if<lock::Sequenced>(&command);
   if (auto* transaction = request ? base::get_if<lock::Transaction>(&request->operation) : nullptr)
     *transaction = check::at_level_2(std::move(*transaction));
-  if (auto* once = request ? base::get_if<lock::Once>(&request->operation) : nullptr) once->called_at = 0;
-  // A log below level 4 omits these.
+  if (auto* once = request ? base::get_if<lock::Once>(&request->operation) : nullptr) {
+    once->called_at = 0;
+    if (once->claim) once->claim->delay_max.reset();
+  }
+  // A log below level 4 or 5 omits these.
   if (auto* renewal = base::get_if<lock::KeepAlive>(&command)) renewal->announced.reset();
   if (auto* acquire = request ? base::get_if<lock::Acquire>(&request->operation) : nullptr) {
     acquire->provisional = {};
     acquire->origin.clear();
   }
-  if (auto* renew = request ? base::get_if<lock::Renew>(&request->operation) : nullptr) renew->entry = {};
+  if (auto* renew = request ? base::get_if<lock::Renew>(&request->operation) : nullptr)
+    *renew = {renew->name, renew->token, renew->ttl};
+  if (auto* write = request ? base::get_if<lock::SetStatus>(&request->operation) : nullptr)
+    write->warning.clear();
   if (auto* leave = request ? base::get_if<lock::Leave>(&request->operation) : nullptr)
     *leave = {leave->acquire, leave->name};
   if (auto* finish = request ? base::get_if<lock::FinishOnce>(&request->operation) : nullptr)
-    finish->error_output.clear();
+    finish->error_output = finish->warning = {};
   if (auto* release = request ? base::get_if<lock::Release>(&request->operation) : nullptr)
     *release = {release->name, release->token, release->entry};
   if (auto* downgrade = request ? base::get_if<lock::Downgrade>(&request->operation) : nullptr)

@@ -136,6 +136,7 @@ TEST_F(JobsVerb, APausedJobIsSkippedAndNotLate) {
               testing::AllOf(ContainsRegex("paused    until it is resumed, by .*: migration"),
                              HasSubstr("skipped, paused")));
   out("lockctl jobs job --resume");
+  EXPECT_EQ(shell("lockctl jobs --late").code, 1) << "it was late before the pause";
   EXPECT_THAT(out("lockctl audit job"), ContainsRegex("resumed\n.*paused: migration"));
   EXPECT_EQ(out("lockctl -q once --every 1s job -- echo ran"), "ran\n");
 }
@@ -150,6 +151,47 @@ TEST_F(JobsVerb, ARunThatHangsIsOverlongAndSkipsThePeriodsAfterIt) {
   }));
   hanging.signal(SIGTERM);
   EXPECT_NE(hanging.wait().code, 0);
+}
+
+TEST_F(JobsVerb, OnlyTheCallersOfItsOwnPeriodWaitForARunThatHangs) {
+  auto hanging = start("exec lockctl once --every 1s job -- sleep 300");
+  ASSERT_TRUE(world::eventually(
+      [&] { return shell("lockctl jobs --failed job").out.find("overlong") != std::string::npos; }));
+  const auto next = shell("lockctl once --every 1s job -- echo ran");
+  EXPECT_EQ(next.code, 124);
+  EXPECT_THAT(next.err, HasSubstr("its period ended"));
+  EXPECT_THAT(out("lockctl jobs job"), HasSubstr("skipped, overlap"));
+  hanging.signal(SIGTERM);
+  EXPECT_NE(hanging.wait().code, 0);
+}
+
+TEST_F(JobsVerb, TheCurrentOutcomeIsThatOfTheCurrentPeriod) {
+  out("lockctl once --every year --again --period 2020-01-01 job -- true && lockctl status job --wait");
+  EXPECT_EQ(shell("lockctl status job --wait --current -w 0").code, 124);
+  auto waiter = start("exec lockctl status job --wait --current");
+  out("lockctl once --every year --again --period 2021-01-01 job -- true");
+  EXPECT_EQ(shell("lockctl status job --wait --current -w 300ms").code, 124);
+  out("! lockctl once --every year job -- false");
+  EXPECT_EQ(waiter.wait().code, 1);
+}
+
+TEST_F(JobsVerb, AFailureOfAnEarlierPeriodCountsUntilItIsRepaired) {
+  const std::string earlier = "lockctl once --every year --again --period 2020-01-01 job -- ";
+  out("! " + earlier + "false && lockctl once --every year job -- true");
+  const auto check = shell("lockctl jobs --failed");
+  EXPECT_EQ(check.code, 1);
+  EXPECT_THAT(check.out, HasSubstr("done; 1 earlier period failed"));
+  out(earlier + "true && lockctl jobs --failed");
+}
+
+TEST_F(JobsVerb, ACheckWithoutJobsWarns) {
+  out("lockctl once --every year cron/job -- true");
+  for (const std::string check : {"lockctl -q jobs --late --failed ", "lockctl -q ls --late "}) {
+    EXPECT_EQ(shell(check + "cron/").err, "");
+    const auto end = shell(check + "corn/");
+    EXPECT_EQ(end.code, 0);
+    EXPECT_THAT(end.err, HasSubstr("nothing was checked"));
+  }
 }
 
 TEST_F(JobsVerb, TheDeployRecipeSkipsAnOlderBuild) {

@@ -76,8 +76,31 @@ TEST_F(Leftovers, AreKilledInEveryModeIfTheLockIsAtRisk) {
   }
 }
 
-TEST_F(Leftovers, ThatAreStoppedForTheLeaseAreALoss) {
-  EXPECT_EQ(start("$L -q run --max-hold 2s $N -- sh -c 'sleep 600 &'").wait().code, 122);
+TEST_F(Leftovers, ThatLookIdleGetAnExplicitWait) {
+  create("sh", "cd /; setsid -f >/dev/null 2>&1 sh -c 'exec sleep 1'; echo $(date +%s%3N) >$F.exited");
+  for (const std::string wait : {"1h", "unlimited"}) {
+    const auto end = start("$L run --leftover-wait " + wait + " $N -- sh $F.sh && " +
+                           "[ $(($(date +%s%3N) - $(cat $F.exited))) -gt 500 ]")
+                         .wait();
+    EXPECT_EQ(end.code, 0) << wait;
+    EXPECT_THAT(end.err, testing::Not(HasSubstr("terminated"))) << wait;
+  }
+}
+
+TEST_F(Leftovers, OfAScriptWithWhilePidAreNamed) {
+  create("sh",
+         "$L acquire --while-pid $$ -t 3s $N >/dev/null; sleep 600 >/dev/null 2>&1 & echo $! >$F.job; wait");
+  auto script = start("exec bash $F.sh");
+  const pid_t job = written_pid("job");
+  script.signal(SIGKILL);
+  const auto named = std::to_string(job) + " (sleep)";
+  EXPECT_TRUE(world::eventually([&] { return status()["holder"].value("kept_for", "") == named; }));
+  EXPECT_THAT(world::ctl({"status", name_}).out, HasSubstr(named));
+  EXPECT_THAT(world::ctl({"run", "-n", name_, "--", "true"}).err, HasSubstr(named));
+  EXPECT_TRUE(world::eventually([&] { return script.err().find(named) != std::string::npos; }))
+      << script.err();
+  ::kill(job, SIGKILL);
+  EXPECT_TRUE(becomes_free());
 }
 
 // su(1) also runs its command in a new session.

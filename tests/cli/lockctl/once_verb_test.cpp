@@ -46,7 +46,7 @@ TEST(LockctlOnce, RunsOnceAPeriodOfItsSchedule) {
   EXPECT_EQ(ctl({"ls", "--late", name}).code, 0);
   const auto other = ctl(once({"--every", "0 0 1 1 *", "--zone", "Europe/London", name}, "echo other"));
   EXPECT_EQ(other.code, 125) << "the same period by another schedule";
-  EXPECT_NE(other.err.find("was started with schedule 0 0 1 1 *, UTC"), std::string::npos) << other.err;
+  EXPECT_NE(other.err.find("schedule '0 0 1 1 *, UTC', not --every '0 0 1 1 *' --zone Europe/London"), std::string::npos) << other.err;
 }
 
 TEST(LockctlOnce, SaysWhatIsWrongWithASchedule) {
@@ -95,6 +95,28 @@ TEST(LockctlOnce, FailsWhereItsOutputIsLostAndTellsTheOthersAllTheSame) {
   EXPECT_EQ(full.code, 125);
   EXPECT_NE(full.err.find("No space left"), std::string::npos) << full.err;
   EXPECT_EQ(ctl(once({name}, "echo again")).out, "out\n");
+}
+
+TEST(LockctlOnce, NamesTheFlagAndTheValueThatDiffer) {
+  const auto name = world::fresh_name();
+  ASSERT_EQ(ctl(once({"--retries", "5", "--keep", "1h", name}, "true")).code, 0);
+  const auto says = [&](std::vector<std::string> flags, const std::string& text) {
+    flags.push_back(name);
+    const auto end = ctl(once(flags, "true"));
+    EXPECT_EQ(end.code, 125);
+    EXPECT_NE(end.err.find(text), std::string::npos) << end.err;
+  };
+  says({"--keep", "60min", "--retries", "2"}, "with --retries 5, not 2;");
+  says({"--keep", "1h"}, "with --retries 5, not the default 3;");
+  says({"--keep", "90min", "--retries", "5"}, "with --keep 1h, not 90min;");
+  says({"--keep", "1h", "--retries", "5", "--input-hash", "abc"}, "--input-hash abc: ");
+}
+
+TEST(LockctlOnce, WarnsThatAnUppercaseMMeansMinutes) {
+  const auto end = ctl(once({"-q", "--every", "1M", world::fresh_name()}, "true"));
+  EXPECT_EQ(end.code, 0);
+  EXPECT_NE(end.err.find("means minutes"), std::string::npos) << end.err;
+  EXPECT_EQ(ctl(once({"--every", "5min", world::fresh_name()}, "true")).err, "");
 }
 
 TEST(LockctlOnce, RefusesAnInputWhereTheFirstCallerNamedNone) {

@@ -42,7 +42,7 @@ class CertificateRoles : public CertifiedCluster {
     servers_.erase(3);
     std::filesystem::copy(file("data3"), file("unused3"));
     for (const int server : {1, 2, 3}) start_founder(server, certificate);
-    for (const int server : {1, 2, 3}) ASSERT_TRUE(logs(server, "feature level is now 4"));
+    for (const int server : {1, 2, 3}) ASSERT_TRUE(logs(server, "feature level is now 5"));
   }
   // It has the id and address of server 3, but an empty log.
   void replace_third_by_ci() {

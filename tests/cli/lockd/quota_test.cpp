@@ -13,7 +13,7 @@ namespace {
 
 class DiskQuota : public testing::Test {
  protected:
-  void SetUp() override { ASSERT_TRUE(server_.says("feature level is now 4")) << server_.output(); }
+  void SetUp() override { ASSERT_TRUE(server_.says("feature level is now 5")) << server_.output(); }
 
   void set_quota_mib(std::uint64_t size) const {
     std::ofstream(quota_file_ + ".new") << (size << 20);

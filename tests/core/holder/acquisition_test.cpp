@@ -40,6 +40,36 @@ TEST_F(Acquisitions, AnInterruptDoesNotHideADetachedHoldThatMayRemain) {
   EXPECT_EQ(acquired.value().verdict, Verdict::outcome_unknown);
 }
 
+TEST_F(Acquisitions, ASuspendOfTheMachineIsNotSilenceOfTheCluster) {
+  start({"a", 10s});
+  driver.find<lock::Acquire>()->handlers.progress(lock::Queued{});
+  loop.jump(1h);
+  loop.pass(5s);
+  EXPECT_FALSE(driver.find<lock::Acquire>()->is_given_up);
+  loop.pass(5s);
+  EXPECT_TRUE(driver.find<lock::Acquire>()->is_given_up);
+}
+
+TEST_F(Acquisitions, ACallerLeavesAfterItsPeriodUnlessThatIsRunning) {
+  for (const std::int64_t running : {1'000, 0}) {
+    lock::Once request;
+    request.period = lock::Period{1'000, 2'000, 2'000, "every 1s"};
+    Acquisition::Config config{"a", 1h};
+    config.has_period_ended = [] { return true; };
+    FakeDriver own;
+    Acquisition waiter(own, own, loop, config);
+    waiter.start(request, store_in(acquired));
+    own.find<lock::Once>()->handlers.progress(lock::Queued{});
+    loop.pass(1s);
+    lock::NameView view;
+    view.job = lock::Job{*request.period, {{running, running + 1'000, running, {}, "running"}}};
+    own.reply<lock::GetStatus>(view);
+    ASSERT_EQ(own.find<lock::Once>()->is_given_up, running == 0);
+    if (running == 0) own.finish<lock::Once>(client::TimedOut{});
+  }
+  EXPECT_EQ(acquired.value().verdict, Verdict::period_ended);
+}
+
 TEST_F(Acquisitions, AnElectionContinuesAfterTheClusterWasSilent) {
   start({"a", 10s});
   loop.pass(10s);

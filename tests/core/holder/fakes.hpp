@@ -1,6 +1,7 @@
 // Ports that a test controls: it answers each call and moves the time itself.
 #pragma once
 
+#include <algorithm>
 #include <gtest/gtest.h>
 #include <map>
 #include <utility>
@@ -18,11 +19,13 @@ class FakeLoop : public client::EventLoop {
   void post(std::function<void()> callback) override { pending_[{now_, ++added_}] = std::move(callback); }
   std::unique_ptr<client::Timer> make_timer() override { return std::make_unique<Timer>(*this); }
 
+  // No timer fires meanwhile, as during a suspend.
+  void jump(Duration time) { now_ = now_ + time; }
   void pass(Duration time) {
     const auto until = now_ + time;
     while (!pending_.empty() && pending_.begin()->first.first <= until) {
       const auto next = pending_.extract(pending_.begin());
-      now_ = next.key().first;
+      now_ = std::max(now_, next.key().first);
       next.mapped()();
     }
     now_ = until;

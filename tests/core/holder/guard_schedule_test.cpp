@@ -32,6 +32,18 @@ TEST(GuardSchedules, DoNotWaitForIdleDaemons) {
   EXPECT_EQ(after_exit(Leftovers::idle_daemons).take_due({100s}), KillStage::term);
 }
 
+TEST(GuardSchedules, ShortenAnExplicitWaitOnlyForAgentsOrAfterAStopSignal) {
+  GuardSchedule schedule(2s, {10s, false, true});
+  schedule.on_killed({100s});
+  schedule.on_exit({100s});
+  schedule.set_leftovers(Leftovers::idle_daemons);
+  EXPECT_EQ(schedule.next_due(), Instant{110s});
+  schedule.on_stop_signal({100s});
+  EXPECT_EQ(schedule.next_due(), Instant{101s});
+  schedule.set_leftovers(Leftovers::idle_agents);
+  EXPECT_EQ(schedule.next_due(), Instant{100s});
+}
+
 TEST(GuardSchedules, WaitLongAfterAStopSignalOnlyForProcessesThatHaveGotIt) {
   auto schedule = after_exit(Leftovers::working);
   schedule.on_stop_signal({80s});

@@ -11,7 +11,7 @@ TEST(OnceRun, ShortensARefusedOutputOnceToTheLimitOfTheCluster) {
   FakeDriver driver;
   OnceRun run(driver, {"job", lock::Token(3), lock::Sequence(1), 15s, 10s});
   std::optional<JobResult> result;
-  run.conclude({}, {"abcdef", false, true}, store_in(result));
+  run.conclude({}, {"abcdef"}, store_in(result));
   const auto too_long = lock::refusal(lock::Code::output_too_long, 4, 6);
   EXPECT_FALSE(driver.reply<lock::FinishOnce>(too_long).cut);
   lock::Settings settings;

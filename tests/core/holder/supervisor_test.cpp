@@ -23,5 +23,23 @@ TEST(Supervisor, ReportsALossIfItTerminatedTheCommandInPlaceOfAStarvedGuard) {
   EXPECT_TRUE(end.value().lost);
 }
 
+// The watchdog reports the status of a command that the guard has already reaped as SIGKILL.
+TEST(Supervisor, KeepsTheResultIfOnlyTheMaximumHoldTimeEndsTheWaitForLeftovers) {
+  for (const bool is_at_max_hold : {true, false}) {
+    FakeLoop loop;
+    FakeCommand command;
+    const Lease lease{[] { return Instant{15s}; }, [&] { return is_at_max_hold; }};
+    Supervisor supervisor(loop, command, lease, {15s, {4s, 1s}}, [](const Notice&) {});
+    std::optional<CommandEnd> end;
+    supervisor.start(store_in(end));
+    command.send(Lingering{3});
+    command.send(OutOfTime{KillStage::kill});
+    command.send(Exit{137, 9});
+    const auto outcome = outcome_of(end.value());
+    EXPECT_EQ(outcome.code, is_at_max_hold ? 3 : kCodeLost);
+    EXPECT_EQ(outcome.warning.empty(), !is_at_max_hold);
+  }
+}
+
 }  // namespace
 }  // namespace holder

@@ -13,7 +13,7 @@ struct BackupTest : testing::Test {
   Servers servers{3, kSmallPieces};
   lock::SessionId session;
   std::uint64_t sequence = 0;
-  bool reads_level_3 = false, reads_level_4 = false;
+  bool reads_level_3 = false, reads_level_4 = false, reads_level_5 = false;
 
   BackupTest() {
     servers.elect(1);
@@ -23,7 +23,12 @@ struct BackupTest : testing::Test {
   void set(const std::string& name) { servers.ask(1, set_status(session, ++sequence, name, "done")); }
   lock::Reply ask(std::uint64_t server, std::uint64_t index, const std::string& cursor) {
     const auto consistency = index == 0 ? lock::Consistency::linearizable : lock::Consistency::stale;
-    const lock::GetBackup query{index, cursor, {}, reads_level_3 && index == 0, reads_level_4 && index == 0};
+    const lock::GetBackup query{index,
+                                cursor,
+                                {},
+                                reads_level_3 && index == 0,
+                                reads_level_4 && index == 0,
+                                reads_level_5 && index == 0};
     return servers.ask(server, lock::Query(query), consistency);
   }
   // Reads all chunks, and calls `meanwhile` after each.
@@ -152,6 +157,15 @@ TEST_F(BackupAtLevel4, HasTheFingerprintsOfSessions) {
   EXPECT_EQ(take(1).value().level(), base::kLevelSecond);
   servers.ask(1, lock::Command(lock::KeepAlive{session, {}, {}, lock::Fingerprint{lock::Sequence(99), 7}}));
   EXPECT_EQ(take(1).value().sessions().at(session).fingerprints.size(), 1u);
+}
+
+TEST_F(BackupAtLevel4, RisesToLevel5ForAWarningIfItsReaderCan) {
+  lock::SetStatus write;
+  write.name = write.state = write.warning = "stopped";
+  ASSERT_TRUE(is<lock::StatusSet>(execute(write)));
+  EXPECT_EQ(take(1).value().level(), base::kLevelSecond);
+  reads_level_5 = true;
+  EXPECT_EQ(take(1).value().records().at("stopped").warning.view(), "stopped");
 }
 
 TEST_F(BackupAtLevel4, HasTheMaximumOfARunWithoutAJob) {

@@ -152,7 +152,7 @@ TEST_F(LevelTest, AServerThatIsTooOldDoesNotJoin) {
   lock::AddMember old{.address = "host4:1", .incarnation = 11};
   const auto refused = servers.ask(1, lock::Admin(old));
   ASSERT_TRUE(is<lock::Refused>(refused));
-  EXPECT_NE(base::get<lock::Refused>(refused).text().find("the cluster is at feature level 4"),
+  EXPECT_NE(base::get<lock::Refused>(refused).text().find("the cluster is at feature level 5"),
             std::string::npos);
   old.newest = kNext;
   EXPECT_TRUE(is<lock::MemberAdded>(servers.ask(1, lock::Admin(old))));

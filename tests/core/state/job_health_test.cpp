@@ -18,7 +18,7 @@ Job job_with_starts(const std::vector<Millis>& starts) {
   std::int64_t day = 0;
   for (const Millis start : starts) {
     ++day;
-    job.period = {at(day), at(day + 1), 0, "daily"};
+    job.period = {at(day), at(day + 1), 0, "0 0 * * *, UTC"};
     job.runs.push_back({at(day), at(day + 1), at(day, start), 8min, "done", 0});
   }
   job.result = job.runs.back();
@@ -43,6 +43,16 @@ TEST(JobHealth, IgnoresAFirstRunByHandOnceTheJobHasRunOnTime) {
 
 TEST(JobHealth, IgnoresTheTimesOfRunsThatCaughtUp) {
   EXPECT_EQ(health_of(job_with_starts({72h, 48h, 24h, 0h}), at(5, 1h)).late, 1h);
+}
+
+TEST(JobHealth, ExcusesAtMostTheDelayThatItsScheduleAllows) {
+  Job job = job_with_starts({20h});
+  EXPECT_EQ(health_of(job, at(2, 20h)).late, std::nullopt);
+  job.period.schedule = "15 3 * * *, UTC";
+  EXPECT_EQ(health_of(job, at(2, 65min)).late, std::nullopt);
+  EXPECT_EQ(health_of(job, at(2, 66min)).late, 6min);
+  job.options = JobOptions{.delay_max = 10h};
+  EXPECT_EQ(health_of(job, at(2, 11h)).late, 1h);
 }
 
 TEST(JobHealth, UsesOnlyTheGraceIfThereIsOne) {

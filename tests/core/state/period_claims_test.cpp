@@ -1,6 +1,7 @@
 // The state of each period of a job, and how the state machine chooses the period that a claim runs.
 #include <set>
 
+#include "core/api/job_health.hpp"
 #include "core/base/random.hpp"
 #include "core/state/types/job_periods.hpp"
 #include "world.hpp"
@@ -226,15 +227,30 @@ TEST_F(Claims, RepeatNothingIfOneOfTwoMachinesLosesTheTimeOfAnOutage) {
 
 // The outage lasts two days, for which the log clock stands still.
 TEST_F(Claims, RunAgainWhatAFastMachineHasRunBeforeAnOutage) {
+  for (const auto& [level, early] : {std::pair(base::kLevelFourth, Days{204, 205, 206, 207, 208}),
+                                     std::pair(base::kLevelFifth, Days{208})}) {
+    world = World({}, level);
+    for (std::int64_t today = 201; today <= 203; ++today, world.pass(Millis(today <= 203 ? kDay : 0))) {
+      for (const char* machine : {"web1", "web2"}) run_all(call(today), machine);
+    }
+    EXPECT_EQ(run_all(catch_up(208), "fast"), early);
+    world.pass(Millis(kDay));
+    Days days;
+    for (const char* machine : {"web1", "web2"})
+      std::ranges::copy(run_all(call(206), machine), std::back_inserter(days));
+    EXPECT_THAT(days, ElementsAre(206));
+  }
+}
+
+// The periods of the outage seem not to have begun, until the second machine confirms the date.
+TEST_F(Claims, CatchUpAfterAnOutageOfTheCluster) {
   for (std::int64_t today = 201; today <= 203; ++today, world.pass(Millis(today <= 203 ? kDay : 0))) {
     for (const char* machine : {"web1", "web2"}) run_all(call(today), machine);
   }
-  EXPECT_THAT(run_all(catch_up(208), "fast"), ElementsAre(204, 205, 206, 207, 208));
-  world.pass(Millis(kDay));
   Days days;
   for (const char* machine : {"web1", "web2"})
-    std::ranges::copy(run_all(call(206), machine), std::back_inserter(days));
-  EXPECT_THAT(days, ElementsAre(206));
+    std::ranges::copy(run_all(catch_up(207), machine), std::back_inserter(days));
+  EXPECT_THAT(days, testing::UnorderedElementsAre(204, 205, 206, 207));
 }
 
 // The period that has begun by then keeps its result, as at every change of the job's clock.
@@ -385,6 +401,80 @@ TEST_F(Claims, OfANewScheduleMissNothingBeforeTheLastRun) {
   changed.period->schedule = "another";
   EXPECT_THAT(run_all(changed), ElementsAre(205, 206));
   EXPECT_THAT(run_all(changed), ElementsAre());
+}
+
+TEST_F(Claims, OfANewScheduleRepeatNoPartOfTheLastPeriod) {
+  run_daily(201, 202);
+  world.pass(Millis(2 * kDay + 3'600'000));
+  Once later = catch_up(204);
+  later.called_at += 3'600'000;
+  later.period = Period{later.period->begins + 3'600'000, later.period->ends + 3'600'000,
+                        later.period->latest + 3'600'000, "an hour later"};
+  for (PeriodSpan& missed : later.claim->missed)
+    missed = {missed.begins + 3'600'000, missed.ends + 3'600'000};
+  for (const std::int64_t expected : {203, 204}) {
+    const Run run = start(later);
+    EXPECT_EQ(run.granted.period->begins / kDay, expected);
+    finish(run);
+  }
+  EXPECT_THAT(world.ask(world.open(), later), is<OnceEnded>());
+}
+
+TEST_F(Claims, OfAFastClockDoNotCatchUpOnTheFuture) {
+  run_daily(201, 203);
+  world.pass(Millis(2 * kDay));
+  EXPECT_THAT(run_all(catch_up(230), "fast"), ElementsAre(204, 205, 230));
+  world.pass(Millis(kDay));
+  EXPECT_THAT(run_all(catch_up(206)), ElementsAre(206));
+}
+
+TEST_F(Claims, WaitForARerunOfTheirPeriodFromLevel5) {
+  for (const bool has_result : {true, false}) {
+    world = World();
+    finish(start(call(201)), 0, "first");
+    const Run rerun = start(again(201, 201));
+    const auto waiter = world.open();
+    EXPECT_THAT(world.ask(waiter, call(201)), is<Queued>());
+    has_result ? void(finish(rerun, 0, "second")) : stop(rerun);
+    EXPECT_EQ(base::get<OnceEnded>(world.late(waiter, Sequence(1)).value()).output.view(),
+              has_result ? "second" : "first");
+  }
+  world = World({}, base::kLevelFourth);
+  finish(start(call(201)));
+  start(again(201, 201));
+  EXPECT_THAT(world.ask(world.open(), call(201)), is<OnceEnded>());
+}
+
+TEST_F(Claims, ThatFailInACatchUpCountUntilALaterPeriodHasSucceeded) {
+  run_all(call(201));
+  world.pass(Millis(59 * kDay));
+  finish(start(catch_up(260)), 1);
+  // The failed run leaves the history.
+  EXPECT_EQ(run_all(catch_up(260)).size(), 58u);
+  EXPECT_THAT(health_of(*view().job, day(260).begins).failed_periods, ElementsAre(day(202).begins));
+  EXPECT_TRUE(health_of(*view().job, day(260).begins).has_failed);
+  world.pass(Millis(kDay));
+  run_all(call(261));
+  EXPECT_FALSE(health_of(*view().job, day(261).begins).has_failed);
+}
+
+TEST_F(Claims, StartTheirRunWhenItIsGranted) {
+  const auto holder = world.open(), waiter = world.open();
+  world.ask(holder, Acquire{{{"job"}}, true, {}, ""});
+  world.ask(waiter, call(201));
+  world.pass(Millis(4'000));
+  world.apply(CloseSession{holder});
+  EXPECT_EQ(view().job->runs.back().started, call(201).called_at + 4'000);
+}
+
+TEST_F(Claims, GetTheWarningOfTheirPeriodAlsoWithoutItsRecord) {
+  const Run run = start(call(201));
+  world.ask(run.session, FinishOnce{"job", run.granted.token, 0, {}, false, "", std::string(300, 'w')});
+  EXPECT_EQ(base::get<OnceEnded>(world.ask(world.open(), call(201))).warning.size(), kRemarkBytes);
+  world.pass(Millis(kDay));
+  run_all(call(202));
+  EXPECT_EQ(view().record->warning, "");
+  EXPECT_EQ(base::get<OnceEnded>(world.ask(world.open(), call(201))).warning.size(), kRemarkBytes);
 }
 
 TEST_F(Claims, LeaveTheResultAndTheOptionsUntilARerunHasAResult) {

@@ -190,8 +190,20 @@ TEST_F(Console, FindsAndBreaksAHoldByKeyboardAndShowsTheCommandThatFreesIt) {
   EXPECT_EQ(run("lockctl() { printf '%s\\n' \"$@\"; }; " + command),
             "break\n" + kMarkupName + "\n--token=" + token + "\n--reason=manual\n--now\n");
 
-  send("DELETE", path, {{"token", std::stoi(token)}, {"reason", "dead"}, {"now", true}});
+  choose("Free now…");
+  EXPECT_TRUE(browser.shows("#break-title", "Free " + kMarkupName + " now?"));
+  browser.press("dead");
+  browser.press("Enter");
   EXPECT_TRUE(browser.shows("[data-key=Holders]", "the next"));
+}
+
+TEST_F(Console, ShowsOutputWithoutItsColorCodes) {
+  start(1, {});
+  const auto token = send("POST", "/v1/once/tests", {{"every", "year"}})["token"];
+  const std::string colored = "\x1b[1;31mred\x1b(B\x1b[m \x1b]0;title\atext";
+  send("PUT", "/v1/once/tests", {{"token", token}, {"code", 1}, {"output", colored}, {"stderr", colored}});
+  ASSERT_TRUE(open("#/jobs/tests").shows("#body", "Last failure"));
+  EXPECT_EQ(each("pre"), json({"red text", "red text"}));
 }
 
 TEST_F(Console, ShowsFailedRunsInRedAndMissedPeriods) {
@@ -217,7 +229,7 @@ TEST_F(Console, ShowsFailedRunsInRedAndMissedPeriods) {
 TEST_F(Console, ListsTheOtherNamesWhileAGroupIsDown) {
   start(3, {});
   auto& browser = open("#/servers");
-  ASSERT_TRUE(browser.shows("#body", "Feature level4"));
+  ASSERT_TRUE(browser.shows("#body", "Feature level5"));
   send("PATCH", "/v1/pools/rigs", {{"action", "add"}, {"members", {"rig1"}}});
   for (const std::string name : {"garden", "zoo"}) send("POST", "/v1/locks/" + name, {{"lease", "10m"}});
   const int follower = (leader_ + 1) % 3;

@@ -1,0 +1,15 @@
+// Explains a check of scheduled jobs that has found no job to examine.
+#pragma once
+
+#include <string>
+
+#include "cli/lockctl/args/global.hpp"
+#include "core/api/command.hpp"
+
+namespace lockctl {
+
+// Fails if the caller may see no name with this prefix, and otherwise warns. Returns the exit code. Requires
+// feature level 2.
+int report_empty_check(const Global& global, const std::string& prefix, lock::Consistency consistency);
+
+}  // namespace lockctl

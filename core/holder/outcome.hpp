@@ -1,0 +1,57 @@
+// Decides the outcome of a command, once everything about its end is known. The exit code of lockctl, the
+// status record and the history of a job all come from it.
+#pragma once
+
+#include <cstdint>
+#include <string>
+
+#include "core/holder/command.hpp"
+
+namespace holder {
+
+// The facts about the end of a command.
+struct CommandEnd {
+  Exit exit;
+  int exec_error = 0;     // set if the command could not be started
+  bool lost = false;      // The lock ended, or may have ended, before the command did.
+  bool over_max = false;  // It was lost because the maximum hold time was reached.
+  bool session_expired = false;
+  bool interrupted = false;  // A signal that usually ends a command came before its exit.
+  bool was_stopped = false;  // That signal was SIGTERM or SIGINT, or a signal has interrupted the leftovers.
+  // These apply if lockctl passes the output on.
+  bool is_output_unread = false;  // A signal has ended the wait for it.
+  std::string write_error = {};   // why it could not be written
+};
+
+// These are the exit codes of lockctl that stand for an outcome.
+inline constexpr int kCodeUnknown = 120, kCodeLost = 122, kCodeFailed = 125, kCodeNotExecutable = 126,
+                     kCodeNotFound = 127;
+
+struct CommandOutcome {
+  enum class Kind : std::uint8_t {
+    // These two are results.
+    succeeded,
+    failed,
+    not_started,
+    crashed,  // SIGKILL has ended the command, although the lock was safe.
+    interrupted,
+    output_unread,
+    lost,
+    overlong,
+  };
+  Kind kind = Kind::succeeded;
+  int code = 0;
+  int signal = 0;            // If this is set, `code` is 128 plus it.
+  std::string warning = {};  // for every reader of the result
+  bool is_session_gone = false;
+
+  bool has_succeeded() const { return kind == Kind::succeeded; }
+  bool is_lock_lost() const { return kind == Kind::lost || kind == Kind::overlong; }
+};
+
+CommandOutcome outcome_of(const CommandEnd& end);
+
+// Returns 126 or 127 for the errno of a failed exec, as a shell does.
+int code_of_exec_error(int error);
+
+}  // namespace holder

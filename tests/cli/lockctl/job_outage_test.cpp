@@ -1,0 +1,53 @@
+// Scheduled jobs and their checks on a server of their own, which is down or has access rules.
+#include <gmock/gmock.h>
+
+#include "tests/cli/certified_cluster.hpp"
+
+namespace job_outage_test {
+namespace {
+
+using certified::Arguments;
+using certified::operator+;
+using testing::HasSubstr;
+
+class JobsOnOneServer : public certified::CertifiedCluster {
+ protected:
+  world::Running begin(const Arguments& arguments) const {
+    return {Arguments{world::lockctl()} + flags_of("alice") + arguments,
+            {{"LOCKD_ENDPOINTS", address(1)}, {"XDG_CACHE_HOME", folder_}},
+            folder_};
+  }
+};
+
+TEST_F(JobsOnOneServer, ACallOutlastsAnOutageUnlessTheUserHasLimitedIt) {
+  const Arguments job{"--every", "year", "job", "--", "echo", "ran"};
+  auto patient = begin(Arguments{"once"} + job);
+  auto impatient = begin(Arguments{"once", "-n"} + job);
+  EXPECT_EQ(as("alice", Arguments{"--timeout", "1s", "once"} + job).code, 125);
+  EXPECT_EQ(impatient.wait().code, 125);
+  ASSERT_TRUE(world::eventually([&] { return patient.err().find("replied for 25s") != std::string::npos; }))
+      << patient.err();
+  ASSERT_TRUE(start_alone());
+  const auto end = patient.wait();
+  EXPECT_EQ(end.code, 0) << end.err;
+  EXPECT_EQ(end.out, "ran\n");
+}
+
+TEST_F(JobsOnOneServer, ACheckThatMaySeeNothingFails) {
+  issue("bob", {.name = "bob", .alternatives = "", .usage = "clientAuth"});
+  ASSERT_TRUE(start_alone());
+  ASSERT_TRUE(alice_runs({"access", "allow", "alice", "to", "administer"}));
+  const Arguments checks[] = {{"jobs", "--late", "--failed", "cron/"}, {"ls", "--late", "cron/"}};
+  for (const char* prefix : {"other/", "cron/db/"}) {
+    for (const auto& check : checks) {
+      const auto end = as("bob", check);
+      EXPECT_EQ(end.code, 125) << prefix;
+      EXPECT_THAT(end.err, HasSubstr("bob"));
+    }
+    ASSERT_TRUE(alice_runs({"access", "allow", "bob", "to", "see", prefix}));
+  }
+  for (const auto& check : checks) EXPECT_EQ(as("bob", check).code, 0);
+}
+
+}  // namespace
+}  // namespace job_outage_test

@@ -28,7 +28,7 @@ Reply apply(Context& ctx, const Configure& request) {
   }
   ctx.head.limits = limits;
   broadcast_rules(ctx);
-  if (!ctx.head.is_first_level()) {
+  if (ctx.head.rules().audits_limits) {
     for (const Setting& setting : request.settings)
       ctx.audit({}, AuditWhat::limits, Token(), {}, setting.name + "=" + std::to_string(setting.value));
   }
@@ -82,12 +82,12 @@ Reply apply(Context& ctx, const Recover& request) {
     return refusal(Code::recovery_note_too_long, defaults.value_bytes);
   Counters& last = ctx.head.last;
   last.token = std::max(last.token, Token(request.epoch_floor));
-  if (!ctx.head.is_first_level()) {
+  if (ctx.head.rules().recovery_skips_ids) {
     // Clients may still use the session ids and revisions that the lost end of the log issued.
     last.session = std::max(last.session, SessionId(request.epoch_floor));
     last.revision = std::max(last.revision, Revision(request.epoch_floor));
   }
-  if (ctx.head.level >= base::kLevelThird) {
+  if (ctx.head.rules().recovery_starts_epoch) {
     // A client that follows the audit trail from a lost number must not skip the new entries.
     last.audit = std::max(last.audit, request.epoch_floor);
     ctx.head.epoch = {Revision(request.epoch_floor), ctx.head.stamp};

@@ -5,6 +5,7 @@
 #include "core/state/administration.hpp"
 #include "core/state/data/key_writes.hpp"
 #include "core/state/data/status_writes.hpp"
+#include "core/state/legacy/conversions.hpp"
 #include "core/state/locks/grants.hpp"
 #include "core/state/locks/hold_endings.hpp"
 #include "core/state/sessions/lifecycle.hpp"
@@ -97,7 +98,7 @@ Applied Machine::apply_in_place(LogTime stamp, const CommandRefs& commands) {
   ctx.out.changed_rights = policy().has_key_ended(state_.head.stamp, stamp);
   state_.head.stamp = stamp;
   // The clocks of the other groups may be behind this one.
-  if (ctx.out.changed_rights && level() >= base::kLevelThird) broadcast_rules(ctx);
+  if (ctx.out.changed_rights && state_.head.rules().spreads_access_changes) broadcast_rules(ctx);
   expire(ctx);
   for (std::size_t place = 0; place < commands.size(); ++place) {
     ctx.account = {};
@@ -123,29 +124,9 @@ Applied Machine::apply_in_place(LogTime stamp, const CommandRefs& commands) {
 std::vector<GroupId> Machine::raise(base::Level level) {
   CHECK(level > state_.head.level);
   Context ctx(state_);
-  if (ctx.head.is_first_level()) {
-    for (const SessionId id : ctx.sessions.make_each_its_own_owner()) {
-      for (const auto& [sequence, request] : ctx.sessions.at(id).waiting) {
-        ctx.locks.dequeue(request);
-        ctx.locks.enqueue(id, sequence, id, request);
-      }
-    }
-  }
-  if (level >= base::kLevelFourth) {
-    for (const auto& [id, session] : SessionTable::Rows(ctx.sessions.rows()))
-      ctx.locks.relist_entries(id, ctx.sessions);
-  }
-  if (std::exchange(ctx.head.level, level) >= base::kLevelThird) return {};
-  // What level 2 wrote into a group that owns no keys was never readable, and must not replace the owner's
-  // keys when they move here.
-  if (ctx.shards.owned(key_scope()).empty()) ctx.keys.erase_range({}, ctx.keys.rows().size());
-  if (ctx.shards.owns_part_of_the_keys()) ctx.shards.edit().has_torn_keys = true;
-  // Level 2 did not tell the other groups that an access key had expired.
-  broadcast_rules(ctx, false);
-  // Level 2 did not make sure that a renewal reached every group, so each remote session gets a full lease.
-  for (const auto& [id, session] : SessionTable::Rows(ctx.sessions.rows())) {
-    if (ctx.shards.is_remote(id) && !session.is_inactive) ctx.sessions.expire_from(id, stamp() + session.ttl);
-  }
+  const bool has_spread_expiries = ctx.head.rules().spreads_access_changes;
+  legacy::raise_level(ctx, level);
+  if (!has_spread_expiries) broadcast_rules(ctx, false);
   return std::move(ctx.out.written_to);
 }
 
@@ -193,7 +174,7 @@ bool Machine::wait_is_over(const WaitStatus& wait) const {
 }
 
 bool Machine::would_withdraw(const WithdrawWaiter& request) const {
-  return level() >= base::kLevelThird && is_withdrawable(state_, request);
+  return state_.head.rules().withdraws_waiters && is_withdrawable(state_, request);
 }
 
 std::optional<Queued> Machine::waiting(SessionId id, Sequence sequence, LogTime now) const {

@@ -27,7 +27,7 @@ Prefixes with(Prefixes some, const Prefixes& more) {
 // The folders of the state machine are layers.
 Prefixes state_below(const std::string& layer) {
   Prefixes may = {"core/api/"};
-  for (const std::string lower : {"types", "parts", "views", "auth", "data", "locks", "sessions", "shards"}) {
+  for (const std::string lower : {"types", "parts", "views", "auth", "data", "locks", "legacy", "sessions", "shards"}) {
     if (lower == layer) break;
     may.push_back("core/state/" + lower + "/");
   }
@@ -77,6 +77,7 @@ const std::map<std::string, Prefixes> kMayInclude = {
     {"core/state/auth/", state_below("auth")},
     {"core/state/data/", state_below("data")},
     {"core/state/locks/", state_below("locks")},
+    {"core/state/legacy/", state_below("legacy")},
     {"core/state/sessions/", state_below("sessions")},
     {"core/state/shards/", state_below("shards")},
     {"core/state/", state_below("snapshot")},

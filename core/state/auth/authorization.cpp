@@ -45,7 +45,7 @@ std::optional<Use> find_missing_right(const Context& ctx, const Operation& opera
 }  // namespace
 
 bool authenticate(Context& ctx, SessionId id, Session& session, const Identity& by) {
-  if (ctx.head.is_first_level()) return true;
+  if (!ctx.head.rules().checks_access) return true;
   if (by.is_unauthenticated && ctx.policy().is_open()) return false;
   // The common case skips this block, which copies the account's name.
   if (!by.key.empty() || session.by.view() != by.name) {
@@ -64,7 +64,7 @@ bool authenticate(Context& ctx, SessionId id, Session& session, const Identity& 
 }
 
 std::optional<Refused> authorize(Context& ctx, const OpenSession& request) {
-  if (ctx.head.is_first_level()) return std::nullopt;
+  if (!ctx.head.rules().checks_access) return std::nullopt;
   if (auto refused = ctx.state.access.refuse_session(request.by, ctx.head.stamp, ctx.head.level))
     return refused;
   if (const auto account = *ctx.policy().account_of(request.by, ctx.head.stamp); !account.empty())
@@ -84,7 +84,7 @@ std::optional<Refused> authorize(Context& ctx, const OpenSession& request) {
 }
 
 std::optional<Refused> authorize_operator(Context& ctx, const Identity& by) {
-  if (ctx.head.is_first_level()) return std::nullopt;
+  if (!ctx.head.rules().checks_access) return std::nullopt;
   if (auto refused = ctx.state.access.refuse(by, Right::administer, "*", ctx.head.stamp)) return refused;
   ctx.account = base::Bytes(*ctx.policy().account_of(by, ctx.head.stamp));
   return std::nullopt;
@@ -104,7 +104,7 @@ std::optional<Refused> authorize(Context& ctx, const Caller& caller, const Opera
 
 Refused refuse_foreign_token(Context& ctx, const std::string& name, const base::Bytes& who, Token token) {
   Refused refused = refusal(Code::foreign_token, token);
-  if (ctx.head.level >= base::kLevelThird) audit_refusal(ctx, name, who, refused);
+  if (ctx.head.rules().audits_foreign_tokens) audit_refusal(ctx, name, who, refused);
   return refused;
 }
 

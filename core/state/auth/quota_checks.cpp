@@ -69,7 +69,7 @@ Verdict refuse_further_holder(const State& state, const Waiting& request) {
     const auto* counted = base::get_if<Counted>(&wanted.mode);
     return counted == nullptr || lock->holders.size() < counted->limit;
   };
-  if (state.head.level < base::kLevelFourth || std::ranges::none_of(request.locks, is_further))
+  if (!state.head.rules().limits_holders || std::ranges::none_of(request.locks, is_further))
     return std::nullopt;
   const std::size_t limit = std::max(state.head.limits.waiters, Limits().waiters);
   if (locks.holdings() >= locks.names().size() + limit) return refusal(Code::too_many_holders, limit);

@@ -91,7 +91,7 @@ JobOptions options_of(const OnceTerms& terms) {
 Job* edit_job(Context& ctx, const std::string& name) {
   if (ctx.jobs.find(name) == nullptr) return nullptr;
   Job& job = ctx.jobs.edit(name);
-  if (ctx.head.level < base::kLevelFourth || job.periods) return &job;
+  if (!ctx.head.rules().has_period_table || job.periods) return &job;
   const RecordState* record = ctx.records.find(name);
   job.periods = initial_periods(&job, record, ctx.head.limits.tuning);
   if (record != nullptr && record->once) job.options = options_of(*record->once);
@@ -196,18 +196,18 @@ void record_skip(Context& ctx, const std::string& name, const Period& period, Pe
 }
 
 void record_clear(Context& ctx, const std::string& name, const Period& period) {
-  Job* job = ctx.head.level >= base::kLevelFourth ? edit_job(ctx, name) : nullptr;
+  Job* job = ctx.head.rules().has_period_table ? edit_job(ctx, name) : nullptr;
   if (job == nullptr) return;
   PeriodEntry& entry = edit_period(*job->periods, span_of(period), period.latest);
   if (entry.state != PeriodState::running) reopen(entry);
 }
 
 void record_start(Context& ctx, const std::string& name, RunStart start) {
-  if (ctx.head.level < base::kLevelThird || !may_be_listed(ctx.state, name)) return;
+  if (!ctx.head.rules().has_jobs_and_pools || !may_be_listed(ctx.state, name)) return;
   const Period& period = start.period;
   if (ctx.jobs.find(name) == nullptr) {
     Job first{period};
-    if (ctx.head.level >= base::kLevelFourth) {
+    if (ctx.head.rules().has_period_table) {
       first.periods = initial_periods(nullptr, ctx.records.find(name), ctx.head.limits.tuning);
       first.periods->since = std::min(first.periods->since, period.begins);
     }

@@ -74,7 +74,7 @@ std::string events_of(const KeyWrite& write) {
 }
 
 void remember_erased(Context& ctx, const std::string& key, Revision last_write) {
-  if (ctx.head.level >= base::kLevelThird && !key.starts_with(kMessageKeys))
+  if (ctx.head.rules().tracks_erased_keys && !key.starts_with(kMessageKeys))
     ctx.keys.erased().add(key, last_write, ctx.head.limits.tuning.erased_keys);
 }
 
@@ -128,7 +128,7 @@ Outcome execute(Context& ctx, const Caller& caller, const Transaction& request) 
     results.emplace_back(&write, std::move(result));
   }
   if (auto refused = refuse_too_many(ctx.state, writes)) return std::move(*refused);
-  if (ctx.head.level >= base::kLevelThird) {
+  if (ctx.head.rules().tracks_erased_keys) {
     report_transient_keys(ctx, caller, request);
     committed.skipped = lane_of(ctx.shards.placement(), ctx.head.level).stride - 1;
   }

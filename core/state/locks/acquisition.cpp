@@ -17,8 +17,8 @@ Waiting to_waiting(const Context& ctx, const Acquire& request) {
   const ShardState& shards = ctx.shards;
   Waiting waiting{request.locks, {}, request.detached, request.note, request.max_hold, request.lock_delay};
   waiting.any = request.any;
-  if (request.detached && ctx.head.level >= base::kLevelFourth) waiting.provisional = request.provisional;
-  if (ctx.head.level >= base::kLevelFourth) waiting.origin = base::Bytes(request.origin);
+  if (request.detached && ctx.head.rules().has_provisional_grants) waiting.provisional = request.provisional;
+  if (ctx.head.rules().names_entries) waiting.origin = base::Bytes(request.origin);
   auto& locks = waiting.locks;
   if (request.members) {
     waiting.pool = locks.front().name;
@@ -117,7 +117,8 @@ std::optional<Refused> refuse_malformed(const Acquire& request, const Limits& li
 bool needs_all_names(const Context& ctx, const Caller& caller, const Acquire& request) {
   if (refuse_malformed(request, ctx.head.limits)) return false;
   // A caller that holds a name of the pool re-acquires it, wherever the name is in the list.
-  if (request.any == 0 || ctx.head.level < base::kLevelThird || may_have_names_elsewhere(ctx, caller))
+  if (request.any == 0 || !ctx.head.rules().acquires_any_across_groups ||
+      may_have_names_elsewhere(ctx, caller))
     return true;
   const auto is_held = [&](const Wanted& wanted) {
     return find_reentrant(ctx, caller, wanted.name) != nullptr;

@@ -135,7 +135,7 @@ Granted grant(Context& ctx, const Caller& caller, Waiting&& request, bool has_wa
   hold.note = std::move(request.note);
   hold.since = now;
   hold.locks = request.any > 0 ? choose_from_pool(ctx, request) : std::move(request.locks);
-  if (!ctx.head.is_first_level()) hold.slots = choose_slots(ctx.locks, hold.locks);
+  if (ctx.head.rules().assigns_slots) hold.slots = choose_slots(ctx.locks, hold.locks);
   hold.entries.push_back(new_entry(caller, request, has_waited));
   if (request.detached) hold.detached_end = now + *request.detached;
   if (request.max_hold) hold.max_end = now + *request.max_hold;
@@ -148,7 +148,7 @@ Granted grant(Context& ctx, const Caller& caller, Waiting&& request, bool has_wa
     granted.attempt = begin_run(ctx, caller, hold.locks.front().name, token, request, has_waited);
   if (request.claim) begin_claimed_run(ctx, caller, request, hold, granted);
   granted.is_late = is_late_run(ctx.head, caller.session, hold);
-  granted.is_pool_name = ctx.head.level >= base::kLevelFourth && request.any == 0 && !hold.is_run() &&
+  granted.is_pool_name = ctx.head.rules().marks_pool_names && request.any == 0 && !hold.is_run() &&
                          !ctx.pools.members_of(hold.locks.front().name).empty();
   for (const Wanted& lock : hold.locks) {
     CHECK(!ctx.is_copy(lock.name));
@@ -162,7 +162,7 @@ Granted grant(Context& ctx, const Caller& caller, Waiting&& request, bool has_wa
 }
 
 bool is_late_run(const Header& head, const Session& session, const Hold& hold) {
-  return head.level >= base::kLevelFourth && hold.is_run() && session.end < hold.since + session.ttl / 2;
+  return head.rules().marks_late_runs && hold.is_run() && session.end < hold.since + session.ttl / 2;
 }
 
 Granted granted_reply(const Context& ctx, const Caller& caller, Token token, const Hold& hold,

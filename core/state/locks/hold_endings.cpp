@@ -100,7 +100,7 @@ bool repeat_notices(Context& ctx, Token token) {
 
 // An entry that has not confirmed its release in time has ended uncleanly, so the lock delay follows.
 void expire_block(Context& ctx, Token token) {
-  if (ctx.head.level >= base::kLevelFourth && repeat_notices(ctx, token)) return;
+  if (ctx.head.rules().repeats_notices && repeat_notices(ctx, token)) return;
   const Block& block = ctx.locks.blocks().at(token);
   LogTime until = block.owed_until.value_or(LogTime());
   if (!block.entries.empty() && block.lock_delay > Millis(0))
@@ -132,7 +132,7 @@ void end_hold(Context& ctx, Token token, const Ending& ending) {
 }
 
 void continue_hold(Context& ctx, Token token, bool is_clean, bool has_failed) {
-  if (ctx.head.is_first_level()) return;
+  if (!ctx.head.rules().nests_by_entries) return;
   Hold& hold = ctx.locks.edit_hold(token);
   hold.kept_for = {};
   if (!is_clean && hold.lock_delay > Millis(0)) hold.owed_until = ctx.head.stamp + hold.lock_delay;
@@ -175,7 +175,7 @@ void notify_removed(Context& ctx, Token token, const HoldEntries& removed, const
 
 void block_names(Context& ctx, Token token, const Hold& hold, LogTime until, bool confirmable) {
   Block block{until, {}, confirmable};
-  if (confirmable && !ctx.head.is_first_level()) {
+  if (confirmable && ctx.head.rules().blocks_keep_entries) {
     block.entries = hold.entries;
     block.ended = hold.ended;
     block.lock_delay = hold.lock_delay;
@@ -183,7 +183,7 @@ void block_names(Context& ctx, Token token, const Hold& hold, LogTime until, boo
   }
   for (const Wanted& lock : hold.locks) {
     block.names.push_back(lock.name);
-    if (!ctx.head.is_first_level()) block.modes.push_back(lock.mode);
+    if (ctx.head.rules().blocks_keep_entries) block.modes.push_back(lock.mode);
   }
   block.slots = hold.slots;
   block.by = hold.by;

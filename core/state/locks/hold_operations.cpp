@@ -22,7 +22,7 @@ const HoldEntry* find_entry(const Context& ctx, const Caller& caller, const Hold
     return latest([&](const HoldEntry& one) { return one.session == id && one.has_name(name); });
   };
   if (named) {
-    const bool is_enclosing = ctx.head.level >= base::kLevelFourth &&
+    const bool is_enclosing = ctx.head.rules().names_entries &&
                               std::ranges::binary_search(caller.session.ancestors, named->session);
     return latest([&](const HoldEntry& one) {
       return (one.detached || is_enclosing) && *named == DetachedEntry{one.session, one.acquire};
@@ -39,13 +39,13 @@ const HoldEntry* find_entry(const Context& ctx, const Caller& caller, const Hold
 
 // `hold` is a Hold or a Block.
 bool is_refused_as_nested(const Context& ctx, const auto& request, const auto& hold) {
-  return request.refuses_nested && ctx.head.level >= base::kLevelFourth &&
+  return request.refuses_nested && ctx.head.rules().names_entries &&
          (hold.entries.size() > 1 || !hold.ended.empty());
 }
 
 // Returns what the hold remembers of a released entry.
 EndedEntry record_of(const Context& ctx, const Release& request, const HoldEntry& entry) {
-  if (request.record && ctx.head.level >= base::kLevelFourth) return *request.record;
+  if (request.record && ctx.head.rules().names_entries) return *request.record;
   return {std::string(entry.origin.view()), request.entry ? EntryEnd::lapsed : EntryEnd::exchanged};
 }
 
@@ -63,16 +63,6 @@ bool gives_up_own_hold(const LockTable& locks, const Release& request) {
   const auto block = locks.blocks().find(request.token);
   return !request.entry &&
          (block == locks.blocks().end() || std::ranges::binary_search(block->second.names, request.name));
-}
-
-// At level 1, any client that knows the token ends the hold with all its entries.
-Outcome release_whole(Context& ctx, const Caller& caller, Token token, const Hold& hold) {
-  const auto own = std::ranges::count(hold.entries, caller.id, &HoldEntry::session);
-  const std::string by = "by " + std::string(caller.session.who.view());
-  end_hold(
-      ctx, token,
-      {EndReason::released, hold.entries.back().session, own > 0 ? "" : by, "released " + by, caller.id});
-  return Released{};
 }
 
 // Only one entry ends, because a script that locks for itself may run under another that holds the lock.
@@ -135,7 +125,7 @@ LogTime latest_deadline(const Context& ctx, const Hold& hold) {
 // The hold was broken before, and its names are still blocked.
 Outcome break_block(Context& ctx, const Break& request, const std::string& by) {
   const Block* block = find_broken(ctx.locks, request.name, request.token);
-  if (block == nullptr || ctx.head.is_first_level()) return NotHeld{};
+  if (block == nullptr || !ctx.head.rules().blocks_keep_entries) return NotHeld{};
   for (const auto& name : block->names) ctx.audit(name, AuditWhat::broken, request.token, {}, by);
   lift_block(ctx, request.token, std::nullopt);
   return Broken{Millis(0)};
@@ -161,7 +151,7 @@ void confirm_without_notice(Context& ctx, SessionId session, const Leave& reques
 }
 
 RunEnd run_end_of(const Leave& request, const Header& head) {
-  if (!request.stop || head.level < base::kLevelFourth) {
+  if (!request.stop || !head.rules().keeps_run_endings) {
     if (!head.rules().keeps_warnings) return {};
     return {.error_output = request.error_output, .warning = head.kept_warning(request.warning)};
   }
@@ -178,16 +168,14 @@ Outcome execute(Context& ctx, const Caller& caller, const Release& request) {
   if (hold == nullptr) {
     if (const auto name = check_name(request.name); !name) return name.failure();
   }
-  if (request.record && request.record->origin.size() > kOriginBytesMax &&
-      ctx.head.level >= base::kLevelFourth)
+  if (request.record && request.record->origin.size() > kOriginBytesMax && ctx.head.rules().names_entries)
     return refusal(Code::origin_too_long, kOriginBytesMax);
-  if (ctx.head.level < base::kLevelThird || gives_up_own_hold(ctx.locks, request))
+  if (!ctx.head.rules().keeps_notices_after_release || gives_up_own_hold(ctx.locks, request))
     forget_taken(caller.session, request.token);
   if (hold == nullptr) return release_broken(ctx, caller, request);
   if (!ctx.may_use(hold->by))
     return refuse_foreign_token(ctx, request.name, caller.session.who, request.token);
-  return ctx.head.is_first_level() ? release_whole(ctx, caller, request.token, *hold)
-                                   : release_entry(ctx, caller, request, *hold);
+  return release_entry(ctx, caller, request, *hold);
 }
 
 Outcome execute(Context& ctx, const Caller& caller, const Leave& request) {
@@ -198,7 +186,7 @@ Outcome execute(Context& ctx, const Caller& caller, const Leave& request) {
   });
   const auto at = caller.session.entries.find(request.acquire);
   if (at == caller.session.entries.end()) {
-    if (ctx.head.level >= base::kLevelFourth) confirm_without_notice(ctx, caller.id, request);
+    if (ctx.head.rules().confirms_breaks_everywhere) confirm_without_notice(ctx, caller.id, request);
     return NotHeld{};
   }
   const Token token = at->second;
@@ -224,13 +212,8 @@ Outcome execute(Context& ctx, const Caller& caller, const Downgrade& request) {
   if (held->is_run()) return refusal(Code::downgrade_of_once);
   const Mode mode = std::ranges::find(held->locks, request.name, &Wanted::name)->mode;
   if (base::holds_alternative<Counted>(mode)) return refusal(Code::downgrade_of_counted);
-  // At level 1, any client that knows the token downgrades the hold for all its entries.
-  if (ctx.head.is_first_level()) {
-    if (base::holds_alternative<Exclusive>(mode)) weaken(ctx, request.token, request.name, Shared{});
-    return Downgraded{};
-  }
   if (is_refused_as_nested(ctx, request, *held)) return refusal(Code::entry_not_named, request.name);
-  const auto named = ctx.head.level >= base::kLevelFourth ? request.entry : std::nullopt;
+  const auto named = ctx.head.rules().names_entries ? request.entry : std::nullopt;
   const HoldEntry* found = find_entry(ctx, caller, held->entries, request.name, named);
   if (found == nullptr && named) return NotHeld{};
   if (found == nullptr) return refusal(Code::downgrade_of_attached, held->who.view());
@@ -257,8 +240,9 @@ Outcome execute(Context& ctx, const Caller& caller, const Break& request) {
   const LogTime end = latest_deadline(ctx, *hold);
   if (!request.now) block_names(ctx, request.token, *hold, end, true);
   // The names are free by this time even if no holder confirms its release.
-  const LogTime latest = std::max(end + (ctx.head.is_first_level() ? Millis(0) : hold->lock_delay),
-                                  hold->owed_until.value_or(end));
+  const LogTime latest =
+      std::max(end + (!ctx.head.rules().blocks_keep_entries ? Millis(0) : hold->lock_delay),
+               hold->owed_until.value_or(end));
   end_hold(ctx, request.token, {EndReason::broken, hold->entries.back().session, by, "broken by " + by});
   return Broken{request.now ? Millis(0) : time_between(ctx.head.stamp, latest)};
 }
@@ -272,7 +256,7 @@ Outcome execute(Context& ctx, const Caller& caller, const Renew& request) {
   if (held == nullptr) return NotHeld{};
   if (!ctx.may_use(held->by))
     return refuse_foreign_token(ctx, request.name, caller.session.who, request.token);
-  const bool names_entry = request.entry && ctx.head.level >= base::kLevelFourth;
+  const bool names_entry = request.entry && ctx.head.rules().names_entries;
   if (names_entry) {
     const HoldEntry* named = find_entry(ctx, caller, held->entries, request.name, request.entry);
     if (named == nullptr || !named->detached) return NotHeld{};

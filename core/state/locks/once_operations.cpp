@@ -42,7 +42,7 @@ std::optional<Refused> refuse_malformed_once(const Once& request, const Limits& 
 bool is_stale(const RecordState& record, Millis fresh, const Header& head) {
   if (fresh == Millis(0)) return false;
   const LogTime now = head.stamp;
-  if (head.level >= base::kLevelFourth && is_result_of_rerun(record))
+  if (head.rules().distinguishes_reruns && is_result_of_rerun(record))
     return time_between(record.written, now) > fresh;
   return record.begun ? time_between(*record.begun, now) > fresh
                       : 2 * time_between(record.written, now) > fresh;
@@ -89,9 +89,9 @@ Waiting waiting_of(const Once& request, const Header& head) {
   waiting.max_hold = request.max_hold;
   waiting.once = !request.claim;
   waiting.claim = request.claim;
-  if (!head.is_first_level()) waiting.terms = terms_of(request);
-  if (head.level >= base::kLevelThird) waiting.called_at = request.called_at;
-  if (head.level >= base::kLevelFourth && request.period) waiting.arrived = head.stamp;
+  if (head.rules().keeps_run_terms) waiting.terms = terms_of(request);
+  if (head.rules().has_jobs_and_pools) waiting.called_at = request.called_at;
+  if (head.rules().has_period_table && request.period) waiting.arrived = head.stamp;
   return waiting;
 }
 
@@ -140,7 +140,7 @@ OnceFinished store_result(Context& ctx, const Caller& caller, const FinishOnce& 
   record.end = ctx.head.stamp + record.once->keep;
   OnceFinished finished{record.state, {}};
   finished.is_unlisted =
-      ctx.head.level >= base::kLevelThird && record.once->period && ctx.jobs.find(request.name) == nullptr;
+      ctx.head.rules().has_jobs_and_pools && record.once->period && ctx.jobs.find(request.name) == nullptr;
   finished.revision = write_record(ctx, request.name, std::move(record), caller.id);
   conclude_run(ctx, request.name);
   return finished;
@@ -181,7 +181,7 @@ std::optional<Outcome> answer_or_enqueue(Context& ctx, const Caller& caller, con
 std::optional<Outcome> execute(Context& ctx, const Caller& caller, const Once& request) {
   if (auto refused = refuse_malformed_once(request, ctx.head.limits)) return std::move(*refused);
   const Job* job =
-      request.period && ctx.head.level >= base::kLevelFourth ? ctx.jobs.find(request.name) : nullptr;
+      request.period && ctx.head.rules().has_period_table ? ctx.jobs.find(request.name) : nullptr;
   if (job == nullptr) return answer_or_enqueue(ctx, caller, request);
   // The caller's clock can reopen periods, and the decision depends on that. But a refusal has no effect.
   Job before = *job;
@@ -206,7 +206,7 @@ Outcome execute(Context& ctx, const Caller& caller, const FinishOnce& request) {
   auto record = has_record ? std::optional(ctx.records.rows().at(request.name))
                            : record_for_rerun(ctx, request.name, request.token);
   if (record) record->writer = hold->who;
-  const bool keeps_errors = ctx.head.level >= base::kLevelFourth;
+  const bool keeps_errors = ctx.head.rules().keeps_run_endings;
   record_end(ctx, request.token, *hold,
              {request.code,
               {},

@@ -36,7 +36,7 @@ void write_pending(Context& ctx, const std::string& name, const OnceTerms& terms
 // A rerun by hand need not have the options of the job's callers, and none of them retries it.
 OnceTerms binding_terms(const RecordState& record, const OnceTerms& requested, const Header& head) {
   OnceTerms terms = *record.once;
-  if (head.level < base::kLevelFourth || !is_result_of_rerun(record)) return terms;
+  if (!head.rules().distinguishes_reruns || !is_result_of_rerun(record)) return terms;
   terms.attempts = requested.attempts;
   terms.on_fail = requested.on_fail;
   if (terms.input.empty()) terms.input = requested.input;
@@ -72,18 +72,18 @@ std::optional<Refused> refuse_other_terms(const std::string& name, const RecordS
   };
   const auto text = [](OnFail on_fail) { return on_fail == OnFail::next ? "next" : "replay"; };
   const bool is_removed_job =
-      terms.period && terms.period->schedule.empty() && head.level >= base::kLevelThird;
+      terms.period && terms.period->schedule.empty() && head.rules().has_jobs_and_pools;
   if (terms.period && !is_removed_job && terms.period->schedule != requested.period->schedule)
     return differs("schedule", terms.period->schedule, requested.period->schedule);
   // With a period the client derives `keep`, and lockctl and the HTTP API derive different values.
-  if (terms.keep != requested.keep && (!terms.period || head.level < base::kLevelThird))
+  if (terms.keep != requested.keep && (!terms.period || !head.rules().has_jobs_and_pools))
     return differs("keep", base::format_duration(terms.keep), base::format_duration(requested.keep));
   if (terms.attempts != requested.attempts) return differs("attempts", terms.attempts, requested.attempts);
   if (terms.on_fail != requested.on_fail)
     return differs("on-fail", text(terms.on_fail), text(requested.on_fail));
   if (requested.input.empty() || terms.input == requested.input) return std::nullopt;
   if (!terms.input.empty()) return refusal(Code::once_input_differs, name);
-  if (!head.is_first_level()) return refusal(Code::once_had_no_input, name);
+  if (head.rules().keeps_run_terms) return refusal(Code::once_had_no_input, name);
   return std::nullopt;
 }
 
@@ -141,7 +141,7 @@ void write_running(Context& ctx, const Caller& caller, const std::string& name, 
   record.token = record.attempt_token = token;
   record.attempt = attempt;
   record.end.reset();
-  if (!ctx.head.is_first_level()) record.begun = ctx.head.stamp;
+  if (ctx.head.rules().keeps_run_terms) record.begun = ctx.head.stamp;
   write_record(ctx, name, std::move(record), caller.id);
 }
 

@@ -16,7 +16,7 @@ Token newest_holder(const LockState* lock) {
 
 // A client that already shares the lock does not take the work over.
 void orphan_record(Context& ctx, const std::string& name, Token token) {
-  const RecordState* record = ctx.head.level >= base::kLevelFourth ? ctx.records.find(name) : nullptr;
+  const RecordState* record = ctx.head.rules().marks_orphans ? ctx.records.find(name) : nullptr;
   if (record == nullptr || record->once || record->state != "running" || record->token != token) return;
   ctx.will_change_record(name);
   const Token newest = std::max(token, newest_holder(ctx.locks.find(name)));

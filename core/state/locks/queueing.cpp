@@ -154,7 +154,7 @@ std::optional<Outcome> enter_queues(Context& ctx, const Caller& caller, Waiting 
   auto displaced = request.newest && options.wait ? displace_older(ctx, request) : std::vector<Displaced>();
   if (!displaced.empty()) {
     // At level 1 the newest request goes to the end of the queue.
-    if (!ctx.head.is_first_level()) request.place = displaced.front().waiter.place;
+    if (ctx.head.rules().newest_inherits_place) request.place = displaced.front().waiter.place;
     is_free = is_free || (!ctx.head.grace_period && is_grantable(ctx.locks, request, request.place));
   }
   if (auto refused = try_enqueue(ctx, caller, request, is_free)) {
@@ -211,7 +211,7 @@ std::optional<Outcome> grant_or_enqueue(Context& ctx, const Caller& caller, Wait
     return grant(ctx, caller, std::move(request), false);
   }
   if (is_free || options.wait) return enter_queues(ctx, caller, std::move(request), options, is_free);
-  if (is_next && ctx.head.is_first_level()) return in_grace_period(ctx.head);
+  if (is_next && !ctx.head.rules().reports_grace_as_holder) return in_grace_period(ctx.head);
   const Obstacle obstacle = obstacle_of(ctx.state, request, ctx.head.stamp);
   return Held{obstacle.holder, obstacle.held_for};
 }
@@ -259,7 +259,7 @@ void break_deadlocks(Context& ctx, const std::vector<WaiterId>& waiters) {
     auto deadlock = find_deadlock(ctx.state, *session, ctx.search_steps);
     if (!deadlock) continue;
     ctx.state.access.redact(*deadlock,
-                            ctx.head.level >= base::kLevelThird ? session->by.view() : ctx.account.view());
+                            ctx.head.rules().redacts_for_waiter ? session->by.view() : ctx.account.view());
     withdraw(ctx, session->waiting.extract(sequence).mapped());
     ctx.reply_late(id, sequence, std::move(*deadlock));
   }

@@ -46,7 +46,7 @@ Granted add_entry(Context& ctx, const Caller& caller, const Waiting& request,
                   const std::vector<Wanted>& names, Token token) {
   Hold& hold = ctx.locks.edit_hold(token);
   HoldEntry entry = new_entry(caller, request, false);
-  if (!ctx.head.is_first_level()) {
+  if (ctx.head.rules().nests_by_entries) {
     entry.locks = names;
     if (request.max_hold) entry.max_end = ctx.head.stamp + *request.max_hold;
     hold.lock_delay = std::max(hold.lock_delay, request.lock_delay);
@@ -93,7 +93,7 @@ SessionId nearest_ancestor(const Context& ctx, const Session& session,
                            const std::function<bool(SessionId)>& qualifies) {
   SessionId nearest;
   for (auto id = session.ancestors.rbegin(); id != session.ancestors.rend(); ++id) {
-    const Session* other = ctx.head.level >= base::kLevelThird ? ctx.sessions.find(*id) : nullptr;
+    const Session* other = ctx.head.rules().orders_ancestors ? ctx.sessions.find(*id) : nullptr;
     const bool is_nearer = !nearest || (other && std::ranges::binary_search(other->ancestors, nearest));
     if (is_nearer && qualifies(*id)) nearest = *id;
   }
@@ -104,7 +104,7 @@ const Holding* find_reentrant(const Context& ctx, const Caller& caller, const st
   const LockState* lock = ctx.locks.find(name);
   if (lock == nullptr || lock->holders.empty()) return nullptr;
   const Session& session = caller.session;
-  if (ctx.head.is_first_level()) return lock->holding_of(session.owner);
+  if (!ctx.head.rules().nests_by_entries) return lock->holding_of(session.owner);
   if (const Holding* own = holding_of_session(ctx, caller.id, *lock)) return own;
   const SessionId ancestor = nearest_ancestor(ctx, session, [&](SessionId id) {
     const Holding* holding = holding_of_session(ctx, id, *lock);

@@ -17,7 +17,8 @@ std::optional<Refused> AccessControl::refuse_any(const Identity& by, LogTime now
 std::optional<Refused> AccessControl::refuse_session(const Identity& by, LogTime now,
                                                      base::Level level) const {
   const bool has_account = !policy_->account_of(by, now).value_or("").empty();
-  return has_account && level >= base::kLevelThird ? policy_->refuse_unknown(by, now) : refuse_any(by, now);
+  return has_account && Rules::at(level).admits_known_accounts ? policy_->refuse_unknown(by, now)
+                                                               : refuse_any(by, now);
 }
 
 std::optional<Refused> AccessControl::refuse(const Identity& by, Right right, std::string_view names,

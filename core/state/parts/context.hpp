@@ -35,7 +35,7 @@ struct Context {
 
   // Returns whether the row of this name is only a copy, because another group owns the name.
   bool is_copy(std::string_view name) const {
-    return head.level >= base::kLevelThird && shards.other_owner(name);
+    return head.rules().copies_before_moves && shards.other_owner(name);
   }
   // These must precede every change of a record or a key, so that a move copies the change.
   void will_change_record(const std::string& name);

@@ -41,8 +41,7 @@ struct Header {
   Epoch epoch = {};
   UncountedQuotas uncounted_quotas = {};
 
-  Rules rules() const { return Rules(level); }
-  bool is_first_level() const { return level == base::kLevelFirst; }
+  const Rules& rules() const { return Rules::at(level); }
 
   // Returns the part of a client's warning that the state keeps.
   std::string_view kept_warning(std::string_view text) const {

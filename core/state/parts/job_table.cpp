@@ -17,7 +17,7 @@ bool is_valid_run(const JobRun& run, const Validator& validator) {
 }
 
 Invalid validate_job(const std::string& name, const Job& job, const Validator& validator) {
-  if (validator.head.level < base::kLevelThird) return "a job exists below level 3";
+  if (!validator.head.rules().has_jobs_and_pools) return "a job exists below level 3";
   if (!check_name(name) || validator.shards.other_owner(name)) return "a job has an invalid name";
   if (job.period.begins >= job.period.ends || !validator.fits(job.period.schedule.size()))
     return "a job has an invalid period";

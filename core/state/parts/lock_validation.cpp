@@ -68,7 +68,8 @@ Invalid validate_entry(const HoldEntry& entry, Token token, const Hold& hold, co
   if (entry.origin.size() > kOriginBytesMax) return "an entry's origin is too long";
   const Session* session = sessions.find(entry.session);
   if (session == nullptr) return entry.detached ? nullptr : "a holder's session is missing";
-  if (validator.head.is_first_level() && session->owner != hold.owner) return "a holder has another owner";
+  if (!validator.head.rules().nests_by_entries && session->owner != hold.owner)
+    return "a holder has another owner";
   if (entry.acquire <= session->acknowledged) return nullptr;
   // The exporting group may have ended the session, and dropped its replies, before this group.
   if (entry.detached && validator.shards.placement() != nullptr) return nullptr;
@@ -109,7 +110,7 @@ Invalid validate(const Waiting& request, Validator& validator) {
   const bool is_plain = is_one_exclusive_name(request.locks) && request.place.level == 0 && !request.newest &&
                         !request.detached && request.lock_delay == Millis(0) && !is_for_pool;
   const bool is_once = request.once || request.claim;
-  const bool allows_maximum = validator.head.level >= base::kLevelFourth;
+  const bool allows_maximum = validator.head.rules().has_period_table;
   if (is_once && (!is_plain || (request.max_hold && !allows_maximum)))
     return "a waiting once has the options of a lock";
   if (request.terms && (!is_once || !validator.is_valid(*request.terms)))
@@ -130,7 +131,7 @@ Invalid validate(Token token, const Hold& hold, const SessionTable& sessions, Va
   if (!hold.owner || hold.owner > hold.acquirer || !validator.was_issued(hold.acquirer))
     return "a holder never existed";
   const Session* acquirer = sessions.find(hold.acquirer);
-  if (validator.head.is_first_level() && acquirer != nullptr && acquirer->owner != hold.owner)
+  if (!validator.head.rules().nests_by_entries && acquirer != nullptr && acquirer->owner != hold.owner)
     return "a holder has another owner";
   if (!validator.is_deadline(hold.detached_end, widest.ttl_max) ||
       !validator.is_deadline(hold.max_end, widest.record_ttl_max))
@@ -151,7 +152,7 @@ Invalid validate(Token token, const Hold& hold, const SessionTable& sessions, Va
   if (std::ranges::any_of(hold.entries, &HoldEntry::detached) != hold.detached_end.has_value())
     return "a hold has only one of a lease and a detached entry";
   const bool is_plain = is_one_exclusive_name(hold.locks) && hold.entries.size() == 1 && !hold.detached_end &&
-                        (!hold.max_end || validator.head.level >= base::kLevelFourth) &&
+                        (!hold.max_end || validator.head.rules().has_period_table) &&
                         !(hold.once && hold.is_run_without_record);
   return hold.is_run() && !is_plain ? "a running once has the options of a lock" : nullptr;
 }

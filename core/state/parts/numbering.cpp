@@ -19,7 +19,7 @@ Lane dense_lane(std::uint64_t n) {
 Lane lane_of(const Placement* placement, base::Level level) {
   if (placement == nullptr || !placement->last) return {};
   const std::uint64_t self = placement->self.value;
-  if (level >= base::kLevelThird && placement->last == placement->gone) return {};
+  if (Rules::at(level).forgets_removed_groups && placement->last == placement->gone) return {};
   if (!placement->has_dense_lanes) return {kGroups, self};
   return dense_lane(self == 0 ? 0 : self - placement->gone.value);
 }

@@ -15,7 +15,7 @@ bool is_label_text(const std::string& text, const Tuning& tuning) {
 }
 
 Invalid validate_member(const std::string& name, const PoolMember& member, const Validator& validator) {
-  if (validator.head.level < base::kLevelThird) return "a pool exists below level 3";
+  if (!validator.head.rules().has_jobs_and_pools) return "a pool exists below level 3";
   if (!check_name(name) || !check_name(member.pool)) return "a pool or its member has an invalid name";
   if (validator.shards.other_owner(name) || validator.shards.other_owner(member.pool))
     return "a pool or its member belongs to another group";

@@ -179,7 +179,7 @@ void RecordStore::check(const LockTable& locks, Validator& validator) const {
     CHECK(record.state == "running" && record.token == token);
   }
   // A snapshot of level 4 may have inherited such waiters, but that level must not produce any.
-  if (validator.head.level >= base::kLevelFourth || !allows_waiters_without_record(validator)) {
+  if (validator.head.rules().keeps_records_of_waiters || !allows_waiters_without_record(validator)) {
     for (const auto& [name, lock] : locks.names()) CHECK(lock.queue.onces() == 0 || !rows_.at(name).end);
   }
   rows_.check();

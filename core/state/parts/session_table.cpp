@@ -47,7 +47,7 @@ Session identity_of(const Session& session) {
 
 bool has_issued_numbers(const Outcome& outcome, const Validator& validator) {
   const Revision last = validator.head.last.revision;
-  if (is_of_run_without_record(outcome)) return validator.head.level >= base::kLevelFourth;
+  if (is_of_run_without_record(outcome)) return validator.head.rules().has_period_table;
   return base::visit(base::Overload{
                          [&](const Granted& v) { return validator.was_issued(v.token); },
                          [&](const StatusSet& v) { return validator.was_issued(v.revision); },
@@ -214,7 +214,7 @@ void SessionTable::index_used(SessionId id, const UsedNames& used, int sign) {
 void SessionTable::add_used(SessionId id, Session& session, const UsedNames& names, base::Level level) {
   UsedNames& used = session.used;
   if (used.includes(names)) return;
-  if (level >= base::kLevelFourth) {
+  if (Rules::at(level).confirms_session_ends) {
     // A group passes a mark on only for the names that came with it, so each group needs it again.
     for (SessionRegistration& registration : session.registrations) registration.acknowledged = {};
   }
@@ -326,10 +326,20 @@ Session& SessionTable::export_session(SessionId id, bool is_active, ExportedStat
   return copy;
 }
 
+void SessionTable::export_for_handover(SessionId id, const ShardState& shards, ExportedState& to) const {
+  const Session& session = at(id);
+  // The client of a remote session may still have to learn that it has lost a hold here.
+  if (shards.is_remote(id) && session.taken.empty()) return;
+  Session& copy = export_session(id, true, to);
+  copy.taken = session.taken;
+  copy.outcomes = session.outcomes;
+  copy.overflowed = session.overflowed;
+}
+
 // Below level 4, a reply that is not filed under a name goes along with every export.
 void SessionTable::export_replies(const Selection& selection, GroupId group, base::Level level,
                                   ExportedState& to) const {
-  if (level < base::kLevelFourth) {
+  if (!Rules::at(level).bounds_move_steps) {
     for (const auto& [id, session] : rows_) export_replies_of(id, session, selection, group, to);
     return;
   }

@@ -21,7 +21,7 @@ inline LogTime lease_end(const Session& session, LogTime stamp) {
 
 // Returns whether this group ends the session when its lease ends.
 inline bool expires_here(SessionId id, const Session& session, const ShardState& shards, base::Level level) {
-  return !shards.is_remote(id) || (level >= base::kLevelThird && !session.is_inactive);
+  return !shards.is_remote(id) || (Rules::at(level).expires_remote_sessions && !session.is_inactive);
 }
 
 // Adds an inactive registration if the session has none at that group.
@@ -92,6 +92,8 @@ class SessionTable {
   // Returns the exported copy of a session, which also stays here. An inactive copy only remembers replies.
   Session& export_session(SessionId id, bool is_active, ExportedState& to) const;
   // Exports the replies that concern the selected names, so that a retry finds them in the other group.
+  // Exports a session with its replies and notices, when its group is removed.
+  void export_for_handover(SessionId id, const ShardState& shards, ExportedState& to) const;
   void export_replies(const Selection& selection, GroupId group, base::Level level, ExportedState& to) const;
   // Adds the session if it is new.
   Session& import_session(SessionId id, const Session& exported, const ClockShift& shift, base::Level level);

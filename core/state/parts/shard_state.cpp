@@ -49,7 +49,7 @@ std::optional<Elsewhere> ShardState::find_unowned(const Operation& operation, ba
     if (auto unowned = find_unowned(use.names())) return unowned;
   }
   const auto* transaction = base::get_if<Transaction>(&operation);
-  const bool is_torn = level < base::kLevelThird || placement_->has_torn_keys;
+  const bool is_torn = !Rules::at(level).checks_footprints || placement_->has_torn_keys;
   return is_torn && transaction && !transaction->writes.empty() ? find_unowned(key_scope()) : std::nullopt;
 }
 

@@ -74,8 +74,7 @@ Usage State::usage(std::size_t quota) const {
   Usage sum = locks.usage().at(quota) + records.usage().at(quota) + keys.usage().at(quota) +
               jobs.usage().at(quota) + pools.usage().at(quota);
   const auto holdings = locks.holdings_usage().at(quota).locks;
-  if (head.level >= base::kLevelFourth)
-    sum.holders = holdings - std::min(holdings, locks.usage().at(quota).locks);
+  if (head.rules().limits_holders) sum.holders = holdings - std::min(holdings, locks.usage().at(quota).locks);
   return sum;
 }
 
@@ -84,7 +83,7 @@ void State::set_policy(Policy policy) {
   const bool changes_quotas = quotas != earlier;
   std::erase_if(head.uncounted_quotas, [&](const auto& entry) { return !quotas.contains(entry.first); });
   for (const auto& [pattern, quota] : quotas) {
-    if (head.level >= base::kLevelFourth && !earlier.contains(pattern))
+    if (head.rules().counts_quotas_in_steps && !earlier.contains(pattern))
       head.uncounted_quotas.emplace(pattern, "");
   }
   access.set_policy(std::move(policy));
@@ -137,7 +136,7 @@ std::uint64_t State::digest() const {
   records.digest(hasher);
   audit.digest(hasher, head.last.audit);
   // Later levels hash the number 2 here as well.
-  if (!head.is_first_level()) hasher(base::kLevelSecond, access.policy().state(), head.full_disks);
+  if (head.rules().digests_access) hasher(base::kLevelSecond, access.policy().state(), head.full_disks);
   keys.digest(hasher);
   shards.digest(hasher);
   jobs.digest(hasher);

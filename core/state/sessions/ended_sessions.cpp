@@ -42,7 +42,7 @@ void request_confirmations(Context& ctx, SessionId id, EndedSession& ended) {
 
 void announce_end(Context& ctx, SessionId id, const Session& session, EndReason reason) {
   const Registrations& registrations = session.registrations;
-  const bool asks_for_confirmations = ctx.head.level >= base::kLevelFourth && !ctx.shards.is_remote(id) &&
+  const bool asks_for_confirmations = ctx.head.rules().confirms_session_ends && !ctx.shards.is_remote(id) &&
                                       !std::ranges::all_of(registrations, &SessionRegistration::is_inactive);
   if (asks_for_confirmations) remember_end(ctx, id, registrations, reason);
   add_used_names(ctx, id, session.used);
@@ -60,14 +60,14 @@ void announce_end(Context& ctx, SessionId id, const Session& session, EndReason 
 }
 
 void remember_end(Context& ctx, SessionId id, const Registrations& registrations, EndReason reason) {
-  const bool is_fourth_level = ctx.head.level >= base::kLevelFourth;
+  const bool awaits_confirmations = ctx.head.rules().confirms_session_ends;
   const auto [at, is_new] = ctx.shards.edit().ended_sessions.try_emplace(id);
   EndedSession& ended = at->second;
-  if (is_new && is_fourth_level)
+  if (is_new && awaits_confirmations)
     ended = {.groups = {}, .used = no_names(), .was_closed = reason == EndReason::session_closed};
   for (const SessionRegistration& registration : registrations) {
     add_sorted(ended.groups, registration.to);
-    if (is_fourth_level && !registration.is_inactive) add_sorted(ended.unconfirmed, registration.to);
+    if (awaits_confirmations && !registration.is_inactive) add_sorted(ended.unconfirmed, registration.to);
   }
 }
 
@@ -96,7 +96,7 @@ void receive(Context& ctx, const SessionEndConfirmed& message) {
 }
 
 void forget_end(Context& ctx, const RemoteSessionEnded& message) {
-  if (ctx.head.level >= base::kLevelFourth && ctx.shards.is_remote(message.session))
+  if (ctx.head.rules().confirms_session_ends && ctx.shards.is_remote(message.session))
     note_forgotten(ctx, message.session);
   if (!ctx.shards.has_ended(message.session)) return;
   const auto ended = ctx.shards.edit().ended_sessions.extract(message.session);
@@ -109,7 +109,7 @@ bool is_forgotten(const Context& ctx, SessionId id) {
 }
 
 bool report_ends(Context& ctx, const Selection& selection, GroupId to) {
-  if (ctx.head.level < base::kLevelFourth) return true;
+  if (!ctx.head.rules().confirms_session_ends) return true;
   std::size_t left = ctx.head.limits.tuning.move_sessions;
   for (auto& [id, ended] : ctx.shards.edit().ended_sessions) {
     if (std::ranges::binary_search(ended.informed, to) || !may_have_used(ended.used, selection)) continue;

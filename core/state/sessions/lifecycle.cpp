@@ -51,7 +51,7 @@ Session describe_session(const Context& ctx, SessionId id, const OpenSession& re
   session.who = base::Bytes(request.who);
   session.owner = id;
   session.by = ctx.account;
-  if (ctx.head.is_first_level()) {
+  if (!ctx.head.rules().nests_by_entries) {
     if (const Session* parent = ctx.sessions.find(request.parent)) session.owner = parent->owner;
     return session;
   }
@@ -61,12 +61,12 @@ Session describe_session(const Context& ctx, SessionId id, const OpenSession& re
   if (request.ttl >= defaults.ttl_min) session.ttl = std::max(request.ttl, ctx.head.limits.ttl_min);
   if (request.who.size() <= defaults.text_bytes && request.who.size() > ctx.head.limits.text_bytes)
     session.who = base::Bytes(truncated(request.who, ctx.head.limits.text_bytes));
-  session.used.is_known = ctx.head.level >= base::kLevelThird && ctx.shards.has_other_groups();
+  session.used.is_known = ctx.head.rules().tracks_used_names && ctx.shards.has_other_groups();
   session.ancestors = ancestors_for(ctx, request);
   session.shown = request.shown;
   // A token that has not been issued yet may become another account's.
-  if (ctx.head.level >= base::kLevelThird ? !ctx.shards.has_other_groups()
-                                          : ctx.shards.placement() == nullptr)
+  if (ctx.head.rules().forgets_removed_groups ? !ctx.shards.has_other_groups()
+                                              : ctx.shards.placement() == nullptr)
     std::erase_if(session.shown, [&](Token token) { return token > ctx.head.last.token; });
   sort_unique(session.shown);
   return session;
@@ -75,7 +75,7 @@ Session describe_session(const Context& ctx, SessionId id, const OpenSession& re
 std::optional<Refused> refuse_over_limit(const Context& ctx, const OpenSession& request) {
   const std::size_t limit = ctx.head.limits.sessions;
   Share share{limit, ctx.sessions.rows().size(), ctx.sessions.count_of(ctx.account.view())};
-  if (ctx.head.level < base::kLevelThird)
+  if (!ctx.head.rules().shares_sessions)
     return share.has_room(false) ? std::nullopt : std::optional(refusal(Code::too_many_sessions, limit));
   const std::size_t spare = share.spare();
   // An account that cannot change anything needs sessions only to release what it acquired earlier.
@@ -103,7 +103,7 @@ bool are_all_open_after(const Context& ctx, SessionId after) {
 // From level 4, the removal of a group does not visit the sessions that were registered there.
 void drop_removed_groups(const Context& ctx, Session& session) {
   std::erase_if(session.registrations, [&](const SessionRegistration& registration) {
-    return ctx.head.level >= base::kLevelFourth && ctx.shards.placement() != nullptr &&
+    return ctx.head.rules().retires_in_batches && ctx.shards.placement() != nullptr &&
            ctx.shards.placement()->is_gone(registration.to);
   });
 }
@@ -138,7 +138,7 @@ Reply apply(Context& ctx, const OpenSession& request) {
       session.nonce = request.nonce;
     // Abandoned sessions must not take the places of others.
     constexpr std::size_t kTemporaryShare = 10;
-    session.is_temporary = request.is_temporary && ctx.head.level >= base::kLevelFourth &&
+    session.is_temporary = request.is_temporary && ctx.head.rules().has_temporary_sessions &&
                            ctx.sessions.rows().size() < limits.sessions / kTemporaryShare;
   }
   ctx.head.last.session = id;
@@ -170,7 +170,7 @@ Reply apply(Context& ctx, const KeepAlive& request) {
   Session* session = ctx.sessions.edit_if_present(request.session);
   if (session == nullptr || !authenticate(ctx, request.session, *session, request.by))
     return SessionExpired{};
-  if (request.announced && ctx.head.level >= base::kLevelFourth && !ctx.shards.is_remote(request.session)) {
+  if (request.announced && ctx.head.rules().keeps_fingerprints && !ctx.shards.is_remote(request.session)) {
     if (auto refused = record_fingerprint(ctx, *session, *request.announced)) return std::move(*refused);
   }
   acknowledge(ctx, request.session, *session, request.acknowledged);

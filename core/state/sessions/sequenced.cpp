@@ -10,6 +10,7 @@
 #include "core/state/data/job_history.hpp"
 #include "core/state/data/key_writes.hpp"
 #include "core/state/data/status_writes.hpp"
+#include "core/state/legacy/whole_holds.hpp"
 #include "core/state/locks/acquisition.hpp"
 #include "core/state/locks/grants.hpp"
 #include "core/state/locks/hold_operations.hpp"
@@ -39,7 +40,7 @@ bool is_full(const Context& ctx, const Session& session) {
 bool exceeds_reply_share(const Context& ctx, const Session& session, const Operation& operation) {
   constexpr std::size_t kLargeReplyBytesMax = 64u << 20;
   const std::size_t total = ctx.sessions.large_reply_bytes();
-  if (total == 0 || ctx.head.level < base::kLevelFourth) return false;
+  if (total == 0 || !ctx.head.rules().shares_reply_memory) return false;
   const Share share{kLargeReplyBytesMax, total, ctx.sessions.large_reply_bytes_of(session.by.view())};
   if (share.has_room(!ctx.policy().is_open())) return false;
   return base::holds_alternative<Acquire>(operation) || base::holds_alternative<Once>(operation) ||
@@ -63,7 +64,7 @@ std::optional<Elsewhere> find_missing(const Context& ctx, const Caller& caller, 
     return std::nullopt;
   // Level 2 checks only the first key; its leader proposes no transaction that needs more.
   const auto* acquire = base::get_if<Acquire>(&operation);
-  if (acquire != nullptr || ctx.head.level >= base::kLevelThird) {
+  if (acquire != nullptr || ctx.head.rules().checks_footprints) {
     auto unowned = ctx.shards.find_unowned(operation, ctx.head.level);
     if (unowned && (acquire == nullptr || needs_all_names(ctx, caller, *acquire))) return unowned;
   }
@@ -85,7 +86,7 @@ std::optional<Outcome> refuse_apart(const Context& ctx, const Sequenced& request
   // Each move adds a report for the first group, which may be down.
   const auto& outboxes = ctx.shards.placement()->outboxes;
   const auto reports = outboxes.find(GroupId(0));
-  const bool has_backlog = ctx.head.level >= base::kLevelThird && reports != outboxes.end() &&
+  const bool has_backlog = ctx.head.rules().bounds_move_reports && reports != outboxes.end() &&
                            reports->second.waiting.size() >= ctx.head.limits.tuning.unreported_moves;
   if (!request.refuse_if_apart && !has_backlog) return std::nullopt;
   return refusal(Code::name_not_movable, missing.name);
@@ -130,7 +131,7 @@ Reply replay(const Context& ctx, const Operation& operation, const Outcome& outc
   Reply reply = ctx.to_reply(outcome);
   auto* granted = base::get_if<Granted>(&reply);
   if (granted == nullptr || (!granted->waited && granted->names.empty())) return reply;
-  if (ctx.head.level < base::kLevelFourth || ctx.shards.placement() == nullptr) return reply;
+  if (!ctx.head.rules().cuts_replayed_leases || ctx.shards.placement() == nullptr) return reply;
   if (ctx.shards.other_owner(granted->names.empty() ? name_in(operation) : granted->names.front()))
     return reply;
   const auto hold = ctx.locks.holds().find(granted->token);
@@ -146,6 +147,7 @@ Reply replay(const Context& ctx, const Operation& operation, const Outcome& outc
 
 }  // namespace
 
+// This overload is not in the unnamed namespace, where it would hide the others.
 static Outcome execute(Context& ctx, const Caller& caller, const Cancel& request) {
   Session& session = caller.session;
   if (request.acquire >= caller.sequence) return refusal(Code::bad_cancel);
@@ -164,45 +166,68 @@ static Outcome execute(Context& ctx, const Caller& caller, const Cancel& request
   return Cancelled{};
 }
 
-Reply apply(Context& ctx, const Sequenced& request) {
-  if (request.nonce != 0) {
-    Sequenced named = request;
-    named.session = ctx.state.session_of(request);
-    named.nonce = 0;
-    return named.session ? apply(ctx, named) : SessionExpired{};
-  }
-  Session* found = ctx.sessions.edit_if_present(request.session);
-  if (found == nullptr) {
-    if (auto elsewhere = find_other_owner(ctx.shards, request.operation)) return std::move(*elsewhere);
-    if (ctx.shards.is_remote(request.session) && !ctx.shards.has_ended(request.session))
-      return Elsewhere{ctx.shards.group()};
-    // A copy of the request must get the same reply wherever its name moves.
-    add_used_names(ctx, request.session, first_name_of(request.operation));
-    return SessionExpired{};
-  }
-  Session& session = *found;
-  if (!authenticate(ctx, request.session, session, request.by)) return SessionExpired{};
+namespace {
+
+Reply answer_without_session(Context& ctx, const Sequenced& request) {
+  if (auto elsewhere = find_other_owner(ctx.shards, request.operation)) return std::move(*elsewhere);
+  if (ctx.shards.is_remote(request.session) && !ctx.shards.has_ended(request.session))
+    return Elsewhere{ctx.shards.group()};
+  // A copy of the request must get the same reply wherever its name moves.
+  add_used_names(ctx, request.session, first_name_of(request.operation));
+  return SessionExpired{};
+}
+
+// Returns the reply to a request that has arrived before.
+std::optional<Reply> deduplicate(Context& ctx, const Sequenced& request, Session& session) {
   acknowledge(ctx, request.session, session, request.acknowledged);
   if (request.sequence <= session.acknowledged) return StaleSequence{};
   if (const auto known = session.outcomes.find(request.sequence); known != session.outcomes.end())
     return replay(ctx, request.operation, known->second);
   if (const auto waiting = session.waiting.find(request.sequence); waiting != session.waiting.end())
     return queued(ctx.state, waiting->second, ctx.head.stamp);
+  return std::nullopt;
+}
+
+// Returns the reply to a request whose first name or whose session is not at home in this group.
+std::optional<Reply> locate(Context& ctx, const Sequenced& request, Session& session) {
   if (auto elsewhere = find_other_owner(ctx.shards, request.operation)) return std::move(*elsewhere);
   if (session.is_inactive) return Elsewhere{ctx.shards.group()};
   // A session that has ended below level 4 can meet its grants again without their replies.
-  if (ctx.head.level >= base::kLevelFourth && session.entries.contains(request.sequence))
-    return SessionExpired{};
+  if (ctx.head.rules().relists_entries && session.entries.contains(request.sequence)) return SessionExpired{};
   if (session.used.is_known)
     ctx.sessions.add_used(request.session, session, first_name_of(request.operation), ctx.head.level);
-  // This refusal cannot be stored, yet a duplicate of the request must never be executed later. So every new
-  // request up to this number stays refused.
+  return std::nullopt;
+}
+
+// Refuses a request whose reply cannot be stored. A duplicate of it must never be executed later, so every
+// new request up to its number stays refused.
+std::optional<Reply> admit(const Context& ctx, const Sequenced& request, Session& session) {
   const bool exceeds_share = exceeds_reply_share(ctx, session, request.operation);
   if (request.sequence > session.overflowed && (exceeds_share || is_full(ctx, session)))
     session.overflowed = request.sequence;
-  if (request.sequence <= session.overflowed)
-    return exceeds_share ? refusal(Code::memory_share_used) : too_many_replies(ctx);
+  if (request.sequence > session.overflowed) return std::nullopt;
+  return exceeds_share ? refusal(Code::memory_share_used) : too_many_replies(ctx);
+}
 
+// Returns nullopt if the request waits.
+std::optional<Outcome> perform(Context& ctx, const Caller& caller, const Sequenced& request) {
+  const std::size_t events = ctx.out.events.size();
+  std::optional<Outcome> outcome;
+  if (!ctx.head.rules().nests_by_entries)
+    outcome = legacy::execute_on_whole_hold(ctx, caller, request.operation);
+  if (!outcome) {
+    outcome = base::visit(
+        [&](const auto& operation) -> std::optional<Outcome> { return execute(ctx, caller, operation); },
+        request.operation);
+  }
+  if (ctx.head.rules().checks_footprints && ctx.shards.has_other_groups())
+    check_footprint(ctx, request, events);
+  grant_freed(ctx);
+  return outcome;
+}
+
+// Performs or refuses the operation and stores its outcome, unless a further name must move here first.
+Reply execute_and_store(Context& ctx, const Sequenced& request, Session& session) {
   const Caller caller{request.session, session, request.sequence};
   auto outcome = refuse_operation(ctx, caller, request.operation);
   // No name moves and no session is registered for a request that is refused.
@@ -210,21 +235,33 @@ Reply apply(Context& ctx, const Sequenced& request) {
     outcome = refuse_apart(ctx, request, *missing);
     if (!outcome) return std::move(*missing);
   }
-  if (!outcome) {
-    const std::size_t events = ctx.out.events.size();
-    outcome = base::visit(
-        [&](const auto& operation) -> std::optional<Outcome> { return execute(ctx, caller, operation); },
-        request.operation);
-    if (ctx.head.level >= base::kLevelThird && ctx.shards.has_other_groups())
-      check_footprint(ctx, request, events);
-    grant_freed(ctx);
-  }
+  if (!outcome) outcome = perform(ctx, caller, request);
   if (session.is_temporary && (!outcome || may_depend_on_session(request.operation, *outcome)))
     ctx.sessions.end_temporary(request.session, session);
   if (!outcome) return queued(ctx.state, session.waiting.at(request.sequence), ctx.head.stamp);
-  if (ctx.head.level >= base::kLevelThird ? ctx.shards.has_other_groups() : ctx.shards.placement() != nullptr)
+  if (ctx.head.rules().forgets_removed_groups ? ctx.shards.has_other_groups()
+                                              : ctx.shards.placement() != nullptr)
     session.about[request.sequence] = name_in(request.operation);
   return ctx.store(session, request.sequence, std::move(*outcome));
+}
+
+}  // namespace
+
+Reply apply(Context& ctx, const Sequenced& request) {
+  if (request.nonce != 0) {
+    Sequenced named = request;
+    named.session = ctx.state.session_of(request);
+    named.nonce = 0;
+    return named.session ? apply(ctx, named) : SessionExpired{};
+  }
+  Session* session = ctx.sessions.edit_if_present(request.session);
+  if (session == nullptr) return answer_without_session(ctx, request);
+  if (!authenticate(ctx, request.session, *session, request.by)) return SessionExpired{};
+
+  auto reply = deduplicate(ctx, request, *session);
+  if (!reply) reply = locate(ctx, request, *session);
+  if (!reply) reply = admit(ctx, request, *session);
+  return reply ? std::move(*reply) : execute_and_store(ctx, request, *session);
 }
 
 bool is_withdrawable(const State& state, const WithdrawWaiter& request) {

@@ -29,7 +29,7 @@ static void receive(Context& ctx, const SessionEnding& message) {
 static void receive(Context& ctx, const RemoteSessionEnded& message) {
   if (ctx.shards.is_remote(message.session)) forget_end(ctx, message);
   if (ctx.sessions.find(message.session) == nullptr) return;
-  if (!ctx.shards.is_remote(message.session) && ctx.head.level < base::kLevelThird) return;
+  if (!ctx.shards.is_remote(message.session) && !ctx.head.rules().expires_remote_sessions) return;
   end_session(ctx, message.session, reason_of(message));
   grant_freed(ctx);
 }

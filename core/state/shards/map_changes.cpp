@@ -148,7 +148,7 @@ Reply apply(Context& ctx, const AddGroup& request) {
   const GroupId last(first.value + request.count - 1);
   GroupMap& map = ctx.shards.edit_map();
   map.replicas_version = map.version;
-  if (map.groups.empty()) ctx.shards.edit().has_dense_lanes = ctx.head.level >= base::kLevelThird;
+  if (map.groups.empty()) ctx.shards.edit().has_dense_lanes = ctx.head.rules().has_dense_lanes;
   ctx.shards.edit().last = last;
   if (request.request != 0) map.additions.push_back({request.request, last});
   if (map.additions.size() > ctx.head.limits.tuning.additions_kept)
@@ -163,7 +163,7 @@ Reply apply(Context& ctx, const AddGroup& request) {
                             ctx.head.stamp,
                             ctx.head.level,
                             grace ? std::optional(grace->until) : std::nullopt,
-                            ctx.head.level >= base::kLevelThird ? ctx.head.last.audit : 0,
+                            ctx.head.rules().orders_audit_across_groups ? ctx.head.last.audit : 0,
                             ctx.head.epoch};
     map.groups[added] = {servers, {}, servers.back(), map.version, true, founding};
     // The reply waits for this message, so the group exists when the client learns of it.

@@ -21,7 +21,7 @@ void send_export(Context& ctx, GroupId to, RangeExported message) {
     }
     copy.is_inactive = copy.is_inactive && copy.taken.empty();
     // A detached hold can meet an inactive copy of its session after the session has ended.
-    if (session.is_inactive && ctx.head.level >= base::kLevelFourth) copy.is_inactive = true;
+    if (session.is_inactive && ctx.head.rules().confirms_session_ends) copy.is_inactive = true;
     SessionRegistration& registration = registration_at(session, to);
     registration.acknowledged = session.acknowledged;
     if (copy.is_inactive || !std::exchange(registration.is_inactive, false)) continue;
@@ -63,7 +63,7 @@ void export_selection(Context& ctx, const Selection& selection, GroupId to) {
   ctx.shards.set_owner(message.names, to);
   ctx.records.export_names(selection, ctx.locks, message.part);
   ctx.locks.export_names(selection, ctx.sessions, message.part);
-  if (ctx.head.level >= base::kLevelFourth) export_broken_holders(ctx, message.part);
+  if (ctx.head.rules().confirms_breaks_everywhere) export_broken_holders(ctx, message.part);
   ctx.jobs.export_names(selection, message.part);
   ctx.pools.export_names(selection, message.part);
   // At level 2 a transaction could write keys that had already left. Those follow with the last range of
@@ -120,7 +120,7 @@ Reply move_single_names(Context& ctx, const MoveNames& request) {
 
 ExportedState begin_export(const Header& head) {
   ExportedState state{head.stamp, head.last.token, head.last.revision, {}, {}, {}, {}, {}};
-  state.is_of_fourth_level = head.level >= base::kLevelFourth;
+  state.is_of_fourth_level = head.rules().exports_fourth_level;
   state.is_of_fifth_level = head.rules().exports_fifth_level;
   return state;
 }
@@ -130,7 +130,7 @@ Checked<bool> export_names(Context& ctx, Selection selection, GroupId to) {
   ctx.locks.select_tied(selection, ctx.sessions, ctx.pools, requested + tied_max);
   if (!report_ends(ctx, selection, to) || send_marks_first(ctx, selection, to)) return false;
   if (selection.tied.size() > requested + tied_max) {
-    const bool names_the_set = ctx.head.level >= base::kLevelFourth && requested == 0;
+    const bool names_the_set = ctx.head.rules().reports_move_progress && requested == 0;
     return refusal(Code::too_many_tied_names, tied_max,
                    names_the_set ? *selection.tied.begin() : selection.range.first);
   }

@@ -36,7 +36,7 @@ void import_waiters(Context& ctx, const ExportedState& from, const Arrivals& wai
     Session& session = ctx.sessions.edit(id);
     if (sequence > session.acknowledged && !session.outcomes.contains(sequence)) {
       // The withdrawal of an earlier waiter may have given the job's record an expiry.
-      if (request.once && ctx.head.level >= base::kLevelFourth)
+      if (request.once && ctx.head.rules().keeps_records_of_waiters)
         update_pending_expiry(ctx, request.locks.front().name);
       session.waiting.emplace(sequence, std::move(request));
     } else {
@@ -49,7 +49,7 @@ void import_waiters(Context& ctx, const ExportedState& from, const Arrivals& wai
 void authorize_waiters(Context& ctx, const ExportedState& from) {
   std::set<std::string> pools;
   for (const auto& [name, member] : from.members) pools.insert(member.pool);
-  auto sessions = ctx.head.level >= base::kLevelFourth ? std::set<SessionId>() : ctx.locks.waiting_sessions();
+  auto sessions = ctx.head.rules().bounds_move_steps ? std::set<SessionId>() : ctx.locks.waiting_sessions();
   for (const auto& [id, exported] : from.sessions) {
     if (!exported.waiting.empty() && ctx.sessions.find(id) != nullptr) sessions.insert(id);
   }
@@ -73,7 +73,6 @@ RangeImported report_around(Placement& placement, const std::vector<KeyRange>& n
 
 void take_ownership(Context& ctx, const RangeExported& message) {
   const GroupId self = ctx.shards.group();
-  const bool is_third_level = ctx.head.level >= base::kLevelThird;
   RangeSet not_copied;
   not_copied.add({});
   for (const KeyRange& names : message.copied) not_copied.remove(names);
@@ -86,8 +85,8 @@ void take_ownership(Context& ctx, const RangeExported& message) {
   ctx.out.came.insert(ctx.out.came.end(), message.names.begin(), message.names.end());
   Placement& placement = ctx.shards.edit();
   placement.moves = std::max(placement.moves, message.moves);
-  auto report = is_third_level ? report_around(placement, message.names)
-                               : RangeImported{message.names, self, message.moves};
+  auto report = ctx.head.rules().bounds_move_reports ? report_around(placement, message.names)
+                                                     : RangeImported{message.names, self, message.moves};
   if (!self) return receive(ctx, report);
   ctx.send(GroupId(0), GroupMessage{std::move(report)});
 }
@@ -104,7 +103,7 @@ void receive(Context& ctx, const RangeExported& message) {
   if (!message.names.empty()) take_ownership(ctx, message);
   import_state(ctx, message.part);
   const auto has_keys = [](const KeyRange& names) { return overlap(names, key_scope()); };
-  if (ctx.head.level >= base::kLevelThird && std::ranges::any_of(message.names, has_keys))
+  if (ctx.head.rules().tracks_erased_keys && std::ranges::any_of(message.names, has_keys))
     ctx.keys.erased().forget_through(ctx.head.last.revision);
 }
 
@@ -124,9 +123,9 @@ void import_state(Context& ctx, const ExportedState& from) {
     if (has_ended) ended.push_back(id);
     Session& session = ctx.sessions.import_session(id, exported, shift, ctx.head.level);
     acknowledge(ctx, id, session, exported.acknowledged);
-    if (!has_ended && ctx.head.level >= base::kLevelFourth) ctx.locks.relist_entries(id, ctx.sessions);
+    if (!has_ended && ctx.head.rules().relists_entries) ctx.locks.relist_entries(id, ctx.sessions);
     ctx.sessions.import_replies(id, exported, shift, ctx.head.limits.tuning.lost_holds);
-    if (!is_remote || exported.is_inactive || ctx.head.level < base::kLevelThird) continue;
+    if (!is_remote || exported.is_inactive || !ctx.head.rules().expires_remote_sessions) continue;
     LogTime end = lease_end(exported, from.stamp);
     shift(end);
     ctx.sessions.expire_from(id, end);
@@ -141,7 +140,7 @@ void import_state(Context& ctx, const ExportedState& from) {
   const Arrivals waiters = waiters_by_arrival(from);
   import_waiters(ctx, from, waiters);
   for (const SessionId id : ended) end_session(ctx, id, reason_of_end(ctx, id));
-  if (!waiters.empty() && ctx.head.level >= base::kLevelThird) authorize_waiters(ctx, from);
+  if (!waiters.empty() && ctx.head.rules().spreads_access_changes) authorize_waiters(ctx, from);
   // Requests that waited in two groups may form a cycle now that they are in one.
   std::vector<WaiterId> imported;
   for (const auto& [arrival, id, sequence] : waiters) imported.emplace_back(id, sequence);

@@ -117,7 +117,7 @@ void receive(Context& ctx, const MoveEnded& message) {
   const auto move = std::ranges::find(moves, message.move, &RecordedMove::id);
   if (move == moves.end()) return;
   if (!message.failure && !move->is_aborted && start_next_source(ctx, *move)) return;
-  if (message.failure && !move->is_aborted && ctx.head.level >= base::kLevelFourth) {
+  if (message.failure && !move->is_aborted && ctx.head.rules().reports_move_progress) {
     ctx.audit(
         {}, AuditWhat::groups, Token(), {},
         "move " + std::to_string(move->id) +

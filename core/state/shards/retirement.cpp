@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "core/state/legacy/group_removal.hpp"
 #include "core/state/sessions/lifecycle.hpp"
 #include "core/state/shards/range_export.hpp"
 #include "core/state/shards/range_import.hpp"
@@ -25,7 +26,7 @@ void retire_next(Context& ctx) {
 void adopt_sessions(Context& ctx, GroupId from) {
   for (const SessionId id : ctx.sessions.inactive_of(from)) {
     // The handover would have activated it if the group had not ended it.
-    if (ctx.head.level >= base::kLevelFourth) {
+    if (ctx.head.rules().confirms_session_ends) {
       end_session(ctx, id, EndReason::session_expired);
       continue;
     }
@@ -43,48 +44,13 @@ void remove_from_map(Context& ctx, GroupId group) {
   Placement& placement = ctx.shards.edit();
   placement.gone = group;
   placement.outboxes[group].waiting = {};
-  if (ctx.head.level >= base::kLevelFourth) return;
-  const auto is_there = [&](const SessionRegistration& registration) { return registration.to == group; };
-  for (const auto& [id, session] : SessionTable::Rows(ctx.sessions.rows())) {
-    if (std::ranges::any_of(session.registrations, is_there))
-      std::erase_if(ctx.sessions.edit(id).registrations, is_there);
-  }
+  if (!ctx.head.rules().retires_in_batches) legacy::drop_registrations_at(ctx, group);
 }
 
 GroupRetired begin_handover(const Context& ctx) {
   GroupRetired message{ctx.shards.group(), begin_export(ctx.head), {}};
   message.part.audit = ctx.head.last.audit;
   return message;
-}
-
-void export_whole(const Context& ctx, SessionId id, const Session& session, ExportedState& to) {
-  // The client of a remote session may still have to learn that it has lost a hold here.
-  if (ctx.shards.is_remote(id) && session.taken.empty()) return;
-  Session& copy = ctx.sessions.export_session(id, true, to);
-  copy.taken = session.taken;
-  copy.outcomes = session.outcomes;
-  copy.overflowed = session.overflowed;
-}
-
-// This is how level 3 retires a group.
-void hand_over_at_once(Context& ctx) {
-  GroupRetired message = begin_handover(ctx);
-  const auto send_if_full = [&] {
-    if (message.part.sessions.size() + message.audit.size() >= ctx.head.limits.tuning.move_sessions)
-      ctx.send(GroupId(0), GroupMessage{std::exchange(message, begin_handover(ctx))});
-  };
-  for (const auto& [id, session] : ctx.sessions.rows()) {
-    export_whole(ctx, id, session, message.part);
-    send_if_full();
-  }
-  for (const auto& [number, entry] : ctx.state.audit.entries()) {
-    message.audit.emplace(number, *entry.record);
-    send_if_full();
-  }
-  message.is_last = true;
-  ctx.send(GroupId(0), GroupMessage{std::move(message)});
-  ctx.sessions = {};
-  ctx.shards.edit().is_retired = true;
 }
 
 // The group serves its sessions until the first group has the audit trail.
@@ -102,7 +68,7 @@ void hand_over_one_batch(Context& ctx) {
   const auto& sessions = ctx.sessions.rows();
   for (std::size_t taken = 0; placement.is_retired && taken < max && !sessions.empty(); ++taken) {
     const SessionId id = sessions.begin()->first;
-    export_whole(ctx, id, sessions.begin()->second, message.part);
+    ctx.sessions.export_for_handover(id, ctx.shards, message.part);
     if (const auto copy = message.part.sessions.find(id); copy != message.part.sessions.end()) {
       copy->second.fingerprints = sessions.begin()->second.fingerprints;
       copy->second.registrations = sessions.begin()->second.registrations;
@@ -130,7 +96,7 @@ Checked<std::string> change_map(Context& ctx, const RemoveGroups&) {
 
 void receive(Context& ctx, const RetireGroup&) {
   if (!ctx.shards.owned({}).empty()) return;
-  if (ctx.head.level < base::kLevelFourth) return hand_over_at_once(ctx);
+  if (!ctx.head.rules().retires_in_batches) return legacy::hand_over_at_once(ctx, begin_handover(ctx));
   ctx.shards.edit().retiring = 0;
   hand_over_one_batch(ctx);
 }
@@ -156,12 +122,12 @@ void receive(Context& ctx, const GroupRetired& message) {
   }
   auto audit = message.audit;
   for (auto& [number, record] : audit) ClockShift{message.part.stamp, ctx.head.stamp}(record.at);
-  const bool is_fourth_level = ctx.head.level >= base::kLevelFourth;
+  const bool is_batched = ctx.head.rules().retires_in_batches;
   // A trail that is longer than a lowered limit shrinks with its new entries, not at once.
-  const std::size_t kept = is_fourth_level ? ctx.state.audit.entries().size() : 0;
+  const std::size_t kept = is_batched ? ctx.state.audit.entries().size() : 0;
   ctx.state.audit.merge(std::move(audit), std::max(kept, ctx.head.limits.audit_entries));
   // The version of the map shows a waiting client that the removal advances.
-  if (is_fourth_level) ctx.shards.edit_map();
+  if (is_batched) ctx.shards.edit_map();
   if (!message.is_last) return;
   remove_from_map(ctx, message.group);
   adopt_sessions(ctx, message.group);

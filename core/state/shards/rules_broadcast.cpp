@@ -32,7 +32,7 @@ void broadcast_rules(Context& ctx, bool may_replace) {
   const auto rules = rules_message(ctx.state);
   const GroupId last = ctx.shards.placement()->last;
   for (GroupId to = ctx.shards.placement()->gone.next(); to <= last; to = to.next()) {
-    if (!may_replace || ctx.head.level < base::kLevelThird || !replace_unsent_rules(ctx, to, rules))
+    if (!may_replace || !ctx.head.rules().spreads_access_changes || !replace_unsent_rules(ctx, to, rules))
       ctx.send(to, rules);
   }
 }
@@ -48,7 +48,7 @@ void receive(Context& ctx, const RulesChanged& message) {
   for (auto& [digest, key] : state.keys) {
     ClockShift{message.stamp, now}(key.made, key.ends);
     const auto known = known_keys.find(digest);
-    if (!key.ends || ctx.head.level < base::kLevelThird || known == known_keys.end() ||
+    if (!key.ends || !ctx.head.rules().spreads_access_changes || known == known_keys.end() ||
         known->second.number != key.number)
       continue;
     // The first group's clock may be the slower one, so the expiry of a key only moves earlier.

@@ -25,7 +25,7 @@ std::size_t bytes_of_origins(const auto& entries) {
 
 // Each entry of a hold or a block brings its session along, and a claim its periods.
 std::size_t bytes_of_holders(const State& state, const std::string& name, const LockState& lock) {
-  if (state.head.level < base::kLevelFourth) return 0;
+  if (!state.head.rules().bounds_move_steps) return 0;
   const std::size_t per_entry = kWaiterBytes + name.size();
   std::size_t bytes = 0;
   for (const Holding& holding : lock.holders) {
@@ -109,7 +109,7 @@ KeyRange fit_jobs_and_pools(const State& state, KeyRange names, const StepBudget
 }
 
 bool TiedSets::admit(const std::string& name) {
-  if (state_.head.level < base::kLevelFourth || is_oversized_ || admitted_.contains(name)) return true;
+  if (!state_.head.rules().bounds_move_steps || is_oversized_ || admitted_.contains(name)) return true;
   const std::size_t tied_max = state_.head.limits.tuning.tied_names;
   Selection set{only(name)};
   state_.locks.select_tied(set, state_.sessions, state_.pools, tied_max);

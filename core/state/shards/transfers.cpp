@@ -97,7 +97,7 @@ KeyRange switchable_part(const State& state, const Transfer& transfer, KeyRange 
 std::optional<KeyRange> next_span(const State& state, const KeyRange& rest) {
   const Placement& placement = *state.shards.placement();
   auto span = placement.places.first_at(placement.self, rest);
-  if (!span || state.head.level < base::kLevelFourth || placement.has_torn_keys) return span;
+  if (!span || !state.head.rules().bounds_move_steps || placement.has_torn_keys) return span;
   for (std::size_t ranges = 1; ranges < state.head.limits.tuning.move_names && span->end != rest.end;
        ++ranges) {
     const auto next = placement.places.first_at(placement.self, {span->end, rest.end});
@@ -190,7 +190,7 @@ void receive(Context& ctx, const CopiesEnded& message) {
 Reply apply(Context& ctx, const ContinueMove& request) {
   Transfer* transfer = ctx.shards.has_transfers() ? find_transfer(ctx, request.move) : nullptr;
   if (transfer == nullptr || !ctx.shards.is_due(*transfer)) return MapChanged{};
-  if (ctx.head.level >= base::kLevelFourth) ++transfer->steps;
+  if (ctx.head.rules().reports_move_progress) ++transfer->steps;
   if (request.failure && transfer->phase == Phase::switching) fail(*transfer, *request.failure);
   if (transfer->phase == Phase::copying) {
     copy_step(ctx, request.move, *transfer);

@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "core/base/check.hpp"
+#include "core/state/legacy/lower_rows.hpp"
 #include "core/state/types/group_message.hpp"
 #include "core/wire/archive.hpp"
 
@@ -93,11 +94,8 @@ class Packer {
   void confirm_in_backup(HoldEntries& entries) const {
     for (HoldEntry& entry : entries) entry.is_provisional = entry.is_provisional && !is_backup_;
   }
-  // These remove what a lower level cannot express, for a backup that an older release is to read.
   AuditRecord image_of(const Audit::Entry& entry) const {
-    AuditRecord record = *entry.record;
-    if (level_ < base::kLevelThird && record.what >= AuditWhat::pool) record.what = AuditWhat::policy;
-    return record;
+    return legacy::lowered(*entry.record, Rules::at(level_));
   }
   Block image_of(Block block) const {
     confirm_in_backup(block.entries);
@@ -105,27 +103,9 @@ class Packer {
   }
   Hold image_of(Hold hold) const {
     confirm_in_backup(hold.entries);
-    if (level_ >= base::kLevelFourth) return hold;
-    hold.is_run_without_record = false;
-    if (hold.once) hold.max_end.reset();
-    return hold;
+    return legacy::lowered(std::move(hold), Rules::at(level_));
   }
-  Session image_of(Session session) const {
-    if (level_ >= base::kLevelFourth) return session;
-    std::erase_if(session.waiting, [](const auto& request) { return request.second.claim.has_value(); });
-    for (auto& [sequence, request] : session.waiting) {
-      if (request.once) request.max_hold.reset();
-    }
-    for (auto& [sequence, outcome] : session.outcomes) {
-      if (is_of_run_without_record(outcome)) outcome = StaleSequence{};
-    }
-    if (level_ >= base::kLevelThird) return session;
-    std::erase_if(session.waiting, [](const auto& request) { return !request.second.pool.empty(); });
-    for (auto& [sequence, outcome] : session.outcomes) {
-      if (base::holds_alternative<Updated>(outcome)) outcome = StaleSequence{};
-    }
-    return session;
-  }
+  Session image_of(const Session& session) const { return legacy::lowered(session, Rules::at(level_)); }
 
   base::Level level_;
   std::size_t bytes_max_;
@@ -193,7 +173,7 @@ ImagePiece Image::piece(const std::string& from, std::size_t bytes_max) const {
   const bool all = add(Kind::session, machine_.sessions()) && add(Kind::hold, machine_.holds()) &&
                    add(Kind::block, machine_.blocks()) && add(Kind::record, machine_.records()) &&
                    add(Kind::audit, machine_.audit().entries()) && add(Kind::key, machine_.keys()) &&
-                   (level_ < base::kLevelThird ||
+                   (!Rules::at(level_).has_jobs_and_pools ||
                     (add(Kind::job, machine_.jobs()) && add(Kind::member, machine_.pool_members())));
   if (!is_known) return {};
   CHECK(all == packer.next.empty());

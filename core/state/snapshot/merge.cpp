@@ -69,7 +69,7 @@ base::Result<Machine> build_machine(const std::vector<Machine>& replicas, const 
   const base::Level level = std::ranges::max_element(replicas, {}, &Machine::level)->level();
   // Level 2 cannot store it.
   for (auto& [id, session] : rows.sessions) {
-    if (level < base::kLevelThird) session.client_clock.reset();
+    if (!Rules::at(level).keeps_client_clocks) session.client_clock.reset();
   }
   Rebuild rebuild(first.limits());
   auto status = rebuild.begin({level,

@@ -21,7 +21,7 @@ RangeSet set_of(const std::vector<KeyRange>& ranges) {
 
 MergeSource source_of_replica(Machine machine, const Origin& origin) {
   // The step to level 3 decides which of the keys that a group does not own are writes.
-  if (machine.level() < base::kLevelThird) machine.raise(base::kLevelThird);
+  if (!Rules::at(machine.level()).checks_footprints) machine.raise(base::kLevelThird);
   return {origin,
           machine.stamp(),
           machine.counters(),

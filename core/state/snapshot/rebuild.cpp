@@ -93,7 +93,7 @@ base::Status Rebuild::add(const std::string& name, RecordState record) {
 
 base::Status Rebuild::add(std::uint64_t number, AuditRecord record) {
   if (const char* flaw = count(Kind::audit, number, last_number_)) return verdict(flaw);
-  if (state_.head.level < base::kLevelThird && record.what >= AuditWhat::pool)
+  if (!state_.head.rules().has_jobs_and_pools && record.what >= AuditWhat::pool)
     return verdict("an audit entry needs a higher feature level");
   return verdict(state_.audit.restore(number, std::move(record), validator_));
 }

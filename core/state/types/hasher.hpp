@@ -15,6 +15,7 @@
 #include "core/base/fields.hpp"
 #include "core/base/shared_string.hpp"
 #include "core/base/variant.hpp"
+#include "core/state/types/rules.hpp"
 
 namespace lock {
 
@@ -52,7 +53,7 @@ class Hasher {
   void add(LogTime v) { number(v.ms); }
   void add(Millis v) { number(static_cast<std::uint64_t>(v.count())); }
   void add(const Refused& v) {
-    level_ < base::kLevelThird ? add(released_text(v)) : (*this)(v.code, v.arguments);
+    !Rules::at(level_).keeps_refusal_codes ? add(released_text(v)) : (*this)(v.code, v.arguments);
   }
   void add(Rights v) { number(v.bits()); }
   template <class Kind>

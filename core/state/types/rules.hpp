@@ -1,14 +1,147 @@
-// What each feature level means for the state machine. A switch is on from its level onwards.
+// What each feature level means for the state machine. This is the only place where core/state compares
+// levels.
 #pragma once
+
+#include <algorithm>
+#include <array>
+#include <utility>
 
 #include "core/base/level.hpp"
 
 namespace lock {
 
+// A switch is on from its level onwards. The switches of a released level never change.
 struct Rules {
-  constexpr explicit Rules(base::Level its) : level(its) {}
+  // A level above the newest has the rules of the newest.
+  static const Rules& at(base::Level level);
 
   base::Level level;
+
+  // Level 2.
+
+  // Requests are authenticated and checked against the access rules.
+  bool checks_access = level >= base::kLevelSecond;
+  // A session joins a hold of an ancestor with an entry of its own, which alone it can release or downgrade.
+  // Before, a session had the owner of its parent, and anyone with the token ended the whole hold.
+  bool nests_by_entries = level >= base::kLevelSecond;
+  // The block of a broken hold keeps its entries, modes and lock delay, and a forced break lifts it.
+  bool blocks_keep_entries = level >= base::kLevelSecond;
+  // Each holder of a counted lock gets a slot number.
+  bool assigns_slots = level >= base::kLevelSecond;
+  // A request that displaces older ones takes their place in the queue, not the last one.
+  bool newest_inherits_place = level >= base::kLevelSecond;
+  // A grace period is reported like a holder, with its remaining time. Before, it was a refusal.
+  bool reports_grace_as_holder = level >= base::kLevelSecond;
+  // The search for deadlocks has a budget, and its report a maximum length.
+  bool bounds_deadlock_search = level >= base::kLevelSecond;
+  // A waiting Once keeps its terms and a run its start. A caller with an input differs from a record without
+  // one.
+  bool keeps_run_terms = level >= base::kLevelSecond;
+  // A status write may replace the record of a pending Once for which nobody waits.
+  bool overwrites_abandoned_once = level >= base::kLevelSecond;
+  // A change of the limits is added to the audit trail.
+  bool audits_limits = level >= base::kLevelSecond;
+  // A forced recovery skips session ids and revisions as well as tokens.
+  bool recovery_skips_ids = level >= base::kLevelSecond;
+  // The digest covers the access rules and the members with full disks.
+  bool digests_access = level >= base::kLevelSecond;
+
+  // Level 3.
+
+  // Scheduled jobs have histories, and pools have members.
+  bool has_jobs_and_pools = level >= base::kLevelThird;
+  // A stored refusal is identified by its code and arguments, not by its text.
+  bool keeps_refusal_codes = level >= base::kLevelThird;
+  // A session keeps its client's clock.
+  bool keeps_client_clocks = level >= base::kLevelThird;
+  // The refused use of another account's token is added to the audit trail.
+  bool audits_foreign_tokens = level >= base::kLevelThird;
+  // Any known account may open a session, whatever its permissions.
+  bool admits_known_accounts = level >= base::kLevelThird;
+  // One account cannot take all sessions.
+  bool shares_sessions = level >= base::kLevelThird;
+  // The leader withdraws a waiter whose connection has closed.
+  bool withdraws_waiters = level >= base::kLevelThird;
+  // A release clears the notice of a lost hold only if it gives up that very hold.
+  bool keeps_notices_after_release = level >= base::kLevelThird;
+  // The nearest ancestor is found by descent, not by the order of session ids.
+  bool orders_ancestors = level >= base::kLevelThird;
+  // A deadlock that a move has formed is redacted for the waiter's account.
+  bool redacts_for_waiter = level >= base::kLevelThird;
+  // A transaction can tell that a key was written and erased, and reports such keys.
+  bool tracks_erased_keys = level >= base::kLevelThird;
+  // A forced recovery begins an epoch, and skips audit numbers.
+  bool recovery_starts_epoch = level >= base::kLevelThird;
+  // A request runs only in a group that owns every name that it uses. Before, only the first key was checked.
+  bool checks_footprints = level >= base::kLevelThird;
+  // A request for any of several names needs only some of them in this group.
+  bool acquires_any_across_groups = level >= base::kLevelThird;
+  // A row under another group's name is a copy for a move in progress.
+  bool copies_before_moves = level >= base::kLevelThird;
+  // A session of a cluster with groups knows the names that it has used.
+  bool tracks_used_names = level >= base::kLevelThird;
+  // A group ends its copy of a session when the lease ends, and tells the owning group.
+  bool expires_remote_sessions = level >= base::kLevelThird;
+  // A cluster whose groups were removed behaves like one that never had any.
+  bool forgets_removed_groups = level >= base::kLevelThird;
+  // Groups divide the numbers of tokens and revisions without reserving some for absent groups.
+  bool has_dense_lanes = level >= base::kLevelThird;
+  // Audit numbers are comparable between groups.
+  bool orders_audit_across_groups = level >= base::kLevelThird;
+  // Reports of moves cover neighbouring ranges, and names stop moving while too many are unsent.
+  bool bounds_move_reports = level >= base::kLevelThird;
+  // Expired access keys and changed rules reach every group, and waiters that were in transit.
+  bool spreads_access_changes = level >= base::kLevelThird;
+
+  // Level 4.
+
+  // A job has a row for each recent period. A run can hold the name without the record, and for a limited
+  // time.
+  bool has_period_table = level >= base::kLevelFourth;
+  // The result of a rerun is fresh from its end, and does not bind later callers to its options.
+  bool distinguishes_reruns = level >= base::kLevelFourth;
+  // A run keeps its error output, and the reason for which it was stopped.
+  bool keeps_run_endings = level >= base::kLevelFourth;
+  // The grant of a run says if little of the lease is left.
+  bool marks_late_runs = level >= base::kLevelFourth;
+  // The grant of a plain lock says if its name is that of a pool.
+  bool marks_pool_names = level >= base::kLevelFourth;
+  // A running status record whose hold has ended is marked as orphaned.
+  bool marks_orphans = level >= base::kLevelFourth;
+  // The record of a Once does not expire while a client waits for it, also after a move.
+  bool keeps_records_of_waiters = level >= base::kLevelFourth;
+  // A request can name one entry of a hold. Entries keep their origin, and a hold those that have ended.
+  bool names_entries = level >= base::kLevelFourth;
+  // A detached hold can depend on a confirmation by its client.
+  bool has_provisional_grants = level >= base::kLevelFourth;
+  // A broken holder can confirm its release without a notice, and after the name has moved.
+  bool confirms_breaks_everywhere = level >= base::kLevelFourth;
+  // A broken hold blocks its names until its session has been told.
+  bool repeats_notices = level >= base::kLevelFourth;
+  // A session can end with its only request.
+  bool has_temporary_sessions = level >= base::kLevelFourth;
+  // A renewal can announce the fingerprint of a request.
+  bool keeps_fingerprints = level >= base::kLevelFourth;
+  // An account whose stored replies have used its share can only renew and end what it has.
+  bool shares_reply_memory = level >= base::kLevelFourth;
+  // The further holders of shared and counted locks count against limits and quotas.
+  bool limits_holders = level >= base::kLevelFourth;
+  // A new quota is counted by several entries.
+  bool counts_quotas_in_steps = level >= base::kLevelFourth;
+  // A group remembers an ended session until the others have confirmed the end, so that no move revives it.
+  bool confirms_session_ends = level >= base::kLevelFourth;
+  // A session that arrives in a group learns of its entries there, and never executes their requests again.
+  bool relists_entries = level >= base::kLevelFourth;
+  // A stored grant that has moved promises no longer a lease than its hold has.
+  bool cuts_replayed_leases = level >= base::kLevelFourth;
+  // A step of a move visits only what it moves, and is sized by its holders and tied names.
+  bool bounds_move_steps = level >= base::kLevelFourth;
+  // A move counts its steps, and its failure names its cause in the audit trail.
+  bool reports_move_progress = level >= base::kLevelFourth;
+  // A group is removed by several entries, none of which visits every session.
+  bool retires_in_batches = level >= base::kLevelFourth;
+  // An exported range is imported only by a group whose log can store the fields of level 4.
+  bool exports_fourth_level = level >= base::kLevelFourth;
 
   // Level 5.
 
@@ -27,5 +160,13 @@ struct Rules {
   // An exported range is imported only by a group whose log can store the fields of level 5.
   bool exports_fifth_level = level >= base::kLevelFifth;
 };
+
+inline const Rules& Rules::at(base::Level level) {
+  static constexpr auto kAll = []<std::size_t... kLevels>(std::index_sequence<kLevels...>) {
+    return std::array{Rules{base::Level(kLevels)}...};
+  }
+  (std::make_index_sequence<base::kLevelNewest.value + 1>());
+  return kAll[std::min(level.value, base::kLevelNewest.value)];
+}
 
 }  // namespace lock

@@ -39,7 +39,7 @@ std::vector<std::uint64_t> audit_numbers(const State& state, const GetAudit& que
 AuditTrail view_audit(const State& state, const GetAudit& query, LogTime now) {
   const Limits& limits = state.head.limits;
   AuditTrail trail;
-  if (state.shards.has_other_groups() && state.head.level >= base::kLevelThird)
+  if (state.shards.has_other_groups() && state.head.rules().orders_audit_across_groups)
     trail.floor = state.shards.is_retired() ? kTokenEnd.value : state.head.last.audit;
   std::size_t bytes = 0;
   for (const std::uint64_t number : audit_numbers(state, query)) {

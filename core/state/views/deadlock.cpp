@@ -58,7 +58,7 @@ class WaitsFor {
 
   template <class See>
   bool any_party_to(const Holding& holding, See see) const {
-    if (state_.head.is_first_level()) return see(holding.owner);
+    if (!state_.head.rules().nests_by_entries) return see(holding.owner);
     const Hold& hold = state_.locks.holds().at(holding.token);
     if (std::ranges::any_of(hold.entries, [&](const HoldEntry& entry) { return see(entry.session); }))
       return true;
@@ -168,11 +168,11 @@ class WaitsFor {
       at = step.from;
     } while (at != asker_);
     std::reverse(deadlock.cycle.begin(), deadlock.cycle.end());
-    if (state_.head.is_first_level()) return deadlock;
+    if (!state_.head.rules().bounds_deadlock_search) return deadlock;
     return shortened(std::move(deadlock), state_.head.limits.tuning.deadlock_links);
   }
 
-  bool is_spent() const { return !state_.head.is_first_level() && budget_ == 0; }
+  bool is_spent() const { return state_.head.rules().bounds_deadlock_search && budget_ == 0; }
 
   // Of these, who can never go on unless another of them does.
   std::set<SessionId> stuck_among(std::set<SessionId> owners) const {

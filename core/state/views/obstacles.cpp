@@ -43,7 +43,7 @@ Obstacle obstacle_of(const State& state, const Waiting& request, LogTime now) {
   }
   if (!grace) return {first, "nobody", Millis(0), 0};
   const LockState* lock = state.locks.find(first);
-  const std::string left = state.head.is_first_level()
+  const std::string left = !state.head.rules().reports_grace_as_holder
                                ? ""
                                : ", for another " + base::format_duration(time_between(now, grace->until));
   return {first, "nobody (after a forced recovery" + left + ")", time_between(grace->since, now),

@@ -1,0 +1,11 @@
+// Converts the state of an earlier feature level when the level rises.
+#pragma once
+
+#include "core/state/parts/context.hpp"
+
+namespace lock::legacy {
+
+// Sets the level, and converts the state as the switches that were off require.
+void raise_level(Context& ctx, base::Level level);
+
+}  // namespace lock::legacy

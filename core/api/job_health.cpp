@@ -84,6 +84,7 @@ const char* JobHealth::name() const {
 JobHealth health_of(const Job& job, std::int64_t now) {
   JobHealth health;
   health.due = std::max(job.period.ends, job.resumes.value_or(job.period.ends));
+  if (job.overdue && *job.overdue >= job.period.ends) health.due = *job.overdue;
   if (job.periods) health.failed_periods = failed_periods(*job.periods);
   health.has_failed = (job.result && job.result->state != "done") || !health.failed_periods.empty();
   health.is_paused = job.is_paused(now);

@@ -22,8 +22,11 @@ struct PeriodClaim {
   std::optional<PeriodSpan> again = {};  // This period runs instead, even if it has a result.
   std::optional<Millis> grace = {};      // as in JobOptions
   std::optional<Millis> delay_max = {};  // likewise
+  // The leader sets this to a number that changes with every election. While it stays the same, the log clock
+  // has not stood still for an outage.
+  std::uint64_t tenure = 0;
   bool operator==(const PeriodClaim&) const = default;
-  FIELDS(missed, again, grace, IGNORABLE_SINCE(5, delay_max));
+  FIELDS(missed, again, grace, IGNORABLE_SINCE(5, delay_max, tenure));
 
   bool is_valid_for(const Period& current) const {
     if (again) return missed.empty() && again->begins < again->ends;
@@ -120,8 +123,10 @@ struct JobClock {
   std::optional<std::int64_t> ahead =
       {};                               // the least offset of a clock that was too far ahead, since `heard`
   std::vector<Witness> witnesses = {};  // the machines that called last, the newest at the end
+  std::uint64_t tenure = 0;             // that of the claim at `heard`
   bool operator==(const JobClock&) const = default;
-  FIELDS(period, offset, heard, is_steady, is_contested, rival, former, ahead, witnesses);
+  FIELDS(period, offset, heard, is_steady, is_contested, rival, former, ahead, witnesses,
+         IGNORABLE_SINCE(5, tenure));
 };
 
 // What becomes of a job whose command failed: the next caller runs it again, as long as attempts are left, or
@@ -164,8 +169,11 @@ struct Job {
   std::optional<JobOptions> options = {};
   std::optional<JobPause> pause = {};        // It stays when its time is over.
   std::optional<std::int64_t> resumes = {};  // No run is due before this.
+  // A run was late for this time when a pause began. It counts until `period` has passed it.
+  std::optional<std::int64_t> overdue = {};
   bool operator==(const Job&) const = default;
-  FIELDS(period, runs, result, last_success, IGNORABLE_SINCE(4, periods, clock, options, pause, resumes));
+  FIELDS(period, runs, result, last_success, IGNORABLE_SINCE(4, periods, clock, options, pause, resumes),
+         IGNORABLE_SINCE(5, overdue));
 
   // Returns the active run, or null.
   const JobRun* running() const {
@@ -202,12 +210,13 @@ struct ReportRun {
 struct PauseJob {
   std::string name;
   std::optional<JobPause> pause;  // The servers fill in `who`.
-  // The beginning of the first period after the pause, if it has an end, or of one that is already overdue.
+  // The beginning of the first period after the pause, if it has an end.
   std::optional<std::int64_t> resumes;
+  std::optional<std::int64_t> overdue = {};  // as in a Job
   bool operator==(const PauseJob&) const = default;
   using Replies = OneOf<struct Updated>;
   static constexpr base::Tag kTag{16, "pause_job", base::kLevelFourth};
-  FIELDS(name, pause, resumes);
+  FIELDS(name, pause, resumes, IGNORABLE_SINCE(5, overdue));
 };
 
 }  // namespace lock

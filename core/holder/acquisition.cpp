@@ -209,6 +209,12 @@ void Acquisition::conclude(Verdict verdict) {
   const bool is_newest = acquire() && base::holds_alternative<lock::Newest>(acquire()->queueing);
   if (!interrupted_ && !is_newest) {
     if (verdict == Verdict::session_lost) return repeat_or_finish(verdict);
+    // The session has ended while the request waited, as during a suspend. A grant that it may have got is
+    // unconfirmed, and ends with the session or with its lease.
+    if (verdict == Verdict::outcome_unknown && is_detached() && waits() && !result_.silent) {
+      may_have_left_grant_ = true;
+      return repeat_or_finish(verdict);
+    }
     if (verdict == Verdict::deadlock && overtake_waiters()) return repeat_or_finish(verdict);
   }
   if (!interrupted_) return finish(verdict);
@@ -270,6 +276,7 @@ void Acquisition::discard(std::function<void(bool is_gone)> done) {
 
 void Acquisition::finish(Verdict verdict) {
   if (period_timer_) period_timer_->cancel();
+  if (may_have_left_grant_ && verdict == Verdict::not_reached) verdict = Verdict::outcome_unknown;
   result_.verdict = is_period_over_ && verdict == Verdict::timed_out ? Verdict::period_ended : verdict;
   done_(result_);
 }

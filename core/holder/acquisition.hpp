@@ -107,6 +107,7 @@ class Acquisition {
   bool is_period_over_ = false;
   int failed_attempts_ = 0;
   bool has_sent_ = false;
+  bool may_have_left_grant_ = false;  // An earlier attempt has an unknown outcome.
   bool interrupted_ = false;
   base::Lifeline lifeline_;
 };

@@ -90,7 +90,8 @@ json json_of(const lock::Job& job) {
                                   {"clock", Show::never},
                                   {"options", Show::never},
                                   {"pause", Show::never},
-                                  {"resumes", Show::never}});
+                                  {"resumes", Show::never},
+                                  {"overdue", Show::never}});
   add_period(out, job.period);
   if (job.periods) {
     json& periods = out["periods"] = json::array();

@@ -28,14 +28,6 @@ std::int64_t first_period_after(const lock::Job& job, std::int64_t time, const F
   return time + lock::limited_time(job.period.ends) - lock::limited_time(job.period.begins);
 }
 
-// Returns the time at which a run was due, if the job is late or was late when its pause began. A pause keeps
-// that time in `resumes`, which is otherwise in the future for as long as the pause lasts.
-std::optional<std::int64_t> overdue_since(const lock::Job& job, std::int64_t now) {
-  const auto health = lock::health_of(job, now);
-  const bool was_late = health.is_paused && job.resumes == health.due && health.due <= now;
-  return health.late || was_late ? std::optional(health.due) : std::nullopt;
-}
-
 }  // namespace
 
 std::optional<lock::Period> recorded_period(const lock::NameView* view) {
@@ -114,14 +106,14 @@ std::int64_t current_period_of(const lock::Job& job, std::int64_t now, const Fin
 
 lock::PauseJob pause_request(const lock::NameView& job, std::int64_t now, std::optional<std::int64_t> until,
                              std::string reason, const FindZone& find_zone) {
-  lock::PauseJob request{job.name, lock::JobPause{until, std::move(reason)}, overdue_since(*job.job, now)};
-  if (until && !request.resumes) request.resumes = first_period_after(*job.job, *until, find_zone);
+  lock::PauseJob request{job.name, lock::JobPause{until, std::move(reason)}, std::nullopt};
+  if (until) request.resumes = first_period_after(*job.job, *until, find_zone);
+  if (const auto health = lock::health_of(*job.job, now); health.late) request.overdue = health.due;
   return request;
 }
 
 lock::PauseJob resume_request(const lock::NameView& job, std::int64_t now, const FindZone& find_zone) {
-  return {job.name, std::nullopt,
-          overdue_since(*job.job, now).value_or(first_period_after(*job.job, now, find_zone))};
+  return {job.name, std::nullopt, first_period_after(*job.job, now, find_zone)};
 }
 
 }  // namespace client

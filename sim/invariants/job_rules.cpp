@@ -116,7 +116,8 @@ Wrong JobRules::follow_moves(const Transition& step) {
     if (!sent || has_answered || step.request() || has_event<lock::HoldEnded>(step, name)) continue;
     const auto& [expected, wall_time] = sent.mapped();
     if (job.periods != expected.periods || job.options != expected.options || job.pause != expected.pause ||
-        job.resumes != expected.resumes || wall_time_of(job, step) != wall_time)
+        job.resumes != expected.resumes || job.overdue != expected.overdue ||
+        wall_time_of(job, step) != wall_time)
       return "the job " + name + " has changed in a move";
   }
   return std::nullopt;

@@ -102,7 +102,7 @@ class Scanner {
   bool read_flag(const std::string& flag, std::optional<std::string> attached) {
     const auto* option = find_flag(scan_.verb, flag);
     has_unknown_flag_ = has_unknown_flag_ || !option;
-    if (has_operand_ && (flag == "-h" || flag == "-V")) scan_.may_have_command = true;
+    if (has_operand_ && (flag == "-h" || flag == "-V" || flag == "--version")) scan_.may_have_command = true;
     if (!option || option->get_items_expected_max() == 0) return false;
     const auto value = attached ? *std::move(attached) : next_ < dashes_ ? arguments_[next_++] : "";
     if (option == app_.get_option("--output")) scan_.output = value;

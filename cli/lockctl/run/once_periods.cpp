@@ -189,7 +189,9 @@ int run_again(const Global& global, Once once) {
   // After a clock change, the last of several runs for one scheduled time begins some seconds later.
   if (job->has_same_schedule && job->last->begins > period.begins && job->last->begins < period.ends)
     period.begins = job->last->begins;
-  set_claim(once, current, {.again = lock::span_of(period), .grace = once.grace}, job.value());
+  auto claim = client::claim_of(*once.schedule, current, /*catch_up=*/false, once.grace);
+  claim.again = lock::span_of(period);
+  set_claim(once, current, std::move(claim), job.value());
   const CallEnd end = run_once(global, once);
   if (!end.unclaimed) return end.code;
   if (const auto code = drop_claim(global, once, *end.unclaimed)) return *code;

@@ -52,8 +52,9 @@ OnceRunner::OnceRunner(const Global& global, const Once& once, ClusterClient& cl
       once_(once),
       cluster_(cluster),
       granted_(acquired.grant.granted),
-      run_(cluster, {global.full_name(once.lock.name), granted_.token, acquired.grant.entry.acquire,
-                     once.lock.ttl, global.timeout, granted_.ends_by, !once.typed.on_fail.empty()}) {}
+      run_(cluster,
+           {global.full_name(once.lock.name), granted_.token, acquired.grant.entry.acquire, once.lock.ttl,
+            global.timeout, granted_.ends_by, once.again || !once.typed.on_fail.empty()}) {}
 
 int OnceRunner::skip() {
   cluster_.await([this](const holder::Done& done) { run_.skip(done); });

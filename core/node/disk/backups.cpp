@@ -18,7 +18,8 @@ bool needs_level_5(const lock::Machine& machine) {
   const auto has_warning = [](const auto& one) { return one.warning.size() != 0; };
   const auto has_failure = [](const lock::PeriodEntry& entry) { return entry.failed_at.has_value(); };
   return has(machine.records(), has_warning) || has(machine.jobs(), [&](const lock::Job& job) {
-           return (job.options && job.options->delay_max) || std::ranges::any_of(job.runs, has_warning) ||
+           return (job.options && job.options->delay_max) || job.overdue ||
+                  std::ranges::any_of(job.runs, has_warning) ||
                   (job.periods && std::ranges::any_of(job.periods->entries, has_failure));
          });
 }

@@ -29,6 +29,12 @@ bool is_of_client(const lock::Command* command) {
          is_a<lock::OpenSession>(*command) || is_a<lock::CloseSession>(*command);
 }
 
+lock::PeriodClaim* claim_in(lock::Command& command) {
+  auto* request = base::get_if<lock::Sequenced>(&command);
+  auto* once = request != nullptr ? base::get_if<lock::Once>(&request->operation) : nullptr;
+  return once != nullptr && once->claim ? &*once->claim : nullptr;
+}
+
 lock::CommandRefs commands_in(const std::vector<Submitted>& requests) {
   lock::CommandRefs commands(requests.size());
   std::ranges::transform(requests, commands.begin(), [](const Submitted& one) { return &one.command(); });
@@ -40,6 +46,9 @@ lock::CommandRefs commands_in(const std::vector<Submitted>& requests) {
 void Proposals::add(Submitted request) {
   lock::Command& command = request.command();
   lock::sign(command, request.slot->by);
+  // The seed differs at every start, so the sum also differs after a restore.
+  if (auto* claim = claim_in(command))
+    claim->tenure = context_.config().raft.seed + context_.raft().term().value;
   if (batch_.requests.empty()) batch_.requests.reserve(last_batch_size_);
   if (const auto now = context_.now(); batch_.due > now)
     batch_.due =

@@ -98,6 +98,10 @@ Job* edit_job(Context& ctx, const std::string& name) {
   return &job;
 }
 
+std::uint64_t tenure_of(const std::optional<PeriodClaim>& claim) {
+  return claim ? claim->tenure : 0;
+}
+
 // A recovery can drop a hold and keep the row of its job.
 void end_orphaned_run(Context& ctx, const std::string& name, Job& job) {
   const JobRun* run = job.running();
@@ -130,12 +134,13 @@ void start_period(Context& ctx, const std::string& name, Job& job, const RunStar
   const bool has_new_schedule = start.period.schedule != job.period.schedule;
   end_orphaned_run(ctx, name, job);
   if (!job.clock && !start.has_waited && request.terms && request.terms->period)
-    observe_clock(job, {*request.terms->period, start.run.started, ctx.head.stamp, start.run.who});
+    observe_clock(job, {*request.terms->period, start.run.started, ctx.head.stamp, start.run.who,
+                        tenure_of(request.claim)});
   if (has_new_schedule && !start.is_earlier) {
     const bool skips_overlap = ctx.head.rules().catches_up_only_missed;
     job.periods->since =
         std::min(span.begins, skips_overlap ? job.period.ends : limited_time(job.period.begins) + 1);
-    job.resumes.reset();  // It was a period of the old schedule.
+    job.resumes = job.overdue = std::nullopt;  // They were periods of the old schedule.
   }
   set_options(job, start, ctx.head.rules());
   PeriodEntry& entry = edit_period(*job.periods, span, start.period.latest);
@@ -185,7 +190,8 @@ void record_call(Context& ctx, const Caller& caller, const Once& request) {
   Job& job = *edit_job(ctx, request.name);
   end_orphaned_run(ctx, request.name, job);
   const auto wall = request.called_at != 0 ? request.called_at : request.period->begins;
-  observe_clock(job, {*request.period, wall, ctx.head.stamp, caller.session.who.view()});
+  observe_clock(job,
+                {*request.period, wall, ctx.head.stamp, caller.session.who.view(), tenure_of(request.claim)});
 }
 
 void record_skip(Context& ctx, const std::string& name, const Period& period, PeriodState state) {
@@ -286,6 +292,7 @@ Outcome execute(Context& ctx, const Caller& caller, const PauseJob& request) {
   Job& job = ctx.jobs.edit(request.name);
   job.pause = pause;
   job.resumes = request.resumes;
+  if (request.overdue && ctx.head.rules().keeps_alert_times) job.overdue = request.overdue;
   if (pause) job.pause->who = caller.session.who.view();
   const auto reason = pause && !pause->reason.empty() ? ": " + pause->reason : "";
   ctx.audit(request.name, AuditWhat::job, Token(), caller.session.who, pause ? "paused" + reason : "resumed");

@@ -90,7 +90,8 @@ class Choice {
     if (period.begins < periods_.since || (has_new_schedule() && period.begins <= job_->period.begins))
       return false;
     if (job_ == nullptr || !rules_.catches_up_only_missed) return true;
-    return !(has_new_schedule() && period.begins < job_->period.ends) && !has_not_begun(*job_, period, now_);
+    return !(has_new_schedule() && period.begins < job_->period.ends) &&
+           !has_not_begun(*job_, period, now_, claim_.tenure);
   }
   bool has_new_schedule() const { return job_ != nullptr && job_->period.schedule != current_.schedule; }
   const Period* recorded_period() const {
@@ -111,7 +112,7 @@ class Choice {
   const PeriodClaim& claim_;
   const Period& current_;
   LogTime now_;
-  Rules rules_;
+  const Rules& rules_;
   const Job* job_;
   const RecordState* record_;
   JobPeriods storage_;

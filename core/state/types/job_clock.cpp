@@ -70,6 +70,7 @@ struct CallerClock {
   std::int64_t offset;
   std::int64_t latest;  // By this clock, a period that begins later cannot have run in time.
   LogTime stamp;
+  std::uint64_t tenure;
 };
 
 // Returns whether the period's last run began early by the caller's clock. The lead of a machine that has not
@@ -109,6 +110,7 @@ void trust(Job& job, const CallerClock& caller) {
   clock.ahead.reset();
   clock.period = caller.period;
   clock.heard = caller.stamp;
+  clock.tenure = caller.tenure;
   if (is_unknown(periods, caller.period.begins))
     periods.since = std::min(periods.since, caller.period.begins);
   reopen_early_periods(periods, caller.period.begins);
@@ -158,8 +160,9 @@ void observe_clock(Job& job, const ClockReading& reading) {
   const PeriodSpan period = span_of(reading.period);
   const std::int64_t offset = offset_of(reading.wall, reading.stamp);
   const std::int64_t tolerance = tolerance_of(period);
-  const CallerClock caller{
-      period, offset, std::max(limited_time(reading.wall) + tolerance, reading.period.latest), reading.stamp};
+  const CallerClock caller{period, offset,
+                           std::max(limited_time(reading.wall) + tolerance, reading.period.latest),
+                           reading.stamp, reading.tenure};
   const auto has_offset = [&](std::int64_t other) { return is_near(offset, other, tolerance); };
   if (!job.clock) {
     job.clock = JobClock{period, offset, reading.stamp};
@@ -198,8 +201,9 @@ bool is_early(const Job& job, const PeriodSpan& period, LogTime now) {
          offset_of(period.begins, now) - limited_time(job.clock->offset) > tolerance_of(period);
 }
 
-bool has_not_begun(const Job& job, const PeriodSpan& period, LogTime now) {
-  return is_early(job, period, now) && votes_for(*job.clock, job.clock->offset, tolerance_of(period)) > 0;
+bool has_not_begun(const Job& job, const PeriodSpan& period, LogTime now, std::uint64_t tenure) {
+  return is_early(job, period, now) && job.clock->tenure == tenure &&
+         votes_for(*job.clock, job.clock->offset, tolerance_of(period)) > 0;
 }
 
 bool is_past(const Job& job, const PeriodSpan& period, LogTime now) {

@@ -32,6 +32,7 @@ struct ClockReading {
   std::int64_t wall;
   LogTime stamp;
   std::string_view who;
+  std::uint64_t tenure;  // See PeriodClaim.
 };
 
 // Updates the job's clock, and reopens the periods that ran too early once they have begun by it. Requires
@@ -40,9 +41,9 @@ void observe_clock(Job& job, const ClockReading& reading);
 
 // Returns whether the period is still far ahead by the job's clock.
 bool is_early(const Job& job, const PeriodSpan& period, LogTime now);
-// Returns whether it is, and one of the machines that have called last still has that clock. If none has, the
-// log clock may have stood still instead.
-bool has_not_begun(const Job& job, const PeriodSpan& period, LogTime now);
+// Returns whether it is, no outage can have stopped the log clock since that clock was heard, and one of the
+// machines that have called last still has it.
+bool has_not_begun(const Job& job, const PeriodSpan& period, LogTime now, std::uint64_t tenure);
 // Returns whether the period is certainly over by the job's clock.
 bool is_past(const Job& job, const PeriodSpan& period, LogTime now);
 

@@ -151,7 +151,8 @@ struct Rules {
   bool keeps_holding_processes = level >= base::kLevelFifth;
   // A caller of a period that is being rerun waits for the result of the rerun.
   bool waits_for_reruns = level >= base::kLevelFifth;
-  // A period that is run after its end keeps the time of its failure, and a job keeps its `delay_max`.
+  // A period that is run after its end keeps the time of its failure. A job keeps its `delay_max`, and the
+  // time for which it was late at a pause.
   bool keeps_alert_times = level >= base::kLevelFifth;
   // The start of a run that has waited is the time of its grant.
   bool starts_runs_at_grant = level >= base::kLevelFifth;

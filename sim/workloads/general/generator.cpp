@@ -283,7 +283,8 @@ void Generator::fill(lock::Once& request) {
 
 lock::PeriodClaim Generator::draw_claim(const lock::Period& current) {
   lock::PeriodClaim claim;
-  auto& [missed, again, grace, delay_max] = claim;
+  auto& [missed, again, grace, delay_max, tenure] = claim;
+  tenure = 0;  // The leader sets it.
   if (current.latest % 2 == 0) delay_max = lock::Millis((current.ends - current.begins) / 2);
   const auto earlier = [&](std::int64_t count) {
     const auto shift = count * (current.ends - current.begins);
@@ -344,13 +345,14 @@ void Generator::fill(lock::RemoveJob& request) {
 
 // Most pauses end soon, so that the job keeps running.
 void Generator::fill(lock::PauseJob& request) {
-  auto& [name, pause, resumes] = request;
+  auto& [name, pause, resumes, overdue] = request;
   name = draw_name(Use::job);
   const auto period = draw_period();
   if (percent(50))
     pause = lock::JobPause{percent(80) ? std::optional(period.ends) : std::nullopt,
                            draw_text(kDefaults.text_bytes)};
   if (!pause || pause->until) resumes = period.ends;
+  if (pause && period.latest % 2 == 0) overdue = period.begins;
 }
 
 // It succeeds only under a plain lock on the name of a job.

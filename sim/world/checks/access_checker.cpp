@@ -21,7 +21,7 @@ std::string encode_signed(const lock::Identity& by, lock::Command command) {
     *transaction = check::at_level_2(std::move(*transaction));
   if (auto* once = request ? base::get_if<lock::Once>(&request->operation) : nullptr) {
     once->called_at = 0;
-    if (once->claim) once->claim->delay_max.reset();
+    if (auto& claim = once->claim) claim = {claim->missed, claim->again, claim->grace};
   }
   // A log below level 4 or 5 omits these.
   if (auto* renewal = base::get_if<lock::KeepAlive>(&command)) renewal->announced.reset();
@@ -31,6 +31,8 @@ std::string encode_signed(const lock::Identity& by, lock::Command command) {
   }
   if (auto* renew = request ? base::get_if<lock::Renew>(&request->operation) : nullptr)
     *renew = {renew->name, renew->token, renew->ttl};
+  if (auto* pause = request ? base::get_if<lock::PauseJob>(&request->operation) : nullptr)
+    pause->overdue.reset();
   if (auto* write = request ? base::get_if<lock::SetStatus>(&request->operation) : nullptr)
     write->warning.clear();
   if (auto* leave = request ? base::get_if<lock::Leave>(&request->operation) : nullptr)

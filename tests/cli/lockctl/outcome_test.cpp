@@ -125,10 +125,17 @@ TEST_F(KilledCommand, OfTheLastAttemptIsNamedAsTheCause) {
   EXPECT_THAT(second.err, HasSubstr("killed by SIGKILL"));
 }
 
+TEST_F(KilledCommand, OfARerunHasFailed) {
+  EXPECT_EQ(start("$L once --every month $N -- true").wait().code, 0);
+  EXPECT_EQ(start("$L once --every month --again $N -- sh -c 'kill -9 $$'").wait().code, 137);
+  EXPECT_EQ(start("$L once --every month $N -- true").wait().code, 137);
+}
+
 TEST(HelpFlags, DoNotPassForTheSuccessOfACommand) {
   using Arguments = std::vector<std::string>;
   for (const Arguments& arguments : {Arguments{"run", "df", "-h"},
                                      {"run", "du", "-sh", "/"},
+                                     {"run", "node", "--version"},
                                      {"run", "x", "du", "-h", "--", "file"},
                                      {"once", "x", "git", "--help", "--", "file"},
                                      {"elect", "x", "node", "--version", "--"},

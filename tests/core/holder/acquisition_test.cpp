@@ -50,6 +50,19 @@ TEST_F(Acquisitions, ASuspendOfTheMachineIsNotSilenceOfTheCluster) {
   EXPECT_TRUE(driver.find<lock::Acquire>()->is_given_up);
 }
 
+TEST_F(Acquisitions, ADetachedWaiterWhoseSessionHasEndedInASuspendAsksAgain) {
+  driver.open_session();
+  start({"a", 10s}, 5s);
+  driver.find<lock::Acquire>()->handlers.progress(lock::Queued{});
+  loop.jump(1min);
+  driver.finish<lock::Acquire>(client::Unknown{});
+  ASSERT_FALSE(acquired);
+  loop.pass(11s);
+  ASSERT_TRUE(driver.find<lock::Acquire>()->is_given_up);
+  driver.finish<lock::Acquire>(client::TimedOut{});
+  EXPECT_EQ(acquired.value().verdict, Verdict::outcome_unknown);
+}
+
 TEST_F(Acquisitions, ACallerLeavesAfterItsPeriodUnlessThatIsRunning) {
   for (const std::int64_t running : {1'000, 0}) {
     lock::Once request;

@@ -242,15 +242,13 @@ TEST_F(Claims, RunAgainWhatAFastMachineHasRunBeforeAnOutage) {
   }
 }
 
-// The periods of the outage seem not to have begun, until the second machine confirms the date.
-TEST_F(Claims, CatchUpAfterAnOutageOfTheCluster) {
-  for (std::int64_t today = 201; today <= 203; ++today, world.pass(Millis(today <= 203 ? kDay : 0))) {
-    for (const char* machine : {"web1", "web2"}) run_all(call(today), machine);
-  }
-  Days days;
-  for (const char* machine : {"web1", "web2"})
-    std::ranges::copy(run_all(catch_up(207), machine), std::back_inserter(days));
-  EXPECT_THAT(days, testing::UnorderedElementsAre(204, 205, 206, 207));
+// The log clock stands still during the outage, so its periods seem not to have begun.
+TEST_F(Claims, CatchUpOldestFirstAfterAnOutageOfTheCluster) {
+  for (std::int64_t today = 201; today <= 203; ++today, world.pass(Millis(today <= 203 ? kDay : 0)))
+    run_all(call(today), "pod" + std::to_string(today));
+  Once request = catch_up(207);
+  request.claim->tenure = 1;
+  EXPECT_THAT(run_all(request, "pod207"), ElementsAre(204, 205, 206, 207));
 }
 
 // The period that has begun by then keeps its result, as at every change of the job's clock.
@@ -456,6 +454,15 @@ TEST_F(Claims, ThatFailInACatchUpCountUntilALaterPeriodHasSucceeded) {
   world.pass(Millis(kDay));
   run_all(call(261));
   EXPECT_FALSE(health_of(*view().job, day(261).begins).has_failed);
+}
+
+TEST_F(Claims, EndTheLatenessThatAPauseHasKept) {
+  run_all(call(201));
+  world.ask(world.open(), PauseJob{"job", JobPause{day(206).begins}, day(206).begins, day(202).begins});
+  EXPECT_EQ(health_of(*view().job, day(206).begins).late, Millis(4 * kDay));
+  world.pass(Millis(kDay));
+  finish(start(again(202, 202)));
+  EXPECT_EQ(health_of(*view().job, day(206).begins).late, std::nullopt);
 }
 
 TEST_F(Claims, StartTheirRunWhenItIsGranted) {

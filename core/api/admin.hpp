@@ -7,9 +7,10 @@
 #include <vector>
 
 #include "core/api/identity.hpp"
+#include "core/api/keys.hpp"
 #include "core/api/limits.hpp"
 #include "core/api/policy.hpp"
-#include "core/api/transaction.hpp"
+#include "core/api/traits.hpp"
 #include "core/api/types.hpp"
 #include "core/base/fields.hpp"
 #include "core/base/level.hpp"
@@ -30,6 +31,7 @@ struct AddMember {
   std::string cluster_name = {};  // A cluster that has another name refuses the server. It may be empty.
   bool operator==(const AddMember&) const = default;
   using Replies = OneOf<struct MemberAdded>;
+  static constexpr Traits kTraits{.needs_leader = true};
   static constexpr base::Tag kTag{1, "add_member"};
   FIELDS(address, incarnation, promote, priority, IGNORABLE_SINCE(2, newest), IGNORABLE_SINCE(3, replaces),
          IGNORABLE_SINCE(4, cluster_name));
@@ -58,6 +60,7 @@ struct ChangeMembers {
   std::vector<base::NodeId> demote = {};   // voters that become learners
   bool operator==(const ChangeMembers&) const = default;
   using Replies = OneOf<struct MembersChanged>;
+  static constexpr Traits kTraits{.needs_leader = true};
   static constexpr base::Tag kTag{2, "change_members"};
   FIELDS(promote, remove, priorities, IGNORABLE_SINCE(2, patience), SINCE(2, addresses, demote));
 };
@@ -67,6 +70,7 @@ struct TransferLeadership {
   base::GroupId group = {};
   bool operator==(const TransferLeadership&) const = default;
   using Replies = OneOf<struct Transferred>;
+  static constexpr Traits kTraits{.needs_leader = true};
   static constexpr base::Tag kTag{3, "transfer_leadership"};
   FIELDS(to, SINCE(2, group));
 };
@@ -74,18 +78,21 @@ struct TransferLeadership {
 struct TakeSnapshot {
   bool operator==(const TakeSnapshot&) const = default;
   using Replies = OneOf<struct SnapshotTaken>;
+  static constexpr Traits kTraits{};
   static constexpr base::Tag kTag{4, "take_snapshot"};
 };
 // Answered by the leader: Members.
 struct GetMembers {
   bool operator==(const GetMembers&) const = default;
   using Replies = OneOf<struct Members>;
+  static constexpr Traits kTraits{.needs_leader = true};
   static constexpr base::Tag kTag{5, "get_members"};
 };
 // Answered by any server about itself, at once: Metrics.
 struct GetMetrics {
   bool operator==(const GetMetrics&) const = default;
   using Replies = OneOf<struct Metrics>;
+  static constexpr Traits kTraits{.is_local = true};
   static constexpr base::Tag kTag{6, "get_metrics"};
 };
 // Moves bounds, all of them or none, in the log: a server that is asked proposes it as a command. A retry
@@ -95,6 +102,7 @@ struct Configure {
   Identity by = {};  // as that of every command
   bool operator==(const Configure&) const = default;
   using Replies = OneOf<struct Settings>;
+  static constexpr Traits kTraits{.needs_leader = true};
   // A type that is both a Command and an Admin request needs a number that is free in both variants.
   static constexpr base::Tag kTag{7, "configure"};
   FIELDS(settings, IGNORABLE_SINCE(2, by));
@@ -106,6 +114,7 @@ struct ChangePolicy {
   Identity by = {};
   bool operator==(const ChangePolicy&) const = default;
   using Replies = OneOf<struct PolicyChanged>;
+  static constexpr Traits kTraits{.needs_leader = true};
   static constexpr base::Tag kTag{9, "change_policy", base::kLevelSecond};
   FIELDS(changes, by);
 };
@@ -114,111 +123,8 @@ struct ChangePolicy {
 struct RaiseLevel {
   bool operator==(const RaiseLevel&) const = default;
   using Replies = OneOf<struct LevelRaised>;
+  static constexpr Traits kTraits{.needs_leader = true};
   static constexpr base::Tag kTag{8, "raise_level", base::kLevelSecond};
-};
-// More Raft groups, which have no names yet: in the log of the first, as Configure. Answered GroupAdded once
-// they work.
-struct AddGroup {
-  Identity by = {};
-  std::uint32_t count = 1;
-  std::vector<base::NodeId> servers = {};  // to choose from, rising: the leader says which
-  std::string why = {};                    // for the audit trail
-  std::uint64_t request = 0;               // A random number, by which a repetition is recognized; 0: none.
-  bool operator==(const AddGroup&) const = default;
-  using Replies = OneOf<struct GroupAdded>;
-  static constexpr base::Tag kTag{11, "add_group", base::kLevelSecond};
-  FIELDS(by, count, servers, why, IGNORABLE_SINCE(3, request));
-};
-// Moves names to a group, together with the names that are held or waited for with one of them.
-//
-// As a command, it exports one step's worth of the names at once. As an operator's request, it gets
-// NamesMoved when all names have moved; from level 3 it becomes a StartMove.
-struct MoveNames {
-  KeyRange names;  // as scoped() writes them
-  base::GroupId to;
-  Identity by = {};
-  std::vector<std::string> also = {};  // Further single names, as many as fit into the step.
-  bool idle_only = false;              // Of `names.first` and `also`, the names in use stay.
-  bool operator==(const MoveNames&) const = default;
-  using Replies = OneOf<struct NamesMoved>;
-  static constexpr base::Tag kTag{12, "move_names", base::kLevelSecond};
-  FIELDS(names, to, by, SINCE(3, also, idle_only));
-};
-// That group is to be on these servers, in rising order.
-struct PlaceReplicas {
-  base::GroupId group;
-  std::vector<base::NodeId> servers;
-  std::uint64_t version = 0;  // refused unless Replicas::version is still this; 0: whatever it is
-  bool operator==(const PlaceReplicas&) const = default;
-  static constexpr base::Tag kTag{1, "place_replicas"};
-  FIELDS(group, servers, version);
-};
-// It has committed the members of that Replicas::version. Never said by a client.
-struct ReplicasPlaced {
-  base::GroupId group;
-  std::uint64_t version = 0;
-  bool operator==(const ReplicasPlaced&) const = default;
-  static constexpr base::Tag kTag{2, "replicas_placed"};
-  FIELDS(group, version);
-};
-// What is given of Steering takes the place of what is there.
-struct SetPlacementPolicy {
-  std::optional<bool> is_manual = {};
-  std::optional<std::uint32_t> replicas = {};
-  std::optional<std::uint32_t> groups_max = {};
-  std::optional<std::uint32_t> split_above = {};
-  std::optional<std::uint32_t> merge_below = {};
-  std::optional<Millis> split_after = {};
-  std::optional<Millis> merge_after = {};
-  std::optional<Millis> replace_after = {};
-  std::optional<bool> splits_keys = {};
-  std::optional<std::uint32_t> split_size = {};
-  bool operator==(const SetPlacementPolicy&) const = default;
-  static constexpr base::Tag kTag{3, "set_placement_policy"};
-  FIELDS(is_manual, replicas, groups_max, split_above, merge_below, split_after, merge_after, replace_after,
-         SINCE(3, splits_keys, split_size));
-};
-// Something is about to be asked of other groups: for the audit trail. Refused where there is no such group.
-struct Announce {
-  base::GroupId group;
-  std::string what;
-  bool operator==(const Announce&) const = default;
-  static constexpr base::Tag kTag{4, "announce"};
-  FIELDS(group, what);
-};
-// Records a move in the map, or joins an equal one. The reply is NamesMoved when the move has ended.
-struct StartMove {
-  KeyRange names;
-  base::GroupId to;
-  std::optional<base::GroupId> from = {};  // nullopt: all groups that own some of the names
-  bool operator==(const StartMove&) const = default;
-  static constexpr base::Tag kTag{5, "start_move", base::kLevelThird};
-  FIELDS(names, to, from);
-};
-// The names stay where they are, unless their group has begun to switch them.
-struct AbortMove {
-  std::uint64_t move = 0;
-  bool operator==(const AbortMove&) const = default;
-  static constexpr base::Tag kTag{6, "abort_move", base::kLevelThird};
-  FIELDS(move);
-};
-// Removes all groups but the first, which must own all names. The reply comes when they are gone.
-struct RemoveGroups {
-  bool operator==(const RemoveGroups&) const = default;
-  static constexpr base::Tag kTag{7, "remove_groups", base::kLevelThird};
-};
-using MapChange = base::Variant<PlaceReplicas, ReplicasPlaced, SetPlacementPolicy, Announce, StartMove,
-                                AbortMove, RemoveGroups>;
-// In the log of the first group, as Configure. A retry finds done what was done. Answered MapChanged, or
-// Refused.
-struct ChangeMap {
-  MapChange change;
-  std::string why = {};  // for the audit trail
-  Identity by = {};
-  bool operator==(const ChangeMap&) const = default;
-  using Replies = OneOf<struct MapChanged, struct NamesMoved>;
-  static constexpr base::Tag kTag{16, "change_map", base::kLevelSecond};
-  FIELDS(change, why, by);
 };
 // Ends the grace period that follows a restore or a recovery, in all groups. It goes through the log of the
 // first group, as Configure does. The reply counts 1 if a grace period was running there, and otherwise 0.
@@ -226,6 +132,7 @@ struct EndGracePeriod {
   Identity by = {};
   bool operator==(const EndGracePeriod&) const = default;
   using Replies = OneOf<struct Updated>;
+  static constexpr Traits kTraits{.needs_leader = true};
   static constexpr base::Tag kTag{21, "end_grace_period", base::kLevelThird};
   FIELDS(by);
 };
@@ -241,12 +148,10 @@ struct AskRedisPort {
   bool flushes_all_scripts = false;
   bool operator==(const AskRedisPort&) const = default;
   using Replies = OneOf<struct RedisPortState>;
+  static constexpr Traits kTraits{.is_local = true};
   static constexpr base::Tag kTag{23, "ask_redis_port", base::kLevelFourth};
   FIELDS(account, channels, prefixes, selects_patterns, digests, flushes_own_scripts, flushes_all_scripts);
 };
-using Admin = base::Variant<AddMember, ChangeMembers, TransferLeadership, TakeSnapshot, GetMembers,
-                            GetMetrics, Configure, RaiseLevel, ChangePolicy, AddGroup, MoveNames, ChangeMap,
-                            EndGracePeriod, AskRedisPort>;
 
 // One server of a new cluster.
 struct Founder {
@@ -283,23 +188,6 @@ struct Transferred {
   bool operator==(const Transferred&) const = default;
   static constexpr base::Tag kTag{26, "transferred"};
   FIELDS(leader);
-};
-struct MapChanged {
-  bool operator==(const MapChanged&) const = default;
-  static constexpr base::Tag kTag{54, "map_changed", base::kLevelSecond};
-};
-struct GroupAdded {
-  base::GroupId group;  // the last of them
-  bool operator==(const GroupAdded&) const = default;
-  static constexpr base::Tag kTag{48, "group_added", base::kLevelSecond};
-  FIELDS(group);
-};
-struct NamesMoved {
-  bool all = true;                            // else there are more to move
-  std::vector<base::GroupId> elsewhere = {};  // other groups that may have some of the names
-  bool operator==(const NamesMoved&) const = default;
-  static constexpr base::Tag kTag{49, "names_moved", base::kLevelSecond};
-  FIELDS(all, elsewhere);
 };
 struct SnapshotTaken {
   std::uint64_t index = 0;
@@ -377,5 +265,3 @@ struct RedisPortState {
 };
 
 }  // namespace lock
-
-extern template struct base::VariantOperations<lock::Admin>;

@@ -7,7 +7,7 @@
 #include <string_view>
 #include <vector>
 
-#include "core/api/command.hpp"
+#include "core/api/request.hpp"
 #include "core/api/rights.hpp"
 
 namespace lock {

@@ -11,7 +11,7 @@
 #include <utility>
 #include <vector>
 
-#include "core/api/admin.hpp"
+#include "core/api/groups.hpp"
 #include "core/api/places.hpp"
 #include "core/api/types.hpp"
 #include "core/base/fields.hpp"
@@ -72,22 +72,6 @@ struct Replicas {
   std::vector<NodeId> servers() const;
 };
 
-// Controls how a cluster places, splits and merges its groups automatically.
-struct PlacementPolicy {
-  bool is_manual = false;
-  std::uint32_t replicas = 0;          // servers per group; 0: all voters of the first group
-  std::uint32_t groups_max = 1;        // groups that own names; 1: nothing is split or merged
-  std::uint32_t split_above = 10'000;  // requests per second
-  std::uint32_t merge_below = 100;
-  Millis split_after{10'000};
-  Millis merge_after{600'000};
-  Millis replace_after{300'000};  // how long a server may be silent
-  bool splits_keys = false;       // An automatic split may divide the keys.
-  std::uint32_t split_size = 0;   // A group with more names and keys is split; 0: no limit.
-  bool operator==(const PlacementPolicy&) const = default;
-  FIELDS(is_manual, replicas, groups_max, split_above, merge_below, split_after, merge_after, replace_after,
-         IGNORABLE_SINCE(3, splits_keys, split_size));
-};
 PlacementPolicy changed_policy(const PlacementPolicy& now, const SetPlacementPolicy& change);
 // Refuses an invalid policy.
 Checked<> check(const PlacementPolicy& placement_policy);

@@ -182,41 +182,4 @@ struct Job {
   bool is_paused(std::int64_t now) const { return pause && (!pause->until || now < *pause->until); }
 };
 
-// Removes a job and its history. The status record stays, so the current period does not run again.
-struct RemoveJob {
-  std::string name;
-  bool operator==(const RemoveJob&) const = default;
-  using Replies = OneOf<struct Updated>;
-  static constexpr base::Tag kTag{14, "remove_job", base::kLevelThird};
-  FIELDS(name);
-};
-
-// Adds a run of an earlier period to the history of a job, if the job exists. The status record belongs to
-// the newest period, so a caller without a PeriodClaim holds the name as a plain lock for such a run. Its
-// duration is the age of that hold.
-struct ReportRun {
-  std::string name;
-  Token token;
-  Period period;
-  std::int64_t started = 0;
-  std::int64_t code = 0;
-  bool operator==(const ReportRun&) const = default;
-  using Replies = OneOf<struct Updated, struct StaleToken>;
-  static constexpr base::Tag kTag{15, "report_run", base::kLevelThird};
-  FIELDS(name, token, period, started, code);
-};
-
-// Pauses a job, or resumes it if `pause` is absent. No period starts during a pause, except as a rerun.
-struct PauseJob {
-  std::string name;
-  std::optional<JobPause> pause;  // The servers fill in `who`.
-  // The beginning of the first period after the pause, if it has an end.
-  std::optional<std::int64_t> resumes;
-  std::optional<std::int64_t> overdue = {};  // as in a Job
-  bool operator==(const PauseJob&) const = default;
-  using Replies = OneOf<struct Updated>;
-  static constexpr base::Tag kTag{16, "pause_job", base::kLevelFourth};
-  FIELDS(name, pause, resumes, IGNORABLE_SINCE(5, overdue));
-};
-
 }  // namespace lock

@@ -3,8 +3,7 @@
 
 #include <cstddef>
 
-#include "core/api/command.hpp"
-#include "core/api/reply.hpp"
+#include "core/api/request.hpp"
 
 namespace lock {
 

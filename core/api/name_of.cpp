@@ -1,6 +1,5 @@
-#include "core/api/command.hpp"
 #include "core/api/event.hpp"
-#include "core/api/reply.hpp"
+#include "core/api/request.hpp"
 
 namespace lock {
 

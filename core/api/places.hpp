@@ -8,7 +8,7 @@
 #include <string_view>
 #include <vector>
 
-#include "core/api/transaction.hpp"
+#include "core/api/keys.hpp"
 #include "core/base/fields.hpp"
 #include "core/base/id.hpp"
 

@@ -8,6 +8,7 @@
 #include <string>
 #include <vector>
 
+#include "core/api/traits.hpp"
 #include "core/api/types.hpp"
 
 namespace lock {
@@ -58,6 +59,7 @@ struct ChangePool {
   std::string note = {};              // drain: the reason, which is required; otherwise only audited
   bool operator==(const ChangePool&) const = default;
   using Replies = OneOf<struct Updated>;
+  static constexpr Traits kTraits{.needs_leader = true};
   static constexpr base::Tag kTag{13, "change_pool", base::kLevelThird};
   FIELDS(pool, action, members, labels, note);
 };

@@ -6,8 +6,8 @@
 #include <string>
 #include <vector>
 
+#include "core/api/keys.hpp"
 #include "core/api/policy.hpp"
-#include "core/api/transaction.hpp"
 
 namespace lock {
 

@@ -2,7 +2,7 @@
 
 #include <array>
 
-#include "core/api/transaction.hpp"
+#include "core/api/keys.hpp"
 #include "core/api/types.hpp"
 #include "core/base/utf8.hpp"
 

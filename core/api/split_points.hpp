@@ -5,7 +5,7 @@
 #include <string>
 #include <vector>
 
-#include "core/api/transaction.hpp"
+#include "core/api/keys.hpp"
 #include "core/base/level.hpp"
 #include "core/base/result.hpp"
 

@@ -232,7 +232,7 @@ bool Client::needs_probe() const {
   return std::any_of(calls_.begin(), calls_.end(), [](const auto& entry) {
     const auto* query = base::get_if<lock::Query>(&entry.second.question);
     const auto* admin = base::get_if<lock::Admin>(&entry.second.question);
-    return (query && stands(*query)) || (admin && !only_asks(*admin));
+    return (query && lock::traits_of(*query).is_standing) || (admin && !only_asks(*admin));
   });
 }
 

@@ -5,8 +5,7 @@
 #include <string>
 #include <vector>
 
-#include "core/api/command.hpp"
-#include "core/api/reply.hpp"
+#include "core/api/request.hpp"
 
 namespace client {
 

@@ -7,8 +7,7 @@
 #include <string>
 #include <vector>
 
-#include "core/api/command.hpp"
-#include "core/api/reply.hpp"
+#include "core/api/request.hpp"
 #include "core/base/id.hpp"
 #include "core/base/time.hpp"
 #include "core/base/variant.hpp"

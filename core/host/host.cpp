@@ -126,7 +126,7 @@ void Host::client_frame(ConnectionId from, const wire::Frame& frame, const lock:
   const auto& call = opened.value();
   const auto& request = call->request;
   if (!calls_.reserve_memory(*call, frame.payload.size())) return;
-  if (const auto* ask = base::get_if<lock::AskRedisPort>(base::get_if<lock::Admin>(&request))) {
+  if (const auto* ask = lock::admin_in<lock::AskRedisPort>(request)) {
     const auto& machine = node().machine();
     auto refused = machine.access().refuse(by, lock::Right::administer, "*", machine.stamp());
     if (refused && !by.is_server) return calls_.reply(*call, std::move(*refused));
@@ -138,7 +138,7 @@ void Host::client_frame(ConnectionId from, const wire::Frame& frame, const lock:
                         refusal(lock::Code::cluster_level_too_low, wire::kRelaysSince, base::kLevelFirst));
   }
   // Metrics describe this server, whatever groups there are.
-  const bool is_local = base::get_if<lock::GetMetrics>(base::get_if<lock::Admin>(&request)) != nullptr;
+  const bool is_local = lock::admin_in<lock::GetMetrics>(request) != nullptr;
   if (!is_local && needs_router(groups_, request)) return attach_router(*call).start();
   calls_.submit(*call);
 }

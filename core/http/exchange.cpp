@@ -15,7 +15,7 @@ namespace {
 constexpr lock::Millis kRequestSessionTtl{15'000};
 
 bool may_wait(const client::Question& request) {
-  if (const auto* query = base::get_if<lock::Query>(&request)) return lock::stands(*query);
+  if (const auto* query = base::get_if<lock::Query>(&request)) return lock::traits_of(*query).is_standing;
   const auto* operation = base::get_if<lock::Operation>(&request);
   const auto* acquire = base::get_if<lock::Acquire>(operation);
   const auto* once = base::get_if<lock::Once>(operation);

@@ -6,7 +6,7 @@
 #include <optional>
 #include <string_view>
 
-#include "core/api/command.hpp"
+#include "core/api/request.hpp"
 #include "core/http/fields.hpp"
 #include "core/http/routes.hpp"
 

@@ -36,8 +36,8 @@ NameList charged_names(const lock::Query& query) {
 }
 
 bool is_urgent(const lock::Request& request) {
-  const auto* read = base::get_if<lock::GetKeys>(base::get_if<lock::Query>(&request));
-  const auto* sequenced = base::get_if<lock::Sequenced>(base::get_if<lock::Command>(&request));
+  const auto* read = lock::query_in<lock::GetKeys>(request);
+  const auto* sequenced = lock::command_in<lock::Sequenced>(request);
   const auto* transaction = sequenced ? base::get_if<lock::Transaction>(&sequenced->operation) : nullptr;
   return (read && read->is_urgent) || (transaction && transaction->is_urgent);
 }
@@ -45,9 +45,7 @@ bool is_urgent(const lock::Request& request) {
 // A new key may be a Redis lock, and a counter may issue tokens.
 bool may_grant(const lock::Operation& operation, const lock::Machine& machine) {
   const auto* transaction = base::get_if<lock::Transaction>(&operation);
-  if (transaction == nullptr)
-    return base::holds_alternative<lock::Acquire>(operation) ||
-           base::holds_alternative<lock::Once>(operation);
+  if (transaction == nullptr) return lock::traits_of(operation).may_grant;
   return std::ranges::any_of(transaction->writes, [&](const lock::KeyWrite& write) {
     const auto* put = base::get_if<lock::PutKey>(&write);
     return put ? !machine.keys().contains(put->key) : base::holds_alternative<lock::AddToKey>(write);

@@ -162,7 +162,7 @@ void Node::submit(const Submitted& submitted) {
                                if (base::holds_alternative<lock::GetHealth>(query))
                                  return health_checks_.push_back(ticket);
                                // A first reply would make the client return at once after each redirect.
-                               if (lock::stands(query) && service_.misses_changes())
+                               if (lock::traits_of(query).is_standing && service_.misses_changes())
                                  return rejected_.push_back({ticket, context_.redirection()});
                                reads_.add(slot.consistency, {ticket, slot.by, query});
                              },

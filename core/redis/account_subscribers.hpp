@@ -7,7 +7,7 @@
 #include <string>
 #include <vector>
 
-#include "core/api/reply.hpp"
+#include "core/api/request.hpp"
 #include "core/redis/protocol/resp.hpp"
 
 namespace redis {

@@ -8,7 +8,7 @@
 #include <vector>
 
 #include "core/api/privileges.hpp"
-#include "core/api/reply.hpp"
+#include "core/api/request.hpp"
 #include "core/redis/account_subscribers.hpp"
 #include "core/redis/protocol/resp.hpp"
 

@@ -5,7 +5,7 @@
 #include <nlohmann/json_fwd.hpp>
 #include <string>
 
-#include "core/api/reply.hpp"
+#include "core/api/request.hpp"
 
 namespace render {
 

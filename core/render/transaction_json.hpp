@@ -9,7 +9,7 @@
 #include <functional>
 #include <string>
 
-#include "core/api/transaction.hpp"
+#include "core/api/keys.hpp"
 #include "core/base/result.hpp"
 
 namespace render {

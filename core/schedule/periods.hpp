@@ -4,7 +4,7 @@
 #include <optional>
 #include <vector>
 
-#include "core/api/reply.hpp"
+#include "core/api/request.hpp"
 #include "core/schedule/schedule.hpp"
 
 namespace client {

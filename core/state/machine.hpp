@@ -10,7 +10,7 @@
 #include <string_view>
 #include <vector>
 
-#include "core/api/command.hpp"
+#include "core/api/request.hpp"
 #include "core/state/parts/applied.hpp"
 #include "core/state/parts/state.hpp"
 

@@ -10,8 +10,7 @@
 #include <string_view>
 #include <vector>
 
-#include "core/api/command.hpp"
-#include "core/api/reply.hpp"
+#include "core/api/request.hpp"
 #include "core/base/fields.hpp"
 #include "core/base/level.hpp"
 #include "core/base/result.hpp"

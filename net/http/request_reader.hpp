@@ -6,7 +6,7 @@
 #include <string>
 #include <string_view>
 
-#include "core/api/transaction.hpp"
+#include "core/api/keys.hpp"
 #include "core/base/variant.hpp"
 #include "core/http/message.hpp"
 #include "net/http/chunked_body.hpp"

@@ -6,7 +6,7 @@
 #include <optional>
 #include <vector>
 
-#include "core/api/reply.hpp"
+#include "core/api/request.hpp"
 
 namespace net {
 

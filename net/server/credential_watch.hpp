@@ -6,7 +6,7 @@
 #include <vector>
 
 #include "core/api/admin.hpp"
-#include "core/api/reply.hpp"
+#include "core/api/request.hpp"
 #include "net/log/log.hpp"
 #include "net/os/timer.hpp"
 #include "net/tls/credential_source.hpp"

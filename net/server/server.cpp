@@ -29,24 +29,17 @@ struct ReservedCharge : host::Charge {
   Reservation reservation;
 };
 
-bool is_renewal_or_release(const wire::Frame& frame) {
+bool has_urgent_request(const wire::Frame& frame) {
   if (frame.type != wire::FrameType::request || frame.payload.size() > kUrgentPayloadBytesMax) return false;
   const auto asked = wire::decode_request(frame.payload, frame.level);
-  const auto* command = asked ? base::get_if<lock::Command>(&asked->request) : nullptr;
-  const auto* sequenced = base::get_if<lock::Sequenced>(command);
-  if (sequenced == nullptr)
-    return base::get_if<lock::KeepAlive>(command) || base::get_if<lock::CloseSession>(command);
-  const auto& operation = sequenced->operation;
-  return base::holds_alternative<lock::Release>(operation) ||
-         base::holds_alternative<lock::Renew>(operation) || base::holds_alternative<lock::Leave>(operation) ||
-         base::holds_alternative<lock::FinishOnce>(operation);
+  return asked && lock::traits_of(asked->request).is_urgent;
 }
 
-bool is_asked_in_passing(const wire::Frame& frame) {
+// A visitor must not occupy its place for long.
+bool may_come_from_visitor(const wire::Frame& frame) {
   const auto asked = wire::decode_request(frame.payload, frame.level);
-  if (!asked) return false;
-  const auto* query = base::get_if<lock::Query>(&asked->request);
-  return query ? !lock::stands(*query) : base::holds_alternative<lock::Admin>(asked->request);
+  return asked && !base::holds_alternative<lock::Command>(asked->request) &&
+         !lock::traits_of(asked->request).is_standing;
 }
 
 }  // namespace
@@ -93,7 +86,7 @@ void Server::admit(const std::shared_ptr<Channel>& channel, lock::Identity ident
     counters_.clients.bytes_in += wire::kHeaderBytes + frame.payload.size();
     handlers_.client_frame(id, frame, by);
   };
-  channel->start(io_, turn_, {on_frame, [this, id] { remove_port_client(id); }, is_renewal_or_release});
+  channel->start(io_, turn_, {on_frame, [this, id] { remove_port_client(id); }, has_urgent_request});
   channel->send(wire::encode_frame(wire::FrameType::server_hello, wire::encode(handlers_.hello())));
 }
 
@@ -123,7 +116,7 @@ void Server::welcome(Socket socket) {
       .frame = [this, id](const wire::Frame& frame) { on_frame(id, frame); },
       .ready = {},
       .closed = [this, id](Connection::Ended ended, const std::string& why) { on_closed(id, ended, why); },
-      .is_urgent = is_renewal_or_release,
+      .is_urgent = has_urgent_request,
   });
 }
 
@@ -244,7 +237,7 @@ void Server::on_request(Caller& caller, host::ConnectionId id, const wire::Frame
   if (frame.type != wire::FrameType::request)
     return caller.connection->close("unexpected frame type from a client");
   const auto& client = base::get<Client>(caller.as);
-  if (client.is_visitor && !is_asked_in_passing(frame)) return caller.connection->close(full_of_clients());
+  if (client.is_visitor && !may_come_from_visitor(frame)) return caller.connection->close(full_of_clients());
   if (!client.identity.is_server || may_join(caller, frame))
     return handlers_.client_frame(id, frame, client.identity);
   auto identity = client.identity;

@@ -21,7 +21,7 @@ const char* request_name(const client::Question& request) {
 
 bool is_blocking_query(const client::Question& request) {
   const auto* query = base::get_if<lock::Query>(&request);
-  return query && lock::stands(*query);
+  return query && lock::traits_of(*query).is_standing;
 }
 
 // Other clients can delay a queued operation, a blocking query and an admin request.

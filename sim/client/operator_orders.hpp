@@ -7,7 +7,7 @@
 #include <string>
 #include <vector>
 
-#include "core/api/reply.hpp"
+#include "core/api/request.hpp"
 #include "core/base/level.hpp"
 #include "core/raft/configuration.hpp"
 #include "sim/engine/event_queue.hpp"

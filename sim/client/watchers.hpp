@@ -8,7 +8,7 @@
 #include <string>
 #include <vector>
 
-#include "core/api/reply.hpp"
+#include "core/api/request.hpp"
 
 namespace sim {
 

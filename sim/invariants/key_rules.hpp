@@ -9,7 +9,7 @@
 #include <string>
 #include <string_view>
 
-#include "core/api/reply.hpp"
+#include "core/api/request.hpp"
 
 namespace check {
 

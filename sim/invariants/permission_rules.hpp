@@ -9,8 +9,8 @@
 #include <utility>
 #include <vector>
 
+#include "core/api/keys.hpp"
 #include "core/api/policy.hpp"
-#include "core/api/transaction.hpp"
 #include "core/base/level.hpp"
 
 namespace check {

@@ -7,7 +7,7 @@
 #include <string>
 #include <vector>
 
-#include "core/api/command.hpp"
+#include "core/api/request.hpp"
 
 namespace ports_test {
 

@@ -6,7 +6,7 @@
 #include <string>
 #include <string_view>
 
-#include "core/api/reply.hpp"
+#include "core/api/request.hpp"
 
 namespace ports_test {
 

@@ -126,7 +126,7 @@ Table lock_limits() {
 }
 
 Table key_limits() {
-  const char* file = "core/api/transaction.hpp";
+  const char* file = "core/api/keys.hpp";
   return table_of({
       {"Key", as_size, file, "kKeyBytesMax"},
       {"Value of a key", as_size, "core/api/transaction.cpp", "kValueBytesMax"},

@@ -5,7 +5,7 @@
 #include <memory>
 #include <typeindex>
 
-#include "core/api/reply.hpp"
+#include "core/api/request.hpp"
 #include "core/raft/configuration.hpp"
 #include "tests/reference/page.hpp"
 

@@ -7,7 +7,7 @@
 
 #include "cli/lockctl/args/global.hpp"
 #include "core/api/admin.hpp"
-#include "core/api/reply.hpp"
+#include "core/api/request.hpp"
 
 namespace lockctl {
 

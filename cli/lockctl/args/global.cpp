@@ -1,7 +1,7 @@
 #include "cli/lockctl/args/global.hpp"
 
+#include "core/api/keys.hpp"
 #include "core/api/namespace_prefix.hpp"
-#include "core/api/transaction.hpp"
 
 namespace lockctl {
 

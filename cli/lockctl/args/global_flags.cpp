@@ -7,8 +7,8 @@
 #include "cli/common/environment.hpp"
 #include "cli/lockctl/args/flags.hpp"
 #include "cli/lockctl/args/values.hpp"
+#include "core/api/keys.hpp"
 #include "core/api/namespace_prefix.hpp"
-#include "core/api/transaction.hpp"
 #include "net/dns/endpoint.hpp"
 
 namespace lockctl {

@@ -7,7 +7,7 @@
 #include <vector>
 
 #include "cli/lockctl/cluster/entry_origin.hpp"
-#include "core/api/reply.hpp"
+#include "core/api/request.hpp"
 
 namespace lockctl {
 

@@ -9,7 +9,7 @@
 #include <utility>
 
 #include "cli/lockctl/process/process_probe.hpp"
-#include "core/api/command.hpp"
+#include "core/api/request.hpp"
 #include "core/base/bytes.hpp"
 
 namespace lockctl {

@@ -4,7 +4,7 @@
 #include <functional>
 
 #include "cli/lockctl/args/global.hpp"
-#include "core/api/command.hpp"
+#include "core/api/request.hpp"
 
 namespace lockctl {
 

@@ -2,7 +2,7 @@
 #pragma once
 
 #include "cli/lockctl/cluster/client.hpp"
-#include "core/api/command.hpp"
+#include "core/api/request.hpp"
 
 namespace lockctl {
 

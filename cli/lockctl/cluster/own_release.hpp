@@ -11,7 +11,7 @@
 
 #include "cli/lockctl/cluster/entry_origin.hpp"
 #include "cli/lockctl/cluster/hold_owners.hpp"
-#include "core/api/reply.hpp"
+#include "core/api/request.hpp"
 
 namespace lockctl {
 

@@ -5,7 +5,7 @@
 #include <string>
 
 #include "cli/lockctl/args/global.hpp"
-#include "core/api/transaction.hpp"
+#include "core/api/keys.hpp"
 
 namespace lockctl {
 

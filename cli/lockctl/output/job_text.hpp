@@ -6,7 +6,7 @@
 #include <string>
 
 #include "core/api/job_health.hpp"
-#include "core/api/reply.hpp"
+#include "core/api/request.hpp"
 
 namespace lockctl {
 

@@ -9,7 +9,7 @@
 #include <vector>
 
 #include "cli/lockctl/args/global.hpp"
-#include "core/api/reply.hpp"
+#include "core/api/request.hpp"
 #include "core/base/variant.hpp"
 
 namespace lockctl {

@@ -4,7 +4,7 @@
 #include <string>
 
 #include "cli/lockctl/args/global.hpp"
-#include "core/api/reply.hpp"
+#include "core/api/request.hpp"
 
 namespace lockctl {
 

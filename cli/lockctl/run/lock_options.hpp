@@ -6,7 +6,7 @@
 #include <vector>
 
 #include "cli/lockctl/args/verb.hpp"
-#include "core/api/command.hpp"
+#include "core/api/request.hpp"
 #include "core/base/time.hpp"
 #include "core/holder/interventions.hpp"
 

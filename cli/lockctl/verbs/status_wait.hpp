@@ -5,8 +5,7 @@
 #include <string>
 
 #include "cli/lockctl/args/global.hpp"
-#include "core/api/command.hpp"
-#include "core/api/reply.hpp"
+#include "core/api/request.hpp"
 #include "core/base/time.hpp"
 
 namespace lockctl {

@@ -70,7 +70,7 @@ base::Result<std::shared_ptr<Call>> CallTable::open(ConnectionId connection, con
   call->level = frame.level;
   call->by = by;
   const auto* query = base::get_if<lock::Query>(&call->request);
-  if (query == nullptr || !lock::stands(*query)) call->timed_since = ports_.clock.now();
+  if (query == nullptr || !lock::traits_of(*query).is_standing) call->timed_since = ports_.clock.now();
   call->is_query = query != nullptr;
   return call;
 }
@@ -79,7 +79,7 @@ bool CallTable::reserve_memory(Call& call, std::size_t payload_bytes) {
   auto bytes = (call.timed_since ? kCallBytes : kStandingQueryBytes) + payload_bytes;
   if (payload_bytes > kSmallPayloadBytes)
     bytes += kPayloadCopies * payload_bytes + lock::memory_of(call.request);
-  const auto* command = base::get_if<lock::Sequenced>(base::get_if<lock::Command>(&call.request));
+  const auto* command = lock::command_in<lock::Sequenced>(call.request);
   const bool is_large_write = payload_bytes >= kLargeWriteBytes && command != nullptr &&
                               base::holds_alternative<lock::Transaction>(command->operation);
   if (!ports_.clients.has_room(call.connection, bytes) || (is_large_write && !admit_large_write(call, bytes)))

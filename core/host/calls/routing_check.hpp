@@ -18,10 +18,10 @@ lock::SessionId session_in(const lock::Request& request);
 
 // These return null if the request is of another kind.
 inline const lock::Sequenced* sequenced_in(const lock::Request& request) {
-  return base::get_if<lock::Sequenced>(base::get_if<lock::Command>(&request));
+  return lock::command_in<lock::Sequenced>(request);
 }
 inline const lock::Watch* watch_in(const lock::Request& request) {
-  return base::get_if<lock::Watch>(base::get_if<lock::Query>(&request));
+  return lock::query_in<lock::Watch>(request);
 }
 
 }  // namespace host

@@ -5,7 +5,7 @@
 #include <string>
 #include <vector>
 
-#include "core/api/command.hpp"
+#include "core/api/request.hpp"
 #include "core/base/time.hpp"
 #include "core/host/ports/tuning.hpp"
 

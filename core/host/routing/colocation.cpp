@@ -15,7 +15,7 @@ std::uint64_t directory_bytes_max(const RoutedCall& call) {
 // Returns the later names of the request that the same group has. A pool needs only the names up to its first
 // free ones, so it takes few at first and eight times as many with each retry.
 std::vector<std::string> further_names(const RoutedCall& call, const std::string& missing) {
-  const auto& operation = sequenced_in(call.request())->operation;
+  const auto& operation = lock::command_in<lock::Sequenced>(call.request())->operation;
   const auto all = lock::names_in(operation);
   const auto* acquire = base::get_if<lock::Acquire>(&operation);
   const auto shift = 3 * std::min<std::uint32_t>(call.retries() - 1, 4);
@@ -39,7 +39,7 @@ void submit_for_refusal(RoutedCall& call, GroupId group) {
 }
 
 void colocate(RoutedCall& call, GroupId group, const lock::Elsewhere& missing) {
-  if (sequenced_in(call.request())->refuse_if_apart ||
+  if (lock::command_in<lock::Sequenced>(call.request())->refuse_if_apart ||
       call.groups().map().directory.bytes() >= directory_bytes_max(call))
     return submit_for_refusal(call, group);
   const GroupId listed = call.owner_of(missing.name);

@@ -40,7 +40,7 @@ struct NameSearch {
 void continue_search(RoutedCall& call, NameSearch search);
 
 void begin_search(RoutedCall& call) {
-  const auto& command = *sequenced_in(call.request());
+  const auto& command = *lock::command_in<lock::Sequenced>(call.request());
   continue_search(call, {{command.session, unnamed_acquire(command)}, {call.owner_of(command.session)}});
 }
 
@@ -49,14 +49,14 @@ void begin_search(RoutedCall& call) {
 // expired.
 void search_again_after_transit(RoutedCall& call, GroupId from) {
   if (!call.retry()) return;
-  call.side_request(from, lock::Command(lock::KeepAlive{sequenced_in(call.request())->session}), call.by(),
+  call.side_request(from, lock::Command(lock::KeepAlive{lock::command_in<lock::Sequenced>(call.request())->session}), call.by(),
                     [&call](const lock::Reply&) { begin_search(call); });
 }
 
 void continue_search(RoutedCall& call, NameSearch search) {
   if (search.next == search.groups.size()) {
     if (search.in_transit_from) return search_again_after_transit(call, *search.in_transit_from);
-    const auto own = sequenced_in(call.request())->sequence;
+    const auto own = lock::command_in<lock::Sequenced>(call.request())->sequence;
     if (search.query.sequence == own) return call.submit(search.groups.front());
     // The hold may have moved to a group that had already replied. If the second pass fails too, an earlier
     // attempt of this command may have ended the acquire. Its group then has the stored reply.
@@ -81,15 +81,15 @@ void continue_search(RoutedCall& call, NameSearch search) {
 }  // namespace
 
 bool lacks_lock_name(const lock::Request& request) {
-  const auto* command = sequenced_in(request);
+  const auto* command = lock::command_in<lock::Sequenced>(request);
   return command != nullptr && unnamed_acquire(*command);
 }
 
 void submit_with_lock_name(RoutedCall& call) {
-  const auto& command = *sequenced_in(call.request());
+  const auto& command = *lock::command_in<lock::Sequenced>(call.request());
   const auto acquire = unnamed_acquire(command);
   for (const auto& [number, other] : call.calls_of_connection()) {
-    const auto* candidate = sequenced_in(other->request);
+    const auto* candidate = lock::command_in<lock::Sequenced>(other->request);
     if (candidate != nullptr && candidate->session == command.session && candidate->sequence == acquire)
       return submit_named(call, lock::name_in(other->request));
   }

@@ -4,7 +4,7 @@
 #include <utility>
 #include <vector>
 
-#include "core/api/reply.hpp"
+#include "core/api/request.hpp"
 #include "core/host/ports/tuning.hpp"
 
 namespace host {

@@ -6,7 +6,7 @@
 namespace host {
 
 void RemoteSessions::register_and_submit(GroupId group) {
-  const auto& command = *sequenced_in(call_.request());
+  const auto& command = *lock::command_in<lock::Sequenced>(call_.request());
   unregistered_ = lock::sessions_in(command.operation);
   std::erase_if(unregistered_, [&](lock::SessionId session) {
     return session == command.session || session >= lock::kSessionOfNoGroup;
@@ -52,7 +52,7 @@ void RemoteSessions::reply(GroupId group, lock::Reply reply) {
 
 // A client measures the end of a hold by the clock of its session's owning group.
 bool RemoteSessions::needs_conversion(GroupId group, const lock::Reply& reply) const {
-  const auto* command = sequenced_in(call_.request());
+  const auto* command = lock::command_in<lock::Sequenced>(call_.request());
   if (command == nullptr || owner_ == group) return false;
   const auto* acquire = base::get_if<lock::Acquire>(&command->operation);
   const auto* granted = base::get_if<lock::Granted>(&reply);

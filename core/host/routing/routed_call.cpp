@@ -9,7 +9,7 @@ namespace host {
 
 RoutedCall::RoutedCall(const LocalGroups& groups, Dispatcher& dispatcher, CallTable& calls, Call& call)
     : groups_(groups), dispatcher_(dispatcher), calls_(calls), call_(call) {
-  if (const auto* watch = watch_in(request())) legacy_position_ = watch->since.value_or(0);
+  if (const auto* watch = lock::query_in<lock::Watch>(request())) legacy_position_ = watch->since.value_or(0);
 }
 
 GroupId RoutedCall::owner_of(lock::SessionId session) const {

@@ -33,7 +33,7 @@ void take_local_snapshots(RoutedCall& call) {
 
 // A watch's positions may be in groups that this server does not know yet.
 bool has_unknown_position(const LocalGroups& groups, const lock::Request& request) {
-  const auto* watch = watch_in(request);
+  const auto* watch = lock::query_in<lock::Watch>(request);
   return watch != nullptr && std::ranges::any_of(watch->positions, [&](const auto& position) {
            return !groups.knows(position.first) || lock::group_at(position.second) != position.first;
          });
@@ -57,9 +57,9 @@ void Router::route() {
   const bool cannot_resume = has_unknown_position(call_.groups(), request);
   if (cannot_resume) drop_watch_position(request);
   if (!call_.groups().has_several()) return call_.submit(GroupId(0), call_.message().pass_on);
-  if (base::get_if<lock::TakeSnapshot>(base::get_if<lock::Admin>(&request)))
+  if (lock::admin_in<lock::TakeSnapshot>(request))
     return take_local_snapshots(call_);
-  if (const auto* backup = base::get_if<lock::GetBackup>(base::get_if<lock::Query>(&request));
+  if (const auto* backup = lock::query_in<lock::GetBackup>(request);
       backup != nullptr && call_.is_removed(backup->group))
     return call_.reply(refusal(lock::Code::no_such_group, backup->group));
   if (spans_groups(call_.groups().map(), request)) {
@@ -73,10 +73,10 @@ void Router::route() {
 GroupId Router::choose_group() const {
   const auto& request = call_.request();
   if (const auto name = lock::name_in(request); !name.empty()) return call_.owner_of(name);
-  if (const auto* backup = base::get_if<lock::GetBackup>(base::get_if<lock::Query>(&request)))
+  if (const auto* backup = lock::query_in<lock::GetBackup>(request))
     return backup->group;
   // A child session opens in its parent's group, unless it lists all its ancestors.
-  const auto* open = base::get_if<lock::OpenSession>(base::get_if<lock::Command>(&request));
+  const auto* open = lock::command_in<lock::OpenSession>(request);
   // An earlier copy may have opened the session there, while that was the only group.
   if (open != nullptr && open->nonce != 0) return GroupId(0);
   if (open != nullptr && !open->near.empty() && (!open->parent || !open->ancestors.empty()))
@@ -129,7 +129,7 @@ void Router::on_reply(const ReplySource& source, lock::Reply reply) {
 void Router::follow_redirect(GroupId from, const lock::Elsewhere& elsewhere) {
   if (!call_.retry()) return;
   const auto& request = call_.request();
-  const auto* command = sequenced_in(request);
+  const auto* command = lock::command_in<lock::Sequenced>(request);
   if (command != nullptr && elsewhere.group == from) return sessions_.register_and_submit(from);
   const auto* acquire = command != nullptr ? base::get_if<lock::Acquire>(&command->operation) : nullptr;
   if (acquire != nullptr && acquire->wait && acquire->detached) call_.set_may_wait_elsewhere(true);

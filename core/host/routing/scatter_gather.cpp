@@ -39,7 +39,7 @@ bool is_mergeable(const lock::Reply& reply) {
 bool spans_groups(const lock::GroupMap& map, const lock::Request& request) {
   const auto* query = base::get_if<lock::Query>(&request);
   if (query == nullptr) return false;
-  const auto* watch = watch_in(request);
+  const auto* watch = lock::query_in<lock::Watch>(request);
   if (watch != nullptr && lock::is_scoped(watch->name))
     return map.has_split_keys && lock::is_watched_prefix(watch->name);
   const auto use = lock::footprint_of(*query);
@@ -48,14 +48,14 @@ bool spans_groups(const lock::GroupMap& map, const lock::Request& request) {
 }
 
 void drop_watch_position(lock::Request& request) {
-  if (const auto* watch = watch_in(request)) request = lock::Query(lock::from_start(*watch));
+  if (const auto* watch = lock::query_in<lock::Watch>(request)) request = lock::Query(lock::from_start(*watch));
 }
 
 void ScatterGather::start() {
   attempt_ = {call_.groups().map().groups.size()};
   if (const auto* list = base::get_if<lock::List>(&query()))
     return scatter({lock::beginning_with(list->prefix)});
-  const auto* watch = watch_in(call_.request());
+  const auto* watch = lock::query_in<lock::Watch>(call_.request());
   if (watch == nullptr) return scatter({});
   if (watch->positions.empty()) return scatter({lock::watched_names(watch->name)});
   // These groups owned all watched names. One that has lost any of them since replies with a Reset.
@@ -98,7 +98,7 @@ void ScatterGather::submit_to(GroupId group) {
   const auto submit = [&](lock::Query part) {
     call_.submit(group, {call_.message().call, call_.message().consistency, std::move(part)});
   };
-  if (const auto* watch = watch_in(call_.request()))
+  if (const auto* watch = lock::query_in<lock::Watch>(call_.request()))
     return submit(lock::Watch{watch->name, watch->since, own(watch->positions), true, watch->for_pub_sub});
   if (const auto* audit = base::get_if<lock::GetAudit>(&query()))
     return submit(lock::GetAudit{audit->name, audit->before, audit->after, own(audit->positions)});

@@ -11,7 +11,7 @@ namespace {
 constexpr lock::Millis kKeysMovingRetry{20};
 
 lock::GetKeys* listing_in(lock::Request& request) {
-  return base::get_if<lock::GetKeys>(base::get_if<lock::Query>(&request));
+  return lock::query_in<lock::GetKeys>(request);
 }
 
 }  // namespace
@@ -27,7 +27,7 @@ bool SplitKeys::is_requested_boundary(const std::string& missing) const {
 
 void SplitKeys::on_missing(GroupId group, const lock::Elsewhere& missing) {
   // A watch may have sent changes already.
-  if (watch_in(call_.request()) != nullptr) return call_.reply(lock::LeadershipLost{});
+  if (lock::query_in<lock::Watch>(call_.request()) != nullptr) return call_.reply(lock::LeadershipLost{});
   if (!is_requested_boundary(missing.name))
     return call_.reply(lock::Busy{kKeysMovingRetry, refusal(lock::Code::keys_are_moving)});
   auto* listing = listing_in(call_.request());

@@ -7,7 +7,7 @@
 #include <vector>
 
 #include "core/api/event.hpp"
-#include "core/api/reply.hpp"
+#include "core/api/request.hpp"
 #include "core/node/step/tuning.hpp"
 
 namespace node {

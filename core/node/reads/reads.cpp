@@ -12,14 +12,6 @@ namespace {
 // This interval applies until a leader has reported its clock.
 constexpr base::Duration kClockRetryInterval = std::chrono::seconds(1);
 
-// Clients send the others to confirm a hold or to check the server, and a backup has its own limits.
-bool may_be_large(const lock::Query& query) {
-  return !base::holds_alternative<lock::CheckHold>(query) &&
-         !base::holds_alternative<lock::GetSettings>(query) &&
-         !base::holds_alternative<lock::FindRequest>(query) &&
-         !base::holds_alternative<lock::GetHealth>(query) && !base::holds_alternative<lock::GetBackup>(query);
-}
-
 }  // namespace
 
 void Reads::start() {
@@ -114,7 +106,7 @@ void Reads::serve(const Read& read, bool is_confirmed) {
     if (auto refused = check_query(context_, read.by, query)) return reply(std::move(*refused));
   }
   if (elsewhere) return reply(std::move(*elsewhere));
-  if (auto& budget = context_.reply_budget(); !budget.has_room(read.by) && may_be_large(query))
+  if (auto& budget = context_.reply_budget(); !budget.has_room(read.by) && !lock::traits_of(query).has_small_reply)
     return reply(budget.postpone(read.by));
   const auto now = context_.read_time();
   base::visit(

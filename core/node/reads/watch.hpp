@@ -12,7 +12,7 @@
 #include <string_view>
 #include <vector>
 
-#include "core/api/command.hpp"
+#include "core/api/request.hpp"
 #include "core/node/reads/past.hpp"
 #include "core/node/step/ticket.hpp"
 

@@ -7,7 +7,7 @@
 #include <map>
 
 #include "core/api/identity.hpp"
-#include "core/api/reply.hpp"
+#include "core/api/request.hpp"
 
 namespace node {
 

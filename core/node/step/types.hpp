@@ -9,11 +9,10 @@
 #include <utility>
 #include <vector>
 
-#include "core/api/command.hpp"
 #include "core/api/event.hpp"
 #include "core/api/identity.hpp"
 #include "core/api/limits.hpp"
-#include "core/api/reply.hpp"
+#include "core/api/request.hpp"
 #include "core/base/variant.hpp"
 #include "core/node/step/ticket.hpp"
 #include "core/node/step/tuning.hpp"

@@ -7,7 +7,7 @@
 #include <string>
 #include <vector>
 
-#include "core/api/reply.hpp"
+#include "core/api/request.hpp"
 #include "core/node/step/context.hpp"
 
 namespace node {

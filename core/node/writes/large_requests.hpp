@@ -8,7 +8,7 @@
 #include <utility>
 #include <vector>
 
-#include "core/api/command.hpp"
+#include "core/api/request.hpp"
 #include "core/raft/types.hpp"
 #include "core/state/parts/applied.hpp"
 

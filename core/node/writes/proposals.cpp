@@ -14,19 +14,8 @@ static_assert(Tuning{}.entry_bytes < wire::kClientPayloadBytesMax);
 static_assert(Tuning{}.move_message_bytes < wire::kPayloadBytesMax);
 constexpr std::size_t kGroupMessageBytesMax = wire::kMessageBytesMax - Tuning{}.entry_bytes;
 
-template <class T>
-bool is_a(const lock::Command& command) {
-  return base::holds_alternative<T>(command);
-}
-
 bool is_move(const lock::Command& command) {
-  return is_a<lock::MoveNames>(command) || is_a<lock::ContinueMove>(command);
-}
-
-// The encoding of these loses nothing at the newest level. Other commands may carry rows with derived fields.
-bool is_of_client(const lock::Command* command) {
-  return is_a<lock::Sequenced>(*command) || is_a<lock::KeepAlive>(*command) ||
-         is_a<lock::OpenSession>(*command) || is_a<lock::CloseSession>(*command);
+  return lock::traits_of(command).exports_names;
 }
 
 lock::PeriodClaim* claim_in(lock::Command& command) {
@@ -53,7 +42,7 @@ void Proposals::add(Submitted request) {
   if (const auto now = context_.now(); batch_.due > now)
     batch_.due =
         joins_busy_lock(command) ? std::min(batch_.due, now + context_.tuning().busy_lock_delay) : now;
-  batch_.has_shard_commands |= is_move(command) || is_a<lock::ReceiveMessages>(command);
+  batch_.has_shard_commands |= is_move(command) || base::holds_alternative<lock::ReceiveMessages>(command);
   batch_.requests.push_back(std::move(request));
 }
 
@@ -199,14 +188,17 @@ void Proposals::append(std::vector<Submitted> requests) {
     return append({middle, requests.end()});
   }
   const std::size_t bytes_max =
-      is_a<lock::ReceiveMessages>(*commands[0]) ? kGroupMessageBytesMax : tuning.entry_bytes;
+      base::holds_alternative<lock::ReceiveMessages>(*commands[0]) ? kGroupMessageBytesMax : tuning.entry_bytes;
   // Every server refuses such a command, so its retries get the same reply and it is never applied.
   if (encoded.size() > bytes_max)
     return context_.respond(requests[0].ticket, refusal(lock::Code::request_too_large, bytes_max));
   context_.counters().batch_commands.add(commands.size());
   const auto at = context_.raft().propose(context_.now(), raft::Command{base::Bytes(encoded)});
   large_.on_appended(at.index, commands);
-  const bool is_lossless = level == base::kLevelNewest && std::ranges::all_of(commands, is_of_client);
+  // Other commands than those of sessions may carry rows with derived fields, which the encoding drops.
+  const bool is_lossless = level == base::kLevelNewest && std::ranges::all_of(commands, [](const auto* command) {
+    return lock::traits_of(*command).is_of_session;
+  });
   appended_[at.index] = {at.term, std::move(requests), is_lossless};
 }
 

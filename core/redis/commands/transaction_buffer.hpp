@@ -10,7 +10,7 @@
 #include <utility>
 #include <vector>
 
-#include "core/api/transaction.hpp"
+#include "core/api/keys.hpp"
 #include "core/redis/commands/value.hpp"
 #include "core/redis/protocol/resp.hpp"
 

@@ -7,7 +7,7 @@
 #include <vector>
 
 #include "core/api/policy.hpp"
-#include "core/api/reply.hpp"
+#include "core/api/request.hpp"
 
 namespace lock {
 

@@ -7,7 +7,7 @@
 
 #include "core/api/event.hpp"
 #include "core/api/placement.hpp"
-#include "core/api/reply.hpp"
+#include "core/api/request.hpp"
 
 namespace lock {
 

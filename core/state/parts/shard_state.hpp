@@ -9,7 +9,7 @@
 
 #include "core/api/footprint.hpp"
 #include "core/api/placement.hpp"
-#include "core/api/reply.hpp"
+#include "core/api/request.hpp"
 #include "core/state/parts/numbering.hpp"
 
 namespace lock {

@@ -6,8 +6,8 @@
 #include <string_view>
 #include <vector>
 
+#include "core/api/keys.hpp"
 #include "core/api/places.hpp"
-#include "core/api/transaction.hpp"
 #include "core/state/types/clock_shift.hpp"
 
 namespace lock {

@@ -15,7 +15,7 @@
 #include <string>
 #include <string_view>
 
-#include "core/api/reply.hpp"
+#include "core/api/request.hpp"
 #include "core/base/bytes.hpp"
 #include "core/base/fields.hpp"
 #include "core/base/result.hpp"

@@ -7,7 +7,7 @@
 #include <string>
 #include <vector>
 
-#include "core/api/command.hpp"
+#include "core/api/request.hpp"
 #include "core/api/types.hpp"
 #include "core/base/boxed_optional.hpp"
 #include "core/base/bytes.hpp"

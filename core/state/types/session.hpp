@@ -7,7 +7,7 @@
 #include <string>
 #include <vector>
 
-#include "core/api/reply.hpp"
+#include "core/api/request.hpp"
 #include "core/api/used_names.hpp"
 #include "core/base/bytes.hpp"
 #include "core/base/cow_map.hpp"

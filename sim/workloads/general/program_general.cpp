@@ -147,7 +147,7 @@ class General : public Program {
   // Returns when the request has ended, or soon after sending it if it is pipelined.
   Task send(Agent& agent, Drawn drawn) {
     const auto* query = base::get_if<lock::Query>(&drawn.request);
-    const bool is_blocking = query && lock::stands(*query);
+    const bool is_blocking = query && lock::traits_of(*query).is_standing;
     const bool queues = may_queue(drawn.request);
     const bool is_pipelined =
         pending_.size() < kPipelinedMax && percent(agent, Feature::pipelining, is_blocking ? 80 : 35);

@@ -3,9 +3,8 @@
 #include <rapidcheck/gtest.h>
 #include <string>
 
-#include "core/api/command.hpp"
 #include "core/api/event.hpp"
-#include "core/api/reply.hpp"
+#include "core/api/request.hpp"
 
 namespace lock {
 namespace {

@@ -4,7 +4,7 @@
 #include <string>
 #include <vector>
 
-#include "core/api/command.hpp"
+#include "core/api/request.hpp"
 
 namespace lock::modelled {
 

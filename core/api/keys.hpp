@@ -10,6 +10,7 @@
 #include <string_view>
 #include <vector>
 
+#include "core/api/traits.hpp"
 #include "core/api/types.hpp"
 #include "core/base/bytes.hpp"
 #include "core/base/fields.hpp"
@@ -127,6 +128,7 @@ struct Transaction {
   bool is_urgent = false;
   bool operator==(const Transaction&) const = default;
   using Replies = OneOf<struct Committed, struct Conflict>;
+  static constexpr Traits kTraits{.needs_leader = true};
   static constexpr base::Tag kTag{12, "transaction", base::kLevelSecond};
   FIELDS(keys, ranges, writes, values, IGNORABLE_SINCE(3, reserve_for), IGNORABLE_SINCE(4, is_urgent));
 };
@@ -160,6 +162,7 @@ struct GetKeys {
   bool is_urgent = false;  // as that of the Transaction that may follow
   bool operator==(const GetKeys&) const = default;
   using Replies = OneOf<struct Keys>;
+  static constexpr Traits kTraits{};
   static constexpr base::Tag kTag{11, "get_keys", base::kLevelSecond};
   FIELDS(range, limit, without_values, IGNORABLE_SINCE(3, also), IGNORABLE_SINCE(4, is_urgent));
 };

@@ -1,4 +1,4 @@
-#include "core/api/transaction.hpp"
+#include "core/api/keys.hpp"
 
 #include <algorithm>
 #include <set>

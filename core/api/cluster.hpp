@@ -39,7 +39,7 @@ struct Health {
   std::uint64_t commit = 0;
   std::uint64_t last_index = 0;
   std::vector<std::string> members;  // addresses, in the order of node ids
-  base::Level level;  // the cluster's, as this server has applied it; 0 from 0.1.0
+  base::Level level;                 // the cluster's, as this server has applied it; 0 from 0.1.0
   std::vector<CertificateExpiry> certificates = {};  // empty without TLS
   std::uint32_t other_groups = 0;                    // beside the first, which the fields above describe
   std::string redis_address = {};                    // empty: the server has no Redis port
@@ -124,11 +124,11 @@ struct PolicyChanged {
 
 // Returns the audit entries of a name, newest first.
 struct GetAudit {
-  std::string name;  // empty: all entries, also those about the cluster
+  std::string name;          // empty: all entries, also those about the cluster
   std::uint64_t before = 0;  // only entries with lower numbers; 0: from the newest
   // With this, the reply has the entries with higher numbers, oldest first.
   std::optional<std::uint64_t> after = {};
-  Positions positions = {};  // These replace `after` for their groups; see AuditTrail.
+  Positions positions = {};   // These replace `after` for their groups; see AuditTrail.
   bool accepts_part = false;  // as in a List
   bool operator==(const GetAudit&) const = default;
   using Replies = OneOf<struct AuditTrail>;
@@ -146,7 +146,7 @@ struct AuditEntry {
   std::string why;  // a reason with its author, or a note
   Millis age{0};
   std::string name = {};  // empty: the entry is about the cluster
-  std::string by = {};  // the account of the request; empty for an expiry or an anonymous caller
+  std::string by = {};    // the account of the request; empty for an expiry or an anonymous caller
   bool operator==(const AuditEntry&) const = default;
   FIELDS(number, what, token, who, why, age, IGNORABLE_SINCE(2, name, by));
 };
@@ -167,7 +167,7 @@ struct AuditTrail {
 // the requests stop for a while.
 struct GetBackup {
   std::uint64_t index = 0;  // that of the previous chunk; 0: freeze the applied state
-  std::string cursor;  // the `next` of the previous chunk
+  std::string cursor;       // the `next` of the previous chunk
   base::GroupId group = {};
   bool reads_level_3 = false;  // The client can read a snapshot of level 3.
   bool reads_level_4 = false;
@@ -191,7 +191,7 @@ struct BackupSource {
 struct BackupPiece {
   BackupSource source;
   base::Bytes bytes;  // of a snapshot
-  std::string next;  // the cursor of the next chunk; empty after the last
+  std::string next;   // the cursor of the next chunk; empty after the last
   // In the first chunk of one of several groups: the names that it owns. The first group also lists the
   // others.
   std::vector<KeyRange> covers = {};
@@ -205,7 +205,7 @@ struct BackupPiece {
 // sends it.
 struct Recover {
   std::uint64_t epoch_floor = 0;  // All later tokens are higher, so none is issued twice.
-  Millis no_grants_for{0};  // Holds that the log has lost end within this time.
+  Millis no_grants_for{0};        // Holds that the log has lost end within this time.
   std::string note;               // the value of the record lockd/recovered
   bool operator==(const Recover&) const = default;
   static constexpr Traits kTraits{.needs_leader = true};

@@ -51,7 +51,7 @@ struct MoveNames {
   FIELDS(names, to, by, SINCE(3, also, idle_only));
 };
 struct NamesMoved {
-  bool all = true;  // Otherwise more names remain to be moved.
+  bool all = true;                            // Otherwise more names remain to be moved.
   std::vector<base::GroupId> elsewhere = {};  // other groups that may have some of the names
   bool operator==(const NamesMoved&) const = default;
   static constexpr base::Tag kTag{49, "names_moved", base::kLevelSecond};
@@ -166,11 +166,11 @@ struct PlacementPolicy {
 };
 struct GroupView {
   base::GroupId id;
-  std::string leader;  // its address; empty: unknown
-  std::vector<KeyRange> names;  // in order
-  std::uint64_t sessions = 0;  // that it owns
-  std::uint64_t locks = 0;           // names that are held or waited for
-  std::uint64_t records = 0;         // and keys
+  std::string leader;                      // its address; empty: unknown
+  std::vector<KeyRange> names;             // in order
+  std::uint64_t sessions = 0;              // that it owns
+  std::uint64_t locks = 0;                 // names that are held or waited for
+  std::uint64_t records = 0;               // and keys
   std::vector<base::NodeId> servers = {};  // the voters, in ascending order
   bool operator==(const GroupView&) const = default;
   FIELDS(id, leader, names, sessions, locks, records, servers);
@@ -226,9 +226,9 @@ struct FindRequest {
   FIELDS(session, sequence);
 };
 struct RequestFound {
-  std::string name;  // empty: unknown in this group
+  std::string name;                    // empty: unknown in this group
   std::vector<base::GroupId> visited;  // other groups that know the session
-  bool is_in_transit = false;  // Part of the session may be moving to one of them.
+  bool is_in_transit = false;          // Part of the session may be moving to one of them.
   bool operator==(const RequestFound&) const = default;
   static constexpr base::Tag kTag{55, "request_found", base::kLevelSecond};
   FIELDS(name, visited, is_in_transit);

@@ -69,7 +69,7 @@ struct Wanted {
 // request chooses among the matching members that are not drained and that its account may lock.
 struct Acquire {
   std::vector<Wanted> locks;       // at least one, each name once
-  bool wait = true;  // Otherwise the reply is Held.
+  bool wait = true;                // Otherwise the reply is Held.
   std::optional<Millis> detached;  // The entry has its own lease and outlives the session.
   std::string note;
   // The hold ends this long after its grant, despite renewals. For a further entry, only that entry ends.
@@ -96,7 +96,7 @@ struct Granted {
   Lease lease;
   bool waited = false;
   std::optional<LogTime> ends_by = {};  // the end of the maximum hold time, which limits `lease`
-  std::uint32_t entries = 1;  // more than 1 after a re-acquisition
+  std::uint32_t entries = 1;            // more than 1 after a re-acquisition
   std::uint32_t attempt = 0;            // of a Once
   std::vector<std::string> names = {};  // those chosen from a pool
   // For each counted name, a number below its limit that no other holder has.
@@ -216,8 +216,8 @@ struct Release {
   Token token;
   // Only this entry ends. If it is gone, the reply is NotHeld.
   std::optional<DetachedEntry> entry = {};
-  bool has_failed = false;  // as in a Leave
-  bool reports_end = false;                 // See Released.
+  bool has_failed = false;   // as in a Leave
+  bool reports_end = false;  // See Released.
   // The request is refused with `entry_not_named` if the hold has several entries or remembers an ended one.
   bool refuses_nested = false;
   // The hold remembers this. By default, a named entry counts as lapsed and any other as exchanged.
@@ -232,7 +232,7 @@ struct Release {
 // entry.
 struct Leave {
   Sequence acquire;
-  std::string name = {};  // as in a Cancel
+  std::string name = {};             // as in a Cancel
   bool has_failed = false;           // The work under this entry has not succeeded.
   std::optional<RunStop> stop = {};  // has an effect only on the run of a Once
   // Without `stop`, these explain why such a run has no result. See FinishOnce.

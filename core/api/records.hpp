@@ -17,7 +17,7 @@ struct SetStatus {
   std::string state;  // pending, running, done, failed, lost, or the user's own word
   std::optional<std::int64_t> code;
   std::string value;
-  std::optional<Token> token;  // This hold of the name must exist.
+  std::optional<Token> token;           // This hold of the name must exist.
   std::optional<Revision> if_revision;  // The record must have this revision; 0: no record.
   Millis ttl{24 * 3600 * 1000};
   std::string warning = {};  // as in a FinishOnce
@@ -70,14 +70,14 @@ struct StaleToken {
 struct Once {
   std::string name;
   Millis keep{24 * 3600 * 1000};  // how long the result is kept
-  std::uint32_t attempts = 4;  // including the first run
+  std::uint32_t attempts = 4;     // including the first run
   OnFail on_fail = OnFail::replay;
   std::string input;  // a hash of the job's input; empty: any
-  bool wait = true;  // Otherwise the reply is Held.
+  bool wait = true;   // Otherwise the reply is Held.
   std::string note;
   std::optional<Period> period = {};
-  Millis fresh{0};  // A result counts only if its run began at most this long ago; 0: any result.
-  std::int64_t called_at = 0;             // by the clock of `period`, for the job's history; 0: unknown
+  Millis fresh{0};             // A result counts only if its run began at most this long ago; 0: any result.
+  std::int64_t called_at = 0;  // by the clock of `period`, for the job's history; 0: unknown
   std::optional<PeriodClaim> claim = {};  // Requires `period`. The job's row then chooses the period.
   std::optional<Millis> max_hold = {};    // as in an Acquire
   bool operator==(const Once&) const = default;
@@ -109,7 +109,7 @@ struct FinishOnce {
   Token token;
   std::int64_t code = 0;  // 0: done
   base::Bytes output;
-  bool cut = false;  // The output is truncated.
+  bool cut = false;               // The output is truncated.
   std::string error_output = {};  // The job keeps its end if the run has failed.
   std::string warning = {};       // Every reader of the result gets it.
   bool operator==(const FinishOnce&) const = default;
@@ -225,7 +225,7 @@ struct Record {
   Revision revision;
   Millis age{0};
   std::optional<Millis> left;  // nullopt: it does not expire during its run
-  bool cut = false;  // The value is truncated.
+  bool cut = false;            // The value is truncated.
   std::optional<OnceView> once;
   std::vector<LateResult> late;
   std::string warning = {};
@@ -244,7 +244,7 @@ struct Holder {
   Millis left{0};
   std::vector<std::string> with;  // the other names of the same grant
   std::optional<std::uint32_t> slot = {};
-  std::string by = {};  // the account; empty: anonymous
+  std::string by = {};        // the account; empty: anonymous
   std::string kept_for = {};  // See Renew.
   bool operator==(const Holder&) const = default;
   FIELDS(token, who, note, mode, detached, entries, held_for, left, with, IGNORABLE_SINCE(2, slot, by),
@@ -282,7 +282,7 @@ struct NameView {
   std::optional<Millis> blocked_for;  // by a lock delay, a break or a grace period
   std::optional<Record> record;
   std::optional<std::uint64_t> ahead = {};  // waiters before the one that GetStatus names
-  std::vector<Waiter> line = {};  // the first waiters
+  std::vector<Waiter> line = {};            // the first waiters
   // These are the causes of `blocked_for`.
   std::vector<BlockView> blocks = {};       // by token; only the first ones if there are many
   std::optional<Millis> grace_period = {};  // the time left
@@ -309,7 +309,7 @@ constexpr NameKind max_value(NameKind) {
 // Lists the names that have a hold, a waiter or a record, in order.
 struct List {
   std::string prefix;
-  std::string after;  // The listing continues after this name.
+  std::string after;          // The listing continues after this name.
   bool accepts_part = false;  // The reply may omit groups that are unavailable, and then lists them.
   std::optional<NameKind> only = {};
   std::string pool = {};  // With `members`: only those of this pool.
@@ -322,7 +322,7 @@ struct List {
 struct Listing {
   std::vector<NameView> names;
   bool more = false;
-  std::vector<KeyRange> covers = {};  // Between servers: the requested names that this group owns.
+  std::vector<KeyRange> covers = {};        // Between servers: the requested names that this group owns.
   std::vector<base::GroupId> missing = {};  // These groups are unavailable, and their names are omitted.
   bool operator==(const Listing&) const = default;
   static constexpr base::Tag kTag{19, "listing"};
@@ -332,9 +332,9 @@ struct Listing {
 // Reports each change of the names in a Changes reply, until it is cancelled. It begins with a Reset if
 // `since` is absent or older than the server remembers.
 struct Watch {
-  std::string name;  // a prefix if it ends with '/'; empty: all names
+  std::string name;                    // a prefix if it ends with '/'; empty: all names
   std::optional<std::uint64_t> since;  // the `through` of an earlier reply
-  Positions positions = {};  // These replace `since` if the replies had them.
+  Positions positions = {};            // These replace `since` if the replies had them.
   // Set by a server that merges the replies of several groups: a group may own only a part of the keys.
   bool accepts_part = false;
   // Of keys: the only values in the replies are those of messages, and a backlog arrives in parts.
@@ -377,10 +377,10 @@ struct Changes {
 struct Reset {
   std::uint64_t through = 0;
   std::vector<NameView> names;
-  bool more = false;  // Not all names fit; a List returns them.
-  std::vector<KeyView> keys = {};  // instead, for a watch of keys
+  bool more = false;                  // Not all names fit; a List returns them.
+  std::vector<KeyView> keys = {};     // instead, for a watch of keys
   std::vector<KeyRange> covers = {};  // as in a Listing
-  Positions positions = {};  // with several groups: one for each
+  Positions positions = {};           // with several groups: one for each
   bool operator==(const Reset&) const = default;
   static constexpr base::Tag kTag{39, "reset"};
   FIELDS(through, names, more, IGNORABLE_SINCE(2, keys, covers, positions));

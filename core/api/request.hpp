@@ -1,5 +1,5 @@
-// All requests and replies. A Command goes through the log, a Query is answered from the applied state, and an
-// Admin request is an operator's. The headers of the subjects define them.
+// All requests and replies. A Command goes through the log, a Query is answered from the applied state, and
+// an Admin request is an operator's. The headers of the subjects define them.
 #pragma once
 
 #include <vector>

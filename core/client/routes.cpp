@@ -47,7 +47,8 @@ LinkId Routes::link_for(const Window& window, lock::Sequence sequence,
 // A blocking query stays on the first link, where silence is noticed soonest. A stale read stays there
 // because its purpose is to spare the leaders.
 LinkId Routes::link_for(const lock::Query& query, lock::Consistency consistency) const {
-  if (direct_.empty() || lock::traits_of(query).is_standing || consistency == lock::Consistency::stale) return {};
+  if (direct_.empty() || lock::traits_of(query).is_standing || consistency == lock::Consistency::stale)
+    return {};
   return direct_.to(ranges_.server_of(lock::name_in(query)));
 }
 

@@ -16,9 +16,7 @@
 
 namespace host {
 
-class Router;
-
-class Host final : private LocalGroups::Listener {
+class Host {
  public:
   // `recovered`: of the first group.
   Host(node::Config config, node::Recovered recovered, Ports ports, const Tuning& tuning = {});
@@ -36,7 +34,7 @@ class Host final : private LocalGroups::Listener {
   // Call this after each read from a peer's connection. `is_partial` means that a frame is incomplete.
   void peer_bytes(NodeId from, bool is_partial);
   // `by`: who has that connection.
-  void client_frame(ConnectionId from, const wire::Frame& frame, const lock::Identity& by = {});
+  void client_frame(ConnectionId from, const wire::Frame& frame, const lock::Identity& by = {}) { calls_.receive(from, frame, by); }
   void client_gone(ConnectionId connection) { calls_.on_disconnect(connection); }
   // What a peer's program says of itself, on the connection that carries messages to it; nothing: that has
   // ended. Before what is sent on another connection.
@@ -67,32 +65,21 @@ class Host final : private LocalGroups::Listener {
   const LocalGroups::Replicas& replicas() const { return groups_.replicas(); }
   // Null: it has none on this server.
   const Replica* replica(GroupId group) const { return groups_.find(group); }
-  // Returns how many calls have needed a Router. It stays 0 in a cluster of one group.
-  std::uint64_t routed_calls() const { return routed_calls_; }
+  std::uint64_t routed_calls() const { return calls_.routed_calls(); }
 
  private:
-  void on_reply(GroupId group, node::Ticket ticket, lock::Reply&& reply) override;
-  void send_messages(GroupId from, node::Delivery delivery) override;
-  void on_erased(GroupId group) override { dispatcher_.on_erased(group); }
-
   base::Status relay_frame(NodeId from, const wire::Frame& frame);
   void report_backlogs(Instant now);
   void on_backlog(NodeId peer);
-  void on_direct_reply(Call& call, const ReplySource& source, lock::Reply&& reply);
-  Router& attach_router(Call& call);
-  void reply_with_metrics(Call& call, MetricRows first);
 
   Ports ports_;
   LocalGroups groups_;
   Backlogs backlogs_;
   Reconciler reconciler_;
   Readiness readiness_;
-  ForwardingClient forwarding_client_;
-  Dispatcher dispatcher_;
-  ForwardingServer forwarding_server_;
   CallTable calls_;
+  ForwardingServer forwarding_server_;
   PlacementDriver driver_;
-  std::uint64_t routed_calls_ = 0;
 };
 
 }  // namespace host

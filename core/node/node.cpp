@@ -105,7 +105,7 @@ void Node::take(const Input& input) {
                        if (refusal != nullptr && refusal->hears_leader) service_.on_leader_elsewhere();
                        has_installed_snapshot_ |= snapshotter_.receive_chunk();
                      },
-                     [&](const Submitted& submitted) { submit(submitted); },
+                     [&](const SlotPtr& submitted) { submit(submitted); },
                      [&](const Abandoned& abandoned) {
                        const Ticket ticket = abandoned.ticket;
                        if (!admin_.remove(ticket) && !proposals_.remove(ticket) && !blocking_.remove(ticket))
@@ -134,7 +134,7 @@ void Node::take(const Input& input) {
                      },
                      [&](const MessagesDelivered& delivered) {
                        if (const auto command = outbox_.on_delivered(delivered))
-                         proposals_.add({{}, *command});
+                         proposals_.add(make_slot({}, *command));
                      },
                      [&](const WantedMembers& wanted) { membership_.set_wanted(wanted); }},
       input);
@@ -153,9 +153,9 @@ void Node::on_backlog(NodeId server) {
   }
 }
 
-void Node::submit(const Submitted& submitted) {
-  const Ticket ticket = submitted.ticket;
-  const Slot& slot = *submitted.slot;
+void Node::submit(const SlotPtr& submitted) {
+  const Ticket ticket = submitted->ticket;
+  const Slot& slot = *submitted;
   if (auto reply = admission_.admit(slot)) return rejected_.push_back({ticket, std::move(*reply)});
   base::visit(base::Overload{[&](const lock::Command&) { proposals_.add(submitted); },
                              [&](const lock::Query& query) {

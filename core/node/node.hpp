@@ -57,7 +57,7 @@ class Node {
  private:
   void take(const Input& input);
   void on_backlog(NodeId server);
-  void submit(const Submitted& submitted);
+  void submit(const SlotPtr& submitted);
   bool may_defer_applying(std::span<const Input> inputs) const;
   void apply_committed();
   // Returns how much work the entry was, or 0 if it cannot be decoded.

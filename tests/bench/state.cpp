@@ -112,9 +112,9 @@ void take_snapshot(const lock::Machine& machine, std::size_t piece_bytes) {
   Longest longest, first, last;
   const auto renew = lock::Command(lock::KeepAlive{lock::SessionId(1)});
   std::uint64_t ticket = 2;
-  server.step(first, node::Submitted{node::Ticket(1), lock::Admin(lock::TakeSnapshot{})});
+  server.step(first, node::make_slot(node::Ticket(1), lock::Admin(lock::TakeSnapshot{})));
   while (server.node().counters().snapshots_saved == 0)
-    server.step(longest, node::Submitted{node::Ticket(ticket++), renew});
+    server.step(longest, node::make_slot(node::Ticket(ticket++), renew));
   server.settle(last);
   const auto label = "snapshot taken, pieces of " + std::to_string(piece_bytes >> 10) + " KiB";
   say((label + ": the first step").c_str(), first);
@@ -186,11 +186,11 @@ void compact() {
   Longest ignored, longest;
   for (std::uint64_t i = 1; i <= 200'000; ++i) {
     server.step(ignored,
-                node::Submitted{node::Ticket(i), lock::Command(lock::KeepAlive{lock::SessionId(1)})});
+                node::make_slot(node::Ticket(i), lock::Command(lock::KeepAlive{lock::SessionId(1)})));
   }
   server.settle(ignored);
   const auto first = server.node().raft().log().first_index();
-  server.step(longest, node::Submitted{node::Ticket(1'000'000), lock::Admin(lock::TakeSnapshot{})});
+  server.step(longest, node::make_slot(node::Ticket(1'000'000), lock::Admin(lock::TakeSnapshot{})));
   for (int i = 0; i < 100; ++i) server.step(longest, node::TimerFired{});
   CHECK(server.node().raft().log().first_index() > first);
   say("log of 200,000 entries forgotten", longest);

@@ -69,7 +69,7 @@ void LocalServer::settle() {
 void LocalServer::serve(net::Channel& channel, const wire::Frame& frame) {
   auto request = wire::decode_request(frame.payload, frame.level).value();
   calls_.push_back({&channel, request.call});
-  step(node::Submitted{node::Ticket(calls_.size()), std::move(request.request), request.consistency});
+  step(node::make_slot(node::Ticket(calls_.size()), std::move(request.request), request.consistency));
 }
 
 void LocalServer::step(node::Input input) {

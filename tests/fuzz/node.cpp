@@ -70,7 +70,7 @@ class NodeServer {
     auto asked = wire::decode_request(in.text());
     if (!asked.ok()) return;
     ticket_ = ticket_.next();
-    inputs_.push_back(node::Submitted{ticket_, std::move(asked->request), asked->consistency});
+    inputs_.push_back(node::make_slot(ticket_, std::move(asked->request), asked->consistency));
   }
 
   void receive(base::Decoder& in) {

@@ -1,84 +1,93 @@
-// The open calls of this server's clients. A call lasts from a client's request to the final reply, or until
-// the connection ends.
+// All open calls of this server. receive() is a client's way in, and reply() the way out. In between,
+// submit() gives a call to a replica or forwards it, and deliver() takes each reply to where it belongs.
+//
+// A reply always arrives later, never from within the function that submits its call.
 #pragma once
 
-#include <functional>
 #include <map>
 #include <memory>
 #include <optional>
+#include <vector>
 
 #include "core/base/histogram.hpp"
-#include "core/host/calls/dispatcher.hpp"
+#include "core/host/calls/forwarding_client.hpp"
 
 namespace host {
 
-// Receives the groups' replies for one call and decides what the client gets.
-class CallHandler {
+// Returns the identity under which a server makes its own requests.
+const lock::Identity& server_identity();
+
+class CallTable final : private LocalGroups::Listener {
  public:
-  virtual ~CallHandler() = default;
-  virtual void on_reply(const ReplySource& source, lock::Reply reply) = 0;
-};
+  using Calls = std::map<std::uint64_t, CallPtr>;  // The key is the client's call number.
+  using MakeRouter = std::unique_ptr<CallHandler> (*)(const LocalGroups&, CallTable&, Call&);
 
-// The table keeps a call, and so its handler, alive while one of the call's callbacks runs.
-// A direct call is its own submission. A routed one submits copies of its request.
-struct Call : Submission, std::enable_shared_from_this<Call> {
-  ConnectionId connection;
-  base::Level level;                     // The replies are encoded at the level of the request.
-  std::unique_ptr<CallHandler> handler;  // It is null while the call is direct.
+  // A call gets a router only if this server knows of several groups, or if its request or a reply refers to
+  // a group other than the first, because this server's copy of the map may lag.
+  CallTable(LocalGroups& groups, Ports ports, MakeRouter make_router);
 
-  // Only the table uses these.
-  bool is_open = true;
-  bool is_query = false;  // It may be repeated after any reply.
-  std::unique_ptr<Charge> memory;
-  std::optional<Instant> timed_since;
-  lock::UsuallyOne<node::Ticket> tickets;
-};
-
-class CallTable {
- public:
-  using Calls = std::map<std::uint64_t, std::shared_ptr<Call>>;  // The key is the client's call number.
-  using OnDirectReply = std::function<void(Call&, const ReplySource&, lock::Reply&&)>;
-
-  // `on_direct_reply` receives the replies for calls that have no handler.
-  CallTable(const LocalGroups& groups, Dispatcher& dispatcher, Ports ports, OnDirectReply on_direct_reply)
-      : groups_(groups),
-        dispatcher_(dispatcher),
-        ports_(ports),
-        on_direct_reply_(std::move(on_direct_reply)) {}
-
-  // Decodes the frame into a new call. Fails if it is malformed or has the number of an open call.
-  base::Result<std::shared_ptr<Call>> open(ConnectionId connection, const wire::Frame& frame,
-                                           const lock::Identity& by);
-  // Charges the call to its client for as long as it exists. If the client has no room, this replies with
-  // Busy and returns false.
-  bool reserve_memory(Call& call, std::size_t payload_bytes);
-  void on_disconnect(ConnectionId connection);
-  const Calls& calls_of(ConnectionId connection) const { return calls_.at(connection); }
-
-  // These submit the call itself to the first group, or another request under the caller's identity. The
-  // request is cancelled when the call ends.
-  void submit(Call& call);
-  void submit(Call& call, GroupId group, wire::ClientRequest request, bool may_forward);
-  void cancel_requests(Call& call);
-  // Returns a callback that runs `then` only if the call is still open.
-  static Then while_open(Call& call, Then then);
+  // Closes the connection if the frame is malformed or has the number of an open call.
+  void receive(ConnectionId connection, const wire::Frame& frame, const lock::Identity& by);
   // Sends a reply to the client, unless the call has ended. A final reply ends the call. So may an interim
   // one, because the port may close the connection during the send.
   void reply(Call& call, lock::Reply&& reply, std::optional<lock::Location> location = {});
+  void on_disconnect(ConnectionId connection);
+  const Calls& calls_of(ConnectionId connection) const { return clients_.at(connection); }
 
-  lock::Metric latency() const;
+  // Submits a request under the identity of `parent`, whose handler gets the replies.
+  void submit_child(Call& parent, GroupId group, wire::ClientRequest request, bool may_forward);
+  void cancel_requests(Call& call);
+  // Returns a callback that runs `then` only if the call is still open.
+  static Then while_open(Call& call, Then then);
+
+  // Makes a linearizable request on this server's own initiative.
+  void request(GroupId group, lock::Request request, const lock::Identity& by, Then then);
+  // Never forwards the call.
+  node::Ticket submit_locally(CallPtr call);
+  void cancel(node::Ticket ticket);
+
+  void run();
+  ForwardingClient& forwarding() { return forwarding_; }
+  // Returns how many calls have needed a router. It stays 0 in a cluster of one group.
+  std::uint64_t routed_calls() const { return routed_calls_; }
 
  private:
-  OnReply replies_to(Call& call);
-  bool admit_large_write(Call& call, std::size_t bytes);
+  base::Result<CallPtr> open(ConnectionId connection, const wire::Frame& frame, const lock::Identity& by);
+  bool reserve_memory(Call& call, std::size_t payload_bytes);
+  void ask_redis_port(Call& call, const lock::AskRedisPort& request);
+  CallHandler& attach_router(Call& call);
 
-  const LocalGroups& groups_;
-  Dispatcher& dispatcher_;
+  node::Ticket submit(CallPtr call, bool may_forward);
+  node::Ticket refuse_for_level(CallPtr call);
+
+  void on_reply(GroupId group, node::Ticket ticket, lock::Reply&& reply) override;
+  void send_messages(GroupId from, node::Delivery delivery) override;
+  void on_erased(GroupId group) override;
+  // Returns false if the call was cancelled.
+  bool deliver_local(node::Ticket ticket, lock::Reply&& reply);
+  void deliver(Call& call, const ReplySource& source, lock::Reply&& reply);
+  void reply_with_metrics(Call& call, MetricRows first);
+
+  node::Ticket next_ticket() { return last_ticket_ = last_ticket_.next(); }
+  CallPtr& slot_of(node::Ticket ticket) { return slots_[ticket.value & (slots_.size() - 1)]; }
+  node::Ticket occupy_slot(CallPtr call);
+  // Returns null if the ticket has no slot.
+  CallPtr free_slot(node::Ticket ticket);
+
+  LocalGroups& groups_;
   Ports ports_;
-  OnDirectReply on_direct_reply_;
-  std::map<ConnectionId, Calls> calls_;
+  MakeRouter make_router_;
+  ForwardingClient forwarding_;
+  std::map<ConnectionId, Calls> clients_;
+  node::Ticket last_ticket_;
+  // The submitted calls that are not forwarded. A ticket is the index of its slot, modulo the size, which is
+  // a power of two.
+  std::vector<CallPtr> slots_ = std::vector<CallPtr>(64);
+  std::size_t occupied_ = 0;
+  std::vector<node::Ticket> unroutable_;  // These get NotLeader in the next run.
   std::vector<std::pair<std::weak_ptr<Call>, std::size_t>> large_writes_;  // with their memory
   base::Histogram latency_ns_;
+  std::uint64_t routed_calls_ = 0;
 };
 
 }  // namespace host

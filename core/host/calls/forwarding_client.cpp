@@ -4,8 +4,6 @@
 #include <limits>
 #include <utility>
 
-#include "core/host/calls/reply_encoding.hpp"
-
 namespace host {
 namespace {
 
@@ -16,15 +14,16 @@ constexpr base::Duration kLeaderTimeout = std::chrono::seconds(1);
 constexpr base::Duration kFormerLeaderTimeout = std::chrono::milliseconds(300);
 
 // A watch must not miss a reply. For a command only the final reply matters.
-bool needs_every_reply(const SubmissionPtr& submission) {
-  return base::holds_alternative<lock::Query>(submission->request);
+bool needs_every_reply(const CallPtr& call) {
+  return base::holds_alternative<lock::Query>(call->request);
 }
 
 }  // namespace
 
-void ForwardingClient::forward(node::Ticket ticket, SubmissionPtr submission, std::optional<NodeId> leader) {
-  const GroupId group = submission->group;
-  Forwarded forwarded{std::move(submission), leader ? std::nullopt : std::optional(0u)};
+void ForwardingClient::forward(CallPtr call, std::optional<NodeId> leader) {
+  const node::Ticket ticket = call->ticket;
+  const GroupId group = call->group;
+  Forwarded forwarded{std::move(call), leader ? std::nullopt : std::optional(0u)};
   send(ticket, requests_.emplace_hint(requests_.end(), ticket, std::move(forwarded))->second,
        leader ? *leader : routes_.choose(ports_.clock.now(), group, groups_.other_servers_of(group)));
 }
@@ -38,13 +37,12 @@ void ForwardingClient::send(node::Ticket ticket, Forwarded& forwarded, NodeId to
   forwarded.number = peer.last_number = ++last_number_;
   peer.open.emplace(forwarded.number, ticket);
   routes_.on_request(now, to);
-  const Submission& request = *forwarded.submission;
+  const Call& request = *forwarded.call;
   const auto level = groups_.relay_level_of(to);
   // The request counts as lost. That server is not connected, so its level is unknown.
   if (level < groups_.config().newest_level && wire::level_needed(request.request) > level) return;
-  send_relay(ports_.peers, groups_.tuning(), to, level,
-             {run_, wire::RelayedRequest{forwarded.number, request.by, wire::encode(request, level),
-                                         request.group}});
+  groups_.send_relay(to, {run_, wire::RelayedRequest{forwarded.number, request.by,
+                                                     wire::encode(request, level), request.group}});
 }
 
 void ForwardingClient::cancel(node::Ticket ticket) {
@@ -83,8 +81,7 @@ base::Status ForwardingClient::receive(NodeId from, std::uint64_t run, const wir
   peers_.at(from).last_received = ports_.clock.now();
   auto& reply = decoded->reply;
   Forwarded& forwarded = requests_.at(ticket);
-  if (lock::is_interim(reply) && needs_every_reply(forwarded.submission) &&
-      message.before != forwarded.replies) {
+  if (lock::is_interim(reply) && needs_every_reply(forwarded.call) && message.before != forwarded.replies) {
     if (message.before > forwarded.replies) give_up(ticket);
   } else if (!follow_redirect(ticket, forwarded, reply)) {
     deliver(ticket, std::move(reply));
@@ -103,10 +100,10 @@ base::Status ForwardingClient::receive(NodeId from, std::uint64_t run, const wir
 // Returns true if the request was sent again. That is safe because NotLeader means that nothing was applied.
 bool ForwardingClient::follow_redirect(node::Ticket ticket, Forwarded& forwarded, const lock::Reply& reply) {
   if (!forwarded.redirects) return false;
-  const GroupId group = forwarded.submission->group;
+  const GroupId group = forwarded.call->group;
   const auto* redirect = base::get_if<lock::NotLeader>(&reply);
   if (redirect == nullptr) {
-    if (base::holds_alternative<lock::Command>(forwarded.submission->request))
+    if (base::holds_alternative<lock::Command>(forwarded.call->request))
       routes_.set_leader(group, forwarded.server);
     return false;
   }
@@ -130,11 +127,11 @@ void ForwardingClient::deliver(node::Ticket ticket, lock::Reply reply) {
   if (at == requests_.end()) return;
   Forwarded& forwarded = at->second;
   ++forwarded.replies;
-  const ReplySource source{ticket, forwarded.submission->group, forwarded.server};
-  // This reference keeps the callback alive, which may cancel its own request.
-  const auto submission = forwarded.submission;
+  const ReplySource source{ticket, forwarded.call->group, forwarded.server};
+  // This reference keeps the call alive, whose callback may cancel it.
+  const auto call = forwarded.call;
   if (!lock::is_interim(reply)) close(ticket);
-  submission->on_reply(source, std::move(reply));
+  deliver_(*call, source, std::move(reply));
 }
 
 void ForwardingClient::give_up(node::Ticket ticket) {
@@ -155,7 +152,7 @@ void ForwardingClient::on_disconnect(NodeId peer) {
 
 bool ForwardingClient::may_lead(const Forwarded& forwarded) const {
   if (forwarded.redirects) return true;
-  const GroupId group = forwarded.submission->group;
+  const GroupId group = forwarded.call->group;
   const Replica* replica = groups_.find_usable(group);
   return (replica != nullptr ? replica->remote_leader() : routes_.leader(group)) == forwarded.server;
 }
@@ -167,7 +164,7 @@ void ForwardingClient::run(Instant now) {
     for (auto at = peer.open.begin(); silence >= kFormerLeaderTimeout && at != peer.open.end(); ++at) {
       const Forwarded& forwarded = requests_.at(at->second);
       if (silence < kLeaderTimeout && may_lead(forwarded)) continue;
-      routes_.skip(forwarded.submission->group, server);
+      routes_.skip(forwarded.call->group, server);
       lost.push_back(at->second);
     }
     if (now - peer.last_polled < kPollInterval) continue;
@@ -182,10 +179,10 @@ void ForwardingClient::poll(NodeId to, const Peer& peer) {
   wire::RelayPoll poll{peer.last_number, {}};
   for (const auto& [number, ticket] : peer.open) {
     const Forwarded& forwarded = requests_.at(ticket);
-    poll.open[number] = needs_every_reply(forwarded.submission) ? forwarded.replies
-                                                                : std::numeric_limits<std::uint32_t>::max();
+    poll.open[number] =
+        needs_every_reply(forwarded.call) ? forwarded.replies : std::numeric_limits<std::uint32_t>::max();
   }
-  send_relay(ports_.peers, groups_.tuning(), to, groups_.relay_level_of(to), {run_, std::move(poll)});
+  groups_.send_relay(to, {run_, std::move(poll)});
 }
 
 Instant ForwardingClient::wake_at() const {

@@ -7,8 +7,8 @@
 #include <optional>
 #include <vector>
 
+#include "core/host/calls/call.hpp"
 #include "core/host/calls/routes.hpp"
-#include "core/host/calls/submission.hpp"
 #include "core/host/replicas/local_groups.hpp"
 #include "core/wire/peer/relay.hpp"
 
@@ -16,12 +16,14 @@ namespace host {
 
 class ForwardingClient {
  public:
-  ForwardingClient(const LocalGroups& groups, Ports ports)
-      : groups_(groups), ports_(ports), run_(groups.config().raft.seed) {}
+  using Deliver = std::function<void(Call&, const ReplySource&, lock::Reply&&)>;
+
+  ForwardingClient(const LocalGroups& groups, Ports ports, Deliver deliver)
+      : groups_(groups), ports_(ports), deliver_(std::move(deliver)), run_(groups.config().raft.seed) {}
 
   // Sends the request to `leader`. Without one, it tries the group's other servers, which must exist, and
   // follows their redirects.
-  void forward(node::Ticket ticket, SubmissionPtr submission, std::optional<NodeId> leader);
+  void forward(CallPtr call, std::optional<NodeId> leader);
   void cancel(node::Ticket ticket);
 
   base::Status receive(NodeId from, std::uint64_t run, const wire::RelayedReply& message, base::Level level);
@@ -36,7 +38,7 @@ class ForwardingClient {
 
  private:
   struct Forwarded {
-    SubmissionPtr submission;
+    CallPtr call;
     std::optional<std::uint32_t> redirects;  // It is nullopt if the local replica named the leader.
     NodeId server = {};
     std::uint64_t number = 0;
@@ -63,6 +65,7 @@ class ForwardingClient {
 
   const LocalGroups& groups_;
   Ports ports_;
+  Deliver deliver_;
   std::uint64_t run_;  // It distinguishes this process's request numbers from those before a restart.
   std::uint64_t last_number_ = 0;
   std::map<node::Ticket, Forwarded> requests_;

@@ -3,8 +3,6 @@
 #include <algorithm>
 #include <utility>
 
-#include "core/host/calls/reply_encoding.hpp"
-
 namespace host {
 
 // If the peer has restarted, the requests of its previous run are cancelled.
@@ -19,7 +17,7 @@ ForwardingServer::Peer& ForwardingServer::note_message(NodeId from, std::uint64_
 }
 
 void ForwardingServer::cancel_all(Peer& peer) {
-  for (const auto& [number, open] : std::exchange(peer.open, {})) dispatcher_.cancel(open.ticket);
+  for (const auto& [number, open] : std::exchange(peer.open, {})) calls_.cancel(open.ticket);
 }
 
 base::Status ForwardingServer::receive(NodeId from, std::uint64_t run, const wire::RelayedRequest& message,
@@ -37,8 +35,8 @@ base::Status ForwardingServer::receive(NodeId from, std::uint64_t run, const wir
     const auto on_reply = [this, from, number](const ReplySource&, lock::Reply result) {
       reply(from, number, std::move(result));
     };
-    open.ticket = dispatcher_.submit_locally(
-        make_submission(message.group, std::move(request).value(), message.by, on_reply));
+    open.ticket =
+        calls_.submit_locally(make_call(message.group, std::move(request).value(), message.by, on_reply));
   }
   return base::Done{};
 }
@@ -48,8 +46,9 @@ void ForwardingServer::reply(NodeId to, std::uint64_t number, lock::Reply reply)
   const auto before = peer.open.at(number).replies++;
   if (!lock::is_interim(reply)) peer.open.erase(number);
   const auto level = groups_.relay_level_of(to);
-  send_relay(ports_.peers, groups_.tuning(), to, level,
-             {peer.run, wire::RelayedReply{number, encode_reply({number, std::move(reply)}, level), before}});
+  groups_.send_relay(
+      to,
+      {peer.run, wire::RelayedReply{number, wire::encode_reply({number, std::move(reply)}, level), before}});
 }
 
 base::Status ForwardingServer::receive(NodeId from, std::uint64_t run, const wire::RelayPoll& poll) {
@@ -62,7 +61,7 @@ base::Status ForwardingServer::receive(NodeId from, std::uint64_t run, const wir
         polled != poll.open.end() && polled->second >= expected) {
       ++at;
     } else {
-      dispatcher_.cancel(open.ticket);
+      calls_.cancel(open.ticket);
       at = peer.open.erase(at);
     }
   }
@@ -72,7 +71,7 @@ base::Status ForwardingServer::receive(NodeId from, std::uint64_t run, const wir
   for (const auto& [number, replies] : poll.open) {
     if (!peer.open.contains(number)) lost.numbers.push_back(number);
   }
-  send_relay(ports_.peers, groups_.tuning(), from, groups_.relay_level_of(from), {run, std::move(lost)});
+  groups_.send_relay(from, {run, std::move(lost)});
   return base::Done{};
 }
 

@@ -4,14 +4,14 @@
 
 #include <map>
 
-#include "core/host/calls/dispatcher.hpp"
+#include "core/host/calls/call_table.hpp"
 
 namespace host {
 
 class ForwardingServer {
  public:
-  ForwardingServer(const LocalGroups& groups, Dispatcher& dispatcher, Ports ports)
-      : groups_(groups), dispatcher_(dispatcher), ports_(ports) {}
+  ForwardingServer(const LocalGroups& groups, CallTable& calls, Ports ports)
+      : groups_(groups), calls_(calls), ports_(ports) {}
 
   base::Status receive(NodeId from, std::uint64_t run, const wire::RelayedRequest& message,
                        base::Level level);
@@ -40,7 +40,7 @@ class ForwardingServer {
   void reply(NodeId to, std::uint64_t number, lock::Reply reply);
 
   const LocalGroups& groups_;
-  Dispatcher& dispatcher_;
+  CallTable& calls_;
   Ports ports_;
   std::map<NodeId, Peer> peers_;
 };

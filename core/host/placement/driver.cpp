@@ -32,8 +32,8 @@ std::vector<NodeId> slow_followers(const raft::Raft& raft) {
 
 }  // namespace
 
-PlacementDriver::PlacementDriver(LocalGroups& groups, Dispatcher& dispatcher, Ports ports)
-    : groups_(groups), dispatcher_(dispatcher), ports_(ports) {}
+PlacementDriver::PlacementDriver(LocalGroups& groups, CallTable& calls, Ports ports)
+    : groups_(groups), calls_(calls), ports_(ports) {}
 
 bool PlacementDriver::is_needed() const {
   const auto& map = groups_.map();
@@ -63,8 +63,7 @@ void PlacementDriver::run(Instant now) {
   for (const auto& decision : leader_state_->planner.decide(now, cluster)) execute(decision);
   for (auto& [group, update] : leader_state_->planner.usage_updates(now, groups_.map())) {
     if (!groups_.map().groups.empty())
-      dispatcher_.request(group, lock::Command(std::move(update)), server_identity(),
-                          [](const lock::Reply&) {});
+      calls_.request(group, lock::Command(std::move(update)), server_identity(), [](const lock::Reply&) {});
   }
   resolve_deadlocks(now);
 }
@@ -127,8 +126,8 @@ void PlacementDriver::on_report(Instant now, NodeId from, wire::Report report) {
 void PlacementDriver::execute(const Decision& decision) {
   // Like the moves that it undoes, this is routine and gets no audit entry.
   if (const auto* move = base::get_if<lock::MoveNames>(&decision.action); move != nullptr && move->idle_only)
-    return move_names(dispatcher_, {move->names, move->to, server_identity(), move->also, true},
-                      {decision.group}, MoveSources::listed_only, [](const lock::Reply&) {});
+    return move_names(calls_, {move->names, move->to, server_identity(), move->also, true}, {decision.group},
+                      MoveSources::listed_only, [](const lock::Reply&) {});
   const Then done = [this, decision, weak_state = std::weak_ptr(leader_state_)](const lock::Reply& reply) {
     const auto now = ports_.clock.now();
     const auto* refused = base::get_if<lock::Refused>(&reply);
@@ -143,8 +142,8 @@ void PlacementDriver::execute(const Decision& decision) {
     if (base::holds_alternative<lock::MapChanged>(reply)) run_soon(now);
   };
   const auto change_map = [&](lock::MapChange change, Then then) {
-    dispatcher_.request(GroupId(0), lock::Admin(lock::ChangeMap{std::move(change), decision.why}),
-                        server_identity(), std::move(then));
+    calls_.request(GroupId(0), lock::Admin(lock::ChangeMap{std::move(change), decision.why}),
+                   server_identity(), std::move(then));
   };
   // An action runs only after the audit trail has recorded it.
   const auto announce_then = [&](lock::Announce announcement, const std::function<void()>& action) {
@@ -153,15 +152,15 @@ void PlacementDriver::execute(const Decision& decision) {
     });
   };
   const auto requester = [this, done, group = decision.group](const lock::Admin& request) {
-    return [this, done, group, request] { dispatcher_.request(group, request, server_identity(), done); };
+    return [this, done, group, request] { calls_.request(group, request, server_identity(), done); };
   };
   base::visit(base::Overload{
                   [&](const lock::PlaceReplicas& place) { change_map(place, done); },
                   [&](const lock::ReplicasPlaced& placed) { change_map(placed, done); },
                   [&](const lock::StartMove& move) { change_map(move, done); },
                   [&](const lock::AddGroup&) {
-                    dispatcher_.request(GroupId(0), lock::Admin(lock::AddGroup{.why = decision.why}),
-                                        server_identity(), done);
+                    calls_.request(GroupId(0), lock::Admin(lock::AddGroup{.why = decision.why}),
+                                   server_identity(), done);
                   },
                   [&](const lock::TransferLeadership& transfer) {
                     announce_then(announcement_of(transfer), requester(transfer));
@@ -174,7 +173,7 @@ void PlacementDriver::execute(const Decision& decision) {
                   [&](const lock::MoveNames& move) {
                     announce_then(announcement_of(move, decision.group),
                                   [this, done, move, from = decision.group] {
-                                    move_names(dispatcher_, {move.names, move.to, server_identity()}, {from},
+                                    move_names(calls_, {move.names, move.to, server_identity()}, {from},
                                                MoveSources::listed_only, done);
                                   });
                   },
@@ -187,8 +186,8 @@ void PlacementDriver::audit_failed_move(GroupId group, const lock::Refused& why,
                                     "an automatic move out of group " + std::to_string(group.value) +
                                         " failed, and the next one waits for " +
                                         base::format_duration(std::chrono::floor<lock::Millis>(pause))};
-  dispatcher_.request(GroupId(0), lock::Admin(lock::ChangeMap{announcement, why.text()}), server_identity(),
-                      [](const lock::Reply&) {});
+  calls_.request(GroupId(0), lock::Admin(lock::ChangeMap{announcement, why.text()}), server_identity(),
+                 [](const lock::Reply&) {});
 }
 
 // This runs under a manual placement policy too, because the waiters would otherwise wait forever.
@@ -210,7 +209,7 @@ void PlacementDriver::resolve_deadlocks(Instant now) {
     const GroupId target = directory.at(names.front());
     for (const auto& name : names) {
       if (now - found < kReportInterval || directory.at(name) == target) continue;
-      move_names(dispatcher_, {lock::only(name), target, server_identity()}, {directory.at(name)},
+      move_names(calls_, {lock::only(name), target, server_identity()}, {directory.at(name)},
                  MoveSources::follow_exports, [](const lock::Reply&) {});
     }
   }

@@ -5,14 +5,14 @@
 #include <map>
 #include <memory>
 
-#include "core/host/calls/dispatcher.hpp"
+#include "core/host/calls/call_table.hpp"
 #include "core/host/placement/planner.hpp"
 
 namespace host {
 
 class PlacementDriver {
  public:
-  PlacementDriver(LocalGroups& groups, Dispatcher& dispatcher, Ports ports);
+  PlacementDriver(LocalGroups& groups, CallTable& calls, Ports ports);
 
   base::Status report_frame(NodeId from, const wire::Frame& frame);
   // Call it after the groups have stepped.
@@ -46,7 +46,7 @@ class PlacementDriver {
   void resolve_deadlocks(Instant now);
 
   LocalGroups& groups_;
-  Dispatcher& dispatcher_;
+  CallTable& calls_;
   Ports ports_;
   Instant next_run_;
   std::shared_ptr<LeaderState> leader_state_;

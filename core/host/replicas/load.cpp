@@ -19,8 +19,8 @@ constexpr std::size_t kLeewayPercent = 75;
 
 // Renewals and inter-group messages do not count, because they stay when names move.
 void Load::count(const lock::Request& request) {
-  const bool is_about_names = base::holds_alternative<lock::Query>(request) ||
-                              lock::command_in<lock::Sequenced>(request) != nullptr;
+  const bool is_about_names =
+      base::holds_alternative<lock::Query>(request) || lock::command_in<lock::Sequenced>(request) != nullptr;
   if (!is_about_names || requests_++ % stride_ != 0) return;
   auto name = lock::name_in(request);
   if (lock::is_scoped(name) || lock::check_name(name)) sample_.push_back(std::move(name));

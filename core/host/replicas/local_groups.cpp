@@ -2,19 +2,15 @@
 
 #include <algorithm>
 
+#include "core/api/footprint.hpp"
 #include "core/base/check.hpp"
 #include "core/wire/peer/codec.hpp"
 #include "core/wire/peer/relay.hpp"
 
 namespace host {
 
-LocalGroups::LocalGroups(node::Config config, const Tuning& tuning, node::Recovered first, Ports ports,
-                         Listener& listener)
-    : ports_(ports),
-      config_(std::move(config)),
-      tuning_(tuning),
-      listener_(listener),
-      liveness_(config_.raft.tuning) {
+LocalGroups::LocalGroups(node::Config config, const Tuning& tuning, node::Recovered first, Ports ports)
+    : ports_(ports), config_(std::move(config)), tuning_(tuning), liveness_(config_.raft.tuning) {
   first.raft.replica = self();
   add(GroupId(0), std::move(first));
 }
@@ -52,7 +48,7 @@ void LocalGroups::erase(GroupId group) {
   degraded_.erase(group);
   metrics_.on_erase(*replicas_.at(group));
   replicas_.erase(group);
-  listener_.on_erased(group);
+  listener_->on_erased(group);
   ports_.observer.erased(group, id);
 }
 
@@ -274,11 +270,31 @@ void LocalGroups::finish_step(Instant now, GroupId group, Replica& replica) {
   for (auto& [server, bytes] : frames) ports_.peers.send(server, std::move(bytes));
   for (auto& [ticket, reply] : effects.responses) {
     if (group) fill_in_leader(replica, now, reply);
-    listener_.on_reply(group, ticket, std::move(reply));
+    listener_->on_reply(group, ticket, std::move(reply));
   }
   for (const auto& note : effects.notes) ports_.observer.noted(group, note);
-  for (auto& delivery : effects.deliveries) listener_.send_messages(group, std::move(delivery));
+  for (auto& delivery : effects.deliveries) listener_->send_messages(group, std::move(delivery));
   if (group) track_quiescence(now, group, replica);
+}
+
+bool LocalGroups::lacks_group_of_session(const lock::Request& request) const {
+  const auto is_unknown = [&](lock::SessionId session) {
+    const GroupId owner = lock::owning_group_of(session);
+    if (!owner || knows(owner)) return false;
+    const auto* placement = first().machine().placement();
+    return placement == nullptr || owner > placement->gone;
+  };
+  const auto* command = lock::command_in<lock::Sequenced>(request);
+  return is_unknown(lock::session_in(request)) ||
+         (command != nullptr && std::ranges::any_of(lock::sessions_in(command->operation), is_unknown));
+}
+
+void LocalGroups::send_relay(NodeId to, const wire::RelayMessage& message) const {
+  const auto level = relay_level_of(to);
+  const auto payload = wire::encode(message);
+  if (payload.size() <= wire::message_bytes_max(level))
+    ports_.peers.send(to,
+                      wire::encode_frame(wire::FrameType::relay, payload, level, tuning().fragment_bytes));
 }
 
 // Only the first group knows addresses.

@@ -15,6 +15,7 @@
 #include "core/host/replicas/metric_sums.hpp"
 #include "core/host/replicas/replica.hpp"
 #include "core/wire/frame.hpp"
+#include "core/wire/peer/relay.hpp"
 
 namespace host {
 
@@ -31,8 +32,9 @@ class LocalGroups {
   using Replicas = ReplicaMap;
 
   // `first` is the first group's state on disk.
-  LocalGroups(node::Config config, const Tuning& tuning, node::Recovered first, Ports ports,
-              Listener& listener);
+  LocalGroups(node::Config config, const Tuning& tuning, node::Recovered first, Ports ports);
+  // Call this before the first step.
+  void set_listener(Listener& listener) { listener_ = &listener; }
 
   void add(GroupId group, node::Recovered recovered);
   // Adds the replica once `write`, which stores its initial state, is durable.
@@ -73,12 +75,16 @@ class LocalGroups {
   const Replica* find_usable(GroupId group) const;
   // These go by what this server has learned so far.
   bool knows(GroupId group) const { return find(group) != nullptr || map().groups.contains(group); }
+  // Returns true if the request names a session of a group that this server has never known.
+  bool lacks_group_of_session(const lock::Request& request) const;
   bool has_several() const { return !map().groups.empty() || replicas_.size() > 1; }
   std::vector<NodeId> other_servers_of(GroupId group) const;
   // Returns the highest level that both servers know, or 0 if that server is not connected.
   base::Level level_of(NodeId server) const;
   // Returns at least the cluster's level, and the level that introduced relays and reports.
   base::Level relay_level_of(NodeId server) const;
+  // Drops a message that is too large for an older server. The next poll finds that like any other loss.
+  void send_relay(NodeId to, const wire::RelayMessage& message) const;
   // Returns an empty string if the server is not a member.
   std::string address_of(NodeId server) const;
   // Returns the groups whose replica here votes and does not keep up with its leader.
@@ -112,7 +118,7 @@ class LocalGroups {
   Ports ports_;
   node::Config config_;
   Tuning tuning_;
-  Listener& listener_;
+  Listener* listener_ = nullptr;
   Replicas replicas_;
   std::map<GroupId, node::Recovered> bootstrapping_;
   std::map<NodeId, node::Announcement> announced_;

@@ -64,8 +64,8 @@ Replica::Replica(const node::Config& config, const Tuning& tuning, node::Recover
 }
 
 void Replica::enqueue(node::Input&& input) {
-  const auto* submitted = base::get_if<node::Submitted>(&input);
-  if (submitted != nullptr && status_.is_leader) load_.count(submitted->slot->request);
+  const auto* submitted = base::get_if<node::SlotPtr>(&input);
+  if (submitted != nullptr && status_.is_leader) load_.count((*submitted)->request);
   inputs_.push_back(std::move(input));
 }
 
@@ -82,7 +82,7 @@ bool Replica::has_work(std::size_t commands) const {
   if (wake_at_ <= now_) return true;
   std::size_t work = inputs_.size();
   const auto is_request = [](const node::Input& input) {
-    return base::holds_alternative<node::Submitted>(input);
+    return base::holds_alternative<node::SlotPtr>(input);
   };
   if (std::ranges::all_of(inputs_, is_request)) return work >= commands;
   const auto& log = node_.raft().log();

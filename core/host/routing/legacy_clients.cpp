@@ -49,8 +49,9 @@ void begin_search(RoutedCall& call) {
 // expired.
 void search_again_after_transit(RoutedCall& call, GroupId from) {
   if (!call.retry()) return;
-  call.side_request(from, lock::Command(lock::KeepAlive{lock::command_in<lock::Sequenced>(call.request())->session}), call.by(),
-                    [&call](const lock::Reply&) { begin_search(call); });
+  call.side_request(
+      from, lock::Command(lock::KeepAlive{lock::command_in<lock::Sequenced>(call.request())->session}),
+      call.by(), [&call](const lock::Reply&) { begin_search(call); });
 }
 
 void continue_search(RoutedCall& call, NameSearch search) {

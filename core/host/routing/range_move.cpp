@@ -6,7 +6,7 @@ namespace host {
 namespace {
 
 struct RangeMove {
-  Dispatcher& dispatcher;
+  CallTable& calls;
   lock::MoveNames move;
   MoveSources sources;
   Then then;
@@ -30,15 +30,15 @@ void continue_move(const std::shared_ptr<RangeMove>& state) {
     }
     continue_move(state);
   };
-  state->dispatcher.request(state->remaining.back(), lock::Command(state->move), state->move.by, on_step);
+  state->calls.request(state->remaining.back(), lock::Command(state->move), state->move.by, on_step);
 }
 
 }  // namespace
 
-void move_names(Dispatcher& dispatcher, lock::MoveNames move, const std::set<GroupId>& from,
-                MoveSources sources, Then then) {
+void move_names(CallTable& calls, lock::MoveNames move, const std::set<GroupId>& from, MoveSources sources,
+                Then then) {
   continue_move(std::make_shared<RangeMove>(
-      RangeMove{dispatcher, std::move(move), sources, std::move(then), from, {from.rbegin(), from.rend()}}));
+      RangeMove{calls, std::move(move), sources, std::move(then), from, {from.rbegin(), from.rend()}}));
 }
 
 lock::Announce announcement_of(const lock::MoveNames& move, std::optional<GroupId> from) {

@@ -5,7 +5,7 @@
 #include <optional>
 #include <set>
 
-#include "core/host/calls/dispatcher.hpp"
+#include "core/host/calls/call_table.hpp"
 
 namespace host {
 
@@ -14,8 +14,8 @@ enum class MoveSources : std::uint8_t { listed_only, follow_exports };
 
 // `then` receives lock::NamesMoved, or the failure that stopped the move; some names may have moved by then.
 // `from` must not be empty.
-void move_names(Dispatcher& dispatcher, lock::MoveNames move, const std::set<GroupId>& from,
-                MoveSources sources, Then then);
+void move_names(CallTable& calls, lock::MoveNames move, const std::set<GroupId>& from, MoveSources sources,
+                Then then);
 
 // These return the audit entry that precedes an operation. `from` is nullopt for a move from any group.
 lock::Announce announcement_of(const lock::MoveNames& move, std::optional<GroupId> from);

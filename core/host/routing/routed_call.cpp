@@ -1,16 +1,10 @@
 #include "core/host/routing/routed_call.hpp"
 
-#include <algorithm>
 #include <utility>
 
 #include "core/host/routing/range_move.hpp"
 
 namespace host {
-
-RoutedCall::RoutedCall(const LocalGroups& groups, Dispatcher& dispatcher, CallTable& calls, Call& call)
-    : groups_(groups), dispatcher_(dispatcher), calls_(calls), call_(call) {
-  if (const auto* watch = lock::query_in<lock::Watch>(request())) legacy_position_ = watch->since.value_or(0);
-}
 
 GroupId RoutedCall::owner_of(lock::SessionId session) const {
   const GroupId owner = lock::owning_group_of(session);
@@ -23,11 +17,11 @@ bool RoutedCall::is_removed(GroupId group) const {
 }
 
 void RoutedCall::side_request(GroupId group, lock::Request request, const lock::Identity& by, Then then) {
-  dispatcher_.request(group, std::move(request), by, CallTable::while_open(call_, std::move(then)));
+  calls_.request(group, std::move(request), by, CallTable::while_open(call_, std::move(then)));
 }
 
 void RoutedCall::move(lock::MoveNames move, const std::set<GroupId>& from, Then then) {
-  move_names(dispatcher_, std::move(move), from, MoveSources::follow_exports,
+  move_names(calls_, std::move(move), from, MoveSources::follow_exports,
              CallTable::while_open(call_, std::move(then)));
 }
 
@@ -44,7 +38,6 @@ void RoutedCall::reply(lock::Reply reply) {
   if (may_wait_elsewhere_ && base::holds_alternative<lock::SessionExpired>(reply))
     reply = lock::LeadershipLost{};
   auto location = location_for(reply);
-  if (call_.level == base::kLevelFirst) renumber_for_legacy_watch(reply);
   calls_.reply(call_, std::move(reply), std::move(location));
 }
 
@@ -62,17 +55,6 @@ std::optional<lock::Location> RoutedCall::location_for(const lock::Reply& reply)
   auto address = groups_.address_of(source_->server);
   if (range.group != source_->group || address.empty()) return std::nullopt;
   return lock::Location{std::move(range.names), std::move(address), groups_.map().version};
-}
-
-// A client of 0.1.0 drops every reply whose position is below its own, even a Reset, and positions of
-// different groups have no order. So it gets rising numbers that no group accepts as its own.
-void RoutedCall::renumber_for_legacy_watch(lock::Reply& reply) {
-  auto* changes = base::get_if<lock::Changes>(&reply);
-  auto* reset = base::get_if<lock::Reset>(&reply);
-  if (changes == nullptr && reset == nullptr) return;
-  if (!groups_.has_several() && !lock::group_at(legacy_position_)) return;
-  legacy_position_ = std::max(legacy_position_, lock::position_in(lock::kNoGroup, 0)) + 1;
-  (changes != nullptr ? changes->through : reset->through) = legacy_position_;
 }
 
 }  // namespace host

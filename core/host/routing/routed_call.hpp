@@ -4,13 +4,13 @@
 #include <optional>
 
 #include "core/host/calls/call_table.hpp"
-#include "core/host/calls/routing_check.hpp"
 
 namespace host {
 
 class RoutedCall {
  public:
-  RoutedCall(const LocalGroups& groups, Dispatcher& dispatcher, CallTable& calls, Call& call);
+  RoutedCall(const LocalGroups& groups, CallTable& calls, Call& call)
+      : groups_(groups), calls_(calls), call_(call) {}
 
   // A stage may rewrite the request before it submits it.
   lock::Request& request() const { return call_.request; }
@@ -26,8 +26,12 @@ class RoutedCall {
   base::Level level() const { return groups_.first().machine().level(); }
 
   // The replies go to the call's handler.
-  void submit(GroupId group, bool may_forward = true) { calls_.submit(call_, group, message(), may_forward); }
-  void submit(GroupId group, wire::ClientRequest part) { calls_.submit(call_, group, std::move(part), true); }
+  void submit(GroupId group, bool may_forward = true) {
+    calls_.submit_child(call_, group, message(), may_forward);
+  }
+  void submit(GroupId group, wire::ClientRequest part) {
+    calls_.submit_child(call_, group, std::move(part), true);
+  }
   void cancel_requests() { calls_.cancel_requests(call_); }
   // These do auxiliary work, which continues when the call ends; `then` is dropped in that case.
   void side_request(GroupId group, lock::Request request, const lock::Identity& by, Then then);
@@ -46,16 +50,13 @@ class RoutedCall {
 
  private:
   std::optional<lock::Location> location_for(const lock::Reply& reply) const;
-  void renumber_for_legacy_watch(lock::Reply& reply);
 
   const LocalGroups& groups_;
-  Dispatcher& dispatcher_;
   CallTable& calls_;
   Call& call_;
   std::uint32_t retries_ = 0;
   bool may_wait_elsewhere_ = false;
   std::optional<ReplySource> source_;
-  std::uint64_t legacy_position_ = 0;  // It is a watch's `since`, and then the last position sent.
 };
 
 }  // namespace host

@@ -42,7 +42,7 @@ bool has_unknown_position(const LocalGroups& groups, const lock::Request& reques
 }  // namespace
 
 void Router::start() {
-  if (!has_session_of_unknown_group(call_.groups(), call_.request())) return route();
+  if (!call_.groups().lacks_group_of_session(call_.request())) return route();
   // After any linearizable query, this server's map is at least as new as it was when the query began.
   call_.side_request(
       GroupId(0), lock::Query(lock::GetSettings{}), server_identity(), [this](const lock::Reply& reply) {
@@ -57,8 +57,7 @@ void Router::route() {
   const bool cannot_resume = has_unknown_position(call_.groups(), request);
   if (cannot_resume) drop_watch_position(request);
   if (!call_.groups().has_several()) return call_.submit(GroupId(0), call_.message().pass_on);
-  if (lock::admin_in<lock::TakeSnapshot>(request))
-    return take_local_snapshots(call_);
+  if (lock::admin_in<lock::TakeSnapshot>(request)) return take_local_snapshots(call_);
   if (const auto* backup = lock::query_in<lock::GetBackup>(request);
       backup != nullptr && call_.is_removed(backup->group))
     return call_.reply(refusal(lock::Code::no_such_group, backup->group));
@@ -73,8 +72,7 @@ void Router::route() {
 GroupId Router::choose_group() const {
   const auto& request = call_.request();
   if (const auto name = lock::name_in(request); !name.empty()) return call_.owner_of(name);
-  if (const auto* backup = lock::query_in<lock::GetBackup>(request))
-    return backup->group;
+  if (const auto* backup = lock::query_in<lock::GetBackup>(request)) return backup->group;
   // A child session opens in its parent's group, unless it lists all its ancestors.
   const auto* open = lock::command_in<lock::OpenSession>(request);
   // An earlier copy may have opened the session there, while that was the only group.

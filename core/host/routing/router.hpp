@@ -1,5 +1,5 @@
 // Takes one call to the group that owns its names or its session, and follows them if they move. It exists
-// only for a call that needs it (calls/routing_check.hpp).
+// only for a call that needs it (calls/call_table.hpp).
 #pragma once
 
 #include <optional>
@@ -12,11 +12,14 @@ namespace host {
 
 class Router final : public CallHandler {
  public:
-  Router(const LocalGroups& groups, Dispatcher& dispatcher, CallTable& calls, Call& call)
-      : call_(groups, dispatcher, calls, call), sessions_(call_), split_keys_(call_) {}
+  Router(const LocalGroups& groups, CallTable& calls, Call& call)
+      : call_(groups, calls, call), sessions_(call_), split_keys_(call_) {}
 
-  // Submits the request. A router that takes over a direct call begins with on_reply() instead.
-  void start();
+  static std::unique_ptr<CallHandler> make(const LocalGroups& groups, CallTable& calls, Call& call) {
+    return std::make_unique<Router>(groups, calls, call);
+  }
+
+  void start() override;
   void on_reply(const ReplySource& source, lock::Reply reply) override;
 
  private:

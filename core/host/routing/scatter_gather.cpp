@@ -48,7 +48,8 @@ bool spans_groups(const lock::GroupMap& map, const lock::Request& request) {
 }
 
 void drop_watch_position(lock::Request& request) {
-  if (const auto* watch = lock::query_in<lock::Watch>(request)) request = lock::Query(lock::from_start(*watch));
+  if (const auto* watch = lock::query_in<lock::Watch>(request))
+    request = lock::Query(lock::from_start(*watch));
 }
 
 void ScatterGather::start() {

@@ -106,7 +106,8 @@ void Reads::serve(const Read& read, bool is_confirmed) {
     if (auto refused = check_query(context_, read.by, query)) return reply(std::move(*refused));
   }
   if (elsewhere) return reply(std::move(*elsewhere));
-  if (auto& budget = context_.reply_budget(); !budget.has_room(read.by) && !lock::traits_of(query).has_small_reply)
+  if (auto& budget = context_.reply_budget();
+      !budget.has_room(read.by) && !lock::traits_of(query).has_small_reply)
     return reply(budget.postpone(read.by));
   const auto now = context_.read_time();
   base::visit(

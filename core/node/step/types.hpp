@@ -76,19 +76,17 @@ struct Received {
 // its submission to its first reply it belongs to the node, which signs a command and applies it from here.
 struct Slot : wire::ClientRequest {
   lock::Identity by;
-};
-struct Submitted {
-  Submitted(Ticket number, std::shared_ptr<Slot> filled) : ticket(number), slot(std::move(filled)) {}
-  Submitted(Ticket number, lock::Request request,
-            lock::Consistency consistency = lock::Consistency::linearizable, lock::Identity by = {})
-      : Submitted(number, std::make_shared<Slot>(Slot{{0, consistency, std::move(request)}, std::move(by)})) {
-  }
-  // Requires that the request is a command.
-  lock::Command& command() const { return base::get<lock::Command>(slot->request); }
+  Ticket ticket = {};  // It never changes after the submission. The node's own commands have 0.
 
-  Ticket ticket;
-  std::shared_ptr<Slot> slot;
+  // Requires that the request is a command.
+  lock::Command& command() { return base::get<lock::Command>(request); }
 };
+using SlotPtr = std::shared_ptr<Slot>;
+inline SlotPtr make_slot(Ticket ticket, lock::Request request,
+                         lock::Consistency consistency = lock::Consistency::linearizable,
+                         lock::Identity by = {}) {
+  return std::make_shared<Slot>(Slot{{0, consistency, std::move(request)}, std::move(by), ticket});
+}
 // The client no longer waits for this ticket.
 struct Abandoned {
   Ticket ticket;
@@ -143,7 +141,7 @@ struct ListFindings {
 // that the server must stop, and must never start under its id again.
 struct Outdated {};
 using Input =
-    base::Variant<Received, Submitted, Abandoned, Announced, Silent, Backlog, DiskSpace, TimerFired, Durable,
+    base::Variant<Received, SlotPtr, Abandoned, Announced, Silent, Backlog, DiskSpace, TimerFired, Durable,
                   MessagesDelivered, WantedMembers, ServerReadiness, ListFindings, Outdated>;
 
 struct Response {

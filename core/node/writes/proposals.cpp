@@ -24,17 +24,17 @@ lock::PeriodClaim* claim_in(lock::Command& command) {
   return once != nullptr && once->claim ? &*once->claim : nullptr;
 }
 
-lock::CommandRefs commands_in(const std::vector<Submitted>& requests) {
+lock::CommandRefs commands_in(const std::vector<SlotPtr>& requests) {
   lock::CommandRefs commands(requests.size());
-  std::ranges::transform(requests, commands.begin(), [](const Submitted& one) { return &one.command(); });
+  std::ranges::transform(requests, commands.begin(), [](const SlotPtr& one) { return &one->command(); });
   return commands;
 }
 
 }  // namespace
 
-void Proposals::add(Submitted request) {
-  lock::Command& command = request.command();
-  lock::sign(command, request.slot->by);
+void Proposals::add(SlotPtr request) {
+  lock::Command& command = request->command();
+  lock::sign(command, request->by);
   // The seed differs at every start, so the sum also differs after a restore.
   if (auto* claim = claim_in(command))
     claim->tenure = context_.config().raft.seed + context_.raft().term().value;
@@ -49,13 +49,13 @@ void Proposals::add(Submitted request) {
 void Proposals::propose() {
   auto& raft = context_.raft();
   if (!raft.is_leader()) {
-    for (const auto& request : std::exchange(batch_, {}).requests) context_.redirect(request.ticket);
+    for (const auto& request : std::exchange(batch_, {}).requests) context_.redirect(request->ticket);
     return;
   }
   // The batch waits for the end of a leadership transfer.
   if (!raft.takes_proposals()) return;
   withdraw_disconnected();
-  if (auto step = moves_.take_due()) add({{}, lock::Command(std::move(*step))});
+  if (auto step = moves_.take_due()) add(make_slot({}, lock::Command(std::move(*step))));
   if (!must_wait()) append_batch();
   const auto tick = next_tick();
   if (tick && raft.log_time() >= *tick) raft.propose(context_.now(), raft::Noop{});
@@ -67,7 +67,7 @@ void Proposals::withdraw_disconnected() {
     if (!context_.machine().would_withdraw(withdrawal)) continue;
     ++context_.counters().waiters_withdrawn;
     context_.note(WaiterDisconnected{withdrawal.session});
-    add({{}, lock::Command(withdrawal)});
+    add(make_slot({}, lock::Command(withdrawal)));
   }
 }
 
@@ -102,7 +102,7 @@ bool Proposals::must_wait() const {
   // In the remaining cases admit() needs a state that is not applied yet.
   if (applied >= log.last_index()) return false;
   const auto has = [&](auto predicate) {
-    return std::ranges::any_of(batch_.requests, predicate, &Submitted::command);
+    return std::ranges::any_of(batch_.requests, predicate, &Slot::command);
   };
   // An earlier leader may have moved keys.
   if (guards_level_2() && log.term_at(applied) != raft.term() && has(is_transaction)) return true;
@@ -122,15 +122,15 @@ void Proposals::append_batch() {
   auto [requests, has_shard_commands, due] = std::exchange(batch_, {});
   if (!requests.empty()) last_batch_size_ = requests.size();
   const bool is_sharded = has_shard_commands || context_.machine().placement() != nullptr;
-  std::vector<Submitted> kept;
+  std::vector<SlotPtr> kept;
   kept.reserve(requests.size());
   for (auto& request : requests) {
-    const bool goes_first = has_shard_commands && is_move(request.command());
-    if (goes_first && !kept.empty() && is_move(kept.front().command())) {
+    const bool goes_first = has_shard_commands && is_move(request->command());
+    if (goes_first && !kept.empty() && is_move(kept.front()->command())) {
       batch_.requests.push_back(std::move(request));
       batch_.has_shard_commands = true;
       batch_.due = due;
-    } else if (admit(request.ticket, request.command(), is_sharded)) {
+    } else if (admit(request, is_sharded)) {
       kept.insert(goes_first ? kept.begin() : kept.end(), std::move(request));
     }
   }
@@ -138,7 +138,9 @@ void Proposals::append_batch() {
   if (!barrier_) barrier_ = context_.raft().log().last_index();
 }
 
-bool Proposals::admit(Ticket ticket, lock::Command& command, bool is_sharded) {
+bool Proposals::admit(const SlotPtr& slot, bool is_sharded) {
+  const Ticket ticket = slot->ticket;
+  lock::Command& command = slot->command();
   const auto level = context_.raft().configuration().level;
   if (const auto needed = level < context_.config().newest_level ? wire::level_needed(command) : level;
       needed > level) {
@@ -152,9 +154,8 @@ bool Proposals::admit(Ticket ticket, lock::Command& command, bool is_sharded) {
     if (copy->reply) return context_.respond(ticket, *copy->reply), false;
     // The retry takes the place of the earlier attempt, whose client has usually disconnected.
     Appended& appended = appended_.at(copy->entry);
-    // The reply returns the earlier slot to the host, which may change it.
     appended.equals_slots = false;
-    const Ticket earlier = std::exchange(appended.requests.at(copy->command).ticket, ticket);
+    const Ticket earlier = std::exchange(appended.requests.at(copy->command), slot)->ticket;
     return context_.respond(earlier, lock::LeadershipLost{}), false;
   }
   if (auto busy = request != nullptr ? reservations_.admit(*request) : std::nullopt) {
@@ -176,7 +177,7 @@ bool Proposals::admit(Ticket ticket, lock::Command& command, bool is_sharded) {
   return false;
 }
 
-void Proposals::append(std::vector<Submitted> requests) {
+void Proposals::append(std::vector<SlotPtr> requests) {
   const auto commands = commands_in(requests);
   const auto level = context_.raft().configuration().level;
   const std::string encoded = wire::encode_commands(commands, level);
@@ -187,18 +188,20 @@ void Proposals::append(std::vector<Submitted> requests) {
     append({requests.begin(), middle});
     return append({middle, requests.end()});
   }
-  const std::size_t bytes_max =
-      base::holds_alternative<lock::ReceiveMessages>(*commands[0]) ? kGroupMessageBytesMax : tuning.entry_bytes;
+  const std::size_t bytes_max = base::holds_alternative<lock::ReceiveMessages>(*commands[0])
+                                    ? kGroupMessageBytesMax
+                                    : tuning.entry_bytes;
   // Every server refuses such a command, so its retries get the same reply and it is never applied.
   if (encoded.size() > bytes_max)
-    return context_.respond(requests[0].ticket, refusal(lock::Code::request_too_large, bytes_max));
+    return context_.respond(requests[0]->ticket, refusal(lock::Code::request_too_large, bytes_max));
   context_.counters().batch_commands.add(commands.size());
   const auto at = context_.raft().propose(context_.now(), raft::Command{base::Bytes(encoded)});
   large_.on_appended(at.index, commands);
   // Other commands than those of sessions may carry rows with derived fields, which the encoding drops.
-  const bool is_lossless = level == base::kLevelNewest && std::ranges::all_of(commands, [](const auto* command) {
-    return lock::traits_of(*command).is_of_session;
-  });
+  const bool is_lossless =
+      level == base::kLevelNewest && std::ranges::all_of(commands, [](const auto* command) {
+        return lock::traits_of(*command).is_of_session;
+      });
   appended_[at.index] = {at.term, std::move(requests), is_lossless};
 }
 
@@ -255,7 +258,7 @@ void Proposals::on_applied(raft::Position at, const lock::CommandRefs& commands,
     moves_.on_applied(command);
     if (const auto* moved = base::get_if<lock::NamesMoved>(&answer.reply); moved != nullptr && !moved->all)
       ++context_.counters().moves_continued;
-    const Ticket ticket = proposal.mapped().requests.at(*answer.command).ticket;
+    const Ticket ticket = proposal.mapped().requests.at(*answer.command)->ticket;
     if (lock::is_interim(answer.reply)) {
       const RequestId request(answer.session, answer.sequence);
       if (context_.take_abandoned(ticket)) {
@@ -282,7 +285,7 @@ void Proposals::on_applied(raft::Position at, const lock::CommandRefs& commands,
   if (!proposal || ours) return;
   // Another leader's entry replaced the proposal and was committed, all within one step.
   for (const auto& request : proposal.mapped().requests)
-    context_.respond(request.ticket, lock::LeadershipLost{});
+    context_.respond(request->ticket, lock::LeadershipLost{});
 }
 
 void Proposals::respond_to_queued(RequestId request, const lock::Reply& reply) {
@@ -326,7 +329,7 @@ void Proposals::dismiss_waiters() {
 
 void Proposals::on_stepped_down() {
   for (const auto& [index, proposal] : std::exchange(appended_, {})) {
-    for (const auto& request : proposal.requests) context_.respond(request.ticket, lock::LeadershipLost{});
+    for (const auto& request : proposal.requests) context_.respond(request->ticket, lock::LeadershipLost{});
   }
   disconnected_ = {};
   reservations_.clear();

@@ -25,7 +25,7 @@ class Proposals {
       : context_(context), reads_(reads), outbox_(outbox) {}
 
   // Signs the request, which is a command, and adds it to the batch.
-  void add(Submitted request);
+  void add(SlotPtr request);
   // Appends the batch unless it has to wait, and an empty entry if something expires. A follower redirects
   // it.
   void propose();
@@ -59,13 +59,13 @@ class Proposals {
 
  private:
   struct Batch {
-    std::vector<Submitted> requests;
+    std::vector<SlotPtr> requests;
     bool has_shard_commands = false;  // A move or a ReceiveMessages is among the commands.
     Instant due = base::kNever;       // It waits for a release until then; see Tuning::busy_lock_delay.
   };
   struct Appended {
     raft::Term term;
-    std::vector<Submitted> requests;
+    std::vector<SlotPtr> requests;
     bool equals_slots = false;  // Decoding the entry would yield the commands in the slots.
   };
 
@@ -75,8 +75,8 @@ class Proposals {
   bool guards_level_2() const;
   void append_batch();
   // Returns false if the command must not be appended. It then gets its reply now, or after a read.
-  bool admit(Ticket ticket, lock::Command& command, bool is_sharded);
-  void append(std::vector<Submitted> requests);
+  bool admit(const SlotPtr& slot, bool is_sharded);
+  void append(std::vector<SlotPtr> requests);
   std::optional<base::LogTime> next_tick() const;
   void respond_to_queued(RequestId request, const lock::Reply& reply);
 

@@ -1,4 +1,5 @@
 #include "core/wire/archive.hpp"
+#include "core/wire/frame.hpp"
 #include "core/wire/peer/relay.hpp"
 #include "core/wire/peer/report.hpp"
 
@@ -16,6 +17,14 @@ std::string encode(const RelayMessage& m) {
 }
 base::Result<RelayMessage> decode_relay(std::string_view bytes) {
   return read<RelayMessage>(bytes, "a forwarded message", base::kLevelNewest);
+}
+
+std::string encode_reply(const ServerReply& reply, base::Level level) {
+  // A relay message adds a few numbers to the reply.
+  constexpr std::size_t kRelayBytes = 1'024;
+  auto bytes = encode(reply, level);
+  if (bytes.size() + kRelayBytes <= message_bytes_max(level)) return bytes;
+  return encode(ServerReply{reply.call, refusal(lock::Code::reply_too_large)}, level);
 }
 
 }  // namespace wire

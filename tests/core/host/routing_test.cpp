@@ -1,8 +1,8 @@
 // Requests that reach a server which doesn't have their group.
 #include <gmock/gmock.h>
 
-#include "core/host/calls/reply_encoding.hpp"
 #include "core/wire/peer/codec.hpp"
+#include "core/wire/peer/relay.hpp"
 #include "tests/core/host/remote_group.hpp"
 
 namespace host {
@@ -456,7 +456,7 @@ TEST_F(RemoteGroup, SendsAWatchNoLargerResetThanOneGroupWould) {
 TEST(AReply, ThatFitsNoFrameOfAnOlderClientBecomesARefusal) {
   lock::Listing listing;
   listing.covers.assign(20'000, {std::string(256, 'a'), std::string(256, 'b')});
-  const auto bytes = encode_reply({7, listing}, base::kLevelSecond);
+  const auto bytes = wire::encode_reply({7, listing}, base::kLevelSecond);
   const auto decoded = wire::decode_reply(bytes, base::kLevelSecond).value();
   EXPECT_EQ(decoded.call, 7u);
   EXPECT_TRUE(base::holds_alternative<lock::Refused>(decoded.reply));

@@ -43,7 +43,7 @@ void Servers::add(std::uint64_t id, node::Recovered found) {
 Ticket Servers::submit(std::uint64_t id, lock::Request request, lock::Consistency consistency,
                        lock::Identity by) {
   last_ticket_ = last_ticket_.next();
-  at(id).inputs.push_back(node::Submitted{last_ticket_, std::move(request), consistency, std::move(by)});
+  at(id).inputs.push_back(node::make_slot(last_ticket_, std::move(request), consistency, std::move(by)));
   return last_ticket_;
 }
 

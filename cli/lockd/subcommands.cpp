@@ -2,23 +2,181 @@
 
 #include <CLI/CLI.hpp>
 #include <cstdio>
+#include <filesystem>
+#include <optional>
 #include <string>
 #include <sysexits.h>
+#include <utility>
 #include <vector>
 
+#include "cli/common/file_spool.hpp"
 #include "cli/common/help_formatter.hpp"
 #include "cli/common/nearest.hpp"
+#include "cli/common/shell_word.hpp"
 #include "cli/common/version.hpp"
 #include "cli/lockd/backup_file.hpp"
 #include "cli/lockd/help.hpp"
 #include "cli/lockd/options.hpp"
 #include "cli/lockd/recover.hpp"
 #include "cli/lockd/recovery_command.hpp"
-#include "cli/lockd/restore.hpp"
 #include "cli/lockd/usage_error.hpp"
+#include "core/base/hex.hpp"
+#include "core/store/folder.hpp"
+#include "core/store/store.hpp"
+#include "net/dns/endpoint.hpp"
+#include "net/log/log_format.hpp"
 
 namespace lockd {
 namespace {
+
+// lockd restore: creates a new cluster from a backup.
+
+inline constexpr const char* kRestoreSummary = "Create a new cluster from a backup";
+
+constexpr const char* kRestoreFooter =
+    R"(Creates the data directory of the first server. Stop every server of the old cluster first, or both
+clusters will grant the same locks. The new cluster has a new id, so it rejects the old servers, and
+its fencing tokens are higher than all that the old cluster issued.
+
+Examples:
+  # Restore a backup and start the first server
+  lockd restore cluster.backup --data one --listen 127.0.0.1:7101
+  lockd --data one &
+
+  # Add each other server with an empty data directory
+  lockd --data two --listen 127.0.0.1:7102 --join 127.0.0.1:7101 &
+
+Exit codes:
+  0   Restored
+  64  Usage error
+  65  The backup is corrupt or from a newer version
+  74  Cannot read the backup or write the data directory
+  78  The data directory already contains a database, or files left over from one
+)";
+
+// The store is built in this subdirectory until it is complete.
+constexpr const char* kDraftName = "/restoring";
+
+struct RestoreArguments {
+  std::string file;
+  std::string data;
+  std::string listen;
+  std::string grant_after;
+};
+
+std::string note_of(const wire::BackupHead& head) {
+  return "restored at " + date_of(now_ms()) + " from a backup of cluster " + base::hex(head.source.cluster) +
+         " that was taken at " + date_of(head.taken_ms) + "; what it acknowledged after entry " +
+         std::to_string(head.source.index) + " is lost";
+}
+
+// Passes each write to its argument, until that returns false.
+using WriteSource = std::function<base::Status(const std::function<bool(raft::Write)>&)>;
+
+// The store is closed afterwards, so that all its data is in the main database file.
+std::optional<store::Failure> make_draft(const std::string& draft, const store::Identity& identity,
+                                         const raft::Configuration& alone, const WriteSource& writes) {
+  {
+    auto made = store::Store::create(draft, identity, alone);
+    if (auto* failure = base::get_if<store::Failure>(&made)) return std::move(*failure);
+    auto& store = *base::get<std::unique_ptr<store::Store>>(made);
+    std::optional<store::Failure> failure;
+    const auto read = writes([&](const raft::Write& write) {
+      failure = store.write({&write, 1});
+      if (!failure) failure = store.checkpoint();
+      return !failure;
+    });
+    if (failure) return failure;
+    if (!read) return store::Failure{store::Fault::disk, read.error()};
+  }
+  std::error_code absent;
+  const auto left = std::filesystem::file_size(store::wal_path(draft), absent);
+  if (absent || left == 0) return std::nullopt;
+  return store::Failure{store::Fault::disk, "I/O error on " + draft + ": cannot close the database"};
+}
+
+// Afterwards the directory holds either a complete store or none.
+std::optional<store::Failure> make_store(const std::string& directory, const store::Identity& identity,
+                                         const raft::Configuration& alone, const WriteSource& writes) {
+  store::OsFiles files;
+  if (auto failure = store::make_folder(files, directory)) return failure;
+  auto lock = store::lock_folder(files, directory);
+  if (auto* failure = base::get_if<store::Failure>(&lock)) return std::move(*failure);
+  if (auto failure = store::Store::check_unused(directory)) return failure;
+  const auto draft = directory + kDraftName;
+  std::error_code ignored;
+  std::filesystem::remove_all(draft, ignored);
+  auto failure = make_draft(draft, identity, alone, writes);
+  const auto from = store::database_path(draft), to = store::database_path(directory);
+  const int error = failure ? 0 : files.rename(from, to);
+  if (error != 0) failure = store::disk_failure("rename", from, error);
+  std::filesystem::remove_all(draft, ignored);
+  if (!failure) failure = store::sync_folder(files, directory);
+  // A server that still runs on an earlier directory of this name must not mark the new store as outdated.
+  if (!failure) (void)store::leave_identity(files, directory, identity);
+  return failure;
+}
+
+int carry_out(const RestoreArguments& arguments, const std::string& address,
+              std::optional<lock::Millis> requested_grace) {
+  if (auto used = store::Store::check_unused(arguments.data)) return fail("restore", failed(*used));
+  auto piped_command = "lockd restore - --data " + cli::shell_word(arguments.data) + " --listen " +
+                       cli::shell_word(arguments.listen);
+  if (requested_grace) piped_command += " --grant-after " + cli::shell_word(arguments.grant_after);
+  cli::FileSpool spool;
+  const auto read = read_backup(arguments.file, piped_command, &spool);
+  if (const auto* failure = base::get_if<Failed>(&read)) return fail("restore", *failure);
+  const auto& backup = base::get<node::Backup>(read);
+  const auto remains = node::remains_of(backup, address);
+  const auto drawn = draw_cluster(base::ClusterId(backup.head.source.cluster), remains.highest);
+  if (const auto* failure = base::get_if<Failed>(&drawn)) return fail("restore", *failure);
+  const auto& cluster = base::get<NewCluster>(drawn);
+  const auto grant_after = requested_grace.value_or(remains.longest_lease);
+  const auto refounding = node::refounding(remains, cluster.epoch, grant_after, note_of(backup.head));
+  const auto writes = [&](const auto& write) {
+    return node::write_restored(backup, spool, node::first_snapshot(remains, cluster.epoch), refounding,
+                                write);
+  };
+  const auto failure =
+      make_store(arguments.data, {cluster.id, node::kFirstServer, address}, remains.members, writes);
+  if (failure) return fail("restore", failed(*failure));
+  const auto data = net::escape_line(arguments.data);
+  std::printf(
+      "%sstate      %s\n\nCreated the first server of the new cluster %s. Start it with: lockd --data %s\n"
+      "* Writes acknowledged after entry %llu are lost: grants, releases, outcomes, statuses.\n%s"
+      "* Servers of the old cluster must stay stopped, or they will grant the same locks. Add them again "
+      "with\n"
+      "  lockd --join and an empty data directory.\n"
+      "* Fencing tokens continue above %llu, so fencing rejects holders of old tokens.\n%s",
+      describe_backup(backup.head).c_str(), describe_state(remains).c_str(),
+      base::hex(cluster.id.value).c_str(), data.c_str(),
+      static_cast<unsigned long long>(backup.head.source.index), kKeysGoBack,
+      static_cast<unsigned long long>(cluster.epoch.value),
+      describe_grants(remains, grant_after, "after the backup").c_str());
+  return EX_OK;
+}
+
+// `argv` starts with "restore". Returns the exit code.
+int restore(int argc, char** argv) {
+  CLI::App app(kRestoreSummary, "lockd restore");
+  RestoreArguments arguments;
+  app.footer(kRestoreFooter);
+  app.add_option("FILE", arguments.file, "File written by lockctl backup, or - for standard input")
+      ->required();
+  app.add_option("--data", arguments.data, "Data directory of the new server; it must not contain a database")
+      ->type_name("DIR")
+      ->required();
+  app.add_option("--listen", arguments.listen, "Address at which other servers will reach the new server")
+      ->type_name("HOST:PORT")
+      ->required();
+  describe_grant_after(app, arguments.grant_after);
+  if (const auto code = parse(app, argc, argv)) return *code;
+  const auto address = net::parse_endpoint(arguments.listen);
+  if (!address) return print_usage_error(app.get_name(), "--listen: " + address.error());
+  const auto grant_after = read_grant_after("restore", arguments.grant_after);
+  if (!grant_after) return print_usage_error(app.get_name(), grant_after.error());
+  return carry_out(arguments, net::to_string(address.value()), grant_after.value());
+}
 
 constexpr const char* kCheckSummary = "Verify a backup and show what it contains";
 

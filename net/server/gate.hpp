@@ -11,17 +11,28 @@
 #include <string>
 #include <vector>
 
+#include "core/api/admin.hpp"
 #include "core/api/privileges.hpp"
 #include "core/base/lifeline.hpp"
 #include "core/client/driver.hpp"
 #include "net/log/refusal_log.hpp"
 #include "net/os/time_slices.hpp"
 #include "net/server/policy_feed.hpp"
-#include "net/server/redis_hooks.hpp"
 #include "net/tls/security.hpp"
 #include "net/transport/memory_shares.hpp"
 
 namespace net {
+
+// Connects a server to its Redis port, for what the client protocol does not carry.
+// Only the server's thread uses it. The port fills it when it opens, and resets it when it closes.
+struct RedisHooks {
+  std::string address = {};  // reported as lock::Health::redis_address
+  std::function<std::vector<lock::Metric>()> metrics = {};
+  // The first group has another leader, or this server has caught up or fallen behind.
+  std::function<void()> health_changed = {};
+  // The callback runs on the port's thread.
+  std::function<void(const lock::AskRedisPort&, std::function<void(lock::RedisPortState)>)> ask = {};
+};
 
 // How a port reaches its server from any thread.
 struct ServerAccess {

@@ -8,8 +8,8 @@
 #include <vector>
 
 #include "cli/lockctl/args/global.hpp"
-#include "cli/lockctl/cluster/ancestry.hpp"
 #include "cli/lockctl/cluster/history_recorder.hpp"
+#include "cli/lockctl/script/script.hpp"
 #include "net/client/client_driver.hpp"
 #include "net/client/event_loop.hpp"
 
@@ -40,7 +40,7 @@ client::Config config_of(const std::vector<std::string>& endpoints, lock::Millis
 class ClusterClient : public client::Driver {
  public:
   // `doing` goes into what others see as the holder: host, pid, doing. The session enters the holds of what
-  // this process runs under (ancestry.hpp), and the detached one whose token is shown.
+  // this process runs under (script/script.hpp), and the detached one whose token is shown.
   ClusterClient(std::vector<std::string> endpoints, lock::Millis session_ttl, const std::string& doing,
                 std::optional<lock::Token> shown = {});
   ~ClusterClient() override;
@@ -73,6 +73,11 @@ class ClusterClient : public client::Driver {
   // Runs the loop until the answer is there.
   client::Finished ask(client::Question question, std::optional<base::Duration> within,
                        lock::Consistency consistency = lock::Consistency::linearizable);
+  // Each of its requests may take `within`.
+  EntryClient for_entries(base::Duration within) {
+    return {[this, within](client::Question question) { return ask(std::move(question), within).outcome; },
+            [this] { return driver_.cluster(); }, ancestry_};
+  }
   // Ends the session, where there is one, so that nothing of it lingers for its ttl; gives up soon.
   void close();
 

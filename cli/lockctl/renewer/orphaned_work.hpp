@@ -6,9 +6,9 @@
 #include <string>
 #include <vector>
 
-#include "cli/lockctl/cluster/announced_holds.hpp"
 #include "cli/lockctl/cluster/client.hpp"
-#include "cli/lockctl/renewer/watched_script.hpp"
+#include "cli/lockctl/script/announced_holds.hpp"
+#include "cli/lockctl/script/watched_script.hpp"
 #include "core/base/lifeline.hpp"
 
 namespace lockctl {

@@ -14,8 +14,6 @@
 #include <utility>
 
 #include "cli/common/write_all.hpp"
-#include "cli/lockctl/cluster/abstract_sockets.hpp"
-#include "cli/lockctl/cluster/announced_holds.hpp"
 #include "cli/lockctl/cluster/client.hpp"
 #include "cli/lockctl/output/diagnostics.hpp"
 #include "cli/lockctl/process/descriptors.hpp"
@@ -23,6 +21,8 @@
 #include "cli/lockctl/process/watchdog.hpp"
 #include "cli/lockctl/renewer/orphaned_work.hpp"
 #include "cli/lockctl/renewer/script_command.hpp"
+#include "cli/lockctl/script/abstract_sockets.hpp"
+#include "cli/lockctl/script/announced_holds.hpp"
 #include "core/holder/calls.hpp"
 #include "core/holder/lease_renewer.hpp"
 #include "net/os/readiness.hpp"

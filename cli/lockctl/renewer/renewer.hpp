@@ -4,9 +4,9 @@
 #include <string>
 #include <vector>
 
-#include "cli/lockctl/cluster/announced_holds.hpp"
-#include "cli/lockctl/cluster/own_release.hpp"
-#include "cli/lockctl/renewer/watched_script.hpp"
+#include "cli/lockctl/script/announced_holds.hpp"
+#include "cli/lockctl/script/own_release.hpp"
+#include "cli/lockctl/script/watched_script.hpp"
 #include "core/holder/confirmation.hpp"
 
 namespace lockctl {

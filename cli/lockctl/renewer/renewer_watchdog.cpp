@@ -16,7 +16,7 @@
 #include "cli/lockctl/output/diagnostics.hpp"
 #include "cli/lockctl/process/descriptors.hpp"
 #include "cli/lockctl/process/watchdog.hpp"
-#include "cli/lockctl/renewer/group_signals.hpp"
+#include "cli/lockctl/script/group_signals.hpp"
 #include "net/os/clock.hpp"
 
 namespace lockctl {

@@ -6,7 +6,7 @@
 #include <string>
 
 #include "cli/lockctl/renewer/script_stderr.hpp"
-#include "cli/lockctl/renewer/watched_script.hpp"
+#include "cli/lockctl/script/watched_script.hpp"
 #include "core/holder/kill_plan.hpp"
 
 namespace lockctl {

@@ -6,7 +6,7 @@
 #include <memory>
 
 #include "cli/lockctl/renewer/renewer_watchdog.hpp"
-#include "cli/lockctl/renewer/watched_script.hpp"
+#include "cli/lockctl/script/watched_script.hpp"
 #include "core/client/event_loop.hpp"
 #include "core/holder/command.hpp"
 

@@ -6,7 +6,7 @@
 #include <string>
 #include <utility>
 
-#include "cli/lockctl/renewer/watched_script.hpp"
+#include "cli/lockctl/script/watched_script.hpp"
 
 namespace lockctl {
 

@@ -8,15 +8,14 @@
 
 #include "cli/common/exit_code.hpp"
 #include "cli/lockctl/args/values.hpp"
-#include "cli/lockctl/cluster/announced_holds.hpp"
 #include "cli/lockctl/cluster/endpoints.hpp"
-#include "cli/lockctl/cluster/own_release.hpp"
 #include "cli/lockctl/output/diagnostics.hpp"
 #include "cli/lockctl/output/json.hpp"
 #include "cli/lockctl/renewer/renewer.hpp"
 #include "cli/lockctl/run/acquire_lock.hpp"
 #include "cli/lockctl/run/name_hints.hpp"
 #include "cli/lockctl/run/verbs.hpp"
+#include "cli/lockctl/script/script.hpp"
 #include "core/holder/detached_hold.hpp"
 
 namespace lockctl {

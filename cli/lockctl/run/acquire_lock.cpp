@@ -7,10 +7,10 @@
 #include "cli/common/exit_code.hpp"
 #include "cli/lockctl/cluster/client.hpp"
 #include "cli/lockctl/cluster/endpoints.hpp"
-#include "cli/lockctl/cluster/entry_origin.hpp"
 #include "cli/lockctl/output/diagnostics.hpp"
 #include "cli/lockctl/run/blocker.hpp"
 #include "cli/lockctl/run/lock_options.hpp"
+#include "cli/lockctl/script/script.hpp"
 #include "core/api/refusal_class.hpp"
 #include "core/base/duration.hpp"
 #include "core/base/overload.hpp"
@@ -84,10 +84,7 @@ std::string encoded_origin(const ClusterClient& cluster, const LockOptions& opti
     return !one.second.sessions.empty() || !one.second.tokens.empty();
   };
   if (!request.detached && !options.shown && std::ranges::none_of(cluster.ancestry(), encloses)) return {};
-  std::vector<std::string> names;
-  if (!request.members && request.locks.size() == 1) names = {request.locks.front().name};
-  return (request.detached ? EntryOrigin::of_acquire(names, options.watched_pid) : EntryOrigin::of_run(names))
-      .encode();
+  return origin_of(request, options.watched_pid);
 }
 
 // Formats one line per link of the cycle. The first link is the caller's request.

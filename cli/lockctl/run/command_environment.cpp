@@ -6,8 +6,8 @@
 #include "cli/common/held.hpp"
 #include "cli/common/join.hpp"
 #include "cli/common/procfs.hpp"
-#include "cli/lockctl/cluster/ancestry.hpp"
 #include "cli/lockctl/cluster/security.hpp"
+#include "cli/lockctl/script/script.hpp"
 
 namespace lockctl {
 

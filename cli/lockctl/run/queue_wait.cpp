@@ -6,11 +6,11 @@
 #include <unistd.h>
 #include <utility>
 
-#include "cli/lockctl/cluster/announced_holds.hpp"
 #include "cli/lockctl/cluster/server_timeout.hpp"
 #include "cli/lockctl/output/diagnostics.hpp"
 #include "cli/lockctl/output/wait_progress.hpp"
 #include "cli/lockctl/run/blocker.hpp"
+#include "cli/lockctl/script/script.hpp"
 #include "core/base/lifeline.hpp"
 #include "net/os/readiness.hpp"
 #include "net/os/timer.hpp"

@@ -2,9 +2,9 @@
 #include "cli/common/exit_code.hpp"
 #include "cli/lockctl/cluster/endpoints.hpp"
 #include "cli/lockctl/cluster/one_shot.hpp"
-#include "cli/lockctl/cluster/own_entry.hpp"
 #include "cli/lockctl/output/diagnostics.hpp"
 #include "cli/lockctl/output/json.hpp"
+#include "cli/lockctl/script/script.hpp"
 #include "cli/lockctl/verbs/hold.hpp"
 #include "cli/lockctl/verbs/verbs.hpp"
 
@@ -41,7 +41,7 @@ int execute(const Global& global, const Downgrade& downgrade) {
   ClusterClient cluster(endpoints.value(), kSessionTtl, request.doing);
   return conclude(
       global, request, cluster,
-      ask_for_own_entry(cluster, operation, global.timeout, downgrade.is_token_given),
+      ask_for_own_entry(cluster.for_entries(global.timeout), operation, downgrade.is_token_given),
       [&](const lock::Reply& reply) -> int {
         if (base::holds_alternative<lock::NotHeld>(reply)) {
           return print_not_held(global, downgrade, downgrade.title() + ": no longer held");

@@ -2,9 +2,9 @@
 #include "cli/common/exit_code.hpp"
 #include "cli/lockctl/cluster/endpoints.hpp"
 #include "cli/lockctl/cluster/one_shot.hpp"
-#include "cli/lockctl/cluster/own_entry.hpp"
 #include "cli/lockctl/output/diagnostics.hpp"
 #include "cli/lockctl/output/json.hpp"
+#include "cli/lockctl/script/script.hpp"
 #include "cli/lockctl/verbs/hold.hpp"
 #include "cli/lockctl/verbs/verbs.hpp"
 #include "core/holder/calls.hpp"
@@ -42,7 +42,7 @@ int execute(const Global& global, const Release& release) {
   const lock::Release operation{global.full_name(release.name), release.token};
   OneShot request{"release", lock::Operation(operation)};
   ClusterClient cluster(endpoints.value(), kSessionTtl, request.doing);
-  const auto outcome = ask_for_own_entry(cluster, operation, global.timeout);
+  const auto outcome = ask_for_own_entry(cluster.for_entries(global.timeout), operation);
   const auto* refused = holder::reply_as<lock::Refused>(outcome);
   if (refused && refused->code == lock::Code::inner_entry_has_ended) request.refused_code = cli::kNo;
   return conclude(global, request, cluster, outcome, [&](const lock::Reply& reply) -> int {

@@ -2,13 +2,54 @@
 
 #include <algorithm>
 #include <iterator>
+#include <optional>
 
-#include "core/node/writes/proposal_guard.hpp"
+#include "core/state/machine.hpp"
 #include "core/wire/codec.hpp"
 #include "core/wire/frame.hpp"
 
 namespace node {
 namespace {
+
+// A leader rejects these commands before it proposes them, because the state machine cannot: a move that is
+// too large to send, a message that is in the log already, and what level 2 would apply wrongly.
+
+// Returns a refusal if the previewed step of a move, which may be null, would carry more than `bytes_max`.
+std::optional<lock::Refused> refuse_oversized(const std::shared_ptr<const lock::GroupMessage>& message,
+                                              std::size_t bytes_max) {
+  const std::size_t bytes = message ? wire::encoded_size(message) : 0;
+  if (bytes <= bytes_max) return std::nullopt;
+  return refusal(lock::Code::move_too_large, bytes >> 10, bytes_max >> 10);
+}
+
+// Returns the reply if all these messages were applied before. They may be large, and need no second entry.
+std::optional<lock::MessagesReceived> reply_to_repeat(const lock::Machine& applied,
+                                                      const lock::ReceiveMessages& messages) {
+  if (applied.placement() == nullptr) return std::nullopt;
+  const auto& received = applied.placement()->received;
+  const auto last = received.find(messages.from);
+  if (last == received.end() || messages.first + messages.messages.size() > last->second + 1)
+    return std::nullopt;
+  return lock::MessagesReceived{last->second};
+}
+
+// Level 2 applies a transaction in the group of its first key, whichever group owns the others. So its leader
+// starts no move of keys, and proposes no transaction on keys that an earlier move has left in two groups.
+// Returns the reply in place of such a proposal. Requires that all entries of earlier terms are applied.
+std::optional<lock::Reply> guard_level_2(const lock::Machine& applied, const lock::Command& command) {
+  if (is_transaction(command))
+    return applied.shards().find_unowned(base::get<lock::Sequenced>(command).operation, applied.level());
+  const auto* move = base::get_if<lock::MoveNames>(&command);
+  if (move == nullptr || move->to == applied.group()) return std::nullopt;
+  const auto is_moved = [&](const lock::KeyRange& keys) { return lock::overlap(keys, move->names); };
+  if (std::ranges::none_of(applied.shards().owned(lock::key_scope()), is_moved)) return std::nullopt;
+  return refusal(lock::Code::key_move_needs_level);
+}
+
+bool is_transaction(const lock::Command& command) {
+  const auto* request = base::get_if<lock::Sequenced>(&command);
+  return request != nullptr && base::holds_alternative<lock::Transaction>(request->operation);
+}
 
 static_assert(Tuning{}.entry_bytes < wire::kClientPayloadBytesMax);
 static_assert(Tuning{}.move_message_bytes < wire::kPayloadBytesMax);

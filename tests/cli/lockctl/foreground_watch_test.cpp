@@ -1,5 +1,5 @@
 // Tests how the end of a script is judged without its exit status, as on kernels before 6.15.
-#include "cli/lockctl/renewer/foreground_watch.hpp"
+#include "cli/lockctl/script/foreground_watch.hpp"
 
 #include <csignal>
 #include <fstream>

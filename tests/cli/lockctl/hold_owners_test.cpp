@@ -4,7 +4,7 @@
 #include <gtest/gtest.h>
 #include <unistd.h>
 
-#include "cli/lockctl/cluster/announced_holds.hpp"
+#include "cli/lockctl/script/announced_holds.hpp"
 #include "tests/cli/lockctl_world.hpp"
 
 namespace lockctl {

@@ -1,13 +1,13 @@
 // Tests which entry of a hold `lockctl release` ends, and what becomes of the lease renewers.
-#include "cli/lockctl/cluster/own_release.hpp"
+#include "cli/lockctl/script/own_release.hpp"
 
 #include <gmock/gmock.h>
 #include <poll.h>
 #include <sys/socket.h>
 #include <unistd.h>
 
-#include "cli/lockctl/cluster/abstract_sockets.hpp"
 #include "cli/lockctl/process/process_probe.hpp"
+#include "cli/lockctl/script/abstract_sockets.hpp"
 #include "tests/cli/lockctl/script_fixture.hpp"
 #include "tests/cli/released.hpp"
 

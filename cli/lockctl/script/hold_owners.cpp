@@ -1,4 +1,4 @@
-#include "cli/lockctl/cluster/hold_owners.hpp"
+#include "cli/lockctl/script/hold_owners.hpp"
 
 #include <algorithm>
 #include <optional>

@@ -1,10 +1,9 @@
-#include "cli/lockctl/cluster/ancestry.hpp"
-
 #include <algorithm>
 
 #include "cli/common/environment.hpp"
 #include "cli/common/held.hpp"
-#include "cli/lockctl/cluster/announced_holds.hpp"
+#include "cli/lockctl/script/announced_holds.hpp"
+#include "cli/lockctl/script/script.hpp"
 #include "core/base/parse_integer.hpp"
 #include "net/dns/endpoint.hpp"
 

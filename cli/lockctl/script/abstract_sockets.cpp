@@ -1,4 +1,4 @@
-#include "cli/lockctl/cluster/abstract_sockets.hpp"
+#include "cli/lockctl/script/abstract_sockets.hpp"
 
 #include <algorithm>
 #include <charconv>

@@ -1,4 +1,4 @@
-#include "cli/lockctl/process/script_mark.hpp"
+#include "cli/lockctl/script/script_mark.hpp"
 
 #include <cstdint>
 #include <fstream>

@@ -11,7 +11,7 @@
 #include <sys/types.h>
 #include <vector>
 
-#include "cli/lockctl/cluster/hold_owners.hpp"
+#include "cli/lockctl/script/hold_owners.hpp"
 #include "core/api/types.hpp"
 #include "core/base/id.hpp"
 
@@ -34,12 +34,5 @@ std::vector<AnnouncedHold> announced_holds();
 int announce_endpoints(const AnnouncedHold& hold, const std::vector<std::string>& endpoints);
 // Returns the holds of any process that are renewed at these endpoints, in whichever order.
 std::vector<AnnouncedHold> holds_renewed_at(const std::vector<std::string>& endpoints);
-
-// Returns true if an ancestor keeps the hold with this token for a subshell that has exited.
-bool is_left_by_subshell(lock::Token token);
-
-// Returns whether `process` is a descendant of `above`. Returns nullopt if this process cannot determine
-// that, for example because it runs in another container.
-std::optional<bool> runs_below(pid_t process, pid_t above);
 
 }  // namespace lockctl

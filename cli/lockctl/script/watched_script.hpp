@@ -14,7 +14,7 @@
 
 #include "cli/common/process.hpp"
 #include "cli/lockctl/process/process_names.hpp"
-#include "cli/lockctl/renewer/foreground_watch.hpp"
+#include "cli/lockctl/script/foreground_watch.hpp"
 #include "core/base/time.hpp"
 
 namespace lockctl {

@@ -1,16 +1,42 @@
-#include "cli/lockctl/cluster/entry_choice.hpp"
-
 #include <algorithm>
 #include <chrono>
 #include <limits>
+#include <optional>
 #include <ranges>
+#include <string>
 #include <tuple>
+#include <type_traits>
+#include <utility>
+#include <vector>
 
-#include "cli/lockctl/cluster/own_release.hpp"
 #include "cli/lockctl/process/process_probe.hpp"
+#include "cli/lockctl/script/entry_origin.hpp"
+#include "cli/lockctl/script/own_release.hpp"
+#include "cli/lockctl/script/script.hpp"
+#include "core/api/refusal.hpp"
+#include "core/api/request.hpp"
+#include "core/holder/calls.hpp"
 
 namespace lockctl {
 namespace {
+
+// Selects the entry that `release` or `downgrade` means, because all entries of a hold have the same token.
+// docs/nesting.md and docs/reference/nesting.md have the rules.
+
+enum class EntryUse {
+  release,
+  downgrade,
+  // Without --token, a command under `run` may mean the entry of that run, so its request is never late.
+  downgrade_without_token
+};
+
+struct EntryChoice {
+  lock::DetachedEntry entry;
+  lock::EndedEntry record;  // what the hold is to remember after a release
+  bool is_late = false;     // The caller's own entry has ended, and it must leave this one alone.
+  // If another client has released the caller's entry and left this one to it: the origin of the former.
+  std::optional<EntryOrigin> replaced = {};
+};
 
 // The distance of an entry whose owner is not among this process's ancestors.
 constexpr std::size_t kFar = std::numeric_limits<std::size_t>::max();
@@ -209,11 +235,96 @@ class Chooser {
   std::vector<Candidate> candidates_;  // in the order of their grants
 };
 
-}  // namespace
-
+// `enclosing` are the sessions that this process runs under. Returns nullopt if it may use none of the
+// entries.
 std::optional<EntryChoice> choose_entry(const lock::EntryList& list, const std::string& name,
                                         const std::vector<lock::SessionId>& enclosing, EntryUse use) {
   return Chooser(list, enclosing, use).choose(name);
+}
+
+std::vector<lock::SessionId> enclosing_sessions(const EntryClient& servers) {
+  std::vector<lock::SessionId> sessions;
+  for (const auto& [id, ancestry] : servers.ancestry) {
+    if (!id || id == servers.cluster())
+      sessions.insert(sessions.end(), ancestry.sessions.begin(), ancestry.sessions.end());
+  }
+  return sessions;
+}
+
+client::Outcome send_for_entry(const EntryClient& servers, const lock::Downgrade& request,
+                               const std::optional<lock::DetachedEntry>& = {}) {
+  return servers.ask(lock::Operation(request));
+}
+
+// Each request is announced separately, because its entry may be newer than the previous request.
+// The renewer of `given_up` ends if the release succeeds.
+client::Outcome send_for_entry(const EntryClient& servers, const lock::Release& request,
+                               const std::optional<lock::DetachedEntry>& given_up = {}) {
+  const OwnRelease announced(request.token);
+  if (request.entry) announced.choose(servers.cluster(), given_up, request.reports_end);
+  auto outcome = servers.ask(lock::Operation(request));
+  const auto* released = holder::reply_as<lock::Released>(outcome);
+  if (released == nullptr && !base::holds_alternative<client::Unknown>(outcome)) {
+    announced.withdraw();
+  } else if (released != nullptr && request.entry) {
+    announced.confirm(servers.cluster(), given_up, released->has_ended);
+  } else {
+    announced.report_unknown(servers.cluster());
+  }
+  if (released == nullptr) return outcome;
+  return lock::Reply(lock::Released{});
+}
+
+// If another client ends that entry first, the choice is made again.
+template <class Request>
+client::Outcome ask_for_nested(const EntryClient& servers, Request& request, EntryUse use) {
+  request.refuses_nested = false;
+  for (;;) {
+    auto listed = servers.ask(lock::Query(lock::GetEntries{request.name, request.token}));
+    const auto* list = holder::reply_as<lock::EntryList>(listed);
+    if (list == nullptr) return listed;
+    const auto completed = with_first_origin(*list, request.name, request.token);
+    const auto choice = choose_entry(completed, request.name, enclosing_sessions(servers), use);
+    if (!choice) {
+      // The servers' refusal names the holder.
+      request.entry.reset();
+      return send_for_entry(servers, request);
+    }
+    if (choice->is_late) return lock::Reply(lock::refusal(lock::Code::inner_entry_has_ended, request.name));
+    if (std::exchange(request.entry, choice->entry) == choice->entry) return lock::Reply(lock::NotHeld{});
+    if constexpr (std::is_same_v<Request, lock::Release>) {
+      request.record = choice->record;
+      // A script whose entry another client has ended is still working, so the end of the hold is its loss.
+      request.reports_end =
+          std::ranges::count(list->ended, lock::EntryEnd::exchanged, &lock::EndedEntry::how) == 0;
+    }
+    // After an exchange, the script of the chosen entry has not released, and still needs its renewer.
+    const auto given_up =
+        choice->replaced ? find_renewed_entry(request.token, *choice->replaced, *list) : choice->entry;
+    auto outcome = send_for_entry(servers, request, given_up);
+    if (!holder::reply_as<lock::NotHeld>(outcome)) return outcome;
+  }
+}
+
+// Most holds have one entry, and need only one request. Below level 4, the servers always choose the entry.
+template <class Request>
+client::Outcome ask_for_entry(const EntryClient& servers, Request& request, EntryUse use) {
+  request.refuses_nested = true;
+  auto outcome = send_for_entry(servers, request);
+  const auto* refused = holder::reply_as<lock::Refused>(outcome);
+  if (refused == nullptr || refused->code != lock::Code::entry_not_named) return outcome;
+  return ask_for_nested(servers, request, use);
+}
+
+}  // namespace
+
+client::Outcome ask_for_own_entry(const EntryClient& servers, lock::Release request) {
+  return ask_for_entry(servers, request, EntryUse::release);
+}
+
+client::Outcome ask_for_own_entry(const EntryClient& servers, lock::Downgrade request, bool is_token_given) {
+  return ask_for_entry(servers, request,
+                       is_token_given ? EntryUse::downgrade : EntryUse::downgrade_without_token);
 }
 
 }  // namespace lockctl

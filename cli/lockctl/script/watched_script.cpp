@@ -1,4 +1,4 @@
-#include "cli/lockctl/renewer/watched_script.hpp"
+#include "cli/lockctl/script/watched_script.hpp"
 
 #include <algorithm>
 #include <csignal>
@@ -15,8 +15,8 @@
 #include "cli/common/exit_code.hpp"
 #include "cli/lockctl/process/kill_tree.hpp"
 #include "cli/lockctl/process/process_probe.hpp"
-#include "cli/lockctl/process/script_mark.hpp"
-#include "cli/lockctl/renewer/group_signals.hpp"
+#include "cli/lockctl/script/group_signals.hpp"
+#include "cli/lockctl/script/script_mark.hpp"
 
 namespace lockctl {
 namespace {

@@ -1,4 +1,4 @@
-#include "cli/lockctl/cluster/entry_origin.hpp"
+#include "cli/lockctl/script/entry_origin.hpp"
 
 #include <algorithm>
 #include <fstream>
@@ -9,6 +9,7 @@
 #include <utility>
 
 #include "cli/lockctl/process/process_probe.hpp"
+#include "cli/lockctl/script/script.hpp"
 #include "core/api/request.hpp"
 #include "core/base/bytes.hpp"
 
@@ -217,6 +218,12 @@ EntryOrigin OwnLineage::origin_at(std::size_t distance, std::uint64_t name_hash)
   while (living > 0 && has_exited(processes_[living])) --living;
   if (living == distance) return {machine_, name_hash, std::nullopt, {process}, 1};
   return {machine_, name_hash, process, {process, processes_[living]}, 2};
+}
+
+std::string origin_of(const lock::Acquire& request, std::optional<pid_t> watched) {
+  std::vector<std::string> names;
+  if (!request.members && request.locks.size() == 1) names = {request.locks.front().name};
+  return (request.detached ? EntryOrigin::of_acquire(names, watched) : EntryOrigin::of_run(names)).encode();
 }
 
 }  // namespace lockctl

@@ -1,4 +1,4 @@
-#include "cli/lockctl/cluster/own_release.hpp"
+#include "cli/lockctl/script/own_release.hpp"
 
 #include <algorithm>
 #include <array>
@@ -7,9 +7,9 @@
 #include <sys/socket.h>
 #include <unistd.h>
 
-#include "cli/lockctl/cluster/abstract_sockets.hpp"
 #include "cli/lockctl/process/process_probe.hpp"
-#include "cli/lockctl/process/script_mark.hpp"
+#include "cli/lockctl/script/abstract_sockets.hpp"
+#include "cli/lockctl/script/script_mark.hpp"
 
 namespace lockctl {
 namespace {

@@ -1,4 +1,4 @@
-#include "cli/lockctl/renewer/group_signals.hpp"
+#include "cli/lockctl/script/group_signals.hpp"
 
 #include <csignal>
 #include <unistd.h>

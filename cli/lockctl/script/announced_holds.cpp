@@ -1,4 +1,4 @@
-#include "cli/lockctl/cluster/announced_holds.hpp"
+#include "cli/lockctl/script/announced_holds.hpp"
 
 #include <algorithm>
 #include <map>
@@ -8,9 +8,10 @@
 #include <tuple>
 #include <unistd.h>
 
-#include "cli/lockctl/cluster/abstract_sockets.hpp"
-#include "cli/lockctl/cluster/own_release.hpp"
 #include "cli/lockctl/process/process_probe.hpp"
+#include "cli/lockctl/script/abstract_sockets.hpp"
+#include "cli/lockctl/script/own_release.hpp"
+#include "cli/lockctl/script/script.hpp"
 #include "core/base/fnv1a.hpp"
 
 namespace lockctl {

@@ -9,8 +9,8 @@
 #include <sys/types.h>
 #include <vector>
 
-#include "cli/lockctl/cluster/entry_origin.hpp"
-#include "cli/lockctl/cluster/hold_owners.hpp"
+#include "cli/lockctl/script/entry_origin.hpp"
+#include "cli/lockctl/script/hold_owners.hpp"
 #include "core/api/request.hpp"
 
 namespace lockctl {

@@ -1,4 +1,4 @@
-#include "cli/lockctl/renewer/foreground_watch.hpp"
+#include "cli/lockctl/script/foreground_watch.hpp"
 
 #include <algorithm>
 #include <csignal>

@@ -129,7 +129,7 @@ Table key_limits() {
   const char* file = "core/api/keys.hpp";
   return table_of({
       {"Key", as_size, file, "kKeyBytesMax"},
-      {"Value of a key", as_size, "core/api/transaction.cpp", "kValueBytesMax"},
+      {"Value of a key", as_size, "core/api/keys.cpp", "kValueBytesMax"},
       {"TTL of a key", as_time, file, "kKeyTtlMax"},
       {"Writes in a transaction, and also its conditions", as_count, file, "kTransactionPartsMax"},
       {"Keys and values of a transaction together", as_size, file, "kTransactionBytesMax"},

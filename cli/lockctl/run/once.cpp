@@ -15,8 +15,8 @@ constexpr const char* kOnceHelp = R"help(
 The first caller runs the command. Other callers with the same NAME wait for it, print its recorded
 standard output and exit with its exit code. Output beyond value_bytes (see `lockctl limits`) is
 truncated, with a warning. If the caller that runs the command dies, the next waiter runs it again
-after the lease expires. If SIGKILL ends only the command, as the out-of-memory killer does, the next
-waiter runs it at once; with an explicit --on-fail, that is a failure with exit code 137 instead.
+after the lease expires. If SIGKILL ends only the command, as the out-of-memory killer does, the
+next waiter runs it at once. With --again or an explicit --on-fail, that is a failure with code 137.
 
 The result is kept for --keep. Without --keep it is kept for 24 hours, but a call more than 20 hours
 after the run started runs the job again. `lockctl status NAME --clear` deletes the result.

@@ -81,7 +81,7 @@ int replay(ClusterClient& cluster, const Global& global, const Once& once, const
 
 // The servers name the fields of a request, and the user knows only the flags.
 lock::Refused in_terms_of_flags(lock::Refused refused, const Once& once) {
-  if (refused.code != lock::Code::once_option_differs || refused.arguments.size() != 4) return refused;
+  if (refused.arguments.size() != 4) return refused;
   std::string &option = refused.arguments[1], &stored = refused.arguments[2], &own = refused.arguments[3];
   const auto use = [&](const char* flag, const std::string& typed) {
     option = flag;
@@ -158,7 +158,7 @@ CallEnd end_without_run(const QueueWait& waited, ClusterClient& cluster, const G
   if (refused &&
       (refused->code == lock::Code::once_input_differs || refused->code == lock::Code::once_had_no_input))
     return {fail(*refused, cli::kFailed, "--input-hash " + cli::shell_word(once.input) + ": ")};
-  if (refused) result = in_terms_of_flags(*refused, once);
+  if (refused && refused->code == lock::Code::once_option_differs) result = in_terms_of_flags(*refused, once);
   if (once.claim && client::lacks_period_state(refused)) return {.code = cli::kFailed, .unclaimed = *refused};
   if (refused == nullptr || refused->code != lock::Code::job_paused)
     return {exit_code_of(result, global, once.lock, /*runs_command=*/true)};

@@ -220,7 +220,7 @@ void Generator::fill(lock::SetStatus& request) {
   if (percent(40)) token = target.token;
   if (percent(40)) if_revision = draw_revision(name);
   ttl = draw_retention();
-  warning = remark_for(value.size() + state.size());
+  warning = remark_for(static_cast<std::uint64_t>(ttl.count()) + state.size());
 }
 
 void Generator::fill(lock::ClearStatus& request) {
@@ -321,7 +321,7 @@ void Generator::fill(lock::FinishOnce& request) {
   output = base::Bytes(draw_text(kDefaults.value_bytes));
   cut = percent(10);
   if (percent(20)) error_output = draw_text(lock::kErrorOutputBytes + 1);
-  warning = remark_for(token.value);
+  warning = remark_for(token.value + output.size() + (cut ? 2 : 0));
 }
 
 // Additions and enabling outweigh the other actions, so that most requests for a pool find members.

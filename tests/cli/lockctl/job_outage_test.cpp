@@ -1,4 +1,5 @@
 // Scheduled jobs and their checks on a server of their own, which is down or has access rules.
+#include <algorithm>
 #include <gmock/gmock.h>
 
 #include "tests/cli/certified_cluster.hpp"
@@ -25,7 +26,8 @@ TEST_F(JobsOnOneServer, ACallOutlastsAnOutageUnlessTheUserHasLimitedIt) {
   auto impatient = begin(Arguments{"once", "-n"} + job);
   EXPECT_EQ(as("alice", Arguments{"--timeout", "1s", "once"} + job).code, 125);
   EXPECT_EQ(impatient.wait().code, 125);
-  ASSERT_TRUE(world::eventually([&] { return patient.err().find("replied for 25s") != std::string::npos; }))
+  // A notice comes every five seconds, so this is more than twice the default timeout.
+  ASSERT_TRUE(world::eventually([&] { return std::ranges::count(patient.err(), '\n') >= 5; }))
       << patient.err();
   ASSERT_TRUE(start_alone());
   const auto end = patient.wait();

@@ -74,7 +74,8 @@ TEST_F(LockctlSchedule, WarnsACallerInAnotherZone) {
   EXPECT_EQ(call({}, "true", "Asia/Tokyo").err, "");
   EXPECT_THAT(
       call({}, "true", "Europe/Berlin").err,
-      HasSubstr("'0 0 1 1 *, Asia/Tokyo', which differs from this machine's '0 0 1 1 *, Europe/Berlin'"));
+      HasSubstr("'0 0 1 1 *, Asia/Tokyo', which differs from this machine's --every year ('0 0 1 1 *, "
+                "Europe/Berlin')"));
 }
 
 TEST_F(LockctlSchedule, WarnsOfAZoneThatHasNoEffect) {

@@ -90,7 +90,7 @@ struct GetPolicy {
 struct PolicyView {
   struct Key {
     std::uint64_t number = 0;
-    std::string account;  // the caller's; empty: anonymous
+    std::string account;
     std::string note;
     Millis age{0};
     std::optional<Millis> left;
@@ -103,7 +103,7 @@ struct PolicyView {
     bool operator==(const Used&) const = default;
     FIELDS(quota, usage);
   };
-  std::string account;   // who asks; empty: nobody has vouched for him
+  std::string account;   // the caller's; empty: anonymous
   bool is_open = false;  // There is no rule, so everything is allowed.
   bool is_whole = false;
   std::map<std::string, std::map<std::string, Rights>> rules;  // by subject, then by pattern

@@ -18,7 +18,7 @@ struct Fifo {
   bool operator==(const Fifo&) const = default;
   static constexpr base::Tag kTag{1, "fifo"};
 };
-// Is granted at once if no holder conflicts, whoever waits. Otherwise it waits as with Fifo.
+// Overtakes the waiters if no holder conflicts with it. Otherwise it waits as with Fifo.
 struct Barge {
   bool operator==(const Barge&) const = default;
   static constexpr base::Tag kTag{2, "barge"};
@@ -62,8 +62,8 @@ struct Wanted {
 // A hold has the mode of its strongest entry, and every name that one of its entries has requested.
 //
 // With `any`, it wants that many of the names: the first that are available, in the order of the list. It
-// waits in the queue of every name until it has enough. If its session or an ancestor holds enough of them,
-// it joins that hold.
+// waits in the queue of every name, ahead of later requests, until it has enough. If its session or an
+// ancestor holds enough of them, it joins that hold.
 //
 // With `members`, `locks` is the name of a pool (pools.hpp) in exclusive mode, and `any` is at least 1. The
 // request chooses among the matching members that are not drained and that its account may lock.

@@ -185,8 +185,8 @@ struct GetStatus {
   static constexpr base::Tag kTag{1, "get_status"};
   FIELDS(name, IGNORABLE_SINCE(2, waiter), IGNORABLE_SINCE(4, lists_many_waiters));
 };
-// Waits for a record that is done, failed or lost. With `after`, it waits for a revision above that, or for
-// one that a restore or a recovery has set back.
+// Waits for a record that is done, failed or lost. With `after`, it also ends at a revision above that, or
+// at one that a restore or a recovery has set back.
 struct WaitStatus {
   std::string name;
   std::optional<Revision> after;

@@ -5,6 +5,7 @@
 #include <vector>
 
 #include "core/api/cluster.hpp"
+#include "core/api/group_map.hpp"
 #include "core/api/groups.hpp"
 #include "core/api/records.hpp"
 

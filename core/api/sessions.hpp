@@ -31,8 +31,8 @@ struct OpenSession {
   // and its ancestors. Level 1 knows only the parent, and lets siblings join the holds of each other.
   std::vector<SessionId> ancestors = {};
   std::vector<Token> shown = {};  // It also joins the detached holds with these tokens.
-  // In every command, the server that receives it sets this to the caller. Only that account can use the
-  // session.
+  // In every command, the server that receives it sets this to the caller. To any other account, the
+  // session seems absent.
   Identity by = {};
   std::string near = {};  // The session opens in the group that owns this name.
   // The client wants to renew or release a lock, so it may use the sessions that are kept in reserve for
@@ -83,7 +83,7 @@ struct KeepAlive {
   FIELDS(session, IGNORABLE_SINCE(2, by, acknowledged), IGNORABLE_SINCE(4, announced));
 };
 // A hold that the session has lost: by a break, a release with its token, or its maximum time. Every renewal
-// reports it until the session releases it.
+// reports it until the session releases it or ends.
 struct Taken {
   Token token;
   std::string why;

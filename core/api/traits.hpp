@@ -5,7 +5,7 @@ namespace lock {
 
 struct Traits {
   bool needs_leader = false;     // Only the leader of its group serves it.
-  bool is_urgent = false;        // It keeps or frees a hold, so an overloaded server takes it first.
+  bool is_urgent = false;        // It keeps or frees a hold, so a connection delivers it first.
   bool is_standing = false;      // It stays open until something changes.
   bool is_local = false;         // It describes the server that receives it, and is never routed.
   bool is_of_session = false;    // It opens, uses or closes a client's session.

@@ -231,7 +231,8 @@ void Client::run_link(Turn& turn) {
 bool Client::asks_in_passing() const {
   return session_.none() && std::ranges::all_of(calls_, [](const auto& call) {
            const auto* query = base::get_if<lock::Query>(&call.second.question);
-           return query ? !lock::traits_of(*query).is_standing : base::holds_alternative<lock::Admin>(call.second.question);
+           return query ? !lock::traits_of(*query).is_standing
+                        : base::holds_alternative<lock::Admin>(call.second.question);
          });
 }
 

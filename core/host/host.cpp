@@ -120,15 +120,14 @@ void Host::member_moved(NodeId member, const std::string& address) {
   lock::ChangeMembers change;
   change.addresses.push_back({member, address});
   change.patience = kMovePatience;
-  calls_.request(GroupId(0), lock::Admin(std::move(change)), server_identity(),
-                      [](const lock::Reply&) {});
+  calls_.request(GroupId(0), lock::Admin(std::move(change)), server_identity(), [](const lock::Reply&) {});
 }
 
 void Host::hand_over() {
   for (const auto& [group, replica] : replicas()) {
     if (replica->status().is_leader)
       calls_.request(group, lock::Admin(lock::TransferLeadership{}), server_identity(),
-                          [](const lock::Reply&) {});
+                     [](const lock::Reply&) {});
   }
 }
 

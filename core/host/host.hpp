@@ -34,7 +34,9 @@ class Host {
   // Call this after each read from a peer's connection. `is_partial` means that a frame is incomplete.
   void peer_bytes(NodeId from, bool is_partial);
   // `by`: who has that connection.
-  void client_frame(ConnectionId from, const wire::Frame& frame, const lock::Identity& by = {}) { calls_.receive(from, frame, by); }
+  void client_frame(ConnectionId from, const wire::Frame& frame, const lock::Identity& by = {}) {
+    calls_.receive(from, frame, by);
+  }
   void client_gone(ConnectionId connection) { calls_.on_disconnect(connection); }
   // What a peer's program says of itself, on the connection that carries messages to it; nothing: that has
   // ended. Before what is sent on another connection.

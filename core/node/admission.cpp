@@ -35,7 +35,7 @@ NameList charged_names(const lock::Query& query) {
   return names;
 }
 
-bool is_urgent(const lock::Request& request) {
+bool claims_urgency(const lock::Request& request) {
   const auto* read = lock::query_in<lock::GetKeys>(request);
   const auto* sequenced = lock::command_in<lock::Sequenced>(request);
   const auto* transaction = sequenced ? base::get_if<lock::Transaction>(&sequenced->operation) : nullptr;
@@ -73,7 +73,7 @@ std::optional<lock::Reply> Admission::admit(const Slot& submitted) {
   std::erase_if(names, [&](const std::string& name) {
     return machine.access().refuse(submitted.by, lock::Right::see, name, context_.read_time()).has_value();
   });
-  auto busy = charge(names, is_urgent(submitted.request));
+  auto busy = charge(names, claims_urgency(submitted.request));
   if (busy) ++context_.counters().rate_limited;
   return busy;
 }

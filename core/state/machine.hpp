@@ -42,8 +42,6 @@ class Machine {
 
   // From the next entry on. `level` is above the present one. Returns what Applied::written_to would.
   std::vector<GroupId> raise(base::Level level);
-  // Nothing may be granted before `end`.
-  void rest_until(LogTime end) { state_.head.grant_nothing_before(end); }
 
   // Reads never change anything. Ages and times left count from `now`, at least the last applied stamp; what
   // has ended by then but for want of an entry is shown as it stands in the log.

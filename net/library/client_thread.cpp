@@ -39,6 +39,20 @@ void report_refusal(const lock::Refused& why, Refusal* to) {
   if (to != nullptr) *to = {name_of(why.code), refusal_class.name, refusal_class.is_temporary};
 }
 
+NotAcquired refused(const std::string& name, const std::string& why) {
+  return {Reason::refused, name + ": " + why};
+}
+
+// Also sets `refusal`, unless that is null.
+NotAcquired refused(const std::string& name, const lock::Refused& why, Refusal* refusal) {
+  report_refusal(why, refusal);
+  return refused(name, why.text());
+}
+
+NotAcquired canceled(const std::string& name) {
+  return {Reason::held, name + ": the wait was canceled"};
+}
+
 NotAcquired timed_out(const holder::Acquired& acquired, const Circumstances& request,
                       const std::optional<lock::Held>& held) {
   const auto& name = request.name;
@@ -49,20 +63,6 @@ NotAcquired timed_out(const holder::Acquired& acquired, const Circumstances& req
     return {Reason::no_answer, name + ": no server replied" + within};
   const auto holder = held && !held->holder.empty() ? ": held by " + held->holder : "";
   return {Reason::held, name + " was not acquired" + within + holder};
-}
-
-// Also sets `refusal`, unless that is null.
-NotAcquired refused(const std::string& name, const std::string& why) {
-  return {Reason::refused, name + ": " + why};
-}
-
-NotAcquired refused(const std::string& name, const lock::Refused& why, Refusal* refusal) {
-  report_refusal(why, refusal);
-  return refused(name, why.text());
-}
-
-NotAcquired canceled(const std::string& name) {
-  return {Reason::held, name + ": the wait was canceled"};
 }
 
 Outcome outcome_of(const holder::Acquired& acquired, const Circumstances& request) {

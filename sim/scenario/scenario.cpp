@@ -276,8 +276,8 @@ void check_times(const Field& root, const Scenario& scenario) {
   }
 }
 
-// In scenarios for 0.3.0 and 0.4.0, level 3 or 4 was the newest program, which alone can start safely, recover
-// and restore.
+// In scenarios for 0.3.0 and 0.4.0, level 3 or 4 was the newest program, which alone can start safely,
+// recover and restore.
 void promote_released_programs(Scenario& scenario) {
   const auto replaces_cluster = [](const Step& step) {
     return base::holds_alternative<Recovery>(step.action) ||

@@ -13,7 +13,8 @@ namespace {
 // theirs: none leads back up.
 std::vector<std::string> below_lockctl(const std::vector<std::string>& named) {
   std::vector<std::string> may = {"core/", "net/", "cli/common/"};
-  for (const auto& one : named) may.push_back(one.starts_with('<') ? one : "cli/lockctl/" + one + (one.ends_with(".hpp") ? "" : "/"));
+  for (const auto& one : named)
+    may.push_back(one.starts_with('<') ? one : "cli/lockctl/" + one + (one.ends_with(".hpp") ? "" : "/"));
   return may;
 }
 
@@ -27,7 +28,8 @@ Prefixes with(Prefixes some, const Prefixes& more) {
 // The folders of the state machine are layers.
 Prefixes state_below(const std::string& layer) {
   Prefixes may = {"core/api/"};
-  for (const std::string lower : {"types", "parts", "views", "auth", "data", "locks", "legacy", "sessions", "shards"}) {
+  for (const std::string lower :
+       {"types", "parts", "views", "auth", "data", "locks", "legacy", "sessions", "shards"}) {
     if (lower == layer) break;
     may.push_back("core/state/" + lower + "/");
   }
@@ -149,12 +151,14 @@ const std::map<std::string, Prefixes> kMayInclude = {
     {"cli/lockctl/output/", below_lockctl({"args", "output", "<nlohmann/"})},
     {"cli/lockctl/process/", below_lockctl({"output", "process", "<boost/asio"})},
     {"cli/lockctl/script/", below_lockctl({"process", "script"})},
-    {"cli/lockctl/cluster/",
-     below_lockctl({"args", "output", "process", "script/script.hpp", "cluster", "<boost/asio", "<nlohmann/"})},
-    {"cli/lockctl/renewer/", below_lockctl({"output", "process", "script", "cluster", "renewer", "<boost/asio"})},
-    {"cli/lockctl/run/",
-     below_lockctl({"args", "output", "process", "script/script.hpp", "cluster", "renewer", "run", "<boost/asio"})},
-    {"cli/lockctl/verbs/", below_lockctl({"args", "output", "process", "script/script.hpp", "cluster", "verbs"})},
+    {"cli/lockctl/cluster/", below_lockctl({"args", "output", "process", "script/script.hpp", "cluster",
+                                            "<boost/asio", "<nlohmann/"})},
+    {"cli/lockctl/renewer/",
+     below_lockctl({"output", "process", "script", "cluster", "renewer", "<boost/asio"})},
+    {"cli/lockctl/run/", below_lockctl({"args", "output", "process", "script/script.hpp", "cluster",
+                                        "renewer", "run", "<boost/asio"})},
+    {"cli/lockctl/verbs/",
+     below_lockctl({"args", "output", "process", "script/script.hpp", "cluster", "verbs"})},
     {"cli/lockctl/pool/", below_lockctl({"args", "output", "cluster", "pool"})},
     {"cli/lockctl/kv/", below_lockctl({"args", "output", "cluster", "verbs", "kv", "<nlohmann/"})},
     {"cli/lockctl/groups/", below_lockctl({"args", "output", "cluster", "groups"})},

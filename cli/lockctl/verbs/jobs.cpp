@@ -93,7 +93,6 @@ std::optional<PauseChange> PauseFlags::read() const {
   return change;
 }
 
-// Returns the exit code.
 // The job's schedule says when its next run is due after the pause, so the job is read first.
 int change_pause(const Global& global, const std::string& name, const PauseChange& change) {
   const OneShot read{"jobs", lock::Query(lock::GetStatus{global.full_name(name)})};

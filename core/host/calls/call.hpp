@@ -7,6 +7,7 @@
 
 #include "core/host/ports/ports.hpp"
 #include "core/node/step/types.hpp"
+#include "core/state/types/lock_state.hpp"
 
 namespace host {
 

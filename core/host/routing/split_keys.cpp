@@ -11,7 +11,7 @@ namespace {
 constexpr lock::Millis kKeysMovingRetry{20};
 
 lock::GetKeys* listing_in(lock::Request& request) {
-  return lock::query_in<lock::GetKeys>(request);
+  return base::get_if<lock::GetKeys>(base::get_if<lock::Query>(&request));
 }
 
 }  // namespace

@@ -196,7 +196,7 @@ std::optional<lock::Refused> AdminQueue::check_rights(const Pending& pending) co
 }
 
 AdminQueue::Outcome AdminQueue::propose(Pending& pending, lock::Command command) {
-  proposals_.add({pending.ticket, std::move(command), lock::Consistency::linearizable, pending.by});
+  proposals_.add(make_slot(pending.ticket, std::move(command), lock::Consistency::linearizable, pending.by));
   pending.is_proposed = true;
   return std::nullopt;
 }

@@ -33,6 +33,11 @@ std::optional<lock::MessagesReceived> reply_to_repeat(const lock::Machine& appli
   return lock::MessagesReceived{last->second};
 }
 
+bool is_transaction(const lock::Command& command) {
+  const auto* request = base::get_if<lock::Sequenced>(&command);
+  return request != nullptr && base::holds_alternative<lock::Transaction>(request->operation);
+}
+
 // Level 2 applies a transaction in the group of its first key, whichever group owns the others. So its leader
 // starts no move of keys, and proposes no transaction on keys that an earlier move has left in two groups.
 // Returns the reply in place of such a proposal. Requires that all entries of earlier terms are applied.
@@ -44,11 +49,6 @@ std::optional<lock::Reply> guard_level_2(const lock::Machine& applied, const loc
   const auto is_moved = [&](const lock::KeyRange& keys) { return lock::overlap(keys, move->names); };
   if (std::ranges::none_of(applied.shards().owned(lock::key_scope()), is_moved)) return std::nullopt;
   return refusal(lock::Code::key_move_needs_level);
-}
-
-bool is_transaction(const lock::Command& command) {
-  const auto* request = base::get_if<lock::Sequenced>(&command);
-  return request != nullptr && base::holds_alternative<lock::Transaction>(request->operation);
 }
 
 static_assert(Tuning{}.entry_bytes < wire::kClientPayloadBytesMax);

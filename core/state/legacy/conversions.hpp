@@ -5,7 +5,7 @@
 
 namespace lock::legacy {
 
-// Sets the level, and converts the state as the switches that were off require.
+// Sets the level, and converts the state as the old and the new rules require.
 void raise_level(Context& ctx, base::Level level);
 
 }  // namespace lock::legacy

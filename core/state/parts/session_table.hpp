@@ -91,8 +91,8 @@ class SessionTable {
 
   // Returns the exported copy of a session, which also stays here. An inactive copy only remembers replies.
   Session& export_session(SessionId id, bool is_active, ExportedState& to) const;
-  // Exports the replies that concern the selected names, so that a retry finds them in the other group.
-  // Exports a session with its replies and notices, when its group is removed.
+  // The first exports a session with its replies and notices, when its group is removed. The second exports
+  // the replies that concern the selected names, so that a retry finds them in the other group.
   void export_for_handover(SessionId id, const ShardState& shards, ExportedState& to) const;
   void export_replies(const Selection& selection, GroupId group, base::Level level, ExportedState& to) const;
   // Adds the session if it is new.

@@ -37,7 +37,7 @@ struct Rules {
   // A waiting Once keeps its terms and a run its start. A caller with an input differs from a record without
   // one.
   bool keeps_run_terms = level >= base::kLevelSecond;
-  // A status write may replace the record of a pending Once for which nobody waits.
+  // A ClearStatus may erase the record of a pending Once for which nobody waits.
   bool overwrites_abandoned_once = level >= base::kLevelSecond;
   // A change of the limits is added to the audit trail.
   bool audits_limits = level >= base::kLevelSecond;

@@ -10,6 +10,7 @@
 #include <sys/socket.h>
 #include <unistd.h>
 
+#include "cli/lockctl/cluster/client.hpp"
 #include "cli/lockctl/output/job_text.hpp"
 #include "cli/lockctl/verbs/job_history.hpp"
 #include "tests/cli/lockctl_world.hpp"
@@ -118,6 +119,16 @@ TEST_F(JobsVerb, ThePrintedCommandRunsThePeriodAgain) {
     EXPECT_THAT(out("lockctl jobs " + name), ContainsRegex("failed, code 1 .*\n.* done .*rerun"));
   }
   EXPECT_EQ(out("lockctl jobs --failed"), "");
+}
+
+TEST_F(JobsVerb, AFirstRunWithAgainDeclaresTheTimeOfFiveFields) {
+  const auto name = world::fresh_name();
+  ASSERT_EQ(world::ctl({"once", "--every", "0 0 1 * *", "--again", name, "--", "true"}).code, 0);
+  const auto server = world::endpoints().substr(0, world::endpoints().find(','));
+  lockctl::ClusterClient cluster({server}, lockctl::kSessionTtl, "test");
+  const auto status = cluster.ask(lock::Query(lock::GetStatus{name}), std::chrono::seconds(30));
+  const auto& view = base::get<lock::NameView>(base::get<lock::Reply>(status.outcome));
+  EXPECT_EQ(view.job.value().options.value().delay_max, std::chrono::hours(1));
 }
 
 TEST_F(JobsVerb, ThePrintedCommandKeepsTheOptionsOfTheJob) {

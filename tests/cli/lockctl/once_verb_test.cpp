@@ -46,7 +46,9 @@ TEST(LockctlOnce, RunsOnceAPeriodOfItsSchedule) {
   EXPECT_EQ(ctl({"ls", "--late", name}).code, 0);
   const auto other = ctl(once({"--every", "0 0 1 1 *", "--zone", "Europe/London", name}, "echo other"));
   EXPECT_EQ(other.code, 125) << "the same period by another schedule";
-  EXPECT_NE(other.err.find("schedule '0 0 1 1 *, UTC', not --every '0 0 1 1 *' --zone Europe/London"), std::string::npos) << other.err;
+  EXPECT_NE(other.err.find("schedule '0 0 1 1 *, UTC', not --every '0 0 1 1 *' --zone Europe/London"),
+            std::string::npos)
+      << other.err;
 }
 
 TEST(LockctlOnce, SaysWhatIsWrongWithASchedule) {

@@ -76,7 +76,7 @@ class ReservedKeys : public NodeModule {
     for (const std::uint64_t ticket : {101, 102}) send(ticket, open_session());
   }
   void send(std::uint64_t ticket, lock::Command command) {
-    proposals.add({Ticket(ticket), std::move(command)});
+    proposals.add(node::make_slot(Ticket(ticket), std::move(command)));
     proposals.propose();
     commit();
   }
@@ -129,8 +129,8 @@ TEST_F(NodeModule, ContextDropsTheReplyToAnAbandonedTicketAndForgetsIt) {
 }
 
 TEST_F(NodeModule, ProposalsPutABatchIntoOneEntryAndReplyWhenItIsApplied) {
-  proposals.add({Ticket(1), open_session()});
-  proposals.add({Ticket(2), open_session()});
+  proposals.add(node::make_slot(Ticket(1), open_session()));
+  proposals.add(node::make_slot(Ticket(2), open_session()));
   proposals.propose();
   EXPECT_EQ(proposals.entries(), 1u);
   EXPECT_EQ(replies(), 0u);
@@ -140,7 +140,7 @@ TEST_F(NodeModule, ProposalsPutABatchIntoOneEntryAndReplyWhenItIsApplied) {
 }
 
 TEST_F(NodeModule, ProposalsReportAnAppendedCommandAsUnknownAfterSteppingDown) {
-  proposals.add({Ticket(1), open_session()});
+  proposals.add(node::make_slot(Ticket(1), open_session()));
   proposals.propose();
   proposals.on_stepped_down();
   EXPECT_TRUE(got<lock::LeadershipLost>(1));
@@ -259,7 +259,8 @@ TEST_F(NodeModule, AdminQueueRefusesTheRequestOverItsLimit) {
 }
 
 TEST_F(NodeModule, AdmissionRejectsTheQueryOverAQuota) {
-  proposals.add({Ticket(1), lock::Command(lock::ChangePolicy{{lock::SetQuota{"a", {.requests = 1}}}})});
+  proposals.add(
+      node::make_slot(Ticket(1), lock::Command(lock::ChangePolicy{{lock::SetQuota{"a", {.requests = 1}}}})));
   proposals.propose();
   commit();
   node::Admission admission(context);

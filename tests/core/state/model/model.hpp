@@ -1,5 +1,5 @@
 // The lock service once more, as simple as can be: plain lists, everything looked for where it is needed.
-// Written from what command.hpp and reply.hpp promise, for comparison with the machine.
+// Written from what the headers in core/api promise, for comparison with the machine.
 #pragma once
 
 #include <map>

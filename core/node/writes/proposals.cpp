@@ -59,6 +59,14 @@ bool is_move(const lock::Command& command) {
   return lock::traits_of(command).exports_names;
 }
 
+// Changes whenever the log clock may have stood still: with a start, an election, or a pause of the leader,
+// which puts that clock further behind the leader's own. Clients can read it, so it contains no secret.
+std::uint64_t tenure_of(const Context& context) {
+  const lock::Millis log_time(context.raft().log_time().ms);
+  const auto lag = std::chrono::floor<std::chrono::seconds>(context.now().since_origin - log_time);
+  return context.config().process + context.raft().term().value + static_cast<std::uint64_t>(lag.count());
+}
+
 lock::PeriodClaim* claim_in(lock::Command& command) {
   auto* request = base::get_if<lock::Sequenced>(&command);
   auto* once = request != nullptr ? base::get_if<lock::Once>(&request->operation) : nullptr;
@@ -76,9 +84,6 @@ lock::CommandRefs commands_in(const std::vector<SlotPtr>& requests) {
 void Proposals::add(SlotPtr request) {
   lock::Command& command = request->command();
   lock::sign(command, request->by);
-  // The seed differs at every start, so the sum also differs after a restore.
-  if (auto* claim = claim_in(command))
-    claim->tenure = context_.config().raft.seed + context_.raft().term().value;
   if (batch_.requests.empty()) batch_.requests.reserve(last_batch_size_);
   if (const auto now = context_.now(); batch_.due > now)
     batch_.due =
@@ -190,6 +195,7 @@ bool Proposals::admit(const SlotPtr& slot, bool is_sharded) {
     reads_.add(lock::Consistency::linearizable, {ticket, {}, needed});
     return false;
   }
+  if (auto* claim = claim_in(command)) claim->tenure = tenure_of(context_);
   const auto* request = base::get_if<lock::Sequenced>(&command);
   if (const auto* copy = request != nullptr ? large_.find(*request) : nullptr) {
     if (copy->reply) return context_.respond(ticket, *copy->reply), false;

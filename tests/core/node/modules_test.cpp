@@ -15,6 +15,7 @@ class NodeModule : public testing::Test {
   static node::Context lone_server() {
     node::Config config;
     config.raft.self = base::NodeId(1);
+    config.raft.seed = std::uint64_t{1} << 60;
     raft::Recovered log;
     log.snapshot.configuration = raft::bootstrap(1, {"host1:1"});
     log.snapshot.configuration.level = base::kLevelNewest;
@@ -137,6 +138,23 @@ TEST_F(NodeModule, ProposalsPutABatchIntoOneEntryAndReplyWhenItIsApplied) {
   commit();
   EXPECT_TRUE(got<lock::SessionOpened>(1) && got<lock::SessionOpened>(2));
   EXPECT_TRUE(proposals.is_idle());
+}
+
+TEST_F(NodeModule, ProposalsGiveClaimsATenureThatChangesWithAPauseAndHidesTheSeed) {
+  const auto tenure_after = [&](base::Duration passed) {
+    context.begin_step(context.now() + passed);
+    lock::Once once;
+    once.claim.emplace();
+    const auto slot = node::make_slot({}, lock::Command(lock::Sequenced{{}, {}, {}, once}));
+    proposals.add(slot);
+    proposals.propose();
+    commit();
+    return base::get<lock::Once>(base::get<lock::Sequenced>(slot->command()).operation).claim->tenure;
+  };
+  const auto first = tenure_after({});
+  EXPECT_LT(first, context.config().raft.seed);
+  EXPECT_EQ(tenure_after(std::chrono::milliseconds(10)), first);
+  EXPECT_NE(tenure_after(std::chrono::minutes(1)), first);
 }
 
 TEST_F(NodeModule, ProposalsReportAnAppendedCommandAsUnknownAfterSteppingDown) {

@@ -50,7 +50,9 @@ Duration SilenceTimer::probe_after() const {
 void SilenceTimer::check() {
   const auto now = loop_.now();
   // No server could reply while this process was not running, as during a suspend of its machine.
-  if (now > next_check_) last_reply_ = std::min(now, last_reply_ + (now - next_check_));
+  const auto absence = std::max<Duration>(now - next_check_, {});
+  last_reply_ = std::min(now, last_reply_ + absence);
+  last_report_ = std::min(now, last_report_ + absence);
   const auto silence = now - last_reply_;
   if (timeout_ && silence >= *timeout_) return config_.on_timeout();
   if (now - last_report_ >= kReportInterval) {

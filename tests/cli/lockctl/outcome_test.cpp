@@ -12,9 +12,9 @@ using testing::HasSubstr;
 struct Ending {
   std::string name;
   std::string arguments;  // that follow the name of the lock
-  int run_code;
+  std::int64_t run_code;
   std::string run_state;  // under --status
-  int once_code;
+  std::int64_t once_code;
   std::string once_state;    // The second caller runs the job itself if this is `pending`.
   std::string warning = {};  // a part of it; under `run`, only if both codes are equal
   std::string once_flags = {};

@@ -51,7 +51,7 @@ class Outcomes : public ScriptFixture, public testing::WithParamInterface<Ending
     }
     return first.wait().code;
   }
-  void expect_record(const std::string& state, int code, const std::string& warning) const {
+  void expect_record(const std::string& state, std::int64_t code, const std::string& warning) const {
     ASSERT_TRUE(becomes_free());
     const auto record = status()["record"];
     EXPECT_EQ(record["state"], state);

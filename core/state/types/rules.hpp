@@ -38,7 +38,7 @@ struct Rules {
   // one.
   bool keeps_run_terms = level >= base::kLevelSecond;
   // A ClearStatus may erase the record of a pending Once for which nobody waits.
-  bool overwrites_abandoned_once = level >= base::kLevelSecond;
+  bool clears_abandoned_once = level >= base::kLevelSecond;
   // A change of the limits is added to the audit trail.
   bool audits_limits = level >= base::kLevelSecond;
   // A forced recovery skips session ids and revisions as well as tokens.

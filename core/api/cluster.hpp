@@ -145,10 +145,12 @@ struct AuditEntry {
   std::string who;
   std::string why;  // a reason with its author, or a note
   Millis age{0};
-  std::string name = {};  // empty: the entry is about the cluster
-  std::string by = {};    // the account of the request; empty for an expiry or an anonymous caller
+  std::string name = {};        // empty: the entry is about the cluster
+  std::string by = {};          // the account of the request; empty for an expiry or an anonymous caller
+  bool is_unannounced = false;  // A client older than 0.4.0 has released, so no lease renewer was told.
   bool operator==(const AuditEntry&) const = default;
-  FIELDS(number, what, token, who, why, age, IGNORABLE_SINCE(2, name, by));
+  FIELDS(number, what, token, who, why, age, IGNORABLE_SINCE(2, name, by),
+         IGNORABLE_SINCE(5, is_unannounced));
 };
 struct AuditTrail {
   std::vector<AuditEntry> entries;  // newest first

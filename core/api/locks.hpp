@@ -44,6 +44,16 @@ constexpr Provisional max_value(Provisional) {
   return Provisional::after_wait;
 }
 
+// Identifies an entry of a hold by its Acquire. The session may have ended.
+struct DetachedEntry {
+  SessionId session;
+  Sequence acquire;
+  bool operator==(const DetachedEntry&) const = default;
+  FIELDS(session, acquire);
+};
+inline constexpr std::size_t kOriginBytesMax = 256;
+inline constexpr std::size_t kOwnerBytesMax = 256;
+
 struct Wanted {
   std::string name;
   Mode mode = Exclusive{};
@@ -67,6 +77,11 @@ struct Wanted {
 //
 // With `members`, `locks` is the name of a pool (pools.hpp) in exclusive mode, and `any` is at least 1. The
 // request chooses among the matching members that are not drained and that its account may lock.
+//
+// With `owner`, which requires `detached`, the entry has that name. If the account has an entry of this owner
+// already, or gets one while the request waits, the request confirms that entry, extends its lease and adds
+// none. A confirmed entry of an owner cannot be undone: a Leave, or a Release that names it without a
+// `record`, is refused, because another request may have been granted the same entry.
 struct Acquire {
   std::vector<Wanted> locks;       // at least one, each name once
   bool wait = true;                // Otherwise the reply is Held.
@@ -81,13 +96,14 @@ struct Acquire {
   std::optional<Provisional> provisional = {};  // has no effect without `detached`
   // Describes the requesting process in the client's own format. It is stored with the entry; see GetEntries.
   std::string origin = {};
+  std::string owner = {};
   bool operator==(const Acquire&) const = default;
   using Replies =
       OneOf<struct Granted, struct Queued, struct Held, struct Cancelled, struct Superseded, struct Deadlock>;
   static constexpr Traits kTraits{.needs_leader = true, .may_grant = true};
   static constexpr base::Tag kTag{1, "acquire"};
   FIELDS(locks, wait, detached, note, max_hold, lock_delay, queueing, SINCE(2, any), SINCE(3, members),
-         IGNORABLE_SINCE(4, provisional, origin));
+         IGNORABLE_SINCE(4, provisional, origin), SINCE(5, owner));
 };
 struct Granted {
   Token token;
@@ -107,10 +123,11 @@ struct Granted {
   // Of a Once: less than half of the lease is left, so the client renews before it starts the job. If the
   // session expires first, the run has used no attempt.
   bool is_late = false;
+  std::optional<DetachedEntry> existing = {};  // The owner had this entry, and the request has added none.
   bool operator==(const Granted&) const = default;
   static constexpr base::Tag kTag{5, "granted"};
   FIELDS(token, lease, waited, ends_by, entries, attempt, IGNORABLE_SINCE(2, names, slots),
-         IGNORABLE_SINCE(4, is_provisional, period, is_pool_name, is_late));
+         IGNORABLE_SINCE(4, is_provisional, period, is_pool_name, is_late), IGNORABLE_SINCE(5, existing));
 };
 // The request waits, and another reply follows.
 struct Queued {
@@ -180,14 +197,6 @@ struct WithdrawWaiter {
   FIELDS(session, sequence);
 };
 
-// Identifies an entry of a hold by its Acquire. The session may have ended.
-struct DetachedEntry {
-  SessionId session;
-  Sequence acquire;
-  bool operator==(const DetachedEntry&) const = default;
-  FIELDS(session, acquire);
-};
-inline constexpr std::size_t kOriginBytesMax = 256;
 enum class EntryEnd : std::uint8_t {
   lapsed = 1,    // It has expired, or its lease renewer has released it.
   released = 2,  // The script that acquired it has released it.
@@ -211,6 +220,10 @@ struct EndedEntry {
 // whole hold.
 //
 // From level 4, `entry` may also name the entry of an ancestor.
+//
+// From level 5, a request for another session's entry sets two marks, unless it names an entry without
+// `sets_marks`. One goes to the entry that the rule above selects among those without that mark. The other
+// goes to `entry`, or else is placed in the same way. An entry ends when it has both.
 struct Release {
   std::string name;
   Token token;
@@ -222,11 +235,14 @@ struct Release {
   bool refuses_nested = false;
   // The hold remembers this. By default, a named entry counts as lapsed and any other as exchanged.
   std::optional<EndedEntry> record = {};
+  bool sets_marks = false;
+  bool is_surplus = false;  // The caller's own entry has ended, so the request sets only the first mark.
   bool operator==(const Release&) const = default;
   using Replies = OneOf<struct Released, struct NotHeld>;
   static constexpr Traits kTraits{.needs_leader = true, .is_urgent = true};
   static constexpr base::Tag kTag{2, "release"};
-  FIELDS(name, token, SINCE(2, entry), IGNORABLE_SINCE(4, has_failed, reports_end, refuses_nested, record));
+  FIELDS(name, token, SINCE(2, entry), IGNORABLE_SINCE(4, has_failed, reports_end, refuses_nested, record),
+         IGNORABLE_SINCE(5, sets_marks), SINCE(5, is_surplus));
 };
 // Releases the entry that this Acquire or Once of the same session was granted. The hold ends with its last
 // entry.
@@ -251,10 +267,12 @@ inline Leave leave_unused(Sequence acquire, const std::string& name, const Grant
           granted.attempt > 0 ? std::optional(RunStop{StopReason::skipped}) : std::nullopt};
 }
 struct Released {
-  bool has_ended = false;  // The hold had no other entry. It is set only for a Release with `reports_end`.
+  bool has_ended = false;    // The hold had no other entry. It is set only for a Release with `reports_end`.
+  bool is_deferred = false;  // The request has set marks, and has ended no entry.
+  bool has_marks = false;    // An entry of the hold still waits for its second mark.
   bool operator==(const Released&) const = default;
   static constexpr base::Tag kTag{8, "released"};
-  FIELDS(IGNORABLE_SINCE(4, has_ended));
+  FIELDS(IGNORABLE_SINCE(4, has_ended), IGNORABLE_SINCE(5, is_deferred, has_marks));
 };
 // No hold of the name has the token.
 struct NotHeld {
@@ -338,15 +356,17 @@ struct HoldStands {
 };
 
 // Lists the entries of a hold, also of a broken one, so that the client can name its own in a Release. Like a
-// Release, it needs only the token and the holder's account.
+// Release, it needs only the token and the holder's account. An entry that a client has named in a Release
+// counts as ended.
 struct GetEntries {
   std::string name;
   Token token;
+  std::string owner = {};  // Replaces `token`. The list then has one entry: that of this owner and account.
   bool operator==(const GetEntries&) const = default;
   using Replies = OneOf<struct EntryList, struct NotHeld>;
   static constexpr Traits kTraits{};
   static constexpr base::Tag kTag{14, "get_entries", base::kLevelFourth};
-  FIELDS(name, token);
+  FIELDS(name, token, SINCE(5, owner));
 };
 struct ListedEntry {
   SessionId session;
@@ -360,9 +380,19 @@ struct ListedEntry {
 struct EntryList {
   std::vector<ListedEntry> entries = {};  // those with the name, in the order of their grants
   std::vector<EndedEntry> ended = {};     // of all names of the hold
+  Token token = {};                       // if the request had an owner
   bool operator==(const EntryList&) const = default;
   static constexpr base::Tag kTag{58, "entry_list", base::kLevelFourth};
-  FIELDS(entries, ended);
+  FIELDS(entries, ended, IGNORABLE_SINCE(5, token));
 };
+// Returns the request that ends the entry of an owner. `found` is the reply to a GetEntries with that owner.
+inline Release release_of_owner(const std::string& name, const EntryList& found) {
+  const ListedEntry& entry = found.entries.at(0);
+  return {.name = name,
+          .token = found.token,
+          .entry = DetachedEntry{entry.session, entry.acquire},
+          .reports_end = true,
+          .record = EndedEntry{entry.origin, EntryEnd::released}};
+}
 
 }  // namespace lock

@@ -244,11 +244,13 @@ struct Holder {
   Millis left{0};
   std::vector<std::string> with;  // the other names of the same grant
   std::optional<std::uint32_t> slot = {};
-  std::string by = {};        // the account; empty: anonymous
-  std::string kept_for = {};  // See Renew.
+  std::string by = {};               // the account; empty: anonymous
+  std::string kept_for = {};         // See Renew.
+  std::string owner = {};            // of the first entry that has one; see Acquire
+  std::uint32_t marked_entries = 0;  // They wait for a second mark; see Release.
   bool operator==(const Holder&) const = default;
   FIELDS(token, who, note, mode, detached, entries, held_for, left, with, IGNORABLE_SINCE(2, slot, by),
-         IGNORABLE_SINCE(5, kept_for));
+         IGNORABLE_SINCE(5, kept_for, owner, marked_entries));
 };
 struct Waiter {
   std::string who;

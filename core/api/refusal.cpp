@@ -340,6 +340,8 @@ constexpr Sentence kWording[] = {
      "the entry of `acquire` on {} has already ended or expired; the enclosing command keeps the lock"},
     {Code::entry_not_named, "the hold of {} has had several entries; list them and name one"},
     {Code::origin_too_long, "the origin of the entry is too long: the limit is {} bytes"},
+    {Code::bad_owner, "an owner has at most {} bytes, and requires a lock with its own lease"},
+    {Code::entry_has_owner, "the hold belongs to the owner {}; release it by its owner or its token"},
 };
 
 constexpr bool is_indexed_by_code(std::span<const Sentence> sentences) {

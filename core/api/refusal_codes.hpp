@@ -249,4 +249,7 @@
   /* Nested locks. */                                                    \
   X(inner_entry_has_ended, conflict)                                     \
   X(entry_not_named, conflict)                                           \
-  X(origin_too_long, invalid)
+  X(origin_too_long, invalid)                                            \
+  /* Named owners. */                                                    \
+  X(bad_owner, invalid)                                                  \
+  X(entry_has_owner, conflict)

@@ -83,7 +83,7 @@ void Client::take_back(lock::Sequence acquire, CallId call) {
 bool Client::answer_undo(Turn& turn, lock::Sequence acquire, const Numbered& asked,
                          const lock::Reply& reply) {
   const auto* granted = base::get_if<lock::Granted>(&reply);
-  if (granted && (!acknowledges_ || config_.keeps_late_grants)) {
+  if (granted && (!acknowledges_ || config_.keeps_late_grants || granted->existing)) {
     // Whoever asks again under that number is told of the same grant: so it stays one.
     forget_requests(acquire);
     const auto undo = std::move(undos_.extract(acquire).mapped());

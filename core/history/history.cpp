@@ -67,8 +67,8 @@ bool says_nothing_of_the_hold(const Recorded& recorded) {
   const auto* release = operation ? base::get_if<lock::Release>(operation) : nullptr;
   const auto* renew = operation ? base::get_if<lock::Renew>(operation) : nullptr;
   const auto* downgrade = operation ? base::get_if<lock::Downgrade>(operation) : nullptr;
-  const bool names_entry =
-      (release && release->entry) || (renew && renew->entry) || (downgrade && downgrade->entry);
+  const bool names_entry = (release && (release->entry || release->is_surplus)) || (renew && renew->entry) ||
+                           (downgrade && downgrade->entry);
   return names_entry && base::holds_alternative<lock::NotHeld>(*recorded.reply);
 }
 
@@ -104,11 +104,26 @@ std::optional<Recorded> ended_in_line(const Recorded& recorded) {
   return lost_right || expired || is_paused_claim ? given_up(recorded, *recorded.end_ns) : std::nullopt;
 }
 
+// An Acquire whose owner had the lock already has only extended the lease.
+std::optional<Recorded> as_renewal(const Recorded& recorded) {
+  const auto* granted = recorded.reply ? base::get_if<lock::Granted>(&*recorded.reply) : nullptr;
+  if (granted == nullptr || !granted->existing) return std::nullopt;
+  const auto& operation = base::get<lock::Operation>(recorded.question);
+  const auto lease = base::get<lock::Acquire>(operation).detached.value_or(lock::Millis(0));
+  Recorded renewal = recorded;
+  renewal.question =
+      lock::Operation(lock::Renew{names_granted(operation, granted->names).front(), granted->token, lease});
+  renewal.reply = lock::Renewed{granted->lease};
+  return renewal;
+}
+
 }  // namespace
 
 bool is_unknown(const Recorded& recorded) {
   if (!recorded.end_ns || !recorded.reply) return true;
   const auto* operation = base::get_if<lock::Operation>(&recorded.question);
+  // A later release completes this one.
+  if (const auto* released = base::get_if<lock::Released>(&*recorded.reply)) return released->is_deferred;
   // A waiter without a claim may have left a pending record.
   if (ended_by_pause(recorded)) return !base::get<lock::Once>(*operation).claim;
   return operation && is_bound(*operation) && base::holds_alternative<lock::SessionExpired>(*recorded.reply);
@@ -116,6 +131,7 @@ bool is_unknown(const Recorded& recorded) {
 
 std::vector<std::string> history_lines(const Recorded& recorded, std::uint64_t next_line) {
   std::vector<std::string> lines;
+  if (const auto renewal = as_renewal(recorded)) return history_lines(*renewal, next_line);
   if (const auto waited = ended_in_line(recorded)) return history_lines(*waited, next_line);
   const bool unknown = is_unknown(recorded);
   // A read that nobody saw says nothing.

@@ -25,10 +25,8 @@ Duration half_lease_of(const Grant& grant) {
 Grant Grant::of(const lock::Operation& request, const client::Finished& finished) {
   const auto& granted = *reply_as<lock::Granted>(finished.outcome);
   const auto* acquire = base::get_if<lock::Acquire>(&request);
-  return {{finished.session, finished.sequence},
-          granted,
-          client::names_granted(request, granted.names).front(),
-          acquire ? acquire->detached : std::nullopt,
+  return {granted.existing.value_or(lock::DetachedEntry{finished.session, finished.sequence}), granted,
+          client::names_granted(request, granted.names).front(), acquire ? acquire->detached : std::nullopt,
           finished.holds_until.value_or(Instant())};
 }
 

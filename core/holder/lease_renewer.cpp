@@ -38,6 +38,10 @@ const lock::AuditEntry* last_event_of(lock::Token token, const client::Outcome& 
   return last == trail->entries.end() ? nullptr : &*last;
 }
 
+bool is_loss(const lock::AuditEntry* last) {
+  return last != nullptr && (last->what == "broken" || last->what == "expired" || last->what == "over-max");
+}
+
 LeaseRenewer::LeaseRenewer(client::Driver& driver, client::EventLoop& loop, Command& script, Config config)
     : driver_(driver),
       loop_(loop),
@@ -68,6 +72,11 @@ void LeaseRenewer::on_release_withdrawn() {
   renew();
 }
 
+void LeaseRenewer::on_release_deferred() {
+  has_given_up_entry_ = true;
+  on_release_withdrawn();
+}
+
 void LeaseRenewer::set_kept_for(std::string processes) {
   if (std::exchange(kept_for_, std::move(processes)).empty()) renew();
 }
@@ -85,7 +94,7 @@ void LeaseRenewer::renew() {
   lock::Renew renewal{grant.name, grant.granted.token, grant.ttl.value()};
   renewal.kept_for = kept_for_;
   if (releases_ == 0) is_giving_up_entry_ = false;
-  if (is_giving_up_entry_ || grant.granted.ends_by) renewal.entry = grant.entry;
+  if (is_giving_up_entry_ || has_given_up_entry_ || grant.granted.ends_by) renewal.entry = grant.entry;
   const bool is_for_release = releases_ > 0;
   driver_.begin(lock::Operation(renewal), renewal.ttl,
                 lifeline_.guard([this, is_for_release, begun = loop_.now(),
@@ -136,7 +145,13 @@ void LeaseRenewer::explain_end() {
                     is_renewing_ = false;
                     return renew();
                   }
-                  on_ended(why_ended(last_event_of(config_.grant.granted.token, finished.outcome)));
+                  const auto* last = last_event_of(config_.grant.granted.token, finished.outcome);
+                  // An older lockctl does not announce its release. It is taken for the script's own, unless
+                  // the script has to be stopped when in doubt.
+                  const bool is_own = has_given_up_entry_
+                                          ? !is_loss(last)
+                                          : last != nullptr && last->is_unannounced && !config_.kills;
+                  is_own ? finish() : on_ended(why_ended(last));
                 }));
 }
 

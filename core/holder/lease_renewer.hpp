@@ -17,6 +17,8 @@ KillPlan plan_for(const Grant& grant, Instant now);
 
 // Returns the newest entry about a hold in the reply to a GetAudit, or null.
 const lock::AuditEntry* last_event_of(lock::Token token, const client::Outcome& audit);
+// Returns whether that entry is a break or an expiry.
+bool is_loss(const lock::AuditEntry* last);
 
 class LeaseRenewer {
  public:
@@ -41,6 +43,8 @@ class LeaseRenewer {
   void on_release_ended();
   void on_released();
   void on_release_withdrawn();
+  // The script has released this entry, but the entry may wait for a second mark (see lock::Release).
+  void on_release_deferred();
   // The script has ended, and these processes keep the lock. The renewals report them to the servers.
   void set_kept_for(std::string processes);
 
@@ -65,6 +69,7 @@ class LeaseRenewer {
   bool is_renewing_ = false;  // A renewal is pending.
   bool is_ending_ = false;
   bool is_giving_up_entry_ = false;  // One of `releases_` is meant for this entry.
+  bool has_given_up_entry_ = false;  // Any release may end it from now on, which is no loss.
   int releases_ = 0;                 // of the script, whose effect is not known yet
   int ended_releases_ = 0;           // of those; the next renewal shows their effect
   base::Lifeline lifeline_;

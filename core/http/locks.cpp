@@ -37,55 +37,103 @@ void acquire_lock(const ExchangePtr& exchange, const std::string& name) {
   acquire_and_respond(exchange, fields, std::move(request));
 }
 
+// A request names its hold by the token or by the owner.
+struct HoldName {
+  lock::Token token;
+  std::optional<std::string> owner;
+};
+
+constexpr const char* kOwnerAndToken = "field 'owner' replaces 'token'; send only one of them";
+
+HoldName hold_name_of(Fields& fields) {
+  auto owner = owner_of(fields);
+  if (!owner) return {token_of(fields), {}};
+  if (fields.number("token")) fields.refuse(kOwnerAndToken);
+  return {{}, std::move(owner)};
+}
+
+// Passes the hold's token to `then`, with the owner's entry if the request has an owner.
+void find_hold(const ExchangePtr& exchange, const std::string& name, const HoldName& hold,
+               const std::function<void(const lock::EntryList&)>& then) {
+  if (!hold.owner) return then({.token = hold.token});
+  exchange->call(lock::Query(lock::GetEntries{name, {}, *hold.owner}), kReplyTimeout,
+                 [exchange, then](const client::Finished& finished) {
+                   const auto* found = holder::reply_as<lock::EntryList>(finished.outcome);
+                   found ? then(*found) : exchange->respond(problem_of(finished.outcome));
+                 });
+}
+
+// A client that has named an owner may not know the token.
+Response lease_of(const json& left, const lock::EntryList& found) {
+  json body = {{"left_ms", left}};
+  if (!found.entries.empty()) body["token"] = found.token.value;
+  return json_response(body);
+}
+
 void renew_lock(const ExchangePtr& exchange, const std::string& name) {
   Fields fields(exchange->target(), exchange->request().body);
-  const lock::Renew renewal{name, token_of(fields), fields.duration("lease").value_or(kLockLease)};
+  const auto hold = hold_name_of(fields);
+  const auto lease = fields.duration("lease").value_or(kLockLease);
   if (!accept_request(exchange, fields)) return;
-  call_and_respond(
-      exchange, lock::Operation(renewal), kReplyTimeout,
-      [exchange](const lock::Reply& reply, const client::Finished& finished) -> std::optional<Response> {
-        if (!base::holds_alternative<lock::Renewed>(reply)) return std::nullopt;
-        if (finished.holds_until <= exchange->loop().now() + holder::kLeastLeft)
-          return unless_valid({holder::Confirmed::Kind::ended});
-        return json_response({{"left_ms", left_ms(exchange, finished.holds_until)}});
-      });
+  find_hold(exchange, name, hold, [exchange, name, lease](const lock::EntryList& found) {
+    call_and_respond(exchange, lock::Operation(lock::Renew{name, found.token, lease}), kReplyTimeout,
+                     [exchange, found](const lock::Reply& reply,
+                                       const client::Finished& finished) -> std::optional<Response> {
+                       if (!base::holds_alternative<lock::Renewed>(reply)) return std::nullopt;
+                       if (finished.holds_until <= exchange->loop().now() + holder::kLeastLeft)
+                         return unless_valid({holder::Confirmed::Kind::ended});
+                       return lease_of(left_ms(exchange, finished.holds_until), found);
+                     });
+  });
+}
+
+std::optional<Response> response_to_release(const lock::Reply& reply, const client::Finished&) {
+  if (base::holds_alternative<lock::Released>(reply)) return json_response(json::object());
+  const auto* broken = base::get_if<lock::Broken>(&reply);
+  if (!broken) return std::nullopt;
+  return json_response({{"blocked_for_ms", broken->blocked_for.count()}});
 }
 
 // With a reason, the request breaks another client's hold.
 void release_lock(const ExchangePtr& exchange, const std::string& name) {
   Fields fields(exchange->target(), exchange->request().body);
-  const auto token = token_of(fields);
+  const auto hold = hold_name_of(fields);
   const auto reason = fields.text("reason");
   const bool at_once = fields.flag("now");
   if (at_once && !reason) fields.refuse("field 'now' is only for breaking a hold; add a 'reason'");
   if (!accept_request(exchange, fields)) return;
-  const auto operation =
-      reason ? lock::Operation(lock::Break{name, token, *reason, at_once})
-             : lock::Operation(lock::Release{.name = name, .token = token, .reports_end = true});
-  call_and_respond(exchange, operation, kReplyTimeout,
-                   [](const lock::Reply& reply, const client::Finished&) -> std::optional<Response> {
-                     if (base::holds_alternative<lock::Released>(reply)) return json_response(json::object());
-                     const auto* broken = base::get_if<lock::Broken>(&reply);
-                     if (!broken) return std::nullopt;
-                     return json_response({{"blocked_for_ms", broken->blocked_for.count()}});
+  find_hold(exchange, name, hold, [=](const lock::EntryList& found) {
+    lock::Operation operation = lock::Release{.name = name, .token = found.token, .reports_end = true};
+    if (!found.entries.empty()) operation = lock::release_of_owner(name, found);
+    if (reason) operation = lock::Break{name, found.token, *reason, at_once};
+    call_and_respond(exchange, operation, kReplyTimeout, response_to_release);
+  });
+}
+
+void check_lock(const ExchangePtr& exchange, const std::string& name, const lock::EntryList& found) {
+  call_and_respond(exchange, lock::Query(lock::CheckHold{name, found.token}), kReplyTimeout,
+                   [found](const lock::Reply& reply, const client::Finished&) -> std::optional<Response> {
+                     const auto* hold = base::get_if<lock::HoldStands>(&reply);
+                     return hold ? std::optional(lease_of(hold->left.count(), found)) : std::nullopt;
                    });
 }
 
-// With a token, the request checks whether that hold is still valid.
+// With a token or an owner, the request checks whether that hold is still valid.
 void read_lock(const ExchangePtr& exchange, const std::string& name) {
   Fields fields(exchange->target(), exchange->request().body);
   const auto token = fields.number("token");
+  const auto owner = owner_of(fields);
+  if (token && owner) fields.refuse(kOwnerAndToken);
   if (!accept_request(exchange, fields)) return;
-  const auto query =
-      token ? lock::Query(lock::CheckHold{name, lock::Token(*token)}) : lock::Query(lock::GetStatus{name});
-  call_and_respond(
-      exchange, query, kReplyTimeout,
-      [exchange](const lock::Reply& reply, const client::Finished&) -> std::optional<Response> {
-        if (const auto* view = base::get_if<lock::NameView>(&reply))
-          return json_response(json_of_name(exchange, *view));
-        const auto* hold = base::get_if<lock::HoldStands>(&reply);
-        return hold ? std::optional(json_response({{"left_ms", hold->left.count()}})) : std::nullopt;
-      });
+  if (token || owner) {
+    return find_hold(exchange, name, {lock::Token(token.value_or(0)), owner},
+                     [exchange, name](const lock::EntryList& found) { check_lock(exchange, name, found); });
+  }
+  call_and_respond(exchange, lock::Query(lock::GetStatus{name}), kReplyTimeout,
+                   [exchange](const lock::Reply& reply, const client::Finished&) -> std::optional<Response> {
+                     const auto* view = base::get_if<lock::NameView>(&reply);
+                     return view ? std::optional(json_response(json_of_name(exchange, *view))) : std::nullopt;
+                   });
 }
 
 void list_locks(const ExchangePtr& exchange, const std::string&) {

@@ -109,6 +109,13 @@ lock::Token token_of(Fields& fields) {
   return lock::Token(token.value_or(0));
 }
 
+std::optional<std::string> owner_of(Fields& fields) {
+  auto owner = fields.text("owner");
+  if (owner && (owner->empty() || owner->size() > lock::kOwnerBytesMax))
+    fields.refuse("field 'owner' must have 1 to " + std::to_string(lock::kOwnerBytesMax) + " bytes");
+  return owner;
+}
+
 std::optional<lock::Millis> wait_of(Fields& fields) {
   const auto wait = fields.duration("wait");
   if (wait > std::chrono::hours(1))
@@ -132,6 +139,7 @@ Response unless_valid(const holder::Confirmed& confirmed) {
 void acquire_and_respond(const ExchangePtr& exchange, Fields& fields, lock::Acquire request) {
   request.detached = fields.duration("lease").value_or(kLockLease);
   request.note = fields.text("note").value_or("");
+  request.owner = owner_of(fields).value_or("");
   request.max_hold = fields.duration("max_hold");
   request.lock_delay = fields.duration("lock_delay").value_or(lock::Millis(0));
   const auto wait = wait_of(fields).value_or(lock::Millis(0));

@@ -27,6 +27,9 @@ lock::Sequence sequence_of(std::string_view key);
 // Consumes the field `token`, which names a hold.
 lock::Token token_of(Fields& fields);
 
+// Consumes the field `owner`, which is optional; see lock::Acquire.
+std::optional<std::string> owner_of(Fields& fields);
+
 // Consumes the field `wait`: how long the request may wait for a lock or an outcome, at most an hour.
 std::optional<lock::Millis> wait_of(Fields& fields);
 

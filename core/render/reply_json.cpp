@@ -36,7 +36,9 @@ std::string json_line(const json& value) {
 json json_of(const lock::Holder& holder) {
   return json_of_fields(holder, {{"slot", Show::unless_default},
                                  {"by", Show::unless_default, "account"},
-                                 {"kept_for", Show::unless_default}});
+                                 {"kept_for", Show::unless_default},
+                                 {"owner", Show::unless_default},
+                                 {"marked_entries", Show::unless_default}});
 }
 
 json json_of(const lock::Waiter& waiter) {

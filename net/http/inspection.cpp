@@ -72,8 +72,9 @@ void list_groups(const ExchangePtr& exchange, const std::string&) {
 }
 
 json json_of_entry(const lock::AuditEntry& entry, const std::string& name, std::int64_t now_ms) {
-  json out = render::json_of_fields(
-      entry, {{"token", Show::null_if_default}, {"by", Show::null_if_default, "account"}});
+  json out = render::json_of_fields(entry, {{"token", Show::null_if_default},
+                                            {"by", Show::null_if_default, "account"},
+                                            {"is_unannounced", Show::never}});
   if (entry.name.empty()) out["name"] = name;
   if (entry.what == "refused") out["why"] = lock::from_released_text(entry.why).text();
   out["time_ms"] = now_ms - entry.age.count();

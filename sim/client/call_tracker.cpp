@@ -152,6 +152,7 @@ void CallTracker::count_reply(const lock::Operation& operation, const lock::Repl
   count_if(releases && base::holds_alternative<lock::Refused>(reply), "meddlers_refused");
   if (const auto* granted = base::get_if<lock::Granted>(&reply)) {
     count_if(granted->entries > 1, "reentries");
+    count_if(granted->existing.has_value(), "grants_to_same_owner");
     count_if(granted->attempt > 0, "once_runs");
     count_if(granted->attempt > 1, "once_runs_again");
     count_if(granted->entries > 1 && machine_.protocol->runs_under() != client::Ancestry{},
@@ -170,6 +171,8 @@ void CallTracker::count_reply(const lock::Operation& operation, const lock::Repl
     machine_.count("once_told");
     count_if(ended->state == "lost", "once_lost");
   }
+  const auto* released = base::get_if<lock::Released>(&reply);
+  count_if(released != nullptr && released->is_deferred, "deferred_releases");
   count_if(base::holds_alternative<lock::Deadlock>(reply), "deadlocks");
   count_if(base::holds_alternative<lock::Superseded>(reply), "superseded");
   count_if(base::holds_alternative<lock::Broken>(reply), "breaks");

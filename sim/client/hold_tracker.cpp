@@ -178,6 +178,8 @@ void HoldTracker::on_granted(const PendingCall& call, const client::Finished& fi
   if (granted.is_provisional) entry.session_until = machine_.protocol->session_deadline().value_or(Instant());
   entry.requested = call.begun;
   for (const auto& name : entry.names) machine_.world.last_tokens[name] = granted.token;
+  // The client that has added an owner's entry tracks it. The state checks judge the further grants.
+  if (granted.existing) return;
   held_.insert(finished.call);
   const bool is_closed = closing && !entry.detached_until;
   // A hold that is over before the client learns of it has ended at some time since its request.

@@ -60,11 +60,37 @@ Ending due_ending(const Transition& step, const Hold& hold, const HoldEntry& ent
   return Ending::none;
 }
 
+// Returns whether a Release of another session's entry may give this one its second mark. The mark of 0.3.0
+// cannot skip a newer detached entry.
+bool may_complete_marks(const lock::Release& release, const Hold& hold, const HoldEntry& entry) {
+  using lock::ReleaseMark;
+  const auto lacks = [&](ReleaseMark mark) {
+    return [&release, mark](const HoldEntry& one) {
+      return one.detached && one.has_name(release.name) && one.mark != mark;
+    };
+  };
+  const auto is_newest_without = [&](ReleaseMark mark) {
+    return std::none_of(entry.detached ? &entry + 1 : hold.entries.data(),
+                        hold.entries.data() + hold.entries.size(), lacks(mark));
+  };
+  const bool is_inferred = release.entry ? *release.entry == lock::DetachedEntry{entry.session, entry.acquire}
+                                         : is_newest_without(ReleaseMark::inferred);
+  return (entry.mark == ReleaseMark::newest || is_newest_without(ReleaseMark::newest)) &&
+         (entry.mark == ReleaseMark::inferred || (is_inferred && !release.is_surplus));
+}
+
 // A Release ends the entry that it names, or else the entries of its own session, or one entry of another.
-bool may_end_on_request(const Transition& step, Token token, const HoldEntry& entry, std::size_t ended) {
+// From level 5, most releases for another session only set marks.
+bool may_end_on_request(const Transition& step, Token token, const Hold& hold, const HoldEntry& entry,
+                        std::size_t ended) {
   if (executed_on<lock::Break>(step, token) || executed_on<lock::FinishOnce>(step, token)) return true;
   const bool is_own = step.request() != nullptr && step.request()->session == entry.session;
   if (const auto* release = executed_on<lock::Release>(step, token)) {
+    const bool has_own = std::ranges::any_of(hold.entries, [&](const HoldEntry& one) {
+      return one.session == step.request()->session && one.has_name(release->name);
+    });
+    if (step.after.level() >= base::kLevelFifth && !has_own && (release->sets_marks || !release->entry))
+      return may_complete_marks(*release, hold, entry);
     if (!release->entry || step.after.level() < base::kLevelFourth) return is_own || ended == 1;
     return *release->entry == lock::DetachedEntry{entry.session, entry.acquire};
   }
@@ -104,6 +130,51 @@ Wrong judge_break(const Transition& step, Token token, const Hold& hold) {
   return std::nullopt;
 }
 
+const lock::Waiting* find_waiter(const lock::Machine& machine, const lock::Answer& answer) {
+  const auto* session = row_of(machine.sessions(), answer.session);
+  return session == nullptr ? nullptr : row_of(session->waiting, answer.sequence);
+}
+
+// Returns the requested lease if the answer grants an owner the entry that it has in this hold.
+std::optional<lock::Millis> lease_of_owner(const Transition& step, const lock::Answer& answer, Token token) {
+  const auto* granted = base::get_if<lock::Granted>(&answer.reply);
+  if (granted == nullptr || !granted->existing || granted->token != token) return std::nullopt;
+  if (const auto* waiting = find_waiter(step.before, answer)) return waiting->detached;
+  const auto* request = step.executed<lock::Acquire>();
+  return request != nullptr ? request->detached : std::nullopt;
+}
+
+// An owner has one entry for a name, and does not wait for it. A change of a pool can add any name to a
+// waiter.
+Wrong judge_owners(const Transition& step) {
+  const auto& state = step.after.state();
+  for (const auto& [token, hold] : step.after.holds()) {
+    for (const HoldEntry& entry : hold.entries) {
+      for (const auto& wanted : hold.locks) {
+        if (entry.owner.size() == 0 || !entry.has_name(wanted.name)) continue;
+        const auto is_same = [&](const HoldEntry& other) {
+          return other.owner == entry.owner && other.has_name(wanted.name);
+        };
+        const lock::LockState& lock = *state.locks.find(wanted.name);
+        std::ptrdiff_t count = 0;
+        for (const auto& holding : lock.holders) {
+          const Hold& other = step.after.holds().at(holding.token);
+          if (other.by == hold.by) count += std::ranges::count_if(other.entries, is_same);
+        }
+        for (const auto& waiter : lock.queue) {
+          const auto& request = state.sessions.request_of(waiter);
+          if (request.owner == entry.owner && request.pool.empty() &&
+              state.sessions.at(waiter.session).by == hold.by)
+            ++count;
+        }
+        if (count > 1)
+          return describe("owner_doubled", token, "has an owner that holds or awaits the name a second time");
+      }
+    }
+  }
+  return std::nullopt;
+}
+
 Wrong judge_lease(const Transition& step, Token token, const Hold& hold, const Hold& kept) {
   if (kept.max_end != hold.max_end || kept.note != hold.note || kept.lock_delay < hold.lock_delay)
     return describe("terms_changed", token, "has another maximum hold time, note or lock delay");
@@ -121,6 +192,8 @@ Wrong judge_lease(const Transition& step, Token token, const Hold& hold, const H
   if (const auto* acquire = step.executed<lock::Acquire>();
       acquire && kept.entries.size() > hold.entries.size())
     requested = acquire->detached;
+  for (const auto& answer : step.applied.answers)
+    requested = std::max(requested, lease_of_owner(step, answer, token));
   if (kept.detached_end == std::max(hold.detached_end, after(step.after.stamp(), requested)))
     return std::nullopt;
   return describe("wrong_lease", token, "has another lease than its requests have asked for");
@@ -138,7 +211,7 @@ Wrong judge_hold(const Transition& step, Token token, const Hold& hold) {
     if (due != Ending::none && !is_gone(entry))
       return describe("entry_outlived", token,
                       "keeps an entry beyond its lease, session or maximum hold time");
-    if (due == Ending::none && is_gone(entry) && !may_end_on_request(step, token, entry, ended))
+    if (due == Ending::none && is_gone(entry) && !may_end_on_request(step, token, hold, entry, ended))
       return describe("entry_lost", token, "loses an entry that has neither expired nor been released");
     if (due == Ending::unclean && hold.lock_delay > lock::Millis(0))
       delay = step.after.stamp() + hold.lock_delay;
@@ -198,8 +271,10 @@ Wrong judge_grant(const Transition& step, const lock::Answer& answer, Token toke
   const bool has_terms = entry->detached == terms.detached.has_value() &&
                          hold->lock_delay >= terms.lock_delay &&
                          (is_new ? hold->max_end : entry->max_end) == after(now, terms.max_hold);
+  auto lease = terms.detached;
+  for (const auto& other : step.applied.answers) lease = std::max(lease, lease_of_owner(step, other, token));
   const bool has_no_others = hold->lock_delay == terms.lock_delay && hold->note == terms.note &&
-                             hold->detached_end == after(now, terms.detached);
+                             hold->detached_end == after(now, lease);
   if (has_terms && (!is_new || has_no_others)) return std::nullopt;
   return describe("terms_changed", token, "has other options than its request");
 }
@@ -210,11 +285,6 @@ Wrong judge_waiter(const lock::Acquire& request, const lock::Waiting& waiting) {
       waiting.newest == base::holds_alternative<lock::Newest>(request.queueing))
     return std::nullopt;
   return "terms_changed: a request waits with other options than it has asked for";
-}
-
-const lock::Waiting* find_waiter(const lock::Machine& machine, const lock::Answer& answer) {
-  const auto* session = row_of(machine.sessions(), answer.session);
-  return session == nullptr ? nullptr : row_of(session->waiting, answer.sequence);
 }
 
 // A request may have to wait for another request of its owner, so only a session on its own is judged.
@@ -304,7 +374,8 @@ Wrong broken_hold_rule(const Transition& step) {
   for (const auto& answer : step.applied.answers) {
     if (auto wrong = judge_answer(step, answer)) return wrong;
   }
-  for (const auto judge : {judge_sessions, judge_barging, judge_audit, judge_growth, judge_grace_period}) {
+  for (const auto judge :
+       {judge_sessions, judge_barging, judge_audit, judge_growth, judge_grace_period, judge_owners}) {
     if (auto wrong = judge(step)) return wrong;
   }
   return std::nullopt;

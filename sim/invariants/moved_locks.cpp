@@ -29,7 +29,8 @@ class RowDigest {
   }
   std::uint64_t of(const lock::WaitQueue::Waiter& waiter, const lock::Waiting& request) {
     hasher_(waiter.session, waiter.sequence, waiter.mode, request.place.level, request.detached, request.note,
-            request.max_hold, request.lock_delay, request.newest, request.once, request.any, request.origin);
+            request.max_hold, request.lock_delay, request.newest, request.once, request.any, request.origin,
+            request.owner);
     return hasher_.value();
   }
 
@@ -39,7 +40,8 @@ class RowDigest {
   }
   std::uint64_t with(const lock::HoldEntries& entries) {
     for (const auto& entry : entries)
-      hasher_(entry.session, entry.acquire, entry.detached, entry.locks, left(entry.max_end), entry.origin);
+      hasher_(entry.session, entry.acquire, entry.detached, entry.locks, left(entry.max_end), entry.origin,
+              entry.owner, entry.mark);
     return hasher_.value();
   }
 

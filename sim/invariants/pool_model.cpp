@@ -120,7 +120,8 @@ PoolModel::Wrong PoolModel::follow_grants(const Transition& step, Reached& reach
   for (const auto& answer : step.applied.answers) {
     const auto* granted = base::get_if<lock::Granted>(&answer.reply);
     const auto request = requests_.find({answer.session, answer.sequence});
-    if (granted && request != requests_.end()) grants[granted->token] = {&request->second, granted};
+    if (granted && !granted->existing && request != requests_.end())
+      grants[granted->token] = {&request->second, granted};
   }
   for (const auto& event : step.applied.events) {
     const auto* made = base::get_if<lock::LockGranted>(&event);

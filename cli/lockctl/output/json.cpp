@@ -71,8 +71,9 @@ std::optional<lock::Refused> refusal_in(const lock::AuditEntry& entry) {
 }
 
 std::string json_of(const lock::AuditEntry& entry, const std::string& shown_name) {
-  json out =
-      json_of_fields(entry, {{"token", Show::null_if_default}, {"by", Show::null_if_default, "account"}});
+  json out = json_of_fields(entry, {{"token", Show::null_if_default},
+                                    {"by", Show::null_if_default, "account"},
+                                    {"is_unannounced", Show::never}});
   out["name"] = shown_name;
   if (const auto refused = refusal_in(entry)) {
     out["why"] = refused->text();

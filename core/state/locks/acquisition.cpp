@@ -19,6 +19,7 @@ Waiting to_waiting(const Context& ctx, const Acquire& request) {
   waiting.any = request.any;
   if (request.detached && ctx.head.rules().has_provisional_grants) waiting.provisional = request.provisional;
   if (ctx.head.rules().names_entries) waiting.origin = base::Bytes(request.origin);
+  if (ctx.head.rules().has_owners) waiting.owner = base::Bytes(request.owner);
   auto& locks = waiting.locks;
   if (request.members) {
     waiting.pool = locks.front().name;
@@ -105,6 +106,8 @@ std::optional<Refused> refuse_malformed(const Acquire& request, const Limits& li
     if (counted != nullptr && counted->limit == 0) return refusal(Code::zero_limit, wanted.name);
   }
   if (request.note.size() > limits.text_bytes) return refusal(Code::note_too_long, limits.text_bytes);
+  if (request.owner.size() > (request.detached ? kOwnerBytesMax : 0))
+    return refusal(Code::bad_owner, kOwnerBytesMax);
   if (request.detached && (*request.detached < limits.ttl_min || *request.detached > limits.ttl_max))
     return refusal(Code::bad_lease, limits.ttl_min, limits.ttl_max);
   if (request.max_hold && (*request.max_hold < limits.ttl_min || *request.max_hold > limits.record_ttl_max))
@@ -117,7 +120,7 @@ std::optional<Refused> refuse_malformed(const Acquire& request, const Limits& li
 bool needs_all_names(const Context& ctx, const Caller& caller, const Acquire& request) {
   if (refuse_malformed(request, ctx.head.limits)) return false;
   // A caller that holds a name of the pool re-acquires it, wherever the name is in the list.
-  if (request.any == 0 || !ctx.head.rules().acquires_any_across_groups ||
+  if (request.any == 0 || !ctx.head.rules().acquires_any_across_groups || !request.owner.empty() ||
       may_have_names_elsewhere(ctx, caller))
     return true;
   const auto is_held = [&](const Wanted& wanted) {

@@ -7,6 +7,7 @@
 #include "core/state/locks/once_record.hpp"
 #include "core/state/locks/orphaned_records.hpp"
 #include "core/state/locks/period_claims.hpp"
+#include "core/state/locks/reentry.hpp"
 
 namespace lock {
 namespace {
@@ -97,6 +98,8 @@ void grant_waiters_of(Context& ctx, const std::string& name) {
     if (lock->is_in_the_way_of(waiter.mode, skipped)) return;
     const Waiting& request = ctx.sessions.request_of(waiter);
     if ((request.any == 0 && request.locks.size() == 1) || is_grantable(ctx.locks, request, request.place)) {
+      // The other waiters of an owner leave the queue with this one.
+      if (request.owner.size() != 0) skipped = {};
       grant_waiter(ctx, waiter);
       lock = ctx.locks.find(name);
     } else {
@@ -120,6 +123,7 @@ HoldEntry new_entry(const Caller& caller, const Waiting& request, bool has_waite
   HoldEntry entry{caller.id, caller.sequence, request.detached.has_value()};
   entry.is_provisional = request.provisional && (has_waited || request.provisional == Provisional::always);
   entry.origin = request.origin;
+  entry.owner = request.owner;
   return entry;
 }
 
@@ -158,6 +162,7 @@ Granted grant(Context& ctx, const Caller& caller, Waiting&& request, bool has_wa
     ctx.audit({std::move(name), AuditWhat::granted, token, hold.who, hold.note, now, hold.by});
   }
   ctx.locks.add_hold(token, std::move(hold), ctx.sessions);
+  answer_waiters_of_owner(ctx, token, request.owner);
   return granted;
 }
 
@@ -166,13 +171,14 @@ bool is_late_run(const Header& head, const Session& session, const Hold& hold) {
 }
 
 Granted granted_reply(const Context& ctx, const Caller& caller, Token token, const Hold& hold,
-                      const Waiting& request, const std::vector<Wanted>& names) {
+                      const Waiting& request, const std::vector<Wanted>& names, const HoldEntry* entry) {
+  if (entry == nullptr) entry = &hold.entries.back();
   std::optional<LogTime> ends_by = hold.max_end;
-  if (const auto& own = hold.entries.back().max_end) ends_by = std::min(*own, ends_by.value_or(*own));
+  if (const auto& own = entry->max_end) ends_by = std::min(*own, ends_by.value_or(*own));
   const LogTime end = request.detached ? *hold.detached_end : lease_end(caller.session, ctx.head.stamp);
   Granted granted{token, Lease{ctx.head.stamp, std::min(end, ends_by.value_or(end))}, false, ends_by};
   granted.entries = static_cast<std::uint32_t>(hold.entries.size());
-  granted.is_provisional = hold.entries.back().is_provisional;
+  granted.is_provisional = entry->is_provisional;
   for (const Wanted& wanted : names) {
     if (request.any > 0) granted.names.push_back(wanted.name);
     if (hold.slots.empty()) continue;

@@ -15,9 +15,11 @@ void grant_freed(Context& ctx);
 // Removes a request that will not be granted from its queues.
 void withdraw(Context& ctx, const Waiting& request);
 
-// Returns the reply for an entry of a hold. `names` are those that the entry requested or was given.
+// Returns the reply for an entry of a hold. `names` are those that the entry requested or was given. The
+// entry is the last one, unless `entry` is set.
 Granted granted_reply(const Context& ctx, const Caller& caller, Token token, const Hold& hold,
-                      const Waiting& request, const std::vector<Wanted>& names);
+                      const Waiting& request, const std::vector<Wanted>& names,
+                      const HoldEntry* entry = nullptr);
 
 HoldEntry new_entry(const Caller& caller, const Waiting& request, bool has_waited);
 // Returns false unless the hold has a provisional entry of this request.

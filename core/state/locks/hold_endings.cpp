@@ -39,7 +39,10 @@ bool needs_lock_delay(EndReason reason) {
 void report_end(Context& ctx, const std::string& name, Token token, const Hold& hold, const Ending& ending) {
   auto shared = ctx.locks.share_name(name);
   ctx.out.events.emplace_back(HoldEnded{shared, token, ending.session, ending.reason, hold.who});
-  ctx.audit(shared, audited_as(ending.reason), token, hold.who, ending.why);
+  AuditRecord record{shared,     audited_as(ending.reason), token, hold.who, ending.why, ctx.head.stamp,
+                     ctx.account};
+  record.is_unannounced = ending.is_unannounced;
+  ctx.audit(std::move(record));
   if (ending.has_failed || ending.reason == EndReason::broken || needs_lock_delay(ending.reason))
     orphan_record(ctx, name, token);
   ctx.freed.push_back(std::move(shared));

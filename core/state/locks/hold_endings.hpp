@@ -9,13 +9,14 @@ namespace lock {
 
 struct Ending {
   EndReason reason;
-  SessionId session;         // The session of the last entry.
-  std::string why = {};      // The text of the audit entry.
-  std::string notice = {};   // The text that the holders get with their next renewal; empty if they know.
-  SessionId requester = {};  // This session needs no notice.
-  bool has_result = false;   // A FinishOnce ends the hold, and writes the record itself.
-  bool has_failed = false;   // The holder releases the lock, but its work has not succeeded.
-  RunEnd run = {};           // what the holder reports about the run of a Once
+  SessionId session;            // The session of the last entry.
+  std::string why = {};         // The text of the audit entry.
+  std::string notice = {};      // The text that the holders get with their next renewal; empty if they know.
+  SessionId requester = {};     // This session needs no notice.
+  bool has_result = false;      // A FinishOnce ends the hold, and writes the record itself.
+  bool has_failed = false;      // The holder releases the lock, but its work has not succeeded.
+  RunEnd run = {};              // what the holder reports about the run of a Once
+  bool is_unannounced = false;  // See AuditEntry.
 };
 
 void end_hold(Context& ctx, Token token, const Ending& ending);

@@ -3,39 +3,12 @@
 #include <algorithm>
 
 #include "core/state/auth/authorization.hpp"
+#include "core/state/locks/entry_choice.hpp"
 #include "core/state/locks/grants.hpp"
 #include "core/state/locks/hold_endings.hpp"
-#include "core/state/locks/reentry.hpp"
 
 namespace lock {
 namespace {
-
-// Returns the entry that a Release or a Downgrade of `name` means: the one that it names, else one of the
-// caller's session, else a detached one, else one of the nearest ancestor. Of several, the latest counts.
-const HoldEntry* find_entry(const Context& ctx, const Caller& caller, const HoldEntries& entries,
-                            const std::string& name, const std::optional<DetachedEntry>& named) {
-  const auto latest = [&](auto matches) {
-    const auto found = std::find_if(entries.rbegin(), entries.rend(), matches);
-    return found == entries.rend() ? nullptr : &*found;
-  };
-  const auto of_session = [&](SessionId id) {
-    return latest([&](const HoldEntry& one) { return one.session == id && one.has_name(name); });
-  };
-  if (named) {
-    const bool is_enclosing = ctx.head.rules().names_entries &&
-                              std::ranges::binary_search(caller.session.ancestors, named->session);
-    return latest([&](const HoldEntry& one) {
-      return (one.detached || is_enclosing) && *named == DetachedEntry{one.session, one.acquire};
-    });
-  }
-  if (const HoldEntry* own = of_session(caller.id)) return own;
-  const HoldEntry* detached =
-      latest([&](const HoldEntry& one) { return one.detached && one.has_name(name); });
-  if (detached != nullptr) return detached;
-  const SessionId ancestor =
-      nearest_ancestor(ctx, caller.session, [&](SessionId id) { return of_session(id) != nullptr; });
-  return ancestor ? of_session(ancestor) : nullptr;
-}
 
 // `hold` is a Hold or a Block.
 bool is_refused_as_nested(const Context& ctx, const auto& request, const auto& hold) {
@@ -65,12 +38,72 @@ bool gives_up_own_hold(const LockTable& locks, const Release& request) {
          (block == locks.blocks().end() || std::ranges::binary_search(block->second.names, request.name));
 }
 
+// See Acquire::owner.
+bool is_kept_for_owner(const HoldEntry& entry) {
+  return entry.owner.size() != 0 && !entry.is_provisional;
+}
+
+// A hold's own session gives up all its entries, and a lease renewer the one that it names.
+bool is_by_marks(const Context& ctx, const Caller& caller, const Release& request,
+                 const HoldEntries& entries) {
+  const auto is_own = [&](const HoldEntry& entry) {
+    return entry.session == caller.id && entry.has_name(request.name);
+  };
+  return ctx.head.rules().releases_by_marks && (request.sets_marks || !request.entry) &&
+         std::ranges::none_of(entries, is_own);
+}
+
+bool has_marks(const HoldEntries& entries) {
+  return std::ranges::any_of(entries, [](const HoldEntry& entry) { return entry.mark.has_value(); });
+}
+
+Outcome release_by_marks(Context& ctx, const Caller& caller, const Release& request, const Hold& hold) {
+  const auto marks = choose_marks(ctx, caller, hold.entries, request);
+  if (!marks && (request.entry || request.is_surplus)) return NotHeld{};
+  if (!marks) return refusal(Code::release_of_attached, hold.who.view());
+  const std::string by = "by " + std::string(caller.session.who.view()), notice = "released " + by;
+  const auto ends = [&](const HoldEntry& entry) { return marks->ends(entry); };
+  if (std::ranges::all_of(hold.entries, ends)) {
+    Ending ending{EndReason::released, hold.entries.back().session, by, notice, caller.id};
+    ending.has_failed = request.has_failed;
+    ending.is_unannounced = !request.reports_end && !request.refuses_nested && !request.sets_marks;
+    end_hold(ctx, request.token, ending);
+    return Released{request.reports_end};
+  }
+  // A record without an origin is not remembered.
+  const auto record = marks->inferred ? record_of(ctx, request, *marks->inferred) : EndedEntry{};
+  const auto removed = ctx.locks.remove_entries(request.token, ctx.sessions, ends, &record);
+  HoldEntries& remaining = ctx.locks.edit_hold(request.token).entries;
+  marks->set_in(remaining);
+  const Released released{.is_deferred = removed.empty(), .has_marks = has_marks(remaining)};
+  if (removed.empty()) return released;
+  notify_removed(ctx, request.token, removed, notice);
+  continue_hold(ctx, request.token, true, request.has_failed);
+  return released;
+}
+
+Outcome confirm_by_marks(Context& ctx, const Caller& caller, const Release& request, const Block& block) {
+  const auto marks = choose_marks(ctx, caller, block.entries, request);
+  if (!marks) return NotHeld{};
+  HoldEntries ended;
+  std::ranges::copy_if(block.entries, std::back_inserter(ended),
+                       [&](const HoldEntry& entry) { return marks->ends(entry); });
+  if (marks->inferred) ctx.locks.remember_in_block(request.token, record_of(ctx, request, *marks->inferred));
+  marks->set_in(ctx.locks.edit_block_entries(request.token));
+  for (const HoldEntry& entry : ended) confirm_release(ctx, request.token, entry.session, entry.acquire);
+  const Block* left = find_broken(ctx.locks, request.name, request.token);
+  return Released{.is_deferred = ended.empty(), .has_marks = left != nullptr && has_marks(left->entries)};
+}
+
 // Only one entry ends, because a script that locks for itself may run under another that holds the lock.
 Outcome release_entry(Context& ctx, const Caller& caller, const Release& request, const Hold& hold) {
   if (is_refused_as_nested(ctx, request, hold)) return refusal(Code::entry_not_named, request.name);
+  if (is_by_marks(ctx, caller, request, hold.entries)) return release_by_marks(ctx, caller, request, hold);
   const HoldEntry* found = find_entry(ctx, caller, hold.entries, request.name, request.entry);
   if (found == nullptr && request.entry) return NotHeld{};
   if (found == nullptr) return refusal(Code::release_of_attached, hold.who.view());
+  if (request.entry && !request.record && is_kept_for_owner(*found))
+    return refusal(Code::entry_has_owner, found->owner.view());
   const HoldEntry entry = *found;
   const bool is_own = entry.session == caller.id;
   const auto ends = [&](const HoldEntry& other) {
@@ -83,7 +116,7 @@ Outcome release_entry(Context& ctx, const Caller& caller, const Release& request
     end_hold(ctx, request.token,
              {EndReason::released, entry.session, by, notice, caller.id, false, request.has_failed});
   } else {
-    const auto record = record_of(ctx, request, entry);
+    const auto record = entry.mark == ReleaseMark::inferred ? EndedEntry{} : record_of(ctx, request, entry);
     notify_removed(ctx, request.token, ctx.locks.remove_entries(request.token, ctx.sessions, ends, &record),
                    notice);
     continue_hold(ctx, request.token, true, request.has_failed);
@@ -102,6 +135,8 @@ Outcome release_broken(Context& ctx, const Caller& caller, const Release& reques
     return Released{};
   }
   if (is_refused_as_nested(ctx, request, *block)) return refusal(Code::entry_not_named, request.name);
+  if (is_by_marks(ctx, caller, request, block->entries))
+    return confirm_by_marks(ctx, caller, request, *block);
   const HoldEntry* entry = find_entry(ctx, caller, block->entries, request.name, request.entry);
   if (entry == nullptr) return NotHeld{};
   const DetachedEntry id{entry->session, entry->acquire};
@@ -190,6 +225,10 @@ Outcome execute(Context& ctx, const Caller& caller, const Leave& request) {
     return NotHeld{};
   }
   const Token token = at->second;
+  for (const HoldEntry& entry : ctx.locks.holds().at(token).entries) {
+    if (id_of(entry) == DetachedEntry{caller.id, request.acquire} && is_kept_for_owner(entry))
+      return refusal(Code::entry_has_owner, entry.owner.view());
+  }
   ctx.locks.remove_entries(token, ctx.sessions, [&](const HoldEntry& entry) {
     return entry.session == caller.id && entry.acquire == request.acquire;
   });
@@ -214,7 +253,8 @@ Outcome execute(Context& ctx, const Caller& caller, const Downgrade& request) {
   if (base::holds_alternative<Counted>(mode)) return refusal(Code::downgrade_of_counted);
   if (is_refused_as_nested(ctx, request, *held)) return refusal(Code::entry_not_named, request.name);
   const auto named = ctx.head.rules().names_entries ? request.entry : std::nullopt;
-  const HoldEntry* found = find_entry(ctx, caller, held->entries, request.name, named);
+  const HoldEntry* found = find_entry(ctx, caller, held->entries, request.name, named, ReleaseMark::inferred);
+  if (found == nullptr) found = find_entry(ctx, caller, held->entries, request.name, named);
   if (found == nullptr && named) return NotHeld{};
   if (found == nullptr) return refusal(Code::downgrade_of_attached, held->who.view());
   const HoldEntry meant = *found;

@@ -1,6 +1,7 @@
 #include "core/state/locks/reentry.hpp"
 
 #include <algorithm>
+#include <set>
 
 #include "core/api/modes.hpp"
 #include "core/state/locks/grants.hpp"
@@ -28,12 +29,18 @@ const Holding* holding_of_session(const Context& ctx, SessionId id, const LockSt
   return nullptr;
 }
 
+const Holding* find_held(const Context& ctx, const Caller& caller, const Waiting& request,
+                         const std::string& name) {
+  const Holding* owned = ctx.locks.find_owned(name, request.owner.view(), caller.session.by.view());
+  return owned != nullptr ? owned : find_reentrant(ctx, caller, name);
+}
+
 // Returns the names of a pool that belong to the same hold as the first one that the caller holds.
 std::vector<Wanted> held_of_pool(const Context& ctx, const Caller& caller, const Waiting& request) {
   std::vector<Wanted> held;
   std::optional<Token> token;
   for (const Wanted& wanted : request.locks) {
-    const Holding* holding = find_reentrant(ctx, caller, wanted.name);
+    const Holding* holding = find_held(ctx, caller, request, wanted.name);
     if (holding == nullptr || token.value_or(holding->token) != holding->token) continue;
     token = holding->token;
     if (held.size() < request.any) held.push_back(wanted);
@@ -55,7 +62,21 @@ Granted add_entry(Context& ctx, const Caller& caller, const Waiting& request,
   if (request.detached) ctx.locks.extend_lease(token, ctx.head.stamp + *request.detached);
   for (const Wanted& wanted : names)
     ctx.audit(wanted.name, AuditWhat::reentered, token, caller.session.who, request.note);
-  return granted_reply(ctx, caller, token, hold, request, names);
+  Granted granted = granted_reply(ctx, caller, token, hold, request, names);
+  answer_waiters_of_owner(ctx, token, request.owner);
+  return granted;
+}
+
+// The caller relies on the entry from now on, so it must not end with the session that has acquired it.
+Granted grant_again(Context& ctx, const Caller& caller, const Waiting& request,
+                    const std::vector<Wanted>& names, Token token, const HoldEntry entry) {
+  confirm_grant(ctx, token, entry.session, entry.acquire);
+  ctx.locks.extend_lease(token, ctx.head.stamp + *request.detached);
+  const Hold& hold = ctx.locks.holds().at(token);
+  Granted granted = granted_reply(ctx, caller, token, hold, request, names, &entry);
+  granted.is_provisional = false;
+  granted.existing = {entry.session, entry.acquire};
+  return granted;
 }
 
 std::optional<Outcome> reenter_names(Context& ctx, const Caller& caller, const Waiting& request,
@@ -65,7 +86,7 @@ std::optional<Outcome> reenter_names(Context& ctx, const Caller& caller, const W
   const Wanted* other_mode = nullptr;
   const Wanted* upgrade = nullptr;
   for (const Wanted& wanted : names) {
-    const Holding* holding = find_reentrant(ctx, caller, wanted.name);
+    const Holding* holding = find_held(ctx, caller, request, wanted.name);
     if (holding == nullptr) continue;
     token = token.value_or(holding->token);
     if (holding->token == *token) ++held;
@@ -81,6 +102,12 @@ std::optional<Outcome> reenter_names(Context& ctx, const Caller& caller, const W
   if (hold.is_run()) return refusal(Code::holds_as_once, *token);
   if (upgrade != nullptr) return Deadlock{{{std::string(caller.session.who.view()), upgrade->name}}};
   if (other_mode != nullptr) return refusal(Code::holds_in_other_mode, other_mode->name, *token);
+  const HoldEntry* owned = find_owned(hold.entries, request.owner.view(), names.front().name);
+  if (owned != nullptr) {
+    const auto has_name = [&](const Wanted& wanted) { return owned->has_name(wanted.name); };
+    if (!std::ranges::all_of(names, has_name)) return refusal(Code::holds_some_names, *token);
+    return grant_again(ctx, caller, request, names, *token, *owned);
+  }
   if (hold.entries.size() >= ctx.head.limits.entries_per_hold)
     return refusal(Code::too_many_entries, hold.entries.size(), *token);
   return add_entry(ctx, caller, request, names, *token);
@@ -124,6 +151,30 @@ const Holding* find_reentrant(const Context& ctx, const Caller& caller, const st
 std::optional<Outcome> reenter(Context& ctx, const Caller& caller, const Waiting& request) {
   if (request.any == 0) return reenter_names(ctx, caller, request, request.locks);
   return reenter_names(ctx, caller, request, held_of_pool(ctx, caller, request));
+}
+
+void answer_waiters_of_owner(Context& ctx, Token token, const base::Bytes& owner) {
+  if (owner.size() == 0) return;
+  std::set<std::pair<SessionId, Sequence>> waiters;
+  const Hold& hold = ctx.locks.holds().at(token);
+  for (const Wanted& wanted : hold.locks) {
+    if (find_owned(hold.entries, owner.view(), wanted.name) == nullptr) continue;
+    for (const auto& waiter : ctx.locks.find(wanted.name)->queue) {
+      if (ctx.sessions.request_of(waiter).owner == owner && ctx.sessions.at(waiter.session).by == hold.by)
+        waiters.emplace(waiter.session, waiter.sequence);
+    }
+  }
+  for (const auto& [id, sequence] : waiters) {
+    Session& session = ctx.sessions.edit(id);
+    // An earlier one may have added an entry to another hold, and so have answered this one.
+    auto node = session.waiting.extract(sequence);
+    if (node.empty()) continue;
+    const Waiting& request = node.mapped();
+    withdraw(ctx, request);
+    Outcome outcome = reenter(ctx, {id, session, sequence}, request).value();
+    if (auto* granted = base::get_if<Granted>(&outcome)) granted->waited = true;
+    ctx.reply_late(id, sequence, std::move(outcome));
+  }
 }
 
 }  // namespace lock

@@ -92,6 +92,17 @@ const Hold* LockTable::find_hold(const std::string& name, Token token) const {
   return std::ranges::find(locks, name, &Wanted::name) != locks.end() ? &at->second : nullptr;
 }
 
+const Holding* LockTable::find_owned(const std::string& name, std::string_view owner,
+                                     std::string_view account) const {
+  const LockState* lock = owner.empty() ? nullptr : find(name);
+  if (lock == nullptr) return nullptr;
+  const auto found = std::ranges::find_if(lock->holders, [&](const Holding& holding) {
+    const Hold& hold = holds_.at(holding.token);
+    return hold.by.view() == account && lock::find_owned(hold.entries, owner, name) != nullptr;
+  });
+  return found == lock->holders.end() ? nullptr : &*found;
+}
+
 std::set<SessionId> LockTable::waiting_sessions() const {
   std::set<SessionId> ids;
   for (const auto& [name, unused] : awaited_) {

@@ -57,10 +57,12 @@ class LockTable {
   void add_hold(Token token, Hold&& hold, SessionTable& sessions);
   Hold take_hold(Token token, SessionTable& sessions);
   // The reference is valid until a hold is added or taken. The methods below change the indexed fields.
+  // Returns the hold of the name in which this owner of this account has an entry, or null.
+  const Holding* find_owned(const std::string& name, std::string_view owner, std::string_view account) const;
   Hold& edit_hold(Token token) { return holds_.edit(token); }
   void add_entry(Token token, HoldEntry entry, SessionTable& sessions);
   // Returns the removed entries. The lease ends with the last detached entry. The hold remembers `record`, or
-  // else each detached entry as lapsed.
+  // else each detached entry as lapsed, unless a client has named that entry in a Release.
   template <class Matches>
   HoldEntries remove_entries(Token token, SessionTable& sessions, Matches matches,
                              const EndedEntry* record = nullptr);
@@ -144,7 +146,8 @@ HoldEntries LockTable::remove_entries(Token token, SessionTable& sessions, Match
   erase_if(hold.entries, matches);
   if (record != nullptr) remember(hold.ended, *record);
   for (const HoldEntry& entry : removed) {
-    if (record == nullptr && entry.detached) remember(hold.ended, {std::string(entry.origin.view())});
+    if (record == nullptr && entry.detached && entry.mark != ReleaseMark::inferred)
+      remember(hold.ended, {std::string(entry.origin.view())});
   }
   unindex_entries(token, hold, removed, sessions);
   return removed;

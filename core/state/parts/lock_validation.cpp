@@ -55,6 +55,10 @@ Invalid validate_ended(const std::vector<EndedEntry>& ended) {
   return std::ranges::any_of(ended, is_too_long) ? "an ended entry's origin is too long" : nullptr;
 }
 
+bool is_valid_owner(const base::Bytes& owner, bool is_detached) {
+  return owner.size() <= (is_detached ? kOwnerBytesMax : 0);
+}
+
 Invalid validate_entry(const HoldEntry& entry, Token token, const Hold& hold, const SessionTable& sessions,
                        const Validator& validator) {
   if (!validator.was_issued(entry.session) || !entry.acquire) return "a hold has an invalid entry";
@@ -66,6 +70,7 @@ Invalid validate_entry(const HoldEntry& entry, Token token, const Hold& hold, co
     return "an entry's expiry is out of range";
   if (entry.is_provisional && !entry.detached) return "a provisional entry is not detached";
   if (entry.origin.size() > kOriginBytesMax) return "an entry's origin is too long";
+  if (!is_valid_owner(entry.owner, entry.detached)) return "an entry has an invalid owner";
   const Session* session = sessions.find(entry.session);
   if (session == nullptr) return entry.detached ? nullptr : "a holder's session is missing";
   if (!validator.head.rules().nests_by_entries && session->owner != hold.owner)
@@ -98,6 +103,8 @@ Invalid validate(const Waiting& request, Validator& validator) {
     return invalid;
   if (!validator.fits(request.note.size())) return "a waiting request's note is too long";
   if (request.origin.size() > kOriginBytesMax) return "a waiting request's origin is too long";
+  if (!is_valid_owner(request.owner, request.detached.has_value()))
+    return "a waiting request has an invalid owner";
   const std::uint64_t arrival = request.place.arrival;
   if (arrival == 0 || arrival > validator.head.last.arrival || !validator.arrivals.insert(arrival))
     return "a queue position was never issued, or issued twice";

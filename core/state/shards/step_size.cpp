@@ -19,7 +19,10 @@ std::size_t bytes_of_job(const State& state, const std::string& name) {
 
 std::size_t bytes_of_origins(const auto& entries) {
   std::size_t bytes = 0;
-  for (const auto& entry : entries) bytes += entry.origin.size();
+  for (const auto& entry : entries) {
+    bytes += entry.origin.size();
+    if constexpr (requires { entry.owner; }) bytes += entry.owner.size();
+  }
   return bytes;
 }
 
@@ -35,7 +38,8 @@ std::size_t bytes_of_holders(const State& state, const std::string& name, const 
   }
   for (const auto& waiter : lock.queue) {
     const Waiting& request = state.sessions.request_of(waiter);
-    bytes += request.origin.size() + (request.claim ? kPeriodBytes * request.claim->missed.size() : 0);
+    bytes += request.origin.size() + request.owner.size() +
+             (request.claim ? kPeriodBytes * request.claim->missed.size() : 0);
   }
   for (const Blocked& blocked : lock.blocked_by) {
     const Block& block = state.locks.blocks().at(blocked.token);

@@ -45,11 +45,12 @@ struct AuditRecord {
   base::Bytes who;
   std::string why;
   LogTime at;
-  base::Bytes by = {};   // the account whose request did it
-  Refused refusal = {};  // takes the place of `why` in an entry of a refusal
+  base::Bytes by = {};          // the account whose request did it
+  Refused refusal = {};         // takes the place of `why` in an entry of a refusal
+  bool is_unannounced = false;  // See AuditEntry.
   FIELDS(
       name, what, token, who, [&] { what == AuditWhat::refused ? archive(refusal) : archive(why); }, at,
-      SINCE(2, by));
+      SINCE(2, by), IGNORABLE_SINCE(5, is_unannounced));
 };
 inline std::string why_of(const AuditRecord& record) {
   return record.what == AuditWhat::refused ? released_text(record.refusal) : record.why;

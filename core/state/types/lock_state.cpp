@@ -69,6 +69,13 @@ bool is_state(std::string_view state) {
 
 // The script of an exchanged or expired entry may still release. The limit therefore applies to exchanged
 // entries and to the others separately, so that many of one kind cannot displace the other kind.
+const HoldEntry* find_owned(const HoldEntries& entries, std::string_view owner, const std::string& name) {
+  const auto found = std::ranges::find_if(entries, [&](const HoldEntry& entry) {
+    return !owner.empty() && entry.owner.view() == owner && entry.has_name(name);
+  });
+  return found == entries.end() ? nullptr : &*found;
+}
+
 void remember(std::vector<EndedEntry>& ended, EndedEntry entry) {
   if (entry.origin.empty()) return;
   std::erase(ended, entry);

@@ -21,6 +21,12 @@ inline constexpr Token kTokenEnd{std::uint64_t{1} << 53};
 // Of a recovery: far from the end, so that grants remain to be made.
 inline constexpr Token kEpochMax{kTokenEnd.value / 2};
 
+// The two marks of a Release. 0.3.0 ended the newest entry, and 0.4.0 the one that its client had inferred.
+enum class ReleaseMark : std::uint8_t { newest = 1, inferred = 2 };
+constexpr ReleaseMark max_value(ReleaseMark) {
+  return ReleaseMark::inferred;
+}
+
 // One Acquire that was granted a hold, the first or a re-entry. A bound one ends with its session.
 struct HoldEntry {
   SessionId session;
@@ -28,12 +34,14 @@ struct HoldEntry {
   bool detached = false;
   // What it asked for, by name; none: all that was granted, in its modes. At the first level always none.
   std::vector<Wanted> locks = {};
-  std::optional<LogTime> max_end = {};  // its own, of one that entered again
-  bool is_provisional = false;          // It is detached, but ends if its session expires.
-  base::Bytes origin = {};              // that of the Acquire
+  std::optional<LogTime> max_end = {};   // its own, of one that entered again
+  bool is_provisional = false;           // It is detached, but ends if its session expires.
+  std::optional<ReleaseMark> mark = {};  // The entry ends when it gets the other one.
+  base::Bytes origin = {};               // that of the Acquire
+  base::Bytes owner = {};                // likewise
   bool operator==(const HoldEntry&) const = default;
-  FIELDS(session, acquire, detached, SINCE(2, locks, max_end),
-         IGNORABLE_SINCE(4, is_provisional, origin));
+  FIELDS(session, acquire, detached, SINCE(2, locks, max_end), IGNORABLE_SINCE(4, is_provisional, origin),
+         IGNORABLE_SINCE(5, mark, owner));
 
   bool has_name(const std::string& name) const {
     return locks.empty() || std::ranges::find(locks, name, &Wanted::name) != locks.end();
@@ -47,6 +55,9 @@ void erase_if(UsuallyOne<T>& items, auto matches) {
   items.erase(std::remove_if(items.begin(), items.end(), matches), items.end());
 }
 using HoldEntries = UsuallyOne<HoldEntry>;
+
+// Returns the entry of this owner that has the name, or null.
+const HoldEntry* find_owned(const HoldEntries& entries, std::string_view owner, const std::string& name);
 
 // Adds an entry to the list of a hold or a block, unless it has no origin.
 void remember(std::vector<EndedEntry>& ended, EndedEntry entry);
@@ -128,7 +139,7 @@ struct Block {
   // Of a broken hold: so long more where an entry has not let go in time, and until then in any case.
   Millis lock_delay{0};
   std::optional<LogTime> owed_until = {};
-  base::Bytes by = {};  // as that of the hold
+  base::Bytes by = {};                 // as that of the hold
   std::vector<EndedEntry> ended = {};  // likewise, for as long as it has entries
   FIELDS(until, names, confirmable, SINCE(2, entries, modes, lock_delay, owed_until, slots, by),
          IGNORABLE_SINCE(4, ended));
@@ -170,9 +181,10 @@ struct Waiting {
   std::optional<PeriodClaim> claim = {};
   std::optional<LogTime> arrived = {};  // of a Once with a period, when its caller's clock showed `called_at`
   base::Bytes origin = {};
+  base::Bytes owner = {};
   FIELDS(locks, place, detached, note, max_hold, lock_delay, newest, once, SINCE(2, terms, any),
          SINCE(3, pool, choice), IGNORABLE_SINCE(3, called_at), IGNORABLE_SINCE(4, provisional),
-         SINCE(4, claim), IGNORABLE_SINCE(4, arrived, origin));
+         SINCE(4, claim), IGNORABLE_SINCE(4, arrived, origin), IGNORABLE_SINCE(5, owner));
 
   // Returns the name whose owner has the request.
   const std::string& first_name() const { return pool.empty() ? locks.front().name : pool; }

@@ -158,6 +158,10 @@ struct Rules {
   bool starts_runs_at_grant = level >= base::kLevelFifth;
   // Catch-up leaves out periods that overlap the last one of an earlier schedule, or that have not begun.
   bool catches_up_only_missed = level >= base::kLevelFifth;
+  // An entry can have a named owner, whose further requests get the same grant.
+  bool has_owners = level >= base::kLevelFifth;
+  // A release ends an entry only when it is both the newest and the one that a client has inferred.
+  bool releases_by_marks = level >= base::kLevelFifth;
   // An exported range is imported only by a group whose log can store the fields of level 5.
   bool exports_fifth_level = level >= base::kLevelFifth;
 };

@@ -51,7 +51,7 @@ AuditTrail view_audit(const State& state, const GetAudit& query, LogTime now) {
     if (trail.more) break;
     trail.entries.push_back({number, name_of(record.what), record.token, std::string(record.who.view()),
                              std::move(why), time_between(record.at, now), record.name,
-                             std::string(record.by.view())});
+                             std::string(record.by.view()), record.is_unannounced});
   }
   return trail;
 }

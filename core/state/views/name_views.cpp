@@ -13,7 +13,8 @@ namespace {
 std::size_t size_of(const NameView& row) {
   std::size_t bytes = row.name.size() + 144 + 24 * row.blocks.size();
   for (const Holder& holder : row.holders) {
-    bytes += 64 + holder.who.size() + holder.note.size() + holder.by.size() + holder.kept_for.size();
+    bytes += 64 + holder.who.size() + holder.note.size() + holder.by.size() + holder.kept_for.size() +
+             holder.owner.size();
     for (const auto& name : holder.with) bytes += 8 + name.size();
   }
   for (const Waiter& waiter : row.line) {
@@ -72,6 +73,10 @@ Holder view_holder(const State& state, const Holding& holding, const std::string
   if (holding.slot != kNoSlot) view.slot = holding.slot;
   view.by = hold.by.view();
   view.kept_for = hold.kept_for.view();
+  for (const HoldEntry& entry : hold.entries) {
+    if (view.owner.empty() && entry.has_name(name)) view.owner = entry.owner.view();
+    if (entry.mark) ++view.marked_entries;
+  }
   for (const Wanted& lock : hold.locks) {
     if (lock.name != name) view.with.push_back(lock.name);
   }

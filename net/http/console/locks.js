@@ -117,7 +117,7 @@ function holdersCard({name, holders, holder_count}) {
   if (!holders.length) return false;
   return card("Holders",
     table(holders, (holder) => holder.token, {
-      "Holder": (holder) => [holder.who, aside(holder.note),
+      "Holder": (holder) => [holder.who, aside(holder.owner && `Owner: ${holder.owner}`), aside(holder.note),
         aside(holder.kept_for && `Its script has ended; kept for the processes ${holder.kept_for}`)],
       "Account": (holder) => holder.account,
       "Token": (holder) => String(holder.token),

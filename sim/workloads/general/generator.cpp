@@ -105,8 +105,8 @@ std::optional<lock::Operation> Generator::draw_end(const OwnGrant& grant) {
 }
 
 void Generator::fill(lock::Acquire& request) {
-  auto& [locks, wait, detached, note, max_hold, lock_delay, queueing, any, members, provisional, origin] =
-      request;
+  auto& [locks, wait, detached, note, max_hold, lock_delay, queueing, any, members, provisional, origin,
+         owner] = request;
   if (members) {
     auto& [labels, is_even] = *members;
     locks = {{draw_pool()}};
@@ -122,10 +122,16 @@ void Generator::fill(lock::Acquire& request) {
     provisional = percent(50) ? lock::Provisional::always : lock::Provisional::after_wait;
   note = draw_text(kDefaults.text_bytes);
   if (note.size() % 3 != 0) origin = note;
+  if (detached && percent(Feature::owners, 50)) owner = draw_owner();
   if (percent(Feature::max_hold, 30))
     max_hold = percent(Feature::extremes, 10) ? kDefaults.record_ttl_max : draw_millis(*tuning_.max_hold_ns);
   if (percent(Feature::lock_delay, 25)) lock_delay = draw_millis(*tuning_.lock_delay_ns);
   if (percent(Feature::queueing, 50)) queueing = draw_queueing();
+}
+
+// All clients use the same few owners, so that they get each other's grants.
+std::string Generator::draw_owner() {
+  return percent(80) ? "owner" : std::string(lock::kOwnerBytesMax, 'o');
 }
 
 // Sets `locks` and `any`.
@@ -171,7 +177,8 @@ lock::Queueing Generator::draw_queueing() {
 }
 
 void Generator::fill(lock::Release& request) {
-  auto& [name, token, entry, has_failed, reports_end, refuses_nested, record] = request;
+  auto& [name, token, entry, has_failed, reports_end, refuses_nested, record, sets_marks, is_surplus] =
+      request;
   const auto* grant = percent(Feature::detached, 25) ? draw_grant(Use::any) : nullptr;
   const auto target = grant ? Target{grant->names.front(), grant->token} : draw_target(Use::any);
   name = target.name;
@@ -179,6 +186,8 @@ void Generator::fill(lock::Release& request) {
   reports_end = token.value % 3 == 1;
   has_failed = token.value % 2 == 1;
   refuses_nested = !grant && token.value % 4 == 3;
+  sets_marks = percent(Feature::marks, 70);
+  is_surplus = !grant && percent(Feature::marks, 10);
   if (!grant) return;
   auto& [session, acquire] = entry.emplace();
   session = grant->session;
@@ -447,10 +456,11 @@ void Generator::fill(lock::GetGroups& request) {
 }
 
 void Generator::fill(lock::GetEntries& request) {
-  auto& [name, token] = request;
+  auto& [name, token, owner] = request;
   const auto target = draw_target(Use::any);
   name = target.name;
   token = target.token;
+  if (percent(Feature::owners, 30)) owner = draw_owner();
 }
 
 void Generator::fill(lock::FindRequest& request) {

@@ -70,6 +70,7 @@ class Generator {
   void draw_names(lock::Acquire& request);
   lock::Mode draw_mode(const std::string& name);
   lock::Queueing draw_queueing();
+  std::string draw_owner();
   lock::Period draw_period();
   lock::PeriodClaim draw_claim(const lock::Period& current);
   std::string draw_name(Use use);

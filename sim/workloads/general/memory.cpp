@@ -45,7 +45,8 @@ void Memory::on_operation(const lock::Operation& operation, const client::Finish
   if (const auto* granted = base::get_if<lock::Granted>(reply)) {
     const auto names = client::names_granted(operation, granted->names);
     for (const auto& name : names) see_token(name, granted->token);
-    grants.push_back({names, granted->token, sender, finished.sequence, finished.holds_until.has_value(),
+    const auto entry = granted->existing.value_or(lock::DetachedEntry{sender, finished.sequence});
+    grants.push_back({names, granted->token, entry.session, entry.acquire, finished.holds_until.has_value(),
                       granted->attempt > 0});
   }
   if (const auto* set = base::get_if<lock::StatusSet>(reply))

@@ -29,6 +29,8 @@ enum class Feature : std::uint8_t {
   unlimited_waits,
   labels,
   provisional,
+  owners,
+  marks,  // releases that set two marks
 };
 
 class Variant {

@@ -40,7 +40,10 @@ std::string encode_signed(const lock::Identity& by, lock::Command command) {
   if (auto* finish = request ? base::get_if<lock::FinishOnce>(&request->operation) : nullptr)
     finish->error_output = finish->warning = {};
   if (auto* release = request ? base::get_if<lock::Release>(&request->operation) : nullptr)
-    *release = {release->name, release->token, release->entry};
+    *release = {.name = release->name,
+                .token = release->token,
+                .entry = release->entry,
+                .is_surplus = release->is_surplus};
   if (auto* downgrade = request ? base::get_if<lock::Downgrade>(&request->operation) : nullptr)
     *downgrade = {downgrade->name, downgrade->token};
   return wire::encode(std::vector{std::move(command)});

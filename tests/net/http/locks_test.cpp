@@ -71,6 +71,24 @@ TEST(HttpLocks, OutliveTheConnectionAndAreReleasedByTheirToken) {
   EXPECT_EQ(again.code(), "not_held");
 }
 
+TEST(HttpLocks, WithAnOwnerAreFoundByIt) {
+  const Servers servers;
+  const auto token = servers.call("POST", "/v1/locks/a?owner=job-7").json()["token"];
+  ASSERT_TRUE(token.is_number());
+  const auto again = servers.call("POST", "/v1/locks/a", R"({"owner": "job-7"})").json();
+  EXPECT_EQ(again["token"], token);
+  EXPECT_EQ(again["entries"], 1);
+  EXPECT_EQ(servers.call("POST", "/v1/locks/a?owner=job-8").code(), "held");
+  EXPECT_EQ(servers.call("GET", "/v1/locks/a").json()["holder"]["owner"], "job-7");
+  EXPECT_EQ(servers.call("GET", "/v1/locks/a?owner=job-7").json()["token"], token);
+  EXPECT_GT(servers.call("PUT", "/v1/locks/a?owner=job-7&lease=1h").json()["left_ms"], 3'000'000);
+  EXPECT_EQ(servers.call("DELETE", "/v1/locks/a?owner=job-8").code(), "not_held");
+  EXPECT_EQ(servers.call("DELETE", "/v1/locks/a?owner=").status, 400u);
+  EXPECT_EQ(servers.call("DELETE", "/v1/locks/a?owner=job-7&token=1").status, 400u);
+  EXPECT_EQ(servers.call("DELETE", "/v1/locks/a?owner=job-7").status, 200u);
+  EXPECT_EQ(servers.call("GET", "/v1/locks/a?owner=job-7").code(), "not_held");
+}
+
 TEST(HttpLocks, ThatAreHeldAreRefusedWithTheirHolder) {
   const auto name = fresh_name();
   server().call("POST", lock_path(name));

@@ -80,6 +80,7 @@ class Model {
     Token token;
     std::string who, why;
     LogTime at;
+    bool is_unannounced = false;
   };
   struct Status {
     Record record;  // without ages

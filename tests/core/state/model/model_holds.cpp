@@ -224,7 +224,9 @@ Reply Model::release(SessionId id, const Release& request) {
   }
   const std::string taken = own ? "" : "released by " + who;
   if (std::all_of(entries.begin(), entries.end(), goes)) {
+    const auto notes_before = notes_;
     end_hold(request.token, EndReason::released, entry.session, own ? "" : "by " + who, taken, id);
+    for (auto& one : trail_) one.is_unannounced |= one.number > notes_before && !own && !request.entry;
     return Released{};
   }
   std::vector<Entry> gone;
@@ -411,7 +413,8 @@ AuditTrail Model::audit(const std::string& name, LogTime now) const {
       trail.more = true;
       break;
     }
-    trail.entries.push_back({at->number, at->what, at->token, at->who, at->why, left(at->at, now), name, ""});
+    trail.entries.push_back(
+        {at->number, at->what, at->token, at->who, at->why, left(at->at, now), name, "", at->is_unannounced});
   }
   return trail;
 }

@@ -1,0 +1,101 @@
+// Tests entries that have a named owner.
+#include "world.hpp"
+
+namespace lock {
+namespace {
+
+class NamedOwners : public testing::Test {
+ protected:
+  static Acquire owned_by(const std::string& owner, Mode mode = Exclusive{}, Millis ttl = Millis(5'000)) {
+    auto request = detached("x", ttl);
+    request.locks.front().mode = mode;
+    request.owner = owner;
+    request.wait = true;
+    return request;
+  }
+  Granted take(SessionId session, const Acquire& request) {
+    return base::get<Granted>(world.ask(session, request));
+  }
+  std::optional<EntryList> find(const std::string& owner) {
+    return world.machine.entries({"x", {}, owner}, {}, world.now);
+  }
+
+  World world;
+  SessionId first = world.open(Millis(2'000)), second = world.open(Millis(60'000)),
+            third = world.open(Millis(60'000));
+};
+
+TEST_F(NamedOwners, GetTheSameGrantAgainWithALongerLeaseAndNoFurtherEntry) {
+  for (const Mode& mode : std::vector<Mode>{Exclusive{}, Shared{}, Counted{2}}) {
+    const auto token = take(first, owned_by("a", mode)).token;
+    const auto again = take(second, owned_by("a", mode, Millis(9'000)));
+    EXPECT_EQ(again.token, token);
+    EXPECT_EQ(again.existing, (DetachedEntry{first, world.last(first)}));
+    EXPECT_EQ(world.holder("x")->entries, 1u);
+    EXPECT_EQ(world.holder("x")->left, Millis(9'000));
+    EXPECT_EQ(world.holder("x")->owner, "a");
+    ASSERT_THAT(world.ask(third, release_of_owner("x", find("a").value())), is<Released>());
+    EXPECT_FALSE(world.holder("x"));
+  }
+}
+
+TEST_F(NamedOwners, ExcludeEachOther) {
+  take(first, owned_by("a"));
+  EXPECT_THAT(world.ask(second, owned_by("b")), is<Queued>());
+  EXPECT_FALSE(find("b"));
+}
+
+TEST_F(NamedOwners, ThatWaitTwiceShareOneGrant) {
+  const auto token = world.take(first, "x");
+  const auto between = world.open();
+  ASSERT_THAT(world.ask(second, owned_by("a")), is<Queued>());
+  ASSERT_THAT(world.ask(between, owned_by("b")), is<Queued>());
+  ASSERT_THAT(world.ask(third, owned_by("a")), is<Queued>());
+  world.ask(first, Release{"x", token});
+  const auto token_of = [&](SessionId id) {
+    return base::get<Granted>(world.late(id, Sequence(1)).value()).token;
+  };
+  EXPECT_EQ(token_of(third), token_of(second));
+  EXPECT_EQ(world.holder("x")->entries, 1u);
+  EXPECT_FALSE(world.has(between));
+}
+
+TEST_F(NamedOwners, KeepAGrantThatTheFirstClientNeverConfirmsOrTriesToUndo) {
+  auto request = owned_by("a", Exclusive{}, Millis(30'000));
+  request.provisional = Provisional::always;
+  const auto token = take(first, request).token;
+  EXPECT_FALSE(take(second, request).is_provisional);
+  EXPECT_THAT(world.ask(first, Leave{Sequence(1), "x"}), refused_because("belongs to the owner a"));
+  EXPECT_THAT(world.ask(third, Release{"x", token, DetachedEntry{first, Sequence(1)}}),
+              refused_because("belongs to the owner a"));
+  world.pass(Millis(3'000));
+  EXPECT_TRUE(world.holder("x"));
+}
+
+TEST_F(NamedOwners, LoseAGrantThatNoClientHasConfirmed) {
+  auto request = owned_by("a", Exclusive{}, Millis(30'000));
+  request.provisional = Provisional::always;
+  take(first, request);
+  world.pass(Millis(3'000));
+  EXPECT_FALSE(world.holder("x"));
+}
+
+TEST_F(NamedOwners, ConfirmABreak) {
+  const auto token = take(first, owned_by("a")).token;
+  ASSERT_THAT(world.ask(second, Break{"x", token, "a test"}), is<Broken>());
+  EXPECT_THAT(world.ask(second, owned_by("a")), is<Queued>());
+  EXPECT_THAT(world.ask(third, release_of_owner("x", find("a").value())), is<Released>());
+  EXPECT_TRUE(world.has(second, Sequence(2)));
+}
+
+TEST_F(NamedOwners, AreRefusedIfTooLongOrWithoutALease) {
+  EXPECT_THAT(world.ask(first, owned_by(std::string(kOwnerBytesMax + 1, 'a'))),
+              refused_because("an owner has at most"));
+  auto attached = owned_by("a");
+  attached.detached.reset();
+  EXPECT_THAT(world.ask(first, attached), refused_because("an owner has at most"));
+  EXPECT_THAT(world.ask(first, owned_by(std::string(kOwnerBytesMax, 'a'))), is<Granted>());
+}
+
+}  // namespace
+}  // namespace lock

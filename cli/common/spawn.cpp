@@ -32,24 +32,27 @@ int read_int(int fd) {
   return number;
 }
 
-[[noreturn]] void exec_child(const Spawn& what, std::vector<char*>& arguments, const Pipe& start,
-                             int report) {
+[[noreturn]] void exec_child(const Spawn& what, const Pipe& start, int report) {
   ::close(start.in);
   read_int(start.out);
-  for (const auto& entry : what.environment) ::putenv(const_cast<char*>(entry.c_str()));
-  if (what.in_child) what.in_child();
-  ::execvp(arguments[0], arguments.data());
-  const int error = errno;
+  const int error = execute(what);
   [[maybe_unused]] const auto written = ::write(report, &error, sizeof error);
   ::_exit(127);
 }
 
 }  // namespace
 
-Spawned spawn(const Spawn& what) {
+int execute(const Spawn& what) {
   std::vector<char*> arguments;
   for (const auto& argument : what.command) arguments.push_back(const_cast<char*>(argument.c_str()));
   arguments.push_back(nullptr);
+  for (const auto& entry : what.environment) ::putenv(const_cast<char*>(entry.c_str()));
+  if (what.in_child) what.in_child();
+  ::execvp(arguments[0], arguments.data());
+  return errno;
+}
+
+Spawned spawn(const Spawn& what) {
   Pipe start, report;
   if (!start.open() || !report.open()) {
     const int error = errno;
@@ -57,7 +60,7 @@ Spawned spawn(const Spawn& what) {
     return {0, error};
   }
   const pid_t pid = ::fork();
-  if (pid == 0) exec_child(what, arguments, start, report.in);
+  if (pid == 0) exec_child(what, start, report.in);
   int error = pid < 0 ? errno : 0;
   if (pid > 0 && what.in_parent) what.in_parent();
   start.close();

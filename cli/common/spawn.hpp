@@ -21,5 +21,7 @@ struct Spawned {
   int error = 0;  // the errno of fork or exec; if set, there is no child
 };
 Spawned spawn(const Spawn& what);
+// Replaces this process with the command, after `in_child`. Returns the errno if that fails.
+int execute(const Spawn& what);
 
 }  // namespace cli

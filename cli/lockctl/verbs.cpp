@@ -6,6 +6,7 @@
 #include "cli/lockctl/bench/verbs.hpp"
 #include "cli/lockctl/cert/verbs.hpp"
 #include "cli/lockctl/dev/verbs.hpp"
+#include "cli/lockctl/flock/verbs.hpp"
 #include "cli/lockctl/groups/verbs.hpp"
 #include "cli/lockctl/kv/verbs.hpp"
 #include "cli/lockctl/output/diagnostics.hpp"
@@ -58,8 +59,8 @@ std::vector<Verb> all_verbs() {
   const auto add = [&](const char* group, auto... verbs) {
     ((verbs.group = group, all.push_back(std::move(verbs))), ...);
   };
-  add("Everyday commands", run_verb(), once_verb(), elect_verb(), status_verb(), ls_verb(), jobs_verb(),
-      pool_verb(), kv_verb(), dev_verb());
+  add("Everyday commands", run_verb(), flock_verb(), once_verb(), elect_verb(), status_verb(), ls_verb(),
+      jobs_verb(), pool_verb(), kv_verb(), dev_verb());
   add("Lock commands", acquire_verb(), release_verb(), renew_verb(), check_verb(), downgrade_verb(),
       fence_verb());
   add("Troubleshooting commands", watch_verb(), audit_verb(), break_verb(), health_verb(), metrics_verb());

@@ -22,6 +22,11 @@ foreach(program lockd lockctl raftsim)
     COMPONENT ${program} OPTIONAL)
 endforeach()
 
+# A script that puts this directory first on its PATH uses `lockctl flock` unchanged. The directory is not on any PATH.
+file(RELATIVE_PATH lockctl_from_link ${CMAKE_INSTALL_FULL_LIBEXECDIR}/lockd ${CMAKE_INSTALL_FULL_BINDIR}/lockctl)
+file(CREATE_LINK ${lockctl_from_link} ${CMAKE_CURRENT_BINARY_DIR}/flock SYMBOLIC)
+install(FILES ${CMAKE_CURRENT_BINARY_DIR}/flock DESTINATION ${CMAKE_INSTALL_LIBEXECDIR}/lockd COMPONENT lockctl)
+
 # completion(SHELL DIRECTORY NAME)
 function(completion shell directory name)
   made_by_program(lockctl lockctl.${shell} ${CMAKE_CROSSCOMPILING_EMULATOR} $<TARGET_FILE:lockctl> completion ${shell})

@@ -1,8 +1,9 @@
 #!/usr/bin/env bash
-# Holds locks with `lockctl acquire`, `acquire --while-pid` and the C++ library under partitions, pauses and kills. Each
-# holder takes a lock of the kernel while it works, which shows any overlap. docs/guarantees.md states the contract.
+# Holds locks with `lockctl acquire`, `acquire --while-pid`, `lockctl flock` and the C++ library under partitions, pauses
+# and kills. Each holder takes a lock of the kernel while it works, which shows any overlap. docs/guarantees.md states
+# the contract.
 #
-#   tests/cluster/holders.sh [HOLDS [KIND...]]    HOLDS of each kind (default: 1000): acquire, warn, kill, library
+#   tests/cluster/holders.sh [HOLDS [KIND...]]    HOLDS of each kind (default: 1000): acquire, warn, kill, flock, library
 #
 # lockd and lockctl must be on PATH, and the library in the directory net/library beside them.
 # Exit status: 0 no overlap, 1 an overlap or too few faults, 77 this user cannot create network namespaces.
@@ -33,6 +34,11 @@ script() {
   elif [ "$kind" = warn ]; then
     token=$(lockctl -q acquire --while-pid $$ -t $lease -w 20s warn) || exit 0
     (work warn $ticks "$2")
+  elif [ "$kind" = flock ]; then
+    # Each worker stands for a machine, and so has its own lock file.
+    exec 8>>"${2%.*.messages}.lock"
+    lockctl flock --name flock --ttl $lease -w 20 8 || exit 0
+    (trap '' TERM && token=$$ && work flock $ticks)
   else
     token=$(lockctl -q acquire --while-pid $$ --on-lost kill -t $lease -w 20s kill) || exit 0
     (trap '' TERM && work kill $ticks)
@@ -102,9 +108,9 @@ disturb_worker() {
   while sleep "$((RANDOM % 3)).$((RANDOM % 10))"; do
     case $kind$((RANDOM % 8)) in
       *[012]) partition "$number" "$kind" ;;
-      warn3 | kill3) pause_one "$number" lock-keeper "$kind" ;;
-      warn4 | kill4) kill_one "$number" KILL "$kind" -x lock-keeper ;;
-      warn5 | kill5) kill_one "$number" "$(shuf -n 1 -e TERM KILL)" "$kind" -P "${pids[worker$number]}" ;;
+      warn3 | kill3 | flock3) pause_one "$number" lock-keeper "$kind" ;;
+      warn4 | kill4 | flock4) kill_one "$number" KILL "$kind" -x lock-keeper ;;
+      warn5 | kill5 | flock5) kill_one "$number" "$(shuf -n 1 -e TERM KILL)" "$kind" -P "${pids[worker$number]}" ;;
       *[346]) pause_one "$number" $client "$kind" ;;
       *) kill_one "$number" KILL "$kind" -x $client ;;
     esac 2>/dev/null || true
@@ -176,12 +182,12 @@ case ${1:-} in
     read -ra arguments <"$directory/arguments"
     campaign "${arguments[@]}" ;;
   *)
-    [[ ${1:-1} =~ ^[1-9][0-9]*$ ]] || die 64 "usage: $0 [HOLDS [acquire|warn|kill|library...]]"
+    [[ ${1:-1} =~ ^[1-9][0-9]*$ ]] || die 64 "usage: $0 [HOLDS [acquire|warn|kill|flock|library...]]"
     require holders lockd lockctl c++ flock pgrep nsenter
     require_namespaces --net ip link add hub type veth
     set_up
     kinds=${*:2} library=$(dirname "$(type -P lockctl)")/net/library
-    echo "${1:-1000} ${kinds:=acquire warn kill library}" >"$directory/arguments"
+    echo "${1:-1000} ${kinds:=acquire warn kill flock library}" >"$directory/arguments"
     [[ $kinds != *library* ]] || c++ -std=c++20 -I"$root/net/library/include" "$root/tests/library/holder.cpp" \
       -o "$directory/holder" -L"$library" -llockd -Wl,-rpath,"$library"
     timeout --foreground --signal KILL 1800 "${isolated[@]}" "$self" inside "$directory" ;;

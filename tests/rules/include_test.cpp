@@ -157,6 +157,8 @@ const std::map<std::string, Prefixes> kMayInclude = {
      below_lockctl({"output", "process", "script", "cluster", "renewer", "<boost/asio"})},
     {"cli/lockctl/run/", below_lockctl({"args", "output", "process", "script/script.hpp", "cluster",
                                         "renewer", "run", "<boost/asio"})},
+    {"cli/lockctl/flock/",
+     below_lockctl({"args", "output", "process", "cluster", "renewer", "run", "flock", "<boost/asio"})},
     {"cli/lockctl/verbs/",
      below_lockctl({"args", "output", "process", "script/script.hpp", "cluster", "verbs"})},
     {"cli/lockctl/pool/", below_lockctl({"args", "output", "cluster", "pool"})},

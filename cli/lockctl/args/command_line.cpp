@@ -74,6 +74,7 @@ class Scanner {
     while (next_ < dashes_ && !starts_command(arguments_[next_])) {
       const auto& argument = arguments_[next_++];
       looks_like_flag(argument) ? read_flags(argument) : read_word(argument);
+      if (runs_command() && scan_.declared.at(scan_.verb).is_unparsed) return divide_unparsed();
     }
     const bool asks_for_version = arguments_.size() == 1 && arguments_.front() == "--version";
     if (scan_.verb == &app_ && !asks_for_version) scan_.declared = declare_verbs(app_, verbs_);
@@ -88,6 +89,25 @@ class Scanner {
 
  private:
   bool runs_command() const { return scan_.verb != &app_ && scan_.declared.at(scan_.verb).command; }
+
+  // Moves the global flags before the first operand to `own`, and all other arguments to `command`.
+  Scan divide_unparsed() {
+    scan_.own.assign(arguments_.begin(), arguments_.begin() + static_cast<std::ptrdiff_t>(next_));
+    while (next_ < dashes_ && looks_like_flag(arguments_[next_])) {
+      const auto& flag = arguments_[next_++];
+      const auto name = flag.substr(0, flag.starts_with("--") ? flag.find('=') : flag.size());
+      const auto* option = find_flag(scan_.verb, name);
+      const bool is_global = option != nullptr && (option == scan_.verb->get_help_ptr() ||
+                                                   scan_.verb->get_option_no_throw(name) == nullptr);
+      auto& to = is_global ? scan_.own : scan_.command;
+      to.push_back(flag);
+      if (option != nullptr && option->get_items_expected_max() > 0 && name == flag && next_ < dashes_)
+        to.push_back(arguments_[next_++]);
+    }
+    scan_.command.insert(scan_.command.end(), arguments_.begin() + static_cast<std::ptrdiff_t>(next_),
+                         arguments_.end());
+    return std::move(scan_);
+  }
 
   // Without `--`, the first word after the lock name starts the command. If the line has `--` or -c, that
   // word is more likely a second name or part of an unquoted value, and stays an error.
@@ -278,7 +298,9 @@ CommandLine read_command_line(const std::vector<Verb>& verbs, int argc, char** a
   CLI::App app("", "lockctl");
   app.require_subcommand(1)->allow_extras()->set_help_flag("-h,--help", "Print this help and exit");
   GlobalFlags global(app);
-  const auto scan = scan_arguments(app, verbs, {argv + 1, argv + argc});
+  std::vector<std::string> arguments(argv + 1, argv + argc);
+  if (std::filesystem::path(argv[0]).filename() == "flock") arguments.insert(arguments.begin(), "flock");
+  const auto scan = scan_arguments(app, verbs, arguments);
   drop_carriage_returns(app);
   try {
     return parse_scanned(app, global, verbs, scan);

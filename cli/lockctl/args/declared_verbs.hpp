@@ -22,6 +22,7 @@ struct DeclaredVerb {
   bool names_lock;
   bool has_result_line;
   bool ignores_settings;
+  bool is_unparsed;  // See Flags::unparsed().
 };
 // The entries own the variables that flags are parsed into, so they must live until `app` has parsed.
 using DeclaredVerbs = std::map<const CLI::App*, DeclaredVerb>;

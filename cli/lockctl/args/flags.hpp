@@ -41,6 +41,13 @@ class Flags {
                       const char* about);
   // Declares the user's command, which follows `--` or the operand. Its arguments are not parsed as flags.
   void command(std::vector<std::string>& arguments);
+  // Passes all arguments to the verb, which parses them itself, except for global flags before the first
+  // operand. Its declared flags then serve only for the help and for completion.
+  void unparsed(std::vector<std::string>& arguments) {
+    command(arguments);
+    is_unparsed_ = true;
+  }
+  bool is_unparsed() const { return is_unparsed_; }
 
   // Returns the variable for that command, or nullptr if the verb runs none.
   std::vector<std::string>* command_arguments() const { return command_; }
@@ -52,6 +59,7 @@ class Flags {
   const char* section_ = "Options";
   std::vector<std::string>* command_ = nullptr;
   std::vector<const CLI::Option*> replace_operand_;
+  bool is_unparsed_ = false;
 };
 
 // Returns false if the option of `app` was not given, or only by its environment variable.

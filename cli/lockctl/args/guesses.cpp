@@ -22,7 +22,7 @@ std::optional<std::string> hint_among(const std::vector<Guess>& guesses, const s
 
 std::optional<std::string> hint_for_words(const std::string& words) {
   static const std::vector<Guess> kGuesses = {
-      {{"lock", "trylock", "take", "hold", "exec", "flock", "with"},
+      {{"lock", "trylock", "take", "hold", "exec", "with"},
        "use `lockctl run NAME -- COMMAND` to hold a lock while a command runs, or `lockctl acquire NAME`"},
       {{"unlock", "free"}, "use `lockctl release NAME`, or `lockctl break NAME` for another client's hold"},
       {{"steal", "force-unlock", "revoke"}, "use `lockctl break NAME` to end another client's hold"},
@@ -73,15 +73,15 @@ std::optional<std::string> hint_for_words(const std::string& words) {
       {{"access add"}, "use `lockctl access allow`"},
       {{"access deny", "access remove", "access rm"}, "use `lockctl access disallow` to remove a permission"},
   };
-  // A path is the lock file of flock(1).
-  return hint_among(kGuesses, words.starts_with('/') ? "flock" : words);
+  if (words.starts_with('/')) return "use `lockctl flock FILE COMMAND` to lock a file on all machines";
+  return hint_among(kGuesses, words);
 }
 
 std::optional<std::string> hint_for_flag(const std::string& verb, const std::string& flag,
                                          bool runs_command) {
   static const std::vector<Guess> kWithoutVerb = {
       {{"-n", "--nonblock", "--nb", "-w", "--wait", "-x", "-e", "--exclusive", "-s", "--shared", "-E", "-c"},
-       "use `lockctl run [OPTIONS] NAME -- COMMAND`, which takes the options of flock"},
+       "use `lockctl run [OPTIONS] NAME -- COMMAND`, or `lockctl flock` with the arguments of flock"},
   };
   static const std::vector<Guess> kOfAcquire = {
       {{"--max", "--limit", "-j", "--jobs", "--slots", "--concurrency"},

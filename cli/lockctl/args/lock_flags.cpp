@@ -40,6 +40,12 @@ void declare_token(Flags& flags, std::string& token) {
               "Fencing token of the hold (default: from LOCKD_HELD or LOCKD_TOKEN)");
 }
 
+void check_owner(const std::string& owner) {
+  if (owner.size() > lock::kOwnerBytesMax)
+    throw UsageError("--owner: the ID is too long; the limit is " + std::to_string(lock::kOwnerBytesMax) +
+                     " bytes");
+}
+
 lock::Token read_token(const std::string& token, const std::string& name) {
   // Each enclosing lock has its own token. LOCKD_TOKEN is that of the innermost lock, or of a hold that a
   // script acquired itself.

@@ -22,6 +22,7 @@ lock::Token read_token(const std::string& token, const std::string& name);
 lock::Millis read_ttl(const std::string& ttl, const char* otherwise, lock::Millis at_most);
 lock::Millis read_millis(const char* flag, const std::string& text, lock::Millis least, lock::Millis most);
 // Checks the length of a text that other clients see.
+void check_owner(const std::string& owner);
 void check_text(const char* flag, const std::string& text);
 
 struct ConsistencyFlags {

@@ -50,6 +50,12 @@ std::string holder_text(const lock::Holder& holder) {
   }
   if (!holder.kept_for.empty())
     out += "          its script has ended; kept for the processes " + printable(holder.kept_for) + "\n";
+  if (holder.marked_entries > 0) {
+    out += "          released out of order: " + std::to_string(holder.marked_entries) +
+           (holder.marked_entries == 1 ? " entry waits" : " entries wait") +
+           " for a further release, the exit of the --while-pid process, or the end of the lease\n";
+  }
+  if (!holder.owner.empty()) out += "owner     " + printable(holder.owner) + "\n";
   if (!holder.note.empty()) out += "note      " + printable(holder.note) + "\n";
   return out;
 }

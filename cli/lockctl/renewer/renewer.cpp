@@ -1,27 +1,20 @@
 #include "cli/lockctl/renewer/renewer.hpp"
 
 #include <algorithm>
-#include <boost/asio/local/stream_protocol.hpp>
 #include <boost/asio/posix/stream_descriptor.hpp>
-#include <csignal>
-#include <fcntl.h>
-#include <list>
 #include <memory>
 #include <optional>
-#include <sys/prctl.h>
-#include <sys/wait.h>
 #include <unistd.h>
 #include <utility>
 
-#include "cli/common/write_all.hpp"
 #include "cli/lockctl/cluster/client.hpp"
 #include "cli/lockctl/output/diagnostics.hpp"
-#include "cli/lockctl/process/descriptors.hpp"
+#include "cli/lockctl/process/abstract_sockets.hpp"
 #include "cli/lockctl/process/loss_messages.hpp"
-#include "cli/lockctl/process/watchdog.hpp"
+#include "cli/lockctl/renewer/listeners.hpp"
 #include "cli/lockctl/renewer/orphaned_work.hpp"
+#include "cli/lockctl/renewer/renewer_process.hpp"
 #include "cli/lockctl/renewer/script_command.hpp"
-#include "cli/lockctl/script/abstract_sockets.hpp"
 #include "cli/lockctl/script/announced_holds.hpp"
 #include "core/holder/calls.hpp"
 #include "core/holder/lease_renewer.hpp"
@@ -29,39 +22,6 @@
 
 namespace lockctl {
 namespace {
-
-using LocalSockets = boost::asio::local::stream_protocol;
-
-// Passes each connection to a listening socket to a callback.
-class Listeners {
- public:
-  using OnConnection = std::function<void(LocalSockets::socket)>;
-  explicit Listeners(boost::asio::io_context& io) : io_(io) {}
-
-  void add(int socket, const OnConnection& on_connection) {
-    auto& listener = listeners_.emplace_back(io_);
-    boost::system::error_code failed;
-    listener.assign(LocalSockets(), socket, failed);
-    if (!failed) accept(listener, on_connection);
-  }
-  void close() {
-    boost::system::error_code ignored;
-    for (auto& listener : listeners_) listener.close(ignored);
-  }
-
- private:
-  static void accept(LocalSockets::acceptor& listener, const OnConnection& on_connection) {
-    listener.async_accept(
-        [&listener, on_connection](const boost::system::error_code& error, LocalSockets::socket connection) {
-          if (error) return;
-          on_connection(std::move(connection));
-          accept(listener, on_connection);
-        });
-  }
-
-  boost::asio::io_context& io_;
-  std::list<LocalSockets::acceptor> listeners_;
-};
 
 // What the renewer inherits. It exists before the token is printed, so that the script's next command finds
 // it.
@@ -76,8 +36,12 @@ struct Inherited {
 class ReleaseService {
  public:
   ReleaseService(ClusterClient& cluster, const RenewedHold& hold, int socket, const WatchedScript& script,
-                 holder::LeaseRenewer& renewer)
-      : driver_(cluster.driver()), hold_(hold), renewer_(renewer), listeners_(cluster.io()) {
+                 holder::LeaseRenewer& renewer, Listeners& announcements)
+      : driver_(cluster.driver()),
+        hold_(hold),
+        renewer_(renewer),
+        announcements_(announcements),
+        listeners_(cluster.io()) {
     listeners_.add(socket, [this, &script](LocalSockets::socket connection) {
       const pid_t peer = peer_process_of(connection.native_handle());
       const pid_t orphan = script.find_orphan_above(peer);
@@ -136,12 +100,18 @@ class ReleaseService {
     if (report == ReleaseReport::needs_orphan)
       send_orphan(connection->socket.native_handle(), connection->orphan);
     if (!connection->is_trusted) {
-      const bool claims_release = report == ReleaseReport::unknown || report == ReleaseReport::released;
+      const bool claims_release = report == ReleaseReport::unknown || report == ReleaseReport::released ||
+                                  report == ReleaseReport::deferred;
       return claims_release ? check_audit_trail() : renewer_.on_release_withdrawn();
     }
     // Without an id, only a renewal shows whether the release was in this cluster.
     if (report == ReleaseReport::unknown || (report == ReleaseReport::released && !own_cluster()))
       return renewer_.on_release_ended();
+    if (report == ReleaseReport::deferred) {
+      // A script that has released must not re-acquire the lock while its job works.
+      announcements_.close();
+      return renewer_.on_release_deferred();
+    }
     if (report == ReleaseReport::needs_origin) send_origin(connection->socket.native_handle(), hold_.origin);
     if (report != ReleaseReport::released) return renewer_.on_release_withdrawn();
     listeners_.close();
@@ -154,10 +124,7 @@ class ReleaseService {
     driver_.begin(lock::Query(lock::GetAudit{hold_.grant.name}), hold_.grant.ttl,
                   lifeline_.guard([this](const client::Finished& finished) {
                     const auto* last = holder::last_event_of(hold_.grant.granted.token, finished.outcome);
-                    const bool is_lost =
-                        last != nullptr &&
-                        (last->what == "broken" || last->what == "expired" || last->what == "over-max");
-                    if (is_lost || !holder::reply_as<lock::AuditTrail>(finished.outcome))
+                    if (holder::is_loss(last) || !holder::reply_as<lock::AuditTrail>(finished.outcome))
                       return renewer_.on_release_withdrawn();
                     renewer_.on_release_ended();
                   }));
@@ -166,6 +133,7 @@ class ReleaseService {
   client::Driver& driver_;
   const RenewedHold& hold_;
   holder::LeaseRenewer& renewer_;
+  Listeners& announcements_;
   Listeners listeners_;
   base::Lifeline lifeline_;
 };
@@ -190,7 +158,9 @@ void renew_while_watched(const RenewedHold& hold, WatchedScript& script, const I
   OrphanedWork orphans(
       cluster, script,
       {{hold.cluster, hold.grant.granted.token}, hold.owners, hold.names, announce, on_kept});
-  ScriptCommand command(cluster.loop(), script, watchdog, inherited.plan, [&] { orphans.update(); });
+  ScriptCommand command(cluster.loop(), script, watchdog, inherited.plan, [&] {
+    if (script.is_work_orphaned()) orphans.update();
+  });
   boost::asio::posix::stream_descriptor exit(cluster.io(), script.descriptor());
   const base::Lifeline lifeline;
   net::await_input(exit, lifeline, [&](const boost::system::error_code&) { command.on_exit(); });
@@ -202,58 +172,8 @@ void renew_while_watched(const RenewedHold& hold, WatchedScript& script, const I
       cluster, cluster.loop(), command,
       holder::LeaseRenewer::Config{hold.grant, inherited.plan, hold.kills, on_notice,
                                    [&](base::Instant deadline) { watchdog.set_deadline(deadline); }});
-  ReleaseService releases(cluster, hold, inherited.releases, script, *renewer);
+  ReleaseService releases(cluster, hold, inherited.releases, script, *renewer, listeners);
   cluster.await([&](const holder::Done& done) { renewer->start(done); });
-}
-
-void detach(std::vector<int> kept) {
-  ::prctl(PR_SET_NAME, kRenewerName);
-  // If this process kept a pipe open, its reader would never see end of file.
-  const int null = ::open("/dev/null", O_RDWR);
-  for (int fd = 0; fd <= STDERR_FILENO; ++fd) ::dup2(null, fd);
-  close_all_except(std::move(kept));
-  [[maybe_unused]] const int moved = ::chdir("/");
-}
-
-// Writes 0 or an errno to `ready` once the script is protected. `orphaned` reaches its end when this process
-// has been adopted.
-[[noreturn]] void run_renewer(const RenewedHold& hold, WatchedScript& script, const Inherited& inherited,
-                              int orphaned, int ready) {
-  auto kept = inherited.announcements;
-  kept.insert(kept.end(),
-              {inherited.releases, inherited.errors.descriptor(), script.descriptor(), orphaned, ready});
-  detach(std::move(kept));
-  char unused = 0;
-  [[maybe_unused]] const auto ended = ::read(orphaned, &unused, 1);
-  ::close(orphaned);
-  script.set_reaper(::getppid());
-  auto watchdog = RenewerWatchdog::start({hold.title, inherited.plan, hold.kills, hold.grant.deadline},
-                                         script, inherited.errors);
-  // The watchdog stays in the script's session, so no signal to one process group reaches both.
-  ::setsid();
-  if (hold.kills) guard::raise_priority();
-  cli::write_all(ready, std::string(1, static_cast<char>(watchdog ? 0 : errno)));
-  ::close(ready);
-  if (!watchdog) ::_exit(1);
-  renew_while_watched(hold, script, inherited, *watchdog);
-  watchdog->end();
-  ::_exit(0);
-}
-
-// The guard of an outer lockctl sends SIGTERM to all its descendants. Its grace period suffices for the
-// release.
-constexpr int kIgnored[] = {SIGHUP, SIGINT, SIGTERM, SIGPIPE};
-
-// The signals are ignored before the fork, because the script may exit at once and the renewer then gets
-// SIGTERM.
-pid_t fork_ignoring_signals() {
-  using Handler = void (*)(int);
-  std::vector<std::pair<int, Handler>> before;
-  for (const int ignored : kIgnored) before.emplace_back(ignored, ::signal(ignored, SIG_IGN));
-  const pid_t child = ::fork();
-  if (child == 0) return 0;
-  for (const auto& [number, handler] : before) ::signal(number, handler);
-  return child;
 }
 
 }  // namespace
@@ -266,22 +186,16 @@ bool start_lease_renewer(const RenewedHold& hold, WatchedScript& script) {
   const Inherited inherited{
       .announcements = std::move(announcements),
       .releases = listen_for_releases(script.pid(), hold.owners, announced.token, hold.grant.entry),
-      .errors = ScriptStderr(script),
+      .errors = ScriptStderr(script.pid(), /*keeps_file=*/true),
       .plan = holder::plan_for(hold.grant, net::now())};
-  int orphaned[2], ready[2];
-  if (::pipe2(orphaned, O_CLOEXEC) != 0 || ::pipe2(ready, O_CLOEXEC) != 0) return false;
-  const pid_t child = fork_ignoring_signals();
-  if (child < 0) return false;
-  // The second fork orphans the lease renewer, so that no process has to wait for it.
-  if (child == 0 && ::fork() == 0) run_renewer(hold, script, inherited, orphaned[0], ready[1]);
-  if (child == 0) ::_exit(0);
-  ::waitpid(child, nullptr, 0);
-  for (const int end : {orphaned[0], orphaned[1], ready[1]}) ::close(end);
-  char error = EAGAIN;
-  while (::read(ready[0], &error, 1) < 0 && errno == EINTR) continue;
-  ::close(ready[0]);
-  errno = static_cast<unsigned char>(error);
-  return error == 0;
+  auto kept = inherited.announcements;
+  kept.push_back(inherited.releases);
+  return start_renewer_process(
+      {.watchdog = {hold.title, inherited.plan, hold.kills, hold.grant.deadline},
+       .kept = std::move(kept),
+       .on_adopted = [&] { script.set_reaper(::getppid()); },
+       .run = [&](RenewerWatchdog& watchdog) { renew_while_watched(hold, script, inherited, watchdog); }},
+      script, inherited.errors);
 }
 
 }  // namespace lockctl

@@ -16,7 +16,6 @@
 #include "cli/lockctl/output/diagnostics.hpp"
 #include "cli/lockctl/process/descriptors.hpp"
 #include "cli/lockctl/process/watchdog.hpp"
-#include "cli/lockctl/script/group_signals.hpp"
 #include "net/os/clock.hpp"
 
 namespace lockctl {
@@ -30,7 +29,7 @@ struct RenewerWatchdog::Shared {
   static_assert(std::atomic<base::Instant>::is_always_lock_free);
 };
 
-std::optional<RenewerWatchdog> RenewerWatchdog::start(const Config& config, WatchedScript& script,
+std::optional<RenewerWatchdog> RenewerWatchdog::start(const Config& config, WatchedWork& script,
                                                       const ScriptStderr& errors) {
   void* memory = ::mmap(nullptr, sizeof(Shared), PROT_READ | PROT_WRITE, MAP_SHARED | MAP_ANONYMOUS, -1, 0);
   int ends[2];
@@ -40,13 +39,14 @@ std::optional<RenewerWatchdog> RenewerWatchdog::start(const Config& config, Watc
   if (pid < 0) return std::nullopt;
   if (pid > 0) {
     ::close(ends[0]);
-    script.set_witness(pid);
+    script.on_watchdog_started(pid);
     return RenewerWatchdog(shared, ends[1], pid);
   }
   ::prctl(PR_SET_NAME, kRenewerWatchdogName);
-  become_witness(script.process());
-  script.set_witness(::getpid());
-  close_all_except({ends[0], script.descriptor(), errors.descriptor()});
+  script.on_watchdog_started(::getpid());
+  auto kept = script.descriptors();
+  kept.insert(kept.end(), {ends[0], errors.descriptor()});
+  close_all_except(std::move(kept));
   RenewerWatchdog(shared, ends[0], 0).run(config, script, errors);
   ::_exit(0);
 }
@@ -85,7 +85,7 @@ bool RenewerWatchdog::await_renewer_exit(base::Duration pause) const {
 
 // It acts a quarter of the grace period after the renewer should have, as holder::Supervisor does for a
 // guard.
-void RenewerWatchdog::run(const Config& config, WatchedScript& script, const ScriptStderr& errors) {
+void RenewerWatchdog::run(const Config& config, WatchedWork& script, const ScriptStderr& errors) {
   const std::string action = config.kills ? "; terminating the script" : "";
   if (config.kills) guard::raise_priority();
   base::Instant warned_of;
@@ -118,10 +118,10 @@ void RenewerWatchdog::run(const Config& config, WatchedScript& script, const Scr
   }
 }
 
-void RenewerWatchdog::stop_script(WatchedScript& script, base::Instant kill_at) {
+void RenewerWatchdog::stop_script(WatchedWork& script, base::Instant kill_at) {
   claim_termination() ? script.terminate() : script.begin_stop();
   while (net::now() < kill_at) {
-    std::this_thread::sleep_for(std::min(WatchedScript::kStoppingScanPeriod, kill_at - net::now()));
+    std::this_thread::sleep_for(std::min(WatchedWork::kStoppingScanPeriod, kill_at - net::now()));
     script.scan();
     if (script.is_work_over() || shared_->is_dismissed) return;
   }

@@ -1,12 +1,11 @@
-// A child of the lease renewer, which warns or stops the script if the renewer is stopped or killed. It
-// is also the witness of group_signals.hpp.
+// A child of the lease renewer, which warns or stops the script if the renewer is stopped or killed.
 #pragma once
 
 #include <optional>
 #include <string>
 
+#include "cli/lockctl/process/watched_work.hpp"
 #include "cli/lockctl/renewer/script_stderr.hpp"
-#include "cli/lockctl/script/watched_script.hpp"
 #include "core/holder/kill_plan.hpp"
 
 namespace lockctl {
@@ -20,7 +19,7 @@ class RenewerWatchdog {
     base::Instant deadline;
   };
   // Forks. Returns nullopt and sets errno on failure.
-  static std::optional<RenewerWatchdog> start(const Config& config, WatchedScript& script,
+  static std::optional<RenewerWatchdog> start(const Config& config, WatchedWork& script,
                                               const ScriptStderr& errors);
 
   void set_deadline(base::Instant deadline);
@@ -37,9 +36,9 @@ class RenewerWatchdog {
  private:
   struct Shared;
   RenewerWatchdog(Shared* shared, int pipe, pid_t pid) : shared_(shared), pipe_(pipe), pid_(pid) {}
-  void run(const Config& config, WatchedScript& script, const ScriptStderr& errors);
+  void run(const Config& config, WatchedWork& script, const ScriptStderr& errors);
   bool await_renewer_exit(base::Duration pause) const;
-  void stop_script(WatchedScript& script, base::Instant kill_at);
+  void stop_script(WatchedWork& script, base::Instant kill_at);
 
   Shared* shared_;  // mapped in both processes
   int pipe_;        // The watchdog's end reports the exit of the renewer.

@@ -7,12 +7,12 @@
 
 namespace lockctl {
 
-ScriptCommand::ScriptCommand(client::EventLoop& loop, WatchedScript& script, RenewerWatchdog& watchdog,
-                             const holder::KillPlan& plan, std::function<void()> on_orphaned)
+ScriptCommand::ScriptCommand(client::EventLoop& loop, WatchedWork& script, RenewerWatchdog& watchdog,
+                             const holder::KillPlan& plan, std::function<void()> on_scanned)
     : script_(script),
       watchdog_(watchdog),
       schedule_(plan.kill_after),
-      on_orphaned_(std::move(on_orphaned)),
+      on_scanned_(std::move(on_scanned)),
       timer_(loop.make_timer()) {}
 
 void ScriptCommand::start(std::function<void()> on_report) {
@@ -54,20 +54,20 @@ void ScriptCommand::step() {
   // No scan delays the first SIGKILL.
   const auto next = schedule_.next_due();
   const bool is_urgent = is_terminated_ && !is_killed_ && next && *next <= net::now();
-  const auto pause = is_urgent ? WatchedScript::kStoppingScanPeriod : script_.scan();
+  const auto pause = is_urgent ? WatchedWork::kStoppingScanPeriod : script_.scan();
   if (script_.is_work_over()) {
     is_over_ = true;
     watchdog_.dismiss();
     return report(holder::Exit{script_.has_failed() ? 1 : 0});
   }
-  if (script_.is_work_orphaned() && !is_urgent) on_orphaned_();
+  if (!is_urgent) on_scanned_();
   const auto due = schedule_.take_due(net::now());
   const bool is_kill = due == holder::KillStage::kill;
   if (due && !std::exchange(is_killed_, is_kill)) report(holder::OutOfTime{*due});
   if (is_over_) return;
   if (due == holder::KillStage::term && !is_terminated_) terminate_directly();
   if (is_kill) script_.kill();
-  step_after(due ? WatchedScript::kStoppingScanPeriod : pause);
+  step_after(due ? WatchedWork::kStoppingScanPeriod : pause);
 }
 
 void ScriptCommand::step_after(base::Duration pause) {

@@ -5,8 +5,8 @@
 #include <functional>
 #include <memory>
 
+#include "cli/lockctl/process/watched_work.hpp"
 #include "cli/lockctl/renewer/renewer_watchdog.hpp"
-#include "cli/lockctl/script/watched_script.hpp"
 #include "core/client/event_loop.hpp"
 #include "core/holder/command.hpp"
 
@@ -14,11 +14,11 @@ namespace lockctl {
 
 class ScriptCommand : public holder::Command {
  public:
-  // `on_orphaned` is called after each scan that finds work which has outlived the script.
-  ScriptCommand(client::EventLoop& loop, WatchedScript& script, RenewerWatchdog& watchdog,
-                const holder::KillPlan& plan, std::function<void()> on_orphaned);
+  // `on_scanned` is called after each scan that finds work.
+  ScriptCommand(client::EventLoop& loop, WatchedWork& script, RenewerWatchdog& watchdog,
+                const holder::KillPlan& plan, std::function<void()> on_scanned);
 
-  // Scans the script now, because it has exited.
+  // Scans the script now, because it may have ended.
   void on_exit() { step(); }
 
   void start(std::function<void()> on_report) override;
@@ -34,10 +34,10 @@ class ScriptCommand : public holder::Command {
   void step_after(base::Duration pause);
   void report(const holder::GuardReport& report);
 
-  WatchedScript& script_;
+  WatchedWork& script_;
   RenewerWatchdog& watchdog_;
   holder::GuardSchedule schedule_;
-  std::function<void()> on_orphaned_;
+  std::function<void()> on_scanned_;
   std::function<void()> on_report_;
   std::unique_ptr<client::Timer> timer_;
   std::deque<holder::GuardReport> reports_;

@@ -59,9 +59,9 @@ int ScriptStderr::descriptor_in(pid_t pid) const {
   return STDERR_FILENO;
 }
 
-ScriptStderr::ScriptStderr(const WatchedScript& script) : original_(file_of(script.pid(), STDERR_FILENO)) {
+ScriptStderr::ScriptStderr(pid_t script, bool keeps_file) : original_(file_of(script, STDERR_FILENO)) {
   struct stat own {};
-  if (::fstat(STDERR_FILENO, &own) == 0 && S_ISREG(own.st_mode))
+  if (keeps_file && ::fstat(STDERR_FILENO, &own) == 0 && S_ISREG(own.st_mode))
     file_ = ::fcntl(STDERR_FILENO, F_DUPFD_CLOEXEC, STDERR_FILENO + 1);
 }
 
@@ -81,7 +81,7 @@ int ScriptStderr::open_stream_of(pid_t pid) const {
   return is_kept ? ::dup(file_) : reopen();
 }
 
-void ScriptStderr::print(const WatchedScript& script, const std::string& line, bool is_error) const {
+void ScriptStderr::print(const WatchedWork& script, const std::string& line, bool is_error) const {
   for (const auto& process : script.work()) {
     // The script may discard only the errors of one command. Its other descriptors may hold data.
     const bool is_discarded = is_null_device(process.pid, descriptor_in(process.pid));

@@ -6,21 +6,21 @@
 #include <string>
 #include <utility>
 
-#include "cli/lockctl/script/watched_script.hpp"
+#include "cli/lockctl/process/watched_work.hpp"
 
 namespace lockctl {
 
 class ScriptStderr {
  public:
-  // Notes which stream the script has now. Keeps a copy of this process's standard error if that is a regular
-  // file.
-  explicit ScriptStderr(const WatchedScript& script);
+  // Notes which stream the script has now. With `keeps_file`, it keeps a copy of this process's standard
+  // error if that is a regular file.
+  ScriptStderr(pid_t script, bool keeps_file);
 
   // Returns the copy, or -1.
   int descriptor() const { return file_; }
   // Never blocks. If no process of the script's work has a stream that can be written, the line goes to
   // syslog. This replaces the standard error of this process with /dev/null.
-  void print(const WatchedScript& script, const std::string& line, bool is_error = true) const;
+  void print(const WatchedWork& script, const std::string& line, bool is_error = true) const;
 
  private:
   using FileId = std::pair<dev_t, ino_t>;

@@ -7,6 +7,7 @@
 #include <unistd.h>
 
 #include "cli/common/exit_code.hpp"
+#include "cli/lockctl/args/lock_flags.hpp"
 #include "cli/lockctl/args/values.hpp"
 #include "cli/lockctl/cluster/endpoints.hpp"
 #include "cli/lockctl/output/diagnostics.hpp"
@@ -34,6 +35,10 @@ exits. If a signal ends the process, the lock is kept until the commands that it
 If the lock is lost, or is about to be, a message goes to the standard error of the process. With
 --on-lost kill, the process and its descendants also get SIGTERM and then SIGKILL, as under `run`.
 
+With --owner, the token need not be kept. If that owner holds the lock already, its lease is
+extended and the same token is printed. `release`, `renew` and `check` accept the owner instead of
+the token, on any machine that uses the same account.
+
 Examples:
   # Hold a lock for at most five minutes, and release it earlier
   token=$(lockctl acquire -t 5m deploy)
@@ -44,6 +49,10 @@ Examples:
 
   # Stop this shell and its commands before the lock can be lost
   token=$(lockctl acquire --while-pid $$ --on-lost kill migrate) || exit
+
+  # Keep a lock across a reboot, or across the jobs of a pipeline
+  lockctl acquire -t 1h --owner "$HOSTNAME" reboot
+  lockctl release reboot --owner "$HOSTNAME"
 
   # Share the lock with other readers
   token=$(lockctl acquire -s docs)
@@ -124,6 +133,8 @@ base::Result<WatchedScript> watch_script(pid_t pid, bool kills) {
 
 // Returns whether the hold is certainly gone. The renewer, if there is one, is told that this is no loss.
 bool release_hold(const Acquire& acquire, const RenewedHold& hold) {
+  // Another request of the owner may rely on the hold.
+  if (!acquire.lock.request.owner.empty()) return false;
   const OwnRelease announced(hold.grant.granted.token);
   ClusterClient cluster(hold.endpoints, kSessionTtl, description_of(acquire));
   return cluster.await_result<bool>(
@@ -177,9 +188,10 @@ int deliver(const Global& global, const Acquire& acquire, const Granted& granted
   const std::string why = std::strerror(errno);
   const bool is_gone = release_hold(acquire, hold);
   return fail("cannot write the token to standard output: " + why + "; " + held.name +
-                  (granted.entries > 1 ? " is still held by the outer lockctl"
-                   : is_gone           ? " was released"
-                                       : " could not be released"),
+                  (!held.request.owner.empty() ? " is still held by its owner"
+                   : granted.entries > 1       ? " is still held by the outer lockctl"
+                   : is_gone                   ? " was released"
+                                               : " could not be released"),
               cli::kFailed);
 }
 
@@ -212,11 +224,12 @@ int execute(const Global& global, const Acquire& acquire) {
 struct AcquireFlags {
   LockFlags lock;
   std::optional<int> while_pid;
-  std::string on_lost;
+  std::string on_lost, owner;
 
   void declare(Flags& flags) {
     flags.value("--while-pid", while_pid, "PID", "Renew the lease until this process exits, then release");
     flags.value("--on-lost", on_lost, "warn|kill", "On lock loss, warn or kill that process (default: warn)");
+    flags.value("--owner", owner, "ID", "Name the holder; succeed at once if it holds the lock already");
     lock.declare(flags, "Lease: the lock expires after this time (default: 60s)");
     lock.declare_names(flags);
   }
@@ -227,7 +240,13 @@ struct AcquireFlags {
       throw UsageError(
           "--on-lost requires --while-pid, because lockctl exits after it has printed the token");
     const bool kills = !on_lost.empty() && read_one_of("--on-lost", on_lost, {"warn", "kill"}) == "kill";
-    return action_for(global, Acquire{lock.read(global, "60s"), while_pid, kills});
+    if (!owner.empty() && while_pid)
+      throw UsageError(
+          "--owner cannot be used with --while-pid, because the hold of an owner outlives its process");
+    check_owner(owner);
+    auto options = lock.read(global, "60s");
+    options.request.owner = owner;
+    return action_for(global, Acquire{options, while_pid, kills});
   }
 };
 

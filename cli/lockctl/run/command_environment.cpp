@@ -11,6 +11,18 @@
 
 namespace lockctl {
 
+std::vector<std::string> cluster_environment(const Global& global,
+                                             const std::vector<std::string>& endpoints) {
+  auto entries = security_environment();
+  entries.push_back("LOCKD_ENDPOINTS=" + cli::join(endpoints, ","));
+  if (!global.ns.empty()) entries.push_back("LOCKD_NS=" + global.ns);
+  // A history without the nested calls would show violations. A pipe or a terminal is not passed on.
+  std::error_code error;
+  if (!global.history.empty() && std::filesystem::is_regular_file(global.history, error))
+    entries.push_back("LOCKD_HISTORY=" + std::filesystem::canonical(global.history, error).string());
+  return entries;
+}
+
 std::vector<std::string> command_environment(const Global& global, ClusterClient& cluster,
                                              const LockOptions& options, lock::Token token,
                                              const std::map<std::string, std::uint32_t>& slots) {
@@ -25,9 +37,8 @@ std::vector<std::string> command_environment(const Global& global, ClusterClient
       "LOCKD_SESSION=" + std::to_string(session.value),
       "LOCKD_SESSIONS=" + client::to_text(ancestries),
       "LOCKD_HELD=" + held,
-      "LOCKD_ENDPOINTS=" + cli::join(cluster.endpoints(), ","),
   };
-  for (auto& entry : security_environment()) entries.push_back(std::move(entry));
+  for (auto& entry : cluster_environment(global, cluster.endpoints())) entries.push_back(std::move(entry));
   std::vector<std::string> numbers;
   for (const auto& wanted : options.locks) {
     const auto slot = slots.find(global.full_name(wanted.name));
@@ -36,11 +47,6 @@ std::vector<std::string> command_environment(const Global& global, ClusterClient
   // The slot of an outer lock must not be inherited.
   if (!numbers.empty() || !cli::environment("LOCKD_SLOT").empty())
     entries.push_back("LOCKD_SLOT=" + cli::join(numbers, ","));
-  if (!global.ns.empty()) entries.push_back("LOCKD_NS=" + global.ns);
-  // A history without the nested calls would show violations. A pipe or a terminal is not passed on.
-  std::error_code error;
-  if (!global.history.empty() && std::filesystem::is_regular_file(global.history, error))
-    entries.push_back("LOCKD_HISTORY=" + std::filesystem::canonical(global.history, error).string());
   return entries;
 }
 

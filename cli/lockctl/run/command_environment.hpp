@@ -11,6 +11,8 @@
 
 namespace lockctl {
 
+// Returns the variables with which a nested lockctl reaches the same cluster and names.
+std::vector<std::string> cluster_environment(const Global& global, const std::vector<std::string>& endpoints);
 // Returns LOCKD_LOCK, LOCKD_SLOT, LOCKD_TOKEN, LOCKD_SESSION, LOCKD_SESSIONS, LOCKD_HELD, LOCKD_ENDPOINTS and
 // LOCKD_NS as NAME=value. `slots` comes from lock::Granted. The guard adds its own pid as LOCKD_PID: its
 // descendants run under the lock.

@@ -8,8 +8,8 @@
 #include <tuple>
 #include <unistd.h>
 
+#include "cli/lockctl/process/abstract_sockets.hpp"
 #include "cli/lockctl/process/process_probe.hpp"
-#include "cli/lockctl/script/abstract_sockets.hpp"
 #include "cli/lockctl/script/own_release.hpp"
 #include "cli/lockctl/script/script.hpp"
 #include "core/base/fnv1a.hpp"

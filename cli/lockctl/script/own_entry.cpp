@@ -267,7 +267,7 @@ client::Outcome send_for_entry(const EntryClient& servers, const lock::Release& 
   if (released == nullptr && !base::holds_alternative<client::Unknown>(outcome)) {
     announced.withdraw();
   } else if (released != nullptr && request.entry) {
-    announced.confirm(servers.cluster(), given_up, released->has_ended);
+    announced.confirm(servers.cluster(), given_up, *released);
   } else {
     announced.report_unknown(servers.cluster());
   }
@@ -290,7 +290,13 @@ client::Outcome ask_for_nested(const EntryClient& servers, Request& request, Ent
       request.entry.reset();
       return send_for_entry(servers, request);
     }
-    if (choice->is_late) return lock::Reply(lock::refusal(lock::Code::inner_entry_has_ended, request.name));
+    if (choice->is_late) {
+      // 0.3.0 ended the newest entry here. Below level 5 the request is refused, and has no effect.
+      if constexpr (std::is_same_v<Request, lock::Release>)
+        send_for_entry(
+            servers, {.name = request.name, .token = request.token, .sets_marks = true, .is_surplus = true});
+      return lock::Reply(lock::refusal(lock::Code::inner_entry_has_ended, request.name));
+    }
     if (std::exchange(request.entry, choice->entry) == choice->entry) return lock::Reply(lock::NotHeld{});
     if constexpr (std::is_same_v<Request, lock::Release>) {
       request.record = choice->record;
@@ -319,6 +325,7 @@ client::Outcome ask_for_entry(const EntryClient& servers, Request& request, Entr
 }  // namespace
 
 client::Outcome ask_for_own_entry(const EntryClient& servers, lock::Release request) {
+  request.sets_marks = true;
   return ask_for_entry(servers, request, EntryUse::release);
 }
 

@@ -7,8 +7,8 @@
 #include <sys/socket.h>
 #include <unistd.h>
 
+#include "cli/lockctl/process/abstract_sockets.hpp"
 #include "cli/lockctl/process/process_probe.hpp"
-#include "cli/lockctl/script/abstract_sockets.hpp"
 #include "cli/lockctl/script/script_mark.hpp"
 
 namespace lockctl {
@@ -248,10 +248,12 @@ void OwnRelease::choose(base::ClusterId cluster, const std::optional<lock::Detac
 }
 
 void OwnRelease::confirm(base::ClusterId cluster, const std::optional<lock::DetachedEntry>& entry,
-                         bool has_hold_ended) const {
+                         const lock::Released& released) const {
   for (const auto& renewer : renewers_) {
-    const bool is_released = has_hold_ended || renewer.entry == entry;
-    const auto report = is_released ? ReleaseReport::released : ReleaseReport::withdrawn;
+    const bool is_released = released.has_ended || renewer.entry == entry;
+    const auto report = !is_released         ? ReleaseReport::withdrawn
+                        : released.has_marks ? ReleaseReport::deferred
+                                             : ReleaseReport::released;
     if (send_message(renewer.connection, {report, cluster}) && is_released && renewer.is_of_this_script)
       await_reply(renewer.connection);
   }

@@ -32,7 +32,9 @@ enum class ReleaseReport : char {
   unrelated,
   // No release is pending. The renewer replies with send_origin() or send_orphan().
   needs_origin,
-  needs_orphan
+  needs_orphan,
+  // An outcome: the request was applied, but the entry may still wait for a second mark (lock::Release).
+  deferred
 };
 struct ReleaseMessage {
   ReleaseReport report = ReleaseReport::unknown;
@@ -76,11 +78,11 @@ class OwnRelease {
   // Reports that the script of this entry has released, and waits until the script's next command cannot find
   // the entry. The end of the hold also ends the renewers that have missed the release of their own entries.
   void confirm(base::ClusterId cluster, const std::optional<lock::DetachedEntry>& entry,
-               bool has_hold_ended) const;
+               const lock::Released& released) const;
   // Reports that any entry in this cluster may have been released.
   void report_unknown(base::ClusterId cluster) const;
   // Reports that no entry was released, so that an end of the hold is a loss.
-  void withdraw() const { confirm({}, {}, false); }
+  void withdraw() const { confirm({}, {}, {}); }
 
  private:
   struct Renewer {

@@ -8,7 +8,6 @@
 #include <sys/ioctl.h>
 #include <sys/syscall.h>
 #include <sys/wait.h>
-#include <thread>
 #include <unistd.h>
 #include <utility>
 
@@ -338,12 +337,9 @@ void WatchedScript::signal_commands(int signal) {
   for (const auto& process : stopped) cli::send_signal(process, SIGCONT);
 }
 
-void WatchedScript::kill_and_wait() {
-  constexpr int kAttemptsMax = 100;
-  for (int attempt = 0; attempt < kAttemptsMax && !is_work_over(); ++attempt) {
-    if (attempt > 1) std::this_thread::sleep_for(kStoppingScanPeriod);
-    kill();
-  }
+void WatchedScript::on_watchdog_started(pid_t watchdog) {
+  if (watchdog == ::getpid()) become_witness(script_);
+  witness_ = watchdog;
 }
 
 }  // namespace lockctl

@@ -14,16 +14,15 @@
 
 #include "cli/common/process.hpp"
 #include "cli/lockctl/process/process_names.hpp"
+#include "cli/lockctl/process/watched_work.hpp"
 #include "cli/lockctl/script/foreground_watch.hpp"
 #include "core/base/time.hpp"
 
 namespace lockctl {
 
-// A forked copy continues by itself.
-class WatchedScript {
+class WatchedScript : public WatchedWork {
  public:
   static constexpr base::Duration kScanPeriod = std::chrono::milliseconds(100);
-  static constexpr base::Duration kStoppingScanPeriod = std::chrono::milliseconds(10);
 
   // Returns nullopt and sets errno on failure. The descriptor stays open for the life of the process.
   static std::optional<WatchedScript> open(pid_t pid);
@@ -38,19 +37,18 @@ class WatchedScript {
   void mark();
   // `pid` has adopted this process, and so will adopt the script's orphans.
   void set_reaper(pid_t pid);
-  // See group_signals.hpp.
-  void set_witness(pid_t pid) { witness_ = pid; }
 
-  // Returns the pause before the next scan, which grows with the cost of this one.
-  base::Duration scan();
+  std::vector<int> descriptors() const override { return {descriptor_}; }
+  // The watchdog is the witness of group_signals.hpp.
+  void on_watchdog_started(pid_t watchdog) override;
+  base::Duration scan() override;
   // The following reflect the last scan. The work is over if the script has exited normally, or if it was
   // killed and the commands that it started since this process began have ended.
-  bool is_work_over() const;
-  // Returns true if the script is known to have been killed, or to have exited with a code other than 0.
-  bool has_failed() const { return has_failed_; }
+  bool is_work_over() const override;
+  bool has_failed() const override { return has_failed_; }
   bool is_work_orphaned() const { return state_ == State::killed; }
-  // Returns the processes of the work, the oldest first. The script is one while it runs.
-  std::vector<cli::Process> work() const;
+  // The script is one of these while it runs.
+  std::vector<cli::Process> work() const override;
   // Returns those that keep the lock after the script has ended.
   std::vector<cli::Process> keepers() const;
   // Returns those whose parent is not among them.
@@ -62,12 +60,9 @@ class WatchedScript {
   // that is not of the work is ignored.
   void set_waiters(const std::vector<pid_t>& pids);
 
-  // From now on all descendants count as work, however the script exits.
-  void begin_stop() { is_stopping_ = true; }
-  void terminate();
-  void kill();
-  // Gives up after a second, because a process may be stuck in the kernel or belong to another user.
-  void kill_and_wait();
+  void begin_stop() override { is_stopping_ = true; }
+  void terminate() override;
+  void kill() override;
 
  private:
   enum class State : std::uint8_t { running, killed, exited };

@@ -6,15 +6,15 @@ namespace lockctl {
 namespace {
 
 constexpr const char* kCheckHelp = R"(
-Test whether a lock is still held with a token, and print the time left on its lease.
+Test whether a lock is still held with a token or by an owner, and print the time left on its lease.
 
 Examples:
   # Publish only if the lock is still held
   lockctl check deploy --token 41 && ./publish
 
 Exit codes:
-  0  The lock is held with this token
-  1  The lock is no longer held with this token
+  0  The lock is held with this token or owner
+  1  The lock is no longer held with this token or owner
 
 Environment:
   LOCKD_TOKEN  The token, if --token is not given and no enclosing `lockctl run` holds NAME
@@ -27,8 +27,10 @@ struct Check : Hold {
 };
 
 int execute(const Global& global, const Check& check) {
-  const lock::Query query = lock::CheckHold{global.full_name(check.name), check.token};
-  return report_lease(global, check, {"check " + check.name, query, {}, check.consistency});
+  return with_token(global, check, [&](const Hold& hold, const lock::EntryList&) {
+    const lock::Query query = lock::CheckHold{global.full_name(hold.name), hold.token};
+    return report_lease(global, hold, {"check " + hold.name, query, {}, check.consistency});
+  });
 }
 
 struct CheckFlags : HoldFlags {
@@ -36,6 +38,7 @@ struct CheckFlags : HoldFlags {
 
   void declare(Flags& flags) {
     HoldFlags::declare(flags);
+    declare_owner(flags);
     consistency.declare(flags);
   }
   Action read(const Global& global) const {

@@ -1,6 +1,7 @@
 #include "cli/lockctl/verbs/hold.hpp"
 
 #include "cli/common/exit_code.hpp"
+#include "cli/lockctl/args/values.hpp"
 #include "cli/lockctl/output/diagnostics.hpp"
 #include "cli/lockctl/output/json.hpp"
 #include "core/holder/confirmation.hpp"
@@ -16,17 +17,43 @@ void HoldFlags::declare(Flags& flags) {
   declare_token(flags, token);
 }
 
+void HoldFlags::declare_owner(Flags& flags) {
+  flags.value("--owner", owner, "ID", "Instead of a token, the owner that was given to `lockctl acquire`");
+}
+
 Hold HoldFlags::read(const Global& global) const {
+  if (!owner.empty() && !token.empty()) throw UsageError("--owner cannot be used with --token");
+  check_owner(owner);
+  if (!owner.empty()) return {read_name(name, global), {}, true, owner};
   const auto shown = read_token(token, name);
   return {read_name(name, global), shown, !token.empty()};
 }
 
 int print_not_held(const Global& global, const Hold& hold, const std::string& line) {
   if (global.output == Output::json) {
-    print(json_object({{"name", hold.name}, {"token", hold.token.value}, {"held", false}}));
+    print(hold.token ? json_object({{"name", hold.name}, {"token", hold.token.value}, {"held", false}})
+                     : json_object({{"name", hold.name}, {"owner", hold.owner}, {"held", false}}));
   }
   print_notice(global.quiet, line);
   return cli::kNo;
+}
+
+int with_token(const Global& global, Hold hold,
+               const std::function<int(const Hold&, const lock::EntryList&)>& use) {
+  if (hold.owner.empty()) return use(hold, {});
+  std::optional<lock::EntryList> found;
+  const lock::Query query = lock::GetEntries{global.full_name(hold.name), {}, hold.owner};
+  const int code =
+      request_once(global, {"find the owner of " + hold.name, query}, [&](const lock::Reply& reply) -> int {
+        if (base::holds_alternative<lock::NotHeld>(reply))
+          return print_not_held(global, hold, hold.name + " is not held by the owner " + hold.owner);
+        if (!base::holds_alternative<lock::EntryList>(reply)) return unexpected(reply);
+        found = base::get<lock::EntryList>(reply);
+        return cli::kYes;
+      });
+  if (!found) return code;
+  hold.token = found->token;
+  return use(hold, *found);
 }
 
 namespace {

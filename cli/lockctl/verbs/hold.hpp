@@ -1,6 +1,7 @@
-// Helpers for the subcommands that address a hold by its token, from any client.
+// Helpers for the subcommands that address a hold by its token or its owner, from any client.
 #pragma once
 
+#include <functional>
 #include <string>
 
 #include "cli/lockctl/args/lock_flags.hpp"
@@ -12,18 +13,24 @@ struct Hold {
   std::string name;
   lock::Token token;
   bool is_token_given = true;  // It is not from the environment.
+  std::string owner = {};      // If it is set, with_token() finds the token.
 
   // Returns text such as `deploy with token 41`.
   std::string title() const;
 };
 
 struct HoldFlags {
-  std::string name, token;
+  std::string name, token, owner;
 
   void declare(Flags& flags);
+  void declare_owner(Flags& flags);
   Hold read(const Global& global) const;
 };
 
+// Calls `use` with a hold that has its token, and with the owner's entry if the hold has an owner. Returns
+// the exit code, which is 1 if the owner holds nothing.
+int with_token(const Global& global, Hold hold,
+               const std::function<int(const Hold&, const lock::EntryList&)>& use);
 // Reports that the hold has ended, and returns the exit code.
 int print_not_held(const Global& global, const Hold& hold, const std::string& line);
 // Sends a CheckHold or a Renew, reports the time that is left by the local clock, and returns the exit code.

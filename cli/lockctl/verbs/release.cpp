@@ -23,26 +23,33 @@ Examples:
   ./deploy.sh
   lockctl release deploy --token "$token"
 
+  # Release what `lockctl acquire --owner pipeline-17` took, on any machine
+  lockctl release deploy --owner pipeline-17
+
 Exit codes:
   0  The lock was released
-  1  The lock is not held with this token: already released, expired, broken or never acquired
+  1  The lock is not held with this token or owner: released, expired, broken or never acquired
   2  The hold belongs to another running client, or the usage is invalid
 
 Environment:
   LOCKD_TOKEN  The token, if --token is not given and no enclosing `lockctl run` holds NAME
 
 JSON output:
-  name, token, released (true); if the hold had ended: name, token, held (false))";
+  name, token, released (true); if the hold had ended: name, token or owner, held (false))";
 
 struct Release : Hold {};
 
-int execute(const Global& global, const Release& release) {
+int release_found(const Global& global, const Hold& release, const lock::EntryList& found) {
   const auto endpoints = find_endpoints(global);
   if (!endpoints) return fail(endpoints.failure(), cli::kUsage);
   const lock::Release operation{global.full_name(release.name), release.token};
   OneShot request{"release", lock::Operation(operation)};
   ClusterClient cluster(endpoints.value(), kSessionTtl, request.doing);
-  const auto outcome = ask_for_own_entry(cluster.for_entries(global.timeout), operation);
+  const auto outcome =
+      found.entries.empty()
+          ? ask_for_own_entry(cluster.for_entries(global.timeout), operation)
+          : cluster.ask(lock::Operation(lock::release_of_owner(operation.name, found)), global.timeout)
+                .outcome;
   const auto* refused = holder::reply_as<lock::Refused>(outcome);
   if (refused && refused->code == lock::Code::inner_entry_has_ended) request.refused_code = cli::kNo;
   return conclude(global, request, cluster, outcome, [&](const lock::Reply& reply) -> int {
@@ -59,7 +66,17 @@ int execute(const Global& global, const Release& release) {
   });
 }
 
+int execute(const Global& global, const Release& release) {
+  return with_token(global, release, [&](const Hold& hold, const lock::EntryList& found) {
+    return release_found(global, hold, found);
+  });
+}
+
 struct ReleaseFlags : HoldFlags {
+  void declare(Flags& flags) {
+    HoldFlags::declare(flags);
+    declare_owner(flags);
+  }
   Action read(const Global& global) const { return action_for(global, Release{HoldFlags::read(global)}); }
 };
 

@@ -14,7 +14,7 @@ Examples:
 
 Exit codes:
   0  The lease was renewed
-  1  The lock is no longer held with this token
+  1  The lock is no longer held with this token or owner
 
 Environment:
   LOCKD_TOKEN  The token, if --token is not given and no enclosing `lockctl run` holds NAME
@@ -27,8 +27,10 @@ struct Renew : Hold {
 };
 
 int execute(const Global& global, const Renew& renew) {
-  const lock::Operation operation = lock::Renew{global.full_name(renew.name), renew.token, renew.ttl};
-  return report_lease(global, renew, {"renew " + renew.name, operation});
+  return with_token(global, renew, [&](const Hold& hold, const lock::EntryList&) {
+    const lock::Operation operation = lock::Renew{global.full_name(hold.name), hold.token, renew.ttl};
+    return report_lease(global, hold, {"renew " + hold.name, operation});
+  });
 }
 
 struct RenewFlags : HoldFlags {
@@ -36,6 +38,7 @@ struct RenewFlags : HoldFlags {
 
   void declare(Flags& flags) {
     HoldFlags::declare(flags);
+    declare_owner(flags);
     flags.value("-t,--ttl", ttl, "DURATION", "New lease, counted from now (default: 60s)");
   }
   Action read(const Global& global) const {

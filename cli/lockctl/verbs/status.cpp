@@ -138,7 +138,8 @@ JSON output:
   name, holder_count, waiters (a count), and:
   holders          token, who, note, mode (exclusive, shared or counted), limit and slot (if
                    counted), detached, entries, with (its other names), held_for_ms, left_ms,
-                   kept_for (if its script has ended)
+                   kept_for (if its script has ended), owner (if it has one), marked_entries (if
+                   nested entries wait for a further release)
   holder           The first holder, or null
   line             The first waiters, if there are any: who, note, mode, with (if any)
   blocked_for_ms   Time until the lock can be granted again, or null

@@ -6,8 +6,8 @@
 #include <sys/socket.h>
 #include <unistd.h>
 
+#include "cli/lockctl/process/abstract_sockets.hpp"
 #include "cli/lockctl/process/process_probe.hpp"
-#include "cli/lockctl/script/abstract_sockets.hpp"
 #include "tests/cli/lockctl/script_fixture.hpp"
 #include "tests/cli/released.hpp"
 
@@ -646,6 +646,32 @@ TEST_F(OwnEntry, AScriptThatHasReleasedWaitsForItsJob) {
   EXPECT_EQ(end.out, "124\n");
   EXPECT_EQ(end.code, 0) << end.err;
   EXPECT_FALSE(is_held());
+}
+
+TEST_F(OwnEntry, AScriptThatReleasesForItsJobKeepsTheLockUntilItsOwnRelease) {
+  auto script =
+      start_script(acquire_ +
+                   "( me=$BASHPID; $L acquire --while-pid $me $N >$F.token; step job ) & await job; "
+                   "$L release $N --token $(cat $F.token); touch $F.job.go; wait; step working; "
+                   "$L release $N --token $t; step released");
+  written_pid("working");
+  EXPECT_TRUE(stays_held());
+  EXPECT_THAT(world::ctl({"status", name_}).out, testing::HasSubstr("released out of order"));
+  create("working.go");
+  written_pid("released");
+  EXPECT_FALSE(is_held());
+  create("released.go");
+  EXPECT_EQ(script.wait().err, "");
+}
+
+TEST_F(OwnEntry, AReleaseByAnOlderLockctlIsNoLoss) {
+  const auto old = lockd_test::released_programs("0.3.0");
+  if (!old) GTEST_SKIP() << old.error();
+  const auto end = start_script(acquire_ + (old.value() / "lockctl").string() +
+                                " release $N --token $t; while [ -n \"$(keepers)\" ]; do sleep 0.02; done")
+                       .wait();
+  EXPECT_EQ(end.code, 0);
+  EXPECT_EQ(end.err, "");
 }
 
 TEST_F(OwnEntry, APipelineLeavesTheEntryOfAnotherPipeline) {

@@ -1,4 +1,4 @@
-#include "cli/lockctl/script/abstract_sockets.hpp"
+#include "cli/lockctl/process/abstract_sockets.hpp"
 
 #include <algorithm>
 #include <charconv>

@@ -1,0 +1,126 @@
+#include "cli/lockctl/flock/file_lock.hpp"
+
+#include <cerrno>
+#include <csignal>
+#include <ctime>
+#include <fcntl.h>
+#include <filesystem>
+#include <fstream>
+#include <sstream>
+#include <sys/file.h>
+#include <sys/stat.h>
+
+#include "core/base/hex.hpp"
+#include "core/base/random.hpp"
+#include "net/os/clock.hpp"
+
+namespace lockctl {
+namespace {
+
+// Interrupts system calls from a given time on, for as long as it exists. The signal is repeated, because the
+// first one may arrive just before a call begins.
+class RepeatedAlarm {
+ public:
+  explicit RepeatedAlarm(base::Duration after) {
+    struct sigaction interrupt {};
+    interrupt.sa_handler = [](int) {};
+    ::sigaction(SIGALRM, &interrupt, &action_);
+    sigset_t alarm;
+    ::sigemptyset(&alarm);
+    ::sigaddset(&alarm, SIGALRM);
+    ::pthread_sigmask(SIG_UNBLOCK, &alarm, &mask_);
+    is_set_ = ::timer_create(CLOCK_MONOTONIC, nullptr, &timer_) == 0;
+    const auto seconds = std::chrono::floor<std::chrono::seconds>(after);
+    constexpr long kRepeatNanos = 10'000'000;
+    const itimerspec times{{0, kRepeatNanos},
+                           {seconds.count(), std::chrono::nanoseconds(after - seconds).count()}};
+    if (is_set_) ::timer_settime(timer_, 0, &times, nullptr);
+  }
+  RepeatedAlarm(const RepeatedAlarm&) = delete;
+  RepeatedAlarm& operator=(const RepeatedAlarm&) = delete;
+  ~RepeatedAlarm() {
+    if (is_set_) ::timer_delete(timer_);
+    ::sigaction(SIGALRM, &action_, nullptr);
+    ::pthread_sigmask(SIG_SETMASK, &mask_, nullptr);
+  }
+
+  bool is_set() const { return is_set_; }
+
+ private:
+  struct sigaction action_ {};
+  sigset_t mask_{};
+  timer_t timer_{};
+  bool is_set_ = false;
+};
+
+std::string link_of(int descriptor) {
+  return "/proc/self/fd/" + std::to_string(descriptor);
+}
+
+}  // namespace
+
+int lock_file(int descriptor, FileLockMode mode, std::optional<base::Duration> wait) {
+  const int operation = mode == FileLockMode::shared      ? LOCK_SH
+                        : mode == FileLockMode::exclusive ? LOCK_EX
+                                                          : LOCK_UN;
+  if (::flock(descriptor, operation | LOCK_NB) == 0) return 0;
+  if (errno != EWOULDBLOCK || (wait && *wait <= base::Duration(0))) return errno;
+  const auto until = wait ? net::now() + *wait : base::kNever;
+  std::optional<RepeatedAlarm> alarm;
+  if (wait && !alarm.emplace(*wait).is_set()) return ENOMEM;
+  while (::flock(descriptor, operation) != 0) {
+    if (errno != EINTR) return errno;
+    if (net::now() >= until) return EWOULDBLOCK;
+  }
+  return 0;
+}
+
+void unlock_file(int descriptor) {
+  ::flock(descriptor, LOCK_UN);
+}
+
+// proc(5): the line is `lock: 1: FLOCK ADVISORY WRITE 5936 fe:00:1095 0 EOF`.
+HeldFileLock lock_of(pid_t process, int descriptor) {
+  std::ifstream info("/proc/" + std::to_string(process) + "/fdinfo/" + std::to_string(descriptor));
+  for (std::string line; std::getline(info, line);) {
+    if (!line.starts_with("lock:")) continue;
+    std::string unused, kind, mode, file;
+    std::istringstream(line) >> unused >> unused >> kind >> unused >> mode >> unused >> file;
+    if (kind == "FLOCK") return {mode == "WRITE" ? FileLockMode::exclusive : FileLockMode::shared, file};
+  }
+  return {};
+}
+
+int open_again(int descriptor, int access) {
+  return ::open(link_of(descriptor).c_str(), access | O_CLOEXEC | O_NOCTTY | O_NONBLOCK);
+}
+
+std::string path_of(int descriptor) {
+  constexpr std::string_view kDeleted = " (deleted)";
+  std::error_code unreadable;
+  auto path = std::filesystem::read_symlink(link_of(descriptor), unreadable).string();
+  struct stat opened {};
+  struct stat named {};
+  if (!path.starts_with('/') || ::fstat(descriptor, &opened) != 0 || S_ISFIFO(opened.st_mode)) return {};
+  if (path.ends_with(kDeleted) && (::stat(path.c_str(), &named) != 0 || named.st_ino != opened.st_ino))
+    path.resize(path.size() - kDeleted.size());
+  return path;
+}
+
+std::string lock_name_of(const std::string& path, std::size_t bytes_max) {
+  std::string name = "flock";
+  if (path == "/") return name;
+  for (const char c : path) {
+    const auto byte = static_cast<unsigned char>(c);
+    const bool is_plain =
+        byte > ' ' && byte < 0x7F && std::string_view("%,:=").find(c) == std::string_view::npos;
+    name += is_plain ? std::string(1, c) : "%" + base::hex(byte).substr(14);
+  }
+  // Every version must compute the same name, and a stream of base::Random never changes.
+  const auto hash = "%%" + base::hex(base::Random(0, path).next());
+  return name.size() <= bytes_max || bytes_max <= hash.size()
+             ? name
+             : name.substr(0, bytes_max - hash.size()) + hash;
+}
+
+}  // namespace lockctl

@@ -23,7 +23,7 @@ struct PeriodClaim {
   std::optional<Millis> grace = {};      // as in JobOptions
   std::optional<Millis> delay_max = {};  // likewise
   // The leader sets this to a number that changes with every election and after every pause that it notices.
-  // While it stays the same, the log clock has not stood still.
+  // While it stays the same, the log clock has not stood still for a second.
   std::uint64_t tenure = 0;
   bool operator==(const PeriodClaim&) const = default;
   FIELDS(missed, again, grace, IGNORABLE_SINCE(5, delay_max, tenure));

@@ -18,7 +18,8 @@ struct Fifo {
   bool operator==(const Fifo&) const = default;
   static constexpr base::Tag kTag{1, "fifo"};
 };
-// Overtakes the waiters if no holder conflicts with it. Otherwise it waits as with Fifo.
+// Overtakes the waiters if no holder conflicts with it, and its owner is not waiting already. Otherwise it
+// waits as with Fifo.
 struct Barge {
   bool operator==(const Barge&) const = default;
   static constexpr base::Tag kTag{2, "barge"};
@@ -97,13 +98,15 @@ struct Acquire {
   // Describes the requesting process in the client's own format. It is stored with the entry; see GetEntries.
   std::string origin = {};
   std::string owner = {};
+  // The detached entry belongs to its lease renewer: a request by token alone never selects it.
+  bool is_pinned = false;
   bool operator==(const Acquire&) const = default;
   using Replies =
       OneOf<struct Granted, struct Queued, struct Held, struct Cancelled, struct Superseded, struct Deadlock>;
   static constexpr Traits kTraits{.needs_leader = true, .may_grant = true};
   static constexpr base::Tag kTag{1, "acquire"};
   FIELDS(locks, wait, detached, note, max_hold, lock_delay, queueing, SINCE(2, any), SINCE(3, members),
-         IGNORABLE_SINCE(4, provisional, origin), SINCE(5, owner));
+         IGNORABLE_SINCE(4, provisional, origin), SINCE(5, owner), IGNORABLE_SINCE(5, is_pinned));
 };
 struct Granted {
   Token token;
@@ -356,8 +359,8 @@ struct HoldStands {
 };
 
 // Lists the entries of a hold, also of a broken one, so that the client can name its own in a Release. Like a
-// Release, it needs only the token and the holder's account. An entry that a client has named in a Release
-// counts as ended.
+// Release, it needs only the token and the holder's account. A pinned entry, and one that a client has
+// named in a Release, is left out.
 struct GetEntries {
   std::string name;
   Token token;

@@ -186,7 +186,7 @@ struct GetStatus {
   FIELDS(name, IGNORABLE_SINCE(2, waiter), IGNORABLE_SINCE(4, lists_many_waiters));
 };
 // Waits for a record that is done, failed or lost. With `after`, it also ends at a revision above that, or
-// at one that a restore or a recovery has set back.
+// at one that a restore or a recovery has set back. A result does not count while its job is being rerun.
 struct WaitStatus {
   std::string name;
   std::optional<Revision> after;

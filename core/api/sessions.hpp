@@ -83,7 +83,7 @@ struct KeepAlive {
   FIELDS(session, IGNORABLE_SINCE(2, by, acknowledged), IGNORABLE_SINCE(4, announced));
 };
 // A hold that the session has lost: by a break, a release with its token, or its maximum time. Every renewal
-// reports it until the session releases it or ends.
+// reports it until the session releases it or ends, or newer notices displace it (Tuning::lost_holds).
 struct Taken {
   Token token;
   std::string why;

@@ -66,13 +66,14 @@ bool may_complete_marks(const lock::Release& release, const Hold& hold, const Ho
   using lock::ReleaseMark;
   const auto lacks = [&](ReleaseMark mark) {
     return [&release, mark](const HoldEntry& one) {
-      return one.detached && one.has_name(release.name) && one.mark != mark;
+      return one.detached && !one.is_pinned && one.has_name(release.name) && one.mark != mark;
     };
   };
   const auto is_newest_without = [&](ReleaseMark mark) {
     return std::none_of(entry.detached ? &entry + 1 : hold.entries.data(),
                         hold.entries.data() + hold.entries.size(), lacks(mark));
   };
+  if (entry.is_pinned) return false;
   const bool is_inferred = release.entry ? *release.entry == lock::DetachedEntry{entry.session, entry.acquire}
                                          : is_newest_without(ReleaseMark::inferred);
   return (entry.mark == ReleaseMark::newest || is_newest_without(ReleaseMark::newest)) &&

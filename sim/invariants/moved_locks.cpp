@@ -30,7 +30,7 @@ class RowDigest {
   std::uint64_t of(const lock::WaitQueue::Waiter& waiter, const lock::Waiting& request) {
     hasher_(waiter.session, waiter.sequence, waiter.mode, request.place.level, request.detached, request.note,
             request.max_hold, request.lock_delay, request.newest, request.once, request.any, request.origin,
-            request.owner);
+            request.owner, request.is_pinned);
     return hasher_.value();
   }
 
@@ -41,7 +41,7 @@ class RowDigest {
   std::uint64_t with(const lock::HoldEntries& entries) {
     for (const auto& entry : entries)
       hasher_(entry.session, entry.acquire, entry.detached, entry.locks, left(entry.max_end), entry.origin,
-              entry.owner, entry.mark);
+              entry.owner, entry.mark, entry.is_pinned);
     return hasher_.value();
   }
 

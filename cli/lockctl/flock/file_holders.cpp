@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <csignal>
 #include <filesystem>
+#include <sys/socket.h>
 #include <thread>
 #include <unistd.h>
 
@@ -42,6 +43,8 @@ void FileHolders::await_weaker_mode() {
 }
 
 void FileHolders::probe() {
+  if (char byte = 0; ::recv(config_.to_parent, &byte, 1, MSG_PEEK | MSG_DONTWAIT) == 1)
+    lower_to(FileLockMode::none);
   if (mode_ == FileLockMode::none) return;
   if (lock_file(config_.probe, FileLockMode::exclusive) == 0) {
     lower_to(FileLockMode::none);
@@ -105,7 +108,7 @@ void FileHolders::signal_all(int signal) {
   processes.reserve(stopping_.size());
   for (const auto& [pid, process] : stopping_) processes.push_back(process);
   std::ranges::sort(processes, is_older);
-  [[maybe_unused]] const auto written = processes.empty() ? 0 : ::write(config_.stopped, "x", 1);
+  if (!processes.empty()) ::send(config_.to_parent, "x", 1, MSG_DONTWAIT | MSG_NOSIGNAL);
   for (const auto& process : processes) signal_and_continue(process, signal);
 }
 

@@ -16,9 +16,10 @@ class FileHolders : public WatchedWork {
   struct Config {
     HeldFileLock lock;
     int probe;  // another description of the file, which has no lock
-    // The lockctl that waits for the command, or 0. It is not signaled, and gets a byte on `stopped` instead.
+    // The lockctl that waits for the command, or 0. It is not signaled, and gets a byte on the socket
+    // `to_parent` instead. It sends one if it knows that no process has its description any more.
     pid_t parent;
-    int stopped;
+    int to_parent;
   };
   explicit FileHolders(Config config) : config_(std::move(config)), mode_(config_.lock.mode) {}
 
@@ -28,7 +29,7 @@ class FileHolders : public WatchedWork {
   // Blocks until mode() has fallen. One other thread may call this.
   void await_weaker_mode();
 
-  std::vector<int> descriptors() const override { return {config_.probe, config_.stopped}; }
+  std::vector<int> descriptors() const override { return {config_.probe, config_.to_parent}; }
   void on_watchdog_started(pid_t watchdog) override;
   // Updates mode() without blocking.
   base::Duration scan() override;

@@ -149,8 +149,9 @@ class FileFollower {
 std::optional<FileRenewer> FileRenewer::start(const FileHold& hold) {
   auto name = file_socket_of(hold.descriptor, hold.grant.name);
   const int probe = open_probe(hold.descriptor);
-  int stopped[2];
-  if (probe < 0 || ::pipe2(stopped, O_CLOEXEC | O_NONBLOCK) != 0) return std::nullopt;
+  int channel[2];
+  if (probe < 0 || ::socketpair(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC | SOCK_NONBLOCK, 0, channel) != 0)
+    return std::nullopt;
   const int event = ::eventfd(0, EFD_CLOEXEC | EFD_NONBLOCK);
   if (event < 0) return std::nullopt;
   // Without the socket, a release is only a moment later than its callers expect.
@@ -158,7 +159,7 @@ std::optional<FileRenewer> FileRenewer::start(const FileHold& hold) {
   const auto lock = lock_of(::getpid(), hold.descriptor);
   // Another process with the same description has unlocked it.
   if (lock.mode == FileLockMode::none) return errno = ENOLCK, std::nullopt;
-  FileHolders holders({lock, probe, hold.is_parent ? ::getpid() : 0, stopped[1]});
+  FileHolders holders({lock, probe, hold.is_parent ? ::getpid() : 0, channel[1]});
   // Standard error may be the locked description, so the renewer must keep no copy.
   const ScriptStderr errors(::getpid(), /*keeps_file=*/false);
   const auto plan = holder::plan_for(hold.grant, net::now());
@@ -168,17 +169,21 @@ std::optional<FileRenewer> FileRenewer::start(const FileHold& hold) {
   if (!start_renewer_process({{hold.title, plan, hold.kills, hold.grant.deadline}, {socket, event}, {}, run},
                              holders, errors))
     return std::nullopt;
-  for (const int own : {probe, stopped[1], event, socket}) ::close(own);
-  return FileRenewer(std::move(name), stopped[0]);
+  for (const int own : {probe, channel[1], event, socket}) ::close(own);
+  return FileRenewer(std::move(name), channel[0]);
 }
 
 void FileRenewer::settle() const {
   await_settled(socket_, net::now() + kSettleTimeout);
 }
 
+void FileRenewer::report_closed() const {
+  ::send(channel_, "x", 1, MSG_NOSIGNAL);
+}
+
 bool FileRenewer::has_stopped_work() const {
   char byte = 0;
-  return ::read(stopped_, &byte, 1) == 1;
+  return ::read(channel_, &byte, 1) == 1;
 }
 
 std::vector<RenewedFileLock> settle_renewers(int descriptor, const std::string& name) {

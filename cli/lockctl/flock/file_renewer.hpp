@@ -32,14 +32,16 @@ class FileRenewer {
 
   // Waits until the hold has been released, unless the file is still locked.
   void settle() const;
+  // Requires that no process has the description any more. The hold then ends although other readers remain.
+  void report_closed() const;
   // Returns whether the holders have been signaled because the lock was at risk.
   bool has_stopped_work() const;
 
  private:
-  FileRenewer(SocketName socket, int stopped) : socket_(std::move(socket)), stopped_(stopped) {}
+  FileRenewer(SocketName socket, int channel) : socket_(std::move(socket)), channel_(channel) {}
 
   SocketName socket_;
-  int stopped_;
+  int channel_;  // See FileHolders::Config::to_parent.
 };
 
 struct RenewedFileLock {

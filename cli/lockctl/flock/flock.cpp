@@ -8,12 +8,15 @@
 #include <cerrno>
 #include <cstring>
 #include <fcntl.h>
+#include <sys/prctl.h>
 #include <sys/wait.h>
 #include <sysexits.h>
 #include <thread>
 #include <unistd.h>
 
+#include "cli/common/environment.hpp"
 #include "cli/common/exit_code.hpp"
+#include "cli/common/held.hpp"
 #include "cli/common/inherited.hpp"
 #include "cli/common/procfs.hpp"
 #include "cli/common/spawn.hpp"
@@ -65,7 +68,7 @@ Exit codes:
   122  The lock was lost, and the command was stopped
 
 Environment:
-  The command gets LOCKD_LOCK and LOCKD_TOKEN, with which a nested lockctl re-acquires the lock.)";
+  The command gets LOCKD_LOCK, LOCKD_TOKEN, LOCKD_HELD and LOCKD_SESSIONS, as under `lockctl run`.)";
 
 // One call. Each step returns an exit code if the call ends there.
 class Flock {
@@ -75,6 +78,7 @@ class Flock {
   int run() {
     auto failure = open_file();
     if (!failure) failure = change_lock();
+    if (failure == failed_code()) lock_locally();
     if (failure) return *failure;
     if (arguments_.is_verbose) {
       const auto seconds = std::chrono::duration<double>(net::now() - begun_).count();
@@ -108,6 +112,13 @@ class Flock {
   int fail_to_lock(int error) const {
     return fail(subject() + ": " + std::strerror(error),
                 error == ENOLCK || error == ENOMEM ? failed_code() : EX_DATAERR);
+  }
+
+  // Many scripts do not check the result of `flock 9`. They must still exclude each other on this machine.
+  void lock_locally() const {
+    if (!arguments_.descriptor || arguments_.wait || !arguments_.command.empty()) return;
+    finish_messages();
+    lock_file(descriptor_, arguments_.mode, std::nullopt);
   }
 
   Failure open_file() {
@@ -199,14 +210,15 @@ class Flock {
     if (!options.no_wait) options.wait = wait;
     options.ttl = arguments_.ttl;
     options.request.note = arguments_.note;
+    options.request.is_pinned = true;
     return options;
   }
 
-  LockAttempt request(std::optional<base::Duration> wait) const {
+  LockAttempt request(std::optional<base::Duration> wait) {
     Global global = global_;
     // flock is silent while it waits, and cron mails any output.
     global.quiet =
-        global.quiet || wait == base::Duration(0) || !(arguments_.is_verbose || stderr_is_terminal());
+        global.quiet || !(arguments_.is_verbose || (stderr_is_terminal() && wait != base::Duration(0)));
     if (arguments_.wait > base::Duration(0))
       global.timeout =
           std::min(global.timeout, std::max<base::Duration>(*time_left(), std::chrono::seconds(1)));
@@ -216,12 +228,15 @@ class Flock {
     Signals signals(cluster.io());
     auto attempt = acquire_lock(cluster, signals, global, options_for(wait), arguments_.ttl);
     if (!base::holds_alternative<OutcomeUnknown>(attempt.result)) cluster.close();
+    ancestry_ = cluster.ancestry();
+    if (const auto* granted = base::get_if<Granted>(&attempt.result))
+      ancestry_[cluster.driver().cluster()].tokens.push_back(granted->token);
     return attempt;
   }
 
   // A free lock is granted however short the wait is. A held one may belong to a local script that has just
   // ended.
-  LockAttempt request_in_time() const {
+  LockAttempt request_in_time() {
     if (!arguments_.wait) return request(std::nullopt);
     auto first = request(base::Duration(0));
     if (!base::holds_alternative<NotInTime>(first.result)) return first;
@@ -229,7 +244,7 @@ class Flock {
     return request(time_left());
   }
 
-  AcquireResult acquire_in_cluster() const {
+  AcquireResult acquire_in_cluster() {
     holder::Election backoff(/*has_timeout=*/false);
     for (bool is_reported = false;;) {
       auto attempt = request_in_time();
@@ -241,14 +256,18 @@ class Flock {
         const auto* late = base::get_if<NotInTime>(&attempt.result);
         return late != nullptr ? NotReached{late->why} : std::move(attempt.result);
       }
+      const auto* refused = base::get_if<lock::Refused>(&attempt.result);
       if (!std::exchange(is_reported, true))
-        print_notice(global_.quiet, "the cluster is unavailable; still waiting for " + name_);
+        print_notice(global_.quiet, (refused ? refused->text() : "the cluster is unavailable") +
+                                        "; still waiting for " + name_);
       std::this_thread::sleep_for(*pause);
     }
   }
 
   int report(const AcquireResult& acquired) const {
-    if (base::holds_alternative<NotInTime>(acquired)) return conflict();
+    const auto* held = base::get_if<NotInTime>(&acquired);
+    if (held != nullptr && arguments_.is_verbose) print_notice(global_.quiet, held->why);
+    if (held != nullptr) return conflict();
     const int code = exit_code_of(acquired, global_, options_for({}), /*runs_command=*/true);
     return base::holds_alternative<Interrupted>(acquired) ? code : failed_code();
   }
@@ -271,8 +290,11 @@ class Flock {
                   failed_code());
     }
     environment_ = cluster_environment(global_, endpoints_);
+    const auto token = grant.granted.token.value;
     environment_.insert(environment_.end(),
-                        {"LOCKD_LOCK=" + name_, "LOCKD_TOKEN=" + std::to_string(grant.granted.token.value)});
+                        {"LOCKD_LOCK=" + name_, "LOCKD_TOKEN=" + std::to_string(token),
+                         "LOCKD_HELD=" + cli::add_held(cli::environment("LOCKD_HELD"), name_, token),
+                         "LOCKD_SESSIONS=" + client::to_text(ancestry_)});
     return std::nullopt;
   }
 
@@ -288,11 +310,19 @@ class Flock {
                             cli::inherited_signals().restore();
                           }};
     if (!arguments_.forks) return fail_to_execute(cli::execute(what));
+    // The renewer of a reader cannot tell its own description from those of other readers. A subreaper
+    // without children can: none of its descendants is left to have it.
+    const bool is_reaper = arguments_.mode == FileLockMode::shared && !arguments_.descriptor &&
+                           ::prctl(PR_SET_CHILD_SUBREAPER, 1) == 0;
     const auto spawned = cli::spawn(what);
     int status = 0;
-    while (spawned.error == 0 && ::waitpid(spawned.pid, &status, 0) < 0 && errno == EINTR) continue;
+    for (pid_t ended = 0; spawned.error == 0 && ended != spawned.pid && (ended >= 0 || errno == EINTR);)
+      ended = ::waitpid(-1, &status, 0);
+    pid_t left = 0;
+    while (is_reaper && (left = ::waitpid(-1, nullptr, WNOHANG)) > 0) continue;
     const bool is_lost = renewer_ && renewer_->has_stopped_work();
     ::close(descriptor_);
+    if (renewer_ && is_reaper && (left < 0 || arguments_.closes)) renewer_->report_closed();
     if (renewer_ && !is_lost) renewer_->settle();
     if (spawned.error != 0) return fail_to_execute(spawned.error);
     if (is_lost) return cli::kLost;
@@ -305,6 +335,7 @@ class Flock {
   int descriptor_ = -1;
   std::string name_;
   std::vector<std::string> endpoints_, environment_;
+  client::AncestryMap ancestry_;  // of the command
   std::optional<FileRenewer> renewer_;
 };
 

@@ -17,11 +17,12 @@ bool has(const auto& rows, const auto& matches) {
 bool needs_level_5(const lock::Machine& machine) {
   const auto has_warning = [](const auto& one) { return one.warning.size() != 0; };
   const auto has_failure = [](const lock::PeriodEntry& entry) { return entry.failed_at.has_value(); };
-  const auto has_owner_or_mark = [](const auto& hold) {
-    return std::ranges::any_of(hold.entries,
-                               [](const auto& entry) { return entry.mark || entry.owner.size() != 0; });
+  const auto has_new_entry = [](const auto& hold) {
+    return std::ranges::any_of(hold.entries, [](const auto& entry) {
+      return entry.mark || entry.is_pinned || entry.owner.size() != 0;
+    });
   };
-  return has(machine.holds(), has_owner_or_mark) || has(machine.blocks(), has_owner_or_mark) ||
+  return has(machine.holds(), has_new_entry) || has(machine.blocks(), has_new_entry) ||
          has(machine.records(), has_warning) || has(machine.jobs(), [&](const lock::Job& job) {
            return (job.options && job.options->delay_max) || job.overdue ||
                   std::ranges::any_of(job.runs, has_warning) ||

@@ -20,6 +20,7 @@ Waiting to_waiting(const Context& ctx, const Acquire& request) {
   if (request.detached && ctx.head.rules().has_provisional_grants) waiting.provisional = request.provisional;
   if (ctx.head.rules().names_entries) waiting.origin = base::Bytes(request.origin);
   if (ctx.head.rules().has_owners) waiting.owner = base::Bytes(request.owner);
+  waiting.is_pinned = request.is_pinned && request.detached && ctx.head.rules().pins_entries;
   auto& locks = waiting.locks;
   if (request.members) {
     waiting.pool = locks.front().name;

@@ -10,7 +10,8 @@ inline DetachedEntry id_of(const HoldEntry& entry) {
 }
 
 // Returns the entry that is `named`, else one of the caller's session, else a detached one, else one of the
-// nearest ancestor. Of several, the latest counts. Entries with the mark `skipped` are left out.
+// nearest ancestor. Of several, the latest counts. Entries with the mark `skipped` are left out, and
+// so are pinned ones that are not named.
 const HoldEntry* find_entry(const Context& ctx, const Caller& caller, const HoldEntries& entries,
                             const std::string& name, const std::optional<DetachedEntry>& named,
                             std::optional<ReleaseMark> skipped = {});

@@ -124,6 +124,7 @@ HoldEntry new_entry(const Caller& caller, const Waiting& request, bool has_waite
   entry.is_provisional = request.provisional && (has_waited || request.provisional == Provisional::always);
   entry.origin = request.origin;
   entry.owner = request.owner;
+  entry.is_pinned = request.is_pinned;
   return entry;
 }
 

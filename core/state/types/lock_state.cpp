@@ -67,8 +67,6 @@ bool is_state(std::string_view state) {
   return !state.empty() && state.size() <= kStateBytes && std::all_of(state.begin(), state.end(), allowed);
 }
 
-// The script of an exchanged or expired entry may still release. The limit therefore applies to exchanged
-// entries and to the others separately, so that many of one kind cannot displace the other kind.
 const HoldEntry* find_owned(const HoldEntries& entries, std::string_view owner, const std::string& name) {
   const auto found = std::ranges::find_if(entries, [&](const HoldEntry& entry) {
     return !owner.empty() && entry.owner.view() == owner && entry.has_name(name);
@@ -76,6 +74,8 @@ const HoldEntry* find_owned(const HoldEntries& entries, std::string_view owner, 
   return found == entries.end() ? nullptr : &*found;
 }
 
+// The script of an exchanged or expired entry may still release. The limit therefore applies to exchanged
+// entries and to the others separately, so that many of one kind cannot displace the other kind.
 void remember(std::vector<EndedEntry>& ended, EndedEntry entry) {
   if (entry.origin.empty()) return;
   std::erase(ended, entry);

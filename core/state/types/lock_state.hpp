@@ -36,12 +36,13 @@ struct HoldEntry {
   std::vector<Wanted> locks = {};
   std::optional<LogTime> max_end = {};   // its own, of one that entered again
   bool is_provisional = false;           // It is detached, but ends if its session expires.
+  bool is_pinned = false;                // See Acquire.
   std::optional<ReleaseMark> mark = {};  // The entry ends when it gets the other one.
   base::Bytes origin = {};               // that of the Acquire
   base::Bytes owner = {};                // likewise
   bool operator==(const HoldEntry&) const = default;
   FIELDS(session, acquire, detached, SINCE(2, locks, max_end), IGNORABLE_SINCE(4, is_provisional, origin),
-         IGNORABLE_SINCE(5, mark, owner));
+         IGNORABLE_SINCE(5, mark, owner, is_pinned));
 
   bool has_name(const std::string& name) const {
     return locks.empty() || std::ranges::find(locks, name, &Wanted::name) != locks.end();
@@ -182,9 +183,10 @@ struct Waiting {
   std::optional<LogTime> arrived = {};  // of a Once with a period, when its caller's clock showed `called_at`
   base::Bytes origin = {};
   base::Bytes owner = {};
+  bool is_pinned = false;
   FIELDS(locks, place, detached, note, max_hold, lock_delay, newest, once, SINCE(2, terms, any),
          SINCE(3, pool, choice), IGNORABLE_SINCE(3, called_at), IGNORABLE_SINCE(4, provisional),
-         SINCE(4, claim), IGNORABLE_SINCE(4, arrived, origin), IGNORABLE_SINCE(5, owner));
+         SINCE(4, claim), IGNORABLE_SINCE(4, arrived, origin), IGNORABLE_SINCE(5, owner, is_pinned));
 
   // Returns the name whose owner has the request.
   const std::string& first_name() const { return pool.empty() ? locks.front().name : pool; }

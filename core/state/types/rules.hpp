@@ -160,6 +160,8 @@ struct Rules {
   bool catches_up_only_missed = level >= base::kLevelFifth;
   // An entry can have a named owner, whose further requests get the same grant.
   bool has_owners = level >= base::kLevelFifth;
+  // A detached entry can be pinned, so that only a request that names it ends it.
+  bool pins_entries = level >= base::kLevelFifth;
   // A release ends an entry only when it is both the newest and the one that a client has inferred.
   bool releases_by_marks = level >= base::kLevelFifth;
   // An exported range is imported only by a group whose log can store the fields of level 5.

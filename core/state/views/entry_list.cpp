@@ -18,7 +18,7 @@ std::vector<ListedEntry> entries_with(const std::string& name, const HoldEntries
   std::vector<ListedEntry> listed;
   std::size_t bytes = 0;
   for (auto one = entries.rbegin(); one != entries.rend() && bytes < kListBytesMax; ++one) {
-    if (!one->has_name(name) || one->mark == ReleaseMark::inferred) continue;
+    if (!one->has_name(name) || one->is_pinned || one->mark == ReleaseMark::inferred) continue;
     listed.push_back(listed_as(*one));
     bytes += kEntryBytes + one->origin.size();
   }

@@ -66,7 +66,8 @@ Holder view_holder(const State& state, const Holding& holding, const std::string
   view.who = hold.who.view();
   view.note = hold.note;
   view.mode = holding.mode;
-  view.detached = hold.detached_end.has_value();
+  view.detached =
+      std::ranges::any_of(hold.entries, [](const HoldEntry& one) { return one.detached && !one.is_pinned; });
   view.entries = static_cast<std::uint32_t>(hold.entries.size());
   view.held_for = time_between(hold.since, now);
   view.left = time_between(now, hold_end(hold, state.sessions, state.head.stamp));

@@ -106,7 +106,7 @@ std::optional<lock::Operation> Generator::draw_end(const OwnGrant& grant) {
 
 void Generator::fill(lock::Acquire& request) {
   auto& [locks, wait, detached, note, max_hold, lock_delay, queueing, any, members, provisional, origin,
-         owner] = request;
+         owner, is_pinned] = request;
   if (members) {
     auto& [labels, is_even] = *members;
     locks = {{draw_pool()}};
@@ -123,6 +123,7 @@ void Generator::fill(lock::Acquire& request) {
   note = draw_text(kDefaults.text_bytes);
   if (note.size() % 3 != 0) origin = note;
   if (detached && percent(Feature::owners, 50)) owner = draw_owner();
+  is_pinned = owner.empty() && percent(Feature::marks, 20);
   if (percent(Feature::max_hold, 30))
     max_hold = percent(Feature::extremes, 10) ? kDefaults.record_ttl_max : draw_millis(*tuning_.max_hold_ns);
   if (percent(Feature::lock_delay, 25)) lock_delay = draw_millis(*tuning_.lock_delay_ns);

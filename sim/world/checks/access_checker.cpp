@@ -28,6 +28,7 @@ std::string encode_signed(const lock::Identity& by, lock::Command command) {
   if (auto* acquire = request ? base::get_if<lock::Acquire>(&request->operation) : nullptr) {
     acquire->provisional = {};
     acquire->origin.clear();
+    acquire->is_pinned = false;
   }
   if (auto* renew = request ? base::get_if<lock::Renew>(&request->operation) : nullptr)
     *renew = {renew->name, renew->token, renew->ttl};

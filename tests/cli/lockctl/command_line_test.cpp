@@ -142,7 +142,7 @@ TEST(WrongGuess, PointsToWhatWasMeant) {
       {"ls --cacert f", "--ca?"},
       {"kv cas k 1 2", "lockctl kv put KEY VALUE --if-index"},
       {"-n /var/lock/x ./deploy.sh", "lockctl run"},
-      {"/var/lock/x ./deploy.sh", "lockctl run"},
+      {"/var/lock/x ./deploy.sh", "lockctl flock"},
       {"run --max 3 a -- ls", "-S N"},
       {"acquire --limit=3 a", "-S N"},
       {"run -j3 a ls", "-S N"},

@@ -102,6 +102,39 @@ TEST_F(FlockVerb, ConvertsTheClusterLockWithTheKernels) {
             "124 124\n124 124\n0 124\n0 124\n124 124\n");
 }
 
+TEST_F(FlockVerb, KeepsItsEntryWhenTheScriptReleasesAnOuterOne) {
+  output_of("t=$($L acquire --while-pid $$ $N); exec 9>$F.a; " + flock_ + "9; (" + work_ +
+            ") >/dev/null 2>&1 & $L release $N --token $t");
+  EXPECT_TRUE(stays_held());
+  create("finish");
+  EXPECT_TRUE(becomes_free());
+}
+
+TEST_F(FlockVerb, IsReacquiredBelowAnotherLock) {
+  for (const std::string between : {"$L flock $F.b ", "$L run other "})
+    output_of(flock_ + "$F.a " + between + "sh -c '$L check $N && $L run -n $N true'");
+}
+
+TEST_F(FlockVerb, EndsTheHoldOfAReaderThatHasLeftNoProcess) {
+  auto reader = start(flock_ + "-s $F.a " + work_);
+  written_pid("work");
+  output_of(flock_ + "-s $F.a true");
+  EXPECT_EQ(status()["holder_count"], 1);
+  output_of(flock_ + "-s $F.a sh -c '(until [ -e $F.end ]; do sleep 0.02; done) >/dev/null 2>&1 &'");
+  create("finish");
+  EXPECT_EQ(reader.wait().code, 0);
+  EXPECT_TRUE(stays_held());
+  create("end");
+  EXPECT_TRUE(becomes_free());
+}
+
+TEST_F(FlockVerb, LocksTheDescriptorLocallyIfThereIsNoCluster) {
+  EXPECT_EQ(
+      output_of(
+          "mkdir $F.d; cd $F.d; exec 9>f; LOCKD_ENDPOINTS=: $L flock 9; echo $?; flock -n f true; echo $?"),
+      "71\n1\n");
+}
+
 TEST_F(FlockVerb, ReleasesALockOnItsOwnStandardError) {
   output_of("exec 2>>$F.a; " + flock_ + "2");
   EXPECT_TRUE(becomes_free());
@@ -150,7 +183,7 @@ TEST_F(FlockVerb, StopsTheScriptIfItsRenewerIsKilled) {
 TEST_F(FlockVerb, WaitsThroughAnOutageAndSaysSo) {
   auto script = start(
       "mkdir $F.d; cd $F.d; unset LOCKD_ENDPOINTS; trap '$L -q dev down --dir .' EXIT; "
-      "$L -q dev up --servers 1 --dir . >/dev/null; $L -q dev pause all; "
+      "$L -q dev up --servers 1 --dir . >/dev/null; $L -q dev pause 1; "
       "$L --timeout 300ms flock f echo ran 2>$F.err & "
       "until grep -q 'still waiting' $F.err; do sleep 0.02; done; $L -q dev resume all; wait $!");
   const auto end = script.wait();

@@ -76,6 +76,9 @@ class OwnEntry : public ScriptFixture {
         "await() { until [ -e $F.$1 ]; do sleep 0.02; done; }\n"
         "await_entries() { until $L -o json status $N | grep -Eq \"entries.: ?$1[,}]\"; do sleep 0.02; done; "
         "}\n"
+        // Two marks show that the release has inferred another entry than the newest.
+        "await_marks() { until $L -o json status $N | grep -Eq 'marked_entries.: ?2'; do sleep 0.02; done; "
+        "}\n"
         "keepers() { for p in $(pgrep -x lock-keeper); do "
         "if grep -szxA1 -e --while-pid /proc/$p/cmdline | grep -qzx $$; then echo $p; fi; done; }\n");
   }
@@ -92,6 +95,16 @@ class OwnEntry : public ScriptFixture {
     EXPECT_EQ(end.code, 0);
     EXPECT_EQ(end.err, "");
     EXPECT_TRUE(becomes_free());
+  }
+
+  // A plain entry that was released out of order has no process with which it could end.
+  void expect_marked_entry_after(world::Running& script) const {
+    EXPECT_EQ(status()["holder"]["marked_entries"], 2);
+    create("end.go");
+    EXPECT_EQ(script.wait().err, "");
+    ASSERT_TRUE(gets_entries(1));
+    EXPECT_EQ(world::ctl({"release", name_, "--token", status()["holder"]["token"].dump()}).code, 0);
+    EXPECT_FALSE(is_held());
   }
 
   const std::string acquire_ = "t=$($L acquire --while-pid $$ --on-lost kill $N); ";
@@ -187,7 +200,9 @@ TEST_F(KilledScript, HasItsOwnEntryReleasedByItsSubshell) {
   const auto programs = lockd_test::released_programs("0.3.0");
   if (!programs) GTEST_SKIP() << programs.error();
   const auto foreign = (programs.value() / "lockctl").string() + " acquire --token $t $N >/dev/null; ";
-  EXPECT_EQ(output_after_kill(acquire_, "await dead; " + foreign + release_ + count_renewers_), "0\n0\n");
+  EXPECT_EQ(output_after_kill(
+                acquire_, "await dead; " + foreign + release_ + "await_marks; " + release_ + "touch $F.done"),
+            "0\n0\n");
 }
 
 TEST_F(KilledScript, HasItsCommandStoppedAfterAnUnrelatedRelease) {
@@ -207,7 +222,7 @@ TEST_F(OwnEntry, AScriptThatReleasesLeavesTheEntryOfItsJob) {
     write_helper(flags);
     auto script = start_script("rm -f $F.job*; " + acquire_ +
                                "bash $F.helper job & await job; $L release $N --token $t; "
-                               "while [ -n \"$(keepers)\" ]; do sleep 0.02; done; $L check $N --token $t; "
+                               "await_marks; $L check $N --token $t; "
                                "touch $F.job.go; wait $!");
     const auto end = script.wait();
     EXPECT_EQ(end.code, 0) << end.err;
@@ -295,7 +310,7 @@ TEST_F(OwnEntry, AHolderWithoutARenewerLeavesTheEntryOfOneThatHasOne) {
   auto helper = start("bash $F.helper");
   written_pid("end");
   ASSERT_EQ(world::ctl({"release", name_, "--token", token}).code, 0);
-  expect_clean_end(helper);
+  expect_marked_entry_after(helper);
 }
 
 TEST_F(OwnEntry, AReleaseInAnotherClusterLeavesTheRenewer) {
@@ -521,7 +536,7 @@ TEST_F(OwnEntry, AJobReleasesItsEntryAfterAnotherJobHasReleased) {
   create("helper",
          ". $F.steps; (t=$($L acquire --while-pid $$ $N); step a; $L release $N --token $t) & a=$!; await a; "
          "(t=$($L acquire $N); step b; $L release $N --token $t) & await b; touch $F.a.go; wait $a; "
-         "while [ -n \"$(keepers)\" ]; do sleep 0.02; done; touch $F.b.go; wait $!");
+         "await_marks; touch $F.b.go; wait $!");
   const auto end =
       start_script(acquire_ + "bash $F.helper && $L run -n $N -- true && $L release $N --token $t").wait();
   EXPECT_EQ(end.code, 0) << end.err;
@@ -552,9 +567,9 @@ TEST_F(OwnEntry, ALateReleaseLeavesAPlainOuterEntry) {
 
 TEST_F(OwnEntry, AJobReleasesItsEntryAfterTheFunctionThatStartedIt) {
   write_helper("");
-  const auto end = start_script(acquire_ + "outer=$(keepers); " + acquire_ +
+  const auto end = start_script(acquire_ + acquire_ +
                                 "bash $F.helper job & await job; $L release $N --token $t; "
-                                "until [ \"$(keepers)\" = $outer ]; do sleep 0.02; done; touch $F.job.go; "
+                                "await_marks; touch $F.job.go; "
                                 "wait $! && bash -c '$L run -n $N -- true; exit'")
                        .wait();
   EXPECT_EQ(end.code, 0) << end.err;
@@ -567,7 +582,7 @@ TEST_F(OwnEntry, AJobThatHasAcquiredFirstLeavesTheEntryOfItsParent) {
       "bash $F.job & await first; t=$($L acquire --while-pid $$ --token $(cat $F.token) $N); "
       "touch $F.first.go; wait $! && step end");
   written_pid("end");
-  expect_clean_end(script);
+  expect_marked_entry_after(script);
 }
 
 TEST_F(OwnEntry, ParallelJobsWithPlainEntriesReleaseTheirOwn) {
@@ -575,9 +590,8 @@ TEST_F(OwnEntry, ParallelJobsWithPlainEntriesReleaseTheirOwn) {
   create("jobs",
          ". $F.steps; rm -f $F.[ab] $F.[ab].go; bash $F.helper a & a=$!; await a; bash $F.helper b -s & "
          "await b; "
-         "touch $F.a.go; wait $a; $L downgrade $N; "
-         "env -u LOCKD_TOKEN -u LOCKD_SESSIONS -u LOCKD_SESSION $L run -n -s $N -- true; code=$?; "
-         "touch $F.b.go; wait $! && [ $code = 0 ]");
+         "touch $F.a.go; wait $a; await_marks; touch $F.b.go; wait $!; $L downgrade $N; "
+         "env -u LOCKD_TOKEN -u LOCKD_SESSIONS -u LOCKD_SESSION $L run -n -s $N -- true");
   for (const char* script :
        {"export LOCKD_TOKEN=$($L acquire $N); . $F.jobs && $L release $N", "$L run $N -- bash $F.jobs"}) {
     const auto end = start_script(script).wait();
@@ -667,9 +681,10 @@ TEST_F(OwnEntry, AScriptThatReleasesForItsJobKeepsTheLockUntilItsOwnRelease) {
 TEST_F(OwnEntry, AReleaseByAnOlderLockctlIsNoLoss) {
   const auto old = lockd_test::released_programs("0.3.0");
   if (!old) GTEST_SKIP() << old.error();
-  const auto end = start_script(acquire_ + (old.value() / "lockctl").string() +
-                                " release $N --token $t; while [ -n \"$(keepers)\" ]; do sleep 0.02; done")
-                       .wait();
+  const auto end =
+      start_script("t=$($L acquire -t 3s --while-pid $$ $N); " + (old.value() / "lockctl").string() +
+                   " release $N --token $t; while [ -n \"$(keepers)\" ]; do sleep 0.02; done")
+          .wait();
   EXPECT_EQ(end.code, 0);
   EXPECT_EQ(end.err, "");
 }
@@ -679,7 +694,7 @@ TEST_F(OwnEntry, APipelineLeavesTheEntryOfAnotherPipeline) {
   const auto end =
       start_script(acquire_ +
                    "bash $F.helper job | cat & await job; echo $t | xargs $L release $N --token; "
-                   "while [ -n \"$(keepers)\" ]; do sleep 0.02; done; touch $F.job.go; wait")
+                   "await_marks; touch $F.job.go; wait")
           .wait();
   EXPECT_EQ(end.err, "");
   EXPECT_FALSE(is_held());
@@ -758,11 +773,12 @@ TEST_F(OwnEntry, AJobWhoseEntryWasReleasedElsewhereLearnsOfTheLoss) {
 
 TEST_F(OwnEntry, AConsumerLeavesTheRenewedEntryOfItsProducer) {
   create("worker", ". $F.steps; t=$($L acquire --while-pid $$ $N); echo ready; step job");
-  auto script = start_script(acquire_ +
-                             "bash $F.worker | { read ready; $L release $N --token $t; touch $F.job.go; }; "
-                             "step end");
+  auto script = start_script(
+      acquire_ +
+      "bash $F.worker | { read ready; $L release $N --token $t; await_marks; touch $F.job.go; }; "
+      "step end");
   written_pid("end");
-  EXPECT_TRUE(becomes_free());
+  EXPECT_TRUE(gets_entries(1));
   expect_clean_end(script);
 }
 

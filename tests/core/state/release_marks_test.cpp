@@ -80,6 +80,19 @@ TEST(ReleaseMarks, KeepABrokenHoldBlocked) {
   EXPECT_THAT(hold.world.ask(hold.releaser, try_for("x")), is<Granted>());
 }
 
+TEST(ReleaseMarks, NeverGoToAPinnedEntry) {
+  NestedHold hold;
+  auto request = detached("x", Millis(30'000));
+  request.is_pinned = true;
+  hold.world.ask(hold.child, request);
+  hold.release(hold.inner);
+  hold.world.ask(hold.releaser, Release{"x", hold.token});
+  EXPECT_THAT(hold.world.ask(hold.releaser, Release{"x", hold.token}), is<Refused>());
+  EXPECT_EQ(hold.world.holder("x")->entries, 1u);
+  hold.end({hold.child, Sequence(2)});
+  EXPECT_FALSE(hold.world.holder("x"));
+}
+
 TEST(ReleaseMarks, AreNotSetAtLevel4) {
   NestedHold hold(base::kLevelFourth);
   hold.release(hold.outer);

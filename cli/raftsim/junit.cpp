@@ -1,4 +1,6 @@
+#include "cli/common/join.hpp"
 #include "cli/common/markup.hpp"
+#include "cli/raftsim/figures.hpp"
 #include "cli/raftsim/print.hpp"
 #include "cli/raftsim/render.hpp"
 #include "cli/raftsim/tables.hpp"
@@ -70,13 +72,13 @@ std::string suite(const sim::Results& results, std::size_t& tests, std::size_t& 
   failures += its_failures;
   errors += its_errors;
   return "  <testsuite name=\"" + cli::markup(scenario.name) + "\"" +
-         totals(its_tests, its_failures, its_errors) +
-         " skipped=\"0\" time=\"" + seconds(results.load.cpu_ns) +
-         "\">\n    <properties>\n      <property name=\"seeds\" value=\"" + std::to_string(summary.seeds) +
-         "\"/>\n      <property name=\"failed_seeds\" value=\"" + std::to_string(summary.failures) +
-         "\"/>\n      <property name=\"states\" value=\"" + std::to_string(results.growth.states()) +
-         "\"/>\n    </properties>\n" + cases + "    <system-out>" +
-         cli::markup(std::string(name_of(results.verdict())) + ": " + seeds_line(results)) +
+         totals(its_tests, its_failures, its_errors) + " skipped=\"0\" time=\"" +
+         seconds(results.load.cpu_ns) + "\">\n    <properties>\n      <property name=\"seeds\" value=\"" +
+         std::to_string(summary.seeds) + "\"/>\n      <property name=\"failed_seeds\" value=\"" +
+         std::to_string(summary.failures) + "\"/>\n      <property name=\"states\" value=\"" +
+         std::to_string(results.growth.states()) + "\"/>\n    </properties>\n" + cases + "    <system-out>" +
+         cli::markup(std::string(name_of(results.verdict())) + ": " + seeds_line(results) + "\n" +
+                     cli::join(figure_phrases(summary.figures), "\n")) +
          "</system-out>\n  </testsuite>\n";
 }
 

@@ -246,6 +246,9 @@ Examples:
   # Run one scenario with a thousand seeds, and write an HTML report
   raftsim run scenarios/split.json --seeds 1..1000 --report out
 
+  # Compare three leases
+  raftsim run scenario.json --vary 'workload[0].ttl=15s,30s,60s'
+
   # Search for ten minutes
   raftsim run scenarios/*.json --budget 10m
 
@@ -296,9 +299,16 @@ void add_run(CLI::App& app, RunAsked& asked, int& code) {
   auto* with = add_switches(*verb, asked.with);
   auto* shard =
       verb->add_option("--shard", asked.shard, "Run only shard I of N of the seeds")->type_name("I/N");
+  auto* vary =
+      verb->add_option("--vary", asked.vary,
+                       "Run the scenario once for each value of a setting, and print one table. Cannot be "
+                       "combined with --budget, --shard, --report or --real")
+          ->type_name("PATH=A,B,C")
+          ->excludes(budget)
+          ->excludes(shard);
 
   verb->option_defaults()->group("Output options");
-  verb->add_option("--report", asked.outlets.report, kReportDirectory)->type_name("DIR");
+  verb->add_option("--report", asked.outlets.report, kReportDirectory)->type_name("DIR")->excludes(vary);
   add_outlets(*verb, asked.outlets);
   verb->add_option("--trace", asked.trace,
                    "Write a trace for ui.perfetto.dev of the first failing seed, or else of the first seed")
@@ -315,9 +325,9 @@ void add_run(CLI::App& app, RunAsked& asked, int& code) {
                               "machine, and compare it with the simulation. Cannot be combined with --jobs, "
                               "--budget, --swarm, --with, --shard, --report, --junit, --markdown or "
                               "--github");
-  for (auto* other : {jobs, budget, swarm, with, shard, verb->get_option("--report"),
-                      verb->get_option("--junit"), verb->get_option("--markdown"),
-                      verb->get_option("--github")})
+  for (auto* other :
+       {jobs, budget, swarm, with, shard, vary, verb->get_option("--report"), verb->get_option("--junit"),
+        verb->get_option("--markdown"), verb->get_option("--github")})
     real->excludes(other);
   verb->add_option("--lockd", asked.lockd, "The lockd executable (default: next to raftsim, or in PATH)")
       ->type_name("FILE")
@@ -364,6 +374,8 @@ void add_replay(CLI::App& app, ReplayAsked& asked, int& code) {
   add_seed(*verb, asked.seed, "Seed to replay; omit it if the scenario has a schedule");
   verb->add_flag("--swarm", asked.swarm, kSwarmSeed);
   add_switches(*verb, asked.with);
+  verb->add_option("--vary", asked.vary, "Change one setting, for a seed from `run --vary`")
+      ->type_name("PATH=VALUE");
   verb->add_option("--until", asked.until, "Stop at this simulated time, such as 12.5s; implies --state")
       ->type_name("DURATION");
   verb->add_flag("--state", asked.state,
@@ -502,6 +514,36 @@ Examples:
   raftsim schema > scenario.jsonschema
 )";
 
+constexpr const char* kInitFooter = R"(
+Each example answers one question, and its `about` names the setting to change:
+
+  lease    Does a lease survive a partition? This is the default
+  zones    What happens when one of two data centers is cut off?
+  restart  How long does a rolling restart delay the clients?
+  skew     How much clock drift is safe?
+  upload   How soon is a crashed uploader replaced?
+  cron     Does a job on three machines run once in each period?
+
+Examples:
+  # Write scenario.json
+  raftsim init
+
+  # Write another example to another file
+  raftsim init zones -o zones.json
+
+Exit codes:
+  0   The file was written
+  64  Usage error, or the file exists or cannot be written
+)";
+
+void add_init(CLI::App& app, std::string& example, std::string& file, int& code) {
+  auto* verb = app.add_subcommand("init", "Write an example scenario")->group(kSimulationCommands);
+  verb->add_option("EXAMPLE", example, "Name of the example; see below")->check(one_of(example_names()));
+  verb->add_option("-o,--out", file, "File to create")->type_name("FILE")->capture_default_str();
+  verb->footer(kInitFooter);
+  verb->callback([&] { code = init(example, file); });
+}
+
 constexpr auto kEvery = [](const CLI::App*) { return true; };
 
 std::string unknown_subcommand(const CLI::App& app, const std::string& word) {
@@ -578,11 +620,12 @@ and process faults, and checks the results. A scenario is a JSON file that descr
 the workload, the faults and the checks.
 
 Examples:
-  # Run a scenario
-  raftsim run scenarios/leader-crash.json
+  # Write an example, and run it
+  raftsim init
+  raftsim run scenario.json
 
   # Print the events of one seed
-  raftsim replay scenarios/leader-crash.json --seed 1
+  raftsim replay scenario.json --seed 1
 
   # Show the options of a subcommand
   raftsim help run
@@ -603,6 +646,8 @@ int main(int argc, char** argv) {
   app.set_version_flag("-V,--version", cli::version_line("raftsim"));
   int code = kPass;
 
+  std::string example = example_names().front(), example_file = "scenario.json";
+  add_init(app, example, example_file, code);
   RunAsked run_asked;
   add_run(app, run_asked, code);
   ReplayAsked replay_asked;

@@ -1,6 +1,8 @@
 // What CI systems show: a summary in Markdown, and GitHub's annotations.
 #include <algorithm>
 
+#include "cli/common/join.hpp"
+#include "cli/raftsim/figures.hpp"
 #include "cli/raftsim/print.hpp"
 #include "cli/raftsim/render.hpp"
 #include "cli/raftsim/tables.hpp"
@@ -88,6 +90,11 @@ std::string annotation(const sim::Scenario& scenario, const std::string& title, 
 std::string markdown(const std::vector<sim::Results>& all) {
   std::string text = "## raftsim: " + std::string(name_of(worst(all))) + "\n\n";
   if (const auto ended = ended_line(all); !ended.empty()) text += "**" + ended + "**\n\n";
+  for (const auto& results : all) {
+    const auto phrases = figure_phrases(results.summary.figures);
+    if (!phrases.empty())
+      text += "**" + plain(results.scenario.name) + "**: " + cli::join(phrases, ", ") + "\n\n";
+  }
   text +=
       "| scenario | verdict | seeds | states | new states per seed | operations | CPU s "
       "|\n|---|---|---|---:|---:|---:|---:|\n";

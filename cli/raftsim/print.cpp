@@ -5,6 +5,7 @@
 #include <cstdio>
 #include <nlohmann/json.hpp>
 
+#include "cli/raftsim/figures.hpp"
 #include "cli/raftsim/tables.hpp"
 #include "cli/raftsim/verbs.hpp"
 #include "core/base/hex.hpp"
@@ -35,6 +36,28 @@ std::string coverage_line(const sim::Scenario& scenario, const sim::Coverage& co
     if (of_interest) line += (line.empty() ? "" : ", ") + counter + " " + sim::short_number(value);
   }
   return line;
+}
+
+std::string json_key_of(const sim::Figure& figure) {
+  return figure.name + std::string(figure.kind == sim::FigureKind::count ? "" : "_ms");
+}
+
+ordered_json json_of_figures(const sim::Figures& figures) {
+  auto object = ordered_json::object();
+  for (const auto& figure : sim::kFigures) {
+    if (figures.contains(figure.name)) object[json_key_of(figure)] = figures.at(figure.name);
+  }
+  return object;
+}
+
+ordered_json json_of_totals(const sim::FigureTotals& totals) {
+  auto object = ordered_json::object();
+  for (const auto& figure : sim::kFigures) {
+    if (const auto total = totals.total_of(figure))
+      object[json_key_of(figure)] = {
+          {"value", total->value}, {"worst", total->worst}, {"worst_seed", total->worst_seed}};
+  }
+  return object;
 }
 
 }  // namespace
@@ -84,6 +107,13 @@ void print_text(const sim::Results& results) {
             scenario.name.c_str(), seeds_line(results).c_str(),
             sim::short_number(per_second(summary.events, cpu_ns)).c_str(),
             sim::short_number(per_second(simulated_s, cpu_ns)).c_str());
+  // One line is about locks, one about jobs and one about times.
+  const auto phrases = figure_phrases(summary.figures);
+  for (std::size_t i = 0; i < phrases.size(); ++i) {
+    const bool ends_line = i == 2 || i == 4 || i + 1 == phrases.size();
+    print_out("%s%s%s", i == 0 || i == 3 || i == 5 ? "              " : "", phrases[i].c_str(),
+              ends_line ? "\n" : ", ");
+  }
   print_out("              %s\n", coverage_line(scenario, summary.coverage).c_str());
   print_out("              %s\n", growth_line(results.growth).c_str());
   if (results.not_deterministic)
@@ -138,6 +168,7 @@ void print_json(const sim::Scenario& scenario, const sim::RunResult& outcome, st
   if (outcome.inconclusive) line["why"] = *outcome.inconclusive;
   line["states"] = outcome.states.size();
   line["new_states"] = new_states;
+  line["clients"] = json_of_figures(outcome.figures);
   line["coverage"] = outcome.coverage;
   print(line);
 }
@@ -158,7 +189,9 @@ void print_json(const sim::Results& results) {
                     {"states_once", results.growth.once()},
                     {"inconclusive", summary.inconclusive},
                     {"never_struck", summary.idle.value_or(std::vector<std::string>())},
+                    {"clients", json_of_totals(summary.figures)},
                     {"coverage", summary.coverage}};
+  if (!results.scenario.warnings.empty()) line["warnings"] = results.scenario.warnings;
   if (!summary.too_rare.empty()) line["too_rare"] = summary.too_rare;
   if (const auto lines = sim::switches_not_applied(results.scenario); !lines.empty())
     line["switches_not_applied"] = lines;

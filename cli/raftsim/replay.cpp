@@ -40,7 +40,7 @@ int tell(const sim::Scenario& scenario, const sim::RunResult& outcome) {
 }  // namespace
 
 int replay(const ReplayAsked& asked) {
-  auto scenario = sim::read_scenario(asked.file);
+  auto scenario = sim::read_scenario(asked.file, asked.vary);
   if (!scenario.ok()) return complain(scenario.error()), kUsage;
   if (!scenario->schedule && !asked.seed)
     return complain(asked.file + " has no schedule; choose a seed with --seed"), kUsage;

@@ -2,6 +2,7 @@
 #include <cstdio>
 #include <optional>
 
+#include "cli/raftsim/figures.hpp"
 #include "cli/raftsim/gather.hpp"
 #include "cli/raftsim/hunt.hpp"
 #include "cli/raftsim/interruption.hpp"
@@ -9,6 +10,7 @@
 #include "cli/raftsim/print.hpp"
 #include "cli/raftsim/progress.hpp"
 #include "cli/raftsim/publish.hpp"
+#include "cli/raftsim/render.hpp"
 #include "cli/raftsim/tables.hpp"
 #include "cli/raftsim/trace_file.hpp"
 #include "cli/raftsim/verbs.hpp"
@@ -25,11 +27,43 @@ struct Plan {
   bool sharded = false;
 };
 
+// A CI system would otherwise show no result, or that of an earlier run.
+int refuse_scenario(const RunAsked& asked, const std::string& file, const std::string& why) {
+  complain(why);
+  if (asked.outlets.junit.empty()) return kUsage;
+  OutputFile report(asked.outlets.junit);
+  report.stream() << junit("scenarios", {{.file = file,
+                                          .result = JunitCase::Result::error,
+                                          .type = "invalid",
+                                          .message = why,
+                                          .details = why}});
+  if (const auto written = report.flush(); !written.ok()) complain(written.error());
+  return kUsage;
+}
+
+// Returns each file to run, with the PATH=VALUE that changes it.
+std::vector<std::pair<std::string, std::string>> variants_of(const RunAsked& asked) {
+  std::vector<std::pair<std::string, std::string>> variants;
+  const auto path = asked.vary.substr(0, asked.vary.find('=') + 1);
+  for (const auto& file : asked.files) {
+    for (auto begin = path.size(); begin <= asked.vary.size();) {
+      const auto end = std::min(asked.vary.find(',', begin), asked.vary.size());
+      variants.emplace_back(file, path + asked.vary.substr(begin, end - begin));
+      begin = end + 1;
+    }
+  }
+  return variants;
+}
+
 // Answers the exit code where something is wrong with what was asked.
 std::optional<int> read_scenarios(const RunAsked& asked, Plan& plan) {
-  for (const auto& file : asked.files) {
-    auto scenario = sim::read_scenario(file);
-    if (!scenario.ok()) return complain(scenario.error()), kUsage;
+  if (!asked.vary.empty() && asked.files.size() > 1)
+    return complain("--vary takes one scenario file"), kUsage;
+  for (const auto& [file, setting] : variants_of(asked)) {
+    auto scenario = sim::read_scenario(file, setting);
+    if (!scenario.ok()) return refuse_scenario(asked, file, scenario.error());
+    if (!setting.empty()) scenario->name += " " + setting.substr(setting.find('=') + 1);
+    for (const auto& warning : scenario->warnings) complain(file + ": warning: " + warning);
     if (!asked.seeds.empty() && scenario->schedule)
       return complain(file + " has a fixed schedule and takes no seeds; remove --seeds"), kUsage;
     if (!asked.seeds.empty()) {
@@ -202,6 +236,8 @@ int run(const RunAsked& asked) {
   Totals totals;
   for (const auto& results : plan.all) totals.add(results);
   if (!asked.json) print_text(totals);
+  if (!asked.json && !asked.vary.empty())
+    print_out("\n%s", varied_table(asked.vary.substr(0, asked.vary.find('=')), plan.all).c_str());
   if (!asked.json && plan.budget) tell_where_time_went(plan.all);
   if (!asked.json && plan.all.front().scenario.swarm)
     print_out("swarm mode: each seed injected a subset of the faults, so `require` was not checked\n");

@@ -88,7 +88,8 @@ std::string growth_line(const sim::Growth& growth) {
 }
 
 std::string replay_command(const sim::Scenario& scenario, std::uint64_t seed) {
-  const auto replay = "raftsim replay " + cli::shell_word(scenario.file);
+  const auto replay = "raftsim replay " + cli::shell_word(scenario.file) +
+                      (scenario.varied.empty() ? "" : " --vary " + cli::shell_word(scenario.varied));
   if (scenario.schedule) return replay;
   std::string with;
   for (const auto& name : scenario.with_option) with += (with.empty() ? " --with " : ",") + name;

@@ -38,6 +38,7 @@ struct RunAsked {
   std::string released;  // of 83c91c0; empty: there is none
   std::string until;
   bool allow_unplayed = false;
+  std::string vary;  // PATH=A,B,C; may be empty
 };
 int run(const RunAsked& asked);
 // Of each scenario its first seed; all, where they were asked for.
@@ -53,6 +54,7 @@ struct ReplayAsked {
   bool messages = false;
   bool swarm = false;
   sim::Switches with;
+  std::string vary;  // PATH=VALUE; may be empty
 };
 int replay(const ReplayAsked& asked);
 
@@ -108,6 +110,10 @@ struct SweepAsked {
   unsigned jobs = 0;
 };
 int sweep(const SweepAsked& asked);
+
+// Writes an example scenario to a new file.
+int init(const std::string& example, const std::string& file);
+std::vector<std::string> example_names();
 
 int selftest();
 int schema();

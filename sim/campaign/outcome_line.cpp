@@ -22,6 +22,7 @@ ordered_json to_json(const RunResult& outcome, const std::vector<State>& states)
   if (!outcome.obstacles.empty()) line["obstacles"] = outcome.obstacles;
   if (!outcome.left_out.empty()) line["left_out"] = outcome.left_out;
   if (!outcome.unjudged.empty()) line["unjudged"] = outcome.unjudged;
+  line["clients"] = outcome.figures;
   line["coverage"] = outcome.coverage;
   line["states"] = states;
   return line;
@@ -36,6 +37,7 @@ RunResult outcome_of(const nlohmann::json& line) {
   outcome.operations = line.at("ops");
   for (const auto& [counter, value] : line.at("coverage").items())
     outcome.coverage[counter] = value.get<std::uint64_t>();
+  if (line.contains("clients")) line.at("clients").get_to(outcome.figures);
   outcome.states = line.at("states").get<std::vector<State>>();
   if (line.contains("idle")) outcome.idle = line.at("idle").get<std::vector<std::string>>();
   if (line.contains("obstacles")) line.at("obstacles").get_to(outcome.obstacles);

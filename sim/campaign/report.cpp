@@ -37,8 +37,8 @@ void require_steps(Summary& summary, const Scenario& scenario) {
   const bool is_whole = !scenario.swarm && summary.seeds >= scenario.own_seeds;
   const auto enough = scenario.swarm || summary.samples_steps ? kEnoughSwarmSeeds : kEnoughSeeds;
   for (const auto& [step, attempts] : *summary.never_applied) {
-    const bool had_its_chance = attempts >= enough || (is_whole && !summary.samples_steps) ||
-                                (is_whole && attempts >= kEnoughSeeds);
+    const bool had_its_chance =
+        attempts >= enough || (is_whole && !summary.samples_steps) || (is_whole && attempts >= kEnoughSeeds);
     if (had_its_chance && !step.starts_with("schedule."))
       summary.inconclusive.push_back(step + " had no effect in any seed" + summary.explain_idle(step));
   }
@@ -72,6 +72,7 @@ std::uint64_t Summary::scaled(const Scenario& scenario, std::uint64_t total) con
 
 void Summary::add(const Scenario& scenario, const RunResult& outcome) {
   ++seeds;
+  figures.add(outcome.seed, outcome.figures);
   events += outcome.events;
   operations += outcome.operations;
   simulated += outcome.simulated;

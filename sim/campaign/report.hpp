@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "sim/campaign/causes.hpp"
+#include "sim/campaign/figure_totals.hpp"
 #include "sim/world/world.hpp"
 
 namespace sim {
@@ -18,6 +19,7 @@ struct Summary {
   std::uint64_t operations = 0;
   Time simulated{0};
   Coverage coverage;
+  FigureTotals figures;
   std::vector<RunResult> failed;  // by seed; the first few
   std::uint64_t failures = 0;
   Causes causes;                  // of all that failed

@@ -11,6 +11,7 @@
 //                                                           time allowed
 //   {"of": NAME, "seed", "digest", "events", "sim_ns", "ops", ["inconclusive"], ["check", "what", "lines"],
 //    ["left_out"], ["obstacles"],
+//    ["clients": {…}],
 //    ["idle"], ["unjudged"], "coverage": {…}, "states": […]} one a seed; `states`: those that fewer than two
 //                                                           seeds before it in this file had shown
 //   {"end": NAME, "cpu_ns", "wall_ns", ["not_deterministic"]}

@@ -146,7 +146,7 @@ Traced trace_one(const Scenario& scenario, const Stop& stop) {
 }
 
 std::string signature(const Violation& violation) {
-  if (violation.check == "raft_invariants")
+  if (violation.check == "raft_invariants" || violation.check == "expect")
     return violation.check + ": " + violation.what.substr(0, violation.what.find(':'));
   if (violation.check == "core_check") return violation.check + ": " + violation.what;
   return violation.check;

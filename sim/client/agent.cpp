@@ -40,6 +40,7 @@ void Agent::reconnect(std::optional<Place> server, client::Ancestry ancestry) {
   wake_at_.reset();
   config.session_ttl = session_ttl_;
   config.who = made_.name;
+  machine_.world.places_by_who[made_.name] = place();
   config.tuning = world().client_tuning;
   config.under[base::ClusterId()] = std::move(ancestry);
   config.seed = made_.seed + ++protocols_started_;

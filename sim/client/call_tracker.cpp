@@ -43,6 +43,7 @@ client::Begin CallTracker::begin(client::Question request, std::optional<Duratio
   auto& call = pending_[last_call_];
   call = {request, number_, world.history.begin(number_, request, now, consistency, grant), now, left};
   holds_.on_request(call);
+  world.experience.on_request(caller_, last_call_, request, now);
   world.keys.begin(call.operation, number_, request, now, consistency);
   const auto* query = base::get_if<lock::Query>(&request);
   if (const auto* watch = query ? base::get_if<lock::Watch>(query) : nullptr)
@@ -70,6 +71,7 @@ void CallTracker::on_early_request() {
 }
 
 void CallTracker::on_effects(const client::Effects& effects) {
+  machine_.world.experience.on_effects(caller_, effects, machine_.now());
   for (const auto& progress : effects.progress) {
     const auto call = pending_.find(progress.call);
     if (call == pending_.end()) continue;
@@ -121,7 +123,6 @@ void CallTracker::finish(const client::Finished& finished) {
   const bool known = world.history.finish(call.operation, recorded, now, unwanted);
   machine_.count(known ? "ops_done" : "ops_unknown");
   if (const auto* reply = base::get_if<lock::Reply>(&finished.outcome)) {
-    world.availability.answered(now);
     machine_.record_effect(*reply, base::holds_alternative<lock::Operation>(call.request));
     timed_out_ = Duration(0);
     if (const auto* operation = base::get_if<lock::Operation>(&call.request)) {
@@ -181,6 +182,7 @@ void CallTracker::count_reply(const lock::Operation& operation, const lock::Repl
 }
 
 void CallTracker::on_crash() {
+  machine_.world.experience.on_gone(caller_, machine_.now());
   count(machine_.world.coverage, "ops_unknown", pending_.size());
   // An operation is sent only in a session. In the history it could belong to any session, at any later time.
   for (const auto& [id, call] : pending_) {

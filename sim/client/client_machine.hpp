@@ -11,7 +11,7 @@
 
 #include "core/client/client.hpp"
 #include "core/wire/frame.hpp"
-#include "sim/client/availability.hpp"
+#include "sim/client/experience.hpp"
 #include "sim/client/history_recorder.hpp"
 #include "sim/client/key_history.hpp"
 #include "sim/client/object_store.hpp"
@@ -60,7 +60,9 @@ struct Surroundings {
   bool has_refused = false;  // A client has received a refusal.
   client::Tuning client_tuning = {};
   std::size_t fragment_bytes = wire::kPayloadBytesMax;
-  Availability availability = {};
+  Experience experience = {};
+  // A session that is opened together with its first request gets a grant before its client learns its id.
+  std::map<std::string, Place, std::less<>> places_by_who = {};
   std::optional<ProgramFailure> program_failure = {};  // the first
   // The ancestors of each session, as its client reports them.
   std::map<lock::SessionId, std::vector<lock::SessionId>> above = {};

@@ -72,6 +72,8 @@ struct Drivers::Pinned : DriverState {
   client::CallId begin(client::Question question, std::optional<Duration> within,
                        lock::Consistency consistency) {
     last_call = last_call.next();
+    if (!callbacks.is_stopped())
+      machine.world.experience.on_request(caller, last_call, question, machine.now());
     step(client::Begin{last_call, std::move(question), within, consistency});
     return last_call;
   }
@@ -82,6 +84,7 @@ struct Drivers::Pinned : DriverState {
     if (auto* received = base::get_if<client::Received>(&input)) client::remove_redirects(*received);
     auto effects = protocol->step(loop.now(), input);
     if (observer) observer(*protocol, effects);
+    machine.world.experience.on_effects(caller, effects, machine.now());
     const auto session = protocol->session();
     if (session && machine.world.sessions.try_emplace(*session, machine.place).second)
       machine.world.above.try_emplace(*session);
@@ -91,7 +94,6 @@ struct Drivers::Pinned : DriverState {
       if (base::get_if<lock::Health>(base::get_if<lock::Reply>(&finished.outcome))) continue;
       machine.count(has_reply ? "ops_done" : "ops_unknown");
       if (!has_reply) continue;
-      machine.world.availability.answered(machine.now());
       machine.record_effect(base::get<lock::Reply>(finished.outcome));
     }
     const auto unsupported = links.apply(effects);
@@ -117,6 +119,7 @@ struct Drivers::Pinned : DriverState {
   Observer observer;
   std::optional<Instant> armed_for;
   client::CallId last_call;
+  std::uint64_t caller = machine.world.experience.new_caller();
 };
 
 std::unique_ptr<client::Driver> Drivers::attach() {
@@ -163,6 +166,7 @@ void Drivers::sweep() {
     const auto found = std::ranges::find_if(pinned_, is_stopped);
     const auto driver = std::move(*found);
     pinned_.erase(found);
+    machine_.world.experience.on_gone(driver->caller, machine_.now());
     driver->links.reset({});
     driver->timer->cancel();
     std::exchange(driver->dropped, {});
@@ -172,7 +176,10 @@ void Drivers::sweep() {
 
 void Drivers::on_crash() {
   for (const auto& driver : std::exchange(attached_, {})) driver->callbacks.stop();
-  for (const auto& driver : std::exchange(pinned_, {})) driver->callbacks.stop();
+  for (const auto& driver : std::exchange(pinned_, {})) {
+    driver->callbacks.stop();
+    machine_.world.experience.on_gone(driver->caller, machine_.now());
+  }
 }
 
 }  // namespace sim

@@ -23,7 +23,7 @@ Network::Cut between_sides(const Partition& partition, const Ground& ground,
   for (Place place = 0; place < places; ++place) {
     const bool chosen = contains(targets, place);
     if (chosen) side[place] = split ? 1 : place + 1;
-    if (place < ground.machines || chosen || targets.empty()) continue;
+    if (place < ground.machines || chosen || targets.empty() || contains(partition.settled, place)) continue;
     const auto near = split ? 1 : targets[random.below(targets.size())] + 1;
     if (partition.clients == ClientSide::near) side[place] = near;
     if (partition.clients == ClientSide::both) side[place] = kNobody;

@@ -31,7 +31,8 @@ struct Partition {
   };
   Shape shape = Shape::isolate;
   ClientSide clients = ClientSide::far;
-  Network::Cut links = {};  // one-way; where the shape says so
+  Network::Cut links = {};          // one-way; where the shape says so
+  std::vector<Place> settled = {};  // These stay outside the selected zone, whatever `clients` says.
 };
 
 const char* name_of(Partition::Shape shape);

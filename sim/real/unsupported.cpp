@@ -176,6 +176,7 @@ std::vector<Unplayed> unplayed(const sim::Scenario& scenario, bool skewed, bool 
   if (scenario.has_accounts())
     list.never("workload.account",
                "the servers run without certificates, so all clients are unauthenticated");
+  if (!scenario.bounds.empty()) list.never("expect", "its limits are checked only in the simulator");
   if (!scenario.with.empty()) list.never("with", "switches apply only in the simulator");
   if (scenario.cpu.takes_time()) list.never("cluster.cpu", "cannot set the speed of the real CPU");
   if (scenario.loops > 1)

@@ -198,7 +198,7 @@ void World::finish() {
   const auto& checks = run_.scenario.checks;
   if (!status.failed() && !status.inconclusive()) {
     report(convergence_.judge());
-    report(sim::judge_availability(run_.scenario, surroundings_.availability));
+    report(sim::judge_availability(run_.scenario, surroundings_.experience));
     if (checks.each_once) report(store_.check_each_once());
     if (checks.each_once) report(store_.violation());
   }

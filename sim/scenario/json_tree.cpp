@@ -5,11 +5,32 @@
 #include <utility>
 
 #include "core/base/check.hpp"
+#include "core/base/parse_integer.hpp"
 #include "core/json/limits.hpp"
 
 namespace sim {
 
 namespace {
+
+// Moves the decimal point of a valid number, as in 1.5e3 or 1e-05. A number that no field accepts stays as it
+// is.
+std::string without_exponent(std::string_view number) {
+  constexpr int kExponentMax = 30;
+  const auto e = number.find_first_of("eE");
+  if (e == std::string_view::npos) return std::string(number);
+  const auto exponent = base::parse_integer<int>(number.substr(number[e + 1] == '+' ? e + 2 : e + 1));
+  if (!exponent || *exponent < -kExponentMax || *exponent > kExponentMax) return std::string(number);
+  const std::string sign = number.starts_with('-') ? "-" : "", zeros(kExponentMax + 1, '0');
+  const auto mantissa = number.substr(sign.size(), e - sign.size());
+  const auto whole = std::min(mantissa.find('.'), mantissa.size());
+  auto digits = zeros + std::string(mantissa) + zeros;
+  std::erase(digits, '.');
+  digits.insert(whole + static_cast<std::size_t>(kExponentMax + 1 + *exponent), ".");
+  digits.erase(digits.find_last_not_of('0') + 1);
+  digits.erase(0, std::min(digits.find_first_not_of('0'), digits.find('.') - 1));
+  if (digits.ends_with('.')) digits.pop_back();
+  return sign + digits;
+}
 
 // The parser tells what it read but not where; every token begins where the last one ended, behind spaces and
 // separators.
@@ -94,7 +115,7 @@ class Builder : public nlohmann::json::json_sax_t {
   }
   bool number() {
     const auto begin = token();
-    return add(Json::Number{std::string(text_.substr(begin, cursor_ - begin))}, begin);
+    return add(Json::Number{without_exponent(text_.substr(begin, cursor_ - begin))}, begin);
   }
   template <class T>
   bool add(T value, std::size_t offset) {

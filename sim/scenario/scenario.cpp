@@ -11,9 +11,11 @@
 #include "sim/engine/digest.hpp"
 #include "sim/engine/fault_overlaps.hpp"
 #include "sim/scenario/disk_fields.hpp"
+#include "sim/scenario/expectations.hpp"
 #include "sim/scenario/json_fields.hpp"
 #include "sim/scenario/node_selectors.hpp"
 #include "sim/scenario/schedule_fields.hpp"
+#include "sim/scenario/settings.hpp"
 #include "sim/scenario/switches.hpp"
 #include "sim/scenario/timeline_fields.hpp"
 #include "sim/scenario/tuning_fields.hpp"
@@ -167,17 +169,6 @@ void read_limits(const Field& field, Scenario& scenario) {
     scenario.events_limit = static_cast<std::uint64_t>(f->integer(1, kSeedMax));
 }
 
-void read_expect(const Field& field, Scenario& scenario) {
-  if (field.is_string()) return (void)field.name("expectation", {"pass"});
-  field.only({"fail"});
-  if (const auto f = field.need("fail")) {
-    scenario.expect_fail =
-        f->name("check", {"raft_invariants", "linearizable", "stale_reads", "fence_monotonic_at_store",
-                          "each_once", "converge_within", "progress", "availability_min", "store_recovered",
-                          "commands", "core_check", "access", "redis"});
-  }
-}
-
 void read_head(const Field& root, Scenario& scenario) {
   root.only({"$schema", "raftsim",  "name",    "about",   "seeds",  "schedule", "swarm",
              "with",    "cluster",  "network", "disk",    "clock",  "timeline", "idle",
@@ -229,9 +220,15 @@ void read_lists(const Field& root, Scenario& scenario) {
     if (f->is_array() && scenario.workload.empty()) f->fail("expected at least one program");
     check_programs(*f, scenario.workload);
   }
-  if (const auto f = root.need("checks")) {
+  if (const auto f = root.find("checks")) {
     for (const auto& check : f->elements()) read_check(check, scenario.checks);
+    return;
   }
+  auto& checks = scenario.checks;
+  checks.raft_invariants = true;
+  checks.linearizable = {"*"};
+  checks.fence_monotonic_at_store = std::ranges::any_of(
+      scenario.workload, [](const Workload& load) { return load.tuning.program.starts_with("upload"); });
 }
 
 // The checks would take the documented consequences of these combinations for violations.
@@ -463,6 +460,7 @@ Scenario read_fields(const Json& json, std::string_view text, const std::string&
   const auto over = require ? require->find("over_seeds") : std::nullopt;
   scenario.own_seeds =
       over ? static_cast<std::uint64_t>(over->integer(1, 100'000'000)) : scenario.seeds.size();
+  scenario.warnings = warnings_about(scenario);
   return scenario;
 }
 
@@ -478,10 +476,18 @@ base::Result<Scenario> parse_scenario(std::string_view text, const std::string& 
   }
 }
 
-base::Result<Scenario> read_scenario(const std::string& path) {
+base::Result<Scenario> read_scenario(const std::string& path, const std::string& setting) {
   const auto text = check::read_text(path, "a scenario file");
   if (!text.ok()) return text.failure();
-  return parse_scenario(text.value(), path);
+  auto scenario = parse_scenario(text.value(), path);
+  if (!scenario.ok() || setting.empty()) return scenario;
+  const auto changed = with_setting(text.value(), setting);
+  if (!changed.ok()) return base::Error{path + ": --vary " + setting + ": " + changed.error()};
+  scenario = parse_scenario(changed.value(), path + " with " + setting);
+  if (!scenario.ok()) return scenario;
+  scenario->file = path;
+  scenario->varied = setting;
+  return scenario;
 }
 
 }  // namespace sim

@@ -16,6 +16,7 @@
 #include "sim/client/operator_orders.hpp"
 #include "sim/engine/coverage.hpp"
 #include "sim/engine/distribution.hpp"
+#include "sim/engine/figures.hpp"
 #include "sim/engine/random_streams.hpp"
 #include "sim/machine/disk_faults.hpp"
 #include "sim/machine/network.hpp"
@@ -115,8 +116,8 @@ struct Step {
   std::optional<Distribution> duration_ns;  // `for`
   bool forever = false;                     // nothing heals it
   std::string path;                         // where it stands in the file, such as timeline[3]
-  std::string words = {};  // its `do` and its kind as they are written, such as "partition oneway"
-  std::string added_by = {};                // the switch that added it; empty if it is in the file
+  std::string words = {};     // its `do` and its kind as they are written, such as "partition oneway"
+  std::string added_by = {};  // the switch that added it; empty if it is in the file
 };
 
 struct Workload {
@@ -217,6 +218,9 @@ struct Scenario {
   std::uint64_t events_limit = 50'000'000;
   std::optional<Duration> wall_limit;  // of one seed
   std::optional<std::string> expect_fail;
+  std::vector<Bound> bounds;          // of `expect`
+  std::vector<std::string> warnings;  // about settings that do not do what they seem to
+  std::string varied;                 // PATH=VALUE, if --vary has changed the file's text
 
   std::uint32_t machines() const { return servers + joiners; }
   // What the client of this number (from 1) does: without work of its own, what the first program says.
@@ -246,7 +250,8 @@ struct Scenario {
 void draw_sizes(std::vector<Workload>& workload, RandomStream& random);
 
 base::Result<Scenario> parse_scenario(std::string_view text, const std::string& file);
-base::Result<Scenario> read_scenario(const std::string& path);
+// `setting` is empty, or PATH=VALUE as for with_setting().
+base::Result<Scenario> read_scenario(const std::string& path, const std::string& setting = {});
 
 // The JSON Schema of a scenario file.
 const char* scenario_schema();

@@ -11,10 +11,10 @@ namespace sim {
 namespace {
 
 const std::vector<std::string> kEvents = {
-    "leader_elected",      "lock_granted",     "hold_ended",   "lease_ended",    "session_ended",
-    "stale_token_refused", "status_persisted", "stepped_down", "joint",          "member_added",
-    "member_removed",      "promoted",         "removed",      "snapshot_saved", "snapshot_installed",
-    "vote_granted",        "append_rejected",  "piece_sent",   "heir_called",    "config_appended",
+    "leader_elected",      "lock_granted",     "hold_ended",    "lease_ended",    "session_ended",
+    "stale_token_refused", "status_persisted", "stepped_down",  "joint",          "member_added",
+    "member_removed",      "promoted",         "removed",       "snapshot_saved", "snapshot_installed",
+    "vote_granted",        "append_rejected",  "piece_sent",    "heir_called",    "config_appended",
     "page_rotten",         "founded",          "old_copy_found"};
 // Of them, messages: they are for somebody.
 const std::vector<std::string> kMessages = {"vote_granted", "append_rejected", "piece_sent", "heir_called"};
@@ -198,6 +198,10 @@ Partition read_partition(const Field& field, const Scenario& scenario, std::vect
                         : side == "near" ? ClientSide::near
                         : side == "far"  ? ClientSide::far
                                          : ClientSide::both;
+  } else if (const auto select = field.find("select");
+             !far && select && select->is_string() && select->text().starts_with("zone:")) {
+    for (const auto& [name, places] : scenario.zones)
+      partition.settled.insert(partition.settled.end(), places.begin(), places.end());
   }
   return partition;
 }

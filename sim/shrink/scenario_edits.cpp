@@ -8,6 +8,7 @@
 #include "sim/scenario/pretty_json.hpp"
 #include "sim/scenario/scenario.hpp"
 #include "sim/scenario/schedule_fields.hpp"
+#include "sim/scenario/settings.hpp"
 #include "sim/scenario/swarm.hpp"
 #include "sim/scenario/switches.hpp"
 #include "sim/scenario/tuning_fields.hpp"
@@ -123,8 +124,11 @@ Story story_of(const std::string& text, std::uint64_t seed, bool swarm, const Sw
   story.schedule = scenario.ok() && scenario->schedule ? *scenario->schedule : Schedule{seed, {}, {}};
   // "$schema" may say where the schema lies as seen from the file of this text; what is made of it lies
   // elsewhere.
-  for (const auto* key : {"$schema", "seeds", "schedule", "require", "expect"}) story.doc.erase(key);
+  for (const auto* key : {"$schema", "seeds", "schedule", "require"}) story.doc.erase(key);
+  if (story.doc.contains("expect") && story.doc["expect"].is_object()) story.doc["expect"].erase("fail");
+  if (!scenario.ok() || scenario->bounds.empty() || scenario->swarm) story.doc.erase("expect");
   if (scenario.ok()) {
+    if (!story.doc.contains("checks")) story.doc["checks"] = default_checks(scenario.value());
     scenario.value() = switched(std::move(scenario).value(), seed);
     const bool plays_a_part = scenario->swarm || scenario->swarm_tuning || scenario->steps_a_seed;
     if (plays_a_part) write_swarm_variant(story.doc, scenario.value(), story.schedule.seed.value_or(0));

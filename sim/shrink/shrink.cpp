@@ -21,6 +21,7 @@ class Shrinker {
     if (!traced.tried.violation) return "the run does not fail, so there is nothing to shrink";
     shrunk_.violation = *traced.tried.violation;
     signature_ = signature(shrunk_.violation);
+    if (shrunk_.violation.check != "expect") best_.doc.erase("expect");
     tried_ = traced.tried;
     shrunk_.before = size(traced);
     shrunk_.before.steps = traced.deeds.size();

@@ -231,6 +231,14 @@ Task LockctlProcess::conclude_job(std::string output, holder::JobResult& result)
   run.conclude(outcome, holder::JobOutput{output}, next_step(result));
   co_await agent_.until_true(step_is_done_);
   check_job(output, result);
+  if (!command_ran_to_its_end() || command_code() != 0) co_return;
+  const auto& granted = acquired_.grant.granted;
+  const auto& requested = base::get<lock::Once>(request_).period;
+  const auto period = granted.period ? std::optional(granted.period->begins)
+                      : requested    ? std::optional(requested->begins)
+                                     : std::nullopt;
+  agent_.world().experience.on_job_done(acquired_.grant.name, period, granted.attempt > 1,
+                                        result.kind == holder::JobResult::Kind::stored);
 }
 
 void LockctlProcess::check_warning(const std::string& warning) const {

@@ -30,6 +30,8 @@ class Scheduled : public Program {
 
   Task run(Agent& agent) override {
     if (!error_) error_ = Duration(tuning_.clock_error_ns.sample(agent.random()));
+    agent.world().experience.expect_periods(
+        [schedule = schedule_](Time end) { return periods_before(schedule, end); });
     while (!agent.winding_down()) {
       const auto wall = wall_ns(agent);
       const auto edge = std::chrono::seconds(schedule_.next(wall / kSecond));
@@ -48,6 +50,15 @@ class Scheduled : public Program {
 
  private:
   static constexpr std::int64_t kSecond = 1'000'000'000;
+
+  // Returns the starts of the periods that lie within the run so far, in milliseconds.
+  static std::vector<std::int64_t> periods_before(const client::Schedule& schedule, Time end) {
+    std::vector<std::int64_t> starts;
+    for (auto start = schedule.next(kNewYear); schedule.next(start) <= kNewYear + end.count() / kSecond;
+         start = schedule.next(start))
+      starts.push_back(start * 1000);
+    return starts;
+  }
 
   std::int64_t wall_ns(const Agent& agent) const {
     return kNewYear * kSecond + (agent.world_now() + *error_).count();

@@ -50,11 +50,18 @@ Happening to_trigger_event(Place server, const lock::Event& event, const Surroun
     const auto client = owner == clients.sessions.end() ? std::nullopt : std::optional(owner->second);
     return Happening{name, server, client, lock, state, reason};
   };
+  const auto of_holder = [&](Happening happening, const base::Bytes& who) {
+    const auto named = clients.places_by_who.find(who.view());
+    if (!happening.client && named != clients.places_by_who.end()) happening.client = named->second;
+    return happening;
+  };
   return base::visit(
       Overload{
-          [&](const lock::LockGranted& e) { return make("lock_granted", e.session, e.name); },
+          [&](const lock::LockGranted& e) {
+            return of_holder(make("lock_granted", e.session, e.name), e.who);
+          },
           [&](const lock::HoldEnded& e) {
-            return make("hold_ended", e.session, e.name, "", lock::text_of(e.reason).name);
+            return of_holder(make("hold_ended", e.session, e.name, "", lock::text_of(e.reason).name), e.who);
           },
           [&](const lock::HoldDowngraded& e) { return make("hold_downgraded", e.session, e.name); },
           [&](const lock::RequestSuperseded& e) { return make("request_superseded", e.session, e.name); },

@@ -282,6 +282,13 @@ void World::finish(RunResult& result) {
     result.unjudged = check_observations(run_, deployment_, checks_.locks, picture_ != nullptr);
   if (checks_.access) checks_.access->count_into(run_.coverage);
   overlaps_.tell(run_.coverage);
+  result.figures =
+      deployment_.surroundings.experience.figures(run_.coverage, scenario.timeline_ends(), run_.queue.now());
+  // A swarm leaves out faults, on which the bounds may depend.
+  if (is_complete() && !written_.swarm) {
+    if (auto missed = check_bounds(scenario.bounds, result.figures, run_.coverage))
+      run_.status.fail(std::move(*missed), {});
+  }
   if (options_.state) result.state = describe(view_);
   if (is_complete()) {
     auto steps = review_steps(written_, scenario, deployment_.surroundings);
@@ -292,6 +299,10 @@ void World::finish(RunResult& result) {
     if (overrides_draws(scenario)) add_unused_entries(*scenario.schedule, *recording_, result.idle);
     for (auto& line : checks_without_input(scenario.checks, deployment_.store))
       result.unjudged.push_back(std::move(line));
+    for (const auto& bound : scenario.bounds) {
+      if (find_figure(bound.name) != nullptr && !result.figures.contains(bound.name))
+        result.unjudged.push_back("expect." + bound.name + " limits a time that no client has measured");
+    }
   }
   if (stopped_early_ && !run_.status.failed()) {
     run_.status.set_inconclusive("stopped at " + base::format_duration(*options_.until) +

@@ -28,6 +28,7 @@ struct RunResult {
   Time simulated{0};
   std::uint64_t operations = 0;
   Coverage coverage;
+  Figures figures;
   std::vector<State> states;  // the abstract states that servers were in, sorted
   std::string history;        // JSON lines
   KeyHistory keys;

@@ -3,7 +3,7 @@
 #include <gtest/gtest.h>
 #include <set>
 
-#include "sim/client/availability.hpp"
+#include "sim/client/experience.hpp"
 
 namespace sim {
 namespace {

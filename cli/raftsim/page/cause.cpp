@@ -23,6 +23,7 @@ const std::map<std::string, const char*>& meanings() {
       {"converge_within", "The cluster did not converge after all faults had ended."},
       {"progress", "A client or server made no progress although a healthy majority was reachable."},
       {"availability_min", "Availability was below the required minimum."},
+      {"expect", "A value was outside the range that the scenario expects."},
       {"commands", "lockctl broke a promise about the command that it ran."},
       {"store_recovered", "A server's store lost acknowledged data."},
       {"core_check", "An internal consistency check failed."},

@@ -97,10 +97,14 @@ std::optional<Violation> Convergence::judge() const {
 }
 
 // From the first second, in which the first leader is elected, to the end of the timeline.
-std::optional<Violation> judge_availability(const Scenario& scenario, const Availability& availability) {
+std::optional<Violation> judge_availability(const Scenario& scenario, const Experience& experience) {
   const auto least = scenario.checks.availability_min_ppm;
   if (!least) return std::nullopt;
-  const auto share = availability.share_ppm(std::chrono::seconds(1), scenario.timeline_ends());
+  constexpr auto kFrom = std::chrono::seconds(1);
+  const auto measured = experience.availability_ppm(kFrom, scenario.timeline_ends());
+  // Clients that never send a request show no availability, unless the timeline is too short to measure any.
+  const bool is_too_short = scenario.timeline_ends() < kFrom + std::chrono::milliseconds(100);
+  const auto share = measured.value_or(is_too_short || experience.has_any_reply() ? 1'000'000 : 0);
   if (share >= *least) return std::nullopt;
   return Violation{"availability_min",
                    "the share of 100ms slots with a reply was " + decimal(share) + "; at least " +

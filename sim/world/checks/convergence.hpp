@@ -64,6 +64,6 @@ class Convergence {
 };
 
 // Of a whole timeline.
-std::optional<Violation> judge_availability(const Scenario& scenario, const Availability& availability);
+std::optional<Violation> judge_availability(const Scenario& scenario, const Experience& experience);
 
 }  // namespace sim

@@ -33,7 +33,7 @@ void check_redis_clients(RunContext& run, const check::redis::History& history) 
 
 void check_workload(RunContext& run, const Deployment& deployment) {
   if (run.status.failed()) return;
-  auto found = judge_availability(run.scenario, deployment.surroundings.availability);
+  auto found = judge_availability(run.scenario, deployment.surroundings.experience);
   if (run.scenario.checks.each_once && !deployment.membership.recovered_at()) {
     if (!found) found = deployment.store.check_each_once();
     if (!found) found = deployment.store.violation();
@@ -74,6 +74,21 @@ std::vector<std::string> check_observations(RunContext& run, Deployment& deploym
   if (redis && !recovered_at && !run.status.failed()) check_redis_clients(run, redis->history);
   if (result.inconclusive) run.status.set_inconclusive(std::move(*result.inconclusive));
   return std::move(result.without_input);
+}
+
+std::optional<Violation> check_bounds(const std::vector<Bound>& bounds, const Figures& figures,
+                                      const Coverage& counters) {
+  for (const auto& [name, least, most] : bounds) {
+    const Coverage& values = find_figure(name) != nullptr ? figures : counters;
+    const auto value = values.contains(name) ? values.at(name) : 0;
+    const bool is_high = most && value > *most;
+    if (!is_high && !(least && value < *least)) continue;
+    return Violation{"expect",
+                     name + ": " + figure_text(name, value) + ", but the scenario expects " +
+                         (is_high ? "at most " : "at least ") + figure_text(name, is_high ? *most : *least),
+                     {}};
+  }
+  return std::nullopt;
 }
 
 std::vector<std::string> checks_without_input(const Checks& checks, const ObjectStore& store) {

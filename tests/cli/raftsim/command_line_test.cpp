@@ -119,6 +119,25 @@ TEST_F(CommandLine, AScenarioForWhichTheBudgetHadNoTimeDoesNotPass) {
   EXPECT_THAT(text, testing::AllOf(HasSubstr("exit 2\n"), HasSubstr("report 2\n")));
 }
 
+TEST_F(CommandLine, EachExamplePassesAndFailsWithAnotherValueOfItsSetting) {
+  const std::pair<std::string, std::string> examples[] = {
+      {"lease", "workload[0].ttl=15s"},  {"zones", "timeline[0].select=zone:east"},
+      {"restart", "cluster.servers=1"},  {"skew", "clock.drift_ppm=500000"},
+      {"upload", "workload[0].ttl=15s"}, {"cron", "cluster.clients=1"}};
+  for (const auto& [name, setting] : examples) {
+    EXPECT_THAT(shell("raftsim init " + name + " -o " + name + " && raftsim run " + name),
+                Not(HasSubstr("warning")));
+    EXPECT_THAT(shell("raftsim run " + name + " --vary '" + setting + "'", 1), HasSubstr(" --vary ")) << name;
+  }
+  EXPECT_THAT(shell("raftsim init lease -o zones", 64), HasSubstr("exists already"));
+}
+
+TEST_F(CommandLine, AnInvalidScenarioIsReportedInJunit) {
+  write("broken.json", "{");
+  shell("raftsim run broken.json --junit junit.xml", 64);
+  EXPECT_THAT(shell("cat junit.xml"), HasSubstr("<error type=\"invalid\" message=\"broken.json:1:"));
+}
+
 TEST_F(CommandLine, ShrinkDoesNotReadItsOutputBack) {
   EXPECT_THAT(shell("raftsim shrink failing.json --seed 1 --budget 1ms -o /dev/null"),
               HasSubstr("fails by availability_min"));

@@ -1,0 +1,103 @@
+// raftsim init: writes one of the example scenarios.
+#include <algorithm>
+#include <array>
+#include <filesystem>
+#include <string_view>
+
+#include "cli/common/shell_word.hpp"
+#include "cli/raftsim/output_file.hpp"
+#include "cli/raftsim/verbs.hpp"
+
+namespace raftsim {
+namespace {
+
+struct Example {
+  std::string_view name;
+  const char* keys;  // those after `name`
+};
+
+// The first one is the default.
+constexpr std::array kExamples{Example{"lease", R"(
+  "about": "Does a command keep its lock while its machine is cut off for 20s? Try other values of workload[0].ttl.",
+  "seeds": {"first": 1, "count": 10},
+  "cluster": {"servers": 3, "clients": 2},
+  "workload": [{"program": "run", "keys": 1, "ttl": "60s", "hold": "50s", "mix": {"lock": 1}}],
+  "timeline": [
+    {"at": "12s", "do": "partition", "shape": "isolate", "select": "holder:run/0", "for": "20s"},
+    {"at": "80s", "do": "heal"}
+  ],
+  "expect": {"leases_lost": 0})"},
+                               Example{"zones", R"(
+  "about": "Do the clients keep their locks while a data center is cut off? Try zone:east as timeline[0].select.",
+  "seeds": {"first": 1, "count": 10},
+  "cluster": {"servers": 3, "clients": 3, "zones": {"east": [1, 2], "west": [3], "office": ["client:1", "client:2", "client:3"]}},
+  "workload": [{"program": "locks", "keys": 1, "ttl": "15s", "hold": "2s"}],
+  "timeline": [
+    {"at": "5s", "do": "partition", "shape": "split", "select": "zone:west", "for": "25s"},
+    {"at": "40s", "do": "heal"}
+  ],
+  "expect": {"leases_lost": 0, "longest_unanswered": {"max": "10s"}})"},
+                               Example{"restart", R"(
+  "about": "How long does a rolling restart delay the clients, if each server is down for 5s? Try 1 as cluster.servers.",
+  "seeds": {"first": 1, "count": 10},
+  "cluster": {"servers": 3, "clients": 4},
+  "workload": [{"program": "locks", "keys": 2, "ttl": "15s", "hold": "100ms"}],
+  "timeline": [
+    {"at": "3s", "do": "restart", "rolling": true, "for": "5s"},
+    {"at": "30s", "do": "heal"}
+  ],
+  "expect": {"leases_lost": 0, "longest_unanswered": {"max": "3s"}})"},
+                               Example{"skew", R"(
+  "about": "Is a lock safe if the servers' clocks run fast? The limit is 500 ppm. Try 500000 as clock.drift_ppm.",
+  "seeds": {"first": 1, "count": 10},
+  "cluster": {"servers": 3, "clients": 4},
+  "clock": {"drift_ppm": 400},
+  "workload": [{"program": "locks", "keys": 1, "ttl": "2s", "hold": "3s"}],
+  "timeline": [
+    {"every": "5s", "do": "partition", "shape": "isolate", "select": "holder:lock/0", "for": "3s"},
+    {"at": "30s", "do": "heal"}
+  ])"},
+                               Example{"upload", R"(
+  "about": "Ten clients have the same upload, and the one that gets the lock crashes. How long do the others wait? Try other values of workload[0].ttl.",
+  "seeds": {"first": 1, "count": 10},
+  "cluster": {"servers": 5, "clients": 10},
+  "workload": [{"program": "upload_once", "objects": 1, "ttl": "5s", "hold": "2s"}],
+  "timeline": [
+    {"when": {"event": "lock_granted"}, "do": "crash", "select": "event.client", "for": "30s"},
+    {"at": "60s", "do": "heal"}
+  ],
+  "checks": ["raft_invariants", {"linearizable": "*"}, "each_once", "fence_monotonic_at_store"],
+  "expect": {"longest_wait": {"max": "10s"}})"},
+                               Example{"cron", R"(
+  "about": "Three machines start a job every minute, and one of them is down for three minutes. Is a period missed? Try 1 as cluster.clients.",
+  "seeds": {"first": 1, "count": 10},
+  "cluster": {"servers": 3, "clients": 3},
+  "workload": [{"program": "scheduled", "schedule": "1m", "ttl": "15s", "hold": "5s", "mix": {"call": 1}}],
+  "timeline": [
+    {"at": "90s", "do": "crash", "select": "client:1", "for": "3m"},
+    {"at": "6m", "do": "heal"}
+  ],
+  "limits": {"sim": "7m"},
+  "expect": {"jobs_doubled": 0, "jobs_missed": 0})"}};
+
+}  // namespace
+
+std::vector<std::string> example_names() {
+  std::vector<std::string> names;
+  names.reserve(kExamples.size());
+  for (const auto& example : kExamples) names.emplace_back(example.name);
+  return names;
+}
+
+int init(const std::string& example, const std::string& file) {
+  if (std::error_code unknown; std::filesystem::is_regular_file(file, unknown))
+    return complain(file + " exists already; remove it, or name another file with -o"), kUsage;
+  OutputFile out(file);
+  out.stream() << "{\n  \"raftsim\": 1,\n  \"name\": \"" << example << "\","
+               << std::ranges::find(kExamples, example, &Example::name)->keys << "\n}\n";
+  if (const auto written = out.flush(); !written.ok()) return complain(written.error()), kUsage;
+  complain("wrote " + file + "; run it with `raftsim run " + cli::shell_word(file) + "`");
+  return kPass;
+}
+
+}  // namespace raftsim

@@ -1,0 +1,32 @@
+#include "sim/campaign/figure_totals.hpp"
+
+#include <algorithm>
+
+namespace sim {
+
+void FigureTotals::add(std::uint64_t seed, const Figures& figures) {
+  for (const auto& [name, value] : figures) {
+    Seeds& seeds = by_value_[name][value];
+    ++seeds.count;
+    seeds.first = std::min(seeds.first, seed);
+  }
+}
+
+std::optional<FigureTotals::Total> FigureTotals::total_of(const Figure& figure) const {
+  const auto found = by_value_.find(figure.name);
+  if (found == by_value_.end()) return std::nullopt;
+  const auto& values = found->second;
+  const auto& [worst, its] = figure.is_harm ? *values.rbegin() : *values.begin();
+  std::uint64_t sum = 0, seeds = 0;
+  for (const auto& [value, with] : values) {
+    sum += value * with.count;
+    seeds += with.count;
+  }
+  if (figure.kind != FigureKind::median_time)
+    return Total{figure.kind == FigureKind::count ? sum : worst, worst, its.first};
+  auto median = values.begin();
+  for (auto below = median->second.count; below <= seeds / 2;) below += (++median)->second.count;
+  return Total{median->first, worst, its.first};
+}
+
+}  // namespace sim

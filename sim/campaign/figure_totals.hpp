@@ -1,0 +1,34 @@
+// The figures of all seeds of a scenario together.
+#pragma once
+
+#include <cstdint>
+#include <map>
+#include <optional>
+#include <string>
+
+#include "sim/engine/figures.hpp"
+
+namespace sim {
+
+class FigureTotals {
+ public:
+  // The order of the seeds does not matter.
+  void add(std::uint64_t seed, const Figures& figures);
+
+  struct Total {
+    std::uint64_t value;  // the sum of a count, the median of the medians, or the longest time
+    std::uint64_t worst;  // the highest value of one seed, or the lowest if that is the worst
+    std::uint64_t worst_seed;
+  };
+  // Returns nullopt if no seed has a value.
+  std::optional<Total> total_of(const Figure& figure) const;
+
+ private:
+  struct Seeds {
+    std::uint64_t count = 0;
+    std::uint64_t first = ~std::uint64_t{0};
+  };
+  std::map<std::string, std::map<std::uint64_t, Seeds>, std::less<>> by_value_;
+};
+
+}  // namespace sim

@@ -1,0 +1,61 @@
+// Measures what the clients of a run experience: how long they wait, and whether their requests are answered.
+#pragma once
+
+#include <cstdint>
+#include <functional>
+#include <map>
+#include <optional>
+#include <set>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "core/client/types.hpp"
+#include "sim/engine/event_queue.hpp"
+#include "sim/engine/figures.hpp"
+
+namespace sim {
+
+class Experience {
+ public:
+  // A caller is one instance of the client protocol, which numbers its own calls.
+  std::uint64_t new_caller() { return ++callers_; }
+  void on_request(std::uint64_t caller, client::CallId call, const client::Question& request, Time now);
+  void on_effects(std::uint64_t caller, const client::Effects& effects, Time now);
+  // The caller has crashed or was destroyed.
+  void on_gone(std::uint64_t caller, Time now);
+
+  // The command of a job has succeeded. `period` is the start of its period in milliseconds, if it has one.
+  void on_job_done(const std::string& name, std::optional<std::int64_t> period, bool is_retry,
+                   bool is_stored);
+  // `periods` returns the starts of the scheduled periods that have ended by a time.
+  void expect_periods(std::function<std::vector<std::int64_t>(Time)> periods) {
+    periods_ = std::move(periods);
+  }
+
+  // Time is divided into slots of 100 ms. Returns the share of slots with a reply, in parts per million,
+  // among those with a reply or with a request that got none. Returns nullopt if there is no such slot.
+  std::optional<std::uint32_t> availability_ppm(Time from, Time to) const;
+  bool has_any_reply() const { return !answered_.empty(); }
+  // Requires the counters of the whole run, which has ended at `now`.
+  Figures figures(const Coverage& counters, Time timeline_end, Time now) const;
+
+ private:
+  struct Request {
+    Time begun;
+    bool awaits_servers;  // Other clients cannot delay it: it is not queued, and is no blocking query.
+  };
+  void stop_waiting(Request& request, Time now, bool has_reply);
+
+  std::uint64_t callers_ = 0;
+  std::map<std::pair<std::uint64_t, client::CallId>, Request> pending_;
+  std::set<std::int64_t> answered_, silent_;  // slots
+  std::vector<Duration> waits_;
+  std::optional<Duration> longest_unanswered_;
+  std::set<std::pair<std::string, std::optional<std::int64_t>>> unrecorded_jobs_;
+  std::set<std::int64_t> periods_done_;
+  std::function<std::vector<std::int64_t>(Time)> periods_;
+  std::uint64_t jobs_doubled_ = 0;
+};
+
+}  // namespace sim

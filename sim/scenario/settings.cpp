@@ -1,0 +1,53 @@
+#include "sim/scenario/settings.hpp"
+
+#include <nlohmann/json.hpp>
+
+#include "core/base/parse_integer.hpp"
+#include "core/json/parse.hpp"
+#include "sim/scenario/pretty_json.hpp"
+
+namespace sim {
+
+base::Result<std::string> with_setting(std::string_view text, const std::string& setting) {
+  constexpr std::size_t kSettingBytesMax = 500;
+  const auto equals = setting.find('=');
+  if (equals == std::string::npos || equals == 0 || setting.size() > kSettingBytesMax)
+    return base::Error{"expected PATH=VALUE, such as workload[0].ttl=15s"};
+  auto parsed = bounded_json::parse_ordered(text, bounded_json::kOwnValuesMax);
+  if (!parsed.ok()) return base::Error{parsed.error()};
+  auto* at = &parsed.value();
+  const auto path = setting.substr(0, equals);
+  for (std::size_t begin = 0; begin < path.size();) {
+    const auto end = std::min(path.find_first_of(".[]", begin), path.size());
+    const auto part = path.substr(begin, end - begin);
+    const auto above = path.substr(0, std::max<std::size_t>(begin, 1) - 1);
+    begin = end + 1;
+    if (part.empty()) continue;
+    if (at->is_array()) {
+      const auto index = base::parse_integer<std::size_t>(part);
+      if (!index || *index >= at->size())
+        return base::Error{above + " is a list of " + std::to_string(at->size()) +
+                           "; name an element, such as " + above + "[0]"};
+      at = &(*at)[*index];
+    } else if (at->is_object() || at->is_null()) {
+      at = &(*at)[part];
+    } else {
+      return base::Error{above + " is a single value, and has no key '" + part + "'"};
+    }
+  }
+  const auto written = setting.substr(equals + 1);
+  const auto value = bounded_json::parse_ordered(written, bounded_json::kOwnValuesMax);
+  const auto as_text = bounded_json::parse_ordered('"' + written + '"', bounded_json::kOwnValuesMax);
+  if (!value.ok() && !as_text.ok()) return base::Error{"the value is neither JSON nor plain text"};
+  *at = value.ok() ? value.value() : as_text.value();
+  return pretty(parsed.value());
+}
+
+nlohmann::ordered_json default_checks(const Scenario& scenario) {
+  auto checks = nlohmann::ordered_json::array({"raft_invariants"});
+  checks.push_back(nlohmann::ordered_json::object({{"linearizable", "*"}}));
+  if (scenario.checks.fence_monotonic_at_store) checks.push_back("fence_monotonic_at_store");
+  return checks;
+}
+
+}  // namespace sim

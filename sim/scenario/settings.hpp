@@ -1,0 +1,19 @@
+// Changes values in the text of a scenario.
+#pragma once
+
+#include <nlohmann/json_fwd.hpp>
+#include <string>
+#include <string_view>
+
+#include "sim/scenario/scenario.hpp"
+
+namespace sim {
+
+// `text` is valid JSON. `setting` is PATH=VALUE, such as `workload[0].ttl=15s`. A missing key is added, and a
+// value that is not JSON is a string.
+base::Result<std::string> with_setting(std::string_view text, const std::string& setting);
+
+// Returns the value of `checks` that a scenario without that key has.
+nlohmann::ordered_json default_checks(const Scenario& scenario);
+
+}  // namespace sim

@@ -198,10 +198,6 @@ Partition read_partition(const Field& field, const Scenario& scenario, std::vect
                         : side == "near" ? ClientSide::near
                         : side == "far"  ? ClientSide::far
                                          : ClientSide::both;
-  } else if (const auto select = field.find("select");
-             !far && select && select->is_string() && select->text().starts_with("zone:")) {
-    for (const auto& [name, places] : scenario.zones)
-      partition.settled.insert(partition.settled.end(), places.begin(), places.end());
   }
   return partition;
 }
@@ -368,6 +364,15 @@ void read_duration(const Field& field, Step& step) {
     field.fail("'for' is missing: an overload needs a duration");
 }
 
+// A partition that selects a zone leaves the clients of every zone where they are, unless `clients` is set.
+void settle_zones(const Field& field, const Scenario& scenario, Step& step) {
+  auto* partition = base::get_if<Partition>(&step.action);
+  if (!partition || partition->clients != ClientSide::random || field.find("clients")) return;
+  if (step.select.selector != Selector::places || !field.find("select")->is_string()) return;
+  for (const auto& [name, places] : scenario.zones)
+    partition->settled.insert(partition->settled.end(), places.begin(), places.end());
+}
+
 bool is_swizzle(const Action& action) {
   const auto* partition = base::get_if<Partition>(&action);
   return partition && partition->shape == Partition::Shape::swizzle;
@@ -433,6 +438,7 @@ Step read_step(const Field& field, const Scenario& scenario) {
   step.select.selector = usual.value_or(Selector::nobody);
   if (const auto f = usual ? field.find("select") : field.need("select"))
     step.select = read_selection(*f, scenario);
+  settle_zones(field, scenario, step);
   check_event(field, step);
   if (is_about_servers(step.action) && may_be_client(step.select, scenario.machines()))
     field.find("select")->fail("this action applies only to servers; select servers");

@@ -13,11 +13,11 @@
 #include "cli/lockctl/cluster/client.hpp"
 #include "cli/lockctl/flock/file_holders.hpp"
 #include "cli/lockctl/process/loss_messages.hpp"
-#include "cli/lockctl/renewer/listeners.hpp"
 #include "cli/lockctl/renewer/renewer_process.hpp"
 #include "cli/lockctl/renewer/script_command.hpp"
 #include "core/base/random.hpp"
 #include "core/holder/lease_renewer.hpp"
+#include "net/os/local_listeners.hpp"
 #include "net/os/readiness.hpp"
 
 namespace lockctl {
@@ -91,7 +91,7 @@ class FileFollower {
       }
     }).detach();
     await_change();
-    listeners_.add(socket, [this](LocalSockets::socket connection) {
+    listeners_.add(socket, [this](net::LocalSockets::socket connection) {
       if (waiting_.size() < kWaitingMax) waiting_.push_back(std::move(connection));
       follow();
     });
@@ -136,10 +136,10 @@ class FileFollower {
   ClusterClient cluster_;
   ScriptCommand command_;
   holder::LeaseRenewer renewer_;
-  Listeners listeners_{cluster_.io()};
+  net::LocalListeners listeners_{cluster_.io()};
   boost::asio::posix::stream_descriptor changes_{cluster_.io()};
-  std::vector<LocalSockets::socket> waiting_;  // for the cluster's lock to follow the kernel's
-  FileLockMode held_;                          // in the cluster
+  std::vector<net::LocalSockets::socket> waiting_;  // for the cluster's lock to follow the kernel's
+  FileLockMode held_;                               // in the cluster
   bool is_downgrading_ = false;
   base::Lifeline lifeline_;
 };

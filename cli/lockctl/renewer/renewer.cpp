@@ -11,13 +11,13 @@
 #include "cli/lockctl/output/diagnostics.hpp"
 #include "cli/lockctl/process/abstract_sockets.hpp"
 #include "cli/lockctl/process/loss_messages.hpp"
-#include "cli/lockctl/renewer/listeners.hpp"
 #include "cli/lockctl/renewer/orphaned_work.hpp"
 #include "cli/lockctl/renewer/renewer_process.hpp"
 #include "cli/lockctl/renewer/script_command.hpp"
 #include "cli/lockctl/script/announced_holds.hpp"
 #include "core/holder/calls.hpp"
 #include "core/holder/lease_renewer.hpp"
+#include "net/os/local_listeners.hpp"
 #include "net/os/readiness.hpp"
 
 namespace lockctl {
@@ -36,13 +36,13 @@ struct Inherited {
 class ReleaseService {
  public:
   ReleaseService(ClusterClient& cluster, const RenewedHold& hold, int socket, const WatchedScript& script,
-                 holder::LeaseRenewer& renewer, Listeners& announcements)
+                 holder::LeaseRenewer& renewer, net::LocalListeners& announcements)
       : driver_(cluster.driver()),
         hold_(hold),
         renewer_(renewer),
         announcements_(announcements),
         listeners_(cluster.io()) {
-    listeners_.add(socket, [this, &script](LocalSockets::socket connection) {
+    listeners_.add(socket, [this, &script](net::LocalSockets::socket connection) {
       const pid_t peer = peer_process_of(connection.native_handle());
       const pid_t orphan = script.find_orphan_above(peer);
       const bool is_trusted = is_trusted_peer(connection.native_handle(), script.pid());
@@ -53,7 +53,7 @@ class ReleaseService {
 
  private:
   struct Peer {
-    LocalSockets::socket socket;
+    net::LocalSockets::socket socket;
     bool is_trusted;  // It is false for a command that the script runs as another user.
     pid_t orphan;
   };
@@ -133,8 +133,8 @@ class ReleaseService {
   client::Driver& driver_;
   const RenewedHold& hold_;
   holder::LeaseRenewer& renewer_;
-  Listeners& announcements_;
-  Listeners listeners_;
+  net::LocalListeners& announcements_;
+  net::LocalListeners listeners_;
   base::Lifeline lifeline_;
 };
 
@@ -142,9 +142,9 @@ void renew_while_watched(const RenewedHold& hold, WatchedScript& script, const I
                          RenewerWatchdog& watchdog) {
   const auto ttl = hold.grant.ttl.value_or(kSessionTtl);
   ClusterClient cluster(hold.endpoints, std::max(kSessionTtl, ttl), "keep " + hold.grant.name);
-  Listeners listeners(cluster.io());
+  net::LocalListeners listeners(cluster.io());
   // A connection that is not accepted would stay in the limited backlog until the renewer exits.
-  const auto announce = [&](int socket) { listeners.add(socket, [](const LocalSockets::socket&) {}); };
+  const auto announce = [&](int socket) { listeners.add(socket, [](const net::LocalSockets::socket&) {}); };
   std::ranges::for_each(inherited.announcements, announce);
   std::optional<holder::LeaseRenewer> renewer;
   const auto on_kept = [&, is_reported = false](const std::string& processes) mutable {

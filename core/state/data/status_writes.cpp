@@ -54,8 +54,7 @@ Outcome execute(Context& ctx, const Caller& caller, const ClearStatus& request) 
   const RecordState* old = ctx.records.find(request.name);
   if (old != nullptr && old->once && !is_finished(old->state)) {
     // A pending Once has an expiry exactly when no client waits to run it.
-    const bool is_abandoned =
-        ctx.head.rules().clears_abandoned_once && old->state == "pending" && old->end;
+    const bool is_abandoned = ctx.head.rules().clears_abandoned_once && old->state == "pending" && old->end;
     if (!is_abandoned) return refusal(Code::record_of_active_once, request.name, old->state);
   }
   if (request.if_revision && *request.if_revision != revision_of(old))

@@ -876,10 +876,9 @@ TEST_F(OwnEntry, ParallelJobsOfAHelperLeaveNoEntry) {
 
 TEST_F(OwnEntry, AJobReleasesItsEntryAfterTheHelperThatStartedIt) {
   write_helper("");
-  create(
-      "middle",
-      ". $F.steps; t=$($L acquire --while-pid $$ $N); bash $F.helper job & await job; "
-      "$L release $N --token $t; while [ -n \"$(keepers)\" ]; do sleep 0.02; done; touch $F.job.go; wait $!");
+  create("middle",
+         ". $F.steps; t=$($L acquire --while-pid $$ $N); bash $F.helper job & await job; "
+         "$L release $N --token $t; await_marks; touch $F.job.go; wait $!");
   const auto end = start_script(acquire_ + "bash $F.middle && $L release $N --token $t").wait();
   EXPECT_EQ(end.code, 0) << end.err;
   EXPECT_FALSE(is_held());

@@ -22,6 +22,7 @@ class SurvivingScript : public ScriptFixture {
       hold() { $L acquire -n -t 1m --while-pid $$ --on-lost kill $N; }
       renewers() { grep -c " 00010000 .*@lockctl-own/[0-9]*/$t/$$/" /proc/net/unix || true; }
       await_renewers() { until [ "$(renewers)" = $1 ]; do kill -0 $$; sleep 0.02; done; }
+      await_marks() { until $L -o json status $N | grep -Eq 'marked_entries.: ?2'; do kill -0 $$; sleep 0.02; done; }
     )sh");
     serve(server_, {"--data", file_ + ".old", "--listen", address_, "--members", address_});
   }
@@ -64,7 +65,7 @@ class SurvivingScript : public ScriptFixture {
   const std::string release_ = "$L release $N --token $t; ";
   const std::string release_before_job_ =
       "($L acquire -n -t 1m --token $t $N >/dev/null; step job; " + release_ + ") & await job; " + release_ +
-      "await_renewers 0; $L -q check $N --token $t >/dev/null; touch $F.job.go; wait $!; echo alive";
+      "await_marks; touch $F.job.go; wait $!; await_renewers 0; echo alive";
   std::optional<lockd_test::Program> server_;
 };
 
@@ -110,8 +111,9 @@ TEST_F(SurvivingScript, ReleasesItsOwnEntryAfterARestoreByAnOlderLockd) {
 TEST_F(SurvivingScript, AJobReleasesTheEntryThatItsExitedHelperAcquired) {
   const auto inner =
       "($L acquire -n -t 1m --token $t $N >/dev/null; step job; " + release_ + ") & await job; ";
-  EXPECT_EQ(run_around_restore("( (hold >$F.token; true); t=$(cat $F.token)",
-                               inner + release_ + "await_renewers 0; touch $F.job.go; wait $! ); echo alive"),
+  EXPECT_EQ(run_around_restore(
+                "( (hold >$F.token; true); t=$(cat $F.token)",
+                inner + release_ + "await_marks; touch $F.job.go; wait $!; await_renewers 0 ); echo alive"),
             "alive\n");
 }
 
@@ -133,11 +135,14 @@ TEST_F(SurvivingScript, ACommandOfAKilledJobReleasesTheEntryOfThatJob) {
     kill -KILL $$)sh");
   create("other",
          ". $F.prelude; u=$($L acquire -n -t 1m --token $1 --while-pid $$ $N); echo go >$F.release; "
-         "await released; $L -o json status $N | grep -Eq 'entries.: ?1[,}]'; await_renewers 1; "
+         "await released; await_renewers 1; "
+         "until $L -o json status $N | grep -Eq '\"entries.: ?1[,}]'; do sleep 0.02; done; "
          "$L release $N --token $1; echo released");
-  EXPECT_EQ(run_around_restore("bash $F.killed & job=$!; t=$($L acquire -n -t 1m --while-pid $job $N); "
-                               "{ echo $t >$F.token; wait $job; } 2>$F.log || true",
-                               "t=$t bash $F.other $t"),
+  // The renewer names the processes that keep the lock if the restore takes more than a second.
+  EXPECT_EQ(run_around_restore(
+                "bash $F.killed 2>$F.notices & job=$!; t=$($L acquire -n -t 1m --while-pid $job $N); "
+                "{ echo $t >$F.token; wait $job; } 2>$F.log || true",
+                "t=$t bash $F.other $t"),
             "released\n");
 }
 
@@ -225,7 +230,7 @@ TEST_F(SurvivingScript, KeepsItsLockInAClusterOfTheFirstReleaseAfterANestedRelea
                 "t=$(hold); u=$(LOCKD_ENDPOINTS=$COPY hold); echo $((u - t))", [] {},
                 "($L acquire -n -t 1m --token $t $N >/dev/null; step job; " + release_ + ") & await job; " +
                     release_ +
-                    "while [ $(renewers) = 2 ]; do sleep 0.02; done; touch $F.job.go; wait $!; "
+                    "await_marks; touch $F.job.go; wait $!; while [ $(renewers) = 2 ]; do sleep 0.02; done; "
                     "renewers; LOCKD_ENDPOINTS=$COPY " +
                     release_ + "await_renewers 0"),
             "0\n1\n");

@@ -1,4 +1,4 @@
-// The Unix sockets on which a lease renewer is reached by other lockctl processes.
+// Accepts connections on Unix sockets that are listening already.
 #pragma once
 
 #include <boost/asio/local/stream_protocol.hpp>
@@ -6,15 +6,15 @@
 #include <list>
 #include <utility>
 
-namespace lockctl {
+namespace net {
 
 using LocalSockets = boost::asio::local::stream_protocol;
 
 // Passes each connection to a listening socket to a callback.
-class Listeners {
+class LocalListeners {
  public:
   using OnConnection = std::function<void(LocalSockets::socket)>;
-  explicit Listeners(boost::asio::io_context& io) : io_(io) {}
+  explicit LocalListeners(boost::asio::io_context& io) : io_(io) {}
 
   void add(int socket, const OnConnection& on_connection) {
     auto& listener = listeners_.emplace_back(io_);
@@ -41,4 +41,4 @@ class Listeners {
   std::list<LocalSockets::acceptor> listeners_;
 };
 
-}  // namespace lockctl
+}  // namespace net

@@ -25,10 +25,10 @@ int request_level(const Global& global, lock::Consistency consistency,
   });
 }
 
-int require_third_level(const Global& global, lock::Consistency consistency) {
-  return request_level(global, consistency, [](base::Level level) -> int {
-    if (level >= base::kLevelThird) return cli::kYes;
-    return fail(lock::refusal(lock::Code::cluster_level_too_low, base::kLevelThird, level));
+int require_level(const Global& global, lock::Consistency consistency, base::Level needed) {
+  return request_level(global, consistency, [needed](base::Level level) -> int {
+    if (level >= needed) return cli::kYes;
+    return fail(lock::refusal(lock::Code::cluster_level_too_low, needed, level));
   });
 }
 

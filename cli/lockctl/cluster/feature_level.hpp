@@ -12,7 +12,7 @@ namespace lockctl {
 int request_level(const Global& global, lock::Consistency consistency,
                   const std::function<int(base::Level)>& on_level);
 
-// Returns 0 at level 3 or above. Otherwise it reports that the cluster must be upgraded.
-int require_third_level(const Global& global, lock::Consistency consistency);
+// Returns 0 at the `needed` level or above. Otherwise it reports that the cluster must be upgraded.
+int require_level(const Global& global, lock::Consistency consistency, base::Level needed);
 
 }  // namespace lockctl

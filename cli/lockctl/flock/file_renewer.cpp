@@ -114,8 +114,9 @@ class FileFollower {
     command_.on_exit();
     if (holders_.mode() == FileLockMode::none || is_downgrading_) return;
     if (holders_.mode() < held_) return downgrade();
+    const FileLockMode lasting = may_end_first_ ? FileLockMode::none : held_;
     for (auto& connection : std::exchange(waiting_, {}))
-      ::send(connection.native_handle(), &held_, sizeof held_, MSG_NOSIGNAL | MSG_DONTWAIT);
+      ::send(connection.native_handle(), &lasting, sizeof lasting, MSG_NOSIGNAL | MSG_DONTWAIT);
   }
 
   // After a refusal the hold stays exclusive, which only keeps readers waiting.
@@ -140,6 +141,8 @@ class FileFollower {
   boost::asio::posix::stream_descriptor changes_{cluster_.io()};
   std::vector<net::LocalSockets::socket> waiting_;  // for the cluster's lock to follow the kernel's
   FileLockMode held_;                               // in the cluster
+  // The hold of a reader's command can end before the kernel's lock, so no other reader may rely on it.
+  bool may_end_first_ = hold_.is_parent && held_ == FileLockMode::shared;
   bool is_downgrading_ = false;
   base::Lifeline lifeline_;
 };

@@ -22,6 +22,7 @@
 #include "cli/common/spawn.hpp"
 #include "cli/lockctl/args/values.hpp"
 #include "cli/lockctl/cluster/endpoints.hpp"
+#include "cli/lockctl/cluster/feature_level.hpp"
 #include "cli/lockctl/flock/file_renewer.hpp"
 #include "cli/lockctl/flock/flock_arguments.hpp"
 #include "cli/lockctl/flock/verbs.hpp"
@@ -173,6 +174,10 @@ class Flock {
       const auto acquired = acquire_in_cluster();
       const auto* granted = base::get_if<Granted>(&acquired);
       if (granted == nullptr) return report(acquired);
+      // Older levels ignore the pin, so a `release` of the outer entry could end this one.
+      if (granted->entries > 1 &&
+          require_level(global_, lock::Consistency::linearizable, base::kLevelFifth) != cli::kYes)
+        return give_up(granted->grant), failed_code();
       // Only a program that knows nothing of the cluster keeps the kernel's lock now.
       const base::Duration limit = std::min<base::Duration>(std::chrono::seconds(1), arguments_.ttl / 8);
       const int error = lock_file(descriptor_, arguments_.mode, limit);

@@ -74,7 +74,8 @@ std::vector<std::string> member_cells(const Global& global, const lock::NameView
 }
 
 int execute(const Global& global, const ListMembers& list) {
-  if (const int code = require_third_level(global, list.consistency); code != cli::kYes) return code;
+  if (const int code = require_level(global, list.consistency, base::kLevelThird); code != cli::kYes)
+    return code;
   // The members of a pool can be outside its namespace.
   lock::List query{list.pool.empty() ? global.full_name("") : "", "", true, lock::NameKind::members};
   if (!list.pool.empty()) query.pool = global.full_name(list.pool);

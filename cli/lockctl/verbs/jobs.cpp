@@ -186,7 +186,8 @@ std::vector<std::string> job_cells(const Global& global, const lock::NameView& v
 }
 
 int list_jobs(const Global& global, const JobsQuery& query) {
-  if (const int code = require_third_level(global, query.consistency); code != cli::kYes) return code;
+  if (const int code = require_level(global, query.consistency, base::kLevelThird); code != cli::kYes)
+    return code;
   std::vector<std::vector<std::string>> rows;
   PartialReplies replies;
   const lock::List list{global.full_name(query.name), "", true, lock::NameKind::jobs};
@@ -210,7 +211,8 @@ int list_jobs(const Global& global, const JobsQuery& query) {
 }
 
 int report_missing_job(const Global& global, const JobsQuery& query) {
-  if (const int code = require_third_level(global, query.consistency); code != cli::kYes) return code;
+  if (const int code = require_level(global, query.consistency, base::kLevelThird); code != cli::kYes)
+    return code;
   const lock::Query similar = lock::List{global.full_name(query.name), "", true, lock::NameKind::jobs};
   return request_once(global, {"jobs", similar, {}, query.consistency}, [&](const lock::Reply& reply) -> int {
     const auto* page = base::get_if<lock::Listing>(&reply);

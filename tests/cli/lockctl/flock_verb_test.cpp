@@ -7,6 +7,9 @@
 #include "cli/lockctl/flock/file_lock.hpp"
 #include "core/api/types.hpp"
 #include "tests/cli/lockctl/script_fixture.hpp"
+#include "tests/cli/lockd_program.hpp"
+#include "tests/cli/released.hpp"
+#include "tests/net/loopback.hpp"
 
 namespace {
 
@@ -110,6 +113,20 @@ TEST_F(FlockVerb, KeepsItsEntryWhenTheScriptReleasesAnOuterOne) {
   EXPECT_TRUE(becomes_free());
 }
 
+TEST_F(FlockVerb, RefusesOnlyToReacquireInAClusterThatCannotPinItsEntry) {
+  const auto programs = lockd_test::released_programs("0.4.0");
+  if (!programs) GTEST_SKIP() << programs.error();
+  const auto address = testing_net::own_loopback_address() + ":7433";
+  lockd_test::Program old({"--data", file_ + ".data", "--listen", address, "--bootstrap", address}, {},
+                          programs.value() / "lockd");
+  ASSERT_TRUE(old.says("leader of term")) << old.output();
+  const auto attempt = flock_ + "$F.a true; echo $?; ";
+  EXPECT_EQ(
+      output_of("export LOCKD_ENDPOINTS=" + address + "; " + attempt + "t=$($L acquire --while-pid $$ $N); " +
+                attempt + "$L release $N --token $t; $L -q check $N --token $t >/dev/null; echo $?"),
+      "0\n71\n1\n");
+}
+
 TEST_F(FlockVerb, IsReacquiredBelowAnotherLock) {
   for (const std::string between : {"$L flock $F.b ", "$L run other "})
     output_of(flock_ + "$F.a " + between + "sh -c '$L check $N && $L run -n $N true'");
@@ -121,6 +138,19 @@ TEST_F(FlockVerb, EndsTheHoldOfAReaderThatHasLeftNoProcess) {
   output_of(flock_ + "-s $F.a true");
   EXPECT_EQ(status()["holder_count"], 1);
   output_of(flock_ + "-s $F.a sh -c '(until [ -e $F.end ]; do sleep 0.02; done) >/dev/null 2>&1 &'");
+  create("finish");
+  EXPECT_EQ(reader.wait().code, 0);
+  EXPECT_TRUE(stays_held());
+  create("end");
+  EXPECT_TRUE(becomes_free());
+}
+
+TEST_F(FlockVerb, DoesNotRelyOnTheHoldOfAnotherReadersCommand) {
+  auto reader = start(flock_ + "-s $F.a " + work_);
+  written_pid("work");
+  auto script = start("exec 9>$F.a; flock -s 9; " + flock_ +
+                      "-s 9; echo $$ >$F.locked; until [ -e $F.end ]; do sleep 0.02; done");
+  written_pid("locked");
   create("finish");
   EXPECT_EQ(reader.wait().code, 0);
   EXPECT_TRUE(stays_held());

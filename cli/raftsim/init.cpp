@@ -48,11 +48,11 @@ constexpr std::array kExamples{Example{"lease", R"(
   ],
   "expect": {"leases_lost": 0, "longest_unanswered": {"max": "3s"}})"},
                                Example{"skew", R"(
-  "about": "Is a lock safe if the servers' clocks run fast? The limit is 500 ppm. Try 500000 as clock.drift_ppm.",
+  "about": "Is a lock safe if the clients' clocks run slow? The limit is 500 ppm. Try -300000 as clock.client_drift_ppm.",
   "seeds": {"first": 1, "count": 10},
   "cluster": {"servers": 3, "clients": 4},
-  "clock": {"drift_ppm": 400},
-  "workload": [{"program": "locks", "keys": 1, "ttl": "2s", "hold": "3s"}],
+  "clock": {"drift_ppm": 400, "client_drift_ppm": -400},
+  "workload": [{"program": "locks", "keys": 1, "ttl": "2s", "hold": "5s"}],
   "timeline": [
     {"every": "5s", "do": "partition", "shape": "isolate", "select": "holder:lock/0", "for": "3s"},
     {"at": "30s", "do": "heal"}
@@ -72,7 +72,7 @@ constexpr std::array kExamples{Example{"lease", R"(
   "about": "Three machines start a job every minute, and one of them is down for three minutes. Is a period missed? Try 1 as cluster.clients.",
   "seeds": {"first": 1, "count": 10},
   "cluster": {"servers": 3, "clients": 3},
-  "workload": [{"program": "scheduled", "schedule": "1m", "ttl": "15s", "hold": "5s", "mix": {"call": 1}}],
+  "workload": [{"program": "scheduled", "schedule": "1m", "ttl": "15s", "hold": "5s", "mix": {"steady": 1}}],
   "timeline": [
     {"at": "90s", "do": "crash", "select": "client:1", "for": "3m"},
     {"at": "6m", "do": "heal"}

@@ -87,6 +87,7 @@ class Scheduled : public Program {
   Task run_periods(Agent& agent) {
     const auto now = wall_ns(agent) / kSecond;
     const auto kind = pick(tuning_.mix, agent.random());
+    has_mishaps_ = kind != "steady";
     const bool catch_up = kind == "catch_up" || (kind == "released" && agent.random().chance(300'000));
     const auto current = schedule_.period_at(now);
     CallEnd end{true, kind == "released"};
@@ -96,7 +97,7 @@ class Scheduled : public Program {
       const auto earlier = client::periods_before(schedule_, current);
       once.claim->again = agent.random().chance(500'000) ? lock::span_of(current) : earlier.back();
     }
-    if (agent.random().chance(100'000)) once.max_hold = lock::Millis(agent.random().between(500, 2'000));
+    if (has_mishap(agent, 100'000)) once.max_hold = lock::Millis(agent.random().between(500, 2'000));
     while (!end.is_unclaimed && end.may_continue && end.period != current.begins && !agent.winding_down()) {
       co_await run_job(agent, once, catch_up || kind == "again", end);
       if (kind == "again") co_return;
@@ -132,17 +133,21 @@ class Scheduled : public Program {
     return once;
   }
 
+  bool has_mishap(Agent& agent, std::uint32_t ppm) const {
+    return has_mishaps_ && agent.random().chance(ppm);
+  }
+
   // Some callers do not wait, some wait only for a while, and some get a signal.
   Task run_job(Agent& agent, lock::Once once, bool runs_late, CallEnd& end) {
     auto& random = agent.random();
     const Duration work(tuning_.hold_ns.sample(random));
     once.called_at = wall_ns(agent) / 1'000'000;
-    once.wait = random.chance(850'000);
+    once.wait = !has_mishaps_ || random.chance(850'000);
     std::optional<Duration> limit;
-    if (once.wait && random.chance(200'000))
+    if (once.wait && has_mishap(agent, 200'000))
       limit = Duration(random.between(1'000'000, 1'000'000 + work.count()));
     LockctlProcess process(agent, once.name);
-    if (random.chance(50'000)) process.interrupt_after(Duration(random.between(0, work.count())));
+    if (has_mishap(agent, 50'000)) process.interrupt_after(Duration(random.between(0, work.count())));
     if (!runs_late) {
       process.set_period_check([this, &agent, period = *once.period] {
         return client::is_skipped(schedule_, wall_ns(agent) / kSecond, period, false);
@@ -160,7 +165,7 @@ class Scheduled : public Program {
                client::is_skipped(schedule_, wall_ns(agent) / kSecond, *once.period, runs_late)) {
       co_await process.skip_job();
     } else {
-      const int code = random.chance(50'000) ? 1 : 0;
+      const int code = has_mishap(agent, 50'000) ? 1 : 0;
       process.start_command(process.script(work, code));
       const auto output = std::to_string(number_) + "/" + std::to_string(end.period);
       holder::JobResult result{holder::JobResult::Kind::unknown};
@@ -176,6 +181,7 @@ class Scheduled : public Program {
   std::uint32_t number_;
   client::Schedule schedule_;
   std::optional<Duration> error_;  // of its wall clock
+  bool has_mishaps_ = true;  // The current call may have limits, get a signal, or run a command that fails.
 };
 
 }  // namespace

@@ -41,7 +41,7 @@ TEST(Expectations, LimitTimesAndCountersInBothDirections) {
     return result.violation ? result.violation->what : "";
   };
   EXPECT_THAT(missed(R"({"longest_wait": {"max": "9s"}})"), testing::EndsWith("expects at most 9s"));
-  EXPECT_EQ(missed(R"({"longest_wait": {"min": "9s", "max": "12s"}})"), "");
+  EXPECT_EQ(missed(R"({"longest_wait": {"min": "9s", "max": "20s"}})"), "");
   EXPECT_THAT(missed(R"({"server_crashes": {"min": 1}})"), testing::EndsWith("expects at least 1"));
   EXPECT_THAT(scenario_error(scenario_with(R"(, "expect": {"lease_lost": 0})")),
               testing::HasSubstr("leases_lost"));

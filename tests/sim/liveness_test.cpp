@@ -65,14 +65,21 @@ TEST_F(Liveness, IsNotDemandedWhereSomebodyOutsideTheMajorityCouldLead) {
 
 TEST(Availability, CountsSlotsInWhichSomebodyWasAnswered) {
   using namespace std::chrono_literals;
-  Availability availability;
-  availability.answered(50ms);
-  availability.answered(1010ms);
-  availability.answered(1090ms);
-  availability.answered(1250ms);
-  EXPECT_EQ(availability.share_ppm(1s, 2s), 200'000u);
-  EXPECT_EQ(availability.share_ppm(1s, 1s), 1'000'000u);
-  EXPECT_EQ(availability.share_ppm(950ms, 1190ms), 1'000'000u);
+  Experience experience;
+  const auto caller = experience.new_caller();
+  const lock::Query query = lock::GetStatus{"a"};
+  const auto answer_at = [&](Time time) {
+    client::Effects effects;
+    effects.finished.push_back({{}, lock::Reply(lock::Cancelled{}), {}, {}});
+    experience.on_request(caller, {}, query, time);
+    experience.on_effects(caller, effects, time);
+  };
+  for (const Time time : {50ms, 1010ms, 1090ms, 1250ms}) answer_at(time);
+  EXPECT_EQ(experience.availability_ppm(1s, 2s), 1'000'000u);
+  EXPECT_EQ(experience.availability_ppm(1s, 1s), std::nullopt);
+  experience.on_request(experience.new_caller(), {}, query, 1s);
+  EXPECT_EQ(experience.availability_ppm(1s, 2s), 200'000u);
+  EXPECT_EQ(experience.availability_ppm(950ms, 1190ms), 1'000'000u);
 }
 
 }  // namespace

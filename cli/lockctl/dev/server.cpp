@@ -28,29 +28,35 @@ namespace {
 
 namespace fs = std::filesystem;
 
-int listen_on(std::uint16_t port) {
-  const int fd = ::socket(AF_INET, SOCK_STREAM | SOCK_CLOEXEC, 0);
+bool bind_to(int fd, std::uint16_t port) {
   sockaddr_in address{};
   address.sin_family = AF_INET;
   address.sin_port = htons(port);
   address.sin_addr.s_addr = htonl(INADDR_LOOPBACK);
-  // Like lockd, this ignores the closed connections of an earlier server.
-  const int on = 1;
-  if (fd >= 0 && ::setsockopt(fd, SOL_SOCKET, SO_REUSEADDR, &on, sizeof on) == 0 &&
-      ::bind(fd, reinterpret_cast<sockaddr*>(&address), sizeof address) == 0 && ::listen(fd, 1) == 0)
-    return fd;
-  const int error = errno;
-  if (fd >= 0) ::close(fd);
-  errno = error;
-  return -1;
+  return ::bind(fd, reinterpret_cast<sockaddr*>(&address), sizeof address) == 0;
 }
 
-// Returns the errno for which a server could not listen on the port, or 0.
+bool allow_reuse(int fd) {
+  const int on = 1;
+  return ::setsockopt(fd, SOL_SOCKET, SO_REUSEADDR, &on, sizeof on) == 0;
+}
+
+// Returns the errno for which a server could not listen on the port, or 0. Like lockd, this ignores the
+// closed connections of an earlier server.
 int listen_error(std::uint16_t port) {
-  const int fd = listen_on(port);
-  if (fd < 0) return errno;
-  ::close(fd);
-  return 0;
+  const int fd = ::socket(AF_INET, SOCK_STREAM | SOCK_CLOEXEC, 0);
+  const int error = fd >= 0 && allow_reuse(fd) && bind_to(fd, port) && ::listen(fd, 1) == 0 ? 0 : errno;
+  if (fd >= 0) ::close(fd);
+  return error;
+}
+
+// The socket stays open. A server can bind the port beside it, because it sets SO_REUSEADDR first. Another
+// reservation cannot.
+bool reserve(std::uint16_t port) {
+  const int fd = ::socket(AF_INET, SOCK_STREAM | SOCK_CLOEXEC, 0);
+  if (fd >= 0 && bind_to(fd, port) && allow_reuse(fd)) return true;
+  if (fd >= 0) ::close(fd);
+  return false;
 }
 
 // Its settings come by flags alone, but for its loops: the servers share the cores of one machine.
@@ -138,15 +144,10 @@ base::Result<std::vector<std::uint16_t>> free_ports(std::size_t count) {
   std::random_device random;
   std::uniform_int_distribution<int> any(20'000, 31'999);
   std::vector<std::uint16_t> ports;
-  std::vector<int> taken;
   for (int tries = 0; tries < 1000 && ports.size() < count; ++tries) {
     const auto port = static_cast<std::uint16_t>(any(random));
-    const int fd = listen_on(port);
-    if (fd < 0) continue;
-    ports.push_back(port);
-    taken.push_back(fd);
+    if (reserve(port)) ports.push_back(port);
   }
-  for (const int fd : taken) ::close(fd);
   if (ports.size() < count) return base::Error{"not enough free ports on 127.0.0.1 between 20000 and 31999"};
   return ports;
 }

@@ -24,7 +24,8 @@ base::Result<std::vector<DevServer>::iterator> find_server(DevCluster& cluster, 
 base::Result<std::string> find_lockd();
 
 // Ports of the loopback address on which nobody listens now, below those that the system gives to outgoing
-// connections: a server that is down for a moment must find its port free again.
+// connections: a server that is down for a moment must find its port free again. They are reserved
+// until this process exits, so that a concurrent `dev up` chooses others.
 base::Result<std::vector<std::uint16_t>> free_ports(std::size_t count);
 
 // Returns `count` consecutive ports from `first`, or free_ports() if that is nullopt. Fails if one is in use.

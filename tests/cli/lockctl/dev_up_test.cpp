@@ -1,8 +1,10 @@
-// lockctl dev up with a server that starts late.
+// lockctl dev up: a server that starts late, and the choice of ports.
 #include <filesystem>
 #include <fstream>
 #include <gtest/gtest.h>
+#include <set>
 
+#include "cli/lockctl/dev/server.hpp"
 #include "tests/cli/lockctl_world.hpp"
 
 namespace {
@@ -26,6 +28,17 @@ TEST(DevUp, WaitsUntilEveryServerOfANewClusterHasItsDatabase) {
   EXPECT_EQ(up.code, 0) << up.err;
   EXPECT_TRUE(fs::exists(directory / ".lockd-dev" / "node3" / "lockd.db"));
   EXPECT_EQ(world::Running({directory / "lockctl", "dev", "down"}, {}, directory).wait().code, 0);
+}
+
+// Without a reservation, about 8 of these ports would be chosen twice.
+TEST(DevPorts, AreNotChosenAgainBeforeTheirServersListen) {
+  std::set<std::uint16_t> chosen;
+  for (int cluster = 0; cluster < 150; ++cluster) {
+    const auto ports = lockctl::free_ports(3);
+    ASSERT_TRUE(ports.ok()) << ports.error();
+    chosen.insert(ports.value().begin(), ports.value().end());
+  }
+  EXPECT_EQ(chosen.size(), 450u);
 }
 
 }  // namespace

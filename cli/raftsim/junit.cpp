@@ -71,15 +71,15 @@ std::string suite(const sim::Results& results, std::size_t& tests, std::size_t& 
   tests += its_tests;
   failures += its_failures;
   errors += its_errors;
+  auto lines = figure_phrases(summary.figures);
+  lines.insert(lines.begin(), std::string(name_of(results.verdict())) + ": " + seeds_line(results));
   return "  <testsuite name=\"" + cli::markup(scenario.name) + "\"" +
          totals(its_tests, its_failures, its_errors) + " skipped=\"0\" time=\"" +
          seconds(results.load.cpu_ns) + "\">\n    <properties>\n      <property name=\"seeds\" value=\"" +
          std::to_string(summary.seeds) + "\"/>\n      <property name=\"failed_seeds\" value=\"" +
          std::to_string(summary.failures) + "\"/>\n      <property name=\"states\" value=\"" +
          std::to_string(results.growth.states()) + "\"/>\n    </properties>\n" + cases + "    <system-out>" +
-         cli::markup(std::string(name_of(results.verdict())) + ": " + seeds_line(results) + "\n" +
-                     cli::join(figure_phrases(summary.figures), "\n")) +
-         "</system-out>\n  </testsuite>\n";
+         cli::markup(cli::join(lines, "\n")) + "</system-out>\n  </testsuite>\n";
 }
 
 }  // namespace

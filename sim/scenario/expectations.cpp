@@ -43,11 +43,10 @@ void read_expect(const Field& field, Scenario& scenario) {
   if (field.is_string()) return (void)field.name("expectation", {"pass"});
   std::vector<std::string> known{"fail"};
   for (const Figure& figure : kFigures) known.emplace_back(figure.name);
-  known.insert(known.end(), counters().begin(), counters().end());
   if (field.members().empty()) field.fail(R"(expected a limit such as {"leases_lost": 0}, or 'fail')");
   for (const auto& [name, value] : field.members()) {
-    if (std::ranges::count(known, name) == 0)
-      value.fail("unknown figure or counter" + suggestion(name, known));
+    if (std::ranges::count(known, name) == 0 && std::ranges::count(counters(), name) == 0)
+      value.fail("unknown key, and not the name of a counter" + suggestion(name, known));
     if (name != "fail") scenario.bounds.push_back(read_bound(name, value));
   }
   if (const auto check = field.find("fail")) {

@@ -8,7 +8,7 @@ class NamedOwners : public testing::Test {
  protected:
   static Acquire owned_by(const std::string& owner, Mode mode = Exclusive{}, Millis ttl = Millis(5'000)) {
     auto request = detached("x", ttl);
-    request.locks.front().mode = mode;
+    request.locks.front().mode = std::move(mode);
     request.owner = owner;
     request.wait = true;
     return request;

@@ -5,7 +5,7 @@
 #include "cli/common/inherited.hpp"
 #include "cli/lockctl/args/command_line.hpp"
 #include "cli/lockctl/cluster/client.hpp"
-#include "cli/lockctl/cluster/history_recorder.hpp"
+#include "cli/lockctl/cluster/history_lines.hpp"
 #include "cli/lockctl/output/diagnostics.hpp"
 #include "cli/lockctl/process/signals.hpp"
 #include "cli/lockctl/verbs.hpp"

@@ -16,11 +16,11 @@
 #include "cli/raftsim/page/cause.hpp"
 #include "cli/raftsim/page/failure.hpp"
 #include "cli/raftsim/print.hpp"
+#include "cli/raftsim/sample_runs.hpp"
 #include "cli/raftsim/tables.hpp"
 #include "cli/raftsim/verbs.hpp"
 #include "core/json/parse.hpp"
 #include "sim/campaign/child_processes.hpp"
-#include "sim/check/history/read_text.hpp"
 
 namespace raftsim {
 
@@ -34,15 +34,6 @@ constexpr auto kTimeOfOne = std::chrono::seconds(20);
 constexpr auto kTimeOfAll = std::chrono::seconds(60);
 // This limits each process, so that an endless run cannot block the report.
 constexpr rlim_t kCpuSecondsMax = 40;
-
-// Returns the text of the scenario file, or nullopt if it is gone or has changed since the run.
-std::optional<std::string> text_of(const sim::Scenario& scenario) {
-  const auto text = check::read_text(scenario.file, "a scenario file");
-  if (!text.ok()) return std::nullopt;
-  const auto now = sim::parse_scenario(text.value(), scenario.file);
-  if (!now.ok() || now->text_digest != scenario.text_digest) return std::nullopt;
-  return text.value();
-}
 
 using Examine = std::function<base::Result<sim::Examined>()>;
 
@@ -72,7 +63,7 @@ void examine(FailureGroup& group, unsigned jobs, Clock::duration time) {
   const auto& [results, cause] = group.members.front();
   const auto& scenario = results->scenario;
   const auto seed = cause->seeds.front();
-  const auto text = text_of(scenario);
+  const auto text = unchanged_text(scenario);
   if (!text) return;
   sim::ShrinkOptions options;
   options.jobs = jobs;

@@ -426,6 +426,9 @@ Examples:
   raftsim replay scenarios/split.json --seed 1 --history history.jsonl
   raftsim check history.jsonl
 
+  # Check the scripts of a test against a new cluster
+  raftsim check --merge --assume empty-start build.jsonl deploy.jsonl
+
   # Check the last run of Jepsen or Maelstrom, and draw the counterexample
   raftsim check store/latest --budget 1m --report report
 
@@ -443,6 +446,7 @@ Assumptions, which raftsim asks for if the verdict depends on one:
   A missing fencing token       valid-tokens
   An unknown result             ok-is-success
   Arguments of lock calls       unused-arguments
+  State from before the file    empty-start
 
 Exit codes:
   0   The history is linearizable
@@ -476,6 +480,8 @@ void add_check(CLI::App& app, CheckAsked& asked, int& code) {
   verb->add_flag(
       "--groups", asked.groups,
       "Require fencing tokens to increase only per name, as in a cluster with several Raft groups");
+  verb->add_flag("--merge", asked.merge,
+                 "Check the files that several lockctl clients wrote on one machine as one history");
   verb->add_option("--budget", asked.budget, "Give up after this long, such as 30s (default: no time limit)")
       ->type_name("DURATION");
   verb->add_option("--memory", asked.memory,

@@ -186,11 +186,11 @@ std::string details(const sim::Results& results) {
 }  // namespace
 
 std::string html_page(const std::vector<sim::Results>& all, const std::vector<FailureGroup>& failures,
-                      const std::string& folder) {
+                      const std::string& folder, const std::string& sample_runs) {
   const bool has_runs = std::ranges::any_of(failures, [](const auto& group) { return !group.html.empty(); });
   std::string text =
-      head_of(all) + troubles(all, failures_html(failures, folder)) +
-      overview(all) + growth_charts(all) +
+      head_of(all) + troubles(all, failures_html(failures, folder)) + sample_runs + overview(all) +
+      growth_charts(all) +
       matrix(fault_by_meeting(all),
              "How often each fault was injected in total (struck), and how often it coincided with client "
              "operations, an election (until the new leader commits an entry), a membership change (joint), "

@@ -6,6 +6,7 @@
 
 #include "cli/raftsim/output_file.hpp"
 #include "cli/raftsim/render.hpp"
+#include "cli/raftsim/sample_runs.hpp"
 #include "cli/raftsim/verbs.hpp"
 
 namespace raftsim {
@@ -52,12 +53,14 @@ base::Status publish(const Outlets& outlets, const std::vector<sim::Results>& al
   std::vector<std::pair<std::string, std::string>> files;
   if (!outlets.report.empty()) {
     auto failures = group_failures(all);
-    examine(failures, outlets.jobs ? outlets.jobs : sim::processors());
+    const auto jobs = outlets.jobs ? outlets.jobs : sim::processors();
+    examine(failures, jobs);
     for (std::size_t i = 0; i < failures.size(); ++i) {
       if (!failures[i].scenario.empty())
         files.emplace_back(outlets.report + "/" + failure_file(i), failures[i].scenario);
     }
-    files.emplace_back(outlets.report + "/index.html", html_page(all, failures, outlets.report));
+    files.emplace_back(outlets.report + "/index.html",
+                       html_page(all, failures, outlets.report, sample_runs_html(all, jobs)));
     files.emplace_back(outlets.report + "/summary.md", markdown(all));
   }
   if (!outlets.junit.empty()) files.emplace_back(outlets.junit, junit(all));

@@ -9,9 +9,10 @@
 
 namespace raftsim {
 
-// One page of HTML that needs nothing else. `folder`: where it will lie.
+// One page of HTML that needs nothing else. `folder`: where it will lie. `sample_runs` is from
+// sample_runs_html().
 std::string html_page(const std::vector<sim::Results>& all, const std::vector<FailureGroup>& failures,
-                      const std::string& folder);
+                      const std::string& folder, const std::string& sample_runs = "");
 std::string markdown(const std::vector<sim::Results>& all);
 // JUnit's XML: a suite for each scenario, with a case for all of its seeds together and one for each of the
 // first that failed.

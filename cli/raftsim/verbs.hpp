@@ -75,6 +75,7 @@ struct CheckAsked {
   std::string budget;
   std::uint64_t memory = 0;  // in bytes; 0 selects the default
   bool groups = false;
+  bool merge = false;
   Outlets outlets;
 };
 int check(const CheckAsked& asked);

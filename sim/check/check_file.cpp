@@ -40,7 +40,7 @@ struct Occurs {
   bool unknown_grants = false;
   bool expiries = false;        // the history is longer than the lifetime of some record
   bool several_groups = false;  // a session belongs to another Raft group than the first
-  bool lockctl = false;
+  bool older_lockctl = false;
   bool members = false;
 };
 
@@ -52,7 +52,7 @@ Occurs occurring_in(const History& history) {
   for (const auto& operation : history) {
     occurs.queues |= operation.queued.has_value();
     occurs.groups |= operation.group.has_value();
-    occurs.lockctl |= is_from_lockctl(operation);
+    occurs.older_lockctl |= is_from_older_lockctl(operation);
     occurs.several_groups |= operation.asker && operation.asker->session >> kSessionBits != 0;
     last_start = std::max(last_start, operation.start);
     if (const auto* set = get_if<StatusSet>(&operation.op))
@@ -130,7 +130,7 @@ base::Result<Report> check_one_model(const History& history, std::optional<Model
   const char* name = is_of_keys ? "serializable" : "linearizable";
   const bool is_of_locks = *model == Model::lock || *model == Model::once;
   const auto occurs = is_of_locks ? occurring_in(history) : Occurs{};
-  auto filled = occurs.lockctl ? std::optional(with_lockctl_gaps_filled(history)) : std::nullopt;
+  auto filled = occurs.older_lockctl ? std::optional(with_lockctl_gaps_filled(history)) : std::nullopt;
   if (occurs.members) filled = with_member_gaps_filled(filled ? *filled : history);
   const History& complete = filled ? *filled : history;
   if (const auto flaw = is_of_locks ? flaw_of_locks(complete, occurs, order) : std::nullopt) {

@@ -23,6 +23,7 @@ struct Report {
   // The tokens are out of order only between names, as they may be in a cluster with several groups.
   bool fits_groups = false;
   std::optional<NotLinearizable> counterexample = {};
+  bool may_lack_calls = false;  // Calls that lockctl has recorded in another file could explain the result.
 };
 
 // Tokens and queues first where the model has them, then linearizability. Transactions are judged beside what

@@ -4,6 +4,9 @@
 #include <map>
 #include <utility>
 
+#include "sim/check/citation.hpp"
+#include "sim/check/earlier_state.hpp"
+#include "sim/check/models/callers.hpp"
 #include "sim/check/periods.hpp"
 
 namespace check {
@@ -126,16 +129,49 @@ class Readings {
   std::map<Assumptions, base::Result<Report>> reports_;
 };
 
+base::Result<Report> check_as_recorded(const Recording& recording, const Budget& budget, TokenOrder order) {
+  auto report = Readings(recording, budget, order).run();
+  if (report.ok()) add_period_violation(recording.history, report.value());
+  return report;
+}
+
+// The file of a real client may begin at any time in the life of its cluster.
+base::Result<Report> check_on_used_cluster(const Recording& recording, const Budget& budget,
+                                           TokenOrder order) {
+  Budget silent = budget;
+  silent.on_violation = [] {};
+  auto if_empty = check_as_recorded(recording, silent, order);
+  if (!if_empty.ok() || if_empty->answer != Answer::violation) return if_empty;
+  auto if_used =
+      check_as_recorded({allowing_earlier_state(recording.history), recording.model}, budget, order);
+  if (!if_used.ok() || if_used->answer == Answer::violation) return if_used;
+  cite_sources(recording, if_empty.value());
+  Report report{Answer::undecided, "assumptions", std::move(if_empty->lines)};
+  report.lines.front().insert(0, "if it was empty, ");
+  report.lines.insert(report.lines.begin(), std::string("undecided: the verdict depends on whether ") +
+                                                question_of(Assumption::earlier_state) +
+                                                "; if it had none, use " +
+                                                options_deciding(Assumption::earlier_state));
+  report.may_lack_calls = true;
+  return report;
+}
+
 }  // namespace
 
 base::Result<Report> check_recording(const Recording& recording, const Budget& budget, TokenOrder order) {
+  const auto& history = recording.history;
   const bool has_results =
-      std::ranges::any_of(recording.history, [](const Operation& one) { return one.ret.has_value(); });
+      std::ranges::any_of(history, [](const Operation& one) { return one.ret.has_value(); });
+  const bool is_of_lockctl = recording.last_position == 0 && std::ranges::all_of(history, is_from_lockctl);
   auto report =
-      has_results
-          ? Readings(recording, budget, order).run()
-          : Report{Answer::undecided, "", {"nothing to check: no operation succeeded with a known result"}};
-  if (report.ok()) add_period_violation(recording.history, report.value());
+      !has_results
+          ? Report{Answer::undecided, "", {"nothing to check: no operation succeeded with a known result"}}
+      : is_of_lockctl && !recording.starts_empty ? check_on_used_cluster(recording, budget, order)
+                                                 : check_as_recorded(recording, budget, order);
+  if (report.ok() && report->answer == Answer::violation) {
+    cite_sources(recording, report.value());
+    report->may_lack_calls = is_of_lockctl && report->check != "tokens";
+  }
   if (const auto ignored = ignored_line(recording); ignored && report.ok()) report->lines.push_back(*ignored);
   return report;
 }

@@ -50,7 +50,9 @@ History with_lockctl_gaps_filled(const History& history) {
     filled.push_back(operation);
     if (!is_from_lockctl(operation)) continue;
     auto* once = get_if<Once>(&filled.back().op);
-    if (once && once->keep_ms == kDefaultFreshMs && once->fresh_ms == 0) once->fresh_ms = kDefaultFreshMs;
+    if (once && !(operation.asker && operation.asker->level > 0) && once->keep_ms == kDefaultFreshMs &&
+        once->fresh_ms == 0)
+      once->fresh_ms = kDefaultFreshMs;
     if (outcome<NotGranted>(operation) && is_from_first_lockctl(operation))
       add_lock_waiter(operation, occupancy, filled);
     // Both releases omit a `once` that gave up. It leaves a pending record, whose options are unknown.

@@ -1,4 +1,4 @@
-// Adds to a history what the released versions of `lockctl --history` do not record.
+// Adds to a history what older versions of `lockctl --history` do not record.
 #pragma once
 
 #include "sim/check/history/history.hpp"

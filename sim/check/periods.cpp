@@ -68,7 +68,15 @@ class PeriodCheck {
       if (finish && !outcome<StaleToken>(*operation)) finishes.emplace(finish->token, operation);
       if (holds_alternative<StatusClear>(operation->op) && (!operation->ret || outcome<Cleared>(*operation)))
         clears_.push_back(operation);
-      if (holds_alternative<Acquire>(operation->op)) acquisitions_.push_back(operation);
+    }
+    for (const Operation* operation : operations) {
+      const auto* granted = outcome<Granted>(*operation);
+      if (granted == nullptr) continue;
+      if (const auto report = finishes.find(granted->token); report != finishes.end())
+        reports_.push_back(report->second);
+      // The program `scheduled` reports no runs, so the simulator needs no such exception.
+      if (!epoch_ms && (is_from_older_lockctl(*operation) || !is_from_lockctl(*operation)))
+        unreported_.push_back(operation);
     }
     std::ranges::stable_sort(calls_, {}, [](const JobCall& call) { return call.operation->start; });
     for (auto& call : calls_) {
@@ -243,8 +251,11 @@ class PeriodCheck {
     const auto may_be_lost = [&](const JobCall& run) {
       return run.may_have_run(call.period()) && !run.has_stored_result() && may_count(run.operation);
     };
-    // A rerun by lockctl 0.3.0 is a plain hold, and its exit code is not recorded.
-    if (std::ranges::any_of(acquisitions_, may_count)) return std::nullopt;
+    const auto has_reported = [&](const Operation* report) {
+      return get<OnceFinish>(report->op).code == received.code && may_count(report);
+    };
+    if (std::ranges::any_of(reports_, has_reported) || std::ranges::any_of(unreported_, may_count))
+      return std::nullopt;
     if (received.state == "lost" ? std::ranges::any_of(calls_, may_be_lost)
                                  : received.state == (received.code == 0 ? "done" : "failed") &&
                                        std::ranges::any_of(finished_runs(call.period()), is_source))
@@ -342,7 +353,9 @@ class PeriodCheck {
   std::vector<const JobCall*> finished_without_claim_;
   std::map<std::int64_t, const JobCall*> first_outcomes_;  // of claims, by period
   std::vector<const Operation*> clears_;
-  std::vector<const Operation*> acquisitions_;
+  // Below level 4, the rerun of an earlier period is a plain hold. Older clients do not record its result.
+  std::vector<const Operation*> reports_;
+  std::vector<const Operation*> unreported_;                                    // the grants to such clients
   std::uint64_t shortest_keep_ms_ = std::numeric_limits<std::uint64_t>::max();  // 0 if a caller has no claim
   std::optional<Token> first_token_;                                            // of a claim
   std::optional<std::int64_t> length_;

@@ -2,12 +2,14 @@
 
 #include <algorithm>
 #include <filesystem>
+#include <iterator>
 
 #include "sim/check/history/history_file.hpp"
 #include "sim/check/history/jepsen/conventions.hpp"
 #include "sim/check/history/jepsen/events.hpp"
 #include "sim/check/history/jepsen/operations.hpp"
 #include "sim/check/history/read_text.hpp"
+#include "sim/check/models/callers.hpp"
 
 namespace check {
 
@@ -86,9 +88,13 @@ base::Result<Recording> parse_recording(Format format, std::string_view text, co
     if (!recording.ok()) return base::Error{file + ":" + recording.error()};
     return recording;
   }
-  auto history = format == Format::json ? parse_json(text, file) : parse_binary(text, file);
+  std::vector<std::size_t> lines;
+  auto history = format == Format::json ? parse_json(text, file, &lines) : parse_binary(text, file);
   if (!history.ok()) return history.failure();
-  return Recording{std::move(history).value(), options.model};
+  return Recording{.history = std::move(history).value(),
+                   .model = options.model,
+                   .lines = std::move(lines),
+                   .starts_empty = options.decisions.rejected.has(Assumption::earlier_state)};
 }
 
 base::Result<History> parse_history(Format format, std::string_view text, const std::string& file) {
@@ -114,7 +120,8 @@ base::Result<Recording> read_recording(const std::string& path, std::optional<Fo
       return base::Error{name + ": it was saved for another --model or --permits; check the original file"};
     return Recording{.history = std::move(history).value(),
                      .model = options.model ? options.model : model_in_binary(*text),
-                     .bytes = text};
+                     .bytes = text,
+                     .starts_empty = options.decisions.rejected.has(Assumption::earlier_state)};
   }
   if (options.model == Model::semaphore && options.permits == 0)
     return base::Error{name + ": the history does not record the size of the semaphore; add --permits N"};
@@ -122,6 +129,23 @@ base::Result<Recording> read_recording(const std::string& path, std::optional<Fo
   if (recording.ok() && format == Format::jepsen_etcd && recording->last_position == 0)
     return base::Error{name + ": no line is an operation in this format; check --format"};
   return recording;
+}
+
+base::Result<Recording> read_merged(const std::vector<std::string>& paths, const ReadOptions& options) {
+  Recording all;
+  for (const auto& path : paths) {
+    auto part = read_recording(path, std::nullopt, options);
+    if (!part.ok()) return part;
+    // Only lockctl numbers its clients so that the files have none in common.
+    if (part->lines.size() != part->history.size() || !std::ranges::all_of(part->history, is_from_lockctl))
+      return base::Error{path + ": --merge needs files of `lockctl --history`; check this one separately"};
+    all.files[all.history.size()] = path;
+    all.model = part->model;
+    all.starts_empty = part->starts_empty;
+    all.lines.insert(all.lines.end(), part->lines.begin(), part->lines.end());
+    std::ranges::move(part->history, std::back_inserter(all.history));
+  }
+  return all;
 }
 
 }  // namespace check

@@ -4,6 +4,7 @@
 #include <optional>
 #include <string>
 #include <string_view>
+#include <vector>
 
 #include "core/base/result.hpp"
 #include "sim/check/history/recording.hpp"
@@ -25,6 +26,8 @@ base::Result<Format> format_named(std::string_view name);
 // compressed with gzip. Without `format`, the content decides.
 base::Result<Recording> read_recording(const std::string& path, std::optional<Format> format = {},
                                        const ReadOptions& options = {});
+// Reads files of `lockctl --history` as one history. Their times must come from one clock.
+base::Result<Recording> read_merged(const std::vector<std::string>& paths, const ReadOptions& options = {});
 
 // `file` names the input in errors, which read `file:line: what is wrong, what would be right`.
 base::Result<Recording> parse_recording(Format format, std::string_view text, const std::string& file,

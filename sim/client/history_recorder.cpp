@@ -68,6 +68,7 @@ bool History::finish(OperationNumber number, const client::Finished& finished, T
   if (const auto* view = base::get_if<lock::NameView>(reply))
     recorded.question = lock::Query(lock::GetStatus{view->name});
   if (reply != nullptr && stood && stood.mapped()) recorded.queued_ns = stood.mapped()->count();
+  if (concerns_pinned_entry(recorded, reply)) return true;
   if (!stale || !base::holds_alternative<lock::Query>(recorded.question)) {
     const LateGrant late{unwanted.granted.count(), unwanted.may_be_over};
     return record(std::move(recorded), finished, now.count(), late) || finished.undone;
@@ -80,6 +81,16 @@ bool History::finish(OperationNumber number, const client::Finished& finished, T
     tell(*line, " (stale)");
   }
   return true;
+}
+
+// A history does not show which entries are pinned, so it cannot explain why a release has found none.
+bool History::concerns_pinned_entry(const client::Recorded& call, const lock::Reply* reply) {
+  const auto* operation = base::get_if<lock::Operation>(&call.question);
+  const auto* acquire = base::get_if<lock::Acquire>(operation);
+  const auto* granted = base::get_if<lock::Granted>(reply);
+  if (acquire && acquire->is_pinned && acquire->detached && granted) pinned_.insert(granted->token);
+  const auto* release = base::get_if<lock::Release>(operation);
+  return release && base::get_if<lock::NotHeld>(reply) && pinned_.contains(release->token);
 }
 
 void History::add_expiry(std::uint64_t client, const std::string& name, lock::Token token,

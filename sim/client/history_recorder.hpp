@@ -73,6 +73,7 @@ class History final : private client::Recorder {
   void add(const std::string& line);
   void add_expiry(std::uint64_t client, const std::string& name, lock::Token token, std::int64_t start_ns,
                   bool closed) override;
+  bool concerns_pinned_entry(const client::Recorded& call, const lock::Reply* reply);
   void tell(const std::string& line, const char* remark);
 
   const Queue& queue_;
@@ -82,6 +83,7 @@ class History final : private client::Recorder {
   std::set<OperationNumber> stale_;                        // of those that are open
   std::map<OperationNumber, std::optional<Time>> queued_;  // nullopt: withdrawn
   std::map<std::tuple<std::uint64_t, std::string, lock::Token>, Time> deadlines_;
+  std::set<lock::Token> pinned_;
   OperationNumber last_ = 0;
   std::string lines_;
   std::uint64_t line_count_ = 0;

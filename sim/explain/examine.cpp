@@ -50,9 +50,32 @@ std::optional<RecordedHold> outlived_by(const RunRecord& record, const Violation
   return std::nullopt;
 }
 
+// A limit is compared at the end of the run, but it was missed at the first lost lease or in the longest
+// call.
+void find_missed_limit(Examined& examined) {
+  const auto& [check, what, lines] = examined.violation;
+  const auto& whole = examined.whole;
+  const auto figure = check == "expect" ? what.substr(0, what.find(':')) : "";
+  if ((figure == "leases_lost" || figure == "commands_killed") && !whole.record.lost_leases.empty()) {
+    examined.first = examined.last = whole.record.lost_leases.front().at;
+    examined.name = whole.record.lost_leases.front().name;
+  }
+  if (check != "availability_min" && !figure.starts_with("longest_")) return;
+  Duration longest(0);
+  for (const auto& operation : whole.operations) {
+    if (!operation.end || Duration(*operation.end - operation.start) <= longest) continue;
+    if (operation.queued && figure != "longest_wait") continue;
+    longest = Duration(*operation.end - operation.start);
+    examined.first = Time(operation.start);
+    examined.last = Time(*operation.end);
+    examined.name = operation.key;
+  }
+}
+
 void find_focus(Examined& examined) {
-  const auto& record = examined.record;
+  const auto& record = examined.whole.record;
   examined.first = examined.last = record.end;
+  find_missed_limit(examined);
   if (examined.conflict) {
     for (const auto& operation : examined.conflict->core) {
       examined.first = std::min(examined.first, Time(operation.start));
@@ -71,7 +94,7 @@ void find_focus(Examined& examined) {
 std::string affected_name(const Examined& examined, const check::History& history) {
   if (examined.conflict) return examined.conflict->key;
   if (examined.outlived) return examined.outlived->name;
-  std::string name;
+  std::string name = examined.name;
   for (const auto& operation : history) {
     if (operation.key.size() > name.size() &&
         examined.violation.what.find(operation.key) != std::string::npos)
@@ -80,32 +103,50 @@ std::string affected_name(const Examined& examined, const check::History& histor
   return name;
 }
 
-// Runs the scenario twice: to find the time of the failure, and to record the events around it.
-base::Status run_and_record(Examined& examined) {
-  const auto seed = examined.scenario.seeds.front();
+RunResult record_whole(const Scenario& scenario, Overview& whole) {
   std::vector<Deed> deeds;
   RunOptions options;
-  options.record = &examined.record;
+  options.record = &whole.record;
   options.deeds = &deeds;
-  examined.record.from = Time::max();
-  const auto outcome = run_seed(examined.scenario, seed, options);
+  whole.record.from = Time::max();
+  auto outcome = run_seed(scenario, scenario.seeds.front(), options);
+  whole.machines = scenario.machines();
+  whole.clients = scenario.clients;
+  whole.faults = fault_bands(scenario, deeds);
+  if (auto history = check::parse_json(outcome.history, "history"))
+    whole.operations = std::move(history).value();
+  return outcome;
+}
+
+base::Result<Scenario> scenario_of_seed(const std::string& text, std::uint64_t seed, bool swarm,
+                                        const Switches& with) {
+  auto scenario = parse_scenario(text, "scenario");
+  if (!scenario.ok()) return scenario;
+  scenario->swarm = swarm;
+  scenario->with_option = with;
+  // The page names the machines and the steps, which switches add to.
+  auto result = switched(std::move(scenario).value(), seed);
+  if (!result.schedule) result.seeds = {seed};
+  return result;
+}
+
+// Runs the scenario twice: to find the time of the failure, and to record the events around it.
+base::Status run_and_record(Examined& examined) {
+  const auto outcome = record_whole(examined.scenario, examined.whole);
   if (!outcome.violation) return base::Error{"the run does not fail"};
   examined.violation = *outcome.violation;
-  examined.faults = fault_bands(examined.scenario, deeds);
   examined.conflict = conflict_of(examined.scenario.checks, outcome.history, examined.violation);
-  if (!examined.conflict) examined.outlived = outlived_by(examined.record, examined.violation);
+  if (!examined.conflict) examined.outlived = outlived_by(examined.whole.record, examined.violation);
   find_focus(examined);
-  const auto end = examined.record.end;
+  const auto end = examined.whole.record.end;
   const auto from = end <= kShort ? Time(0) : std::max(Time(0), examined.first - kBefore);
-  examined.record = RunRecord();
   examined.record.from = from;
   examined.record.until = std::min(end, examined.last + kAfter);
-  options.deeds = nullptr;
-  (void)run_seed(examined.scenario, seed, options);
-  const auto history = check::parse_json(outcome.history, "history");
-  if (!history.ok()) return base::Done{};
-  examined.name = affected_name(examined, history.value());
-  for (const auto& operation : history.value()) {
+  RunOptions options;
+  options.record = &examined.record;
+  (void)run_seed(examined.scenario, examined.scenario.seeds.front(), options);
+  examined.name = affected_name(examined, examined.whole.operations);
+  for (const auto& operation : examined.whole.operations) {
     const bool overlaps = Time(operation.start) <= examined.record.until &&
                           (!operation.end || Time(*operation.end) >= examined.record.from);
     if (overlaps && (examined.name.empty() || operation.key == examined.name))
@@ -139,18 +180,22 @@ base::Result<Examined> examine(const std::string& text, std::uint64_t seed, cons
 
 base::Result<Examined> examine_as_it_is(const std::string& text, std::uint64_t seed, bool swarm,
                                         const Switches& with) {
-  auto scenario = parse_scenario(text, "scenario");
+  auto scenario = scenario_of_seed(text, seed, swarm, with);
   if (!scenario.ok()) return scenario.failure();
   Examined examined;
   examined.text = text;
   examined.scenario = std::move(scenario).value();
-  examined.scenario.swarm = swarm;
-  examined.scenario.with_option = with;
-  // The page names the machines and the steps, which switches add to.
-  examined.scenario = switched(std::move(examined.scenario), seed);
-  if (!examined.scenario.schedule) examined.scenario.seeds = {seed};
   if (const auto recorded = run_and_record(examined); !recorded.ok()) return recorded.failure();
   return examined;
+}
+
+base::Result<Overview> overview_of(const std::string& text, std::uint64_t seed, bool swarm,
+                                   const Switches& with) {
+  const auto scenario = scenario_of_seed(text, seed, swarm, with);
+  if (!scenario.ok()) return scenario.failure();
+  Overview whole;
+  (void)record_whole(scenario.value(), whole);
+  return whole;
 }
 
 }  // namespace sim

@@ -14,13 +14,22 @@
 
 namespace sim {
 
+// A whole run, without the states and messages of its servers.
+struct Overview {
+  std::uint32_t machines = 0;
+  std::uint32_t clients = 0;
+  RunRecord record;
+  std::vector<FaultBand> faults;
+  check::History operations;
+};
+
 struct Examined {
+  Overview whole;
   Scenario scenario;  // as it was run
   std::string text;   // a file with which `raftsim replay` shows the same failure
   Violation violation;
   std::optional<Shrunk> shrunk;  // nullopt if this is the original run
   RunRecord record;
-  std::vector<FaultBand> faults;
   std::string name;  // of the affected lock, if there is one
   // The clients' operations on that lock, or on all names, and those of them that contradict each other.
   check::History operations;
@@ -39,5 +48,8 @@ base::Result<Examined> examine(const std::string& text, std::uint64_t seed, cons
 // Examines the run without shrinking it. `swarm` means that the seed selected a part of the scenario.
 base::Result<Examined> examine_as_it_is(const std::string& text, std::uint64_t seed, bool swarm,
                                         const Switches& with = {});
+// Records a run that need not fail. The arguments are those of examine_as_it_is().
+base::Result<Overview> overview_of(const std::string& text, std::uint64_t seed, bool swarm,
+                                   const Switches& with);
 
 }  // namespace sim

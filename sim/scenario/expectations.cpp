@@ -1,6 +1,7 @@
 #include "sim/scenario/expectations.hpp"
 
 #include <algorithm>
+#include <map>
 
 #include "core/base/duration.hpp"
 
@@ -35,6 +36,62 @@ Time heal_after(const Scenario& scenario, Time start) {
       first = std::min(first, Time(at->time_ns.greatest()));
   }
   return first;
+}
+
+bool is_used(const Scenario& scenario, const Workload& workload) {
+  for (std::uint32_t client = 1; client <= scenario.clients; ++client) {
+    if (&scenario.workload_of(client) == &workload) return true;
+  }
+  return false;
+}
+
+void warn_of_workloads(const Scenario& scenario, std::vector<std::string>& warnings) {
+  const auto detaches = [](const Weighted& part) {
+    return part.weight > 0 && (part.what == "acquire" || part.what == "while_pid");
+  };
+  for (std::size_t i = 0; i < scenario.workload.size(); ++i) {
+    const auto path = "workload[" + std::to_string(i) + "]";
+    const auto& tuning = scenario.workload[i].tuning;
+    if (!is_used(scenario, scenario.workload[i]))
+      warnings.push_back(path +
+                         " has no effect, because each client runs only the last entry that lists it; "
+                         "give each entry its own 'clients'");
+    if (tuning.program == "run" && tuning.detaches_some && std::ranges::none_of(tuning.mix, detaches))
+      warnings.push_back(path +
+                         ".lease has no effect with this 'mix'; the lease of a command's lock is 'ttl'");
+    if (tuning.program != "idle" &&
+        tuning.begin >= scenario.timeline_ends() + scenario.idle_phase() + scenario.calm)
+      warnings.push_back(path +
+                         " has no effect, because it begins after the clients have stopped; heal later");
+  }
+}
+
+// A limit on what no program can experience would always pass.
+void warn_of_bounds(const Scenario& scenario, std::vector<std::string>& warnings) {
+  const std::map<std::string, std::vector<std::string>> programs{
+      {"commands_killed", {"run", "elect", "once", "upload_once", "scheduled"}},
+      {"jobs_doubled", {"once", "upload_once", "scheduled"}},
+      {"jobs_missed", {"scheduled"}}};
+  for (const auto& bound : scenario.bounds) {
+    const auto needed = programs.find(bound.name);
+    const auto counts = [&](const Workload& workload) {
+      return is_used(scenario, workload) && std::ranges::count(needed->second, workload.tuning.program) > 0;
+    };
+    if (needed != programs.end() && std::ranges::none_of(scenario.workload, counts))
+      warnings.push_back("expect." + bound.name + " is always 0 with these programs; use one such as '" +
+                         needed->second.front() + "'");
+  }
+}
+
+void warn_of_clocks(const Scenario& scenario, std::vector<std::string>& warnings) {
+  for (const auto& [place, clock] : scenario.own_clocks) {
+    if (!clock.offset_ns || place < scenario.machines() || scenario.workload.empty()) continue;
+    if (scenario.workload_of(place - scenario.machines() + 1).tuning.program != "scheduled") continue;
+    warnings.emplace_back(
+        "'offset' in clock.nodes moves only the monotonic clock, which no schedule uses; "
+        "set the workload's 'clock_error'");
+    return;
+  }
 }
 
 }  // namespace
@@ -77,6 +134,9 @@ std::vector<std::string> warnings_about(const Scenario& scenario) {
                        ", because all faults are healed at " + base::format_duration(healed) +
                        "; heal later, or shorten 'for'");
   }
+  warn_of_workloads(scenario, warnings);
+  warn_of_bounds(scenario, warnings);
+  warn_of_clocks(scenario, warnings);
   return warnings;
 }
 

@@ -121,7 +121,10 @@ World::World(const Scenario& written, const Scenario& scenario, std::uint64_t se
               run_.streams.stream("faults"), deployment_.surroundings.step_effects),
       liveness_(run_, deployment_, faults_, [this] { end_timeline(); }),
       view_{run_.scenario, run_.queue, deployment_, faults_, states_} {
-  run_.subscriber = [this](const Happening& event) { faults_.happened(event); };
+  run_.subscriber = [this](const Happening& event) {
+    if (recorder_) recorder_->happened(event);
+    faults_.happened(event);
+  };
   deployment_.surroundings.has_safe_leases = [this](const std::string& name) {
     return is_checked(run_.scenario.checks, name);
   };

@@ -61,6 +61,22 @@ TEST(Expectations, AreSuggestedForARequirementOfZero) {
   EXPECT_THAT(warnings_of(R"(, "require": {"breaks": 1})"), testing::IsEmpty());
 }
 
+TEST(Scenarios, WarnOfSettingsWithoutAnEffect) {
+  const std::pair<std::string, std::string> kSettingsAndWarnings[] = {
+      {R"("workload": [{"program": "run"}, {"program": "locks"}])", "workload[0] has no effect"},
+      {R"("workload": [{"program": "run", "lease": "15s", "mix": {"lock": 1}}])", "'ttl'"},
+      {R"("workload": [{"program": "run", "begin": "9s"}], "timeline": [{"at": "5s", "do": "heal"}])",
+       "begins after"},
+      {R"("workload": [{"program": "locks"}], "expect": {"jobs_missed": 0})", "'scheduled'"},
+      {R"("workload": [{"program": "scheduled"}], "clock": {"nodes": {"client:1": {"offset": "1m"}}})",
+       "'clock_error'"}};
+  for (const auto& [settings, warning] : kSettingsAndWarnings) {
+    const auto scenario = parse_scenario(R"({"raftsim": 1, "name": "x", )" + settings + "}", "s.json");
+    ASSERT_TRUE(scenario.ok()) << scenario.error();
+    EXPECT_THAT(scenario->warnings, testing::ElementsAre(testing::HasSubstr(warning)));
+  }
+}
+
 TEST(Figures, ShowAnOutageButNotTheTimeInWhichNoClientAsks) {
   const auto with = [](const std::string& step) {
     return first_seed_of(R"({"raftsim": 1, "name": "x", "workload": [{"program": "locks", "hold": "2s"}],

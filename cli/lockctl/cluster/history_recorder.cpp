@@ -1,14 +1,9 @@
 #include "cli/lockctl/cluster/history_recorder.hpp"
 
 #include <algorithm>
-#include <cerrno>
-#include <cstring>
-#include <fcntl.h>
-#include <filesystem>
 #include <unistd.h>
 #include <utility>
 
-#include "cli/lockctl/output/diagnostics.hpp"
 #include "core/base/overload.hpp"
 #include "core/client/fit.hpp"
 #include "core/history/history_keys.hpp"
@@ -17,11 +12,6 @@
 
 namespace lockctl {
 namespace {
-
-std::string& path() {
-  static std::string path;
-  return path;
-}
 
 // Another each time, on this machine since it was started: microseconds and the pid.
 std::uint64_t new_number() {
@@ -35,34 +25,26 @@ std::int64_t ns(base::Instant at) {
   return at.since_origin.count();
 }
 
-// Opened anew for each: this process forks, and its children close what they inherit.
-int open_file() {
-  return ::open(path().c_str(), O_WRONLY | O_APPEND | O_CREAT | O_CLOEXEC, 0666);
+// A level in a line shows that this version of lockctl has written it. Session 0 stands for none.
+client::Recorded as_written(client::Recorded call) {
+  if (!call.asker && call.end_ns) call.asker.emplace();
+  if (call.asker) call.asker->level = base::kLevelFirst;
+  // The report of a run under a plain lock changes neither the hold nor the status record.
+  if (const auto* report = base::get_if<lock::ReportRun>(base::get_if<lock::Operation>(&call.question))) {
+    const lock::FinishOnce result{report->name, report->token, report->code, {}};
+    return {call.client, lock::Operation(result), call.start_ns, {}, {}, {}, call.asker};
+  }
+  return call;
 }
 
 }  // namespace
 
-base::Status begin_history(const std::string& file, const std::string& origin) {
-  std::error_code error;
-  // The reader of a named pipe leaves after the first close, and the next open would block while a lock is
-  // held. An inherited pipe, such as /dev/stdout, stays open and has no path of its own.
-  if (std::filesystem::is_fifo(std::filesystem::canonical(file, error), error))
-    return base::Error{origin + ": " + file + " is a named pipe; use a regular file"};
-  path() = std::filesystem::absolute(file, error).string();
-  const int fd = open_file();
-  if (fd < 0) {
-    const std::string why = std::strerror(errno);
-    path().clear();
-    return base::Error{origin + ": cannot write " + file + ": " + why, base::ErrorCode::system};
-  }
-  ::close(fd);
-  return base::Done{};
-}
-
-HistoryRecorder::HistoryRecorder() : client_(path().empty() ? 0 : new_number()) {}
+HistoryRecorder::HistoryRecorder() : client_(has_history() ? new_number() : 0) {}
 
 // What is given back by its token does not end with the session, whichever of them is answered first.
-base::Instant HistoryRecorder::begin(const client::Question& question) {
+HistoryRecorder::Call HistoryRecorder::begin(const client::Question& question) {
+  const auto now = net::now();
+  if (client_ == 0) return {now};
   const auto forget = [&](lock::Token token) {
     std::erase_if(bound_, [&](const BoundGrant& bound) { return bound.grant.token == token; });
   };
@@ -70,35 +52,33 @@ base::Instant HistoryRecorder::begin(const client::Question& question) {
     if (const auto* release = base::get_if<lock::Release>(operation)) forget(release->token);
     if (const auto* finish = base::get_if<lock::FinishOnce>(operation)) forget(finish->token);
   }
-  return net::now();
+  client::Recorded call{client_, question, ns(now), std::nullopt, std::nullopt, {}, asker_};
+  if (const auto* leave = base::get_if<lock::Leave>(base::get_if<lock::Operation>(&question))) {
+    const auto bound = std::ranges::find(bound_, leave->acquire, &BoundGrant::sequence);
+    if (bound != bound_.end()) call.left = bound->grant;
+  }
+  base::holds_alternative<client::CloseSession>(question) ? add_leaves(call) : add(call);
+  return {now, add_placeholder(std::exchange(lines_, {}))};
 }
 
-// In one write: lines of several processes don't mix, and those of one request stay together.
-void HistoryRecorder::write(const std::vector<std::string>& lines) {
-  std::string text;
-  for (const auto& line : lines) text += line + "\n";
-  if (text.empty()) return;
-  const int fd = open_file();
-  const bool is_written = fd >= 0 && ::write(fd, text.data(), text.size()) == std::ssize(text);
-  if (!is_written && !std::exchange(has_lost_lines_, true))
-    print_error("cannot write to the history " + path() + "; it is incomplete, so do not check it");
-  if (fd >= 0) ::close(fd);
+void HistoryRecorder::flush(const std::optional<Placeholder>& instead_of) {
+  add_history_lines(std::exchange(lines_, {}), instead_of);
 }
 
 // How many lines the others have written nobody knows: the number of a group is one that nobody else has.
 void HistoryRecorder::add(const client::Recorded& recorded) {
-  write(client::history_lines(recorded, new_number()));
-  write(client::transaction_lines(recorded));
+  for (const auto& line : client::history_lines(as_written(recorded), new_number())) lines_ += line + "\n";
+  for (const auto& line : client::transaction_lines(recorded)) lines_ += line + "\n";
 }
 
-void HistoryRecorder::finish(const client::Question& question, base::Instant begun,
+void HistoryRecorder::finish(const client::Question& question, const Call& call,
                              const client::Finished& finished, std::optional<base::Instant> stands_until) {
   if (client_ == 0) return;
   const auto end_ns = ns(net::now());
-  client::Recorded recorded{client_, question, ns(begun), std::nullopt, std::nullopt, {}, asker_};
+  client::Recorded recorded{client_, question, ns(call.begun), std::nullopt, std::nullopt, {}, asker_};
   if (finished.undone || base::holds_alternative<client::TimedOut>(finished.outcome)) {
     if (!record(std::move(recorded), finished, end_ns)) client_ = new_number();
-    return;
+    return flush(call.placeholder);
   }
   if (const auto* reply = base::get_if<lock::Reply>(&finished.outcome)) {
     recorded.end_ns = end_ns;
@@ -108,15 +88,17 @@ void HistoryRecorder::finish(const client::Question& question, base::Instant beg
     recorded.left = take_grant(leave->acquire);
   if (provisional_) follow_confirmation(recorded);
   if (base::holds_alternative<client::CloseSession>(question)) {
-    return closed(recorded);
+    closed(recorded);
+    return flush(call.placeholder);
   }
   if (const auto* grant = holder::reply_as<lock::Granted>(finished.outcome); grant && grant->is_provisional) {
-    provisional_ = {recorded, finished.sequence, finished.holds_until};
+    provisional_ = {recorded, finished.sequence, finished.holds_until, call.placeholder};
     return;
   }
   add(recorded);
   if (client::is_unknown(recorded)) client_ = new_number();
   granted(recorded, finished.sequence, finished.holds_until ? finished.holds_until : stands_until);
+  flush(call.placeholder);
 }
 
 HistoryRecorder::~HistoryRecorder() {
@@ -144,6 +126,7 @@ void HistoryRecorder::add_provisional(bool is_confirmed) {
   const auto grant = *std::exchange(provisional_, std::nullopt);
   add(grant.recorded);
   granted(grant.recorded, grant.sequence, is_confirmed ? grant.holds_until : std::nullopt);
+  flush(grant.placeholder);
 }
 
 // When it may end by itself is written with the grant: this process may not live to tell. Renewals only make
@@ -163,20 +146,24 @@ void HistoryRecorder::granted(const client::Recorded& taken, lock::Sequence sequ
 
 // A hold ends with the last entry of it, so the session's end gives back one of each: some time after the
 // question, where no answer came. A session that had expired gave back nothing any more.
-void HistoryRecorder::closed(const client::Recorded& close) {
-  const bool expired = close.reply && base::holds_alternative<lock::SessionExpired>(*close.reply);
+void HistoryRecorder::add_leaves(const client::Recorded& close) {
+  if (close.reply && base::holds_alternative<lock::SessionExpired>(*close.reply)) return;
   const auto given_back = close.reply ? std::optional<lock::Reply>(lock::Released{}) : std::nullopt;
-  for (const auto& bound : std::exchange(bound_, {})) {
-    if (expired) continue;
+  for (const auto& bound : bound_) {
     add({client_, lock::Operation(lock::Leave{}), close.start_ns, close.end_ns, given_back, bound.grant,
          asker_});
   }
+}
+
+void HistoryRecorder::closed(const client::Recorded& close) {
+  add_leaves(close);
+  bound_.clear();
   if (!close.reply) client_ = new_number();
 }
 
 void HistoryRecorder::add_expiry(std::uint64_t client, const std::string& name, lock::Token token,
                                  std::int64_t start_ns, bool closed) {
-  write({client::expiry_line(client, name, token, start_ns, closed)});
+  lines_ += client::expiry_line(client, name, token, start_ns, closed) + "\n";
 }
 
 }  // namespace lockctl

@@ -1,5 +1,4 @@
 // What the clients of this process saw, added to the file of --history: the form that `raftsim check` reads.
-// Any number of processes may add to one file.
 #pragma once
 
 #include <cstdint>
@@ -8,14 +7,10 @@
 #include <utility>
 #include <vector>
 
-#include "core/base/result.hpp"
+#include "cli/lockctl/cluster/history_lines.hpp"
 #include "core/history/history.hpp"
 
 namespace lockctl {
-
-// From here on every client of this process, and of those it forks, records. The error names the file.
-// `origin` names the flag, variable or file line in errors.
-base::Status begin_history(const std::string& path, const std::string& origin);
 
 // One client's part: which operations it began, and what it holds by them. Without a file it records nothing.
 class HistoryRecorder final : private client::Recorder {
@@ -25,10 +20,14 @@ class HistoryRecorder final : private client::Recorder {
 
   // What is told after its session's end was asked by that session.
   void set_asker(client::Asker asker) { asker_ = std::move(asker); }
-  // To be handed back to finish(), with the same question.
-  base::Instant begin(const client::Question& question);
+  struct Call {
+    base::Instant begun;
+    std::optional<Placeholder> placeholder = {};  // the call with an unknown outcome
+  };
+  // Records the call before it is sent. Pass the result to finish(), with the same question.
+  Call begin(const client::Question& question);
   // `stands_until`: of a hold bound to the session, as far as is known now.
-  void finish(const client::Question& question, base::Instant begun, const client::Finished& finished,
+  void finish(const client::Question& question, const Call& call, const client::Finished& finished,
               std::optional<base::Instant> stands_until);
 
  private:
@@ -37,6 +36,7 @@ class HistoryRecorder final : private client::Recorder {
     client::Recorded recorded;
     lock::Sequence sequence;
     std::optional<base::Instant> holds_until;
+    std::optional<Placeholder> placeholder;
   };
 
   struct BoundGrant {
@@ -50,13 +50,14 @@ class HistoryRecorder final : private client::Recorder {
   void add(const client::Recorded& recorded) override;
   void add_expiry(std::uint64_t client, const std::string& name, lock::Token token, std::int64_t start_ns,
                   bool closed) override;
-  void write(const std::vector<std::string>& lines);
+  void flush(const std::optional<Placeholder>& instead_of);
   void granted(const client::Recorded& taken, lock::Sequence sequence,
                std::optional<base::Instant> stands_until);
+  void add_leaves(const client::Recorded& close);
   void closed(const client::Recorded& close);
 
   std::uint64_t client_ = 0;  // 0: nothing is recorded
-  bool has_lost_lines_ = false;
+  std::string lines_;         // since the last flush()
   std::optional<client::Asker> asker_;
   std::optional<ProvisionalGrant> provisional_;
   std::vector<BoundGrant> bound_;  // what ends with the session

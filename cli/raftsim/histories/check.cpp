@@ -73,7 +73,8 @@ base::Result<CheckSettings> check_settings(const CheckAsked& asked) {
     if (!length.ok()) return base::Error{"--budget: " + length.error()};
     settings.time = length.value();
   }
-  if (!asked.write.empty() && asked.files.size() > 1) return base::Error{"--write needs a single history"};
+  if (!asked.write.empty() && asked.files.size() > 1 && !asked.merge)
+    return base::Error{"--write needs a single history"};
   return settings;
 }
 
@@ -94,7 +95,8 @@ base::Status save(const ::check::Recording& recording, const std::string& path) 
 
 CheckedFile check_one(const std::string& path, const CheckAsked& asked, const CheckSettings& settings,
                       ::check::Budget budget, CheckedFiles& results) {
-  auto recording = ::check::read_recording(path, settings.format, settings.options);
+  auto recording = asked.merge ? ::check::read_merged(asked.files, settings.options)
+                               : ::check::read_recording(path, settings.format, settings.options);
   if (!recording.ok()) return {path, std::nullopt, recording.error()};
   // The binary format cannot keep a question open, so such a history is saved only if its verdict is certain.
   const bool saves_first = !asked.write.empty() && recording->open.empty();
@@ -105,6 +107,12 @@ CheckedFile check_one(const std::string& path, const CheckAsked& asked, const Ch
   auto report = ::check::check_recording(recording.value(), budget, order);
   if (!report.ok()) return {path, std::nullopt, path + ": " + report.error()};
   auto& lines = report->lines;
+  if (report->may_lack_calls) {
+    lines.emplace_back(asked.merge
+                           ? "the files must have all calls on these names, from one machine and one boot"
+                           : "if other clients have recorded calls on these names, check all files "
+                             "together with --merge");
+  }
   if (!asked.write.empty() && !saves_first) {
     if (report->answer == ::check::Answer::undecided) {
       lines.push_back(asked.write +
@@ -153,10 +161,12 @@ int check(const CheckAsked& asked) {
   budget.is_over = [&] { return watchdog.is_over(); };
   // Several searches run at once. One that gives up early leaves the others their memory.
   budget.bytes = std::min(budget.bytes, memory / 4);
-  CheckedFiles results(asked.files);
+  auto histories = asked.files;
+  if (asked.merge && histories.size() > 1)
+    histories = {histories.front() + " and " + std::to_string(histories.size() - 1) + " more"};
+  CheckedFiles results(histories);
   const auto end = watchdog.run([&] {
-    for (const auto& path : asked.files)
-      results.add(check_one(path, asked, settings.value(), budget, results));
+    for (const auto& path : histories) results.add(check_one(path, asked, settings.value(), budget, results));
   });
   const auto files =
       results.close(end == Watchdog::End::out_of_time ? "the time limit was reached; raise --budget"

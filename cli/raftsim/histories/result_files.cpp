@@ -72,7 +72,10 @@ class HistoryLanes {
 class ViolationView {
  public:
   explicit ViolationView(const CheckedFile& file)
-      : context_(file.context), core_(file.counterexample->core), drawn_(::check::drawn_part(core_)) {
+      : context_(file.context),
+        found_(*file.counterexample),
+        core_(file.counterexample->core),
+        drawn_(::check::drawn_part(core_)) {
     from_ = to_ = drawn_.front().start;
     for (const auto& operation : drawn_) {
       from_ = std::min(from_, operation.start);
@@ -94,6 +97,7 @@ class ViolationView {
 
   // Returns text such as "120 (4.019714s)" for a position that has a recorded time.
   std::string moment(std::int64_t at) const {
+    if (found_.has_relative_times) return ::check::seconds_text(at);
     const auto timed =
         std::ranges::lower_bound(context_.clock, at, {}, [](const auto& one) { return one.first; });
     const bool has_time = timed != context_.clock.end() && timed->first == at && timed->second >= 0;
@@ -142,7 +146,7 @@ class ViolationView {
     for (const auto& operation : drawn_) {
       by_client[operation.client].push_back({axis.x(rank(operation.start)), axis.x(end_of(operation)),
                                              "conflict", label(operation),
-                                             ::check::describe_call(operation)});
+                                             label(operation) + ", sent at " + moment(operation.start)});
     }
     for (auto& [client, bars] : by_client) {
       std::ranges::stable_sort(bars, {}, &HistoryLanes::Bar::from);
@@ -155,9 +159,12 @@ class ViolationView {
     std::string rows;
     for (const auto& operation : drawn_) {
       const auto key = operation.key.empty() ? "" : operation.key + ": ";
+      const auto place = static_cast<std::size_t>(&operation - core_.data());
+      const auto source = place < found_.sources.size() ? found_.sources[place] : "";
       rows += "<tr class=\"conflict\"><th scope=\"row\">client " + std::to_string(operation.client) +
-              "</th><td>" + cli::markup(key + request_text(operation)) + "</td><td>" +
-              moment(operation.start) + "</td><td>" + cli::markup(reply_text(operation)) + "</td><td>" +
+              (source.empty() ? "" : ", " + cli::markup(source)) + "</th><td>" +
+              cli::markup(key + request_text(operation)) + "</td><td>" + moment(operation.start) +
+              "</td><td>" + cli::markup(reply_text(operation)) + "</td><td>" +
               (operation.end ? moment(*operation.end) : "never") + "</td></tr>\n";
     }
     return "<h4>Conflicting operations</h4>\n<div class=\"wide\"><table><thead><tr><th></th><th>request</th>"
@@ -184,6 +191,7 @@ class ViolationView {
   }
 
   const ::check::Recording& context_;
+  const ::check::NotLinearizable& found_;
   const ::check::History& core_;
   std::span<const ::check::Operation> drawn_;
   // The period that the drawn operations cover.

@@ -7,6 +7,7 @@
 #include "cli/common/markup.hpp"
 #include "cli/raftsim/page/cause.hpp"
 #include "cli/raftsim/page/names.hpp"
+#include "cli/raftsim/page/overview.hpp"
 #include "cli/raftsim/page/run_drawing.hpp"
 #include "cli/raftsim/page/time_axis.hpp"
 #include "sim/explain/examine.hpp"
@@ -118,7 +119,8 @@ std::string lines(const std::vector<sim::TraceLine>& trace_lines) {
 }
 
 std::string passing(const sim::Examined& run) {
-  const bool plain = std::ranges::all_of(run.faults, [](const auto& fault) { return fault.what == "heal"; });
+  const bool plain =
+      std::ranges::all_of(run.whole.faults, [](const auto& fault) { return fault.what == "heal"; });
   if (run.passing.empty() && run.shrunk && run.shrunk->finished && run.shrunk->after.draws == 0 && plain)
     return "<h4>Conditions for the failure</h4>\n<p>The failure needs no fault and no special timing: all "
            "messages, disk writes and timers in this run have their default delays.</p>\n";
@@ -163,7 +165,9 @@ std::string remarks(const sim::Examined& run) {
 
 std::string failure_html(const sim::Examined& run) {
   const auto drawing = draw_run(run);
-  return "<div class=\"run\">\n" + remarks(run) + size_of(run) + picture(run, drawing) + conflict(run) +
+  return remarks(run) + size_of(run) + "<h4>The whole run, which fails at " + time_text(run.last) +
+         "</h4>\n" + overview_html(run.whole, run.last) +
+         "<div class=\"run\">\n<h4>Around the failure</h4>\n" + picture(run, drawing) + conflict(run) +
          states(run, drawing) + passing(run) + "</div>\n";
 }
 

@@ -114,9 +114,9 @@ class Drawing {
       axis_.add(hold.from, *over, cli::svg::width_of(kCounts) + 14);
       axis_.add(*over, hold.to.value_or(axis_.to()), cli::svg::width_of(kOver));
     }
-    for (const auto& fault : run_.faults) {
+    for (const auto& fault : run_.whole.faults) {
       if (fault.to && fault.from <= axis_.to() && *fault.to >= axis_.from())
-        axis_.add(fault.from, *fault.to, run_.faults.size() <= 8 ? cli::svg::width_of(fault.what) : 20);
+        axis_.add(fault.from, *fault.to, run_.whole.faults.size() <= 8 ? cli::svg::width_of(fault.what) : 20);
     }
     std::size_t placed = 0;
     for (const auto& [server, roles] : selection_.roles()) {
@@ -174,7 +174,7 @@ class Drawing {
   void draw_faults() {
     constexpr std::size_t kRowsMax = 6;
     std::vector<int> ends;
-    for (const auto& fault : run_.faults) {
+    for (const auto& fault : run_.whole.faults) {
       const auto to = fault.to.value_or(fault.from);
       if (fault.from > axis_.to() || to < axis_.from() || (fault.what == "heal" && !fault.to)) continue;
       auto place = box(fault.from, to, 0, kBar);
@@ -218,10 +218,11 @@ class Drawing {
 
   // Returns when the servers ended the hold, or nullopt if they have not.
   std::optional<Time> ended(const sim::RecordedHold& believed) const {
+    std::optional<Time> end;
     for (const auto& granted : run_.record.granted) {
-      if (granted.token == believed.token && granted.name == believed.name) return granted.to;
+      if (granted.token == believed.token && granted.name == believed.name) end = granted.to;
     }
-    return std::nullopt;
+    return end;
   }
 
   void draw_local_leases(Place client) {

@@ -36,7 +36,7 @@ Time begin_of(const sim::Examined& run) {
     roles[state.server] = std::move(role);
   }
   for (const auto& operation : run.operations) moments.emplace_back(operation.start);
-  for (const auto& fault : run.faults) moments.push_back(fault.from);
+  for (const auto& fault : run.whole.faults) moments.push_back(fault.from);
   std::erase_if(moments, [&](Time at) { return at > run.last; });
   const auto most = run.name.empty() ? kMomentsMax / 2 : kMomentsMax;
   if (moments.size() <= most) return run.record.from;

@@ -18,6 +18,8 @@ constexpr const char* kRunStyle =
 .story { border-left: 3px solid var(--line); padding-left: .75rem; color: var(--soft); }
 .picture { display: flex; margin: 1rem 0 0; }
 .picture svg { width: auto; flex: none; font: 12px system-ui, sans-serif; fill: var(--ink); }
+svg.overview { width: 100%; min-width: 46rem; font: 12px system-ui, sans-serif; fill: var(--ink); }
+rect.call { fill: var(--mark); } rect.queued { fill: hsl(32 90% 50%); }
 .scroll { overflow-x: auto; flex: 1; min-width: 0; }
 .lanes { cursor: crosshair; }
 .name { font-weight: 600; } .small { font-weight: 400; font-size: 11px; fill: var(--wrong); }

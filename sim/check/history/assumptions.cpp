@@ -26,6 +26,7 @@ constexpr AssumptionRow kAssumptionRows[] = {
     {"", "", "the object is a counter or a set"},
     {"line-order", "", "times of an unknown form agree with the order of the lines"},
     {"", "line-order", "calls with equal times were concurrent, which finer times would show"},
+    {"", "empty-start", "the cluster had holds, records or keys before the first call"},
 };
 
 const AssumptionRow& row_of(Assumption assumption) {

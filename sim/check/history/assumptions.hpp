@@ -24,6 +24,7 @@ enum class Assumption : std::uint8_t {
   is_counter,         // An object to which integers are added, and whose reads all give nil, is not a set.
   unread_times,       // The times of an unknown form agree with the order of the lines.
   concurrent_ties,    // In the order of times, calls that touch are concurrent even within a process.
+  earlier_state,      // The cluster had holds, records or keys before the first call.
 };
 
 class Assumptions {

@@ -64,7 +64,10 @@ std::vector<std::size_t> columns_of(const std::vector<Bar>& bars, std::size_t mo
 }  // namespace
 
 std::string moment_text(std::int64_t ns) {
-  if (ns < 100'000'000) return std::to_string(ns);
+  return ns < 100'000'000 ? std::to_string(ns) : seconds_text(ns);
+}
+
+std::string seconds_text(std::int64_t ns) {
   auto micros = std::to_string(ns / 1'000 % 1'000'000);
   return std::to_string(ns / 1'000'000'000) + "." + std::string(6 - micros.size(), '0') + micros + "s";
 }

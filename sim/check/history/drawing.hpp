@@ -10,6 +10,8 @@ namespace check {
 
 // Formats a time as a replay does. Small numbers are positions in a recorded log and stay as they are.
 std::string moment_text(std::int64_t ns);
+// Returns text such as "0.019714s". Requires a time that is not negative.
+std::string seconds_text(std::int64_t ns);
 // Returns text such as: client 3's read returned "7" at 12
 std::string describe_call(const Operation& operation);
 

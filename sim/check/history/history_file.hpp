@@ -4,6 +4,7 @@
 #include <optional>
 #include <string>
 #include <string_view>
+#include <vector>
 
 #include "core/base/result.hpp"
 #include "sim/check/history/history.hpp"
@@ -11,7 +12,8 @@
 
 namespace check {
 
-base::Result<History> parse_json(std::string_view text, const std::string& file);
+base::Result<History> parse_json(std::string_view text, const std::string& file,
+                                 std::vector<std::size_t>* lines = nullptr);
 // `borrows`: long texts stay in `bytes`, which must outlive the history.
 base::Result<History> parse_binary(std::string_view bytes, const std::string& file, bool borrows = false);
 

@@ -496,7 +496,8 @@ std::string with_binary_value_as_text(std::string_view line) {
 
 }  // namespace
 
-base::Result<History> parse_json(std::string_view text, const std::string& file) {
+base::Result<History> parse_json(std::string_view text, const std::string& file,
+                                 std::vector<std::size_t>* lines) {
   History history;
   history.reserve(static_cast<std::size_t>(std::ranges::count(text, '\n')) + 1);
   std::string copy;  // in which a line is parsed where it stands
@@ -533,6 +534,7 @@ base::Result<History> parse_json(std::string_view text, const std::string& file)
                          "not a JSON object; expected one operation per line, such as {\"client\": …, "
                          "\"key\": …, \"op\": …, \"args\": {…}, \"start\": …, \"end\": …, \"ret\": {…}}"};
     }
+    if (lines != nullptr) lines->push_back(line_number);
     read_line(json, history.emplace_back(), callers, error);
     if (error.empty()) continue;
     // It may tell of a key with a line end in it.

@@ -45,6 +45,12 @@ struct Recording {
   std::vector<std::pair<std::int64_t, std::int64_t>> positions_by_time = {};
   // Maps those positions to one for each time, if that can make a difference. It is sorted.
   std::vector<std::pair<std::int64_t, std::int64_t>> positions_of_ties = {};
+
+  // The line of each operation. It is empty unless the format is lockd's JSON.
+  std::vector<std::size_t> lines = {};
+  // If several files were merged, this has the name of each by the place of its first operation.
+  std::map<std::size_t, std::string> files = {};
+  bool starts_empty = false;  // The user has declared that the cluster had no state before the first call.
 };
 
 // What the user knows about a file.

@@ -3,6 +3,7 @@
 
 #include <cstdint>
 #include <limits>
+#include <optional>
 #include <span>
 #include <vector>
 
@@ -36,6 +37,8 @@ struct Traits {
   std::uint32_t kind = 0;   // equal: the same effect and the same outcome
   bool overwrites = false;  // leads to the same state from every state
   bool may_skip = false;    // may return without having had an effect
+  // If this is set, the item is called and returns at that time, even if its outcome is unknown.
+  std::optional<std::int64_t> moment = {};
 };
 
 class Timeline {
@@ -71,8 +74,8 @@ class Timeline {
 
  private:
   void order(std::span<const Item> items, std::span<const Traits> traits);
-  void number_slots(std::span<const Item> items);
-  void list_open(std::span<const Item> items);
+  void number_slots();
+  void list_open();
 
   std::vector<Event> events_;
   std::vector<std::int64_t> times_;

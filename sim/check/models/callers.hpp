@@ -68,6 +68,11 @@ inline bool is_from_lockctl(const Operation& operation) {
   return created_us >= 1'000 && (!operation.end || created_us <= *operation.end / 1'000 + kSlackUs);
 }
 
+// Returns whether lockctl 0.4.0 or older wrote the result. Later versions write a level in each such line.
+inline bool is_from_older_lockctl(const Operation& operation) {
+  return operation.ret && is_from_lockctl(operation) && (!operation.asker || operation.asker->level == 0);
+}
+
 // lockctl 0.1.0 records neither sessions nor the requests that it gave up.
 inline bool is_from_first_lockctl(const Operation& operation) {
   return !operation.asker && is_from_lockctl(operation);

@@ -298,10 +298,10 @@ void LockModel::get_job(Attempt& attempt, const RecordSeen& seen) const {
   attempt.need_revision(seen.revision);
   if (job.phase == Phase::finished) {
     const auto& stored = check::get<OnceFinish>(items_[job.finish].operation->op);
-    // An output that did not fit into the store is reported as truncated. The released versions of lockctl
+    // An output that did not fit into the store is reported as truncated. Older versions of lockctl
     // omit that flag.
     const bool is_cut =
-        seen.cut || (is_from_lockctl(attempt.operation()) && !with_output_.contains(seen.revision));
+        seen.cut || (is_from_older_lockctl(attempt.operation()) && !with_output_.contains(seen.revision));
     const bool was_dropped = seen.value.empty() && is_cut;
     attempt.ok &= seen.state == state_after(stored) && seen.code == stored.code &&
                   (seen.value == stored.value || was_dropped);

@@ -4,6 +4,7 @@
 #include "sim/check/search/breadth_first.hpp"
 #include "sim/check/search/depth_first.hpp"
 #include "sim/check/search/judge.hpp"
+#include "sim/check/util/timestamps.hpp"
 
 namespace check {
 
@@ -21,6 +22,28 @@ Judged search_in_turns(Configurations<M>& graph, std::uint64_t first_turn, const
     if (!base::holds_alternative<GaveUp>(found) || limit >= budget.configurations || has_ended(budget))
       return {found, exact.configurations() + refuting.configurations() + confirming.configurations()};
   }
+}
+
+// Returns whether the items have an order in which each takes effect when the budget's candidate says.
+template <class M>
+bool has_proposed_order(const M& model, std::span<const Item> items, std::vector<Traits> traits,
+                        const Budget& budget) {
+  for (std::uint32_t i = 0; i < items.size(); ++i) {
+    const Operation& operation = *items[i].operation;
+    if (items[i].loose || items[i].unconfirmed) return false;
+    const auto moment = traits[i].placed ? budget.candidate(operation) : std::nullopt;
+    if (!moment || *moment < operation.start || *moment > operation.end.value_or(kNever)) continue;
+    // The candidate may contradict the order of one client's calls, which touch only at their ends.
+    if (*moment == operation.start || *moment == operation.end) continue;
+    traits[i].placed = *moment != kNever;
+    traits[i].may_skip = !operation.end;
+    traits[i].moment = moment;
+    traits[i].kind = ~i;
+  }
+  const Timeline timeline(items, traits);
+  Configurations<M> graph(model, traits, timeline);
+  return base::holds_alternative<Ordered>(
+      DepthFirst<M>(graph).run(at_most(budget, 1'000 + 64 * items.size())));
 }
 
 enum class Strategy { depth_first, in_turns };
@@ -46,6 +69,7 @@ Judged search_with(std::span<const Item> items, const Budget& budget, const Args
     traits[i].may_skip = true;
     traits[i].kind = ~traits[i].kind;
   }
+  if (budget.candidate && has_proposed_order(model, kept, traits, budget)) return {Ordered{}};
   const Timeline timeline(kept, traits);
   Configurations<M> graph(model, traits, timeline);
   auto judged = [&]() -> Judged {

@@ -5,7 +5,9 @@
 #include <cstddef>
 #include <cstdint>
 #include <functional>
+#include <optional>
 #include <string>
+#include <vector>
 
 #include "core/base/variant.hpp"
 #include "sim/check/history/history.hpp"
@@ -20,6 +22,10 @@ inline void for_each_sequentially(std::size_t count, const std::function<bool(st
   }
 }
 
+// Proposes the moment at which an operation took effect: kNever if it had none, and nullopt if that is not
+// known. The proposal is verified like any other order, so a wrong one only costs time.
+using Candidate = std::function<std::optional<std::int64_t>(const Operation&)>;
+
 // The limits apply to each key. Both limit memory, and `configurations` also limits time. They count work,
 // not time, so without `is_over` a history gets the same verdict on every machine.
 struct Budget {
@@ -30,6 +36,7 @@ struct Budget {
   // Called when a violation is certain, before its counterexample is built. It may be called several times,
   // also from within `for_each_key`.
   std::function<void()> on_violation = [] {};
+  Candidate candidate = {};  // It is tried before any search.
 };
 
 inline bool has_ended(const Budget& budget) {
@@ -49,6 +56,9 @@ struct NotLinearizable {
   std::string why;      // one sentence
   History core;         // the smallest set of operations found that still has no valid order
   std::string drawing;  // a timeline of `core`, one row per client
+  // For each operation of `core`, its place in the file, such as "line 12". It is empty if that is unknown.
+  std::vector<std::string> sources = {};
+  bool has_relative_times = false;  // They are nanoseconds since the first call of the history.
 };
 struct Undecided {
   std::string key;

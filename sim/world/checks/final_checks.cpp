@@ -55,7 +55,7 @@ std::vector<std::string> check_observations(RunContext& run, Deployment& deploym
   const auto elapsed = [&](std::int64_t from, std::int64_t until) {
     return locks.elapsed_log_time(Time(from), Time(until));
   };
-  auto result = check_client_history(checks, deployment.history, recovered_at, elapsed);
+  auto result = check_client_history(checks, deployment.history, recovered_at, elapsed, &locks.log_order());
   if (result.stale_reads != 0) run.count("stale_reads", result.stale_reads);
   if (const auto changes = watchers.changes()) run.count("changes_watched", changes);
   const auto& failure = deployment.surroundings.program_failure;

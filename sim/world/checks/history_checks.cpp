@@ -67,7 +67,8 @@ std::string in_trace_terms(std::string line, const History& seen) {
 }
 
 void check_linearizability(const Checks& checks, const History& seen, check::History history,
-                           const check::ElapsedLogTime& elapsed, HistoryResult& result) {
+                           const check::ElapsedLogTime& elapsed, const LogOrder* order,
+                           HistoryResult& result) {
   std::set<std::string> matched;
   std::erase_if(history, [&](const check::Operation& operation) {
     bool checked = false;
@@ -84,7 +85,9 @@ void check_linearizability(const Checks& checks, const History& seen, check::His
       result.without_input.push_back("linearizable: no client acquired or wrote a name that matches \"" +
                                      pattern + "\"");
   }
-  auto report = check::check_history(history, check::Model::lock, {}, token_order(checks));
+  check::Budget budget;
+  if (order != nullptr) budget.candidate = order->candidate_for(history);
+  auto report = check::check_history(history, check::Model::lock, budget, token_order(checks));
   CHECK(report.ok());
   for (auto& line : report->lines) line = in_trace_terms(std::move(line), seen);
   const auto first = report->lines.empty() ? std::nullopt : std::optional(report->lines.front());
@@ -111,7 +114,7 @@ check::TokenOrder token_order(const Checks& checks) {
 }
 
 HistoryResult check_client_history(const Checks& checks, const History& seen, std::optional<Time> until,
-                                   const check::ElapsedLogTime& elapsed) {
+                                   const check::ElapsedLogTime& elapsed, const LogOrder* order) {
   HistoryResult result;
   if (!checks.stale_reads && checks.linearizable.empty()) return result;
   auto history = check::parse_json(seen.text(), "history");
@@ -130,7 +133,7 @@ HistoryResult check_client_history(const Checks& checks, const History& seen, st
       result.violation = Violation{"stale_reads", in_trace_terms(*found, seen), {}};
   }
   if (!result.violation && !checks.linearizable.empty())
-    check_linearizability(checks, seen, std::move(history).value(), elapsed, result);
+    check_linearizability(checks, seen, std::move(history).value(), elapsed, order, result);
   return result;
 }
 

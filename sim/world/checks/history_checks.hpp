@@ -11,6 +11,7 @@
 #include "sim/client/history_recorder.hpp"
 #include "sim/engine/violation.hpp"
 #include "sim/scenario/scenario.hpp"
+#include "sim/world/checks/log_order.hpp"
 
 namespace sim {
 
@@ -31,7 +32,8 @@ check::TokenOrder token_order(const Checks& checks);
 // are left out, and requests with later replies count as open. With `elapsed`, it also checks that records
 // and outcomes expired on time.
 HistoryResult check_client_history(const Checks& checks, const History& history,
-                                   std::optional<Time> until = {}, const check::ElapsedLogTime& elapsed = {});
+                                   std::optional<Time> until = {}, const check::ElapsedLogTime& elapsed = {},
+                                   const LogOrder* order = nullptr);
 
 // Checks that all transactions on keys have a single order. Sets `inconclusive` if the checker cannot decide.
 std::optional<Violation> check_transaction_history(const KeyHistory& keys, const History& history,

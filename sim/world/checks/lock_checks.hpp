@@ -8,6 +8,7 @@
 #include <utility>
 #include <vector>
 
+#include "sim/world/checks/log_order.hpp"
 #include "sim/world/checks/token_history.hpp"
 #include "sim/world/cluster/deployment.hpp"
 
@@ -38,6 +39,7 @@ class LockChecks {
   // Returns a lower limit on how far the log clock advanced between these times, in milliseconds. It covers
   // only the time in which the cluster had one group.
   std::uint64_t elapsed_log_time(Time from, Time until) const;
+  const LogOrder& log_order() const { return log_order_; }
 
   struct LostHold {
     Violation violation;
@@ -64,6 +66,7 @@ class LockChecks {
   std::vector<std::pair<Time, lock::LogTime>> stamps_;  // when each stamp was first applied
   Time cluster_began_{0};
   TokenHistory tokens_;
+  LogOrder log_order_;
   Holds held_at_listing_;
   std::optional<LostHold> lost_hold_;
 };

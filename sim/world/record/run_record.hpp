@@ -60,8 +60,22 @@ struct RecordedHold {
   std::optional<Time> to;  // nullopt: until the end of the record
 };
 
+struct RecordedLeader {
+  Place server = 0;
+  std::uint64_t term = 0;
+  Time from{0};
+  std::optional<Time> to;  // nullopt: until the end of the record
+};
+
+// The servers have ended a hold because its lease had expired.
+struct LostLease {
+  Time at{0};
+  Place client = kNobody;
+  std::string name;
+};
+
 struct RunRecord {
-  // The caller sets these. States and messages are recorded only between them; holds are always recorded.
+  // The caller sets these. States and messages are recorded only between them; the rest is always recorded.
   Time from{0};
   Time until = Time::max();
 
@@ -74,6 +88,8 @@ struct RunRecord {
   std::vector<RecordedMessage> messages;    // ordered and limited like `states`
   std::vector<RecordedHold> believed;
   std::vector<RecordedHold> granted;
+  std::vector<RecordedLeader> leaders;  // of the first group
+  std::vector<LostLease> lost_leases;
 };
 
 }  // namespace sim

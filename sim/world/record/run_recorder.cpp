@@ -89,10 +89,29 @@ bool RunRecorder::is_wanted() const {
 }
 
 void RunRecorder::after_event() {
+  record_leaders();
   record_client_holds();
   record_server_holds();
   if (!is_wanted()) return;
   for (const auto& server : world_.deployment.servers) record_state(*server);
+}
+
+void RunRecorder::happened(const Happening& event) {
+  if (event.event == "lease_ended")
+    record_.lost_leases.push_back({world_.queue.now(), event.client.value_or(kNobody), event.lock});
+}
+
+void RunRecorder::record_leaders() {
+  for (const auto& server : world_.deployment.servers) {
+    const auto place = server->place();
+    const bool leads = server->id() && server->is_up() && server->node().raft().is_leader();
+    if (leads && leading_.try_emplace(place, record_.leaders.size()).second)
+      record_.leaders.push_back(
+          {place, server->node().raft().term().value, world_.queue.now(), std::nullopt});
+    if (leads || !leading_.contains(place)) continue;
+    record_.leaders[leading_.at(place)].to = world_.queue.now();
+    leading_.erase(place);
+  }
 }
 
 void RunRecorder::record_state(const Server& server) {
@@ -155,8 +174,12 @@ void RunRecorder::record_server_holds() {
   applied_ = newest->node().applied();
   std::vector<HoldKey> now;
   for (const auto& [token, hold] : newest->node().machine().holds()) {
-    const auto client = world_.deployment.surroundings.sessions.find(hold.acquirer);
-    const auto place = client == world_.deployment.surroundings.sessions.end() ? kNobody : client->second;
+    // A client may learn the id of its session only after its first grant.
+    const auto& clients = world_.deployment.surroundings;
+    const auto named = clients.places_by_who.find(hold.who.view());
+    const auto place = clients.sessions.contains(hold.acquirer) ? clients.sessions.at(hold.acquirer)
+                       : named != clients.places_by_who.end()   ? named->second
+                                                                : kNobody;
     for (const auto& lock : hold.locks) now.emplace_back(place, lock.name, token.value);
   }
   update_holds(record_.granted, server_holds_, now);

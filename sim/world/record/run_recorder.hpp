@@ -19,6 +19,7 @@ class RunRecorder {
   RunRecorder(RunRecord& record, const WorldView& world);
 
   void after_event();
+  void happened(const Happening& event);
   // The encoded `payload` distinguishes messages between the same two servers.
   void sent(Place from, std::optional<Place> to, const raft::Message& message, std::string_view payload);
   void received(Place at, std::optional<Place> from, std::string_view payload);
@@ -30,6 +31,7 @@ class RunRecorder {
 
   bool is_wanted() const;
   void record_state(const Server& server);
+  void record_leaders();
   void record_client_holds();
   void record_server_holds();
   void update_holds(std::vector<RecordedHold>& all, OpenHolds& open, const std::vector<HoldKey>& now);
@@ -38,6 +40,7 @@ class RunRecorder {
   const WorldView& world_;
   std::vector<std::optional<ServerState>> last_;  // by place
   std::map<std::tuple<Place, Place, std::uint64_t>, std::vector<std::size_t>> in_flight_;
+  std::map<Place, std::size_t> leading_;  // the position in the record
   OpenHolds client_holds_;
   OpenHolds server_holds_;
   raft::Index applied_;

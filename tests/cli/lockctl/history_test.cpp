@@ -1,11 +1,19 @@
-// Tests the histories that `lockctl --history` records for nested calls and for renewals.
+// Tests the histories that `lockctl --history` records and what `raftsim check` says of them.
 #include <gmock/gmock.h>
 
 #include "tests/cli/lockctl/script_fixture.hpp"
 
 namespace {
 
-using RecordedHistory = ScriptFixture;
+using testing::HasSubstr;
+
+class RecordedHistory : public ScriptFixture {
+ protected:
+  // The script finds a lockctl that records to $F.h as $H, and `raftsim check` as $C.
+  world::Outcome run(const std::string& script) const {
+    return start("H=\"$L -q --history $F.h\" C='" LOCKD_BINARY_DIR "/raftsim check'; " + script).wait();
+  }
+};
 
 TEST_F(RecordedHistory, ThatANestedCallCannotWriteDoesNotStopIt) {
   const auto end =
@@ -31,6 +39,76 @@ TEST_F(RecordedHistory, ShowsASecondHolderWithinARenewedLease) {
     EXPECT_EQ(check.code, 1);
     EXPECT_THAT(check.out, testing::HasSubstr("not linearizable"));
   }
+}
+
+TEST_F(RecordedHistory, IsUndecidedIfEarlierStateExplainsIt) {
+  const std::pair<std::string, std::string> kEarlierAndRecorded[] = {
+      {"$L status $N --set done", "$H status $N; $H status $N --set failed; $H status $N"},
+      {"$L status $N --set done", "$H status $N --clear; $H status $N"},
+      {"t=$($L acquire $N)", "$H run -n $N -- true; $H release $N --token $t; $H run $N -- true"},
+      {"t=$($L acquire $N)", "$H status $N --set done --token $t; $H status $N; $L release $N --token $t"},
+      {"$L once $N -- true", "$H once $N -- true"},
+      {"$L once --attempts 3 --on-fail next $N -- false", "$H once --attempts 3 --on-fail next $N -- true"},
+      {"$L once --every year $N -- true", "$H once --every year $N -- true"},
+      {"$L kv put $N 7", "$H kv get $N; $H kv add $N 1; $H kv get $N"}};
+  int number = 0;
+  for (const auto& [earlier, recorded] : kEarlierAndRecorded) {
+    SCOPED_TRACE(earlier + "; " + recorded);
+    const auto end =
+        run("N=$N." + std::to_string(++number) + "; rm -f $F.h; " + earlier + "; " + recorded + "; $C $F.h");
+    EXPECT_EQ(end.code, 2) << end.out << end.err;
+    EXPECT_THAT(end.out, HasSubstr("--assume empty-start"));
+    EXPECT_EQ(run("$C --assume empty-start $F.h").code, 1);
+  }
+}
+
+TEST_F(RecordedHistory, IsAViolationIfEarlierStateReturnsAfterItWasReplaced) {
+  const auto end =
+      run("$L status $N --set failed; $H status $N; $H status $N --set done; $H status $N; "
+          "old=$(head -n 1 $F.h | grep -o '\"ret\".*'); sed -i \"3s/\\\"ret\\\".*/$old/\" $F.h; $C $F.h");
+  EXPECT_EQ(end.code, 1) << end.out << end.err;
+  EXPECT_THAT(end.out,
+              testing::ContainsRegex("line 3: client [12]'s status_get, sent at [0-9]{1,2}\\.[0-9]{6}s"));
+  EXPECT_THAT(end.out, testing::Not(testing::ContainsRegex("client [0-9]{3}")));
+}
+
+// The waiter is granted the lock while it is stopped, and never reads the reply.
+TEST_F(RecordedHistory, HasTheCallOfAKilledClient) {
+  const auto end =
+      run("t=$($H acquire $N); $H acquire $N & until $L status $N -o json | grep -q '\"waiters\": *1'; do "
+          "sleep 0.02; "
+          "done; kill -STOP $!; $H release $N --token $t; $H status $N; kill -KILL $!; $C --assume "
+          "empty-start $F.h");
+  EXPECT_EQ(end.code, 0) << end.out << end.err;
+  EXPECT_THAT(read("h"), testing::ContainsRegex(R"("op": "acquire"[^}]*\}[^}]*"end": null)"));
+}
+
+TEST_F(RecordedHistory, HasOneLineForACallThatWasAnswered) {
+  const auto end =
+      run("$H once $N -- seq 1000 >$F.out; $H once $N -- true >$F.out; $H status $N.x --set done; "
+          "grep -v expire $F.h | grep -c '\"end\": null'; grep -c '\"op\": \"once\"' $F.h; $C $F.h");
+  EXPECT_EQ(end.code, 0) << end.err;
+  EXPECT_THAT(end.out, testing::StartsWith("0\n2\n"));
+}
+
+TEST_F(RecordedHistory, OfSeveralClientsIsCheckedAsOne) {
+  const auto alone =
+      run("$H status $N --set failed; $L --history $F.g status $N --set done; $H status $N; $C $F.h $F.g");
+  EXPECT_EQ(alone.code, 1);
+  EXPECT_THAT(alone.out, HasSubstr("--merge"));
+  EXPECT_EQ(run("$C --merge $F.h $F.g").code, 0);
+  const auto edited = run("sed -i s/done/lost/ $F.g; $C --merge $F.h $F.g");
+  EXPECT_EQ(edited.code, 1);
+  EXPECT_THAT(edited.out, HasSubstr(".h:2: client"));
+}
+
+TEST_F(RecordedHistory, DoesNotLetAPlainLockExcuseTheResultOfAJob) {
+  const auto end =
+      run(R"($H once --every year $N -- sh -c 'exit 3'; $H run $N -- true; $H once --every year $N -- true
+    sed -i -E '/"outcome": "failed"/{s/"failed"/"done"/; s/"code": 3/"code": 0/; s/"revision": [0-9]+/"revision": 0/}' $F.h
+    $C $F.h)");
+  EXPECT_EQ(end.code, 1) << end.out;
+  EXPECT_THAT(end.out, HasSubstr("that no run of it had"));
 }
 
 }  // namespace

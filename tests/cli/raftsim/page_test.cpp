@@ -110,6 +110,37 @@ TEST_F(PageOfAFailure, ShowsTheServersInABrowser) {
   EXPECT_THAT(dom, HasSubstr("<div class=\"states\">"));
 }
 
+// The holder is cut off at 5 s and loses its lease soon after. The run continues until 60 s.
+std::string page_of_a_lost_lease(const std::string& expect) {
+  const auto folder = std::filesystem::temp_directory_path() / ("raftsim-lease-" + std::to_string(getpid()));
+  std::filesystem::create_directories(folder);
+  std::ofstream(folder / "s.json") << R"({"raftsim": 1, "name": "lease", "cluster": {"clients": 1},
+    "workload": [{"program": "locks", "keys": 1, "ttl": "2s", "hold": "20s"}],
+    "timeline": [{"at": "5s", "do": "partition", "shape": "isolate", "select": "client:1", "for": "9s"},
+      {"at": "60s", "do": "heal"}], "expect": )" +
+                                          expect + "}";
+  RunAsked options;
+  options.files = {folder / "s.json"};
+  options.outlets.report = folder / "report";
+  run(options);
+  auto page = ::check::read_text(folder / "report/index.html", "a page").value();
+  std::filesystem::remove_all(folder);
+  return page;
+}
+
+TEST(PageOfAPassingRun, DrawsTheFaultsTheLeaderTheHoldsAndTheLatency) {
+  const auto page = page_of_a_lost_lease(R"("pass")");
+  for (const auto* part : {"leases lost 1", "partition isolate client 1 from 5.000000s", " leads in term ",
+                           "client 1 holds lock/0", "the lease of client 1 on lock/0 expired", ">latency<"})
+    EXPECT_THAT(page, HasSubstr(part));
+}
+
+TEST(PageOfAMissedLimit, ShowsWhenItWasMissed) {
+  const auto page = page_of_a_lost_lease(R"({"leases_lost": 0})");
+  EXPECT_THAT(page, Not(HasSubstr("already ended")));
+  EXPECT_THAT(page, testing::ContainsRegex("which fails at [0-9]\\."));
+}
+
 TEST(TimeAxis, KeepsTheOrderAndMakesRoom) {
   TimeAxis axis(1s, 100s);
   axis.add(2s, 3s, 200);

@@ -90,6 +90,11 @@ TEST(History, WritesAWaitThatLostItsPermissionAsNotGranted) {
   EXPECT_EQ(line(acquire_operation(false), refused), "nothing");
 }
 
+TEST(History, WritesAWaitThatEndedBecauseItsOwnerGotSomeNamesAsNotGranted) {
+  const auto refused = refusal(lock::Code::holds_some_names, lock::Token(7));
+  EXPECT_EQ(line(acquire_operation(), refused), line(acquire_operation(), lock::Cancelled{}));
+}
+
 TEST(History, WritesAnUnknownOutcomeWithoutAnEnd) {
   EXPECT_EQ(unknown(lock::Operation(lock::Release{"jobs/42", lock::Token(57)})),
             std::string(kStart) + R"("op": "release", "args": {"token": 57}, "start": 1200, "end": null})");

@@ -1,0 +1,73 @@
+#include "cli/raftsim/sample_runs.hpp"
+
+#include <map>
+
+#include "cli/common/markup.hpp"
+#include "cli/raftsim/figures.hpp"
+#include "cli/raftsim/page/overview.hpp"
+#include "cli/raftsim/print.hpp"
+#include "sim/campaign/child_processes.hpp"
+#include "sim/check/history/read_text.hpp"
+
+namespace raftsim {
+
+namespace {
+
+constexpr std::size_t kDrawnMax = 5;
+
+// Returns the seed that was worst for the clients, by the first figure that shows any harm.
+std::uint64_t worst_seed(const sim::Results& results) {
+  for (const auto& figure : sim::kFigures) {
+    const auto total = results.summary.figures.total_of(figure);
+    if (figure.is_harm && figure.kind != sim::FigureKind::median_time && total && total->worst > 0)
+      return total->worst_seed;
+  }
+  return results.digests.begin()->first;
+}
+
+std::string draw_worst_seed(const sim::Results& results) {
+  const auto& scenario = results.scenario;
+  const auto text = unchanged_text(scenario);
+  if (!text) return "";
+  const auto seed = worst_seed(results);
+  const auto run = sim::overview_of(*text, seed, scenario.swarm, scenario.with_option);
+  if (!run.ok()) return "";
+  return "<h4>" +
+         (scenario.schedule ? "The run" : "Seed " + std::to_string(seed) + ", the worst for the clients") +
+         "</h4>\n" + overview_html(run.value()) + "<pre class=\"command\">" +
+         cli::markup(replay_command(scenario, seed)) + "</pre>\n";
+}
+
+}  // namespace
+
+std::optional<std::string> unchanged_text(const sim::Scenario& scenario) {
+  const auto text = check::read_text(scenario.file, "a scenario file");
+  if (!text.ok()) return std::nullopt;
+  const auto now = sim::parse_scenario(text.value(), scenario.file);
+  if (!now.ok() || now->text_digest != scenario.text_digest) return std::nullopt;
+  return text.value();
+}
+
+std::string sample_runs_html(const std::vector<sim::Results>& all, unsigned jobs) {
+  std::vector<const sim::Results*> drawn;
+  for (const auto& results : all) {
+    if (results.summary.failures == 0 && !results.digests.empty() && drawn.size() < kDrawnMax)
+      drawn.push_back(&results);
+  }
+  const auto answers =
+      sim::each_in_a_process(drawn.size(), jobs, [&](std::size_t i) { return draw_worst_seed(*drawn[i]); });
+  std::map<const sim::Results*, std::string> pictures;
+  for (std::size_t i = 0; i < drawn.size(); ++i)
+    pictures[drawn[i]] = answers[i].died ? "<p>The run could not be drawn.</p>\n" : answers[i].text;
+  std::string html = "<section>\n<h2>What the clients experienced</h2>\n";
+  for (const auto& results : all) {
+    std::string phrases;
+    for (const auto& phrase : figure_phrases(results.summary.figures))
+      phrases += (phrases.empty() ? "" : " · ") + cli::markup(phrase);
+    html +=
+        "<h3>" + cli::markup(results.scenario.name) + "</h3>\n<p>" + phrases + "</p>\n" + pictures[&results];
+  }
+  return html + "</section>\n";
+}
+
+}  // namespace raftsim

@@ -1,0 +1,28 @@
+// The order in which the servers' logs have granted locks. The linearizability checker tries it first.
+#pragma once
+
+#include <cstdint>
+#include <map>
+
+#include "core/api/event.hpp"
+#include "sim/check/search/verdict.hpp"
+#include "sim/engine/event_queue.hpp"
+
+namespace sim {
+
+class LogOrder {
+ public:
+  // Only the first report of a grant counts.
+  void add(const lock::LockGranted& grant, Time now);
+  // The result refers to this object.
+  check::Candidate candidate_for(const check::History& history) const;
+
+ private:
+  struct Grant {
+    std::uint64_t session;
+    std::int64_t at;
+  };
+  std::map<check::Token, Grant> grants_;
+};
+
+}  // namespace sim

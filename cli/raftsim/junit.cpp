@@ -73,6 +73,7 @@ std::string suite(const sim::Results& results, std::size_t& tests, std::size_t& 
   errors += its_errors;
   auto lines = figure_phrases(summary.figures);
   lines.insert(lines.begin(), std::string(name_of(results.verdict())) + ": " + seeds_line(results));
+  for (const auto& warning : scenario.warnings) lines.push_back("warning: " + warning);
   return "  <testsuite name=\"" + cli::markup(scenario.name) + "\"" +
          totals(its_tests, its_failures, its_errors) + " skipped=\"0\" time=\"" +
          seconds(results.load.cpu_ns) + "\">\n    <properties>\n      <property name=\"seeds\" value=\"" +

@@ -94,6 +94,7 @@ std::string markdown(const std::vector<sim::Results>& all) {
     const auto phrases = figure_phrases(results.summary.figures);
     if (!phrases.empty())
       text += "**" + plain(results.scenario.name) + "**: " + cli::join(phrases, ", ") + "\n\n";
+    for (const auto& warning : results.scenario.warnings) text += "Warning: " + plain(warning) + "\n\n";
   }
   text +=
       "| scenario | verdict | seeds | states | new states per seed | operations | CPU s "

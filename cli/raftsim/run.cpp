@@ -240,7 +240,9 @@ int run(const RunAsked& asked) {
     print_out("\n%s", varied_table(asked.vary.substr(0, asked.vary.find('=')), plan.all).c_str());
   if (!asked.json && plan.budget) tell_where_time_went(plan.all);
   if (!asked.json && plan.all.front().scenario.swarm)
-    print_out("swarm mode: each seed injected a subset of the faults, so `require` was not checked\n");
+    print_out(
+        "swarm mode: each seed injected a subset of the faults, so `require` and the limits in `expect` were "
+        "not checked\n");
   if (!asked.json && plan.sharded && !plan.all.front().scenario.swarm)
     print_out("this is one shard; run `raftsim report` on all shards to check `require`\n");
   std::fflush(stdout);

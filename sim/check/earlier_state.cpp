@@ -134,16 +134,13 @@ class EarlierKeys {
     }
   }
 
-  // An earlier value may have had any TTL. Of several, the search chooses one.
-  void add_writes(std::int64_t start, History& history) const {
+  // An earlier value may have had any TTL. The writes are concurrent, so the search chooses one for each key.
+  void add_writes(std::int64_t end, History& history) const {
     auto client = std::numeric_limits<std::uint64_t>::max();
     for (const auto& [key, values] : values_) {
       for (const auto& value : values.empty() ? std::set<std::string>{""} : values) {
         const MicroOps write{{MicroOp::What::write, key, Value(value), 0}};
-        history.push_back({client--, "", Txn{write}, start, {}, {}});
-        if (values.size() > 1) continue;
-        history.back().end = start;
-        history.back().ret = Committed{write};
+        history.push_back({client--, "", Txn{write}, end - 1, end, Committed{write}});
       }
     }
   }

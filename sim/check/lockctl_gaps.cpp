@@ -48,11 +48,9 @@ History with_lockctl_gaps_filled(const History& history) {
   History filled;
   for (const auto& operation : history) {
     filled.push_back(operation);
-    if (!is_from_lockctl(operation)) continue;
+    if (!is_from_lockctl(operation) || (operation.asker && operation.asker->level > 0)) continue;
     auto* once = get_if<Once>(&filled.back().op);
-    if (once && !(operation.asker && operation.asker->level > 0) && once->keep_ms == kDefaultFreshMs &&
-        once->fresh_ms == 0)
-      once->fresh_ms = kDefaultFreshMs;
+    if (once && once->keep_ms == kDefaultFreshMs && once->fresh_ms == 0) once->fresh_ms = kDefaultFreshMs;
     if (outcome<NotGranted>(operation) && is_from_first_lockctl(operation))
       add_lock_waiter(operation, occupancy, filled);
     // Both releases omit a `once` that gave up. It leaves a pending record, whose options are unknown.

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <filesystem>
 #include <iterator>
+#include <set>
 
 #include "sim/check/history/history_file.hpp"
 #include "sim/check/history/jepsen/conventions.hpp"
@@ -133,7 +134,12 @@ base::Result<Recording> read_recording(const std::string& path, std::optional<Fo
 
 base::Result<Recording> read_merged(const std::vector<std::string>& paths, const ReadOptions& options) {
   Recording all;
+  std::set<std::filesystem::path> seen;
   for (const auto& path : paths) {
+    // A client that has sent nothing leaves an empty file.
+    std::error_code error;
+    const auto file = std::filesystem::canonical(path, error);
+    if (!error && (!seen.insert(file).second || std::filesystem::file_size(file, error) == 0)) continue;
     auto part = read_recording(path, std::nullopt, options);
     if (!part.ok()) return part;
     // Only lockctl numbers its clients so that the files have none in common.

@@ -64,7 +64,7 @@ class CallTracker {
   HoldTracker& holds_;
   std::string name_;
   std::uint64_t number_ = 0;
-  std::uint64_t caller_ = machine_.world.experience.new_caller();
+  std::uint64_t caller_ = machine_.world.experience.new_caller(machine_.place);
   client::CallId last_call_;
   std::map<client::CallId, PendingCall> pending_;
   std::map<client::CallId, client::Finished> finished_;

@@ -119,7 +119,7 @@ struct Drivers::Pinned : DriverState {
   Observer observer;
   std::optional<Instant> armed_for;
   client::CallId last_call;
-  std::uint64_t caller = machine.world.experience.new_caller();
+  std::uint64_t caller = machine.world.experience.new_caller(machine.place);
 };
 
 std::unique_ptr<client::Driver> Drivers::attach() {

@@ -17,6 +17,11 @@ std::uint64_t whole_millis(Duration time) {
 
 }  // namespace
 
+std::uint64_t Experience::new_caller(Place machine) {
+  machines_.push_back(machine);
+  return machines_.size() - 1;
+}
+
 void Experience::on_request(std::uint64_t caller, client::CallId call, const client::Question& request,
                             Time now) {
   const auto* query = base::get_if<lock::Query>(&request);
@@ -24,19 +29,24 @@ void Experience::on_request(std::uint64_t caller, client::CallId call, const cli
   if (base::get_if<lock::GetHealth>(query)) return;
   const bool may_block =
       query ? lock::traits_of(*query).is_standing : base::holds_alternative<lock::Admin>(request);
-  pending_.insert_or_assign({caller, call}, Request{now, !may_block});
+  const auto* operation = base::get_if<lock::Operation>(&request);
+  const bool wants_lock = base::get_if<lock::Acquire>(operation) || base::get_if<lock::Once>(operation);
+  pending_.insert_or_assign({caller, call}, Request{now, !may_block, wants_lock, machines_.at(caller)});
 }
 
 void Experience::on_effects(std::uint64_t caller, const client::Effects& effects, Time now) {
   for (const auto& queued : effects.progress) {
-    if (const auto at = pending_.find({caller, queued.call}); at != pending_.end())
+    if (const auto at = pending_.find({caller, queued.call}); at != pending_.end()) {
       stop_waiting(at->second, now, true);
+      silences_.erase(at->second.machine);
+    }
   }
   for (const auto& finished : effects.finished) {
     auto request = pending_.extract({caller, finished.call});
     if (request.empty()) continue;
     const auto* reply = base::get_if<lock::Reply>(&finished.outcome);
-    stop_waiting(request.mapped(), now, reply != nullptr);
+    end_request(request.mapped(), now, reply != nullptr);
+    if (reply != nullptr) silences_.erase(request.mapped().machine);
     if (reply != nullptr) answered_.insert(now / kAvailabilitySlot);
     if (base::get_if<lock::Granted>(reply) || base::get_if<lock::OnceEnded>(reply))
       waits_.push_back(now - request.mapped().begun);
@@ -47,25 +57,35 @@ void Experience::on_gone(std::uint64_t caller, Time now) {
   // Up to now, the request has been like one that is answered later.
   for (auto at = pending_.lower_bound({caller, {}}); at != pending_.end() && at->first.first == caller;
        at = pending_.erase(at))
-    stop_waiting(at->second, now, true);
+    end_request(at->second, now, true);
+}
+
+void Experience::end_request(Request& request, Time now, bool has_reply) {
+  stop_waiting(request, now, has_reply);
+  if (request.wants_lock) longest_wait_ = std::max(longest_wait_, std::optional(now - request.begun));
 }
 
 // A request that is answered counts only against the slots that it spans wholly, since any request takes
 // time.
 void Experience::stop_waiting(Request& request, Time now, bool has_reply) {
   if (!std::exchange(request.awaits_servers, false)) return;
-  longest_unanswered_ = std::max(longest_unanswered_, std::optional(now - request.begun));
+  auto& silence = silences_[request.machine];
+  silence = {silence.with(request.begun, now), now};
+  longest_unanswered_ =
+      std::max({longest_unanswered_.value_or(Duration(0)), silence.length, now - request.begun});
   const auto end = has_reply ? now / kAvailabilitySlot : first_slot_from(now);
   for (auto slot = has_reply ? first_slot_from(request.begun) : request.begun / kAvailabilitySlot; slot < end;
        ++slot)
     silent_.insert(silent_.end(), slot);
 }
 
-void Experience::on_job_done(const std::string& name, std::optional<std::int64_t> period, bool is_retry,
-                             bool is_stored) {
-  if (unrecorded_jobs_.erase({name, period}) != 0 && is_retry) ++jobs_doubled_;
-  if (!is_stored) unrecorded_jobs_.emplace(name, period);
+void Experience::on_job_done(const std::string& name, std::optional<std::int64_t> period, bool is_retry) {
+  if (!unrecorded_jobs_.emplace(name, period).second && is_retry) ++jobs_doubled_;
   if (period) periods_done_.insert(*period);
+}
+
+void Experience::on_job_stored(const std::string& name, std::optional<std::int64_t> period) {
+  unrecorded_jobs_.erase({name, period});
 }
 
 std::optional<std::uint32_t> Experience::availability_ppm(Time from, Time to) const {
@@ -88,18 +108,23 @@ Figures Experience::figures(const Coverage& counters, Time timeline_end, Time no
   Figures figures{{"locks_granted", counted("lock_granted")},
                   {"leases_lost", counted("lease_ended_while_held")},
                   {"commands_killed", counted("commands_stopped")},
-                  {"jobs_doubled", jobs_doubled_},
-                  {"jobs_missed",
-                   periods_ ? std::ranges::count_if(periods_(std::min(timeline_end, now)), is_missed) : 0}};
+                  {"jobs_doubled", jobs_doubled_}};
+  if (const auto periods = periods_ ? periods_(std::min(timeline_end, now)) : std::vector<std::int64_t>();
+      !periods.empty())
+    figures["jobs_missed"] = static_cast<std::uint64_t>(std::ranges::count_if(periods, is_missed));
   if (auto waits = waits_; !waits.empty()) {
     std::ranges::sort(waits);
     figures["median_wait"] = whole_millis(waits[waits.size() / 2]);
-    figures["longest_wait"] = whole_millis(waits.back());
   }
-  auto unanswered = longest_unanswered_;
+  auto wait = longest_wait_, unanswered = longest_unanswered_;
   for (const auto& [call, request] : pending_) {
-    if (request.awaits_servers) unanswered = std::max(unanswered, std::optional(now - request.begun));
+    if (request.wants_lock) wait = std::max(wait, std::optional(now - request.begun));
+    if (!request.awaits_servers) continue;
+    const auto silence = silences_.contains(request.machine) ? silences_.at(request.machine) : Silence();
+    unanswered =
+        std::max({unanswered.value_or(Duration(0)), silence.with(request.begun, now), now - request.begun});
   }
+  if (wait) figures["longest_wait"] = whole_millis(*wait);
   if (unanswered) figures["longest_unanswered"] = whole_millis(*unanswered);
   return figures;
 }

@@ -31,7 +31,7 @@ inline constexpr std::array kFigures{
     Figure{"longest_wait", "longest wait", FigureKind::longest_time},
     Figure{"longest_unanswered", "longest unanswered", FigureKind::longest_time}};
 
-// The values by the figures' names. A time is in milliseconds, and is absent if nothing was measured.
+// The values by the figures' names. A time is in milliseconds. A value is absent if nothing was measured.
 using Figures = Coverage;
 
 // Returns null if there is no such figure.

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <map>
+#include <set>
 
 #include "core/base/duration.hpp"
 
@@ -78,9 +79,22 @@ void warn_of_bounds(const Scenario& scenario, std::vector<std::string>& warnings
       return is_used(scenario, workload) && std::ranges::count(needed->second, workload.tuning.program) > 0;
     };
     if (needed != programs.end() && std::ranges::none_of(scenario.workload, counts))
-      warnings.push_back("expect." + bound.name + " is always 0 with these programs; use one such as '" +
+      warnings.push_back("expect." + bound.name + " has no effect with these programs; use one such as '" +
                          needed->second.front() + "'");
   }
+}
+
+void warn_of_zones(const Scenario& scenario, std::vector<std::string>& warnings) {
+  std::set<Place> placed;
+  for (const auto& [zone, places] : scenario.zones) placed.insert(places.begin(), places.end());
+  if (placed.empty() || *placed.begin() >= scenario.servers) return;
+  std::string others;
+  for (Place server = 0; server < scenario.servers; ++server) {
+    if (!placed.contains(server)) others += (others.empty() ? "" : ", ") + std::to_string(server + 1);
+  }
+  if (!others.empty())
+    warnings.push_back("no fault of a zone affects the servers that are in none (" + others +
+                       "); add them to cluster.zones");
 }
 
 void warn_of_clocks(const Scenario& scenario, std::vector<std::string>& warnings) {
@@ -136,6 +150,7 @@ std::vector<std::string> warnings_about(const Scenario& scenario) {
   }
   warn_of_workloads(scenario, warnings);
   warn_of_bounds(scenario, warnings);
+  warn_of_zones(scenario, warnings);
   warn_of_clocks(scenario, warnings);
   return warnings;
 }

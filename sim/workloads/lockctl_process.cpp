@@ -228,17 +228,20 @@ Task LockctlProcess::conclude_job(std::string output, holder::JobResult& result)
   end_->is_output_unread = is_interrupted_ && agent_.random().chance(300'000);
   const auto outcome = holder::outcome_of(*end_);
   if (outcome.kind == holder::CommandOutcome::Kind::crashed) agent_.note("commands_crashed");
-  run.conclude(outcome, holder::JobOutput{output}, next_step(result));
-  co_await agent_.until_true(step_is_done_);
-  check_job(output, result);
-  if (!command_ran_to_its_end() || command_code() != 0) co_return;
   const auto& granted = acquired_.grant.granted;
   const auto& requested = base::get<lock::Once>(request_).period;
   const auto period = granted.period ? std::optional(granted.period->begins)
                       : requested    ? std::optional(requested->begins)
                                      : std::nullopt;
-  agent_.world().experience.on_job_done(acquired_.grant.name, period, granted.attempt > 1,
-                                        result.kind == holder::JobResult::Kind::stored);
+  // The client may crash before its result is stored.
+  const bool has_succeeded = command_ran_to_its_end() && command_code() == 0;
+  auto& experience = agent_.world().experience;
+  if (has_succeeded) experience.on_job_done(acquired_.grant.name, period, granted.attempt > 1);
+  run.conclude(outcome, holder::JobOutput{output}, next_step(result));
+  co_await agent_.until_true(step_is_done_);
+  check_job(output, result);
+  if (has_succeeded && result.kind == holder::JobResult::Kind::stored)
+    experience.on_job_stored(acquired_.grant.name, period);
 }
 
 void LockctlProcess::check_warning(const std::string& warning) const {

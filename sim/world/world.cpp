@@ -304,7 +304,8 @@ void World::finish(RunResult& result) {
       result.unjudged.push_back(std::move(line));
     for (const auto& bound : scenario.bounds) {
       if (find_figure(bound.name) != nullptr && !result.figures.contains(bound.name))
-        result.unjudged.push_back("expect." + bound.name + " limits a time that no client has measured");
+        result.unjudged.push_back("expect." + bound.name +
+                                  " limits a value that the run was too short or too idle to measure");
     }
   }
   if (stopped_early_ && !run_.status.failed()) {

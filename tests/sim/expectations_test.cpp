@@ -68,6 +68,7 @@ TEST(Scenarios, WarnOfSettingsWithoutAnEffect) {
       {R"("workload": [{"program": "run", "begin": "9s"}], "timeline": [{"at": "5s", "do": "heal"}])",
        "begins after"},
       {R"("workload": [{"program": "locks"}], "expect": {"jobs_missed": 0})", "'scheduled'"},
+      {R"("workload": [{"program": "locks"}], "cluster": {"zones": {"a": [1], "b": [2]}})", "in none (3)"},
       {R"("workload": [{"program": "scheduled"}], "clock": {"nodes": {"client:1": {"offset": "1m"}}})",
        "'clock_error'"}};
   for (const auto& [settings, warning] : kSettingsAndWarnings) {
@@ -92,12 +93,42 @@ TEST(Figures, ShowAnOutageButNotTheTimeInWhichNoClientAsks) {
 TEST(Figures, CountTheMissedPeriodsAndTheDoubledRunsOfAJob) {
   Experience experience;
   experience.expect_periods([](Time) { return std::vector<std::int64_t>{1, 2, 3}; });
-  experience.on_job_done("a", 1, false, false);
-  experience.on_job_done("a", 1, true, true);
-  experience.on_job_done("a", 3, true, true);
+  experience.on_job_done("a", 1, false);
+  experience.on_job_done("a", 1, true);
+  experience.on_job_done("a", 3, false);
+  experience.on_job_stored("a", 3);
+  experience.on_job_done("a", 3, true);
   const auto figures = experience.figures({}, Time(0), Time(0));
   EXPECT_EQ(figures.at("jobs_doubled"), 1u);
   EXPECT_EQ(figures.at("jobs_missed"), 1u);
+}
+
+TEST(Figures, IncludeAWaitThatNeverEnds) {
+  const auto result = first_seed_of(R"({"raftsim": 1, "name": "x",
+    "workload": [{"program": "run", "keys": 1, "ttl": "5m", "hold": "1s", "mix": {"lock": 1}}],
+    "timeline": [{"at": "3s", "do": "crash", "select": "holder:run/0"}, {"at": "30s", "do": "heal"}]})");
+  EXPECT_GT(result.figures.at("longest_wait"), 20'000u);
+}
+
+TEST(Figures, AddUpTheAttemptsOfAClientThatGetsNoReply) {
+  const auto result =
+      first_seed_of(R"({"raftsim": 1, "name": "x", "workload": [{"program": "run", "mix": {"lock": 1}}],
+    "timeline": [{"at": "3s", "do": "crash", "select": "all", "for": "60s"}, {"at": "70s", "do": "heal"}]})");
+  EXPECT_GT(result.figures.at("longest_unanswered"), 40'000u);
+}
+
+TEST(Figures, CountAJobWhoseClientCrashesAfterItsCommand) {
+  const auto result = first_seed_of(R"({"raftsim": 1, "name": "x",
+    "workload": [{"program": "upload_once", "objects": 1, "ttl": "15s", "hold": "5s"}],
+    "timeline": [{"at": "3s", "do": "partition", "shape": "isolate", "select": "holder:object/0", "for": "30s"},
+      {"at": "9s", "do": "crash", "select": "holder:object/0", "for": "10s"}, {"at": "60s", "do": "heal"}]})");
+  EXPECT_EQ(result.figures.at("jobs_doubled"), 1u);
+}
+
+TEST(Expectations, OnMissedJobsNeedAWholePeriod) {
+  const auto result = first_seed_of(R"({"raftsim": 1, "name": "x", "expect": {"jobs_missed": 0},
+    "workload": [{"program": "scheduled", "schedule": "1h"}], "timeline": [{"at": "9s", "do": "heal"}]})");
+  EXPECT_THAT(result.unjudged, testing::Contains(testing::HasSubstr("expect.jobs_missed")));
 }
 
 TEST(Figures, OfSeveralSeedsNameTheWorst) {

@@ -66,7 +66,7 @@ TEST_F(Liveness, IsNotDemandedWhereSomebodyOutsideTheMajorityCouldLead) {
 TEST(Availability, CountsSlotsInWhichSomebodyWasAnswered) {
   using namespace std::chrono_literals;
   Experience experience;
-  const auto caller = experience.new_caller();
+  const auto caller = experience.new_caller(0);
   const lock::Query query = lock::GetStatus{"a"};
   const auto answer_at = [&](Time time) {
     client::Effects effects;
@@ -77,7 +77,7 @@ TEST(Availability, CountsSlotsInWhichSomebodyWasAnswered) {
   for (const Time time : {50ms, 1010ms, 1090ms, 1250ms}) answer_at(time);
   EXPECT_EQ(experience.availability_ppm(1s, 2s), 1'000'000u);
   EXPECT_EQ(experience.availability_ppm(1s, 1s), std::nullopt);
-  experience.on_request(experience.new_caller(), {}, query, 1s);
+  experience.on_request(experience.new_caller(0), {}, query, 1s);
   EXPECT_EQ(experience.availability_ppm(1s, 2s), 200'000u);
   EXPECT_EQ(experience.availability_ppm(950ms, 1190ms), 1'000'000u);
 }

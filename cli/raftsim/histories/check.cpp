@@ -14,6 +14,7 @@
 #include "cli/raftsim/verbs.hpp"
 #include "core/base/duration.hpp"
 #include "sim/check/check_recording.hpp"
+#include "sim/check/models/callers.hpp"
 #include "sim/scenario/scenario.hpp"
 
 namespace raftsim {
@@ -107,6 +108,9 @@ CheckedFile check_one(const std::string& path, const CheckAsked& asked, const Ch
   auto report = ::check::check_recording(recording.value(), budget, order);
   if (!report.ok()) return {path, std::nullopt, path + ": " + report.error()};
   auto& lines = report->lines;
+  if (!asked.merge && asked.files.size() > 1 && report->answer == ::check::Answer::pass &&
+      std::ranges::all_of(recording->history, ::check::is_from_lockctl))
+    lines.emplace_back("this file was checked alone; to find conflicts between the files, use --merge");
   if (report->may_lack_calls) {
     lines.emplace_back(asked.merge
                            ? "the files must have all calls on these names, from one machine and one boot"

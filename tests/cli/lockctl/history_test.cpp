@@ -72,6 +72,17 @@ TEST_F(RecordedHistory, IsAViolationIfEarlierStateReturnsAfterItWasReplaced) {
   EXPECT_THAT(end.out, testing::Not(testing::ContainsRegex("client [0-9]{3}")));
 }
 
+TEST_F(RecordedHistory, IsAViolationIfAKeyChangesWithoutAWrite) {
+  EXPECT_EQ(run("$L kv put $N blue; $H kv get $N; $L kv put $N red; $H kv get $N; $C $F.h").code, 1);
+}
+
+TEST_F(RecordedHistory, DoesNotLetAnOlderClientExcuseAPendingRecord) {
+  const auto end = run(R"($H status $N.old; $H status $N
+    sed -i -e '1s/"session": 0, "level": 1, //' -e '2s/"state": null/"state": "pending", "revision": 9/' $F.h
+    grep -c level $F.h; $C --assume empty-start $F.h)");
+  EXPECT_THAT(end.out, testing::StartsWith("1\nnot linearizable"));
+}
+
 // The waiter is granted the lock while it is stopped, and never reads the reply.
 TEST_F(RecordedHistory, HasTheCallOfAKilledClient) {
   const auto end =
@@ -96,7 +107,7 @@ TEST_F(RecordedHistory, OfSeveralClientsIsCheckedAsOne) {
       run("$H status $N --set failed; $L --history $F.g status $N --set done; $H status $N; $C $F.h $F.g");
   EXPECT_EQ(alone.code, 1);
   EXPECT_THAT(alone.out, HasSubstr("--merge"));
-  EXPECT_EQ(run("$C --merge $F.h $F.g").code, 0);
+  EXPECT_EQ(run("touch $F.empty; $C --merge $F.h $F.g $F.empty $F.g").code, 0);
   const auto edited = run("sed -i s/done/lost/ $F.g; $C --merge $F.h $F.g");
   EXPECT_EQ(edited.code, 1);
   EXPECT_THAT(edited.out, HasSubstr(".h:2: client"));

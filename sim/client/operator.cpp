@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <map>
+#include <set>
 #include <utility>
 
 #include "core/base/check.hpp"
@@ -44,15 +45,22 @@ class Operator : public Program {
       until_ = agent.world_now() + kOrderPatience;
       effect_ = {};
       co_await carry_out(agent, order);
-      if (order.step) report(agent, *order.step);
+      if (order.step) report(agent, order.kind, *order.step);
     }
   }
 
  private:
-  void report(Agent& agent, std::uint64_t step) {
+  // If the cluster carries out one step and declines another of the same kind, the second has tested that
+  // decision, so it counts as effective too.
+  void report(Agent& agent, Order::Kind kind, std::uint64_t step) {
     const auto obstacle = effect_.obstacle();
     if (obstacle) site_.log("the operator's step had no effect: " + *obstacle);
     agent.world().step_effects.record(step, obstacle);
+    if (!obstacle) achieved_kinds_.insert(kind);
+    if (effect_.is_declined()) declined_steps_[kind].insert(step);
+    if (!achieved_kinds_.contains(kind)) return;
+    for (const auto declined : std::exchange(declined_steps_[kind], {}))
+      agent.world().step_effects.record(declined, std::nullopt);
   }
 
   Task carry_out(Agent& agent, Order order) {
@@ -255,7 +263,7 @@ class Operator : public Program {
     if (refused != nullptr && refused->code == lock::Code::transfer_timed_out) effect_.achieve();
     if (effect_.expect<lock::Transferred>(reply) == nullptr) co_return;
     count(coverage_, "transfers");
-    is_leader ? effect_.give_up("the selected server was the leader already") : effect_.achieve();
+    is_leader ? effect_.decline("the selected server was the leader already") : effect_.achieve();
   }
 
   Task snapshot(Agent& agent, Order order) {
@@ -373,7 +381,7 @@ class Operator : public Program {
     co_await retry_request(agent, lock::RaiseLevel{}, reply);
     if (site_.membership().level > before) effect_.achieve();
     if (effect_.expect<lock::LevelRaised>(reply) != nullptr)
-      effect_.give_up("the level was as high as the servers allow");
+      effect_.decline("the level was as high as the servers allow");
   }
 
   Task configure(Agent& agent) {
@@ -394,7 +402,7 @@ class Operator : public Program {
     const auto* updated = effect_.expect<lock::Updated>(reply);
     if (!updated) co_return;
     agent.world().grace_ended = sent;
-    if (updated->count == 0) co_return effect_.give_up("no grace period was running");
+    if (updated->count == 0) co_return effect_.decline("no grace period was running");
     count(coverage_, "grace_periods_ended");
     effect_.achieve();
   }
@@ -404,6 +412,8 @@ class Operator : public Program {
   Coverage& coverage_;
   OrderEffect effect_;
   GroupOperator groups_;
+  std::set<Order::Kind> achieved_kinds_;
+  std::map<Order::Kind, std::set<std::uint64_t>> declined_steps_;
   Time until_{0};
   std::map<Place, std::uint64_t> incarnations_;  // of servers that asked to join, and may have
 };

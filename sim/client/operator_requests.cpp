@@ -4,10 +4,10 @@
 
 namespace sim {
 
-std::string OrderEffect::describe_failure(const lock::Reply& reply) {
+void OrderEffect::fail_by(const lock::Reply& reply) {
   const auto* refused = base::get_if<lock::Refused>(&reply);
-  return refused != nullptr ? "the cluster refused it: " + refused->text()
-                            : "the cluster did not reply in time";
+  refused != nullptr ? decline("the cluster refused it: " + refused->text())
+                     : give_up("the cluster did not reply in time");
 }
 
 bool has_failed(const lock::Reply& reply) {

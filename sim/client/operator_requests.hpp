@@ -14,11 +14,16 @@ class OrderEffect {
  public:
   void achieve() { is_achieved_ = true; }
   void give_up(std::string why) { why_ = std::move(why); }
+  // The cluster has replied that it must not, or need not, do what was requested.
+  void decline(std::string why) {
+    give_up(std::move(why));
+    is_declined_ = true;
+  }
   // Returns the reply if it has the expected type. Otherwise it becomes the reason why the order failed.
   template <class Expected>
   const Expected* expect(const lock::Reply& reply) {
     const auto* expected = base::get_if<Expected>(&reply);
-    if (expected == nullptr) why_ = describe_failure(reply);
+    if (expected == nullptr) fail_by(reply);
     return expected;
   }
   // Takes the order as achieved if the reply has the expected type, and returns whether it has.
@@ -29,11 +34,13 @@ class OrderEffect {
     return is_expected;
   }
   Obstacle obstacle() const { return is_achieved_ ? Obstacle() : why_; }
+  bool is_declined() const { return is_declined_; }
 
  private:
-  static std::string describe_failure(const lock::Reply& reply);
+  void fail_by(const lock::Reply& reply);
 
   bool is_achieved_ = false;
+  bool is_declined_ = false;
   std::string why_ = "the operator did not finish it in time";
 };
 

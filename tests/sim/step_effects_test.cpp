@@ -33,6 +33,20 @@ TEST(StepEffects, OfTheOperatorAreKnownOnlyWhenItHasActed) {
               testing::IsEmpty());
 }
 
+TEST(StepEffects, IncludeARequestThatTheClusterDeclinesIfItCarriesOutAnotherOfTheKind) {
+  const std::string restore = R"({"at": "400ms", "do": "backup"}, {"at": "800ms", "do": "restore"}, )";
+  const std::string end_grace = R"({"at": "2s", "do": "end_grace"})";
+  EXPECT_THAT(obstacles_of(end_grace), has_only("timeline[0]", "no grace period"));
+  EXPECT_THAT(obstacles_of(restore + end_grace + "," + end_grace, "", R"({"servers": 1})"),
+              testing::IsEmpty());
+
+  const std::string refused = R"({"at": "0s", "do": "crash", "select": "server:1", "for": "2500ms"},
+                                 {"at": "1s", "do": "transfer", "select": "server:1"})";
+  EXPECT_THAT(obstacles_of(refused), has_only("timeline[1]", "refused"));
+  EXPECT_THAT(obstacles_of(refused + R"(, {"at": "2s", "do": "transfer", "select": "follower"})"),
+              testing::IsEmpty());
+}
+
 TEST(StepEffects, OfADiskFaultNeedAnOperationOfTheDisk) {
   EXPECT_THAT(
       obstacles_of(R"({"at": "1s", "do": "disk", "how": "fail_reads", "select": "one", "for": "1s"})"),

@@ -15,6 +15,19 @@ std::uint64_t whole_millis(Duration time) {
   return static_cast<std::uint64_t>(std::chrono::ceil<std::chrono::milliseconds>(time).count());
 }
 
+// A request may span weeks, so only the edges of each run of slots are kept: 2 * first and 2 * last + 1.
+bool is_in_a_run(const std::set<std::int64_t>& edges, std::int64_t slot) {
+  const auto next = edges.upper_bound(2 * slot);
+  return next != edges.end() && *next % 2 == 1;
+}
+
+void add_run(std::set<std::int64_t>& edges, std::int64_t first, std::int64_t last) {
+  const bool has_first = is_in_a_run(edges, first), has_last = is_in_a_run(edges, last);
+  edges.erase(edges.upper_bound(2 * first), edges.upper_bound(2 * last));
+  if (!has_first) edges.insert(2 * first);
+  if (!has_last) edges.insert(2 * last + 1);
+}
+
 }  // namespace
 
 void Experience::on_request(std::uint64_t caller, client::CallId call, const client::Question& request,
@@ -56,9 +69,8 @@ void Experience::stop_waiting(Request& request, Time now, bool has_reply) {
   if (!std::exchange(request.awaits_servers, false)) return;
   longest_unanswered_ = std::max(longest_unanswered_, std::optional(now - request.begun));
   const auto end = has_reply ? now / kAvailabilitySlot : first_slot_from(now);
-  for (auto slot = has_reply ? first_slot_from(request.begun) : request.begun / kAvailabilitySlot; slot < end;
-       ++slot)
-    silent_.insert(silent_.end(), slot);
+  const auto first = has_reply ? first_slot_from(request.begun) : request.begun / kAvailabilitySlot;
+  if (first < end) add_run(silent_, first, end - 1);
 }
 
 void Experience::on_job_done(const std::string& name, std::optional<std::int64_t> period, bool is_retry,
@@ -77,7 +89,7 @@ std::optional<std::uint32_t> Experience::availability_ppm(Time from, Time to) co
   for (auto slot = first_slot_from(from); slot < to / kAvailabilitySlot; ++slot) {
     const bool has_reply = answered_.contains(slot);
     answered += has_reply ? 1 : 0;
-    asked += has_reply || silent_.contains(slot) || slot >= first_slot_from(silent_from) ? 1 : 0;
+    asked += has_reply || is_in_a_run(silent_, slot) || slot >= first_slot_from(silent_from) ? 1 : 0;
   }
   return asked == 0 ? std::nullopt : std::optional(static_cast<std::uint32_t>(answered * 1'000'000 / asked));
 }

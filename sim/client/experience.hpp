@@ -49,7 +49,7 @@ class Experience {
 
   std::uint64_t callers_ = 0;
   std::map<std::pair<std::uint64_t, client::CallId>, Request> pending_;
-  std::set<std::int64_t> answered_, silent_;  // slots
+  std::set<std::int64_t> answered_, silent_;  // slots, and the edges of runs of slots
   std::vector<Duration> waits_;
   std::optional<Duration> longest_unanswered_;
   std::set<std::pair<std::string, std::optional<std::int64_t>>> unrecorded_jobs_;

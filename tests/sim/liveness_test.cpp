@@ -82,5 +82,22 @@ TEST(Availability, CountsSlotsInWhichSomebodyWasAnswered) {
   EXPECT_EQ(experience.availability_ppm(950ms, 1190ms), 1'000'000u);
 }
 
+TEST(Availability, CountsOverlappingRequestsOnceHoweverLongTheyLast) {
+  using namespace std::chrono_literals;
+  Experience experience;
+  const auto wait = [&](Time from, Time until) {
+    const auto caller = experience.new_caller();
+    client::Effects effects;
+    effects.finished.push_back({{}, lock::Reply(lock::Cancelled{}), {}, {}});
+    experience.on_request(caller, {}, lock::Query(lock::GetStatus{"a"}), from);
+    experience.on_effects(caller, effects, until);
+  };
+  wait(100ms, 300ms);
+  wait(200ms, 500ms);
+  wait(800ms, 50 * 24h);
+  // Of the slots 1 to 5, 8 and 9, two have a reply.
+  EXPECT_EQ(experience.availability_ppm(0s, 1s), 2'000'000u / 7);
+}
+
 }  // namespace
 }  // namespace sim

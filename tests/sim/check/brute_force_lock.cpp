@@ -136,6 +136,14 @@ bool may_be_kept_waiting(const Object& s, const Operation& o) {
   });
 }
 
+// A block that began at level 1 excludes every mode, also after the level has risen.
+bool blocks_every_mode(const Holder& holder, const Operation& o) {
+  if (holder.stands == Stands::live) return false;
+  if (is_early(o) || holder.broken_early) return true;
+  return holder.stands == Stands::until_delay &&
+         std::ranges::all_of(holder.parts, [](const Part& part) { return is_early(*part.grant); });
+}
+
 Objects refuse(const Object& s, const Operation& o, const Acquire& op) {
   bool busy = op.mode == Mode::counted && s.holders.size() >= op.limit;
   for (const auto& holder : s.holders) {
@@ -143,7 +151,7 @@ Objects refuse(const Object& s, const Operation& o, const Acquire& op) {
       return stands(part) && part.grant->ret && is_certainly_one(o, *part.grant);
     });
     if (holder.stands == Stands::live && holds) return {};
-    busy |= !goes_beside(holder.kept, holder.limit, op) || (holder.stands != Stands::live && is_early(o));
+    busy |= !goes_beside(holder.kept, holder.limit, op) || blocks_every_mode(holder, o);
   }
   return busy || (!s.holders.empty() && may_be_kept_waiting(s, o)) ? Objects{s} : Objects{};
 }
@@ -259,7 +267,7 @@ Objects release(const Object& s, const Operation& o, Token token) {
   if (!holder) return {};
   Objects all;
   for (const auto& parts : meant(s, o, *holder)) all.push_back(without(s, o, token, parts));
-  if (is_early(o)) {
+  if (is_early(o) || holder->broken_early) {
     remove(now, token);
     all.push_back(now);
   }
@@ -290,7 +298,8 @@ Objects leave(const Object& s, const Operation& o, Token token) {
       all.push_back(told);
     }
   }
-  if (stood && no && !live && (!broken || is_early(o) || !has_part(*broken, o))) all.push_back(s);
+  if (stood && no && !live && (!broken || is_early(o) || broken->broken_early || !has_part(*broken, o)))
+    all.push_back(s);
   return all;
 }
 
@@ -324,6 +333,7 @@ Objects break_hold(Object s, const Operation& o, const Break& op) {
     return {s};
   }
   live->stands = Stands::until_confirmed;
+  live->broken_early = is_early(o);
   for (auto& part : live->parts) part.delay_ms = is_early(o) ? 0 : part.delay_ms;
   if (is_early(o)) live->free_from = any_time;
   return {s};

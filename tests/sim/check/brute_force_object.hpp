@@ -36,6 +36,7 @@ struct Holder {
   bool may_owe = false;
   bool some_ended = false;  // a part of it by itself
   bool entered_again = false;
+  bool broken_early = false;               // at level 1
   std::optional<std::int64_t> alive = {};  // the last call that found it so
   std::int64_t free_from = any_time;
   std::vector<Part> parts = {};

@@ -79,6 +79,25 @@ TEST_P(Differential, KeepsOnlyWhatCannotBeOrderedInACounterExample) {
   }
 }
 
+// Random histories reach this rule only once in tens of thousands.
+TEST(DifferentialCase, ABreakAtLevel1BlocksEveryModeAfterTheLevelHasRisen) {
+  for (const std::string level : {"1", "2"}) {
+    const std::string acquire =
+        R"("key": "k", "op": "acquire", "args": {"mode": "counted", "limit": 2, "wait": false})";
+    const auto history = parse_json(
+        R"({"client": 1, "session": 1, "start": 0, "end": 1, "ret": {"granted": true, "token": 1}, )" +
+            acquire + "}\n" +
+            R"({"client": 2, "session": 2, "start": 2, "end": 3, "ret": {"broken": true}, "level": )" +
+            level + R"(, "key": "k", "op": "break", "args": {"token": 1, "now": false}})" + "\n" +
+            R"({"client": 3, "session": 3, "start": 4, "end": 5, "ret": {"granted": false}, "level": 2, )" +
+            acquire + "}\n",
+        "h.json");
+    ASSERT_TRUE(history.ok()) << history.error();
+    EXPECT_EQ(test::has_an_order(history.value(), Model::lock), level == "1");
+    EXPECT_EQ(base::holds_alternative<Linearizable>(check(history.value(), Model::lock)), level == "1");
+  }
+}
+
 INSTANTIATE_TEST_SUITE_P(Models, Differential,
                          testing::Values(Model::lock, Model::once, Model::register_nil, Model::register_zero,
                                          Model::kv, Model::txn),

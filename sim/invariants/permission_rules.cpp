@@ -17,16 +17,21 @@ std::set<lock::Right> each_of(lock::Rights rights) {
   return all;
 }
 
+// Returns the first name after all that match the pattern, or an empty one if there is none.
+std::string first_after(std::string pattern) {
+  if (pattern.back() != '*') return pattern + '\0';
+  pattern.pop_back();
+  while (!pattern.empty() && pattern.back() == '\xFF') pattern.pop_back();
+  if (!pattern.empty()) ++pattern.back();
+  return pattern;
+}
+
 // Returns whether every key of the range matches the pattern.
 bool is_range_within(const lock::KeyRange& keys, const std::string& pattern) {
   if (!is_within("kv:" + keys.first, pattern)) return false;
   if (pattern.back() != '*') return keys.end == keys.first + '\0';
-  // The first key after those with the prefix has the prefix's last byte increased.
-  auto after = pattern == "*" ? std::string() : pattern.substr(3, pattern.size() - 4);
-  while (!after.empty() && after.back() == '\xFF') after.pop_back();
-  if (after.empty()) return true;
-  ++after.back();
-  return !keys.end.empty() && keys.end <= after;
+  const auto after = first_after(pattern);
+  return !after.starts_with("kv:") || (!keys.end.empty() && "kv:" + keys.end <= after);
 }
 
 }  // namespace
@@ -134,6 +139,15 @@ bool PermissionRules::may_see(const std::string& account, const lock::KeyRange& 
   return is_open() || account == "unix:root" || std::ranges::any_of(rules_, [&](const Rule& rule) {
            return is_about(rule.principal, account) && is_range_within(keys, rule.names);
          });
+}
+
+// The first hidden name of a range is its first name, the first key, or the successor of a rule's names.
+bool PermissionRules::may_see_every(const std::string& account, const lock::KeyRange& names) const {
+  std::vector<std::string> candidates{names.first, "kv:"};
+  for (const Rule& rule : rules_) candidates.push_back(first_after(rule.names));
+  return std::ranges::all_of(candidates, [&](const std::string& name) {
+    return name < names.first || (!names.end.empty() && name >= names.end) || may_see(account, name);
+  });
 }
 
 bool PermissionRules::may_anything(const std::string& account) const {

@@ -43,6 +43,8 @@ class PermissionRules {
   }
   // One rule must cover the whole range.
   bool may_see(const std::string& account, const lock::KeyRange& keys) const;
+  // Returns whether the rules together cover a range of names, in which keys have the prefix "kv:".
+  bool may_see_every(const std::string& account, const lock::KeyRange& names) const;
   bool may_administer_all(const std::string& account) const {
     return may(account, lock::Right::administer, "*");
   }

@@ -98,6 +98,10 @@ class Permissions {
 std::optional<std::string> check_read(const PermissionRules& rules, lock::LogTime now,
                                       const lock::Identity& by, const lock::Request& request,
                                       const lock::Reply& reply);
+// The limits of a range are names too. Checks the ranges that a reply and its location show.
+std::optional<std::string> check_ranges(const PermissionRules& rules, lock::LogTime now,
+                                        const lock::Identity& by, const lock::Reply& reply,
+                                        const std::optional<lock::Location>& location);
 
 std::string display_name(const std::string& account);
 // These classify a refusal by its reason.

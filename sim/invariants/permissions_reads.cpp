@@ -3,6 +3,7 @@
 
 #include "core/api/footprint.hpp"
 #include "core/base/overload.hpp"
+#include "sim/invariants/key_rules.hpp"
 #include "sim/invariants/permissions.hpp"
 
 namespace check {
@@ -39,6 +40,18 @@ std::vector<std::string> names_shown(const lock::Reply& reply) {
     for (const auto& entry : trail->entries) names.push_back(entry.name.empty() ? "*" : entry.name);
   }
   return names;
+}
+
+// Returns the ranges that the server adds or filters as it replies. Those of a Reset come from a group.
+std::vector<lock::KeyRange> ranges_shown(const lock::Reply& reply) {
+  if (const auto* listing = base::get_if<lock::Listing>(&reply)) return listing->covers;
+  std::vector<lock::KeyRange> ranges;
+  if (const auto* groups = base::get_if<lock::Groups>(&reply)) {
+    for (const auto& group : groups->groups)
+      ranges.insert(ranges.end(), group.names.begin(), group.names.end());
+    for (const auto& move : groups->moves) ranges.push_back(move.names);
+  }
+  return ranges;
 }
 
 bool may_query(const PermissionRules& rules, const std::string& account, const lock::Query& query) {
@@ -130,6 +143,20 @@ Wrong check_query(const PermissionRules& rules, const std::string& account, cons
   for (const auto& name : names_shown(reply)) {
     if (!rules.may_see(account, name)) return "received the name " + name + ", which it may not see";
   }
+  if (const auto* reset = base::get_if<lock::Reset>(&reply)) {
+    for (const auto& range : reset->covers) {
+      if (!rules.may_see_every(account, range))
+        return "received the range " + key_text(range) + ", which it may not see";
+    }
+  }
+  // A reply that covers a further key without returning it shows that the key does not exist.
+  if (const auto* keys = base::get_if<lock::Keys>(&reply)) {
+    const auto& further = base::get<lock::GetKeys>(query).also;
+    for (std::size_t i = 0; i < keys->also_read; ++i) {
+      if (!rules.may_see(account, "kv:" + further.at(i)))
+        return "has read the key " + further[i] + ", which it may not see";
+    }
+  }
   const auto* list = base::get_if<lock::List>(&query);
   if (list && !list->pool.empty() && !names_shown(reply).empty() && !rules.may_see(account, list->pool))
     return "received the members of " + list->pool + ", which it may not see";
@@ -174,6 +201,20 @@ Wrong check_read(const PermissionRules& rules, lock::LogTime now, const lock::Id
                : admin            ? check_admin(rules, *account, *admin, reply)
                                   : check_query(rules, *account, base::get<lock::Query>(requested), reply);
   if (wrong) return display_name(*account) + " " + *wrong;
+  return std::nullopt;
+}
+
+Wrong check_ranges(const PermissionRules& rules, lock::LogTime now, const lock::Identity& by,
+                   const lock::Reply& reply, const std::optional<lock::Location>& location) {
+  auto ranges = ranges_shown(reply);
+  if (location) ranges.push_back(location->names);
+  const auto account = rules.account_of(by, now).value_or("");
+  for (const auto& range : ranges) {
+    if (!rules.may_see_every(account, range)) {
+      return display_name(account) + " received the range " + key_text(range) + " with " +
+             lock::name_of(reply) + ", but may not see all of its names";
+    }
+  }
   return std::nullopt;
 }
 

@@ -106,6 +106,19 @@ void AccessChecker::fail(std::string what) {
   if (!error_) error_ = std::move(what);
 }
 
+// A reply is correct if it was correct at any index that the server's first group went through in this step.
+std::optional<std::string> AccessChecker::check_with_local_rules(Place server, const auto& check) const {
+  const auto& log = logs_.begin()->second;
+  const auto [before, now] = replicas_.at({{}, server});
+  if (before < log.first()) return std::nullopt;
+  std::optional<std::string> error;
+  for (auto index = before; index <= now; index = index.next()) {
+    error = check(log.at(index));
+    if (!error) break;
+  }
+  return error;
+}
+
 void AccessChecker::on_request(ConnectionNumber from, const wire::Frame& frame, const lock::Identity& by) {
   if (frame.type != wire::FrameType::request) return;
   const auto request = wire::decode_request(frame.payload, frame.level);
@@ -128,7 +141,7 @@ void AccessChecker::on_reply(Place server, ConnectionNumber to, const std::strin
   if (!reply.ok()) return;
   const auto call = calls_.find({to, reply->call});
   if (call == calls_.end()) return;
-  replies_[server].push_back({call->second, reply->reply});
+  replies_[server].push_back({call->second, reply->reply, reply->location});
   if (!lock::is_interim(reply->reply)) calls_.erase(call);
 }
 
@@ -143,7 +156,13 @@ std::optional<std::string> AccessChecker::after_step(const Server& server,
   } else {
     follow_other_groups();
   }
-  for (const auto& [call, reply] : replies) check_reply(server.place(), call, reply);
+  for (const auto& sent : replies) {
+    check_reply(server.place(), sent.call, sent.reply);
+    const auto check_ranges = [&](const AccessLog::Version& version) {
+      return check::check_ranges(*version.rules, version.stamp, sent.call.by, sent.reply, sent.location);
+    };
+    if (auto error = check_with_local_rules(server.place(), check_ranges)) fail(std::move(*error));
+  }
   return error_;
 }
 
@@ -211,22 +230,11 @@ void AccessChecker::check_reply(Place server, const Call& call, const lock::Repl
   }
   const bool has_groups = logs_.size() > 1 || servers_.at(server).node().machine().placement() != nullptr;
   const bool is_local = !has_groups && base::holds_alternative<lock::Query>(call.request);
-  if (auto error = is_local ? check_local_reply(server, call, reply) : check_remote_reply(call, reply))
+  const auto check_read = [&](const AccessLog::Version& version) {
+    return check::check_read(*version.rules, version.stamp, call.by, call.request, reply);
+  };
+  if (auto error = is_local ? check_with_local_rules(server, check_read) : check_remote_reply(call, reply))
     fail(std::move(*error));
-}
-
-// The reply is correct if it was correct at any index that the server went through in this step.
-std::optional<std::string> AccessChecker::check_local_reply(Place server, const Call& call,
-                                                            const lock::Reply& reply) const {
-  const auto& log = logs_.begin()->second;
-  const auto [before, now] = replicas_.at({{}, server});
-  if (before < log.first()) return std::nullopt;
-  std::optional<std::string> error;
-  for (auto index = before; index <= now; index = index.next()) {
-    error = check::check_read(*log.at(index).rules, log.at(index).stamp, call.by, call.request, reply);
-    if (!error) break;
-  }
-  return error;
 }
 
 // The reply may have been forwarded. It is correct if it was correct for any replica that can have sent it.

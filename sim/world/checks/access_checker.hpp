@@ -43,6 +43,7 @@ class AccessChecker {
   struct SentReply {
     Call call;
     lock::Reply reply;
+    std::optional<lock::Location> location;
   };
   // The indexes that a replica went through in its last step.
   struct Progress {
@@ -56,8 +57,8 @@ class AccessChecker {
   void check_sender(base::GroupId group, raft::Index index, const lock::Command& command,
                     const lock::Machine& machine);
   void check_reply(Place server, const Call& call, const lock::Reply& reply);
-  std::optional<std::string> check_local_reply(Place server, const Call& call,
-                                               const lock::Reply& reply) const;
+  // `check(version)` returns what is wrong under those rules.
+  std::optional<std::string> check_with_local_rules(Place server, const auto& check) const;
   std::optional<std::string> check_remote_reply(const Call& call, const lock::Reply& reply) const;
   static bool is_confirmed(const Call& call);
   bool may_have_served(base::GroupId group, raft::Index index, const Call& call) const;

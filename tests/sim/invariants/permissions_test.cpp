@@ -65,6 +65,32 @@ TEST_F(PermissionsTest, SeesAGrantThatNoRuleAllows) {
   EXPECT_THAT(send("ci", session, acquire("b")), HasSubstr("ci lacks the permission 'lock' on b"));
 }
 
+TEST_F(PermissionsTest, SeesARangeThatIncludesAHiddenName) {
+  both_know({administered, lock::Allow{"ci", "a*", {Right::see}}, lock::Allow{"ci", "b*", {Right::see}},
+             lock::Allow{"ci", "k*", {Right::see}}});
+  const auto is_accepted = [&](const lock::KeyRange& names) {
+    lock::Groups groups;
+    groups.groups.emplace_back().names = {names};
+    const bool in_reply = !check_ranges(*checker.rules(), kNow, {"ci"}, groups, std::nullopt);
+    EXPECT_EQ(!check_ranges(*checker.rules(), kNow, {"ci"}, lock::Groups{}, lock::Location{names, "s1"}),
+              in_reply);
+    return in_reply;
+  };
+  EXPECT_TRUE(is_accepted({"a/1", "c"}));
+  EXPECT_FALSE(is_accepted({"a/1", "c/secret"}));
+  EXPECT_FALSE(is_accepted({"", "b"}));
+  EXPECT_TRUE(is_accepted({"k", "kv:"}));
+  EXPECT_FALSE(is_accepted({"k", "l"}));
+}
+
+TEST_F(PermissionsTest, SeesThatAReadShowsTheAbsenceOfAHiddenKey) {
+  both_know({administered, lock::Allow{"ci", "kv:a", {Right::see}}});
+  const lock::Query query = lock::GetKeys{.range = lock::only("a"), .also = {"b"}};
+  EXPECT_EQ(check_read(*checker.rules(), kNow, {"ci"}, query, lock::Keys{}), std::nullopt);
+  EXPECT_THAT(check_read(*checker.rules(), kNow, {"ci"}, query, lock::Keys{{}, false, 1}).value_or(""),
+              HasSubstr("has read the key b"));
+}
+
 TEST_F(PermissionsTest, SeesARefusalOfWhatIsAllowed) {
   const auto session = open("ci");
   only_the_servers_know({administered});

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "core/base/duration.hpp"
 #include "sim/workloads/command_checks.hpp"
 
 namespace sim {
@@ -62,7 +63,27 @@ std::shared_ptr<Belief> HolderChecks::believe(Agent& agent, const std::string& n
   return belief;
 }
 
-void HolderChecks::on_expired(lock::Token token) {
+void HolderChecks::on_notice(Agent& agent, const std::string& name, lock::Token token,
+                             holder::Notice::Kind kind, Instant deadline, Duration ttl) const {
+  using enum holder::Notice::Kind;
+  if (ended_.contains(token) || world_.was_replaced) return;
+  const auto fail = [&](const std::string& what) {
+    agent.fail(kCommandsCheck,
+               "false_warning: the holder of " + describe_hold(name, token) + " is told " + what);
+  };
+  if (kind == taken) return fail("that it was taken, but the servers still have it");
+  const auto left = deadline - agent.loop().now();
+  const bool is_early = kind == lease_ends_soon || kind == max_hold_ends_soon
+                            ? left > ttl / 2
+                            : (kind == lease_expired || kind == max_hold_reached) && left > Duration(0);
+  if (is_early)
+    fail("of its end, although " + base::format_duration(std::chrono::ceil<lock::Millis>(left)) +
+         " are left");
+}
+
+void HolderChecks::on_ended(lock::Token token, bool is_expiry) {
+  ended_.insert(token);
+  if (!is_expiry) return;
   expired_at_.try_emplace(token, world_.queue.now());
   const auto [first, last] = beliefs_.equal_range(token);
   for (auto at = first; at != last; ++at) {

@@ -10,6 +10,7 @@
 #include <utility>
 
 #include "core/holder/kill_plan.hpp"
+#include "core/holder/lease.hpp"
 #include "core/state/machine.hpp"
 #include "sim/client/agent.hpp"
 
@@ -44,8 +45,11 @@ class HolderChecks {
   void on_reported(Agent& agent, const std::string& name, lock::Token token);
   // Does the same, and checks the result against the end of the hold.
   std::shared_ptr<Belief> believe(Agent& agent, const std::string& name, lock::Token token, Instant deadline);
-  // The servers have ended a hold by its lease, its session or its maximum time.
-  void on_expired(lock::Token token);
+  // The servers have ended a hold. An expiry is an end by its lease, its session or its maximum time.
+  void on_ended(lock::Token token, bool is_expiry);
+  // A holder is warned only for a reason. `deadline` is the end of its lease of `ttl`, by its own clock.
+  void on_notice(Agent& agent, const std::string& name, lock::Token token, holder::Notice::Kind kind,
+                 Instant deadline, Duration ttl) const;
 
  private:
   bool has_safe_leases(const std::string& name) const {
@@ -56,6 +60,7 @@ class HolderChecks {
   Surroundings& world_;
   std::set<std::string> confirmed_names_;
   std::set<std::pair<lock::SessionId, lock::Sequence>> received_;
+  std::set<lock::Token> ended_;
   std::map<lock::Token, Time> expired_at_;
   std::multimap<lock::Token, std::weak_ptr<Belief>> beliefs_;
 };

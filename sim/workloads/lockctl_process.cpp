@@ -133,8 +133,10 @@ void LockctlProcess::supervise(const CommandScript& script, holder::Lease lease,
     is_command_stopped_ = is_command_stopped_ || command_.processes->is_alive();
     if (supervisor_->on_signal(holder::Event::stop_signal)) command_.processes->interrupt();
   };
-  supervisor_.emplace(agent_.loop(), *command_.processes, std::move(lease), config,
-                      [](const holder::Notice&) {});
+  const holder::OnNotice on_notice = [this, deadline = lease.deadline](const holder::Notice& notice) {
+    if (const auto until = deadline(); until && !command_.is_key) check_notice(notice, *until);
+  };
+  supervisor_.emplace(agent_.loop(), *command_.processes, std::move(lease), config, on_notice);
   supervisor_->start([this](const holder::CommandEnd& end) {
     end_ = end;
     on_signal_ = nullptr;
@@ -152,6 +154,11 @@ void LockctlProcess::supervise(const CommandScript& script, holder::Lease lease,
   if (!command_.processes->was_started()) return;
   agent_.note("commands_run");
   if (is_guarded_) CommandChecks::of(agent_.world()).on_start(agent_, command_);
+}
+
+void LockctlProcess::check_notice(const holder::Notice& notice, Instant deadline) const {
+  HolderChecks::of(agent_.world())
+      .on_notice(agent_, command_.name, command_.token, notice.kind, deadline, command_.ttl);
 }
 
 Task LockctlProcess::await_command() {
@@ -244,6 +251,8 @@ Task LockctlProcess::conclude_job(std::string output, holder::JobResult& result)
 void LockctlProcess::check_warning(const std::string& warning) const {
   if (command_.processes->was_leftover_cut() && warning.empty())
     fail("wrong_outcome", "records a result without a warning about the work that it has stopped");
+  if (!command_.processes->has_leftover() && !warning.empty())
+    fail("false_warning", "records a warning, although its command has left no process behind");
 }
 
 // The history shows that the servers keep an outcome that they have confirmed.
@@ -300,13 +309,16 @@ Task LockctlProcess::renew_for(Duration lifetime, bool kills) {
   auto belief =
       HolderChecks::of(agent_.world()).believe(agent_, command_.name, command_.token, grant.deadline);
   bool is_lost = false;
+  auto known_deadline = grant.deadline;
   const holder::OnNotice on_notice = [&](const holder::Notice& notice) {
     is_lost = is_lost || notice.kind == Kind::taken;
     if (!belief) return;
+    check_notice(notice, known_deadline);
     belief->warned_at = belief->warned_at.value_or(agent_.world_now());
     if (notice.kind == Kind::renewed) belief->warned_at.reset();
   };
   const std::function<void(Instant)> on_renewed = [&](Instant deadline) {
+    known_deadline = deadline;
     if (belief) belief->safe_until = agent_.clock().when(deadline);
   };
   holder::LeaseRenewer renewer(driver_, loop, *command_.processes,

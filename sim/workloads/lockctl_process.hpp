@@ -114,6 +114,7 @@ class LockctlProcess {
   holder::OnceRun::Config once_config() const;
   bool stores_crash() const;
   void check_job(const std::string& output, const holder::JobResult& result) const;
+  void check_notice(const holder::Notice& notice, Instant deadline) const;
   void check_warning(const std::string& warning) const;
   void check_run_outcome() const;
   void check_renewer_works(const Belief& belief, lock::Millis ttl) const;

@@ -63,6 +63,7 @@ class LibraryClient {
   Task close() {
     const bool had_lock = has_lock();
     is_done_ = false;
+    is_closing_ = true;
     locks_.close([this] { is_done_ = true; });
     belief_.reset();
     if (had_lock && !is_lost_)
@@ -77,13 +78,23 @@ class LibraryClient {
       is_done_ = true;
       if (acquired.verdict != holder::Verdict::granted) return;
       const auto& grant = acquired.grant;
+      session_ = grant.entry.session;
+      deadline_ = grant.deadline;
       belief_ =
           HolderChecks::of(agent_.world()).believe(agent_, use_.name, grant.granted.token, grant.deadline);
     };
-    request.on_deadline = [this](Instant deadline) { belief_->safe_until = agent_.clock().when(deadline); };
+    request.on_deadline = [this](Instant deadline) {
+      deadline_ = deadline;
+      belief_->safe_until = agent_.clock().when(deadline);
+    };
     request.on_lost = [this](const std::string&) {
       is_lost_ = true;
       belief_->warned_at = agent_.world_now();
+      // The library gives no reason that code could read, so this assumes the earliest one.
+      if (is_closing_ || driver_->session() != session_) return;
+      HolderChecks::of(agent_.world())
+          .on_notice(agent_, use_.name, belief_->token, holder::Notice::Kind::lease_ends_soon, deadline_,
+                     agent_.session_ttl());
     };
     return request;
   }
@@ -94,8 +105,11 @@ class LibraryClient {
   holder::SessionLocks locks_;
   std::unique_ptr<client::Timer> cancel_timer_;
   std::shared_ptr<Belief> belief_;
+  lock::SessionId session_;  // that has the lock
+  Instant deadline_;
   bool is_done_ = false;
   bool is_lost_ = false;
+  bool is_closing_ = false;
 };
 
 // Runs one process that uses the C++ library. Acquires the lock once or several times in one client, which it

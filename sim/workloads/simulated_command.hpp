@@ -66,6 +66,7 @@ class SimulatedCommand : public holder::Command {
   bool was_started() const { return was_started_; }
   // Returns whether the guard, the watchdog or lockctl signaled the command in order to protect the lock.
   bool was_stopped() const { return was_stopped_; }
+  bool has_leftover() const { return script_.leftover.has_value(); }
   // Returns whether the guard signaled the leftover process because the hold was about to end.
   bool was_leftover_cut() const { return was_leftover_cut_; }
   // Returns whether the guard signaled the leftover process before its time, although the lock was safe.

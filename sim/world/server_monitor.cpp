@@ -300,8 +300,8 @@ void ServerMonitor::on_lock_event(Place server, host::GroupId group, const lock:
   if (grant)
     checks_.locks.check_grant(deployment_.servers.at(server).replica(group)->node().machine(), *grant);
   const auto* ended = base::get_if<lock::HoldEnded>(&event);
-  if (const auto& holders = deployment_.surroundings.holders; holders && ended && is_expiry(ended->reason))
-    holders->on_expired(ended->token);
+  if (const auto& holders = deployment_.surroundings.holders; holders && ended)
+    holders->on_ended(ended->token, is_expiry(ended->reason));
   const auto trigger = to_trigger_event(server, event, deployment_.surroundings);
   run_.count(trigger.event);
   if (!trigger.lock.empty()) deployment_.surroundings.names_in_use.insert(trigger.lock);

@@ -3,6 +3,7 @@
 #include <sstream>
 #include <string>
 
+#include "scenario_text.hpp"
 #include "sim/world/world.hpp"
 
 namespace sim::false_alarms {
@@ -35,6 +36,14 @@ TEST(NoFalseAlarm, ForAClientThatSleepsBeyondTheTimeline) {
         R"("program": "locks", "begin": "50s")", R"("program": "redis", "pause": "40s")",
         R"("program": "http", "pause": "40s")", R"("program": "general", "pause": "40s")"})
     EXPECT_EQ(violation_of("", program, R"({"at": "3s", "do": "heal"})"), "") << program;
+}
+
+// In this seed a request waits for an election and for moves, and two groups take turns on a slow disk.
+TEST(NoFalseAlarm, ForGroupsThatShareASlowDisk) {
+  auto scenario = standing("slow-disks");
+  scenario.with_option = {"groups"};
+  const auto run = run_seed(scenario, 262);
+  EXPECT_EQ(run.violation ? run.violation->what : "", "");
 }
 
 // Each such request would multiply the time of the search, and could excuse a wrong grant.

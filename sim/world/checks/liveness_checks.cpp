@@ -47,19 +47,21 @@ std::vector<std::string> not_caught_up(const Deployment& deployment, const std::
   return lines;
 }
 
-// Groups share their connections, so the messages of one may wait behind the snapshot chunks of another.
-// Returns how long the narrowest link needs for a small chunk.
-Duration longest_transmission(const Scenario& scenario) {
+// Returns the longest time that a message or a disk write takes without faults. Groups share the disks and
+// connections of their servers, so one group may first wait for a sync or a small snapshot chunk of another.
+Duration longest_step(const Scenario& scenario) {
   constexpr std::uint64_t kChunkBytes = 8'192;
-  Duration longest{0};
-  if (!scenario.checks.names_move) return longest;
+  if (!scenario.checks.names_move) return scenario.longest_trip();
+  Duration longest(scenario.disk.latency_ns.greatest());
+  for (const auto& [place, latency_ns] : scenario.disk.own_latency_ns)
+    longest = std::max(longest, Duration(latency_ns.greatest()));
   const auto include = [&](std::uint64_t bandwidth) {
     if (bandwidth != 0)
       longest = std::max<Duration>(longest, std::chrono::milliseconds(1'000 * kChunkBytes / bandwidth));
   };
   include(scenario.network.bandwidth);
   for (const auto& link : scenario.links) include(link.bandwidth.value_or(0));
-  return longest;
+  return scenario.longest_trip() + longest;
 }
 
 // A server that runs on an old copy of its disk has yet to join again.
@@ -89,8 +91,8 @@ LivenessChecks::LivenessChecks(RunContext& run, Deployment& deployment, const Fa
                     .tell = [this](const std::string& text) { run_.log(text); },
                     .heal = std::move(heal),
                     .can_decide = [this] { return deployment_.membership.can_decide(); }}),
-      progress_(run.scenario.longest_trip() + longest_transmission(run.scenario),
-                run.scenario.tuning.election_max) {}
+      progress_(longest_step(run.scenario), run.scenario.tuning.election_max),
+      health_(run.scenario, deployment, longest_step(run.scenario)) {}
 
 std::vector<Place> LivenessChecks::core() const {
   const auto& servers = deployment_.servers;
@@ -124,6 +126,9 @@ StablePeriod LivenessChecks::stable_period() const {
 
 void LivenessChecks::check_progress() {
   const auto now = run_.queue.now();
+  if (health_.is_due(now) && !run_.status.failed()) {
+    if (auto found = health_.check(now, stable_period())) run_.status.fail(std::move(*found));
+  }
   const auto& membership = deployment_.membership;
   if (!progress_.is_due(now) || !run_.scenario.checks.converge_within || membership.recovered_at() ||
       run_.status.failed())

@@ -1,4 +1,4 @@
-// Checks that a simulated cluster makes progress during a run and converges at its end.
+// Checks that a simulated cluster makes progress, reports it if it cannot, and converges at its end.
 #pragma once
 
 #include <functional>
@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "sim/world/checks/convergence.hpp"
+#include "sim/world/checks/health_checks.hpp"
 #include "sim/world/checks/progress.hpp"
 #include "sim/world/cluster/deployment.hpp"
 
@@ -38,6 +39,7 @@ class LivenessChecks {
   const Faults& faults_;
   Convergence convergence_;
   Progress progress_;
+  HealthChecks health_;
   std::optional<raft::Index> final_index_;  // what was committed when the clients had finished
 };
 

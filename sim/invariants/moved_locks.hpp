@@ -1,4 +1,4 @@
-// Checks that holds, blocks and waiting requests arrive in another Raft group as they have left theirs.
+// Checks that the rows of a name arrive in another Raft group as they have left theirs.
 #pragma once
 
 #include <map>
@@ -7,22 +7,28 @@
 #include <vector>
 
 #include "sim/invariants/moving_rows.hpp"
+#include "sim/invariants/row_image.hpp"
 
 namespace check {
 
+// Keys and the members of pools have models that follow them from group to group.
 class MovedLocks {
  public:
   // Returns one sentence if a row has changed on its way.
   std::optional<std::string> follow(const Transition& step);
 
  private:
-  // The rows of one name. Each digest has the times that are left, not those of a log clock.
+  // The rows of one name.
   struct Rows {
-    std::map<lock::Token, std::uint64_t> holds;
-    std::map<lock::Token, std::uint64_t> blocks;
-    std::vector<std::uint64_t> waiters;  // in the order of the queue
+    base::Level level;
+    std::map<lock::Token, RowImage> holds = {};
+    std::map<lock::Token, RowImage> blocks = {};
+    std::vector<RowImage> waiters = {};  // in the order of the queue
+    std::optional<RowImage> record = {};
+    std::optional<RowImage> job = {};
   };
-  static Rows rows_of(const lock::Machine& machine, const std::string& name);
+
+  static Rows rows_of(const lock::Machine& machine, const std::string& name, base::Level level);
   static const char* difference(const Rows& left, const Rows& came, const Transition& step);
 
   std::map<std::string, Rows> in_transit_;

@@ -153,7 +153,6 @@ void DisasterRecovery::begin_backup() {
   backup_must_cover_ = deployment_.membership.committed();
   checks_.backups.begin_backup();
   checks_.merges.begin_backup();
-  checks_.pools_and_jobs.begin_backup();
 }
 
 void DisasterRecovery::end_backup(std::string file) {
@@ -173,7 +172,6 @@ void DisasterRecovery::end_backup(std::string file) {
   const auto state = node::whole_state_of(backup.value(), spool).value();
   checks_.backups.check_backup(index, state);
   checks_.merges.check_backup(state);
-  checks_.pools_and_jobs.check_backup(backup->machine);
   backup_ = std::move(file);
   backup_was_restored_ = false;
 }
@@ -196,7 +194,7 @@ bool DisasterRecovery::restore() {
   begin_log(snapshot);
   begin_cluster(server, remains);
   restored_highest_ = remains.highest;
-  checks_.pools_and_jobs.on_restore(backup->machine);
+  checks_.merges.on_restore();
   std::vector<raft::Write> writes;
   const auto keep = [&](raft::Write write) {
     writes.push_back(std::move(write));

@@ -1,8 +1,13 @@
 #include "sim/world/checks/transition_checks.hpp"
 
+#include <algorithm>
+#include <iterator>
+#include <utility>
+
 #include "sim/invariants/hold_rules.hpp"
 #include "sim/invariants/record_rules.hpp"
 #include "sim/invariants/state_comparison.hpp"
+#include "sim/invariants/view_model.hpp"
 #include "sim/invariants/work_bound.hpp"
 
 namespace sim {
@@ -11,6 +16,8 @@ namespace {
 
 // The rules visit every hold and session, so their cost would grow with the square of a large state.
 constexpr std::size_t kJudgedRowsMax = 256;
+// The operator may abandon the backup for which states are recorded.
+constexpr std::size_t kRecordedStatesMax = 10'000;
 
 }  // namespace
 
@@ -23,7 +30,9 @@ void TransitionChecks::after_step(const Server& server, const std::vector<host::
     const bool is_complete = replay.follow(
         replica->node(), [this](lock::Machine& machine, const raft::Entry& entry,
                                 const lock::Command* command) { apply(machine, entry, command); });
-    if (!is_complete) moved_ = {};
+    if (is_complete) continue;
+    moved_ = {};
+    recorded_.clear();
   }
 }
 
@@ -31,6 +40,8 @@ void TransitionChecks::on_new_cluster() {
   groups_.clear();
   moved_ = {};
   session_ends_ = {};
+  replies_ = {};
+  recorded_.clear();
 }
 
 std::vector<lock::Machine> TransitionChecks::newest_states() const {
@@ -40,17 +51,27 @@ std::vector<lock::Machine> TransitionChecks::newest_states() const {
   return states;
 }
 
+std::vector<lock::Machine> TransitionChecks::take_recorded_states() {
+  // A change of the level is no command, so its result may not have been recorded.
+  if (!recorded_.empty()) std::ranges::move(newest_states(), std::back_inserter(recorded_));
+  return std::exchange(recorded_, {});
+}
+
 void TransitionChecks::apply(lock::Machine& machine, const raft::Entry& entry, const lock::Command* command) {
   const auto before = machine;
   const auto earlier_work = check::work_done_by(machine);
   const auto applied =
       machine.apply(entry.stamp, command ? std::vector{*command} : std::vector<lock::Command>());
+  if (recorded_.size() >= kRecordedStatesMax) recorded_.clear();
+  if (!recorded_.empty()) recorded_.push_back(machine);
   const check::Transition step{command, applied, before, machine};
   auto wrong = check::excessive_work(step, check::work_done_by(machine) - earlier_work);
   if (!wrong) wrong = judge_refusal(step);
   const bool is_small = before.holds().size() + before.sessions().size() <= kJudgedRowsMax;
   if (!wrong && is_small) wrong = check::broken_hold_rule(step);
   if (!wrong && is_small) wrong = check::broken_record_rule(step);
+  if (!wrong && is_small) wrong = check::wrong_view(step);
+  if (!wrong) wrong = replies_.follow(step);
   if (!wrong) wrong = moved_.follow(step);
   if (!wrong) wrong = session_ends_.follow(step);
   if (!wrong) return;

@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "sim/invariants/moved_locks.hpp"
+#include "sim/invariants/repeated_replies.hpp"
 #include "sim/invariants/session_ends.hpp"
 #include "sim/world/checks/log_replay.hpp"
 #include "sim/world/cluster/deployment.hpp"
@@ -21,6 +22,10 @@ class TransitionChecks {
   void on_new_cluster();
   // Returns the newest state of each group that any server has applied.
   std::vector<lock::Machine> newest_states() const;
+  // Keeps every state of every group from now on.
+  void record_states() { recorded_ = newest_states(); }
+  // Ends the recording. Returns no state if one was missed, or if there were too many.
+  std::vector<lock::Machine> take_recorded_states();
 
  private:
   void apply(lock::Machine& machine, const raft::Entry& entry, const lock::Command* command);
@@ -30,6 +35,8 @@ class TransitionChecks {
   std::map<host::GroupId, LogReplay> groups_;
   check::MovedLocks moved_;
   check::SessionEnds session_ends_;
+  check::RepeatedReplies replies_;
+  std::vector<lock::Machine> recorded_;  // empty unless a recording runs
 };
 
 }  // namespace sim

@@ -5,6 +5,9 @@
 #
 #   tests/sim/scenarios.sh FIRST COUNT [OPTION]     raftsim on PATH; OPTION is passed to `raftsim run`
 #
+# The seed alone decides which switches are drawn. With OPTION, each scenario therefore adds a number to FIRST that
+# depends only on its name.
+#
 # Exit status: 0 every scenario passed, 1 one did not, 64 wrong arguments.
 set -euo pipefail
 cd "$(dirname "$(readlink -f "$0")")/../.."
@@ -13,9 +16,12 @@ cd "$(dirname "$(readlink -f "$0")")/../.."
 export first=$1 count=$2 option=${3-}
 
 run_scenario() {
-  local seeds output status
-  # A scenario that is expected to fail may need exactly its own faults.
-  if [ -n "$option" ] && grep -q '"expect": *{' "$1"; then return; fi
+  local seeds output status first=$first
+  if [ -n "$option" ]; then
+    # A scenario that is expected to fail may need exactly its own faults.
+    if grep -q '"expect": *{ *"fail"' "$1"; then return; fi
+    first=$((first + $(cksum <<<"$1" | cut -d ' ' -f 1) % 100000))
+  fi
   for ((seeds = count; seeds <= 8 * count; seeds *= 2)); do
     status=0
     output=$(raftsim run "$1" ${option:+"$option"} --seeds "$first..$((first + seeds - 1))" --jobs 1 2>&1) || status=$?

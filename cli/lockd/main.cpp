@@ -1,6 +1,8 @@
 #include <chrono>
 #include <cstdio>
+#include <filesystem>
 #include <string>
+#include <sys/statvfs.h>
 #include <system_error>
 #include <utility>
 
@@ -197,6 +199,20 @@ StoreOrNot prepare(net::Log& log, const lockd::Options& options, const net::Secu
   return std::move(store);
 }
 
+// ProtectSystem= in the packaged unit makes every directory read-only that the unit does not name.
+std::string advice_if_read_only(const std::string& data) {
+  std::error_code error;
+  const auto directory = std::filesystem::absolute(data, error);
+  auto existing = directory;
+  while (existing.has_relative_path() && !std::filesystem::exists(existing, error))
+    existing = existing.parent_path();
+  struct statvfs mount {};
+  if (::statvfs(existing.c_str(), &mount) != 0 || (mount.f_flag & ST_RDONLY) == 0) return {};
+  return "; under systemd, create the directory for the service's user, run `systemctl edit lockd`, and add "
+         "RequiresMountsFor=" +
+         directory.string() + " under [Unit] and ReadWritePaths=" + directory.string() + " under [Service]";
+}
+
 // Sets `is_outdated` if the server has stopped because its store is outdated.
 std::optional<Failed> serve_store(net::Log& start, const lockd::Options& options,
                                   const net::Security& security, const lockd::Reload::Read& read,
@@ -204,6 +220,7 @@ std::optional<Failed> serve_store(net::Log& start, const lockd::Options& options
   auto prepared = prepare(start, options, security, read);
   if (auto* failure = base::get_if<Failed>(&prepared)) {
     if (failure->setting.empty() && failure->code != EX_UNAVAILABLE) failure->setting = "data";
+    if (failure->code == EX_IOERR) failure->message += advice_if_read_only(options.data);
     return *failure;
   }
   auto& store = base::get<std::unique_ptr<store::Store>>(prepared);

@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "core/base/bytes.hpp"
+#include "core/base/cluster_family.hpp"
 #include "core/base/fnv1a.hpp"
 #include "core/base/random.hpp"
 #include "net/server/delayed_start.hpp"
@@ -57,6 +58,8 @@ std::string list_of(const raft::Configuration& configuration) {
 std::optional<std::string> other_than(const Founding& wanted, const store::Store& store,
                                       const Origins& origins) {
   const auto& has = store.origin();
+  if (base::are_relatives(store.identity().cluster, wanted.identity.cluster))
+    return "a cluster created by lockd recover or lockd restore";
   if (has.configuration.members.empty()) return "a server that was added with --join";
   if (has.configuration != wanted.members) {
     return "a cluster with other initial members (" + list_of(has.configuration) + ")";

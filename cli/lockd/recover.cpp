@@ -10,12 +10,13 @@
 #include <unistd.h>
 #include <vector>
 
+#include "cli/lockd/install.hpp"
 #include "cli/lockd/recovery_command.hpp"
 #include "cli/lockd/removed.hpp"
 #include "cli/lockd/subcommands.hpp"
 #include "cli/lockd/usage_error.hpp"
 #include "core/base/hex.hpp"
-#include "core/store/store.hpp"
+#include "core/store/stored.hpp"
 #include "net/log/log_format.hpp"
 
 namespace lockd {
@@ -29,8 +30,8 @@ surviving server into a new cluster with that server as its only member.
 
 Stop every remaining server of the old cluster first. Pass one survivor's data directory to --data,
 and a copy of every other one to --with. Each name then gets the newest state that any of them has,
-whichever you choose for --data. Afterwards, add the other servers with lockd --join and empty data
-directories.
+whichever you choose for --data. That state is restored like a backup beside the old database, which
+it then replaces. Afterwards, add the other servers with lockd --join and empty data directories.
 
 Examples:
   # Show what would be kept and what may be lost; nothing changes unless you confirm
@@ -101,8 +102,8 @@ std::string describe_losses(const Remains& remains, const std::vector<std::strin
   std::string text;
   for (const auto& folder : incomplete) {
     text += "* " + net::escape_line(folder) +
-            " lacks writes that its server had acknowledged. They may concern any name, and are lost\n"
-            "  unless another of these data directories has them.\n";
+            " lacks writes that its server had acknowledged, or mixes files of two moments. Such writes\n"
+            "  may concern any name, and are lost unless another of these data directories has them.\n";
   }
   if (!remains.had_groups) {
     text += "* Writes acknowledged after entry " + std::to_string(remains.last.index.value) +
@@ -169,82 +170,69 @@ bool is_confirmed() {
   return answer == "yes";
 }
 
-int carry_out(store::Store& store, const Remains& remains, const NewCluster& cluster,
-              lock::Millis grant_after) {
-  const auto failure = store.refound(
-      cluster.id,
-      node::refounding(remains, cluster.epoch, grant_after, note_for(store.identity().cluster, remains)));
+int carry_out(const std::string& directory, const store::Meta& former, const Remains& remains,
+              const NewCluster& cluster, lock::Millis grant_after) {
+  node::MemorySpool spool;
+  const auto backup = node::backup_of(*remains.state, spool);
+  // The server keeps its founders, so that it still starts with --join if it had joined.
+  const auto failure =
+      install(directory, {backup, spool, remains, cluster, grant_after,
+                          note_for(former.identity.cluster, remains), former.origin.configuration});
   if (failure) return fail(failed(*failure));
-  std::printf(
-      "\nDone: this server is the only member of the new cluster %s.\n"
-      "Start it with lockd --data DIR, without --bootstrap.\n",
-      base::hex(cluster.id.value).c_str());
+  std::printf("\nDone: this server is the only member of the new cluster %s.\n%s",
+              base::hex(cluster.id.value).c_str(), describe_start(directory, remains.address).c_str());
   return EX_OK;
 }
 
-node::DataDirectory read_directory(store::Store& store) {
-  node::DataDirectory directory{store.identity().node, store.identity().address, {}};
-  for (const auto group : store.groups()) directory.logs.emplace(group, store.recover(group));
-  return directory;
-}
+struct Survivors {
+  std::vector<node::DataDirectory> directories;
+  std::vector<std::string> incomplete;  // A server would refuse these because they may have lost writes.
 
-// Adds the directory to `incomplete` if a server would refuse it because it has lost writes.
-base::Variant<std::unique_ptr<store::Store>, store::Failure> open_survivor(
-    const std::string& folder, std::vector<std::string>& incomplete) {
-  auto opened = store::Store::open(folder);
-  const auto* failure = base::get_if<store::Failure>(&opened);
-  if (failure == nullptr ||
-      (failure->fault != store::Fault::damaged && failure->fault != store::Fault::identity))
-    return opened;
-  incomplete.push_back(folder);
-  return store::Store::open(folder, {.accepts_loss = true});
-}
-
-std::optional<Failed> add_directory(const std::string& folder, base::ClusterId cluster,
-                                    std::vector<node::DataDirectory>& directories,
-                                    std::vector<std::string>& incomplete) {
-  auto opened = open_survivor(folder, incomplete);
-  if (const auto* failure = base::get_if<store::Failure>(&opened)) return failed(*failure);
-  auto& store = *base::get<std::unique_ptr<store::Store>>(opened);
-  if (store.identity().cluster != cluster)
-    return Failed{"--with: " + folder + " belongs to another cluster than --data", EX_CONFIG};
-  directories.push_back(read_directory(store));
-  return std::nullopt;
-}
+  void add(const std::string& folder, store::Stored& stored) {
+    directories.push_back({stored.meta.identity.node, stored.address, std::move(stored.logs)});
+    if (stored.loss) incomplete.push_back(folder);
+  }
+};
 
 int run(const RecoverWords& words, std::optional<lock::Millis> told) {
   if (const auto removed = check_not_removed(words.data)) return fail(*removed);
-  std::vector<std::string> incomplete;
-  auto opened = open_survivor(words.data, incomplete);
-  if (const auto* failure = base::get_if<store::Failure>(&opened)) return fail(failed(*failure));
-  auto& store = *base::get<std::unique_ptr<store::Store>>(opened);
-  std::vector<node::DataDirectory> directories;
-  directories.push_back(read_directory(store));
+  auto read = store::read_store(words.data);
+  if (const auto* failure = base::get_if<store::Failure>(&read)) return fail(failed(*failure));
+  auto& own = base::get<store::Stored>(read);
+  const auto former = own.meta.identity.cluster;
+  Survivors survivors;
+  survivors.add(words.data, own);
   for (const auto& folder : words.with) {
-    if (const auto failure = add_directory(folder, store.identity().cluster, directories, incomplete))
-      return fail(*failure);
+    auto other = store::read_store(folder);
+    if (const auto* failure = base::get_if<store::Failure>(&other)) return fail(failed(*failure));
+    if (base::get<store::Stored>(other).meta.identity.cluster != former)
+      return fail("--with: " + folder + " belongs to another cluster than --data", EX_CONFIG);
+    survivors.add(folder, base::get<store::Stored>(other));
   }
-  const auto remains = node::look_at(std::move(directories));
+  auto remains = node::look_at(std::move(survivors.directories));
   if (!remains) return fail(words.data + ": " + remains.error(), EX_DATAERR);
+  // Another survivor may know a later address of this server.
+  if (const auto* self = remains->members.find(remains->self); self != nullptr && !self->address.empty())
+    remains.value().address = self->address;
   if (remains->members.members.empty()) {
     return fail(words.data + ": nothing to recover: this server never received any data from its cluster",
                 EX_CONFIG);
   }
   // Nobody's lease is longer, unless the bound was raised behind the end of this log.
   const auto grant_after = told.value_or(remains->longest_lease);
-  const auto drawn = draw_cluster(store.identity().cluster, remains->highest);
+  const auto drawn = draw_cluster(former, remains->highest);
   if (const auto* failure = base::get_if<Failed>(&drawn)) return fail(*failure);
   const auto& cluster = base::get<NewCluster>(drawn);
-  std::fputs((describe(store.identity().cluster, remains.value()) +
-              warn(remains.value(), incomplete, cluster.epoch, grant_after))
+  std::fputs((describe(former, remains.value()) +
+              warn(remains.value(), survivors.incomplete, cluster.epoch, grant_after))
                  .c_str(),
              stdout);
-  if (words.yes) return carry_out(store, remains.value(), cluster, grant_after);
+  if (words.yes) return carry_out(words.data, own.meta, remains.value(), cluster, grant_after);
   if (::isatty(STDIN_FILENO) == 0) {
     std::fflush(stdout);
     return fail("nothing was changed; pass --yes to confirm", kNotConfirmed);
   }
-  if (is_confirmed()) return carry_out(store, remains.value(), cluster, grant_after);
+  if (is_confirmed()) return carry_out(words.data, own.meta, remains.value(), cluster, grant_after);
   return fail("nothing was changed", kNotConfirmed);
 }
 

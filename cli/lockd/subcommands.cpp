@@ -2,7 +2,6 @@
 
 #include <CLI/CLI.hpp>
 #include <cstdio>
-#include <filesystem>
 #include <optional>
 #include <string>
 #include <sysexits.h>
@@ -16,6 +15,7 @@
 #include "cli/common/version.hpp"
 #include "cli/lockd/backup_file.hpp"
 #include "cli/lockd/help.hpp"
+#include "cli/lockd/install.hpp"
 #include "cli/lockd/options.hpp"
 #include "cli/lockd/recover.hpp"
 #include "cli/lockd/recovery_command.hpp"
@@ -24,7 +24,6 @@
 #include "core/store/folder.hpp"
 #include "core/store/store.hpp"
 #include "net/dns/endpoint.hpp"
-#include "net/log/log_format.hpp"
 
 namespace lockd {
 namespace {
@@ -54,9 +53,6 @@ Exit codes:
   78  The data directory already contains a database, or files left over from one
 )";
 
-// The store is built in this subdirectory until it is complete.
-constexpr const char* kDraftName = "/restoring";
-
 struct RestoreArguments {
   std::string file;
   std::string data;
@@ -70,51 +66,14 @@ std::string note_of(const wire::BackupHead& head) {
          std::to_string(head.source.index) + " is lost";
 }
 
-// Passes each write to its argument, until that returns false.
-using WriteSource = std::function<base::Status(const std::function<bool(raft::Write)>&)>;
-
-// The store is closed afterwards, so that all its data is in the main database file.
-std::optional<store::Failure> make_draft(const std::string& draft, const store::Identity& identity,
-                                         const raft::Configuration& alone, const WriteSource& writes) {
-  {
-    auto made = store::Store::create(draft, identity, alone);
-    if (auto* failure = base::get_if<store::Failure>(&made)) return std::move(*failure);
-    auto& store = *base::get<std::unique_ptr<store::Store>>(made);
-    std::optional<store::Failure> failure;
-    const auto read = writes([&](const raft::Write& write) {
-      failure = store.write({&write, 1});
-      if (!failure) failure = store.checkpoint();
-      return !failure;
-    });
-    if (failure) return failure;
-    if (!read) return store::Failure{store::Fault::disk, read.error()};
-  }
-  std::error_code absent;
-  const auto left = std::filesystem::file_size(store::wal_path(draft), absent);
-  if (absent || left == 0) return std::nullopt;
-  return store::Failure{store::Fault::disk, "I/O error on " + draft + ": cannot close the database"};
-}
-
-// Afterwards the directory holds either a complete store or none.
-std::optional<store::Failure> make_store(const std::string& directory, const store::Identity& identity,
-                                         const raft::Configuration& alone, const WriteSource& writes) {
+std::optional<store::Failure> install_in_unused(const std::string& directory,
+                                                const Installation& installation) {
   store::OsFiles files;
   if (auto failure = store::make_folder(files, directory)) return failure;
   auto lock = store::lock_folder(files, directory);
   if (auto* failure = base::get_if<store::Failure>(&lock)) return std::move(*failure);
   if (auto failure = store::Store::check_unused(directory)) return failure;
-  const auto draft = directory + kDraftName;
-  std::error_code ignored;
-  std::filesystem::remove_all(draft, ignored);
-  auto failure = make_draft(draft, identity, alone, writes);
-  const auto from = store::database_path(draft), to = store::database_path(directory);
-  const int error = failure ? 0 : files.rename(from, to);
-  if (error != 0) failure = store::disk_failure("rename", from, error);
-  std::filesystem::remove_all(draft, ignored);
-  if (!failure) failure = store::sync_folder(files, directory);
-  // A server that still runs on an earlier directory of this name must not mark the new store as outdated.
-  if (!failure) (void)store::leave_identity(files, directory, identity);
-  return failure;
+  return install(directory, installation);
 }
 
 int carry_out(const RestoreArguments& arguments, const std::string& address,
@@ -132,24 +91,18 @@ int carry_out(const RestoreArguments& arguments, const std::string& address,
   if (const auto* failure = base::get_if<Failed>(&drawn)) return fail("restore", *failure);
   const auto& cluster = base::get<NewCluster>(drawn);
   const auto grant_after = requested_grace.value_or(remains.longest_lease);
-  const auto refounding = node::refounding(remains, cluster.epoch, grant_after, note_of(backup.head));
-  const auto writes = [&](const auto& write) {
-    return node::write_restored(backup, spool, node::first_snapshot(remains, cluster.epoch), refounding,
-                                write);
-  };
-  const auto failure =
-      make_store(arguments.data, {cluster.id, node::kFirstServer, address}, remains.members, writes);
+  const auto failure = install_in_unused(
+      arguments.data, {backup, spool, remains, cluster, grant_after, note_of(backup.head), remains.members});
   if (failure) return fail("restore", failed(*failure));
-  const auto data = net::escape_line(arguments.data);
   std::printf(
-      "%sstate      %s\n\nCreated the first server of the new cluster %s. Start it with: lockd --data %s\n"
+      "%sstate      %s\n\nCreated the first server of the new cluster %s.\n%s"
       "* Writes acknowledged after entry %llu are lost: grants, releases, outcomes, statuses.\n%s"
       "* Servers of the old cluster must stay stopped, or they will grant the same locks. Add them again "
       "with\n"
       "  lockd --join and an empty data directory.\n"
       "* Fencing tokens continue above %llu, so fencing rejects holders of old tokens.\n%s",
       describe_backup(backup.head).c_str(), describe_state(remains).c_str(),
-      base::hex(cluster.id.value).c_str(), data.c_str(),
+      base::hex(cluster.id.value).c_str(), describe_start(arguments.data, address).c_str(),
       static_cast<unsigned long long>(backup.head.source.index), kKeysGoBack,
       static_cast<unsigned long long>(cluster.epoch.value),
       describe_grants(remains, grant_after, "after the backup").c_str());

@@ -221,18 +221,22 @@ raft::Write refounding(const Remains& remains, lock::Token epoch, lock::Millis g
   CHECK(remains.last.term <= remains.hard_state.term);
   const auto self = remains.self;
   raft::Member member;
-  if (const auto* known = remains.members.find(self)) member.incarnation = known->incarnation;
+  if (const auto* known = remains.members.find(self)) {
+    member.incarnation = known->incarnation;
+    member.priority = known->priority;
+  }
   member.id = self;
   member.address = remains.address;
   // It is alone, and knows this level. So the Recover behind it begins every number anew
   // (state/administration.cpp).
   const auto level = base::kLevelNewest;
-  const raft::Configuration alone{{member}, std::max(remains.members.last_id, self), level};
+  const raft::Configuration alone{
+      {member}, std::max(remains.members.last_id, self), level, remains.members.name};
   const std::vector<lock::Command> commands{lock::Recover{epoch.value, grant_after, std::move(note)}};
 
   const auto snapshot = first_snapshot(remains, epoch);
   const auto term = snapshot.at.term;
-  auto write = remains.state ? beginning(*remains.state, snapshot) : raft::Write();
+  raft::Write write;
   write.hard_state = raft::HardState{term, {}};
   write.entries.push_back(entry_behind(snapshot.at, term, remains.stamp, alone));
   write.entries.push_back(entry_behind(write.entries.back().at, term, remains.stamp,

@@ -60,8 +60,8 @@ Remains remains_of(base::NodeId self, const std::string& address, const raft::Sn
 // watchers of the old cluster may know, so that they get a reset.
 raft::SnapshotMeta first_snapshot(const Remains& remains, lock::Token epoch);
 
-// Returns the write that begins the new cluster: that snapshot (only if `remains` has the state), a
-// configuration with this server as the only member, and lock::Recover. Tokens continue above `epoch`.
+// Returns the entries that follow that snapshot: a configuration with this server as the only member, and
+// lock::Recover. Tokens continue above `epoch`.
 raft::Write refounding(const Remains& remains, lock::Token epoch, lock::Millis grant_after, std::string note);
 
 }  // namespace node

@@ -40,6 +40,16 @@ base::Status BackupBuilder::take(wire::BackupReader::Part part) {
                      part);
 }
 
+Backup backup_of(const lock::Machine& machine, Spool& spool) {
+  Backup backup;
+  backup.machine = machine;
+  for (const auto& part : beginning(machine, {}).parts) {
+    backup.bytes += part.bytes.size();
+    backup.chunks.push_back(spool.put(part.bytes.view()));
+  }
+  return backup;
+}
+
 namespace {
 
 // The source cluster had other groups, which owned no names. The new cluster has only one.
@@ -48,12 +58,9 @@ base::Result<Backup> without_groups(Backup backup, Spool& spool) {
   if (!whole.ok()) return whole.failure();
   auto merged = lock::merge_groups({std::move(whole).value()});
   if (!merged.ok()) return merged.failure();
-  backup.machine = std::move(merged->machine);
-  backup.other_records = backup.other_keys = 0;
-  backup.chunks.clear();
-  for (const auto& part : beginning(backup.machine, {}).parts)
-    backup.chunks.push_back(spool.put(part.bytes.view()));
-  return backup;
+  auto alone = backup_of(merged->machine, spool);
+  alone.head = std::move(backup.head);
+  return alone;
 }
 
 }  // namespace

@@ -51,6 +51,9 @@ class BackupBuilder {
   Backup backup_;
 };
 
+// Returns a backup of the state, with an empty head. A recovery restores such a backup.
+Backup backup_of(const lock::Machine& machine, Spool& spool);
+
 // Reads the whole state into memory.
 base::Result<lock::Machine> whole_state_of(const Backup& backup, Spool& spool);
 
@@ -60,7 +63,7 @@ constexpr base::NodeId kFirstServer{1};
 // Returns the state of that server as the backup alone defines it.
 Remains remains_of(const Backup& backup, const std::string& address);
 
-// Passes the writes for a store that was created with the snapshot's members to `write`, in order, until that
+// Passes the writes for a new store to `write`, in order, until that
 // returns false. The last chunk, which completes the snapshot, shares a write with the entries that found the
 // new cluster (refounding()).
 base::Status write_restored(const Backup& backup, Spool& spool, const raft::SnapshotMeta& snapshot,

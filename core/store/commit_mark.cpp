@@ -18,40 +18,66 @@ std::string describe(raft::Term term, raft::Index index) {
          std::to_string(term.value);
 }
 
+raft::Position end_of(const raft::Recovered& log) {
+  return log.entries.empty() ? log.snapshot.at : log.entries.back().at;
+}
+
 }  // namespace
 
-CommitMark::CommitMark(std::unique_ptr<Files::Handle> file, const Identity& identity)
-    : file_(std::move(file)) {
+CommitMark::CommitMark(const Identity& identity) {
   base::Encoder out(owner_);
   out.u64_fixed(identity.cluster.value);
   out.u64_fixed(identity.node.value);
 }
 
-base::Variant<CommitMark, Failure> CommitMark::open(Files& files, const std::string& folder,
-                                                    const Identity& identity,
-                                                    const std::map<base::GroupId, raft::Recovered>& logs) {
-  const auto path = folder + "/" + kCommitMarkName;
-  auto content = read_file(files, path);
+CommitMark::Progress CommitMark::progress_of(const raft::Recovered& log) {
+  const auto last = end_of(log);
+  const auto& [term, vote] = log.hard_state;
+  return {term, last.term == term ? last.index : raft::Index(), vote.has_value()};
+}
+
+std::string CommitMark::loss_of(base::GroupId group, const raft::Recovered& log, const Progress& reached) {
+  const auto found = progress_of(log);
+  const bool is_behind = found.index < reached.index || (reached.has_voted && !found.has_voted);
+  if (found.term > reached.term || (found.term == reached.term && !is_behind)) return {};
+  const auto last = end_of(log);
+  return (group ? "group " + std::to_string(group.value) : "the log") + " had reached " +
+         describe(reached.term, reached.index) + ", but ends at " + describe(last.term, last.index);
+}
+
+std::string CommitMark::loss_against(const Logs& logs, const Logs& other) {
+  for (const auto& [group, log] : logs) {
+    const auto its = other.find(group);
+    if (its == other.end() || its->second.replica != log.replica) continue;
+    if (auto loss = loss_of(group, log, progress_of(its->second)); !loss.empty()) return loss;
+  }
+  return {};
+}
+
+base::Variant<CommitMark, Failure> CommitMark::read(Files& files, const std::string& folder,
+                                                    const Identity& identity, const Logs& logs) {
+  auto content = read_file(files, folder + "/" + kCommitMarkName);
   if (auto* failure = base::get_if<Failure>(&content)) return std::move(*failure);
-  auto file = files.open_in_place(path);
-  if (const auto* error = base::get_if<int>(&file)) return disk_failure("open", path, *error);
-  CommitMark mark(base::get<std::unique_ptr<Files::Handle>>(std::move(file)), identity);
+  CommitMark mark(identity);
+  mark.size_ = base::get<std::string>(content).size();
   mark.read_slots(base::get<std::string>(content), logs);
   for (const auto& [group, log] : logs) {
-    const auto last = log.entries.empty() ? log.snapshot.at : log.entries.back().at;
-    const auto& [term, vote] = log.hard_state;
-    const Progress found{term, last.term == term ? last.index : raft::Index(), vote.has_value()};
-    const auto marked = std::exchange(mark.slot_of(group, log.replica).progress, found);
-    const bool is_behind = found.index < marked.index || (marked.has_voted && !found.has_voted);
-    if (!mark.loss_.empty() || term > marked.term || (term == marked.term && !is_behind)) continue;
-    mark.loss_ = (group ? "group " + std::to_string(group.value) : "the log") + " had reached " +
-                 describe(marked.term, marked.index) + ", but ends at " + describe(last.term, last.index);
+    const auto marked = std::exchange(mark.slot_of(group, log.replica).progress, progress_of(log));
+    if (mark.loss_.empty()) mark.loss_ = loss_of(group, log, marked);
   }
   return mark;
 }
 
+std::optional<Failure> CommitMark::open(Files& files, const std::string& folder) {
+  const auto path = folder + "/" + kCommitMarkName;
+  auto file = files.open_in_place(path);
+  if (const auto* error = base::get_if<int>(&file)) return disk_failure("open", path, *error);
+  file_ = base::get<std::unique_ptr<Files::Handle>>(std::move(file));
+  return std::nullopt;
+}
+
 // The slot of a replica that no longer exists is free.
-void CommitMark::read_slots(std::string_view content, const std::map<base::GroupId, raft::Recovered>& logs) {
+void CommitMark::read_slots(std::string_view content, const Logs& logs) {
   for (std::size_t position = 0; position + kSlotBytes <= content.size(); position += kSlotBytes) {
     const auto bytes = content.substr(position, kSlotBytes);
     base::Decoder in(bytes);
@@ -112,9 +138,15 @@ void CommitMark::record(std::span<const raft::Write> writes) {
     if (write.erases) slots_.erase(write.group);
   }
   if (end == 0) return;
+  has_recorded_ = true;
+  size_ = std::max(size_, end);
   // After an error the file has an older mark, which is still true.
   if (file_->write_at(begin, std::string_view(content_).substr(begin, end - begin)) != 0) return;
   if (sync_ == Sync::after_next_record) sync_ = Sync::now;
+}
+
+void CommitMark::on_close() {
+  if (has_recorded_) (void)file_->write_at(size_, "\n");
 }
 
 int CommitMark::sync_if_needed() {

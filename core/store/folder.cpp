@@ -68,6 +68,9 @@ std::string database_path(const std::string& folder) {
 std::string wal_path(const std::string& folder) {
   return database_path(folder) + "-wal";
 }
+std::string replaced_path(const std::string& folder) {
+  return folder + "/replaced";
+}
 
 Failure disk_failure(const std::string& what, const std::string& path, int error) {
   return {Fault::disk, std::string(means_full(error) ? "disk full: " : "") + "cannot " + what + " " + path +
@@ -131,6 +134,15 @@ std::optional<Failure> remove_file(Files& files, const std::string& folder, cons
   return sync_folder(files, folder);
 }
 
+std::optional<Failure> move_file(Files& files, const std::string& folder, const std::string& target,
+                                 const std::string& name) {
+  const int error = files.rename(folder + "/" + name, target + "/" + name);
+  if (error == ENOENT) return std::nullopt;
+  if (error != 0) return disk_failure("move", folder + "/" + name, error);
+  if (auto failure = sync_folder(files, target)) return failure;
+  return sync_folder(files, folder);
+}
+
 base::Variant<std::string, Failure> read_file(Files& files, const std::string& path) {
   std::string content;
   const int error = files.read(path, content);
@@ -154,6 +166,10 @@ bool is_of_other_cluster(Files& files, const std::string& folder, const Identity
 }
 
 std::optional<Failure> check_no_trace(Files& files, const std::string& folder) {
+  if (const auto replaced = replaced_path(folder); files.exists(database_path(replaced))) {
+    return Failure{Fault::identity, "`lockd recover` was interrupted; move the files in " + replaced +
+                                        " back to " + folder + ", and run it again"};
+  }
   const auto identity = folder + "/" + kIdentityName;
   if (files.exists(identity)) {
     return Failure{Fault::identity,

@@ -14,6 +14,8 @@ inline constexpr const char* kIdentityName = "identity";
 
 std::string database_path(const std::string& folder);
 std::string wal_path(const std::string& folder);
+// A recovery keeps the former database in this subdirectory until the new one has taken its place.
+std::string replaced_path(const std::string& folder);
 
 Failure disk_failure(const std::string& what, const std::string& path, int error);
 // Says the way out as well.
@@ -36,6 +38,9 @@ std::optional<Failure> write_file(Files& files, const std::string& folder, const
                                   const std::string& content);
 // No failure where there is none.
 std::optional<Failure> remove_file(Files& files, const std::string& folder, const std::string& name);
+// Moves the file into the directory `target`, if it exists.
+std::optional<Failure> move_file(Files& files, const std::string& folder, const std::string& target,
+                                 const std::string& name);
 
 // A missing file is empty.
 base::Variant<std::string, Failure> read_file(Files& files, const std::string& path);

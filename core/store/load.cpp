@@ -260,18 +260,20 @@ base::Result<std::uint64_t> load_shelves(Database& database, Contents& contents)
   return count;
 }
 
+enum class Chunks { read, skip };
+
 // Once its entries are there, or their number is known.
-base::Status load_snapshot(Database& database, Contents::Log& log) {
-  const auto status = check_snapshot(log.shelf.snapshot, log.shelf.state);
-  if (!status) return status;
+base::Status load_snapshot(Database& database, Contents::Log& log, Chunks chunks) {
+  auto status = check_snapshot(log.shelf.snapshot, log.shelf.state);
+  if (!status || chunks == Chunks::skip) return status;
   auto pieces = load_pieces(database, log.shelf.snapshot);
   if (!pieces.ok()) return pieces.failure();
   log.pieces = std::move(pieces).value();
   return base::Done{};
 }
 
-base::Status load_first_log(Database& database, Contents::Log& log) {
-  const auto status = load_snapshot(database, log);
+base::Status load_first_log(Database& database, Contents::Log& log, Chunks chunks) {
+  const auto status = load_snapshot(database, log, chunks);
   if (!status) return status;
   auto entries = load_entries(database, log.shelf.state, log.shelf.snapshot);
   if (!entries.ok()) return entries.failure();
@@ -280,7 +282,7 @@ base::Status load_first_log(Database& database, Contents::Log& log) {
 }
 
 // `expected`: how many entries they have.
-base::Status load_other_logs(Database& database, Contents& contents, std::uint64_t expected) {
+base::Status load_other_logs(Database& database, Contents& contents, std::uint64_t expected, Chunks chunks) {
   const auto found = load_shared_entries(database, contents);
   if (!found.ok()) return found.failure();
   if (found.value() != expected) {
@@ -291,26 +293,30 @@ base::Status load_other_logs(Database& database, Contents& contents, std::uint64
     if (!group) continue;
     auto& state = log.shelf.state;
     state.last_index = raft::Index(state.first_index.value - 1 + log.entries.size());
-    const auto status = load_snapshot(database, log);
+    const auto status = load_snapshot(database, log, chunks);
     if (!status) return base::Error{"group " + std::to_string(group.value) + ": " + status.error()};
   }
   return base::Done{};
 }
 
-base::Result<Contents> load_contents(Database& database) {
+base::Result<Contents> load_contents(Database& database, Chunks chunks) {
   auto meta = load_one(database, "SELECT identity, crc FROM meta", "the identity", decode_meta);
   if (!meta.ok()) return meta.failure();
   Contents contents{std::move(meta).value(), {}, {}};
   const auto shared = load_shelves(database, contents);
   if (!shared.ok()) return shared.failure();
-  const auto first = load_first_log(database, contents.logs.at(base::GroupId(0)));
+  const auto first = load_first_log(database, contents.logs.at(base::GroupId(0)), chunks);
   if (!first) return first.failure();
-  const auto others = load_other_logs(database, contents, shared.value());
+  const auto others = load_other_logs(database, contents, shared.value(), chunks);
   if (!others) return others.failure();
   return contents;
 }
 
 }  // namespace
+
+base::Result<Contents> load_logs(Database& database) {
+  return load_contents(database, Chunks::skip);
+}
 
 base::Variant<Contents, Failure> load(Database& database, const std::string& folder, base::Level newest) {
   const auto level = check_format(database, folder, newest);
@@ -318,7 +324,7 @@ base::Variant<Contents, Failure> load(Database& database, const std::string& fol
   const auto damaged = [&](const std::string& what) { return damage_failure(database_path(folder), what); };
   if (const auto flaw = flaw_in_structures(database)) return damaged(*flaw);
   if (const auto flaw = flaw_in_tables(database)) return damaged(*flaw);
-  auto contents = load_contents(database);
+  auto contents = load_contents(database, Chunks::read);
   if (!contents.ok()) return damaged(contents.error());
   const auto& first = contents->logs.at(base::GroupId(0));
   if (raft::level_of(first.shelf.snapshot.meta, first.entries) != base::get<base::Level>(level))

@@ -25,5 +25,7 @@ struct Contents {
 // What is left over (entries before the log's beginning, pieces of another generation) is passed over. May
 // throw SqliteError. `newest`: the highest level whose log is read.
 base::Variant<Contents, Failure> load(Database& database, const std::string& folder, base::Level newest);
+// Reads everything but the chunks of the snapshots, and checks neither the format nor SQLite's structures.
+base::Result<Contents> load_logs(Database& database);
 
 }  // namespace store

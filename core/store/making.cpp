@@ -152,6 +152,8 @@ void prepare_for_writing(Database& database) {
     if (database.ask("PRAGMA " + pragma) != expected)
       throw SqliteError(SQLITE_ERROR, "SQLite rejected " + pragma);
   };
+  // A copy that is brought up to date after a stop must get an empty WAL in place of its old one.
+  database.keep_files_on_close();
   demand("locking_mode=EXCLUSIVE", "exclusive");
   demand("journal_mode=WAL", "wal");
   database.run("PRAGMA synchronous=FULL; PRAGMA cache_spill=OFF; PRAGMA temp_store=MEMORY");
@@ -160,6 +162,8 @@ void prepare_for_writing(Database& database) {
   // Some builds of SQLite overwrite what is deleted: every page of a former snapshot would go through the
   // log.
   database.ask("PRAGMA secure_delete=OFF");
+  // The first read creates the WAL.
+  database.ask("PRAGMA user_version");
 }
 
 }  // namespace store

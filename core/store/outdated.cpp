@@ -11,20 +11,9 @@
 namespace store {
 namespace {
 
-constexpr const char* kOutdatedName = "outdated";
-
 std::string mark_text(const Identity& identity) {
   return "cluster " + base::hex(identity.cluster.value) + "\nserver " + std::to_string(identity.node.value) +
          "\n";
-}
-
-std::optional<Failure> move_file(Files& files, const std::string& folder, const std::string& target,
-                                 const std::string& name) {
-  const int error = files.rename(folder + "/" + name, target + "/" + name);
-  if (error == ENOENT) return std::nullopt;
-  if (error != 0) return disk_failure("move", folder + "/" + name, error);
-  if (auto failure = sync_folder(files, target)) return failure;
-  return sync_folder(files, folder);
 }
 
 }  // namespace
@@ -35,10 +24,6 @@ std::optional<Failure> mark_outdated(Files& files, const std::string& folder, co
   // A rename needs no space, and the identity file begins with the text of the mark.
   if (files.rename(folder + "/" + kIdentityName, folder + "/" + kOutdatedName) != 0) return failure;
   return sync_folder(files, folder);
-}
-
-std::optional<Failure> remove_outdated_mark(Files& files, const std::string& folder) {
-  return remove_file(files, folder, kOutdatedName);
 }
 
 base::Variant<std::optional<Identity>, Failure> read_outdated_mark(Files& files, const std::string& folder) {

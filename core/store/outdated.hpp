@@ -1,5 +1,5 @@
 // The file `outdated` marks a store that lacks data which its server had acknowledged, such as a store from a
-// disk snapshot. Only a forced recovery may open such a store.
+// disk snapshot. Only a forced recovery may read such a store.
 #pragma once
 
 #include <optional>
@@ -9,8 +9,9 @@
 
 namespace store {
 
+inline constexpr const char* kOutdatedName = "outdated";
+
 std::optional<Failure> mark_outdated(Files& files, const std::string& folder, const Identity& identity);
-std::optional<Failure> remove_outdated_mark(Files& files, const std::string& folder);
 // Returns the cluster and the server that the mark names, or nullopt if there is no mark.
 base::Variant<std::optional<Identity>, Failure> read_outdated_mark(Files& files, const std::string& folder);
 // Returns a failure if the directory has the mark.

@@ -71,14 +71,6 @@ void SharedEntries::erase(base::GroupId group) {
   sweep(found_.left_over.size());
 }
 
-void SharedEntries::forget_all() {
-  database_.prepare("DELETE FROM entries WHERE idx >= ?").bind(1, kSharedFrom).run();
-  found_ = {};
-  count_ = 0;
-  is_changed_ = false;
-  put_count_.reset();
-}
-
 void SharedEntries::remove(std::int64_t key) {
   remove_.bind(1, key).run();
   if (database_.changes() != 1) throw SqliteError(SQLITE_CORRUPT, "a row is missing");

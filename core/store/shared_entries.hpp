@@ -33,7 +33,6 @@ class SharedEntries {
   void sweep(std::uint64_t rows_min);
   // Deletes the group's log and all dropped entries, which a later log of the group could take for its own.
   void erase(base::GroupId group);
-  void forget_all();
   // Call this last in a transaction. It stores the number of rows, so that a missing row is detected.
   void put_count();
 

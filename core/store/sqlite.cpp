@@ -27,6 +27,16 @@ int system_error_of(sqlite3* database) {
   throw SqliteError(code, message, (code & 0xFF) == SQLITE_IOERR ? system_error_of(database) : 0);
 }
 
+std::string immutable_uri(const std::string& path) {
+  constexpr std::string_view kDigits = "0123456789abcdef";
+  std::string uri = "file:";
+  for (const char letter : path) {
+    const auto byte = static_cast<unsigned char>(letter);
+    uri += {'%', kDigits[byte / 16], kDigits[byte % 16]};
+  }
+  return uri + "?immutable=1";
+}
+
 int count_wal_pages(void* pages, sqlite3*, const char*, int frames) {
   *static_cast<int*>(pages) = frames;
   return SQLITE_OK;
@@ -116,9 +126,10 @@ void Database::Close::operator()(sqlite3* database) const {
 Database::Database(const std::string& path, Mode mode, const std::string& vfs)
     : wal_pages_(std::make_unique<int>(0)) {
   sqlite3* database = nullptr;
-  const int flags =
-      SQLITE_OPEN_READWRITE | SQLITE_OPEN_NOMUTEX | (mode == Mode::create ? SQLITE_OPEN_CREATE : 0);
-  const int code = sqlite3_open_v2(path.c_str(), &database, flags, vfs.empty() ? nullptr : vfs.c_str());
+  const int access = mode == Mode::file_only ? SQLITE_OPEN_READONLY | SQLITE_OPEN_URI : SQLITE_OPEN_READWRITE;
+  const int flags = access | SQLITE_OPEN_NOMUTEX | (mode == Mode::create ? SQLITE_OPEN_CREATE : 0);
+  const auto name = mode == Mode::file_only ? immutable_uri(path) : path;
+  const int code = sqlite3_open_v2(name.c_str(), &database, flags, vfs.empty() ? nullptr : vfs.c_str());
   handle_.reset(database);
   if (!database) throw SqliteError(code, "out of memory");
   if (code != SQLITE_OK) fail(database);
@@ -212,7 +223,7 @@ void Database::retry_writes(const std::function<bool(int error)>& wait) {
   for (const auto& writer : writers_) writer->wait_when_full(wait);
 }
 
-void Database::abandon() {
+void Database::keep_files_on_close() {
   sqlite3_db_config(handle_.get(), SQLITE_DBCONFIG_NO_CKPT_ON_CLOSE, 1, nullptr);
 }
 

@@ -64,7 +64,11 @@ class Statement {
 
 class Database {
  public:
-  enum class Mode { open, create };
+  enum class Mode {
+    open,
+    create,
+    file_only,  // Reads the database file alone: it takes no lock, and ignores any WAL or journal.
+  };
   Database(const std::string& path, Mode mode, const std::string& vfs);
 
   void run(const std::string& sql);
@@ -87,8 +91,8 @@ class Database {
   bool is_file_changed();
   // Requires use_file_writers().
   bool is_wal_overwritten();
-  // Closing must not touch the files any more.
-  void abandon();
+  // Closing will neither checkpoint nor delete the WAL.
+  void keep_files_on_close();
   // Applies a FileWriter to the database file and the WAL, which must be open. Call it at most once.
   void use_file_writers();
   // Requires use_file_writers().

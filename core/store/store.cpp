@@ -7,24 +7,14 @@
 #include "core/base/check.hpp"
 #include "core/store/commit_mark.hpp"
 #include "core/store/folder.hpp"
-#include "core/store/load.hpp"
 #include "core/store/making.hpp"
 #include "core/store/open_files.hpp"
 #include "core/store/outdated.hpp"
-#include "core/store/wal_scan.hpp"
+#include "core/store/stored.hpp"
 #include "core/store/writer.hpp"
 
 namespace store {
 namespace {
-
-std::optional<Failure> check_wal(Files& files, const std::string& folder) {
-  const auto path = wal_path(folder);
-  const auto wal = read_file(files, path);
-  if (const auto* failure = base::get_if<Failure>(&wal)) return *failure;
-  const auto rot = rot_of_wal(base::get<std::string>(wal));
-  if (!rot) return std::nullopt;
-  return damage_failure(path, *rot);
-}
 
 // Of the disk, amply: a row's share of pages, and of the log's frames.
 std::uint64_t bytes_for(const raft::Write& write) {
@@ -45,26 +35,20 @@ std::optional<Failure> lack_of_room(const Options& options, const std::string& f
                  Cause::no_space};
 }
 
-std::string address_in(const raft::Recovered& found, const Identity& identity) {
-  const auto* members = &found.snapshot.configuration;
-  for (const auto& entry : found.entries) {
-    if (const auto* changed = base::get_if<raft::Configuration>(&entry.payload)) members = changed;
-  }
-  const auto* self = members->find(identity.node);
-  return self && !self->address.empty() ? self->address : identity.address;
-}
-
 }  // namespace
 
 struct Store::Impl {
-  Impl(std::string where, Options how, FolderLock held)
+  Impl(std::string where, Options how, Stored& stored)
       : folder(std::move(where)),
         options(std::move(how)),
-        lock(std::move(held)),
-        database(database_path(folder), Database::Mode::open, options.files->vfs()) {}
-  // Closing the database would do this as well, and keep quiet about a sync that fails.
+        lock(std::move(stored.lock)),
+        database(database_path(folder), Database::Mode::open, options.files->vfs()),
+        meta(std::move(stored.meta)),
+        found(std::move(stored.logs)),
+        address(std::move(stored.address)),
+        mark(std::move(stored.mark)) {}
   ~Impl() {
-    if (writer && !check_files()) (void)attempt([this] { database.checkpoint(true); });
+    if (writer && !check_files() && !attempt([this] { database.checkpoint(true); })) mark.on_close();
   }
   Impl(const Impl&) = delete;
   Impl& operator=(const Impl&) = delete;
@@ -77,33 +61,22 @@ struct Store::Impl {
   std::map<base::GroupId, raft::Recovered> found;  // until they are handed out
   std::string address;
   std::optional<Writer> writer;
-  std::optional<CommitMark> mark;
+  CommitMark mark;
   std::optional<OpenFiles> open_files;
   std::optional<Failure> failed;
 
-  std::optional<Failure> open() {
+  std::optional<Failure> open(Stored& stored) {
     try {
-      if (auto failure = take_over()) return fail(*failure, false);
+      if (auto failure = take_over(stored)) return fail(*failure, false);
       return std::nullopt;
     } catch (const SqliteError& error) {
       return fail(failure_of(*options.files, error, folder), leaves_mark(error));
     }
   }
 
-  // Answers what is wrong with what is there.
-  std::optional<Failure> take_over() {
+  std::optional<Failure> take_over(Stored& stored) {
     prepare_for_writing(database);
-    auto loaded = load(database, folder, options.newest);
-    if (auto* failure = base::get_if<Failure>(&loaded)) return std::move(*failure);
-    auto& contents = base::get<Contents>(loaded);
-    meta = std::move(contents.meta);
-    std::map<base::GroupId, Shelf> shelves;
-    for (auto& [group, log] : contents.logs) {
-      shelves.emplace(group, log.shelf);
-      found[group] = {log.shelf.state.hard_state, std::move(log.shelf.snapshot.meta), std::move(log.entries),
-                      std::move(log.pieces), log.shelf.replica};
-    }
-    if (auto failure = open_mark()) return failure;
+    if (auto failure = mark.open(*options.files, folder)) return failure;
     // The log may be a new file. SQLite syncs the folder with the log's first sync and ignores how that ends,
     // after which nobody else is told (os_unix.c, unixSync): so this comes before.
     if (auto failure = sync_folder(*options.files, folder)) return failure;
@@ -112,19 +85,9 @@ struct Store::Impl {
     database.checkpoint(true);
     database.use_file_writers();
     open_files.emplace(*options.files, folder);
-    writer.emplace(database, shelves, std::move(contents.shared), options.sweep);
+    writer.emplace(database, stored.shelves, std::move(stored.shared), options.sweep);
     writer->tidy();
-    address = address_in(found.at(base::GroupId(0)), meta.identity);
     return leave_identity(*options.files, folder, meta.identity);
-  }
-
-  std::optional<Failure> open_mark() {
-    auto opened = CommitMark::open(*options.files, folder, meta.identity, found);
-    if (auto* failure = base::get_if<Failure>(&opened)) return std::move(*failure);
-    mark.emplace(base::get<CommitMark>(std::move(opened)));
-    if (mark->loss().empty() || options.accepts_loss) return std::nullopt;
-    return loss_failure(wal_path(folder) + " is missing or truncated, or lockd.db is an older copy: " +
-                        mark->loss());
   }
 
   // Also returns an earlier failure.
@@ -159,7 +122,7 @@ struct Store::Impl {
   void checkpoint_at(int pages) {
     if (database.wal_pages() < pages) return;
     database.checkpoint(false);
-    mark->on_checkpoint();
+    mark.on_checkpoint();
   }
 
   void shrink(std::uint64_t used_max) {
@@ -175,7 +138,6 @@ struct Store::Impl {
 
   Failure fail(Failure failure, bool with_mark) {
     if (with_mark) leave_mark(*options.files, folder, failure.message);
-    database.abandon();
     failed = failure;
     return failure;
   }
@@ -230,17 +192,15 @@ base::Variant<std::unique_ptr<Store>, Failure> Store::create(const std::string& 
 base::Variant<std::unique_ptr<Store>, Failure> Store::open(const std::string& folder,
                                                            const Options& options) {
   auto& files = *options.files;
-  if (!exists(folder, options))
-    return check_unused(folder, options)
-        .value_or(Failure{Fault::absent, folder + " contains no lockd database"});
-  auto lock = lock_folder(files, folder);
-  if (auto* failure = base::get_if<Failure>(&lock)) return std::move(*failure);
-  if (auto failure = check_mark(files, folder)) return *failure;
-  if (auto failure = options.accepts_loss ? std::nullopt : check_not_outdated(files, folder)) return *failure;
-  if (auto failure = check_wal(files, folder)) return *failure;
+  // This refusal comes first because it holds whatever the database contains.
+  if (auto failure = check_not_outdated(files, folder)) return *failure;
+  auto read = read_store(folder, options);
+  if (auto* failure = base::get_if<Failure>(&read)) return std::move(*failure);
+  auto& stored = base::get<Stored>(read);
+  if (stored.loss) return *stored.loss;
   try {
-    auto impl = std::make_unique<Impl>(folder, options, base::get<FolderLock>(std::move(lock)));
-    if (auto failure = impl->open()) return *failure;
+    auto impl = std::make_unique<Impl>(folder, options, stored);
+    if (auto failure = impl->open(stored)) return *failure;
     return std::unique_ptr<Store>(new Store(std::move(impl)));
   } catch (const SqliteError& error) {
     return failure_of(files, error, folder);
@@ -281,22 +241,8 @@ std::optional<Failure> Store::write(std::span<const raft::Write> writes) {
   return impl_->attempt([&] {
     impl_->checkpoint_at(4 * impl_->options.checkpoint_pages);
     impl_->writer->carry_out(writes);
-    impl_->mark->record(writes);
+    impl_->mark.record(writes);
   });
-}
-
-std::optional<Failure> Store::refound(base::ClusterId cluster, const raft::Write& write) {
-  if (impl_->failed) return impl_->failed;
-  if (auto failure = impl_->no_room_for({&write, 1})) return impl_->fail(*failure, false);
-  auto failure = impl_->attempt([&] {
-    Meta meta = impl_->meta;
-    meta.identity.cluster = cluster;
-    impl_->writer->carry_out(write, meta);
-    impl_->meta = std::move(meta);
-    // For people; what fails here is made good when the store is opened.
-    (void)leave_identity(*impl_->options.files, impl_->folder, impl_->meta.identity);
-  });
-  return failure ? failure : remove_outdated_mark(*impl_->options.files, impl_->folder);
 }
 
 void Store::wait_when_full(std::function<bool(const Failure&)> wait) {
@@ -318,7 +264,7 @@ std::optional<Failure> Store::checkpoint() {
   // A checkpoint would hide that the file has changed.
   if (impl_->database.wal_pages() >= impl_->options.checkpoint_pages && impl_->check_files())
     return impl_->failed;
-  if (const int error = impl_->mark->sync_if_needed())
+  if (const int error = impl_->mark.sync_if_needed())
     return impl_->fail(disk_failure("sync", impl_->folder + "/" + kCommitMarkName, error), true);
   return impl_->attempt([&] { impl_->checkpoint_at(impl_->options.checkpoint_pages); });
 }

@@ -22,7 +22,7 @@ constexpr std::uint64_t format_of(base::Level level) {
   return 1 + level.value;
 }
 
-// Whose data a folder holds. Set when it is made; the cluster changes only by refound().
+// Whose data a folder holds. Set when it is made.
 struct Identity {
   base::ClusterId cluster;
   base::NodeId node;
@@ -76,8 +76,6 @@ struct Options {
   Sweep sweep = {};
   // One shrink() frees this much, which blocks writes for some tenths of a second.
   std::uint64_t shrink_bytes = 32u << 20;
-  // For a forced recovery: also open a store that has lost transactions or is marked as outdated.
-  bool accepts_loss = false;
 };
 
 class Store {
@@ -111,9 +109,6 @@ class Store {
   // Makes the writes durable, all or none, in order. After a failure the store refuses everything; but where
   // it was Fault::full nothing has happened, and the same writes may be tried again.
   std::optional<Failure> write(std::span<const raft::Write> writes);
-  // The same for one write of the first group that also makes the store another cluster's. That has no other
-  // groups.
-  std::optional<Failure> refound(base::ClusterId cluster, const raft::Write& write);
   // From now on, an operation that runs into a full disk or quota calls `wait`, and continues if that returns
   // true. Otherwise it fails. `wait` must not use the store. Call this at most once.
   void wait_when_full(std::function<bool(const Failure&)> wait);

@@ -24,7 +24,6 @@ Writer::Writer(Database& database, const std::map<base::GroupId, Shelf>& shelves
       shared_(database, std::move(shared)),
       begin_(database.prepare("BEGIN IMMEDIATE")),
       commit_(database.prepare("COMMIT")),
-      put_meta_(database.prepare("UPDATE meta SET identity = ?, crc = ? WHERE id = 1")),
       put_state_(database.prepare("UPDATE state SET state = ?, crc = ? WHERE id = 1")),
       put_snapshot_(database.prepare("UPDATE snapshot SET snapshot = ?, crc = ? WHERE id = 1")),
       put_entry_(database.prepare("INSERT INTO entries VALUES(?, ?, ?)")),
@@ -67,22 +66,6 @@ void Writer::carry_out(std::span<const raft::Write> writes) {
   for (const auto& write : writes) apply(write);
   sweep();
   finish();
-}
-
-void Writer::carry_out(const raft::Write& write, const Meta& meta) {
-  begin_.run();
-  forget_others();
-  apply(write);
-  put(put_meta_, encode(meta));
-  finish();
-}
-
-// What their snapshots have left goes when the store is opened next.
-void Writer::forget_others() {
-  std::erase_if(logs_, [](const auto& log) { return log.first != base::GroupId(0); });
-  shared_.forget_all();
-  put_shelf_.reset();
-  if (has_table_of_groups(database_)) database_.run("DROP TABLE groups");
 }
 
 void Writer::finish() {

@@ -27,8 +27,6 @@ class Writer {
   void tidy();
   // One transaction.
   void carry_out(std::span<const raft::Write> writes);
-  // … in which the store also becomes another's, which has the first group alone.
-  void carry_out(const raft::Write& write, const Meta& meta);
 
  private:
   struct Staged {
@@ -48,7 +46,6 @@ class Writer {
 
   Log& log_of(const raft::Write& write);
   void erase(base::GroupId group);
-  void forget_others();
   void apply(const raft::Write& write);
   void stage(Log& log, const raft::SnapshotPart& part);
   void truncate(Log& log, raft::Index from);
@@ -76,7 +73,7 @@ class Writer {
   std::set<base::GroupId> written_;
 
   Statement begin_, commit_;
-  Statement put_meta_, put_state_, put_snapshot_;
+  Statement put_state_, put_snapshot_;
   std::optional<Statement> put_shelf_;  // once there is a table of groups
   Statement put_entry_, get_entry_, truncate_, sweep_entries_;
   Statement put_piece_, sweep_pieces_;

@@ -71,8 +71,6 @@ class Disk : public host::Disk {
   const std::optional<std::string>& flaw() const { return flaw_; }
   // The operator knows that the machine has restarted since.
   virtual void remove_mark() = 0;
-  // lockd recover: the store becomes another cluster's by one more write. With no server at work.
-  virtual std::optional<store::Failure> refound(base::ClusterId cluster, const raft::Write& write) = 0;
 
   // By how much what is kept can grow; without a bound the most that there is.
   virtual std::uint64_t room() = 0;

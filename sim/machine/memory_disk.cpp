@@ -55,12 +55,6 @@ void MemoryDisk::clear() {
   has_mark_ = is_rotten_ = false;
 }
 
-std::optional<store::Failure> MemoryDisk::refound(base::ClusterId, const raft::Write& write) {
-  kept_.forget_others();
-  kept_.carry_out(write);
-  return std::nullopt;
-}
-
 void MemoryDisk::rot() {
   count(made_.coverage, "pages_rotten");
   is_rotten_ = true;

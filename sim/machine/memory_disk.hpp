@@ -19,7 +19,6 @@ class MemoryDisk final : public Disk {
               const std::vector<raft::Write>& writes) override;
   void clear() override;
   void remove_mark() override { has_mark_ = false; }
-  std::optional<store::Failure> refound(base::ClusterId cluster, const raft::Write& write) override;
   void rot() override;
   bool is_rotten() const override { return is_rotten_; }
   std::uint64_t room() override;

@@ -87,10 +87,6 @@ void PersistedState::carry_out(const raft::Write& write) {
   }
 }
 
-void PersistedState::forget_others() {
-  std::erase_if(logs_, [](const auto& log) { return log.first != base::GroupId(0); });
-}
-
 const raft::Recovered& PersistedState::of(base::GroupId group) const {
   static const PersistedLog nothing;
   const auto at = logs_.find(group);

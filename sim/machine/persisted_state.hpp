@@ -45,7 +45,6 @@ class PersistedState {
 
   // The first write to a group creates it.
   void carry_out(const raft::Write& write);
-  void forget_others();  // drops all groups but the first
   const raft::Recovered& of(base::GroupId group) const;
   Recovered all() const;
   // Returns the level of the first group, which is the level of the store.

@@ -55,6 +55,16 @@ bool lacks_promise(const Recovered& found, const Recovered& expected) {
   });
 }
 
+// Versions before 0.5.0 stop in this way, and so the next start has to create the file.
+void remove_empty_wal(Files& files) {
+  const auto path = store::wal_path(kFolder);
+  files.spare(true);
+  const auto found = files.status(path);
+  const auto* status = base::get_if<store::Files::Status>(&found);
+  if (status != nullptr && status->size == 0 && files.remove(path) == 0) (void)files.sync_folder(kFolder);
+  files.spare(false);
+}
+
 }  // namespace
 
 SqliteDisk::SqliteDisk(Made made)
@@ -90,6 +100,7 @@ void SqliteDisk::end(End how) {
     files_->end_process();
   }
   store_.reset();
+  if (how == End::stopped && made_.draws.below(4) != 0) remove_empty_wal(*files_);
   maybe_.insert(maybe_.end(), syncing_.begin(), syncing_.end());
   syncing_.clear();
   waiting_.clear();
@@ -149,17 +160,6 @@ bool SqliteDisk::cut_log() {
 
 void SqliteDisk::remove_mark() {
   (void)files_->remove(store::mark_path(kFolder));
-}
-
-std::optional<store::Failure> SqliteDisk::refound(base::ClusterId cluster, const raft::Write& write) {
-  if (!store_) return store::Failure{store::Fault::absent, "the store is not open"};
-  files_->spare(true);
-  auto failure = store_->refound(cluster, write);
-  files_->spare(false);
-  if (failure) return failure;
-  kept_.forget_others();
-  kept_.carry_out(write);
-  return std::nullopt;
 }
 
 std::optional<store::Failure> SqliteDisk::commit(const std::vector<raft::Write>& writes) {

@@ -21,7 +21,6 @@ class SqliteDisk final : public Disk {
               const std::vector<raft::Write>& writes) override;
   void clear() override;
   void remove_mark() override;
-  std::optional<store::Failure> refound(base::ClusterId cluster, const raft::Write& write) override;
   void rot() override { files_->rot_later(); }
   bool is_rotten() const override { return is_cut_ || files_->is_rotten(); }
   bool cut_log() override;

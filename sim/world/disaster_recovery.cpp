@@ -4,7 +4,6 @@
 #include <utility>
 
 #include "core/base/check.hpp"
-#include "core/recovery/restore.hpp"
 #include "sim/world/checks/group_checks.hpp"
 
 namespace sim {
@@ -50,16 +49,27 @@ raft::Write DisasterRecovery::recovery_write(const node::Remains& remains, std::
                           std::chrono::duration_cast<lock::Millis>(longest), std::move(note));
 }
 
-void DisasterRecovery::begin_log(const raft::SnapshotMeta& first) {
-  checks_.raft.begin_with(first);
-  deployment_.membership.begin_behind(first.at.index);
+void DisasterRecovery::install(Server& server, const node::Backup& backup, node::Spool& spool,
+                               const node::Remains& remains, std::string note) {
+  for (const auto& each : deployment_.servers) cluster_.stop(each->place(), Disk::End::power_lost);
+  const auto snapshot = node::first_snapshot(remains, epoch_above(remains.highest));
+  checks_.raft.begin_with(snapshot);
+  deployment_.membership.begin_behind(snapshot.at.index);
+  begin_cluster(server, remains);
+  std::vector<raft::Write> writes;
+  const auto keep = [&](raft::Write write) {
+    writes.push_back(std::move(write));
+    return true;
+  };
+  CHECK(node::write_restored(backup, spool, snapshot, recovery_write(remains, std::move(note)), keep,
+                             run_.scenario.node_tuning)
+            .ok());
+  server.provision(remains.self, remains.members, writes);
+  checks_.raft.on_new_disk(server.place());
+  checks_.raft.check_snapshot(server);
 }
 
-void DisasterRecovery::stop_all() {
-  for (const auto& server : deployment_.servers) cluster_.stop(server->place(), Disk::End::power_lost);
-}
-
-std::optional<node::Remains> DisasterRecovery::recover_disk(Server& survivor) {
+std::optional<node::Remains> DisasterRecovery::read_disks(Server& survivor) {
   auto& disk = survivor.disk();
   cluster_.stop(survivor.place(), Disk::End::killed);
   auto opened = disk.recover(survivor.epoch());
@@ -78,11 +88,6 @@ std::optional<node::Remains> DisasterRecovery::recover_disk(Server& survivor) {
     return std::nullopt;
   }
   checks_.merges.check_recovery(directories, remains.value());
-  stop_all();
-  const base::ClusterId cluster(survivor.config().cluster.value + 1);
-  const auto failure = disk.refound(cluster, recovery_write(remains.value(), "recovered"));
-  CHECK(!failure);
-  begin_log(disk.kept().snapshot);
   disk.end(Disk::End::killed);
   return remains.value();
 }
@@ -137,14 +142,15 @@ bool DisasterRecovery::recover() {
   const auto& membership = deployment_.membership;
   auto* survivor = membership.can_decide() && !has_lost_a_group() ? nullptr : membership.newest_readable();
   if (!survivor) return false;
-  const auto remains = recover_disk(*survivor);
+  const auto remains = read_disks(*survivor);
   if (!remains) {
     cluster_.schedule_repair(survivor->place());
     return false;
   }
   run_.log(server_name(survivor->place()) + " recovers alone as a new cluster");
   run_.count("recoveries");
-  begin_cluster(*survivor, *remains);
+  node::MemorySpool spool;
+  install(*survivor, node::backup_of(*remains->state, spool), spool, *remains, "recovered");
   cluster_.start(*survivor);
   return true;
 }
@@ -191,23 +197,9 @@ bool DisasterRecovery::restore() {
   if (std::exchange(backup_was_restored_, true)) run_.count("restores_again");
   const auto remains = node::remains_of(backup.value(), deployment_.network.address_of(server.place()));
   check_counters();
-  stop_all();
-  const auto snapshot = node::first_snapshot(remains, epoch_above(remains.highest));
-  begin_log(snapshot);
-  begin_cluster(server, remains);
+  install(server, backup.value(), spool, remains, "restored");
   restored_highest_ = remains.highest;
   checks_.pools_and_jobs.on_restore(backup->machine);
-  std::vector<raft::Write> writes;
-  const auto keep = [&](raft::Write write) {
-    writes.push_back(std::move(write));
-    return true;
-  };
-  CHECK(node::write_restored(backup.value(), spool, snapshot, recovery_write(remains, "restored"), keep,
-                             run_.scenario.node_tuning)
-            .ok());
-  server.provision(node::kFirstServer, remains.members, writes);
-  checks_.raft.on_new_disk(server.place());
-  checks_.raft.check_snapshot(server);
   cluster_.start(server);
   return true;
 }

@@ -4,7 +4,7 @@
 #include <optional>
 #include <string>
 
-#include "core/recovery/recovery.hpp"
+#include "core/recovery/restore.hpp"
 #include "sim/world/checks/safety_checks.hpp"
 #include "sim/world/simulated_cluster.hpp"
 
@@ -30,10 +30,11 @@ class DisasterRecovery {
   bool has_lost_a_group() const;
   lock::Token epoch_above(lock::Token highest) const;
   raft::Write recovery_write(const node::Remains& remains, std::string note) const;
-  // Stops all servers and rewrites the survivor's disk. Returns nullopt if that disk cannot be read.
-  std::optional<node::Remains> recover_disk(Server& survivor);
-  void begin_log(const raft::SnapshotMeta& first);
-  void stop_all();
+  // Stops the survivor and reads all disks. Returns nullopt if the survivor's disk cannot be read.
+  std::optional<node::Remains> read_disks(Server& survivor);
+  // Stops all servers, and gives this one a new disk with the backup.
+  void install(Server& server, const node::Backup& backup, node::Spool& spool, const node::Remains& remains,
+               std::string note);
   // Makes `first` the only server of a new cluster. The operator adds the others again, with empty disks.
   void begin_cluster(const Server& first, const node::Remains& remains);
 

@@ -248,5 +248,12 @@ TEST_F(BackupAndRestore, PrintsTheClusterIdInTheFormThatLockdUses) {
   EXPECT_THAT(ctl(1, "-v health").err, HasSubstr(hex + " (decimal " + decimal + ")"));
 }
 
+TEST_F(BackupAndRestore, NamesTheFlagsThatANetworkAddressNeeds) {
+  take();
+  EXPECT_THAT(restore("local").out, HasSubstr("lockd --data local\n"));
+  EXPECT_THAT(sh("lockd restore one.backup --data remote --listen 192.0.2.1:7101").out,
+              HasSubstr("lockd --data remote --cert FILE"));
+}
+
 }  // namespace
 }  // namespace lockd_test

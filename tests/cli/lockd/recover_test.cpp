@@ -2,6 +2,7 @@
 #include <chrono>
 #include <csignal>
 #include <filesystem>
+#include <fstream>
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 #include <pty.h>
@@ -59,6 +60,14 @@ class Recover : public testing::Test {
     ASSERT_TRUE(lockd.says("leader of term")) << lockd.output();
     lockd.signal(SIGTERM);
     ASSERT_EQ(lockd.exit_code(), 0) << lockd.output();
+  }
+  // Leaves a server's WAL with transactions that its database lacks.
+  void crash_one() {
+    Program lockd(bootstrapping(1, at(1)));
+    ASSERT_EQ(ctl(1, {"kv", "put", "color", "blue"}).code, 0) << lockd.output();
+  }
+  std::string database_and_wal() const {
+    return world::read_file(data(1) + "/lockd.db") + "|" + world::read_file(data(1) + "/lockd.db-wal");
   }
 
   fs::path folder_;
@@ -173,6 +182,60 @@ TEST_F(Recover, IsNotWhatADeletedDatabaseNeedsAndNeitherIsBootstrap) {
   EXPECT_THAT(lockd.output(), HasSubstr("`lockd --join` with an empty data directory"));
   EXPECT_FALSE(fs::exists(data(1) + "/lockd.db"));
   EXPECT_EQ(recover("--data " + data(1) + " --yes").code, 78);
+}
+
+TEST_F(Recover, ChangesNoFileUnlessItIsConfirmedAndSucceeds) {
+  crash_one();
+  const auto before = database_and_wal();
+  EXPECT_EQ(recover("--data " + data(1)).code, 1);
+  EXPECT_TRUE(database_and_wal() == before);
+  std::ofstream(data(1) + "/replaced") << "in the way";
+  expect_refusal(recover("--data " + data(1) + " --yes"), 74, "replaced is not a directory");
+  EXPECT_TRUE(database_and_wal() == before);
+  fs::remove(data(1) + "/replaced");
+  fs::copy(data(1), data(2));
+  ASSERT_EQ(recover("--data " + data(2) + " --with " + data(1) + " --yes").code, 0);
+  EXPECT_TRUE(database_and_wal() == before);
+  EXPECT_FALSE(fs::exists(data(2) + "/replaced"));
+  const Program lockd({"--data", data(2)});
+  EXPECT_THAT(ctl(1, {"kv", "get", "color"}).out, HasSubstr("blue"));
+}
+
+TEST_F(Recover, SaysWhereTheDatabaseIsAfterAnInterruption) {
+  crash_one();
+  fs::create_directory(data(1) + "/replaced");
+  fs::rename(data(1) + "/lockd.db", data(1) + "/replaced/lockd.db");
+  expect_refusal(recover("--data " + data(1) + " --yes"), 78, "move the files in " + data(1) + "/replaced");
+  Program lockd({"--data", data(1), "--listen", at(1), "--members", at(1)});
+  EXPECT_EQ(lockd.exit_code(), 78) << lockd.output();
+}
+
+TEST_F(Recover, KeepsTheLastAddressAndTheName) {
+  make_one();
+  {
+    const Program moved({"--data", data(1), "--listen", at(2), "--cluster", "production"});
+    ASSERT_EQ(ctl(2, {"members", "address", "1", at(2)}).code, 0);
+    ASSERT_TRUE(world::eventually([&] {
+      return ctl(2, {"health", "-o", "json"}).out.find("production") != std::string::npos;
+    }));
+  }
+  ASSERT_EQ(recover("--data " + data(1) + " --yes").code, 0);
+  Program lockd({"--data", data(1)});
+  ASSERT_TRUE(lockd.says("serving on " + at(2))) << lockd.output();
+  EXPECT_THAT(ctl(2, {"health", "-o", "json"}).out, HasSubstr("production"));
+}
+
+TEST_F(Recover, LetsAServerThatHadJoinedStartAsBefore) {
+  const std::vector<std::string> joining{"--data", data(2), "--listen", at(2), "--join", at(1)};
+  {
+    const Program one(bootstrapping(1, at(1)));
+    Program two(joining);
+    ASSERT_TRUE(two.says("serving on")) << two.output();
+    ASSERT_EQ(ctl(2, {"health", "--wait", "30s"}).code, 0);
+  }
+  ASSERT_EQ(recover("--data " + data(2) + " --yes").code, 0);
+  Program two(joining);
+  EXPECT_TRUE(two.says("leader of term")) << two.output();
 }
 
 }  // namespace

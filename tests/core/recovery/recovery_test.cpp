@@ -101,7 +101,15 @@ TEST(Epoch, IsAnotherOneAtEachMomentAndAboveAllTokens) {
 TEST(Recovery, BeginsItsLogBeyondThePositionsOfTheOldCluster) {
   const auto remains = look_at({directory_of(2, with_one_entry())});
   ASSERT_TRUE(remains.ok());
-  const auto write = refounding(remains.value(), epoch_at({}, kSince2020).value(), lock::Millis(0), "lost");
+  const auto epoch = epoch_at({}, kSince2020).value();
+  MemorySpool spool;
+  raft::Write write;
+  ASSERT_TRUE(write_restored(backup_of(*remains->state, spool), spool, first_snapshot(remains.value(), epoch),
+                             refounding(remains.value(), epoch, lock::Millis(0), "lost"),
+                             [&](raft::Write one) {
+                               write = std::move(one);
+                               return true;
+                             }));
   ASSERT_FALSE(write.parts.empty());
   const auto first = write.parts.back().completes->at.index;
   EXPECT_GT(first.value, 1'000'000'000u);

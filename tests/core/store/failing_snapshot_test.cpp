@@ -116,31 +116,6 @@ TEST_P(LifeOnAFailingDisk, GoesOnAfterACrashBetweenAnyTwoWrites) {
   }
 }
 
-TEST_P(LifeOnAFailingDisk, BecomesAnotherClustersWhollyOrNotAtAll) {
-  auto anew = appending({an_entry(1, 2)});
-  anew.hard_state = raft::HardState{raft::Term(2), {}};
-  bool failed = true;
-  std::set<std::size_t> seen;  // entries
-  for (int n = 1; failed; ++n) {
-    start();
-    files_->boot = "first-boot";
-    auto store = must(Store::open(scratch_.folder(), options_));
-    failing_vfs::fail_at(n, GetParam());
-    const auto failure = store->refound(base::ClusterId(78), anew);
-    failed = failing_vfs::has_failed();
-    EXPECT_EQ(failure.has_value(), failed);
-    store.reset();
-    files_->boot = "second-boot";
-    store = must(Store::open(scratch_.folder(), options_));
-    const auto found = store->recover();
-    const bool is_new = store->identity().cluster == base::ClusterId(78);
-    EXPECT_EQ(found.hard_state.term, raft::Term(is_new ? 2 : 0)) << n;
-    EXPECT_EQ(found.entries.size(), is_new ? 1u : 0u) << n;
-    seen.insert(found.entries.size());
-  }
-  EXPECT_EQ(seen.size(), 2u);
-}
-
 INSTANTIATE_TEST_SUITE_P(, LifeOnAFailingDisk, testing::Values(Then::works_again, Then::stays_dead),
                          [](const auto& then) {
                            return then.param == Then::works_again ? "ThatRecovers" : "ThatIsDead";

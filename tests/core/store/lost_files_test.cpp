@@ -3,6 +3,7 @@
 
 #include "core/store/folder.hpp"
 #include "core/store/outdated.hpp"
+#include "core/store/stored.hpp"
 #include "tests/core/store/scratch.hpp"
 
 namespace store {
@@ -46,7 +47,7 @@ TEST_F(LostFiles, AMissingWalIsRefusedAgainAfterARecoveryHasOnlyLooked) {
   const auto copy = scratch.crashed_copy();
   fs::remove(wal_path(copy));
   EXPECT_THAT(refusal(Store::open(copy), Fault::damaged), HasSubstr("lockd recover"));
-  EXPECT_TRUE(reopened(copy, {.accepts_loss = true}).entries.empty());
+  EXPECT_TRUE(base::get<Stored>(read_store(copy)).logs.at({}).entries.empty());
   refusal(Store::open(copy), Fault::damaged);
 }
 
@@ -198,7 +199,7 @@ TEST_F(LostFiles, AnOutdatedStoreStaysRefusedWhileAndAfterItIsSetAside) {
   const auto aside = base::get<std::string>(set_aside(files, folder, some_identity()));
   EXPECT_FALSE(Store::check_unused(folder));
   refusal(Store::open(aside), Fault::identity);
-  EXPECT_EQ(reopened(aside, {.accepts_loss = true}).entries.size(), 3U);
+  EXPECT_EQ(base::get<Stored>(read_store(aside)).logs.at({}).entries.size(), 3U);
   ASSERT_FALSE(mark_outdated(files, folder, some_identity()));
   EXPECT_EQ(base::get<std::string>(set_aside(files, folder, some_identity())), aside + ".2");
 }

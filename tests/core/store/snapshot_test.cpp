@@ -176,20 +176,5 @@ TEST_F(Snapshots, LeaveNothingBehindOnceTheStoreWasOpened) {
   EXPECT_EQ(rows_of("pieces"), "1");
 }
 
-TEST_F(Snapshots, AreKeptWhenTheStoreBecomesAnotherClusters) {
-  write(staging(0, "all", a_meta(4)));
-  auto anew = appending({an_entry(5, 2)});
-  anew.hard_state = raft::HardState{raft::Term(2), {}};
-  EXPECT_FALSE(store_->refound(base::ClusterId(78), anew));
-  EXPECT_EQ(store_->identity().cluster, base::ClusterId(78));
-  const auto found = reopen();
-  EXPECT_EQ(store_->identity(), (Identity{base::ClusterId(78), base::NodeId(2), "b:2"}));
-  EXPECT_EQ(store_->origin(), (Origin{base::ClusterId(77), some_members()}));
-  EXPECT_EQ(found.hard_state, *anew.hard_state);
-  EXPECT_EQ(found.entries.size(), 5u);
-  EXPECT_EQ(found.pieces, pieces({"all"}));
-  EXPECT_EQ(content_of(scratch_.folder() + "/identity").substr(0, 24), "cluster 000000000000004e");
-}
-
 }  // namespace
 }  // namespace store

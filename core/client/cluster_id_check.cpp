@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "core/base/cluster_family.hpp"
 #include "core/base/hex.hpp"
 
 namespace client {
@@ -24,6 +25,20 @@ std::optional<std::string> describe_copies(const std::vector<EndpointCluster>& s
   return std::nullopt;
 }
 
+// Returns the newest cluster that has replaced this one, or else the cluster itself.
+base::ClusterId newest_of(base::ClusterId cluster, const std::vector<EndpointCluster>& servers) {
+  base::ClusterLog newest{cluster};
+  for (const auto& server : servers) {
+    if (server.cluster == cluster)
+      newest.last_index = std::max(newest.last_index, server.last_index.value_or(0));
+  }
+  for (const auto& server : servers) {
+    const base::ClusterLog log{server.cluster, server.last_index.value_or(0)};
+    if (base::is_successor(log, newest)) newest = log;
+  }
+  return newest.cluster;
+}
+
 }  // namespace
 
 std::optional<std::string> describe_mismatch(const std::vector<EndpointCluster>& servers) {
@@ -39,6 +54,14 @@ std::optional<std::string> describe_mismatch(const std::vector<EndpointCluster>&
   for (const auto& [cluster, list] : clusters) {
     line += separator + list + " to " + base::hex(cluster.value);
     separator = "; ";
+  }
+  for (const auto& [cluster, list] : clusters) {
+    const auto successor = newest_of(cluster, servers);
+    if (successor == cluster) continue;
+    return line.append("; a restore or recovery has replaced the cluster at " + list + " with that at " +
+                       clusters.at(successor) + ". Stop lockd at " + list +
+                       ", empty its data directory and start it with --members. If that was only a trial, "
+                       "list the endpoints of one cluster only");
   }
   return line +
          "; list the endpoints of one cluster only. If a server was bootstrapped alone by mistake, empty its "
@@ -60,24 +83,55 @@ ClusterIdCheck::ClusterIdCheck(const std::vector<std::string>& endpoints, const 
     auto& cluster = clusters_[endpoint];
     if (is_previous || is_member || endpoint == connect.endpoint) cluster = hello.cluster;
     if (hello.process != 0 && endpoint != connect.endpoint &&
-        (hello.members.size() == 1 || endpoint == hello.address))
+        (hello.members.size() <= 1 || endpoint == hello.address))
       possible_copies_.insert(endpoint);
   }
 }
 
 std::vector<std::string> ClusterIdCheck::pending() const {
-  std::vector<std::string> endpoints;
-  if (verdict() != Verdict::pending) return endpoints;
+  if (verdict() != Verdict::pending) return {};
+  auto wanted = unranked();
   for (const auto& [endpoint, cluster] : clusters_) {
-    if (!cluster || possible_copies_.contains(endpoint)) endpoints.push_back(endpoint);
+    if (!cluster || possible_copies_.contains(endpoint)) wanted.insert(endpoint);
+  }
+  return {wanted.begin(), wanted.end()};
+}
+
+std::vector<std::string> ClusterIdCheck::stragglers() const {
+  std::vector<std::string> endpoints;
+  if (is_exempt_ || verdict() != Verdict::accepted) return endpoints;
+  for (const auto& [endpoint, cluster] : clusters_) {
+    if (!cluster) endpoints.push_back(endpoint);
+  }
+  return endpoints;
+}
+
+bool ClusterIdCheck::needs_health() const {
+  return std::ranges::any_of(
+      replies_, [&](const auto& reply) { return base::are_relatives(reply.cluster, connected_.cluster); });
+}
+
+// Returns the endpoints of the family whose health is still to come.
+std::set<std::string> ClusterIdCheck::unranked() const {
+  std::set<std::string> endpoints;
+  if (!needs_health()) return endpoints;
+  for (const auto& reply : replies_) {
+    if (reply.last_index || silent_.contains(reply.endpoint)) {
+      endpoints.erase(reply.endpoint);
+    } else if (base::family_of(reply.cluster) == base::family_of(connected_.cluster)) {
+      endpoints.insert(reply.endpoint);
+    }
   }
   return endpoints;
 }
 
 void ClusterIdCheck::add(const EndpointCluster& reply) {
-  const auto known = clusters_.find(reply.endpoint);
-  if (known == clusters_.end()) return;
-  if (!known->second) known->second = reply.cluster;
+  if (const auto known = clusters_.find(reply.endpoint); known != clusters_.end()) {
+    if (!known->second) known->second = reply.cluster;
+  } else if (reply.endpoint != replies_.front().endpoint) {
+    return;
+  }
+  if (!reply.cluster) silent_.insert(reply.endpoint);
   possible_copies_.erase(reply.endpoint);
   replies_.push_back(reply);
 }
@@ -85,10 +139,23 @@ void ClusterIdCheck::add(const EndpointCluster& reply) {
 void ClusterIdCheck::time_out() {
   for (auto& [endpoint, cluster] : clusters_) cluster = cluster.value_or(base::ClusterId());
   possible_copies_.clear();
+  silent_.merge(unranked());
 }
 
 ClusterIdCheck::Verdict ClusterIdCheck::verdict() const {
   if (is_exempt_) return Verdict::accepted;
+  if (!unranked().empty()) return Verdict::pending;
+  // A relative that has failed to report its health may be the successor.
+  const auto is_ranked = [&](base::ClusterId cluster) {
+    return std::ranges::any_of(replies_,
+                               [&](const auto& one) { return one.cluster == cluster && one.last_index; });
+  };
+  for (const auto& reply : replies_) {
+    if (base::are_relatives(reply.cluster, connected_.cluster) &&
+        !(is_ranked(reply.cluster) && is_ranked(connected_.cluster)))
+      return Verdict::other_cluster;
+  }
+  if (newest_of(connected_.cluster, replies_) != connected_.cluster) return Verdict::other_cluster;
   const auto verdict = verdict_by_clusters();
   if (verdict != Verdict::accepted) return verdict;
   if (describe_copies(replies_)) return Verdict::mismatch;
@@ -100,7 +167,7 @@ ClusterIdCheck::Verdict ClusterIdCheck::verdict_by_clusters() const {
   std::size_t unknown = 0;
   for (const auto& [endpoint, cluster] : clusters_) {
     if (!cluster) ++unknown;
-    if (cluster && *cluster) ++sizes[*cluster];
+    if (cluster && *cluster) ++sizes[newest_of(*cluster, replies_)];
   }
   if (previous_ != connected_.cluster && sizes.contains(previous_)) return Verdict::other_cluster;
   for (const auto& [cluster, size] : sizes) {

@@ -11,6 +11,9 @@
 // Two processes that have the same server id run on copies of one data directory, which is a mismatch too. To
 // find them, the check waits for the endpoints at which a copy is likely: all of them if the cluster has
 // one member, and otherwise the member address of the server that was reached.
+//
+// A cluster that a restore or a recovery has created outranks its ancestors, whichever has more endpoints.
+// Their hellos show that they are relatives, and their health shows which is the successor.
 #pragma once
 
 #include <map>
@@ -28,7 +31,8 @@ struct EndpointCluster {
   std::string endpoint;
   base::ClusterId cluster;  // 0 if the endpoint reported none
   base::NodeId node = {};
-  std::uint64_t process = 0;  // See wire::ServerHello.
+  std::uint64_t process = 0;                     // See wire::ServerHello.
+  std::optional<std::uint64_t> last_index = {};  // Only the server's health has this.
   bool operator==(const EndpointCluster&) const = default;
 };
 
@@ -60,6 +64,12 @@ class ClusterIdCheck {
 
   // Returns the endpoints to probe. There are none once there is a verdict.
   std::vector<std::string> pending() const;
+  // Returns the endpoints that an accepted cluster has outvoted before they replied. One of them may belong
+  // to its successor, so a driver probes them too, and waits a short time for them.
+  std::vector<std::string> stragglers() const;
+  // Returns true if a probe must request the server's health. A pending endpoint may then be one that has
+  // already replied without it.
+  bool needs_health() const;
   void add(const EndpointCluster& reply);
   // Treats every pending endpoint as part of no cluster. After that there is a verdict.
   void time_out();
@@ -76,6 +86,7 @@ class ClusterIdCheck {
 
  private:
   Verdict verdict_by_clusters() const;
+  std::set<std::string> unranked() const;
 
   Connected connected_;
   base::ClusterId previous_;
@@ -84,6 +95,7 @@ class ClusterIdCheck {
   std::map<std::string, std::optional<base::ClusterId>> clusters_;  // by endpoint; nullopt while pending
   std::vector<EndpointCluster> replies_;
   std::set<std::string> possible_copies_;  // These endpoints have not replied yet.
+  std::set<std::string> silent_;           // The probes of these endpoints have failed.
 };
 
 }  // namespace client

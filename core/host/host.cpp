@@ -20,7 +20,11 @@ wire::ServerHello Host::hello() const {
   const auto& cluster = node().raft().configuration();
   wire::ServerHello hello{config.cluster,       config.raft.self, config.newest_level,
                           config.holds_level, false,            LOCKD_VERSION};
-  for (const auto& member : cluster.members) hello.members.push_back(member.address);
+  // A client takes these addresses for this cluster's without a probe, and one of them may be its
+  // successor's.
+  if (cluster.members.size() == 1 || !groups_.is_suspended()) {
+    for (const auto& member : cluster.members) hello.members.push_back(member.address);
+  }
   hello.is_lone = cluster.last_id == base::NodeId(1);
   hello.process = config.process;
   if (const auto* self = cluster.find(config.raft.self)) hello.address = self->address;

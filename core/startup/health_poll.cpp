@@ -38,13 +38,17 @@ void Call::finish(const base::Result<lock::Reply>& result) {
 }
 
 HealthPoll::HealthPoll(peers::Transport& transport, const std::vector<std::string>& addresses,
-                       base::Duration timeout, Done done)
-    : pending_(addresses.size() + 1), done_(std::move(done)), start_(transport.loop().make_timer()) {
+                       base::Duration timeout, Done done, OnAnswer on_answer)
+    : pending_(addresses.size() + 1),
+      done_(std::move(done)),
+      on_answer_(std::move(on_answer)),
+      start_(transport.loop().make_timer()) {
   // This completes a poll without addresses.
   start_->start(base::Duration(0), [this] { count_down(); });
   for (const auto& address : addresses) {
     const auto on_reply = [this, index = answers_.size()](const base::Result<lock::Reply>& reply) {
       answers_[index].health = health_in(reply);
+      if (on_answer_) on_answer_(answers_[index]);
       count_down();
     };
     answers_.push_back({address, base::Error{}});

@@ -39,9 +39,11 @@ class HealthPoll {
  public:
   // Is called once, with the answers in the order of the addresses, and may destroy the poll.
   using Done = std::function<void(const std::vector<Answer>&)>;
+  // Is called as soon as an answer arrives, and must not destroy the poll.
+  using OnAnswer = std::function<void(const Answer&)>;
 
   HealthPoll(peers::Transport& transport, const std::vector<std::string>& addresses, base::Duration timeout,
-             Done done);
+             Done done, OnAnswer on_answer = {});
 
  private:
   void count_down();
@@ -49,6 +51,7 @@ class HealthPoll {
   std::vector<Answer> answers_;
   std::size_t pending_;
   Done done_;
+  OnAnswer on_answer_;
   std::unique_ptr<client::Timer> start_;
   std::vector<std::unique_ptr<Call>> calls_;
 };

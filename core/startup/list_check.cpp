@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "core/base/cluster_family.hpp"
 #include "core/base/hex.hpp"
 
 namespace startup {
@@ -21,6 +22,10 @@ std::string server_named(std::uint64_t id) {
 // Returns null unless the answer is from a server with a store.
 const lock::Health* stored_health(const Answer& answer) {
   return answer.health && !answer.health->empty ? &answer.health.value() : nullptr;
+}
+
+base::ClusterLog log_of(const lock::Health& health) {
+  return {base::ClusterId(health.cluster), health.last_index};
 }
 
 // A peer is dialed wherever it connects from, so a connection proves nothing once members have swapped
@@ -62,6 +67,11 @@ std::string describe_listed(const OwnView& own, const Answer& answer) {
   const auto* member = member_at(own, answer.address);
   const auto* health = stored_health(answer);
   const auto listed = "--members lists " + answer.address;
+  if (health != nullptr && base::is_successor({own.cluster, own.last_index}, log_of(*health))) {
+    return listed +
+           ", which still runs the cluster that this one has replaced; stop lockd there, empty its data "
+           "directory and start it again";
+  }
   if (health != nullptr && health->cluster != own.cluster.value)
     return listed + ", which belongs to another cluster, " + base::hex(health->cluster);
   const auto* found = health != nullptr ? own.configuration.find(base::NodeId(health->node)) : nullptr;
@@ -81,8 +91,12 @@ std::vector<std::string> addresses_to_poll(const Settings& settings, const OwnVi
     if (std::ranges::count(addresses, address) == 0) addresses.push_back(address);
   };
   std::ranges::for_each(own.unknown_members, add);
-  const auto* self = own.configuration.find(own.id);
-  if (self != nullptr && !own.is_single()) add(self->address);
+  for (const auto& member : own.configuration.members) {
+    if (!own.is_single() && !member.address.empty()) add(member.address);
+  }
+  std::erase_if(addresses, [&](const std::string& address) {
+    return std::ranges::count(settings.loopback, address) != 0;
+  });
   if (is_at_address_of_other(settings, own)) return addresses;
   std::erase_if(addresses, [&](const std::string& address) {
     const auto* member = member_at(own, address);
@@ -99,6 +113,18 @@ std::optional<base::NodeId> moved_member(const OwnView& own, const Answer& answe
   const auto* member = own.configuration.find(base::NodeId(health->node));
   if (member == nullptr || member->id == own.id || member->address == answer.address) return std::nullopt;
   return member->id;
+}
+
+// Only a member's address counts. An address that is merely listed may have been reused for a trial restore.
+std::string describe_successor(const OwnView& own, const Answer& answer) {
+  const auto* health = stored_health(answer);
+  if (health == nullptr || member_at(own, answer.address) == nullptr ||
+      !base::is_successor(log_of(*health), {own.cluster, own.last_index}))
+    return {};
+  return "the member address " + answer.address + " belongs to cluster " + base::hex(health->cluster) +
+         ", which a restore or recovery has made of this one; stop this server, empty its data directory and "
+         "start it with --members. To keep this cluster instead, do that at " +
+         answer.address;
 }
 
 std::string describe_rival(const OwnView& own, const Answer& answer) {

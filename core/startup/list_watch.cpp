@@ -39,12 +39,26 @@ OwnView ListWatch::own_view() const {
     if (host_.is_connected(member.id)) own.connected.insert(member.id);
   }
   own.unknown_members = peers_.unknown_members();
+  own.last_index = host_.node().raft().log().last_index().value;
   return own;
 }
 
 void ListWatch::poll() {
-  poll_ = std::make_unique<HealthPoll>(transport_, addresses_to_poll(settings_, own_view()), kListPollTimeout,
-                                       [this](const auto& answers) { on_answers(answers); });
+  poll_ = std::make_unique<HealthPoll>(
+      transport_, addresses_to_poll(settings_, own_view()), kListPollTimeout,
+      [this](const auto& answers) { on_answers(answers); },
+      [this](const Answer& answer) { on_answer(answer); });
+}
+
+// This does not wait for the end of the poll, because the old servers could elect a leader meanwhile. A
+// successor that falls silent still has its holders, so only another reply from its address clears it.
+void ListWatch::on_answer(const Answer& answer) {
+  if (!answer.health) return;
+  auto description = describe_successor(own_view(), answer);
+  if (description.empty()) return void(successors_.erase(answer.address));
+  successors_[answer.address] = std::move(description);
+  update_suspension();
+  host_.set_list_findings(reported_);
 }
 
 // The view is taken after the poll, so it is at least as new as every answer.
@@ -61,7 +75,12 @@ void ListWatch::on_answers(const std::vector<Answer>& answers) {
     if (answer.address == settings_.self && answer.health && answer.health->process == own.process)
       settings_.must_check_self = false;
   }
+  std::erase_if(successors_, [&](const auto& successor) {
+    return std::ranges::count(answers, successor.first, &Answer::address) == 0 ||
+           std::ranges::count(own.configuration.members, successor.first, &raft::Member::address) == 0;
+  });
   update_rivals(own, answers);
+  update_suspension();
   update_differences(own, answers);
   host_.set_list_findings(reported_);
 }
@@ -78,7 +97,12 @@ void ListWatch::update_rivals(const OwnView& own, const std::vector<Answer>& ans
       rivals_.insert(std::move(known));
     }
   }
-  const auto suspension = rivals_.empty() ? std::string() : rivals_.begin()->second.description;
+}
+
+void ListWatch::update_suspension() {
+  const auto suspension = !successors_.empty() ? successors_.begin()->second
+                          : !rivals_.empty()   ? rivals_.begin()->second.description
+                                               : std::string();
   if (std::exchange(reported_.suspension, suspension) == suspension) return;
   if (suspension.empty())
     return transport_.log(Severity::event, "no other server conflicts any more; granting again");

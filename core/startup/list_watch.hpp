@@ -29,16 +29,19 @@ class ListWatch {
 
   OwnView own_view() const;
   void poll();
+  void on_answer(const Answer& answer);
   void on_answers(const std::vector<Answer>& answers);
   void update_rivals(const OwnView& own, const std::vector<Answer>& answers);
+  void update_suspension();
   void update_differences(const OwnView& own, const std::vector<Answer>& answers);
 
   peers::Transport& transport_;
   host::Host& host_;
   peers::Peers& peers_;
   Settings settings_;
-  std::map<std::string, Rival> rivals_;  // by address
-  std::vector<std::string> seen_;        // The last poll found these differences.
+  std::map<std::string, Rival> rivals_;            // by address
+  std::map<std::string, std::string> successors_;  // descriptions by address
+  std::vector<std::string> seen_;                  // The last poll found these differences.
   node::ListFindings reported_;
   std::unique_ptr<client::Timer> timer_;
   std::unique_ptr<HealthPoll> poll_;

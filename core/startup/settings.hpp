@@ -16,6 +16,8 @@ struct Settings {
   std::uint64_t epoch = 0;           // With --clock-tokens, this is the epoch at the start of the process.
   // The server is not bound to `self`, which leads to the original if this machine is a clone.
   bool must_check_self = false;
+  // The server listens on all addresses, so these loopback addresses can lead to no other process.
+  std::vector<std::string> loopback = {};
 };
 
 }  // namespace startup

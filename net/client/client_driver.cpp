@@ -226,7 +226,7 @@ void ClientDriver::Impl::greeted(const client::Connect& wanted, const wire::Serv
                                {hello.cluster, hello.members, hello.is_lone, hello.is_full, hello.node,
                                 hello.process, hello.address, hello.last_session},
                                client.cluster());
-  if (check.verdict() != client::ClusterIdCheck::Verdict::pending) return conclude(check);
+  if (ClusterPoll::is_finished(check)) return conclude(check);
   poll = std::make_unique<ClusterPoll>(io, turn, security, std::move(check), patience,
                                        [this](const client::ClusterIdCheck& decided) { conclude(decided); });
 }

@@ -40,6 +40,10 @@ std::string serving_line(const store::Identity& identity, const std::string& kno
 startup::Settings list_settings(const ServeOptions& options, const std::string& reached_at) {
   auto settings = options.list.value_or(startup::Settings{{}, {}, reached_at});
   settings.must_check_self = options.listen && to_string(*options.listen) != settings.self;
+  if (const auto& listen = options.listen; listen && (listen->host == "0.0.0.0" || listen->host == "::")) {
+    for (const char* host : {listen->host == "::" ? "::1" : "127.0.0.1", "127.0.0.1", "localhost"})
+      settings.loopback.push_back(to_string(Endpoint{host, listen->port}));
+  }
   return settings;
 }
 

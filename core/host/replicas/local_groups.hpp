@@ -51,6 +51,7 @@ class LocalGroups {
   void set_disk_free(std::uint64_t bytes);
   void set_list_findings(const node::ListFindings& findings);
   void set_outdated();
+  bool is_suspended() const { return !list_findings_.suspension.empty(); }
 
   // Drops the input if the group has no replica here.
   void enqueue(GroupId group, node::Input&& input);

@@ -130,5 +130,42 @@ TEST(ClusterIdCheck, ComparesAServerAtAnotherAddressWithItsMemberAddress) {
   EXPECT_THAT(check.mismatch_message(), HasSubstr("copy:1 and b:1 are different processes"));
 }
 
+const base::ClusterId kSuccessor(1'000'000'001);
+
+void add_health_of_a_recovery_at_a(ClusterIdCheck& check) {
+  check.add({"a:1", kSuccessor, {}, 0, 5'000});
+  check.add({"b:1", kOne, {}, 0, 9});
+  check.add({"c:1", kOne, {}, 0, 8});
+}
+
+TEST(ClusterIdCheck, PrefersASuccessorToAMajorityAndToThePreviousCluster) {
+  for (const auto previous : {kNone, kOne}) {
+    ClusterIdCheck check(kEndpoints, connect_to("a:1"), {kSuccessor, {"a:1"}}, previous);
+    EXPECT_FALSE(check.needs_health());
+    check.add({"b:1", kOne});
+    EXPECT_TRUE(check.needs_health());
+    EXPECT_EQ(check.pending(), kEndpoints);
+    add_health_of_a_recovery_at_a(check);
+    EXPECT_EQ(check.verdict(), Verdict::accepted);
+  }
+}
+
+TEST(ClusterIdCheck, LeavesAMajorityIfAStragglerIsItsSuccessorOrMayBe) {
+  ClusterIdCheck check(kEndpoints, connect_to("b:1"), {kOne, {"b:1", "c:1", "d:1"}}, kNone);
+  EXPECT_THAT(check.stragglers(), ElementsAre("a:1"));
+  check.add({"a:1", kSuccessor});
+  auto unranked = check;
+  unranked.time_out();
+  EXPECT_EQ(unranked.verdict(), Verdict::other_cluster);
+  add_health_of_a_recovery_at_a(check);
+  EXPECT_EQ(check.verdict(), Verdict::other_cluster);
+}
+
+TEST(ClusterIdCheck, AdvisesToEmptyTheAncestor) {
+  EXPECT_THAT(
+      describe_mismatch({{"a:1", kSuccessor, {}, 0, 5'000}, {"b:1", kOne, {}, 0, 9}, {"c:1", kOne}}).value(),
+      HasSubstr("Stop lockd at b:1, c:1, empty"));
+}
+
 }  // namespace
 }  // namespace client

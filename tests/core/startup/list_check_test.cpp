@@ -127,5 +127,33 @@ TEST(ListCheck, LearnersThatCannotBeListedAreNoDifference) {
   EXPECT_THAT(find_differences(listing(addresses), own, {}), IsEmpty());
 }
 
+TEST(ListCheck, AServerThatListensOnAllAddressesDoesNotPollItsLoopback) {
+  auto settings = listing({"a", "b"});
+  settings.must_check_self = true;
+  settings.loopback = {"a"};
+  EXPECT_THAT(addresses_to_poll(settings, first_of({"a"})), ElementsAre("b"));
+}
+
+TEST(ListCheck, OnlyALaterClusterOfTheFamilyAtAMemberAddressIsASuccessor) {
+  auto own = first_of({"a", "b", "c"});
+  own.last_index = 100;
+  const auto reply = [](const char* address, std::uint64_t cluster, std::uint64_t last_index) {
+    auto answer = reply_of(address, cluster, 1, 80);
+    answer.health->last_index = last_index;
+    return answer;
+  };
+  constexpr std::uint64_t kRelative = kOwnCluster + 1'000'000'000;
+  EXPECT_THAT(addresses_to_poll(listing({}), own), ElementsAre("b", "c"));
+  EXPECT_THAT(describe_successor(own, reply("b", kRelative, 200)), HasSubstr("stop this server"));
+  EXPECT_EQ(describe_successor(own, reply("trial", kRelative, 200)), "");
+  EXPECT_EQ(describe_successor(own, reply("b", kOwnCluster, 200)), "");
+  EXPECT_EQ(describe_successor(own, reply("b", kOwnCluster + 1, 200)), "");
+  EXPECT_EQ(describe_successor(own, reply("b", kRelative, 50)), "");
+  EXPECT_THAT(find_differences(listing({"a", "b", "c"}), own, {reply("b", kRelative, 50)}),
+              ElementsAre(HasSubstr("the cluster that this one has replaced")));
+  own.last_index = 0;
+  EXPECT_EQ(describe_successor(own, reply("b", kRelative, 50)), "") << "a new member has no log yet";
+}
+
 }  // namespace
 }  // namespace startup

@@ -1,0 +1,74 @@
+// Real servers of a cluster that a recovery or a restore has replaced, beside its successor.
+#include "tests/cli/lockd/listed_servers.hpp"
+
+namespace lockd_test {
+namespace {
+
+using testing::HasSubstr;
+
+class Successor : public ListedServers {
+ protected:
+  world::Outcome ctl_with(const std::string& endpoints, std::vector<std::string> words) const {
+    words.insert(words.begin(), {world::lockctl(), "--endpoints", endpoints});
+    return world::Running(std::move(words), {}, directory_).wait();
+  }
+  // The first server is recovered and grants a lock, and then the others start on their old data.
+  void recover_and_return(const std::vector<std::string>& words) {
+    start_all();
+    servers_.clear();
+    Program recovery({"recover", "--data", data(1), "--yes", "--grant-after", "now"});
+    ASSERT_EQ(recovery.exit_code(), 0) << recovery.output();
+    ASSERT_TRUE(start(1, words).says("leader of term"));
+    ASSERT_EQ(ctl({"acquire", "-t", "1h", "deploy"}).code, 0);
+    for (const int old : {2, 3}) ASSERT_TRUE(start(old, words).says("granting nothing new"));
+  }
+  void expect_no_grant_by_old_servers() {
+    const auto old = at(2) + "," + at(3);
+    ASSERT_TRUE(world::eventually([&] { return ctl_with(old, {"--timeout", "1s", "ls"}).code == 0; }));
+    const auto refused = ctl_with(old, {"--timeout", "1s", "acquire", "-n", "deploy"});
+    EXPECT_NE(refused.code, 0);
+    EXPECT_THAT(refused.err, HasSubstr("a restore or recovery has made of this one"));
+  }
+};
+
+TEST_F(Successor, KeepsItsClientsAndHealthNamesTheOldServers) {
+  ASSERT_NO_FATAL_FAILURE(recover_and_return({"--members", list()}));
+  expect_no_grant_by_old_servers();
+  // Each client begins at a random endpoint.
+  for (int client = 0; client < 10; ++client) {
+    const auto granted = ctl({"acquire", "-n", "other" + std::to_string(client)});
+    ASSERT_EQ(granted.code, 0) << granted.err;
+  }
+  const auto health = ctl({"health"});
+  EXPECT_EQ(health.code, 123);
+  EXPECT_THAT(health.err, HasSubstr("Stop lockd at " + at(2) + ", " + at(3) + ", empty"));
+  for (const int old : {2, 3}) lose_volume(old);
+  for (const int old : {2, 3}) ASSERT_TRUE(start(old).says("joined cluster"));
+  EXPECT_EQ(ctl({"health", "--wait", "30s"}).code, 0);
+}
+
+TEST_F(Successor, StopsOldServersWithoutAListUntilItsAddressIsEmpty) {
+  ASSERT_NO_FATAL_FAILURE(recover_and_return({}));
+  lose_volume(1);
+  expect_no_grant_by_old_servers();
+  start(1);
+  for (const int old : {2, 3}) EXPECT_TRUE(servers_[old]->says("granting again")) << servers_[old]->output();
+  EXPECT_EQ(ctl({"acquire", "-w", "30s", "deploy"}).code, 0);
+}
+
+TEST_F(Successor, AtAListedAddressThatIsNoMembersStopsNothingButTakesClientsThatAreGivenIt) {
+  start_all();
+  ASSERT_EQ(ctl({"backup", "saved"}).code, 0);
+  Program restore(
+      {"restore", directory_ + "/saved", "--data", data(4), "--listen", at(4), "--grant-after", "now"});
+  ASSERT_EQ(restore.exit_code(), 0) << restore.output();
+  ASSERT_TRUE(start(4, {}).says("leader of term"));
+  for (const int server : {1, 2, 3})
+    ASSERT_TRUE(start(server, {"--members", list() + "," + at(4)}).says("belongs to another cluster"));
+  EXPECT_EQ(ctl({"acquire", "-w", "30s", "deploy"}).code, 0);
+  const auto granted = ctl_with(list() + "," + at(4), {"acquire", "-n", "deploy"});
+  EXPECT_EQ(granted.code, 0) << granted.err;
+}
+
+}  // namespace
+}  // namespace lockd_test

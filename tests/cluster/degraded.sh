@@ -116,6 +116,20 @@ succeeds "health passes" lockctl health
 ip link set to-3 master lan
 settle
 
+say "Two leaders that cannot reach each other"
+succeeds "a second group is created" lockctl groups split m
+settle
+lead 1
+succeeds "another server leads it" eventually 20 lockctl groups lead 1 "$(http 2 /health | jq .node)"
+succeeds "health passes" lockctl health
+ip -n 10.9.0.1 route add blackhole 10.9.0.2
+reports 2 no_leader
+refused "health fails" "cannot reach the leader of group" lockctl health
+ip -n 10.9.0.1 route del blackhole 10.9.0.2
+settle
+succeeds "the groups are merged" lockctl groups merge 1 0
+settle
+
 say "A slow link that the majority needs"
 lead 1
 crash server2

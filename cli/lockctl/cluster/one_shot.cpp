@@ -2,6 +2,7 @@
 
 #include "cli/common/exit_code.hpp"
 #include "cli/lockctl/cluster/endpoints.hpp"
+#include "cli/lockctl/cluster/stall_notice.hpp"
 #include "cli/lockctl/output/diagnostics.hpp"
 #include "core/base/overload.hpp"
 
@@ -55,8 +56,14 @@ int request_once(const Global& global, const OneShot& request,
   const auto endpoints = find_endpoints(global);
   if (!endpoints) return fail(endpoints.failure(), cli::kUsage);
   ClusterClient cluster(endpoints.value(), kSessionTtl, request.doing);
+  std::optional<StallNotice> stall_notice;
+  // A query with its own timeout waits for a change, or is only an aside.
+  if (base::holds_alternative<lock::Query>(request.question) && !request.within &&
+      request.consistency != lock::Consistency::stale)
+    stall_notice.emplace(cluster, global.quiet);
   const auto finished =
       cluster.ask(request.question, request.within.value_or(global.timeout), request.consistency);
+  stall_notice.reset();
   return conclude(global, request, cluster, finished.outcome, on_reply);
 }
 

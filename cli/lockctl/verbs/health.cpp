@@ -40,7 +40,8 @@ Examples:
 Exit codes:
   0    Every Raft group has a leader that a majority follows, and no fault prevents grants. With
        --wait: every member is caught up
-  1    A group has no such leader, a fault prevents grants, no server replied, or --wait timed out
+  1    A group has no such leader, two leaders cannot reach each other, a fault prevents grants, no
+       server replied, or --wait timed out
   123  The servers belong to different clusters, which a CLUSTER column shows, two processes have
        the same id, or two leaders each have a majority
 
@@ -147,8 +148,8 @@ std::optional<std::string> find_mismatch(const std::vector<ServerHealth>& server
   std::vector<client::EndpointCluster> affiliations;
   for (const auto& [endpoint, health, problem] : servers) {
     if (health)
-      affiliations.push_back(
-          {endpoint, base::ClusterId(health->cluster), base::NodeId(health->node), health->process});
+      affiliations.push_back({endpoint, base::ClusterId(health->cluster), base::NodeId(health->node),
+                              health->process, health->last_index});
   }
   const auto mismatch = client::describe_mismatch(affiliations);
   return mismatch ? mismatch : find_second_leader(servers);
@@ -235,6 +236,28 @@ std::vector<lock::GroupView> without_leader(const Global& global, const std::vec
   return groups;
 }
 
+// Leaders send their groups' messages directly to each other. If one cannot reach another, a request for
+// names of both can leave those names locked until it can.
+std::vector<std::string> find_separated_leaders(const Global& global,
+                                                const std::vector<ServerHealth>& servers,
+                                                const std::vector<lock::GroupView>& groups) {
+  std::vector<std::string> notices;
+  for (const auto& server : servers) {
+    const auto own = std::ranges::find(groups, server.endpoint, &lock::GroupView::leader);
+    if (!server.health || own == groups.end()) continue;
+    const auto is_elsewhere = [&](const auto& group) { return group.leader != server.endpoint; };
+    if (std::ranges::none_of(groups, is_elsewhere)) continue;
+    const auto led = led_groups(global, server);
+    const auto other = std::ranges::find_if(
+        groups, [&](const auto& group) { return is_elsewhere(group) && !led.contains(group.id); });
+    if (other == groups.end()) continue;
+    notices.push_back(server.endpoint + " leads group " + std::to_string(own->id.value) +
+                      " but cannot reach the leader of group " + std::to_string(other->id.value) +
+                      ", so requests for names of both can block those names; check the network");
+  }
+  return notices;
+}
+
 // Requires that the first group has a leader.
 Findings check_groups(const Global& global, const std::vector<ServerHealth>& servers) {
   const auto has_others = [](const auto& server) { return server.health && server.health->other_groups > 0; };
@@ -261,8 +284,9 @@ Findings check_groups(const Global& global, const std::vector<ServerHealth>& ser
     findings.notices.push_back("group " + std::to_string(group.id.value) + " (servers " +
                                lock::list_of(group.servers) + ") has no leader" +
                                (are_names_hidden ? "" : affected));
-    findings.code = cli::kNo;
   }
+  if (findings.notices.empty()) findings.notices = find_separated_leaders(global, servers, all->groups);
+  if (!findings.notices.empty()) findings.code = cli::kNo;
   return findings;
 }
 

@@ -12,6 +12,19 @@ namespace {
 // This interval applies until a leader has reported its clock.
 constexpr base::Duration kClockRetryInterval = std::chrono::seconds(1);
 
+bool is_backup(const Reads::Read& read) {
+  return base::holds_alternative<lock::Query>(read.query) &&
+         base::holds_alternative<lock::GetBackup>(base::get<lock::Query>(read.query));
+}
+
+// No other server can have committed anything without the only voter.
+bool has_all_commits(const Context& context) {
+  const auto& raft = context.raft();
+  const auto& members = raft.configuration();
+  return raft.is_leader() && !members.is_joint() && members.voters() == 1 && members.is_voter(raft.self()) &&
+         context.is_current();
+}
+
 }  // namespace
 
 void Reads::start() {
@@ -19,9 +32,17 @@ void Reads::start() {
   auto& counters = context_.counters();
   // No later query may see a hold that the stamp of a proposed entry has already expired.
   const auto deadline = raft.is_leader() ? context_.machine().next_deadline() : std::nullopt;
-  raft.read_behind(deadline && *deadline <= raft.log().last_stamp() ? raft.log().last_index()
-                                                                    : raft::Index(0));
+  const bool awaits_expiry = deadline && *deadline <= raft.log().last_stamp();
+  raft.read_behind(awaits_expiry ? raft.log().last_index() : raft::Index(0));
   for (auto& [consistency, reads] : std::exchange(added_, {})) {
+    // A backup needs only what was acknowledged, and on a full disk that entry is never committed.
+    if (awaits_expiry && consistency != lock::Consistency::stale && has_all_commits(context_)) {
+      counters.queries_linearizable += std::erase_if(reads, [&](const Read& read) {
+        if (is_backup(read)) serve(read, true);
+        return is_backup(read);
+      });
+      if (reads.empty()) continue;
+    }
     if (consistency == lock::Consistency::stale) {
       counters.queries_stale += reads.size();
       for (const auto& read : reads) serve(read, false);

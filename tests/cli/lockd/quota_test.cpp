@@ -57,6 +57,21 @@ TEST_F(DiskQuota, WaitsWhenTheReserveIsNotEnough) {
   EXPECT_THAT(ctl({"kv", "get", "before"}).out, testing::StartsWith("1"));
 }
 
+// A read waits for the entry that ends an expired lease.
+TEST_F(DiskQuota, ThatStopsAllWritesStillAllowsABackupAndNamesStaleReads) {
+  ASSERT_EQ(ctl({"acquire", "-t", "3s", "held"}).code, 0);
+  set_quota_mib(0);
+  EXPECT_NE(ctl({"--timeout", "500ms", "kv", "put", "during", std::string(63 << 10, '2')}).code, 0);
+  world::Outcome read;
+  EXPECT_TRUE(world::eventually([&] {
+    read = ctl({"--timeout", "1s", "ls"});
+    return read.err.find("read with --stale") != std::string::npos;
+  })) << read.err;
+  EXPECT_EQ(read.code, 124);
+  const auto backup = ctl({"backup", data_ + ".backup"});
+  EXPECT_EQ(backup.code, 0) << backup.err;
+}
+
 class FailingDisk : public DiskQuota {
  protected:
   void expect_exit_when_failing(const std::string& call) {

@@ -14,7 +14,7 @@ cd "$root"
 packages=$(readlink -f "${1:?the folder with the packages}")
 
 [ "$(id -u)" = 0 ] || die 77 "skipped: only root can run a Debian in a container"
-require service debootstrap systemd-nspawn systemd-analyze nsenter dpkg-deb pgrep g++ jq
+require service debootstrap systemd-nspawn systemd-analyze nsenter dpkg-deb pgrep g++ ip jq
 require_namespaces --net mount -t tmpfs none /mnt
 suite=$(. /etc/os-release && echo "${VERSION_CODENAME:-}")
 
@@ -161,4 +161,10 @@ is_so "it serves, and knows what it knew" 'systemctl -q is-active lockd && lockc
 holds "purged" dpkg -P lockd
 is_so "nothing is left but its user" '[ ! -e /etc/lockd ] && [ ! -e /var/lib/lockd ] &&
   ! systemctl cat lockd 2>/dev/null && id lockd'
+
+say "Moving, restoring and recovering"
+cp docs/operations.md tests/packaging/runbook.sh "$directory/packages"
+nsenter --net --target "$(pgrep -P "${pids[container]}")" ip address add 10.0.0.1/32 dev lo
+holds "installed afresh" dpkg -i "/packages/$deb"
+holds "the manual's commands work with TLS" /packages/runbook.sh
 [ $failures = 0 ]

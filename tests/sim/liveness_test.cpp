@@ -86,7 +86,7 @@ TEST(Availability, CountsOverlappingRequestsOnceHoweverLongTheyLast) {
   using namespace std::chrono_literals;
   Experience experience;
   const auto wait = [&](Time from, Time until) {
-    const auto caller = experience.new_caller();
+    const auto caller = experience.new_caller(0);
     client::Effects effects;
     effects.finished.push_back({{}, lock::Reply(lock::Cancelled{}), {}, {}});
     experience.on_request(caller, {}, lock::Query(lock::GetStatus{"a"}), from);

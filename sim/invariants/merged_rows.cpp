@@ -18,13 +18,13 @@ std::string text_of_key(base::Id<Kind> id) {
 }
 
 // Returns a name whose owner has the row.
-const std::string& first_name_of(lock::Token, const lock::Hold& hold) {
+std::string first_name_of(lock::Token, const lock::Hold& hold) {
   return hold.locks.front().name;
 }
-const std::string& first_name_of(lock::Token, const lock::Block& block) {
+std::string first_name_of(lock::Token, const lock::Block& block) {
   return block.names.front();
 }
-const std::string& first_name_of(const std::string& name, const auto&) {
+std::string first_name_of(const std::string& name, const auto&) {
   return name;
 }
 
@@ -71,8 +71,8 @@ class MergeSources {
     for (const auto& state : states_) {
       for (const auto& [key, row] : (state.*table)()) {
         if ((merged_.*table)().contains(key) || !excused.insert(text_of_key(key)).second) continue;
-        const auto lacks_it = [&id = key, &name = first_name_of(key, row)](const auto& rows, lock::LogTime,
-                                                                           const auto& owns) {
+        const auto lacks_it = [&id = key, name = first_name_of(key, row)](const auto& rows, lock::LogTime,
+                                                                          const auto& owns) {
           return owns(name) && !rows.contains(id);
         };
         if (!any_source(table, exported, lacks_it)) fail(kind + (" " + text_of_key(key)) + " is missing");

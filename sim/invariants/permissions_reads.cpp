@@ -42,9 +42,17 @@ std::vector<std::string> names_shown(const lock::Reply& reply) {
   return names;
 }
 
-// Returns the ranges that the server adds or filters as it replies. Those of a Reset come from a group.
-std::vector<lock::KeyRange> ranges_shown(const lock::Reply& reply) {
-  if (const auto* listing = base::get_if<lock::Listing>(&reply)) return listing->covers;
+// Returns the ranges that a group reports as its own, unless they only repeat the prefix of a listing.
+std::vector<lock::KeyRange> ranges_covered(const lock::Query& query, const lock::Reply& reply) {
+  if (const auto* reset = base::get_if<lock::Reset>(&reply)) return reset->covers;
+  const auto* listing = base::get_if<lock::Listing>(&reply);
+  if (listing == nullptr) return {};
+  auto ranges = listing->covers;
+  std::erase(ranges, lock::beginning_with(base::get<lock::List>(query).prefix));
+  return ranges;
+}
+
+std::vector<lock::KeyRange> ranges_of_groups(const lock::Reply& reply) {
   std::vector<lock::KeyRange> ranges;
   if (const auto* groups = base::get_if<lock::Groups>(&reply)) {
     for (const auto& group : groups->groups)
@@ -143,11 +151,9 @@ Wrong check_query(const PermissionRules& rules, const std::string& account, cons
   for (const auto& name : names_shown(reply)) {
     if (!rules.may_see(account, name)) return "received the name " + name + ", which it may not see";
   }
-  if (const auto* reset = base::get_if<lock::Reset>(&reply)) {
-    for (const auto& range : reset->covers) {
-      if (!rules.may_see_every(account, range))
-        return "received the range " + key_text(range) + ", which it may not see";
-    }
+  for (const auto& range : ranges_covered(query, reply)) {
+    if (!rules.may_see_every(account, range))
+      return "received the range " + key_text(range) + ", which it may not see";
   }
   // A reply that covers a further key without returning it shows that the key does not exist.
   if (const auto* keys = base::get_if<lock::Keys>(&reply)) {
@@ -206,7 +212,7 @@ Wrong check_read(const PermissionRules& rules, lock::LogTime now, const lock::Id
 
 Wrong check_ranges(const PermissionRules& rules, lock::LogTime now, const lock::Identity& by,
                    const lock::Reply& reply, const std::optional<lock::Location>& location) {
-  auto ranges = ranges_shown(reply);
+  auto ranges = ranges_of_groups(reply);
   if (location) ranges.push_back(location->names);
   const auto account = rules.account_of(by, now).value_or("");
   for (const auto& range : ranges) {

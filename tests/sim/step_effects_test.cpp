@@ -43,8 +43,9 @@ TEST(StepEffects, IncludeARequestThatTheClusterDeclinesIfItCarriesOutAnotherOfTh
   const std::string refused = R"({"at": "0s", "do": "crash", "select": "server:1", "for": "2500ms"},
                                  {"at": "1s", "do": "transfer", "select": "server:1"})";
   EXPECT_THAT(obstacles_of(refused), has_only("timeline[1]", "refused"));
-  EXPECT_THAT(obstacles_of(refused + R"(, {"at": "2s", "do": "transfer", "select": "follower"})"),
-              testing::IsEmpty());
+  EXPECT_THAT(
+      obstacles_of(refused + R"(, {"at": "2s", "do": "transfer", "select": ["server:2", "server:3"]})"),
+      testing::IsEmpty());
 }
 
 TEST(StepEffects, OfADiskFaultNeedAnOperationOfTheDisk) {

@@ -225,7 +225,8 @@ void AccessChecker::check_reply(Place server, const Call& call, const lock::Repl
   // The rows of a listing may come from groups with different versions of the rules.
   const auto* listing = base::get_if<lock::Listing>(&reply);
   if (logs_.size() > 1 && listing != nullptr && listing->names.size() > 1) {
-    for (const auto& row : listing->names) check_reply(server, call, lock::Listing{{row}});
+    for (const auto& row : listing->names)
+      check_reply(server, call, lock::Listing{{row}, false, listing->covers});
     return;
   }
   const bool has_groups = logs_.size() > 1 || servers_.at(server).node().machine().placement() != nullptr;

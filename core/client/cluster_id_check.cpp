@@ -58,10 +58,10 @@ std::optional<std::string> describe_mismatch(const std::vector<EndpointCluster>&
   for (const auto& [cluster, list] : clusters) {
     const auto successor = newest_of(cluster, servers);
     if (successor == cluster) continue;
-    return line.append("; a restore or recovery has replaced the cluster at " + list + " with that at " +
-                       clusters.at(successor) + ". Stop lockd at " + list +
-                       ", empty its data directory and start it with --members. If that was only a trial, "
-                       "list the endpoints of one cluster only");
+    return line.append("; the cluster at " + clusters.at(successor) +
+                       " seems to be the later restore or recovery. If it is a trial, remove it from the "
+                       "endpoints. Otherwise stop lockd at " +
+                       list + ", move its data directory away and start it with --members");
   }
   return line +
          "; list the endpoints of one cluster only. If a server was bootstrapped alone by mistake, empty its "
@@ -155,7 +155,6 @@ ClusterIdCheck::Verdict ClusterIdCheck::verdict() const {
         !(is_ranked(reply.cluster) && is_ranked(connected_.cluster)))
       return Verdict::other_cluster;
   }
-  if (newest_of(connected_.cluster, replies_) != connected_.cluster) return Verdict::other_cluster;
   const auto verdict = verdict_by_clusters();
   if (verdict != Verdict::accepted) return verdict;
   if (describe_copies(replies_)) return Verdict::mismatch;
@@ -167,12 +166,16 @@ ClusterIdCheck::Verdict ClusterIdCheck::verdict_by_clusters() const {
   std::size_t unknown = 0;
   for (const auto& [endpoint, cluster] : clusters_) {
     if (!cluster) ++unknown;
-    if (cluster && *cluster) ++sizes[newest_of(*cluster, replies_)];
+    if (cluster && *cluster) ++sizes[*cluster];
   }
-  if (previous_ != connected_.cluster && sizes.contains(previous_)) return Verdict::other_cluster;
+  const bool stays = sizes.contains(previous_) && newest_of(previous_, replies_) == previous_;
+  if (stays && previous_ != connected_.cluster) return Verdict::other_cluster;
   for (const auto& [cluster, size] : sizes) {
-    if (2 * size > clusters_.size())
-      return cluster == connected_.cluster ? Verdict::accepted : Verdict::other_cluster;
+    if (2 * size <= clusters_.size()) continue;
+    const auto newest = newest_of(cluster, replies_);
+    if (newest == cluster) return cluster == connected_.cluster ? Verdict::accepted : Verdict::other_cluster;
+    // The successor of a majority may be a trial, so only a client that already uses it continues.
+    return stays && newest == previous_ ? Verdict::accepted : Verdict::mismatch;
   }
   // A mismatch is reported only after every endpoint has replied or timed out.
   if (unknown > 0) return Verdict::pending;
@@ -186,6 +189,10 @@ std::string ClusterIdCheck::mismatch_message() const {
   std::vector<EndpointCluster> servers;
   for (const auto& [endpoint, cluster] : clusters_)
     servers.push_back({endpoint, cluster.value_or(base::ClusterId())});
+  for (const auto& reply : replies_) {
+    const auto server = std::ranges::find(servers, reply.endpoint, &EndpointCluster::endpoint);
+    if (server != servers.end() && reply.last_index) server->last_index = reply.last_index;
+  }
   if (auto mismatch = describe_mismatch(servers)) return *mismatch;
   const auto reached = std::ranges::find(servers, connected_.cluster, &EndpointCluster::cluster);
   return "only the endpoint " + reached->endpoint +

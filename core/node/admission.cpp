@@ -52,6 +52,14 @@ bool may_grant(const lock::Operation& operation, const lock::Machine& machine) {
   });
 }
 
+// Only a successor suspends a cluster of several servers, and it never sees what that cluster stores.
+bool is_lost_to_a_successor(const lock::Operation& operation, const raft::Configuration& cluster) {
+  const bool concerns_a_hold =
+      base::holds_alternative<lock::Renew>(operation) || base::holds_alternative<lock::Release>(operation) ||
+      base::holds_alternative<lock::Leave>(operation) || base::holds_alternative<lock::Cancel>(operation);
+  return cluster.members.size() > 1 && !concerns_a_hold;
+}
+
 }  // namespace
 
 std::optional<lock::Reply> Admission::admit(const Slot& submitted) {
@@ -63,7 +71,9 @@ std::optional<lock::Reply> Admission::admit(const Slot& submitted) {
     return machine.access().refuse_session(submitted.by, machine.stamp(), machine.level());
   const auto* sequenced = command ? base::get_if<lock::Sequenced>(command) : nullptr;
   const auto& suspension = context_.list_findings().suspension;
-  if (sequenced && !suspension.empty() && may_grant(sequenced->operation, machine))
+  if (sequenced && !suspension.empty() &&
+      (may_grant(sequenced->operation, machine) ||
+       is_lost_to_a_successor(sequenced->operation, context_.raft().configuration())))
     return lock::Busy{kSuspendedRetry, refusal(lock::Code::grants_suspended, suspension)};
   if (machine.policy().state().quotas.empty()) return std::nullopt;
   NameList names;

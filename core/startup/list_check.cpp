@@ -69,8 +69,8 @@ std::string describe_listed(const OwnView& own, const Answer& answer) {
   const auto listed = "--members lists " + answer.address;
   if (health != nullptr && base::is_successor({own.cluster, own.last_index}, log_of(*health))) {
     return listed +
-           ", which still runs the cluster that this one has replaced; stop lockd there, empty its data "
-           "directory and start it again";
+           ", which runs an earlier form of this cluster. If this server is a trial, start it without "
+           "--members. Otherwise stop lockd there, move its data directory away and start it again";
   }
   if (health != nullptr && health->cluster != own.cluster.value)
     return listed + ", which belongs to another cluster, " + base::hex(health->cluster);
@@ -122,9 +122,9 @@ std::string describe_successor(const OwnView& own, const Answer& answer) {
       !base::is_successor(log_of(*health), {own.cluster, own.last_index}))
     return {};
   return "the member address " + answer.address + " belongs to cluster " + base::hex(health->cluster) +
-         ", which a restore or recovery has made of this one; stop this server, empty its data directory and "
-         "start it with --members. To keep this cluster instead, do that at " +
-         answer.address;
+         ", which a restore or recovery has made of this one. If that was a trial, start the member there "
+         "again, or remove it with `lockctl members remove`. Otherwise stop this server, move its data "
+         "directory away and start it with --members";
 }
 
 std::string describe_rival(const OwnView& own, const Answer& answer) {

@@ -258,6 +258,24 @@ std::vector<std::string> find_separated_leaders(const Global& global,
   return notices;
 }
 
+// The servers' views also differ for a moment whenever a leader changes, so a finding must be seen again with
+// the same leaders.
+std::vector<std::string> find_lasting_separations(const Global& global,
+                                                  const std::vector<ServerHealth>& servers,
+                                                  const std::vector<lock::GroupView>& groups) {
+  constexpr std::chrono::milliseconds kSettlingTime{500};
+  auto notices = find_separated_leaders(global, servers, groups);
+  if (notices.empty()) return notices;
+  std::this_thread::sleep_for(kSettlingTime);
+  const auto reply = query_any(servers, lock::Query(lock::GetGroups{.only_leaders = true}),
+                               std::min<base::Duration>(global.timeout, kGroupsWithin));
+  const auto* later = reply ? base::get_if<lock::Groups>(&*reply) : nullptr;
+  if (later == nullptr) return notices;
+  const auto again = find_separated_leaders(global, servers, later->groups);
+  std::erase_if(notices, [&](const auto& notice) { return std::ranges::count(again, notice) == 0; });
+  return notices;
+}
+
 // Requires that the first group has a leader.
 Findings check_groups(const Global& global, const std::vector<ServerHealth>& servers) {
   const auto has_others = [](const auto& server) { return server.health && server.health->other_groups > 0; };
@@ -285,7 +303,7 @@ Findings check_groups(const Global& global, const std::vector<ServerHealth>& ser
                                lock::list_of(group.servers) + ") has no leader" +
                                (are_names_hidden ? "" : affected));
   }
-  if (findings.notices.empty()) findings.notices = find_separated_leaders(global, servers, all->groups);
+  if (findings.notices.empty()) findings.notices = find_lasting_separations(global, servers, all->groups);
   if (!findings.notices.empty()) findings.code = cli::kNo;
   return findings;
 }

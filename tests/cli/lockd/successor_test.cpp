@@ -28,20 +28,18 @@ class Successor : public ListedServers {
     const auto refused = ctl_with(old, {"--timeout", "1s", "acquire", "-n", "deploy"});
     EXPECT_NE(refused.code, 0);
     EXPECT_THAT(refused.err, HasSubstr("a restore or recovery has made of this one"));
+    EXPECT_NE(ctl_with(old, {"--timeout", "1s", "status", "deploy", "--set", "done"}).code, 0);
   }
 };
 
-TEST_F(Successor, KeepsItsClientsAndHealthNamesTheOldServers) {
+TEST_F(Successor, LosesNoClientToOldServersAndHealthNamesTheOldServers) {
   ASSERT_NO_FATAL_FAILURE(recover_and_return({"--members", list()}));
   expect_no_grant_by_old_servers();
   // Each client begins at a random endpoint.
-  for (int client = 0; client < 10; ++client) {
-    const auto granted = ctl({"acquire", "-n", "other" + std::to_string(client)});
-    ASSERT_EQ(granted.code, 0) << granted.err;
-  }
+  for (int client = 0; client < 10; ++client) EXPECT_EQ(ctl({"acquire", "-n", "deploy"}).code, 123);
   const auto health = ctl({"health"});
   EXPECT_EQ(health.code, 123);
-  EXPECT_THAT(health.err, HasSubstr("Stop lockd at " + at(2) + ", " + at(3) + ", empty"));
+  EXPECT_THAT(health.err, HasSubstr("stop lockd at " + at(2) + ", " + at(3) + ", move"));
   for (const int old : {2, 3}) lose_volume(old);
   for (const int old : {2, 3}) ASSERT_TRUE(start(old).says("joined cluster"));
   EXPECT_EQ(ctl({"health", "--wait", "30s"}).code, 0);
@@ -56,7 +54,7 @@ TEST_F(Successor, StopsOldServersWithoutAListUntilItsAddressIsEmpty) {
   EXPECT_EQ(ctl({"acquire", "-w", "30s", "deploy"}).code, 0);
 }
 
-TEST_F(Successor, AtAListedAddressThatIsNoMembersStopsNothingButTakesClientsThatAreGivenIt) {
+TEST_F(Successor, AtAListedAddressThatIsNoMembersStopsOnlyTheClientsThatAreGivenIt) {
   start_all();
   ASSERT_EQ(ctl({"backup", "saved"}).code, 0);
   Program restore(
@@ -66,8 +64,9 @@ TEST_F(Successor, AtAListedAddressThatIsNoMembersStopsNothingButTakesClientsThat
   for (const int server : {1, 2, 3})
     ASSERT_TRUE(start(server, {"--members", list() + "," + at(4)}).says("belongs to another cluster"));
   EXPECT_EQ(ctl({"acquire", "-w", "30s", "deploy"}).code, 0);
-  const auto granted = ctl_with(list() + "," + at(4), {"acquire", "-n", "deploy"});
-  EXPECT_EQ(granted.code, 0) << granted.err;
+  const auto refused = ctl_with(list() + "," + at(4), {"acquire", "-n", "deploy"});
+  EXPECT_EQ(refused.code, 123);
+  EXPECT_THAT(refused.err, HasSubstr("If it is a trial"));
 }
 
 }  // namespace

@@ -138,16 +138,25 @@ void add_health_of_a_recovery_at_a(ClusterIdCheck& check) {
   check.add({"c:1", kOne, {}, 0, 8});
 }
 
-TEST(ClusterIdCheck, PrefersASuccessorToAMajorityAndToThePreviousCluster) {
-  for (const auto previous : {kNone, kOne}) {
+TEST(ClusterIdCheck, KeepsAnOutvotedSuccessorButDoesNotSwitchToIt) {
+  for (const auto previous : {kNone, kOne, kSuccessor}) {
     ClusterIdCheck check(kEndpoints, connect_to("a:1"), {kSuccessor, {"a:1"}}, previous);
     EXPECT_FALSE(check.needs_health());
     check.add({"b:1", kOne});
     EXPECT_TRUE(check.needs_health());
     EXPECT_EQ(check.pending(), kEndpoints);
     add_health_of_a_recovery_at_a(check);
-    EXPECT_EQ(check.verdict(), Verdict::accepted);
+    EXPECT_EQ(check.verdict(), previous == kSuccessor ? Verdict::accepted : Verdict::mismatch);
+    EXPECT_THAT(check.mismatch_message(), HasSubstr("stop lockd at b:1, c:1, move"));
   }
+}
+
+TEST(ClusterIdCheck, UsesASuccessorThatHasMostEndpoints) {
+  ClusterIdCheck check(kEndpoints, connect_to("a:1"), {kSuccessor, {"a:1", "b:1"}}, kOne);
+  check.add({"c:1", kOne});
+  check.add({"a:1", kSuccessor, {}, 0, 5'000});
+  check.add({"c:1", kOne, {}, 0, 8});
+  EXPECT_EQ(check.verdict(), Verdict::accepted);
 }
 
 TEST(ClusterIdCheck, LeavesAMajorityIfAStragglerIsItsSuccessorOrMayBe) {
@@ -158,13 +167,7 @@ TEST(ClusterIdCheck, LeavesAMajorityIfAStragglerIsItsSuccessorOrMayBe) {
   unranked.time_out();
   EXPECT_EQ(unranked.verdict(), Verdict::other_cluster);
   add_health_of_a_recovery_at_a(check);
-  EXPECT_EQ(check.verdict(), Verdict::other_cluster);
-}
-
-TEST(ClusterIdCheck, AdvisesToEmptyTheAncestor) {
-  EXPECT_THAT(
-      describe_mismatch({{"a:1", kSuccessor, {}, 0, 5'000}, {"b:1", kOne, {}, 0, 9}, {"c:1", kOne}}).value(),
-      HasSubstr("Stop lockd at b:1, c:1, empty"));
+  EXPECT_EQ(check.verdict(), Verdict::mismatch);
 }
 
 }  // namespace

@@ -150,7 +150,7 @@ TEST(ListCheck, OnlyALaterClusterOfTheFamilyAtAMemberAddressIsASuccessor) {
   EXPECT_EQ(describe_successor(own, reply("b", kOwnCluster + 1, 200)), "");
   EXPECT_EQ(describe_successor(own, reply("b", kRelative, 50)), "");
   EXPECT_THAT(find_differences(listing({"a", "b", "c"}), own, {reply("b", kRelative, 50)}),
-              ElementsAre(HasSubstr("the cluster that this one has replaced")));
+              ElementsAre(HasSubstr("If this server is a trial")));
   own.last_index = 0;
   EXPECT_EQ(describe_successor(own, reply("b", kRelative, 50)), "") << "a new member has no log yet";
 }

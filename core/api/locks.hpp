@@ -136,10 +136,11 @@ struct Granted {
 struct Queued {
   std::string holder;
   Millis held_for{0};
-  std::uint64_t ahead = 0;  // waiters before this one
+  std::uint64_t ahead = 0;     // waiters before this one
+  bool can_be_passed = false;  // The group accepts Sequenced::passed.
   bool operator==(const Queued&) const = default;
   static constexpr base::Tag kTag{6, "queued"};
-  FIELDS(holder, held_for, ahead);
+  FIELDS(holder, held_for, ahead, IGNORABLE_SINCE(5, can_be_passed));
 };
 // The lock is taken and the request does not wait.
 struct Held {

@@ -342,6 +342,10 @@ constexpr Sentence kWording[] = {
     {Code::origin_too_long, "the origin of the entry is too long: the limit is {} bytes"},
     {Code::bad_owner, "an owner has at most {} bytes, and requires a lock with its own lease"},
     {Code::entry_has_owner, "the hold belongs to the owner {}; release it by its owner or its token"},
+    {Code::wait_delays_client,
+     "the wait was canceled, because below feature level 5 only {} requests of a client can follow a "
+     "waiting one; upgrade the servers, or wait with a separate client"},
+    {Code::too_many_waits, "one client can wait for at most {} locks at a time; use several clients"},
 };
 
 constexpr bool is_indexed_by_code(std::span<const Sentence> sentences) {

@@ -252,4 +252,7 @@
   X(origin_too_long, invalid)                                            \
   /* Named owners. */                                                    \
   X(bad_owner, invalid)                                                  \
-  X(entry_has_owner, conflict)
+  X(entry_has_owner, conflict)                                           \
+  /* A client reports these itself. */                                   \
+  X(wait_delays_client, unsupported)                                     \
+  X(too_many_waits, capacity)

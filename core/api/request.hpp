@@ -14,6 +14,24 @@ namespace lock {
 using Operation =
     base::Variant<Acquire, Release, Renew, Cancel, SetStatus, ClearStatus, Leave, Downgrade, Break, Once,
                   FinishOnce, Transaction, ChangePool, RemoveJob, ReportRun, PauseJob>;
+// A session may have this many waiting requests in addition to Limits::replies_per_session, if it passes
+// them.
+inline constexpr std::size_t kPassedWaitersMax = 1'024;
+struct SequenceRange {
+  Sequence first;
+  Sequence last;
+  bool operator==(const SequenceRange&) const = default;
+  FIELDS(first, last);
+};
+// A selective acknowledgment, by which later requests pass those that wait for a lock. The client has the
+// final replies up to `through`, except to the `waiting` requests. Each of those has been reported as Queued.
+// If one has left its queue without a reply, a repetition is refused with too_many_replies.
+struct Passed {
+  Sequence through;
+  std::vector<SequenceRange> waiting;  // in ascending order
+  bool operator==(const Passed&) const = default;
+  FIELDS(through, waiting);
+};
 // An operation that is executed at most once: a retry gets the first reply. The client has the replies up to
 // `acknowledged` and will not repeat those requests.
 struct Sequenced {
@@ -26,10 +44,11 @@ struct Sequenced {
   // come from the log, because another copy of the request may still be carried out.
   bool refuse_if_apart = false;
   std::uint64_t nonce = 0;  // If this is not 0, it replaces `session`: see OpenSession.
+  std::optional<Passed> passed = {};
   bool operator==(const Sequenced&) const = default;
   static constexpr base::Tag kTag{4, "sequenced"};
   FIELDS(session, sequence, acknowledged, operation, IGNORABLE_SINCE(2, by),
-         IGNORABLE_SINCE(3, refuse_if_apart), SINCE(4, nonce));
+         IGNORABLE_SINCE(3, refuse_if_apart), SINCE(4, nonce), IGNORABLE_SINCE(5, passed));
 };
 
 // A client sends Configure, ChangePolicy, AddGroup, MoveNames, ChangeMap and EndGracePeriod not as commands,

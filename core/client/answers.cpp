@@ -64,13 +64,13 @@ bool Client::answer_opening(Turn& turn, const ForOpening& asked, const lock::Rep
     opening_asked_.reset();
     is_session_temporary_ = opened->is_temporary;
     session_.opened(opened->session, opened->lease, asked.sent);
-    finish_renewals(turn, reply);
+    finish_all(turn, calls_.list(Kind::renewal), reply);
     return true;
   }
   if (!base::holds_alternative<lock::Refused>(reply)) return false;
   if (!session_.opening()) return true;
-  for (const auto id : std::exchange(waiting_, {})) finish(turn, id, reply);
-  finish_renewals(turn, reply);
+  finish_all(turn, calls_.backlog(), reply);
+  finish_all(turn, calls_.list(Kind::renewal), reply);
   const bool is_certain = forget_early_request();
   if (is_certain) {
     for (const auto& [sequence, numbered] : std::exchange(window_.unanswered(), {})) {
@@ -101,7 +101,7 @@ bool Client::answer_keep_alive(Turn& turn, const ForKeepAlive& asked, const lock
   }
   // The fingerprint of a resumed session was refused. No operation has been sent.
   if (base::holds_alternative<lock::Refused>(reply) && session_.is_unmeasured()) {
-    for (const auto id : std::exchange(waiting_, {})) finish(turn, id, reply);
+    finish_all(turn, calls_.backlog(), reply);
     session_.keep_alive().awaited.reset();
     return true;
   }
@@ -119,13 +119,24 @@ bool Client::answer_sequence(Turn& turn, lock::Sequence sequence, LinkId direct,
   if (!numbered) return true;
   if (!fits(numbered->operation, reply)) return false;
   if (const auto* queued = base::get_if<lock::Queued>(&reply)) {
-    numbered->asked = asked_now(turn.now, false, direct);
     if (numbered->call) turn.effects.progress.push_back(Progress{*numbered->call, *queued});
+    window_.queued(sequence, asked_now(turn.now, false, direct), queued->can_be_passed);
     return true;
   }
   if (base::holds_alternative<lock::SessionExpired>(reply)) {
     --numbered->in_doubt;  // of this very request it is certain
     session_gone(turn, true);
+    return true;
+  }
+  // The servers have withdrawn the waiter, as after a lost connection, and its number cannot be used again.
+  if (const auto* refused = base::get_if<lock::Refused>(&reply);
+      refused && refused->code == lock::Code::too_many_replies && window_.is_passed(sequence)) {
+    if (!numbered->call) {
+      undo_settled(turn, sequence, TimedOut{});
+      return true;
+    }
+    calls_.set_sequence(*numbered->call, {});
+    window_.answered(sequence);
     return true;
   }
   const auto acquire = numbered->undoes.value_or(sequence);
@@ -149,29 +160,29 @@ bool Client::answer_sequence(Turn& turn, lock::Sequence sequence, LinkId direct,
 }
 
 bool Client::answer_call(Turn& turn, CallId id, const lock::Reply& reply) {
-  const auto found = calls_.find(id);
-  if (found == calls_.end()) return true;
-  if (const auto* query = base::get_if<lock::Query>(&found->second.question)) {
+  Call* found = calls_.find(id);
+  if (found == nullptr) return true;
+  if (const auto* query = base::get_if<lock::Query>(&found->question)) {
     if (!fits(*query, reply)) return false;
-    if (lock::is_interim(reply)) return answer_watch(turn, id, found->second, reply);
+    if (lock::is_interim(reply)) return answer_watch(turn, id, *found, reply);
     finish(turn, id, reply);
     return true;
   }
-  if (const auto* admin = base::get_if<lock::Admin>(&found->second.question)) {
+  if (const auto* admin = base::get_if<lock::Admin>(&found->question)) {
     if (!fits(*admin, reply)) return false;
     // An earlier copy may have done it, and with it what this one is refused for.
-    const bool in_doubt = found->second.in_doubt > 1 && !only_asks(*admin);
+    const bool in_doubt = found->in_doubt > 1 && !only_asks(*admin);
     finish(turn, id,
            in_doubt && base::holds_alternative<lock::Refused>(reply) ? Outcome(Unknown{}) : Outcome(reply));
     return true;
   }
-  if (base::holds_alternative<RenewSession>(found->second.question)) {
-    const auto sent = found->second.asked ? found->second.asked->sent : turn.now;
+  if (base::holds_alternative<RenewSession>(found->question)) {
+    const auto sent = calls_.asked(id) ? calls_.asked(id)->sent : turn.now;
     if (!answer_keep_alive(turn, ForKeepAlive{sent}, reply)) return false;
-    if (calls_.contains(id)) finish(turn, id, reply);
+    if (calls_.find(id)) finish(turn, id, reply);
     return true;
   }
-  CHECK(base::holds_alternative<CloseSession>(found->second.question));
+  CHECK(base::holds_alternative<CloseSession>(found->question));
   if (!base::holds_alternative<lock::SessionClosed>(reply) &&
       !base::holds_alternative<lock::SessionExpired>(reply)) {
     return false;
@@ -184,7 +195,7 @@ bool Client::answer_call(Turn& turn, CallId id, const lock::Reply& reply) {
 bool Client::answer_watch(Turn& turn, CallId id, Call& call, const lock::Reply& reply) {
   auto& watch = base::get<lock::Watch>(base::get<lock::Query>(call.question));
   // Asked once more on this link, it would stand there twice.
-  call.asked = Asked{turn.now, turn.now + kNeverAgain, false};
+  calls_.set_asked(id, Asked{turn.now, turn.now + kNeverAgain, false});
   const auto* changes = base::get_if<lock::Changes>(&reply);
   const auto through = changes ? changes->through : base::get<lock::Reset>(reply).through;
   const bool was_told = watch.since == through && changes && !changes->changes.empty();
@@ -207,8 +218,7 @@ void Client::not_proposed(const Purpose& purpose) {
   } else if (const auto* f = base::get_if<ForSequence>(&purpose)) {
     if (auto* numbered = window_.find(f->sequence)) --numbered->in_doubt;
   } else if (const auto* c = base::get_if<ForCall>(&purpose)) {
-    const auto call = calls_.find(c->call);
-    if (call != calls_.end() && call->second.in_doubt > 0) --call->second.in_doubt;
+    if (Call* call = calls_.find(c->call); call && call->in_doubt > 0) --call->in_doubt;
   }
 }
 
@@ -218,30 +228,25 @@ void Client::postpone(Instant now, const Purpose& purpose, const lock::Busy& bus
     opening_asked_.reset();
   not_proposed(purpose);
   const Asked later{now, now + std::min<Duration>(busy.again, kBusyMax), false};
-  const auto put_off = [&](CallId id) {
-    const auto call = calls_.find(id);
-    if (call != calls_.end()) call->second.busy = busy.why;
-    return call;
-  };
   if (const auto* f = base::get_if<ForSequence>(&purpose)) {
     auto* numbered = window_.find(f->sequence);
     if (!numbered) return;
     numbered->asked = later;
-    if (numbered->call) put_off(*numbered->call);
-  } else if (const auto* c = base::get_if<ForCall>(&purpose)) {
-    if (const auto call = put_off(c->call); call != calls_.end()) call->second.asked = later;
+    if (numbered->call) calls_.at(*numbered->call).busy = busy.why;
+  } else if (const auto* c = base::get_if<ForCall>(&purpose); c && calls_.find(c->call)) {
+    calls_.at(c->call).busy = busy.why;
+    calls_.set_asked(c->call, later);
   }
 }
 
 void Client::finish(Turn& turn, CallId call, Outcome outcome, std::optional<Instant> holds_until,
                     std::optional<Undone> undone) {
-  const auto ended = calls_.extract(call);
-  CHECK(ended);
-  if (auto* timed_out = base::get_if<TimedOut>(&outcome)) timed_out->why = ended.mapped().busy;
+  if (auto* timed_out = base::get_if<TimedOut>(&outcome)) timed_out->why = calls_.at(call).busy;
   const bool is_unopened = early_ || session_.opening();
   turn.effects.finished.emplace_back(call, std::move(outcome), holds_until, std::move(undone),
-                                     is_unopened ? lock::Sequence() : ended.mapped().sequence,
+                                     is_unopened ? lock::Sequence() : calls_.sequence(call),
                                      session_.id().value_or(lock::SessionId()));
+  calls_.erase(call);
 }
 
 std::optional<Instant> Client::holds_until(const Numbered& numbered, const lock::Reply& reply) const {
@@ -274,18 +279,14 @@ Outcome ended_with_session(const Numbered& numbered, bool certain) {
 
 }  // namespace
 
-void Client::finish_renewals(Turn& turn, const lock::Reply& reply) {
-  std::vector<CallId> renewals;
-  for (const auto& [id, call] : calls_) {
-    if (base::holds_alternative<RenewSession>(call.question)) renewals.push_back(id);
-  }
-  for (const auto id : renewals) finish(turn, id, reply);
+void Client::finish_all(Turn& turn, const std::vector<CallId>& calls, const lock::Reply& reply) {
+  for (const auto id : calls) finish(turn, id, reply);
 }
 
 void Client::session_gone(Turn& turn, bool certain) {
   session_.gone();
   acknowledges_ = true;
-  finish_renewals(turn, lock::SessionExpired{});
+  finish_all(turn, calls_.list(Kind::renewal), lock::SessionExpired{});
   opening_asked_.reset();
   for (auto& [acquire, undo] : std::exchange(undos_, {})) {
     if (!undo.call) continue;
@@ -296,29 +297,22 @@ void Client::session_gone(Turn& turn, bool certain) {
     }
   }
   undo_waiting_.clear();
+  waits_end_.reset();
+  window_.wake();
   for (const auto& [sequence, numbered] : window_.unanswered()) {
     if (numbered.call) finish(turn, *numbered.call, ended_with_session(numbered, certain));
   }
   window_.restart();
   early_.reset();
-  for (const auto id : std::exchange(waiting_, {})) {
-    auto& call = calls_.at(id);
-    if (std::exchange(call.after_close, false)) {
-      waiting_.push_back(id);
-    } else {
-      finish(turn, id, lock::Reply(lock::SessionExpired{}));
-    }
+  for (const auto id : calls_.backlog()) {
+    if (!std::exchange(calls_.at(id).after_close, false)) finish(turn, id, lock::Reply(lock::SessionExpired{}));
   }
-  std::vector<CallId> closes;
-  for (const auto& [id, call] : calls_) {
-    if (base::holds_alternative<CloseSession>(call.question)) closes.push_back(id);
-  }
-  for (const auto id : closes) finish(turn, id, lock::Reply(lock::SessionClosed{}));
+  finish_all(turn, calls_.list(Kind::close), lock::SessionClosed{});
   std::erase_if(inflight_, [](const auto& entry) {
     const auto& purpose = entry.second.purpose;
     return !base::holds_alternative<ForProbe>(purpose) && !base::holds_alternative<ForCall>(purpose);
   });
-  if (!waiting_.empty()) session_.begin_opening();
+  if (calls_.backlog_front()) session_.begin_opening();
 }
 
 }  // namespace client

@@ -31,13 +31,14 @@ void Client::ask(Turn& turn) {
   if (session_.open()) {
     // By the first renewal of a resumed session its leases are measured.
     if (!session_.is_unmeasured()) {
-      number_operations();
+      number_operations(turn.now);
       ask_operations(turn);
     }
-    ask_about_session(turn);
+    ask_calls(turn, Kind::renewal);
+    if (closing() && may_close()) ask_calls(turn, Kind::close);
   }
-  ask_queries(turn);
-  ask_admin(turn);
+  ask_calls(turn, Kind::query);
+  ask_calls(turn, Kind::admin);
   probe(turn);
   check_service(turn);
 }
@@ -75,7 +76,7 @@ bool Client::due(const std::optional<Asked>& asked, Instant now) const {
 
 // A copy would only queue up behind the first request of a slow server.
 Instant Client::repeat_at(const Asked& asked) const {
-  return overdue_ && asked.final_due && !asked.direct ? std::max(asked.again, overdue_->until) : asked.again;
+  return asked.is_awaited() ? std::max(asked.again, no_repeat_before()) : asked.again;
 }
 
 // A request is repeated on the same link, because its reply may be lost while others keep the link alive.
@@ -92,8 +93,8 @@ void Client::open_session(Turn& turn) {
   open.is_temporary = config_.is_temporary;
   auto& numbered = window_.unanswered();
   const lock::Operation* first = !numbered.empty() ? &numbered.begin()->second.operation : nullptr;
-  if (first == nullptr && !waiting_.empty())
-    first = &base::get<lock::Operation>(calls_.at(waiting_.front()).question);
+  if (const auto next = calls_.backlog_front(); first == nullptr && next)
+    first = &base::get<lock::Operation>(calls_.at(*next).question);
   if (first != nullptr) open.near = lock::name_in(*first);
   const auto* transaction = base::get_if<lock::Transaction>(first);
   open.is_for_release = base::get_if<lock::Release>(first) || base::get_if<lock::Renew>(first) ||
@@ -142,23 +143,46 @@ void Client::ask_session(Turn& turn) {
 }
 
 // In the order in which they were begun, but taking back goes first.
-void Client::number_operations() {
+void Client::number_operations(Instant now) {
+  pass_waiters(now);
   while (!undo_waiting_.empty() && window_.width() <= config_.tuning.window) {
     window_.add(std::move(undo_waiting_.front()));
     undo_waiting_.pop_front();
   }
-  while (!waiting_.empty() && window_.width() <= config_.tuning.window / 2) {
-    const auto& call = calls_.at(waiting_.front());
+  for (auto next = calls_.backlog_front(); next && window_.width() <= config_.tuning.window / 2;) {
+    const auto& call = calls_.at(*next);
     if (call.after_close || is_taken_back(call)) return;
     number_next_operation();
+    next = calls_.backlog_front();
+    if (next) backlog_moved_ = now;
+  }
+}
+
+// A waiter that cannot be passed is canceled, because it would otherwise keep even releases from being sent.
+void Client::pass_waiters(Instant now) {
+  const bool is_full = (calls_.backlog_front() && window_.width() > config_.tuning.window / 2) ||
+                       (!undo_waiting_.empty() && window_.width() > config_.tuning.window);
+  const auto deadline = std::exchange(waits_end_, std::nullopt);
+  if (!is_full || !acknowledges_ || !window_.has_only_waiters()) return;
+  const auto waiters = window_.pass_waiters();
+  if (window_.width() <= config_.tuning.window / 2) return;
+  const bool is_server_old = !window_.find(waiters.front())->can_be_passed;
+  // Most waits are short.
+  if (const auto end = deadline.value_or(now + 2 * config_.reply_timeout); is_server_old && now < end) {
+    waits_end_ = end;
+    return;
+  }
+  const auto why = is_server_old ? refusal(lock::Code::wait_delays_client, config_.tuning.window / 2)
+                                 : refusal(lock::Code::too_many_waits, lock::kPassedWaitersMax);
+  for (const auto sequence : waiters) {
+    if (!undos_.contains(sequence)) take_back(now, sequence, why);
   }
 }
 
 void Client::number_next_operation() {
-  auto& call = calls_.at(waiting_.front());
-  call.sequence =
-      window_.add(Numbered{base::get<lock::Operation>(call.question), waiting_.front(), std::nullopt});
-  waiting_.pop_front();
+  const CallId id = calls_.backlog_front().value();
+  const auto& operation = base::get<lock::Operation>(calls_.at(id).question);
+  calls_.set_sequence(id, window_.add(Numbered{operation, id, std::nullopt}));
 }
 
 // Of a name whose former request is still being taken back, a new one would find the session in its own way.
@@ -172,6 +196,7 @@ bool Client::is_taken_back(const Call& call) const {
 }
 
 void Client::ask_operations(Turn& turn) {
+  if (const auto until = window_.dormant_until(); until && *until <= turn.now) window_.wake();
   const auto acknowledged = acknowledges_ ? window_.acknowledged() : lock::Sequence();
   for (auto& [sequence, numbered] : window_.unanswered()) {
     if (!due(numbered.asked, turn.now)) continue;
@@ -181,8 +206,9 @@ void Client::ask_operations(Turn& turn) {
     numbered.asked = asked_now(turn.now, final_due, direct);
     if (!numbered.first_sent) numbered.first_sent = turn.now;
     ++numbered.in_doubt;
-    send_over(direct, turn, ForSequence{sequence},
-              lock::Command(lock::Sequenced{*session_.id(), sequence, acknowledged, numbered.operation}));
+    lock::Sequenced request{*session_.id(), sequence, acknowledged, numbered.operation};
+    request.passed = window_.passed();
+    send_over(direct, turn, ForSequence{sequence}, lock::Command(std::move(request)));
   }
 }
 
@@ -191,53 +217,33 @@ bool Client::may_close() const {
   return std::ranges::none_of(undos_, [](const auto& undo) { return undo.second.is_provisional; });
 }
 
-void Client::ask_about_session(Turn& turn) {
-  for (auto& [id, call] : calls_) {
-    const bool renews = base::holds_alternative<RenewSession>(call.question);
-    if (!renews && !(base::holds_alternative<CloseSession>(call.question) && may_close())) continue;
-    if (!due(call.asked, turn.now)) continue;
-    call.asked = asked_now(turn.now, true);
-    ++call.in_doubt;
-    const auto session = *session_.id();
-    send(turn, ForCall{id},
-         renews ? lock::Command(lock::KeepAlive{session}) : lock::Command(lock::CloseSession{session}));
-  }
-}
-
-void Client::ask_queries(Turn& turn) {
-  for (auto& [id, call] : calls_) {
-    const auto* query = base::get_if<lock::Query>(&call.question);
-    if (!query || !due(call.asked, turn.now)) continue;
-    // A watch is told at once where it stands.
-    call.asked = asked_now(turn.now, !base::holds_alternative<lock::WaitStatus>(*query),
-                           routes_.link_for(*query, call.consistency));
-    send_over(call.asked->direct, turn, ForCall{id}, *query, call.consistency);
-  }
-}
-
-void Client::ask_admin(Turn& turn) {
-  for (auto& [id, call] : calls_) {
-    const auto* request = base::get_if<lock::Admin>(&call.question);
-    if (!request || !due(call.asked, turn.now)) continue;
+void Client::ask_calls(Turn& turn, Kind kind) {
+  for (const CallId id : calls_.due(kind, turn.now, no_repeat_before())) {
+    Call& call = calls_.at(id);
+    if (const auto* query = base::get_if<lock::Query>(&call.question)) {
+      const LinkId direct = routes_.link_for(*query, call.consistency);
+      // A watch is told at once where it stands.
+      calls_.set_asked(id, asked_now(turn.now, !base::holds_alternative<lock::WaitStatus>(*query), direct));
+      send_over(direct, turn, ForCall{id}, *query, call.consistency);
+      continue;
+    }
+    const auto* admin = base::get_if<lock::Admin>(&call.question);
     // A change of members or a snapshot takes as long as it takes.
-    call.asked = asked_now(turn.now, only_asks(*request));
+    calls_.set_asked(id, asked_now(turn.now, admin == nullptr || only_asks(*admin)));
     ++call.in_doubt;
-    send(turn, ForCall{id}, *request);
+    if (admin != nullptr) {
+      send(turn, ForCall{id}, *admin);
+    } else if (kind == Kind::renewal) {
+      send(turn, ForCall{id}, lock::Command(lock::KeepAlive{*session_.id()}));
+    } else {
+      send(turn, ForCall{id}, lock::Command(lock::CloseSession{*session_.id()}));
+    }
   }
 }
 
 // A session's renewals test the link; without one, something must while an answer may be a while in coming.
-bool Client::needs_probe() const {
-  if (session_.open()) return false;
-  return std::any_of(calls_.begin(), calls_.end(), [](const auto& entry) {
-    const auto* query = base::get_if<lock::Query>(&entry.second.question);
-    const auto* admin = base::get_if<lock::Admin>(&entry.second.question);
-    return (query && lock::traits_of(*query).is_standing) || (admin && !only_asks(*admin));
-  });
-}
-
 void Client::probe(Turn& turn) {
-  if (!needs_probe()) {
+  if (session_.open() || calls_.blocking_queries() + calls_.admin_changes() == 0) {
     probe_.reset();
   } else if (!probe_) {
     probe_ = Beat{turn.now + session_.period(), std::nullopt};
@@ -251,16 +257,11 @@ void Client::probe(Turn& turn) {
 std::optional<Instant> Client::oldest_command() const {
   auto oldest = session_.open() ? session_.keep_alive().awaited : std::nullopt;
   const auto consider = [&](const std::optional<Asked>& asked) {
-    if (asked && asked->final_due && !asked->direct)
-      oldest = std::min(asked->sent, oldest.value_or(asked->sent));
+    if (asked && asked->is_awaited()) keep_earliest(oldest, asked->sent);
   };
   consider(opening_asked_);
   for (const auto& [sequence, numbered] : window_.unanswered()) consider(numbered.asked);
-  for (const auto& [id, call] : calls_) {
-    if (base::holds_alternative<CloseSession>(call.question) ||
-        base::holds_alternative<RenewSession>(call.question))
-      consider(call.asked);
-  }
+  for (const Kind kind : {Kind::renewal, Kind::close}) keep_earliest(oldest, calls_.oldest_awaited(kind));
   return oldest;
 }
 
@@ -289,13 +290,11 @@ void Client::check_service(Turn& turn) {
 void Client::link_lost(Turn& turn) {
   routes_.direct().close_all(turn.effects);
   routes_.ranges().forget(link_.endpoint());
-  inflight_.clear();
+  forget_asked_over(std::nullopt);
   ++links_lost_;
   probe_.reset();
   overdue_.reset();
   opening_asked_.reset();
-  for (auto& [sequence, numbered] : window_.unanswered()) numbered.asked.reset();
-  for (auto& [id, call] : calls_) call.asked.reset();
   if (!session_.open()) return;
   auto& beat = session_.keep_alive();
   if (beat.awaited) beat = Beat{*beat.awaited, std::nullopt};

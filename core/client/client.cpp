@@ -16,10 +16,6 @@ namespace {
 // So that instants don't overflow.
 constexpr Duration kWithinMax = std::chrono::hours(24 * 365 * 100);
 
-void earliest(std::optional<Instant>& least, std::optional<Instant> candidate) {
-  if (candidate && (!least || *candidate < *least)) least = candidate;
-}
-
 }  // namespace
 
 Client::Client(Config config)
@@ -66,20 +62,18 @@ Effects Client::step(Instant now, const Input& input) {
 }
 
 void Client::begin(Turn& turn, const Begin& begin) {
-  CHECK(!calls_.contains(begin.call));
-  auto& call = calls_[begin.call];
-  call.question = begin.question;
-  call.consistency = begin.consistency;
+  calls_.add(begin.call, {.question = begin.question, .consistency = begin.consistency});
+  auto& call = calls_.at(begin.call);
   // A command that sends one request needs no second link, so its first link goes to the right server.
   const auto server = calls_.size() == 1 ? routes_.server_for(call.question) : std::string_view();
   if (!server.empty()) link_.prefer(std::string(server));
   // Reads of this kind are there to keep work from the leader.
   if (begin.consistency == lock::Consistency::stale) link_.forget_leader();
-  if (begin.within) call.until = turn.now + std::clamp(*begin.within, Duration::zero(), kWithinMax);
+  if (begin.within)
+    calls_.set_deadline(begin.call, turn.now + std::clamp(*begin.within, Duration::zero(), kWithinMax));
   base::visit(Overload{
                  [&](const lock::Operation&) {
                    call.after_close = closing();
-                   waiting_.push_back(begin.call);
                    if (session_.none()) session_.begin_opening();
                  },
                  [](const lock::Query&) {},
@@ -111,9 +105,9 @@ void Client::connected(Turn& turn, const Connected& connected) {
   if (!is_another) return;
   routes_.ranges().clear();
   if (session_.open() || early_) session_gone(turn, false);
-  for (auto& [id, call] : calls_) {
-    auto* query = base::get_if<lock::Query>(&call.question);
-    if (auto* watch = query ? base::get_if<lock::Watch>(query) : nullptr) *watch = lock::from_start(*watch);
+  for (const CallId id : calls_.list(Kind::query)) {
+    auto* watch = base::get_if<lock::Watch>(&base::get<lock::Query>(calls_.at(id).question));
+    if (watch != nullptr) *watch = lock::from_start(*watch);
   }
 }
 
@@ -185,15 +179,15 @@ void Client::unsayable(Turn& turn, const Unsayable& unsayable) {
   not_proposed(found.mapped().purpose);
   const auto* of_call = base::get_if<ForCall>(&found.mapped().purpose);
   const auto* of_sequence = base::get_if<ForSequence>(&found.mapped().purpose);
+  const Call* call = of_call ? calls_.find(of_call->call) : nullptr;
   const bool in_doubt =
-      (of_call && calls_.contains(of_call->call) && calls_.at(of_call->call).in_doubt > 0) ||
+      (call && call->in_doubt > 0) ||
       (of_sequence && window_.find(of_sequence->sequence) &&
        window_.find(of_sequence->sequence)->in_doubt > 0);
   too_old_.insert(link_.endpoint());
   const bool are_all = std::ranges::all_of(config_.endpoints,
                                            [&](const auto& endpoint) { return too_old_.contains(endpoint); });
-  const bool is_query = of_call && calls_.contains(of_call->call) &&
-                        base::holds_alternative<lock::Query>(calls_.at(of_call->call).question);
+  const bool is_query = call && base::holds_alternative<lock::Query>(call->question);
   const bool is_final = are_all || (!is_query && link_.takes_commands());
   if (!is_final || in_doubt) {
     link_.leave(turn.now, {}, turn.effects);
@@ -204,14 +198,12 @@ void Client::unsayable(Turn& turn, const Unsayable& unsayable) {
 }
 
 void Client::run_deadlines(Turn& turn) {
-  std::vector<CallId> over;
-  for (const auto& [id, call] : calls_) {
-    if (call.until && *call.until <= turn.now) over.push_back(id);
-  }
-  for (const auto id : over) time_out(turn, id);
+  for (const auto id : calls_.expired(turn.now)) time_out(turn, id);
   // Nobody is left who wants the session that isn't there yet: should it be minted after all, it expires
   // unused.
-  if (session_.opening() && !wants_session()) session_gone(turn, true);
+  const bool wants_session = !window_.unanswered().empty() || !undos_.empty() || calls_.backlog_front() ||
+                             calls_.count(Kind::renewal) != 0;
+  if (session_.opening() && !wants_session) session_gone(turn, true);
 }
 
 void Client::run_link(Turn& turn) {
@@ -229,28 +221,12 @@ void Client::run_link(Turn& turn) {
 
 // What is answered at once, so that the connection can go again: a full server has places for it.
 bool Client::asks_in_passing() const {
-  return session_.none() && std::ranges::all_of(calls_, [](const auto& call) {
-           const auto* query = base::get_if<lock::Query>(&call.second.question);
-           return query ? !lock::traits_of(*query).is_standing
-                        : base::holds_alternative<lock::Admin>(call.second.question);
-         });
+  return session_.none() && calls_.blocking_queries() == 0 &&
+         calls_.count(Kind::query) + calls_.count(Kind::admin) == calls_.size();
 }
 
 bool Client::wanted() const {
-  return !calls_.empty() || !session_.none();
-}
-
-bool Client::wants_session() const {
-  if (!window_.unanswered().empty() || !undos_.empty()) return true;
-  return !waiting_.empty() || std::any_of(calls_.begin(), calls_.end(), [](const auto& entry) {
-    return base::holds_alternative<RenewSession>(entry.second.question);
-  });
-}
-
-bool Client::closing() const {
-  return std::any_of(calls_.begin(), calls_.end(), [](const auto& entry) {
-    return base::holds_alternative<CloseSession>(entry.second.question);
-  });
+  return calls_.size() != 0 || !session_.none();
 }
 
 // When the link will have been silent for too long, should nothing come.
@@ -258,14 +234,11 @@ std::optional<Instant> Client::silence_ends() const {
   if (!link_.up()) return std::nullopt;
   std::optional<Instant> least;
   const auto awaiting = [&](Instant sent, Duration timeout) {
-    earliest(least, std::max(link_.heard(), sent) + timeout);
+    keep_earliest(least, std::max(link_.heard(), sent) + timeout);
   };
-  const auto asked = [&](const std::optional<Asked>& a) {
-    if (a && a->final_due && !a->direct) awaiting(a->sent, patience_);
-  };
-  for (const auto& [sequence, numbered] : window_.unanswered()) asked(numbered.asked);
-  for (const auto& [id, call] : calls_) asked(call.asked);
-  asked(opening_asked_);
+  for (const auto sent : {oldest_command(), calls_.oldest_awaited(Kind::query), calls_.oldest_awaited(Kind::admin)}) {
+    if (sent) awaiting(*sent, patience_);
+  }
   // A renewal that hangs must leave time to renew elsewhere.
   if (session_.open() && session_.keep_alive().awaited) {
     awaiting(*session_.keep_alive().awaited, std::min(patience_, session_.period()));
@@ -276,25 +249,28 @@ std::optional<Instant> Client::silence_ends() const {
 
 std::optional<Instant> Client::wake_at() const {
   auto least = link_.wake_at(wanted());
-  for (const auto& [id, call] : calls_) earliest(least, call.until);
+  keep_earliest(least, calls_.next_deadline());
   if (!link_.up()) return least;
 
   const auto again = [&](const std::optional<Asked>& a) {
-    if (a) earliest(least, repeat_at(*a));
+    if (a) keep_earliest(least, repeat_at(*a));
   };
   for (const auto& [sequence, numbered] : window_.unanswered()) {
     if (session_.open()) again(numbered.asked);
   }
-  for (const auto& [id, call] : calls_) {
-    if (!base::holds_alternative<CloseSession>(call.question) || may_close()) again(call.asked);
+  for (const Kind kind : {Kind::query, Kind::admin, Kind::renewal, Kind::close}) {
+    const auto next = calls_.next_repeat(kind, no_repeat_before());
+    if (next && (kind != Kind::close || may_close())) keep_earliest(least, next);
   }
+  keep_earliest(least, window_.dormant_until());
+  keep_earliest(least, waits_end_);
   again(opening_asked_);
   // ask_session() does not renew a resumed session that is being closed, so that renewal stays overdue.
-  if (session_.open() && !(session_.is_unmeasured() && closing())) earliest(least, session_.keep_alive().due);
-  if (probe_) earliest(least, probe_->due);
-  earliest(least, silence_ends());
-  earliest(least, service_check_due());
-  earliest(least, routes_.direct().wake_at(patience_));
+  if (session_.open() && !(session_.is_unmeasured() && closing())) keep_earliest(least, session_.keep_alive().due);
+  if (probe_) keep_earliest(least, probe_->due);
+  keep_earliest(least, silence_ends());
+  keep_earliest(least, service_check_due());
+  keep_earliest(least, routes_.direct().wake_at(patience_));
   return least;
 }
 

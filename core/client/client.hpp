@@ -6,8 +6,7 @@
 //
 // There is one link at a time, to the server that presumably leads, and beside it shortcuts to the leaders of
 // other groups. What stands unanswered is asked again on every new link. Of a session's operations at most
-// half as many as the servers keep replies for may lie beyond the acknowledged mark; more wait here. So an
-// Acquire that waits lets only so many others pass it.
+// half as many as the servers keep replies for are in its Window; more wait here.
 #pragma once
 
 #include <cstdint>
@@ -19,6 +18,7 @@
 
 #include "core/base/variant.hpp"
 #include "core/client/link.hpp"
+#include "core/client/pending_calls.hpp"
 #include "core/client/routes.hpp"
 #include "core/client/session.hpp"
 #include "core/client/types.hpp"
@@ -38,6 +38,8 @@ class Client {
   const std::string& endpoint() const { return link_.endpoint(); }
   // Returns how often the client has left a server or lost its connection.
   std::uint64_t links_lost() const { return links_lost_; }
+  // Returns when operations last had to stay here although the window had moved on.
+  Instant backlog_moved() const { return backlog_moved_; }
   // Its copy of the map.
   std::vector<lock::Location> locations() const { return routes_.ranges().locations(); }
   // In that cluster.
@@ -64,16 +66,8 @@ class Client {
     Effects effects;
   };
 
-  struct Call {
-    Question question;
-    std::optional<Instant> until;
-    lock::Consistency consistency = lock::Consistency::linearizable;
-    lock::Sequence sequence;          // of an Operation, once it has one
-    bool after_close = false;         // an Operation that was begun while the session was closing
-    std::optional<Asked> asked = {};  // of what is no Operation
-    std::uint32_t in_doubt = 0;       // of a CloseSession or an Admin, as in Numbered
-    std::optional<lock::Refused> busy = {};  // why a server has put it off
-  };
+  using Kind = PendingCalls::Kind;
+
   // An Acquire or Once that is being taken back.
   struct Undo {
     std::vector<std::string> names;
@@ -82,6 +76,7 @@ class Client {
         call;  // nothing: it has ended Unknown, and what it may have got is given back all the same
     std::optional<Undone> granted;
     bool is_provisional = false;  // A CloseSession would confirm its grant.
+    std::optional<lock::Refused> why = {};  // The client itself ends the wait; the caller still wants the lock.
   };
 
   // What a number on the wire stands for. Forgotten with the link.
@@ -132,8 +127,7 @@ class Client {
   void run_link(Turn& turn);
   bool wanted() const;
   bool asks_in_passing() const;
-  bool closing() const;
-  bool wants_session() const;
+  bool closing() const { return calls_.count(Kind::close) != 0; }
   std::optional<Instant> silence_ends() const;
   std::optional<Instant> wake_at() const;
 
@@ -143,12 +137,11 @@ class Client {
   void open_session(Turn& turn);
   void number_next_operation();
   void ask_operations(Turn& turn);
-  void ask_queries(Turn& turn);
-  void ask_admin(Turn& turn);
-  void ask_about_session(Turn& turn);
+  void ask_calls(Turn& turn, Kind kind);
   bool may_close() const;
   void probe(Turn& turn);
-  void number_operations();
+  void number_operations(Instant now);
+  void pass_waiters(Instant now);
   bool is_taken_back(const Call& call) const;
   void send(Turn& turn, Purpose purpose, lock::Request request);
   // `direct`: 0 for the first link.
@@ -156,16 +149,16 @@ class Client {
                  lock::Consistency consistency = lock::Consistency::linearizable);
   bool due(const std::optional<Asked>& asked, Instant now) const;
   Asked asked_now(Instant now, bool final_due, LinkId direct = {}) const;
-  bool needs_probe() const;
   std::optional<Instant> oldest_command() const;
   std::optional<Instant> service_check_due() const;
   void check_service(Turn& turn);
+  Instant no_repeat_before() const { return overdue_ ? overdue_->until : Instant(); }
   Instant repeat_at(const Asked& asked) const;
   void link_lost(Turn& turn);
 
   // routing.cpp: names of several groups.
   void lose_direct(Turn& turn, LinkId link);
-  void forget_asked_over(LinkId direct);
+  void forget_asked_over(std::optional<LinkId> direct);  // nullopt: over any link
   void run_direct(Turn& turn);
 
   // answers.cpp: what comes in. False: that can't be an answer to what was asked.
@@ -181,14 +174,14 @@ class Client {
   void finish(Turn& turn, CallId call, Outcome outcome, std::optional<Instant> holds_until = {},
               std::optional<Undone> undone = {});
   std::optional<Instant> holds_until(const Numbered& numbered, const lock::Reply& reply) const;
-  void finish_renewals(Turn& turn, const lock::Reply& reply);
+  void finish_all(Turn& turn, const std::vector<CallId>& calls, const lock::Reply& reply);
   // The session is over: certainly at the servers, or only for this client.
   void session_gone(Turn& turn, bool certain);
 
   // endings.cpp: time-outs, and requests that are taken back.
   void time_out(Turn& turn, CallId call);
-  void time_out_operation(Turn& turn, CallId id, Call& call);
-  void take_back(lock::Sequence acquire, CallId call);
+  void time_out_operation(Turn& turn, CallId id);
+  void take_back(Instant now, lock::Sequence acquire, std::optional<lock::Refused> why = {});
   bool answer_undo(Turn& turn, lock::Sequence acquire, const Numbered& asked,
                    const lock::Reply& reply);
   void give_back(Turn& turn, lock::Sequence acquire, const lock::Granted& granted);
@@ -203,9 +196,10 @@ class Client {
   Routes routes_;
   Window window_;
   bool acknowledges_ = true;  // not in a session that it has resumed
-  std::map<CallId, Call> calls_;
-  std::deque<CallId> waiting_;         // Operations without a sequence
-  std::deque<Numbered> undo_waiting_;  // Cancels and Leaves without one
+  PendingCalls calls_;
+  Instant backlog_moved_;
+  std::optional<Instant> waits_end_;   // set while waiters that old servers have queued block the window
+  std::deque<Numbered> undo_waiting_;  // Cancels and Leaves without a sequence
   std::map<lock::Sequence, Undo> undos_;
   std::optional<Asked> opening_asked_;  // while the session is being opened
   std::optional<Early> early_;          // likewise

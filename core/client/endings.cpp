@@ -22,11 +22,11 @@ bool ends_its_wait(const lock::Reply& reply) {
 }  // namespace
 
 void Client::time_out(Turn& turn, CallId id) {
-  const auto found = calls_.find(id);
-  if (found == calls_.end()) return;
-  auto& call = found->second;
+  const Call* found = calls_.find(id);
+  if (found == nullptr) return;
+  const Call& call = *found;
   base::visit(Overload{
-                 [&](const lock::Operation&) { time_out_operation(turn, id, call); },
+                 [&](const lock::Operation&) { time_out_operation(turn, id); },
                  [&](const lock::Query&) { finish(turn, id, TimedOut{}); },
                  [&](const lock::Admin& request) {
                    const bool certain = call.in_doubt == 0 || only_asks(request);
@@ -43,24 +43,20 @@ void Client::time_out(Turn& turn, CallId id) {
              call.question);
 }
 
-void Client::time_out_operation(Turn& turn, CallId id, Call& call) {
-  if (!call.sequence) {
-    std::erase(waiting_, id);
+void Client::time_out_operation(Turn& turn, CallId id) {
+  const auto sequence = calls_.sequence(id);
+  if (!sequence) {
     // In a resumed session an earlier client may have asked for it.
     return finish(turn, id, acknowledges_ ? Outcome(TimedOut{}) : Outcome(Unknown{}));
   }
-  const auto sequence = call.sequence;
   if (const auto undo = undos_.find(sequence); undo != undos_.end()) {
-    if (call.until && *call.until > turn.now) return;  // given up once more
+    if (calls_.deadline(id) > turn.now) return;  // given up once more
     undo->second.call.reset();
     return finish(turn, id, Unknown{});
   }
   const auto* numbered = window_.find(sequence);
   CHECK(numbered);
-  if (numbered->in_doubt > 0 && !names_of(numbered->operation).empty()) {
-    call.until = turn.now + config_.cancel_grace;
-    return take_back(sequence, id);
-  }
+  if (numbered->in_doubt > 0 && !names_of(numbered->operation).empty()) return take_back(turn.now, sequence);
   // Answered as far as the servers are concerned: a late copy of it finds itself below the acknowledged mark.
   const bool certain = numbered->in_doubt == 0 && acknowledges_;
   const Outcome outcome = certain ? Outcome(TimedOut{}) : Outcome(Unknown{});
@@ -68,12 +64,13 @@ void Client::time_out_operation(Turn& turn, CallId id, Call& call) {
   finish(turn, id, outcome);
 }
 
-void Client::take_back(lock::Sequence acquire, CallId call) {
+void Client::take_back(Instant now, lock::Sequence acquire, std::optional<lock::Refused> why) {
   auto& numbered = *window_.find(acquire);
   const auto* asked = base::get_if<lock::Acquire>(&numbered.operation);
-  numbered.call.reset();
+  const CallId call = std::exchange(numbered.call, std::nullopt).value();
+  calls_.set_deadline(call, now + config_.cancel_grace);
   undos_.emplace(acquire, Undo{names_of(numbered.operation), asked && asked->detached, call, std::nullopt,
-                               asked && asked->provisional});
+                               asked && asked->provisional, std::move(why)});
   undo_waiting_.push_back(
       Numbered{lock::Cancel{acquire, undos_.at(acquire).names.front()}, std::nullopt, acquire});
 }
@@ -83,7 +80,9 @@ void Client::take_back(lock::Sequence acquire, CallId call) {
 bool Client::answer_undo(Turn& turn, lock::Sequence acquire, const Numbered& asked,
                          const lock::Reply& reply) {
   const auto* granted = base::get_if<lock::Granted>(&reply);
-  if (granted && (!acknowledges_ || config_.keeps_late_grants || granted->existing)) {
+  const Undo& pending = undos_.at(acquire);
+  const bool is_wanted = pending.why && pending.call;
+  if (granted && (!acknowledges_ || config_.keeps_late_grants || granted->existing || is_wanted)) {
     // Whoever asks again under that number is told of the same grant: so it stays one.
     forget_requests(acquire);
     const auto undo = std::move(undos_.extract(acquire).mapped());
@@ -117,6 +116,7 @@ void Client::undo_settled(Turn& turn, lock::Sequence acquire, Outcome outcome) {
   forget_requests(acquire);
   const auto undo = std::move(undos_.extract(acquire).mapped());
   if (!undo.call) return;
+  if (undo.why && base::holds_alternative<TimedOut>(outcome)) outcome = lock::Reply(*undo.why);
   const bool known = !base::holds_alternative<Unknown>(outcome);
   finish(turn, *undo.call, std::move(outcome), std::nullopt, known ? undo.granted : std::nullopt);
 }
@@ -124,8 +124,7 @@ void Client::undo_settled(Turn& turn, lock::Sequence acquire, Outcome outcome) {
 // Their answers can tell nothing new.
 void Client::forget_requests(lock::Sequence acquire) {
   std::erase_if(undo_waiting_, [&](const Numbered& n) { return n.undoes == acquire; });
-  std::erase_if(window_.unanswered(),
-                [&](const auto& entry) { return entry.first == acquire || entry.second.undoes == acquire; });
+  window_.forget(acquire);
 }
 
 }  // namespace client

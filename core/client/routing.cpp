@@ -10,13 +10,10 @@ void Client::lose_direct(Turn& turn, LinkId link) {
   forget_asked_over(link);
 }
 
-void Client::forget_asked_over(LinkId direct) {
-  std::erase_if(inflight_, [&](const auto& sent) { return sent.second.direct == direct; });
-  const auto forget = [&](std::optional<Asked>& asked) {
-    if (asked && asked->direct == direct) asked.reset();
-  };
-  for (auto& [sequence, numbered] : window_.unanswered()) forget(numbered.asked);
-  for (auto& [id, call] : calls_) forget(call.asked);
+void Client::forget_asked_over(std::optional<LinkId> direct) {
+  std::erase_if(inflight_, [&](const auto& sent) { return !direct || sent.second.direct == *direct; });
+  window_.forget_asked(direct);
+  calls_.forget_asked(direct);
 }
 
 void Client::run_direct(Turn& turn) {

@@ -3,21 +3,25 @@
 #include <algorithm>
 #include <utility>
 
+#include "core/holder/lease.hpp"
+
 namespace holder {
 
 SessionLocks::SessionLocks(client::Driver& driver, client::EventLoop& loop, Duration ttl)
-    : driver_(driver), loop_(loop), ttl_(ttl), plan_(kill_plan(ttl, std::nullopt).value()) {
+    : driver_(driver),
+      loop_(loop),
+      ttl_(ttl),
+      plan_(kill_plan(ttl, std::nullopt).value()),
+      timer_(loop.make_timer()) {
   driver_.on_lost(lifeline_.guard([this](lock::Token token, const std::string& why) {
-    for (const auto& [id, entry] : entries_) {
-      if (entry->grant.granted.token == token) lose(*entry, why);
-    }
+    if (const auto held = by_token_.find(token); held != by_token_.end()) lose(held->second, why);
   }));
 }
 
 std::optional<SessionLocks::Id> SessionLocks::acquire(Request request) {
   if (const auto earlier = by_name_.find(request.name); earlier != by_name_.end()) {
-    auto& entry = *entries_.at(earlier->second);
-    if (entry.watch) entry.watch->check();
+    const auto& entry = *entries_.at(earlier->second);
+    if (entry.state == State::held) check(earlier->second);
     if (entry.state != State::lost) return std::nullopt;
     release(earlier->second, {});
   }
@@ -30,6 +34,7 @@ std::optional<SessionLocks::Id> SessionLocks::acquire(Request request) {
                                    .wait = wanted.wait ? request.wait : std::nullopt,
                                    .tests_reachability = false};
   const Id id = ++last_id_;
+  ++requested_;
   by_name_.emplace(request.name, id);
   auto& entry = *(entries_[id] = std::make_unique<Entry>());
   entry.request = std::move(request);
@@ -41,6 +46,7 @@ std::optional<SessionLocks::Id> SessionLocks::acquire(Request request) {
 void SessionLocks::on_acquired(Id id, const Acquired& acquired) {
   auto& entry = *entries_.at(id);
   const auto done = std::exchange(entry.request.done, {});
+  --requested_;
   if (acquired.verdict != Verdict::granted) {
     by_name_.erase(entry.request.name);
     forget(id, false);
@@ -49,16 +55,9 @@ void SessionLocks::on_acquired(Id id, const Acquired& acquired) {
   }
   entry.state = State::held;
   entry.grant = acquired.grant;
+  by_token_[entry.grant.granted.token] = id;
   done(acquired);
-  const auto deadline = [this, &entry] {
-    const auto until = deadline_of(entry);
-    if (until) entry.request.on_deadline(*until);
-    return until;
-  };
-  entry.watch
-      .emplace(loop_, Lease{deadline}, ttl_, plan_,
-               [&entry](const Notice& notice) { on_notice(entry, notice); })
-      .start();
+  check(id);
 }
 
 std::optional<Instant> SessionLocks::deadline_of(const Entry& entry) const {
@@ -66,18 +65,53 @@ std::optional<Instant> SessionLocks::deadline_of(const Entry& entry) const {
   return driver_.hold_deadline(entry.grant.granted.token, entry.grant.granted.ends_by);
 }
 
-void SessionLocks::on_notice(Entry& entry, const Notice& notice) {
-  using Kind = Notice::Kind;
-  if (notice.kind == Kind::lease_ends_soon && entry.request.wants_warning)
-    lose(entry, "the lease is about to expire and could not be renewed in time");
-  if (notice.kind == Kind::lease_expired || notice.kind == Kind::session_expired)
-    lose(entry, "the lease expired: no server replied in time");
+// Requires a lock that is held, or whose release has no reply yet.
+void SessionLocks::check(Id id) {
+  auto& entry = *entries_.at(id);
+  const auto deadline = deadline_of(entry);
+  const auto now = loop_.now();
+  const bool has_expired = !deadline || *deadline <= now;
+  if (entry.state == State::released) return has_expired ? forget(id, true) : schedule(id, entry, deadline);
+  if (has_expired) return lose(id, "the lease expired: no server replied in time");
+  entry.request.on_deadline(*deadline);
+  const auto lost_at = entry.request.wants_warning ? plan_.at(*deadline).term_at : *deadline;
+  if (lost_at <= now) return lose(id, "the lease is about to expire and could not be renewed in time");
+  schedule(id, entry, lost_at);
 }
 
-void SessionLocks::lose(Entry& entry, const std::string& why) {
+void SessionLocks::check_due() {
+  const std::pair session(driver_.session(), driver_.session_deadline());
+  const bool has_changed = std::exchange(checked_session_, session) != session;
+  const auto now = loop_.now();
+  std::vector<Id> due;
+  for (auto at = checks_.begin(); at != checks_.end() && (has_changed || at->first <= now); ++at)
+    due.push_back(at->second);
+  for (const Id id : due) check(id);
+  timer_at_.reset();
+  arm_timer();
+}
+
+void SessionLocks::schedule(Id id, Entry& entry, std::optional<Instant> at) {
+  if (const auto old = std::exchange(entry.check_at, at)) checks_.erase({*old, id});
+  if (!at) return;
+  checks_.emplace(*at, id);
+  arm_timer();
+}
+
+// The timer may stand still while the machine is suspended, so no wait is long.
+void SessionLocks::arm_timer() {
+  if (checks_.empty() || (timer_at_ && *timer_at_ <= checks_.begin()->first)) return;
+  const auto now = loop_.now();
+  timer_at_ = std::clamp(checks_.begin()->first, now, now + check_period(ttl_));
+  timer_->start(*timer_at_ - now, [this] { check_due(); });
+}
+
+void SessionLocks::lose(Id id, const std::string& why) {
+  auto& entry = *entries_.at(id);
   if (entry.state != State::held) return;
   entry.state = State::lost;
-  entry.watch->stop();
+  by_token_.erase(entry.grant.granted.token);
+  schedule(id, entry, std::nullopt);
   entry.request.on_lost(why);
 }
 
@@ -98,7 +132,7 @@ void SessionLocks::release(Id id, std::function<void(bool was_held)> done) {
   if (found == entries_.end() || found->second->state == State::released) return done ? done(false) : void();
   auto& entry = *found->second;
   const bool was_held = std::exchange(entry.state, State::released) == State::held;
-  entry.watch->stop();
+  if (was_held) by_token_.erase(entry.grant.granted.token);
   entry.on_released = [was_held, done = std::move(done)](bool is_held) {
     if (done) done(was_held && is_held);
   };
@@ -108,15 +142,7 @@ void SessionLocks::release(Id id, std::function<void(bool was_held)> done) {
                 lifeline_.guard([this, id](const client::Finished& finished) {
                   forget(id, !reply_as<lock::NotHeld>(finished.outcome));
                 }));
-  entry.release_timer = loop_.make_timer();
-  await_expiry(id);
-}
-
-void SessionLocks::await_expiry(Id id) {
-  const auto& entry = *entries_.at(id);
-  const auto left = deadline_of(entry).value_or(Instant()) - loop_.now();
-  if (left <= Duration(0)) return forget(id, true);
-  entry.release_timer->start(std::min(left, check_period(ttl_)), [this, id] { await_expiry(id); });
+  check(id);
 }
 
 void SessionLocks::forget(Id id, bool was_held) {
@@ -124,7 +150,7 @@ void SessionLocks::forget(Id id, bool was_held) {
   if (!node) return;
   auto& entry = *retired_.emplace_back(std::move(node.mapped()));
   if (retired_.size() == 1) loop_.post(lifeline_.guard([this] { retired_.clear(); }));
-  if (entry.release_timer) entry.release_timer->cancel();
+  schedule(id, entry, std::nullopt);
   if (entry.on_released) entry.on_released(was_held);
 }
 
@@ -135,9 +161,8 @@ void SessionLocks::close(Done done) {
 }
 
 void SessionLocks::close_if_idle() {
-  const auto is_requested = [](const auto& entry) { return entry.second->state == State::requested; };
-  if (!on_closed_ || std::ranges::any_of(entries_, is_requested)) return;
-  for (const auto& [id, entry] : entries_) lose(*entry, "its client was destroyed");
+  if (!on_closed_ || requested_ != 0) return;
+  for (const auto& [id, entry] : entries_) lose(id, "its client was destroyed");
   close_session(driver_, [this, done = std::exchange(on_closed_, {})] {
     by_name_.clear();
     while (!entries_.empty()) forget(entries_.begin()->first, true);

@@ -5,11 +5,13 @@
 #include <map>
 #include <memory>
 #include <optional>
+#include <set>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include "core/holder/acquisition.hpp"
-#include "core/holder/lease_watch.hpp"
+#include "core/holder/kill_plan.hpp"
 
 namespace holder {
 
@@ -52,16 +54,17 @@ class SessionLocks {
     std::optional<Acquisition> acquisition = {};
     State state = State::requested;
     Grant grant = {};
-    std::optional<LeaseWatch> watch = {};
+    std::optional<Instant> check_at = {};  // its key in `checks_`
     std::function<void(bool)> on_released = {};
-    std::unique_ptr<client::Timer> release_timer = {};
   };
 
   void on_acquired(Id id, const Acquired& acquired);
   std::optional<Instant> deadline_of(const Entry& entry) const;
-  static void on_notice(Entry& entry, const Notice& notice);
-  static void lose(Entry& entry, const std::string& why);
-  void await_expiry(Id id);
+  void check(Id id);
+  void check_due();
+  void schedule(Id id, Entry& entry, std::optional<Instant> at);
+  void arm_timer();
+  void lose(Id id, const std::string& why);
   void forget(Id id, bool was_held);
   void close_if_idle();
 
@@ -71,7 +74,14 @@ class SessionLocks {
   KillPlan plan_;
   Id last_id_ = 0;
   std::map<Id, std::unique_ptr<Entry>> entries_;
-  std::map<std::string, Id> by_name_;            // the entries that have not been released
+  std::map<std::string, Id> by_name_;   // the entries that have not been released
+  std::map<lock::Token, Id> by_token_;  // the entries that are held
+  std::size_t requested_ = 0;
+  // One timer serves all locks. A lock is checked when its own time comes, and when the session has changed.
+  std::set<std::pair<Instant, Id>> checks_;
+  std::pair<std::optional<lock::SessionId>, std::optional<Instant>> checked_session_;
+  std::unique_ptr<client::Timer> timer_;
+  std::optional<Instant> timer_at_;
   std::vector<std::unique_ptr<Entry>> retired_;  // until none of their callbacks is running
   Done on_closed_;                               // set while requests delay the close
   base::Lifeline lifeline_;

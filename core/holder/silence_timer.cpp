@@ -53,6 +53,8 @@ void SilenceTimer::check() {
   const auto absence = std::max<Duration>(now - next_check_, {});
   last_reply_ = std::min(now, last_reply_ + absence);
   last_report_ = std::min(now, last_report_ + absence);
+  // The request may be one of many that the client is still working through.
+  if (!reached_) last_reply_ = std::max(last_reply_, driver_.protocol().backlog_moved());
   const auto silence = now - last_reply_;
   if (timeout_ && silence >= *timeout_) return config_.on_timeout();
   if (now - last_report_ >= kReportInterval) {

@@ -152,8 +152,26 @@ void ClientThread::stop() {
 
 bool ClientThread::post(std::function<void()> task) {
   const std::lock_guard lock(mutex_);
-  if (!has_stopped_) boost::asio::post(io_, std::move(task));
-  return !has_stopped_;
+  if (has_stopped_) return false;
+  if (tasks_.empty()) boost::asio::post(io_, [this] { run_tasks(); });
+  tasks_.push_back(std::move(task));
+  return true;
+}
+
+// The event loop is first in, first out. It gets a few tasks at a time, so that renewals, replies and lease
+// deadlines do not wait for a burst of calls.
+void ClientThread::run_tasks() {
+  constexpr int kTasksPerTurn = 64;
+  for (int i = 0; i < kTasksPerTurn; ++i) {
+    std::unique_lock lock(mutex_);
+    const auto task = std::move(tasks_.front());
+    tasks_.pop_front();
+    const bool is_last = tasks_.empty();
+    lock.unlock();
+    task();
+    if (is_last) return;
+  }
+  boost::asio::post(io_, [this] { run_tasks(); });
 }
 
 void ClientThread::acquire(std::string name, LockOptions options, Refusal* refusal,

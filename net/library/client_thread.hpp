@@ -3,6 +3,7 @@
 
 #include <boost/asio/executor_work_guard.hpp>
 #include <boost/asio/io_context.hpp>
+#include <deque>
 #include <functional>
 #include <memory>
 #include <mutex>
@@ -52,6 +53,7 @@ class ClientThread : public std::enable_shared_from_this<ClientThread> {
 
   // Returns false if the thread has stopped, so that the task will never run.
   bool post(std::function<void()> task);
+  void run_tasks();
   void begin(const RequestPtr& request);
   holder::SessionLocks::Request request_for(const RequestPtr& request, const std::shared_ptr<Hold>& hold);
   Outcome failure_of(const Request& request, const holder::Acquired& acquired) const;
@@ -68,6 +70,7 @@ class ClientThread : public std::enable_shared_from_this<ClientThread> {
   bool has_acquired_ = false;
 
   std::mutex mutex_;
+  std::deque<std::function<void()>> tasks_;  // run_tasks() is posted while this is not empty
   bool has_stopped_ = false;
   std::thread thread_;
 };

@@ -58,6 +58,7 @@ const LargeRequests::Copy* LargeRequests::find(const lock::Sequenced& request) c
   if (found == copies_.end()) return nullptr;
   auto first = found->second.request;
   first.acknowledged = request.acknowledged;
+  first.passed = request.passed;
   return first == request ? &found->second : nullptr;
 }
 

@@ -442,7 +442,9 @@ Invalid SessionTable::validate(SessionId id, const Session& session, Validator& 
   if (session.is_temporary && !expires) return "a session of another group is temporary";
   if (!validator.fits(session.who.size())) return "a client's description is too long";
   // A Cancel that takes the last place stores two replies. An import adds the replies of another group.
-  if (session.outcomes.size() + session.waiting.size() > widest.replies_per_session + 1 && !has_groups)
+  const std::size_t passed = validator.head.rules().passes_waiters ? kPassedWaitersMax : 0;
+  if (session.outcomes.size() + session.waiting.size() > widest.replies_per_session + passed + 1 &&
+      !has_groups)
     return "a session has too many requests";
   for (const auto& [sequence, outcome] : session.outcomes) {
     if (sequence <= session.acknowledged) return "an acknowledged reply is still stored";

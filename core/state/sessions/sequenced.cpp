@@ -32,8 +32,28 @@ Refused too_many_replies(const Context& ctx) {
   return refusal(Code::too_many_replies, ctx.head.limits.replies_per_session);
 }
 
-bool is_full(const Context& ctx, const Session& session) {
-  return session.outcomes.size() + session.waiting.size() >= ctx.head.limits.replies_per_session;
+bool is_full(const Context& ctx, const Sequenced& request, const Session& session) {
+  // The request's own list may be out of date, so it does not set the allowance.
+  const std::size_t passed = request.passed && ctx.head.rules().passes_waiters ? kPassedWaitersMax : 0;
+  return session.outcomes.size() + session.waiting.size() >= ctx.head.limits.replies_per_session + passed;
+}
+
+// Drops the replies that the client has. `overflowed` keeps late copies of their requests from being
+// executed.
+void acknowledge_passed(Context& ctx, Session& session, const Passed& passed) {
+  session.overflowed = std::max(session.overflowed, passed.through);
+  auto range = passed.waiting.begin();
+  for (auto at = session.outcomes.begin(); at != session.outcomes.end() && at->first <= passed.through;) {
+    const Sequence sequence = at->first;
+    while (range != passed.waiting.end() && range->last < sequence) ++range;
+    if (range != passed.waiting.end() && range->first <= sequence) {
+      ++at;
+      continue;
+    }
+    ctx.sessions.count_reply(session, at->second, -1);
+    session.about.erase(sequence);
+    at = session.outcomes.erase(at);
+  }
 }
 
 // From level 4, an account whose stored replies have used its share can only renew and end what it has.
@@ -180,6 +200,7 @@ Reply answer_without_session(Context& ctx, const Sequenced& request) {
 // Returns the reply to a request that has arrived before.
 std::optional<Reply> deduplicate(Context& ctx, const Sequenced& request, Session& session) {
   acknowledge(ctx, request.session, session, request.acknowledged);
+  if (request.passed && ctx.head.rules().passes_waiters) acknowledge_passed(ctx, session, *request.passed);
   if (request.sequence <= session.acknowledged) return StaleSequence{};
   if (const auto known = session.outcomes.find(request.sequence); known != session.outcomes.end())
     return replay(ctx, request.operation, known->second);
@@ -203,7 +224,7 @@ std::optional<Reply> locate(Context& ctx, const Sequenced& request, Session& ses
 // new request up to its number stays refused.
 std::optional<Reply> admit(const Context& ctx, const Sequenced& request, Session& session) {
   const bool exceeds_share = exceeds_reply_share(ctx, session, request.operation);
-  if (request.sequence > session.overflowed && (exceeds_share || is_full(ctx, session)))
+  if (request.sequence > session.overflowed && (exceeds_share || is_full(ctx, request, session)))
     session.overflowed = request.sequence;
   if (request.sequence > session.overflowed) return std::nullopt;
   return exceeds_share ? refusal(Code::memory_share_used) : too_many_replies(ctx);

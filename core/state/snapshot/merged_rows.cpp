@@ -228,6 +228,10 @@ class RowMerger {
   void restore_reply(Token token, const Hold& hold, const HoldEntry& entry) {
     const auto session = rows_.sessions.find(entry.session);
     if (session == rows_.sessions.end() || entry.acquire <= session->second.acknowledged) return;
+    // The client has acknowledged it selectively.
+    if (Rules::at(first_.level()).passes_waiters && entry.acquire <= session->second.overflowed &&
+        !session->second.outcomes.contains(entry.acquire))
+      return;
     Outcome& outcome = session->second.outcomes[entry.acquire];
     if (const auto* granted = base::get_if<Granted>(&outcome); granted != nullptr && granted->token == token)
       return;

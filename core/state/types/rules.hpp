@@ -164,6 +164,10 @@ struct Rules {
   bool pins_entries = level >= base::kLevelFifth;
   // A release ends an entry only when it is both the newest and the one that a client has inferred.
   bool releases_by_marks = level >= base::kLevelFifth;
+  // A client can acknowledge the replies that follow a waiting request.
+  bool passes_waiters = level >= base::kLevelFifth;
+  // The quota `waiters` does not count the holders of shared and counted locks.
+  bool spares_holders_from_quota = level >= base::kLevelFifth;
   // An exported range is imported only by a group whose log can store the fields of level 5.
   bool exports_fifth_level = level >= base::kLevelFifth;
 };

@@ -66,7 +66,7 @@ struct Session {
   LogTime end;
   Sequence acknowledged;
   // Every request that was new at or below this and isn't among `outcomes` was refused for want of room, and
-  // stays so.
+  // stays so, or its reply was acknowledged selectively (Passed).
   Sequence overflowed;
   std::map<Sequence, Outcome> outcomes;
   std::map<Sequence, Waiting> waiting;

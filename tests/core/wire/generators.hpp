@@ -120,7 +120,9 @@ class Filler {
   void fill(lock::Fingerprint& v) { (*this)(v.sequence, v.hash); }
   void fill(lock::KeepAlive& v) { (*this)(v.session, v.by, v.acknowledged, v.announced); }
   void fill(lock::CloseSession& v) { (*this)(v.session, v.by); }
-  void fill(lock::Sequenced& v) { (*this)(v.session, v.sequence, v.acknowledged, v.operation, v.by); }
+  void fill(lock::Sequenced& v) { (*this)(v.session, v.sequence, v.acknowledged, v.operation, v.by, v.passed); }
+  void fill(lock::SequenceRange& v) { (*this)(v.first, v.last); }
+  void fill(lock::Passed& v) { (*this)(v.through, v.waiting); }
   void fill(lock::Recover& v) { (*this)(v.epoch_floor, v.no_grants_for, v.note); }
   void fill(lock::Setting& v) { (*this)(v.name, v.value); }
   void fill(lock::Configure& v) { (*this)(v.settings, v.by); }
@@ -252,7 +254,7 @@ class Filler {
   void fill(lock::SessionClosed&) {}
   void fill(lock::SessionExpired&) {}
   void fill(lock::Granted& v) { (*this)(v.token, v.lease, v.waited, v.ends_by, v.entries, v.attempt); }
-  void fill(lock::Queued& v) { (*this)(v.holder, v.held_for, v.ahead); }
+  void fill(lock::Queued& v) { (*this)(v.holder, v.held_for, v.ahead, v.can_be_passed); }
   void fill(lock::Held& v) { (*this)(v.holder, v.held_for); }
   void fill(lock::Released& v) { fill(v.has_ended); }
   void fill(lock::Renewed& v) { fill(v.lease); }
@@ -314,7 +316,7 @@ class Filler {
   void fill(lock::Health& v) {
     (*this)(v.node, v.cluster, v.version, v.role, v.term, v.leader, v.commit, v.last_index, v.members);
     (*this)(v.level, v.certificates, v.other_groups);
-    (*this)(v.caught_up, v.waiting_for, v.grace_left, v.voters, v.changing, v.can_lose);
+    (*this)(v.caught_up, v.waiting_for, v.grace_left, v.voters, v.changing, v.can_lose, v.wall_time_us);
   }
   void fill(lock::NotLeader& v) { fill(v.leader); }
   void fill(lock::LeadershipLost&) {}

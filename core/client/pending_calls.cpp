@@ -1,0 +1,162 @@
+#include "core/client/pending_calls.hpp"
+
+#include <algorithm>
+
+#include "core/base/check.hpp"
+#include "core/base/overload.hpp"
+#include "core/client/fit.hpp"
+
+namespace client {
+
+namespace {
+
+PendingCalls::Kind kind_of(const Question& question) {
+  using Kind = PendingCalls::Kind;
+  return base::visit(base::Overload{[](const lock::Operation&) { return Kind::operation; },
+                                    [](const lock::Query&) { return Kind::query; },
+                                    [](const lock::Admin&) { return Kind::admin; },
+                                    [](const CloseSession&) { return Kind::close; },
+                                    [](const RenewSession&) { return Kind::renewal; }},
+                     question);
+}
+
+bool may_take_long(const Question& question) {
+  if (const auto* query = base::get_if<lock::Query>(&question)) return lock::traits_of(*query).is_standing;
+  const auto* admin = base::get_if<lock::Admin>(&question);
+  return admin != nullptr && !only_asks(*admin);
+}
+
+void append_until(const std::set<std::pair<Instant, CallId>>& calls, Instant now, std::vector<CallId>& to) {
+  for (auto at = calls.begin(); at != calls.end() && at->first <= now; ++at) to.push_back(at->second);
+}
+
+}  // namespace
+
+PendingCalls::Lane& PendingCalls::lane_of(const Entry& entry) {
+  return lanes_.at(static_cast<std::size_t>(kind_of(entry.call.question)));
+}
+
+void PendingCalls::index(CallId id, const Entry& entry) {
+  if (base::holds_alternative<lock::Operation>(entry.call.question)) {
+    if (!entry.sequence) backlog_.emplace(entry.arrival, id);
+  } else if (Lane& own = lane_of(entry); entry.asked) {
+    (entry.asked->is_awaited() ? own.awaited : own.others).emplace(entry.asked->again, id);
+  } else {
+    own.unsent.insert(id);
+  }
+}
+
+void PendingCalls::unindex(CallId id, const Entry& entry) {
+  if (base::holds_alternative<lock::Operation>(entry.call.question)) {
+    if (!entry.sequence) backlog_.erase(entry.arrival);
+  } else if (Lane& own = lane_of(entry); entry.asked) {
+    (entry.asked->is_awaited() ? own.awaited : own.others).erase({entry.asked->again, id});
+  } else {
+    own.unsent.erase(id);
+  }
+}
+
+void PendingCalls::add(CallId id, Call call) {
+  const auto [at, is_new] = entries_.emplace(id, Entry{std::move(call), ++arrivals_});
+  CHECK(is_new);
+  Lane& own = lane_of(at->second);
+  ++own.count;
+  if (may_take_long(at->second.call.question)) ++own.slow;
+  index(id, at->second);
+}
+
+void PendingCalls::erase(CallId id) {
+  const auto node = entries_.extract(id);
+  CHECK(node);
+  const Entry& entry = node.mapped();
+  Lane& own = lane_of(entry);
+  --own.count;
+  if (may_take_long(entry.call.question)) --own.slow;
+  if (entry.deadline) deadlines_.erase({*entry.deadline, id});
+  unindex(id, entry);
+}
+
+Call* PendingCalls::find(CallId id) {
+  const auto found = entries_.find(id);
+  return found == entries_.end() ? nullptr : &found->second.call;
+}
+
+std::vector<CallId> PendingCalls::list(Kind kind) const {
+  CHECK(kind != Kind::operation);
+  return due(kind, Instant{Duration::max()}, {});
+}
+
+void PendingCalls::set_deadline(CallId id, Instant deadline) {
+  if (const auto old = std::exchange(entries_.at(id).deadline, deadline)) deadlines_.erase({*old, id});
+  deadlines_.emplace(deadline, id);
+}
+
+std::optional<Instant> PendingCalls::next_deadline() const {
+  return deadlines_.empty() ? std::nullopt : std::optional(deadlines_.begin()->first);
+}
+
+std::vector<CallId> PendingCalls::expired(Instant now) const {
+  std::vector<CallId> ids;
+  append_until(deadlines_, now, ids);
+  std::ranges::sort(ids);
+  return ids;
+}
+
+std::optional<CallId> PendingCalls::backlog_front() const {
+  return backlog_.empty() ? std::nullopt : std::optional(backlog_.begin()->second);
+}
+
+std::vector<CallId> PendingCalls::backlog() const {
+  std::vector<CallId> ids;
+  ids.reserve(backlog_.size());
+  for (const auto& [arrival, id] : backlog_) ids.push_back(id);
+  return ids;
+}
+
+void PendingCalls::set_sequence(CallId id, lock::Sequence sequence) {
+  Entry& entry = entries_.at(id);
+  unindex(id, entry);
+  entry.sequence = sequence;
+  index(id, entry);
+}
+
+void PendingCalls::set_asked(CallId id, const std::optional<Asked>& asked) {
+  Entry& entry = entries_.at(id);
+  unindex(id, entry);
+  entry.asked = asked;
+  index(id, entry);
+}
+
+void PendingCalls::forget_asked(std::optional<LinkId> direct) {
+  for (const Kind kind : {Kind::query, Kind::admin, Kind::renewal, Kind::close}) {
+    for (const CallId id : list(kind)) {
+      const auto& sent = asked(id);
+      if (sent && (!direct || sent->direct == *direct)) set_asked(id, std::nullopt);
+    }
+  }
+}
+
+std::vector<CallId> PendingCalls::due(Kind kind, Instant now, Instant not_before) const {
+  const Lane& own = lane(kind);
+  std::vector<CallId> ids(own.unsent.begin(), own.unsent.end());
+  if (not_before <= now) append_until(own.awaited, now, ids);
+  append_until(own.others, now, ids);
+  std::ranges::sort(ids);
+  return ids;
+}
+
+std::optional<Instant> PendingCalls::next_repeat(Kind kind, Instant not_before) const {
+  const Lane& own = lane(kind);
+  std::optional<Instant> next;
+  if (!own.awaited.empty()) next = std::max(own.awaited.begin()->first, not_before);
+  if (!own.others.empty()) keep_earliest(next, own.others.begin()->first);
+  return next;
+}
+
+std::optional<Instant> PendingCalls::oldest_awaited(Kind kind) const {
+  const ByTime& awaited = lane(kind).awaited;
+  if (awaited.empty()) return std::nullopt;
+  return asked(awaited.begin()->second).value().sent;
+}
+
+}  // namespace client

@@ -37,8 +37,10 @@ Mix usual_mix(const std::string& program) {
   if (program == "reader") return {{"read", 100}, {"wait", 0}, {"watch", 0}, {"watch_one", 0}};
   if (program == "register") return {{"read", 30}, {"cas", 70}};
   if (program == "modes") return {{"take", 92}, {"break", 8}, {"contradict", 0}, {"write", 0}};
-  if (program == "run")
-    return {{"lock", 50}, {"key", 15}, {"while_pid", 20}, {"break", 15}, {"acquire", 10}, {"library", 10}};
+  if (program == "run") {
+    return {{"lock", 50},    {"key", 15},     {"while_pid", 20}, {"break", 15},
+            {"acquire", 10}, {"library", 10}, {"standby", 0}};
+  }
   if (program == "general") {
     return {{"acquire", 30},  {"release", 5}, {"downgrade", 3}, {"break", 3},  {"renew", 4},
             {"write", 8},     {"clear", 3},   {"once", 14},     {"read", 8},   {"wait", 2},

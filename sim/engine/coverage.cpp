@@ -95,6 +95,7 @@ constexpr Counter kCounters[] = {
     {"list_pages_read"},
     {"listings"},
     {"liveness_not_demanded"},
+    {"locks_beside_waits"},
     {"lock_granted"},
     {"logs_cut", true},
     {"malformed_refused"},

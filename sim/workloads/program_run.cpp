@@ -21,7 +21,8 @@ struct LibraryUse {
   std::string name;
   bool is_shared = false;
   std::optional<Duration> wait;
-  Duration work;  // under each lock
+  Duration work;            // under each lock
+  bool is_standby = false;  // It uses other locks while it waits.
 };
 
 class LibraryClient {
@@ -42,6 +43,7 @@ class LibraryClient {
     if (!id) co_return agent_.fail(kCommandsCheck, "lock_not_reusable: the library refuses " + use_.name);
     if (random.chance(150'000))
       cancel_timer_->start(Duration(random.between(0, 300'000'000)), [this, id] { locks_.cancel(*id); });
+    if (use_.is_standby) co_await use_other_locks();
     co_await agent_.until_true(is_done_);
     if (!belief_) co_return;
     agent_.note("library_locks");
@@ -72,6 +74,28 @@ class LibraryClient {
   }
 
  private:
+  // Standbys share these locks, so some of the requests wait as well.
+  Task use_other_locks() {
+    constexpr std::uint64_t kLocksMax = 60;
+    constexpr std::uint64_t kNames = 12;
+    for (std::uint64_t used = 0; used < kLocksMax && !is_done_ && !agent_.winding_down(); ++used) {
+      holder::SessionLocks::Request other{"run/other/" + std::to_string(agent_.random().below(kNames))};
+      other.wait = agent_.session_ttl();
+      other.done = [this](const holder::Acquired& acquired) {
+        is_other_done_ = true;
+        has_other_ = acquired.verdict == holder::Verdict::granted;
+      };
+      other.on_deadline = [](Instant) {};
+      other.on_lost = [](const std::string&) {};
+      is_other_done_ = false;
+      const auto id = locks_.acquire(std::move(other)).value();
+      co_await agent_.until_true(is_other_done_);
+      if (!has_other_) continue;
+      if (!is_done_ && used > client::Tuning{}.window / 2) agent_.note("locks_beside_waits");
+      locks_.release(id, {});
+    }
+  }
+
   holder::SessionLocks::Request request() {
     holder::SessionLocks::Request request{use_.name, use_.is_shared, use_.wait};
     request.done = [this](const holder::Acquired& acquired) {
@@ -110,6 +134,8 @@ class LibraryClient {
   bool is_done_ = false;
   bool is_lost_ = false;
   bool is_closing_ = false;
+  bool is_other_done_ = false;
+  bool has_other_ = false;
 };
 
 // Runs one process that uses the C++ library. Acquires the lock once or several times in one client, which it
@@ -144,9 +170,9 @@ class RunCommands : public Rounds {
     } else if (what == "key") {
       const auto script = process.script(work);
       co_await process.run_with_key(script, no_wait, wait);
-    } else if (what == "library") {
+    } else if (what == "library" || what == "standby") {
       const LibraryUse use{name, number % 2 == 1 && random.chance(500'000), no_wait ? Duration(0) : wait,
-                           work};
+                           work, what == "standby"};
       co_await use_library(agent, use);
     } else {
       const lock::Operation request = request_of(random, name, number, no_wait, what != "lock");

@@ -10,6 +10,12 @@ target_include_directories(waiters_bench PRIVATE ${PROJECT_SOURCE_DIR})
 target_link_libraries(waiters_bench PRIVATE net_server)
 set_target_properties(waiters_bench PROPERTIES RUNTIME_OUTPUT_DIRECTORY ${PROJECT_BINARY_DIR})
 
+if(TARGET lockd_client)
+  add_executable(library_bench EXCLUDE_FROM_ALL library.cpp)
+  target_link_libraries(library_bench PRIVATE lockd::client)
+  set_target_properties(library_bench PROPERTIES RUNTIME_OUTPUT_DIRECTORY ${PROJECT_BINARY_DIR})
+endif()
+
 add_executable(records_bench EXCLUDE_FROM_ALL records.cpp)
 target_include_directories(records_bench PRIVATE ${PROJECT_SOURCE_DIR})
 target_link_libraries(records_bench PRIVATE net_server)

@@ -222,6 +222,23 @@ void check_a_broken_lock() {
              "the new lock stays held");
 }
 
+void check_a_standby() {
+  constexpr int kLocks = 5'000;
+  lockd::Client active, standby;
+  auto leading = held(active.acquire("leader"));
+  std::promise<lockd::Outcome> succession;
+  standby.acquire("leader", {}, [&](lockd::Outcome outcome) { succession.set_value(std::move(outcome)); });
+  std::atomic<int> granted = 0;
+  for (int i = 0; i < kLocks; ++i) {
+    standby.acquire("order-" + std::to_string(i), {},
+                    [&](const lockd::Outcome& outcome) { granted += outcome.index() == 0 ? 1 : 0; });
+  }
+  held(standby.acquire("last-order")).release();
+  check(granted == kLocks, "a client that waits for one lock can use others");
+  leading.release();
+  held(succession.get_future().get());
+}
+
 void check_a_lost_cluster() {
   lockd::Client client({.lease = 1s});
   Watched watched;
@@ -248,6 +265,7 @@ int main() {
   check_exit_in_a_callback();
   check_a_loss_during_exit();
   check_a_destroyed_client();
+  check_a_standby();
   check_a_broken_lock();
   check_a_lost_cluster();
 }

@@ -42,6 +42,37 @@ TEST(StoredReplies, AreLimitedInBytes) {
   EXPECT_THAT(world.ask_as(session, refused.value, failing), is<Refused>());
 }
 
+// The session's first request waits for "a", and the client has all other replies.
+Reply pass_first(World& world, SessionId session, std::uint64_t sequence, const Operation& operation) {
+  Sequenced request{session, Sequence(sequence), {}, operation};
+  request.passed = Passed{Sequence(sequence - 1), {{Sequence(1), Sequence(1)}}};
+  return world.apply(request);
+}
+
+TEST(PassedWaiter, KeepsItsPlaceAndItsReplyWhileLaterRepliesAreDropped) {
+  World world;
+  const auto holder = world.open(), session = world.open();
+  const auto token = world.take(holder, "a");
+  world.ask_as(session, 1, wait_for("a"));
+  for (std::uint64_t i = 2; i < 200; ++i)
+    ASSERT_THAT(pass_first(world, session, i, try_for(std::to_string(i))), is<Granted>());
+  world.ask(holder, Release{"a", token});
+  pass_first(world, session, 200, try_for("b"));
+  EXPECT_EQ(world.machine.sessions().at(session).outcomes.size(), 2u);
+  EXPECT_THAT(world.ask_as(session, 1, wait_for("a")), is<Granted>());
+}
+
+TEST(PassedWaiter, DoesNotLetALateCopyOfALaterRequestRunAgain) {
+  World world;
+  const auto holder = world.open(), session = world.open();
+  world.take(holder, "a");
+  world.ask_as(session, 1, wait_for("a"));
+  const auto token = base::get<Granted>(world.ask_as(session, 2, try_for("b"))).token;
+  pass_first(world, session, 3, Release{"b", token});
+  EXPECT_THAT(world.ask_as(session, 2, try_for("b")), is<Refused>());
+  EXPECT_FALSE(world.holder("b"));
+}
+
 TEST(Retry, OfARefusedRequestStaysRefused) {
   World world;
   const auto holder = world.open(), session = world.open();

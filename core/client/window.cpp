@@ -36,10 +36,11 @@ lock::Sequence Window::acknowledged() const {
   return passed_.empty() ? through() : passed_.front().previous();
 }
 
+// The caller may change when the request is due, so it does not stay dormant.
 Numbered* Window::find(lock::Sequence sequence) {
-  if (const auto it = unanswered_.find(sequence); it != unanswered_.end()) return &it->second;
-  const auto it = dormant_.find(sequence);
-  return it == dormant_.end() ? nullptr : &it->second;
+  unanswered_.insert(dormant_.extract(sequence));
+  const auto it = unanswered_.find(sequence);
+  return it == unanswered_.end() ? nullptr : &it->second;
 }
 
 void Window::forget_asked(std::optional<LinkId> direct) {
@@ -63,7 +64,6 @@ void Window::queued(lock::Sequence sequence, const Asked& asked, bool can_be_pas
 
 void Window::rest_if_queued(lock::Sequence sequence) {
   const auto found = unanswered_.find(sequence);
-  if (found == unanswered_.end()) return;
   const auto& asked = found->second.asked;
   if (!asked || asked->final_due) return;
   if (dormant_.empty()) dormant_until_.reset();

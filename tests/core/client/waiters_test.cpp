@@ -69,6 +69,15 @@ TEST_F(Waiters, AreRepeatedOnTheNextConnection) {
   EXPECT_EQ(newest().sequence, lock::Sequence(1));
 }
 
+TEST_F(Waiters, AreRepeatedIfAServerPostponesThem) {
+  s.operate(acquire());
+  const Send request = s.sent.back();
+  write(100);
+  s.reply(&request, lock::Busy{lock::Millis(300), refusal(lock::Code::keys_are_moving)});
+  s.pass(300ms);
+  EXPECT_EQ(newest().sequence, lock::Sequence(1));
+}
+
 TEST_F(Waiters, GetANewNumberIfTheServersHaveWithdrawnThem) {
   const auto wait = s.operate(acquire());
   write(100);

@@ -38,6 +38,16 @@ TEST(NoFalseAlarm, ForAClientThatSleepsBeyondTheTimeline) {
     EXPECT_EQ(violation_of("", program, R"({"at": "3s", "do": "heal"})"), "") << program;
 }
 
+TEST(NoFalseAlarm, ForADiskThatFillsWhileNothingIsWritten) {
+  const auto scenario = parse_scenario(R"({"raftsim": 1, "name": "x",
+    "workload": [{"program": "locks", "ttl": "30s", "hold": "30s"}],
+    "timeline": [{"at": "3s", "do": "disk", "how": "full", "select": "one", "for": "20s"},
+                 {"at": "40s", "do": "heal"}]})",
+                                       "x.json");
+  const auto run = run_seed(scenario.value(), 1);
+  EXPECT_EQ(run.violation ? run.violation->what : "", "");
+}
+
 // In this seed a request waits for an election and for moves, and two groups take turns on a slow disk.
 TEST(NoFalseAlarm, ForGroupsThatShareASlowDisk) {
   auto scenario = standing("slow-disks");

@@ -67,7 +67,11 @@ void HealthChecks::find_missed_alarms(const Server& server, lock::Cause cause,
   const auto service = lock::service_with(cause);
   const auto& machine = server.node().machine();
   auto& disk = deployment_.servers.at(server.place()).disk();
-  if (cause == lock::Cause::healthy && disk.troubles().full.active > 0)
+  // A simulated server measures its free space only when it uses its disk.
+  const auto& full = disk.troubles().full;
+  const auto earlier = earlier_full_hits_.find(server.place());
+  const bool has_met_full_disk = full.hits > (earlier == earlier_full_hits_.end() ? 0 : earlier->second);
+  if (cause == lock::Cause::healthy && full.active > 0 && has_met_full_disk)
     errors.push_back({kMissedAlarm, reports(cause) + "its disk is full", to_notice_});
   if (service == lock::Service::grants && machine.rest())
     errors.push_back({kMissedAlarm, reports(cause) + "it grants nothing in the grace period", {}});
@@ -146,6 +150,8 @@ std::optional<Violation> HealthChecks::check(Time now, const StablePeriod& perio
   // A stray server may have the id of a member.
   if (deployment_.strays.any_up()) return std::nullopt;
   for (const auto& server : deployment_.servers) {
+    if (const auto& full = server->disk().troubles().full; full.active == 0)
+      earlier_full_hits_[server->place()] = full.hits;
     if (!is_running(server->place())) continue;
     const auto cause = server->node().service().of_server().cause;
     std::vector<Error> errors;

@@ -48,6 +48,7 @@ class HealthChecks {
   Time next_{0};
   StablePeriod period_;
   std::map<std::string, Sighting> sightings_;
+  std::map<Place, std::uint64_t> earlier_full_hits_;  // DiskTrouble::hits when the disk last had space
 };
 
 }  // namespace sim

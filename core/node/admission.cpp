@@ -52,11 +52,14 @@ bool may_grant(const lock::Operation& operation, const lock::Machine& machine) {
   });
 }
 
-// Only a successor suspends a cluster of several servers, and it never sees what that cluster stores.
+// Only a successor suspends a cluster of several servers, and it never sees what that cluster stores. Work
+// that is under way can still end, so that it is not repeated if the suspension is lifted.
 bool is_lost_to_a_successor(const lock::Operation& operation, const raft::Configuration& cluster) {
   const bool concerns_a_hold =
       base::holds_alternative<lock::Renew>(operation) || base::holds_alternative<lock::Release>(operation) ||
-      base::holds_alternative<lock::Leave>(operation) || base::holds_alternative<lock::Cancel>(operation);
+      base::holds_alternative<lock::Leave>(operation) || base::holds_alternative<lock::Cancel>(operation) ||
+      base::holds_alternative<lock::FinishOnce>(operation) ||
+      base::holds_alternative<lock::ReportRun>(operation);
   return cluster.members.size() > 1 && !concerns_a_hold;
 }
 

@@ -142,9 +142,9 @@ std::string describe_rival(const OwnView& own, const Answer& answer) {
                         ? " belongs to another cluster, " + base::hex(health->cluster)
                         : std::string(" runs on a copy of this server's data");
   return "the listed address " + answer.address + what +
-         ", and could grant the same locks; keep the data of one cluster, and on each other server stop "
-         "lockd, "
-         "empty the data directory and start it again, or else correct --members";
+         ", and could grant the same locks; correct --members if either is a trial. Otherwise keep the data "
+         "of one cluster, and on each other server stop lockd, move the data directory away and start it "
+         "again";
 }
 
 // The other members of a larger cluster talk to the process at the member address, so that one is the member.

@@ -267,11 +267,16 @@ std::vector<std::string> find_lasting_separations(const Global& global,
   auto notices = find_separated_leaders(global, servers, groups);
   if (notices.empty()) return notices;
   std::this_thread::sleep_for(kSettlingTime);
-  const auto reply = query_any(servers, lock::Query(lock::GetGroups{.only_leaders = true}),
-                               std::min<base::Duration>(global.timeout, kGroupsWithin));
+  std::vector<std::string> endpoints;
+  for (const auto& server : servers) {
+    if (server.health) endpoints.push_back(server.endpoint);
+  }
+  const auto within = std::min<base::Duration>(global.timeout, kGroupsWithin);
+  const auto settled = health_of(endpoints, within);
+  const auto reply = query_any(settled, lock::Query(lock::GetGroups{.only_leaders = true}), within);
   const auto* later = reply ? base::get_if<lock::Groups>(&*reply) : nullptr;
   if (later == nullptr) return notices;
-  const auto again = find_separated_leaders(global, servers, later->groups);
+  const auto again = find_separated_leaders(global, settled, later->groups);
   std::erase_if(notices, [&](const auto& notice) { return std::ranges::count(again, notice) == 0; });
   return notices;
 }

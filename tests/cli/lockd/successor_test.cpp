@@ -1,4 +1,6 @@
 // Real servers of a cluster that a recovery or a restore has replaced, beside its successor.
+#include <fstream>
+
 #include "tests/cli/lockd/listed_servers.hpp"
 
 namespace lockd_test {
@@ -52,6 +54,24 @@ TEST_F(Successor, StopsOldServersWithoutAListUntilItsAddressIsEmpty) {
   start(1);
   for (const int old : {2, 3}) EXPECT_TRUE(servers_[old]->says("granting again")) << servers_[old]->output();
   EXPECT_EQ(ctl({"acquire", "-w", "30s", "deploy"}).code, 0);
+}
+
+TEST_F(Successor, DoesNotKeepOldServersFromRecordingAJobThatIsRunning) {
+  start_all();
+  ASSERT_EQ(ctl({"backup", "saved"}).code, 0);
+  const auto old = at(2) + "," + at(3);
+  world::Running job({world::lockctl(), "--endpoints", old, "once", "job", "--", "sh", "-c",
+                      "touch started; until [ -e suspended ]; do sleep 0.05; done"},
+                     {}, directory_);
+  ASSERT_TRUE(world::eventually([&] { return std::filesystem::exists(directory_ + "/started"); }));
+  lose_volume(1);
+  Program restore(
+      {"restore", directory_ + "/saved", "--data", data(1), "--listen", at(1), "--grant-after", "now"});
+  ASSERT_EQ(restore.exit_code(), 0) << restore.output();
+  start(1, {});
+  for (const int server : {2, 3}) ASSERT_TRUE(servers_[server]->says("granting nothing new"));
+  std::ofstream(directory_ + "/suspended").put('\n');
+  EXPECT_EQ(job.wait().code, 0);
 }
 
 TEST_F(Successor, AtAListedAddressThatIsNoMembersStopsOnlyTheClientsThatAreGivenIt) {

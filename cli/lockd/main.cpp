@@ -98,7 +98,9 @@ net::Endpoint reached_at(const lockd::Options& options, const net::Endpoint& kno
   return is_other_host || listen->port != known.port ? *listen : known;
 }
 
-struct Services {
+struct Services : net::Services {
+  void drain(std::function<void()> done) override { http ? http->drain(std::move(done)) : done(); }
+
   std::unique_ptr<net::http::Service> http;
   std::unique_ptr<net::redis::Service> redis;
 };
@@ -120,7 +122,7 @@ net::StartServices extra_services(const lockd::Options& options, const net::Secu
   const auto outage_max = std::max(net::http::ServiceLimits().outage_max, 3 * options.tuning.election_max);
   return [http = options.http, outage_max, url, name = options.display_name, redis, origins = options.origins,
           security](const net::Log& log, const net::ServerAccess& server,
-                    std::size_t connections) -> base::Result<std::shared_ptr<void>> {
+                    std::size_t connections) -> base::Result<std::shared_ptr<net::Services>> {
     const auto services = std::make_shared<Services>();
     if (http && redis) connections /= 2;
     if (http) {
@@ -135,7 +137,7 @@ net::StartServices extra_services(const lockd::Options& options, const net::Secu
       if (!service) return base::Error{origins.message("redis", service.error())};
       services->redis = std::move(service).value();
     }
-    return std::shared_ptr<void>(services);
+    return std::shared_ptr<net::Services>(services);
   };
 }
 

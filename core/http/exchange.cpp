@@ -101,15 +101,16 @@ std::optional<std::uint64_t> Exchange::failed_attempts() const {
   return client_->protocol().links_lost();
 }
 
-// A request in the client's own session is not canceled, because a retry must find it.
+// A write with an idempotency key is not canceled, because a retry must find it.
 void Exchange::end_wait(const std::string& reason) {
   if (!failed_attempts()) return;
   is_waiting_ = false;
-  if (config_.resumed) {
+  if (config_.resumed && config_.resumed->fingerprint) {
     const auto self = shared_from_this();
     pending_call_.reset();
     client_.reset();
-    return respond(problem_of(client::Unknown{}));
+    return respond(problem(ErrorCode::unknown, "outcome unknown: this server cannot serve requests (" +
+                                                   reason + "); retry with the same Idempotency-Key"));
   }
   outage_ = lock::refusal(lock::Code::server_out_of_service, reason);
   client_->give_up(*pending_call_);

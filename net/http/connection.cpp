@@ -67,10 +67,10 @@ void Connection::dispatch() {
   }
   auto& request = base::get<Request>(next);
   deadline_.cancel();
-  has_request_ = true;
+  has_request_ = has_served_ = true;
   is_head_ = request.method == "HEAD";
   is_read_only_ = is_head_ || request.method == "GET";
-  keeps_alive_ = request.keeps_alive;
+  keeps_alive_ = request.keeps_alive && !is_winding_down_;
   if (limits_.interim_interval && !is_head_) schedule_interim(interim_response_for(request));
   // All but the last read of the request has been reserved.
   request_memory_.force(memory_of(request));
@@ -83,6 +83,14 @@ void Connection::work_on_request(std::function<void()> work) {
   if (pass().turns()->is_running()) return work();
   pass().turns()->set_urgent(is_urgent_);
   in_turn(std::move(work));
+}
+
+// A client expects that a connection may close between two requests, but not before the first one.
+bool Connection::wind_down() {
+  is_winding_down_ = true;
+  keeps_alive_ = false;
+  if (has_served_ && is_idle() && !is_lingering_) end("the server is stopping");
+  return !is_open() || is_lingering_;
 }
 
 void Connection::resume() {

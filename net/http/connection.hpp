@@ -52,6 +52,9 @@ class Connection : public ::http::Responder, public PortConnection {
   bool reserve(std::size_t bytes) override { return request_memory_.resize(bytes); }
   // Runs `work` for the current request in a turn of the account that has sent it.
   void work_on_request(std::function<void()> work);
+  // Makes the current request the last one, or the first one if none has arrived. The caller repeats the call
+  // until it returns true, when nothing is left to send.
+  bool wind_down();
 
   // Returns true if no request or response is in progress.
   bool is_idle() const { return !has_request_ && !reader_.has_begun() && unsent() == 0; }
@@ -82,6 +85,8 @@ class Connection : public ::http::Responder, public PortConnection {
   bool has_request_ = false;   // a request awaits its response
   bool is_head_ = false;       // its response has no body
   bool keeps_alive_ = true;
+  bool has_served_ = false;
+  bool is_winding_down_ = false;
   bool closes_after_flush_ = false;
   bool is_lingering_ = false;  // after the last response
 };

@@ -1,6 +1,7 @@
 #include "net/http/service.hpp"
 
 #include <algorithm>
+#include <boost/asio/post.hpp>
 #include <list>
 #include <utility>
 #include <vector>
@@ -21,6 +22,10 @@ using ::http::ErrorCode;
 using ::http::Exchange;
 
 namespace {
+
+// This outlasts the time for which a client tries to cancel a request, so that every waiter gets a response.
+constexpr std::chrono::seconds kDrainTimeout{3};
+constexpr std::chrono::milliseconds kDrainInterval{5};
 
 // Clients without TLS are accepted and then get an HTTP error, because most programs display a response and
 // none displays a TLS alert.
@@ -79,6 +84,7 @@ struct Service::Impl {
               const Serve& serve) const;
   void on_request(Open& open, Request request);
   void closed(Opened::iterator open, const std::string& why);
+  void drain(base::Instant deadline, const std::function<void()>& done);
 
   ServiceThread thread;
   ServiceLoop loop;
@@ -92,6 +98,7 @@ struct Service::Impl {
   Gate gate;
   ::http::SessionPool sessions{loop};
   Opened opened;  // the oldest first
+  Timer drain_timer{thread.io()};
 };
 
 void Service::Impl::accept(Socket socket) {
@@ -170,6 +177,21 @@ void Service::Impl::closed(Opened::iterator open, const std::string& why) {
   if (exchange) exchange->on_disconnect();
 }
 
+// Each pass also ends the waits that have begun since the last one. An exchange without a connection may
+// still be undoing a grant.
+void Service::Impl::drain(base::Instant deadline, const std::function<void()>& done) {
+  bool is_drained = true;
+  for (const auto& open : opened) is_drained &= open.connection->wind_down();
+  for (const auto& weak : exchanges) {
+    if (const auto exchange = weak.lock()) {
+      is_drained = false;
+      exchange->end_wait("it is stopping");
+    }
+  }
+  if (is_drained || loop.now() >= deadline) return done();
+  drain_timer.start(kDrainInterval, [this, deadline, done] { drain(deadline, done); });
+}
+
 base::Result<std::unique_ptr<Service>> Service::open(const Log& log, const Endpoint& endpoint,
                                                      const Security& security, ServerAccess server,
                                                      ServiceLimits limits, const PublicUrl& public_url,
@@ -185,6 +207,13 @@ base::Result<std::unique_ptr<Service>> Service::open(const Log& log, const Endpo
 }
 
 Service::Service(std::unique_ptr<Impl> impl) : impl_(std::move(impl)) {}
+
+void Service::drain(std::function<void()> done) {
+  boost::asio::post(impl_->thread.io(), [impl = impl_.get(), done = std::move(done)] {
+    impl->thread.stop_accepting();
+    impl->drain(impl->loop.now() + kDrainTimeout, done);
+  });
+}
 
 Service::~Service() {
   impl_->thread.stop();

@@ -1,6 +1,7 @@
 // Serves HTTP on its own port and thread. The server's event loop sees ordinary clients.
 #pragma once
 
+#include <functional>
 #include <memory>
 
 #include "core/base/result.hpp"
@@ -32,6 +33,9 @@ class Service {
                                                      ServiceLimits limits = {},
                                                      const PublicUrl& public_url = {},
                                                      const std::string& cluster_name = {});
+  // Stops accepting, withdraws and answers the requests that wait, and completes the others. Then calls
+  // `done` on the port's thread, after three seconds at the latest.
+  void drain(std::function<void()> done);
   // Ends every connection, and waits for its thread.
   ~Service();
   Service(const Service&) = delete;

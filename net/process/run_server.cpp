@@ -61,8 +61,10 @@ class Shutdown {
            StopSignal& signal)
       : io_(io), log_(log), end_(end), service_manager_(service_manager), signal_(signal), linger_(io) {}
 
-  void watch(ServerProcess& server) {
+  // `services` may be null.
+  void watch(ServerProcess& server, Services* services) {
     server_ = &server;
+    services_ = services;
     await_signal();
   }
   void failed(const store::Failure& failure) {
@@ -87,14 +89,15 @@ class Shutdown {
   }
 
  private:
-  // A second signal stops the server without waiting for a new leader.
+  // A second signal stops the server without waiting for its services or a new leader.
   void await_signal() {
     signal_.await(lifeline_.guard([this] {
       if (std::exchange(signalled_, true)) return stop();
       log_.event("stopping");
       service_manager_.stopping();
       await_signal();
-      server_->retire([this] { stop(); });
+      const std::function<void()> retire = lifeline_.guard([this] { server_->retire([this] { stop(); }); });
+      services_ ? services_->drain([&io = io_, retire] { boost::asio::post(io, retire); }) : retire();
     }));
   }
   void stop() {
@@ -111,6 +114,7 @@ class Shutdown {
   StopSignal& signal_;
   Timer linger_;
   ServerProcess* server_ = nullptr;
+  Services* services_ = nullptr;
   bool signalled_ = false;
   base::Lifeline lifeline_;
 };
@@ -183,13 +187,13 @@ End run_server(const Log& log, std::unique_ptr<store::Store> store, const ServeO
                           .outdated = [&] { shutdown.outdated(options.data, identity); }});
     for (auto& [group, recovered] : groups) server.add(group, std::move(recovered));
     for (auto& acceptor : base::get<Listeners>(opened).acceptors) server.accept_at(std::move(acceptor));
-    std::shared_ptr<void> services;
+    std::shared_ptr<Services> services;
     if (options.services) {
       auto started = options.services(log, server.access(), budget.service_connections);
       if (!started) return void(end = CannotListen{CannotListen::On::service, started.error()});
       services = std::move(started).value();
     }
-    shutdown.watch(server);
+    shutdown.watch(server, services.get());
     const ReloadSignal reload_signal(io, [&] {
       auto members = options.reload ? options.reload() : std::nullopt;
       if (members) server.set_listed_members(std::move(*members));

@@ -19,11 +19,18 @@
 
 namespace net {
 
-// Starts the services that run next to the server, such as HTTP, on their own threads and with at most
-// `connections` connections. They reach the server through ServerAccess, and stop when the returned object
-// is destroyed. An error means that one of them cannot listen.
-using StartServices = std::function<base::Result<std::shared_ptr<void>>(const Log&, const ServerAccess&,
-                                                                        std::size_t connections)>;
+// The services that run next to the server on their own threads, such as HTTP, until this is destroyed.
+class Services {
+ public:
+  virtual ~Services() = default;
+  // Ends their clients' requests while the server still works. `done` may run on any thread.
+  virtual void drain(std::function<void()> done) = 0;
+};
+
+// Starts the services with at most `connections` connections. They reach the server through ServerAccess. An
+// error means that one of them cannot listen.
+using StartServices = std::function<base::Result<std::shared_ptr<Services>>(const Log&, const ServerAccess&,
+                                                                            std::size_t connections)>;
 
 struct ServeOptions {
   std::optional<Endpoint> listen;  // nullopt if only the socket is served

@@ -25,6 +25,8 @@ class ServiceThread {
   // `on_accept`. Without credentials or `plain_too`, the endpoint must be a loopback address.
   base::Status start(const Log& log, const std::string& protocol, const Endpoint& endpoint,
                      const Security& security, Listener::OnAccept on_accept);
+  // Closes the listener. Only the thread may call this.
+  void stop_accepting() { listener_->close(); }
   // Stops the event loop and waits for the thread, if it was started.
   void stop();
 

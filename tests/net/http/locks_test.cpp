@@ -1,4 +1,5 @@
 // Locks, records and sessions, as a client such as curl uses them.
+#include <csignal>
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 #include <thread>
@@ -25,6 +26,12 @@ Headers keyed(const std::string& key, const Servers& servers = server(), int at 
   const auto session =
       servers.call("POST", "/v1/sessions", "", {}, at).json()["session"].get<std::uint64_t>();
   return {{"Lockd-Session", std::to_string(session)}, {"Idempotency-Key", key}};
+}
+
+void await_waiters(const Servers& servers, const std::string& name, int count, int at) {
+  const auto end = std::chrono::steady_clock::now() + std::chrono::seconds(30);
+  while (servers.call("GET", lock_path(name), "", {}, at).json()["waiters"] != count)
+    ASSERT_LT(std::chrono::steady_clock::now(), end);
 }
 
 TEST(HttpLocks, ThatAreBlockedWithoutAHolderNameNoHolder) {
@@ -318,6 +325,63 @@ TEST(HttpSessions, ThatAreFullRefuseNewRequests) {
   // An earlier request can still be repeated.
   key["Idempotency-Key"] = "0";
   EXPECT_EQ(server().call("DELETE", "/v1/records/" + name, "", key).status, 200u);
+}
+
+TEST(HttpStop, AnswersAndWithdrawsTheWaiters) {
+  Servers three(3);
+  for (const bool stops_leader : {false, true}) {
+    const int stopped = (three.leader() + (stops_leader ? 0 : 1)) % 3, other = (stopped + 1) % 3;
+    const auto name = fresh_name();
+    const auto granted = three.call("POST", lock_path(name), "", {}, other);
+    auto session = keyed("", three, other);
+    session.erase("Idempotency-Key");
+    Wire alone(three.http_port(stopped)), in_session(three.http_port(stopped));
+    alone.send(request("POST", lock_path(name) + "?wait=1h"));
+    in_session.send(request("POST", lock_path(name) + "?wait=1h", "", session));
+    await_waiters(three, name, 2, other);
+    three.program(stopped).signal(SIGTERM);
+    for (auto* wire : {&alone, &in_session}) {
+      auto response = wire->response();
+      ASSERT_EQ(response.status, 503u) << response.body;
+      EXPECT_THAT(response.body, HasSubstr("stopping"));
+      EXPECT_EQ(response.headers["connection"], "close");
+    }
+    EXPECT_EQ(three.call("DELETE", held_as(name, granted), "", {}, other).status, 200u);
+    EXPECT_EQ(three.call("POST", lock_path(name), "", {}, other).status, 200u);
+    EXPECT_EQ(three.program(stopped).exit_code(), 0);
+    three.start(stopped);
+  }
+}
+
+TEST(HttpStop, LetsAWaiterWithAKeyContinueAtAnotherServer) {
+  Servers three(3);
+  const auto granted = three.call("POST", lock_path("a"));
+  const auto waiting = request("POST", lock_path("a") + "?wait=1h", "", keyed("k", three));
+  Wire first(three.http_port(0)), retry(three.http_port(1));
+  first.send(waiting);
+  await_waiters(three, "a", 1, 1);
+  three.program(0).signal(SIGTERM);
+  ASSERT_EQ(first.response().status, 504u);
+  retry.send(waiting);
+  EXPECT_EQ(three.call("DELETE", held_as("a", granted), "", {}, 1).status, 200u);
+  EXPECT_EQ(retry.response().status, 200u);
+}
+
+TEST(HttpStop, CompletesARequestThatHasBegunButWaitsForNoneForever) {
+  Servers one;
+  const auto text = request("POST", lock_path("a"), "{}", {{"Expect", "100-continue"}});
+  Wire slow(one.http_port()), silent(one.http_port()), idle(one.http_port());
+  for (auto* wire : {&slow, &silent}) {
+    wire->send(text.substr(0, text.size() - 2));
+    ASSERT_EQ(wire->response().status, 100u);
+  }
+  idle.send(request("GET", "/health"));
+  ASSERT_EQ(idle.response().status, 200u);
+  one.program().signal(SIGTERM);
+  EXPECT_EQ(idle.rest(), "");
+  slow.send("{}");
+  EXPECT_EQ(slow.response().status, 200u);
+  EXPECT_EQ(one.program().exit_code(), 0);
 }
 
 // Two of three servers are down. A waiter may have been granted the lock, but a read has no effect.

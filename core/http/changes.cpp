@@ -5,7 +5,6 @@
 #include "core/base/parse_integer.hpp"
 #include "core/http/operations.hpp"
 #include "core/http/responses.hpp"
-#include "core/json/parse.hpp"
 #include "core/render/key_json.hpp"
 #include "core/render/reply_json.hpp"
 
@@ -17,6 +16,7 @@ using nlohmann::json;
 
 // Proxies close a silent connection, usually after a minute.
 constexpr std::chrono::seconds kHeartbeatInterval{15};
+constexpr const char* kEventStreamType = "text/event-stream";
 
 // An event without `id` leaves the client's position unchanged, so a reconnecting client receives a partly
 // delivered batch again from its start.
@@ -25,6 +25,11 @@ std::string event_of(const char* kind, const json& data, const std::string& id) 
   if (*kind) text += "event: " + std::string(kind) + "\n";
   if (!id.empty()) text += "id: " + id + "\n";
   return text + "data: " + render::json_line(data) + "\n";
+}
+
+// The body of an error is one line of JSON.
+std::string end_event_of(const Response& error) {
+  return "event: end\ndata: " + error.body + "\n";
 }
 
 std::string events_of(const lock::Changes& changes) {
@@ -63,7 +68,7 @@ class EventStream : public std::enable_shared_from_this<EventStream> {
  private:
   // The stream begins only with the first reply, so that a refusal can be an ordinary response.
   void send_events(const lock::Reply& reply) {
-    if (!std::exchange(is_begun_, true)) exchange_->begin_stream("text/event-stream");
+    if (!std::exchange(is_begun_, true)) exchange_->begin_stream(kEventStreamType);
     exchange_->push(
         base::visit(base::Overload{[](const lock::Changes& changes) { return events_of(changes); },
                                    [](const lock::Reset& reset) { return events_of(reset); },
@@ -73,11 +78,10 @@ class EventStream : public std::enable_shared_from_this<EventStream> {
   }
   void finish(const client::Finished& finished) {
     timer_->cancel();
-    if (is_begun_ && !exchange_->is_disconnected()) {
-      const auto why = bounded_json::parse(problem_of(finished.outcome).body, bounded_json::kOwnValuesMax);
-      exchange_->push(event_of("end", why.value(), ""));
-    }
-    is_begun_ ? exchange_->end_stream() : exchange_->respond(problem_of(finished.outcome));
+    const auto error = problem_of(finished.outcome);
+    if (!is_begun_) return exchange_->respond(error);
+    if (!exchange_->is_disconnected()) exchange_->push(end_event_of(error));
+    exchange_->end_stream();
   }
   void schedule_heartbeat() {
     timer_->start(kHeartbeatInterval, [this] {
@@ -106,6 +110,17 @@ void follow_changes(const ExchangePtr& exchange, const std::string&) {
 constexpr Route kChangeRoutes[] = {{"GET", "/v1/changes", follow_changes}};
 
 }  // namespace
+
+// The target may begin with the prefix of a proxy.
+bool accepts_only_events(const Request& request) {
+  const auto path = std::string_view(request.target).substr(0, request.target.find('?'));
+  return path.ends_with(kChangeRoutes[0].path) && request.header("accept") == kEventStreamType;
+}
+
+Response for_event_source(const Response& response) {
+  const bool is_temporary = response.status == 429 || response.status == 503 || response.status == 504;
+  return is_temporary ? Response{.type = kEventStreamType, .body = end_event_of(response)} : response;
+}
 
 std::span<const Route> change_routes() {
   return kChangeRoutes;

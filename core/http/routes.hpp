@@ -38,6 +38,13 @@ Routes api_routes();
 // Runs the matching handler, or responds with 404 or 405. HEAD is served as GET.
 void serve(const ExchangePtr& exchange, const Routes& table);
 
+// Returns true for a request for changes that accepts nothing but an event stream, as an EventSource sends
+// it.
+bool accepts_only_events(const Request& request);
+// An EventSource closes for good on any status but 200. Returns an event stream that ends with `response` if
+// that is a temporary error, so that the client reconnects. Otherwise returns `response`.
+Response for_event_source(const Response& response);
+
 // Returns true for a request that keeps or ends a hold. A busy port serves those first.
 bool is_renewal_or_release(const Request& request);
 

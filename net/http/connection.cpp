@@ -70,6 +70,7 @@ void Connection::dispatch() {
   has_request_ = has_served_ = true;
   is_head_ = request.method == "HEAD";
   is_read_only_ = is_head_ || request.method == "GET";
+  is_event_source_ = is_read_only_ && ::http::accepts_only_events(request);
   keeps_alive_ = request.keeps_alive && !is_winding_down_;
   if (limits_.interim_interval && !is_head_) schedule_interim(interim_response_for(request));
   // All but the last read of the request has been reserved.
@@ -118,7 +119,7 @@ void Connection::refuse_early(const Response& response) {
 
 void Connection::abort_request(const Response& response) {
   has_request_ = true;
-  keeps_alive_ = is_head_ = false;
+  keeps_alive_ = is_head_ = is_event_source_ = false;
   reader_ = RequestReader(limits_.request);
   respond(response);
 }
@@ -129,15 +130,20 @@ void Connection::refuse(const RequestReader::Malformed& malformed) {
       {.status = malformed.status, .type = "text/plain; charset=utf-8", .body = malformed.why + "\n"});
 }
 
+std::string Connection::serialize(const Response& response) const {
+  if (is_event_source_) return text_of(::http::for_event_source(response), keeps_alive_, !is_head_);
+  return text_of(response, keeps_alive_, !is_head_);
+}
+
 void Connection::respond(const Response& response) {
   if (!is_open() || !has_request_) return;
   deadline_.cancel();
   if (!response.is_stream) request_memory_.force(0);
   closes_after_flush_ = response.is_stream ? is_head_ : !keeps_alive_;
-  if (!try_write(text_of(response, keeps_alive_, !is_head_))) {
+  if (!try_write(serialize(response))) {
     // An error would deny what the request has changed.
     if (!is_read_only_ || response.is_stream) return close(kNoMemoryShare);
-    write(text_of(no_room(), keeps_alive_, !is_head_));
+    write(serialize(no_room()));
   }
   // A stream ends with its connection.
   if (!is_open() || response.is_stream || closes_after_flush_) return;

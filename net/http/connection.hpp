@@ -71,6 +71,7 @@ class Connection : public ::http::Responder, public PortConnection {
   void schedule_interim(std::string_view text);
   void refuse(const RequestReader::Malformed& malformed);
   void abort_request(const Response& response);
+  std::string serialize(const Response& response) const;
   // Closes the connection after `timeout`. A later call replaces the timer.
   void close_after(base::Duration timeout, const char* why);
 
@@ -81,6 +82,7 @@ class Connection : public ::http::Responder, public PortConnection {
   Reservation request_memory_;
   bool is_paused_ = false;  // until the client has read its responses
   bool is_urgent_ = false;
+  bool is_event_source_ = false;
   bool is_read_only_ = false;  // the request changes nothing
   bool has_request_ = false;   // a request awaits its response
   bool is_head_ = false;       // its response has no body

@@ -102,5 +102,21 @@ TEST(HttpChanges, AndWaitsEndAtAServerWithoutAMajority) {
   EXPECT_EQ(for_outcome.response().code(), "unavailable");
 }
 
+TEST(HttpChanges, ReportOnlyTemporaryErrorsToAnEventSourceAsEvents) {
+  const Headers event_source = {{"Accept", "text/event-stream"}};
+  const Servers minority(3, 1);
+  Wire other_client(minority.http_port());
+  other_client.send(request("GET", "/v1/changes"));
+  Events events("/v1/changes?name=a", event_source, minority);
+  ASSERT_THAT(events.head(), testing::StartsWith("HTTP/1.1 200"));
+  EXPECT_THAT(events.head(), HasSubstr("Content-Type: text/event-stream\r\n"));
+  const auto end = events.next();
+  EXPECT_EQ(end.kind, "end");
+  EXPECT_EQ(end.data["code"], "unavailable");
+  EXPECT_EQ(other_client.response().status, 503u);
+  EXPECT_EQ(minority.call("GET", "/ready", "", event_source).status, 503u);
+  EXPECT_EQ(minority.call("GET", "/v1/changes?since=x", "", event_source).status, 400u);
+}
+
 }  // namespace
 }  // namespace http_test

@@ -46,6 +46,12 @@ void Exchange::resume(client::Resumed session) {
   keeps_session_ = true;
 }
 
+lock::SessionId Exchange::leave_own_session() {
+  drop_driver();
+  keeps_session_ = false;
+  return std::exchange(config_.resumed, std::nullopt).value_or(client::Resumed()).session;
+}
+
 client::Driver& Exchange::client() {
   reuse_.reset();
   if (client_) return *client_;
@@ -144,11 +150,7 @@ void Exchange::confirm(holder::Grant grant, base::Duration timeout, holder::Conf
   if (holder::Confirmation::is_ready(grant, loop_.now()))
     return then({Confirmed::Kind::valid, grant.deadline});
   // In the client's session the renewal would count as a request, and a retry would get its stored reply.
-  if (config_.resumed && grant.ttl) {
-    drop_driver();
-    config_.resumed.reset();
-    keeps_session_ = false;
-  }
+  if (config_.resumed && grant.ttl) leave_own_session();
   const auto reuse = reuse_;
   confirmation_.emplace(client(), loop_, std::move(grant), holder::Confirmation::Config{timeout});
   confirmation_->start(

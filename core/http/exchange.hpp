@@ -39,6 +39,8 @@ class Exchange : public std::enable_shared_from_this<Exchange> {
 
   // Uses the client's own session, which stays open after the response. Requires that no call was made yet.
   void resume(client::Resumed session);
+  // Makes the following calls in a temporary session instead. Returns the client's own session.
+  lock::SessionId leave_own_session();
   // Sets the lease of a session that is opened for this request.
   void set_session_ttl(lock::Millis ttl) { config_.session_ttl = ttl; }
   void keep_session() { keeps_session_ = true; }

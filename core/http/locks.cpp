@@ -1,4 +1,5 @@
 // Routes for locks. A hold has its own lease, which outlives the connection and the session.
+#include <algorithm>
 #include <nlohmann/json.hpp>
 
 #include "core/http/listings.hpp"
@@ -87,11 +88,46 @@ void renew_lock(const ExchangePtr& exchange, const std::string& name) {
   });
 }
 
-std::optional<Response> response_to_release(const lock::Reply& reply, const client::Finished&) {
-  if (base::holds_alternative<lock::Released>(reply)) return json_response(json::object());
-  const auto* broken = base::get_if<lock::Broken>(&reply);
-  if (!broken) return std::nullopt;
-  return json_response({{"blocked_for_ms", broken->blocked_for.count()}});
+Response response_to_release(const client::Outcome& outcome) {
+  if (holder::reply_as<lock::Released>(outcome)) return json_response(json::object());
+  const auto* broken = holder::reply_as<lock::Broken>(outcome);
+  return broken ? json_response({{"blocked_for_ms", broken->blocked_for.count()}}) : problem_of(outcome);
+}
+
+// Ends the entries that `session` has in the hold, one by one. Responds with `if_none` if it has none.
+void release_entries(const ExchangePtr& exchange, const lock::GetEntries& hold, lock::SessionId session,
+                     const Response& if_none) {
+  exchange->call(lock::Query(hold), kReplyTimeout, [=](const client::Finished& listed) {
+    if (!holder::has_reply(listed.outcome)) return exchange->respond(problem_of(client::Unknown{}));
+    const auto* list = holder::reply_as<lock::EntryList>(listed.outcome);
+    if (!list) return exchange->respond(if_none);
+    const auto own = std::ranges::find(list->entries, session, &lock::ListedEntry::session);
+    if (own == list->entries.end()) return exchange->respond(if_none);
+    const lock::Operation release =
+        lock::release_of_owner(hold.name, {.entries = {*own}, .token = hold.token});
+    exchange->call(release, kReplyTimeout, [=](const client::Finished& released) {
+      if (!holder::reply_as<lock::Released>(released.outcome))
+        return exchange->respond(problem_of(client::Unknown{}));
+      release_entries(exchange, hold, session, response_to_release(released.outcome));
+    });
+  });
+}
+
+// No reply is stored, so a copy of the request must be harmless: it ends only entries of the full session, or
+// the only entry of a token. A copy cannot tell whether an earlier one has succeeded, so it fails with
+// `full`.
+void release_for_full_session(const ExchangePtr& exchange, lock::Release release, const Response& full) {
+  const auto session = exchange->leave_own_session();
+  if (release.entry && release.entry->session != session) return exchange->respond(full);
+  const lock::GetEntries hold{release.name, release.token};
+  release.refuses_nested = !release.entry;
+  exchange->call(lock::Operation(std::move(release)), kReplyTimeout, [=](const client::Finished& finished) {
+    if (refusal_in(finished, lock::Code::entry_not_named))
+      return release_entries(exchange, hold, session, full);
+    const bool may_be_applied = holder::reply_as<lock::Released>(finished.outcome) ||
+                                base::holds_alternative<client::Unknown>(finished.outcome);
+    exchange->respond(may_be_applied ? response_to_release(finished.outcome) : full);
+  });
 }
 
 // With a reason, the request breaks another client's hold.
@@ -106,7 +142,12 @@ void release_lock(const ExchangePtr& exchange, const std::string& name) {
     lock::Operation operation = lock::Release{.name = name, .token = found.token, .reports_end = true};
     if (!found.entries.empty()) operation = lock::release_of_owner(name, found);
     if (reason) operation = lock::Break{name, found.token, *reason, at_once};
-    call_and_respond(exchange, operation, kReplyTimeout, response_to_release);
+    exchange->call_in_any_session(operation, kReplyTimeout, [=](const client::Finished& finished) {
+      const auto response = response_to_release(finished.outcome);
+      const auto* release = base::get_if<lock::Release>(&operation);
+      if (!release || !refusal_in(finished, lock::Code::too_many_replies)) return exchange->respond(response);
+      release_for_full_session(exchange, *release, response);
+    });
   });
 }
 

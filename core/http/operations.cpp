@@ -157,6 +157,11 @@ void acquire_and_respond(const ExchangePtr& exchange, Fields& fields, lock::Acqu
   });
 }
 
+const lock::Refused* refusal_in(const client::Finished& finished, lock::Code code) {
+  const auto* refused = holder::reply_as<lock::Refused>(finished.outcome);
+  return refused && refused->code == code ? refused : nullptr;
+}
+
 void call_and_respond(const ExchangePtr& exchange, client::Question request, base::Duration timeout,
                       ResponseBuilder build_response) {
   exchange->call_in_any_session(

@@ -43,6 +43,9 @@ Response unless_valid(const holder::Confirmed& confirmed);
 // Consumes the fields that every request for a hold has, acquires the hold and responds.
 void acquire_and_respond(const ExchangePtr& exchange, Fields& fields, lock::Acquire request);
 
+// Returns null unless the request was refused with this code.
+const lock::Refused* refusal_in(const client::Finished& finished, lock::Code code);
+
 // Builds the response to a successful reply. Returns nullopt for any other reply, which becomes an error.
 using ResponseBuilder = std::function<std::optional<Response>(const lock::Reply&, const client::Finished&)>;
 void call_and_respond(const ExchangePtr& exchange, client::Question request, base::Duration timeout,

@@ -98,6 +98,9 @@ bool is_waiting_request(const client::Question& request) {
 client::Outcome failure_in(const client::Question& request, const HttpResult& result, const Body& body) {
   const auto& code = result.code;
   if (code == "unknown" || code == "session_expired" || code == "lease_over") return client::Unknown{};
+  // A full session stores no reply for a release, so another copy of it may still be applied.
+  if (code == "session_full" && base::get_if<lock::Release>(base::get_if<lock::Operation>(&request)))
+    return client::Unknown{};
   if (result.is_refusal) return lock::Reply(lock::Refused{});
   if (code == "held" && !is_waiting_request(request)) return lock::Reply(lock::Held{});
   if (code == "held" || code == "given_up" || code == "unavailable" || code == "no_outcome")

@@ -327,6 +327,35 @@ TEST(HttpSessions, ThatAreFullRefuseNewRequests) {
   EXPECT_EQ(server().call("DELETE", "/v1/records/" + name, "", key).status, 200u);
 }
 
+// The larger number of requests also fills the session's table of fingerprints.
+TEST(HttpSessions, ThatAreFullCanStillRelease) {
+  for (const int requests : {64, 256}) {
+    auto key = keyed("");
+    const auto call = [&](const char* method, const std::string& target, const std::string& its_key) {
+      key["Idempotency-Key"] = its_key;
+      return server().call(method, target, "", key);
+    };
+    const auto single = fresh_name(), nested = fresh_name(), owned = fresh_name(), foreign = fresh_name();
+    call("POST", lock_path(nested), "outer");
+    call("POST", lock_path(owned) + "?owner=me", "take");
+    const std::pair<std::string, std::string> holds[] = {
+        {single, held_as(single, call("POST", lock_path(single), "take"))},
+        {nested, held_as(nested, call("POST", lock_path(nested), "inner"))},
+        {foreign, held_as(foreign, server().call("POST", lock_path(foreign)))},
+        {owned, lock_path(owned) + "?owner=me"}};
+    for (int i = 0; i < requests; ++i) call("DELETE", "/v1/records/" + single, std::to_string(i));
+    ASSERT_EQ(call("POST", lock_path(fresh_name()), "take").code(), "session_full");
+    for (const auto& [name, hold] : holds) {
+      ASSERT_EQ(call("DELETE", hold, "release").status, 200u) << hold;
+      // A late copy leaves the next hold alone.
+      const auto next = server().call("POST", lock_path(name) + "?owner=me");
+      ASSERT_EQ(next.status, 200u) << hold;
+      EXPECT_EQ(call("DELETE", hold, "release").code(), "session_full") << hold;
+      EXPECT_EQ(server().call("GET", held_as(name, next)).status, 200u) << hold;
+    }
+  }
+}
+
 TEST(HttpStop, AnswersAndWithdrawsTheWaiters) {
   Servers three(3);
   for (const bool stops_leader : {false, true}) {

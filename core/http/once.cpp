@@ -24,9 +24,14 @@ struct OnceRequest : lock::Once {
   std::optional<client::Schedule> schedule;
   base::Duration timeout = kReplyTimeout;
   bool catches_up = false;
+  bool has_default_keep = true, has_default_attempts = true;
   // These are requested one by one, oldest first, to catch up on a job that is not listed.
   std::vector<lock::Period> unclaimed_periods;
 };
+
+lock::Millis keep_of(const lock::Period& period) {
+  return std::min(kKeptForPeriods * lock::Millis(period.ends - period.begins), lock::Limits{}.record_ttl_max);
+}
 
 // The default zone is UTC, because the server's zone says nothing about the client's.
 void take_period(Fields& fields, Exchange& exchange, OnceRequest& request) {
@@ -47,8 +52,7 @@ void take_period(Fields& fields, Exchange& exchange, OnceRequest& request) {
     request.warning = "field 'zone' has no effect: periods of a fixed length are counted in UTC";
   request.called_at = std::chrono::floor<lock::Millis>(exchange.loop().wall_time()).count();
   request.period = schedule->period_at(request.called_at / 1000);
-  const lock::Millis length(request.period->ends - request.period->begins);
-  request.keep = std::min(kKeptForPeriods * length, lock::Limits{}.record_ttl_max);
+  request.keep = keep_of(*request.period);
   request.claim = client::claim_of(schedule.value(), *request.period, catches_up, grace);
   request.schedule = schedule.value();
   request.catches_up = catches_up;
@@ -62,9 +66,12 @@ OnceRequest once_of(Fields& fields, const std::string& name, Exchange& exchange)
     if (request.period)
       fields.refuse("fields 'keep' and 'every' cannot be combined: the period sets the retention");
     request.keep = *keep;
+    request.has_default_keep = false;
   }
-  if (const auto retries = fields.number("retries"))
+  if (const auto retries = fields.number("retries")) {
     request.attempts = static_cast<std::uint32_t>(std::min<std::uint64_t>(*retries, 1'000'000)) + 1;
+    request.has_default_attempts = false;
+  }
   const auto on_fail = fields.text("on_fail").value_or("replay");
   if (on_fail != "replay" && on_fail != "next") fields.refuse("field 'on_fail' must be replay or next");
   request.on_fail = on_fail == "next" ? lock::OnFail::next : lock::OnFail::replay;
@@ -122,6 +129,22 @@ bool drop_claim(OnceRequest& request, const lock::Refused* refused) {
   if (request.catches_up && (refused->code != lock::Code::job_not_listed || !take_unclaimed_period(request)))
     return false;
   request.claim.reset();
+  request.keep = keep_of(*request.period);
+  return true;
+}
+
+// Returns false unless a limit of the cluster has refused a default that can yield to it.
+bool fit_defaults(OnceRequest& request, const client::Finished& finished) {
+  const auto attempts = nearest_allowed(request.attempts, finished, lock::Code::bad_attempts);
+  if (attempts && request.has_default_attempts) {
+    request.attempts = static_cast<std::uint32_t>(*attempts);
+    return true;
+  }
+  const auto keep = nearest_allowed(request.keep.count(), finished, lock::Code::bad_keep);
+  if (!keep || !request.has_default_keep) return false;
+  // Without a claim, only the record prevents a second run in the period.
+  if (request.period && !request.claim && *keep < request.period->ends - request.period->begins) return false;
+  request.keep = lock::Millis(*keep);
   return true;
 }
 
@@ -157,7 +180,8 @@ void send_once(const ExchangePtr& exchange, OnceRequest request, bool may_repeat
           with_warning(outcome_of({"paused", 0, {}, false, 0, {}, {}}), request.warning));
     if (refused && refused->code == lock::Code::once_option_differs && may_repeat)
       return read_job_and_send(exchange, std::move(request), false);
-    if (!drop_claim(request, refused)) return exchange->respond(unless_acquired(exchange, its));
+    if (!fit_defaults(request, its) && !drop_claim(request, refused))
+      return exchange->respond(unless_acquired(exchange, its));
     send_once(exchange, std::move(request), may_repeat);
   });
 }

@@ -162,6 +162,18 @@ const lock::Refused* refusal_in(const client::Finished& finished, lock::Code cod
   return refused && refused->code == code ? refused : nullptr;
 }
 
+// The arguments of the refusal are a maximum, or a minimum and a maximum.
+std::optional<std::int64_t> nearest_allowed(std::int64_t value, const client::Finished& finished,
+                                            lock::Code code) {
+  const auto* refused = refusal_in(finished, code);
+  if (!refused || refused->arguments.empty()) return std::nullopt;
+  const auto& limits = refused->arguments;
+  const auto max = base::parse_integer<std::int64_t>(limits.back());
+  if (max && value > *max) return max;
+  const auto min = base::parse_integer<std::int64_t>(limits.front());
+  return limits.size() > 1 && min > value ? min : std::nullopt;
+}
+
 void call_and_respond(const ExchangePtr& exchange, client::Question request, base::Duration timeout,
                       ResponseBuilder build_response) {
   exchange->call_in_any_session(

@@ -46,6 +46,11 @@ void acquire_and_respond(const ExchangePtr& exchange, Fields& fields, lock::Acqu
 // Returns null unless the request was refused with this code.
 const lock::Refused* refusal_in(const client::Finished& finished, lock::Code code);
 
+// A default must not conflict with a limit of the cluster. If a refusal with this code names limits that
+// exclude `value`, returns the nearest value within them, with which the request can be repeated.
+std::optional<std::int64_t> nearest_allowed(std::int64_t value, const client::Finished& finished,
+                                            lock::Code code);
+
 // Builds the response to a successful reply. Returns nullopt for any other reply, which becomes an error.
 using ResponseBuilder = std::function<std::optional<Response>(const lock::Reply&, const client::Finished&)>;
 void call_and_respond(const ExchangePtr& exchange, client::Question request, base::Duration timeout,

@@ -48,6 +48,21 @@ void read_record(const ExchangePtr& exchange, const std::string& name) {
                  });
 }
 
+void send_record(const ExchangePtr& exchange, lock::SetStatus request, bool has_default_ttl) {
+  const lock::Operation operation = request;
+  auto on_reply = [=, request = std::move(request)](const client::Finished& finished) mutable {
+    const auto ttl = nearest_allowed(request.ttl.count(), finished, lock::Code::bad_record_ttl);
+    if (ttl && has_default_ttl) {
+      request.ttl = lock::Millis(*ttl);
+      return send_record(exchange, std::move(request), false);
+    }
+    const auto* written = holder::reply_as<lock::StatusSet>(finished.outcome);
+    exchange->respond(written ? json_response({{"index", written->revision.value}})
+                              : problem_of(finished.outcome));
+  };
+  exchange->call_in_any_session(operation, kReplyTimeout, std::move(on_reply));
+}
+
 void write_record(const ExchangePtr& exchange, const std::string& name) {
   Fields fields(exchange->target(), exchange->request().body);
   lock::SetStatus request;
@@ -58,14 +73,9 @@ void write_record(const ExchangePtr& exchange, const std::string& name) {
   request.value = fields.text("value").value_or("");
   if (const auto token = fields.number("token")) request.token = lock::Token(*token);
   if (const auto index = fields.number("if_index")) request.if_revision = lock::Revision(*index);
-  if (const auto keep = fields.duration("keep")) request.ttl = *keep;
-  if (!accept_request(exchange, fields)) return;
-  call_and_respond(
-      exchange, lock::Operation(std::move(request)), kReplyTimeout,
-      [](const lock::Reply& reply, const client::Finished&) -> std::optional<Response> {
-        const auto* written = base::get_if<lock::StatusSet>(&reply);
-        return written ? std::optional(json_response({{"index", written->revision.value}})) : std::nullopt;
-      });
+  const auto keep = fields.duration("keep");
+  if (keep) request.ttl = *keep;
+  if (accept_request(exchange, fields)) send_record(exchange, std::move(request), !keep);
 }
 
 void clear_record(const ExchangePtr& exchange, const std::string& name) {

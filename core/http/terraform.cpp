@@ -118,6 +118,26 @@ bool take_terraform_lock(const ExchangePtr& exchange, TerraformLock& lock) {
 }
 
 // Terraform repeats a LOCK whose response was lost. It then finds its own id in the hold.
+void send_lock(const ExchangePtr& exchange, const lock::Acquire& acquire, const std::string& id) {
+  exchange->call(lock::Operation(acquire), kReplyTimeout, [=](const client::Finished& finished) {
+    if (holder::reply_as<lock::Granted>(finished.outcome))
+      return exchange->respond(json_response(json::object()));
+    // Terraform cannot choose the lease or the note, so both yield to the cluster's limits.
+    auto fitted = acquire;
+    const auto lease = acquire.detached.value_or(kTerraformLease);
+    if (const auto allowed = nearest_allowed(lease.count(), finished, lock::Code::bad_lease))
+      fitted.detached = lock::Millis(*allowed);
+    if (refusal_in(finished, lock::Code::note_too_long)) fitted.note = std::string(kNotePrefix) + id;
+    if (fitted != acquire) return send_lock(exchange, fitted, id);
+    if (!holder::reply_as<lock::Held>(finished.outcome))
+      return exchange->respond(problem_of(finished.outcome));
+    read_status(exchange, acquire.locks.front().name, [exchange, id](const lock::NameView& view) {
+      exchange->respond(find_holder(view, id) ? json_response(json::object())
+                                              : locked_by(view, exchange->loop().wall_time()));
+    });
+  });
+}
+
 void lock_state(const ExchangePtr& exchange, const std::string& name) {
   TerraformLock request;
   if (!take_terraform_lock(exchange, request)) return;
@@ -133,18 +153,7 @@ void lock_state(const ExchangePtr& exchange, const std::string& name) {
   acquire.wait = false;
   acquire.detached = kTerraformLease;
   acquire.note = note_of(request);
-  exchange->call(lock::Operation(std::move(acquire)), kReplyTimeout,
-                 [exchange, name, id = request.id](const client::Finished& finished) {
-                   const auto* reply = base::get_if<lock::Reply>(&finished.outcome);
-                   if (reply && base::holds_alternative<lock::Granted>(*reply))
-                     return exchange->respond(json_response(json::object()));
-                   if (!reply || !base::holds_alternative<lock::Held>(*reply))
-                     return exchange->respond(problem_of(finished.outcome));
-                   read_status(exchange, name, [exchange, id](const lock::NameView& view) {
-                     exchange->respond(find_holder(view, id) ? json_response(json::object())
-                                                             : locked_by(view, exchange->loop().wall_time()));
-                   });
-                 });
+  send_lock(exchange, acquire, request.id);
 }
 
 bool has_ended(const client::Outcome& outcome) {

@@ -1,4 +1,5 @@
 // The size limits and timeouts of a connection.
+#include <array>
 #include <boost/asio/io_context.hpp>
 #include <boost/asio/local/connect_pair.hpp>
 #include <boost/asio/local/stream_protocol.hpp>
@@ -89,6 +90,43 @@ TEST(HttpLimits, AllowPipelinedRequests) {
   Wire wire(server().http_port());
   wire.send(request("GET", "/health") + request("GET", "/nothing") + request("GET", "/ready"));
   for (const unsigned status : {200u, 404u, 200u}) EXPECT_EQ(wire.response().status, status);
+}
+
+void set_limits(const Servers& servers, const std::string& limits) {
+  const auto lockctl = LOCKD_BINARY_DIR "/lockctl --endpoints " + servers.endpoints();
+  ASSERT_THAT(run(lockctl + " limits " + limits + " && echo changed"), testing::EndsWith("changed\n"));
+}
+
+TEST(HttpDefaults, YieldToTheTightestLimitsOfTheCluster) {
+  const Servers one;
+  set_limits(one, "ttl_min=1m ttl_max=1m record_ttl_max=1h attempts_max=1 text_bytes=64 listed=1");
+  const std::string terraform = R"({"ID": "6f0c7a52-3d1e-4b7a-9c55-0e8f1d2a3b4c",)"
+                                R"( "Operation": "OperationTypeApply", "Who": "ann@laptop"})";
+  const std::array<std::string, 3> requests[] = {{"POST", "/v1/locks/a", ""},
+                                                 {"POST", "/v1/sessions", ""},
+                                                 {"PUT", "/v1/records/b?state=done", ""},
+                                                 {"POST", "/v1/once/c", ""},
+                                                 {"POST", "/v1/once/d?every=day", ""},
+                                                 {"POST", "/v1/once/e?every=10s", ""},
+                                                 {"LOCK", "/v1/terraform/f", terraform},
+                                                 {"LOCK", "/v1/terraform/f", terraform},
+                                                 {"UNLOCK", "/v1/terraform/f", terraform},
+                                                 {"GET", "/v1/search", ""},
+                                                 {"GET", "/v1/audit", ""},
+                                                 {"GET", "/metrics", ""}};
+  for (const auto& [method, target, body] : requests) {
+    const auto response = one.call(method, target, body);
+    EXPECT_EQ(response.status, 200u) << method << " " << target << ": " << response.body;
+  }
+  const Headers key = {{"Lockd-Session", one.call("POST", "/v1/sessions").json()["session"].dump()},
+                       {"Idempotency-Key", "k"}};
+  const auto first = one.call("PUT", "/v1/records/g?state=done", "", key);
+  EXPECT_EQ(first.status, 200u);
+  EXPECT_EQ(one.call("PUT", "/v1/records/g?state=done", "", key).body, first.body);
+  // A value that the client has chosen is never changed.
+  EXPECT_EQ(one.call("PUT", "/v1/records/h?state=done&keep=2h").code(), "invalid");
+  EXPECT_EQ(one.call("POST", "/v1/once/h?keep=2h").code(), "invalid");
+  EXPECT_EQ(one.call("POST", "/v1/once/h?retries=3").code(), "invalid");
 }
 
 // A connection over a socket pair, and the reason why it closed.

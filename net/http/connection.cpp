@@ -1,5 +1,6 @@
 #include "net/http/connection.hpp"
 
+#include <algorithm>
 #include <utility>
 
 #include "core/http/responses.hpp"
@@ -72,7 +73,9 @@ void Connection::dispatch() {
   is_read_only_ = is_head_ || request.method == "GET";
   is_event_source_ = is_read_only_ && ::http::accepts_only_events(request);
   keeps_alive_ = request.keeps_alive && !is_winding_down_;
-  if (limits_.interim_interval && !is_head_) schedule_interim(interim_response_for(request));
+  if (limits_.interim_interval && !is_head_)
+    schedule_interim(interim_response_for(request),
+                     std::max<base::Duration>(*limits_.interim_interval, tolerated_silence(request)));
   // All but the last read of the request has been reserved.
   request_memory_.force(memory_of(request));
   is_urgent_ = is_renewal_or_release(request);
@@ -104,11 +107,11 @@ void Connection::resume() {
 
 // nginx relays everything after an interim response unparsed, until the connection closes. It uses HTTP/1.0,
 // so the version is ignored here, against RFC 9110 §15.2.
-void Connection::schedule_interim(std::string_view text) {
-  deadline_.start(*limits_.interim_interval, [this, text] {
+void Connection::schedule_interim(std::string_view text, base::Duration interval) {
+  deadline_.start(interval, [this, text, interval] {
     keeps_alive_ = false;
     write(text);
-    schedule_interim(text);
+    schedule_interim(text, interval);
   });
 }
 

@@ -68,7 +68,7 @@ class Connection : public ::http::Responder, public PortConnection {
   void on_closing(bool) override { deadline_.cancel(); }
   void resume();
   void dispatch();
-  void schedule_interim(std::string_view text);
+  void schedule_interim(std::string_view text, base::Duration interval);
   void refuse(const RequestReader::Malformed& malformed);
   void abort_request(const Response& response);
   std::string serialize(const Response& response) const;

@@ -1,6 +1,7 @@
 // Parses HTTP/1.0 and 1.1 requests, and serializes responses.
 #pragma once
 
+#include <chrono>
 #include <cstddef>
 #include <optional>
 #include <string>
@@ -75,5 +76,7 @@ std::string text_of(const Response& response, bool keeps_alive, bool has_body = 
 inline constexpr std::string_view kContinue = "HTTP/1.1 100 Continue\r\n\r\n";
 // Returns an interim response that the sender of `request` skips, and that restarts a proxy's timeout.
 std::string_view interim_response_for(const Request& request);
+// Returns how long the sender of `request` needs no interim response, as it has stated with `Prefer: wait=N`.
+std::chrono::seconds tolerated_silence(const Request& request);
 
 }  // namespace net::http

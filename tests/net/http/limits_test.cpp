@@ -137,7 +137,7 @@ struct Pair {
   net::Gate gate{io, log, {}, {1, 1}};
   std::shared_ptr<net::http::Connection> connection;
   std::string why;
-  bool responds = true;
+  bool responds = true, has_request = false;
 
   explicit Pair(net::http::ConnectionLimits limits) {
     boost::asio::local::stream_protocol::socket own(io);
@@ -146,6 +146,7 @@ struct Pair {
     connection->start(gate, "a client",
                       {.request =
                            [this](const net::http::Request&) {
+                             has_request = true;
                              if (responds) connection->respond({.body = "x"});
                            },
                        .closed = [this](const std::string& what) { why = what; }});
@@ -179,6 +180,25 @@ TEST(HttpTimeouts, OfAProxyAreRestartedByInterimResponses) {
   boost::asio::read(pair.other, boost::asio::buffer(text));
   EXPECT_THAT(text, testing::StartsWith(interim + interim));
   EXPECT_THAT(text, testing::ContainsRegex("HTTP/1.1 409 .*Connection: close\r\n\r\n$"));
+}
+
+TEST(HttpTimeouts, ThatTheSenderHasStatedReplaceTheIntervalOfInterimResponses) {
+  const auto gets_interim = [](const Headers& headers) {
+    Pair pair({.interim_interval = 1ms});
+    pair.responds = false;
+    pair.send(request("GET", "/", "", headers));
+    while (!pair.has_request && pair.io.run_one_for(20s) > 0) {
+    }
+    // Timers expire in the order of their deadlines.
+    net::Timer later(pair.io);
+    later.start(2ms, [&] { pair.io.stop(); });
+    pair.io.run();
+    return pair.other.available() > 0;
+  };
+  EXPECT_FALSE(gets_interim({{"Prefer", "wait=7200"}}));
+  EXPECT_FALSE(gets_interim({{"Prefer", "return=minimal, Wait = 4294967295"}}));
+  EXPECT_TRUE(gets_interim({{"Prefer", "wait=long"}}));
+  EXPECT_TRUE(gets_interim({{"Prefer", "wait=7200"}, {"Sec-Fetch-Mode", "cors"}}));
 }
 
 TEST(HttpTimeouts, CloseAnIdleConnection) {

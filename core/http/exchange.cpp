@@ -46,6 +46,12 @@ void Exchange::resume(client::Resumed session) {
   keeps_session_ = true;
 }
 
+lock::SessionId Exchange::leave_own_session() {
+  drop_driver();
+  keeps_session_ = false;
+  return std::exchange(config_.resumed, std::nullopt).value_or(client::Resumed()).session;
+}
+
 client::Driver& Exchange::client() {
   reuse_.reset();
   if (client_) return *client_;
@@ -101,15 +107,16 @@ std::optional<std::uint64_t> Exchange::failed_attempts() const {
   return client_->protocol().links_lost();
 }
 
-// A request in the client's own session is not canceled, because a retry must find it.
+// A write with an idempotency key is not canceled, because a retry must find it.
 void Exchange::end_wait(const std::string& reason) {
   if (!failed_attempts()) return;
   is_waiting_ = false;
-  if (config_.resumed) {
+  if (config_.resumed && config_.resumed->fingerprint) {
     const auto self = shared_from_this();
     pending_call_.reset();
     client_.reset();
-    return respond(problem_of(client::Unknown{}));
+    return respond(problem(ErrorCode::unknown, "outcome unknown: this server cannot serve requests (" +
+                                                   reason + "); retry with the same Idempotency-Key"));
   }
   outage_ = lock::refusal(lock::Code::server_out_of_service, reason);
   client_->give_up(*pending_call_);
@@ -143,11 +150,7 @@ void Exchange::confirm(holder::Grant grant, base::Duration timeout, holder::Conf
   if (holder::Confirmation::is_ready(grant, loop_.now()))
     return then({Confirmed::Kind::valid, grant.deadline});
   // In the client's session the renewal would count as a request, and a retry would get its stored reply.
-  if (config_.resumed && grant.ttl) {
-    drop_driver();
-    config_.resumed.reset();
-    keeps_session_ = false;
-  }
+  if (config_.resumed && grant.ttl) leave_own_session();
   const auto reuse = reuse_;
   confirmation_.emplace(client(), loop_, std::move(grant), holder::Confirmation::Config{timeout});
   confirmation_->start(

@@ -1,5 +1,6 @@
 #include "net/http/connection.hpp"
 
+#include <algorithm>
 #include <utility>
 
 #include "core/http/responses.hpp"
@@ -67,11 +68,14 @@ void Connection::dispatch() {
   }
   auto& request = base::get<Request>(next);
   deadline_.cancel();
-  has_request_ = true;
+  has_request_ = has_served_ = true;
   is_head_ = request.method == "HEAD";
   is_read_only_ = is_head_ || request.method == "GET";
-  keeps_alive_ = request.keeps_alive;
-  if (limits_.interim_interval && !is_head_) schedule_interim(interim_response_for(request));
+  is_event_source_ = is_read_only_ && ::http::accepts_only_events(request);
+  keeps_alive_ = request.keeps_alive && !is_winding_down_;
+  if (limits_.interim_interval && !is_head_)
+    schedule_interim(interim_response_for(request),
+                     std::max<base::Duration>(*limits_.interim_interval, tolerated_silence(request)));
   // All but the last read of the request has been reserved.
   request_memory_.force(memory_of(request));
   is_urgent_ = is_renewal_or_release(request);
@@ -85,6 +89,14 @@ void Connection::work_on_request(std::function<void()> work) {
   in_turn(std::move(work));
 }
 
+// A client expects that a connection may close between two requests, but not before the first one.
+bool Connection::wind_down() {
+  is_winding_down_ = true;
+  keeps_alive_ = false;
+  if (has_served_ && is_idle() && !is_lingering_) end("the server is stopping");
+  return !is_open() || is_lingering_;
+}
+
 void Connection::resume() {
   post([this] {
     dispatch();
@@ -95,11 +107,11 @@ void Connection::resume() {
 
 // nginx relays everything after an interim response unparsed, until the connection closes. It uses HTTP/1.0,
 // so the version is ignored here, against RFC 9110 §15.2.
-void Connection::schedule_interim(std::string_view text) {
-  deadline_.start(*limits_.interim_interval, [this, text] {
+void Connection::schedule_interim(std::string_view text, base::Duration interval) {
+  deadline_.start(interval, [this, text, interval] {
     keeps_alive_ = false;
     write(text);
-    schedule_interim(text);
+    schedule_interim(text, interval);
   });
 }
 
@@ -110,7 +122,7 @@ void Connection::refuse_early(const Response& response) {
 
 void Connection::abort_request(const Response& response) {
   has_request_ = true;
-  keeps_alive_ = is_head_ = false;
+  keeps_alive_ = is_head_ = is_event_source_ = false;
   reader_ = RequestReader(limits_.request);
   respond(response);
 }
@@ -121,15 +133,20 @@ void Connection::refuse(const RequestReader::Malformed& malformed) {
       {.status = malformed.status, .type = "text/plain; charset=utf-8", .body = malformed.why + "\n"});
 }
 
+std::string Connection::serialize(const Response& response) const {
+  if (is_event_source_) return text_of(::http::for_event_source(response), keeps_alive_, !is_head_);
+  return text_of(response, keeps_alive_, !is_head_);
+}
+
 void Connection::respond(const Response& response) {
   if (!is_open() || !has_request_) return;
   deadline_.cancel();
   if (!response.is_stream) request_memory_.force(0);
   closes_after_flush_ = response.is_stream ? is_head_ : !keeps_alive_;
-  if (!try_write(text_of(response, keeps_alive_, !is_head_))) {
+  if (!try_write(serialize(response))) {
     // An error would deny what the request has changed.
     if (!is_read_only_ || response.is_stream) return close(kNoMemoryShare);
-    write(text_of(no_room(), keeps_alive_, !is_head_));
+    write(serialize(no_room()));
   }
   // A stream ends with its connection.
   if (!is_open() || response.is_stream || closes_after_flush_) return;

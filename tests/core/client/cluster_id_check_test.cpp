@@ -139,16 +139,19 @@ void add_health_of_a_recovery_at_a(ClusterIdCheck& check) {
 }
 
 TEST(ClusterIdCheck, KeepsAnOutvotedSuccessorButDoesNotSwitchToIt) {
-  for (const auto previous : {kNone, kOne, kSuccessor}) {
+  for (const auto previous : {kNone, kOne}) {
     ClusterIdCheck check(kEndpoints, connect_to("a:1"), {kSuccessor, {"a:1"}}, previous);
     EXPECT_FALSE(check.needs_health());
     check.add({"b:1", kOne});
     EXPECT_TRUE(check.needs_health());
     EXPECT_EQ(check.pending(), kEndpoints);
     add_health_of_a_recovery_at_a(check);
-    EXPECT_EQ(check.verdict(), previous == kSuccessor ? Verdict::accepted : Verdict::mismatch);
+    EXPECT_EQ(check.verdict(), Verdict::mismatch);
     EXPECT_THAT(check.mismatch_message(), HasSubstr("stop lockd at b:1, c:1, move"));
   }
+  ClusterIdCheck again(kEndpoints, connect_to("a:1"), {kSuccessor, {"a:1"}}, kSuccessor);
+  add_health_of_a_recovery_at_a(again);
+  EXPECT_EQ(again.verdict(), Verdict::accepted);
 }
 
 TEST(ClusterIdCheck, UsesASuccessorThatHasMostEndpoints) {
@@ -156,6 +159,8 @@ TEST(ClusterIdCheck, UsesASuccessorThatHasMostEndpoints) {
   check.add({"c:1", kOne});
   check.add({"a:1", kSuccessor, {}, 0, 5'000});
   check.add({"c:1", kOne, {}, 0, 8});
+  EXPECT_EQ(check.verdict(), Verdict::pending);
+  check.add({"b:1", kSuccessor, {}, 0, 5'000});
   EXPECT_EQ(check.verdict(), Verdict::accepted);
 }
 

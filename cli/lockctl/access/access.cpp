@@ -83,7 +83,7 @@ void print_policy(const lock::PolicyView& policy) {
                       usage_text(quota.records, usage.records), usage_text(quota.bytes, usage.bytes),
                       quota.requests ? std::to_string(*quota.requests) + "/s" : "-"});
     if (has_jobs) quotas.back().push_back(usage_text(quota.records, usage.jobs));
-    if (has_holders) quotas.back().push_back(usage_text(quota.waiters, usage.holders));
+    if (has_holders) quotas.back().push_back(std::to_string(usage.holders));
   }
   if (!rules.empty()) text += "\n" + cli::table({"WHO", "MAY", "NAMES"}, rules);
   if (!groups.empty()) text += "\n" + cli::table({"GROUP", "ACCOUNTS"}, groups);

@@ -2,6 +2,8 @@
 
 #include <algorithm>
 
+#include "core/api/privileges.hpp"
+
 namespace lock {
 namespace {
 
@@ -78,7 +80,11 @@ Verdict refuse_further_holder(const State& state, const Waiting& request) {
         const auto counts = [&](const Wanted& one) { return covers(pattern, one.name) && is_further(one); };
         if (!exceeds(used.holders, 1, quota.waiters) || std::ranges::none_of(request.locks, counts))
           return std::nullopt;
-        return refusal(Code::quota_holders, pattern, *quota.waiters);
+        if (!state.head.rules().spares_holders_from_quota)
+          return refusal(Code::quota_holders, pattern, *quota.waiters);
+        const Share share{limit, locks.holdings() - std::min(locks.holdings(), locks.names().size()),
+                          used.holders};
+        return share.has_room(true) ? Verdict() : refusal(Code::too_many_holders, share.total);
       });
 }
 

@@ -7,8 +7,9 @@ namespace lock {
 
 // A name that is already in use costs nothing more.
 std::optional<Refused> refuse_locks_over_quota(const State& state, const Waiting& request);
-// A name counts once as a lock. Its further holders have the limit and the quota of waiters, but are counted
-// separately from them. The limit is never below its default.
+// A name counts once as a lock. Its further holders have the limit of waiters, or its default if that is
+// higher, but are counted separately. Names whose holders exceed their quota of waiters get only a Share of
+// it.
 std::optional<Refused> refuse_further_holder(const State& state, const Waiting& request);
 std::optional<Refused> refuse_waiter_over_quota(const State& state, const Waiting& request);
 std::optional<Refused> refuse_record_over_quota(const State& state, const std::string& name,

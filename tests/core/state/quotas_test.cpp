@@ -7,6 +7,8 @@ namespace {
 
 class Quotas : public testing::Test {
  protected:
+  explicit Quotas(base::Level level = base::kLevelNewest) : world({}, level) {}
+
   void bound(const std::string& names, Quota quota) {
     ASSERT_THAT(world.apply(ChangePolicy{{SetQuota{names, quota}}, {}}), is<PolicyChanged>());
   }
@@ -29,7 +31,32 @@ TEST_F(Quotas, LimitHeldNames) {
   EXPECT_EQ(used("team/*").locks, 2u);
 }
 
-TEST_F(Quotas, LimitTheFurtherHoldersOfSharedLocks) {
+TEST_F(Quotas, DoNotCountTheHoldersOfASemaphoreAsWaiters) {
+  bound("team/*", {.locks = 1, .waiters = 0});
+  for (const auto holder : {a, b, c})
+    EXPECT_THAT(world.ask(holder, acquire({{"team/1", Counted{3}}})), is<Granted>());
+  EXPECT_EQ(used("team/*").holders, 2u);
+}
+
+TEST_F(Quotas, LeaveATenthOfTheFurtherHoldersToOtherNames) {
+  bound("team/*", {.waiters = 1});
+  ASSERT_THAT(world.apply(Configure{{{"names_per_request", 250}}}), is<Settings>());
+  world.checks_each_command = false;
+  std::vector<Wanted> names;
+  for (int i = 100; i < 350; ++i) names.push_back({"team/" + std::to_string(i), Shared{}});
+  for (int i = 0; i <= 180'000 / 250; ++i)
+    ASSERT_THAT(world.ask(world.open(), acquire(names)), is<Granted>());
+  EXPECT_THAT(world.ask(a, acquire({names.front()})), refused_because("too many holders"));
+  for (const auto holder : {a, b})
+    EXPECT_THAT(world.ask(holder, acquire({{"other", Shared{}}})), is<Granted>());
+}
+
+class QuotasAtLevelFour : public Quotas {
+ protected:
+  QuotasAtLevelFour() : Quotas(base::kLevelFourth) {}
+};
+
+TEST_F(QuotasAtLevelFour, LimitTheFurtherHoldersOfSharedLocks) {
   bound("team/*", {.locks = 1, .waiters = 1});
   const auto reader = acquire({{"team/1", Shared{}}});
   const auto first = base::get<Granted>(world.ask(a, reader)).token;
@@ -41,7 +68,7 @@ TEST_F(Quotas, LimitTheFurtherHoldersOfSharedLocks) {
   EXPECT_THAT(world.ask(c, reader), is<Granted>());
 }
 
-TEST_F(Quotas, LetTheFirstReaderWaitForAWriter) {
+TEST_F(QuotasAtLevelFour, LetTheFirstReaderWaitForAWriter) {
   bound("team/*", {.waiters = 1});
   const auto reader = [](const char* name) { return Acquire{{{name, Shared{}}}, true, std::nullopt, ""}; };
   for (const auto holder : {a, b}) EXPECT_THAT(world.ask(holder, reader("team/1")), is<Granted>());
@@ -49,7 +76,7 @@ TEST_F(Quotas, LetTheFirstReaderWaitForAWriter) {
   EXPECT_THAT(world.ask(c, reader("team/2")), is<Queued>());
 }
 
-TEST_F(Quotas, LetAClientWaitForAFullSemaphore) {
+TEST_F(QuotasAtLevelFour, LetAClientWaitForAFullSemaphore) {
   bound("team/*", {.waiters = 1});
   const Acquire permit{{{"team/1", Counted{2}}}, true, std::nullopt, ""};
   for (const auto holder : {a, b}) EXPECT_THAT(world.ask(holder, permit), is<Granted>());

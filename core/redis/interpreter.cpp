@@ -1,10 +1,11 @@
 #include "core/redis/interpreter.hpp"
 
 #include <algorithm>
-#include <array>
+#include <set>
 #include <utility>
 
 #include "core/api/memory.hpp"
+#include "core/redis/lua/script_calls.hpp"
 
 namespace redis {
 namespace {
@@ -13,6 +14,27 @@ constexpr const char* kScriptCommands[] = {"EVAL", "EVALSHA", "EVAL_RO", "EVALSH
 
 bool is_script(const std::string& name) {
   return std::ranges::find(kScriptCommands, name) != std::end(kScriptCommands);
+}
+
+// No command has a name of this length.
+constexpr std::size_t kNameBytesMax = 20;
+
+bool extends_or_removes(std::string_view command) {
+  static const std::set<std::string> kNames = {"EXPIRE",
+                                               "PEXPIRE",
+                                               "EXPIREAT",
+                                               "PEXPIREAT",
+                                               "DEL",
+                                               "UNLINK",
+                                               "GETDEL",
+                                               "HDEL",
+                                               "LREM",
+                                               "SREM",
+                                               "ZREM",
+                                               "ZREMRANGEBYLEX",
+                                               "ZREMRANGEBYRANK",
+                                               "ZREMRANGEBYSCORE"};
+  return kNames.contains(to_upper(std::string(command.substr(0, kNameBytesMax))));
 }
 
 // The keys of a script follow their count.
@@ -56,18 +78,14 @@ void Interpreter::set_others(lock::RedisPortState others) {
 // a script is an EVALSHA with an unknown digest, and then a SCRIPT LOAD.
 bool Interpreter::is_renewal_or_release(const Arguments& args) const {
   constexpr std::size_t kShortScriptBytes = 2u << 10;
-  const auto extends_or_removes = [](const std::string& text) {
-    const auto upper = to_upper(text);
-    return std::ranges::any_of(std::array{"EXPIRE", "DEL", "UNLINK", "ZREM", "SREM", "LREM"},
-                               [&](const char* word) { return upper.find(word) != std::string::npos; });
-  };
   if (args.size() < 2) return false;
-  const auto name = to_upper(args.front().substr(0, 16));
+  const auto name = to_upper(args.front().substr(0, kNameBytesMax));
   if (name != "SCRIPT" && !is_script(name)) return extends_or_removes(name);
   const auto* source = name == "SCRIPT"              ? &args.back()
                        : name.starts_with("EVALSHA") ? scripts_.find(args[1])
                                                      : &args[1];
-  return !source || (source->size() <= kShortScriptBytes && extends_or_removes(*source));
+  return !source || (source->size() <= kShortScriptBytes &&
+                     std::ranges::any_of(commands_called_by(*source), extends_or_removes));
 }
 
 bool Interpreter::knows(const std::string& name) {

@@ -105,6 +105,21 @@ TEST_F(RedisSession, RecognizesEveryStepOfARelease) {
   EXPECT_TRUE(session->is_renewal_or_release({"EXEC"}));
 }
 
+TEST_F(RedisSession, RecognizesAReleaseByTheCommandsThatItsScriptCalls) {
+  for (const char* script :
+       {"return redis.call('get', 'model')", "redis.call('set', KEYS[1], 'del')", "local delay = 1",
+        "redis.log(1, 'del') -- redis.call('del', 'a')", "--[=[ ]] \n redis.call('del', 'a') ]=]",
+        "return \"\\\" redis.call('del', 'a')\"", "return redis.call('expiretime', 'a')", "redis.call('\\",
+        "[[", "redis"})
+    EXPECT_FALSE(session->is_renewal_or_release({"EVAL", script, "0"})) << script;
+  for (const char* script :
+       {"redis . pcall (\n\"PExpire\" , 'a', 1)", "-- don't\nredis.call([[del]], 'a')",
+        "local run = redis.call; run('hdel', 'a', 'b')", "redis.call(ARGV[1] and 'del' or 'get', 'a')",
+        "redis.call(unpack({'zremrangebyscore', 'a', 1, 2}))"})
+    EXPECT_TRUE(session->is_renewal_or_release({"EVAL", script, "0"})) << script;
+  EXPECT_FALSE(session->is_renewal_or_release({"EXPIRETIME", "a"}));
+}
+
 TEST_F(RedisSession, DoesNotTakeAPollForARenewal) {
   const Arguments poll{
       "EVAL", "if redis.call('exists', KEYS[1]) == 0 then redis.call('expire', KEYS[1], 9) end", "1", "a"};

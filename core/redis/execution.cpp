@@ -75,13 +75,26 @@ Execution::Execution(Shared& shared, std::shared_ptr<CommandCalls> calls, WriteC
       done_(std::move(done)) {}
 
 void Execution::begin_attempt() {
-  timing_.now_ms = std::chrono::duration_cast<std::chrono::milliseconds>(shared_.loop.wall_time()).count();
+  timing_.now_ms = std::chrono::duration_cast<std::chrono::milliseconds>(shared_.clock.now()).count();
   timing_.seed = ++shared_.last_seed;
   reads_ = 0;
   for (const auto& [name, condition] : request_.watched) buffer_.expect(condition);
 }
 
+void Execution::await_clock() {
+  calls_->on_deadline([weak = weak_from_this()] {
+    if (const auto self = weak.lock()) self->end(failure_of(client::TimedOut{}));
+  });
+  shared_.clock.when_ready([weak = weak_from_this()] {
+    const auto self = weak.lock();
+    if (!self || !self->done_) return;
+    self->calls_->on_deadline({});
+    self->begin();
+  });
+}
+
 void Execution::begin() {
+  if (request_.needs_clock && !shared_.clock.is_ready()) return await_clock();
   begin_attempt();
   const auto is_known = [&](const auto& key) { return cache_.find(key) || key == request_.assumed_absent; };
   // One query reads all keys, so the cache helps only if it has all. A conflict on a watched key must not be

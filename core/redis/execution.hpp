@@ -37,6 +37,7 @@ class Execution : public std::enable_shared_from_this<Execution> {
     std::function<Reply(TransactionBuffer&, const Timing&)> run = {};
     std::string database_prefix = {};  // at the start of each run
     bool is_atomic = true;  // Otherwise a command that only reads may combine reads from different moments.
+    bool needs_clock = true;
     // If one of these conditions fails, the reply is NilArray.
     std::map<std::string, lock::KeyRead> watched = {};
   };
@@ -49,6 +50,7 @@ class Execution : public std::enable_shared_from_this<Execution> {
   void abandon();
 
  private:
+  void await_clock();
   void begin_attempt();
   void read(std::vector<std::string> keys);
   // Lists the keys with this prefix, starting at `from`.

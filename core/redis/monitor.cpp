@@ -32,6 +32,7 @@ Monitor::Monitor(Shared& shared, Config config, Ports ports)
       ports_(std::move(ports)),
       last_tick_(shared.loop.now()),
       timer_(shared.loop.make_timer()) {
+  shared_.clock.set_ready(false);
   self_.driver = open_driver(config_.member_address);
   publish();
   poll(self_);
@@ -81,6 +82,7 @@ void Monitor::tick() {
   const auto& tuning = config_.tuning;
   timer_->start(tuning.tick, [this] { tick(); });
   if (self_.is_failing()) self_.failed_for += tuning.tick;
+  if (self_.has_leader()) led_for_ += tuning.tick;
   for (auto& [member, peer] : peers_) {
     // During an election no server has a leader, which says nothing about any one of them.
     if (peer.is_pending || (!peer.has_leader() && self_.has_leader())) peer.failed_for += tuning.tick;
@@ -95,6 +97,7 @@ void Monitor::tick() {
 void Monitor::poll(Probe& probe) {
   if (std::exchange(probe.is_pending, true)) return;
   probe.idle_for = {};
+  probe.polled_at = shared_.loop.now();
   probe.driver->begin(lock::Query(lock::GetHealth{}), std::nullopt,
                       [this, &probe](const client::Finished& finished) { on_reply(probe, finished); });
 }
@@ -110,6 +113,7 @@ void Monitor::on_reply(Probe& probe, const client::Finished& finished) {
     const bool is_new_leader = leader != 0 && (!probe.health || probe.health->leader != leader);
     probe.health = *health;
     probe.health->leader = leader;
+    probe.clock = shared_.clock.estimate(health->wall_time_us, probe.polled_at, probe.clock);
     if (probe.has_leader()) probe.failed_for = {};
     if (is_own) follow_members();
     if (is_own && is_new_leader) {
@@ -210,6 +214,25 @@ void Monitor::publish() {
   if (chosen && former && former->address != chosen->address) ++counters.master_changes;
   for (const auto& message : messages) shared_.subscribers.announce("+switch-master", message);
   if (was_healthy && !sentinel.is_healthy()) ports_.close_clients();
+  update_clock();
+}
+
+// The clock is ready once further replies could not change it much, or have had enough time.
+void Monitor::update_clock() {
+  if (!self_.health || self_.health->members.empty()) return;
+  auto& clock = shared_.clock;
+  std::vector<ClusterClock::Offset> others;
+  std::size_t members = 1, replied = 1, agreeing = 1;
+  for (const auto& [member, peer] : peers_) {
+    if (is_self(member)) continue;
+    ++members;
+    if (peer.clock) others.push_back(*peer.clock);
+    if (peer.health) ++replied;
+    if (peer.health && (!peer.clock || clock.is_near_own(*peer.clock))) ++agreeing;
+  }
+  clock.set_others(std::move(others));
+  if (replied == members || 2 * agreeing > members || led_for_ >= config_.tuning.peer_down_after)
+    clock.set_ready(true);
 }
 
 }  // namespace redis

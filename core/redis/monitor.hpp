@@ -1,4 +1,5 @@
-// Decides whether this server is healthy and which server is the master, and keeps Shared::sentinel current.
+// Decides whether this server is healthy and which server is the master, and keeps Shared::sentinel and
+// Shared::clock current.
 //
 // The monitor polls every member with GetHealth, which needs no permission and no majority. The master is the
 // leader of the first Raft group, so the servers agree without a protocol of their own. If the leader reports
@@ -24,6 +25,7 @@
 
 #include "core/client/driver.hpp"
 #include "core/client/event_loop.hpp"
+#include "core/redis/cluster_clock.hpp"
 #include "core/redis/sentinel.hpp"
 
 namespace redis {
@@ -80,6 +82,8 @@ class Monitor {
   struct Probe {
     std::unique_ptr<client::Driver> driver = {};
     std::optional<lock::Health> health = {};  // the last reply
+    std::optional<ClusterClock::Offset> clock = {};
+    base::Instant polled_at = {};
     bool is_pending = false;
     bool polls_again = false;      // as soon as the pending call ends
     base::Duration idle_for{0};    // since the last call began
@@ -104,6 +108,7 @@ class Monitor {
   // Returns nullopt while a reply that could change the choice is missing.
   std::optional<Sentinel::Master> choose_master(const std::vector<Sentinel::Peer>& peers) const;
   void publish();
+  void update_clock();
 
   Shared& shared_;
   Config config_;
@@ -111,6 +116,7 @@ class Monitor {
   Probe self_;
   std::map<std::string, Probe> peers_;  // by member address
   base::Instant last_tick_;
+  base::Duration led_for_{0};  // how long this server has had a leader in all
   bool was_tick_late_ = false;
   std::unique_ptr<client::Timer> timer_;
 };

@@ -451,6 +451,7 @@ void Session::run_now(Arguments args) {
   const bool takes_lock = sets_if_absent(name, args);
   auto request = request_for(std::move(args));
   request.is_atomic = name != "SCAN";
+  request.needs_clock = name != "PING" && name != "ECHO";
   if (takes_lock && last_lock_was_free_) request.assumed_absent = request.keys.front();
   execute(std::move(request), [this, takes_lock](const Reply& reply) {
     if (takes_lock) last_lock_was_free_ = reply != Reply{Nil{}} && reply != Reply{std::int64_t{0}};

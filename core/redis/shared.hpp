@@ -6,6 +6,7 @@
 #include <set>
 
 #include "core/redis/blocked_command.hpp"
+#include "core/redis/cluster_clock.hpp"
 #include "core/redis/counters.hpp"
 #include "core/redis/event_feed.hpp"
 #include "core/redis/lua/script.hpp"
@@ -26,6 +27,7 @@ struct Shared {
   ScriptLimits script_limits = {};
   Counters counters = {};
   Sentinel sentinel = {};
+  ClusterClock clock{loop};
   RetryQueues retry_queues = {};
   ScriptCache scripts = {};
   BlockedQueues blocked_queues = {};

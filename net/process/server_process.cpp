@@ -211,6 +211,11 @@ void ServerProcess::ask_redis_port(const lock::AskRedisPort& question,
   });
 }
 
+std::int64_t ServerProcess::wall_time_us() const {
+  return std::chrono::floor<std::chrono::microseconds>(std::chrono::system_clock::now().time_since_epoch())
+      .count();
+}
+
 std::vector<lock::CertificateExpiry> ServerProcess::certificates() const {
   return credentials_ ? credentials_->expiries() : std::vector<lock::CertificateExpiry>();
 }

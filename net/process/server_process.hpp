@@ -91,6 +91,7 @@ class ServerProcess final : private host::Observer {
   void ask_redis_port(const lock::AskRedisPort& question,
                       const std::function<void(lock::Reply)>& reply) override;
   std::string redis_address() const override { return access_.redis->address; }
+  std::int64_t wall_time_us() const override;
 
   boost::asio::io_context& io_;
   const Log& log_;

@@ -1,5 +1,7 @@
 // lockctl health: shows each server's health and whether every group has a leader.
 #include <algorithm>
+#include <map>
+#include <numeric>
 #include <set>
 #include <thread>
 
@@ -22,8 +24,8 @@ namespace {
 constexpr const char* kHealthHelp = R"(
 Contact every server and show its role, term and version, and whether it is caught up. The leader's
 row shows how many more servers the cluster can lose. Standard error names each server's fault, such
-as a full disk, and each certificate that expires within 14 days. It also lists the differences
-between a server's --members and the cluster. With -v, it has the cluster id too.
+as a full disk, each clock that is over 5s off, and each certificate that expires within 14 days. It
+also lists the differences between a server's --members and the cluster, and with -v the cluster id.
 
 With --wait, first wait until every member is caught up and no membership change is pending.
 
@@ -61,6 +63,9 @@ constexpr std::chrono::seconds kIndirectLeaderTimeout{1};
 // A server that forwards a request for a group to a dead server gives up well within this time.
 constexpr std::chrono::seconds kGroupsWithin{8};
 constexpr lock::Millis kWarnBelow = std::chrono::days(14);
+// The servers reply at different moments, within two rounds of queries.
+constexpr std::chrono::seconds kClockDifferenceMax{5};
+static_assert(kClockDifferenceMax > 2 * kHealthWithin);
 
 std::string days_of(lock::Millis left) {
   const auto days = std::chrono::floor<std::chrono::days>(left).count();
@@ -81,6 +86,31 @@ void warn_of_certificates(const Global& global, const ServerHealth& server) {
     const auto when =
         certificate.left == lock::Millis(0) ? "has expired" : "expires in " + days_of(certificate.left);
     print_notice(global.quiet, server.endpoint + ": " + what + "'" + certificate.name + "' " + when);
+  }
+}
+
+// This machine's clock only decides between the two middle clocks of an even number of servers.
+void warn_of_clocks(const Global& global, const std::vector<ServerHealth>& servers) {
+  std::map<std::uint64_t, const ServerHealth*> by_node;  // Two endpoints may be the same server.
+  std::vector<std::int64_t> times;
+  for (const auto& server : servers) {
+    if (server.health && server.health->wall_time_us > 0 &&
+        by_node.emplace(server.health->node, &server).second)
+      times.push_back(server.health->wall_time_us);
+  }
+  if (times.empty()) return;
+  std::ranges::sort(times);
+  const auto here = std::chrono::floor<std::chrono::microseconds>(std::chrono::system_clock::now());
+  const auto lower = times[(times.size() - 1) / 2], upper = times[times.size() / 2];
+  const auto median = here.time_since_epoch().count() < std::midpoint(lower, upper) ? lower : upper;
+  for (const auto& [node, server] : by_node) {
+    const auto ahead =
+        std::chrono::round<lock::Millis>(std::chrono::microseconds(server->health->wall_time_us - median));
+    if (std::chrono::abs(ahead) <= kClockDifferenceMax) continue;
+    print_notice(global.quiet, server->endpoint + ": its clock is " +
+                                   format_rounded(std::chrono::abs(ahead)) +
+                                   (ahead.count() > 0 ? " ahead of" : " behind") +
+                                   " the other servers; synchronize it, for example with NTP");
   }
 }
 
@@ -399,6 +429,7 @@ int print_health(const Global& global, std::optional<base::Duration> wait) {
   warn_of_list_differences(global, servers);
   warn_of_grace_period(global, servers);
   warn_of_faults(global, servers);
+  warn_of_clocks(global, servers);
   if (global.verbose) print_cluster_id(global, servers);
   if (!wait) {
     for (const auto& line : not_caught_up(servers, 0)) print_notice(global.quiet, line);

@@ -287,6 +287,7 @@ void CallTable::reply(Call& call, lock::Reply&& reply, std::optional<lock::Locat
   if (auto* health = base::get_if<lock::Health>(&reply)) {
     health->certificates = ports_.observer.certificates();
     health->redis_address = ports_.observer.redis_address();
+    health->wall_time_us = ports_.observer.wall_time_us();
   }
   if (const auto* refused = base::get_if<lock::Refused>(&reply))
     ports_.clients.refused(call.connection, *refused);

@@ -109,6 +109,8 @@ class Observer {
   virtual std::vector<lock::CertificateExpiry> certificates() const { return {}; }
   // Returns the address at which Redis clients reach this server, or "" if it has no Redis port.
   virtual std::string redis_address() const { return {}; }
+  // Returns the machine's wall time since 1970, or 0 if it is unknown. It is only reported.
+  virtual std::int64_t wall_time_us() const { return 0; }
   // Calls `reply` at most once, at once or later.
   virtual void ask_redis_port(const lock::AskRedisPort&, const std::function<void(lock::Reply)>& reply) {
     reply(lock::RedisPortState{});

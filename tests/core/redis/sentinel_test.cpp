@@ -21,18 +21,22 @@ using testing::StartsWith;
 
 struct PausableLoop : holder::FakeLoop {
   base::Instant now() const override { return FakeLoop::now() + paused_for; }
-  base::Duration paused_for{0};
+  std::chrono::nanoseconds wall_time() const override { return true_time() + ahead; }
+  std::chrono::nanoseconds true_time() const { return now().since_origin + 1000h; }
+  base::Duration paused_for{0}, ahead{0};
 };
 
 struct Server {
   lock::Health health;
   bool is_silent = false;
+  std::optional<base::Duration> ahead = 0s;  // nullopt: it reports no time
 };
 
 // Replies after a millisecond, or when the server is no longer silent.
 class HealthDriver : public client::Driver {
  public:
-  HealthDriver(client::EventLoop& loop, const Server& server) : server_(server), timer_(loop.make_timer()) {}
+  HealthDriver(PausableLoop& loop, const Server& server)
+      : loop_(loop), server_(server), timer_(loop.make_timer()) {}
   void give_up(client::CallId) override {}
   void on_lost(OnLost) override {}
   const client::Client& protocol() const override { throw std::logic_error("not needed"); }
@@ -45,10 +49,14 @@ class HealthDriver : public client::Driver {
   }
   void reply_soon(const OnFinished& finished) {
     timer_->start(1ms, [this, finished] {
-      server_.is_silent ? reply_soon(finished) : finished({{}, lock::Reply(server_.health), {}, {}});
+      if (server_.is_silent) return reply_soon(finished);
+      auto health = server_.health;
+      if (server_.ahead) health.wall_time_us = (loop_.true_time() + *server_.ahead) / 1us;
+      finished({{}, lock::Reply(health), {}, {}});
     });
   }
 
+  const PausableLoop& loop_;
   const Server& server_;
   std::unique_ptr<client::Timer> timer_;
 };
@@ -106,6 +114,8 @@ class RedisMonitor : public testing::Test {
     return reply ? flatten(*reply) : "";
   }
 
+  std::int64_t clock_ahead_ms() { return (shared_.clock.now() - loop_.true_time()) / 1ms; }
+
   PausableLoop loop_;
   ProcessCpuClock cpu_clock_;
   Shared shared_{loop_, cpu_clock_, {}};
@@ -113,6 +123,58 @@ class RedisMonitor : public testing::Test {
   std::optional<Monitor> monitor_;
   int closings_ = 0;
 };
+
+TEST_F(RedisMonitor, KeepsTheMedianTimeThroughAFailoverAndAStepOfItsOwnClock) {
+  server(1).ahead = -60s;
+  server(3).ahead = 2s;
+  loop_.ahead = 60s;
+  start();
+  EXPECT_EQ(clock_ahead_ms(), 2'000);
+  server(3).is_silent = true;
+  elect(1);
+  loop_.pass(1min);
+  EXPECT_EQ(clock_ahead_ms(), 2'000);
+  loop_.ahead = 1h;
+  EXPECT_EQ(clock_ahead_ms(), 2'000);
+  server(3).is_silent = false;
+  loop_.pass(2ms);
+  EXPECT_EQ(clock_ahead_ms(), 2'000) << "after a reply that took a minute";
+}
+
+TEST_F(RedisMonitor, TurnsTheTimeBackOnlyForALargeCorrection) {
+  server(1).ahead = -1h;
+  server(3).ahead = 1h;
+  start();
+  const auto before = shared_.clock.now();
+  loop_.ahead = -500ms;
+  EXPECT_EQ(shared_.clock.now(), before);
+  loop_.ahead = -5s;
+  EXPECT_EQ(shared_.clock.now(), before - 5s);
+}
+
+TEST_F(RedisMonitor, TrustsItsOwnClockOnceAMajorityAgrees) {
+  server(1).is_silent = true;
+  start();
+  EXPECT_TRUE(shared_.clock.is_ready());
+}
+
+TEST_F(RedisMonitor, WaitsBrieflyForAThirdClockAndThenUsesTheEarlierOfTwo) {
+  server(1).is_silent = true;
+  loop_.ahead = 60s;
+  start();
+  EXPECT_FALSE(shared_.clock.is_ready());
+  loop_.pass(1s);
+  EXPECT_TRUE(shared_.clock.is_ready());
+  EXPECT_EQ(clock_ahead_ms(), 0);
+}
+
+TEST_F(RedisMonitor, UsesItsOwnClockAmongOlderServers) {
+  server(1).ahead = server(3).ahead = std::nullopt;
+  loop_.ahead = 60s;
+  start();
+  EXPECT_TRUE(shared_.clock.is_ready());
+  EXPECT_EQ(clock_ahead_ms(), 60'000);
+}
 
 TEST_F(RedisMonitor, NamesTheLeaderAndFollowsItsChanges) {
   start();

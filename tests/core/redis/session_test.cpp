@@ -120,6 +120,18 @@ TEST_F(RedisSession, RecognizesAReleaseByTheCommandsThatItsScriptCalls) {
   EXPECT_FALSE(session->is_renewal_or_release({"EXPIRETIME", "a"}));
 }
 
+TEST_F(RedisSession, RunsNoScriptBeforeItKnowsTheClustersTime) {
+  loop.pass(100s);
+  shared.clock.set_ready(false);
+  send({"PING"});
+  EXPECT_THAT(received(), ElementsAre("+PONG "));
+  send({"EVAL", "return redis.call('time')[1]", "0"});
+  EXPECT_THAT(received(), IsEmpty());
+  shared.clock.set_others({-60s, -60s});
+  shared.clock.set_ready(true);
+  EXPECT_THAT(received(), ElementsAre("$2 40 "));
+}
+
 TEST_F(RedisSession, DoesNotTakeAPollForARenewal) {
   const Arguments poll{
       "EVAL", "if redis.call('exists', KEYS[1]) == 0 then redis.call('expire', KEYS[1], 9) end", "1", "a"};

@@ -46,6 +46,8 @@ class Monitor {
     base::Duration no_master_after = std::chrono::milliseconds(750);
     // Without a leader for this long, this server is unhealthy. Silence of its event loop counts the same.
     base::Duration unhealthy_after = std::chrono::seconds(3);
+    // A server that has not replied to its leader for this long has noticed that, and has closed its clients.
+    base::Duration closed_after = std::chrono::seconds(4);
   };
   struct Config {
     ServerAddress address;       // at which Redis clients reach this server
@@ -73,6 +75,7 @@ class Monitor {
   // failover.
   void poll_now();
 
+  const Tuning& tuning() const { return config_.tuning; }
   // Returns the member addresses of the other servers that are up and report a Redis port.
   std::vector<std::string> live_ports() const;
   // A server that has moved is also among the members under its other address.

@@ -12,7 +12,8 @@ namespace redis {
 namespace {
 
 constexpr std::chrono::milliseconds kBriefTimeout{250};
-// This includes the time that a request waits in its lane.
+// A request has this much besides the wait for a server that has just failed. It includes an election, and
+// the time that the request waits in its lane.
 constexpr std::chrono::seconds kFullTimeout{3};
 constexpr std::size_t kRequestsPerAccount = 8;
 constexpr std::size_t kDigestsMax = 256, kDigestBytes = 40;
@@ -65,6 +66,7 @@ struct PeerPorts::Round {
   base::Instant deadline;
   Answer answer = {};
   std::size_t missing = 0;  // replies
+  bool is_refused = false;
 };
 
 PeerPorts::PeerPorts(client::EventLoop& loop, const Monitor& monitor, std::string own_address,
@@ -88,7 +90,8 @@ client::Driver& PeerPorts::driver_of(const std::string& member) {
 void PeerPorts::ask(const std::shared_ptr<Request>& request) {
   if (!request->needs_all && monitor_.live_ports().empty()) return request->done({});
   const LaneId id{request->question.account, request->needs_all};
-  lanes_[id].waiting.push_back(std::make_shared<Round>(Round{request, id, loop_.now() + kFullTimeout}));
+  const auto deadline = loop_.now() + kFullTimeout + monitor_.tuning().closed_after;
+  lanes_[id].waiting.push_back(std::make_shared<Round>(Round{request, id, deadline}));
   start_waiting(id);
 }
 
@@ -100,7 +103,13 @@ void PeerPorts::start_waiting(const LaneId& id) {
     const auto request = round->request.lock();
     if (!request) continue;
     ++lane.running;
-    request->needs_all ? find_members(round) : ask_members(round, monitor_.live_ports());
+    if (request->needs_all) {
+      find_members(round);
+      continue;
+    }
+    Timeouts members;
+    for (const auto& member : monitor_.live_ports()) members.emplace(member, kBriefTimeout);
+    ask_members(round, members);
   }
   if (lane.running == 0) lanes_.erase(id);
 }
@@ -109,35 +118,47 @@ base::Duration PeerPorts::time_left(const Round& round) const {
   return std::max<base::Duration>(round.deadline - loop_.now(), std::chrono::milliseconds(1));
 }
 
-// After a linearizable read, this server knows every member that may have confirmed a subscription.
+// A server that this one cannot reach may still serve subscribers. Only the leader knows that it does not.
+PeerPorts::Timeouts PeerPorts::possible_ports(const lock::Members& cluster) const {
+  Timeouts members;
+  if (cluster.members.size() == 1) return members;
+  const auto live = monitor_.live_ports();
+  for (const auto& member : cluster.members) {
+    auto left = monitor_.tuning().closed_after;
+    if (std::ranges::count(live, member.address) == 0) left -= member.silent_for;
+    if (left > left.zero() && !monitor_.is_self(member.address))
+      members.emplace(member.address, std::max<base::Duration>(left, kBriefTimeout));
+  }
+  return members;
+}
+
+// The linearizable read confirms the leader, which knows every member that may have confirmed a subscription.
 void PeerPorts::find_members(const std::shared_ptr<Round>& round) {
   const auto fail = [this, round] {
-    round->answer.failure = "this server cannot confirm the members of the cluster";
+    if (round->answer.failure.empty())
+      round->answer.failure = "this server cannot confirm the members of the cluster";
     finish(*round);
   };
-  const auto on_health = [this, round, fail](const client::Finished& finished) {
-    const auto* health = reply_as<lock::Health>(finished);
-    if (!health) return fail();
-    auto members = health->members;
-    std::erase_if(members, [&](const std::string& member) {
-      return health->members.size() == 1 || monitor_.is_self(member);
-    });
-    ask_members(round, members);
+  const auto on_members = [this, round, fail](const client::Finished& finished) {
+    const auto* cluster = reply_as<lock::Members>(finished);
+    if (!cluster) return fail();
+    round->answer = {};
+    ask_members(round, possible_ports(*cluster));
   };
   driver_of(own_address_)
       .begin(lock::Query(lock::GetSettings{}), time_left(*round),
-             [this, round, on_health, fail](const client::Finished& read) {
+             [this, round, on_members, fail](const client::Finished& read) {
                if (!reply_as<lock::Settings>(read)) return fail();
-               driver_of(own_address_).begin(lock::Query(lock::GetHealth{}), time_left(*round), on_health);
+               driver_of(own_address_).begin(lock::Admin(lock::GetMembers{}), time_left(*round), on_members);
              });
 }
 
-void PeerPorts::ask_members(const std::shared_ptr<Round>& round, const std::vector<std::string>& members) {
+void PeerPorts::ask_members(const std::shared_ptr<Round>& round, const Timeouts& members) {
   const auto request = round->request.lock();
   if (!request || members.empty()) return loop_.post(lifeline_.guard([this, round] { finish(*round); }));
   round->missing = members.size();
-  for (const auto& member : members) {
-    const auto on_finished = [this, round, member](const client::Finished& finished) {
+  for (const auto& [address, timeout] : members) {
+    const auto on_finished = [this, round, member = address](const client::Finished& finished) {
       auto& [sum, failure] = round->answer;
       if (const auto* state = reply_as<lock::RedisPortState>(finished)) {
         add_counts(sum.channels, state->channels);
@@ -146,13 +167,17 @@ void PeerPorts::ask_members(const std::shared_ptr<Round>& round, const std::vect
         sum.is_cut |= state->is_cut;
       } else {
         failure = "cannot count the subscribers of server " + member + ": " + reason_of(finished);
+        round->is_refused |= reply_as<lock::Refused>(finished) != nullptr;
       }
-      if (--round->missing == 0) finish(*round);
+      if (--round->missing > 0) return;
+      // By now the leader may know that the silent server has no clients.
+      const auto waiting = round->request.lock();
+      const bool repeats = waiting && waiting->needs_all && !failure.empty() && !round->is_refused &&
+                           loop_.now() < round->deadline;
+      repeats ? find_members(round) : finish(*round);
     };
-    driver_of(member).begin(
-        lock::Admin(request->question),
-        std::min<base::Duration>(time_left(*round), request->needs_all ? kFullTimeout : kBriefTimeout),
-        on_finished);
+    driver_of(address).begin(lock::Admin(request->question), std::min(time_left(*round), timeout),
+                             on_finished);
   }
 }
 

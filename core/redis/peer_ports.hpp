@@ -24,7 +24,8 @@ class PeerPorts {
   };
   struct Request {
     lock::AskRedisPort question;
-    // Otherwise only the servers that seem to be up are asked, and only briefly.
+    // Every server that may have subscribers must reply. Otherwise only the servers that seem to be up are
+    // asked, and only briefly.
     bool needs_all = false;
     std::function<void(Answer)> done = {};
 
@@ -50,10 +51,13 @@ class PeerPorts {
     std::deque<std::shared_ptr<Round>> waiting;
   };
 
+  using Timeouts = std::map<std::string, base::Duration>;  // by member address
+
+  Timeouts possible_ports(const lock::Members& cluster) const;
   client::Driver& driver_of(const std::string& member);
   void start_waiting(const LaneId& id);
   void find_members(const std::shared_ptr<Round>& round);
-  void ask_members(const std::shared_ptr<Round>& round, const std::vector<std::string>& members);
+  void ask_members(const std::shared_ptr<Round>& round, const Timeouts& members);
   base::Duration time_left(const Round& round) const;
   void finish(Round& round);
 

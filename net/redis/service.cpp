@@ -56,7 +56,10 @@ Monitor::Config monitor_config(const Service::Config& config) {
                           .member_address = to_string(config.member_address),
                           .is_address_guessed = is_wildcard};
   // An ordinary election must not close the clients' connections.
-  monitor.tuning.unhealthy_after = std::max(monitor.tuning.unhealthy_after, 2 * config.election_max);
+  auto& tuning = monitor.tuning;
+  tuning.unhealthy_after = std::max(tuning.unhealthy_after, 2 * config.election_max);
+  tuning.closed_after =
+      std::max(tuning.closed_after, config.election_max + tuning.unhealthy_after + tuning.tick);
   return monitor;
 }
 

@@ -324,6 +324,11 @@ Gate::Pass* Server::find_pass(host::ConnectionId id) const {
 }
 
 bool Server::has_room(host::ConnectionId id, std::size_t bytes) const {
+  // A client that reads many large values at once must not look like one that does not read.
+  if (const auto caller = callers_.find(id);
+      bytes > MemoryShares::kAllowanceBytes && caller != callers_.end()) {
+    if (caller->second.connection->unsent() > limits_.client_unsent_bytes_max / 4) return false;
+  }
   const auto* pass = find_pass(id);
   return pass == nullptr || pass->memory()->has_room(bytes);
 }

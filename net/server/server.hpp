@@ -34,8 +34,8 @@ struct ServerLimits {
   std::size_t strangers_max = 1'024;  // connections that have not said hello
   base::Duration hello_within = std::chrono::seconds(5);
   std::size_t client_payload_bytes_max = wire::kClientPayloadBytesMax;
-  // What a client has not read of its replies; one reply above it is still sent whole.
-  std::size_t client_unsent_bytes_max = 1u << 20;
+  // What a client has not read of its replies. Above a quarter of this, large reads are postponed.
+  std::size_t client_unsent_bytes_max = 4u << 20;
   // Of all together, what they have not sent whole or not taken yet: the cluster itself needs memory, too.
   std::size_t clients_held_bytes_max = 256u << 20;
 };

@@ -249,6 +249,25 @@ TEST_F(Strangers, WhoDoNotReadTheirRepliesAreClosed) {
   EXPECT_TRUE(neighbour_is_served());
 }
 
+TEST(LargeReplies, ArePostponedForAClientThatRequestsManyAtOnce) {
+  Cluster cluster(1);
+  ASSERT_TRUE(cluster.lines().wait_for("feature level is now " + std::to_string(base::kLevelNewest.value)));
+  RawClient client(cluster.endpoint(0));
+  client.say_hello();
+  const auto session = base::get<lock::SessionOpened>(client.ask(open_session()).value()).session;
+  const lock::PutKey put{"large", base::Bytes(std::string(500'000, 'x')), {}, {}};
+  const lock::Sequenced write{session, lock::Sequence(1), {}, lock::Transaction{{}, {}, {put}}};
+  ASSERT_STREQ(lock::name_of(client.ask(lock::Command(write)).value()), "committed");
+  std::string requests;
+  for (std::uint64_t call = 100; call < 164; ++call) {
+    const wire::ClientRequest request{call, lock::Consistency::linearizable,
+                                      lock::Query(lock::GetKeys{lock::only("large")})};
+    requests += encode_frame(FrameType::request, wire::encode(request));
+  }
+  client.send(requests);
+  for (int replies = 0; replies < 64; ++replies) ASSERT_TRUE(client.receive()) << replies;
+}
+
 // Each within its own bounds.
 TEST(CrowdedMemory, IsKeptFreeOfWhoeverHoldsMostOfIt) {
   Cluster cluster(1, {.clients_held_bytes_max = 256u << 10});

@@ -120,18 +120,17 @@ net::StartServices extra_services(const lockd::Options& options, const net::Secu
   const auto outage_max = std::max(net::http::ServiceLimits().outage_max, 3 * options.tuning.election_max);
   return [http = options.http, outage_max, url, name = options.display_name, redis, origins = options.origins,
           security](const net::Log& log, const net::ServerAccess& server,
-                    std::size_t connections) -> base::Result<std::shared_ptr<void>> {
+                    net::GateLimits limits) -> base::Result<std::shared_ptr<void>> {
     const auto services = std::make_shared<Services>();
-    if (http && redis) connections /= 2;
     if (http) {
       auto service =
           net::http::Service::open(log, *http, security, server,
-                                   {.connections_max = connections, .outage_max = outage_max}, url, name);
+                                   {.gate = limits, .outage_max = outage_max}, url, name);
       if (!service) return base::Error{origins.message("http", service.error())};
       services->http = std::move(service).value();
     }
     if (redis) {
-      auto service = net::redis::Service::open(log, *redis, security, server, connections);
+      auto service = net::redis::Service::open(log, *redis, security, server, limits);
       if (!service) return base::Error{origins.message("redis", service.error())};
       services->redis = std::move(service).value();
     }
@@ -154,7 +153,8 @@ net::ServeOptions serve_options(net::Log& log, const lockd::Options& options, co
           .loops = options.loops,
           .cluster_name = options.cluster_name,
           .list = options.members && !options.no_port ? std::optional(lockd::startup_settings(options))
-                                                      : std::nullopt};
+                                                      : std::nullopt,
+          .connections_max = options.connections_max};
 }
 
 std::optional<Failed> check_ports(const lockd::Options& options, const net::ServeOptions& serving) {

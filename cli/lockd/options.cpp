@@ -29,6 +29,7 @@ namespace {
 
 constexpr std::size_t kMembersMax = 9;
 constexpr std::uint64_t kLoopsMax = 64;
+constexpr std::uint64_t kConnectionsMax = 10'000'000;
 
 // That this process may run on.
 std::uint64_t usable_cores() {
@@ -63,6 +64,7 @@ struct Words {
   bool hold_level = false;
   bool clock_tokens = false;
   std::optional<std::uint64_t> loops;
+  std::optional<std::uint64_t> max_connections;
   std::string heartbeat = "50ms";
   std::string election_min = "300ms";
   std::string election_max = "600ms";
@@ -196,6 +198,9 @@ void describe_tuning(CLI::App& app, Words& words) {
                 "Keep at most this many bytes of log entries before a snapshot");
   section.value("--loops", words.loops, "N", "Number of threads that run Raft groups, from 1 to 64",
                 "one per core");
+  section.value("--max-connections", words.max_connections, "N",
+                "Client connections on each of --listen, --http and --redis",
+                "up to 20000, as open files and memory allow");
 }
 
 void describe(CLI::App& app, Words& words) {
@@ -573,6 +578,10 @@ base::Variant<Options, Answer, UsageError> read(const Words& words) {
   options.loops = words.loops.value_or(std::min(usable_cores(), kLoopsMax));
   if (options.loops == 0 || options.loops > kLoopsMax)
     return usage(words, "loops", "must be a whole number from 1 to " + std::to_string(kLoopsMax));
+  options.connections_max = words.max_connections;
+  if (const auto count = words.max_connections; count && (*count == 0 || *count > kConnectionsMax))
+    return usage(words, "max-connections",
+                 "must be a whole number from 1 to " + std::to_string(kConnectionsMax));
   if (words.quiet) options.verbosity = net::Verbosity::errors;
   if (words.verbose) options.verbosity = net::Verbosity::details;
   return options;

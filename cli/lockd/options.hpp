@@ -63,6 +63,7 @@ struct Options {
   node::SnapshotPolicy snapshots;
   bool holds_level = false;
   std::size_t loops = 1;
+  std::optional<std::size_t> connections_max;  // of each port
   net::Verbosity verbosity = net::Verbosity::events;
   std::optional<net::LogFormat> log_format;  // else what suits whoever reads standard error
   // What each long flag stands at, wherever it was set: to tell what a reload changes.

@@ -291,7 +291,8 @@ constexpr Sentence kWording[] = {
     {Code::no_key_rights, "permission denied: scripts need a permission on some key; see `lockctl access`"},
     {Code::rules_unavailable, "cannot check the access rules: no majority of the servers replied; retry"},
     {Code::too_many_connections,
-     "too many connections: {} are open, {} of them by this account; retry later or use another server"},
+     "too many connections: {} are open, {} of them by this account; retry later, or raise lockd's "
+     "--max-connections or its limit of open files"},
     {Code::session_share_used,
      "too many sessions: this account has {}, and the rest of {} is reserved for other accounts; "
      "retry later or raise the limit with `lockctl limits sessions=N`"},

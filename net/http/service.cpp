@@ -68,8 +68,7 @@ struct Service::Impl {
         security(std::move(server_security)),
         limits(service_limits),
         site(std::move(own_site)),
-        gate(thread.io(), server_log, std::move(server),
-             {limits.connections_max, limits.connections_max + 8}) {}
+        gate(thread.io(), server_log, std::move(server), limits.gate) {}
 
   void accept(Socket socket);
   using Refuse = std::function<void(const Response&)>;
@@ -143,7 +142,7 @@ void Service::Impl::on_request(Open& open, Request request) {
   const auto whole = std::make_shared<Request>(std::move(request));
   const auto serve = [this, &open, whole](const lock::Identity& caller, const Target& target) {
     // A client needs two sessions for a lock and its release.
-    sessions.set_idle_max(std::min(2 * opened.size(), limits.connections_max / 2));
+    sessions.set_idle_max(std::min(2 * opened.size(), limits.gate.admitted_max / 2));
     const auto exchange = std::make_shared<Exchange>(
         loop, sessions, drivers_for(thread.io(), open.connection->pass().admission(), caller),
         open.connection, std::move(*whole), target, ::http::Caller{caller, open.remote + " by HTTP"},

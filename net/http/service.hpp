@@ -16,7 +16,7 @@ namespace net::http {
 struct ServiceLimits {
   ConnectionLimits connection = {};
   // At the limit the oldest idle connection is closed. If none is idle, the new connection gets an error.
-  std::size_t connections_max = 1'000;
+  GateLimits gate = {1'000, 1'000};
   // Streams and waits end when the server has failed to serve them for this long. It must outlast an
   // election.
   base::Duration outage_max = std::chrono::seconds(3);

@@ -111,7 +111,7 @@ Waited wait_for_cluster(const Log& log, const ServeOptions& options, const start
     for (auto& acceptor : base::get<Listeners>(opened).acceptors) server.accept_at(std::move(acceptor));
     std::shared_ptr<void> services;
     if (options.services) {
-      auto started = options.services(log, server.access(), budget.service_connections);
+      auto started = options.services(log, server.access(), budget.service);
       if (!started) return stop(CannotListen{CannotListen::On::service, started.error()});
       services = std::move(started).value();
     }

@@ -13,7 +13,6 @@
 #include "net/os/timer.hpp"
 #include "net/process/listeners.hpp"
 #include "net/process/server_process.hpp"
-#include "net/server/open_files.hpp"
 #include "net/server/reload_signal.hpp"
 #include "net/server/service_manager.hpp"
 #include "net/server/slow_start.hpp"
@@ -135,9 +134,8 @@ ConnectionBudget prepare_process(const ServeOptions& options) {
   // A log without a reader must not end the server. A write beyond RLIMIT_FSIZE is reported as an error.
   std::signal(SIGPIPE, SIG_IGN);
   std::signal(SIGXFSZ, SIG_IGN);
-  const auto open_files = raise_limit_of_open_files();
-  const auto connections = options.services ? service_connections_max(open_files) : 0;
-  return {open_files, connections, limits_for(open_files - std::min(open_files, 4 * connections))};
+  return budget_for({raise_limit_of_open_files(), usable_memory()}, options.services != nullptr,
+                    options.connections_max);
 }
 
 End run_server(const Log& log, std::unique_ptr<store::Store> store, const ServeOptions& options) {
@@ -185,7 +183,7 @@ End run_server(const Log& log, std::unique_ptr<store::Store> store, const ServeO
     for (auto& acceptor : base::get<Listeners>(opened).acceptors) server.accept_at(std::move(acceptor));
     std::shared_ptr<void> services;
     if (options.services) {
-      auto started = options.services(log, server.access(), budget.service_connections);
+      auto started = options.services(log, server.access(), budget.service);
       if (!started) return void(end = CannotListen{CannotListen::On::service, started.error()});
       services = std::move(started).value();
     }
@@ -204,9 +202,9 @@ End run_server(const Log& log, std::unique_ptr<store::Store> store, const ServeO
           (options.list ? "" : "; if there is no leader, first start a server at its member address");
       log.event("this server is known as " + known_as + ", but is reachable at " + reached_at + advice);
     }
-    if (limits.clients_max < kFewClients)
+    if (limits.clients_max < options.connections_max.value_or(kFewClients))
       log.event("accepting at most " + std::to_string(limits.clients_max) +
-                " clients: the limit of open files is " + std::to_string(budget.open_files) +
+                " clients: the limit of open files is " + std::to_string(budget.resources.open_files) +
                 "; raise it with ulimit -n, or LimitNOFILE= in the systemd unit");
     io.run();
   });

@@ -14,16 +14,16 @@
 #include "core/store/store.hpp"
 #include "net/dns/endpoint.hpp"
 #include "net/log/log.hpp"
-#include "net/server/server.hpp"
+#include "net/server/connection_budget.hpp"
 #include "net/tls/security.hpp"
 
 namespace net {
 
-// Starts the services that run next to the server, such as HTTP, on their own threads and with at most
-// `connections` connections. They reach the server through ServerAccess, and stop when the returned object
+// Starts the services that run next to the server, such as HTTP, on their own threads and each within
+// `limits`. They reach the server through ServerAccess, and stop when the returned object
 // is destroyed. An error means that one of them cannot listen.
-using StartServices = std::function<base::Result<std::shared_ptr<void>>(const Log&, const ServerAccess&,
-                                                                        std::size_t connections)>;
+using StartServices =
+    std::function<base::Result<std::shared_ptr<void>>(const Log&, const ServerAccess&, GateLimits limits)>;
 
 struct ServeOptions {
   std::optional<Endpoint> listen;  // nullopt if only the socket is served
@@ -37,9 +37,10 @@ struct ServeOptions {
   // This is called on the event loop for each SIGHUP. It returns the new --members list, if that has changed.
   std::function<std::optional<std::vector<std::string>>()> reload = {};
   StartServices services = {};
-  std::size_t loops = 1;                       // see ServerProcess::Config
-  std::string cluster_name = {};               // likewise
-  std::optional<startup::Settings> list = {};  // likewise
+  std::size_t loops = 1;                            // see ServerProcess::Config
+  std::string cluster_name = {};                    // likewise
+  std::optional<startup::Settings> list = {};       // likewise
+  std::optional<std::size_t> connections_max = {};  // of each port; see budget_for()
 };
 
 // SIGTERM or SIGINT arrived, and all work in progress has finished.
@@ -64,11 +65,6 @@ base::Status check_allowed(const Endpoint& endpoint, bool everywhere);
 // undone.
 base::Status check_listen(const Endpoint& endpoint, bool everywhere);
 
-struct ConnectionBudget {
-  std::size_t open_files = 0;
-  std::size_t service_connections = 0;
-  ServerLimits limits;
-};
 // Sets the signal dispositions and the limit of open files that a server needs, and divides that limit.
 ConnectionBudget prepare_process(const ServeOptions& options);
 

@@ -66,11 +66,11 @@ Monitor::Config monitor_config(const Service::Config& config) {
 }  // namespace
 
 struct Service::Impl {
-  Impl(const Log& server_log, Security server_security, const ServerAccess& server, std::size_t limit)
+  Impl(const Log& server_log, Security server_security, const ServerAccess& server, GateLimits limits)
       : log(server_log),
         security(std::move(server_security)),
         hooks(server.redis),
-        gate(thread.io(), server_log, server, {limit, limit + 8}),
+        gate(thread.io(), server_log, server, limits),
         backend(thread.io(),
                 [server](const lock::Identity& by) { return server.connect(by, "the Redis port"); }) {}
 
@@ -126,8 +126,8 @@ struct Service::Impl {
 
 base::Result<std::unique_ptr<Service>> Service::open(const Log& log, const Config& config,
                                                      const Security& security, const ServerAccess& server,
-                                                     std::size_t connections_max) {
-  auto impl = std::make_unique<Impl>(log, security, server, connections_max);
+                                                     GateLimits limits) {
+  auto impl = std::make_unique<Impl>(log, security, server, limits);
   const auto monitor = monitor_config(config);
   impl->start_monitor(monitor);
   const auto started =

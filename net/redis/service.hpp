@@ -26,7 +26,7 @@ class Service {
   // The contract is that of http::Service::open.
   static base::Result<std::unique_ptr<Service>> open(const Log& log, const Config& config,
                                                      const Security& security, const ServerAccess& server,
-                                                     std::size_t connections_max);
+                                                     GateLimits limits);
   // Ends every connection, and waits for its thread.
   ~Service();
   Service(const Service&) = delete;

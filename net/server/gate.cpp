@@ -1,5 +1,6 @@
 #include "net/server/gate.hpp"
 
+#include <algorithm>
 #include <boost/asio/post.hpp>
 #include <utility>
 
@@ -40,7 +41,9 @@ std::unique_ptr<Gate::Pass> Gate::enter(std::string origin, Handlers handlers) {
 // `without` is an admitted connection that is not counted, or null.
 bool Gate::has_room(const lock::Privileges& caller, const Pass* without) const {
   const auto own = accounts_.find(caller.account());
-  lock::Share share{limits_.admitted_max, admitted_, own == accounts_.end() ? 0 : own->second.connections};
+  const std::size_t all_max = server_.connections->max, elsewhere = server_.connections->count - admitted_;
+  const auto limit = std::min(limits_.admitted_max, all_max - std::min(all_max, elsewhere));
+  lock::Share share{limit, admitted_, own == accounts_.end() ? 0 : own->second.connections};
   if (without != nullptr) --share.total;
   if (without != nullptr && without->account_ == caller.account()) --share.own;
   return share.has_room(caller.has_rules()) && (caller.has_any_right() || share.own < share.spare());
@@ -51,7 +54,7 @@ bool Gate::make_room(const lock::Privileges& caller) {
   for (const auto& [number, pass] : passes_) {
     // The connections of one port are alike.
     if (!pass->handlers_.is_idle) return false;
-    if (!pass->is_admitted() || !has_room(caller, pass) || !pass->handlers_.is_idle()) continue;
+    if (!pass->is_admitted() || !pass->handlers_.is_idle() || !has_room(caller, pass)) continue;
     pass->close("it was idle when the limit of connections was reached");
     return true;
   }
@@ -119,12 +122,15 @@ void Gate::Pass::count_in(Usage* usage) {
   }
   if (is_admitted()) {
     --gate_.admitted_;
+    --gate_.server_.connections->count;
     if (usage_->connections == 0) gate_.accounts_.erase(account_);
   }
   usage_ = usage;
   if (usage_ == nullptr) return;
   ++usage_->connections;
-  is_admitted() ? void(++gate_.admitted_) : void(gate_.pending_.emplace(number_, this));
+  if (!is_admitted()) return void(gate_.pending_.emplace(number_, this));
+  ++gate_.admitted_;
+  ++gate_.server_.connections->count;
 }
 
 bool Gate::Pass::may_see(const lock::Identity& caller, const std::string& names) const {

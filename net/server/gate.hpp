@@ -3,9 +3,11 @@
 // accounts, closes the connections of revoked access keys and logs refusals. See README.md in this directory.
 #pragma once
 
+#include <atomic>
 #include <boost/asio/io_context.hpp>
 #include <cstdint>
 #include <functional>
+#include <limits>
 #include <map>
 #include <memory>
 #include <string>
@@ -34,6 +36,12 @@ struct RedisHooks {
   std::function<void(const lock::AskRedisPort&, std::function<void(lock::RedisPortState)>)> ask = {};
 };
 
+// The admitted connections of all ports, which share the open files of the process.
+struct AllConnections {
+  std::atomic<std::size_t> count = 0;
+  std::atomic<std::size_t> max = std::numeric_limits<std::size_t>::max();
+};
+
 // How a port reaches its server from any thread.
 struct ServerAccess {
   // Opens a channel. `origin` describes the real client in the log.
@@ -41,6 +49,7 @@ struct ServerAccess {
   std::shared_ptr<PolicyFeed> policy = std::make_shared<PolicyFeed>();
   std::shared_ptr<RedisHooks> redis = std::make_shared<RedisHooks>();
   std::shared_ptr<MemoryShares> memory = std::make_shared<MemoryShares>();
+  std::shared_ptr<AllConnections> connections = std::make_shared<AllConnections>();
 };
 
 struct GateLimits {

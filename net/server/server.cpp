@@ -46,18 +46,19 @@ bool may_come_from_visitor(const wire::Frame& frame) {
 
 Server::Server(boost::asio::io_context& io, Turn& turn, const Log& log, Security security,
                ServerLimits limits, Handlers handlers, peers::Peers& peers,
-               const peers::PeerAdmission* admission, ServerAccess access)
+               const peers::PeerAdmission* admission, const ServerAccess& access)
     : io_(io),
       turn_(turn),
       log_(log),
       memory_(access.memory),
-      gate_(io, log, std::move(access), {limits.clients_max, limits.strangers_max}),
+      gate_(io, log, access, {limits.clients_max, limits.strangers_max}),
       security_(std::move(security)),
       limits_(limits),
       handlers_(std::move(handlers)),
       outgoing_(peers),
       admission_(admission) {
   memory_->set_limit(limits.clients_held_bytes_max);
+  access.connections->max = limits.all_ports_max;
 }
 
 Server::~Server() {
@@ -256,7 +257,8 @@ bool Server::may_join(const Caller& caller, const wire::Frame& request) const {
 }
 
 std::string Server::full_of_clients() const {
-  return "too many clients (" + std::to_string(gate_.admitted()) + " connected)";
+  return "too many clients (" + std::to_string(gate_.admitted()) +
+         " connected); raise lockd's --max-connections or its limit of open files";
 }
 
 void Server::on_closed(host::ConnectionId id, Connection::Ended ended, const std::string& why) {

@@ -4,6 +4,7 @@
 
 #include <boost/asio/io_context.hpp>
 #include <functional>
+#include <limits>
 #include <map>
 #include <memory>
 #include <optional>
@@ -38,6 +39,7 @@ struct ServerLimits {
   std::size_t client_unsent_bytes_max = 4u << 20;
   // Of all together, what they have not sent whole or not taken yet: the cluster itself needs memory, too.
   std::size_t clients_held_bytes_max = 256u << 20;
+  std::size_t all_ports_max = std::numeric_limits<std::size_t>::max();  // See AllConnections.
 };
 
 class Server final : public host::Clients {
@@ -58,7 +60,7 @@ class Server final : public host::Clients {
   // object. Without `admission`, no access rules apply to peers.
   Server(boost::asio::io_context& io, Turn& turn, const Log& log, Security security, ServerLimits limits,
          Handlers handlers, peers::Peers& peers, const peers::PeerAdmission* admission = nullptr,
-         ServerAccess access = {});
+         const ServerAccess& access = {});
   ~Server() override;
 
   void send(host::ConnectionId to, std::string frame) override;

@@ -52,6 +52,18 @@ TEST_F(GateShares, LeaveConnectionsForOtherAccounts) {
   EXPECT_EQ(fill("greedy"), 90);
 }
 
+TEST_F(GateShares, DivideWhatTheOtherPortsHaveLeft) {
+  access_.connections->max = 100;
+  net::Gate other_port(io_, log_, access_, {.admitted_max = 60, .pending_max = 3});
+  std::vector<std::unique_ptr<net::Gate::Pass>> others;
+  for (int i = 0; i < 40; ++i)
+    ASSERT_TRUE(others.emplace_back(other_port.enter("a client", {}))->admit({"greedy"}));
+  EXPECT_EQ(fill("greedy"), 54);
+  EXPECT_EQ(fill("modest"), 3);
+  others.clear();
+  EXPECT_EQ(fill("greedy"), 33);
+}
+
 TEST_F(GateShares, ServeUrgentRequestsBeyondTheShare) {
   fill("greedy");
   const auto is_served = [&](const std::string& account, bool is_urgent) {

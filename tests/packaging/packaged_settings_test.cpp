@@ -18,9 +18,10 @@ const Keys kNotWithMembers{"bootstrap", "id", "join", "join-within", "learner", 
 const Keys kNotWithBootstrap{"members", "join", "join-within", "learner", "priority"};
 const Keys kNotWithJoin{"members", "bootstrap", "id", "cluster"};
 // For these keys the file shows an example instead of the default.
-const Keys kExamples{"advertise",  "id",    "cluster",         "join",         "priority",        "cert",
-                     "key",        "ca",    "socket",          "http",         "http-public-url", "redis",
-                     "log-format", "loops", "redis-advertise", "display-name", "bootstrap"};
+const Keys kExamples{
+    "advertise",  "id",    "cluster",         "join",         "priority",        "cert",
+    "key",        "ca",    "socket",          "http",         "http-public-url", "redis",
+    "log-format", "loops", "redis-advertise", "display-name", "bootstrap",       "max-connections"};
 
 struct Line {
   std::string text;

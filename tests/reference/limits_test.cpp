@@ -176,15 +176,14 @@ Table connection_limits() {
   const char *server = "net/server/server.hpp", *frame = "core/wire/frame.hpp";
   const char* memory = "net/transport/memory_shares.hpp";
   return table_of({
-      {"Client connections per server", as_count, server, "clients_max"},
-      {"Short-lived connections above that limit", as_count, server, "visitors_max"},
+      {"Short-lived connections above the limit of clients", as_count, server, "visitors_max"},
       {"Connections that have not completed the handshake", as_count, server, "strangers_max"},
       {"Time to complete the handshake", as_time, server, "hello_within"},
       {"Payload of a hello", as_size, "net/server/server.cpp", "kHelloBytesMax"},
       {"Payload of a request", as_size, frame, "kClientPayloadBytesMax"},
       {"Payload of any other frame", as_size, frame, "kPayloadBytesMax"},
       {"Message in several frames, from feature level 3", as_size, frame, "kMessageBytesMax"},
-      {"Unread replies of one client; one larger reply is sent whole", as_size, server,
+      {"Unread replies of one client; above a quarter, large reads wait", as_size, server,
        "client_unsent_bytes_max"},
       {"Memory for the clients of all ports", as_size, server, "clients_held_bytes_max"},
       {"Memory that each connection may use besides that", as_size, memory, "kAllowanceBytes"},
@@ -195,7 +194,6 @@ Table connection_limits() {
 Table http_limits() {
   const char *reader = "net/http/request_reader.hpp", *connection = "net/http/connection.hpp";
   return table_of({
-      {"Connections per server", as_count, "net/http/service.hpp", "connections_max"},
       {"Request headers", as_count, reader, "headers"},
       {"Size of the request headers", as_size, reader, "header_bytes"},
       {"Request body", as_size, reader, "body_bytes"},

@@ -1,10 +1,14 @@
 // Real servers with Redis clients.
+#include <ctime>
 #include <deque>
+#include <fstream>
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 #include <thread>
+#include <unistd.h>
 
 #include "core/api/refusal.hpp"
+#include "sim/real/clock_offsets.hpp"
 #include "tests/net/http/fixture.hpp"
 
 namespace redis_test {
@@ -158,9 +162,81 @@ TEST(RedisService, CountsTheSubscribersOfAllServers) {
   EXPECT_EQ(asker.next(), "deploy");
   EXPECT_EQ(asker.call("PUBSUB NUMPAT"), ":1");
   EXPECT_EQ(asker.call("PUBLISH deploy now"), ":2");
+  const auto before_kill = std::chrono::steady_clock::now();
   servers.kill(second);
-  EXPECT_THAT(asker.call("PUBSUB NUMSUB deploy"), StartsWith("-ERR cannot count the subscribers of server"));
   EXPECT_EQ(asker.call("PUBLISH deploy now"), ":1");
+  // A server that was only cut off would still have its subscribers for 3 s.
+  EXPECT_EQ(asker.call("PUBSUB CHANNELS de*"), "*0");
+  EXPECT_GT(std::chrono::steady_clock::now() - before_kill, std::chrono::seconds(3));
+  EXPECT_EQ(asker.call("PUBSUB NUMPAT"), ":1");
+}
+
+TEST(RedisService, CountsSubscribersAfterTheLeaderHasFailed) {
+  Servers servers(3);
+  const int leader = servers.leader();
+  Client asker(servers.redis_port((leader + 1) % 3));
+  Wire subscriber(servers.redis_port((leader + 2) % 3));
+  subscriber.send("PSUBSCRIBE dep*\r\n");
+  subscriber.read_until(":1\r\n");
+  servers.kill(leader);
+  servers.leader();
+  EXPECT_EQ(asker.call("PUBSUB NUMPAT"), ":1");
+}
+
+std::string lockctl(const Servers& servers, const std::string& arguments) {
+  return http_test::run(LOCKD_BINARY_DIR "/lockctl --endpoints " + servers.endpoints() + " " + arguments +
+                        " 2>&1; echo exit $?");
+}
+
+TEST(RedisService, HasTheClustersTimeAtAServerWhoseClockIsAhead) {
+  Servers servers(3, 2);
+  servers.leader();
+  const auto folder =
+      std::filesystem::path(testing::TempDir()) / ("lockd-clock-" + std::to_string(::getpid()));
+  std::filesystem::create_directory(folder);
+  real::ClockOffsets offsets{};
+  offsets.wall_ns = std::chrono::nanoseconds(std::chrono::hours(1)).count();
+  std::ofstream(folder / "clock").write(reinterpret_cast<const char*>(&offsets), sizeof offsets);
+  const auto all = servers.endpoints(), own = all.substr(all.rfind(',') + 1);
+  const auto redis = testing_net::own_loopback_address() + ":" + std::to_string(servers.redis_port(2));
+  {
+    lockd_test::Program ahead(
+        {"--data", folder / "data", "--listen", own, "--bootstrap", all, "--redis", redis},
+        {{"SKEWED_CLOCK_FILE", folder / "clock"}}, LOCKD_BINARY_DIR "/skewed/lockd");
+    EXPECT_TRUE(ahead.says("serving on")) << ahead.output();
+    Client client(servers.redis_port(2));
+    EXPECT_EQ(client.call("TIME"), "*2");
+    EXPECT_LT(std::abs(std::stoll(client.next()) - std::time(nullptr)), 60);
+    EXPECT_THAT(lockctl(servers, "health --wait 20s"),
+                AllOf(HasSubstr(own + ": its clock is "), HasSubstr(" ahead of"), HasSubstr("exit 0")));
+  }
+  std::filesystem::remove_all(folder);
+}
+
+TEST(RedisService, NamesTheSettingThatLimitsItsConnections) {
+  Servers servers(1, 1, {"--max-connections", "3"});
+  servers.leader();
+  std::deque<Client> clients;
+  for (int i = 0; i < 3; ++i) EXPECT_EQ(clients.emplace_back(servers.redis_port()).call("GET a"), "$-1");
+  EXPECT_THAT(Client(servers.redis_port()).call("GET a"), HasSubstr("--max-connections"));
+}
+
+TEST(RedisService, WorksWithTheNarrowestLimitsThatAnOperatorCanSet) {
+  const Servers servers;
+  ASSERT_THAT(
+      lockctl(servers,
+              "limits listed=1 replies_per_session=1 text_bytes=64 value_bytes=1 ttl_min=1m ttl_max=1m "
+              "names_per_request=1 locks=1 waiters=1 audit_entries=0"),
+      HasSubstr("exit 0"));
+  Client client(servers.redis_port());
+  EXPECT_EQ(client.call("CLIENT SETNAME " + std::string(300, 'n')), "+OK");
+  EXPECT_EQ(client.call("SET lock holder NX PX 30000"), "+OK");
+  EXPECT_EQ(client.call("MSET a 1 b 2 c 3"), "+OK");
+  EXPECT_EQ(client.call("EXISTS a b c d"), ":3");
+  EXPECT_EQ(client.call("DBSIZE"), ":4");
+  EXPECT_EQ(client.call(std::string("EVAL \"") + kRelease + "\" 1 lock holder"), ":1");
+  EXPECT_EQ(client.call("FLUSHALL"), "+OK");
+  EXPECT_EQ(client.call("DBSIZE"), ":0");
 }
 
 TEST(RedisService, SharesScriptsAmongServers) {

@@ -14,7 +14,7 @@
 #include "core/store/store.hpp"
 #include "net/dns/endpoint.hpp"
 #include "net/log/log.hpp"
-#include "net/server/server.hpp"
+#include "net/server/connection_budget.hpp"
 #include "net/tls/security.hpp"
 
 namespace net {
@@ -27,10 +27,10 @@ class Services {
   virtual void drain(std::function<void()> done) = 0;
 };
 
-// Starts the services with at most `connections` connections. They reach the server through ServerAccess. An
-// error means that one of them cannot listen.
+// Starts the services, each within `limits`. They reach the server through ServerAccess. An error means that
+// one of them cannot listen.
 using StartServices = std::function<base::Result<std::shared_ptr<Services>>(const Log&, const ServerAccess&,
-                                                                            std::size_t connections)>;
+                                                                            GateLimits limits)>;
 
 struct ServeOptions {
   std::optional<Endpoint> listen;  // nullopt if only the socket is served
@@ -44,9 +44,10 @@ struct ServeOptions {
   // This is called on the event loop for each SIGHUP. It returns the new --members list, if that has changed.
   std::function<std::optional<std::vector<std::string>>()> reload = {};
   StartServices services = {};
-  std::size_t loops = 1;                       // see ServerProcess::Config
-  std::string cluster_name = {};               // likewise
-  std::optional<startup::Settings> list = {};  // likewise
+  std::size_t loops = 1;                            // see ServerProcess::Config
+  std::string cluster_name = {};                    // likewise
+  std::optional<startup::Settings> list = {};       // likewise
+  std::optional<std::size_t> connections_max = {};  // of each port; see budget_for()
 };
 
 // SIGTERM or SIGINT arrived, and all work in progress has finished.
@@ -71,11 +72,6 @@ base::Status check_allowed(const Endpoint& endpoint, bool everywhere);
 // undone.
 base::Status check_listen(const Endpoint& endpoint, bool everywhere);
 
-struct ConnectionBudget {
-  std::size_t open_files = 0;
-  std::size_t service_connections = 0;
-  ServerLimits limits;
-};
 // Sets the signal dispositions and the limit of open files that a server needs, and divides that limit.
 ConnectionBudget prepare_process(const ServeOptions& options);
 

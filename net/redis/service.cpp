@@ -56,18 +56,21 @@ Monitor::Config monitor_config(const Service::Config& config) {
                           .member_address = to_string(config.member_address),
                           .is_address_guessed = is_wildcard};
   // An ordinary election must not close the clients' connections.
-  monitor.tuning.unhealthy_after = std::max(monitor.tuning.unhealthy_after, 2 * config.election_max);
+  auto& tuning = monitor.tuning;
+  tuning.unhealthy_after = std::max(tuning.unhealthy_after, 2 * config.election_max);
+  tuning.closed_after =
+      std::max(tuning.closed_after, config.election_max + tuning.unhealthy_after + tuning.tick);
   return monitor;
 }
 
 }  // namespace
 
 struct Service::Impl {
-  Impl(const Log& server_log, Security server_security, const ServerAccess& server, std::size_t limit)
+  Impl(const Log& server_log, Security server_security, const ServerAccess& server, GateLimits limits)
       : log(server_log),
         security(std::move(server_security)),
         hooks(server.redis),
-        gate(thread.io(), server_log, server, {limit, limit + 8}),
+        gate(thread.io(), server_log, server, limits),
         backend(thread.io(),
                 [server](const lock::Identity& by) { return server.connect(by, "the Redis port"); }) {}
 
@@ -123,8 +126,8 @@ struct Service::Impl {
 
 base::Result<std::unique_ptr<Service>> Service::open(const Log& log, const Config& config,
                                                      const Security& security, const ServerAccess& server,
-                                                     std::size_t connections_max) {
-  auto impl = std::make_unique<Impl>(log, security, server, connections_max);
+                                                     GateLimits limits) {
+  auto impl = std::make_unique<Impl>(log, security, server, limits);
   const auto monitor = monitor_config(config);
   impl->start_monitor(monitor);
   const auto started =

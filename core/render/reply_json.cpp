@@ -144,6 +144,7 @@ json json_of(const lock::Health& health) {
                                      {"voters", Show::never},
                                      {"changing", Show::never},
                                      {"process", Show::never},
+                                     {"wall_time_us", Show::never},
                                      {"state", Show::never}});
   const auto& state = health.state;
   out["service"] = state ? json(lock::name_of(state->service())) : json();

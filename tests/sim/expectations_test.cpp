@@ -117,12 +117,13 @@ TEST(Figures, AddUpTheAttemptsOfAClientThatGetsNoReply) {
   EXPECT_GT(result.figures.at("longest_unanswered"), 40'000u);
 }
 
+// The workload has faults of its own. In this seed, the first upload succeeds before the crash.
 TEST(Figures, CountAJobWhoseClientCrashesAfterItsCommand) {
-  const auto result = first_seed_of(R"({"raftsim": 1, "name": "x",
+  const std::string text = R"({"raftsim": 1, "name": "x",
     "workload": [{"program": "upload_once", "objects": 1, "ttl": "15s", "hold": "5s"}],
     "timeline": [{"at": "3s", "do": "partition", "shape": "isolate", "select": "holder:object/0", "for": "30s"},
-      {"at": "9s", "do": "crash", "select": "holder:object/0", "for": "10s"}, {"at": "60s", "do": "heal"}]})");
-  EXPECT_EQ(result.figures.at("jobs_doubled"), 1u);
+      {"at": "9s", "do": "crash", "select": "holder:object/0", "for": "10s"}, {"at": "60s", "do": "heal"}]})";
+  EXPECT_EQ(run_seed(parse_scenario(text, "s.json").value(), 2).figures.at("jobs_doubled"), 1u);
 }
 
 TEST(Expectations, OnMissedJobsNeedAWholePeriod) {

@@ -21,7 +21,7 @@ const Paths kNotDrawn = {
     "command.open_session.is_for_release", "command.keep_alive.session", "command.keep_alive.acknowledged",
     "command.close_session.session", "command.sequenced.session", "command.sequenced.sequence",
     "command.sequenced.acknowledged", "command.open_session.nonce", "command.open_session.after",
-    "command.open_session.is_temporary", "command.sequenced.nonce",
+    "command.open_session.is_temporary", "command.sequenced.nonce", "command.sequenced.passed",
     // Requests for keys have a generator of their own.
     "command.sequenced.operation.transaction", "query.get_keys",
     // The program `http` sends this through the HTTP port.

@@ -21,7 +21,7 @@ std::size_t peer_files(std::size_t open_files) {
   return std::clamp<std::size_t>(open_files / 64, 3 * 8, 3 * 255);
 }
 
-// An HTTP or Redis connection needs about this much, and a port may use a quarter of the memory.
+// An idle Redis connection needs 21 KiB, or 54 KiB with TLS. A port may use about a quarter of the memory.
 constexpr std::size_t kConnectionBytes = 48u << 10;
 
 // A file that is missing or says `max` sets no limit.

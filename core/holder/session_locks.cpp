@@ -138,11 +138,19 @@ void SessionLocks::release(Id id, std::function<void(bool was_held)> done) {
   };
   by_name_.erase(entry.request.name);
   if (!deadline_of(entry)) return forget(id, false);
-  driver_.begin(lock::Operation(entry.grant.leave()), std::nullopt,
+  send_release(id);
+  check(id);
+}
+
+// A full session has space again when the client has acknowledged its replies, as the next request does.
+void SessionLocks::send_release(Id id) {
+  driver_.begin(lock::Operation(entries_.at(id)->grant.leave()), std::nullopt,
                 lifeline_.guard([this, id](const client::Finished& finished) {
+                  const auto* refused = reply_as<lock::Refused>(finished.outcome);
+                  if (refused && refused->code == lock::Code::too_many_replies && entries_.contains(id))
+                    return send_release(id);
                   forget(id, !reply_as<lock::NotHeld>(finished.outcome));
                 }));
-  check(id);
 }
 
 void SessionLocks::forget(Id id, bool was_held) {

@@ -65,6 +65,7 @@ class SessionLocks {
   void schedule(Id id, Entry& entry, std::optional<Instant> at);
   void arm_timer();
   void lose(Id id, const std::string& why);
+  void send_release(Id id);
   void forget(Id id, bool was_held);
   void close_if_idle();
 

@@ -74,12 +74,15 @@ class LibraryClient {
   }
 
  private:
-  // Standbys share these locks, so some of the requests wait as well.
+  // Standbys share these locks, so some of the requests wait as well. The first lock has a name of its own
+  // and is kept, so that it outlives its reply.
   Task use_other_locks() {
     constexpr std::uint64_t kLocksMax = 60;
     constexpr std::uint64_t kNames = 12;
     for (std::uint64_t used = 0; used < kLocksMax && !is_done_ && !agent_.winding_down(); ++used) {
-      holder::SessionLocks::Request other{"run/other/" + std::to_string(agent_.random().below(kNames))};
+      const auto number =
+          used == 0 ? kNames + agent_.random().below(1'000'000) : agent_.random().below(kNames);
+      holder::SessionLocks::Request other{"run/other/" + std::to_string(number)};
       other.wait = agent_.session_ttl();
       other.done = [this](const holder::Acquired& acquired) {
         is_other_done_ = true;
@@ -88,11 +91,12 @@ class LibraryClient {
       other.on_deadline = [](Instant) {};
       other.on_lost = [](const std::string&) {};
       is_other_done_ = false;
-      const auto id = locks_.acquire(std::move(other)).value();
+      const auto id = locks_.acquire(std::move(other));
+      if (!id) continue;
       co_await agent_.until_true(is_other_done_);
-      if (!has_other_) continue;
+      if (!has_other_ || used == 0) continue;
       if (!is_done_ && used > client::Tuning{}.window / 2) agent_.note("locks_beside_waits");
-      locks_.release(id, {});
+      locks_.release(*id, {});
     }
   }
 

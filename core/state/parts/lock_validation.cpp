@@ -79,8 +79,8 @@ Invalid validate_entry(const HoldEntry& entry, Token token, const Hold& hold, co
   // The exporting group may have ended the session, and dropped its replies, before this group.
   if (entry.detached && validator.shards.placement() != nullptr) return nullptr;
   const auto outcome = session->outcomes.find(entry.acquire);
-  const bool may_be_passed = validator.head.rules().passes_waiters && entry.acquire <= session->overflowed;
-  if (outcome == session->outcomes.end() && may_be_passed) return nullptr;
+  // The reply was acknowledged selectively. A new group can import such a session before its level has risen.
+  if (outcome == session->outcomes.end() && entry.acquire <= session->overflowed) return nullptr;
   const auto* granted =
       outcome == session->outcomes.end() ? nullptr : base::get_if<Granted>(&outcome->second);
   return granted != nullptr && granted->token == token ? nullptr : "the reply to a holder is missing";

@@ -51,5 +51,15 @@ TEST_F(LibraryLock, ThatIsLostIsStillReleasedWhileItsSessionLasts) {
   EXPECT_NE(driver.find<lock::Leave>(), nullptr);
 }
 
+TEST_F(LibraryLock, IsReleasedAgainIfItsSessionWasFull) {
+  acquire(true);
+  std::optional<bool> was_held;
+  locks.release(1, [&](bool its) { was_held = its; });
+  driver.reply<lock::Leave>(refusal(lock::Code::too_many_replies, 4));
+  EXPECT_FALSE(was_held.has_value());
+  driver.reply<lock::Leave>(lock::Released{});
+  EXPECT_EQ(was_held, true);
+}
+
 }  // namespace
 }  // namespace holder

@@ -58,7 +58,8 @@ void Window::queued(lock::Sequence sequence, const Asked& asked, bool can_be_pas
   Numbered& numbered = *find(sequence);
   numbered.asked = asked;
   numbered.was_queued = true;
-  numbered.can_be_passed = can_be_passed;
+  // A new group may have imported the waiter before its level has risen.
+  numbered.can_be_passed |= can_be_passed;
   if (is_passed(sequence)) rest_if_queued(sequence);
 }
 

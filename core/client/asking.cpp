@@ -82,7 +82,7 @@ Instant Client::repeat_at(const Asked& asked) const {
 // A request is repeated on the same link, because its reply may be lost while others keep the link alive.
 Asked Client::asked_now(Instant now, bool final_due, LinkId direct) const {
   const auto wait = final_due ? 2 * config_.reply_timeout : config_.tuning.repeat_blocking_after;
-  return Asked{now, now + wait, final_due, direct};
+  return Asked{now, now + std::max(wait, Duration(1)), final_due, direct};
 }
 
 void Client::open_session(Turn& turn) {
@@ -218,7 +218,8 @@ bool Client::may_close() const {
 }
 
 void Client::ask_calls(Turn& turn, Kind kind) {
-  for (const CallId id : calls_.due(kind, turn.now, no_repeat_before())) {
+  while (const auto next = calls_.first_due(kind, turn.now, no_repeat_before())) {
+    const CallId id = *next;
     Call& call = calls_.at(id);
     if (const auto* query = base::get_if<lock::Query>(&call.question)) {
       const LinkId direct = routes_.link_for(*query, call.consistency);

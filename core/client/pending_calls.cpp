@@ -26,8 +26,8 @@ bool may_take_long(const Question& question) {
   return admin != nullptr && !only_asks(*admin);
 }
 
-void append_until(const std::set<std::pair<Instant, CallId>>& calls, Instant now, std::vector<CallId>& to) {
-  for (auto at = calls.begin(); at != calls.end() && at->first <= now; ++at) to.push_back(at->second);
+Instant repeat_time(const std::optional<Asked>& asked) {
+  return asked ? asked->again : Instant();
 }
 
 }  // namespace
@@ -36,24 +36,10 @@ PendingCalls::Lane& PendingCalls::lane_of(const Entry& entry) {
   return lanes_.at(static_cast<std::size_t>(kind_of(entry.call.question)));
 }
 
-void PendingCalls::index(CallId id, const Entry& entry) {
-  if (base::holds_alternative<lock::Operation>(entry.call.question)) {
-    if (!entry.sequence) backlog_.emplace(entry.arrival, id);
-  } else if (Lane& own = lane_of(entry); entry.asked) {
-    (entry.asked->is_awaited() ? own.awaited : own.others).emplace(entry.asked->again, id);
-  } else {
-    own.unsent.insert(id);
-  }
-}
-
-void PendingCalls::unindex(CallId id, const Entry& entry) {
-  if (base::holds_alternative<lock::Operation>(entry.call.question)) {
-    if (!entry.sequence) backlog_.erase(entry.arrival);
-  } else if (Lane& own = lane_of(entry); entry.asked) {
-    (entry.asked->is_awaited() ? own.awaited : own.others).erase({entry.asked->again, id});
-  } else {
-    own.unsent.erase(id);
-  }
+PendingCalls::ByTime& PendingCalls::schedule_of(const Entry& entry) {
+  Lane& own = lane_of(entry);
+  if (!entry.asked) return own.unsent;
+  return entry.asked->is_awaited() ? own.awaited : own.others;
 }
 
 void PendingCalls::add(CallId id, Call call) {
@@ -62,7 +48,11 @@ void PendingCalls::add(CallId id, Call call) {
   Lane& own = lane_of(at->second);
   ++own.count;
   if (may_take_long(at->second.call.question)) ++own.slow;
-  index(id, at->second);
+  if (base::holds_alternative<lock::Operation>(at->second.call.question)) {
+    backlog_.emplace(arrivals_, id);
+  } else {
+    own.unsent.emplace(Instant(), id);
+  }
 }
 
 void PendingCalls::erase(CallId id) {
@@ -73,7 +63,8 @@ void PendingCalls::erase(CallId id) {
   --own.count;
   if (may_take_long(entry.call.question)) --own.slow;
   if (entry.deadline) deadlines_.erase({*entry.deadline, id});
-  unindex(id, entry);
+  if (!entry.sequence) backlog_.erase(entry.arrival);
+  schedule_of(entry).erase({repeat_time(entry.asked), id});
 }
 
 Call* PendingCalls::find(CallId id) {
@@ -83,7 +74,13 @@ Call* PendingCalls::find(CallId id) {
 
 std::vector<CallId> PendingCalls::list(Kind kind) const {
   CHECK(kind != Kind::operation);
-  return due(kind, Instant{Duration::max()}, {});
+  const Lane& own = lane(kind);
+  std::vector<CallId> ids;
+  for (const ByTime* calls : {&own.unsent, &own.awaited, &own.others}) {
+    for (const auto& [time, id] : *calls) ids.push_back(id);
+  }
+  std::ranges::sort(ids);
+  return ids;
 }
 
 void PendingCalls::set_deadline(CallId id, Instant deadline) {
@@ -97,7 +94,8 @@ std::optional<Instant> PendingCalls::next_deadline() const {
 
 std::vector<CallId> PendingCalls::expired(Instant now) const {
   std::vector<CallId> ids;
-  append_until(deadlines_, now, ids);
+  for (auto at = deadlines_.begin(); at != deadlines_.end() && at->first <= now; ++at)
+    ids.push_back(at->second);
   std::ranges::sort(ids);
   return ids;
 }
@@ -115,16 +113,21 @@ std::vector<CallId> PendingCalls::backlog() const {
 
 void PendingCalls::set_sequence(CallId id, lock::Sequence sequence) {
   Entry& entry = entries_.at(id);
-  unindex(id, entry);
   entry.sequence = sequence;
-  index(id, entry);
+  if (sequence) {
+    backlog_.erase(entry.arrival);
+  } else {
+    backlog_.emplace(entry.arrival, id);
+  }
 }
 
 void PendingCalls::set_asked(CallId id, const std::optional<Asked>& asked) {
   Entry& entry = entries_.at(id);
-  unindex(id, entry);
+  auto node = schedule_of(entry).extract({repeat_time(entry.asked), id});
+  CHECK(node);
   entry.asked = asked;
-  index(id, entry);
+  node.value().first = repeat_time(asked);
+  schedule_of(entry).insert(std::move(node));
 }
 
 void PendingCalls::forget_asked(std::optional<LinkId> direct) {
@@ -136,13 +139,13 @@ void PendingCalls::forget_asked(std::optional<LinkId> direct) {
   }
 }
 
-std::vector<CallId> PendingCalls::due(Kind kind, Instant now, Instant not_before) const {
+std::optional<CallId> PendingCalls::first_due(Kind kind, Instant now, Instant not_before) const {
   const Lane& own = lane(kind);
-  std::vector<CallId> ids(own.unsent.begin(), own.unsent.end());
-  if (not_before <= now) append_until(own.awaited, now, ids);
-  append_until(own.others, now, ids);
-  std::ranges::sort(ids);
-  return ids;
+  if (!own.unsent.empty()) return own.unsent.begin()->second;
+  if (!own.awaited.empty() && std::max(own.awaited.begin()->first, not_before) <= now)
+    return own.awaited.begin()->second;
+  if (!own.others.empty() && own.others.begin()->first <= now) return own.others.begin()->second;
+  return std::nullopt;
 }
 
 std::optional<Instant> PendingCalls::next_repeat(Kind kind, Instant not_before) const {

@@ -56,8 +56,8 @@ class PendingCalls {
   const std::optional<Asked>& asked(CallId id) const { return entries_.at(id).asked; }
   // Marks the calls on one direct connection as unsent, or all calls.
   void forget_asked(std::optional<LinkId> direct);
-  // Returns the calls that must be sent or repeated. Awaited ones are not repeated before `not_before`.
-  std::vector<CallId> due(Kind kind, Instant now, Instant not_before) const;
+  // Returns a call that must be sent or repeated. Awaited ones are not repeated before `not_before`.
+  std::optional<CallId> first_due(Kind kind, Instant now, Instant not_before) const;
   std::optional<Instant> next_repeat(Kind kind, Instant not_before) const;
   // Returns when the oldest awaited call was sent.
   std::optional<Instant> oldest_awaited(Kind kind) const;
@@ -72,7 +72,7 @@ class PendingCalls {
     std::optional<Asked> asked = {};
   };
   struct Lane {
-    std::set<CallId> unsent;
+    ByTime unsent;  // all with the same time
     // These are ordered by Asked::again. Awaited calls have equal timeouts, so that is the order of sending.
     ByTime awaited;
     ByTime others;
@@ -82,8 +82,7 @@ class PendingCalls {
 
   const Lane& lane(Kind kind) const { return lanes_.at(static_cast<std::size_t>(kind)); }
   Lane& lane_of(const Entry& entry);
-  void index(CallId id, const Entry& entry);
-  void unindex(CallId id, const Entry& entry);
+  ByTime& schedule_of(const Entry& entry);
 
   std::map<CallId, Entry> entries_;
   std::array<Lane, static_cast<std::size_t>(Kind::operation) + 1> lanes_;

@@ -36,7 +36,6 @@ lock::Sequence Window::acknowledged() const {
   return passed_.empty() ? through() : passed_.front().previous();
 }
 
-// The caller may change when the request is due, so it does not stay dormant.
 Numbered* Window::find(lock::Sequence sequence) {
   unanswered_.insert(dormant_.extract(sequence));
   const auto it = unanswered_.find(sequence);

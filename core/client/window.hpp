@@ -57,6 +57,7 @@ class Window {
   // Everything up to here has been answered.
   lock::Sequence acknowledged() const;
 
+  // The request does not stay dormant, because the caller may change when it is due.
   Numbered* find(lock::Sequence sequence);
   // These omit the dormant requests: those that are passed, and known to be queued on a current link.
   std::map<lock::Sequence, Numbered>& unanswered() { return unanswered_; }

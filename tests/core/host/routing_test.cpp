@@ -404,7 +404,11 @@ TEST_F(RemoteGroup, HasItsUseOfAQuotaShown) {
   EXPECT_EQ(policy.quotas.at("n").usage.locks, 1u);
 }
 
-TEST_F(RemoteGroup, CountsItsFurtherHoldersForAClusterWideQuota) {
+struct RemoteGroupOfLevel4 : RemoteGroup {
+  RemoteGroupOfLevel4() : RemoteGroup({}, base::kLevelFourth) {}
+};
+
+TEST_F(RemoteGroupOfLevel4, CountsItsFurtherHoldersForAClusterWideQuota) {
   add_group();
   reply_to(1, lock::Admin(lock::ChangePolicy{{lock::SetQuota{"*", {.waiters = 1}, true}}}));
   const auto share = [&](const char* name) {

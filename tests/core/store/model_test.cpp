@@ -76,7 +76,7 @@ void add_parts(const Model& model, raft::Write& write, raft::Term term) {
   const auto snapshot = model.state().snapshot.at.index;
   if (one_in(3)) {
     const raft::Index to(model.last().value + between(0, 40));
-    if (to <= snapshot) return;
+    if (to <= snapshot || (model.last() > to && model.term_at(model.last()) == term)) return;
     write.parts.back().completes = a_meta(to.value, term.value);
     if (model.last() > to) write.truncate_from = to.next();
     write.compact_to = to;
@@ -92,15 +92,17 @@ raft::Write any_write(const Model& model) {
   raft::Write write;
   write.group = model.group();
   auto term = model.state().hard_state.term;
-  if (one_in(3)) {
-    term = raft::Term(term.value + between(0, 1));
+  // Raft never drops an entry of the current term, and the store relies on that to recognize an old WAL.
+  const bool truncates = one_in(4);
+  if (truncates || one_in(4)) {
+    term = raft::Term(term.value + between(truncates ? 1 : 0, 1));
     write.hard_state = raft::HardState{term, base::NodeId(between(1, 3))};
   }
   if (one_in(2)) add_parts(model, write, term);
   Model before_entries = model;
   before_entries.carry_out(write);
   const auto cut = raft::Index(before_entries.state().snapshot.at.index.value + 1);
-  if (!write.truncate_from && !write.compact_to && one_in(4)) {
+  if (!write.truncate_from && !write.compact_to && truncates) {
     // One behind the end does nothing.
     const auto from = std::max(cut, before_entries.first()).value;
     write.truncate_from = raft::Index(between(from, before_entries.last().value + 2));

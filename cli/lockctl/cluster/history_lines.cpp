@@ -1,9 +1,11 @@
 #include "cli/lockctl/cluster/history_lines.hpp"
 
+#include <algorithm>
 #include <cerrno>
 #include <cstring>
 #include <fcntl.h>
 #include <filesystem>
+#include <sys/file.h>
 #include <unistd.h>
 #include <utility>
 
@@ -29,6 +31,9 @@ int open_to_append() {
 std::int64_t append(const std::string& text) {
   static bool has_lost_lines = false;
   const int fd = open_to_append();
+  // This excludes trim_end().
+  while (fd >= 0 && ::flock(fd, LOCK_SH) != 0 && errno == EINTR) {
+  }
   const bool is_written = fd >= 0 && ::write(fd, text.data(), text.size()) == std::ssize(text);
   const auto offset = is_written ? ::lseek(fd, 0, SEEK_CUR) - std::ssize(text) : -1;
   if (fd >= 0) ::close(fd);
@@ -47,6 +52,21 @@ bool overwrite(const Placeholder& placeholder, const std::string& text) {
                           ::pwrite(fd, text.data(), text.size(), placeholder.offset) == std::ssize(text);
   ::close(fd);
   return is_written;
+}
+
+// Programs that parse each line would fail on a last line of spaces.
+void trim_end() {
+  const int fd = ::open(path().c_str(), O_RDWR | O_CLOEXEC);
+  if (fd < 0) return;
+  std::string tail(kReplyBytes, '\0');
+  for (auto size = ::flock(fd, LOCK_EX) == 0 ? ::lseek(fd, 0, SEEK_END) : 0; size > 0;) {
+    tail.resize(std::min(tail.size(), static_cast<std::size_t>(size)));
+    const auto from = size - std::ssize(tail);
+    if (::pread(fd, tail.data(), tail.size(), from) != std::ssize(tail) || tail.back() != ' ') break;
+    size = from + static_cast<off_t>(tail.find_last_not_of(' ') + 1);
+    if (::ftruncate(fd, size) != 0) break;
+  }
+  ::close(fd);
 }
 
 std::string padded(std::string lines, std::size_t size) {
@@ -83,10 +103,11 @@ std::optional<Placeholder> add_placeholder(std::string lines) {
 
 void add_history_lines(const std::string& lines, const std::optional<Placeholder>& instead_of) {
   const auto room = instead_of ? instead_of->bytes.size() : 0;
-  if (instead_of && lines.size() <= room && overwrite(*instead_of, padded(lines, room))) return;
+  if (!lines.empty() && instead_of && lines.size() <= room && overwrite(*instead_of, padded(lines, room)))
+    return;
   if (!lines.empty()) append(lines);
-  // The spaces become the beginning of the next line.
-  if (instead_of) overwrite(*instead_of, padded("", room));
+  // The spaces become the beginning of the next line, if there is one.
+  if (instead_of && overwrite(*instead_of, padded("", room))) trim_end();
 }
 
 }  // namespace lockctl

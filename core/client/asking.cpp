@@ -170,6 +170,10 @@ void Client::pass_waiters(Instant now) {
   // Most waits are short.
   if (const auto end = deadline.value_or(now + 2 * config_.reply_timeout); is_server_old && now < end) {
     waits_end_ = end;
+    // The level may have risen since they were queued.
+    for (const auto sequence : waiters) {
+      if (!deadline) window_.find(sequence)->asked.reset();
+    }
     return;
   }
   const auto why = is_server_old ? refusal(lock::Code::wait_delays_client, config_.tuning.window / 2)

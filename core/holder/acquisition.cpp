@@ -145,6 +145,9 @@ void Acquisition::on_finished(const client::Finished& finished) {
       timed_out && timed_out->why && timed_out->why->kind() == lock::RefusalKind::rate;
   const bool was_abandoned = is_rate_limited && std::exchange(result_.silent, false);
   if (was_abandoned && waits() && (!until_ || loop_.now() < *until_)) return attempt();
+  // The cluster keeps fewer replies than the client expects. The next request acknowledges some.
+  const auto* refused = reply_as<lock::Refused>(finished.outcome);
+  if (refused && refused->code == lock::Code::too_many_replies && !interrupted_) return attempt();
   // A suspended server must not look like a lock that is held.
   if (timed_out && timed_out->why && timed_out->why->code == lock::Code::grants_suspended && !interrupted_)
     result_.outcome = lock::Reply(*timed_out->why);

@@ -78,7 +78,7 @@ ConnectionBudget budget_for(Resources resources, bool has_services, std::optiona
   limits.clients_max = std::min(native, port_max.value_or(default_max));
   const auto fitting =
       std::min({limits.all_ports_max / 8 * 3, resources.memory_bytes / 4 / kConnectionBytes, default_max});
-  const auto service = std::min(limits.all_ports_max, port_max.value_or(std::max(fitting, reserve)));
+  const auto service = std::min(std::max(native, reserve), port_max.value_or(std::max(fitting, reserve)));
   return {resources, limits, {has_services ? service : 0, reserve}};
 }
 

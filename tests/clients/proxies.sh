@@ -8,7 +8,7 @@ set -uo pipefail
 require proxies lockd lockctl nginx haproxy go node openssl curl jq
 set_up
 cd "$directory" || exit 1
-failures=0 poll_interval=0.1 wait_seconds=${WAIT_SECONDS:-65}
+events=text/event-stream failures=0 poll_interval=0.1 wait_seconds=${WAIT_SECONDS:-65}
 export no_proxy='*' NO_PROXY='*' NODE_PATH=${NODE_PATH:-/usr/share/nodejs} GOCACHE=$directory/go-cache
 export CURL_CA_BUNDLE=$directory/ca.crt SSL_CERT_FILE=$directory/ca.crt NODE_EXTRA_CA_CERTS=$directory/ca.crt
 node_client=(node --no-warnings --experimental-eventsource "$root/tests/clients/node_clients.js")
@@ -29,6 +29,7 @@ check() {
 web() { curl -fsS -m 30 "$@"; }
 matches() { cat "$2" && grep -q "$1" "$2"; }
 has_lines() { [ "$(grep -c "$2" "$3")" -ge "$1" ]; }
+is_event_stream() { web -o /dev/null -w '%{http_code} %{content_type}' -H "Accept: $events" "$1" | grep -x "200 $events"; }
 has_waiters() { web "$direct/v1/locks/$1" | json_is ".[0].waiters == $2"; }
 admin() { lockctl --ca ca.crt --cert client.crt --key client.key "$@"; }
 await_health() { admin health --wait 1m; }
@@ -138,8 +139,11 @@ check_event_sources() {
   for route in "${!routes[@]}"; do
     check "it keeps reconnecting to $route" eventually 60 has_lines 3 ^reconnecting "$route-events.log"
   done
-  start_server 1
-  start_server 2
+  check 'the last server stops' stop server0
+  for route in "${!proxies[@]}"; do
+    check "$route does not end an EventSource itself" is_event_stream "${proxies[$route]}/v1/changes"
+  done
+  for route in 0 1 2; do start_server $route; done
   check 'the servers return' await_health
   web -X POST "$direct/v1/locks/watched?note=after-the-outage" >/dev/null
   for route in "${!routes[@]}"; do

@@ -29,6 +29,11 @@ TEST(ConnectionBudget, LetsNoPortKeepOutAnotherByDefault) {
   }
 }
 
+TEST(ConnectionBudget, LetsNoPortTakeAllFilesAtTheOperatorsRequest) {
+  const auto [resources, limits, service] = net::budget_for({1'024, kGiB}, true, 1'000);
+  EXPECT_LE(service.admitted_max + 2 * service.pending_max, limits.all_ports_max);
+}
+
 TEST(ConnectionBudget, AllowsThousandsOfRedisAndHttpClientsIfTheMemorySuffices) {
   EXPECT_GT(net::budget_for({20'000, kGiB}, true).service.admitted_max, 5'000u);
   EXPECT_EQ(net::budget_for({20'000, kGiB / 16}, true).service.admitted_max, 1'000u);

@@ -67,7 +67,7 @@ Probed probe(const std::vector<std::string>& endpoints) {
     probed.any_listens = probed.any_listens || problem.empty();
     tried.push_back(endpoints[i] + " (" +
                     (!problem.empty() ? problem
-                     : is_full        ? "too many clients"
+                     : is_full        ? "too many clients for its --max-connections or its open files"
                                       : "listening") +
                     ")");
   }

@@ -128,6 +128,15 @@ TEST_F(Waiters, ThatOldServersCannotPassFailAfterAWhile) {
   EXPECT_TRUE(s.replied<lock::StatusSet>(last));
 }
 
+TEST_F(Waiters, ArePassedIfTheLevelHasRisenSinceTheyWereQueued) {
+  is_level_5 = false;
+  const auto wait = s.operate(acquire());
+  serve();
+  is_level_5 = true;
+  EXPECT_TRUE(s.replied<lock::StatusSet>(write(100)));
+  EXPECT_FALSE(s.outcome(wait));
+}
+
 TEST_F(Waiters, KeepAGrantThatArrivesWhileTheClientCancelsThem) {
   is_level_5 = false;
   const auto wait = s.operate(acquire());

@@ -51,6 +51,15 @@ TEST_F(LibraryLock, ThatIsLostIsStillReleasedWhileItsSessionLasts) {
   EXPECT_NE(driver.find<lock::Leave>(), nullptr);
 }
 
+TEST_F(LibraryLock, IsRequestedAgainIfItsSessionWasFull) {
+  driver.open_session();
+  SessionLocks::Request request{"a"};
+  request.done = [](const Acquired&) { ADD_FAILURE() << "the request has ended"; };
+  ASSERT_TRUE(locks.acquire(std::move(request)));
+  driver.reply<lock::Acquire>(refusal(lock::Code::too_many_replies, 4));
+  EXPECT_NE(driver.find<lock::Acquire>(), nullptr);
+}
+
 TEST_F(LibraryLock, IsReleasedAgainIfItsSessionWasFull) {
   acquire(true);
   std::optional<bool> was_held;

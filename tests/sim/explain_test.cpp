@@ -56,7 +56,8 @@ TEST(Examine, ReportsAHoldThatTheClientReliesOnAndTheServersHaveEnded) {
   EXPECT_EQ(run->violation.check, "linearizable");
   EXPECT_TRUE(run->conflict || run->outlived) << run->violation.what;
   ASSERT_FALSE(run->whole.faults.empty());
-  EXPECT_EQ(run->whole.faults.front().what.rfind("partition isolate client ", 0), 0u) << run->whole.faults.front().what;
+  EXPECT_EQ(run->whole.faults.front().what.rfind("partition isolate client ", 0), 0u)
+      << run->whole.faults.front().what;
 }
 
 TEST(Examine, RefusesARunThatPasses) {

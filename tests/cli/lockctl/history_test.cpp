@@ -48,7 +48,7 @@ TEST_F(RecordedHistory, IsUndecidedIfEarlierStateExplainsIt) {
       {"t=$($L acquire $N)", "$H run -n $N -- true; $H release $N --token $t; $H run $N -- true"},
       {"t=$($L acquire $N)", "$H status $N --set done --token $t; $H status $N; $L release $N --token $t"},
       {"$L once $N -- true", "$H once $N -- true"},
-      {"$L once --attempts 3 --on-fail next $N -- false", "$H once --attempts 3 --on-fail next $N -- true"},
+      {"$L once --retries 2 --on-fail next $N -- false", "$H once --retries 2 --on-fail next $N -- true"},
       {"$L once --every year $N -- true", "$H once --every year $N -- true"},
       {"$L kv put $N 7", "$H kv get $N; $H kv add $N 1; $H kv get $N"}};
   int number = 0;
@@ -77,7 +77,7 @@ TEST_F(RecordedHistory, IsAViolationIfAKeyChangesWithoutAWrite) {
 }
 
 TEST_F(RecordedHistory, DoesNotLetAnOlderClientExcuseAPendingRecord) {
-  const auto end = run(R"($H status $N.old; $H status $N
+  const auto end = run(R"($H status $N.old >$F.out; $H status $N >$F.out
     sed -i -e '1s/"session": 0, "level": 1, //' -e '2s/"state": null/"state": "pending", "revision": 9/' $F.h
     grep -c level $F.h; $C --assume empty-start $F.h)");
   EXPECT_THAT(end.out, testing::StartsWith("1\nnot linearizable"));
@@ -96,10 +96,15 @@ TEST_F(RecordedHistory, HasTheCallOfAKilledClient) {
 
 TEST_F(RecordedHistory, HasOneLineForACallThatWasAnswered) {
   const auto end =
-      run("$H once $N -- seq 1000 >$F.out; $H once $N -- true >$F.out; $H status $N.x --set done; "
+      run("$H once $N -- seq 1000 >$F.out; $H once $N -- true >$F.out; $H status $N.x --set done >$F.out; "
           "grep -v expire $F.h | grep -c '\"end\": null'; grep -c '\"op\": \"once\"' $F.h; $C $F.h");
   EXPECT_EQ(end.code, 0) << end.err;
   EXPECT_THAT(end.out, testing::StartsWith("0\n2\n"));
+}
+
+TEST_F(RecordedHistory, DoesNotEndInSpacesAfterACallWithoutEffect) {
+  run("t=$($L acquire $N); $H status $N; $H acquire -w 200ms $N; $L release $N --token $t");
+  EXPECT_THAT(read("h"), testing::EndsWith("\n"));
 }
 
 TEST_F(RecordedHistory, OfSeveralClientsIsCheckedAsOne) {

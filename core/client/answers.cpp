@@ -305,7 +305,8 @@ void Client::session_gone(Turn& turn, bool certain) {
   window_.restart();
   early_.reset();
   for (const auto id : calls_.backlog()) {
-    if (!std::exchange(calls_.at(id).after_close, false)) finish(turn, id, lock::Reply(lock::SessionExpired{}));
+    if (!std::exchange(calls_.at(id).after_close, false))
+      finish(turn, id, lock::Reply(lock::SessionExpired{}));
   }
   finish_all(turn, calls_.list(Kind::close), lock::SessionClosed{});
   std::erase_if(inflight_, [](const auto& entry) {

@@ -236,7 +236,8 @@ std::optional<Instant> Client::silence_ends() const {
   const auto awaiting = [&](Instant sent, Duration timeout) {
     keep_earliest(least, std::max(link_.heard(), sent) + timeout);
   };
-  for (const auto sent : {oldest_command(), calls_.oldest_awaited(Kind::query), calls_.oldest_awaited(Kind::admin)}) {
+  for (const auto sent :
+       {oldest_command(), calls_.oldest_awaited(Kind::query), calls_.oldest_awaited(Kind::admin)}) {
     if (sent) awaiting(*sent, patience_);
   }
   // A renewal that hangs must leave time to renew elsewhere.
@@ -266,7 +267,8 @@ std::optional<Instant> Client::wake_at() const {
   keep_earliest(least, waits_end_);
   again(opening_asked_);
   // ask_session() does not renew a resumed session that is being closed, so that renewal stays overdue.
-  if (session_.open() && !(session_.is_unmeasured() && closing())) keep_earliest(least, session_.keep_alive().due);
+  if (session_.open() && !(session_.is_unmeasured() && closing()))
+    keep_earliest(least, session_.keep_alive().due);
   if (probe_) keep_earliest(least, probe_->due);
   keep_earliest(least, silence_ends());
   keep_earliest(least, service_check_due());

@@ -76,7 +76,7 @@ class Client {
         call;  // nothing: it has ended Unknown, and what it may have got is given back all the same
     std::optional<Undone> granted;
     bool is_provisional = false;  // A CloseSession would confirm its grant.
-    std::optional<lock::Refused> why = {};  // The client itself ends the wait; the caller still wants the lock.
+    std::optional<lock::Refused> why = {};  // The client ends the wait, but the caller wants the lock.
   };
 
   // What a number on the wire stands for. Forgotten with the link.

@@ -120,7 +120,9 @@ class Filler {
   void fill(lock::Fingerprint& v) { (*this)(v.sequence, v.hash); }
   void fill(lock::KeepAlive& v) { (*this)(v.session, v.by, v.acknowledged, v.announced); }
   void fill(lock::CloseSession& v) { (*this)(v.session, v.by); }
-  void fill(lock::Sequenced& v) { (*this)(v.session, v.sequence, v.acknowledged, v.operation, v.by, v.passed); }
+  void fill(lock::Sequenced& v) {
+    (*this)(v.session, v.sequence, v.acknowledged, v.operation, v.by, v.passed);
+  }
   void fill(lock::SequenceRange& v) { (*this)(v.first, v.last); }
   void fill(lock::Passed& v) { (*this)(v.through, v.waiting); }
   void fill(lock::Recover& v) { (*this)(v.epoch_floor, v.no_grants_for, v.note); }

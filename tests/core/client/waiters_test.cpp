@@ -117,9 +117,9 @@ TEST_F(Waiters, ThatOldServersCannotPassFailAfterAWhile) {
   is_level_5 = false;
   const auto wait = s.operate(acquire());
   const auto last = write(100);
-  const auto patience = 2 * config().reply_timeout;
-  EXPECT_EQ(s.last.wake_at, s.now + patience);
-  s.pass(patience - 1ms);
+  const auto timeout = 2 * config().reply_timeout;
+  EXPECT_EQ(s.last.wake_at, s.now + timeout);
+  s.pass(timeout - 1ms);
   serve();
   EXPECT_FALSE(s.outcome(wait));
   s.pass(1ms);

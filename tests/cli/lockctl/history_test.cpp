@@ -103,7 +103,8 @@ TEST_F(RecordedHistory, HasOneLineForACallThatWasAnswered) {
 }
 
 TEST_F(RecordedHistory, DoesNotEndInSpacesAfterACallWithoutEffect) {
-  run("t=$($L acquire $N); $H status $N; $H acquire -w 200ms $N; $L release $N --token $t");
+  const auto end = run("t=$($L acquire $N); $H status $N; $H acquire -w 200ms $N; $L release $N --token $t");
+  EXPECT_EQ(end.code, 0) << end.err;
   EXPECT_THAT(read("h"), testing::EndsWith("\n"));
 }
 

@@ -9,7 +9,8 @@
 namespace sim {
 
 void MergeChecks::after_step(const Server& server, const std::vector<host::GroupId>& stepped) {
-  if (first_state_ && server.is_up()) check_first_state(server.node());
+  // An empty server that is still waiting to join may make a step first.
+  if (first_state_ && server.is_up() && server.node().applied()) check_first_state(server.node());
   for (const auto group : stepped) {
     const auto* replica = server.replica(group);
     if (replica == nullptr) continue;

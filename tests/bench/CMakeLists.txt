@@ -22,8 +22,15 @@ target_link_libraries(records_bench PRIVATE net_server)
 set_target_properties(records_bench PROPERTIES RUNTIME_OUTPUT_DIRECTORY ${PROJECT_BINARY_DIR})
 
 add_executable(redis_pairs EXCLUDE_FROM_ALL redis_pairs.cpp)
+target_include_directories(redis_pairs PRIVATE ${PROJECT_SOURCE_DIR})
 target_link_libraries(redis_pairs PRIVATE net_server)
 set_target_properties(redis_pairs PROPERTIES RUNTIME_OUTPUT_DIRECTORY ${PROJECT_BINARY_DIR})
+
+foreach(driver floor_pairs command_times)
+  add_executable(${driver} EXCLUDE_FROM_ALL ${driver}.cpp)
+  target_include_directories(${driver} PRIVATE ${PROJECT_SOURCE_DIR})
+  set_target_properties(${driver} PROPERTIES RUNTIME_OUTPUT_DIRECTORY ${PROJECT_BINARY_DIR})
+endforeach()
 
 add_executable(checker_bench EXCLUDE_FROM_ALL checker.cpp)
 target_include_directories(checker_bench PRIVATE ${PROJECT_SOURCE_DIR})

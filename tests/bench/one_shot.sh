@@ -1,62 +1,59 @@
 #!/usr/bin/env bash
-# Measures the wall time of one locked command from a shell, for several tools interleaved in one run.
+# Measures the wall time and page faults of one command under a lock, for several tools interleaved in one run.
 #
-#   tests/bench/one_shot.sh [N]     60 times each by default; uses lockd and lockctl of build/release
+#   tests/bench/one_shot.sh [ROUNDS] [DIR...]     ROUNDS=60, ONLY="lockd etcd redis"
 #
-# Tools that are not installed are skipped. The redis row is a typical scripted lock: SET NX PX, the command, and
-# compare-and-delete by EVAL. Every lock except those of flock and redis is durable on a majority of three before the
-# command starts.
-set -euo pipefail
-. "$(dirname "$0")/clusters.sh"
-n=${1:-60}
-cd "$directory"
-choose_ports
+# Each DIR has the lockd and lockctl of another build, such as build/released/0.4.0/bin, which gets its own servers and
+# rows. The Redis row is a typical scripted lock: SET NX PX, the command, and compare-and-delete by EVAL. Every lock
+# except those of flock and Redis is durable on a majority of three servers before the command starts.
+. "$(dirname "$0")/systems.sh"
+rounds=${ROUNDS:-60}
+if [[ ${1:-} =~ ^[0-9]+$ ]]; then rounds=$1; shift; fi
+require_count ROUNDS "$rounds"
+choose_systems 'lockd etcd redis' "$@"
+require 'bench one-shot' command_times flock
+start_systems
 
-has() { command -v "$1" >/dev/null; }
+true=$(type -P true)
+rows=(--row '`flock FILE true`' "$(type -P flock)" "$directory/flock.lock" "$true" --row '`true`' "$true")
 
-start_etcd() {
-  local i cluster=
-  for i in 1 2 3; do cluster+=${cluster:+,}e$i=http://$(address $((3 + i))); done
-  for i in 1 2 3; do
-    start e$i etcd --name e$i --data-dir e$i --listen-client-urls "http://$(address $i)" \
-      --advertise-client-urls "http://$(address $i)" --listen-peer-urls "http://$(address $((3 + i)))" \
-      --initial-advertise-peer-urls "http://$(address $((3 + i)))" --initial-cluster "$cluster"
-  done
-  export ETCDCTL_API=3 ETCDCTL_ENDPOINTS=$(address 1 2 3)
-  eventually 20 etcdctl put up 1
+add_lockd_rows() {
+  local suffix=${labels[$1]#lockd}
+  local lockctl=("LOCKD_ENDPOINTS=${addresses[$1]}" "XDG_CACHE_HOME=$directory/$1/cache" "${programs[$1]}/lockctl")
+  suffix=${suffix:+ (${suffix# })}
+  rows+=(--row "\`lockctl run x -- true\`$suffix" "${lockctl[@]}" run x -- "$true")
+  # Releases up to 0.4.0 lack this subcommand.
+  if [[ $("${programs[$1]}/lockctl" flock --help 2>&1) = *'Usage: lockctl flock'* ]]; then
+    rows+=(--row "\`lockctl flock FILE true\`$suffix" "${lockctl[@]}" flock "$directory/$1.lock" "$true")
+  fi
+  rows+=(--row "\`lockctl acquire\` with \`release\`$suffix" "${lockctl[@]}" acquire y
+    --then "${lockctl[@]}" release y --token '{output}'
+    --row "\`lockctl once NEW_NAME -- true\`$suffix" "${lockctl[@]}" once 'job/{round}' -- "$true")
 }
-start_redis() {
-  redis_port=$port
-  start redis redis-server --bind 127.0.0.1 --port "$redis_port" --save "" --appendonly yes --appendfsync always
-  eventually 5 redis-cli -p "$redis_port" ping
+
+add_etcd_row() {
+  rows+=(--row '`etcdctl lock x true`' "ETCDCTL_ENDPOINTS=${addresses[etcd]}" "$(type -P etcdctl)" lock x "$true")
 }
 
-cat >redis_lock.sh <<'SH'
-redis-cli -p "$1" SET job "$$" NX PX 15000 >/dev/null && true
-redis-cli -p "$1" EVAL 'if redis.call("get", KEYS[1]) == ARGV[1] then return redis.call("del", KEYS[1]) else return 0 end' 1 job "$$" >/dev/null
-SH
-one_true() { true_path=$(type -P true); "$true_path"; }
-one_lockctl() { lockctl run job -- true; }
-one_etcdctl() { etcdctl lock job true >/dev/null; }
-one_flock() { flock "$directory/flock" true; }
-one_redis() { sh redis_lock.sh "$redis_port"; }
+# redis-cli succeeds even if SET is refused, so the script reports that as an error.
+add_redis_row() {
+  local cli=("$(type -P redis-cli)" -e -p "$port")
+  local release="if redis.call('get', KEYS[1]) == ARGV[1] then return redis.call('del', KEYS[1]) end
+    return redis.error_reply('the lock was not held')"
+  rows+=(--row 'two calls of `redis-cli` around `true`' "${cli[@]}" SET x '{round}' NX PX 15000
+    --then "$true" --then "${cli[@]}" EVAL "$release" 1 x '{round}')
+}
 
-lockctl -q dev up --dir . --servers 3 >/dev/null
-ways=(true lockctl)
-! has flock || ways+=(flock)
-if has etcd && has etcdctl && start_etcd; then ways+=(etcdctl); else echo "one_shot: no etcd here: left out" >&2; fi
-if has redis-server && has redis-cli && start_redis; then ways+=(redis); else echo "one_shot: no redis here: left out" >&2; fi
-for way in "${ways[@]}"; do "one_$way"; done
-for ((i = 0; i < n; ++i)); do
-  for way in "${ways[@]}"; do
-    begun=${EPOCHREALTIME/./}
-    "one_$way"
-    echo $((${EPOCHREALTIME/./} - begun)) >>"times.$way"
-  done
+for system in "${systems[@]}"; do
+  case $system in
+    lockd*) add_lockd_rows "$system" ;;
+    *) "add_${system}_row" ;;
+  esac
 done
-ours=$(median <times.lockctl)
-printf '%-10s %10s %10s   (%d times each; load %s)\n' way 'median ms' 'to lockctl' "$n" "$(cut -d' ' -f1 /proc/loadavg)"
-for way in "${ways[@]}"; do
-  awk -v way="$way" -v t="$(median <"times.$way")" -v ours="$ours" \
-    'BEGIN { printf "%-10s %10.2f %10.2f\n", way, t / 1000, t / ours }'
-done
+(cd "$directory" && command_times "$rounds" "${rows[@]}" </dev/null >medians 2>errors)
+check_servers
+
+echo "Medians of $rounds interleaved rounds." $(describe_setup)
+printf '\n| command | time | page faults | ratio to flock |\n|---|---|---|---|\n'
+awk -F '\t' 'NR == 1 { flock = $2 } { printf "| %s | %.2f ms | %d | %.2f |\n", $1, $2, $3, $2 / flock }' \
+  "$directory/medians"

@@ -16,9 +16,9 @@ choose_ports
 start redis redis-server --bind 127.0.0.1 --port "$port" --save "" --appendonly yes --appendfsync always
 eventually 10 redis-cli -p "$port" ping
 
-# CLIENTS LOCKS ADDRESSES
-pairs() { redis_pairs "$3" "$1" "$2" "${SECONDS_EACH:-4}"; }
-# NAME CLIENTS LOCKS
+# CLIENTS WORKLOAD ADDRESSES
+pairs() { redis_pairs "$3" "$2" "$1" 0 "${SECONDS_EACH:-4}" | jq -e .per_s; }
+# NAME CLIENTS WORKLOAD
 row() {
   for ((round = 0; round < rounds; ++round)); do
     pairs "$2" "$3" "$endpoints" >>"lockd.$1"
@@ -28,5 +28,5 @@ row() {
     'BEGIN { if (l + 0 == 0 || r + 0 == 0) exit 1; printf "%-8s %9.0f %9.0f %6.2f\n", c, l, r, l / r }'
 }
 printf '%-8s %9s %9s\n' clients lockd/s Redis/s
-for clients in ${CLIENTS:-1 16 64 256}; do row "$clients" "$clients" "$clients"; done
-row 64:1 64 1
+for clients in ${CLIENTS:-1 16 64 256}; do row "$clients" "$clients" uncontended; done
+row 64:1 64 contended

@@ -249,6 +249,8 @@ lockd_program(lockctl FIRST ${request_path} LINKS net_server net_zone core_histo
 lockd_program(raftsim FIRST ${server_path} sim_check sim_invariants sim_engine sim_machine sim_client sim_world
   LINKS sim_explain sim_explore sim_real Threads::Threads)
 set_target_properties(cli_lockctl PROPERTIES UNITY_BUILD_BATCH_SIZE 80)
+include(cli/on_demand/openssl.cmake)
+lockd_load_openssl_on_demand(lockctl)
 # It spares a busy server an eighth of its processor time. Linked statically, so that a program that is copied to another
 # machine needs no package there for it.
 if(NOT LOCKD_SANITIZE AND NOT LOCKD_FUZZ)

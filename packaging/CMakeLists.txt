@@ -71,6 +71,9 @@ package(library ${library} "replicated lock service (C++ client library)"
 package(development liblockd-dev "replicated lock service (C++ development files)"
   "Header and CMake package of the client library. find_package(lockd) provides the\ntarget lockd::client.")
 set(CPACK_DEBIAN_LOCKD_PACKAGE_DEPENDS adduser)
+# dpkg-shlibdeps does not see a library that is loaded on demand.
+string(REGEX MATCH "^[0-9]+\\.[0-9]+" openssl ${OPENSSL_VERSION})
+set(CPACK_DEBIAN_LOCKCTL_PACKAGE_DEPENDS "libssl3 (>= ${openssl})")
 set(CPACK_DEBIAN_LOCKD_PACKAGE_SUGGESTS lockctl)
 set(CPACK_DEBIAN_LOCKD_PACKAGE_CONTROL_EXTRA
   ${CMAKE_CURRENT_SOURCE_DIR}/debian/conffiles ${CMAKE_CURRENT_SOURCE_DIR}/debian/postinst

@@ -26,7 +26,7 @@ endmacro()
 
 find_package(Threads REQUIRED)
 lockd_find_package("libboost-dev; on Debian 12, libboost1.81-dev" Boost 1.81)
-# Shared, so that the system's security updates reach it: that costs `lockctl` a millisecond when it starts.
+# Shared, so that the system's security updates reach it.
 lockd_find_package(libssl-dev OpenSSL 3.0)
 if(NOT TARGET fmt::fmt-header-only)
   lockd_find_package(libfmt-dev fmt 9)

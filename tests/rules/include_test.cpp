@@ -142,6 +142,7 @@ const std::map<std::string, Prefixes> kMayInclude = {
     {"sim/explore/", {"core/", "sim/invariants/", "sim/machine/"}},
     {"sim/real/", with(kWorld, {"net/", "<boost/asio"})},
     {"cli/common/", {"core/", "cli/common/"}},
+    {"cli/on_demand/", {"cli/common/", "<openssl/"}},
     {"cli/lockd/", {"core/", "net/", "cli/common/", "cli/lockd/", "<CLI/"}},
     {"cli/raftsim/", {"core/", "sim/", "cli/common/", "cli/raftsim/", "<CLI/", "<nlohmann/"}},
     {"cli/raftsim/histories/", {"core/", "sim/check/", "sim/scenario/", "cli/common/", "cli/raftsim/"}},

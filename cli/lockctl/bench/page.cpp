@@ -41,11 +41,18 @@ std::string number(double value) {
 // Returns the smallest of 1, 2 or 5 times a power of ten that divides `range` into at most `steps_max` steps.
 double round_step(double range, int steps_max) {
   const double least = range / steps_max;
-  const double power = std::pow(10.0, std::floor(std::log10(least)));
+  // This file avoids libm, which every command would otherwise have to load.
+  double power = 1;
+  while (power < least) power *= 10;
+  while (power > least && least > 0) power /= 10;
   for (const double factor : {1.0, 2.0, 5.0}) {
     if (factor * power >= least * (1 - kRoundingError)) return factor * power;
   }
   return 10 * power;
+}
+
+int nearest_pixel(double position) {
+  return static_cast<int>(2 * position + 1) / 2;
 }
 
 struct Line {
@@ -82,7 +89,7 @@ class Chart {
     const double step = round_step(seconds, 10);
     std::string text;
     for (int i = 0; i <= static_cast<int>(seconds / step + kRoundingError); ++i) {
-      const auto at = kLeft + static_cast<int>(std::lround(kWidth * step * i / seconds));
+      const auto at = kLeft + nearest_pixel(kWidth * step * i / seconds);
       text += cli::svg::line(at, kTop + kHeight, at, kTop + kHeight + 4, "grid") +
               cli::svg::text(at, kTop + kHeight + 18, "time", number(step * i) + " s");
     }
@@ -100,7 +107,7 @@ class Chart {
     for (int i = 0; const auto& value : line.values) {
       const auto at = kLeft + kWidth * (2 * i++ + 1) / (2 * slots);
       if (value) {
-        points.emplace_back(at, kTop + kHeight - static_cast<int>(std::lround(*value / top * kHeight)));
+        points.emplace_back(at, kTop + kHeight - nearest_pixel(*value / top * kHeight));
       } else {
         end_curve();
       }

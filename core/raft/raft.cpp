@@ -36,6 +36,10 @@ Raft::Raft(Config config, Recovered recovered, Instant now)
   // A voter that restarts may have promised a leader not to elect another for a while (Ongaro §6.4.1).
   if (hard_.term) heard_leader_ = promised_ = now;
   reset_election_timer(now);
+  // A new cluster has no leader to wait for. The remaining delay lets its servers connect to each other.
+  constexpr std::int64_t kFirstElectionDivisor = 8;
+  if (!hard_.term && !log_.last_index())
+    election_deadline_ = now + (election_deadline_ - now) / kFirstElectionDivisor;
 }
 
 namespace {

@@ -93,6 +93,12 @@ TEST(PaperTerms, ACandidateThatLearnsOfAHigherTermFollows) {
 }
 
 // §5.2: whoever hears from a leader in time remains a follower.
+TEST(FirstElection, ComesBeforeAnElectionTimeoutOnlyInANewCluster) {
+  const auto timeout = Instant() + Tuning{}.election_min;
+  EXPECT_LT(Cluster(3).raft(1).deadline(), timeout);
+  EXPECT_GE(Cluster({{1}, {1}, {1}}, 1).raft(1).deadline(), timeout);
+}
+
 TEST(PaperElection, WhoHearsItsLeaderNeverStands) {
   Cluster cluster(5);
   cluster.elect(1);

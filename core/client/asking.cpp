@@ -19,8 +19,11 @@ constexpr std::int64_t kSlowServerTimeouts = 4;
 static_assert(Tuning{}.window == lock::Limits{}.replies_per_session);
 
 // Returns true for requests that are small, and that leave at most a lease if their client never learns the
-// session's id, which it needs to cancel them. A Once would use up an attempt.
+// session's id, which it needs to cancel them. A Once would use up an attempt. A write cannot be canceled.
 static bool may_go_early(const lock::Operation& operation) {
+  constexpr std::size_t kEarlyValueBytesMax = 4096;
+  if (const auto* set = base::get_if<lock::SetStatus>(&operation))
+    return set->value.size() <= kEarlyValueBytesMax;
   if (const auto* acquire = base::get_if<lock::Acquire>(&operation))
     return acquire->lock_delay == lock::Millis(0);
   return base::holds_alternative<lock::Release>(operation) || base::holds_alternative<lock::Renew>(operation);
@@ -85,6 +88,20 @@ Asked Client::asked_now(Instant now, bool final_due, LinkId direct) const {
   return Asked{now, now + std::max(wait, Duration(1)), final_due, direct};
 }
 
+// Returns null if no operation is pending.
+const lock::Operation* Client::first_operation() {
+  if (const auto& numbered = window_.unanswered(); !numbered.empty())
+    return &numbered.begin()->second.operation;
+  const auto next = calls_.backlog_front();
+  return next ? &base::get<lock::Operation>(calls_.at(*next).question) : nullptr;
+}
+
+// A history can judge the request of a nested session only if it has that session's id.
+bool Client::may_send_early() {
+  const auto* first = session_.opening() ? first_operation() : nullptr;
+  return first != nullptr && may_go_early(*first) && runs_under() == Ancestry{} && !closing();
+}
+
 void Client::open_session(Turn& turn) {
   opening_asked_ = asked_now(turn.now, true);
   const auto above = runs_under();
@@ -92,15 +109,12 @@ void Client::open_session(Turn& turn) {
   lock::OpenSession open{config_.session_ttl, config_.who, parent, above.sessions, above.tokens};
   open.is_temporary = config_.is_temporary;
   auto& numbered = window_.unanswered();
-  const lock::Operation* first = !numbered.empty() ? &numbered.begin()->second.operation : nullptr;
-  if (const auto next = calls_.backlog_front(); first == nullptr && next)
-    first = &base::get<lock::Operation>(calls_.at(*next).question);
+  const lock::Operation* first = first_operation();
   if (first != nullptr) open.near = lock::name_in(*first);
   const auto* transaction = base::get_if<lock::Transaction>(first);
   open.is_for_release = base::get_if<lock::Release>(first) || base::get_if<lock::Renew>(first) ||
                         (transaction && transaction->is_urgent);
-  // A history can judge the request of a nested session only if it has that session's id.
-  const bool is_suitable = first != nullptr && may_go_early(*first) && above == Ancestry{} && !closing();
+  const bool is_suitable = may_send_early();
   // A leader without a majority would append the request, and might commit it after the client has given up.
   // A read shows that there is a majority, and needs no disk.
   if (last_session_ && !early_ && is_suitable)
@@ -167,6 +181,8 @@ void Client::pass_waiters(Instant now) {
   const auto waiters = window_.pass_waiters();
   if (window_.width() <= config_.tuning.window / 2) return;
   const bool is_server_old = !window_.find(waiters.front())->can_be_passed;
+  // Further requests for locks can wait their turn.
+  if (is_server_old && undo_waiting_.empty() && calls_.has_only_lock_requests_in_backlog()) return;
   // Most waits are short.
   if (const auto end = deadline.value_or(now + 2 * config_.reply_timeout); is_server_old && now < end) {
     waits_end_ = end;

@@ -99,9 +99,12 @@ void Client::connected(Turn& turn, const Connected& connected) {
   if (!link_.is(connected.link)) return;
   link_.connected(turn.now, connected.is_full);
   last_session_ = connected.last_session;
-  if (!connected.cluster) return;
-  const bool is_another = cluster_ && cluster_ != connected.cluster;
-  cluster_ = connected.cluster;
+  const bool is_another = cluster_ && connected.cluster && cluster_ != connected.cluster;
+  if (connected.cluster) cluster_ = connected.cluster;
+  if (const auto read = std::exchange(first_read_, 0); read != 0 && last_session_ && may_send_early()) {
+    inflight_.emplace(read, Sent{ForOpening{turn.now}, {}});
+    opening_asked_ = asked_now(turn.now, true);
+  }
   if (!is_another) return;
   routes_.ranges().clear();
   if (session_.open() || early_) session_gone(turn, false);
@@ -121,6 +124,8 @@ void Client::disconnected(Turn& turn, LinkId link) {
 void Client::received(Turn& turn, const Received& received) {
   const auto& reply = received.reply;
   const bool is_direct = routes_.direct().has(received.link);
+  // The cluster-id check has not ended, so the read is sent again afterwards.
+  if (received.call == first_read_) first_read_ = 0;
   if (!is_direct && !link_.up(received.link)) return;
   const auto heard = [&](bool useful) {
     is_direct ? routes_.direct().answered(turn.now, received.link, received.call, !lock::is_interim(reply))
@@ -216,7 +221,14 @@ void Client::run_link(Turn& turn) {
     link_.make_room(turn.now, turn.effects);
     link_lost(turn);
   }
+  const auto before = turn.effects.connects.size();
   link_.run(turn.now, wanted(), turn.effects);
+  if (turn.effects.connects.size() == before) return;
+  // The read that precedes an early request need not wait for the hello. Level 1 cannot ask a follower to
+  // forward it, and a cluster with several groups takes no early requests.
+  const bool reads =
+      !early_ && may_send_early() && !link_.passes_on() && routes_.ranges().locations().empty();
+  first_read_ = turn.effects.connects.back().first_read = reads ? ++last_wire_call_ : 0;
 }
 
 // What is answered at once, so that the connection can go again: a full server has places for it.

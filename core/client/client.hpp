@@ -134,6 +134,8 @@ class Client {
   // asking.cpp: what goes out on a link.
   void ask(Turn& turn);
   void ask_session(Turn& turn);
+  const lock::Operation* first_operation();
+  bool may_send_early();
   void open_session(Turn& turn);
   void number_next_operation();
   void ask_operations(Turn& turn);
@@ -204,6 +206,7 @@ class Client {
   std::optional<Asked> opening_asked_;  // while the session is being opened
   std::optional<Early> early_;          // likewise
   std::optional<lock::SessionId> last_session_;  // from the link's hello, until it is used
+  std::uint64_t first_read_ = 0;                 // Connect::first_read, until the link is up
   bool is_session_temporary_ = false;
   std::optional<Beat> probe_;           // while a status is waited for without a session
   std::optional<Overdue> overdue_;

@@ -49,7 +49,7 @@ void PendingCalls::add(CallId id, Call call) {
   ++own.count;
   if (may_take_long(at->second.call.question)) ++own.slow;
   if (base::holds_alternative<lock::Operation>(at->second.call.question)) {
-    backlog_.emplace(arrivals_, id);
+    add_to_backlog(id, at->second);
   } else {
     own.unsent.emplace(Instant(), id);
   }
@@ -63,7 +63,7 @@ void PendingCalls::erase(CallId id) {
   --own.count;
   if (may_take_long(entry.call.question)) --own.slow;
   if (entry.deadline) deadlines_.erase({*entry.deadline, id});
-  if (!entry.sequence) backlog_.erase(entry.arrival);
+  if (!entry.sequence) remove_from_backlog(entry);
   schedule_of(entry).erase({repeat_time(entry.asked), id});
 }
 
@@ -114,11 +114,19 @@ std::vector<CallId> PendingCalls::backlog() const {
 void PendingCalls::set_sequence(CallId id, lock::Sequence sequence) {
   Entry& entry = entries_.at(id);
   entry.sequence = sequence;
-  if (sequence) {
-    backlog_.erase(entry.arrival);
-  } else {
-    backlog_.emplace(entry.arrival, id);
-  }
+  sequence ? remove_from_backlog(entry) : add_to_backlog(id, entry);
+}
+
+void PendingCalls::add_to_backlog(CallId id, const Entry& entry) {
+  backlog_.emplace(entry.arrival, id);
+  const auto& operation = base::get<lock::Operation>(entry.call.question);
+  if (base::holds_alternative<lock::Acquire>(operation) || base::holds_alternative<lock::Once>(operation))
+    backlog_lock_requests_.insert(entry.arrival);
+}
+
+void PendingCalls::remove_from_backlog(const Entry& entry) {
+  backlog_.erase(entry.arrival);
+  backlog_lock_requests_.erase(entry.arrival);
 }
 
 void PendingCalls::set_asked(CallId id, const std::optional<Asked>& asked) {

@@ -48,6 +48,7 @@ class PendingCalls {
   // The backlog has the operations without a sequence number, in the order in which they were added.
   std::optional<CallId> backlog_front() const;
   std::vector<CallId> backlog() const;
+  bool has_only_lock_requests_in_backlog() const { return backlog_.size() == backlog_lock_requests_.size(); }
   // 0 returns the operation to its place in the backlog.
   void set_sequence(CallId id, lock::Sequence sequence);
   lock::Sequence sequence(CallId id) const { return entries_.at(id).sequence; }
@@ -83,11 +84,14 @@ class PendingCalls {
   const Lane& lane(Kind kind) const { return lanes_.at(static_cast<std::size_t>(kind)); }
   Lane& lane_of(const Entry& entry);
   ByTime& schedule_of(const Entry& entry);
+  void add_to_backlog(CallId id, const Entry& entry);
+  void remove_from_backlog(const Entry& entry);
 
   std::map<CallId, Entry> entries_;
   std::array<Lane, static_cast<std::size_t>(Kind::operation) + 1> lanes_;
   ByTime deadlines_;
-  std::map<std::uint64_t, CallId> backlog_;  // by arrival
+  std::map<std::uint64_t, CallId> backlog_;        // by arrival
+  std::set<std::uint64_t> backlog_lock_requests_;  // the arrivals of its Acquire and Once operations
   std::uint64_t arrivals_ = 0;
 };
 

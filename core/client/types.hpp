@@ -166,6 +166,9 @@ struct Connect {
   LinkId link;
   std::string endpoint;
   bool is_direct = false;  // the client knows its cluster, and sees to it that the server is of that one
+  // Unless this is 0, a linearizable GetSettings with this call number follows the hello at once. It is
+  // encoded at level 1, which every server knows.
+  std::uint64_t first_read = 0;
 };
 struct Close {
   LinkId link;

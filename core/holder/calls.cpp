@@ -9,10 +9,18 @@ bool has_lease_ended(const client::Outcome& outcome) {
   return reply_as<lock::NotHeld>(outcome) || (refused && refused->code == lock::Code::renewal_of_attached);
 }
 
-void close_session(client::Driver& driver, Done done) {
+static void close_within(Duration within, client::Driver& driver, Done done) {
   if (!driver.session()) return done();
-  driver.begin(client::CloseSession{}, std::chrono::milliseconds(500),
-               [done = std::move(done)](const client::Finished&) { done(); });
+  driver.begin(client::CloseSession{}, within, [done = std::move(done)](const client::Finished&) { done(); });
+}
+
+void close_session(client::Driver& driver, Done done) {
+  close_within(std::chrono::milliseconds(500), driver, std::move(done));
+}
+
+// A call without any time would end before it is sent.
+void dismiss_session(client::Driver& driver, Done done) {
+  close_within(Duration(1), driver, std::move(done));
 }
 
 }  // namespace holder

@@ -34,5 +34,8 @@ bool has_lease_ended(const client::Outcome& outcome);
 
 // Closes the session, if there is one, so that it does not linger for its lease. It gives up soon.
 void close_session(client::Driver& driver, Done done);
+// Sends the same request, but does not wait for its commit. Requires that nothing depends on the end of the
+// session: it has no hold, no waiter and no grant to confirm.
+void dismiss_session(client::Driver& driver, Done done);
 
 }  // namespace holder

@@ -11,7 +11,8 @@ void release_entry(client::Driver& driver, const Grant& grant, Duration within,
     if (!has_reply(finished.outcome)) return done(false);
     const bool is_over =
         reply_as<lock::Released>(finished.outcome) || reply_as<lock::NotHeld>(finished.outcome);
-    close_session(driver, [done, is_over] { done(is_over); });
+    const auto end = is_over ? dismiss_session : close_session;
+    end(driver, [done, is_over] { done(is_over); });
   };
   const lock::Release whole{grant.name, grant.granted.token};
   driver.begin(lock::Operation(lock::Release{whole.name, whole.token, grant.entry, has_failed}), within,

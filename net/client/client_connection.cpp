@@ -26,7 +26,8 @@ ClientConnection::ClientConnection(boost::asio::io_context& io, Turn& turn, cons
       handlers_(std::move(handlers)),
       hello_timer_(io) {}
 
-void ClientConnection::open(const std::string& text) {
+void ClientConnection::open(const std::string& text, std::uint64_t first_read) {
+  first_read_ = first_read;
   if (security_.connect_in_process) return enter();
   auto endpoint = parse_client_endpoint(text);
   if (!endpoint)
@@ -58,6 +59,7 @@ void ClientConnection::enter() {
                        [weak] {
                          if (const auto self = weak.lock()) self->gone({"closed by the server"});
                        }});
+  send_first_read();
 }
 
 void ClientConnection::connected(Socket socket) {
@@ -78,6 +80,15 @@ void ClientConnection::connected(Socket socket) {
                           }});
   const wire::ClientHello hello{shows_key ? security_.access_key : ""};
   connection_->send(wire::encode_frame(wire::FrameType::client_hello, wire::encode(hello)));
+  send_first_read();
+}
+
+void ClientConnection::send_first_read() {
+  if (first_read_ == 0) return;
+  const wire::ClientRequest read{first_read_, lock::Consistency::linearizable, lock::Query(lock::GetSettings{})};
+  const auto frame =
+      wire::encode_frame(wire::FrameType::request, wire::encode(read, base::kLevelFirst), base::kLevelFirst);
+  channel_ ? void(channel_->send(frame)) : connection_->send(frame);
 }
 
 // Where an answer waits to be read, it is this process that is late.

@@ -43,7 +43,8 @@ class ClientConnection : public std::enable_shared_from_this<ClientConnection> {
                    Handlers handlers);
 
   // Never calls back from within. Security::plain_too: plainly where that server speaks no TLS.
-  void open(const std::string& endpoint);
+  // `first_read` is client::Connect's.
+  void open(const std::string& endpoint, std::uint64_t first_read = 0);
   // Only once connected. A server that knows nothing of such a request isn't asked: answers what it knows
   // then.
   std::optional<base::Level> send(const wire::ClientRequest& request);
@@ -56,6 +57,7 @@ class ClientConnection : public std::enable_shared_from_this<ClientConnection> {
   void dial();
   void enter();
   void connected(Socket socket);
+  void send_first_read();
   void await_hello();
   void on_closed(Connection::Ended ended, const std::string& why);
   void on_frame(const wire::Frame& frame);
@@ -65,6 +67,7 @@ class ClientConnection : public std::enable_shared_from_this<ClientConnection> {
   Turn& turn_;
   Security security_;
   Endpoint endpoint_;
+  std::uint64_t first_read_ = 0;
   base::Duration patience_;
   Handlers handlers_;
   std::optional<Dial> dial_;

@@ -218,7 +218,7 @@ void ClientDriver::Impl::connect(const client::Connect& wanted) {
   const auto connection =
       std::make_shared<ClientConnection>(io, turn, security, patience, std::move(handlers));
   connections.emplace(link, connection);
-  connection->open(wanted.endpoint);
+  connection->open(wanted.endpoint, wanted.first_read);
 }
 
 void ClientDriver::Impl::greeted(const client::Connect& wanted, const wire::ServerHello& hello) {

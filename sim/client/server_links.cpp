@@ -61,6 +61,11 @@ std::vector<client::Unsayable> ServerLinks::apply(client::Effects& effects) {
     links_.emplace(connection, Link{wanted, machine_.world.frame_reader()});
     connections_[wanted.link] = connection;
     if (wanted.is_direct) machine_.count("shortcuts");
+    if (wanted.first_read != 0) {
+      send_request(connection,
+                   {wanted.first_read, lock::Consistency::linearizable, lock::Query(lock::GetSettings{})},
+                   base::kLevelFirst);
+    }
   }
   std::vector<client::Unsayable> unsupported;
   for (auto& send : effects.sends) {
@@ -72,11 +77,16 @@ std::vector<client::Unsayable> ServerLinks::apply(client::Effects& effects) {
       unsupported.push_back({send.link, send.call, needed, level});
       continue;
     }
-    machine_.world.network.send(
-        connection->second, machine_.place,
-        wire::encode_frame(wire::FrameType::request, wire::encode(request, level), level));
+    send_request(connection->second, request, level);
   }
   return unsupported;
+}
+
+void ServerLinks::send_request(ConnectionNumber connection, const wire::ClientRequest& request,
+                               base::Level level) {
+  machine_.world.network.send(
+      connection, machine_.place,
+      wire::encode_frame(wire::FrameType::request, wire::encode(request, level), level));
 }
 
 void ServerLinks::on_segment(ConnectionNumber connection, const std::string& bytes) {

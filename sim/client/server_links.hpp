@@ -50,6 +50,7 @@ class ServerLinks {
 
   ConnectionNumber connect(const std::string& endpoint);
   void close(ConnectionNumber connection) { machine_.world.network.close(connection, machine_.place); }
+  void send_request(ConnectionNumber connection, const wire::ClientRequest& request, base::Level level);
   void on_hello(const client::Connect& wanted, const wire::ServerHello& hello);
   void end_probe(ConnectionNumber connection, const wire::ServerHello& hello);
   void conclude(const client::ClusterIdCheck& check);

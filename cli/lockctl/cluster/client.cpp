@@ -121,4 +121,8 @@ void ClusterClient::close() {
   await([this](const holder::Done& done) { holder::close_session(*this, done); });
 }
 
+void ClusterClient::dismiss() {
+  await([this](const holder::Done& done) { holder::dismiss_session(*this, done); });
+}
+
 }  // namespace lockctl

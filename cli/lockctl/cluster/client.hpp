@@ -80,6 +80,8 @@ class ClusterClient : public client::Driver {
   }
   // Ends the session, where there is one, so that nothing of it lingers for its ttl; gives up soon.
   void close();
+  // See holder::dismiss_session.
+  void dismiss();
 
  private:
   client::CallId start(client::Question question, std::optional<base::Duration> within,

@@ -43,7 +43,7 @@ int conclude(const Global& global, const OneShot& request, ClusterClient& cluste
   return base::visit(
       base::Overload{
           [&](const lock::Reply& reply) {
-            cluster.close();
+            cluster.dismiss();
             return handle_reply(request, reply, on_reply);
           },
           [&](const client::TimedOut& timed_out) { return late(global, request, cluster, timed_out); },

@@ -53,7 +53,7 @@ int replay(ClusterClient& cluster, const Global& global, const Once& once, const
   const bool has_record = static_cast<bool>(ended.revision);
   const auto age = global.quiet || waited || !has_record ? "" : age_of(cluster, global, once);
   const auto runner = ended.runner.empty() ? "another caller" : ended.runner;
-  cluster.close();
+  cluster.dismiss();
   print_unescaped(std::string(ended.output.view()));
   const auto& name = once.lock.name;
   if (ended.warning.size() != 0) {

@@ -7,9 +7,16 @@ namespace {
 class EarlyRequest : public testing::Test {
  protected:
   CallId begin(lock::Operation operation = acquire(), std::optional<Duration> within = {}) {
-    const auto call = s_.operate(std::move(operation), within);
+    const auto call = operate(std::move(operation), within);
     greet();
     answer_read(lock::Settings{});
+    return call;
+  }
+  // Records the read that goes with the hello as if it were an ordinary request.
+  CallId operate(lock::Operation operation, std::optional<Duration> within = {}) {
+    const auto call = s_.operate(std::move(operation), within);
+    if (const auto read = s_.last.connects.at(0).first_read)
+      s_.sent.push_back({s_.link, read, lock::Query(lock::GetSettings{})});
     return call;
   }
   void greet() { s_.step(Connected{s_.link, {}, false, lock::SessionId(4)}); }
@@ -42,6 +49,45 @@ TEST_F(EarlyRequest, NeedsNoSecondCommit) {
   EXPECT_EQ(s_.sent.size(), 3u);
 }
 
+TEST_F(EarlyRequest, HasItsReadSentWithTheHello) {
+  operate(acquire());
+  EXPECT_EQ(s_.sent.size(), 1U);
+  greet();
+  EXPECT_TRUE(s_.last.sends.empty());
+}
+
+TEST_F(EarlyRequest, RepeatsAReadWhoseReplyCameDuringTheClusterIdCheck) {
+  operate(acquire());
+  answer_read(lock::Settings{});
+  EXPECT_FALSE(last_request());
+  s_.sent.clear();
+  greet();
+  answer_read(lock::Settings{});
+  EXPECT_NE(request().nonce, 0U);
+}
+
+TEST_F(EarlyRequest, IgnoresTheReadIfTheServerTakesNoEarlyRequests) {
+  operate(acquire());
+  const Send read = s_.sent.back();
+  s_.connected();
+  s_.reply(&read, lock::Settings{});
+  EXPECT_EQ(s_.sent.size(), 2U);
+  EXPECT_EQ(opening().nonce, 0U);
+}
+
+TEST_F(EarlyRequest, ReadsAfterTheHelloIfAFollowerMustForwardTheRead) {
+  auto single = config();
+  single.endpoints.resize(1);
+  Script script(single);
+  script.operate(acquire());
+  EXPECT_EQ(script.last.connects.at(0).first_read, 0U);
+}
+
+TEST_F(EarlyRequest, CanSetAStatus) {
+  begin(set_status());
+  EXPECT_NE(request().nonce, 0U);
+}
+
 TEST_F(EarlyRequest, IsNotSentToALeaderWithoutAMajority) {
   const auto call = s_.operate(acquire(), 1s);
   greet();
@@ -60,7 +106,7 @@ TEST_F(EarlyRequest, WaitsForItsSessionIfItWouldStartALockDelay) {
 }
 
 TEST_F(EarlyRequest, WaitsForItsSessionIfTheReadIsRefused) {
-  const auto call = s_.operate(acquire());
+  const auto call = operate(acquire());
   greet();
   answer_read(refusal(lock::Code::has_no_rights, std::string("a")));
   EXPECT_FALSE(s_.outcome(call));

@@ -128,6 +128,16 @@ TEST_F(Waiters, ThatOldServersCannotPassFailAfterAWhile) {
   EXPECT_TRUE(s.replied<lock::StatusSet>(last));
 }
 
+TEST_F(Waiters, ThatOldServersCannotPassOnlyDelayFurtherRequestsForLocks) {
+  is_level_5 = false;
+  std::vector<CallId> waits(kOwnWindow + 8);
+  for (std::size_t i = 0; i < waits.size(); ++i) waits[i] = s.operate(acquire(std::to_string(i)));
+  serve();
+  s.pass(2 * config().reply_timeout);
+  serve();
+  for (const auto wait : waits) EXPECT_FALSE(s.outcome(wait));
+}
+
 TEST_F(Waiters, ArePassedIfTheLevelHasRisenSinceTheyWereQueued) {
   is_level_5 = false;
   const auto wait = s.operate(acquire());

@@ -1,9 +1,15 @@
 #include "cli/lockctl/process/abstract_sockets.hpp"
 
 #include <algorithm>
+#include <array>
 #include <charconv>
 #include <cstring>
 #include <fstream>
+#include <linux/netlink.h>
+#include <linux/rtnetlink.h>
+#include <linux/sock_diag.h>
+#include <linux/unix_diag.h>
+#include <netinet/tcp.h>
 #include <string_view>
 #include <sys/socket.h>
 #include <sys/stat.h>
@@ -63,6 +69,52 @@ std::optional<uid_t> user_of_process(pid_t process) {
   return owner.st_uid;
 }
 
+using AbstractNames = std::vector<std::string>;  // without the leading NUL
+
+void add_name_in(nlmsghdr* message, AbstractNames& names) {
+  auto left = NLMSG_PAYLOAD(message, sizeof(unix_diag_msg));
+  auto* attribute = reinterpret_cast<rtattr*>(static_cast<unix_diag_msg*>(NLMSG_DATA(message)) + 1);
+  for (; RTA_OK(attribute, left); attribute = RTA_NEXT(attribute, left)) {
+    const std::string_view value(static_cast<const char*>(RTA_DATA(attribute)), RTA_PAYLOAD(attribute));
+    if (attribute->rta_type == UNIX_DIAG_NAME && value.starts_with('\0')) names.emplace_back(value.substr(1));
+  }
+}
+
+// sock_diag(7) lets the kernel skip the sockets that do not listen, of which a busy machine has thousands.
+// Returns nullopt if the kernel or a sandbox does not offer it.
+std::optional<AbstractNames> request_listeners(int netlink) {
+  struct Request {
+    nlmsghdr header{sizeof(Request), SOCK_DIAG_BY_FAMILY, NLM_F_REQUEST | NLM_F_DUMP, 0, 0};
+    unix_diag_req body{AF_UNIX, 0, 0, 1U << TCP_LISTEN, 0, UDIAG_SHOW_NAME, {}};
+  } request;
+  if (::send(netlink, &request, sizeof request, 0) < 0) return std::nullopt;
+  // The kernel fills at most one page or 8 KiB, or else the size of the previous buffer.
+  alignas(nlmsghdr) std::array<char, 8192> buffer;
+  for (AbstractNames names;;) {
+    auto left = ::recv(netlink, buffer.data(), buffer.size(), 0);
+    if (left <= 0) return std::nullopt;
+    auto* message = reinterpret_cast<nlmsghdr*>(buffer.data());
+    for (; NLMSG_OK(message, left); message = NLMSG_NEXT(message, left)) {
+      if (message->nlmsg_type == NLMSG_DONE && *static_cast<const int*>(NLMSG_DATA(message)) == 0)
+        return names;
+      if (message->nlmsg_type != SOCK_DIAG_BY_FAMILY) return std::nullopt;
+      add_name_in(message, names);
+    }
+  }
+}
+
+// proc(5): the last column is the name, prefixed with @ if it is abstract. The flags select listening
+// sockets, because a connection that is not yet accepted has the same name.
+AbstractNames read_listeners() {
+  AbstractNames names;
+  std::ifstream sockets("/proc/net/unix");
+  for (std::string line; std::getline(sockets, line);) {
+    const auto at = line.find(" @");
+    if (at != std::string::npos && line.find(" 00010000 ") < at) names.push_back(line.substr(at + 2));
+  }
+  return names;
+}
+
 }  // namespace
 
 int listen_on(const SocketName& name) {
@@ -78,16 +130,15 @@ int connect_to(const SocketName& name) {
   return close_unless(fd >= 0 && ::connect(fd, address.get(), address.length) == 0, fd);
 }
 
-// proc(5): the last column is the name, prefixed with @ if it is abstract. The flags select listening
-// sockets, because a connection that is not yet accepted has the same name.
 std::vector<SocketName> listening_sockets(const std::string& kind) {
+  const int netlink = ::socket(AF_NETLINK, SOCK_RAW | SOCK_CLOEXEC, NETLINK_SOCK_DIAG);
+  const auto listeners = request_listeners(netlink);
+  if (netlink >= 0) ::close(netlink);
   std::vector<SocketName> names;
-  const auto prefix = " @" + socket_prefix(kind) + "/";
-  std::ifstream sockets("/proc/net/unix");
-  for (std::string line; std::getline(sockets, line);) {
-    const auto at = line.find(prefix);
-    if (at == std::string::npos || line.find(" 00010000 ") == std::string::npos) continue;
-    if (auto numbers = parse_numbers(std::string_view(line).substr(at + prefix.size())))
+  const auto prefix = socket_prefix(kind) + "/";
+  for (const auto& name : listeners ? *listeners : read_listeners()) {
+    if (!name.starts_with(prefix)) continue;
+    if (auto numbers = parse_numbers(std::string_view(name).substr(prefix.size())))
       names.push_back({kind, std::move(*numbers)});
   }
   return names;

@@ -1,5 +1,6 @@
 #include "cli/lockctl/process/guard_protocol.hpp"
 
+#include <array>
 #include <cerrno>
 #include <sys/socket.h>
 #include <sys/wait.h>
@@ -13,6 +14,14 @@ namespace {
 
 // Larger than the environment that Start carries.
 constexpr std::size_t kPacketMax = 64 * 1024;
+
+// Returns what recv(2) returns. The buffer is static, so that only the pages in use are ever touched.
+ssize_t receive_into(std::string& packet, int fd, int flags) {
+  static std::array<char, kPacketMax> buffer;
+  const auto size = ::recv(fd, buffer.data(), buffer.size(), MSG_DONTWAIT | flags);
+  if (size > 0) packet.assign(buffer.data(), static_cast<std::size_t>(size));
+  return size;
+}
 
 base::Instant instant(base::Decoder& in) {
   return {base::Duration(in.svarint())};
@@ -160,23 +169,19 @@ Sent send_packet(int fd, const std::string& packet) {
 }
 
 std::optional<std::string> receive_packet(int fd) {
-  std::string packet(kPacketMax, '\0');
-  for (;;) {
-    const auto n = ::recv(fd, packet.data(), packet.size(), MSG_DONTWAIT);
+  for (std::string packet;;) {
+    const auto n = receive_into(packet, fd, 0);
     // The other side has closed without reading all of ours: told once, before what it had sent. That still
     // lies here.
     if (n < 0 && (errno == EINTR || errno == ECONNRESET)) continue;
     if (n < 0 && (errno == EAGAIN || errno == EWOULDBLOCK)) return std::nullopt;
-    packet.resize(n < 0 ? 0 : static_cast<std::size_t>(n));
     return packet;
   }
 }
 
 pid_t peek_started(int fd) {
-  std::string packet(kPacketMax, '\0');
-  const auto n = ::recv(fd, packet.data(), packet.size(), MSG_DONTWAIT | MSG_PEEK);
-  if (n <= 0) return 0;
-  packet.resize(static_cast<std::size_t>(n));
+  std::string packet;
+  if (receive_into(packet, fd, MSG_PEEK) <= 0) return 0;
   const auto message = decode_from_guard(packet);
   const auto* started = message ? base::get_if<Started>(&message.value()) : nullptr;
   return started ? started->pid : 0;

@@ -34,6 +34,16 @@ std::optional<int> status_of_reaped(int pidfd) {
   return info.status;
 }
 
+// Returns nullopt if the process is gone. The id is what clock_getcpuclockid(3) returns, which would cost a
+// further system call.
+std::optional<std::chrono::nanoseconds> processor_time_of(pid_t pid) {
+  constexpr unsigned kScheduledTime = 2;
+  timespec time{};
+  const auto clock = static_cast<clockid_t>(~static_cast<unsigned>(pid) << 3 | kScheduledTime);
+  if (::clock_gettime(clock, &time) != 0) return std::nullopt;
+  return std::chrono::seconds(time.tv_sec) + std::chrono::nanoseconds(time.tv_nsec);
+}
+
 }  // namespace
 
 std::optional<WatchedScript> WatchedScript::open(pid_t pid) {
@@ -80,11 +90,25 @@ base::Duration WatchedScript::scan() {
   return std::max<base::Duration>(kScanPeriod, 50 * took);
 }
 
+// A process cannot fork, exit or begin another wait without using a processor. The times are read before the
+// walk, so whatever happens during it causes another one.
+bool WatchedScript::has_been_idle() {
+  std::vector times{processor_time_of(script_.pid)};
+  for (const auto& [pid, member] : members_) times.push_back(processor_time_of(pid));
+  const bool are_known = std::ranges::all_of(times, [](const auto& time) { return time.has_value(); });
+  return std::exchange(processor_times_, times) == times && are_known;
+}
+
+void WatchedScript::note_group_signal() {
+  if (!signaled_at_ && has_witnessed_signal(witness_)) signaled_at_ = ticks_since_boot();
+}
+
 // Deaths are looked for after the walk, because a process that has died lists no children.
 void WatchedScript::update() {
   if (state_ == State::exited) return;
   const auto previous_scan = std::exchange(scanned_at_, ticks_since_boot());
   const bool was_running = state_ == State::running;
+  if (was_running && !is_stopping_ && has_been_idle()) return note_group_signal();
   if (was_running) foreground_.look();
   constexpr int kRoundsMax = 8;
   for (int round = 0; round < kRoundsMax; ++round) {
@@ -99,7 +123,7 @@ void WatchedScript::update() {
     add_orphans(has_died ? std::optional(previous_scan) : std::nullopt);
   }
   if (!is_stopping_) remove_daemons();
-  if (was_running && !signaled_at_ && has_witnessed_signal(witness_)) signaled_at_ = ticks_since_boot();
+  if (was_running) note_group_signal();
   if (was_running && state_ == State::killed) state_ = judge_exit();
 }
 

@@ -74,6 +74,8 @@ class WatchedScript : public WatchedWork {
   };
 
   WatchedScript(cli::Process script, int descriptor);
+  bool has_been_idle();
+  void note_group_signal();
   void update();
   void add_descendants();
   void add_children_of(const Member& parent, std::vector<pid_t>& added);
@@ -94,7 +96,8 @@ class WatchedScript : public WatchedWork {
   pid_t witness_ = 0;
   std::map<pid_t, Member> members_;  // without the script
   std::vector<cli::Process> waiters_;
-  std::uint64_t scanned_at_ = 0;              // in clock ticks after boot
+  std::vector<std::optional<std::chrono::nanoseconds>> processor_times_;  // before the last scan
+  std::uint64_t scanned_at_ = 0;                                          // in clock ticks after boot
   std::optional<std::uint64_t> signaled_at_;  // A scan has first seen a signal to the group then.
   ForegroundWatch foreground_;
   State state_ = State::running;

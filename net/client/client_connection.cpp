@@ -85,7 +85,8 @@ void ClientConnection::connected(Socket socket) {
 
 void ClientConnection::send_first_read() {
   if (first_read_ == 0) return;
-  const wire::ClientRequest read{first_read_, lock::Consistency::linearizable, lock::Query(lock::GetSettings{})};
+  const wire::ClientRequest read{first_read_, lock::Consistency::linearizable,
+                                 lock::Query(lock::GetSettings{})};
   const auto frame =
       wire::encode_frame(wire::FrameType::request, wire::encode(read, base::kLevelFirst), base::kLevelFirst);
   channel_ ? void(channel_->send(frame)) : connection_->send(frame);

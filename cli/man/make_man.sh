@@ -3,7 +3,13 @@
 set -eu
 program=$1 emulator=${2:-}
 name=$(basename "$program")
-date=2026-11-21
+version=$($emulator "$program" --version | cut -d' ' -f2)
+
+# The date of the pages. A release sets both values here; a new version fails until it has its date.
+case $version in
+  0.5.0) date=2027-01-03 ;;
+  *) echo "$0: no release date for version '$version'; set it in this script" >&2; exit 1 ;;
+esac
 
 # roff TOP: converts one help page on standard input. Its headings become sections if TOP is 1.
 # The layout is that of cli/common/help_page.cpp: a summary, the usage, then lists, paragraphs and indented blocks.
@@ -62,7 +68,6 @@ describe() {
 }
 
 help=$($emulator "$program" --help)
-version=$($emulator "$program" --version | cut -d' ' -f2)
 printf '.TH %s 1 "%s" "%s %s" "User Commands"\n' "$(printf %s "$name" | tr a-z A-Z)" "$date" "$name" "$version"
 printf '.nh\n.ad l\n'
 printf '%s\n' "$help" | roff 1

@@ -11,29 +11,17 @@ namespace reference {
 namespace {
 
 struct Option {
-  std::string key;  // the first long name, without its dashes
-  Row cells;
+  std::string key;       // the first long name, without its dashes
+  std::string variable;  // as a cell; empty if there is none
 };
-
-// Removes a note such as `(default: 10s)` from a description. Returns its content, or "" if there is none.
-std::string take_note(std::string& description, const std::string& opening, char closing) {
-  const auto begin = description.rfind(opening), end = description.rfind(closing);
-  if (begin == std::string::npos || end == std::string::npos || end < begin) return "";
-  auto content = description.substr(begin + opening.size(), end - begin - opening.size());
-  description.erase(begin, end + 1 - begin);
-  return content;
-}
 
 std::vector<Option> options_of(const std::string& program) {
   std::vector<Option> options;
-  for (auto [term, description] : items_of(help_of(program), "ptions:")) {
-    const auto name = term.substr(term.find("--") + 2);
-    const auto key = name.substr(0, name.find_first_of(" ,"));
-    const auto variable = take_note(description, " [$", ']');
-    const auto value = take_note(description, " (default: ", ')');
-    options.push_back(
-        {key,
-         {code(key), code(term), variable.empty() ? "" : code(variable), prose(value), prose(description)}});
+  for (const auto& item : items_of(help_of(program), "ptions:")) {
+    const auto name = item.term.substr(item.term.find("--") + 2);
+    const auto parts = split(item.description, " [$");
+    options.push_back({name.substr(0, name.find_first_of(" ,")),
+                       parts.size() == 1 ? "" : code(split(parts.back(), "]").front())});
   }
   return options;
 }
@@ -53,23 +41,22 @@ const char* reload_text(const std::string& key) {
 }
 
 Table lockd_settings() {
-  Table table{{"Key", "Flag", "Variable", "Default", "Description", "Reload"}};
-  for (auto& [key, cells] : options_of("lockd")) {
+  Table table{{"Key", "Variable", "Reload"}};
+  for (const auto& [key, variable] : options_of("lockd")) {
     if (key == "config" || key == "help" || key == "version") continue;
-    cells.emplace_back(reload_text(key));
-    table.rows.push_back(cells);
+    table.rows.push_back({code(key), variable, reload_text(key)});
   }
   return table;
 }
 
 Table lockctl_settings() {
-  Table table{{"Key", "Flag", "Variable", "Default", "Description"}};
+  Table table{{"Key", "Variable"}};
   const auto options = options_of("lockctl");
   for (const auto& setting : lockctl::global_settings()) {
     const auto option = std::ranges::find(options, std::string(setting.key), &Option::key);
     if (option == options.end())
       throw std::runtime_error("lockctl --help lacks --" + std::string(setting.key));
-    table.rows.push_back(option->cells);
+    table.rows.push_back({code(option->key), option->variable});
   }
   return table;
 }

@@ -17,27 +17,33 @@ Table exit_codes_of(const std::string& program) {
   return table;
 }
 
+// Removes the advice after the last semicolon, unless that has an argument.
+std::string without_advice(const std::string& message) {
+  const auto at = message.rfind("; ");
+  return message.find("…", at) == std::string::npos ? message.substr(0, at) : message;
+}
+
 TEST(Reference, ListsEveryExitCodeAndRefusal) {
-  Table codes{{"Number", "Code", "Kind", "Message"}};
   std::map<lock::RefusalKind, lock::RefusalClass> classes;
+  std::map<lock::RefusalKind, std::vector<Row>> rows;
   for (std::size_t number = 0; number < lock::kCodeCount; ++number) {
     const lock::Refused refused{static_cast<lock::Code>(number), std::vector<std::string>(5, "…")};
     const auto& its = class_of(refused);
     classes.emplace(its.kind, its);
-    codes.rows.push_back(
-        {std::to_string(number), code(name_of(refused.code)), its.name, prose(refused.text())});
+    rows[its.kind].push_back(
+        {std::to_string(number), code(name_of(refused.code)), prose(without_advice(refused.text()))});
   }
+  Page page("errors.md");
   Table kinds{{"Kind", "Temporary", "Exit code", "With a command", "HTTP", "Redis", "Meaning"}};
   for (const auto& [kind, its] : classes) {
+    page.fill(its.name, Table{{"Number", "Code", "Message"}, rows.at(kind)});
     kinds.rows.push_back({code(its.name), its.is_temporary ? "yes" : "no", std::to_string(its.exit_code),
                           std::to_string(its.run_exit_code),
                           std::to_string(its.http_status) + " " + code(its.http_code),
                           code(its.redis_error)});
   }
-  Page page("errors.md");
   for (const char* program : {"lockctl", "lockd", "raftsim"}) page.fill(program, exit_codes_of(program));
   page.fill("kinds", kinds);
-  page.fill("codes", codes);
   page.check();
 }
 

@@ -2,6 +2,7 @@
 #include <gtest/gtest.h>
 #include <map>
 #include <nlohmann/json.hpp>
+#include <regex>
 
 #include "tests/reference/page.hpp"
 #include "tests/reference/product.hpp"
@@ -23,6 +24,8 @@ void add_fields(const nlohmann::json& value, const std::string& path, FieldTypes
     for (const auto& element : value) add_fields(element, path + "[]", fields);
   } else if (value.is_object() && !is_opaque(path)) {
     for (const auto& [key, member] : value.items()) {
+      // The introduction of the page describes these two.
+      if (key == "key_base64" || key == "value_base64") continue;
       const auto member_path = path.empty() ? key : path + "." + key;
       fields[member_path].insert(member.is_number_integer() ? "integer" : member.type_name());
       add_fields(member, member_path, fields);
@@ -60,6 +63,21 @@ TEST(Reference, StatesTheJsonOutputOfEverySubcommand) {
   for (const auto& help : help_tree("lockctl")) {
     const auto subcommand = help.command.substr(help.command.find(' ') + 1);
     EXPECT_TRUE(page.mentions(subcommand)) << "docs/reference/json.md does not mention " << code(subcommand);
+  }
+}
+
+// This finds some of the fields that no sample has. Only a name with an underscore is surely a field.
+TEST(Reference, HasTheJsonFieldsThatTheHelpNames) {
+  const Page page("json.md");
+  const std::regex field("[a-z]+(_[a-z0-9]+)+");
+  for (const auto& help : help_tree("lockctl")) {
+    for (const auto& text : paragraphs_of(help)) {
+      if (!text.starts_with("JSON output:")) continue;
+      for (std::sregex_iterator it(text.begin(), text.end(), field), end; it != end; ++it) {
+        EXPECT_TRUE(page.mentions(it->str()) || page.text().find("." + it->str() + "`") != std::string::npos)
+            << "docs/reference/json.md lacks " << it->str() << " of " << help.command;
+      }
+    }
   }
 }
 

@@ -1,6 +1,7 @@
 // Generates metrics.md from the metrics of a real server.
 #include <algorithm>
 #include <gtest/gtest.h>
+#include <map>
 #include <nlohmann/json.hpp>
 
 #include "tests/reference/page.hpp"
@@ -18,18 +19,21 @@ std::set<std::string> metrics_in_sources() {
 }
 
 TEST(Reference, ListsEveryMetric) {
-  Table table{{"Metric", "Type", "Help"}};
+  std::map<std::string, std::vector<Row>> rows_by_type;
   const auto* script = "lockctl -q once --every year NAME -- true && lockctl --output json metrics";
   for (const auto& line : lines_of(output_with_server(script))) {
     const auto metric = nlohmann::json::parse(line);
     const auto name = split(metric.at("name").get<std::string>(), "{").front();
     const auto stem = split(name, "_nanoseconds").front();
-    table.rows.push_back({stem == name ? code(name) : code(stem + "_seconds") + ", " + code(name),
-                          metric.at("kind").get<std::string>(), prose(metric.at("help").get<std::string>())});
+    rows_by_type[metric.at("kind").get<std::string>()].push_back(
+        {stem == name ? code(name) : code(stem + "_seconds") + ", " + code(name),
+         prose(metric.at("help").get<std::string>())});
   }
-  std::ranges::sort(table.rows);
   Page page("metrics.md");
-  page.fill("metrics", table);
+  for (auto& [type, rows] : rows_by_type) {
+    std::ranges::sort(rows);
+    page.fill(type, Table{{"Metric", "Help"}, rows});
+  }
   page.check();
   for (const auto& name : metrics_in_sources()) {
     EXPECT_TRUE(page.mentions("lockd_" + name))

@@ -47,6 +47,10 @@ std::vector<Help> help_tree(const std::string& program) {
   return tree;
 }
 
+std::vector<std::string> paragraphs_of(const Help& help) {
+  return split(help.text.substr(0, help.text.find_last_not_of('\n') + 1), "\n\n");
+}
+
 // An item starts in column 3, and two spaces end its term. Its further lines are indented more deeply.
 std::vector<HelpItem> items_of(const Help& help, const std::string& heading_suffix) {
   std::vector<HelpItem> items;
@@ -58,10 +62,12 @@ std::vector<HelpItem> items_of(const Help& help, const std::string& heading_suff
     } else if (is_inside && (indent == 2 || (indent == 6 && line[indent] == '-'))) {
       const auto gap = line.find("  ", indent);
       const auto description = line.find_first_not_of(' ', gap);
-      items.push_back({line.substr(indent, gap - indent), line.substr(std::min(description, line.size()))});
+      items.push_back(
+          {line.substr(indent, gap - indent), line.substr(std::min(description, line.size())), "\n" + line});
     } else if (is_inside && !items.empty()) {
       auto& description = items.back().description;
       description += (description.empty() ? "" : " ") + line.substr(indent);
+      items.back().lines += "\n" + line;
     }
   }
   return items;

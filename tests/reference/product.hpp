@@ -14,8 +14,8 @@ std::string output_of(const std::string& script);
 std::string output_with_server(const std::string& script);
 
 struct Help {
-  std::string command;  // such as `lockctl kv get`
-  std::string summary;  // as listed by the parent command
+  std::string command = {};  // such as `lockctl kv get`
+  std::string summary = {};  // as listed by the parent command; empty for a program
   std::string text;
 };
 
@@ -23,9 +23,13 @@ Help help_of(const std::string& command);
 // Returns the help of a program, followed by that of all its subcommands, depth first.
 std::vector<Help> help_tree(const std::string& program);
 
+// Splits the text at its empty lines. No paragraph ends with a newline.
+std::vector<std::string> paragraphs_of(const Help& help);
+
 struct HelpItem {
   std::string term;  // such as `-w, --wait DURATION`
   std::string description;
+  std::string lines = {};  // as printed, with a newline before each line
 };
 
 // Returns the items under every heading that ends with `heading_suffix`, such as "ptions:".

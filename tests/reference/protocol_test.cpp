@@ -56,24 +56,19 @@ std::string example_exchange() {
   const wire::ServerHello hello{.cluster = base::ClusterId(5),
                                 .node = NodeId(1),
                                 .newest = base::kLevelNewest,
-                                .version = "0.3.0",
+                                .version = "0.5.0",
                                 .members = {"a:7101"},
                                 .is_lone = true};
 
   text +=
       dump("client: hello without an access key", FrameType::client_hello, wire::encode(wire::ClientHello{}));
-  text += dump(R"(server: hello, cluster 5, server 1, version "0.3.0", members ["a:7101"])",
+  text += dump(R"(server: hello, cluster 5, server 1, version "0.5.0", members ["a:7101"])",
                FrameType::server_hello, wire::encode(hello));
   request(R"(call 1, OpenSession, ttl 10 s, who "me")", OpenSession{Millis(10'000), "me"});
   reply("SessionOpened, session 7, lease from 1000 to 11000", SessionOpened{session, lease});
   request(R"(call 2, session 7, sequence 1, Acquire "db", exclusive, wait)",
           Sequenced{session, Sequence(1), Sequence(0), Acquire{{{"db"}}, true, std::nullopt, ""}});
   reply("Granted, token 42", Granted{token, {{1'002}, lease.end}});
-  request(R"(call 3, session 7, sequence 2, acknowledged 1, Release "db", token 42)",
-          Sequenced{session, Sequence(2), Sequence(1), Release{"db", token}});
-  reply("Released", Released{});
-  request("call 4, CloseSession 7", CloseSession{session});
-  reply("SessionClosed", SessionClosed{});
   return text;
 }
 
@@ -86,9 +81,9 @@ TEST(Reference, DescribesEveryMessageOfTheProtocol) {
   schema.describe<lock::PolicyChange>("PolicyChange");
   schema.describe<lock::MapChange>("MapChange");
   schema.describe<lock::Operation>("Operation");
+  schema.describe<lock::Admin>("Admin");
   schema.describe<lock::Command>("Command");
   schema.describe<lock::Query>("Query");
-  schema.describe<lock::Admin>("Admin");
   schema.describe<lock::Request>("Request");
   schema.describe<lock::Reply>("Reply");
   schema.describe_structs("structs");

@@ -20,14 +20,15 @@ class Schema {
   template <class V>
   void describe(const std::string& name) {
     variants_[typeid(V)] = name;
-    page_.fill(name, alternatives(static_cast<V*>(nullptr)));
+    fill_variant(name, alternatives(static_cast<V*>(nullptr)));
   }
   // Records a struct that is not part of any variant.
   template <class T>
   void add() {
     type_of(static_cast<T*>(nullptr));
   }
-  // Fills a region with the structs that were recorded since the last call.
+  // Fills a region with the structs that were recorded since the last call, except those that a variant
+  // lists.
   void describe_structs(const std::string& region);
 
  private:
@@ -59,6 +60,7 @@ class Schema {
   };
 
   static std::string name_of(const std::type_info& type);
+  static std::string level_mark(base::Level since);
   // `names` is the text of the struct's FIELDS.
   static std::string text_of(const std::vector<Field>& fields, const std::string& names);
   static Table table_of(std::vector<Row> rows, bool has_replies);
@@ -93,7 +95,7 @@ class Schema {
   template <class T>
   Row alternative() {
     constexpr base::Tag kTag = base::kTagOf<T>;
-    Row row{code(alternative_name(typeid(T))), std::to_string(kTag.number), std::to_string(kTag.since.value),
+    Row row{code(alternative_name(typeid(T))), std::to_string(kTag.number) + level_mark(kTag.since),
             fields_of(static_cast<T*>(nullptr)), ""};
     if constexpr (requires { typename T::Replies; }) row.back() = replies_of(typename T::Replies());
     return row;
@@ -146,11 +148,15 @@ class Schema {
 
   std::string alternative_name(const std::type_info& type) const;
   std::string variant_name(const std::type_info& type) const;
+  // An alternative that an earlier variant has too refers to that variant for its fields.
+  void fill_variant(const std::string& region, Table table);
   // Returns `name`.
   std::string record(const std::string& name, const std::string& fields);
 
   Page& page_;
   std::map<std::type_index, std::string> variants_;
+  std::map<std::string, std::string>
+      regions_;  // for the first cell of each alternative, where its fields are
   std::set<std::string> recorded_;
   std::vector<Row> structs_;
 };

@@ -10,6 +10,7 @@ image:
   pullSecrets: []
 
 # The number of servers: 1, 3, 5, 7 or 9. Change it with Helm, not with `kubectl scale`.
+# After a change, running servers report an outdated --members list until they restart.
 replicas: 3
 
 # Set secretName, certManager.enabled or insecure.

@@ -193,6 +193,11 @@ Address Network::now_at(Place server) const {
   return {server, moves == moves_.end() ? 0 : moves->second};
 }
 
+void Network::set_listening(Place server, bool listens) {
+  listens ? void(listening_.insert(server)) : void(listening_.erase(server));
+  if (listens) without_power_.erase(server);
+}
+
 bool Network::accepts(Place from, const Address& to) const {
   return listening_.contains(to.place) && now_at(to.place) == to && !is_cut(from, to.place);
 }
@@ -381,7 +386,7 @@ void Network::close_end(ConnectionNumber number, Connection& connection, std::ui
 void Network::reset(ConnectionNumber number, Connection& connection, std::uint32_t end) {
   const auto from = connection.ends[1 - end];
   const auto to = connection.ends[end];
-  if (is_cut(from, to)) return notice_by_keep_alive(number, from, to);
+  if (is_cut(from, to) || without_power_.contains(from)) return notice_by_keep_alive(number, from, to);
   const auto arrival = std::max(connection.ways[1 - end].last_arrival, queue_.now() + latency(from, to));
   queue_.push(arrival,
               {.kind = EventKind::reset, .actor = connection.ends[end], .id = number, .sent = queue_.now()});

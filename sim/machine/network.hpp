@@ -71,9 +71,9 @@ class Network : public Connections, public Links {
   void give_another_address(Place server) { ++moves_[server]; }
   // Where it is now.
   Address now_at(Place server) const;
-  void set_listening(Place server, bool listens) {
-    listens ? void(listening_.insert(server)) : void(listening_.erase(server));
-  }
+  void set_listening(Place server, bool listens);
+  // The machine resets no connection and refuses none until a server listens there again.
+  void cut_power(Place server) { without_power_.insert(server); }
   // Returns whether a server listens at the address, and `from` can send to it.
   bool accepts(Place from, const Address& to) const;
   ConnectionNumber connect(Place client, Place server) override;
@@ -170,7 +170,7 @@ class Network : public Connections, public Links {
   std::map<std::pair<Place, Place>, Transmission> transmissions_;
   std::map<ConnectionNumber, Connection> connections_;
   std::map<Place, std::uint32_t> moves_;  // of those that have moved
-  std::set<Place> listening_;
+  std::set<Place> listening_, without_power_;
   ConnectionNumber last_connection_ = 0;
 };
 

@@ -27,7 +27,10 @@ void FaultInjector::order(Order order) {
 }
 
 void FaultInjector::crash(Place place) {
-  if (deployment_.is_server(place)) return cluster_.stop(place, Disk::End::power_lost);
+  if (deployment_.is_server(place)) {
+    deployment_.network.cut_power(place);
+    return cluster_.stop(place, Disk::End::power_lost);
+  }
   if (!is_up(place)) return;
   deployment_.pauses.forget_timers(place);
   run_.count("client_crashes");

@@ -136,6 +136,18 @@ TEST_F(NetworkTest, TellsTheOtherEndOfACrash) {
   EXPECT_EQ(arrivals(network), Texts{"reset"});
 }
 
+TEST_F(NetworkTest, ResetsNothingForAMachineWithoutPowerUntilItsServerIsBack) {
+  auto network = make();
+  const auto connection = network.connect(2, 0);
+  network.cut_power(0);
+  network.close_all(0);
+  network.refuse(connection, 0);
+  EXPECT_EQ(arrivals(network), Texts{});
+  network.set_listening(0, true);
+  network.refuse(connection, 0);
+  EXPECT_EQ(arrivals(network), Texts{"reset"});
+}
+
 TEST_F(NetworkTest, FlipsOneBitOfWhatItCorrupts) {
   auto network = make({.corrupt = 1'000'000});
   network.send_datagram(0, 1, "aaaa");

@@ -40,6 +40,14 @@ std::vector<std::string> pending_at_leader(const lock::Members& members,
   return lines;
 }
 
+// The list of members is newer than the poll, whose count of spare servers is useless if the voters have
+// changed since, or are about to.
+bool has_further_voter(const lock::Members& members, const lock::Health& leader) {
+  return !leader.voters.empty() && std::ranges::any_of(members.members, [&](const lock::MemberView& member) {
+    return (member.promote || member.role == "voter") && std::ranges::count(leader.voters, member.id) == 0;
+  });
+}
+
 // This serves a client that has no permission to list the members.
 std::vector<std::string> silent_members(const lock::Health& leader,
                                         const std::vector<ServerHealth>& servers) {
@@ -109,7 +117,8 @@ std::vector<std::string> CatchUpCheck::pending(const std::vector<ServerHealth>& 
   const auto more =
       members ? pending_at_leader(*members, servers, waited, index_) : silent_members(*leader, servers);
   lines.insert(lines.end(), more.begin(), more.end());
-  if (members ? members->changing : leader->changing)
+  if (members ? members->changing || (lines.empty() && leader && has_further_voter(*members, *leader))
+              : leader->changing)
     lines.emplace_back("a membership change is in progress");
   if (lines.empty() && leader && lacks_spare_servers(*leader, servers, {.only_leaders = !members}, within))
     lines.emplace_back("a server lags, according to the leader");

@@ -100,7 +100,7 @@ class HealthSpareServers : public HealthVerb, public testing::WithParamInterface
  protected:
   lock::Reply reply_of(std::uint64_t node, std::uint32_t can_lose, const lock::Request& request) const {
     const auto* query = base::get_if<lock::Query>(&request);
-    if (query == nullptr) return GetParam() ? lock::Reply(lock::Members{}) : refusal_;
+    if (query == nullptr) return GetParam() ? lock::Reply(members_) : refusal_;
     if (const auto* groups = base::get_if<lock::GetGroups>(query)) {
       if (groups->only_leaders) return lock::leaders_of(groups_);
       return GetParam() ? lock::Reply(groups_) : refusal_;
@@ -141,6 +141,7 @@ class HealthSpareServers : public HealthVerb, public testing::WithParamInterface
   base::NodeId learner_{4};
   lock::Reply refusal_ = lock::Refused{};
   lock::Groups groups_;
+  lock::Members members_;
 };
 
 TEST_P(HealthSpareServers, WaitsUntilTheLeaderCountsEveryVoter) {
@@ -148,6 +149,17 @@ TEST_P(HealthSpareServers, WaitsUntilTheLeaderCountsEveryVoter) {
   EXPECT_EQ(early.code, 1);
   EXPECT_THAT(early.err, HasSubstr("a server lags, according to the leader"));
   EXPECT_EQ(check_with(1).code, 0);
+}
+
+TEST_P(HealthSpareServers, PollsAgainIfAVoterHasJoinedSinceThePoll) {
+  auto& joined = members_.members.emplace_back();
+  joined.id = base::NodeId(6);
+  joined.role = "voter";
+  joined.caught_up = true;
+  joined.silent_for = lock::Millis(0);
+  const auto outcome = check_with(1);
+  EXPECT_EQ(outcome.code, GetParam() ? 1 : 0);
+  EXPECT_EQ(outcome.err.find("a membership change is in progress") != std::string::npos, GetParam());
 }
 
 TEST_P(HealthSpareServers, ExpectsOnlyWhatTheSmallestGroupAllows) {

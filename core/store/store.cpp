@@ -27,11 +27,15 @@ std::uint64_t bytes_for(const raft::Write& write) {
   return bytes;
 }
 
-std::optional<Failure> lack_of_room(const Options& options, const std::string& folder, std::uint64_t bytes) {
-  const auto free = options.files->free_bytes(folder), needed = options.reserve_bytes + bytes;
+// On a disk with ample free space, one measurement covers many writes.
+constexpr std::uint64_t kAmpleBytes = 1u << 30, kUnmeasuredBytesMax = 64u << 10;
+constexpr auto kUnknown = std::numeric_limits<std::uint64_t>::max();
+
+std::optional<Failure> lack_of_room(const std::string& folder, std::uint64_t free, std::uint64_t needed) {
   if (free >= needed) return std::nullopt;
-  return Failure{Fault::full, "disk full: " + folder + " has " + std::to_string(free) + " bytes free, " +
-                                  std::to_string(needed) + " needed",
+  return Failure{Fault::full,
+                 "disk full: " + folder + " has " + std::to_string(free) + " bytes free, " +
+                     std::to_string(needed) + " needed",
                  Cause::no_space};
 }
 
@@ -64,6 +68,7 @@ struct Store::Impl {
   CommitMark mark;
   std::optional<OpenFiles> open_files;
   std::optional<Failure> failed;
+  std::uint64_t covered_bytes = 0;  // may be written before the free space is measured again
 
   std::optional<Failure> open(Stored& stored) {
     try {
@@ -130,10 +135,17 @@ struct Store::Impl {
                     [this](std::uint64_t bytes) { return options.files->can_allocate(folder, bytes); });
   }
 
-  std::optional<Failure> no_room_for(std::span<const raft::Write> writes) const {
+  std::optional<Failure> no_room_for(std::span<const raft::Write> writes) {
     std::uint64_t bytes = 0;
     for (const auto& write : writes) bytes += bytes_for(write);
-    return lack_of_room(options, folder, bytes);
+    // Even a write without entries takes a page.
+    if (const auto taken = bytes + 1024; taken <= covered_bytes) {
+      covered_bytes -= taken;
+      return std::nullopt;
+    }
+    const auto free = options.files->free_bytes(folder), needed = options.reserve_bytes + bytes;
+    covered_bytes = free != kUnknown && free >= needed + kAmpleBytes ? kUnmeasuredBytesMax : 0;
+    return lack_of_room(folder, free, needed);
   }
 
   Failure fail(Failure failure, bool with_mark) {
@@ -181,7 +193,7 @@ base::Variant<std::unique_ptr<Store>, Failure> Store::create(const std::string& 
     if (auto failure = check_unused(folder, options)) return *failure;
     if (auto failure = check_mark(files, folder)) return *failure;
     // Whoever begins can begin elsewhere; one who has begun waits.
-    if (auto failure = lack_of_room(options, folder, 0)) return *failure;
+    if (auto failure = lack_of_room(folder, files.free_bytes(folder), options.reserve_bytes)) return *failure;
     const Meta meta{identity, {identity.cluster, initial}};
     if (auto failure = remove_file(files, folder, kCommitMarkName)) return *failure;
     if (auto failure = make_database(files, folder, meta, first_writes)) return *failure;
@@ -252,10 +264,10 @@ void Store::wait_when_full(std::function<bool(const Failure&)> wait) {
 }
 
 std::uint64_t Store::room() {
-  constexpr auto boundless = std::numeric_limits<std::uint64_t>::max();
+  impl_->covered_bytes = 0;
   const auto free = impl_->options.files->free_bytes(impl_->folder);
   std::uint64_t reusable = 0;
-  if (free == boundless || impl_->attempt([&] { reusable = impl_->database.free_bytes(); })) return free;
+  if (free == kUnknown || impl_->attempt([&] { reusable = impl_->database.free_bytes(); })) return free;
   return free + reusable - std::min(free + reusable, impl_->options.reserve_bytes);
 }
 

@@ -288,5 +288,59 @@ TEST(FullDisk, IsRefusedBeforeItIsMet) {
   EXPECT_EQ(must(Store::open(scratch.folder(), options))->recover().entries.size(), 2u);
 }
 
+struct FreeSpace : testing::Test {
+  // Returns how many of `count` writes succeed before one is refused.
+  int append(int count, const std::string& command = "content") {
+    int done = 0;
+    for (; done < count && !write_one(*store, appending({an_entry(last + 1, 1, command)})); ++done) ++last;
+    return done;
+  }
+  void start_with(std::uint64_t free) {
+    files->free = free;
+    ASSERT_FALSE(write_one(*store, voting(1)));
+    files->measurements = 0;
+  }
+
+  static constexpr std::uint64_t kAmple = std::uint64_t{2} << 30;
+  Scratch scratch;
+  std::shared_ptr<TestFiles> files = std::make_shared<TestFiles>();
+  std::unique_ptr<Store> store =
+      must(Store::create(scratch.folder(), some_identity(), some_members(), {.files = files}));
+  std::uint64_t last = 0;
+};
+
+TEST_F(FreeSpace, IsMeasuredOnceForManySmallWritesWhileItIsAmple) {
+  start_with(kAmple);
+  EXPECT_EQ(append(102), 102);
+  EXPECT_EQ(files->measurements, 2);
+}
+
+TEST_F(FreeSpace, IsMeasuredBeforeEachWriteBelowOneGibibyte) {
+  start_with(1u << 30);
+  EXPECT_EQ(append(5), 5);
+  EXPECT_EQ(files->measurements, 5);
+}
+
+TEST_F(FreeSpace, ThatVanishesAtOnceIsNoticedWithin64Kibibytes) {
+  start_with(kAmple);
+  files->free = 0;
+  EXPECT_LE(append(100), 50);
+  EXPECT_EQ(append(1), 0);
+}
+
+TEST_F(FreeSpace, IsMeasuredBeforeALargeWrite) {
+  start_with(kAmple);
+  files->free = 0;
+  EXPECT_EQ(append(1, std::string(32 << 10, 'x')), 0);
+  EXPECT_EQ(append(1), 0);
+}
+
+TEST_F(FreeSpace, ThatThePeriodicCheckFindsGoneRefusesTheNextWrite) {
+  start_with(kAmple);
+  files->free = 0;
+  (void)store->room();
+  EXPECT_EQ(append(1), 0);
+}
+
 }  // namespace
 }  // namespace store

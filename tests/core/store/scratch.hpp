@@ -53,6 +53,7 @@ class TestFiles final : public OsFiles {
   std::string vfs() const override { return vfs_name; }
   std::string boot_id() override { return boot.empty() ? OsFiles::boot_id() : boot; }
   std::uint64_t free_bytes(const std::string& folder) override {
+    ++measurements;
     return free ? *free : OsFiles::free_bytes(folder);
   }
 
@@ -68,6 +69,7 @@ class TestFiles final : public OsFiles {
   int folder_sync_error = 0, write_error = 0;
   std::vector<std::string> synced;  // folders, in order
   std::optional<std::uint64_t> free;
+  int measurements = 0;  // of the free space
 };
 
 using Opened = base::Variant<std::unique_ptr<Store>, Failure>;

@@ -21,16 +21,19 @@ class OpenFiles {
   };
   // `wal_pages` is the number of pages that were written to the WAL since the last checkpoint.
   std::optional<Loss> check(int wal_pages) const;
+  // Only a checkpoint may change the size of the database file.
+  void on_checkpoint() { database_.size = find(database_.path).size; }
 
  private:
   struct File {
     std::string path;
-    std::optional<std::uint64_t> inode;
+    std::optional<std::uint64_t> inode = {};
+    std::optional<std::uint64_t> size = {};
   };
-  enum class State { intact, gone, replaced, truncated };
+  enum class State { intact, gone, replaced, resized };
 
   File find(const std::string& path) const;
-  State state_of(const File& file, std::uint64_t size_min) const;
+  State state_of(const File& file, std::uint64_t size_min, std::uint64_t size_max) const;
 
   Files& files_;
   File database_;

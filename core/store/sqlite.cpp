@@ -182,26 +182,24 @@ void Database::checkpoint(bool truncate) {
   if (sqlite3_wal_checkpoint_v2(handle_.get(), nullptr, mode, nullptr, nullptr) != SQLITE_OK)
     fail(handle_.get());
   *wal_pages_ = 0;
-  fingerprint_ = read_fingerprint();
+  header_ = read_header();
 }
 
 // This uses SQLite's descriptor, because closing another one would release the locks on the file.
-std::optional<Database::Fingerprint> Database::read_fingerprint() {
+std::optional<std::string> Database::read_header() {
   // The header has a counter that rises with each transaction that allocates or frees a page.
   constexpr int kHeaderBytes = 100;
   sqlite3_file* file = nullptr;
   (void)sqlite3_file_control(handle_.get(), "main", SQLITE_FCNTL_FILE_POINTER, &file);
   CHECK(file != nullptr && file->pMethods != nullptr);
-  sqlite3_int64 size = 0;
-  if (file->pMethods->xFileSize(file, &size) != SQLITE_OK) return std::nullopt;
   std::string header(kHeaderBytes, '\0');
   if (file->pMethods->xRead(file, header.data(), kHeaderBytes, 0) != SQLITE_OK) return std::nullopt;
-  return Fingerprint{size, std::move(header)};
+  return header;
 }
 
-bool Database::is_file_changed() {
-  const auto found = read_fingerprint();
-  return found && fingerprint_ && found != fingerprint_;
+bool Database::is_header_changed() {
+  const auto found = read_header();
+  return found && header_ && found != header_;
 }
 
 bool Database::is_wal_overwritten() {

@@ -86,9 +86,9 @@ class Database {
   // That needs temporary space for a copy, so it is skipped unless `can_allocate` accepts its size in bytes.
   void shrink(std::uint64_t used_max, const std::function<bool(std::uint64_t)>& can_allocate);
   void checkpoint(bool truncate);
-  // Returns true if the size or the header of the database file has changed since the last checkpoint, which
-  // is the only operation that writes to it.
-  bool is_file_changed();
+  // Returns true if the header of the database file has changed since the last checkpoint, which is the only
+  // operation that writes to that file.
+  bool is_header_changed();
   // Requires use_file_writers().
   bool is_wal_overwritten();
   // Closing will neither checkpoint nor delete the WAL.
@@ -99,15 +99,9 @@ class Database {
   void retry_writes(const std::function<bool(int error)>& wait);
 
  private:
-  struct Fingerprint {
-    std::int64_t size = 0;
-    std::string header;
-    bool operator==(const Fingerprint&) const = default;
-  };
-
   std::uint64_t number(const char* pragma);
   // Returns nullopt if the file cannot be read.
-  std::optional<Fingerprint> read_fingerprint();
+  std::optional<std::string> read_header();
 
   struct Close {
     void operator()(sqlite3* database) const;
@@ -117,7 +111,7 @@ class Database {
   std::unique_ptr<sqlite3, Close> handle_;
   std::optional<Statement> count_free_pages_;
   std::uint64_t page_size_ = 0;
-  std::optional<Fingerprint> fingerprint_;
+  std::optional<std::string> header_;
 };
 
 }  // namespace store

@@ -101,7 +101,7 @@ struct Store::Impl {
     const auto loss = open_files->check(database.wal_pages());
     // A checkpoint must not write into a changed file.
     if (!loss || loss->needs_checkpoint) {
-      if (database.is_file_changed()) return fail_as_overwritten(database_path(folder));
+      if (database.is_header_changed()) return fail_as_overwritten(database_path(folder));
       if (database.is_wal_overwritten()) return fail_as_overwritten(wal_path(folder));
     }
     if (!loss) return std::nullopt;
@@ -128,6 +128,7 @@ struct Store::Impl {
     if (database.wal_pages() < pages) return;
     database.checkpoint(false);
     mark.on_checkpoint();
+    open_files->on_checkpoint();
   }
 
   void shrink(std::uint64_t used_max) {

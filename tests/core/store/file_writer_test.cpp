@@ -1,6 +1,8 @@
 // What a transaction costs the file system.
 #include <fstream>
 #include <set>
+#include <sqlite3.h>
+#include <sys/stat.h>
 
 #include "tests/core/store/scratch.hpp"
 
@@ -31,6 +33,21 @@ TEST(FileWriter, ASmallTransactionIsOneWriteAndRarelyGrowsTheFile) {
   EXPECT_EQ(write_calls() - before, 2 * 50u);
   EXPECT_EQ(sizes.size(), 2u);
   EXPECT_EQ(reopened(scratch.crashed_copy()).entries.size(), 50u);
+}
+
+TEST(FileWriter, ASmallTransactionCallsNoFstat) {
+  const Scratch scratch;
+  const auto store = must(Store::create(scratch.folder(), some_identity(), some_members()));
+  ASSERT_FALSE(write_one(*store, voting(1)));
+  static int calls;
+  calls = 0;
+  const auto counting = +[](int file, struct stat* status) { return ++calls, ::fstat(file, status); };
+  auto* vfs = sqlite3_vfs_find(nullptr);
+  ASSERT_EQ(vfs->xSetSystemCall(vfs, "fstat", reinterpret_cast<sqlite3_syscall_ptr>(counting)), SQLITE_OK);
+  for (std::uint64_t index = 1; index <= 50; ++index)
+    EXPECT_FALSE(write_one(*store, appending({an_entry(index)})));
+  (void)vfs->xSetSystemCall(vfs, "fstat", nullptr);
+  EXPECT_EQ(calls, 0);
 }
 
 }  // namespace

@@ -160,6 +160,24 @@ TEST_F(LostFiles, ATruncatedDatabaseStopsAnIdleStore) {
   EXPECT_THAT(store->shrink().value().message, HasSubstr("lockd.db was overwritten or truncated"));
 }
 
+TEST_F(LostFiles, OnlyACheckpointMayChangeTheSizeOfTheDatabase) {
+  for (const int change : {-1024, 1024}) {
+    const Scratch other;
+    store = must(Store::create(other.folder(), some_identity(), some_members(), {.checkpoint_pages = 1}));
+    const auto path = database_path(other.folder());
+    const auto before = fs::file_size(path);
+    write(voting(1));
+    write(appending({an_entry(1, 1, std::string(10'000, 'x'))}));
+    ASSERT_FALSE(store->checkpoint());
+    ASSERT_GT(fs::file_size(path), before + 1024);
+    append(2, 2);
+    fs::resize_file(path, fs::file_size(path) + change);
+    EXPECT_THAT(write_one(*store, voting(2)).value_or(Failure()).message,
+                HasSubstr("lockd.db was overwritten or truncated"));
+    store.reset();
+  }
+}
+
 TEST_F(LostFiles, ADatabaseThatIsOverwrittenWithAnOlderCopyStopsTheStore) {
   const auto path = database_path(scratch.folder());
   auto older = content_of(path);

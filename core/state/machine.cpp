@@ -34,9 +34,9 @@ void expire(Context& ctx) {
     if (expiry.kind == Expiry::Kind::session) {
       expire_session(ctx, SessionId(expiry.id));
     } else if (expiry.kind == Expiry::Kind::record) {
-      remove_record(ctx, name);
+      remove_record(ctx, std::string(name.view()));
     } else if (expiry.kind == Expiry::Kind::key) {
-      remove_key(ctx, name, KeyErased::Reason::expired);
+      remove_key(ctx, std::string(name.view()), KeyErased::Reason::expired);
     } else {
       expire_in_locks(ctx, expiry);
     }

@@ -2,13 +2,16 @@
 // count is the same on every run, so a limit on it catches what a timed test could not.
 #include <cstdlib>
 #include <iostream>
+#include <malloc.h>
 #include <new>
 
 #include "core/client/client.hpp"
+#include "core/state/parts/record_store.hpp"
 #include "tests/core/host/test_cluster.hpp"
 
 namespace {
 std::uint64_t allocations = 0;
+std::uint64_t bytes_in_use = 0;
 }  // namespace
 
 // The compiler must not see through these, or it reports free() of a pointer from operator new.
@@ -16,14 +19,17 @@ std::uint64_t allocations = 0;
   ++allocations;
   void* memory = std::malloc(bytes);
   if (memory == nullptr) throw std::bad_alloc();
+  bytes_in_use += malloc_usable_size(memory);
   return memory;
 }
 
 [[gnu::noinline]] void operator delete(void* memory) noexcept {
+  bytes_in_use -= malloc_usable_size(memory);
   std::free(memory);
 }
 
 [[gnu::noinline]] void operator delete(void* memory, std::size_t) noexcept {
+  bytes_in_use -= malloc_usable_size(memory);
   std::free(memory);
 }
 
@@ -143,6 +149,26 @@ INSTANTIATE_TEST_SUITE_P(Workloads, Allocations,
                                          Workload{"Contended", 64, 1, false, 174},
                                          Workload{"Reads", 64, 64, true, 22}),
                          [](const auto& each) { return each.param.name; });
+
+// The names and values are those of records_bench.
+TEST(Memory, ARecordOf90BytesStaysWithinTheLimit) {
+  constexpr std::uint64_t kRecords = 50'000;
+  const auto before = bytes_in_use;
+  lock::RecordStore records;
+  for (std::uint64_t number = 1; number <= kRecords; ++number) {
+    lock::RecordState record;
+    record.state = "done";
+    record.value = base::Bytes(std::string(64, 'x'));
+    record.revision = lock::Revision(number);
+    record.touched = number;
+    record.end = base::LogTime{1'000};
+    const auto name = "service/" + std::to_string(number % 1'000) + "/build-" + std::to_string(number);
+    records.put(name, std::move(record));
+  }
+  const auto each = (bytes_in_use - before) / kRecords;
+  std::cout << each << " bytes for each record\n";
+  EXPECT_LE(each, 540u);
+}
 
 }  // namespace
 }  // namespace host

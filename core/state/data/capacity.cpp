@@ -21,8 +21,9 @@ std::optional<std::vector<std::string>> plan_eviction(const State& state, const 
   };
   std::vector<std::string> evicted;
   if (limits.evict_lru) {
-    for (const auto& [last_use, candidate] : state.records.finished()) {
+    for (const auto& [last_use, its_name] : state.records.finished()) {
       if (fits()) break;
+      const std::string candidate(its_name.view());
       const LockState* lock = state.locks.find(candidate);
       if (candidate == name || (lock != nullptr && !lock->holders.empty())) continue;
       if (state.shards.is_receiving(candidate)) continue;

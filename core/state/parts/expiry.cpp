@@ -6,7 +6,7 @@
 
 namespace lock {
 
-void ExpiryQueue::add(const Expiry& expiry, std::string name) {
+void ExpiryQueue::add(const Expiry& expiry, base::Bytes name) {
   const bool added = entries_.try_emplace(expiry, std::move(name)).second;
   CHECK(added);
 }
@@ -20,7 +20,7 @@ void ExpiryQueue::move(const Expiry& from, LogTime to) {
   if (from.end == to) return;
   auto at = entries_.find(from);
   CHECK(at != entries_.end());
-  std::string name = std::move(entries_.edit(at));
+  base::Bytes name = std::move(entries_.edit(at));
   entries_.erase(at);
   add({to, from.kind, from.id}, std::move(name));
 }

@@ -2,9 +2,9 @@
 #pragma once
 
 #include <compare>
-#include <string>
 
 #include "core/api/types.hpp"
+#include "core/base/bytes.hpp"
 #include "core/base/cow_map.hpp"
 
 namespace lock {
@@ -23,10 +23,10 @@ struct Expiry {
 
 class ExpiryQueue {
  public:
-  using Entries = base::CowMap<Expiry, std::string>;
+  using Entries = base::CowMap<Expiry, base::Bytes>;
 
   // `name` of a record or a key. The entry isn't there yet.
-  void add(const Expiry& expiry, std::string name = {});
+  void add(const Expiry& expiry, base::Bytes name = {});
   // The entry is there.
   void remove(const Expiry& expiry);
   // To another time. `from` is there.

@@ -94,7 +94,7 @@ void KeyStore::index(const std::string& key, const KeyState& state, int sign) {
     usage_.add(name, &Usage::bytes, bytes);
   }
   if (sign > 0) {
-    if (state.end) expiries_.add(expiry_of(state), key);
+    if (state.end) expiries_.add(expiry_of(state), base::Bytes(key));
     if (!state.session) return;
     by_session_.try_emplace({state.session, key});
     bound_.try_emplace(scoped(key));
@@ -198,7 +198,7 @@ void KeyStore::check(const SessionTable& sessions, Validator& validator) const {
   std::uint64_t bytes = 0, bound = 0, expiring = 0;
   for (const auto& [key, state] : rows_) {
     check_valid(validate_key(key, state, sessions, validator));
-    if (state.end) CHECK(expiries_.entries().at(expiry_of(state)) == key);
+    if (state.end) CHECK(expiries_.entries().at(expiry_of(state)).view() == key);
     if (state.session) CHECK(by_session_.contains({state.session, key}) && bound_.contains(scoped(key)));
     bytes += key.size() + state.value.size();
     bound += state.session ? 1 : 0;

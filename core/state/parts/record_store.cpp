@@ -82,8 +82,9 @@ void RecordStore::index(const std::string& name, const RecordState& record, int 
   usage_.add(name, &Usage::records, sign);
   usage_.add(name, &Usage::bytes, bytes);
   if (sign > 0) {
-    if (record.end) expiries_.add(expiry_of(record), name);
-    if (is_finished(record.state)) finished_.try_emplace(record.touched, name);
+    const base::Bytes shared_name(name);
+    if (record.end) expiries_.add(expiry_of(record), shared_name);
+    if (is_finished(record.state)) finished_.try_emplace(record.touched, shared_name);
   } else {
     if (record.end) expiries_.remove(expiry_of(record));
     if (is_finished(record.state)) finished_.erase(record.touched);
@@ -165,8 +166,8 @@ void RecordStore::check(const LockTable& locks, Validator& validator) const {
   std::uint64_t bytes = 0, finished = 0, expiring = 0;
   for (const auto& [name, record] : rows_) {
     check_valid(validate_record(name, record, locks, validator));
-    if (record.end) CHECK(expiries_.entries().at(expiry_of(record)) == name);
-    if (is_finished(record.state)) CHECK(finished_.at(record.touched) == name);
+    if (record.end) CHECK(expiries_.entries().at(expiry_of(record)).view() == name);
+    if (is_finished(record.state)) CHECK(finished_.at(record.touched).view() == name);
     bytes += name.size() + record.value.size();
     expiring += record.end ? 1 : 0;
     finished += is_finished(record.state) ? 1 : 0;

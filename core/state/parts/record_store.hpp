@@ -13,7 +13,7 @@ void shift_times(RecordState& record, const ClockShift& shift);
 class RecordStore {
  public:
   using Rows = base::CowMap<std::string, RecordState, 16>;
-  using ByLastUse = base::CowMap<std::uint64_t, std::string>;
+  using ByLastUse = base::CowMap<std::uint64_t, base::Bytes>;
 
   const Rows& rows() const { return rows_; }
   // The finished records, least recently used first.
@@ -65,4 +65,4 @@ class RecordStore {
 }  // namespace lock
 
 extern template class base::CowMap<std::string, lock::RecordState, 16>;
-extern template class base::CowMap<std::uint64_t, std::string>;
+extern template class base::CowMap<std::uint64_t, base::Bytes>;

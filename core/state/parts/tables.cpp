@@ -9,7 +9,7 @@ template class base::CowMap<std::string, lock::RecordState, 16>;
 template class base::CowMap<lock::SessionId, lock::Family>;
 template class base::CowMap<std::string, lock::KeyState, 16>;
 template class base::CowMap<lock::Token, std::vector<lock::SessionId>>;
-template class base::CowMap<std::uint64_t, std::string>;
+template class base::CowMap<std::uint64_t, base::Bytes>;
 template class base::CowMap<std::string, lock::WaitQueue>;
 template class base::CowMap<std::string, lock::Job, 8>;
 template class base::CowMap<std::string, lock::PoolMember, 16>;

@@ -73,11 +73,11 @@ TEST_F(Parts, EndALeaseWithTheLastDetachedEntry) {
 
 TEST_F(Parts, ExpireInOneOrder) {
   add_one_of_each();
-  EXPECT_EQ(state.next_expiry()->second, "k");
+  EXPECT_EQ(state.next_expiry()->second.view(), "k");
   state.keys.take("k");
   EXPECT_EQ(state.next_expiry()->first.kind, Expiry::Kind::hold);
   state.locks.extend_lease(Token(1), LogTime{4'001});
-  EXPECT_EQ(state.next_expiry()->second, "b");
+  EXPECT_EQ(state.next_expiry()->second.view(), "b");
 }
 
 TEST_F(Parts, CountTheSameUsageWhetherRowsOrQuotasCameFirst) {

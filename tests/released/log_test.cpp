@@ -99,24 +99,36 @@ TEST_P(ReleasedLog, HasEveryKindOfCommand) {
   EXPECT_EQ(operations.size(), GetParam().operations);
 }
 
-// A log that never reaches a refusal could not reveal a change in its condition. too_many_holders is
-// left out, because it needs more holders than the log has entries.
-TEST(FourthLevelLog, ReachesTheRefusalsOfItsLevel) {
-  const base::Level level(4);
+std::set<lock::Code> refusals_in(const std::string& release, base::Level level) {
   std::set<lock::Code> reached;
   for (base::GroupId group; group.value < 3; group = group.next()) {
     auto machine = initial_state(level, group);
-    for (const auto& entry : read_log("6609a03", group)) {
+    for (const auto& entry : read_log(release, group)) {
       const auto commands = wire::decode_commands(entry.commands, level);
-      ASSERT_TRUE(commands.ok());
+      if (!commands.ok()) return {};
       for (const auto& answer : machine.apply(entry.stamp, commands.value()).answers) {
         if (const auto* refused = base::get_if<lock::Refused>(&answer.reply)) reached.insert(refused->code);
       }
     }
   }
+  return reached;
+}
+
+// A log that never reaches a refusal could not reveal a change in its condition. too_many_holders is
+// left out, because it needs more holders than the log has entries.
+TEST(FourthLevelLog, ReachesTheRefusalsOfItsLevel) {
+  const auto reached = refusals_in("6609a03", base::Level(4));
   using enum lock::Code;
   for (const auto code : {bad_period_claim, bad_pause, job_paused, job_not_listed, period_forgotten,
                           period_is_running, quota_holders, entry_not_named, origin_too_long})
+    EXPECT_TRUE(reached.contains(code)) << lock::name_of(code);
+}
+
+// Only clients report wait_delays_client and too_many_waits.
+TEST(FifthLevelLog, ReachesTheRefusalsOfItsLevel) {
+  const auto reached = refusals_in("0_5_0", base::Level(5));
+  using enum lock::Code;
+  for (const auto code : {bad_owner, entry_has_owner})
     EXPECT_TRUE(reached.contains(code)) << lock::name_of(code);
 }
 
@@ -124,7 +136,8 @@ INSTANTIATE_TEST_SUITE_P(Releases, ReleasedLog,
                          testing::Values(Release{"83c91c0", base::kLevelFirst, 1, 6, 11},
                                          Release{"c2c429b", base::Level(2), 3, 14, 12},
                                          Release{"c1d0e16", base::Level(3), 3, 19, 15},
-                                         Release{"6609a03", base::Level(4), 3, 20, 16}),
+                                         Release{"6609a03", base::Level(4), 3, 20, 16},
+                                         Release{"0_5_0", base::Level(5), 3, 20, 16}),
                          [](const auto& release) { return std::string(release.param.name); });
 
 }  // namespace

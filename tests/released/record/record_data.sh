@@ -26,6 +26,8 @@ start_cluster() {
   eventually 30 lockctl -q --timeout 1s health
 }
 is_delayed() { lockctl --output json ls delayed | json_is 'any(.blocked_for_ms)'; }
+shows() { lockctl --output json status "$1" | json_is "any($2)"; }
+is_late() { lockctl --output json jobs "$1" | json_is 'any(.late_ms)'; }
 has() { lockctl --help | grep -E "^ +$1 " >/dev/null; }
 
 write_names() {
@@ -60,11 +62,36 @@ write_job_states() {
   lockctl -q once --every day --zone UTC --again --period 2026-03-01 export -- true
   lockctl -q jobs export --pause --reason migration
 }
+write_owners_and_marks() {
+  local token
+  lockctl acquire -t 20h --owner pipeline-17 owned >/dev/null
+  # The older of two scripts releases first, so both entries stay, each with one mark.
+  token=$(lockctl acquire -t 20h nested)
+  start inner sh -c "lockctl acquire -t 20h --token $token nested && exec sleep 600"
+  eventually 30 shows nested '.holder.entries == 2'
+  lockctl -q release nested --token "$token"
+  shows nested '.holder.marked_entries == 2'
+  crash inner
+}
+write_warnings_and_alerts() {
+  lockctl -q once --every day --zone UTC unwritten -- echo lost >/dev/full 2>&1 || [ $? = 125 ]
+  shows unwritten .record.warning
+  lockctl -q once --every day --zone UTC --again --period 2026-03-02 import -- false || [ $? = 1 ]
+  lockctl -q once --every 1s --grace 100ms overdue -- true
+  eventually 30 is_late overdue
+  lockctl -q jobs overdue --pause
+  # The record would expire while a test reads the data.
+  lockctl -q status overdue --clear >/dev/null || [ $? = 1 ]
+}
 write_all() {
   write_names
   if has kv; then write_keys; fi
   if has pool; then write_pools_and_jobs; fi
   if lockctl help jobs 2>/dev/null | grep -e --pause >/dev/null; then write_job_states; fi
+  if lockctl help acquire | grep -e --owner >/dev/null; then
+    write_owners_and_marks
+    write_warnings_and_alerts
+  fi
 }
 describe() {
   lockctl --output json ls >"$1.names.jsonl"

@@ -7,6 +7,7 @@
 
 #include "core/base/random.hpp"
 #include "tests/core/state/story.hpp"
+#include "tests/released/record/fifth_level.hpp"
 #include "tests/released/record/fourth_level.hpp"
 #include "tests/released/record/recorded_cluster.hpp"
 
@@ -362,6 +363,8 @@ void record(RecordedCluster& cluster, std::uint64_t seed, std::size_t entries) {
   base::Random random(seed);
   Features features(cluster, random);
   FourthLevel fourth_level(cluster, random);
+  FifthLevel fifth_level(cluster, random);
+  fifth_level.reach_rare_cases();
   std::vector<lock::Story> stories(kGroupsRecorded);
   for (std::size_t round = 0; cluster.entries() < entries; ++round) {
     const lock::Identity root{std::string(lock::kLocalRoot)};
@@ -373,6 +376,7 @@ void record(RecordedCluster& cluster, std::uint64_t seed, std::size_t entries) {
     if (round % 40 == 0) fourth_level.move_during_end_of_session();
     if (random.below(4) == 0) features.step();
     if (random.below(4) == 0) fourth_level.step();
+    if (random.below(5) == 0) fifth_level.step();
     // A scenario stays in one group for a while, so that its sessions interact.
     const GroupId group(round / 300 % kGroupsRecorded);
     if (round % 5 == 0) cluster.move({"a", "d"}, group);

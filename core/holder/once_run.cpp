@@ -114,9 +114,7 @@ void OnceRun::report(const client::Outcome& outcome) {
   result.lets_catch_up_continue = reply_as<lock::OnceFinished>(outcome) != nullptr;
   if (output_.is_cut) result.cut_at = output_.bytes.size();
   if (!has_reply(outcome)) return done_(result);
-  // A stored result has ended the hold.
-  const auto close = reply_as<lock::OnceFinished>(outcome) ? dismiss_session : close_session;
-  close(driver_, [this, result] { done_(result); });
+  close_session(driver_, [this, result] { done_(result); });
 }
 
 }  // namespace holder

@@ -59,8 +59,9 @@ TEST_F(CommandCost, SettingAStatusWaitsForOneCommit) {
   EXPECT_EQ(round_trips_of("traced status $M --set done"), 2U);
 }
 
-TEST_F(CommandCost, OnceWaitsForItsSessionTheGrantAndTheResult) {
-  EXPECT_EQ(round_trips_of("traced once $M -- true"), 4U);
+// The keys that the command has put with --with-run must be gone when lockctl exits.
+TEST_F(CommandCost, OnceWaitsForItsSessionTheGrantTheResultAndTheClose) {
+  EXPECT_EQ(round_trips_of("traced once $M -- true"), 5U);
 }
 
 // Its lease would end it after 15 s.

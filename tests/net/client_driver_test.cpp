@@ -225,9 +225,15 @@ TEST(ClientDriver, ManyShareOneLoop) {
   EXPECT_TRUE(outcomes.last_is<lock::Granted>());
 }
 
+// Serves a cluster that the client must not use. Only the read that goes with the hello may reach it.
+std::vector<lock::Reply> expects_only_first_read(const lock::Request& request) {
+  EXPECT_TRUE(base::get_if<lock::GetSettings>(base::get_if<lock::Query>(&request)));
+  return {lock::Settings{}};
+}
+
 TEST(ClientDriver, AsksForNothingWhereItsEndpointsAreOfTwoClusters) {
   boost::asio::io_context io;
-  LittleServer one(io, grants), other(io, grants);
+  LittleServer one(io, expects_only_first_read), other(io, expects_only_first_read);
   one.belong_to(1, {one.endpoint()});
   other.belong_to(2, {other.endpoint()});
   ClientDriver driver(io, config({one.endpoint(), other.endpoint()}));
@@ -236,9 +242,6 @@ TEST(ClientDriver, AsksForNothingWhereItsEndpointsAreOfTwoClusters) {
   driver.begin(kAcquire, std::nullopt, [](const client::Finished&) {});
   EXPECT_TRUE(run_until(io, [&] { return !why.empty(); }));
   EXPECT_NE(why.find("belong to 2 clusters"), std::string::npos) << why;
-  for (const auto* server : {&one, &other}) {
-    for (const auto type : server->frames()) EXPECT_EQ(type, wire::FrameType::client_hello);
-  }
 }
 
 // Destroys the driver after the n-th handler, for every n up to the one that reports the mismatch.
@@ -317,7 +320,7 @@ TEST(ClientDriver, AsksNoOtherServerWhereAllEndpointsAreMembers) {
 
 TEST(ClientDriver, StaysWithTheClusterThatItKnows) {
   boost::asio::io_context io;
-  LittleServer one(io, grants), other(io, grants);
+  LittleServer one(io, expects_only_first_read), other(io, grants);
   one.belong_to(1, {one.endpoint()});
   other.belong_to(2, {other.endpoint()});
   for (std::uint64_t seed = 0; seed < 4; ++seed) {
@@ -330,7 +333,6 @@ TEST(ClientDriver, StaysWithTheClusterThatItKnows) {
     driver.begin(kAcquire, std::nullopt, outcomes.keep());
     EXPECT_TRUE(run_until(io, [&] { return outcomes.last_is<lock::Granted>(); }));
   }
-  for (const auto type : one.frames()) EXPECT_EQ(type, wire::FrameType::client_hello);
 }
 
 TEST(ClientDriver, GivingUpEndsACallThatWaits) {

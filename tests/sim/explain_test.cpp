@@ -14,7 +14,7 @@ constexpr const char* kSlowClocks = R"({"raftsim": 1, "name": "slow-clocks",
  "network": {"latency": "1ms"}, "disk": {"latency": "1ms"}, "clock": {"client_drift_ppm": -300000},
  "workload": [{"program": "locks", "keys": 1, "ttl": "1s", "hold": {"uniform": ["10ms", "2s"]}},
   {"clients": [1], "program": "idle"}],
- "timeline": [{"at": "3s", "do": "partition", "shape": "isolate", "select": "client:2", "for": "0.7s"},
+ "timeline": [{"at": "2.4s", "do": "partition", "shape": "isolate", "select": "client:2", "for": "0.7s"},
   {"at": "4s", "do": "heal"}],
  "checks": [{"linearizable": "*"}], "limits": {"sim": "20s"}})";
 

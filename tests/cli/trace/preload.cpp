@@ -26,6 +26,11 @@ ssize_t trace_frames(char event, const void* bytes, ssize_t size) {
   return size;
 }
 
+FILE* trace_open(const char* function, const char* path, const char* mode) {
+  if (std::string_view(path) == "/proc/net/unix") trace('u');
+  return reinterpret_cast<FILE* (*)(const char*, const char*)>(::dlsym(RTLD_NEXT, function))(path, mode);
+}
+
 }  // namespace
 
 extern "C" ssize_t send(int fd, const void* bytes, size_t size, int flags) {
@@ -41,7 +46,10 @@ extern "C" int socket(int domain, int type, int protocol) noexcept {
   return static_cast<int>(::syscall(SYS_socket, domain, type, protocol));
 }
 
+// Which of the two std::ifstream calls depends on the version of libstdc++.
+extern "C" FILE* fopen(const char* path, const char* mode) {
+  return trace_open("fopen", path, mode);
+}
 extern "C" FILE* fopen64(const char* path, const char* mode) {
-  if (std::string_view(path) == "/proc/net/unix") trace('u');
-  return reinterpret_cast<FILE* (*)(const char*, const char*)>(::dlsym(RTLD_NEXT, "fopen64"))(path, mode);
+  return trace_open("fopen64", path, mode);
 }

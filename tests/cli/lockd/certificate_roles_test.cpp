@@ -16,6 +16,14 @@ class CertificateRoles : public CertifiedCluster {
   testing::AssertionResult add_first_rule() const {
     return alice_runs({"access", "allow", "alice", "to", "administer"});
   }
+  // A follower admits everybody until it has applied the first rule.
+  void await_rule_on(int server) const {
+    ASSERT_TRUE(alice_runs({"kv", "put", "after-the-rule", "yes"}));
+    ASSERT_TRUE(world::eventually([&] {
+      return as("alice", {"kv", "get", "after-the-rule", "--stale", "--endpoints", address(server)}).code ==
+             0;
+    }));
+  }
   lockd_test::Program& join(const std::string& certificate) {
     return start(2, place_of(2) + flags_of(certificate) + Arguments{"--join", address(1)});
   }
@@ -93,6 +101,7 @@ TEST_F(CertificateRoles, AServerCertificateAddsNoMemberAtAnotherHost) {
 TEST_F(CertificateRoles, AClientInAMembersPlaceIsRefusedAndIsSentNothing) {
   start_three();
   ASSERT_TRUE(add_first_rule());
+  for (const int server : {1, 2}) await_rule_on(server);
   replace_third_by_ci();
   for (const int server : {1, 2}) ASSERT_TRUE(logs(server, refusal_));
   const auto metrics = [&] { return as("alice", {"metrics", "--server", address(3)}).out; };

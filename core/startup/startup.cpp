@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "core/base/overload.hpp"
+#include "core/node/writes/epoch.hpp"
 
 namespace startup {
 

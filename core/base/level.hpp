@@ -19,7 +19,7 @@ inline constexpr Level kLevelSecond{2};
 inline constexpr Level kLevelThird{3};
 // Version 0.4.0 (6609a03) has this level.
 inline constexpr Level kLevelFourth{4};
-// This level is not released yet, so changes to the effect of an entry belong to it.
+// Version 0.5.0 has this level.
 inline constexpr Level kLevelFifth{5};
 inline constexpr Level kLevelNewest = kLevelFifth;
 

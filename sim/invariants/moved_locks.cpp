@@ -45,7 +45,7 @@ MovedLocks::Rows MovedLocks::rows_of(const lock::Machine& machine, const std::st
 }
 
 // Waiters may leave on arrival. The end of a session may change any of its rows, and a grant or an expiry
-// changes the record and the job.
+// changes the record and the job. A waiter that leaves gives up its period in the job.
 const char* MovedLocks::difference(const Rows& left, const Rows& came, const Transition& step) {
   auto next = left.waiters.begin();
   for (const auto& waiter : came.waiters) {
@@ -61,7 +61,8 @@ const char* MovedLocks::difference(const Rows& left, const Rows& came, const Tra
   if (came.blocks.size() != left.blocks.size() || !has_copies(came.blocks, left.blocks))
     return "a block that is missing or has changed";
   if (!step.applied.events.empty()) return nullptr;
-  if (!is_copy(came.job, left.job)) return "a job that is missing or has changed";
+  if (came.waiters.size() == left.waiters.size() && !is_copy(came.job, left.job))
+    return "a job that is missing or has changed";
   return came.record && !is_copy(came.record, left.record) ? "a record that has changed" : nullptr;
 }
 

@@ -135,7 +135,14 @@ bool is_unknown(const Recorded& recorded) {
 
 std::vector<std::string> history_lines(const Recorded& recorded, std::uint64_t next_line) {
   std::vector<std::string> lines;
-  if (const auto renewal = as_renewal(recorded)) return history_lines(*renewal, next_line);
+  if (const auto renewal = as_renewal(recorded)) {
+    // Until its owner got the lock, the request stood before others or replaced an older one.
+    const bool has_waited = base::get<lock::Granted>(*recorded.reply).waited;
+    if (const auto waited = has_waited ? given_up(recorded, *recorded.end_ns) : std::nullopt)
+      lines = history_lines(*waited, next_line);
+    lines.push_back(history_lines(*renewal, next_line).at(0));
+    return lines;
+  }
   if (const auto waited = ended_in_line(recorded)) return history_lines(*waited, next_line);
   const bool unknown = is_unknown(recorded);
   // A read that nobody saw says nothing.

@@ -95,6 +95,19 @@ TEST(History, WritesAWaitThatEndedBecauseItsOwnerGotSomeNamesAsNotGranted) {
   EXPECT_EQ(line(acquire_operation(), refused), line(acquire_operation(), lock::Cancelled{}));
 }
 
+TEST(History, WritesTheWaitOfARequestWhoseOwnerGotTheLockBeforeItsRenewal) {
+  const auto acquire = acquire_operation(true, lock::Millis(500));
+  const auto lines_of = [&](bool has_waited) {
+    lock::Granted granted{lock::Token(7), {}, has_waited};
+    granted.existing.emplace();
+    return history_lines({3, acquire, 1200, 9100, granted}, 1);
+  };
+  ASSERT_EQ(lines_of(false).size(), 1U);
+  const auto renewal = lines_of(false).front();
+  EXPECT_NE(renewal.find(R"("op": "renew")"), std::string::npos);
+  EXPECT_EQ(lines_of(true), (std::vector{line(acquire, lock::Cancelled{}), renewal}));
+}
+
 TEST(History, WritesAnUnknownOutcomeWithoutAnEnd) {
   EXPECT_EQ(unknown(lock::Operation(lock::Release{"jobs/42", lock::Token(57)})),
             std::string(kStart) + R"("op": "release", "args": {"token": 57}, "start": 1200, "end": null})");

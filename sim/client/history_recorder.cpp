@@ -83,7 +83,7 @@ bool History::finish(OperationNumber number, const client::Finished& finished, T
   return true;
 }
 
-// A history does not show which entries are pinned, so it cannot explain why a release has found none.
+// A history does not show which entry a release names, so it cannot explain why one has found none.
 bool History::concerns_pinned_entry(const client::Recorded& call, const lock::Reply* reply) {
   const auto* operation = base::get_if<lock::Operation>(&call.question);
   const auto* acquire = base::get_if<lock::Acquire>(operation);

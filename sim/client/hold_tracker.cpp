@@ -177,6 +177,7 @@ void HoldTracker::on_granted(const PendingCall& call, const client::Finished& fi
                                            acquire && acquire->max_hold && granted.entries > 1};
   if (granted.is_provisional) entry.session_until = machine_.protocol->session_deadline().value_or(Instant());
   entry.requested = call.begun;
+  entry.is_pinned = acquire && acquire->detached && acquire->is_pinned;
   for (const auto& name : entry.names) machine_.world.last_tokens[name] = granted.token;
   // The client that has added an owner's entry tracks it. The state checks judge the further grants.
   if (granted.existing) return;
@@ -198,8 +199,8 @@ void HoldTracker::on_renewed(const PendingCall& call, const lock::Renew& renew,
   }
 }
 
-// A Release ends the entry that it names, or else all entries of its session if one of them has the name.
-// Otherwise the reply does not say which entry has ended.
+// A Release ends the entry that it names, or else all entries of its session if one of them has the name and
+// is not pinned. Otherwise the reply does not say which entry has ended.
 void HoldTracker::on_released(const PendingCall& call, const lock::Release& release,
                               lock::Sequence sequence) {
   const auto held = held_as(release.name, release.token);
@@ -207,7 +208,8 @@ void HoldTracker::on_released(const PendingCall& call, const lock::Release& rele
     return entry.session == call.session && entry.granted <= call.begun;
   };
   const bool ends_own = std::ranges::any_of(held, [&](client::CallId one) {
-    return is_own(entries_.at(one)) && std::ranges::count(entries_.at(one).names, release.name) > 0;
+    const auto& entry = entries_.at(one);
+    return is_own(entry) && !entry.is_pinned && std::ranges::count(entry.names, release.name) > 0;
   });
   for (const auto one : held) {
     const auto& entry = entries_.at(one);

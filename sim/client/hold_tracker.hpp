@@ -74,6 +74,7 @@ class HoldTracker {
     // These are set until a provisional grant is confirmed. The client does not rely on it meanwhile.
     std::optional<Instant> session_until = {};
     Time requested = {};
+    bool is_pinned = false;
   };
 
   // Returns nullopt for an attached entry without a session.

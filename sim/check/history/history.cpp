@@ -31,6 +31,7 @@ std::string describe_acquire(const Acquire& op) {
            (op.of.size() == 1 ? op.of.front() : std::to_string(op.of.size()));
   }
   if (!op.queue.empty()) out += " " + op.queue;
+  if (op.is_pinned) out += " pinned";
   if (op.lock_delay_ms != 0) out += " delay=" + std::to_string(op.lock_delay_ms) + "ms";
   if (op.max_hold_ms != 0) out += " max=" + std::to_string(op.max_hold_ms) + "ms";
   return out;

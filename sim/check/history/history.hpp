@@ -35,6 +35,7 @@ struct Acquire {
   // Of a pool: how many names of it are wanted, and all that it has; else 0 and none.
   std::uint64_t any = 0;
   std::vector<std::string> of = {};
+  bool is_pinned = false;  // From level 5, a release passes over this entry unless it names it.
   bool operator==(const Acquire&) const = default;
 };
 // Gives back one entry of a hold that may have been entered several times.

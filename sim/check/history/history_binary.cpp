@@ -38,7 +38,8 @@ enum Part : std::uint8_t {
   kAsker = 8,
   kFresh = 16,
   kCut = 32,
-  kClaim = 64
+  kClaim = 64,
+  kPinned = 128
 };
 
 // These flags share a byte with the kind of a transaction's step.
@@ -388,11 +389,13 @@ void write(Writer& out, const Operation& operation, std::int64_t before) {
   const std::uint64_t fresh_ms = once ? once->fresh_ms : 0;
   const bool has_claim =
       once && (once->claim || once->max_hold_ms > 0 || once->refund != Once::Refund::never);
+  const auto* acquire = get_if<Acquire>(&operation.op);
   const auto* seen = outcome<StatusSeen>(operation);
   const bool cut = seen && seen->record && seen->record->cut;
   const auto parts = (operation.end ? kEnd : 0) | (operation.group ? kGroup : 0) |
                      (operation.queued ? kQueued : 0) | (operation.asker ? kAsker : 0) |
-                     (fresh_ms > 0 ? kFresh : 0) | (cut ? kCut : 0) | (has_claim ? kClaim : 0);
+                     (fresh_ms > 0 ? kFresh : 0) | (cut ? kCut : 0) | (has_claim ? kClaim : 0) |
+                     (acquire && acquire->is_pinned ? kPinned : 0);
   out.field(static_cast<std::uint64_t>(parts));
   out.field(static_cast<std::int64_t>(distance(before, operation.start)));
   if (operation.group) out.field(*operation.group);
@@ -423,7 +426,7 @@ bool read(Reader& in, Operation& operation, std::int64_t before, CallerCache& ca
   if (holds_alternative<Txn>(operation.op) && !operation.key.empty()) return false;
   std::uint64_t parts = 0;
   in.field(parts);
-  if (parts > (kEnd | kGroup | kQueued | kAsker | kFresh | kCut | kClaim)) return false;
+  if (parts > (kEnd | kGroup | kQueued | kAsker | kFresh | kCut | kClaim | kPinned)) return false;
   std::int64_t difference = 0;
   in.field(difference);
   operation.start =
@@ -452,6 +455,11 @@ bool read(Reader& in, Operation& operation, std::int64_t before, CallerCache& ca
   if (parts & kClaim) {
     auto* once = get_if<Once>(&operation.op);
     if (!once || !read_claim(in, *once)) return false;
+  }
+  if (parts & kPinned) {
+    auto* acquire = get_if<Acquire>(&operation.op);
+    if (!acquire) return false;
+    acquire->is_pinned = true;
   }
   if (!(parts & kEnd)) return !(parts & kCut);
   in.field(distance);

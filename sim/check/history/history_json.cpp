@@ -216,6 +216,7 @@ Op read_acquire(Members& args) {
     args.fail("\"args.mode\" is \"" + mode + "\"; expected \"exclusive\", \"shared\" or \"counted\"");
   acquire.max_hold_ms = args.maybe_number("max_hold_ms").value_or(0);
   acquire.lock_delay_ms = args.maybe_number("lock_delay_ms").value_or(0);
+  acquire.is_pinned = args.has("pinned") && args.boolean("pinned");
   if (args.has("queue")) acquire.queue = args.text("queue");
   if (args.has("level")) acquire.level = args.integer("level");
   acquire.any = args.maybe_number("any").value_or(0);

@@ -140,7 +140,8 @@ struct LockModel::Attempt {
   }
 
   // Calls `then` for each set of entries that a release or downgrade by token may select: all of the caller's
-  // own, any detached entry, or, if the caller has none, any entry of an ancestor session.
+  // own, any detached entry, or, if the caller has only pinned ones or none, any entry of an ancestor
+  // session.
   template <class Then>
   void for_each_selection(Token token, Then then) const {
     const auto at = std::ranges::find(holds, token, &Hold::token);
@@ -154,6 +155,7 @@ struct LockModel::Attempt {
     for (std::size_t i = 0; i < rest.entries.size(); ++i) {
       if (rest.entries[i].gone || !is_own(rest.entries[i])) continue;
       has_own = true;
+      if (request_of(rest.entries[i]).is_pinned) continue;
       own_has_name |= !granted(rest.entries[i]).indirect;
       own_entries_live |= !may_be_over(rest.entries[i]);
       end_entry(rest, i);

@@ -58,8 +58,7 @@ void LockModel::learn_jobs() {
     has_several_periods_ |= !are_for_one_period(*op, *first_once);
     may_run_with_input_ |= !op->input.empty() && !outcome<JobOutcome>(operation);
     may_block_jobs_ |= op->claim.has_value();
-    const auto* not_granted = outcome<NotGranted>(operation);
-    if (op->wait && !op->claim && !(not_granted && not_granted->refused)) job_waiters_.push_back(i);
+    if (op->wait && !op->claim) job_waiters_.push_back(i);
   }
   std::ranges::stable_sort(job_waiters_, {}, [&](std::uint32_t item) { return items_[item].start(); });
 }
@@ -103,8 +102,8 @@ bool LockModel::may_leave_pending(const Operation& operation) const {
   if (!op || !op->wait || op->claim) return false;
   // The session of a waiter for the next period may end in the same log entry as the previous run.
   if (!operation.ret) return may_block_jobs_ || op->period;
-  const auto* not_granted = outcome<NotGranted>(operation);
-  return may_block_jobs_ && not_granted && !not_granted->refused;
+  // That includes a refusal, because a move or a change of a pool can put a waiter into a deadlock.
+  return may_block_jobs_ && outcome<NotGranted>(operation);
 }
 
 void LockModel::once(Attempt& attempt, const Once& op) const {

@@ -290,7 +290,8 @@ bool LockModel::are_alike(std::uint32_t first, std::uint32_t second) const {
   if (!x) return false;
   const auto& y = check::get<Acquire>(b.op);
   return x->mode == y.mode && x->limit == y.limit && x->lock_delay_ms == y.lock_delay_ms &&
-         x->detached_ms.has_value() == y.detached_ms.has_value() && (!who_matters_ || same_caller);
+         x->detached_ms.has_value() == y.detached_ms.has_value() && x->is_pinned == y.is_pinned &&
+         (!who_matters_ || same_caller);
 }
 
 // One that was given up, or refused for what it asked. Of several names another one than this may have been

@@ -161,6 +161,13 @@ constexpr Boundary kJobs[] = {
       + 2 j break 2 3 token=1 -> broken
       - 1 j leave 2 3 token=1 -> left
         3 j once 6 7 !wait -> !run)"},
+    {"AReleasePassesOverTheCallersPinnedEntry", R"(
+        1 j acquire 0 1 -> granted token=1
+      + 2 j acquire 2 3 detached_ms=1000 pinned -> granted token=1 entries=2 | under=[1]
+      - 2 j acquire 2 3 detached_ms=1000 -> granted token=1 entries=2 | under=[1]
+        2 j release 4 5 token=1 -> released | under=[1]
+        1 j leave 6 7 token=1 -> !left
+        3 j check 8 9 token=1 -> held)"},
     {"AStrangerCannotReleaseARun", R"(
         1 j once 0 1 -> run token=1 attempt=1
       + 2 j release 2 3 token=1 -> released | under=[1]
@@ -184,6 +191,11 @@ constexpr Boundary kJobs[] = {
         1 j acquire 0 1 -> granted token=1
       + 2 j once 2 3 -> !run
       - 2 j once 2 3 !wait -> !run
+        3 j status_get 4 5 -> state=pending revision=1 holders=[1])"},
+    {"AWaiterThatEndsInADeadlockLeavesAPendingRecord", R"(
+        1 j acquire 0 1 -> granted token=1
+      + 2 j once 2 3 -> !run deadlock
+      - 2 j once 2 3 !wait -> !run deadlock
         3 j status_get 4 5 -> state=pending revision=1 holders=[1])"},
     {"AWaiterCreatesNoRecordAfterItGaveUp", R"(
         1 j acquire 0 1 -> granted token=1

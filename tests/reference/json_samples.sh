@@ -51,17 +51,19 @@ records() {
 }
 
 jobs_and_pools() {
-  fails quietly lockctl once failing --every 1s --grace 0s --max-hold 1h --keep-stderr -- sh -c 'echo why >&2; false'
+  fails quietly lockctl once failing --every 1d --max-hold 1h --keep-stderr -- sh -c 'echo why >&2; false'
   fails quietly lockctl once missing --every 1d -- ./missing
-  eventually 60 shows late_ms jobs failing
+  # This job succeeds, because a failure near the end of so short a period would add a field only sometimes.
+  quietly lockctl once frequent --every 1s --grace 0s -- true
+  eventually 60 shows late_ms jobs frequent
   sample name jobs
-  sample job-pause jobs failing --pause --for 1h
+  sample job-pause jobs frequent --pause --for 1h
   sample name jobs
-  sample job-pause jobs failing --pause
-  quietly lockctl once failing --every 1s -- true
+  sample job-pause jobs frequent --pause
+  quietly lockctl once frequent --every 1s -- true
   sample name jobs
-  sample job-pause jobs failing --resume
-  sample status-clear jobs failing --remove
+  sample job-pause jobs frequent --resume
+  sample status-clear jobs frequent --remove
   sample pool-change pool add rigs rig1 rig2 --label gpu=a100
   sample pool-change pool drain rigs rig1 --reason test
   sample acquire acquire --ttl 1h --pool rigs

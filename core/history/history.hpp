@@ -14,7 +14,7 @@
 //
 //   acquire       mode: exclusive | shared | counted, limit (of counted), wait, [detached_ms], [max_hold_ms],
 //                 [lock_delay_ms], [queue: barge | newest | priority], [level (of priority)], [any (how
-//                 many of a pool), of: [NAME, …] (the pool)]
+//                 many of a pool), of: [NAME, …] (the pool)], [pinned: true (of lockctl flock)]
 //                 -> granted: true, token, [entries, where above 1], [slot, of a counted one]
 //                 -> granted: false, [superseded: true], [deadlock: true]
 //   release       token -> released

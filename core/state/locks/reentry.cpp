@@ -102,12 +102,13 @@ std::optional<Outcome> reenter_names(Context& ctx, const Caller& caller, const W
   if (hold.is_run()) return refusal(Code::holds_as_once, *token);
   if (upgrade != nullptr) return Deadlock{{{std::string(caller.session.who.view()), upgrade->name}}};
   if (other_mode != nullptr) return refusal(Code::holds_in_other_mode, other_mode->name, *token);
-  const HoldEntry* owned = find_owned(hold.entries, request.owner.view(), names.front().name);
-  if (owned != nullptr) {
-    const auto has_name = [&](const Wanted& wanted) { return owned->has_name(wanted.name); };
-    if (!std::ranges::all_of(names, has_name)) return refusal(Code::holds_some_names, *token);
-    return grant_again(ctx, caller, request, names, *token, *owned);
-  }
+  const auto entry_of_owner = [&](const Wanted& wanted) {
+    return find_owned(hold.entries, request.owner.view(), wanted.name);
+  };
+  const HoldEntry* owned = entry_of_owner(names.front());
+  if (std::ranges::any_of(names, [&](const Wanted& wanted) { return entry_of_owner(wanted) != owned; }))
+    return refusal(Code::holds_some_names, *token);
+  if (owned != nullptr) return grant_again(ctx, caller, request, names, *token, *owned);
   if (hold.entries.size() >= ctx.head.limits.entries_per_hold)
     return refusal(Code::too_many_entries, hold.entries.size(), *token);
   return add_entry(ctx, caller, request, names, *token);

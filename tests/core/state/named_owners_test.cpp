@@ -39,6 +39,20 @@ TEST_F(NamedOwners, GetTheSameGrantAgainWithALongerLeaseAndNoFurtherEntry) {
   }
 }
 
+TEST_F(NamedOwners, CannotAddANameToTheirEntryInAnEnclosingHold) {
+  auto both = owned_by("a"), one = both, outer = both;
+  both.locks = outer.locks = {{"x"}, {"y"}};
+  outer.owner.clear();
+  for (const char* name : {"x", "y"}) {
+    const auto token = take(second, outer).token;
+    one.locks = {{name}};
+    ASSERT_EQ(take(second, one).token, token);
+    EXPECT_THAT(world.ask(second, both), refused_because("holds some of")) << name;
+    EXPECT_EQ(world.holder(name)->entries, 2u);
+    ASSERT_THAT(world.ask(second, Release{name, token}), is<Released>());
+  }
+}
+
 TEST_F(NamedOwners, ExcludeEachOther) {
   take(first, owned_by("a"));
   EXPECT_THAT(world.ask(second, owned_by("b")), is<Queued>());

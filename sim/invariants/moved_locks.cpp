@@ -1,6 +1,7 @@
 #include "sim/invariants/moved_locks.hpp"
 
 #include <algorithm>
+#include <utility>
 
 namespace check {
 
@@ -32,7 +33,12 @@ MovedLocks::Rows MovedLocks::rows_of(const lock::Machine& machine, const std::st
     // A large move copies the records ahead, and the clocks of the groups drift apart until it ends.
     rows.record->times.clear();
   }
-  if (machine.jobs().contains(name)) rows.job = image_of(machine.jobs().at(name), from);
+  if (machine.jobs().contains(name)) {
+    lock::Job job = machine.jobs().at(name);
+    rows.job = image_of(job, from);
+    job.periods.reset();
+    rows.job_without_periods = image_of(std::move(job), from);
+  }
   const auto at = machine.locks().find(name);
   if (at == machine.locks().end()) return rows;
   for (const auto& holder : at->second.holders)
@@ -61,8 +67,8 @@ const char* MovedLocks::difference(const Rows& left, const Rows& came, const Tra
   if (came.blocks.size() != left.blocks.size() || !has_copies(came.blocks, left.blocks))
     return "a block that is missing or has changed";
   if (!step.applied.events.empty()) return nullptr;
-  if (came.waiters.size() == left.waiters.size() && !is_copy(came.job, left.job))
-    return "a job that is missing or has changed";
+  const auto job = came.waiters.size() == left.waiters.size() ? &Rows::job : &Rows::job_without_periods;
+  if (!is_copy(came.*job, left.*job)) return "a job that is missing or has changed";
   return came.record && !is_copy(came.record, left.record) ? "a record that has changed" : nullptr;
 }
 

@@ -26,6 +26,7 @@ class MovedLocks {
     std::vector<RowImage> waiters = {};  // in the order of the queue
     std::optional<RowImage> record = {};
     std::optional<RowImage> job = {};
+    std::optional<RowImage> job_without_periods = {};
   };
 
   static Rows rows_of(const lock::Machine& machine, const std::string& name, base::Level level);

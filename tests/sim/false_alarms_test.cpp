@@ -56,6 +56,12 @@ TEST(NoFalseAlarm, ForGroupsThatShareASlowDisk) {
   EXPECT_EQ(run.violation ? run.violation->what : "", "");
 }
 
+// In this seed a client releases a hold in which its own entry is pinned, so another client's entry ends.
+TEST(NoFalseAlarm, ForAReleaseThatPassesOverAPinnedEntry) {
+  const auto run = run_seed(standing("general"), 88);
+  EXPECT_EQ(run.violation ? run.violation->what : "", "");
+}
+
 // Each such request would multiply the time of the search, and could excuse a wrong grant.
 TEST(History, OmitsARequestWhoseClientCrashedBeforeItHadASession) {
   const auto scenario = parsed(

@@ -62,6 +62,13 @@ TEST(NoFalseAlarm, ForAReleaseThatPassesOverAPinnedEntry) {
   EXPECT_EQ(run.violation ? run.violation->what : "", "");
 }
 
+// In this seed the leader loses its disk when all logs have the end of a promotion, but before its commit.
+TEST(NoFalseAlarm, ForADiskThatIsLostAtTheEndOfAJointChange) {
+  const auto run = run_seed(standing("foreign-address"), 20270118);
+  EXPECT_EQ(run.violation ? run.violation->what : "", "");
+  EXPECT_FALSE(run.coverage.contains("safe_stops"));
+}
+
 // Each such request would multiply the time of the search, and could excuse a wrong grant.
 TEST(History, OmitsARequestWhoseClientCrashedBeforeItHadASession) {
   const auto scenario = parsed(

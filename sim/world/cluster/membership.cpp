@@ -115,7 +115,13 @@ bool Membership::can_decide() const {
     const auto has_id = [&](const auto& server) { return server->id() == id; };
     return !unreadable_.contains(id) && std::ranges::any_of(servers_, has_id);
   };
-  return check::has_quorum(configuration_, is_left) &&
+  // A server whose log has the end of a joint change can be elected without the former voters.
+  const auto can_end_change = [&](const auto& server) {
+    const auto& logged = in_logs_[server->place()];
+    return is_readable(*server) && check::is_joint(configuration_) &&
+           logged == raft::settled(configuration_) && check::has_quorum(logged, is_left);
+  };
+  return (check::has_quorum(configuration_, is_left) || std::ranges::any_of(servers_, can_end_change)) &&
          can_elect([&](const Server& server) { return is_readable(server); });
 }
 

@@ -145,6 +145,10 @@ wire::ServerHello Server::own_hello() const {
 void Server::on_peer_frame(const Event& event) {
   const host::NodeId from(event.detail);
   if (!network_.is_open(event.connection, place_)) return network_.refuse(event.connection, place_);
+  // A hello with a damaged length never ends. The real server closes its connection after a timeout.
+  const auto caller = clients_.find(event.connection);
+  if (caller != clients_.end() && !caller->second.has_sent_hello && caller->second.reader.buffered() > 0)
+    return drop(event.connection);
   // A frame that has overtaken the hello is lost.
   const auto admitted = peer_connections_.find(from);
   if (admitted == peer_connections_.end() || admitted->second != event.connection) return;

@@ -167,7 +167,13 @@ std::optional<FileRenewer> FileRenewer::start(const FileHold& hold) {
   const ScriptStderr errors(::getpid(), /*keeps_file=*/false);
   const auto plan = holder::plan_for(hold.grant, net::now());
   const auto run = [&](RenewerWatchdog& watchdog) {
-    FileFollower(hold, holders, errors, plan, watchdog).run(socket, event);
+    FileFollower follower(hold, holders, errors, plan, watchdog);
+    follower.run(socket, event);
+    // Callers try the file when the follower's sockets close, and its thread may still have the probe's lock.
+    // So the probe goes first, and only the exit closes the sockets.
+    watchdog.end();
+    ::close(probe);
+    ::_exit(0);
   };
   if (!start_renewer_process({{hold.title, plan, hold.kills, hold.grant.deadline}, {socket, event}, {}, run},
                              holders, errors))

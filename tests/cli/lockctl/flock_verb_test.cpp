@@ -74,6 +74,11 @@ TEST_F(FlockVerb, SucceedsWithoutWaitingRightAfterAScriptHasEnded) {
             "");
 }
 
+TEST_F(FlockVerb, SucceedsWithoutWaitingIfTheLastRenewerIsPreempted) {
+  const std::string preempted = "LD_PRELOAD=" LOCKD_BINARY_DIR "/tests/libpreempt_preload.so " + flock_;
+  EXPECT_EQ(output_of("for i in $(seq 5); do ( " + preempted + "-n 9 || echo conflict ) 9>$F.a; done"), "");
+}
+
 TEST_F(FlockVerb, HasReleasedWhenItsCommandOrAnUnlockReturns) {
   EXPECT_EQ(output_of("exec 9>$F.b; for i in $(seq 10); do " + flock_ +
                       "$F.a true; $L run -n $N true || echo held; " + flock_ +

@@ -146,9 +146,19 @@ TEST(RedisService, NotifiesSubscribersAtOtherServers) {
   EXPECT_EQ(read(4), "*3 message news it is out ");
 }
 
+// A server learns of the other Redis ports by polling, which can end after the first election.
+bool finds_two_other_ports(int port) {
+  for (int i = 0; i < 1000; ++i) {
+    if (Client(port).call("SENTINEL SENTINELS mymaster") == "*2") return true;
+    std::this_thread::sleep_for(std::chrono::milliseconds(10));
+  }
+  return false;
+}
+
 TEST(RedisService, CountsTheSubscribersOfAllServers) {
   Servers servers(3);
   const int leader = servers.leader(), second = (leader + 1) % 3, third = (leader + 2) % 3;
+  ASSERT_TRUE(finds_two_other_ports(servers.redis_port(leader)));
   Client asker(servers.redis_port(leader));
   Wire by_name(servers.redis_port(second)), by_pattern(servers.redis_port(third));
   by_name.send("SUBSCRIBE deploy\r\n");
@@ -240,6 +250,7 @@ TEST(RedisService, WorksWithTheNarrowestLimitsThatAnOperatorCanSet) {
 }
 
 TEST(RedisService, SharesScriptsAmongServers) {
+  ASSERT_TRUE(finds_two_other_ports(three().redis_port(1)));
   Client first(three().redis_port(0)), second(three().redis_port(1));
   for (auto* client : {&first, &second}) ASSERT_EQ(client->call("PUBSUB NUMPAT"), ":0");
   const auto digest = first.call("SCRIPT LOAD \"return 76\"");

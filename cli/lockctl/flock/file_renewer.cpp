@@ -169,8 +169,8 @@ std::optional<FileRenewer> FileRenewer::start(const FileHold& hold) {
   const auto run = [&](RenewerWatchdog& watchdog) {
     FileFollower follower(hold, holders, errors, plan, watchdog);
     follower.run(socket, event);
-    // Callers try the file when the follower's sockets close, and its thread may still have the probe's lock.
-    // So the probe goes first, and only the exit closes the sockets.
+    // The other thread may still hold a lock on the probe, and a waiting caller locks the file as soon as the
+    // follower's sockets close. So close every copy of the probe, and exit without destroying the follower.
     watchdog.end();
     ::close(probe);
     ::_exit(0);

@@ -146,7 +146,7 @@ TEST(RedisService, NotifiesSubscribersAtOtherServers) {
   EXPECT_EQ(read(4), "*3 message news it is out ");
 }
 
-// A server learns of the other Redis ports by polling, which can end after the first election.
+// A server finds the other Redis ports by polling, so it may not know them yet when a leader is elected.
 bool finds_two_other_ports(int port) {
   for (int i = 0; i < 1000; ++i) {
     if (Client(port).call("SENTINEL SENTINELS mymaster") == "*2") return true;

@@ -19,7 +19,7 @@ inline constexpr Level kLevelSecond{2};
 inline constexpr Level kLevelThird{3};
 // Version 0.4.0 (6609a03) has this level.
 inline constexpr Level kLevelFourth{4};
-// Version 0.5.0 has this level.
+// Version 0.5.0 (a92921a) has this level.
 inline constexpr Level kLevelFifth{5};
 inline constexpr Level kLevelNewest = kLevelFifth;
 

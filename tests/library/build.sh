@@ -55,7 +55,7 @@ run_released_programs() {
   LOCKD_ENDPOINTS=$(lockctl -q dev up --servers 1 --dir .)
   export LOCKD_ENDPOINTS
   lockctl acquire -t 1h taken >/dev/null
-  for commit in c2c429b c1d0e16 6609a03 0_5_0; do
+  for commit in c2c429b c1d0e16 6609a03 a92921a; do
     mkdir -p "$commit/lockd"
     cp "$root/tests/released/$commit/client.hpp.txt" "$commit/lockd/client.hpp"
     flags=() expected='not held,held'

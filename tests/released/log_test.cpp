@@ -126,7 +126,7 @@ TEST(FourthLevelLog, ReachesTheRefusalsOfItsLevel) {
 
 // Only clients report wait_delays_client and too_many_waits.
 TEST(FifthLevelLog, ReachesTheRefusalsOfItsLevel) {
-  const auto reached = refusals_in("0_5_0", base::Level(5));
+  const auto reached = refusals_in("a92921a", base::Level(5));
   using enum lock::Code;
   for (const auto code : {bad_owner, entry_has_owner})
     EXPECT_TRUE(reached.contains(code)) << lock::name_of(code);
@@ -137,7 +137,7 @@ INSTANTIATE_TEST_SUITE_P(Releases, ReleasedLog,
                                          Release{"c2c429b", base::Level(2), 3, 14, 12},
                                          Release{"c1d0e16", base::Level(3), 3, 19, 15},
                                          Release{"6609a03", base::Level(4), 3, 20, 16},
-                                         Release{"0_5_0", base::Level(5), 3, 20, 16}),
+                                         Release{"a92921a", base::Level(5), 3, 20, 16}),
                          [](const auto& release) { return std::string(release.param.name); });
 
 }  // namespace

@@ -110,11 +110,13 @@ const auto kDataWithBackups = testing::Values(
     ReleasedData{"c2c429b_one", "c2c429b", "one"}, ReleasedData{"c2c429b_groups", "c2c429b", "groups"},
     ReleasedData{"c1d0e16_one", "c1d0e16", "one"}, ReleasedData{"c1d0e16_groups", "c1d0e16", "groups"},
     ReleasedData{"6609a03_one", "6609a03", "one"}, ReleasedData{"6609a03_groups", "6609a03", "groups"},
-    ReleasedData{"0_5_0_one", "0_5_0", "one"}, ReleasedData{"0_5_0_groups", "0_5_0", "groups"});
+    ReleasedData{"a92921a_one", "a92921a", "one"}, ReleasedData{"a92921a_groups", "a92921a", "groups"});
 const auto kArchivedData = testing::Values(ReleasedData{"c1d0e16_one", "c1d0e16", "one", true, true},
                                            ReleasedData{"c1d0e16_groups", "c1d0e16", "groups", true, true},
                                            ReleasedData{"6609a03_one", "6609a03", "one", true, true},
-                                           ReleasedData{"6609a03_groups", "6609a03", "groups", true, true});
+                                           ReleasedData{"6609a03_groups", "6609a03", "groups", true, true},
+                                           ReleasedData{"a92921a_one", "a92921a", "one", true, true},
+                                           ReleasedData{"a92921a_groups", "a92921a", "groups", true, true});
 INSTANTIATE_TEST_SUITE_P(Later, ReleasedFolder, kDataWithBackups, test_name_of);
 INSTANTIATE_TEST_SUITE_P(Archived, ReleasedFolder, kArchivedData, test_name_of);
 INSTANTIATE_TEST_SUITE_P(First, ReleasedFolder,

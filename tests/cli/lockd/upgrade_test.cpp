@@ -202,7 +202,8 @@ TEST_P(UpgradeFromRelease, EitherLockctlWorksWithEitherServers) {
   }
 }
 
-INSTANTIATE_TEST_SUITE_P(Every, UpgradeFromRelease, testing::Values("0.1.0", "0.2.0", "0.3.0", "0.4.0"),
+INSTANTIATE_TEST_SUITE_P(Every, UpgradeFromRelease,
+                         testing::Values("0.1.0", "0.2.0", "0.3.0", "0.4.0", "0.5.0"),
                          [](const auto& version) {
                            std::string name = version.param;
                            std::ranges::replace(name, '.', '_');

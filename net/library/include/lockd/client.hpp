@@ -12,7 +12,7 @@
 
 // The version of this header. Those of 0.2.0 and 0.3.0 define none of these.
 #define LOCKD_VERSION_MAJOR 0
-#define LOCKD_VERSION_MINOR 5
+#define LOCKD_VERSION_MINOR 6
 #define LOCKD_VERSION_PATCH 0
 #define LOCKD_VERSION_NUMBER (LOCKD_VERSION_MAJOR * 10000 + LOCKD_VERSION_MINOR * 100 + LOCKD_VERSION_PATCH)
 

@@ -163,6 +163,7 @@ lockd_library(net/render LINKS core_render)
 lockd_library(net/server WITH ../log ../peers LINKS net_client net_render core_host core_peers)
 # Apart, since every library that lockctl loads delays each of its commands.
 lockd_library(net/process LINKS net_server core_store)
+lockd_library(net/relay LINKS net_client)
 lockd_library(net/zone LINKS core_history ${CCTZ_LIBRARY})
 lockd_library(net/http LINKS net_server net_zone core_http ${URL_LIBRARY})
 # Writes the files that match PATTERN to net/http/NAME.inc, as string literals separated by commas.
@@ -211,7 +212,7 @@ lockd_library(sim/campaign LINKS sim_world)
 lockd_library(sim/shrink LINKS sim_campaign)
 lockd_library(sim/explain LINKS sim_shrink)
 lockd_library(sim/explore LINKS sim_machine sim_invariants)
-lockd_library(sim/real LINKS sim_world net_process)
+lockd_library(sim/real LINKS sim_world net_process net_relay)
 # `raftsim schema` prints the file that editors read.
 set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS scenarios/scenario.jsonschema)
 file(READ scenarios/scenario.jsonschema SCENARIO_SCHEMA)
@@ -245,7 +246,7 @@ set_source_files_properties(cli/common/toml_settings.cpp PROPERTIES SKIP_UNITY_B
 set(request_path core_base core_api core_wire core_client net_client)
 set(server_path ${request_path} core_raft core_wire_peer core_state core_node core_host core_peers core_store)
 lockd_program(lockd FIRST ${server_path} core_http core_redis net_server LINKS net_http net_redis net_process)
-lockd_program(lockctl FIRST ${request_path} LINKS net_server net_zone core_history core_holder)
+lockd_program(lockctl FIRST ${request_path} LINKS net_server net_relay net_zone core_history core_holder)
 lockd_program(raftsim FIRST ${server_path} sim_check sim_invariants sim_engine sim_machine sim_client sim_world
   LINKS sim_explain sim_explore sim_real Threads::Threads)
 set_target_properties(cli_lockctl PROPERTIES UNITY_BUILD_BATCH_SIZE 80)
@@ -265,7 +266,7 @@ function(lockd_optimise_lightly)
     target_compile_options(${target} PRIVATE $<$<AND:$<CXX_COMPILER_ID:GNU>,$<NOT:$<CONFIG:Debug>>>:-Og>)
   endforeach()
 endfunction()
-lockd_optimise_lightly(cli_common cli_lockd cli_lockctl cli_raftsim net_pki
+lockd_optimise_lightly(cli_common cli_lockd cli_lockctl cli_raftsim net_pki net_relay
   sim_scenario sim_campaign sim_shrink sim_explain sim_real)
 
 if(LOCKD_MERGED)

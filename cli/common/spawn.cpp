@@ -62,7 +62,7 @@ Spawned spawn(const Spawn& what) {
   const pid_t pid = ::fork();
   if (pid == 0) exec_child(what, start, report.in);
   int error = pid < 0 ? errno : 0;
-  if (pid > 0 && what.in_parent) what.in_parent();
+  if (pid > 0 && what.in_parent) what.in_parent(pid);
   start.close();
   ::close(report.in);
   if (pid > 0) error = read_int(report.out);

@@ -12,7 +12,7 @@ struct Spawn {
   std::vector<std::string> command;
   std::vector<std::string> environment = {};  // NAME=value overrides a variable; NAME removes it
   // Runs in the parent after the fork, before the child continues.
-  std::function<void()> in_parent = {};
+  std::function<void(pid_t child)> in_parent = {};
   // Runs in the child just before exec.
   std::function<void()> in_child = {};
 };

@@ -28,7 +28,7 @@ function(lockd_merge unit)
 endfunction()
 
 lockd_merge(merged_client core_base core_api core_wire core_client core_holder core_history core_json core_render
-  net_pki net_client net_render net_zone cli_common)
+  net_pki net_client net_relay net_render net_zone cli_common)
 lockd_merge(merged_server core_raft core_wire_peer core_state core_node core_host core_peers core_store core_http
   core_redis net_server net_process)
 lockd_merge(lockd cli_lockd net_http net_redis)

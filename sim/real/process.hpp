@@ -39,6 +39,7 @@ class Process {
 
   // Until it has ended it is this process's child: its number is nobody else's.
   void signal(int number);
+  pid_t pid() const { return pid_; }
 
  private:
   class Output;

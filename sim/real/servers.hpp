@@ -42,6 +42,7 @@ class Servers {
   base::NodeId id(Place place) const { return servers_[place].id; }
   std::optional<Place> place_of(std::uint64_t number) const;
   bool is_up(Place place) const { return servers_[place].process != nullptr; }
+  pid_t process_at(Place place) const { return is_up(place) ? servers_[place].process->pid() : 0; }
   const sim::InstalledProgram& program(Place place) const { return servers_[place].program; }
   // From its next start on.
   bool install(Place place, const sim::InstalledProgram& program) {

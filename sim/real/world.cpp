@@ -71,7 +71,7 @@ World::World(const sim::Scenario& scenario, std::uint64_t seed, const Options& o
       network_(
           io_, run_.queue, [this] { return now(); }, run_.coverage, run_.scenario,
           sim::Clients::places_of(scenario), run_.streams,
-          [this](std::uint64_t id) { return servers_.place_of(id); }),
+          [this](Place place) { return servers_.process_at(place); }),
       history_(run_.queue, run_.trace),
       store_(run_.coverage),
       surroundings_{run_.queue, network_, history_, run_.coverage, store_, scenario.machines(), {}, {}},
@@ -159,7 +159,7 @@ void World::handle(sim::Event event) {
 void World::handle_global(const sim::Event& event) {
   switch (event.kind) {
     case EventKind::resend:
-      return network_.move(event.id, event.detail);
+      return network_.check_held(event.id, event.detail);
     case EventKind::store_request:
       return clients_.at(event.detail).store().on_arrival(event.id);
     case EventKind::timeline:

@@ -156,7 +156,7 @@ describe("The action", {concurrency: 3, timeout: 240_000}, () => {
     await deploy.shows("cleaning up");
     assert.equal(String((await holderOf("stopped")).token), step.outputs().token);
     deploy.child.stdin.end();
-    assert.match((await succeeds(post)).log, /stopping sh [^]*released stopped/);
+    assert.match((await succeeds(post)).log, /stopping (.*, )?sh [^]*released stopped/);
     await server.assertFree("stopped");
     assert([service, ...others].every(isRunning));
     await succeeds(outer.post());

@@ -31,7 +31,11 @@ bool dev_cluster(std::string_view bytes) {
 Inputs dev_cluster_samples() {
   return {
       R"({"name":"n","begun":true,"last_node":2,"servers":[{"node":1,"endpoint":"a:1","pid":0,"started":0,)"
-      R"("joined":false,"name":"node1","http":"a:2","redis":"a:3"}]})"};
+      R"("joined":false,"name":"node1","http":"a:2","redis":"a:3"}]})",
+      R"({"name":"n","settings":{"relay":true,"tls":false,"lockd":"/l","flags":["-v"],"directory":"."},)"
+      R"("servers":[{"node":1,"endpoint":"a:1","pid":0,"started":0,"direct":{"endpoint":"a:2"},)"
+      R"("named":{"w":{"endpoint":"a:3"}}}],"faults":[{"kind":2,"targets":["w"],"others":[],"direction":0,)"
+      R"("delay_ns":2,"jitter_ns":1,"resumes_at_ns":0,"ends_at_ns":9}]})"};
 }
 
 bool user_cache(std::string_view bytes) {

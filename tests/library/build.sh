@@ -1,19 +1,22 @@
 #!/usr/bin/env bash
-# Another project builds against the installed library, and against this repository among its own sources, and
-# takes locks of a real server.
+# Another project builds against the library, and takes locks of a real server.
 #
-#   tests/library/build.sh BUILD     the folder of a build with lockd, lockctl and the library
+#   tests/library/build.sh installed BUILD     against the installed library
+#   tests/library/build.sh fetched BUILD       with this repository among its own sources, which takes minutes
+#
+# BUILD is the folder of a build with lockd, lockctl and the library.
 #
 # Exit status: 0 all is as docs/library.md says, 1 something is not.
 set -euo pipefail
 test_name=library
 . "$(dirname "$(readlink -f "$0")")/../lib/cluster.sh"
-build=$(readlink -f "$1") cache=${XDG_CACHE_HOME:-$HOME/.cache}
+[[ $# = 2 && $1 =~ ^(installed|fetched)$ ]] || die 64 "usage: $0 installed|fetched BUILD"
+way=$1 build=$(readlink -f "$2") cache=${XDG_CACHE_HOME:-$HOME/.cache}
 PATH=$build:$PATH
 require test lockd lockctl cmake ninja git nm
-rm -rf "$build/tests/library"
-mkdir -p "$build/tests/library/project"
-set_up "$build/tests/library"
+rm -rf "$build/tests/library-$way"
+mkdir -p "$build/tests/library-$way/project"
+set_up "$build/tests/library-$way"
 cd "$directory"
 
 cp "$root"/tests/library/{CMakeLists.txt,checks.cpp} project
@@ -86,31 +89,38 @@ run_with_certificates() {
   stop server0
 }
 
-cmake --install "$build" --prefix "$directory/prefix" >/dev/null
-# A program that was linked against a release finds the library, and every symbol that it had.
-released=$(find prefix -name liblockd.so.0.2)
-nm -D --defined-only "$released" | awk '{print $3}' >symbols
-missing=$(grep -vxFf symbols "$root"/tests/released/*/liblockd.symbols) || [ $? = 1 ]
-[ -z "$missing" ] || { echo "FAILED  the library lacks symbols of a release: $missing"; exit 1; }
-built installed -DCMAKE_PREFIX_PATH="$directory/prefix"
-run_checks installed
-run_released_programs "$directory/$released"
-run_with_certificates installed
+check_installed() {
+  cmake --install "$build" --prefix "$directory/prefix" >/dev/null
+  # A program that was linked against a release finds the library, and every symbol that it had.
+  released=$(find prefix -name liblockd.so.0.2)
+  nm -D --defined-only "$released" | awk '{print $3}' >symbols
+  missing=$(grep -vxFf symbols "$root"/tests/released/*/liblockd.symbols) || [ $? = 1 ]
+  [ -z "$missing" ] || { echo "FAILED  the library lacks symbols of a release: $missing"; exit 1; }
+  built installed -DCMAKE_PREFIX_PATH="$directory/prefix"
+  run_checks installed
+  run_released_programs "$directory/$released"
+  run_with_certificates installed
+}
 
-git init -q -b main repository
-git -C "$root" ls-files -z --cached --others --exclude-standard |
-  tar -C "$root" --null --ignore-failed-read -T - -cf - | tar -xf - -C repository
-git -C repository add -A
-GIT_CONFIG_GLOBAL=/dev/null git -C repository -c user.name=test -c user.email=test@example.invalid commit -q -m library
-built fetched -DLOCKD_REPOSITORY="file://$directory/repository"
-cmake --build fetched --target help >targets
-if grep -E '^(lockd|lockctl|raftsim|test_.*|net):' targets; then
-  echo "FAILED  a project that wants the library alone gets more"
-  exit 1
-fi
-run_checks fetched
+check_fetched() {
+  git init -q -b main repository
+  git -C "$root" ls-files -z --cached --others --exclude-standard |
+    tar -C "$root" --null --ignore-failed-read -T - -cf - | tar -xf - -C repository
+  git -C repository add -A
+  GIT_CONFIG_GLOBAL=/dev/null git -C repository -c user.name=test -c user.email=test@example.invalid \
+    commit -q -m library
+  built fetched -DLOCKD_REPOSITORY="file://$directory/repository"
+  cmake --build fetched --target help >targets
+  if grep -E '^(lockd|lockctl|raftsim|test_.*|net):' targets; then
+    echo "FAILED  a project that wants the library alone gets more"
+    exit 1
+  fi
+  run_checks fetched
 
-# The project has no build type. What it installs of the library is a package that another project can use.
-cmake --install fetched --prefix "$directory/fetched-prefix" >/dev/null
-built downstream -DCMAKE_PREFIX_PATH="$directory/fetched-prefix"
-grep -q "^lockd_DIR:PATH=$directory/fetched-prefix/" downstream/CMakeCache.txt || die 1 "another package was found"
+  # The project has no build type. What it installs of the library is a package that another project can use.
+  cmake --install fetched --prefix "$directory/fetched-prefix" >/dev/null
+  built downstream -DCMAKE_PREFIX_PATH="$directory/fetched-prefix"
+  grep -q "^lockd_DIR:PATH=$directory/fetched-prefix/" downstream/CMakeCache.txt || die 1 "another package was found"
+}
+
+"check_$way"

@@ -149,9 +149,15 @@ recovery() {
 
 cluster() {
   unset ${!LOCKD_*}
-  sample dev-up dev up --dir . --servers 2 --http --redis
+  sample dev-up dev up --dir . --servers 2 --http --redis --faults
   sample dev-add dev add
+  sample dev-up dev endpoints worker
+  sample dev-fault dev partition worker
+  sample dev-fault dev delay 1s worker --from 1 --for 1h
+  quietly lockctl dev heal --for 10m
   sample dev-status dev status
+  lockctl --output json dev status | jq -c '.faults[]' | label dev-fault
+  sample dev-logs dev logs
   sample members members
   sample changed members priority 2 5
   sample raise-level members raise-level

@@ -16,7 +16,7 @@ using FieldTypes = std::map<std::string, std::set<std::string>>;
 // The members of these objects are data, or are described under another path.
 bool is_opaque(const std::string& path) {
   return path == "slots" || path == "groups" || path == "holder" || path == "view" ||
-         path == "member.labels" || path == "job.result";
+         path == "member.labels" || path == "job.result" || path == "clients" || path == "faults[]";
 }
 
 void add_fields(const nlohmann::json& value, const std::string& path, FieldTypes& fields) {

@@ -241,6 +241,18 @@ Table redis_limits() {
   });
 }
 
+Table local_cluster_limits() {
+  const char* relay = "net/relay/relay.hpp";
+  return table_of({
+      {"Named clients", as_count, "cli/lockctl/dev/client_endpoints.cpp", "kNamedClientsMax"},
+      {"Faults", as_count, "cli/lockctl/dev/faults.cpp", "kDevFaultsMax"},
+      {"Delay", as_time, "cli/lockctl/cluster/dev_fault.hpp", "kDevDelayMax"},
+      {"Connections through the relay", as_count, relay, "kConnectionsMax"},
+      {"Held data in one direction of a connection", as_size, relay, "kQueueBytesMax"},
+      {"Held data of all connections", as_size, relay, "kTotalBytesMax"},
+  });
+}
+
 Table file_limits() {
   const char* file = "cli/common/config_text.hpp";
   return table_of({
@@ -261,6 +273,7 @@ TEST(Reference, ShowsTheValueOfEveryLimit) {
   page.fill("connections", connection_limits());
   page.fill("http", http_limits());
   page.fill("redis", redis_limits());
+  page.fill("local", local_cluster_limits());
   page.fill("files", file_limits());
   page.check();
 }

@@ -105,6 +105,7 @@ const std::map<std::string, Prefixes> kMayInclude = {
     {"net/transport/", with(kSockets, {"<openssl/"})},
     {"net/client/", with(kSockets, {"core/client/", "net/transport/"})},
     {"net/log/", {"core/json/", "net/os/", "net/tls/", "<boost/asio"}},
+    {"net/relay/", {"net/os/", "<boost/asio"}},
     {"net/render/", {"core/api/"}},
     {"net/peers/", kNetwork},
     {"net/server/", with(kNetwork, {"net/peers/"})},
@@ -166,8 +167,10 @@ const std::map<std::string, Prefixes> kMayInclude = {
     {"cli/lockctl/kv/", below_lockctl({"args", "output", "cluster", "verbs", "kv", "<nlohmann/"})},
     {"cli/lockctl/groups/", below_lockctl({"args", "output", "cluster", "groups"})},
     {"cli/lockctl/access/", below_lockctl({"args", "output", "cluster", "access"})},
-    {"cli/lockctl/dev/", below_lockctl({"args", "output", "cluster", "dev"})},
     {"cli/lockctl/cert/", below_lockctl({"args", "output", "cluster", "cert"})},
+    {"cli/lockctl/dev/relay/", below_lockctl({"process", "cluster", "dev/relay", "<boost/asio"})},
+    {"cli/lockctl/dev/", below_lockctl({"args", "output", "process", "cluster", "cert/directory.hpp", "dev",
+                                        "<boost/asio", "<nlohmann/"})},
     {"cli/lockctl/bench/", below_lockctl({"args", "output", "cluster", "bench", "<boost/asio"})},
 };
 // One source each, because a library is wanted there and nowhere else in its folder.

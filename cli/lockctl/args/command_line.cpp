@@ -30,6 +30,7 @@ struct Scan {
   const CLI::App* verb = nullptr;    // the innermost subcommand, or the program itself
   std::vector<std::string> own;      // lockctl's arguments
   std::vector<std::string> command;  // the user's command, if `verb` runs one
+  std::optional<std::vector<std::string>> server_flags;
 
   struct UnknownVerb {
     const CLI::App* parent;
@@ -50,6 +51,10 @@ const CLI::Option* find_flag(const CLI::App* verb, const std::string& flag) {
     if (const auto* option = verb->get_option_no_throw(flag)) return option;
   }
   return nullptr;
+}
+
+bool takes_operand(const CLI::App& verb) {
+  return !verb.get_options([](const CLI::Option* option) { return option->get_positional(); }).empty();
 }
 
 // As in CLI11, `-` and `-5` are not flags.
@@ -79,7 +84,12 @@ class Scanner {
     const bool asks_for_version = arguments_.size() == 1 && arguments_.front() == "--version";
     if (scan_.verb == &app_ && !asks_for_version) scan_.declared = declare_verbs(app_, verbs_);
     const auto own_end = arguments_.begin() + static_cast<std::ptrdiff_t>(next_);
-    scan_.own.assign(arguments_.begin(), runs_command() ? own_end : arguments_.end());
+    // `dev restart -- 2` names a server.
+    const bool has_server_flags = scan_.verb != &app_ && scan_.declared.at(scan_.verb).server_flags &&
+                                  own_end != arguments_.end() &&
+                                  (own_end + 1 == arguments_.end() || looks_like_flag(own_end[1]));
+    if (has_server_flags) scan_.server_flags.emplace(own_end + 1, arguments_.end());
+    scan_.own.assign(arguments_.begin(), runs_command() || has_server_flags ? own_end : arguments_.end());
     if (runs_command() && own_end != arguments_.end())
       scan_.command.assign(next_ == dashes_ ? own_end + 1 : own_end, arguments_.end());
     scan_.may_have_command =
@@ -112,8 +122,8 @@ class Scanner {
   // Without `--`, the first word after the lock name starts the command. If the line has `--` or -c, that
   // word is more likely a second name or part of an unquoted value, and stays an error.
   bool starts_command(const std::string& argument) const {
-    return runs_command() && has_operand_ && dashes_ == arguments_.size() && !has_shell_line_ &&
-           !looks_like_flag(argument);
+    return runs_command() && (has_operand_ || !takes_operand(*scan_.verb)) && dashes_ == arguments_.size() &&
+           !has_shell_line_ && !looks_like_flag(argument);
   }
 
   void read_word(const std::string& word) {
@@ -121,8 +131,7 @@ class Scanner {
       scan_.verb = sub;
       return;
     }
-    const auto is_operand = [](const CLI::Option* option) { return option->get_positional(); };
-    if (!scan_.verb->get_options(is_operand).empty()) {
+    if (takes_operand(*scan_.verb)) {
       scan_.may_have_command = scan_.may_have_command || has_operand_;
       has_operand_ = true;
       return;
@@ -239,10 +248,11 @@ Invocation invocation_of(const DeclaredVerb& verb, const GlobalFlags& flags) {
 // The flag may be meant for the command, and exit code 0 would then say that the command has succeeded.
 void refuse_beside_command(const Scan& scan, const std::string& flag) {
   if (!scan.may_have_command) return;
-  const auto verb = "lockctl " + scan.verb->get_name();
+  const auto verb = "lockctl " + scan.declared.at(scan.verb).name;
   throw UsageError("nothing was run, because " + flag +
                    " is an option of lockctl here; put the whole command " + "after the first `--`, as in `" +
-                   verb + " NAME -- COMMAND [ARG...]`, or see `" + verb + " --help`");
+                   verb + (takes_operand(*scan.verb) ? " NAME" : "") + " -- COMMAND [ARG...]`, or see `" +
+                   verb + " --help`");
 }
 
 // Throws UsageError.
@@ -272,6 +282,7 @@ CommandLine parse_scanned(CLI::App& app, const GlobalFlags& global, const std::v
   if (!problem.empty()) throw UsageError(problem);
   const auto& verb = scan.declared.at(&sub);
   if (verb.command) *verb.command = scan.command;
+  if (verb.server_flags) *verb.server_flags = scan.server_flags;
   return invocation_of(verb, global);
 }
 

@@ -17,7 +17,8 @@ void declare_below(CLI::App& parent, const std::string& before, const std::vecto
     out[sub] = {before + verb.name,        read,
                 flags.command_arguments(), flags.replace_operand(),
                 verb.names_lock,           verb.has_result_line,
-                verb.ignores_settings,     flags.is_unparsed()};
+                verb.ignores_settings,     flags.is_unparsed(),
+                flags.server_flags()};
     declare_below(*sub, before + verb.name + " ", verb.below, out);
   }
 }

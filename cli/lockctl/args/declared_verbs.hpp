@@ -22,7 +22,8 @@ struct DeclaredVerb {
   bool names_lock;
   bool has_result_line;
   bool ignores_settings;
-  bool is_unparsed;  // See Flags::unparsed().
+  bool is_unparsed;                                       // See Flags::unparsed().
+  std::optional<std::vector<std::string>>* server_flags;  // nullptr if the verb takes none
 };
 // The entries own the variables that flags are parsed into, so they must live until `app` has parsed.
 using DeclaredVerbs = std::map<const CLI::App*, DeclaredVerb>;

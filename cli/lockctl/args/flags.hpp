@@ -3,6 +3,7 @@
 // CLI11 parses them. Its headers take seconds to compile, so only this folder includes them.
 #pragma once
 
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -49,7 +50,11 @@ class Flags {
   }
   bool is_unparsed() const { return is_unparsed_; }
 
-  // Returns the variable for that command, or nullptr if the verb runs none.
+  // Declares the flags for lockd, which follow `--`. They stay nullopt without `--`.
+  void server_flags(std::optional<std::vector<std::string>>& arguments) { server_flags_ = &arguments; }
+  std::optional<std::vector<std::string>>* server_flags() const { return server_flags_; }
+
+  // Returns the variable for the user's command, or nullptr if the verb runs none.
   std::vector<std::string>* command_arguments() const { return command_; }
   // Returns the flags that were passed to operand_unless().
   const std::vector<const CLI::Option*>& replace_operand() const { return replace_operand_; }
@@ -58,6 +63,7 @@ class Flags {
   CLI::App& verb_;
   const char* section_ = "Options";
   std::vector<std::string>* command_ = nullptr;
+  std::optional<std::vector<std::string>>* server_flags_ = nullptr;
   std::vector<const CLI::Option*> replace_operand_;
   bool is_unparsed_ = false;
 };

@@ -75,6 +75,7 @@ std::string help_text(const CLI::App& verb, const DeclaredVerbs& declared) {
   const auto& its = declared.at(&verb);
   auto page = cli::help_page(verb, "lockctl " + its.name);
   if (its.command) page.usage += its.is_unparsed ? " FILE|FD [COMMAND [ARG...]]" : " [--] COMMAND [ARG...]";
+  if (its.server_flags) page.usage += " [-- LOCKD-FLAG...]";
   page.after_sections =
       "Global options, such as --endpoints, --ns and -o json, are listed by `lockctl --help`.";
   return page.text();

@@ -130,8 +130,9 @@ std::string unknown_argument(const CLI::App& verb, const DeclaredVerbs& declared
   const auto message = "unexpected argument '" + argument + "'";
   if (has_unfinished_pool(verb)) return message + "; separate the names of --any with commas: --any a,b,c";
   if (runs_command) {
-    return message + "; put `--` directly before the command (lockctl " + its->second.name + " " +
-           first_operand(verb) + " -- COMMAND), and quote a value that contains spaces";
+    const auto operand = first_operand(verb);
+    return message + "; put `--` directly before the command (lockctl " + its->second.name +
+           (operand.empty() ? "" : " " + operand) + " -- COMMAND), and quote a value that contains spaces";
   }
   const auto hint = hint_for_words(with_path(verb, argument));
   return message + (hint ? "; " + *hint : see_help(verb));

@@ -13,8 +13,11 @@
 #include <system_error>
 #include <unistd.h>
 
+#include "cli/common/environment.hpp"
 #include "cli/common/process.hpp"
+#include "core/base/parse_integer.hpp"
 #include "core/json/parse.hpp"
+#include "net/os/clock.hpp"
 
 namespace lockctl {
 namespace {
@@ -25,17 +28,115 @@ fs::path file_of(const std::string& folder) {
   return fs::path(folder) / "cluster.json";
 }
 
+DevAddresses parse_addresses(const nlohmann::json& entry) {
+  return {entry.at("endpoint").get<std::string>(), entry.value("http", ""), entry.value("redis", "")};
+}
+
+nlohmann::json addresses_as_json(const DevAddresses& addresses) {
+  return {{"endpoint", addresses.endpoint}, {"http", addresses.http}, {"redis", addresses.redis}};
+}
+
 DevServer parse_server(const nlohmann::json& entry) {
   DevServer server;
+  static_cast<DevAddresses&>(server) = parse_addresses(entry);
   entry.at("node").get_to(server.node);
-  entry.at("endpoint").get_to(server.endpoint);
   entry.at("pid").get_to(server.pid);
   entry.at("started").get_to(server.started);
   server.joined = entry.value("joined", false);
   server.name = entry.value("name", "node" + std::to_string(server.node));
-  server.http = entry.value("http", "");
-  server.redis = entry.value("redis", "");
+  server.direct = parse_addresses(entry.value("direct", entry));
+  const auto named = entry.value("named", nlohmann::json::object());
+  for (const auto& [client, addresses] : named.items()) server.named[client] = parse_addresses(addresses);
   return server;
+}
+
+nlohmann::json server_as_json(const DevServer& server) {
+  auto entry = addresses_as_json(server);
+  entry.update({{"node", server.node},
+                {"pid", server.pid},
+                {"started", server.started},
+                {"joined", server.joined},
+                {"name", server.name}});
+  if (server.direct.endpoint != server.endpoint) entry["direct"] = addresses_as_json(server.direct);
+  for (const auto& [client, addresses] : server.named) entry["named"][client] = addresses_as_json(addresses);
+  return entry;
+}
+
+// The files of versions before 0.6.0 have no settings.
+DevSettings parse_dev_settings(const nlohmann::json& entry, const DevServer& first) {
+  return {entry.value("http", !first.http.empty()),
+          entry.value("redis", !first.redis.empty()),
+          entry.value("tls", false),
+          entry.value("relay", false),
+          {entry.value("lockd", ""), entry.value("flags", std::vector<std::string>()),
+           entry.value("directory", "")}};
+}
+
+nlohmann::json settings_as_json(const DevSettings& settings) {
+  return {{"http", settings.has_http},
+          {"redis", settings.has_redis},
+          {"tls", settings.has_tls},
+          {"relay", settings.has_relay},
+          {"lockd", settings.program.path},
+          {"flags", settings.program.flags},
+          {"directory", settings.program.directory}};
+}
+
+// Returns nullopt if a value is out of range.
+std::optional<DevFault> parse_fault(const nlohmann::json& entry) {
+  const auto duration = [&](const char* key) { return base::Duration(entry.at(key).get<std::int64_t>()); };
+  const auto kind = entry.at("kind").get<std::uint8_t>(), direction = entry.at("direction").get<std::uint8_t>();
+  const DevFault fault{static_cast<DevFault::Kind>(kind),
+                       entry.at("targets").get<std::vector<DevParty>>(),
+                       entry.at("others").get<std::vector<DevParty>>(),
+                       static_cast<DevFault::Direction>(direction),
+                       duration("delay_ns"),
+                       duration("jitter_ns"),
+                       {duration("resumes_at_ns")},
+                       {duration("ends_at_ns")}};
+  const bool is_valid = kind < std::size(kDevFaultKinds) && direction < std::size(kDevFaultDirections) &&
+                        base::Duration(0) <= fault.jitter && fault.jitter <= fault.delay &&
+                        fault.delay <= kDevDelayMax;
+  return is_valid ? std::optional(fault) : std::nullopt;
+}
+
+nlohmann::json fault_as_json(const DevFault& fault) {
+  return {{"kind", fault.kind},
+          {"targets", fault.targets},
+          {"others", fault.others},
+          {"direction", fault.direction},
+          {"delay_ns", fault.delay.count()},
+          {"jitter_ns", fault.jitter.count()},
+          {"resumes_at_ns", fault.resumes_at.since_origin.count()},
+          {"ends_at_ns", fault.ends_at.since_origin.count()}};
+}
+
+// Returns nullopt, or throws nlohmann::json::exception, if the file is damaged.
+std::optional<DevCluster> parse_cluster(const std::string& folder, const nlohmann::json& state) {
+  DevCluster cluster{folder, state.at("name").get<std::string>(), {}, 0, state.value("begun", false)};
+  for (const auto& entry : state.at("servers")) cluster.servers.push_back(parse_server(entry));
+  if (cluster.servers.empty()) return std::nullopt;
+  cluster.last_node = state.value("last_node", std::uint64_t{cluster.servers.size()});
+  cluster.settings =
+      parse_dev_settings(state.value("settings", nlohmann::json::object()), cluster.servers.front());
+  for (const auto& entry : state.value("faults", nlohmann::json::array())) {
+    auto fault = parse_fault(entry);
+    if (!fault) return std::nullopt;
+    cluster.faults.push_back(std::move(*fault));
+  }
+  return cluster;
+}
+
+// Returns the lock that another process has on the file, or nullopt if this user cannot tell. Asking for its
+// holder does not take it.
+std::optional<struct flock> lock_on_file(const std::string& path) {
+  const int fd = ::open(path.c_str(), O_RDONLY | O_NONBLOCK | O_CLOEXEC);
+  if (fd < 0) return std::nullopt;
+  struct flock lock {};
+  lock.l_type = F_WRLCK;
+  const bool is_known = ::fcntl(fd, F_GETLK, &lock) == 0;
+  ::close(fd);
+  return is_known ? std::optional(lock) : std::nullopt;
 }
 
 // The pids in cluster.json are those of the original in a copy of the file, and mean nothing in a container.
@@ -45,6 +146,9 @@ void verify_processes(DevCluster& cluster) {
     if (in_use == false && server.running()) server.pid = 0;
     server.is_unmanaged = in_use == true && !server.running();
   }
+  // Faults end with the relay.
+  if (!cluster.relay_pid()) cluster.faults.clear();
+  std::erase_if(cluster.faults, [](const DevFault& fault) { return fault.ends_at <= net::now(); });
 }
 
 base::Error access_error(const std::string& action, const std::string& path, int error) {
@@ -81,6 +185,10 @@ DevLock::DevLock(const std::string& folder) {
 
 DevLock::~DevLock() {
   if (fd_ >= 0) ::close(fd_);
+}
+
+std::optional<std::uint16_t> port_of(const std::string& address) {
+  return base::parse_integer<std::uint16_t>(std::string_view(address).substr(address.rfind(':') + 1));
 }
 
 bool DevServer::running() const {
@@ -121,15 +229,43 @@ bool DevCluster::has_moved_under(const DevServer& server) const {
          !fs::equivalent(fs::path(*std::next(flag)).parent_path(), folder, missing);
 }
 
-// The store keeps SQLite's lock for as long as it is open. Asking for its holder does not take it.
+std::optional<pid_t> DevCluster::relay_pid() const {
+  const auto lock = settings.has_relay ? lock_on_file(relay_file()) : std::nullopt;
+  return lock && lock->l_type != F_UNLCK ? std::optional(lock->l_pid) : std::nullopt;
+}
+
+bool DevCluster::has_active_fault() const {
+  return std::ranges::any_of(faults, [](const DevFault& fault) { return fault.is_active(net::now()); });
+}
+
+bool DevCluster::is_cut(const DevServer& one, const DevServer& other) const {
+  return std::ranges::any_of(faults, [&](const DevFault& fault) {
+    return fault.is_cut() && fault.is_active(net::now()) && fault.affects_link(one.party(), other.party());
+  });
+}
+
+bool DevCluster::is_affected(const DevServer& server, const DevFault& fault) const {
+  auto parties = named_clients();
+  parties.emplace_back(kUnnamedClient);
+  for (const auto& other : servers) parties.push_back(other.party());
+  return std::ranges::any_of(parties,
+                             [&](const DevParty& other) { return fault.affects_link(server.party(), other); });
+}
+
+bool DevCluster::has_link_for(const DevFault& fault) const {
+  return std::ranges::any_of(servers, [&](const DevServer& server) { return is_affected(server, fault); });
+}
+
+std::vector<std::string> DevCluster::named_clients() const {
+  std::vector<std::string> names;
+  for (const auto& [client, addresses] : servers.front().named) names.push_back(client);
+  return names;
+}
+
+// The store keeps SQLite's lock for as long as it is open.
 std::optional<bool> DevCluster::is_database_in_use(const DevServer& server) const {
-  const int fd = ::open((data_of(server) + "/lockd.db").c_str(), O_RDONLY | O_NONBLOCK | O_CLOEXEC);
-  if (fd < 0) return std::nullopt;
-  struct flock lock {};
-  lock.l_type = F_WRLCK;
-  const bool is_known = ::fcntl(fd, F_GETLK, &lock) == 0;
-  ::close(fd);
-  return is_known ? std::optional(lock.l_type != F_UNLCK) : std::nullopt;
+  const auto lock = lock_on_file(data_of(server) + "/lockd.db");
+  return lock ? std::optional(lock->l_type != F_UNLCK) : std::nullopt;
 }
 
 base::Result<std::optional<DevCluster>> load_dev_cluster(const std::string& folder) {
@@ -141,11 +277,7 @@ base::Result<std::optional<DevCluster>> load_dev_cluster(const std::string& fold
   text << file.rdbuf();
   const auto parsed = bounded_json::parse(text.str(), bounded_json::kRequestValuesMax);
   try {
-    const auto state = parsed ? parsed.value() : nlohmann::json();
-    DevCluster cluster{folder, state.at("name").get<std::string>(), {}, 0, state.value("begun", false)};
-    for (const auto& entry : state.at("servers")) cluster.servers.push_back(parse_server(entry));
-    cluster.last_node = state.value("last_node", std::uint64_t{cluster.servers.size()});
-    if (!cluster.servers.empty()) return std::optional(cluster);
+    if (auto cluster = parse_cluster(folder, parsed ? parsed.value() : nlohmann::json())) return cluster;
   } catch (const nlohmann::json::exception&) {
   }
   return base::Error{file_of(folder).string() + " is damaged; stop the servers of that cluster and delete " +
@@ -153,7 +285,8 @@ base::Result<std::optional<DevCluster>> load_dev_cluster(const std::string& fold
 }
 
 std::string dev_folder_of(const std::string& folder) {
-  return (fs::absolute(folder.empty() ? "." : folder) / kDevFolder).lexically_normal().string();
+  const auto chosen = folder.empty() ? cli::environment(kDevDirVariable) : folder;
+  return (fs::absolute(chosen.empty() ? "." : chosen) / kDevFolder).lexically_normal().string();
 }
 
 base::Result<std::optional<DevCluster>> chosen_dev_cluster(const std::string& folder) {
@@ -166,7 +299,9 @@ base::Result<DevCluster> existing_dev_cluster(const std::string& folder) {
   const auto found = chosen_dev_cluster(folder);
   if (!found) return found.failure();
   if (!found.value()) {
-    return base::Error{"no local cluster in " + (folder.empty() ? "this directory or above" : folder) +
+    const auto variable = cli::environment(kDevDirVariable);
+    const auto searched = variable.empty() ? "this directory or above" : variable + " (" + kDevDirVariable + ")";
+    return base::Error{"no local cluster in " + (folder.empty() ? searched : folder) +
                        "; start one with `lockctl dev up`"};
   }
   return *found.value();
@@ -184,26 +319,22 @@ base::Result<LockedDevCluster> lock_dev_cluster(const std::string& folder) {
 }
 
 base::Status save_dev_cluster(const DevCluster& cluster) {
-  auto servers = nlohmann::json::array();
-  for (const auto& server : cluster.servers) {
-    servers.push_back({{"node", server.node},
-                       {"endpoint", server.endpoint},
-                       {"pid", server.pid},
-                       {"started", server.started},
-                       {"joined", server.joined},
-                       {"name", server.name},
-                       {"http", server.http},
-                       {"redis", server.redis}});
-  }
+  nlohmann::json state{{"name", cluster.name},
+                       {"last_node", cluster.last_node},
+                       {"begun", cluster.begun},
+                       {"settings", settings_as_json(cluster.settings)}};
+  for (const auto& server : cluster.servers) state["servers"].push_back(server_as_json(server));
+  for (const auto& fault : cluster.faults) state["faults"].push_back(fault_as_json(fault));
   const auto path = file_of(cluster.folder);
+  std::string text;
+  try {
+    text = state.dump(2);
+  } catch (const nlohmann::json::type_error&) {
+    return base::Error{"cannot write " + path.string() + ": the path of lockd and its flags must be UTF-8"};
+  }
   const auto next = path.string() + ".new";
   std::ofstream file(next);
-  file << nlohmann::json{{"name", cluster.name},
-                         {"servers", servers},
-                         {"last_node", cluster.last_node},
-                         {"begun", cluster.begun}}
-              .dump(2)
-       << "\n";
+  file << text << "\n";
   file.close();
   std::error_code error;
   if (file) fs::rename(next, path, error);
@@ -213,6 +344,7 @@ base::Status save_dev_cluster(const DevCluster& cluster) {
 }
 
 base::Result<std::optional<DevCluster>> find_dev_cluster() {
+  if (!cli::environment(kDevDirVariable).empty()) return load_dev_cluster(dev_folder_of(""));
   std::error_code error;
   auto folder = fs::current_path(error);
   while (!error) {

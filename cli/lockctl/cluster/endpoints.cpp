@@ -34,7 +34,10 @@ std::optional<DevCluster> chosen_local;
 // Returns whether the endpoints belong to the local cluster of `lockctl dev up`, as when a locked command
 // inherits them in LOCKD_ENDPOINTS. That cluster listens only on loopback.
 bool is_local_cluster(const DevCluster& local, const std::vector<std::string>& endpoints) {
-  const auto its = local.endpoints();
+  auto its = local.endpoints();
+  for (const auto& server : local.servers) {
+    for (const auto& [client, addresses] : server.named) its.push_back(addresses.endpoint);
+  }
   return std::ranges::all_of(endpoints, [&](const std::string& endpoint) {
     return endpoint.starts_with("127.0.0.1:") && std::ranges::find(its, endpoint) != its.end();
   });
@@ -87,15 +90,19 @@ std::string reported_fault(const std::vector<std::string>& endpoints) {
   return text;
 }
 
-// Returns advice with a leading separator if the endpoints are those of a local cluster that lacks servers.
+// Returns advice with a leading separator if the endpoints are those of a local cluster that lacks servers,
+// or has a network fault.
 std::string dev_up_hint(const std::vector<std::string>& endpoints) {
   const auto found = chosen_dev_cluster("");
   if (!found || !found.value() || !is_local_cluster(*found.value(), endpoints)) return "";
   const auto& local = *found.value();
   const auto running = local.running_endpoints().size();
+  const auto subject = "; the local cluster in " + local.folder;
+  if (local.settings.has_relay && running != 0 && !local.relay_pid())
+    return subject + " has lost its relay; start it with `lockctl dev up`";
+  if (local.has_active_fault()) return subject + " has network faults; see `lockctl dev status`";
   if (running == local.servers.size()) return "";
-  return "; the local cluster in " + local.folder +
-         (running == 0 ? " is stopped; start it" : " has servers that are down; start them") +
+  return subject + (running == 0 ? " is stopped; start it" : " has servers that are down; start them") +
          " with `lockctl dev up`";
 }
 
@@ -116,13 +123,15 @@ std::optional<std::string> dev_cluster_conflict(const Global& global, const DevC
 }
 
 base::Status check_no_foreign_server(const DevCluster& local) {
+  const bool has_relay = local.relay_pid().has_value();
   for (const auto& server : local.servers) {
+    const auto& address = has_relay ? server.direct.endpoint : server.endpoint;
     const auto is_down = [&] { return local.is_database_in_use(server) == false; };
     // The server may be starting meanwhile, but it replies only after it has opened its database.
-    if (!is_down() || !probe({server.endpoint}).any_listens ||
-        !health_of({server.endpoint}, kHealthTimeout).front().health || !is_down())
+    if (!is_down() || !probe({address}).any_listens || !health_of({address}, kHealthTimeout).front().health ||
+        !is_down())
       continue;
-    return base::Error{"another lockd is using " + server.endpoint + ", the address of server " +
+    return base::Error{"another lockd is using " + address + ", the address of server " +
                        std::to_string(server.node) + " in " + local.folder +
                        "; stop it and run `lockctl dev up`, or delete one of the two clusters with `lockctl "
                        "dev down`"};
@@ -141,7 +150,7 @@ base::Result<std::vector<std::string>> find_endpoints(const Global& global) {
   const auto* dev = local && local.value() ? &*local.value() : nullptr;
   if (global.endpoints.empty()) {
     if (!dev) return no_cluster(global);
-    disable_tls(global);
+    if (auto opened = open_local_security(global, *dev); !opened) return opened.failure();
     if (auto alone = check_no_foreign_server(*dev); !alone) return alone.failure();
     chosen_local = *dev;
     return dev->endpoints();
@@ -150,11 +159,10 @@ base::Result<std::vector<std::string>> find_endpoints(const Global& global) {
   if (!endpoints) return base::Error{origin.name + ": " + endpoints.error()};
   if (const auto conflict = dev && !is_explicit ? dev_cluster_conflict(global, *dev) : std::nullopt)
     return base::Error{*conflict};
-  if (dev && is_local_cluster(*dev, endpoints.value())) {
-    disable_tls(global);
-    return endpoints;
-  }
-  if (auto opened = open_security(global, endpoints.value()); !opened) return opened.failure();
+  const auto opened = dev && is_local_cluster(*dev, endpoints.value())
+                          ? open_local_security(global, *dev)
+                          : open_security(global, endpoints.value());
+  if (!opened) return opened.failure();
   return endpoints;
 }
 

@@ -2,6 +2,7 @@
 
 #include <filesystem>
 
+#include "cli/common/environment.hpp"
 #include "cli/lockctl/output/diagnostics.hpp"
 #include "net/tls/credentials.hpp"
 
@@ -35,6 +36,16 @@ std::vector<std::string> config_environment(const Global& global) {
   return {"LOCKCTL_CONFIG=" + global.nested_config};
 }
 
+// A command in another directory cannot detect that the cluster is local, so it gets LOCKD_CA=none.
+void disable_tls(const Global& global) {
+  opened() = {{}, config_environment(global)};
+  const auto home = net::home_folder();
+  std::error_code error;
+  const bool has_authorities = home && fs::exists(home.value() + "/ca.crt", error);
+  if (!global.security.authorities.empty() || has_authorities)
+    opened().environment.emplace_back("LOCKD_CA=none");
+}
+
 }  // namespace
 
 const net::Security& security() {
@@ -45,14 +56,23 @@ std::vector<std::string> security_environment() {
   return opened().environment;
 }
 
-// A command in another directory cannot detect that the cluster is local, so it gets LOCKD_CA=none.
-void disable_tls(const Global& global) {
-  opened() = {{}, config_environment(global)};
-  const auto home = net::home_folder();
-  std::error_code error;
-  const bool has_authorities = home && fs::exists(home.value() + "/ca.crt", error);
-  if (!global.security.authorities.empty() || has_authorities)
-    opened().environment.emplace_back("LOCKD_CA=none");
+base::Status open_local_security(const Global& global, const DevCluster& cluster) {
+  if (!cluster.settings.has_tls) {
+    disable_tls(global);
+    return base::Done{};
+  }
+  const auto given = [&](const char* key, const std::string& value) {
+    return global.origin_of(key).kind == Origin::Kind::file ? "" : value;
+  };
+  auto local = global;
+  auto& files = local.security;
+  files = {given("cert", files.certificate), given("key", files.key), cluster.tls_file("ca.crt"),
+           given("access-key-file", files.access_key)};
+  if ((files.certificate + files.key + files.access_key + cli::environment("LOCKD_ACCESS_KEY")).empty()) {
+    files.certificate = cluster.tls_file("client.crt");
+    files.key = cluster.tls_file("client.key");
+  }
+  return open_security(local, cluster.endpoints());
 }
 
 base::Status open_security(const Global& global, const std::vector<std::string>& endpoints) {

@@ -5,6 +5,7 @@
 #include <vector>
 
 #include "cli/lockctl/args/global.hpp"
+#include "cli/lockctl/cluster/dev_cluster.hpp"
 #include "core/base/result.hpp"
 #include "net/tls/security.hpp"
 
@@ -13,8 +14,9 @@ namespace lockctl {
 // TLS is off until open_security() is called.
 const net::Security& security();
 
-// Turns TLS off for a local cluster of `lockctl dev`, whatever credentials exist for other clusters.
-void disable_tls(const Global& global);
+// For a local cluster of `lockctl dev`, whatever credentials exist for other clusters. Turns TLS off, or uses
+// the cluster's CA. A flag or a variable can then replace the cluster's own client certificate.
+base::Status open_local_security(const Global& global, const DevCluster& cluster);
 
 // Calls net::open_client_security() with the global settings.
 base::Status open_security(const Global& global, const std::vector<std::string>& endpoints);

@@ -33,17 +33,6 @@ struct DevDown {
   bool keep = false;
 };
 
-// cluster.json goes last, so that the command can be repeated after a failure.
-base::Status remove_cluster(const DevCluster& cluster) {
-  for (const auto& server : cluster.servers) {
-    if (auto removed = remove_files(cluster, server); !removed) return removed;
-  }
-  std::error_code error;
-  fs::remove_all(cluster.folder, error);
-  if (error) return base::Error{"cannot remove " + cluster.folder + ": " + error.message()};
-  return base::Done{};
-}
-
 int execute(const Global& global, const DevDown& down) {
   const auto found = lock_dev_cluster(down.folder);
   if (!found) return fail(found.failure(), cli::kNo);
@@ -54,8 +43,7 @@ int execute(const Global& global, const DevDown& down) {
                     cli::shell_word(fs::path(cluster.folder).parent_path().string()) + "`",
                 cli::kNo);
   }
-  if (const auto stopped = stop_servers(cluster.servers); !stopped)
-    return fail(stopped.failure(), cli::kFailed);
+  if (const auto stopped = stop_cluster(cluster); !stopped) return fail(stopped.failure(), cli::kFailed);
   if (!down.keep) {
     if (const auto removed = remove_cluster(cluster); !removed) return fail(removed.failure(), cli::kFailed);
   }

@@ -6,8 +6,10 @@
 #include "cli/lockctl/args/values.hpp"
 #include "cli/lockctl/cluster/client.hpp"
 #include "cli/lockctl/cluster/endpoints.hpp"
-#include "cli/lockctl/cluster/server_health.hpp"
+#include "cli/lockctl/dev/addresses.hpp"
 #include "cli/lockctl/dev/dev.hpp"
+#include "cli/lockctl/dev/leader.hpp"
+#include "cli/lockctl/dev/relay/relay_process.hpp"
 #include "cli/lockctl/dev/server.hpp"
 #include "cli/lockctl/output/diagnostics.hpp"
 #include "cli/lockctl/output/json.hpp"
@@ -18,7 +20,8 @@ namespace {
 
 constexpr const char* kDevAddHelp = R"(
 The cluster keeps serving while the server joins. This waits until the new server is a voter or, if
-the cluster already has nine voters, a learner.
+the cluster already has nine voters, a learner. It gets the settings of the cluster, and free ports
+for HTTP and Redis if the cluster serves those.
 
 Examples:
   # Add a server
@@ -74,7 +77,8 @@ base::Result<lock::MemberView> await_member(const DevCluster& cluster, const Dev
 base::Status delete_server(DevCluster& cluster, std::vector<DevServer>::iterator server) {
   if (auto removed = remove_files(cluster, *server); !removed) return removed;
   cluster.servers.erase(server);
-  return save_dev_cluster(cluster);
+  std::erase_if(cluster.faults, [&](const DevFault& fault) { return !cluster.has_link_for(fault); });
+  return publish_dev_cluster(cluster);
 }
 
 struct DevAdd {
@@ -83,22 +87,14 @@ struct DevAdd {
 };
 
 int execute(const Global& global, const DevAdd& add) {
-  auto found = lock_dev_cluster(add.folder);
+  auto found = open_locked_dev_cluster(global, add.folder);
   if (!found) return fail(found.failure(), cli::kNo);
   auto& cluster = found->cluster;
-  const auto others = endpoints_in_service(cluster);
+  const auto others = control_endpoints(cluster);
   if (!others) return fail(others.failure(), cli::kFailed);
-  const auto lockd = find_lockd();
+  const auto lockd = find_lockd(cluster.settings.program);
   if (!lockd) return fail(lockd.failure(), cli::kFailed);
-  const auto ports = choose_ports(add.port, 1);
-  if (!ports) return fail(ports.failure(), cli::kFailed);
-  const auto endpoint = "127.0.0.1:" + std::to_string(ports->front());
-  if (const auto owner = std::ranges::find(cluster.servers, endpoint, &DevServer::endpoint);
-      owner != cluster.servers.end())
-    return fail(endpoint + " is the address of " + title_of(*owner) + "; choose another --port",
-                cli::kFailed);
-  const auto number = ++cluster.last_node;
-  cluster.servers.push_back({number, endpoint, 0, 0, true, "node" + std::to_string(number)});
+  if (const auto added = add_server(cluster, add.port); !added) return fail(added.failure(), cli::kFailed);
   auto& server = cluster.servers.back();
   if (const auto started = start_server(lockd.value(), cluster, server); !started)
     return fail(started.error(), cli::kFailed);
@@ -109,7 +105,7 @@ int execute(const Global& global, const DevAdd& add) {
   }
   server.node = joined->id.value;
   cluster.last_node = std::max(cluster.last_node, server.node);
-  if (const auto saved = save_dev_cluster(cluster); !saved) return fail(saved.error(), cli::kFailed);
+  if (const auto saved = publish_dev_cluster(cluster); !saved) return fail(saved.error(), cli::kFailed);
   if (global.output == Output::json)
     print(json_object({{"node", server.node}, {"endpoint", server.endpoint}, {"folder", cluster.folder}}));
   print_notice(global.quiet, title_of(server) + " joined on " + server.endpoint +
@@ -123,7 +119,7 @@ struct DevRemove {
 };
 
 int execute(const Global& global, const DevRemove& remove) {
-  auto found = lock_dev_cluster(remove.folder);
+  auto found = open_locked_dev_cluster(global, remove.folder);
   if (!found) return fail(found.failure(), cli::kNo);
   auto& cluster = found->cluster;
   const auto server = find_server(cluster, remove.node);
@@ -132,7 +128,7 @@ int execute(const Global& global, const DevRemove& remove) {
     return fail(
         "cannot remove " + title_of(*server.value()) + ": it is the last server; use `lockctl dev down`",
         cli::kNo);
-  const auto endpoints = endpoints_in_service(cluster);
+  const auto endpoints = control_endpoints(cluster);
   if (!endpoints) return fail(endpoints.failure(), cli::kNotInTime);
   ClusterClient client(endpoints.value(), kSessionTtl, "dev remove");
   const auto outcome =
@@ -180,7 +176,7 @@ struct DevRemoveFlags : DirFlags {
 
 std::vector<std::uint64_t> skip_removed_servers(const Global& global, const DevCluster& cluster) {
   std::vector<std::uint64_t> removed;
-  const auto endpoints = endpoints_in_service(cluster);
+  const auto endpoints = control_endpoints(cluster);
   if (!endpoints) return removed;
   ClusterClient client(endpoints.value(), kSessionTtl, "dev");
   const auto members = members_within(client, kServerTimeout);

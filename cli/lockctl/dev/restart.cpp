@@ -1,6 +1,7 @@
 // lockctl dev restart: a rolling restart of the local cluster.
 #include <algorithm>
 #include <thread>
+#include <utility>
 
 #include "cli/common/exit_code.hpp"
 #include "cli/lockctl/args/values.hpp"
@@ -8,31 +9,52 @@
 #include "cli/lockctl/cluster/endpoints.hpp"
 #include "cli/lockctl/cluster/server_health.hpp"
 #include "cli/lockctl/dev/dev.hpp"
+#include "cli/lockctl/dev/leader.hpp"
+#include "cli/lockctl/dev/program_flags.hpp"
 #include "cli/lockctl/dev/server.hpp"
 #include "cli/lockctl/output/diagnostics.hpp"
+#include "net/os/clock.hpp"
 
 namespace lockctl {
 namespace {
 
 constexpr const char* kDevRestartHelp = R"(
 A rolling restart restarts one server at a time, the leader last, and waits for each to catch up.
+A server that is down is started. Without a majority, or behind a partition, it only has to run.
+
+--lockd and the flags after `--` replace those of the cluster. Each server gets them at its next
+start. A `--` without flags removes them.
 
 Examples:
   # Restart all servers
   lockctl dev restart
 
-  # Restart server 2
-  lockctl dev restart 2)";
+  # Restart server 2, or start it after `lockctl dev kill 2`
+  lockctl dev restart 2
+
+  # Restart all servers with another setting
+  lockctl dev restart -- --heartbeat 20ms)";
 
 using namespace std::chrono_literals;
 
-base::Status await_caught_up(const DevCluster& cluster, const DevServer& server, std::uint64_t commit) {
+bool can_catch_up(const DevCluster& cluster, const DevServer& server) {
+  return can_elect_leader(cluster) && std::ranges::none_of(cluster.servers, [&](const DevServer& other) {
+           return cluster.is_cut(server, other);
+         });
+}
+
+// Returns how the server has come back.
+base::Result<std::string> await_return(const DevCluster& cluster, const DevServer& server,
+                                       std::uint64_t commit) {
   const auto end = net::now() + kServerTimeout;
   while (net::now() < end) {
     const auto servers = health_of_own(cluster, 500ms);
     const auto its = std::ranges::find(servers, server.endpoint, &ServerHealth::endpoint);
-    if (its != servers.end() && its->health && is_caught_up(*its->health, commit) && leader_of(servers))
-      return base::Done{};
+    if (its != servers.end() && its->health) {
+      if (is_caught_up(*its->health, commit) && leader_of(servers)) return std::string(" and caught up");
+      if (!can_catch_up(cluster, server))
+        return std::string("; it may not catch up while servers are down, paused or cut off");
+    }
     if (!server.running())
       return base::Error{title_of(server) + " exited: " + last_log_line(cluster, server)};
     std::this_thread::sleep_for(20ms);
@@ -40,10 +62,11 @@ base::Status await_caught_up(const DevCluster& cluster, const DevServer& server,
   return base::Error{title_of(server) + " is running but has not caught up; see " + cluster.log_of(server)};
 }
 
-base::Status restart(const std::string& lockd, DevCluster& cluster, DevServer& server, std::uint64_t commit) {
-  if (auto stopped = stop_servers({server}); !stopped) return stopped;
-  if (auto started = start_server(lockd, cluster, server); !started) return started;
-  return await_caught_up(cluster, server, commit);
+base::Result<std::string> restart(const std::string& lockd, DevCluster& cluster, DevServer& server,
+                                  std::uint64_t commit) {
+  if (auto stopped = stop_servers({server}); !stopped) return stopped.failure();
+  if (auto started = start_server(lockd, cluster, server); !started) return started.failure();
+  return await_return(cluster, server, commit);
 }
 
 // The leader is restarted last, so that leadership moves only once.
@@ -59,51 +82,77 @@ std::vector<DevServer>::iterator next_of(DevCluster& cluster, const std::vector<
 
 struct DevRestart {
   std::string folder;
-  std::uint64_t node = 0;  // 0 means all, one after the other
+  std::string target;  // for select_server(); empty means all, one after the other
+  ProgramChange program;
 };
 
+base::Status restart_one(const Global& global, const std::string& lockd, DevCluster& cluster,
+                         std::uint64_t node) {
+  auto& server = *find_server(cluster, node).value();
+  const auto health = health_of_own(cluster, 2s);
+  const auto* leader = leader_of(health);
+  const auto back = restart(lockd, cluster, server, leader ? leader->commit : 0);
+  if (!back) return back.failure();
+  print_notice(global.quiet, title_of(server) + " restarted" + back.value());
+  return base::Done{};
+}
+
+base::Status restart_all(const Global& global, const std::string& lockd, DevCluster& cluster) {
+  if (const auto running = endpoints_in_service(cluster); !running) return running.failure();
+  // A server that was removed would never catch up.
+  auto done =
+      can_elect_leader(cluster) ? skip_removed_servers(global, cluster) : std::vector<std::uint64_t>();
+  while (done.size() < cluster.servers.size()) {
+    const auto leader = await_leader(cluster, global.timeout);
+    if (!leader) return base::Error{"cannot do a rolling restart: " + leader.error()};
+    done.push_back(next_of(cluster, done, leader->node)->node);
+    if (auto restarted = restart_one(global, lockd, cluster, done.back()); !restarted) return restarted;
+  }
+  return base::Done{};
+}
+
 int execute(const Global& global, const DevRestart& wanted) {
-  auto found = lock_dev_cluster(wanted.folder);
+  auto found = open_locked_dev_cluster(global, wanted.folder);
   if (!found) return fail(found.failure(), cli::kNo);
   auto& cluster = found->cluster;
-  const auto lockd = find_lockd();
+  const auto former = std::exchange(cluster.settings.program, wanted.program.applied_to(cluster));
+  const auto lockd = find_lockd(cluster.settings.program);
   if (!lockd) return fail(lockd.failure(), cli::kFailed);
-  if (wanted.node != 0) {
-    if (const auto known = find_server(cluster, wanted.node); !known)
-      return fail(known.failure(), cli::kUsage);
+  std::uint64_t node = 0;
+  if (!wanted.target.empty()) {
+    const auto selected = select_server(cluster, wanted.target, global.timeout);
+    if (!selected) return fail(selected.failure(), is_role(wanted.target) ? cli::kNo : cli::kUsage);
+    node = selected.value()->node;
   }
   if (const auto alone = check_no_foreign_server(cluster); !alone) return fail(alone.failure(), cli::kFailed);
-  if (const auto running = endpoints_in_service(cluster); !running && wanted.node == 0)
-    return fail(running.failure(), cli::kFailed);
-  const std::size_t count = wanted.node != 0 ? 1 : cluster.servers.size();
-  // A server that was removed would never catch up.
-  auto done = wanted.node != 0 ? std::vector<std::uint64_t>() : skip_removed_servers(global, cluster);
-  while (done.size() < count) {
-    const auto health = health_of_own(cluster, 2s);
-    const auto* leader = leader_of(health);
-    auto server = wanted.node != 0 ? find_server(cluster, wanted.node).value()
-                                   : next_of(cluster, done, leader ? leader->node : 0);
-    if (wanted.node == 0 && !leader)
-      return fail("cannot do a rolling restart: the cluster has no leader; see `lockctl dev status`",
-                  cli::kFailed);
-    const auto back = restart(lockd.value(), cluster, *server, leader ? leader->commit : 0);
-    if (!back) return fail(back.failure(), cli::kFailed);
-    print_notice(global.quiet, title_of(*server) + " restarted and caught up");
-    done.push_back(server->node);
-  }
-  return cli::kYes;
+  const auto restarted = node != 0 ? restart_one(global, lockd.value(), cluster, node)
+                                   : restart_all(global, lockd.value(), cluster);
+  if (restarted) return cli::kYes;
+  if (std::exchange(cluster.settings.program, former) == former)
+    return fail(restarted.failure(), cli::kFailed);
+  const auto saved = save_dev_cluster(cluster);
+  return fail(
+      restarted.error() + "; " +
+          (saved ? "the cluster keeps its earlier settings, and `lockctl dev up` starts a server that is down"
+                 : saved.error()),
+      cli::kFailed);
 }
 
 struct DevRestartFlags : DirFlags {
-  std::string node;
+  std::string target;
+  ProgramFlags program;
 
   void declare(Flags& flags) {
-    flags.optional_operand("SERVER", node, "Server id, or all (default: all)");
+    flags.optional_operand("SERVER", target, "Server id, leader, follower or all (default: all)");
+    program.declare(flags);
+    flags.server_flags(program.server_flags);
     DirFlags::declare(flags);
   }
   Action read(const Global& global) const {
-    const bool all = node.empty() || node == "all";
-    return action_for(global, DevRestart{folder, all ? 0 : read_server_id(node).value});
+    const bool all = target.empty() || target == "all";
+    if (!all && !is_role(target)) read_server_id(target);
+    auto change = program.read();
+    return action_for(global, DevRestart{folder, all ? "" : target, std::move(change)});
   }
 };
 

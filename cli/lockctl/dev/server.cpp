@@ -1,26 +1,21 @@
 #include "cli/lockctl/dev/server.hpp"
 
 #include <algorithm>
-#include <arpa/inet.h>
-#include <cerrno>
 #include <csignal>
 #include <cstdlib>
 #include <cstring>
-#include <fcntl.h>
 #include <filesystem>
 #include <fstream>
-#include <poll.h>
-#include <random>
 #include <string_view>
-#include <sys/socket.h>
-#include <sys/syscall.h>
-#include <sys/wait.h>
 #include <unistd.h>
 
 #include "cli/common/join.hpp"
 #include "cli/common/process.hpp"
 #include "cli/common/spawn.hpp"
+#include "cli/lockctl/dev/relay/relay_process.hpp"
+#include "cli/lockctl/process/background.hpp"
 #include "core/base/parse_integer.hpp"
+#include "net/os/clock.hpp"
 #include "net/os/find_program.hpp"
 
 namespace lockctl {
@@ -28,36 +23,7 @@ namespace {
 
 namespace fs = std::filesystem;
 
-bool bind_to(int fd, std::uint16_t port) {
-  sockaddr_in address{};
-  address.sin_family = AF_INET;
-  address.sin_port = htons(port);
-  address.sin_addr.s_addr = htonl(INADDR_LOOPBACK);
-  return ::bind(fd, reinterpret_cast<sockaddr*>(&address), sizeof address) == 0;
-}
-
-bool allow_reuse(int fd) {
-  const int on = 1;
-  return ::setsockopt(fd, SOL_SOCKET, SO_REUSEADDR, &on, sizeof on) == 0;
-}
-
-// Returns the errno for which a server could not listen on the port, or 0. Like lockd, this ignores the
-// closed connections of an earlier server.
-int listen_error(std::uint16_t port) {
-  const int fd = ::socket(AF_INET, SOCK_STREAM | SOCK_CLOEXEC, 0);
-  const int error = fd >= 0 && allow_reuse(fd) && bind_to(fd, port) && ::listen(fd, 1) == 0 ? 0 : errno;
-  if (fd >= 0) ::close(fd);
-  return error;
-}
-
-// The socket stays open. A server can bind the port beside it, because it sets SO_REUSEADDR first. Another
-// reservation cannot.
-bool reserve(std::uint16_t port) {
-  const int fd = ::socket(AF_INET, SOCK_STREAM | SOCK_CLOEXEC, 0);
-  if (fd >= 0 && bind_to(fd, port) && allow_reuse(fd)) return true;
-  if (fd >= 0) ::close(fd);
-  return false;
-}
+constexpr base::Duration kStopTimeout = std::chrono::seconds(5);
 
 // Its settings come by flags alone, but for its loops: the servers share the cores of one machine.
 std::vector<std::string> variables_of_lockd() {
@@ -71,24 +37,20 @@ std::vector<std::string> variables_of_lockd() {
   return names;
 }
 
-// In a session of its own, so that it outlives this process; what it says goes to its log.
-void be_a_server(const std::string& log) {
-  ::setsid();
-  ::signal(SIGINT, SIG_DFL);
-  const int out = ::open(log.c_str(), O_WRONLY | O_CREAT | O_APPEND | O_CLOEXEC, 0644);
-  const int null = ::open("/dev/null", O_RDONLY | O_CLOEXEC);
-  ::dup2(null, 0);
-  ::dup2(out, 1);
-  ::dup2(out, 2);
-  ::close_range(3, ~0u, CLOSE_RANGE_CLOEXEC);
-}
-
 // A server that has lost its folder is told of no cluster: it must not begin anew under its old number.
 std::vector<std::string> command_line(const std::string& lockd, const DevCluster& cluster,
                                       const DevServer& server) {
-  std::vector<std::string> words{lockd, "--data", cluster.data_of(server), "--listen", server.endpoint};
-  if (!server.http.empty()) words.insert(words.end(), {"--http", server.http});
-  if (!server.redis.empty()) words.insert(words.end(), {"--redis", server.redis});
+  std::vector<std::string> words{lockd, "--data", cluster.data_of(server), "--listen", server.direct.endpoint};
+  if (!server.http.empty()) words.insert(words.end(), {"--http", server.direct.http});
+  if (!server.redis.empty()) words.insert(words.end(), {"--redis", server.direct.redis});
+  if (cluster.settings.has_relay) {
+    words.insert(words.end(), {"--advertise", server.endpoint});
+    if (!server.redis.empty()) words.insert(words.end(), {"--redis-advertise", server.redis});
+  }
+  if (cluster.settings.has_tls) {
+    words.insert(words.end(), {"--cert", cluster.tls_file("server.crt"), "--key", cluster.tls_file("server.key"),
+                               "--ca", cluster.tls_file("ca.crt")});
+  }
   if (server.joined) {
     // Only a new server needs the list, and `dev add` starts one only beside running servers.
     auto others = cluster.running_endpoints();
@@ -98,15 +60,15 @@ std::vector<std::string> command_line(const std::string& lockd, const DevCluster
     words.insert(words.end(),
                  {"--bootstrap", cli::join(cluster.endpoints(), ","), "--cluster", cluster.name});
   }
+  std::ranges::copy(cluster.settings.program.flags, std::back_inserter(words));
   return words;
 }
 
-void await_end(const DevServer& server, int timeout_ms) {
-  const int fd = static_cast<int>(::syscall(SYS_pidfd_open, server.pid, 0));
-  if (fd < 0) return;
-  pollfd gone{fd, POLLIN, 0};
-  if (server.running()) ::poll(&gone, 1, timeout_ms);
-  ::close(fd);
+// A relative path in the user's flags means the same at every start.
+void enter_directory_of_flags(const DevCluster& cluster) {
+  if (cluster.settings.program.flags.empty()) return;
+  std::error_code missing;
+  fs::current_path(fs::path(cluster.folder).parent_path() / cluster.settings.program.directory, missing);
 }
 
 cli::Signalled send_to(const DevServer& server, int signal) {
@@ -123,6 +85,29 @@ base::Error signal_refusal(const DevServer& server) {
       base::ErrorCode::system};
 }
 
+struct StopStep {
+  int signal;
+  base::Duration wait;
+};
+
+base::Status stop_in_steps(const std::vector<DevServer>& servers, std::initializer_list<StopStep> steps) {
+  for (const auto& server : servers) {
+    if (send_to(server, 0) == cli::Signalled::not_permitted) return signal_refusal(server);
+  }
+  for (const auto& [signal, wait] : steps) {
+    for (const auto& server : servers) {
+      send_to(server, signal);
+      send_to(server, SIGCONT);
+    }
+    const auto end = net::now() + wait;
+    for (const auto& server : servers) await_end_of(server, end - net::now());
+  }
+  const auto left = std::ranges::find_if(servers, &DevServer::running);
+  if (left == servers.end()) return base::Done{};
+  return base::Error{title_of(*left) + " (pid " + std::to_string(left->pid) +
+                     ") has not exited after SIGKILL; check its disk, and try again"};
+}
+
 }  // namespace
 
 std::string title_of(const DevServer& server) {
@@ -135,51 +120,35 @@ base::Result<std::vector<DevServer>::iterator> find_server(DevCluster& cluster, 
   return base::Error{"unknown server " + std::to_string(node) + "; see `lockctl dev status`"};
 }
 
-base::Result<std::string> find_lockd() {
-  if (const auto found = net::find_program("lockd")) return *found;
+base::Result<std::string> find_lockd(const DevProgram& program) {
+  if (!program.path.empty()) {
+    std::error_code missing;
+    if (fs::is_regular_file(program.path, missing) && ::access(program.path.c_str(), X_OK) == 0)
+      return program.path;
+    return base::Error{program.path + " is not an executable file; give the path of a lockd with --lockd"};
+  }
+  if (const auto found = net::find_program("lockd")) return fs::absolute(*found).string();
   return base::Error{"cannot find lockd; install it next to lockctl or on PATH"};
 }
 
-base::Result<std::vector<std::uint16_t>> free_ports(std::size_t count) {
-  std::random_device random;
-  std::uniform_int_distribution<int> any(20'000, 31'999);
-  std::vector<std::uint16_t> ports;
-  for (int tries = 0; tries < 1000 && ports.size() < count; ++tries) {
-    const auto port = static_cast<std::uint16_t>(any(random));
-    if (reserve(port)) ports.push_back(port);
-  }
-  if (ports.size() < count) return base::Error{"not enough free ports on 127.0.0.1 between 20000 and 31999"};
-  return ports;
-}
-
-base::Result<std::vector<std::uint16_t>> choose_ports(std::optional<std::uint16_t> first, std::size_t count) {
-  if (!first) return free_ports(count);
-  std::vector<std::uint16_t> ports;
-  for (std::size_t port = *first; port < *first + count; ++port) {
-    ports.push_back(static_cast<std::uint16_t>(port));
-    if (const int error = listen_error(ports.back())) {
-      return base::Error{"cannot listen on 127.0.0.1:" + std::to_string(port) + ": " + std::strerror(error) +
-                             "; choose another --port, or omit it",
-                         base::ErrorCode::system};
-    }
-  }
-  return ports;
-}
-
 base::Status start_server(const std::string& lockd, const DevCluster& cluster, DevServer& server) {
-  const auto spawned = cli::spawn({.command = command_line(lockd, cluster, server),
-                                   .environment = variables_of_lockd(),
-                                   .in_child = [log = cluster.log_of(server)] { be_a_server(log); }});
-  if (spawned.error != 0)
-    return base::Error{std::string("cannot start lockd: ") + std::strerror(spawned.error),
-                       base::ErrorCode::system};
-  const auto process = cli::find_process(spawned.pid);
-  server.pid = spawned.pid;
-  server.started = process ? process->started : 0;
-  auto saved = save_dev_cluster(cluster);
-  // A server that is not recorded could not be stopped later.
-  if (!saved) send_to(server, SIGKILL);
-  return saved;
+  base::Status published = base::Done{};
+  // The relay must know the process before its first connection.
+  const auto publish = [&](pid_t child) {
+    const auto process = cli::find_process(child);
+    server.pid = child;
+    server.started = process ? process->started : 0;
+    published = publish_dev_cluster(cluster);
+    // A server that is not recorded could not be stopped later.
+    if (!published) ::kill(child, SIGKILL);
+  };
+  const auto prepare = [&] {
+    move_to_background(cluster.log_of(server));
+    enter_directory_of_flags(cluster);
+  };
+  const auto spawned = cli::spawn({command_line(lockd, cluster, server), variables_of_lockd(), publish, prepare});
+  if (spawned.error == 0) return published;
+  return base::Error{std::string("cannot start lockd: ") + std::strerror(spawned.error), base::ErrorCode::system};
 }
 
 base::Status signal_server(const DevServer& server, int signal) {
@@ -195,34 +164,21 @@ bool is_paused(const DevServer& server) {
 }
 
 bool await_end_of(const DevServer& server, base::Duration within) {
-  await_end(server, static_cast<int>(std::chrono::duration_cast<std::chrono::milliseconds>(within).count()));
+  await_exit({.pid = server.pid, .started = server.started}, within);
   return !server.running();
 }
 
 base::Status stop_servers(const std::vector<DevServer>& servers) {
-  for (const auto& server : servers) {
-    if (send_to(server, 0) == cli::Signalled::not_permitted) return signal_refusal(server);
-  }
-  for (const int signal : {SIGTERM, SIGKILL}) {
-    for (const auto& server : servers) {
-      send_to(server, signal);
-      send_to(server, SIGCONT);
-    }
-    for (const auto& server : servers) await_end(server, 5000);
-  }
-  const auto left = std::ranges::find_if(servers, &DevServer::running);
-  if (left == servers.end()) return base::Done{};
-  return base::Error{title_of(*left) + " (pid " + std::to_string(left->pid) +
-                     ") has not exited after SIGKILL; check its disk, and try again"};
+  return stop_in_steps(servers, {{SIGTERM, kStopTimeout}, {SIGKILL, kStopTimeout}});
 }
 
-std::vector<ServerHealth> health_of_own(const DevCluster& cluster, base::Duration within) {
-  auto servers = health_of_cluster(cluster.running_endpoints(), within);
-  std::erase_if(servers, [&](const ServerHealth& reply) {
-    const auto server = std::ranges::find(cluster.servers, reply.endpoint, &DevServer::endpoint);
-    return server != cluster.servers.end() && !server->running();
-  });
-  return servers;
+// The followers exit at the first signal. The leader would wait for one of them to take over, and a second
+// signal ends that wait.
+base::Status stop_cluster(const DevCluster& cluster) {
+  constexpr base::Duration kFollowersExit = std::chrono::milliseconds(20);
+  const auto stopped = stop_in_steps(
+      cluster.servers, {{SIGTERM, kFollowersExit}, {SIGINT, kStopTimeout}, {SIGKILL, kStopTimeout}});
+  return stopped ? stop_relay(cluster) : stopped;
 }
 
 base::Result<std::vector<std::string>> endpoints_in_service(const DevCluster& cluster) {
@@ -240,6 +196,17 @@ base::Status remove_files(const DevCluster& cluster, const DevServer& server) {
     fs::remove_all(path, error);
     if (error) return base::Error{"cannot remove " + path + ": " + error.message()};
   }
+  return base::Done{};
+}
+
+// cluster.json goes last, so that the command can be repeated after a failure.
+base::Status remove_cluster(const DevCluster& cluster) {
+  for (const auto& server : cluster.servers) {
+    if (auto removed = remove_files(cluster, server); !removed) return removed;
+  }
+  std::error_code error;
+  fs::remove_all(cluster.folder, error);
+  if (error) return base::Error{"cannot remove " + cluster.folder + ": " + error.message()};
   return base::Done{};
 }
 

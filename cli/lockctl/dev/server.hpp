@@ -7,7 +7,6 @@
 #include <vector>
 
 #include "cli/lockctl/cluster/dev_cluster.hpp"
-#include "cli/lockctl/cluster/server_health.hpp"
 #include "core/base/time.hpp"
 
 namespace lockctl {
@@ -20,16 +19,8 @@ std::string title_of(const DevServer& server);
 // The error says where the numbers stand.
 base::Result<std::vector<DevServer>::iterator> find_server(DevCluster& cluster, std::uint64_t node);
 
-// lockd beside this very program, else on PATH.
-base::Result<std::string> find_lockd();
-
-// Ports of the loopback address on which nobody listens now, below those that the system gives to outgoing
-// connections: a server that is down for a moment must find its port free again. They are reserved
-// until this process exits, so that a concurrent `dev up` chooses others.
-base::Result<std::vector<std::uint16_t>> free_ports(std::size_t count);
-
-// Returns `count` consecutive ports from `first`, or free_ports() if that is nullopt. Fails if one is in use.
-base::Result<std::vector<std::uint16_t>> choose_ports(std::optional<std::uint16_t> first, std::size_t count);
+// Returns the program of the settings, or else the lockd next to this program or on PATH.
+base::Result<std::string> find_lockd(const DevProgram& program);
 
 // Starts `server`, which is one of `cluster`, and saves its process in cluster.json. It outlives this process
 // and writes to its log file.
@@ -39,11 +30,11 @@ base::Status start_server(const std::string& lockd, const DevCluster& cluster, D
 base::Status signal_server(const DevServer& server, int signal);
 bool is_paused(const DevServer& server);
 
-// TERM, then KILL after a while; returns when they are gone. Stops none if one cannot be signalled.
+// Lets a leader hand over first, and returns when the servers are gone. Stops none if one cannot be signalled.
 base::Status stop_servers(const std::vector<DevServer>& servers);
+// Stops all servers without a handover, and the relay.
+base::Status stop_cluster(const DevCluster& cluster);
 
-// Queries the running servers and the members that they name, except at the address of a server that is down.
-std::vector<ServerHealth> health_of_own(const DevCluster& cluster, base::Duration within);
 // Returns the running servers' endpoints, or fails if the cluster is stopped.
 base::Result<std::vector<std::string>> endpoints_in_service(const DevCluster& cluster);
 
@@ -52,6 +43,8 @@ bool await_end_of(const DevServer& server, base::Duration within);
 
 // Deletes the data directory and the log of a server that is down.
 base::Status remove_files(const DevCluster& cluster, const DevServer& server);
+// Deletes the directory of a stopped cluster.
+base::Status remove_cluster(const DevCluster& cluster);
 
 // The last line of its log.
 std::string last_log_line(const DevCluster& cluster, const DevServer& server);

@@ -5,8 +5,8 @@
 #include <thread>
 
 #include "cli/common/exit_code.hpp"
-#include "cli/lockctl/cluster/server_health.hpp"
 #include "cli/lockctl/dev/dev.hpp"
+#include "cli/lockctl/dev/leader.hpp"
 #include "cli/lockctl/dev/server.hpp"
 #include "cli/lockctl/output/diagnostics.hpp"
 #include "core/base/parse_integer.hpp"
@@ -15,7 +15,8 @@ namespace lockctl {
 namespace {
 
 constexpr const char* kDevKillHelp = R"(
-`lockctl dev up` starts killed servers again.
+`lockctl dev up` starts all killed servers again, and `lockctl dev restart N` starts one. `leader`
+and `follower` wait for an election, for at most --timeout, while a majority is running.
 
 Examples:
   # Crash the leader with SIGKILL to test failover
@@ -41,7 +42,7 @@ using namespace std::chrono_literals;
 
 struct DevKill {
   std::string folder;
-  std::string target;  // a server id, or "leader"
+  std::string target;  // for select_server()
   std::string signal = "KILL";
 };
 
@@ -69,28 +70,16 @@ base::Status await_effect(const DevServer& server, int signal) {
 }
 
 int execute(const Global& global, const DevKill& kill) {
-  const auto cluster = existing_dev_cluster(kill.folder);
+  const auto cluster = open_dev_cluster(global, kill.folder);
   if (!cluster) return fail(cluster.failure(), cli::kNo);
   const auto signal = parse_signal(kill.signal);
   if (!signal)
     return fail("--signal: unknown signal '" + kill.signal + "'; use a name such as KILL, TERM, STOP or CONT",
                 cli::kUsage);
-  std::uint64_t node = 0;
-  if (kill.target == "leader") {
-    if (const auto running = endpoints_in_service(cluster.value()); !running)
-      return fail(running.failure(), cli::kNo);
-    const auto health = health_of_own(cluster.value(), 2s);
-    const auto* leader = leader_of(health);
-    if (!leader) return fail("the cluster has no leader; see `lockctl dev status`", cli::kNo);
-    node = leader->node;
-  } else {
-    node = base::parse_integer<std::uint64_t>(kill.target).value_or(0);
-  }
-  const auto server = std::ranges::find(cluster->servers, node, &DevServer::node);
-  if (server == cluster->servers.end()) {
-    return fail("unknown server '" + kill.target + "'; use `leader` or an id from `lockctl dev status`",
-                cli::kUsage);
-  }
+  const auto selected = select_server(cluster.value(), kill.target, global.timeout);
+  if (!selected) return fail(selected.failure(), is_role(kill.target) ? cli::kNo : cli::kUsage);
+  const auto* server = selected.value();
+  const auto node = server->node;
   if (const auto sent = signal_server(*server, *signal); !sent) return fail(sent.failure(), cli::kNo);
   if (const auto done = await_effect(*server, *signal); !done) return fail(done.failure(), cli::kFailed);
   print_notice(global.quiet, "sent " + kill.signal + " to server " + std::to_string(node) + " (pid " +
@@ -136,7 +125,7 @@ struct DevKillFlags : DirFlags {
   std::string target, signal = "KILL";
 
   void declare(Flags& flags) {
-    flags.operand("SERVER", target, "Server id, or leader");
+    flags.operand("SERVER", target, "Server id, leader or follower");
     flags.value("-s,--signal", signal, "SIGNAL", "Signal name or number (default: KILL)");
     DirFlags::declare(flags);
   }
@@ -147,7 +136,7 @@ struct DevPauseFlags : DirFlags {
   std::string target;
 
   void declare(Flags& flags) {
-    flags.operand("SERVER", target, "Server id, or leader");
+    flags.operand("SERVER", target, "Server id, leader or follower");
     DirFlags::declare(flags);
   }
   Action read(const Global& global) const { return action_for(global, DevKill{folder, target, "STOP"}); }

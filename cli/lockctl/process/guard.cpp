@@ -72,6 +72,7 @@ class Loop {
     if (pid_ == 0) ::_exit(0);
     ::close(channel_);
     channel_ = -1;
+    if (!config_.holds_lock) extend({net::now(), net::now() + config_.plan.kill_after});
   }
 
   void send(const FromGuard& message) {
@@ -92,9 +93,9 @@ class Loop {
       send(OutOfTime{KillStage::kill});
       ::_exit(0);
     }
-    cli::Spawn what{config_.command, message.environment, [this] { leave_session(); },
+    cli::Spawn what{config_.command, message.environment, [this](pid_t) { leave_session(); },
                     [guard = ::getpid()] { be_the_command_of(guard); }};
-    what.environment.push_back("LOCKD_PID=" + std::to_string(::getpid()));
+    if (config_.holds_lock) what.environment.push_back("LOCKD_PID=" + std::to_string(::getpid()));
     const auto spawned = cli::spawn(what);
     if (spawned.error != 0) {
       send(NotStarted{spawned.error});

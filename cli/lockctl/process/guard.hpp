@@ -29,6 +29,8 @@ struct GuardConfig {
   holder::KillPlan plan;
   holder::LeftoverPolicy leftovers = {};
   KillMode kill_mode = KillMode::group;
+  // Without a lock, the command gets no LOCKD_PID, and is ended as soon as lockctl is gone.
+  bool holds_lock = true;
 };
 
 class Guard {

@@ -13,6 +13,8 @@ inline constexpr const char* kGuardName = "lock-guard";
 inline constexpr const char* kWitnessName = "signal-witness";
 inline constexpr const char* kRenewerName = "lock-keeper";
 inline constexpr const char* kRenewerWatchdogName = "lock-watchdog";
+inline constexpr const char* kRelayName = "lockd-relay";
+inline constexpr const char* kDevCleanupName = "dev-cleanup";
 
 // The lease renewer of `acquire --while-pid` and its watchdog are no script's work, and end by themselves.
 inline bool is_renewer(pid_t pid) {

@@ -84,7 +84,7 @@ std::string find_words(const Syntax& all) {
   for (const auto& verb : all.verbs) {
     of_verbs += "    '" + verb.name + "') offered='" + names_of(verb.flags) + "' ;;\n";
     if (verb.names_lock) of_locks += (of_locks.empty() ? "'" : "|'") + verb.name + "'";
-    if (verb.runs_command) run_commands.push_back(verb.name);
+    if (verb.runs_command) run_commands.push_back("'" + verb.name + "'");
     const auto parent = verb.name.substr(0, verb.name.find(' ') + 1);
     for (const auto& alias : verb.aliases)
       of_aliases += "      '" + parent + alias + "') verb='" + verb.name + "' ;;\n";
@@ -108,8 +108,9 @@ std::string find_words(const Syntax& all) {
   out += "    completion) offered='bash zsh fish' ;;\n";
   out += "    help) offered='" + cli::join(verbs_behind(all, "")) + "' ;;\n";
   out +=
-      "    'dev kill'|'dev pause') offered=\"$offered leader\" ;;\n    'dev resume'|'dev restart') "
+      "    'dev kill'|'dev pause') offered=\"$offered leader follower\" ;;\n    'dev resume'|'dev restart') "
       "offered=\"$offered all\" ;;\n";
+  out += "    'dev partition'|'dev delay') offered=\"$offered leader follower servers clients\" ;;\n";
   out += R"sh(    'pool '*)
       case "$cur" in
         -*) ;;

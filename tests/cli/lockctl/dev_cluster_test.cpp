@@ -4,7 +4,7 @@
 #include <gtest/gtest.h>
 #include <unistd.h>
 
-#include "tests/cli/lockctl_world.hpp"
+#include "tests/cli/lockctl/local_cluster.hpp"
 #include "tests/net/reserved_port.hpp"
 
 namespace dev_cluster_test {
@@ -13,40 +13,6 @@ namespace {
 namespace fs = std::filesystem;
 using testing::HasSubstr;
 using testing::Not;
-
-class LocalCluster : public testing::Test {
- protected:
-  LocalCluster() {
-    fs::create_directories(directory_ / "project" / "src");
-    fs::create_directories(directory_ / "other");
-  }
-  ~LocalCluster() override {
-    static_cast<void>(in(".", "for d in * */src; do lockctl -q dev down --dir $d || :; done"));
-  }
-
-  world::Outcome in(const std::string& subdirectory, const std::string& script) const {
-    const world::Environment environment{{"PATH", LOCKD_BINARY_DIR ":" + std::string(std::getenv("PATH"))}};
-    return world::Running({"sh", "-ec", script}, environment, (directory_ / subdirectory).string()).wait();
-  }
-  // Returns the output of a script that must succeed.
-  std::string does(const std::string& subdirectory, const std::string& script) const {
-    const auto end = in(subdirectory, script);
-    EXPECT_EQ(end.code, 0) << script << ": " << end.err;
-    return end.out;
-  }
-  void fails(const std::string& subdirectory, const std::string& script, const std::string& message) const {
-    const auto end = in(subdirectory, script);
-    EXPECT_NE(end.code, 0) << script << ": " << end.err;
-    EXPECT_THAT(end.err, HasSubstr(message)) << script;
-  }
-  // Returns the port of a server of the project's cluster.
-  std::string port_of(int server) const {
-    return does("project", "lockctl -q dev status | awk -F '[: ]+' '$1 == " + std::to_string(server) +
-                               " {printf \"%s\", $3}'");
-  }
-
-  const fs::path directory_ = fs::path(world::folder()) / world::fresh_name();
-};
 
 TEST_F(LocalCluster, UpInASubdirectoryRestartsTheClusterAbove) {
   const auto endpoints = does("project", "lockctl dev up --dir . --servers 1");

@@ -4,7 +4,7 @@
 #include <gtest/gtest.h>
 #include <set>
 
-#include "cli/lockctl/dev/server.hpp"
+#include "cli/lockctl/dev/addresses.hpp"
 #include "tests/cli/lockctl_world.hpp"
 
 namespace {

@@ -7,8 +7,6 @@
 #include <sys/socket.h>
 #include <unistd.h>
 
-#include "core/wire/peer/codec.hpp"
-
 namespace real {
 namespace {
 
@@ -35,7 +33,7 @@ class RealNetwork : public testing::Test {
       if (io.run_one_for(1ms) > 0) io.poll();
       while (!queue.empty() && queue.next() <= now) {
         const auto event = queue.pop();
-        if (event.kind == sim::EventKind::resend) network.move(event.id, event.detail);
+        if (event.kind == sim::EventKind::resend) network.check_held(event.id, event.detail);
         if (event.kind == sim::EventKind::segment) client_heard += event.bytes;
         if (event.kind == sim::EventKind::reset) ++client_resets;
       }
@@ -85,7 +83,7 @@ class RealNetwork : public testing::Test {
                   scenario,
                   4,
                   tape,
-                  [](std::uint64_t number) { return std::optional(static_cast<Place>(number - 1)); }};
+                  [](Place server_place) { return server_place == 1 ? ::getpid() : 0; }};
   int server = ::socket(AF_INET, SOCK_STREAM | SOCK_CLOEXEC | SOCK_NONBLOCK, 0);
   std::string client_heard;
   int client_resets = 0;
@@ -143,9 +141,7 @@ TEST_F(RealNetwork, CutsBetweenServersByWhoCalls) {
   const auto door = loopback(static_cast<std::uint16_t>(std::stoi(address.substr(address.find(':') + 1))));
   const int second = ::socket(AF_INET, SOCK_STREAM | SOCK_CLOEXEC, 0);
   ASSERT_EQ(::connect(second, reinterpret_cast<const sockaddr*>(&door), sizeof door), 0);
-  const auto hello = wire::encode_frame(
-      wire::FrameType::peer_hello,
-      wire::encode(wire::PeerHello{base::ClusterId(1), base::NodeId(2), base::NodeId(1), "a"}));
+  const std::string hello = "any protocol";
   int caller = -1;
   EXPECT_TRUE(turn([&] {
     if (caller < 0) caller = accept();

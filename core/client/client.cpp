@@ -98,6 +98,8 @@ void Client::connected(Turn& turn, const Connected& connected) {
   }
   if (!link_.is(connected.link)) return;
   link_.connected(turn.now, connected.is_full);
+  // On a slow link, each shorter timeout would cost another connection.
+  patience_ = std::max(patience_, std::min(connected.round_trip * 3 / 2, config_.reply_timeout));
   last_session_ = connected.last_session;
   const bool is_another = cluster_ && connected.cluster && cluster_ != connected.cluster;
   if (connected.cluster) cluster_ = connected.cluster;

@@ -128,6 +128,7 @@ struct Connected {
   base::ClusterId cluster = {};  // 0: the server doesn't tell
   bool is_full = false;          // of clients: the server answers what is asked in passing
   std::optional<lock::SessionId> last_session = {};  // See wire::ServerHello.
+  Duration round_trip{0};                            // of the hello, if the driver has measured it
 };
 // Also: the attempt failed.
 struct Disconnected {

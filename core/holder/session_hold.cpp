@@ -32,7 +32,7 @@ KillPlan fit_plan(const Supervisor::Config& config, const client::Driver& driver
   return shorter && shorter->kill_after < config.plan.kill_after ? shorter.value() : config.plan;
 }
 
-void release_hold(client::Driver& driver, const Grant& grant, const CommandOutcome& outcome,
+void release_hold(client::Driver& driver, const Grant& grant, const CommandOutcome& outcome, Instant now,
                   std::function<void(Release)> done) {
   // A hold that reaches its maximum time is left to expire. A release would end it cleanly, without its lock
   // delay.
@@ -49,6 +49,10 @@ void release_hold(client::Driver& driver, const Grant& grant, const CommandOutco
       pending->result = Release::done;
     if (--pending->calls == 0) pending->done(pending->result);
   };
+  // A holder that is cut off reports its loss before the next one can begin.
+  auto within = kCleanupTimeout;
+  if (const auto ends = driver.session_deadline(); outcome.is_lock_lost() && ends > now)
+    within = std::min(within, *ends - now);
   auto leave = grant.leave();
   leave.has_failed = !outcome.has_succeeded();
   // CloseSession is pipelined after the release, so that both take one round trip.
@@ -58,12 +62,11 @@ void release_hold(client::Driver& driver, const Grant& grant, const CommandOutco
     return;
   }
   // After a failure it must not overtake the release, because it ends the hold as a success.
-  driver.begin(lock::Operation(leave), kCleanupTimeout,
-               [&driver, pending, on_finished](const auto& finished) {
-                 if (!has_reply(finished.outcome)) return pending->done(Release::unreachable);
-                 on_finished(finished);
-                 driver.begin(client::CloseSession{}, kCleanupTimeout, on_finished);
-               });
+  driver.begin(lock::Operation(leave), within, [&driver, pending, on_finished](const auto& finished) {
+    if (!has_reply(finished.outcome)) return pending->done(Release::unreachable);
+    on_finished(finished);
+    driver.begin(client::CloseSession{}, kCleanupTimeout, on_finished);
+  });
 }
 
 void confirm_break(client::Driver& driver, const std::string& name, lock::Token token, Done done) {

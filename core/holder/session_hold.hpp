@@ -24,7 +24,7 @@ enum class Release : std::uint8_t {
 };
 
 // Releases the entry of the grant, and closes the session.
-void release_hold(client::Driver& driver, const Grant& grant, const CommandOutcome& outcome,
+void release_hold(client::Driver& driver, const Grant& grant, const CommandOutcome& outcome, Instant now,
                   std::function<void(Release)> done);
 
 // At level 1 the end of a broken hold must be confirmed with its token, through a new session. From level 2

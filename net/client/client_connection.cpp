@@ -6,6 +6,7 @@
 
 #include "core/base/check.hpp"
 #include "net/tls/protection.hpp"
+#include "net/os/clock.hpp"
 
 namespace net {
 
@@ -94,6 +95,7 @@ void ClientConnection::send_first_read() {
 
 // Where an answer waits to be read, it is this process that is late.
 void ClientConnection::await_hello() {
+  hello_awaited_since_ = now();
   hello_timer_.start(patience_, [weak = weak_from_this()] {
     const auto self = weak.lock();
     if (!self) return;
@@ -119,6 +121,7 @@ void ClientConnection::on_frame(const wire::Frame& frame) {
     const auto hello = wire::decode_server_hello(frame.payload);
     if (!hello) return gone({hello.error(), true});
     hello_timer_.cancel();
+    if (hello_awaited_since_) round_trip_ = now() - *hello_awaited_since_;
     hello_ = hello.value();
     return handlers_.connected(*hello_);
   }

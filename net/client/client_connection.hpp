@@ -52,6 +52,8 @@ class ClientConnection : public std::enable_shared_from_this<ClientConnection> {
   void close();
   // Returns true if replies from this process's own server have arrived, but have not had their turn.
   bool awaits_turn() const { return channel_ && channel_->has_input(); }
+  // Returns how long the server's hello has taken.
+  base::Duration round_trip() const { return round_trip_; }
 
  private:
   void dial();
@@ -69,6 +71,8 @@ class ClientConnection : public std::enable_shared_from_this<ClientConnection> {
   Endpoint endpoint_;
   std::uint64_t first_read_ = 0;
   base::Duration patience_;
+  std::optional<base::Instant> hello_awaited_since_;
+  base::Duration round_trip_{0};
   Handlers handlers_;
   std::optional<Dial> dial_;
   Timer hello_timer_;

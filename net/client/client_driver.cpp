@@ -31,7 +31,7 @@ constexpr Duration kTurnCheckInterval = std::chrono::milliseconds(100);
 // time-outs come too early, because everybody is busy with handshakes, beginning anew would go on for ever.
 constexpr int kPatienceGrowthMax = 16;
 // A session's renewal must have time for other servers.
-constexpr int kPatienceGrowthOfPlain = 2;
+constexpr int kPatienceGrowthOfPlain = 3;
 
 // A connection that is being made ends by itself (ClientConnection): a name's lookup comes before it, and
 // there may be any number of addresses to try.
@@ -192,7 +192,8 @@ void ClientDriver::Impl::connect(const client::Connect& wanted) {
     *is_greeted = true;
     self->incompatible = nullptr;
     self->certificate_refusal.clear();
-    self->patience = self->connect_timeout;
+    self->patience = std::clamp(self->connections.at(wanted.link)->round_trip() * 3 / 2,
+                                self->connect_timeout, kPatienceGrowthOfPlain * self->connect_timeout);
     self->greeted(wanted, hello);
   };
   handlers.reply = [weak, link](wire::ServerReply reply) {
@@ -236,7 +237,11 @@ void ClientDriver::Impl::conclude(const client::ClusterIdCheck& check) {
   const auto verdict = check.verdict();
   const auto link = check.connected().link;
   end_poll(link);
-  if (verdict == client::ClusterIdCheck::Verdict::accepted) return input(check.connected());
+  if (verdict == client::ClusterIdCheck::Verdict::accepted) {
+    auto connected = check.connected();
+    connected.round_trip = connections.at(link)->round_trip();
+    return input(connected);
+  }
   if (verdict == client::ClusterIdCheck::Verdict::mismatch && mixture && !client.session()) {
     boost::asio::post(io, [self, tell = mixture, why = check.mismatch_message()] {
       if (!self->stopped) tell(why);

@@ -58,7 +58,8 @@ ConnectionNumber Network::connect(Place client, Place server) {
   connections_.emplace(number, Ends{client, server, true});
   relay_.connect(number, port_of(server), [this, number, client](std::string bytes) {
     if (!connections_.at(number).has_agent) return;
-    queue_.push(now_(), {.kind = EventKind::segment, .actor = client, .id = number, .bytes = std::move(bytes)});
+    queue_.push(now_(),
+                {.kind = EventKind::segment, .actor = client, .id = number, .bytes = std::move(bytes)});
   });
   return number;
 }
@@ -106,7 +107,8 @@ void Network::check_held(ConnectionNumber number, std::uint32_t way) {
 
 std::optional<std::uint16_t> Network::accept(ConnectionNumber number, std::uint16_t port,
                                              std::uint16_t caller_port) {
-  Ends ends{sim::kNobody, static_cast<Place>(std::ranges::find(ports_, port, &Ports::relay) - ports_.begin())};
+  Ends ends{sim::kNobody,
+            static_cast<Place>(std::ranges::find(ports_, port, &Ports::relay) - ports_.begin())};
   const auto socket = net::socket_inode(caller_port, port);
   for (Place place = 0; socket && place < ports_.size(); ++place) {
     const auto process = process_at_(place);

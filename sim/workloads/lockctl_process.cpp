@@ -104,7 +104,7 @@ Task LockctlProcess::write_running() {
   status_->write_outcome(outcome, next_step(failure));
   co_await agent_.until_true(step_is_done_);
   auto released = holder::Release::done;
-  holder::release_hold(driver_, acquired_.grant, outcome, next_step(released));
+  holder::release_hold(driver_, acquired_.grant, outcome, agent_.loop().now(), next_step(released));
   co_await agent_.until_true(step_is_done_);
 }
 
@@ -185,7 +185,7 @@ Task LockctlProcess::release(holder::RunEnd& end) {
     co_await agent_.until_true(step_is_done_);
   }
   auto released = holder::Release::done;
-  holder::release_hold(driver_, acquired_.grant, outcome, next_step(released));
+  holder::release_hold(driver_, acquired_.grant, outcome, agent_.loop().now(), next_step(released));
   co_await agent_.until_true(step_is_done_);
   check_run_outcome();
   end = holder::run_end_of(outcome, released);

@@ -144,7 +144,7 @@ TEST_F(WrongInput, OfWords) {
   expect("lockctl relase x", "unknown subcommand 'relase'; did you mean release\\?", 2);
   expect("lockctl once x", "missing command; usage: lockctl once NAME -- COMMAND", 125);
   expect("lockctl fence x --token 4", "missing command", 125);
-  expect("lockctl dev partition 1", "unknown subcommand 'dev partition'", 2);
+  expect("lockctl dev throttle 1", "unknown subcommand 'dev throttle'", 2);
   expect("lockctl completion tcsh", "SHELL: 'tcsh' is not valid", 2);
   expect("lockctl limits waiters", "'waiters': expected NAME=VALUE", 2);
   expect("lockctl run x y -- true", "unexpected argument 'y'; put `--` directly before the command", 125);
@@ -159,8 +159,7 @@ TEST_F(WrongInput, OfWords) {
   expect("lockctl kv txn " + std::string(300, '['), "nested more than 256 levels deep", 2);
   expect("lockctl kv txn @/dev/zero", "too large; the limit is 520192 bytes", 2);
   expect({"lockctl", "status", "x", "--set", ""}, "--set", 2);
-  expect("lockctl dev",
-         "missing subcommand .up, status, add, remove, restart, kill, pause, resume, stop, down", 2);
+  expect("lockctl dev", "missing subcommand .up, run, status, endpoints, logs, add, .*, stop, down", 2);
   expect("lockctl dev up --servers 10", "--servers: must be from 1 to 9", 2);
   expect("lockctl --endpoints nowhere:0 ls", "--endpoints: 'nowhere:0' has no port .*; use HOST:PORT", 2);
   expect("lockctl --endpoints https://a:1 ls", "--endpoints: 'https://a:1' begins with https://", 2);

@@ -85,7 +85,8 @@ nlohmann::json settings_as_json(const DevSettings& settings) {
 // Returns nullopt if a value is out of range.
 std::optional<DevFault> parse_fault(const nlohmann::json& entry) {
   const auto duration = [&](const char* key) { return base::Duration(entry.at(key).get<std::int64_t>()); };
-  const auto kind = entry.at("kind").get<std::uint8_t>(), direction = entry.at("direction").get<std::uint8_t>();
+  const auto kind = entry.at("kind").get<std::uint8_t>(),
+             direction = entry.at("direction").get<std::uint8_t>();
   const DevFault fault{static_cast<DevFault::Kind>(kind),
                        entry.at("targets").get<std::vector<DevParty>>(),
                        entry.at("others").get<std::vector<DevParty>>(),
@@ -248,8 +249,8 @@ bool DevCluster::is_affected(const DevServer& server, const DevFault& fault) con
   auto parties = named_clients();
   parties.emplace_back(kUnnamedClient);
   for (const auto& other : servers) parties.push_back(other.party());
-  return std::ranges::any_of(parties,
-                             [&](const DevParty& other) { return fault.affects_link(server.party(), other); });
+  return std::ranges::any_of(
+      parties, [&](const DevParty& other) { return fault.affects_link(server.party(), other); });
 }
 
 bool DevCluster::has_link_for(const DevFault& fault) const {
@@ -300,7 +301,8 @@ base::Result<DevCluster> existing_dev_cluster(const std::string& folder) {
   if (!found) return found.failure();
   if (!found.value()) {
     const auto variable = cli::environment(kDevDirVariable);
-    const auto searched = variable.empty() ? "this directory or above" : variable + " (" + kDevDirVariable + ")";
+    const auto searched =
+        variable.empty() ? "this directory or above" : variable + " (" + kDevDirVariable + ")";
     return base::Error{"no local cluster in " + (folder.empty() ? searched : folder) +
                        "; start one with `lockctl dev up`"};
   }

@@ -35,13 +35,17 @@ std::string DevFault::describe() const {
   std::string text = kDevFaultKinds[static_cast<std::size_t>(kind)];
   if (kind == Kind::delay) text += " of " + base::format_duration(delay);
   if (jitter > base::Duration(0)) text += " with a jitter of " + base::format_duration(jitter);
+  return text + " " + describe_links();
+}
+
+std::string DevFault::describe_links() const {
   const auto near = cli::join(targets, ",");
+  if (near == kAllServers && others.empty()) return "between all servers";
   const auto far = !others.empty()                                 ? cli::join(others, ",")
                    : std::ranges::any_of(targets, is_server_party) ? "the other servers"
                                                                    : "the servers";
-  if (direction == Direction::both) return text + " between " + near + " and " + far;
-  return text +
-         (direction == Direction::out ? " from " + near + " to " + far : " from " + far + " to " + near);
+  if (direction == Direction::both) return "between " + near + " and " + far;
+  return direction == Direction::out ? "from " + near + " to " + far : "from " + far + " to " + near;
 }
 
 }  // namespace lockctl

@@ -48,6 +48,8 @@ struct DevFault {
   bool replaces(const DevFault& earlier) const;
   // Returns a phrase such as `partition between 1,2 and the other servers`.
   std::string describe() const;
+  // Returns the end of that phrase, from `between` on.
+  std::string describe_links() const;
   bool operator==(const DevFault&) const = default;
 };
 

@@ -130,6 +130,7 @@ struct DevNewFault {
 
 int execute(const Global& global, const DevNewFault& wanted) {
   auto fault = wanted.fault;
+  const bool is_effective = fault.is_cut() || fault.delay > base::Duration(0);
   const int code = change_faults(global, wanted.folder, [&](DevCluster& cluster) {
     fault.targets = resolve_parties(global, cluster, wanted.targets);
     fault.others = resolve_parties(global, cluster, wanted.others);
@@ -146,13 +147,13 @@ int execute(const Global& global, const DevNewFault& wanted) {
                           " faults; end some with `lockctl dev heal`"},
                          cli::kNo};
     }
-    if (fault.is_cut() || fault.delay > base::Duration(0)) cluster.faults.push_back(fault);
+    if (is_effective) cluster.faults.push_back(fault);
   });
   if (code != cli::kYes) return code;
   if (global.output == Output::json) print(render::json_line(fault_json(fault)));
-  print_notice(global.quiet,
-               fault.describe() + (wanted.duration ? " for " + base::format_duration(*wanted.duration)
-                                                   : "; end it with `lockctl dev heal`"));
+  const auto ending = wanted.duration ? " for " + base::format_duration(*wanted.duration)
+                                      : "; end it with `lockctl dev heal`";
+  print_notice(global.quiet, is_effective ? fault.describe() + ending : "no delay " + fault.describe_links());
   return cli::kYes;
 }
 
@@ -237,9 +238,19 @@ struct DevPartitionFlags : NewFaultFlags {
     NewFaultFlags::declare(flags);
   }
   Action read(const Global& global) const {
+    if (reset && !one_way.empty())
+      throw UsageError("--reset cannot be used with --one-way, because a reset ends both directions");
     return action(global, {reset ? DevFault::Kind::reset : DevFault::Kind::partition, {}});
   }
 };
+
+// Elsewhere a plain number means seconds, but users of other proxies expect milliseconds.
+base::Duration read_delay(const std::string& flag, const std::string& text) {
+  const auto delay = read_duration(flag, text);
+  if (delay > base::Duration(0) && text.find_first_not_of("0123456789.") == std::string::npos)
+    throw UsageError(flag + ": '" + text + "' needs a unit, such as " + text + "ms or " + text + "s");
+  return delay;
+}
 
 struct DevDelayFlags : NewFaultFlags {
   std::string delay, jitter;
@@ -252,8 +263,8 @@ struct DevDelayFlags : NewFaultFlags {
   }
   Action read(const Global& global) const {
     DevFault fault{DevFault::Kind::delay, {}};
-    fault.delay = read_duration("DURATION", delay);
-    fault.jitter = read_maybe_duration("--jitter", jitter).value_or(base::Duration(0));
+    fault.delay = read_delay("DURATION", delay);
+    if (!jitter.empty()) fault.jitter = read_delay("--jitter", jitter);
     if (fault.delay > kDevDelayMax) {
       throw UsageError("DURATION: must be at most " + base::format_duration(kDevDelayMax) +
                        "; to hold data back for longer, use `lockctl dev partition`");

@@ -40,7 +40,8 @@ std::vector<std::string> variables_of_lockd() {
 // A server that has lost its folder is told of no cluster: it must not begin anew under its old number.
 std::vector<std::string> command_line(const std::string& lockd, const DevCluster& cluster,
                                       const DevServer& server) {
-  std::vector<std::string> words{lockd, "--data", cluster.data_of(server), "--listen", server.direct.endpoint};
+  std::vector<std::string> words{lockd, "--data", cluster.data_of(server), "--listen",
+                                 server.direct.endpoint};
   if (!server.http.empty()) words.insert(words.end(), {"--http", server.direct.http});
   if (!server.redis.empty()) words.insert(words.end(), {"--redis", server.direct.redis});
   if (cluster.settings.has_relay) {
@@ -48,8 +49,8 @@ std::vector<std::string> command_line(const std::string& lockd, const DevCluster
     if (!server.redis.empty()) words.insert(words.end(), {"--redis-advertise", server.redis});
   }
   if (cluster.settings.has_tls) {
-    words.insert(words.end(), {"--cert", cluster.tls_file("server.crt"), "--key", cluster.tls_file("server.key"),
-                               "--ca", cluster.tls_file("ca.crt")});
+    words.insert(words.end(), {"--cert", cluster.tls_file("server.crt"), "--key",
+                               cluster.tls_file("server.key"), "--ca", cluster.tls_file("ca.crt")});
   }
   if (server.joined) {
     // Only a new server needs the list, and `dev add` starts one only beside running servers.
@@ -146,9 +147,11 @@ base::Status start_server(const std::string& lockd, const DevCluster& cluster, D
     move_to_background(cluster.log_of(server));
     enter_directory_of_flags(cluster);
   };
-  const auto spawned = cli::spawn({command_line(lockd, cluster, server), variables_of_lockd(), publish, prepare});
+  const auto spawned =
+      cli::spawn({command_line(lockd, cluster, server), variables_of_lockd(), publish, prepare});
   if (spawned.error == 0) return published;
-  return base::Error{std::string("cannot start lockd: ") + std::strerror(spawned.error), base::ErrorCode::system};
+  return base::Error{std::string("cannot start lockd: ") + std::strerror(spawned.error),
+                     base::ErrorCode::system};
 }
 
 base::Status signal_server(const DevServer& server, int signal) {

@@ -30,7 +30,8 @@ base::Status start_server(const std::string& lockd, const DevCluster& cluster, D
 base::Status signal_server(const DevServer& server, int signal);
 bool is_paused(const DevServer& server);
 
-// Lets a leader hand over first, and returns when the servers are gone. Stops none if one cannot be signalled.
+// Lets a leader hand over first, and returns when the servers are gone. Stops none if one cannot be
+// signalled.
 base::Status stop_servers(const std::vector<DevServer>& servers);
 // Stops all servers without a handover, and the relay.
 base::Status stop_cluster(const DevCluster& cluster);

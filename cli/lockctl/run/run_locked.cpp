@@ -24,7 +24,7 @@ RunResult finish(const CommandOutcome& outcome, bool is_recorded, ClusterClient&
                  const Global& global, const LockedCommand& held, const Granted& granted) {
   using holder::Release;
   const auto release = cluster.await_result<Release>(
-      [&](const auto& done) { holder::release_hold(cluster, granted.grant, outcome, done); });
+      [&](const auto& done) { holder::release_hold(cluster, granted.grant, outcome, net::now(), done); });
   if (release == Release::not_held) {
     ClusterClient client(cluster.endpoints(), kSessionTtl, held.verb);
     client.await([&](const holder::Done& done) {

@@ -48,6 +48,8 @@ TEST_F(LocalFaults, WrongTargetsChangeNothing) {
            {"partition worker", "`lockctl dev endpoints NAME`"},
            {"partition clients --for 0", "--for"},
            {"delay 1s clients --jitter 2s", "--jitter"},
+           {"delay 200 clients", "200ms or 200s"},
+           {"partition clients --reset --one-way in", "both directions"},
            {"delay 2h clients", "at most 1h"},
            {"endpoints leader", "cannot name a client"},
            {"endpoints a,b", "must begin with a letter"},
@@ -131,14 +133,21 @@ TEST_F(LocalFaults, AResetEndsOpenAndNewConnections) {
 TEST_F(LocalFaults, ADelayAppliesOnlyToItsTargets) {
   up("--servers 1 --http");
   const auto seconds = does("project", R"(url=$(lockctl dev endpoints slow --http)
-                                          lockctl dev delay 1h slow; lockctl dev delay 300ms slow --jitter 50ms
+                                          lockctl dev delay 1h slow
+                                          lockctl dev delay 300ms slow --jitter 50ms
                                           curl -fs -o /dev/null -w '%{time_total}' $url/health)");
   EXPECT_GE(std::stod(seconds), 0.25);
   does("project", "lockctl dev delay 1h slow");
   EXPECT_FALSE(is_reachable("slow"));
   expect_served();
-  does("project", "lockctl dev delay 0 slow");
+  EXPECT_EQ(in("project", "lockctl dev delay 0 slow").err,
+            "lockctl: no delay between slow and the servers\n");
   expect_served("slow");
+}
+
+TEST_F(LocalFaults, LockctlAdaptsToARoundTripOfOneSecond) {
+  up("--servers 1");
+  does("project", "lockctl dev delay 1s clients; lockctl --timeout 40s run deploy -- true");
 }
 
 TEST_F(LocalFaults, ARedirectDoesNotLeadAHolderAroundItsPartition) {
@@ -161,7 +170,8 @@ TEST_F(LocalFaults, SentinelNamesTheAddressesOfTheClient) {
   up("--servers 2 --redis");
   for (const std::string client : {"", "worker"}) {
     does("project", "own=$(lockctl dev endpoints --redis " + client + R"()
-                     master=$(redis-cli -u redis://${own%,*} sentinel get-master-addr-by-name lockd | paste -sd:)
+                     redis-cli -u redis://${own%,*} sentinel get-master-addr-by-name lockd >reply
+                     master=$(paste -sd: reply)
                      case ,$own, in *,$master,*) ;; *) echo "$master is not in $own" >&2; exit 1; esac)");
   }
 }

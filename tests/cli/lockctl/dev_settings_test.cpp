@@ -125,8 +125,8 @@ TEST_F(LocalSettings, TlsWorksWithoutSetUpAndWithAccessRules) {
                              lockctl run a -- true
                              curl -fs -o /dev/null --cacert $LOCKD_CA --cert $LOCKD_CERT --key $LOCKD_KEY \
                                $LOCKD_HTTP_URL/v1/locks
-                             redis-cli -u $LOCKD_REDIS_URL --cacert $LOCKD_CA --cert $LOCKD_CERT --key $LOCKD_KEY \
-                               ping)sh"),
+                             redis-cli -u $LOCKD_REDIS_URL --cacert $LOCKD_CA --cert $LOCKD_CERT \
+                               --key $LOCKD_KEY ping)sh"),
             "PONG\n");
   does("project", "lockctl cert client --dir .lockd-dev/tls guest; lockctl access allow dev to administer");
   const std::string as_guest =

@@ -58,6 +58,7 @@ class FakeDriver : public client::Driver {
   struct Call {
     client::Question request;
     Handlers handlers;
+    std::optional<Duration> within;
     bool is_given_up = false;
   };
 
@@ -121,10 +122,10 @@ class FakeDriver : public client::Driver {
     config.endpoints = {"server"};
     return config;
   }
-  client::CallId start(client::Question request, std::optional<Duration>, lock::Consistency,
+  client::CallId start(client::Question request, std::optional<Duration> within, lock::Consistency,
                        Handlers handlers) override {
     last_ = last_.next();
-    calls_.emplace(last_, Call{std::move(request), std::move(handlers)});
+    calls_.emplace(last_, Call{std::move(request), std::move(handlers), within});
     return last_;
   }
 

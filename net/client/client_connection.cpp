@@ -5,8 +5,8 @@
 #include <utility>
 
 #include "core/base/check.hpp"
-#include "net/tls/protection.hpp"
 #include "net/os/clock.hpp"
+#include "net/tls/protection.hpp"
 
 namespace net {
 

@@ -5,8 +5,8 @@
 namespace lockctl {
 
 void WatchedWork::kill_and_wait() {
-  constexpr int kAttemptsMax = 100;
-  for (int attempt = 0; attempt < kAttemptsMax && !is_work_over(); ++attempt) {
+  constexpr int kKillsMax = 100;
+  for (int attempt = 0; attempt < kKillsMax && !is_work_over(); ++attempt) {
     if (attempt > 1) std::this_thread::sleep_for(kStoppingScanPeriod);
     kill();
   }

@@ -155,6 +155,7 @@ lockd_library(core/state WITH parts views auth data locks legacy sessions shards
 set_target_properties(core_state PROPERTIES UNITY_BUILD_BATCH_SIZE 28)
 lockd_library(core/node WITH step disk reads writes admin ../recovery LINKS core_state)
 lockd_library(core/history WITH ../schedule LINKS core_client)
+lockd_library(core/holder/verbs LINKS core_holder core_history)
 lockd_library(core/store LINKS core_wire_peer SQLite::SQLite3)
 lockd_library(core/host WITH replicas calls routing placement LINKS core_node)
 lockd_library(core/render LINKS core_api core_json OpenSSL::Crypto)
@@ -201,12 +202,12 @@ if(CMAKE_CXX_COMPILER_ID STREQUAL "Clang" AND LOCKD_SANITIZE)
 endif()
 lockd_library(sim/engine LINKS core_host)
 lockd_library(sim/machine LINKS sim_engine core_node core_peers core_store)
-lockd_library(sim/client WITH ../workloads ../workloads/general ../workloads/http
-  LINKS sim_machine sim_check core_history core_holder core_http)
+lockd_library(sim/client WITH ../workloads ../workloads/general ../workloads/http ../workloads/scripts
+  LINKS sim_machine sim_check core_holder_verbs core_http)
 lockd_library(sim/workloads/redis LINKS sim_client sim_check_redis core_redis)
 # make_program() names every program.
 target_link_libraries(sim_client PUBLIC sim_workloads_redis)
-lockd_library(sim/scenario LINKS sim_client nlohmann_json::nlohmann_json)
+lockd_library(sim/scenario WITH ../inputs LINKS sim_client cli_lockctl nlohmann_json::nlohmann_json)
 lockd_library(sim/world WITH faults cluster record checks LINKS sim_scenario sim_invariants)
 lockd_library(sim/campaign LINKS sim_world)
 lockd_library(sim/shrink LINKS sim_campaign)
@@ -246,7 +247,7 @@ set_source_files_properties(cli/common/toml_settings.cpp PROPERTIES SKIP_UNITY_B
 set(request_path core_base core_api core_wire core_client net_client)
 set(server_path ${request_path} core_raft core_wire_peer core_state core_node core_host core_peers core_store)
 lockd_program(lockd FIRST ${server_path} core_http core_redis net_server LINKS net_http net_redis net_process)
-lockd_program(lockctl FIRST ${request_path} LINKS net_server net_relay net_zone core_history core_holder)
+lockd_program(lockctl FIRST ${request_path} LINKS net_server net_relay net_zone core_holder_verbs)
 lockd_program(raftsim FIRST ${server_path} sim_check sim_invariants sim_engine sim_machine sim_client sim_world
   LINKS sim_explain sim_explore sim_real Threads::Threads)
 set_target_properties(cli_lockctl PROPERTIES UNITY_BUILD_BATCH_SIZE 80)
@@ -266,7 +267,7 @@ function(lockd_optimise_lightly)
     target_compile_options(${target} PRIVATE $<$<AND:$<CXX_COMPILER_ID:GNU>,$<NOT:$<CONFIG:Debug>>>:-Og>)
   endforeach()
 endfunction()
-lockd_optimise_lightly(cli_common cli_lockd cli_lockctl cli_raftsim net_pki net_relay
+lockd_optimise_lightly(core_holder_verbs cli_common cli_lockd cli_lockctl cli_raftsim net_pki net_relay
   sim_scenario sim_campaign sim_shrink sim_explain sim_real)
 
 if(LOCKD_MERGED)

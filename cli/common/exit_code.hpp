@@ -1,21 +1,11 @@
-// What a shell sees. Letters and numbers follow flock(1) and timeout(1).
+// What a shell sees.
 #pragma once
+
+#include "core/holder/exit_code.hpp"
 
 namespace cli {
 
-enum ExitCode : int {
-  kYes = 0,
-  kNo = 1,
-  kUsage = 2,
-  kUnknownOutcome = 120,
-  kDeadlock = 121,
-  kLost = 122,
-  kMixture = 123,
-  kNotInTime = 124,
-  kFailed = 125,
-  kNotExecutable = 126,
-  kNotFound = 127,
-  kSignalBase = 128,
-};
+using holder::ExitCode;
+using enum holder::ExitCode;
 
 }  // namespace cli

@@ -27,12 +27,12 @@ function(lockd_merge unit)
   endif()
 endfunction()
 
-lockd_merge(merged_client core_base core_api core_wire core_client core_holder core_history core_json core_render
-  net_pki net_client net_relay net_render net_zone cli_common)
+lockd_merge(merged_client core_base core_api core_wire core_client core_holder core_holder_verbs core_history core_json
+  core_render net_pki net_client net_relay net_render net_zone cli_common)
 lockd_merge(merged_server core_raft core_wire_peer core_state core_node core_host core_peers core_store core_http
   core_redis net_server net_process)
 lockd_merge(lockd cli_lockd net_http net_redis)
-lockd_merge(lockctl cli_lockctl)
+lockd_merge(merged_lockctl cli_lockctl)
 # The invariants and the history checker have types of the same names.
 lockd_merge(merged_machines sim_invariants sim_engine sim_machine sim_explore)
 lockd_merge(raftsim cli_raftsim sim_check sim_check_redis sim_client sim_workloads_redis sim_scenario sim_world

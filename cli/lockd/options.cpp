@@ -22,6 +22,7 @@
 #include "core/base/duration.hpp"
 #include "core/base/fnv1a.hpp"
 #include "core/base/hex.hpp"
+#include "core/base/size.hpp"
 
 namespace lockd {
 
@@ -383,20 +384,6 @@ base::Variant<std::optional<Join>, UsageError> read_join(const Words& words,
                               static_cast<std::uint8_t>(priority), within.value()});
 }
 
-// A number, and a unit of KiB, MiB or GiB or none; nothing where it is none, or above 1 TiB.
-std::optional<std::uint64_t> parse_bytes(std::string_view text) {
-  std::uint64_t number = 0;
-  const auto [rest, error] = std::from_chars(text.data(), text.data() + text.size(), number);
-  if (error != std::errc() || number > 1ull << 40) return std::nullopt;
-  const std::string_view unit(rest, text.data() + text.size());
-  const std::pair<std::string_view, unsigned> units[] = {
-      {"", 0}, {"B", 0}, {"KiB", 10}, {"MiB", 20}, {"GiB", 30}};
-  for (const auto& [name, shift] : units) {
-    if (unit == name && number <= (1ull << 40) >> shift) return number << shift;
-  }
-  return std::nullopt;
-}
-
 base::Variant<node::SnapshotPolicy, UsageError> read_snapshots(const Words& words) {
   node::SnapshotPolicy policy;
   const std::pair<const std::string*, std::pair<const char*, std::uint64_t*>> given[] = {
@@ -404,7 +391,7 @@ base::Variant<node::SnapshotPolicy, UsageError> read_snapshots(const Words& word
       {&words.keep_bytes, {"keep-bytes", &policy.keep_bytes}},
   };
   for (const auto& [word, place] : given) {
-    const auto bytes = parse_bytes(*word);
+    const auto bytes = base::parse_size(*word);
     if (!bytes)
       return usage(
           words, place.first,

@@ -65,9 +65,8 @@ std::string percentile(const Seen& seen, const std::string& name, std::size_t pe
   return base::format_duration(value - value % std::chrono::microseconds(100));
 }
 
-template <class Value>
-std::vector<std::string> names(const std::map<std::string, Value>& one,
-                               const std::map<std::string, Value>& other) {
+template <class Map>
+std::vector<std::string> names(const Map& one, const Map& other) {
   std::vector<std::string> all;
   for (const auto& [name, value] : one) all.push_back(name);
   for (const auto& [name, value] : other) {
@@ -83,14 +82,29 @@ std::string number(const Counts& counts, const std::string& name) {
   return std::to_string(at == counts.end() ? 0 : at->second);
 }
 
+void add_figure_rows(const sim::Figures& real, const sim::Figures& simulated,
+                     std::vector<std::vector<std::string>>& rows) {
+  for (const auto& figure : sim::kFigures) {
+    const auto text = [&](const sim::Figures& figures) {
+      return figures.contains(figure.name) ? sim::figure_text(figure.name, figures.at(figure.name)) : "-";
+    };
+    if (real.contains(figure.name) || simulated.contains(figure.name))
+      rows.push_back({figure.label, text(real), text(simulated)});
+  }
+  for (const auto& key : names(real, simulated)) {
+    if (const auto exit = sim::exit_of_key(key))
+      rows.push_back({"exit " + exit->end + ": " + exit->line, number(real, key), number(simulated, key)});
+  }
+}
+
 }  // namespace
 
-std::string compare(const Side& real, const Side& simulated) {
+std::string compare(const Side& real, const Side& simulated, bool has_history) {
   std::vector<std::vector<std::string>> rows{{"verdict", real.verdict, simulated.verdict}};
+  add_figure_rows(real.outcome.figures, simulated.outcome.figures, rows);
   static const std::vector<std::pair<std::string, std::string>> kCounters = {
       {"ops_done", "operations done"},
       {"ops_unknown", "their outcome unknown"},
-      {"lock_granted", "grants"},
       {"lease_ended_while_held", "leases that ended while held"},
       {"stale_token_refused", "stale tokens refused"},
       {"uploads_accepted", "uploads accepted"},
@@ -105,8 +119,10 @@ std::string compare(const Side& real, const Side& simulated) {
   for (const auto& [counter, words] : kCounters) {
     const auto here = number(real.outcome.coverage, counter);
     const auto there = number(simulated.outcome.coverage, counter);
-    if (here != "0" || there != "0") rows.push_back({words, here, there});
+    if ((here != "0" || there != "0") && (has_history || !counter.starts_with("ops_")))
+      rows.push_back({words, here, there});
   }
+  if (!has_history) return cli::table({"", "REAL", "SIMULATED"}, std::move(rows));
   const auto here = look(real.outcome);
   const auto there = look(simulated.outcome);
   for (const auto& name : names(here.outcomes, there.outcomes))

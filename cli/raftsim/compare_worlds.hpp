@@ -13,7 +13,7 @@ struct Side {
 };
 
 // A table for people. Latencies are from an operation's first send to its answer, waiting for a lock
-// included.
-std::string compare(const Side& real, const Side& simulated);
+// included. `has_history` means that the real run has recorded the operations of all its clients.
+std::string compare(const Side& real, const Side& simulated, bool has_history);
 
 }  // namespace raftsim

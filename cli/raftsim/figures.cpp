@@ -1,10 +1,35 @@
 #include "cli/raftsim/figures.hpp"
 
+#include <algorithm>
+#include <nlohmann/json.hpp>
+
 #include "cli/common/table.hpp"
 
 namespace raftsim {
+namespace {
 
-std::vector<std::string> figure_phrases(const sim::FigureTotals& totals) {
+using nlohmann::ordered_json;
+
+std::string json_key_of(const sim::Figure& figure) {
+  return figure.name + std::string(figure.kind == sim::FigureKind::count ? "" : "_ms");
+}
+
+void add_json_of_exits(const sim::FigureTotals& totals, ordered_json& object) {
+  for (const auto& [line, ends] : totals.exits()) {
+    auto counts = ordered_json::object();
+    for (const auto& [end, its] : ends) counts[end] = its.count;
+    object[sim::kExitCodes].push_back({{"command", line}, {"counts", counts}});
+  }
+}
+
+std::vector<std::string> with_exit_phrases(std::vector<std::string> phrases,
+                                           const sim::FigureTotals& totals) {
+  for (const auto& [line, ends] : totals.exits())
+    phrases.push_back("exit codes of `" + line + "`: " + exits_text(ends, true));
+  return phrases;
+}
+
+std::vector<std::string> phrases_of_figures(const sim::FigureTotals& totals) {
   std::vector<std::string> phrases;
   for (const auto& figure : sim::kFigures) {
     const auto total = totals.total_of(figure);
@@ -20,18 +45,84 @@ std::vector<std::string> figure_phrases(const sim::FigureTotals& totals) {
   return phrases;
 }
 
+}  // namespace
+
+std::string exits_text(const std::map<std::string, sim::FigureTotals::Ends>& ends, bool names_seed) {
+  std::vector<std::string> keys;
+  keys.reserve(ends.size());
+  for (const auto& [end, its] : ends) keys.push_back(end);
+  std::ranges::stable_sort(keys, {}, &std::string::size);
+  std::string text;
+  for (const auto& end : keys) {
+    const auto& [count, seed] = ends.at(end);
+    text +=
+        (text.empty() ? "" : ", ") + end + " (" + (count == 1 ? "once" : std::to_string(count) + " times");
+    text +=
+        names_seed && end != "0" && ends.size() > 1 ? ", first in seed " + std::to_string(seed) + ")" : ")";
+  }
+  return text;
+}
+
+std::vector<std::string> figure_phrases(const sim::FigureTotals& totals) {
+  return with_exit_phrases(phrases_of_figures(totals), totals);
+}
+
+// One line is about locks, one about jobs and one about times.
+std::vector<std::string> figure_lines(const sim::FigureTotals& totals) {
+  std::vector<std::string> lines;
+  const auto phrases = phrases_of_figures(totals);
+  for (std::size_t i = 0; i < phrases.size(); ++i) {
+    const bool starts_line = i == 0 || i == 3 || i == 5;
+    (starts_line ? lines.emplace_back() : lines.back() += ", ") += phrases[i];
+  }
+  return with_exit_phrases(std::move(lines), totals);
+}
+
+ordered_json json_of_figures(const sim::Figures& figures) {
+  auto object = ordered_json::object();
+  for (const auto& figure : sim::kFigures) {
+    if (figures.contains(figure.name)) object[json_key_of(figure)] = figures.at(figure.name);
+  }
+  sim::FigureTotals totals;
+  totals.add(0, figures);
+  add_json_of_exits(totals, object);
+  return object;
+}
+
+ordered_json json_of_totals(const sim::FigureTotals& totals) {
+  auto object = ordered_json::object();
+  for (const auto& figure : sim::kFigures) {
+    if (const auto total = totals.total_of(figure))
+      object[json_key_of(figure)] = {
+          {"value", total->value}, {"worst", total->worst}, {"worst_seed", total->worst_seed}};
+  }
+  add_json_of_exits(totals, object);
+  return object;
+}
+
 std::string varied_table(const std::string& path, const std::vector<sim::Results>& all) {
   std::vector<std::string> header{path, "verdict"};
-  for (const auto& figure : sim::kFigures) header.emplace_back(figure.label);
+  const bool has_scripts =
+      std::ranges::any_of(all, [](const auto& one) { return one.scenario.has_scripts(); });
+  std::vector<sim::Figure> figures(sim::kFigures.begin(), sim::kFigures.end());
+  if (!has_scripts)
+    std::erase_if(figures, [](const auto& one) { return one.name == std::string_view("longest_takeover"); });
+  for (const auto& figure : figures) header.emplace_back(figure.label);
+  if (has_scripts) header.emplace_back("exit codes");
   std::vector<std::vector<std::string>> rows;
   for (const auto& results : all) {
     const auto& varied = results.scenario.varied;
     auto& row = rows.emplace_back();
     row = {varied.substr(varied.find('=') + 1), name_of(results.verdict())};
-    for (const auto& figure : sim::kFigures) {
+    for (const auto& figure : figures) {
       const auto total = results.summary.figures.total_of(figure);
       row.push_back(total ? sim::figure_text(figure.name, total->value) : "-");
     }
+    std::map<std::string, sim::FigureTotals::Ends> exits;
+    for (const auto& [line, ends] : results.summary.figures.exits()) {
+      for (const auto& [end, its] : ends) exits[end].count += its.count;
+    }
+    if (has_scripts) row.push_back(exits_text(exits, false));
   }
   return cli::table(header, std::move(rows));
 }

@@ -18,66 +18,65 @@ struct Example {
 
 // The first one is the default.
 constexpr std::array kExamples{Example{"lease", R"(
-  "about": "Does a command keep its lock while its machine is cut off for 20s? Try other values of workload[0].ttl.",
+  "about": "Does a command keep its lock while its machine is cut off for 20s? Try 30s as workload[0].ttl.",
   "seeds": {"first": 1, "count": 10},
   "cluster": {"servers": 3, "clients": 2},
-  "workload": [{"program": "run", "keys": 1, "ttl": "60s", "hold": "50s", "mix": {"lock": 1}}],
+  "workload": [{"command": "lockctl run -t $ttl deploy -- sleep 50", "ttl": "60s"}],
   "timeline": [
-    {"at": "12s", "do": "partition", "shape": "isolate", "select": "holder:run/0", "for": "20s"},
-    {"at": "80s", "do": "heal"}
+    {"at": "25s", "do": "partition", "shape": "isolate", "select": "holder:deploy", "for": "20s"},
+    {"at": "50s", "do": "heal"}
   ],
-  "expect": {"leases_lost": 0})"},
+  "expect": {"commands_killed": 0, "exit_codes": [0]})"},
                                Example{"zones", R"(
-  "about": "Do the clients keep their locks while a data center is cut off? Try zone:east as timeline[0].select.",
+  "about": "Do the commands keep their lock while a data center is cut off? Try zone:east as timeline[0].select.",
   "seeds": {"first": 1, "count": 10},
   "cluster": {"servers": 3, "clients": 3, "zones": {"east": [1, 2], "west": [3], "office": ["client:1", "client:2", "client:3"]}},
-  "workload": [{"program": "locks", "keys": 1, "ttl": "15s", "hold": "2s"}],
+  "workload": [{"command": "lockctl run -t $ttl report -- sleep 2", "ttl": "15s", "repeat": "1s"}],
   "timeline": [
-    {"at": "5s", "do": "partition", "shape": "split", "select": "zone:west", "for": "25s"},
+    {"at": "10s", "do": "partition", "shape": "split", "select": "zone:west", "for": "25s"},
     {"at": "40s", "do": "heal"}
   ],
-  "expect": {"leases_lost": 0, "longest_unanswered": {"max": "10s"}})"},
+  "expect": {"commands_killed": 0, "exit_codes": [0]})"},
                                Example{"restart", R"(
-  "about": "How long does a rolling restart delay the clients, if each server is down for 5s? Try 1 as cluster.servers.",
+  "about": "How long does a rolling restart delay the commands, if each server is down for 5s? Try 1 as cluster.servers.",
   "seeds": {"first": 1, "count": 10},
   "cluster": {"servers": 3, "clients": 4},
-  "workload": [{"program": "locks", "keys": 2, "ttl": "15s", "hold": "100ms"}],
+  "workload": [{"command": "lockctl run counter -- sleep 0.1", "repeat": "500ms"}],
   "timeline": [
-    {"at": "3s", "do": "restart", "rolling": true, "for": "5s"},
+    {"at": "8s", "do": "restart", "rolling": true, "for": "5s"},
     {"at": "30s", "do": "heal"}
   ],
-  "expect": {"leases_lost": 0, "longest_unanswered": {"max": "3s"}})"},
+  "expect": {"exit_codes": [0], "longest_wait": {"max": "3s"}})"},
                                Example{"skew", R"(
   "about": "Is a lock safe if the clients' clocks run slow? The limit is 500 ppm. Try -300000 as clock.client_drift_ppm.",
   "seeds": {"first": 1, "count": 10},
   "cluster": {"servers": 3, "clients": 4},
   "clock": {"drift_ppm": 400, "client_drift_ppm": -400},
-  "workload": [{"program": "locks", "keys": 1, "ttl": "2s", "hold": "5s"}],
+  "workload": [{"command": "lockctl run -t $ttl backup -- sleep 5", "ttl": "2s", "repeat": "100ms"}],
   "timeline": [
-    {"every": "5s", "do": "partition", "shape": "isolate", "select": "holder:lock/0", "for": "3s"},
+    {"every": "5s", "do": "partition", "shape": "isolate", "select": "holder:backup", "for": "3s"},
     {"at": "30s", "do": "heal"}
-  ])"},
+  ],
+  "checks": ["raft_invariants", {"linearizable": "*"}])"},
                                Example{"upload", R"(
-  "about": "Ten clients have the same upload, and the one that gets the lock crashes. How long do the others wait? Try other values of workload[0].ttl.",
+  "about": "Ten clients have the same upload, and the one that starts it crashes. Do the others have the result within 10s? Try 15s as workload[0].ttl.",
   "seeds": {"first": 1, "count": 10},
   "cluster": {"servers": 5, "clients": 10},
-  "workload": [{"program": "upload_once", "objects": 1, "ttl": "5s", "hold": "2s"}],
+  "workload": [{"command": "lockctl once -t $ttl upload -- sleep 2", "ttl": "5s"}],
   "timeline": [
     {"when": {"event": "lock_granted"}, "do": "crash", "select": "event.client", "for": "30s"},
-    {"at": "60s", "do": "heal"}
+    {"at": "40s", "do": "heal"}
   ],
-  "checks": ["raft_invariants", {"linearizable": "*"}, "each_once", "fence_monotonic_at_store"],
-  "expect": {"longest_wait": {"max": "10s"}})"},
+  "expect": {"jobs_doubled": 0, "exit_codes": [0], "longest_wait": {"max": "10s"}})"},
                                Example{"cron", R"(
   "about": "Three machines start a job every minute, and one of them is down for three minutes. Is a period missed? Try 1 as cluster.clients.",
   "seeds": {"first": 1, "count": 10},
   "cluster": {"servers": 3, "clients": 3},
-  "workload": [{"program": "scheduled", "schedule": "1m", "ttl": "15s", "hold": "5s", "mix": {"steady": 1}}],
+  "workload": [{"command": "lockctl once --every 1m report -- sleep 5", "cron": "* * * * *"}],
   "timeline": [
     {"at": "90s", "do": "crash", "select": "client:1", "for": "3m"},
-    {"at": "6m", "do": "heal"}
+    {"at": "330s", "do": "heal"}
   ],
-  "limits": {"sim": "7m"},
   "expect": {"jobs_doubled": 0, "jobs_missed": 0})"}};
 
 }  // namespace

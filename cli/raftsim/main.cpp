@@ -1,6 +1,7 @@
 #include <CLI/CLI.hpp>
 #include <algorithm>
 #include <exception>
+#include <filesystem>
 #include <iostream>
 
 #include "cli/common/help_formatter.hpp"
@@ -236,6 +237,9 @@ schedule are skipped. --with skips them too, and lists the switches that cannot 
 
 With fewer seeds than it is meant for, `require` is lowered in proportion.
 
+With --real, a program may follow `--`. It finds the cluster in LOCKD_ENDPOINTS, LOCKD_HTTP_URL and
+LOCKD_REDIS_URL, and the run fails if the program does.
+
 Ctrl-C or SIGTERM stops the run, prints the results so far and writes all requested files. A second
 signal exits immediately.
 
@@ -248,6 +252,9 @@ Examples:
 
   # Compare three leases
   raftsim run scenario.json --vary 'workload[0].ttl=15s,30s,60s'
+
+  # Play the faults against a real cluster while your own test uses it
+  raftsim run --real scenario.json -- ./my-test.sh
 
   # Search for ten minutes
   raftsim run scenarios/*.json --budget 10m
@@ -281,6 +288,20 @@ void add_outlets(CLI::App& verb, Outlets& outlets) {
   verb.add_option("--markdown", outlets.markdown, "Write a Markdown summary to this file")->type_name("FILE");
   verb.add_flag("--github", outlets.github,
                 "Print GitHub Actions annotations, and append the summary to $GITHUB_STEP_SUMMARY");
+}
+
+// Moves the words after the `--` of `run --real FILE` to `program`, and returns the number of the other
+// arguments. Further scenario files may follow that `--` instead.
+int take_program(int argc, char** argv, std::vector<std::string>& program) {
+  const std::vector<std::string> words(argv, argv + argc);
+  const auto dashes = std::ranges::find(words, "--");
+  if (argc < 2 || words[1] != "run" || dashes == words.end() || dashes + 1 == words.end()) return argc;
+  const auto is_scenario = [](const std::string& word) {
+    return std::filesystem::path(word).extension() == ".json" || sim::read_scenario(word).ok();
+  };
+  if (is_scenario(dashes[1])) return argc;
+  program.assign(dashes + 1, words.end());
+  return static_cast<int>(dashes - words.begin());
 }
 
 void add_run(CLI::App& app, RunAsked& asked, int& code) {
@@ -321,7 +342,7 @@ void add_run(CLI::App& app, RunAsked& asked, int& code) {
 
   verb->option_defaults()->group("Options for real processes");
   auto* real = verb->add_flag("--real", asked.real,
-                              "Run the first seed (or --seeds) in real time against lockd processes on this "
+                              "Run the first seed (or --seeds) in real time with real processes on this "
                               "machine, and compare it with the simulation. Cannot be combined with --jobs, "
                               "--budget, --swarm, --with, --shard, --report, --junit, --markdown or "
                               "--github");
@@ -691,7 +712,7 @@ int main(int argc, char** argv) {
 
   refuse_nothing(app);
   try {
-    app.parse(argc, argv);
+    app.parse(take_program(argc, argv, run_asked.program), argv);
   } catch (const CLI::Success& asked_for_help) {
     return app.exit(asked_for_help);
   } catch (const CLI::ParseError& error) {

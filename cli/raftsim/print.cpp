@@ -38,28 +38,6 @@ std::string coverage_line(const sim::Scenario& scenario, const sim::Coverage& co
   return line;
 }
 
-std::string json_key_of(const sim::Figure& figure) {
-  return figure.name + std::string(figure.kind == sim::FigureKind::count ? "" : "_ms");
-}
-
-ordered_json json_of_figures(const sim::Figures& figures) {
-  auto object = ordered_json::object();
-  for (const auto& figure : sim::kFigures) {
-    if (figures.contains(figure.name)) object[json_key_of(figure)] = figures.at(figure.name);
-  }
-  return object;
-}
-
-ordered_json json_of_totals(const sim::FigureTotals& totals) {
-  auto object = ordered_json::object();
-  for (const auto& figure : sim::kFigures) {
-    if (const auto total = totals.total_of(figure))
-      object[json_key_of(figure)] = {
-          {"value", total->value}, {"worst", total->worst}, {"worst_seed", total->worst_seed}};
-  }
-  return object;
-}
-
 }  // namespace
 
 std::string short_count_of(std::uint64_t count, const std::string& noun) {
@@ -107,13 +85,7 @@ void print_text(const sim::Results& results) {
             scenario.name.c_str(), seeds_line(results).c_str(),
             sim::short_number(per_second(summary.events, cpu_ns)).c_str(),
             sim::short_number(per_second(simulated_s, cpu_ns)).c_str());
-  // One line is about locks, one about jobs and one about times.
-  const auto phrases = figure_phrases(summary.figures);
-  for (std::size_t i = 0; i < phrases.size(); ++i) {
-    const bool ends_line = i == 2 || i == 4 || i + 1 == phrases.size();
-    print_out("%s%s%s", i == 0 || i == 3 || i == 5 ? "              " : "", phrases[i].c_str(),
-              ends_line ? "\n" : ", ");
-  }
+  for (const auto& line : figure_lines(summary.figures)) print_out("              %s\n", line.c_str());
   print_out("              %s\n", coverage_line(scenario, summary.coverage).c_str());
   print_out("              %s\n", growth_line(results.growth).c_str());
   if (results.not_deterministic)

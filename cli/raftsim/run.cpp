@@ -203,6 +203,10 @@ std::string cut_short(const Plan& plan, const Totals& totals) {
 }
 
 int run(const RunAsked& asked) {
+  if (!asked.program.empty() && !asked.real)
+    return complain("'" + asked.program.front() +
+                    "' is no scenario, and a program needs a real cluster; add --real"),
+           kUsage;
   Plan plan;
   if (const auto wrong = make_plan(asked, plan)) return *wrong;
   if (asked.real) {

@@ -9,6 +9,7 @@
 #include <nlohmann/json.hpp>
 
 #include "cli/raftsim/compare_worlds.hpp"
+#include "cli/raftsim/figures.hpp"
 #include "cli/raftsim/interruption.hpp"
 #include "cli/raftsim/output_file.hpp"
 #include "cli/raftsim/print.hpp"
@@ -63,7 +64,9 @@ Judged judge(const sim::Scenario& scenario, sim::RunResult outcome) {
 // What is required of one seed: what can't be counted is not, and of what all seeds together must have met,
 // its share.
 sim::Scenario of_one_seed(sim::Scenario scenario) {
-  const auto uncounted = [](const auto& entry) { return !real::is_counted(entry.first); };
+  const auto uncounted = [&](const auto& entry) {
+    return !real::is_measured(scenario, {entry.first, {}, {}});
+  };
   std::erase_if(scenario.require, uncounted);
   std::erase_if(scenario.require_per_seed, uncounted);
   const auto seeds = scenario.seeds.size();
@@ -85,11 +88,18 @@ void print_unplayed(const std::vector<real::Unplayed>& list) {
   std::fflush(stdout);
 }
 
+bool has_history(const sim::Scenario& scenario) {
+  return !scenario.has_scripts() && !real::external_place(scenario);
+}
+
 void print_real(const sim::Scenario& scenario, const Judged& judged, const Judged* simulated) {
   const auto& outcome = judged.outcome;
   print_out(
       "%-13s %-22s real processes, seed %" PRIu64 ": %s in %s\n", name_of(judged.verdict),
-      scenario.name.c_str(), outcome.seed, short_count_of(outcome.operations, "operation").c_str(),
+      scenario.name.c_str(), outcome.seed,
+      (has_history(scenario) ? short_count_of(outcome.operations, "operation")
+                             : short_count_of(outcome.figures.at("locks_granted"), "grant"))
+          .c_str(),
       base::format_duration(outcome.simulated - outcome.simulated % std::chrono::milliseconds(100)).c_str());
   if (outcome.violation) {
     print_out("  violates %s%s: %s\n", outcome.violation->check.c_str(),
@@ -100,7 +110,7 @@ void print_real(const sim::Scenario& scenario, const Judged& judged, const Judge
   for (const auto& why : judged.missing) print_out("  inconclusive: %s\n", why.c_str());
   if (simulated)
     write_console(stdout, compare({name_of(judged.verdict), outcome},
-                                  {name_of(simulated->verdict), simulated->outcome}));
+                                  {name_of(simulated->verdict), simulated->outcome}, has_history(scenario)));
 }
 
 void print_json(const sim::Scenario& scenario, const char* world, const Judged& judged,
@@ -118,6 +128,7 @@ void print_json(const sim::Scenario& scenario, const char* world, const Judged& 
   for (const auto& one : list)
     unplayed.push_back({{"path", one.path}, {"why", one.why}, {"weighs", one.weighs}});
   line["unplayed"] = unplayed;
+  line["clients"] = json_of_figures(judged.outcome.figures);
   line["coverage"] = judged.outcome.coverage;
   print_out(
       "%s\n",
@@ -136,16 +147,26 @@ Judged play(const sim::Scenario& scenario, std::uint64_t seed, const real::Optio
   return judged;
 }
 
+// Standard output is reserved for the results if they are JSON.
+void print_program_line(const RunAsked& asked, const std::string& line) {
+  auto* const out = asked.json ? stderr : stdout;
+  write_console(out, line + "\n");
+  std::fflush(out);
+}
+
 int run_one(const sim::Scenario& scenario, std::uint64_t seed, const RunAsked& asked,
             const real::Programs& programs, std::ostream* trace) {
   Folder folder;
   const auto build = real::probe_lockd(programs.lockd, folder.path());
   if (!build.ok()) return complain(build.error()), kUsage;
-  real::Options options{.programs = {programs.lockd, programs.released, build->logs_events},
-                        .skewed = build->skewed,
-                        .folder = folder.path(),
-                        .trace = trace,
-                        .interrupted = &interrupting_signal()};
+  real::Options options{
+      .programs = {programs.lockd, programs.released, build->logs_events, programs.lockctl},
+      .skewed = build->skewed,
+      .folder = folder.path(),
+      .trace = trace,
+      .interrupted = &interrupting_signal(),
+      .program = {asked.program, [&](const std::string& line) { print_program_line(asked, line); }},
+      .warn = [](const std::string& text) { complain("warning: " + text); }};
   const auto list = real::unplayed(scenario, options.skewed, !programs.released.empty());
   if (!asked.json) {
     print_out("%s with real processes, up to %s\n", scenario.name.c_str(),
@@ -185,9 +206,24 @@ int worse(int a, int b) {
   return weight(a) >= weight(b) ? a : b;
 }
 
+base::Status prepare_clients(RunAsked& asked, std::vector<sim::Scenario>& scenarios,
+                             real::Programs& programs) {
+  programs.lockctl = real::find_executable("lockctl").value_or("");
+  for (auto& scenario : scenarios) {
+    if (scenario.has_scripts() && programs.lockctl.empty())
+      return base::Error{"cannot find lockctl next to raftsim or in PATH"};
+    if (!asked.program.empty()) scenario = real::with_external_client(std::move(scenario));
+  }
+  if (asked.program.empty()) return base::Done{};
+  const auto path = real::find_executable(asked.program.front());
+  if (!path) return base::Error{asked.program.front() + ": no such executable"};
+  asked.program.front() = *path;
+  return base::Done{};
+}
+
 }  // namespace
 
-int run_real(const RunAsked& asked, std::vector<sim::Scenario> scenarios) {
+int run_real(RunAsked asked, std::vector<sim::Scenario> scenarios) {
   const auto lockd = real::find_lockd(asked.lockd);
   if (!lockd.ok()) return complain(lockd.error()), kUsage;
   real::Programs programs{lockd.value(), {}};
@@ -196,6 +232,8 @@ int run_real(const RunAsked& asked, std::vector<sim::Scenario> scenarios) {
     if (!released.ok()) return complain("--released: " + released.error()), kUsage;
     programs.released = released.value();
   }
+  if (const auto ready = prepare_clients(asked, scenarios, programs); !ready)
+    return complain(ready.error()), kUsage;
   if (!asked.until.empty()) {
     const auto until = base::parse_duration(asked.until);
     if (!until.ok()) return complain("--until: " + until.error()), kUsage;

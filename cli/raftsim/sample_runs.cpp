@@ -45,7 +45,7 @@ std::optional<std::string> unchanged_text(const sim::Scenario& scenario) {
   if (!text.ok()) return std::nullopt;
   const auto now = sim::parse_scenario(text.value(), scenario.file);
   if (!now.ok() || now->text_digest != scenario.text_digest) return std::nullopt;
-  return text.value();
+  return now->text;
 }
 
 std::string sample_runs_html(const std::vector<sim::Results>& all, unsigned jobs) {

@@ -85,7 +85,7 @@ int shrink(const ShrinkAsked& asked) {
   options.progress = [&](const std::string& line) {
     if (terminal) std::fprintf(stderr, "\r\033[K%s", line.c_str());
   };
-  const auto shrunk = sim::shrink(text.value(), asked.seed.value_or(0), name_of_file(asked.out), options);
+  const auto shrunk = sim::shrink(scenario->text, asked.seed.value_or(0), name_of_file(asked.out), options);
   if (terminal) std::fprintf(stderr, "\r\033[K");
   if (!shrunk.ok()) {
     const bool hunted = !interrupted() && asked.seed && !asked.swarm;

@@ -117,7 +117,7 @@ int sweep(const SweepAsked& asked) {
             verdict, scenario->name.c_str(), swept.runs, count_of(swept.places, "injection point").c_str(),
             swept.failures.size(), swept.inconclusive);
   if (interrupted()) complain("interrupted before all injection points were tried");
-  if (!swept.failures.empty()) return tell_failures(asked, text.value(), scenario.value(), swept);
+  if (!swept.failures.empty()) return tell_failures(asked, scenario->text, scenario.value(), swept);
   if (swept.places == 0)
     return complain("the run has no injection point for these faults; change --what"), kInconclusive;
   if (interrupted()) return kInconclusive;

@@ -38,11 +38,12 @@ struct RunAsked {
   std::string released;  // of 83c91c0; empty: there is none
   std::string until;
   bool allow_unplayed = false;
+  std::vector<std::string> program;  // the words after `--`
   std::string vary;  // PATH=A,B,C; may be empty
 };
 int run(const RunAsked& asked);
 // Of each scenario its first seed; all, where they were asked for.
-int run_real(const RunAsked& asked, std::vector<sim::Scenario> scenarios);
+int run_real(RunAsked asked, std::vector<sim::Scenario> scenarios);
 
 struct ReplayAsked {
   std::string file;

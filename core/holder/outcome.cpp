@@ -27,16 +27,16 @@ CommandOutcome outcome_of(const CommandEnd& end) {
   };
   const Exit& exit = end.exit;
   if (end.exec_error != 0) return outcome(not_started, code_of_exec_error(end.exec_error));
-  if (end.lost) return outcome(end.over_max ? overlong : lost, kCodeLost);
-  const int code = exit.code == 0 && !end.write_error.empty() ? kCodeFailed : exit.code;
+  if (end.lost) return outcome(end.over_max ? overlong : lost, kLost);
+  const int code = exit.code == 0 && !end.write_error.empty() ? kFailed : exit.code;
   if (end.was_stopped || (end.interrupted && exit.code != 0)) return outcome(interrupted, code, exit.signal);
-  if (end.is_output_unread) return outcome(output_unread, kCodeUnknown);
+  if (end.is_output_unread) return outcome(output_unread, kUnknownOutcome);
   if (exit.signal == kKillSignal) return outcome(crashed, code, exit.signal);
   return outcome(code == 0 ? succeeded : failed, code, exit.signal);
 }
 
 int code_of_exec_error(int error) {
-  return error == ENOENT || error == ENOTDIR ? kCodeNotFound : kCodeNotExecutable;
+  return error == ENOENT || error == ENOTDIR ? kNotFound : kNotExecutable;
 }
 
 }  // namespace holder

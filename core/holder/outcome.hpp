@@ -6,6 +6,7 @@
 #include <string>
 
 #include "core/holder/command.hpp"
+#include "core/holder/exit_code.hpp"
 
 namespace holder {
 
@@ -22,10 +23,6 @@ struct CommandEnd {
   bool is_output_unread = false;  // A signal has ended the wait for it.
   std::string write_error = {};   // why it could not be written
 };
-
-// These are the exit codes of lockctl that stand for an outcome.
-inline constexpr int kCodeUnknown = 120, kCodeLost = 122, kCodeFailed = 125, kCodeNotExecutable = 126,
-                     kCodeNotFound = 127;
 
 struct CommandOutcome {
   enum class Kind : std::uint8_t {

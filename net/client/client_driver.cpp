@@ -8,6 +8,7 @@
 
 #include "core/base/check.hpp"
 #include "core/base/parse_integer.hpp"
+#include "core/client/connect_patience.hpp"
 #include "net/client/client_connection.hpp"
 #include "net/client/cluster_poll.hpp"
 #include "net/os/random.hpp"
@@ -26,19 +27,6 @@ namespace {
 // often.
 constexpr Duration kTimerMax = std::chrono::seconds(1);
 constexpr Duration kTurnCheckInterval = std::chrono::milliseconds(100);
-
-// How much longer than at first a TLS handshake may take. It costs both ends a millisecond: where all
-// time-outs come too early, because everybody is busy with handshakes, beginning anew would go on for ever.
-constexpr int kPatienceGrowthMax = 16;
-// A session's renewal must have time for other servers.
-constexpr int kPatienceGrowthOfPlain = 3;
-
-// A connection that is being made ends by itself (ClientConnection): a name's lookup comes before it, and
-// there may be any number of addresses to try.
-client::Config without_connect_timeout(client::Config config) {
-  config.connect_timeout = std::chrono::hours(1);
-  return config;
-}
 
 }  // namespace
 
@@ -80,9 +68,8 @@ struct ClientDriver::Impl : std::enable_shared_from_this<ClientDriver::Impl> {
             (config.endpoints.size() > 1 &&
              std::ranges::all_of(config.endpoints,
                                  [](const auto& each) { return each.starts_with("unix:"); }))),
-        connect_timeout(config.connect_timeout),
-        patience(connect_timeout),
-        client(without_connect_timeout(std::move(config))),
+        patience(config),
+        client(std::move(config)),
         turn(loop),
         timer(loop) {}
 
@@ -111,8 +98,7 @@ struct ClientDriver::Impl : std::enable_shared_from_this<ClientDriver::Impl> {
   Security security;
   std::vector<std::string> endpoints;
   bool is_known_here_alone;  // as who it is: the leader has sockets of its own
-  Duration connect_timeout;  // of each address, and of the hello
-  Duration patience;         // the same, now
+  client::ConnectPatience patience;
   client::Client client;
   Turn turn;
   Timer timer;
@@ -192,8 +178,7 @@ void ClientDriver::Impl::connect(const client::Connect& wanted) {
     *is_greeted = true;
     self->incompatible = nullptr;
     self->certificate_refusal.clear();
-    self->patience = std::clamp(self->connections.at(wanted.link)->round_trip() * 3 / 2,
-                                self->connect_timeout, kPatienceGrowthOfPlain * self->connect_timeout);
+    self->patience.on_hello(self->connections.at(wanted.link)->round_trip());
     self->greeted(wanted, hello);
   };
   handlers.reply = [weak, link](wire::ServerReply reply) {
@@ -204,20 +189,18 @@ void ClientDriver::Impl::connect(const client::Connect& wanted) {
     self->input(std::move(received));
   };
   handlers.gone = [weak, wanted, is_greeted,
-                   too_late = now() + patience](const ClientConnection::Failure& failure) {
+                   too_late = now() + patience.current()](const ClientConnection::Failure& failure) {
     const auto self = weak.lock();
     if (!self) return;
     const bool was_handshake = self->security.credentials && !failure.is_unreachable;
-    const auto limit = (was_handshake ? kPatienceGrowthMax : kPatienceGrowthOfPlain) * self->connect_timeout;
-    if (!*is_greeted && now() >= too_late && self->patience < limit)
-      self->patience = std::min(2 * self->patience, limit);
+    if (!*is_greeted && now() >= too_late) self->patience.on_timeout(was_handshake);
     self->note_failure(wanted.endpoint, failure);
     self->lose(wanted.link);
   };
   // What is wrong with changed files is no reason to end: the former ones stay in use.
   if (security.credentials) (void)security.credentials->latest();
   const auto connection =
-      std::make_shared<ClientConnection>(io, turn, security, patience, std::move(handlers));
+      std::make_shared<ClientConnection>(io, turn, security, patience.current(), std::move(handlers));
   connections.emplace(link, connection);
   connection->open(wanted.endpoint, wanted.first_read);
 }
@@ -228,7 +211,7 @@ void ClientDriver::Impl::greeted(const client::Connect& wanted, const wire::Serv
                                 hello.process, hello.address, hello.last_session},
                                client.cluster());
   if (ClusterPoll::is_finished(check)) return conclude(check);
-  poll = std::make_unique<ClusterPoll>(io, turn, security, std::move(check), patience,
+  poll = std::make_unique<ClusterPoll>(io, turn, security, std::move(check), patience.current(),
                                        [this](const client::ClusterIdCheck& decided) { conclude(decided); });
 }
 

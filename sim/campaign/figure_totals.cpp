@@ -6,6 +6,11 @@ namespace sim {
 
 void FigureTotals::add(std::uint64_t seed, const Figures& figures) {
   for (const auto& [name, value] : figures) {
+    if (const auto exit = exit_of_key(name)) {
+      Ends& ends = exits_[exit->line][exit->end];
+      ends = {ends.count + value, std::min(ends.first_seed, seed)};
+      continue;
+    }
     Seeds& seeds = by_value_[name][value];
     ++seeds.count;
     seeds.first = std::min(seeds.first, seed);

@@ -23,12 +23,21 @@ class FigureTotals {
   // Returns nullopt if no seed has a value.
   std::optional<Total> total_of(const Figure& figure) const;
 
+  struct Ends {
+    std::uint64_t count = 0;
+    std::uint64_t first_seed = ~std::uint64_t{0};
+  };
+  // The keys are the line and the end of a ScriptEnd.
+  using Exits = std::map<std::string, std::map<std::string, Ends>>;
+  const Exits& exits() const { return exits_; }
+
  private:
   struct Seeds {
     std::uint64_t count = 0;
     std::uint64_t first = ~std::uint64_t{0};
   };
   std::map<std::string, std::map<std::uint64_t, Seeds>, std::less<>> by_value_;
+  Exits exits_;
 };
 
 }  // namespace sim

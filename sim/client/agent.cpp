@@ -7,15 +7,19 @@
 namespace sim {
 
 Agent::Agent(Made made, Surroundings& world, Clock clock, std::unique_ptr<Program> program)
+    : Agent(std::move(made), world, std::make_shared<Host>(Host{std::move(clock)}), std::move(program)) {}
+
+Agent::Agent(Made made, Surroundings& world, std::shared_ptr<Host> host, std::unique_ptr<Program> program)
     : made_(std::move(made)),
-      machine_{world, made_.place, std::move(clock), made_.draws},
+      host_(std::move(host)),
+      machine_{world, made_.place, host_->clock, made_.draws},
       calls_(machine_, holds_, made_.name),
       links_(machine_, machine_.protocol, [this](const client::Input& input) { step(input); }),
       program_(std::move(program)) {}
 
 void Agent::start() {
   CHECK(!is_up());
-  ++machine_.epoch;
+  machine_.epoch = ++host_->last_epoch;
   calls_.renumber();
   start_protocol(std::nullopt, {ancestors()});
   task_ = program_->run(*this);
@@ -45,6 +49,10 @@ void Agent::reconnect(std::optional<Place> server, client::Ancestry ancestry) {
   config.under[base::ClusterId()] = std::move(ancestry);
   config.seed = made_.seed + ++protocols_started_;
   if (made_.shows_key) key_ = newest_key();
+  if (is_child_) {
+    config.leader = host_->cached_leader;
+    links_.take_connect_timeout(config);
+  }
   machine_.protocol.emplace(std::move(config));
 }
 
@@ -60,14 +68,59 @@ void Agent::run_under(client::Ancestry ancestry) {
 
 void Agent::crash() {
   CHECK(is_up());
+  for (const auto& child : std::exchange(children_, {})) child->crash();
   task_ = Task();
   waiting_ = {};
   until_ = {};
   end_process();
+  world().scripts.on_crash(place(), world_now());
+  world().experience.on_machine_crash(place(), world_now());
 }
 
-void Agent::replace_process() {
+void Agent::spawn(std::unique_ptr<Program> program) {
+  auto made = made_;
+  made.seed = random().next();
+  std::unique_ptr<Agent> child(new Agent(std::move(made), world(), host_, std::move(program)));
+  child->is_child_ = true;
+  children_.emplace_back(std::move(child))->start();
+}
+
+Agent* Agent::child_for(const Event& event) const {
+  const bool is_of_connection = event.kind == EventKind::segment || event.kind == EventKind::reset;
+  for (const auto& child : children_) {
+    if (is_of_connection ? child->links_.has(event.id) : child->machine_.epoch == event.epoch)
+      return child.get();
+  }
+  return nullptr;
+}
+
+void Agent::reap_children() {
+  const auto has_ended = [](const auto& child) { return child->task_.done(); };
+  if (std::erase_if(children_, has_ended) > 0) resume();
+}
+
+bool Agent::done() const {
+  const auto is_done = [](const auto& child) { return child->program_->is_service(); };
+  return is_up() && task_.done() && std::ranges::all_of(children_, is_done);
+}
+
+std::vector<std::string> Agent::held_names() const {
+  std::vector<std::string> names;
+  for_each_process([&](const Agent& process) {
+    for (auto& name : process.holds().names()) names.push_back(std::move(name));
+  });
+  return names;
+}
+
+void Agent::expire_holds() {
+  holds_.expire();
+  for (const auto& child : children_) child->expire_holds();
+}
+
+void Agent::replace_process(std::optional<lock::Millis> ttl) {
+  if (!leader_.empty()) host_->cached_leader = std::exchange(leader_, "");
   end_process();
+  if (ttl) made_.ttl_ns = Distribution(Duration(*ttl).count());
   calls_.renumber();
   start_protocol(std::nullopt, {ancestors()});
 }
@@ -75,7 +128,7 @@ void Agent::replace_process() {
 void Agent::end_process() {
   holds_.on_crash();
   world().open_sessions.erase(place());
-  ++machine_.epoch;
+  machine_.epoch = ++host_->last_epoch;
   drivers_.on_crash();
   loop_.clear();
   alarm_.reset();
@@ -83,9 +136,10 @@ void Agent::end_process() {
   wake_timer_.reset();
   lease_timer_.reset();
   calls_.on_crash();
-  links_.on_crash();
   raw_.on_crash();
   store_.on_crash();
+  if (is_child_) return links_.reset({});
+  links_.on_crash();
   world().network.close_all(place());
 }
 
@@ -126,6 +180,7 @@ std::vector<lock::SessionId> Agent::runs_below() const {
 
 std::string Agent::doing() const {
   if (!is_up()) return "is down";
+  if (has_children()) return children_.front()->doing();
   if (!calls_.empty()) return "waits for " + calls_.describe_oldest();
   if (!holds_.empty()) return "holds " + holds_.describe() + " and has no pending request";
   return task_.done() ? "has finished" : "has no pending request";
@@ -160,6 +215,11 @@ void Agent::fail(const std::string& check, const std::string& what) {
 void Agent::step(const client::Input& input) {
   auto effects = holds_.step(input);
   publish_session();
+  const auto has_reply = [](const client::Finished& call) {
+    return base::holds_alternative<lock::Reply>(call.outcome);
+  };
+  if (is_child_ && session() && std::ranges::any_of(effects.finished, has_reply))
+    leader_ = machine_.protocol->endpoint();
   if (machine_.protocol->has_early_request()) calls_.on_early_request();
   const auto unsupported = links_.apply(effects);
   for (const auto& lost : effects.lost)
@@ -199,6 +259,10 @@ void Agent::set_timers() {
 }
 
 void Agent::deliver(const Event& event) {
+  if (auto* child = child_for(event)) {
+    child->deliver(event);
+    return reap_children();
+  }
   if (!is_up() || (event.epoch != 0 && event.epoch != machine_.epoch)) return;
   handle(event);
   drivers_.sweep();
@@ -214,7 +278,7 @@ void Agent::handle(const Event& event) {
       if (drivers_.on_reset(event.id)) return;
       return links_.on_reset(event.id);
     case EventKind::client_wake:
-      return event.id != 0 ? links_.on_poll_timeout(client::LinkId(event.id)) : on_wake();
+      return event.id != 0 ? links_.on_timeout(client::LinkId(event.id)) : on_wake();
     case EventKind::client_belief:
       return on_lease_timer();
     case EventKind::client_alarm:
@@ -248,6 +312,8 @@ void Agent::on_clock_jump() {
   wake_timer_.reset();
   loop_.on_clock_jump();
   step(client::TimerFired{});
+  for (const auto& child : children_) child->on_clock_jump();
+  reap_children();
 }
 
 Agent::Awaited Agent::rest(Duration time) {

@@ -8,22 +8,25 @@
 #include <utility>
 #include <vector>
 
+#include "core/base/task.hpp"
 #include "sim/client/call_tracker.hpp"
 #include "sim/client/drivers.hpp"
 #include "sim/client/raw_requests.hpp"
 #include "sim/client/server_links.hpp"
 #include "sim/client/store_requests.hpp"
-#include "sim/client/task.hpp"
 #include "sim/engine/distribution.hpp"
 
 namespace sim {
 
 class Agent;
+using Task = base::Task<>;
 
 // A client's workload. Its members survive a crash of the client.
 struct Program {
   virtual ~Program() = default;
   virtual Task run(Agent& agent) = 0;
+  // The end of a run does not wait for such a program.
+  virtual bool is_service() const { return false; }
 };
 
 class Agent {
@@ -62,7 +65,11 @@ class Agent {
   // Like turn_to() with all servers, but the next sessions run under these sessions and detached holds.
   void run_under(client::Ancestry ancestry);
   // Ends the process without closing its session, and continues the program in a new one.
-  void replace_process();
+  // Its sessions have the lease `ttl`, or else one that is drawn.
+  void replace_process(std::optional<lock::Millis> ttl = {});
+  // Starts another process on this machine. It ends with its program, or with a crash of the machine.
+  void spawn(std::unique_ptr<Program> program);
+  bool has_children() const { return !children_.empty(); }
   lock::Millis session_ttl() const { return session_ttl_; }
   // From the next connection on, presents the access key with this digest; if it is empty, the certificate.
   void show_key(std::string digest) { key_ = std::move(digest); }
@@ -115,7 +122,15 @@ class Agent {
   lock::Identity identity() const;
   Clock& clock() { return machine_.clock; }
   bool is_up() const { return machine_.protocol.has_value(); }
-  bool done() const { return is_up() && task_.done(); }
+  bool done() const;
+  // Visits this agent and those that it has spawned.
+  template <class Visit>
+  void for_each_process(Visit visit) const {
+    visit(*this);
+    for (const auto& child : children_) visit(*child);
+  }
+  // Returns the names that the processes of this machine consider their own.
+  std::vector<std::string> held_names() const;
   const std::string& name() const { return made_.name; }
   std::string doing() const;
   std::optional<lock::SessionId> session() const;
@@ -126,9 +141,19 @@ class Agent {
   void on_clock_jump();
   void on_winding_down() { machine_.schedule(world_now(), EventKind::client_alarm); }
   // Records in the history the holds whose local lease deadline has passed.
-  void expire_holds() { holds_.expire(); }
+  void expire_holds();
 
  private:
+  // What the processes of a machine share.
+  struct Host {
+    Clock clock;
+    std::uint32_t last_epoch = 0;
+    std::string cached_leader = {};  // as lockctl keeps it for its next call
+  };
+  Agent(Made made, Surroundings& world, std::shared_ptr<Host> host, std::unique_ptr<Program> program);
+
+  Agent* child_for(const Event& event) const;
+  void reap_children();
   void end_process();
   void start_protocol(std::optional<Place> server, client::Ancestry ancestry);
   // Keeps the lease of the sessions, which the running program may have read already.
@@ -145,6 +170,9 @@ class Agent {
   void resume();
 
   Made made_;
+  std::shared_ptr<Host> host_;
+  bool is_child_ = false;
+  std::string leader_;  // of a child: the last server that has replied in its session
   ClientMachine machine_;
   HoldTracker holds_{machine_};
   CallTracker calls_;
@@ -170,6 +198,7 @@ class Agent {
   bool running_ = false;
   Until until_;
   std::optional<Instant> alarm_;
+  std::vector<std::unique_ptr<Agent>> children_;
 };
 
 }  // namespace sim

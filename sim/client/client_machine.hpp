@@ -15,6 +15,7 @@
 #include "sim/client/history_recorder.hpp"
 #include "sim/client/key_history.hpp"
 #include "sim/client/object_store.hpp"
+#include "sim/client/script_tally.hpp"
 #include "sim/client/watchers.hpp"
 #include "sim/engine/coverage.hpp"
 #include "sim/engine/effect_log.hpp"
@@ -32,9 +33,11 @@ struct ProgramFailure {
 };
 
 constexpr const char* kOnlyRefused = "all its requests were refused, the last one because ";
+constexpr const char* kNeverFired = "its trigger never fired";
 
 class CommandChecks;
 class HolderChecks;
+class LockctlCaller;
 struct RedisRun;
 
 // All clients of a run share this.
@@ -61,6 +64,11 @@ struct Surroundings {
   client::Tuning client_tuning = {};
   std::size_t fragment_bytes = wire::kPayloadBytesMax;
   Experience experience = {};
+  ScriptTally scripts = {};
+  LockctlCaller* lockctl = nullptr;  // starts real processes; null in the simulator
+  // A command line has begun its work under this name.
+  std::function<void(Place, const std::string&)> on_script_granted = {};
+  std::optional<Place> granting_server = {};  // of the last grant to a command line
   // A session that is opened together with its first request gets a grant before its client learns its id.
   std::map<std::string, Place, std::less<>> places_by_who = {};
   std::optional<ProgramFailure> program_failure = {};  // the first
@@ -99,7 +107,7 @@ struct Surroundings {
   // single server while the other endpoints are silent.
   base::ClusterId known_cluster = {};
   KeyHistory keys = {};
-  EffectLog step_effects{"its trigger never fired"};          // by the index in the timeline
+  EffectLog step_effects{kNeverFired};                        // by the index in the timeline
   EffectLog client_effects{"its clients received no reply"};  // by place
   EffectLog write_effects{std::nullopt};  // the same, of requests that may change the state
 };
@@ -125,7 +133,7 @@ struct ClientMachine {
 
   Surroundings& world;
   Place place;
-  Clock clock;
+  Clock& clock;
   RandomStream& random;
   std::uint32_t epoch = 0;                      // changes when the process starts or crashes
   std::optional<client::Client> protocol = {};  // nullopt while the process is down

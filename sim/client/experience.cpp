@@ -44,7 +44,10 @@ void Experience::on_request(std::uint64_t caller, client::CallId call, const cli
       query ? lock::traits_of(*query).is_standing : base::holds_alternative<lock::Admin>(request);
   const auto* operation = base::get_if<lock::Operation>(&request);
   const bool wants_lock = base::get_if<lock::Acquire>(operation) || base::get_if<lock::Once>(operation);
-  pending_.insert_or_assign({caller, call}, Request{now, !may_block, wants_lock, machines_.at(caller)});
+  const auto machine = machines_.at(caller);
+  pending_.insert_or_assign({caller, call},
+                            Request{now, !may_block, wants_lock && !scripted_.contains(machine), machine,
+                                    base::holds_alternative<client::CloseSession>(request)});
 }
 
 void Experience::on_effects(std::uint64_t caller, const client::Effects& effects, Time now) {
@@ -59,10 +62,13 @@ void Experience::on_effects(std::uint64_t caller, const client::Effects& effects
     if (request.empty()) continue;
     const auto* reply = base::get_if<lock::Reply>(&finished.outcome);
     end_request(request.mapped(), now, reply != nullptr);
-    if (reply != nullptr) silences_.erase(request.mapped().machine);
+    const auto& its = request.mapped();
+    if (reply != nullptr && !its.is_close) silences_.erase(its.machine);
     if (reply != nullptr) answered_.insert(now / kAvailabilitySlot);
-    if (base::get_if<lock::Granted>(reply) || base::get_if<lock::OnceEnded>(reply))
-      waits_.push_back(now - request.mapped().begun);
+    const auto* granted = base::get_if<lock::Granted>(reply);
+    if (granted != nullptr) on_held(granted->token, its.machine);
+    if (its.wants_lock && (granted != nullptr || base::get_if<lock::OnceEnded>(reply)))
+      waits_.push_back(now - counted_from(its.begun, now));
   }
 }
 
@@ -75,24 +81,85 @@ void Experience::on_gone(std::uint64_t caller, Time now) {
 
 void Experience::end_request(Request& request, Time now, bool has_reply) {
   stop_waiting(request, now, has_reply);
-  if (request.wants_lock) longest_wait_ = std::max(longest_wait_, std::optional(now - request.begun));
+  if (!request.wants_lock) return;
+  const auto from = counted_from(request.begun, now);
+  measured_.add_time("longest_wait", now - from, {request.machine, from});
+}
+
+Time Experience::counted_from(Time begun, Time now) const {
+  // A client that has found no leader tries again within this time.
+  constexpr Duration kRetry = std::chrono::seconds(1);
+  if (first_election_ && begun >= *first_election_) return begun;
+  const auto works = first_election_ ? *first_election_ + kRetry : kStartMax;
+  return std::max(begun, std::min({works, first_fault_.value_or(now), now}));
+}
+
+// The pause between two attempts belongs to the outage if the second one fails too.
+Experience::Silence Experience::silence_with(const Request& request, Time now, bool has_reply) const {
+  const auto from = counted_from(request.begun, now);
+  const auto found = silences_.find(request.machine);
+  const auto before = found == silences_.end() ? Silence{from, Duration(0), from} : found->second;
+  const auto added = now - (has_reply ? std::max(from, before.counted_until) : before.counted_until);
+  return {before.since, before.length + added, now};
+}
+
+Experience::WaitId Experience::begin_wait(Place machine, Time now) {
+  script_waits_[++last_wait_] = {machine, now};
+  return last_wait_;
+}
+
+void Experience::end_wait(WaitId wait, Time now, bool has_result) {
+  const auto begun = script_waits_.extract(wait).mapped();
+  const auto from = counted_from(begun.at, now);
+  measured_.add_time("longest_wait", now - from, {begun.place, from});
+  if (has_result) waits_.push_back(now - from);
+}
+
+void Experience::on_machine_crash(Place machine, Time now) {
+  for (const auto& [wait, begun] : std::map(script_waits_)) {
+    if (begun.place == machine) end_wait(wait, now, false);
+  }
+}
+
+void Experience::on_lease_end(lock::Token token, Time now) {
+  if (const auto holder = holders_.find(token); holder != holders_.end())
+    measured_.add_count("leases_lost", {holder->second, now});
+}
+
+void Experience::cut_off_outages(Time now) {
+  // A request that is younger may be an ordinary one.
+  constexpr Duration kOutageMin = std::chrono::seconds(1);
+  auto silences = silences_;
+  for (const auto& [call, request] : pending_) {
+    if (request.awaits_servers) silences.try_emplace(request.machine, silence_with(request, now, false));
+  }
+  for (const auto& [machine, silence] : silences) {
+    if (now - silence.since < kOutageMin) continue;
+    const CutOff cut{{machine, silence.since}, "lost the cluster, and the fault had not ended"};
+    measured_.cut_off.try_emplace("longest_unanswered", cut);
+    const auto is_its = [place = machine](const Moment& wait) { return wait.place == place; };
+    if (std::ranges::any_of(open_waits(now), is_its)) measured_.cut_off.try_emplace("longest_wait", cut);
+  }
 }
 
 // A request that is answered counts only against the slots that it spans wholly, since any request takes
 // time.
 void Experience::stop_waiting(Request& request, Time now, bool has_reply) {
   if (!std::exchange(request.awaits_servers, false)) return;
-  auto& silence = silences_[request.machine];
-  silence = {silence.with(request.begun, now), now};
-  longest_unanswered_ =
-      std::max({longest_unanswered_.value_or(Duration(0)), silence.length, now - request.begun});
+  const auto from = counted_from(request.begun, now);
+  measured_.add_time("longest_unanswered", now - from, {request.machine, from});
+  if (!request.is_close || silences_.contains(request.machine)) {
+    const auto silence = silences_[request.machine] = silence_with(request, now, has_reply);
+    measured_.add_time("longest_unanswered", silence.length, {request.machine, silence.since});
+  }
   const auto end = has_reply ? now / kAvailabilitySlot : first_slot_from(now);
   const auto first = has_reply ? first_slot_from(request.begun) : request.begun / kAvailabilitySlot;
   if (first < end) add_run(silent_, first, end - 1);
 }
 
-void Experience::on_job_done(const std::string& name, std::optional<std::int64_t> period, bool is_retry) {
-  if (!unrecorded_jobs_.emplace(name, period).second && is_retry) ++jobs_doubled_;
+void Experience::on_job_done(const std::string& name, std::optional<std::int64_t> period, bool is_retry,
+                             Moment moment) {
+  if (!unrecorded_jobs_.emplace(name, period).second && is_retry) measured_.add_count("jobs_doubled", moment);
   if (period) periods_done_.insert(*period);
 }
 
@@ -114,31 +181,52 @@ std::optional<std::uint32_t> Experience::availability_ppm(Time from, Time to) co
   return asked == 0 ? std::nullopt : std::optional(static_cast<std::uint32_t>(answered * 1'000'000 / asked));
 }
 
-Figures Experience::figures(const Coverage& counters, Time timeline_end, Time now) const {
-  const auto counted = [&](const char* name) { return counters.contains(name) ? counters.at(name) : 0; };
-  const auto is_missed = [&](std::int64_t period) { return !periods_done_.contains(period); };
-  Figures figures{{"locks_granted", counted("lock_granted")},
-                  {"leases_lost", counted("lease_ended_while_held")},
-                  {"commands_killed", counted("commands_stopped")},
-                  {"jobs_doubled", jobs_doubled_}};
-  if (const auto periods = periods_ ? periods_(std::min(timeline_end, now)) : std::vector<std::int64_t>();
-      !periods.empty())
-    figures["jobs_missed"] = static_cast<std::uint64_t>(std::ranges::count_if(periods, is_missed));
-  if (auto waits = waits_; !waits.empty()) {
-    std::ranges::sort(waits);
-    figures["median_wait"] = whole_millis(waits[waits.size() / 2]);
-  }
-  auto wait = longest_wait_, unanswered = longest_unanswered_;
+std::vector<Moment> Experience::open_waits(Time now) const {
+  std::vector<Moment> waits;
   for (const auto& [call, request] : pending_) {
-    if (request.wants_lock) wait = std::max(wait, std::optional(now - request.begun));
-    if (!request.awaits_servers) continue;
-    const auto silence = silences_.contains(request.machine) ? silences_.at(request.machine) : Silence();
-    unanswered =
-        std::max({unanswered.value_or(Duration(0)), silence.with(request.begun, now), now - request.begun});
+    if (request.wants_lock) waits.push_back({request.machine, counted_from(request.begun, now)});
   }
-  if (wait) figures["longest_wait"] = whole_millis(*wait);
-  if (unanswered) figures["longest_unanswered"] = whole_millis(*unanswered);
-  return figures;
+  for (const auto& [wait, begun] : script_waits_) waits.push_back({begun.place, counted_from(begun.at, now)});
+  return waits;
+}
+
+void Experience::add_waits(Measured& measured, Time now) const {
+  auto waits = waits_;
+  const auto open = open_waits(now);
+  for (const auto& wait : open) waits.push_back(now - wait.at);
+  if (waits.empty()) return;
+  std::ranges::sort(waits);
+  const auto median = waits[waits.size() / 2];
+  measured.values["median_wait"] = whole_millis(median);
+  for (const auto& wait : open) {
+    const CutOff cut{wait, "began a wait that had not ended"};
+    measured.add_time("longest_wait", now - wait.at, wait);
+    measured.cut_off.try_emplace("longest_wait", cut);
+    if (now - wait.at <= median) measured.cut_off.try_emplace("median_wait", cut);
+  }
+}
+
+Measured Experience::figures(const Coverage& counters, Time timeline_end, Time now) const {
+  auto measured = measured_;
+  measured.values["locks_granted"] = counters.contains("lock_granted") ? counters.at("lock_granted") : 0;
+  for (const char* count : {"leases_lost", "commands_killed", "jobs_doubled"})
+    measured.values.try_emplace(count, 0);
+  for (const auto period : periods_ ? periods_(std::min(timeline_end, now)) : std::vector<std::int64_t>()) {
+    measured.values.try_emplace("jobs_missed", 0);
+    if (!periods_done_.contains(period))
+      measured.add_count("jobs_missed", {kNobody, lock::Millis(period - origin_)});
+  }
+  add_waits(measured, now);
+  for (const auto& [call, request] : pending_) {
+    if (!request.awaits_servers) continue;
+    const auto silence = silence_with(request, now, false);
+    const auto from = counted_from(request.begun, now);
+    measured.add_time("longest_unanswered", now - from, {request.machine, from});
+    measured.add_time("longest_unanswered", silence.length, {request.machine, silence.since});
+    measured.cut_off.try_emplace("longest_unanswered",
+                                 CutOff{{request.machine, from}, "sent a request that had no reply"});
+  }
+  return measured;
 }
 
 }  // namespace sim

@@ -58,6 +58,11 @@ class History final : private client::Recorder {
   // Like expire(), for a lease that ends in the future. A later call for the same hold can extend it.
   void expire_at(std::uint64_t client, const std::string& name, lock::Token token, Time deadline);
 
+  // Adds a line to the trace only.
+  void log(const std::string& text) {
+    if (trace_.on()) trace_.line(queue_.now(), text);
+  }
+
   std::size_t open() const { return open_.size(); }
   const std::map<OperationNumber, client::Recorded>& open_operations() const { return open_; }
   const std::string& name_of(std::uint64_t client) const { return names_[client - 1]; }

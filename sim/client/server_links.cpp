@@ -60,6 +60,10 @@ std::vector<client::Unsayable> ServerLinks::apply(client::Effects& effects) {
     const auto connection = connect(wanted.endpoint);
     links_.emplace(connection, Link{wanted, machine_.world.frame_reader()});
     connections_[wanted.link] = connection;
+    if (patience_) {
+      links_.at(connection).awaits_hello_since = machine_.now();
+      machine_.schedule(machine_.now() + patience_->current(), EventKind::client_wake, wanted.link.value);
+    }
     if (wanted.is_direct) machine_.count("shortcuts");
     if (wanted.first_read != 0) {
       send_request(connection,
@@ -105,7 +109,7 @@ void ServerLinks::on_segment(ConnectionNumber connection, const std::string& byt
     if (frame.ok() && frame.value()->type == wire::FrameType::server_hello) {
       if (const auto hello = wire::decode_server_hello(frame.value()->payload); hello.ok()) {
         link.level = std::min(hello->newest, base::kLevelNewest);
-        on_hello(link.wanted, hello.value());
+        on_hello(link, hello.value());
         continue;
       }
     }
@@ -132,18 +136,23 @@ void ServerLinks::on_reset(ConnectionNumber connection) {
   deliver_(client::Disconnected{link});
 }
 
-void ServerLinks::on_hello(const client::Connect& wanted, const wire::ServerHello& hello) {
+void ServerLinks::on_hello(Link& link, const wire::ServerHello& hello) {
+  const auto wanted = link.wanted;
+  const auto round_trip =
+      machine_.now() - std::exchange(link.awaits_hello_since, {}).value_or(machine_.now());
+  if (patience_) patience_->on_hello(round_trip);
   if (!machine_.world.has_strays)
-    return deliver_(client::Connected{wanted.link, hello.cluster, hello.is_full, hello.last_session});
+    return deliver_(
+        client::Connected{wanted.link, hello.cluster, hello.is_full, hello.last_session, round_trip});
   const client::ClusterIdCheck check(
       endpoints_, wanted,
       {hello.cluster, hello.members, hello.is_lone, hello.is_full, hello.node, hello.process, hello.address,
        hello.last_session},
       protocol_->cluster() ? protocol_->cluster() : machine_.world.known_cluster);
   if (check.verdict() != CheckVerdict::pending) return conclude(check);
-  poll_.emplace(ClusterPoll{check, {}});
+  poll_.emplace(ClusterPoll{check, {}, machine_.now() + kClusterPollTimeout});
   for (const auto& endpoint : check.pending()) poll_->probes[connect(endpoint)] = endpoint;
-  machine_.schedule(machine_.now() + kClusterPollTimeout, EventKind::client_wake, wanted.link.value);
+  machine_.schedule(poll_->ends, EventKind::client_wake, wanted.link.value);
 }
 
 void ServerLinks::end_probe(ConnectionNumber connection, const wire::ServerHello& hello) {
@@ -151,8 +160,15 @@ void ServerLinks::end_probe(ConnectionNumber connection, const wire::ServerHello
   if (poll_->check.verdict() != CheckVerdict::pending) conclude(client::ClusterIdCheck(poll_->check));
 }
 
-void ServerLinks::on_poll_timeout(client::LinkId link) {
-  if (!poll_ || poll_->check.connected().link != link) return;
+void ServerLinks::on_timeout(client::LinkId link) {
+  if (const auto open = connections_.find(link);
+      open != connections_.end() && links_.at(open->second).awaits_hello_since) {
+    const auto connection = open->second;
+    patience_->on_timeout(/*was_handshake=*/false);
+    close(connection);
+    return on_reset(connection);
+  }
+  if (!poll_ || poll_->check.connected().link != link || machine_.now() < poll_->ends) return;
   auto check = poll_->check;
   check.time_out();
   conclude(check);

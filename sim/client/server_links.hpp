@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "core/client/cluster_id_check.hpp"
+#include "core/client/connect_patience.hpp"
 #include "core/wire/codec.hpp"
 #include "core/wire/frame.hpp"
 #include "sim/client/client_machine.hpp"
@@ -22,9 +23,13 @@ class ServerLinks {
               std::function<void(const client::Input&)> deliver)
       : machine_(machine), protocol_(protocol), deliver_(std::move(deliver)) {}
 
-  bool has(ConnectionNumber connection) const { return links_.contains(connection); }
+  bool has(ConnectionNumber connection) const {
+    return links_.contains(connection) || (poll_ && poll_->probes.contains(connection));
+  }
   // Closes all links, for a new instance of the protocol that has these endpoints.
   void reset(std::vector<std::string> endpoints);
+  // Limits the wait for each hello as the real driver does. Otherwise the protocol has a fixed limit.
+  void take_connect_timeout(client::Config& config) { patience_.emplace(config); }
   // Forgets all links without closing them.
   void on_crash();
   // Closes, connects and sends as `effects` demands, and moves the requests out of it. Returns those that
@@ -33,25 +38,27 @@ class ServerLinks {
 
   void on_segment(ConnectionNumber connection, const std::string& bytes);
   void on_reset(ConnectionNumber connection);
-  // Ends the cluster-id check of a link, if it is still running.
-  void on_poll_timeout(client::LinkId link);
+  // Ends the wait for the hello or the cluster-id check of a link, if it is still running.
+  void on_timeout(client::LinkId link);
 
  private:
   struct Link {
     client::Connect wanted;
     wire::FrameReader reader;
-    base::Level level = base::kLevelFirst;  // the newest that both sides know
+    base::Level level = base::kLevelFirst;        // the newest that both sides know
+    std::optional<Time> awaits_hello_since = {};  // only with `patience_`
   };
   // A running check that the connected server belongs to the cluster that the endpoints mean.
   struct ClusterPoll {
     client::ClusterIdCheck check;
     std::map<ConnectionNumber, std::string> probes;  // the other endpoints
+    Time ends;
   };
 
   ConnectionNumber connect(const std::string& endpoint);
   void close(ConnectionNumber connection) { machine_.world.network.close(connection, machine_.place); }
   void send_request(ConnectionNumber connection, const wire::ClientRequest& request, base::Level level);
-  void on_hello(const client::Connect& wanted, const wire::ServerHello& hello);
+  void on_hello(Link& link, const wire::ServerHello& hello);
   void end_probe(ConnectionNumber connection, const wire::ServerHello& hello);
   void conclude(const client::ClusterIdCheck& check);
   void end_poll(client::LinkId link);
@@ -63,6 +70,7 @@ class ServerLinks {
   std::map<ConnectionNumber, Link> links_;
   std::map<client::LinkId, ConnectionNumber> connections_;
   std::optional<ClusterPoll> poll_;
+  std::optional<client::ConnectPatience> patience_;
 };
 
 }  // namespace sim

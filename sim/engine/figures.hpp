@@ -3,11 +3,14 @@
 
 #include <array>
 #include <cstdint>
+#include <map>
 #include <optional>
+#include <set>
 #include <string>
 #include <string_view>
 
 #include "sim/engine/coverage.hpp"
+#include "sim/engine/event_queue.hpp"
 
 namespace sim {
 
@@ -29,7 +32,8 @@ inline constexpr std::array kFigures{
     Figure{"jobs_missed", "jobs missed", FigureKind::count},
     Figure{"median_wait", "median wait", FigureKind::median_time},
     Figure{"longest_wait", "longest wait", FigureKind::longest_time},
-    Figure{"longest_unanswered", "longest unanswered", FigureKind::longest_time}};
+    Figure{"longest_unanswered", "longest unanswered", FigureKind::longest_time},
+    Figure{"longest_takeover", "longest takeover", FigureKind::longest_time}};
 
 // The values by the figures' names. A time is in milliseconds. A value is absent if nothing was measured.
 using Figures = Coverage;
@@ -39,10 +43,51 @@ const Figure* find_figure(std::string_view name);
 // Formats a value of a figure or of a counter.
 std::string figure_text(std::string_view name, std::uint64_t value);
 
+// How a start of a command line has ended: with an exit code, or with one of the following words.
+struct ScriptEnd {
+  std::string line, end;
+};
+inline constexpr const char* kScriptCrashed = "crashed";        // with its machine
+inline constexpr const char* kScriptRunning = "running";        // It is not meant to exit.
+inline constexpr const char* kScriptUnfinished = "unfinished";  // The run ended first.
+inline constexpr const char* kExitCodes = "exit_codes";
+// Figures counts such ends under these keys.
+std::string exit_key(const ScriptEnd& end);
+std::optional<ScriptEnd> exit_of_key(std::string_view key);
+
+struct Moment {
+  Place place = kNobody;
+  Time at{0};
+};
+
+// Why a figure is only a lower bound.
+struct CutOff {
+  Moment since;
+  std::string what;                    // continues "client 1 at 5s "
+  bool needs_longer_timeline = false;  // The clients had finished.
+};
+
+struct Measured {
+  Figures values;
+  std::map<std::string, Moment> worst;  // the start of the longest time, or the first event of a count
+  std::map<std::string, CutOff> cut_off;
+
+  void add_time(const std::string& name, Duration time, Moment start);
+  void add_count(const std::string& name, Moment moment);
+};
+
+// Selects exits by their code.
+struct ExitFilter {
+  std::optional<std::string> line;  // nullopt means all lines
+  std::set<int> codes;
+  bool is_inverted = false;
+};
+
 // The range that a scenario expects of a figure or a counter in every seed.
 struct Bound {
   std::string name;
   std::optional<std::uint64_t> least, most;
+  std::optional<ExitFilter> exits = {};  // The range is then that of their number.
 };
 
 }  // namespace sim

@@ -24,6 +24,11 @@ base::Result<std::string> find_lockd(const std::string& asked) {
   return base::Error{"cannot find lockd next to raftsim or in PATH; use --lockd"};
 }
 
+std::optional<std::string> find_executable(const std::string& name) {
+  if (name.find('/') == std::string::npos) return net::find_program(name);
+  return ::access(name.c_str(), X_OK) == 0 && !fs::is_directory(name) ? std::optional(name) : std::nullopt;
+}
+
 base::Result<LockdBuild> probe_lockd(const std::string& lockd, const std::string& folder) {
   boost::asio::io_context io;
   Skew skew(folder + "/clock");

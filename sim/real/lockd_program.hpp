@@ -1,6 +1,7 @@
 // The program that a real run is made of.
 #pragma once
 
+#include <optional>
 #include <string>
 
 #include "core/base/result.hpp"
@@ -9,6 +10,9 @@ namespace real {
 
 // `asked`, where it is not empty; else beside this program, else on PATH.
 base::Result<std::string> find_lockd(const std::string& asked);
+
+// Returns `name` if it is a path, and otherwise searches next to this program and in PATH.
+std::optional<std::string> find_executable(const std::string& name);
 
 struct LockdBuild {
   bool skewed;       // It is a test build whose clocks can be set.

@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <utility>
 
+#include "sim/real/user_program.hpp"
+
 namespace real {
 
 namespace {
@@ -17,7 +19,7 @@ bool is_lock_event(const std::string& event) {
 
 }  // namespace
 
-LogMonitor::LogMonitor(sim::RunContext& run, const sim::Surroundings& clients, const Servers& servers,
+LogMonitor::LogMonitor(sim::RunContext& run, sim::Surroundings& clients, const Servers& servers,
                        raft::Configuration initial, std::function<Time()> now)
     : run_(run),
       clients_(clients),
@@ -50,17 +52,44 @@ void LogMonitor::on_event(Place place, const LogEvent& event) {
     return;
   }
   const auto owner = clients_.sessions.find(lock::SessionId(event.session));
-  const auto client = owner == clients_.sessions.end() ? std::nullopt : std::optional(owner->second);
+  auto client = owner == clients_.sessions.end() ? std::nullopt : std::optional(owner->second);
+  if (name == "hold_ended" || (name == "lock_granted" && !client)) on_strangers_hold(event);
+  if (!client && event.session != 0 && is_program_alone(run_.scenario))
+    client = external_place(run_.scenario);
+  if (!event.lock.empty()) clients_.names_in_use.insert(event.lock);
+  // See sim::observe_clients().
+  if (name == "lock_granted" && !client && run_.scenario.has_scripts()) {
+    clients_.granting_server = place;
+    return;
+  }
   publish(place, {name, place, client, event.lock, event.state, event.reason});
   if (event.reason != "session_expired" && event.reason != "lease_expired") return;
+  clients_.experience.on_lease_end(lock::Token(event.token), now_());
   run_.count("lease_ended_while_held");
   publish(place, {"lease_ended", place, client, event.lock, "", event.reason});
+}
+
+// A command line reports the grants that it receives. The user's program cannot, so all others count as its
+// own.
+void LogMonitor::on_strangers_hold(const LogEvent& event) {
+  const lock::Token token(event.token);
+  auto& tokens = strangers_holds_[event.lock];
+  if (event.event == "lock_granted") {
+    tokens.insert(event.token);
+    clients_.scripts.on_grant(event.lock, token);
+    if (const auto program = external_place(run_.scenario)) clients_.experience.on_held(token, *program);
+    return;
+  }
+  tokens.erase(event.token);
+  if (tokens.empty()) strangers_holds_.erase(event.lock);
+  clients_.scripts.on_hold_end(event.lock, token);
 }
 
 void LogMonitor::on_elected(Place place, std::uint64_t term) {
   terms_[place] = term;
   if (last_elected_) run_.count("leader_changes");
   run_.count("elections");
+  clients_.experience.on_election(run_.queue.now());
   if (last_elected_ != place) old_leader_ = last_elected_;
   last_elected_ = place;
   if (reported_.contains(place)) adopt(reported_.at(place));

@@ -20,7 +20,7 @@ namespace real {
 class LogMonitor {
  public:
   // `now` reads the real clock, which is ahead of the event queue's time.
-  LogMonitor(sim::RunContext& run, const sim::Surroundings& clients, const Servers& servers,
+  LogMonitor(sim::RunContext& run, sim::Surroundings& clients, const Servers& servers,
              raft::Configuration initial, std::function<Time()> now);
 
   void on_event(Place place, const LogEvent& event);
@@ -30,6 +30,8 @@ class LogMonitor {
   // The server's data is gone. With `member`, the machine stays reserved until that member is removed.
   void on_erased(Place place, std::optional<base::NodeId> member);
 
+  // Returns true if a client that does not run in this process holds the lock.
+  bool is_held_by_stranger(const std::string& lock) const { return strangers_holds_.contains(lock); }
   // Returns how many servers have begun to serve.
   std::size_t serving() const { return serving_.size(); }
   // Returns the server that reports leadership in the highest term.
@@ -41,17 +43,19 @@ class LogMonitor {
   const std::map<Place, base::NodeId>& wiped() const { return wiped_; }
 
  private:
+  void on_strangers_hold(const LogEvent& event);
   void on_elected(Place place, std::uint64_t term);
   void on_members(Place place, const raft::Configuration& configuration);
   void adopt(const raft::Configuration& configuration);
   void publish(Place server, const sim::Happening& event);
 
   sim::RunContext& run_;
-  const sim::Surroundings& clients_;
+  sim::Surroundings& clients_;
   const Servers& servers_;
   std::function<Time()> now_;
   std::set<Place> serving_;
-  std::map<Place, std::uint64_t> terms_;  // of the servers that report leadership
+  std::map<std::string, std::set<std::uint64_t>> strangers_holds_;  // the tokens, by name
+  std::map<Place, std::uint64_t> terms_;                            // of the servers that report leadership
   std::optional<Place> last_elected_;
   std::optional<Place> old_leader_;
   std::map<Place, raft::Configuration> reported_;

@@ -19,26 +19,38 @@ constexpr auto kRetransmitAfter = std::chrono::milliseconds(200);
 // server, which sets TCP_USER_TIMEOUT.
 constexpr sim::Duration kClientGivesUpAfter = std::chrono::seconds(10);
 constexpr sim::Duration kServerGivesUpAfter = std::chrono::seconds(2);
+// A server that has nothing to send notices a peer without power by its first keepalive probe.
+constexpr sim::Duration kServerProbesAfter = std::chrono::seconds(6);
 
 }  // namespace
 
 Network::Network(boost::asio::io_context& io, sim::Queue& queue, std::function<Time()> now,
                  sim::Coverage& coverage, const sim::Scenario& scenario, Place places,
-                 sim::RandomStreams& tape, ProcessAt process_at)
+                 sim::RandomStreams& tape, OwnerOf owner_of)
     : queue_(queue),
       now_(std::move(now)),
       coverage_(coverage),
       links_(queue, coverage, scenario.network, places, scenario.machines(), tape, scenario.links),
       places_(places),
       random_(tape.stream("real network")),
-      process_at_(std::move(process_at)),
+      owner_of_(std::move(owner_of)),
+      servers_(scenario.machines()),
       relay_(io, *this) {
-  for (Place server = 0; server < scenario.machines(); ++server) {
-    auto own = net::PortReservation::of_free_port();
-    const auto relayed = own ? relay_.listen(0) : own.failure();
-    if (!relayed) throw std::runtime_error(relayed.error());
-    ports_.push_back({std::move(own).value(), relayed.value()});
-  }
+  for (Place server = 0; server < servers_; ++server) add_port(server);
+}
+
+Network::Route Network::add_port(Place server) {
+  auto own = net::PortReservation::of_free_port();
+  const auto relayed = own ? relay_.listen(0) : own.failure();
+  if (!relayed) throw std::runtime_error(relayed.error());
+  const auto& added = ports_.emplace_back(Ports{std::move(own).value(), relayed.value(), server});
+  return {"127.0.0.1:" + std::to_string(added.own.port()), "127.0.0.1:" + std::to_string(added.relay)};
+}
+
+std::string Network::endpoints(Place servers) const {
+  std::string list;
+  for (Place place = 0; place < servers; ++place) list += (list.empty() ? "" : ",") + address_of(place);
+  return list;
 }
 
 std::string Network::address_of(Place server) const {
@@ -46,7 +58,7 @@ std::string Network::address_of(Place server) const {
 }
 
 Place Network::place_at(const std::string& address) const {
-  for (Place server = 0; server < ports_.size(); ++server) {
+  for (Place server = 0; server < servers_; ++server) {
     if (address_of(server) == address) return server;
   }
   CHECK(false);
@@ -97,6 +109,10 @@ std::size_t Network::break_all(Place place) {
   return its.size();
 }
 
+void Network::restore_power(Place server) {
+  if (powerless_.erase(server) > 0) break_all(server);
+}
+
 void Network::check_held(ConnectionNumber number, std::uint32_t way) {
   const auto at = connections_.find(number);
   const auto breaks_at = at == connections_.end() ? std::nullopt : at->second.breaks_at.at(way);
@@ -107,15 +123,10 @@ void Network::check_held(ConnectionNumber number, std::uint32_t way) {
 
 std::optional<std::uint16_t> Network::accept(ConnectionNumber number, std::uint16_t port,
                                              std::uint16_t caller_port) {
-  Ends ends{sim::kNobody,
-            static_cast<Place>(std::ranges::find(ports_, port, &Ports::relay) - ports_.begin())};
+  const auto& target = *std::ranges::find(ports_, port, &Ports::relay);
   const auto socket = net::socket_inode(caller_port, port);
-  for (Place place = 0; socket && place < ports_.size(); ++place) {
-    const auto process = process_at_(place);
-    if (process != 0 && std::ranges::count(net::sockets_of(process), *socket) != 0) ends.caller = place;
-  }
-  connections_.emplace(number, ends);
-  return port_of(ends.server);
+  connections_.emplace(number, Ends{socket ? owner_of_(*socket) : sim::kNobody, target.server});
+  return target.own.port();
 }
 
 void Network::on_closed(ConnectionNumber number) {
@@ -125,13 +136,15 @@ void Network::on_closed(ConnectionNumber number) {
 
 bool Network::is_cut(ConnectionNumber number, Way way) {
   const auto& ends = connections_.at(number);
+  if (powerless_.contains(ends.server) || powerless_.contains(ends.caller)) return true;
   return ends.caller != sim::kNobody && links_.is_cut(ends.from(way), ends.to(way));
 }
 
 void Network::on_held(ConnectionNumber number, Way way) {
   auto& ends = connections_.at(number);
   const auto index = static_cast<std::uint32_t>(way);
-  const auto breaks_at = now_() + (ends.caller < ports_.size() ? kServerGivesUpAfter : kClientGivesUpAfter);
+  const auto server_limit = powerless_.contains(ends.from(way)) ? kServerProbesAfter : kServerGivesUpAfter;
+  const auto breaks_at = now_() + (ends.caller < servers_ ? server_limit : kClientGivesUpAfter);
   ends.breaks_at.at(index) = breaks_at;
   sim::count(coverage_, "messages_cut");
   queue_.push(breaks_at, {.kind = EventKind::resend, .detail = index, .id = number});

@@ -7,6 +7,7 @@
 #include <array>
 #include <map>
 #include <optional>
+#include <set>
 #include <string>
 #include <sys/types.h>
 #include <vector>
@@ -27,16 +28,24 @@ using sim::Time;
 
 class Network : public sim::Connections, public sim::Links, private net::Relay::Policy {
  public:
-  // Returns the process of the server at a place, or 0 if it is down.
-  using ProcessAt = std::function<pid_t(Place server)>;
+  // Returns the machine whose process has the socket with this inode, or kNobody.
+  using OwnerOf = std::function<Place(std::uint64_t socket)>;
 
   // `places` counts the servers, which come first, and the clients. `now` is the time since the run began.
   // Throws if it cannot get its ports.
   Network(boost::asio::io_context& io, sim::Queue& queue, std::function<Time()> now, sim::Coverage& coverage,
-          const sim::Scenario& scenario, Place places, sim::RandomStreams& tape, ProcessAt process_at);
+          const sim::Scenario& scenario, Place places, sim::RandomStreams& tape, OwnerOf owner_of);
 
   // Returns the port on which the server itself listens.
   std::uint16_t port_of(Place server) const { return ports_[server].own.port(); }
+
+  // Returns the addresses of the first servers, with commas.
+  std::string endpoints(Place servers) const;
+  struct Route {
+    std::string own, relayed;
+  };
+  // Gives the server another port. Throws if there is none.
+  Route add_port(Place server);
 
   // Returns the relay's address for the server.
   std::string address_of(Place server) const override;
@@ -51,6 +60,9 @@ class Network : public sim::Connections, public sim::Links, private net::Relay::
   void cut(const Cut& links) override { links_.cut(links); }
   void mend(const Cut& links) override;
   std::size_t break_all(Place end) override;
+  // Without power, a machine neither replies nor closes its connections. They break when the power returns.
+  void cut_power(Place server) { powerless_.insert(server); }
+  void restore_power(Place server);
   // Whether most of what is sent arrives.
   bool carries(Place from, Place to) const { return links_.carries(from, to); }
   // Handles EventKind::resend: breaks the connection if a cut has held back its data for too long.
@@ -61,6 +73,7 @@ class Network : public sim::Connections, public sim::Links, private net::Relay::
   struct Ports {
     net::PortReservation own;
     std::uint16_t relay;
+    Place server;
   };
   struct Ends {
     Place caller;  // kNobody for a process that is not part of the run
@@ -90,8 +103,10 @@ class Network : public sim::Connections, public sim::Links, private net::Relay::
   sim::Network links_;  // carries nothing: which links there are, and which are cut
   Place places_;
   sim::RandomStream& random_;
-  ProcessAt process_at_;
-  std::vector<Ports> ports_;
+  OwnerOf owner_of_;
+  Place servers_;
+  std::set<Place> powerless_;
+  std::vector<Ports> ports_;  // those of the native protocol first, by place
   std::map<ConnectionNumber, Ends> connections_;
   net::Relay relay_;
 };

@@ -20,7 +20,10 @@ namespace {
 std::vector<std::string> variables(const std::map<std::string, std::string>& added) {
   std::vector<std::string> all;
   for (char** entry = environ; *entry != nullptr; ++entry) {
-    if (!std::string_view(*entry).starts_with("LOCKD_")) all.emplace_back(*entry);
+    const std::string_view variable(*entry);
+    if (!variable.starts_with("LOCKD_") &&
+        !added.contains(std::string(variable.substr(0, variable.find('=')))))
+      all.emplace_back(variable);
   }
   for (const auto& [name, value] : added) all.push_back(name + "=" + value);
   return all;
@@ -41,6 +44,7 @@ std::vector<char*> pointers_to(std::vector<std::string>& words) {
   ::signal(SIGINT, SIG_DFL);
   ::signal(SIGTERM, SIG_DFL);
   ::signal(SIGHUP, SIG_DFL);
+  ::signal(SIGPIPE, SIG_DFL);
   ::dup2(::open("/dev/null", O_RDONLY | O_CLOEXEC), STDIN_FILENO);
   ::dup2(out, STDOUT_FILENO);
   ::dup2(out, STDERR_FILENO);
@@ -66,10 +70,20 @@ class Process::Output : public std::enable_shared_from_this<Output> {
         boost::asio::buffer(chunk_),
         [self = shared_from_this()](const boost::system::error_code& error, std::size_t size) {
           if (self->process_ == nullptr) return;
-          if (error) return self->process_->reap();
+          if (error) return self->process_->on_output_closed();
           self->process_->heard({self->chunk_.data(), size});
           if (self->process_ != nullptr) self->read();
         });
+  }
+  // Passes on what has arrived.
+  void drain() {
+    boost::system::error_code error;
+    pipe_.non_blocking(true, error);
+    while (!error) {
+      std::array<char, 4096> rest{};
+      const auto size = pipe_.read_some(boost::asio::buffer(rest), error);
+      process_->heard({rest.data(), size});
+    }
   }
   void close() {
     process_ = nullptr;
@@ -117,6 +131,18 @@ void Process::signal(int number) {
   if (pid_ > 0) ::kill(pid_, number);
 }
 
+bool Process::has_exited() const {
+  siginfo_t state{};
+  return pid_ > 0 && ::waitid(P_PID, static_cast<id_t>(pid_), &state, WEXITED | WNOHANG | WNOWAIT) == 0 &&
+         state.si_pid != 0;
+}
+
+void Process::finish() {
+  output_->drain();
+  output_->close();
+  reap();
+}
+
 void Process::heard(std::string_view bytes) {
   said_ += bytes;
   std::size_t begin = 0;
@@ -128,14 +154,19 @@ void Process::heard(std::string_view bytes) {
   said_.erase(0, begin);
 }
 
-// It has closed its outputs: only its end does that.
+void Process::on_output_closed() {
+  if (handlers_.ends_with_output) reap();
+}
+
 void Process::reap() {
+  if (!said_.empty()) heard("\n");
   int status = 0;
   while (::waitpid(pid_, &status, 0) < 0 && errno == EINTR) {
   }
   pid_ = -1;
   const auto ended = handlers_.ended;
-  ended({WIFEXITED(status) ? WEXITSTATUS(status) : -1, in_words(status)});
+  ended({WIFEXITED(status) ? WEXITSTATUS(status) : -1, in_words(status),
+         WIFSIGNALED(status) ? WTERMSIG(status) : 0});
 }
 
 }  // namespace real

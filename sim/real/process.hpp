@@ -18,6 +18,9 @@ namespace real {
 struct Exit {
   int code = -1;     // -1 after a signal
   std::string text;  // "exit status 70", "signal 6"
+  int signal = 0;
+
+  int shell_code() const { return signal != 0 ? 128 + signal : code; }
 };
 
 class Process {
@@ -27,6 +30,8 @@ class Process {
     std::function<void(const std::string& line)> line;
     // It has ended by itself. At most once; may destroy this object.
     std::function<void(const Exit& how)> ended;
+    // Only its end closes its output. Otherwise the owner must poll has_exited().
+    bool ends_with_output = true;
   };
   // `words`: program and arguments. `environment` is added to this process's, less what begins with LOCKD_.
   // What it says is also appended to the file `log`. An exception where no process can be had.
@@ -40,11 +45,16 @@ class Process {
   // Until it has ended it is this process's child: its number is nobody else's.
   void signal(int number);
   pid_t pid() const { return pid_; }
+  // Returns true if it has ended, and that has not been reported.
+  bool has_exited() const;
+  // Requires that. Reads the output that has arrived, and reports the end.
+  void finish();
 
  private:
   class Output;
 
   void heard(std::string_view bytes);
+  void on_output_closed();
   void reap();
 
   Handlers handlers_;

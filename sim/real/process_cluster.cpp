@@ -4,6 +4,8 @@
 #include <sysexits.h>
 #include <utility>
 
+#include "sim/real/user_program.hpp"
+
 namespace real {
 
 void ProcessCluster::on_exit(Place place, const Exit& exit) {
@@ -33,11 +35,22 @@ bool ProcessCluster::is_up(Place place) const {
   return place < machines() ? servers_.is_up(place) : clients_.at(place).is_up();
 }
 
+std::optional<Place> ProcessCluster::holder(const std::string& lock) const {
+  const auto known = clients_.holder(lock);
+  return known || !monitor_.is_held_by_stranger(lock) ? known : external_place(run_.scenario);
+}
+
 void ProcessCluster::crash(Place place) {
+  if (place < machines()) network_.cut_power(place);
+  kill(place);
+}
+
+void ProcessCluster::kill(Place place) {
   if (!is_up(place)) return;
   if (place >= machines()) {
     pauses_.forget_timers(place);
     run_.count("client_crashes");
+    hooks_.crash(place);
     return clients_.at(place).crash();
   }
   run_.count("server_crashes");
@@ -46,6 +59,7 @@ void ProcessCluster::crash(Place place) {
 }
 
 void ProcessCluster::restart(Place place) {
+  if (!pauses_.is_dead(place)) network_.restore_power(place);
   if (is_up(place) || pauses_.is_dead(place) || (place < machines() && !servers_.id(place))) return;
   log("restart of " + sim::Faults::name_of(place, machines()));
   if (place >= machines()) return clients_.at(place).start();
@@ -60,14 +74,22 @@ bool ProcessCluster::install(Place place, const sim::InstalledProgram& program) 
 
 void ProcessCluster::pause(Place place) {
   if (!pauses_.is_paused(place) && place < machines()) servers_.pause(place);
+  if (place >= machines()) hooks_.set_paused(place, true);
   pauses_.begin(place);
 }
 
+void ProcessCluster::suspend(Place place) {
+  if (place >= machines()) clients_.at(place).world().scripts.on_suspend(place, run_.queue.now());
+  pause(place);
+}
+
 void ProcessCluster::resume(Place place) {
+  if (place >= machines()) clients_.at(place).world().scripts.on_resume(place, run_.queue.now());
   auto events = pauses_.end(place);
   if (!events) return;
   log("end of the pause of " + sim::Faults::name_of(place, machines()));
   if (place < machines()) servers_.resume(place);
+  if (place >= machines()) hooks_.set_paused(place, false);
   for (auto& event : *events) run_.queue.push(run_.queue.now(), std::move(event));
 }
 
@@ -107,6 +129,7 @@ base::NodeId ProcessCluster::resident(Place place) const {
 void ProcessCluster::move_in(Place place, base::NodeId id, std::uint64_t incarnation) {
   if (servers_.id(place)) return;
   log(sim::server_name(place) + " joins as server id " + std::to_string(id.value));
+  network_.restore_power(place);
   servers_.move_in(place, id, incarnation);
 }
 
@@ -116,7 +139,7 @@ bool ProcessCluster::wipe(Place place) {
   const bool survives = monitor_.wiped().empty() && !membership().is_joint() && voters().size() >= 3;
   if (!survives || !membership().find(id)) return false;
   run_.count("wipes");
-  crash(place);
+  kill(place);
   servers_.move_out(place);
   monitor_.on_erased(place, id);
   return true;

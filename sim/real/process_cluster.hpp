@@ -14,14 +14,21 @@ namespace real {
 
 class ProcessCluster : public sim::Stage, public sim::Site {
  public:
-  ProcessCluster(sim::RunContext& run, Servers& servers, sim::Clients& clients, const sim::History& history,
-                 sim::Pauses& pauses, LogMonitor& monitor)
+  // These act on the processes of a client, if it has any.
+  struct ClientHooks {
+    std::function<void(Place)> crash;
+    std::function<void(Place, bool is_paused)> set_paused;
+  };
+  ProcessCluster(sim::RunContext& run, Network& network, Servers& servers, sim::Clients& clients,
+                 const sim::History& history, sim::Pauses& pauses, LogMonitor& monitor, ClientHooks hooks)
       : run_(run),
+        network_(network),
         servers_(servers),
         clients_(clients),
         history_(history),
         pauses_(pauses),
-        monitor_(monitor) {}
+        monitor_(monitor),
+        hooks_(std::move(hooks)) {}
 
   sim::Orders& orders() { return orders_; }
   // Handles a server process that has exited by itself.
@@ -44,7 +51,7 @@ class ProcessCluster : public sim::Stage, public sim::Site {
   bool is_up(Place place) const override;
   std::optional<Place> leader() const override { return monitor_.leader(); }
   std::optional<Place> old_leader() const override { return monitor_.old_leader(); }
-  std::optional<Place> holder(const std::string& lock) const override { return clients_.holder(lock); }
+  std::optional<Place> holder(const std::string& lock) const override;
   base::Level program_at(Place place) const override { return servers_.program(place).newest; }
   std::size_t operations_in_flight() const override { return history_.open(); }
 
@@ -52,11 +59,12 @@ class ProcessCluster : public sim::Stage, public sim::Site {
   bool wipe(Place place) override;
   void order(sim::Order order) override { sim::enqueue(orders_, order); }
   void crash(Place place) override;
-  void kill(Place place) override { crash(place); }
-  void stop(Place place) override { crash(place); }
+  void kill(Place place) override;
+  void stop(Place place) override { kill(place); }
   void restart(Place place) override;
   bool install(Place place, const sim::InstalledProgram& program) override;
   void pause(Place place) override;
+  void suspend(Place place) override;
   void resume(Place place) override;
   void jump(Place place, sim::Duration by) override;
   void jump_wall(Place place, sim::Duration by) override;
@@ -80,11 +88,13 @@ class ProcessCluster : public sim::Stage, public sim::Site {
   std::vector<Place> places_of(bool learners) const;
 
   sim::RunContext& run_;
+  Network& network_;
   Servers& servers_;
   sim::Clients& clients_;
   const sim::History& history_;
   sim::Pauses& pauses_;
   LogMonitor& monitor_;
+  ClientHooks hooks_;
   sim::Orders orders_;
   sim::DiskTroubles ignored_troubles_;
 };

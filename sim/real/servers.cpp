@@ -8,6 +8,7 @@
 #include <utility>
 
 #include "core/base/check.hpp"
+#include "net/relay/socket_owners.hpp"
 #include "sim/real/released_log.hpp"
 #include "sim/scenario/drawn_clock.hpp"
 
@@ -69,11 +70,32 @@ std::string Servers::data_of(Place place) const {
   return folder_ + "/server" + std::to_string(place + 1);
 }
 
-std::string Servers::addresses() const {
-  std::string list;
-  for (Place place = 0; place < scenario_.servers; ++place)
-    list += (list.empty() ? "" : ",") + network_.address_of(place);
-  return list;
+std::optional<Place> Servers::owner_of_socket(std::uint64_t inode) const {
+  for (Place place = 0; place < servers_.size(); ++place) {
+    if (is_up(place) && std::ranges::count(net::sockets_of(servers_[place].process->pid()), inode) > 0)
+      return place;
+  }
+  return std::nullopt;
+}
+
+void Servers::serve_http_and_redis(Network& network) {
+  for (Place place = 0; place < servers_.size(); ++place) {
+    servers_[place].http = network.add_port(place);
+    servers_[place].redis = network.add_port(place);
+  }
+}
+
+std::map<std::string, std::string> Servers::client_variables() const {
+  std::string http, redis;
+  for (Place place = 0; place < scenario_.servers; ++place) {
+    http += (place == 0 ? "http://" : ",http://") + servers_[place].http.value().relayed;
+    redis += (place == 0 ? "" : ",") + servers_[place].redis.value().relayed;
+  }
+  return {{"LOCKD_ENDPOINTS", addresses()},
+          {"LOCKD_HTTP_URL", http.substr(0, http.find(','))},
+          {"LOCKD_HTTP_URLS", http},
+          {"LOCKD_REDIS_URL", "redis://" + redis.substr(0, redis.find(','))},
+          {"LOCKD_REDIS_ADDRESSES", redis}};
 }
 
 // Whom a server that joins may ask: those that are up, and not itself.
@@ -102,6 +124,9 @@ std::vector<std::string> Servers::command(Place place) const {
                                "--cluster", "raftsim"});
   }
   if (server.program.holds_level && !is_released) words.emplace_back("--hold-level");
+  if (server.http && server.redis && logs_json(place))
+    words.insert(words.end(), {"--http", server.http->own, "--redis", server.redis->own, "--redis-advertise",
+                               server.redis->relayed});
   if (logs_json(place)) words.insert(words.end(), {"--log-format", "json"});
   tune(words, scenario_);
   return words;

@@ -25,6 +25,7 @@ struct Programs {
   std::string lockd;
   std::string released;  // 83c91c0; empty: `lockd` plays its part
   bool logs_events = true;  // false if `lockd` is 0.1.0 or 0.2.0
+  std::string lockctl = {};  // for command lines
 };
 
 class Servers {
@@ -42,7 +43,11 @@ class Servers {
   base::NodeId id(Place place) const { return servers_[place].id; }
   std::optional<Place> place_of(std::uint64_t number) const;
   bool is_up(Place place) const { return servers_[place].process != nullptr; }
-  pid_t process_at(Place place) const { return is_up(place) ? servers_[place].process->pid() : 0; }
+  std::optional<Place> owner_of_socket(std::uint64_t inode) const;
+  // Call it before any server starts.
+  void serve_http_and_redis(Network& network);
+  // Requires that. Returns the addresses under the names that `lockctl dev run` uses.
+  std::map<std::string, std::string> client_variables() const;
   const sim::InstalledProgram& program(Place place) const { return servers_[place].program; }
   // From its next start on.
   bool install(Place place, const sim::InstalledProgram& program) {
@@ -70,6 +75,7 @@ class Servers {
     bool joined = false;
     bool paused = false;
     std::int64_t drift_ppm = 0;
+    std::optional<Network::Route> http, redis;
     std::unique_ptr<Skew> skew;
     std::unique_ptr<Process> process;
   };
@@ -77,7 +83,7 @@ class Servers {
   bool runs_released(Place place) const;
   bool logs_json(Place place) const { return programs_.logs_events && !runs_released(place); }
   std::vector<std::string> command(Place place) const;
-  std::string addresses() const;
+  std::string addresses() const { return network_.endpoints(scenario_.servers); }
   std::string others(Place place) const;
 
   boost::asio::io_context& io_;

@@ -3,7 +3,9 @@
 #include <algorithm>
 #include <utility>
 
+#include "sim/real/user_program.hpp"
 #include "sim/scenario/tuning_fields.hpp"
+#include "sim/workloads/scripts/script.hpp"
 
 namespace real {
 
@@ -83,7 +85,59 @@ void look_at_step(const sim::Step& step, const std::string& path, bool skewed, L
     list.never(path, "lockd does not log which client wrote a status record");
 }
 
+// A real lockctl has this machine's clocks, and its logic is not visible.
+void look_at_scripts(const sim::Scenario& scenario, List& list) {
+  if (!scenario.has_scripts()) return;
+  constexpr const char* kOwnClocks = "cannot set the clocks of a real lockctl";
+  list.otherwise("checks.linearizable", "of command lines, only the work under exclusive locks is checked");
+  if (may_be(scenario.client_drift_ppm)) list.never("clock.client_drift_ppm", kOwnClocks);
+  if (scenario.checks.availability_min_ppm)
+    list.never("checks.availability_min", "lockctl does not report each request");
+  const auto is_skewed = [&](const auto& own) {
+    return scenario.runs_script(own.first) && own.second.drift_ppm;
+  };
+  if (std::ranges::any_of(scenario.own_clocks, is_skewed)) list.never("clock.nodes", kOwnClocks);
+  bool has_flock = false;
+  for (std::size_t i = 0; i < scenario.workload.size(); ++i) {
+    const auto& tuning = scenario.workload[i].tuning;
+    if (!tuning.script) continue;
+    if (may_be(tuning.clock_error_ns))
+      list.never("workload[" + std::to_string(i) + "].clock_error", kOwnClocks);
+    for (const auto* call : tuning.script->calls())
+      has_flock = has_flock || base::holds_alternative<holder::FlockArguments>(call->call);
+  }
+  for (const auto& step : scenario.timeline) {
+    const auto selector = step.select.selector;
+    const auto is_script = [&](sim::Place place) { return scenario.runs_script(place); };
+    const bool hits_client = !acts_on_servers(selector) || selector == Selector::any ||
+                             std::ranges::any_of(step.select.places, is_script);
+    const auto* jump = base::get_if<sim::ClockJump>(&step.action);
+    if (jump != nullptr && hits_client) list.never(step.path, kOwnClocks);
+    const bool stops = base::holds_alternative<sim::Pause>(step.action) ||
+                       base::holds_alternative<sim::Suspend>(step.action);
+    if (stops && hits_client && has_flock) list.never(step.path, "does not stop the renewer of `flock`");
+    const auto* when = base::get_if<sim::When>(&step.trigger);
+    if (when != nullptr && when->event != "lock_granted" &&
+        (selector == Selector::event_client || when->where.contains("client")))
+      list.never(step.path, "of a command line, only lock_granted names the client");
+  }
+}
+
 }  // namespace
+
+bool is_measured(const sim::Scenario& scenario, const sim::Bound& bound) {
+  if (bound.exits || sim::exit_of_key(bound.name)) return true;
+  if (sim::find_figure(bound.name) != nullptr) {
+    if (is_program_alone(scenario)) return bound.name == "locks_granted" || bound.name == "leases_lost";
+    return bound.name != "longest_unanswered" || !scenario.has_scripts();
+  }
+  // The other counters of clients come from replies that only lockctl sees.
+  constexpr std::string_view kOutsideClients[] = {
+      "client_crashes",         "elections",  "hold_ended", "leader_changes", "lock_granted",
+      "lease_ended_while_held", "partitions", "pauses",     "server_crashes", "stepped_down"};
+  return is_counted(bound.name) && ((!scenario.has_scripts() && !is_program_alone(scenario)) ||
+                                    std::ranges::count(kOutsideClients, bound.name) > 0);
+}
 
 bool is_counted(const std::string& counter) {
   static const std::vector<std::string> kCounted = {"breaks",
@@ -176,7 +230,11 @@ std::vector<Unplayed> unplayed(const sim::Scenario& scenario, bool skewed, bool 
   if (scenario.has_accounts())
     list.never("workload.account",
                "the servers run without certificates, so all clients are unauthenticated");
-  if (!scenario.bounds.empty()) list.never("expect", "its limits are checked only in the simulator");
+  for (const auto& bound : scenario.bounds) {
+    if (!is_measured(scenario, bound))
+      list.never("expect." + bound.name, "cannot be measured from outside the process");
+  }
+  look_at_scripts(scenario, list);
   if (!scenario.with.empty()) list.never("with", "switches apply only in the simulator");
   if (scenario.cpu.takes_time()) list.never("cluster.cpu", "cannot set the speed of the real CPU");
   if (scenario.loops > 1)
@@ -197,7 +255,7 @@ std::vector<Unplayed> unplayed(const sim::Scenario& scenario, bool skewed, bool 
                    "needs the servers' internal state; checked only in the simulator");
   for (const auto* require : {&scenario.require, &scenario.require_per_seed}) {
     for (const auto& [counter, least] : *require) {
-      if (!is_counted(counter))
+      if (!is_measured(scenario, {counter, {}, {}}))
         list.otherwise("require." + counter, "cannot be counted from outside the process; not checked");
     }
   }

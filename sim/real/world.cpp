@@ -5,11 +5,16 @@
 #include <utility>
 
 #include "core/base/check.hpp"
+#include "core/base/duration.hpp"
 #include "net/os/clock.hpp"
+#include "sim/real/client_processes.hpp"
 #include "sim/real/process_cluster.hpp"
+#include "sim/real/unsupported.hpp"
 #include "sim/world/checks/convergence.hpp"
+#include "sim/world/checks/expected_figures.hpp"
 #include "sim/world/checks/history_checks.hpp"
 #include "sim/world/checks/liveness.hpp"
+#include "sim/world/faults/step_review.hpp"
 
 namespace real {
 
@@ -36,6 +41,9 @@ class World {
  private:
   Time now() const { return std::max(net::now() - began_, run_.queue.now()); }
   void start();
+  void await_wall_clock();
+  void watch_program();
+  Place owner_of_socket(std::uint64_t inode) const;
   bool is_running();
   // Returns when a socket or a pipe has had input, or after `timeout`.
   void wait(sim::Duration timeout);
@@ -44,6 +52,7 @@ class World {
   std::vector<Place> core() const;
   void report(std::optional<sim::Violation> found);
   void finish();
+  void add_figures(sim::RunResult& result);
 
   std::uint64_t seed_;
   const Options& options_;
@@ -61,6 +70,10 @@ class World {
   ProcessCluster cluster_;
   sim::Faults faults_;
   sim::Convergence convergence_;
+  // These are destroyed first, while their processes still run.
+  ClientProcesses processes_;
+  std::optional<UserProgram> program_;
+  bool awaits_program_ = false;
   bool over_ = false;
 };
 
@@ -71,7 +84,7 @@ World::World(const sim::Scenario& scenario, std::uint64_t seed, const Options& o
       network_(
           io_, run_.queue, [this] { return now(); }, run_.coverage, run_.scenario,
           sim::Clients::places_of(scenario), run_.streams,
-          [this](Place place) { return servers_.process_at(place); }),
+          [this](std::uint64_t socket) { return owner_of_socket(socket); }),
       history_(run_.queue, run_.trace),
       store_(run_.coverage),
       surroundings_{run_.queue, network_, history_, run_.coverage, store_, scenario.machines(), {}, {}},
@@ -82,7 +95,18 @@ World::World(const sim::Scenario& scenario, std::uint64_t seed, const Options& o
       pauses_(sim::Clients::places_of(scenario)),
       monitor_(run_, surroundings_, servers_, first_configuration(scenario, network_),
                [this] { return now(); }),
-      cluster_(run_, servers_, clients_, history_, pauses_, monitor_),
+      cluster_(run_, network_, servers_, clients_, history_, pauses_, monitor_,
+               {[this](Place place) {
+                  processes_.crash(place);
+                  if (awaits_program_ && place == external_place(run_.scenario))
+                    run_.status.set_inconclusive(
+                        "a step crashes the client of your program, which cannot be played; let the program "
+                        "kill its own workers");
+                },
+                [this](Place place, bool is_paused) {
+                  processes_.set_paused(place, is_paused);
+                  if (program_ && place == external_place(run_.scenario)) program_->set_paused(is_paused);
+                }}),
       faults_(run_.scenario.timeline, run_.queue, network_, run_.coverage, cluster_,
               run_.streams.stream("faults"), surroundings_.step_effects),
       convergence_(run_.scenario, clients_.agents(), surroundings_,
@@ -92,11 +116,20 @@ World::World(const sim::Scenario& scenario, std::uint64_t seed, const Options& o
                     .faults_go_on = [this] { return faults_.go_on(); },
                     .unsettled = [] { return std::vector<std::string>(); },
                     .tell = [this](const std::string& text) { run_.log(text); },
-                    .heal = [this] { faults_.finish(); },
-                    .can_decide = [] { return true; }}) {
+                    .heal =
+                        [this] {
+                          sim::on_timeline_end(run_.scenario, faults_, surroundings_.experience,
+                                               run_.queue.now());
+                          faults_.finish();
+                        },
+                    .can_decide = [] { return true; }}),
+      processes_(io_, run_, network_, options.programs.lockctl, options.folder, [this] { return now(); }) {
+  surroundings_.lockctl = &processes_;
+  sim::observe_clients(run_, surroundings_);
+  if (!options.program.words.empty()) servers_.serve_http_and_redis(network_);
   run_.subscriber = [this](const sim::Happening& event) { faults_.happened(event); };
   // These are the same draws as in the simulator.
-  sim::draw_sizes(run_.scenario.workload, run_.streams.stream("sizes"));
+  sim::draw_sizes(run_.scenario, run_.streams.stream("sizes"));
   clients_.build(run_.streams, cluster_.orders(), cluster_);
   if (scenario.arrangement) cluster_.orders().push_back(*scenario.arrangement);
 }
@@ -108,12 +141,14 @@ sim::RunResult World::run() {
     while (is_running()) {
       while (!queue.empty() && queue.next() <= now() && is_running()) handle(queue.pop());
       wait(queue.empty() ? kPollInterval : std::min(kPollInterval, queue.next() - now()));
+      watch_program();
     }
     finish();
   } catch (const base::CheckFailed& failed) {
     run_.status.fail({"core_check", failed.what()});
   }
   sim::RunResult result;
+  add_figures(result);
   sim::summarize(run_, result);
   result.seed = seed_;
   result.history = history_.text();
@@ -125,20 +160,65 @@ sim::RunResult World::run() {
 void World::start() {
   for (Place place = 0; place < run_.scenario.servers; ++place) servers_.start(place);
   const auto deadline = net::now() + kStartTimeout;
-  while (monitor_.serving() < run_.scenario.servers && is_running()) {
+  const bool has_program = !options_.program.words.empty();
+  while ((monitor_.serving() < run_.scenario.servers || (has_program && !monitor_.leader())) &&
+         is_running()) {
     if (net::now() > deadline) run_.status.set_inconclusive("the servers did not start within 20 s");
     wait(kPollInterval);
   }
+  await_wall_clock();
   began_ = net::now();
+  awaits_program_ = has_program && is_running();
+  if (awaits_program_) program_.emplace(io_, options_.program, servers_, options_.folder);
   clients_.start();
   faults_.start();
   run_.queue.push(run_.scenario.timeline_ends(), {.kind = EventKind::phase});
 }
 
+void World::await_wall_clock() {
+  const auto wall = [] { return std::chrono::system_clock::now().time_since_epoch(); };
+  const auto alignment =
+      align_wall_clock(run_.scenario, std::chrono::floor<std::chrono::seconds>(wall()).count());
+  if (!alignment) {
+    return run_.status.set_inconclusive(
+        "real processes cannot have the periods of the scenario's date and zone; use an interval of up to "
+        "1m, or a "
+        "daily schedule without --zone");
+  }
+  processes_.set_alignment(*alignment);
+  const std::chrono::seconds start(alignment->start.value_or(0));
+  while (wall() < start && is_running()) wait(std::min<sim::Duration>(kPollInterval, start - wall()));
+}
+
+void World::watch_program() {
+  if (!awaits_program_ || !program_->exit()) return;
+  awaits_program_ = false;
+  const auto& scenario = run_.scenario;
+  const auto when = " at " + base::format_duration(std::chrono::floor<std::chrono::milliseconds>(now()));
+  if (program_->exit()->code != 0)
+    return run_.status.fail(
+        {"program", options_.program.words.front() + " ended with " + program_->exit()->text + when});
+  for (std::size_t i = 0; i < scenario.timeline.size(); ++i) {
+    const auto& step = scenario.timeline[i];
+    const auto obstacle = surroundings_.step_effects.obstacle_of(i);
+    if (!obstacle || base::holds_alternative<sim::Heal>(step.action)) continue;
+    if (*obstacle != sim::kNeverFired)
+      return run_.status.set_inconclusive(step.path + " had no effect: " + *obstacle);
+    options_.warn("the program exited" + when + ", before " + step.path + " began");
+  }
+  over_ = over_ || is_program_alone(scenario);
+}
+
+Place World::owner_of_socket(std::uint64_t inode) const {
+  if (const auto server = servers_.owner_of_socket(inode)) return *server;
+  if (program_ && program_->has_socket(inode)) return external_place(run_.scenario).value();
+  return processes_.owner_of_socket(inode).value_or(sim::kNobody);
+}
+
 bool World::is_running() {
   auto& status = run_.status;
   if (*options_.interrupted && !status.inconclusive()) status.set_inconclusive("the run was interrupted");
-  return !over_ && !status.failed() && !status.inconclusive();
+  return (!over_ || awaits_program_) && !status.failed() && !status.inconclusive();
 }
 
 void World::wait(sim::Duration timeout) {
@@ -148,6 +228,7 @@ void World::wait(sim::Duration timeout) {
 void World::handle(sim::Event event) {
   if (event.actor == sim::kNobody) {
     handle_global(event);
+    if (faults_.any_in_force()) surroundings_.experience.on_fault(run_.queue.now());
   } else {
     CHECK(event.actor >= run_.scenario.machines());
     if (pauses_.is_paused(event.actor)) return pauses_.hold_back(std::move(event));
@@ -160,6 +241,8 @@ void World::handle_global(const sim::Event& event) {
   switch (event.kind) {
     case EventKind::resend:
       return network_.check_held(event.id, event.detail);
+    case EventKind::client_wake:
+      return processes_.handle_news();
     case EventKind::store_request:
       return clients_.at(event.detail).store().on_arrival(event.id);
     case EventKind::timeline:
@@ -209,6 +292,25 @@ void World::finish() {
   if (!status.failed())
     report(sim::check_transaction_history(surroundings_.keys, history_, result.inconclusive));
   if (result.inconclusive && !status.inconclusive()) status.set_inconclusive(*result.inconclusive);
+}
+
+void World::add_figures(sim::RunResult& result) {
+  auto& scenario = run_.scenario;
+  auto measured = sim::measure_clients(run_, surroundings_);
+  std::erase_if(measured.values, [&](const auto& value) {
+    return !is_measured(scenario, {value.first, {}, {}});
+  });
+  result.figures = measured.values;
+  if (run_.status.failed() || run_.status.inconclusive()) return;
+  std::erase_if(scenario.bounds, [&](const sim::Bound& bound) { return !is_measured(scenario, bound); });
+  sim::check_expected(run_, measured);
+  result.unjudged = sim::unmeasured_limits(scenario, measured);
+  if (!scenario.has_scripts()) return;
+  const auto steps = sim::review_steps(scenario, scenario, surroundings_);
+  result.unjudged.insert(result.unjudged.end(), steps.unused_names.begin(), steps.unused_names.end());
+  for (const auto& [label, obstacle] : steps.obstacles) {
+    if (label.starts_with("workload")) result.unjudged.push_back(label + ": " + obstacle);
+  }
 }
 
 }  // namespace

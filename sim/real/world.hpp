@@ -7,6 +7,7 @@
 #include <string>
 
 #include "sim/real/servers.hpp"
+#include "sim/real/user_program.hpp"
 #include "sim/world/world.hpp"
 
 namespace real {
@@ -17,6 +18,8 @@ struct Options {
   std::string folder;   // for everything that the servers write
   std::ostream* trace = nullptr;
   const volatile std::sig_atomic_t* interrupted = nullptr;  // The run ends when this is not 0.
+  ProgramAsked program = {};                                // requires a scenario with an external client
+  std::function<void(const std::string&)> warn = {};
 };
 
 // Throws if the machine refuses a port, a process or a file.

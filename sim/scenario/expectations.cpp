@@ -5,6 +5,8 @@
 #include <set>
 
 #include "core/base/duration.hpp"
+#include "core/base/parse_integer.hpp"
+#include "sim/workloads/scripts/script.hpp"
 
 namespace sim {
 namespace {
@@ -26,6 +28,33 @@ Bound read_bound(const std::string& name, const Field& field) {
   if (const auto most = field.find("max")) bound.most = read(*most);
   if (bound.most && bound.least > bound.most) field.fail("'min' is above 'max'");
   return bound;
+}
+
+// A list allows only its codes. An object limits the number of exits with each code.
+void read_exit_bounds(const std::string& name, const Field& field, const std::optional<std::string>& line,
+                      std::vector<Bound>& bounds) {
+  if (field.is_array() && !field.elements().empty()) {
+    ExitFilter others{line, {}, true};
+    for (const auto& code : field.elements()) others.codes.insert(static_cast<int>(code.integer(0, 255)));
+    return bounds.push_back({name, {}, 0, others});
+  }
+  if (!field.is_object() || field.members().empty())
+    field.fail(R"(expected the allowed codes, such as [0], or limits such as {"122": 0, "0": {"min": 2}})");
+  for (const auto& [key, value] : field.members()) {
+    const auto code = base::parse_integer<std::uint8_t>(key);
+    if (!code) value.fail("expected an exit code from 0 to 255 as the key");
+    bounds.emplace_back(read_bound(name + "." + key, value)).exits = ExitFilter{line, {*code}};
+  }
+}
+
+// Returns the keys that limit exit codes, with the line that each concerns.
+std::map<std::string, std::optional<std::string>> exit_keys_of(const Scenario& scenario) {
+  std::map<std::string, std::optional<std::string>> keys{{kExitCodes, std::nullopt}};
+  for (std::size_t i = 0; i < scenario.workload.size(); ++i) {
+    if (const auto& script = scenario.workload[i].tuning.script)
+      keys["workload[" + std::to_string(i) + "]." + kExitCodes] = script->line;
+  }
+  return keys;
 }
 
 // Returns the earliest time from which a `heal` is certain to have followed `start`.
@@ -70,9 +99,9 @@ void warn_of_workloads(const Scenario& scenario, std::vector<std::string>& warni
 // A limit on what no program can experience would always pass.
 void warn_of_bounds(const Scenario& scenario, std::vector<std::string>& warnings) {
   const std::map<std::string, std::vector<std::string>> programs{
-      {"commands_killed", {"run", "elect", "once", "upload_once", "scheduled"}},
-      {"jobs_doubled", {"once", "upload_once", "scheduled"}},
-      {"jobs_missed", {"scheduled"}}};
+      {"commands_killed", {"run", "elect", "once", "upload_once", "scheduled", kCommandProgram}},
+      {"jobs_doubled", {"once", "upload_once", "scheduled", kCommandProgram}},
+      {"jobs_missed", {"scheduled", kCommandProgram}}};
   for (const auto& bound : scenario.bounds) {
     const auto needed = programs.find(bound.name);
     const auto counts = [&](const Workload& workload) {
@@ -100,7 +129,9 @@ void warn_of_zones(const Scenario& scenario, std::vector<std::string>& warnings)
 void warn_of_clocks(const Scenario& scenario, std::vector<std::string>& warnings) {
   for (const auto& [place, clock] : scenario.own_clocks) {
     if (!clock.offset_ns || place < scenario.machines() || scenario.workload.empty()) continue;
-    if (scenario.workload_of(place - scenario.machines() + 1).tuning.program != "scheduled") continue;
+    if (!scenario.runs_script(place) &&
+        scenario.workload_of(place - scenario.machines() + 1).tuning.program != "scheduled")
+      continue;
     warnings.emplace_back(
         "'offset' in clock.nodes moves only the monotonic clock, which no schedule uses; "
         "set the workload's 'clock_error'");
@@ -114,11 +145,22 @@ void read_expect(const Field& field, Scenario& scenario) {
   if (field.is_string()) return (void)field.name("expectation", {"pass"});
   std::vector<std::string> known{"fail"};
   for (const Figure& figure : kFigures) known.emplace_back(figure.name);
+  const auto exit_keys = exit_keys_of(scenario);
+  for (const auto& [key, line] : exit_keys) known.push_back(key);
   if (field.members().empty()) field.fail(R"(expected a limit such as {"leases_lost": 0}, or 'fail')");
   for (const auto& [name, value] : field.members()) {
     if (std::ranges::count(known, name) == 0 && std::ranges::count(counters(), name) == 0)
       value.fail("unknown key, and not the name of a counter" + suggestion(name, known));
-    if (name != "fail") scenario.bounds.push_back(read_bound(name, value));
+    if (exit_keys.contains(name)) {
+      const auto has_same_line = [&, key = name](const auto& other) {
+        return other.second == exit_keys.at(key);
+      };
+      if (std::ranges::count_if(exit_keys, has_same_line) > 1)
+        value.fail("another entry has the same line, so their exits are counted together; give one a --note");
+      read_exit_bounds(name, value, exit_keys.at(name), scenario.bounds);
+    } else if (name != "fail") {
+      scenario.bounds.push_back(read_bound(name, value));
+    }
   }
   if (const auto check = field.find("fail")) {
     scenario.expect_fail =

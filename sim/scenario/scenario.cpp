@@ -10,6 +10,7 @@
 #include "sim/client/operator_orders.hpp"
 #include "sim/engine/digest.hpp"
 #include "sim/engine/fault_overlaps.hpp"
+#include "sim/scenario/command_fields.hpp"
 #include "sim/scenario/disk_fields.hpp"
 #include "sim/scenario/expectations.hpp"
 #include "sim/scenario/json_fields.hpp"
@@ -21,6 +22,7 @@
 #include "sim/scenario/tuning_fields.hpp"
 #include "sim/scenario/workload_fields.hpp"
 #include "sim/scenario/world_fields.hpp"
+#include "sim/workloads/scripts/script.hpp"
 
 namespace sim {
 
@@ -78,7 +80,7 @@ void read_seeds(const Field& field, Scenario& scenario) {
 void read_cluster(const Field& field, Scenario& scenario) {
   field.only({"servers", "joiners", "clients", "priorities", "store", "tuning", "limits", "start", "zones",
               "cpu", "program", "hold_level", "safe_start", "peer_cpu", "peer_cpu_per_kib", "loops", "groups",
-              "clock_tokens"});
+              "clock_tokens", "config"});
   if (const auto f = field.find("servers")) scenario.servers = static_cast<std::uint32_t>(f->integer(1, 200));
   if (const auto f = field.find("joiners")) scenario.joiners = static_cast<std::uint32_t>(f->integer(0, 9));
   if (const auto f = field.find("priorities")) {
@@ -206,7 +208,7 @@ void check_programs(const Field& field, const std::vector<Workload>& workload) {
     field.fail("'upload' and 'upload_once' use the same object names; keep only one of them");
 }
 
-void read_lists(const Field& root, Scenario& scenario) {
+void read_lists(const Field& root, const CountedClients& counted, Scenario& scenario) {
   if (const auto f = root.find("timeline")) {
     for (const auto& step : f->elements()) {
       scenario.timeline.push_back(read_step(step, scenario));
@@ -216,7 +218,10 @@ void read_lists(const Field& root, Scenario& scenario) {
     }
   }
   if (const auto f = root.need("workload")) {
-    for (const auto& load : f->elements()) scenario.workload.push_back(read_workload(load, scenario));
+    const auto calendar = read_scenario_calendar(root);
+    for (const auto& load : f->elements())
+      scenario.workload.push_back(
+          read_workload(load, scenario, counted.at(scenario.workload.size()), calendar));
     if (f->is_array() && scenario.workload.empty()) f->fail("expected at least one program");
     check_programs(*f, scenario.workload);
   }
@@ -312,12 +317,17 @@ std::uint64_t text_digest(std::string_view text) {
 
 }  // namespace
 
-Time Scenario::timeline_ends() const {
+Time Scenario::last_heal() const {
   Time ends{0};
   for (const auto& step : timeline) {
     const auto* at = base::get_if<At>(&step.trigger);
     if (at && base::holds_alternative<Heal>(step.action)) ends = std::max(ends, Time(at->time_ns.greatest()));
   }
+  return ends;
+}
+
+Time Scenario::timeline_ends() const {
+  const auto ends = last_heal();
   return ends > Time(0) ? ends : sim_limit - calm - checks.converge_within.value_or(Duration(0));
 }
 
@@ -338,6 +348,7 @@ Duration Scenario::longest_lease() const {
     if (its.program == "detached" || its.program == "general" || its.program == "http" ||
         its.program == "tenant" || its.program == "run" || its.detaches_some)
       longest = std::max(longest, Duration(its.lease_ns.greatest()));
+    if (its.script) longest = std::max(longest, its.script->longest_time());
     if (its.lock_delay_ns) longest = std::max(longest, Duration(its.lock_delay_ns->greatest()));
   }
   return longest;
@@ -350,8 +361,11 @@ Duration Scenario::longest_wait() const {
   return longest;
 }
 
-void draw_sizes(std::vector<Workload>& workload, RandomStream& random) {
-  for (auto& load : workload) {
+void draw_sizes(Scenario& scenario, RandomStream& random) {
+  const Duration offset(scenario.has_scripts() ? random.between(0, scenario.start_offset_max.count()) : 0);
+  for (auto& load : scenario.workload) {
+    load.tuning.shared_offset = offset;
+    load.tuning.timeline_end = scenario.timeline_ends();
     load.tuning.keys = static_cast<std::uint32_t>(load.keys.sample(random));
     load.tuning.objects = static_cast<std::uint32_t>(load.objects.sample(random));
     if (load.tuning.program == "general") load.tuning.variant = random.next();
@@ -370,6 +384,7 @@ const Workload& Scenario::workload_of(std::uint32_t client) const {
 std::vector<std::string> Scenario::names() const {
   std::set<std::string> names;
   for (const auto& load : workload) {
+    if (load.tuning.script) continue;
     for (std::uint32_t key = 0; key < load.tuning.keys; ++key) names.insert(load.tuning.name_of(key));
   }
   return {names.begin(), names.end()};
@@ -377,6 +392,15 @@ std::vector<std::string> Scenario::names() const {
 
 bool Scenario::has_accounts() const {
   return std::ranges::any_of(workload, [](const Workload& load) { return !load.account.empty(); });
+}
+
+bool Scenario::has_scripts() const {
+  return std::ranges::any_of(workload, [](const Workload& load) { return load.tuning.script != nullptr; });
+}
+
+bool Scenario::runs_script(Place place) const {
+  return place >= machines() && place < machines() + clients &&
+         workload_of(place - machines() + 1).tuning.script;
 }
 
 bool Scenario::has_mistake(Mistake::How how) const {
@@ -416,6 +440,7 @@ Scenario read_fields(const Json& json, std::string_view text, const std::string&
   scenario.seeds = {1};
   const Field root(reading, json, "");
   read_head(root, scenario);
+  const auto counted = number_counted_clients(root, scenario);
   if (const auto f = root.find("cluster")) read_cluster(*f, scenario);
   if (const auto f = root.find("network")) read_network(*f, scenario);
   if (const auto f = root.find("disk")) {
@@ -423,7 +448,7 @@ Scenario read_fields(const Json& json, std::string_view text, const std::string&
     if (const auto nodes = f->find("nodes")) read_own_disks(*nodes, scenario);
   }
   if (const auto f = root.find("limits")) read_limits(*f, scenario);
-  read_lists(root, scenario);
+  read_lists(root, counted, scenario);
   scenario.checks.names_move =
       scenario.arrangement || std::ranges::any_of(scenario.timeline, [](const Step& step) {
         const auto* order = base::get_if<Order>(&step.action);
@@ -442,6 +467,7 @@ Scenario read_fields(const Json& json, std::string_view text, const std::string&
   if (scenario.schedule) check_schedule(*root.find("schedule"), scenario);
   if (const auto f = root.find("require")) read_require(*f, scenario.require, &scenario.require_per_seed);
   if (const auto f = root.find("expect")) read_expect(*f, scenario);
+  set_run_length(root, scenario);
   const auto ends =
       scenario.timeline_ends() + scenario.calm + scenario.checks.converge_within.value_or(Duration(0));
   if (ends > scenario.sim_limit || scenario.timeline_ends() <= Time(0)) {
@@ -461,12 +487,11 @@ Scenario read_fields(const Json& json, std::string_view text, const std::string&
   scenario.own_seeds =
       over ? static_cast<std::uint64_t>(over->integer(1, 100'000'000)) : scenario.seeds.size();
   scenario.warnings = warnings_about(scenario);
+  set_start_offset(scenario);
   return scenario;
 }
 
-}  // namespace
-
-base::Result<Scenario> parse_scenario(std::string_view text, const std::string& file) {
+base::Result<Scenario> parse_as_written(std::string_view text, const std::string& file) {
   const auto json = parse_json_tree(text, file);
   if (!json.ok()) return json.failure();
   try {
@@ -474,6 +499,24 @@ base::Result<Scenario> parse_scenario(std::string_view text, const std::string& 
   } catch (const Reading::Failed& failed) {
     return failed.error;
   }
+}
+
+}  // namespace
+
+base::Result<Scenario> parse_scenario(std::string_view text, const std::string& file) {
+  const auto configured = with_server_settings(text, file);
+  if (!configured) return parse_as_written(text, file);
+  if (!configured->ok()) return configured->failure();
+  auto scenario = parse_as_written(configured->value().text, file + " with cluster.config");
+  if (!scenario.ok()) {
+    // The user's own text has the right lines, if the error is there too.
+    const auto alone = parse_as_written(text, file);
+    const auto reason = [](const std::string& error) { return error.substr(error.find(": ")); };
+    return !alone.ok() && reason(alone.error()) == reason(scenario.error()) ? alone : scenario;
+  }
+  scenario->file = file;
+  for (const auto& warning : configured->value().warnings) scenario->warnings.push_back(warning);
+  return scenario;
 }
 
 base::Result<Scenario> read_scenario(const std::string& path, const std::string& setting) {

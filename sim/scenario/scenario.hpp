@@ -215,6 +215,8 @@ struct Scenario {
   Coverage require;
   Coverage require_per_seed;
   Duration sim_limit = std::chrono::seconds(120);
+  Duration overtime{0};          // after sim_limit, in which the clients may finish what they have begun
+  Duration start_offset_max{0};  // of the command lines
   std::uint64_t events_limit = 50'000'000;
   std::optional<Duration> wall_limit;  // of one seed
   std::optional<std::string> expect_fail;
@@ -226,6 +228,11 @@ struct Scenario {
   // What the client of this number (from 1) does: without work of its own, what the first program says.
   const Workload& workload_of(std::uint32_t client) const;
   bool has_accounts() const;
+  bool has_scripts() const;
+  // Returns true if this machine is a client with a command line.
+  bool runs_script(Place place) const;
+  // Returns the time of the last `heal` that has one, or 0.
+  Time last_heal() const;
   // That the programs take for their locks and records, in their order.
   std::vector<std::string> names() const;
   bool has_mistake(Mistake::How how) const;
@@ -247,7 +254,7 @@ struct Scenario {
 };
 
 // How many names the clients of each program meet at: drawn once a run.
-void draw_sizes(std::vector<Workload>& workload, RandomStream& random);
+void draw_sizes(Scenario& scenario, RandomStream& random);
 
 base::Result<Scenario> parse_scenario(std::string_view text, const std::string& file);
 // `setting` is empty, or PATH=VALUE as for with_setting().

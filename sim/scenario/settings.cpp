@@ -1,9 +1,11 @@
 #include "sim/scenario/settings.hpp"
 
+#include <filesystem>
 #include <nlohmann/json.hpp>
 
 #include "core/base/parse_integer.hpp"
 #include "core/json/parse.hpp"
+#include "sim/inputs/server_settings.hpp"
 #include "sim/scenario/pretty_json.hpp"
 
 namespace sim {
@@ -41,6 +43,34 @@ base::Result<std::string> with_setting(std::string_view text, const std::string&
   if (!value.ok() && !as_text.ok()) return base::Error{"the value is neither JSON nor plain text"};
   *at = value.ok() ? value.value() : as_text.value();
   return pretty(parsed.value());
+}
+
+std::optional<base::Result<ConfiguredText>> with_server_settings(std::string_view text,
+                                                                 const std::string& file) {
+  if (text.find("\"config\"") == std::string_view::npos) return std::nullopt;
+  auto parsed = bounded_json::parse_ordered(text, bounded_json::kOwnValuesMax);
+  if (!parsed.ok() || !parsed->contains("cluster") || !parsed->at("cluster").contains("config"))
+    return std::nullopt;
+  auto& cluster = parsed->at("cluster");
+  const auto where = file + ": cluster.config: ";
+  if (!cluster.at("config").is_string()) return base::Error{where + "expected the path of a lockd.toml"};
+  const auto path = std::filesystem::path(file).parent_path() / cluster.at("config").get<std::string>();
+  const auto settings = read_server_settings(path);
+  if (!settings) return base::Error{where + settings.error()};
+  cluster.erase("config");
+  constexpr std::string_view kTuning = "tuning.";
+  for (const auto& [key, value] : settings->values) {
+    const bool is_tuning = key.starts_with(kTuning);
+    auto& parent = is_tuning ? cluster["tuning"] : cluster;
+    if (parent.is_object() || parent.is_null())
+      parent.emplace(key.substr(is_tuning ? kTuning.size() : 0),
+                     bounded_json::parse_ordered(value, bounded_json::kOwnValuesMax).value());
+  }
+  ConfiguredText configured{pretty(parsed.value()), {}};
+  std::string ignored;
+  for (const auto& key : settings->ignored) ignored += (ignored.empty() ? "" : ", ") + key;
+  if (!ignored.empty()) configured.warnings.push_back("cluster.config: the simulator ignores " + ignored);
+  return configured;
 }
 
 nlohmann::ordered_json default_checks(const Scenario& scenario) {

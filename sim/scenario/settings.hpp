@@ -13,6 +13,15 @@ namespace sim {
 // value that is not JSON is a string.
 base::Result<std::string> with_setting(std::string_view text, const std::string& setting);
 
+struct ConfiguredText {
+  std::string text;
+  std::vector<std::string> warnings;
+};
+// Replaces `cluster.config` with the settings of that file, so that the text is complete wherever it is
+// copied to. The scenario's own keys take precedence. Returns nullopt if the text has no such key.
+std::optional<base::Result<ConfiguredText>> with_server_settings(std::string_view text,
+                                                                 const std::string& file);
+
 // Returns the value of `checks` that a scenario without that key has.
 nlohmann::ordered_json default_checks(const Scenario& scenario);
 

@@ -215,6 +215,9 @@ void add_restores(SwitchedText& text) {
 
 const char* obstacle_to_accounts(const Scenario& scenario) {
   if (scenario.has_accounts()) return kScenarioHasIt;
+  if (std::ranges::any_of(scenario.bounds,
+                          [](const Bound& bound) { return bound.exits && bound.exits->line; }))
+    return "it splits the entries of the workload, to which 'expect' refers";
   if (scenario.has_strays()) return kHasStrays;
   if (stays_at_first_level(scenario) && !has_upgrade(scenario)) return kIsAtFirstLevel;
   return scenario.clients == kClientsMax ? "it needs one more client than a scenario can have" : nullptr;
@@ -240,6 +243,7 @@ void add_accounts(SwitchedText& text) {
   // The parts of an entry must agree on the number of names.
   for (std::size_t i = 0; i < entries.size(); ++i) {
     const auto& load = scenario.workload[i];
+    if (load.tuning.script) continue;
     if (entries[i].contains("keys"))
       entries[i]["keys"] = text.random.between(load.keys.least(), load.keys.greatest());
     if (entries[i].contains("objects"))

@@ -4,6 +4,7 @@
 #include <map>
 
 #include "core/schedule/schedule.hpp"
+#include "sim/scenario/command_fields.hpp"
 
 namespace sim {
 
@@ -11,7 +12,8 @@ namespace {
 
 void read_clients(const Field& field, const Scenario& scenario, Workload& workload) {
   if (field.is_string() && field.text() != "all")
-    return field.fail("expected \"all\" or an array of clients such as [1, 2], not " + field.shown());
+    return field.fail("expected a number, \"all\" or an array of clients such as [1, 2], not " +
+                      field.shown());
   if (field.is_string()) return;
   for (const auto& number : field.elements()) {
     workload.clients.push_back(static_cast<std::uint32_t>(number.integer(1, scenario.clients)));
@@ -56,6 +58,7 @@ std::vector<std::string> keys_of(const std::string& program) {
       {"administrator", {"keys"}},
       {"detached", {"keys", "of", "hold", "lease", "max_hold", "mix"}},
       {"elect", {"keys", "hold"}},
+      {"external", {}},
       {"general", {"keys", "reads", "hold", "lease", "max_hold", "lock_delay", "mix"}},
       {"http", {"keys", "of", "hold", "lease", "mix"}},
       {"idle", {}},
@@ -80,7 +83,8 @@ std::vector<std::string> keys_of(const std::string& program) {
       {"upload", {"objects", "hold"}},
       {"upload_once", {"objects", "hold"}}};
   auto keys = kKeys.at(program);
-  const bool paces = program != "elect" && program != "idle" && program != "pairs";
+  const bool paces =
+      program != "elect" && program != "idle" && program != "pairs" && program != kExternalProgram;
   if (paces) keys.insert(keys.end(), {"pause", "rate"});
   return keys;
 }
@@ -203,13 +207,15 @@ void confine_intruders(const Field& workload, Scenario& scenario) {
   }
 }
 
-Workload read_workload(const Field& field, const Scenario& scenario) {
-  Workload workload;
+namespace {
+
+void read_program_entry(const Field& field, const Scenario& scenario, Workload& workload) {
   auto& tuning = workload.tuning;
-  field.only({"clients", "program", "objects",    "keys",       "of",       "reads",       "ttl",
-              "hold",    "lease",   "max_hold",   "lock_delay", "schedule", "clock_error", "session",
-              "under",   "account", "access_key", "pause",      "rate",     "mix",         "begin"});
-  if (const auto f = field.find("clients")) read_clients(*f, scenario, workload);
+  field.only({"clients",     "program", "objects", "keys",     "of",         "reads",
+              "ttl",         "hold",    "lease",   "max_hold", "lock_delay", "schedule",
+              "clock_error", "session", "under",   "account",  "access_key", "pause",
+              "rate",        "mix",     "begin",   "command"});
+  if (!field.find("program")) field.fail("missing key 'command' or 'program'");
   if (const auto f = field.need("program")) tuning.program = f->name("program", program_names());
   const auto& names = program_names();
   if (std::ranges::find(names, tuning.program) != names.end()) refuse_ignored(field, tuning.program);
@@ -242,7 +248,6 @@ Workload read_workload(const Field& field, const Scenario& scenario) {
   read_tempo(field, tuning);
   read_limits(field, tuning);
   read_session(field, scenario, workload);
-  read_account(field, workload);
   if (const auto f = field.find("ttl")) {
     workload.ttl_ns = f->durations();
     const lock::Limits limits;
@@ -250,6 +255,21 @@ Workload read_workload(const Field& field, const Scenario& scenario) {
         Duration(workload.ttl_ns.greatest()) > limits.ttl_max)
       f->fail("expected 100ms to 24h");
   }
+}
+
+}  // namespace
+
+Workload read_workload(const Field& field, const Scenario& scenario,
+                       const std::vector<std::uint32_t>& counted, const Calendar& calendar) {
+  Workload workload;
+  workload.clients = counted;
+  if (const auto f = field.find("clients"); f && counted.empty()) read_clients(*f, scenario, workload);
+  if (field.find("command")) {
+    read_command_entry(field, calendar, workload);
+  } else {
+    read_program_entry(field, scenario, workload);
+  }
+  read_account(field, workload);
   return workload;
 }
 

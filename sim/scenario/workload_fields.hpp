@@ -3,11 +3,14 @@
 
 #include "sim/scenario/json_fields.hpp"
 #include "sim/scenario/scenario.hpp"
+#include "sim/workloads/scripts/script.hpp"
 
 namespace sim {
 
 // One program, after the cluster.
-Workload read_workload(const Field& field, const Scenario& scenario);
+// `counted` are the clients of an entry that only counts them.
+Workload read_workload(const Field& field, const Scenario& scenario,
+                       const std::vector<std::uint32_t>& counted, const Calendar& calendar);
 
 // An intruder's requests are in no history. If the history is checked, this keeps them from taking effect on
 // the other clients' names. Requires that the workload and the checks have been read.

@@ -67,7 +67,7 @@ void read_own_disks(const Field& field, Scenario& scenario) {
 }
 
 void read_clock(const Field& field, Scenario& scenario) {
-  field.only({"drift_ppm", "client_drift_ppm", "offset", "jumps", "nodes"});
+  field.only({"drift_ppm", "client_drift_ppm", "offset", "jumps", "nodes", "start", "zone"});
   if (const auto f = field.find("drift_ppm"))
     scenario.client_drift_ppm = scenario.drift_ppm = f->integers(-kDriftMax, kDriftMax);
   if (const auto f = field.find("client_drift_ppm"))

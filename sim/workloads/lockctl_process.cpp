@@ -5,6 +5,7 @@
 
 #include "core/base/duration.hpp"
 #include "core/holder/detached_hold.hpp"
+#include "core/holder/verbs/options.hpp"
 
 namespace sim {
 
@@ -28,7 +29,7 @@ client::CallId ObservedDriver::start(client::Question request, std::optional<Dur
 LockctlProcess::LockctlProcess(Agent& agent, std::string name)
     : agent_(agent),
       driver_(agent),
-      timeout_(std::chrono::seconds(10)),
+      timeout_(holder::Settings().timeout),
       signal_timer_(agent.loop().make_timer()),
       report_timer_(agent.loop().make_timer()) {
   if (agent.random().chance(400'000)) timeout_ = Duration(agent.random().between(300'000'000, 3'000'000'000));
@@ -169,6 +170,7 @@ Task LockctlProcess::await_command() {
   const bool is_cut = command_.processes->was_leftover_cut() && !acquired_.grant.granted.ends_by;
   if (!command_.processes->was_stopped() && !is_cut) co_return;
   agent_.note("commands_stopped");
+  agent_.world().experience.on_command_killed({agent_.place(), agent_.world_now()});
   if (!end_->lost) fail("loss_not_reported", "stopped its command, but does not report the lock as lost");
 }
 
@@ -243,7 +245,9 @@ Task LockctlProcess::conclude_job(std::string output, holder::JobResult& result)
   // The client may crash before its result is stored.
   const bool has_succeeded = command_ran_to_its_end() && command_code() == 0;
   auto& experience = agent_.world().experience;
-  if (has_succeeded) experience.on_job_done(acquired_.grant.name, period, granted.attempt > 1);
+  if (has_succeeded)
+    experience.on_job_done(acquired_.grant.name, period, granted.attempt > 1,
+                           {agent_.place(), agent_.world_now()});
   run.conclude(outcome, holder::JobOutput{output}, next_step(result));
   co_await agent_.until_true(step_is_done_);
   check_job(output, result);

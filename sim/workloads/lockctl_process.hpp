@@ -65,6 +65,8 @@ class LockctlProcess {
   LockctlProcess(Agent& agent, std::string name);
   ~LockctlProcess();
 
+  // Replaces the time limit that was drawn.
+  void set_timeout(Duration timeout) { timeout_ = timeout; }
   // The process gets SIGTERM after this time.
   void interrupt_after(Duration time);
   bool has_stop_signal() const { return has_stop_signal_; }

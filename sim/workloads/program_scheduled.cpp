@@ -2,6 +2,7 @@
 // machines, and the job must run only once per period.
 #include <algorithm>
 
+#include "core/holder/verbs/once.hpp"
 #include "core/schedule/periods.hpp"
 #include "sim/workloads/command_checks.hpp"
 #include "sim/workloads/lockctl_process.hpp"
@@ -31,7 +32,7 @@ class Scheduled : public Program {
   Task run(Agent& agent) override {
     if (!error_) error_ = Duration(tuning_.clock_error_ns.sample(agent.random()));
     agent.world().experience.expect_periods(
-        [schedule = schedule_](Time end) { return periods_before(schedule, end); });
+        [schedule = schedule_](Time end) { return periods_before(schedule, end); }, kNewYear * 1000);
     while (!agent.winding_down()) {
       const auto wall = wall_ns(agent);
       const auto edge = std::chrono::seconds(schedule_.next(wall / kSecond));
@@ -133,6 +134,12 @@ class Scheduled : public Program {
     return once;
   }
 
+  Duration default_timeout(std::int64_t wall_millis) const {
+    holder::Once call;
+    call.schedule = schedule_;
+    return holder::with_outage_timeout({}, call, wall_millis).timeout;
+  }
+
   bool has_mishap(Agent& agent, std::uint32_t ppm) const {
     return has_mishaps_ && agent.random().chance(ppm);
   }
@@ -147,6 +154,7 @@ class Scheduled : public Program {
     if (once.wait && has_mishap(agent, 200'000))
       limit = Duration(random.between(1'000'000, 1'000'000 + work.count()));
     LockctlProcess process(agent, once.name);
+    if (!has_mishaps_) process.set_timeout(default_timeout(once.called_at));
     if (has_mishap(agent, 50'000)) process.interrupt_after(Duration(random.between(0, work.count())));
     if (!runs_late) {
       process.set_period_check([this, &agent, period = *once.period] {
@@ -166,7 +174,7 @@ class Scheduled : public Program {
       co_await process.skip_job();
     } else {
       const int code = has_mishap(agent, 50'000) ? 1 : 0;
-      process.start_command(process.script(work, code));
+      process.start_command(has_mishaps_ ? process.script(work, code) : CommandScript{work});
       const auto output = std::to_string(number_) + "/" + std::to_string(end.period);
       holder::JobResult result{holder::JobResult::Kind::unknown};
       co_await process.conclude_job(output, result);

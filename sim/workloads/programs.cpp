@@ -32,16 +32,17 @@ class Delayed : public Program {
 
 const std::vector<std::string>& program_names() {
   static const std::vector<std::string> names = {
-      "administrator", "detached", "elect",        "general",  "http",       "idle",  "intruder",
-      "locks",         "meddle",   "modes",        "multi",    "once",       "pairs", "pools",
-      "reader",        "redis",    "reenter",      "register", "restrict",   "run",   "scheduled",
-      "status",        "tenant",   "transactions", "upload",   "upload_once"};
+      "administrator", "detached", "elect",  "external",     "general",  "http",       "idle",
+      "intruder",      "locks",    "meddle", "modes",        "multi",    "once",       "pairs",
+      "pools",         "reader",   "redis",  "reenter",      "register", "restrict",   "run",
+      "scheduled",     "status",   "tenant", "transactions", "upload",   "upload_once"};
   return names;
 }
 
 bool works_in_rounds(const std::string& program) {
-  static const std::vector<std::string> others = {"elect",  "general", "http",      "idle",   "pairs",
-                                                  "reader", "redis",   "scheduled", "upload", "upload_once"};
+  static const std::vector<std::string> others = {"elect",     "external", "general",    "http",
+                                                  "idle",      "pairs",    "reader",     "redis",
+                                                  "scheduled", "upload",   "upload_once"};
   return std::find(others.begin(), others.end(), program) == others.end();
 }
 
@@ -56,7 +57,7 @@ namespace {
 
 std::unique_ptr<Program> make_by_name(const ProgramTuning& tuning, std::uint32_t number) {
   if (tuning.program == "locks") return make_locks(tuning);
-  if (tuning.program == "idle") return std::make_unique<Idle>();
+  if (tuning.program == "idle" || tuning.program == kExternalProgram) return std::make_unique<Idle>();
   if (tuning.program == "administrator") return make_administrator(tuning);
   if (tuning.program == "general") return make_general(tuning, number);
   if (tuning.program == "intruder") return make_intruder(tuning);
@@ -87,6 +88,7 @@ std::unique_ptr<Program> make_by_name(const ProgramTuning& tuning, std::uint32_t
 }  // namespace
 
 std::unique_ptr<Program> make_program(const ProgramTuning& tuning, std::uint32_t number) {
+  if (tuning.script) return make_command_line(tuning);
   auto program = make_by_name(tuning, number);
   if (tuning.begin == Time(0)) return program;
   return std::make_unique<Delayed>(std::move(program), tuning.begin);

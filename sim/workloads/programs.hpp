@@ -12,6 +12,12 @@
 
 namespace sim {
 
+struct Script;
+// The program of an entry that has a command line. No scenario names it.
+inline constexpr const char* kCommandProgram = "command";
+// This client does nothing in the simulator. With real processes, it is the program of the command line.
+inline constexpr const char* kExternalProgram = "external";
+
 struct ProgramTuning {
   std::string program;          // one of program_names()
   std::uint32_t keys = 4;       // locks, status, register: so many names
@@ -34,6 +40,10 @@ struct ProgramTuning {
   bool has_own_mix = false;   // The scenario has set it.
   std::uint64_t variant = 0;  // general: drawn once per run; selects the features that the run uses
   Time begin{0};              // nothing is asked before
+  // These belong to a command line.
+  std::shared_ptr<const Script> script = {};
+  Duration shared_offset{0};  // of the first start; drawn once per run
+  Time timeline_end{0};
 
   std::string name_of(std::uint64_t key) const { return of + "/" + std::to_string(key); }
 };
@@ -48,6 +58,7 @@ std::unique_ptr<Program> make_program(const ProgramTuning& tuning, std::uint32_t
 lock::Consistency consistency_of(const ProgramTuning& tuning, RandomStream& random);
 
 std::unique_ptr<Program> make_administrator(const ProgramTuning& tuning);
+std::unique_ptr<Program> make_command_line(const ProgramTuning& tuning);
 std::unique_ptr<Program> make_general(const ProgramTuning& tuning, std::uint32_t number);
 std::unique_ptr<Program> make_intruder(const ProgramTuning& tuning);
 std::unique_ptr<Program> make_locks(const ProgramTuning& tuning);

@@ -73,7 +73,13 @@ std::optional<Place> FaultInjector::bootstrap_alone() {
   return place;
 }
 
+void FaultInjector::suspend(Place place) {
+  deployment_.surroundings.scripts.on_suspend(place, run_.queue.now());
+  pause(place);
+}
+
 void FaultInjector::resume(Place place) {
+  deployment_.surroundings.scripts.on_resume(place, run_.queue.now());
   auto events = deployment_.pauses.end(place);
   if (!events) return;
   run_.log("end of the pause of " + Faults::name_of(place, machines()));

@@ -46,6 +46,7 @@ class FaultInjector : public Stage {
   void restart(Place place) override;
   void give_another_address(Place place) override;
   void pause(Place place) override { deployment_.pauses.begin(place); }
+  void suspend(Place place) override;
   void resume(Place place) override;
   void jump(Place place, Duration by) override;
   void bury(Place place) override { deployment_.pauses.set_dead(place); }

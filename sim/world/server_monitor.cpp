@@ -305,8 +305,17 @@ void ServerMonitor::on_lock_event(Place server, host::GroupId group, const lock:
   const auto trigger = to_trigger_event(server, event, deployment_.surroundings);
   run_.count(trigger.event);
   if (!trigger.lock.empty()) deployment_.surroundings.names_in_use.insert(trigger.lock);
+  if (auto& scripts = deployment_.surroundings.scripts; (grant || ended) && run_.scenario.has_scripts())
+    grant ? scripts.on_grant(trigger.lock, grant->token) : scripts.on_hold_end(trigger.lock, ended->token);
+  // See observe_clients().
+  if (grant && trigger.client && run_.scenario.runs_script(*trigger.client)) {
+    deployment_.surroundings.granting_server = server;
+    return run_.log(trace_line(server, trigger) + " for " +
+                    Faults::name_of(*trigger.client, run_.scenario.machines()));
+  }
   run_.publish(server, trigger);
   if (trigger.reason != "session_expired" && trigger.reason != "lease_expired") return;
+  if (ended) deployment_.surroundings.experience.on_lease_end(ended->token, run_.queue.now());
   run_.count("lease_ended_while_held");
   run_.publish(server, {"lease_ended", server, trigger.client, trigger.lock, "", trigger.reason});
 }
@@ -314,6 +323,7 @@ void ServerMonitor::on_lock_event(Place server, host::GroupId group, const lock:
 void ServerMonitor::on_elected(const Server& server) {
   if (leader_) run_.count("leader_changes");
   run_.count("elections");
+  deployment_.surroundings.experience.on_election(run_.queue.now());
   if (leader_ != server.place()) old_leader_ = leader_;
   leader_ = server.place();
   run_.publish(server.place(), "leader_elected", server.place());

@@ -9,6 +9,7 @@
 #include "sim/engine/digest.hpp"
 #include "sim/engine/fault_overlaps.hpp"
 #include "sim/scenario/swarm.hpp"
+#include "sim/world/checks/expected_figures.hpp"
 #include "sim/world/checks/final_checks.hpp"
 #include "sim/world/checks/history_checks.hpp"
 #include "sim/world/checks/liveness_checks.hpp"
@@ -128,7 +129,8 @@ World::World(const Scenario& written, const Scenario& scenario, std::uint64_t se
   deployment_.surroundings.has_safe_leases = [this](const std::string& name) {
     return is_checked(run_.scenario.checks, name);
   };
-  draw_sizes(run_.scenario.workload, run_.streams.stream("sizes"));
+  observe_clients(run_, deployment_.surroundings);
+  draw_sizes(run_.scenario, run_.streams.stream("sizes"));
   deployment_.clients.build(run_.streams, deployment_.orders, site_);
 }
 
@@ -170,6 +172,7 @@ void World::start() {
 void World::end_timeline() {
   // With the default heartbeat this is 75 s, which is longer than the tick interval.
   constexpr int kIdleHeartbeats = 1'500;
+  on_timeline_end(run_.scenario, faults_, deployment_.surroundings.experience, run_.queue.now());
   deployment_.disk_faults.calm();
   faults_.finish();
   const auto& scenario = run_.scenario;
@@ -200,6 +203,7 @@ void World::step() {
   run_.status.set_actor(actor);
   add_to_digest(event);
   handle(std::move(event));
+  if (is_global && faults_.any_in_force()) deployment_.surroundings.experience.on_fault(run_.queue.now());
   mistakes_.check();
   overlaps_.look(run_.coverage, activities);
   if (is_global) states_.look_at_all();
@@ -285,13 +289,10 @@ void World::finish(RunResult& result) {
     result.unjudged = check_observations(run_, deployment_, checks_.locks, picture_ != nullptr);
   if (checks_.access) checks_.access->count_into(run_.coverage);
   overlaps_.tell(run_.coverage);
-  result.figures =
-      deployment_.surroundings.experience.figures(run_.coverage, scenario.timeline_ends(), run_.queue.now());
+  const auto measured = measure_clients(run_, deployment_.surroundings);
+  result.figures = measured.values;
   // A swarm leaves out faults, on which the bounds may depend.
-  if (is_complete() && !written_.swarm) {
-    if (auto missed = check_bounds(scenario.bounds, result.figures, run_.coverage))
-      run_.status.fail(std::move(*missed), {});
-  }
+  if (is_complete() && !written_.swarm) check_expected(run_, measured);
   if (options_.state) result.state = describe(view_);
   if (is_complete()) {
     auto steps = review_steps(written_, scenario, deployment_.surroundings);
@@ -302,11 +303,7 @@ void World::finish(RunResult& result) {
     if (overrides_draws(scenario)) add_unused_entries(*scenario.schedule, *recording_, result.idle);
     for (auto& line : checks_without_input(scenario.checks, deployment_.store))
       result.unjudged.push_back(std::move(line));
-    for (const auto& bound : scenario.bounds) {
-      if (find_figure(bound.name) != nullptr && !result.figures.contains(bound.name))
-        result.unjudged.push_back("expect." + bound.name +
-                                  " limits a value that the run was too short or too idle to measure");
-    }
+    for (auto& line : unmeasured_limits(scenario, measured)) result.unjudged.push_back(std::move(line));
   }
   if (stopped_early_ && !run_.status.failed()) {
     run_.status.set_inconclusive("stopped at " + base::format_duration(*options_.until) +

@@ -118,7 +118,7 @@ Table lock_limits() {
       {"Links shown of a deadlock", as_count, "core/api/limits.hpp", "deadlock_links"},
       {"State of a status record", as_size, "core/state/types/lock_state.hpp", "kStateBytes"},
       {"Late results kept with a status record", as_count, "core/api/limits.hpp", "late_results"},
-      {"Output that `once` captures; `value_bytes` also applies", as_size, "cli/lockctl/run/once_call.cpp",
+      {"Output that `once` captures; `value_bytes` also applies", as_size, "cli/lockctl/run/job_capture.cpp",
        "kKeptBytes"},
       {"Missed periods that `once --catch-up` runs", as_count, "core/api/jobs.hpp", "kMissedPeriodsMax"},
       {"One page of a listing", as_size, "core/api/limits.hpp", "listed_bytes"},

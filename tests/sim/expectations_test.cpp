@@ -98,7 +98,7 @@ TEST(Figures, CountTheMissedPeriodsAndTheDoubledRunsOfAJob) {
   experience.on_job_done("a", 3, false);
   experience.on_job_stored("a", 3);
   experience.on_job_done("a", 3, true);
-  const auto figures = experience.figures({}, Time(0), Time(0));
+  const auto figures = experience.figures({}, Time(0), Time(0)).values;
   EXPECT_EQ(figures.at("jobs_doubled"), 1u);
   EXPECT_EQ(figures.at("jobs_missed"), 1u);
 }

@@ -37,7 +37,8 @@ class RunModules : public ::testing::Test {
   ServerMonitor monitor_{run_, deployment_, checks_, states_, false};
   SimulatedCluster cluster_{run_, deployment_, checks_.raft, monitor_};
   DisasterRecovery recovery_{run_, deployment_, checks_, cluster_};
-  ClientMachine client_{deployment_.surroundings, 4, Clock(run_.queue, 0s, 0), run_.streams.stream("client")};
+  Clock clock_{run_.queue, 0s, 0};
+  ClientMachine client_{deployment_.surroundings, 4, clock_, run_.streams.stream("client")};
   HoldTracker holds_{client_};
   CallTracker calls_{client_, holds_, "client 1"};
 };

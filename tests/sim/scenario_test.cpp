@@ -114,7 +114,13 @@ std::string unknown_to_schema(const nlohmann::json& root, const nlohmann::json& 
   for (const auto& [key, inner] : value.items()) {
     const auto known = schema["properties"].find(key);
     if (known == schema["properties"].end()) {
-      if (schema.value("additionalProperties", nlohmann::json(true)) == false) return at + "." + key;
+      const auto is_closed = [&](const char* rule) {
+        return schema.value(rule, nlohmann::json(true)) == false;
+      };
+      // The other keys of a command are its variables.
+      if (is_closed("additionalProperties") ||
+          (is_closed("unevaluatedProperties") && value.contains("program")))
+        return at + "." + key;
       continue;
     }
     if (auto said = unknown_to_schema(root, *known, inner, at + "." + key); !said.empty()) return said;

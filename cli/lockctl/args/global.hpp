@@ -5,7 +5,7 @@
 #include <string>
 #include <vector>
 
-#include "core/base/time.hpp"
+#include "core/holder/verbs/options.hpp"
 #include "net/tls/client_security.hpp"
 
 namespace lockctl {
@@ -19,13 +19,11 @@ struct Origin {
   std::string name;  // for errors: `--ns`, `LOCKD_NS` or `/etc/lockd/lockctl.toml:3: ns`
 };
 
-struct Global {
+struct Global : holder::Settings {
   std::string endpoints;  // as given; if empty, a local cluster is used
-  std::string ns;         // prepended to every name, with a slash
   Output output = Output::text;
   bool quiet = false;
   bool verbose = false;
-  base::Duration timeout = std::chrono::seconds(10);
   std::string history = {};  // the file that operations are appended to; may be empty
   net::ClientFiles security = {};
   bool timeout_is_from_flag = false;           // --timeout is on the command line
@@ -35,9 +33,6 @@ struct Global {
 
   // `key` is the name of a flag without its dashes. A setting that was not given is attributed to its flag.
   Origin origin_of(const std::string& key) const;
-  std::string full_name(const std::string& name) const;
-  // Returns the name without the namespace prefix.
-  std::string short_name(const std::string& full) const;
 };
 
 }  // namespace lockctl

@@ -89,7 +89,9 @@ Global validated_global(const GivenValues& given, const std::vector<std::string>
     return origin.kind == Origin::Kind::file ? origin.name.substr(0, origin.name.rfind(": ")) : "";
   };
   global.security.origins = {line_of("cert"), line_of("key"), line_of("ca"), line_of("access-key-file")};
-  global.timeout = read_duration(name_of("timeout"), given_text(given, "timeout", "10s"));
+  global.is_timeout_given = given.contains("timeout");
+  if (global.is_timeout_given)
+    global.timeout = read_duration(name_of("timeout"), given_text(given, "timeout"));
   global.timeout_is_from_flag =
       given.contains("timeout") && global.origin_of("timeout").kind == Origin::Kind::flag;
   const auto format = read_one_of(name_of("output"), given_text(given, "output", "text"), formats);

@@ -31,10 +31,4 @@ lock::Labels read_labels(const std::vector<std::string>& values) {
   return labels;
 }
 
-std::string labels_text(const lock::Labels& labels) {
-  std::vector<std::string> texts;
-  for (const auto& [key, value] : labels) texts.push_back(value.empty() ? key : key + "=" + value);
-  return cli::join(texts, ",");
-}
-
 }  // namespace lockctl

@@ -105,6 +105,10 @@ client::CallId ClusterClient::start(client::Question question, std::optional<bas
 void ClusterClient::await(const std::function<void(std::function<void()>)>& begin_step) {
   bool is_done = false;
   begin_step([&] { is_done = true; });
+  run_until(is_done);
+}
+
+void ClusterClient::run_until(const bool& is_done) {
   while (!is_done) {
     if (io_->stopped()) io_->restart();
     io_->run_one();

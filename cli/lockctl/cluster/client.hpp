@@ -56,6 +56,7 @@ class ClusterClient : public client::Driver {
   void on_lost(OnLost lost) override { driver_.on_lost(std::move(lost)); }
   const client::Client& protocol() const override;
 
+  void run_until(const bool& is_done);
   // Calls `begin_step` with a callback, and runs the loop until that is called.
   void await(const std::function<void(std::function<void()>)>& begin_step);
   // Does the same for a callback that receives a result, and returns the result.
@@ -97,6 +98,6 @@ class ClusterClient : public client::Driver {
   HistoryRecorder history_;
 };
 
-constexpr lock::Millis kSessionTtl{15'000};
+using holder::kSessionTtl;
 
 }  // namespace lockctl

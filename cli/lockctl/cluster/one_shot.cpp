@@ -4,51 +4,42 @@
 #include "cli/lockctl/cluster/endpoints.hpp"
 #include "cli/lockctl/cluster/stall_notice.hpp"
 #include "cli/lockctl/output/diagnostics.hpp"
-#include "core/base/overload.hpp"
+#include "core/holder/calls.hpp"
+#include "core/holder/verbs/single_request.hpp"
 
 namespace lockctl {
 namespace {
 
-int handle_reply(const OneShot& request, const lock::Reply& reply,
-                 const std::function<int(const lock::Reply&)>& on_reply) {
-  if (const auto* refused = base::get_if<lock::Refused>(&reply)) return fail(*refused, request.refused_code);
-  if (base::holds_alternative<lock::SessionExpired>(reply)) {
-    return fail("the session expired before the request was applied; try again", cli::kFailed);
-  }
-  return on_reply(reply);
-}
-
-int late(const Global& global, const OneShot& request, const ClusterClient& cluster,
-         const client::TimedOut& outcome) {
-  if (outcome.why) return fail(*outcome.why);
-  if (request.late.empty()) {
+void report_late(const Global& global, const OneShot& request, const ClusterClient& cluster,
+                 const client::TimedOut& outcome) {
+  if (outcome.why) {
+    fail(*outcome.why);
+  } else if (request.late.empty()) {
     print_error(why_not_reached(cluster.endpoints(), request.within.value_or(global.timeout)),
                 cli::kNotInTime);
   } else {
     print_notice(global.quiet, request.late);
   }
-  return cli::kNotInTime;
-}
-
-int unknown(const Global& global, const OneShot& request, const ClusterClient& cluster) {
-  return fail("outcome unknown: the request may or may not have been applied; " +
-                  why_not_reached(cluster.endpoints(), request.within.value_or(global.timeout)),
-              cli::kUnknownOutcome);
 }
 
 }  // namespace
 
 int conclude(const Global& global, const OneShot& request, ClusterClient& cluster,
              const client::Outcome& outcome, const std::function<int(const lock::Reply&)>& on_reply) {
-  return base::visit(
-      base::Overload{
-          [&](const lock::Reply& reply) {
-            cluster.dismiss();
-            return handle_reply(request, reply, on_reply);
-          },
-          [&](const client::TimedOut& timed_out) { return late(global, request, cluster, timed_out); },
-          [&](const client::Unknown&) { return unknown(global, request, cluster); }},
-      outcome);
+  if (holder::has_reply(outcome)) cluster.dismiss();
+  const auto code = holder::failure_code_of(outcome);
+  if (!code) return on_reply(base::get<lock::Reply>(outcome));
+  if (const auto* refused = holder::reply_as<lock::Refused>(outcome))
+    return fail(*refused, request.refused_code.value_or(*code));
+  if (holder::has_reply(outcome))
+    return fail("the session expired before the request was applied; try again", *code);
+  if (const auto* timed_out = base::get_if<client::TimedOut>(&outcome)) {
+    report_late(global, request, cluster, *timed_out);
+    return *code;
+  }
+  return fail("outcome unknown: the request may or may not have been applied; " +
+                  why_not_reached(cluster.endpoints(), request.within.value_or(global.timeout)),
+              *code);
 }
 
 int request_once(const Global& global, const OneShot& request,

@@ -10,8 +10,6 @@
 #include <sys/file.h>
 #include <sys/stat.h>
 
-#include "core/base/hex.hpp"
-#include "core/base/random.hpp"
 #include "net/os/clock.hpp"
 
 namespace lockctl {
@@ -105,22 +103,6 @@ std::string path_of(int descriptor) {
   if (path.ends_with(kDeleted) && (::stat(path.c_str(), &named) != 0 || named.st_ino != opened.st_ino))
     path.resize(path.size() - kDeleted.size());
   return path;
-}
-
-std::string lock_name_of(const std::string& path, std::size_t bytes_max) {
-  std::string name = "flock";
-  if (path == "/") return name;
-  for (const char c : path) {
-    const auto byte = static_cast<unsigned char>(c);
-    const bool is_plain =
-        byte > ' ' && byte < 0x7F && std::string_view("%,:=").find(c) == std::string_view::npos;
-    name += is_plain ? std::string(1, c) : "%" + base::hex(byte).substr(14);
-  }
-  // Every version must compute the same name, and a stream of base::Random never changes.
-  const auto hash = "%%" + base::hex(base::Random(0, path).next());
-  return name.size() <= bytes_max || bytes_max <= hash.size()
-             ? name
-             : name.substr(0, bytes_max - hash.size()) + hash;
 }
 
 }  // namespace lockctl

@@ -1,16 +1,15 @@
 // The kernel's flock(2) lock on an open file description.
 #pragma once
 
-#include <cstdint>
 #include <optional>
 #include <string>
 #include <sys/types.h>
 
-#include "core/base/time.hpp"
+#include "core/holder/verbs/options.hpp"
 
 namespace lockctl {
 
-enum class FileLockMode : std::uint8_t { none, shared, exclusive };
+using holder::FileLockMode;
 
 // Returns 0, EWOULDBLOCK if the lock is still taken after `wait`, or another errno. Without `wait` there is
 // no limit. A positive `wait` uses SIGALRM, so it requires a process with one thread.
@@ -30,7 +29,5 @@ int open_again(int descriptor, int access);
 
 // Returns the resolved path, or an empty one for a pipe or a socket.
 std::string path_of(int descriptor);
-// Returns a valid lock name of at most `bytes_max` bytes. Different paths get different names.
-std::string lock_name_of(const std::string& path, std::size_t bytes_max);
 
 }  // namespace lockctl

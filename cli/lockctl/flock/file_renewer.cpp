@@ -17,6 +17,7 @@
 #include "cli/lockctl/renewer/script_command.hpp"
 #include "core/base/random.hpp"
 #include "core/holder/lease_renewer.hpp"
+#include "core/holder/verbs/file_lock_request.hpp"
 #include "net/os/local_listeners.hpp"
 #include "net/os/readiness.hpp"
 
@@ -69,7 +70,7 @@ class FileFollower {
       : hold_(hold),
         holders_(holders),
         ttl_(hold.grant.ttl.value_or(kSessionTtl)),
-        cluster_(hold.endpoints, std::max(kSessionTtl, ttl_), "keep " + hold.grant.name),
+        cluster_(hold.endpoints, holder::FileLockRequest::renewer_ttl(ttl_), "keep " + hold.grant.name),
         command_(cluster_.loop(), holders, watchdog, plan, [] {}),
         renewer_(
             cluster_, cluster_.loop(), command_,

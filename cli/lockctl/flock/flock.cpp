@@ -11,7 +11,6 @@
 #include <sys/prctl.h>
 #include <sys/wait.h>
 #include <sysexits.h>
-#include <thread>
 #include <unistd.h>
 
 #include "cli/common/environment.hpp"
@@ -20,6 +19,7 @@
 #include "cli/common/inherited.hpp"
 #include "cli/common/procfs.hpp"
 #include "cli/common/spawn.hpp"
+#include "cli/lockctl/args/call_action.hpp"
 #include "cli/lockctl/args/values.hpp"
 #include "cli/lockctl/cluster/endpoints.hpp"
 #include "cli/lockctl/cluster/feature_level.hpp"
@@ -27,10 +27,12 @@
 #include "cli/lockctl/flock/flock_arguments.hpp"
 #include "cli/lockctl/flock/verbs.hpp"
 #include "cli/lockctl/output/diagnostics.hpp"
-#include "cli/lockctl/run/acquire_lock.hpp"
 #include "cli/lockctl/run/command_environment.hpp"
+#include "cli/lockctl/run/local_process.hpp"
 #include "cli/lockctl/run/public_command.hpp"
 #include "core/holder/detached_hold.hpp"
+#include "core/holder/verbs/file_lock_request.hpp"
+#include "core/holder/verbs/lock_request.hpp"
 
 namespace lockctl {
 namespace {
@@ -82,7 +84,7 @@ class Flock {
     if (failure == failed_code()) lock_locally();
     if (failure) return *failure;
     if (arguments_.is_verbose) {
-      const auto seconds = std::chrono::duration<double>(net::now() - begun_).count();
+      const auto seconds = std::chrono::duration<double>(request_.time_taken()).count();
       print("flock: getting lock took " + std::to_string(seconds) + " seconds\n" +
             (arguments_.command.empty() ? "" : "flock: executing " + arguments_.command.front() + "\n"));
     }
@@ -92,16 +94,12 @@ class Flock {
  private:
   using Failure = std::optional<int>;
 
-  // A script must be able to tell a conflict from every other failure.
-  int failed_code() const { return arguments_.conflict_code == EX_OSERR ? int{cli::kFailed} : EX_OSERR; }
+  int failed_code() const { return request_.failed_code(); }
   std::string subject() const {
     return arguments_.descriptor ? std::to_string(descriptor_) : arguments_.file;
   }
 
-  std::optional<base::Duration> time_left() const {
-    if (!arguments_.wait) return std::nullopt;
-    return std::max(*arguments_.wait - (net::now() - begun_), base::Duration(0));
-  }
+  std::optional<base::Duration> time_left() const { return request_.time_left(); }
 
   int conflict() const {
     if (arguments_.is_verbose)
@@ -144,9 +142,7 @@ class Flock {
     const auto path = path_of(descriptor_);
     if (path.empty())
       return fail(subject() + " is a pipe or a socket; lock a file or a directory", EX_DATAERR);
-    name_ = !arguments_.name.empty()
-                ? arguments_.name
-                : lock_name_of(path, lock::Limits().name_bytes - global_.full_name("").size());
+    name_ = holder::lock_name_of(global_, arguments_, path);
     const auto held = lock_of(::getpid(), descriptor_).mode;
     if (arguments_.mode > held) return acquire();
     // The lock stays or becomes weaker, so its renewer only has to follow.
@@ -169,11 +165,17 @@ class Flock {
     auto endpoints = find_endpoints(global_);
     if (!endpoints) return fail(endpoints.failure(), failed_code());
     endpoints_ = std::move(endpoints).value();
+    process_.use_endpoints(endpoints_);
+    // flock is silent while it waits, and cron mails any output.
+    if (!arguments_.is_verbose && (!stderr_is_terminal() || arguments_.wait == base::Duration(0)))
+      process_.wait_quietly();
+    const auto& command = arguments_.command;
+    const auto doing = command.empty() ? "flock" : "flock " + program_name(command);
     for (;;) {
       if (const auto failure = await_local_holders()) return failure;
-      const auto acquired = acquire_in_cluster();
-      const auto* granted = base::get_if<Granted>(&acquired);
-      if (granted == nullptr) return report(acquired);
+      const auto waited = request_.acquire(name_, doing, [this] { settle(); }).run().value();
+      if (waited.verdict != holder::Verdict::granted) return report(waited);
+      const auto* granted = &base::get<Granted>(process_.last_request().result);
       // Older levels ignore the pin, so a `release` of the outer entry could end this one.
       if (granted->entries > 1 &&
           require_level(global_, lock::Consistency::linearizable, base::kLevelFifth) != cli::kYes)
@@ -206,75 +208,19 @@ class Flock {
     return std::nullopt;
   }
 
-  LockOptions options_for(std::optional<base::Duration> wait) const {
-    LockOptions options;
-    options.name = name_;
-    options.locks = {
-        {name_, arguments_.mode == FileLockMode::shared ? lock::Mode(lock::Shared{}) : lock::Exclusive{}}};
-    options.no_wait = wait == base::Duration(0);
-    if (!options.no_wait) options.wait = wait;
-    options.ttl = arguments_.ttl;
-    options.request.note = arguments_.note;
-    options.request.is_pinned = true;
-    return options;
-  }
-
-  LockAttempt request(std::optional<base::Duration> wait) {
-    Global global = global_;
-    // flock is silent while it waits, and cron mails any output.
-    global.quiet =
-        global.quiet || !(arguments_.is_verbose || (stderr_is_terminal() && wait != base::Duration(0)));
-    if (arguments_.wait > base::Duration(0))
-      global.timeout =
-          std::min(global.timeout, std::max<base::Duration>(*time_left(), std::chrono::seconds(1)));
-    const auto& command = arguments_.command;
-    ClusterClient cluster(endpoints_, kSessionTtl,
-                          command.empty() ? "flock" : "flock " + program_name(command));
-    Signals signals(cluster.io());
-    auto attempt = acquire_lock(cluster, signals, global, options_for(wait), arguments_.ttl);
-    if (!base::holds_alternative<OutcomeUnknown>(attempt.result)) cluster.close();
-    ancestry_ = cluster.ancestry();
-    if (const auto* granted = base::get_if<Granted>(&attempt.result))
-      ancestry_[cluster.driver().cluster()].tokens.push_back(granted->token);
-    return attempt;
-  }
-
-  // A free lock is granted however short the wait is. A held one may belong to a local script that has just
-  // ended.
-  LockAttempt request_in_time() {
-    if (!arguments_.wait) return request(std::nullopt);
-    auto first = request(base::Duration(0));
-    if (!base::holds_alternative<NotInTime>(first.result)) return first;
-    settle();
-    return request(time_left());
-  }
-
-  AcquireResult acquire_in_cluster() {
-    holder::Election backoff(/*has_timeout=*/false);
-    for (bool is_reported = false;;) {
-      auto attempt = request_in_time();
-      const auto pause = backoff.pause_after(attempt.end, {});
-      if (pause && stop_signal() != 0) return Interrupted{stop_signal()};
-      if (!pause) return std::move(attempt.result);
-      if (const auto left = time_left(); left && *left <= *pause) {
-        // This grant was too late to be used, which is no conflict.
-        const auto* late = base::get_if<NotInTime>(&attempt.result);
-        return late != nullptr ? NotReached{late->why} : std::move(attempt.result);
-      }
-      const auto* refused = base::get_if<lock::Refused>(&attempt.result);
-      if (!std::exchange(is_reported, true))
-        print_notice(global_.quiet, (refused ? refused->text() : "the cluster is unavailable") +
-                                        "; still waiting for " + name_);
-      std::this_thread::sleep_for(*pause);
+  int report(const holder::Waited& waited) {
+    const auto& result = process_.last_request().result;
+    const auto* held = base::get_if<NotInTime>(&result);
+    if (holder::is_not_in_time(waited)) {
+      if (arguments_.is_verbose) print_notice(global_.quiet, held->why);
+      return conflict();
     }
-  }
-
-  int report(const AcquireResult& acquired) const {
-    const auto* held = base::get_if<NotInTime>(&acquired);
-    if (held != nullptr && arguments_.is_verbose) print_notice(global_.quiet, held->why);
-    if (held != nullptr) return conflict();
-    const int code = exit_code_of(acquired, global_, options_for({}), /*runs_command=*/true);
-    return base::holds_alternative<Interrupted>(acquired) ? code : failed_code();
+    const auto options = holder::lock_options_of(arguments_, name_, {});
+    if (waited.verdict != holder::Verdict::interrupted) {
+      report_not_granted(held != nullptr ? NotReached{held->why} : result, global_, options,
+                         holder::exit_code_of(process_, waited, options, /*runs_command=*/true));
+    }
+    return request_.exit_code_of(waited);
   }
 
   void give_up(const holder::Grant& grant) const {
@@ -296,10 +242,12 @@ class Flock {
     }
     environment_ = cluster_environment(global_, endpoints_);
     const auto token = grant.granted.token.value;
+    auto ancestry = process_.last_request().ancestry;
+    ancestry[process_.last_request().cluster].tokens.push_back(grant.granted.token);
     environment_.insert(environment_.end(),
                         {"LOCKD_LOCK=" + name_, "LOCKD_TOKEN=" + std::to_string(token),
                          "LOCKD_HELD=" + cli::add_held(cli::environment("LOCKD_HELD"), name_, token),
-                         "LOCKD_SESSIONS=" + client::to_text(ancestry_)});
+                         "LOCKD_SESSIONS=" + client::to_text(ancestry)});
     return std::nullopt;
   }
 
@@ -336,11 +284,11 @@ class Flock {
 
   const Global& global_;
   const FlockArguments arguments_;
-  const base::Instant begun_ = net::now();
+  LocalProcess process_{global_};
+  holder::FileLockRequest request_{process_, global_, arguments_};
   int descriptor_ = -1;
   std::string name_;
   std::vector<std::string> endpoints_, environment_;
-  client::AncestryMap ancestry_;  // of the command
   std::optional<FileRenewer> renewer_;
 };
 
@@ -350,9 +298,11 @@ struct FlockFlags {
   void declare(Flags& flags) { declare_flock_arguments(flags, arguments); }
   Action read(const Global& global) const {
     try {
-      return [global, read = read_flock_arguments(global, arguments)] { return Flock(global, read).run(); };
+      const auto read = read_flock_arguments(global, arguments);
+      return action_with_call(read, [global, read] { return Flock(global, read).run(); });
     } catch (const UsageError& error) {
-      return [why = std::string(error.what())] { return fail(why, EX_USAGE); };
+      const std::string why = error.what();
+      return CallAction{{}, why, [why] { return fail(why, EX_USAGE); }};
     }
   }
 };

@@ -11,21 +11,7 @@
 
 namespace lockctl {
 
-struct FlockArguments {
-  FileLockMode mode = FileLockMode::exclusive;
-  std::optional<base::Duration> wait;  // nullopt means no limit
-  int conflict_code = 1;
-  bool closes = false;
-  bool forks = true;
-  bool is_verbose = false;
-  std::optional<int> descriptor;  // Otherwise `file` is opened.
-  std::string file;
-  std::vector<std::string> command;  // may be empty with a descriptor
-
-  std::string name, note;
-  lock::Millis ttl{0};
-  bool kills = true;
-};
+using holder::FlockArguments;
 
 // Declares the options for the help and for completion. `arguments` receives them unparsed.
 void declare_flock_arguments(Flags& flags, std::vector<std::string>& arguments);

@@ -2,7 +2,6 @@
 
 #include <cstring>
 
-#include "cli/common/exit_code.hpp"
 #include "cli/lockctl/output/diagnostics.hpp"
 #include "cli/lockctl/process/signals.hpp"
 
@@ -14,10 +13,6 @@ std::string processes(std::uint64_t count) {
 }
 
 }  // namespace
-
-static_assert(holder::kCodeUnknown == cli::kUnknownOutcome && holder::kCodeLost == cli::kLost &&
-              holder::kCodeFailed == cli::kFailed && holder::kCodeNotExecutable == cli::kNotExecutable &&
-              holder::kCodeNotFound == cli::kNotFound);
 
 int exit_code_of(const CommandOutcome& outcome) {
   return outcome.signal != 0 ? ended_by(outcome.signal) : outcome.code;

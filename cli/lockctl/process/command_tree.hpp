@@ -9,11 +9,11 @@
 
 #include "cli/common/process.hpp"
 #include "core/holder/command.hpp"
+#include "core/holder/verbs/options.hpp"
 
 namespace lockctl::guard {
 
-// The names are those of KillMode in systemd.kill(5).
-enum class KillMode : std::uint8_t { group, mixed };
+using holder::KillMode;
 
 // The processes that a signal has certainly reached without the guard.
 enum class Reach : std::uint8_t { lockctl, group, all };

@@ -7,17 +7,19 @@
 #include <unistd.h>
 
 #include "cli/common/exit_code.hpp"
+#include "cli/lockctl/args/call_action.hpp"
 #include "cli/lockctl/args/lock_flags.hpp"
 #include "cli/lockctl/args/values.hpp"
 #include "cli/lockctl/cluster/endpoints.hpp"
 #include "cli/lockctl/output/diagnostics.hpp"
 #include "cli/lockctl/output/json.hpp"
 #include "cli/lockctl/renewer/renewer.hpp"
-#include "cli/lockctl/run/acquire_lock.hpp"
+#include "cli/lockctl/run/local_process.hpp"
 #include "cli/lockctl/run/name_hints.hpp"
 #include "cli/lockctl/run/verbs.hpp"
 #include "cli/lockctl/script/script.hpp"
 #include "core/holder/detached_hold.hpp"
+#include "core/holder/verbs/lock_request.hpp"
 
 namespace lockctl {
 namespace {
@@ -87,26 +89,6 @@ struct Acquire {
   bool kills = false;
 };
 
-// A client that may see one name of the hold must not learn another from the holder's description.
-std::string description_of(const Acquire& acquire) {
-  const bool is_single = acquire.lock.locks.size() == 1 && !acquire.lock.is_for_members();
-  return is_single ? "acquire " + acquire.lock.name : "acquire";
-}
-
-// A grant remains as a detached hold. Closing the session would confirm one that this process does not know
-// of.
-AcquireResult take(const Global& global, const Acquire& acquire, int watched, RenewedHold& hold) {
-  ClusterClient cluster(hold.endpoints, kSessionTtl, description_of(acquire), acquire.lock.shown);
-  Signals signals(cluster.io());
-  auto options = acquire.lock;
-  options.watched = watched;
-  options.watched_pid = acquire.while_pid;
-  auto acquired = acquire_lock(cluster, signals, global, options, options.ttl).result;
-  hold.cluster = cluster.driver().cluster();
-  if (!base::holds_alternative<OutcomeUnknown>(acquired)) cluster.close();
-  return acquired;
-}
-
 // Under `lockctl run`, only a process below that run may be watched: a re-acquired hold ends with the run.
 bool may_watch(pid_t process) {
   const char* text = std::getenv("LOCKD_PID");
@@ -136,7 +118,7 @@ bool release_hold(const Acquire& acquire, const RenewedHold& hold) {
   // Another request of the owner may rely on the hold.
   if (!acquire.lock.request.owner.empty()) return false;
   const OwnRelease announced(hold.grant.granted.token);
-  ClusterClient cluster(hold.endpoints, kSessionTtl, description_of(acquire));
+  ClusterClient cluster(hold.endpoints, kSessionTtl, holder::description_of_acquire(acquire.lock));
   return cluster.await_result<bool>(
       [&](const auto& done) { holder::release_entry(cluster, hold.grant, holder::kCleanupTimeout, done); });
 }
@@ -162,11 +144,11 @@ std::string text_of(const LockOptions& held, const Granted& granted) {
 // Prints the token. If that is not possible, the hold is released here, because no caller could do it.
 int deliver(const Global& global, const Acquire& acquire, const Granted& granted, RenewedHold hold,
             std::optional<WatchedScript>& script) {
-  const auto held = held_of(global, acquire.lock, granted);
+  const auto held = holder::held_of(global, acquire.lock, granted);
   hold.grant = granted.grant;
   hold.origin = granted.origin;
   hold.title = held.title();
-  hold.names = full_names_of(global, held, granted);
+  hold.names = holder::full_names_of(global, held, granted);
   if (script) script->mark();
   if (script && script->has_exited()) return release_hold(acquire, hold), fail_for_exit(acquire);
   // This process may have been stopped since the grant was checked, and a stalled stderr would delay its
@@ -180,7 +162,8 @@ int deliver(const Global& global, const Acquire& acquire, const Granted& granted
   }
   if (is_late()) {
     release_hold(acquire, hold);
-    return exit_code_of(too_late(held), global, held, /*runs_command=*/false);
+    report_not_granted(too_late(held), global, held, held.timeout_code);
+    return held.timeout_code;
   }
   ::signal(SIGPIPE, SIG_IGN);
   if (print(global.output == Output::json ? json_of_hold(global, held, granted) : text_of(held, granted)))
@@ -213,12 +196,23 @@ int execute(const Global& global, const Acquire& acquire) {
     }
     hold.owners = find_owner_chain(*acquire.while_pid);
   }
-  const auto acquired = take(global, acquire, script ? script->descriptor() : -1, hold);
-  if (const auto* granted = base::get_if<Granted>(&acquired))
+  auto options = acquire.lock;
+  options.watched = script ? script->descriptor() : -1;
+  options.watched_pid = acquire.while_pid;
+  LocalProcess process(global);
+  process.use_endpoints(hold.endpoints);
+  const auto waited =
+      holder::acquire_detached(process, global, options, holder::description_of_acquire(options))
+          .run()
+          .value();
+  const auto& request = process.last_request();
+  hold.cluster = request.cluster;
+  if (const auto* granted = base::get_if<Granted>(&request.result))
     return deliver(global, acquire, *granted, hold, script);
-  const auto* interrupted = base::get_if<Interrupted>(&acquired);
-  if (interrupted && interrupted->signal == 0) return fail_for_exit(acquire);
-  return exit_code_of(acquired, global, acquire.lock, /*runs_command=*/false);
+  if (waited.verdict == holder::Verdict::interrupted && waited.signal == 0) return fail_for_exit(acquire);
+  const int code = holder::exit_code_of(process, waited, options, /*runs_command=*/false);
+  report_not_granted(request.result, global, options, code);
+  return code;
 }
 
 struct AcquireFlags {
@@ -246,7 +240,8 @@ struct AcquireFlags {
     check_owner(owner);
     auto options = lock.read(global, "60s");
     options.request.owner = owner;
-    return action_for(global, Acquire{options, while_pid, kills});
+    auto action = action_for(global, Acquire{options, while_pid, kills});
+    return while_pid ? action : action_with_call(holder::DetachedAcquire{options}, action);
   }
 };
 

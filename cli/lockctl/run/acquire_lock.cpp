@@ -4,18 +4,17 @@
 #include <fnmatch.h>
 #include <string>
 
-#include "cli/common/exit_code.hpp"
 #include "cli/lockctl/cluster/client.hpp"
 #include "cli/lockctl/cluster/endpoints.hpp"
 #include "cli/lockctl/output/diagnostics.hpp"
 #include "cli/lockctl/run/blocker.hpp"
 #include "cli/lockctl/run/lock_options.hpp"
 #include "cli/lockctl/script/script.hpp"
-#include "core/api/refusal_class.hpp"
 #include "core/base/duration.hpp"
 #include "core/base/overload.hpp"
 #include "core/base/variant.hpp"
 #include "core/client/acquire_result.hpp"
+#include "core/holder/verbs/lock_request.hpp"
 
 namespace lockctl {
 namespace {
@@ -64,17 +63,6 @@ base::Variant<LockOptions, NoPool, lock::Refused> find_pool(ClusterClient& clust
   if (count == options.any) found.any = 0;
   found.name = found.locks.front().name;
   return found;
-}
-
-lock::Acquire request_of(const Global& global, const LockOptions& options,
-                         std::optional<lock::Millis> detached) {
-  lock::Acquire request = options.request;
-  for (const auto& wanted : options.locks)
-    request.locks.push_back({global.full_name(wanted.name), wanted.mode});
-  request.wait = !options.no_wait;
-  request.detached = detached;
-  request.any = options.any;
-  return request;
 }
 
 // A `run` that re-acquires no hold is the outermost entry, which needs no origin.
@@ -189,7 +177,7 @@ AcquireResult describe_wait(const QueueWait& waited, ClusterClient& cluster, con
       return Refused{"not held with token " + std::to_string(options.shown->value) + "; see `" +
                      status_command(global, options.name) + "`"};
     case Verdict::interrupted:
-      return Interrupted{waited.signal};
+      return Interrupted{};
     case Verdict::refused:
     case Verdict::job_ended:
       break;
@@ -199,41 +187,22 @@ AcquireResult describe_wait(const QueueWait& waited, ClusterClient& cluster, con
                  lock::name_of(base::get<lock::Reply>(waited.outcome))};
 }
 
-LockOptions held_of(const Global& global, const LockOptions& requested, const Granted& granted) {
-  LockOptions held = requested;
-  if (granted.names.empty()) return held;
-  held.locks.clear();
-  for (const auto& name : granted.names)
-    held.locks.push_back({global.short_name(name), requested.locks.front().mode});
-  held.name = held.locks.front().name;
-  held.any = 0;
-  held.pattern.clear();
-  held.request.members.reset();
-  return held;
-}
-
-std::vector<std::string> full_names_of(const Global& global, const LockOptions& held,
-                                       const Granted& granted) {
-  if (!granted.names.empty()) return granted.names;
-  std::vector<std::string> names;
-  names.reserve(held.locks.size());
-  for (const auto& wanted : held.locks) names.push_back(global.full_name(wanted.name));
-  return names;
-}
-
 LockAttempt acquire_lock(ClusterClient& cluster, Signals& signals, const Global& global,
                          const LockOptions& requested, std::optional<lock::Millis> detached) {
   LockOptions options = requested;
   if (!requested.pattern.empty()) {
     auto pool = find_pool(cluster, global, requested);
-    if (const auto* refused = base::get_if<lock::Refused>(&pool)) return {*refused};
-    if (const auto* none = base::get_if<NoPool>(&pool))
-      return {none->reached ? AcquireResult(Refused{none->why}) : NotReached{none->why}};
+    if (const auto* refused = base::get_if<lock::Refused>(&pool))
+      return {*refused, {{holder::Verdict::refused, lock::Reply(*refused)}}};
+    if (const auto* none = base::get_if<NoPool>(&pool)) {
+      if (none->reached) return {Refused{none->why}, {{holder::Verdict::refused}}};
+      return {NotReached{none->why}, {{holder::Verdict::not_reached}}};
+    }
     options = base::get<LockOptions>(std::move(pool));
   }
-  auto request = request_of(global, options, detached);
+  auto request = holder::request_of(global, options, detached);
   request.origin = encoded_origin(cluster, options, request);
-  const auto waited = wait_in_queue(cluster, signals, global, options, request);
+  auto waited = wait_in_queue(cluster, signals, global, options, request);
   auto acquired = describe_wait(waited, cluster, global, options);
   if (auto* granted = base::get_if<Granted>(&acquired)) {
     granted->origin = request.origin;
@@ -247,47 +216,32 @@ LockAttempt acquire_lock(ClusterClient& cluster, Signals& signals, const Global&
       if (!requested.pattern.empty() && options.any == 0)
         granted->names.push_back(global.full_name(wanted.name));
     }
+    waited.grant.granted.names = granted->names;
   }
-  return {std::move(acquired), holder::run_end_of(waited)};
+  return {std::move(acquired), std::move(waited)};
 }
 
-int exit_code_of(const AcquireResult& acquired, const Global& global, const LockOptions& options,
-                 bool runs_command) {
-  return base::visit(base::Overload{[](const Granted&) -> int { return cli::kYes; },
-                                    [&](const NotInTime& late) {
-                                      print_notice(global.quiet, late.why);
-                                      return options.timeout_code;
-                                    },
-                                    [&](const NotReached& absent) {
-                                      return fail(absent.why, runs_command ? cli::kFailed : cli::kNotInTime);
-                                    },
-                                    [&](const OutcomeUnknown&) -> int {
-                                      return fail(
-                                          "outcome unknown: the cluster became unreachable while acquiring " +
-                                              options.title() +
-                                              "; if the lock was granted, it expires with its lease",
-                                          cli::kUnknownOutcome);
-                                    },
-                                    [&](const Refused& refused) {
-                                      return fail("cannot acquire " + options.title() + ": " + refused.why,
-                                                  runs_command ? cli::kFailed : cli::kUsage);
-                                    },
-                                    [&](const lock::Refused& refused) {
-                                      const auto& its = lock::class_of(refused);
-                                      return fail(refused, runs_command ? its.run_exit_code : its.exit_code,
-                                                  "cannot acquire " + options.title() + ": ");
-                                    },
-                                    [&](const SessionLost&) {
-                                      return fail("cannot acquire " + options.title() +
-                                                  ": the session expired while waiting; try again");
-                                    },
-                                    [&](const Deadlock& refused) -> int {
-                                      for (const auto& line : refused.lines)
-                                        print_error(line, cli::kDeadlock);
-                                      return cli::kDeadlock;
-                                    },
-                                    [](const Interrupted& by) -> int { return ended_by(by.signal); }},
-                     acquired);
+void report_not_granted(const AcquireResult& acquired, const Global& global, const LockOptions& options,
+                        int code) {
+  const auto cannot = "cannot acquire " + options.title() + ": ";
+  base::visit(base::Overload{
+                  [&](const NotInTime& late) { print_notice(global.quiet, late.why); },
+                  [&](const NotReached& absent) { print_error(absent.why, code); },
+                  [&](const OutcomeUnknown&) {
+                    print_error("outcome unknown: the cluster became unreachable while acquiring " +
+                                    options.title() + "; if the lock was granted, it expires with its lease",
+                                code);
+                  },
+                  [&](const Refused& refused) { print_error(cannot + refused.why, code); },
+                  [&](const lock::Refused& refused) { fail(refused, code, cannot); },
+                  [&](const SessionLost&) {
+                    print_error(cannot + "the session expired while waiting; try again", code);
+                  },
+                  [&](const Deadlock& refused) {
+                    for (const auto& line : refused.lines) print_error(line, code);
+                  },
+                  [](const Granted&) {}, [](const Interrupted&) {}},
+              acquired);
 }
 
 }  // namespace lockctl

@@ -10,7 +10,6 @@
 #include "cli/lockctl/run/lock_options.hpp"
 #include "cli/lockctl/run/queue_wait.hpp"
 #include "core/base/variant.hpp"
-#include "core/holder/election.hpp"
 
 namespace lockctl {
 
@@ -35,15 +34,13 @@ struct SessionLost {};
 struct Deadlock {
   std::vector<std::string> lines;
 };
-struct Interrupted {
-  int signal;  // 0 if the process of --while-pid has exited
-};
+struct Interrupted {};
 using AcquireResult = base::Variant<Granted, NotInTime, NotReached, OutcomeUnknown, Refused, lock::Refused,
                                     SessionLost, Deadlock, Interrupted>;
 
 struct LockAttempt {
   AcquireResult result;
-  holder::RunEnd end = holder::RunEnd::over;  // if the lock was not granted
+  QueueWait waited;  // Its grant has the names that match a pattern.
 };
 
 // `detached` is the TTL of a hold that is independent of the session. A grant that arrives after a signal is
@@ -51,18 +48,13 @@ struct LockAttempt {
 LockAttempt acquire_lock(ClusterClient& cluster, Signals& signals, const Global& global,
                          const LockOptions& options, std::optional<lock::Millis> detached);
 
-// Returns the options with the names that were granted from a pool.
-LockOptions held_of(const Global& global, const LockOptions& requested, const Granted& granted);
-// Returns the full names of the hold. A member of a pool can be outside the caller's namespace.
-std::vector<std::string> full_names_of(const Global& global, const LockOptions& held, const Granted& granted);
-
 NotInTime too_late(const LockOptions& options);
 // Describes the result of a wait. It may query what blocks the request.
 AcquireResult describe_wait(const QueueWait& waited, ClusterClient& cluster, const Global& global,
                             const LockOptions& options);
 
-// Reports any result other than a grant, and returns the exit code.
-int exit_code_of(const AcquireResult& acquired, const Global& global, const LockOptions& options,
-                 bool runs_command);
+// Reports any result other than a grant. `code` is the exit code.
+void report_not_granted(const AcquireResult& acquired, const Global& global, const LockOptions& options,
+                        int code);
 
 }  // namespace lockctl

@@ -10,16 +10,7 @@
 
 namespace lockctl {
 
-struct LockedCommand {
-  std::string verb;  // shown to other clients
-  LockOptions lock;
-  std::vector<std::string> command;
-  std::optional<base::Duration> kill_after;
-  bool warn_when_lost = false;  // instead of killing the command
-  holder::LeftoverPolicy leftovers = {};
-  guard::KillMode kill_mode = guard::KillMode::group;
-  bool writes_status = false;
-};
+using holder::LockedCommand;
 
 // Forks the guard processes for the command. See guard::start().
 guard::Guard start_guard(const LockedCommand& command, const holder::KillPlan& plan);

@@ -1,13 +1,13 @@
 // lockctl elect: waits for the lock, runs the command while it is held, and starts over when it is lost.
-#include <thread>
 #include <unistd.h>
 
-#include "cli/common/exit_code.hpp"
+#include "cli/lockctl/args/call_action.hpp"
 #include "cli/lockctl/output/diagnostics.hpp"
+#include "cli/lockctl/run/command_options.hpp"
+#include "cli/lockctl/run/local_process.hpp"
 #include "cli/lockctl/run/name_hints.hpp"
-#include "cli/lockctl/run/run_locked.hpp"
 #include "cli/lockctl/run/verbs.hpp"
-#include "net/os/clock.hpp"
+#include "core/holder/verbs/run.hpp"
 
 namespace lockctl {
 namespace {
@@ -54,17 +54,8 @@ int elect(const Global& global, LockedCommand command) {
     survive_reload_signals();
   }
   print_name_hints(global, command.lock);
-  holder::Election election(command.lock.wait.has_value());
-  for (;;) {
-    const auto begun = net::now();
-    const auto result = run_locked(global, command);
-    if (stop_signal() != 0) election.on_stop_signal();
-    const auto pause = election.pause_after(result.end, net::now() - begun);
-    if (!pause) return result.code;
-    if (result.end == RunEnd::lost)
-      print_notice(global.quiet, "waiting to acquire " + command.lock.title() + " again");
-    std::this_thread::sleep_for(*pause);
-  }
+  LocalProcess process(global);
+  return holder::elect(process, global, command).run();
 }
 
 struct ElectFlags {
@@ -77,7 +68,8 @@ struct ElectFlags {
     run.declare(flags);
   }
   Action read(const Global& global) const {
-    return [global, command = run.read("elect", global, "an election")] { return elect(global, command); };
+    const auto command = run.read("elect", global, "an election");
+    return action_with_call(holder::Elect{command}, [global, command] { return elect(global, command); });
   }
 };
 

@@ -107,33 +107,7 @@ lock::Queueing queueing_of(const LockFlags& given) {
   return queue == "newest" ? lock::Queueing(lock::Newest{}) : lock::Queueing(lock::Fifo{});
 }
 
-std::string names_of(const LockOptions& options) {
-  if (!options.pattern.empty()) return options.pattern;
-  std::string out;
-  for (const auto& one : options.locks) out += (out.empty() ? "" : ",") + one.name;
-  return out;
-}
-
-// Returns text such as ` of pool rigs with gpu=a100`.
-std::string of_pool(const LockOptions& options) {
-  const auto& labels = options.request.members->labels;
-  return " of pool " + options.name + (labels.empty() ? "" : " with " + labels_text(labels));
-}
-
 }  // namespace
-
-std::string LockOptions::title() const {
-  if (is_for_members()) return (any == 1 ? "a member" : std::to_string(any) + " members") + of_pool(*this);
-  return (any == 0 ? "" : any == 1 ? "any of " : "any " + std::to_string(any) + " of ") + names_of(*this);
-}
-
-std::string LockOptions::not_acquired() const {
-  if (any == 0) return title() + " was not acquired";
-  if (is_for_members())
-    return any == 1 ? "no member" + of_pool(*this) + " was acquired" : title() + " were not acquired";
-  const auto needed = any == 1 ? "" : " (" + std::to_string(any) + " are needed)";
-  return "none of " + names_of(*this) + needed + " was acquired";
-}
 
 void LockFlags::declare(Flags& flags, const char* ttl_about) {
   declare_waiting(flags, ttl_about);

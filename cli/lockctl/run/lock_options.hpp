@@ -6,36 +6,11 @@
 #include <vector>
 
 #include "cli/lockctl/args/verb.hpp"
-#include "core/api/request.hpp"
-#include "core/base/time.hpp"
-#include "core/holder/interventions.hpp"
+#include "core/holder/verbs/options.hpp"
 
 namespace lockctl {
 
-struct LockOptions {
-  std::string name;                 // the first name; any of its names identifies a grant
-  std::vector<lock::Wanted> locks;  // without the prefix Global::ns
-  std::uint32_t any = 0;            // how many of the names are wanted, in this order; 0 means all
-  std::string pattern;              // an unresolved pool pattern, such as gpu*
-  bool no_wait = false;
-  holder::Stage stage = holder::Stage::waiting;  // decides which signals end the wait
-  std::optional<base::Duration> wait;
-  lock::Millis ttl{0};
-  int timeout_code = 0;
-  lock::Acquire request;             // complete but for `locks`, `any`, `wait` and `detached`
-  int watched = -1;                  // The wait ends when this pidfd is readable.
-  std::optional<int> watched_pid;    // the same process
-  std::optional<lock::Token> shown;  // the token of the detached hold to re-acquire
-  bool allow_leftovers = false;      // run even if leftover processes cannot be found
-  std::string public_command;        // the part of the command that other clients may see
-
-  // With --pool, `name` and `locks` are the name of the pool.
-  bool is_for_members() const { return request.members.has_value(); }
-  // Returns the text for messages: all names, as in `a,b`, or the request for a pool.
-  std::string title() const;
-  // Returns the start of the message for a request that was not granted.
-  std::string not_acquired() const;
-};
+using holder::LockOptions;
 
 struct LockFlags {
   std::string name;

@@ -1,11 +1,15 @@
 // lockctl once: the first caller runs the command, and all callers get its outcome.
+#include "cli/lockctl/args/call_action.hpp"
 #include "cli/lockctl/args/lock_flags.hpp"
 #include "cli/lockctl/args/values.hpp"
 #include "cli/lockctl/output/diagnostics.hpp"
+#include "cli/lockctl/run/command_options.hpp"
+#include "cli/lockctl/run/local_process.hpp"
 #include "cli/lockctl/run/name_hints.hpp"
-#include "cli/lockctl/run/once_call.hpp"
-#include "cli/lockctl/run/once_periods.hpp"
+#include "cli/lockctl/run/once_again.hpp"
+#include "cli/lockctl/run/time_zone.hpp"
 #include "cli/lockctl/run/verbs.hpp"
+#include "core/holder/verbs/scheduled_call.hpp"
 #include "core/schedule/named_period.hpp"
 
 namespace lockctl {
@@ -75,10 +79,34 @@ Environment:
 // jitter, an hour of daylight saving time and an hour between the callers of one day.
 constexpr lock::Millis kFresh = std::chrono::hours(20);
 
-int run_job(const Global& global, const Once& once) {
+// `period` is the value of --period.
+void print_schedule_hints(const Global& global, const Once& once, const std::string& period) {
+  const auto& schedule = *once.schedule;
+  const auto& typed = once.typed;
+  if (!schedule.warning().empty()) print_notice(/*quiet=*/false, "--every: " + schedule.warning());
+  if (schedule.is_length() && !typed.zone.empty()) {
+    print_hint(global.quiet,
+               "--zone does not move the periods of `--every " + typed.every +
+                   "`, which are counted in UTC; use hour, day, week or crontab fields instead");
+  }
+  if (const auto unknown = unknown_zone_setting();
+      !schedule.is_length() && typed.zone.empty() && !unknown.empty()) {
+    print_hint(global.quiet, "TZ names the unknown time zone '" + unknown +
+                                 "', so the schedule is in UTC; install tzdata, correct TZ or use --zone");
+  }
+  if (once.named_period && !client::named_period(schedule, period)->begins_then) {
+    print_error("--period: the schedule has no period that begins at " + period + "; using the period of " +
+                iso_time(*once.named_period, schedule.zone()) + ", which contains it");
+  }
+}
+
+int run_job(const Global& global, const Once& once, const std::string& period) {
+  if (once.schedule) print_schedule_hints(global, once, period);
   print_name_hints(global, once.lock);
-  if (!once.schedule) return run_once(global, once).code;
-  return once.again ? run_again(global, once) : run_periods(global, once);
+  if (once.again) return run_again(global, once);
+  LocalProcess process(global);
+  if (!once.schedule) return holder::run_once(process, global, once).run().code;
+  return holder::ScheduledCall(process, global, once).run_periods().run();
 }
 
 struct OnceFlags {
@@ -129,39 +157,24 @@ struct OnceFlags {
       if (!grace.empty() || keep_stderr) throw UsageError("--grace and --keep-stderr require --every");
       if (keep.empty()) once.fresh = kFresh;
     } else {
-      read_schedule(global, once);
+      read_schedule(once);
     }
     static_cast<LockedCommand&>(once) = run.read("once", global, "a job");
-    return [global, once] { return run_job(global, once); };
+    Action action = [global, once, period = period] { return run_job(global, once, period); };
+    return again ? action : action_with_call(once, action);
   }
 
-  void read_schedule(const Global& global, Once& once) const {
+  void read_schedule(Once& once) const {
     if (!keep.empty())
       throw UsageError("--keep cannot be used with --every: the result is kept for its period");
     const auto local = find_zone(zone);
     if (!local.ok()) throw UsageError("--zone: " + local.error());
     auto schedule = client::Schedule::parse(every, local.value());
     if (!schedule.ok()) throw UsageError("--every: " + schedule.error());
-    if (!schedule->warning().empty()) print_notice(/*quiet=*/false, "--every: " + schedule->warning());
-    if (schedule->is_length() && !zone.empty()) {
-      print_hint(global.quiet,
-                 "--zone does not move the periods of `--every " + every +
-                     "`, which are counted in UTC; use hour, day, week or crontab fields instead");
-    }
-    if (const auto unknown = unknown_zone_setting();
-        !schedule->is_length() && zone.empty() && !unknown.empty()) {
-      print_hint(global.quiet, "TZ names the unknown time zone '" + unknown +
-                                   "', so the schedule is in UTC; install tzdata, correct TZ or use --zone");
-    }
     if (!period.empty()) {
       const auto named = client::named_period(schedule.value(), period);
       if (!named.ok()) throw UsageError("--period: " + named.error());
       once.named_period = named->begins;
-      if (!named->begins_then) {
-        print_error("--period: the schedule has no period that begins at " + period +
-                    "; using the period of " + iso_time(named->begins, schedule->zone()) +
-                    ", which contains it");
-      }
     }
     if (!grace.empty()) once.grace = read_millis("--grace", grace, lock::Millis(0), std::chrono::days(366));
     once.keeps_errors = keep_stderr;

@@ -12,6 +12,7 @@
 #include "cli/lockctl/run/blocker.hpp"
 #include "cli/lockctl/script/script.hpp"
 #include "core/base/lifeline.hpp"
+#include "core/holder/verbs/lock_request.hpp"
 #include "net/os/readiness.hpp"
 #include "net/os/timer.hpp"
 
@@ -105,11 +106,10 @@ QueueWait wait_in_queue(ClusterClient& cluster, Signals& signals, const Global& 
     acquisition->watch_status(display.is_urgent(),
                               [&](const lock::NameView& view) { display.update(view, *place); });
   };
-  acquisition.emplace(
-      cluster, cluster.driver(), cluster.loop(),
-      holder::Acquisition::Config{global.full_name(options.name), global.timeout, options.wait, options.shown,
-                                  silence_printer(cluster, global), on_queued, /*tests_reachability=*/true,
-                                  std::move(has_period_ended)});
+  auto config = holder::acquisition_config(global, options, std::move(has_period_ended));
+  config.on_silence = silence_printer(cluster, global);
+  config.on_queued = on_queued;
+  acquisition.emplace(cluster, cluster.driver(), cluster.loop(), std::move(config));
   int first_signal = 0;
   signals.handle([&](const Signal& signal) {
     if (first_signal != 0 || !signal.ends_wait(options.stage)) return;

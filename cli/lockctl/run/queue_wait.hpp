@@ -4,13 +4,11 @@
 #include "cli/lockctl/cluster/client.hpp"
 #include "cli/lockctl/process/signals.hpp"
 #include "cli/lockctl/run/lock_options.hpp"
-#include "core/holder/acquisition.hpp"
+#include "core/holder/verbs/process.hpp"
 
 namespace lockctl {
 
-struct QueueWait : holder::Acquired {
-  int signal = 0;  // the signal that ended the wait, or 0
-};
+using QueueWait = holder::Waited;
 
 // Sends an Acquire or a Once and waits for its outcome. Meanwhile it prints what blocks the request
 // (wait_progress.hpp). See holder::Acquisition::Config for `has_period_ended`.

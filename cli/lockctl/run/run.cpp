@@ -1,9 +1,13 @@
 // lockctl run: acquires the lock, runs the command and releases the lock.
+#include "core/holder/verbs/run.hpp"
+
 #include <algorithm>
 
+#include "cli/lockctl/args/call_action.hpp"
 #include "cli/lockctl/args/values.hpp"
+#include "cli/lockctl/run/local_process.hpp"
 #include "cli/lockctl/run/name_hints.hpp"
-#include "cli/lockctl/run/run_locked.hpp"
+#include "cli/lockctl/run/other_locks.hpp"
 #include "cli/lockctl/run/verbs.hpp"
 
 namespace lockctl {
@@ -134,10 +138,12 @@ struct RunFlags {
     if (status && std::ranges::none_of(command.lock.locks, is_exclusive))
       throw UsageError("--status requires an exclusive lock, because a name has only one status record");
     command.warn_when_lost = on_lost == "warn";
-    return [global, command, red = red] {
+    Action action = [global, command, red = red] {
       print_name_hints(global, command.lock);
-      return red ? run_redlock(global, command) : run_locked(global, command).code;
+      LocalProcess process(global);
+      return red ? run_redlock(global, command) : holder::run_locked(process, global, command, {}).run().code;
     };
+    return red ? action : action_with_call(command, action);
   }
 
  private:

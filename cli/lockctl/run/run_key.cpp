@@ -11,7 +11,7 @@
 #include "cli/lockctl/output/wait_progress.hpp"
 #include "cli/lockctl/process/signals.hpp"
 #include "cli/lockctl/run/command_environment.hpp"
-#include "cli/lockctl/run/run_locked.hpp"
+#include "cli/lockctl/run/other_locks.hpp"
 #include "core/base/duration.hpp"
 #include "core/holder/key_lock.hpp"
 #include "core/holder/kill_plan.hpp"

@@ -1,5 +1,6 @@
 // lockctl release: ends a hold.
 #include "cli/common/exit_code.hpp"
+#include "cli/lockctl/args/call_action.hpp"
 #include "cli/lockctl/cluster/endpoints.hpp"
 #include "cli/lockctl/cluster/one_shot.hpp"
 #include "cli/lockctl/output/diagnostics.hpp"
@@ -8,6 +9,7 @@
 #include "cli/lockctl/verbs/hold.hpp"
 #include "cli/lockctl/verbs/verbs.hpp"
 #include "core/holder/calls.hpp"
+#include "core/holder/verbs/single_request.hpp"
 
 namespace lockctl {
 namespace {
@@ -39,10 +41,14 @@ JSON output:
 
 struct Release : Hold {};
 
+lock::Release release_request(const Global& global, const Hold& release) {
+  return {global.full_name(release.name), release.token};
+}
+
 int release_found(const Global& global, const Hold& release, const lock::EntryList& found) {
   const auto endpoints = find_endpoints(global);
   if (!endpoints) return fail(endpoints.failure(), cli::kUsage);
-  const lock::Release operation{global.full_name(release.name), release.token};
+  const auto operation = release_request(global, release);
   OneShot request{"release", lock::Operation(operation)};
   ClusterClient cluster(endpoints.value(), kSessionTtl, request.doing);
   const auto outcome =
@@ -54,15 +60,14 @@ int release_found(const Global& global, const Hold& release, const lock::EntryLi
   if (refused && refused->code == lock::Code::inner_entry_has_ended) request.refused_code = cli::kNo;
   return conclude(global, request, cluster, outcome, [&](const lock::Reply& reply) -> int {
     if (base::holds_alternative<lock::NotHeld>(reply)) {
-      return print_not_held(
-          global, release,
-          release.title() + " is not held: already released, expired, broken or never acquired");
-    }
-    if (!base::holds_alternative<lock::Released>(reply)) return unexpected(reply);
-    if (global.output == Output::json) {
+      print_not_held(global, release,
+                     release.title() + " is not held: already released, expired, broken or never acquired");
+    } else if (!base::holds_alternative<lock::Released>(reply)) {
+      return unexpected(reply);
+    } else if (global.output == Output::json) {
       print(json_object({{"name", release.name}, {"token", release.token.value}, {"released", true}}));
     }
-    return cli::kYes;
+    return holder::answer_code_of(reply);
   });
 }
 
@@ -77,7 +82,12 @@ struct ReleaseFlags : HoldFlags {
     HoldFlags::declare(flags);
     declare_owner(flags);
   }
-  Action read(const Global& global) const { return action_for(global, Release{HoldFlags::read(global)}); }
+  Action read(const Global& global) const {
+    const Release release{HoldFlags::read(global)};
+    auto action = action_for(global, release);
+    if (!release.owner.empty()) return action;
+    return action_with_call(holder::SingleRequest{lock::Operation(release_request(global, release))}, action);
+  }
 };
 
 }  // namespace

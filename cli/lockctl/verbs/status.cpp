@@ -6,6 +6,7 @@
 #include "cli/common/environment.hpp"
 #include "cli/common/exit_code.hpp"
 #include "cli/common/held.hpp"
+#include "cli/lockctl/args/call_action.hpp"
 #include "cli/lockctl/args/content.hpp"
 #include "cli/lockctl/args/global.hpp"
 #include "cli/lockctl/args/lock_flags.hpp"
@@ -19,6 +20,7 @@
 #include "cli/lockctl/verbs/verbs.hpp"
 #include "cli/lockctl/verbs/watch.hpp"
 #include "core/api/types.hpp"
+#include "core/holder/verbs/single_request.hpp"
 
 namespace lockctl {
 namespace {
@@ -43,18 +45,25 @@ int mismatch(const Global& global, const std::string& name, const lock::Revision
   print_notice(global.quiet, name + ": not written: --if-index does not match: " +
                                  (reply.actual ? "the index is " + std::to_string(reply.actual.value)
                                                : std::string("there is no record")));
-  return cli::kNo;
+  return holder::answer_code_of(reply);
 }
 
 std::optional<lock::Revision> revision_of(std::optional<std::uint64_t> index) {
   return index ? std::optional(lock::Revision(*index)) : std::nullopt;
 }
 
+holder::SingleRequest request_of(const Global& global, const SetStatus& set) {
+  return {lock::Operation(lock::SetStatus{global.full_name(set.name), set.state, set.code, set.value,
+                                          set.token, revision_of(set.if_index), set.ttl})};
+}
+
+holder::SingleRequest request_of(const Global& global, const ClearStatus& clear) {
+  return {lock::Operation(lock::ClearStatus{global.full_name(clear.name), revision_of(clear.if_index)})};
+}
+
 // Both return the exit code.
 int execute(const Global& global, const SetStatus& set) {
-  const lock::Operation operation =
-      lock::SetStatus{global.full_name(set.name), set.state, set.code, set.value, set.token,
-                      revision_of(set.if_index),  set.ttl};
+  const auto operation = request_of(global, set).question;
   return request_once(global, {"status --set " + set.name, operation}, [&](const lock::Reply& reply) -> int {
     if (const auto* other = base::get_if<lock::RevisionMismatch>(&reply))
       return mismatch(global, set.name, *other);
@@ -62,20 +71,19 @@ int execute(const Global& global, const SetStatus& set) {
       print_notice(global.quiet, set.name + ": not written: token " +
                                      std::to_string(set.token.value_or(lock::Token()).value) +
                                      " no longer holds the lock");
-      return cli::kNo;
+      return holder::answer_code_of(reply);
     }
     const auto* written = base::get_if<lock::StatusSet>(&reply);
     if (!written) return unexpected(reply);
     const auto index = written->revision.value;
     print(global.output == Output::json ? json_object({{"name", set.name}, {"index", index}})
                                         : std::to_string(index) + "\n");
-    return cli::kYes;
+    return holder::answer_code_of(reply);
   });
 }
 
 int execute(const Global& global, const ClearStatus& clear) {
-  const lock::Operation operation =
-      lock::ClearStatus{global.full_name(clear.name), revision_of(clear.if_index)};
+  const auto operation = request_of(global, clear).question;
   return request_once(global, {"status --clear " + clear.name, operation},
                       [&](const lock::Reply& reply) -> int {
                         if (const auto* other = base::get_if<lock::RevisionMismatch>(&reply))
@@ -85,7 +93,7 @@ int execute(const Global& global, const ClearStatus& clear) {
                         if (global.output == Output::json)
                           print(json_object({{"name", clear.name}, {"existed", cleared->existed}}));
                         if (!cleared->existed) print_notice(global.quiet, clear.name + " has no record");
-                        return cleared->existed ? cli::kYes : cli::kNo;
+                        return holder::answer_code_of(reply);
                       });
 }
 
@@ -161,15 +169,19 @@ struct ReadStatus {
   lock::Consistency consistency;
 };
 
+holder::SingleRequest request_of(const Global& global, const ReadStatus& read) {
+  return {lock::Query(lock::GetStatus{global.full_name(read.name)}), read.consistency};
+}
+
 int execute(const Global& global, const ReadStatus& read) {
-  const lock::Query query = lock::GetStatus{global.full_name(read.name)};
+  const auto query = request_of(global, read).question;
   const OneShot request{"status " + read.name, query, {}, read.consistency};
   return request_once(global, request, [&](const lock::Reply& reply) -> int {
     const auto* view = base::get_if<lock::NameView>(&reply);
     if (!view) return unexpected(reply);
     print_status(global, *view);
     if (global.output != Output::json && !global.quiet) print(status_hints(global, *view));
-    return !view->holders.empty() || view->record ? cli::kYes : cli::kNo;
+    return holder::answer_code_of(reply);
   });
 }
 
@@ -208,9 +220,11 @@ struct StatusFlags {
     if (watch) return action_for(global, Watch{checked, std::nullopt, true});
     if (wait)
       return action_for(global, WaitStatus{checked, longest_wait, read_consistency, current, unix_now()});
-    if (clear) return action_for(global, ClearStatus{checked, index});
-    if (set.empty()) return action_for(global, ReadStatus{checked, read_consistency});
-    return action_for(global, read_write(checked, index));
+    const auto single = [&](const auto& form) {
+      return action_with_call(request_of(global, form), action_for(global, form));
+    };
+    if (clear) return single(ClearStatus{checked, index});
+    return set.empty() ? single(ReadStatus{checked, read_consistency}) : single(read_write(checked, index));
   }
 
  private:

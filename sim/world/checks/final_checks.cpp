@@ -73,22 +73,9 @@ std::vector<std::string> check_observations(RunContext& run, Deployment& deploym
   const auto& redis = deployment.surroundings.redis;
   if (redis && !recovered_at && !run.status.failed()) check_redis_clients(run, redis->history);
   if (result.inconclusive) run.status.set_inconclusive(std::move(*result.inconclusive));
+  // The history has no place for some requests of lockctl, such as that of `status`.
+  if (run.scenario.has_scripts() && checks.linearizable == std::vector<std::string>{"*"}) return {};
   return std::move(result.without_input);
-}
-
-std::optional<Violation> check_bounds(const std::vector<Bound>& bounds, const Figures& figures,
-                                      const Coverage& counters) {
-  for (const auto& [name, least, most] : bounds) {
-    const Coverage& values = find_figure(name) != nullptr ? figures : counters;
-    const auto value = values.contains(name) ? values.at(name) : 0;
-    const bool is_high = most && value > *most;
-    if (!is_high && !(least && value < *least)) continue;
-    return Violation{"expect",
-                     name + ": " + figure_text(name, value) + ", but the scenario expects " +
-                         (is_high ? "at most " : "at least ") + figure_text(name, is_high ? *most : *least),
-                     {}};
-  }
-  return std::nullopt;
 }
 
 std::vector<std::string> checks_without_input(const Checks& checks, const ObjectStore& store) {

@@ -20,8 +20,4 @@ std::vector<std::string> check_observations(RunContext& run, Deployment& deploym
 // Returns the other checks of the scenario that had no input.
 std::vector<std::string> checks_without_input(const Checks& checks, const ObjectStore& store);
 
-// Returns a violation for the first value that is outside its bound.
-std::optional<Violation> check_bounds(const std::vector<Bound>& bounds, const Figures& figures,
-                                      const Coverage& counters);
-
 }  // namespace sim

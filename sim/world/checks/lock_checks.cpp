@@ -13,9 +13,11 @@ template <class Visit>
 void LockChecks::for_each_hold(Visit visit) const {
   for (const auto& agent : deployment_.clients.agents()) {
     if (!agent->is_up()) continue;
-    for (const auto& [name, token] : agent->holds().relied_on()) {
-      if (is_checked(run_.scenario.checks, name)) visit(*agent, name, token);
-    }
+    agent->for_each_process([&](const Agent& process) {
+      for (const auto& [name, token] : process.holds().relied_on()) {
+        if (is_checked(run_.scenario.checks, name)) visit(process, name, token);
+      }
+    });
   }
 }
 

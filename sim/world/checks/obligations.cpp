@@ -124,6 +124,8 @@ std::vector<std::string> leftovers_in(const Scenario& scenario, const Deployment
 }  // namespace
 
 std::vector<std::string> leftovers(const Scenario& scenario, const Deployment& deployment) {
+  // A command line may keep its lock on purpose.
+  if (scenario.has_scripts()) return {};
   const auto nodes = newest_nodes(deployment.servers);
   for (const auto& [group, node] : nodes) {
     // A server that is cut off for good keeps its replica of a group that the others have removed.

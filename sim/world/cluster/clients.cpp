@@ -77,8 +77,9 @@ Agent& Clients::at(Place place) const {
 }
 
 std::optional<Place> Clients::holder(const std::string& lock) const {
+  if (const auto working = surroundings_.scripts.holder(lock)) return working;
   for (const auto& agent : agents_) {
-    if (agent->is_up() && std::ranges::count(agent->holds().names(), lock) > 0) return agent->place();
+    if (agent->is_up() && std::ranges::count(agent->held_names(), lock) > 0) return agent->place();
   }
   return std::nullopt;
 }

@@ -307,7 +307,7 @@ void Faults::put_to_sleep(Active& active) {
     }
   }
   network_.cut(active.cut);
-  for (const auto place : active.targets) stage_.pause(place);
+  for (const auto place : active.targets) stage_.suspend(place);
 }
 
 bool Faults::lay_on(const DiskAction& disk, std::vector<Place>& targets) {

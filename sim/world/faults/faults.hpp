@@ -40,6 +40,7 @@ class Stage {
   // While it is down. Of a simulated world.
   virtual void give_another_address(Place) {}
   virtual void pause(Place place) = 0;
+  virtual void suspend(Place place) { pause(place); }
   virtual void resume(Place place) = 0;
   virtual void jump(Place place, Duration by) = 0;
   // A wall clock, which nothing in a simulated world looks at.

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "sim/scenario/action_names.hpp"
+#include "sim/workloads/scripts/script.hpp"
 
 namespace sim {
 
@@ -22,7 +23,18 @@ std::vector<std::string> names_in_step(const Step& step) {
 
 Obstacle obstacle_of(const Workload& entry, const Scenario& scenario, Place first_client,
                      const Surroundings& clients) {
-  if (entry.tuning.program == "idle") return std::nullopt;
+  if (entry.tuning.program == "idle" || entry.tuning.program == kExternalProgram) return std::nullopt;
+  if (const auto& script = entry.tuning.script) {
+    const bool limits_exits =
+        std::ranges::any_of(scenario.bounds, [](const Bound& bound) { return bound.exits.has_value(); });
+    if (clients.scripts.has_started(script->line)) {
+      if (limits_exits || !clients.scripts.has_only_failed(script->line)) return std::nullopt;
+      return "every call of lockctl was refused or did not reach the cluster; if that is intended, expect "
+             "its exit_codes";
+    }
+    return script->cron ? "its crontab line was never due; set clock.start to shortly before its time"
+                        : "its line was never started";
+  }
   const bool expects_refusals = entry.tuning.program == "intruder" || entry.tuning.program == "meddle";
   Obstacle obstacle = "later entries have taken all its clients";
   for (std::uint32_t client = 1; client <= scenario.clients && obstacle; ++client) {

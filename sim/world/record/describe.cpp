@@ -163,8 +163,11 @@ std::string describe(const WorldView& world) {
   for (const auto& agent : world.deployment.clients.agents()) {
     const bool operates = agent->place() == world.machines() + world.scenario.clients;
     const auto name = operates ? "operator" : std::to_string(agent->place() - world.machines() + 1);
-    rows.push_back({name, up(agent->place()), maybe(agent->session()), agent->doing(),
-                    agent->holds().describe()});
+    agent->for_each_process([&](const Agent& process) {
+      if (process.has_children()) return;
+      rows.push_back(
+          {name, up(process.place()), maybe(process.session()), process.doing(), process.holds().describe()});
+    });
   }
   text += table(rows);
   std::string faults;

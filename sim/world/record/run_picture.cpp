@@ -81,7 +81,7 @@ void RunPicture::draw_client(const Agent& agent) {
   const bool stopped = world_.deployment.pauses.is_paused(agent.place());
   picture_.show(world_.queue.now(), group, kRoleRow, !agent.is_up() ? "down" : stopped ? "paused" : "");
   std::string held;
-  for (const auto& name : agent.holds().names()) held += (held.empty() ? "" : ", ") + name;
+  for (const auto& name : agent.held_names()) held += (held.empty() ? "" : ", ") + name;
   picture_.show(world_.queue.now(), group, kHoldRow, held);
 }
 

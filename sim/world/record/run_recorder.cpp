@@ -156,8 +156,10 @@ void RunRecorder::record_client_holds() {
   std::vector<HoldKey> now;
   for (const auto& agent : world_.deployment.clients.agents()) {
     if (!agent->is_up()) continue;
-    for (auto& [name, token] : agent->holds().relied_on())
-      now.emplace_back(agent->place(), name, token.value);
+    agent->for_each_process([&](const Agent& process) {
+      for (auto& [name, token] : process.holds().relied_on())
+        now.emplace_back(process.place(), name, token.value);
+    });
   }
   update_holds(record_.believed, client_holds_, now);
 }

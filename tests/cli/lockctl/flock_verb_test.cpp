@@ -4,8 +4,8 @@
 #include <gmock/gmock.h>
 #include <set>
 
-#include "cli/lockctl/flock/file_lock.hpp"
 #include "core/api/types.hpp"
+#include "core/holder/verbs/file_lock_request.hpp"
 #include "tests/cli/lockctl/script_fixture.hpp"
 #include "tests/cli/lockd_program.hpp"
 #include "tests/cli/released.hpp"
@@ -30,12 +30,12 @@ TEST(FlockNames, AreValidAndDistinctForAnyPath) {
   const std::vector<std::string> paths{"/",   "/a b",      "/a%20b",   "/a,b:s=\n\xff",
                                        "/-a", deep + "/1", deep + "/2"};
   for (const auto& path : paths) {
-    const auto name = lockctl::lock_name_of(path, 256);
+    const auto name = holder::lock_name_of(path, 256);
     EXPECT_TRUE(lock::check_name(name)) << name;
     names.insert(name);
   }
   EXPECT_EQ(names.size(), paths.size());
-  EXPECT_EQ(lockctl::lock_name_of("/run/lock/a b.lock", 256), "flock/run/lock/a%20b.lock");
+  EXPECT_EQ(holder::lock_name_of("/run/lock/a b.lock", 256), "flock/run/lock/a%20b.lock");
 }
 
 TEST_F(FlockVerb, NamesTheLockAfterTheResolvedPathAndPassesTheToken) {

@@ -121,7 +121,7 @@ TEST_F(CommandLine, AScenarioForWhichTheBudgetHadNoTimeDoesNotPass) {
 
 TEST_F(CommandLine, EachExamplePassesAndFailsWithAnotherValueOfItsSetting) {
   const std::pair<std::string, std::string> examples[] = {
-      {"lease", "workload[0].ttl=15s"},  {"zones", "timeline[0].select=zone:east"},
+      {"lease", "workload[0].ttl=30s"},  {"zones", "timeline[0].select=zone:east"},
       {"restart", "cluster.servers=1"},  {"skew", "clock.client_drift_ppm=-300000"},
       {"upload", "workload[0].ttl=15s"}, {"cron", "cluster.clients=1"}};
   for (const auto& [name, setting] : examples) {

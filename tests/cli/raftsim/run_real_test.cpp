@@ -5,6 +5,7 @@
 #include <cstdio>
 #include <cstdlib>
 #include <filesystem>
+#include <fstream>
 #include <gmock/gmock.h>
 #include <string>
 #include <sys/wait.h>
@@ -58,6 +59,45 @@ TEST(RunReal, DistantServersGrantFailOverAndCatchUp) {
   const auto ran = raftsim("run --real --lockd " LOCKD_BINARY_DIR "/lockd " LOCKD_SOURCE_DIR
                            "/scenarios/real/distant-servers.json");
   EXPECT_EQ(ran.code, 0) << ran.said;
+}
+
+std::string scenario_file(const std::string& keys) {
+  const auto path = std::filesystem::temp_directory_path() / "real.json";
+  std::ofstream(path) << R"({"raftsim": 1, "name": "x", )" << keys << "}";
+  return path;
+}
+
+TEST(RunReal, StartsLockctlForACommandLineAndChecksItsExitCodes) {
+  const auto ran = raftsim("run --real " + scenario_file(R"("cluster": {"servers": 1},
+      "workload": [{"command": "lockctl once upload -- false", "clients": 3, "offset": "0s"}],
+      "timeline": [{"at": "1s", "do": "heal"}], "expect": {"exit_codes": [0]})"));
+  EXPECT_EQ(ran.code, 1) << ran.said;
+  EXPECT_THAT(ran.said, testing::ContainsRegex("locks granted +1 +1\n"));
+  EXPECT_THAT(ran.said, testing::ContainsRegex("exit 1: lockctl once upload -- false +3 +3\n"));
+}
+
+TEST(RunReal, CutsOffTheUsersProgramAndFailsWithIt) {
+  const auto file =
+      scenario_file(R"("cluster": {"servers": 1}, "workload": [{"program": "external", "clients": 1}],
+      "timeline": [{"when": {"event": "lock_granted", "nth": 2}, "do": "partition", "shape": "isolate", "select": "holder:a"}])");
+  const auto lost =
+      raftsim("run --real " + file + " -- lockctl run -t 2s a -- sh -c 'lockctl run b -- true; sleep 60'");
+  EXPECT_EQ(lost.code, 1);
+  EXPECT_THAT(lost.said, HasSubstr("lockctl ended with exit status 122"));
+  const auto early = raftsim("run --real " + file + " -- sh -c 'sleep 600 & echo $LOCKD_HTTP_URL'");
+  EXPECT_EQ(early.code, 0) << early.said;
+  EXPECT_THAT(early.said, HasSubstr("http://127.0.0.1:"));
+  EXPECT_THAT(early.said, HasSubstr("before timeline[0] began"));
+  EXPECT_EQ(raftsim("run " + file + " -- true").code, 64);
+  EXPECT_EQ(raftsim("run --real " + file + " -- ./nowhere").code, 64);
+}
+
+TEST(RunReal, CountsTheLeasesThatTheUsersProgramLoses) {
+  const auto file = scenario_file(
+      R"("cluster": {"servers": 1}, "workload": [{"program": "idle"}], "expect": {"leases_lost": 0})");
+  const auto ran =
+      raftsim("run --real " + file + " -- sh -c 'lockctl acquire -t 1s a; lockctl run a -- true'");
+  EXPECT_THAT(ran.said, HasSubstr("leases_lost: 1, but"));
 }
 
 TEST(RunReal, RefusesWhatMakesNoSense) {

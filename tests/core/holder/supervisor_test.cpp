@@ -36,7 +36,7 @@ TEST(Supervisor, KeepsTheResultIfOnlyTheMaximumHoldTimeEndsTheWaitForLeftovers) 
     command.send(OutOfTime{KillStage::kill});
     command.send(Exit{137, 9});
     const auto outcome = outcome_of(end.value());
-    EXPECT_EQ(outcome.code, is_at_max_hold ? 3 : kCodeLost);
+    EXPECT_EQ(outcome.code, is_at_max_hold ? 3 : kLost);
     EXPECT_EQ(outcome.warning.empty(), !is_at_max_hold);
   }
 }

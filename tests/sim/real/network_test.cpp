@@ -1,11 +1,14 @@
 #include "sim/real/network.hpp"
 
+#include <algorithm>
 #include <arpa/inet.h>
 #include <boost/asio/io_context.hpp>
 #include <gtest/gtest.h>
 #include <netinet/in.h>
 #include <sys/socket.h>
 #include <unistd.h>
+
+#include "net/relay/socket_owners.hpp"
 
 namespace real {
 namespace {
@@ -83,7 +86,9 @@ class RealNetwork : public testing::Test {
                   scenario,
                   4,
                   tape,
-                  [](Place server_place) { return server_place == 1 ? ::getpid() : 0; }};
+                  [](std::uint64_t socket) {
+                    return std::ranges::count(net::sockets_of(::getpid()), socket) > 0 ? 1 : sim::kNobody;
+                  }};
   int server = ::socket(AF_INET, SOCK_STREAM | SOCK_CLOEXEC | SOCK_NONBLOCK, 0);
   std::string client_heard;
   int client_resets = 0;
@@ -156,6 +161,18 @@ TEST_F(RealNetwork, CutsBetweenServersByWhoCalls) {
   EXPECT_TRUE(server_hears(caller, "frame"));
   ::close(second);
   ::close(caller);
+}
+
+TEST_F(RealNetwork, HidesTheCloseOfAServerWithoutPower) {
+  network.connect(kClient, 0);
+  int accepted = -1;
+  ASSERT_TRUE(turn([&] { return (accepted = accepted < 0 ? accept() : accepted) >= 0; }));
+  network.cut_power(0);
+  ::close(accepted);
+  EXPECT_TRUE(turn([&] { return coverage.contains("messages_cut"); }));
+  EXPECT_EQ(client_resets, 0);
+  network.restore_power(0);
+  EXPECT_TRUE(turn([&] { return client_resets == 1; }));
 }
 
 }  // namespace

@@ -1,0 +1,104 @@
+// Gives the subcommands of core/holder/verbs this process: its sockets, signals, guard and standard error.
+// Every task blocks until it is done, so a caller uses Task::run().
+#pragma once
+
+#include <memory>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "cli/lockctl/process/guard.hpp"
+#include "cli/lockctl/run/acquire_lock.hpp"
+#include "cli/lockctl/run/job_capture.hpp"
+#include "cli/lockctl/run/once_reports.hpp"
+#include "core/holder/verbs/process.hpp"
+
+namespace lockctl {
+
+// Returns LOCKD_ATTEMPT and, for a scheduled job, LOCKD_PERIOD.
+std::vector<std::string> job_variables(const Once& once, std::uint32_t attempt,
+                                       std::optional<std::int64_t> period);
+
+class LocalProcess : public holder::Process, private holder::Reports {
+ public:
+  explicit LocalProcess(const Global& global) : global_(global) {}
+
+  // Without this, each connection looks its endpoints up.
+  void use_endpoints(std::vector<std::string> endpoints) { endpoints_ = std::move(endpoints); }
+  // Prints nothing about the holder during a wait.
+  void wait_quietly() { waits_quietly_ = true; }
+  // Adds to the environment of the command.
+  void add_variables(std::vector<std::string> variables) { variables_ = std::move(variables); }
+
+  // What remains of the last acquire() after its connection.
+  struct LastRequest {
+    AcquireResult result = Interrupted{};
+    base::ClusterId cluster = {};
+    client::AncestryMap ancestry = {};
+  };
+  const LastRequest& last_request() const { return last_; }
+
+  holder::Reports& reports() override { return *this; }
+  std::int64_t wall_millis() const override;
+  base::Instant now() const override;
+  base::Result<client::Zone> find_zone(const std::string& name) const override;
+  base::Task<> pause(base::Duration time) override;
+  int stop_signal() const override { return lockctl::stop_signal(); }
+  int possible_stop_signal() const override { return lockctl::possible_stop_signal(); }
+  int ended_by(int signal) override { return lockctl::ended_by(signal); }
+  int late_signal() const override { return late_signal_; }
+  bool is_nested(lock::Token token) const override;
+  bool is_on_this_machine(const std::string& who) const override;
+
+  base::Task<base::Status> connect(const Purpose& purpose) override;
+  void disconnect() override;
+  client::Driver& driver() override { return *cluster_; }
+  client::Driver& probes() override { return cluster_->driver(); }
+  client::EventLoop& loop() override { return cluster_->loop(); }
+  base::Task<> until(const bool& is_done) override;
+  std::string why_not_reached(base::Duration timeout) override;
+  holder::SilenceTimer::OnSilence silence_notices() override;
+  base::Task<holder::Waited> wait_in_queue(const holder::Settings& settings, const LockOptions& options,
+                                           const lock::Operation& request,
+                                           const std::function<bool()>& has_period_ended) override;
+  base::Task<holder::Waited> acquire(const holder::Settings& settings, const LockOptions& options,
+                                     std::optional<lock::Millis> detached) override;
+  base::Task<holder::WorkEnd> supervise(const holder::Work& work) override;
+
+ private:
+  void on_error(const base::Error& error, int code) override;
+  void on_failure(const std::string& message, int code) override;
+  void on_refusal(const lock::Refused& refused, int code, const std::string& context) override;
+  void on_notice(const std::string& message) override;
+  void on_hint(const std::string& message) override;
+  void on_not_granted(const LockOptions& options, int code) override;
+  void on_release_failed(const LockOptions& held) override;
+  void on_job_not_run(const Once& once, const holder::Waited& waited, base::Duration timeout,
+                      int code) override;
+  void on_job_result(const Once& once, const lock::Granted& granted, const holder::JobResult& result,
+                     const holder::CommandOutcome& outcome) override;
+  void on_result_changed(const Once& once) override;
+  void on_other_schedule(const Once& once, const lock::Period& last) override;
+  void on_future_period(const Once& once, const lock::Period& last) override;
+
+  base::Status open(const Purpose& purpose);
+  base::Status fork_guard(const Purpose& purpose);
+  Global global_for_wait(base::Duration timeout) const;
+  holder::WorkEnd run_command(const holder::Work& work);
+
+  const Global& global_;
+  std::optional<std::vector<std::string>> endpoints_;
+  bool waits_quietly_ = false;
+  std::vector<std::string> variables_;
+  LastRequest last_;
+  int late_signal_ = 0;
+
+  // These belong to the connection, and end in reverse order.
+  Purpose purpose_{};
+  std::optional<JobCapture> capture_;
+  std::unique_ptr<guard::Guard> guard_;
+  std::optional<ClusterClient> cluster_;
+  std::optional<Signals> signals_;
+};
+
+}  // namespace lockctl

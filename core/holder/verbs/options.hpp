@@ -1,0 +1,134 @@
+// What the command line of a subcommand asks for, with all defaults filled in.
+#pragma once
+
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "core/api/request.hpp"
+#include "core/base/variant.hpp"
+#include "core/client/types.hpp"
+#include "core/holder/guard_schedule.hpp"
+#include "core/holder/interventions.hpp"
+#include "core/schedule/schedule.hpp"
+
+namespace holder {
+
+using base::Duration;
+using base::Instant;
+
+// The lease of a session that has no hold of its own.
+inline constexpr lock::Millis kSessionTtl{15'000};
+
+// The global options that change what a subcommand does.
+struct Settings {
+  std::string ns;  // prepended to every name, with a slash
+  Duration timeout = std::chrono::seconds(10);
+  bool is_timeout_given = false;
+
+  std::string full_name(const std::string& name) const;
+  // Returns the name without the namespace prefix.
+  std::string short_name(const std::string& full) const;
+};
+
+// Returns text such as `gpu=a100,fast`.
+std::string labels_text(const lock::Labels& labels);
+
+struct LockOptions {
+  std::string name;                 // the first name; any of its names identifies a grant
+  std::vector<lock::Wanted> locks;  // without the prefix Settings::ns
+  std::uint32_t any = 0;            // how many of the names are wanted, in this order; 0 means all
+  std::string pattern;              // an unresolved pool pattern, such as gpu*
+  bool no_wait = false;
+  Stage stage = Stage::waiting;  // decides which signals end the wait
+  std::optional<Duration> wait;
+  lock::Millis ttl{0};
+  int timeout_code = 0;
+  lock::Acquire request;             // complete but for `locks`, `any`, `wait` and `detached`
+  int watched = -1;                  // The wait ends when this pidfd is readable.
+  std::optional<int> watched_pid;    // the same process
+  std::optional<lock::Token> shown;  // the token of the detached hold to re-acquire
+  bool allow_leftovers = false;      // run even if leftover processes cannot be found
+  std::string public_command;        // the part of the command that other clients may see
+
+  // With --pool, `name` and `locks` are the name of the pool.
+  bool is_for_members() const { return request.members.has_value(); }
+  // Returns the text for messages: all names, as in `a,b`, or the request for a pool.
+  std::string title() const;
+  // Returns the start of the message for a request that was not granted.
+  std::string not_acquired() const;
+};
+
+// The names are those of KillMode in systemd.kill(5).
+enum class KillMode : std::uint8_t { group, mixed };
+
+// `run` and `elect`.
+struct LockedCommand {
+  std::string verb;  // shown to other clients
+  LockOptions lock;
+  std::vector<std::string> command;
+  std::optional<Duration> kill_after;
+  bool warn_when_lost = false;  // instead of killing the command
+  LeftoverPolicy leftovers = {};
+  KillMode kill_mode = KillMode::group;
+  bool writes_status = false;
+};
+struct Elect : LockedCommand {};
+
+struct Once : LockedCommand {
+  lock::Millis keep{0};
+  std::uint32_t attempts = 0;  // the maximum number of runs
+  lock::OnFail on_fail = lock::OnFail::replay;
+  std::string input;  // not compared if empty
+  lock::Millis fresh{0};
+  std::optional<client::Schedule> schedule = {};
+  bool catch_up = false;
+  bool again = false;
+  bool keeps_errors = false;
+  std::optional<lock::Millis> grace = {};
+  std::optional<client::WallSeconds> named_period = {};  // the start of the period that --period names
+  std::optional<lock::Period> period = {};               // the period of the schedule that is requested now
+  std::optional<lock::PeriodClaim> claim = {};           // lets the servers choose the period
+  std::optional<lock::Revision> replaces = {};           // of the outcome that is deleted before the request
+  // The values of the options that all callers must share, as the user has typed them. They may be empty.
+  struct Typed {
+    std::string keep, retries, on_fail, every, zone;
+  };
+  Typed typed = {};
+};
+
+// `acquire` without --while-pid.
+struct DetachedAcquire {
+  LockOptions lock;
+};
+
+enum class FileLockMode : std::uint8_t { none, shared, exclusive };
+
+// `flock`.
+struct FlockArguments {
+  FileLockMode mode = FileLockMode::exclusive;
+  std::optional<Duration> wait;  // nullopt means no limit
+  int conflict_code = 1;
+  bool closes = false;
+  bool forks = true;
+  bool is_verbose = false;
+  std::optional<int> descriptor;  // Otherwise `file` is opened.
+  std::string file;
+  std::vector<std::string> command;  // may be empty with a descriptor
+
+  std::string name, note;
+  lock::Millis ttl{0};
+  bool kills = true;
+};
+
+// `release` by a token, and `status` without a wait.
+struct SingleRequest {
+  client::Question question;
+  lock::Consistency consistency = lock::Consistency::linearizable;
+};
+
+// A call of lockctl that the simulator can make too.
+using Call = base::Variant<LockedCommand, Elect, Once, DetachedAcquire, FlockArguments, SingleRequest>;
+
+}  // namespace holder

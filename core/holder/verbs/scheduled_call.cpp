@@ -1,0 +1,133 @@
+#include "core/holder/verbs/scheduled_call.hpp"
+
+#include <algorithm>
+#include <map>
+
+#include "core/schedule/periods.hpp"
+
+namespace holder {
+
+client::FindZone ScheduledCall::zones() const {
+  return [this](const std::string& name) { return process_.find_zone(name); };
+}
+
+// After an outage, the call has only the rest of its -w.
+Task<client::Outcome> ScheduledCall::read_status(Duration timeout) {
+  const auto begun = process_.now();
+  const auto name = settings_.full_name(once_.lock.name);
+  SilenceTimer notices(process_.probes(), process_.loop(),
+                       {name, 2 * timeout, [] {}, process_.silence_notices()});
+  notices.probe_only_after_answer();
+  const client::Question query = lock::Query(lock::GetStatus{name});
+  const auto status = co_await process_.ask(query, timeout);
+  const Duration took = std::chrono::floor<std::chrono::seconds>(process_.now() - begun);
+  if (auto& wait = once_.lock.wait; wait && has_reply(status))
+    wait = std::max(*wait - took, std::min<Duration>(*wait, std::chrono::seconds(1)));
+  co_return status;
+}
+
+Task<base::Status> ScheduledCall::read_job() {
+  const auto timeout = with_outage_timeout(settings_, once_, process_.wall_millis()).timeout;
+  Connection connection(process_);
+  const Process::Purpose purpose{once_.lock.ttl, "once"};
+  const auto opened = co_await connection.open(purpose);
+  if (!opened) co_return opened;
+  const auto status = co_await read_status(timeout);
+  if (const auto* refused = reply_as<lock::Refused>(status)) co_return base::Error{refused->text()};
+  const auto* view = reply_as<lock::NameView>(status);
+  if (view == nullptr) co_return base::Error{process_.why_not_reached(timeout), base::ErrorCode::system};
+  job_.view = *view;
+  job_.last = client::recorded_period(view);
+  // The job's history outlasts the status record.
+  if (!job_.last && view->job) job_.last = view->job->period;
+  if (!job_.last) co_return base::Done{};
+  job_.ran_here = view->record && process_.is_on_this_machine(view->record->writer);
+  job_.has_same_schedule = once_.schedule->explains(*job_.last, zones());
+  // The record of a job that was removed has no schedule.
+  if (!job_.has_same_schedule && !job_.last->schedule.empty())
+    process_.reports().on_other_schedule(once_, *job_.last);
+  co_return base::Done{};
+}
+
+// A machine that has no name for its zone uses the job's, because callers of 0.2.0 and of HTTP accept no
+// other.
+void ScheduledCall::set_period(const lock::Period& period) {
+  once_.period = period;
+  once_.keep = client::keep_of(*once_.schedule, period);
+  if (job_.has_same_schedule && !once_.schedule->zone().is_named)
+    once_.period->schedule = job_.last->schedule;
+}
+
+void ScheduledCall::set_claim(const lock::Period& current, lock::PeriodClaim claim) {
+  once_.period = current;
+  once_.period->schedule = client::agreed_text(*once_.schedule, &job_.view, zones());
+  once_.keep = client::keep_of(*once_.schedule, current);
+  once_.claim = std::move(claim);
+}
+
+bool ScheduledCall::drop_claim(const lock::Refused& refused) {
+  once_.claim.reset();
+  if (refused.code == lock::Code::job_not_listed) return true;
+  if (once_.lock.request.max_hold) {
+    process_.reports().on_refusal(refused, kFailed, "cannot use --max-hold with once: ");
+    return false;
+  }
+  if (once_.grace || once_.keeps_errors)
+    process_.reports().on_hint("--grace and --keep-stderr have no effect below feature level 4");
+  return true;
+}
+
+// Repeats the claim until the current period has run. The code is the last non-zero one of the periods.
+Task<CallEnd> ScheduledCall::run_claimed_periods() {
+  std::map<std::int64_t, int> codes;
+  for (bool is_done = false; !is_done;) {
+    if (const int signal = process_.possible_stop_signal()) co_return CallEnd{process_.ended_by(signal)};
+    once_.period->latest = once_.schedule->period_at(wall_seconds()).latest;
+    const auto end = co_await run_once(process_, settings_, once_);
+    if (end.unclaimed) co_return end;
+    const auto begins = end.period ? end.period->begins : once_.period->begins;
+    codes[begins] = end.code;
+    is_done = !end.may_continue || begins == once_.period->begins;
+  }
+  std::erase_if(codes, [](const auto& period) { return period.second == 0; });
+  co_return CallEnd{codes.empty() ? 0 : codes.rbegin()->second};
+}
+
+// The servers know only the newest period, so a caller that went on without a result would skip one for good.
+Task<int> ScheduledCall::run_unclaimed_periods(const std::vector<lock::Period>& periods) {
+  int code = 0;
+  for (const auto& period : periods) {
+    if (const int signal = process_.possible_stop_signal()) co_return process_.ended_by(signal);
+    set_period(period);
+    const auto end = co_await run_once(process_, settings_, once_);
+    if (end.code != 0) code = end.code;
+    if (!end.may_continue) break;
+  }
+  co_return code;
+}
+
+Task<int> ScheduledCall::run_periods() {
+  const auto now = wall_seconds();
+  const bool is_patient =
+      with_outage_timeout(settings_, once_, process_.wall_millis()).timeout > settings_.timeout;
+  const auto known = co_await read_job();
+  // After any other failure of this read, the request itself reports why.
+  if (!known && known.failure().code == base::ErrorCode::system && is_patient)
+    co_return process_.fail(known.error());
+  const auto& schedule = *once_.schedule;
+  const auto wanted = client::wanted_periods(schedule, now, job_.last, once_.catch_up, job_.ran_here);
+  // The read may have taken several periods.
+  if (wanted.ignores_last && job_.last->begins > schedule.period_at(wall_seconds()).latest)
+    process_.reports().on_future_period(once_, *job_.last);
+  const lock::Period& current = wanted.periods.back();
+  set_claim(current, client::claim_of(schedule, current, once_.catch_up, once_.grace));
+  const auto end = co_await run_claimed_periods();
+  if (!end.unclaimed) co_return end.code;
+  if (!drop_claim(*end.unclaimed)) co_return kFailed;
+  if (!known && once_.catch_up)
+    co_return process_.fail("cannot find out which periods of " + once_.lock.name +
+                            " were missed: " + known.error());
+  co_return co_await run_unclaimed_periods(wanted.periods);
+}
+
+}  // namespace holder

@@ -1,0 +1,146 @@
+#include "sim/client/script_tally.hpp"
+
+#include <algorithm>
+
+#include "core/holder/exit_code.hpp"
+
+namespace sim {
+
+ScriptTally::Id ScriptTally::on_start(Place place, const std::string& line, bool is_service, Time now) {
+  scripts_.push_back({place, &*lines_.insert(line).first, is_service, {}, now});
+  return *running_.insert(scripts_.size() - 1).first;
+}
+
+void ScriptTally::end(Id script, std::string how, Time now) {
+  auto& its = scripts_.at(script);
+  its.end = std::move(how);
+  its.ended = now;
+  its.names.clear();
+  its.wanted.clear();
+  its.jobs.clear();
+  running_.erase(script);
+}
+
+void ScriptTally::on_exit(Id script, int code, Time now) {
+  end(script, std::to_string(code), now);
+}
+
+void ScriptTally::on_crash(Place place, Time now) {
+  for (const auto script : std::set(running_)) {
+    if (scripts_[script].place != place) continue;
+    for (const auto& name : scripts_[script].names)
+      deaths_.push_back({name, scripts_[script].token, {place, now}});
+    end(script, kScriptCrashed, now);
+  }
+}
+
+std::optional<Place> ScriptTally::holder(const std::string& name) const {
+  for (const auto script : running_) {
+    if (std::ranges::count(scripts_[script].names, name) > 0) return scripts_[script].place;
+  }
+  return std::nullopt;
+}
+
+void ScriptTally::on_resume(Place place, Time now) {
+  if (const auto asleep = suspensions_.find(place); asleep != suspensions_.end())
+    asleep->second.second = std::min(asleep->second.second, now);
+}
+
+bool ScriptTally::has_only_failed(const std::string& line) const {
+  const auto has_failed = [](const std::string& end) {
+    return end == std::to_string(holder::kFailed) || end == std::to_string(holder::kFlockFailed);
+  };
+  return std::ranges::all_of(scripts_, [&](const Script& one) {
+    return *one.line != line || (!one.token && has_failed(one.end.value_or("")));
+  });
+}
+
+// Until its hold has ended, the next holders of a semaphore or a shared lock have other slots.
+std::optional<Time> ScriptTally::replacement_of(const Death& death) const {
+  const auto ended = ended_holds_.find({death.name, death.token});
+  if (ended == ended_holds_.end()) return std::nullopt;
+  const auto& starts = work_starts_.at(death.name);
+  const auto next = starts.upper_bound(ended->second);
+  return next == starts.end() ? std::nullopt : std::optional(std::max(next->second, death.at.at));
+}
+
+bool ScriptTally::is_wanted(const std::string& name) const {
+  return std::ranges::any_of(running_, [&](Id script) {
+    return std::ranges::count(scripts_[script].wanted, name) > 0 && scripts_[script].names.empty();
+  });
+}
+
+bool ScriptTally::awaits_takeover() const {
+  return std::ranges::any_of(
+      deaths_, [&](const Death& death) { return !replacement_of(death) && is_wanted(death.name); });
+}
+
+void ScriptTally::on_work_start(Id script, std::vector<std::string> names, lock::Token token, Time now) {
+  scripts_.at(script).token = token;
+  for (auto& name : names) {
+    work_starts_[name].emplace(token, now);
+    scripts_.at(script).names.push_back(std::move(name));
+  }
+}
+
+void ScriptTally::on_work_end(Id script, bool was_killed, Time now) {
+  auto& its = scripts_.at(script);
+  const auto names = std::exchange(its.names, {});
+  if (!was_killed || names.empty()) return;
+  killed_.push_back({its.place, now});
+  const auto asleep = suspensions_.find(its.place);
+  const bool was_asleep =
+      asleep != suspensions_.end() && asleep->second.first <= now && now <= asleep->second.second;
+  for (const auto& name : names)
+    deaths_.push_back({name, its.token, {its.place, was_asleep ? asleep->second.first : now}});
+}
+
+void ScriptTally::expect_job(const Job& job, Moment due) {
+  expected_.try_emplace(job, due);
+}
+
+void ScriptTally::on_job_done(Id script, const Job& job, bool may_repeat, Time now) {
+  if (!done_.insert(job).second && !may_repeat) doubled_.push_back({scripts_.at(script).place, now});
+}
+
+void ScriptTally::add_takeovers(Measured& measured, Time now) const {
+  for (const auto& death : deaths_) {
+    const auto& [name, token, died] = death;
+    if (!ended_holds_.contains({name, token}))
+      measured.cut_off.try_emplace("leases_lost",
+                                   CutOff{died, "left a lease of " + name + " that had not ended", true});
+    const auto next = replacement_of(death);
+    if (!next && !is_wanted(name) && !recurring_.contains(name)) continue;
+    measured.add_time("longest_takeover", next.value_or(now) - died.at, died);
+    if (next) continue;
+    measured.cut_off.try_emplace("longest_takeover",
+                                 CutOff{died, "was not replaced as the holder of " + name, !is_wanted(name)});
+  }
+}
+
+void ScriptTally::add_jobs(Measured& measured) const {
+  for (const auto& moment : doubled_) measured.add_count("jobs_doubled", moment);
+  if (!expected_.empty()) measured.values.try_emplace("jobs_missed", 0);
+  std::set<Job> undecided;
+  for (const auto script : running_)
+    undecided.insert(scripts_[script].jobs.begin(), scripts_[script].jobs.end());
+  for (const auto& [job, due] : expected_) {
+    if (!done_.contains(job) && !undecided.contains(job)) measured.add_count("jobs_missed", due);
+  }
+}
+
+void ScriptTally::add_figures(Measured& measured, Time now) const {
+  for (const auto& script : scripts_) {
+    const auto end = script.end.value_or(script.is_service ? kScriptRunning : kScriptUnfinished);
+    measured.add_count(exit_key({*script.line, end}), {script.place, script.ended});
+    if (script.end || script.is_service) continue;
+    for (const char* figure : {kExitCodes, "leases_lost", "commands_killed", "jobs_doubled", "jobs_missed"})
+      measured.cut_off.try_emplace(
+          figure, CutOff{{script.place, script.ended}, "started a command that had not exited"});
+  }
+  for (const auto& moment : killed_) measured.add_count("commands_killed", moment);
+  add_takeovers(measured, now);
+  add_jobs(measured);
+}
+
+}  // namespace sim

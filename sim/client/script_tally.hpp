@@ -1,0 +1,104 @@
+// Measures what the command lines of a workload experience. It is told only what can also be seen of a real
+// process, so that both kinds of run have the same figures.
+#pragma once
+
+#include <cstdint>
+#include <map>
+#include <optional>
+#include <set>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "core/api/request.hpp"
+#include "sim/engine/figures.hpp"
+
+namespace sim {
+
+class ScriptTally {
+ public:
+  using Id = std::size_t;  // of one start of a command line
+  // A name, and the start of a period or the time of a crontab line in milliseconds since 1970.
+  using Job = std::pair<std::string, std::int64_t>;
+
+  // A service is not meant to exit.
+  Id on_start(Place place, const std::string& line, bool is_service, Time now);
+  void on_exit(Id script, int code, Time now);
+  void on_crash(Place place, Time now);
+
+  // A command that is killed while its machine is suspended has been dead since the suspension.
+  void on_suspend(Place place, Time now) { suspensions_[place] = {now, Time::max()}; }
+  void on_resume(Place place, Time now);
+
+  // The servers report these, in the order of their log.
+  void on_grant(const std::string& name, lock::Token token) { last_grants_[name] = token; }
+  void on_hold_end(const std::string& name, lock::Token token) {
+    ended_holds_[{name, token}] = last_grants_[name];
+  }
+
+  // A line that starts again and again requests these names.
+  void add_recurring(const std::vector<std::string>& names) { recurring_.insert(names.begin(), names.end()); }
+  // The script's current call may acquire these names.
+  void on_request(Id script, std::vector<std::string> names) {
+    scripts_.at(script).wanted = std::move(names);
+  }
+  // The work is the command under a lock, or the time between `acquire` and `release`.
+  void on_work_start(Id script, std::vector<std::string> names, lock::Token token, Time now);
+  // Does nothing unless there is work.
+  void on_work_end(Id script, bool was_killed, Time now);
+
+  void expect_job(const Job& job, Moment due);
+  // The script may still run this job.
+  void on_job_requested(Id script, const Job& job) { scripts_.at(script).jobs.insert(job); }
+  // `may_repeat` means that a second success is intended.
+  void on_job_done(Id script, const Job& job, bool may_repeat, Time now);
+
+  // Returns a machine that works under this lock.
+  std::optional<Place> holder(const std::string& name) const;
+  // Returns true if a dead holder has not been replaced yet, and another script waits for its lock.
+  bool awaits_takeover() const;
+  bool has_started(const std::string& line) const { return lines_.contains(line); }
+  // Returns true if lockctl itself has failed in every start of the line.
+  bool has_only_failed(const std::string& line) const;
+  void add_figures(Measured& measured, Time now) const;
+
+ private:
+  struct Script {
+    Place place;
+    const std::string* line;
+    bool is_service;
+    std::optional<std::string> end = {};  // See exit_key().
+    Time ended = {};
+    std::vector<std::string> names = {};  // of the work that is running
+    lock::Token token = {};
+    std::vector<std::string> wanted = {};
+    std::set<Job> jobs = {};
+  };
+  struct Death {
+    std::string name;
+    lock::Token token;
+    Moment at;
+  };
+
+  void end(Id script, std::string how, Time now);
+  std::optional<Time> replacement_of(const Death& death) const;
+  bool is_wanted(const std::string& name) const;
+  void add_takeovers(Measured& measured, Time now) const;
+  void add_jobs(Measured& measured) const;
+
+  std::set<std::string> lines_;
+  std::vector<Script> scripts_;
+  std::set<Id> running_;
+  std::set<std::string> recurring_;
+  std::map<Place, std::pair<Time, Time>> suspensions_;              // the last one of each machine
+  std::map<std::string, std::map<lock::Token, Time>> work_starts_;  // by name
+  std::map<std::string, lock::Token> last_grants_;
+  std::map<std::pair<std::string, lock::Token>, lock::Token>
+      ended_holds_;  // with the last grant before the end
+  std::vector<Death> deaths_;
+  std::vector<Moment> killed_, doubled_;
+  std::map<Job, Moment> expected_;
+  std::set<Job> done_;
+};
+
+}  // namespace sim

@@ -1,0 +1,37 @@
+// Splits a command line into commands and words, as a shell would. It knows only quotes, variables, `;`,
+// `&&`,
+// `||` and NAME=$(COMMAND), and refuses all other syntax.
+#pragma once
+
+#include <functional>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "core/base/result.hpp"
+#include "sim/workloads/scripts/script.hpp"
+
+namespace sim {
+
+struct ShellWord {
+  std::string text;
+  std::string variable = {};  // An earlier command sets it, and its value follows the text.
+};
+
+struct ShellCommand {
+  ScriptStep::When when = ScriptStep::When::always;
+  std::string assigns = {};  // the variable that gets its output
+  std::vector<ShellWord> words = {};
+};
+
+struct ShellLine {
+  std::string expanded;  // the line with the values that `value_of` has returned
+  std::vector<ShellCommand> commands;
+};
+
+// A value is always part of one word.
+using ValueOf = std::function<std::optional<std::string>(const std::string& name)>;
+base::Result<ShellLine> split_shell_line(std::string_view line, const ValueOf& value_of);
+
+}  // namespace sim

@@ -1,0 +1,223 @@
+#include "sim/real/client_processes.hpp"
+
+#include <algorithm>
+#include <array>
+#include <boost/asio/io_context.hpp>
+#include <boost/asio/posix/stream_descriptor.hpp>
+#include <csignal>
+#include <fcntl.h>
+#include <filesystem>
+#include <sstream>
+#include <stdexcept>
+#include <sys/stat.h>
+#include <unistd.h>
+#include <utility>
+
+#include "core/base/duration.hpp"
+#include "core/base/parse_integer.hpp"
+#include "core/schedule/named_period.hpp"
+#include "net/relay/socket_owners.hpp"
+#include "sim/real/marked_processes.hpp"
+
+namespace real {
+namespace {
+
+// Its arguments are the seconds that the work takes, and its exit code.
+constexpr const char* kWorkScript = R"(report() { echo "$RAFTSIM_CALL $*" >"$RAFTSIM_REPORTS"; }
+stop() { trap '' TERM; report stopped; kill $! 2>/dev/null; exit 143; }
+trap stop TERM
+report start "$LOCKD_TOKEN" "${LOCKD_ATTEMPT:-0}" "${LOCKD_PERIOD:--}" "$LOCKD_LOCK"
+sleep "$1" & wait $! || stop
+trap '' TERM
+report finished
+exit "$2")";
+
+std::string decimal_seconds(sim::Duration time) {
+  const auto micros = std::chrono::ceil<std::chrono::microseconds>(time).count();
+  return std::to_string(micros / 1'000'000) + "." + std::to_string(1'000'000 + micros % 1'000'000).substr(1);
+}
+
+bool guards_exclusively(const sim::ScriptCall& call) {
+  const auto* file = base::get_if<holder::FlockArguments>(&call.call);
+  const auto options = call.lock().value();
+  const auto is_exclusive = [](const lock::Wanted& one) {
+    return base::holds_alternative<lock::Exclusive>(one.mode);
+  };
+  return (file != nullptr ? file->kills : !call.locked_command()->warn_when_lost) &&
+         std::ranges::all_of(options.locks, is_exclusive);
+}
+
+}  // namespace
+
+struct ClientProcesses::Fifo : boost::asio::posix::stream_descriptor {
+  using basic_stream_descriptor::basic_stream_descriptor;
+};
+
+ClientProcesses::ClientProcesses(boost::asio::io_context& io, sim::RunContext& run, const Network& network,
+                                 std::string lockctl, std::string folder, std::function<Time()> now)
+    : io_(io),
+      run_(run),
+      lockctl_(std::move(lockctl)),
+      folder_(std::move(folder)),
+      endpoints_(network.endpoints(run.scenario.machines())),
+      now_(std::move(now)),
+      reports_(std::make_unique<Fifo>(io)) {
+  const auto path = folder_ + "/reports";
+  const int fifo =
+      ::mkfifo(path.c_str(), 0600) == 0 ? ::open(path.c_str(), O_RDWR | O_NONBLOCK | O_CLOEXEC) : -1;
+  if (fifo < 0) throw std::runtime_error(path + ": cannot create a FIFO");
+  reports_->assign(fifo);
+  await_reports();
+}
+
+ClientProcesses::~ClientProcesses() {
+  for (const auto place : used_) crash(place);
+  ::unlink((folder_ + "/reports").c_str());
+}
+
+std::string ClientProcesses::home_of(Place place) const {
+  return folder_ + "/client" + std::to_string(place - run_.scenario.machines() + 1);
+}
+
+std::vector<std::string> ClientProcesses::command_of(Place place, const Request& request) const {
+  const auto& call = request.call;
+  auto words = call.arguments;
+  if (!call.token_variable.empty() && request.token)
+    words.at(call.token_argument) += std::to_string(request.token.value);
+  const auto* file = base::get_if<holder::FlockArguments>(&call.call);
+  if (file != nullptr) {
+    // Each machine has its own file, and a scenario touches none outside of the run's directory.
+    *std::find(words.rbegin(), words.rend(), file->file) =
+        home_of(place) + "/lock" + std::to_string(std::hash<std::string>()(file->name));
+    words.insert(std::ranges::find(words, "flock") + 1, {"--name", file->name});
+  }
+  if (file != nullptr || call.locked_command() != nullptr) {
+    if (file == nullptr && std::ranges::count(words, "--") == 0) words.emplace_back("--");
+    words.insert(words.end(), {"/bin/sh", "-c", kWorkScript, "work", decimal_seconds(call.work.takes),
+                               std::to_string(call.work.code)});
+  }
+  words.insert(words.begin(), lockctl_);
+  return words;
+}
+
+base::Task<sim::LockctlCaller::Result> ClientProcesses::call(sim::Agent& agent, const Request& request,
+                                                             sim::CallObserver& observer) {
+  const auto home = home_of(agent.place());
+  if (used_.insert(agent.place()).second) std::filesystem::create_directories(home);
+  const auto running = std::make_shared<Call>(Call{agent, request.call, observer});
+  calls_[++last_call_] = running;
+  std::map<std::string, std::string> variables{{"LOCKD_ENDPOINTS", endpoints_},
+                                               {"LOCKCTL_CONFIG", "none"},
+                                               {"TZ", alignment_.zone},
+                                               {kMachineVariable, home},
+                                               {"RAFTSIM_CALL", std::to_string(last_call_)},
+                                               {"RAFTSIM_REPORTS", folder_ + "/reports"}};
+  for (const char* name :
+       {"HOME", "XDG_CACHE_HOME", "XDG_CONFIG_HOME", "XDG_STATE_HOME", "XDG_RUNTIME_DIR", "TMPDIR"})
+    variables[name] = home;
+  Process::Handlers handlers;
+  handlers.line = [its = running.get()](const std::string& line) {
+    if (const auto token = base::parse_integer<std::uint64_t>(line.substr(0, line.find(' '))))
+      its->token = lock::Token(*token);
+  };
+  handlers.ended = [this, its = running.get()](const Exit& exit) {
+    its->code = exit.shell_code();
+    announce_news();
+  };
+  running->process =
+      std::make_unique<Process>(io_, command_of(agent.place(), request), variables, home + ".log", handlers);
+  co_await agent.until_true(running->is_over);
+  co_return Result{running->code.value(), running->code == 0 ? running->token : lock::Token()};
+}
+
+// The event brings the queue's time up to date.
+void ClientProcesses::announce_news() {
+  run_.queue.push(now_(), {.kind = sim::EventKind::client_wake});
+}
+
+void ClientProcesses::await_reports() {
+  if (std::exchange(is_awaiting_, true)) return;
+  reports_->async_wait(boost::asio::posix::stream_descriptor::wait_read,
+                       [this](const boost::system::error_code& error) {
+                         if (error) return;
+                         is_awaiting_ = false;
+                         announce_news();
+                       });
+}
+
+void ClientProcesses::handle_news() {
+  std::array<char, 4096> chunk{};
+  for (ssize_t size = 0; (size = ::read(reports_->native_handle(), chunk.data(), chunk.size())) > 0;)
+    unread_.append(chunk.data(), static_cast<std::size_t>(size));
+  for (std::size_t end = 0; (end = unread_.find('\n')) != std::string::npos; unread_.erase(0, end + 1))
+    on_report(unread_.substr(0, end));
+  await_reports();
+  std::erase_if(calls_, [](const auto& entry) { return entry.second.expired(); });
+  for (const auto& [number, weak] : calls_) {
+    const auto its = weak.lock();
+    if (!its->code || std::exchange(its->is_over, true)) continue;
+    its->exclusive_names.clear();
+    its->agent.loop().post([] {});
+  }
+}
+
+void ClientProcesses::on_report(const std::string& line) {
+  std::istringstream fields(line);
+  std::uint64_t number = 0;
+  std::string event;
+  fields >> number >> event;
+  const auto its = calls_.contains(number) ? calls_.at(number).lock() : nullptr;
+  if (!its) return;
+  its->exclusive_names.clear();
+  its->observer.on_work_end(event != "finished", run_.queue.now());
+  run_.log(its->agent.name() + "  work: " + event);
+  if (event == "start") on_work_start(*its, fields);
+}
+
+void ClientProcesses::on_work_start(Call& call, std::istream& fields) {
+  sim::CallObserver::Start start;
+  std::string period;
+  fields >> start.token.value >> start.attempt >> period >> std::ws;
+  for (std::string name; std::getline(fields, name, ',');)
+    start.names.push_back(call.script.settings.full_name(name));
+  if (const auto named =
+          client::named_period(client::Schedule::parse("1s", client::utc_zone()).value(), period))
+    start.period = (named->begins - alignment_.shift) * 1000;
+  const auto names = guards_exclusively(call.script) ? start.names : std::vector<std::string>();
+  for (const auto& [number, weak] : calls_) {
+    const auto other = weak.lock();
+    if (!other) continue;
+    const auto shared = std::ranges::find_first_of(names, other->exclusive_names);
+    if (shared == names.end()) continue;
+    run_.status.fail({"commands", call.agent.name() + " started its work under " + *shared + " at " +
+                                      sim::told(run_.queue.now()) + ", while that of " + other->agent.name() +
+                                      " was running"});
+  }
+  call.exclusive_names = names;
+  run_.count("commands_run");
+  call.observer.on_work_start(std::move(start), run_.queue.now());
+}
+
+std::optional<Place> ClientProcesses::owner_of_socket(std::uint64_t inode) const {
+  for (const auto& [number, weak] : calls_) {
+    const auto its = weak.lock();
+    if (its && !its->code && std::ranges::count(net::sockets_of(its->process->pid()), inode) > 0)
+      return its->agent.place();
+  }
+  const auto found =
+      std::ranges::find_if(used_, [&](Place place) { return has_socket(home_of(place), inode); });
+  return found == used_.end() ? std::nullopt : std::optional(*found);
+}
+
+void ClientProcesses::crash(Place place) {
+  if (used_.contains(place)) kill_marked(home_of(place));
+}
+
+void ClientProcesses::set_paused(Place place, bool is_paused) {
+  for (const auto& [number, weak] : calls_) {
+    const auto its = weak.lock();
+    if (its && its->agent.place() == place) its->process->signal(is_paused ? SIGSTOP : SIGCONT);
+  }
+}
+
+}  // namespace real

@@ -1,0 +1,72 @@
+// Starts a real lockctl for each call of a command line, and observes its work and its exit.
+//
+// The work is a fixed shell script that reports through a FIFO, because `once` replays its output.
+#pragma once
+
+#include <functional>
+#include <map>
+#include <memory>
+#include <string>
+#include <vector>
+
+#include "sim/real/network.hpp"
+#include "sim/real/process.hpp"
+#include "sim/real/wall_alignment.hpp"
+#include "sim/workloads/scripts/caller.hpp"
+#include "sim/world/cluster/run_context.hpp"
+
+namespace real {
+
+class ClientProcesses : public sim::LockctlCaller {
+ public:
+  // `lockctl` is a path, and `folder` gets a home directory and a log for each client. `now` reads the real
+  // clock. Throws if the machine refuses a file.
+  ClientProcesses(boost::asio::io_context& io, sim::RunContext& run, const Network& network,
+                  std::string lockctl, std::string folder, std::function<Time()> now);
+  ~ClientProcesses() override;
+
+  void set_alignment(WallAlignment alignment) { alignment_ = std::move(alignment); }
+  base::Task<Result> call(sim::Agent& agent, const Request& request, sim::CallObserver& observer) override;
+  // Handles EventKind::client_wake without an actor.
+  void handle_news();
+
+  std::optional<Place> owner_of_socket(std::uint64_t inode) const;
+  // Call it before the agent crashes.
+  void crash(Place place);
+  // This stops lockctl alone, as in the simulator.
+  void set_paused(Place place, bool is_paused);
+
+ private:
+  struct Fifo;
+  struct Call {
+    sim::Agent& agent;
+    const sim::ScriptCall& script;
+    sim::CallObserver& observer;
+    std::unique_ptr<Process> process = {};
+    std::optional<int> code = {};
+    lock::Token token = {};
+    bool is_over = false;                           // All reports of its work have been handled.
+    std::vector<std::string> exclusive_names = {};  // of the work that is running
+  };
+
+  std::string home_of(Place place) const;
+  std::vector<std::string> command_of(Place place, const Request& request) const;
+  void announce_news();
+  void await_reports();
+  void on_report(const std::string& line);
+  void on_work_start(Call& call, std::istream& fields);
+
+  boost::asio::io_context& io_;
+  sim::RunContext& run_;
+  std::string lockctl_, folder_, endpoints_;
+  std::function<Time()> now_;
+  WallAlignment alignment_;
+  std::unique_ptr<Fifo> reports_;
+  bool is_awaiting_ = false;
+  std::string unread_;
+  std::map<std::uint64_t, std::weak_ptr<Call>> calls_;  // Each belongs to its coroutine.
+  std::uint64_t last_call_ = 0;
+  std::set<Place> used_;
+};
+
+}  // namespace real

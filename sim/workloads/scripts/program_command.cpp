@@ -1,0 +1,172 @@
+// The program of a client that has a command line: it starts the line once, repeatedly or by a crontab line.
+// Each start is a process of its own, because cron does not wait for the last one.
+#include <algorithm>
+#include <map>
+#include <utility>
+
+#include "sim/workloads/programs.hpp"
+#include "sim/workloads/scripts/simulated_lockctl.hpp"
+
+namespace sim {
+namespace {
+
+std::int64_t wall_millis_at(const Script& script, Time time) {
+  return script.calendar.start * 1000 + std::chrono::floor<lock::Millis>(time).count();
+}
+
+class ScriptProcess : public Program {
+ public:
+  ScriptProcess(const Script& script, std::optional<std::int64_t> tick, Duration clock_error)
+      : script_(script), tick_(tick), clock_error_(clock_error) {}
+
+  bool is_service() const override { return script_.is_service(); }
+
+  Task run(Agent& agent) override {
+    auto& world = agent.world();
+    // A line that repeats without a pause must let time pass.
+    co_await agent.sleep(std::chrono::milliseconds(1));
+    id_ = world.scripts.on_start(agent.place(), script_.line, script_.is_service(), agent.world_now());
+    world.history.log(agent.name() + "  starts `" + script_.line + "`");
+    int code = 0;
+    for (const auto& step : script_.steps) {
+      if (step.when == (code == 0 ? ScriptStep::When::after_failure : ScriptStep::When::after_success))
+        continue;
+      if (const auto* exit = base::get_if<ScriptExit>(&step.what)) {
+        code = exit->code.value_or(code);
+        break;
+      }
+      code = co_await run_step(agent, step);
+    }
+    world.scripts.on_exit(id_, code, agent.world_now());
+    world.history.log(agent.name() + "  exits with " + std::to_string(code));
+  }
+
+ private:
+  base::Task<int> run_step(Agent& agent, const ScriptStep& step) {
+    if (const auto* work = base::get_if<ScriptWork>(&step.what)) {
+      co_await agent.sleep(work->takes);
+      co_return work->code;
+    }
+    const auto& call = base::get<ScriptCall>(step.what);
+    CallObserver observer(agent, id_, call, tick_, wall_millis_at(script_, agent.world_now() + clock_error_));
+    const LockctlCaller::Request request{script_, call, tokens_[call.token_variable], clock_error_};
+    auto* real = agent.world().lockctl;
+    auto calling =
+        real != nullptr ? real->call(agent, request, observer) : simulated_.call(agent, request, observer);
+    const auto result = co_await calling;
+    observer.on_exit(result.code, result.token, agent.world_now());
+    if (!call.sets_variable.empty()) tokens_[call.sets_variable] = result.token;
+    co_return result.code;
+  }
+
+  const Script& script_;
+  std::optional<std::int64_t> tick_;
+  Duration clock_error_;
+  ScriptTally::Id id_ = 0;
+  std::map<std::string, lock::Token> tokens_;
+  SimulatedLockctl simulated_;
+};
+
+class CommandLine : public Program {
+ public:
+  explicit CommandLine(const ProgramTuning& tuning) : tuning_(tuning), script_(*tuning_.script) {}
+
+  Task run(Agent& agent) override {
+    if (!first_start_) prepare(agent);
+    if (script_.cron) co_return co_await follow_crontab(agent);
+    // A machine that restarts does not run its one command again.
+    if (has_started_ && !script_.repeat_ns) co_return;
+    while (agent.world_now() < *first_start_) co_await agent.sleep(*first_start_ - agent.world_now());
+    co_await await_cluster(agent);
+    while (!std::exchange(has_started_, true) || (script_.repeat_ns && !agent.winding_down())) {
+      agent.spawn(std::make_unique<ScriptProcess>(script_, std::nullopt, clock_error_));
+      Agent::Until exited;
+      exited.condition = [&agent, is_service = script_.is_service()] {
+        return !agent.has_children() || (is_service && agent.winding_down());
+      };
+      co_await agent.until(exited);
+      if (script_.repeat_ns) co_await agent.rest(Duration(script_.repeat_ns->sample(agent.random())));
+    }
+  }
+
+ private:
+  // Machines never start at the same instant, and cron starts its jobs up to a second late.
+  Distribution own_offset() const {
+    constexpr std::int64_t kMillisecond = 1'000'000;
+    return script_.offset_ns.value_or(Distribution::uniform(0, (script_.cron ? 1000 : 20) * kMillisecond));
+  }
+
+  void prepare(Agent& agent) {
+    agent.world().experience.ignore_waits_of_requests(agent.place());
+    clock_error_ = Duration(tuning_.clock_error_ns.sample(agent.random()));
+    first_start_ = tuning_.begin + Duration(own_offset().sample(agent.random())) +
+                   (script_.offset_ns ? Duration(0) : tuning_.shared_offset);
+    if (script_.cron) expect_jobs(agent);
+    for (const auto* call : script_.calls()) {
+      if (script_.recurs()) agent.world().scripts.add_recurring(call->names());
+      if (script_.repeat_ns && call->job() != nullptr && call->job()->schedule) expect_periods(agent, *call);
+    }
+  }
+
+  // A line that repeats is meant to run each period that lies within the timeline.
+  void expect_periods(Agent& agent, const ScriptCall& call) const {
+    const auto& schedule = call.job()->schedule.value();
+    for (auto start = schedule.next(wall_millis_at(script_, *first_start_) / 1000);
+         time_of(schedule.next(start)) <= tuning_.timeline_end; start = schedule.next(start))
+      agent.world().scripts.expect_job(job_of(call, std::nullopt, start * 1000).value(),
+                                       {kNobody, time_of(start)});
+  }
+
+  Time time_of(client::WallSeconds wall) const { return std::chrono::seconds(wall - script_.calendar.start); }
+  // Returns the first time of the crontab line at or after `time`.
+  client::WallSeconds tick_from(Time time) const {
+    return script_.cron->next(script_.calendar.start + std::chrono::ceil<std::chrono::seconds>(time).count() -
+                              1);
+  }
+
+  // A job is expected only if every machine would start it within the timeline.
+  void expect_jobs(Agent& agent) const {
+    const auto earliest = std::max(Duration(0), Duration(tuning_.clock_error_ns.greatest()));
+    const auto latest = Duration(own_offset().greatest() - tuning_.clock_error_ns.least());
+    for (auto tick = tick_from(tuning_.begin + earliest); time_of(tick) + latest < tuning_.timeline_end;
+         tick = script_.cron->next(tick)) {
+      for (const auto* call : script_.calls()) {
+        if (const auto job = job_of(*call, tick * 1000, tick * 1000))
+          agent.world().scripts.expect_job(*job, {kNobody, time_of(tick)});
+      }
+    }
+  }
+
+  Task follow_crontab(Agent& agent) {
+    for (auto tick = tick_from(std::max(agent.world_now(), tuning_.begin) + clock_error_);
+         !agent.winding_down();
+         tick = std::max(script_.cron->next(tick), tick_from(agent.world_now() + clock_error_))) {
+      const auto start = time_of(tick) - clock_error_ + Duration(own_offset().sample(agent.random()));
+      // The machine's clock may drift, so a long wait is corrected every minute.
+      while (agent.world_now() < start && !agent.winding_down())
+        co_await agent.rest(std::min<Duration>(start - agent.world_now(), std::chrono::minutes(1)));
+      co_await await_cluster(agent);
+      if (!agent.winding_down())
+        agent.spawn(std::make_unique<ScriptProcess>(script_, tick * 1000, clock_error_));
+    }
+  }
+
+  static Task await_cluster(Agent& agent) {
+    while (agent.world().experience.is_starting(agent.world_now()))
+      co_await agent.sleep(std::chrono::milliseconds(10));
+  }
+
+  const ProgramTuning tuning_;
+  const Script& script_;
+  std::optional<Time> first_start_;
+  Duration clock_error_{0};
+  bool has_started_ = false;
+};
+
+}  // namespace
+
+std::unique_ptr<Program> make_command_line(const ProgramTuning& tuning) {
+  return std::make_unique<CommandLine>(tuning);
+}
+
+}  // namespace sim

@@ -1,0 +1,76 @@
+// A command line of a workload, as lockctl's parser has read it.
+#pragma once
+
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "core/holder/verbs/options.hpp"
+#include "sim/engine/distribution.hpp"
+#include "sim/engine/event_queue.hpp"
+
+namespace sim {
+
+// `sleep`, `true` or `false`.
+struct ScriptWork {
+  Duration takes{0};
+  int code = 0;
+};
+
+struct ScriptCall {
+  holder::Settings settings;
+  holder::Call call;
+  std::vector<std::string> arguments;  // of lockctl, without the words of its command
+  ScriptWork work = {};                // of its command, if it has one
+  std::string sets_variable = {};      // to the token that it prints
+  // This variable is the end of that argument, and has the token of the request.
+  std::string token_variable = {};
+  std::size_t token_argument = 0;
+
+  // Returns null unless the call is a run, an election or a job.
+  const holder::LockedCommand* locked_command() const;
+  const holder::Once* job() const { return base::get_if<holder::Once>(&call); }
+  // Returns the options of its lock, or nullopt for a single request.
+  std::optional<holder::LockOptions> lock() const;
+  // Returns the full names that it requests, or none if it chooses among several.
+  std::vector<std::string> names() const;
+};
+
+// `exit`, with the last exit code if it has none of its own.
+struct ScriptExit {
+  std::optional<int> code;
+};
+
+struct ScriptStep {
+  enum class When : std::uint8_t { always, after_success, after_failure };
+  When when = When::always;
+  base::Variant<ScriptWork, ScriptCall, ScriptExit> what;
+};
+
+// The wall clock of the client machines.
+struct Calendar {
+  client::WallSeconds start = 1'767'225'600;  // 2026-01-01, at the beginning of the run
+  client::Zone zone = client::utc_zone();
+  client::FindZone find_zone = client::find_utc;
+};
+
+struct Script {
+  std::string line;  // with the values of the entry's keys
+  std::vector<ScriptStep> steps;
+  Calendar calendar = {};
+  // Without these two, the line starts once.
+  std::optional<Distribution> repeat_ns = {};  // the pause between an exit and the next start
+  std::optional<client::Schedule> cron = {};
+  std::optional<Distribution> offset_ns = {};  // replaces the offset that the clients of a seed share
+
+  std::vector<const ScriptCall*> calls() const;
+  bool recurs() const { return repeat_ns || cron; }
+  // Returns true if the line is not meant to exit.
+  bool is_service() const;
+  // Returns the longest time between two renewals of one of its leases.
+  Duration renewal_interval() const;
+  // Returns the longest of its leases, waits and pieces of work.
+  Duration longest_time() const;
+};
+
+}  // namespace sim

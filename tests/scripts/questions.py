@@ -1,0 +1,79 @@
+#!/usr/bin/env python3
+"""Answers the questions of questions.json with the simulator and with real processes.
+
+Usage: questions.py [NAME...]
+
+Both answers must agree with each other and with the one that was derived by hand: the same verdict, exit
+codes and counts, and times within 10% or one second. Exits with 1 if one does not.
+"""
+import collections
+import concurrent.futures
+import json
+import os
+import pathlib
+import subprocess
+import sys
+import tempfile
+
+HERE = pathlib.Path(__file__).resolve().parent
+RAFTSIM = HERE.parent.parent / "build/release/raftsim"
+RUNS_AT_ONCE = 4
+
+
+def answer_of(result):
+    figures = dict(result["clients"])
+    exits = collections.Counter()
+    for command in figures.pop("exit_codes", []):
+        exits.update(command["counts"])
+    figures.pop("longest_unanswered_ms", None)  # lockctl does not report it
+    return {"verdict": result["verdict"], "exits": dict(exits), "figures": figures}
+
+
+def agree(name, one, other):
+    if one is None or other is None or not name.endswith("_ms"):
+        return one == other
+    return abs(one - other) <= max(1000, max(one, other) / 10)
+
+
+def differences(wanted, found):
+    pairs = [(key, wanted[key], found[key]) for key in ("verdict", "exits")]
+    pairs += [(key, value, found["figures"].get(key)) for key, value in wanted["figures"].items()]
+    return [f"{key} {one} and {other}" for key, one, other in pairs if not agree(key, one, other)]
+
+
+def ask(question, folder):
+    """Returns whether the answers agree, and a report."""
+    file = pathlib.Path(folder) / (question["name"] + ".json")
+    file.write_text(json.dumps({"raftsim": 1, "name": question["name"], **question["scenario"]}))
+    ran = subprocess.run([RAFTSIM, "run", "--real", "-o", "json", file], capture_output=True, text=True,
+                         env={**os.environ, "TMPDIR": folder}, timeout=300, check=False)
+    answers = {result["world"]: answer_of(result) for result in map(json.loads, ran.stdout.splitlines())}
+    if len(answers) != 2:
+        return False, f"FAILED  {question['name']}: {ran.stderr}"
+    answers["by hand"] = question["answer"]
+    wrong = [f"\n        {one} and {other}: {difference}"
+             for one, other in (("by hand", "simulated"), ("by hand", "real"), ("simulated", "real"))
+             for difference in differences(answers[one], answers[other])]
+    real, simulated = answers["real"], answers["simulated"]
+    times = [f"{key[:-3]} {value}/{simulated['figures'].get(key)} ms"
+             for key, value in real["figures"].items() if key.startswith("longest")]
+    row = f"{question['name']:14} {real['verdict']:10} {json.dumps(real['exits'], sort_keys=True):26} {', '.join(times)}"
+    return not wrong, ("FAILED  " if wrong else "agrees  ") + row + "".join(wrong)
+
+
+def main(names):
+    questions = [one for one in json.loads((HERE / "questions.json").read_text()) if not names or one["name"] in names]
+    if not questions:
+        sys.exit("no such question")
+    print("Times are real/simulated.")
+    agreed = 0
+    with tempfile.TemporaryDirectory() as folder, concurrent.futures.ThreadPoolExecutor(RUNS_AT_ONCE) as pool:
+        for agrees, report in pool.map(lambda question: ask(question, folder), questions):
+            print(report, flush=True)
+            agreed += agrees
+    print(f"{agreed} of {len(questions)} questions have the same answer")
+    return 0 if agreed == len(questions) else 1
+
+
+if __name__ == "__main__":
+    sys.exit(main(sys.argv[1:]))

@@ -169,7 +169,8 @@ int run_one(const sim::Scenario& scenario, std::uint64_t seed, const RunAsked& a
       .warn = [](const std::string& text) { complain("warning: " + text); }};
   const auto list = real::unplayed(scenario, options.skewed, !programs.released.empty());
   if (!asked.json) {
-    print_out("%s with real processes, up to %s\n", scenario.name.c_str(),
+    print_out("%s with real processes, %s %s\n", scenario.name.c_str(),
+              has_history(scenario) ? "up to" : "with a timeline of",
               base::format_duration(scenario.timeline_ends() + scenario.calm +
                                     scenario.checks.converge_within.value_or(sim::Duration(0)))
                   .c_str());

@@ -2,8 +2,6 @@
 
 #include <algorithm>
 
-#include "core/holder/exit_code.hpp"
-
 namespace sim {
 
 ScriptTally::Id ScriptTally::on_start(Place place, const std::string& line, bool is_service, Time now) {
@@ -46,15 +44,6 @@ void ScriptTally::on_resume(Place place, Time now) {
     asleep->second.second = std::min(asleep->second.second, now);
 }
 
-bool ScriptTally::has_only_failed(const std::string& line) const {
-  const auto has_failed = [](const std::string& end) {
-    return end == std::to_string(holder::kFailed) || end == std::to_string(holder::kFlockFailed);
-  };
-  return std::ranges::all_of(scripts_, [&](const Script& one) {
-    return *one.line != line || (!one.token && has_failed(one.end.value_or("")));
-  });
-}
-
 // Until its hold has ended, the next holders of a semaphore or a shared lock have other slots.
 std::optional<Time> ScriptTally::replacement_of(const Death& death) const {
   const auto ended = ended_holds_.find({death.name, death.token});
@@ -77,6 +66,7 @@ bool ScriptTally::awaits_takeover() const {
 
 void ScriptTally::on_work_start(Id script, std::vector<std::string> names, lock::Token token, Time now) {
   scripts_.at(script).token = token;
+  on_request_end(script, /*has_failed=*/false);
   for (auto& name : names) {
     work_starts_[name].emplace(token, now);
     scripts_.at(script).names.push_back(std::move(name));

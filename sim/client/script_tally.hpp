@@ -42,6 +42,10 @@ class ScriptTally {
   void on_request(Id script, std::vector<std::string> names) {
     scripts_.at(script).wanted = std::move(names);
   }
+  // `has_failed` means that lockctl was refused, or did not reach the cluster.
+  void on_request_end(Id script, bool has_failed) {
+    (has_failed ? failed_ : answered_).insert(*scripts_.at(script).line);
+  }
   // The work is the command under a lock, or the time between `acquire` and `release`.
   void on_work_start(Id script, std::vector<std::string> names, lock::Token token, Time now);
   // Does nothing unless there is work.
@@ -58,8 +62,10 @@ class ScriptTally {
   // Returns true if a dead holder has not been replaced yet, and another script waits for its lock.
   bool awaits_takeover() const;
   bool has_started(const std::string& line) const { return lines_.contains(line); }
-  // Returns true if lockctl itself has failed in every start of the line.
-  bool has_only_failed(const std::string& line) const;
+  // Returns true if every request of the line for a lock has failed, and there was one.
+  bool has_only_failed(const std::string& line) const {
+    return failed_.contains(line) && !answered_.contains(line);
+  }
   void add_figures(Measured& measured, Time now) const;
 
  private:
@@ -86,7 +92,7 @@ class ScriptTally {
   void add_takeovers(Measured& measured, Time now) const;
   void add_jobs(Measured& measured) const;
 
-  std::set<std::string> lines_;
+  std::set<std::string> lines_, failed_, answered_;
   std::vector<Script> scripts_;
   std::set<Id> running_;
   std::set<std::string> recurring_;

@@ -32,6 +32,7 @@ class LogMonitor {
 
   // Returns true if a client that does not run in this process holds the lock.
   bool is_held_by_stranger(const std::string& lock) const { return strangers_holds_.contains(lock); }
+  bool has_strangers_holds() const { return !strangers_holds_.empty(); }
   // Returns how many servers have begun to serve.
   std::size_t serving() const { return serving_.size(); }
   // Returns the server that reports leadership in the highest term.

@@ -142,6 +142,9 @@ sim::RunResult World::run() {
       while (!queue.empty() && queue.next() <= now() && is_running()) handle(queue.pop());
       wait(queue.empty() ? kPollInterval : std::min(kPollInterval, queue.next() - now()));
       watch_program();
+      // A lease that the program has left may still expire.
+      const bool may_miss_limit = monitor_.has_strangers_holds() && !run_.scenario.bounds.empty();
+      over_ = over_ || (program_ && !awaits_program_ && is_program_alone(run_.scenario) && !may_miss_limit);
     }
     finish();
   } catch (const base::CheckFailed& failed) {
@@ -206,7 +209,6 @@ void World::watch_program() {
       return run_.status.set_inconclusive(step.path + " had no effect: " + *obstacle);
     options_.warn("the program exited" + when + ", before " + step.path + " began");
   }
-  over_ = over_ || is_program_alone(scenario);
 }
 
 Place World::owner_of_socket(std::uint64_t inode) const {
@@ -301,6 +303,9 @@ void World::add_figures(sim::RunResult& result) {
     return !is_measured(scenario, {value.first, {}, {}});
   });
   result.figures = measured.values;
+  if (is_program_alone(scenario) && monitor_.has_strangers_holds())
+    measured.cut_off["leases_lost"] = {
+        {external_place(scenario).value(), now()}, "had a lease that had not ended", true};
   if (run_.status.failed() || run_.status.inconclusive()) return;
   std::erase_if(scenario.bounds, [&](const sim::Bound& bound) { return !is_measured(scenario, bound); });
   sim::check_expected(run_, measured);

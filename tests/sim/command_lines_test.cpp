@@ -178,8 +178,8 @@ TEST(CommandLines, MissThePeriodsInWhichNobodyCalls) {
 }
 
 TEST(CommandLines, HaveNoEffectIfEveryCallIsRefused) {
-  EXPECT_THAT(play(one_line("lockctl run -t 48h a -- true")).obstacles.at("workload[0] (command)"),
-              HasSubstr("was refused"));
+  for (const char* line : {"lockctl run -t 48h a -- true; true", "lockctl acquire -t 48h a"})
+    EXPECT_THAT(play(one_line(line)).obstacles.at("workload[0] (command)"), HasSubstr("was refused")) << line;
 }
 
 TEST(CommandLines, EndARunThatHasNoTimeline) {

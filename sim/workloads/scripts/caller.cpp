@@ -66,7 +66,13 @@ void CallObserver::on_work_end(bool was_killed, Time now) {
 void CallObserver::on_exit(int code, lock::Token token, Time now) {
   on_work_end(/*was_killed=*/true, now);
   // The call may have got another caller's result.
-  end_wait(now, code == 0 || (call_.job() != nullptr && code == call_.work.code));
+  const bool has_result = code == 0 || (call_.job() != nullptr && code == call_.work.code);
+  end_wait(now, has_result);
+  if (const auto options = call_.lock()) {
+    const auto* file = base::get_if<holder::FlockArguments>(&call_.call);
+    world_.scripts.on_request_end(
+        script_, !has_result && code != (file != nullptr ? file->conflict_code : options->timeout_code));
+  }
   if (token && base::holds_alternative<holder::DetachedAcquire>(call_.call))
     on_granted(call_.names(), token, now);
 }

@@ -25,8 +25,9 @@ Obstacle obstacle_of(const Workload& entry, const Scenario& scenario, Place firs
                      const Surroundings& clients) {
   if (entry.tuning.program == "idle" || entry.tuning.program == kExternalProgram) return std::nullopt;
   if (const auto& script = entry.tuning.script) {
-    const bool limits_exits =
-        std::ranges::any_of(scenario.bounds, [](const Bound& bound) { return bound.exits.has_value(); });
+    const bool limits_exits = std::ranges::any_of(scenario.bounds, [&](const Bound& bound) {
+      return bound.exits && bound.exits->line.value_or(script->line) == script->line;
+    });
     if (clients.scripts.has_started(script->line)) {
       if (limits_exits || !clients.scripts.has_only_failed(script->line)) return std::nullopt;
       return "every call of lockctl was refused or did not reach the cluster; if that is intended, expect "

@@ -95,8 +95,7 @@ TEST(RunReal, CutsOffTheUsersProgramAndFailsWithIt) {
 TEST(RunReal, CountsTheLeasesThatTheUsersProgramLoses) {
   const auto file = scenario_file(
       R"("cluster": {"servers": 1}, "workload": [{"program": "idle"}], "expect": {"leases_lost": 0})");
-  const auto ran =
-      raftsim("run --real " + file + " -- sh -c 'lockctl acquire -t 1s a; lockctl run a -- true'");
+  const auto ran = raftsim("run --real " + file + " -- lockctl acquire -t 1s a");
   EXPECT_THAT(ran.said, HasSubstr("leases_lost: 1, but"));
 }
 

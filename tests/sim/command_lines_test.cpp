@@ -51,7 +51,7 @@ TEST(CommandLines, AnswerAnOperatorsQuestionsAsDerivedByHand) {
     const auto keys = question["scenario"].dump();
     const auto result = play(keys.substr(1, keys.size() - 2));
     const auto& answer = question["answer"];
-    EXPECT_EQ(verdict_of(result), answer["verdict"]);
+    EXPECT_EQ(verdict_of(result), answer["verdict"].get<std::string>());
     EXPECT_EQ(json(exits_of(result)), answer["exits"]);
     for (const auto& [name, value] : answer["figures"].items()) {
       const bool is_time = name.ends_with("_ms");

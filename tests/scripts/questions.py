@@ -3,7 +3,9 @@
 
 Usage: questions.py [NAME...]
 
-Both answers must agree with each other and with the one that was derived by hand: the same verdict, exit
+The calculated answers are model-labelled; each has its reason.
+
+Both answers must agree with each other and with the one that was calculated in advance: the same verdict, exit
 codes and counts, and times within 10% or one second. Exits with 1 if one does not.
 """
 import collections
@@ -50,9 +52,9 @@ def ask(question, folder):
     answers = {result["world"]: answer_of(result) for result in map(json.loads, ran.stdout.splitlines())}
     if len(answers) != 2:
         return False, f"FAILED  {question['name']}: {ran.stderr}"
-    answers["by hand"] = question["answer"]
+    answers["calculated"] = question["answer"]
     wrong = [f"\n        {one} and {other}: {difference}"
-             for one, other in (("by hand", "simulated"), ("by hand", "real"), ("simulated", "real"))
+             for one, other in (("calculated", "simulated"), ("calculated", "real"), ("simulated", "real"))
              for difference in differences(answers[one], answers[other])]
     real, simulated = answers["real"], answers["simulated"]
     times = [f"{key[:-3]} {value}/{simulated['figures'].get(key)} ms"

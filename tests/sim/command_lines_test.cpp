@@ -42,7 +42,7 @@ std::string verdict_of(const RunResult& result) {
 }
 
 // `./dev questions` asks real processes too.
-TEST(CommandLines, AnswerAnOperatorsQuestionsAsDerivedByHand) {
+TEST(CommandLines, AnswerAnOperatorsQuestionsAsCalculated) {
   std::ifstream file(LOCKD_SOURCE_DIR "/tests/scripts/questions.json");
   const auto questions = json::parse(file);
   ASSERT_GE(questions.size(), 16u);

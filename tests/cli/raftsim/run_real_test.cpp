@@ -81,7 +81,8 @@ TEST(RunReal, CutsOffTheUsersProgramAndFailsWithIt) {
       scenario_file(R"("cluster": {"servers": 1}, "workload": [{"program": "external", "clients": 1}],
       "timeline": [{"when": {"event": "lock_granted", "nth": 2}, "do": "partition", "shape": "isolate", "select": "holder:a"}])");
   const auto lost =
-      raftsim("run --real " + file + " -- lockctl run -t 2s a -- sh -c 'lockctl run b -- true; sleep 60'");
+      raftsim("run --real " + file +
+              " -- lockctl run -t 2s a -- sh -c '" LOCKD_BINARY_DIR "/lockctl run b -- true; sleep 60'");
   EXPECT_EQ(lost.code, 1);
   EXPECT_THAT(lost.said, HasSubstr("lockctl ended with exit status 122"));
   const auto early = raftsim("run --real " + file + " -- sh -c 'sleep 600 & echo $LOCKD_HTTP_URL'");

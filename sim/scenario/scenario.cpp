@@ -348,7 +348,7 @@ Duration Scenario::longest_lease() const {
     if (its.program == "detached" || its.program == "general" || its.program == "http" ||
         its.program == "tenant" || its.program == "run" || its.detaches_some)
       longest = std::max(longest, Duration(its.lease_ns.greatest()));
-    if (its.script) longest = std::max(longest, its.script->longest_time());
+    if (its.script) longest = std::max(longest, its.script->longest_lease());
     if (its.lock_delay_ns) longest = std::max(longest, Duration(its.lock_delay_ns->greatest()));
   }
   return longest;
@@ -356,8 +356,10 @@ Duration Scenario::longest_lease() const {
 
 Duration Scenario::longest_wait() const {
   auto longest = longest_lease();
-  for (const auto& load : workload)
+  for (const auto& load : workload) {
     longest = std::max({longest, Duration(load.tuning.hold_ns.greatest()), Duration(load.ttl_ns.greatest())});
+    if (load.tuning.script) longest = std::max(longest, load.tuning.script->longest_work());
+  }
   return longest;
 }
 

@@ -182,6 +182,13 @@ TEST(CommandLines, HaveNoEffectIfEveryCallIsRefused) {
     EXPECT_THAT(play(one_line(line)).obstacles.at("workload[0] (command)"), HasSubstr("was refused")) << line;
 }
 
+// A restore waits for the longest lease before it grants locks again.
+TEST(CommandLines, DoNotCountTheirWorkAsALease) {
+  const auto scenario =
+      parse_scenario(file_with(one_line("lockctl elect -t 20s a -- sleep infinity")), "s.json");
+  EXPECT_EQ(scenario.value().longest_lease(), std::chrono::seconds(20));
+}
+
 TEST(CommandLines, EndARunThatHasNoTimeline) {
   EXPECT_LT(play(R"("workload": [{"command": "lockctl run a -- sleep 1"}])").simulated,
             std::chrono::seconds(10));

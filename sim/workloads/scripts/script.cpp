@@ -53,16 +53,22 @@ Duration Script::renewal_interval() const {
   return longest;
 }
 
-Duration Script::longest_time() const {
+Duration Script::longest_lease() const {
   Duration longest(0);
+  for (const auto* call : calls()) {
+    const auto lock = call->lock().value_or(holder::LockOptions());
+    longest = std::max<Duration>({longest, lock.ttl, lock.request.lock_delay, holder::kSessionTtl});
+  }
+  return longest;
+}
+
+Duration Script::longest_work() const {
+  Duration longest(0);
+  if (is_service()) return longest;
   for (const auto& step : steps) {
     if (const auto* work = base::get_if<ScriptWork>(&step.what)) longest = std::max(longest, work->takes);
   }
-  for (const auto* call : calls()) {
-    const auto lock = call->lock().value_or(holder::LockOptions());
-    longest = std::max<Duration>({longest, call->work.takes, call->settings.timeout, lock.ttl,
-                                  lock.request.lock_delay, holder::kSessionTtl});
-  }
+  for (const auto* call : calls()) longest = std::max(longest, call->work.takes);
   return longest;
 }
 

@@ -69,8 +69,10 @@ struct Script {
   bool is_service() const;
   // Returns the longest time between two renewals of one of its leases.
   Duration renewal_interval() const;
-  // Returns the longest of its leases, waits and pieces of work.
-  Duration longest_time() const;
+  // Returns the longest of its leases and lock delays.
+  Duration longest_lease() const;
+  // Returns the longest piece of work that is meant to end.
+  Duration longest_work() const;
 };
 
 }  // namespace sim

@@ -72,12 +72,12 @@ base::Result<ReadCall> read_call(const std::vector<std::string>& arguments, cons
   auto words = arguments;
   words.insert(words.begin(), "lockctl");
   const BareEnvironment environment(zone);
-  const auto line = read_command_line(
-      {run_verb(), once_verb(), elect_verb(), flock_verb(), acquire_verb(), release_verb(), status_verb()},
-      static_cast<int>(words.size()), null_terminated(words).data());
+  const std::vector<Verb> verbs{run_verb(),     once_verb(),    elect_verb(), flock_verb(),
+                                acquire_verb(), release_verb(), status_verb()};
+  const auto line = read_command_line(verbs, static_cast<int>(words.size()), null_terminated(words).data());
+  const auto is_named = [&](const Verb& verb) { return std::ranges::count(arguments, verb.name) > 0; };
   const auto* usage = base::get_if<InvalidUsage>(&line);
-  if (usage != nullptr && !usage->message.starts_with("unknown subcommand"))
-    return base::Error{usage->message};
+  if (usage != nullptr && std::ranges::any_of(verbs, is_named)) return base::Error{usage->message};
   const auto* invocation = base::get_if<Invocation>(&line);
   const auto* action = invocation != nullptr ? invocation->action.target<CallAction>() : nullptr;
   if (action == nullptr) return base::Error{std::string("this call is not supported; ") + kSupportedCalls};

@@ -8,7 +8,7 @@
 
 #include "core/base/check.hpp"
 #include "core/base/parse_integer.hpp"
-#include "core/client/connect_patience.hpp"
+#include "core/client/connect_timeout.hpp"
 #include "net/client/client_connection.hpp"
 #include "net/client/cluster_poll.hpp"
 #include "net/os/random.hpp"
@@ -68,7 +68,7 @@ struct ClientDriver::Impl : std::enable_shared_from_this<ClientDriver::Impl> {
             (config.endpoints.size() > 1 &&
              std::ranges::all_of(config.endpoints,
                                  [](const auto& each) { return each.starts_with("unix:"); }))),
-        patience(config),
+        connect_timeout(config),
         client(std::move(config)),
         turn(loop),
         timer(loop) {}
@@ -98,7 +98,7 @@ struct ClientDriver::Impl : std::enable_shared_from_this<ClientDriver::Impl> {
   Security security;
   std::vector<std::string> endpoints;
   bool is_known_here_alone;  // as who it is: the leader has sockets of its own
-  client::ConnectPatience patience;
+  client::ConnectTimeout connect_timeout;
   client::Client client;
   Turn turn;
   Timer timer;
@@ -178,7 +178,7 @@ void ClientDriver::Impl::connect(const client::Connect& wanted) {
     *is_greeted = true;
     self->incompatible = nullptr;
     self->certificate_refusal.clear();
-    self->patience.on_hello(self->connections.at(wanted.link)->round_trip());
+    self->connect_timeout.on_hello(self->connections.at(wanted.link)->round_trip());
     self->greeted(wanted, hello);
   };
   handlers.reply = [weak, link](wire::ServerReply reply) {
@@ -189,18 +189,18 @@ void ClientDriver::Impl::connect(const client::Connect& wanted) {
     self->input(std::move(received));
   };
   handlers.gone = [weak, wanted, is_greeted,
-                   too_late = now() + patience.current()](const ClientConnection::Failure& failure) {
+                   too_late = now() + connect_timeout.current()](const ClientConnection::Failure& failure) {
     const auto self = weak.lock();
     if (!self) return;
     const bool was_handshake = self->security.credentials && !failure.is_unreachable;
-    if (!*is_greeted && now() >= too_late) self->patience.on_timeout(was_handshake);
+    if (!*is_greeted && now() >= too_late) self->connect_timeout.on_timeout(was_handshake);
     self->note_failure(wanted.endpoint, failure);
     self->lose(wanted.link);
   };
   // What is wrong with changed files is no reason to end: the former ones stay in use.
   if (security.credentials) (void)security.credentials->latest();
   const auto connection =
-      std::make_shared<ClientConnection>(io, turn, security, patience.current(), std::move(handlers));
+      std::make_shared<ClientConnection>(io, turn, security, connect_timeout.current(), std::move(handlers));
   connections.emplace(link, connection);
   connection->open(wanted.endpoint, wanted.first_read);
 }
@@ -211,7 +211,7 @@ void ClientDriver::Impl::greeted(const client::Connect& wanted, const wire::Serv
                                 hello.process, hello.address, hello.last_session},
                                client.cluster());
   if (ClusterPoll::is_finished(check)) return conclude(check);
-  poll = std::make_unique<ClusterPoll>(io, turn, security, std::move(check), patience.current(),
+  poll = std::make_unique<ClusterPoll>(io, turn, security, std::move(check), connect_timeout.current(),
                                        [this](const client::ClusterIdCheck& decided) { conclude(decided); });
 }
 

@@ -60,9 +60,10 @@ std::vector<client::Unsayable> ServerLinks::apply(client::Effects& effects) {
     const auto connection = connect(wanted.endpoint);
     links_.emplace(connection, Link{wanted, machine_.world.frame_reader()});
     connections_[wanted.link] = connection;
-    if (patience_) {
+    if (hello_timeout_) {
       links_.at(connection).awaits_hello_since = machine_.now();
-      machine_.schedule(machine_.now() + patience_->current(), EventKind::client_wake, wanted.link.value);
+      machine_.schedule(machine_.now() + hello_timeout_->current(), EventKind::client_wake,
+                        wanted.link.value);
     }
     if (wanted.is_direct) machine_.count("shortcuts");
     if (wanted.first_read != 0) {
@@ -140,7 +141,7 @@ void ServerLinks::on_hello(Link& link, const wire::ServerHello& hello) {
   const auto wanted = link.wanted;
   const auto round_trip =
       machine_.now() - std::exchange(link.awaits_hello_since, {}).value_or(machine_.now());
-  if (patience_) patience_->on_hello(round_trip);
+  if (hello_timeout_) hello_timeout_->on_hello(round_trip);
   if (!machine_.world.has_strays)
     return deliver_(
         client::Connected{wanted.link, hello.cluster, hello.is_full, hello.last_session, round_trip});
@@ -164,7 +165,7 @@ void ServerLinks::on_timeout(client::LinkId link) {
   if (const auto open = connections_.find(link);
       open != connections_.end() && links_.at(open->second).awaits_hello_since) {
     const auto connection = open->second;
-    patience_->on_timeout(/*was_handshake=*/false);
+    hello_timeout_->on_timeout(/*was_handshake=*/false);
     close(connection);
     return on_reset(connection);
   }

@@ -9,7 +9,7 @@
 #include <vector>
 
 #include "core/client/cluster_id_check.hpp"
-#include "core/client/connect_patience.hpp"
+#include "core/client/connect_timeout.hpp"
 #include "core/wire/codec.hpp"
 #include "core/wire/frame.hpp"
 #include "sim/client/client_machine.hpp"
@@ -29,7 +29,7 @@ class ServerLinks {
   // Closes all links, for a new instance of the protocol that has these endpoints.
   void reset(std::vector<std::string> endpoints);
   // Limits the wait for each hello as the real driver does. Otherwise the protocol has a fixed limit.
-  void take_connect_timeout(client::Config& config) { patience_.emplace(config); }
+  void take_connect_timeout(client::Config& config) { hello_timeout_.emplace(config); }
   // Forgets all links without closing them.
   void on_crash();
   // Closes, connects and sends as `effects` demands, and moves the requests out of it. Returns those that
@@ -46,7 +46,7 @@ class ServerLinks {
     client::Connect wanted;
     wire::FrameReader reader;
     base::Level level = base::kLevelFirst;        // the newest that both sides know
-    std::optional<Time> awaits_hello_since = {};  // only with `patience_`
+    std::optional<Time> awaits_hello_since = {};  // only with `hello_timeout_`
   };
   // A running check that the connected server belongs to the cluster that the endpoints mean.
   struct ClusterPoll {
@@ -70,7 +70,7 @@ class ServerLinks {
   std::map<ConnectionNumber, Link> links_;
   std::map<client::LinkId, ConnectionNumber> connections_;
   std::optional<ClusterPoll> poll_;
-  std::optional<client::ConnectPatience> patience_;
+  std::optional<client::ConnectTimeout> hello_timeout_;
 };
 
 }  // namespace sim

@@ -9,11 +9,11 @@
 
 namespace client {
 
-class ConnectPatience {
+class ConnectTimeout {
  public:
   // Takes over the limit from the client. A connection may need a lookup and several addresses, which the
   // client does not know.
-  explicit ConnectPatience(Config& config)
+  explicit ConnectTimeout(Config& config)
       : first_(std::exchange(config.connect_timeout, std::chrono::hours(1))), current_(first_) {}
 
   Duration current() const { return current_; }

@@ -71,6 +71,15 @@ std::vector<std::string> owed_between_servers(const Deployment& deployment, cons
 
 namespace {
 
+bool is_temporary_at_its_owner(const Deployment& deployment, const lock::Machine& machine,
+                               lock::SessionId id) {
+  const auto nodes = newest_nodes(deployment.servers);
+  const auto owner = nodes.find(machine.placement()->owning_group(id));
+  if (owner == nodes.end()) return false;
+  const auto& sessions = owner->second->machine().sessions();
+  return sessions.contains(id) && sessions.at(id).is_temporary;
+}
+
 std::vector<std::string> leftovers_in(const Scenario& scenario, const Deployment& deployment,
                                       const lock::Machine& machine) {
   const auto is_kept = [&](lock::SessionId id) {
@@ -82,7 +91,9 @@ std::vector<std::string> leftovers_in(const Scenario& scenario, const Deployment
   std::vector<std::string> lines;
   bool kept = false;
   for (const auto& [id, session] : machine.sessions()) {
-    // A session whose TTL may outlast the run proves nothing. A temporary one stays until the next entry.
+    // A temporary session stays until the next entry of its group, and so do its inactive copies.
+    if (session.is_inactive && is_temporary_at_its_owner(deployment, machine, id)) continue;
+    // A session whose TTL may outlast the run proves nothing.
     const bool may_remain = is_kept(id) || session.is_temporary || session.ttl > within / 2;
     kept |= may_remain;
     if (!may_remain)

@@ -46,7 +46,7 @@ lockd_tests(core/host COMPUTING LINKS core_host net_process sim_machine)
 target_sources(test_core_host PRIVATE core/state/world.cpp)
 # A sanitizer has its own operator new.
 if(NOT LOCKD_SANITIZE)
-  lockd_tests(cost COMPUTING LINKS core_host core_client)
+  lockd_tests(cost COMPUTING LINKS core_host core_client sim_world)
 endif()
 lockd_tests(net LINKS net_process)
 lockd_tests(net/pki LINKS net_pki)

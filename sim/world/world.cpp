@@ -155,6 +155,9 @@ RunResult World::run() {
   if (picture_) result.picture_cut_short = picture_->finish(result.violation, run_.status.location());
   if (recorder_)
     recorder_->finish(result.violation ? std::optional(run_.status.location().at) : std::nullopt);
+  for (const auto& server : deployment_.servers) {
+    if (options_.at_end && server->is_up()) options_.at_end(*server);
+  }
   return result;
 }
 
@@ -341,7 +344,7 @@ void summarize(const RunContext& run, RunResult& result) {
   result.coverage = run.coverage;
 }
 
-RunResult run_seed(const Scenario& scenario, std::uint64_t seed, RunOptions options) {
+RunResult run_seed(const Scenario& scenario, std::uint64_t seed, const RunOptions& options) {
   try {
     return World(scenario, swarmed(scenario, seed), seed, options).run();
   } catch (const std::exception& thrown) {

@@ -2,6 +2,7 @@
 #pragma once
 
 #include <cstdint>
+#include <functional>
 #include <iosfwd>
 #include <map>
 #include <optional>
@@ -60,6 +61,8 @@ struct SeenEvent {
   bool operator==(const SeenEvent&) const = default;
 };
 
+class Server;
+
 // The pointers are optional outputs.
 struct RunOptions {
   std::ostream* trace = nullptr;
@@ -71,10 +74,11 @@ struct RunOptions {
   std::vector<Deed>* deeds = nullptr;
   RunRecord* record = nullptr;
   bool state = false;
+  std::function<void(Server&)> at_end = {};  // It gets each running server after the result is known.
 };
 
 // A scenario that is marked as a swarm is first varied by the seed. An exception from the core is a
 // violation.
-RunResult run_seed(const Scenario& scenario, std::uint64_t seed, RunOptions options = {});
+RunResult run_seed(const Scenario& scenario, std::uint64_t seed, const RunOptions& options = {});
 
 }  // namespace sim

@@ -1,37 +1,11 @@
 // Counts the heap allocations of three servers and their clients, in one thread and without a store. The
 // count is the same on every run, so a limit on it catches what a timed test could not.
-#include <cstdlib>
 #include <iostream>
-#include <malloc.h>
-#include <new>
 
 #include "core/client/client.hpp"
 #include "core/state/parts/record_store.hpp"
 #include "tests/core/host/test_cluster.hpp"
-
-namespace {
-std::uint64_t allocations = 0;
-std::uint64_t bytes_in_use = 0;
-}  // namespace
-
-// The compiler must not see through these, or it reports free() of a pointer from operator new.
-[[gnu::noinline]] void* operator new(std::size_t bytes) {
-  ++allocations;
-  void* memory = std::malloc(bytes);
-  if (memory == nullptr) throw std::bad_alloc();
-  bytes_in_use += malloc_usable_size(memory);
-  return memory;
-}
-
-[[gnu::noinline]] void operator delete(void* memory) noexcept {
-  bytes_in_use -= malloc_usable_size(memory);
-  std::free(memory);
-}
-
-[[gnu::noinline]] void operator delete(void* memory, std::size_t) noexcept {
-  bytes_in_use -= malloc_usable_size(memory);
-  std::free(memory);
-}
+#include "tests/cost/heap.hpp"
 
 namespace host {
 namespace {
@@ -136,9 +110,9 @@ TEST_P(Allocations, StayWithinTheLimit) {
   for (std::uint64_t i = 1; i <= clients; ++i)
     clients_.emplace_back(cluster_, i, "deploy/production/" + std::to_string(i % locks), reads);
   run_rounds();
-  const auto before = allocations;
+  const auto before = heap::allocations();
   run_rounds();
-  const auto each = (allocations - before) / kRounds;
+  const auto each = (heap::allocations() - before) / kRounds;
   std::cout << each << " allocations in each of " << kRounds << " rounds\n";
   EXPECT_LE(each, allocations_max);
 }
@@ -153,7 +127,7 @@ INSTANTIATE_TEST_SUITE_P(Workloads, Allocations,
 // The names and values are those of records_bench.
 TEST(Memory, ARecordOf90BytesStaysWithinTheLimit) {
   constexpr std::uint64_t kRecords = 50'000;
-  const auto before = bytes_in_use;
+  const auto before = heap::bytes_in_use();
   lock::RecordStore records;
   for (std::uint64_t number = 1; number <= kRecords; ++number) {
     lock::RecordState record;
@@ -165,7 +139,7 @@ TEST(Memory, ARecordOf90BytesStaysWithinTheLimit) {
     const auto name = "service/" + std::to_string(number % 1'000) + "/build-" + std::to_string(number);
     records.put(name, std::move(record));
   }
-  const auto each = (bytes_in_use - before) / kRecords;
+  const auto each = (heap::bytes_in_use() - before) / kRecords;
   std::cout << each << " bytes for each record\n";
   EXPECT_LE(each, 540u);
 }

@@ -155,8 +155,7 @@ struct OnceFlags {
   void declare(Flags& flags) {
     flags.value("--every", every, "WHEN", "Run once per period: 1h, day, monday or '15 3 * * *'");
     run.lock.declare_exclusive(flags, LockedCommandFlags::kTtlAbout);
-    flags.value("--max-hold", run.lock.max_hold, "DURATION",
-                "End a run within this time; SIGTERM comes earlier by -k");
+    flags.value("--max-hold", run.lock.max_hold, "DURATION", "Stop a run so that it ends within this time");
     flags.section("Result options");
     flags.value("--keep", keep, "DURATION", "Keep the result for this long (default: 24h)");
     flags.value("--retries", retries, "N", "Allow this many attempts after the first (default: 3)");

@@ -5,7 +5,7 @@
 #
 #   others     moves the records and keys back and forth twice; the clients' names stay
 #   all        moves all names, also the clients'
-#   kills      does that while one server after another gets SIGKILL, once a second
+#   kills      does that while one server after another gets SIGKILL, each when the one before has caught up
 #   upgrade    stops the servers of OLD_BIN in the middle of a move of the keys, and starts this version
 . "$(dirname "$0")/clusters.sh"
 records=${1:-100000} keys=${2:-100000}
@@ -75,7 +75,7 @@ measure() {
   while [ "$1" = kills ] && kill -0 "$mover" 2>/dev/null; do
     crash server$((killed % 3 + 1))
     start_server $((killed++ % 3 + 1))
-    sleep 1
+    eventually 60 lockctl -q health
   done
   wait "$mover"
   touch stop

@@ -52,7 +52,7 @@ Wrong check_result(const Transition& step) {
   if (!run || run->period_begins != call->period->begins || !step.after.holds().contains(run->token))
     return std::nullopt;
   // A pause keeps the caller from its missed periods, and it gets the result that the current one has.
-  if (job->pause && !call->claim->missed.empty()) return std::nullopt;
+  if (job->is_paused(call->called_at) && !call->claim->missed.empty()) return std::nullopt;
   return "a caller of " + call->name + " has got the result of a period that is being run again";
 }
 

@@ -16,6 +16,9 @@ cd "$directory"
 ip link set lo up
 mount -t tmpfs none /run
 mkdir /run/sshd /run/lock
+# sshd needs its own user, which only the installation of its package would create.
+{ cat /etc/passwd; getent passwd sshd >/dev/null || echo 'sshd:x:65533:65534::/run/sshd:/usr/sbin/nologin'; } >passwd
+mount --bind passwd /etc/passwd
 export LOCKD_ENDPOINTS
 LOCKD_ENDPOINTS=$(lockctl -q dev up --dir . --servers 1)
 for key in host user; do ssh-keygen -q -t ed25519 -N '' -f $key; done

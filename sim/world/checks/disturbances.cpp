@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <cstdlib>
+#include <set>
 
 namespace sim {
 namespace {
@@ -47,6 +48,18 @@ bool Disturbances::are_linked(Place one, Place other) const {
   return one == other || (deployment_.network.carries(one, other) && deployment_.network.carries(other, one));
 }
 
+// Two servers that have both moved lack each other's address until the cluster has adopted one.
+bool Disturbances::are_leaders_linked() const {
+  std::set<Place> places;
+  for (const auto& [group, leader] : leaders_) places.insert(leader);
+  const auto& servers = deployment_.servers;
+  return std::ranges::all_of(places, [&](Place one) {
+    return std::ranges::all_of(places, [&](Place other) {
+      return are_linked(one, other) && servers.at(one).has_route_to(servers.at(other));
+    });
+  });
+}
+
 std::optional<Place> Disturbances::leader_of(host::GroupId group) const {
   const raft::Raft* newest = nullptr;
   Place place = 0;
@@ -86,6 +99,7 @@ void Disturbances::look_at_groups() {
   }
   if (!has_leaders) leaders_.clear();
   set(kNobody, "the cluster had no leader", !has_leaders);
+  set(kNobody, "the leaders of two groups were cut off from each other", !are_leaders_linked());
   set(kNobody, "the leader could not commit", is_any_stalled);
   set(kNobody, "names moved between groups", placement != nullptr && !placement->map.moves.empty());
 }

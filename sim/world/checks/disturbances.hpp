@@ -62,6 +62,7 @@ class Disturbances {
   void look_at_client(const Agent& agent);
   bool is_running(Place place) const;
   bool are_linked(Place one, Place other) const;
+  bool are_leaders_linked() const;
 
   const RunContext& run_;
   const Deployment& deployment_;

@@ -53,7 +53,6 @@ void Experience::on_request(std::uint64_t caller, client::CallId call, const cli
                 machine,
                 base::holds_alternative<client::CloseSession>(request),
                 is_pinned};
-  entry.is_owed = base::get_if<lock::GetBackup>(query) == nullptr;
   pending_.insert_or_assign({caller, call}, entry);
 }
 
@@ -70,7 +69,7 @@ void Experience::on_effects(std::uint64_t caller, const client::Effects& effects
     const auto* reply = base::get_if<lock::Reply>(&finished.outcome);
     // A server that puts a request off has answered it.
     const auto* timed_out = base::get_if<client::TimedOut>(&finished.outcome);
-    if (request.mapped().awaits_servers && request.mapped().is_owed && !(timed_out && timed_out->why) &&
+    if (request.mapped().awaits_servers && !(timed_out && timed_out->why) &&
         now - request.mapped().begun > kAvailabilitySlot)
       on_harm(unanswered(request.mapped(), now));
     end_request(request.mapped(), now, reply != nullptr);
@@ -97,7 +96,7 @@ Harm Experience::unanswered(const Request& request, Time now) {
 std::vector<Harm> Experience::open_requests(Time now) const {
   std::vector<Harm> open;
   for (const auto& [call, request] : pending_) {
-    if (request.awaits_servers && request.is_owed) open.push_back(unanswered(request, now));
+    if (request.awaits_servers) open.push_back(unanswered(request, now));
   }
   return open;
 }

@@ -86,9 +86,6 @@ class Experience {
     Place machine;
     bool is_close;  // It may end without the servers.
     bool is_pinned;
-    // A backup may name a group that does not exist, which a server cannot tell from one that it has yet to
-    // learn of.
-    bool is_owed = true;
   };
   // How long a machine has waited for the servers since their last reply to it, over all of its attempts.
   struct Silence {

@@ -39,10 +39,17 @@ bool has_unknown_position(const LocalGroups& groups, const lock::Request& reques
          });
 }
 
+bool is_backup_of_unknown_group(const LocalGroups& groups, const lock::Request& request) {
+  const auto* backup = lock::query_in<lock::GetBackup>(request);
+  return backup != nullptr && !groups.knows(backup->group);
+}
+
 }  // namespace
 
 void Router::start() {
-  if (!call_.groups().lacks_group_of_session(call_.request())) return route();
+  const auto& groups = call_.groups();
+  if (!groups.lacks_group_of_session(call_.request()) && !is_backup_of_unknown_group(groups, call_.request()))
+    return route();
   // After any linearizable query, this server's map is at least as new as it was when the query began.
   call_.side_request(
       GroupId(0), lock::Query(lock::GetSettings{}), server_identity(), [this](const lock::Reply& reply) {
@@ -58,8 +65,9 @@ void Router::route() {
   if (cannot_resume) drop_watch_position(request);
   if (!call_.groups().has_several()) return call_.submit(GroupId(0), call_.message().pass_on);
   if (lock::admin_in<lock::TakeSnapshot>(request)) return take_local_snapshots(call_);
-  if (const auto* backup = lock::query_in<lock::GetBackup>(request);
-      backup != nullptr && call_.is_removed(backup->group))
+  const auto* backup = lock::query_in<lock::GetBackup>(request);
+  if (is_backup_of_unknown_group(call_.groups(), request) ||
+      (backup != nullptr && call_.is_removed(backup->group)))
     return call_.reply(refusal(lock::Code::no_such_group, backup->group));
   if (spans_groups(call_.groups().map(), request)) {
     scatter_gather_.emplace(call_);

@@ -217,6 +217,12 @@ Sequence end_session(Context& ctx, SessionId id, EndReason reason) {
   const bool has_expired = reason == EndReason::session_expired;
   announce_end(ctx, id, session, reason);
   ctx.out.events.push_back(SessionEnded{id, has_expired});
+  // The end of the entry converts replies to the client's clock only for sessions that still exist.
+  if (session.client_clock && !ctx.shards.group()) {
+    for (Answer& answer : ctx.out.answers) {
+      if (answer.session == id) shift_times(answer.reply, *session.client_clock);
+    }
+  }
   for (const auto& [sequence, request] : session.waiting) {
     withdraw(ctx, request);
     ctx.out.answers.push_back({std::nullopt, id, sequence, SessionExpired{}});

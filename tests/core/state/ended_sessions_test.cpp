@@ -386,6 +386,21 @@ TEST(AdoptedSession, IsStillRenewedInTheGroupsThatAreRemovedLater) {
               testing::Contains(GroupId(2)));
 }
 
+TEST(AdoptedSession, GetsAGrantOnItsOwnClockFromTheEntryThatClosesIt) {
+  StagedGroups groups;
+  const auto session = groups[1].open(kTtl);
+  groups[0].pass(kTtl / 2);
+  groups.remove_groups();
+  groups.deliver_all();
+  const auto renewed = base::get<KeptAlive>(groups[0].apply(KeepAlive{session})).lease.stamp;
+  ASSERT_LT(renewed, groups[0].now);
+  const Sequenced request{session, Sequence(1), Sequence(), detached("a", kTtl)};
+  const auto applied = groups[0].machine.apply(groups[0].now, {request, CloseSession{session}});
+  const auto& lease = base::get<Granted>(applied.answers.at(0).reply).lease;
+  EXPECT_EQ(lease.stamp, renewed);
+  EXPECT_EQ(lease.end, renewed + kTtl);
+}
+
 TEST(UsedNames, AreListedOnlyWhileTheyAreFew) {
   for (const auto& [count, padding] : {std::pair(16, 0u), {2, 252u}}) {
     const auto name_of = [size = padding](int number) {

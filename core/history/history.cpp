@@ -91,8 +91,8 @@ std::optional<Recorded> given_up(Recorded waited, std::int64_t end_ns) {
 }
 
 // A request may have stood before others until it was refused: if it was told so, if its account lost the
-// right, if its owner got some of its names, if it was detached and its session expired, or if its job was
-// paused.
+// right, if its owner got some of its names, if its connection closed, if it was detached and its session
+// expired, or if its job was paused.
 std::optional<Recorded> ended_in_line(const Recorded& recorded) {
   const auto* operation = base::get_if<lock::Operation>(&recorded.question);
   if (!operation || !recorded.reply || !recorded.end_ns) return std::nullopt;
@@ -103,7 +103,8 @@ std::optional<Recorded> ended_in_line(const Recorded& recorded) {
       base::holds_alternative<lock::SessionExpired>(*recorded.reply) && !is_bound(*operation);
   const bool is_paused_claim = ended_by_pause(recorded) && base::get<lock::Once>(*operation).claim;
   const bool has_waited = refused && !ended_by_pause(recorded) &&
-                          (recorded.queued_ns || refused->code == lock::Code::holds_some_names);
+                          (recorded.queued_ns || refused->code == lock::Code::holds_some_names ||
+                           refused->code == lock::Code::waiter_disconnected);
   return lost_right || has_waited || expired || is_paused_claim ? given_up(recorded, *recorded.end_ns)
                                                                 : std::nullopt;
 }

@@ -95,6 +95,11 @@ TEST(History, WritesAWaitThatEndedBecauseItsOwnerGotSomeNamesAsNotGranted) {
   EXPECT_EQ(line(acquire_operation(), refused), line(acquire_operation(), lock::Cancelled{}));
 }
 
+TEST(History, WritesAWaitThatEndedWithItsConnectionAsNotGranted) {
+  const auto refused = refusal(lock::Code::waiter_disconnected);
+  EXPECT_EQ(line(acquire_operation(), refused), line(acquire_operation(), lock::Cancelled{}));
+}
+
 TEST(History, WritesTheWaitOfARequestWhoseOwnerGotTheLockBeforeItsRenewal) {
   const auto acquire = acquire_operation(true, lock::Millis(500));
   const auto lines_of = [&](bool has_waited) {

@@ -26,6 +26,10 @@ std::string fault_of(const lock::Health& health) {
 
 }  // namespace
 
+std::uint64_t serving_leader(const lock::Health& health) {
+  return health.state && health.state->service() == lock::Service::none ? 0 : health.leader;
+}
+
 Monitor::Monitor(Shared& shared, Config config, Ports ports)
     : shared_(shared),
       config_(std::move(config)),
@@ -108,8 +112,7 @@ void Monitor::on_reply(Probe& probe, const client::Finished& finished) {
   const auto* health = reply ? base::get_if<lock::Health>(reply) : nullptr;
   const bool is_own = &probe == &self_;
   if (health && (is_own || health->cluster == self_.health->cluster)) {
-    // A server that can serve nothing counts as one without a leader.
-    const auto leader = health->state && health->state->service() == lock::Service::none ? 0 : health->leader;
+    const auto leader = serving_leader(*health);
     const bool is_new_leader = leader != 0 && (!probe.health || probe.health->leader != leader);
     probe.health = *health;
     probe.health->leader = leader;

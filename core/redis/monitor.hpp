@@ -32,6 +32,9 @@ namespace redis {
 
 struct Shared;
 
+// Returns the leader's id, or 0 if there is none. A server that can serve nothing counts as one without.
+std::uint64_t serving_leader(const lock::Health& health);
+
 class Monitor {
  public:
   // The monitor measures these times in ticks of its own timer. A delay of its own thread, such as a pause of

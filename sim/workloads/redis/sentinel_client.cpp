@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <utility>
 
+#include "core/redis/monitor.hpp"
+
 namespace sim {
 namespace {
 
@@ -37,9 +39,11 @@ void SentinelClient::poll_server() {
   driver_->begin(lock::Query(lock::GetHealth{}), std::nullopt, [this](const client::Finished& finished) {
     is_polling_ = false;
     const auto* health = redis::reply_as<lock::Health>(finished);
-    const bool is_same = health && health->leader == health_.leader && health->term == health_.term;
-    stable_steps_ = is_same ? stable_steps_ + 1 : 0;
-    if (health) health_ = *health;
+    if (!health) return void(stable_steps_ = 0);
+    const auto leader = redis::serving_leader(*health);
+    stable_steps_ = leader == health_.leader && health->term == health_.term ? stable_steps_ + 1 : 0;
+    health_ = *health;
+    health_.leader = leader;
   });
 }
 

@@ -42,10 +42,10 @@ void Supervisor::watch(std::function<void(const CommandEnd&)> done) {
 }
 
 void Supervisor::start_command() {
-  command_.start([this] {
+  command_.start(lifeline_.guard([this] {
     receive();
     finish_if_over();
-  });
+  }));
 }
 
 void Supervisor::on_renewal() {

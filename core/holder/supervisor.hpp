@@ -6,6 +6,7 @@
 #include <optional>
 #include <string>
 
+#include "core/base/lifeline.hpp"
 #include "core/holder/command.hpp"
 #include "core/holder/lease_watch.hpp"
 #include "core/holder/outcome.hpp"
@@ -70,6 +71,7 @@ class Supervisor {
   bool is_taken_ = false;
   bool waits_for_stuck_ = false;  // The guard no longer reads messages.
   bool is_over_ = false;
+  base::Lifeline lifeline_;  // The command may outlive this object, and still have a report to deliver.
 };
 
 }  // namespace holder

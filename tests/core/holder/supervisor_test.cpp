@@ -23,6 +23,18 @@ TEST(Supervisor, ReportsALossIfItTerminatedTheCommandInPlaceOfAStarvedGuard) {
   EXPECT_TRUE(end.value().lost);
 }
 
+TEST(Supervisor, ReadsNoReportAfterItsDestruction) {
+  FakeLoop loop;
+  FakeCommand command;
+  const Lease lease{[] { return Instant{15s}; }};
+  std::optional<Supervisor> supervisor;
+  supervisor.emplace(loop, command, lease, Supervisor::Config{15s, {4s, 1s}}, [](const Notice&) {});
+  supervisor->start([](const CommandEnd&) {});
+  supervisor.reset();
+  command.send(NotStarted{2});
+  EXPECT_TRUE(command.receive());
+}
+
 // The watchdog reports the status of a command that the guard has already reaped as SIGKILL.
 TEST(Supervisor, KeepsTheResultIfOnlyTheMaximumHoldTimeEndsTheWaitForLeftovers) {
   for (const bool is_at_max_hold : {true, false}) {

@@ -263,13 +263,19 @@ TEST(HttpKeys, ApplyARequestOnceAtAnyServer) {
   const auto key = keyed("acquire", three, leader);
   const auto first = three.call("POST", lock_path("a"), R"({"lease": "50s"})", key, leader);
   ASSERT_EQ(first.status, 200u) << first.body;
+  // The lease ages until it differs from a new one. The write puts that time into the log.
+  const auto left_ms = [&] {
+    return three.call("GET", lock_path("a"), "", {}, leader).json()["holders"][0]["left_ms"].get<int>();
+  };
+  while (left_ms() >= first.json()["left_ms"].get<int>() - 20) continue;
+  ASSERT_EQ(three.call("POST", lock_path("b"), R"({"lease": "50s"})", {}, leader).status, 200u);
   three.kill(leader);
   const auto again = three.call("POST", lock_path("a"), R"({"lease": "50s"})", key, other);
   ASSERT_EQ(again.status, 200u) << again.body;
   EXPECT_EQ(again.json()["token"], first.json()["token"]);
   EXPECT_EQ(again.json()["entries"], 1);
   // The remaining lease is that of the first grant.
-  EXPECT_LE(again.json()["left_ms"], first.json()["left_ms"]);
+  EXPECT_LT(again.json()["left_ms"], first.json()["left_ms"]);
   auto second_key = key;
   second_key["Idempotency-Key"] = "release";
   for (int i = 0; i < 2; ++i)

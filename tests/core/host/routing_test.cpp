@@ -10,10 +10,13 @@ namespace {
 
 TEST_F(RemoteGroup, ConvertsTheLeaseOfAGrantThatACancelReports) {
   add_group();
-  // The clock of the idle first group falls behind when its leader changes.
-  cluster.run(8s);
-  reply_to(1, lock::Admin(lock::TransferLeadership{NodeId(2), GroupId(0)}));
-  cluster.run(100ms);
+  // The clock of group 1 falls behind while that group has no leader.
+  cluster.is_lost = [](NodeId, const std::string& frame) {
+    return wire::type_of_frame(frame) == wire::FrameType::group;
+  };
+  cluster.run(20s);
+  cluster.is_lost = {};
+  cluster.run(3s);
   const auto session = open_near(1, "a");
   auto acquire = lock_of("z");
   acquire.detached = lock::Millis(5'000);
@@ -21,6 +24,7 @@ TEST_F(RemoteGroup, ConvertsTheLeaseOfAGrantThatACancelReports) {
   const lock::Sequenced cancel{session, lock::Sequence(2), {}, lock::Cancel{lock::Sequence(1), "z"}};
   const auto second = base::get<lock::Granted>(reply_to(1, lock::Command(cancel)));
   EXPECT_LE(second.lease.end, first.lease.end + lock::Millis(10));
+  EXPECT_GE(second.lease.end + lock::Millis(10), first.lease.end);
 }
 
 TEST_F(RemoteGroup, MayHaveGrantedAWaiterWhoseSessionEndedWhileItMoved) {

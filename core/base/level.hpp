@@ -7,8 +7,8 @@ namespace base {
 
 struct LevelKind;
 // A level defines the effect of each log entry, the commands, fields and messages, and the default limits. A
-// program supports every level up to its newest. A cluster runs at one level, which is replicated state
-// (raft::Configuration::level) and rises once every member supports the next.
+// cluster runs at one level, which is replicated state (raft::Configuration::level) and rises once every member
+// supports the next. A program replays stored entries of every level up to its newest.
 using Level = Id<LevelKind>;
 
 // Version 0.1.0 (83c91c0) has this level. A released level never changes, nor does a byte of its snapshots.
@@ -19,8 +19,14 @@ inline constexpr Level kLevelSecond{2};
 inline constexpr Level kLevelThird{3};
 // Version 0.4.0 (6609a03) has this level.
 inline constexpr Level kLevelFourth{4};
-// Version 0.5.0 (a92921a) has this level.
+// Versions 0.5.0 (a92921a) and 0.6.0 (16838aa) have this level.
 inline constexpr Level kLevelFifth{5};
-inline constexpr Level kLevelNewest = kLevelFifth;
+// This level is not released yet.
+inline constexpr Level kLevelSixth{6};
+inline constexpr Level kLevelNewest = kLevelSixth;
+
+// Every client and server that this program talks to supports this level. A leader raises a lower level to it
+// with its first entry.
+inline constexpr Level kLevelBaseline = kLevelFifth;
 
 }  // namespace base

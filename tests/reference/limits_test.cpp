@@ -182,7 +182,7 @@ Table connection_limits() {
       {"Payload of a hello", as_size, "net/server/server.cpp", "kHelloBytesMax"},
       {"Payload of a request", as_size, frame, "kClientPayloadBytesMax"},
       {"Payload of any other frame", as_size, frame, "kPayloadBytesMax"},
-      {"Message in several frames, from feature level 3", as_size, frame, "kMessageBytesMax"},
+      {"Message in several frames", as_size, frame, "kMessageBytesMax"},
       {"Unread replies of one client; above a quarter, large reads wait", as_size, server,
        "client_unsent_bytes_max"},
       {"Memory for the clients of all ports", as_size, server, "clients_held_bytes_max"},

@@ -25,7 +25,7 @@ std::string Schema::join(const Row& parts) {
 }
 
 std::string Schema::level_mark(base::Level since) {
-  return since == base::kLevelFirst ? "" : " [" + std::to_string(since.value) + "]";
+  return since <= base::kLevelBaseline ? "" : " [" + std::to_string(since.value) + "]";
 }
 
 std::string Schema::text_of(const std::vector<Field>& fields, const std::string& names) {

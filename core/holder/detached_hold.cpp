@@ -14,15 +14,8 @@ void release_entry(client::Driver& driver, const Grant& grant, Duration within,
     const auto end = is_over ? dismiss_session : close_session;
     end(driver, [done, is_over] { done(is_over); });
   };
-  const lock::Release whole{grant.name, grant.granted.token};
-  driver.begin(lock::Operation(lock::Release{whole.name, whole.token, grant.entry, has_failed}), within,
-               [&driver, whole, within, close,
-                is_reentry = grant.granted.entries > 1](const client::Finished& finished) {
-                 const auto* refused = reply_as<lock::Refused>(finished.outcome);
-                 if (!refused || refused->kind() != lock::RefusalKind::unsupported || is_reentry)
-                   return close(finished);
-                 driver.begin(lock::Operation(whole), within, close);
-               });
+  const lock::Release release{grant.name, grant.granted.token, grant.entry, has_failed};
+  driver.begin(lock::Operation(release), within, close);
 }
 
 }  // namespace holder

@@ -8,7 +8,7 @@
 namespace holder {
 
 // Releases only the entry of this grant, and closes the session if a server replies. `done` learns whether
-// the entry is gone. Level 1 can release only whole holds, so there a re-acquired hold ends with its lease.
+// the entry is gone.
 void release_entry(client::Driver& driver, const Grant& grant, Duration within,
                    std::function<void(bool is_gone)> done, bool has_failed = false);
 

@@ -146,12 +146,7 @@ void LeaseRenewer::explain_end() {
                     return renew();
                   }
                   const auto* last = last_event_of(config_.grant.granted.token, finished.outcome);
-                  // An older lockctl does not announce its release. It is taken for the script's own, unless
-                  // the script has to be stopped when in doubt.
-                  const bool is_own = has_given_up_entry_
-                                          ? !is_loss(last)
-                                          : last != nullptr && last->is_unannounced && !config_.kills;
-                  is_own ? finish() : on_ended(why_ended(last));
+                  has_given_up_entry_ && !is_loss(last) ? finish() : on_ended(why_ended(last));
                 }));
 }
 

@@ -4,8 +4,6 @@
 #include <memory>
 #include <utility>
 
-#include "core/base/level.hpp"
-
 namespace holder {
 namespace {
 
@@ -74,16 +72,6 @@ void release_hold(client::Driver& driver, const Grant& grant, const CommandOutco
     on_finished(finished);
     driver.begin(client::CloseSession{}, kCleanupTimeout, on_finished);
   });
-}
-
-void confirm_break(client::Driver& driver, const std::string& name, lock::Token token, Done done) {
-  driver.begin(lock::Admin(lock::GetMembers{}), kCleanupTimeout,
-               [&driver, name, token, done = std::move(done)](const client::Finished& finished) {
-                 const auto* members = reply_as<lock::Members>(finished.outcome);
-                 if (!members || members->level > base::kLevelFirst) return done();
-                 driver.begin(lock::Operation(lock::Release{name, token}), kCleanupTimeout,
-                              [&driver, done](const client::Finished&) { close_session(driver, done); });
-               });
 }
 
 }  // namespace holder

@@ -2,7 +2,6 @@
 #pragma once
 
 #include <cstdint>
-#include <string>
 
 #include "core/holder/confirmation.hpp"
 #include "core/holder/supervisor.hpp"
@@ -21,15 +20,11 @@ enum class Release : std::uint8_t {
   done,         // The hold is released, has ended with its session, or is left to reach its maximum time.
   unreachable,  // The hold expires with its lease.
   unconfirmed,  // A server has the request, but has not replied in time.
-  not_held,     // The hold ended before the command did. The caller must call confirm_break().
+  not_held,     // The hold ended before the command did.
 };
 
 // Releases the entry of the grant, and closes the session.
 void release_hold(client::Driver& driver, const Grant& grant, const CommandOutcome& outcome, Instant now,
                   std::function<void(Release)> done);
-
-// At level 1 the end of a broken hold must be confirmed with its token, through a new session. From level 2
-// the Leave confirms it, and a Release would affect the enclosing hold.
-void confirm_break(client::Driver& driver, const std::string& name, lock::Token token, Done done);
 
 }  // namespace holder

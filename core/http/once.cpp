@@ -126,8 +126,7 @@ bool take_unclaimed_period(OnceRequest& request) {
 // Returns false if the request cannot be repeated without its claim.
 bool drop_claim(OnceRequest& request, const lock::Refused* refused) {
   if (!request.claim || !client::lacks_period_state(refused)) return false;
-  if (request.catches_up && (refused->code != lock::Code::job_not_listed || !take_unclaimed_period(request)))
-    return false;
+  if (request.catches_up && !take_unclaimed_period(request)) return false;
   request.claim.reset();
   request.keep = keep_of(*request.period);
   return true;

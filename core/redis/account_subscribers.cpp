@@ -15,7 +15,7 @@ constexpr std::size_t kStepsPerPattern = 16;
 // A client of the native protocol can name any event.
 constexpr std::size_t kEventNameBytesMax = 32;
 
-// Only the Redis ports of a cluster at level 3 name the events of their writes.
+// A write through another port may name no events.
 std::string_view events_of(const lock::Change& change) {
   if (!change.events.empty()) return change.events;
   return change.what == "written" ? "set" : change.what == "erased" ? "del" : "expired";

@@ -17,7 +17,7 @@ struct KeysRead {
     lock::KeyRead condition;  // holds until the key is written
   };
   std::map<std::string, Key> keys = {};
-  // False below level 3, for keys of several groups, and for more values than fit into one reply.
+  // False for keys of several groups, and for more values than fit into one reply.
   bool is_snapshot = true;
   std::optional<Reply> failure = {};
 };

@@ -12,11 +12,6 @@ bool is_loopback(const std::string& host) {
   return host.starts_with("127.") || host == "::1" || host == "localhost";
 }
 
-// Version 0.2.0 may serve Redis clients, but cannot report where.
-bool has_unreported_port(const lock::Health& health) {
-  return health.version.starts_with("0.2.");
-}
-
 // Returns an empty text if the server is in service, or only lacks a leader.
 std::string fault_of(const lock::Health& health) {
   if (!health.state || health.state->service() != lock::Service::none) return {};
@@ -151,12 +146,7 @@ std::vector<Sentinel::Peer> Monitor::list_peers() const {
   for (const auto& [member, peer] : peers_) {
     // A server that has moved finds itself among the members under its other address.
     if (!peer.health || peer.health->node == self_.health->node) continue;
-    if (const auto address = address_of(peer)) {
-      peers.push_back({peer.health->node, *address, is_up(peer)});
-    } else if (const auto at = parse_address(member); at && has_unreported_port(*peer.health)) {
-      if (at->host != config_.address.host)
-        peers.push_back({peer.health->node, {at->host, config_.address.port}, is_up(peer), true});
-    }
+    if (const auto address = address_of(peer)) peers.push_back({peer.health->node, *address, is_up(peer)});
   }
   std::ranges::sort(peers, {}, &Sentinel::Peer::id);
   return peers;
@@ -169,13 +159,11 @@ std::optional<Sentinel::Master> Monitor::choose_master(const std::vector<Sentine
                               config_.is_address_guessed && own.members.size() == 1};
   if (own.leader == own.node) return self;
   const auto leader = std::ranges::find(peers, own.leader, &Sentinel::Peer::id);
-  if (leader != peers.end() && !leader->is_address_guessed)
-    return Sentinel::Master{leader->id, leader->address};
+  if (leader != peers.end()) return Sentinel::Master{leader->id, leader->address};
   const auto is_awaited = [&](const auto& peer) { return !peer.second.health && is_up(peer.second); };
   if (std::ranges::any_of(peers_, is_awaited)) return std::nullopt;
   for (const auto& peer : peers) {
-    if (peer.id < own.node && peer.is_up && !peer.is_address_guessed)
-      return Sentinel::Master{peer.id, peer.address};
+    if (peer.id < own.node && peer.is_up) return Sentinel::Master{peer.id, peer.address};
   }
   return self;
 }

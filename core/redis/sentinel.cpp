@@ -87,9 +87,7 @@ std::vector<Sentinel::Peer> Sentinel::replicas() const {
   if (!view_.master) return {};
   auto servers = view_.peers;
   servers.push_back({view_.id, view_.address, view_.is_healthy});
-  std::erase_if(servers, [&](const Peer& server) {
-    return server.is_address_guessed || server.address == view_.master->address;
-  });
+  std::erase_if(servers, [&](const Peer& server) { return server.address == view_.master->address; });
   std::ranges::sort(servers, {}, &Peer::id);
   return servers;
 }

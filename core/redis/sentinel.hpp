@@ -26,7 +26,6 @@ class Sentinel {
     std::uint64_t id = 0;
     ServerAddress address = {};
     bool is_up = false;
-    bool is_address_guessed = false;  // it is then listed only as a sentinel
   };
   struct View {
     std::uint64_t id = 0;  // of this server

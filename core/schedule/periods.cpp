@@ -55,8 +55,7 @@ lock::PeriodClaim claim_of(const Schedule& schedule, const lock::Period& current
 }
 
 bool lacks_period_state(const lock::Refused* refused) {
-  return refused != nullptr &&
-         (refused->kind() == lock::RefusalKind::unsupported || refused->code == lock::Code::job_not_listed);
+  return refused != nullptr && refused->code == lock::Code::job_not_listed;
 }
 
 WantedPeriods wanted_periods(const Schedule& schedule, WallSeconds now,
@@ -75,14 +74,8 @@ WantedPeriods wanted_periods(const Schedule& schedule, WallSeconds now,
   return wanted;
 }
 
-// Below level 3, all callers of a period must request the same time. So this uses the end that 0.2.0 computes
-// before a clock change, unless the outcome would then expire during its period.
-lock::Millis keep_of(const Schedule& schedule, const lock::Period& period) {
-  const auto keep_for = [&](std::int64_t ends) {
-    return lock::Millis(2 * (ends - period.begins)) + std::chrono::hours(1);
-  };
-  auto keep = keep_for(schedule.legacy_next(period.begins / 1000) * 1000);
-  if (keep < lock::Millis(period.ends - period.begins)) keep = keep_for(period.ends);
+lock::Millis keep_of(const lock::Period& period) {
+  const auto keep = lock::Millis(2 * (period.ends - period.begins)) + std::chrono::hours(1);
   return std::min<lock::Millis>(keep, lock::Limits().record_ttl_max);
 }
 

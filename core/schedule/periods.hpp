@@ -22,8 +22,8 @@ std::vector<lock::PeriodSpan> periods_before(const Schedule& schedule, const loc
 lock::PeriodClaim claim_of(const Schedule& schedule, const lock::Period& current, bool catch_up,
                            std::optional<lock::Millis> grace);
 
-// Returns whether a claim was refused because the cluster cannot keep the state of the job's periods. The
-// caller then requests the periods of wanted_periods() one by one, without a claim.
+// Returns whether a claim was refused because the job cannot be listed. The caller then requests the periods
+// of wanted_periods() one by one, without a claim.
 bool lacks_period_state(const lock::Refused* refused);
 
 struct WantedPeriods {
@@ -37,7 +37,7 @@ WantedPeriods wanted_periods(const Schedule& schedule, WallSeconds now,
                              bool last_ran_here = false);
 
 // Returns how long the outcome is kept: beyond the next period, so that `lockctl status` can show it.
-lock::Millis keep_of(const Schedule& schedule, const lock::Period& period);
+lock::Millis keep_of(const lock::Period& period);
 
 // Returns whether a granted run is skipped, because its period ended while the caller waited.
 bool is_skipped(const Schedule& schedule, WallSeconds now, const lock::Period& period, bool catch_up);

@@ -80,7 +80,7 @@ base::Result<Schedule> Schedule::parse(const std::string& text, Zone zone) {
 
 // Returns the moments at which the job is started for a matching local time. A wildcard job starts whenever
 // the clock shows that time. Any other job starts once: at the first occurrence, or when the time is skipped.
-std::vector<WallSeconds> Schedule::starts_of(LocalSeconds local, Rules rules) const {
+std::vector<WallSeconds> Schedule::starts_of(LocalSeconds local) const {
   const auto before = local - zone_.offset(local - kSecondsPerDay);
   const auto after = local - zone_.offset(local + kSecondsPerDay);
   if (before == after) return {before};
@@ -89,7 +89,6 @@ std::vector<WallSeconds> Schedule::starts_of(LocalSeconds local, Rules rules) co
     if (time + zone_.offset(time) == local) starts.push_back(time);
   }
   if (crontab_.any_hour()) return starts;
-  if (rules == Rules::legacy) return {zone_.instant(local)};
   if (crontab_.any_minute() || before - after >= kClockChangeMax || after - before > kClockChangeMax)
     return starts;
   return {starts.empty() ? clock_change(zone_, after, before) : starts.front()};
@@ -97,7 +96,7 @@ std::vector<WallSeconds> Schedule::starts_of(LocalSeconds local, Rules rules) co
 
 // Returns the nearest scheduled time after `time` if `direction` is 1, or before it if that is -1. Near a
 // clock change, local times are not in the order of their starts, so several are candidates.
-WallSeconds Schedule::search(WallSeconds time, int direction, Rules rules) const {
+WallSeconds Schedule::search(WallSeconds time, int direction) const {
   if (is_length())
     return (direction > 0 ? floor_of(time, length_) + 1 : floor_of(time - 1, length_)) * length_;
   const auto is_beyond = [direction](std::int64_t a, std::int64_t b) { return (a - b) * direction > 0; };
@@ -106,7 +105,7 @@ WallSeconds Schedule::search(WallSeconds time, int direction, Rules rules) const
   LocalSeconds limit = local + direction * kSearchMax;
   while (is_beyond(limit, local)) {
     local = crontab_.match(local, direction).value_or(limit);
-    for (const auto start : starts_of(local, rules)) {
+    for (const auto start : starts_of(local)) {
       if (!is_beyond(start, time) || (nearest && !is_beyond(*nearest, start))) continue;
       nearest = start;
       limit = start + offset_near(zone_, start, -direction);
@@ -123,7 +122,7 @@ int Schedule::calls_at(WallSeconds edge) const {
   const auto shown = edge + zone_.offset(edge);
   for (auto local = crontab_.match(edge - 1 + zone_.offset(edge - 1), 1); local && *local <= shown;
        local = crontab_.match(*local, 1))
-    calls += static_cast<int>(std::ranges::count(starts_of(*local, Rules::cron), edge));
+    calls += static_cast<int>(std::ranges::count(starts_of(*local), edge));
   return std::max(calls, 1);
 }
 

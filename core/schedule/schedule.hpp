@@ -19,10 +19,8 @@ class Schedule {
   static base::Result<Schedule> from_text(const std::string& text, const FindZone& find_zone);
 
   // Return the last scheduled time up to `time`, and the first one after it.
-  WallSeconds last(WallSeconds time) const { return search(time + 1, -1, Rules::cron); }
-  WallSeconds next(WallSeconds time) const { return search(time, 1, Rules::cron); }
-  // Returns the first scheduled time after `time` as version 0.2.0 computes it.
-  WallSeconds legacy_next(WallSeconds time) const { return search(time, 1, Rules::legacy); }
+  WallSeconds last(WallSeconds time) const { return search(time + 1, -1); }
+  WallSeconds next(WallSeconds time) const { return search(time, 1); }
   // Returns how often cron starts the job at this scheduled time: once for each time that a clock change has
   // skipped, and once if the time itself matches.
   int calls_at(WallSeconds edge) const;
@@ -46,13 +44,10 @@ class Schedule {
   const std::string& warning() const { return warning_; }
 
  private:
-  // 0.2.0 moves a skipped time later by the gap, and takes `*` into account only in the hour field.
-  enum class Rules : std::uint8_t { cron, legacy };
-
   // For a length, returns the fields that mean the same in UTC, if there are any.
   std::optional<Crontab> fields() const;
-  std::vector<WallSeconds> starts_of(LocalSeconds local, Rules rules) const;
-  WallSeconds search(WallSeconds time, int direction, Rules rules) const;
+  std::vector<WallSeconds> starts_of(LocalSeconds local) const;
+  WallSeconds search(WallSeconds time, int direction) const;
 
   std::string text_;
   std::string warning_;

@@ -7,8 +7,7 @@ if(LOCKD_STATIC)
 endif()
 
 # The library is shared because a static one would expose all its symbols, including Boost.Asio's, to the program.
-add_library(lockd_client SHARED client.cpp client_thread.cpp owner_process.cpp released_symbols.cpp
-  tls_library.cpp)
+add_library(lockd_client SHARED client.cpp client_thread.cpp owner_process.cpp tls_library.cpp)
 add_library(lockd::client ALIAS lockd_client)
 target_compile_features(lockd_client PUBLIC cxx_std_20)
 target_include_directories(lockd_client PRIVATE ${PROJECT_SOURCE_DIR} PUBLIC
@@ -19,7 +18,7 @@ target_link_options(lockd_client PRIVATE LINKER:--version-script=${CMAKE_CURRENT
 if(NOT LOCKD_SANITIZE)
   target_link_options(lockd_client PRIVATE LINKER:-z,defs)
 endif()
-# The soname is that of the first release with the library: programs that were linked against it keep working.
+# The soname stays the same, so that programs that were linked against 0.6.0 keep working.
 set_target_properties(lockd_client PROPERTIES OUTPUT_NAME lockd EXPORT_NAME client
   VERSION ${PROJECT_VERSION} SOVERSION 0.2
   LINK_DEPENDS ${CMAKE_CURRENT_SOURCE_DIR}/exports.map)

@@ -213,9 +213,6 @@ Task LockctlProcess::release(holder::RunEnd& end) {
   co_await agent_.until_true(step_is_done_);
   check_run_outcome();
   end = holder::run_end_of(outcome, released);
-  if (released != holder::Release::not_held) co_return;
-  holder::confirm_break(driver_, command_.name, command_.token, next_step());
-  co_await agent_.until_true(step_is_done_);
 }
 
 // The transition checks show what the servers make of a failed release.

@@ -6,7 +6,6 @@
 #   others     moves the records and keys back and forth twice; the clients' names stay
 #   all        moves all names, also the clients'
 #   kills      does that while one server after another gets SIGKILL, each when the one before has caught up
-#   upgrade    stops the servers of OLD_BIN in the middle of a move of the keys, and starts this version
 . "$(dirname "$0")/clusters.sh"
 records=${1:-100000} keys=${2:-100000}
 PATH=$PATH:$root/build/release
@@ -15,14 +14,13 @@ choose_ports
 export LOCKD_ENDPOINTS=$(address 1 2 3)
 cd "$directory"
 
-# start_server SERVER [PROGRAM]
-start_server() { start_lockd "$1" "${2:-lockd}" --bootstrap "$LOCKD_ENDPOINTS"; }
+start_server() { start_lockd "$1" lockd --bootstrap "$LOCKD_ENDPOINTS"; }
 
 fill() {
   local first
   [ ! -d data1 ] || crash server{1,2,3}
   rm -rf data?
-  for server in 1 2 3; do start_server "$server" "$@"; done
+  for server in 1 2 3; do start_server "$server"; done
   eventually 30 lockctl kv put ready yes
   lockctl kv rm ready >/dev/null
   lockctl -q limits records=4000000 >/dev/null
@@ -92,26 +90,6 @@ kills() {
   fill
   measure kills ''
   echo "         $killed servers were killed"
-}
-
-has_moved_keys() { lockctl groups -o json | json_is '.[1].records > 0'; }
-upgrade() {
-  fill "${OLD_BIN:?name the directory with the programs of 0.2.0}/lockd"
-  "$OLD_BIN/lockctl" -q groups move kv: 1 2>/dev/null &
-  poll_interval=0 eventually 60 has_moved_keys
-  kill $!
-  crash server{1,2,3}
-  for server in 1 2 3; do start_server "$server" "$OLD_BIN/lockd"; done
-  eventually 60 has_moved_keys
-  echo "upgrade  0.2.0 has stopped with $(lockctl groups -o json | jq -s '.[1].records') of $keys keys in group 1"
-  for server in 1 2 3; do
-    crash "server$server"
-    start_server "$server"
-    eventually 120 lockctl -q health
-  done
-  lockctl --timeout 1m kv put k0000001 new >/dev/null
-  verify
-  echo "         after the upgrade, group 1 has $(lockctl groups -o json | jq -s '.[1].records')"
 }
 
 for part in ${PARTS:-others all kills}; do "$part"; done

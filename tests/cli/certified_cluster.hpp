@@ -58,7 +58,7 @@ class CertifiedCluster : public testing::Test {
   }
   testing::AssertionResult start_alone(const Arguments& more = {}) {
     start(1, place_of(1) + flags_of("server") + Arguments{"--bootstrap", address(1)} + more);
-    return logs(1, "feature level is now 5");
+    return logs(1, "feature level is now 6");
   }
 
   world::Outcome run(const Arguments& command, world::Environment environment = {}) const {

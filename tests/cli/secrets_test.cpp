@@ -58,7 +58,7 @@ class Secrets : public CertifiedCluster {
 
 TEST_F(Secrets, PemTextServesLockdLockctlAndTheCommandsThatItRuns) {
   start(1, place_of(1) + Arguments{"--bootstrap", address(1)}, variables_of("server"));
-  ASSERT_TRUE(logs(1, "feature level is now 5"));
+  ASSERT_TRUE(logs(1, "feature level is now 6"));
   auto variables = variables_of("alice");
   const Arguments nested{"run", "deploy", "--", world::lockctl(), "access"};
   const auto by_variables = run(Arguments{world::lockctl()} + nested, variables);
@@ -77,7 +77,7 @@ TEST_F(Secrets, ChangedPemTextInTheConfigurationFileIsReloaded) {
   configure("server");
   start(1, place_of(1) + Arguments{"--bootstrap", address(1), "--ca", file("server.ca"), "--config",
                                    file("lockd.toml")});
-  ASSERT_TRUE(logs(1, "feature level is now 5"));
+  ASSERT_TRUE(logs(1, "feature level is now 6"));
   issue("renewed", with_both_usages(host_));
   configure("renewed");
   servers_.at(1)->signal(SIGHUP);

@@ -52,23 +52,18 @@ run_checks() {
   unset LOCKD_ENDPOINTS
 }
 
-# A program of a release finds the lock `taken` held. Before 0.4.0, it ignores LOCKD_NS.
-run_released_programs() {
-  local commit expected flags namespace=team
+# A program that was compiled with the header of 0.6.0 finds the lock `taken` held.
+run_released_program() {
   LOCKD_ENDPOINTS=$(lockctl -q dev up --servers 1 --dir .)
   export LOCKD_ENDPOINTS
   lockctl acquire -t 1h taken >/dev/null
-  for commit in c2c429b c1d0e16 6609a03 a92921a; do
-    mkdir -p "$commit/lockd"
-    cp "$root/tests/released/$commit/client.hpp.txt" "$commit/lockd/client.hpp"
-    flags=() expected='not held,held'
-    [ $commit = c2c429b ] || flags=(-DHAS_REFUSAL) expected+=,held,held
-    c++ -std=c++20 -I$commit "${flags[@]}" "$root/tests/library/released_program.cpp" -o $commit/program "$1" \
-      -Wl,-rpath,"$(dirname "$1")"
-    [ $commit != 6609a03 ] || namespace=
-    [ "$(LOCKD_NS=$namespace $commit/program taken | paste -sd,)" = "$expected" ] || die 1 "the program of $commit fails"
-    echo "ok      a program with the header of $commit runs"
-  done
+  mkdir -p released/lockd
+  cp "$root/tests/released/16838aa/client.hpp.txt" released/lockd/client.hpp
+  c++ -std=c++20 -Ireleased "$root/tests/library/released_program.cpp" -o released/program "$1" \
+    -Wl,-rpath,"$(dirname "$1")"
+  [ "$(LOCKD_NS='' released/program taken | paste -sd,)" = 'not held,held,held,held' ] ||
+    die 1 "the program of 0.6.0 fails"
+  echo "ok      a program with the header of 0.6.0 runs"
   lockctl -q dev down
   unset LOCKD_ENDPOINTS
 }
@@ -91,14 +86,14 @@ run_with_certificates() {
 
 check_installed() {
   cmake --install "$build" --prefix "$directory/prefix" >/dev/null
-  # A program that was linked against a release finds the library, and every symbol that it had.
+  # A program that was compiled with the header of 0.6.0 finds the library, and every symbol that it can use.
   released=$(find prefix -name liblockd.so.0.2)
   nm -D --defined-only "$released" | awk '{print $3}' >symbols
-  missing=$(grep -vxFf symbols "$root"/tests/released/*/liblockd.symbols) || [ $? = 1 ]
-  [ -z "$missing" ] || { echo "FAILED  the library lacks symbols of a release: $missing"; exit 1; }
+  missing=$(grep -vxFf symbols "$root/tests/released/16838aa/liblockd.symbols") || [ $? = 1 ]
+  [ -z "$missing" ] || { echo "FAILED  the library lacks symbols of 0.6.0: $missing"; exit 1; }
   built installed -DCMAKE_PREFIX_PATH="$directory/prefix"
   run_checks installed
-  run_released_programs "$directory/$released"
+  run_released_program "$directory/$released"
   run_with_certificates installed
 }
 

@@ -1,4 +1,4 @@
-// Is compiled with the header of each release, and runs with the current library. It uses every entry point
+// Is compiled with the header of 0.6.0, and runs with the current library. It uses every entry point
 // that takes options, and prints whether it got NAME, and then further locks. Usage: released_program NAME
 #include <future>
 #include <iostream>
@@ -17,12 +17,10 @@ int main(int, char** arguments) {
   client.acquire(name + "-2", {.shared = true},
                  [&](lockd::Outcome outcome) { second.set_value(std::move(outcome)); });
   print(second.get_future().get());
-#ifdef HAS_REFUSAL
   lockd::Refusal refusal;
   std::promise<lockd::Outcome> fourth;
   print(client.acquire(name + "-3", {}, refusal));
   client.acquire(name + "-4", {}, refusal,
                  [&](lockd::Outcome outcome) { fourth.set_value(std::move(outcome)); });
   print(fourth.get_future().get());
-#endif
 }

@@ -2,7 +2,6 @@
 
 #include <algorithm>
 #include <set>
-#include <utility>
 
 #include "cli/lockctl/cluster/server_health.hpp"
 #include "net/os/clock.hpp"
@@ -20,8 +19,7 @@ std::string why_not_caught_up(const lock::Health& health) {
 // Returns what the leader's list shows beyond the servers' own replies. The leader's report is enough for a
 // server that this client cannot reach, if the server has replied to the leader within `waited`.
 std::vector<std::string> pending_at_leader(const lock::Members& members,
-                                           const std::vector<ServerHealth>& servers, base::Duration waited,
-                                           std::uint64_t index) {
+                                           const std::vector<ServerHealth>& servers, base::Duration waited) {
   std::vector<std::string> lines;
   for (const auto& member : members.members) {
     const auto own = std::ranges::find(servers, member.id.value, [](const ServerHealth& server) {
@@ -29,8 +27,7 @@ std::vector<std::string> pending_at_leader(const lock::Members& members,
     });
     const auto name = "server " + std::to_string(member.id.value) + " at " + member.address;
     if (own == servers.end()) {
-      const bool is_current = member.caught_up.value_or(!member.is_unheard && member.match >= index);
-      if (!is_current || member.silent_for >= waited) lines.push_back(name + " does not reply");
+      if (member.caught_up != true || member.silent_for >= waited) lines.push_back(name + " does not reply");
     } else if (member.lost_entries) {
       lines.push_back(name + " has lost log entries; replace it");
     } else if (own->health->caught_up != false && (member.promote || member.caught_up == false)) {
@@ -43,7 +40,7 @@ std::vector<std::string> pending_at_leader(const lock::Members& members,
 // The list of members is newer than the poll, whose count of spare servers is useless if the voters have
 // changed since, or are about to.
 bool has_further_voter(const lock::Members& members, const lock::Health& leader) {
-  return !leader.voters.empty() && std::ranges::any_of(members.members, [&](const lock::MemberView& member) {
+  return std::ranges::any_of(members.members, [&](const lock::MemberView& member) {
     return (member.promote || member.role == "voter") && std::ranges::count(leader.voters, member.id) == 0;
   });
 }
@@ -84,14 +81,10 @@ bool lacks_spare_servers(const lock::Health& leader, const std::vector<ServerHea
 
 }  // namespace
 
-bool is_caught_up(const lock::Health& health, std::uint64_t index) {
-  return health.caught_up.value_or(health.leader != 0 && health.commit >= index);
-}
-
-std::vector<std::string> not_caught_up(const std::vector<ServerHealth>& servers, std::uint64_t index) {
+std::vector<std::string> not_caught_up(const std::vector<ServerHealth>& servers) {
   std::vector<std::string> lines;
   for (const auto& server : servers) {
-    if (server.health && !is_caught_up(*server.health, index))
+    if (server.health && server.health->caught_up != true)
       lines.push_back(server.endpoint + why_not_caught_up(*server.health));
   }
   return lines;
@@ -106,16 +99,12 @@ std::vector<std::string> CatchUpCheck::pending(const std::vector<ServerHealth>& 
   const auto reply = query_any(servers, lock::Admin(lock::GetMembers{}), within);
   const auto* members = reply ? base::get_if<lock::Members>(&*reply) : nullptr;
   if (!reply || (!leader && !members)) {
-    auto lines = not_caught_up(servers, 0);
+    auto lines = not_caught_up(servers);
     lines.emplace_back("no leader has a majority");
     return lines;
   }
-  const auto term = leader ? leader->term : members->term;
-  if (std::exchange(term_, term) != term) index_ = leader ? leader->last_index : members->commit;
-
-  auto lines = not_caught_up(servers, index_);
-  const auto more =
-      members ? pending_at_leader(*members, servers, waited, index_) : silent_members(*leader, servers);
+  auto lines = not_caught_up(servers);
+  const auto more = members ? pending_at_leader(*members, servers, waited) : silent_members(*leader, servers);
   lines.insert(lines.end(), more.begin(), more.end());
   if (members ? members->changing || (lines.empty() && leader && has_further_voter(*members, *leader))
               : leader->changing)

@@ -1,7 +1,6 @@
 // Decides from repeated polls of the servers' health whether the next server may be restarted.
 #pragma once
 
-#include <cstdint>
 #include <string>
 #include <vector>
 
@@ -10,11 +9,8 @@
 
 namespace lockctl {
 
-// Returns true if the server is caught up. A server older than 0.3.0 does not report that, and counts as
-// caught up if it knows a leader and has committed the log up to `index`.
-bool is_caught_up(const lock::Health& health, std::uint64_t index);
 // Returns a line with the reason for each server that has replied and is not caught up.
-std::vector<std::string> not_caught_up(const std::vector<ServerHealth>& servers, std::uint64_t index);
+std::vector<std::string> not_caught_up(const std::vector<ServerHealth>& servers);
 
 class CatchUpCheck {
  public:
@@ -26,9 +22,6 @@ class CatchUpCheck {
 
  private:
   base::Instant started_;
-  // Older servers must reach the end that the log had when this term was first seen.
-  std::uint64_t term_ = 0;
-  std::uint64_t index_ = 0;
 };
 
 }  // namespace lockctl

@@ -25,7 +25,7 @@ std::int64_t ns(base::Instant at) {
   return at.since_origin.count();
 }
 
-// A level in a line shows that this version of lockctl has written it. Session 0 stands for none.
+// The checker reads a line without a level as one that may omit its session. Session 0 stands for none.
 client::Recorded as_written(client::Recorded call) {
   if (!call.asker && call.end_ns) call.asker.emplace();
   if (call.asker) call.asker->level = base::kLevelFirst;

@@ -69,16 +69,14 @@ const lock::Health* leader_of(const std::vector<ServerHealth>& servers) {
   for (const auto& candidate : servers) {
     if (!candidate.health || candidate.health->role != "leader") continue;
     const auto& leader = *candidate.health;
-    // A leader older than 0.3.0 does not report which members vote.
-    const auto& voters = leader.voters;
     std::set<std::uint64_t> followers;  // Two endpoints may be the same server.
     for (const auto& [endpoint, health, problem] : servers) {
       if (health && health->cluster == leader.cluster && health->term == leader.term &&
           health->leader == leader.node &&
-          (voters.empty() || std::ranges::count(voters, base::NodeId(health->node)) != 0))
+          std::ranges::count(leader.voters, base::NodeId(health->node)) != 0)
         followers.insert(health->node);
     }
-    if (followers.size() * 2 > (voters.empty() ? leader.members.size() : voters.size())) return &leader;
+    if (followers.size() * 2 > leader.voters.size()) return &leader;
   }
   return nullptr;
 }

@@ -5,7 +5,6 @@
 
 #include "cli/common/exit_code.hpp"
 #include "cli/lockctl/args/values.hpp"
-#include "cli/lockctl/cluster/catch_up_check.hpp"
 #include "cli/lockctl/cluster/endpoints.hpp"
 #include "cli/lockctl/cluster/server_health.hpp"
 #include "cli/lockctl/dev/dev.hpp"
@@ -44,14 +43,13 @@ bool can_catch_up(const DevCluster& cluster, const DevServer& server) {
 }
 
 // Returns how the server has come back.
-base::Result<std::string> await_return(const DevCluster& cluster, const DevServer& server,
-                                       std::uint64_t commit) {
+base::Result<std::string> await_return(const DevCluster& cluster, const DevServer& server) {
   const auto end = net::now() + kServerTimeout;
   while (net::now() < end) {
     const auto servers = health_of_own(cluster, 500ms);
     const auto its = std::ranges::find(servers, server.endpoint, &ServerHealth::endpoint);
     if (its != servers.end() && its->health) {
-      if (is_caught_up(*its->health, commit) && leader_of(servers)) return std::string(" and caught up");
+      if (its->health->caught_up == true && leader_of(servers)) return std::string(" and caught up");
       if (!can_catch_up(cluster, server))
         return std::string("; it may not catch up while servers are down, paused or cut off");
     }
@@ -62,11 +60,10 @@ base::Result<std::string> await_return(const DevCluster& cluster, const DevServe
   return base::Error{title_of(server) + " is running but has not caught up; see " + cluster.log_of(server)};
 }
 
-base::Result<std::string> restart(const std::string& lockd, DevCluster& cluster, DevServer& server,
-                                  std::uint64_t commit) {
+base::Result<std::string> restart(const std::string& lockd, DevCluster& cluster, DevServer& server) {
   if (auto stopped = stop_servers({server}); !stopped) return stopped.failure();
   if (auto started = start_server(lockd, cluster, server); !started) return started.failure();
-  return await_return(cluster, server, commit);
+  return await_return(cluster, server);
 }
 
 // The leader is restarted last, so that leadership moves only once.
@@ -89,9 +86,7 @@ struct DevRestart {
 base::Status restart_one(const Global& global, const std::string& lockd, DevCluster& cluster,
                          std::uint64_t node) {
   auto& server = *find_server(cluster, node).value();
-  const auto health = health_of_own(cluster, 2s);
-  const auto* leader = leader_of(health);
-  const auto back = restart(lockd, cluster, server, leader ? leader->commit : 0);
+  const auto back = restart(lockd, cluster, server);
   if (!back) return back.failure();
   print_notice(global.quiet, title_of(server) + " restarted" + back.value());
   return base::Done{};

@@ -22,7 +22,6 @@
 #include "cli/lockctl/args/call_action.hpp"
 #include "cli/lockctl/args/values.hpp"
 #include "cli/lockctl/cluster/endpoints.hpp"
-#include "cli/lockctl/cluster/feature_level.hpp"
 #include "cli/lockctl/flock/file_renewer.hpp"
 #include "cli/lockctl/flock/flock_arguments.hpp"
 #include "cli/lockctl/flock/verbs.hpp"
@@ -216,10 +215,6 @@ class Flock {
       const auto waited = request_.acquire(name_, doing, [this] { settle(); }).run().value();
       if (waited.verdict != holder::Verdict::granted) return report(waited);
       const auto* granted = &base::get<Granted>(process_.last_request().result);
-      // Older levels ignore the pin, so a `release` of the outer entry could end this one.
-      if (granted->entries > 1 &&
-          require_level(global_, lock::Consistency::linearizable, base::kLevelFifth) != cli::kYes)
-        return give_up(granted->grant), failed_code();
       // Only a program that knows nothing of the cluster keeps the kernel's lock now.
       const base::Duration limit = std::min<base::Duration>(std::chrono::seconds(1), arguments_.ttl / 8);
       const int error = lock_file(descriptor_, arguments_.mode, limit);

@@ -14,7 +14,7 @@ namespace lockctl {
 std::int64_t unix_now();
 
 // Returns how late the job of this name is, or nullopt if it is on time or the name has no schedule. Without
-// a job, as below feature level 3, the status record decides.
+// a listed job, the status record decides.
 std::optional<lock::Millis> lateness_of(const lock::NameView& view, std::int64_t now);
 
 // Returns text such as `done` or `failed, code 3`.

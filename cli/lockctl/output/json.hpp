@@ -14,8 +14,7 @@
 
 namespace lockctl {
 
-// Returns the refusal that an audit entry records. Servers of every version put its released sentence in
-// `why`.
+// Returns the refusal that an audit entry records. The entry stores its released sentence in `why`.
 std::optional<lock::Refused> refusal_in(const lock::AuditEntry& entry);
 
 std::string json_of(const Global& global, const lock::NameView& view);

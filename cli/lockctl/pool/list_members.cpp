@@ -5,7 +5,6 @@
 #include "cli/common/table.hpp"
 #include "cli/lockctl/args/lock_flags.hpp"
 #include "cli/lockctl/args/pool_flags.hpp"
-#include "cli/lockctl/cluster/feature_level.hpp"
 #include "cli/lockctl/cluster/partial_replies.hpp"
 #include "cli/lockctl/output/diagnostics.hpp"
 #include "cli/lockctl/output/json.hpp"
@@ -16,8 +15,8 @@ namespace {
 
 constexpr const char* kPoolHelp = R"(
 A pool is a set of locks that stand for interchangeable resources, such as test rigs. `run`,
-`acquire` and `elect` take any free member with --pool. A pool exists while it has members, and
-needs feature level 3. Without a subcommand, this lists the members of all pools.
+`acquire` and `elect` take any free member with --pool. A pool exists while it has members.
+Without a subcommand, this lists the members of all pools.
 
 Examples:
   # Create a pool, and run a command on any free member
@@ -74,8 +73,6 @@ std::vector<std::string> member_cells(const Global& global, const lock::NameView
 }
 
 int execute(const Global& global, const ListMembers& list) {
-  if (const int code = require_level(global, list.consistency, base::kLevelThird); code != cli::kYes)
-    return code;
   // The members of a pool can be outside its namespace.
   lock::List query{list.pool.empty() ? global.full_name("") : "", "", true, lock::NameKind::members};
   if (!list.pool.empty()) query.pool = global.full_name(list.pool);

@@ -78,12 +78,10 @@ class ReleaseService {
         });
   }
 
-  // Servers of 0.1.0 report no id.
+  // The driver knows none before its first connection.
   base::ClusterId own_cluster() const { return driver_.cluster() ? driver_.cluster() : hold_.cluster; }
 
-  bool may_be_own_cluster(base::ClusterId cluster) const {
-    return !cluster || !own_cluster() || cluster == own_cluster();
-  }
+  bool may_be_own_cluster(base::ClusterId cluster) const { return !cluster || cluster == own_cluster(); }
 
   // Another cluster may have replaced the hold's since the last renewal. Any request shows whether it has.
   void check_cluster(const Connection& connection, ReleaseMessage message) {
@@ -104,9 +102,7 @@ class ReleaseService {
                                   report == ReleaseReport::deferred;
       return claims_release ? check_audit_trail() : renewer_.on_release_withdrawn();
     }
-    // Without an id, only a renewal shows whether the release was in this cluster.
-    if (report == ReleaseReport::unknown || (report == ReleaseReport::released && !own_cluster()))
-      return renewer_.on_release_ended();
+    if (report == ReleaseReport::unknown) return renewer_.on_release_ended();
     if (report == ReleaseReport::deferred) {
       // A script that has released must not re-acquire the lock while its job works.
       announcements_.close();

@@ -22,12 +22,12 @@ bool holders_admit(const Global& global, const LockOptions& options, const lock:
   return counted ? view.holder_count < counted->limit : base::holds_alternative<lock::Shared>(wanted->mode);
 }
 
-// Returns the cause that lasts longest. Older servers do not report causes.
+// Returns the cause that lasts longest.
 const char* cause_of_block(const lock::NameView& view) {
   const auto last = std::ranges::max_element(view.blocks, {}, &lock::BlockView::left);
   if (last != view.blocks.end() && last->left >= view.grace_period.value_or(0ms))
     return last->broken ? "a broken hold" : "a lock delay";
-  return view.grace_period ? "a cluster recovery" : "a lock delay, a broken hold or a cluster recovery";
+  return "a cluster recovery";
 }
 
 // `holder` is null if the name has none.
@@ -52,7 +52,7 @@ Blocker blocker_of(const lock::Holder* holder, const Global& global, const LockO
     blocker.blocked_until = net::now() + *view.blocked_for;
     blocker.blocked_by = cause_of_block(view);
   } else if (view.ahead.value_or(view.waiters) > 0) {
-    // Servers at level 1 do not list the waiters.
+    // The requests ahead may wait for the pool, and not for this member.
     blocker.first_waiter = view.line.empty() ? "another client" : view.line.front().who;
   }
   return blocker;

@@ -84,8 +84,8 @@ bool write_token(int fd, std::uint64_t token) {
   return ::pwrite(fd, line.data(), line.size(), 0) == size && ::ftruncate(fd, size) == 0 && ::fsync(fd) == 0;
 }
 
-// An extended attribute names the lock whose tokens the file has seen, so that older versions can still read
-// the content. On a file system without such attributes the lock is unknown.
+// An extended attribute names the lock whose tokens the file has seen. It is not part of the content, whose
+// format is fixed. On a file system without such attributes the lock is unknown.
 constexpr const char* kLockAttribute = "user.lockd.lock";
 
 std::string lock_of(int fd) {

@@ -188,10 +188,6 @@ void LocalProcess::on_notice(const std::string& message) {
   print_notice(global_.quiet, message);
 }
 
-void LocalProcess::on_hint(const std::string& message) {
-  print_hint(global_.quiet, message);
-}
-
 void LocalProcess::on_not_granted(const LockOptions& options, int code) {
   report_not_granted(last_.result, global_, options, code);
 }

@@ -73,7 +73,6 @@ class LocalProcess : public holder::Process, private holder::Reports {
   void on_failure(const std::string& message, int code) override;
   void on_refusal(const lock::Refused& refused, int code, const std::string& context) override;
   void on_notice(const std::string& message) override;
-  void on_hint(const std::string& message) override;
   void on_not_granted(const LockOptions& options, int code) override;
   void on_release_failed(const LockOptions& held, holder::Release release) override;
   void on_job_not_run(const Once& once, const holder::Waited& waited, base::Duration timeout,

@@ -70,7 +70,7 @@ int run_again(const Global& global, const Once& once) {
   call.set_claim(current, std::move(claim));
   const auto end = holder::run_once(process, global, call.once()).run();
   if (!end.unclaimed) return end.code;
-  return call.drop_claim(*end.unclaimed) ? run_unclaimed_again(process, global, call, period) : cli::kFailed;
+  return run_unclaimed_again(process, global, call, period);
 }
 
 }  // namespace lockctl

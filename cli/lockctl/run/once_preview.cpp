@@ -28,7 +28,7 @@ struct Forecast {
   int code = cli::kYes;
 };
 
-// Below feature level 4, the status record has the only result that the cluster knows.
+// If no table of periods is stored for the job, the status record has the only result that the cluster knows.
 bool has_result(const lock::NameView& view, const lock::PeriodSpan& period) {
   if (view.job && view.job->periods) {
     const auto& entries = view.job->periods->entries;

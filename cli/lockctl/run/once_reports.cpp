@@ -140,7 +140,7 @@ void report_job_result(ClusterClient& cluster, const Global& global, const Once&
       stored && stored->is_unlisted) {
     print_error(name +
                 " is not in the list of jobs, so no alert covers it; the limit of jobs or a quota of " +
-                "records may have been reached, or the job was removed or the cluster upgraded while it ran");
+                "records may have been reached, or the job was removed while it ran");
   }
   switch (result.kind) {
     case Kind::no_result:

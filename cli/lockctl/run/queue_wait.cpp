@@ -31,18 +31,18 @@ class BlockerDisplay {
   // Returns whether the blocker should be queried at once, because it would be printed at once.
   bool is_urgent() const { return progress_.is_urgent(); }
 
-  void update(const lock::NameView& view, const lock::Queued& queued) {
+  void update(const lock::NameView& view) {
     if (!view.holders.empty()) hint_if_left_by_subshell(view.holders.front().token);
     // A listing is large and a pool can have many waiters, so only those that are being watched list it
     // often.
     ++updates_;
     if (!options_.is_for_members() || !(is_urgent() || std::has_single_bit(updates_) || updates_ % 16 == 0))
-      return show(view, queued);
+      return show(view);
     cluster_.driver().begin(members_query(global_, options_), 2s,
-                            lifeline_.guard([this, view, queued](const client::Finished& finished) {
+                            lifeline_.guard([this, view](const client::Finished& finished) {
                               if (const auto* members = holder::reply_as<lock::Listing>(finished.outcome))
                                 drained_ = drained_members(global_, options_, *members);
-                              show(view, queued);
+                              show(view);
                             }));
   }
 
@@ -55,12 +55,10 @@ class BlockerDisplay {
                "script exits; release it in the subshell, or pass the subshell's own PID: "
                "me=$(exec sh -c 'echo $PPID')");
   }
-  void show(const lock::NameView& view, const lock::Queued& queued) {
+  void show(const lock::NameView& view) {
     const bool first = !blocker_;
     blocker_ = blocker_in(global_, options_, view);
     blocker_->drained = drained_;
-    // Servers at level 1 do not update the queue position. It is at most the initial one.
-    if (!blocker_->ahead && view.waiters > 0) blocker_->ahead = std::min(queued.ahead, view.waiters - 1);
     if (first)
       tick();
     else
@@ -99,18 +97,17 @@ QueueWait wait_in_queue(ClusterClient& cluster, Signals& signals, const Global& 
                         const LockOptions& options, lock::Operation operation,
                         std::function<bool()> has_period_ended) {
   BlockerDisplay display(cluster, global, options);
-  std::optional<lock::Queued> place;
+  bool is_queued = false;
   std::optional<holder::Acquisition> acquisition;
   // The output of any other request belongs to a command, which runs with or without a reader.
   const auto* acquire = base::get_if<lock::Acquire>(&operation);
   const bool prints_token = acquire != nullptr && acquire->detached && !acquire->terms.is_pinned;
   std::optional<ReaderWatch> reader;
-  const auto on_queued = [&](const lock::Queued& queued) {
+  const auto on_queued = [&](const lock::Queued&) {
     if (prints_token && !reader) reader.emplace();
-    if (std::exchange(place, queued) || global.quiet) return;
+    if (std::exchange(is_queued, true) || global.quiet) return;
     if (!options.no_wait && !options.wait) hint_if_timeout_mistaken(global);
-    acquisition->watch_status(display.is_urgent(),
-                              [&](const lock::NameView& view) { display.update(view, *place); });
+    acquisition->watch_status(display.is_urgent(), [&](const lock::NameView& view) { display.update(view); });
   };
   auto config = holder::acquisition_config(global, options, std::move(has_period_ended));
   config.on_silence = silence_printer(cluster, global);

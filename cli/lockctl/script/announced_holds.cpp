@@ -22,7 +22,7 @@ constexpr const char* kAnnouncementSockets = "lockctl-keeps";
 constexpr const char* kEndpointSockets = "lockctl-uses";
 
 // The numbers of the socket of one link are PID/STARTED/CLUSTER/TOKEN/ACQUIRER/RANK/OWNER. The last three are
-// left out for a chain of one link; lockctl 0.2.0 reads and writes only that form.
+// left out for a chain of one link.
 struct Announcement {
   SocketName socket;
   OwnerLink link;
@@ -105,7 +105,7 @@ std::uint64_t hash_of_endpoints(const std::vector<std::string>& endpoints) {
 
 std::vector<int> announce_hold(const OwnerChain& owners, const AnnouncedHold& hold) {
   std::vector<int> sockets;
-  for (std::size_t rank = 0; hold.cluster && rank < owners.size(); ++rank) {
+  for (std::size_t rank = 0; rank < owners.size(); ++rank) {
     const int fd = listen_on(socket_name(owners, rank, hold));
     if (fd < 0) break;
     sockets.push_back(fd);

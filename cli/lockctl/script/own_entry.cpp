@@ -291,7 +291,7 @@ client::Outcome ask_for_nested(const EntryClient& servers, Request& request, Ent
       return send_for_entry(servers, request);
     }
     if (choice->is_late) {
-      // 0.3.0 ended the newest entry here. Below level 5 the request is refused, and has no effect.
+      // A late release still sets the first mark (see lock::Release).
       if constexpr (std::is_same_v<Request, lock::Release>)
         send_for_entry(
             servers, {.name = request.name, .token = request.token, .sets_marks = true, .is_surplus = true});
@@ -312,7 +312,7 @@ client::Outcome ask_for_nested(const EntryClient& servers, Request& request, Ent
   }
 }
 
-// Most holds have one entry, and need only one request. Below level 4, the servers always choose the entry.
+// Most holds have one entry, and need only one request.
 template <class Request>
 client::Outcome ask_for_entry(const EntryClient& servers, Request& request, EntryUse use) {
   request.refuses_nested = true;

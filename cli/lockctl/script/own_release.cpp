@@ -183,8 +183,8 @@ OwnLineage lineage_with_killed_scripts(const std::vector<EntryOrigin>& origins) 
   return lineage;
 }
 
-// Several entries without an origin stay as they are. Releases below level 4 may have exchanged them, and
-// those leave no record.
+// Several entries without an origin stay as they are. Releases may have exchanged them, and data without
+// origins has no record of that.
 lock::EntryList with_first_origin(lock::EntryList list, const std::string& name, lock::Token token) {
   const auto lacks_origin = [](const lock::ListedEntry& one) {
     return one.is_detached && one.origin.empty();

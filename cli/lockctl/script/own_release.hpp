@@ -52,8 +52,8 @@ void send_orphan(int connection, pid_t orphan);
 // inherits the mark of its script but can lose it, so the lease renewer is asked too.
 OwnLineage lineage_with_killed_scripts(const std::vector<EntryOrigin>& origins);
 
-// The servers lack the origin of an entry that was acquired below level 4, or restored from a backup of such
-// a level. If only the first entry lacks it, this requests it from the renewers of this process's scripts.
+// An entry has no origin if it was stored below level 4, or restored from a backup in such a format. If only
+// the first entry lacks it, this requests it from the renewers of this process's scripts.
 lock::EntryList with_first_origin(lock::EntryList list, const std::string& name, lock::Token token);
 
 // Returns true if the hold with this token lasts as long as a script that this process runs in.

@@ -8,8 +8,7 @@
 
 namespace lockctl {
 
-// Fails if the caller may see no name with this prefix, and otherwise warns. Returns the exit code. Requires
-// feature level 2.
+// Fails if the caller may see no name with this prefix, and otherwise warns. Returns the exit code.
 int report_empty_check(const Global& global, const std::string& prefix, lock::Consistency consistency);
 
 }  // namespace lockctl

@@ -47,8 +47,7 @@ int show_grace_period(const Global& global) {
   return request_once(global, request, [&](const lock::Reply& reply) -> int {
     const auto* view = base::get_if<lock::NameView>(&reply);
     if (!view) return unexpected(reply);
-    // A server before 0.3.0 reports the period only as a block without a cause.
-    const auto left = view->blocks.empty() ? view->blocked_for : view->grace_period;
+    const auto left = view->grace_period;
     if (global.output == Output::json) {
       print(json_object({{"grace_period_ms", std::int64_t{left ? left->count() : 0}}}));
     } else {

@@ -54,9 +54,9 @@ JSON output:
   (the id in decimal), cluster_hex (the id as in logs), version, role, term, leader (0: unknown),
   commit, last_index, members, level (the cluster's feature level), certificates (name,
   is_authority and left_ms of each one that the server uses), redis_address (empty without --redis),
-  caught_up (null before 0.3.0), waiting_for (why not), can_lose (null except on the leader),
-  grace_left_ms, cluster_name (empty if it has none), list_differences, service (grants, renews or
-  none), cause (both null before 0.4.0) and reason)";
+  caught_up, waiting_for (why not), can_lose (null except on the leader), grace_left_ms,
+  cluster_name (empty if it has none), list_differences, service (grants, renews or none), cause
+  and reason)";
 
 constexpr std::chrono::seconds kHealthWithin{2};
 constexpr std::chrono::milliseconds kHealthPollInterval{100};
@@ -153,7 +153,7 @@ std::vector<std::string> row_of(const ServerHealth& server, bool with_certificat
                                std::to_string(h.commit),
                                h.version};
   if (with_certificate) row.push_back(certificate_of(h));
-  row.emplace_back(h.caught_up == true ? "yes" : h.caught_up == false || h.empty ? "no" : "-");
+  row.emplace_back(h.caught_up == true ? "yes" : "no");
   if (h.can_lose) row.push_back(std::to_string(*h.can_lose));
   return row;
 }
@@ -325,9 +325,8 @@ Findings check_groups(const Global& global, const std::vector<ServerHealth>& ser
   if (are_names_hidden) reply = ask({.only_leaders = true});
   const auto* all = reply ? base::get_if<lock::Groups>(&*reply) : nullptr;
   if (all == nullptr) {
-    // Servers before 0.4.0 tell nothing to a caller without permissions.
     const auto* refused = reply ? base::get_if<lock::Refused>(&*reply) : nullptr;
-    return {refused ? cli::kYes : cli::kNo,
+    return {cli::kNo,
             {"cannot check the leaders of the other groups: " +
              (refused ? refused->text() : "no reply in time")}};
   }
@@ -446,7 +445,7 @@ int print_health(const Global& global, std::optional<base::Duration> wait, std::
   warn_of_clocks(global, servers);
   if (global.verbose) print_cluster_id(global, servers);
   if (!wait) {
-    for (const auto& line : not_caught_up(servers, 0)) print_notice(global.quiet, line);
+    for (const auto& line : not_caught_up(servers)) print_notice(global.quiet, line);
     findings = check_leaders(global, servers);
     if (findings.code == cli::kYes && std::ranges::any_of(servers, prevents_grants)) {
       findings.code = cli::kNo;

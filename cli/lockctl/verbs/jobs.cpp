@@ -8,7 +8,6 @@
 #include "cli/lockctl/args/global.hpp"
 #include "cli/lockctl/args/lock_flags.hpp"
 #include "cli/lockctl/args/values.hpp"
-#include "cli/lockctl/cluster/feature_level.hpp"
 #include "cli/lockctl/cluster/one_shot.hpp"
 #include "cli/lockctl/cluster/partial_replies.hpp"
 #include "cli/lockctl/output/diagnostics.hpp"
@@ -116,8 +115,6 @@ counts as failed until it is repaired, or a period that began after the failure 
 is overlong if it lasts longer than its period, or more than ten minutes and twice as long as any
 recent success. With `once --max-hold`, that is the limit.
 
-Jobs need feature level 3, and --pause needs level 4.
-
 Examples:
   # List all jobs, or those below backups/
   lockctl jobs
@@ -139,7 +136,7 @@ Exit codes:
   0    Success, also if the list is empty; --late and --failed then warn
   1    --late, --failed: at least one job matches; NAME: there is no such job
   124  Timeout, or the list lacks the jobs of a Raft group that is unavailable
-  125  Other failure, such as a feature level below 3, or a check without any permission
+  125  Other failure, such as a check without any permission
 
 JSON output:
   One line for each job, with the fields of `lockctl status`, health (ok, late, overlong or failed),
@@ -186,8 +183,6 @@ std::vector<std::string> job_cells(const Global& global, const lock::NameView& v
 }
 
 int list_jobs(const Global& global, const JobsQuery& query) {
-  if (const int code = require_level(global, query.consistency, base::kLevelThird); code != cli::kYes)
-    return code;
   std::vector<std::vector<std::string>> rows;
   PartialReplies replies;
   const lock::List list{global.full_name(query.name), "", true, lock::NameKind::jobs};
@@ -211,8 +206,6 @@ int list_jobs(const Global& global, const JobsQuery& query) {
 }
 
 int report_missing_job(const Global& global, const JobsQuery& query) {
-  if (const int code = require_level(global, query.consistency, base::kLevelThird); code != cli::kYes)
-    return code;
   const lock::Query similar = lock::List{global.full_name(query.name), "", true, lock::NameKind::jobs};
   return request_once(global, {"jobs", similar, {}, query.consistency}, [&](const lock::Reply& reply) -> int {
     const auto* page = base::get_if<lock::Listing>(&reply);

@@ -6,7 +6,6 @@
 #include "cli/common/table.hpp"
 #include "cli/lockctl/args/lock_flags.hpp"
 #include "cli/lockctl/args/values.hpp"
-#include "cli/lockctl/cluster/feature_level.hpp"
 #include "cli/lockctl/cluster/partial_replies.hpp"
 #include "cli/lockctl/output/diagnostics.hpp"
 #include "cli/lockctl/output/job_text.hpp"
@@ -95,17 +94,13 @@ int list_names(const Global& global, const List& list) {
   return replies.finish(cli::kYes, "names");
 }
 
-// A job outlives its record, and a record from before feature level 3 has no job, so both are listed. The
-// level is read first, because a leader of an older version cannot even refuse a request for jobs.
+// A job outlives its record, and a record that was stored before level 3 has no job, so both are listed.
 int for_each_record_and_job(const Global& global, const List& list, PartialReplies& replies,
                             const std::function<void(const lock::NameView&)>& on_name) {
   lock::List query{global.full_name(list.prefix), "", true};
   if (const int code = replies.list(global, query, list.consistency, on_name); code != cli::kYes) return code;
-  return request_level(global, list.consistency, [&](base::Level level) -> int {
-    if (level < base::kLevelThird) return cli::kYes;
-    query.only = lock::NameKind::jobs;
-    return replies.list(global, query, list.consistency, on_name);
-  });
+  query.only = lock::NameKind::jobs;
+  return replies.list(global, query, list.consistency, on_name);
 }
 
 int list_late(const Global& global, const List& list) {
@@ -131,9 +126,7 @@ int list_late(const Global& global, const List& list) {
   if (global.output != Output::json && !rows.empty()) print(cli::table(columns, rows));
   code = replies.finish(late.empty() ? cli::kYes : cli::kNo, "names");
   if (code != cli::kYes || has_jobs) return code;
-  return request_level(global, list.consistency, [&](base::Level level) -> int {
-    return level == base::kLevelFirst ? cli::kYes : report_empty_check(global, list.prefix, list.consistency);
-  });
+  return report_empty_check(global, list.prefix, list.consistency);
 }
 
 int execute(const Global& global, const List& list) {

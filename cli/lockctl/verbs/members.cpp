@@ -49,7 +49,7 @@ JSON output:
   heard          False if it never replied to this leader; silent_for_ms counts from the election
   promote        The learner will vote once it has caught up
   installing     The server is receiving a snapshot
-  caught_up      The server replies and is caught up; null if the leader is older than 0.3.0
+  caught_up      The server replies and is caught up
   lost_entries   The server lacks entries that it has acknowledged, and must be replaced
   newest_level   Highest feature level that the server's version supports
   Every line also describes the cluster: term, commit, changing, and level (the feature level in
@@ -76,8 +76,7 @@ std::string listed(const std::vector<std::uint64_t>& ids) {
   return list;
 }
 
-// Explains why the cluster does not run the newest level that a member supports. Returns "" if it does, or if
-// the leader does not report levels.
+// Explains why the cluster does not run the newest level that a member supports. Returns "" if it does.
 std::string why_held(const lock::Members& members) {
   std::vector<std::uint64_t> old, silent, holding;
   bool can_rise = false;
@@ -86,7 +85,7 @@ std::string why_held(const lock::Members& members) {
     if (!member.newest) silent.push_back(member.id.value);
     if (member.newest && member.newest <= members.level) old.push_back(member.id.value);
   }
-  if (!members.level || !can_rise) return {};
+  if (!can_rise) return {};
   const auto begin = "the cluster stays at feature level " + std::to_string(members.level.value);
   if (!old.empty()) return begin + " until " + listed(old) + (old.size() == 1 ? " is" : " are") + " upgraded";
   if (!silent.empty())

@@ -83,11 +83,6 @@ class Hints {
            "; if all clients of the old cluster have stopped, to end it now:");
       command(suggested_command(global_, "grace end"));
     }
-    // A server before 0.3.0 does not report the cause.
-    if (view_.blocked_for && view_.blocks.empty() && !view_.grace_period) {
-      hint("if a hold was broken, pass its TOKEN from the audit trail to `lockctl break --now`:");
-      command("audit", {});
-    }
   }
 
   void explain_queue() {

@@ -30,7 +30,6 @@ class Reports {
   // `context` precedes the text of the refusal.
   virtual void on_refusal(const lock::Refused& /*refused*/, int /*code*/, const std::string& /*context*/) {}
   virtual void on_notice(const std::string& /*message*/) {}
-  virtual void on_hint(const std::string& /*message*/) {}
 
   // Concerns the last result of Process::acquire().
   virtual void on_not_granted(const LockOptions& /*options*/, int /*code*/) {}

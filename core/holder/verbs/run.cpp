@@ -85,7 +85,7 @@ class GrantedRun {
     const auto release = co_await process_.result_of<Release>(
         [&](const auto& done) { release_hold(process_.driver(), grant_, outcome, process_.now(), done); });
     std::string cause;
-    if (release == Release::not_held) cause = co_await confirm_end_of_hold(!outcome.is_lock_lost());
+    if (release == Release::not_held && !outcome.is_lock_lost()) cause = co_await explain_end_of_hold();
     if ((release == Release::unreachable || release == Release::unconfirmed) && !outcome.is_lock_lost())
       process_.reports().on_release_failed(held_, release);
     const RunResult result{process_.exit_code_of(outcome),
@@ -97,15 +97,12 @@ class GrantedRun {
     co_return RunResult{kLost, RunEnd::lost};
   }
 
-  // With `explains`, returns the end of a message that names the client that has broken the hold, if one has.
-  Task<std::string> confirm_end_of_hold(bool explains) {
+  // Returns the end of a message that names the client that has broken the hold, if one has.
+  Task<std::string> explain_end_of_hold() {
     const Process::Purpose purpose{kSessionTtl, requested_.verb, {}, true};
     const auto opened = co_await connection_.open(purpose);
     if (!opened) co_return "";
     const auto name = full_names_of(settings_, held_, grant_.granted).front();
-    co_await process_.end_of(
-        [&](const Done& done) { confirm_break(process_.driver(), name, token(), done); });
-    if (!explains) co_return "";
     const client::Question query = lock::Query(lock::GetAudit{name});
     const auto audit = co_await process_.ask(query, kCleanupTimeout);
     const auto* last = last_event_of(token(), audit);

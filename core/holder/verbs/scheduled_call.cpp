@@ -49,11 +49,11 @@ Task<base::Status> ScheduledCall::read_job() {
   co_return base::Done{};
 }
 
-// A machine that has no name for its zone uses the job's, because callers of 0.2.0 and of HTTP accept no
-// other.
+// A machine that has no name for its zone uses the job's, because the servers compare the texts.
 void ScheduledCall::set_period(const lock::Period& period) {
+  once_.claim.reset();
   once_.period = period;
-  once_.keep = client::keep_of(*once_.schedule, period);
+  once_.keep = client::keep_of(period);
   if (job_.has_same_schedule && !once_.schedule->zone().is_named)
     once_.period->schedule = job_.last->schedule;
 }
@@ -61,20 +61,8 @@ void ScheduledCall::set_period(const lock::Period& period) {
 void ScheduledCall::set_claim(const lock::Period& current, lock::PeriodClaim claim) {
   once_.period = current;
   once_.period->schedule = client::agreed_text(*once_.schedule, &job_.view, zones());
-  once_.keep = client::keep_of(*once_.schedule, current);
+  once_.keep = client::keep_of(current);
   once_.claim = std::move(claim);
-}
-
-bool ScheduledCall::drop_claim(const lock::Refused& refused) {
-  once_.claim.reset();
-  if (refused.code == lock::Code::job_not_listed) return true;
-  if (once_.lock.request.max_hold) {
-    process_.reports().on_refusal(refused, kFailed, "cannot use --max-hold with once: ");
-    return false;
-  }
-  if (once_.grace || once_.keeps_errors)
-    process_.reports().on_hint("--grace and --keep-stderr have no effect below feature level 4");
-  return true;
 }
 
 // Repeats the claim until the current period has run. The code is the last non-zero one of the periods.
@@ -148,7 +136,6 @@ Task<int> ScheduledCall::run_periods() {
   set_claim(current, client::claim_of(schedule, current, once_.catch_up, once_.grace));
   const auto end = co_await run_claimed_periods();
   if (!end.unclaimed) co_return end.code;
-  if (!drop_claim(*end.unclaimed)) co_return kFailed;
   if (!known && once_.catch_up)
     co_return process_.fail("cannot find out which periods of " + once_.lock.name +
                             " were missed: " + known.error());

@@ -32,8 +32,7 @@ class ScheduledCall {
   // Is the next request.
   Once& once() { return once_; }
   void set_claim(const lock::Period& current, lock::PeriodClaim claim);
-  // Returns false, after a report, if the caller cannot do without a claim.
-  bool drop_claim(const lock::Refused& refused);
+  // Requests this period without a claim.
   void set_period(const lock::Period& period);
 
  private:

@@ -141,8 +141,7 @@ class TransactionBuffer {
   // Makes this key the last that the transaction writes, so that the cluster reports its revision.
   void write_last(std::optional<std::string> key) { written_last_ = std::move(key); }
   lock::Transaction transaction() const;
-  // A key's state after the commit. With several groups below level 3, only the revision of the last write is
-  // right. A transaction that relies on one of the others conflicts.
+  // A key's state after the commit.
   struct Known {
     std::string key;
     Value value;

@@ -25,18 +25,6 @@ function isSilent(server) {
   return server.role !== "leader" && server.silent_for_ms > 2000;
 }
 
-/** @param {number} level */
-function hasLevel(level) {
-  return (cluster.health?.level ?? 0) >= level;
-}
-
-/** @param {string} what @param {number} level */
-function levelNotice(what, level) {
-  return notice("warn", `${what} need feature level ${level}, and this cluster is at level ` +
-    `${cluster.health?.level}. The level rises when all servers have been upgraded. To see their versions:`,
-    command("members"));
-}
-
 /** The server replies to these requests even without a majority. */
 async function readHealth() {
   const timeout = new AbortController();
@@ -69,7 +57,7 @@ async function readServers() {
     await requireLeader();
     cluster.servers = (await request("/v1/members", {})).members;
     showHeader();
-    if (hasLevel(2)) cluster.groups = (await request("/v1/groups", {})).groups;
+    cluster.groups = (await request("/v1/groups", {})).groups;
   } catch {
     // The header must not report an old list as current.
     Object.assign(cluster, {servers: [], groups: []});
@@ -79,7 +67,7 @@ async function readServers() {
 
 /** A caller without any permission gets empty lists, which must not look like an idle cluster. */
 async function requirePermission() {
-  if (hasLevel(2) && !cluster.caller?.names.length) cluster.caller = await request("/v1/caller");
+  if (!cluster.caller?.names.length) cluster.caller = await request("/v1/caller");
   showHeader();
   const {caller} = cluster;
   if (!caller || caller.names.length) return;

@@ -112,7 +112,6 @@ function jobsPage(place) {
     title: "Jobs",
     head: listHead("Jobs", stateTabs(place, {"All": "", "Failed or late": "failing"}), nameFilters(place)),
     async body() {
-      if (!hasLevel(3)) return levelNotice("Jobs", 3);
       const fields = {...searchFields(place), only: "jobs"};
       const found = await searchNames(fields, kRowsPerPage);
       const total = await totalOf(fields, found, "job");
@@ -193,7 +192,7 @@ function jobNotices({name, health, late_ms, pause}, job) {
 
 /** @param {Name} view */
 function pauseButton({name, pause}) {
-  return hasLevel(4) && mayWrite(name) && h("button",
+  return mayWrite(name) && h("button",
     {type: "button", "data-action": pause ? "resume" : "pause", "data-name": name},
     pause ? "Resume…" : "Pause…");
 }
@@ -204,7 +203,6 @@ function jobPage({name}) {
     title: name,
     head: detailHead("jobs", "Jobs", name),
     async body() {
-      if (!hasLevel(3)) return levelNotice("Jobs", 3);
       const view = await readName(name);
       const {job} = view;
       if (!job) return notice("plain", "This name is not a job. ", link("locks", name, "Show the lock"));

@@ -35,7 +35,6 @@ function keysPage(place) {
     title: "Keys",
     head: listHead("Keys", filterInput(place, "prefix", "Key starts with")),
     async body() {
-      if (!hasLevel(2)) return levelNotice("Keys", 2);
       const own = ownKeyPrefixes();
       if (!own.length) return card("", emptyState("Your account may not see any key."));
       const choices = !own.includes("*") && notice("plain", "Your account may see these keys: ",

@@ -65,7 +65,7 @@ function recordTable(names) {
 
 /** @param {Fields} fields @returns {Fields} */
 function lockSearch(fields) {
-  const only = fields.state !== "recorded" && hasLevel(3) ? "locks" : "";
+  const only = fields.state !== "recorded" ? "locks" : "";
   return {...fields, only, state: fields.state || "used"};
 }
 

@@ -34,7 +34,7 @@ function overviewPage() {
       const requestsMax = loads++ === 0 ? 1 : undefined;
       return Promise.all([
         troubledServersCard().catch(problemNotice),
-        hasLevel(3) && summaryCard("Failed or late jobs", urlOf("jobs", "", failing),
+        summaryCard("Failed or late jobs", urlOf("jobs", "", failing),
           searchNames({...failing, only: "jobs"}, kRowsPerSummary), jobTable),
         summaryCard("Locks that are blocked or have waiters", urlOf("locks", "", waiting),
           searchNames(lockSearch(waiting), kRowsPerSummary, requestsMax), lockTable),

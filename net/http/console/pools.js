@@ -52,7 +52,6 @@ function poolsPage(place) {
     title: "Pools",
     head: listHead("Pools", filterInput(place, "prefix", "Member starts with")),
     async body() {
-      if (!hasLevel(3)) return levelNotice("Pools", 3);
       const found = await searchNames({...searchFields(place), only: "members"}, kMembersPerPage);
       const isPart = found.names.length > 0 && (found.after !== null || String(place.query) !== "");
       return [isPart && notice("plain", `The numbers cover only the ${count(found.names.length, "member")} ` +
@@ -86,7 +85,6 @@ function poolPage({name}) {
     title: name,
     head: detailHead("pools", "Pools", name),
     async body() {
-      if (!hasLevel(3)) return levelNotice("Pools", 3);
       const [{names: members, missing_groups}, pool, history] = await Promise.all([
         searchNames({only: "members", pool: name}, kMembersPerPage),
         // The search reports a missing permission or group, so this read may fail silently.

@@ -60,8 +60,7 @@ function movesCard(moves) {
 
 /** @returns {Promise<Groups & {members: Server[]}>} */
 async function readTopology() {
-  const groups = hasLevel(2) ? request("/v1/groups") : {groups: [], moves: []};
-  return Object.assign({}, ...await Promise.all([request("/v1/members"), groups]));
+  return Object.assign({}, ...await Promise.all([request("/v1/members"), request("/v1/groups")]));
 }
 
 /** @returns {Page} */

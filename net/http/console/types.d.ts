@@ -48,7 +48,7 @@ interface Health {
 interface Server {
   id: number; address: string; role: string; version: string; silent_for_ms: number; lag: number;
   installing: boolean; priority: number; term: number; match: number;
-  caught_up: boolean | null; lost_entries: boolean;
+  caught_up: boolean; lost_entries: boolean;
 }
 interface NameRange { first: string; end: string }
 interface Group {

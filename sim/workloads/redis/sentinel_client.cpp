@@ -71,11 +71,10 @@ std::string SentinelClient::check_claims(const std::string& master) {
   }
   if (stable_steps_ < kStepsUntilSettled) return {};
   if (!is_healthy) return "is refused by a port whose server has had a leader for 2s";
-  // A port that has never reached the leader, or whose leader is of 0.2.0, has to name another server.
+  // A port that has never reached the leader has to name another server.
   const bool leads = health_.leader == health_.node;
-  const bool knows_leader = std::ranges::any_of(port_.shared.sentinel.view().peers, [&](const auto& peer) {
-    return peer.id == health_.leader && !peer.is_address_guessed;
-  });
+  const bool knows_leader = std::ranges::any_of(port_.shared.sentinel.view().peers,
+                                                [&](const auto& peer) { return peer.id == health_.leader; });
   const bool is_wrong = (leads || knows_leader) && !master.empty() && leads != (master == port_.address.host);
   return is_wrong ? "is sent to " + master + ", which is not the leader" : "";
 }

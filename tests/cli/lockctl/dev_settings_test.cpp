@@ -93,19 +93,19 @@ TEST_F(LocalSettings, FlagsThatDoNotWorkAreNotKept) {
 }
 
 TEST_F(LocalSettings, AReleaseRunsBehindTheRelayAndIsUpgraded) {
-  const auto released = lockd_test::released_programs("0.3.0");
+  const auto released = lockd_test::released_programs("0.6.0");
   if (!released) GTEST_SKIP() << released.error();
   does("project",
        "lockctl dev up --servers 3 --faults --redis --lockd " + (released.value() / "lockd").string());
   const std::string versions = "lockctl -o json health | jq -r .version | sort -u";
-  EXPECT_EQ(does("project", versions), "0.3.0\n");
+  EXPECT_EQ(does("project", versions), "0.6.0\n");
   does("project", "LOCKD_ENDPOINTS=$(lockctl dev endpoints old) lockctl acquire -t 1h deploy");
   does("project", "lockctl dev restart --lockd " LOCKD_BINARY_DIR "/lockd");
   EXPECT_EQ(does("project", versions), LOCKD_VERSION "\n");
   EXPECT_EQ(in("project", "lockctl acquire -n deploy").code, 124);
 }
 
-TEST_F(LocalSettings, TakesOverAClusterOfTheLastRelease) {
+TEST_F(LocalSettings, TakesOverAClusterWhoseFileHasNoSettings) {
   const auto released = lockd_test::released_programs("0.5.0");
   if (!released) GTEST_SKIP() << released.error();
   const auto old = (released.value() / "lockctl").string();

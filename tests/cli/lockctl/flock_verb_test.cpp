@@ -7,9 +7,6 @@
 #include "core/api/types.hpp"
 #include "core/holder/verbs/file_lock_request.hpp"
 #include "tests/cli/lockctl/script_fixture.hpp"
-#include "tests/cli/lockd_program.hpp"
-#include "tests/cli/released.hpp"
-#include "tests/net/loopback.hpp"
 
 namespace {
 
@@ -122,20 +119,6 @@ TEST_F(FlockVerb, KeepsItsEntryWhenTheScriptReleasesAnOuterOne) {
   EXPECT_TRUE(stays_held());
   create("finish");
   EXPECT_TRUE(becomes_free());
-}
-
-TEST_F(FlockVerb, RefusesOnlyToReacquireInAClusterThatCannotPinItsEntry) {
-  const auto programs = lockd_test::released_programs("0.4.0");
-  if (!programs) GTEST_SKIP() << programs.error();
-  const auto address = testing_net::own_loopback_address() + ":7433";
-  lockd_test::Program old({"--data", file_ + ".data", "--listen", address, "--bootstrap", address}, {},
-                          programs.value() / "lockd");
-  ASSERT_TRUE(old.says("leader of term")) << old.output();
-  const auto attempt = flock_ + "$F.a true; echo $?; ";
-  EXPECT_EQ(
-      output_of("export LOCKD_ENDPOINTS=" + address + "; " + attempt + "t=$($L acquire --while-pid $$ $N); " +
-                attempt + "$L release $N --token $t; $L -q check $N --token $t >/dev/null; echo $?"),
-      "0\n71\n1\n");
 }
 
 TEST_F(FlockVerb, IsReacquiredBelowAnotherLock) {

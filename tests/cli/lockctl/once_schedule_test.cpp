@@ -6,7 +6,6 @@
 #include <nlohmann/json.hpp>
 
 #include "tests/cli/lockctl_world.hpp"
-#include "tests/cli/released.hpp"
 
 namespace once_schedule {
 namespace {
@@ -84,22 +83,6 @@ TEST_F(LockctlSchedule, WarnsOfAZoneThatHasNoEffect) {
   EXPECT_THAT(length.err, HasSubstr("counted in UTC"));
   EXPECT_THAT(world::ctl({"once", "--every", "@daily", name_, "--", "true"}, {{"TZ", "Mars/Base"}}).err,
               HasSubstr("unknown time zone 'Mars/Base'"));
-}
-
-TEST_F(LockctlSchedule, IsSharedWithTheSecondRelease) {
-  const auto released = lockd_test::released_programs("0.2.0");
-  if (!released) GTEST_SKIP() << released.error();
-  for (const char* tz :
-       {"", "UTC0", "Etc/UTC", "Europe/Berlin", ":Asia/Tokyo", "/usr/share/zoneinfo/EST5EDT"}) {
-    name_ = world::fresh_name();
-    EXPECT_EQ(call({}, "echo new", tz).out, "new\n");
-    auto command = arguments({}, "echo old");
-    command.insert(command.begin(), released.value() / "lockctl");
-    const auto old =
-        world::Running(command, {{"TZ", tz}, {"LOCKD_ENDPOINTS", world::endpoints()}}, world::folder())
-            .wait();
-    EXPECT_EQ(old.out, "new\n") << tz << ": " << old.err;
-  }
 }
 
 TEST_F(LockctlSchedule, RunsTheCurrentPeriodAgain) {

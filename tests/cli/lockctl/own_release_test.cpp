@@ -3,15 +3,37 @@
 
 #include <gmock/gmock.h>
 #include <poll.h>
+#include <sstream>
 #include <sys/socket.h>
 #include <unistd.h>
 
 #include "cli/lockctl/process/abstract_sockets.hpp"
 #include "cli/lockctl/process/process_probe.hpp"
+#include "core/holder/calls.hpp"
+#include "net/client/client_driver.hpp"
 #include "tests/cli/lockctl/script_fixture.hpp"
-#include "tests/cli/released.hpp"
 
 namespace {
+
+// Adds a detached entry to the hold, as a program does that records no origin.
+void acquire_without_origin(const std::string& name, std::uint64_t token) {
+  client::Config config;
+  std::istringstream endpoints(world::endpoints());
+  for (std::string one; std::getline(endpoints, one, ',');) config.endpoints.push_back(one);
+  config.under[base::ClusterId()].tokens = {lock::Token(token)};
+  boost::asio::io_context io;
+  net::ClientDriver driver(io, config);
+  const auto send = [&](const client::Question& request) {
+    std::optional<client::Outcome> outcome;
+    driver.begin(request, std::chrono::seconds(20),
+                 [&](const client::Finished& finished) { outcome = finished.outcome; });
+    while (!outcome) io.run_one();
+    return *outcome;
+  };
+  const auto outcome = send(lock::Operation(lock::Acquire{{{name}}, false, std::chrono::minutes(1), ""}));
+  EXPECT_NE(holder::reply_as<lock::Granted>(outcome), nullptr);
+  send(client::CloseSession{});
+}
 
 // The releasing process ends without reporting an outcome.
 TEST(OwnRelease, TellsARenewerBeforeTheRequestWhetherItIsAffected) {
@@ -63,6 +85,8 @@ TEST(OwnRelease, RequestsNoOriginFromTheRenewerOfAnotherScript) {
   EXPECT_FALSE(is_asked(running));
   EXPECT_FALSE(is_asked(exited));
   EXPECT_TRUE(is_asked(lockctl::lineage_of(::getpid()).front()));
+  list.entries.push_back({.session = lock::SessionId(2), .acquire = id.acquire, .is_detached = true});
+  EXPECT_FALSE(is_asked(lockctl::lineage_of(::getpid()).front())) << "the entries may have been exchanged";
 }
 
 class OwnEntry : public ScriptFixture {
@@ -169,14 +193,15 @@ TEST_F(OwnEntry, AScriptReleasesWhatItsExitedSubshellHasAcquiredForAJob) {
 
 class KilledScript : public OwnEntry {
  protected:
-  // Runs `command` after the script has been killed, and returns its output. A worker keeps the lock
+  // Runs `command` after the script has been killed, and prints its output. A worker keeps the lock
   // meanwhile.
-  std::string output_after_kill(const std::string& acquires, const std::string& command) const {
+  world::Running start_and_kill(const std::string& acquires, const std::string& command) const {
     create("killed", ". $F.steps; " + acquires + "await end >/dev/null & (" + command + ") & kill -KILL $$");
     return start_script(
-               "{ bash $F.killed >$F.out; } 2>$F.log; touch $F.dead; await done; cat $F.out; touch $F.end")
-        .wait()
-        .out;
+        "{ bash $F.killed >$F.out; } 2>$F.log; touch $F.dead; await done; cat $F.out; touch $F.end");
+  }
+  std::string output_after_kill(const std::string& acquires, const std::string& command) const {
+    return start_and_kill(acquires, command).wait().out;
   }
 
   const std::string release_ = "$L release $N --token $t; echo $?; ";
@@ -197,38 +222,12 @@ TEST_F(KilledScript, HasItsInnerPlainEntryReleasedFirst) {
 
 // A helper would release the later entry, because it has no origin on this machine.
 TEST_F(KilledScript, HasItsOwnEntryReleasedByItsSubshell) {
-  const auto programs = lockd_test::released_programs("0.3.0");
-  if (!programs) GTEST_SKIP() << programs.error();
-  const auto foreign = (programs.value() / "lockctl").string() + " acquire --token $t $N >/dev/null; ";
-  EXPECT_EQ(output_after_kill(
-                acquire_, "await dead; " + foreign + release_ + "await_marks; " + release_ + "touch $F.done"),
-            "0\n0\n");
-}
-
-TEST_F(KilledScript, HasItsCommandStoppedAfterAnUnrelatedRelease) {
-  create("killed",
-         "t=$($L acquire -t 3s --while-pid $$ --on-lost kill $N); sleep 1000 & echo $! >$F.work; "
-         "echo $t >$F.token; kill -KILL $$");
-  auto script = start_script("bash $F.killed 2>$F.log; $L release $N --token $(cat $F.token)");
-  const auto work = written_pid("work");
-  EXPECT_EQ(script.wait().code, 0);
-  EXPECT_TRUE(world::eventually(
-      [&] { return !cli::find_process(work).value_or(cli::Process{.state = 'X'}).alive(); }));
-}
-
-TEST_F(OwnEntry, AScriptThatReleasesLeavesTheEntryOfItsJob) {
-  for (const std::string flags : {"--while-pid $$", ""}) {
-    SCOPED_TRACE(flags);
-    write_helper(flags);
-    auto script = start_script("rm -f $F.job*; " + acquire_ +
-                               "bash $F.helper job & await job; $L release $N --token $t; "
-                               "await_marks; $L check $N --token $t; "
-                               "touch $F.job.go; wait $!");
-    const auto end = script.wait();
-    EXPECT_EQ(end.code, 0) << end.err;
-    EXPECT_THAT(end.out, testing::HasSubstr("is held"));
-    ASSERT_FALSE(is_held());
-  }
+  auto script = start_and_kill(acquire_, "await dead; echo $$ >$F.job; await foreign; " + release_ +
+                                             "await_marks; " + release_ + "touch $F.done");
+  written_pid("job");
+  acquire_without_origin(name_, status()["holder"]["token"]);
+  create("foreign");
+  EXPECT_EQ(script.wait().out, "0\n0\n");
 }
 
 TEST_F(OwnEntry, EachRenewerEndsWithItsRelease) {
@@ -678,17 +677,6 @@ TEST_F(OwnEntry, AScriptThatReleasesForItsJobKeepsTheLockUntilItsOwnRelease) {
   EXPECT_EQ(script.wait().err, "");
 }
 
-TEST_F(OwnEntry, AReleaseByAnOlderLockctlIsNoLoss) {
-  const auto old = lockd_test::released_programs("0.3.0");
-  if (!old) GTEST_SKIP() << old.error();
-  const auto end =
-      start_script("t=$($L acquire -t 3s --while-pid $$ $N); " + (old.value() / "lockctl").string() +
-                   " release $N --token $t; while [ -n \"$(keepers)\" ]; do sleep 0.02; done")
-          .wait();
-  EXPECT_EQ(end.code, 0);
-  EXPECT_EQ(end.err, "");
-}
-
 TEST_F(OwnEntry, APipelineLeavesTheEntryOfAnotherPipeline) {
   write_helper("");
   const auto end =
@@ -783,17 +771,10 @@ TEST_F(OwnEntry, AConsumerLeavesTheRenewedEntryOfItsProducer) {
 }
 
 TEST_F(OwnEntry, AHelperReleasesTheEntryThatAnotherProgramHasAcquiredForIt) {
-  const auto released = lockd_test::released_programs("0.3.0");
-  if (!released) GTEST_SKIP() << released.error();
   create("helper", ". $F.steps; step job; $L release $N --token $1; exit");
   auto script = start_script(acquire_ + "bash $F.helper $t && $L run -n $N -- true && step end");
   written_pid("job");
-  const auto token = status()["holder"]["token"].dump();
-  const auto old =
-      world::Running({(released.value() / "lockctl").string(), "acquire", "--token", token, name_},
-                     {{"LOCKD_ENDPOINTS", world::endpoints()}}, world::folder())
-          .wait();
-  ASSERT_EQ(old.code, 0) << old.err;
+  acquire_without_origin(name_, status()["holder"]["token"]);
   create("job.go");
   written_pid("end");
   expect_clean_end(script);

@@ -87,25 +87,18 @@ TEST_F(SurvivingScript, ReleasesNestedEntriesWithoutALoss) {
             "alive\n");
 }
 
-// The backup has level 2, and so lacks the origin of the script's entry.
 TEST_F(SurvivingScript, ReleasesItsOwnEntryAndNotThatOfItsJob) {
   EXPECT_EQ(run_around_restore("t=$(hold)", release_before_job_), "alive\n");
 }
 
-// The new cluster is not of the old one's family.
-TEST_F(SurvivingScript, ReleasesItsOwnEntryAfterARestoreByAnOlderLockd) {
-  const auto programs = lockd_test::released_programs("0.3.0");
+// A server of 0.6.0 writes this backup at level 2, without the origin of the script's entry.
+TEST_F(SurvivingScript, ReleasesItsOwnEntryAfterARestoreWithoutOrigins) {
+  const auto programs = lockd_test::released_programs("0.6.0");
   if (!programs) GTEST_SKIP() << programs.error();
-  const auto restored =
-      "; " + (programs.value() / "lockd").string() +
-      " restore $F.backup --data $F.new --listen $LOCKD_ENDPOINTS --grant-after now >$F.log 2>&1";
-  const auto replace = [&] {
-    server_.reset();
-    serve(server_, {"--data", file_ + ".new"});
-  };
-  EXPECT_EQ(run_around("t=$(hold)" + back_up_ + restored, replace,
-                       "$L -q members raise-level >/dev/null; " + release_before_job_),
-            "alive\n");
+  server_.emplace(Words{"--data", file_ + ".released", "--listen", address_, "--members", address_},
+                  std::map<std::string, std::string>(), programs.value() / "lockd");
+  ASSERT_TRUE(server_->says("feature level is now 5")) << server_->output();
+  EXPECT_EQ(run_around_restore("t=$(hold)", release_before_job_), "alive\n");
 }
 
 TEST_F(SurvivingScript, AJobReleasesTheEntryThatItsExitedHelperAcquired) {
@@ -146,32 +139,6 @@ TEST_F(SurvivingScript, ACommandOfAKilledJobReleasesTheEntryOfThatJob) {
             "released\n");
 }
 
-TEST_F(SurvivingScript, ReleasesTheLatestEntryIfAnOriginStaysUnknown) {
-  const auto programs = lockd_test::released_programs("0.3.0");
-  if (!programs) GTEST_SKIP() << programs.error();
-  const auto old = (programs.value() / "lockctl").string();
-  const auto before = "t=$(hold); t=$($L acquire -n -t 1m $N); " + old + " -q backup $F.backup";
-  EXPECT_EQ(run_around(
-                before, [&] { restore(server_, address_); }, release_ + "renewers; " + release_),
-            "1\n");
-}
-
-// The first job's release has ended the second one's entry, which a backup by 0.3.0 does not record.
-TEST_F(SurvivingScript, KeepsTheOuterEntryAfterAnUnrecordedExchange) {
-  const auto programs = lockd_test::released_programs("0.3.0");
-  if (!programs) GTEST_SKIP() << programs.error();
-  const auto before = "old=" + (programs.value() / "lockctl").string() + R"sh(
-    job() { pid=$BASHPID; t=$($L acquire -n -t 1m --while-pid $pid $N); step $1; $2 release $N --token $t; }
-    t=$(hold)
-    (job a $old; step released) & await a
-    job b $L & await b
-    touch $F.a.go; await released; $old -q backup $F.backup)sh";
-  EXPECT_EQ(run_around(
-                before, [&] { restore(server_, address_); },
-                "touch $F.b.go; wait $!; renewers; touch $F.released.go; wait"),
-            "1\n");
-}
-
 TEST_F(SurvivingScript, KeepsItsRenewersIfItReleasesInARestoredCopy) {
   std::optional<lockd_test::Program> copy;
   const auto in_copy = "LOCKD_ENDPOINTS=$COPY " + release_;
@@ -196,44 +163,6 @@ TEST_F(SurvivingScript, DoesNotReacquireTheOriginalOfALockThatItHoldsInARestored
                 "LOCKD_ENDPOINTS=$COPY $L acquire -n --token $t --while-pid $$ $N >/dev/null; "
                 "$L run -n $N -- echo entered 2>/dev/null || echo $?"),
             "124\n");
-}
-
-// These servers report no cluster id, and both issue the same token to the same session id.
-TEST_F(SurvivingScript, TellsItsLocksInTwoClustersOfTheFirstReleaseApart) {
-  const auto programs = lockd_test::released_programs("0.1.0");
-  if (!programs) GTEST_SKIP() << programs.error();
-  std::optional<lockd_test::Program> other;
-  const auto serve_old = [&](auto& server, const std::string& address) {
-    server.emplace(Words{"--data", file_ + address, "--listen", address, "--bootstrap", address},
-                   std::map<std::string, std::string>(), programs.value() / "lockd");
-    EXPECT_TRUE(server->says("leader of term")) << server->output();
-  };
-  const auto replace = [&] {
-    serve_old(server_, address_);
-    serve_old(other, copy_address_);
-  };
-  EXPECT_EQ(run_around("true", replace,
-                       "t=$(hold); u=$(LOCKD_ENDPOINTS=$COPY hold); echo $((u - t)); renewers; "
-                       "LOCKD_ENDPOINTS=$COPY " +
-                           release_ + "await_renewers 1; " + release_ + "await_renewers 0"),
-            "0\n2\n");
-}
-
-TEST_F(SurvivingScript, KeepsItsLockInAClusterOfTheFirstReleaseAfterANestedReleaseInAnother) {
-  const auto programs = lockd_test::released_programs("0.1.0");
-  if (!programs) GTEST_SKIP() << programs.error();
-  lockd_test::Program old(
-      {"--data", file_ + ".first", "--listen", copy_address_, "--bootstrap", copy_address_}, {},
-      programs.value() / "lockd");
-  ASSERT_TRUE(old.says("leader of term")) << old.output();
-  EXPECT_EQ(run_around(
-                "t=$(hold); u=$(LOCKD_ENDPOINTS=$COPY hold); echo $((u - t))", [] {},
-                "($L acquire -n -t 1m --token $t $N >/dev/null; step job; " + release_ + ") & await job; " +
-                    release_ +
-                    "await_marks; touch $F.job.go; wait $!; while [ $(renewers) = 2 ]; do sleep 0.02; done; "
-                    "renewers; LOCKD_ENDPOINTS=$COPY " +
-                    release_ + "await_renewers 0"),
-            "0\n1\n");
 }
 
 // The next renewal is not due for hours, so the release is what makes the renewer find the loss.

@@ -56,7 +56,7 @@ TEST_F(DetachedGrants, HaveAnUnknownOutcomeIfTheCloseGetsNoReply) {
   EXPECT_EQ(acquired.value().verdict, Verdict::outcome_unknown);
 }
 
-TEST_F(DetachedGrants, OfAnOlderClusterNeedNoReplyToTheClose) {
+TEST_F(DetachedGrants, ThatAreNotProvisionalNeedNoReplyToTheClose) {
   start();
   grant(3s, false);
   close(client::Unknown{});

@@ -88,7 +88,6 @@ class RedisMonitor : public testing::Test {
       members.push_back(member(id));
       auto& health = server(id).health;
       health.node = id;
-      health.version = "0.3.0";
       health.redis_address = "h" + std::to_string(id) + ":638" + std::to_string(id);
     }
     server(2).health.members = members;
@@ -168,7 +167,7 @@ TEST_F(RedisMonitor, WaitsBrieflyForAThirdClockAndThenUsesTheEarlierOfTwo) {
   EXPECT_EQ(clock_ahead_ms(), 0);
 }
 
-TEST_F(RedisMonitor, UsesItsOwnClockAmongOlderServers) {
+TEST_F(RedisMonitor, UsesItsOwnClockIfNoOtherServerReportsOne) {
   server(1).ahead = server(3).ahead = std::nullopt;
   loop_.ahead = 60s;
   start();
@@ -223,15 +222,6 @@ TEST_F(RedisMonitor, NamesTheFirstHealthyServerIfTheLeaderHasNoRedisPort) {
   server(1).health.leader = 0;
   loop_.pass(2100ms);
   EXPECT_EQ(master(), "h2 6382 ");
-}
-
-TEST_F(RedisMonitor, ListsAServerOfTheFormerReleaseOnlyAsASentinelWithTheSamePort) {
-  server(3).health.version = "0.2.0";
-  server(3).health.redis_address = "";
-  start();
-  EXPECT_EQ(master(), "h1 6381 ");
-  EXPECT_THAT(ask({"SENTINELS", "m"}), HasSubstr("ip h3 port 6382 "));
-  EXPECT_THAT(ask({"REPLICAS", "m"}), testing::Not(HasSubstr("h3")));
 }
 
 TEST_F(RedisMonitor, IgnoresAddressesThatItsClientsCannotUse) {

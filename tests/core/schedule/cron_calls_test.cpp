@@ -116,7 +116,7 @@ class Job {
     RC_ASSERT(!client::is_skipped(schedule_, now, period, false));
     record_ = period;
     runner_ = machine;
-    expires_ = now * 1000 + client::keep_of(schedule_, period).count();
+    expires_ = now * 1000 + client::keep_of(period).count();
     return true;
   }
   const lock::Period& period() const { return *record_; }

@@ -135,7 +135,8 @@ TEST(Schedule, LeavesAShortPeriodBeforeALongOneToItsCallers) {
   const auto last = kNewYear + 16 * kHour + 55 * 60;
   EXPECT_EQ(office.period_at(last - 31).begins, (last - 300) * 1000);
   EXPECT_EQ(office.period_at(last - 30).begins, last * 1000);
-  EXPECT_GE(office.period_at(last - 300).latest, last * 1000) << "0.2.0 has stored that period by then";
+  EXPECT_GE(office.period_at(last - 300).latest, last * 1000)
+      << "an early caller may have stored that period";
 }
 
 TEST(Schedule, ExplainsPeriodsOfTheSameFieldsAndRules) {
@@ -161,14 +162,13 @@ TEST(Schedule, ExplainsPeriodsOfTheSameFieldsAndRules) {
   EXPECT_FALSE(explains(std::numeric_limits<std::int64_t>::max() / 1000, "0 0 * * *, Europe/Berlin"));
 }
 
-TEST(Periods, AreKeptAsLongAsByTheSecondRelease) {
+TEST(Periods, AreKeptForTwiceTheirLengthAndAnHour) {
   const auto keep = [](const std::string& text, WallSeconds now) {
-    return client::keep_of(schedule(text), schedule(text).period_at(now));
+    return client::keep_of(schedule(text).period_at(now));
   };
-  EXPECT_EQ(keep("30 2 * * *", kForward - kHour), std::chrono::hours(49));
-  EXPECT_EQ(keep("*/30 2 * * *", kBack - kHour / 2), std::chrono::hours(50));
-  EXPECT_EQ(keep("30 2 * * *", kForward), std::chrono::hours(48))
-      << "that release would lose it after 2 hours";
+  EXPECT_EQ(keep("30 2 * * *", kNewYear), std::chrono::hours(49));
+  EXPECT_EQ(keep("30 2 * * *", kForward - kHour), std::chrono::hours(48));
+  EXPECT_EQ(keep("30 2 * * *", kForward), std::chrono::hours(48));
 }
 
 TEST(Periods, CatchUpWithTheLastHundredHoweverLongAgoTheJobRan) {

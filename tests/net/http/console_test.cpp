@@ -229,7 +229,7 @@ TEST_F(Console, ShowsFailedRunsInRedAndMissedPeriods) {
 TEST_F(Console, ListsTheOtherNamesWhileAGroupIsDown) {
   start(3, {});
   auto& browser = open("#/servers");
-  ASSERT_TRUE(browser.shows("#body", "Feature level5"));
+  ASSERT_TRUE(browser.shows("#body", "Feature level6"));
   send("PATCH", "/v1/pools/rigs", {{"action", "add"}, {"members", {"rig1"}}});
   for (const std::string name : {"garden", "zoo"}) send("POST", "/v1/locks/" + name, {{"lease", "10m"}});
   const int follower = (leader_ + 1) % 3;
@@ -253,15 +253,11 @@ TEST_F(Console, ListsTheOtherNamesWhileAGroupIsDown) {
   EXPECT_TRUE(browser.shows("#body", "rig1"));
 }
 
-TEST_F(Console, ExplainsALowFeatureLevelAndLostServers) {
-  start(3, {"--hold-level"});
+TEST_F(Console, ExplainsLostServers) {
+  start(3, {});
   send("POST", "/v1/locks/garden", {{"lease", "10m"}});
   auto& browser = open("#/locks");
   EXPECT_TRUE(browser.shows("#body", "garden"));
-  for (const auto* page : {"#/jobs", "#/pools"}) {
-    browser.visit(page);
-    EXPECT_TRUE(browser.shows("#body", "need feature level 3"));
-  }
   servers_->kill((leader_ + 1) % 3);
   EXPECT_TRUE(browser.shows("#health", "1 of 3 servers not responding"));
   servers_->kill((leader_ + 2) % 3);

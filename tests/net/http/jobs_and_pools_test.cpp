@@ -77,14 +77,6 @@ TEST(HttpJobs, CatchUpAlthoughTheyAreNotListed) {
   EXPECT_EQ(own.call("GET", "/v1/jobs/t/job").code(), "no_job");
 }
 
-TEST(HttpJobs, AreNotListedAsEmptyBelowLevel3) {
-  Servers held(3, 3, {"--hold-level"});
-  held.leader();
-  EXPECT_EQ(held.call("GET", "/v1/jobs").code(), "unsupported");
-  EXPECT_EQ(held.call("GET", "/v1/pools").code(), "unsupported");
-  EXPECT_EQ(held.call("GET", "/metrics").status, 200u);
-}
-
 TEST(HttpJobs, HaveMetricsOnlyAtTheLeaderAndUpToALimit) {
   const auto server_with = [](std::uint64_t leads, std::uint64_t level) {
     const auto kind = lock::MetricKind::gauge;

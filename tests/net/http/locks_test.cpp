@@ -49,7 +49,7 @@ TEST(HttpLocks, CostTwoLogEntriesAlsoInSessionsOfTheirOwn) {
   const auto entries = [&] { return metric("entries_applied_total"); };
   // A new cluster is ready before it has raised its feature level.
   const auto end = std::chrono::steady_clock::now() + std::chrono::seconds(30);
-  while (std::cmp_less(metric("level"), base::kLevelFourth.value))
+  while (std::cmp_less(metric("level"), base::kLevelNewest.value))
     ASSERT_LT(std::chrono::steady_clock::now(), end);
   const int before = entries();
   const auto granted = servers.call("POST", lock_path("a"));

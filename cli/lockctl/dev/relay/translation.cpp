@@ -37,8 +37,6 @@ class NativeTranslation : public Translation {
 
  private:
   static std::optional<std::string> translate_hello(const AddressMap& addresses, const wire::Frame& frame) {
-    // The hello of version 0.1.0 is empty.
-    if (frame.payload.empty()) return frame.payload;
     auto hello = wire::decode_server_hello(frame.payload);
     if (!hello) return std::nullopt;
     translate_address(addresses, hello->address);

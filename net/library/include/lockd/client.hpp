@@ -10,9 +10,9 @@
 #include <string>
 #include <variant>
 
-// The version of this header. Those of 0.2.0 and 0.3.0 define none of these.
+// The version of this header.
 #define LOCKD_VERSION_MAJOR 0
-#define LOCKD_VERSION_MINOR 6
+#define LOCKD_VERSION_MINOR 7
 #define LOCKD_VERSION_PATCH 0
 #define LOCKD_VERSION_NUMBER (LOCKD_VERSION_MAJOR * 10000 + LOCKD_VERSION_MINOR * 100 + LOCKD_VERSION_PATCH)
 
@@ -21,7 +21,7 @@ namespace lockd {
 class ClientThread;
 struct Hold;
 
-// Programs that were compiled with smaller versions of these two structs use other symbols of the library.
+// The namespace is part of the library's symbols, and stands for the layout of these two structs.
 inline namespace options_v2 {
 
 // These options locate the cluster and authenticate this program. An empty option is taken from
@@ -127,7 +127,7 @@ class Client {
   [[nodiscard]] Outcome acquire(const std::string& name, LockOptions options = {});
   // Calls `done` once, on the client's thread. The callback must neither block nor throw.
   void acquire(const std::string& name, LockOptions options, std::function<void(Outcome)> done);
-  // These two also set `refusal`, which must live until the outcome is delivered. Since 0.3.0.
+  // These two also set `refusal`, which must live until the outcome is delivered.
   [[nodiscard]] Outcome acquire(const std::string& name, LockOptions options, Refusal& refusal);
   void acquire(const std::string& name, LockOptions options, Refusal& refusal,
                std::function<void(Outcome)> done);

@@ -122,10 +122,9 @@ function(lockd_library folder)
 endfunction()
 
 # What a client needs. The shared library is linked from these.
-lockd_library(core/base FOR_CLIENTS LINKS Boost::headers)
+# fmt is header-only, so that no program loads another shared library.
+lockd_library(core/base FOR_CLIENTS LINKS Boost::headers fmt::fmt-header-only)
 lockd_library(core/api FOR_CLIENTS LINKS core_base)
-# Header-only, so that no program loads another shared library.
-target_link_libraries(${prefix}core_api PRIVATE fmt::fmt-header-only)
 lockd_library(core/wire FOR_CLIENTS LINKS core_api)
 lockd_library(core/client FOR_CLIENTS LINKS core_api)
 lockd_library(core/holder FOR_CLIENTS LINKS core_client)

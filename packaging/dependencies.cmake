@@ -31,6 +31,8 @@ lockd_find_package(libssl-dev OpenSSL 3.0)
 if(NOT TARGET fmt::fmt-header-only)
   lockd_find_package(libfmt-dev fmt 9)
 endif()
+# Converts UTF-16, and reads histories: a million lines in half the time.
+lockd_find_package(rapidjson-dev RapidJSON)
 # Debian 12's c-ares has no CMake package.
 lockd_find_library(libc-ares-dev CARES_LIBRARY cares)
 find_path(CARES_INCLUDE_DIR ares.h)
@@ -38,8 +40,6 @@ find_path(CARES_INCLUDE_DIR ares.h)
 if(PROJECT_IS_TOP_LEVEL)
   lockd_find_package(libsqlite3-dev SQLite3)
   lockd_find_package(nlohmann-json3-dev nlohmann_json 3.11)
-  # Reads histories: a million lines in half the time.
-  lockd_find_package(rapidjson-dev RapidJSON)
   lockd_find_package(libcli11-dev CLI11 2.1)
   # Its headers only: the library that Debian has beside them would have to be on every server.
   lockd_find_package(libtomlplusplus-dev tomlplusplus 3)

@@ -6,6 +6,7 @@
 #include <string_view>
 
 #include "cli/common/read_input.hpp"
+#include "core/base/encoding.hpp"
 
 namespace cli {
 namespace {
@@ -44,7 +45,10 @@ base::Variant<std::string, TomlError> read_config_text(std::istream& input) {
   if (bytes.size() > kConfigBytesMax)
     return over_limit(static_cast<std::size_t>(std::ranges::count(bytes, '\n')) + 1, kConfigBytesMax,
                       "bytes");
-  auto text = to_utf8(bytes);
+  auto decoded = base::to_utf8(std::move(bytes));
+  if (!decoded) return TomlError{1, "the file " + decoded.error()};
+  auto text = std::move(decoded).value();
+  base::convert_lone_returns(text);
   std::istringstream lines(text);
   std::size_t number = 0, tokens = 0;
   for (std::string line; std::getline(lines, line);) {

@@ -2,17 +2,12 @@
 
 #include <algorithm>
 
+#include "cli/common/display_width.hpp"
 #include "cli/common/printable.hpp"
 #include "core/base/check.hpp"
 
 namespace cli {
 namespace {
-
-// Code points, which is what columns count for the scripts people name things in.
-std::size_t width(const std::string& cell) {
-  return static_cast<std::size_t>(
-      std::ranges::count_if(cell, [](char c) { return (static_cast<unsigned char>(c) & 0xC0) != 0x80; }));
-}
 
 bool has_names(const std::string& heading) {
   return heading.starts_with("NAME") || heading == "KEY" || heading == "POOL" || heading == "MEMBER";
@@ -22,12 +17,12 @@ bool has_names(const std::string& heading) {
 
 std::string table(const std::vector<std::string>& header, std::vector<std::vector<std::string>> rows) {
   std::vector<std::size_t> widths;
-  for (const auto& cell : header) widths.push_back(width(cell));
+  for (const auto& cell : header) widths.push_back(display_width(cell));
   for (auto& row : rows) {
     CHECK(row.size() == header.size());
     for (std::size_t i = 0; i < row.size(); ++i) {
       row[i] = has_names(header[i]) ? printable_name(row[i]) : printable(row[i]);
-      widths[i] = std::max(widths[i], width(row[i]));
+      widths[i] = std::max(widths[i], display_width(row[i]));
     }
   }
   std::string out;
@@ -35,7 +30,7 @@ std::string table(const std::vector<std::string>& header, std::vector<std::vecto
     std::string line;
     for (std::size_t i = 0; i < row.size(); ++i) {
       line += row[i];
-      if (i + 1 < row.size()) line.append(widths[i] - width(row[i]) + 2, ' ');
+      if (i + 1 < row.size()) line.append(widths[i] - display_width(row[i]) + 2, ' ');
     }
     line.erase(line.find_last_not_of(' ') + 1);
     out += line + "\n";

@@ -1,7 +1,6 @@
 #include "cli/common/toml_settings.hpp"
 
 #include <algorithm>
-#include <cstdint>
 #include <map>
 #include <optional>
 #define TOML_EXCEPTIONS 0
@@ -26,39 +25,6 @@ static_assert(!toml::impl::is_non_ascii_horizontal_whitespace(U'\u00e9'));
 
 namespace cli {
 namespace {
-
-void append_utf8(std::string& text, char32_t point) {
-  const auto tail = [&](int shift) { text += static_cast<char>(0x80 | (point >> shift & 0x3f)); };
-  if (point < 0x80) {
-    text += static_cast<char>(point);
-  } else if (point < 0x800) {
-    text += static_cast<char>(0xc0 | point >> 6);
-    tail(0);
-  } else if (point < 0x10000) {
-    text += static_cast<char>(0xe0 | point >> 12);
-    tail(6), tail(0);
-  } else {
-    text += static_cast<char>(0xf0 | point >> 18);
-    tail(12), tail(6), tail(0);
-  }
-}
-
-// `file` has no byte-order mark. A lone surrogate becomes U+FFFD.
-std::string from_utf16(std::string_view file, bool big_endian) {
-  std::string text;
-  char32_t high = 0;
-  for (std::size_t at = 0; at + 1 < file.size(); at += 2) {
-    const auto first = static_cast<unsigned char>(file[at]),
-               second = static_cast<unsigned char>(file[at + 1]);
-    const char32_t unit = big_endian ? first << 8 | second : second << 8 | first;
-    const bool is_low = unit >= 0xdc00 && unit < 0xe000;
-    if (high != 0) append_utf8(text, is_low ? 0x10000 + ((high - 0xd800) << 10) + (unit - 0xdc00) : 0xfffd);
-    const bool is_paired = high != 0 && is_low;
-    high = unit >= 0xd800 && unit < 0xdc00 ? unit : 0;
-    if (high == 0 && !is_paired) append_utf8(text, is_low ? 0xfffd : unit);
-  }
-  return text;
-}
 
 // Returns the source text of a single-line scalar. toml++ counts columns in code points, from 1.
 std::string_view as_written(std::string_view text, const toml::source_region& place) {
@@ -121,15 +87,6 @@ std::string reworded_toml(std::string_view description) {
 }
 
 }  // namespace
-
-std::string to_utf8(std::string_view file) {
-  if (file.starts_with("\xff\xfe")) return from_utf16(file.substr(2), false);
-  if (file.starts_with("\xfe\xff")) return from_utf16(file.substr(2), true);
-  if (file.starts_with("\xef\xbb\xbf")) file.remove_prefix(3);
-  std::string text(file);
-  if (text.find('\n') == std::string::npos) std::ranges::replace(text, '\r', '\n');
-  return text;
-}
 
 base::Variant<std::vector<Setting>, TomlError> parse_toml(std::string_view text) {
   const auto parsed = toml::parse(text);

@@ -21,10 +21,6 @@ struct TomlError {
   std::string message;
 };
 
-// Removes a byte-order mark, converts UTF-16 if the mark indicates it, and converts lone `\r` line endings to
-// `\n`. Other text is unchanged.
-std::string to_utf8(std::string_view file);
-
 // `text` is UTF-8. Settings are at the top level or in a table `default`. A number or a date is returned as
 // written, because `1.10` may be a name.
 base::Variant<std::vector<Setting>, TomlError> parse_toml(std::string_view text);

@@ -3,6 +3,7 @@
 #include <CLI/CLI.hpp>
 #include <chrono>
 #include <cstdio>
+#include <fmt/chrono.h>
 #include <sys/random.h>
 
 #include "cli/lockd/unit_hint.hpp"
@@ -11,7 +12,6 @@
 #include "core/base/duration.hpp"
 #include "core/base/plural.hpp"
 #include "core/base/redact.hpp"
-#include "core/base/utc.hpp"
 #include "net/log/log_format.hpp"
 
 namespace lockd {
@@ -97,8 +97,9 @@ base::Variant<NewCluster, Failed> draw_cluster(base::ClusterId predecessor, lock
 }
 
 std::string date_of(std::int64_t ms) {
-  const std::chrono::sys_time<std::chrono::milliseconds> time{std::chrono::milliseconds(ms)};
-  return base::in_utc(std::chrono::floor<std::chrono::seconds>(time)) + "Z";
+  // fmt::gmtime() throws if the year does not fit an int, which no count of milliseconds reaches.
+  const auto seconds = std::chrono::floor<std::chrono::seconds>(std::chrono::milliseconds(ms));
+  return fmt::format("{:%FT%T}Z", fmt::gmtime(seconds.count()));
 }
 
 std::int64_t now_ms() {

@@ -4,10 +4,10 @@
 // id, which the hold's note stores.
 #include <algorithm>
 #include <chrono>
+#include <fmt/chrono.h>
 #include <nlohmann/json.hpp>
 
 #include "core/api/refusal_class.hpp"
-#include "core/base/utc.hpp"
 #include "core/http/operations.hpp"
 #include "core/http/responses.hpp"
 #include "core/json/parse.hpp"
@@ -79,13 +79,13 @@ Response locked_by(const lock::NameView& view, std::chrono::nanoseconds wall_tim
                          423);
   const auto& holder = view.holders.front();
   const auto id = id_in(holder.note);
-  const std::chrono::sys_seconds begun(std::chrono::floor<std::chrono::seconds>(wall_time - holder.held_for));
+  const auto begun = std::chrono::floor<std::chrono::seconds>(wall_time - holder.held_for);
   return json_response({{"ID", id.empty() ? "token " + std::to_string(holder.token.value) : id},
                         {"Operation", operation_in(holder.note)},
                         {"Info", holder.note},
                         {"Who", holder.who},
                         {"Version", ""},
-                        {"Created", base::in_utc(begun) + "Z"},
+                        {"Created", fmt::format("{:%FT%T}Z", fmt::gmtime(begun.count()))},
                         {"Path", view.name}},
                        423);
 }

@@ -2,11 +2,11 @@
 
 #include <cstdio>
 #include <cstdlib>
+#include <fmt/chrono.h>
 #include <sys/stat.h>
 #include <unistd.h>
 
 #include "core/base/overload.hpp"
-#include "core/base/utc.hpp"
 #include "core/base/utf8.hpp"
 #include "core/json/quote.hpp"
 
@@ -41,10 +41,8 @@ const char* priority_of(Severity severity) {
 
 std::string in_utc(std::chrono::system_clock::time_point at) {
   const auto second = std::chrono::floor<std::chrono::seconds>(at);
-  char rest[16];
-  std::snprintf(rest, sizeof rest, ".%03dZ",
-                static_cast<int>(std::chrono::floor<std::chrono::milliseconds>(at - second).count()));
-  return base::in_utc(second) + rest;
+  return fmt::format("{:%FT%T}.{:03}Z", fmt::gmtime(second.time_since_epoch().count()),
+                     std::chrono::floor<std::chrono::milliseconds>(at - second).count());
 }
 
 std::string json_list(const std::vector<std::uint64_t>& numbers) {

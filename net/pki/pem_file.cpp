@@ -5,19 +5,9 @@
 #include <cstring>
 #include <memory>
 
+#include "core/base/encoding.hpp"
+
 namespace pki {
-namespace {
-
-std::string as_ascii(std::string text) {
-  if (text.starts_with("\xEF\xBB\xBF")) text.erase(0, 3);
-  if (text.starts_with("\xFF\xFE") || text.starts_with("\xFE\xFF")) {
-    text.erase(0, 2);
-    std::erase(text, '\0');
-  }
-  return text;
-}
-
-}  // namespace
 
 base::Result<PemFile> read_pem_file(const std::string& path) {
   return read_pem_file(path, path);
@@ -37,7 +27,9 @@ base::Result<PemFile> read_pem_file(const std::string& path, const std::string& 
   if (std::ferror(file.get()) != 0) return failed();
   if (text.size() > kPemBytesMax)
     return base::Error{name + " is larger than 1 MiB, the limit for a PEM file"};
-  return PemFile{name, as_ascii(std::move(text))};
+  auto decoded = base::to_utf8(std::move(text));
+  if (!decoded) return base::Error{name + " " + decoded.error()};
+  return PemFile{name, std::move(decoded).value()};
 }
 
 }  // namespace pki

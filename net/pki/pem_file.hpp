@@ -15,7 +15,7 @@ struct PemFile {
   std::string text;
 };
 
-// Returns the text as ASCII: a byte-order mark is removed and UTF-16, as Windows writes it, is converted.
+// Returns the text as UTF-8: a byte-order mark is removed and UTF-16, as Windows writes it, is converted.
 base::Result<PemFile> read_pem_file(const std::string& path);
 // The same, but errors and the result call the file `name`.
 base::Result<PemFile> read_pem_file(const std::string& path, const std::string& name);

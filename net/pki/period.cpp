@@ -1,6 +1,6 @@
 #include "net/pki/period.hpp"
 
-#include "core/base/utc.hpp"
+#include <fmt/chrono.h>
 
 namespace pki {
 
@@ -8,8 +8,12 @@ Time wall_now() {
   return std::chrono::floor<std::chrono::seconds>(std::chrono::system_clock::now());
 }
 
+std::string timestamp_of(Time time) {
+  return fmt::format("{:%FT%T}Z", fmt::gmtime(time.time_since_epoch().count()));
+}
+
 std::string date_of(Time time) {
-  return base::in_utc(time).substr(0, 10);
+  return timestamp_of(time).substr(0, 10);
 }
 
 }  // namespace pki

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <vector>
 
+#include "core/base/encoding.hpp"
 #include "sim/check/history/jepsen/json_reader.hpp"
 #include "sim/check/history/read_text.hpp"
 
@@ -36,8 +37,10 @@ class CsvRows {
 
   // Omits the empty cells at the end of the row.
   base::Result<std::vector<std::string>> next() {
-    // Each of several joined files may begin with a byte order mark.
-    if (rest_.starts_with("\xEF\xBB\xBF")) rest_.remove_prefix(3);
+    // Each of several joined files may begin with a byte-order mark, whose three bytes decode to nothing.
+    const auto head = rest_.substr(0, 3);
+    if (const auto text = base::to_utf8(std::string(head)); text && text->empty())
+      rest_.remove_prefix(head.size());
     std::vector<std::string> cells;
     for (bool has_more = true; has_more;) {
       rest_.remove_prefix(std::min(rest_.size(), rest_.find_first_not_of(' ')));

@@ -47,7 +47,7 @@ base::Result<bool> add_server_setting(const cli::Setting& setting, ServerSetting
 base::Result<ServerSettings> read_server_settings(const std::string& path) {
   const auto text = check::read_text(path, "a configuration file of lockd");
   if (!text) return text.failure();
-  const auto parsed = cli::parse_toml(cli::to_utf8(text.value()));
+  const auto parsed = cli::parse_toml(text.value());
   const auto error_at = [&](std::size_t line, const std::string& message) {
     return base::Error{path + ":" + std::to_string(line) + ": " + message};
   };

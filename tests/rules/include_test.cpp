@@ -181,7 +181,13 @@ const std::map<std::string, Prefixes> kMayInclude = {
 };
 // One source each, because a library is wanted there and nowhere else in its folder.
 const std::map<std::string, std::vector<std::string>> kAlso = {
+    {"core/base/encoding.cpp", {"<rapidjson/encodedstream.h>", "<rapidjson/encodings.h>"}},
     {"core/api/sentence.cpp", {"<fmt/core.h>"}},
+    {"core/http/terraform.cpp", {"<fmt/chrono.h>"}},
+    {"net/log/log_format.cpp", {"<fmt/chrono.h>"}},
+    {"net/pki/period.cpp", {"<fmt/chrono.h>"}},
+    {"cli/lockctl/output/job_text.cpp", {"<fmt/chrono.h>"}},
+    {"cli/lockd/recovery_command.cpp", {"<fmt/chrono.h>"}},
     {"cli/common/toml_settings.cpp", {"<toml++/"}},
     {"sim/machine/sqlite_vfs.cpp", {"<sqlite3.h>"}},
     {"sim/check/history/read_text.cpp", {"<zlib.h>"}},

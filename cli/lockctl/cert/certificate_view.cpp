@@ -2,7 +2,6 @@
 
 #include "cli/common/join.hpp"
 #include "cli/lockctl/output/json.hpp"
-#include "core/base/utc.hpp"
 
 namespace lockctl {
 std::string use_of(const pki::Description& certificate) {
@@ -30,8 +29,8 @@ std::string json_of(const pki::Description& certificate, const std::string& file
                                          {"use", use_of(certificate)},
                                          {"name", certificate.name},
                                          {"issuer", certificate.issuer},
-                                         {"not_before", base::in_utc(certificate.period.not_before) + "Z"},
-                                         {"not_after", base::in_utc(certificate.period.not_after) + "Z"},
+                                         {"not_before", pki::timestamp_of(certificate.period.not_before)},
+                                         {"not_after", pki::timestamp_of(certificate.period.not_after)},
                                          {"left_ms", std::int64_t{left.count()}},
                                          {"serial", certificate.serial},
                                          {"sha256", certificate.sha256}};

@@ -3,7 +3,6 @@
 #include <nlohmann/json.hpp>
 
 #include "cli/common/read_input.hpp"
-#include "cli/common/toml_settings.hpp"
 #include "cli/lockctl/args/lock_flags.hpp"
 #include "cli/lockctl/args/values.hpp"
 #include "cli/lockctl/cluster/endpoints.hpp"
@@ -11,6 +10,8 @@
 #include "cli/lockctl/kv/keys.hpp"
 #include "cli/lockctl/kv/verbs.hpp"
 #include "cli/lockctl/output/diagnostics.hpp"
+#include "core/base/encoding.hpp"
+#include "core/holder/calls.hpp"
 #include "core/json/parse.hpp"
 #include "core/render/base64.hpp"
 #include "core/render/key_json.hpp"
@@ -115,7 +116,10 @@ Puts read_puts(const std::string& path, const Global& global) {
   auto bytes = cli::read_input(path, kImportBytesMax);
   if (!bytes) throw UsageError(bytes.error());
   if (bytes->size() == kImportBytesMax) throw UsageError("the input exceeds 4 GiB; import it in parts");
-  const auto text = cli::to_utf8(std::exchange(bytes.value(), {}));
+  auto decoded = base::to_utf8(std::move(bytes).value());
+  if (!decoded) throw UsageError(cli::input_name(path) + " " + decoded.error());
+  auto& text = decoded.value();
+  base::convert_lone_returns(text);
   Puts puts;
   for (std::size_t begin = 0, number = 1; begin < text.size(); ++number) {
     const auto line = text.substr(begin, text.find('\n', begin) - begin);

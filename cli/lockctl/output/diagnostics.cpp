@@ -1,10 +1,9 @@
 #include "cli/lockctl/output/diagnostics.hpp"
 
+#include <algorithm>
 #include <cerrno>
-#include <clocale>
 #include <csignal>
 #include <cstring>
-#include <cwchar>
 #include <deque>
 #include <poll.h>
 #include <string_view>
@@ -12,6 +11,7 @@
 #include <unistd.h>
 #include <utility>
 
+#include "cli/common/display_width.hpp"
 #include "cli/common/exit_code.hpp"
 #include "cli/common/printable.hpp"
 #include "cli/common/shell_word.hpp"
@@ -20,6 +20,7 @@
 #include "core/api/refusal_class.hpp"
 #include "core/base/duration.hpp"
 #include "core/base/redact.hpp"
+#include "core/base/utf8.hpp"
 
 namespace lockctl {
 namespace {
@@ -53,20 +54,14 @@ std::size_t columns() {
 
 // Truncates the text to `columns` terminal columns. A character takes zero, one or two.
 std::string cut(const std::string& text, std::size_t columns) {
-  static const locale_t utf8 = ::newlocale(LC_CTYPE_MASK, "C.UTF-8", nullptr);
-  const locale_t previous = utf8 ? ::uselocale(utf8) : nullptr;
   std::size_t end = 0;
   for (std::size_t taken = 0; end < text.size();) {
-    wchar_t character = 0;
-    std::mbstate_t state{};
-    const auto length = std::mbrtowc(&character, text.data() + end, text.size() - end, &state);
-    const bool is_one = length > 0 && length <= text.size() - end;
-    const int width = is_one ? ::wcwidth(character) : 1;
-    taken += width < 0 ? 1 : static_cast<std::size_t>(width);
+    const auto rest = std::string_view(text).substr(end);
+    const auto character = rest.substr(0, std::max<std::size_t>(base::first_code_point(rest).bytes, 1));
+    taken += cli::display_width(character);
     if (taken > columns) break;
-    end += is_one ? length : 1;
+    end += character.size();
   }
-  if (previous) ::uselocale(previous);
   return text.substr(0, end);
 }
 

@@ -5,11 +5,11 @@
 #include <chrono>
 #include <cstdlib>
 #include <ctime>
+#include <fmt/chrono.h>
 
 #include "cli/common/printable.hpp"
 #include "cli/lockctl/output/diagnostics.hpp"
 #include "core/base/plural.hpp"
-#include "core/base/utc.hpp"
 #include "core/schedule/schedule.hpp"
 #include "net/zone/zone_database.hpp"
 
@@ -97,10 +97,8 @@ std::string iso_time(client::WallSeconds time, const client::Zone& zone) {
   time = std::clamp<client::WallSeconds>(time, -client::kSecondsPerDay * 365 * 1000,
                                          client::kSecondsPerDay * 365 * 8000);
   const auto offset = zone.offset(time);
-  const auto two_digits = [](std::int64_t value) { return (value < 10 ? "0" : "") + std::to_string(value); };
-  return base::in_utc(std::chrono::sys_seconds(std::chrono::seconds(time + offset))) +
-         (offset < 0 ? "-" : "+") + two_digits(std::abs(offset) / 3600) + ":" +
-         two_digits(std::abs(offset) / 60 % 60);
+  return fmt::format("{:%FT%T}{}{:02}:{:02}", fmt::gmtime(time + offset), offset < 0 ? '-' : '+',
+                     std::abs(offset) / 3600, std::abs(offset) / 60 % 60);
 }
 
 std::string period_time_text(const lock::Job& job, std::int64_t time) {

@@ -22,6 +22,4 @@ base::Result<std::string> read_text(const std::string& path, const std::string& 
 // The same of bytes; an error says what they are instead.
 base::Result<std::string> plain_text(std::string bytes);
 
-void append_utf8(std::string& text, char32_t c);
-
 }  // namespace check

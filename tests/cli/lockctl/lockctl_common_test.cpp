@@ -131,6 +131,11 @@ TEST(Table, AlignsColumnsByCharactersNotBytes) {
             "NAME    N\n\xC3\xA4\xC3\xB6      1\nabcdef  2\n");
 }
 
+TEST(Table, GivesAWideCharacterTwoColumnsAndACombiningOneNone) {
+  EXPECT_EQ(cli::table({"NAME", "N"}, {{"\u65E5\u672C\u8A9E", "1"}, {"e\u0301", "2"}, {"\U0001F512", "3"}}),
+            "NAME    N\n\u65E5\u672C\u8A9E  1\ne\u0301       2\n\U0001F512      3\n");
+}
+
 TEST(Table, KeepsACellOnItsLine) {
   EXPECT_EQ(cli::table({"NAME"}, {{"a\nb"}}), "NAME\na?b\n");
 }

@@ -1,7 +1,6 @@
 #include <gtest/gtest.h>
 
 #include "core/base/hex.hpp"
-#include "core/base/utc.hpp"
 #include "core/base/utf8.hpp"
 
 namespace base {
@@ -19,13 +18,6 @@ TEST(Utf8, HasOneFormForEachCharacter) {
 TEST(Hex, KeepsLeadingZeros) {
   EXPECT_EQ(hex(0xAB), "00000000000000ab");
   EXPECT_EQ(hex_bytes("\x01\xfe"), "01fe");
-}
-
-TEST(Utc, IsWrittenAsInRfc3339) {
-  using namespace std::chrono;
-  EXPECT_EQ(in_utc(sys_seconds(0s)), "1970-01-01T00:00:00");
-  EXPECT_EQ(in_utc(sys_days(year(2024) / 2 / 29) + 23h + 59min + 58s), "2024-02-29T23:59:58");
-  EXPECT_EQ(in_utc(sys_seconds(-1s)), "1969-12-31T23:59:59");
 }
 
 }  // namespace

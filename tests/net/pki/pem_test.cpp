@@ -1,4 +1,5 @@
 // Tests PEM files in the forms in which users have them.
+#include "net/pki/certificate_authority.hpp"
 #include "net/pki/pem.hpp"
 
 #include <cstdio>
@@ -11,6 +12,7 @@
 #include <unistd.h>
 
 #include "net/pki/certificate.hpp"
+#include "net/pki/period.hpp"
 #include "tests/isolation.hpp"
 
 namespace pki_test {
@@ -58,6 +60,14 @@ TEST(Pem, IsReadAsWindowsSavesIt) {
       EXPECT_EQ(is_key ? fault_of_key(file.text) : fault_of_certificate(file.text), "");
     }
   }
+}
+
+TEST(Period, IsWrittenAsInRfc3339) {
+  using namespace std::chrono;
+  EXPECT_EQ(pki::timestamp_of(pki::Time(0s)), "1970-01-01T00:00:00Z");
+  EXPECT_EQ(pki::timestamp_of(pki::Time(-1s)), "1969-12-31T23:59:59Z");
+  EXPECT_EQ(pki::timestamp_of(sys_days(year(2024) / 2 / 29) + 23h + 59min + 58s), "2024-02-29T23:59:58Z");
+  EXPECT_EQ(pki::date_of(sys_days(year(9999) / 12 / 31)), "9999-12-31");
 }
 
 TEST(Pem, MayContainOtherText) {

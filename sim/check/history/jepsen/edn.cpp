@@ -2,10 +2,10 @@
 
 #include <algorithm>
 #include <array>
+#include <rapidjson/stringbuffer.h>
 #include <utility>
 
 #include "core/base/parse_integer.hpp"
-#include "sim/check/history/read_text.hpp"
 #include "sim/check/history/typed_values.hpp"
 
 namespace check {
@@ -149,7 +149,10 @@ void EdnReader::unescape(std::string& out) {
       unit = 0x10000 + ((*unit - 0xD800) << 10) + (*low - 0xDC00);
       at_ += 6;
     }
-    return append_utf8(out, *unit);
+    rapidjson::StringBuffer encoded;
+    rapidjson::UTF8<>::Encode(encoded, *unit);
+    out.append(encoded.GetString(), encoded.GetSize());
+    return;
   }
   const auto control = std::string_view("ntrbf").find(text_[at_]);
   out += control == std::string_view::npos ? text_[at_] : "\n\t\r\b\f"[control];

@@ -28,9 +28,7 @@ std::optional<Failed> check_member_host(const Options& options, const net::Crede
   std::optional<net::Endpoint> address;
   if (options.join) address = options.join->address;
   if (const auto& members = options.members; members && members->listed != std::vector{members->self})
-    address = members->self;
-  if (const auto& bootstrap = options.bootstrap; bootstrap && bootstrap->members.size() > 1)
-    address = options.advertise.value_or(bootstrap->members.at(bootstrap->self.value - 1));
+    address = options.advertise.value_or(members->self);
   if (!address) return std::nullopt;
   const auto checked = check_host(credentials, address->host);
   return checked ? std::nullopt : std::optional(Failed{checked.error(), EX_CONFIG, "cert"});

@@ -118,7 +118,7 @@ class ConfigReader : public CLI::ConfigBase {
     const auto* wrong = base::get_if<TomlError>(&parsed);
     if (const auto malformed = wrong ? find_malformed_list(text) : std::nullopt)
       throw CLI::ConfigError(at(malformed->line) + malformed->message + kSyntaxHint);
-    const auto file = wrong ? read_as_first_release(text) : File{base::get<std::vector<Setting>>(parsed)};
+    const auto file = wrong ? read_loosely(text) : File{base::get<std::vector<Setting>>(parsed)};
     if (const auto conflict = cli::find_conflict(normalized(file.settings)))
       throw CLI::ConfigError(at(conflict->line) + conflict->message);
     if (!file.is_valid) throw CLI::ConfigError(at(wrong->line) + wrong->message + kSyntaxHint);
@@ -178,9 +178,9 @@ class ConfigReader : public CLI::ConfigBase {
     return "unknown setting '" + name + "'" + setting_hint(name, names);
   }
 
-  // Uses CLI11's reader, as the first release did. It accepts unquoted strings, lists without brackets, a
+  // Uses CLI11's reader for a file that is not TOML. It accepts unquoted strings, lists without brackets, a
   // bare name for true, `;` comments, duplicate names and any bytes.
-  File read_as_first_release(const std::string& text) const {
+  File read_loosely(const std::string& text) const {
     File file;
     auto& settings = file.settings;
     bool may_continue = false;

@@ -1,4 +1,4 @@
-// Reads the file of lockd's --config: TOML, or the looser syntax that the first release accepted.
+// Reads the file of lockd's --config: TOML, or the looser syntax of existing files that are not TOML.
 #pragma once
 
 #include "cli/lockd/origins.hpp"

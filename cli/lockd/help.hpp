@@ -58,8 +58,7 @@ Exit codes:
   71  Out of memory or threads
   74  I/O error, or another server is using the data directory
   78  The data directory has no database or belongs to another or a removed server, the cluster
-      refused the join, --bootstrap would reuse the id of a lost member, or a certificate, key or
-      CA is unusable
+      refused the join, or a certificate, key or CA is unusable
 )";
 
 }  // namespace lockd

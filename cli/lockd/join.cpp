@@ -16,8 +16,7 @@ namespace {
 // A cluster that is down must not keep its members from starting.
 constexpr base::Duration kCheckFor = std::chrono::seconds(1);
 
-// The file exists from the first request to join until there is a store. Older versions store their
-// incarnation in it, and require a number.
+// The file exists from the first request to join until there is a store. Its content is not read.
 constexpr const char* kIncarnationName = "incarnation";
 
 std::vector<std::string> asked(const Join& join) {
@@ -75,10 +74,9 @@ base::Variant<std::unique_ptr<store::Store>, Failed> join(const net::Log& log, c
   if (auto cannot = check_can_serve(options)) return *cannot;
   store::OsFiles files;
   const bool is_repeated = files.exists(options.data + "/" + kIncarnationName);
-  const auto number = std::to_string(net::random_number() | 1U) + "\n";
   const auto unwritten = write_once_there_is_space(log, [&] {
     const auto unmade = store::make_folder(files, options.data);
-    return unmade ? unmade : store::write_file(files, options.data, kIncarnationName, number);
+    return unmade ? unmade : store::write_file(files, options.data, kIncarnationName, "joining\n");
   });
   if (unwritten) return failed(*unwritten);
   const auto answer = ask(log, options, security, is_repeated);
@@ -95,16 +93,6 @@ base::Variant<std::unique_ptr<store::Store>, Failed> join(const net::Log& log, c
   if (const auto* failure = base::get_if<store::Failure>(&made)) return failed(*failure);
   if (auto kept = store::remove_file(files, options.data, kIncarnationName)) return failed(*kept);
   return base::get<std::unique_ptr<store::Store>>(std::move(made));
-}
-
-std::optional<Failed> check_not_joining(const Options& options) {
-  store::OsFiles files;
-  if (!files.exists(options.data + "/" + kIncarnationName)) return std::nullopt;
-  return Failed{options.data +
-                    " belongs to a server that has not finished joining; start it with --join, or use an "
-                    "empty data directory for " +
-                    options.origins.name("bootstrap"),
-                EX_CONFIG};
 }
 
 std::optional<Failed> check_joined(const Options& options, const net::Security& security,

@@ -18,9 +18,6 @@ namespace lockd {
 base::Variant<std::unique_ptr<store::Store>, Failed> join(const net::Log& log, const Options& options,
                                                           const net::Security& security);
 
-// Where there is no store, and one is to be made for a new cluster: whether join() has begun there.
-std::optional<Failed> check_not_joining(const Options& options);
-
 // Of a store that is there: ends what a crash has left of join(). With --join: whether it was made by that,
 // and for a cluster that one of those named belongs to, as far as they answer.
 std::optional<Failed> check_joined(const Options& options, const net::Security& security,

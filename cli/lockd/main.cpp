@@ -46,16 +46,6 @@ constexpr std::chrono::seconds kLastLinesWithin{1};
 
 using StoreOrNot = base::Variant<std::unique_ptr<store::Store>, Failed>;
 
-// Before anything is made that would have to be undone.
-std::optional<Failed> check_bootstrap(const lockd::Options& options) {
-  if (auto joining = lockd::check_not_joining(options)) return joining;
-  if (options.no_port) return std::nullopt;
-  const auto& self = options.bootstrap->members.at(options.bootstrap->self.value - 1);
-  const auto status = net::check_listen(options.listen.value_or(self), options.serves_everywhere());
-  if (!status) return Failed{status.error(), EX_UNAVAILABLE, options.listen_setting()};
-  return std::nullopt;
-}
-
 base::Variant<net::Security, Failed> check_and_open_security(const net::Log& log,
                                                              const lockd::Options& options) {
   net::Security security{.plain_too = options.insecure};
@@ -165,6 +155,11 @@ StoreOrNot wait_for_cluster(net::Log& log, const lockd::Options& options, const 
                             const lockd::Reload::Read& read) {
   const auto serving = serve_options(log, options, security, read, options.members->self);
   if (auto failure = check_own_port(options, serving)) return *failure;
+  // An unusable address must not leave a data directory behind.
+  if (serving.listen && !store::Store::exists(options.data)) {
+    const auto possible = net::check_listen(*serving.listen, options.serves_everywhere());
+    if (!possible) return Failed{possible.error(), EX_UNAVAILABLE, options.listen_setting()};
+  }
   return lockd::found_or_join(log, options, serving);
 }
 
@@ -172,15 +167,10 @@ StoreOrNot wait_for_cluster(net::Log& log, const lockd::Options& options, const 
 StoreOrNot prepare(net::Log& log, const lockd::Options& options, const net::Security& security,
                    const lockd::Reload::Read& read) {
   if (auto removed = lockd::check_not_removed(options.data)) return *removed;
-  const bool exists = store::Store::exists(options.data);
   if (options.members && lockd::needs_new_store(options.data))
     return wait_for_cluster(log, options, security, read);
-  if (options.join && !exists) return lockd::join(log, options, security);
-  if (options.bootstrap && !exists) {
-    if (auto failure = check_bootstrap(options)) return *failure;
-    if (auto failure = lockd::check_never_started(log, options, security)) return *failure;
-  }
-  auto opened = lockd::open_store(log, options);
+  if (options.join && !store::Store::exists(options.data)) return lockd::join(log, options, security);
+  auto opened = lockd::open_store(log, options.data);
   if (auto* failure = base::get_if<store::Failure>(&opened)) {
     if (failure->fault == store::Fault::damaged)
       failure->message += lockd::describe_listed_leader(log, options, security);
@@ -248,7 +238,7 @@ std::optional<Failed> serve(net::Log& start, lockd::Options options, const lockd
     const auto* wanted = base::get_if<lockd::Options>(&result);
     if (wanted != nullptr && wanted->members && options.members) {
       options.members->listed = wanted->members->listed;
-      options.settings["members"] = wanted->settings.at("members");
+      for (const char* name : {"members", "bootstrap"}) options.settings[name] = wanted->settings.at(name);
     }
     return result;
   };

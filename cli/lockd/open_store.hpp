@@ -1,25 +1,17 @@
-// Which store a server runs on: the one that is there, or, bootstrapping, a new one.
+// Opens or creates a server's store, and waits while the disk is full.
 #pragma once
 
 #include <functional>
 #include <memory>
 #include <optional>
 #include <span>
+#include <string>
 
-#include "cli/lockd/options.hpp"
 #include "core/base/variant.hpp"
 #include "core/store/store.hpp"
 #include "net/log/log.hpp"
 
 namespace lockd {
-
-// What the store of a bootstrapped server is made with: the same for the same words on every machine, but for
-// the server; the cluster's id differs where its name or any member does.
-struct Founding {
-  store::Identity identity;
-  raft::Configuration members;
-};
-Founding founding_of(const Bootstrap& bootstrap);
 
 using Opened = base::Variant<std::unique_ptr<store::Store>, store::Failure>;
 
@@ -31,6 +23,6 @@ Opened create_once_there_is_space(const net::Log& log, const std::string& folder
                                   const store::Identity& identity, const raft::Configuration& initial = {},
                                   std::span<const raft::Write> first_writes = {});
 
-Opened open_store(const net::Log& log, const Options& options);
+Opened open_store(const net::Log& log, const std::string& folder);
 
 }  // namespace lockd

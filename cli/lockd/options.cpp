@@ -137,14 +137,12 @@ void describe_cluster(CLI::App& app, Words& words) {
   const Section section{app, "Cluster options"};
   section.value("--advertise", words.advertise, "HOST:PORT",
                 "Address at which other servers reach this one, if it differs from --listen");
-  section.value("--bootstrap", words.bootstrap, "HOST:PORT,...",
-                "Instead of --members: create a cluster of these 1 to 9 members as soon as a majority runs; "
-                "not safe after a lost data directory");
+  section.value("--bootstrap", words.bootstrap, "HOST:PORT,...", "Another name for --members");
   section.value(
       "--join", words.join, "HOST:PORT,...",
       "Instead of --members: join the existing cluster of these servers; safe to repeat on restart");
-  section.value("--id", words.id, "N", "Position of this server in --bootstrap, counted from 1",
-                "that of its address");
+  section.value("--id", words.id, "N", "Position of this server's address in --members, counted from 1",
+                "the address of --advertise or --listen");
   section.value("--cluster", words.cluster, "NAME",
                 "Name of the cluster, which stores it once all members set it. An empty server that sets it "
                 "joins no cluster with another name");
@@ -250,33 +248,6 @@ UsageError usage(const Words& words, const std::string& setting, const std::stri
   return {words.origins.message(setting, what)};
 }
 
-// By its place, by the address that others know, or by the one it listens on.
-base::Variant<base::NodeId, UsageError> find_self(const Words& words,
-                                                  const std::vector<net::Endpoint>& members,
-                                                  const std::optional<net::Endpoint>& known_as) {
-  if (words.id != 0) {
-    if (words.id <= members.size()) return base::NodeId(words.id);
-    return usage(words, "id",
-                 std::to_string(words.id) + " is out of range; use a position in " +
-                     words.origins.name("bootstrap") + ", from 1 to " + std::to_string(members.size()));
-  }
-  if (words.listen == kNoPort && members.size() > 1)
-    return usage(
-        words, "listen",
-        "'none' makes this server unreachable for the other members in " + words.origins.name("bootstrap"));
-  if (words.listen == kNoPort) return base::NodeId(1);
-  if (!known_as)
-    return usage(words, "bootstrap",
-                 "cannot determine which member this server is; set --listen, --advertise or --id");
-  const auto place = std::ranges::find(members, *known_as);
-  if (place != members.end()) return base::NodeId(static_cast<std::uint64_t>(place - members.begin()) + 1);
-  return usage(
-      words, "bootstrap",
-      "the list does not contain " + to_string(*known_as) + " from " +
-          words.origins.name(words.advertise.empty() ? "listen" : "advertise") +
-          "; add it, or select a member with --advertise or --id; an existing server needs no --bootstrap");
-}
-
 // A file may give an array.
 base::Variant<std::vector<net::Endpoint>, UsageError> read_endpoints(const Words& words, const char* setting,
                                                                      const std::vector<std::string>& lists) {
@@ -308,22 +279,6 @@ base::Variant<std::vector<net::Endpoint>, UsageError> read_member_list(
   return named;
 }
 
-base::Variant<std::optional<Bootstrap>, UsageError> read_bootstrap(
-    const Words& words, const std::optional<net::Endpoint>& known_as) {
-  if (words.bootstrap.empty()) {
-    if (words.id != 0)
-      return usage(words, "id",
-                   "requires --bootstrap; an existing server reads its id from its data directory");
-    return std::optional<Bootstrap>();
-  }
-  const auto named = read_member_list(words, "bootstrap", words.bootstrap);
-  if (const auto* wrong = base::get_if<UsageError>(&named)) return *wrong;
-  auto members = base::get<std::vector<net::Endpoint>>(named);
-  auto self = find_self(words, members, known_as);
-  if (const auto* wrong = base::get_if<UsageError>(&self)) return *wrong;
-  return std::optional<Bootstrap>({std::move(members), base::get<base::NodeId>(self), words.cluster});
-}
-
 bool is_everywhere(const net::Endpoint& endpoint) {
   return endpoint.host == "0.0.0.0" || endpoint.host == "::";
 }
@@ -338,27 +293,59 @@ base::Variant<net::Endpoint, UsageError> read_own_address(const Words& words, co
                    "; set --advertise for " + words.origins.name(setting));
 }
 
+// Returns "members", "bootstrap" or "join", or "" if none is set. The packaged file sets `members`, and a
+// flag or a variable overrides the file.
+base::Variant<std::string, UsageError> read_start_mode(const Words& words) {
+  std::vector<std::string> modes;
+  if (!words.members.empty()) modes.emplace_back("members");
+  if (!words.bootstrap.empty()) modes.emplace_back("bootstrap");
+  if (!words.join.empty()) modes.emplace_back("join");
+  const auto is_in_file = [&](const std::string& mode) { return words.origins.is_in_file(mode); };
+  if (!std::ranges::all_of(modes, is_in_file))
+    std::erase_if(modes, [&](const std::string& mode) { return mode != "join" && is_in_file(mode); });
+  if (modes.size() <= 1) return modes.empty() ? std::string() : modes.front();
+  return usage(words, modes.front(),
+               "cannot be combined with " + words.origins.name(modes.back()) + "; use only one of them");
+}
+
+base::Variant<net::Endpoint, UsageError> find_self(const Words& words, const char* setting,
+                                                   const std::vector<net::Endpoint>& listed,
+                                                   const std::optional<net::Endpoint>& known_as) {
+  if (words.id > listed.size())
+    return usage(words, "id",
+                 std::to_string(words.id) + " is out of range; use a position in " +
+                     words.origins.name(setting) + ", from 1 to " + std::to_string(listed.size()));
+  if (words.listen == kNoPort && listed.size() > 1)
+    return usage(words, "listen",
+                 "'none' makes this server unreachable for the other members in " +
+                     words.origins.name(setting));
+  if (words.id != 0) return listed[words.id - 1];
+  if (words.listen == kNoPort) return listed.front();
+  if (known_as && std::ranges::count(listed, *known_as) != 0) return *known_as;
+  return read_own_address(words, setting, known_as);
+}
+
 base::Variant<std::optional<Members>, UsageError> read_members(const Words& words,
                                                                const std::optional<net::Endpoint>& known_as) {
-  if (words.members.empty()) return std::optional<Members>();
-  if (!words.bootstrap.empty() || !words.join.empty()) {
-    const char* other = words.join.empty() ? "bootstrap" : "join";
-    // The packaged file sets `members`, and a flag or a variable overrides the file.
-    if (words.origins.is_in_file("members") && !words.origins.is_in_file(other))
-      return std::optional<Members>();
-    return usage(words, "members",
-                 "cannot be combined with " + words.origins.name(other) + ", which it replaces");
+  const auto mode = read_start_mode(words);
+  if (const auto* wrong = base::get_if<UsageError>(&mode)) return *wrong;
+  const auto& setting = base::get<std::string>(mode);
+  const bool is_bootstrap = setting == "bootstrap";
+  if (!is_bootstrap && setting != "members") {
+    if (words.id == 0) return std::optional<Members>();
+    return usage(words, "id",
+                 "requires --bootstrap or --members; an existing server has its id in its data directory");
   }
-  const auto named = read_member_list(words, "members", words.members);
+  const auto named = read_member_list(words, setting.c_str(), is_bootstrap ? words.bootstrap : words.members);
   if (const auto* wrong = base::get_if<UsageError>(&named)) return *wrong;
   const auto& listed = base::get<std::vector<net::Endpoint>>(named);
-  if (const auto wildcard = std::ranges::find_if(listed, is_everywhere); wildcard != listed.end())
-    return usage(words, "members", "servers cannot connect to the wildcard address " + to_string(*wildcard));
-  if (words.listen == kNoPort && listed.size() > 1)
-    return usage(words, "listen", "'none' makes this server unreachable for the other members");
-  const auto self = words.listen == kNoPort ? listed.front() : read_own_address(words, "members", known_as);
+  // A store that was created with --bootstrap can have a wildcard as its member address.
+  const auto wildcard = is_bootstrap ? listed.end() : std::ranges::find_if(listed, is_everywhere);
+  if (wildcard != listed.end())
+    return usage(words, setting, "servers cannot connect to the wildcard address " + to_string(*wildcard));
+  const auto self = find_self(words, setting.c_str(), listed, known_as);
   if (const auto* wrong = base::get_if<UsageError>(&self)) return *wrong;
-  return std::optional<Members>({listed, base::get<net::Endpoint>(self), words.cluster});
+  return std::optional<Members>({listed, base::get<net::Endpoint>(self), words.cluster, setting});
 }
 
 base::Variant<std::optional<Join>, UsageError> read_join(const Words& words,
@@ -370,10 +357,6 @@ base::Variant<std::optional<Join>, UsageError> read_join(const Words& words,
                    "requires --join; for an existing member, use `lockctl members priority`");
     return std::optional<Join>();
   }
-  if (!words.bootstrap.empty())
-    return usage(words, "join",
-                 "cannot be combined with " + words.origins.name("bootstrap") +
-                     "; either join a cluster or create one");
   const auto cluster = read_endpoints(words, "join", words.join);
   if (const auto* wrong = base::get_if<UsageError>(&cluster)) return *wrong;
   const auto address = read_own_address(words, "join", known_as);
@@ -552,9 +535,6 @@ base::Variant<Options, Answer, UsageError> read(const Words& words) {
   auto members = read_members(words, known_as);
   if (const auto* wrong = base::get_if<UsageError>(&members)) return *wrong;
   options.members = base::get<std::optional<Members>>(std::move(members));
-  auto bootstrap = read_bootstrap(words, known_as);
-  if (const auto* wrong = base::get_if<UsageError>(&bootstrap)) return *wrong;
-  options.bootstrap = base::get<std::optional<Bootstrap>>(std::move(bootstrap));
   auto join = read_join(words, known_as);
   if (const auto* wrong = base::get_if<UsageError>(&join)) return *wrong;
   options.join = base::get<std::optional<Join>>(std::move(join));

@@ -17,13 +17,6 @@
 
 namespace lockd {
 
-// A new cluster, or the one that the same words made before.
-struct Bootstrap {
-  std::vector<net::Endpoint> members;  // in the order of node ids from 1
-  base::NodeId self;
-  std::string cluster;
-};
-
 // A cluster that is there.
 struct Join {
   std::vector<net::Endpoint> cluster;  // some of its servers
@@ -33,11 +26,12 @@ struct Join {
   base::Duration within{};  // how long to ask for
 };
 
-// The safe start mode (core/startup).
+// The list of --members or its other name, --bootstrap (core/startup).
 struct Members {
   std::vector<net::Endpoint> listed;
   net::Endpoint self;  // need not be listed
   std::string cluster;
+  std::string setting;  // This is "members" or "bootstrap", whichever supplied the list.
 
   std::vector<std::string> addresses() const;
 };
@@ -54,9 +48,8 @@ struct Options {
   std::optional<net::Endpoint> redis_advertise;     // where Redis clients reach it, if not at `redis`
   bool no_port = false;                             // and nothing but that
   std::optional<net::CredentialFiles> credentials;  // nothing: no TLS
-  std::optional<Bootstrap> bootstrap;
   std::optional<Join> join;
-  std::optional<Members> members;  // At most one of these three is set.
+  std::optional<Members> members;  // At most one of these two is set.
   std::string cluster_name;        // See node::Config.
   bool clock_tokens = false;
   bool insecure = false;     // plainly at any address, and beside TLS
@@ -76,7 +69,9 @@ struct Options {
   bool serves_everywhere() const { return insecure || credentials; }
   // Returns the setting that supplies the address to listen on, or "" if only the store does.
   std::string listen_setting() const {
-    return listen ? "listen" : bootstrap ? "bootstrap" : join || (members && advertise) ? "advertise" : "";
+    if (listen) return "listen";
+    if (join || (members && advertise == members->self)) return "advertise";
+    return members ? members->setting : "";
   }
 };
 

@@ -13,10 +13,14 @@ namespace lockd {
 
 namespace {
 
-constexpr std::array<std::string_view, 7> kFirstStartOnly{"bootstrap",   "id",      "clock-tokens", "join",
-                                                          "join-within", "learner", "priority"};
+constexpr std::array<std::string_view, 6> kFirstStartOnly{"id",          "clock-tokens", "join",
+                                                          "join-within", "learner",      "priority"};
 
 constexpr const char* kCannotReload = "cannot reload the configuration, keeping the current settings: ";
+
+bool is_member_list(std::string_view setting) {
+  return setting == "members" || setting == "bootstrap";
+}
 
 void append(std::string& list, const std::string& name) {
   list += (list.empty() ? "" : ", ") + name;
@@ -25,7 +29,7 @@ void append(std::string& list, const std::string& name) {
 }  // namespace
 
 OnReload on_reload(std::string_view setting) {
-  if (setting == "verbose" || setting == "quiet" || setting == "log-format" || setting == "members")
+  if (setting == "verbose" || setting == "quiet" || setting == "log-format" || is_member_list(setting))
     return OnReload::applied;
   if (setting == "cert" || setting == "key" || setting == "ca") return OnReload::applied_if_tls;
   const bool is_first_start_only = std::ranges::find(kFirstStartOnly, setting) != kFirstStartOnly.end();
@@ -41,7 +45,7 @@ Reload::Reload(Read read, const Options& in_force, net::Log& log,
       credentials_(std::move(credentials)) {}
 
 bool Reload::apply(const std::string& name, const Options& wanted) {
-  if (name == "members") return has_members_ && wanted.members;
+  if (is_member_list(name)) return has_members_ && wanted.members;
   if (on_reload(name) == OnReload::applied) {
     log_.use(wanted.verbosity);
     net::LogWriter::standard_error().use(wanted.log_format.value_or(net::format_for(STDERR_FILENO)));
@@ -74,7 +78,7 @@ std::optional<std::vector<std::string>> Reload::operator()() {
     return std::nullopt;
   }
   for (const auto& warning : wanted->warnings) log_.error(warning);
-  const auto former_members = in_force_["members"];
+  bool has_new_list = false;
   std::string taken, later, first_start_only;
   for (const auto& [name, value] : wanted->settings) {
     if (in_force_[name] == value) continue;
@@ -83,6 +87,7 @@ std::optional<std::vector<std::string>> Reload::operator()() {
     } else if (apply(name, *wanted)) {
       in_force_[name] = value;
       append(taken, name);
+      has_new_list = has_new_list || is_member_list(name);
     } else {
       append(later, name);
     }
@@ -91,7 +96,7 @@ std::optional<std::vector<std::string>> Reload::operator()() {
   if (!later.empty()) summary += "; requires a restart: " + later;
   if (!first_start_only.empty()) summary += "; used only with an empty data directory: " + first_start_only;
   log_.event("reloaded the configuration" + (summary.empty() ? "; no changes" : summary));
-  if (!wanted->members || in_force_["members"] == former_members) return std::nullopt;
+  if (!has_new_list) return std::nullopt;
   return wanted->members->addresses();
 }
 

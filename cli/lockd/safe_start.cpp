@@ -19,7 +19,7 @@ namespace lockd {
 namespace {
 
 // A member that is down must not delay the start for long.
-constexpr base::Duration kBootstrapPollTimeout = std::chrono::seconds(1);
+constexpr base::Duration kLeaderPollTimeout = std::chrono::seconds(1);
 
 constexpr std::uint64_t kEpochOf2024 = std::uint64_t{1} << 48;
 
@@ -78,7 +78,11 @@ base::Variant<std::unique_ptr<store::Store>, Failed> create_store(const net::Log
 
 startup::Settings startup_settings(const Options& options) {
   const auto& members = *options.members;
-  return {members.cluster, members.addresses(), to_string(members.self), options.cluster_name};
+  return {.cluster_name = members.cluster,
+          .members = members.addresses(),
+          .self = to_string(members.self),
+          .explicit_name = options.cluster_name,
+          .flag = "--" + members.setting};
 }
 
 bool needs_new_store(const std::string& data) {
@@ -112,14 +116,14 @@ base::Variant<std::unique_ptr<store::Store>, Failed> found_or_join(const net::Lo
   if (const auto* failure = base::get_if<store::Failure>(&mark)) return failed(*failure);
   const auto& outdated = base::get<std::optional<store::Identity>>(mark);
   if (auto why = outdated ? startup::why_copy_cannot_join(settings) : std::nullopt)
-    return Failed{*why, EX_CONFIG, "members"};
+    return Failed{*why, EX_CONFIG, options.members->setting};
   const auto record = prepare_directory(log, options, outdated);
   if (const auto* failure = base::get_if<Failed>(&record)) return *failure;
   if (std::ranges::count(settings.members, settings.self) == 0) {
     log.error(
         "warning: " +
         options.origins.message(
-            "members",
+            options.members->setting,
             "does not list this server's address " + settings.self +
                 "; it joins as a voter all the same, so run `lockctl members remove` before you delete it"));
   }
@@ -144,41 +148,12 @@ std::string describe_listed_leader(const net::Log& log, const Options& options,
   auto others = options.members->addresses();
   std::erase(others, to_string(options.members->self));
   store::OsFiles files;
-  for (const auto& [address, health] : net::poll_health(log, security, others, kBootstrapPollTimeout)) {
+  for (const auto& [address, health] : net::poll_health(log, security, others, kLeaderPollTimeout)) {
     if (!health || health->role != "leader") continue;
     if (!store::is_of_other_cluster(files, options.data, {base::ClusterId(health->cluster), {}, {}}))
       return ". Now " + address + " is the leader";
   }
-  return ". Now no other server of --members is the leader, so keep the directory";
-}
-
-std::optional<Failed> check_never_started(const net::Log& log, const Options& options,
-                                          const net::Security& security) {
-  const auto [identity, configuration] = founding_of(*options.bootstrap);
-  std::vector<std::string> others;
-  for (const auto& member : configuration.members) {
-    if (member.id != identity.node) others.push_back(member.address);
-  }
-  if (options.clock_tokens) {
-    log.error("warning: " + options.origins.message(
-                                "clock-tokens", "has no effect with " + options.origins.name("bootstrap") +
-                                                    ", so tokens start at 1; use --members"));
-  }
-  const auto answers = net::poll_health(log, security, others, kBootstrapPollTimeout);
-  for (const auto& [address, health] : answers) {
-    // Only a restore or a recovery begins a log this high.
-    if (!health || health->commit < node::first_index_of(0, 1)) continue;
-    return Failed{address +
-                      " belongs to a restored or recovered cluster, and a second cluster would grant the "
-                      "same locks; use --members instead to join it",
-                  EX_CONFIG, "bootstrap"};
-  }
-  const auto witness = startup::find_witness(identity.cluster, identity.address, answers);
-  if (!witness) return std::nullopt;
-  return Failed{options.data + " is empty, but " + *witness + " reports that the member " + identity.address +
-                    " has had a log, so it must not vote under its old id; restore the volume, or use "
-                    "--members instead to join as a new member",
-                EX_CONFIG, "bootstrap"};
+  return ". Now no other server of --" + options.members->setting + " is the leader, so keep the directory";
 }
 
 }  // namespace lockd

@@ -1,4 +1,4 @@
-// The first start with --members or --bootstrap: asks the other servers before a store is created.
+// The first start with --members: asks the other servers before a store is created.
 #pragma once
 
 #include <optional>
@@ -25,9 +25,5 @@ base::Variant<std::unique_ptr<store::Store>, Failed> found_or_join(const net::Lo
 // of base::kReplaceStoreAdvice holds. Returns an empty text without --members.
 std::string describe_listed_leader(const net::Log& log, const Options& options,
                                    const net::Security& security);
-
-// For --bootstrap and a data directory without a store: fails if this member has had one.
-std::optional<Failed> check_never_started(const net::Log& log, const Options& options,
-                                          const net::Security& security);
 
 }  // namespace lockd

@@ -15,22 +15,20 @@ std::optional<net::Endpoint> listen_address(const Options& options, bool has_sto
   if (options.listen || options.no_port || has_store) return options.listen;
   if (options.members) return options.members->self;
   if (options.join) return options.join->address;
-  if (options.bootstrap) return options.bootstrap->members.at(options.bootstrap->self.value - 1);
   return std::nullopt;
 }
 
 std::optional<Failed> check_start_mode(const Options& options) {
-  if (options.members || options.join || options.bootstrap) return std::nullopt;
+  if (options.members || options.join) return std::nullopt;
   if (options.advertise) {
-    return Failed{
-        "requires --members, --bootstrap or --join, because " + options.data + " contains no lockd database",
-        EX_USAGE, "advertise"};
+    return Failed{"requires --members or --join, because " + options.data + " contains no lockd database",
+                  EX_USAGE, "advertise"};
   }
   const auto used = store::Store::check_unused(options.data);
   auto failure = used ? failed(*used)
                       : Failed{options.data +
-                                   " contains no lockd database; create or join a cluster with --members, "
-                                   "--bootstrap or --join, or use the data directory of an existing server",
+                                   " contains no lockd database; create or join a cluster with --members "
+                                   "or --join, or use the data directory of an existing server",
                                EX_CONFIG};
   failure.setting = "data";
   return failure;

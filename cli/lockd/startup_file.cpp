@@ -23,7 +23,7 @@ std::string text_of(const startup::Record& record) {
          text_of(record.founders);
 }
 
-// In version 0.3.0, the first line has only the directory number and the incarnation.
+// In a file without labels, the first line has only the directory number and the incarnation.
 std::optional<startup::Record> parse_record(const std::string& text) {
   std::istringstream words(text);
   startup::Record record;

@@ -21,7 +21,7 @@ bool contains(const std::vector<std::string>& addresses, const std::string& addr
   return std::ranges::find(addresses, address) != addresses.end();
 }
 
-// The text without `extra` is that of 0.3.0.
+// The result must never change: founders that have recorded one another derive their cluster id from it.
 std::uint64_t hash_of(const std::string& cluster_name, const Founders& founders, std::uint64_t extra) {
   std::string text;
   base::Encoder encoder(text);
@@ -49,7 +49,7 @@ std::optional<std::string> why_foreign(const Answer& answer, const Settings& set
   const auto& name = settings.explicit_name;
   if (name.empty() || health.cluster_name.empty() || health.cluster_name == name) return std::nullopt;
   return answer.address + " belongs to the cluster '" + health.cluster_name + "', not to '" + name +
-         "'; correct --members or --cluster";
+         "'; correct " + settings.flag + " or --cluster";
 }
 
 // Returns the answers of the clusters that this server may join. A server that is not listed counts only
@@ -111,20 +111,31 @@ std::optional<Wait> check_not_displaced(const Settings& settings, const std::vec
   return std::nullopt;
 }
 
-// A copy of the record may be on a new machine after its founder has run, and then there is a witness.
-bool finds_own_founding(const Settings& settings, const Record& record, std::vector<Answer> answers) {
-  if (!founder_id(record, settings.self)) return false;
+// A record that was there at the start of the process may be a copy whose founder has run elsewhere. Only a
+// leader raises the level, so a cluster at the first level cannot have served a client.
+bool may_take_founders_id(const Settings& settings, base::NodeId id, const lock::Health& health,
+                          bool has_seen_all_empty) {
+  // The founder was removed or has moved.
+  if (!health.members.empty() && !contains(health.members, settings.self)) return false;
+  return has_seen_all_empty || (health.level <= base::kLevelFirst && health.leader != id.value);
+}
+
+bool finds_own_founding(const Settings& settings, const Record& record, std::vector<Answer> answers,
+                        bool has_seen_all_empty) {
+  const auto id = founder_id(record, settings.self);
+  if (!id) return false;
   const auto cluster = cluster_id(settings.cluster_name, record.founders, record.epoch);
   std::erase_if(answers, [&](const Answer& answer) {
     return !has_store(answer) || answer.health->cluster != cluster.value;
   });
-  return !answers.empty() && !find_witness(cluster, settings.self, answers);
+  return !answers.empty() && std::ranges::all_of(answers, [&](const Answer& answer) {
+    return may_take_founders_id(settings, id, answer.health.value(), has_seen_all_empty);
+  });
 }
 
 // Returns nullopt if no listed server that has answered has a store.
 std::optional<Decision> enter_cluster(const Settings& settings, const Record& record,
                                       const std::vector<Answer>& answers) {
-  if (finds_own_founding(settings, record, answers)) return Found{founder_id(record, settings.self)};
   const auto members = possible_clusters(settings, record, answers);
   if (members.empty()) {
     for (const auto& answer : answers) {
@@ -172,9 +183,8 @@ std::optional<Wait> check_lists(const Settings& settings, const EmptyServers& se
                   true};
     }
     if (server.list != list_hash(settings)) {
-      return Wait{address +
-                      " has another --members list or --cluster name, or differs in --clock-tokens; use the "
-                      "same on all",
+      return Wait{address + " has another " + settings.flag +
+                      " list or --cluster name, or differs in --clock-tokens; use the same on all",
                   true};
     }
     if (const auto [first, is_new] = directories.emplace(server.directory, address); !is_new) {
@@ -228,16 +238,20 @@ bool is_from_possible_cluster(const Answer& answer, const Settings& settings, co
          !why_foreign(answer, settings, record);
 }
 
-Decision decide(const Settings& settings, const Record& record, const std::vector<Answer>& answers) {
+Decision decide(const Settings& settings, const Record& record, const std::vector<Answer>& answers,
+                bool has_seen_all_empty) {
+  if (finds_own_founding(settings, record, answers, has_seen_all_empty))
+    return Found{founder_id(record, settings.self)};
   if (auto decision = enter_cluster(settings, record, answers)) return *decision;
   if (record.cluster) {
     return Wait{"no listed server has replied as a member of cluster " + base::hex(record.cluster.value) +
-                    ", to which this server's former data belongs; --members must list its running servers",
+                    ", to which this server's former data belongs; " + settings.flag +
+                    " must list its running servers",
                 true};
   }
   if (!contains(settings.members, settings.self)) {
     return Wait{"no listed server has replied as a member of a cluster, and " + settings.self +
-                " cannot found one because --members does not list it"};
+                " cannot found one because " + settings.flag + " does not list it"};
   }
   if (auto wait = check_all_replied(answers)) return *wait;
   EmptyServers servers{
@@ -251,10 +265,11 @@ Decision decide(const Settings& settings, const Record& record, const std::vecto
 
 std::optional<std::string> why_copy_cannot_join(const Settings& settings) {
   if (contains(settings.members, settings.self)) return std::nullopt;
-  return "this data directory is a copy, and --members does not list its address " + settings.self +
+  return "this data directory is a copy, and " + settings.flag + " does not list its address " +
+         settings.self +
          ", so it does not join: the cluster would then depend on this server. To add a voter, add the "
-         "address "
-         "to --members; for a test, restore a backup instead";
+         "address to " +
+         settings.flag + "; for a test, restore a backup instead";
 }
 
 std::uint64_t list_hash(const Settings& settings) {
@@ -266,20 +281,6 @@ std::uint64_t list_hash(const Settings& settings) {
 
 base::ClusterId cluster_id(const std::string& cluster_name, const Founders& founders, std::uint64_t epoch) {
   return base::ClusterId(std::max<std::uint64_t>(hash_of(cluster_name, founders, epoch), 1));
-}
-
-std::optional<std::string> find_witness(base::ClusterId cluster, const std::string& self,
-                                        const std::vector<Answer>& answers) {
-  for (const auto& [address, health] : answers) {
-    if (!health) continue;
-    if (contains(health->started, self)) return address;
-    if (health->cluster != cluster.value) continue;
-    // Version 0.2.0 does not report `started`, but a level is raised only when every member has run.
-    if (health->level > base::kLevelFirst) return address;
-    // The member was removed or has moved.
-    if (!health->members.empty() && !contains(health->members, self)) return address;
-  }
-  return std::nullopt;
 }
 
 }  // namespace startup

@@ -42,8 +42,10 @@ bool is_from(const Answer& answer, const Record& record);
 // Returns true if the answer is from a listed server of a cluster that this server may join.
 bool is_from_possible_cluster(const Answer& answer, const Settings& settings, const Record& record);
 
-// `answers` covers all other listed servers, and may cover more.
-Decision decide(const Settings& settings, const Record& record, const std::vector<Answer>& answers);
+// `answers` covers all other listed servers, and may cover more. `has_seen_all_empty` is true if every one of
+// them was empty in an earlier poll of this process, which proves that no copy of its record has been used.
+Decision decide(const Settings& settings, const Record& record, const std::vector<Answer>& answers,
+                bool has_seen_all_empty = false);
 
 // For a server with an outdated store: returns why it must stop instead of joining as a new member.
 std::optional<std::string> why_copy_cannot_join(const Settings& settings);
@@ -54,9 +56,5 @@ std::uint64_t list_hash(const Settings& settings);
 // Differs for every founding, because the directories do.
 base::ClusterId cluster_id(const std::string& cluster_name, const Founders& founders,
                            std::uint64_t epoch = 0);
-
-// For --bootstrap: returns the address of a server that knows that the member at `self` has had a store.
-std::optional<std::string> find_witness(base::ClusterId cluster, const std::string& self,
-                                        const std::vector<Answer>& answers);
 
 }  // namespace startup

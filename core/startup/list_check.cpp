@@ -64,15 +64,14 @@ bool is_current_twin(const OwnView& own, const Answer& answer) {
   return is_twin(own, answer) && answer.health->caught_up.value_or(true);
 }
 
-std::string describe_listed(const OwnView& own, const Answer& answer) {
+std::string describe_listed(const Settings& settings, const OwnView& own, const Answer& answer) {
   const auto* member = member_at(own, answer.address);
   const auto* health = stored_health(answer);
-  const auto listed = "--members lists " + answer.address;
+  const auto listed = settings.flag + " lists " + answer.address;
   if (health != nullptr && base::is_successor({own.cluster, own.last_index}, log_of(*health))) {
     return listed +
-           ", which runs an earlier form of this cluster. If this server is a trial, start it without "
-           "--members. Otherwise, " +
-           base::kKeepOneClusterAdvice;
+           ", which runs an earlier form of this cluster. If this server is a trial, start it without " +
+           settings.flag + ". Otherwise, " + base::kKeepOneClusterAdvice;
   }
   if (health != nullptr && health->cluster != own.cluster.value)
     return listed + ", which belongs to another cluster, " + base::hex(health->cluster);
@@ -129,7 +128,7 @@ std::string describe_successor(const OwnView& own, const Answer& answer) {
          "leader, stop this server, move its data directory away and start it with --members";
 }
 
-std::string describe_rival(const OwnView& own, const Answer& answer) {
+std::string describe_rival(const Settings& settings, const OwnView& own, const Answer& answer) {
   const auto* health = stored_health(answer);
   if (!own.is_single() || health == nullptr || health->process == own.process) return {};
   if (is_unknown_member(own, answer)) {
@@ -143,9 +142,8 @@ std::string describe_rival(const OwnView& own, const Answer& answer) {
   const auto what = health->cluster != own.cluster.value
                         ? " belongs to another cluster, " + base::hex(health->cluster)
                         : std::string(" runs on a copy of this server's data");
-  return "the listed address " + answer.address + what +
-         ", and could grant the same locks; correct --members if either is a trial. Otherwise, " +
-         base::kKeepOneClusterAdvice;
+  return "the listed address " + answer.address + what + ", and could grant the same locks; correct " +
+         settings.flag + " if either is a trial. Otherwise, " + base::kKeepOneClusterAdvice;
 }
 
 // The other members of a larger cluster talk to the process at the member address, so that one is the member.
@@ -168,7 +166,8 @@ std::vector<std::string> find_differences(const Settings& settings, const OwnVie
   std::vector<std::string> lines;
   for (const auto& address : settings.members) {
     const auto polled = std::ranges::find(answers, address, &Answer::address);
-    auto line = describe_listed(own, polled != answers.end() ? *polled : Answer{address, base::Error{}});
+    auto line =
+        describe_listed(settings, own, polled != answers.end() ? *polled : Answer{address, base::Error{}});
     if (!line.empty()) lines.push_back(std::move(line));
   }
   const auto& members = own.configuration.members;
@@ -176,7 +175,7 @@ std::vector<std::string> find_differences(const Settings& settings, const OwnVie
     // The list has room for the voters only.
     const bool fits = members.size() <= lock::kVotersMax || own.configuration.is_voter(member.id);
     if (fits && std::ranges::count(settings.members, member.address) == 0)
-      lines.push_back("--members lacks " + member.address + ", the address of " +
+      lines.push_back(settings.flag + " lacks " + member.address + ", the address of " +
                       server_named(member.id.value));
   }
   const auto& name = own.configuration.name;

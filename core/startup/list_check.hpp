@@ -41,7 +41,7 @@ std::optional<base::NodeId> moved_member(const OwnView& own, const Answer& answe
 // an empty text.
 std::string describe_successor(const OwnView& own, const Answer& answer);
 // Returns why the answer forbids new grants, and what to do, or an empty text.
-std::string describe_rival(const OwnView& own, const Answer& answer);
+std::string describe_rival(const Settings& settings, const OwnView& own, const Answer& answer);
 // Returns why the server's store must not be used under its id any more, or an empty text.
 std::string why_outdated(const Settings& settings, const OwnView& own, const std::vector<Answer>& answers);
 

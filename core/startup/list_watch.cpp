@@ -89,7 +89,7 @@ void ListWatch::update_rivals(const OwnView& own, const std::vector<Answer>& ans
   const auto now = transport_.loop().now();
   auto before = std::exchange(rivals_, {});
   for (const auto& answer : answers) {
-    if (auto description = describe_rival(own, answer); !description.empty()) {
+    if (auto description = describe_rival(settings_, own, answer); !description.empty()) {
       rivals_[answer.address] = {std::move(description), now};
     } else if (auto known = before.extract(answer.address);
                known && own.is_single() && !answer.health &&
@@ -121,7 +121,7 @@ void ListWatch::update_differences(const OwnView& own, const std::vector<Answer>
     if (std::ranges::count(reported_.differences, line) == 0) transport_.log(Severity::error, line);
   }
   if (seen_.empty() && !reported_.differences.empty())
-    transport_.log(Severity::event, "--members matches the cluster again");
+    transport_.log(Severity::event, settings_.flag + " matches the cluster again");
   reported_.differences = std::move(lines);
 }
 

@@ -18,6 +18,7 @@ struct Settings {
   bool must_check_self = false;
   // The server listens on all addresses, so these loopback addresses can lead to no other process.
   std::vector<std::string> loopback = {};
+  std::string flag = "--members";  // Messages call the list by this name.
 };
 
 }  // namespace startup

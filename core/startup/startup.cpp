@@ -50,6 +50,8 @@ void Startup::on_answers(std::vector<Answer> answers) {
   if (is_address_in_use_) return;
   answers.erase(own);
   learn_members(answers);
+  if (std::ranges::all_of(answers, [](const Answer& one) { return one.health && one.health->empty; }))
+    has_seen_all_empty_ = true;
   base::visit(base::Overload{[&](const Wait& decided) {
                                // The leader that was asked may belong to the wrong cluster.
                                if (decided.needs_operator || known_members_.empty()) request_.reset();
@@ -58,7 +60,7 @@ void Startup::on_answers(std::vector<Answer> answers) {
                              [&](const Adopt& decided) { adopt(decided); },
                              [&](const Found& decided) { found(decided.id); },
                              [&](const Join& decided) { join(decided); }},
-              decide(settings_, record_, answers));
+              decide(settings_, record_, answers, has_seen_all_empty_));
 }
 
 // The other server may be the leader, which then cannot refuse this one.

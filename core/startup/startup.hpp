@@ -72,6 +72,7 @@ class Startup {
   // A running member has this server's address. It must not be replaced merely because it restarts, so this
   // server waits until it gets its own reply at that address.
   bool is_address_in_use_ = false;
+  bool has_seen_all_empty_ = false;  // See decide().
 };
 
 }  // namespace startup

@@ -13,7 +13,7 @@ founders=$(address 1 2 3)
 export LOCKD_ENDPOINTS=$founders ETCDCTL_API=3 ETCDCTL_ENDPOINTS=$founders
 
 # Each system defines how a server starts, joins, takes a lock and reports its progress.
-lockd_found() { start_lockd "$1" "$bin/lockd" --bootstrap "$founders"; }
+lockd_found() { start_lockd "$1" "$bin/lockd" --members "$founders"; }
 lockd_join() { start_lockd "$1" "$bin/lockd" --join "$founders"; }
 lockd_lock() { "$bin/lockctl" --timeout 2s run "$1" -- true; }
 lockd_fill() { records_bench "$founders" "$records"; }

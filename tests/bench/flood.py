@@ -114,7 +114,7 @@ def measure(port: str, hello: bytes, connections: int, rounds: int) -> str:
     numbers = {name: free_port() for name in ("native", "http", "redis")}
     native, http, redis = (f"{HOST}:{number}" for number in numbers.values())
     os.environ.update(LOCKD_ENDPOINTS=native, LOCKD_CA="ca.crt", LOCKD_CERT="alice.crt", LOCKD_KEY="alice.key")
-    command = ["prlimit", f"--data={1 << 30}", "lockd", "-q", "--data", port, "--listen", native, "--bootstrap", native,
+    command = ["prlimit", f"--data={1 << 30}", "lockd", "-q", "--data", port, "--listen", native, "--members", native,
                "--http", http, "--redis", redis, "--cert", f"{HOST}.crt", "--key", f"{HOST}.key"]
     quiet, flooded = [], []
     with subprocess.Popen(command) as server:

@@ -14,7 +14,7 @@ choose_ports
 export LOCKD_ENDPOINTS=$(address 1 2 3)
 cd "$directory"
 
-start_server() { start_lockd "$1" lockd --bootstrap "$LOCKD_ENDPOINTS"; }
+start_server() { start_lockd "$1" lockd --members "$LOCKD_ENDPOINTS"; }
 
 fill() {
   local first

@@ -17,8 +17,8 @@ lockctl -q cert ca >/dev/null
 lockctl -q cert server 127.0.0.1 >/dev/null
 lockctl -q cert client client >/dev/null
 for i in 0 1 2; do
-  start_lockd $i lockd -q --bootstrap "$endpoints_plain"
-  start_lockd $((3 + i)) lockd -q --bootstrap "$endpoints_tls" --cert 127.0.0.1.crt --key 127.0.0.1.key --ca ca.crt
+  start_lockd $i lockd -q --members "$endpoints_plain"
+  start_lockd $((3 + i)) lockd -q --members "$endpoints_tls" --cert 127.0.0.1.crt --key 127.0.0.1.key --ca ca.crt
 done
 
 # OFFSET SCHEME FLAG...: starts three servers. Their ports for peers follow those for clients.

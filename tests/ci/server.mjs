@@ -94,7 +94,7 @@ export async function startServer() {
   const endpoints = await freeAddress();
   for (const args of [["ca"], ["server", host], ["client", "ci"]])
     await succeeds(start("lockctl", ["cert", ...args], {cwd: directory}));
-  const lockd = start("lockd", ["--data=data", `--listen=${endpoints}`, `--bootstrap=${endpoints}`,
+  const lockd = start("lockd", ["--data=data", `--listen=${endpoints}`, `--members=${endpoints}`,
     "--ca=ca.crt", `--cert=${host}.crt`, `--key=${host}.key`], {cwd: directory});
   const env = {LOCKD_ENDPOINTS: endpoints, LOCKD_CA: `${directory}/ca.crt`, LOCKD_CERT: `${directory}/ci.crt`,
     LOCKD_KEY: `${directory}/ci.key`, LOCKD_TIMEOUT: "60s"};

@@ -57,7 +57,7 @@ class CertifiedCluster : public testing::Test {
     return testing::AssertionFailure() << "no '" << text << "' in:\n" << servers_.at(server)->output();
   }
   testing::AssertionResult start_alone(const Arguments& more = {}) {
-    start(1, place_of(1) + flags_of("server") + Arguments{"--bootstrap", address(1)} + more);
+    start(1, place_of(1) + flags_of("server") + Arguments{"--members", address(1)} + more);
     return logs(1, "feature level is now 6");
   }
 

@@ -1,7 +1,9 @@
-// One of three servers was bootstrapped alone by mistake, so one list of endpoints names two clusters.
+// One of three servers has founded a cluster of its own by mistake, so one list of endpoints names two
+// clusters.
 #include <filesystem>
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
+#include <optional>
 
 #include "tests/cli/lockctl_world.hpp"
 #include "tests/cli/lockd_program.hpp"
@@ -18,7 +20,7 @@ class TwoClusters : public testing::Test {
     return testing_net::own_loopback_address() + ":" + std::to_string(7500 + server);
   }
   static std::vector<std::string> starting(int server, const std::string& members) {
-    return {"--data", data(server), "--listen", at(server), "--bootstrap", members};
+    return {"--data", data(server), "--listen", at(server), "--members", members};
   }
   static std::string data(int server) { return world::folder() + "/two-clusters-" + std::to_string(server); }
   world::Outcome ctl(const std::string& endpoints, std::vector<std::string> arguments,
@@ -30,12 +32,23 @@ class TwoClusters : public testing::Test {
     for (const int server : {1, 2, 3, 4}) std::filesystem::remove_all(data(server));
   }
 
+  void SetUp() override {
+    {
+      Program founder{starting(3, all_)};
+      for (auto* server : {&one_, &two_, &founder})
+        ASSERT_TRUE(server->says("serving on")) << server->output();
+    }
+    std::filesystem::remove_all(data(3));
+    three_.emplace(starting(3, at(3)));
+  }
+
   const std::string all_ = at(1) + "," + at(2) + "," + at(3);
-  Program one_{starting(1, all_)}, two_{starting(2, all_)}, three_{starting(3, at(3))};
+  Program one_{starting(1, all_)}, two_{starting(2, all_)};
+  std::optional<Program> three_;
 };
 
 TEST_F(TwoClusters, AreShownApartAndNeverGrantOneLockTwice) {
-  ASSERT_TRUE(three_.says("leader of term")) << three_.output();
+  ASSERT_TRUE(three_->says("leader of term")) << three_->output();
   ASSERT_TRUE(world::eventually([&] { return ctl(at(1) + "," + at(2), {"status", "x"}).code <= 1; }));
   const auto health = ctl(all_, {"health"});
   EXPECT_EQ(health.code, 123) << health.out;

@@ -73,12 +73,16 @@ void in_own_network(const std::string& resolv_conf, const std::function<void()>&
   EXPECT_EQ(status, 0);
 }
 
-// 127.0.0.53 replies to everything except slow.test. 127.0.0.54 never replies.
+enum class Slow { is_silent, replies };
+
+// 127.0.0.53 replies to everything except slow.test, by default. 127.0.0.54 never replies.
 class Servers {
  public:
-  Servers() : answering_(io_, "127.0.0.53", 53), silent_(io_, "127.0.0.54", 53) {
+  explicit Servers(Slow slow = Slow::is_silent)
+      : answering_(io_, "127.0.0.53", 53), silent_(io_, "127.0.0.54", 53) {
     for (const std::string name : {"one", "two", "three"}) silent_.silence(name + ".test");
-    for (auto* server : {&answering_, &silent_}) server->silence("slow.test");
+    silent_.silence("slow.test");
+    slow == Slow::replies ? answering_.set("slow.test", {"127.0.0.1"}) : answering_.silence("slow.test");
     answering_.set("one.test", {"127.0.0.1"});
     answering_.set("two.test", {"127.0.0.2"});
     answering_.set("three.test", {"127.0.0.3"});
@@ -126,7 +130,7 @@ TEST(NamesOfServers, AreFoundWhenTheFirstNameServerIsDown) {
   in_own_network("nameserver 127.0.0.54\nnameserver 127.0.0.53\n" + kSlowOptions, [] {
     const Servers servers;
     Program lockd(
-        {"--data", data_directory_of("one"), "--bootstrap", "one.test:7101", "--listen", "one.test:7101"});
+        {"--data", data_directory_of("one"), "--members", "one.test:7101", "--listen", "one.test:7101"});
     ASSERT_TRUE(lockd.says("serving on")) << lockd.output();
     const auto end = run_lockctl({"--endpoints", "one.test:7101", "--timeout", "15s", "ls"});
     EXPECT_EQ(end.code, 0) << end.err;
@@ -135,12 +139,19 @@ TEST(NamesOfServers, AreFoundWhenTheFirstNameServerIsDown) {
 
 TEST(NamesOfServers, ThatDoNotResolveDoNotPreventAnElection) {
   in_own_network("nameserver 127.0.0.53\n" + kSlowOptions, [] {
-    const Servers servers;
     const std::string members = "slow.test:7101,two.test:7101,three.test:7101";
-    Program two({"--data", data_directory_of("two"), "--bootstrap", members, "--id", "2", "--listen",
-                 "127.0.0.2:7101"});
-    Program three({"--data", data_directory_of("three"), "--bootstrap", members, "--id", "3", "--listen",
-                   "127.0.0.3:7101"});
+    const auto command_of = [&](const std::string& id) -> std::vector<std::string> {
+      return {"--data",   data_directory_of("member" + id), "--members", members, "--id", id,
+              "--listen", "127.0.0." + id + ":7101"};
+    };
+    {
+      // A cluster is founded only while every name resolves.
+      const Servers servers(Slow::replies);
+      Program one(command_of("1")), two(command_of("2")), three(command_of("3"));
+      for (auto* server : {&one, &two, &three}) ASSERT_TRUE(server->says("serving on")) << server->output();
+    }
+    const Servers servers;
+    Program two(command_of("2")), three(command_of("3"));
     const auto end = run_lockctl({"--endpoints", members, "--timeout", "15s", "ls"});
     EXPECT_EQ(end.code, 0) << end.err;
     const Stopwatch stopwatch;

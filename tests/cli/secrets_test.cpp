@@ -57,7 +57,7 @@ class Secrets : public CertifiedCluster {
 };
 
 TEST_F(Secrets, PemTextServesLockdLockctlAndTheCommandsThatItRuns) {
-  start(1, place_of(1) + Arguments{"--bootstrap", address(1)}, variables_of("server"));
+  start(1, place_of(1) + Arguments{"--members", address(1)}, variables_of("server"));
   ASSERT_TRUE(logs(1, "feature level is now 6"));
   auto variables = variables_of("alice");
   const Arguments nested{"run", "deploy", "--", world::lockctl(), "access"};
@@ -75,8 +75,8 @@ TEST_F(Secrets, ChangedPemTextInTheConfigurationFileIsReloaded) {
                                                     text_of(name + ".key") + "'''\n");
   };
   configure("server");
-  start(1, place_of(1) + Arguments{"--bootstrap", address(1), "--ca", file("server.ca"), "--config",
-                                   file("lockd.toml")});
+  start(1, place_of(1) +
+               Arguments{"--members", address(1), "--ca", file("server.ca"), "--config", file("lockd.toml")});
   ASSERT_TRUE(logs(1, "feature level is now 6"));
   issue("renewed", with_both_usages(host_));
   configure("renewed");

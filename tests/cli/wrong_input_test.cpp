@@ -5,7 +5,6 @@
 #include <fstream>
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
-#include <sys/mount.h>
 
 #include "lockctl_world.hpp"
 #include "tests/net/loopback.hpp"
@@ -56,7 +55,7 @@ class WrongInput : public testing::Test {
   // A server that runs until the test ends.
   world::Running serve(const std::string& data) const {
     return world::Running(
-        {LOCKD_BINARY_DIR "/lockd", "--data", data, "--listen", address(7121), "--bootstrap", address(7121)},
+        {LOCKD_BINARY_DIR "/lockd", "--data", data, "--listen", address(7121), "--members", address(7121)},
         {}, place_.string());
   }
 
@@ -212,19 +211,17 @@ TEST_F(WrongInput, OfAHistory) {
   expect("raftsim check " + at("none.json"), "cannot read .*none.json: No such file", 64);
 }
 
-TEST_F(WrongInput, OfAPortInUseAStoreInUseAndAStoreOfAnotherServer) {
+TEST_F(WrongInput, OfAPortInUseAndOfAStoreThatIsInUseAbsentOrCorrupt) {
   const auto here = address(7121);
   const std::string first = "lockd --data " + at("one");
   {
     const auto server = serve(at("one"));
     ASSERT_TRUE(world::eventually([&] { return server.err().find("leader of term") != std::string::npos; }));
-    expect("lockd --data " + at("two") + " --listen " + here + " --bootstrap " + here,
+    expect("lockd --data " + at("two") + " --listen " + here + " --members " + here,
            "cannot listen on " + here + ": Address already in use", 69);
     EXPECT_FALSE(fs::exists(at("two")));
     expect(first, "one is in use by another lockd", 74);
   }
-  expect(first + " --bootstrap " + here + "," + address(7122) + " --id 2",
-         "one belongs to a cluster with other initial members", 78);
   expect("lockd --data " + at("two"),
          "two contains no lockd database; create or join a cluster with --members", 78);
   fs::resize_file(at("one/lockd.db"), fs::file_size(at("one/lockd.db")) / 2);
@@ -234,33 +231,20 @@ TEST_F(WrongInput, OfAPortInUseAStoreInUseAndAStoreOfAnotherServer) {
 TEST_F(WrongInput, OfAFolderWithWhatAnotherStoreHasLeft) {
   const auto here = address(7121);
   const std::string lockd = "lockd --data " + at("old"), listen = " --listen " + here;
-  const std::string bootstrap = listen + " --bootstrap " + here;
   fs::create_directory(at("old"));
   write("old/lockd.db-wal", "a log");
   const std::string left =
       "old/lockd.db-wal is left over from a database .* if the other servers have a leader";
-  expect(lockd + bootstrap, left, 78);
+  expect(lockd + listen + " --members " + here, left, 78);
   expect(lockd + listen + " --join " + address(7122), left, 78);
   expect(lockd, left, 78);
   expect("lockd recover --data " + at("old"), left, 78);
-  fs::remove(at("old/lockd.db-wal"));
-  write("old/incarnation", "7\n");
-  expect(lockd + bootstrap, "old belongs to a server that has not finished joining; start it with --join",
-         78);
 
   fs::create_directories(at("dev/.lockd-dev/node1"));
   write("dev/.lockd-dev/node1/lockd.db", "a store");
   expect("lockctl dev up --dir " + at("dev"),
          "node1 belongs to an earlier cluster .*; remove .*, or use --dir", 125);
   EXPECT_TRUE(fs::exists(at("dev/.lockd-dev/node1/lockd.db")));
-}
-
-TEST_F(WrongInput, OfAFullDisk) {
-  fs::create_directory(at("disk"));
-  if (::mount("tmpfs", at("disk").c_str(), "tmpfs", 0, "size=1m") != 0) GTEST_SKIP() << "mounting needs root";
-  expect("lockd -q --data " + at("disk/one") + " --listen " + address(7121) + " --bootstrap " + address(7121),
-         "disk full: .* bytes free, [0-9]+ needed", 74);
-  ::umount2(at("disk").c_str(), MNT_DETACH);
 }
 
 }  // namespace

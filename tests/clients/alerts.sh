@@ -14,7 +14,7 @@ export no_proxy='*'
 choose_ports
 export LOCKD_ENDPOINTS=$(address 0 1 2)
 prometheus=$(address 6)
-for i in 0 1 2; do start_lockd $i lockd --bootstrap "$LOCKD_ENDPOINTS" --http "$(address $((3 + i)))"; done
+for i in 0 1 2; do start_lockd $i lockd --members "$LOCKD_ENDPOINTS" --http "$(address $((3 + i)))"; done
 cat >prometheus.yml <<END
 global: {scrape_interval: 2s, evaluation_interval: 2s}
 rule_files: ["$rules"]

@@ -45,7 +45,7 @@ issue_certificates() {
       -addext subjectAltName=IP:127.0.0.1,DNS:lock1.example
 }
 start_server() {
-  start_lockd "$1" lockd --bootstrap "$LOCKD_ENDPOINTS" --http "$(address $(($1 + 3)))" \
+  start_lockd "$1" lockd --members "$LOCKD_ENDPOINTS" --http "$(address $(($1 + 3)))" \
     --http-public-url "${proxies[nginx]}" --cert server.crt --key server.key --ca ca.crt
 }
 

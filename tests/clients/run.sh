@@ -65,7 +65,7 @@ start_cluster() {
   local i
   check 'cfssl and openssl issue certificates' issue_certificates || exit 1
   for i in 0 1 2; do
-    start_lockd $i lockd --bootstrap "$LOCKD_ENDPOINTS" --http "${http[i]}" \
+    start_lockd $i lockd --members "$LOCKD_ENDPOINTS" --http "${http[i]}" \
       --http-public-url "https://$nginx/lockd" --cert server.pem --key server-key.pem --ca ca.pem
   done
   for i in 0 1 2; do

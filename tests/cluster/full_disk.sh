@@ -23,7 +23,7 @@ for i in 1 2 3; do
   mkdir disk$i
   # The second server has the smallest disk.
   mount -t tmpfs -o size=$((i == 2 ? 120 : 160))m none disk$i
-  lockd_data=disk$i/data start_lockd $i lockd --bootstrap "$members"
+  lockd_data=disk$i/data start_lockd $i lockd --members "$members"
 done
 
 failed() { df -m disk? >&2; die 1 "$*"; }

@@ -118,7 +118,7 @@ disturb_worker() {
 }
 
 start_server() {
-  start "server$1" lockd --insecure --data "data$1" --listen "10.9.0.1:710$1" --bootstrap "$LOCKD_ENDPOINTS"
+  start "server$1" lockd --insecure --data "data$1" --listen "10.9.0.1:710$1" --members "$LOCKD_ENDPOINTS"
 }
 
 disturb_a_server() {

@@ -76,7 +76,7 @@ run_with_certificates() {
   lockctl -q cert client --dir tls tester >/dev/null
   choose_ports
   local endpoint=127.0.0.1:$port
-  start_lockd 0 lockd --bootstrap "$endpoint" --ca tls/ca.crt --cert tls/127.0.0.1.crt --key tls/127.0.0.1.key
+  start_lockd 0 lockd --members "$endpoint" --ca tls/ca.crt --cert tls/127.0.0.1.crt --key tls/127.0.0.1.key
   env LOCKD_ENDPOINTS="$endpoint" LOCKD_CA=tls/ca.crt LOCKD_CERT=tls/tester.crt LOCKD_KEY=tls/tester.key \
     "$1/example" | grep 'deploying with token 1'
   env LOCKD_ENDPOINTS="$endpoint" LOCKD_CA="$(cat tls/ca.crt)" LOCKD_CERT="$(cat tls/tester.crt)" \

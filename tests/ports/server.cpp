@@ -69,7 +69,7 @@ Server::Server()
   const auto native = address(Port::native);
   const auto command = "ulimit -c 0 -d 1048576; echo $$ >pid; echo started; exec " LOCKD_BINARY_DIR
                        "/lockd --data data --listen " +
-                       native + " --bootstrap " + native + " --http " + address(Port::http) + " --redis " +
+                       native + " --members " + native + " --http " + address(Port::http) + " --redis " +
                        address(Port::redis) +
                        " --cert 127.0.0.1.crt --key 127.0.0.1.key --ca ca.crt >log 2>&1";
   program_.emplace(std::vector<std::string>{"-c", command}, std::map<std::string, std::string>{},

@@ -65,7 +65,7 @@ struct DevCluster {
   std::string name;    // tells it apart from a later cluster on the same ports
   std::vector<DevServer> servers;
   std::uint64_t last_node = 0;  // the highest number there ever was
-  bool begun = false;           // has served: whoever lost its store since has forgotten its votes
+  bool begun = false;           // Every founder has had a store, and has lost its votes if it has none.
   DevSettings settings = {};
   std::vector<DevFault> faults = {};
 

@@ -44,7 +44,7 @@ std::vector<std::string> variables_of_lockd(const DevCluster& cluster) {
   return names;
 }
 
-// A server that has lost its folder is told of no cluster: it must not begin anew under its old number.
+// A server that has lost its data directory gets no list: it would join under an id that is not its number.
 std::vector<std::string> command_line(const std::string& lockd, const DevCluster& cluster,
                                       const DevServer& server) {
   std::vector<std::string> words{lockd, "--data", cluster.data_of(server), "--listen",
@@ -64,9 +64,9 @@ std::vector<std::string> command_line(const std::string& lockd, const DevCluster
     auto others = cluster.running_endpoints();
     std::erase(others, server.endpoint);
     if (!others.empty()) words.insert(words.end(), {"--join", cli::join(others, ",")});
-  } else if (!cluster.begun) {
-    words.insert(words.end(),
-                 {"--bootstrap", cli::join(cluster.endpoints(), ","), "--cluster", cluster.name});
+  } else {
+    words.insert(words.end(), {"--cluster", cluster.name});
+    if (!cluster.begun) words.insert(words.end(), {"--members", cli::join(cluster.endpoints(), ",")});
   }
   std::ranges::copy(cluster.settings.program.flags, std::back_inserter(words));
   return words;

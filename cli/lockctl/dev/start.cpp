@@ -45,24 +45,52 @@ base::Result<DevCluster> new_cluster(const std::string& folder, const StartOptio
   return cluster;
 }
 
-// Returns true if every server that is neither down nor paused replies.
+// Returns true if every server that is neither down nor paused replies, and has a database.
 bool have_all_replied(const DevCluster& cluster) {
   return std::ranges::all_of(cluster.servers, [](const DevServer& server) {
-    return !server.running() || is_paused(server) ||
-           (health_of({server.direct.endpoint}, 300ms).front().health && server.running());
+    if (!server.running() || is_paused(server)) return true;
+    const auto health = health_of({server.direct.endpoint}, 300ms).front().health;
+    return health && !health->empty && server.running();
   });
 }
 
+base::Error silence_error(const DevCluster& cluster) {
+  return {"the servers are running but not all of them respond; see " + cluster.folder + "/node*.log"};
+}
+
+base::Status start_each_stopped_server(const std::string& lockd, DevCluster& cluster) {
+  for (auto& server : cluster.servers) {
+    if (server.running()) continue;
+    if (auto started = start_server(lockd, cluster, server); !started) return started;
+  }
+  return base::Done{};
+}
+
+// Runs the servers until each has a database. They must not keep running with --members, or they would report
+// their list as outdated after every `dev add` and `dev remove`.
+base::Status create_databases(const std::string& lockd, DevCluster& cluster, base::Duration within) {
+  if (auto started = start_each_stopped_server(lockd, cluster); !started) return started;
+  for (const auto end = net::now() + within; net::now() < end;) {
+    const bool settled = have_all_replied(cluster);
+    if (const auto dead = std::ranges::find_if_not(cluster.servers, &DevServer::running);
+        dead != cluster.servers.end())
+      return exit_error(cluster, *dead);
+    if (!settled || std::ranges::any_of(cluster.servers, is_paused)) continue;
+    cluster.begun = true;
+    return stop_servers(cluster.servers);
+  }
+  return silence_error(cluster);
+}
+
 // Waits until each server replies or has exited, and a leader serves a read that needs a majority. A cluster
-// that has run before may lack some servers. A new cluster needs all of them, because only the first start of
-// a server creates its database.
-base::Status await_service(const DevCluster& cluster, base::Duration within) {
+// that has run before may lack some servers. A new cluster needs all of them.
+base::Status await_service(const DevCluster& cluster, bool is_new, base::Duration within) {
   const auto end = net::now() + within;
   while (net::now() < end) {
     const bool settled = have_all_replied(cluster);
     const auto running = cluster.running_endpoints();
     if (const auto dead = std::ranges::find_if_not(cluster.servers, &DevServer::running);
-        dead != cluster.servers.end() && (!cluster.begun || 2 * running.size() <= cluster.servers.size()))
+        dead != cluster.servers.end() && (is_new || 2 * running.size() <= cluster.servers.size()))
       return exit_error(cluster, *dead);
     if (!settled) continue;
     // The user may have made the service unreachable on purpose.
@@ -74,8 +102,7 @@ base::Status await_service(const DevCluster& cluster, base::Duration within) {
   if (std::ranges::any_of(cluster.servers, is_paused))
     return base::Error{
         "no leader responds, and servers are paused; resume them with `lockctl dev resume all`"};
-  return base::Error{"the servers are running but not all of them respond; see " + cluster.folder +
-                     "/node*.log"};
+  return silence_error(cluster);
 }
 
 base::Status start_stopped_servers(const Global& global, const std::string& lockd, DevCluster& cluster) {
@@ -87,11 +114,12 @@ base::Status start_stopped_servers(const Global& global, const std::string& lock
   if (auto alone = check_no_foreign_server(cluster); !alone) return alone;
   // The relay may be the only process that is missing.
   if (auto published = publish_dev_cluster(cluster); !published) return published;
-  for (auto& server : cluster.servers) {
-    if (server.running()) continue;
-    if (auto started = start_server(lockd, cluster, server); !started) return started;
-  }
-  return await_service(cluster, std::max<base::Duration>(15s, global.timeout));
+  const auto within = std::max<base::Duration>(15s, global.timeout);
+  const bool is_new = !cluster.begun;
+  if (auto created = is_new ? create_databases(lockd, cluster, within) : base::Done{}; !created)
+    return created;
+  if (auto started = start_each_stopped_server(lockd, cluster); !started) return started;
+  return await_service(cluster, is_new, within);
 }
 
 // A program or flag that does not work must not stay in the settings.
@@ -163,7 +191,6 @@ base::Result<DevCluster> start_dev_cluster(const Global& global, const StartOpti
                                                               : base::Done{};
     return undone ? started.failure() : base::Error{started.error() + "; " + undone.error()};
   }
-  cluster.begun = true;
   if (const auto saved = save_dev_cluster(cluster); !saved) return saved.failure();
   return made;
 }

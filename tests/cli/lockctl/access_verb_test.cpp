@@ -153,7 +153,7 @@ TEST_F(AccessVerb, AServerDoesNotBecomeAMemberWithTheCertificateOfAnotherHost) {
   const auto other = testing_net::own_loopback_address(1);
   const auto lockd = "lockd --data elsewhere --listen " + other + ":7901 --ca ca.crt --cert " + host_ +
                      ".crt --key " + host_ + ".key ";
-  for (const auto& how : {"--join " + host_ + ":7901", "--bootstrap " + other + ":7901," + other + ":7902"}) {
+  for (const auto& how : {"--join " + host_ + ":7901", "--members " + other + ":7901," + other + ":7902"}) {
     const auto end = shell(lockd + how);
     EXPECT_EQ(end.code, 78) << how;
     EXPECT_THAT(end.err, HasSubstr("the certificate is not valid for " + other));

@@ -186,8 +186,8 @@ class ServerOnDefaultPort : public testing::Test {
   const std::string directory_ = make_directory();
   const std::string host_ = testing_net::own_loopback_address();
   const world::Running server_{
-      {LOCKD_BINARY_DIR "/lockd", "--data", "data", "--bootstrap", host_ + ":7101", "--listen",
-       host_ + ":7101", "--http", host_ + ":7131", "--redis", host_ + ":7132"},
+      {LOCKD_BINARY_DIR "/lockd", "--data", "data", "--members", host_ + ":7101", "--listen", host_ + ":7101",
+       "--http", host_ + ":7131", "--redis", host_ + ":7132"},
       {},
       directory_};
 };

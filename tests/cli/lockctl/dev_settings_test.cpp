@@ -174,6 +174,7 @@ TEST_F(LocalSettings, StopDoesNotWaitForAHandover) {
     until wait; do :; done
     touch "$2.exited")";
   does("project", "chmod +x wrapper; lockctl dev up --servers 3 --lockd wrapper -- --election-max 3s");
+  does("project", "rm -f .lockd-dev/*.exited");
   EXPECT_EQ(does("project", "lockctl dev stop; ls .lockd-dev | grep -c exited"), "3\n");
 }
 

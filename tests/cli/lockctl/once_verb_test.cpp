@@ -155,7 +155,7 @@ class OnceWithoutKeep : public testing::Test {
     std::ofstream(clock_) << std::string(sizeof(real::ClockOffsets), '\0');
     // The log clock follows a jump only up to the election timeout.
     const std::vector<std::string> arguments{
-        "--data", file(), "--listen", at_, "--bootstrap", at_, "--election-min=24h", "--election-max=25h"};
+        "--data", file(), "--listen", at_, "--members", at_, "--election-min=24h", "--election-max=25h"};
     server_ = std::make_unique<lockd_test::Program>(
         arguments, world::Environment{{"SKEWED_CLOCK_FILE", clock_}}, LOCKD_BINARY_DIR "/skewed/lockd");
     ASSERT_TRUE(server_->says("serving on")) << server_->output();

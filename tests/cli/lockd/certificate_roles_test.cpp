@@ -40,14 +40,16 @@ class CertificateRoles : public CertifiedCluster {
     }));
   }
 
-  void start_founder(int server, const std::string& certificate) {
+  void start_founder(int server, const std::string& certificate, const Arguments& more = {}) {
     const auto founders = address(1) + "," + address(2) + "," + address(3);
-    start(server, place_of(server) + flags_of(certificate) + Arguments{"--bootstrap", founders});
+    start(server, place_of(server) + flags_of(certificate) + Arguments{"--members", founders} + more);
   }
   void start_three(const std::string& certificate = "server") {
-    start_founder(3, certificate);
-    ASSERT_TRUE(logs(3, "serving on"));
-    servers_.erase(3);
+    // No server campaigns, so the logs stay empty.
+    for (const int server : {1, 2, 3})
+      start_founder(server, certificate, {"--election-min", "1m", "--election-max", "2m"});
+    for (const int server : {1, 2, 3}) ASSERT_TRUE(logs(server, "serving on"));
+    servers_.clear();
     std::filesystem::copy(file("data3"), file("unused3"));
     for (const int server : {1, 2, 3}) start_founder(server, certificate);
     for (const int server : {1, 2, 3}) ASSERT_TRUE(logs(server, "feature level is now 5"));

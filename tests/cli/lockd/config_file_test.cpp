@@ -23,8 +23,8 @@ base::Variant<lockd::Options, lockd::Answer, lockd::UsageError> read(
 
 std::string members(const lockd::Options& options) {
   std::string all;
-  if (!options.bootstrap) return all;
-  for (const auto& member : options.bootstrap->members) all += to_string(member) + " ";
+  if (!options.members) return all;
+  for (const auto& member : options.members->listed) all += to_string(member) + " ";
   return all;
 }
 
@@ -84,9 +84,10 @@ TEST(ConfigFile, MayBeSavedByWindows) {
   expect_one(with_line_ends("\r\n"));
   expect_one("\xef\xbb\xbf" + kOne);
   expect_one(in_utf16(with_line_ends("\r\n")));
+  expect_wrong(in_utf16(kOne) + "\n", "1", "the file is not valid UTF-8 or UTF-16; save it as UTF-8");
 }
 
-// The first release bootstrapped permanent clusters from the truncated remains of such lists.
+// The truncated remains of such a list would found a permanent cluster.
 TEST(ConfigFile, HasNoListThatIsTorn) {
   const std::string begin = "data = d\nlisten = 127.0.0.1:7101\n";
   expect_wrong(begin + "bootstrap = [127.0.0.1:7101, 127.0.0.1:7102\n", "3", "has no closing ]");
@@ -114,7 +115,7 @@ TEST(ConfigFile, LeavesANameThatLooksLikeANumberAsItIsWritten) {
         read("cluster = " + name +
              " # so\ndata = \"d\"\nlisten = \"127.0.0.1:7101\"\nbootstrap = \"127.0.0.1:7101\"\n");
     ASSERT_TRUE(base::holds_alternative<lockd::Options>(options)) << name;
-    EXPECT_EQ(base::get<lockd::Options>(options).bootstrap->cluster, name);
+    EXPECT_EQ(base::get<lockd::Options>(options).members->cluster, name);
   }
 }
 

@@ -312,8 +312,11 @@ TEST_F(EveryPort, KeepsOtherNamesOutOfTheDescriptionOfAHolder) {
 using RedisMonitor = CertifiedCluster;
 
 TEST_F(RedisMonitor, LeavesTheReloadOfCertificatesToTheServerWhileItRedialsAMember) {
-  start(1, place_of(1) + flags_of("server") +
-               Arguments{"--bootstrap", address(1) + "," + address(2), "--redis", address(3)});
+  const auto founder = flags_of("server") + Arguments{"--members", address(1) + "," + address(2)};
+  for (const int server : {1, 2}) start(server, place_of(server) + founder);
+  for (const int server : {1, 2}) ASSERT_TRUE(logs(server, "serving on"));
+  servers_.clear();
+  start(1, place_of(1) + founder + Arguments{"--redis", address(3)});
   ASSERT_TRUE(logs(1, "is unreachable"));
   issue("server", with_both_usages(host_));
   EXPECT_TRUE(logs(1, "reloaded the certificates"));

@@ -27,12 +27,12 @@ class LockdLog : public testing::Test {
   const std::string file_ = folder_ + ".toml";
 
   std::vector<std::string> alone(std::vector<std::string> more) const {
-    more.insert(more.end(), {"--data", folder_, "--listen", at_, "--bootstrap", at_});
+    more.insert(more.end(), {"--data", folder_, "--listen", at_, "--members", at_});
     return more;
   }
   // Writes the required settings, followed by `settings`, one per line.
   void write_file(const std::string& settings) const {
-    std::ofstream(file_) << "data = \"" << folder_ << "\"\nlisten = \"" << at_ << "\"\nbootstrap = \"" << at_
+    std::ofstream(file_) << "data = \"" << folder_ << "\"\nlisten = \"" << at_ << "\"\nmembers = \"" << at_
                          << "\"\n"
                          << settings;
   }
@@ -49,6 +49,8 @@ TEST_F(LockdLog, IsJsonOnRequest) {
   for (std::string line; std::getline(lines, line);) {
     const auto json = nlohmann::json::parse(line);
     EXPECT_EQ(json.at("level"), "info");
+    // The server has no id until it has founded its cluster.
+    if (messages.empty() && json.at("source") == "lockd") continue;
     EXPECT_EQ(json.at("source"), "lockd[1]");
     messages.push_back(json.at("message"));
   }

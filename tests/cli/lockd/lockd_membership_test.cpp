@@ -43,7 +43,7 @@ class LockdMembers : public testing::Test {
     servers_[server] = std::make_unique<Program>(std::move(words));
     return *servers_[server];
   }
-  Program& found(int server) { return run(server, {"--bootstrap", founders()}); }
+  Program& found(int server) { return run(server, {"--members", founders()}); }
   void found_three() {
     for (int server = 1; server <= 3; ++server) found(server);
     // A majority answers before the last of them has a store.
@@ -92,13 +92,14 @@ class LockdMembers : public testing::Test {
 };
 
 TEST_F(LockdMembers, AnEmptiedServerIsLoggedAsAnErrorEvenIfQuiet) {
-  ASSERT_TRUE(run(2, {"--bootstrap", founders()}).says("serving on"));
-  servers_.erase(2);
-  fs::copy(data(2), data(9));
   // Only server 1 campaigns, and it remains the leader while server 2 restarts.
-  auto& leader = run(1, {"--bootstrap", founders(), "--quiet", "--log-format", "text"});
-  const std::vector<std::string> follower = {"--bootstrap", founders(),       "--election-min",
-                                             "1m",          "--election-max", "2m"};
+  const std::vector<std::string> follower = {"--members", founders(),       "--election-min",
+                                             "1m",        "--election-max", "2m"};
+  for (int server = 1; server <= 3; ++server) run(server, follower);
+  for (auto& [id, server] : servers_) ASSERT_TRUE(server->says("serving on")) << server->output();
+  servers_.clear();
+  fs::copy(data(2), data(9));
+  auto& leader = run(1, {"--members", founders(), "--quiet", "--log-format", "text"});
   run(2, follower);
   // Without server 3, a reply proves that server 2 has acknowledged an entry.
   ASSERT_TRUE(base::holds_alternative<lock::Members>(ask(lock::GetMembers{})));
@@ -217,7 +218,7 @@ TEST_F(LockdMembers, CannotJoinWithTheFolderOfAFounderOrOfAnotherCluster) {
   ASSERT_TRUE(join(4).says("lockd[4]: members: voters 1, 2, 3 and 4"));
   servers_[4]->signal(SIGTERM);
   EXPECT_EQ(servers_[4]->exit_code(), 0);
-  ASSERT_TRUE(run(5, {"--bootstrap", at(5)}).says("leader of term"));
+  ASSERT_TRUE(run(5, {"--members", at(5)}).says("leader of term"));
   expect_end(run(4, {"--join", at(5)}), 78, "belongs to a server of another cluster");
 }
 

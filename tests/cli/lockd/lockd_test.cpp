@@ -36,7 +36,7 @@ class Lockd : public testing::Test {
   std::string data(const std::string& name = "one") const { return (folder_ / name).string(); }
   std::string at(int port) const { return testing_net::own_loopback_address() + ":" + std::to_string(port); }
   std::vector<std::string> alone() const {
-    return {"--data", data(), "--listen", at(7901), "--bootstrap", at(7901)};
+    return {"--data", data(), "--listen", at(7901), "--members", at(7901)};
   }
 
   // One line says what is wrong, and the code which kind of wrong it is.
@@ -75,15 +75,13 @@ TEST_F(Lockd, RefusesWrongUsageWith64) {
   expect_end({"--data", data(), "--bootstrap", a + ",", "--id", "1"}, 64,
              "--bootstrap: '" + a + ",' ends in a comma; add the missing member");
   expect_end({"--data", data(), "--bootstrap", a + "," + b}, 64,
-             "cannot determine which member this server is");
-  expect_end({"--data", data(), "--bootstrap", a, "--listen", b}, 64,
-             "the list does not contain " + b + " from --listen");
+             "--bootstrap: this server's address is unknown");
   expect_end({"--data", data(), "--bootstrap", a, "--id", "2"}, 64, "--id: 2 is out of range");
   expect_end({"--data", data(), "--id", "2"}, 64, "--id: requires --bootstrap");
   expect_end({"--data", data(), "--advertise", a}, 64,
-             "--advertise: requires --members, --bootstrap or --join");
+             "--advertise: requires --members or --join");
   expect_end({"--data", data(), "--listen", a, "--bootstrap", a, "--join", b}, 64,
-             "--join: cannot be combined with --bootstrap");
+             "--bootstrap: cannot be combined with --join");
   expect_end({"--data", data(), "--join", b}, 64, "this server's address is unknown");
   expect_end({"--data", data(), "--listen", "0.0.0.0:7901", "--join", b}, 64, "set --advertise");
   expect_end({"--data", data(), "--listen", a, "--join", "b"}, 64, "--join: 'b' has no port");
@@ -115,7 +113,7 @@ TEST_F(Lockd, StopsCleanlyOnTermAndStartsAgainByTheSameWordsOrByItsFolder) {
 
 TEST_F(Lockd, SaysWhereItServes) {
   Program lockd(alone());
-  ASSERT_TRUE(lockd.says("\n"));
+  ASSERT_TRUE(lockd.says("leader of term"));
   EXPECT_THAT(lockd.output(), HasSubstr("lockd[1]: serving on " + at(7901) + ", cluster "));
   EXPECT_THAT(lockd.output(), HasSubstr(", member address " + at(7901) + ", data in " + data()));
 }
@@ -125,29 +123,10 @@ TEST_F(Lockd, RefusesAFolderWithoutAStoreWith78) {
   EXPECT_FALSE(fs::exists(data()));
 }
 
-TEST_F(Lockd, RefusesAnotherIdentityWith78) {
-  serve_once(alone());
-  const auto other = alone();
-  expect_end({"--data", data(), "--bootstrap", at(7901) + "," + at(7902), "--id", "1"}, 78,
-             "with other initial members");
-  expect_end({"--data", data(), "--bootstrap", at(7901), "--id", "1", "--cluster", "b"}, 78,
-             "with another name than that in --cluster");
-}
-
-TEST_F(Lockd, RefusesAStoreOfAnotherNodeWith78) {
-  const auto members = at(7901) + "," + at(7902);
-  {
-    Program lockd({"--data", data(), "--bootstrap", members, "--id", "1"});
-    ASSERT_TRUE(lockd.says("serving on"));
-  }
-  expect_end({"--data", data(), "--bootstrap", members, "--id", "2"}, 78,
-             "belongs to server 1, not server 2");
-}
-
 TEST_F(Lockd, RefusesAPortInUseWith69AndMakesNothing) {
   Program first(alone());
   ASSERT_TRUE(first.says("serving on"));
-  expect_end({"--data", data("two"), "--listen", at(7901), "--bootstrap", at(7901)}, 69,
+  expect_end({"--data", data("two"), "--listen", at(7901), "--members", at(7901)}, 69,
              "--listen: cannot listen on " + at(7901));
   EXPECT_FALSE(fs::exists(data("two")));
 }
@@ -162,7 +141,7 @@ TEST_F(Lockd, RefusesAnAddressThatIsNotLoopbackWith64) {
 
 TEST_F(Lockd, RefusesAnHttpOrRedisAddressThatIsNotLoopbackBeforeItBinds) {
   // This server occupies the port, so an attempt to bind it would fail with 69 and expose nothing.
-  Program occupant({"--data", data("two"), "--listen", at(7902), "--bootstrap", at(7902)});
+  Program occupant({"--data", data("two"), "--listen", at(7902), "--members", at(7902)});
   ASSERT_TRUE(occupant.says("serving on")) << occupant.output();
   for (const std::string flag : {"--http", "--redis"}) {
     for (const std::string start : {"--members", "--bootstrap"}) {
@@ -198,8 +177,7 @@ TEST_F(Lockd, RefusesADamagedStoreWith65) {
 
 TEST_F(Lockd, LetsFlagsWinOverTheEnvironmentAndThatOverTheFile) {
   std::ofstream(data("lockd.toml")) << "data = \"" << data("file") << "\"\nlisten = \"" << at(7903)
-                                    << "\"\nbootstrap = [\"" << at(7901) << "\", \"" << at(7902) << "\", \""
-                                    << at(7903) << "\"]\n";
+                                    << "\"\nmembers = [\"" << at(7901) << "\"]\n";
   Program lockd({"--config", data("lockd.toml"), "--listen", at(7901)},
                 {{"LOCKD_LISTEN", at(7902)}, {"LOCKD_DATA", data("environment")}});
   ASSERT_TRUE(lockd.says("serving on")) << lockd.output();
@@ -261,14 +239,9 @@ class SmallDisk : public Lockd {
   bool mounted_ = false;
 };
 
-TEST_F(SmallDisk, ThatIsFullRefusesANewStoreWith74) {
-  fill();
-  expect_end({"--data", (disk_ / "one").string(), "--listen", at(7901), "--bootstrap", at(7901)}, 74, "");
-}
-
 TEST_F(SmallDisk, ThatIsFullHoldsTheServerUpUntilThereIsRoom) {
   const std::vector<std::string> words{
-      "--data", (disk_ / "one").string(), "--listen", at(7901), "--bootstrap", at(7901)};
+      "--data", (disk_ / "one").string(), "--listen", at(7901), "--members", at(7901)};
   serve_once(words);
   fill();
   Program lockd(words);
@@ -300,7 +273,7 @@ TEST_F(SmallDisk, ThatIsTooFullForAStoreDelaysAServerThatHasJoined) {
 
 TEST_F(SmallDisk, ThatIsTooFullToOpenTheStoreDelaysTheStart) {
   const std::vector<std::string> words{
-      "--data", (disk_ / "one").string(), "--listen", at(7901), "--bootstrap", at(7901)};
+      "--data", (disk_ / "one").string(), "--listen", at(7901), "--members", at(7901)};
   {
     Program killed(words);
     ASSERT_TRUE(killed.says("leader of term")) << killed.output();

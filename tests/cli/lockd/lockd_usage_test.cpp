@@ -74,7 +74,7 @@ class LockdSettings : public testing::Test {
     std::ofstream(file_) << "data = \"" << data_ << "\"\n" << settings << "\n";
     return {"--config", file_};
   }
-  std::string one_member() const { return "listen = \"" + at_ + "\"\nbootstrap = \"" + at_ + "\""; }
+  std::string one_member() const { return "listen = \"" + at_ + "\"\nmembers = \"" + at_ + "\""; }
 
   const std::string at_ = testing_net::own_loopback_address() + ":7901";
   const std::string data_ = world::folder() + "/usage" + world::fresh_name().substr(5);
@@ -143,8 +143,8 @@ TEST_F(LockdSettings, WithABadValueAreReportedUnderTheirFlagVariableOrLine) {
 }
 
 TEST_F(LockdSettings, ThatConflictAreBothReportedWithTheirOrigin) {
-  EXPECT_THAT(output_of(with_file(one_member()), 64, {{"LOCKD_JOIN", at_}}),
-              HasSubstr("LOCKD_JOIN: cannot be combined with bootstrap (" + file_ + ":3)"));
+  EXPECT_THAT(output_of(with_file("join = \"" + at_ + "\""), 64, {{"LOCKD_BOOTSTRAP", at_}}),
+              HasSubstr("LOCKD_BOOTSTRAP: cannot be combined with join (" + file_ + ":2)"));
   EXPECT_THAT(
       output_of(with_file("election-min = \"1s\""), 64, {{"LOCKD_HEARTBEAT", "600ms"}}),
       HasSubstr(file_ +
@@ -162,7 +162,7 @@ TEST_F(LockdSettings, ThatFailLaterAreReportedWithTheirOrigin) {
               HasSubstr("LOCKD_REDIS: cannot listen on " + at_));
   EXPECT_THAT(output_of(arguments, 69, {{"LOCKD_SOCKET", file_}}),
               HasSubstr("LOCKD_SOCKET: cannot listen on "));
-  Program other({"--data", data_ + "/other", "--listen", at_, "--bootstrap", at_});
+  Program other({"--data", data_ + "/other", "--listen", at_, "--members", at_});
   ASSERT_TRUE(other.says("serving on")) << other.output();
   EXPECT_THAT(output_of(arguments, 69), HasSubstr(file_ + ":2: listen: cannot listen on " + at_));
 }

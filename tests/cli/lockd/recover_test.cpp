@@ -8,6 +8,7 @@
 #include <pty.h>
 #include <sys/wait.h>
 
+#include "cli/lockd/recovery_command.hpp"
 #include "tests/cli/lockctl_world.hpp"
 #include "tests/cli/lockd_program.hpp"
 #include "tests/net/loopback.hpp"
@@ -32,8 +33,8 @@ class Recover : public testing::Test {
     return testing_net::own_loopback_address() + ":" + std::to_string(7300 + server);
   }
   std::string members() const { return at(1) + "," + at(2) + "," + at(3); }
-  std::vector<std::string> bootstrapping(int server, const std::string& of) const {
-    return {"--data", data(server), "--listen", at(server), "--bootstrap", of};
+  std::vector<std::string> listing(int server, const std::string& of) const {
+    return {"--data", data(server), "--listen", at(server), "--members", of};
   }
 
   world::Outcome recover(const std::string& words) {
@@ -56,14 +57,14 @@ class Recover : public testing::Test {
   }
   // A server alone, which has led.
   void make_one() {
-    Program lockd(bootstrapping(1, at(1)));
+    Program lockd(listing(1, at(1)));
     ASSERT_TRUE(lockd.says("leader of term")) << lockd.output();
     lockd.signal(SIGTERM);
     ASSERT_EQ(lockd.exit_code(), 0) << lockd.output();
   }
   // Leaves a server's WAL with transactions that its database lacks.
   void crash_one() {
-    Program lockd(bootstrapping(1, at(1)));
+    Program lockd(listing(1, at(1)));
     ASSERT_EQ(ctl(1, {"kv", "put", "color", "blue"}).code, 0) << lockd.output();
   }
   std::string database_and_wal() const {
@@ -76,9 +77,9 @@ class Recover : public testing::Test {
 TEST_F(Recover, MakesAClusterOfTheOnlySurvivorOfThree) {
   std::uint64_t before = 0;
   {
-    Program one(bootstrapping(1, members())), two(bootstrapping(2, members())),
-        three(bootstrapping(3, members()));
-    ASSERT_TRUE(three.says("serving on"));
+    Program one(listing(1, members())), two(listing(2, members())),
+        three(listing(3, members()));
+    for (auto* server : {&one, &two, &three}) ASSERT_TRUE(server->says("serving on"));
     before = acquired(1, "before");
     ASSERT_NE(before, 0u) << one.output() << two.output() << three.output();
     for (auto* server : {&one, &two, &three}) server->signal(SIGKILL);
@@ -108,12 +109,18 @@ TEST_F(Recover, MakesAClusterOfTheOnlySurvivorOfThree) {
   EXPECT_TRUE(alone.says("belongs to another cluster")) << alone.output();
 }
 
-TEST_F(Recover, LeavesNothingToTheWordsThatBootstrapped) {
+TEST_F(Recover, LetsAFounderStartAsBefore) {
   make_one();
   ASSERT_EQ(recover("--data " + data(1) + " --yes").code, 0);
-  Program lockd(bootstrapping(1, at(1)));
-  EXPECT_EQ(lockd.exit_code(), 78) << lockd.output();
-  EXPECT_THAT(lockd.output(), HasSubstr("belongs to a cluster created by lockd recover"));
+  Program lockd(listing(1, at(1)));
+  EXPECT_TRUE(lockd.says("grace period")) << lockd.output();
+}
+
+// A backup file can state any time.
+TEST(RecoveryDate, IsWrittenInUtcForAnyNumber) {
+  EXPECT_EQ(lockd::date_of(-1), "1969-12-31T23:59:59Z");
+  EXPECT_EQ(lockd::date_of(INT64_MAX), "292278994-08-17T07:12:55Z");
+  EXPECT_THAT(lockd::date_of(INT64_MIN), testing::StartsWith("-292275055-"));
 }
 
 TEST_F(Recover, CanBeDoneAgainWithTokensThatAreHigherStill) {
@@ -134,7 +141,7 @@ TEST_F(Recover, CanBeDoneAgainWithTokensThatAreHigherStill) {
 }
 
 TEST_F(Recover, RefusesAFolderInWhichAServerWorksWith74) {
-  Program lockd(bootstrapping(1, at(1)));
+  Program lockd(listing(1, at(1)));
   ASSERT_TRUE(lockd.says("serving on"));
   expect_refusal(recover("--data " + data(1) + " --yes"), 74, "is in use by another lockd");
 }
@@ -170,14 +177,14 @@ TEST_F(Recover, AsksOnATerminalAndTakesOnlyYesForYes) {
   EXPECT_EQ(WEXITSTATUS(status), 1);
   EXPECT_THAT(said, HasSubstr("Type yes to continue"));
   EXPECT_THAT(said, HasSubstr("nothing was changed"));
-  Program lockd(bootstrapping(1, at(1)));
+  Program lockd(listing(1, at(1)));
   EXPECT_TRUE(lockd.says("serving on")) << lockd.output();
 }
 
-TEST_F(Recover, IsNotWhatADeletedDatabaseNeedsAndNeitherIsBootstrap) {
+TEST_F(Recover, IsNotWhatADeletedDatabaseNeedsAndNeitherIsANewCluster) {
   make_one();
   fs::remove(data(1) + "/lockd.db");
-  Program lockd(bootstrapping(1, at(1)));
+  Program lockd(listing(1, at(1)));
   EXPECT_EQ(lockd.exit_code(), 78) << lockd.output();
   EXPECT_THAT(lockd.output(), HasSubstr("if the other servers have a leader, move this data directory away"));
   EXPECT_FALSE(fs::exists(data(1) + "/lockd.db"));
@@ -228,7 +235,7 @@ TEST_F(Recover, KeepsTheLastAddressAndTheName) {
 TEST_F(Recover, LetsAServerThatHadJoinedStartAsBefore) {
   const std::vector<std::string> joining{"--data", data(2), "--listen", at(2), "--join", at(1)};
   {
-    const Program one(bootstrapping(1, at(1)));
+    const Program one(listing(1, at(1)));
     Program two(joining);
     ASSERT_TRUE(two.says("serving on")) << two.output();
     ASSERT_EQ(ctl(2, {"health", "--wait", "30s"}).code, 0);

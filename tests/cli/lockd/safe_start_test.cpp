@@ -64,16 +64,6 @@ TEST_F(SafeStart, TwoEmptyServersWaitUntilTheThirdIsRecovered) {
   EXPECT_EQ(ctl({"acquire", "-n", "other"}).code, 0);
 }
 
-TEST_F(SafeStart, BootstrapFoundsNoClusterBesideARecoveredOne) {
-  start_all({"--bootstrap", list()});
-  servers_.clear();
-  Program recover({"recover", "--data", data(3), "--yes"});
-  ASSERT_EQ(recover.exit_code(), 0) << recover.output();
-  ASSERT_TRUE(start(3, {}).says("grace period"));
-  lose_volume(1);
-  expect_end(start(1, {"--bootstrap", list()}), 78, "belongs to a restored or recovered cluster");
-}
-
 TEST_F(SafeStart, AJoinedServerRestartsWhileItsSeedIsEmpty) {
   ASSERT_TRUE(start(1, {"--members", at(1)}).says("leader of term"));
   ASSERT_TRUE(start(2, {"--join", at(1)}).says("serving on"));
@@ -87,6 +77,11 @@ TEST_F(SafeStart, AFlagOverridesTheMembersOfTheConfigurationFile) {
   std::ofstream(directory_ + "/lockd.toml") << "members = [\"" << at(2) << "\"]\n";
   EXPECT_TRUE(
       start(1, {"--config", directory_ + "/lockd.toml", "--bootstrap", at(1)}).says("leader of term"));
+}
+
+TEST_F(SafeStart, AFlagOverridesTheBootstrapOfTheConfigurationFile) {
+  std::ofstream(directory_ + "/lockd.toml") << "bootstrap = [\"" << at(2) << "\"]\n";
+  EXPECT_TRUE(start(1, {"--config", directory_ + "/lockd.toml", "--members", at(1)}).says("leader of term"));
 }
 
 TEST_F(SafeStart, ASecondServerCannotTakeTheAddressOfOneThatRuns) {
@@ -124,19 +119,43 @@ TEST_F(SafeStart, RefusesWrongSettingsAndFiles) {
   expect_end(start(1), 65, "startup is corrupt");
 }
 
-TEST_F(SafeStart, BootstrapAdmitsALateMemberButNotAnEmptiedOne) {
-  for (const auto* level : {"--hold-level", "--hold-level=false"}) {
-    const std::vector<std::string> words = {"--bootstrap", list(), level};
-    for (int server = 1; server <= 3; ++server) lose_volume(server);
-    start(1, words);
-    start(2, words);
-    ASSERT_EQ(ctl({"acquire", "-n", "x"}).code, 0);
-    ASSERT_TRUE(start(3, words).says("serving on")) << servers_[3]->output();
-    ASSERT_EQ(ctl({"health", "--wait", "30s"}).code, 0);
-    lose_volume(3);
-    expect_end(start(3, words), 78, "reports that the member " + at(3) + " has had a log");
-    EXPECT_TRUE(start(3).says("members: voters 1, 2 and 4\n")) << servers_[3]->output();
+TEST_F(SafeStart, AnEmptiedServerWithBootstrapWaitsForItsClusterAndJoinsUnderANewId) {
+  const std::vector<std::string> words = {"--bootstrap", list()};
+  start_all(words);
+  // Only servers 1 and 3 store the grant, so a vote of the emptied server 3 for server 2 would lose it.
+  servers_.erase(2);
+  ASSERT_EQ(ctl({"acquire", "-t", "1h", "deploy"}).code, 0);
+  servers_.clear();
+  lose_volume(3);
+  auto& emptied = start(3, words);
+  ASSERT_TRUE(emptied.says("waiting: no reply from")) << emptied.output();
+  start(2, words);
+  ASSERT_TRUE(emptied.says("joining needs a majority")) << emptied.output();
+  EXPECT_NE(ctl({"--timeout", "2s", "acquire", "-n", "deploy"}).code, 0);
+  EXPECT_FALSE(std::filesystem::exists(data(3) + "/lockd.db"));
+  start(1, words);
+  ASSERT_TRUE(emptied.says("lockd[4]: members: voters 1, 2 and 4\n")) << emptied.output();
+  EXPECT_THAT(emptied.output(), testing::Not(HasSubstr("lockd[3]")));
+  EXPECT_EQ(ctl({"acquire", "-n", "deploy"}).code, 124);
+}
+
+TEST_F(SafeStart, TheIdSelectsTheAddressInTheList) {
+  const auto reversed = at(3) + "," + at(2) + "," + at(1);
+  for (int id = 1; id <= 3; ++id) {
+    servers_[id] = std::make_unique<Program>(
+        std::vector<std::string>{"--data", data(id), "--bootstrap", reversed, "--id", std::to_string(id)});
   }
+  for (auto& [id, server] : servers_)
+    EXPECT_TRUE(server->says("lockd[" + std::to_string(id) + "]: serving on " + at(4 - id)))
+        << server->output();
+  EXPECT_EQ(ctl({"acquire", "-n", "x"}).code, 0);
+}
+
+TEST_F(SafeStart, MessagesCallTheListByTheNameThatWasUsed) {
+  EXPECT_TRUE(start(4, {"--bootstrap", list()}).says("--bootstrap: does not list this server's address"));
+  EXPECT_TRUE(servers_[4]->says("because --bootstrap does not list it")) << servers_[4]->output();
+  ASSERT_TRUE(start(1, {"--bootstrap", at(1)}).says("leader of term"));
+  EXPECT_TRUE(start(1, {"--bootstrap", at(1) + "," + at(2)}).says("--bootstrap lists " + at(2)));
 }
 
 }  // namespace

@@ -125,17 +125,6 @@ TEST(StartupDecision, AServerThatIsNotListedOnlyJoins) {
               HasSubstr("--members does not list it"));
 }
 
-TEST(BootstrapWitness, IsAServerThatKnowsThatTheMemberHasRun) {
-  auto answer = running("a", kCluster, "leader");
-  EXPECT_EQ(find_witness(kCluster, "c", {answer, silent("b")}), std::nullopt);
-  EXPECT_EQ(find_witness(kCluster, "removed", {answer}), "a");
-  answer.health->level = base::kLevelSecond;
-  EXPECT_EQ(find_witness(kCluster, "c", {answer}), "a");
-  EXPECT_EQ(find_witness(base::ClusterId(7), "c", {answer}), std::nullopt);
-  answer.health->started = {"c"};
-  EXPECT_EQ(find_witness(base::ClusterId(7), "c", {answer}), "a");
-}
-
 Answer named(Answer answer, const char* name) {
   answer.health->cluster_name = name;
   return answer;
@@ -174,10 +163,24 @@ TEST(StartupDecision, AServerWithOutdatedDataJoinsOnlyItsClusterAndPreventsAFoun
   EXPECT_THAT(reason_of(decide(at("a"), {1, 9}, {outdated, empty("c", 3)})), HasSubstr("no new cluster"));
 }
 
-TEST(StartupDecision, ACopyOfAFoundersRecordJoinsOnceThatFounderHasRun) {
+TEST(StartupDecision, ACopyOfAFoundersRecordJoinsOnceThatFounderMayHaveRun) {
+  const Record record{1, 9, kFounders};
   auto leader = running("b", kCluster, "leader");
-  leader.health->started = {"a", "b"};
-  EXPECT_TRUE(base::holds_alternative<Join>(decide(at("a"), {1, 9, kFounders}, {leader, silent("c")})));
+  leader.health->level = base::kLevelBaseline;
+  EXPECT_TRUE(base::holds_alternative<Join>(decide(at("a"), record, {leader, silent("c")})));
+  auto its_follower = running("b", kCluster, "follower");
+  its_follower.health->leader = 2;
+  EXPECT_THAT(reason_of(decide(at("a"), record, {its_follower, silent("c")})),
+              HasSubstr("no leader replies"));
+}
+
+TEST(StartupDecision, ASlowFounderThatHasSeenAllServersEmptyKeepsItsIdUnlessItWasRemoved) {
+  const Record record{1, 9, kFounders};
+  auto leader = running("b", kCluster, "leader");
+  leader.health->level = base::kLevelBaseline;
+  EXPECT_EQ(base::get<Found>(decide(at("a"), record, {leader, silent("c")}, true)).id, base::NodeId(2));
+  leader.health->members = {"b", "c"};
+  EXPECT_TRUE(base::holds_alternative<Join>(decide(at("a"), record, {leader, silent("c")}, true)));
 }
 
 TEST(StartupDecision, JoinsNeitherOfTwoClones) {
@@ -197,7 +200,7 @@ TEST(StartupRecord, ACopyAtAnotherAddressGetsItsOwnNumbers) {
   const auto image = resume({}, "a", 1, 2);
   EXPECT_EQ(resume(image, "a", 3, 4), (Record{.directory = 1, .incarnation = 4, .address = "a"}));
   EXPECT_EQ(resume(image, "b", 3, 4).directory, 3U);
-  // Version 0.3.0 has recorded no address.
+  // A startup file may lack the address.
   EXPECT_EQ(resume({1, 9, kFounders}, "a", 3, 4).directory, 1U);
 }
 

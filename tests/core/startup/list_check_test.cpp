@@ -38,14 +38,14 @@ TEST(ListCheck, PollsOnlyAddressesThatAreNotKnownToLeadToTheirMember) {
 
 TEST(ListCheck, ARivalIsAnotherProcessThatHasAStore) {
   const auto own = first_of({"a"});
-  EXPECT_THAT(describe_rival(own, reply_of("b", 8, 1, 80)), HasSubstr("b belongs to another cluster"));
-  EXPECT_THAT(describe_rival(own, reply_of("b", kOwnCluster, 1, 80)), HasSubstr("b runs on a copy"));
-  EXPECT_THAT(describe_rival(own, reply_of("b", kOwnCluster, 1, 0)), HasSubstr("b runs on a copy"));
-  EXPECT_EQ(describe_rival(own, reply_of("alias", kOwnCluster, 1, kOwnProcess)), "");
-  EXPECT_EQ(describe_rival(own, {"b", base::Error{"timed out"}}), "");
+  EXPECT_THAT(describe_rival({}, own, reply_of("b", 8, 1, 80)), HasSubstr("b belongs to another cluster"));
+  EXPECT_THAT(describe_rival({}, own, reply_of("b", kOwnCluster, 1, 80)), HasSubstr("b runs on a copy"));
+  EXPECT_THAT(describe_rival({}, own, reply_of("b", kOwnCluster, 1, 0)), HasSubstr("b runs on a copy"));
+  EXPECT_EQ(describe_rival({}, own, reply_of("alias", kOwnCluster, 1, kOwnProcess)), "");
+  EXPECT_EQ(describe_rival({}, own, {"b", base::Error{"timed out"}}), "");
   lock::Health waiting;
   waiting.empty.emplace();
-  EXPECT_EQ(describe_rival(own, {"b", waiting}), "");
+  EXPECT_EQ(describe_rival({}, own, {"b", waiting}), "");
 }
 
 TEST(ListCheck, ASingleServerThatWasLargerHasOnlyItsTwinOrASecondRestoreAsARival) {
@@ -53,11 +53,11 @@ TEST(ListCheck, ASingleServerThatWasLargerHasOnlyItsTwinOrASecondRestoreAsARival
   own.configuration.last_id = base::NodeId(3);
   auto other = reply_of("b", 8, 1, 80);
   other.health->members = {"b"};
-  EXPECT_EQ(describe_rival(own, other), "");
-  EXPECT_NE(describe_rival(own, reply_of("b", kOwnCluster, 1, 80)), "");
+  EXPECT_EQ(describe_rival({}, own, other), "");
+  EXPECT_NE(describe_rival({}, own, reply_of("b", kOwnCluster, 1, 80)), "");
   own.is_restored = true;
-  EXPECT_NE(describe_rival(own, other), "");
-  EXPECT_EQ(describe_rival(first_of({"a", "c"}), other), "");
+  EXPECT_NE(describe_rival({}, own, other), "");
+  EXPECT_EQ(describe_rival({}, first_of({"a", "c"}), other), "");
 }
 
 TEST(ListCheck, AnotherMemberProvesALoneServerOutdatedUnlessACloneHasAddedIt) {
@@ -103,8 +103,9 @@ TEST(ListCheck, AMemberThatASingleServerNeverAddedIsARivalButAFormerMemberIsNot)
   own.configuration.last_id = base::NodeId(3);
   own.unknown_members = {"d"};
   EXPECT_THAT(addresses_to_poll(listing({}), own), ElementsAre("d"));
-  EXPECT_EQ(describe_rival(own, reply_of("c", kOwnCluster, 3, 80)), "");
-  EXPECT_THAT(describe_rival(own, reply_of("d", kOwnCluster, 4, 80)), HasSubstr("server 4 at d has joined"));
+  EXPECT_EQ(describe_rival({}, own, reply_of("c", kOwnCluster, 3, 80)), "");
+  EXPECT_THAT(describe_rival({}, own, reply_of("d", kOwnCluster, 4, 80)),
+              HasSubstr("server 4 at d has joined"));
 }
 
 TEST(ListCheck, NamesEveryDifference) {

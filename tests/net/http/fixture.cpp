@@ -126,7 +126,14 @@ Servers::Servers(int count, int started, std::vector<std::string> flags)
   std::string pattern = (std::filesystem::temp_directory_path() / "lockd-http-XXXXXX").string();
   EXPECT_NE(::mkdtemp(pattern.data()), nullptr);
   folder_ = pattern;
-  for (int i = 0; i < std::min(count, started); ++i) start(i);
+  // A cluster is founded only when all its servers run. A partial one must not have elected a leader.
+  const std::vector<std::string> no_election{"--election-min", "1m", "--election-max", "2m"};
+  for (int i = 0; i < count; ++i) launch(i, started < count ? no_election : flags_);
+  for (int i = 0; i < count; ++i) EXPECT_TRUE(program(i).says("serving on")) << program(i).output();
+  if (started < count) {
+    for (int i = 0; i < count; ++i) kill(i);
+    for (int i = 0; i < started; ++i) start(i);
+  }
   const bool is_plain = flags_.empty();
   if (started < count || !is_plain) return;
   leader();
@@ -147,16 +154,19 @@ std::string Servers::endpoints() const {
 }
 
 void Servers::start(int server) {
+  launch(server, flags_);
+  EXPECT_TRUE(program(server).says("serving on")) << program(server).output();
+}
+
+void Servers::launch(int server, const std::vector<std::string>& flags) {
   const auto at = testing_net::own_loopback_address() + ":";
-  std::vector<std::string> args = {"--data",      (folder_ / std::to_string(server)).string(),
-                                   "--listen",    at + std::to_string(port(server)),
-                                   "--http",      at + std::to_string(http_port(server)),
-                                   "--bootstrap", endpoints(),
-                                   "--redis",     at + std::to_string(redis_port(server))};
-  args.insert(args.end(), flags_.begin(), flags_.end());
-  auto& program = programs_.at(static_cast<std::size_t>(server));
-  program = std::make_unique<lockd_test::Program>(std::move(args));
-  EXPECT_TRUE(program->says("serving on")) << program->output();
+  std::vector<std::string> args = {"--data",    data(server).string(),
+                                   "--listen",  at + std::to_string(port(server)),
+                                   "--http",    at + std::to_string(http_port(server)),
+                                   "--members", endpoints(),
+                                   "--redis",   at + std::to_string(redis_port(server))};
+  args.insert(args.end(), flags.begin(), flags.end());
+  programs_.at(static_cast<std::size_t>(server)) = std::make_unique<lockd_test::Program>(std::move(args));
 }
 
 int Servers::leader() {

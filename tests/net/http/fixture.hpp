@@ -50,8 +50,8 @@ class Wire {
 
 class Servers {
  public:
-  // Starts `started` of `count` servers. If all are started and there are no flags, it waits for a leader
-  // and the newest feature level.
+  // Founds a cluster of `count` servers, and runs `started` of them. If all run and there are no flags, it
+  // waits for a leader and the newest feature level.
   explicit Servers(int count = 1, int started = 9, std::vector<std::string> flags = {});
   ~Servers();
 
@@ -61,6 +61,7 @@ class Servers {
   lockd_test::Program& program(int server = 0) { return *programs_.at(static_cast<std::size_t>(server)); }
   void kill(int server) { programs_.at(static_cast<std::size_t>(server)).reset(); }
   void start(int server);
+  std::filesystem::path data(int server) const { return folder_ / std::to_string(server); }
   // Waits for a leader and returns its index.
   int leader();
 
@@ -69,6 +70,7 @@ class Servers {
 
  private:
   int port(int server) const { return first_port_ + server; }
+  void launch(int server, const std::vector<std::string>& flags);
 
   int first_port_;
   int count_;

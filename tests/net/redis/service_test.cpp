@@ -211,7 +211,7 @@ TEST(RedisService, HasTheClustersTimeAtAServerWhoseClockIsAhead) {
   const auto redis = testing_net::own_loopback_address() + ":" + std::to_string(servers.redis_port(2));
   {
     lockd_test::Program ahead(
-        {"--data", folder / "data", "--listen", own, "--bootstrap", all, "--redis", redis},
+        {"--data", servers.data(2), "--listen", own, "--members", all, "--redis", redis},
         {{"SKEWED_CLOCK_FILE", folder / "clock"}}, LOCKD_BINARY_DIR "/skewed/lockd");
     EXPECT_TRUE(ahead.says("serving on")) << ahead.output();
     Client client(servers.redis_port(2));

@@ -82,7 +82,7 @@ class Cluster:
 
     def start(self, host):
         command = (f"ip netns exec {host} lockd --insecure --data {host} --listen {host}:7101 --redis {host}:6379 "
-                   f"--bootstrap {MEMBERS}")
+                   f"--members {MEMBERS}")
         with open(f"{host}.log", "ab") as log:
             self.servers[host] = subprocess.Popen(command.split(), stdout=log, stderr=log)
 

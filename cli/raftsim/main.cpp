@@ -356,7 +356,7 @@ void add_run(CLI::App& app, RunAsked& asked, int& code) {
   verb->add_option("--lockd", asked.lockd, "The lockd executable (default: next to raftsim, or in PATH)")
       ->type_name("FILE")
       ->needs(real);
-  verb->add_option("--released", asked.released, "The lockd 0.1.0 executable, for upgrade scenarios")
+  verb->add_option("--released", asked.released, "The lockd 0.6.0 executable, for upgrade scenarios")
       ->type_name("FILE")
       ->needs(real);
   verb->add_option("--until", asked.until, "Heal all faults at this time, such as 20s")

@@ -159,8 +159,12 @@ int run_one(const sim::Scenario& scenario, std::uint64_t seed, const RunAsked& a
   Folder folder;
   const auto build = real::probe_lockd(programs.lockd, folder.path());
   if (!build.ok()) return complain(build.error()), kUsage;
+  if (!programs.released.empty()) {
+    const auto released = real::probe_lockd(programs.released, folder.path());
+    if (!released.ok()) return complain("--released: " + released.error()), kUsage;
+  }
   real::Options options{
-      .programs = {programs.lockd, programs.released, build->logs_events, programs.lockctl},
+      .programs = programs,
       .skewed = build->skewed,
       .folder = folder.path(),
       .trace = trace,

@@ -6,7 +6,6 @@
 
 #include "core/base/overload.hpp"
 #include "sim/check/expiry.hpp"
-#include "sim/check/lockctl_gaps.hpp"
 #include "sim/check/member_gaps.hpp"
 #include "sim/check/models/callers.hpp"
 #include "sim/check/util/timestamps.hpp"
@@ -40,7 +39,6 @@ struct Occurs {
   bool unknown_grants = false;
   bool expiries = false;        // the history is longer than the lifetime of some record
   bool several_groups = false;  // a session belongs to another Raft group than the first
-  bool older_lockctl = false;
   bool members = false;
   bool odd_replies = false;
 };
@@ -53,7 +51,6 @@ Occurs occurring_in(const History& history) {
   for (const auto& operation : history) {
     occurs.queues |= operation.queued.has_value();
     occurs.groups |= operation.group.has_value();
-    occurs.older_lockctl |= is_from_older_lockctl(operation);
     occurs.several_groups |= operation.asker && operation.asker->session >> kSessionBits != 0;
     last_start = std::max(last_start, operation.start);
     if (const auto* set = get_if<StatusSet>(&operation.op))
@@ -119,6 +116,26 @@ Report together(Report one, Report other) {
   return one;
 }
 
+// lockctl 0.1.0 and 0.2.0 record neither a request that gave up nor the default limit on the age of an
+// outcome, and their lines resemble those of 0.3.0 and 0.4.0. Returns whether that concerns this operation.
+bool may_lack_explanation(const Operation& operation) {
+  constexpr std::uint64_t kDefaultFreshMs = 20 * 3600 * 1000;
+  if (!is_from_older_lockctl(operation)) return false;
+  const auto* once = get_if<Once>(&operation.op);
+  const auto* seen = outcome<StatusSeen>(operation);
+  return (once && once->keep_ms == kDefaultFreshMs && once->fresh_ms == 0) ||
+         (seen && seen->record && seen->record->state == "pending" && !seen->record->token) ||
+         (outcome<NotGranted>(operation) && is_from_first_lockctl(operation));
+}
+
+base::Result<Report> if_certain(Report report, const History& history) {
+  if (report.answer != Answer::violation) return report;
+  if (std::ranges::none_of(history, may_lack_explanation)) return report;
+  return base::Error{
+      "lockctl 0.4.0 or older has recorded this history, and may have omitted calls that explain it; "
+      "check it with raftsim 0.6.0, or record it again"};
+}
+
 base::Result<Report> check_one_model(const History& history, std::optional<Model> model, const Budget& budget,
                                      TokenOrder order) {
   if (!model) {
@@ -133,14 +150,13 @@ base::Result<Report> check_one_model(const History& history, std::optional<Model
   const char* name = is_of_keys ? "serializable" : "linearizable";
   const bool is_of_locks = *model == Model::lock || *model == Model::once;
   const auto occurs = is_of_locks ? occurring_in(history) : Occurs{};
-  auto filled = occurs.older_lockctl ? std::optional(with_lockctl_gaps_filled(history)) : std::nullopt;
-  if (occurs.members) filled = with_member_gaps_filled(filled ? *filled : history);
+  const auto filled = occurs.members ? std::optional(with_member_gaps_filled(history)) : std::nullopt;
   const History& complete = filled ? *filled : history;
   if (const auto flaw = is_of_locks ? flaw_of_locks(complete, occurs, order) : std::nullopt) {
     report.check = flaw->check;
     report.fits_groups = report.check == "tokens" && !check_tokens(history, TokenOrder::of_each_name);
     add_counter_example(report, flaw->found);
-    return report;
+    return if_certain(std::move(report), history);
   }
   base::visit(base::Overload{
                  [&](const Linearizable& found) {
@@ -158,7 +174,7 @@ base::Result<Report> check_one_model(const History& history, std::optional<Model
                  },
              },
              check(complete, *model, budget));
-  return report;
+  return if_certain(std::move(report), history);
 }
 
 }  // namespace

@@ -57,10 +57,8 @@ struct Surroundings {
   std::map<Place, lock::SessionId> open_sessions;  // as their clients know them
   bool winding_down = false;
   bool has_tight_limits = false;  // The cluster began with other limits than the defaults.
-  bool begins_below_level_3 = false;
-  bool begins_below_level_4 = false;
-  Duration lease_min{0};     // The servers extend the lease of a session to this.
-  bool has_refused = false;  // A client has received a refusal.
+  Duration lease_min{0};          // The servers extend the lease of a session to this.
+  bool has_refused = false;       // A client has received a refusal.
   // When a server last refused a valid request of each client, and why.
   std::map<Place, std::pair<Time, std::string>> put_off = {};
   client::Tuning client_tuning = {};

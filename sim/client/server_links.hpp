@@ -45,7 +45,7 @@ class ServerLinks {
   struct Link {
     client::Connect wanted;
     wire::FrameReader reader;
-    base::Level level = base::kLevelFirst;        // the newest that both sides know
+    base::Level level = base::kLevelBaseline;     // the newest that both sides know
     std::optional<Time> awaits_hello_since = {};  // only with `hello_timeout_`
   };
   // A running check that the connected server belongs to the cluster that the endpoints mean.

@@ -46,7 +46,7 @@ std::optional<std::string> illegal_step(const raft::Configuration& before, const
     if (!former && member.id <= before.last_id) return "id " + id + " is reused";
     // A founder is given one when the level rises.
     const bool is_named = former && former->incarnation == 0 && after.level > base::kLevelFirst;
-    // It has moved, or an operator knows better where it is; 83c91c0 has no such change.
+    // It has moved, or an operator knows better where it is; level 1 has no such change.
     const bool may_move = after.level > base::kLevelFirst;
     if (former && ((former->address != member.address && !may_move) ||
                    (former->incarnation != member.incarnation && !is_named)))
@@ -65,6 +65,17 @@ std::optional<std::string> illegal_step(const raft::Configuration& before, const
   }
   if (outgoing(after) != voters(before)) return "a joint change does not start from the current voters";
   return std::nullopt;
+}
+
+bool is_raise_to_baseline(const raft::Configuration& before, const raft::Configuration& after) {
+  if (before.level >= base::kLevelBaseline) return false;
+  auto expected = before;
+  expected.level = base::kLevelBaseline;
+  for (auto& member : expected.members) {
+    const auto* raised = find(after, member.id);
+    if (raised && member.incarnation == 0) member.incarnation = raised->incarnation;
+  }
+  return after == expected;
 }
 
 std::string describe(const raft::Configuration& configuration) {

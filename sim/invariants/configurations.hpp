@@ -31,6 +31,10 @@ bool is_joint(const raft::Configuration& configuration);
 // successor any two majorities share a server, and an id belongs to one server for ever.
 std::optional<std::string> illegal_step(const raft::Configuration& before, const raft::Configuration& after);
 
+// Returns whether `after` only raises a lower level to the baseline, and gives founders their incarnations. A
+// leader's first entry may do that at any time, because the quorums stay the same.
+bool is_raise_to_baseline(const raft::Configuration& before, const raft::Configuration& after);
+
 // "1 2 (3) -4": voters, learners in brackets, who leaves with a minus; a + before those who are to come.
 std::string describe(const raft::Configuration& configuration);
 

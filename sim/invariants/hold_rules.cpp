@@ -60,7 +60,7 @@ Ending due_ending(const Transition& step, const Hold& hold, const HoldEntry& ent
   return Ending::none;
 }
 
-// Returns whether a Release of another session's entry may give this one its second mark. The mark of 0.3.0
+// Returns whether a Release of another session's entry may give this one its second mark. The mark `newest`
 // cannot skip a newer detached entry.
 bool may_complete_marks(const lock::Release& release, const Hold& hold, const HoldEntry& entry) {
   using lock::ReleaseMark;
@@ -81,7 +81,7 @@ bool may_complete_marks(const lock::Release& release, const Hold& hold, const Ho
 }
 
 // A Release ends the entry that it names, or else the entries of its own session, or one entry of another.
-// From level 5, most releases for another session only set marks.
+// Most releases for another session only set marks.
 bool may_end_on_request(const Transition& step, Token token, const Hold& hold, const HoldEntry& entry,
                         std::size_t ended) {
   if (executed_on<lock::Break>(step, token) || executed_on<lock::FinishOnce>(step, token)) return true;
@@ -90,9 +90,9 @@ bool may_end_on_request(const Transition& step, Token token, const Hold& hold, c
     const bool has_own = std::ranges::any_of(hold.entries, [&](const HoldEntry& one) {
       return one.session == step.request()->session && one.has_name(release->name);
     });
-    if (step.after.level() >= base::kLevelFifth && !has_own && (release->sets_marks || !release->entry))
+    if (!has_own && (release->sets_marks || !release->entry))
       return may_complete_marks(*release, hold, entry);
-    if (!release->entry || step.after.level() < base::kLevelFourth) return is_own || ended == 1;
+    if (!release->entry) return is_own || ended == 1;
     return *release->entry == lock::DetachedEntry{entry.session, entry.acquire};
   }
   const auto* leave = step.executed<lock::Leave>();
@@ -186,8 +186,7 @@ Wrong judge_lease(const Transition& step, Token token, const Hold& hold, const H
   if (!hold.detached_end || !kept.detached_end) return std::nullopt;
   std::optional<lock::Millis> requested;
   if (const auto* renew = executed_on<lock::Renew>(step, token); renew && step.reply<lock::Renewed>()) {
-    if (renew->entry && step.after.level() >= base::kLevelFourth &&
-        !find_entry(&hold, renew->entry->session, renew->entry->acquire))
+    if (renew->entry && !find_entry(&hold, renew->entry->session, renew->entry->acquire))
       return describe("wrong_lease", token, "is renewed for an entry that has ended");
     requested = renew->ttl;
   }
@@ -222,9 +221,9 @@ Wrong judge_hold(const Transition& step, Token token, const Hold& hold) {
 // The lock delay of a broken hold follows only if an entry has not confirmed the break in time.
 Wrong judge_block(const Transition& step, Token token, const lock::Block& block) {
   LogTime delay = delayed_until(step.before, token);
-  // From level 4 the block is extended for a client that may not have been told of the break.
+  // The block is extended for a client that may not have been told of the break.
   const auto* kept = row_of(step.after.blocks(), token);
-  const bool is_extended = kept != nullptr && kept->confirmable && step.after.level() >= base::kLevelFourth;
+  const bool is_extended = kept != nullptr && kept->confirmable;
   const bool is_unconfirmed = !block.entries.empty() && block.until <= step.after.stamp() && !is_extended;
   if (step.command == nullptr && is_unconfirmed) delay = std::max(delay, block.until + block.lock_delay);
   return judge_lock_delay(step, token, delay);
@@ -359,7 +358,7 @@ Wrong judge_grace_period(const Transition& step) {
 }  // namespace
 
 Wrong broken_hold_rule(const Transition& step) {
-  if (step.before.level() < base::kLevelSecond || base::get_if<lock::Recover>(step.command))
+  if (step.before.level() < base::kLevelBaseline || base::get_if<lock::Recover>(step.command))
     return std::nullopt;
   const auto stays = [&](const std::string& name) { return !step.after.shards().other_owner(name); };
   for (const auto& [token, hold] : step.before.holds()) {

@@ -43,8 +43,8 @@ bool had_result(const Transition& step, const std::string& name, std::int64_t pe
 bool has_expired_unstarted(const lock::HoldEnded& end, const Transition& step) {
   const auto hold = step.before.holds().find(end.token);
   const auto* session = step.before.state().sessions.find(end.session);
-  return end.reason == lock::EndReason::session_expired && step.after.level() >= base::kLevelFourth &&
-         hold != step.before.holds().end() && session && session->end < hold->second.since + session->ttl / 2;
+  return end.reason == lock::EndReason::session_expired && hold != step.before.holds().end() && session &&
+         session->end < hold->second.since + session->ttl / 2;
 }
 
 }  // namespace
@@ -148,7 +148,7 @@ void JobModel::follow_end(const lock::HoldEnded& end, const Transition& step, Re
     return;
   const auto* result = step.reply<lock::OnceFinished>() ? step.executed<lock::FinishOnce>() : nullptr;
   const bool has_result = result && result->token == end.token;
-  const bool has_left = end.reason == lock::EndReason::released && step.after.level() >= base::kLevelFourth;
+  const bool has_left = end.reason == lock::EndReason::released;
   const auto* leave = has_left ? step.executed<lock::Leave>() : nullptr;
   const auto* stop = leave && leave->stop ? &*leave->stop : nullptr;
   if ((stop && stop->reason == lock::StopReason::skipped) || has_expired_unstarted(end, step)) {
@@ -165,7 +165,7 @@ void JobModel::follow_end(const lock::HoldEnded& end, const Transition& step, Re
 }
 
 std::optional<std::string> JobModel::follow(const Transition& step, Reached& reached) {
-  if (step.after.level() < base::kLevelThird) return std::nullopt;
+  if (step.after.level() < base::kLevelBaseline) return std::nullopt;
   if (auto wrong = follow_request(step, reached)) return wrong;
   if (auto wrong = follow_pause(step)) return wrong;
   if (auto wrong = rules_.follow(step)) return wrong;

@@ -45,8 +45,7 @@ Wrong check_call(const Transition& step) {
 
 Wrong check_result(const Transition& step) {
   const auto* call = step.executed<lock::Once>();
-  if (!call || !call->claim || !step.reply<lock::OnceEnded>() || step.after.level() < base::kLevelFifth)
-    return std::nullopt;
+  if (!call || !call->claim || !step.reply<lock::OnceEnded>()) return std::nullopt;
   const auto* job = job_in(step.after, call->name);
   const auto* run = job ? job->running() : nullptr;
   if (!run || run->period_begins != call->period->begins || !step.after.holds().contains(run->token))
@@ -126,7 +125,7 @@ Wrong JobRules::follow_moves(const Transition& step) {
 }
 
 Wrong JobRules::follow(const Transition& step) {
-  if (step.after.level() < base::kLevelFourth) return std::nullopt;
+  if (step.after.level() < base::kLevelBaseline) return std::nullopt;
   if (auto wrong = check_call(step)) return wrong;
   if (auto wrong = check_result(step)) return wrong;
   for (const auto& [name, after] : step.after.jobs()) {

@@ -213,7 +213,6 @@ std::optional<std::string> KeyModel::execute(const Step& step, const lock::Seque
   return std::nullopt;
 }
 
-// Level 2 does not look at the ranges of a transaction.
 bool KeyModel::owns_keys_of(const lock::Machine& machine, const lock::Transaction& transaction) const {
   const auto is_owned = [&](const std::string& key) {
     return !machine.shards().other_owner(lock::scoped(key));
@@ -229,9 +228,8 @@ bool KeyModel::owns_keys_of(const lock::Machine& machine, const lock::Transactio
   };
   return std::ranges::all_of(transaction.writes, is_owned, lock::key_of) &&
          std::ranges::all_of(transaction.keys, is_owned, &lock::KeyRead::key) &&
-         std::ranges::all_of(transaction.values, is_owned, &lock::KeyIs::key) &&
-         (machine.level() < base::kLevelThird ||
-          (has_none_of(in_transit_) && std::ranges::all_of(groups_, is_clear)));
+         std::ranges::all_of(transaction.values, is_owned, &lock::KeyIs::key) && has_none_of(in_transit_) &&
+         std::ranges::all_of(groups_, is_clear);
 }
 
 // A transaction changes neither sessions nor status records, so the state after it shows them as it found
@@ -286,8 +284,7 @@ std::optional<std::string> KeyModel::assign_revisions(const std::vector<lock::Ch
     if (actual[i].revision <= last && !error)
       error = "causes " + key_text({actual[i]}) + " after revision " + std::to_string(last.value);
     auto& committed = base::get<lock::Committed>(prediction.reply);
-    if (committed.revision && machine.level() >= base::kLevelThird &&
-        actual[i].revision.value != committed.revision.value + committed.skipped + 1)
+    if (committed.revision && actual[i].revision.value != committed.revision.value + committed.skipped + 1)
       error = "causes " + key_text({actual[i]}) + ", which its reply does not imply";
     last = row->revision = actual[i].revision;
     if (row->writes == 1) row->created = last;

@@ -113,15 +113,6 @@ std::string events_of(const lock::KeyWrite& write) {
                      write);
 }
 
-lock::Transaction at_level_2(lock::Transaction transaction) {
-  transaction.reserve_for = {};
-  transaction.is_urgent = false;
-  for (auto& read : transaction.keys) read.absent_since.reset();
-  for (auto& write : transaction.writes)
-    base::visit(base::Overload{[](lock::AddToKey&) {}, [](auto& other) { other.events.clear(); }}, write);
-  return transaction;
-}
-
 bool is_within(const lock::KeyRange& range, std::string_view key) {
   return range.first <= key && (range.end.empty() || range.end > key);
 }

@@ -26,8 +26,6 @@ struct KeyRow {
 using KeyRows = std::map<std::string, KeyRow>;
 
 std::string events_of(const lock::KeyWrite& write);
-// Returns the transaction without the fields that a log below level 3 omits.
-lock::Transaction at_level_2(lock::Transaction transaction);
 bool is_within(const lock::KeyRange& range, std::string_view key);
 
 // Each returns the refusal that the request gets in any state.

@@ -117,12 +117,7 @@ class MergeSources {
     if (is_adapted(row, source)) return true;
     const auto level = merged_.level();
     const auto image = image_of(row, {level, merged_.stamp()});
-    if (merge_ == Merge::recovery) return image.is_copy_of(image_of(source, {level, now}));
-    // Each group writes its part at the lowest level that its state needs.
-    for (auto part = base::kLevelSecond; part <= level; part = part.next()) {
-      if (image.is_copy_of(image_of(source, {level, now, part}))) return true;
-    }
-    return false;
+    return image.is_copy_of(image_of(source, {level, now, merge_ != Merge::recovery}));
   }
 
   void fail(const std::string& what) {

@@ -47,16 +47,15 @@ PermissionRules::PermissionRules(const lock::Policy::State& policy)
   for (const auto& [digest, key] : policy.keys) keys_.push_back({key.number, digest, key.account, key.ends});
 }
 
-// A key keeps its remaining time. From level 3 on, a later message never extends it.
+// A key keeps its remaining time. A later message never extends it.
 PermissionRules PermissionRules::as_received(const PermissionRules& known, lock::LogTime sent,
-                                             lock::LogTime now, base::Level level) const {
+                                             lock::LogTime now) const {
   auto received = *this;
   for (auto& key : received.keys_) {
     if (!key.ends) continue;
     key.ends = *key.ends <= sent ? now : lock::LogTime{now.ms + key.ends->ms - sent.ms};
     const auto former = std::ranges::find(known.keys_, key.number, &Key::number);
-    if (level >= base::kLevelThird && former != known.keys_.end())
-      key.ends = std::min(key.ends, former->ends);
+    if (former != known.keys_.end()) key.ends = std::min(key.ends, former->ends);
   }
   return received;
 }

@@ -11,7 +11,6 @@
 
 #include "core/api/keys.hpp"
 #include "core/api/policy.hpp"
-#include "core/base/level.hpp"
 
 namespace check {
 
@@ -23,8 +22,7 @@ class PermissionRules {
 
   // Returns these rules as another group holds them, which had `known` and receives them at `now` by its own
   // clock. `sent` is the time by the sender's clock.
-  PermissionRules as_received(const PermissionRules& known, lock::LogTime sent, lock::LogTime now,
-                              base::Level level) const;
+  PermissionRules as_received(const PermissionRules& known, lock::LogTime sent, lock::LogTime now) const;
   // Applies a change that the servers have made.
   void follow(const lock::PolicyChange& change, lock::LogTime now);
 
@@ -35,8 +33,8 @@ class PermissionRules {
   // `names` is a name or a pattern.
   bool may(const std::string& account, lock::Right right, const std::string& names) const;
   bool may_anything(const std::string& account) const;
-  bool may_open_session(const std::string& account, base::Level level) const {
-    return may_anything(account) || (!account.empty() && level >= base::kLevelThird);
+  bool may_open_session(const std::string& account) const {
+    return may_anything(account) || !account.empty();
   }
   bool may_see(const std::string& account, const std::string& names) const {
     return may(account, lock::Right::see, names);

@@ -153,16 +153,11 @@ void Permissions::adopt_owners(const lock::Machine& machine) {
 }
 
 // An owner that was known from the start is taken from the sender's record, and any other from the message.
-void Permissions::import(const lock::ExportedState& part, const Permissions* sender, base::Level level) {
+void Permissions::import(const lock::ExportedState& part, const Permissions* sender) {
   for (const auto& [id, session] : part.sessions) {
     const bool is_known = sender && !sender->adopted_sessions_.contains(id) && !sender->owner_of(id).empty();
     if (!is_known) adopted_sessions_.insert(id);
     sessions_.try_emplace(id, is_known ? sender->owner_of(id) : std::string(session.by.view()));
-    for (const auto& [sequence, request] : session.waiting) {
-      for (const auto& wanted : request.locks) {
-        if (level < base::kLevelThird) unchecked_waiters_.emplace(id, wanted.name);
-      }
-    }
   }
   const auto owner = [&](lock::Token token, const base::Bytes& stated) {
     const bool is_known = sender && sender->tokens_.contains(token) && !sender->tokens_.at(token).empty();

@@ -30,7 +30,7 @@ class Permissions {
   void adopt_owners(const lock::Machine& machine);
   // These two precede check_applied() for a message from another group. `sender` may be null.
   void set_rules(PermissionRules rules) { rules_ = std::make_shared<PermissionRules>(std::move(rules)); }
-  void import(const lock::ExportedState& part, const Permissions* sender, base::Level level);
+  void import(const lock::ExportedState& part, const Permissions* sender);
 
   // Checks the result of a command applied at `now`. A null `command` is the passage of time before the first
   // command of an entry. Returns one sentence if the result is wrong.
@@ -89,7 +89,7 @@ class Permissions {
   std::map<lock::Token, lock::SessionId> takers_;    // the session that each token was first granted to
   // These had no owner at first. Groups may differ on them, because each adopts them on its own.
   std::set<lock::SessionId> adopted_sessions_;
-  // Waiters whose rights nothing checks again: those that level 2 imported, and those of a merged backup.
+  // Waiters whose rights nothing checks again: those of a merged backup.
   std::set<std::pair<lock::SessionId, std::string>> unchecked_waiters_;
   Counts tried_;
 };

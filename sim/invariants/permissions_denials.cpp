@@ -118,7 +118,7 @@ Permissions::Denial Permissions::denial_for_opener(const lock::OpenSession& comm
                                                    const lock::Machine& before) {
   const auto account = rules_->account_of(command.by, now_);
   if (!account) return denial_for_key(command.by.key);
-  if (!rules_->may_open_session(*account, before.level()))
+  if (!rules_->may_open_session(*account))
     return {display_name(*account) + " has no permissions", false, "rights_refused"};
   auto above = command.ancestors;
   above.push_back(command.parent);

@@ -79,7 +79,6 @@ bool may_query(const PermissionRules& rules, const std::string& account, const l
           [&](const lock::GetSettings&) { return rules.may_anything(account); },
           [&](const lock::GetGroups& q) { return q.only_leaders || rules.may_anything(account); },
           [&](const lock::GetBackup&) { return rules.may_administer_all(account); },
-          [&](const lock::FindRequest&) { return rules.may_administer_all(account); },
           [](const lock::GetEntries&) { return true; },
           [](const lock::List&) { return true; },
           [](const lock::GetPolicy&) { return true; },

@@ -98,7 +98,9 @@ class RaftInvariants {
   void look_at_log(base::NodeId id, const raft::Raft& raft, Seen& seen);
   void look_at_snapshot(base::NodeId id, const raft::Raft& raft, Seen& seen);
   void look_at_entry(base::NodeId id, const raft::Log& log, raft::Index index, Seen& seen);
-  void look_at_configuration(base::NodeId id, const raft::Entry& entry, Seen& seen) const;
+  void look_at_configuration(base::NodeId id, const raft::Log& log, raft::Index index, Seen& seen) const;
+  void look_at_level(base::NodeId id, const raft::Raft& raft, const raft::Entry& entry,
+                     const Seen& seen) const;
   void look_at_changes(base::NodeId id, const raft::Raft& raft, Seen& seen) const;
   void look_at_commit(base::NodeId id, const raft::Raft& raft, Seen& seen);
   void look_at_quorum(base::NodeId id, raft::Index index) const;

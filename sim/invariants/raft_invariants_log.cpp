@@ -7,6 +7,17 @@
 
 namespace check {
 
+namespace {
+
+// Returns whether the entry at `index` is the first of its term, and only raises `former` to the baseline.
+bool opens_term_with_raise(const raft::Log& log, raft::Index index, const raft::Configuration& former) {
+  const auto& entry = log.at(index);
+  const auto* raised = base::get_if<raft::Configuration>(&entry.payload);
+  return raised && log.term_at(index.previous()) != entry.at.term && is_raise_to_baseline(former, *raised);
+}
+
+}  // namespace
+
 // Finds where the log parts from what it was: by log matching, which look_at_entry keeps, below the last
 // common position nothing has changed.
 void RaftInvariants::look_at_log(base::NodeId id, const raft::Raft& raft, Seen& seen) {
@@ -32,6 +43,7 @@ void RaftInvariants::look_at_log(base::NodeId id, const raft::Raft& raft, Seen& 
     seen.configurations.pop_back();
   for (auto index = same.next(); index <= log.last_index(); index = index.next()) {
     look_at_entry(id, log, index, seen);
+    look_at_level(id, raft, log.at(index), seen);
     seen.terms.push_back(log.at(index).at.term);
   }
   if (*seen.configurations.back().second != raft.configuration()) {
@@ -94,7 +106,7 @@ void RaftInvariants::look_at_entry(base::NodeId id, const raft::Log& log, raft::
                                   std::to_string(log.at(before).stamp.ms) + " ms to " +
                                   std::to_string(entry.stamp.ms) + " ms at " + at(index));
   }
-  look_at_configuration(id, entry, seen);
+  look_at_configuration(id, log, index, seen);
   const auto [known, fresh] = entries_.try_emplace({index, entry.at.term}, Truth{entry, previous});
   Truth& truth = known->second;
   if (fresh) return;
@@ -110,14 +122,24 @@ void RaftInvariants::look_at_entry(base::NodeId id, const raft::Log& log, raft::
   }
 }
 
+void RaftInvariants::look_at_level(base::NodeId id, const raft::Raft& raft, const raft::Entry& entry,
+                                   const Seen& seen) const {
+  const auto level = seen.configurations.back().second->level;
+  if (!raft.is_leader() || entry.at.term != raft.term() || level >= raft.config().level_min) return;
+  broken("below_baseline",
+         server(id) + " appends " + place(entry.at) + " at feature level " + std::to_string(level.value));
+}
+
 // In force once it is in the log (Raft §6).
-void RaftInvariants::look_at_configuration(base::NodeId id, const raft::Entry& entry, Seen& seen) const {
+void RaftInvariants::look_at_configuration(base::NodeId id, const raft::Log& log, raft::Index index,
+                                           Seen& seen) const {
+  const raft::Entry& entry = log.at(index);
   const auto* configuration = base::get_if<raft::Configuration>(&entry.payload);
   if (!configuration) return;
   const auto& former = *seen.configurations.back().second;
   // A server that has joined with an empty log knows of nobody before the first entry; by force anything
   // goes.
-  if (!former.members.empty() && !forced_.contains(entry.at.index)) {
+  if (!former.members.empty() && !forced_.contains(index) && !opens_term_with_raise(log, index, former)) {
     if (const auto why = illegal_step(former, *configuration)) {
       broken("configuration_step", server(id) + " has [" + describe(*configuration) + "] at " +
                                        at(entry.at.index) + " after [" + describe(former) + "]: " + *why);
@@ -127,11 +149,13 @@ void RaftInvariants::look_at_configuration(base::NodeId id, const raft::Entry& e
 }
 
 // No change before the former one has committed, nor before an entry of the leader's own term has (Ongaro
-// §4.1 and its erratum).
+// §4.1 and its erratum). The raise to the baseline is no change of the members.
 void RaftInvariants::look_at_changes(base::NodeId id, const raft::Raft& raft, Seen& seen) const {
   const auto& configurations = seen.configurations;
   if (forced_.contains(configurations.back().first)) return;
   if (configurations.size() > 1 && configurations[configurations.size() - 2].first > committed()) {
+    const auto& former = *configurations[configurations.size() - 2].second;
+    if (opens_term_with_raise(raft.log(), configurations.back().first, former)) return;
     broken("one_change_at_a_time", server(id) + " has a membership change at " +
                                        at(configurations.back().first) + " before the change at " +
                                        at(configurations[configurations.size() - 2].first) + " is committed");

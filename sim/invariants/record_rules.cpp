@@ -38,7 +38,7 @@ bool may_be_taken_over(const lock::Machine& machine, const std::string& name, co
 
 const char* judge_running(const Transition& step, const std::string& name, const lock::RecordState& before,
                           const lock::RecordState& after) {
-  const bool has_failed = step.before.level() >= base::kLevelFourth && fails(step, name, *before.token);
+  const bool has_failed = step.before.level() >= base::kLevelBaseline && fails(step, name, *before.token);
   const bool is_orphaned = has_failed || before.orphaned_at;
   const auto is_old = [&](lock::Token holder) {
     return has_failed ? step.before.holds().contains(holder) : holder <= before.orphaned_at;

@@ -21,9 +21,7 @@ class ImageArchive {
 
   void operator()(const auto&... values) { (add(values), ...); }
   void since(base::Level level, const auto&... values) {
-    if (level > from_.level) return;
-    if (level <= from_.backup.value_or(level)) return (add(values), ...);
-    (add(std::remove_cvref_t<decltype(values)>()), ...);
+    if (level <= from_.level) (add(values), ...);
   }
   void ignorable_since(base::Level level, const auto&... values) { since(level, values...); }
 
@@ -54,7 +52,7 @@ class ImageArchive {
 
 // A backup does not keep a grant provisional.
 RowImage image_with_entries(auto row, Viewpoint from) {
-  for (auto& entry : row.entries) entry.is_provisional = entry.is_provisional && !from.backup;
+  for (auto& entry : row.entries) entry.is_provisional = entry.is_provisional && !from.is_backup;
   return ImageArchive::of(row, from);
 }
 
@@ -78,7 +76,6 @@ RowImage image_of(lock::Block block, Viewpoint from) {
 RowImage image_of(lock::Waiting request, Viewpoint from) {
   request.place.arrival = 0;
   if (request.pool() != nullptr) request.locks.clear();
-  if (request.needs_record() && from.backup && *from.backup < base::kLevelFourth) request.max_hold.reset();
   return ImageArchive::of(lock::to_row(request), from);
 }
 

@@ -14,8 +14,7 @@ namespace check {
 struct Viewpoint {
   base::Level level;
   lock::LogTime now;
-  // If set, the image is that of the row in a backup of this level, which has defaults for higher ones.
-  std::optional<base::Level> backup = {};
+  bool is_backup = false;  // The image is that of the row in a backup.
 };
 
 struct RowImage {

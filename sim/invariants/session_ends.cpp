@@ -25,8 +25,7 @@ bool has_name(const lock::RangeExported& message, const std::string& name) {
 }  // namespace
 
 std::optional<std::string> SessionEnds::follow(const Transition& step) {
-  if (step.before.level() < base::kLevelFourth || !step.before.shards().has_other_groups())
-    return std::nullopt;
+  if (!step.before.shards().has_other_groups()) return std::nullopt;
   record(step);
   const auto* request = base::get_if<lock::ReceiveMessages>(step.command);
   if (request == nullptr) return std::nullopt;

@@ -27,7 +27,7 @@ class SessionEnds {
   void record(const Transition& step);
   const End* find_end(lock::GroupId group, lock::SessionId id) const;
 
-  // By owning group. Earlier sessions may have ended below level 4, where the rule does not hold.
+  // By owning group. Earlier sessions may have ended before this check began.
   std::map<lock::GroupId, lock::SessionId> first_checked_;
   std::map<std::pair<lock::GroupId, lock::SessionId>, End> ends_;
 };

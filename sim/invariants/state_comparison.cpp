@@ -12,62 +12,23 @@ namespace {
 using lock::Hasher;
 using lock::Machine;
 
-bool has_pools(const Hasher& hasher) {
-  return hasher.level() >= base::kLevelThird;
-}
-
-bool has_claims(const Hasher& hasher) {
-  return hasher.level() >= base::kLevelFourth;
-}
-
-void remove_claims(lock::Session& session) {
-  for (auto at = session.waiting.begin(); at != session.waiting.end();) {
-    if (at->second.needs_record()) at->second.max_hold.reset();
-    at = at->second.claim() != nullptr ? session.waiting.erase(at) : std::next(at);
-  }
-  for (auto& entry : session.outcomes) {
-    if (lock::is_of_run_without_record(entry.second)) entry.second = lock::StaleSequence{};
-    auto* refused = base::get_if<lock::Refused>(&entry.second);
-    if (refused && refused->code > lock::kLastCodeOfThirdLevel)
-      *refused = {lock::Code::other, {refused->text()}};
-  }
-}
-
 auto confirmed(auto hold_or_block) {
   for (auto& entry : hold_or_block.entries) entry.is_provisional = false;
   return hold_or_block;
 }
 
 void add_holds(Hasher& hasher, const Machine& machine) {
-  for (const auto& [token, stored] : machine.holds()) {
-    auto hold = confirmed(stored);
-    if (hold.once && !has_claims(hasher)) hold.max_end.reset();
-    hasher(token, hold);
-  }
+  for (const auto& [token, hold] : machine.holds()) hasher(token, confirmed(hold));
   for (const auto& [token, block] : machine.blocks()) hasher(token, confirmed(block));
   hasher(machine.counters().token);
 }
 
 void add_sessions(Hasher& hasher, const Machine& machine) {
-  for (const auto& [id, stored] : machine.sessions()) {
-    auto session = stored;
-    if (!has_claims(hasher)) remove_claims(session);
-    if (!has_pools(hasher)) {
-      std::erase_if(session.waiting, [](const auto& request) { return request.second.pool() != nullptr; });
-      for (auto& [sequence, outcome] : session.outcomes) {
-        if (base::holds_alternative<lock::Updated>(outcome)) outcome = lock::StaleSequence{};
-      }
-    }
-    hasher(id, session);
-  }
+  for (const auto& [id, session] : machine.sessions()) hasher(id, session);
 }
 
 void add_audit_trail(Hasher& hasher, const Machine& machine) {
-  for (const auto& [number, entry] : machine.audit().entries()) {
-    auto record = *entry.record;
-    if (!has_pools(hasher) && record.what >= lock::AuditWhat::pool) record.what = lock::AuditWhat::policy;
-    hasher(number, record);
-  }
+  for (const auto& [number, entry] : machine.audit().entries()) hasher(number, *entry.record);
 }
 
 void add_erased_keys(Hasher& hasher, const Machine& machine) {

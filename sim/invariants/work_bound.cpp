@@ -121,7 +121,7 @@ std::uint64_t work_done_by(const lock::Machine& machine) {
 }
 
 std::optional<std::string> excessive_work(const Transition& step, std::uint64_t work) {
-  if (step.before.level() < base::kLevelFourth || work <= kWorkPerCommand) return std::nullopt;
+  if (step.before.level() < base::kLevelBaseline || work <= kWorkPerCommand) return std::nullopt;
   const auto items = items_of_effects(step) + (step.command != nullptr ? items_of_command(step) : 0);
   const auto bound =
       kWorkPerCommand + kWorkPerItem * items + (step.reply<lock::Refused>() != nullptr ? kWorkPerRefusal : 0);

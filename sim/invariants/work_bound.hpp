@@ -13,7 +13,7 @@ namespace check {
 // Returns the work that this object has done since it was made.
 std::uint64_t work_done_by(const lock::Machine& machine);
 
-// Returns a description if the work is above the bound. The released levels are frozen, so they have none.
+// Returns a description if the work is above the bound. Level 1 has none.
 std::optional<std::string> excessive_work(const Transition& step, std::uint64_t work);
 
 }  // namespace check

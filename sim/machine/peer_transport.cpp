@@ -125,7 +125,7 @@ class PeerTransport::ProbeConnection : public Transport::ClientConnection, Socke
 
   ClientHandlers handlers_;
   std::unique_ptr<client::Timer> timer_;
-  base::Level level_ = base::kLevelFirst;  // of the server
+  base::Level level_ = base::kLevelBaseline;  // of the server
 };
 
 peers::Caller PeerTransport::caller(const Network& network, Place server, bool covers_former_addresses) {

@@ -16,10 +16,6 @@ constexpr std::int64_t kLateMax = 5'000'000'000;
 constexpr std::int64_t kStepOnLoopMax = 2'000'000;
 // The id of a server_wake event for the event loop. The others are for the host.
 constexpr std::uint64_t kLoopWake = 1;
-
-bool is_first(base::Level level) {
-  return level == base::kLevelFirst;
-}
 }  // namespace
 
 Server::Server(Place place, node::Config config, Queue& queue, Network& network, ServerObserver& observer,
@@ -59,6 +55,7 @@ void Server::install(const InstalledProgram& program) {
   CHECK(!host_);
   config_.newest_level = program.newest;
   config_.holds_level = program.holds_level;
+  config_.level_min = program.level_min;
 }
 
 std::optional<store::Failure> Server::start() {
@@ -100,9 +97,8 @@ void Server::start_peers(const raft::Recovered& recovered) {
                                        node().applied()};
   });
   peers_.emplace(
-      *transport_,
-      peers::Peers::Self{config_.cluster, id(), network_.address_of(place_), !is_first(config_.newest_level)},
-      &*admission_, peers::Peers::Limits{},
+      *transport_, peers::Peers::Self{config_.cluster, id(), network_.address_of(place_)}, &*admission_,
+      peers::Peers::Limits{},
       [this](host::NodeId peer, std::optional<node::Announcement> announcement) {
         host_->peer_announced(peer, std::move(announcement));
       },
@@ -194,9 +190,8 @@ void Server::on_hello(ConnectionNumber connection, const wire::Frame& frame) {
   if (frame.type == wire::FrameType::peer_hello) return on_peer_hello(connection, frame);
   if (frame.type != wire::FrameType::client_hello) return drop(connection);
   clients_.at(connection).identity = identify_(network_.client_of(connection));
-  // Version 0.1.0 sends an empty hello.
-  const auto payload = is_first(config_.newest_level) ? "" : wire::encode(own_hello());
-  network_.send(connection, place_, wire::encode_frame(wire::FrameType::server_hello, payload));
+  network_.send(connection, place_,
+                wire::encode_frame(wire::FrameType::server_hello, wire::encode(own_hello())));
 }
 
 void Server::on_peer_hello(ConnectionNumber connection, const wire::Frame& frame) {

@@ -55,7 +55,7 @@ bool lacks_promise(const Recovered& found, const Recovered& expected) {
   });
 }
 
-// Versions before 0.5.0 stop in this way, and so the next start has to create the file.
+// A data directory of a version before 0.5.0 lacks this file, so the next start has to create it.
 void remove_empty_wal(Files& files) {
   const auto path = store::wal_path(kFolder);
   files.spare(true);

@@ -15,10 +15,10 @@ base::Result<std::string> find_lockd(const std::string& asked);
 std::optional<std::string> find_executable(const std::string& name);
 
 struct LockdBuild {
-  bool skewed;       // It is a test build whose clocks can be set.
-  bool logs_events;  // Its JSON log has event fields.
+  bool skewed;  // It is a test build whose clocks can be set.
 };
-// Runs the program with --version, using files in `folder`. Returns an error if it is not a lockd.
+// Runs the program with --version, using files in `folder`. Returns an error if it is not a lockd, or
+// too old for the simulator's clients.
 base::Result<LockdBuild> probe_lockd(const std::string& lockd, const std::string& folder);
 
 }  // namespace real

@@ -9,7 +9,6 @@
 
 #include "core/base/check.hpp"
 #include "net/relay/socket_owners.hpp"
-#include "sim/real/released_log.hpp"
 #include "sim/scenario/drawn_clock.hpp"
 
 namespace real {
@@ -107,27 +106,23 @@ std::string Servers::others(Place place) const {
   return list.empty() ? addresses() : list;
 }
 
-bool Servers::runs_released(Place place) const {
-  return program(place).newest == base::kLevelFirst && !programs_.released.empty();
-}
-
 std::vector<std::string> Servers::command(Place place) const {
   const auto& server = servers_[place];
-  const bool is_released = runs_released(place);
+  const bool is_released = server.program.newest < base::kLevelNewest && !programs_.released.empty();
   std::vector<std::string> words{
       is_released ? programs_.released : programs_.lockd,    "-v", "--data", data_of(place), "--listen",
       "127.0.0.1:" + std::to_string(network_.port_of(place))};
+  words.insert(words.end(), {"--advertise", network_.address_of(place), "--log-format", "json"});
   if (server.joined) {
-    words.insert(words.end(), {"--join", others(place), "--advertise", network_.address_of(place)});
+    words.insert(words.end(), {"--join", others(place)});
   } else {
-    words.insert(words.end(), {"--bootstrap", addresses(), "--id", std::to_string(server.id.value),
-                               "--cluster", "raftsim"});
+    // A founder's id is its position in this list.
+    words.insert(words.end(), {"--members", addresses(), "--cluster", "raftsim"});
   }
-  if (server.program.holds_level && !is_released) words.emplace_back("--hold-level");
-  if (server.http && server.redis && logs_json(place))
+  if (server.program.holds_level) words.emplace_back("--hold-level");
+  if (server.http && server.redis)
     words.insert(words.end(), {"--http", server.http->own, "--redis", server.redis->own, "--redis-advertise",
                                server.redis->relayed});
-  if (logs_json(place)) words.insert(words.end(), {"--log-format", "json"});
   tune(words, scenario_);
   return words;
 }
@@ -140,9 +135,8 @@ void Servers::start(Place place) {
     environment["SKEWED_CLOCK_FILE"] = folder_ + "/clock" + std::to_string(place + 1);
     environment["SKEWED_CLOCK_PPM"] = std::to_string(server.drift_ppm);
   }
-  const auto read = logs_json(place) ? read_json_line : read_released_line;
-  Process::Handlers handlers{[this, place, read](const std::string& line) {
-                               if (const auto event = read(line)) handlers_.logged(place, *event);
+  Process::Handlers handlers{[this, place](const std::string& line) {
+                               if (const auto event = read_json_line(line)) handlers_.logged(place, *event);
                              },
                              [this, place](const Exit& how) {
                                // Its own handler is at work in it.

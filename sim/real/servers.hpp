@@ -23,8 +23,7 @@ namespace real {
 // Each the path of a lockd.
 struct Programs {
   std::string lockd;
-  std::string released;  // 83c91c0; empty: `lockd` plays its part
-  bool logs_events = true;  // false if `lockd` is 0.1.0 or 0.2.0
+  std::string released;      // 0.6.0; if it is empty, `lockd` runs instead
   std::string lockctl = {};  // for command lines
 };
 
@@ -80,8 +79,6 @@ class Servers {
     std::unique_ptr<Process> process;
   };
   std::string data_of(Place place) const;
-  bool runs_released(Place place) const;
-  bool logs_json(Place place) const { return programs_.logs_events && !runs_released(place); }
   std::vector<std::string> command(Place place) const;
   std::string addresses() const { return network_.endpoints(scenario_.servers); }
   std::string others(Place place) const;

@@ -53,10 +53,10 @@ void look_at_tuning(const sim::Scenario& scenario, List& list) {
     if (std::ranges::count(kWithOption, changed.key) == 0)
       list.never("cluster." + changed.section + "." + changed.key, "lockd has no option for this setting");
   }
-  if (scenario.safe_start) list.never("cluster.safe_start", "the servers start with --bootstrap");
+  if (scenario.safe_start) list.never("cluster.safe_start", "only the simulator supports it");
   if (scenario.idle > base::Duration(0)) list.never("idle", "real time cannot be skipped");
   const bool usual_priorities = std::ranges::all_of(scenario.priorities, [](auto p) { return p == 1; });
-  if (!usual_priorities) list.never("cluster.priorities", "bootstrap servers always have priority 1");
+  if (!usual_priorities) list.never("cluster.priorities", "founders always have priority 1");
 }
 
 void look_at_step(const sim::Step& step, const std::string& path, bool skewed, List& list) {
@@ -225,10 +225,8 @@ std::vector<Unplayed> unplayed(const sim::Scenario& scenario, bool skewed, bool 
     list.never("disk.forgets_votes", "cannot inject faults into the real disk");
   look_at_tuning(scenario, list);
   if (scenario.schedule) list.never("schedule", "its random draws are used, but at different times");
-  const bool is_old = scenario.program.newest == base::kLevelFirst;
-  if (is_old && !released) list.never("cluster.program", "requires lockd 0.1.0; pass it with --released");
-  if (scenario.program.newest == base::kLevelSecond)
-    list.otherwise("cluster.program", "the current lockd is used instead of 0.2.0");
+  if (scenario.program.newest < base::kLevelNewest && !released)
+    list.never("cluster.program", "requires lockd 0.6.0; pass it with --released");
   if (scenario.has_accounts())
     list.never("workload.account",
                "the servers run without certificates, so all clients are unauthenticated");
@@ -242,7 +240,7 @@ std::vector<Unplayed> unplayed(const sim::Scenario& scenario, bool skewed, bool 
   if (scenario.loops > 1)
     list.otherwise("cluster.loops", "lockd uses one event loop per core of this machine");
   if (scenario.servers > lock::kVotersMax)
-    list.never("cluster.servers", "at most 9 servers can bootstrap a cluster");
+    list.never("cluster.servers", "at most 9 servers can found a cluster");
   for (const auto& [place, clock] : scenario.own_clocks) {
     if (place >= scenario.machines() || skewed || !clock.drift_ppm) continue;
     list.never("clock.nodes", "cannot set the server clocks of this lockd; pass a test build with --lockd");

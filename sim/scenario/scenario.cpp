@@ -100,6 +100,7 @@ void read_cluster(const Field& field, Scenario& scenario) {
   if (const auto f = field.find("program")) scenario.program.newest = read_level(*f);
   if (const auto f = field.find("hold_level")) f->only_true(), scenario.program.holds_level = true;
   if (const auto f = field.find("safe_start")) f->only_true(), scenario.safe_start = true;
+  if (scenario.safe_start) scenario.program.newest = base::kLevelNewest;
   if (const auto f = field.find("clock_tokens")) {
     f->only_true();
     scenario.clock_tokens = true;
@@ -108,10 +109,8 @@ void read_cluster(const Field& field, Scenario& scenario) {
   }
   const auto store = field.find("store");
   if (store && store->name("store", {"memory", "sqlite"}) == "sqlite") scenario.store = StoreKind::sqlite;
-  const bool begins_at_first_level =
-      scenario.store == StoreKind::sqlite || scenario.program.newest == base::kLevelFirst;
-  if (scenario.servers > lock::kVotersMax && begins_at_first_level)
-    field.find("servers")->fail("more than 9 servers require the store 'memory' and the newest program");
+  if (scenario.servers > lock::kVotersMax && scenario.store == StoreKind::sqlite)
+    field.find("servers")->fail("more than 9 servers require the store 'memory'");
 }
 
 const std::vector<std::string> kAlone = {"raft_invariants", "stale_reads", "fence_monotonic_at_store",
@@ -281,28 +280,24 @@ void check_times(const Field& root, const Scenario& scenario) {
   }
 }
 
-// In scenarios for 0.3.0 and 0.4.0, level 3 or 4 was the newest program, which alone can start safely,
-// recover and restore.
-void promote_released_programs(Scenario& scenario) {
-  const auto replaces_cluster = [](const Step& step) {
-    return base::holds_alternative<Recovery>(step.action) ||
-           base::holds_alternative<Restoration>(step.action);
+// Clients assume the baseline, so only the simplest of them work at level 1.
+void check_first_level(const Field& hold_level, const Scenario& scenario) {
+  static const std::vector<std::string> kSimple = {"idle", "locks", "reader", "register", "status"};
+  const auto is_simple = [](const Workload& load) {
+    return std::ranges::count(kSimple, load.tuning.program) > 0;
   };
-  if (!scenario.safe_start && std::ranges::none_of(scenario.timeline, replaces_cluster)) return;
-  const auto promote = [](InstalledProgram& program) {
-    if (program.newest >= base::kLevelThird) program.newest = base::kLevelNewest;
-  };
-  promote(scenario.program);
-  for (auto& step : scenario.timeline) {
-    if (auto* order = base::get_if<Order>(&step.action); order && order->program) promote(*order->program);
-  }
+  if (std::ranges::all_of(scenario.workload, is_simple) && !scenario.has_accounts() && !scenario.has_strays())
+    return;
+  hold_level.fail(
+      "keeps program 5 at feature level 1, which allows only the workloads idle, locks, reader, register and "
+      "status, without accounts or servers outside of the cluster; remove 'hold_level', or write "
+      "\"program\": 6");
 }
 
 // The list of members is fixed: it has all machines, at their first addresses.
 void check_safe_start(const Field& field, const Scenario& scenario) {
   if (scenario.joiners != 0 || !scenario.priorities.empty() || scenario.servers > lock::kVotersMax)
     field.fail("cannot be combined with 'joiners', 'priorities' or more than 9 servers");
-  if (scenario.program.newest != base::kLevelNewest) field.fail("requires the newest program");
   for (const auto& step : scenario.timeline) {
     const auto* crash = base::get_if<Crash>(&step.action);
     const auto* order = base::get_if<Order>(&step.action);
@@ -465,8 +460,11 @@ Scenario read_fields(const Json& json, std::string_view text, const std::string&
     const auto* order = base::get_if<Order>(&step.action);
     return order && order->program;
   });
-  if (is_upgraded && !(cluster && cluster->find("program"))) scenario.program.newest = base::kLevelFirst;
-  promote_released_programs(scenario);
+  if (is_upgraded && !(cluster && cluster->find("program"))) scenario.program.newest = base::kLevelBaseline;
+  if (scenario.program.newest == base::kLevelBaseline && scenario.program.holds_level) {
+    scenario.program.level_min = base::kLevelFirst;
+    check_first_level(*cluster->find("hold_level"), scenario);
+  }
   if (scenario.safe_start) check_safe_start(*cluster->find("safe_start"), scenario);
   if (const auto f = root.find("timeline")) check_mistakes(*f, scenario);
   if (const auto f = root.find("clock")) read_clock(*f, scenario);

@@ -60,10 +60,6 @@ bool replaces_cluster(const Scenario& scenario) {
   return has_action<Recovery>(scenario) || has_action<Restoration>(scenario);
 }
 
-bool stays_at_first_level(const Scenario& scenario) {
-  return scenario.program.newest == base::kLevelFirst || scenario.program.holds_level;
-}
-
 constexpr const char* kHasStrays =
     "the scenario runs servers outside of the cluster, which could receive the requests";
 constexpr const char* kIsAtFirstLevel = "the scenario starts at feature level 1";
@@ -115,7 +111,7 @@ ordered_json& add_action(SwitchedText& text, const char* action, std::int64_t fr
   let_settle(text, kOperatorSettles);
   const auto percent = text.original.timeline_ends() / 100;
   auto& step = text.doc["timeline"].emplace_back();
-  step["at"] = uniform_between(percent * std::max(from, text.second_level_from), percent * to);
+  step["at"] = uniform_between(percent * from, percent * to);
   step["do"] = action;
   return step;
 }
@@ -134,9 +130,6 @@ const char* obstacle_to_levels(const Scenario& scenario) {
     return "the scenario chooses its own versions";
   if (scenario.servers > lock::kVotersMax) return kHasTooManyServers;
   if (scenario.safe_start) return "'safe_start' needs the newest version";
-  const auto& moves = scenario.cluster_limits.tuning;
-  if (moves.move_names != lock::Tuning().move_names || moves.move_bytes != lock::Tuning().move_bytes)
-    return "the scenario moves keys in small steps, during which 0.2.0 loses writes";
   if (has_fast_wall_clock(scenario))
     return "a job could trust a fast clock that calls first after the upgrade";
   if (replaces_cluster(scenario)) return "the scenario recovers or restores, which needs the newest version";
@@ -144,26 +137,20 @@ const char* obstacle_to_levels(const Scenario& scenario) {
 }
 
 void add_levels(SwitchedText& text) {
-  const auto& scenario = text.original;
-  const bool needs_second_level = scenario.checks.names_move || scenario.has_accounts() ||
-                                  moves_servers(scenario) || has_order(scenario, {Order::Kind::backup});
-  const bool is_first = !needs_second_level && text.random.below(2) == 0;
-  text.doc["cluster"]["program"] = is_first ? 1 : 2;
+  text.doc["cluster"]["program"] = base::kLevelBaseline.value;
   add_action(text, "upgrade", 10, 30)["for"] =
       uniform_between(std::chrono::milliseconds(50), std::chrono::milliseconds(400));
-  if (is_first) text.second_level_from = 31;
 }
 
 const char* obstacle_to_groups(const Scenario& scenario) {
   if (scenario.checks.names_move) return kScenarioHasIt;
-  return stays_at_first_level(scenario) ? kIsAtFirstLevel : obstacle_to_interruption(scenario);
+  return scenario.starts_at_first_level() ? kIsAtFirstLevel : obstacle_to_interruption(scenario);
 }
 
 void add_groups(SwitchedText& text) {
   const auto groups = 2 + text.random.below(2);
   // The other runs add their second group under load.
-  if (text.second_level_from == 0 && text.random.below(2) == 0)
-    text.doc["cluster"]["groups"]["spread"] = groups;
+  if (text.random.below(2) == 0) text.doc["cluster"]["groups"]["spread"] = groups;
   for (const std::int64_t until : {40, 50, 70, 85, 100})
     add_action(text, "move_names", 0, until)["groups"] = groups;
   // The groups share their connections, so a slow message delays the heartbeats of all. No leader could last
@@ -194,7 +181,7 @@ void add_members(SwitchedText& text) {
 
 const char* obstacle_to_backups(const Scenario& scenario) {
   if (has_order(scenario, {Order::Kind::backup})) return kScenarioHasIt;
-  return stays_at_first_level(scenario) ? kIsAtFirstLevel : obstacle_to_operator(scenario);
+  return scenario.starts_at_first_level() ? kIsAtFirstLevel : obstacle_to_operator(scenario);
 }
 
 void add_backups(SwitchedText& text) {
@@ -204,7 +191,7 @@ void add_backups(SwitchedText& text) {
 
 const char* obstacle_to_restores(const Scenario& scenario) {
   if (replaces_cluster(scenario)) return kScenarioHasIt;
-  return stays_at_first_level(scenario) ? kIsAtFirstLevel : obstacle_to_maintenance(scenario);
+  return scenario.starts_at_first_level() ? kIsAtFirstLevel : obstacle_to_maintenance(scenario);
 }
 
 // A restore ends the checks of the history, so it comes late.
@@ -220,7 +207,7 @@ const char* obstacle_to_accounts(const Scenario& scenario) {
                           [](const Bound& bound) { return bound.exits && bound.exits->line; }))
     return "it splits the entries of the workload, to which 'expect' refers";
   if (scenario.has_strays()) return kHasStrays;
-  if (stays_at_first_level(scenario) && !has_upgrade(scenario)) return kIsAtFirstLevel;
+  if (scenario.starts_at_first_level()) return kIsAtFirstLevel;
   return scenario.clients == kClientsMax ? "it needs one more client than a scenario can have" : nullptr;
 }
 
@@ -341,8 +328,7 @@ void add_chaos(SwitchedText& text) {
   text.doc["limits"]["sim"] = std::to_string((scope.length + after + settles).count()) + "ns";
 }
 
-// `levels` comes before the switches that must wait for its upgrade. A swarm never draws `chaos`, so that its
-// seeds keep their meaning.
+// A swarm never draws `chaos`, so that its seeds keep their meaning.
 constexpr Switch kAllSwitches[] = {{"sqlite", 250'000, obstacle_to_sqlite, add_sqlite},
                                    {"levels", 250'000, obstacle_to_levels, add_levels},
                                    {"groups", 500'000, obstacle_to_groups, add_groups},

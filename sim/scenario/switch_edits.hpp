@@ -16,9 +16,7 @@ namespace sim {
 struct SwitchedText {
   nlohmann::ordered_json& doc;
   const Scenario& original;
-  base::Random random;  // of the current switch
-  // The cluster is at level 1, which has no groups and no backups, before this percentage of the timeline.
-  std::int64_t second_level_from = 0;
+  base::Random random;                     // of the current switch
   std::vector<std::string> added_by = {};  // the switch of each step of the timeline, or ""
 };
 

@@ -275,13 +275,13 @@ Mistake read_mistake(const Field& field, const Scenario& scenario) {
     return {cut_log};
   }
   if (name == "clone") {
-    if (scenario.servers != 1 || scenario.joiners == 0 || scenario.program.newest != base::kLevelNewest)
-      how->fail("'clone' requires one server of the newest program, and 'joiners'");
+    if (scenario.servers != 1 || scenario.joiners == 0)
+      how->fail("'clone' requires one server, and 'joiners'");
     return {clone};
   }
   if (name == "test_copy") {
-    if (scenario.servers < 3 || scenario.joiners == 0 || scenario.program.newest != base::kLevelNewest)
-      how->fail("'test_copy' requires three or more servers of the newest program, and 'joiners'");
+    if (scenario.servers < 3 || scenario.joiners == 0)
+      how->fail("'test_copy' requires three or more servers, and 'joiners'");
     return {test_copy};
   }
   if (!scenario.safe_start) how->fail("'" + name + "' requires 'safe_start'");
@@ -425,7 +425,15 @@ std::string words_of(const Field& step) {
 }  // namespace
 
 base::Level read_level(const Field& field) {
-  return base::Level(static_cast<std::uint64_t>(field.integer(1, std::int64_t{base::kLevelNewest.value})));
+  constexpr auto kOldest = std::int64_t{base::kLevelBaseline.value};
+  constexpr auto kNewest = std::int64_t{base::kLevelNewest.value};
+  for (std::int64_t retired = 1; retired < kOldest; ++retired) {
+    if (field.shown() != std::to_string(retired)) continue;
+    field.fail("program " + field.shown() + " is no longer simulated; write " + std::to_string(kOldest) +
+               " for lockd 0.6.0, or " + std::to_string(kNewest) + " for this version");
+    return base::kLevelBaseline;
+  }
+  return base::Level(static_cast<std::uint64_t>(field.integer(kOldest, kNewest)));
 }
 
 Step read_step(const Field& field, const Scenario& scenario) {

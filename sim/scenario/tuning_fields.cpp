@@ -49,10 +49,8 @@ class TuningSlot {
 
 enum class DrawnIf : std::uint8_t {
   always,
-  // Level 2 loses writes during a move of several steps, and does not reply when a move exceeds a limit.
-  third_level,
-  // Below level 4, a release confirms a break only while the session has the notice of it.
-  fourth_level,
+  // At level 1, a release confirms a break only while the session has the notice of it.
+  baseline,
   // The value limits the entries per round trip, or adds entries. With slow trips the log would fall behind.
   fast_trips,
 };
@@ -148,22 +146,22 @@ std::vector<TuningKey> size_keys() {
        AT(node_tuning.delivery_timeout),
        {ns(200ms)},
        DrawnIf::fast_trips},
-      {"move_message_bytes", 1, 8'384'512, AT(node_tuning.move_message_bytes), {2'048}, DrawnIf::third_level},
+      {"move_message_bytes", 1, 8'384'512, AT(node_tuning.move_message_bytes), {2'048}},
       // A removal keeps its place in the queue while other requests move its groups away.
       {"admin_requests", 1, kLarge, AT(node_tuning.admin_requests), {3}},
       {"backups_at_once", 1, kLarge, AT(node_tuning.backups), {1}},
       {"backup_timeout", ns(1ms), ns(24h), AT(node_tuning.backup_timeout), {ns(500ms)}},
       {"restore_write_bytes", 1, kLarge, AT(node_tuning.restore_write_bytes), {1}},
       {"full_disk_silence", ns(1ms), ns(24h), AT(node_tuning.full_disk_silence), {ns(500ms)}},
-      {"move_names", 1, kLarge, AT(cluster_limits.tuning.move_names), {1, 2}, DrawnIf::third_level},
-      {"move_bytes", 1, kLarge, AT(cluster_limits.tuning.move_bytes), {1, 64}, DrawnIf::third_level},
+      {"move_names", 1, kLarge, AT(cluster_limits.tuning.move_names), {1, 2}},
+      {"move_bytes", 1, kLarge, AT(cluster_limits.tuning.move_bytes), {1, 64}},
       {"move_sessions", 1, kLarge, AT(cluster_limits.tuning.move_sessions), {1, 2}},
       {"tied_names", 1, kLarge, AT(cluster_limits.tuning.tied_names)},
       {"switch_names", 1, kLarge, AT(cluster_limits.tuning.switch_names), {1, 3}},
       {"copy_passes", 1, kLarge, AT(cluster_limits.tuning.copy_passes), {1}},
       {"unsent_ranges", 1, kLarge, AT(cluster_limits.tuning.unsent_ranges), {2}},
       {"recorded_moves", 1, kLarge, AT(cluster_limits.tuning.recorded_moves), {1, 2}},
-      {"unreported_moves", 1, kLarge, AT(cluster_limits.tuning.unreported_moves), {1}, DrawnIf::third_level},
+      {"unreported_moves", 1, kLarge, AT(cluster_limits.tuning.unreported_moves), {1}},
       {"quota_names", 1, kLarge, AT(cluster_limits.tuning.quota_names), {1, 3}},
       {"additions_kept", 1, kLarge, AT(cluster_limits.tuning.additions_kept), {1}},
       {"returned_names", 1, kLarge, AT(host_tuning.returned_names), {1}},
@@ -172,7 +170,7 @@ std::vector<TuningKey> size_keys() {
       {"deadlock_links", 2, kLarge, AT(cluster_limits.tuning.deadlock_links), {2}},
       {"queue_entries_per_waiter", 1, kLarge, AT(cluster_limits.tuning.queue_entries_per_waiter), {1}},
       {"ancestors", 1, 64, AT(cluster_limits.tuning.ancestors), {1}},
-      {"lost_holds", 1, 64, AT(cluster_limits.tuning.lost_holds), {1}, DrawnIf::fourth_level},
+      {"lost_holds", 1, 64, AT(cluster_limits.tuning.lost_holds), {1}, DrawnIf::baseline},
       {"late_results", 1, 4, AT(cluster_limits.tuning.late_results), {1}},
       {"erased_keys", 1, 4'096, AT(cluster_limits.tuning.erased_keys), {1, 4}},
       {"jobs", 1, kLarge, AT(cluster_limits.tuning.jobs), {1, 2}},
@@ -188,7 +186,7 @@ std::vector<TuningKey> size_keys() {
       {"fragment_bytes", 1, 8'388'608, AT(host_tuning.fragment_bytes), {24, 200}},
       {"routing_retries", 1, kLarge, AT(host_tuning.routing_retries), {1, 2}},
       {"directory_retries", 0, kLarge, AT(host_tuning.directory_retries), {0}},
-      {"directory_bytes", 1, kLarge, AT(host_tuning.directory_bytes), {100}, DrawnIf::third_level},
+      {"directory_bytes", 1, kLarge, AT(host_tuning.directory_bytes), {100}},
       {"buffered_changes", 1, kLarge, AT(host_tuning.buffered_changes), {1, 2}},
       {"merged_rows", 1, kLarge, AT(host_tuning.merged_rows), {1, 3}},
       {"merged_bytes", 1, kLarge, AT(host_tuning.merged_bytes), {1, 40}},
@@ -296,10 +294,7 @@ void read_tuning_section(const Field& field, std::string_view section, Scenario&
 }
 
 bool is_met(DrawnIf condition, const Scenario& scenario) {
-  if (condition == DrawnIf::third_level || condition == DrawnIf::fourth_level) {
-    const auto level = condition == DrawnIf::third_level ? base::kLevelThird : base::kLevelFourth;
-    return scenario.program.newest >= level && !scenario.program.holds_level;
-  }
+  if (condition == DrawnIf::baseline) return !scenario.starts_at_first_level();
   if (condition == DrawnIf::always) return true;
   const auto is_fast = [](const Distribution& latency_ns) {
     return latency_ns.middle() < ns(10ms) && latency_ns.greatest() < ns(200ms);

@@ -23,14 +23,7 @@ HolderChecks& HolderChecks::of(Surroundings& world) {
 }
 
 void HolderChecks::check_state(const lock::Machine& machine) {
-  if (confirmed_names_.empty() || world_.begins_below_level_4 || world_.program_failure) return;
-  // A new cluster raises its level after the first election, and earlier requests need no confirmation.
-  if (machine.level() < base::kLevelFourth) {
-    for (const auto& [id, session] : machine.sessions()) {
-      for (const auto& [sequence, request] : session.waiting) received_.emplace(id, sequence);
-      for (const auto& [sequence, token] : session.entries) received_.emplace(id, sequence);
-    }
-  }
+  if (confirmed_names_.empty() || world_.program_failure) return;
   for (const auto& [token, hold] : machine.holds()) {
     const auto& name = hold.locks.front().name;
     if (!confirmed_names_.contains(name)) continue;

@@ -4,6 +4,7 @@
 
 #include "core/holder/verbs/once.hpp"
 #include "core/schedule/periods.hpp"
+#include "sim/workloads/command_checks.hpp"
 #include "sim/workloads/lockctl_process.hpp"
 #include "sim/workloads/programs.hpp"
 #include "sim/workloads/rounds.hpp"
@@ -64,9 +65,23 @@ class Scheduled : public Program {
     return kNewYear * kSecond + (agent.world_now() + *error_).count();
   }
 
+  // They are the current period and, if `caught_up_from` is set, up to 100 before it.
+  bool are_due(const std::vector<lock::Period>& periods, const std::optional<lock::Period>& caught_up_from,
+               client::WallSeconds now) const {
+    const auto has_gap = [](const lock::Period& one, const lock::Period& next) {
+      return one.ends != next.begins;
+    };
+    if (periods.back() != schedule_.period_at(now) ||
+        std::ranges::adjacent_find(periods, has_gap) != periods.end())
+      return false;
+    if (!caught_up_from) return periods.size() == 1;
+    return periods.size() == 101 || periods.front().begins == caught_up_from->ends;
+  }
+
   // How one request has ended.
   struct CallEnd {
     bool may_continue = false;
+    bool is_unclaimed = false;
     std::int64_t period = 0;
   };
 
@@ -74,9 +89,9 @@ class Scheduled : public Program {
     const auto now = wall_ns(agent) / kSecond;
     const auto kind = pick(tuning_.mix, agent.random());
     has_mishaps_ = kind != "steady";
-    const bool catch_up = kind == "catch_up";
+    const bool catch_up = kind == "catch_up" || (kind == "released" && agent.random().chance(300'000));
     const auto current = schedule_.period_at(now);
-    CallEnd end{true};
+    CallEnd end{true, kind == "released"};
     lock::Once once = request_for(current);
     once.claim = client::claim_of(schedule_, current, catch_up, std::nullopt);
     if (kind == "again") {
@@ -84,10 +99,29 @@ class Scheduled : public Program {
       once.claim->again = agent.random().chance(500'000) ? lock::span_of(current) : earlier.back();
     }
     if (has_mishap(agent, 100'000)) once.max_hold = lock::Millis(agent.random().between(500, 2'000));
-    while (end.may_continue && end.period != current.begins && !agent.winding_down()) {
+    while (!end.is_unclaimed && end.may_continue && end.period != current.begins && !agent.winding_down()) {
       co_await run_job(agent, once, catch_up || kind == "again", end);
       if (kind == "again") co_return;
       if (end.period != current.begins && end.may_continue) agent.note("periods_caught_up");
+    }
+    if (end.is_unclaimed) co_await run_without_claim(agent, now, catch_up);
+  }
+
+  // lockctl does this if the job cannot be listed.
+  Task run_without_claim(Agent& agent, client::WallSeconds now, bool catch_up) {
+    const auto read = agent.begin(lock::Query(lock::GetStatus{kScheduledJob}), std::chrono::seconds(10));
+    co_await agent.answer(read);
+    const auto view = agent.reply<lock::NameView>(read);
+    const auto last = client::recorded_period(view ? &*view : nullptr);
+    const bool has_missed = last && last->ends < schedule_.period_at(now).begins;
+    const auto wanted = client::wanted_periods(schedule_, now, last, catch_up);
+    if (!are_due(wanted.periods, has_missed && catch_up ? last : std::nullopt, now))
+      agent.fail(kCommandsCheck, "wrong_periods: it does not request the periods that are due, oldest first");
+    for (const auto& period : wanted.periods) {
+      CallEnd end;
+      const lock::Once once = request_for(period);
+      co_await run_job(agent, once, catch_up, end);
+      if (agent.winding_down()) break;
     }
   }
 
@@ -131,6 +165,7 @@ class Scheduled : public Program {
     co_await process.acquire(request, limit);
     const auto& acquired = process.acquired();
     end = {acquired.verdict == holder::Verdict::job_ended,
+           client::lacks_period_state(holder::reply_as<lock::Refused>(acquired.outcome)),
            acquired.grant.granted.period.value_or(lock::span_of(*once.period)).begins};
     if (!process.is_granted()) {
       co_await process.close();

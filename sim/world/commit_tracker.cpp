@@ -1,5 +1,7 @@
 #include "sim/world/commit_tracker.hpp"
 
+#include <algorithm>
+
 #include "sim/invariants/configurations.hpp"
 
 namespace sim {
@@ -28,7 +30,8 @@ void CommitTracker::commit_configuration(const Server& server, const raft::Confi
   if (run_.trace.on()) run_.log("committed: the members are [" + check::describe(configuration) + "]");
   const auto before = membership_.commit_configuration(configuration);
   if (check::is_joint(configuration)) run_.count("joint_commits");
-  if (configuration.level > before.level) {
+  // Every cluster rises to the baseline, even if its members hold the level.
+  if (configuration.level > std::max(before.level, base::kLevelBaseline)) {
     run_.count("levels_raised");
     checks_.raft.check_raise(configuration);
   }

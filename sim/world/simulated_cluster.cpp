@@ -20,14 +20,10 @@ raft::Configuration first_configuration(const Scenario& scenario) {
   auto configuration = raft::bootstrap(scenario.servers, addresses);
   for (std::size_t i = 0; i < scenario.priorities.size(); ++i)
     configuration.members[i].priority = scenario.priorities[i];
-  // A session that is opened at level 1 belongs to no account, so an intruder could change its history.
-  const auto is_confined = [](const Workload& entry) { return entry.tuning.is_confined; };
-  if (std::ranges::any_of(scenario.workload, is_confined) && !scenario.program.holds_level)
-    configuration.level = std::min(base::kLevelSecond, scenario.program.newest);
   // Servers beyond the limit of voters are learners, as if they had joined after the level was raised.
   for (std::size_t i = lock::kVotersMax; i < scenario.servers; ++i) {
     configuration.members[i].suffrage = raft::Suffrage::learner;
-    configuration.level = base::kLevelNewest;
+    configuration.level = scenario.program.newest;
   }
   return configuration;
 }
@@ -262,7 +258,8 @@ void SimulatedCluster::retire(const Event& event) {
 bool SimulatedCluster::install(Place place, const InstalledProgram& program) {
   auto& server = deployment_.servers.at(place);
   if (server.is_up()) return false;
-  const InstalledProgram former{server.config().newest_level, server.config().holds_level};
+  const auto& config = server.config();
+  const InstalledProgram former{config.newest_level, config.holds_level, config.level_min};
   run_.log(server_name(place) + " now runs a version with feature level " +
            std::to_string(program.newest.value));
   server.install(program);

@@ -86,25 +86,36 @@ TEST(TimelineFields, RefusesAPeerOfWhatIsNoMessage) {
           .ok());
 }
 
-TEST(TimelineFields, AnUpgradeBeginsWithTheFirstReleaseUnlessTheClusterSaysOtherwise) {
+TEST(TimelineFields, AnUpgradeBeginsWithTheBaselineUnlessTheClusterSaysOtherwise) {
   const auto upgraded = parse(R"("timeline": [{"at": "1s", "do": "upgrade"}])");
   ASSERT_TRUE(upgraded.ok()) << upgraded.error();
-  EXPECT_EQ(upgraded->program.newest, base::kLevelFirst);
+  EXPECT_EQ(upgraded->program, InstalledProgram{base::kLevelBaseline});
   const auto back =
-      parse(R"("cluster": {"program": 2}, "timeline": [{"at": "1s", "do": "upgrade", "program": 1}])");
+      parse(R"("cluster": {"program": 6}, "timeline": [{"at": "1s", "do": "upgrade", "program": 5}])");
   ASSERT_TRUE(back.ok()) << back.error();
-  EXPECT_EQ(back->program.newest, base::Level(2));
-  EXPECT_NE(world_error(R"("timeline": [{"at": "1s", "do": "upgrade", "program": 6}])").find("from 1 to 5"),
+  EXPECT_EQ(back->program.newest, base::kLevelNewest);
+  EXPECT_NE(world_error(R"("timeline": [{"at": "1s", "do": "upgrade", "program": 7}])").find("from 5 to 6"),
             std::string::npos);
 }
 
-TEST(TimelineFields, Program3MeansTheNewestWhereOnlyThatCanRunTheScenario) {
-  const auto level_with = [](const std::string& step) {
-    const auto scenario = parse(R"("cluster": {"program": 3}, "timeline": [{"at": "1s", "do": ")" + step + "\"}]");
-    return scenario.ok() ? scenario->program.newest : base::Level();
+TEST(TimelineFields, AProgramBelowTheBaselineIsRefusedWithItsReplacement) {
+  for (const char* fields : {R"("cluster": {"program": 1})", R"("cluster": {"program": 4})",
+                             R"("timeline": [{"at": "1s", "do": "upgrade", "program": 2}])"})
+    EXPECT_NE(world_error(fields).find("write 5 for lockd 0.6.0, or 6"), std::string::npos) << fields;
+}
+
+TEST(TimelineFields, OnlyProgram5WithHoldLevelStartsAtLevel1) {
+  const auto is_at_first_level = [](const std::string& cluster) {
+    return parse(R"("cluster": )" + cluster).value().starts_at_first_level();
   };
-  EXPECT_EQ(level_with("recover"), base::kLevelNewest);
-  EXPECT_EQ(level_with("upgrade"), base::kLevelThird);
+  EXPECT_TRUE(is_at_first_level(R"({"program": 5, "hold_level": true})"));
+  EXPECT_FALSE(is_at_first_level(R"({"program": 5})"));
+  EXPECT_FALSE(is_at_first_level(R"({"hold_level": true})"));
+  EXPECT_FALSE(is_at_first_level(R"({"program": 5, "hold_level": true, "safe_start": true})"));
+  const auto redis = parse_scenario(R"({"raftsim": 1, "name": "x", "workload": [{"program": "redis"}],
+      "cluster": {"program": 5, "hold_level": true}})", "x.json");
+  ASSERT_FALSE(redis.ok());
+  EXPECT_NE(redis.error().find("keeps program 5 at feature level 1"), std::string::npos);
 }
 
 TEST(TimelineFields, AFaultThatIsNeverHealedHasNoEnd) {

@@ -95,7 +95,6 @@ struct Subscriber {
 struct History {
   std::deque<KeySet> key_sets;
   std::deque<Subscriber> subscribers;
-  bool is_below_level_3 = false;  // at some time
 };
 
 std::string describe(const Arguments& command);

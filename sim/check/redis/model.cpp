@@ -67,21 +67,21 @@ bool has_error(const Reply& reply) {
 
 }  // namespace
 
-Model::Result Model::apply(const Operation& operation, const Rules& rules) {
+Model::Result Model::apply(const Operation& operation, bool clocks_are_bounded) {
   const bool has_reply = operation.outcome == Operation::Outcome::replied;
   if (operation.watcher != 0 && !operation.is_multi) {
     const Key key{operation.database, operation.calls.front().steps.front().command.at(1)};
     watches_.try_emplace({operation.watcher, key}, Watch{!keys_.contains(key)});
     return {ok(), true};
   }
-  const auto abort = end_watches(operation.watcher, rules);
+  const auto abort = end_watches(operation.watcher);
   const bool was_aborted = has_reply && operation.reply.is(Reply::Kind::nil);
   if (abort.is_required || (abort.is_allowed && was_aborted)) return {Reply(), was_aborted};
 
   const auto before = watches_.empty() ? Keys() : keys_;
   const auto tokens = tokens_;
   const auto absent = absent_token_keys(operation, keys_);
-  Commands commands(keys_, operation, rules.clocks_are_bounded);
+  Commands commands(keys_, operation, clocks_are_bounded);
   Result result{run_calls(commands, operation)};
   if (!result.expected) return result;
   for (const auto& key : absent) {
@@ -102,15 +102,14 @@ Model::Result Model::apply(const Operation& operation, const Rules& rules) {
 }
 
 // Redis aborts after some writes that leave the value as it was, and not after others.
-Model::Abort Model::end_watches(std::uint64_t watcher, const Rules& rules) {
+Model::Abort Model::end_watches(std::uint64_t watcher) {
   Abort abort;
   std::erase_if(watches_, [&](const auto& one) {
     const auto& [owner, watch] = one;
     if (owner.first != watcher) return false;
-    const bool is_excused = !rules.watches_absent_keys && watch.was_absent && !keys_.contains(owner.second);
     // The cluster remembers only the keys that were erased last, and none across a move.
     abort.is_allowed |= watch.was_written || watch.was_absent;
-    abort.is_required |= watch.has_changed && !is_excused;
+    abort.is_required |= watch.has_changed;
     return true;
   });
   return abort;

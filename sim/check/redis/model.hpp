@@ -5,11 +5,6 @@
 
 namespace check::redis {
 
-struct Rules {
-  bool clocks_are_bounded = true;
-  bool watches_absent_keys = false;  // EXEC must notice a key that was created and deleted again.
-};
-
 class Model {
  public:
   struct Result {
@@ -18,7 +13,7 @@ class Model {
     bool only_reads = false;        // Its reply shows that it has changed nothing, wherever it ran.
   };
   // The state is meaningless afterwards unless the result is possible.
-  Result apply(const Operation& operation, const Rules& rules);
+  Result apply(const Operation& operation, bool clocks_are_bounded);
   // Returns the keys that the operation depends on and that may have expired at the time `now`.
   std::vector<Key> expirable(const Operation& operation, std::int64_t now) const;
   void expire(const Key& key);
@@ -42,7 +37,7 @@ class Model {
     bool is_required = false;
   };
 
-  Abort end_watches(std::uint64_t watcher, const Rules& rules);
+  Abort end_watches(std::uint64_t watcher);
   void on_written(const Key& key, bool has_changed);
   // Also learns the tokens in `actual`.
   bool matches(const Reply& expected, const Reply& actual, int database);

@@ -12,7 +12,7 @@ constexpr std::uint64_t kStepsMax = 200'000;  // for one key set
 
 class OrderSearch {
  public:
-  OrderSearch(const KeySet& key_set, Rules rules) : rules_(rules) {
+  OrderSearch(const KeySet& key_set, bool clocks_are_bounded) : clocks_are_bounded_(clocks_are_bounded) {
     for (const auto& operation : key_set) {
       if (operation.outcome == Operation::Outcome::replied) operations_.push_back(&operation);
     }
@@ -41,7 +41,7 @@ class OrderSearch {
   bool try_candidates(const Model& state, std::size_t first);
   bool try_after_expiries(const Model& state, std::size_t index, std::int64_t now);
 
-  Rules rules_;
+  bool clocks_are_bounded_;
   std::vector<const Operation*> operations_;  // those with a reply by its time, then the unknown ones
   std::size_t replied_ = 0;
   std::vector<bool> placed_;
@@ -75,7 +75,7 @@ bool OrderSearch::try_candidates(const Model& state, std::size_t first) {
   for (const auto i : candidates) {
     ++steps_;
     auto next = state;
-    const auto result = next.apply(*operations_[i], rules_);
+    const auto result = next.apply(*operations_[i], clocks_are_bounded_);
     // A read that fits here loses nothing by being placed here.
     if (result.is_possible && result.only_reads && i < replied_) return extend_with(i, state);
     const bool is_useful = result.is_possible && (i < replied_ || next != state);
@@ -98,7 +98,8 @@ bool OrderSearch::try_after_expiries(const Model& state, std::size_t index, std:
     for (std::size_t k = 0; k < keys.size(); ++k) {
       if (subset >> k & 1) next.expire(keys[k]);
     }
-    if (next.apply(*operations_[index], rules_).is_possible && extend_with(index, next)) return true;
+    if (next.apply(*operations_[index], clocks_are_bounded_).is_possible && extend_with(index, next))
+      return true;
   }
   return false;
 }
@@ -106,7 +107,7 @@ bool OrderSearch::try_after_expiries(const Model& state, std::size_t index, std:
 Finding OrderSearch::explain() const {
   const auto& stuck = *operations_[stuck_at_];
   Finding finding{"no order of the commands explains the reply to " + describe(stuck)};
-  const auto expected = Model(stuck_in_).apply(stuck, rules_).expected;
+  const auto expected = Model(stuck_in_).apply(stuck, clocks_are_bounded_).expected;
   finding.lines = {finding.what, "after one order of the earlier commands, Redis replies " +
                                      (expected ? describe(*expected) : "that a limit was exceeded")};
   return finding;
@@ -117,7 +118,7 @@ Finding OrderSearch::explain() const {
 Report check_operations(const History& history, bool clocks_are_bounded) {
   Report report;
   for (const auto& key_set : history.key_sets) {
-    OrderSearch search(key_set, {clocks_are_bounded, !history.is_below_level_3});
+    OrderSearch search(key_set, clocks_are_bounded);
     if (search.extend(Model())) {
       report.checked += search.replied();
     } else if (search.has_given_up()) {

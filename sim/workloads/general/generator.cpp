@@ -37,9 +37,9 @@ const std::vector<client::Question>& types_of(const std::string& kind) {
       {"audit", {Query(GetAudit{})}},
       {"backup", {Query(GetBackup{})}},
       {"other",
-       {Query(GetHealth{}), Query(GetSettings{}), Query(GetPolicy{}), Query(GetGroups{}),
-        Query(FindRequest{}), Query(GetEntries{}), Admin(GetMembers{}), Admin(GetMetrics{}),
-        Admin(TakeSnapshot{}), Operation(Cancel{}), client::RenewSession{}}}};
+       {Query(GetHealth{}), Query(GetSettings{}), Query(GetPolicy{}), Query(GetGroups{}), Query(GetEntries{}),
+        Admin(GetMembers{}), Admin(GetMetrics{}), Admin(TakeSnapshot{}), Operation(Cancel{}),
+        client::RenewSession{}}}};
   return kTypes.at(kind);
 }
 
@@ -98,7 +98,7 @@ std::optional<lock::Operation> Generator::draw_end(const OwnGrant& grant) {
     return finish;
   }
   if (grant.is_detached && percent(30)) return std::nullopt;
-  if (grant.session == memory_.session && percent(50)) return lock::Leave{grant.sequence};
+  if (grant.session == memory_.session && percent(50)) return lock::Leave{grant.sequence, name};
   lock::Release release{name, grant.token};
   if (grant.is_detached && percent(40)) release.entry = lock::DetachedEntry{grant.session, grant.sequence};
   return release;
@@ -217,7 +217,7 @@ void Generator::fill(lock::Renew& request) {
 void Generator::fill(lock::Cancel& request) {
   auto& [acquire, name] = request;
   acquire = lock::Sequence(kNeverIssued);
-  if (percent(50)) name = draw_name(Use::any);
+  name = draw_name(Use::any);
 }
 
 void Generator::fill(lock::SetStatus& request) {
@@ -250,7 +250,7 @@ void Generator::fill(lock::Leave& request) {
   if (exists && percent(grant->is_run ? 50 : 5))
     stop = lock::RunStop{static_cast<lock::StopReason>(random_.between(1, 3)), draw_code(),
                          draw_text(lock::kErrorOutputBytes + 1)};
-  if (percent(50)) name = exists ? pick_from(grant->names, random_) : draw_name(Use::any);
+  name = exists ? pick_from(grant->names, random_) : draw_name(Use::any);
 }
 
 void Generator::fill(lock::Downgrade& request) {
@@ -463,13 +463,6 @@ void Generator::fill(lock::GetEntries& request) {
   name = target.name;
   token = target.token;
   if (percent(Feature::owners, 30)) owner = draw_owner();
-}
-
-void Generator::fill(lock::FindRequest& request) {
-  auto& [session, sequence] = request;
-  const auto* grant = draw_grant(Use::any);
-  session = grant ? grant->session : lock::SessionId(random_.below(20));
-  sequence = grant ? grant->sequence : lock::Sequence(random_.below(5));
 }
 
 std::string Generator::draw_name(Use use) {

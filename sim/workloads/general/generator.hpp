@@ -64,7 +64,6 @@ class Generator {
   void fill(lock::Watch& request);
   void fill(lock::GetBackup& request);
   void fill(lock::GetGroups& request);
-  void fill(lock::FindRequest& request);
   void fill(lock::GetEntries& request);
 
   void draw_names(lock::Acquire& request);

@@ -173,7 +173,7 @@ class General : public Program {
   }
 
   // The client keeps its holds meanwhile, so it never finishes if the servers miss a deadlock. It gives up
-  // only on a request that does not reach a wait queue, which a quota or an old server may cause, and on one
+  // only on a request that does not reach a wait queue, which a quota may cause, and on one
   // for a pool with too few enabled members.
   Task wait_without_limit(Agent& agent, Drawn drawn) {
     const auto* acquire = base::get_if<lock::Acquire>(base::get_if<lock::Operation>(&drawn.request));

@@ -67,9 +67,7 @@ Defect check_audit(const lock::GetAudit& request, const lock::AuditTrail& trail)
   if (trail.more && trail.entries.empty()) return "announces more entries but has none to continue after";
   for (std::size_t i = 0; i < trail.entries.size(); ++i) {
     const auto& entry = trail.entries[i];
-    // A server of level 1 omits the name.
-    if (!request.name.empty() && !entry.name.empty() && entry.name != request.name)
-      return "has an entry of another name";
+    if (!request.name.empty() && entry.name != request.name) return "has an entry of another name";
     if (request.before != 0 && entry.number >= request.before) return "has an entry at or above `before`";
     if (request.after && request.positions.empty() && entry.number <= *request.after)
       return "has an entry at or below `after`";

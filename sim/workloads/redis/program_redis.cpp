@@ -15,7 +15,6 @@ constexpr std::chrono::milliseconds kPortPeriod{100};
 
 RedisRun& join_redis_run(Surroundings& world) {
   if (!world.redis) world.redis = std::make_shared<RedisRun>();
-  world.redis->history.is_below_level_3 = world.begins_below_level_3;
   return *world.redis;
 }
 

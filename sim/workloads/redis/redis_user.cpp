@@ -133,7 +133,7 @@ void RedisUser::start_acquiring(const std::string& key, const std::string& owner
   auto other = requests_->command();
   if (style == 2) return start(redis_script({{set, observed::ok()}, {std::move(other)}}));
   std::vector calls{redis_call(std::move(other)), redis_call(set), redis_call({"LOCKD.TOKEN", key, owner})};
-  if (!port_.run.history.is_below_level_3 && random_.chance(500'000)) {
+  if (random_.chance(500'000)) {
     const auto second = requests_->key(RedisKind::lock);
     calls.insert(calls.begin(), {redis_call({"SET", second, owner, "NX", "PX", ttl}),
                                  redis_call({"LOCKD.TOKEN", second, owner})});
@@ -311,11 +311,7 @@ Task RedisUser::feed(RedisUser& other) {
   connection_.start(blocked.requests.key_set(), observed::Operation{{redis_script({is_empty, {add}})}});
   co_await connection_.finish();
   // The account may be permitted to wait but not to write, or the key may have been given another type.
-  // An upgrade that the end of the timeline has stopped may leave the cluster without keys.
-  const bool may_lack_keys =
-      port_.agent.winding_down() && !port_.agent.world().raised && !connection_.has_succeeded();
-  const bool cannot_feed =
-      connection_.was_refused() || connection_.reply().code() == "WRONGTYPE" || may_lack_keys;
+  const bool cannot_feed = connection_.was_refused() || connection_.reply().code() == "WRONGTYPE";
   if (cannot_feed && other.blocked_pop_) other.connection_.hang_up_after(Duration(0));
 }
 
@@ -368,14 +364,8 @@ RedisUser::Events RedisUser::draw_events() {
   const observed::Arguments topics{"__keyspace@" + database + key, "__keyspace@" + database + key + "*",
                                    "__keyevent@" + database + "*"};
   Events events{key, topics[random_.below(topics.size())]};
-  if (port_.run.history.is_below_level_3) {
-    // These have the same events before and after the level is raised.
-    events.commands = {{"SET", key, "1"}, {"DEL", key}};
-    events.names = {"set", "del"};
-  } else {
-    events.commands = {{"RPUSH", key, "1"}, {"DEL", key}, {"SET", key, "2", "PX", "20"}};
-    events.names = {"rpush", "del", "set", "expire", "expired"};
-  }
+  events.commands = {{"RPUSH", key, "1"}, {"DEL", key}, {"SET", key, "2", "PX", "20"}};
+  events.names = {"rpush", "del", "set", "expire", "expired"};
   return events;
 }
 

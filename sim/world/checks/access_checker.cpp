@@ -14,40 +14,6 @@ namespace {
 
 std::string encode_signed(const lock::Identity& by, lock::Command command) {
   lock::sign(command, by);
-  // A log below level 3 omits these fields.
-  if (auto* open = base::get_if<lock::OpenSession>(&command))
-    open->is_for_release = open->is_temporary = false;
-  auto* request = base::get_if<lock::Sequenced>(&command);
-  if (auto* transaction = request ? base::get_if<lock::Transaction>(&request->operation) : nullptr)
-    *transaction = check::at_level_2(std::move(*transaction));
-  if (auto* once = request ? base::get_if<lock::Once>(&request->operation) : nullptr) {
-    once->called_at = 0;
-    if (auto& claim = once->claim) claim = {claim->missed, claim->again, claim->grace};
-  }
-  // A log below level 4 or 5 omits these.
-  if (auto* renewal = base::get_if<lock::KeepAlive>(&command)) renewal->announced.reset();
-  if (auto* acquire = request ? base::get_if<lock::Acquire>(&request->operation) : nullptr) {
-    acquire->provisional = {};
-    acquire->terms.origin = {};
-    acquire->terms.is_pinned = false;
-  }
-  if (auto* renew = request ? base::get_if<lock::Renew>(&request->operation) : nullptr)
-    *renew = {renew->name, renew->token, renew->ttl};
-  if (auto* pause = request ? base::get_if<lock::PauseJob>(&request->operation) : nullptr)
-    pause->overdue.reset();
-  if (auto* write = request ? base::get_if<lock::SetStatus>(&request->operation) : nullptr)
-    write->warning.clear();
-  if (auto* leave = request ? base::get_if<lock::Leave>(&request->operation) : nullptr)
-    *leave = {leave->acquire, leave->name};
-  if (auto* finish = request ? base::get_if<lock::FinishOnce>(&request->operation) : nullptr)
-    finish->error_output = finish->warning = {};
-  if (auto* release = request ? base::get_if<lock::Release>(&request->operation) : nullptr)
-    *release = {.name = release->name,
-                .token = release->token,
-                .entry = release->entry,
-                .is_surplus = release->is_surplus};
-  if (auto* downgrade = request ? base::get_if<lock::Downgrade>(&request->operation) : nullptr)
-    *downgrade = {downgrade->name, downgrade->token};
   return wire::encode(lock::kMessageCodec, std::vector{std::move(command)});
 }
 
@@ -64,7 +30,10 @@ std::optional<lock::Command> command_of(const lock::Request& request) {
 
 // Returns the command without the fields that a server changes when it routes it to another group.
 lock::Command as_routed(lock::Command command) {
-  if (auto* renewal = base::get_if<lock::KeepAlive>(&command)) renewal->acknowledged = {};
+  if (auto* renewal = base::get_if<lock::KeepAlive>(&command)) {
+    renewal->acknowledged = {};
+    renewal->announced.reset();
+  }
   auto* sequenced = base::get_if<lock::Sequenced>(&command);
   if (sequenced == nullptr) return command;
   sequenced->refuse_if_apart = false;
@@ -210,8 +179,7 @@ void AccessChecker::follow(const Server& server, base::GroupId group) {
 void AccessChecker::check_sender(base::GroupId group, raft::Index index, const lock::Command& command,
                                  const lock::Machine& machine) {
   const auto* by = client_of(command);
-  // The log of level 1 does not record the caller.
-  if (by == nullptr || machine.level() == base::kLevelFirst) return;
+  if (by == nullptr) return;
   const auto encoded = encode_signed(*by, machine.placement() != nullptr ? as_routed(command) : command);
   if (!submitted_.contains(encoded))
     fail("entry " + std::to_string(index.value) + " of group " + std::to_string(group.value) +

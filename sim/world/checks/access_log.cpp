@@ -113,7 +113,7 @@ void AccessLog::prepare_for(const lock::ReceiveMessages& delivery, const Context
   const auto sender = context.logs.find(delivery.from);
   const AccessLog* from = sender == context.logs.end() ? nullptr : &sender->second;
   if (const auto* exported = base::get_if<lock::RangeExported>(&message))
-    permissions_.import(exported->part, from ? &from->permissions_ : nullptr, machine_.level());
+    permissions_.import(exported->part, from ? &from->permissions_ : nullptr);
   const auto* changed = base::get_if<lock::RulesChanged>(&message);
   if (changed == nullptr) return;
   SentRules sent;
@@ -122,9 +122,9 @@ void AccessLog::prepare_for(const lock::ReceiveMessages& delivery, const Context
     if (const auto found = all.lower_bound(delivery.first); found != all.end()) sent = found->second;
   }
   rules_index_ = sent.rules ? std::optional(sent.index) : std::nullopt;
-  permissions_.set_rules(sent.rules ? sent.rules->as_received(*permissions_.rules(), changed->stamp,
-                                                              machine_.stamp(), machine_.level())
-                                    : check::PermissionRules(machine_.policy().state()));
+  permissions_.set_rules(
+      sent.rules ? sent.rules->as_received(*permissions_.rules(), changed->stamp, machine_.stamp())
+                 : check::PermissionRules(machine_.policy().state()));
 }
 
 void AccessLog::note_sent_rules(const std::vector<base::GroupId>& groups, const SentRules& sent) {

@@ -34,7 +34,6 @@ void KeyChecks::on_request(const wire::Frame& frame) {
 }
 
 void KeyChecks::after_step(const Server& server, const std::vector<host::GroupId>& stepped) {
-  has_had_second_release_ |= server.config().newest_level == base::kLevelSecond;
   if (!cluster_ || !is_active()) return;
   if (server.config().cluster != *cluster_) begin_cluster(server.config().cluster);
   for (const auto id : stepped) {
@@ -87,12 +86,6 @@ void KeyChecks::follow(host::GroupId id, const node::Node& node) {
 
 void KeyChecks::report(const LogReplay& group, const std::optional<std::string>& error) {
   if (!error) return;
-  // Version 0.2.0 loses writes while the keys are in two groups (docs/upgrades.md), so the model ends here.
-  if (has_had_second_release_ && group.machine().level() == base::kLevelSecond &&
-      group.machine().shards().owns_part_of_the_keys()) {
-    period_.until = run_.queue.now();
-    return;
-  }
   run_.status.fail({kKeyCheck, "entry " + std::to_string(group.applied().value) + " of group " +
                                    std::to_string(group.machine().group().value) + ": " + *error});
 }

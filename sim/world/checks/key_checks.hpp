@@ -31,7 +31,6 @@ class KeyChecks {
   const Deployment& deployment_;
   std::optional<base::ClusterId> cluster_;  // nullopt before the first request for keys
   KeyPeriod period_;
-  bool has_had_second_release_ = false;  // A server has run version 0.2.0.
   std::map<host::GroupId, LogReplay> groups_;
   check::KeyModel model_;
 };

@@ -155,7 +155,7 @@ KeyError check_transaction_reply(const KeyPast& past, const KeyCall& call) {
        at != past.executions.end() && at->first.first == call.sequence; ++at) {
     const auto& execution = at->second;
     if (execution.at <= Time(*call.recorded.end_ns) && check::is_same_outcome(reply, execution.reply) &&
-        is_same_transaction(check::at_level_2(transaction), check::at_level_2(execution.transaction)))
+        is_same_transaction(transaction, execution.transaction))
       return std::nullopt;
   }
   return key_text(transaction) + " returns " + key_text(reply) + ", but no committed entry had that result";
@@ -168,15 +168,15 @@ bool may_have_committed(const KeyCall& call) {
 
 // Several calls may send equal transactions, so this compares their number with that of the commits.
 KeyError check_no_effect(const KeyHistory& history, const KeyPast& past, const KeyCall& call) {
-  const auto transaction = check::at_level_2(*transaction_in(call));
+  const auto& transaction = *transaction_in(call);
   const auto commits = std::ranges::count_if(past.executions, [&](const auto& one) {
     return base::holds_alternative<lock::Committed>(one.second.reply) &&
-           check::at_level_2(one.second.transaction) == transaction;
+           one.second.transaction == transaction;
   });
   if (commits == 0) return std::nullopt;
   const auto explained = std::ranges::count_if(history.calls(), [&](const auto& other) {
     const auto* sent = transaction_in(other.second);
-    return sent && may_have_committed(other.second) && check::at_level_2(*sent) == transaction;
+    return sent && may_have_committed(other.second) && *sent == transaction;
   });
   if (commits <= explained) return std::nullopt;
   return key_text(transaction) +

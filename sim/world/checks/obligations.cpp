@@ -105,8 +105,7 @@ std::vector<std::string> leftovers_in(const Scenario& scenario, const Deployment
   }
   // Without an entry after its expiry, the next leader's clock would make the key valid again.
   const auto key_end = machine.policy().next_key_end(machine.stamp());
-  if (key_end && machine.level() >= base::kLevelThird &&
-      *key_end <= machine.stamp() + std::chrono::floor<lock::Millis>(within / 4))
+  if (key_end && *key_end <= machine.stamp() + std::chrono::floor<lock::Millis>(within / 4))
     lines.push_back("an access key has not expired in group " + std::to_string(machine.group().value));
   if (kept) return lines;
   for (const auto& [token, hold] : machine.holds()) {

@@ -74,7 +74,12 @@ void RaftChecks::check_invariants(const Server& server) {
 
 void RaftChecks::check_rules(const Server& server, const std::vector<host::GroupId>& stepped) {
   if (!is_active()) return;
-  report(rules_.observe(server.node().raft()));
+  const auto& raft = server.node().raft();
+  report(rules_.observe(raft));
+  if (raft.is_leader() && raft.configuration().level < server.config().level_min) {
+    run_.status.fail({"raft_invariants", "below_baseline: " + server_name(server.place()) +
+                                             " leads, and has not raised the feature level"});
+  }
   for (const auto group : stepped) check_other_group(server, group);
 }
 

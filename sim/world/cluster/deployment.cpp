@@ -22,9 +22,6 @@ Deployment::Deployment(RunContext& run)
       pauses(Clients::places_of(run.scenario)),
       membership(servers, pauses, run.scenario.machines()) {
   surroundings.lease_min = run.scenario.cluster_limits.ttl_min;
-  const auto& program = run.scenario.program;
-  surroundings.begins_below_level_3 = program.newest < base::kLevelThird || program.holds_level;
-  surroundings.begins_below_level_4 = program.newest < base::kLevelFourth || program.holds_level;
   surroundings.has_tight_limits = lock::settings_of(run.scenario.cluster_limits) != lock::settings_of({});
   surroundings.client_tuning = run.scenario.client_tuning;
   surroundings.fragment_bytes = run.scenario.host_tuning.fragment_bytes;
@@ -52,6 +49,7 @@ node::Config node_config(const Scenario& scenario) {
   config.limits = scenario.cluster_limits;
   config.newest_level = scenario.program.newest;
   config.holds_level = scenario.program.holds_level;
+  config.level_min = scenario.program.level_min;
   if (scenario.safe_start) config.cluster_name = SafeStart::kClusterName;
   return config;
 }

@@ -535,26 +535,27 @@ constexpr Boundary kLockctl[] = {
         2 a break 2 3 token=1 -> broken
       + L1 a leave 8 9 token=1 -> left
       - 1 a leave 8 9 token=1 -> left)"},
-    {"AnUnrecordedWaiterNeedsAHolder", R"(
-        O1 a acquire 0 1 mode=shared -> granted token=1
-      - O1 a leave 2 3 token=1 -> left
-        O2 a acquire 4 5 mode=shared !wait -> !granted)"},
-    {"OnlyTheFirstReleaseOmitsTheRequestThatSupersedes", R"(
-      + O1 a acquire 0 9 queue=newest -> !granted superseded
-      - L1 a acquire 0 9 queue=newest -> !granted superseded)"},
-    {"AnUnrecordedJobLeavesAPendingRecordOnlyBehindALock", R"(
-      + L1 j acquire 0 1 -> granted token=1
-      + L1 j leave 2 3 token=1 -> left
-        L2 j status_get 4 5 -> state=pending revision=1)"},
-    {"TheDefaultRetentionOfTheSecondReleaseCountsFromTheStart", R"(
-        L1 j once 0 1 keep_ms=72000000 -> run token=1 attempt=1
-        L1 j once_finish 60000000 60000001 token=1 -> finished state=done revision=2
-      + L2 j once 72000000 72000001 keep_ms=72000000 -> run token=2 attempt=1
-      - L2 j once 70000000 70000001 keep_ms=72000000 -> run token=2 attempt=1)"},
 };
 
 TEST(Boundaries, WhatLockctlOmitsExcusesNothingElse) {
   expect_boundaries(kLockctl);
+}
+
+TEST(Boundaries, AViolationThatAnOldLockctlMayHaveCausedIsAnError) {
+  for (const char* script : {"O1 a acquire 0 9 queue=newest -> !granted superseded",
+                             R"(L1 j acquire 0 1 -> granted token=1
+                                L1 j leave 2 3 token=1 -> left
+                                L2 j status_get 4 5 -> state=pending revision=1)",
+                             R"(L1 j once 0 1 keep_ms=72000000 -> run token=1 attempt=1
+                                L1 j once_finish 60000000 60000001 token=1 -> finished state=done revision=2
+                                L2 j once 72000000 72000001 keep_ms=72000000 -> run token=2 attempt=1)"}) {
+    const auto history = parse_json(test::script_to_json(script), "script");
+    const auto report = check_history(history.value(), std::nullopt);
+    ASSERT_FALSE(report.ok()) << script;
+    EXPECT_NE(report.error().find("check it with raftsim 0.6.0"), std::string::npos);
+  }
+  expect_answer({"ItsSuccessorRecordsTheRequest", "L1 a acquire 0 9 queue=newest -> !granted superseded"},
+                '+', Answer::violation);
 }
 
 constexpr Boundary kHolds[] = {

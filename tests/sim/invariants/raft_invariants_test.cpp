@@ -268,6 +268,24 @@ TEST(RaftInvariants, FindTwoChangesThatAreNotCommitted) {
   EXPECT_EQ(broken(watch.observe(NodeId(1), server(1, disk(1, entries)))), "one_change_at_a_time");
 }
 
+TEST(RaftInvariants, AcceptOnlyALeadersFirstEntryAsARaiseDuringAChange) {
+  const auto verdict = [](std::uint64_t term, const raft::Configuration& next) {
+    const auto entries =
+        std::vector<raft::Entry>{configured(1, 1, joint_of_three_and_four()), configured(2, term, next)};
+    return broken(RaftInvariants().observe(NodeId(1), server(1, disk(2, entries))));
+  };
+  auto raised = joint_of_three_and_four();
+  raised.level = base::kLevelBaseline;
+  for (auto& one : raised.members) one.incarnation = 7 + one.id.value;
+  EXPECT_EQ(verdict(2, raised), "nothing");
+  EXPECT_EQ(verdict(1, raised), "configuration_step");
+  auto higher = raised;
+  higher.level = base::kLevelSixth;
+  EXPECT_EQ(verdict(2, higher), "configuration_step");
+  ++raised.members[0].priority;
+  EXPECT_EQ(verdict(2, raised), "configuration_step");
+}
+
 TEST(RaftInvariants, CountByBothMajoritiesOfAJointConfiguration) {
   const auto begun = std::vector<raft::Entry>{configured(1, 1, joint_of_three_and_four())};
   RaftInvariants watch;

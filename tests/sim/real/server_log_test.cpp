@@ -5,7 +5,6 @@
 #include "core/base/redact.hpp"
 #include "net/log/log_format.hpp"
 #include "net/server/event_fields.hpp"
-#include "sim/real/released_log.hpp"
 
 namespace real {
 namespace {
@@ -20,59 +19,51 @@ LogEvent logged(const node::Note& note, base::GroupId group = {}) {
   return read_json_line(line).value_or(LogEvent{});
 }
 
-LogEvent released(const std::string& message) {
-  return read_released_line("lockd[2]: " + message).value_or(LogEvent{});
-}
-
 std::string fields_of(const LogEvent& e) {
   return e.event + "|" + e.lock + "|" + e.state + "|" + e.reason + "|" + std::to_string(e.token) + "|" +
          std::to_string(e.session) + "|" + std::to_string(e.index) + "|" + std::to_string(e.term);
 }
 
-// Both formats must yield the same event.
-void expect_event(const node::Note& note, const std::string& released_message, const std::string& fields) {
+void expect_event(const node::Note& note, const std::string& fields) {
   EXPECT_EQ(fields_of(logged(note)), fields);
-  EXPECT_EQ(fields_of(released(released_message)), fields);
 }
 
 TEST(ServerLog, ReportsLeaders) {
-  expect_event(node::BecameLeader{raft::Term(7)}, "leader of term 7", "leader_elected||||0|0|0|7");
-  expect_event(node::SteppedDown{raft::Term(8)}, "no longer leader of term 8", "stepped_down||||0|0|0|8");
+  expect_event(node::BecameLeader{raft::Term(7)}, "leader_elected||||0|0|0|7");
+  expect_event(node::SteppedDown{raft::Term(8)}, "stepped_down||||0|0|0|8");
   EXPECT_EQ(logged(node::BecameLeader{raft::Term(7)}, base::GroupId(3)).group, 3u);
 }
 
 TEST(ServerLog, ReportsGrantsAndStaleTokens) {
   expect_event(lock::LockGranted{"\"a\", token b", lock::Token(5), lock::SessionId(9), {}},
-               "granted \"a\", token b, token 5, session 9", "lock_granted|\"a\", token b|||5|9|0|0");
+               "lock_granted|\"a\", token b|||5|9|0|0");
   expect_event(lock::StaleTokenRefused{"x", lock::Token(5), lock::SessionId(4)},
-               "refused a status of x, token 5, session 4: that hold has ended",
+
                "stale_token_refused|x|||5|4|0|0");
 }
 
 TEST(ServerLog, NamesEveryReasonAsAScenarioDoes) {
-  const auto expect = [](lock::EndReason reason, const std::string& text, const std::string& name) {
+  const auto expect = [](lock::EndReason reason, const std::string& name) {
     expect_event(lock::HoldEnded{"jobs: 4", lock::Token(1), lock::SessionId(2), reason, {}},
-                 "ended jobs: 4, token 1, session 2: " + text, "hold_ended|jobs: 4||" + name + "|1|2|0|0");
+                 "hold_ended|jobs: 4||" + name + "|1|2|0|0");
   };
-  expect(lock::EndReason::released, "released", "released");
-  expect(lock::EndReason::session_closed, "its session closed", "session_closed");
-  expect(lock::EndReason::session_expired, "its session expired", "session_expired");
-  expect(lock::EndReason::lease_expired, "its lease expired", "lease_expired");
-  expect(lock::EndReason::over_max, "its maximum hold is over", "over_max");
-  expect(lock::EndReason::broken, "broken", "broken");
+  expect(lock::EndReason::released, "released");
+  expect(lock::EndReason::session_closed, "session_closed");
+  expect(lock::EndReason::session_expired, "session_expired");
+  expect(lock::EndReason::lease_expired, "lease_expired");
+  expect(lock::EndReason::over_max, "over_max");
+  expect(lock::EndReason::broken, "broken");
 }
 
 TEST(ServerLog, ReportsStatusChangesAndSessions) {
   lock::StatusChanged changed;
   changed.name = "object/3";
   changed.revision = lock::Revision(12);
-  expect_event(changed, "status of object/3 is gone, index 12", "status_persisted|object/3|||0|0|12|0");
+  expect_event(changed, "status_persisted|object/3|||0|0|12|0");
   changed.state = "done";
-  expect_event(changed, "status of object/3 is done, index 12", "status_persisted|object/3|done||0|0|12|0");
-  expect_event(lock::SessionEnded{lock::SessionId(6), true}, "session 6 expired",
-               "session_ended|||expired|0|6|0|0");
-  expect_event(lock::SessionEnded{lock::SessionId(6), false}, "session 6 closed",
-               "session_ended|||closed|0|6|0|0");
+  expect_event(changed, "status_persisted|object/3|done||0|0|12|0");
+  expect_event(lock::SessionEnded{lock::SessionId(6), true}, "session_ended|||expired|0|6|0|0");
+  expect_event(lock::SessionEnded{lock::SessionId(6), false}, "session_ended|||closed|0|6|0|0");
 }
 
 TEST(ServerLog, ReportsAJointConfiguration) {
@@ -88,8 +79,6 @@ TEST(ServerLog, ReportsAJointConfiguration) {
   add(3, raft::Suffrage::learner, false);
   add(12, raft::Suffrage::leaving, true);
   EXPECT_EQ(logged(node::Reconfigured{configuration}).members, configuration);
-  EXPECT_EQ(released("members: 1 and 2 vote, 3 learns, 12 leaves; under way from 1 and 12").members,
-            configuration);
 }
 
 TEST(ServerLog, HidesAnAccessKeyInAField) {
@@ -101,8 +90,6 @@ TEST(ServerLog, IgnoresOtherLines) {
   for (const char* line : {"", "[]", "lockd[1]: granted", R"({"message":"leader of term 2"})",
                            R"({"event":1})", R"({"event":"members","voters":"1"})"})
     EXPECT_FALSE(read_json_line(line)) << line;
-  for (const char* line : {"", "lockd[1]: granted", "lockd[1]: connected to server 2 at 127.0.0.1:7"})
-    EXPECT_FALSE(read_released_line(line)) << line;
 }
 
 }  // namespace

@@ -27,8 +27,8 @@ Operation watched(Operation operation, bool is_multi) {
   return operation;
 }
 
-bool passes(const KeySet& operations, bool is_below_level_3 = false, bool clocks_are_bounded = true) {
-  const auto report = check_operations({{operations}, {}, is_below_level_3}, clocks_are_bounded);
+bool passes(const KeySet& operations, bool clocks_are_bounded = true) {
+  const auto report = check_operations({{operations}, {}}, clocks_are_bounded);
   EXPECT_EQ(report.undecided, 0u);
   return !report.violation;
 }
@@ -42,7 +42,7 @@ TEST(RedisCheck, AllowsASecondHolderOnlyAfterTheTtl) {
   const auto first = at(0, acquire("a"), ok());
   EXPECT_TRUE(passes({first, at(100, acquire("b"), ok())}));
   EXPECT_FALSE(passes({first, at(80, acquire("b"), ok())}));
-  EXPECT_TRUE(passes({first, at(80, acquire("b"), ok())}, false, false));
+  EXPECT_TRUE(passes({first, at(80, acquire("b"), ok())}, false));
 }
 
 TEST(RedisCheck, DoesNotLetAnEarlierTtlExcuseTheLossOfALaterValue) {
@@ -86,7 +86,6 @@ TEST(RedisCheck, RequiresExecToFailExactlyAfterAWrite) {
   EXPECT_FALSE(passes({watch, write, executed}));
 
   const auto erase = at(15, kDel, integer(1));
-  EXPECT_TRUE(passes({watch, write, erase, executed}, true));
   EXPECT_FALSE(passes({watch, write, erase, executed}));
   EXPECT_FALSE(passes({at(0, {"SET", "k", "b"}, ok()), watch, write, erase, executed}));
 }

@@ -35,7 +35,7 @@ struct RunAsked {
   Outlets outlets;
   bool real = false;     // against lockd processes
   std::string lockd;     // the program; empty: beside this one, or on PATH
-  std::string released;  // of 83c91c0; empty: there is none
+  std::string released;  // of 0.6.0; empty: there is none
   std::string until;
   bool allow_unplayed = false;
   std::vector<std::string> program;  // the words after `--`

@@ -226,7 +226,7 @@ struct Members {
   std::uint64_t commit = 0;
   bool changing = false;  // a change is under way
   std::vector<MemberView> members;
-  base::Level level;                        // the cluster's; 0: its leader is of 83c91c0
+  base::Level level;                        // the cluster's
   std::vector<base::NodeId> level_held_by;  // members that hold it down
   bool operator==(const Members&) const = default;
   static constexpr base::Tag kTag{28, "members"};

@@ -38,15 +38,14 @@ struct Health {
   std::uint64_t leader = 0;  // 0: unknown
   std::uint64_t commit = 0;
   std::uint64_t last_index = 0;
-  std::vector<std::string> members;  // addresses, in the order of node ids
-  base::Level level;                 // the cluster's, as this server has applied it; 0 from 0.1.0
+  std::vector<std::string> members;                  // addresses, in the order of node ids
+  base::Level level;                                 // the cluster's, as this server has applied it
   std::vector<CertificateExpiry> certificates = {};  // empty without TLS
   std::uint32_t other_groups = 0;                    // beside the first, which the fields above describe
   std::string redis_address = {};                    // empty: the server has no Redis port
-  // Addresses of the members that this server knows to have run with a data directory.
-  std::vector<std::string> started = {};
+  std::vector<std::string> unused = {};
   std::optional<EmptyServer> empty = {};  // of a server whose role is `waiting`
-  std::optional<bool> caught_up = {};     // nullopt: the server is older than level 3
+  std::optional<bool> caught_up = {};     // nullopt: the server has no store yet
   std::string waiting_for = {};           // why it is not caught up, for people
   Millis grace_left{0};                   // of the grace period after a restore or recovery
   // Only the leader reports these three.
@@ -56,13 +55,13 @@ struct Health {
   std::uint64_t process = 0;                   // See wire::ServerHello.
   std::string cluster_name = {};               // The cluster has stored this name. It may be empty.
   std::vector<std::string> list_differences = {};  // between --members and the cluster, for people
-  std::optional<ServiceState> state = {};          // nullopt: the server is older than level 4
-  std::int64_t wall_time_us = 0;  // since the Unix epoch; 0: the server is older than level 5
+  std::optional<ServiceState> state = {};
+  std::int64_t wall_time_us = 0;  // since the Unix epoch
   bool operator==(const Health&) const = default;
   static constexpr base::Tag kTag{21, "health"};
   FIELDS(node, cluster, version, role, term, leader, commit, last_index, members,
          IGNORABLE_SINCE(2, level, certificates, other_groups),
-         IGNORABLE_SINCE(3, redis_address, started, empty, caught_up, waiting_for, grace_left, voters,
+         IGNORABLE_SINCE(3, redis_address, unused, empty, caught_up, waiting_for, grace_left, voters,
                          changing, can_lose),
          IGNORABLE_SINCE(4, process, cluster_name, list_differences, state),
          IGNORABLE_SINCE(5, wall_time_us));
@@ -130,7 +129,7 @@ struct GetAudit {
   std::uint64_t before = 0;  // only entries with lower numbers; 0: from the newest
   // With this, the reply has the entries with higher numbers, oldest first.
   std::optional<std::uint64_t> after = {};
-  Positions positions = {};   // These replace `after` for their groups; see AuditTrail.
+  Positions positions = {};   // unused
   bool accepts_part = false;  // as in a List
   bool operator==(const GetAudit&) const = default;
   using Replies = OneOf<struct AuditTrail>;
@@ -149,7 +148,7 @@ struct AuditEntry {
   Millis age{0};
   std::string name = {};        // empty: the entry is about the cluster
   std::string by = {};          // the account of the request; empty for an expiry or an anonymous caller
-  bool is_unannounced = false;  // A client older than 0.4.0 has released, so no lease renewer was told.
+  bool is_unannounced = false;  // The client that has released did not tell a lease renewer.
   bool operator==(const AuditEntry&) const = default;
   FIELDS(number, what, token, who, why, age, IGNORABLE_SINCE(2, name, by),
          IGNORABLE_SINCE(5, is_unannounced));
@@ -157,10 +156,9 @@ struct AuditEntry {
 struct AuditTrail {
   std::vector<AuditEntry> entries;  // newest first
   bool more = false;
-  // With GetAudit::after and several groups: the last of these entries in each.
-  Positions positions = {};
+  Positions positions = {};                 // unused
   std::vector<base::GroupId> missing = {};  // as in a Listing
-  // Between servers, from level 3: all later entries of the group have higher numbers.
+  // Between servers: all later entries of the group have higher numbers.
   std::optional<std::uint64_t> floor = {};
   bool operator==(const AuditTrail&) const = default;
   static constexpr base::Tag kTag{36, "audit_trail"};
@@ -173,9 +171,10 @@ struct GetBackup {
   std::uint64_t index = 0;  // that of the previous chunk; 0: freeze the applied state
   std::string cursor;       // the `next` of the previous chunk
   base::GroupId group = {};
-  bool reads_level_3 = false;  // The client can read a snapshot of level 3.
-  bool reads_level_4 = false;
-  bool reads_level_5 = false;
+  // Without these, a server of 0.6.0 leaves out what an older format cannot hold. Later servers ignore them.
+  bool reads_level_3 = true;
+  bool reads_level_4 = true;
+  bool reads_level_5 = true;
   bool operator==(const GetBackup&) const = default;
   using Replies = OneOf<struct BackupPiece>;
   static constexpr Traits kTraits{.has_small_reply = true};

@@ -106,7 +106,6 @@ std::optional<Use> footprint_of(const Query& query) {
                          [](const GetPolicy&) { return Found(); },
                          [](const GetGroups&) { return Found(); },
                          [](const GetBackup&) { return Found(); },
-                         [](const FindRequest&) { return Found(); },
                      },
                      query);
 }

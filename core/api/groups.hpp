@@ -37,7 +37,7 @@ struct GroupAdded {
 // Moves names to a group, together with the names that are held or waited for with one of them.
 //
 // As a command, it exports one step's worth of the names at once. As an operator's request, it gets
-// NamesMoved when all names have moved; from level 3 it becomes a StartMove.
+// NamesMoved when all names have moved; it becomes a StartMove.
 struct MoveNames {
   KeyRange names;  // as scoped() writes them
   base::GroupId to;
@@ -213,25 +213,6 @@ struct Elsewhere {
   bool operator==(const Elsewhere&) const = default;
   static constexpr base::Tag kTag{50, "elsewhere", base::kLevelSecond};
   FIELDS(group, name);
-};
-// Returns the name in a session's request. Servers ask this for a client of 0.1.0, whose Cancel and Leave
-// have none.
-struct FindRequest {
-  SessionId session;
-  Sequence sequence;
-  bool operator==(const FindRequest&) const = default;
-  using Replies = OneOf<struct RequestFound>;
-  static constexpr Traits kTraits{.has_small_reply = true};
-  static constexpr base::Tag kTag{13, "find_request", base::kLevelSecond};
-  FIELDS(session, sequence);
-};
-struct RequestFound {
-  std::string name;                    // empty: unknown in this group
-  std::vector<base::GroupId> visited;  // other groups that know the session
-  bool is_in_transit = false;          // Part of the session may be moving to one of them.
-  bool operator==(const RequestFound&) const = default;
-  static constexpr base::Tag kTag{55, "request_found", base::kLevelSecond};
-  FIELDS(name, visited, is_in_transit);
 };
 
 // Asks a session's owning group to register it in the group `to`. The reply is SessionRegistered when that is

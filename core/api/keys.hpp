@@ -183,7 +183,7 @@ struct Keys {
   // Covers this many of the first keys of GetKeys::also. The next one did not fit, belongs to another group,
   // or would be refused.
   std::uint32_t also_read = 0;
-  std::optional<Revision> revision = {};  // the group's latest; nullopt below level 3
+  std::optional<Revision> revision = {};  // the group's latest
   bool operator==(const Keys&) const = default;
   static constexpr base::Tag kTag{47, "keys", base::kLevelSecond};
   FIELDS(keys, more, IGNORABLE_SINCE(3, also_read, revision));

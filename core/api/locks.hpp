@@ -146,7 +146,7 @@ struct Queued {
   std::string holder;
   Millis held_for{0};
   std::uint64_t ahead = 0;     // waiters before this one
-  bool can_be_passed = false;  // The group accepts Sequenced::passed.
+  bool can_be_passed = false;  // The group accepts Sequenced::passed. Clients of 0.6.0 check that.
   bool operator==(const Queued&) const = default;
   static constexpr base::Tag kTag{6, "queued"};
   FIELDS(holder, held_for, ahead, IGNORABLE_SINCE(5, can_be_passed));
@@ -186,7 +186,7 @@ Deadlock shortened(Deadlock deadlock, std::size_t links_max);
 // Withdraws an Acquire or a Once of the same session. If that no longer waits, the reply is its own.
 struct Cancel {
   Sequence acquire;
-  std::string name = {};  // One of its names. A client of 0.1.0 leaves this empty.
+  std::string name = {};  // One of its names. A cluster with several groups requires it.
   bool operator==(const Cancel&) const = default;
   using Replies = OneOf<struct Cancelled, struct Granted, struct Held, struct Superseded, struct Deadlock,
                         struct OnceEnded>;

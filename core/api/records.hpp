@@ -362,7 +362,7 @@ struct Change {
   std::string detail;  // a record's state, the reason for an end, or a key's value
   std::optional<std::int64_t> code;
   Revision revision;  // of a record or a key
-  // For a key, as in PutKey. For a grant, this is the hold's note, which clients up to 0.5.0 ignore.
+  // For a key, as in PutKey. For a grant, this is the hold's note.
   std::string events = {};
   bool operator==(const Change&) const = default;
   FIELDS(index, name, what, token, who, detail, code, revision, IGNORABLE_SINCE(3, events));

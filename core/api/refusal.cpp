@@ -412,7 +412,7 @@ Refused from_released_text(std::string_view text) {
     }
   }
   if (best.code != Code::other) return best;
-  // A newer code has passed through an older server. Levels 1 and 2 never store such a code.
+  // A newer code was sent in a frame of level 1. Levels 1 and 2 never store such a code.
   for (const Sentence& sentence : kWording) {
     if (find_sentence(released_sentences(), sentence.code) != nullptr) continue;
     if (auto arguments = sentence.match(text)) return {sentence.code, std::move(*arguments)};

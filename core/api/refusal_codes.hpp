@@ -5,7 +5,7 @@
 #pragma once
 
 #define LOCKD_REFUSAL_CODES(X)                                           \
-  /* A sentence from an older server that is not in the frozen table. */ \
+  /* A sentence that has no code, or is not in the frozen table.      */ \
   X(other, invalid)                                                      \
   /* Identity and rights. */                                             \
   X(identity_required, unauthenticated)                                  \

@@ -78,7 +78,7 @@ inline void sign(Command& command, const Identity& by) {
 }
 
 using Query = base::Variant<GetStatus, WaitStatus, List, CheckHold, GetHealth, GetAudit, GetSettings, Watch,
-                            GetPolicy, GetBackup, GetKeys, GetGroups, FindRequest, GetEntries>;
+                            GetPolicy, GetBackup, GetKeys, GetGroups, GetEntries>;
 // The guarantee for a Query. Other requests ignore it.
 enum class Consistency : std::uint8_t {
   linearizable = 1,  // A majority has confirmed the leader since the query arrived.
@@ -148,7 +148,7 @@ using Reply =
                   Deadlock, Downgraded, Broken, OnceEnded, OnceFinished, AuditTrail, Settings, Changes, Reset,
                   LevelRaised, PolicyView, PolicyChanged, Busy, BackupPiece, Committed, Conflict, Keys,
                   GroupAdded, NamesMoved, Elsewhere, SessionRegistered, MessagesReceived, Groups, MapChanged,
-                  RequestFound, Updated, RedisPortState, EntryList>;
+                  Updated, RedisPortState, EntryList>;
 // Returns whether another reply to the same request follows.
 inline bool is_interim(const Reply& reply) {
   return base::holds_alternative<Queued>(reply) || base::holds_alternative<Changes>(reply) ||

@@ -12,6 +12,7 @@ namespace base {
 enum class ErrorCode : unsigned char {
   invalid,  // The input is malformed, damaged or out of range.
   too_new,  // The input comes from a newer version of the program.
+  too_old,  // The input comes from a version of the program that is no longer supported.
   system,   // A call to the operating system failed.
 };
 

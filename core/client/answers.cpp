@@ -120,7 +120,7 @@ bool Client::answer_sequence(Turn& turn, lock::Sequence sequence, LinkId direct,
   if (!fits(numbered->operation, reply)) return false;
   if (const auto* queued = base::get_if<lock::Queued>(&reply)) {
     if (numbered->call) turn.effects.progress.push_back(Progress{*numbered->call, *queued});
-    window_.queued(sequence, asked_now(turn.now, false, direct), queued->can_be_passed);
+    window_.queued(sequence, asked_now(turn.now, false, direct));
     return true;
   }
   if (base::holds_alternative<lock::SessionExpired>(reply)) {
@@ -297,7 +297,6 @@ void Client::session_gone(Turn& turn, bool certain) {
     }
   }
   undo_waiting_.clear();
-  waits_end_.reset();
   window_.wake();
   for (const auto& [sequence, numbered] : window_.unanswered()) {
     if (numbered.call) finish(turn, *numbered.call, ended_with_session(numbered, certain));

@@ -176,26 +176,12 @@ void Client::number_operations(Instant now) {
 void Client::pass_waiters(Instant now) {
   const bool is_full = (calls_.backlog_front() && window_.width() > config_.tuning.window / 2) ||
                        (!undo_waiting_.empty() && window_.width() > config_.tuning.window);
-  const auto deadline = std::exchange(waits_end_, std::nullopt);
   if (!is_full || !acknowledges_ || !window_.has_only_waiters()) return;
   const auto waiters = window_.pass_waiters();
   if (window_.width() <= config_.tuning.window / 2) return;
-  const bool is_server_old = !window_.find(waiters.front())->can_be_passed;
-  // Further requests for locks can wait their turn.
-  if (is_server_old && undo_waiting_.empty() && calls_.has_only_lock_requests_in_backlog()) return;
-  // Most waits are short.
-  if (const auto end = deadline.value_or(now + 2 * config_.reply_timeout); is_server_old && now < end) {
-    waits_end_ = end;
-    // The level may have risen since they were queued.
-    for (const auto sequence : waiters) {
-      if (!deadline) window_.find(sequence)->asked.reset();
-    }
-    return;
-  }
-  const auto why = is_server_old ? refusal(lock::Code::wait_delays_client, config_.tuning.window / 2)
-                                 : refusal(lock::Code::too_many_waits, lock::kPassedWaitersMax);
   for (const auto sequence : waiters) {
-    if (!undos_.contains(sequence)) take_back(now, sequence, why);
+    if (!undos_.contains(sequence))
+      take_back(now, sequence, refusal(lock::Code::too_many_waits, lock::kPassedWaitersMax));
   }
 }
 

@@ -284,7 +284,6 @@ std::optional<Instant> Client::wake_at() const {
     if (next && (kind != Kind::close || may_close())) keep_earliest(least, next);
   }
   keep_earliest(least, window_.dormant_until());
-  keep_earliest(least, waits_end_);
   again(opening_asked_);
   // ask_session() does not renew a resumed session that is being closed, so that renewal stays overdue.
   if (session_.open() && !(session_.is_unmeasured() && closing()))

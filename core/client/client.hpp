@@ -200,7 +200,6 @@ class Client {
   bool acknowledges_ = true;  // not in a session that it has resumed
   PendingCalls calls_;
   Instant backlog_moved_;
-  std::optional<Instant> waits_end_;   // set while waiters that old servers have queued block the window
   std::deque<Numbered> undo_waiting_;  // Cancels and Leaves without a sequence
   std::map<lock::Sequence, Undo> undos_;
   std::optional<Asked> opening_asked_;  // while the session is being opened

@@ -67,7 +67,7 @@ std::optional<std::string> describe_mismatch(const std::vector<EndpointCluster>&
          base::kKeepOneClusterAdvice;
 }
 
-// Two kinds of server are exempt. Version 0.1.0 does not report its cluster, and the client itself checks the
+// Two kinds of server are exempt. One without a store has no cluster, and the client itself checks the
 // cluster of a direct connection.
 ClusterIdCheck::ClusterIdCheck(const std::vector<std::string>& endpoints, const Connect& connect,
                                const Hello& hello, base::ClusterId previous)
@@ -81,8 +81,7 @@ ClusterIdCheck::ClusterIdCheck(const std::vector<std::string>& endpoints, const 
     const bool is_member = !previous && std::ranges::find(hello.members, endpoint) != hello.members.end();
     auto& cluster = clusters_[endpoint];
     if (is_previous || is_member || endpoint == connect.endpoint) cluster = hello.cluster;
-    if (hello.process != 0 && endpoint != connect.endpoint &&
-        (hello.members.size() <= 1 || endpoint == hello.address))
+    if (endpoint != connect.endpoint && (hello.members.size() <= 1 || endpoint == hello.address))
       possible_copies_.insert(endpoint);
   }
 }

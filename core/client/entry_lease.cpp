@@ -39,10 +39,7 @@ lock::Millis lease_to_renew(const lock::EntryList& list) {
 std::optional<lock::Millis> lease_to_renew(const Outcome& outcome) {
   const auto* reply = base::get_if<lock::Reply>(&outcome);
   if (const auto* list = base::get_if<lock::EntryList>(reply)) return lease_to_renew(*list);
-  const auto* refused = base::get_if<lock::Refused>(reply);
-  const bool is_unsupported = refused != nullptr && refused->kind() == lock::RefusalKind::unsupported;
-  return is_unsupported || base::get_if<lock::NotHeld>(reply) != nullptr ? std::optional(kDefaultLease)
-                                                                         : std::nullopt;
+  return base::get_if<lock::NotHeld>(reply) != nullptr ? std::optional(kDefaultLease) : std::nullopt;
 }
 
 }  // namespace client

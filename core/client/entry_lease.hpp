@@ -21,8 +21,8 @@ std::optional<std::uint64_t> lease_mark(lock::Millis lease);
 std::string origin_with_lease(lock::Millis lease);
 // Returns the longest lease of the entries, and at least the default.
 lock::Millis lease_to_renew(const lock::EntryList& list);
-// Does the same for the outcome of a GetEntries. Returns the default if the cluster keeps no origins or has
-// no such hold, which the renewal reports. Returns nullopt after any other failure.
+// Does the same for the outcome of a GetEntries. Returns the default if there is no such hold, which the
+// renewal reports. Returns nullopt after any other failure.
 std::optional<lock::Millis> lease_to_renew(const Outcome& outcome);
 
 }  // namespace client

@@ -119,14 +119,10 @@ void PendingCalls::set_sequence(CallId id, lock::Sequence sequence) {
 
 void PendingCalls::add_to_backlog(CallId id, const Entry& entry) {
   backlog_.emplace(entry.arrival, id);
-  const auto& operation = base::get<lock::Operation>(entry.call.question);
-  if (base::holds_alternative<lock::Acquire>(operation) || base::holds_alternative<lock::Once>(operation))
-    backlog_lock_requests_.insert(entry.arrival);
 }
 
 void PendingCalls::remove_from_backlog(const Entry& entry) {
   backlog_.erase(entry.arrival);
-  backlog_lock_requests_.erase(entry.arrival);
 }
 
 void PendingCalls::set_asked(CallId id, const std::optional<Asked>& asked) {

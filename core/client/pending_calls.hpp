@@ -48,7 +48,6 @@ class PendingCalls {
   // The backlog has the operations without a sequence number, in the order in which they were added.
   std::optional<CallId> backlog_front() const;
   std::vector<CallId> backlog() const;
-  bool has_only_lock_requests_in_backlog() const { return backlog_.size() == backlog_lock_requests_.size(); }
   // 0 returns the operation to its place in the backlog.
   void set_sequence(CallId id, lock::Sequence sequence);
   lock::Sequence sequence(CallId id) const { return entries_.at(id).sequence; }
@@ -90,8 +89,7 @@ class PendingCalls {
   std::map<CallId, Entry> entries_;
   std::array<Lane, static_cast<std::size_t>(Kind::operation) + 1> lanes_;
   ByTime deadlines_;
-  std::map<std::uint64_t, CallId> backlog_;        // by arrival
-  std::set<std::uint64_t> backlog_lock_requests_;  // the arrivals of its Acquire and Once operations
+  std::map<std::uint64_t, CallId> backlog_;  // by arrival
   std::uint64_t arrivals_ = 0;
 };
 

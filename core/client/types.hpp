@@ -168,7 +168,7 @@ struct Connect {
   std::string endpoint;
   bool is_direct = false;  // the client knows its cluster, and sees to it that the server is of that one
   // Unless this is 0, a linearizable GetSettings with this call number follows the hello at once. It is
-  // encoded at level 1, which every server knows.
+  // encoded at level 1, so that a server that is too old keeps the connection until its hello has arrived.
   std::uint64_t first_read = 0;
 };
 struct Close {

@@ -53,12 +53,10 @@ void Window::restart() {
   *this = Window();
 }
 
-void Window::queued(lock::Sequence sequence, const Asked& asked, bool can_be_passed) {
+void Window::queued(lock::Sequence sequence, const Asked& asked) {
   Numbered& numbered = *find(sequence);
   numbered.asked = asked;
   numbered.was_queued = true;
-  // A new group may have imported the waiter before its level has risen.
-  numbered.can_be_passed |= can_be_passed;
   if (is_passed(sequence)) rest_if_queued(sequence);
 }
 
@@ -89,8 +87,8 @@ bool Window::has_only_waiters() const {
 std::vector<lock::Sequence> Window::pass_waiters() {
   std::vector<lock::Sequence> others;
   for (auto at = first_unpassed(); at != unanswered_.end();) {
-    const auto& [sequence, numbered] = *at++;
-    if (others.empty() && numbered.can_be_passed && passed_.size() < lock::kPassedWaitersMax) {
+    const lock::Sequence sequence = (at++)->first;
+    if (passed_.size() < lock::kPassedWaitersMax) {
       passed_.push_back(sequence);
       rest_if_queued(sequence);
     } else {

@@ -39,7 +39,6 @@ struct Numbered {
   // How often it was sent without being told that nothing has happened.
   std::uint32_t in_doubt = 0;
   bool was_queued = false;
-  bool can_be_passed = false;
 };
 
 class Window {
@@ -67,7 +66,7 @@ class Window {
   // For the next session, which numbers from 1.
   void restart();
 
-  void queued(lock::Sequence sequence, const Asked& asked, bool can_be_passed);
+  void queued(lock::Sequence sequence, const Asked& asked);
   // Returns true if only the end of a wait can make the window narrower.
   bool has_only_waiters() const;
   // Requires has_only_waiters(), because a request in flight would lack the allowance for passed ones.

@@ -29,7 +29,8 @@ wire::ServerHello Host::hello() const {
   hello.process = config.process;
   if (const auto* self = cluster.find(config.raft.self)) hello.address = self->address;
   hello.cluster_name = config.cluster_name;
-  if (const auto& machine = node().machine(); machine.level() >= base::kLevelFourth && !groups_.has_several())
+  if (const auto& machine = node().machine();
+      machine.level() >= base::kLevelBaseline && !groups_.has_several())
     hello.last_session = machine.counters().session;
   return hello;
 }
@@ -83,9 +84,8 @@ void Host::report_backlogs(Instant now) {
   for (const NodeId peer : backlogs_.take_noticed(now)) on_backlog(peer);
   for (const NodeId peer : backlogs_.take_due(now)) {
     on_backlog(peer);
-    if (groups_.level_of(peer) >= base::kLevelFourth)
-      ports_.peers.send(peer,
-                        wire::encode_frame(wire::FrameType::alive, wire::kBacklogNotice, base::kLevelFourth));
+    ports_.peers.send(peer,
+                      wire::encode_frame(wire::FrameType::alive, wire::kBacklogNotice, base::kLevelBaseline));
   }
 }
 
@@ -96,8 +96,6 @@ void Host::on_backlog(NodeId peer) {
 }
 
 base::Status Host::relay_frame(NodeId from, const wire::Frame& frame) {
-  if (frame.level < wire::kRelaysSince)
-    return base::Error{"relay frames are not supported at this feature level"};
   const auto message = wire::decode_relay(frame.payload);
   if (!message.ok()) return message.failure();
   // Only a member is trusted with a client's identity.

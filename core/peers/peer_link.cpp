@@ -29,7 +29,7 @@ PeerLink::PeerLink(Transport& transport, Config config, Counters& counters)
 }
 
 void PeerLink::send(std::string_view frame) {
-  if (!is_admitted()) {
+  if (!is_admitted() || is_too_old_) {
     ++counters_.unsendable;
     return;
   }
@@ -59,9 +59,16 @@ bool PeerLink::is_admitted() const {
 // Behind the hello: whoever answers was there when this connection was made, or has come since and doesn't
 // hear it.
 void PeerLink::probe_version() {
-  if (!config_.probes_version || inquiry_ || !is_admitted()) return;
+  if (inquiry_ || !is_admitted()) return;
   inquiry_.emplace(transport_, VersionProbe::Target{config_.hello.cluster, config_.peer, place_, is_plain_},
-                   config_.announced);
+                   [this](const base::Result<node::Announcement>& version) { on_version(version); });
+}
+
+// A server that is too old gets no messages, so the two never form a majority. It could not read them anyway.
+void PeerLink::on_version(const base::Result<node::Announcement>& version) {
+  const bool was_too_old = std::exchange(is_too_old_, !version);
+  if (version) return config_.announced(version.value());
+  if (!was_too_old) transport_.log(Transport::Severity::error, name_ + " is refused: " + version.error());
 }
 
 void PeerLink::look_at(const std::string& address) {

@@ -22,7 +22,6 @@ class PeerLink {
     base::NodeId peer;
     std::string address;  // in canonical form
     wire::PeerHello hello;  // opens every connection; its incarnation is shown to none but a proven server
-    bool probes_version = true;  // false in a simulated server of version 0.1.0
     const PeerAdmission* admission = nullptr;  // outlives the link; null: no access rules apply
     // What the peer's program is, each time that it is connected to; nothing: that connection has ended.
     std::function<void(std::optional<node::Announcement>)> announced;
@@ -70,6 +69,7 @@ class PeerLink {
   void on_ready(std::optional<lock::Identity> certificate);
   bool is_admitted() const;
   void probe_version();
+  void on_version(const base::Result<node::Announcement>& version);
   void on_closed(Transport::Ended ended, const std::string& why);
   void tell_reachable();
   // `is_refusal`: an operator has to do something about it.
@@ -87,6 +87,7 @@ class PeerLink {
   bool is_plain_ = false;   // the peer has been found to speak no TLS: until that connection has ended
   bool ready_ = false;      // of the connection
   bool was_short_ = false;  // the last one: whether the next one lasts is seen before it is told
+  bool is_too_old_ = false;  // by the last version probe
   base::Duration backoff_;
   std::optional<std::string> elsewhere_;  // the latest address that look_at() was given
   std::string place_;                     // of the connection, or of the present or next attempt

@@ -71,7 +71,6 @@ void Peers::lead_to(host::NodeId peer, Way& way, const std::string& address) {
           .peer = peer,
           .address = std::move(endpoint).value(),
           .hello = {self_.cluster, self_.id, peer, self_.address, way.member ? proof() : 0},
-          .probes_version = self_.probes_versions,
           .admission = admission_,
           .announced =
               [this, peer](std::optional<node::Announcement> announcement) {

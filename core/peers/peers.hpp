@@ -22,7 +22,6 @@ class Peers final : public host::Peers {
     base::ClusterId cluster;
     base::NodeId id;
     std::string address;          // where the others answer it, as far as they don't know better
-    bool probes_versions = true;  // see PeerLink::Config
   };
   struct Limits {
     // Of servers that are no members. One is forgotten when it no longer calls and nothing was sent to it for

@@ -52,6 +52,8 @@ class Transport {
     std::function<void(const wire::ServerHello&)> hello;
     std::function<void(const lock::Reply&)> reply;
     std::function<void(const std::string& why)> closed = {};  // may be empty
+    // If this is set, it is called instead of `closed` for a server whose version is no longer supported.
+    std::function<void(const std::string& why)> too_old = {};
   };
 
   enum class Severity { detail, event, error };

@@ -17,7 +17,6 @@ constexpr base::Duration kProbeTimeoutMin = std::chrono::seconds(1),
 VersionProbe::VersionProbe(Transport& transport, Target target, OnVersion on_version)
     : transport_(transport),
       target_(std::move(target)),
-      check_(target_.cluster, target_.node),
       on_version_(std::move(on_version)),
       timeout_(kProbeTimeoutMin),
       retry_(transport.loop().make_timer()) {
@@ -28,27 +27,23 @@ void VersionProbe::connect() {
   connection_ =
       transport_.connect_as_client(target_.address, target_.is_plaintext, timeout_,
                                    {.hello = [this](const wire::ServerHello& hello) { on_hello(hello); },
-                                    .reply = [this](const lock::Reply& reply) { on_reply(reply); }});
+                                    .reply = [](const lock::Reply&) {},
+                                    .too_old = [this](const std::string& why) { finish(base::Error{why}); }});
   retry_->start(timeout_, [this] { connect(); });
   timeout_ = std::min<base::Duration>(2 * timeout_, kProbeTimeoutMax);
 }
 
+// A different server may be listening by now. Taking its level for the peer's could raise the cluster's level
+// too soon.
 void VersionProbe::on_hello(const wire::ServerHello& hello) {
-  using Sender = VersionCheck::Sender;
-  const auto sender = check_.sender_of(hello);
-  if (sender == Sender::peer) return finish(hello);
-  if (sender == Sender::anonymous) connection_->send({.call = 1, .request = lock::Query(lock::GetHealth{})});
+  if (hello.cluster != target_.cluster || hello.node != target_.node) return;
+  finish(node::Announcement{hello.newest, hello.holds_level, hello.version, hello.cluster_name});
 }
 
-void VersionProbe::on_reply(const lock::Reply& reply) {
-  if (const auto hello = check_.hello_from(reply)) finish(*hello);
-}
-
-void VersionProbe::finish(const wire::ServerHello& hello) {
-  const node::Announcement announcement{hello.newest, hello.holds_level, hello.version, hello.cluster_name};
+void VersionProbe::finish(const base::Result<node::Announcement>& version) {
   retry_->cancel();
   connection_.reset();
-  on_version_(announcement);
+  on_version_(version);
 }
 
 }  // namespace peers

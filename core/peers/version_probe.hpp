@@ -1,5 +1,4 @@
-// Requests a peer's version through its client port. Version 0.1.0 sends nothing on a peer connection and
-// closes one that carries a request.
+// Requests a peer's version through its client port, because a peer connection carries nothing back.
 #pragma once
 
 #include <functional>
@@ -8,7 +7,6 @@
 
 #include "core/node/step/types.hpp"
 #include "core/peers/transport.hpp"
-#include "core/peers/version_check.hpp"
 
 namespace peers {
 
@@ -20,20 +18,19 @@ class VersionProbe {
     std::string address;
     bool is_plaintext = false;
   };
-  // The probe calls this once. Until then it retries, even if a different server replies.
-  using OnVersion = std::function<void(const node::Announcement&)>;
+  // The probe calls this once, with an error if the version is no longer supported. Until then it retries,
+  // even if a different server replies.
+  using OnVersion = std::function<void(const base::Result<node::Announcement>&)>;
 
   VersionProbe(Transport& transport, Target target, OnVersion on_version);
 
  private:
   void connect();
   void on_hello(const wire::ServerHello& hello);
-  void on_reply(const lock::Reply& reply);
-  void finish(const wire::ServerHello& hello);
+  void finish(const base::Result<node::Announcement>& version);
 
   Transport& transport_;
   Target target_;
-  VersionCheck check_;
   OnVersion on_version_;
   std::unique_ptr<Transport::ClientConnection> connection_;
   base::Duration timeout_;

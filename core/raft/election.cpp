@@ -129,7 +129,13 @@ void Raft::become_leader(Instant now) {
   sync_peers(now);
   // Entries of earlier terms are committed only along with one of this term (Raft §5.4.2, §8). The log's very
   // first says who the members are: whoever joins later learns it from there.
-  if (log_.last_index()) {
+  if (configuration().level < config_.level_min) {
+    // The members stay the same, so this is safe even while a change is in progress. Every command of the
+    // term follows this entry, and every read waits for it.
+    auto raised = configuration();
+    raised.level = config_.level_min;
+    propose_configuration(now, std::move(raised));
+  } else if (log_.last_index()) {
     propose(now, Noop{});
   } else {
     propose(now, Configuration(configuration()));

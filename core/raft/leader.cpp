@@ -147,7 +147,7 @@ Round Raft::confirmed_round() const {
 }
 
 // A promise begins when its heartbeat arrives, so it is safe to count from the start of that round. A peer
-// promises nothing if that was not requested, or if it runs 0.1.0, whose election_min is unknown.
+// promises nothing if that was not requested.
 std::optional<Promise> Raft::promise_of_quorum() const {
   const auto& leader = base::get<Leader>(role_);
   if (!commit_is_current() || !configuration().is_voter(config_.self)) return std::nullopt;

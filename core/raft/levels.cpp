@@ -26,7 +26,7 @@ void Raft::set_known_level(NodeId peer, std::optional<base::Level> level) {
 
 base::Level Raft::known_level(NodeId peer) const {
   const auto known = known_levels_.find(peer);
-  return known == known_levels_.end() ? base::kLevelFirst : known->second;
+  return known == known_levels_.end() ? config_.level_min : known->second;
 }
 
 bool Raft::reads_log_to_its_end(NodeId peer) const {

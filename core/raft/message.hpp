@@ -88,7 +88,7 @@ struct Heartbeat {
   Term term;
   Round round;
   Index commit;  // at most what the receiver is known to match
-  // Leases rest on the answer. A leader of 83c91c0 doesn't say, and may serve them.
+  // Leases rest on the answer. A frame of level 1 doesn't say, and its leader may serve them.
   bool wants_promise = true;
   // Whoever has the whole log is to wait for no other heartbeat.
   bool may_rest = false;
@@ -162,7 +162,7 @@ struct ReadIndexAnswer {
   Term term;
   ReadId read;
   std::optional<Index> index;  // nothing: the sender doesn't lead, or stopped leading
-  // The log clock when the question came. Nothing: there is no index, or the sender is of 83c91c0.
+  // The log clock when the question came. Nothing: there is no index.
   std::optional<LogTime> time = {};
   bool operator==(const ReadIndexAnswer&) const = default;
   static constexpr base::Tag kTag{16, "read_index_answer"};

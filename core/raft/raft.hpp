@@ -104,7 +104,7 @@ class Raft {
   // As change(): from this entry on the log is of that level. Every member must know it.
   base::Status raise(Instant now, base::Level level);
   // The highest level that a peer has said it knows, on a connection that still lives. Nothing was said: it
-  // is taken for the first. No entry and no snapshot of a higher one is sent to it.
+  // is taken for Config::level_min. No entry and no snapshot of a higher one is sent to it.
   void set_known_level(NodeId peer, std::optional<base::Level> level);
   base::Level known_level(NodeId peer) const;
   // Hands leadership to another voter that answers; 0: to the one that is furthest (see successor()). Its

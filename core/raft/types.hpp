@@ -157,6 +157,8 @@ struct Config {
   // Of the election timeouts and of the first read id: another one at every start, so that the answer to a
   // question of an earlier run isn't taken for one of this.
   std::uint64_t seed = 0;
+  // Every peer supports this level, so a leader raises a lower one to it with its first entry.
+  base::Level level_min = base::kLevelFirst;
 };
 
 }  // namespace raft

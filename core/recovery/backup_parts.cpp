@@ -9,7 +9,7 @@
 namespace node {
 
 lock::GetBackup freeze(base::GroupId group) {
-  return {0, {}, group, true, true, true};
+  return {0, {}, group};
 }
 
 BackupParts::BackupParts(const lock::BackupPiece& first, Spool& spool) : spool_(spool) {

@@ -140,7 +140,7 @@ json json_of(const lock::Change& change, const std::string& shown_name) {
 
 json json_of(const lock::Health& health) {
   json out = json_of_fields(health, {{"other_groups", Show::never},
-                                     {"started", Show::never},
+                                     {"unused", Show::never},
                                      {"empty", Show::never},
                                      {"voters", Show::never},
                                      {"changing", Show::never},

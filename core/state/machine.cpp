@@ -202,10 +202,6 @@ std::optional<EntryList> Machine::entries(const GetEntries& query, const Identit
   return account ? list_entries(state_, query, *account) : std::nullopt;
 }
 
-RequestFound Machine::find_request(const FindRequest& query) const {
-  return locate_request(state_, query);
-}
-
 std::shared_ptr<const GroupMessage> Machine::preview(const MoveNames& request) const {
   return preview_move(state_, request);
 }

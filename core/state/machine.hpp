@@ -67,7 +67,6 @@ class Machine {
   bool is_session_of(SessionId id, const Identity& by, LogTime now) const;
   // Returns nullopt if there is no such hold, or if it belongs to another account.
   std::optional<EntryList> entries(const GetEntries& query, const Identity& by, LogTime now) const;
-  RequestFound find_request(const FindRequest& query) const;
   // The message that the move would send if it were applied now; null if it would send none.
   std::shared_ptr<const GroupMessage> preview(const MoveNames& request) const;
   std::shared_ptr<const GroupMessage> preview(const ContinueMove& request) const;

@@ -12,7 +12,7 @@
 //
 //   peer_hello    PeerHello
 //   client_hello  ClientHello, or nothing
-//   server_hello  ServerHello, or nothing
+//   server_hello  ServerHello
 //   peer          raft::Message
 //   request       ClientRequest: call, lock::Request
 //   reply         ServerReply: call, lock::Reply
@@ -35,7 +35,7 @@ std::string encode(const ServerHello& m) {
 
 namespace {
 
-// Of a hello that 83c91c0 has sent there is nothing, and of a later version's perhaps more than is known here.
+// An empty hello has the defaults, and that of a later version may have more than is known here.
 template <class T>
 base::Result<T> read_hello(std::string_view bytes, const char* whose,
                            base::Level level = base::kLevelNewest) {
@@ -54,11 +54,14 @@ base::Result<ClientHello> decode_client_hello(std::string_view bytes) {
   return read_hello<ClientHello>(bytes, "a client");
 }
 base::Result<ServerHello> decode_server_hello(std::string_view bytes) {
-  auto hello = read_hello<ServerHello>(bytes, "a server", base::kLevelThird);
-  if (hello.ok() && hello->newest > base::kLevelThird) return read_hello<ServerHello>(bytes, "a server");
-  if (hello.ok() && !hello->newest)
-    return base::Error{"cannot decode a server hello: it has no feature level"};
-  return hello;
+  // Every version sends the fields of the first level.
+  auto hello = read_hello<ServerHello>(bytes, "a server", base::kLevelFirst);
+  if (!hello.ok()) return hello;
+  if (hello->newest >= base::kLevelBaseline) return read_hello<ServerHello>(bytes, "a server");
+  return base::Error{
+      "the server runs a lockd older than 0.5.0; stop all servers of the cluster, upgrade them, and start "
+      "them again",
+      base::ErrorCode::too_old};
 }
 
 }  // namespace wire

@@ -20,15 +20,14 @@ namespace wire {
 
 // First frame of a client.
 struct ClientHello {
-  // What it is known by where it has no certificate; empty: nothing is said, as by 83c91c0. Later versions
-  // may say more behind it.
+  // What it is known by where it has no certificate; empty: nothing is said. Later versions may say more
+  // behind it.
   std::string access_key;
   bool operator==(const ClientHello&) const = default;
   FIELDS(access_key);
 };
 
-// What a server answers to a client's hello. 83c91c0 says nothing there, and its clients read nothing. Later
-// versions may say more behind it.
+// What a server answers to a client's hello. Later versions may say more behind it.
 struct ServerHello {
   base::ClusterId cluster;
   base::NodeId node;
@@ -39,7 +38,7 @@ struct ServerHello {
   std::vector<std::string> members = {};  // of its cluster, their addresses; empty: it tells none
   bool is_lone = false;                   // its cluster has never had another server
   // A random number for each start. It distinguishes two servers that have the same id from one server that
-  // has two addresses. Older versions send none, which is 0.
+  // has two addresses.
   std::uint64_t process = 0;
   std::string address = {};       // This is the server's own entry in `members`.
   std::string cluster_name = {};  // The server is configured with this name. It may be empty.
@@ -88,6 +87,7 @@ base::Level level_needed(const lock::Command& command, const MessageCodec& messa
 base::Level level_needed(const lock::Reply& reply);
 
 base::Result<ClientHello> decode_client_hello(std::string_view bytes);
+// A server older than the baseline is an error with the code `too_old`, which names the upgrade step.
 base::Result<ServerHello> decode_server_hello(std::string_view bytes);
 base::Result<ClientRequest> decode_request(std::string_view bytes, base::Level level = base::kLevelNewest);
 // Like decode_request(), without a move. `request` must be newly constructed.

@@ -64,8 +64,8 @@ std::string one_frame(FrameType type, std::string_view payload, base::Level leve
 
 std::string encode_frame(FrameType type, std::string_view payload, base::Level level,
                          std::size_t fragment_bytes) {
-  CHECK(payload.size() <= message_bytes_max(level));
-  if (payload.size() <= fragment_bytes || level < base::kLevelThird) return one_frame(type, payload, level);
+  CHECK(payload.size() <= kMessageBytesMax);
+  if (payload.size() <= fragment_bytes) return one_frame(type, payload, level);
   std::string frames;
   for (; payload.size() > fragment_bytes; payload.remove_prefix(fragment_bytes))
     frames += one_frame(FrameType::fragment, payload.substr(0, fragment_bytes), level);
@@ -173,9 +173,8 @@ std::optional<std::string> FrameReader::flaw() const {
     return "a frame of " + std::to_string(length) + " bytes exceeds the limit of " + std::to_string(most);
   if (fragments_.size() + length > payload_max_)
     return "a message exceeds the limit of " + std::to_string(payload_max_) + " bytes";
-  if (static_cast<FrameType>(header[kTypeAt]) == FrameType::fragment &&
-      (length != fragment_bytes_ || level < base::kLevelThird))
-    return "a fragment must be a full-size frame of feature level 3 or later";
+  if (static_cast<FrameType>(header[kTypeAt]) == FrameType::fragment && length != fragment_bytes_)
+    return "a fragment must be a full-size frame";
   return std::nullopt;
 }
 

@@ -4,7 +4,7 @@
 //   magic "LKD" (3)  level (1)  type (1)  length (4, little-endian)  crc32c (4, of type, length and
 //   payload)  payload
 //
-// From level 3 a longer message than kPayloadBytesMax is sent as full `fragment` frames, followed by one
+// A longer message than kPayloadBytesMax is sent as full `fragment` frames, followed by one
 // frame of the message's own type with the remainder.
 #pragma once
 
@@ -24,9 +24,6 @@ constexpr std::size_t kHeaderBytes = 13;
 constexpr std::size_t kPayloadBytesMax = 8u << 20;
 // Of all fragments of a message. Only the map of a cluster, or a move that 0.2.0 began, needs more than a frame.
 constexpr std::size_t kMessageBytesMax = 512u << 20;
-constexpr std::size_t message_bytes_max(base::Level level) {
-  return level >= base::kLevelThird ? kMessageBytesMax : kPayloadBytesMax;
-}
 // Of a client's: more than a log entry takes, so that whatever the bounds of the locks allow can be asked for.
 constexpr std::size_t kClientPayloadBytesMax = 640u << 10;
 
@@ -37,14 +34,14 @@ enum class FrameType : std::uint8_t {
   peer = 4,
   request = 5,
   reply = 6,
-  relay = 7,   // between servers, from level 2 on
+  relay = 7,   // between servers
   group = 8,   // likewise: a peer frame of a group but the first, as in_group() makes it
   alive = 9,   // likewise, usually empty: what is to be known of a server whose groups rest
   report = 10,  // likewise
-  fragment = 11  // from level 3 on; FrameReader never returns one
+  fragment = 11  // FrameReader never returns one
 };
 
-// From level 4, an `alive` frame with this payload reports that the receiver's data is arriving slowly.
+// An `alive` frame with this payload reports that the receiver's data is arriving slowly.
 constexpr std::string_view kBacklogNotice = "b";
 
 struct Frame {
@@ -53,7 +50,7 @@ struct Frame {
   base::Level level = base::kLevelFirst;
 };
 
-// Returns one frame, or several in a row. Requires at most message_bytes_max(level) bytes.
+// Returns one frame, or several in a row. Requires at most kMessageBytesMax bytes.
 std::string encode_frame(FrameType type, std::string_view payload, base::Level level = base::kLevelNewest,
                          std::size_t fragment_bytes = kPayloadBytesMax);
 

@@ -119,7 +119,11 @@ void ClientConnection::on_frame(const wire::Frame& frame) {
   if (frame.type != expected) return gone({"unexpected frame type", !hello_});
   if (!hello_) {
     const auto hello = wire::decode_server_hello(frame.payload);
-    if (!hello) return gone({hello.error(), true});
+    if (!hello) {
+      return gone({.why = hello.error(),
+                   .is_incompatible = true,
+                   .is_too_old = hello.failure().code == base::ErrorCode::too_old});
+    }
     hello_timer_.cancel();
     if (hello_awaited_since_) round_trip_ = now() - *hello_awaited_since_;
     hello_ = hello.value();

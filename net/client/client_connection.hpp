@@ -26,6 +26,7 @@ class ClientConnection : public std::enable_shared_from_this<ClientConnection> {
     const char* advice = "";  // completes `why` for a user of lockctl
     bool is_certificate_refused = false;
     bool is_unreachable = false;  // no address accepted the connection
+    bool is_too_old = false;      // the server's version is no longer supported
   };
 
   struct Handlers {

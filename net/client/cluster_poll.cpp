@@ -41,9 +41,7 @@ void ClusterPoll::probe(const std::string& endpoint) {
       io_, turn_, security_, probe_timeout_,
       ClientConnection::Handlers{
           .connected = lifeline_.guard([this, endpoint](const wire::ServerHello& hello) {
-            // Version 0.1.0 reports its cluster only in its health.
-            if (hello.cluster && !check_.needs_health())
-              return add({endpoint, hello.cluster, hello.node, hello.process});
+            if (!check_.needs_health()) return add({endpoint, hello.cluster, hello.node, hello.process});
             (void)probes_.at(endpoint)->send({.call = 1, .request = lock::Query(lock::GetHealth{})});
           }),
           .reply = lifeline_.guard([this, endpoint](const wire::ServerReply& reply) {

@@ -31,10 +31,10 @@ class ProbeConnection : public peers::Transport::ClientConnection {
                 .connected = lifeline_.guard(handlers.hello),
                 .reply = lifeline_.guard(
                     [on_reply = handlers.reply](const wire::ServerReply& reply) { on_reply(reply.reply); }),
-                .gone = lifeline_.guard(
-                    [closed = handlers.closed](const net::ClientConnection::Failure& failure) {
-                      if (closed) closed(failure.why);
-                    }),
+                .gone = lifeline_.guard([handlers](const net::ClientConnection::Failure& failure) {
+                  if (failure.is_too_old && handlers.too_old) return handlers.too_old(failure.why);
+                  if (handlers.closed) handlers.closed(failure.why);
+                }),
             })) {
     connection_->open(address);
   }

@@ -35,8 +35,7 @@ std::uint64_t nanoseconds_between(std::int64_t from_ms, std::int64_t to_ms) {
 }  // namespace
 
 JobMetrics::JobMetrics(lock::Metrics server) : all_(std::move(server)) {
-  if (value_of(all_, "lockd_raft_leads") == 1 && value_of(all_, "lockd_level") >= base::kLevelThird.value)
-    next_ = lock::List{{}, {}, true, lock::NameKind::jobs};
+  if (value_of(all_, "lockd_raft_leads") == 1) next_ = lock::List{{}, {}, true, lock::NameKind::jobs};
 }
 
 void JobMetrics::add(const lock::Listing* page, lock::Millis now) {

@@ -66,7 +66,6 @@ class Server final : public host::Clients {
   void send(host::ConnectionId to, std::string frame) override;
   void close(host::ConnectionId connection, const std::string& why) override;
   void refused(host::ConnectionId connection, const lock::Refused& refusal) override;
-  bool is_in_process(host::ConnectionId id) const override { return port_clients_.contains(id); }
   bool has_room(host::ConnectionId id, std::size_t bytes) const override;
   std::unique_ptr<host::Charge> charge(host::ConnectionId id, std::size_t bytes) override;
 

@@ -69,7 +69,7 @@ std::vector<client::Unsayable> ServerLinks::apply(client::Effects& effects) {
     if (wanted.first_read != 0) {
       send_request(connection,
                    {wanted.first_read, lock::Consistency::linearizable, lock::Query(lock::GetSettings{})},
-                   base::kLevelBaseline);
+                   base::kLevelFirst);
     }
   }
   std::vector<client::Unsayable> unsupported;

@@ -3,7 +3,7 @@
 #
 #   tests/bench/one_shot.sh [ROUNDS] [DIR...]     ROUNDS=60, ONLY="lockd etcd redis"
 #
-# Each DIR has the lockd and lockctl of another build, such as build/released/0.4.0/bin, which gets its own servers and
+# Each DIR has the lockd and lockctl of another build, such as build/released/0.6.0/bin, which gets its own servers and
 # rows. The Redis row is a typical scripted lock: SET NX PX, the command, and compare-and-delete by EVAL. Every lock
 # except those of flock and Redis is durable on a majority of three servers before the command starts.
 . "$(dirname "$0")/systems.sh"
@@ -22,10 +22,7 @@ add_lockd_rows() {
   local lockctl=("LOCKD_ENDPOINTS=${addresses[$1]}" "XDG_CACHE_HOME=$directory/$1/cache" "${programs[$1]}/lockctl")
   suffix=${suffix:+ (${suffix# })}
   rows+=(--row "\`lockctl run x -- true\`$suffix" "${lockctl[@]}" run x -- "$true")
-  # Releases up to 0.4.0 lack this subcommand.
-  if [[ $("${programs[$1]}/lockctl" flock --help 2>&1) = *'Usage: lockctl flock'* ]]; then
-    rows+=(--row "\`lockctl flock FILE true\`$suffix" "${lockctl[@]}" flock "$directory/$1.lock" "$true")
-  fi
+  rows+=(--row "\`lockctl flock FILE true\`$suffix" "${lockctl[@]}" flock "$directory/$1.lock" "$true")
   rows+=(--row "\`lockctl acquire\` with \`release\`$suffix" "${lockctl[@]}" acquire y
     --then "${lockctl[@]}" release y --token '{output}'
     --row "\`lockctl once NEW_NAME -- true\`$suffix" "${lockctl[@]}" once 'job/{round}' -- "$true")

@@ -27,7 +27,7 @@ cd "$directory"
 choose_ports "${UPGRADE_PORT:-}"
 
 # A cluster that has never had another version shows which level the new lockd supports.
-start_lockd 0 "$newer" --bootstrap "$(address 0)"
+start_lockd 0 "$newer" --members "$(address 0)"
 newest_level=$(lockctl --endpoints "$(address 0)" --output json members | jq -se '.[0].newest_level | numbers')
 stop server0
 
@@ -44,7 +44,7 @@ violation() { printf '%s\n' "$1"; violations=$((violations + $(wc -l <<<"$1")));
 trial() {
   local name=$1 from=$2 to=$3 how=$4 client=$5 place began code=0 judged faults gap counts levels per_name=()
   rm -rf data? history ./*.log
-  for place in 0 1 2; do start_lockd $place "$from" --bootstrap "$members"; done
+  for place in 0 1 2; do start_lockd $place "$from" --members "$members"; done
   until_whole
   start load "$client" -q bench --workload mixed --clients 8 --warmup 0s --secs 9 --history history
   eventually 10 load_uses_all_names
@@ -55,7 +55,7 @@ trial() {
   began=$(uptime_ns)
   for place in 0 1 2; do
     if [ $place = 1 ]; then "$how" server$place; else stop server$place; fi || die 1 "server$place has failed"
-    start_lockd $place "$to" --bootstrap "$members"
+    start_lockd $place "$to" --members "$members"
     until_whole
   done
   is_running load || violation "the load ended before the last server was replaced"

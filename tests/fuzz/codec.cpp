@@ -54,7 +54,7 @@ bool client_hello(std::string_view bytes) {
 }
 bool server_hello(std::string_view bytes) {
   const auto hello = wire::decode_server_hello(bytes);
-  if (hello.ok() && !bytes.empty()) CHECK(bytes.starts_with(wire::encode(hello.value())));
+  if (hello.ok()) CHECK(bytes.starts_with(wire::encode(hello.value())));
   return hello.ok();
 }
 bool entry(std::string_view bytes) {

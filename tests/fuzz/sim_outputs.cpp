@@ -1,7 +1,6 @@
 // What raftsim reads besides histories and scenarios: files of results, servers' logs, and seed ranges.
 #include "cli/raftsim/seeds.hpp"
 #include "sim/campaign/results.hpp"
-#include "sim/real/released_log.hpp"
 #include "sim/real/server_log.hpp"
 #include "tests/fuzz/targets.hpp"
 
@@ -31,19 +30,11 @@ Inputs results_samples() {
 }
 
 bool server_log(std::string_view bytes) {
-  const bool is_json = real::read_json_line(bytes).has_value();
-  return real::read_released_line(bytes).has_value() || is_json;
+  return real::read_json_line(bytes).has_value();
 }
 
 Inputs server_log_samples() {
-  return {R"({"event":"leader_elected","term":2,"group":1,"name":"a","voters":[1,2]})",
-          "lockd[1]: members: 1, 2 and 3 vote, 4 learns, 5 leaves; under way from 1 and 5",
-          "lockd[1]: no longer leader of term 7",
-          "lockd[1]: granted a/b, token 4, session 2",
-          "lockd[1]: ended a/b, token 4, session 2: released",
-          "lockd[1]: status of a is done, index 9",
-          "lockd[1]: session 2 expired",
-          "lockd[1]: refused a status of a, token 4, session 2: that hold has ended"};
+  return {R"({"event":"leader_elected","term":2,"group":1,"name":"a","voters":[1,2]})"};
 }
 
 bool seed_range(std::string_view bytes) {

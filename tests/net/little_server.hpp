@@ -27,9 +27,8 @@ class LittleServer {
   std::size_t accepted() const { return peers_.size(); }
   const std::vector<wire::FrameType>& frames() const { return frames_; }
   void greet(bool yes) { greets_ = yes; }
-  // Without this call the hello is empty, as in 0.1.0.
   void belong_to(std::uint64_t cluster, std::vector<std::string> members,
-                 base::Level newest = base::kLevelFirst) {
+                 base::Level newest = base::kLevelBaseline) {
     wire::ServerHello hello;
     hello.cluster = base::ClusterId(cluster);
     hello.newest = newest;
@@ -89,7 +88,8 @@ class LittleServer {
   std::vector<std::shared_ptr<Peer>> peers_;
   std::vector<wire::FrameType> frames_;
   bool greets_ = true;
-  std::string hello_;
+  std::string hello_ = wire::encode(
+      wire::ServerHello{.cluster = {}, .node = {}, .newest = base::kLevelBaseline, .version = ""});
 };
 
 }  // namespace testing_net

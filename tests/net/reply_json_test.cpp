@@ -64,7 +64,7 @@ TEST(ReplyJson, ShowsServersAndMembers) {
   auto expected = render::json_of(health);
   expected.update({{"caught_up", false}, {"waiting_for", "no reply from b:1"}});
   health.empty = lock::EmptyServer{1, 2, {}, "no reply from b:1"};
-  health.started = {"a:1"};
+  health.unused = {"a:1"};
   EXPECT_EQ(render::json_of(health), expected);
   EXPECT_EQ(render::json_of(lock::Members{}, lock::MemberView{}).dump(),
             R"({"address":"","caught_up":null,"changing":false,"commit":0,"heard":true,"id":0,)"

@@ -69,8 +69,10 @@ class GuardedServer {
         server_(io, turn_, log_, security, limits,
                 {.hello =
                      [] {
-                       return wire::ServerHello{
-                           .cluster = base::ClusterId(7), .node = base::NodeId(1), .version = "1"};
+                       return wire::ServerHello{.cluster = base::ClusterId(7),
+                                                .node = base::NodeId(1),
+                                                .newest = base::kLevelNewest,
+                                                .version = "1"};
                      },
                  .peer_frame = [](host::NodeId, const wire::Frame&) -> base::Status { return base::Done{}; },
                  .client_frame = [this](host::ConnectionId, const wire::Frame&,

@@ -108,7 +108,7 @@ std::vector<Row> native_rows() {
            lock::GetSettings{}, lock::Watch{"red/", {}}, lock::Watch{"kv:red/big/", {}},
            lock::Watch{"kv:red/absent/", {}, {}, false, true}, lock::GetPolicy{}, lock::GetBackup{},
            lock::GetKeys{lock::beginning_with("red/big/")},
-           lock::GetKeys{lock::only("red/s"), 0, false, empties}, lock::GetGroups{}, lock::FindRequest{},
+           lock::GetKeys{lock::only("red/s"), 0, false, empties}, lock::GetGroups{},
            lock::GetEntries{"red/held", lock::Token(1)}})
     rows.query(query);
   for (const auto& admin : std::initializer_list<lock::Admin>{

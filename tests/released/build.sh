@@ -9,13 +9,14 @@
 set -euo pipefail
 cd "$(dirname "$(readlink -f "$0")")/../.."
 
-versions=(0.1.0 0.2.0 0.3.0 0.4.0 0.5.0)
+versions=(0.1.0 0.2.0 0.3.0 0.4.0 0.5.0 0.6.0)
 declare -A commits=(
   [0.1.0]=83c91c08dc668fde391d824d70da02be90de4e81
   [0.2.0]=c2c429b2dcfdde236b8d26ee90e564f1f52f3325
   [0.3.0]=c1d0e16128a1638ae0b3f5ef6ea51a830a74711a
   [0.4.0]=6609a03ce2fdef10e9b8c3fc7ba994adba6053c4
   [0.5.0]=a92921a132e94185dbd7591e54e470274664d4e6
+  [0.6.0]=16838aa2315513578c160aa388f5095064f95fd9
 )
 programs=(lockd lockctl raftsim)
 

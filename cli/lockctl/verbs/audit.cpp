@@ -104,11 +104,8 @@ int fetch_page(const Global& global, PartialReplies& replies, lock::GetAudit& qu
                            if (!trail) return unexpected(reply);
                            for (const auto& entry : trail->entries) on_entry(entry);
                            more = trail->more && !trail->entries.empty();
-                           for (const auto& [group, position] : trail->positions)
-                             query.positions[group] = position;
-                           if (trail->entries.empty() || !trail->positions.empty()) return cli::kYes;
+                           if (trail->entries.empty()) return cli::kYes;
                            (query.after ? *query.after : query.before) = trail->entries.back().number;
-                           query.positions.clear();
                            return cli::kYes;
                          });
 }

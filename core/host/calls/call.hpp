@@ -53,8 +53,7 @@ struct Call : node::Slot, std::enable_shared_from_this<Call> {
   lock::UsuallyOne<node::Ticket> tickets;  // Those that await a reply: its own, or those of its children.
   std::unique_ptr<Charge> memory;
   Instant arrived = {};
-  bool is_timed = false;             // It has not waited for a lock or a change.
-  std::uint64_t watch_position = 0;  // See adapt_reply().
+  bool is_timed = false;  // It has not waited for a lock or a change.
 };
 using CallPtr = std::shared_ptr<Call>;
 

@@ -7,7 +7,6 @@
 
 #include "core/api/memory.hpp"
 #include "core/api/privileges.hpp"
-#include "core/host/calls/old_releases.hpp"
 #include "core/state/snapshot/message_codec.hpp"
 
 namespace host {
@@ -40,6 +39,42 @@ bool needs_router(const LocalGroups& groups, const lock::Reply& reply) {
   const auto* kept = base::get_if<lock::KeptAlive>(&reply);
   return groups.has_several() || base::holds_alternative<lock::Elsewhere>(reply) ||
          (kept != nullptr && !kept->visited.empty());
+}
+
+// Returns true if the client is older than the baseline. A current one sends only its first read at a lower
+// level, because that does not wait for the server's hello (client::Connect).
+bool is_client_too_old(const Call& call) {
+  return call.level < base::kLevelBaseline && lock::query_in<lock::GetSettings>(call.request) == nullptr;
+}
+
+// Every old client shows the text of this code as it is.
+lock::Refused refuse_old_client() {
+  return refusal(lock::Code::other, "this client is older than 0.5.0, and lockd " LOCKD_VERSION
+                                    " does not serve it; upgrade the client");
+}
+
+// Returns true if the call may have to go to a server that cannot even decode it.
+bool is_too_new(const LocalGroups& groups, const Call& call) {
+  const auto level = groups.first().machine().level();
+  if (level >= groups.config().newest_level) return false;
+  const auto needed = wire::level_needed(call.request, lock::kMessageCodec);
+  if (needed <= level) return false;
+  const auto is_older = [&](NodeId server) {
+    const auto newest = groups.level_of(server);
+    return newest && newest < needed;
+  };
+  const Replica* replica = groups.find_usable(call.group);
+  if (replica == nullptr) return std::ranges::any_of(groups.other_servers_of(call.group), is_older);
+  const auto leader = replica->remote_leader();
+  return lock::traits_of(call.request).needs_leader && leader && is_older(*leader);
+}
+
+// Replaces a reply that the level of its request cannot express.
+void adapt_reply(base::Level level, lock::Reply& reply) {
+  if (level == base::kLevelNewest || wire::level_needed(reply) <= level) return;
+  // The level of a first read has no Busy. The client backs off before it tries another server.
+  reply = base::holds_alternative<lock::Busy>(reply) ? lock::Reply(lock::NotLeader{})
+                                                     : lock::Reply(refusal(lock::Code::client_too_old));
 }
 
 // The limits of a range are names, so a caller gets only the parts that it may see.
@@ -84,12 +119,9 @@ void CallTable::receive(ConnectionId connection, const wire::Frame& frame, const
   const auto opened = open(connection, frame, by);
   if (!opened) return ports_.clients.close(connection, opened.error());
   Call& call = *opened.value();
+  if (is_client_too_old(call)) return reply(call, refuse_old_client());
   if (!reserve_memory(call, frame.payload.size())) return reply(call, no_room());
   if (const auto* ask = lock::admin_in<lock::AskRedisPort>(call.request)) return ask_redis_port(call, *ask);
-  // A client of the HTTP or Redis port cannot go to the leader itself.
-  if (auto refused = refuse_forwarding(groups_, call.request);
-      refused && ports_.clients.is_in_process(connection))
-    return reply(call, std::move(*refused));
   if (needs_router(groups_, call.request)) return attach_router(call).start();
   call.tickets.push_back(submit(opened.value(), call.pass_on));
 }
@@ -108,8 +140,6 @@ base::Result<CallPtr> CallTable::open(ConnectionId connection, const wire::Frame
   call->is_query = base::holds_alternative<lock::Query>(call->request);
   call->arrived = ports_.clock.now();
   call->is_timed = !call->is_query || !lock::traits_of(call->request).is_standing;
-  if (const auto* watch = lock::query_in<lock::Watch>(call->request))
-    call->watch_position = watch->since.value_or(0);
   return call;
 }
 
@@ -168,7 +198,7 @@ node::Ticket CallTable::submit(CallPtr call, bool may_forward) {
   std::optional<NodeId> leader;
   if (const Replica* replica = groups_.find_usable(call->group)) {
     if (may_forward && lock::traits_of(call->request).needs_leader) leader = replica->remote_leader();
-    if (!leader || groups_.level_of(*leader) < wire::kRelaysSince) return submit_locally(std::move(call));
+    if (!leader || !groups_.level_of(*leader)) return submit_locally(std::move(call));
   } else if (groups_.other_servers_of(call->group).empty()) {
     ports_.wakeups.soon();
     return unroutable_.emplace_back(occupy_slot(std::move(call)));
@@ -303,7 +333,7 @@ void CallTable::reply(Call& call, lock::Reply&& reply, std::optional<lock::Locat
     ports_.clients.refused(call.connection, *refused);
   if (location || base::holds_alternative<lock::Groups>(reply))
     hide_ranges(groups_.first().machine(), call, reply, location);
-  adapt_reply(groups_, call, reply);
+  adapt_reply(call.level, reply);
   const auto payload = wire::encode_reply({call.call, std::move(reply), std::move(location)}, call.level);
   ports_.clients.send(call.connection, wire::encode_frame(wire::FrameType::reply, payload, call.level,
                                                           groups_.tuning().fragment_bytes));

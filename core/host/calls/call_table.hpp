@@ -32,7 +32,6 @@ class CallTable final : private LocalGroups::Listener {
   // one, because the port may close the connection during the send.
   void reply(Call& call, lock::Reply&& reply, std::optional<lock::Location> location = {});
   void on_disconnect(ConnectionId connection);
-  const Calls& calls_of(ConnectionId connection) const { return clients_.at(connection); }
 
   // Submits a request under the identity of `parent`, whose handler gets the replies.
   void submit_child(Call& parent, GroupId group, wire::ClientRequest request, bool may_forward);

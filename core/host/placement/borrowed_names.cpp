@@ -9,7 +9,7 @@ namespace host {
 void BorrowedNames::give_back(Round& round) {
   const auto& directory = round.map.directory;
   // Under a manual policy, a move must be needed: requests are refused once the map is full.
-  if (round.members.level < base::kLevelThird || round.now < next_scan_ ||
+  if (round.now < next_scan_ ||
       (round.map.placement_policy.is_manual && directory.bytes() < round.tuning.directory_bytes / 2))
     return;
   next_scan_ = round.now + round.tuning.return_names_after;

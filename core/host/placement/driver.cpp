@@ -95,8 +95,7 @@ void PlacementDriver::report(Instant now) {
   const auto level = groups_.relay_level_of(*leader);
   auto payload = wire::encode(report, level);
   // The rows of the groups always fit.
-  if (payload.size() > wire::message_bytes_max(level))
-    payload = wire::encode(wire::Report{report.groups}, level);
+  if (payload.size() > wire::kMessageBytesMax) payload = wire::encode(wire::Report{report.groups}, level);
   ports_.peers.send(
       *leader, wire::encode_frame(wire::FrameType::report, payload, level, groups_.tuning().fragment_bytes));
 }
@@ -126,7 +125,7 @@ void PlacementDriver::on_report(Instant now, NodeId from, wire::Report report) {
 void PlacementDriver::execute(const Decision& decision) {
   // Like the moves that it undoes, this is routine and gets no audit entry.
   if (const auto* move = base::get_if<lock::MoveNames>(&decision.action); move != nullptr && move->idle_only)
-    return move_names(calls_, {move->names, move->to, server_identity(), move->also, true}, {decision.group},
+    return move_names(calls_, {move->names, move->to, server_identity(), move->also, true}, decision.group,
                       MoveSources::listed_only, [](const lock::Reply&) {});
   const Then done = [this, decision, weak_state = std::weak_ptr(leader_state_)](const lock::Reply& reply) {
     const auto now = ports_.clock.now();
@@ -173,7 +172,7 @@ void PlacementDriver::execute(const Decision& decision) {
                   [&](const lock::MoveNames& move) {
                     announce_then(announcement_of(move, decision.group),
                                   [this, done, move, from = decision.group] {
-                                    move_names(calls_, {move.names, move.to, server_identity()}, {from},
+                                    move_names(calls_, {move.names, move.to, server_identity()}, from,
                                                MoveSources::listed_only, done);
                                   });
                   },
@@ -209,7 +208,7 @@ void PlacementDriver::resolve_deadlocks(Instant now) {
     const GroupId target = directory.at(names.front());
     for (const auto& name : names) {
       if (now - found < kReportInterval || directory.at(name) == target) continue;
-      move_names(calls_, {lock::only(name), target, server_identity()}, {directory.at(name)},
+      move_names(calls_, {lock::only(name), target, server_identity()}, directory.at(name),
                  MoveSources::follow_exports, [](const lock::Reply&) {});
     }
   }

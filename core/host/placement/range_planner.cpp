@@ -17,15 +17,6 @@ std::string group_named(GroupId group) {
   return "group " + std::to_string(group.value);
 }
 
-// Below level 3 the group's leader would refuse to move keys.
-void decide_move(Round& round, GroupId from, const lock::MoveNames& move, std::string why) {
-  const auto& directory = round.map.directory;
-  if (round.members.level >= base::kLevelThird)
-    return round.decide(from, lock::StartMove{move.names, move.to, from}, std::move(why));
-  if (!lock::overlap(move.names, lock::key_scope()) || !directory.groups_of(lock::key_scope()).contains(from))
-    round.decide(from, move, std::move(why));
-}
-
 bool is_moving(const lock::GroupMap& map, GroupId group) {
   return std::ranges::any_of(map.moves, [&](const lock::RecordedMove& move) {
     return move.request.to == group || (!move.sources.empty() && move.sources.back() == group);
@@ -73,7 +64,7 @@ bool split(Round& round, const std::set<GroupId>& owners, GroupId group, const s
   for (const auto& [other, replicas] : round.map.groups) {
     if (owners.contains(other) || round.is_busy(other) || is_moving(round.map, other)) continue;
     if (round.is_ready(other)) {
-      decide_move(round, group, {{split_point, ""}, other}, why);
+      round.decide(group, lock::StartMove{{split_point, ""}, other, group}, why);
       return true;
     }
     // It was added a moment ago, and its first report is on the way.
@@ -105,9 +96,9 @@ void merge(Round& round, const std::vector<lock::Directory::Range>& ranges, bool
     if (round.groups[to].report.used_percent + round.groups[from].report.used_percent > kMergedPercentMax)
       continue;
     const auto earlier = round.decisions.size();
-    decide_move(round, from, {{}, to},
-                "both have had fewer than " + std::to_string(policy.merge_below) +
-                    " requests per second for " + base::format_duration(policy.merge_after));
+    round.decide(from, lock::StartMove{{}, to, from},
+                 "both have had fewer than " + std::to_string(policy.merge_below) +
+                     " requests per second for " + base::format_duration(policy.merge_after));
     if (round.decisions.size() > earlier) round.decisions.back().is_merge = true;
   }
 }
@@ -117,7 +108,7 @@ void merge(Round& round, const std::vector<lock::Directory::Range>& ranges, bool
 void RangePlanner::finish_key_move(Round& round) {
   const auto& directory = round.map.directory;
   const auto owners = directory.groups_of(lock::key_scope());
-  if (owners.size() == 1 || round.map.has_split_keys || round.members.level < base::kLevelThird ||
+  if (owners.size() == 1 || round.map.has_split_keys ||
       std::ranges::any_of(owners, [&](GroupId owner) { return is_moving(round.map, owner); }))
     return key_move_.reset();
   const auto last = directory.last_arrival_in(lock::key_scope());

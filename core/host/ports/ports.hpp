@@ -61,8 +61,6 @@ class Clients {
   virtual void close(ConnectionId connection, const std::string& why) = 0;
   // Reports a refusal that is about to be sent, for the log.
   virtual void refused(ConnectionId, const lock::Refused&) {}
-  // Returns true for a client of the HTTP or Redis port, which cannot connect to another server.
-  virtual bool is_in_process(ConnectionId) const { return false; }
   // Returns whether the client's account may use this much more memory.
   virtual bool has_room(ConnectionId, std::size_t /*bytes*/) const { return true; }
   virtual std::unique_ptr<Charge> charge(ConnectionId, std::size_t /*bytes*/) { return nullptr; }

@@ -11,7 +11,7 @@
 namespace host {
 
 struct Tuning {
-  // From level 3 a longer message is sent in fragments of this size. The receiver must expect the same size.
+  // A longer message is sent in fragments of this size. The receiver must expect the same size.
   std::size_t fragment_bytes = wire::kPayloadBytesMax;
 
   // A name may be in transit between two groups. After this many retries the client backs off and retries.

@@ -75,7 +75,7 @@ std::vector<NodeId> LocalGroups::other_servers_of(GroupId group) const {
 }
 
 base::Level LocalGroups::relay_level_of(NodeId server) const {
-  return std::max({level_of(server), wire::kRelaysSince, first().machine().level()});
+  return std::max({level_of(server), base::kLevelBaseline, first().machine().level()});
 }
 
 base::Level LocalGroups::level_of(NodeId server) const {
@@ -213,7 +213,7 @@ void LocalGroups::step(Instant now) {
 void LocalGroups::flush(Instant now) {
   if (!unflushed_.empty()) ports_.disk.write(std::exchange(unflushed_, {}));
   for (const NodeId server : liveness_.take_heartbeats(now))
-    ports_.peers.send(server, wire::encode_frame(wire::FrameType::alive, {}, wire::kRelaysSince));
+    ports_.peers.send(server, wire::encode_frame(wire::FrameType::alive, {}, base::kLevelBaseline));
 }
 
 // Each group has a fixed loop, which it uses for steps that are large enough to be worth the transfer. The
@@ -292,7 +292,7 @@ bool LocalGroups::lacks_group_of_session(const lock::Request& request) const {
 void LocalGroups::send_relay(NodeId to, const wire::RelayMessage& message) const {
   const auto level = relay_level_of(to);
   const auto payload = wire::encode(message);
-  if (payload.size() <= wire::message_bytes_max(level))
+  if (payload.size() <= wire::kMessageBytesMax)
     ports_.peers.send(to,
                       wire::encode_frame(wire::FrameType::relay, payload, level, tuning().fragment_bytes));
 }

@@ -82,9 +82,9 @@ class LocalGroups {
   std::vector<NodeId> other_servers_of(GroupId group) const;
   // Returns the highest level that both servers know, or 0 if that server is not connected.
   base::Level level_of(NodeId server) const;
-  // Returns at least the cluster's level, and the level that introduced relays and reports.
+  // Returns at least the cluster's level, and the baseline.
   base::Level relay_level_of(NodeId server) const;
-  // Drops a message that is too large for an older server. The next poll finds that like any other loss.
+  // Drops a message that is too large. The next poll finds that like any other loss.
   void send_relay(NodeId to, const wire::RelayMessage& message) const;
   // Returns an empty string if the server is not a member.
   std::string address_of(NodeId server) const;

@@ -102,24 +102,21 @@ void Replica::begin_step(Instant now, bool notes_events) {
   node_.note_events(notes_events);
 }
 
-// A cluster with several groups runs at least the level that introduced them.
 void Replica::step() {
   step_.effects = node_.step(now_, taken_);
   taken_.clear();
   if (taken_.capacity() > kInputsKept) taken_.shrink_to_fit();
   step_.frames.reserve(step_.effects.sends.size());
   for (const auto& [to, message] : std::exchange(step_.effects.sends, {})) {
-    auto level = std::min(node_.raft().known_level(to), newest_level_);
-    if (group_) level = std::max(level, wire::kRelaysSince);
+    const auto level = std::min(node_.raft().known_level(to), newest_level_);
     auto payload = wire::encode(message, level);
     if (group_) payload = wire::in_group({group_, id_, to, payload});
     const NodeId server = lock::server_of(group_, to);
-    if (payload.size() <= wire::message_bytes_max(level)) {
+    if (payload.size() <= wire::kMessageBytesMax) {
       const auto type = group_ ? wire::FrameType::group : wire::FrameType::peer;
       step_.frames.push_back({server, wire::encode_frame(type, payload, level, tuning_.fragment_bytes)});
     } else if (too_large_for_.insert(server).second) {
-      step_.effects.notes.push_back(
-          node::MessageTooLarge{server, payload.size(), wire::message_bytes_max(level)});
+      step_.effects.notes.push_back(node::MessageTooLarge{server, payload.size(), wire::kMessageBytesMax});
     }
   }
 }

@@ -5,13 +5,6 @@
 namespace host {
 namespace {
 
-// A snapshot's header holds each range about twice. Below level 3 the header must fit one frame, because a
-// server of 0.2.0 may have to send it.
-std::uint64_t directory_bytes_max(const RoutedCall& call) {
-  const auto bytes = call.groups().tuning().directory_bytes;
-  return call.level() >= base::kLevelThird ? bytes : std::min<std::uint64_t>(bytes, 3u << 20);
-}
-
 // Returns the later names of the request that the same group has. A pool needs only the names up to its first
 // free ones, so it takes few at first and eight times as many with each retry.
 std::vector<std::string> further_names(const RoutedCall& call, const std::string& missing) {
@@ -33,19 +26,18 @@ std::vector<std::string> further_names(const RoutedCall& call, const std::string
 
 void submit_for_refusal(RoutedCall& call, GroupId group) {
   auto& command = base::get<lock::Sequenced>(base::get<lock::Command>(call.request()));
-  // The flag had no effect, so the group runs level 2.
-  if (std::exchange(command.refuse_if_apart, true)) return call.reply(lock::LeadershipLost{});
+  command.refuse_if_apart = true;
   call.submit(group);
 }
 
 void colocate(RoutedCall& call, GroupId group, const lock::Elsewhere& missing) {
   if (lock::command_in<lock::Sequenced>(call.request())->refuse_if_apart ||
-      call.groups().map().directory.bytes() >= directory_bytes_max(call))
+      call.groups().map().directory.bytes() >= call.groups().tuning().directory_bytes)
     return submit_for_refusal(call, group);
   const GroupId listed = call.owner_of(missing.name);
   lock::MoveNames move{lock::only(missing.name), group, server_identity()};
-  if (call.level() >= base::kLevelThird && listed != group) move.also = further_names(call, missing.name);
-  call.move(std::move(move), {listed == group ? missing.group : listed},
+  if (listed != group) move.also = further_names(call, missing.name);
+  call.move(std::move(move), listed == group ? missing.group : listed,
             [&call, group](const lock::Reply& reply) {
               const auto* refused = base::get_if<lock::Refused>(&reply);
               const bool is_final = refused != nullptr && refused->code != lock::Code::cluster_level_too_low;

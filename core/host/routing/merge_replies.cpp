@@ -101,12 +101,6 @@ lock::AuditTrail merge_audit_trails(const GroupReplies& replies, bool oldest_fir
   all.more =
       truncate(all.entries, tuning, [&](const auto& entry) { return end && precedes(*end, entry.number); }) ||
       end;
-  if (!oldest_first || all.entries.empty()) return all;
-  for (const auto& [group, reply] : replies) {
-    for (const auto& entry : base::get<lock::AuditTrail>(reply).entries) {
-      if (entry.number <= all.entries.back().number) all.positions[group] = entry.number;
-    }
-  }
   return all;
 }
 

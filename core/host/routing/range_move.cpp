@@ -35,13 +35,12 @@ void continue_move(const std::shared_ptr<RangeMove>& state) {
 
 }  // namespace
 
-void move_names(CallTable& calls, lock::MoveNames move, const std::set<GroupId>& from, MoveSources sources,
-                Then then) {
+void move_names(CallTable& calls, lock::MoveNames move, GroupId from, MoveSources sources, Then then) {
   continue_move(std::make_shared<RangeMove>(
-      RangeMove{calls, std::move(move), sources, std::move(then), from, {from.rbegin(), from.rend()}}));
+      RangeMove{calls, std::move(move), sources, std::move(then), {from}, {from}}));
 }
 
-lock::Announce announcement_of(const lock::MoveNames& move, std::optional<GroupId> from) {
+lock::Announce announcement_of(const lock::MoveNames& move, GroupId from) {
   return {move.to, lock::describe_move(move.names, from, move.to)};
 }
 

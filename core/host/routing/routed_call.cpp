@@ -20,7 +20,7 @@ void RoutedCall::side_request(GroupId group, lock::Request request, const lock::
   calls_.request(group, std::move(request), by, CallTable::while_open(call_, std::move(then)));
 }
 
-void RoutedCall::move(lock::MoveNames move, const std::set<GroupId>& from, Then then) {
+void RoutedCall::move(lock::MoveNames move, GroupId from, Then then) {
   move_names(calls_, std::move(move), from, MoveSources::follow_exports,
              CallTable::while_open(call_, std::move(then)));
 }

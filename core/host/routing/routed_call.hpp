@@ -16,14 +16,12 @@ class RoutedCall {
   lock::Request& request() const { return call_.request; }
   const wire::ClientRequest& message() const { return call_; }
   const lock::Identity& by() const { return call_.by; }
-  const CallTable::Calls& calls_of_connection() const { return calls_.calls_of(call_.connection); }
 
   const LocalGroups& groups() const { return groups_; }
   GroupId owner_of(const std::string& name) const { return groups_.map().directory.at(name); }
   // Returns the first group if the session's group no longer exists or never did.
   GroupId owner_of(lock::SessionId session) const;
   bool is_removed(GroupId group) const;
-  base::Level level() const { return groups_.first().machine().level(); }
 
   // The replies go to the call's handler.
   void submit(GroupId group, bool may_forward = true) {
@@ -35,7 +33,7 @@ class RoutedCall {
   void cancel_requests() { calls_.cancel_requests(call_); }
   // These do auxiliary work, which continues when the call ends; `then` is dropped in that case.
   void side_request(GroupId group, lock::Request request, const lock::Identity& by, Then then);
-  void move(lock::MoveNames move, const std::set<GroupId>& from, Then then);
+  void move(lock::MoveNames move, GroupId from, Then then);
 
   // Counts a retry. If none is left, it ends the call with LeadershipLost and returns false.
   bool retry();

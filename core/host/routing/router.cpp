@@ -3,9 +3,7 @@
 #include <algorithm>
 #include <utility>
 
-#include "core/api/split_points.hpp"
 #include "core/host/routing/colocation.hpp"
-#include "core/host/routing/legacy_clients.hpp"
 #include "core/host/routing/range_move.hpp"
 #include "core/host/routing/routed_call.hpp"
 
@@ -37,6 +35,14 @@ bool has_unknown_position(const LocalGroups& groups, const lock::Request& reques
   return watch != nullptr && std::ranges::any_of(watch->positions, [&](const auto& position) {
            return !groups.knows(position.first) || lock::group_at(position.second) != position.first;
          });
+}
+
+// Only the name of a lock tells which group has the request that a Cancel or a Leave refers to.
+bool lacks_lock_name(const lock::Request& request) {
+  const auto* command = lock::command_in<lock::Sequenced>(request);
+  return command != nullptr && lock::name_in(request).empty() &&
+         (base::holds_alternative<lock::Cancel>(command->operation) ||
+          base::holds_alternative<lock::Leave>(command->operation));
 }
 
 bool is_backup_of_unknown_group(const LocalGroups& groups, const lock::Request& request) {
@@ -73,7 +79,7 @@ void Router::route() {
     scatter_gather_.emplace(call_);
     return cannot_resume ? scatter_gather_->restart() : scatter_gather_->start();
   }
-  if (lacks_lock_name(request)) return submit_with_lock_name(call_);
+  if (lacks_lock_name(request)) return call_.reply(refusal(lock::Code::name_empty));
   call_.submit(choose_group());
 }
 
@@ -92,22 +98,14 @@ GroupId Router::choose_group() const {
 
 // The operation is first written to the audit trail of the first group, which knows which groups exist.
 void Router::run_group_operation() {
-  const auto& admin = base::get<lock::Admin>(call_.request());
-  const auto* move = base::get_if<lock::MoveNames>(&admin);
-  const auto* transfer = base::get_if<lock::TransferLeadership>(&admin);
-  if (move != nullptr && call_.level() >= base::kLevelThird) return call_.submit(GroupId(0));
-  if (const auto movable = move != nullptr ? lock::check_movable(move->names, call_.level()) : base::Done{};
-      !movable)
-    return call_.reply(movable.failure());
-  const auto on_announced = [this, move, transfer](lock::Reply reply) {
-    if (!base::holds_alternative<lock::MapChanged>(reply)) return call_.reply(std::move(reply));
-    if (move == nullptr) return call_.submit(transfer->group);
-    call_.move({move->names, move->to, call_.by()}, call_.groups().map().directory.groups_of(move->names),
-               [this](lock::Reply moved) { call_.reply(std::move(moved)); });
-  };
-  const auto announcement =
-      move != nullptr ? announcement_of(*move, std::nullopt) : announcement_of(*transfer);
-  call_.side_request(GroupId(0), lock::Admin(lock::ChangeMap{announcement}), call_.by(), on_announced);
+  const auto* transfer = lock::admin_in<lock::TransferLeadership>(call_.request());
+  if (transfer == nullptr) return call_.submit(GroupId(0));
+  call_.side_request(GroupId(0), lock::Admin(lock::ChangeMap{announcement_of(*transfer)}), call_.by(),
+                     [this, transfer](lock::Reply reply) {
+                       if (!base::holds_alternative<lock::MapChanged>(reply))
+                         return call_.reply(std::move(reply));
+                       call_.submit(transfer->group);
+                     });
 }
 
 void Router::on_reply(const ReplySource& source, lock::Reply reply) {

@@ -102,7 +102,7 @@ void ScatterGather::submit_to(GroupId group) {
   if (const auto* watch = lock::query_in<lock::Watch>(call_.request()))
     return submit(lock::Watch{watch->name, watch->since, own(watch->positions), true, watch->for_pub_sub});
   if (const auto* audit = base::get_if<lock::GetAudit>(&query()))
-    return submit(lock::GetAudit{audit->name, audit->before, audit->after, own(audit->positions)});
+    return submit(lock::GetAudit{audit->name, audit->before, audit->after});
   call_.submit(group);
 }
 
@@ -179,11 +179,6 @@ void ScatterGather::finish_audit(const lock::GetAudit& audit) {
   for (const auto& [group, reply] : attempt_.replies) {
     if (base::get<lock::AuditTrail>(reply).floor.value_or(highest) < highest) behind.push_back(group);
   }
-  // With floors, one number is enough to resume. It also stays valid when a group is removed.
-  const auto has_floor = [](const auto& one) {
-    return base::get<lock::AuditTrail>(one.second).floor.has_value();
-  };
-  if (std::ranges::all_of(attempt_.replies, has_floor)) trail.positions.clear();
   const bool is_of_one_name = !audit.name.empty();
   if (behind.empty() || (is_of_one_name && audit.before != 0)) return call_.reply(std::move(trail));
   has_later_entries_ = trail.more;

@@ -219,7 +219,7 @@ AdminQueue::Outcome AdminQueue::handle(Pending& pending, const lock::AddMember& 
   if (request.replaces && !context_.has_stable_members()) return std::nullopt;
   const auto same = std::ranges::find(current.members, request.incarnation, &raft::Member::incarnation);
   if (same != current.members.end()) {
-    // This is no retry: an older version has sent the incarnation of a copied directory.
+    // This is no retry: the incarnation is that of a copied directory.
     if (current.is_voter(same->id) && same->address != request.address)
       return refusal(lock::Code::address_of_lost_member, same->id, same->address);
     if (raft.log().configuration_index() > raft.commit()) return std::nullopt;
@@ -407,7 +407,6 @@ AdminQueue::Outcome AdminQueue::handle(Pending& pending, const lock::AddGroup& r
   return propose(pending, std::move(command));
 }
 
-// Below level 3, the server that has received the request drives the move (host/routing/range_move.hpp).
 AdminQueue::Outcome AdminQueue::handle(Pending& pending, const lock::MoveNames& request) {
   return propose(pending, lock::ChangeMap{lock::StartMove{request.names, request.to}});
 }

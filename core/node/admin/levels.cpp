@@ -43,7 +43,7 @@ void Levels::adopt_name_if_agreed() {
   const auto& name = context_.config().cluster_name;
   const auto& current = context_.raft().configuration();
   if (name.empty() || name == current.name || context_.config().group) return;
-  if (current.level < base::kLevelFourth || !context_.has_stable_members() || !is_name_agreed()) return;
+  if (current.level < base::kLevelBaseline || !context_.has_stable_members() || !is_name_agreed()) return;
   raft::Change change;
   change.name = name;
   (void)context_.raft().change(context_.now(), change).ok();

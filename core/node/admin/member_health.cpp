@@ -35,13 +35,8 @@ bool is_caught_up(const Context& context, const raft::Member& member) {
   const auto& progress = peer->second;
   const auto& tuning = context.config().raft.tuning;
   if (!progress.has_answered() || context.now() - progress.heard() >= tuning.election_max) return false;
-  if (progress.is_catching_up() || progress.has_lost_entries() ||
-      base::holds_alternative<raft::Installing>(progress.stage()))
-    return false;
-  if (raft.known_level(member.id) >= base::kLevelThird) return true;
-  // An older program does not report its state.
-  return !member.promote && progress.match() &&
-         progress.match().value + tuning.append_entries_max >= raft.commit().value;
+  return !progress.is_catching_up() && !progress.has_lost_entries() &&
+         !base::holds_alternative<raft::Installing>(progress.stage());
 }
 
 std::optional<std::uint32_t> can_lose(const Context& context) {

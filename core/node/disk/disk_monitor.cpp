@@ -22,7 +22,7 @@ void DiskMonitor::check_space(std::uint64_t bytes_needed) {
     context_.note(DisksFull{noted_full_});
   }
   const auto level = raft.configuration().level;
-  const bool decides = level > base::kLevelFirst && raft.is_leader();
+  const bool decides = level >= base::kLevelBaseline && raft.is_leader();
   blocking_ = decides ? find_blocking_members() : applied_full;
   if (is_full_ && raft.takes_proposals()) leave_full_disk();
   if (!decides || !raft.takes_proposals() || !raft.commit_is_current() || blocking_ == applied_full) return;

@@ -24,18 +24,10 @@ std::vector<lock::MoveView> moves_of(const lock::Machine& machine) {
     const char* phase = transfer.can_abort()          ? "copying"
                         : transfer.phase == switching ? "switching"
                                                       : "cleaning";
-    // Level 3 counts no steps, but its last message shows those that send one.
+    // A move that began at level 3 has counted no steps, but its last message shows those that sent one.
     moves.push_back({id, {}, {}, {}, phase, transfer.copied, transfer.steps + transfer.last_message});
   }
   return moves;
-}
-
-// The level is raised only when every member is connected. Before that, only the current term tells.
-bool has_started(const raft::Raft& raft, NodeId id) {
-  if (raft.configuration().level > base::kLevelFirst || id == raft.leader() || id == raft.vote()) return true;
-  const auto* leader = base::get_if<raft::Leader>(&raft.role());
-  if (leader == nullptr || !leader->peers.contains(id)) return false;
-  return leader->peers.at(id).has_answered() || leader->peers.at(id).match();
 }
 
 }  // namespace
@@ -90,7 +82,7 @@ lock::Listing listing_of(const Context& context, const lock::Identity& by, const
 lock::Keys keys_of(const Context& context, const lock::Identity& by, const lock::GetKeys& query) {
   const auto& machine = context.machine();
   auto found = machine.keys(query, context.read_time());
-  if (machine.level() >= base::kLevelThird) found.revision = machine.counters().revision;
+  found.revision = machine.counters().revision;
   std::size_t bytes = 0;
   for (const auto& view : found.keys) bytes += view.key.size() + view.value.size();
   for (const auto& key : query.also) {
@@ -145,10 +137,7 @@ lock::Health health_of(const Context& context) {
                       raft.log().last_index().value,
                       {},
                       {}};
-  for (const auto& member : raft.configuration().members) {
-    health.members.push_back(member.address);
-    if (has_started(raft, member.id)) health.started.push_back(member.address);
-  }
+  for (const auto& member : raft.configuration().members) health.members.push_back(member.address);
   health.level = context.machine().level();
   health.process = context.config().process;
   health.list_differences = context.list_findings().differences;

@@ -134,13 +134,7 @@ void Reads::serve(const Read& read, bool is_confirmed) {
   base::visit(
       base::Overload{[&](const lock::GetStatus& q) { reply(status_of(context_, read.by, q)); },
                      [&](const lock::WaitStatus& q) { blocking_.add(read.ticket, read.by, q); },
-                     [&](const lock::List& q) {
-                       // An empty list would suggest that no job is late.
-                       if (q.only > lock::NameKind::locks && machine.level() < base::kLevelThird)
-                         return reply(
-                             refusal(lock::Code::cluster_level_too_low, base::kLevelThird, machine.level()));
-                       reply(listing_of(context_, read.by, q));
-                     },
+                     [&](const lock::List& q) { reply(listing_of(context_, read.by, q)); },
                      [&](const lock::CheckHold& q) {
                        const auto left = machine.hold_left(q.name, q.token, now);
                        left ? reply(lock::HoldStands{*left}) : reply(lock::NotHeld{});
@@ -155,7 +149,6 @@ void Reads::serve(const Read& read, bool is_confirmed) {
                      [&](const lock::GetGroups& q) {
                        reply(q.only_leaders ? lock::leaders_of(groups_of(context_)) : groups_of(context_));
                      },
-                     [&](const lock::FindRequest& q) { reply(machine.find_request(q)); },
                      [&](const lock::GetBackup& q) { reply(backups_.read(q)); },
                      [&](const lock::Watch& q) { blocking_.add(read.ticket, read.by, q, is_confirmed); },
                      [&](const lock::GetKeys& q) { reply(keys_of(context_, read.by, q)); },

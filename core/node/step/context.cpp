@@ -5,10 +5,19 @@
 #include "core/api/memory.hpp"
 
 namespace node {
+namespace {
+
+raft::Config raft_config_of(const Config& config) {
+  auto raft = config.raft;
+  raft.level_min = config.level_min;
+  return raft;
+}
+
+}  // namespace
 
 Context::Context(Config config, raft::Recovered log, lock::Machine machine, Instant now)
     : config_(std::move(config)),
-      raft_(config_.raft, std::move(log), now),
+      raft_(raft_config_of(config_), std::move(log), now),
       machine_(std::move(machine)),
       applied_(raft_.log().snapshot().at.index) {}
 
@@ -20,7 +29,7 @@ void Context::begin_step(Instant now) {
 
 base::LogTime Context::read_time() const {
   if (raft_.is_leader()) return raft_.log_time();
-  // A leader of 0.1.0 does not report its clock. This estimate errs by the time that an entry takes to
+  // This estimate serves until a leader has reported its clock. It errs by the time that an entry takes to
   // arrive.
   const auto since = std::chrono::floor<std::chrono::milliseconds>(now_ - last_stamp_seen_);
   const auto estimate = last_stamp_ + std::max(since, std::chrono::milliseconds(0));

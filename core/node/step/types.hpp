@@ -46,6 +46,8 @@ struct Config {
   base::ClusterId cluster;
   // The highest level that this program supports. A simulated older release has a lower one.
   base::Level newest_level = base::kLevelNewest;
+  // This replaces raft::Config::level_min. The simulator lowers it to write the log of an old release.
+  base::Level level_min = base::kLevelBaseline;
   // While this server is a member, only an operator raises the cluster's level.
   bool holds_level = false;
   // In every group but the first, `raft.self` is a replica number, and Raft is quiescent while it is idle.
@@ -61,7 +63,7 @@ struct Config {
 
 // What a peer reports about its program.
 struct Announcement {
-  base::Level newest = base::kLevelFirst;
+  base::Level newest = base::kLevelBaseline;
   bool holds_level = false;
   std::string version;
   std::string cluster_name = {};  // See Config.
@@ -173,7 +175,7 @@ struct PeerTooOld {
   base::Level knows;
   base::Level needed;
 };
-// A log entry or a snapshot chunk is larger than that server's program reads, and is not sent.
+// A log entry or a snapshot chunk is larger than a server reads, and is not sent.
 struct MessageTooLarge {
   NodeId server;
   std::uint64_t bytes = 0;

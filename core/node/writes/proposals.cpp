@@ -13,7 +13,7 @@ namespace node {
 namespace {
 
 // A leader rejects these commands before it proposes them, because the state machine cannot: a move that is
-// too large to send, a message that is in the log already, and what level 2 would apply wrongly.
+// too large to send, and a message that is in the log already.
 
 // Returns a refusal if the previewed step of a move, which may be null, would carry more than `bytes_max`.
 std::optional<lock::Refused> refuse_oversized(const std::shared_ptr<const lock::GroupMessage>& message,
@@ -32,24 +32,6 @@ std::optional<lock::MessagesReceived> reply_to_repeat(const lock::Machine& appli
   if (last == received.end() || messages.first + messages.messages.size() > last->second + 1)
     return std::nullopt;
   return lock::MessagesReceived{last->second};
-}
-
-bool is_transaction(const lock::Command& command) {
-  const auto* request = base::get_if<lock::Sequenced>(&command);
-  return request != nullptr && base::holds_alternative<lock::Transaction>(request->operation);
-}
-
-// Level 2 applies a transaction in the group of its first key, whichever group owns the others. So its leader
-// starts no move of keys, and proposes no transaction on keys that an earlier move has left in two groups.
-// Returns the reply in place of such a proposal. Requires that all entries of earlier terms are applied.
-std::optional<lock::Reply> guard_level_2(const lock::Machine& applied, const lock::Command& command) {
-  if (is_transaction(command))
-    return applied.shards().find_unowned(base::get<lock::Sequenced>(command).operation, applied.level());
-  const auto* move = base::get_if<lock::MoveNames>(&command);
-  if (move == nullptr || move->to == applied.group()) return std::nullopt;
-  const auto is_moved = [&](const lock::KeyRange& keys) { return lock::overlap(keys, move->names); };
-  if (std::ranges::none_of(applied.shards().owned(lock::key_scope()), is_moved)) return std::nullopt;
-  return refusal(lock::Code::key_move_needs_level);
 }
 
 static_assert(Tuning{}.entry_bytes < wire::kClientPayloadBytesMax);
@@ -118,12 +100,6 @@ void Proposals::withdraw_disconnected() {
   }
 }
 
-// A simulated 0.2.0, whose newest level is 2, has no guard.
-bool Proposals::guards_level_2() const {
-  return context_.raft().configuration().level == base::kLevelSecond &&
-         context_.config().newest_level > base::kLevelSecond;
-}
-
 bool Proposals::joins_busy_lock(const lock::Command& command) const {
   const auto* request = base::get_if<lock::Sequenced>(&command);
   const auto* acquire = request ? base::get_if<lock::Acquire>(&request->operation) : nullptr;
@@ -148,14 +124,9 @@ bool Proposals::must_wait() const {
   if (raft.writes_under_way() > 0 && raft.commit() < log.last_index()) return true;
   // In the remaining cases admit() needs a state that is not applied yet.
   if (applied >= log.last_index()) return false;
-  const auto has = [&](auto predicate) {
-    return std::ranges::any_of(batch_.requests, predicate, &Slot::command);
-  };
-  // An earlier leader may have moved keys.
-  if (guards_level_2() && log.term_at(applied) != raft.term() && has(is_transaction)) return true;
   if (!batch_.has_shard_commands) return false;
   // A move is previewed on the state that it will meet.
-  if (has(is_move)) return true;
+  if (std::ranges::any_of(batch_.requests, is_move, &Slot::command)) return true;
   // Messages of other groups may be copies of a large entry.
   for (auto at = applied.next(); at <= log.last_index(); at = at.next()) {
     const auto* command = base::get_if<raft::Command>(&log.at(at).payload);
@@ -213,9 +184,9 @@ bool Proposals::admit(const SlotPtr& slot, bool is_sharded) {
   }
   if (!is_sharded) return true;
   const auto& machine = context_.machine();
-  auto reply = guards_level_2() ? guard_level_2(machine, command) : std::nullopt;
-  if (request != nullptr && !reply) reply = pacer_.admit(context_.now(), machine, *request);
-  if (const auto* move = base::get_if<lock::MoveNames>(&command); move != nullptr && !reply)
+  std::optional<lock::Reply> reply;
+  if (request != nullptr) reply = pacer_.admit(context_.now(), machine, *request);
+  if (const auto* move = base::get_if<lock::MoveNames>(&command))
     reply = refuse_oversized(machine.preview(*move), context_.tuning().move_message_bytes);
   if (auto* step = base::get_if<lock::ContinueMove>(&command))
     step->failure = refuse_oversized(machine.preview(*step), context_.tuning().move_message_bytes);

@@ -72,7 +72,6 @@ class Proposals {
   void withdraw_disconnected();
   bool joins_busy_lock(const lock::Command& command) const;
   bool must_wait() const;
-  bool guards_level_2() const;
   void append_batch();
   // Returns false if the command must not be appended. It then gets its reply now, or after a read.
   bool admit(const SlotPtr& slot, bool is_sharded);

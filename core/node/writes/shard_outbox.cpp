@@ -19,13 +19,13 @@ bool exports_names(const lock::GroupMessage& message) {
 }
 
 // The state machine replaces rules that wait behind others (state/shards/rules_broadcast.cpp).
-bool may_be_replaced(const lock::Machine& machine, const lock::Outbox& outbox, std::size_t at) {
+bool may_be_replaced(const lock::Outbox& outbox, std::size_t at) {
   const auto first = outbox.waiting.begin();
-  return machine.level() >= base::kLevelThird && lock::carries_rules(outbox.waiting[at]) &&
+  return lock::carries_rules(outbox.waiting[at]) &&
          std::any_of(first, first + static_cast<std::ptrdiff_t>(at), lock::carries_rules);
 }
 
-// No message has the number 0, so the receiver only replies how many it has. 0.2.0 needs one in the list.
+// No message has the number 0, so the receiver only replies how many it has.
 lock::ReceiveMessages probe(base::GroupId from) {
   return {
       from, 0, {std::make_shared<const lock::GroupMessage>(lock::GroupMessage{lock::RemoteSessionEnded{}})}};
@@ -79,7 +79,7 @@ void ShardOutbox::send() {
     lock::ReceiveMessages request{placement.self, destination.delivered + 1, {}};
     std::size_t bytes = 0;
     for (auto at = destination.delivered - acknowledged; at < outbox.waiting.size(); ++at) {
-      if (may_be_replaced(context_.machine(), outbox, at)) break;
+      if (may_be_replaced(outbox, at)) break;
       bytes += lock::encoded_size(*outbox.waiting[at]);
       if (bytes > context_.tuning().delivery_bytes && !request.messages.empty()) break;
       request.messages.push_back(outbox.waiting[at]);

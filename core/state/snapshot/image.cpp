@@ -4,7 +4,6 @@
 #include <utility>
 
 #include "core/base/check.hpp"
-#include "core/state/legacy/lower_rows.hpp"
 #include "core/state/snapshot/message_codec.hpp"
 #include "core/state/types/group_message.hpp"
 #include "core/wire/archive.hpp"
@@ -95,18 +94,15 @@ class Packer {
   void confirm_in_backup(HoldEntries& entries) const {
     for (HoldEntry& entry : entries) entry.is_provisional = entry.is_provisional && !is_backup_;
   }
-  AuditRecord image_of(const Audit::Entry& entry) const {
-    return legacy::lowered(*entry.record, Rules::at(level_));
-  }
+  static const AuditRecord& image_of(const Audit::Entry& entry) { return *entry.record; }
   Block image_of(Block block) const {
     confirm_in_backup(block.entries);
     return block;
   }
   Hold image_of(Hold hold) const {
     confirm_in_backup(hold.entries);
-    return legacy::lowered(std::move(hold), Rules::at(level_));
+    return hold;
   }
-  Session image_of(const Session& session) const { return legacy::lowered(session, Rules::at(level_)); }
 
   base::Level level_;
   std::size_t bytes_max_;
@@ -130,9 +126,8 @@ std::optional<typename Map::const_iterator> place_of(const Map& map, Kind kind, 
 
 }  // namespace
 
-Image Image::of_backup(Machine frozen, base::Level level_max) {
+Image Image::of_backup(Machine frozen) {
   Image image(std::move(frozen));
-  image.level_ = std::min(image.level_, level_max);
   image.is_backup_ = true;
   return image;
 }
@@ -156,8 +151,8 @@ Rebuild::Head Image::head() const {
 ImagePiece Image::piece(const std::string& from, std::size_t bytes_max) const {
   const auto first = from.empty() ? Kind::head : static_cast<Kind>(from.front());
   if (first > Kind::member || (!from.empty() && first <= Kind::head)) return {};
-  Packer packer(level_, bytes_max, is_backup_);
-  if (from.empty()) packer.add(Kind::head, format_of(level_), head());
+  Packer packer(machine_.level(), bytes_max, is_backup_);
+  if (from.empty()) packer.add(Kind::head, format_of(machine_.level()), head());
   bool is_known = true;
   // Whether the piece may go on with the next kind.
   const auto add = [&](Kind kind, const auto& map) {
@@ -174,8 +169,7 @@ ImagePiece Image::piece(const std::string& from, std::size_t bytes_max) const {
   const bool all = add(Kind::session, machine_.sessions()) && add(Kind::hold, machine_.holds()) &&
                    add(Kind::block, machine_.blocks()) && add(Kind::record, machine_.records()) &&
                    add(Kind::audit, machine_.audit().entries()) && add(Kind::key, machine_.keys()) &&
-                   (!Rules::at(level_).has_jobs_and_pools ||
-                    (add(Kind::job, machine_.jobs()) && add(Kind::member, machine_.pool_members())));
+                   add(Kind::job, machine_.jobs()) && add(Kind::member, machine_.pool_members());
   if (!is_known) return {};
   CHECK(all == packer.next.empty());
   return {std::move(packer.bytes), std::move(packer.next)};

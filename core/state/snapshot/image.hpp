@@ -45,10 +45,9 @@ struct ImagePiece {
 class Image {
  public:
   // Takes a copy of the machine, which costs next to nothing and goes on being changed.
-  explicit Image(Machine frozen) : machine_(std::move(frozen)), level_(machine_.level()) {}
-  // A backup has neither the messages for other groups nor the copies of moves. It is written in the format
-  // of `level_max` if the machine's level is higher.
-  static Image of_backup(Machine frozen, base::Level level_max);
+  explicit Image(Machine frozen) : machine_(std::move(frozen)) {}
+  // A backup has neither the messages for other groups nor the copies of moves.
+  static Image of_backup(Machine frozen);
 
   // Whole elements, as many as fit into `bytes_max` and at least one. `from` is empty, or the `next` of the
   // piece before; anything else gives a piece that no reader takes. The same state gives the same pieces on
@@ -65,7 +64,6 @@ class Image {
   Rebuild::Head head() const;
 
   Machine machine_;
-  base::Level level_;
   bool is_backup_ = false;
 };
 

@@ -1,5 +1,9 @@
-// What each feature level means for the state machine. This is the only place where core/state compares
-// levels.
+// The switches of the levels up to the baseline have one purpose: a stored log replays as it did when it was
+// written. No server adds a command below the baseline, and no other code may rely on them. Removing a switch
+// changes holders or tokens in old logs, and a converter could not know which of their entries were
+// committed.
+//
+// This is the only place where core/state compares levels.
 #pragma once
 
 #include <algorithm>

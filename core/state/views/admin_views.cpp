@@ -9,9 +9,7 @@ namespace {
 std::vector<std::uint64_t> audit_numbers(const State& state, const GetAudit& query) {
   const std::size_t max = state.head.limits.listed + 1;
   const std::uint64_t end = query.before == 0 ? state.head.last.audit + 1 : query.before;
-  auto after = query.after;
-  if (const auto at = query.positions.find(state.shards.group()); at != query.positions.end())
-    after = at->second;
+  const auto& after = query.after;
   if (after >= state.head.last.audit) return {};
   const std::uint64_t begin = after ? *after + 1 : 0;
   std::vector<std::uint64_t> numbers;
@@ -88,36 +86,6 @@ PolicyView view_policy(const State& state, const Identity& by, LogTime now) {
       view.quotas.emplace(names, PolicyView::Used{quota, usage});
   }
   return view;
-}
-
-RequestFound locate_request(const State& state, const FindRequest& query) {
-  RequestFound found;
-  const Session* session = state.sessions.find(query.session);
-  if (session == nullptr) return found;
-  if (const auto waiting = session->waiting.find(query.sequence); waiting != session->waiting.end()) {
-    found.name = waiting->second.first_name();
-  } else if (const auto entry = session->entries.find(query.sequence); entry != session->entries.end()) {
-    found.name = state.locks.holds().at(entry->second).locks.front().name;
-  } else if (const auto about = session->about.find(query.sequence); about != session->about.end()) {
-    // A request for any of several names is filed under the first, but its hold moves with the granted one.
-    const auto outcome = session->outcomes.find(query.sequence);
-    const auto* granted =
-        outcome == session->outcomes.end() ? nullptr : base::get_if<Granted>(&outcome->second);
-    found.name = granted != nullptr && !granted->names.empty() ? granted->names.front() : about->second;
-  }
-  // The release of a broken hold must reach the group that blocks its names.
-  const auto is_requested = [&](const HoldEntry& entry) {
-    return entry.session == query.session && entry.acquire == query.sequence && !entry.detached;
-  };
-  for (const auto& [token, block] : state.locks.blocks()) {
-    if (std::ranges::any_of(block.entries, is_requested)) found.name = block.names.front();
-  }
-  for (const SessionRegistration& registration : session->registrations) {
-    if (registration.is_inactive) continue;
-    found.visited.push_back(registration.to);
-    if (state.shards.in_transit(registration.to)) found.is_in_transit = true;
-  }
-  return found;
 }
 
 }  // namespace lock

@@ -8,6 +8,5 @@ namespace lock {
 AuditTrail view_audit(const State& state, const GetAudit& query, LogTime now);
 // Only an administrator of the cluster sees the rules and keys of other accounts.
 PolicyView view_policy(const State& state, const Identity& by, LogTime now);
-RequestFound locate_request(const State& state, const FindRequest& query);
 
 }  // namespace lock

@@ -17,7 +17,7 @@ struct PeerHello {
   base::NodeId from;
   base::NodeId to;
   std::string address;  // the caller's; replies go there if the receiver does not know it as a member
-  // Proves which member the caller is, from whatever address it calls. Version 0.1.0 sends none, which is 0.
+  // Proves which member the caller is, from whatever address it calls. It is 0 without TLS.
   std::uint64_t incarnation = 0;
   bool operator==(const PeerHello&) const = default;
   FIELDS(cluster, from, to, address, SINCE(2, incarnation));

@@ -23,7 +23,7 @@ std::string encode_reply(const ServerReply& reply, base::Level level) {
   // A relay message adds a few numbers to the reply.
   constexpr std::size_t kRelayBytes = 1'024;
   auto bytes = encode(reply, level);
-  if (bytes.size() + kRelayBytes <= message_bytes_max(level)) return bytes;
+  if (bytes.size() + kRelayBytes <= kMessageBytesMax) return bytes;
   return encode(ServerReply{reply.call, refusal(lock::Code::reply_too_large)}, level);
 }
 

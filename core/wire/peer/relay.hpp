@@ -59,11 +59,8 @@ struct RelayMessage {
   FIELDS(run, what);
 };
 
-// The level that introduced forwarding. No request is forwarded to a server that does not know it.
-constexpr base::Level kRelaysSince(2);
-
-// Encodes a refusal in place of a reply that would not fit a relay message of that level: the ranges that
-// groups report have no limit.
+// Encodes a refusal in place of a reply that would not fit a relay message: the ranges that groups report
+// have no limit.
 std::string encode_reply(const ServerReply& reply, base::Level level);
 std::string encode(const RelayMessage& m);
 base::Result<RelayMessage> decode_relay(std::string_view bytes);

@@ -414,7 +414,7 @@ void Generator::fill(lock::CheckHold& request) {
 }
 
 void Generator::fill(lock::GetAudit& request) {
-  auto& [name, before, after, positions, accepts_part] = request;
+  [[maybe_unused]] auto& [name, before, after, positions, accepts_part] = request;
   accepts_part = percent(30);
   if (memory_.next_audit && percent(50)) return void(request = *memory_.next_audit);
   const auto number = [&] {
@@ -423,7 +423,6 @@ void Generator::fill(lock::GetAudit& request) {
   if (percent(75)) name = draw_name(Use::any);
   if (percent(30)) before = number();
   if (percent(40)) after = number();
-  if (after && percent(Feature::extremes, 20)) positions[kAbsentGroup] = 1;
 }
 
 void Generator::fill(lock::Watch& request) {

@@ -69,7 +69,6 @@ void Memory::on_query(const lock::Query& query, const lock::Reply& reply) {
   if (const auto* trail = base::get_if<lock::AuditTrail>(&reply); trail && !trail->entries.empty()) {
     next_audit = base::get<lock::GetAudit>(query);
     (next_audit->after ? *next_audit->after : next_audit->before) = trail->entries.back().number;
-    for (const auto& [group, position] : trail->positions) next_audit->positions[group] = position;
   }
   if (const auto* chunk = base::get_if<lock::BackupPiece>(&reply); chunk && !chunk->next.empty())
     next_chunk = lock::GetBackup{chunk->source.index, chunk->next, base::get<lock::GetBackup>(query).group};

@@ -69,8 +69,7 @@ Defect check_audit(const lock::GetAudit& request, const lock::AuditTrail& trail)
     const auto& entry = trail.entries[i];
     if (!request.name.empty() && entry.name != request.name) return "has an entry of another name";
     if (request.before != 0 && entry.number >= request.before) return "has an entry at or above `before`";
-    if (request.after && request.positions.empty() && entry.number <= *request.after)
-      return "has an entry at or below `after`";
+    if (request.after && entry.number <= *request.after) return "has an entry at or below `after`";
     if (i == 0) continue;
     const auto previous = trail.entries[i - 1].number;
     if (request.after ? entry.number <= previous : entry.number >= previous)

@@ -45,7 +45,7 @@ class BackupAndRestore : public testing::Test {
   }
   // Backs up a cluster of one server with a record and a held lock.
   std::uint64_t take() {
-    Program lockd(Arguments{"--data", in("old"), "--listen", at(1), "--bootstrap", at(1)});
+    Program lockd(Arguments{"--data", in("old"), "--listen", at(1), "--members", at(1)});
     EXPECT_TRUE(lockd.says("leader of term")) << lockd.output();
     const auto token = acquired(1, "held");
     EXPECT_EQ(ctl(1, "status report --set done --value 42").code, 0);
@@ -190,7 +190,7 @@ TEST_F(BackupAndRestore, ShowsThePipeForACompressedFile) {
 }
 
 TEST_F(BackupAndRestore, ReplacesNoFileByDefaultAndLeavesNoPartialOne) {
-  Program lockd(Arguments{"--data", in("old"), "--listen", at(1), "--bootstrap", at(1)});
+  Program lockd(Arguments{"--data", in("old"), "--listen", at(1), "--members", at(1)});
   ASSERT_TRUE(lockd.says("leader of term")) << lockd.output();
   std::ofstream(in("precious")) << "mine";
   const auto refused = ctl(1, "backup precious");
@@ -211,7 +211,7 @@ TEST_F(BackupAndRestore, ReplacesNoFileByDefaultAndLeavesNoPartialOne) {
 }
 
 TEST_F(BackupAndRestore, WritesIntoPipesAndDescriptorsWithoutReplacingThem) {
-  Program lockd(Arguments{"--data", in("old"), "--listen", at(1), "--bootstrap", at(1)});
+  Program lockd(Arguments{"--data", in("old"), "--listen", at(1), "--members", at(1)});
   ASSERT_TRUE(lockd.says("leader of term")) << lockd.output();
   ASSERT_EQ(sh("mkfifo pipe && ln -s pipe link && ln -s /proc/self/fd/1 stdout").code, 0);
   const auto backup = "lockctl --endpoints " + at(1) + " --output json backup ";
@@ -237,7 +237,7 @@ TEST_F(BackupAndRestore, WritesIntoPipesAndDescriptorsWithoutReplacingThem) {
 }
 
 TEST_F(BackupAndRestore, PrintsTheClusterIdInTheFormThatLockdUses) {
-  Program lockd(Arguments{"--data", in("old"), "--listen", at(1), "--bootstrap", at(1)});
+  Program lockd(Arguments{"--data", in("old"), "--listen", at(1), "--members", at(1)});
   ASSERT_TRUE(lockd.says("leader of term")) << lockd.output();
   const auto summary = nlohmann::json::parse(ctl(1, "--output json backup one.backup").out);
   const std::string hex = summary.value("cluster_hex", "missing"), decimal = summary["cluster"];

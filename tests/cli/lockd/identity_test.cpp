@@ -3,7 +3,6 @@
 #include <fstream>
 
 #include "tests/cli/lockd/listed_servers.hpp"
-#include "tests/cli/released.hpp"
 
 namespace lockd_test {
 namespace {
@@ -70,16 +69,11 @@ TEST_F(ServerIdentity, ClonesGrantNothingNewUntilOnlyOneIsLeft) {
   EXPECT_EQ(ctl_at(1, {"acquire", "-w", "20s", "x"}).code, 0);
 }
 
-TEST_F(ServerIdentity, ASingleServerGrantsNothingBesideAnotherClusterAndTellsAnOldClientWhy) {
+TEST_F(ServerIdentity, ASingleServerGrantsNothingBesideAnotherClusterAndSaysWhy) {
   found_alone(2);
   found_alone(1);
   ASSERT_TRUE(start(1).says("belongs to another cluster"));
-  const auto released = released_programs("0.3.0");
-  if (!released) GTEST_SKIP() << released.error();
-  const auto end = world::Running({released.value() / "lockctl", "--endpoints", at(1), "--timeout", "2s",
-                                   "acquire", "-n", "x"},
-                                  {}, directory_)
-                       .wait();
+  const auto end = ctl_at(1, {"--timeout", "2s", "acquire", "-n", "x"});
   EXPECT_THAT(end.err, HasSubstr("grants nothing new"));
 }
 

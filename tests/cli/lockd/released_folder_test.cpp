@@ -110,17 +110,23 @@ const auto kDataWithBackups = testing::Values(
     ReleasedData{"c2c429b_one", "c2c429b", "one"}, ReleasedData{"c2c429b_groups", "c2c429b", "groups"},
     ReleasedData{"c1d0e16_one", "c1d0e16", "one"}, ReleasedData{"c1d0e16_groups", "c1d0e16", "groups"},
     ReleasedData{"6609a03_one", "6609a03", "one"}, ReleasedData{"6609a03_groups", "6609a03", "groups"},
-    ReleasedData{"a92921a_one", "a92921a", "one"}, ReleasedData{"a92921a_groups", "a92921a", "groups"});
+    ReleasedData{"a92921a_one", "a92921a", "one"}, ReleasedData{"a92921a_groups", "a92921a", "groups"},
+    ReleasedData{"16838aa_one", "16838aa", "one"}, ReleasedData{"16838aa_groups", "16838aa", "groups"});
 const auto kArchivedData = testing::Values(ReleasedData{"c1d0e16_one", "c1d0e16", "one", true, true},
                                            ReleasedData{"c1d0e16_groups", "c1d0e16", "groups", true, true},
                                            ReleasedData{"6609a03_one", "6609a03", "one", true, true},
                                            ReleasedData{"6609a03_groups", "6609a03", "groups", true, true},
                                            ReleasedData{"a92921a_one", "a92921a", "one", true, true},
-                                           ReleasedData{"a92921a_groups", "a92921a", "groups", true, true});
+                                           ReleasedData{"a92921a_groups", "a92921a", "groups", true, true},
+                                           ReleasedData{"16838aa_one", "16838aa", "one", true, true},
+                                           ReleasedData{"16838aa_groups", "16838aa", "groups", true, true});
 INSTANTIATE_TEST_SUITE_P(Later, ReleasedFolder, kDataWithBackups, test_name_of);
 INSTANTIATE_TEST_SUITE_P(Archived, ReleasedFolder, kArchivedData, test_name_of);
 INSTANTIATE_TEST_SUITE_P(First, ReleasedFolder,
-                         testing::Values(ReleasedData{"83c91c0_one", "83c91c0", "one", false}), test_name_of);
+                         testing::Values(ReleasedData{"83c91c0_one", "83c91c0", "one", false},
+                                         ReleasedData{"16838aa_first_level", "16838aa", "first-level",
+                                                      false}),
+                         test_name_of);
 
 using ReleasedBackup = ReleasedFolder;
 

@@ -308,7 +308,6 @@ class World {
             [&](const lock::GetSettings&) -> Maybe { return std::nullopt; },
             [&](const lock::GetPolicy&) -> Maybe { return std::nullopt; },
             [&](const lock::GetGroups&) -> Maybe { return std::nullopt; },
-            [&](const lock::FindRequest&) -> Maybe { return std::nullopt; },
             [&](const lock::GetEntries&) -> Maybe { return std::nullopt; },
             [&](const lock::GetBackup&) -> Maybe { return std::nullopt; },
             [&](const lock::GetKeys& k) -> Maybe { return machine_.keys(k, machine_.stamp()); },

@@ -16,9 +16,9 @@ struct Waiters : testing::Test {
   void serve() {
     for (; served < s.sent.size(); ++served) {
       const Send send = s.sent[served];
-      if (Script::as_operation<lock::Acquire>(send)) s.reply(&send, lock::Queued{"other", {}, 0, is_level_5});
+      if (Script::as_operation<lock::Acquire>(send)) s.reply(&send, lock::Queued{"other"});
       if (Script::as_operation<lock::SetStatus>(send)) s.reply(&send, lock::StatusSet{lock::Revision(1)});
-      if (Script::as_operation<lock::Cancel>(send)) s.reply(&send, lock::Cancelled{});
+      if (cancels && Script::as_operation<lock::Cancel>(send)) s.reply(&send, lock::Cancelled{});
     }
   }
   // Returns the last call.
@@ -35,7 +35,7 @@ struct Waiters : testing::Test {
 
   Script s;
   std::size_t served = 0;
-  bool is_level_5 = true;
+  bool cancels = true;
 };
 
 TEST_F(Waiters, ArePassedByAnyNumberOfRequests) {
@@ -113,45 +113,11 @@ TEST_F(Waiters, BeyondTheLimitAreRefusedAtOnce) {
   EXPECT_EQ(refusal_of(waits.back()), lock::Code::too_many_waits);
 }
 
-TEST_F(Waiters, ThatOldServersCannotPassFailAfterAWhile) {
-  is_level_5 = false;
-  const auto wait = s.operate(acquire());
-  const auto last = write(100);
-  const auto timeout = 2 * config().reply_timeout;
-  EXPECT_EQ(s.last.wake_at, s.now + timeout);
-  s.pass(timeout - 1ms);
-  serve();
-  EXPECT_FALSE(s.outcome(wait));
-  s.pass(1ms);
-  serve();
-  EXPECT_EQ(refusal_of(wait), lock::Code::wait_delays_client);
-  EXPECT_TRUE(s.replied<lock::StatusSet>(last));
-}
-
-TEST_F(Waiters, ThatOldServersCannotPassOnlyDelayFurtherRequestsForLocks) {
-  is_level_5 = false;
-  std::vector<CallId> waits(kOwnWindow + 8);
-  for (std::size_t i = 0; i < waits.size(); ++i) waits[i] = s.operate(acquire(std::to_string(i)));
-  serve();
-  s.pass(2 * config().reply_timeout);
-  serve();
-  for (const auto wait : waits) EXPECT_FALSE(s.outcome(wait));
-}
-
-TEST_F(Waiters, ArePassedIfTheLevelHasRisenSinceTheyWereQueued) {
-  is_level_5 = false;
-  const auto wait = s.operate(acquire());
-  serve();
-  is_level_5 = true;
-  EXPECT_TRUE(s.replied<lock::StatusSet>(write(100)));
-  EXPECT_FALSE(s.outcome(wait));
-}
-
 TEST_F(Waiters, KeepAGrantThatArrivesWhileTheClientCancelsThem) {
-  is_level_5 = false;
-  const auto wait = s.operate(acquire());
+  CallId wait;
+  for (std::size_t i = 0; i <= lock::kPassedWaitersMax; ++i) wait = s.operate(acquire(std::to_string(i)));
+  cancels = false;
   write(100);
-  s.pass(2 * config().reply_timeout);
   s.reply(s.newest_operation<lock::Cancel>(), granted(1, true));
   EXPECT_TRUE(s.replied<lock::Granted>(wait));
   EXPECT_FALSE(s.newest_operation<lock::Leave>());

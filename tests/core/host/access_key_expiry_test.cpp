@@ -69,10 +69,6 @@ struct AccessKeyExpiryAtLevel2 : AccessKeyExpiry {
   AccessKeyExpiryAtLevel2() : AccessKeyExpiry(base::Level(2)) {}
 };
 
-TEST_F(AccessKeyExpiryAtLevel2, SurvivesElectionsInIdleGroups) {
-  expect_expiry_to_survive_elections();
-}
-
 TEST_F(AccessKeyExpiryAtLevel2, ReachesAGroupWhoseClockIsBehindWhenTheLevelRises) {
   cluster.run(8s);
   change_leader(1);

@@ -6,7 +6,7 @@ namespace host {
 namespace {
 
 struct RestoredCluster : RemoteGroup {
-  explicit RestoredCluster(base::Level announced = base::kLevelNewest) : RemoteGroup({}, announced) {
+  RestoredCluster() {
     propose(GroupId(0), lock::Recover{epoch_now(), lock::Millis(0), "restored"});
     add_group();
   }
@@ -43,14 +43,6 @@ TEST_F(RestoredCluster, ChargesNothingForRequestsOfUnknownSessions) {
   for (int i = 0; i < 250; ++i) puts.writes.push_back(put_of(i, "new"));
   for (int i = 0; i < 50; ++i) begin(1, sequenced(lock::SessionId(5), 1, puts));
   EXPECT_THAT(reply_to(1, sequenced(session, 1, puts)), is_a<lock::Committed>());
-}
-
-struct RestoredClusterOfLevel2 : RestoredCluster {
-  RestoredClusterOfLevel2() : RestoredCluster(base::Level(2)) {}
-};
-
-TEST_F(RestoredClusterOfLevel2, StaysBehindTheClock) {
-  EXPECT_GE(flood(), 5 * 1'800u);
 }
 
 TEST_F(RemoteGroup, OfAClusterThatWasNeverRestoredIsNotPaced) {

@@ -112,7 +112,9 @@ TEST_F(HostTest, WakesWhenTheNodeWishesIt) {
   raised.level = base::kLevelNewest;
   raised.members[0].incarnation = world.told.back().members.at(0).incarnation;
   EXPECT_NE(raised.members[0].incarnation, 0u);
-  EXPECT_EQ(world.told, (std::vector{raft::bootstrap(1), raised}));
+  auto first = raised;
+  first.level = base::kLevelBaseline;
+  EXPECT_EQ(world.told, (std::vector{raft::bootstrap(1), first, raised}));
   const auto is_leader = [](const node::Note& note) { return base::holds_alternative<node::BecameLeader>(note); };
   EXPECT_EQ(std::count_if(world.notes.begin(), world.notes.end(), is_leader), 1) << "alone as it is";
 }

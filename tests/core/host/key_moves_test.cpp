@@ -11,8 +11,7 @@ struct KeysOnTheMove : RemoteGroup {
   lock::SessionId session;
   std::uint64_t sequence = 0;
 
-  explicit KeysOnTheMove(TestCluster::Configure configure = {}, base::Level announced = base::kLevelNewest)
-      : RemoteGroup(std::move(configure), announced) {
+  KeysOnTheMove() {
     add_group();
     session = open_near(1, "a");
     EXPECT_THAT(put_keys(session, sequence, kKeys), is_a<lock::Committed>());
@@ -74,45 +73,6 @@ TEST_F(KeysOnTheMove, NoListingAndNoWatchShowsAPartAsTheWhole) {
   EXPECT_THAT(replies_of(2, watch), testing::ElementsAre(is_a<lock::Reset>(), is_a<lock::LeadershipLost>()));
   EXPECT_THAT(reply_to(4, lock::Query(lock::GetKeys{})), is_a<lock::Busy>());
   EXPECT_THAT(reply_to(4, lock::Query(lock::Watch{"kv:", {}})), is_a<lock::LeadershipLost>());
-}
-
-struct KeysAtLevel2 : KeysOnTheMove {
-  KeysAtLevel2() : KeysOnTheMove({}, base::Level(2)) {}
-};
-
-TEST_F(KeysAtLevel2, StayWhereTheyAreUntilEveryGroupHasLevel3) {
-  // The servers of group 1 all know level 3.
-  EXPECT_EQ(machine(1, 1).level(), base::Level(2));
-  const lock::Admin move = lock::MoveNames{{"b", ""}, GroupId(1)};
-  EXPECT_THAT(reply_to(4, move), is_refused_with("needs level 3"));
-  EXPECT_THAT(reply_to(4, lock::Admin(lock::MoveNames{{"b", "c"}, GroupId(1)})), is_a<lock::NamesMoved>());
-  cluster.run(3s);
-  cluster.announce(5, base::kLevelNewest);
-  cluster.run(200ms);
-  EXPECT_EQ(machine(2, 1).level(), base::kLevelNewest);
-  EXPECT_THAT(reply_to(4, move), is_a<lock::NamesMoved>());
-  EXPECT_EQ(machine(1, 1).keys().size(), std::size_t{kKeys});
-}
-
-// Server 1 runs 0.2.0.
-struct KeysMovedByAnOlderLeader : KeysOnTheMove {
-  KeysMovedByAnOlderLeader()
-      : KeysOnTheMove([](node::Config& config) {
-          if (config.raft.self == NodeId(1)) config.newest_level = base::Level(2);
-        }) {}
-};
-
-TEST_F(KeysMovedByAnOlderLeader, AreNotWrittenByANewerOne) {
-  begin_move();
-  for (const GroupId group : {GroupId(0), GroupId(1)})
-    EXPECT_THAT(reply_to(2, lock::Admin(lock::TransferLeadership{NodeId(2), group})),
-                testing::Not(is_a<lock::Refused>()));
-  cluster.run(200ms);
-  ASSERT_TRUE(cluster.at(2).host->replica(GroupId(1))->status().is_leader);
-  EXPECT_THAT(reply_to(4, write_both_ends()), is_a<lock::Busy>());
-  EXPECT_EQ(machine(2, 1).keys().size(), 512u);
-  const lock::Transaction one_key{{}, {}, {put_of(kKeys - 1, "new")}};
-  EXPECT_THAT(reply_to(4, sequenced(session, ++sequence, one_key)), is_a<lock::Busy>());
 }
 
 }  // namespace

@@ -6,11 +6,7 @@ namespace host {
 namespace {
 
 struct LargeState : RemoteGroup {
-  explicit LargeState(base::Level newest_of_3 = base::kLevelNewest)
-      : RemoteGroup([newest_of_3](node::Config& config) {
-          config.snapshots.keep_entries = 1;
-          if (config.raft.self == NodeId(3)) config.newest_level = newest_of_3;
-        }) {
+  LargeState() : RemoteGroup([](node::Config& config) { config.snapshots.keep_entries = 1; }) {
     add_group();
     reply_to(1, lock::Admin(lock::Configure{{{"names_per_request", 256}, {"value_bytes", 500'000}}}));
     session = open_near(1, "z");
@@ -156,28 +152,6 @@ TEST_F(LargeState, NoClientGrowsTheMapPastItsLimit) {
   fill_map(32 << 20);
   EXPECT_THAT(acquire_with_a("z"), is_refused_with("the map of groups is full"));
   EXPECT_THAT(acquire_with_a("y"), is_a<lock::Granted>());
-}
-
-struct LargeStateBesideAnOlderServer : LargeState {
-  LargeStateBesideAnOlderServer() : LargeState(base::Level(2)) {}
-};
-
-TEST_F(LargeStateBesideAnOlderServer, IsNotSentToItAndTheLeaderSaysSoOnce) {
-  isolate(3);
-  grow_map_past_a_frame();
-  cluster.cut.clear();
-  cluster.run(2s);
-  const auto is_too_large = [](const node::Note& note) {
-    return base::holds_alternative<node::MessageTooLarge>(note);
-  };
-  EXPECT_EQ(std::ranges::count_if(cluster.at(1).notes, is_too_large), 1);
-  EXPECT_THAT(acquire_with_a("b"), is_a<lock::Granted>());
-}
-
-TEST_F(LargeStateBesideAnOlderServer, IsNotMadeByClients) {
-  fill_map(3 << 20);
-  EXPECT_THAT(acquire_with_a("z"), is_a<lock::LeadershipLost>());
-  EXPECT_EQ(machine(1, 0).map().directory.at("z"), GroupId(1));
 }
 
 }  // namespace

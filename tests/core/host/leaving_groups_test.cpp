@@ -80,12 +80,6 @@ TEST_F(TinySteps, DoNotDelayASessionThatWasRegisteredInARemovedGroup) {
   EXPECT_EQ(removed(), GroupId(1));
 }
 
-TEST_F(TinySteps, MarkEveryRenewalForTheClientsOfEarlierReleases) {
-  const auto session = open_near(1, "a");
-  remove_groups();
-  EXPECT_FALSE(expect<lock::KeptAlive>(lock::Command(lock::KeepAlive{session})).visited.empty());
-}
-
 TEST_F(TinySteps, AuditAFailedMoveWithANameOfTheSetThatIsTooLarge) {
   const lock::Acquire tied{{{"x1"}, {"x2"}, {"x3"}, {"x4"}}, true, std::nullopt, ""};
   expect<lock::Granted>(sequenced(open_near(1, "x1"), 1, tied));

@@ -33,7 +33,6 @@ TEST(MergedListing, EndsWhereTheReplyOfAGroupIsIncomplete) {
 
 TEST(MergedAuditTrail, HasNoPositionPastItsLastEntry) {
   auto expected = trail_of({1, 2, 3}, true);
-  expected.positions = {{base::GroupId(0), 3}, {base::GroupId(1), 2}};
   const GroupReplies replies = {{base::GroupId(0), trail_of({1, 3}, true)},
                                 {base::GroupId(1), trail_of({2, 4}, false)}};
   EXPECT_EQ(merge_audit_trails(replies, true), expected);

@@ -83,8 +83,8 @@ TEST_F(RecordedMoves, LeaveNoTraceWhenTheyAreAborted) {
 TEST_F(RecordedMoves, KeepTheirCopiesOutOfBackups) {
   begin_and_stop_destination();
   for (const std::uint64_t group : {0, 1}) {
-    lock::ImageReader reader(lock::Limits{}, base::kLevelSecond);
-    const auto image = lock::Image::of_backup(machine(1, group), base::kLevelSecond);
+    lock::ImageReader reader(lock::Limits{});
+    const auto image = lock::Image::of_backup(machine(1, group));
     ASSERT_TRUE(reader.feed(image.piece({}, 1u << 24).bytes).ok());
     EXPECT_EQ(reader.finish().value().keys().size(), group == 0 ? kKeys : 0u);
   }

@@ -24,9 +24,13 @@ struct RemoteGroup : testing::Test {
   std::uint64_t calls = 0;
   lock::Identity by;  // Requests are sent under this identity.
 
-  // `announced_by_5`: the cluster stays at that level until the server announces a higher one.
+  // `announced_by_5`: the cluster stays at that level until the server announces a higher one. Below the
+  // baseline, that gives the state that an old release leaves behind.
   explicit RemoteGroup(TestCluster::Configure configure = {}, base::Level announced_by_5 = base::kLevelNewest)
-      : cluster(5, std::move(configure)) {
+      : cluster(5, [configure = std::move(configure), announced_by_5](node::Config& config) {
+          config.level_min = std::min(config.level_min, announced_by_5);
+          if (configure) configure(config);
+        }) {
     cluster.announce(5, std::min(announced_by_5, cluster.at(5).newest_level));
     cluster.elect(1);
     reply_to(1, lock::Admin(lock::ChangeMap{lock::SetPlacementPolicy{.is_manual = true, .replicas = 3}}));

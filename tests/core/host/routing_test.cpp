@@ -65,92 +65,6 @@ TEST_F(RemoteGroup, IsFoundAgainWhenItsLeaderIsCutOff) {
   EXPECT_TRUE(base::holds_alternative<lock::Granted>(reply_to(4, sequenced(session, 1, lock_of("n")))));
 }
 
-// A client of 0.1.0 leaves without a name.
-TEST_F(RemoteGroup, IsFoundForARequestThatNamesNoName) {
-  add_group();
-  const auto session = open_near(4, "a");
-  ASSERT_TRUE(base::holds_alternative<lock::Granted>(reply_to(4, sequenced(session, 1, lock_of("n")))));
-  EXPECT_TRUE(base::holds_alternative<lock::Released>(
-      reply_to(5, sequenced(session, 2, lock::Leave{lock::Sequence(1)}))));
-}
-
-TEST_F(RemoteGroup, IsFoundForTheReleaseOfAMovedHoldThatWasNotTheFirstChoice) {
-  add_group();
-  take("a");
-  const auto session = open_near(1, "a");
-  auto any = lock_of("a");
-  any.locks.push_back({"b"});
-  any.any = 1;
-  ASSERT_THAT(base::get<lock::Granted>(reply_to(1, sequenced(session, 1, any))).names,
-              testing::ElementsAre("b"));
-  move(lock::only("b"), 1);
-  const lock::Sequenced leave{session, lock::Sequence(2), {}, lock::Leave{lock::Sequence(1)}};
-  EXPECT_TRUE(base::holds_alternative<lock::Released>(reply_to(1, lock::Command(leave))));
-}
-
-// After a failure, lockctl 0.1.0 repeats its CloseSession too, and then records no release.
-TEST_F(RemoteGroup, IsFoundForTheReleaseOfAHoldInTransitThatNamesNoName) {
-  add_group();
-  expect<lock::Transferred>(lock::Admin(lock::TransferLeadership{NodeId(2), GroupId(1)}));
-  // The release arrives at every step of the move.
-  for (int steps = 0; steps < 60; ++steps) {
-    const auto name = "a" + std::to_string(steps);
-    const auto session = open_near(1, name);
-    expect<lock::Granted>(sequenced(session, 1, lock_of(name)));
-    expect<lock::KeptAlive>(lock::Command(lock::KeepAlive{session, {}, lock::Sequence(1)}));
-    begin(1, lock::Admin(lock::MoveNames{lock::only(name), GroupId(1)}));
-    for (int i = 0; i < steps; ++i) cluster.step();
-    EXPECT_THAT(reply_to(1, sequenced(session, 2, lock::Leave{lock::Sequence(1)})), is_a<lock::Released>())
-        << steps;
-  }
-}
-
-// The search has asked groups 1 and 0, and waits for group 2 while the hold moves from there to group 0.
-TEST_F(RemoteGroup, IsFoundForTheReleaseOfAReturningHoldThatNamesNoName) {
-  add_group();
-  expect<lock::GroupAdded>(lock::Admin(lock::AddGroup{}));
-  reply_to(1,
-           lock::Admin(lock::ChangeMap{lock::PlaceReplicas{GroupId(2), {NodeId(1), NodeId(2), NodeId(3)}}}));
-  cluster.run(3s);
-  reply_to(1, lock::Admin(lock::TransferLeadership{NodeId(2), GroupId(2)}));
-  move({"x", ""}, 2);
-  cluster.run(1s);
-  // One message of the search after the other is delayed.
-  for (int position = 0; position < 4; ++position) {
-    const auto name = "x" + std::to_string(position);
-    const auto session = open_near(1, "n");
-    expect<lock::Granted>(sequenced(session, 1, lock_of(name)));
-    expect<lock::Granted>(sequenced(session, 2, lock_of("a" + name)));
-    expect<lock::KeptAlive>(lock::Command(lock::KeepAlive{session, {}, lock::Sequence(2)}));
-    std::optional<TestCluster::Sent> delayed;
-    cluster.is_lost = [&, earlier = position](NodeId to, const std::string& frame) mutable {
-      if (to.value > 3 || wire::type_of_frame(frame) != wire::FrameType::relay || earlier-- != 0)
-        return false;
-      delayed = {NodeId(4), to, frame};
-      return true;
-    };
-    const auto leave = begin(4, sequenced(session, 3, lock::Leave{lock::Sequence(1)}));
-    cluster.settle();
-    cluster.is_lost = nullptr;
-    move(lock::only(name), 0);
-    cluster.run(20ms);
-    if (delayed) cluster.sent.push_back(*delayed);
-    cluster.run(100ms);
-    EXPECT_STREQ(lock::name_of(replies_of(4, leave).at(0)), "released") << position;
-  }
-}
-
-TEST_F(RemoteGroup, IsFoundForTheReleaseOfABrokenHoldThatNamesNoName) {
-  add_group();
-  const auto holder = open_near(4, "a"), other = open_near(4, "a");
-  const auto granted = base::get<lock::Granted>(reply_to(4, sequenced(holder, 1, lock_of("n"))));
-  reply_to(4, sequenced(other, 1, lock::Break{"n", granted.token, "stuck"}));
-  // This request acknowledges the grant, so no group has its reply any more.
-  reply_to(4, sequenced(holder, 2, lock_of("n2")));
-  reply_to(5, sequenced(holder, 3, lock::Leave{lock::Sequence(1)}));
-  EXPECT_TRUE(base::holds_alternative<lock::Granted>(reply_to(4, sequenced(other, 2, lock_of("n")))));
-}
-
 TEST_F(RemoteGroup, OwnsASessionToWhichAKeyOfAnotherGroupIsAttached) {
   add_group();
   const auto holder = open_near(4, "n"), writer = open_near(4, "a");
@@ -279,29 +193,38 @@ TEST_F(RemoteGroup, ResetsAWatchWhoseNamesHaveMovedAwayAndBack) {
   EXPECT_THAT(seen(4, begin(4, lock::Query(other))), testing::ElementsAre("o"));
 }
 
-TEST_F(RemoteGroup, SendsOnlyRisingPositionsToAWatchOfLevel1) {
+// The session's own group would report that it has canceled a request that waits in another one.
+TEST_F(RemoteGroup, RefusesToCancelOrLeaveWithoutAName) {
   add_group();
-  std::uint64_t last = 0;
-  for (const char* name : {"", "n", "", "n/"}) {
-    const wire::ClientRequest request{++calls, lock::Consistency::linearizable,
-                                      lock::Query(lock::Watch{name, last})};
-    const auto watch = calls;
-    cluster.at(4).host->client_frame(
-        ConnectionId(100 + watch),
-        {wire::FrameType::request, wire::encode(request, base::kLevelFirst), base::kLevelFirst});
-    for (const std::uint64_t group : {0, 1}) {
-      cluster.run(100ms);
-      reply_to(1, lock::Admin(lock::MoveNames{{"m", ""}, GroupId(group)}));
-    }
+  take("n");
+  const auto session = open_near(4, "a");
+  begin(4, sequenced(session, 1, lock_of("n")));
+  cluster.run(100ms);
+  const auto request = [&](std::uint64_t sequence, lock::Operation operation) {
+    return reply_to(
+        4, lock::Command(lock::Sequenced{session, lock::Sequence(sequence), {}, std::move(operation)}));
+  };
+  EXPECT_THAT(request(2, lock::Cancel{lock::Sequence(1)}), is_a<lock::Refused>());
+  EXPECT_THAT(request(3, lock::Leave{lock::Sequence(1)}), is_a<lock::Refused>());
+  EXPECT_THAT(request(4, lock::Cancel{lock::Sequence(1), "n"}), is_a<lock::Cancelled>());
+}
+
+TEST_F(RemoteGroup, ServesOnlyTheFirstReadBelowTheBaseline) {
+  const auto reply_at = [&](base::Level level, lock::Request body) {
+    const wire::ClientRequest request{++calls, lock::Consistency::linearizable, std::move(body)};
+    cluster.at(1).host->client_frame(ConnectionId(100 + calls),
+                                     {wire::FrameType::request, wire::encode(request, level), level});
     cluster.run(100ms);
-    ASSERT_GE(replies_of(4, watch).size(), 3u) << name;
-    for (const auto& reply : replies_of(4, watch)) {
-      const auto* changes = base::get_if<lock::Changes>(&reply);
-      const auto through = changes != nullptr ? changes->through : base::get<lock::Reset>(reply).through;
-      EXPECT_GT(through, std::exchange(last, through)) << name;
-    }
-    cluster.at(4).host->client_gone(ConnectionId(100 + watch));
+    return replies_of(1, calls).at(0);
+  };
+  const lock::Command open = lock::OpenSession{.ttl = 60s, .who = "old"};
+  for (auto level = base::kLevelFirst; level < base::kLevelBaseline; level = level.next()) {
+    EXPECT_THAT(reply_at(level, open), is_refused_with("upgrade the client"));
+    EXPECT_THAT(reply_at(level, lock::Query(lock::GetStatus{"a"})), is_refused_with("upgrade the client"));
   }
+  EXPECT_TRUE(machine(1, 0).sessions().empty());
+  EXPECT_THAT(reply_at(base::kLevelFirst, lock::Query(lock::GetSettings{})), is_a<lock::Settings>());
+  EXPECT_THAT(reply_at(base::kLevelBaseline, open), is_a<lock::SessionOpened>());
 }
 
 TEST_F(RemoteGroup, NumbersTheAuditEntriesOfANameAboveThoseItHadBefore) {
@@ -316,26 +239,6 @@ TEST_F(RemoteGroup, NumbersTheAuditEntriesOfANameAboveThoseItHadBefore) {
   EXPECT_THAT(base::get<lock::AuditTrail>(reply_to(4, lock::Query(lock::GetAudit{"a"}))).entries,
               testing::ElementsAre(Field(&lock::AuditEntry::what, "released"),
                                    Field(&lock::AuditEntry::what, "granted")));
-}
-
-struct RemoteGroupOfLevel2 : RemoteGroup {
-  RemoteGroupOfLevel2() : RemoteGroup({}, base::kLevelSecond) {}
-};
-
-TEST_F(RemoteGroupOfLevel2, GivesAReaderOfTheAuditTrailAPositionInEachGroup) {
-  add_group();
-  take("n");
-  take("a");
-  lock::GetAudit following{.name = {}, .after = 0};
-  const auto trail = base::get<lock::AuditTrail>(reply_to(4, lock::Query(following)));
-  ASSERT_EQ(trail.positions.size(), 2u);
-  following.positions = trail.positions;
-  EXPECT_THAT(base::get<lock::AuditTrail>(reply_to(4, lock::Query(following))).entries, testing::IsEmpty());
-  take("o");
-  // This simulates a first group whose clock is far ahead.
-  following.after = following.positions[GroupId(0)] = std::uint64_t{1} << 50;
-  EXPECT_THAT(base::get<lock::AuditTrail>(reply_to(4, lock::Query(following))).entries,
-              testing::ElementsAre(testing::Field(&lock::AuditEntry::name, "o")));
 }
 
 TEST_F(RemoteGroup, IsNamedInTheReplyToAForwardedRequest) {
@@ -408,22 +311,6 @@ TEST_F(RemoteGroup, HasItsUseOfAQuotaShown) {
   EXPECT_EQ(policy.quotas.at("n").usage.locks, 1u);
 }
 
-struct RemoteGroupOfLevel4 : RemoteGroup {
-  RemoteGroupOfLevel4() : RemoteGroup({}, base::kLevelFourth) {}
-};
-
-TEST_F(RemoteGroupOfLevel4, CountsItsFurtherHoldersForAClusterWideQuota) {
-  add_group();
-  reply_to(1, lock::Admin(lock::ChangePolicy{{lock::SetQuota{"*", {.waiters = 1}, true}}}));
-  const auto share = [&](const char* name) {
-    const lock::Acquire shared{{{name, lock::Shared{}}}, false, std::nullopt, ""};
-    return reply_to(1, sequenced(open_near(1, name), 1, shared));
-  };
-  for (const char* name : {"n", "n", "a"}) EXPECT_TRUE(base::holds_alternative<lock::Granted>(share(name)));
-  cluster.run(4s);
-  EXPECT_TRUE(base::holds_alternative<lock::Refused>(share("a")));
-}
-
 TEST_F(RemoteGroup, TellsItsLeaderButNotItsNamesToACallerWithoutPermissions) {
   add_group();
   by = {"root", {}};
@@ -459,15 +346,6 @@ TEST_F(RemoteGroup, SendsAWatchNoLargerResetThanOneGroupWould) {
   const auto reset = base::get<lock::Reset>(reply_to(4, lock::Query(lock::Watch{"", {}})));
   EXPECT_TRUE(reset.more);
   EXPECT_EQ(reset.names.size(), 17u);
-}
-
-TEST(AReply, ThatFitsNoFrameOfAnOlderClientBecomesARefusal) {
-  lock::Listing listing;
-  listing.covers.assign(20'000, {std::string(256, 'a'), std::string(256, 'b')});
-  const auto bytes = wire::encode_reply({7, listing}, base::kLevelSecond);
-  const auto decoded = wire::decode_reply(bytes, base::kLevelSecond).value();
-  EXPECT_EQ(decoded.call, 7u);
-  EXPECT_TRUE(base::holds_alternative<lock::Refused>(decoded.reply));
 }
 
 TEST_F(RemoteGroup, LeavesAServerBeforeThatIsRemoved) {

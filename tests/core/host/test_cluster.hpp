@@ -81,7 +81,7 @@ class TestCluster {
     for (auto& [from, to, bytes] : std::exchange(sent, {})) {
       wire::FrameReader reader;
       reader.feed(bytes);
-      EXPECT_LE(wire::level_of_frame(bytes), at(to.value).newest_level);
+      EXPECT_LE(wire::level_of_frame(bytes), std::max(at(to.value).newest_level, base::kLevelBaseline));
       EXPECT_TRUE(at(to.value).host->peer_frame(from, reader.next().value().value()).ok());
     }
     for (auto& server : servers) {

@@ -13,7 +13,6 @@ struct BackupTest : testing::Test {
   Servers servers{3, kSmallPieces};
   lock::SessionId session;
   std::uint64_t sequence = 0;
-  bool reads_level_3 = false, reads_level_4 = false, reads_level_5 = false;
 
   BackupTest() {
     servers.elect(1);
@@ -23,13 +22,7 @@ struct BackupTest : testing::Test {
   void set(const std::string& name) { servers.ask(1, set_status(session, ++sequence, name, "done")); }
   lock::Reply ask(std::uint64_t server, std::uint64_t index, const std::string& cursor) {
     const auto consistency = index == 0 ? lock::Consistency::linearizable : lock::Consistency::stale;
-    const lock::GetBackup query{index,
-                                cursor,
-                                {},
-                                reads_level_3 && index == 0,
-                                reads_level_4 && index == 0,
-                                reads_level_5 && index == 0};
-    return servers.ask(server, lock::Query(query), consistency);
+    return servers.ask(server, lock::Query(lock::GetBackup{index, cursor}), consistency);
   }
   // Reads all chunks, and calls `meanwhile` after each.
   base::Result<lock::Machine> take(
@@ -102,115 +95,24 @@ TEST_F(BackupTest, ThatIsFinishedBlocksNoOther) {
   }
 }
 
-TEST_F(BackupTest, HasTheFormatOfEachReaderOfOneState) {
-  for (const std::uint64_t id : {1, 2, 3})
-    servers.announce(id, node::Announcement{base::kLevelNewest, false, ""});
-  servers.run(1s);
-  const lock::ChangePool add{"rigs", lock::PoolAction::add, {"r1"}};
-  const lock::Command command = lock::Sequenced{session, lock::Sequence(++sequence), {}, add};
-  ASSERT_TRUE(is<lock::Updated>(servers.ask(1, command)));
-  for (const bool is_new : {false, true, false}) {
-    reads_level_3 = is_new;
-    const auto machine = take(1);
-    ASSERT_TRUE(machine.ok()) << machine.error();
-    EXPECT_EQ(machine->pool_members().size(), is_new ? 1u : 0u);
-  }
-}
-
-TEST_F(BackupTest, HasThePeriodsOfJobsForAReaderThatKnowsThem) {
-  for (const std::uint64_t id : {1, 2, 3})
-    servers.announce(id, node::Announcement{base::kLevelNewest, false, ""});
-  servers.run(1s);
-  for (const bool is_rerun : {false, true}) {
-    lock::Once once;
-    once.name = is_rerun ? "again" : "limited";
-    once.period = lock::Period{1, 2, 2, "every 1ms"};
-    once.claim = lock::PeriodClaim{{}, is_rerun ? std::optional(lock::PeriodSpan{0, 1}) : std::nullopt};
-    once.max_hold = lock::Millis(60'000);
-    const lock::Command command = lock::Sequenced{session, lock::Sequence(++sequence), {}, once};
-    ASSERT_TRUE(is<lock::Granted>(servers.ask(1, command)));
-  }
-  for (const std::uint64_t level : {2, 3, 4}) {
-    reads_level_3 = level >= 3;
-    reads_level_4 = level >= 4;
-    const auto machine = take(1);
-    ASSERT_TRUE(machine.ok()) << machine.error();
-    EXPECT_EQ(machine->level().value, level);
-    EXPECT_EQ(level > 2 && machine->jobs().at("limited").periods, level == 4);
-  }
-}
-
-struct BackupAtLevel4 : BackupTest {
-  BackupAtLevel4() {
-    for (const std::uint64_t id : {1, 2, 3})
-      servers.announce(id, node::Announcement{base::kLevelNewest, false, ""});
+TEST_F(BackupTest, IsWholeAndHasTheLevelOfTheCluster) {
+  lock::Acquire request{{{"x", lock::Exclusive{}}}, false, lock::Millis(600'000), ""};
+  request.terms.origin = base::Bytes("script");
+  const lock::Command command = lock::Sequenced{session, lock::Sequence(++sequence), {}, request};
+  ASSERT_TRUE(is<lock::Granted>(servers.ask(1, command)));
+  for (const auto level : {base::kLevelBaseline, base::kLevelNewest}) {
+    for (const std::uint64_t id : {1, 2, 3}) servers.announce(id, node::Announcement{level, false, ""});
     servers.run(1s);
-    reads_level_3 = reads_level_4 = true;
+    const auto machine = take(1);
+    ASSERT_TRUE(machine.ok()) << machine.error();
+    EXPECT_EQ(machine->level(), level);
+    EXPECT_EQ(machine->digest(), servers.at(1).node.machine().digest());
+    EXPECT_EQ(machine->holds().begin()->second.entries,
+              servers.at(1).node.machine().holds().begin()->second.entries);
   }
-  lock::Reply execute(lock::Operation operation) {
-    return servers.ask(
-        1, lock::Command(lock::Sequenced{session, lock::Sequence(++sequence), {}, std::move(operation)}));
-  }
-};
-
-TEST_F(BackupAtLevel4, HasTheFingerprintsOfSessions) {
-  EXPECT_EQ(take(1).value().level(), base::kLevelSecond);
-  servers.ask(1, lock::Command(lock::KeepAlive{session, {}, {}, lock::Fingerprint{lock::Sequence(99), 7}}));
-  EXPECT_EQ(take(1).value().sessions().at(session).fingerprints.size(), 1u);
-}
-
-TEST_F(BackupAtLevel4, RisesToLevel5ForAWarningIfItsReaderCan) {
-  lock::SetStatus write;
-  write.name = write.state = write.warning = "stopped";
-  ASSERT_TRUE(is<lock::StatusSet>(execute(write)));
-  EXPECT_EQ(take(1).value().level(), base::kLevelSecond);
-  reads_level_5 = true;
-  EXPECT_EQ(take(1).value().records().at("stopped").warning.view(), "stopped");
-}
-
-TEST_F(BackupAtLevel4, HasTheMaximumOfARunWithoutAJob) {
-  lock::Once once;
-  once.name = "limited";
-  once.max_hold = lock::Millis(60'000);
-  const auto token = base::get<lock::Granted>(execute(once)).token;
-  EXPECT_TRUE(take(1).value().holds().at(token).max_end);
-}
-
-TEST_F(BackupAtLevel4, HasTheOriginsOfANestedHold) {
-  lock::Acquire request{{{"x", lock::Exclusive{}}}, false, lock::Millis(60'000), ""};
-  request.terms.origin = base::Bytes("outer");
-  const auto token = base::get<lock::Granted>(execute(request)).token;
-  EXPECT_EQ(take(1).value().level(), base::kLevelSecond);
-
-  request.terms.origin = base::Bytes("inner");
-  const lock::DetachedEntry inner{session, lock::Sequence(sequence + 1)};
-  ASSERT_TRUE(is<lock::Granted>(execute(request)));
-  EXPECT_EQ(take(1).value().holds().at(token).entries.at(1).terms.origin.view(), "inner");
-
-  ASSERT_TRUE(is<lock::Released>(execute(lock::Release{"x", token, inner})));
-  const std::vector<lock::EndedEntry> ended{{"inner", lock::EntryEnd::lapsed}};
-  EXPECT_EQ(take(1).value().holds().at(token).ended, ended);
-
-  ASSERT_TRUE(is<lock::Broken>(execute(lock::Break{"x", token, "a test"})));
-  EXPECT_EQ(take(1).value().blocks().at(token).ended, ended);
-}
-
-TEST_F(BackupAtLevel4, KnowsThatTheWriterOfARecordHasFailed) {
-  lock::SetStatus running;
-  running.name = "build";
-  running.state = "running";
-  running.token = base::get<lock::Granted>(servers.ask(1, acquire(session, ++sequence, "build"))).token;
-  ASSERT_TRUE(is<lock::StatusSet>(execute(running)));
-  servers.submit(1, acquire(servers.open(1), 1, "build"));
-  servers.settle();
-  ASSERT_TRUE(is<lock::Broken>(execute(lock::Break{"build", *running.token, "dead", true})));
-  EXPECT_EQ(take(1).value().records().at("build").orphaned_at, running.token);
 }
 
 TEST_F(BackupTest, NeedsTheRightToAdminister) {
-  for (const std::uint64_t id : {1, 2, 3})
-    servers.announce(id, node::Announcement{base::kLevelNewest, false, ""});
-  servers.run(1s);
   const lock::Identity root{"root", {}}, ci{"ci", {}};
   const auto asked_by = [&](const lock::Identity& by, lock::Request request) {
     return servers.ask(1, std::move(request), lock::Consistency::linearizable, by);

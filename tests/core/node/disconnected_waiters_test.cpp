@@ -11,13 +11,9 @@ namespace {
 // `holder` holds the lock "a". `waiter` and `next` are sessions that may wait for it.
 class DisconnectedWaiter : public testing::Test {
  protected:
-  explicit DisconnectedWaiter(base::Level level = base::kLevelNewest) {
-    servers.announce(1, node::Announcement{base::kLevelNewest, false, "test"});
-    servers.announce(2, node::Announcement{base::kLevelNewest, false, "test"});
-    servers.announce(3, node::Announcement{level, false, "test"});
+  DisconnectedWaiter() {
     servers.elect(1);
     servers.run(1s);
-    EXPECT_EQ(servers.at(1).node.machine().level(), level);
     holder = servers.open(1, 60s);
     waiter = servers.open(1, 60s);
     next = servers.open(1, 60s);
@@ -170,17 +166,6 @@ TEST_F(DisconnectedWaiter, CannotBeWithdrawnByAClient) {
   const wire::ClientRequest request{1, lock::Consistency::linearizable,
                                     lock::Command(lock::WithdrawWaiter{waiter, lock::Sequence(1)})};
   EXPECT_FALSE(wire::decode_request(wire::encode(request)).ok());
-}
-
-class DisconnectedWaiterAtLevel2 : public DisconnectedWaiter {
- protected:
-  DisconnectedWaiterAtLevel2() : DisconnectedWaiter(base::kLevelSecond) {}
-};
-
-TEST_F(DisconnectedWaiterAtLevel2, StaysUntilItsSessionExpires) {
-  disconnect(enqueue(waiter));
-  servers.run(5s);
-  EXPECT_EQ(status().waiters, 1u);
 }
 
 }  // namespace

@@ -33,9 +33,24 @@ struct LevelTest : testing::Test {
   }
 };
 
+// No member has announced anything, one is down, and all hold the level.
+TEST(Levels, ALeaderRaisesAnOldLogToTheBaselineBeforeAnyCommand) {
+  Servers servers(3, {}, [](node::Config& config) { config.holds_level = true; });
+  servers.isolate(3);
+  servers.elect(1);
+  servers.open(1);
+  const auto& log = servers.at(2).node.raft().log();
+  ASSERT_EQ(log.snapshot().configuration.level, base::kLevelFirst);
+  const auto* first = base::get_if<raft::Configuration>(&log.at(raft::Index(1)).payload);
+  ASSERT_NE(first, nullptr);
+  EXPECT_EQ(first->level, base::kLevelBaseline);
+  EXPECT_EQ(servers.at(1).node.machine().level(), base::kLevelBaseline);
+  EXPECT_EQ(servers.at(1).node.machine().sessions().size(), 1u);
+}
+
 TEST_F(LevelTest, RisesOnEveryServerOnceAllKnowTheNext) {
   tell(2, knows(kNext));
-  EXPECT_EQ(of_log(1), base::kLevelFirst);
+  EXPECT_EQ(of_log(1), base::kLevelBaseline);
   tell(3, knows(kNext));
   for (const std::uint64_t id : {1u, 2u, 3u}) {
     EXPECT_EQ(of_log(id), kNext);
@@ -48,13 +63,13 @@ TEST_F(LevelTest, StaysWhereAMembersConnectionHasEnded) {
   tell(2, knows(kNext));
   tell(2, std::nullopt);
   tell(3, knows(kNext));
-  EXPECT_EQ(of_log(1), base::kLevelFirst);
+  EXPECT_EQ(of_log(1), base::kLevelBaseline);
 }
 
 TEST_F(LevelTest, StaysWhileAMemberHoldsItAndRisesWhenAnOperatorSaysSo) {
   tell(2, knows(kNext, true));
   tell(3, knows(kNext));
-  EXPECT_EQ(of_log(1), base::kLevelFirst);
+  EXPECT_EQ(of_log(1), base::kLevelBaseline);
   const auto members = servers.ask(1, lock::Admin(lock::GetMembers{}));
   EXPECT_EQ(base::get<lock::Members>(members).level_held_by, std::vector{base::NodeId(2)});
   EXPECT_EQ(servers.ask(1, lock::Admin(lock::RaiseLevel{})), lock::Reply(lock::LevelRaised{kNext}));
@@ -63,18 +78,11 @@ TEST_F(LevelTest, StaysWhileAMemberHoldsItAndRisesWhenAnOperatorSaysSo) {
   EXPECT_EQ(servers.ask(1, lock::Admin(lock::RaiseLevel{})), lock::Reply(lock::LevelRaised{kNext}));
 }
 
-TEST_F(LevelTest, IsRaisedByAnOperatorAsFarAsAllKnow) {
-  tell(2, knows(base::kLevelSecond, true));
-  tell(3, knows(kNext));
-  EXPECT_EQ(servers.ask(1, lock::Admin(lock::RaiseLevel{})),
-            lock::Reply(lock::LevelRaised{base::kLevelSecond}));
-}
-
 TEST_F(LevelTest, IsNotRaisedByAnOperatorPastAnOlderMember) {
-  tell(2, knows(base::kLevelFirst));
+  tell(2, knows(base::kLevelBaseline));
   const auto reply = servers.ask(1, lock::Admin(lock::RaiseLevel{}));
   EXPECT_EQ(reply, lock::Reply(lock::from_released_text(
-                       "the cluster stays at level 1: server 2 (lockd test) knows no higher "
+                       "the cluster stays at level 5: server 2 (lockd test) knows no higher "
                        "one; server 3 is not reached")));
 }
 
@@ -93,11 +101,11 @@ TEST_F(LevelTest, AMemberThatIsTooOldGetsNothingUntilItIsUpgraded) {
   ASSERT_EQ(of_machine(2), kNext);
   servers.heal();
   tell(3, std::nullopt);
-  tell(3, knows(base::kLevelFirst));
+  tell(3, knows(base::kLevelBaseline));
   const auto old_log = servers.at(3).node.raft().log().last_index();
   servers.open(1);
   servers.run(2s);
-  EXPECT_EQ(of_log(3), base::kLevelFirst);
+  EXPECT_EQ(of_log(3), base::kLevelBaseline);
   EXPECT_EQ(servers.at(3).node.raft().log().last_index(), old_log);
   const auto reports = notes<node::PeerTooOld>(1);
   ASSERT_EQ(reports.size(), 1u);
@@ -118,11 +126,11 @@ TEST(Levels, NoSnapshotGoesToAMemberThatIsTooOld) {
   servers.isolate(3);
   servers.run(200ms);
   ASSERT_EQ(servers.at(2).node.machine().level(), kNext);
-  servers.announce(3, knows(base::kLevelFirst));
+  servers.announce(3, knows(base::kLevelBaseline));
   for (int i = 0; i < 30; ++i) servers.open(1);
   servers.heal();
   servers.run(2s);
-  EXPECT_EQ(servers.at(3).node.machine().level(), base::kLevelFirst);
+  EXPECT_EQ(servers.at(3).node.machine().level(), base::kLevelBaseline);
   servers.announce(3, knows(kNext));
   servers.run(2s);
   EXPECT_EQ(servers.at(3).node.machine().digest(), servers.at(1).node.machine().digest());
@@ -135,24 +143,24 @@ TEST_F(LevelTest, ALeaderWhoseRaiseNoFollowerCanReadIsReplaced) {
   servers.announce(3, knows(kNext));
   servers.settle();
   ASSERT_EQ(of_log(1), kNext);
-  ASSERT_EQ(of_log(2), base::kLevelFirst);
+  ASSERT_EQ(of_log(2), base::kLevelBaseline);
   servers.heal();
   for (const std::uint64_t id : {2u, 3u}) {
     servers.announce(id, std::nullopt);
-    servers.announce(id, knows(base::kLevelFirst));
+    servers.announce(id, knows(base::kLevelBaseline));
   }
   servers.run(20s);
-  EXPECT_EQ(of_log(1), base::kLevelFirst);
+  EXPECT_EQ(of_log(1), base::kLevelBaseline);
   EXPECT_EQ(servers.at(1).node.raft().commit(), servers.at(2).node.raft().commit());
 }
 
 TEST_F(LevelTest, AServerThatIsTooOldDoesNotJoin) {
   tell(2, knows(kNext));
   tell(3, knows(kNext));
-  lock::AddMember old{.address = "host4:1", .incarnation = 11};
+  lock::AddMember old{.address = "host4:1", .incarnation = 11, .newest = base::kLevelBaseline};
   const auto refused = servers.ask(1, lock::Admin(old));
   ASSERT_TRUE(is<lock::Refused>(refused));
-  EXPECT_NE(base::get<lock::Refused>(refused).text().find("the cluster is at feature level 5"),
+  EXPECT_NE(base::get<lock::Refused>(refused).text().find("the cluster is at feature level 6"),
             std::string::npos);
   old.newest = kNext;
   EXPECT_TRUE(is<lock::MemberAdded>(servers.ask(1, lock::Admin(old))));
@@ -161,18 +169,18 @@ TEST_F(LevelTest, AServerThatIsTooOldDoesNotJoin) {
 TEST_F(LevelTest, DoesNotRiseWhileMembersChange) {
   servers.isolate(2);
   servers.isolate(3);
-  const auto ticket =
-      servers.submit(1, lock::Admin(lock::AddMember{.address = "host4:1", .incarnation = 11}));
+  const auto ticket = servers.submit(
+      1, lock::Admin(lock::AddMember{.address = "host4:1", .incarnation = 11, .newest = kNext}));
   servers.settle();
   servers.announce(2, knows(kNext));
   servers.announce(3, knows(kNext));
   servers.settle();
-  EXPECT_EQ(of_log(1), base::kLevelFirst);
+  EXPECT_EQ(of_log(1), base::kLevelBaseline);
   servers.heal();
   servers.run(500ms);
   EXPECT_EQ(servers.replies(1, ticket).size(), 1u);
   // No server knows the new member's program.
-  EXPECT_EQ(of_log(1), base::kLevelFirst);
+  EXPECT_EQ(of_log(1), base::kLevelBaseline);
   tell(4, knows(kNext));
   EXPECT_EQ(of_machine(4), kNext);
 }

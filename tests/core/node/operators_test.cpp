@@ -15,7 +15,10 @@ struct OperatorTest : testing::Test {
 };
 
 lock::Admin add(std::string address, std::uint64_t incarnation, bool promote = true) {
-  return lock::AddMember{.address = std::move(address), .incarnation = incarnation, .promote = promote};
+  return lock::AddMember{.address = std::move(address),
+                         .incarnation = incarnation,
+                         .promote = promote,
+                         .newest = base::kLevelBaseline};
 }
 
 TEST_F(OperatorTest, AServerThatJoinsGetsANewIdAndAVoteOnceItHasCaughtUp) {
@@ -32,7 +35,10 @@ TEST_F(OperatorTest, TheTenthServerJoinsAsALearnerAndIsNotPromoted) {
   for (std::uint64_t id = 1; id <= 3; ++id) servers.announce(id, newest);
   servers.run(1s);
   for (std::uint64_t id = 4; id <= 10; ++id) {
-    lock::AddMember join{.address = "host" + std::to_string(id) + ":1", .incarnation = id, .promote = true};
+    lock::AddMember join{.address = "host" + std::to_string(id) + ":1",
+                         .incarnation = id,
+                         .promote = true,
+                         .newest = base::kLevelBaseline};
     join.newest = base::kLevelNewest;
     ASSERT_TRUE(is<lock::MemberAdded>(servers.ask(1, lock::Admin(join))));
     servers.announce(id, newest);

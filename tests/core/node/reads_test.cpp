@@ -36,8 +36,7 @@ struct TimeLeftTest : testing::Test {
   lock::Token token;
   base::Instant granted;
 
-  explicit TimeLeftTest(bool of_first_level = false) {
-    if (of_first_level) servers.downgrade(1);
+  TimeLeftTest() {
     servers.elect(1);
     servers.run(1s);
     const auto session = servers.open(1, lock::Millis(600'000));
@@ -103,17 +102,6 @@ TEST_F(TimeLeftTest, IsNeverTooMuchAtAFormerLeader) {
   const auto left = left_by(1, lock::Consistency::stale);
   EXPECT_LE(left, truly_left());
   EXPECT_GE(left, truly_left() - 400ms);
-}
-
-struct TimeLeftUnderReleasedLeaderTest : TimeLeftTest {
-  TimeLeftUnderReleasedLeaderTest() : TimeLeftTest(true) {}
-};
-
-TEST_F(TimeLeftUnderReleasedLeaderTest, ErrsByTheLatencyOfAnEntry) {
-  servers.run(20s);
-  const auto left = left_by(2);
-  EXPECT_LE(left, truly_left() + 100ms);
-  EXPECT_GE(left, truly_left() - 100ms);
 }
 
 }  // namespace

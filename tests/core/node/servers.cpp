@@ -4,7 +4,6 @@
 
 #include "core/base/check.hpp"
 #include "core/raft/invariants.hpp"
-#include "core/wire/peer/codec.hpp"
 
 namespace node_test {
 namespace {
@@ -78,10 +77,6 @@ void Servers::step(std::uint64_t id) {
   server.sends += effects.sends.size();
   for (auto& send : effects.sends) {
     if (isolated_.contains(base::NodeId(id)) || isolated_.contains(send.to)) continue;
-    if (of_first_level_.contains(base::NodeId(id)) || of_first_level_.contains(send.to)) {
-      const auto bytes = wire::encode(send.message, base::kLevelFirst);
-      send.message = wire::decode_message(bytes, base::kLevelFirst).value();
-    }
     servers_.at(send.to).inputs.push_back(node::Received{base::NodeId(id), std::move(send.message)});
   }
   for (auto& response : effects.responses) server.responses.push_back(std::move(response));

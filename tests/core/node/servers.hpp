@@ -56,8 +56,6 @@ class Servers {
   // What its disk holds, where it has saved no snapshot.
   raft::Recovered disk_of(std::uint64_t id);
   void restart(std::uint64_t id, raft::Recovered disk);
-  // From now on this server's program is 83c91c0, as far as messages go.
-  void downgrade(std::uint64_t id) { of_first_level_.insert(base::NodeId(id)); }
 
   // What this ticket was answered, in order.
   std::vector<lock::Reply> replies(std::uint64_t id, Ticket ticket);
@@ -73,7 +71,6 @@ class Servers {
   Configure configure_;  // each server's, where it is set
   std::map<base::NodeId, Server> servers_;
   std::set<base::NodeId> isolated_;
-  std::set<base::NodeId> of_first_level_;
   Ticket last_ticket_;
 };
 

@@ -247,13 +247,6 @@ TEST_F(EndedSessions, AreNotRememberedAgainForALateReport) {
   EXPECT_FALSE(groups[2].machine.shards().has_ended(session));
 }
 
-TEST_F(EndedSessions, FitIntoABackupOfEveryLevel) {
-  close();
-  groups.deliver_all(2);
-  for (const auto level : {base::kLevelSecond, base::kLevelThird, base::kLevelFourth})
-    EXPECT_NE(Image::of_backup(groups[1].machine, level).piece({}, 1u << 20).bytes, "");
-}
-
 TEST(EndsOfSessions, AreReportedInStepsBeforeTheNamesMove) {
   Limits limits;
   limits.tuning.move_sessions = 2;

@@ -292,17 +292,12 @@ TEST_F(PoolMembers, AreGrantedAndShownAsTheRulesAllow) {
   EXPECT_EQ(code(world.late(third, Sequence(1)).value()), Code::lacks_right);
 }
 
-TEST_F(PoolMembers, SurviveASnapshotAndAreLeftOutOfABackupForLevel2) {
+TEST_F(PoolMembers, SurviveASnapshotAndABackup) {
   add({"r1"}, Labels{{"gpu", "t4"}});
   alter(PoolAction::drain, {"r1"});
   world.ask(a, from_pool());
   EXPECT_EQ(read(Image(world.machine)).digest(), world.machine.digest());
-
-  const Machine old = read(Image::of_backup(world.machine, base::kLevelSecond));
-  old.check();
-  EXPECT_TRUE(old.pool_members().empty());
-  EXPECT_EQ(old.state().locks.waiters(), 0u);
-  for (const auto& entry : old.audit(GetAudit{}, world.now).entries) EXPECT_NE(entry.what, "pool");
+  EXPECT_EQ(read(Image::of_backup(world.machine)).digest(), world.machine.digest());
 }
 
 TEST_F(PoolMembers, MoveBetweenGroupsWithTheirPoolAndItsWaiters) {
@@ -318,9 +313,7 @@ TEST_F(PoolMembers, MoveBetweenGroupsWithTheirPoolAndItsWaiters) {
   EXPECT_EQ(second.view("a1", second.stamp()).pool_waiters, 1u);
   EXPECT_THAT(world.ask(b, from_pool()), is<Elsewhere>());
 
-  // The first group has no pool, so its part of a backup has level 2.
-  const auto merged = merge_groups({read(Image::of_backup(world.machine, base::kLevelSecond)),
-                                    read(Image::of_backup(second, base::kLevelThird))});
+  const auto merged = merge_groups({read(Image::of_backup(world.machine)), read(Image::of_backup(second))});
   ASSERT_TRUE(merged.ok()) << merged.error();
   EXPECT_EQ(read(Image(merged->machine)).pool_members().size(), 2u);
 }

@@ -34,7 +34,7 @@ TEST(ProvisionalGrants, AreConfirmedInABackupButNotInASnapshot) {
   for (const bool is_backup : {false, true}) {
     World world;
     grant_of(world, world.open(10s), provisional("a"));
-    const auto image = is_backup ? Image::of_backup(world.machine, base::kLevelFourth) : Image(world.machine);
+    const auto image = is_backup ? Image::of_backup(world.machine) : Image(world.machine);
     ImageReader reader{Limits{}};
     ASSERT_TRUE(reader.feed(image.piece({}, 1u << 20).bytes).ok());
     world.machine = reader.finish().value();

@@ -93,13 +93,15 @@ TYPED_TEST(Codec, AcceptsOnlyWhatItWouldEncodeAmongDamagedEncodings) {
   }));
 }
 
-// The tags on the wire, in the order of the type list: 1, 2, 3, … They never change.
+// The tags on the wire, in the order of the type list: 1, 2, 3, … without `retired`. They never change.
 template <class Variant, class... Ts>
-void expect_tags(std::size_t at, auto wrap) {
+void expect_tags(std::size_t at, auto wrap, int retired = 0) {
   static_assert(Variant::kSize == sizeof...(Ts));
   std::vector<int> tags, expected;
   (tags.push_back(encode(wrap(Variant(Ts{}))).at(at)), ...);
-  for (int tag = 1; tag <= static_cast<int>(sizeof...(Ts)); ++tag) expected.push_back(tag);
+  for (int tag = 1; expected.size() < tags.size(); ++tag) {
+    if (tag != retired) expected.push_back(tag);
+  }
   EXPECT_EQ(tags, expected);
 }
 
@@ -128,7 +130,7 @@ TEST(WireTags, OfRequestsAreForEver) {
   EXPECT_EQ(encode(request(lock::Command(Configure{}))).at(3), 7);
   EXPECT_EQ(encode(request(lock::Command(ChangePolicy{}))).at(3), 9);
   expect_tags<Query, GetStatus, WaitStatus, List, CheckHold, GetHealth, GetAudit, GetSettings, Watch,
-              GetPolicy, GetBackup, GetKeys, GetGroups, FindRequest, GetEntries>(3, request);
+              GetPolicy, GetBackup, GetKeys, GetGroups, GetEntries>(3, request, 13);
   using First = base::Variant<AddMember, ChangeMembers, TransferLeadership, TakeSnapshot, GetMembers,
                               GetMetrics, Configure, RaiseLevel, ChangePolicy>;
   expect_tags<First, AddMember, ChangeMembers, TransferLeadership, TakeSnapshot, GetMembers, GetMetrics,
@@ -168,11 +170,11 @@ TEST(WireTags, OfRepliesAreForEver) {
               MembersChanged, Transferred, SnapshotTaken, Members, Metrics, Superseded, Deadlock, Downgraded,
               Broken, OnceEnded, OnceFinished, AuditTrail, Settings, Changes, Reset, LevelRaised, PolicyView,
               PolicyChanged, Busy, BackupPiece, Committed, Conflict, Keys, GroupAdded, NamesMoved, Elsewhere,
-              SessionRegistered, MessagesReceived, Groups, MapChanged, RequestFound, Updated, RedisPortState,
+              SessionRegistered, MessagesReceived, Groups, MapChanged, Updated, RedisPortState,
               EntryList>(
       1, [](Reply reply) {
         return ServerReply{0, std::move(reply)};
-      });
+      }, 55);
 }
 
 TEST(WireLayout, OfAnEntryIsAsDocumented) {

@@ -98,7 +98,7 @@ TEST(FrameReader, KnowsAStrangerByTheFirstByte) {
 }
 
 TEST(FrameReader, NamesTheLevelThatItDoesNotKnow) {
-  EXPECT_EQ(error_for("LKD\x09"), "the remote end uses feature level 9, but this version supports 1 to 5");
+  EXPECT_EQ(error_for("LKD\x09"), "the remote end uses feature level 9, but this version supports 1 to 6");
   EXPECT_EQ(error_for("LKD\x02"), "");
   FrameReader old(kPayloadBytesMax, base::kLevelFirst);
   old.feed("LKD\x02");
@@ -154,8 +154,7 @@ TEST(FrameReader, KeepsNoMoreThanTwiceWhatIsUnread) {
 }
 
 TEST(EncodeFrame, RefusesAPayloadThatNobodyWouldRead) {
-  EXPECT_THROW(encode_frame(FrameType::peer, std::string(kPayloadBytesMax + 1, 'x'), base::kLevelSecond),
-               base::CheckFailed);
+  EXPECT_THROW(encode_frame(FrameType::peer, std::string(kMessageBytesMax + 1, 'x')), base::CheckFailed);
 }
 
 TEST(Fragments, AreJoinedIntoTheMessageThatWasSent) {
@@ -178,7 +177,7 @@ TEST(Fragments, AreRefusedPastTheLimitOfTheReaderAndWhenTheyAreShort) {
   EXPECT_EQ(error_for(bytes, kPayloadBytesMax + 1), "a message exceeds the limit of 8388609 bytes");
   EXPECT_EQ(error_for(bytes, kClientPayloadBytesMax), "a frame of 8388608 bytes exceeds the limit of 655360");
   EXPECT_EQ(error_for(encode_frame(FrameType::fragment, "")),
-            "a fragment must be a full-size frame of feature level 3 or later");
+            "a fragment must be a full-size frame");
 }
 
 }  // namespace

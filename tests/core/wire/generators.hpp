@@ -159,14 +159,12 @@ class Filler {
   void fill(lock::EndGracePeriod& v) { fill(v.by); }
   void fill(lock::ChangeMap& v) { (*this)(v.change, v.why, v.by); }
   void fill(lock::MapChanged&) {}
-  void fill(lock::FindRequest& v) { (*this)(v.session, v.sequence); }
   void fill(lock::GetEntries& v) { (*this)(v.name, v.token); }
   void fill(lock::ListedEntry& v) {
     (*this)(v.session, v.acquire, v.is_detached, v.is_provisional, v.origin);
   }
   void fill(lock::EndedEntry& v) { fill(v.origin); }
   void fill(lock::EntryList& v) { (*this)(v.entries, v.ended); }
-  void fill(lock::RequestFound& v) { (*this)(v.name, v.visited, v.is_in_transit); }
   void fill(lock::MoveNames& v) { (*this)(v.names, v.to, v.by); }
   void fill(lock::RegisterSession& v) { (*this)(v.session, v.to); }
   void fill(lock::AcknowledgeMessages& v) { (*this)(v.to, v.through); }

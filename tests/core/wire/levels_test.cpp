@@ -71,12 +71,23 @@ TEST(Levels, ARequestOfALaterOneIsUnknown) {
 }
 
 // A reader ignores the fields that a later version appends.
-TEST(Levels, AServersHelloMayBeLongerOrEmpty) {
+TEST(Levels, AServersHelloMayBeLonger) {
   const ServerHello hello{
       base::ClusterId(7), base::NodeId(3), base::Level(9), true, true, "1.0", {"a:1"}, true};
   EXPECT_EQ(decode_server_hello(encode(hello) + "more").value(), hello);
-  EXPECT_EQ(decode_server_hello("").value().newest, kFirst);
   EXPECT_FALSE(decode_server_hello("x").ok());
+}
+
+TEST(Levels, AServerBelowTheBaselineIsRefusedWithTheUpgradeStep) {
+  ServerHello hello{base::ClusterId(7), base::NodeId(3)};
+  for (; hello.newest < base::kLevelBaseline; hello.newest = hello.newest.next()) {
+    // The first release sends an empty hello.
+    const auto read = decode_server_hello(hello.newest == kFirst ? "" : encode(hello));
+    ASSERT_FALSE(read.ok());
+    EXPECT_EQ(read.failure().code, base::ErrorCode::too_old);
+    EXPECT_NE(read.error().find("stop all servers"), std::string::npos);
+  }
+  EXPECT_EQ(decode_server_hello(encode(hello)).value(), hello);
 }
 
 TEST(Levels, AServerMaySendAPeerItsIncarnation) {

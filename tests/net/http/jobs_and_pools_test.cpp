@@ -78,15 +78,12 @@ TEST(HttpJobs, CatchUpAlthoughTheyAreNotListed) {
 }
 
 TEST(HttpJobs, HaveMetricsOnlyAtTheLeaderAndUpToALimit) {
-  const auto server_with = [](std::uint64_t leads, std::uint64_t level) {
-    const auto kind = lock::MetricKind::gauge;
-    return net::JobMetrics(
-        {{{"lockd_raft_leads", "", kind, leads, {}}, {"lockd_level", "", kind, level, {}}}});
+  const auto server_with = [](std::uint64_t leads) {
+    return net::JobMetrics({{{"lockd_raft_leads", "", lock::MetricKind::gauge, leads, {}}}});
   };
-  EXPECT_FALSE(server_with(0, 3).next());
-  EXPECT_FALSE(server_with(1, 2).next());
+  EXPECT_FALSE(server_with(0).next());
   const auto text_for = [&](std::size_t jobs) {
-    auto metrics = server_with(1, 3);
+    auto metrics = server_with(1);
     for (std::size_t sent = 0; metrics.next();) {
       lock::Listing page;
       for (; sent < jobs && page.names.size() < 500; ++sent) {
@@ -102,7 +99,7 @@ TEST(HttpJobs, HaveMetricsOnlyAtTheLeaderAndUpToALimit) {
                                               HasSubstr("lockd_job_metrics_complete 1\n")));
   EXPECT_THAT(text_for(1'001),
               testing::AllOf(testing::Not(HasSubstr("j1000")), HasSubstr("lockd_job_metrics_complete 0\n")));
-  auto failed = server_with(1, 3);
+  auto failed = server_with(1);
   failed.add(nullptr, {});
   EXPECT_FALSE(failed.next());
   EXPECT_EQ(failed.all().metrics.back().value, 0u);

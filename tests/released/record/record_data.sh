@@ -20,7 +20,7 @@ start_cluster() {
   LOCKD_ENDPOINTS=$(address $(seq $#))
   if has kv; then redis=(--redis "$(address 0)"); fi
   for ((i = 1; i <= $#; ++i)); do
-    lockd_data=${!i} start_lockd $i lockd --bootstrap "$LOCKD_ENDPOINTS" --snapshot-entries 25 "${redis[@]}"
+    lockd_data=${!i} start_lockd $i lockd --bootstrap "$LOCKD_ENDPOINTS" --snapshot-entries "${snapshot_entries:-25}" "${redis[@]}"
     redis=()
   done
   eventually 30 lockctl -q --timeout 1s health
@@ -130,6 +130,14 @@ if has kv; then
   lockctl -q groups split m
   lockctl -q groups split e
   describe groups
+  crash server1
+fi
+# This release still serves at the level with which it founds a cluster.
+if [[ $(lockd --version) = *' 0.6.0'* ]]; then
+  LOCKD_HOLD_LEVEL=1 snapshot_entries=1000 start_cluster first-level
+  write_names
+  lockctl --output json health | json_is 'all(.level == 1)'
+  lockctl --output json ls >first-level.names.jsonl
   crash server1
 fi
 if [[ $(lockd --version) = *' 0.2.0'* ]]; then

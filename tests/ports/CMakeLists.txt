@@ -8,5 +8,3 @@ target_compile_definitions(exhaust PRIVATE LOCKD_BINARY_DIR="${PROJECT_BINARY_DI
 target_link_libraries(exhaust PRIVATE expensive_requests OpenSSL::SSL Threads::Threads GTest::gtest)
 add_dependencies(exhaust lockd lockctl)
 lockd_optimise_lightly(expensive_requests exhaust)
-
-target_link_libraries(test_net_http PRIVATE expensive_requests core_redis)

@@ -16,11 +16,13 @@ class CiScript : public testing::Test {
     shell_.write("dev", R"(#!/bin/sh
 echo "$*" >>calls
 [ "$1" != test ] || echo "$RC_PARAMS" >parameters
-[ "$1" != test ] || echo '<testsuite><testcase name="a" status="run"/></testsuite>' >"$3"
+for report; do :; done
+[ "$1" != test ] || echo '<testsuite><testcase name="a" status="run"/></testsuite>' >"$report"
 [ "$1" != "$FAILS" ] || exit "$STATUS"
 )");
     const auto copied = shell_.run(
-        "mkdir -p .ci tests/rules build/release && chmod +x dev && ln -s /bin/true build/release/raftsim && "
+        "mkdir -p .ci tests/rules build/try build/release && chmod +x dev && ln -s /bin/true "
+        "build/release/raftsim && "
         "for file in .ci/run tests/skips.txt tests/rules/check_skips.sh; do cp \"$SOURCE/$file\" $file; "
         "done");
     ASSERT_EQ(copied.status, 0) << copied.output;

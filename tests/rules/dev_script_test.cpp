@@ -85,6 +85,31 @@ TEST_F(DevScript, TestShowsFailuresAndNotThePassedTests) {
   EXPECT_THAT(output, Not(HasSubstr("Good.One")));
 }
 
+TEST_F(DevScript, TestRunsTheTiersThatWereRequestedAndNamesWhatItLeftOut) {
+  const std::string passing = "printf '#!/bin/sh\\necho ctest \"$*\" >>calls\\n' >bin/ctest; : >calls";
+  EXPECT_THAT(dev("test", passing).output, HasSubstr("left out the random searches"));
+  EXPECT_THAT(calls(), testing::AllOf(HasSubstr("ctest --preset try\n"), Not(HasSubstr("release"))));
+  EXPECT_THAT(dev("test --all", passing).output, Not(HasSubstr("left out")));
+  EXPECT_THAT(calls(),
+              testing::AllOf(HasSubstr("ctest --preset try\n"), HasSubstr("ctest --preset release\n")));
+  EXPECT_EQ(dev("test --slow tests/released/", passing).status, 0);
+  EXPECT_THAT(calls(),
+              testing::AllOf(HasSubstr("ctest --preset release -L :released(/|$)\n"), Not(HasSubstr("try"))));
+  EXPECT_THAT(dev("test core/nothing").output, HasSubstr("there is no directory tests/core/nothing"));
+}
+
+// This reads only the generated build file, which is all that `./dev test DIR` consults.
+TEST_F(DevScript, EveryDirectoryOfTestsHasATarget) {
+  const auto [status, output] = shell_.run(R"script(set -e
+cmake -G Ninja -S "$SOURCE" -B objects >/dev/null
+for directory in $(cd "$SOURCE" && find tests -name '*_test.cpp' -printf '%h\n' | sort -u); do
+  ninja -C objects -t query "${directory//\//_}" >/dev/null && echo found
+done | uniq -c
+)script");
+  EXPECT_EQ(status, 0);
+  EXPECT_THAT(output, testing::MatchesRegex(" *[1-9][0-9]+ found\n"));
+}
+
 TEST_F(DevScript, EveryRowNamesAFunctionOrAProgram) {
   const auto [status, output] = shell_.run(R"script(cd "$SOURCE"
 scripts=$(awk -F '|' '/^TABLE$/ {exit} is_table && /^  [a-z]/ {print $NF} /<<.TABLE/ {is_table = 1}' dev)

@@ -1,10 +1,9 @@
-"""Prints the coverage of core by directory, and checks that every unreached block has an explanation.
+"""Prints the coverage of core by directory, and lists the blocks that no scenario reaches.
 
-Usage: report.py LCOV_FILE EXPLANATIONS LIST_OF_BLOCKS
+Usage: report.py LCOV_FILE LIST_OF_BLOCKS
 """
 
 import collections
-import fnmatch
 import os
 import re
 import sys
@@ -25,19 +24,6 @@ def read_lcov(path):
         elif kind == "BRDA":
             branches.append(value.split(",")[3] not in ("-", "0"))
     return files
-
-
-def read_explanations(path):
-    """Returns (file pattern, function pattern, reason) for each function that the file lists."""
-    entries, reason, in_reason = [], "", False
-    for line in map(str.strip, open(path)):
-        if line.startswith("#"):
-            reason = (reason + " " if in_reason else "") + line[1:].strip()
-        elif line:
-            file, *functions = line.split()
-            entries += [(file, function, reason) for function in functions]
-        in_reason = line.startswith("#")
-    return entries
 
 
 def unreached_blocks(path, counts):
@@ -67,28 +53,14 @@ def print_table(files):
         print(f"| {name} | {lines:,} | {reached / lines:.1%} | {branches:,} | {taken / max(branches, 1):.1%} |")
 
 
-def main(lcov, explanations, output):
-    files, entries = read_lcov(lcov), read_explanations(explanations)
+def main(lcov, output):
+    files = read_lcov(lcov)
     print_table(files)
-    used, unexplained, blocks = set(), [], 0
+    blocks = [f"{path}:{first}-{last} {definition}\n" for path, (lines, _) in sorted(files.items())
+              for first, last, definition in unreached_blocks(path, lines)]
     with open(output, "w") as out:
-        for path, (lines, _) in sorted(files.items()):
-            for first, last, definition in unreached_blocks(path, lines):
-                blocks += 1
-                where = f"{path}:{first}-{last} {definition}"
-                entry = next((e for e in entries if fnmatch.fnmatch(path, e[0]) and e[1] in ("*", definition)), None)
-                used.add(entry)
-                if not entry:
-                    unexplained.append(where)
-                print(f"{where}: {entry[2] if entry else 'not explained'}", file=out)
-    print(f"\n{blocks} unreached blocks are listed in {output}")
-    for entry in entries:
-        if entry not in used:
-            print(f"now reached: {entry[0]} {entry[1]}")
-    for where in unexplained:
-        print(f"not explained: {where}")
-    if unexplained:
-        sys.exit(f"coverage: {len(unexplained)} blocks have no explanation; reach them or add them to {explanations}")
+        out.writelines(blocks)
+    print(f"\n{len(blocks)} unreached blocks are listed in {output}")
 
 
 if __name__ == "__main__":

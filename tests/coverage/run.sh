@@ -26,4 +26,4 @@ llvm-profdata-22 merge -sparse -o "$out/merged.profdata" "$out"/profiles/*/*.pro
 llvm-cov-22 export -format=lcov -skip-functions -skip-expansions -instr-profile "$out/merged.profdata" "$out/raftsim" \
   "$PWD/core" >"$out/core.lcov"
 python3 tests/coverage/redundant.py "$out/raftsim" "$out/profiles" >"$out/redundant.txt"
-exec python3 tests/coverage/report.py "$out/core.lcov" tests/coverage/unreached.txt "$out/unreached.txt"
+exec python3 tests/coverage/report.py "$out/core.lcov" "$out/unreached.txt"

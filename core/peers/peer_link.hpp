@@ -50,6 +50,7 @@ class PeerLink {
   void look_at(const std::string& address);
   // From the next connection on.
   void prove_by(std::uint64_t incarnation) { config_.hello.incarnation = incarnation; }
+  bool is_too_old() const { return is_too_old_; }
   bool is_connected() const { return ready_; }
   // Returns whether it looks for the peer at this address.
   bool dials(const std::string& address) const {

@@ -106,6 +106,11 @@ bool Peers::is_reached(host::NodeId peer) const {
   return way != ways_.end() && way->second.link && way->second.link->is_at_home();
 }
 
+bool Peers::is_too_old(host::NodeId peer) const {
+  const auto way = ways_.find(peer);
+  return way != ways_.end() && way->second.link && way->second.link->is_too_old();
+}
+
 void Peers::look_for(host::NodeId member, const std::string& address) {
   const auto way = ways_.find(member);
   if (way != ways_.end() && way->second.member && way->second.link) way->second.link->look_at(address);

@@ -65,6 +65,8 @@ class Peers final : public host::Peers {
   // added them to its cluster.
   std::vector<std::string> unknown_members() const;
   Counters counters() const;
+  // Returns true if the peer's version is no longer supported. Its frames must then be dropped.
+  bool is_too_old(host::NodeId peer) const;
 
  private:
   struct Way {

@@ -111,26 +111,28 @@ std::optional<Wait> check_not_displaced(const Settings& settings, const std::vec
   return std::nullopt;
 }
 
-// A record that was there at the start of the process may be a copy whose founder has run elsewhere. Only a
-// leader raises the level, so a cluster at the first level cannot have served a client.
-bool may_take_founders_id(const Settings& settings, base::NodeId id, const lock::Health& health,
-                          bool has_seen_all_empty) {
-  // The founder was removed or has moved.
-  if (!health.members.empty() && !contains(health.members, settings.self)) return false;
-  return has_seen_all_empty || (health.level <= base::kLevelFirst && health.leader != id.value);
+// Returns true if the server cannot have taken part in an election. A store with an epoch begins in term 1.
+bool is_before_first_election(const Answer& answer, const Record& record) {
+  return answer.health && (answer.health->empty || answer.health->term <= (record.epoch != 0 ? 1U : 0U));
 }
 
-bool finds_own_founding(const Settings& settings, const Record& record, std::vector<Answer> answers,
+// A record that was there at the start of the process may be a copy whose founder has run elsewhere. That
+// founder cannot have voted or stored an entry without another one, which then has a later term on its disk.
+bool finds_own_founding(const Settings& settings, const Record& record, const std::vector<Answer>& answers,
                         bool has_seen_all_empty) {
-  const auto id = founder_id(record, settings.self);
-  if (!id) return false;
+  if (!founder_id(record, settings.self)) return false;
   const auto cluster = cluster_id(settings.cluster_name, record.founders, record.epoch);
-  std::erase_if(answers, [&](const Answer& answer) {
-    return !has_store(answer) || answer.health->cluster != cluster.value;
-  });
-  return !answers.empty() && std::ranges::all_of(answers, [&](const Answer& answer) {
-    return may_take_founders_id(settings, id, answer.health.value(), has_seen_all_empty);
-  });
+  const auto is_own = [&](const Answer& answer) {
+    return has_store(answer) && answer.health->cluster == cluster.value;
+  };
+  const auto has_removed_self = [&](const Answer& answer) {
+    return is_own(answer) && !answer.health->members.empty() &&
+           !contains(answer.health->members, settings.self);
+  };
+  if (std::ranges::none_of(answers, is_own) || std::ranges::any_of(answers, has_removed_self)) return false;
+  return has_seen_all_empty || std::ranges::all_of(answers, [&](const Answer& answer) {
+           return is_before_first_election(answer, record);
+         });
 }
 
 // Returns nullopt if no listed server that has answered has a store.

@@ -41,6 +41,7 @@ class PortProbe {
             [this](const wire::Frame& frame) {
               const auto hello = wire::decode_server_hello(frame.payload);
               result_.is_full = hello && hello->is_full;
+              if (!hello && hello.failure().code == base::ErrorCode::too_old) result_.problem = hello.error();
               finish();
             },
         .ready = {},

@@ -133,6 +133,7 @@ void Server::on_frame(host::ConnectionId id, const wire::Frame& frame) {
                         frame.type != wire::FrameType::group && frame.type != wire::FrameType::alive &&
                         frame.type != wire::FrameType::report)
                       return caller.connection->close("unexpected frame type from a peer");
+                    if (outgoing_.is_too_old(peer.id)) return;
                     const auto connection = caller.connection;
                     if (auto status = handlers_.peer_frame(peer.id, frame); !status)
                       connection->close(status.error());

@@ -76,8 +76,11 @@ bool group_frame(std::string_view bytes) {
 }
 
 Inputs server_hello_samples() {
-  return {wire::encode(wire::ServerHello{
-      .cluster = base::ClusterId(7), .node = base::NodeId(3), .version = "1", .members = {"a:1"}})};
+  return {wire::encode(wire::ServerHello{.cluster = base::ClusterId(7),
+                                         .node = base::NodeId(3),
+                                         .newest = base::kLevelNewest,
+                                         .version = "1",
+                                         .members = {"a:1"}})};
 }
 
 Inputs relay_samples() {

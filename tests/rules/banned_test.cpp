@@ -107,10 +107,13 @@ TEST(BannedNames, VariantsAreThoseOfCoreBase) {
 TEST(BannedNames, CodeWithThreadsCallsNoFunctionWithASharedBuffer) {
   const std::regex shared(
       R"(\b(f?get(pw|gr)(ent|uid|gid|nam)|gethostby\w+|strtok|(local|gm|c|asc)time|inet_ntoa)\()");
+  const std::regex of_fmt("fmt::gmtime");
   for (const auto& source : sources_below({"core", "net"})) {
     for (const auto& line : source.lines) {
       if (line.text.find('(') == std::string::npos) continue;
-      EXPECT_FALSE(std::regex_search(line.text, shared)) << source.path << ":" << line.number;
+      // fmt::gmtime() calls gmtime_r(), and returns a copy.
+      EXPECT_FALSE(std::regex_search(std::regex_replace(line.text, of_fmt, ""), shared))
+          << source.path << ":" << line.number;
     }
   }
 }

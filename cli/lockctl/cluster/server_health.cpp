@@ -28,6 +28,8 @@ std::vector<ServerHealth> ask_each(const std::vector<std::string>& endpoints, ba
     config.endpoints = {endpoints[i]};
     config.seed = i;
     drivers.push_back(std::make_unique<net::ClientDriver>(io, config, security()));
+    drivers.back()->on_incompatible(
+        [&, i](const std::string&, const std::string& why) { servers[i].problem = why; });
     const auto answered = [&, i](const client::Finished& finished) {
       const auto* reply = base::get_if<lock::Reply>(&finished.outcome);
       const auto* health = reply ? base::get_if<lock::Health>(reply) : nullptr;

@@ -184,10 +184,14 @@ base::Status stop_servers(const std::vector<DevServer>& servers) {
 
 // The followers exit at the first signal. The leader would wait for one of them to take over, and a second
 // signal ends that wait.
-base::Status stop_cluster(const DevCluster& cluster) {
+base::Status stop_all_servers(const DevCluster& cluster) {
   constexpr base::Duration kFollowersExit = std::chrono::milliseconds(20);
-  const auto stopped = stop_in_steps(
-      cluster.servers, {{SIGTERM, kFollowersExit}, {SIGINT, kStopTimeout}, {SIGKILL, kStopTimeout}});
+  return stop_in_steps(cluster.servers,
+                       {{SIGTERM, kFollowersExit}, {SIGINT, kStopTimeout}, {SIGKILL, kStopTimeout}});
+}
+
+base::Status stop_cluster(const DevCluster& cluster) {
+  const auto stopped = stop_all_servers(cluster);
   return stopped ? stop_relay(cluster) : stopped;
 }
 

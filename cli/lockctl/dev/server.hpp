@@ -33,7 +33,9 @@ bool is_paused(const DevServer& server);
 // Lets a leader hand over first, and returns when the servers are gone. Stops none if one cannot be
 // signalled.
 base::Status stop_servers(const std::vector<DevServer>& servers);
-// Stops all servers without a handover, and the relay.
+// Stops them without a handover.
+base::Status stop_all_servers(const DevCluster& cluster);
+// Also stops the relay.
 base::Status stop_cluster(const DevCluster& cluster);
 
 // Returns the running servers' endpoints, or fails if the cluster is stopped.

@@ -77,7 +77,7 @@ base::Status create_databases(const std::string& lockd, DevCluster& cluster, bas
       return exit_error(cluster, *dead);
     if (!settled || std::ranges::any_of(cluster.servers, is_paused)) continue;
     cluster.begun = true;
-    return stop_servers(cluster.servers);
+    return stop_all_servers(cluster);
   }
   return silence_error(cluster);
 }

@@ -53,6 +53,12 @@ lock::Refused refuse_old_client() {
                                     " does not serve it; upgrade the client");
 }
 
+// A client only copies the backup of one group, but has to decode those of several.
+bool cannot_merge_backup(const LocalGroups& groups, const Call& call) {
+  return call.level < groups.first().machine().level() && groups.has_several() &&
+         lock::query_in<lock::GetBackup>(call.request) != nullptr;
+}
+
 // Returns true if the call may have to go to a server that cannot even decode it.
 bool is_too_new(const LocalGroups& groups, const Call& call) {
   const auto level = groups.first().machine().level();
@@ -120,6 +126,7 @@ void CallTable::receive(ConnectionId connection, const wire::Frame& frame, const
   if (!opened) return ports_.clients.close(connection, opened.error());
   Call& call = *opened.value();
   if (is_client_too_old(call)) return reply(call, refuse_old_client());
+  if (cannot_merge_backup(groups_, call)) return reply(call, refusal(lock::Code::client_too_old));
   if (!reserve_memory(call, frame.payload.size())) return reply(call, no_room());
   if (const auto* ask = lock::admin_in<lock::AskRedisPort>(call.request)) return ask_redis_port(call, *ask);
   if (needs_router(groups_, call.request)) return attach_router(call).start();

@@ -97,7 +97,7 @@ class Choice {
   const Period* recorded_period() const {
     return record_ != nullptr && record_->once && record_->once->period ? &*record_->once->period : nullptr;
   }
-  // The end is compared only between schedules, because 0.2.0 computes another one at a clock change.
+  // The end is compared only between schedules, because stored entries of 0.2.0 can have another one.
   const PeriodEntry* entry_of(const PeriodSpan& period) const {
     const PeriodEntry* entry = find_period(periods_, period.begins);
     return entry != nullptr && (entry->ends == period.ends || !has_new_schedule()) ? entry : nullptr;

@@ -6,6 +6,7 @@
 #include <map>
 #include <memory>
 #include <nlohmann/json.hpp>
+#include <sstream>
 
 #include "core/base/level.hpp"
 #include "tests/cli/lockctl_world.hpp"
@@ -87,6 +88,19 @@ class Upgrade : public testing::Test {
     const auto line = nlohmann::json::parse(members.out.substr(0, members.out.find('\n')), nullptr, false);
     return line.is_discarded() ? 0 : line.value("level", std::uint64_t{0});
   }
+  // The first releases have no `health --wait`.
+  bool old_servers_are_healthy() const {
+    return world::eventually([&] {
+      const auto health = ctl(old_program("lockctl"), {"--output", "json", "health"});
+      std::istringstream lines(health.out);
+      int in_step = 0;
+      for (std::string line; std::getline(lines, line);) {
+        const auto server = nlohmann::json::parse(line);
+        in_step += server.value("commit", 0) > 0 && server.value("leader", 0) != 0 ? 1 : 0;
+      }
+      return health.code == 0 && in_step == 3;
+    });
+  }
   bool reaches(std::uint64_t wanted) const {
     return world::eventually([&] { return level() == wanted; });
   }
@@ -116,7 +130,7 @@ TEST_F(Upgrade, OneServerAfterTheOtherKeepsWhatWasSaidAndRaisesTheLevelAtItsEnd)
   EXPECT_EQ(servers_.at(2)->exit_code(), 0);
   Program back({"--data", (root_ / "2").string()}, {}, old_program("lockd"));
   EXPECT_EQ(back.exit_code(), 78);
-  const auto reason = "has the format " + std::to_string(kNewestLevel + 1) + ", this program reads 2 to 6";
+  const auto reason = "format " + std::to_string(kNewestLevel + 1) + ", but this version reads only 2 to 6";
   EXPECT_NE(back.output().find(reason), std::string::npos) << back.output();
 }
 
@@ -245,6 +259,9 @@ TEST_F(UpgradeOfGroups, ServesBothClientsAtEveryStepAndAtTheNewestLevel) {
   }
   ASSERT_TRUE(reaches(kNewestLevel));
   expect_both_clients_to_work();
+  const auto refused = ctl(old_program("lockctl"), {"backup", "old.backup"});
+  EXPECT_NE(refused.code, 0);
+  EXPECT_NE(refused.err.find("upgrade the client"), std::string::npos) << refused.err;
 }
 
 TEST_F(UpgradeOfGroups, CanBeRolledBackWhileTheLevelIsHeld) {
@@ -272,7 +289,7 @@ TEST_P(UpgradeFromRelease, StoppedServersWithDifferingTailsKeepWhatWasAcknowledg
     return ctl(old_program("lockctl"), std::move(arguments));
   };
   start_all(old_program("lockd"));
-  ASSERT_EQ(old_ctl({"health", "--wait", "30s"}).code, 0);
+  ASSERT_TRUE(old_servers_are_healthy());
   ASSERT_EQ(old_ctl({"status", "early", "--set", "done"}).code, 0);
   ASSERT_EQ(old_ctl({"transfer", "1"}).code, 0);
   servers_.erase(3);
@@ -323,9 +340,9 @@ TEST_P(ReleaseBelowTheBaseline, IsRefusedAsAClient) {
 
 TEST_P(ReleaseBelowTheBaseline, IsRefusedAsAServerAndCanBeRolledBackTo) {
   start_all(old_program("lockd"));
-  ASSERT_EQ(ctl(old_program("lockctl"), {"health", "--wait", "30s"}).code, 0);
+  ASSERT_TRUE(old_servers_are_healthy());
   ASSERT_EQ(ctl(old_program("lockctl"), {"status", "build", "--set", "done"}).code, 0);
-  const auto refused = ctl({"run", "a", "--", "echo", "ran"});
+  const auto refused = ctl({"--timeout", "1s", "run", "a", "--", "echo", "ran"});
   EXPECT_EQ(refused.code, 125);
   EXPECT_EQ(refused.out, "");
   EXPECT_NE(refused.err.find("stop all servers"), std::string::npos) << refused.err;
@@ -333,8 +350,14 @@ TEST_P(ReleaseBelowTheBaseline, IsRefusedAsAServerAndCanBeRolledBackTo) {
   replace(3, new_program("lockd"));
   EXPECT_TRUE(servers_[3]->says("is refused: the server runs a lockd older than 0.5.0"))
       << servers_[3]->output();
+  // It does not follow the old leader, which would never get its replies.
+  EXPECT_TRUE(world::eventually([&] {
+    const auto health = ctl({"--output", "json", "health"}).out;
+    return health.find("stop all servers") != std::string::npos &&
+           health.find(R"("caught_up":false)") != std::string::npos;
+  }));
   replace(3, old_program("lockd"));
-  EXPECT_EQ(ctl(old_program("lockctl"), {"health", "--wait", "30s"}).code, 0);
+  EXPECT_TRUE(old_servers_are_healthy());
 }
 
 INSTANTIATE_TEST_SUITE_P(Every, ReleaseBelowTheBaseline, testing::Values("0.1.0", "0.2.0", "0.3.0", "0.4.0"),

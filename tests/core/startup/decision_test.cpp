@@ -31,7 +31,6 @@ Answer running(const std::string& address, base::ClusterId cluster, const char* 
   health.role = role;
   health.term = term;
   health.members = {"b", "a", "c"};
-  health.level = base::kLevelFirst;
   return {address, health};
 }
 
@@ -73,7 +72,7 @@ TEST(StartupDecision, FoundsOnlyWhenAllHaveRecordedTheFounders) {
 
 TEST(StartupDecision, ALateFounderTakesItsIdInTheRunningCluster) {
   const auto decision =
-      decide(at("c"), {3, 9, kFounders}, {running("a", kCluster, "candidate"), silent("b")});
+      decide(at("c"), {3, 9, kFounders}, {running("a", kCluster, "candidate"), silent("b")}, true);
   EXPECT_EQ(base::get<Found>(decision).id, base::NodeId(3));
 }
 
@@ -166,7 +165,6 @@ TEST(StartupDecision, AServerWithOutdatedDataJoinsOnlyItsClusterAndPreventsAFoun
 TEST(StartupDecision, ACopyOfAFoundersRecordJoinsOnceThatFounderMayHaveRun) {
   const Record record{1, 9, kFounders};
   auto leader = running("b", kCluster, "leader");
-  leader.health->level = base::kLevelBaseline;
   EXPECT_TRUE(base::holds_alternative<Join>(decide(at("a"), record, {leader, silent("c")})));
   auto its_follower = running("b", kCluster, "follower");
   its_follower.health->leader = 2;
@@ -174,10 +172,18 @@ TEST(StartupDecision, ACopyOfAFoundersRecordJoinsOnceThatFounderMayHaveRun) {
               HasSubstr("no leader replies"));
 }
 
+// A restarted server has applied nothing, so only its term shows that the cluster has run.
+TEST(StartupDecision, ARestartedFounderKeepsItsIdOnlyIfEveryOtherOneIsBeforeItsFirstElection) {
+  const Record record{1, 9, kFounders};
+  const auto fresh = running("b", kCluster, "follower", 0), restarted = running("b", kCluster, "follower", 1);
+  EXPECT_EQ(base::get<Found>(decide(at("a"), record, {fresh, empty("c", 3)})).id, base::NodeId(2));
+  EXPECT_THAT(reason_of(decide(at("a"), record, {restarted, empty("c", 3)})), HasSubstr("no leader replies"));
+  EXPECT_THAT(reason_of(decide(at("a"), record, {fresh, silent("c")})), HasSubstr("no leader replies"));
+}
+
 TEST(StartupDecision, ASlowFounderThatHasSeenAllServersEmptyKeepsItsIdUnlessItWasRemoved) {
   const Record record{1, 9, kFounders};
   auto leader = running("b", kCluster, "leader");
-  leader.health->level = base::kLevelBaseline;
   EXPECT_EQ(base::get<Found>(decide(at("a"), record, {leader, silent("c")}, true)).id, base::NodeId(2));
   leader.health->members = {"b", "c"};
   EXPECT_TRUE(base::holds_alternative<Join>(decide(at("a"), record, {leader, silent("c")}, true)));

@@ -24,6 +24,8 @@ const Paths kNotDrawn = {
     "command.open_session.is_temporary", "command.sequenced.nonce", "command.sequenced.passed",
     // Requests for keys have a generator of their own.
     "command.sequenced.operation.transaction", "query.get_keys",
+    // Servers ignore this.
+    "query.get_audit.positions",
     // The program `http` sends this through the HTTP port.
     "command.keep_alive.announced",
     // Only servers set or send these.

@@ -31,7 +31,7 @@ TEST_F(RemoteGroup, IsNotLedByAServerWhoseLogLagsUntilThatHasCaughtUp) {
   };
   take("a");
   cluster.run(2s);
-  expect<lock::MapChanged>(lock::Admin(lock::ChangeMap{lock::SetPlacementPolicy{.replicas = 3}}));
+  expect<lock::MapChanged>(lock::Admin(lock::ChangeMap{lock::SetPlacementPolicy{.is_manual = false}}));
   EXPECT_FALSE(moves_within(30s));
 
   cluster.is_lost = nullptr;

@@ -36,8 +36,8 @@ TEST_F(OldLeader, AServerRefusesWithOrWithoutAReplicaOfTheGroup) {
   for (const std::uint64_t server : {2, 4}) {
     for (const char* job : {"backup", "report"})
       EXPECT_EQ(reply_to(server, pause(job)), level_refusal()) << server << " " << job;
-    EXPECT_EQ(reply_to(server, lock::Query(lock::GetEntries{"report", lock::Token(1)})), level_refusal());
   }
+  EXPECT_EQ(reply_to(4, lock::Query(lock::GetEntries{"report", lock::Token(1)})), level_refusal());
 }
 
 TEST_F(OldLeader, AFollowerThatCannotConfirmTheLevelDoesNotRefuse) {

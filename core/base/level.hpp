@@ -7,8 +7,8 @@ namespace base {
 
 struct LevelKind;
 // A level defines the effect of each log entry, the commands, fields and messages, and the default limits. A
-// cluster runs at one level, which is replicated state (raft::Configuration::level) and rises once every member
-// supports the next. A program replays stored entries of every level up to its newest.
+// cluster runs at one level, which is replicated state (raft::Configuration::level) and rises once every
+// member supports the next. A program replays stored entries of every level up to its newest.
 using Level = Id<LevelKind>;
 
 // Version 0.1.0 (83c91c0) has this level. A released level never changes, nor does a byte of its snapshots.

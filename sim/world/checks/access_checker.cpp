@@ -14,6 +14,10 @@ namespace {
 
 std::string encode_signed(const lock::Identity& by, lock::Command command) {
   lock::sign(command, by);
+  // The leader sets this field.
+  auto* request = base::get_if<lock::Sequenced>(&command);
+  auto* once = request != nullptr ? base::get_if<lock::Once>(&request->operation) : nullptr;
+  if (once != nullptr && once->claim) once->claim->tenure = 0;
   return wire::encode(lock::kMessageCodec, std::vector{std::move(command)});
 }
 
@@ -37,14 +41,11 @@ lock::Command as_routed(lock::Command command) {
   auto* sequenced = base::get_if<lock::Sequenced>(&command);
   if (sequenced == nullptr) return command;
   sequenced->refuse_if_apart = false;
-  base::visit(base::Overload{[](lock::Cancel& o) { o.name.clear(); }, [](lock::Leave& o) { o.name.clear(); },
-                             [](lock::Transaction& o) {
-                               for (auto& write : o.writes) {
-                                 if (auto* put = base::get_if<lock::PutKey>(&write)) put->session = {};
-                               }
-                             },
-                             [](auto&) {}},
-              sequenced->operation);
+  if (auto* transaction = base::get_if<lock::Transaction>(&sequenced->operation)) {
+    for (auto& write : transaction->writes) {
+      if (auto* put = base::get_if<lock::PutKey>(&write)) put->session = {};
+    }
+  }
   return command;
 }
 

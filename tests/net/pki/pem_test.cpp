@@ -1,5 +1,4 @@
 // Tests PEM files in the forms in which users have them.
-#include "net/pki/certificate_authority.hpp"
 #include "net/pki/pem.hpp"
 
 #include <cstdio>
@@ -12,6 +11,7 @@
 #include <unistd.h>
 
 #include "net/pki/certificate.hpp"
+#include "net/pki/certificate_authority.hpp"
 #include "net/pki/period.hpp"
 #include "tests/isolation.hpp"
 

@@ -33,10 +33,10 @@ for suite; do
   cat >"$debian/home/user/readme.sh" <<SCRIPT
 set -ex
 cd lockd
-$(grep -v '^./dev test' <<<"$commands")
+$(grep -v '^./dev test' <<<"$commands" | sed 's|^./dev|time &|')
 lockctl dev up
 held=\$(lockctl acquire --ttl 24h deploy)
-$(grep '^./dev test' <<<"$commands")
+time $(grep '^./dev test' <<<"$commands")
 lockctl check deploy --token "\$held"
 lockctl dev down
 test -z "\$(git status --porcelain)"

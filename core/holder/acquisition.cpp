@@ -67,7 +67,8 @@ void Acquisition::attempt() {
                 });
 }
 
-void Acquisition::interrupt() {
+void Acquisition::interrupt(int signal) {
+  if (signal_ == 0) signal_ = signal;
   if (std::exchange(interrupted_, true)) return;
   if (!std::exchange(is_confirming_, false)) return give_up();
   confirmation_.reset();
@@ -294,6 +295,7 @@ void Acquisition::finish(Verdict verdict) {
   if (period_timer_) period_timer_->cancel();
   if (may_have_left_grant_ && verdict == Verdict::not_reached) verdict = Verdict::outcome_unknown;
   result_.verdict = is_period_over_ && verdict == Verdict::timed_out ? Verdict::period_ended : verdict;
+  result_.signal = signal_;
   done_(result_);
 }
 

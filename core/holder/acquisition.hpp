@@ -5,7 +5,9 @@
 #include <cstdint>
 #include <optional>
 #include <string>
+#include <vector>
 
+#include "core/client/ancestry.hpp"
 #include "core/holder/confirmation.hpp"
 #include "core/holder/preemption.hpp"
 #include "core/holder/silence_timer.hpp"
@@ -28,6 +30,7 @@ enum class Verdict : std::uint8_t {
   interrupted,
 };
 
+// The result of a request for a lock or a job.
 struct Acquired {
   Verdict verdict = Verdict::not_reached;
   client::Outcome outcome = client::TimedOut{};
@@ -35,6 +38,12 @@ struct Acquired {
   std::optional<lock::Queued> queued = {};  // the last queue position; nullopt if it never waited
   bool reached = false;                     // A server has replied.
   bool silent = false;                      // The request was abandoned because no server replied.
+  int signal = 0;                           // that has interrupted the wait, or 0
+
+  // Process adds these, which only its connection knows.
+  std::vector<std::string> explanation = {};  // the lines that tell the user why there is no grant
+  base::ClusterId cluster = {};
+  client::AncestryMap ancestry = {};  // what the request ran under
 
   // Returns whether the request failed for a temporary reason, such as an unreachable or full cluster.
   bool may_succeed_later() const;
@@ -67,7 +76,8 @@ class Acquisition {
   // confirms. After Verdict::outcome_unknown the caller must leave the session to expire.
   void start(lock::Operation request, OnAcquired done);
   // Abandons the request. If an Acquire is granted nevertheless, the hold is released before `done` runs.
-  void interrupt();
+  // The result has the first `signal` that is not 0.
+  void interrupt(int signal = 0);
   // See SilenceTimer. Requires that the request is queued.
   void watch_status(bool at_once, SilenceTimer::OnStatus on_status);
 
@@ -113,6 +123,7 @@ class Acquisition {
   bool has_sent_ = false;
   bool may_have_left_grant_ = false;  // An earlier attempt has an unknown outcome.
   bool interrupted_ = false;
+  int signal_ = 0;
   base::Lifeline lifeline_;
 };
 

@@ -24,22 +24,32 @@ void report_late(const Global& global, const OneShot& request, const ClusterClie
 
 }  // namespace
 
+void report_failure(const Global& global, const OneShot& request, const ClusterClient& cluster,
+                    const client::Outcome& outcome, int code) {
+  if (const auto* refused = holder::reply_as<lock::Refused>(outcome)) {
+    fail(*refused, code);
+  } else if (holder::reply_as<lock::SessionExpired>(outcome)) {
+    fail("the session expired before the request was applied; try again", code);
+  } else if (const auto* reply = base::get_if<lock::Reply>(&outcome)) {
+    unexpected(*reply);
+  } else if (const auto* timed_out = base::get_if<client::TimedOut>(&outcome)) {
+    report_late(global, request, cluster, *timed_out);
+  } else {
+    fail("outcome unknown: the request may or may not have been applied; " +
+             why_not_reached(cluster.endpoints(), request.within.value_or(global.timeout)),
+         code);
+  }
+}
+
 int conclude(const Global& global, const OneShot& request, ClusterClient& cluster,
              const client::Outcome& outcome, const std::function<int(const lock::Reply&)>& on_reply) {
   if (holder::has_reply(outcome)) cluster.dismiss();
-  const auto code = holder::failure_code_of(outcome);
-  if (!code) return on_reply(base::get<lock::Reply>(outcome));
-  if (const auto* refused = holder::reply_as<lock::Refused>(outcome))
-    return fail(*refused, request.refused_code.value_or(*code));
-  if (holder::has_reply(outcome))
-    return fail("the session expired before the request was applied; try again", *code);
-  if (const auto* timed_out = base::get_if<client::TimedOut>(&outcome)) {
-    report_late(global, request, cluster, *timed_out);
-    return *code;
-  }
-  return fail("outcome unknown: the request may or may not have been applied; " +
-                  why_not_reached(cluster.endpoints(), request.within.value_or(global.timeout)),
-              *code);
+  const auto failure = holder::failure_code_of(outcome);
+  if (!failure) return on_reply(base::get<lock::Reply>(outcome));
+  const int code =
+      holder::reply_as<lock::Refused>(outcome) ? request.refused_code.value_or(*failure) : *failure;
+  report_failure(global, request, cluster, outcome, code);
+  return code;
 }
 
 int request_once(const Global& global, const OneShot& request,

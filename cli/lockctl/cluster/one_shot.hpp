@@ -29,6 +29,10 @@ int request_once(const Global& global, const OneShot& request,
 int conclude(const Global& global, const OneShot& request, ClusterClient& cluster,
              const client::Outcome& outcome, const std::function<int(const lock::Reply&)>& on_reply);
 
+// Only prints the error for a missing reply, a refusal, an expired session or an unexpected reply.
+void report_failure(const Global& global, const OneShot& request, const ClusterClient& cluster,
+                    const client::Outcome& outcome, int code);
+
 // Reads the state that an administrative request is about to change, so that the change can be reported. It
 // prints nothing and gives up soon, because that request reports any fault itself.
 std::optional<lock::Reply> read_before_change(const Global& global, const client::Question& question);

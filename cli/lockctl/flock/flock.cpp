@@ -214,13 +214,11 @@ class Flock {
       unlock_file(descriptor_);
       const auto waited = request_.acquire(name_, doing, [this] { settle(); }).run().value();
       if (waited.verdict != holder::Verdict::granted) return report(waited);
-      const auto* granted = &base::get<Granted>(process_.last_request().result);
       // Only a program that knows nothing of the cluster keeps the kernel's lock now.
       const base::Duration limit = std::min<base::Duration>(std::chrono::seconds(1), arguments_.ttl / 8);
       const int error = lock_file(descriptor_, arguments_.mode, limit);
-      if (error == 0 && stop_signal() == 0 && net::now() < granted->grant.deadline)
-        return protect(granted->grant);
-      give_up(granted->grant);
+      if (error == 0 && stop_signal() == 0 && net::now() < waited.grant.deadline) return protect(waited);
+      give_up(waited.grant);
       if (stop_signal() != 0) return ended_by(stop_signal());
       if (error != 0 && error != EWOULDBLOCK) return fail_to_lock(error);
       if (error != 0 && time_left() == base::Duration(0)) return conflict();
@@ -242,16 +240,14 @@ class Flock {
     return std::nullopt;
   }
 
-  int report(const holder::Waited& waited) {
-    const auto& result = process_.last_request().result;
-    const auto* held = base::get_if<NotInTime>(&result);
+  int report(const holder::Acquired& waited) {
     if (holder::is_not_in_time(waited)) {
-      if (arguments_.is_verbose) print_notice(global_.quiet, held->why);
+      if (arguments_.is_verbose) print_notice(global_.quiet, waited.explanation.front());
       return conflict();
     }
     const auto options = holder::lock_options_of(arguments_, name_, {});
     if (waited.verdict != holder::Verdict::interrupted) {
-      report_not_granted(held != nullptr ? NotReached{held->why} : result, global_, options,
+      report_not_granted(waited, global_, options,
                          holder::exit_code_of(process_, waited, options, /*runs_command=*/true));
     }
     return request_.exit_code_of(waited);
@@ -264,7 +260,8 @@ class Flock {
         [&](const auto& done) { holder::release_entry(cluster, grant, holder::kCleanupTimeout, done); });
   }
 
-  Failure protect(const holder::Grant& grant) {
+  Failure protect(const holder::Acquired& waited) {
+    const auto& grant = waited.grant;
     finish_messages();
     const bool is_parent = !arguments_.command.empty() && arguments_.forks;
     renewer_ =
@@ -279,8 +276,8 @@ class Flock {
     }
     environment_ = cluster_environment(global_, endpoints_);
     const auto token = grant.granted.token.value;
-    auto ancestry = process_.last_request().ancestry;
-    ancestry[process_.last_request().cluster].tokens.push_back(grant.granted.token);
+    auto ancestry = waited.ancestry;
+    ancestry[waited.cluster].tokens.push_back(grant.granted.token);
     environment_.insert(environment_.end(),
                         {"LOCKD_LOCK=" + name_, "LOCKD_TOKEN=" + std::to_string(token),
                          "LOCKD_HELD=" + cli::add_held(cli::environment("LOCKD_HELD"), name_, token),

@@ -130,7 +130,7 @@ int fail_for_exit(const Acquire& acquire) {
   return fail(acquire.lock.not_acquired() + ": the process of --while-pid has exited");
 }
 
-std::string json_of_hold(const Global& global, const LockOptions& held, const Granted& granted) {
+std::string json_of_hold(const Global& global, const LockOptions& held, const lock::Granted& granted) {
   std::vector<std::string> names;
   for (const auto& name : granted.names) names.push_back(global.short_name(name));
   std::map<std::string, std::uint32_t> slots;
@@ -140,12 +140,12 @@ std::string json_of_hold(const Global& global, const LockOptions& held, const Gr
       names, slots);
 }
 
-std::string text_of(const LockOptions& held, const Granted& granted) {
+std::string text_of(const LockOptions& held, const lock::Granted& granted) {
   return std::to_string(granted.token.value) + (granted.names.empty() ? "" : " " + held.title()) + "\n";
 }
 
 // An owner's second request only extends the lease.
-void report_ignored_options(const Global& global, const LockOptions& held, const Granted& granted) {
+void report_ignored_options(const Global& global, const LockOptions& held, const lock::Granted& granted) {
   auto ignored = client::ignored_by_repetition(held.request, held.ttl, granted);
   for (auto& name : ignored) {
     std::ranges::replace(name, '_', '-');
@@ -180,11 +180,12 @@ base::Result<std::vector<lock::Token>> find_foreign_holds(const Global& global, 
 }
 
 // Prints the token. If that is not possible, the hold is released here, because no caller could do it.
-int deliver(const Global& global, const Acquire& acquire, const Granted& granted, RenewedHold hold,
+int deliver(const Global& global, const Acquire& acquire, const holder::Grant& grant, RenewedHold hold,
             std::optional<WatchedScript>& script) {
+  const auto& granted = grant.granted;
   const auto held = holder::held_of(global, acquire.lock, granted);
-  hold.grant = granted.grant;
-  hold.origin = granted.origin;
+  hold.grant = grant;
+  hold.origin = grant.origin;
   hold.title = held.title();
   hold.names = holder::full_names_of(global, held, granted);
   report_ignored_options(global, held, granted);
@@ -201,7 +202,7 @@ int deliver(const Global& global, const Acquire& acquire, const Granted& granted
   }
   if (is_late()) {
     release_hold(acquire, hold);
-    report_not_granted(too_late(held), global, held, held.timeout_code);
+    print_notice(global.quiet, why_too_late(held));
     return held.timeout_code;
   }
   ::signal(SIGPIPE, SIG_IGN);
@@ -249,13 +250,11 @@ int execute(const Global& global, const Acquire& acquire) {
       holder::acquire_detached(process, global, options, holder::description_of_acquire(options))
           .run()
           .value();
-  const auto& request = process.last_request();
-  hold.cluster = request.cluster;
-  if (const auto* granted = base::get_if<Granted>(&request.result))
-    return deliver(global, acquire, *granted, hold, script);
+  hold.cluster = waited.cluster;
+  if (waited.verdict == holder::Verdict::granted) return deliver(global, acquire, waited.grant, hold, script);
   if (waited.verdict == holder::Verdict::interrupted && waited.signal == 0) return fail_for_exit(acquire);
   const int code = holder::exit_code_of(process, waited, options, /*runs_command=*/false);
-  report_not_granted(request.result, global, options, code);
+  report_not_granted(waited, global, options, code);
   return code;
 }
 

@@ -1,22 +1,33 @@
 #include "cli/lockctl/run/local_process.hpp"
 
+#include <algorithm>
+#include <boost/asio/io_context.hpp>
+#include <boost/asio/posix/stream_descriptor.hpp>
 #include <cerrno>
 #include <csignal>
 #include <cstring>
+#include <fnmatch.h>
 #include <thread>
+#include <unistd.h>
 
 #include "cli/common/environment.hpp"
 #include "cli/common/held.hpp"
 #include "cli/lockctl/cluster/endpoints.hpp"
+#include "cli/lockctl/cluster/one_shot.hpp"
 #include "cli/lockctl/cluster/server_timeout.hpp"
 #include "cli/lockctl/output/diagnostics.hpp"
 #include "cli/lockctl/output/job_text.hpp"
+#include "cli/lockctl/output/wait_progress.hpp"
 #include "cli/lockctl/process/supervisor.hpp"
 #include "cli/lockctl/run/blocker.hpp"
 #include "cli/lockctl/run/command_environment.hpp"
 #include "cli/lockctl/run/command_options.hpp"
 #include "cli/lockctl/run/time_zone.hpp"
+#include "cli/lockctl/run/wait_display.hpp"
+#include "cli/lockctl/script/script.hpp"
+#include "core/base/lifeline.hpp"
 #include "net/os/clock.hpp"
+#include "net/os/readiness.hpp"
 #include "net/zone/zone_database.hpp"
 
 namespace lockctl {
@@ -32,6 +43,18 @@ std::vector<std::string> job_variables(const Once& once, std::uint32_t attempt,
   if (period) variables.push_back("LOCKD_PERIOD=" + iso_time(*period / 1000, once.schedule->zone()));
   return variables;
 }
+
+// Waits for the exit of the process of --while-pid.
+struct LocalProcess::ExitWatch {
+  ExitWatch(boost::asio::io_context& io, int descriptor) : pidfd(io, descriptor) {}
+
+  base::Lifeline lifeline;
+  boost::asio::posix::stream_descriptor pidfd;
+};
+
+LocalProcess::LocalProcess(const Global& global) : global_(global) {}
+
+LocalProcess::~LocalProcess() = default;
 
 std::int64_t LocalProcess::wall_millis() const {
   return lockctl::wall_millis();
@@ -59,6 +82,17 @@ bool LocalProcess::is_on_this_machine(const std::string& who) const {
   return who.starts_with(own.substr(0, own.rfind(':') + 1));
 }
 
+std::string LocalProcess::address() const {
+  char host[256] = {};
+  ::gethostname(host, sizeof host - 1);
+  return std::string(host) + ":" + std::to_string(::getpid());
+}
+
+// `*` and `?` do not match `/`.
+bool LocalProcess::matches(const std::string& pattern, const std::string& name) const {
+  return ::fnmatch(pattern.c_str(), name.c_str(), FNM_PATHNAME) == 0;
+}
+
 base::Task<base::Status> LocalProcess::connect(const Purpose& purpose) {
   co_return open(purpose);
 }
@@ -79,6 +113,15 @@ base::Status LocalProcess::open(const Purpose& purpose) {
   return base::Done{};
 }
 
+base::Status LocalProcess::open_without_client(const Purpose& purpose) {
+  purpose_ = purpose;
+  if (auto found = check_leftovers_found(purpose.command->lock); !found) return found;
+  if (auto forked = fork_guard(purpose); !forked) return forked;
+  own_io_ = std::make_unique<boost::asio::io_context>(1);
+  signals_.emplace(*own_io_);
+  return base::Done{};
+}
+
 base::Status LocalProcess::fork_guard(const Purpose& purpose) {
   if (purpose.job != nullptr) {
     auto capture = JobCapture::begin(purpose.job->keeps_errors);
@@ -95,7 +138,9 @@ base::Status LocalProcess::fork_guard(const Purpose& purpose) {
 }
 
 void LocalProcess::disconnect() {
+  exit_watch_.reset();
   signals_.reset();
+  own_io_.reset();
   cluster_.reset();
   guard_.reset();
   capture_.reset();
@@ -111,7 +156,7 @@ std::string LocalProcess::why_not_reached(base::Duration timeout) {
 }
 
 holder::SilenceTimer::OnSilence LocalProcess::silence_notices() {
-  return silence_printer(*cluster_, global_);
+  return silence_printer(*cluster_, global_for_wait(global_.timeout));
 }
 
 Global LocalProcess::global_for_wait(base::Duration timeout) const {
@@ -121,29 +166,51 @@ Global LocalProcess::global_for_wait(base::Duration timeout) const {
   return global;
 }
 
-base::Task<holder::Waited> LocalProcess::wait_in_queue(const holder::Settings& settings,
-                                                       const LockOptions& options,
-                                                       const lock::Operation& request,
-                                                       const std::function<bool()>& has_period_ended) {
-  co_return lockctl::wait_in_queue(*cluster_, *signals_, global_for_wait(settings.timeout), options, request,
-                                   has_period_ended);
+// A `run` that re-acquires no hold is the outermost entry, which needs no origin.
+std::string LocalProcess::origin_of(const LockOptions& options, const lock::Acquire& request) const {
+  const auto encloses = [](const auto& one) {
+    return !one.second.sessions.empty() || !one.second.tokens.empty();
+  };
+  if (!request.detached && !options.shown && std::ranges::none_of(cluster_->ancestry(), encloses)) return {};
+  return lockctl::origin_of(request, options.watched_pid);
 }
 
-base::Task<holder::Waited> LocalProcess::acquire(const holder::Settings& settings, const LockOptions& options,
-                                                 std::optional<lock::Millis> detached) {
-  auto attempt = acquire_lock(*cluster_, *signals_, global_for_wait(settings.timeout), options, detached);
-  last_ = {std::move(attempt.result), cluster_->driver().cluster(), cluster_->ancestry()};
-  co_return std::move(attempt.waited);
+void LocalProcess::handle_interrupts(const LockOptions& options, std::function<void(int signal)> handler) {
+  if (const int copy = options.watched < 0 ? -1 : ::dup(options.watched); copy >= 0) {
+    exit_watch_ = std::make_unique<ExitWatch>(io(), copy);
+    net::await_input(exit_watch_->pidfd, exit_watch_->lifeline,
+                     [handler](const boost::system::error_code&) { handler(0); });
+  }
+  signals_->handle([stage = options.stage, handler = std::move(handler)](const Signal& signal) {
+    if (signal.ends_wait(stage)) handler(signal.number);
+  });
+}
+
+void LocalProcess::defer_interrupts() {
+  signals_->handle(nullptr);
+  exit_watch_.reset();
 }
 
 base::Task<holder::WorkEnd> LocalProcess::supervise(const holder::Work& work) {
   co_return run_command(work);
 }
 
+std::vector<std::string> LocalProcess::environment_of(const holder::Work& work) {
+  using Lock = holder::Work::Lock;
+  // The token and session of an outer `lockctl run` are removed, since they do not belong to this lock.
+  if (work.lock == Lock::majority) return {"LOCKD_LOCK=" + work.held.title(), "LOCKD_TOKEN", "LOCKD_SESSION"};
+  // lockctl's subcommands cannot address a key as a lock, so the environment names no lock.
+  auto named = work.held;
+  if (work.lock == Lock::key) named.locks.clear();
+  auto environment = command_environment(global_, *cluster_, named, work.granted.token, work.granted.slots);
+  if (work.lock == Lock::key) environment.emplace_back("LOCKD_LOCK");
+  return environment;
+}
+
 holder::WorkEnd LocalProcess::run_command(const holder::Work& work) {
   const auto& held = work.held;
   const auto& granted = work.granted;
-  auto environment = command_environment(global_, *cluster_, held, granted.token, granted.slots);
+  auto environment = environment_of(work);
   std::ranges::copy(variables_, std::back_inserter(environment));
   if (const auto* job = purpose_.job) {
     if (granted.attempt > 1) {
@@ -156,12 +223,11 @@ holder::WorkEnd LocalProcess::run_command(const holder::Work& work) {
   }
   const SupervisorConfig config{held.title(), work.timing, global_.quiet,
                                 held.request.max_hold.value_or(lock::Millis(0))};
-  holder::WorkEnd ended{
-      lockctl::supervise(cluster_->io(), *signals_, *guard_, work.lease, config, environment)};
+  holder::WorkEnd ended{lockctl::supervise(io(), *signals_, *guard_, work.lease, config, environment)};
   if (capture_) {
     // The guard processes hold the same pipe ends as the command, so they must exit too.
     guard_->wake();
-    ended.output = capture_->finish(cluster_->io(), *signals_, ended.end);
+    ended.output = capture_->finish(io(), *signals_, ended.end);
   } else {
     late_signal_ = 0;
     signals_->handle([this](const Signal& signal) {
@@ -188,8 +254,37 @@ void LocalProcess::on_notice(const std::string& message) {
   print_notice(global_.quiet, message);
 }
 
-void LocalProcess::on_not_granted(const LockOptions& options, int code) {
-  report_not_granted(last_.result, global_, options, code);
+std::unique_ptr<holder::WaitDisplay> LocalProcess::display_wait(const holder::Settings& settings,
+                                                                const LockOptions& options,
+                                                                const lock::Operation& request) {
+  return lockctl::display_wait(*cluster_, global_for_wait(settings.timeout), options, request);
+}
+
+std::vector<std::string> LocalProcess::explain_wait(const holder::Settings& settings,
+                                                    const LockOptions& options, const Acquired& acquired) {
+  return lockctl::explain_wait(acquired, *cluster_, global_for_wait(settings.timeout), options);
+}
+
+void LocalProcess::on_key_wait(const LockOptions& options) {
+  if (!options.wait) hint_if_timeout_mistaken(global_);
+}
+
+void LocalProcess::on_key_held(const LockOptions& options) {
+  report_key_held(*cluster_, global_, options);
+}
+
+void LocalProcess::on_request_failed(const client::Outcome& outcome, int code) {
+  report_failure(global_, {}, *cluster_, outcome, code);
+}
+
+void LocalProcess::on_not_granted(const LockOptions& options, const Acquired& acquired, int code) {
+  report_not_granted(acquired, global_, options, code);
+}
+
+void LocalProcess::on_pool_name_granted(const LockOptions& options) {
+  print_hint(
+      global_.quiet || waits_quietly_,
+      options.name + " is a pool, and this locks only its name; to get a member, use --pool " + options.name);
 }
 
 void LocalProcess::on_release_failed(const LockOptions& held, holder::Release release) {
@@ -200,7 +295,7 @@ void LocalProcess::on_release_failed(const LockOptions& held, holder::Release re
             format_rounded(holder::kCleanupTimeout) + "; if it has no effect, " + expiry);
 }
 
-void LocalProcess::on_job_not_run(const Once& once, const holder::Waited& waited, base::Duration timeout,
+void LocalProcess::on_job_not_run(const Once& once, const holder::Acquired& waited, base::Duration timeout,
                                   int code) {
   report_job_not_run(*cluster_, global_for_wait(timeout), once, waited, code);
 }

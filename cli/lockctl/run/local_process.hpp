@@ -8,9 +8,10 @@
 #include <vector>
 
 #include "cli/lockctl/process/guard.hpp"
-#include "cli/lockctl/run/acquire_lock.hpp"
+#include "cli/lockctl/process/signals.hpp"
 #include "cli/lockctl/run/job_capture.hpp"
 #include "cli/lockctl/run/once_reports.hpp"
+#include "cli/lockctl/run/wait_reports.hpp"
 #include "core/holder/verbs/process.hpp"
 
 namespace lockctl {
@@ -21,7 +22,8 @@ std::vector<std::string> job_variables(const Once& once, std::uint32_t attempt,
 
 class LocalProcess : public holder::Process, private holder::Reports {
  public:
-  explicit LocalProcess(const Global& global) : global_(global) {}
+  explicit LocalProcess(const Global& global);
+  ~LocalProcess() override;
 
   // Without this, each connection looks its endpoints up.
   void use_endpoints(std::vector<std::string> endpoints) { endpoints_ = std::move(endpoints); }
@@ -33,13 +35,9 @@ class LocalProcess : public holder::Process, private holder::Reports {
   // Adds to the environment of the command.
   void add_variables(std::vector<std::string> variables) { variables_ = std::move(variables); }
 
-  // What remains of the last acquire() after its connection.
-  struct LastRequest {
-    AcquireResult result = Interrupted{};
-    base::ClusterId cluster = {};
-    client::AncestryMap ancestry = {};
-  };
-  const LastRequest& last_request() const { return last_; }
+  // Does what connect() does, but starts no client. This is for a caller that runs several on io().
+  base::Status open_without_client(const Purpose& purpose);
+  boost::asio::io_context& io() { return cluster_ ? cluster_->io() : *own_io_; }
 
   holder::Reports& reports() override { return *this; }
   std::int64_t wall_millis() const override;
@@ -52,6 +50,8 @@ class LocalProcess : public holder::Process, private holder::Reports {
   int late_signal() const override { return late_signal_; }
   bool is_nested(lock::Token token) const override;
   bool is_on_this_machine(const std::string& who) const override;
+  std::string address() const override;
+  bool matches(const std::string& pattern, const std::string& name) const override;
 
   base::Task<base::Status> connect(const Purpose& purpose) override;
   void disconnect() override;
@@ -61,21 +61,31 @@ class LocalProcess : public holder::Process, private holder::Reports {
   base::Task<> until(const bool& is_done) override;
   std::string why_not_reached(base::Duration timeout) override;
   holder::SilenceTimer::OnSilence silence_notices() override;
-  base::Task<holder::Waited> wait_in_queue(const holder::Settings& settings, const LockOptions& options,
-                                           const lock::Operation& request,
-                                           const std::function<bool()>& has_period_ended) override;
-  base::Task<holder::Waited> acquire(const holder::Settings& settings, const LockOptions& options,
-                                     std::optional<lock::Millis> detached) override;
+  client::AncestryMap ancestry() const override { return cluster_->ancestry(); }
+  std::string origin_of(const LockOptions& options, const lock::Acquire& request) const override;
+  void handle_interrupts(const LockOptions& options, std::function<void(int signal)> handler) override;
+  void defer_interrupts() override;
   base::Task<holder::WorkEnd> supervise(const holder::Work& work) override;
 
  private:
+  struct ExitWatch;
+
   void on_error(const base::Error& error, int code) override;
   void on_failure(const std::string& message, int code) override;
   void on_refusal(const lock::Refused& refused, int code, const std::string& context) override;
   void on_notice(const std::string& message) override;
-  void on_not_granted(const LockOptions& options, int code) override;
+  std::unique_ptr<holder::WaitDisplay> display_wait(const holder::Settings& settings,
+                                                    const LockOptions& options,
+                                                    const lock::Operation& request) override;
+  std::vector<std::string> explain_wait(const holder::Settings& settings, const LockOptions& options,
+                                        const Acquired& acquired) override;
+  void on_key_wait(const LockOptions& options) override;
+  void on_key_held(const LockOptions& options) override;
+  void on_request_failed(const client::Outcome& outcome, int code) override;
+  void on_not_granted(const LockOptions& options, const Acquired& acquired, int code) override;
+  void on_pool_name_granted(const LockOptions& options) override;
   void on_release_failed(const LockOptions& held, holder::Release release) override;
-  void on_job_not_run(const Once& once, const holder::Waited& waited, base::Duration timeout,
+  void on_job_not_run(const Once& once, const holder::Acquired& waited, base::Duration timeout,
                       int code) override;
   void on_job_result(const Once& once, const lock::Granted& granted, const holder::JobResult& result,
                      const holder::CommandOutcome& outcome) override;
@@ -86,13 +96,13 @@ class LocalProcess : public holder::Process, private holder::Reports {
   base::Status open(const Purpose& purpose);
   base::Status fork_guard(const Purpose& purpose);
   Global global_for_wait(base::Duration timeout) const;
+  std::vector<std::string> environment_of(const holder::Work& work);
   holder::WorkEnd run_command(const holder::Work& work);
 
   const Global& global_;
   std::optional<std::vector<std::string>> endpoints_;
   bool waits_quietly_ = false;
   std::vector<std::string> variables_;
-  LastRequest last_;
   int late_signal_ = 0;
 
   // These belong to the connection, and end in reverse order.
@@ -101,7 +111,9 @@ class LocalProcess : public holder::Process, private holder::Reports {
   std::unique_ptr<guard::Guard> guard_;
   SessionOptions session_;
   std::optional<ClusterClient> cluster_;
+  std::unique_ptr<boost::asio::io_context> own_io_;  // without a client
   std::optional<Signals> signals_;
+  std::unique_ptr<ExitWatch> exit_watch_;
 };
 
 }  // namespace lockctl

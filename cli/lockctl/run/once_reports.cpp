@@ -5,9 +5,9 @@
 #include "cli/lockctl/cluster/endpoints.hpp"
 #include "cli/lockctl/output/diagnostics.hpp"
 #include "cli/lockctl/output/job_text.hpp"
-#include "cli/lockctl/run/acquire_lock.hpp"
 #include "cli/lockctl/run/blocker.hpp"
 #include "cli/lockctl/run/time_zone.hpp"
+#include "cli/lockctl/run/wait_reports.hpp"
 #include "core/base/parse_integer.hpp"
 
 namespace lockctl {
@@ -105,7 +105,7 @@ void report_missing_result(const Global& global, const Once& once, const lock::G
 }  // namespace
 
 void report_job_not_run(ClusterClient& cluster, const Global& global, const Once& once,
-                        const holder::Waited& waited, int code) {
+                        const holder::Acquired& waited, int code) {
   if (const auto* ended = holder::reply_as<lock::OnceEnded>(waited.outcome))
     return replay(cluster, global, once, *ended, waited.queued.has_value());
   const auto* refused = holder::reply_as<lock::Refused>(waited.outcome);
@@ -117,12 +117,12 @@ void report_job_not_run(ClusterClient& cluster, const Global& global, const Once
   } else if (is_refused(lock::Code::once_input_differs) || is_refused(lock::Code::once_had_no_input)) {
     fail(*refused, code, "--input-hash " + cli::shell_word(once.input) + ": ");
   } else if (is_refused(lock::Code::once_option_differs)) {
-    report_not_granted(in_terms_of_flags(*refused, once), global, once.lock, code);
+    fail(in_terms_of_flags(*refused, once), code, "cannot acquire " + once.lock.title() + ": ");
   } else if (is_refused(lock::Code::job_paused)) {
     print_notice(global.quiet, once.lock.name + " is paused, so it was skipped; see `" +
                                    command_for(global, "jobs", once.lock.name) + "`");
   } else {
-    report_not_granted(describe_wait(waited, cluster, global, once.lock), global, once.lock, code);
+    report_not_granted(waited, global, once.lock, code);
   }
 }
 

@@ -10,7 +10,7 @@ using holder::Once;
 
 // Prints another caller's result, or the reason why there is none. `code` is the exit code.
 void report_job_not_run(ClusterClient& cluster, const Global& global, const Once& once,
-                        const holder::Waited& waited, int code);
+                        const holder::Acquired& waited, int code);
 void report_job_result(ClusterClient& cluster, const Global& global, const Once& once,
                        const lock::Granted& granted, const holder::JobResult& result,
                        const holder::CommandOutcome& outcome);

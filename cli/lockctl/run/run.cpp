@@ -8,8 +8,9 @@
 #include "cli/lockctl/args/values.hpp"
 #include "cli/lockctl/run/local_process.hpp"
 #include "cli/lockctl/run/name_hints.hpp"
-#include "cli/lockctl/run/other_locks.hpp"
+#include "cli/lockctl/run/run_redlock.hpp"
 #include "cli/lockctl/run/verbs.hpp"
+#include "core/holder/verbs/run_key.hpp"
 
 namespace lockctl {
 namespace {
@@ -157,8 +158,9 @@ struct RunFlags {
     command.warn_when_lost = on_lost == "warn";
     Action action = [global, command, red = red] {
       print_name_hints(global, command.lock);
+      if (red) return run_redlock(global, command);
       LocalProcess process(global);
-      return red ? run_redlock(global, command) : holder::run_locked(process, global, command, {}).run().code;
+      return holder::run_locked(process, global, command, {}).run().code;
     };
     return red ? action : action_with_call(command, action);
   }
@@ -183,7 +185,10 @@ struct RunFlags {
     command.warn_when_lost = on_lost == "warn";
     command.lock.name = redis_key;
     command.lock.locks = {{redis_key, lock::Exclusive{}}};
-    return [global, command] { return run_with_key(global, command); };
+    return [global, command] {
+      LocalProcess process(global);
+      return holder::run_with_key(process, global, command).run();
+    };
   }
 };
 

@@ -1,7 +1,6 @@
-// lockctl run --red: runs the command while a majority of independent clusters grants the lock.
+#include "cli/lockctl/run/run_redlock.hpp"
+
 #include <algorithm>
-#include <cerrno>
-#include <cstring>
 #include <random>
 #include <utility>
 
@@ -12,8 +11,7 @@
 #include "cli/lockctl/output/wait_progress.hpp"
 #include "cli/lockctl/process/signals.hpp"
 #include "cli/lockctl/run/blocker.hpp"
-#include "cli/lockctl/run/command_environment.hpp"
-#include "cli/lockctl/run/other_locks.hpp"
+#include "cli/lockctl/run/local_process.hpp"
 #include "cli/lockctl/run/redlock.hpp"
 #include "core/api/refusal_class.hpp"
 #include "core/base/duration.hpp"
@@ -178,30 +176,25 @@ int run_redlock(const Global& global, const LockedCommand& held) {
   if (const auto opened = open_security(global, clusters->front()); !opened) return fail(opened.failure());
   const auto plan = holder::kill_plan(held.lock.ttl, held.kill_after);
   if (!plan) return fail(plan.failure());
-  if (const auto found = check_leftovers_found(held.lock); !found) return fail(found.failure());
-  auto guard = start_guard(held, plan.value());
-  if (!guard.started()) return fail(std::string("cannot start the guard process: ") + std::strerror(errno));
-
-  boost::asio::io_context io(1);
-  Signals signals(io);
-  Redlock red(io, clusters.value(), request_of(global, held.lock), held.lock.ttl,
-              "run " + held.lock.public_command);
-  RedlockRun run(global, held, red, io, plan->kill_after + plan->margin);
-  signals.handle([&](const Signal& signal) {
-    if (signal.ends_wait()) run.interrupt(signal.number);
-  });
+  LocalProcess process(global);
+  const LocalProcess::Purpose purpose{
+      held.lock.ttl, "run " + held.lock.public_command, {}, true, &held, nullptr, plan.value()};
+  if (const auto opened = process.open_without_client(purpose); !opened)
+    return process.fail(opened.failure());
+  Redlock red(process.io(), clusters.value(), request_of(global, held.lock), held.lock.ttl, purpose.doing);
+  RedlockRun run(global, held, red, process.io(), plan->kill_after + plan->margin);
+  process.handle_interrupts(held.lock, [&](int signal) { run.interrupt(signal); });
   if (const auto code = run.acquire()) return run.close(), *code;
   if (global.verbose) {
     print_error(held.lock.title() + " is held on " + std::to_string(red.granted()) + " of " +
                 std::to_string(red.clusters()) + " clusters; --red provides no fencing token");
   }
-  const SupervisorConfig config{
-      held.lock.title(), {held.lock.ttl, plan.value(), held.warn_when_lost}, global.quiet};
-  // The token and session of an outer `lockctl run` are removed, since they do not belong to this lock.
-  const auto end = supervise(io, signals, guard, {[&] { return red.deadline(); }}, config,
-                             {"LOCKD_LOCK=" + held.lock.title(), "LOCKD_TOKEN", "LOCKD_SESSION"});
+  holder::Work work{
+      held.lock, {}, {[&] { return red.deadline(); }}, {held.lock.ttl, plan.value(), held.warn_when_lost}};
+  work.lock = holder::Work::Lock::majority;
+  const auto ended = process.supervise(work).run();
   run.close();
-  return exit_code_of(report_end(end, global, held));
+  return process.exit_code_of(holder::outcome_of(ended.end));
 }
 
 }  // namespace lockctl

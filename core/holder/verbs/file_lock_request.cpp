@@ -55,8 +55,8 @@ LockOptions lock_options_of(const FlockArguments& arguments, const std::string& 
   return options;
 }
 
-Task<base::Result<Waited>> FileLockRequest::request(const std::string& name, const std::string& doing,
-                                                    std::optional<Duration> wait) {
+Task<base::Result<Acquired>> FileLockRequest::request(const std::string& name, const std::string& doing,
+                                                      std::optional<Duration> wait) {
   auto settings = settings_;
   if (arguments_.wait > Duration(0))
     settings.timeout = std::min(settings.timeout, std::max<Duration>(*time_left(), std::chrono::seconds(1)));
@@ -64,8 +64,8 @@ Task<base::Result<Waited>> FileLockRequest::request(const std::string& name, con
   co_return co_await acquire_detached(process_, settings, options, doing);
 }
 
-Task<base::Result<Waited>> FileLockRequest::acquire(const std::string& name, const std::string& doing,
-                                                    const std::function<void()>& settle) {
+Task<base::Result<Acquired>> FileLockRequest::acquire(const std::string& name, const std::string& doing,
+                                                      const std::function<void()>& settle) {
   Election backoff(/*has_timeout=*/false);
   // A free lock is granted however short the wait is.
   const auto first_wait = arguments_.wait ? std::optional(Duration(0)) : std::nullopt;
@@ -98,7 +98,7 @@ Task<base::Result<Waited>> FileLockRequest::acquire(const std::string& name, con
   }
 }
 
-int FileLockRequest::exit_code_of(const Waited& waited) const {
+int FileLockRequest::exit_code_of(const Acquired& waited) const {
   if (waited.verdict == Verdict::interrupted) return process_.ended_by(waited.signal);
   return is_not_in_time(waited) ? arguments_.conflict_code : failed_code();
 }

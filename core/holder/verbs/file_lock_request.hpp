@@ -31,17 +31,17 @@ class FileLockRequest {
 
   // Requests a detached hold, and retries while the cluster is unavailable. `doing` is shown to other
   // clients. `settle` waits for the release by a local script that has just ended.
-  Task<base::Result<Waited>> acquire(const std::string& name, const std::string& doing,
-                                     const std::function<void()>& settle);
+  Task<base::Result<Acquired>> acquire(const std::string& name, const std::string& doing,
+                                       const std::function<void()>& settle);
   // Requires that acquire() was not granted.
-  int exit_code_of(const Waited& waited) const;
+  int exit_code_of(const Acquired& waited) const;
 
   // Returns the lease of the session in which the hold is renewed.
   static lock::Millis renewer_ttl(lock::Millis ttl) { return std::max(kSessionTtl, ttl); }
 
  private:
-  Task<base::Result<Waited>> request(const std::string& name, const std::string& doing,
-                                     std::optional<Duration> wait);
+  Task<base::Result<Acquired>> request(const std::string& name, const std::string& doing,
+                                       std::optional<Duration> wait);
 
   Process& process_;
   const Settings& settings_;

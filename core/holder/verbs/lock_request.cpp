@@ -55,7 +55,7 @@ bool is_not_in_time(const Acquired& acquired) {
          verdict == Verdict::too_late;
 }
 
-int exit_code_of(Process& process, const Waited& waited, const LockOptions& options, bool runs_command) {
+int exit_code_of(Process& process, const Acquired& waited, const LockOptions& options, bool runs_command) {
   if (options.preempts && (reply_as<lock::Superseded>(waited.outcome) || waited.verdict == Verdict::too_late))
     return kLost;
   if (is_not_in_time(waited)) return options.timeout_code;
@@ -81,8 +81,8 @@ int exit_code_of(Process& process, const Waited& waited, const LockOptions& opti
 }
 
 // Closing the session would confirm a grant that this process does not know of.
-Task<base::Result<Waited>> acquire_detached(Process& process, const Settings& settings,
-                                            const LockOptions& options, const std::string& doing) {
+Task<base::Result<Acquired>> acquire_detached(Process& process, const Settings& settings,
+                                              const LockOptions& options, const std::string& doing) {
   Connection connection(process);
   const Process::Purpose purpose{kSessionTtl, doing, options.shown, true};
   const auto opened = co_await connection.open(purpose);

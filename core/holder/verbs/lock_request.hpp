@@ -19,12 +19,12 @@ std::vector<std::string> full_names_of(const Settings& settings, const LockOptio
 // Returns true if the cluster has replied, but the lock was not free in time.
 bool is_not_in_time(const Acquired& acquired);
 // A subcommand that `runs_command` leaves the low codes to its command.
-int exit_code_of(Process& process, const Waited& waited, const LockOptions& options, bool runs_command);
+int exit_code_of(Process& process, const Acquired& waited, const LockOptions& options, bool runs_command);
 
 // Acquires a hold that outlives the connection, as `acquire` and `flock` do. `doing` is shown to other
 // clients.
-Task<base::Result<Waited>> acquire_detached(Process& process, const Settings& settings,
-                                            const LockOptions& options, const std::string& doing);
+Task<base::Result<Acquired>> acquire_detached(Process& process, const Settings& settings,
+                                              const LockOptions& options, const std::string& doing);
 // Returns how `acquire` describes itself.
 std::string description_of_acquire(const LockOptions& options);
 

@@ -72,7 +72,7 @@ class OnceCall {
 
   // The servers compare schedules as text. If the first caller of the period spells the same schedule
   // differently, this repeats the request with that caller's text.
-  Task<Waited> request_run(const Settings& patient) {
+  Task<Acquired> request_run(const Settings& patient) {
     lock::Operation request = once_request();
     std::function<bool()> has_period_ended;
     if (once_.period && !once_.catch_up && !once_.again)
@@ -90,7 +90,7 @@ class OnceCall {
     co_return co_await process_.wait_in_queue(patient, once_.lock, request, has_period_ended);
   }
 
-  Task<CallEnd> end_without_run(const Waited& waited, Duration timeout) {
+  Task<CallEnd> end_without_run(const Acquired& waited, Duration timeout) {
     CallEnd end;
     const auto* ended = reply_as<lock::OnceEnded>(waited.outcome);
     const auto* refused = reply_as<lock::Refused>(waited.outcome);
@@ -126,7 +126,7 @@ class OnceCall {
     }
     if (granted.waited && is_period_over(once_.catch_up || once_.again)) {
       co_await process_.end_of([&](const Done& done) { run.skip(done); });
-      Waited skipped;
+      Acquired skipped;
       skipped.verdict = Verdict::period_ended;
       process_.reports().on_job_not_run(once_, skipped, settings_.timeout, once_.lock.timeout_code);
       co_return CallEnd{once_.lock.timeout_code};

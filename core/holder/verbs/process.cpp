@@ -1,25 +1,64 @@
 #include "core/holder/verbs/process.hpp"
 
+#include <utility>
+
 #include "core/holder/verbs/lock_request.hpp"
+#include "core/holder/verbs/name_pattern.hpp"
 
 namespace holder {
 
-Task<Waited> Process::wait_in_queue(const Settings& settings, const LockOptions& options,
-                                    const lock::Operation& request,
-                                    const std::function<bool()>& has_period_ended) {
-  Acquisition acquisition(driver(), probes(), loop(),
-                          acquisition_config(settings, options, has_period_ended));
-  Waited waited;
-  static_cast<Acquired&>(waited) =
-      co_await result_of<Acquired>([&](const auto& done) { acquisition.start(request, done); });
-  co_return waited;
+Task<Acquired> Process::await_outcome(const Settings& settings, const LockOptions& options,
+                                      const lock::Operation& request,
+                                      const std::function<bool()>& has_period_ended) {
+  const auto display = reports().display_wait(settings, options, request);
+  std::optional<Acquisition> acquisition;
+  bool is_queued = false;
+  auto config = acquisition_config(settings, options, has_period_ended);
+  config.on_silence = silence_notices();
+  config.on_queued = [&](const lock::Queued&) {
+    if (std::exchange(is_queued, true) || !display) return;
+    const auto updates = display->on_queued();
+    if (updates == WaitDisplay::Updates::none) return;
+    acquisition->watch_status(updates == WaitDisplay::Updates::at_once,
+                              [&](const lock::NameView& view) { display->on_status(view); });
+  };
+  acquisition.emplace(driver(), probes(), loop(), std::move(config));
+  handle_interrupts(options, [&](int signal) { acquisition->interrupt(signal); });
+  auto acquired = co_await result_of<Acquired>([&](const auto& done) { acquisition->start(request, done); });
+  defer_interrupts();
+  co_return acquired;
 }
 
-Task<Waited> Process::acquire(const Settings& settings, const LockOptions& options,
-                              std::optional<lock::Millis> detached) {
-  const lock::Operation request = request_of(settings, options, detached);
+Task<Acquired> Process::wait_in_queue(const Settings& settings, const LockOptions& options,
+                                      const lock::Operation& request,
+                                      const std::function<bool()>& has_period_ended) {
+  auto acquired = co_await await_outcome(settings, options, request, has_period_ended);
+  acquired.explanation = reports().explain_wait(settings, options, acquired);
+  acquired.cluster = driver().cluster();
+  acquired.ancestry = ancestry();
+  co_return acquired;
+}
+
+Task<Acquired> Process::acquire(const Settings& settings, const LockOptions& requested,
+                                std::optional<lock::Millis> detached) {
+  auto options = requested;
+  if (!requested.pattern.empty()) {
+    auto failure = co_await resolve_pattern(*this, settings, options);
+    if (failure) co_return std::move(*failure);
+  }
+  lock::Operation request = request_of(settings, options, detached);
+  auto& wanted = base::get<lock::Acquire>(request);
+  wanted.terms.origin = base::Bytes(origin_of(options, wanted));
   const std::function<bool()> no_period;
-  co_return co_await wait_in_queue(settings, options, request, no_period);
+  auto acquired = co_await wait_in_queue(settings, options, request, no_period);
+  if (acquired.verdict != Verdict::granted) co_return acquired;
+  auto& granted = acquired.grant.granted;
+  if (granted.is_pool_name && options.locks.size() == 1) reports().on_pool_name_granted(options);
+  // The request was for all names that match the pattern.
+  if (!requested.pattern.empty() && options.any == 0) {
+    for (const auto& one : wanted.locks) granted.names.push_back(one.name);
+  }
+  co_return acquired;
 }
 
 Task<client::Outcome> Process::ask(const client::Question& question, Duration within,

@@ -2,8 +2,11 @@
 // and child processes, and blocks in each task. The simulator suspends instead.
 #pragma once
 
+#include <functional>
+#include <memory>
 #include <optional>
 #include <string>
+#include <vector>
 
 #include "core/base/task.hpp"
 #include "core/holder/acquisition.hpp"
@@ -16,8 +19,16 @@ namespace holder {
 
 using base::Task;
 
-struct Waited : Acquired {
-  int signal = 0;  // the signal that ended the wait, or 0
+// Shows what a queued request waits for. It exists for one wait.
+class WaitDisplay {
+ public:
+  virtual ~WaitDisplay() = default;
+
+  // Which updates the display needs, once the request is queued.
+  enum class Updates : std::uint8_t { none, with_probes, at_once };
+  // Is called when the request is first queued.
+  virtual Updates on_queued() = 0;
+  virtual void on_status(const lock::NameView& view) = 0;
 };
 
 // What the user is told. The exit code is decided already, and is the `code` of these methods.
@@ -31,12 +42,28 @@ class Reports {
   virtual void on_refusal(const lock::Refused& /*refused*/, int /*code*/, const std::string& /*context*/) {}
   virtual void on_notice(const std::string& /*message*/) {}
 
-  // Concerns the last result of Process::acquire().
-  virtual void on_not_granted(const LockOptions& /*options*/, int /*code*/) {}
+  // These are called while the connection exists. The first precedes each wait, and may return null.
+  virtual std::unique_ptr<WaitDisplay> display_wait(const Settings& /*settings*/,
+                                                    const LockOptions& /*options*/,
+                                                    const lock::Operation& /*request*/) {
+    return nullptr;
+  }
+  // Follows each wait, and returns its Acquired::explanation. It may query what has blocked the request.
+  virtual std::vector<std::string> explain_wait(const Settings& /*settings*/, const LockOptions& /*options*/,
+                                                const Acquired& /*acquired*/) {
+    return {};
+  }
+  virtual void on_key_wait(const LockOptions& /*options*/) {}
+  virtual void on_key_held(const LockOptions& /*options*/) {}
+  // The outcome is no reply, or not the expected one.
+  virtual void on_request_failed(const client::Outcome& /*outcome*/, int /*code*/) {}
+
+  virtual void on_not_granted(const LockOptions& /*options*/, const Acquired& /*acquired*/, int /*code*/) {}
+  virtual void on_pool_name_granted(const LockOptions& /*options*/) {}
   virtual void on_release_failed(const LockOptions& /*held*/, Release /*release*/) {}
 
   // These two are called while the connection exists. The first concerns a Once that was not granted.
-  virtual void on_job_not_run(const Once& /*once*/, const Waited& /*waited*/, Duration /*timeout*/,
+  virtual void on_job_not_run(const Once& /*once*/, const Acquired& /*acquired*/, Duration /*timeout*/,
                               int /*code*/) {}
   virtual void on_job_result(const Once& /*once*/, const lock::Granted& /*granted*/,
                              const JobResult& /*result*/, const CommandOutcome& /*outcome*/) {}
@@ -47,11 +74,15 @@ class Reports {
 
 // One run of the user's command.
 struct Work {
+  // What protects it. A key has only the token of `granted`, and a majority of clusters not even that.
+  enum class Lock : std::uint8_t { hold, key, majority };
+
   LockOptions held;  // with the names that were granted
   lock::Granted granted;
   Lease lease;
   Supervisor::Config timing;
   std::optional<std::int64_t> period = {};  // its start, in milliseconds since 1970
+  Lock lock = Lock::hold;
 };
 
 struct WorkEnd {
@@ -92,6 +123,10 @@ class Process {
   virtual bool is_nested(lock::Token /*token*/) const { return false; }
   // Returns true if `who`, the description of a client, is that of a process on this machine.
   virtual bool is_on_this_machine(const std::string& who) const = 0;
+  // Returns the host and the id of this process.
+  virtual std::string address() const = 0;
+  // Returns true if the name matches the pattern of --any.
+  virtual bool matches(const std::string& pattern, const std::string& name) const { return name == pattern; }
 
   // Starts a new client of the cluster. Requires that there is none. Use class Connection instead.
   virtual Task<base::Status> connect(const Purpose& purpose) = 0;
@@ -106,15 +141,27 @@ class Process {
   virtual std::string why_not_reached(Duration /*timeout*/) { return "the cluster did not reply"; }
   // May be empty. It tells the user that the process is still trying.
   virtual SilenceTimer::OnSilence silence_notices() { return {}; }
-  // Sends an Acquire or a Once, and waits for its outcome. See Acquisition::Config for `has_period_ended`.
-  virtual Task<Waited> wait_in_queue(const Settings& settings, const LockOptions& options,
-                                     const lock::Operation& request,
-                                     const std::function<bool()>& has_period_ended);
-  // Does that for the names of `options`. `detached` is the lease of a hold that outlives the session.
-  virtual Task<Waited> acquire(const Settings& settings, const LockOptions& options,
-                               std::optional<lock::Millis> detached);
+  // Returns the sessions and holds that this process runs under.
+  virtual client::AncestryMap ancestry() const { return {}; }
+  // Returns the origin of the request's entry, by which a later `release` recognizes it. It may be empty.
+  virtual std::string origin_of(const LockOptions& /*options*/, const lock::Acquire& /*request*/) const {
+    return {};
+  }
+  // Calls `handler` for each event that ends a wait with these options, until defer_interrupts(). Its
+  // argument is the signal, or 0 for the exit of the watched process. A signal that arrives without a handler
+  // waits for the next one. Requires an interruptible Purpose.
+  virtual void handle_interrupts(const LockOptions& options, std::function<void(int signal)> handler) = 0;
+  virtual void defer_interrupts() = 0;
   // Runs the command of the Purpose, and returns when none of its processes is left.
   virtual Task<WorkEnd> supervise(const Work& work) = 0;
+
+  // Sends an Acquire or a Once, and waits for its outcome. See Acquisition::Config for `has_period_ended`.
+  Task<Acquired> wait_in_queue(const Settings& settings, const LockOptions& options,
+                               const lock::Operation& request, const std::function<bool()>& has_period_ended);
+  // Does that for the names of `requested`. `detached` is the lease of a hold that outlives the session.
+  // A grant for a pattern lists its names.
+  Task<Acquired> acquire(const Settings& settings, const LockOptions& requested,
+                         std::optional<lock::Millis> detached);
 
   // Calls `begin` with a callback, and returns the result that the callback receives.
   template <class Result, class Begin>
@@ -145,6 +192,10 @@ class Process {
   int fail(const base::Error& error, int code = kFailed);
   int fail(const std::string& message, int code = kFailed);
   int exit_code_of(const CommandOutcome& outcome);
+
+ private:
+  Task<Acquired> await_outcome(const Settings& settings, const LockOptions& options,
+                               const lock::Operation& request, const std::function<bool()>& has_period_ended);
 };
 
 // Ends the connection of a process when it goes out of scope.

@@ -177,7 +177,7 @@ Task<RunResult> run_locked(Process& process, const Settings& settings, const Loc
   if (waited.verdict != Verdict::granted) {
     co_await process.close();
     const int code = exit_code_of(process, waited, options, /*runs_command=*/true);
-    process.reports().on_not_granted(options, code);
+    process.reports().on_not_granted(options, waited, code);
     co_return RunResult{code, run_end_of(waited)};
   }
   GrantedRun run(process, connection, settings, requested, waited.grant);

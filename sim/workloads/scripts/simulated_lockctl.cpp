@@ -59,6 +59,7 @@ class SimulatedProcess : public holder::Process {
     co_await agent_.sleep(time);
   }
   bool is_on_this_machine(const std::string& who) const override { return who == agent_.name(); }
+  std::string address() const override { return agent_.name(); }
 
   base::Task<base::Status> connect(const Purpose& purpose) override {
     co_await replace_client(purpose.session_ttl);
@@ -71,6 +72,9 @@ class SimulatedProcess : public holder::Process {
   client::Driver& driver() override { return *driver_; }
   client::EventLoop& loop() override { return agent_.loop(); }
   Task until(const bool& is_done) override { co_await agent_.until_true(is_done); }
+
+  void handle_interrupts(const holder::LockOptions&, std::function<void(int)>) override {}
+  void defer_interrupts() override {}
 
   base::Task<holder::WorkEnd> supervise(const holder::Work& work) override {
     create_command(work.timing.plan);

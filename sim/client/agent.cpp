@@ -118,12 +118,14 @@ void Agent::expire_holds() {
   for (const auto& child : children_) child->expire_holds();
 }
 
-void Agent::replace_process(std::optional<lock::Millis> ttl) {
+void Agent::replace_process(std::optional<lock::Millis> ttl, std::vector<lock::Token> shown) {
   if (!leader_.empty()) host_->cached_leader = std::exchange(leader_, "");
   end_process();
-  if (ttl) made_.ttl_ns = Distribution(Duration(*ttl).count());
   calls_.renumber();
-  start_protocol(std::nullopt, {ancestors()});
+  client::Ancestry ancestry{ancestors(), std::move(shown)};
+  if (!ttl) return start_protocol(std::nullopt, std::move(ancestry));
+  session_ttl_ = *ttl;
+  reconnect(std::nullopt, std::move(ancestry));
 }
 
 void Agent::end_process() {

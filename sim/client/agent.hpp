@@ -66,8 +66,8 @@ class Agent {
   void run_under(client::Ancestry ancestry);
   std::vector<lock::SessionId> ancestors() const;
   // Ends the process without closing its session, and continues the program in a new one.
-  // Its sessions have the lease `ttl`, or else one that is drawn.
-  void replace_process(std::optional<lock::Millis> ttl = {});
+  // Its sessions have the lease `ttl`, or else one that is drawn, and run under the detached holds `shown`.
+  void replace_process(std::optional<lock::Millis> ttl = {}, std::vector<lock::Token> shown = {});
   // Starts another process on this machine. It ends with its program, or with a crash of the machine.
   void spawn(std::unique_ptr<Program> program);
   bool has_children() const { return !children_.empty(); }

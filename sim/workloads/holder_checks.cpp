@@ -26,15 +26,18 @@ void HolderChecks::check_state(const lock::Machine& machine) {
   if (confirmed_names_.empty() || world_.program_failure) return;
   for (const auto& [token, hold] : machine.holds()) {
     const auto& name = hold.locks.front().name;
-    if (!confirmed_names_.contains(name)) continue;
+    const auto clients = confirmed_names_.find(name);
+    if (clients == confirmed_names_.end()) continue;
     for (const auto& entry : hold.entries) {
       if (machine.sessions().contains(entry.session) || received_.contains({entry.session, entry.acquire}))
         continue;
+      const auto client = world_.sessions.at(entry.session);
+      if (!clients->second.contains(client)) continue;
       const auto now = world_.queue.now();
       const Violation violation{kCommandsCheck,
                                 "unreceived_grant: at " + told(now) + " " + describe_hold(name, token) +
                                     " outlives its session, although no client has received it"};
-      world_.program_failure = {violation, now, world_.sessions.at(entry.session)};
+      world_.program_failure = {violation, now, client};
       return;
     }
   }

@@ -35,12 +35,15 @@ class HolderChecks {
   static HolderChecks& of(Surroundings& world);
   explicit HolderChecks(Surroundings& world) : world_(world) {}
 
-  // Every detached hold of this name comes from `lockctl acquire`.
-  void expect_confirmations(const std::string& name) { confirmed_names_.insert(name); }
+  // Every detached hold that this client takes of this name comes from lockctl.
+  void expect_confirmations(const std::string& name, Place client) { confirmed_names_[name].insert(client); }
   void on_received(const lock::DetachedEntry& entry) { received_.emplace(entry.session, entry.acquire); }
   // A grant that no client has received must not outlive its session.
   void check_state(const lock::Machine& machine);
 
+  // lockctl sends a Release with this token.
+  void on_release(lock::Token token) { released_.insert(token); }
+  bool was_released(lock::Token token) const { return released_.contains(token); }
   // A grant is reported to the user, so it must not have expired.
   void on_reported(Agent& agent, const std::string& name, lock::Token token);
   // Does the same, and checks the result against the end of the hold.
@@ -58,8 +61,9 @@ class HolderChecks {
   void check_expiry(const Belief& belief) const;
 
   Surroundings& world_;
-  std::set<std::string> confirmed_names_;
+  std::map<std::string, std::set<Place>> confirmed_names_;
   std::set<std::pair<lock::SessionId, lock::Sequence>> received_;
+  std::set<lock::Token> released_;
   std::set<lock::Token> ended_;
   std::map<lock::Token, Time> expired_at_;
   std::multimap<lock::Token, std::weak_ptr<Belief>> beliefs_;

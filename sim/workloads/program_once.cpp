@@ -1,6 +1,7 @@
 // Calls `lockctl once`. Jobs fail, their runners are interrupted or lose the lock, and outcomes expire, so
 // that the jobs run again.
-#include "sim/workloads/lockctl_process.hpp"
+#include "core/holder/verbs/once.hpp"
+#include "sim/workloads/drawn_call.hpp"
 #include "sim/workloads/rounds.hpp"
 #include "sim/workloads/uploads.hpp"
 
@@ -10,24 +11,51 @@ namespace {
 
 constexpr lock::Millis kKeep{800};
 
+// It remembers the outcome of a run that lockctl has lost.
+class NumberedJob : public DrawnJob {
+ public:
+  NumberedJob(Agent& agent, Duration work, int code, const std::string& output)
+      : DrawnJob(agent, work, code) {
+    finish_.code = code;
+    finish_.output = base::Bytes(output);
+  }
+
+  std::string output(const holder::Work& /*work*/) override { return std::string(finish_.output.view()); }
+  void on_end(const holder::Work& work, SimulatedCommand& processes, const holder::CommandEnd& end) override {
+    DrawnJob::on_end(work, processes, end);
+    finish_.name = work.held.name;
+    finish_.token = work.granted.token;
+    is_lost_ = end.lost && !end.over_max;
+  }
+  void on_job_result(const holder::JobResult& result) override {
+    DrawnJob::on_job_result(result);
+    is_lost_ = is_lost_ || result.kind == holder::JobResult::Kind::too_late;
+  }
+
+  bool has_run() const { return static_cast<bool>(finish_.token); }
+  bool is_lost() const { return is_lost_; }
+  const lock::FinishOnce& finish() const { return finish_; }
+
+ private:
+  lock::FinishOnce finish_;
+  bool is_lost_ = false;
+};
+
 class OnceJobs : public Rounds {
  public:
   OnceJobs(const ProgramTuning& tuning, std::uint32_t number) : Rounds(tuning), number_(number) {}
 
  private:
-  using Kind = holder::JobResult::Kind;
-
-  // What all callers of a name ask for, but those who contradict.
-  static lock::Once job(std::uint64_t key) {
-    lock::Once once;
-    once.name = "once/" + std::to_string(key);
+  // Returns the options that all callers of a name have, except those that contradict.
+  static holder::Once job(Agent& agent, std::uint64_t key) {
+    auto once = draw_job(agent, "once/" + std::to_string(key),
+                         key % 3 == 0 ? lock::OnFail::replay : lock::OnFail::next);
     once.keep = kKeep;
     once.attempts = 2 + static_cast<std::uint32_t>(key % 2);
-    once.on_fail = key % 3 == 0 ? lock::OnFail::replay : lock::OnFail::next;
     return once;
   }
 
-  static void contradict(lock::Once& once, RandomStream& random) {
+  static void contradict(holder::Once& once, RandomStream& random) {
     const auto which = random.below(3);
     if (which == 0) once.keep = once.keep * 2;
     if (which == 1) ++once.attempts;
@@ -36,35 +64,23 @@ class OnceJobs : public Rounds {
   }
 
   Task round(Agent& agent) override {
-    const bool contradicts = pick(tuning().mix, agent.random()) == "contradict";
-    auto once = job(agent.random().below(tuning().keys));
-    if (contradicts) contradict(once, agent.random());
-    once.wait = agent.random().chance(850'000);
-    std::optional<Duration> within;
-    if (agent.random().chance(200'000)) within = Duration(agent.random().between(1'000'000, 3'000'000'000));
-    if (!once.wait) within.reset();
-    LockctlProcess process(agent, once.name);
-    const Duration work(tuning().hold_ns.sample(agent.random()));
-    if (agent.random().chance(150'000))
-      process.interrupt_after(Duration(agent.random().between(0, work.count())));
-    const lock::Operation request = once;
-    co_await process.acquire(request, within);
-    if (!process.is_granted()) {
-      co_await process.close();
-      co_await look(agent, once.name);
-      co_return co_await process.exit();
-    }
-    lock::FinishOnce finish;
-    finish.name = once.name;
-    finish.token = process.acquired().grant.granted.token;
-    finish.code = agent.random().chance(300'000) ? 1 : 0;
-    const auto output = std::to_string(number_) + "/" + std::to_string(++last_output_);
-    finish.output = base::Bytes(output);
-    process.start_command(process.script(work, static_cast<int>(finish.code)));
-    holder::JobResult result{Kind::unknown};
-    co_await process.conclude_job(output, result);
-    co_await process.exit();
-    if (process.has_lost_lock() || result.kind == Kind::too_late) co_await finish_late(agent, finish);
+    auto& random = agent.random();
+    const bool contradicts = pick(tuning().mix, random) == "contradict";
+    auto once = job(agent, random.below(tuning().keys));
+    if (contradicts) contradict(once, random);
+    once.lock.no_wait = random.chance(150'000);
+    if (!once.lock.no_wait && random.chance(200'000))
+      once.lock.wait = Duration(random.between(1'000'000, 3'000'000'000));
+    const Duration work(tuning().hold_ns.sample(random));
+    auto config = draw_process(agent);
+    if (random.chance(150'000)) config.signal_after = Duration(random.between(0, work.count()));
+    NumberedJob command(agent, work, random.chance(300'000) ? 1 : 0,
+                        std::to_string(number_) + "/" + std::to_string(++last_output_));
+    SimulatedProcess process(agent, config, command);
+    const auto end = co_await holder::run_once(process, process.settings(), once);
+    co_await process.exit(end.code);
+    if (command.is_lost()) co_await finish_late(agent, command.finish());
+    if (!command.has_run()) co_await look(agent, once.lock.name);
   }
 
   // Other clients than lockctl may send the outcome of a run that they have lost. The servers must refuse it.
@@ -90,35 +106,41 @@ class UploadOnce : public Uploads {
   using Uploads::Uploads;
 
  private:
-  Task attempt(Agent& agent, std::string name, bool& done) override {
-    lock::Once once;
-    once.name = name;
-    once.attempts = 100;
-    once.on_fail = lock::OnFail::next;
-    const auto asked_at = agent.world_now();
-    LockctlProcess process(agent, name);
-    const lock::Operation request = once;
-    const std::optional<Duration> no_limit;
-    co_await process.acquire(request, no_limit);
-    if (const auto* ended = holder::reply_as<lock::OnceEnded>(process.acquired().outcome))
-      done = ended->state == "done";
-    if (!process.is_granted()) {
-      co_await process.close();
-      co_return co_await process.exit();
+  // It reports success only for a stored object. Its transfer continues after it is killed.
+  class Command : public DrawnJob {
+   public:
+    Command(Agent& agent, UploadOnce& program)
+        : DrawnJob(agent, std::nullopt), program_(program), called_at_(agent.world_now()) {}
+
+    CommandScript script(const holder::Work& work) override {
+      auto script = DrawnJob::script(work);
+      script.term_code = 1;
+      script.is_killed = agent().random().chance(100'000);
+      uploads_ = script.can_start && !script.is_killed;
+      return script;
     }
-    // The command reports success only for a stored object. Its transfer continues after it is killed.
-    auto script = process.script(std::nullopt);
-    script.term_code = 1;
-    script.is_killed = agent.random().chance(100'000);
-    process.start_command(script);
-    bool stored = false;
-    if (script.can_start && !script.is_killed && !process.command_has_ended())
-      co_await upload(agent, name, process.acquired().grant.granted.token, asked_at, stored);
-    process.finish_command(stored ? 0 : 1);
-    holder::JobResult result{holder::JobResult::Kind::unknown};
-    co_await process.conclude_job(name, result);
-    done = result.kind == holder::JobResult::Kind::stored && process.command_code() == 0;
-    co_await process.exit();
+    Task run(const holder::Work& work, SimulatedCommand& processes, const bool& has_ended) override {
+      bool stored = false;
+      if (uploads_ && !has_ended)
+        co_await program_.upload(agent(), work.held.name, work.granted.token, called_at_, stored);
+      processes.exit(stored ? 0 : 1);
+    }
+    std::string output(const holder::Work& work) override { return work.held.name; }
+
+   private:
+    UploadOnce& program_;
+    Time called_at_;
+    bool uploads_ = false;
+  };
+
+  Task attempt(Agent& agent, std::string name, bool& done) override {
+    auto once = draw_job(agent, name, lock::OnFail::next);
+    once.attempts = 100;
+    Command command(agent, *this);
+    SimulatedProcess process(agent, draw_process(agent), command);
+    const auto end = co_await holder::run_once(process, process.settings(), once);
+    done = end.code == 0;
+    co_await process.exit(end.code);
   }
 };
 

@@ -6,12 +6,17 @@
 #include <utility>
 #include <vector>
 
+#include "core/holder/detached_hold.hpp"
 #include "core/holder/session_locks.hpp"
+#include "core/holder/verbs/lock_request.hpp"
+#include "core/holder/verbs/run.hpp"
+#include "core/holder/verbs/run_key.hpp"
 #include "sim/client/agent.hpp"
 #include "sim/workloads/command_checks.hpp"
+#include "sim/workloads/drawn_call.hpp"
 #include "sim/workloads/holder_checks.hpp"
-#include "sim/workloads/lockctl_process.hpp"
 #include "sim/workloads/rounds.hpp"
+#include "sim/workloads/simulated_renewer.hpp"
 
 namespace sim {
 
@@ -153,6 +158,33 @@ Task use_library(Agent& agent, LibraryUse use) {
   co_await client.close();
 }
 
+// The script of --while-pid is running already, and its watchdog does not fail.
+class RunningScript : public DrawnCommand {
+ public:
+  using DrawnCommand::DrawnCommand;
+
+  CommandScript script(const holder::Work& work) override {
+    auto script = DrawnCommand::script(work);
+    script.can_start = true;
+    script.is_killed = false;
+    script.fault = CommandScript::Fault::none;
+    return script;
+  }
+};
+
+// Uses a detached hold for this long without renewals, and usually releases it. Requires a connection.
+Task use_unrenewed(SimulatedProcess& process, const holder::Grant& grant, Duration work) {
+  auto& agent = process.agent();
+  auto belief =
+      HolderChecks::of(agent.world()).believe(agent, grant.name, grant.granted.token, grant.deadline);
+  co_await agent.sleep(work);
+  if (agent.random().chance(300'000)) co_return;
+  belief.reset();
+  co_await process.result_of<bool>([&](const auto& done) {
+    holder::release_entry(process.driver(), grant, process.settings().timeout, done);
+  });
+}
+
 class RunCommands : public Rounds {
  public:
   using Rounds::Rounds;
@@ -163,60 +195,84 @@ class RunCommands : public Rounds {
     const std::string what = pick(tuning().mix, random);
     const auto number = random.below(tuning().keys);
     const auto name = (what == "key" ? "run/key/" : "run/") + std::to_string(number);
-    LockctlProcess process(agent, name);
-    const bool no_wait = random.chance(150'000);
-    std::optional<Duration> wait;
-    if (!no_wait && random.chance(300'000)) wait = Duration(random.between(1'000'000, 3'000'000'000));
-    if (random.chance(100'000)) process.interrupt_after(Duration(random.between(0, 1'000'000'000)));
+    auto options = exclusive_lock(agent, name);
+    options.no_wait = random.chance(150'000);
+    if (!options.no_wait && random.chance(300'000))
+      options.wait = Duration(random.between(1'000'000, 3'000'000'000));
+    // Every second name is sometimes shared.
+    const bool is_shared = what != "key" && number % 2 == 1 && random.chance(500'000);
+    if (is_shared) options.locks.front().mode = lock::Shared{};
+    auto config = draw_process(agent);
+    if (random.chance(100'000)) config.signal_after = Duration(random.between(0, 1'000'000'000));
     const Duration work(tuning().hold_ns.sample(random));
-    if (what == "break") {
-      co_await break_a_hold(agent, name);
-    } else if (what == "key") {
-      const auto script = process.script(work);
-      co_await process.run_with_key(script, no_wait, wait);
-    } else if (what == "library" || what == "standby") {
-      const LibraryUse use{name, number % 2 == 1 && random.chance(500'000), no_wait ? Duration(0) : wait,
-                           work, what == "standby"};
-      co_await use_library(agent, use);
+    if (what == "lock" || what == "key")
+      co_return co_await call_run(agent, config, options, work, what == "key");
+    if (what == "acquire" || what == "while_pid")
+      co_return co_await call_acquire(agent, config, options, work, what == "while_pid");
+    const LibraryUse use{name, is_shared, options.no_wait ? Duration(0) : options.wait, work,
+                         what == "standby"};
+    auto running = what == "break" ? break_a_hold(agent, name) : use_library(agent, use);
+    co_await running;
+    co_await exit_process(agent);
+  }
+
+  static lock::Millis draw_millis(RandomStream& random, const Distribution& ns) {
+    return std::chrono::duration_cast<lock::Millis>(Duration(ns.sample(random)));
+  }
+
+  void draw_limits(RandomStream& random, lock::Acquire& request) const {
+    if (tuning().max_hold_ns && random.chance(300'000))
+      request.max_hold = draw_millis(random, *tuning().max_hold_ns);
+    if (tuning().lock_delay_ns && random.chance(300'000))
+      request.lock_delay = draw_millis(random, *tuning().lock_delay_ns);
+  }
+
+  Task call_run(Agent& agent, const SimulatedProcess::Config& config, const holder::LockOptions& options,
+                Duration work, bool is_key) const {
+    auto& random = agent.random();
+    holder::LockedCommand run;
+    run.verb = "run";
+    run.lock = options;
+    run.warn_when_lost = random.chance(50'000);
+    if (!is_key) draw_limits(random, run.lock.request);
+    run.writes_status = !is_key && base::holds_alternative<lock::Exclusive>(options.locks.front().mode) &&
+                        random.chance(250'000);
+    DrawnCommand command(agent, work, random.chance(250'000) ? 1 : 0);
+    SimulatedProcess process(agent, config, command);
+    int code = 0;
+    if (is_key) {
+      code = co_await holder::run_with_key(process, process.settings(), run);
     } else {
-      const lock::Operation request = request_of(random, name, number, no_wait, what != "lock");
-      co_await process.acquire(request, wait);
-      co_await use(agent, process, work, what);
+      const holder::RunHooks no_hooks;
+      const auto result = co_await holder::run_locked(process, process.settings(), run, no_hooks);
+      code = result.code;
     }
-    co_await process.exit();
+    co_await process.exit(code);
   }
 
-  // Every second name is sometimes shared.
-  lock::Acquire request_of(RandomStream& random, const std::string& name, std::uint64_t number, bool no_wait,
-                           bool is_detached) const {
-    const auto draw = [&](const Distribution& ns) {
-      return std::chrono::duration_cast<lock::Millis>(Duration(ns.sample(random)));
-    };
-    lock::Acquire request;
-    request.locks = {{name}};
-    if (number % 2 == 1 && random.chance(500'000)) request.locks.front().mode = lock::Shared{};
-    request.wait = !no_wait;
-    if (is_detached) request.detached = draw(tuning().lease_ns);
-    if (tuning().max_hold_ns && random.chance(300'000)) request.max_hold = draw(*tuning().max_hold_ns);
-    if (tuning().lock_delay_ns && random.chance(300'000)) request.lock_delay = draw(*tuning().lock_delay_ns);
-    return request;
-  }
-
-  static Task use(Agent& agent, LockctlProcess& process, Duration work, std::string what) {
-    if (!process.is_granted()) co_return co_await process.close();
-    if (what == "acquire") co_return co_await process.use_for(work);
-    if (what == "while_pid") {
-      const bool kills = agent.random().chance(500'000);
-      co_return co_await process.renew_for(work, kills);
+  Task call_acquire(Agent& agent, const SimulatedProcess::Config& config, holder::LockOptions& options,
+                    Duration work, bool renews) const {
+    auto& random = agent.random();
+    options.ttl = draw_millis(random, tuning().lease_ns);
+    draw_limits(random, options.request);
+    RunningScript script(agent, work);
+    SimulatedProcess process(agent, config, script);
+    const auto doing = holder::description_of_acquire(options);
+    const auto result = co_await holder::acquire_detached(process, process.settings(), options, doing);
+    const auto& acquired = result.value();
+    const int code = holder::exit_code_of(process, acquired, options, /*runs_command=*/false);
+    if (acquired.verdict == holder::Verdict::granted) {
+      holder::Connection connection(process);
+      const holder::Process::Purpose purpose{holder::kSessionTtl, doing};
+      const auto opened = co_await connection.open(purpose);
+      CHECK(opened.ok());
+      if (renews) {
+        co_await renew_for_command(process, script, options, acquired.grant, random.chance(500'000));
+      } else {
+        co_await use_unrenewed(process, acquired.grant, work);
+      }
     }
-    const bool warn_when_lost = agent.random().chance(50'000);
-    // The length of the work is random, and also selects the exit code and --status.
-    const auto variant = work.count() / 1'000 % 8;
-    if (variant < 2 && process.is_exclusive()) co_await process.write_running();
-    if (process.command_has_ended()) co_return;
-    process.start_command(process.script(work, variant % 4 == 1 ? 1 : 0), warn_when_lost);
-    auto end = holder::RunEnd::over;
-    co_await process.release(end);
+    co_await process.exit(code);
   }
 
   // It usually takes the lock or key of a running command, which may belong to another program.

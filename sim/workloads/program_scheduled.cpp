@@ -1,11 +1,11 @@
 // A scheduled job. Its clients call at the start of each period by their own wall clocks, like cron on ten
 // machines, and the job must run only once per period.
 #include <algorithm>
+#include <utility>
 
-#include "core/holder/verbs/once.hpp"
+#include "core/holder/verbs/scheduled_call.hpp"
 #include "core/schedule/periods.hpp"
-#include "sim/workloads/command_checks.hpp"
-#include "sim/workloads/lockctl_process.hpp"
+#include "sim/workloads/drawn_call.hpp"
 #include "sim/workloads/programs.hpp"
 #include "sim/workloads/rounds.hpp"
 #include "sim/workloads/scheduled_job.hpp"
@@ -21,6 +21,41 @@ std::int64_t offset_at(client::WallSeconds time) {
   const bool summer = time >= kNewYear + 87 * kDay + 3600 && time < kNewYear + 297 * kDay + 3600;
   return summer ? 7200 : 3600;
 }
+
+class PeriodJob : public DrawnJob {
+ public:
+  // With `has_mishaps`, the command misbehaves, and one run in twenty fails. `current` is the start of the
+  // caller's period, or nullopt if no earlier period counts as caught up.
+  PeriodJob(Agent& agent, const Distribution& hold_ns, std::uint32_t client, bool has_mishaps,
+            std::optional<std::int64_t> current)
+      : DrawnJob(agent, std::nullopt),
+        hold_ns_(hold_ns),
+        client_(client),
+        has_mishaps_(has_mishaps),
+        current_(current) {}
+
+  CommandScript script(const holder::Work& work) override {
+    auto script = has_mishaps_ ? DrawnJob::script(work) : CommandScript{};
+    script.runs_for = Duration(hold_ns_.sample(agent().random()));
+    script.code = has_mishaps_ && agent().random().chance(50'000) ? 1 : 0;
+    is_missed_ = current_ && work.granted.period && work.period != current_;
+    return script;
+  }
+  std::string output(const holder::Work& work) override {
+    return std::to_string(client_) + "/" + std::to_string(work.period.value());
+  }
+  void on_job_result(const holder::JobResult& result) override {
+    DrawnJob::on_job_result(result);
+    if (std::exchange(is_missed_, false) && result.lets_catch_up_continue) agent().note("periods_caught_up");
+  }
+
+ private:
+  const Distribution& hold_ns_;
+  std::uint32_t client_;
+  bool has_mishaps_;
+  std::optional<std::int64_t> current_;
+  bool is_missed_ = false;
+};
 
 class Scheduled : public Program {
  public:
@@ -45,7 +80,7 @@ class Scheduled : public Program {
         co_await agent.rest(remaining);
       }
       if (agent.winding_down()) break;
-      co_await run_periods(agent);
+      co_await call(agent);
     }
   }
 
@@ -65,131 +100,69 @@ class Scheduled : public Program {
     return kNewYear * kSecond + (agent.world_now() + *error_).count();
   }
 
-  // They are the current period and, if `caught_up_from` is set, up to 100 before it.
-  bool are_due(const std::vector<lock::Period>& periods, const std::optional<lock::Period>& caught_up_from,
-               client::WallSeconds now) const {
-    const auto has_gap = [](const lock::Period& one, const lock::Period& next) {
-      return one.ends != next.begins;
+  SimulatedProcess::Config process_config(Agent& agent) const {
+    auto config = draw_process(agent);
+    config.wall_start = kNewYear;
+    config.clock_error = *error_;
+    config.find_zone = [zone = schedule_.zone()](const std::string& name) {
+      return name == zone.name ? base::Result<client::Zone>(zone) : client::find_utc(name);
     };
-    if (periods.back() != schedule_.period_at(now) ||
-        std::ranges::adjacent_find(periods, has_gap) != periods.end())
-      return false;
-    if (!caught_up_from) return periods.size() == 1;
-    return periods.size() == 101 || periods.front().begins == caught_up_from->ends;
-  }
-
-  // How one request has ended.
-  struct CallEnd {
-    bool may_continue = false;
-    bool is_unclaimed = false;
-    std::int64_t period = 0;
-  };
-
-  Task run_periods(Agent& agent) {
-    const auto now = wall_ns(agent) / kSecond;
-    const auto kind = pick(tuning_.mix, agent.random());
-    has_mishaps_ = kind != "steady";
-    const bool catch_up = kind == "catch_up" || (kind == "released" && agent.random().chance(300'000));
-    const auto current = schedule_.period_at(now);
-    CallEnd end{true, kind == "released"};
-    lock::Once once = request_for(current);
-    once.claim = client::claim_of(schedule_, current, catch_up, std::nullopt);
-    if (kind == "again") {
-      const auto earlier = client::periods_before(schedule_, current);
-      once.claim->again = agent.random().chance(500'000) ? lock::span_of(current) : earlier.back();
-    }
-    if (has_mishap(agent, 100'000)) once.max_hold = lock::Millis(agent.random().between(500, 2'000));
-    while (!end.is_unclaimed && end.may_continue && end.period != current.begins && !agent.winding_down()) {
-      co_await run_job(agent, once, catch_up || kind == "again", end);
-      if (kind == "again") co_return;
-      if (end.period != current.begins && end.may_continue) agent.note("periods_caught_up");
-    }
-    if (end.is_unclaimed) co_await run_without_claim(agent, now, catch_up);
-  }
-
-  // lockctl does this if the job cannot be listed.
-  Task run_without_claim(Agent& agent, client::WallSeconds now, bool catch_up) {
-    const auto read = agent.begin(lock::Query(lock::GetStatus{kScheduledJob}), std::chrono::seconds(10));
-    co_await agent.answer(read);
-    const auto view = agent.reply<lock::NameView>(read);
-    const auto last = client::recorded_period(view ? &*view : nullptr);
-    const bool has_missed = last && last->ends < schedule_.period_at(now).begins;
-    const auto wanted = client::wanted_periods(schedule_, now, last, catch_up);
-    if (!are_due(wanted.periods, has_missed && catch_up ? last : std::nullopt, now))
-      agent.fail(kCommandsCheck, "wrong_periods: it does not request the periods that are due, oldest first");
-    for (const auto& period : wanted.periods) {
-      CallEnd end;
-      const lock::Once once = request_for(period);
-      co_await run_job(agent, once, catch_up, end);
-      if (agent.winding_down()) break;
-    }
-  }
-
-  lock::Once request_for(const lock::Period& period) const {
-    lock::Once once;
-    once.name = kScheduledJob;
-    once.period = period;
-    once.keep = client::keep_of(period);
-    once.on_fail = lock::OnFail::next;
-    return once;
-  }
-
-  Duration default_timeout(std::int64_t wall_millis) const {
-    holder::Once call;
-    call.schedule = schedule_;
-    return holder::with_outage_timeout({}, call, wall_millis).timeout;
-  }
-
-  bool has_mishap(Agent& agent, std::uint32_t ppm) const {
-    return has_mishaps_ && agent.random().chance(ppm);
+    return config;
   }
 
   // Some callers do not wait, some wait only for a while, and some get a signal.
-  Task run_job(Agent& agent, lock::Once once, bool runs_late, CallEnd& end) {
+  void draw_mishaps(RandomStream& random, holder::LockOptions& options,
+                    SimulatedProcess::Config& config) const {
+    const auto work = tuning_.hold_ns.sample(random);
+    if (random.chance(100'000)) options.request.max_hold = lock::Millis(random.between(500, 2'000));
+    options.no_wait = random.chance(150'000);
+    if (!options.no_wait && random.chance(200'000))
+      options.wait = Duration(random.between(1'000'000, 1'000'000 + work));
+    if (random.chance(50'000)) config.signal_after = Duration(random.between(0, work));
+  }
+
+  Task call(Agent& agent) const {
     auto& random = agent.random();
-    const Duration work(tuning_.hold_ns.sample(random));
-    once.called_at = wall_ns(agent) / 1'000'000;
-    once.wait = !has_mishaps_ || random.chance(850'000);
-    std::optional<Duration> limit;
-    if (once.wait && has_mishap(agent, 200'000))
-      limit = Duration(random.between(1'000'000, 1'000'000 + work.count()));
-    LockctlProcess process(agent, once.name);
-    if (!has_mishaps_) process.set_timeout(default_timeout(once.called_at));
-    if (has_mishap(agent, 50'000)) process.interrupt_after(Duration(random.between(0, work.count())));
-    if (!runs_late) {
-      process.set_period_check([this, &agent, period = *once.period] {
-        return client::is_skipped(schedule_, wall_ns(agent) / kSecond, period, false);
-      });
-    }
-    const lock::Operation request = once;
-    co_await process.acquire(request, limit);
-    const auto& acquired = process.acquired();
-    end = {acquired.verdict == holder::Verdict::job_ended,
-           client::lacks_period_state(holder::reply_as<lock::Refused>(acquired.outcome)),
-           acquired.grant.granted.period.value_or(lock::span_of(*once.period)).begins};
-    if (!process.is_granted()) {
-      co_await process.close();
-    } else if (acquired.grant.granted.waited &&
-               client::is_skipped(schedule_, wall_ns(agent) / kSecond, *once.period, runs_late)) {
-      co_await process.skip_job();
+    const auto kind = pick(tuning_.mix, random);
+    auto once = draw_job(agent, kScheduledJob, lock::OnFail::next);
+    once.schedule = schedule_;
+    once.catch_up = kind == "catch_up" || (kind == "released" && random.chance(300'000));
+    once.again = kind == "again";
+    auto config = process_config(agent);
+    config.refuses_claims = kind == "released";
+    if (kind == "steady") {
+      config.settings = {};
     } else {
-      const int code = has_mishap(agent, 50'000) ? 1 : 0;
-      process.start_command(has_mishaps_ ? process.script(work, code) : CommandScript{work});
-      const auto output = std::to_string(number_) + "/" + std::to_string(end.period);
-      holder::JobResult result{holder::JobResult::Kind::unknown};
-      co_await process.conclude_job(output, result);
-      end.may_continue = result.lets_catch_up_continue;
-      if (result.kind == holder::JobResult::Kind::stored && process.command_code() == 0)
-        agent.note("periods_run");
+      draw_mishaps(random, once.lock, config);
     }
-    co_await process.exit();
+    const auto current = schedule_.period_at(wall_ns(agent) / kSecond);
+    PeriodJob command(agent, tuning_.hold_ns, number_, kind != "steady",
+                      once.again ? std::nullopt : std::optional(current.begins));
+    SimulatedProcess process(agent, config, command);
+    holder::ScheduledCall scheduled(process, process.settings(), once);
+    auto running = once.again ? run_again(process, scheduled, current) : scheduled.run_periods();
+    const int code = co_await running;
+    co_await process.exit(code);
+  }
+
+  // Takes the steps of `once --again` for the current or the previous period.
+  base::Task<int> run_again(SimulatedProcess& process, holder::ScheduledCall& scheduled,
+                            const lock::Period& current) const {
+    const auto read = co_await scheduled.read_job();
+    if (!read) co_return holder::kFailed;
+    auto claim = client::claim_of(schedule_, current, /*catch_up=*/false, std::nullopt);
+    claim.again = process.agent().random().chance(500'000)
+                      ? lock::span_of(current)
+                      : client::periods_before(schedule_, current).back();
+    scheduled.set_claim(current, std::move(claim));
+    const auto end = co_await holder::run_once(process, process.settings(), scheduled.once());
+    co_return end.code;
   }
 
   ProgramTuning tuning_;
   std::uint32_t number_;
   client::Schedule schedule_;
   std::optional<Duration> error_;  // of its wall clock
-  bool has_mishaps_ = true;  // The current call may have limits, get a signal, or run a command that fails.
 };
 
 }  // namespace

@@ -1,4 +1,4 @@
-// Runs the subcommands of core/holder/verbs on a simulated machine. Nothing goes wrong here by itself.
+// Runs a call of a command line in a SimulatedProcess. It gets no signal, and its command never misbehaves.
 #pragma once
 
 #include "sim/workloads/scripts/caller.hpp"

@@ -1,0 +1,54 @@
+#include "sim/workloads/outcome_checks.hpp"
+
+#include <utility>
+
+namespace sim {
+namespace {
+
+BrokenPromise wrong_outcome(std::string what) {
+  return {"wrong_outcome", std::move(what)};
+}
+
+std::optional<BrokenPromise> check_sent_result(const Attempt& attempt, const lock::FinishOnce& sent) {
+  if (!attempt.ran_to_its_end()) return wrong_outcome("sent the outcome of a command that it had stopped");
+  const auto& processes = *attempt.processes;
+  if (attempt.is_interrupted) return wrong_outcome("sent the outcome of an interrupted command");
+  if (processes.was_killed() && !attempt.stores_crash)
+    return wrong_outcome("sent the outcome of a command that has crashed");
+  if (processes.was_leftover_cut() && sent.warning.empty())
+    return wrong_outcome("records a result without a warning about the work that it has stopped");
+  if (!processes.has_leftover() && !sent.warning.empty())
+    return BrokenPromise{"false_warning",
+                         "records a warning, although its command has left no process behind"};
+  if (sent.code != processes.code() || !attempt.output.starts_with(sent.output.view()) ||
+      sent.cut != (sent.output.size() < attempt.output.size()))
+    return wrong_outcome("sent another exit code or output than that of its command");
+  return std::nullopt;
+}
+
+}  // namespace
+
+// The transition checks show what the servers make of a failed release.
+std::optional<BrokenPromise> check_run_outcome(const Attempt& attempt, const CallLog& calls) {
+  if (attempt.has_succeeded() && !attempt.is_interrupted) return std::nullopt;
+  if (const auto* write = calls.request<lock::SetStatus>(); write && write->state == "done")
+    return wrong_outcome("records a command as done that has not succeeded");
+  const auto* leave = calls.request<lock::Leave>();
+  if (!leave || leave->has_failed) return std::nullopt;
+  return wrong_outcome("releases the lock of a failed command as that of a successful one");
+}
+
+// The history shows that the servers keep an outcome that they have confirmed.
+std::optional<BrokenPromise> check_job_outcome(const Attempt& attempt, const CallLog& calls,
+                                               const holder::JobResult& result) {
+  using Kind = holder::JobResult::Kind;
+  const bool is_confirmed = calls.reply<lock::FinishOnce, lock::OnceFinished>() != nullptr;
+  if (is_confirmed != (result.kind == Kind::stored || result.kind == Kind::left_for_retry)) {
+    return wrong_outcome(is_confirmed ? "does not report an outcome as stored that the servers confirmed"
+                                      : "reports an outcome as stored that no server confirmed");
+  }
+  const auto* sent = calls.request<lock::FinishOnce>();
+  return sent ? check_sent_result(attempt, *sent) : std::nullopt;
+}
+
+}  // namespace sim

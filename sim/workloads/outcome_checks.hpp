@@ -1,0 +1,21 @@
+// Compares what lockctl has sent to the servers after its command with what has happened to that command.
+#pragma once
+
+#include <optional>
+#include <string>
+
+#include "sim/workloads/attempt.hpp"
+
+namespace sim {
+
+struct BrokenPromise {
+  const char* name;  // as in sim/checks.md
+  std::string what;  // continues a sentence whose subject is lockctl
+};
+
+// These require that the attempt was granted.
+std::optional<BrokenPromise> check_run_outcome(const Attempt& attempt, const CallLog& calls);
+std::optional<BrokenPromise> check_job_outcome(const Attempt& attempt, const CallLog& calls,
+                                               const holder::JobResult& result);
+
+}  // namespace sim

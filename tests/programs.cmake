@@ -24,6 +24,15 @@ foreach(line ${patterns})
   endif()
 endforeach()
 
+# The preset `try` hides warnings, because the release build checks the programs. It does not compile the quick tests,
+# so they keep their warnings here.
+if(LOCKD_MERGED)
+  set(CMAKE_CXX_FLAGS_DEBUG "")
+  if(LOCKD_WERROR)
+    add_compile_options(-Werror)
+  endif()
+endif()
+
 # Clang compiles unoptimized tests in less than half the time with this header. GCC gains nothing from it.
 if(LOCKD_MERGED AND CMAKE_CXX_COMPILER_ID STREQUAL "Clang")
   add_library(test_headers OBJECT ${PROJECT_BINARY_DIR}/empty.cpp)

@@ -98,6 +98,36 @@ TEST_F(DevScript, TestRunsTheTiersThatWereRequestedAndNamesWhatItLeftOut) {
   EXPECT_THAT(dev("test core/nothing").output, HasSubstr("there is no directory tests/core/nothing"));
 }
 
+TEST_F(DevScript, TestIgnoresNoArgument) {
+  const std::string passing =
+      "mkdir -p tests/other; : >calls; "
+      "printf '#!/bin/sh\\necho ctest \"$*\" >>calls; echo \"  --known <n>\"\\n' >bin/ctest";
+  EXPECT_EQ(dev("test -R Name ./tests/released --known 1 --all", passing).status, 0);
+  EXPECT_THAT(calls(), HasSubstr("ctest --preset release -L :released(/|$) -R Name --known 1\n"));
+  for (const std::string arguments : {"released other", "--gtest_filter=Name", "--know"}) {
+    EXPECT_EQ(dev("test " + arguments, passing).status, 1) << arguments;
+    EXPECT_THAT(calls(), Not(HasSubstr("--preset"))) << arguments;
+  }
+}
+
+TEST_F(DevScript, TestNeedsASelectedTestInOnlyOneTier) {
+  shell_.write("bin/ctest", "#!/bin/sh\n[ \"$2\" = \"$MATCHING\" ] || { echo 'Total Tests: 0'; exit 8; }\n");
+  EXPECT_EQ(dev("test --all -R Name", "export MATCHING=try").status, 0);
+  EXPECT_EQ(dev("test --all -R Name", "export MATCHING=release").status, 0);
+  EXPECT_EQ(dev("test -R Name", "export MATCHING=release").status, 1);
+  EXPECT_EQ(dev("test --all -R Name", "export MATCHING=neither").status, 1);
+  EXPECT_EQ(dev("check asan -R Name", "export MATCHING=neither").status, 1);
+}
+
+TEST_F(DevScript, AWarningInAQuickTestIsAnErrorInCi) {
+  const auto [status, output] = shell_.run(R"script(set -e
+LOCKD_WERROR=ON cmake -S "$SOURCE" --preset try -B objects >/dev/null
+ninja -C objects -t commands tests_core_json | grep -e ' -c .*test_core_json'
+)script");
+  EXPECT_EQ(status, 0);
+  EXPECT_THAT(output, testing::AllOf(HasSubstr(" -Wall "), HasSubstr(" -Werror "), Not(HasSubstr(" -w "))));
+}
+
 // This reads only the generated build file, which is all that `./dev test DIR` consults.
 TEST_F(DevScript, EveryDirectoryOfTestsHasATarget) {
   const auto [status, output] = shell_.run(R"script(set -e

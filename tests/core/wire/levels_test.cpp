@@ -79,7 +79,9 @@ TEST(Levels, AServersHelloMayBeLonger) {
 }
 
 TEST(Levels, AServerBelowTheBaselineIsRefusedWithTheUpgradeStep) {
-  ServerHello hello{base::ClusterId(7), base::NodeId(3)};
+  ServerHello hello;
+  hello.cluster = base::ClusterId(7);
+  hello.node = base::NodeId(3);
   for (; hello.newest < base::kLevelBaseline; hello.newest = hello.newest.next()) {
     // The first release sends an empty hello.
     const auto read = decode_server_hello(hello.newest == kFirst ? "" : encode(hello));

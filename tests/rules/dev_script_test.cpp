@@ -101,10 +101,11 @@ TEST_F(DevScript, TestRunsTheTiersThatWereRequestedAndNamesWhatItLeftOut) {
 TEST_F(DevScript, TestIgnoresNoArgument) {
   const std::string passing =
       "mkdir -p tests/other; : >calls; "
-      "printf '#!/bin/sh\\necho ctest \"$*\" >>calls; echo \"  --known <n>\"\\n' >bin/ctest";
+      "printf '#!/bin/sh\\necho ctest \"$*\" >>calls; echo \" -R <regex> -V, --known <n>\"\\n' >bin/ctest";
   EXPECT_EQ(dev("test -R Name ./tests/released --known 1 --all", passing).status, 0);
   EXPECT_THAT(calls(), HasSubstr("ctest --preset release -L :released(/|$) -R Name --known 1\n"));
-  for (const std::string arguments : {"released other", "--gtest_filter=Name", "--know"}) {
+  for (const std::string arguments :
+       {"released other", "released -V other", "--gtest_filter=Name", "--know", "-all"}) {
     EXPECT_EQ(dev("test " + arguments, passing).status, 1) << arguments;
     EXPECT_THAT(calls(), Not(HasSubstr("--preset"))) << arguments;
   }

@@ -112,12 +112,17 @@ TEST_F(DevScript, TestIgnoresNoArgument) {
 }
 
 TEST_F(DevScript, TestNeedsASelectedTestInOnlyOneTier) {
-  shell_.write("bin/ctest", "#!/bin/sh\n[ \"$2\" = \"$MATCHING\" ] || { echo 'Total Tests: 0'; exit 8; }\n");
+  shell_.write("bin/ctest", R"script(#!/bin/sh
+[ "$1" != --help ] || { echo ' -R <regex>'; exit; }
+[ "$2" = "$MATCHING" ] || { echo 'Total Tests: 0'; exit 8; }
+)script");
   EXPECT_EQ(dev("test --all -R Name", "export MATCHING=try").status, 0);
   EXPECT_EQ(dev("test --all -R Name", "export MATCHING=release").status, 0);
-  EXPECT_EQ(dev("test -R Name", "export MATCHING=release").status, 1);
-  EXPECT_EQ(dev("test --all -R Name", "export MATCHING=neither").status, 1);
-  EXPECT_EQ(dev("check asan -R Name", "export MATCHING=neither").status, 1);
+  for (const std::string arguments : {"test --slow", "test --all", "check asan"}) {
+    const auto [status, output] = dev(arguments + " -R Name", "export MATCHING=neither");
+    EXPECT_EQ(status, 1) << arguments;
+    EXPECT_THAT(output, HasSubstr("no test was selected"));
+  }
 }
 
 TEST_F(DevScript, AWarningInAQuickTestIsAnErrorInCi) {

@@ -162,7 +162,7 @@ struct ReadIndexAnswer {
   Term term;
   ReadId read;
   std::optional<Index> index;  // nothing: the sender doesn't lead, or stopped leading
-  // The log clock when the question came. Nothing: there is no index.
+  // The log clock when the request arrived. Empty if there is no index.
   std::optional<LogTime> time = {};
   bool operator==(const ReadIndexAnswer&) const = default;
   static constexpr base::Tag kTag{16, "read_index_answer"};

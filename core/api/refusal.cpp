@@ -360,7 +360,9 @@ constexpr Sentence kWording[] = {
      "retry later or see `lockctl access quota`"},
     {Code::inner_entry_has_ended,
      "the entry of `acquire` on {} has already ended or expired; the enclosing command keeps the lock"},
-    {Code::entry_not_named, "the hold of {} has had several entries; list them and name one"},
+    {Code::entry_not_named,
+     "the hold of {} has several entries, and the request names none; release each in the shell that has "
+     "acquired it, or use `lockctl break`"},
     {Code::origin_too_long, "the origin of the entry is too long: the limit is {} bytes"},
     {Code::bad_owner, "an owner has at most {} bytes, and requires a lock with its own lease"},
     {Code::entry_has_owner, "the hold belongs to the owner {}; release it by its owner or its token"},

@@ -25,12 +25,9 @@ Duration half_lease_of(const Grant& grant) {
 Grant Grant::of(const lock::Operation& request, const client::Finished& finished) {
   const auto& granted = *reply_as<lock::Granted>(finished.outcome);
   const auto* acquire = base::get_if<lock::Acquire>(&request);
-  return {granted.existing.value_or(lock::DetachedEntry{finished.session, finished.sequence}),
-          granted,
-          client::names_granted(request, granted.names).front(),
-          acquire ? acquire->detached : std::nullopt,
-          finished.holds_until.value_or(Instant()),
-          acquire ? std::string(acquire->terms.origin.view()) : ""};
+  return {granted.existing.value_or(lock::DetachedEntry{finished.session, finished.sequence}), granted,
+          client::names_granted(request, granted.names).front(), acquire ? acquire->detached : std::nullopt,
+          finished.holds_until.value_or(Instant())};
 }
 
 Confirmation::Confirmation(client::Driver& driver, client::EventLoop& loop, Grant grant, Config config)

@@ -27,7 +27,6 @@ struct Grant {
   std::string name = {};                 // one of the hold's names
   std::optional<lock::Millis> ttl = {};  // of a detached hold
   Instant deadline = {};                 // by the local clock
-  std::string origin = {};               // as the request has stated it
 };
 
 struct Confirmed {

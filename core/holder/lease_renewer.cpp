@@ -10,8 +10,16 @@ namespace holder {
 namespace {
 
 constexpr Duration kRetryAfter = std::chrono::milliseconds(100);
-// The reason only improves the message, so the script is not kept waiting for it.
+// Unless the hold is plain, the reason only improves the message, so the script is not kept waiting for it.
 constexpr Duration kExplanationTimeout = std::chrono::milliseconds(250);
+
+// Returns the newest entry about a hold in the reply to a GetAudit, or null.
+const lock::AuditEntry* last_event_of(lock::Token token, const client::Outcome& audit) {
+  const auto* trail = reply_as<lock::AuditTrail>(audit);
+  if (trail == nullptr) return nullptr;
+  const auto last = std::ranges::find(trail->entries, token, &lock::AuditEntry::token);
+  return last == trail->entries.end() ? nullptr : &*last;
+}
 
 std::string why_ended(const lock::AuditEntry* last) {
   constexpr const char* kUnexplained = "the hold has ended";
@@ -31,17 +39,6 @@ KillPlan plan_for(const Grant& grant, Instant now) {
   return kill_plan(ttl, std::nullopt, grant.granted.ends_by ? std::optional(left) : std::nullopt).value();
 }
 
-const lock::AuditEntry* last_event_of(lock::Token token, const client::Outcome& audit) {
-  const auto* trail = reply_as<lock::AuditTrail>(audit);
-  if (trail == nullptr) return nullptr;
-  const auto last = std::ranges::find(trail->entries, token, &lock::AuditEntry::token);
-  return last == trail->entries.end() ? nullptr : &*last;
-}
-
-bool is_loss(const lock::AuditEntry* last) {
-  return last != nullptr && (last->what == "broken" || last->what == "expired" || last->what == "over-max");
-}
-
 LeaseRenewer::LeaseRenewer(client::Driver& driver, client::EventLoop& loop, Command& script, Config config)
     : driver_(driver),
       loop_(loop),
@@ -56,71 +53,41 @@ Lease LeaseRenewer::lease() {
           [this](Lease::OnTaken taken) { on_taken_ = std::move(taken); }};
 }
 
+// Most plain holds are released before they need a renewal.
 void LeaseRenewer::start(Done done) {
   done_ = std::move(done);
   supervisor_.adopt([this](const CommandEnd& end) { on_script_end(end); });
-  renew();
-}
-
-void LeaseRenewer::on_release_ended() {
-  ++ended_releases_;
-  renew();
-}
-
-void LeaseRenewer::on_release_withdrawn() {
-  if (--releases_ == 0) is_giving_up_entry_ = false;
-  renew();
-}
-
-void LeaseRenewer::on_release_deferred() {
-  has_given_up_entry_ = true;
-  on_release_withdrawn();
+  if (!config_.is_plain) return renew();
+  const Duration unused = config_.grant.deadline - loop_.now() - Duration(config_.grant.ttl.value()) * 2 / 3;
+  if (!is_ending_) timer_->start(std::max(unused, Duration(0)), [this] { renew(); });
 }
 
 void LeaseRenewer::set_kept_for(std::string processes) {
   if (std::exchange(kept_for_, std::move(processes)).empty()) renew();
 }
 
-void LeaseRenewer::on_released() {
-  if (!is_ending_) finish();
-}
-
 // The servers may have kept a hold whose deadline has passed here, so renewals continue until they say no.
-// Any entry protects the script, unless the script has given up its own or has limited its time.
+// Any entry protects the script, unless the script has limited its time.
 void LeaseRenewer::renew() {
   if (is_ending_ || std::exchange(is_renewing_, true)) return;
   timer_->cancel();
   const auto& grant = config_.grant;
   lock::Renew renewal{grant.name, grant.granted.token, grant.ttl.value()};
   renewal.kept_for = kept_for_;
-  if (releases_ == 0) is_giving_up_entry_ = false;
-  if (is_giving_up_entry_ || has_given_up_entry_ || grant.granted.ends_by) renewal.entry = grant.entry;
-  const bool is_for_release = releases_ > 0;
+  if (grant.granted.ends_by) renewal.entry = grant.entry;
   driver_.begin(lock::Operation(renewal), renewal.ttl,
-                lifeline_.guard([this, is_for_release, begun = loop_.now(),
-                                 seen = ended_releases_](const client::Finished& its) {
+                lifeline_.guard([this, begun = loop_.now()](const client::Finished& its) {
                   is_renewing_ = false;
-                  // The release has been withdrawn meanwhile, so another entry may still protect the script.
-                  if (is_for_release && releases_ == 0 && reply_as<lock::NotHeld>(its.outcome))
-                    return renew();
-                  if (reply_as<lock::Renewed>(its.outcome)) {
-                    // These releases have ended other entries of the hold, or none.
-                    releases_ -= seen;
-                    ended_releases_ -= seen;
-                  }
                   if (!is_ending_) on_renewal(its, begun);
                 }));
 }
 
 // Most refusals are temporary: the session limit may be reached, or a limit may have changed.
 void LeaseRenewer::on_renewal(const client::Finished& finished, Instant begun) {
-  if (reply_as<lock::NotHeld>(finished.outcome) && releases_ == 0) return explain_end();
-  // Only the outcome of a pending release shows whether the lock was lost.
-  if (reply_as<lock::NotHeld>(finished.outcome) && ended_releases_ == 0)
-    return timer_->start(kRetryAfter, [this] { renew(); });
+  if (reply_as<lock::NotHeld>(finished.outcome)) return explain_end();
   // If only running commands remain in the hold, they may enclose the script, or the script may have released
   // with a program that does not announce it. Neither is a loss.
-  if (has_lease_ended(finished.outcome)) return finish();
+  if (has_lease_ended(finished.outcome)) return void(dismiss());
   const auto* renewed = reply_as<lock::Renewed>(finished.outcome);
   if (!renewed) return timer_->start(kRetryAfter, [this] { renew(); });
   auto& grant = config_.grant;
@@ -128,7 +95,7 @@ void LeaseRenewer::on_renewal(const client::Finished& finished, Instant begun) {
   grant.deadline = std::max(grant.deadline, finished.holds_until.value_or(Instant()));
   is_at_max_hold_ = grant.granted.ends_by && renewed->lease.end < renewed->lease.stamp + ttl * 9 / 10;
   // The lease counts from the request, however late the reply is.
-  const auto pause = ended_releases_ > 0 ? Duration(0) : begun + Duration(ttl) / 3 - loop_.now();
+  const auto pause = begun + Duration(ttl) / 3 - loop_.now();
   timer_->start(std::max(pause, Duration(0)), [this] { renew(); });
   if (config_.on_renewed) config_.on_renewed(grant.deadline);
   supervisor_.on_renewal();
@@ -136,42 +103,42 @@ void LeaseRenewer::on_renewal(const client::Finished& finished, Instant begun) {
 
 void LeaseRenewer::explain_end() {
   is_renewing_ = true;
-  driver_.begin(lock::Query(lock::GetAudit{config_.grant.name}), kExplanationTimeout,
+  driver_.begin(lock::Query(lock::GetAudit{config_.grant.name}),
+                config_.is_plain ? kCleanupTimeout : kExplanationTimeout,
                 lifeline_.guard([this](const client::Finished& finished) {
                   if (is_ending_) return;
-                  if (ended_releases_ > 0) return finish();
-                  // The script's release can be announced after the reply that shows its effect.
-                  if (releases_ > 0) {
-                    is_renewing_ = false;
-                    return renew();
-                  }
                   const auto* last = last_event_of(config_.grant.granted.token, finished.outcome);
-                  has_given_up_entry_ && !is_loss(last) ? finish() : on_ended(why_ended(last));
+                  if (config_.is_plain && last != nullptr && last->what == "released") return void(dismiss());
+                  on_ended(why_ended(last));
                 }));
 }
 
 // A script that is killed then confirms a break by its release.
 void LeaseRenewer::on_ended(const std::string& why) {
   if (on_taken_) on_taken_(why);
-  if (!config_.kills) finish();
+  if (!config_.kills) dismiss();
 }
 
 // A hold that reaches its maximum time is left to expire. A release would end it without its lock delay.
 void LeaseRenewer::on_script_end(const CommandEnd& end) {
   is_ending_ = true;
   timer_->cancel();
-  if (end.over_max) return close_session(driver_, done_);
+  const bool was_stopped = end.lost && config_.kills;
+  if (end.over_max || (config_.is_plain && !was_stopped)) return close_session(driver_, done_);
   release_entry(
       driver_, config_.grant, config_.grant.ttl.value(), [this](bool) { done_(); },
       !outcome_of(end).has_succeeded());
 }
 
 // Once the script has got SIGTERM, it is killed whatever happens to the hold.
-void LeaseRenewer::finish() {
+bool LeaseRenewer::dismiss() {
+  if (is_ending_) return true;
   is_renewing_ = true;
-  if (!supervisor_.abandon()) return;
+  if (!supervisor_.abandon()) return false;
   is_ending_ = true;
+  timer_->cancel();
   close_session(driver_, done_);
+  return true;
 }
 
 }  // namespace holder

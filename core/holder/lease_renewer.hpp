@@ -1,5 +1,5 @@
-// Renews a detached hold for as long as a script works, and then releases it, as `lockctl acquire
-// --while-pid` does. The script is warned or stopped before the lease can end.
+// Renews a detached hold for as long as a script works, as `lockctl acquire` does. The script is warned or
+// stopped before the lease can end.
 #pragma once
 
 #include <memory>
@@ -15,11 +15,6 @@ namespace holder {
 // Returns the times at which the holder of a valid detached grant is warned or stopped.
 KillPlan plan_for(const Grant& grant, Instant now);
 
-// Returns the newest entry about a hold in the reply to a GetAudit, or null.
-const lock::AuditEntry* last_event_of(lock::Token token, const client::Outcome& audit);
-// Returns whether that entry is a break or an expiry.
-bool is_loss(const lock::AuditEntry* last);
-
 class LeaseRenewer {
  public:
   struct Config {
@@ -28,6 +23,9 @@ class LeaseRenewer {
     bool kills = false;  // the script if the lock is lost
     OnNotice on_notice;
     std::function<void(Instant deadline)> on_renewed = {};  // may be empty
+    // After the script's work the lease runs out, and a release by any client is no loss. Otherwise the hold
+    // is released then.
+    bool is_plain = false;
   };
 
   // `script` is running already. It reports its exit when none of its work is left.
@@ -35,16 +33,8 @@ class LeaseRenewer {
 
   // Calls `done` when the hold has ended or was released, and a script that is being killed has ended.
   void start(Done done);
-  // The script is releasing the lock by its token, so an end of the hold is no loss.
-  void on_release_begun() { ++releases_; }
-  // A pending release is meant for this entry. Any other release can only end the whole hold.
-  void on_release_of_entry() { is_giving_up_entry_ = true; }
-  // Each release ends with one of these. After the first, its effect on this entry is not known yet.
-  void on_release_ended();
-  void on_released();
-  void on_release_withdrawn();
-  // The script has released this entry, but the entry may wait for a second mark (see lock::Release).
-  void on_release_deferred();
+  // The script is about to release its entry. Returns false, and continues, if the script is being stopped.
+  bool dismiss();
   // The script has ended, and these processes keep the lock. The renewals report them to the servers.
   void set_kept_for(std::string processes);
 
@@ -55,7 +45,6 @@ class LeaseRenewer {
   void explain_end();
   void on_ended(const std::string& why);
   void on_script_end(const CommandEnd& end);
-  void finish();
 
   client::Driver& driver_;
   client::EventLoop& loop_;
@@ -68,10 +57,6 @@ class LeaseRenewer {
   bool is_at_max_hold_;
   bool is_renewing_ = false;  // A renewal is pending.
   bool is_ending_ = false;
-  bool is_giving_up_entry_ = false;  // One of `releases_` is meant for this entry.
-  bool has_given_up_entry_ = false;  // Any release may end it from now on, which is no loss.
-  int releases_ = 0;                 // of the script, whose effect is not known yet
-  int ended_releases_ = 0;           // of those; the next renewal shows their effect
   base::Lifeline lifeline_;
 };
 

@@ -170,7 +170,7 @@ bool installed_or_skip(const std::string& program) {
 }
 
 std::string acquired(const std::string& name) {
-  const auto end = ctl({"acquire", name});
+  const auto end = ctl({"acquire", "-t", "1m", name});
   EXPECT_EQ(end.code, 0) << end.err;
   return end.out.substr(0, end.out.find('\n'));
 }

@@ -1,61 +1,100 @@
 #!/usr/bin/env python3
-"""Runs random programs of the model in ../shared/nesting on real shells, and compares them with its rule `both`.
+"""Runs random programs of nested acquires and releases on real shells, and checks the release rule.
 
     tests/scripts/nesting_model.py [PROGRAMS [SEED]]
 
-After each acquire, release and exit, the lock must be held exactly if it is by the rule of 0.3.0 or by that of 0.4.0.
-Exit status: 0 all programs agree, 1 one does not, 77 the model is missing.
+A program has the script S, its helpers A and B, and A's helper C, each in bash, dash or zsh. After each step, the exit
+code and the number of entries must be those of the rule in docs/scripts.md.
+Exit status: 0 all programs agree, 1 one does not.
 """
+import collections
 import os
 import random
-import runpy
 import subprocess
 import sys
 
 from local_cluster import eventually, holder_of, local_cluster
 
-MODEL = os.path.abspath(os.path.dirname(__file__) + "/../../../shared/nesting/model.py")
+PARENTS = {"S": None, "A": "S", "B": "S", "C": "A"}
 # Each process executes the lines that arrive on its pipe.
 SHELL = """
 echo $$ >$1.pid
 exec 7<>$1.in
-while read -r line <&7; do eval "$line"; echo >>$1.done; done
+while read -r line <&7; do eval "$line"; echo $? >>$1.done; done
 """
+Entry = collections.namedtuple("Entry", "number shell is_watched")
 
 
-def count_lines(path):
+def lines_of(path):
     if not os.path.exists(path):
-        return 0
+        return []
     with open(path) as file:
-        return file.read().count("\n")
+        return file.read().split("\n")[:-1]
+
+
+def is_below(process, other):
+    return process is not None and (process == other or is_below(PARENTS[process], other))
+
+
+class Rule:
+    """The entries of one hold. A shell exits only after its helpers, so it leaves no work."""
+
+    def __init__(self):
+        self.entries, self.acquirers, self.exited, self.count = [], set(), set(), 0
+
+    def acquire(self, shell, is_watched):
+        self.count += 1
+        self.entries.append(Entry(self.count, shell, is_watched))
+        self.acquirers.add(shell)
+        return 0
+
+    def release(self, shell, has_token):
+        if shell in self.acquirers:
+            own = [entry for entry in self.entries if entry.shell == shell]
+            if not own:
+                return 1
+            self.entries.remove(own[-1])
+        elif not has_token:
+            return 1
+        elif len(self.entries) == 1 or all(not e.is_watched and e.shell in self.exited for e in self.entries):
+            self.entries.pop()
+        else:
+            return 2
+        return 0
+
+    def exit(self, shell):
+        self.exited.add(shell)
+        self.entries = [entry for entry in self.entries if not (entry.is_watched and entry.shell == shell)]
 
 
 class Program:
-    def __init__(self, directory):
-        self.directory, self.name = directory, os.path.basename(directory)
+    def __init__(self, directory, shells):
+        self.directory, self.name, self.shells = directory, os.path.basename(directory), shells
         os.mkdir(directory)
         self.pipes, self.pids = {}, {}
-        for process in "SABC":
+        for process in PARENTS:
             os.mkfifo(f"{directory}/{process}.in")
             self.pipes[process] = os.open(f"{directory}/{process}.in", os.O_RDWR)
         with open(f"{directory}/errors", "w") as errors:
-            self.script = subprocess.Popen(["bash", "../shell", "S"], cwd=directory, stderr=errors)
+            self.script = subprocess.Popen([shells["S"], "../shell", "S"], cwd=directory, stderr=errors)
 
     def start(self, process):
         """A process starts when it is first needed, as a script's helper does."""
         if process in self.pids:
             return
         if process != "S":
-            self.send("A" if process == "C" else "S", f"bash ../shell {process} 7<&- &")
-        assert eventually(lambda: count_lines(f"{self.directory}/{process}.pid"))
-        with open(f"{self.directory}/{process}.pid") as file:
-            self.pids[process] = int(file.read())
+            self.send(PARENTS[process], f"{self.shells[process]} ../shell {process} 7<&- &")
+        assert eventually(lambda: lines_of(f"{self.directory}/{process}.pid"))
+        self.pids[process] = int(lines_of(f"{self.directory}/{process}.pid")[0])
 
     def send(self, process, line):
+        """Returns the exit code of the line."""
         self.start(process)
-        done = count_lines(f"{self.directory}/{process}.done")
+        path = f"{self.directory}/{process}.done"
+        done = len(lines_of(path))
         os.write(self.pipes[process], line.encode() + b"\n")
-        assert eventually(lambda: count_lines(f"{self.directory}/{process}.done") > done), line
+        assert eventually(lambda: len(lines_of(path)) > done), line
+        return int(lines_of(path)[-1])
 
     def exit(self, process):
         os.write(self.pipes[process], b"exit 0\n")
@@ -63,90 +102,61 @@ class Program:
             self.script.wait()
         assert eventually(lambda: not os.path.exists(f"/proc/{self.pids[process]}/fd/0"))
 
-    def apply(self, event):
-        if event[0] == "exit":
-            return self.exit(event[1])
-        if event[0] == "rel":
-            return self.send(event[1], f"lockctl -q release {self.name} --token $(<token) 2>/dev/null")
-        number, process, watched = event[1]
-        if watched:
-            self.start(watched)
-        flags = (f" --while-pid {self.pids[watched]}" if watched else "") + (" --token $(<token)" if number else "")
-        return self.send(process, f"t=$(lockctl -q acquire -n{flags} {self.name}) && echo $t >token")
-
-    def end(self, dead):
+    def end(self, exited):
+        self.start("S")
         for process in "CBAS":
-            if process in self.pids and process not in dead:
+            if process in self.pids and process not in exited:
                 self.exit(process)
         for pipe in self.pipes.values():
             os.close(pipe)
 
 
-def draw(model, generator):
-    """Returns the events of a program with a nested acquire."""
-    while True:
-        need, dead, count, used, done, kind, events = (), "", 0, "", "", "own", []
-        while (need or not events) and len(events) < 12:
-            moves = list(model["moves"](need, dead, count, used, done, kind, 3, "SABC"))
-            # A helper starts only while its parent runs.
-            started = "".join(model["LINE"][p] for p in used)
-            moves = [m for m in moves if all(p in started or not set(model["LINE"][p]) & set(dead) for p in of(m[0]))]
-            if not moves:
-                break
-            wanted = generator.choice(sorted({move[0][0] for move in moves}))
-            event, need, kind = generator.choice([move for move in moves if move[0][0] == wanted])
-            events.append(event)
-            used += of(event)
-            count += event[0] == "acq"
-            dead += event[1] if event[0] == "exit" else ""
-            done += event[1] if event[0] == "rel" and kind == "own" else ""
-        if count > 1 and not need:
-            return events
+def step(program, rule, generator):
+    """Runs one random step, and returns its text with the expected and the real exit code."""
+    living = [one for one in PARENTS if not any(is_below(one, exited) for exited in rule.exited)]
+    shell = generator.choice(living)
+    kind = generator.choice(["acquire", "acquire", "release", "release", "exit"]) if rule.count > 1 else "acquire"
+    helpers = [one for one in living if one in program.pids and one != shell and is_below(one, shell)]
+    if kind == "exit" and shell != "S" and shell in program.pids and not helpers:
+        program.exit(shell)
+        rule.exit(shell)
+        return f"{shell} exits", 0, 0
+    if kind == "acquire":
+        option = generator.choice(["", "", "-t 1m", "--while-pid $$"])
+        token = "--token $(cat token)" if rule.count else ""
+        line = f"t=$(lockctl -q acquire -n {option} {token} {program.name}) && echo $t >token"
+        return f"{shell}: {line}", rule.acquire(shell, "pid" in option), program.send(shell, line)
+    has_token = generator.random() < 0.6
+    line = f"lockctl -q release {program.name} {'--token $(cat token)' if has_token else ''} 2>/dev/null"
+    return f"{shell}: {line}", rule.release(shell, has_token), program.send(shell, line)
 
 
-def of(event):
-    return event[1][1] + event[1][2] if event[0] == "acq" else event[1]
-
-
-def run(model, directory, events):
+def run(directory, generator):
     """Returns a description of the first disagreement, or None."""
-    program, dead = Program(directory), ""
-    states = [((), ()), ((), ())]
+    shells = {process: generator.choice(["bash", "dash", "zsh"]) for process in PARENTS}
+    program, rule, steps = Program(directory, shells), Rule(), []
     try:
-        for number, event in enumerate(events):
-            dead = "".join(sorted(dead + event[1])) if event[0] == "exit" else dead
-            states = [model["step"](model[rule], state, event, dead) for rule, state in zip(("r030", "r040"), states)]
-            program.apply(event)
-            entries = len({entry for state in states if state for entry in state[0]})
-            def is_as_expected():
-                return (holder_of(program.name) or {"entries": 0})["entries"] == entries
-            if not eventually(is_as_expected, 3):
-                return f"after event {number}, expected {entries} entries but found {holder_of(program.name)}"
-            # The model does not say what a release does with the hold that it would begin next.
-            if not entries or (None in states and any(later[0] == "acq" for later in events[number + 1:])):
-                return None
+        while (rule.entries or not steps) and len(steps) < 14:
+            text, expected, code = step(program, rule, generator)
+            steps.append(text)
+            has_entries = eventually(lambda: (holder_of(program.name) or {"entries": 0})["entries"] == len(rule.entries))
+            if code != expected or not has_entries:
+                return (f"{shells} {steps}: expected code {expected} and {len(rule.entries)} entries, "
+                        f"but found code {code} and {holder_of(program.name)}")
     finally:
-        program.end(dead)
+        program.end(rule.exited)
     return None
 
 
 def main():
     count, seed = (int(sys.argv[i]) if len(sys.argv) > i else default for i, default in ((1, 200), (2, 1)))
-    if not os.path.exists(MODEL):
-        print("nesting: skipped: ../shared/nesting is missing", file=sys.stderr)
-        return 77
-    model, generator = runpy.run_path(MODEL), random.Random(seed)
-    programs = [draw(model, generator) for _ in range(count)]
+    generator = random.Random(seed)
     with local_cluster() as top:
         with open("shell", "w") as shell:
             shell.write(SHELL)
-        results = [(events, run(model, f"{top}/program{number}", events)) for number, events in enumerate(programs)]
-    for events, problem in results:
-        if problem:
-            print(events, problem)
-    agreeing = sum(problem is None for _, problem in results)
-    print(f"{agreeing} of {count} programs agree with the model")
-    return 0 if agreeing == count else 1
+        problems = [problem for number in range(count) if (problem := run(f"{top}/program{number}", generator))]
+    print(*problems, f"{count - len(problems)} of {count} programs follow the rule", sep="\n")
+    return 1 if problems else 0
 
 
 sys.exit(main())

@@ -47,12 +47,18 @@ void check_owner(const std::string& owner) {
 }
 
 lock::Token read_token(const std::string& token, const std::string& name) {
+  const auto found = read_optional_token(token, name);
+  if (!found) throw UsageError("missing token; pass --token or set LOCKD_TOKEN");
+  return found;
+}
+
+lock::Token read_optional_token(const std::string& token, const std::string& name) {
   // Each enclosing lock has its own token. LOCKD_TOKEN is that of the innermost lock, or of a hold that a
   // script acquired itself.
   const auto own = token.empty() ? cli::token_held(cli::environment("LOCKD_HELD"), name) : std::nullopt;
   if (own) return lock::Token(*own);
   const auto text = token.empty() ? cli::environment("LOCKD_TOKEN") : token;
-  if (text.empty()) throw UsageError("missing token; pass --token or set LOCKD_TOKEN");
+  if (text.empty()) return {};
   const auto parsed = cli::parse_token(text);
   if (!parsed) throw UsageError((token.empty() ? "LOCKD_TOKEN: " : "--token: ") + parsed.error());
   return lock::Token(parsed.value());

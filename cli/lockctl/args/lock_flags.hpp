@@ -17,6 +17,8 @@ void check_name(const std::string& name, const Global& global);
 void declare_token(Flags& flags, std::string& token);
 // Returns `token` if it is given, else the token of the enclosing hold of `name`, else the innermost one.
 lock::Token read_token(const std::string& token, const std::string& name);
+// Returns 0 if there is none.
+lock::Token read_optional_token(const std::string& token, const std::string& name);
 
 // `otherwise` is the default for -t.
 lock::Millis read_ttl(const std::string& ttl, const char* otherwise, lock::Millis at_most);

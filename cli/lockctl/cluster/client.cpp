@@ -3,9 +3,11 @@
 #include <boost/asio/io_context.hpp>
 #include <utility>
 
+#include "cli/common/join.hpp"
 #include "cli/lockctl/cluster/endpoints.hpp"
 #include "cli/lockctl/cluster/security.hpp"
 #include "cli/lockctl/cluster/user_cache.hpp"
+#include "core/base/bytes.hpp"
 #include "core/holder/calls.hpp"
 
 namespace lockctl {
@@ -27,6 +29,10 @@ client::Config nested_config_of(const std::vector<std::string>& endpoints, lock:
   config.under = under;
   config.renewed_here = tokens_renewed_at(endpoints, under);
   if (options.shown) config.under[base::ClusterId()].tokens = {*options.shown};
+  if (!options.wanted.empty()) {
+    std::ranges::copy(plain_holds_beside(options.wanted, client_hash(endpoints)),
+                      std::back_inserter(config.under[base::ClusterId()].tokens));
+  }
   if (options.pid) {
     const auto end = config.who.find(' '), begin = config.who.rfind(':', end) + 1;
     config.who.replace(begin, end - begin, std::to_string(*options.pid));
@@ -48,6 +54,10 @@ void throw_mismatch(const std::string& why) {
   throw ClusterMismatch{why};
 }
 
+std::uint64_t client_hash(const std::vector<std::string>& endpoints) {
+  return base::crc32c(cli::join(endpoints, ",") + cli::join(security_environment(), ","));
+}
+
 client::Config config_of(const std::vector<std::string>& endpoints, lock::Millis session_ttl,
                          const std::string& doing) {
   auto config = net::client_config(endpoints, session_ttl, doing);
@@ -60,7 +70,8 @@ ClusterClient::ClusterClient(std::vector<std::string> endpoints, lock::Millis se
                              const std::string& doing, const SessionOptions& options)
     : io_(std::make_unique<boost::asio::io_context>(1)),
       endpoints_(std::move(endpoints)),
-      ancestry_(without_tokens(ancestry_of_this_process(endpoints_), options.excluded)),
+      ancestry_(options.is_nested ? without_tokens(ancestry_of_this_process(endpoints_), options.excluded)
+                                  : client::AncestryMap()),
       driver_(*io_, nested_config_of(endpoints_, session_ttl, doing, ancestry_, options), security()) {
   driver_.on_mismatch(throw_mismatch);
   driver_.on_incompatible([this](const std::string& endpoint, const std::string& why) {

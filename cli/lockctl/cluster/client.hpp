@@ -35,10 +35,16 @@ struct CertificateRefused {
 client::Config config_of(const std::vector<std::string>& endpoints, lock::Millis session_ttl,
                          const std::string& doing);
 
+// Returns a hash of the endpoints and of this process's credentials.
+std::uint64_t client_hash(const std::vector<std::string>& endpoints);
+
 struct SessionOptions {
   std::optional<lock::Token> shown = {};   // a detached hold that the session re-acquires
   std::vector<lock::Token> excluded = {};  // inherited holds that it does not
   std::optional<pid_t> pid = {};           // Other clients see this instead of the id of this process.
+  // The names that it may wait for, if all are known. See plain_holds_beside().
+  std::vector<std::string> wanted = {};
+  bool is_nested = true;  // Otherwise it runs under nothing.
 };
 
 // As a Driver it records its calls for --history, except stale reads. Those through driver() are not
@@ -83,7 +89,7 @@ class ClusterClient : public client::Driver {
   // Each of its requests may take `within`.
   EntryClient for_entries(base::Duration within) {
     return {[this, within](client::Question question) { return ask(std::move(question), within).outcome; },
-            [this] { return driver_.cluster(); }, ancestry_};
+            [this] { return driver_.cluster(); }, endpoints_};
   }
   // Ends the session, where there is one, so that nothing of it lingers for its ttl; gives up soon.
   void close();

@@ -41,10 +41,6 @@ void FileHolders::lower_to(FileLockMode mode) {
   for (auto known = mode_.load(); mode < known && !mode_.compare_exchange_weak(known, mode);) continue;
 }
 
-void FileHolders::on_watchdog_started(pid_t watchdog) {
-  if (watchdog == ::getpid()) ::setsid();
-}
-
 std::vector<cli::Process> FileHolders::find_holders() const {
   if (mode_ == FileLockMode::none) return {};
   auto holders = find_lockers(config_.probe);

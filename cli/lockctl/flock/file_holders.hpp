@@ -34,7 +34,6 @@ class FileHolders : public WatchedWork {
   void await_weaker_mode();
 
   std::vector<int> descriptors() const override { return {config_.probe, config_.to_parent}; }
-  void on_watchdog_started(pid_t watchdog) override;
   // Updates mode() without blocking.
   base::Duration scan() override;
   bool is_work_over() const override { return mode_ == FileLockMode::none && stopping_.empty(); }

@@ -200,7 +200,7 @@ std::optional<FileRenewer> FileRenewer::start(const FileHold& hold) {
     ::close(probe);
     ::_exit(0);
   };
-  if (!start_renewer_process({{hold.title, plan, hold.kills, hold.grant.deadline}, {socket, event}, {}, run},
+  if (!start_renewer_process({{hold.title, plan, hold.kills, hold.grant.deadline}, {socket, event}, run},
                              holders, errors))
     return std::nullopt;
   for (const int own : {probe, channel[1], event, socket}) ::close(own);

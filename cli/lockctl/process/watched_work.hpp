@@ -18,8 +18,6 @@ class WatchedWork {
 
   // Returns the descriptors that must stay open in both processes.
   virtual std::vector<int> descriptors() const = 0;
-  // Is called in the renewer, and in the watchdog itself.
-  virtual void on_watchdog_started(pid_t watchdog) = 0;
 
   // Returns the pause before the next scan, which grows with the cost of this one.
   virtual base::Duration scan() = 0;

@@ -1,13 +1,11 @@
-// Names the commands of a killed script for which its lock is kept, and keeps them from waiting for it.
+// Names the processes for which the lock of an exited script is kept, and finds those that wait for it.
 #pragma once
 
 #include <functional>
-#include <set>
 #include <string>
 #include <vector>
 
 #include "cli/lockctl/cluster/client.hpp"
-#include "cli/lockctl/script/announced_holds.hpp"
 #include "cli/lockctl/script/watched_script.hpp"
 #include "core/base/lifeline.hpp"
 
@@ -15,32 +13,22 @@ namespace lockctl {
 
 class OrphanedWork {
  public:
-  struct Config {
-    AnnouncedHold hold;
-    OwnerChain owners;
-    std::vector<std::string> names;            // of the hold
-    std::function<void(int socket)> announce;  // serves a socket of announce_hold()
-    // Receives text such as `4711 (ssh), 4712 (sleep)` every second, once the work has lasted for a moment.
-    std::function<void(const std::string&)> on_kept;
-  };
-  OrphanedWork(ClusterClient& cluster, WatchedScript& script, Config config);
+  // `names` are those of the hold. `on_kept` receives text such as `4711 (ssh), 4712 (sleep)` every second,
+  // once the work has lasted for one.
+  OrphanedWork(ClusterClient& cluster, WatchedScript& script, std::vector<std::string> names,
+               std::function<void(const std::string&)> on_kept);
 
-  // Call it after each scan that finds orphaned work.
+  // Call it after each scan that finds such work.
   void update();
 
  private:
-  void pass_hold_on();
-  void name_keepers() const;
-  void find_waiters();
   void on_status(const client::Outcome& outcome);
 
   ClusterClient& cluster_;
   WatchedScript& script_;
-  Config config_;
-  std::size_t heirs_max_;
-  std::set<pid_t> heirs_;
-  base::Instant next_query_;
-  int rounds_ = 0;
+  std::vector<std::string> names_;
+  std::function<void(const std::string&)> on_kept_;
+  std::optional<base::Instant> next_round_;
   std::size_t pending_queries_ = 0;
   std::vector<pid_t> waiters_;  // that the pending round of queries has found
   base::Lifeline lifeline_;

@@ -1,11 +1,11 @@
-// The process that runs holder::LeaseRenewer for `acquire --while-pid`.
+// The process that runs holder::LeaseRenewer for `acquire`.
 #pragma once
 
 #include <string>
 #include <vector>
 
 #include "cli/lockctl/script/announced_holds.hpp"
-#include "cli/lockctl/script/own_release.hpp"
+#include "cli/lockctl/script/renewer_socket.hpp"
 #include "cli/lockctl/script/watched_script.hpp"
 #include "core/holder/confirmation.hpp"
 
@@ -17,14 +17,16 @@ struct RenewedHold {
   std::string title = {};               // for messages
   std::vector<std::string> endpoints;
   base::ClusterId cluster = {};
+  HoldKind kind = HoldKind::plain;
   OwnerChain owners = {};
-  std::string origin = {};  // an encoded EntryOrigin
-  bool kills = false;       // the script if the lock is lost
+  bool kills = false;  // the script if the lock is lost
+
+  RenewerSocket socket_for(const WatchedScript& script) const;
 };
 
 // Starts the renewer in its own session, without this process's terminal and pipes. It exits when the
-// script's work is over, after releasing the hold, or when the hold has ended. Returns false and sets errno
-// on failure.
+// script's work is over, when it is dismissed, or when the hold has ended. Returns false and sets errno on
+// failure.
 bool start_lease_renewer(const RenewedHold& hold, WatchedScript& script);
 
 }  // namespace lockctl

@@ -39,11 +39,11 @@ std::optional<RenewerWatchdog> RenewerWatchdog::start(const Config& config, Watc
   if (pid < 0) return std::nullopt;
   if (pid > 0) {
     ::close(ends[0]);
-    script.on_watchdog_started(pid);
     return RenewerWatchdog(shared, ends[1], pid);
   }
   ::prctl(PR_SET_NAME, kRenewerWatchdogName);
-  script.on_watchdog_started(::getpid());
+  // No signal to one process group reaches both processes.
+  ::setsid();
   auto kept = script.descriptors();
   kept.insert(kept.end(), {ends[0], errors.descriptor()});
   close_all_except(std::move(kept));

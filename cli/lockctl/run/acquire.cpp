@@ -1,7 +1,6 @@
 // lockctl acquire: acquires a detached hold, which outlives this process and is identified by its token.
 #include <cerrno>
 #include <csignal>
-#include <cstdlib>
 #include <cstring>
 #include <optional>
 #include <unistd.h>
@@ -14,7 +13,7 @@
 #include "cli/lockctl/cluster/endpoints.hpp"
 #include "cli/lockctl/output/diagnostics.hpp"
 #include "cli/lockctl/output/json.hpp"
-#include "cli/lockctl/renewer/renewer.hpp"
+#include "cli/lockctl/renewer/acquire_caller.hpp"
 #include "cli/lockctl/run/local_process.hpp"
 #include "cli/lockctl/run/name_hints.hpp"
 #include "cli/lockctl/run/verbs.hpp"
@@ -27,32 +26,35 @@ namespace lockctl {
 namespace {
 
 constexpr const char* kAcquireHelp = R"(
-Acquire the lock NAME and print its fencing token. The lock stays held after lockctl exits, until
-`lockctl release` is called with the token or the lease expires. Extend the lease with
-`lockctl renew`, or use --while-pid. Without -n or -w, lockctl waits until the lock is free.
+Acquire the lock NAME and print its fencing token. Without -n or -w, lockctl waits until the lock
+is free. The lock stays held until `lockctl release`, and a background process renews its lease:
+
+  In a script      While the script or a process that it has started since is running. Then the
+                   lease runs out. If the lock is lost, the script is stopped, as under `run`.
+  Elsewhere        While the interactive shell or the calling program is running. If the lock is
+                   lost, a message goes to its standard error.
+  --while-pid PID  As for a script, but the lock is released at the end.
+  -t DURATION      Not at all, unless --while-pid is given too. See `lockctl renew`.
 
 Standard output is only the token. With --any or --pool, a space and the acquired names follow it.
 The token is printed only while its lease has time left; after a late grant, lockctl waits again.
-
-With --while-pid, a background process renews the lease, and releases the lock when the process
-exits. If a signal ends the process, the lock is kept until the commands that it started have ended.
-If the lock is lost, or is about to be, a message goes to the standard error of the process. With
---on-lost kill, the process and its descendants also get SIGTERM and then SIGKILL, as under `run`.
 
 With --owner, the token need not be kept. If that owner holds the lock already, its lease is
 extended, its other options stay, and the same token is printed. `run`, `release`, `renew` and
 `check` accept the owner instead of the token, on any machine that uses the same account.
 
 Examples:
-  # Hold a lock for at most five minutes, and release it earlier
+  # Hold a lock while a script works
+  lockctl acquire deploy || exit
+  trap 'lockctl release deploy' EXIT
+  ./deploy.sh
+
+  # Hold a lock for at most five minutes, and release it from anywhere
   token=$(lockctl acquire -t 5m deploy)
   lockctl release deploy --token "$token"
 
-  # Hold a lock until this shell exits, like `flock 9` in a script
-  token=$(lockctl acquire --while-pid $$ deploy) || exit
-
-  # Stop this shell and its commands before the lock can be lost
-  token=$(lockctl acquire --while-pid $$ --on-lost kill migrate) || exit
+  # Hold a lock until this script's work has ended, and let its commands re-acquire it
+  lockctl acquire --while-pid $$ deploy || exit
 
   # Keep a lock across a reboot, or across the jobs of a pipeline
   lockctl acquire -t 1h --owner "$HOSTNAME" reboot
@@ -78,56 +80,33 @@ Exit codes:
   121  Deadlock
   122  A newer --preempt has replaced this request
   123  The endpoints belong to different clusters
-  124  The lock was not acquired (-E changes this code), or no server was reachable
-  125  Other failure, such as a missing permission or an exceeded quota
+  124  The lock was not acquired in time (-E changes this code)
+  125  Other failure, such as an unreachable cluster or a missing permission
 
 JSON output:
   name, token, ttl_ms
   names  With --any or --pool: the acquired names
   slots  With -S N: for each name, a number from 0 to N-1 that no other holder has)";
 
-struct Acquire {
-  LockOptions lock;
+struct Acquire : holder::DetachedAcquire {
   std::optional<int> while_pid;
-  bool kills = false;
 };
 
-// Under `lockctl run`, only a process below that run may be watched: a re-acquired hold ends with the run.
-bool may_watch(pid_t process) {
-  const char* text = std::getenv("LOCKD_PID");
-  const int run = text ? std::atoi(text) : 0;
-  return run <= 0 || runs_below(process, run).value_or(true);
-}
-
-base::Result<WatchedScript> watch_script(pid_t pid, bool kills) {
-  const auto flag = "--while-pid " + std::to_string(pid) + ": ";
-  auto script = WatchedScript::open(pid);
-  if (!script)
-    return base::Error{flag + std::strerror(errno) + "; use the PID of a running process, such as $$"};
-  if (!may_watch(pid))
-    return base::Error{
-        flag + "the process is not a descendant of the enclosing lockctl; use one that is, such as $$"};
-  if (kills && pid == 1) {
-    return base::Error{flag + "--on-lost kill cannot stop an init process; use `lockctl run`, or start the " +
-                       "container with an init process of its own"};
-  }
-  if (kills && !script->may_be_signaled())
-    return base::Error{flag + "the process belongs to another user, so --on-lost kill could not stop it"};
-  return std::move(*script);
-}
-
-// Returns whether the hold is certainly gone. The renewer, if there is one, is told that this is no loss.
+// Returns whether the hold is certainly gone.
 bool release_hold(const Acquire& acquire, const RenewedHold& hold) {
   // Another request of the owner may rely on the hold.
   if (acquire.lock.request.terms.owner.size() != 0) return false;
-  const OwnRelease announced(hold.grant.granted.token);
   ClusterClient cluster(hold.endpoints, kSessionTtl, holder::description_of_acquire(acquire.lock));
   return cluster.await_result<bool>(
       [&](const auto& done) { holder::release_entry(cluster, hold.grant, holder::kCleanupTimeout, done); });
 }
 
-int fail_for_exit(const Acquire& acquire) {
-  return fail(acquire.lock.not_acquired() + ": the process of --while-pid has exited");
+// A token without a reader has the effect of a write.
+int fail_for_cancel(const Acquire& acquire, const AcquireCaller& caller) {
+  if (!caller.has_exited()) ::raise(SIGPIPE);
+  return fail(acquire.lock.not_acquired() + (!caller.has_exited() ? ": standard output has no reader"
+                                             : acquire.while_pid  ? ": the process of --while-pid has exited"
+                                                                  : ": the calling process has exited"));
 }
 
 std::string json_of_hold(const Global& global, const LockOptions& held, const lock::Granted& granted) {
@@ -181,16 +160,15 @@ base::Result<std::vector<lock::Token>> find_foreign_holds(const Global& global, 
 
 // Prints the token. If that is not possible, the hold is released here, because no caller could do it.
 int deliver(const Global& global, const Acquire& acquire, const holder::Grant& grant, RenewedHold hold,
-            std::optional<WatchedScript>& script) {
+            AcquireCaller& caller) {
   const auto& granted = grant.granted;
   const auto held = holder::held_of(global, acquire.lock, granted);
   hold.grant = grant;
-  hold.origin = grant.origin;
   hold.title = held.title();
   hold.names = holder::full_names_of(global, held, granted);
   report_ignored_options(global, held, granted);
-  if (script) script->mark();
-  if (script && script->has_exited()) return release_hold(acquire, hold), fail_for_exit(acquire);
+  auto* script = caller.prepare_renewal(hold);
+  if (caller.has_exited()) return release_hold(acquire, hold), fail_for_cancel(acquire, caller);
   // This process may have been stopped since the grant was checked, and a stalled stderr would delay its
   // exit.
   finish_messages();
@@ -200,8 +178,12 @@ int deliver(const Global& global, const Acquire& acquire, const holder::Grant& g
     release_hold(acquire, hold);
     return fail("cannot start the process that renews the lease: " + why, cli::kFailed);
   }
+  const auto give_up = [&] {
+    if (script != nullptr) hold.socket_for(*script).dismiss();
+    return release_hold(acquire, hold);
+  };
   if (is_late()) {
-    release_hold(acquire, hold);
+    give_up();
     print_notice(global.quiet, why_too_late(held));
     return held.timeout_code;
   }
@@ -209,7 +191,7 @@ int deliver(const Global& global, const Acquire& acquire, const holder::Grant& g
   if (print(global.output == Output::json ? json_of_hold(global, held, granted) : text_of(held, granted)))
     return cli::kYes;
   const std::string why = std::strerror(errno);
-  const bool is_gone = release_hold(acquire, hold);
+  const bool is_gone = give_up();
   return fail("cannot write the token to standard output: " + why + "; " + held.name +
                   (held.request.terms.owner.size() != 0 ? " is still held by its owner"
                    : granted.entries > 1                ? " is still held by the outer lockctl"
@@ -222,28 +204,24 @@ int execute(const Global& global, const Acquire& acquire) {
   print_name_hints(global, acquire.lock);
   const auto endpoints = find_endpoints(global);
   if (!endpoints) return fail(endpoints.failure(), cli::kUsage);
-  RenewedHold hold{.endpoints = endpoints.value(), .kills = acquire.kills};
-  // The pidfd is opened first, so that reuse of the pid cannot matter from here on.
-  std::optional<WatchedScript> script;
-  if (acquire.while_pid) {
-    auto watched = watch_script(*acquire.while_pid, acquire.kills);
-    if (!watched) return fail(watched.failure(), cli::kUsage);
-    script = std::move(watched).value();
-    if (*acquire.while_pid == ::getpid()) {
-      print_hint(global.quiet,
-                 "--while-pid names lockctl itself, so the lock is released at once; $BASHPID has that "
-                 "value inside $(...), so copy it to a variable first");
-    }
-    hold.owners = find_owner_chain(*acquire.while_pid);
+  RenewedHold hold{.endpoints = endpoints.value()};
+  auto found = AcquireCaller::find(acquire, acquire.while_pid);
+  if (!found) return fail(found.failure(), cli::kUsage);
+  auto caller = std::move(found).value();
+  if (acquire.while_pid == ::getpid()) {
+    print_hint(global.quiet,
+               "--while-pid names lockctl itself, so the lock is released at once; $BASHPID has that "
+               "value inside $(...), so copy it to a variable first");
   }
   auto options = acquire.lock;
-  options.watched = script ? script->descriptor() : -1;
-  options.watched_pid = acquire.while_pid;
+  options.watched = caller.open_cancellation();
+  options.request.terms.origin = base::Bytes(caller.origin(options.ttl));
   LocalProcess process(global);
   process.use_endpoints(hold.endpoints);
+  process.expect_request(options);
   if (options.request.terms.owner.size() != 0) {
     auto foreign = find_foreign_holds(global, options, hold.endpoints);
-    if (!foreign) return fail(foreign.failure(), cli::kNotInTime);
+    if (!foreign) return fail(foreign.failure());
     process.exclude_holds(std::move(foreign).value());
   }
   const auto waited =
@@ -251,8 +229,9 @@ int execute(const Global& global, const Acquire& acquire) {
           .run()
           .value();
   hold.cluster = waited.cluster;
-  if (waited.verdict == holder::Verdict::granted) return deliver(global, acquire, waited.grant, hold, script);
-  if (waited.verdict == holder::Verdict::interrupted && waited.signal == 0) return fail_for_exit(acquire);
+  if (waited.verdict == holder::Verdict::granted) return deliver(global, acquire, waited.grant, hold, caller);
+  if (waited.verdict == holder::Verdict::interrupted && waited.signal == 0)
+    return fail_for_cancel(acquire, caller);
   const int code = holder::exit_code_of(process, waited, options, /*runs_command=*/false);
   report_not_granted(waited, global, options, code);
   return code;
@@ -264,30 +243,33 @@ struct AcquireFlags {
   std::string on_lost, owner;
 
   void declare(Flags& flags) {
-    flags.value("--while-pid", while_pid, "PID", "Renew the lease until this process exits, then release");
+    flags.value("--while-pid", while_pid, "PID", "Renew the lease while this process works, then release");
     flags.value("--on-lost", on_lost, "warn|kill",
-                "On lock loss, warn or kill that process (default: warn; --preempt: kill)");
+                "On lock loss, warn or stop the caller (default: stop only a script)");
     flags.value("--owner", owner, "ID", "Name the holder; succeed at once if it holds the lock already");
-    lock.declare(flags, "Lease: the lock expires after this time (default: 60s)");
+    lock.declare(flags, "Lease; alone, it is not renewed (default: 60s, renewed)");
     lock.declare_names(flags);
   }
   Action read(const Global& global) const {
     if (while_pid && *while_pid < 1)
       throw UsageError("--while-pid: invalid PID; use the PID of a running process, such as $$");
-    if (!on_lost.empty() && !while_pid)
-      throw UsageError(
-          "--on-lost requires --while-pid, because lockctl exits after it has printed the token");
-    // A script that replaces others must stop when it is replaced itself.
-    const bool kills = on_lost.empty() ? lock.preempts && while_pid
-                                       : read_one_of("--on-lost", on_lost, {"warn", "kill"}) == "kill";
+    using Renewal = holder::DetachedAcquire::Renewal;
+    const auto renewal = while_pid                           ? Renewal::while_pid
+                         : lock.ttl.empty() && owner.empty() ? Renewal::plain
+                                                             : Renewal::none;
+    if (!on_lost.empty() && renewal == Renewal::none)
+      throw UsageError(std::string("--on-lost needs a lease that is renewed; ") +
+                       (owner.empty() ? "add --while-pid $$, or remove -t" : "remove it, or --owner"));
+    std::optional<bool> kills;
+    if (!on_lost.empty()) kills = read_one_of("--on-lost", on_lost, {"warn", "kill"}) == "kill";
     if (!owner.empty() && while_pid)
       throw UsageError(
           "--owner cannot be used with --while-pid, because the hold of an owner outlives its process");
     check_owner(owner);
     auto options = lock.read(global, "60s");
     options.request.terms.owner = base::Bytes(owner);
-    auto action = action_for(global, Acquire{options, while_pid, kills});
-    return while_pid ? action : action_with_call(holder::DetachedAcquire{options}, action);
+    const holder::DetachedAcquire call{options, renewal, kills};
+    return action_with_call(call, action_for(global, Acquire{call, while_pid}));
   }
 };
 

@@ -24,7 +24,6 @@
 #include "cli/lockctl/run/command_options.hpp"
 #include "cli/lockctl/run/time_zone.hpp"
 #include "cli/lockctl/run/wait_display.hpp"
-#include "cli/lockctl/script/script.hpp"
 #include "core/base/lifeline.hpp"
 #include "net/os/clock.hpp"
 #include "net/os/readiness.hpp"
@@ -44,7 +43,7 @@ std::vector<std::string> job_variables(const Once& once, std::uint32_t attempt,
   return variables;
 }
 
-// Waits for the exit of the process of --while-pid.
+// Waits for the exit of the script that has called `acquire`.
 struct LocalProcess::ExitWatch {
   ExitWatch(boost::asio::io_context& io, int descriptor) : pidfd(io, descriptor) {}
 
@@ -93,6 +92,12 @@ bool LocalProcess::matches(const std::string& pattern, const std::string& name) 
   return ::fnmatch(pattern.c_str(), name.c_str(), FNM_PATHNAME) == 0;
 }
 
+void LocalProcess::expect_request(const LockOptions& options) {
+  session_.wanted.clear();
+  if (options.is_for_members() || !options.pattern.empty()) return;
+  for (const auto& wanted : options.locks) session_.wanted.push_back(global_.full_name(wanted.name));
+}
+
 base::Task<base::Status> LocalProcess::connect(const Purpose& purpose) {
   co_return open(purpose);
 }
@@ -108,6 +113,7 @@ base::Status LocalProcess::open(const Purpose& purpose) {
     if (auto forked = fork_guard(purpose); !forked) return forked;
   }
   session_.shown = purpose.shown;
+  if (purpose.command != nullptr) expect_request(purpose.command->lock);
   cluster_.emplace(endpoints.value(), purpose.session_ttl, purpose.doing, session_);
   if (purpose.is_interruptible) signals_.emplace(cluster_->io());
   return base::Done{};
@@ -164,15 +170,6 @@ Global LocalProcess::global_for_wait(base::Duration timeout) const {
   global.timeout = timeout;
   global.quiet = global.quiet || waits_quietly_;
   return global;
-}
-
-// A `run` that re-acquires no hold is the outermost entry, which needs no origin.
-std::string LocalProcess::origin_of(const LockOptions& options, const lock::Acquire& request) const {
-  const auto encloses = [](const auto& one) {
-    return !one.second.sessions.empty() || !one.second.tokens.empty();
-  };
-  if (!request.detached && !options.shown && std::ranges::none_of(cluster_->ancestry(), encloses)) return {};
-  return lockctl::origin_of(request, options.watched_pid);
 }
 
 void LocalProcess::handle_interrupts(const LockOptions& options, std::function<void(int signal)> handler) {
@@ -256,8 +253,8 @@ void LocalProcess::on_notice(const std::string& message) {
 
 std::unique_ptr<holder::WaitDisplay> LocalProcess::display_wait(const holder::Settings& settings,
                                                                 const LockOptions& options,
-                                                                const lock::Operation& request) {
-  return lockctl::display_wait(*cluster_, global_for_wait(settings.timeout), options, request);
+                                                                const lock::Operation& /*request*/) {
+  return lockctl::display_wait(*cluster_, global_for_wait(settings.timeout), options);
 }
 
 std::vector<std::string> LocalProcess::explain_wait(const holder::Settings& settings,

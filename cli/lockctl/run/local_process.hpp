@@ -32,6 +32,8 @@ class LocalProcess : public holder::Process, private holder::Reports {
   // See SessionOptions.
   void act_for(pid_t pid) { session_.pid = pid; }
   void exclude_holds(std::vector<lock::Token> tokens) { session_.excluded = std::move(tokens); }
+  // Names the locks that a connection without a command will request.
+  void expect_request(const LockOptions& options);
   // Adds to the environment of the command.
   void add_variables(std::vector<std::string> variables) { variables_ = std::move(variables); }
 
@@ -62,7 +64,6 @@ class LocalProcess : public holder::Process, private holder::Reports {
   std::string why_not_reached(base::Duration timeout) override;
   holder::SilenceTimer::OnSilence silence_notices() override;
   client::AncestryMap ancestry() const override { return cluster_->ancestry(); }
-  std::string origin_of(const LockOptions& options, const lock::Acquire& request) const override;
   void handle_interrupts(const LockOptions& options, std::function<void(int signal)> handler) override;
   void defer_interrupts() override;
   base::Task<holder::WorkEnd> supervise(const holder::Work& work) override;

@@ -4,7 +4,6 @@
 #include <utility>
 
 #include "cli/lockctl/output/diagnostics.hpp"
-#include "cli/lockctl/output/reader_watch.hpp"
 #include "cli/lockctl/output/wait_progress.hpp"
 #include "cli/lockctl/run/blocker.hpp"
 #include "cli/lockctl/script/script.hpp"
@@ -19,23 +18,21 @@ using namespace std::chrono_literals;
 // Prints the last known blocker of the request.
 class BlockerDisplay : public holder::WaitDisplay {
  public:
-  BlockerDisplay(ClusterClient& cluster, Global global, const LockOptions& options, bool prints_token)
+  BlockerDisplay(ClusterClient& cluster, Global global, const LockOptions& options)
       : cluster_(cluster),
         timer_(cluster.io()),
         global_(std::move(global)),
         options_(options),
-        prints_token_(prints_token),
         progress_(global_) {}
 
   Updates on_queued() override {
-    if (prints_token_) reader_.emplace();
     if (global_.quiet) return Updates::none;
     if (!options_.no_wait && !options_.wait) hint_if_timeout_mistaken(global_);
     return progress_.is_urgent() ? Updates::at_once : Updates::with_probes;
   }
 
   void on_status(const lock::NameView& view) override {
-    if (!view.holders.empty()) hint_if_left_by_subshell(view.holders.front().token);
+    if (!view.holders.empty()) hint_if_held_by_script(view.holders.front().token);
     // A listing is large and a pool can have many waiters, so only those that are being watched list it
     // often.
     ++updates_;
@@ -51,13 +48,21 @@ class BlockerDisplay : public holder::WaitDisplay {
   }
 
  private:
-  void hint_if_left_by_subshell(lock::Token token) {
-    if (token == hinted_ || !is_left_by_subshell(token)) return;
+  void hint_if_held_by_script(lock::Token token) {
+    if (token == hinted_) return;
+    if (runs_under_plain_hold(token)) {
+      print_hint(global_.quiet,
+                 "this script holds the lock itself, so the wait lasts until it releases it; to "
+                 "re-acquire the lock, pass --token " +
+                     std::to_string(token.value));
+    } else if (is_left_by_subshell(token)) {
+      print_hint(global_.quiet,
+                 "a subshell that has exited took this lock, and it lasts until the whole script exits; "
+                 "release it in the subshell");
+    } else {
+      return;
+    }
     hinted_ = token;
-    print_hint(global_.quiet,
-               "a subshell that has exited took this lock, and with --while-pid $$ it lasts until the whole "
-               "script exits; release it in the subshell, or pass the subshell's own PID: "
-               "me=$(exec sh -c 'echo $PPID')");
   }
   void show(const lock::NameView& view) {
     const bool first = !blocker_;
@@ -87,25 +92,19 @@ class BlockerDisplay : public holder::WaitDisplay {
   net::Timer timer_;
   const Global global_;
   const LockOptions& options_;
-  const bool prints_token_;
   WaitProgress progress_;
   std::optional<Blocker> blocker_;
   unsigned updates_ = 0;
   lock::Token hinted_;
   std::string drained_;
-  std::optional<ReaderWatch> reader_;
   base::Lifeline lifeline_;
 };
 
 }  // namespace
 
 std::unique_ptr<holder::WaitDisplay> display_wait(ClusterClient& cluster, Global global,
-                                                  const LockOptions& options,
-                                                  const lock::Operation& request) {
-  // The output of any other request belongs to a command, which runs with or without a reader.
-  const auto* acquire = base::get_if<lock::Acquire>(&request);
-  const bool prints_token = acquire != nullptr && acquire->detached && !acquire->terms.is_pinned;
-  return std::make_unique<BlockerDisplay>(cluster, std::move(global), options, prints_token);
+                                                  const LockOptions& options) {
+  return std::make_unique<BlockerDisplay>(cluster, std::move(global), options);
 }
 
 }  // namespace lockctl

@@ -11,6 +11,6 @@ namespace lockctl {
 
 // `cluster` and `options` must outlive the result.
 std::unique_ptr<holder::WaitDisplay> display_wait(ClusterClient& cluster, Global global,
-                                                  const LockOptions& options, const lock::Operation& request);
+                                                  const LockOptions& options);
 
 }  // namespace lockctl

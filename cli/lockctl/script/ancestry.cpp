@@ -1,8 +1,10 @@
 #include <algorithm>
+#include <set>
 
 #include "cli/common/environment.hpp"
 #include "cli/common/held.hpp"
 #include "cli/lockctl/script/announced_holds.hpp"
+#include "cli/lockctl/script/renewer_socket.hpp"
 #include "cli/lockctl/script/script.hpp"
 #include "core/base/parse_integer.hpp"
 #include "net/dns/endpoint.hpp"
@@ -37,8 +39,8 @@ std::vector<lock::Token> shown_by_script() {
 client::AncestryMap ancestry_of_this_process(const std::vector<std::string>& endpoints) {
   auto ancestries = client::parse_ancestry(cli::environment("LOCKD_SESSIONS"));
   ancestries[base::ClusterId()] = {parent_without_cluster(endpoints, ancestries), shown_by_script()};
-  for (const auto& hold : announced_holds()) {
-    auto& tokens = ancestries[hold.cluster].tokens;
+  for (const auto& hold : announced_holds(HoldKind::while_pid)) {
+    auto& tokens = ancestries[base::ClusterId(hold.scope)].tokens;
     if (std::ranges::find(tokens, hold.token) == tokens.end()) tokens.push_back(hold.token);
   }
   return ancestries;
@@ -49,14 +51,30 @@ std::map<base::ClusterId, std::vector<lock::Token>> tokens_renewed_at(
   // Most commands run under no detached hold, and need not list the sockets.
   if (std::ranges::all_of(ancestries, [](const auto& entry) { return entry.second.tokens.empty(); }))
     return {};
-  const auto holds = holds_renewed_at(endpoints);
   std::map<base::ClusterId, std::vector<lock::Token>> renewed;
-  for (const auto& [cluster, ancestry] : ancestries) {
-    for (const auto token : ancestry.tokens) {
-      if (std::ranges::count(holds, AnnouncedHold{cluster, token}) > 0) renewed[cluster].push_back(token);
+  for (const auto& renewer : RenewerSocket::list()) {
+    for (const auto& [cluster, ancestry] : ancestries) {
+      if (renewer.is_from(cluster) && renewer.renews_at(endpoints) &&
+          std::ranges::count(ancestry.tokens, renewer.token) > 0)
+        renewed[cluster].push_back(renewer.token);
     }
   }
   return renewed;
+}
+
+std::vector<lock::Token> plain_holds_beside(const std::vector<std::string>& names, std::uint64_t client) {
+  // A session may show only 64 tokens, and those that it may re-acquire matter more.
+  constexpr std::size_t kTokensMax = 16;
+  std::set<lock::Token> tokens;
+  for (const auto& hold : announced_holds(HoldKind::plain)) {
+    if (hold.scope == client && tokens.size() < kTokensMax) tokens.insert(hold.token);
+  }
+  if (tokens.empty()) return {};
+  for (const auto& renewer : RenewerSocket::list()) {
+    if (std::ranges::any_of(names, [&](const auto& name) { return renewer.may_have(name); }))
+      tokens.erase(renewer.token);
+  }
+  return {tokens.begin(), tokens.end()};
 }
 
 }  // namespace lockctl

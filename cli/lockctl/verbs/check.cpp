@@ -7,6 +7,7 @@ namespace {
 
 constexpr const char* kCheckHelp = R"(
 Test whether a lock is still held with a token or by an owner, and print the time left on its lease.
+The script that has acquired the lock, and its commands, need neither.
 
 Examples:
   # Publish only if the lock is still held

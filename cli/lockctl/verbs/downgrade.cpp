@@ -1,4 +1,7 @@
 // lockctl downgrade: changes a hold from exclusive to shared.
+#include <algorithm>
+#include <ranges>
+
 #include "cli/common/exit_code.hpp"
 #include "cli/lockctl/cluster/endpoints.hpp"
 #include "cli/lockctl/cluster/one_shot.hpp"
@@ -7,6 +10,7 @@
 #include "cli/lockctl/script/script.hpp"
 #include "cli/lockctl/verbs/hold.hpp"
 #include "cli/lockctl/verbs/verbs.hpp"
+#include "core/holder/calls.hpp"
 
 namespace lockctl {
 namespace {
@@ -31,7 +35,39 @@ JSON output:
 
 struct Downgrade : Hold {};
 
-int execute(const Global& global, const Downgrade& downgrade) {
+// Without an entry of its own, a command under `run` means that of the nearest run, which is the latest.
+std::optional<lock::ListedEntry> find_enclosing_entry(const ClusterClient& cluster,
+                                                      const lock::EntryList& list) {
+  const auto enclosing = cluster.protocol().runs_under().sessions;
+  for (const auto& entry : list.entries | std::views::reverse) {
+    if (!entry.is_detached && std::ranges::count(enclosing, entry.session) > 0) return entry;
+  }
+  return std::nullopt;
+}
+
+// Most holds have one entry, and need only one request.
+client::Outcome downgrade_own_entry(const Global& global, ClusterClient& cluster, lock::Downgrade request) {
+  const auto servers = cluster.for_entries(global.timeout);
+  request.refuses_nested = true;
+  auto outcome = servers.ask(lock::Operation(request));
+  const auto* refused = holder::reply_as<lock::Refused>(outcome);
+  if (refused == nullptr || refused->code != lock::Code::entry_not_named) return outcome;
+  auto listed = list_entries(servers, request.name, request.token);
+  const auto* list = holder::reply_as<lock::EntryList>(listed);
+  if (list == nullptr) return listed;
+  auto entry = has_own_entry(*list) ? std::nullopt : find_enclosing_entry(cluster, *list);
+  if (!entry && std::ranges::any_of(list->entries, &lock::ListedEntry::is_detached)) {
+    const auto choice = choose_entry(*list);
+    if (const auto* code = base::get_if<lock::Code>(&choice))
+      return lock::Reply(lock::refusal(*code, request.name));
+    entry = base::get<lock::ListedEntry>(choice);
+  }
+  request.refuses_nested = false;
+  if (entry) request.entry = {entry->session, entry->acquire};
+  return servers.ask(lock::Operation(request));
+}
+
+int downgrade_found(const Global& global, const Hold& downgrade) {
   const auto endpoints = find_endpoints(global);
   if (!endpoints) return fail(endpoints.failure(), cli::kUsage);
   const lock::Downgrade operation{global.full_name(downgrade.name), downgrade.token};
@@ -40,8 +76,7 @@ int execute(const Global& global, const Downgrade& downgrade) {
                         .refused_code = cli::kNo};
   ClusterClient cluster(endpoints.value(), kSessionTtl, request.doing);
   return conclude(
-      global, request, cluster,
-      ask_for_own_entry(cluster.for_entries(global.timeout), operation, downgrade.is_token_given),
+      global, request, cluster, downgrade_own_entry(global, cluster, operation),
       [&](const lock::Reply& reply) -> int {
         if (base::holds_alternative<lock::NotHeld>(reply)) {
           return print_not_held(global, downgrade, downgrade.title() + ": no longer held");
@@ -52,6 +87,11 @@ int execute(const Global& global, const Downgrade& downgrade) {
         }
         return cli::kYes;
       });
+}
+
+int execute(const Global& global, const Downgrade& downgrade) {
+  return with_token(global, downgrade,
+                    [&](const Hold& hold, const lock::EntryList&) { return downgrade_found(global, hold); });
 }
 
 struct DowngradeFlags : HoldFlags {

@@ -1,9 +1,13 @@
 #include "cli/lockctl/verbs/hold.hpp"
 
+#include "cli/common/environment.hpp"
 #include "cli/common/exit_code.hpp"
+#include "cli/common/held.hpp"
 #include "cli/lockctl/args/values.hpp"
+#include "cli/lockctl/cluster/endpoints.hpp"
 #include "cli/lockctl/output/diagnostics.hpp"
 #include "cli/lockctl/output/json.hpp"
+#include "core/holder/calls.hpp"
 #include "core/holder/confirmation.hpp"
 
 namespace lockctl {
@@ -25,21 +29,59 @@ Hold HoldFlags::read(const Global& global) const {
   if (!owner.empty() && !token.empty()) throw UsageError("--owner cannot be used with --token");
   check_owner(owner);
   if (!owner.empty()) return {read_name(name, global), {}, true, owner};
-  const auto shown = read_token(token, name);
+  const auto shown = read_optional_token(token, name);
   return {read_name(name, global), shown, !token.empty()};
 }
 
 int print_not_held(const Global& global, const Hold& hold, const std::string& line) {
   if (global.output == Output::json) {
     print(hold.token ? json_object({{"name", hold.name}, {"token", hold.token.value}, {"held", false}})
-                     : json_object({{"name", hold.name}, {"owner", hold.owner}, {"held", false}}));
+          : hold.owner.empty() ? json_object({{"name", hold.name}, {"held", false}})
+                               : json_object({{"name", hold.name}, {"owner", hold.owner}, {"held", false}}));
   }
   print_notice(global.quiet, line);
   return cli::kNo;
 }
 
+int print_not_own(const Global& global, const Hold& hold) {
+  return print_not_held(global, hold,
+                        hold.name + " is not held by this script: already released, lost, or acquired " +
+                            "elsewhere; for another caller's hold, pass --token or --owner");
+}
+
+client::Outcome find_entries(const Global& global, const Hold& hold, const EntryClient& servers,
+                             bool of_ancestors) {
+  const auto name = global.full_name(hold.name);
+  return hold.is_token_given ? list_entries(servers, name, hold.token)
+                             : find_own_hold(servers, name, hold.token, of_ancestors);
+}
+
+namespace {
+
+// Returns the exit code of a failure. A token from the environment stays if the script has no hold, so that
+// its own request reports why.
+std::optional<int> find_own_token(const Global& global, Hold& hold) {
+  const auto endpoints = find_endpoints(global);
+  if (!endpoints) return fail(endpoints.failure(), cli::kUsage);
+  const OneShot request{"find the hold of " + hold.name, {}};
+  ClusterClient cluster(endpoints.value(), kSessionTtl, request.doing);
+  const auto outcome = find_entries(global, hold, cluster.for_entries(global.timeout), /*of_ancestors=*/true);
+  if (const auto* list = holder::reply_as<lock::EntryList>(outcome)) hold.token = list->token;
+  if (hold.token && holder::has_reply(outcome)) return std::nullopt;
+  return conclude(global, request, cluster, outcome,
+                  [&](const lock::Reply&) { return print_not_own(global, hold); });
+}
+
+// The command of a `run` needs no search for that run's lock.
+bool has_certain_token(const Hold& hold) {
+  return hold.is_token_given || cli::token_held(cli::environment("LOCKD_HELD"), hold.name);
+}
+
+}  // namespace
+
 int with_token(const Global& global, Hold hold,
                const std::function<int(const Hold&, const lock::EntryList&)>& use) {
+  if (const auto code = has_certain_token(hold) ? std::nullopt : find_own_token(global, hold)) return *code;
   if (hold.owner.empty()) return use(hold, {});
   std::optional<lock::EntryList> found;
   const lock::Query query = lock::GetEntries{global.full_name(hold.name), {}, hold.owner};

@@ -12,7 +12,7 @@ namespace lockctl {
 struct Hold {
   std::string name;
   lock::Token token;
-  bool is_token_given = true;  // It is not from the environment.
+  bool is_token_given = true;  // Otherwise `token` is from the environment, or 0.
   std::string owner = {};      // If it is set, with_token() finds the token.
 
   // Returns text such as `deploy with token 41`.
@@ -31,6 +31,12 @@ struct HoldFlags {
 // the exit code, which is 1 if the owner holds nothing.
 int with_token(const Global& global, Hold hold,
                const std::function<int(const Hold&, const lock::EntryList&)>& use);
+// Returns the entries of the hold, which is that of the calling script unless it has a token, or else the
+// outcome of the request. See find_own_hold().
+client::Outcome find_entries(const Global& global, const Hold& hold, const EntryClient& servers,
+                             bool of_ancestors);
+// Reports that the calling script has no such hold, and returns the exit code.
+int print_not_own(const Global& global, const Hold& hold);
 // Reports that the hold has ended, and returns the exit code.
 int print_not_held(const Global& global, const Hold& hold, const std::string& line);
 // Sends a CheckHold or a Renew, reports the time that is left by the local clock, and returns the exit code.

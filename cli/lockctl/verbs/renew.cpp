@@ -12,6 +12,7 @@ namespace {
 constexpr const char* kRenewHelp = R"(
 Extend the lease of a lock that `lockctl acquire` took. A renewal never shortens the lease.
 Without -t, it renews by the lease with which the lock was acquired, and by at least 60s.
+The script that has acquired the lock, and its commands, need no token.
 
 Examples:
   # Keep the lock for at least ten more minutes

@@ -62,10 +62,9 @@ int exit_code_of(Process& process, const Acquired& waited, const LockOptions& op
   switch (waited.verdict) {
     case Verdict::granted:
       return kYes;
-    case Verdict::not_reached:
-      return runs_command ? kFailed : kNotInTime;
     case Verdict::outcome_unknown:
       return kUnknownOutcome;
+    case Verdict::not_reached:
     case Verdict::session_lost:
       return kFailed;
     case Verdict::deadlock:

@@ -46,8 +46,7 @@ struct LockOptions {
   lock::Millis ttl{0};
   int timeout_code = 0;
   lock::Acquire request;             // complete but for `locks`, `any`, `wait` and `detached`
-  int watched = -1;                  // The wait ends when this pidfd is readable.
-  std::optional<int> watched_pid;    // the same process
+  int watched = -1;                  // The wait ends when this descriptor is readable.
   std::optional<lock::Token> shown;  // the token of the detached hold to re-acquire
   std::string shown_owner;           // The owner of that hold, whose token is not known yet.
   bool preempts = false;             // See Preemption.
@@ -101,9 +100,13 @@ struct Once : LockedCommand {
   Typed typed = {};
 };
 
-// `acquire` without --while-pid.
+// `acquire`.
 struct DetachedAcquire {
+  // How the lease is renewed while the caller works, and what follows: it runs out, or the hold is released.
+  enum class Renewal : std::uint8_t { none, plain, while_pid };
   LockOptions lock;
+  Renewal renewal = Renewal::none;
+  std::optional<bool> kills = {};  // the caller if the lock is lost. By default, only a script is stopped.
 };
 
 enum class FileLockMode : std::uint8_t { none, shared, exclusive };

@@ -46,9 +46,8 @@ Task<Acquired> Process::acquire(const Settings& settings, const LockOptions& req
     auto failure = co_await resolve_pattern(*this, settings, options);
     if (failure) co_return std::move(*failure);
   }
-  lock::Operation request = request_of(settings, options, detached);
-  auto& wanted = base::get<lock::Acquire>(request);
-  wanted.terms.origin = base::Bytes(origin_of(options, wanted));
+  const lock::Operation request = request_of(settings, options, detached);
+  const auto& wanted = base::get<lock::Acquire>(request);
   const std::function<bool()> no_period;
   auto acquired = co_await wait_in_queue(settings, options, request, no_period);
   if (acquired.verdict != Verdict::granted) co_return acquired;

@@ -143,12 +143,8 @@ class Process {
   virtual SilenceTimer::OnSilence silence_notices() { return {}; }
   // Returns the sessions and holds that this process runs under.
   virtual client::AncestryMap ancestry() const { return {}; }
-  // Returns the origin of the request's entry, by which a later `release` recognizes it. It may be empty.
-  virtual std::string origin_of(const LockOptions& /*options*/, const lock::Acquire& /*request*/) const {
-    return {};
-  }
   // Calls `handler` for each event that ends a wait with these options, until defer_interrupts(). Its
-  // argument is the signal, or 0 for the exit of the watched process. A signal that arrives without a handler
+  // argument is the signal, or 0 if LockOptions::watched is readable. A signal that arrives without a handler
   // waits for the next one. Requires an interruptible Purpose.
   virtual void handle_interrupts(const LockOptions& options, std::function<void(int signal)> handler) = 0;
   virtual void defer_interrupts() = 0;

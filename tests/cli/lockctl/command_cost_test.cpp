@@ -50,8 +50,12 @@ TEST_F(CommandCost, AcquireWaitsForTheGrantAndItsConfirmation) {
   EXPECT_EQ(round_trips_of("traced acquire $M"), 3U);
 }
 
-TEST_F(CommandCost, ReleaseAndRenewWaitForOneCommit) {
-  EXPECT_EQ(round_trips_of("t=$($L acquire $M); traced release $M --token $t"), 2U);
+TEST_F(CommandCost, ReleaseWaitsForOneReadAndOneCommit) {
+  EXPECT_EQ(round_trips_of("t=$($L acquire $M); traced release $M --token $t"), 3U);
+  EXPECT_EQ(round_trips_of("t=$($L acquire $M); traced release $M"), 3U);
+}
+
+TEST_F(CommandCost, RenewWaitsForOneCommit) {
   EXPECT_EQ(round_trips_of("t=$($L acquire $M); traced renew $M --token $t"), 2U);
 }
 

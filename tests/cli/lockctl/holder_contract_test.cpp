@@ -1,9 +1,9 @@
 // Tests the rules of docs/guarantees.md for `lockctl acquire` and `acquire --while-pid`.
 #include <csignal>
-#include <filesystem>
 #include <fstream>
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
+#include <unistd.h>
 
 #include "tests/cli/lockctl/script_fixture.hpp"
 
@@ -68,7 +68,7 @@ TEST_F(HolderContract, AWaiterGivesUpWhenItsProcessExits) {
 }
 
 TEST_F(HolderContract, ALossIsReportedToTheScriptWhichContinues) {
-  auto script = start("t=$($L acquire --while-pid $$ -t 1s $N 2>/dev/null); " + work_);
+  auto script = start("t=$($L acquire --while-pid $$ --on-lost warn -t 1s $N 2>/dev/null); " + work_);
   written_pid("work");
   break_hold();
   ASSERT_TRUE(world::eventually([&] { return !script.err().empty(); }));
@@ -78,8 +78,8 @@ TEST_F(HolderContract, ALossIsReportedToTheScriptWhichContinues) {
 }
 
 TEST_F(HolderContract, TheRenewerKeepsNoPipeOpenAndStillReportsThroughOne) {
-  auto script =
-      start("{ t=$($L acquire --while-pid $$ -t 1s $N 2>&1); exec 2>&1; " + work_ + "; } 2> >(cat) > >(cat)");
+  auto script = start("{ t=$($L acquire --while-pid $$ --on-lost warn -t 1s $N 2>&1); exec 2>&1; " + work_ +
+                      "; } 2> >(cat) > >(cat)");
   written_pid("work");
   break_hold();
   EXPECT_TRUE(world::eventually([&] { return script.out().find("was lost") != std::string::npos; }));
@@ -87,9 +87,8 @@ TEST_F(HolderContract, TheRenewerKeepsNoPipeOpenAndStillReportsThroughOne) {
   EXPECT_EQ(script.wait().code, 0);
 }
 
-TEST_F(HolderContract, OnLostKillStopsTheScriptAndACommandThatIgnoresSigterm) {
-  auto script =
-      start("t=$($L acquire --while-pid $$ --on-lost kill -t 1s $N); (trap '' TERM; " + work_ + "); true");
+TEST_F(HolderContract, ALossStopsTheScriptAndACommandThatIgnoresSigterm) {
+  auto script = start("t=$($L acquire --while-pid $$ -t 1s $N); (trap '' TERM; " + work_ + "); true");
   const pid_t work = written_pid("work");
   break_hold();
   auto next =
@@ -101,7 +100,7 @@ TEST_F(HolderContract, OnLostKillStopsTheScriptAndACommandThatIgnoresSigterm) {
 }
 
 TEST_F(HolderContract, TheScriptIsWarnedBeforeItsMaximumHoldTime) {
-  auto script = start("t=$($L acquire --while-pid $$ --max-hold 1s $N); " + work_);
+  auto script = start("t=$($L acquire --while-pid $$ --on-lost warn --max-hold 1s $N); " + work_);
   ASSERT_TRUE(world::eventually([&] { return script.err().find("was lost") != std::string::npos; }));
   EXPECT_THAT(script.err(), testing::ContainsRegex("^[^\n]* reaches its --max-hold in [0-9]+ms\n"));
   EXPECT_THAT(script.err(), testing::Not(testing::ContainsRegex("not running|after all")));
@@ -112,7 +111,7 @@ TEST_F(HolderContract, TheScriptIsWarnedBeforeItsMaximumHoldTime) {
 TEST_F(HolderContract, AStoppedOrKilledRenewerDoesNotLeaveTheScriptRunning) {
   for (const int signal : {SIGSTOP, SIGKILL}) {
     std::ofstream(file_ + ".work").flush();
-    auto script = start("t=$($L acquire --while-pid $$ --on-lost kill -t 1s $N); " + work_);
+    auto script = start("t=$($L acquire --while-pid $$ -t 1s $N); " + work_);
     const pid_t work = written_pid("work"), keeper = renewer_of(script);
     ::kill(keeper, signal);
     ASSERT_TRUE(becomes_free());
@@ -124,7 +123,7 @@ TEST_F(HolderContract, AStoppedOrKilledRenewerDoesNotLeaveTheScriptRunning) {
 }
 
 TEST_F(HolderContract, OnlyAReleaseByAnotherProcessIsALoss) {
-  const std::string acquire = "t=$($L acquire --while-pid $$ --on-lost kill -t 1s $N); ";
+  const std::string acquire = "t=$($L acquire --while-pid $$ -t 1s $N); ";
   auto own = start(acquire + "echo $$ >$F.held; until [ -e $F.release ]; do sleep 0.02; done; " +
                    "$L release $N --token $t; " + work_);
   written_pid("held");
@@ -160,29 +159,37 @@ TEST_F(HolderContract, TheLockIsKeptForACommandThatWasOrphanedAtOnce) {
   EXPECT_TRUE(becomes_free());
 }
 
-TEST_F(HolderContract, ANormalExitReleasesAlthoughABackgroundJobRemains) {
-  const auto end =
-      start("t=$($L acquire --while-pid $$ $N); (" + work_ + ") & until [ -s $F.work ]; do :; done").wait();
-  EXPECT_EQ(end.code, 0);
-  EXPECT_TRUE(becomes_free());
-  EXPECT_FALSE(world::dead(written_pid("work")));
-  create("finish");
+TEST_F(HolderContract, TheWorkOfAScriptKeepsItsLockHoweverTheScriptEnds) {
+  for (const auto* form :
+       {"(%) &", "nohup % >$F.log 2>&1 &", "( (%) & ); false", "trap true EXIT; (%) & false", "(%) | cat &",
+        "trap 'exit 0' TERM; (%) & kill $$", "echo >$F.go > >(%)"}) {
+    SCOPED_TRACE(form);
+    std::string body = form;
+    body.replace(body.find('%'), 1, "sh $F.sh");
+    create("sh", work_);
+    (void)start("rm -f $F.work $F.finish; t=$($L acquire --while-pid $$ -t 1s $N); " + body).wait();
+    written_pid("work");
+    EXPECT_TRUE(stays_held());
+    create("finish");
+    ASSERT_TRUE(becomes_free());
+  }
 }
 
-TEST_F(HolderContract, AScriptThatExitsFromATrapCountsAsKilled) {
+// These programs reset the limit that marks the work of a script.
+TEST_F(HolderContract, ACommandUnderSuKeepsTheLockOfAKilledScript) {
+  if (::geteuid() != 0) GTEST_SKIP() << "su needs root";
+  create("sh", work_);
   auto script =
-      start("trap 'sleep 0.3; exit 1' TERM; t=$($L acquire --while-pid $$ -t 1s $N); (" + work_ + ") & wait");
+      start("t=$($L acquire --while-pid $$ -t 1s $N); (ulimit -x unlimited; exec su -m -c 'sh $F.sh'); true");
   written_pid("work");
-  ASSERT_TRUE(stays_held());
-  script.signal(SIGTERM);
-  EXPECT_EQ(script.wait().code, 1);
+  script.signal(SIGKILL);
   EXPECT_TRUE(stays_held());
   create("finish");
   EXPECT_TRUE(becomes_free());
 }
 
 TEST_F(HolderContract, AWorkerThatALauncherHasOrphanedKeepsTheLockAndIsKilled) {
-  auto script = start("t=$($L acquire --while-pid $$ --on-lost kill -t 1s $N); ( (" + work_ +
+  auto script = start("t=$($L acquire --while-pid $$ -t 1s $N); ( (" + work_ +
                       ") & ); (setsid sleep 60 & echo $! >$F.daemon); read -t 60 <> <(:)");
   const pid_t work = written_pid("work"), daemon = written_pid("daemon");
   ASSERT_TRUE(stays_held());
@@ -194,7 +201,7 @@ TEST_F(HolderContract, AWorkerThatALauncherHasOrphanedKeepsTheLockAndIsKilled) {
 
 TEST_F(HolderContract, ADaemonOfAKilledScriptDoesNotKeepTheLock) {
   auto script = start(
-      "t=$($L acquire --while-pid $$ -t 1s $N); (cd /; setsid sleep 60 &>/dev/null & echo $! >$F.daemon); "
+      "t=$($L acquire --while-pid $$ -t 1s $N); (setsid sleep 60 & echo $! >$F.daemon); "
       "mkfifo $F.fifo; read <>$F.fifo");
   const pid_t daemon = written_pid("daemon");
   ASSERT_TRUE(stays_held());
@@ -204,83 +211,14 @@ TEST_F(HolderContract, ADaemonOfAKilledScriptDoesNotKeepTheLock) {
   ::kill(daemon, SIGKILL);
 }
 
-TEST_F(HolderContract, AJobInItsOwnSessionKeepsTheLockOfAKilledScript) {
-  for (const std::string output : {":", "exec &>/dev/null"}) {
-    std::filesystem::remove(file_ + ".work");
-    auto script = start(output + "; t=$($L acquire --while-pid $$ -t 1s $N); setsid -f " + work_ +
-                        "; read -t 60 <> <(:)");
-    const pid_t work = written_pid("work");
-    ASSERT_TRUE(stays_held());
-    script.signal(SIGKILL);
-    EXPECT_TRUE(stays_held()) << output;
-    ::kill(work, SIGKILL);
-    ASSERT_TRUE(becomes_free());
-  }
-}
-
-TEST_F(HolderContract, AServiceThatListensDoesNotKeepTheLockOfAKilledScript) {
-  if (!world::installed_or_skip("ssh-agent")) return;
-  auto script = start(
-      "t=$($L acquire --while-pid $$ -t 1s $N); (setsid ssh-agent -D &>$F.log & echo $! >$F.daemon); "
-      "read -t 60 <> <(:)");
-  const pid_t daemon = written_pid("daemon");
-  ASSERT_TRUE(stays_held());
-  script.signal(SIGKILL);
-  EXPECT_TRUE(becomes_free());
-  EXPECT_FALSE(world::dead(daemon)) << world::read_file(file_ + ".log");
-  ::kill(daemon, SIGTERM);
-}
-
-// su resets the limits in the same way.
-TEST_F(HolderContract, OnLostKillStopsAnOrphanWhoseLimitsWereReset) {
-  if (!std::ifstream("/proc/1/timerslack_ns").ignore()) GTEST_SKIP() << "this test needs CAP_SYS_NICE";
-  auto script = start(
-      "t=$($L acquire --while-pid $$ --on-lost kill -t 1s $N); for i in 1 2 3 4 5; do "
-      "(ulimit -x unlimited; sleep 60 & echo $! >>$F.orphans); done; " +
-      work_);
-  written_pid("work");
-  break_hold();
-  for (const auto& line : world::lines_of(file_ + ".orphans"))
-    ASSERT_TRUE(world::eventually([&] { return world::dead(std::stoi(line)); }));
-}
-
-// The guard has a real-time priority, and so passes on no timer slack.
-TEST_F(HolderContract, OnLostKillUnderRunStopsAnOrphanWhoseLimitsWereReset) {
-  if (!std::ifstream("/proc/1/timerslack_ns").ignore()) GTEST_SKIP() << "this test needs CAP_SYS_NICE";
-  create("sh",
-         "t=$($L acquire --while-pid $$ --on-lost kill -t 1s $N); for i in 1 2 3 4 5; do "
-         "(ulimit -x unlimited; sleep 60 & echo $! >>$F.orphans); done; " +
-             work_);
-  auto run = start("exec $L -q run $N-outer -- sh -c 'bash $F.sh; exec sleep 60'");
-  written_pid("work");
-  break_hold();
-  for (const auto& line : world::lines_of(file_ + ".orphans"))
-    ASSERT_TRUE(world::eventually([&] { return world::dead(std::stoi(line)); }));
-}
-
-// su copies the limits of process 1.
-TEST_F(HolderContract, OnLostKillStopsAnOrphanThatHasTheMarkOfProcessOne) {
-  if (!may_create_pid_namespace()) GTEST_SKIP() << "this user may not create a pid namespace";
-  create("sh",
-         "t=$($L acquire --while-pid $$ --on-lost kill -t 1s $N); exec 8>$F.file; flock 8; "
-         "for i in 1 2 3 4 5; do (ulimit -S -x $1; sleep 60 &); done; " +
-             work_);
-  auto init = start_as_init(
-      "t=$($L acquire --while-pid $$ $N-init); $L release $N-init --token $t; "
-      "bash $F.sh $(ulimit -x); flock -w 10 $F.file true; exit $?");
-  written_pid("work");
-  break_hold();
-  EXPECT_EQ(init.wait().code, 0);
-}
-
 TEST_F(HolderContract, AScriptThatWaitsForItsOwnFinishedSubshellGetsAHint) {
   auto script = start("for i in 1 2; do (t=$($L -v acquire --while-pid $$ $N) || exit; true); done");
   EXPECT_TRUE(world::eventually(
       [&] { return script.err().find("a subshell that has exited") != std::string::npos; }));
 }
 
-TEST_F(HolderContract, OnLostKillSparesTheOrphansOfOtherProcesses) {
-  auto script = start("trap '' TERM; t=$($L acquire --while-pid $$ --on-lost kill -t 1s $N); " + work_);
+TEST_F(HolderContract, ALossSparesTheOrphansOfOtherProcesses) {
+  auto script = start("trap '' TERM; t=$($L acquire --while-pid $$ -t 1s $N); " + work_);
   written_pid("work");
   auto other = start("until [ -e $F.finish ]; do (sleep 60 & echo $! >>$F.orphans); sleep 0.01; done");
   break_hold();
@@ -297,7 +235,7 @@ TEST_F(HolderContract, OnLostKillSparesTheOrphansOfOtherProcesses) {
 // dash redirects its own standard error while the command runs.
 TEST_F(HolderContract, ALossIsNotReportedIntoTheRedirectionOfACommand) {
   auto script = start(
-      "exec dash -c 't=$($L acquire --while-pid $$ -t 1s $N); echo $$ >$F.held; "
+      "exec dash -c 't=$($L acquire --while-pid $$ --on-lost warn -t 1s $N); echo $$ >$F.held; "
       "sh -c \"until [ -e $F.finish ]; do sleep 0.02; done\" >$F.data 2>&1; true'");
   written_pid("held");
   break_hold();
@@ -344,7 +282,7 @@ TEST_F(HolderContract, AWaitingJobDoesNotFreeTheLockOfItsWorkingSibling) {
 
 TEST_F(HolderContract, AnOrphanOfAnInnerScriptWithItsOwnLockIsKilled) {
   auto script = start(
-      "t=$($L acquire --while-pid $$ --on-lost kill -t 1s $N); "
+      "t=$($L acquire --while-pid $$ -t 1s $N); "
       "bash -c 'u=$($L acquire --while-pid $$ $N-inner); sleep 60 & echo $! >$F.work'; sleep 60; true");
   const pid_t work = written_pid("work");
   break_hold();
@@ -358,7 +296,7 @@ TEST_F(HolderContract, WatchingLockctlItselfGetsAHint) {
 TEST_F(HolderContract, OnLostKillRefusesAProcessThatSignalsCannotEnd) {
   if (!may_create_pid_namespace()) GTEST_SKIP() << "this user may not create a pid namespace";
   const auto end = start_as_init(
-                       "marks() { ulimit -x; cat /proc/self/timerslack_ns; }; marks >$F.before; "
+                       "marks() { ulimit -x; }; marks >$F.before; "
                        "$L acquire --while-pid $$ --on-lost kill $N; echo $?; marks >$F.after")
                        .wait();
   EXPECT_EQ(end.out, "2\n");
@@ -366,64 +304,10 @@ TEST_F(HolderContract, OnLostKillRefusesAProcessThatSignalsCannotEnd) {
   EXPECT_EQ(read("after"), read("before"));
 }
 
-TEST_F(HolderContract, OnLostRequiresAProcess) {
-  const auto end = world::ctl({"acquire", "--on-lost", "kill", name_});
+TEST_F(HolderContract, OnLostRequiresARenewedLease) {
+  const auto end = world::ctl({"acquire", "-t", "1m", "--on-lost", "kill", name_});
   EXPECT_EQ(end.code, 2);
-  EXPECT_THAT(end.err, HasSubstr("--on-lost requires --while-pid"));
-}
-
-TEST_F(HolderContract, ATrapKeepsTheLockWhateverTheScriptWasDoing) {
-  for (const auto* form :
-       {"trap 'sleep 0.3; exit' TERM; (%) & wait", "trap 'exit 1' TERM; (%) & while sleep 0.05; do :; done",
-        "trap 'kill $!; wait; exit 1' TERM; (%) & wait",
-        "trap 'for ((i = 0; i < 100000; ++i)); do :; done; exit 0' TERM; (%) & wait"}) {
-    SCOPED_TRACE(form);
-    std::string body = form;
-    auto script = start("rm -f $F.*; t=$($L acquire --while-pid $$ -t 1s $N); " +
-                        body.replace(body.find('%'), 1, work_));
-    ASSERT_TRUE(world::eventually([&] { return is_held(); }));
-    ASSERT_TRUE(stays_held());
-    script.signal(SIGTERM);
-    (void)script.wait();
-    EXPECT_TRUE(stays_held());
-    create("finish");
-    ASSERT_TRUE(becomes_free());
-  }
-}
-
-TEST_F(HolderContract, ADetachedServiceDoesNotKeepTheLockOfAFailedScriptWithATrap) {
-  for (const std::string launcher : {"nohup", "setsid"}) {
-    create("sh", "trap true EXIT; rm -f $F.work; t=$($L acquire --while-pid $$ $N); " + launcher +
-                     " sh -c 'echo $$ >$F.work; exec sleep 60' >$F.log 2>&1 & "
-                     "until [ -s $F.work ]; do :; done; exit 1");
-    EXPECT_EQ(start("exec env --default-signal=HUP bash $F.sh").wait().code, 1);
-    const pid_t service = written_pid("work");
-    EXPECT_TRUE(becomes_free()) << launcher;
-    EXPECT_FALSE(world::dead(service));
-    ::kill(service, SIGKILL);
-  }
-}
-
-TEST_F(HolderContract, ABrokenPipeIsAnOrdinaryFailureOfAScript) {
-  create("sh",
-         "set -eo pipefail; t=$($L acquire --while-pid $$ $N); sleep 60 >$F.log 2>&1 & echo $! >$F.work; "
-         "yes | head -1 >/dev/null");
-  EXPECT_EQ(start("exec env --default-signal=PIPE bash $F.sh").wait().code, 141);
-  EXPECT_TRUE(becomes_free());
-  ::kill(written_pid("work"), SIGKILL);
-}
-
-TEST_F(HolderContract, ATrapThatExitsWithZeroKeepsTheLockForACapturedCommand) {
-  if (!world::installed_or_skip("zsh")) return;
-  create("sh", "trap 'exit 0' TERM; t=$($L acquire --while-pid $$ -t 1s $N); output=$(" + work_ + "); true");
-  auto script = start("exec zsh $F.sh");
-  written_pid("work");
-  ASSERT_TRUE(stays_held());
-  script.signal(SIGTERM);
-  EXPECT_EQ(script.wait().code, 0);
-  EXPECT_TRUE(stays_held());
-  create("finish");
-  EXPECT_TRUE(becomes_free());
+  EXPECT_THAT(end.err, HasSubstr("add --while-pid"));
 }
 
 // The jobs ignore SIGINT, and their parent and the script end.
@@ -439,15 +323,6 @@ TEST_F(HolderContract, ASignalToTheProcessGroupKeepsTheLockWhateverTheExitCode) 
   EXPECT_TRUE(stays_held());
   create("finish");
   EXPECT_TRUE(becomes_free());
-}
-
-TEST_F(HolderContract, AScriptThatEndsByItselfReleasesAfterWaitingForAnOlderJob) {
-  for (const std::string form :
-       {"wait $job", "trap true EXIT; wait $job", "sleep 0.2 & wait $job $!; exit 3"}) {
-    (void)start("t=$($L acquire --while-pid $$ $N); sleep 0.5 & job=$!; (" + work_ + ") & " + form).wait();
-    EXPECT_TRUE(becomes_free()) << form;
-  }
-  create("finish");
 }
 
 // The jobs take turns, because a hold has at most 64 entries at a time.
@@ -482,7 +357,7 @@ TEST_F(HolderContract, AJobOfAKilledScriptThatWaitsAfterManyOthersDoesNotKeepThe
 
 TEST_F(HolderContract, ALossIsReportedNeitherToTheNullDeviceNorIntoData) {
   auto script = start(
-      "exec dash -c 't=$($L acquire --while-pid $$ -t 1s $N); exec 2>>$F.log >$F.data; "
+      "exec dash -c 't=$($L acquire --while-pid $$ --on-lost warn -t 1s $N); exec 2>>$F.log >$F.data; "
       "sh -c \"echo 1 >$F.held; until [ -e $F.finish ]; do sleep 0.02; done\" 2>/dev/null >/dev/null; true'");
   written_pid("held");
   break_hold();
@@ -490,23 +365,6 @@ TEST_F(HolderContract, ALossIsReportedNeitherToTheNullDeviceNorIntoData) {
   create("finish");
   EXPECT_EQ(script.wait().code, 0);
   EXPECT_EQ(world::read_file(file_ + ".data"), "");
-}
-
-TEST_F(HolderContract, ASignalThatTheScriptHasSurvivedDoesNotKeepTheLockForALaterJob) {
-  std::ofstream(file_ + ".sh") << "trap : INT; t=$($L acquire --while-pid $$ $N); kill -INT 0; sleep 1\n"
-                               << "(" << work_ << ") & sleep 0.2\n";
-  EXPECT_EQ(start("setsid -w env --default-signal=INT bash $F.sh").wait().code, 0);
-  EXPECT_TRUE(becomes_free());
-  create("finish");
-}
-
-TEST_F(HolderContract, TheHangupAfterTheExitOfASessionLeaderDoesNotKeepTheLock) {
-  if (!world::installed_or_skip("script")) return;
-  std::ofstream(file_ + ".sh") << "t=$($L acquire --while-pid $$ $N); (trap '' HUP; " << work_
-                               << ") >/dev/null 2>&1 & until [ -s $F.work ]; do :; done\n";
-  EXPECT_EQ(start("script -qec 'exec bash $F.sh' /dev/null").wait().code, 0);
-  EXPECT_TRUE(becomes_free());
-  create("finish");
 }
 
 }  // namespace

@@ -5,7 +5,6 @@
 
 #include "tests/cli/lockctl/script_fixture.hpp"
 #include "tests/cli/lockd_program.hpp"
-#include "tests/cli/released.hpp"
 #include "tests/net/loopback.hpp"
 
 namespace {
@@ -20,9 +19,8 @@ class SurvivingScript : public ScriptFixture {
       await() { until [ -e $F.$1 ]; do kill -0 $$; sleep 0.02; done; }
       step() { echo $$ >$F.$1; await $1.go; }
       hold() { $L acquire -n -t 1m --while-pid $$ --on-lost kill $N; }
-      renewers() { grep -c " 00010000 .*@lockctl-own/[0-9]*/$t/$$/" /proc/net/unix || true; }
+      renewers() { grep -c " 00010000 .*@lockctl-renews/[0-9]*/$t/.*/$$\$" /proc/net/unix || true; }
       await_renewers() { until [ "$(renewers)" = $1 ]; do kill -0 $$; sleep 0.02; done; }
-      await_marks() { until $L -o json status $N | grep -Eq 'marked_entries.: ?2'; do kill -0 $$; sleep 0.02; done; }
     )sh");
     serve(server_, {"--data", file_ + ".old", "--listen", address_, "--members", address_});
   }
@@ -63,9 +61,9 @@ class SurvivingScript : public ScriptFixture {
   const std::string copy_address_ = testing_net::own_loopback_address() + ":7432";
   const std::string back_up_ = "; $L -q backup $F.backup";
   const std::string release_ = "$L release $N --token $t; ";
-  const std::string release_before_job_ =
-      "($L acquire -n -t 1m --token $t $N >/dev/null; step job; " + release_ + ") & await job; " + release_ +
-      "await_marks; touch $F.job.go; wait $!; await_renewers 0; echo alive";
+  const std::string release_before_job_ = "($L acquire -n -t 1m --token $t $N >/dev/null; step job; " +
+                                          release_ + ") & await job; " + release_ +
+                                          "touch $F.job.go; wait $!; await_renewers 0; echo alive";
   std::optional<lockd_test::Program> server_;
 };
 
@@ -91,52 +89,12 @@ TEST_F(SurvivingScript, ReleasesItsOwnEntryAndNotThatOfItsJob) {
   EXPECT_EQ(run_around_restore("t=$(hold)", release_before_job_), "alive\n");
 }
 
-// A server of 0.6.0 writes this backup at level 2, without the origin of the script's entry.
-TEST_F(SurvivingScript, ReleasesItsOwnEntryAfterARestoreWithoutOrigins) {
-  const auto programs = lockd_test::released_programs("0.6.0");
-  if (!programs) GTEST_SKIP() << programs.error();
-  server_.emplace(Words{"--data", file_ + ".released", "--listen", address_, "--members", address_},
-                  std::map<std::string, std::string>(), programs.value() / "lockd");
-  ASSERT_TRUE(server_->says("feature level is now 5")) << server_->output();
-  EXPECT_EQ(run_around_restore("t=$(hold)", release_before_job_), "alive\n");
-}
-
 TEST_F(SurvivingScript, AJobReleasesTheEntryThatItsExitedHelperAcquired) {
   const auto inner =
       "($L acquire -n -t 1m --token $t $N >/dev/null; step job; " + release_ + ") & await job; ";
-  EXPECT_EQ(run_around_restore(
-                "( (hold >$F.token; true); t=$(cat $F.token)",
-                inner + release_ + "await_marks; touch $F.job.go; wait $!; await_renewers 0 ); echo alive"),
+  EXPECT_EQ(run_around_restore("( (hold >$F.token; true); t=$(cat $F.token)",
+                               inner + release_ + "touch $F.job.go; wait $!; await_renewers 0 ); echo alive"),
             "alive\n");
-}
-
-TEST_F(SurvivingScript, ACommandOfAKilledScriptReleasesTheEntryOfThatScript) {
-  create("killed", R"sh(outer=$PPID; . $F.prelude; t=$(hold); echo $t $$ >$F.token
-    (until [ -e $F.release ]; do kill -0 $outer; sleep 0.02; done; $L release $N --token $t) &
-    kill -KILL $$)sh");
-  EXPECT_EQ(run_around_restore("{ bash $F.killed; } 2>$F.log || true; read t killed <$F.token",
-                               "u=$($L acquire -n -t 1m --token $t --while-pid $$ $N); touch $F.release; "
-                               "while grep -q @lockctl-own/[0-9]*/$t/$killed/ /proc/net/unix; do sleep 0.02; "
-                               "done; $L -q check $N --token $t >/dev/null; echo held"),
-            "held\n");
-}
-
-TEST_F(SurvivingScript, ACommandOfAKilledJobReleasesTheEntryOfThatJob) {
-  create("killed", R"sh(outer=$PPID
-    pause() { until [ -s $F.$1 ]; do kill -0 $outer || exit; sleep 0.02; done; }
-    pause token; (pause release; $L release $N --token $(cat $F.token); touch $F.released) &
-    kill -KILL $$)sh");
-  create("other",
-         ". $F.prelude; u=$($L acquire -n -t 1m --token $1 --while-pid $$ $N); echo go >$F.release; "
-         "await released; await_renewers 1; "
-         "until $L -o json status $N | grep -Eq '\"entries.: ?1[,}]'; do sleep 0.02; done; "
-         "$L release $N --token $1; echo released");
-  // The renewer names the processes that keep the lock if the restore takes more than a second.
-  EXPECT_EQ(run_around_restore(
-                "bash $F.killed 2>$F.notices & job=$!; t=$($L acquire -n -t 1m --while-pid $job $N); "
-                "{ echo $t >$F.token; wait $job; } 2>$F.log || true",
-                "t=$t bash $F.other $t"),
-            "released\n");
 }
 
 TEST_F(SurvivingScript, KeepsItsRenewersIfItReleasesInARestoredCopy) {

@@ -1,4 +1,4 @@
-// Tests how holder::LeaseRenewer distinguishes its script's release from a loss of the lock.
+// Tests how holder::LeaseRenewer treats the end of its hold, and of its script.
 #include "core/holder/lease_renewer.hpp"
 
 #include "tests/core/holder/fakes.hpp"
@@ -8,10 +8,16 @@ namespace {
 
 using namespace std::chrono_literals;
 
-// Each test begins with a pending renewal.
-struct RenewerDuringARelease : testing::Test {
-  RenewerDuringARelease() {
+template <bool kIsPlain>
+struct StartedRenewer : testing::Test {
+  StartedRenewer() {
     renewer.start([] {});
+  }
+  void end_hold(const std::string& what) {
+    driver.reply<lock::Renew>(lock::NotHeld{});
+    lock::AuditTrail trail;
+    trail.entries.emplace_back().what = what;
+    driver.reply<lock::GetAudit>(trail);
   }
 
   FakeLoop loop;
@@ -19,42 +25,44 @@ struct RenewerDuringARelease : testing::Test {
   FakeCommand script;
   std::optional<Notice> notice;
   const Grant grant{.name = "a", .ttl = 3s, .deadline = loop.now() + 3s};
-  LeaseRenewer renewer{driver, loop, script, {grant, plan_for(grant, loop.now()), false, store_in(notice)}};
+  LeaseRenewer renewer{
+      driver, loop, script, {grant, plan_for(grant, loop.now()), true, store_in(notice), {}, kIsPlain}};
 };
+using PlainRenewer = StartedRenewer<true>;
+using WhilePidRenewer = StartedRenewer<false>;
 
-TEST_F(RenewerDuringARelease, RenewsTheHoldIfOnlyItsEntryIsGone) {
-  driver.reply<lock::Renew>(lock::Renewed{});
-  renewer.on_release_begun();
-  renewer.on_release_of_entry();
-  loop.pass(1s);
-  renewer.on_release_withdrawn();
-  ASSERT_TRUE(driver.reply<lock::Renew>(lock::NotHeld{}).entry);
-  EXPECT_EQ(driver.find<lock::GetAudit>(), nullptr);
-  EXPECT_FALSE(driver.reply<lock::Renew>(lock::Renewed{}).entry);
-  EXPECT_FALSE(notice);
-}
-
-TEST_F(RenewerDuringARelease, EndsIfAnInterruptedReleaseHasEndedItsEntry) {
-  driver.reply<lock::Renew>(lock::Renewed{});
-  renewer.on_release_begun();
-  renewer.on_release_of_entry();
-  renewer.on_release_ended();
-  ASSERT_TRUE(driver.reply<lock::Renew>(lock::NotHeld{}).entry);
-  loop.pass(5s);
+TEST_F(PlainRenewer, SendsNothingForAThirdOfTheLease) {
+  loop.pass(999ms);
   EXPECT_EQ(driver.find<lock::Renew>(), nullptr);
+  loop.pass(1ms);
+  EXPECT_NE(driver.find<lock::Renew>(), nullptr);
+}
+
+TEST_F(PlainRenewer, TakesAReleaseFromElsewhereForNoLoss) {
+  loop.pass(1s);
+  end_hold("released");
+  loop.pass(5s);
   EXPECT_FALSE(notice);
 }
 
-TEST_F(RenewerDuringARelease, ReportsALossOnlyAfterTheReleaseHasFailed) {
-  driver.reply<lock::Renew>(lock::NotHeld{});
-  renewer.on_release_begun();
-  driver.reply<lock::GetAudit>(lock::AuditTrail{});
-  ASSERT_FALSE(notice);
-  driver.reply<lock::Renew>(lock::NotHeld{});
-  renewer.on_release_withdrawn();
-  driver.reply<lock::Renew>(lock::NotHeld{});
-  driver.reply<lock::GetAudit>(lock::AuditTrail{});
+TEST_F(PlainRenewer, ReportsABreak) {
+  loop.pass(1s);
+  end_hold("broken");
   EXPECT_EQ(notice.value().kind, Notice::Kind::taken);
+  EXPECT_FALSE(renewer.dismiss());
+}
+
+TEST_F(WhilePidRenewer, TakesAReleaseFromElsewhereForALoss) {
+  end_hold("released");
+  EXPECT_EQ(notice.value().kind, Notice::Kind::taken);
+}
+
+TEST_F(WhilePidRenewer, ReportsNothingAfterItsDismissal) {
+  ASSERT_TRUE(renewer.dismiss());
+  driver.reply<lock::Renew>(lock::NotHeld{});
+  loop.pass(5s);
+  EXPECT_EQ(driver.find<lock::GetAudit>(), nullptr);
+  EXPECT_FALSE(notice);
 }
 
 }  // namespace

@@ -1,0 +1,41 @@
+// The caller of `acquire`: whose exit cancels the wait, and for which process the lease is renewed.
+#pragma once
+
+#include <optional>
+#include <string>
+#include <sys/types.h>
+
+#include "cli/lockctl/renewer/renewer.hpp"
+#include "cli/lockctl/script/entry_origin.hpp"
+#include "core/base/result.hpp"
+#include "core/holder/verbs/options.hpp"
+
+namespace lockctl {
+
+class AcquireCaller {
+ public:
+  // Fails if the options do not fit the process.
+  static base::Result<AcquireCaller> find(const holder::DetachedAcquire& acquire,
+                                          std::optional<pid_t> while_pid);
+
+  std::string origin(lock::Millis lease) const { return origin_.encode(lease); }
+  // Returns a descriptor that is readable once the caller has exited, or the token has no reader.
+  int open_cancellation() const;
+  bool has_exited() const;
+
+  // Call it after the grant. Returns the process for which the lease is to be renewed, or null, and sets the
+  // members of `hold` that depend on it.
+  WatchedScript* prepare_renewal(RenewedHold& hold);
+
+ private:
+  void watch_script(const cli::Process& script);
+
+  EntryOrigin origin_;
+  std::optional<bool> kills_;            // as the user has chosen
+  std::optional<WatchedScript> caller_;  // only for its exit
+  std::optional<WatchedScript> script_;
+  OwnerChain owners_;
+  bool is_script_ = false;  // The process of `script_` is stopped by default.
+};
+
+}  // namespace lockctl

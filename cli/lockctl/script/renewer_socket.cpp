@@ -1,0 +1,92 @@
+#include "cli/lockctl/script/renewer_socket.hpp"
+
+#include <poll.h>
+#include <set>
+#include <sys/socket.h>
+#include <unistd.h>
+
+#include "core/base/bytes.hpp"
+
+namespace lockctl {
+namespace {
+
+constexpr const char* kRenewerSockets = "lockctl-renews";
+constexpr char kDismissal = 'd';
+// A renewer that is stopped does not reply.
+constexpr int kReplyTimeoutMs = 1000;
+
+std::uint64_t hash_of(const std::vector<std::string>& texts) {
+  std::string all;
+  for (const auto& text : std::set(texts.begin(), texts.end())) all += text + ",";
+  return base::crc32c(all);
+}
+
+std::uint64_t hash_of(base::ClusterId cluster) {
+  return base::crc32c(std::to_string(cluster.value));
+}
+
+std::uint64_t hash_of(const lock::DetachedEntry& id) {
+  return base::crc32c(std::to_string(id.session.value) + "/" + std::to_string(id.acquire.value));
+}
+
+std::uint64_t bits_of(const std::string& lock_name) {
+  std::uint64_t bits = 0;
+  for (int shift = 0; shift < 30; shift += 6)
+    bits |= std::uint64_t{1} << (base::crc32c(lock_name) >> shift) % 64;
+  return bits;
+}
+
+}  // namespace
+
+std::vector<RenewerSocket> RenewerSocket::list() {
+  std::vector<RenewerSocket> found;
+  for (const auto& [kind, its] : listening_sockets(kRenewerSockets)) {
+    if (its.size() == 6) found.push_back({lock::Token(its[0]), its[1], its[2], its[3], its[4], its[5]});
+  }
+  return found;
+}
+
+RenewerSocket RenewerSocket::of(base::ClusterId cluster, const std::vector<std::string>& endpoints,
+                                lock::Token token, const lock::DetachedEntry& entry,
+                                const std::vector<std::string>& names, pid_t script) {
+  std::uint64_t bits = 0;
+  for (const auto& one : names) bits |= bits_of(one);
+  return {
+      token, hash_of(cluster), hash_of(endpoints), hash_of(entry), bits, static_cast<std::uint64_t>(script)};
+}
+
+SocketName RenewerSocket::name() const {
+  return {kRenewerSockets, {token.value, cluster_hash, endpoints_hash, entry_hash, name_bits, script}};
+}
+
+bool RenewerSocket::is_from(base::ClusterId id) const {
+  return cluster_hash == hash_of(id);
+}
+
+bool RenewerSocket::renews_at(const std::vector<std::string>& endpoints) const {
+  return endpoints_hash == hash_of(endpoints);
+}
+
+bool RenewerSocket::has_entry(const lock::DetachedEntry& id) const {
+  return entry_hash == hash_of(id);
+}
+
+bool RenewerSocket::may_have(const std::string& lock_name) const {
+  return (bits_of(lock_name) & ~name_bits) == 0;
+}
+
+void RenewerSocket::dismiss() const {
+  const int connection = connect_to(name());
+  if (connection < 0) return;
+  pollfd reply{connection, POLLIN, 0};
+  if (::send(connection, &kDismissal, 1, MSG_NOSIGNAL) == 1) ::poll(&reply, 1, kReplyTimeoutMs);
+  ::close(connection);
+}
+
+bool is_dismissal(int connection) {
+  char message = 0;
+  ::recv(connection, &message, 1, MSG_DONTWAIT);
+  return message == kDismissal;
+}
+
+}  // namespace lockctl

@@ -60,10 +60,9 @@ std::vector<Verb> all_verbs() {
   const auto add = [&](const char* group, auto... verbs) {
     ((verbs.group = group, all.push_back(std::move(verbs))), ...);
   };
-  add("Everyday commands", run_verb(), flock_verb(), once_verb(), elect_verb(), status_verb(), ls_verb(),
-      jobs_verb(), pool_verb(), kv_verb(), dev_verb());
-  add("Lock commands", acquire_verb(), release_verb(), renew_verb(), check_verb(), downgrade_verb(),
-      fence_verb());
+  add("Everyday commands", acquire_verb(), release_verb(), run_verb(), flock_verb(), once_verb(),
+      elect_verb(), status_verb(), ls_verb(), jobs_verb(), pool_verb(), kv_verb(), dev_verb());
+  add("Lock commands", renew_verb(), check_verb(), downgrade_verb(), fence_verb());
   add("Troubleshooting commands", watch_verb(), audit_verb(), break_verb(), health_verb(), metrics_verb());
   add("Cluster commands", cluster_verb(), members_verb(), transfer_verb(), backup_verb(), snapshot_verb(),
       limits_verb(), groups_verb(), grace_verb());

@@ -13,6 +13,10 @@ namespace {
 constexpr const char* kProgramSummary =
     "lockctl: run commands under distributed locks, use keys, and manage a lockd cluster\n"
     "\n"
+    "  lockctl acquire deploy || exit\n"
+    "  trap 'lockctl release deploy' EXIT\n"
+    "  ./deploy.sh\n"
+    "\n"
     "  To lock                      Use\n"
     "  one command                  lockctl run NAME -- COMMAND\n"
     "  a script that uses flock     lockctl flock FILE COMMAND, or lockctl flock FD\n"
@@ -62,7 +66,7 @@ Exit codes:
   121  Deadlock: waiting would never end
   122  The lock was lost while the command ran
   123  The endpoints belong to different clusters; no request was sent
-  124  Timeout: the lock was not acquired in time, or no server was reached
+  124  Timeout: the lock was not acquired in time, or another request reached no server
   125  lockctl or the cluster failed
 
 run, once and elect exit with the command's own exit code, or 128+N if signal N ended it. They exit

@@ -16,7 +16,7 @@ inline constexpr const char* kRenewerWatchdogName = "lock-watchdog";
 inline constexpr const char* kRelayName = "lockd-relay";
 inline constexpr const char* kDevCleanupName = "dev-cleanup";
 
-// The lease renewer of `acquire --while-pid` and its watchdog are no script's work, and end by themselves.
+// The lease renewer of `acquire` and its watchdog are no script's work, and end by themselves.
 inline bool is_renewer(pid_t pid) {
   const auto name = command_name_of(pid);
   return name == kRenewerName || name == kRenewerWatchdogName;

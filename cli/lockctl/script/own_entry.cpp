@@ -18,7 +18,15 @@ namespace {
 
 using Shells = std::vector<cli::Process>;
 
+constexpr std::size_t kCaller = 1;  // the position of the calling shell in own_shells()
 constexpr std::size_t kFar = std::numeric_limits<std::size_t>::max();
+
+// A shell may have replaced itself with its last command.
+Shells own_shells() {
+  auto shells = calling_shells();
+  if (const auto self = cli::find_process(::getpid())) shells.insert(shells.begin(), *self);
+  return shells;
+}
 
 // Returns the position of the process among the shells, or kFar.
 std::size_t distance_to(const std::optional<cli::Process>& process, const Shells& shells) {
@@ -27,14 +35,15 @@ std::size_t distance_to(const std::optional<cli::Process>& process, const Shells
   return found == shells.end() ? kFar : static_cast<std::size_t>(found - shells.begin());
 }
 
-// An entry that a shell has acquired for one of its jobs, with `--while-pid $!`, is not that shell's own.
 std::size_t distance_to_owner(const std::string& bytes, const Shells& shells) {
   const auto origin = EntryOrigin::decode(bytes);
-  const auto distance = origin ? distance_to(origin->owner(), shells) : kFar;
-  const bool is_for_job = distance != kFar && origin->watched &&
-                          !is_among(*origin->watched, origin->shells) &&
-                          !is_among(*origin->watched, lineage_of(::getpid()));
-  return is_for_job ? kFar : distance;
+  return origin ? distance_to(origin->owner(), shells) : kFar;
+}
+
+// An entry that a shell has acquired for one of its jobs, with `--while-pid $!`, is not that shell's own.
+bool is_for_job(const lock::ListedEntry& entry) {
+  const auto origin = EntryOrigin::decode(entry.origin);
+  return origin && origin->watched && !is_among(*origin->watched, lineage_of(::getpid()));
 }
 
 // Returns how near the shell is that has acquired an entry of the hold, or for which one is renewed.
@@ -53,7 +62,8 @@ const lock::ListedEntry* find_own_entry(const lock::EntryList& list, const Shell
   const lock::ListedEntry* own = nullptr;
   auto nearest = kFar;
   for (const auto& entry : list.entries | std::views::reverse) {
-    if (const auto distance = distance_to_owner(entry.origin, shells); distance < nearest) {
+    if (const auto distance = distance_to_owner(entry.origin, shells);
+        distance < nearest && !is_for_job(entry)) {
       own = &entry;
       nearest = distance;
     }
@@ -81,9 +91,9 @@ class HoldSearch {
   HoldSearch(const EntryClient& servers, const std::string& name, Shells shells)
       : servers_(servers), name_(name), shells_(std::move(shells)) {}
 
-  // Has no effect after a failure, or if no hold can be nearer.
+  // Has no effect after a failure, or once a hold of the calling shell itself is found.
   void try_hold(lock::Token token) {
-    if (nearest_ == 0 || std::ranges::count(tried_, token) > 0) return;
+    if (nearest_ <= kCaller || std::ranges::count(tried_, token) > 0) return;
     tried_.push_back(token);
     auto outcome = list_entries(servers_, name_, token);
     if (holder::reply_as<lock::NotHeld>(outcome)) return;
@@ -119,7 +129,7 @@ client::Outcome find_own_hold(const EntryClient& servers, const std::string& nam
     auto outcome = list_entries(servers, name, inherited);
     if (!holder::reply_as<lock::NotHeld>(outcome)) return outcome;
   }
-  auto shells = calling_shells();
+  auto shells = own_shells();
   if (of_ancestors) std::ranges::copy(lineage_of(::getppid()), std::back_inserter(shells));
   HoldSearch search(servers, name, std::move(shells));
   for (const auto& renewer : RenewerSocket::list()) {
@@ -133,12 +143,8 @@ client::Outcome find_own_hold(const EntryClient& servers, const std::string& nam
   return search.result().value_or(lock::Reply(lock::NotHeld{}));
 }
 
-bool has_own_entry(const lock::EntryList& list) {
-  return find_own_entry(list, calling_shells()) != nullptr;
-}
-
 base::Variant<lock::ListedEntry, lock::Code> choose_entry(const lock::EntryList& list) {
-  const auto shells = calling_shells();
+  const auto shells = own_shells();
   const auto* own = find_own_entry(list, shells);
   const auto distance = own != nullptr ? distance_to_owner(own->origin, shells) : kFar;
   const auto is_nearer = [&](const auto& ended) {
@@ -147,6 +153,7 @@ base::Variant<lock::ListedEntry, lock::Code> choose_entry(const lock::EntryList&
   if (std::ranges::any_of(list.ended, is_nearer)) return lock::Code::inner_entry_has_ended;
   if (own != nullptr) return *own;
   auto detached = list.entries | std::views::reverse | std::views::filter(&lock::ListedEntry::is_detached);
+  if (detached.empty()) return lock::Code::release_of_attached;
   if (list.entries.size() == 1 || std::ranges::all_of(detached, is_abandoned)) return detached.front();
   return lock::Code::entry_not_named;
 }

@@ -45,10 +45,8 @@ client::Outcome find_own_hold(const EntryClient& servers, const std::string& nam
                               bool of_ancestors);
 
 // Returns the entry of an `acquire` that a `release` or `downgrade` of this process means, or why there is
-// none. Requires that the list has a detached entry.
+// none.
 base::Variant<lock::ListedEntry, lock::Code> choose_entry(const lock::EntryList& list);
-// Returns true if the calling script has an entry in the list.
-bool has_own_entry(const lock::EntryList& list);
 // Dismisses the lease renewer of the entry, and sends its release.
 client::Outcome release_entry(const EntryClient& servers, const std::string& name, lock::Token token,
                               const lock::ListedEntry& entry);

@@ -35,14 +35,19 @@ JSON output:
 
 struct Downgrade : Hold {};
 
-// Without an entry of its own, a command under `run` means that of the nearest run, which is the latest.
-std::optional<lock::ListedEntry> find_enclosing_entry(const ClusterClient& cluster,
-                                                      const lock::EntryList& list) {
+// Returns the caller's own entry, or that of an enclosing run if that is later, and so nearer.
+base::Variant<lock::ListedEntry, lock::Code> choose_with_runs(const ClusterClient& cluster,
+                                                              const lock::EntryList& list) {
+  auto choice = choose_entry(list);
+  const auto* code = base::get_if<lock::Code>(&choice);
+  if (code != nullptr && *code == lock::Code::inner_entry_has_ended) return choice;
   const auto enclosing = cluster.protocol().runs_under().sessions;
   for (const auto& entry : list.entries | std::views::reverse) {
-    if (!entry.is_detached && std::ranges::count(enclosing, entry.session) > 0) return entry;
+    if (entry.is_detached ? code == nullptr && entry == base::get<lock::ListedEntry>(choice)
+                          : std::ranges::count(enclosing, entry.session) > 0)
+      return entry;
   }
-  return std::nullopt;
+  return choice;
 }
 
 // Most holds have one entry, and need only one request.
@@ -55,15 +60,13 @@ client::Outcome downgrade_own_entry(const Global& global, ClusterClient& cluster
   auto listed = list_entries(servers, request.name, request.token);
   const auto* list = holder::reply_as<lock::EntryList>(listed);
   if (list == nullptr) return listed;
-  auto entry = has_own_entry(*list) ? std::nullopt : find_enclosing_entry(cluster, *list);
-  if (!entry && std::ranges::any_of(list->entries, &lock::ListedEntry::is_detached)) {
-    const auto choice = choose_entry(*list);
-    if (const auto* code = base::get_if<lock::Code>(&choice))
-      return lock::Reply(lock::refusal(*code, request.name));
-    entry = base::get<lock::ListedEntry>(choice);
+  const auto choice = choose_with_runs(cluster, *list);
+  if (const auto* entry = base::get_if<lock::ListedEntry>(&choice)) {
+    request.entry = {entry->session, entry->acquire};
+  } else if (const auto code = base::get<lock::Code>(choice); code != lock::Code::release_of_attached) {
+    return lock::Reply(lock::refusal(code, request.name));
   }
   request.refuses_nested = false;
-  if (entry) request.entry = {entry->session, entry->acquire};
   return servers.ask(lock::Operation(request));
 }
 

@@ -1,5 +1,4 @@
 // lockctl release: ends a hold.
-#include <algorithm>
 #include <cerrno>
 #include <cstring>
 #include <utility>
@@ -84,11 +83,12 @@ Attempt release_chosen(const Global& global, Hold hold, const EntryClient& serve
     const auto* list = holder::reply_as<lock::EntryList>(listed);
     if (list != nullptr) hold.token = list->token;
     if (!hold.token || !holder::has_reply(listed)) return {listed, hold.token};
-    if (list == nullptr || std::ranges::none_of(list->entries, &lock::ListedEntry::is_detached))
-      return release_unlisted(servers, name, hold.token);
+    if (list == nullptr) return release_unlisted(servers, name, hold.token);
     const auto choice = choose_entry(*list);
-    if (const auto* code = base::get_if<lock::Code>(&choice))
+    if (const auto* code = base::get_if<lock::Code>(&choice)) {
+      if (*code == lock::Code::release_of_attached) return release_unlisted(servers, name, hold.token);
       return {lock::Reply(lock::refusal(*code, name)), hold.token};
+    }
     const auto& entry = base::get<lock::ListedEntry>(choice);
     auto attempt = release_unless_interrupted(servers, name, hold.token, entry);
     if (!holder::reply_as<lock::NotHeld>(attempt.outcome) || std::exchange(missed, entry) == entry)

@@ -62,9 +62,9 @@ TEST(Nesting, AScriptReacquiresItsOwnHold) {
 // A connection that is not accepted would remain, and the next command would find it.
 TEST(Nesting, LookingForALeaseRenewerLeavesNoConnection) {
   const auto name = world::fresh_name();
-  const auto end =
-      sh("token=$($L acquire --while-pid $$ " + name + "); for i in 1 2 3 4 5 6 7 8; do $L run -w 5s " +
-         name + " -- true || exit; done; grep -c \"lockctl-keeps/[0-9]*/$$/.*/$token$\" /proc/net/unix");
+  const auto end = sh(
+      "token=$($L acquire --while-pid $$ " + name + "); for i in 1 2 3 4 5 6 7 8; do $L run -w 5s " + name +
+      " -- true || exit; done; grep -c \"lockctl-keeps/[0-9]*/$$/[0-9]*/[0-9]*/$token/\" /proc/net/unix");
   EXPECT_EQ(end.out, "1\n") << end.err;
 }
 
@@ -141,7 +141,8 @@ TEST(Nesting, ALeaseRenewerReleasesEvenIfItsScriptExitsAtOnce) {
 TEST(Nesting, AHelperThatReleasesTwiceLeavesTheCallersEntry) {
   const auto name = world::fresh_name(), token = world::acquired(name);
   // The lease renewer holds this socket until it exits.
-  const std::string find_keeper = "grep -o \"lockctl-keeps/[0-9]*/$$/.*/$LOCKD_TOKEN$\" /proc/net/unix";
+  const std::string find_keeper =
+      "grep -o \"lockctl-keeps/[0-9]*/$$/[0-9]*/[0-9]*/$LOCKD_TOKEN/.*\" /proc/net/unix";
   const auto helper =
       sh("$L acquire --while-pid $$ " + name + " >/dev/null && " + find_keeper + " && $L release " + name,
          {{"LOCKD_TOKEN", token}});

@@ -110,8 +110,8 @@ TEST_F(OwnEntry, AnInnerRunIsNearerThanTheScript) {
   for (const std::string verb : {"release", "downgrade"}) {
     SCOPED_TRACE(verb);
     create("end", "");
-    auto script =
-        start_script("rm -f $F.end.go; " + acquire_ + "$L run $N -- $L " + verb + " $N 2>$F.log; step end");
+    auto script = start_script("rm -f $F.end.go; " + acquire_ + "$L run $N -- sh -c '$L " + verb +
+                               " $N; exit' 2>$F.log; step end");
     written_pid("end");
     EXPECT_EQ(world::ctl({"run", "-n", "-s", name_, "--", "true"}).code, 124);
     expect_clean_end(script);
@@ -183,7 +183,7 @@ TEST_F(OwnEntry, ALateRequestOfAHelperLeavesTheEntryOfTheOuterScript) {
   const std::vector<std::string> ended_entries = {
       "t=$($L acquire $N); $L release $N --token $t",
       "t=$($L acquire --while-pid $$ $N); $L release $N --token $t",
-      "t=$($L acquire --max-hold 1s $N); " + await_end,
+      "t=$($L acquire -t 1m --max-hold 1s $N); " + await_end,
       "step job >$F.log 2>&1 & t=$($L acquire --while-pid $! $N); touch $F.job.go; wait; " + await_end};
   for (const auto& ended : ended_entries) {
     SCOPED_TRACE(ended);
@@ -201,7 +201,7 @@ TEST_F(OwnEntry, ALateReleaseIsRefusedWhateverElseTheHoldHas) {
   write_helper("");
   // Its argument is the number of entries that remain after the expiry.
   create("late",
-         "t=$($L acquire --max-hold 1s $N); "
+         "t=$($L acquire -t 1m --max-hold 1s $N); "
          "until $L --output json status $N | grep -Eq '\"entries\": ?'$1'[,}]'; do sleep 0.02; done; "
          "for again in 1 2; do $L release $N --token $t 2>>$F.log; echo $?; done");
   for (const char* job : {"$L run $N -- bash -c '. $F.steps; step job'", "bash $F.helper job",
@@ -240,7 +240,7 @@ TEST_F(OwnEntry, ALateReleaseIsRefusedIfTheStatusOmitsItsHolder) {
 
 TEST_F(OwnEntry, AHelperReleasesItsFirstEntryAfterItsSecondHasExpired) {
   create("helper",
-         "t=$($L acquire $N); t=$($L acquire --max-hold 1s $N); "
+         "t=$($L acquire $N); t=$($L acquire -t 1m --max-hold 1s $N); "
          "until $L --output json status $N | grep -Eq '\"entries\": ?2[,}]'; do sleep 0.02; done; "
          "for i in 1 2; do $L release $N --token $t 2>$F.log; echo $?; done");
   const auto end = start_script(acquire_ + "bash $F.helper; $L release $N --token $t").wait();
@@ -274,7 +274,7 @@ TEST_F(OwnEntry, AJobReleasesItsEntryAfterAnotherJobHasReleased) {
 }
 
 TEST_F(OwnEntry, AScriptReleasesItsEntryAfterThatOfItsHelperHasExpired) {
-  create("helper", ". $F.steps; t=$($L acquire --max-hold 1s $N); await_entries 2");
+  create("helper", ". $F.steps; t=$($L acquire -t 1m --max-hold 1s $N); await_entries 2");
   create("middle",
          ". $F.steps; t=$($L acquire --while-pid $$ $N); bash $F.helper; $L release $N --token $t || exit; "
          "while [ -n \"$(keepers)\" ]; do sleep 0.02; done");
@@ -288,8 +288,9 @@ TEST_F(OwnEntry, AScriptReleasesItsEntryAfterThatOfItsHelperHasExpired) {
 }
 
 TEST_F(OwnEntry, ALateReleaseLeavesAPlainOuterEntry) {
-  create("helper",
-         ". $F.steps; t=$($L acquire --max-hold 1s $N); await_entries 1; $L release $N 2>$F.log; echo $?");
+  create(
+      "helper",
+      ". $F.steps; t=$($L acquire -t 1m --max-hold 1s $N); await_entries 1; $L release $N 2>$F.log; echo $?");
   const auto end = start_script("export LOCKD_TOKEN=$($L acquire $N); bash $F.helper; $L release $N").wait();
   EXPECT_EQ(end.out, "1\n");
   EXPECT_EQ(end.code, 0) << end.err;
@@ -365,25 +366,6 @@ TEST_F(OwnEntry, AReleaseAsAnotherUserEndsTheRenewerOfAnInnerEntry) {
   EXPECT_EQ(end.err, "");
 }
 
-TEST_F(OwnEntry, AConsumerLeavesTheRenewedEntryOfItsProducer) {
-  create("worker", ". $F.steps; t=$($L acquire --while-pid $$ $N); echo ready; step job");
-  auto script = start_script(acquire_ +
-                             "bash $F.worker | { read ready; $L release $N --token $t; touch $F.job.go; }; "
-                             "step end");
-  written_pid("end");
-  EXPECT_TRUE(gets_entries(1));
-  expect_clean_end(script);
-}
-
-TEST_F(OwnEntry, AScriptMayReleaseATokenThatItWasGivenAfterItsJobHasEnded) {
-  const auto end = start_script("export LOCKD_TOKEN=" + world::acquired(name_) +
-                                "; step job & t=$($L acquire --while-pid $! $N); touch $F.job.go; wait; "
-                                "await_entries 1; $L release $N; exit")
-                       .wait();
-  EXPECT_EQ(end.code, 0) << end.err;
-  EXPECT_FALSE(is_held());
-}
-
 TEST_F(OwnEntry, ADowngradeUnderARunLeavesAPlainOuterEntry) {
   const auto token = world::acquired(name_);
   EXPECT_EQ(start("$L run --token " + token + " $N -- $L downgrade $N").wait().code, 0);
@@ -392,7 +374,7 @@ TEST_F(OwnEntry, ADowngradeUnderARunLeavesAPlainOuterEntry) {
 
 TEST_F(OwnEntry, ALateReleaseDoesNotConfirmABreak) {
   create("helper",
-         ". $F.steps; t=$($L acquire --max-hold 1s $N); await_entries 1; "
+         ". $F.steps; t=$($L acquire -t 1m --max-hold 1s $N); await_entries 1; "
          "$L -q break $N --token $t --reason test >$F.log; $L release $N 2>$F.log; echo $?");
   const auto end = start_script("export LOCKD_TOKEN=$($L acquire $N); bash $F.helper; exit").wait();
   EXPECT_EQ(end.out, "1\n");

@@ -5,6 +5,7 @@
 #
 #   tests/cluster/holders.sh [HOLDS [KIND...]]    HOLDS of each kind (default: 1000): acquire, warn, kill, flock, library
 #
+# Without a KIND, tests/scripts/acquire_forms.py follows.
 # lockd and lockctl must be on PATH, and the library in the directory net/library beside them.
 # Exit status: 0 no overlap, 1 an overlap or too few faults, 77 this user cannot create network namespaces.
 set -euo pipefail
@@ -32,7 +33,7 @@ script() {
     (work acquire 1)
     lockctl -q release acquire --token "$token" || true
   elif [ "$kind" = warn ]; then
-    token=$(lockctl -q acquire --while-pid $$ -t $lease -w 20s warn) || exit 0
+    token=$(lockctl -q acquire --while-pid $$ --on-lost warn -t $lease -w 20s warn) || exit 0
     (work warn $ticks "$2")
   elif [ "$kind" = flock ]; then
     # Each worker stands for a machine, and so has its own lock file.
@@ -40,7 +41,7 @@ script() {
     lockctl flock --name flock --ttl $lease -w 20 8 || exit 0
     (trap '' TERM && token=$$ && work flock $ticks)
   else
-    token=$(lockctl -q acquire --while-pid $$ --on-lost kill -t $lease -w 20s kill) || exit 0
+    token=$(lockctl -q acquire --while-pid $$ -t $lease -w 20s kill) || exit 0
     (trap '' TERM && work kill $ticks)
   fi
 }
@@ -183,12 +184,13 @@ case ${1:-} in
     campaign "${arguments[@]}" ;;
   *)
     [[ ${1:-1} =~ ^[1-9][0-9]*$ ]] || die 64 "usage: $0 [HOLDS [acquire|warn|kill|flock|library...]]"
-    require holders lockd lockctl c++ flock pgrep nsenter
+    require holders lockd lockctl c++ flock pgrep nsenter python3 dash zsh make
     require_namespaces --net ip link add hub type veth
     set_up
     kinds=${*:2} library=$(dirname "$(type -P lockctl)")/net/library
     echo "${1:-1000} ${kinds:=acquire warn kill flock library}" >"$directory/arguments"
     [[ $kinds != *library* ]] || c++ -std=c++20 -I"$root/net/library/include" "$root/tests/library/holder.cpp" \
       -o "$directory/holder" -L"$library" -llockd -Wl,-rpath,"$library"
-    timeout --foreground --signal KILL 1800 "${isolated[@]}" "$self" inside "$directory" ;;
+    timeout --foreground --signal KILL 1800 "${isolated[@]}" "$self" inside "$directory"
+    [ $# -gt 1 ] || "$root/tests/scripts/acquire_forms.py" ;;
 esac

@@ -11,7 +11,7 @@ NOBODY = 65534
 
 
 @contextlib.contextmanager
-def local_cluster():
+def local_cluster(*flags):
     """Changes to the directory, with copies of the programs on PATH. Root becomes an ordinary user."""
     with tempfile.TemporaryDirectory(prefix="scripts.", ignore_cleanup_errors=True) as directory:
         os.mkdir(f"{directory}/bin")
@@ -28,7 +28,7 @@ def local_cluster():
         os.chdir(directory)
         os.environ.clear()
         os.environ.update(PATH=f"{directory}/bin:/usr/bin:/bin", HOME=directory, LOCKCTL_CONFIG="none")
-        up = ["lockctl", "-q", "dev", "up", "--servers", "1", "--dir", directory]
+        up = ["lockctl", "-q", "dev", "up", "--servers", "1", "--dir", directory, *flags]
         os.environ["LOCKD_ENDPOINTS"] = subprocess.check_output(up, text=True).strip()
         try:
             yield os.path.realpath(directory)

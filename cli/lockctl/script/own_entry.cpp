@@ -18,7 +18,7 @@ namespace {
 
 using Shells = std::vector<cli::Process>;
 
-constexpr std::size_t kCaller = 1;  // the position of the calling shell in own_shells()
+constexpr std::size_t kCallingShell = 1;  // the position of the calling shell in own_shells()
 constexpr std::size_t kFar = std::numeric_limits<std::size_t>::max();
 
 // A shell may have replaced itself with its last command.
@@ -93,7 +93,7 @@ class HoldSearch {
 
   // Has no effect after a failure, or once a hold of the calling shell itself is found.
   void try_hold(lock::Token token) {
-    if (nearest_ <= kCaller || std::ranges::count(tried_, token) > 0) return;
+    if (nearest_ <= kCallingShell || std::ranges::count(tried_, token) > 0) return;
     tried_.push_back(token);
     auto outcome = list_entries(servers_, name_, token);
     if (holder::reply_as<lock::NotHeld>(outcome)) return;

@@ -123,7 +123,6 @@ TEST_F(SurvivingScript, DoesNotReacquireTheOriginalOfALockThatItHoldsInARestored
             "124\n");
 }
 
-// The next renewal is not due for hours, so the release is what makes the renewer find the loss.
 TEST_F(SurvivingScript, IsToldOfALossAfterItsReleaseInARestoredCopy) {
   std::optional<lockd_test::Program> copy;
   EXPECT_EQ(run_around(

@@ -121,7 +121,7 @@ TEST_F(OwnEntry, AnInnerRunIsNearerThanTheScript) {
 TEST_F(OwnEntry, AScriptThatDowngradesLeavesItsJobExclusive) {
   write_helper("--while-pid $$");
   const auto end =
-      start_script(acquire_ + "bash $F.helper job >$F.log 2>&1 & await job; $L downgrade $N --token $t")
+      start_script(acquire_ + "bash $F.helper job >$F.log 2>&1 & await job; $L downgrade $N && $L release $N")
           .wait();
   ASSERT_EQ(end.code, 0) << end.err;
   ASSERT_TRUE(gets_entries(1));

@@ -10,7 +10,6 @@
 #include "core/store/outdated.hpp"
 #include "net/log/end_on_bug.hpp"
 #include "net/os/random.hpp"
-#include "net/os/timer.hpp"
 #include "net/process/listeners.hpp"
 #include "net/process/server_process.hpp"
 #include "net/server/reload_signal.hpp"
@@ -49,16 +48,12 @@ startup::Settings list_settings(const ServeOptions& options, const std::string& 
 // A lower limit of clients is logged. The usual limit of open files allows more.
 constexpr std::size_t kFewClients = 10'000;
 
-// This lets the client that requested the removal get its reply, and the peers get the last messages. A
-// leader also finds out in this time that an outdated server has lost entries.
-constexpr base::Duration kLinger = std::chrono::milliseconds(500);
-
-// Controls the time from the first signal, or from the removal, to the exit.
+// Controls the time from the first signal, or from the server's departure, to the exit.
 class Shutdown {
  public:
   Shutdown(boost::asio::io_context& io, const Log& log, End& end, ServiceManager& service_manager,
            StopSignal& signal)
-      : io_(io), log_(log), end_(end), service_manager_(service_manager), signal_(signal), linger_(io) {}
+      : io_(io), log_(log), end_(end), service_manager_(service_manager), signal_(signal) {}
 
   // `services` may be null.
   void watch(ServerProcess& server, Services* services) {
@@ -70,21 +65,13 @@ class Shutdown {
     end_ = failure;
     io_.stop();
   }
-  // The server calls this, and keeps running for a moment.
-  void removed() {
-    linger_.start(kLinger, [this] {
-      end_ = Removed{};
-      stop();
-    });
-  }
-  // The server calls this, and keeps running for a moment unless its store cannot be marked.
-  void outdated(const std::string& data, const store::Identity& identity) {
+  void mark_outdated(const std::string& data, const store::Identity& identity) {
     store::OsFiles files;
-    if (const auto failure = store::mark_outdated(files, data, identity)) return failed(*failure);
-    linger_.start(kLinger, [this] {
-      end_ = Outdated{};
-      stop();
-    });
+    if (const auto failure = store::mark_outdated(files, data, identity)) failed(*failure);
+  }
+  void depart(host::Departure::Reason reason) {
+    end_ = reason == host::Departure::Reason::removed ? End(Removed{}) : End(Outdated{});
+    stop();
   }
 
  private:
@@ -111,7 +98,6 @@ class Shutdown {
   End& end_;
   ServiceManager& service_manager_;
   StopSignal& signal_;
-  Timer linger_;
   ServerProcess* server_ = nullptr;
   Services* services_ = nullptr;
   bool signalled_ = false;
@@ -181,8 +167,8 @@ End run_server(const Log& log, std::unique_ptr<store::Store> store, const ServeO
                           .cluster_name = options.cluster_name,
                           .list = list_settings(options, reached_at)},
                          {.failed = [&](const store::Failure& failure) { shutdown.failed(failure); },
-                          .removed = [&] { shutdown.removed(); },
-                          .outdated = [&] { shutdown.outdated(options.data, identity); }});
+                          .departed = [&](host::Departure::Reason reason) { shutdown.depart(reason); },
+                          .outdated = [&] { shutdown.mark_outdated(options.data, identity); }});
     for (auto& [group, recovered] : groups) server.add(group, std::move(recovered));
     for (auto& acceptor : base::get<Listeners>(opened).acceptors) server.accept_at(std::move(acceptor));
     std::shared_ptr<Services> services;

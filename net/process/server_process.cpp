@@ -92,6 +92,7 @@ ServerProcess::ServerProcess(boost::asio::io_context& io, const Log& log, std::u
                 handlers_.failed(failure);
               },
       });
+  departure_.emplace(transport_.loop(), std::move(handlers_.departed));
   if (config.loops > 1) loops_ = std::make_unique<Loops>(io, config.loops - 1, config.work_min);
   host_ = std::make_unique<host::Host>(host_config, std::move(recovered),
                                        host::Ports{.clock = clock_,
@@ -161,6 +162,7 @@ void ServerProcess::retire(std::function<void()> ready) {
 void ServerProcess::stop() {
   if (std::exchange(stopped_, true)) return;
   shutdown_.reset();
+  departure_.reset();
   list_watch_.reset();
   server_.reset();
   peers_.reset();
@@ -169,12 +171,9 @@ void ServerProcess::stop() {
 }
 
 void ServerProcess::noted(host::GroupId group, const node::Note& note) {
-  if (group && base::holds_alternative<node::Removed>(note)) return;
-  if (base::holds_alternative<node::Removed>(note)) {
-    // The host is running now, so the handler must not stop the server at once.
-    if (const auto removed = std::exchange(handlers_.removed, {})) removed();
-    return;
-  }
+  if (departure_) departure_->noted(group, note);
+  // The owner of this object logs the removal when the server has stopped.
+  if (base::holds_alternative<node::Removed>(note)) return;
   if (base::holds_alternative<lock::Event>(note) || base::holds_alternative<node::WaiterDisconnected>(note)) {
     // A busy server has thousands of events a second, so a line is formatted only if it is logged.
     if (log_.detailed()) log_.detail(to_line(group, note), log_fields(group, note));

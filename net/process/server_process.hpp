@@ -8,6 +8,7 @@
 #include <optional>
 #include <set>
 
+#include "core/host/departure.hpp"
 #include "core/host/shutdown.hpp"
 #include "core/startup/list_watch.hpp"
 #include "core/store/store.hpp"
@@ -45,9 +46,9 @@ class ServerProcess final : private host::Observer {
   struct Handlers {
     // The disk refused, and nothing is written or answered any more.
     std::function<void(const store::Failure&)> failed;
-    // This server is no member any more, and that is committed. It answers on until it is stopped.
-    std::function<void()> removed;
-    // See node::Outdated. The server no longer votes, and replies until it is stopped.
+    // The server must be stopped now. It replies until then.
+    host::Departure::Done departed;
+    // See node::Outdated. The server no longer votes, and departs a moment later.
     std::function<void()> outdated = {};
   };
 
@@ -116,6 +117,7 @@ class ServerProcess final : private host::Observer {
   // The leader, and whether this server is catching up.
   std::pair<std::optional<host::NodeId>, bool> published_health_;
   std::optional<host::Shutdown> shutdown_;
+  std::optional<host::Departure> departure_;
   base::Lifeline lifeline_;
   ServerAccess access_ = make_access();
 };

@@ -66,6 +66,7 @@ std::optional<store::Failure> Server::start() {
   free_bytes_ = std::numeric_limits<std::uint64_t>::max();
   auto recovered = disk_->recover(epoch_, config_.newest_level);
   if (auto* failure = base::get_if<store::Failure>(&recovered)) return std::move(*failure);
+  departure_.emplace(loop_, [this](host::Departure::Reason reason) { departure_reason_ = reason; });
   config_.process = std::uint64_t{epoch_} << 16 | place_;
   auto config = config_;
   config.raft.seed += epoch_;
@@ -118,6 +119,8 @@ void Server::end(Disk::End how) {
   transport_->on_exit();
   shutdown_.reset();
   shutdown_result_.reset();
+  departure_.reset();
+  departure_reason_.reset();
   list_watch_.reset();
   peers_.reset();
   transport_.reset();
@@ -309,6 +312,11 @@ void Server::arm() {
 void Server::send(host::NodeId to, std::string frame) {
   observer_.sent(place_, to, frame);
   peers_->send(to, std::move(frame));
+}
+
+void Server::noted(host::GroupId group, const node::Note& note) {
+  departure_->noted(group, note);
+  observer_.noted(place_, group, note);
 }
 
 void Server::members(const raft::Configuration& configuration) {

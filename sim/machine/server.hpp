@@ -11,6 +11,7 @@
 #include <utility>
 #include <vector>
 
+#include "core/host/departure.hpp"
 #include "core/host/shutdown.hpp"
 #include "core/peers/peers.hpp"
 #include "core/startup/list_watch.hpp"
@@ -96,6 +97,8 @@ class Server : host::Wakeups, host::Peers, host::Clients, host::Observer, host::
   void shut_down();
   // Is set once the shutdown has finished. The caller must then end the server.
   const std::optional<host::Shutdown::Result>& shutdown_result() const { return shutdown_result_; }
+  // Is set once the server has decided to end by itself. The caller must then end it.
+  std::optional<host::Departure::Reason> departure_reason() const { return departure_reason_; }
 
   // Returns whether this server would send to the other's current address. After a move it does so only once
   // the configuration has changed or the other has connected.
@@ -121,7 +124,7 @@ class Server : host::Wakeups, host::Peers, host::Clients, host::Observer, host::
   void members(const raft::Configuration& configuration) override;
   void send(host::ConnectionId to, std::string frame) override;
   void close(host::ConnectionId connection, const std::string& why) override;
-  void noted(host::GroupId group, const node::Note& note) override { observer_.noted(place_, group, note); }
+  void noted(host::GroupId group, const node::Note& note) override;
   void stepped(host::GroupId group) override { stepped_.push_back(group); }
   void erased(host::GroupId group, host::NodeId replica) override {
     observer_.erased(place_, group, replica);
@@ -181,6 +184,8 @@ class Server : host::Wakeups, host::Peers, host::Clients, host::Observer, host::
   std::optional<startup::ListWatch> list_watch_;
   std::optional<host::Shutdown> shutdown_;
   std::optional<host::Shutdown::Result> shutdown_result_;
+  std::optional<host::Departure> departure_;
+  std::optional<host::Departure::Reason> departure_reason_;
 };
 
 }  // namespace sim

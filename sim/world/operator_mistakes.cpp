@@ -16,8 +16,8 @@ namespace {
 constexpr Duration kSuspendsWithin = std::chrono::seconds(5);
 // A server resumes its grants when its clone has been silent for ten seconds, and it polls in between.
 constexpr Duration kResumesWithin = std::chrono::seconds(12);
-// lockd keeps an outdated server running for this long.
-constexpr Duration kOutdatedLinger = std::chrono::milliseconds(500);
+// A server notices in this time that a leader has contradicted it.
+constexpr Duration kNoticesWithin = std::chrono::seconds(1);
 
 raft::Index last_index_of(const raft::Recovered& log) {
   return log.entries.empty() ? log.snapshot.at.index : log.entries.back().at.index;
@@ -188,10 +188,10 @@ void OperatorMistakes::check_old_copy() {
   const auto now = run_.queue.now();
   const auto& copy = *old_copy_;
   if (copy.contradicted && deployment_.pauses.is_paused(copy.place)) return end_old_copy();
-  if (copy.noticed) {
-    if (now - *copy.noticed >= kOutdatedLinger) end_old_copy();
+  if (copy.has_noticed) {
+    if (!deployment_.strays.is_up(copy.place)) end_old_copy();
   } else if (copy.contradicted) {
-    if (now - *copy.contradicted >= 2 * kOutdatedLinger)
+    if (now - *copy.contradicted >= kNoticesWithin)
       fail("old_copy_stays: " + server_name(copy.place) + " keeps its id, although it has lost entries");
   } else if (deployment_.servers.leader() != copy.leader ||
              deployment_.servers.at(copy.leader).node().raft().term() != copy.term ||
@@ -203,7 +203,7 @@ void OperatorMistakes::check_old_copy() {
 void OperatorMistakes::end_old_copy() {
   const auto copy = *std::exchange(old_copy_, std::nullopt);
   deployment_.strays.remove(copy.place);
-  if (copy.noticed) {
+  if (copy.has_noticed) {
     run_.count("old_copies_replaced");
     deployment_.safe_start.set_aside(copy.place, copy.cluster);
   }
@@ -213,7 +213,7 @@ void OperatorMistakes::end_old_copy() {
 void OperatorMistakes::noted(Place server, host::GroupId, const node::Note& note) {
   if (!base::holds_alternative<node::Outdated>(note)) return;
   if (test_copy_ && test_copy_->place == server) test_copy_->has_noticed = true;
-  if (old_copy_ && old_copy_->place == server) old_copy_->noticed = run_.queue.now();
+  if (old_copy_ && old_copy_->place == server) old_copy_->has_noticed = true;
 }
 
 // A message that leaves at the instant of the heartbeat may be the reply to an earlier one.

@@ -46,7 +46,7 @@ class OperatorMistakes : ServerObserver {
     Time started;
     // A heartbeat has shown that the copy lacks acknowledged entries, and the server has noticed that.
     std::optional<Time> contradicted = {};
-    std::optional<Time> noticed = {};
+    bool has_noticed = false;
   };
 
   bool start_clone(Place original);

@@ -171,7 +171,24 @@ bool SimulatedCluster::deliver(Event& event) {
              result->message);
     stop(server.place(), Disk::End::stopped);
   }
+  if (server.departure_reason() == host::Departure::Reason::removed) on_removed(server);
   return false;
+}
+
+// lockd never starts on this store again, so the operator deletes it.
+void SimulatedCluster::on_removed(Server& server) {
+  const auto name = server_name(server.place());
+  if (deployment_.membership.is_member(server.id()))
+    return run_.status.fail({"raft_invariants", "wrongly_removed: " + name + " exits, but is a member"});
+  run_.log(name + " has learned of its removal and exits");
+  erase_former_member(server, Disk::End::stopped);
+}
+
+void SimulatedCluster::erase_former_member(Server& server, Disk::End how) {
+  run_.count("servers_retired");
+  stop(server.place(), how);
+  deployment_.membership.forget_unreadable(server.id());
+  server.decommission();
 }
 
 bool SimulatedCluster::finish_sync(Server& server) {
@@ -249,10 +266,7 @@ void SimulatedCluster::retire(const Event& event) {
   if (id.value % 2 == 0 && !membership.recovered_at() && membership.may_learn_that_it_left(server))
     return run_.queue.push(run_.queue.now() + std::chrono::seconds(1), event);
   run_.log(server_name(place) + " is no longer a member and stops");
-  run_.count("servers_retired");
-  stop(place, Disk::End::power_lost);
-  membership.forget_unreadable(id);
-  server.decommission();
+  erase_former_member(server, Disk::End::power_lost);
 }
 
 bool SimulatedCluster::install(Place place, const InstalledProgram& program) {

@@ -58,6 +58,8 @@ class SimulatedCluster {
   void begin_checks_at(const raft::SnapshotMeta& first);
   raft::Write start_late(const raft::Configuration& configuration);
   void create_store(Place place, const startup::Placement& placement);
+  void on_removed(Server& server);
+  void erase_former_member(Server& server, Disk::End how);
   bool all_have_stores() const;
   bool may_wipe(Place place) const;
   bool may_corrupt(Place place) const;

@@ -104,7 +104,7 @@ void Cluster::start(std::size_t server) {
                                    .work_min = 0},
         net::ServerProcess::Handlers{
             .failed = [](const store::Failure& failure) { ADD_FAILURE() << failure.message; },
-            .removed = [&log = *log] { log.event("removed"); }});
+            .departed = [&log = *log](host::Departure::Reason) { log.event("removed"); }});
     servers_[server]->accept_at(std::move(acceptor).value());
   });
 }

@@ -71,7 +71,8 @@ void Strays::deliver(const Event& event) {
   if (event.kind == EventKind::peer_frame) return server.on_peer_frame(event);
   if (event.kind == EventKind::reset) return server.on_reset(event.id);
   if (event.kind == EventKind::server_run) return server.on_run();
-  if (event.kind == EventKind::server_wake) return (void)server.on_wake(event);
+  if (event.kind == EventKind::server_wake) (void)server.on_wake(event);
+  if (server.departure_reason()) return stop(event.actor);
   if (event.kind == EventKind::disk_done) CHECK(!server.on_disk_done());
 }
 

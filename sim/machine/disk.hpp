@@ -75,6 +75,9 @@ class Disk : public host::Disk {
   // By how much what is kept can grow; without a bound the most that there is.
   virtual std::uint64_t room() = 0;
 
+  // Describes a file that is far larger than what the store has had to keep, if there is one.
+  virtual std::optional<std::string> oversized_file() const { return std::nullopt; }
+
   // What would survive a crash for certain.
   const raft::Recovered& kept(base::GroupId group = {}) const { return kept_.of(group); }
   Recovered all_kept() const { return kept_.all(); }

@@ -105,6 +105,12 @@ std::uint64_t PersistedState::bytes() const {
   return bytes;
 }
 
+std::uint64_t PersistedState::chunks() const {
+  std::uint64_t chunks = 0;
+  for (const auto& [group, log] : logs_) chunks += log.chunks();
+  return chunks;
+}
+
 void PersistedState::drop_staged() {
   for (auto& [group, log] : logs_) log.drop_staged();
 }

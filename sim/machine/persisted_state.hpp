@@ -21,6 +21,7 @@ class PersistedLog {
   base::Level level() const { return raft::level_of(all_.snapshot, all_.entries); }
   // Returns the size of the entries and snapshot chunks.
   std::uint64_t bytes() const { return bytes_; }
+  std::uint64_t chunks() const { return all_.pieces.size() + staged_.size(); }
   // Drops the chunks of an incomplete snapshot.
   void drop_staged();
 
@@ -50,6 +51,7 @@ class PersistedState {
   // Returns the level of the first group, which is the level of the store.
   base::Level level() const { return logs_.at(base::GroupId(0)).level(); }
   std::uint64_t bytes() const;
+  std::uint64_t chunks() const;
   void drop_staged();
 
  private:

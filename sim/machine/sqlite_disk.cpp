@@ -55,6 +55,17 @@ bool lacks_promise(const Recovered& found, const Recovered& expected) {
   });
 }
 
+// Returns the size of all rows if the writes deleted none.
+std::uint64_t bytes_with(const PersistedState& kept, const std::vector<raft::Write>& writes) {
+  constexpr std::uint64_t kChunkOverhead = 32;
+  auto bytes = kept.bytes() + kChunkOverhead * kept.chunks();
+  for (const auto& write : writes) {
+    for (const auto& part : write.parts) bytes += kChunkOverhead + part.bytes.size();
+    for (const auto& entry : write.entries) bytes += bytes_of(entry);
+  }
+  return bytes;
+}
+
 // A data directory of a version before 0.5.0 lacks this file, so the next start has to create it.
 void remove_empty_wal(Files& files) {
   const auto path = store::wal_path(kFolder);
@@ -90,12 +101,12 @@ store::Options SqliteDisk::options() const {
 
 // The sync under way is carried out only now, so that the end can fall between any two of its calls.
 void SqliteDisk::end(End how) {
-  if (how == End::stopped && store_ && !syncing_.empty()) (void)store_->write(syncing_);
+  if (how == End::stopped && store_ && !syncing_.empty()) (void)commit(syncing_);
   if (how == End::power_lost || how == End::killed) {
     if (store_ && !syncing_.empty() && files_->is_on()) {
       const auto bound = made_.draws.below(2) == 0 ? kFewCalls : kManyCalls;
       files_->end_process_at(1 + made_.draws.below(bound));
-      if (!store_->write(syncing_)) (void)store_->checkpoint();
+      if (!commit(syncing_)) (void)store_->checkpoint();
     }
     files_->end_process();
   }
@@ -137,6 +148,7 @@ void SqliteDisk::clear() {
   maybe_.clear();
   kept_ = PersistedState();
   files_->clear();
+  peak_bytes_ = 0;
   is_cut_ = false;
 }
 
@@ -163,7 +175,25 @@ void SqliteDisk::remove_mark() {
 }
 
 std::optional<store::Failure> SqliteDisk::commit(const std::vector<raft::Write>& writes) {
+  peak_bytes_ = std::max(peak_bytes_, bytes_with(kept_, writes));
   return store_->write(writes);
+}
+
+// A small database does not shrink, and it deletes old rows only while it adds new ones. The write-ahead log
+// is checkpointed at four times its usual length at the latest, and one transaction may change every page.
+std::optional<std::string> SqliteDisk::oversized_file() const {
+  constexpr std::uint64_t kEmptyBytes = 16 << 10, kFrameBytes = 1024 + 24;
+  const auto database_max = kEmptyBytes + 3 * peak_bytes_;
+  const auto wal_max = 4 * kFrameBytes * kCheckpointPages + 2 * database_max;
+  for (const auto& [path, limit] : {std::pair(store::database_path(kFolder), database_max),
+                                    std::pair(store::wal_path(kFolder), wal_max)}) {
+    const auto found = files_->status(path);
+    const auto* status = base::get_if<store::Files::Status>(&found);
+    if (status == nullptr || status->size <= limit) continue;
+    return path + " has " + std::to_string(status->size) +
+           " bytes, but the logs and snapshots never had more than " + std::to_string(peak_bytes_);
+  }
+  return std::nullopt;
 }
 
 std::optional<store::Failure> SqliteDisk::checkpoint() {

@@ -25,6 +25,7 @@ class SqliteDisk final : public Disk {
   bool is_rotten() const override { return is_cut_ || files_->is_rotten(); }
   bool cut_log() override;
   std::uint64_t room() override { return store_->room(); }
+  std::optional<std::string> oversized_file() const override;
 
  private:
   std::optional<store::Failure> commit(const std::vector<raft::Write>& writes) override;
@@ -34,6 +35,7 @@ class SqliteDisk final : public Disk {
   void judge(const Recovered& found);
 
   bool is_cut_ = false;
+  std::uint64_t peak_bytes_ = 0;  // the most that the store has had to keep at one time
   std::shared_ptr<Files> files_;
   Vfs vfs_;
   std::unique_ptr<store::Store> store_;  // while the server runs; closed before vfs_ goes

@@ -199,6 +199,8 @@ bool SimulatedCluster::finish_sync(Server& server) {
     return false;
   }
   checks_.check_snapshot(server);
+  if (const auto file = server.disk().oversized_file())
+    run_.status.fail({"core_check", "store_too_large: " + server_name(server.place()) + ": " + *file});
   return random.chance(0, FaultSite::crash_after);
 }
 

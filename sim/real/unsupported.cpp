@@ -77,7 +77,8 @@ void look_at_step(const sim::Step& step, const std::string& path, bool skewed, L
     list.never(path, "only the simulator supports restoring a backup");
   const auto* when = base::get_if<sim::When>(&step.trigger);
   for (const char* unseen : {"vote_granted", "append_rejected", "piece_sent", "heir_called",
-                             "config_appended", "page_rotten", "founded"}) {
+                             "config_appended", "page_rotten", "founded", "transfer_started",
+                             "join_started"}) {
     if (when && when->event == unseen) list.never(path, "lockd does not log this event");
   }
   if (!when || when->event != "status_persisted") return;

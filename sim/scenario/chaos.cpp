@@ -45,11 +45,11 @@ class Inventor {
   void add_fault(ordered_json step, const std::string& target, std::int64_t duration) {
     const bool is_client = target.find("client") != std::string::npos;
     const std::string action =
-        one_of({"crash", "crash", "partition", "partition", "pause", "suspend", "other"});
-    step["do"] = action != "other" ? action : is_client || is_one_in(2) ? "reset_connections" : "disk";
+        one_of({"crash", "crash", "partition", "partition", "pause", "suspend", "reset_connections", "disk"});
+    step["do"] = action == "disk" && is_client ? "reset_connections" : action;
     step["select"] = target;
     if (step["do"] != "reset_connections") step["for"] = text_of(duration);
-    if (step["do"] == "disk") step["how"] = "slow";
+    if (step["do"] == "disk") step["how"] = one_of({"slow", "full"});
     if (action == "crash") step["what"] = one_of({"machine", "process"});
     if (action == "partition") {
       step["shape"] = is_client ? "isolate" : one_of({"isolate", "isolate", "split", "oneway"});
@@ -72,14 +72,17 @@ class Inventor {
   }
 
   void add_aimed_fault() {
-    const std::string event = one_of({"heir_called", "member_added", "piece_sent", "snapshot_installed",
-                                      "leader_elected", "lock_granted", "lock_granted"});
-    const bool is_transfer = event == "heir_called", is_join = event == "member_added";
+    const std::string event =
+        one_of({"transfer_started", "heir_called", "join_started", "member_added", "piece_sent",
+                "snapshot_installed", "leader_elected", "lock_granted", "lock_granted"});
+    const bool is_transfer = event == "transfer_started" || event == "heir_called";
+    const bool is_join = event == "join_started" || event == "member_added";
     if ((is_transfer && !scope_.has_operator) || (is_join && !scope_.may_join)) return add_timed_fault();
     if (is_transfer) steps_.push_back({{"at", text_of(draw_time())}, {"do", "transfer"}});
     if (is_join) steps_.push_back({{"at", text_of(draw_time())}, {"do", "reconfigure"}, {"change", "add"}});
     const char* target = is_transfer || event == "piece_sent"
                              ? one_of({"event.peer", "event.peer", "event.node"})
+                         : event == "join_started" ? one_of({"event.node", "event.node", "one"})
                          : event == "lock_granted" ? one_of({"event.client", "event.node", "leader"})
                                                    : "event.node";
     const auto nth = event == "lock_granted"  ? random_.between(1, 20)

@@ -7,6 +7,7 @@
 
 #include "core/base/duration.hpp"
 #include "sim/scenario/chaos.hpp"
+#include "sim/scenario/invented_commands.hpp"
 
 namespace sim {
 
@@ -289,8 +290,33 @@ std::vector<std::string> remove_faults(SwitchedText& text) {
   return kept;
 }
 
+// A lease is safe only if no clock is off by more than 500 ppm.
+bool has_safe_leases(const Scenario& scenario) {
+  const auto is_exact = [](const Distribution& ppm) { return ppm.least() >= -500 && ppm.greatest() <= 500; };
+  return scenario.own_clocks.empty() && is_exact(scenario.drift_ppm) && is_exact(scenario.client_drift_ppm);
+}
+
+// The lines have no account. In a long run they would cost more than the scenario's own clients.
+void add_command_lines(SwitchedText& text) {
+  const auto& scenario = text.original;
+  const auto has_account = [](const ordered_json& entry) { return entry.contains("account"); };
+  const auto last = scenario.clients + static_cast<std::uint32_t>(text.random.between(2, 3));
+  if (std::ranges::any_of(text.doc["workload"], has_account) || scenario.starts_at_first_level() ||
+      scenario.timeline_ends() > std::chrono::minutes(2) || last > kClientsMax || !has_safe_leases(scenario))
+    return;
+  // A command line without `clients` would get one new client, although it had all of them.
+  if (scenario.workload.size() == 1 && scenario.workload.front().clients.empty())
+    text.doc["workload"].front()["clients"] = "all";
+  for (auto client = scenario.clients + 1; client <= last; ++client)
+    text.doc["workload"].emplace_back(invent_command(text.random))["clients"] = ordered_json::array({client});
+  text.doc["cluster"]["clients"] = last;
+}
+
 void add_chaos(SwitchedText& text) {
   const auto& scenario = text.original;
+  // With one seed, each scenario gets other faults.
+  text.random = base::Random(text.random.next(), scenario.name);
+  if (text.random.below(2) == 0) add_command_lines(text);
   const auto orders = remove_faults(text);
   ChaosScope scope;
   scope.length =

@@ -15,9 +15,10 @@ const std::vector<std::string> kEvents = {
     "stale_token_refused", "status_persisted", "stepped_down",  "joint",          "member_added",
     "member_removed",      "promoted",         "removed",       "snapshot_saved", "snapshot_installed",
     "vote_granted",        "append_rejected",  "piece_sent",    "heir_called",    "config_appended",
-    "page_rotten",         "founded",          "old_copy_found"};
-// Of them, messages: they are for somebody.
-const std::vector<std::string> kMessages = {"vote_granted", "append_rejected", "piece_sent", "heir_called"};
+    "page_rotten",         "founded",          "old_copy_found", "transfer_started", "join_started"};
+// These concern a second server.
+const std::vector<std::string> kEventsWithPeer = {"vote_granted", "append_rejected",  "piece_sent",
+                                                  "heir_called",  "transfer_started"};
 const std::vector<std::string> kSelectors = {
     "leader",       "old_leader", "followers",  "minority",    "majority",   "one",
     "all",          "any",        "learner",    "holder:LOCK", "event.node", "event.peer",
@@ -390,10 +391,9 @@ bool is_about_servers(const Action& action) {
          base::holds_alternative<DiskAction>(action) || base::holds_alternative<Mistake>(action);
 }
 
-// A message that leaves a server.
-bool is_a_message(const Trigger& trigger) {
+bool has_peer(const Trigger& trigger) {
   const auto* when = base::get_if<When>(&trigger);
-  return when && std::ranges::find(kMessages, when->event) != kMessages.end();
+  return when && std::ranges::find(kEventsWithPeer, when->event) != kEventsWithPeer.end();
 }
 
 bool may_be_client(const Selection& selection, Place machines) {
@@ -457,9 +457,9 @@ Step read_step(const Field& field, const Scenario& scenario) {
   check_event(field, step);
   if (is_about_servers(step.action) && may_be_client(step.select, scenario.machines()))
     field.find("select")->fail("this action applies only to servers; select servers");
-  if (step.select.selector == Selector::event_peer && !is_a_message(step.trigger))
+  if (step.select.selector == Selector::event_peer && !has_peer(step.trigger))
     field.find("select")->fail("this selector requires a 'when' trigger on a message, such as " +
-                               kMessages.front() + ", because only a message has a recipient");
+                               kEventsWithPeer.front() + ", or on the start of a transfer");
   read_duration(field, step);
   if (is_swizzle(step.action) && !step.duration_ns)
     field.fail(

@@ -112,6 +112,7 @@ ServerMonitor::ServerMonitor(RunContext& run, Deployment& deployment, SafetyChec
 void ServerMonitor::after_step(Server& server) {
   auto& status = run_.status;
   narrate(server);
+  publish_transfer(server);
   states_.look(server);
   checks_.raft.check_invariants(server);
   if (!status.failed()) commits_.follow(server);
@@ -135,6 +136,13 @@ void ServerMonitor::narrate(const Server& server) {
   if (!run_.trace.on() || !server.is_up()) return;
   for (const auto& line : narrator_.changes(server.place(), server.epoch(), server.node().raft()))
     run_.log(server_name(server.place()) + "  " + line);
+}
+
+void ServerMonitor::publish_transfer(const Server& server) {
+  const auto place = server.place();
+  const auto target = server.is_up() ? server.node().raft().transfer_target() : std::nullopt;
+  if (std::exchange(transfer_targets_[place], target) == target || !target) return;
+  run_.publish(place, {"transfer_started", place, {}, "", "", "", deployment_.servers.place_of(*target)});
 }
 
 void ServerMonitor::publish_role(const Server& server, const char* event) {
@@ -376,6 +384,10 @@ void ServerMonitor::on_reconfigured(const Server& server, const raft::Configurat
   if (!server.node().raft().is_leader()) return;
   run_.publish(place, "config_appended", place);
   if (check::is_joint(configuration)) run_.publish(place, "joint", place);
+  const auto is_new = [&](const raft::Member& member) {
+    return !deployment_.membership.is_member(member.id);
+  };
+  if (std::ranges::any_of(configuration.members, is_new)) run_.publish(place, "join_started", place);
 }
 
 }  // namespace sim

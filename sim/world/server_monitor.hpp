@@ -33,6 +33,7 @@ class ServerMonitor : public ServerObserver {
 
  private:
   void narrate(const Server& server);
+  void publish_transfer(const Server& server);
   void publish_role(const Server& server, const char* event);
   void noted(Place server, host::GroupId group, const node::Note& note) override;
   void erased(Place server, host::GroupId group, host::NodeId replica) override;
@@ -62,6 +63,7 @@ class ServerMonitor : public ServerObserver {
   std::set<std::tuple<std::size_t, std::uint64_t, std::uint64_t, std::string>> seen_events_;
   std::optional<Place> leader_;
   std::optional<Place> old_leader_;
+  std::map<Place, std::optional<host::NodeId>> transfer_targets_;  // after the last step of each server
 };
 
 }  // namespace sim

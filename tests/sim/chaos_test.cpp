@@ -40,9 +40,46 @@ TEST(Chaos, InventsShortLongPermanentAndAimedFaults) {
   const auto scenario = standing("invented-faults");
   std::string all;
   for (std::uint64_t seed = 1; seed <= 100; ++seed) all += switched_text(scenario, seed);
-  for (const char* pattern : {R"("for": "[0-9]ms")", R"("for": "[0-9]{5}ms")", R"("heal": "never")",
-                              "heir_called", "member_added", "piece_sent", "reorder"})
+  for (const char* pattern :
+       {R"("for": "[0-9]ms")", R"("for": "[0-9]{5}ms")", R"("heal": "never")", "heir_called", "member_added",
+        "piece_sent", "reorder", "transfer_started", "join_started", R"("how": "full")", "lockctl run",
+        "lockctl flock", "lockctl once", "lockctl acquire"})
     EXPECT_TRUE(testing::Value(all, testing::ContainsRegex(pattern))) << pattern;
+}
+
+TEST(Chaos, GivesEachScenarioOtherFaultsForOneSeed) {
+  auto scenario = parse_scenario(one_command(kCutOffClient), "x.json").value();
+  scenario.with_option = {"chaos"};
+  const auto text = switched_text(scenario, 1);
+  // The text keeps the old name, so only what is invented can differ.
+  scenario.name = "y";
+  EXPECT_NE(switched_text(scenario, 1), text);
+}
+
+std::string trace_of(const std::string& text) {
+  std::ostringstream trace;
+  RunOptions options;
+  options.trace = &trace;
+  const auto run = run_seed(parse_scenario(text, "x.json").value(), 1, options);
+  EXPECT_FALSE(run.violation) << run.violation->what;
+  return trace.str();
+}
+
+TEST(Chaos, CanAimAtTheStartOfATransferOrAJoin) {
+  const auto trace = trace_of(R"({"raftsim": 1, "name": "x", "cluster": {"servers": 3, "joiners": 1},
+    "workload": [{"program": "locks"}], "checks": ["raft_invariants"],
+    "timeline": [{"at": "1s", "do": "transfer"}, {"at": "4s", "do": "reconfigure", "change": "add"},
+      {"when": {"event": "transfer_started"}, "do": "crash", "select": "event.peer", "for": "1s"},
+      {"at": "8s", "do": "heal"}]})");
+  EXPECT_THAT(trace, testing::ContainsRegex("transfer_started.*crash.*join_started.*member_added"));
+}
+
+TEST(RemovedServer, ExitsByItself) {
+  EXPECT_THAT(trace_of(R"({"raftsim": 1, "name": "x", "cluster": {"servers": 5},
+    "workload": [{"program": "locks"}], "checks": ["raft_invariants"],
+    "timeline": [{"every": "1s", "do": "reconfigure", "change": "remove", "least": 2},
+      {"at": "8s", "do": "heal"}]})"),
+              testing::HasSubstr("has learned of its removal and exits"));
 }
 
 TEST(Chaos, LeavesTimeForASnapshotOnASlowLink) {

@@ -1,0 +1,85 @@
+#include "sim/scenario/invented_commands.hpp"
+
+#include <initializer_list>
+#include <nlohmann/json.hpp>
+#include <string>
+#include <utility>
+
+namespace sim {
+namespace {
+
+// Each statement draws at most once, because compilers evaluate the operands of `+` in different orders.
+class LineBuilder {
+ public:
+  explicit LineBuilder(base::Random& random) : random_(random) {}
+
+  std::string line() && {
+    constexpr void (LineBuilder::*kCalls[])() = {&LineBuilder::add_run, &LineBuilder::add_run,
+                                                 &LineBuilder::add_once, &LineBuilder::add_flock,
+                                                 &LineBuilder::add_acquire};
+    (this->*kCalls[random_.below(std::size(kCalls))])();
+    return std::move(line_);
+  }
+
+ private:
+  void add(std::initializer_list<const char*> choices) {
+    line_ += std::data(choices)[random_.below(choices.size())];
+  }
+  void add_lockctl() { add({"lockctl", "lockctl", "lockctl --timeout 1s", "lockctl --timeout 3s"}); }
+  void add_lease_and_wait() {
+    add({" -t 1s", " -t 2s", " -t 5s"});
+    add({"", "", " -n", " -w 300ms", " -w 3s", " -w 1s -E 75"});
+  }
+  void add_work() { add({" true", " false", " sleep 0.2", " sleep 1", " sleep 2"}); }
+
+  void add_run() {
+    add_lockctl();
+    add({" run", " run", " run", " elect"});
+    const bool is_election = line_.ends_with("elect");
+    is_election ? add({" -t 1s", " -t 5s"}) : add_lease_and_wait();
+    if (!is_election) add({"", "", " -s", " --status", " --status", " --max-hold 1500ms", " -k 100ms"});
+    line_ += " chaos/lock --";
+    add_work();
+  }
+
+  void add_once() {
+    add_lockctl();
+    line_ += " once";
+    add_lease_and_wait();
+    add({" --keep 1s chaos/job --", " --every 2s chaos/schedule --"});
+    add_work();
+  }
+
+  void add_flock() {
+    add_lockctl();
+    line_ += " flock --name chaos/lock";
+    add({" --ttl 1s", " --ttl 5s"});
+    add({"", " -n", " -w 0.3", " -w 3", " -n -E 71", " -w 1 -E 0"});
+    add({" /tmp/lock", " -s /tmp/lock"});
+    add_work();
+  }
+
+  void add_acquire() {
+    line_ += "token=$(";
+    add_lockctl();
+    line_ += " acquire";
+    add_lease_and_wait();
+    line_ += " chaos/lock) || exit;";
+    add_work();
+    line_ += "; lockctl release chaos/lock --token $token";
+  }
+
+  base::Random& random_;
+  std::string line_;
+};
+
+}  // namespace
+
+nlohmann::ordered_json invent_command(base::Random& random) {
+  nlohmann::ordered_json entry;
+  entry["command"] = LineBuilder(random).line();
+  entry["repeat"]["uniform"] = {"100ms", "2s"};
+  return entry;
+}
+
+}  // namespace sim

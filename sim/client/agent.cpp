@@ -55,6 +55,7 @@ void Agent::reconnect(std::optional<Place> server, client::Ancestry ancestry) {
     links_.take_connect_timeout(config);
   }
   machine_.protocol.emplace(std::move(config));
+  time_limits_.emplace(machine_);
 }
 
 void Agent::turn_to(std::optional<Place> server) {
@@ -217,6 +218,7 @@ void Agent::fail(const std::string& check, const std::string& what) {
 
 void Agent::step(const client::Input& input) {
   auto effects = holds_.step(input);
+  time_limits_->on_step(input, effects, session());
   publish_session();
   const auto has_reply = [](const client::Finished& call) {
     return base::holds_alternative<lock::Reply>(call.outcome);

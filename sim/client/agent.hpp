@@ -14,6 +14,7 @@
 #include "sim/client/raw_requests.hpp"
 #include "sim/client/server_links.hpp"
 #include "sim/client/store_requests.hpp"
+#include "sim/client/time_limit_checks.hpp"
 #include "sim/engine/distribution.hpp"
 
 namespace sim {
@@ -177,6 +178,7 @@ class Agent {
   ClientMachine machine_;
   HoldTracker holds_{machine_};
   CallTracker calls_;
+  std::optional<TimeLimitChecks> time_limits_;  // of the current protocol
   ServerLinks links_;
   RawRequests raw_{machine_};
   StoreRequests store_{machine_};

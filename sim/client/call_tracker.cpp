@@ -44,7 +44,6 @@ client::Begin CallTracker::begin(client::Question request, std::optional<Duratio
   call = {request, number_, world.history.begin(number_, request, now, consistency, grant), now, left};
   holds_.on_request(call);
   world.experience.on_request(caller_, last_call_, request, now, machine_.is_pinned);
-  if (timeout) call.ends_by = machine_.clock.now() + *timeout;
   world.keys.begin(call.operation, number_, request, now, consistency);
   const auto* query = base::get_if<lock::Query>(&request);
   if (const auto* watch = query ? base::get_if<lock::Watch>(query) : nullptr)
@@ -106,13 +105,6 @@ void CallTracker::finish(const client::Finished& finished) {
   auto node = pending_.extract(finished.call);
   CHECK(node);
   auto& call = node.mapped();
-  // A request that waits is canceled first, and a grant that crosses the cancellation is released.
-  const auto wind_down = 2 * client::Config().cancel_grace;
-  if (call.ends_by && machine_.clock.now() > *call.ends_by + wind_down) {
-    world.experience.on_harm({machine_.place, machine_.clock.when(*call.ends_by), now,
-                              " still waited for " + std::string(request_name(call.request)),
-                              "its own limit had passed", Harm::Needs::own_machine, wind_down});
-  }
   History::Unwanted unwanted;
   auto recorded = finished;
   if (const auto& undone = finished.undone) {

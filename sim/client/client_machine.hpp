@@ -61,6 +61,7 @@ struct Surroundings {
   bool has_refused = false;       // A client has received a refusal.
   // When a server last refused a valid request of each client, and why.
   std::map<Place, std::pair<Time, std::string>> put_off = {};
+  std::function<void(Place, const lock::Refused&)> on_refusal = {};  // may be empty
   client::Tuning client_tuning = {};
   std::size_t fragment_bytes = wire::kPayloadBytesMax;
   Experience experience = {};

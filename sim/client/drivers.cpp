@@ -90,6 +90,7 @@ struct Drivers::Pinned : DriverState {
     if (observer) observer(*protocol, effects);
     machine.world.experience.on_effects(caller, effects, machine.now());
     const auto session = protocol->session();
+    time_limits.on_step(input, effects, session);
     if (session && machine.world.sessions.try_emplace(*session, machine.place).second)
       machine.world.above.try_emplace(*session);
     for (const auto& finished : effects.finished) {
@@ -118,6 +119,7 @@ struct Drivers::Pinned : DriverState {
 
   ClientMachine& machine;
   std::optional<client::Client> protocol;
+  TimeLimitChecks time_limits{machine};
   ServerLinks links;
   std::unique_ptr<client::Timer> timer;
   Observer observer;

@@ -24,7 +24,6 @@ struct PendingCall {
   bool queued = false;
   bool may_be_early = false;  // It may have been sent together with its OpenSession.
   std::optional<Watchers::Number> watch = {};
-  std::optional<Instant> ends_by = {};  // by its timeout
 };
 
 class HoldTracker {

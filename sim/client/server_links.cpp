@@ -17,6 +17,9 @@ constexpr Duration kClusterPollTimeout = std::chrono::milliseconds(500);
 // The models accept any refusal as an operation without effect, so this checks its reason.
 void check_refusal(const ClientMachine& machine, const lock::Reply& reply) {
   const auto* refused = base::get_if<lock::Refused>(&reply);
+  const auto* busy = base::get_if<lock::Busy>(&reply);
+  if ((refused != nullptr || busy != nullptr) && machine.world.on_refusal)
+    machine.world.on_refusal(machine.place, refused != nullptr ? *refused : busy->why);
   if (refused == nullptr) return;
   machine.world.has_refused = true;
   if (!is_at_limit(*refused)) return;

@@ -7,6 +7,17 @@
 namespace sim {
 namespace {
 
+// Returns nullopt if the outcome of the request does not decide the code by itself.
+std::optional<int> code_for(const Attempt& attempt, const CallLog::Call& request) {
+  if (request.reply<lock::Held>() || request.has_timed_out_in_queue()) return attempt.timeout_code;
+  if (request.reply<lock::Deadlock>()) return holder::kDeadlock;
+  if (request.reply<lock::Superseded>()) return attempt.preempts ? holder::kLost : attempt.timeout_code;
+  // Only 120 tells the caller that it may have left a detached hold.
+  const bool is_unknown = base::holds_alternative<client::Unknown>(request.outcome.value());
+  if (is_unknown && request.has_sequence && !attempt.runs_command) return holder::kUnknownOutcome;
+  return std::nullopt;
+}
+
 ExitCodes codes_without_command(const Attempt& attempt) {
   const ExitCodes failure{{}, true};
   if (attempt.declares) return {{0}, true};
@@ -14,6 +25,8 @@ ExitCodes codes_without_command(const Attempt& attempt) {
   if (attempt.is_granted() && !attempt.runs_command) return {{0}};
   // A job is skipped if its period has ended, and `run` fails if it cannot write its status.
   if (attempt.is_granted()) return {{attempt.is_job ? attempt.timeout_code : int{holder::kFailed}}};
+  if (const auto code = attempt.request ? code_for(attempt, *attempt.request) : std::nullopt)
+    return {{*code}};
   const auto& outcome = attempt.acquired->outcome;
   if (const auto* ended = holder::reply_as<lock::OnceEnded>(outcome)) {
     if (ended->state == "lost") return {{holder::kUnknownOutcome}};
@@ -51,6 +64,7 @@ bool ExitCodes::contains(int code) const {
 }
 
 std::string ExitCodes::text() const {
+  if (codes.empty() && !has_all_failures) return "waiting";
   std::string text = has_all_failures ? "the code of a failure" : "";
   for (const int code : codes) text += (text.empty() ? "" : " or ") + std::to_string(code);
   return text;
@@ -64,6 +78,7 @@ Attempt::Attempt(const holder::LockedCommand* command, const holder::Once* job) 
   is_election = command->verb == "elect";
   writes_status = command->writes_status;
   limits_wait = lock.wait || lock.no_wait;
+  kill_after = command->kill_after;
   is_job = job != nullptr;
   declares = is_job && job->declares;
   stores_crash = is_job && (job->again || !job->typed.on_fail.empty());

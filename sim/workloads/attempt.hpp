@@ -35,19 +35,25 @@ struct Attempt {
   bool is_job = false;
   bool declares = false;
   bool stores_crash = false;
+  bool preempts = false;
+  std::optional<Duration> kill_after;
 
   std::optional<holder::Acquired> acquired;  // A key has none.
+  std::optional<CallLog::Call> request;      // the last for the lock, unless a signal has ended the wait
   bool is_key = false;
   std::optional<holder::CommandEnd> end;        // as the supervisor has reported it
   std::shared_ptr<SimulatedCommand> processes;  // null if lockctl did not try to start them
   bool can_start = true;
   bool is_interrupted = false;  // lockctl got a signal before the command itself exited.
+  bool has_signal = false;      // It got one at any time before the attempt ended.
   std::string output;
 
   bool is_granted() const { return acquired && acquired->verdict == holder::Verdict::granted; }
   // Returns whether the command was started and was not signaled in order to protect the lock.
   bool ran_to_its_end() const { return processes && processes->was_started() && !processes->was_stopped(); }
   bool has_succeeded() const { return ran_to_its_end() && processes->code() == 0; }
+  // Returns whether the command has ended by itself, and lockctl has seen neither a signal nor a loss.
+  bool is_undisturbed() const { return ran_to_its_end() && end && !end->lost && !has_signal; }
 };
 
 // Returns the codes with which lockctl may exit after the attempt, in which it has made these calls.

@@ -77,9 +77,15 @@ void HolderChecks::on_notice(Agent& agent, const std::string& name, lock::Token 
          " are left");
 }
 
-void HolderChecks::on_ended(lock::Token token, bool is_expiry) {
-  ended_.insert(token);
-  if (!is_expiry) return;
+bool HolderChecks::has_ended_before_close(lock::Token token) const {
+  const auto ended = ended_.find(token);
+  return ended != ended_.end() && ended->second != lock::EndReason::session_closed;
+}
+
+void HolderChecks::on_ended(lock::Token token, lock::EndReason reason) {
+  using enum lock::EndReason;
+  ended_.try_emplace(token, reason);
+  if (reason != session_expired && reason != lease_expired && reason != over_max) return;
   expired_at_.try_emplace(token, world_.queue.now());
   const auto [first, last] = beliefs_.equal_range(token);
   for (auto at = first; at != last; ++at) {

@@ -48,8 +48,10 @@ class HolderChecks {
   void on_reported(Agent& agent, const std::string& name, lock::Token token);
   // Does the same, and checks the result against the end of the hold.
   std::shared_ptr<Belief> believe(Agent& agent, const std::string& name, lock::Token token, Instant deadline);
-  // The servers have ended a hold. An expiry is an end by its lease, its session or its maximum time.
-  void on_ended(lock::Token token, bool is_expiry);
+  // The servers have ended a hold.
+  void on_ended(lock::Token token, lock::EndReason reason);
+  // Returns whether a hold has ended for another reason than the close of its session.
+  bool has_ended_before_close(lock::Token token) const;
   // A holder is warned only for a reason. `deadline` is the end of its lease of `ttl`, by its own clock.
   void on_notice(Agent& agent, const std::string& name, lock::Token token, holder::Notice::Kind kind,
                  Instant deadline, Duration ttl) const;
@@ -64,7 +66,7 @@ class HolderChecks {
   std::map<std::string, std::set<Place>> confirmed_names_;
   std::set<std::pair<lock::SessionId, lock::Sequence>> received_;
   std::set<lock::Token> released_;
-  std::set<lock::Token> ended_;
+  std::map<lock::Token, lock::EndReason> ended_;
   std::map<lock::Token, Time> expired_at_;
   std::multimap<lock::Token, std::weak_ptr<Belief>> beliefs_;
 };

@@ -3,15 +3,16 @@
 
 #include <optional>
 
-#include "core/holder/supervisor.hpp"
+#include "core/holder/lease.hpp"
 #include "sim/client/agent.hpp"
 
 namespace sim {
 
 inline constexpr const char* kCommandKilled = "'s command was killed";
 
-// `started` is when the command started, and `deadline` the end of its lease by the local clock.
+// `started` is when the command started, and `deadline` the end of its lease by the local clock. `ttl` and
+// `kill_after` are the user's -t and -k.
 void report_lease_harm(Agent& agent, const holder::Notice& notice, std::optional<Instant> deadline,
-                       const holder::Supervisor::Config& config, Time started);
+                       Duration ttl, std::optional<Duration> kill_after, Time started);
 
 }  // namespace sim

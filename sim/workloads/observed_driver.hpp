@@ -14,8 +14,24 @@ namespace sim {
 struct CallLog {
   struct Call {
     lock::Operation request;
+    Instant begun;  // by the client's clock, like `limit`
+    Instant limit;  // when its time is over, or when lockctl has given it up
+    client::CallId id = {};
+    bool was_given_up = false;
+    bool was_queued = false;
+    // These are set when it has finished.
     std::optional<client::Outcome> outcome = {};
     Time ended = {};
+    Instant ended_locally = {};
+    bool has_sequence = false;  // It was sent in a session whose id the client knew.
+
+    bool is_unanswered() const { return outcome && !holder::has_reply(*outcome); }
+    template <class Reply>
+    const Reply* reply() const {
+      return outcome ? holder::reply_as<Reply>(*outcome) : nullptr;
+    }
+    // Returns whether the servers have canceled it in the wait queue because its time was over.
+    bool has_timed_out_in_queue() const;
   };
 
   // These concern the last call with this operation, and return null if there is none.
@@ -34,7 +50,12 @@ struct CallLog {
   template <class Operation, class Reply>
   const Reply* reply() const {
     const auto* call = last<Operation>();
-    return call && call->outcome ? holder::reply_as<Reply>(*call->outcome) : nullptr;
+    return call ? call->template reply<Reply>() : nullptr;
+  }
+  // Returns the last Acquire or Once, or null.
+  const Call* last_lock_request() const {
+    const auto* acquire = last<lock::Acquire>();
+    return acquire ? acquire : last<lock::Once>();
   }
 
   std::map<std::size_t, std::shared_ptr<Call>> calls;  // the last of each type

@@ -26,14 +26,27 @@ std::optional<BrokenPromise> check_sent_result(const Attempt& attempt, const loc
   return std::nullopt;
 }
 
+std::optional<BrokenPromise> check_status(const Attempt& attempt, const lock::SetStatus& write) {
+  if (!attempt.is_undisturbed()) return std::nullopt;
+  if (write.state == (attempt.has_succeeded() ? "done" : "failed") && write.code == attempt.processes->code())
+    return std::nullopt;
+  return wrong_outcome("records another state or exit code than that of its command");
+}
+
 }  // namespace
 
 // The transition checks show what the servers make of a failed release.
 std::optional<BrokenPromise> check_run_outcome(const Attempt& attempt, const CallLog& calls) {
-  if (attempt.has_succeeded() && !attempt.is_interrupted) return std::nullopt;
-  if (const auto* write = calls.request<lock::SetStatus>(); write && write->state == "done")
-    return wrong_outcome("records a command as done that has not succeeded");
+  const auto* write = calls.request<lock::SetStatus>();
   const auto* leave = calls.request<lock::Leave>();
+  if (auto broken = write ? check_status(attempt, *write) : std::nullopt) return broken;
+  if (attempt.has_succeeded() && !attempt.is_interrupted) {
+    const bool is_recorded = !attempt.writes_status || calls.reply<lock::SetStatus, lock::StatusSet>();
+    if (!leave || !leave->has_failed || !attempt.is_undisturbed() || !is_recorded) return std::nullopt;
+    return wrong_outcome("releases the lock of a successful command as that of a failed one");
+  }
+  if (write && write->state == "done")
+    return wrong_outcome("records a command as done that has not succeeded");
   if (!leave || leave->has_failed) return std::nullopt;
   return wrong_outcome("releases the lock of a failed command as that of a successful one");
 }
@@ -48,7 +61,27 @@ std::optional<BrokenPromise> check_job_outcome(const Attempt& attempt, const Cal
                                       : "reports an outcome as stored that no server confirmed");
   }
   const auto* sent = calls.request<lock::FinishOnce>();
-  return sent ? check_sent_result(attempt, *sent) : std::nullopt;
+  if (sent) return check_sent_result(attempt, *sent);
+  if (!attempt.is_undisturbed() || (attempt.processes->was_killed() && !attempt.stores_crash))
+    return std::nullopt;
+  return wrong_outcome("does not send the outcome of a command that has ended by itself");
+}
+
+// A release without a reply is a harm of its own.
+std::optional<BrokenPromise> check_release(const lock::Granted& granted, const CallLog& calls,
+                                           bool has_ended) {
+  if (has_ended) return std::nullopt;
+  if (!calls.last<lock::Leave>() && !calls.last<lock::Release>() && !calls.last<lock::FinishOnce>())
+    return BrokenPromise{"hold_left",
+                         "has not tried to release token " + std::to_string(granted.token.value)};
+  // An entry can end while its hold continues.
+  const bool may_have_ended = granted.entries > 1 || granted.existing || granted.ends_by;
+  const bool is_denied =
+      calls.reply<lock::Leave, lock::NotHeld>() || calls.reply<lock::FinishOnce, lock::StaleToken>();
+  if (!is_denied || may_have_ended) return std::nullopt;
+  return BrokenPromise{"hold_left", "is told that it does not have token " +
+                                        std::to_string(granted.token.value) +
+                                        ", although that hold has not ended"};
 }
 
 }  // namespace sim

@@ -17,5 +17,9 @@ struct BrokenPromise {
 std::optional<BrokenPromise> check_run_outcome(const Attempt& attempt, const CallLog& calls);
 std::optional<BrokenPromise> check_job_outcome(const Attempt& attempt, const CallLog& calls,
                                                const holder::JobResult& result);
+// Requires that lockctl has received a grant which it has neither kept nor left to expire. `has_ended` means
+// that the servers have ended the hold, and not because lockctl closed its session.
+std::optional<BrokenPromise> check_release(const lock::Granted& granted, const CallLog& calls,
+                                           bool has_ended);
 
 }  // namespace sim

@@ -32,25 +32,49 @@ void ProcessChecks::on_connect(const holder::Process::Purpose& purpose) {
 
 void ProcessChecks::on_signal() {
   has_signal_ = true;
+  if (attempt_) attempt_->has_signal = true;
   if (attempt_ && attempt_->processes && attempt_->processes->is_alive()) attempt_->is_interrupted = true;
 }
 
-void ProcessChecks::on_wait(const holder::LockOptions& options, const lock::Operation& request) {
+void ProcessChecks::on_file_lock(const holder::FlockArguments& arguments) {
+  file_lock_.emplace(arguments, agent_.loop().now());
+}
+
+void ProcessChecks::on_wait(const holder::Settings& settings, const holder::LockOptions& options,
+                            const lock::Operation& request) {
   name_ = settings_.full_name(options.name);
-  wait_begun_ = agent_.loop().now();
+  wait_.emplace(agent_, settings, options);
+  if (file_lock_ && !file_lock_->may_wait(options)) {
+    agent_.world().experience.on_harm({agent_.place(), agent_.world_now(), agent_.world_now(),
+                                       " began a long wait for " + name_, "its -w would end first",
+                                       Harm::Needs::nothing});
+  }
   calls_.grants = 0;
   if (!attempt_) attempt_.emplace(nullptr, nullptr);
   attempt_->timeout_code = options.timeout_code;
+  attempt_->preempts = options.preempts;
+  // From now on, it records the ends of holds.
+  auto& holders = HolderChecks::of(agent_.world());
   if (const auto* acquire = base::get_if<lock::Acquire>(&request); acquire && acquire->detached)
-    HolderChecks::of(agent_.world()).expect_confirmations(name_, agent_.place());
+    holders.expect_confirmations(name_, agent_.place());
   if (periods_ && !periods_->on_request(base::get<lock::Once>(request)))
     fail("wrong_periods", "does not request the periods that are due, oldest first");
 }
 
-void ProcessChecks::on_wait_end(const holder::Settings& settings, const holder::LockOptions& options,
-                                const holder::Acquired& acquired) {
-  if (options.wait) check_wait(wait_begun_ + *options.wait, settings.timeout);
+void ProcessChecks::on_wait_end(const holder::LockOptions& options, const holder::Acquired& acquired,
+                                std::int64_t wall_millis) {
+  const auto* request = calls_.last_lock_request();
+  const auto* once = calls_.request<lock::Once>();
+  // A caller that is a little early belongs to the next period.
+  const bool may_period_be_over =
+      once && once->period && once->period->begins + once->period->ends <= 2 * wall_millis;
+  const bool is_break_refused = options.preempts && calls_.reply<lock::Break, lock::Refused>();
+  wait_->on_end(request, has_signal_ || may_period_be_over || is_break_refused);
+  if (file_lock_) file_lock_->on_wait_end(calls_, agent_.loop().now());
   attempt_->acquired = acquired;
+  attempt_->request.reset();
+  if (request && !has_signal_ && !is_break_refused) attempt_->request = *request;
+  if (request) check_unused_grant(*request, acquired);
   auto& holders = HolderChecks::of(agent_.world());
   const auto token = acquired.grant.granted.token;
   // Any client of an owner may release its grant. What expires afterwards is the entry of a `run --owner`.
@@ -62,13 +86,37 @@ void ProcessChecks::on_wait_end(const holder::Settings& settings, const holder::
   calls_.calls.clear();
 }
 
-// A request may be sent just before the limit. It is then canceled, or its grant is confirmed or released.
-void ProcessChecks::check_wait(Instant limit, Duration timeout) const {
-  const auto wind_down = 2 * (timeout + client::Config().cancel_grace);
-  if (agent_.loop().now() <= limit + wind_down) return;
-  agent_.world().experience.on_harm({agent_.place(), agent_.clock().when(limit), agent_.world_now(),
-                                     " still waited for " + name_, "the limit of its -w had passed",
-                                     Harm::Needs::own_machine, wind_down});
+// A detached hold outlives the process, so its caller must have got its token or the code 120.
+void ProcessChecks::check_unused_grant(const CallLog::Call& request, const holder::Acquired& acquired) const {
+  const auto* granted = request.reply<lock::Granted>();
+  if (!granted || attempt_->runs_command || attempt_->is_granted() ||
+      acquired.verdict == holder::Verdict::outcome_unknown)
+    return;
+  const bool has_ended = HolderChecks::of(agent_.world()).has_ended_before_close(granted->token);
+  const bool has_tried = calls_.last<lock::Leave>() || calls_.last<lock::Release>();
+  if (!has_ended && !has_tried)
+    fail("hold_left", "reports no grant, but has not tried to release the one it got");
+}
+
+void ProcessChecks::check_cleanup(const Attempt& attempt) const {
+  const auto& granted = attempt.acquired.value().grant.granted;
+  const auto& end = attempt.end;
+  // A hold at its maximum time is left to expire, and one of an expired session has gone with it.
+  if (end && (end->session_expired || (end->over_max && granted.ends_by))) return;
+  const bool has_ended = HolderChecks::of(agent_.world()).has_ended_before_close(granted.token);
+  if (const auto broken = check_release(granted, calls_, has_ended)) fail(broken->name, broken->what);
+  check_time_given(calls_.last<lock::SetStatus>(), settings_.timeout);
+  check_time_given(calls_.last<lock::FinishOnce>(), std::max(settings_.timeout, ttl_));
+  if (!end || !end->lost) check_time_given(calls_.last<lock::Leave>(), promised::kReleaseTimeout);
+}
+
+// An outage fills any time that is short enough, so it excuses only a request that got the promised time.
+void ProcessChecks::check_time_given(const CallLog::Call* call, Duration least) const {
+  if (call == nullptr || !call->is_unanswered() || call->limit >= call->begun + least) return;
+  agent_.world().experience.on_harm({agent_.place(), agent_.clock().when(call->begun), call->ended,
+                                     std::string(" gave up its ") + lock::name_of(call->request),
+                                     "it must try for " + base::format_duration(least),
+                                     Harm::Needs::nothing});
 }
 
 void ProcessChecks::on_command_start(const holder::Work& work,
@@ -106,7 +154,8 @@ void ProcessChecks::on_notice(const holder::Work& work, const holder::Notice& no
     HolderChecks::of(agent_.world())
         .on_notice(agent_, name_, work.granted.token, notice.kind, *deadline, work.timing.ttl);
   }
-  report_lease_harm(agent_, notice, deadline, work.timing, started);
+  report_lease_harm(agent_, notice, deadline, work.timing.ttl, attempt_ ? attempt_->kill_after : std::nullopt,
+                    started);
 }
 
 void ProcessChecks::on_command_end(const holder::Work& work, const SimulatedCommand& processes,
@@ -149,10 +198,9 @@ void ProcessChecks::on_job_result(const lock::Granted& granted, const holder::Jo
   if (periods_ && calls_.reply<lock::FinishOnce, lock::OnceFinished>()) periods_->on_result(granted.period);
 }
 
-// The exit code of `flock` is its command's, which no code of core/holder decides.
 void ProcessChecks::on_renewer_start(const holder::Work& work,
                                      const std::shared_ptr<SimulatedCommand>& processes) {
-  last_codes_.reset();
+  if (file_lock_) file_lock_->on_command_start(processes);
   guard(work, processes);
 }
 
@@ -166,6 +214,7 @@ void ProcessChecks::end_attempt() {
   if (attempt.is_granted() && attempt.runs_command && !attempt.is_job) {
     if (const auto broken = check_run_outcome(attempt, calls_)) fail(broken->name, broken->what);
   }
+  if (attempt.is_granted() && attempt.runs_command) check_cleanup(attempt);
   const auto* committed = calls_.reply<lock::Transaction, lock::Committed>();
   if (attempt.is_key && committed && committed->erased > 0)
     CommandChecks::of(agent_.world()).on_key_erased(agent_, name_, token_);
@@ -195,6 +244,7 @@ void ProcessChecks::on_exit(int code) {
     fail("election_abandoned", "exits, although its command was not done and no server refused it");
   if (periods_ && periods_->must_continue() && !has_signal_)
     fail("wrong_periods", "exits after a missed period, without requesting the next one");
+  if (file_lock_) last_codes_ = file_lock_->exit_codes(agent_.loop().now());
   if (!last_codes_ || last_codes_->contains(code)) return;
   // A call that catches up reports the failure of any of its periods, and a signal between two of them.
   if (periods_ && code != 0 && (earlier_codes_.contains(code) || has_signal_)) return;

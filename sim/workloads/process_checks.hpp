@@ -9,7 +9,9 @@
 
 #include "sim/workloads/attempt.hpp"
 #include "sim/workloads/command_checks.hpp"
+#include "sim/workloads/file_lock_checks.hpp"
 #include "sim/workloads/period_checks.hpp"
+#include "sim/workloads/wait_checks.hpp"
 
 namespace sim {
 
@@ -23,9 +25,12 @@ class ProcessChecks {
   CallLog& calls() { return calls_; }
   void on_connect(const holder::Process::Purpose& purpose);
   void on_signal();
-  void on_wait(const holder::LockOptions& options, const lock::Operation& request);
-  void on_wait_end(const holder::Settings& settings, const holder::LockOptions& options,
-                   const holder::Acquired& acquired);
+  // The process is a `flock`. The arguments must outlive it.
+  void on_file_lock(const holder::FlockArguments& arguments);
+  void on_wait(const holder::Settings& settings, const holder::LockOptions& options,
+               const lock::Operation& request);
+  void on_wait_end(const holder::LockOptions& options, const holder::Acquired& acquired,
+                   std::int64_t wall_millis);
   // lockctl has tried to start the processes.
   void on_command_start(const holder::Work& work, const std::shared_ptr<SimulatedCommand>& processes,
                         const CommandScript& script);
@@ -49,7 +54,9 @@ class ProcessChecks {
 
   void guard(const holder::Work& work, const std::shared_ptr<SimulatedCommand>& processes);
   void end_attempt();
-  void check_wait(Instant limit, Duration timeout) const;
+  void check_unused_grant(const CallLog::Call& request, const holder::Acquired& acquired) const;
+  void check_cleanup(const Attempt& attempt) const;
+  void check_time_given(const CallLog::Call* call, Duration least) const;
   static Campaign campaign_after(const Attempt& attempt, const ExitCodes& codes);
 
   Agent& agent_;
@@ -58,11 +65,12 @@ class ProcessChecks {
   std::string name_;  // of the lock, job or key
   bool has_signal_ = false;
   std::optional<PeriodChecks> periods_;
+  std::optional<FileLockChecks> file_lock_;
 
   // These belong to the connection.
   CallLog calls_;
   std::optional<Attempt> attempt_;
-  Instant wait_begun_;
+  std::optional<WaitChecks> wait_;
   std::vector<GuardedCommand> guarded_;  // one for each name; none with --on-lost warn
   Time command_ended_{0};
   Duration ttl_{0};

@@ -160,17 +160,17 @@ base::Task<holder::CommandEnd> SimulatedProcess::run_command(const holder::Work&
   co_return end;
 }
 
-std::unique_ptr<holder::WaitDisplay> SimulatedProcess::display_wait(const holder::Settings& /*settings*/,
+std::unique_ptr<holder::WaitDisplay> SimulatedProcess::display_wait(const holder::Settings& settings,
                                                                     const holder::LockOptions& options,
                                                                     const lock::Operation& request) {
-  checks_.on_wait(options, request);
+  checks_.on_wait(settings, options, request);
   return config_.is_quiet ? nullptr : std::make_unique<HiddenDisplay>();
 }
 
-std::vector<std::string> SimulatedProcess::explain_wait(const holder::Settings& settings,
+std::vector<std::string> SimulatedProcess::explain_wait(const holder::Settings& /*settings*/,
                                                         const holder::LockOptions& options,
                                                         const holder::Acquired& acquired) {
-  checks_.on_wait_end(settings, options, acquired);
+  checks_.on_wait_end(options, acquired, wall_millis());
   return {};
 }
 

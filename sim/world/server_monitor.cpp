@@ -79,11 +79,6 @@ Happening to_trigger_event(Place server, const lock::Event& event, const Surroun
       event);
 }
 
-bool is_expiry(lock::EndReason reason) {
-  using enum lock::EndReason;
-  return reason == session_expired || reason == lease_expired || reason == over_max;
-}
-
 // A session whose process has ended, or has closed it, is meant to expire.
 void report_lost_session(Deployment& deployment, lock::SessionId session, Time now) {
   auto& world = deployment.surroundings;
@@ -345,7 +340,7 @@ void ServerMonitor::on_lock_event(Place server, host::GroupId group, const lock:
     checks_.locks.check_grant(deployment_.servers.at(server).replica(group)->node().machine(), *grant);
   const auto* ended = base::get_if<lock::HoldEnded>(&event);
   if (const auto& holders = deployment_.surroundings.holders; holders && ended)
-    holders->on_ended(ended->token, is_expiry(ended->reason));
+    holders->on_ended(ended->token, ended->reason);
   if (const auto* session = base::get_if<lock::SessionEnded>(&event); session && session->expired)
     report_lost_session(deployment_, session->session, run_.queue.now());
   const auto trigger = to_trigger_event(server, event, deployment_.surroundings);

@@ -312,8 +312,8 @@ class Flock {
     if (renewer_ && is_reaper && (left < 0 || arguments_.closes)) renewer_->report_closed();
     if (renewer_ && !is_lost) renewer_->settle();
     if (spawned.error != 0) return fail_to_execute(spawned.error);
-    if (is_lost) return cli::kLost;
-    return WIFSIGNALED(status) ? cli::kSignalBase + WTERMSIG(status) : WEXITSTATUS(status);
+    const int code = WIFSIGNALED(status) ? cli::kSignalBase + WTERMSIG(status) : WEXITSTATUS(status);
+    return holder::FileLockRequest::exit_code_after(code, is_lost);
   }
 
   const Global& global_;

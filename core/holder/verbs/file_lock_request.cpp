@@ -103,4 +103,8 @@ int FileLockRequest::exit_code_of(const Acquired& waited) const {
   return is_not_in_time(waited) ? arguments_.conflict_code : failed_code();
 }
 
+int FileLockRequest::exit_code_after(int command_code, bool was_stopped) {
+  return was_stopped ? kLost : command_code;
+}
+
 }  // namespace holder

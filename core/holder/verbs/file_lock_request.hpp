@@ -35,6 +35,8 @@ class FileLockRequest {
                                        const std::function<void()>& settle);
   // Requires that acquire() was not granted.
   int exit_code_of(const Acquired& waited) const;
+  // Returns the exit code after a command. `was_stopped` means that it was signaled because of a lost lock.
+  static int exit_code_after(int command_code, bool was_stopped);
 
   // Returns the lease of the session in which the hold is renewed.
   static lock::Millis renewer_ttl(lock::Millis ttl) { return std::max(kSessionTtl, ttl); }

@@ -97,6 +97,7 @@ class SimulatedCall {
   }
 
   base::Task<int> lock_file(const holder::FlockArguments& file) {
+    process_.checks().on_file_lock(file);
     holder::FileLockRequest request(process_, settings_, file);
     const std::string doing = "flock";
     const std::function<void()> settle = [] {};
@@ -113,7 +114,8 @@ class SimulatedCall {
     // With --on-lost warn, the command outlasts its lost lock.
     while (processes->is_running()) co_await process_.agent().sleep(std::chrono::milliseconds(100));
     command_.report_end(*processes);
-    co_return processes->was_stopped() || !processes->was_started() ? int{holder::kLost} : processes->code();
+    const bool was_stopped = processes->was_stopped() || !processes->was_started();
+    co_return holder::FileLockRequest::exit_code_after(processes->code(), was_stopped);
   }
 
   base::Task<int> send(const holder::SingleRequest& single) {

@@ -6,6 +6,7 @@
 #include "sim/workloads/lease_harm.hpp"
 #include "sim/world/checks/liveness_checks.hpp"
 #include "sim/world/checks/obligations.hpp"
+#include "sim/world/checks/refusal_causes.hpp"
 
 namespace sim {
 namespace {
@@ -26,19 +27,25 @@ HarmChecks::HarmChecks(RunContext& run, Deployment& deployment, const Faults& fa
     : run_(run),
       deployment_(deployment),
       trip_(longest_step(run.scenario)),
-      disturbances_(run, deployment, faults, trip_) {}
+      disturbances_(run, deployment, faults, trip_) {
+  deployment.surroundings.on_refusal = [this](Place client, const lock::Refused& refused) {
+    const char* lack = missing_cause(refused, client, run_, deployment_);
+    if (lack == nullptr) return;
+    const auto now = run_.queue.now();
+    judge({client, now, now, " was refused (" + refused.text() + ")", lack, Harm::Needs::nothing});
+  };
+}
 
 // All tolerances follow from the client's timeouts and the scenario's latencies.
 Duration HarmChecks::time_to_prevent(const Harm& harm, Time from, bool follows_disturbance) const {
-  const client::Config client;
-  if (harm.needs == Harm::Needs::own_machine) return harm.wind_down + client.backoff_min;
+  if (harm.needs == Harm::Needs::own_machine) return harm.wind_down + promised::kTimerSlack;
   const auto useless = disturbances_.useless_servers(harm.place, from);
   if (useless.all > 0 && harm.needs == Harm::Needs::every_server) return Duration::max();
   // The client may be in a pause between attempts. A hello, a session and the request then take two trips
   // each, and the last two also a commit. The record notices a stalled commit that much later.
-  const auto request = client.backoff_max + 16 * trip_ + 2 * run_.scenario.tuning.heartbeat;
+  const auto request = promised::kBackoff + 16 * trip_ + 2 * run_.scenario.tuning.heartbeat;
   // It first tries each server that cannot serve it, and a connection from before the disturbance.
-  return request + (useless.silent + (follows_disturbance ? 1 : 0)) * client.reply_timeout;
+  return request + (useless.silent + (follows_disturbance ? 1 : 0)) * promised::kReplyTimeout;
 }
 
 std::optional<std::pair<Time, Time>> HarmChecks::missed_chance(const Harm& harm) const {
@@ -48,6 +55,7 @@ std::optional<std::pair<Time, Time>> HarmChecks::missed_chance(const Harm& harm)
   if (std::ranges::any_of(spans,
                           [&](const auto& one) { return one.kind == Kind::time && one.until >= earliest; }))
     return std::nullopt;
+  if (harm.needs == Harm::Needs::nothing) return std::pair(harm.from, harm.at);
   if (harm.needs == Harm::Needs::own_machine)
     std::erase_if(spans, [](const auto& span) { return span.kind != Kind::machine; });
   spans.push_back({harm.at, harm.at, Kind::service, ""});
@@ -75,11 +83,15 @@ std::string HarmChecks::cause_of(const Harm& harm) const {
 void HarmChecks::judge(const Harm& harm) {
   const auto chance = run_.scenario.checks.harm_explained ? missed_chance(harm) : std::nullopt;
   if (!chance) return;
-  const char* could = harm.needs == Harm::Needs::own_machine ? "was running" : "could reach a majority";
-  Violation violation{"harm_explained", Faults::name_of(harm.place, run_.scenario.machines()) + harm.what +
-                                            " at " + rounded(harm.at) + ", but it " + could + " from " +
-                                            rounded(chance->first) + " to " + rounded(chance->second) +
-                                            (harm.detail.empty() ? "" : ", and " + harm.detail)};
+  auto text = Faults::name_of(harm.place, run_.scenario.machines()) + harm.what + " at " + rounded(harm.at);
+  if (harm.needs == Harm::Needs::nothing) {
+    text += ", although " + harm.detail;
+  } else {
+    const char* could = harm.needs == Harm::Needs::own_machine ? "was running" : "could reach a majority";
+    text += std::string(", but it ") + could + " from " + rounded(chance->first) + " to " +
+            rounded(chance->second) + (harm.detail.empty() ? "" : ", and " + harm.detail);
+  }
+  Violation violation{"harm_explained", std::move(text)};
   for (const auto& span : disturbances_.of(harm.place, harm.from - kAftermath, harm.at))
     violation.lines.push_back("from " + rounded(span.from) + " to " + rounded(span.until) + " " + span.what);
   run_.status.fail(std::move(violation), {harm.at, harm.place});

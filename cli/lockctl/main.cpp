@@ -7,6 +7,7 @@
 #include "cli/lockctl/cluster/client.hpp"
 #include "cli/lockctl/cluster/history_lines.hpp"
 #include "cli/lockctl/output/diagnostics.hpp"
+#include "cli/lockctl/process/restart.hpp"
 #include "cli/lockctl/process/signals.hpp"
 #include "cli/lockctl/verbs.hpp"
 #include "core/base/overload.hpp"
@@ -65,7 +66,9 @@ int carry_out(int argc, char** argv) {
 int main(int argc, char** argv) {
   cli::take_over_process();
   if (lockctl::is_called_as_flock(argv[0])) lockctl::set_message_prefix("flock: ");
+  lockctl::resume_after_restart();
   const int code = carry_out(argc, argv);
+  if (code == lockctl::kRestart) lockctl::restart(argv);
   lockctl::finish_messages();
   return lockctl::end_process(code);
 }

@@ -27,6 +27,7 @@
 #include "cli/lockctl/flock/verbs.hpp"
 #include "cli/lockctl/output/diagnostics.hpp"
 #include "cli/lockctl/process/process_probe.hpp"
+#include "cli/lockctl/process/restart.hpp"
 #include "cli/lockctl/run/command_environment.hpp"
 #include "cli/lockctl/run/local_process.hpp"
 #include "cli/lockctl/run/public_command.hpp"
@@ -68,7 +69,7 @@ Exit codes:
   66   The file cannot be opened; 73 if the file system is full or read-only
   69   The command cannot be executed
   71   The cluster is unreachable or refuses the request, or a setting is invalid; 125 with `-E 71`.
-       A blocking `flock FD` then holds only the kernel's lock
+       Without -n or -w, `flock FD` instead prints the reason and keeps trying
   122  The lock was lost, and the command was stopped
 
 Environment:
@@ -89,7 +90,7 @@ class Flock {
   int run() {
     auto failure = open_file();
     if (!failure) failure = change_lock();
-    if (failure) return lock_locally(), *failure;
+    if (failure) return *failure == failed_code() ? fail_or_restart() : *failure;
     if (arguments_.is_verbose) {
       const auto seconds = std::chrono::duration<double>(request_.time_taken()).count();
       print("flock: getting lock took " + std::to_string(seconds) + " seconds\n" +
@@ -101,8 +102,9 @@ class Flock {
   // Ends a call that cannot use the cluster. Unlocking needs none.
   int fail_with(const std::string& why) {
     if (arguments_.mode == FileLockMode::none) return run();
+    if (const auto failure = is_blocking_descriptor() ? open_file() : std::nullopt) return *failure;
     print_error(why, failed_code());
-    return lock_locally(), failed_code();
+    return fail_or_restart();
   }
 
  private:
@@ -116,6 +118,7 @@ class Flock {
   std::optional<base::Duration> time_left() const { return request_.time_left(); }
 
   int conflict() const {
+    if (is_blocking_descriptor()) return failed_code();
     if (arguments_.is_verbose)
       print_error(arguments_.wait == base::Duration(0) ? "failed to get lock"
                                                        : "timeout while waiting to get lock");
@@ -127,12 +130,18 @@ class Flock {
                 error == ENOLCK || error == ENOMEM ? failed_code() : EX_DATAERR);
   }
 
-  // Many scripts do not check the result of `flock 9`. They must still exclude each other on this machine.
-  void lock_locally() const {
-    if (!arguments_.descriptor || arguments_.wait || !arguments_.command.empty() || stop_signal() != 0)
-      return;
-    finish_messages();
-    lock_file(*arguments_.descriptor, arguments_.mode, std::nullopt);
+  bool is_blocking_descriptor() const {
+    return arguments_.descriptor && !arguments_.wait && arguments_.command.empty() &&
+           arguments_.mode != FileLockMode::none;
+  }
+
+  // Many scripts do not check the result of `flock 9`, so it must not return without the cluster's lock.
+  int fail_or_restart() const {
+    if (!is_blocking_descriptor()) return failed_code();
+    if (stop_signal() != 0) return ended_by(stop_signal());
+    print_notice(global_.quiet,
+                 "still waiting for the lock of descriptor " + std::to_string(*arguments_.descriptor));
+    return kRestart;
   }
 
   Failure open_file() {
@@ -156,8 +165,11 @@ class Flock {
                   failed_code());
     const auto path = path_of(descriptor_);
     if (arguments_.name.empty() && !settings_.is_cluster_wide(path)) return change_local_lock();
-    if (path.empty())
+    if (path.empty()) {
+      // Its users are all on this machine, and must exclude each other even if they ignore the error.
+      if (is_blocking_descriptor()) lock_file(descriptor_, arguments_.mode, std::nullopt);
       return fail(subject() + " is a pipe or a socket; lock a file or a directory", EX_DATAERR);
+    }
     name_ = holder::lock_name_of(global_, arguments_, path);
     const auto held = lock_of(::getpid(), descriptor_);
     if (arguments_.mode > held) return acquire();
@@ -209,10 +221,13 @@ class Flock {
     script_ = find_script();
     process_.act_for(script_.pid);
     const auto doing = describe_work();
+    const auto settle_first = [this] { settle(); };
+    // A restart also reads the endpoints again.
+    const bool retries = !is_blocking_descriptor();
     for (;;) {
       if (const auto failure = take_kernel_lock()) return failure;
       unlock_file(descriptor_);
-      const auto waited = request_.acquire(name_, doing, [this] { settle(); }).run().value();
+      const auto waited = request_.acquire(name_, doing, settle_first, retries).run().value();
       if (waited.verdict != holder::Verdict::granted) return report(waited);
       // Only a program that knows nothing of the cluster keeps the kernel's lock now.
       const base::Duration limit = std::min<base::Duration>(std::chrono::seconds(1), arguments_.ttl / 8);

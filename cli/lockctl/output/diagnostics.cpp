@@ -70,7 +70,13 @@ bool progress_line = false;
 bool errors_are_json = false;
 const char* message_prefix = "lockctl: ";
 
+std::string recent_lines, omitted_lines;
+constexpr std::size_t kRecentBytesMax = 8192;
+
 void write_line(const std::string& line) {
+  recent_lines += line;
+  recent_lines.erase(0, recent_lines.size() - std::min(recent_lines.size(), kRecentBytesMax));
+  if (omitted_lines.find(line) != std::string::npos) return;
   write_to_stderr((std::exchange(progress_line, false) ? "\r\x1b[K" : "") + line);
 }
 
@@ -118,6 +124,14 @@ void write_pending_messages() {
 
 void finish_messages() {
   while (!pending_messages.empty()) write_oldest_message();
+}
+
+const std::string& recent_messages() {
+  return recent_lines;
+}
+
+void omit_messages(std::string earlier) {
+  omitted_lines = std::move(earlier);
 }
 
 void set_message_prefix(const char* prefix) {

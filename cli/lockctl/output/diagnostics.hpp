@@ -15,6 +15,11 @@ void write_pending_messages();
 // Waits until all of them are written.
 void finish_messages();
 
+// Returns the last few messages, including those that were omitted.
+const std::string& recent_messages();
+// From now on, these messages are not printed again.
+void omit_messages(std::string earlier);
+
 void set_message_prefix(const char* prefix);
 // From now on, errors are JSON objects with `code` and `message`. Notices stay as they are.
 void print_errors_as_json();

@@ -65,7 +65,7 @@ Task<base::Result<Acquired>> FileLockRequest::request(const std::string& name, c
 }
 
 Task<base::Result<Acquired>> FileLockRequest::acquire(const std::string& name, const std::string& doing,
-                                                      const std::function<void()>& settle) {
+                                                      const std::function<void()>& settle, bool retries) {
   Election backoff(/*has_timeout=*/false);
   // A free lock is granted however short the wait is.
   const auto first_wait = arguments_.wait ? std::optional(Duration(0)) : std::nullopt;
@@ -84,7 +84,7 @@ Task<base::Result<Acquired>> FileLockRequest::acquire(const std::string& name, c
       waited.signal = signal;
       co_return attempt;
     }
-    if (const auto left = time_left(); left && *left <= *pause) {
+    if (const auto left = time_left(); !retries || (left && *left <= *pause)) {
       // This grant was too late to be used, which is no conflict.
       if (is_not_in_time(waited)) waited.verdict = Verdict::not_reached;
       co_return attempt;

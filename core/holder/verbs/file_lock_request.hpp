@@ -29,10 +29,10 @@ class FileLockRequest {
   // A script must be able to tell a conflict from every other failure.
   int failed_code() const;
 
-  // Requests a detached hold, and retries while the cluster is unavailable. `doing` is shown to other
-  // clients. `settle` waits for the release by a local script that has just ended.
+  // Requests a detached hold, and if `retries` is set, again while the cluster is unavailable. `doing` is
+  // shown to other clients. `settle` waits for the release by a local script that has just ended.
   Task<base::Result<Acquired>> acquire(const std::string& name, const std::string& doing,
-                                       const std::function<void()>& settle);
+                                       const std::function<void()>& settle, bool retries = true);
   // Requires that acquire() was not granted.
   int exit_code_of(const Acquired& waited) const;
   // Returns the exit code after a command. `was_stopped` means that it was signaled because of a lost lock.

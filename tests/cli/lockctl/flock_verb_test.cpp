@@ -152,13 +152,6 @@ TEST_F(FlockVerb, DoesNotRelyOnTheHoldOfAnotherReadersCommand) {
   EXPECT_TRUE(becomes_free());
 }
 
-TEST_F(FlockVerb, LocksTheDescriptorLocallyIfThereIsNoCluster) {
-  EXPECT_EQ(
-      output_of(
-          "mkdir $F.d; cd $F.d; exec 9>f; LOCKD_ENDPOINTS=: $L flock 9; echo $?; flock -n f true; echo $?"),
-      "71\n1\n");
-}
-
 TEST_F(FlockVerb, ReleasesALockOnItsOwnStandardError) {
   output_of("exec 2>>$F.a; " + flock_ + "2");
   EXPECT_TRUE(becomes_free());
@@ -214,15 +207,44 @@ TEST_F(FlockVerb, WaitsThroughAnOutageAndSaysSo) {
   EXPECT_EQ(end.out, "ran\n") << end.err << read("err");
 }
 
-TEST_F(FlockVerb, TakesTheKernelsLockDespiteAnInvalidSetting) {
-  create("toml", "endpoint = 1\n");
-  for (const std::string setting : {"LOCKCTL_CONFIG=$F.toml", "LOCKCTL_CONFIG=$F.missing", "LOCKD_TIMEOUT=x",
-                                    "LOCKD_FLOCK_TTL=x", "LOCKD_FLOCK_PATHS=relative"}) {
-    EXPECT_EQ(output_of("exec 9>$F.a; " + setting +
-                        " $L flock 9 2>/dev/null; echo $?; flock -n $F.a true; echo $?"),
-              "71\n1\n")
-        << setting;
+TEST_F(FlockVerb, OfADescriptorKeepsTryingUntilItsConfigurationIsCorrected) {
+  const std::string correct = "endpoints = \"" + world::endpoints() + "\"\n";
+  const std::string mistakes[] = {"endpoint = 1\n", "", "endpoints = \"127.0.0.1:1\"\ntimeout = \"200ms\"\n",
+                                  correct + "flock-paths = \"relative\"\n"};
+  for (const auto& mistake : mistakes) {
+    create("toml", mistake);
+    auto script = start("unset LOCKD_ENDPOINTS; cd /; exec 9>$F.a; LOCKCTL_CONFIG=$F.toml " + flock_ +
+                        "9; echo $?; $L --endpoints " + world::endpoints() + " run -n $N true; echo $?");
+    ASSERT_TRUE(world::eventually([&] { return script.err().find("still waiting") != std::string::npos; }))
+        << mistake << script.err();
+    create("next", correct);
+    std::filesystem::rename(file_ + ".next", file_ + ".toml");
+    EXPECT_EQ(script.wait().out, "0\n124\n") << mistake;
   }
+}
+
+// Each attempt opens the named pipe, and the two mistakes have different messages.
+TEST_F(FlockVerb, OfADescriptorPrintsEachReasonOnceAndEndsOnASignal) {
+  EXPECT_EQ(output_of("mkfifo $F.toml; exec 9>$F.a; LOCKCTL_CONFIG=$F.toml $L flock 9 2>$F.err & "
+                      "for key in first first second; do echo \"$key = 1\" >$F.toml; "
+                      "while ls -l /proc/$!/fd | grep -q $F.toml; do sleep 0.02; done; done; "
+                      "until grep -q second $F.err; do sleep 0.02; done; kill $!; wait $!; echo $?; "
+                      "grep -c first $F.err; grep -c 'still waiting' $F.err"),
+            "143\n1\n1\n");
+}
+
+// The servers refuse a lease above their ttl_max.
+TEST_F(FlockVerb, OfADescriptorKeepsTryingAfterARefusal) {
+  auto script = start("exec 9>$F.a; exec " + flock_ + "--ttl 30d 9");
+  EXPECT_TRUE(world::eventually([&] { return script.err().find("still waiting") != std::string::npos; }))
+      << script.err();
+  script.signal(SIGKILL);
+}
+
+TEST_F(FlockVerb, FailsForAnInvalidSettingIfTheCallCannotWait) {
+  EXPECT_EQ(output_of("exec 9>$F.a 8>&- 2>/dev/null; export LOCKD_TIMEOUT=x; "
+                      "for call in '-n 9' '-w 1 9' \"$F.a true\" 8 '-u 9'; do $L flock $call; echo $?; done"),
+            "71\n71\n71\n65\n0\n");
 }
 
 TEST_F(FlockVerb, NeedsNoClusterForAPathThatIsNotListed) {

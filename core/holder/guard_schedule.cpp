@@ -12,6 +12,8 @@ namespace {
 constexpr base::Duration kWaitBeforeLeaving = 100ms;
 // After a stop signal the user expects a prompt end, but a helper such as tee(1) may still be writing.
 constexpr base::Duration kWaitAfterStop = 1s;
+// The time for a process that has got the stop signal too.
+constexpr base::Duration kWaitForShutdown = 10s;
 
 }  // namespace
 
@@ -23,43 +25,34 @@ bool GuardSchedule::set_times(const KillTimes& times) {
 
 void GuardSchedule::on_killed(base::Instant now) {
   was_killed_ = true;
-  if (!policy_.is_wait_explicit) stopped_at_ = now;
+  if (!policy_.wait) stopped_at_ = now;
 }
 
 Action GuardSchedule::on_exit(base::Instant now) {
   exited_at_ = now;
   const auto action = action_for(stage_, Event::command_exits);
-  has_lingered_ = action == Action::linger;
-  if (has_lingered_) stage_ = Stage::lingering;
+  if (action == Action::linger) stage_ = Stage::lingering;
   return action;
 }
 
 // What an interrupted command leaves behind may be its work, and not a daemon.
 bool GuardSchedule::leaves_running() const {
-  return policy_.leaves_running && !stopped_at_ && !was_killed_;
-}
-
-bool GuardSchedule::spares_shared_agents() const {
-  return has_lingered_ && !stopped_at_ && !was_killed_ && !is_lock_at_risk_;
-}
-
-bool GuardSchedule::leaves_agents() const {
-  return leftovers_ == Leftovers::shared_agents && spares_shared_agents();
+  return (policy_.leaves_running && !is_interrupted()) ||
+         (spares_daemons() && leftovers_ == Leftovers::daemons);
 }
 
 base::Instant GuardSchedule::end_of_wait() const {
-  if (leaves_running() || leaves_agents()) return exited_at_ + kWaitBeforeLeaving;
-  if (leftovers_ == Leftovers::idle_agents) return exited_at_;
-  if (leftovers_ == Leftovers::idle_daemons && !policy_.is_wait_explicit) return exited_at_;
+  if (leaves_running()) return exited_at_ + kWaitBeforeLeaving;
+  if (!stopped_at_) return policy_.wait ? exited_at_ + *policy_.wait : base::kNever;
+  const auto since = policy_.wait ? exited_at_ : std::max(exited_at_, *stopped_at_);
+  const auto wait = policy_.wait.value_or(kWaitForShutdown);
   // A command may survive a stop signal, and exit by itself much later.
-  const bool is_prompt =
-      stopped_at_ && exited_at_ - *stopped_at_ < policy_.wait && leftovers_ != Leftovers::shutting_down;
-  return exited_at_ + (is_prompt ? std::min(policy_.wait, kWaitAfterStop) : policy_.wait);
+  const bool is_prompt = exited_at_ - *stopped_at_ < wait && leftovers_ != Leftovers::shutting_down;
+  return since + (is_prompt ? std::min(wait, kWaitAfterStop) : wait);
 }
 
 bool GuardSchedule::may_leave(base::Instant now) const {
-  if (stage_ == Stage::terminating) return leaves_agents();
-  return stage_ == Stage::lingering && (leaves_running() || leaves_agents()) && now >= next_due();
+  return stage_ == Stage::lingering && leaves_running() && now >= next_due();
 }
 
 std::optional<Event> GuardSchedule::due_event(base::Instant now) const {

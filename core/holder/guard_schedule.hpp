@@ -11,18 +11,16 @@ namespace holder {
 
 enum class KillStage : std::uint8_t { term, kill };
 
-// What happens to the processes that a command leaves behind.
+// What happens to the processes that a command leaves behind when it exits by itself. By default the guard
+// waits for its work without a limit, and leaves its daemons running.
 struct LeftoverPolicy {
-  base::Duration wait = std::chrono::seconds(10);  // under the lock, before SIGTERM
-  bool leaves_running = false;                     // after the release
-  bool is_wait_explicit = false;  // The user has stated `wait`, so only agents are stopped earlier.
+  std::optional<base::Duration> wait = {};  // All of them, daemons too, get this long and then SIGTERM.
+  bool leaves_running = false;              // All of them keep running after the release.
 };
 
 // Describes these processes by the one that needs the most time.
 enum class Leftovers : std::uint8_t {
-  shared_agents,  // Only agents remain that other programs are connected to.
-  idle_agents,
-  idle_daemons,
+  daemons,
   working,
   shutting_down,  // It has got the same stop signal as the command.
 };
@@ -44,9 +42,8 @@ class GuardSchedule {
   // The command has exited and has left processes behind. Returns `linger` or `terminate`.
   Action on_exit(base::Instant now);
   void set_leftovers(Leftovers leftovers) { leftovers_ = leftovers; }
-  // Returns true if an agent with a connected client gets no signal, because the command has exited by
-  // itself.
-  bool spares_shared_agents() const;
+  // Returns true if daemons neither keep the lock nor get a signal, as long as the lock is safe.
+  bool spares_daemons() const { return !policy_.wait && !is_interrupted(); }
   // Returns true if the guard should end now, and leave those processes running.
   bool may_leave(base::Instant now) const;
   // Returns the signal to send now, if any. It returns `term` only once.
@@ -61,8 +58,8 @@ class GuardSchedule {
   std::optional<base::Instant> kill_at() const;
 
  private:
+  bool is_interrupted() const { return stopped_at_ || was_killed_; }
   bool leaves_running() const;
-  bool leaves_agents() const;
   base::Instant end_of_wait() const;
   std::optional<Event> due_event(base::Instant now) const;
 
@@ -73,7 +70,6 @@ class GuardSchedule {
   std::optional<base::Instant> stopped_at_;
   base::Instant exited_at_;
   Leftovers leftovers_ = Leftovers::working;
-  bool has_lingered_ = false;
   bool was_killed_ = false;
   bool is_lock_at_risk_ = false;
 };

@@ -39,7 +39,6 @@ struct Notice {
     killed,
     stuck,  // The lock is kept for `processes` that do not end.
     guard_killed,
-    lingering,  // The command has exited, and the lock is kept for processes that it has left behind.
   };
   Kind kind;
   std::string why = {};

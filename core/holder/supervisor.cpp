@@ -168,10 +168,7 @@ void Supervisor::receive() {
                                  notify_({Notice::Kind::stuck, {}, stuck.processes});
                                },
                                [&](const OutOfTime& late) { on_out_of_time(late.how); },
-                               [&](const Lingering& lingering) {
-                                 lingering_ = lingering;
-                                 notify_({Notice::Kind::lingering});
-                               },
+                               [&](const Lingering& lingering) { lingering_ = lingering; },
                                [&](const Exit& exit) {
                                  set_exit(exit);
                                  // The lease may have been lost since the last check.

@@ -16,7 +16,7 @@ CommandScript draw_script(RandomStream& random, Duration ttl) {
   if (random.chance(400'000)) script.term_delay.reset();
   if (random.chance(300'000)) script.term_code = 0;
   if (random.chance(100'000)) script.leftover = up_to(ttl / 2);
-  script.leftover_policy.wait = ttl / 4;
+  if (script.leftover && script.leftover->count() % 2 == 0) script.leftover_policy.wait = ttl / 4;
   script.is_killed = script.term_delay && script.term_delay->count() % 16 == 1;
   if (!random.chance(150'000)) return script;
   constexpr Fault kFaults[] = {Fault::guard_starves, Fault::guard_and_watchdog_starve,
@@ -167,7 +167,8 @@ void SimulatedCommand::run_guard() {
   }
   if (!was_started_) return;
   if (!is_alive_ && !std::exchange(is_reaped_, true) && leftover_ends_at_) {
-    leftover_may_work_until_ = now_ + script_.leftover_policy.wait;
+    const auto wait = script_.leftover_policy.wait;
+    leftover_may_work_until_ = wait ? now_ + *wait : base::kNever;
     if (schedule_.on_exit(now_) == holder::Action::linger)
       reports_.emplace_back(holder::Lingering{exit_.code, exit_.signal});
   }

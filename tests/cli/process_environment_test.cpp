@@ -60,7 +60,7 @@ TEST(ProcessEnvironment, AClosedStandardOutputIsNoFaultOfAJob) {
 }
 
 TEST(ProcessEnvironment, AReaderOfItsMessagesThatIsGoneChangesNothing) {
-  const auto leaves_something = run_line("setsid sleep 300 & exit 4");
+  const auto leaves_something = run_line("sleep 300 & exit 4", {"--leftover-wait", "0"});
   const auto end = world::Running({"bash", "-c", "exec 3> >(:); wait $!; exec " + leaves_something + " 2>&3"},
                                   {}, world::folder())
                        .wait();
@@ -119,7 +119,7 @@ TEST(ProcessEnvironment, WithoutProcRootStillTerminatesLeftovers) {
   if (!may_mount()) GTEST_SKIP() << "this user may not mount here";
   const auto file = world::folder() + "/no-proc.pid";
   const auto end = by_shell("unshare -m sh -c \"mount -t tmpfs none /proc && exec " +
-                            run_line("setsid sleep 300 & echo \\$! > " + file) + "\"");
+                            run_line("sleep 300 & echo \\$! > " + file, {"--leftover-wait", "0"}) + "\"");
   EXPECT_EQ(end.code, 0) << end.err;
   ASSERT_NE(world::pid_in(file), 0);
   EXPECT_TRUE(world::dead(world::pid_in(file)));
@@ -138,6 +138,21 @@ TEST(ProcessEnvironment, WithoutProcOtherUsersAreWarned) {
   EXPECT_EQ(as_nobody(run_line("exit 4", {"--allow-leftovers"})).code, 4);
 }
 
+// Without CAP_KILL and CAP_SYS_PTRACE, root can neither signal the job nor see it with hidepid.
+TEST(ProcessEnvironment, WaitsForAHiddenProcessThatItMayNotSignal) {
+  if (!may_mount()) GTEST_SKIP() << "this user may not mount here";
+  const auto script = world::folder() + "/hidden.sh";
+  std::ofstream(script) << "setsid sleep 60 & daemon=$!\n"
+                           "setpriv --reuid 65534 sh -c \"sleep 2; echo finished\" &\n"
+                           "echo $daemon >hidden.pid\n";
+  const auto end = by_shell(
+      "unshare -m sh -c \"mount -t proc -o hidepid=2,gid=1 proc /proc && setpriv --bounding-set "
+      "-kill,-sys_ptrace " +
+      run_line("sh " + script) + " && echo released\"");
+  EXPECT_EQ(end.out, "finished\nreleased\n") << end.err;
+  if (const pid_t daemon = world::pid_in(world::folder() + "/hidden.pid")) ::kill(daemon, SIGKILL);
+}
+
 // A process in a frozen cgroup sleeps uninterruptibly, like one that waits for a dead file server.
 TEST(ProcessEnvironment, WaitsIdlyForAnUninterruptibleProcess) {
   const std::filesystem::path group = "/sys/fs/cgroup/freezer/lockctl-test-" + std::to_string(::getpid());
@@ -149,7 +164,7 @@ TEST(ProcessEnvironment, WaitsIdlyForAnUninterruptibleProcess) {
       {"sh", "-c",
        "exec " + run_line("setsid sleep 300 & echo $! > " + (group / "cgroup.procs").string() +
                               "; echo FROZEN > " + (group / "freezer.state").string() + "; echo $! > " + file,
-                          {"-k", "100ms"})},
+                          {"-k", "100ms", "--leftover-wait", "0"})},
       {}, world::folder());
   EXPECT_TRUE(eventually([&] { return running.err().find("still holding") != std::string::npos; }))
       << running.err();

@@ -53,7 +53,7 @@ int run_guarded(const std::vector<std::string>& command, const std::vector<std::
   constexpr base::Duration kTtl = std::chrono::seconds(15), kEndless = std::chrono::years(10);
   const auto plan = holder::kill_plan(kTtl, std::nullopt).value();
   ::prctl(PR_SET_CHILD_SUBREAPER, 1);
-  const holder::LeftoverPolicy no_wait{.wait = base::Duration(0), .is_wait_explicit = true};
+  const holder::LeftoverPolicy no_wait{.wait = base::Duration(0)};
   auto guard = guard::start({.command = command, .plan = plan, .leftovers = no_wait, .holds_lock = false});
   if (!guard.started()) return fail(std::string("cannot start the guard process: ") + std::strerror(errno));
   boost::asio::io_context io(1);

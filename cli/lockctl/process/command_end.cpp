@@ -31,9 +31,7 @@ void print_end(bool quiet, const CommandEnd& end, const std::string& command, co
   const auto terminated = "terminated " + processes(count) + " that the command left running" +
                           (end.lost ? "" : " before releasing " + lock);
   if (!worker.empty() && !end.lost) {
-    print_notice(/*quiet=*/false,
-                 terminated + "; " + worker + " may still have been working; use `wait` in " +
-                     "the script, a longer --leftover-wait, or `run --leave-running` for a daemon");
+    print_notice(/*quiet=*/false, terminated + "; " + worker + " may still have been working");
   } else if (count > 0) {
     print_notice(quiet, terminated);
   }

@@ -2,7 +2,6 @@
 
 #include <algorithm>
 #include <csignal>
-#include <string_view>
 #include <unistd.h>
 
 #include "cli/lockctl/process/kill_tree.hpp"
@@ -14,13 +13,6 @@ namespace {
 // A shell without job control shields a background job from both keys.
 bool is_shielded_from(int signal, pid_t pid) {
   return signal == SIGINT && ignores_signal(pid, SIGINT) && ignores_signal(pid, SIGQUIT);
-}
-
-// These programs only wait for local clients. A detached ssh is the master of shared connections.
-bool is_agent(pid_t pid) {
-  constexpr std::string_view kAgents[] = {"dbus-daemon", "dirmngr", "gpg-agent",
-                                          "keyboxd",     "ssh",     "ssh-agent"};
-  return std::ranges::count(kAgents, command_name_of(pid)) != 0 && is_local_server(pid);
 }
 
 }  // namespace
@@ -59,17 +51,8 @@ void CommandTree::forward(int signal, Reach reach) {
   }
 }
 
-std::vector<cli::Process> CommandTree::without_spared(std::vector<cli::Process> tree) const {
-  std::erase_if(tree, [this](const cli::Process& one) {
-    return spares_shared_agents_ && one.session != session_ && is_agent(one.pid) && has_local_client(one.pid);
-  });
-  return tree;
-}
-
 void CommandTree::terminate() {
-  const auto all = cli::descendants_of(::getpid());
-  const auto tree = without_spared(all);
-  has_spared_agent_ = tree.size() < all.size();
+  const auto tree = cli::descendants_of(::getpid());
   if (tree.empty() && command_ != 0) ::kill(command_, SIGTERM);
   for (const auto& process : tree) {
     if (mode_ == KillMode::mixed && command_ != 0 && process.pid != command_) continue;
@@ -77,43 +60,36 @@ void CommandTree::terminate() {
   }
 }
 
-// A process that sleeps for a child is a script, and not a daemon.
-bool CommandTree::is_idle_daemon(const cli::Process& process) const {
-  const pid_t pid = process.pid;
-  if (process.session == session_ || !is_asleep(process) || is_renewer(pid)) return false;
-  if (!discards_standard_output(pid) && !is_agent(pid)) return false;
-  if (!cli::children_of(pid).empty()) return is_daemon(process, session_) && !is_shell(pid);
-  return is_daemon(process, session_) || (pid == process.session && discards_output(pid));
+// The mount option hidepid hides the processes of other users from /proc, but not their sessions.
+std::vector<cli::Process> CommandTree::leftovers(bool with_daemons) const {
+  auto tree = cli::descendants_of(::getpid());
+  for (const pid_t child : cli::children_of(::getpid())) {
+    if (std::ranges::count(tree, child, &cli::Process::pid) == 0)
+      tree.push_back({.pid = child, .session = ::getsid(child)});
+  }
+  std::erase_if(tree, [&](const cli::Process& one) { return !with_daemons && is_daemon(one, session_); });
+  return tree;
 }
 
 holder::Leftovers CommandTree::survey() const {
   using holder::Leftovers;
-  const auto all = cli::descendants_of(::getpid());
-  const auto tree = without_spared(all);
+  const auto children = cli::children_of(::getpid());
+  const auto tree = leftovers(/*with_daemons=*/true);
   const auto has_stop_signal = [&](const cli::Process& one) {
     return shutting_down_.contains({one.pid, one.started});
   };
   if (std::ranges::any_of(tree, has_stop_signal)) return Leftovers::shutting_down;
-  // A scan misses a process that forks and exits meanwhile, so an empty one proves nothing.
-  const auto is_idle = [this](const cli::Process& one) { return is_idle_daemon(one); };
-  if (all.empty() || !std::ranges::all_of(tree, is_idle)) return Leftovers::working;
-  const auto again = cli::descendants_of(::getpid());
-  if (!std::ranges::equal(again, all, is_same_process) || without_spared(again) != tree)
-    return Leftovers::working;
-  if (tree.empty()) return Leftovers::shared_agents;
-  return std::ranges::all_of(tree, is_agent, &cli::Process::pid) ? Leftovers::idle_agents
-                                                                 : Leftovers::idle_daemons;
+  const auto is_work = [&](const cli::Process& one) { return !is_daemon(one, session_); };
+  // A scan misses a process whose parent exits meanwhile. That process is then a new child of this one.
+  const bool is_complete = cli::children_of(::getpid()) == children;
+  return is_complete && std::ranges::none_of(tree, is_work) ? Leftovers::daemons : Leftovers::working;
 }
 
-// Any daemon but an agent may be sleeping between two steps of its work.
 holder::LeftBehind CommandTree::describe() const {
   holder::LeftBehind left;
-  for (const auto& process : without_spared(cli::descendants_of(::getpid()))) {
+  for (const auto& process : cli::descendants_of(::getpid())) {
     ++left.processes;
-    if (!left.worker.empty()) continue;
-    const bool is_idle_agent =
-        is_agent(process.pid) && is_idle_daemon(process) && cli::children_of(process.pid).empty();
-    if (!is_idle_agent && !is_renewer(process.pid)) left.worker = command_name_of(process.pid);
+    if (left.worker.empty() && !is_renewer(process.pid)) left.worker = command_name_of(process.pid);
   }
   return left;
 }

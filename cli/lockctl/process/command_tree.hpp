@@ -32,11 +32,6 @@ class CommandTree {
   bool command_ignores(int signal) const;
   bool is_command_in_job() const;
 
-  // While this is set, the following methods ignore agents to which a client is connected.
-  void spare_shared_agents(bool spares) { spares_shared_agents_ = spares; }
-  // Returns true if the last terminate() has spared one.
-  bool has_spared_agent() const { return has_spared_agent_; }
-
   // Passes a signal on to the processes that have not got it from its sender.
   void forward(int signal, Reach reach);
   // Sends SIGTERM to the processes that have not got it from this method. While the command runs in the mode
@@ -44,21 +39,17 @@ class CommandTree {
   void terminate();
 
   // These describe the processes that have outlived the command.
+  std::vector<cli::Process> leftovers(bool with_daemons) const;
   holder::Leftovers survey() const;
   holder::LeftBehind describe() const;
 
  private:
   using Identity = std::pair<pid_t, std::uint64_t>;  // the pid and the start time
 
-  std::vector<cli::Process> without_spared(std::vector<cli::Process> tree) const;
-  bool is_idle_daemon(const cli::Process& process) const;
-
   KillMode mode_;
   pid_t session_;
   pid_t lockctl_group_;
   pid_t command_ = 0;
-  bool spares_shared_agents_ = false;
-  bool has_spared_agent_ = false;
   std::set<Identity> shutting_down_;
   std::set<Identity> terminated_;
 };

@@ -29,6 +29,8 @@ namespace {
 
 using namespace std::chrono_literals;
 
+constexpr base::Duration kNameLeftoversAfter = 1s;
+
 class Loop {
  public:
   Loop(const GuardConfig& config, int channel, int watchdog, int witness)
@@ -191,32 +193,33 @@ class Loop {
     tree_.terminate();
   }
 
-  bool needs_surveys() const {
-    return schedule_.stage() == holder::Stage::lingering || tree_.has_spared_agent();
-  }
+  bool is_lingering() const { return schedule_.stage() == holder::Stage::lingering; }
 
   // A daemon needs a moment to detach itself, so the first surveys follow each other closely. They use at
   // most a tenth of a processor.
   void survey_leftovers() {
     const auto begun = net::now();
-    if (!needs_surveys() || begun < next_survey_) return;
-    // A spared agent may have lost its last client.
-    if (schedule_.stage() == holder::Stage::terminating) tree_.terminate();
+    if (!is_lingering() || begun < next_survey_) return;
     schedule_.set_leftovers(tree_.survey());
     const auto pause = std::clamp<base::Duration>((begun - exited_at_) / 2, 1ms, 100ms);
     next_survey_ = begun + std::max(pause, 10 * (net::now() - begun));
   }
 
+  void name_leftovers() {
+    if (!is_lingering() || has_named_leftovers_ || net::now() < exited_at_ + kNameLeftoversAfter) return;
+    const auto awaited = tree_.leftovers(/*with_daemons=*/!schedule_.spares_daemons());
+    has_named_leftovers_ = !awaited.empty();
+    if (has_named_leftovers_) send(KeptFor{describe_processes(awaited)});
+  }
+
   void act() {
     if (pid_ == 0) return;
     if (status_ && childless_) finish({});
-    tree_.spare_shared_agents(schedule_.spares_shared_agents());
     survey_leftovers();
     if (schedule_.may_leave(net::now())) finish({});
-    const bool was_lingering = schedule_.stage() == holder::Stage::lingering;
+    const bool was_lingering = is_lingering();
     const auto due = schedule_.take_due(net::now());
-    if (!due) return;
-    tree_.spare_shared_agents(schedule_.spares_shared_agents());
+    if (!due) return name_leftovers();
     if (!status_ || (was_lingering && schedule_.is_lock_at_risk())) send(OutOfTime{*due});
     if (was_lingering) left_behind_ = tree_.describe();
     if (due == KillStage::kill) return kill_all();
@@ -248,7 +251,7 @@ class Loop {
   void set_timer() const {
     auto due =
         std::min(schedule_.next_due().value_or(base::kNever), origins_.next_due().value_or(base::kNever));
-    if (needs_surveys()) due = std::min(due, next_survey_);
+    if (is_lingering()) due = std::min(due, next_survey_);
     if (due == base::kNever || pid_ == 0) return timer_.clear();
     timer_.set(due);
   }
@@ -264,6 +267,7 @@ class Loop {
   SignalOrigins origins_;
   CommandTree tree_{config_.kill_mode};
   bool childless_ = true;
+  bool has_named_leftovers_ = false;
   std::optional<int> status_;
   base::Instant exited_at_;
   base::Instant next_survey_;

@@ -81,7 +81,8 @@ std::string encode(const FromGuard& message) {
                              [&](const SentToGroup& m) {
                                out.svarint(m.signal);
                                out.svarint(m.sender);
-                             }},
+                             },
+                             [&](const KeptFor& m) { out.text(m.processes); }},
               message);
   return packet;
 }
@@ -152,6 +153,9 @@ base::Result<FromGuard> decode_from_guard(std::string_view packet) {
       break;
     case 8:
       message = SentToGroup{static_cast<int>(in.svarint()), static_cast<pid_t>(in.svarint())};
+      break;
+    case 9:
+      message = KeptFor{std::string(in.text())};
       break;
     default:
       in.fail();

@@ -46,7 +46,7 @@ using holder::Lingering;
 using holder::NotStarted;
 using holder::OutOfTime;
 using holder::Stuck;
-// The command has ended, and with it everything that it had started.
+// The command has ended, and with it everything that it had started and that is not left running.
 struct Ended {
   int status = 0;  // as wait(2) gives it
   holder::LeftBehind left_behind = {};
@@ -66,8 +66,13 @@ struct SentToGroup {
   pid_t sender = 0;
   bool operator==(const SentToGroup&) const = default;
 };
+// The command exited a while ago, and the guard still waits for these processes. It is reported once.
+struct KeptFor {
+  std::string processes;  // as describe_processes() gives them
+  bool operator==(const KeptFor&) const = default;
+};
 using FromGuard =
-    base::Variant<Started, NotStarted, Stuck, OutOfTime, Ended, Lingering, Exposed, SentToGroup>;
+    base::Variant<Started, NotStarted, Stuck, OutOfTime, Ended, Lingering, Exposed, SentToGroup, KeptFor>;
 
 std::string encode(const ToGuard& message);
 std::string encode(const FromGuard& message);

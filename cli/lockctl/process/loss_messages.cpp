@@ -41,8 +41,6 @@ std::string loss_message(const LossContext& context, const holder::Notice& notic
     case Kind::stuck:
       return "still holding " + lock + ": " + work + " has exited, but " + std::to_string(notice.processes) +
              " of its processes did not exit after SIGKILL (blocked on a device or a file server)";
-    case Kind::lingering:
-      return "still holding " + lock + ": " + work + " has exited, but has left processes running";
     case Kind::guard_killed:
       break;
   }

@@ -6,15 +6,26 @@
 #include <cstring>
 #include <fcntl.h>
 #include <poll.h>
+#include <sys/ioctl.h>
+#include <sys/prctl.h>
 #include <unistd.h>
 
 #include "cli/common/inherited.hpp"
 #include "cli/common/write_all.hpp"
+#include "cli/lockctl/process/descriptors.hpp"
+#include "cli/lockctl/process/process_names.hpp"
 
 namespace lockctl {
 namespace {
 
 constexpr int kFirstFree = 10;  // above what a shell's redirections use
+
+// A reader that has gone is then an error of write(2), and no end of the job.
+void block_signals() {
+  sigset_t all;
+  ::sigfillset(&all);
+  ::pthread_sigmask(SIG_BLOCK, &all, nullptr);
+}
 
 }  // namespace
 
@@ -37,6 +48,7 @@ OutputCapture::~OutputCapture() {
     // Whoever does not read must not keep this process.
     if (done_) {
       thread_.join();
+      leave_to_copier();
     } else {
       thread_.detach();
     }
@@ -58,10 +70,7 @@ void OutputCapture::stop() {
 }
 
 void OutputCapture::pass() {
-  // A reader that has gone is an error of write here, and no end of the job.
-  sigset_t all;
-  ::sigfillset(&all);
-  ::pthread_sigmask(SIG_BLOCK, &all, nullptr);
+  block_signals();
   bool stopping = false;
   while (!stopping) {
     pollfd events[] = {{in_, POLLIN, 0}, {stop_in_, POLLIN, 0}};
@@ -72,26 +81,48 @@ void OutputCapture::pass() {
   done_ = true;
 }
 
+// A process that was left running may still have the pipe, and would get SIGPIPE without a reader. The copier
+// is a daemon too, and ends with the last writer.
+void OutputCapture::leave_to_copier() {
+  pollfd pipe{in_, POLLIN, 0};
+  ::poll(&pipe, 1, 0);
+  if (pipe.revents != POLLHUP && ::fork() == 0) {
+    block_signals();
+    ::setsid();
+    ::prctl(PR_SET_NAME, kOutputCopierName);
+    [[maybe_unused]] const int moved = ::chdir("/");
+    close_all_except({in_, out_});
+    ::close_range(STDIN_FILENO, STDERR_FILENO, 0);
+    stop_in_ = -1;
+    pass();
+    ::_exit(0);
+  }
+  ::close(in_);
+}
+
 void OutputCapture::keep(std::string_view chunk) {
   cut_ = cut_ || kept_.size() + chunk.size() > most_;
   kept_ += stream_ == STDOUT_FILENO ? chunk.substr(0, most_ - kept_.size()) : chunk;
   kept_.erase(0, kept_.size() - std::min(kept_.size(), most_));
 }
 
-// False: every writer is gone.
+// Passes on only what the pipe holds now, because a daemon may never stop writing. Returns false if every
+// writer is gone.
 bool OutputCapture::pass_some() {
   char chunk[16 * 1024];
-  for (;;) {
+  int left = 0;
+  ::ioctl(in_, FIONREAD, &left);
+  do {
     const auto n = ::read(in_, chunk, sizeof chunk);
-    if (n < 0 && errno == EINTR) continue;
-    if (n < 0) return true;
-    if (n == 0) return false;
+    if (n <= 0) return n < 0;
+    left -= static_cast<int>(n);
     const auto size = static_cast<std::size_t>(n);
     keep({chunk, size});
     if (out_ < 0 || cli::write_all(out_, {chunk, size})) continue;
     if (errno != EPIPE) write_error_ = errno;
     out_ = -1;
-  }
+  } while (left > 0);
+  return true;
 }
 
 }  // namespace lockctl

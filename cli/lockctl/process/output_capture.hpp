@@ -17,6 +17,7 @@ class OutputCapture {
  public:
   // From here on that descriptor is a pipe, for what this process forks next.
   static base::Result<std::unique_ptr<OutputCapture>> begin(int stream, std::size_t kept_bytes);
+  // What a process that was left running writes from then on is still passed on.
   ~OutputCapture();
 
   // Once that is forked: the descriptor is again what it was.
@@ -37,6 +38,7 @@ class OutputCapture {
       : stream_(stream), most_(kept_bytes), out_(out), in_(in), stop_in_(stop_in), stop_out_(stop_out) {}
   void pass();
   bool pass_some();
+  void leave_to_copier();
   void keep(std::string_view chunk);
 
   int stream_;

@@ -13,6 +13,7 @@ inline constexpr const char* kGuardName = "lock-guard";
 inline constexpr const char* kWitnessName = "signal-witness";
 inline constexpr const char* kRenewerName = "lock-keeper";
 inline constexpr const char* kRenewerWatchdogName = "lock-watchdog";
+inline constexpr const char* kOutputCopierName = "output-copier";
 inline constexpr const char* kRelayName = "lockd-relay";
 inline constexpr const char* kDevCleanupName = "dev-cleanup";
 

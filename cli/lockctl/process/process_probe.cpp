@@ -8,7 +8,6 @@
 #include <filesystem>
 #include <fstream>
 #include <iterator>
-#include <sstream>
 #include <string>
 #include <string_view>
 #include <sys/syscall.h>
@@ -28,11 +27,6 @@ std::filesystem::path proc_path(pid_t pid, const char* entry) {
 std::filesystem::path link_target(const std::filesystem::path& link) {
   std::error_code unreadable;
   return std::filesystem::read_symlink(link, unreadable);
-}
-
-bool is_discarded(pid_t pid, const char* descriptor) {
-  const auto target = link_target(proc_path(pid, descriptor));
-  return target.empty() || target == "/dev/null";
 }
 
 std::vector<std::string> command_line_of(pid_t pid) {
@@ -58,45 +52,6 @@ bool has_signal_in(pid_t pid, std::string_view field, std::initializer_list<int>
   return false;
 }
 
-// Returns the targets of the descriptors that are sockets, or nullopt if they are hidden.
-std::optional<std::set<std::string>> sockets_of(pid_t pid) {
-  std::error_code error;
-  std::set<std::string> sockets;
-  for (std::filesystem::directory_iterator at(proc_path(pid, "fd"), error), end; at != end;
-       at.increment(error)) {
-    if (auto target = link_target(at->path()).string(); target.starts_with("socket:"))
-      sockets.insert(std::move(target));
-  }
-  return error == std::errc::permission_denied ? std::nullopt : std::optional(std::move(sockets));
-}
-
-using Columns = std::vector<std::string>;
-
-// Returns the rows of a table of proc(5) that describe one of `sockets`.
-std::vector<Columns> rows_of(const std::filesystem::path& table, std::size_t inode_column,
-                             const std::set<std::string>& sockets) {
-  std::vector<Columns> rows;
-  if (sockets.empty()) return rows;
-  std::ifstream file(table);
-  for (std::string line; std::getline(file, line);) {
-    std::istringstream words(line);
-    Columns columns(std::istream_iterator<std::string>(words), {});
-    if (columns.size() > inode_column && sockets.contains("socket:[" + columns[inode_column] + "]"))
-      rows.push_back(std::move(columns));
-  }
-  return rows;
-}
-
-// The fourth column has the value `listens` for a listening socket.
-bool lists_listener(const std::filesystem::path& table, std::string_view listens, std::size_t inode_column,
-                    const std::set<std::string>& sockets) {
-  return std::ranges::any_of(rows_of(table, inode_column, sockets),
-                             [&](const Columns& row) { return row[3] == listens; });
-}
-
-constexpr std::string_view kUnixListens = "00010000";
-constexpr std::size_t kUnixInode = 6, kUnixPath = 7;
-
 std::optional<std::uint64_t> pipe_behind(const std::filesystem::path& descriptor) {
   constexpr std::string_view kPipeLink = "pipe:[";
   const auto target = link_target(descriptor).string();
@@ -112,40 +67,8 @@ bool reads_null_device(pid_t pid) {
   return link_target(proc_path(pid, "fd/0")) == "/dev/null";
 }
 
-bool discards_standard_output(pid_t pid) {
-  return is_discarded(pid, "fd/1");
-}
-
-bool discards_output(pid_t pid) {
-  return is_discarded(pid, "fd/1") && is_discarded(pid, "fd/2");
-}
-
-// A job under setsid(1) or su(1) has left the session too, and may have a port for its metrics. Unlike a
-// caller of daemon(3), it keeps its directory and usually its output.
 bool is_daemon(const cli::Process& process, pid_t session) {
-  const pid_t pid = process.pid;
-  if (process.session == session) return false;
-  if (is_local_server(pid) || (discards_output(pid) && link_target(proc_path(pid, "cwd")) == "/"))
-    return true;
-  if (!discards_standard_output(pid)) return false;
-  const auto sockets = sockets_of(pid).value_or(std::set<std::string>());
-  return lists_listener(proc_path(pid, "net/tcp"), "0A", 9, sockets) ||
-         lists_listener(proc_path(pid, "net/tcp6"), "0A", 9, sockets);
-}
-
-bool is_local_server(pid_t pid) {
-  const auto sockets = sockets_of(pid);
-  return !sockets || lists_listener(proc_path(pid, "net/unix"), kUnixListens, kUnixInode, *sockets);
-}
-
-// An accepted socket has the path of its listener.
-bool has_local_client(pid_t pid) {
-  std::set<std::string> listening, connected;
-  const auto sockets = sockets_of(pid).value_or(std::set<std::string>());
-  for (const auto& row : rows_of(proc_path(pid, "net/unix"), kUnixInode, sockets)) {
-    if (row.size() > kUnixPath) (row[3] == kUnixListens ? listening : connected).insert(row[kUnixPath]);
-  }
-  return std::ranges::any_of(connected, [&](const auto& path) { return listening.contains(path); });
+  return process.session != session;
 }
 
 bool is_hidden(pid_t pid) {
@@ -188,18 +111,6 @@ void await_idle(pid_t pid) {
   constexpr int kLooksMax = 500;
   constexpr std::chrono::milliseconds kPause{2};
   for (int look = 0; look < kLooksMax && is_busy(pid); ++look) std::this_thread::sleep_for(kPause);
-}
-
-bool is_asleep(const cli::Process& process) {
-  if (process.threads == 1) return process.state == 'S';
-  std::error_code error;
-  for (std::filesystem::directory_iterator at(proc_path(process.pid, "task"), error), end; at != end;
-       at.increment(error)) {
-    std::string line;
-    std::getline(std::ifstream(at->path() / "stat"), line);
-    if (const auto thread = cli::parse_stat(line); thread && thread->state != 'S') return false;
-  }
-  return true;
 }
 
 bool is_shell(pid_t pid) {

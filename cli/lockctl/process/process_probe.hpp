@@ -23,9 +23,6 @@ bool has_exited(const cli::Process& process);
 // Waits until the process sleeps or has exited, for at most a second.
 void await_idle(pid_t pid);
 
-// Returns true if none of its threads is running or waiting for a device.
-bool is_asleep(const cli::Process& process);
-
 bool is_shell(pid_t pid);
 // Returns the name that `ps -e` shows.
 std::string command_name_of(pid_t pid);
@@ -34,15 +31,8 @@ bool ignores_signal(pid_t pid, int signal);
 bool catches_signal(pid_t pid, std::initializer_list<int> signals);
 bool has_pending_signal(pid_t pid, std::initializer_list<int> signals);
 bool reads_null_device(pid_t pid);
-// These return true if standard output, or both that and standard error, are closed, hidden or /dev/null.
-bool discards_standard_output(pid_t pid);
-bool discards_output(pid_t pid);
-// Returns true if the process has left this session to become a service, and not to do a job.
+// Returns true if a process that was started under a lock in `session` is no part of the lock's work.
 bool is_daemon(const cli::Process& process, pid_t session);
-// Returns true if the process listens on a Unix socket, or hides its descriptors as ssh-agent does.
-bool is_local_server(pid_t pid);
-// Returns true if a client is connected to such a socket.
-bool has_local_client(pid_t pid);
 // Returns true if this user may not read the descriptors of the process.
 bool is_hidden(pid_t pid);
 // Returns text such as `411 (make), 415 (cc)`.

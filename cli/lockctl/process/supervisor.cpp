@@ -19,12 +19,9 @@
 #include "core/base/overload.hpp"
 #include "net/client/event_loop.hpp"
 #include "net/os/clock.hpp"
-#include "net/os/timer.hpp"
 
 namespace lockctl {
 namespace {
-
-constexpr base::Duration kLingeringNoticeAfter = std::chrono::seconds(2);
 
 class GuardedCommand : public holder::Command {
  public:
@@ -77,6 +74,10 @@ class GuardedCommand : public holder::Command {
                                         sent_to_group_.push_back(sent);
                                         return receive();
                                       },
+                                      [&](const guard::KeptFor& kept) {
+                                        on_kept_(kept.processes);
+                                        return receive();
+                                      },
                                       [](const guard::Ended& ended) { return Report(guard::exit_of(ended)); },
                                       [](const auto& other) { return Report(other); }},
                        message.value());
@@ -103,6 +104,8 @@ class GuardedCommand : public holder::Command {
   }
   // The callback gets each offered signal that the command has not ignored.
   void set_on_accepted(Signals::OnSignal on_accepted) { on_accepted_ = std::move(on_accepted); }
+  // The callback gets the processes that keep the lock after the command's exit.
+  void set_on_kept(std::function<void(const std::string&)> on_kept) { on_kept_ = std::move(on_kept); }
   enum class Sender : std::uint8_t { command, other, vanished };
   // Any descendant counts as the command. Of the processes that have been reaped, only the command is known.
   Sender sender_of(const Signal& signal) const {
@@ -145,6 +148,7 @@ class GuardedCommand : public holder::Command {
   boost::asio::posix::stream_descriptor channel_;
   std::function<void()> on_report_;
   Signals::OnSignal on_accepted_;
+  std::function<void(const std::string&)> on_kept_;
   std::set<int> offered_;
   std::vector<guard::SentToGroup> sent_to_group_;
   std::deque<std::string> unsent_;
@@ -215,8 +219,6 @@ void print_supervisor_notice(const SupervisorConfig& config, const holder::Notic
   const auto max_hold = config.max_hold.count() > 0 ? std::optional(config.max_hold) : std::nullopt;
   const auto message = loss_message(
       {config.lock, "command", config.timing.ttl, max_hold, config.timing.warn_when_lost}, notice);
-  if (notice.kind == Kind::lingering)
-    return print_notice(config.quiet, message + "; --leftover-wait limits this wait");
   if (notice.kind == Kind::killed || notice.kind == Kind::stuck) return print_notice(config.quiet, message);
   print_error(message, notice.kind == Kind::guard_killed ? cli::kFailed : cli::kLost);
 }
@@ -239,13 +241,13 @@ CommandEnd supervise(boost::asio::io_context& io, Signals& signals, guard::Guard
   if (const int signal = stop_signal())
     return {.exit = {cli::kSignalBase + signal, signal}, .interrupted = true, .was_stopped = true};
   GuardedCommand command(io, signals, guard, environment);
-  net::Timer lingering(io);
+  command.set_on_kept([&](const std::string& processes) {
+    print_notice(/*quiet=*/false, "still holding " + config.lock + ": the command has exited, but has left " +
+                                      processes + " running; see --leftover-wait");
+  });
   holder::Supervisor supervisor(
-      loop, command, std::move(lease), config.timing, [&](const holder::Notice& notice) {
-        if (notice.kind != holder::Notice::Kind::lingering) return print_supervisor_notice(config, notice);
-        lingering.start(kLingeringNoticeAfter,
-                        [&config, notice] { print_supervisor_notice(config, notice); });
-      });
+      loop, command, std::move(lease), config.timing,
+      [&](const holder::Notice& notice) { print_supervisor_notice(config, notice); });
   SignalMeanings meanings(command);
   const SignalScope scope{signals};
   signals.handle(

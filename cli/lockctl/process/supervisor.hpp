@@ -19,7 +19,7 @@ struct SupervisorConfig {
   lock::Millis max_hold{0};  // for messages
 };
 
-// Starts the command, and returns when none of its processes is left. The guard may still be about to exit.
+// Starts the command, and returns when its work has ended. The guard may still be about to exit.
 // An entry of `environment` is NAME=value, or a NAME that the command must not inherit.
 CommandEnd supervise(boost::asio::io_context& io, Signals& signals, guard::Guard& guard, holder::Lease lease,
                      const SupervisorConfig& config, const std::vector<std::string>& environment);

@@ -46,10 +46,10 @@ void LockedCommandFlags::declare(Flags& flags) {
   flags.value("--kill-mode", kill_mode, "group|mixed",
               "Forward signals to the command's process group, or to it alone (default: group)");
   flags.value("--leftover-wait", leftover_wait, "DURATION",
-              "Time for background processes to finish, or `unlimited` (default: 10s)");
+              "Wait this long or `unlimited` for background processes and daemons, then stop them");
   if (may_leave_running)
     flags.toggle("--leave-running", leave_running,
-                 "Release the lock when the command exits, and leave its daemons running");
+                 "Release the lock when the command exits, and leave all its processes running");
   flags.toggle("--show-args", show_args, "Show the arguments of the command to other clients",
                "LOCKD_SHOW_ARGS");
   flags.toggle("--allow-leftovers", allow_leftovers,
@@ -68,10 +68,7 @@ LockedCommand LockedCommandFlags::read(const std::string& verb, const Global& gl
   const auto grace = read_maybe_duration("-k", kill_after);
   const bool is_mixed = read_one_of("--kill-mode", kill_mode, {"group", "mixed"}) == "mixed";
   holder::LeftoverPolicy leftovers{.leaves_running = leave_running};
-  if (!leftover_wait.empty()) {
-    leftovers.wait = read_leftover_wait(leftover_wait);
-    leftovers.is_wait_explicit = true;
-  }
+  if (!leftover_wait.empty()) leftovers.wait = read_leftover_wait(leftover_wait);
   auto options = lock.read(global, "15s");
   // The command comes last: it is also missing if a flag took the lock name as its value.
   const auto arguments = command.read(verb + " NAME");

@@ -18,7 +18,8 @@ runs the command, and the others wait as standbys.
 
 If the lock is lost, the command and all its descendants are stopped before another machine starts
 it, and lockctl waits for the lock again. If the command exits, lockctl releases the lock and exits
-with the same code. Without -w, lockctl keeps retrying while the cluster is unreachable.
+with the same code, so a daemon must stay in the foreground. Without -w, lockctl keeps retrying
+while the cluster is unreachable.
 
 After SIGTERM or SIGINT, lockctl never waits for the lock again. Without a terminal, a standby
 survives SIGHUP, SIGUSR1 and SIGUSR2, so a service can be reloaded on all machines.

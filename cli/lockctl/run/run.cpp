@@ -20,10 +20,10 @@ Acquire the lock NAME, run the command, and release the lock when the command ex
 -w, lockctl waits until the lock is free. `lockctl status NAME` shows the holder and the waiters.
 
 lockctl renews the lease while the command runs. If it cannot, or if lockctl itself is killed, the
-command and all its descendants get SIGTERM and then SIGKILL before the lease expires. Processes
-that outlive the command keep the lock until they have ended. After --leftover-wait they are stopped
-the same way. Without that option, an idle daemon is stopped at once. --leave-running leaves them
-alone.
+command and all its descendants get SIGTERM and then SIGKILL before the lease expires.
+
+When the command exits by itself, the lock is kept until its background processes have ended too.
+A process that has started its own session, as with setsid, is a daemon, and is left alone.
 
 The command keeps the terminal, and signals sent to lockctl are forwarded to it. Ctrl-C ends both
 and the calling script. Ctrl-Z suspends both; the lease is not renewed while they are suspended.
@@ -50,7 +50,7 @@ Examples:
   # Record the state and the outcome, for `lockctl status deploy --wait`
   lockctl run --status deploy -- ./deploy.sh
 
-  # Start a daemon that keeps running after the release, as with flock -o
+  # Leave a server running that does not start its own session, as with flock -o
   lockctl run --leave-running restart -- ./start-server
 
   # Share the lock with other readers

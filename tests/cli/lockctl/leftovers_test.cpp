@@ -1,4 +1,5 @@
 // Processes that outlive the command of `lockctl run`.
+#include <algorithm>
 #include <csignal>
 #include <gmock/gmock.h>
 
@@ -12,14 +13,16 @@ class Leftovers : public ScriptFixture {};
 
 TEST_F(Leftovers, KeepTheLockBeyondItsLeaseUntilTheyHaveEnded) {
   create("sh", "(" + work_ + "; echo whole >$F.result) & exit 3");
-  auto run = start("exec $L -q run -t 3s --leftover-wait 1m $N -- sh $F.sh");
+  auto run = start("exec $L -q run -t 3s $N -- sh $F.sh");
   written_pid("work");
   ASSERT_TRUE(world::eventually([&] { return !is_held() || status()["holder"]["held_for_ms"] > 3'500; }));
   EXPECT_TRUE(is_held());
+  const auto named = std::to_string(written_pid("work")) + " (sh)";
+  EXPECT_TRUE(world::eventually([&] { return run.err().find(named) != std::string::npos; })) << run.err();
   create("finish");
   const auto end = run.wait();
   EXPECT_EQ(end.code, 3);
-  EXPECT_EQ(end.err, "");
+  EXPECT_EQ(std::ranges::count(end.err, '\n'), 1) << end.err;
   EXPECT_EQ(read("result"), "whole\n");
   EXPECT_FALSE(is_held());
 }
@@ -34,21 +37,64 @@ TEST_F(Leftovers, AreNamedEvenWithQuietIfTheyAreStopped) {
   }
 }
 
-TEST_F(Leftovers, ThatAreIdleAgentsDoNotDelayTheRelease) {
-  if (!world::installed_or_skip("ssh-agent")) return;
-  create("sh", "eval $(ssh-agent -s) >/dev/null; echo $SSH_AGENT_PID >$F.agent");
-  const auto end = start("$L -q run --leftover-wait 1h $N -- sh $F.sh").wait();
-  EXPECT_EQ(end.code, 0);
-  EXPECT_EQ(end.err, "");
-  EXPECT_TRUE(world::dead(written_pid("agent")));
+TEST_F(Leftovers, ThatAreDaemonsAreLeftAlone) {
+  create("sh", "setsid sleep 600 & echo $! >$F.daemon");
+  for (const std::string verb : {"run", "once", "elect"}) {
+    const auto end = start("$L -q " + verb + " $N-" + verb + " -- sh $F.sh").wait();
+    const pid_t daemon = written_pid("daemon");
+    EXPECT_EQ(end.code, 0) << end.err;
+    EXPECT_FALSE(world::dead(daemon)) << verb;
+    ::kill(daemon, SIGKILL);
+  }
 }
 
-// A copy of ssh-agent stands for a worker that has a control socket.
-TEST_F(Leftovers, ThatListenButAreNoKnownAgentsAreNamed) {
-  if (!world::installed_or_skip("ssh-agent")) return;
-  create("sh", "cp $(command -v ssh-agent) $F-worker; $F-worker -s >/dev/null");
-  const auto end = start("$L -q run --leftover-wait 200ms $N -- sh $F.sh").wait();
-  EXPECT_THAT(end.err, HasSubstr("may still have been working"));
+// The shell starts its job before it becomes a daemon, so the job is a descendant of that daemon.
+TEST_F(Leftovers, KeepTheLockBesideAndBelowADaemon) {
+  create("sh", "((" + work_ + ") & exec setsid sleep 600) & echo $! >$F.daemon");
+  auto run = start("exec $L -q run $N -- sh $F.sh");
+  const pid_t daemon = written_pid("daemon");
+  written_pid("work");
+  EXPECT_TRUE(stays_held());
+  create("finish");
+  EXPECT_EQ(run.wait().code, 0);
+  EXPECT_FALSE(world::dead(daemon));
+  ::kill(daemon, SIGKILL);
+}
+
+// Each process of the chain starts the next one and exits.
+TEST_F(Leftovers, AreNotMissedWhileTheyReplaceEachOther) {
+  create("chain", "if [ $1 = 300 ]; then echo whole >$F.result; else sh $F.chain $(($1 + 1)) & fi");
+  create("sh", "setsid sleep 600 & echo $! >$F.daemon; sh $F.chain 1");
+  EXPECT_EQ(start("$L -q run $N -- sh $F.sh").wait().code, 0);
+  EXPECT_EQ(read("result"), "whole\n");
+  ::kill(written_pid("daemon"), SIGKILL);
+}
+
+TEST_F(Leftovers, ThatAreDaemonsAreStoppedAfterACancel) {
+  create("sh", "trap exit TERM; setsid sh -c 'echo $$ >$F.daemon; exec sleep 600' & wait");
+  auto run = start("exec $L -q run $N -- sh $F.sh");
+  const pid_t daemon = written_pid("daemon");
+  run.signal(SIGTERM);
+  (void)run.wait();
+  EXPECT_TRUE(world::dead(daemon));
+}
+
+TEST_F(Leftovers, ThatAreDaemonsKeepTheOutputOfAJob) {
+  create("sh", "setsid sh -c 'until [ -e $F.finish ]; do sleep 0.02; done; echo out; echo err >&2' &");
+  EXPECT_EQ(start("$L -q once --every 1h --keep-stderr $N -- sh $F.sh >$F.out 2>$F.err").wait().code, 0);
+  create("finish");
+  EXPECT_TRUE(world::eventually([&] { return read("out") == "out\n" && read("err").ends_with("err\n"); }));
+}
+
+// The reader is slower than the daemon, so the pipe of the job is never empty.
+TEST_F(Leftovers, ThatAreDaemonsAndNeverStopWritingDoNotDelayAJob) {
+  create("sh", "setsid yes & echo $! >$F.daemon");
+  const auto end =
+      start("$L -q once $N -- sh $F.sh > >(while [ \"$(head -c 4096)\" ]; do sleep 0.01; done)").wait();
+  const pid_t daemon = written_pid("daemon");
+  EXPECT_EQ(end.code, 0) << end.err;
+  EXPECT_FALSE(world::dead(daemon));
+  ::kill(daemon, SIGKILL);
 }
 
 TEST_F(Leftovers, MayBeLeftRunning) {
@@ -76,7 +122,7 @@ TEST_F(Leftovers, AreKilledInEveryModeIfTheLockIsAtRisk) {
   }
 }
 
-TEST_F(Leftovers, ThatLookIdleGetAnExplicitWait) {
+TEST_F(Leftovers, ThatAreDaemonsGetAnExplicitWait) {
   create("sh", "cd /; setsid -f >/dev/null 2>&1 sh -c 'exec sleep 1'; echo $(date +%s%3N) >$F.exited");
   for (const std::string wait : {"1h", "unlimited"}) {
     const auto end = start("$L run --leftover-wait " + wait + " $N -- sh $F.sh && " +
@@ -104,9 +150,11 @@ TEST_F(Leftovers, OfAScriptWithWhilePidAreNamed) {
 }
 
 // su(1) also runs its command in a new session.
-TEST_F(Leftovers, OfAScriptInAnotherSessionAreWaitedFor) {
+TEST_F(Leftovers, OfAScriptInAnotherSessionGetAnExplicitWait) {
   create("sh", "echo whole > >(sleep 0.3; cat >$F.result)");
-  EXPECT_EQ(start("$L -q run $N -- sh -c 'setsid -w bash $F.sh >/dev/null 2>&1'").wait().err, "");
+  const auto end =
+      start("$L -q run --leftover-wait 1h $N -- sh -c 'setsid -w bash $F.sh >/dev/null 2>&1'").wait();
+  EXPECT_THAT(end.err, testing::Not(HasSubstr("terminated")));
   EXPECT_EQ(read("result"), "whole\n");
 }
 

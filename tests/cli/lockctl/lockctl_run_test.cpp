@@ -247,7 +247,8 @@ TEST(LockctlRun, ForwardsSignalsToTheCommand) {
 
 TEST(LockctlRun, EndsWhatTheCommandLeftBehindBeforeGivingTheLockBack) {
   const auto file = world::folder() + "/left.pid";
-  const auto end = ctl(run({world::fresh_name()}, "setsid sleep 300 & echo $! > " + file));
+  const auto end =
+      ctl(run({"--leftover-wait", "0", world::fresh_name()}, "setsid sleep 300 & echo $! > " + file));
   EXPECT_EQ(end.code, 0);
   const auto left = world::pid_in(file);
   ASSERT_NE(left, 0);

@@ -37,7 +37,11 @@ export -f idle
 seq 1000 >"$F.input"
 run bare
 run flock flock ${signal:+-F} "$F.lock"
-for verb in run once elect; do run $verb "$L" -q $verb "$N-$verb" --; done
+for verb in run once elect; do
+  run $verb "$L" -q $verb "$N-$verb" --
+  # A slow machine can take a second for the background processes.
+  sed -i '/^lockctl: still holding /d' err
+done
 for wrapper in flock run once elect; do diff -r "$F.bare" "$F.$wrapper" || exit; done
 cd "$F.bare" && ! grep 'not found' err && [ -s out ]
 )";

@@ -252,7 +252,7 @@ TEST_F(StopSignals, ThatInterruptLeftoversAreNoSuccess) {
     auto run = start("exec env --default-signal=HUP $L once --kill-mode " + mode +
                      " --leftover-wait 1h $N -- sh $F.sh");
     ASSERT_TRUE(
-        world::eventually([&] { return run.err().find("has left processes running") != std::string::npos; }));
+        world::eventually([&] { return run.err().find("the command has exited") != std::string::npos; }));
     run.signal(signal);
     EXPECT_EQ(run.wait().code, 128 + signal);
   }

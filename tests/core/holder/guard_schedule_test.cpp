@@ -9,15 +9,15 @@ using namespace std::chrono_literals;
 using base::Instant;
 
 // The command exits after 100 s.
-GuardSchedule after_exit(Leftovers leftovers, bool leaves_running = false) {
-  GuardSchedule schedule(2s, {10s, leaves_running});
+GuardSchedule after_exit(Leftovers leftovers, LeftoverPolicy policy = {}) {
+  GuardSchedule schedule(2s, policy);
   EXPECT_EQ(schedule.on_exit({100s}), Action::linger);
   schedule.set_leftovers(leftovers);
   return schedule;
 }
 
 TEST(GuardSchedules, FollowTheLeaseWhileLeftoversWork) {
-  auto schedule = after_exit(Leftovers::working);
+  auto schedule = after_exit(Leftovers::working, {.wait = 10s});
   EXPECT_TRUE(schedule.set_times({{103s}, {105s}}));
   EXPECT_EQ(schedule.next_due(), Instant{103s});
   EXPECT_TRUE(schedule.set_times({{120s}, {122s}}));
@@ -28,20 +28,37 @@ TEST(GuardSchedules, FollowTheLeaseWhileLeftoversWork) {
   EXPECT_EQ(schedule.take_due({112s}), KillStage::kill);
 }
 
-TEST(GuardSchedules, DoNotWaitForIdleDaemons) {
-  EXPECT_EQ(after_exit(Leftovers::idle_daemons).take_due({100s}), KillStage::term);
+TEST(GuardSchedules, WaitForWorkWithoutALimitAndLeaveDaemons) {
+  auto schedule = after_exit(Leftovers::working);
+  EXPECT_EQ(schedule.take_due({100'000h}), std::nullopt);
+  EXPECT_FALSE(schedule.may_leave({100'000h}));
+  schedule.set_leftovers(Leftovers::daemons);
+  EXPECT_TRUE(schedule.may_leave({101s}));
 }
 
-TEST(GuardSchedules, ShortenAnExplicitWaitOnlyForAgentsOrAfterAStopSignal) {
-  GuardSchedule schedule(2s, {10s, false, true});
+TEST(GuardSchedules, StopDaemonsTooAfterASignal) {
+  auto stopped = after_exit(Leftovers::daemons), killed = stopped;
+  stopped.on_stop_signal({100s});
+  killed.on_killed({100s});
+  for (auto schedule : {stopped, killed}) {
+    EXPECT_FALSE(schedule.may_leave({101s}));
+    EXPECT_EQ(schedule.take_due({101s}), KillStage::term);
+  }
+}
+
+TEST(GuardSchedules, GiveDaemonsAnExplicitWaitWhichOnlyAStopSignalShortens) {
+  auto schedule = after_exit(Leftovers::daemons, {.wait = 10s});
+  EXPECT_FALSE(schedule.may_leave({110s}));
   schedule.on_killed({100s});
-  schedule.on_exit({100s});
-  schedule.set_leftovers(Leftovers::idle_daemons);
   EXPECT_EQ(schedule.next_due(), Instant{110s});
   schedule.on_stop_signal({100s});
   EXPECT_EQ(schedule.next_due(), Instant{101s});
-  schedule.set_leftovers(Leftovers::idle_agents);
-  EXPECT_EQ(schedule.next_due(), Instant{100s});
+}
+
+TEST(GuardSchedules, CountTheTimeForAShutdownFromALateStopSignal) {
+  auto schedule = after_exit(Leftovers::shutting_down);
+  schedule.on_stop_signal({500s});
+  EXPECT_EQ(schedule.next_due(), Instant{510s});
 }
 
 TEST(GuardSchedules, WaitLongAfterAStopSignalOnlyForProcessesThatHaveGotIt) {
@@ -55,15 +72,15 @@ TEST(GuardSchedules, WaitLongAfterAStopSignalOnlyForProcessesThatHaveGotIt) {
 }
 
 TEST(GuardSchedules, LeaveNoProcessOfAnInterruptedCommandRunning) {
-  EXPECT_TRUE(after_exit(Leftovers::working, true).may_leave({101s}));
+  EXPECT_TRUE(after_exit(Leftovers::working, {.leaves_running = true}).may_leave({101s}));
   EXPECT_FALSE(after_exit(Leftovers::working).may_leave({200s}));
-  auto stopped = after_exit(Leftovers::working, true);
+  auto stopped = after_exit(Leftovers::working, {.leaves_running = true});
   stopped.on_stop_signal({100s});
   EXPECT_FALSE(stopped.may_leave({200s}));
 }
 
 TEST(GuardSchedules, LeaveNothingRunningOnceTheLockIsAtRisk) {
-  GuardSchedule schedule(2s, {10s, true});
+  GuardSchedule schedule(2s, {.leaves_running = true});
   schedule.set_times({{5s}, {7s}});
   EXPECT_EQ(schedule.take_due({5s}), KillStage::term);
   EXPECT_EQ(schedule.on_exit({6s}), Action::terminate);

@@ -8,11 +8,13 @@
 # third a copy and no tzdata. Their clocks differ by a minute. A fourth machine is in New York, and has the crontab line that
 # docs/once.md gives for another zone.
 #
+# Before that, a crontab that uses flock runs on a machine with the recipe of docs/scripts.md, and on one without it.
+#
 # Exit status: 0 passed, 1 failed, 69 a program is missing, 77 no right to create the namespaces.
 set -euo pipefail
 . "$(dirname "$(readlink -f "$0")")/../lib/cluster.sh"
 
-require cron lockd lockctl cron faketime flock unshare
+require cron lockd lockctl cron faketime flock unshare dpkg-divert
 unshare --mount --uts true 2>/dev/null || die 77 "cannot create namespaces; run this as root"
 lockctls=("${1:-$(command -v lockctl)}")
 lockctls+=("${2:-${lockctls[0]}}" "${3:-${2:-${lockctls[0]}}}")
@@ -118,6 +120,56 @@ SCRIPT
     exec timeout "$2" env LD_PRELOAD="$3" FAKETIME="$(printf %+d $(($4 - EPOCHSECONDS))) x$5" "$6" -f -L 0
   ' abroad "$etc" $((170 * 60 / speed)) "$preload" "$start" $speed "$(command -v cron)"
 }
+
+# flock_results NAME COMMANDS: runs the commands on a new machine, then its cron, and prints the exit code of each job.
+flock_results() {
+  local etc=$directory/$1 results=$directory/$1.results
+  prepare_etc "$etc" $zone
+  mkdir "$etc/lockd"
+  { echo "endpoints = \"$endpoints\""; grep '^flock-' "$root/docs/scripts.md"; } >"$etc/lockd/lockctl.toml"
+  printf '%s\n' 'exec 9>/var/lock/deploy' 'flock -n 9' >"$etc/script.sh"
+  sed "s|\(.*\): \(.*\)|@reboot root \2; echo \1=\$? >>$results|" >"$etc/crontab" <<'JOBS'
+absolute: /usr/bin/flock -n /srv/app/absolute.lock true
+bare: flock -n /srv/app/bare.lock true
+script: sh /etc/script.sh
+free: /usr/bin/flock -n /srv/app/free.lock printenv LOCKD_TOKEN >/dev/null
+unlisted: /usr/bin/flock -n /var/lock/unlisted true
+JOBS
+  chmod 644 "$etc/crontab"
+  : >"$results"
+  unshare --mount --pid --fork --kill-child --mount-proc bash -ec '
+    mount --bind "$1" /etc
+    for path in /run /srv /var/spool /usr/local/bin; do mount -t tmpfs none $path; done
+    mkdir -p /run/lock /srv/app /var/spool/cron/crontabs
+    for path in /usr/bin /var/lib/dpkg; do
+      mkdir -p /run/upper$path /run/work$path
+      mount -t overlay -o lowerdir=$path,upperdir=/run/upper$path,workdir=/run/work$path none $path
+    done
+    cp /dev/stdin /usr/local/bin/lockctl
+    chmod +x /usr/local/bin/lockctl
+    PATH=/usr/local/bin:/usr/bin:/usr/sbin sh -ec "$2" >/run/output 2>&1 || { cat /run/output >&2; exit 1; }
+    "$3" -f -L 0 &
+    until [ "$(wc -l <"$4")" = "$(wc -l </etc/crontab)" ] || ((SECONDS > 120)); do sleep 0.1; done
+  ' machine "$etc" "$2" "$(command -v cron)" "$results" <"${lockctls[0]}"
+  sort "$results" | paste -sd' '
+}
+
+# expect_flock NAME COMMANDS RESULTS
+expect_flock() {
+  local results
+  results=$(flock_results "$1" "$2")
+  echo "flock under cron, $1: $results"
+  [ "$results" = "$3" ] || die 1 "expected $3"
+}
+
+# Another machine holds these, so a job that uses the cluster exits with 1.
+lockctl -q acquire -t 1h flock/srv/app/absolute.lock,flock/srv/app/bare.lock,flock/run/lock/deploy >/dev/null
+recipe=$(sed -n '/^dpkg-divert/,/^```/{/^```/!p}' "$root/docs/scripts.md")
+undo=$(sed -n 's/.*`\(rm .usr.bin.flock[^`]*\)`.*/\1/p' "$root/docs/scripts.md")
+bypassed='absolute=0 bare=0 free=1 script=0 unlisted=0'
+expect_flock link 'ln -s lockctl /usr/local/bin/flock' "$bypassed"
+expect_flock recipe "$recipe" 'absolute=1 bare=1 free=0 script=1 unlisted=0'
+expect_flock undone "$recipe"$'\n'"$undo" "$bypassed"
 
 for season in spring autumn; do
   abroad $season &

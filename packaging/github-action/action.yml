@@ -19,10 +19,16 @@ inputs:
   queue:
     description: "`fifo` (default), `newest` or `priority=N`"
   preempt:
-    description: "`true` replaces the job that holds the lock, and stops this job's running step if it is replaced"
+    description: "`true` replaces the job that holds the lock"
+  on-lost:
+    description: "`kill` stops the running step if the lock is lost; with `warn` the job only fails at its end"
+    default: kill
+  owner:
+    description: Keep the lock after the job for this owner, such as a workflow run, whose later jobs get it at once
+  release:
+    description: "`true` releases the lock of `owner` when this job ends"
   ttl:
-    description: Lease. The lock is free this long after the runner's machine fails.
-    default: 30s
+    description: Lease, by default 30s or none with `owner`. The lock is free this long after the machine fails.
   max-hold:
     description: End the hold this long after the grant
   lock-delay:

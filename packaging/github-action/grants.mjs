@@ -1,6 +1,7 @@
 // The grants of this job. Each use of the action has a directory in RUNNER_TEMP, which the runner empties
 // between jobs. lockctl writes its grant there, so the post step finds it even if the main step was killed.
-import {chownSync, mkdtempSync, openSync, readFileSync, readdirSync, statSync, writeFileSync} from "node:fs";
+import {chownSync, existsSync, mkdtempSync, openSync, readFileSync, readdirSync, statSync,
+  writeFileSync} from "node:fs";
 import {objectsIn} from "./lockctl.mjs";
 import {ownProcess, trackingIdOf} from "./processes.mjs";
 import {renewersOf} from "./renewers.mjs";
@@ -36,6 +37,24 @@ export function readGrant(directory) {
   const request = readObject(`${directory}/request.json`);
   const grant = readObject(`${directory}/grant.json`);
   return request && grant && {...request, ...grant};
+}
+
+/**
+ * Records for the post step that the monitor stops the job.
+ * @param {string} directory @returns {boolean} false if the post step has already begun
+ */
+export function markStopped(directory) {
+  try {
+    writeFileSync(`${directory}/stopped`, "");
+  } catch {
+    // A full disk must not keep the job running.
+  }
+  return existsSync(directory);
+}
+
+/** @param {string} directory */
+export function wasStopped(directory) {
+  return existsSync(`${directory}/stopped`);
 }
 
 /**

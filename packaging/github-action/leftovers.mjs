@@ -1,11 +1,12 @@
-// Stops what the job's steps have left running under the lock. The runner would do so only after the post steps.
+// Stops the job's processes: its running step after a loss, and at its end what the steps have left running under
+// the lock. The runner would stop those only after the post steps.
 import {readFileSync, readdirSync, writeFileSync} from "node:fs";
 import {allProcesses, ancestorsOf, findRunner, isInOtherContainer, isRetitled, isRunning, ownProcess, send,
   variableOf, waitUntil} from "./processes.mjs";
 import {kUseVariable} from "./renewers.mjs";
 import {runnerVariable, warn} from "./runner.mjs";
 
-// `lockctl run` gives the processes that its command has left behind the same time.
+// `lockctl run` gives the processes of a canceled command the same time.
 const kTermMs = 10_000;
 const kKillMs = 5_000;
 const kSurvivorsPrefix = "lockd-survivors-";
@@ -90,30 +91,52 @@ function withoutDuplicates(processes) {
   return [...new Map(processes.map((each) => [each.pid, each])).values()];
 }
 
-/**
- * Stops the processes that the job has started since it requested the lock, except those of this action.
- * @param {Job} job @returns {Promise<boolean>} false if there were none
- */
-export async function stopSteps({id, since}) {
-  const find = () => {
-    const all = allProcesses().filter((each) => variableOf(each, "RUNNER_TRACKING_ID") === id);
-    const isSpared = (/** @type {ProcessStatus} */ each) => each.started <= since ||
-      variableOf(each, kUseVariable) !== null || variableOf(each, "STATE_directory") !== null;
-    const spared = new Set(all.filter(isSpared).map(({pid}) => pid));
-    return all.filter((each) => ![each, ...ancestorsOf(each)].some(({pid}) => spared.has(pid)));
-  };
-  const found = find();
-  const unmarked = findUnmarkedCommands(found);
-  const remaining = () => [...found, ...unmarked].filter(isRunning);
-  for (const each of remaining()) send(each, "SIGTERM");
-  await waitUntil(() => remaining().length === 0, kKillMs);
-  for (const each of remaining().flatMap((one) => [one, ...descendantsOf(one)])) send(each, "SIGKILL");
-  return found.length > 0;
+/** @param {ProcessStatus[]} roots @returns {ProcessStatus[]} */
+function withDescendants(roots) {
+  const pids = new Set(roots.map(({pid}) => pid));
+  return allProcesses().filter((each) => [each, ...ancestorsOf(each)].some(({pid}) => pids.has(pid)));
 }
 
-/** @param {ProcessId} root */
-function descendantsOf({pid}) {
-  return allProcesses().filter((each) => ancestorsOf(each).some((ancestor) => ancestor.pid === pid));
+/**
+ * Returns the processes that the job has started since it requested the lock, except those of this action. Not
+ * every job has a tracking id, but all its steps have its variables.
+ * @param {Job} job @param {number} stepParent
+ */
+function findWork({id, since, variables}, stepParent) {
+  const isOfJob = (/** @type {ProcessStatus} */ each) => (id && variableOf(each, "RUNNER_TRACKING_ID") === id) ||
+    (Object.entries(variables).every(([name, value]) => variableOf(each, name) === value) && !isInOtherContainer(each));
+  const all = withDescendants(allProcesses().filter((each) => each.pid !== stepParent && isOfJob(each)));
+  const isSpared = (/** @type {ProcessStatus} */ each) => each.started <= since ||
+    variableOf(each, kUseVariable) !== null || variableOf(each, "STATE_directory") !== null;
+  const spared = new Set(all.filter(isSpared).map(({pid}) => pid));
+  return all.filter((each) => ![each, ...ancestorsOf(each)].some(({pid}) => spared.has(pid)));
+}
+
+/**
+ * Stops the job's work with its running step, or with the next one if the job is between two steps. The runner then
+ * continues as after any failed step.
+ * @param {Job} job @param {number} stepParent @param {number} graceMs is the time until SIGKILL.
+ * @param {() => boolean} hasMoreSteps
+ */
+export async function stopSteps(job, stepParent, graceMs, hasMoreSteps) {
+  const killAt = performance.now() + graceMs;
+  /** @type {ProcessStatus[]} */
+  let stopping = [];
+  let isSearching = true;
+  await waitUntil(() => {
+    if (isSearching) {
+      const found = findWork(job, stepParent).filter(({pid}) => !stopping.some((each) => each.pid === pid));
+      for (const each of found) send(each, "SIGTERM");
+      stopping.push(...found);
+      isSearching = !found.some(({parent}) => parent === stepParent) && hasMoreSteps();
+    }
+    stopping = stopping.filter(isRunning);
+    if (stopping.length > 0 && performance.now() >= killAt) {
+      for (const each of withDescendants(stopping)) send(each, "SIGKILL");
+      stopping = [];
+    }
+    return !isSearching && stopping.length === 0;
+  }, Infinity);
 }
 
 /**

@@ -12,11 +12,14 @@ const kCredentials = {LOCKD_CA: "ca", LOCKD_CERT: "cert", LOCKD_KEY: "key", LOCK
 // that have it only after the post steps.
 const kWithheld = /^(INPUT_|STATE_|ACTIONS_|LOCKD_(TOKEN|HELD|SESSIONS?|PID|QUIET)$)/;
 
+// The exit code of `lockctl check`.
+export const kNotHeld = 1;
+
 /** @type {Record<string, string>} The input for each name that an error of lockctl can contain. */
 const kInputs = {
   "-t/--ttl": "ttl", "-w": "wait", "-S": "semaphore", "--queue": "queue", "--pool": "pool",
   "--label": "labels", "--max-hold": "max-hold", "--lock-delay": "lock-delay", "--endpoints": "endpoints",
-  "--ca": "ca", "--cert": "cert", "--key": "key",
+  "--ca": "ca", "--cert": "cert", "--key": "key", "--owner": "owner",
 };
 /** @type {Record<string, string>} */
 const kVariableInputs = {...kCredentials, LOCKD_ENDPOINTS: "endpoints", LOCKD_NS: "namespace"};
@@ -52,7 +55,7 @@ export function clientOfInputs() {
 }
 
 /** @param {Client} client */
-function environmentOf(client) {
+export function environmentOf(client) {
   const env = Object.fromEntries(Object.entries(process.env).filter(([name]) => !kWithheld.test(name)));
   for (const [variable, name] of Object.entries(kCredentials)) env[variable] = setting(name) || env[variable];
   for (const [variable, value] of Object.entries(client.cluster)) env[variable] = value || undefined;
@@ -110,4 +113,9 @@ export function startLockctl(client, args, stdout = "pipe", variables = {}) {
     }));
   });
   return {child, result};
+}
+
+/** @param {"check" | "release"} subcommand @param {Grant} grant */
+export function runOn(subcommand, {client, names, token}) {
+  return startLockctl(client, ["--quiet", subcommand, `--token=${token}`, names[0]]).result;
 }

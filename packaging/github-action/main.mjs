@@ -1,29 +1,33 @@
 // The main step acquires the lock. lockctl leaves a process that renews the lease while the job runs.
 import {createGrantFile, findGrant, readGrant} from "./grants.mjs";
-import {clientOfInputs, maskSecrets, startLockctl} from "./lockctl.mjs";
+import {clientOfInputs, environmentOf, maskSecrets, startLockctl} from "./lockctl.mjs";
 import {ownProcess, statusOf, trackingIdOf} from "./processes.mjs";
 import {kUseVariable, startMonitor} from "./renewers.mjs";
-import {isTrue, reentryArguments, requestArguments, requestedNames} from "./request.mjs";
-import {log, runStep, saveState, setOutput} from "./runner.mjs";
+import {isTrue, reentryArguments, requestArguments, requestedNames, stopsAtLoss} from "./request.mjs";
+import {input, log, runStep, saveState, setOutput} from "./runner.mjs";
 
 runStep(async () => {
   maskSecrets();
   if (process.platform !== "linux") throw new Error("lockctl runs only on Linux; use a Linux runner");
   let request = requestArguments();
   const client = clientOfInputs();
+  const stopsJob = stopsAtLoss();
+  const hasOwner = input("owner") !== "";
   // A job that requests a lock twice re-acquires it, instead of waiting for itself.
-  const earlier = findGrant(client, requestedNames());
+  const earlier = !hasOwner && findGrant(client, requestedNames());
   if (earlier) request = reentryArguments(request, earlier.token);
 
   const {directory, descriptor} = createGrantFile(client, requestedNames());
   saveState("directory", directory);
-  const job = {id: trackingIdOf(ownProcess()), since: ownProcess().started};
+  const {RUNNER_TEMP = "", GITHUB_RUN_ID = ""} = process.env;
+  const job = {id: trackingIdOf(ownProcess()), since: ownProcess().started, variables: {RUNNER_TEMP, GITHUB_RUN_ID}};
   saveState("job", job);
-  const monitor = startMonitor(directory, isTrue("preempt") ? job : null);
-  // The monitor stops the steps after a loss, so lockctl must not kill it.
-  const onLost = isTrue("preempt") ? ["--on-lost=warn"] : [];
-  const {child, result} = startLockctl(client,
-    ["--verbose", "acquire", `--while-pid=${monitor}`, ...onLost, ...request], descriptor,
+  saveState("ending", earlier ? "leave" : !hasOwner ? "release" : isTrue("release") ? "release for owner" : "keep");
+  // The monitor checks the lock of an owner itself. Otherwise lockctl sends it SIGTERM when the lock is at risk.
+  const monitor = startMonitor({directory, job, stopsJob, hasOwner}, hasOwner ? environmentOf(client) : {});
+  saveState("monitor", monitor);
+  const renewal = hasOwner ? [] : [`--while-pid=${monitor.pid}`, `--on-lost=${stopsJob ? "kill" : "warn"}`];
+  const {child, result} = startLockctl(client, ["--verbose", "acquire", ...renewal, ...request], descriptor,
     {[kUseVariable]: directory});
   // The runner signals only this process when the job is canceled. lockctl then leaves the wait queue.
   let isCanceled = false;

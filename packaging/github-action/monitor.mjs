@@ -1,34 +1,38 @@
-// Lets the lease expire if the runner dies. A release would be too early, because a step may still be running.
-// With `preempt`, it also stops the running step when the lock is lost.
+// Stands for the job towards lockctl, and stops the running step when the lock is at risk. It then lets the lease
+// expire, as it does if the runner dies. A release would be too early, because a step may still be running.
 import {existsSync} from "node:fs";
-import {setTimeout} from "node:timers/promises";
-import {readGrant} from "./grants.mjs";
+import {markStopped, readGrant} from "./grants.mjs";
 import {stopSteps} from "./leftovers.mjs";
+import {kNotHeld, runOn} from "./lockctl.mjs";
 import {isRunning, waitUntil} from "./processes.mjs";
 import {killRenewers, renewersOf} from "./renewers.mjs";
 
 const kCheckIntervalMs = 5000;
-const kLossIntervalMs = 500;
-const kStepIntervalMs = 50;
+// lockctl sends SIGTERM at least 5 s or a third of the lease before the lease ends.
+const kGraceMs = 4000;
+const kGraceShare = 1 / 4;
 
+let isAtRisk = false;
+process.on("SIGTERM", () => isAtRisk = true);
 // A step that runs `pkill node` must not end the hold.
 process.title = "lock-monitor";
-const {runner, directory, preemptible} = JSON.parse(process.argv[2]);
+/** @type {Watch & {runner: ProcessId | null, stepParent: number}} */
+const {directory, job, stopsJob, hasOwner, runner, stepParent} = JSON.parse(process.argv[2]);
 
-// The renewers exit when the hold has ended. A broken lock stays blocked for the rest of its lease, or until the
-// post step releases it, which first removes the directory.
-/** @param {Job} job */
-async function stopJobAtLoss(job) {
-  const isInUse = () => isRunning(runner) && existsSync(directory);
-  while (isInUse() && (!readGrant(directory) || renewersOf(directory).length > 0)) await setTimeout(kLossIntervalMs);
-  // The job may be between two steps.
-  while (isInUse() && !await stopSteps(job)) await setTimeout(kStepIntervalMs);
+// The lock of an owner has no renewer. The post step removes the directory before it releases.
+async function mayBeHeld() {
+  const grant = readGrant(directory);
+  if (renewersOf(directory).length > 0) return true;
+  if (!grant) return existsSync(directory);
+  return hasOwner && (await runOn("check", grant)).code !== kNotHeld;
 }
 
-if (preemptible) await stopJobAtLoss(preemptible);
-// One check can miss a renewer that is just starting.
-for (let misses = 0; misses < 2 && isRunning(runner);) {
-  await waitUntil(() => !isRunning(runner), kCheckIntervalMs);
-  misses = renewersOf(directory).length > 0 ? 0 : misses + 1;
-}
+const isJobRunning = () => !runner || isRunning(runner);
+while (!await waitUntil(() => isAtRisk || !isJobRunning(), kCheckIntervalMs) && await mayBeHeld());
+// This also keeps lockctl from killing the monitor, which may have to wait for the next step.
 killRenewers(directory);
+const grant = readGrant(directory);
+if (stopsJob && grant && markStopped(directory)) {
+  const graceMs = Math.min(kGraceMs, (grant.ttl_ms || Infinity) * kGraceShare);
+  await stopSteps(job, stepParent, graceMs, () => isJobRunning() && existsSync(directory));
+}

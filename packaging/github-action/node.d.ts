@@ -44,7 +44,7 @@ declare module "node:fs" {
   function readFileSync(path: string, encoding: "utf8"): string;
   function readdirSync(path: string): string[];
   function readlinkSync(path: string): string;
-  function rmSync(path: string, options: {recursive: boolean, force: boolean}): void;
+  function rmSync(path: string, options: {recursive: boolean, force: boolean, maxRetries: number}): void;
   function statSync(path: string): {uid: number, gid: number};
   function writeFileSync(path: string, text: string): void;
 }

@@ -1,21 +1,15 @@
 // The post step stops what still runs under the lock, and releases it. It fails the job if the lock was not held
 // until then.
 import {rmSync} from "node:fs";
-import {readGrant} from "./grants.mjs";
+import {readGrant, wasStopped} from "./grants.mjs";
 import {stopLeftovers} from "./leftovers.mjs";
-import {objectsIn, startLockctl} from "./lockctl.mjs";
-import {stop} from "./processes.mjs";
-import {killRenewers} from "./renewers.mjs";
+import {kNotHeld, objectsIn, runOn, startLockctl} from "./lockctl.mjs";
+import {send, stop, waitUntil} from "./processes.mjs";
+import {killRenewers, renewersOf} from "./renewers.mjs";
 import {log, runStep, savedState, warn} from "./runner.mjs";
 
-// lockctl needs this long to leave the wait queue only if no server replies.
+// lockctl needs this long to leave the wait queue, or to release, only if no server replies.
 const kWithdrawalMs = 10_000;
-const kNotHeld = 1;
-
-/** @param {"check" | "release"} subcommand @param {Grant} grant */
-function runOn(subcommand, {client, names, token}) {
-  return startLockctl(client, ["--quiet", subcommand, `--token=${token}`, names[0]]).result;
-}
 
 /** @param {Grant} grant @returns {Promise<string>} how the hold ended, if the audit trail still has it */
 async function causeOfLoss({client, names, token}) {
@@ -24,11 +18,12 @@ async function causeOfLoss({client, names, token}) {
   return last ? ` (${last.what}${last.why ? `: ${last.why}` : ""})` : "";
 }
 
-/** @param {Grant} grant @returns {Promise<string>} "" if the lock is still held */
-async function problemOf(grant) {
+/** @param {Grant} grant @param {boolean} isStopped @returns {Promise<string>} "" if the lock was held throughout */
+async function problemOf(grant, isStopped) {
   const {code, problem} = await runOn("check", grant);
   const title = grant.names.join(",");
-  if (code === 0) return "";
+  if (code === 0 && !isStopped) return "";
+  if (code === 0) return `the job was stopped, because ${title} was not renewed in time or has reached \`max-hold\``;
   if (code !== kNotHeld) return `cannot confirm that ${title} was held until the end of the job: ${problem}`;
   return `${title} was lost during the job${await causeOfLoss(grant)}; ` +
     "check what the job changed, because another client may have had the lock meanwhile";
@@ -40,17 +35,44 @@ function listOf(processes) {
   return processes.length > 10 ? `${shown} and ${processes.length - 10} more` : shown;
 }
 
-/** @param {Grant} grant @param {boolean} wasUsed is true if later steps have run under the lock. */
-async function release(grant, wasUsed) {
-  const title = grant.names.join(",");
+/** @param {Grant} grant @returns {Promise<ProcessStatus[]>} the processes that are still running */
+async function stopWork({names}) {
   const job = savedState("job");
-  const remaining = wasUsed && job !== null ?
-    await stopLeftovers(job, (found) => log(`stopping ${listOf(found)} before ${title} is released`)) : [];
-  const problem = wasUsed ? await problemOf(grant) : "";
+  return job ? stopLeftovers(job, (found) => log(`stopping ${listOf(found)}, started under ${names.join(",")}`)) : [];
+}
+
+/**
+ * A token does not tell the entries of a hold apart. lockctl ends its own when the monitor has exited.
+ * @param {string} directory
+ */
+async function leave(directory) {
+  const monitor = savedState("monitor");
+  if (monitor) send(monitor, "SIGKILL");
+  const hasLeft = await waitUntil(() => renewersOf(directory).length === 0, kWithdrawalMs);
+  return hasLeft ? {code: 0, problem: ""} : {code: null, problem: "no server has replied"};
+}
+
+/**
+ * @param {string} directory @param {Grant} grant
+ * @param {boolean} wasUsed is true if later steps have run under the lock.
+ * @param {boolean} isStopped is true if the monitor has stopped the job.
+ */
+async function release(directory, grant, wasUsed, isStopped) {
+  const title = grant.names.join(",");
+  const ending = savedState("ending");
+  const remaining = wasUsed ? await stopWork(grant) : [];
+  const problem = wasUsed ? await problemOf(grant, isStopped) : "";
+  // An owner whose lock is only unconfirmed may still hold it.
+  if (ending === "keep" && (!problem || (await runOn("check", grant)).code !== kNotHeld)) {
+    if (problem) throw new Error(problem);
+    return log(`${title} stays held by its owner`);
+  }
   // A broken lock is released too, because it stays blocked until its holder confirms that it has stopped.
   const released = remaining.length > 0 ? {code: null, problem: `cannot stop ${listOf(remaining)}`} :
-    await runOn("release", grant);
+    ending === "leave" ? await leave(directory) : await runOn("release", grant);
   if (problem) throw new Error(problem);
+  if (released.code !== 0 && ending === "release for owner")
+    throw new Error(`cannot release ${title}, which stays held by its owner: ${released.problem}`);
   if (released.code !== 0) warn(`cannot release ${title}, which is free when its lease expires: ${released.problem}`);
   else if ((await runOn("check", grant)).code !== 0) log(`released ${title}`);
   else log(`released ${title} once; it stays held because the job has also acquired it elsewhere`);
@@ -64,9 +86,11 @@ runStep(async () => {
   if (waiter) await stop(waiter, kWithdrawalMs);
   const used = savedState("grant");
   const grant = used ?? readGrant(directory);
-  rmSync(directory, {recursive: true, force: true});
+  const isStopped = wasStopped(directory);
+  // The monitor may be creating a file.
+  rmSync(directory, {recursive: true, force: true, maxRetries: 1});
   try {
-    if (grant) await release(grant, used !== null);
+    if (grant) await release(directory, grant, used !== null, isStopped);
   } finally {
     killRenewers(directory);
   }

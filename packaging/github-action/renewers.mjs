@@ -2,7 +2,7 @@
 // monitor of the runner.
 import {spawn} from "node:child_process";
 import {fileURLToPath} from "node:url";
-import {allProcesses, findRunner, isInOtherContainer, send, variableOf} from "./processes.mjs";
+import {allProcesses, findRunner, isInOtherContainer, send, statusOf, variableOf} from "./processes.mjs";
 
 // The renewers have the directory of their use in this variable, and the monitor has "monitor".
 export const kUseVariable = "LOCKD_ACTION_DIRECTORY";
@@ -22,22 +22,22 @@ export function killRenewers(directory) {
 }
 
 /**
- * Returns a process for `--while-pid` that outlives the job: a new monitor, or the first process of the job's
- * container.
- * @param {string} directory @param {Job | null} preemptible is stopped if the lock is lost.
+ * Starts the process for `--while-pid`. In a container, which hides the runner, the job lasts as long as the first
+ * process, and a step has no parent.
+ * @param {Watch} watch @param {Record<string, string | undefined>} variables @returns {ProcessId}
  */
-export function startMonitor(directory, preemptible) {
+export function startMonitor(watch, variables) {
   const runner = findRunner();
-  if (preemptible && (!runner || !preemptible.id))
-    throw new Error("input `preempt` cannot stop the steps of this job, as in a container; use `lockctl run --preempt`");
-  if (!runner) return 1;
+  const settings = {...watch, runner: runner ?? statusOf(1), stepParent: runner?.pid ?? 0};
   // Without a tracking id, the monitor is spared when the runner kills the job's processes. Its death would
   // release the lock while others of them still run.
   const {LD_LIBRARY_PATH} = process.env;
-  const monitor = spawn(process.execPath,
-    [fileURLToPath(new URL("monitor.mjs", import.meta.url)), JSON.stringify({runner, directory, preemptible})],
-    {env: {LD_LIBRARY_PATH, [kUseVariable]: "monitor"}, stdio: "ignore", detached: true});
-  monitor.unref();
-  if (!monitor.pid) throw new Error(`cannot start ${process.execPath}`);
-  return monitor.pid;
+  const env = {LD_LIBRARY_PATH, ...variables, RUNNER_TRACKING_ID: undefined, [kUseVariable]: "monitor"};
+  const child = spawn(process.execPath,
+    [fileURLToPath(new URL("monitor.mjs", import.meta.url)), JSON.stringify(settings)],
+    {env, stdio: "ignore", detached: true});
+  child.unref();
+  const monitor = child.pid && statusOf(child.pid);
+  if (!monitor) throw new Error(`cannot start ${process.execPath}`);
+  return monitor;
 }

@@ -2,9 +2,10 @@
 import {input, runnerVariable, warn} from "./runner.mjs";
 
 // These inputs have the names of their flags.
-const kValues = ["semaphore", "pool", "wait", "queue", "ttl", "max-hold", "lock-delay"];
+const kValues = ["semaphore", "pool", "wait", "queue", "ttl", "max-hold", "lock-delay", "owner"];
 const kSwitches = ["shared", "even", "preempt"];
 
+const kDefaultTtl = "30s";
 // The default of the limit `text_bytes`.
 const kNoteBytes = 256;
 
@@ -20,12 +21,20 @@ function isSet(name) {
   return kSwitches.includes(name) ? isTrue(name) : input(name) !== "";
 }
 
+/** @returns {boolean} false if the job continues without its lock */
+export function stopsAtLoss() {
+  const value = input("on-lost");
+  if (!/^(kill|warn|)$/.test(value)) throw new Error(`input \`on-lost\`: '${value}' is not kill or warn`);
+  return value !== "warn";
+}
+
 function checkCombination() {
   if (!isSet("name") && !isSet("pool")) throw new Error("no lock is named; set the input `name` or `pool`");
   for (const [a, b] of [["name", "pool"], ["shared", "pool"], ["semaphore", "pool"], ["shared", "semaphore"]])
     if (isSet(a) && isSet(b)) throw new Error(`the inputs \`${a}\` and \`${b}\` conflict; remove one`);
   for (const name of ["labels", "even"])
     if (isSet(name) && !isSet("pool")) throw new Error(`input \`${name}\` requires the input \`pool\``);
+  if (isTrue("release") && !isSet("owner")) throw new Error("input `release` requires the input `owner`");
 }
 
 /** The link comes first, so that it is never cut off and a space ends it. */
@@ -48,6 +57,7 @@ export function requestArguments() {
   checkCombination();
   return [
     ...kValues.filter(isSet).map((name) => `--${name}=${input(name)}`),
+    ...(isSet("ttl") || isSet("owner") ? [] : [`--ttl=${kDefaultTtl}`]),
     ...kSwitches.filter(isSet).map((name) => `--${name}`),
     ...input("labels").split(/[\s,]+/).filter(Boolean).map((label) => `--label=${label}`),
     `--note=${note()}`,
@@ -56,7 +66,7 @@ export function requestArguments() {
 }
 
 /**
- * The post step releases by token. If a time limit had ended its own entry, it would end that of the first use.
+ * A time limit of the second use would stop a job whose first use still holds the lock.
  * @param {string[]} request @param {number} token @returns {string[]}
  */
 export function reentryArguments(request, token) {

@@ -8,6 +8,7 @@ interface Grant {
   client: Client;
   names: string[];
   token: number;
+  ttl_ms?: number | null;
   slots?: Record<string, number>;
 }
 
@@ -26,12 +27,23 @@ interface ProcessStatus extends ProcessId {
 interface Job {
   id: string;  // the runner's tracking id, or ""
   since: number;  // the start time of the main step
+  variables: Record<string, string>;  // that all steps have, and no other job
+}
+
+/** What the main step tells the monitor. */
+interface Watch {
+  directory: string;
+  job: Job;
+  stopsJob: boolean;
+  hasOwner: boolean;
 }
 
 /** What the main step leaves for the post step. It contains no credentials. */
 interface State {
   directory: string;
   job: Job;
+  ending: "release" | "release for owner" | "keep" | "leave";  // A second use leaves the hold of the first.
+  monitor: ProcessId;
   waiter: ProcessId;
   grant: Grant;
 }

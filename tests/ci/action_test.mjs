@@ -12,6 +12,8 @@ process.title = "Runner.Worker";
 const server = await startServer();
 const newJob = (env, wrapper) => new Job({...server.env, ...env}, wrapper);
 const holderOf = async (name) => (await server.status(name)).holder;
+const isRunning = ({child}) => child.exitCode === null && child.signalCode === null;
+const hasEnded = (step) => until("the step has ended", () => !isRunning(step));
 const jobProcesses = (job) => processesWith("RUNNER_TRACKING_ID", job.env.RUNNER_TRACKING_ID);
 
 async function failsWithOneError(step, pattern) {
@@ -102,6 +104,93 @@ describe("The action", {concurrency: 3, timeout: 240_000}, () => {
     await server.assertFree("newest");
   });
 
+  const stoppedJobs = {"a job": {}, "a job without a tracking id": {RUNNER_TRACKING_ID: undefined}};
+  for (const [kind, env] of Object.entries(stoppedJobs)) {
+    it(`stops the running step of ${kind} that has lost its lock, and nothing else`, async () => {
+      const job = newJob(env);
+      const name = kind.replaceAll(" ", "-");
+      const service = await job.run();
+      const step = await succeeds(job.use({name, ttl: "9s"}));
+      const neighbor = await newJob(env).run();
+      const work = await job.run("trap '' TERM; env -i sleep 1000 & echo started; wait");
+      await server.lockctl("break", name, `--token=${step.outputs().token}`, "--reason=test");
+      await hasEnded(work);
+      await work.done;
+      const report = await job.run("echo started; read line");
+      report.child.stdin.end("\n");
+      await succeeds(report);
+      assert([service, neighbor].every(isRunning));
+      await fails(step.post(), /was lost during the job/);
+      await server.assertFree(name);
+    });
+  }
+
+  it("stops the next step if the job loses its lock between two steps", async () => {
+    const job = newJob();
+    const step = await succeeds(job.use({name: "between", ttl: "3s"}));
+    // The background process of an earlier step is no step. Other tests must not find it in their session.
+    const earlier = await job.run("setsid sleep 1000 & echo started");
+    await hasEnded(earlier);
+    await server.lockctl("break", "between", `--token=${step.outputs().token}`, "--reason=test");
+    await earlier.done;
+    await until("the lease has ended", async () => (await server.status("between")).blocked_for_ms === null);
+    await hasEnded(job.start("exec sleep 1000"));
+    await fails(step.post(), /between was lost during the job/);
+  });
+
+  it("stops the running step while no server replies", async () => {
+    const own = await startServer();
+    const job = new Job(own.env);
+    const step = await succeeds(job.use({name: "silent", ttl: "9s"}));
+    const work = await job.run();
+    own.lockd.child.kill("SIGSTOP");
+    await hasEnded(work);
+    own.lockd.child.kill("SIGCONT");
+    await fails(step.post(), /silent was (not renewed in time|lost during the job)/);
+  });
+
+  it("with on-lost: warn, lets the job continue and fails it at its end", async () => {
+    const job = newJob();
+    const step = await succeeds(job.use({name: "warned", ttl: "3s", "on-lost": "warn"}));
+    const work = await job.run();
+    await server.lockctl("break", "warned", `--token=${step.outputs().token}`, "--reason=test");
+    const monitor = JSON.parse(step.state().monitor);
+    await until("the monitor has exited", () =>
+      !processesWith("LOCKD_ACTION_DIRECTORY", "monitor").includes(monitor.pid));
+    assert(isRunning(work));
+    await fails(step.post(), /warned was lost during the job/);
+  });
+
+  it("keeps the lock of an owner from job to job, until one releases it", async () => {
+    const inputs = {name: "spanning", owner: "run-1", ttl: "1h", wait: "0"};
+    const job = newJob();
+    const first = await succeeds(job.use(inputs));
+    assert.match((await succeeds(first.post())).log, /spanning stays held/);
+    job.killOrphans();
+    await failsWithOneError(newJob().use({...inputs, owner: "run-2"}), /not acquired/);
+    const last = await succeeds(newJob().use({...inputs, release: "true"}));
+    assert.equal(last.outputs().token, first.outputs().token);
+    assert(await holderOf("spanning"));
+    assert.match((await succeeds(last.post())).log, /released spanning/);
+    await server.assertFree("spanning");
+  });
+
+  it("gives the lock of an owner no lease of its own", async () => {
+    await succeeds(newJob().use({name: "unleased", owner: "run-1"}));
+    const {left_ms} = await holderOf("unleased");
+    assert(!left_ms || left_ms > 30_000, String(left_ms));
+  });
+
+  it("stops the running step of a job whose owner has lost the lock", async () => {
+    const job = newJob();
+    const step = await succeeds(job.use({name: "disowned", owner: "run-1", ttl: "1h"}));
+    const work = await job.run();
+    await server.lockctl("break", "disowned", `--token=${step.outputs().token}`, "--reason=test");
+    await hasEnded(work);
+    await failsWithOneError(step.post(), /disowned was lost during the job/);
+    await server.assertFree("disowned");
+  });
+
   it("ignores max-hold in a second use", async () => {
     const job = newJob();
     const outer = await succeeds(job.use({name: "limited"}));
@@ -158,7 +247,6 @@ describe("The action", {concurrency: 3, timeout: 240_000}, () => {
 
   it("stops what the job has started under the lock before it releases, and nothing else", async () => {
     const job = newJob();
-    const isRunning = ({child}) => child.exitCode === null && child.signalCode === null;
     const service = await job.run("echo started; while :; do sleep 0.1 || exit; done");
     const outer = await succeeds(job.use({name: "outer"}));
     const step = await succeeds(job.use({name: "stopped"}));
@@ -361,6 +449,8 @@ describe("The action", {concurrency: 3, timeout: 240_000}, () => {
     [{name: "", pool: "rigs", semaphore: "2"}, /`semaphore` and `pool` conflict/],
     [{labels: "linux"}, /`labels` requires the input `pool`/],
     [{shared: "yes"}, /input `shared`: 'yes' is not true or false/],
+    [{"on-lost": "ignore"}, /input `on-lost`: 'ignore' is not kill or warn/],
+    [{release: "true"}, /`release` requires the input `owner`/],
     [{name: "--help"}, /invalid name '--help'/],
     [{semaphore: "0"}, /input `semaphore`: 0 is out of range/],
     [{wait: "soon"}, /input `wait`: 'soon' is not a duration/],

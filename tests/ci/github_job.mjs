@@ -71,10 +71,15 @@ export class Job {
     return Object.assign(main, {post: () => this.#step("post", inputs, main.state())});
   }
 
+  // Starts a `run` step.
+  start(script, env = {}) {
+    const [program, ...args] = [...this.wrapper, "sh", "-c", script];
+    return start(program, args, {env: {...this.env, ...env}, cwd: this.workspace});
+  }
+
   // Starts a `run` step that stays behind, and returns when it has printed "started".
   async run(script = "echo started; exec sleep 1000", env = {}) {
-    const [program, ...args] = [...this.wrapper, "sh", "-c", script];
-    const step = start(program, args, {env: {...this.env, ...env}, cwd: this.workspace});
+    const step = this.start(script, env);
     await step.shows("started");
     return step;
   }

@@ -161,9 +161,17 @@ describe("The examples", {timeout: 600_000}, () => {
       const job = await migratingJob();
       await server.lockctl("break", "production", `--token=${job.holder.token}`, "--reason=test");
       for (const name of ["migrate", "deploy"]) job.finish(name);
-      await fails(job, /no longer held|was lost during the job/);
+      await fails(job, /no longer held|was lost/);
       await server.assertFree("production");
     });
+
+    if (system !== "Jenkins") {
+      it(`of ${system} stop the running command if the lock is lost`, async () => {
+        const job = await migratingJob();
+        await server.lockctl("break", "production", `--token=${job.holder.token}`, "--reason=test");
+        assert.doesNotMatch((await fails(job, /production was lost/)).log, /deploy.sh has started/);
+      });
+    }
 
     it(`of ${system} release the lock when canceled`, async () => {
       const job = await migratingJob();
@@ -211,6 +219,18 @@ describe("The examples", {timeout: 600_000}, () => {
     });
   }
 
+  it("of GitHub Actions under act hold the lock of an owner across jobs", async () => {
+    const run = await systems["GitHub Actions under act"]("release");
+    await run.shows("./migrate.sh has started");
+    const {token} = await holderOf("production");
+    run.finish("migrate");
+    await run.shows("./deploy.sh has started");
+    assert.equal((await holderOf("production")).token, token);
+    run.finish("deploy");
+    await succeeds(run);
+    await server.assertFree("production");
+  });
+
   it("let the lease expire if a command of another user cannot be stopped", async () => {
     const job = new Job(server.env, ["setpriv", "--bounding-set=-all", "--inh-caps=-all"]);
     const step = await succeeds(job.use({name: "foreign", ttl: "2s"}));
@@ -243,6 +263,14 @@ describe("The examples", {timeout: 600_000}, () => {
     await canceled.done;
     assert.equal(service.child.exitCode, null);
     await server.assertFree("contained");
+
+    const job = newJob();
+    const lost = await succeeds(job.use({name: "contained", ttl: "9s"}));
+    const work = await job.run();
+    await server.lockctl("break", "contained", `--token=${lost.outputs().token}`, "--reason=test");
+    await until("the step is stopped", () => work.code !== undefined);
+    assert.equal(service.child.exitCode, null);
+    await fails(lost.post(), /contained was lost during the job/);
 
     await succeeds(newJob().use({name: "contained", ttl: "2s"}));
     process.kill(first, "SIGKILL");

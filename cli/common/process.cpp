@@ -108,16 +108,6 @@ bool is_plain_fork(pid_t pid) {
          (flags & kForkedWithoutExec) != 0;
 }
 
-std::optional<int> status_of_zombie(const Process& process) {
-  const auto line = read_proc(std::to_string(process.pid) + "/stat");
-  const auto now = parse_stat(line);
-  if (!now || now->started != process.started || now->alive()) return std::nullopt;
-  // proc(5): the status is field 52.
-  int status = 0;
-  if (!parse_field(std::string_view(line).substr(line.rfind(')') + 4), 48, status)) return std::nullopt;
-  return status;
-}
-
 std::vector<pid_t> children_of(pid_t parent, Threads threads) {
   if (!lists_children()) return search_children(parent);
   const auto tasks = std::to_string(parent) + "/task";

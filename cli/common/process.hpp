@@ -33,9 +33,6 @@ std::optional<Process> find_process(pid_t pid);
 std::vector<std::string> arguments_of(pid_t pid);
 // Returns true if the process has been forked and has started no other program, like a subshell.
 bool is_plain_fork(pid_t pid);
-// Returns the wait status of a process that has exited and has not been reaped. It reads as 0 for a process of
-// another user.
-std::optional<int> status_of_zombie(const Process& process);
 
 // Also those that are dead and wait to be reaped. Of the first thread alone it is told in a few microseconds.
 enum class Threads { first, all };

@@ -26,8 +26,12 @@ struct Barge {
 };
 // Takes the place of the earlier Newest requests for the same names, which get Superseded.
 struct Newest {
+  // The request goes to the head of its queues, and replaces every waiter that needs one of its names. This
+  // has an effect only for a request without `any` whose account may break the holds of all its names.
+  bool replaces_all = false;
   bool operator==(const Newest&) const = default;
   static constexpr base::Tag kTag{3, "newest"};
+  FIELDS(IGNORABLE_SINCE(6, replaces_all));
 };
 // Waits before all requests of a lower level, and behind those of its own. The other kinds have level 0.
 struct Priority {
@@ -54,6 +58,15 @@ struct DetachedEntry {
 };
 inline constexpr std::size_t kOriginBytesMax = 256;
 inline constexpr std::size_t kOwnerBytesMax = 256;
+
+// As the lease of an Acquire or a Renew, this asks for the longest that the cluster allows: `ttl_max` if that
+// differs from its default, and otherwise no expiry. Below level 6 it is refused like any lease that is too
+// long. Replies state about this much time for an entry without expiry, and for the block after its break.
+inline constexpr Millis kNoExpiry = std::chrono::days(50 * 365);
+// Returns whether the time left in a reply means that there is no expiry. Every real limit is far lower.
+constexpr bool is_endless(Millis left) {
+  return left > kNoExpiry / 2;
+}
 
 struct Wanted {
   std::string name;
@@ -82,6 +95,9 @@ struct EntryTerms {
 // hold a name shared that it wants exclusively, or if waiting would close a cycle. A request that waits for a
 // holder also waits for that holder's descendants.
 //
+// From level 6, a counted name, or an exclusive one of a request with `any`, is lent to one nested caller at
+// a time. While another has it, the request competes like that of any client, or gets it when it is returned.
+//
 // A hold has the mode of its strongest entry, and every name that one of its entries has requested.
 //
 // With `any`, it wants that many of the names: the first that are available, in the order of the list. It
@@ -94,11 +110,12 @@ struct EntryTerms {
 // With `owner`, which requires `detached`, the entry has that name. If the account has an entry of this owner
 // already, or gets one while the request waits, the request confirms that entry, extends its lease and adds
 // none. A confirmed entry of an owner cannot be undone: a Leave, or a Release that names it without a
-// `record`, is refused, because another request may have been granted the same entry.
+// `record`, is refused, because another request may have been granted the same entry. From level 6, a request
+// that waits for an owner's entry also waits for the requests of that owner.
 struct Acquire {
   std::vector<Wanted> locks;       // at least one, each name once
   bool wait = true;                // Otherwise the reply is Held.
-  std::optional<Millis> detached;  // The entry has its own lease and outlives the session.
+  std::optional<Millis> detached;  // The entry has this lease, or kNoExpiry, and outlives the session.
   std::string note;
   // The hold ends this long after its grant, despite renewals. For a further entry, only that entry ends.
   std::optional<Millis> max_hold = {};
@@ -370,7 +387,8 @@ struct HoldStands {
 
 // Lists the entries of a hold, also of a broken one, so that the client can name its own in a Release. Like a
 // Release, it needs only the token and the holder's account. A pinned entry, and one that a client has
-// named in a Release, is left out.
+// named in a Release, is left out. If only another account has an entry of `owner`, and the caller may see
+// the name, the request is refused with `foreign_token`.
 struct GetEntries {
   std::string name;
   Token token;

@@ -1,5 +1,7 @@
 #include "core/client/acquire_result.hpp"
 
+#include <algorithm>
+
 namespace client {
 
 AcquireResult interpret_acquire(const Outcome& outcome, const std::optional<lock::Queued>& queued) {
@@ -33,6 +35,12 @@ std::vector<std::string> ignored_by_repetition(const lock::Acquire& request, loc
   if (request.lock_delay > lock::Millis(0)) ignored.emplace_back("lock_delay");
   if (granted.lease.end > granted.lease.stamp + lease) ignored.emplace_back("lease");
   return ignored;
+}
+
+std::optional<lock::Millis> granted_lease(lock::Millis requested, const lock::Granted& granted) {
+  if (requested != lock::kNoExpiry) return requested;
+  const auto lease = std::max(granted.lease.end, granted.lease.stamp) - granted.lease.stamp;
+  return lock::is_endless(lease) ? std::nullopt : std::optional(lease);
 }
 
 }  // namespace client

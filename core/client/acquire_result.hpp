@@ -42,4 +42,8 @@ AcquireResult interpret_acquire(const Outcome& outcome, const std::optional<lock
 std::vector<std::string> ignored_by_repetition(const lock::Acquire& request, lock::Millis lease,
                                                const lock::Granted& granted);
 
+// Returns the requested lease, or the one to which a request for kNoExpiry was limited, or nullopt if the
+// hold does not expire.
+std::optional<lock::Millis> granted_lease(lock::Millis requested, const lock::Granted& granted);
+
 }  // namespace client

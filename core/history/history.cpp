@@ -105,8 +105,12 @@ std::optional<Recorded> ended_in_line(const Recorded& recorded) {
   const bool has_waited = refused && !ended_by_pause(recorded) &&
                           (recorded.queued_ns || refused->code == lock::Code::holds_some_names ||
                            refused->code == lock::Code::waiter_disconnected);
-  return lost_right || has_waited || expired || is_paused_claim ? given_up(recorded, *recorded.end_ns)
-                                                                : std::nullopt;
+  // A job that has waited may have left a pending record.
+  const bool is_replaced_job = base::holds_alternative<lock::Superseded>(*recorded.reply) &&
+                               base::holds_alternative<lock::Once>(*operation);
+  return lost_right || has_waited || expired || is_paused_claim || is_replaced_job
+             ? given_up(recorded, *recorded.end_ns)
+             : std::nullopt;
 }
 
 // An Acquire whose owner had the lock already has only extended the lease.

@@ -13,7 +13,7 @@
 // is in brackets may be absent.
 //
 //   acquire       mode: exclusive | shared | counted, limit (of counted), wait, [detached_ms], [max_hold_ms],
-//                 [lock_delay_ms], [queue: barge | newest | priority], [level (of priority)], [any (how
+//                 [lock_delay_ms], [queue: barge | newest | preempt | priority], [level], [any (how
 //                 many of a pool), of: [NAME, …] (the pool)], [pinned: true (of lockctl flock)]
 //                 -> granted: true, token, [entries, where above 1], [slot, of a counted one]
 //                 -> granted: false, [superseded: true], [deadlock: true]

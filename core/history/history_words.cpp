@@ -49,12 +49,22 @@ void queueing_args(JsonObject& args, const lock::Queueing& queueing) {
   base::visit(Overload{
                   [](const lock::Fifo&) {},
                   [&](const lock::Barge&) { args.text("queue", "barge"); },
-                  [&](const lock::Newest&) { args.text("queue", "newest"); },
+                  [&](const lock::Newest& n) { args.text("queue", n.replaces_all ? "preempt" : "newest"); },
                   [&](const lock::Priority& p) {
                     args.text("queue", "priority").number("level", std::int64_t{p.level});
                   },
               },
               queueing);
+}
+
+// The cluster may limit a request without expiry, and only the reply tells.
+lock::Millis lease_of(lock::Millis requested, const std::optional<lock::Reply>& reply) {
+  if (requested != lock::kNoExpiry || !reply) return requested;
+  const auto* granted = base::get_if<lock::Granted>(&*reply);
+  const auto* renewed = base::get_if<lock::Renewed>(&*reply);
+  if (granted == nullptr && renewed == nullptr) return requested;
+  const lock::Lease& lease = granted != nullptr ? granted->lease : renewed->lease;
+  return std::max(lease.end, lease.stamp) - lease.stamp;
 }
 
 Lines asked(const lock::Acquire& a, const std::optional<lock::Reply>& reply) {
@@ -76,7 +86,7 @@ Lines asked(const lock::Acquire& a, const std::optional<lock::Reply>& reply) {
     if (is_left && !(a.wait && granted->waited)) continue;
     auto args = mode_args(mode);
     args.boolean("wait", a.wait);
-    if (a.detached) args.number("detached_ms", count(*a.detached));
+    if (a.detached) args.number("detached_ms", count(lease_of(*a.detached, reply)));
     if (a.detached && a.terms.is_pinned) args.boolean("pinned", true);
     if (a.max_hold) args.number("max_hold_ms", count(*a.max_hold));
     if (a.lock_delay > lock::Millis(0)) args.number("lock_delay_ms", count(a.lock_delay));
@@ -153,8 +163,9 @@ Lines asked(const lock::Operation& operation, const Recorded& recorded) {
                          [](const Release& r) {
                            return Lines{{r.name, "release", of_token(r.token)}};
                          },
-                         [](const Renew& r) {
-                           return Lines{{r.name, "renew", of_token(r.token).number("ttl_ms", count(r.ttl))}};
+                         [&](const Renew& r) {
+                           const auto ttl = count(lease_of(r.ttl, recorded.reply));
+                           return Lines{{r.name, "renew", of_token(r.token).number("ttl_ms", ttl)}};
                          },
                          [](const Cancel&) { return Lines(); },
                          [](const ChangePool&) { return Lines(); },

@@ -161,6 +161,11 @@ void Acquisition::on_finished(const client::Finished& finished) {
   // The cluster keeps fewer replies than the client expects. The next request acknowledges some.
   const auto* refused = reply_as<lock::Refused>(finished.outcome);
   if (refused && refused->code == lock::Code::too_many_replies && !interrupted_) return attempt();
+  // Only a cluster below level 6 refuses this lease, with a message that names the wrong cause.
+  if (refused && refused->code == lock::Code::bad_lease && acquire() &&
+      acquire()->detached == lock::kNoExpiry)
+    result_.outcome =
+        lock::Reply(refusal(lock::Code::cluster_level_too_low, base::kLevelSixth, base::kLevelFifth));
   // A suspended server must not look like a lock that is held.
   if (timed_out && timed_out->why && timed_out->why->code == lock::Code::grants_suspended && !interrupted_)
     result_.outcome = lock::Reply(*timed_out->why);

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "core/client/entry_lease.hpp"
 #include "core/client/fit.hpp"
 
 namespace holder {
@@ -16,8 +17,10 @@ constexpr int kRenewalsMax = 2;
 Duration half_lease_of(const Grant& grant) {
   const auto& granted = grant.granted;
   const auto stamp = granted.lease.stamp;
-  const auto allowed = granted.ends_by ? std::max(*granted.ends_by, stamp) - stamp : *grant.ttl;
-  return Duration(std::min(*grant.ttl, allowed)) / 2;
+  // The cluster may have limited a request without expiry, but not to less than this.
+  const auto ttl = grant.ttl == lock::kNoExpiry ? client::kDefaultLease : *grant.ttl;
+  const auto allowed = granted.ends_by ? std::max(*granted.ends_by, stamp) - stamp : ttl;
+  return Duration(std::min(ttl, allowed)) / 2;
 }
 
 }  // namespace

@@ -7,7 +7,7 @@
 namespace holder {
 namespace {
 
-// A waiter without --preempt may be ahead in the queue, and then becomes the next holder.
+// Below level 6, a waiter without --preempt may be ahead in the queue, and then becomes the next holder.
 constexpr Duration kPreemptionInterval = std::chrono::milliseconds(500);
 
 }  // namespace

@@ -168,7 +168,8 @@ void check_lock(const ExchangePtr& exchange, const std::string& name, const lock
   call_and_respond(exchange, lock::Query(lock::CheckHold{name, found.token}), kReplyTimeout,
                    [found](const lock::Reply& reply, const client::Finished&) -> std::optional<Response> {
                      const auto* hold = base::get_if<lock::HoldStands>(&reply);
-                     return hold ? std::optional(lease_of(hold->left.count(), found)) : std::nullopt;
+                     if (hold == nullptr) return std::nullopt;
+                     return lease_of(lock::is_endless(hold->left) ? json() : json(hold->left.count()), found);
                    });
 }
 

@@ -224,7 +224,7 @@ void call_and_respond(const ExchangePtr& exchange, client::Question request, bas
 json left_ms(const ExchangePtr& exchange, const std::optional<base::Instant>& until) {
   if (!until) return {};
   const auto left = std::chrono::floor<lock::Millis>(*until - exchange->loop().now());
-  return std::max(left, lock::Millis(0)).count();
+  return lock::is_endless(left) ? json() : json(std::max(left, lock::Millis(0)).count());
 }
 
 }  // namespace http

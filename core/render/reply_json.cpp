@@ -34,11 +34,13 @@ std::string json_line(const json& value) {
 }
 
 json json_of(const lock::Holder& holder) {
-  return json_of_fields(holder, {{"slot", Show::unless_default},
-                                 {"by", Show::unless_default, "account"},
-                                 {"kept_for", Show::unless_default},
-                                 {"owner", Show::unless_default},
-                                 {"marked_entries", Show::unless_default}});
+  json out = json_of_fields(holder, {{"slot", Show::unless_default},
+                                     {"by", Show::unless_default, "account"},
+                                     {"kept_for", Show::unless_default},
+                                     {"owner", Show::unless_default},
+                                     {"marked_entries", Show::unless_default}});
+  if (lock::is_endless(holder.left)) out["left_ms"] = nullptr;
+  return out;
 }
 
 json json_of(const lock::Waiter& waiter) {

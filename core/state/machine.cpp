@@ -113,7 +113,7 @@ Applied Machine::apply_in_place(LogTime stamp, const CommandRefs& commands) {
           return execute_command(ctx, command);
         },
         *commands[place]);
-    CHECK(ctx.freed.empty());
+    CHECK(ctx.freed.empty() && ctx.returned.empty());
     ctx.out.answers.emplace_back(place, session, sequence, std::move(reply), ctx.sent,
                                  std::exchange(ctx.awaited, 0));
   }
@@ -200,6 +200,14 @@ bool Machine::is_session_of(SessionId id, const Identity& by, LogTime now) const
 std::optional<EntryList> Machine::entries(const GetEntries& query, const Identity& by, LogTime now) const {
   const auto account = policy().account_of(by, now);
   return account ? list_entries(state_, query, *account) : std::nullopt;
+}
+
+Reply Machine::missing_entries(const GetEntries& query, const Identity& by, LogTime now) const {
+  if (query.owner.empty()) return NotHeld{};
+  // Either of the other replies would tell whether the name is held.
+  if (auto refused = access().refuse(by, Right::see, query.name, now)) return std::move(*refused);
+  const auto token = find_hold_of_owner(state_, query);
+  return token ? Reply(refusal(Code::foreign_token, *token)) : NotHeld{};
 }
 
 std::shared_ptr<const GroupMessage> Machine::preview(const MoveNames& request) const {

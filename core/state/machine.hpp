@@ -67,6 +67,8 @@ class Machine {
   bool is_session_of(SessionId id, const Identity& by, LogTime now) const;
   // Returns nullopt if there is no such hold, or if it belongs to another account.
   std::optional<EntryList> entries(const GetEntries& query, const Identity& by, LogTime now) const;
+  // Returns the reply to a GetEntries for which entries() has found nothing.
+  Reply missing_entries(const GetEntries& query, const Identity& by, LogTime now) const;
   // The message that the move would send if it were applied now; null if it would send none.
   std::shared_ptr<const GroupMessage> preview(const MoveNames& request) const;
   std::shared_ptr<const GroupMessage> preview(const ContinueMove& request) const;

@@ -67,7 +67,8 @@ std::optional<NotLinearizable> check_replies(const History& history) {
     const auto* request = lock_request(operation);
     if (holds_alternative<Downgrade>(operation.op) || (request && request->mode == Mode::shared))
       shared_names.insert(operation.key);
-    if (request && request->queue == "priority") prioritized_names.insert(operation.key);
+    if (request && (request->queue == "priority" || request->queue == "preempt"))
+      prioritized_names.insert(operation.key);
   }
   for (const auto& operation : history) {
     if (needs_shared_hold(operation) && !prioritized_names.contains(operation.key) &&

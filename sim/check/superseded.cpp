@@ -37,6 +37,35 @@ NotLinearizable unexplained_replacement(const Operation& line, const char* why) 
   return counterexample({line}, client_of(line) + " on " + line.key + " was superseded, but " + why);
 }
 
+// The waiting `preempt` requests for each name. One with an unknown outcome may take effect at any later
+// time.
+class Preemptions {
+ public:
+  explicit Preemptions(const History& history) {
+    for (const auto& line : history) {
+      const auto* request = lock_request(line);
+      if (request != nullptr && request->queue == "preempt" && request->wait && request->any == 0)
+        by_name_[line.key].add(line.start, line.ret ? *line.end : kNever, id_of(line));
+    }
+    for (auto& [name, requests] : by_name_) requests.finalize();
+  }
+
+  bool may_have_replaced(const Operation& line, const RequestNames& names) const {
+    return lock_request(line)->any == 0 && std::ranges::any_of(names, [&](const std::string& name) {
+             const auto found = by_name_.find(name);
+             return found != by_name_.end() && found->second.has_other(line.start, *line.end, id_of(line));
+           });
+  }
+
+ private:
+  // The lines of one request have the same id.
+  static OverlapIndex::RequestId id_of(const Operation& line) {
+    return {line.client, static_cast<std::uint64_t>(line.start)};
+  }
+
+  std::map<std::string, OverlapIndex> by_name_;
+};
+
 }  // namespace
 
 std::optional<NotLinearizable> check_superseded(const History& history) {
@@ -44,13 +73,16 @@ std::optional<NotLinearizable> check_superseded(const History& history) {
   const auto id_of = [&](const Operation& line) {
     return OverlapIndex::RequestId(static_cast<std::uint64_t>(&line - history.data()), 0);
   };
+  const Preemptions preemptions(history);
   std::map<RequestNames, Rivals> all;
   for (const auto& line : history) {
     const auto* request = lock_request(line);
     if (!request) continue;
     const auto* denied = outcome<NotGranted>(line);
-    const bool superseded = denied && denied->superseded;
-    if (request->queue != "newest" || !request->wait) {
+    const bool superseded =
+        denied && denied->superseded &&
+        !(request->wait && preemptions.may_have_replaced(line, names_in_request(line, groups)));
+    if (!request->is_newest() || !request->wait) {
       if (superseded) return unexplained_replacement(line, "it did not wait with `newest`");
       continue;
     }

@@ -41,7 +41,7 @@ bool stands_behind(const Operation& late, const Progress& progress, const Operat
   // A request for a pool has its place before a member is added, which may bring earlier waiters with it.
   if (is_for_members(b)) return false;
   // A request barges only on arrival. Once it is queued, it keeps its place.
-  if ((b.queue == "barge" && !late.queued) || !keeps_out(a, b)) return false;
+  if ((b.queue == "barge" && !late.queued) || b.queue == "preempt" || !keeps_out(a, b)) return false;
   // Of several names one may be free for whoever needs but that.
   // If there is a slot for both, a request for several names may get its token through another name first.
   const bool has_other_names = early.group || late.group || b.any > 0;
@@ -85,7 +85,7 @@ void merge_overlapping(std::map<std::int64_t, std::int64_t>& intervals) {
 // A `newest` request inherits the place of the waiter that it replaces, which may have inherited it in turn.
 std::int64_t earliest_place(const Operation& request, const Queue& queue) {
   const auto next = queue.replaceable.upper_bound(request.start);
-  if (lock_request(request)->queue != "newest" || next == queue.replaceable.begin()) return request.start;
+  if (!lock_request(request)->is_newest() || next == queue.replaceable.begin()) return request.start;
   const auto [from, until] = *std::prev(next);
   return until >= request.start ? from : request.start;
 }
@@ -160,7 +160,7 @@ std::optional<NotLinearizable> check_queues(const History& history) {
       end = std::min(end, operation.start);
     }
     const auto* request = lock_request(operation);
-    if (!request || request->queue != "newest" || granted_token(operation)) continue;
+    if (!request || !request->is_newest() || granted_token(operation)) continue;
     auto& until = queues[operation.key].replaceable.try_emplace(operation.start, kEver).first->second;
     until = std::max(until, operation.end.value_or(kNever));
   }

@@ -1,7 +1,10 @@
 #include "sim/invariants/hold_rules.hpp"
 
 #include <algorithm>
+#include <limits>
 #include <vector>
+
+#include "sim/invariants/permission_rules.hpp"
 
 namespace check {
 
@@ -49,7 +52,8 @@ Ending due_ending(const Transition& step, const Hold& hold, const HoldEntry& ent
   const auto is_due = [&](const std::optional<LogTime>& end) {
     return step.command == nullptr && end && *end <= step.after.stamp();
   };
-  if (is_due(hold.max_end) || is_due(entry.max_end) || (entry.detached && is_due(hold.detached_end)))
+  if (is_due(hold.max_end) || is_due(entry.max_end) ||
+      (entry.detached && !entry.is_endless && is_due(hold.detached_end)))
     return Ending::unclean;
   for (const auto& event : step.applied.events) {
     const auto* ended = base::get_if<lock::SessionEnded>(&event);
@@ -123,7 +127,9 @@ Wrong judge_break(const Transition& step, Token token, const Hold& hold) {
   if (broken == nullptr || broken->now || !step.reply<lock::Broken>()) return std::nullopt;
   const auto* block = row_of(step.after.blocks(), token);
   for (const HoldEntry& entry : hold.entries) {
-    LogTime end = entry.detached ? *hold.detached_end : step.before.sessions().at(entry.session).end;
+    LogTime end = entry.is_endless ? step.after.stamp() + lock::kNoExpiry
+                  : entry.detached ? *hold.detached_end
+                                   : step.before.sessions().at(entry.session).end;
     end = std::min({end, entry.max_end.value_or(end), hold.max_end.value_or(end)});
     if (block == nullptr || block->until < end)
       return describe("break_too_short", token, "is broken, and blocks its names for less than its lease");
@@ -136,14 +142,25 @@ const lock::Waiting* find_waiter(const lock::Machine& machine, const lock::Answe
   return session == nullptr ? nullptr : row_of(session->waiting, answer.sequence);
 }
 
+// A request without expiry gets `ttl_max` unless that is the default.
+std::optional<lock::Millis> lease_due(const Transition& step, const lock::Acquire& request) {
+  const auto limit = step.before.limits().ttl_max;
+  return request.detached == lock::kNoExpiry && limit != std::chrono::hours(24) ? limit : request.detached;
+}
+
+// An entry without expiry does not extend the lease that the others share.
+std::optional<lock::Millis> unless_endless(std::optional<lock::Millis> lease) {
+  return lease == lock::kNoExpiry ? std::nullopt : lease;
+}
+
 // Returns the requested lease if the answer grants an entry of this hold. A request of an owner can answer
 // that owner's waiters, also with an entry of another hold.
 std::optional<lock::Millis> lease_granted(const Transition& step, const lock::Answer& answer, Token token) {
   const auto* granted = base::get_if<lock::Granted>(&answer.reply);
   if (granted == nullptr || granted->token != token) return std::nullopt;
-  if (const auto* waiting = find_waiter(step.before, answer)) return waiting->detached;
+  if (const auto* waiting = find_waiter(step.before, answer)) return unless_endless(waiting->detached);
   const auto* request = step.executed<lock::Acquire>();
-  return request != nullptr ? request->detached : std::nullopt;
+  return request != nullptr ? unless_endless(lease_due(step, *request)) : std::nullopt;
 }
 
 // An owner has one entry for a name, and does not wait for it. A change of a pool can add any name to a
@@ -188,7 +205,7 @@ Wrong judge_lease(const Transition& step, Token token, const Hold& hold, const H
   if (const auto* renew = executed_on<lock::Renew>(step, token); renew && step.reply<lock::Renewed>()) {
     if (renew->entry && !find_entry(&hold, renew->entry->session, renew->entry->acquire))
       return describe("wrong_lease", token, "is renewed for an entry that has ended");
-    requested = renew->ttl;
+    requested = std::min(renew->ttl, step.before.limits().ttl_max);
   }
   for (const auto& answer : step.applied.answers)
     requested = std::max(requested, lease_granted(step, answer, token));
@@ -256,8 +273,23 @@ struct Terms {
   bool operator==(const Terms&) const = default;
 };
 
-Terms terms_of(const auto& request) {
+Terms terms_of(const lock::Waiting& request) {
   return {request.detached, request.max_hold, request.lock_delay, request.note};
+}
+
+Terms terms_of(const Transition& step, const lock::Acquire& request) {
+  return {lease_due(step, request), request.max_hold, request.lock_delay, request.note};
+}
+
+// Another request of the owner may be answered with the same entry in this step, and remove its expiry.
+bool is_endless_due(const Transition& step, const lock::Answer& answer, const Terms& terms) {
+  return terms.detached == lock::kNoExpiry ||
+         std::ranges::any_of(step.applied.answers, [&](const auto& other) {
+           const auto* granted = base::get_if<lock::Granted>(&other.reply);
+           const auto* waiting = granted != nullptr ? find_waiter(step.before, other) : nullptr;
+           return waiting != nullptr && waiting->detached == lock::kNoExpiry &&
+                  granted->existing == lock::DetachedEntry{answer.session, answer.sequence};
+         });
 }
 
 Wrong judge_grant(const Transition& step, const lock::Answer& answer, Token token, const Terms& terms) {
@@ -267,19 +299,85 @@ Wrong judge_grant(const Transition& step, const lock::Answer& answer, Token toke
   const LogTime now = step.after.stamp();
   const bool is_new = !step.before.holds().contains(token);
   const bool has_terms = entry->detached == terms.detached.has_value() &&
+                         entry->is_endless == is_endless_due(step, answer, terms) &&
                          hold->lock_delay >= terms.lock_delay &&
                          (is_new ? hold->max_end : entry->max_end) == after(now, terms.max_hold);
-  auto lease = terms.detached;
+  auto lease = unless_endless(terms.detached);
   for (const auto& other : step.applied.answers) lease = std::max(lease, lease_granted(step, other, token));
+  if (std::ranges::all_of(hold->entries, &HoldEntry::is_endless)) lease.reset();
   const bool has_no_others = hold->lock_delay == terms.lock_delay && hold->note == terms.note &&
                              hold->detached_end == after(now, lease);
   if (has_terms && (!is_new || has_no_others)) return std::nullopt;
   return describe("terms_changed", token, "has other options than its request");
 }
 
-Wrong judge_waiter(const lock::Acquire& request, const lock::Waiting& waiting) {
+// Returns whether the request must replace the waiters for its names.
+bool preempts(const Transition& step, const lock::Acquire& request) {
+  if (request.queueing != lock::Queueing(lock::Newest{true}) || !request.wait || request.any > 0 ||
+      step.before.level() < base::kLevelSixth)
+    return false;
+  const auto* session = row_of(step.after.sessions(), step.request()->session);
+  const PermissionRules rules(step.before.policy().state());
+  return session != nullptr && std::ranges::all_of(request.locks, [&](const lock::Wanted& wanted) {
+           return rules.may(std::string(session->by.view()), lock::Right::break_holds, wanted.name);
+         });
+}
+
+// A waiter without `newest` is replaced only by a preemption, and after one no waiter needs its names.
+Wrong judge_preemption(const Transition& step) {
+  const auto* request = step.executed<lock::Acquire>();
+  const auto* granted = step.reply<lock::Granted>();
+  const bool has_queued =
+      step.reply<lock::Queued>() || (granted && granted->entries == 1 && !granted->existing);
+  if (request == nullptr || !has_queued || !preempts(step, *request)) {
+    for (const auto& answer : step.applied.answers) {
+      const bool is_replaced = !answer.command && base::holds_alternative<lock::Superseded>(answer.reply);
+      const auto* waiting = is_replaced ? find_waiter(step.before, answer) : nullptr;
+      if (waiting != nullptr && !waiting->newest)
+        return "wrongly_superseded: no preemption has replaced a waiter";
+    }
+    return std::nullopt;
+  }
+  for (const auto& wanted : request->locks) {
+    const auto* lock = row_of(step.after.locks(), wanted.name);
+    const auto is_rival = [&](const auto& waiter) {
+      return waiter.place.arrival <= step.before.counters().arrival &&
+             step.after.state().sessions.request_of(waiter).any() == 0;
+    };
+    if (lock != nullptr && std::ranges::any_of(lock->queue, is_rival))
+      return "stale_waiter: an older request still waits after a preemption";
+  }
+  return std::nullopt;
+}
+
+// A member or a slot has one user, so an entry for it never follows that of an unrelated running caller.
+Wrong judge_loan(const Transition& step, const lock::Answer& answer, const lock::Granted& granted) {
+  const Hold* hold = row_of(step.after.holds(), granted.token);
+  const HoldEntry* entry = find_entry(hold, answer.session, answer.sequence);
+  const auto* session = row_of(step.after.sessions(), answer.session);
+  if (entry == nullptr || session == nullptr || step.before.level() < base::kLevelSixth) return std::nullopt;
+  for (const auto& wanted : entry->locks) {
+    const bool is_member = !granted.names.empty() && base::holds_alternative<lock::Exclusive>(wanted.mode);
+    if (!is_member && !base::holds_alternative<lock::Counted>(wanted.mode)) continue;
+    const HoldEntry* lender = nullptr;
+    for (const HoldEntry* one = hold->entries.data(); one != entry; ++one) {
+      if (one->has_name(wanted.name) && (lender == nullptr || lender->session != answer.session))
+        lender = one;
+    }
+    if (lender != nullptr && lender->session != answer.session &&
+        std::ranges::count(session->ancestors, lender->session) == 0 &&
+        !(lender->detached && std::ranges::count(session->shown, granted.token) > 0))
+      return describe("lent_twice", granted.token, "lends a member or a slot to a second nested caller");
+  }
+  return std::nullopt;
+}
+
+Wrong judge_waiter(const Transition& step, const lock::Acquire& request, const lock::Waiting& waiting) {
   const auto* priority = base::get_if<lock::Priority>(&request.queueing);
-  if (terms_of(waiting) == terms_of(request) && waiting.place.level == (priority ? priority->level : 0) &&
+  const auto level = preempts(step, request) ? std::numeric_limits<std::int32_t>::max()
+                     : priority              ? priority->level
+                                             : 0;
+  if (terms_of(waiting) == terms_of(step, request) && waiting.place.level == level &&
       waiting.newest == base::holds_alternative<lock::Newest>(request.queueing))
     return std::nullopt;
   return "terms_changed: a request waits with other options than it has asked for";
@@ -308,15 +406,18 @@ Wrong judge_barging(const Transition& step) {
 
 Wrong judge_answer(const Transition& step, const lock::Answer& answer) {
   const auto* granted = base::get_if<lock::Granted>(&answer.reply);
+  const bool is_new = answer.command ? step.executed<lock::Acquire>() != nullptr
+                                     : find_waiter(step.before, answer) != nullptr;
+  if (auto wrong = granted && is_new ? judge_loan(step, answer, *granted) : std::nullopt) return wrong;
   if (!answer.command) {
     const auto* waiting = granted ? find_waiter(step.before, answer) : nullptr;
     return waiting ? judge_grant(step, answer, granted->token, terms_of(*waiting)) : std::nullopt;
   }
   const auto* request = step.executed<lock::Acquire>();
   if (request == nullptr) return std::nullopt;
-  if (granted) return judge_grant(step, answer, granted->token, terms_of(*request));
+  if (granted) return judge_grant(step, answer, granted->token, terms_of(step, *request));
   const auto* waiting = find_waiter(step.after, answer);
-  return waiting ? judge_waiter(*request, *waiting) : std::nullopt;
+  return waiting ? judge_waiter(step, *request, *waiting) : std::nullopt;
 }
 
 // Each audit entry takes at least one number.
@@ -372,8 +473,8 @@ Wrong broken_hold_rule(const Transition& step) {
   for (const auto& answer : step.applied.answers) {
     if (auto wrong = judge_answer(step, answer)) return wrong;
   }
-  for (const auto judge :
-       {judge_sessions, judge_barging, judge_audit, judge_growth, judge_grace_period, judge_owners}) {
+  for (const auto judge : {judge_sessions, judge_barging, judge_audit, judge_growth, judge_grace_period,
+                           judge_owners, judge_preemption}) {
     if (auto wrong = judge(step)) return wrong;
   }
   return std::nullopt;

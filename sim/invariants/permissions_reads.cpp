@@ -140,6 +140,14 @@ Wrong check_decision(bool may, const char* request, const lock::Reply& reply) {
 
 Wrong check_query(const PermissionRules& rules, const std::string& account, const lock::Query& query,
                   const lock::Reply& reply) {
+  // An owner finds its own entry without any permission. Every other reply needs one.
+  if (const auto* entries = base::get_if<lock::GetEntries>(&query);
+      entries && !entries->owner.empty() && !base::holds_alternative<lock::EntryList>(reply)) {
+    const auto* refused = base::get_if<lock::Refused>(&reply);
+    const bool is_foreign = refused && refused->code == lock::Code::foreign_token;
+    return check_decision(rules.may_see(account, entries->name), "an owner's entry",
+                          is_foreign ? lock::NotHeld{} : reply);
+  }
   const bool may = may_query(rules, account, query);
   if (const auto name = lock::name_in(query);
       !may && !name.empty() && !base::holds_alternative<lock::Refused>(reply))

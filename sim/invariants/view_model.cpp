@@ -42,7 +42,8 @@ class ViewModel {
 
   // A session of another group lasts until that group ends it.
   lock::LogTime end_of(const lock::Hold& hold, const lock::HoldEntry& entry) const {
-    auto end = entry.detached
+    auto end = entry.is_endless ? machine_.stamp() + lock::kNoExpiry
+               : entry.detached
                    ? *hold.detached_end
                    : std::max(machine_.sessions().at(entry.session).end, machine_.stamp() + lock::Millis(1));
     for (const auto& limit : {entry.max_end, hold.max_end}) end = std::min(end, limit.value_or(end));

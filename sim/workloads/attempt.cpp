@@ -11,7 +11,11 @@ namespace {
 std::optional<int> code_for(const Attempt& attempt, const CallLog::Call& request) {
   if (request.reply<lock::Held>() || request.has_timed_out_in_queue()) return attempt.timeout_code;
   if (request.reply<lock::Deadlock>()) return holder::kDeadlock;
-  if (request.reply<lock::Superseded>()) return attempt.preempts ? holder::kLost : attempt.timeout_code;
+  if (request.reply<lock::Superseded>()) {
+    const auto* acquire = base::get_if<lock::Acquire>(&request.request);
+    const bool is_skippable = acquire != nullptr && acquire->queueing == lock::Queueing(lock::Newest{});
+    return is_skippable ? attempt.timeout_code : holder::kLost;
+  }
   // Only 120 tells the caller that it may have left a detached hold.
   const bool is_unknown = base::holds_alternative<client::Unknown>(request.outcome.value());
   if (is_unknown && request.has_sequence && !attempt.runs_command) return holder::kUnknownOutcome;

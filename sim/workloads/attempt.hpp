@@ -35,7 +35,6 @@ struct Attempt {
   bool is_job = false;
   bool declares = false;
   bool stores_crash = false;
-  bool preempts = false;
   std::optional<Duration> kill_after;
 
   std::optional<holder::Acquired> acquired;  // A key has none.

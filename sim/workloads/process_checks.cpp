@@ -52,7 +52,6 @@ void ProcessChecks::on_wait(const holder::Settings& settings, const holder::Lock
   calls_.grants = 0;
   if (!attempt_) attempt_.emplace(nullptr, nullptr);
   attempt_->timeout_code = options.timeout_code;
-  attempt_->preempts = options.preempts;
   // From now on, it records the ends of holds.
   auto& holders = HolderChecks::of(agent_.world());
   if (const auto* acquire = base::get_if<lock::Acquire>(&request); acquire && acquire->detached)

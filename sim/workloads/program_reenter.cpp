@@ -13,7 +13,9 @@ class Reenter : public Rounds {
 
  private:
   Task round(Agent& agent) override {
-    const auto name = tuning().name_of(agent.random().below(tuning().keys));
+    // A further name is a semaphore, whose slots nested callers must take turns with.
+    const bool is_counted = agent.random().chance(250'000);
+    const auto name = tuning().name_of(is_counted ? tuning().keys : agent.random().below(tuning().keys));
     std::vector<client::CallId> entered;
     std::optional<lock::Token> token;
     const auto times = 1 + agent.random().below(3);
@@ -33,6 +35,7 @@ class Reenter : public Rounds {
         acquire.detached = std::chrono::duration_cast<lock::Millis>(lease);
       }
       if (agent.random().chance(i > 0 ? 300'000 : 150'000)) acquire.locks.front().mode = lock::Shared{};
+      if (is_counted) acquire.locks.front().mode = lock::Counted{2};
       const auto call = agent.begin(lock::Operation(acquire));
       co_await agent.answer(call);
       const auto granted = agent.reply<lock::Granted>(call);

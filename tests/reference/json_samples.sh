@@ -24,6 +24,9 @@ locks() {
   sample acquire acquire --ttl 1h plain
   sample acquire acquire --ttl 1h --semaphore 2 counted
   sample acquire acquire --ttl 1h --any pool/a,pool/b
+  sample acquire acquire --owner pipeline endless
+  sample hold check endless --owner pipeline
+  sample name status endless
   token=$(lockctl acquire --ttl 1h short)
   sample hold check short --token "$token"
   sample hold renew short --token "$token" --ttl 1h

@@ -27,7 +27,7 @@ void report_late(const Global& global, const OneShot& request, const ClusterClie
 void report_failure(const Global& global, const OneShot& request, const ClusterClient& cluster,
                     const client::Outcome& outcome, int code) {
   if (const auto* refused = holder::reply_as<lock::Refused>(outcome)) {
-    fail(*refused, code);
+    fail(*refused, code, request.refusal_context);
   } else if (holder::reply_as<lock::SessionExpired>(outcome)) {
     fail("the session expired before the request was applied; try again", code);
   } else if (const auto* reply = base::get_if<lock::Reply>(&outcome)) {

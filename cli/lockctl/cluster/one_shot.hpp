@@ -18,6 +18,7 @@ struct OneShot {
   lock::Consistency consistency = lock::Consistency::linearizable;
   std::optional<int> refused_code = {};  // The default is the exit code of the refusal's class.
   std::string late = {};                 // the timeout message if the servers are known to be reachable
+  std::string refusal_context = {};      // precedes the text of a refusal
 };
 // Sends the request, closes any session and passes the reply to `on_reply`, which returns the exit code.
 // Refused and SessionExpired are reported as errors instead, with `refused_code` and 125. A missing reply is

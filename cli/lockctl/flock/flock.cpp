@@ -215,6 +215,7 @@ class Flock {
     if (!endpoints) return fail(endpoints.failure(), failed_code());
     endpoints_ = std::move(endpoints).value();
     process_.use_endpoints(endpoints_);
+    process_.expect_request(holder::lock_options_of(arguments_, name_, {}));
     // flock is silent while it waits, and cron mails any output.
     if (!arguments_.is_verbose && (!stderr_is_terminal() || arguments_.wait == base::Duration(0)))
       process_.wait_quietly();

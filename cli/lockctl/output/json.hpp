@@ -49,7 +49,7 @@ std::string json_of(const lock::MoveView& move);
 std::string json_of(const lock::Metrics& metrics);
 
 // A flat object, its fields in the order of their names.
-using Field = base::Variant<bool, std::int64_t, std::uint64_t, double, std::string>;
+using Field = base::Variant<bool, std::int64_t, std::uint64_t, double, std::string, std::nullptr_t>;
 std::string json_object(const std::map<std::string, Field>& fields);
 // With these besides, where there are any.
 std::string json_object(const std::map<std::string, Field>& fields, const std::vector<std::string>& names,

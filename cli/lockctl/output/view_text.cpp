@@ -39,7 +39,8 @@ std::string holder_text(const lock::Holder& holder) {
   std::string out = "held      " + held_how(holder) + printable(holder.who) +
                     (holder.by.empty() ? "" : ", as " + printable(holder.by)) + "\n";
   out += "          for " + format_rounded(holder.held_for) + ", token " +
-         std::to_string(holder.token.value) + ", lease ends in " + format_rounded(holder.left) +
+         std::to_string(holder.token.value) + 
+         (lock::is_endless(holder.left) ? ", no expiry" : ", lease ends in " + format_rounded(holder.left)) +
          (holder.detached ? " (detached)" : "");
   if (holder.entries > 1) out += ", entered " + std::to_string(holder.entries) + " times";
   out += "\n";
@@ -79,7 +80,11 @@ std::string holders_text(const lock::NameView& view) {
   if (view.holder_count > view.holders.size())
     out += "held      by " + std::to_string(view.holder_count - view.holders.size()) + " more\n";
   if (view.holders.empty() && view.holder_count == 0) out += "held      by nobody\n";
-  if (view.blocked_for) out += "blocked   for another " + format_rounded(*view.blocked_for) + "\n";
+  if (view.blocked_for && lock::is_endless(*view.blocked_for)) {
+    out += "blocked   until the owner of the broken hold releases it\n";
+  } else if (view.blocked_for) {
+    out += "blocked   for another " + format_rounded(*view.blocked_for) + "\n";
+  }
   if (view.waiters > 0) out += "waiting   " + std::to_string(view.waiters) + "\n";
   return out + waiters_text(view.line, view.waiters);
 }

@@ -4,13 +4,11 @@
 #include <charconv>
 #include <chrono>
 #include <csignal>
-#include <ctime>
 #include <filesystem>
 #include <fstream>
 #include <iterator>
 #include <string>
 #include <string_view>
-#include <sys/syscall.h>
 #include <thread>
 #include <tuple>
 #include <unistd.h>
@@ -42,12 +40,11 @@ bool is_busy(pid_t pid) {
 }
 
 // `field` names a signal mask in /proc/PID/status.
-bool has_signal_in(pid_t pid, std::string_view field, std::initializer_list<int> signals) {
+bool has_signal_in(pid_t pid, std::string_view field, int signal) {
   std::ifstream file(proc_path(pid, "status"));
   for (std::string name; file >> name;) {
     std::uint64_t mask = 0;
-    if (name == field && file >> std::hex >> mask)
-      return std::ranges::any_of(signals, [&](int signal) { return ((mask >> (signal - 1)) & 1) != 0; });
+    if (name == field && file >> std::hex >> mask) return ((mask >> (signal - 1)) & 1) != 0;
   }
   return false;
 }
@@ -129,36 +126,11 @@ std::string command_name_of(pid_t pid) {
 }
 
 bool ignores_signal(pid_t pid, int signal) {
-  return has_signal_in(pid, "SigIgn:", {signal});
+  return has_signal_in(pid, "SigIgn:", signal);
 }
 
-bool catches_signal(pid_t pid, std::initializer_list<int> signals) {
-  return has_signal_in(pid, "SigCgt:", signals);
-}
-
-bool has_pending_signal(pid_t pid, std::initializer_list<int> signals) {
-  return has_signal_in(pid, "ShdPnd:", signals);
-}
-
-// The file names the kernel function in which the thread sleeps. dash and zsh wait in sigsuspend(2).
-Activity activity_of(pid_t pid) {
-  std::string function;
-  std::ifstream(proc_path(pid, "wchan")) >> function;
-  const auto mentions = [&](std::string_view part) { return function.find(part) != std::string::npos; };
-  if (function.starts_with("do_wait") || (mentions("sigsuspend") && is_shell(pid)))
-    return Activity::waits_for_children;
-  if (mentions("pipe_read") || mentions("pipe_wait")) return Activity::reads_pipe;
-  // A process that waits for the disk or for a kernel lock, as in a fork, is in the middle of its work.
-  const bool is_asleep_by_choice = !function.empty() && function != "0" && !is_busy(pid);
-  return is_asleep_by_choice ? Activity::sleeps_otherwise : Activity::unknown;
-}
-
-// The system call bypasses a library that fakes the time.
-std::uint64_t ticks_since_boot() {
-  timespec now{};
-  ::syscall(SYS_clock_gettime, CLOCK_BOOTTIME, &now);
-  const auto per_second = ::sysconf(_SC_CLK_TCK);
-  return static_cast<std::uint64_t>(now.tv_sec * per_second + now.tv_nsec / (1'000'000'000 / per_second));
+bool catches_signal(pid_t pid, int signal) {
+  return has_signal_in(pid, "SigCgt:", signal);
 }
 
 // Within one tick, pids rise.
@@ -198,17 +170,13 @@ OpenPipes open_pipes_of(pid_t pid) {
   return pipes;
 }
 
-std::optional<std::uint64_t> output_pipe_of(pid_t pid) {
-  return pipe_behind(proc_path(pid, "fd/1"));
-}
-
 JobKind job_kind_of(const cli::Process& child, const cli::Process& shell) {
   // fish blocks the signal; the others ignore it.
   for (const std::string_view mask : {"SigIgn:", "SigBlk:"}) {
-    if (!has_signal_in(child.pid, mask, {SIGINT})) continue;
+    if (!has_signal_in(child.pid, mask, SIGINT)) continue;
     // A shell blocks signals while it starts a command, and may not have run since.
-    if (has_signal_in(shell.pid, mask, {SIGINT})) await_idle(shell.pid);
-    return has_signal_in(shell.pid, mask, {SIGINT}) ? JobKind::unknown : JobKind::background;
+    if (has_signal_in(shell.pid, mask, SIGINT)) await_idle(shell.pid);
+    return has_signal_in(shell.pid, mask, SIGINT) ? JobKind::unknown : JobKind::background;
   }
   // bash restores SIGINT when it replaces a background subshell with its only command.
   if (reads_null_device(child.pid) && !reads_null_device(shell.pid)) return JobKind::background;

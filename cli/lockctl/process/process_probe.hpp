@@ -3,7 +3,6 @@
 #pragma once
 
 #include <cstdint>
-#include <initializer_list>
 #include <optional>
 #include <set>
 #include <string>
@@ -27,9 +26,7 @@ bool is_shell(pid_t pid);
 // Returns the name that `ps -e` shows.
 std::string command_name_of(pid_t pid);
 bool ignores_signal(pid_t pid, int signal);
-// These return true if it holds for any of the signals. A signal is pending while it is blocked.
-bool catches_signal(pid_t pid, std::initializer_list<int> signals);
-bool has_pending_signal(pid_t pid, std::initializer_list<int> signals);
+bool catches_signal(pid_t pid, int signal);
 bool reads_null_device(pid_t pid);
 // Returns true if a process that was started under a lock in `session` is no part of the lock's work.
 bool is_daemon(const cli::Process& process, pid_t session);
@@ -38,12 +35,6 @@ bool is_hidden(pid_t pid);
 // Returns text such as `411 (make), 415 (cc)`.
 std::string describe_processes(const std::vector<cli::Process>& processes);
 
-// What the first thread of a process is doing. A process that reads a pipe may be capturing a child's output.
-enum class Activity { waits_for_children, reads_pipe, sleeps_otherwise, unknown };
-Activity activity_of(pid_t pid);
-
-// Returns the current time in the unit of cli::Process::started.
-std::uint64_t ticks_since_boot();
 bool is_older(const cli::Process& one, const cli::Process& other);
 bool is_among(const cli::Process& process, const std::vector<cli::Process>& processes);
 
@@ -60,8 +51,6 @@ struct OpenPipes {
   std::optional<std::uint64_t> standard_input, standard_output;
 };
 OpenPipes open_pipes_of(pid_t pid);
-// Returns `standard_output` without reading the other descriptors.
-std::optional<std::uint64_t> output_pipe_of(pid_t pid);
 
 // How a shell started its child. A shell without job control shields a background job from SIGINT and gives
 // it /dev/null as input (POSIX, Shell Command Language §2.9.3). That is visible only if the shell itself

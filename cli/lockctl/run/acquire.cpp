@@ -39,9 +39,10 @@ is free. The lock stays held until `lockctl release`, and a background process r
 Standard output is only the token. With --any or --pool, a space and the acquired names follow it.
 The token is printed only while its lease has time left; after a late grant, lockctl waits again.
 
-With --owner, the token need not be kept. If that owner holds the lock already, its lease is
-extended, its other options stay, and the same token is printed. `run`, `release`, `renew` and
-`check` accept the owner instead of the token, on any machine that uses the same account.
+With --owner, the token need not be kept, and without -t the lock does not expire, unless the limit
+ttl_max has been changed. If that owner holds the lock already, its lease is extended, its other
+options stay, and the same token is printed. `run`, `release`, `renew` and `check` accept the owner
+instead of the token, on any machine that uses the same account.
 
 Examples:
   # Hold a lock while a script works
@@ -57,7 +58,7 @@ Examples:
   lockctl acquire --while-pid $$ deploy || exit
 
   # Keep a lock across a reboot, or across the jobs of a pipeline
-  lockctl acquire -t 1h --owner "$HOSTNAME" reboot
+  lockctl acquire --owner "$HOSTNAME" reboot
   lockctl release reboot --owner "$HOSTNAME"
 
   # Share the lock with other readers
@@ -84,7 +85,7 @@ Exit codes:
   125  Other failure, such as an unreachable cluster or a missing permission
 
 JSON output:
-  name, token, ttl_ms
+  name, token, ttl_ms (null without expiry)
   names  With --any or --pool: the acquired names
   slots  With -S N: for each name, a number from 0 to N-1 that no other holder has)";
 
@@ -114,9 +115,11 @@ std::string json_of_hold(const Global& global, const LockOptions& held, const lo
   for (const auto& name : granted.names) names.push_back(global.short_name(name));
   std::map<std::string, std::uint32_t> slots;
   for (const auto& [name, slot] : granted.slots) slots[global.short_name(name)] = slot;
-  return json_object(
-      {{"name", held.name}, {"token", granted.token.value}, {"ttl_ms", std::int64_t{held.ttl.count()}}},
-      names, slots);
+  const auto ttl = client::granted_lease(held.ttl, granted);
+  return json_object({{"name", held.name},
+                      {"token", granted.token.value},
+                      {"ttl_ms", ttl ? Field(std::int64_t{ttl->count()}) : Field(nullptr)}},
+                     names, slots);
 }
 
 std::string text_of(const LockOptions& held, const lock::Granted& granted) {
@@ -125,6 +128,9 @@ std::string text_of(const LockOptions& held, const lock::Granted& granted) {
 
 // An owner's second request only extends the lease.
 void report_ignored_options(const Global& global, const LockOptions& held, const lock::Granted& granted) {
+  if (const auto ttl = client::granted_lease(held.ttl, granted); ttl && ttl != held.ttl && !granted.ends_by)
+    print_notice(global.quiet,
+                 held.title() + " expires in " + format_rounded(*ttl) + " because of the limit ttl_max");
   auto ignored = client::ignored_by_repetition(held.request, held.ttl, granted);
   for (auto& name : ignored) {
     std::ranges::replace(name, '_', '-');
@@ -268,6 +274,7 @@ struct AcquireFlags {
     check_owner(owner);
     auto options = lock.read(global, "60s");
     options.request.terms.owner = base::Bytes(owner);
+    if (!owner.empty() && lock.ttl.empty()) options.ttl = lock::kNoExpiry;
     const holder::DetachedAcquire call{options, renewal, kills};
     return action_with_call(call, action_for(global, Acquire{call, while_pid}));
   }

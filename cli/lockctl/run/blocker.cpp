@@ -61,9 +61,10 @@ Blocker blocker_of(const lock::Holder* holder, const Global& global, const LockO
 // Returns why a request that no holder conflicts with is not granted, or "" if this name does not block it.
 std::string restriction_of(const Blocker& blocker) {
   if (blocker.blocked_until) {
-    return "blocked for another " +
-           format_rounded(std::max<base::Duration>(*blocker.blocked_until - net::now(), 0ms)) + " by " +
-           blocker.blocked_by;
+    const auto left = std::max<base::Duration>(*blocker.blocked_until - net::now(), 0ms);
+    if (lock::is_endless(std::chrono::floor<lock::Millis>(left)))
+      return "blocked until the owner of a broken hold releases it";
+    return "blocked for another " + format_rounded(left) + " by " + blocker.blocked_by;
   }
   return blocker.first_waiter ? "reserved for " + *blocker.first_waiter + ", which is first in the wait queue"
                               : "";

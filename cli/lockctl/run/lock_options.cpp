@@ -95,7 +95,7 @@ lock::Queueing queueing_of(const LockFlags& given) {
   if (given.preempts) {
     if (given.barge || (!queue.empty() && queue != "newest"))
       throw UsageError("--preempt cannot be used with --barge or another --queue");
-    return lock::Newest{};
+    return lock::Newest{.replaces_all = true};
   }
   if (given.barge) {
     if (!queue.empty()) throw UsageError("--barge cannot be used with --queue");
@@ -124,7 +124,7 @@ void LockFlags::declare(Flags& flags, const char* ttl_about) {
       "--queue", queue, "fifo|newest|priority=N",
       "Wait in order, replace an earlier `newest` waiter, or go before lower priorities (default: fifo)");
   flags.toggle("--barge", barge, "Skip the wait queue if no holder conflicts");
-  flags.toggle("--preempt", preempts, "Replace the holder: queue as `newest`, and break its hold");
+  flags.toggle("--preempt", preempts, "Replace every older waiter, and break the hold of the holder");
   declare_pool(flags);
   flags.section("Lock options");
   flags.value("--any", any, "[N/]NAMES", "Instead of NAME, acquire any one (or N) of a list or pattern");

@@ -76,9 +76,9 @@ std::string why_not_in_time(const Acquired& waited, ClusterClient& cluster, cons
   if (base::holds_alternative<client::Blocked>(result))
     return blocker_suffix(cluster, global, options, "", client::Blocked::kMessage);
   if (const auto* superseded = base::get_if<lock::Superseded>(&result)) {
+    const bool is_newest = options.request.queueing == lock::Queueing(lock::Newest{});
     return ": a newer request from " + superseded->by + " replaced this one (" +
-           (options.preempts ? "--preempt" : "--queue newest") + ")" +
-           see_also(global, options, options.name);
+           (is_newest ? "--queue newest" : "--preempt") + ")" + see_also(global, options, options.name);
   }
   const auto* limited = base::get_if<client::RateLimited>(&result);
   return (options.wait ? " within " + base::format_duration(*options.wait) : " in time") +

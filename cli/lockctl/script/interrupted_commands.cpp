@@ -31,8 +31,7 @@ bool is_foreground_command(const cli::Process& process, const cli::Process& shel
 std::vector<cli::Process> interrupted_commands(const lock::ListedEntry& entry) {
   const auto origin = EntryOrigin::decode(entry.origin);
   const auto shell = origin ? origin->owner() : std::nullopt;
-  if (!shell || !is_shell(shell->pid) || !catches_signal(shell->pid, {SIGTERM}) ||
-      is_interactive_shell(*shell))
+  if (!shell || !is_shell(shell->pid) || !catches_signal(shell->pid, SIGTERM) || is_interactive_shell(*shell))
     return {};
   const auto lineage = lineage_of(::getpid());
   const auto at = std::ranges::find(lineage, shell->pid, &cli::Process::pid);

@@ -46,6 +46,9 @@ struct Break : Hold {
 std::string consequence_of(const lock::Broken& done) {
   if (done.blocked_for.count() == 0)
     return "the lock is free now; if the holder is still working, only fencing tokens protect against it";
+  if (lock::is_endless(done.blocked_for))
+    return "it had no expiry, so the lock stays blocked until its owner releases it; if the owner has "
+           "stopped, repeat with --now";
   return "the lock stays blocked until the holder stops, for at most " + format_rounded(done.blocked_for) +
          "; if the holder is dead, repeat with --now";
 }

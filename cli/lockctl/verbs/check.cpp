@@ -14,14 +14,15 @@ Examples:
   lockctl check deploy --token 41 && ./publish
 
 Exit codes:
-  0  The lock is held with this token or owner
-  1  The lock is no longer held with this token or owner
+  0    The lock is held with this token or owner
+  1    The lock is no longer held with this token or owner
+  125  The lock is held by this owner in another account; `lockctl status --held` ignores accounts
 
 Environment:
   LOCKD_TOKEN  The token, if --token is not given and no enclosing `lockctl run` holds NAME
 
 JSON output:
-  name, token, held, left_ms (if held))";
+  name, token, held, left_ms (if held; null without expiry))";
 
 struct Check : Hold {
   lock::Consistency consistency;

@@ -79,14 +79,19 @@ bool has_certain_token(const Hold& hold) {
 
 }  // namespace
 
+OneShot request_for_owner(const Global& global, const Hold& hold) {
+  return {.doing = "find the owner of " + hold.name,
+          .question = lock::Query(lock::GetEntries{global.full_name(hold.name), {}, hold.owner}),
+          .refusal_context = "cannot use the hold of the owner " + hold.owner + " on " + hold.name + ": "};
+}
+
 int with_token(const Global& global, Hold hold,
                const std::function<int(const Hold&, const lock::EntryList&)>& use) {
   if (const auto code = has_certain_token(hold) ? std::nullopt : find_own_token(global, hold)) return *code;
   if (hold.owner.empty()) return use(hold, {});
   std::optional<lock::EntryList> found;
-  const lock::Query query = lock::GetEntries{global.full_name(hold.name), {}, hold.owner};
   const int code =
-      request_once(global, {"find the owner of " + hold.name, query}, [&](const lock::Reply& reply) -> int {
+      request_once(global, request_for_owner(global, hold), [&](const lock::Reply& reply) -> int {
         if (base::holds_alternative<lock::NotHeld>(reply))
           return print_not_held(global, hold, hold.name + " is not held by the owner " + hold.owner);
         if (!base::holds_alternative<lock::EntryList>(reply)) return unexpected(reply);
@@ -101,14 +106,15 @@ int with_token(const Global& global, Hold hold,
 namespace {
 
 void print_time_left(const Global& global, const Hold& hold, lock::Millis left, bool prints_text) {
+  const bool is_endless = lock::is_endless(left);
   if (global.output == Output::json) {
     print(json_object({{"name", hold.name},
                        {"token", hold.token.value},
                        {"held", true},
-                       {"left_ms", std::int64_t{left.count()}}}));
+                       {"left_ms", is_endless ? Field(nullptr) : Field(std::int64_t{left.count()})}}));
   } else if (prints_text) {
-    print(hold.name + " is held by token " + std::to_string(hold.token.value) + " for another " +
-          format_rounded(left) + "\n");
+    print(hold.name + " is held by token " + std::to_string(hold.token.value) +
+          (is_endless ? " without expiry" : " for another " + format_rounded(left)) + "\n");
   }
 }
 

@@ -27,8 +27,10 @@ struct HoldFlags {
   Hold read(const Global& global) const;
 };
 
+// Returns the request that finds the entry of the hold's owner.
+OneShot request_for_owner(const Global& global, const Hold& hold);
 // Calls `use` with a hold that has its token, and with the owner's entry if the hold has an owner. Returns
-// the exit code, which is 1 if the owner holds nothing.
+// the exit code, which is 1 if the owner holds nothing, and 125 if its hold belongs to another account.
 int with_token(const Global& global, Hold hold,
                const std::function<int(const Hold&, const lock::EntryList&)>& use);
 // Returns the entries of the hold, which is that of the calling script unless it has a token, or else the

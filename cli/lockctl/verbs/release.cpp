@@ -13,6 +13,7 @@
 #include "cli/lockctl/renewer/deferred_release.hpp"
 #include "cli/lockctl/script/script.hpp"
 #include "cli/lockctl/verbs/hold.hpp"
+#include "cli/lockctl/verbs/release_all.hpp"
 #include "cli/lockctl/verbs/verbs.hpp"
 #include "core/holder/calls.hpp"
 #include "core/holder/verbs/single_request.hpp"
@@ -38,10 +39,15 @@ Examples:
   # Release what `lockctl acquire --owner pipeline-17` took, on any machine
   lockctl release deploy --owner pipeline-17
 
+  # Release every lock of that owner
+  lockctl release --owner pipeline-17
+
 Exit codes:
-  0  The lock was released
-  1  The lock is not held by this script, token or owner: released, expired, broken or never acquired
-  2  The hold belongs to another running client, or the usage is invalid
+  0    The lock was released
+  1    The lock is not held by this script, token or owner: released, expired, broken or never
+       acquired; without NAME: the owner holds no lock
+  2    The hold belongs to a running command or to several shells, or the usage is invalid
+  125  The hold belongs to another account
 
 Environment:
   LOCKD_TOKEN  The token, if --token is not given and no enclosing `lockctl run` holds NAME
@@ -163,15 +169,29 @@ int execute(const Global& global, const Release& release) {
   });
 }
 
+// No argument has this value. An empty NAME, as from an unset variable, must not release everything.
+constexpr std::string_view kNoName{"\0", 1};
+
 struct ReleaseFlags : HoldFlags {
   void declare(Flags& flags) {
-    HoldFlags::declare(flags);
+    name = kNoName;
+    declare_token(flags, token);
     declare_owner(flags);
+    flags.operand_unless({"--owner"}, "NAME", name, "Lock name; without it, all locks of the --owner");
   }
   Action read(const Global& global) const {
+    if (name == kNoName) {
+      if (owner.empty() || !token.empty()) throw UsageError("without NAME, give only --owner ID");
+      check_owner(owner);
+      return [global, owner = owner] { return release_all(global, owner); };
+    }
     const Release release{HoldFlags::read(global)};
     auto action = action_for(global, release);
-    if (!release.owner.empty()) return action;
+    if (!release.owner.empty()) {
+      const holder::SingleRequest call{.question = request_for_owner(global, release).question,
+                                       .releases_entry = true};
+      return action_with_call(call, action);
+    }
     return action_with_call(holder::SingleRequest{lock::Operation(release_request(global, release))}, action);
   }
 };

@@ -26,7 +26,7 @@ Environment:
   LOCKD_TOKEN  The token, if --token is not given and no enclosing `lockctl run` holds NAME
 
 JSON output:
-  name, token, held, left_ms (if held))";
+  name, token, held, left_ms (if held; null without expiry))";
 
 struct Renew : Hold {
   std::optional<lock::Millis> ttl;

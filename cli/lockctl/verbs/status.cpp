@@ -117,6 +117,9 @@ Examples:
   # Show what holds or blocks a lock, and how to free it
   lockctl status deploy
 
+  # Deploy only if there is no freeze; an outage gives another exit code than 1
+  lockctl status --held freeze; [ $? = 1 ] && ./deploy.sh
+
   # Show the script that has locked a file with `lockctl flock`; the path must be absolute
   lockctl status /var/lock/backup
 
@@ -142,18 +145,20 @@ Examples:
   lockctl status deploy --clear
 
 Exit codes:
-  0    There is a holder or a record; --wait: the state is done; --set, --clear: success
-  1    There is neither; --wait: the state is failed or lost; --clear: there is no record;
+  0    There is a holder or a record; --held: there is a holder; --wait: the state is done;
+       --set, --clear: success
+  1    There is neither; --held: there is no holder;
+       --wait: the state is failed or lost; --clear: there is no record;
        --set, --clear: the index does not match, or the token no longer holds the lock;
        --current: the lock became free without a new outcome, or the run of a job was lost
-  124  --wait: there was no outcome in time
+  124  No server replied; --wait: there was no outcome in time
 
 JSON output:
   name, holder_count, waiters (a count), and:
   holders          token, who, note, mode (exclusive, shared or counted), limit and slot (if
-                   counted), detached, entries, with (its other names), held_for_ms, left_ms,
-                   kept_for (if its script has ended), owner (if it has one), marked_entries (if
-                   nested entries wait for a further release)
+                   counted), detached, entries, with (its other names), held_for_ms, left_ms
+                   (null without expiry), kept_for (if its script has ended), owner (if it has
+                   one), marked_entries (if nested entries wait for a further release)
   holder           The first holder, or null
   line             The first waiters, if there are any: who, note, mode, with (if any)
   blocked_for_ms   Time until the lock can be granted again, or null
@@ -168,7 +173,7 @@ JSON output:
   pool             Of a pool: the numbers of its members, held and drained
   pool_waiters     Of a pool or a member: the number of requests that wait for the pool, if any
   pool_line        The first of those requests, like line
-  --set prints name and index; --clear prints name and existed.)";
+  --set prints name and index; --clear prints name and existed; --held prints name and held.)";
 
 struct ReadStatus {
   std::string name;
@@ -215,15 +220,34 @@ int execute(const Global& global, const ReadStatus& read) {
   });
 }
 
+// lockctl status --held
+struct TestHeld : ReadStatus {};
+
+int execute(const Global& global, const TestHeld& test) {
+  const OneShot request{"status " + test.name, request_of(global, test).question, {}, test.consistency};
+  return request_once(global, request, [&](const lock::Reply& reply) -> int {
+    const auto* view = base::get_if<lock::NameView>(&reply);
+    if (!view) return unexpected(reply);
+    const bool is_held = view->holder_count > 0;
+    // A recovery may have lost the hold, and its client may still rely on it.
+    if (!is_held && view->grace_period)
+      return fail("cannot tell whether " + test.name + " is held during the grace period after a recovery",
+                  cli::kFailed);
+    if (global.output == Output::json) print(json_object({{"name", test.name}, {"held", is_held}}));
+    return is_held ? cli::kYes : cli::kNo;
+  });
+}
+
 struct StatusFlags {
   std::string name, set, if_index, code, value, token, ttl;
-  bool wait = false, current = false, watch = false, clear = false, is_new = false;
+  bool held = false, wait = false, current = false, watch = false, clear = false, is_new = false;
   std::string at_most;  // the timeout of --wait
   ConsistencyFlags consistency;
 
   void declare(Flags& flags) {
     declare_name(flags, name);
     flags.section("Reading options");
+    flags.toggle("--held", held, "Print nothing; exit with 0 if the lock is held, and with 1 if not");
     flags.toggle("--wait", wait, "Wait until the state is done, failed or lost");
     flags.toggle("--current", current,
                  "With --wait, ignore an outcome from before the current hold or period");
@@ -247,6 +271,7 @@ struct StatusFlags {
     const auto longest_wait = read_maybe_duration("-w", at_most);
     const auto checked = read_name(name_or_file_lock(global, name), global);
     const auto index = read_maybe_number<std::uint64_t>("--if-index", is_new ? "0" : if_index);
+    if (held) return action_for(global, TestHeld{{checked, read_consistency, name}});
     if (watch) return action_for(global, Watch{checked, std::nullopt, true});
     if (wait)
       return action_for(global, WaitStatus{checked, longest_wait, read_consistency, current, unix_now()});
@@ -279,8 +304,9 @@ struct StatusFlags {
 
   // Rejects flags that do not apply to the chosen form of the subcommand.
   void check_forms() const {
-    const int forms = (set.empty() ? 0 : 1) + (wait ? 1 : 0) + (watch ? 1 : 0) + (clear ? 1 : 0);
-    if (forms > 1) throw UsageError("use only one of --set, --wait, --watch and --clear");
+    const int forms =
+        (set.empty() ? 0 : 1) + (wait ? 1 : 0) + (watch ? 1 : 0) + (clear ? 1 : 0) + (held ? 1 : 0);
+    if (forms > 1) throw UsageError("use only one of --set, --wait, --watch, --held and --clear");
     const auto only_with = [](bool given, const char* flag, const char* with) {
       if (given) throw UsageError(std::string(flag) + " requires " + with);
     };

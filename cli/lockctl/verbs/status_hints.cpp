@@ -72,7 +72,9 @@ class Hints {
     for (const auto& block : view_.blocks) {
       const auto left = format_rounded(block.left);
       if (block.broken) {
-        hint("a broken hold keeps the lock for up to " + left + "; if its holder is dead, to free it now:");
+        const auto how_long =
+            lock::is_endless(block.left) ? "until its owner releases it" : "for up to " + left;
+        hint("a broken hold keeps the lock " + how_long + "; if its holder is dead, to free it now:");
         break_now(block.token);
       } else {
         hint("the lock delay of a hold that ended uncleanly expires in " + left + "; it cannot be shortened");

@@ -56,8 +56,10 @@ bool is_not_in_time(const Acquired& acquired) {
 }
 
 int exit_code_of(Process& process, const Acquired& waited, const LockOptions& options, bool runs_command) {
-  if (options.preempts && (reply_as<lock::Superseded>(waited.outcome) || waited.verdict == Verdict::too_late))
-    return kLost;
+  // Only a caller of `--queue newest` has asked to be skipped.
+  const bool is_skippable = options.request.queueing == lock::Queueing(lock::Newest{}) && !options.preempts;
+  if (reply_as<lock::Superseded>(waited.outcome) && !is_skippable) return kLost;
+  if (options.preempts && waited.verdict == Verdict::too_late) return kLost;
   if (is_not_in_time(waited)) return options.timeout_code;
   switch (waited.verdict) {
     case Verdict::granted:

@@ -128,10 +128,11 @@ struct FlockArguments {
   bool kills = true;
 };
 
-// `release` by a token, and `status` without a wait.
+// `release` of one name, and `status` without a wait.
 struct SingleRequest {
   client::Question question;
   lock::Consistency consistency = lock::Consistency::linearizable;
+  bool releases_entry = false;  // The question is the GetEntries of an owner, whose entry is then released.
 };
 
 // A call of lockctl that the simulator can make too.

@@ -178,7 +178,10 @@ Task<RunResult> run_locked(Process& process, const Settings& settings, const Loc
     co_await process.close();
     const int code = exit_code_of(process, waited, options, /*runs_command=*/true);
     process.reports().on_not_granted(options, waited, code);
-    co_return RunResult{code, run_end_of(waited)};
+    // A standby that a preemption has replaced waits again, as the holder does.
+    const bool is_preempted = reply_as<lock::Superseded>(waited.outcome) != nullptr &&
+                              !base::holds_alternative<lock::Newest>(options.request.queueing);
+    co_return RunResult{code, is_preempted ? RunEnd::lost : run_end_of(waited)};
   }
   GrantedRun run(process, connection, settings, requested, waited.grant);
   co_return co_await run.run(plan.value(), hooks);

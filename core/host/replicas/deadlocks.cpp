@@ -6,12 +6,22 @@
 #include <tuple>
 
 #include "core/api/modes.hpp"
+#include "core/state/types/hasher.hpp"
 
 namespace host {
 namespace {
 
 using lock::SessionId;
 using Wait = wire::Waits::Wait;
+
+// In the graph, an owner is a session that has started all requests of that owner. Every group derives the
+// same id. A collision can only bring unrelated names into one group, whose own search is exact.
+SessionId node_of_owner(const base::Bytes& account, const base::Bytes& owner) {
+  constexpr std::uint64_t kFirstId = std::uint64_t{1} << 51;
+  lock::Hasher hasher(base::kLevelSixth);
+  hasher(account, owner);
+  return SessionId(kFirstId + hasher.value() % kFirstId);
+}
 
 // Collects the edges of one wait queue. Of the earlier waiters, only those at the front count: a later one
 // gets there unless these are stuck.
@@ -32,14 +42,22 @@ class QueueEdges {
       note_party(on);
     };
     note_party(waiter.owner);
+    if (is_owner(request.terms.owner)) {
+      auto& ancestors = found_.parties[waiter.owner].ancestors;
+      const auto owner = node_of_owner(machine_.state().sessions.at(waiter.session).by, request.terms.owner);
+      if (std::ranges::count(ancestors, owner) == 0) ancestors.push_back(owner);
+    }
     for (const auto& holding : lock.holders) {
       const bool conflicts = !lock::go_together(holding.mode, waiter.mode);
       if ((!conflicts && counted == nullptr) || found_.waits.size() >= waits_max_) break;
       const auto& hold = machine_.holds().at(holding.token);
-      if (hold.detached_end) found_.owners.emplace(holding.token, hold.entries.front().session);
+      if (hold.is_detached()) found_.owners.emplace(holding.token, hold.entries.front().session);
       // A hold takes one permit, however many entries it has.
-      for (std::size_t i = 0; i < (conflicts ? hold.entries.size() : 1); ++i)
-        add_edge(hold.entries[i].session, !conflicts);
+      for (std::size_t i = 0; i < (conflicts ? hold.entries.size() : 1); ++i) {
+        const lock::HoldEntry& entry = hold.entries[i];
+        add_edge(entry.session, !conflicts);
+        if (is_owner(entry.terms.owner)) add_edge(node_of_owner(hold.by, entry.terms.owner), !conflicts);
+      }
     }
     for (const auto* first : first_of_mode_) {
       if (first != nullptr && !lock::go_together(first->mode, waiter.mode)) add_edge(first->owner, false);
@@ -66,10 +84,14 @@ class QueueEdges {
   }
 
  private:
+  bool is_owner(const base::Bytes& owner) const {
+    return owner.size() != 0 && machine_.state().head.rules().finds_deadlocks_of_owners;
+  }
+
   void note_party(SessionId id) {
     const auto* session = machine_.state().sessions.find(id);
     if (session != nullptr && (!session->ancestors.empty() || !session->shown.empty()))
-      found_.parties[id] = {session->ancestors, session->shown};
+      found_.parties.try_emplace(id, wire::Waits::Party{session->ancestors, session->shown});
   }
 
   const lock::Machine& machine_;
@@ -184,7 +206,9 @@ bool may_be_waited_for(const lock::State& state, SessionId id) {
   const auto& session = state.sessions.at(id);
   return !session.entries.empty() || !session.ancestors.empty() || !session.shown.empty() ||
          session.owner != id || !session.registrations.empty() || state.shards.is_remote(id) ||
-         state.sessions.has_family(id);
+         state.sessions.has_family(id) || std::ranges::any_of(session.waiting, [](const auto& one) {
+           return one.second.terms.owner.size() != 0;
+         });
 }
 
 }  // namespace

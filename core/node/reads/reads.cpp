@@ -141,7 +141,7 @@ void Reads::serve(const Read& read, bool is_confirmed) {
                      },
                      [&](const lock::GetEntries& q) {
                        auto list = machine.entries(q, read.by, now);
-                       list ? reply(std::move(*list)) : reply(lock::NotHeld{});
+                       list ? reply(std::move(*list)) : reply(machine.missing_entries(q, read.by, now));
                      },
                      [&](const lock::GetAudit& q) { reply(machine.audit(q, now)); },
                      [&](const lock::GetSettings&) { reply(machine.settings()); },

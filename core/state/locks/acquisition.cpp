@@ -25,6 +25,7 @@ EntryTerms accepted_terms(const Acquire& request, const Rules& rules) {
 Waiting to_waiting(const Context& ctx, const Acquire& request) {
   const ShardState& shards = ctx.shards;
   Waiting waiting{request.locks, {}, request.detached, request.note, request.max_hold, request.lock_delay};
+  if (request.detached) waiting.detached = allowed_lease(ctx.head, *request.detached);
   if (request.detached && ctx.head.rules().has_provisional_grants) waiting.provisional = request.provisional;
   waiting.terms = accepted_terms(request, ctx.head.rules());
   auto& locks = waiting.locks;
@@ -79,6 +80,14 @@ bool may_have_names_elsewhere(const Context& ctx, const Caller& caller) {
          !std::ranges::all_of(session.registrations, &SessionRegistration::is_inactive);
 }
 
+// An account that could not break the holders must not remove their successors either.
+bool replaces_all_waiters(const Context& ctx, const Acquire& request) {
+  const auto* newest = base::get_if<Newest>(&request.queueing);
+  return newest != nullptr && newest->replaces_all && request.wait && request.any == 0 &&
+         ctx.head.rules().replaces_all_waiters &&
+         ctx.state.access.find_forbidden(ctx.account.view(), Right::break_holds, request.locks) == nullptr;
+}
+
 // This is the common case, which needs no further check.
 bool is_uncontended(const Context& ctx, const Waiting& request) {
   const auto is_in_use = [&](const Wanted& wanted) { return ctx.locks.find(wanted.name) != nullptr; };
@@ -103,9 +112,8 @@ std::optional<Outcome> acquire_members(Context& ctx, const Caller& caller, Waiti
   return grant_or_enqueue(ctx, caller, std::move(request), options);
 }
 
-}  // namespace
-
-std::optional<Refused> refuse_malformed(const Acquire& request, const Limits& limits) {
+std::optional<Refused> refuse_malformed(const Acquire& request, const Header& head) {
+  const Limits& limits = head.limits;
   if (auto refused = refuse_name_count(request, limits)) return refused;
   for (const Wanted& wanted : request.locks) {
     if (const auto name = check_name(wanted.name); !name) return name.failure();
@@ -115,8 +123,7 @@ std::optional<Refused> refuse_malformed(const Acquire& request, const Limits& li
   if (request.note.size() > limits.text_bytes) return refusal(Code::note_too_long, limits.text_bytes);
   if (request.terms.owner.size() > (request.detached ? kOwnerBytesMax : 0))
     return refusal(Code::bad_owner, kOwnerBytesMax);
-  if (request.detached && (*request.detached < limits.ttl_min || *request.detached > limits.ttl_max))
-    return refusal(Code::bad_lease, limits.ttl_min, limits.ttl_max);
+  if (auto refused = request.detached ? refuse_lease(head, *request.detached) : std::nullopt) return refused;
   if (request.max_hold && (*request.max_hold < limits.ttl_min || *request.max_hold > limits.record_ttl_max))
     return refusal(Code::bad_max_hold, limits.ttl_min, limits.record_ttl_max);
   if (request.lock_delay < Millis(0) || request.lock_delay > limits.lock_delay_max)
@@ -124,8 +131,10 @@ std::optional<Refused> refuse_malformed(const Acquire& request, const Limits& li
   return std::nullopt;
 }
 
+}  // namespace
+
 bool needs_all_names(const Context& ctx, const Caller& caller, const Acquire& request) {
-  if (refuse_malformed(request, ctx.head.limits)) return false;
+  if (refuse_malformed(request, ctx.head)) return false;
   // A caller that holds a name of the pool re-acquires it, wherever the name is in the list.
   if (request.any == 0 || !ctx.head.rules().acquires_any_across_groups || request.terms.owner.size() != 0 ||
       may_have_names_elsewhere(ctx, caller))
@@ -140,11 +149,12 @@ bool needs_all_names(const Context& ctx, const Caller& caller, const Acquire& re
 }
 
 std::optional<Outcome> execute(Context& ctx, const Caller& caller, const Acquire& request) {
-  if (auto refused = refuse_malformed(request, ctx.head.limits)) return std::move(*refused);
+  if (auto refused = refuse_malformed(request, ctx.head)) return std::move(*refused);
   if (auto refused = refuse_repeated_name(request.locks)) return std::move(*refused);
   Waiting waiting = to_waiting(ctx, request);
   if (waiting.terms.origin.size() > kOriginBytesMax) return refusal(Code::origin_too_long, kOriginBytesMax);
-  const QueueOptions options{request.wait, base::holds_alternative<Barge>(request.queueing)};
+  QueueOptions options{request.wait, base::holds_alternative<Barge>(request.queueing)};
+  options.replaces_all = replaces_all_waiters(ctx, request);
   if (request.members) return acquire_members(ctx, caller, std::move(waiting), options);
   if (auto refused = refuse_locks_over_quota(ctx.state, waiting)) return std::move(*refused);
   if (is_uncontended(ctx, waiting)) return grant(ctx, caller, std::move(waiting), false);

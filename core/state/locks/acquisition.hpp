@@ -5,7 +5,6 @@
 
 namespace lock {
 
-std::optional<Refused> refuse_malformed(const Acquire& request, const Limits& limits);
 // Returns false if the request can be decided although other groups own some of its names: it is malformed,
 // or it is for a pool whose first free names are here.
 bool needs_all_names(const Context& ctx, const Caller& caller, const Acquire& request);

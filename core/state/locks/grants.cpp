@@ -1,6 +1,7 @@
 #include "core/state/locks/grants.hpp"
 
 #include <algorithm>
+#include <set>
 #include <utility>
 
 #include "core/api/modes.hpp"
@@ -121,9 +122,22 @@ bool is_grantable(const LockTable& locks, const Waiting& request,
       request.locks, [&](const Wanted& wanted) { return is_available(wanted) && ++found == request.any(); });
 }
 
+std::optional<Refused> refuse_lease(const Header& head, Millis requested) {
+  const Limits& limits = head.limits;
+  if (requested == kNoExpiry && head.rules().has_endless_entries) return std::nullopt;
+  if (requested >= limits.ttl_min && requested <= limits.ttl_max) return std::nullopt;
+  return refusal(Code::bad_lease, limits.ttl_min, limits.ttl_max);
+}
+
+Millis allowed_lease(const Header& head, Millis requested) {
+  const Millis limit = head.limits.ttl_max;
+  return requested == kNoExpiry && limit != Limits().ttl_max ? limit : requested;
+}
+
 HoldEntry new_entry(const Caller& caller, const Waiting& request, bool has_waited) {
   HoldEntry entry{caller.id, caller.sequence, request.detached.has_value()};
   entry.is_provisional = request.provisional && (has_waited || request.provisional == Provisional::always);
+  entry.is_endless = request.detached == kNoExpiry;
   entry.terms = request.terms;
   return entry;
 }
@@ -142,7 +156,7 @@ Granted grant(Context& ctx, const Caller& caller, Waiting&& request, bool has_wa
   hold.locks = request.any() > 0 ? choose_from_pool(ctx, request) : std::move(request.locks);
   if (ctx.head.rules().assigns_slots) hold.slots = choose_slots(ctx.locks, hold.locks);
   hold.entries.push_back(new_entry(caller, request, has_waited));
-  if (request.detached) hold.detached_end = now + *request.detached;
+  if (hold.entries.back().has_lease()) hold.detached_end = now + *request.detached;
   if (request.max_hold) hold.max_end = now + *request.max_hold;
   hold.lock_delay = request.lock_delay;
   hold.once = request.needs_record();
@@ -176,8 +190,9 @@ Granted granted_reply(const Context& ctx, const Caller& caller, Token token, con
   if (entry == nullptr) entry = &hold.entries.back();
   std::optional<LogTime> ends_by = hold.max_end;
   if (const auto& own = entry->max_end) ends_by = std::min(*own, ends_by.value_or(*own));
-  const LogTime end = request.detached ? *hold.detached_end : lease_end(caller.session, ctx.head.stamp);
-  Granted granted{token, Lease{ctx.head.stamp, std::min(end, ends_by.value_or(end))}, false, ends_by};
+  const LogTime now = ctx.head.stamp;
+  const LogTime end = request.detached ? hold.lease_end(*entry, now) : lease_end(caller.session, now);
+  Granted granted{token, Lease{now, std::min(end, ends_by.value_or(end))}, false, ends_by};
   granted.entries = static_cast<std::uint32_t>(hold.entries.size());
   granted.is_provisional = entry->is_provisional;
   for (const Wanted& wanted : names) {
@@ -204,7 +219,9 @@ bool confirm_grant(Context& ctx, Token token, SessionId session, Sequence acquir
 // Names are visited in order, so that every replica grants in the same order. A grant frees further names
 // only if it is from a pool, whose request leaves the queues of the names that it does not get.
 void grant_freed(Context& ctx) {
-  while (!ctx.freed.empty()) {
+  while (!ctx.freed.empty() || !ctx.returned.empty()) {
+    const auto returned = std::exchange(ctx.returned, {});
+    for (const auto& name : std::set(returned.begin(), returned.end())) lend_to_waiters(ctx, name);
     auto names = std::exchange(ctx.freed, {});
     std::sort(names.begin(), names.end());
     names.erase(std::unique(names.begin(), names.end()), names.end());
@@ -219,6 +236,10 @@ void grant_freed(Context& ctx) {
 void withdraw(Context& ctx, const Waiting& request) {
   ctx.locks.dequeue(request);
   free_places(ctx, request);
+  abandon_wait(ctx, request);
+}
+
+void abandon_wait(Context& ctx, const Waiting& request) {
   if (request.needs_record()) update_pending_expiry(ctx, request.locks.front().name);
   if (request.claim() != nullptr) give_up_claim(ctx, request);
 }

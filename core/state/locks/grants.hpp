@@ -28,4 +28,11 @@ bool confirm_grant(Context& ctx, Token token, SessionId session, Sequence acquir
 // See Granted::is_late. It is false once the session has been renewed after the grant.
 bool is_late_run(const Header& head, const Session& session, const Hold& hold);
 
+// Refuses a lease that an Acquire or a Renew may not ask for.
+std::optional<Refused> refuse_lease(const Header& head, Millis requested);
+// Returns the lease that a request for `requested` gets. See kNoExpiry.
+Millis allowed_lease(const Header& head, Millis requested);
+// Does what remains to be done when a request has left its queues without a grant.
+void abandon_wait(Context& ctx, const Waiting& request);
+
 }  // namespace lock

@@ -101,6 +101,16 @@ bool repeat_notices(Context& ctx, Token token) {
   return true;
 }
 
+// The entries that remain in the block all have leases, so their clients need not confirm anything.
+void end_block_with_leases(Context& ctx, Token token) {
+  const auto leases_end = ctx.locks.blocks().at(token).leases_end;
+  if (!leases_end) return;
+  Block block = ctx.locks.take_block(token);
+  block.until = std::max(*leases_end, ctx.head.stamp + Millis(1));
+  block.leases_end.reset();
+  ctx.locks.add_block(token, std::move(block));
+}
+
 // An entry that has not confirmed its release in time has ended uncleanly, so the lock delay follows.
 void expire_block(Context& ctx, Token token) {
   if (ctx.head.rules().repeats_notices && repeat_notices(ctx, token)) return;
@@ -141,6 +151,7 @@ void continue_hold(Context& ctx, Token token, bool is_clean, bool has_failed) {
   hold.kept_for = {};
   if (!is_clean && hold.lock_delay > Millis(0)) hold.owed_until = ctx.head.stamp + hold.lock_delay;
   shrink_to_entries(ctx, token, has_failed || !is_clean);
+  for (const Wanted& lock : ctx.locks.holds().at(token).locks) ctx.returned.push_back(lock.name);
 }
 
 // An entry that requested all names keeps the hold whole, and so does a pending lock delay.
@@ -177,8 +188,10 @@ void notify_removed(Context& ctx, Token token, const HoldEntries& removed, const
   }
 }
 
-void block_names(Context& ctx, Token token, const Hold& hold, LogTime until, bool confirmable) {
+void block_names(Context& ctx, Token token, const Hold& hold, LogTime until, bool confirmable,
+                 std::optional<LogTime> leases_end) {
   Block block{until, {}, confirmable};
+  block.leases_end = leases_end;
   if (confirmable && ctx.head.rules().blocks_keep_entries) {
     block.entries = hold.entries;
     block.ended = hold.ended;
@@ -206,6 +219,7 @@ void lift_block(Context& ctx, Token token, std::optional<LogTime> not_before) {
   block.ended.clear();
   block.lock_delay = Millis(0);
   block.owed_until.reset();
+  block.leases_end.reset();
   ctx.locks.add_block(token, std::move(block));
 }
 
@@ -217,7 +231,8 @@ void confirm_release(Context& ctx, Token token, SessionId session, std::optional
   erase_if(entries, [&](const HoldEntry& entry) {
     return entry.session == session && entry.acquire == acquire.value_or(entry.acquire);
   });
-  if (entries.empty()) lift_block(ctx, token, owed_until);
+  if (entries.empty()) return lift_block(ctx, token, owed_until);
+  if (std::ranges::none_of(entries, &HoldEntry::is_endless)) end_block_with_leases(ctx, token);
 }
 
 void expire_in_locks(Context& ctx, const Expiry& expiry) {
@@ -225,7 +240,7 @@ void expire_in_locks(Context& ctx, const Expiry& expiry) {
   if (expiry.kind == Expiry::Kind::block) return expire_block(ctx, token);
   if (expiry.kind == Expiry::Kind::hold) {
     return expire_entries(ctx, token, EndReason::lease_expired, {},
-                          [](const HoldEntry& entry) { return entry.detached; });
+                          [](const HoldEntry& entry) { return entry.has_lease(); });
   }
   if (expiry.kind == Expiry::Kind::entry) {
     return expire_entries(ctx, token, EndReason::over_max, kOverMaximum, [&](const HoldEntry& entry) {

@@ -30,7 +30,8 @@ void weaken(Context& ctx, Token token, const std::string& name, const Mode& mode
 void notify_removed(Context& ctx, Token token, const HoldEntries& removed, const std::string& notice);
 
 // A confirmable block also ends when every entry has confirmed its release.
-void block_names(Context& ctx, Token token, const Hold& hold, LogTime until, bool confirmable);
+void block_names(Context& ctx, Token token, const Hold& hold, LogTime until, bool confirmable,
+                 std::optional<LogTime> leases_end = std::nullopt);
 // Removes the block; if `not_before` is in the future, replaces it with a plain block until then.
 void lift_block(Context& ctx, Token token, std::optional<LogTime> not_before);
 // One entry of a broken hold, or with nullopt every entry of the session, confirms that it has stopped.

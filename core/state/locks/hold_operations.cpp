@@ -157,6 +157,15 @@ LogTime latest_deadline(const Context& ctx, const Hold& hold) {
   return std::min(end, hold.max_end.value_or(end));
 }
 
+// Returns what latest_deadline() would be without the entries that have no expiry, or nullopt if there are
+// none.
+std::optional<LogTime> latest_deadline_of_leases(const Context& ctx, const Hold& hold) {
+  if (std::ranges::none_of(hold.entries, &HoldEntry::is_endless)) return std::nullopt;
+  Hold leased = hold;
+  erase_if(leased.entries, [](const HoldEntry& entry) { return entry.is_endless; });
+  return latest_deadline(ctx, leased);
+}
+
 // The hold was broken before, and its names are still blocked.
 Outcome break_block(Context& ctx, const Break& request, const std::string& by) {
   const Block* block = find_broken(ctx.locks, request.name, request.token);
@@ -278,7 +287,7 @@ Outcome execute(Context& ctx, const Caller& caller, const Break& request) {
   const Hold* hold = ctx.locks.find_hold(request.name, request.token);
   if (hold == nullptr) return request.now ? break_block(ctx, request, by) : NotHeld{};
   const LogTime end = latest_deadline(ctx, *hold);
-  if (!request.now) block_names(ctx, request.token, *hold, end, true);
+  if (!request.now) block_names(ctx, request.token, *hold, end, true, latest_deadline_of_leases(ctx, *hold));
   // The names are free by this time even if no holder confirms its release.
   const LogTime latest =
       std::max(end + (!ctx.head.rules().blocks_keep_entries ? Millis(0) : hold->lock_delay),
@@ -288,10 +297,8 @@ Outcome execute(Context& ctx, const Caller& caller, const Break& request) {
 }
 
 Outcome execute(Context& ctx, const Caller& caller, const Renew& request) {
-  const Limits& limits = ctx.head.limits;
   if (const auto name = check_name(request.name); !name) return name.failure();
-  if (request.ttl < limits.ttl_min || request.ttl > limits.ttl_max)
-    return refusal(Code::bad_lease, limits.ttl_min, limits.ttl_max);
+  if (auto refused = refuse_lease(ctx.head, request.ttl)) return std::move(*refused);
   const Hold* held = ctx.locks.find_hold(request.name, request.token);
   if (held == nullptr) return NotHeld{};
   if (!ctx.may_use(held->by))
@@ -301,20 +308,23 @@ Outcome execute(Context& ctx, const Caller& caller, const Renew& request) {
     const HoldEntry* named = find_entry(ctx, caller, held->entries, request.name, request.entry);
     if (named == nullptr || !named->detached) return NotHeld{};
     confirm_grant(ctx, request.token, request.entry->session, request.entry->acquire);
-  } else if (!held->detached_end) {
+  } else if (!held->is_detached()) {
     return refusal(Code::renewal_of_attached);
   }
-  ctx.locks.extend_lease(request.token, ctx.head.stamp + request.ttl);
+  // A renewal never removes an expiry.
+  ctx.locks.extend_lease(request.token, ctx.head.stamp + std::min(request.ttl, ctx.head.limits.ttl_max));
   Hold& hold = ctx.locks.edit_hold(request.token);
   if (hold.by.size() == 0) hold.by = ctx.account;
   if (!request.kept_for.empty() && ctx.head.rules().keeps_holding_processes)
     hold.kept_for = base::Bytes(request.kept_for.substr(0, kRemarkBytes));
   // The reply has the end of the named entry, or else of the detached entry that lasts longest.
-  const LogTime lease = *hold.detached_end;
   LogTime end;
   for (const HoldEntry& entry : hold.entries) {
     if (names_entry && *request.entry != DetachedEntry{entry.session, entry.acquire}) continue;
-    if (entry.detached) end = std::max(end, std::min(lease, entry.max_end.value_or(lease)));
+    // An entry without expiry can be released before one with a lease, whose client may be the caller.
+    if (!entry.detached || (entry.is_endless && !names_entry && hold.detached_end)) continue;
+    const LogTime lease = hold.lease_end(entry, ctx.head.stamp);
+    end = std::max(end, std::min(lease, entry.max_end.value_or(lease)));
   }
   return Renewed{Lease{ctx.head.stamp, std::min(end, hold.max_end.value_or(end))}};
 }

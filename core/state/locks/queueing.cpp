@@ -1,6 +1,7 @@
 #include "core/state/locks/queueing.hpp"
 
 #include <algorithm>
+#include <limits>
 #include <set>
 #include <utility>
 
@@ -94,7 +95,9 @@ bool owner_is_waiting(const SessionTable& sessions, const Caller& caller) {
 // No session waits for one that holds nothing and whose only request is last in its queues.
 bool may_close_a_cycle(const Context& ctx, const Caller& caller, const Waiting& request) {
   return !has_no_relatives(ctx.sessions, caller) || !caller.session.entries.empty() ||
-         caller.session.waiting.size() > 1 || overtakes_a_waiter(ctx.locks, request);
+         caller.session.waiting.size() > 1 ||
+         (request.terms.owner.size() != 0 && ctx.head.rules().finds_deadlocks_of_owners) ||
+         overtakes_a_waiter(ctx.locks, request);
 }
 
 // Enqueues the request unless it is refused. A grantable request is enqueued too, for the deadlock search.
@@ -119,7 +122,7 @@ struct Displaced {
   std::map<Sequence, Waiting>::node_type request;
 };
 
-std::vector<Displaced> displace_older(Context& ctx, const Waiting& request) {
+std::vector<Displaced> find_older_newests(const Context& ctx, const Waiting& request) {
   std::vector<Displaced> found;
   const LockState* lock = ctx.locks.find(request.first_name());
   const WaitQueue* queue = lock != nullptr ? &lock->queue : nullptr;
@@ -129,6 +132,27 @@ std::vector<Displaced> displace_older(Context& ctx, const Waiting& request) {
     if (waiter.newest && are_for_the_same_names(ctx.sessions.request_of(waiter), request))
       found.push_back({waiter, {}});
   }
+  return found;
+}
+
+// A request that can choose other names stays.
+std::vector<Displaced> find_rivals(const Context& ctx, const Waiting& request) {
+  std::vector<Displaced> found;
+  std::set<WaitQueue::Place> places;
+  for (const Wanted& wanted : request.locks) {
+    const LockState* lock = ctx.locks.find(wanted.name);
+    if (lock == nullptr) continue;
+    for (const auto& waiter : lock->queue) {
+      if (ctx.sessions.request_of(waiter).any() == 0 && places.insert(waiter.place).second)
+        found.push_back({waiter, {}});
+    }
+  }
+  return found;
+}
+
+std::vector<Displaced> displace_older(Context& ctx, const Waiting& request, const QueueOptions& options) {
+  if (!request.newest || !options.wait) return {};
+  auto found = options.replaces_all ? find_rivals(ctx, request) : find_older_newests(ctx, request);
   for (auto& one : found) {
     one.request = ctx.sessions.edit(one.waiter.session).waiting.extract(one.waiter.sequence);
     ctx.locks.dequeue(one.request.mapped());
@@ -152,16 +176,18 @@ void supersede(Context& ctx, const Displaced& displaced, const Caller& caller) {
     // The account of the newer request may not be allowed the same members of a pool.
     ctx.freed.push_back(wanted.name);
   }
+  abandon_wait(ctx, displaced.request.mapped());
   ctx.reply_late(waiter.session, waiter.sequence, Superseded{by});
 }
 
 // With `is_free`, the request is granted unless that would close a cycle.
 std::optional<Outcome> enter_queues(Context& ctx, const Caller& caller, Waiting request,
                                     const QueueOptions& options, bool is_free) {
-  auto displaced = request.newest && options.wait ? displace_older(ctx, request) : std::vector<Displaced>();
+  auto displaced = displace_older(ctx, request, options);
   if (!displaced.empty()) {
     // At level 1 the newest request goes to the end of the queue.
-    if (ctx.head.rules().newest_inherits_place) request.place = displaced.front().waiter.place;
+    if (ctx.head.rules().newest_inherits_place && !options.replaces_all)
+      request.place.arrival = displaced.front().waiter.place.arrival;
     is_free = is_free || (!ctx.head.grace_period && is_grantable(ctx.locks, request, request.place));
   }
   if (auto refused = try_enqueue(ctx, caller, request, is_free)) {
@@ -207,13 +233,14 @@ std::optional<Refused> refuse_contender(const Context& ctx, const Caller& caller
 std::optional<Outcome> grant_or_enqueue(Context& ctx, const Caller& caller, Waiting request,
                                         const QueueOptions& options) {
   request.place.arrival = ctx.head.last.arrival + 1;
+  if (options.replaces_all) request.place.level = std::numeric_limits<std::int32_t>::max();
   const bool is_waiting = owner_is_waiting(ctx.sessions, caller);
   const bool is_next = is_grantable(ctx.locks, request, request.place);
   const bool is_free =
       !ctx.head.grace_period &&
       (is_next || (options.barge && !is_waiting && is_grantable(ctx.locks, request, std::nullopt)));
   // A grant closes no cycle if its owner waits for nothing, or if it overtakes no waiter.
-  if (is_free && !(is_waiting && overtakes_a_waiter(ctx.locks, request))) {
+  if (is_free && !options.replaces_all && !(is_waiting && overtakes_a_waiter(ctx.locks, request))) {
     if (options.once != nullptr) begin_record(ctx, caller, *options.once);
     return grant(ctx, caller, std::move(request), false);
   }
@@ -255,6 +282,7 @@ std::vector<WaiterId> update_candidates(Context& ctx, const std::string& pool,
     if (has_changed) changed.emplace_back(waiter.session, waiter.sequence);
   }
   ctx.freed.insert(ctx.freed.end(), freed.begin(), freed.end());
+  ctx.returned.insert(ctx.returned.end(), freed.begin(), freed.end());
   return changed;
 }
 

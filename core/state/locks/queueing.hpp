@@ -9,6 +9,7 @@ struct QueueOptions {
   bool wait = true;
   bool barge = false;
   const Once* once = nullptr;
+  bool replaces_all = false;  // See Newest.
 };
 
 // Returns a refusal that applies whether or not the request would wait.

@@ -2,32 +2,14 @@
 
 #include <algorithm>
 #include <set>
+#include <utility>
 
 #include "core/api/modes.hpp"
 #include "core/state/locks/grants.hpp"
+#include "core/state/views/loans.hpp"
 
 namespace lock {
 namespace {
-
-// Returns the oldest hold of the name in which a live session has an entry.
-const Holding* holding_of_session(const Context& ctx, SessionId id, const LockState& lock) {
-  const Session* session = ctx.sessions.find(id);
-  if (session == nullptr) return nullptr;
-  // Either list may be long, so the shorter one is searched.
-  if (session->entries.size() <= lock.holders.size()) {
-    const Holding* oldest = nullptr;
-    for (const auto& [acquire, token] : session->entries) {
-      const Holding* holding = lock.find(token);
-      if (holding != nullptr && (oldest == nullptr || token < oldest->token)) oldest = holding;
-    }
-    return oldest;
-  }
-  for (const Holding& holding : lock.holders) {
-    const auto& entries = ctx.locks.holds().at(holding.token).entries;
-    if (std::ranges::find(entries, id, &HoldEntry::session) != entries.end()) return &holding;
-  }
-  return nullptr;
-}
 
 const Holding* find_held(const Context& ctx, const Caller& caller, const Waiting& request,
                          const std::string& name) {
@@ -35,11 +17,18 @@ const Holding* find_held(const Context& ctx, const Caller& caller, const Waiting
   return owned != nullptr ? owned : find_reentrant(ctx, caller, name);
 }
 
-// Returns the names of a pool that belong to the same hold as the first one that the caller holds.
+// Returns the names of a pool that belong to the same hold as the first one that the caller holds. An owner
+// gets its own names again, even if an enclosing hold has earlier ones.
 std::vector<Wanted> held_of_pool(const Context& ctx, const Caller& caller, const Waiting& request) {
+  const auto is_owned = [&](const Wanted& wanted) {
+    return ctx.locks.find_owned(wanted.name, request.terms.owner.view(), caller.session.by.view()) != nullptr;
+  };
+  const bool only_owned =
+      ctx.head.rules().lends_to_one_caller && std::ranges::any_of(request.locks, is_owned);
   std::vector<Wanted> held;
   std::optional<Token> token;
   for (const Wanted& wanted : request.locks) {
+    if (only_owned && !is_owned(wanted)) continue;
     const Holding* holding = find_held(ctx, caller, request, wanted.name);
     if (holding == nullptr || token.value_or(holding->token) != holding->token) continue;
     token = holding->token;
@@ -58,8 +47,9 @@ Granted add_entry(Context& ctx, const Caller& caller, const Waiting& request,
     if (request.max_hold) entry.max_end = ctx.head.stamp + *request.max_hold;
     hold.lock_delay = std::max(hold.lock_delay, request.lock_delay);
   }
+  const bool has_lease = entry.has_lease();
   ctx.locks.add_entry(token, std::move(entry), ctx.sessions);
-  if (request.detached) ctx.locks.extend_lease(token, ctx.head.stamp + *request.detached);
+  if (has_lease) ctx.locks.extend_lease(token, ctx.head.stamp + *request.detached);
   for (const Wanted& wanted : names)
     ctx.audit(wanted.name, AuditWhat::reentered, token, caller.session.who, request.note);
   Granted granted = granted_reply(ctx, caller, token, hold, request, names);
@@ -69,14 +59,36 @@ Granted add_entry(Context& ctx, const Caller& caller, const Waiting& request,
 
 // The caller relies on the entry from now on, so it must not end with the session that has acquired it.
 Granted grant_again(Context& ctx, const Caller& caller, const Waiting& request,
-                    const std::vector<Wanted>& names, Token token, const HoldEntry entry) {
+                    const std::vector<Wanted>& names, Token token, HoldEntry entry) {
   confirm_grant(ctx, token, entry.session, entry.acquire);
-  ctx.locks.extend_lease(token, ctx.head.stamp + *request.detached);
+  if (request.detached == kNoExpiry) {
+    entry.is_endless = true;
+    ctx.locks.make_endless(token, {entry.session, entry.acquire});
+  } else {
+    ctx.locks.extend_lease(token, ctx.head.stamp + *request.detached);
+  }
   const Hold& hold = ctx.locks.holds().at(token);
   Granted granted = granted_reply(ctx, caller, token, hold, request, names, &entry);
   granted.is_provisional = false;
   granted.existing = {entry.session, entry.acquire};
   return granted;
+}
+
+Outcome add_entry_if_possible(Context& ctx, const Caller& caller, const Waiting& request, const Loan& loan) {
+  const std::size_t entries = ctx.locks.holds().at(loan.token).entries.size();
+  if (entries >= ctx.head.limits.entries_per_hold)
+    return refusal(Code::too_many_entries, entries, loan.token);
+  return add_entry(ctx, caller, request, loan.names, loan.token);
+}
+
+// `execute` gets the request after it has left its queues, and returns its outcome.
+void answer_waiter(Context& ctx, SessionId id, Sequence sequence, auto execute) {
+  Session& session = ctx.sessions.edit(id);
+  const auto node = session.waiting.extract(sequence);
+  withdraw(ctx, node.mapped());
+  Outcome outcome = execute(Caller{id, session, sequence}, node.mapped());
+  if (auto* granted = base::get_if<Granted>(&outcome)) granted->waited = true;
+  ctx.reply_late(id, sequence, std::move(outcome));
 }
 
 std::optional<Outcome> reenter_names(Context& ctx, const Caller& caller, const Waiting& request,
@@ -110,9 +122,11 @@ std::optional<Outcome> reenter_names(Context& ctx, const Caller& caller, const W
   if (std::ranges::any_of(names, [&](const Wanted& wanted) { return entry_of_owner(wanted) != owned; }))
     return refusal(Code::holds_some_names, *token);
   if (owned != nullptr) return grant_again(ctx, caller, request, names, *token, *owned);
-  if (hold.entries.size() >= ctx.head.limits.entries_per_hold)
-    return refusal(Code::too_many_entries, hold.entries.size(), *token);
-  return add_entry(ctx, caller, request, names, *token);
+  std::optional<Loan> loan = Loan{*token, names};
+  if (is_lent_to_another(ctx.state, caller.id, request, *loan))
+    loan = find_loan(ctx.state, caller.id, request);
+  if (!loan) return std::nullopt;
+  return add_entry_if_possible(ctx, caller, request, *loan);
 }
 
 }  // namespace
@@ -134,18 +148,18 @@ const Holding* find_reentrant(const Context& ctx, const Caller& caller, const st
   if (lock == nullptr || lock->holders.empty()) return nullptr;
   const Session& session = caller.session;
   if (!ctx.head.rules().nests_by_entries) return lock->holding_of(session.owner);
-  if (const Holding* own = holding_of_session(ctx, caller.id, *lock)) return own;
+  if (const Holding* own = holding_of_session(ctx.state, caller.id, *lock)) return own;
   const SessionId ancestor = nearest_ancestor(ctx, session, [&](SessionId id) {
-    const Holding* holding = holding_of_session(ctx, id, *lock);
+    const Holding* holding = holding_of_session(ctx.state, id, *lock);
     // The ancestor may have been anonymous when this session was opened under it.
     return holding != nullptr && ctx.may_use(ctx.locks.holds().at(holding->token).by);
   });
-  if (ancestor) return holding_of_session(ctx, ancestor, *lock);
+  if (ancestor) return holding_of_session(ctx.state, ancestor, *lock);
   for (const Token token : session.shown) {
     const Holding* holding = lock->find(token);
     if (holding == nullptr) continue;
     const Hold& hold = ctx.locks.holds().at(token);
-    if (hold.detached_end && ctx.may_use(hold.by)) return holding;
+    if (hold.is_detached() && ctx.may_use(hold.by)) return holding;
   }
   return nullptr;
 }
@@ -168,15 +182,31 @@ void answer_waiters_of_owner(Context& ctx, Token token, const base::Bytes& owner
     }
   }
   for (const auto& [id, sequence] : waiters) {
-    Session& session = ctx.sessions.edit(id);
     // An earlier one may have added an entry to another hold, and so have answered this one.
-    auto node = session.waiting.extract(sequence);
-    if (node.empty()) continue;
-    const Waiting& request = node.mapped();
-    withdraw(ctx, request);
-    Outcome outcome = reenter(ctx, {id, session, sequence}, request).value();
-    if (auto* granted = base::get_if<Granted>(&outcome)) granted->waited = true;
-    ctx.reply_late(id, sequence, std::move(outcome));
+    if (!ctx.sessions.at(id).waiting.contains(sequence)) continue;
+    answer_waiter(ctx, id, sequence, [&](const Caller& caller, const Waiting& request) {
+      return reenter(ctx, caller, request).value();
+    });
+  }
+}
+
+void lend_to_waiters(Context& ctx, const std::string& name) {
+  const LockState* lock = ctx.locks.find(name);
+  if (!ctx.head.rules().lends_to_one_caller || lock == nullptr || lock->holders.empty()) return;
+  for (const auto& waiter : std::vector(lock->queue.begin(), lock->queue.end())) {
+    const auto& waiting = ctx.sessions.at(waiter.session).waiting;
+    // The grant to an owner answers its other waiters.
+    const auto found = waiting.find(waiter.sequence);
+    const auto loan =
+        found == waiting.end() ? std::nullopt : find_loan(ctx.state, waiter.session, found->second);
+    if (!loan) continue;
+    answer_waiter(ctx, waiter.session, waiter.sequence, [&](const Caller& caller, const Waiting& request) {
+      // The audit trail names the account of the waiter.
+      const auto account = std::exchange(ctx.account, caller.session.by);
+      Outcome outcome = add_entry_if_possible(ctx, caller, request, *loan);
+      ctx.account = account;
+      return outcome;
+    });
   }
 }
 

@@ -20,4 +20,7 @@ void answer_waiters_of_owner(Context& ctx, Token token, const base::Bytes& owner
 SessionId nearest_ancestor(const Context& ctx, const Session& session,
                            const std::function<bool(SessionId)>& qualifies);
 
+// Grants the name to the waiting nested callers that can borrow it now, in the order of its queue.
+void lend_to_waiters(Context& ctx, const std::string& name);
+
 }  // namespace lock

@@ -78,6 +78,8 @@ struct Context {
   std::uint64_t awaited = 0;
   // Names that may have become available. grant_freed() empties it before a command ends.
   UsuallyOne<base::SharedString> freed;
+  // Held names that a waiting nested caller may be able to borrow now. grant_freed() empties it too.
+  std::vector<std::string> returned;
   // The node of the last acknowledged reply, in which the next reply is stored.
   decltype(Session::outcomes)::node_type spare_reply;
   // The holders and waiters that deadlock searches may still visit in this entry.

@@ -47,6 +47,10 @@ WaitQueue::Waiter pool_waiter(SessionId id, Sequence sequence, SessionId owner, 
   return {request.place, id, sequence, owner, Exclusive{}, request.newest};
 }
 
+std::pair<std::string, std::uint64_t> owner_key_of(const Waiting& request) {
+  return {std::string(request.terms.owner.view()), request.place.arrival};
+}
+
 template <class Item>
 void insert_by_token(auto& items, const Item& item) {
   items.insert(std::ranges::upper_bound(items, item.token, {}, &Item::token), item);
@@ -69,7 +73,8 @@ bool may_be_relisted(const HoldEntry& entry, GroupId self, const SessionTable& s
 LogTime hold_end(const Hold& hold, const SessionTable& sessions, LogTime stamp) {
   LogTime end;
   for (const HoldEntry& entry : hold.entries) {
-    const LogTime its = entry.detached ? *hold.detached_end : lease_end(sessions.at(entry.session), stamp);
+    const LogTime its =
+        entry.detached ? hold.lease_end(entry, stamp) : lease_end(sessions.at(entry.session), stamp);
     end = std::max(end, std::min(its, entry.max_end.value_or(its)));
   }
   return std::min(end, hold.max_end.value_or(end));
@@ -111,6 +116,14 @@ std::set<SessionId> LockTable::waiting_sessions() const {
   for (const auto& [pool, queue] : pool_queues_) {
     for (const auto& waiter : queue) ids.insert(waiter.session);
   }
+  return ids;
+}
+
+std::vector<SessionId> LockTable::waiters_of_owner(std::string_view owner) const {
+  std::vector<SessionId> ids;
+  for (auto at = owner_waiters_.lower_bound({std::string(owner), 0});
+       at != owner_waiters_.end() && at->first.first == owner; ++at)
+    ids.push_back(at->second);
   return ids;
 }
 
@@ -216,12 +229,26 @@ void LockTable::unlist_entries(const HoldEntries& entries, SessionTable& session
 void LockTable::unindex_entries(Token token, Hold& hold, const HoldEntries& removed, SessionTable& sessions) {
   unlist_entries(removed, sessions);
   set_deadline(token, Expiry::Kind::entry, hold.entry_end, first_entry_end(hold));
-  if (std::ranges::none_of(hold.entries, &HoldEntry::detached))
+  drop_unused_lease(token, hold);
+}
+
+void LockTable::drop_unused_lease(Token token, Hold& hold) {
+  if (std::ranges::none_of(hold.entries, &HoldEntry::has_lease))
     set_deadline(token, Expiry::Kind::hold, hold.detached_end, std::nullopt);
 }
 
+void LockTable::make_endless(Token token, const DetachedEntry& id) {
+  Hold& hold = holds_.edit(token);
+  for (HoldEntry& entry : hold.entries) {
+    if (DetachedEntry{entry.session, entry.acquire} == id) entry.is_endless = true;
+  }
+  drop_unused_lease(token, hold);
+}
+
 void LockTable::extend_lease(Token token, LogTime end) {
-  auto& lease = holds_.edit(token).detached_end;
+  Hold& hold = holds_.edit(token);
+  if (std::ranges::none_of(hold.entries, &HoldEntry::has_lease)) return;
+  auto& lease = hold.detached_end;
   set_deadline(token, Expiry::Kind::hold, lease, std::max(end, lease.value_or(end)));
 }
 
@@ -285,6 +312,7 @@ void LockTable::enqueue(SessionId id, Sequence sequence, SessionId owner, const 
     CHECK(pool_queues_.edit(queue).insert(pool_waiter(id, sequence, owner, request)));
     usage_.add(request.pool()->name, &Usage::waiters, 1);
   }
+  if (request.terms.owner.size() != 0) owner_waiters_.try_emplace(owner_key_of(request), id);
   ++waiters_;
 }
 
@@ -296,6 +324,7 @@ void LockTable::dequeue(const Waiting& request) {
     if (queue.empty()) pool_queues_.erase(request.pool()->name);
     usage_.add(request.pool()->name, &Usage::waiters, -1);
   }
+  if (request.terms.owner.size() != 0) owner_waiters_.erase(owner_key_of(request));
   --waiters_;
 }
 
@@ -422,7 +451,7 @@ void LockTable::import_names(const ExportedState& from, const ClockShift& shift,
   }
   for (const auto& [token, exported] : from.blocks) {
     Block block = exported;
-    shift(block.until, block.owed_until);
+    shift(block.until, block.owed_until, block.leases_end);
     for (HoldEntry& entry : block.entries) shift(entry.max_end);
     add_block(token, std::move(block));
   }
@@ -497,11 +526,15 @@ void LockTable::check_name_index(const std::string& name, const LockState& lock,
 
 // Finds the index entries of every row, and then counts the entries to show that there are no others.
 void LockTable::check(const SessionTable& sessions, Validator& validator) const {
-  std::size_t for_pools = 0, unlisted = 0;
+  std::size_t for_pools = 0, for_owners = 0, unlisted = 0;
   std::size_t waiters = 0, queued = 0, held = 0, blocked = 0, expiring = blocks_.size(), listed = 0;
   for (const auto& [id, session] : sessions.rows()) {
     for (const auto& [sequence, request] : session.waiting) {
       check_valid(validate(request, validator));
+      if (request.terms.owner.size() != 0) {
+        CHECK(owner_waiters_.at(owner_key_of(request)) == id);
+        ++for_owners;
+      }
       if (request.pool() != nullptr) {
         const WaitQueue& queue = pool_queues_.at(request.pool()->name);
         const std::size_t ahead = queue.ahead_of(request.place);
@@ -521,6 +554,7 @@ void LockTable::check(const SessionTable& sessions, Validator& validator) const 
   }
   for (const auto& [pool, queue] : pool_queues_) for_pools -= queue.size();
   CHECK(waiters == waiters_ && queued == queue_entries_ && for_pools == 0);
+  CHECK(for_owners == owner_waiters_.size());
   std::map<SessionId, std::uint64_t> through_family;
   for (const auto& [token, hold] : holds_) {
     check_valid(validate(token, hold, sessions, validator));
@@ -574,7 +608,8 @@ void LockTable::check(const SessionTable& sessions, Validator& validator) const 
 
 bool LockTable::shed(std::size_t& budget) {
   return holds_.shed(budget) && blocks_.shed(budget) && names_.shed(budget) && pool_queues_.shed(budget) &&
-         awaited_.shed(budget) && unlisted_entries_.shed(budget) && expiries_.shed(budget);
+         awaited_.shed(budget) && unlisted_entries_.shed(budget) && expiries_.shed(budget) &&
+         owner_waiters_.shed(budget);
 }
 
 }  // namespace lock

@@ -49,6 +49,8 @@ class LockTable {
   // Returns null unless the hold exists and includes the name.
   const Hold* find_hold(const std::string& name, Token token) const;
   std::set<SessionId> waiting_sessions() const;
+  // Returns the sessions of the waiting requests that name this owner, of any account.
+  std::vector<SessionId> waiters_of_owner(std::string_view owner) const;
   bool has_once_waiters(const std::string& name) const;
   // Returns whether a request at `place` could be granted the name. Without a place, waiters are ignored.
   bool is_available(const Wanted& wanted, const std::optional<WaitQueue::Place>& place) const;
@@ -62,13 +64,15 @@ class LockTable {
   const Holding* find_owned(const std::string& name, std::string_view owner, std::string_view account) const;
   Hold& edit_hold(Token token) { return holds_.edit(token); }
   void add_entry(Token token, HoldEntry entry, SessionTable& sessions);
-  // Returns the removed entries. The lease ends with the last detached entry. The hold remembers `record`, or
-  // else each detached entry as lapsed, unless a client has named that entry in a Release.
+  // Returns the removed entries. The lease ends with the last entry that has it. The hold remembers `record`,
+  // or else each detached entry as lapsed, unless a client has named that entry in a Release.
   template <class Matches>
   HoldEntries remove_entries(Token token, SessionTable& sessions, Matches matches,
                              const EndedEntry* record = nullptr);
-  // Starts or extends the lease of the detached entries; never shortens it.
+  // Starts or extends the lease of the entries that have one; never shortens it.
   void extend_lease(Token token, LogTime end);
+  // The hold's lease no longer applies to this detached entry.
+  void make_endless(Token token, const DetachedEntry& id);
   void set_mode(Token token, const std::string& name, const Mode& mode);
   void remove_name(Token token, const std::string& name);
 
@@ -117,6 +121,7 @@ class LockTable {
   void remove_waiter(const std::string& name, WaitQueue::Place place);
   void unlist_entries(const HoldEntries& entries, SessionTable& sessions);
   void unindex_entries(Token token, Hold& hold, const HoldEntries& removed, SessionTable& sessions);
+  void drop_unused_lease(Token token, Hold& hold);
   void set_deadline(Token token, Expiry::Kind kind, std::optional<LogTime>& field,
                     std::optional<LogTime> end);
   UsageCounter counted(const QuotaScopes& scopes, const UsageCounter& earlier) const;
@@ -129,6 +134,7 @@ class LockTable {
   Names names_;
   NameSet awaited_;  // the names whose queues are not empty
   PoolQueues pool_queues_;
+  base::CowMap<std::pair<std::string, std::uint64_t>, SessionId> owner_waiters_;  // by owner and arrival
   base::CowMap<std::pair<SessionId, Sequence>, Token> unlisted_entries_;
   ExpiryQueue expiries_;
   UsageCounter usage_;

@@ -69,6 +69,7 @@ Invalid validate_entry(const HoldEntry& entry, Token token, const Hold& hold, co
   if (!validator.is_deadline(entry.max_end, validator.widest.record_ttl_max))
     return "an entry's expiry is out of range";
   if (entry.is_provisional && !entry.detached) return "a provisional entry is not detached";
+  if (entry.is_endless && !entry.detached) return "an entry without expiry is not detached";
   if (entry.terms.origin.size() > kOriginBytesMax) return "an entry's origin is too long";
   if (!is_valid_owner(entry.terms.owner, entry.detached)) return "an entry has an invalid owner";
   const Session* session = sessions.find(entry.session);
@@ -110,7 +111,8 @@ Invalid validate(const Waiting& request, Validator& validator) {
   const std::uint64_t arrival = request.place.arrival;
   if (arrival == 0 || arrival > validator.head.last.arrival || !validator.arrivals.insert(arrival))
     return "a queue position was never issued, or issued twice";
-  if (request.detached && !validator.is_duration(*request.detached, widest.ttl_max))
+  const bool is_endless = request.detached == kNoExpiry && validator.head.rules().has_endless_entries;
+  if (request.detached && !is_endless && !validator.is_duration(*request.detached, widest.ttl_max))
     return "a waiting request's lease is out of range";
   if (request.provisional && !request.detached) return "a provisional request is not detached";
   if (request.max_hold && !validator.is_duration(*request.max_hold, widest.record_ttl_max))
@@ -156,10 +158,10 @@ Invalid validate(Token token, const Hold& hold, const SessionTable& sessions, Va
   }
   if (const Invalid invalid = validate_ended(hold.ended)) return invalid;
   if (hold.kept_for.size() > kRemarkBytes) return "a hold lists too many processes";
-  if (std::ranges::any_of(hold.entries, &HoldEntry::detached) != hold.detached_end.has_value())
+  if (std::ranges::any_of(hold.entries, &HoldEntry::has_lease) != hold.detached_end.has_value())
     return "a hold has only one of a lease and a detached entry";
-  const bool is_plain = is_one_exclusive_name(hold.locks) && hold.entries.size() == 1 && !hold.detached_end &&
-                        (!hold.max_end || validator.head.rules().has_period_table) &&
+  const bool is_plain = is_one_exclusive_name(hold.locks) && hold.entries.size() == 1 &&
+                        !hold.is_detached() && (!hold.max_end || validator.head.rules().has_period_table) &&
                         !(hold.once && hold.is_run_without_record);
   return hold.is_run() && !is_plain ? "a running once has the options of a lock" : nullptr;
 }
@@ -168,7 +170,9 @@ Invalid validate(Token token, const Block& block, const LockTable& locks, Valida
   const Limits& widest = validator.widest;
   const std::size_t size = block.names.size();
   if (!validator.was_issued(token) || locks.holds().contains(token)) return "a block has an invalid token";
-  if (!validator.is_deadline(block.until, widest.record_ttl_max)) return "a block's expiry is out of range";
+  if (block.leases_end > validator.head.stamp + widest.record_ttl_max ||
+      !validator.is_deadline(block.until, block.leases_end ? kNoExpiry : widest.record_ttl_max))
+    return "a block's expiry is out of range";
   if (size == 0 || size > widest.names_per_request) return "a block has no name, or too many";
   if (block.entries.size() > (block.confirmable ? widest.entries_per_hold : 0))
     return "a block has too many entries";

@@ -122,6 +122,7 @@ ExportedState begin_export(const Header& head) {
   ExportedState state{head.stamp, head.last.token, head.last.revision, {}, {}, {}, {}, {}};
   state.is_of_fourth_level = head.rules().exports_fourth_level;
   state.is_of_fifth_level = head.rules().exports_fifth_level;
+  state.is_of_sixth_level = head.rules().exports_sixth_level;
   return state;
 }
 

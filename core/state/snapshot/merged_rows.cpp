@@ -218,7 +218,7 @@ class RowMerger {
       if (fit_entry(source, entry)) hold.entries.push_back(std::move(entry));
     }
     if (hold.entries.empty()) return;
-    if (std::ranges::none_of(hold.entries, &HoldEntry::detached)) hold.detached_end.reset();
+    if (std::ranges::none_of(hold.entries, &HoldEntry::has_lease)) hold.detached_end.reset();
     shift_of(source)(hold.since, hold.detached_end, hold.max_end, hold.owed_until);
     for (const HoldEntry& entry : hold.entries) restore_reply(token, hold, entry);
     rows_.holds.emplace(token, std::move(hold));
@@ -237,7 +237,7 @@ class RowMerger {
       return;
     auto ends_by = hold.max_end;
     if (entry.max_end) ends_by = std::min(*entry.max_end, ends_by.value_or(*entry.max_end));
-    const LogTime end = entry.detached ? *hold.detached_end : session->second.end;
+    const LogTime end = entry.detached ? hold.lease_end(entry, now_) : session->second.end;
     outcome = Granted{token, {now_, std::min(end, ends_by.value_or(end))}, false, ends_by};
   }
 
@@ -251,7 +251,7 @@ class RowMerger {
     keep_positions(block.slots, is_kept);
     if (block.names.empty() || is_taken(token)) return;
     const ClockShift shift = shift_of(source);
-    shift(block.until, block.owed_until);
+    shift(block.until, block.owed_until, block.leases_end);
     for (HoldEntry& entry : block.entries) shift(entry.max_end);
     rows_.blocks.emplace(token, std::move(block));
   }

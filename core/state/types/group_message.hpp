@@ -34,8 +34,9 @@ struct ExportedState {
   // The receiver then takes the message only at that level, because its log would drop fields of the rows.
   bool is_of_fourth_level = false;
   bool is_of_fifth_level = false;
+  bool is_of_sixth_level = false;
   FIELDS(stamp, token, revision, sessions, holds, blocks, records, keys, audit, SINCE(3, jobs, members),
-         SINCE(4, is_of_fourth_level), SINCE(5, is_of_fifth_level));
+         SINCE(4, is_of_fourth_level), SINCE(5, is_of_fifth_level), SPARSE_SINCE(6, is_of_sixth_level));
 };
 
 // The receiver owns these names from now on. Without names, the message registers a session that is about to

@@ -1,6 +1,7 @@
 // A hold with its entries, and the block that can follow it.
 //
-// Invariant: a stored hold has at least one entry. It has a lease of its own exactly if one is detached.
+// Invariant: a stored hold has at least one entry. It has a lease of its own exactly if one of them
+// has_lease().
 #pragma once
 
 #include <algorithm>
@@ -36,12 +37,14 @@ struct HoldEntry {
   std::optional<LogTime> max_end = {};   // Only a further entry has a limit of its own.
   bool is_provisional = false;           // It is detached, but ends if its session expires.
   std::optional<ReleaseMark> mark = {};  // The entry ends when it gets the other one.
+  bool is_endless = false;               // It is detached, and the hold's lease does not apply to it.
   EntryTerms terms = {};
   bool operator==(const HoldEntry&) const = default;
   FIELDS(session, acquire, detached, SINCE(2, locks, max_end),
          IGNORABLE_SINCE(4, is_provisional, terms.origin),
-         IGNORABLE_SINCE(5, mark, terms.owner, terms.is_pinned), terms);
+         IGNORABLE_SINCE(5, mark, terms.owner, terms.is_pinned), SPARSE_SINCE(6, is_endless), terms);
 
+  bool has_lease() const { return detached && !is_endless; }
   bool has_name(const std::string& name) const {
     return locks.empty() || std::ranges::find(locks, name, &Wanted::name) != locks.end();
   }
@@ -73,7 +76,7 @@ struct Hold {
   LogTime since;
   std::vector<Wanted> locks;            // sorted by name
   HoldEntries entries;                  // the oldest first
-  std::optional<LogTime> detached_end;  // All detached entries share one lease.
+  std::optional<LogTime> detached_end;  // The entries with a lease share this one.
   std::optional<LogTime> max_end;
   Millis lock_delay{0};
   bool once = false;  // The hold is the run of a Once, with one exclusive name and one entry.
@@ -91,6 +94,11 @@ struct Hold {
          IGNORABLE_SINCE(5, kept_for));
 
   bool is_run() const { return once || is_run_without_record; }
+  bool is_detached() const { return std::ranges::any_of(entries, &HoldEntry::detached); }
+  // Returns the end of a detached entry's lease, as a reply at `now` states it.
+  LogTime lease_end(const HoldEntry& entry, LogTime now) const {
+    return entry.is_endless ? now + kNoExpiry : *detached_end;
+  }
 };
 
 // Keeps the names of a hold that has ended from being granted.
@@ -109,8 +117,10 @@ struct Block {
   std::optional<LogTime> owed_until = {};  // as in the hold
   base::Bytes by = {};                     // likewise
   std::vector<EndedEntry> ended = {};      // likewise, while the block has entries
+  // While an entry without expiry keeps the block, this is the `until` of the other entries.
+  std::optional<LogTime> leases_end = {};
   FIELDS(until, names, confirmable, SINCE(2, entries, modes, lock_delay, owed_until, slots, by),
-         IGNORABLE_SINCE(4, ended));
+         IGNORABLE_SINCE(4, ended), SPARSE_SINCE(6, leases_end));
 };
 
 }  // namespace lock

@@ -174,6 +174,19 @@ struct Rules {
   bool spares_holders_from_quota = level >= base::kLevelFifth;
   // An exported range is imported only by a group whose log can store the fields of level 5.
   bool exports_fifth_level = level >= base::kLevelFifth;
+
+  // Level 6.
+
+  // A detached entry can last until it is released or broken.
+  bool has_endless_entries = level >= base::kLevelSixth;
+  // The search for deadlocks follows an owner's entries to that owner's requests.
+  bool finds_deadlocks_of_owners = level >= base::kLevelSixth;
+  // A member of a pool or a slot of a semaphore is lent to one nested caller at a time.
+  bool lends_to_one_caller = level >= base::kLevelSixth;
+  // A request can replace the waiters that have not asked for the newest place.
+  bool replaces_all_waiters = level >= base::kLevelSixth;
+  // An exported range is imported only by a group whose log can store the fields of level 6.
+  bool exports_sixth_level = level >= base::kLevelSixth;
 };
 
 inline const Rules& Rules::at(base::Level level) {

@@ -15,6 +15,7 @@
 #include <set>
 
 #include "core/api/modes.hpp"
+#include "core/state/views/loans.hpp"
 
 namespace lock {
 
@@ -62,9 +63,24 @@ class WaitsFor {
     const Hold& hold = state_.locks.holds().at(holding.token);
     if (std::ranges::any_of(hold.entries, [&](const HoldEntry& entry) { return see(entry.session); }))
       return true;
+    if (any_waiter_of_owners(hold, see)) return true;
     // Who has taken a detached one is over. Who shows its token runs under it.
     const auto* showing = state_.sessions.showing(holding.token);
-    return hold.detached_end && showing != nullptr && std::ranges::any_of(*showing, see);
+    return showing != nullptr && hold.is_detached() && std::ranges::any_of(*showing, see);
+  }
+
+  // An owner releases nothing while one of its requests waits.
+  template <class See>
+  bool any_waiter_of_owners(const Hold& hold, See see) const {
+    if (!state_.head.rules().finds_deadlocks_of_owners) return false;
+    for (const HoldEntry& entry : hold.entries) {
+      if (entry.terms.owner.size() == 0) continue;
+      for (const SessionId id : state_.locks.waiters_of_owner(entry.terms.owner.view())) {
+        look();
+        if (state_.sessions.at(id).by == hold.by && see(id)) return true;
+      }
+    }
+    return false;
   }
 
   // How much of a queue has been looked at, by those who want it in one mode.
@@ -88,7 +104,7 @@ class WaitsFor {
       const bool closed = state_.sessions.any_in_family(from, [&](SessionId, const Session& session) {
         look();
         for (const auto& [sequence, waiting] : session.waiting) {
-          meets_choice_ = meets_choice_ || waiting.any() > 0;
+          meets_choice_ = meets_choice_ || waiting.any() > 0 || may_borrow_a_slot(waiting);
           for (const Wanted& wanted : waiting.locks) {
             const Step step{from, &session, &wanted.name};
             if (follow(step, wanted, waiting.place, stuck, next, for_a_cycle)) return true;
@@ -136,6 +152,11 @@ class WaitsFor {
       if (hinders(waiter.mode) && visit(waiter.owner)) return true;
     }
     return false;
+  }
+
+  bool may_borrow_a_slot(const Waiting& waiting) const {
+    const auto is_counted = [](const Wanted& one) { return base::holds_alternative<Counted>(one.mode); };
+    return state_.head.rules().lends_to_one_caller && std::ranges::any_of(waiting.locks, is_counted);
   }
 
   void look() const {
@@ -205,6 +226,12 @@ class WaitsFor {
            ++lost[{waiter.session, waiter.sequence}] + waiting.any() <= waiting.locks.size();
   }
 
+  // A nested caller gets a member or a slot of its enclosing hold when its siblings have returned it.
+  bool can_borrow_later(const WaitQueue::Waiter& waiter, const std::set<SessionId>& stuck) const {
+    const auto is_stuck = [&](SessionId id) { return stuck.contains(id); };
+    return find_loan(state_, waiter.session, state_.sessions.request_of(waiter), is_stuck).has_value();
+  }
+
   // Those in line whom a stuck one hinders here.
   void add_hindered(const LockState& lock, const std::set<SessionId>& stuck, std::set<SessionId>& hindered,
                     LostNames& lost) const {
@@ -221,7 +248,7 @@ class WaitsFor {
       if (counted != nullptr && stuck_before[waiter.mode.index()] >= counted->limit) ++against;
       if (against > 0) {
         const Session& session = state_.sessions.at(waiter.session);
-        if (!can_choose(waiter, session, lost)) {
+        if (!can_choose(waiter, session, lost) && !can_borrow_later(waiter, stuck)) {
           hindered.insert(waiter.owner);
           hindered.insert(session.ancestors.begin(), session.ancestors.end());
         }

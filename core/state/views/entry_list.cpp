@@ -46,6 +46,16 @@ std::optional<EntryList> entry_of_owner(const LockTable& locks, const GetEntries
 
 }  // namespace
 
+std::optional<Token> find_hold_of_owner(const State& state, const GetEntries& query) {
+  const LockState* lock = state.locks.find(query.name);
+  if (lock == nullptr) return std::nullopt;
+  for (const Holding& holding : lock->holders) {
+    if (find_owned(state.locks.holds().at(holding.token).entries, query.owner, query.name) != nullptr)
+      return holding.token;
+  }
+  return std::nullopt;
+}
+
 std::optional<EntryList> list_entries(const State& state, const GetEntries& query, std::string_view account) {
   if (!query.owner.empty()) return entry_of_owner(state.locks, query, account);
   const auto may_use = [&](const base::Bytes& owner) { return owner.size() == 0 || owner.view() == account; };

@@ -15,8 +15,10 @@ std::optional<Obstacle> obstacle_at(const State& state, const Wanted& wanted, Wa
     obstacle.holder = hold.who.view();
     obstacle.held_for = time_between(hold.since, now);
   } else if (!lock.blocked_by.empty()) {
-    obstacle.holder = "nobody (blocked after a hold that did not end well, for another " +
-                      base::format_duration(time_between(now, blocked_until(state, lock))) + ")";
+    const Millis left = time_between(now, blocked_until(state, lock));
+    obstacle.holder = is_endless(left) ? "nobody (blocked until the owner of a broken hold releases it)"
+                                       : "nobody (blocked after a hold that did not end well, for another " +
+                                             base::format_duration(left) + ")";
   } else {
     const Session& first = state.sessions.at(lock.queue.begin()->session);
     obstacle.holder = "nobody (" + std::string(first.who.view()) + " is first in line)";

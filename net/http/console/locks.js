@@ -19,9 +19,17 @@ function roleLinks(lock) {
     lock.member?.pool && h("a.tag", {href: urlOf("pools", lock.member.pool)}, `pool ${lock.member.pool}`)];
 }
 
+/**
+ * The block after the break of a hold without expiry is reported as 50 years.
+ * @param {number} ms
+ */
+function blockLength(ms) {
+  return ms > 25 * 365 * 86400e3 ? "without a time limit" : `for up to ${duration(ms)}`;
+}
+
 /** @param {Name} lock */
 function holderSummary({holders: [first], holder_count, blocked_for_ms}) {
-  if (!first) return blocked_for_ms ? aside(`blocked for up to ${duration(blocked_for_ms)}`) : "";
+  if (!first) return blocked_for_ms ? aside(`blocked ${blockLength(blocked_for_ms)}`) : "";
   return [h("bdi", {}, first.who), first.owner && aside(`Owner: ${first.owner}`),
     holder_count > 1 && ` and ${number(holder_count - 1)} more`, aside(first.note)];
 }
@@ -99,8 +107,8 @@ function breakCommand(name, token, ...flags) {
 function blockNotices({name, blocked_for_ms, blocks = [], grace_period_ms}) {
   if (!blocked_for_ms) return [];
   const causes = blocks.map(({token, left_ms, broken}) => broken ?
-    [`The hold with token ${token} was broken. It keeps the lock until its holder stops, for up to ` +
-      `${duration(left_ms)}. If the holder is dead, free the lock now: `,
+    [`The hold with token ${token} was broken. Unless its holder releases it, it keeps the lock ` +
+      `${blockLength(left_ms)}. If the holder is dead, free the lock now: `,
     h("button", {type: "button", "data-action": "free", "data-name": name, "data-token": token}, "Free now…"),
     breakCommand(name, token, "--now")] :
     [`The hold with token ${token} ended uncleanly. Its lock delay expires in ${duration(left_ms)} and ` +
@@ -132,7 +140,7 @@ function holdersCard({name, holders, holder_count}) {
       "Token": (holder) => String(holder.token),
       "Mode": (holder) => [holder.mode, otherLocks(holder.with)],
       "Acquired": (holder) => timestamp(serverTime() - holder.held_for_ms),
-      "Lease left": (holder) => duration(holder.left_ms),
+      "Lease left": ({left_ms}) => left_ms === null ? "no expiry" : duration(left_ms),
       "Action": ({token, who, detached}) => h("button", {type: "button", "data-action": "break",
         "data-name": name, "data-token": token, "data-who": who, "data-detached": detached && "true",
         "aria-label": `Break the hold of ${who}`}, "Break…"),

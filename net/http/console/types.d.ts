@@ -2,7 +2,7 @@
 
 interface Holder {
   token: number; who: string; note: string; mode: string; limit?: number; account?: string;
-  held_for_ms: number; left_ms: number; with: string[]; detached: boolean; kept_for?: string; owner?: string;
+  held_for_ms: number; left_ms: number | null; with: string[]; detached: boolean; kept_for?: string; owner?: string;
 }
 interface Run {
   period_begins_ms: number; period_ends_ms: number; started_ms: number; duration_ms: number;

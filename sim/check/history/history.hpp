@@ -30,13 +30,15 @@ struct Acquire {
   std::uint64_t limit = 1;          // of counted
   std::uint64_t lock_delay_ms = 0;  // after a hold has ended by itself nobody gets the name for so long
   std::uint64_t max_hold_ms = 0;    // 0: none
-  std::string queue = {};           // barge, newest, priority; empty: first in, first out
+  std::string queue = {};           // barge, newest, preempt, priority; empty: first in, first out
   std::int64_t level = 0;           // of priority
   // Of a pool: how many names of it are wanted, and all that it has; else 0 and none.
   std::uint64_t any = 0;
   std::vector<std::string> of = {};
   bool is_pinned = false;  // From level 5, a release passes over this entry unless it names it.
   bool operator==(const Acquire&) const = default;
+  // From level 6, and with the permission to break, `preempt` also overtakes and replaces other waiters.
+  bool is_newest() const { return queue == "newest" || queue == "preempt"; }
 };
 // Gives back one entry of a hold that may have been entered several times.
 struct Leave {

@@ -134,7 +134,7 @@ void LockModel::learn_requests() {
     const auto* acquire = lock_request(*item.operation);
     if (!acquire || !acquire->wait || item.indirect) continue;
     const auto until = item.is_optional() ? kNever : *item.operation->end;
-    const std::pair kind(acquire->mode, acquire->level);
+    const std::pair kind(acquire->mode, acquire->queue == "preempt" ? kNever : acquire->level);
     waiting[kind].add(item.start(), until, {});
     if (item.operation->group) for_another[kind].add(item.start(), until, {});
   }

@@ -127,6 +127,13 @@ void Generator::fill(lock::Acquire& request) {
   is_pinned = owner.size() == 0 && percent(Feature::marks, 20);
   if (percent(Feature::max_hold, 30))
     max_hold = percent(Feature::extremes, 10) ? kDefaults.record_ttl_max : draw_millis(*tuning_.max_hold_ns);
+  // No client is certain to release a hold without expiry, so every entry of this owner has a maximum hold
+  // time.
+  if (owner.size() != 0 && percent(25)) {
+    owner = base::Bytes("endless");
+    if (percent(75)) detached = lock::kNoExpiry;
+    max_hold = draw_millis(*tuning_.max_hold_ns);
+  }
   if (percent(Feature::lock_delay, 25)) lock_delay = draw_millis(*tuning_.lock_delay_ns);
   if (percent(Feature::queueing, 50)) queueing = draw_queueing();
 }
@@ -172,7 +179,7 @@ lock::Mode Generator::draw_mode(const std::string& name) {
 lock::Queueing Generator::draw_queueing() {
   const auto which = random_.below(3);
   if (which == 0) return lock::Barge{};
-  if (which == 1) return lock::Newest{};
+  if (which == 1) return lock::Newest{.replaces_all = percent(30)};
   using Level = std::numeric_limits<std::int32_t>;
   if (percent(Feature::extremes, 10)) return lock::Priority{percent(50) ? Level::min() : Level::max()};
   return lock::Priority{static_cast<std::int32_t>(random_.between(-1, 2))};

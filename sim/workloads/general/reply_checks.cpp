@@ -117,9 +117,10 @@ Defect check_operation(const lock::Operation& operation, const lock::Reply& repl
   if (acquire && granted) return check_grant(*acquire, *granted);
   if (acquire && acquire->wait && base::holds_alternative<lock::Held>(reply))
     return "turns away a request that waits";
-  if (base::holds_alternative<lock::Superseded>(reply) &&
-      !(acquire && base::holds_alternative<lock::Newest>(acquire->queueing)))
-    return "supersedes a request without `newest`";
+  // The state checks judge whether a preemption has replaced any other request.
+  if (base::holds_alternative<lock::Superseded>(reply) && acquire && acquire->any > 0 &&
+      !base::holds_alternative<lock::Newest>(acquire->queueing))
+    return "supersedes a request for a pool without `newest`";
   return nullptr;
 }
 

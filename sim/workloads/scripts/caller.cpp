@@ -35,7 +35,8 @@ CallObserver::CallObserver(Agent& agent, ScriptTally::Id script, const ScriptCal
   if (call.lock() && !base::holds_alternative<holder::Elect>(call.call))
     wait_ = world_.experience.begin_wait(place_, now);
   const auto* single = base::get_if<holder::SingleRequest>(&call.call);
-  if (single != nullptr && base::get_if<lock::Release>(base::get_if<lock::Operation>(&single->question)))
+  if (single != nullptr && (single->releases_entry ||
+                            base::get_if<lock::Release>(base::get_if<lock::Operation>(&single->question))))
     world_.scripts.on_work_end(script, /*was_killed=*/false, now);
 }
 

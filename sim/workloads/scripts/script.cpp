@@ -57,7 +57,8 @@ Duration Script::longest_lease() const {
   Duration longest(0);
   for (const auto* call : calls()) {
     const auto lock = call->lock().value_or(holder::LockOptions());
-    longest = std::max<Duration>({longest, lock.ttl, lock.request.lock_delay, holder::kSessionTtl});
+    const auto ttl = lock.ttl == lock::kNoExpiry ? lock::Millis(0) : lock.ttl;
+    longest = std::max<Duration>({longest, ttl, lock.request.lock_delay, holder::kSessionTtl});
   }
   return longest;
 }

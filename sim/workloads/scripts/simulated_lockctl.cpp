@@ -130,7 +130,12 @@ class SimulatedCall {
     const holder::Process::Purpose purpose{holder::kSessionTtl, ""};
     const auto opened = co_await connection.open(purpose);
     CHECK(opened.ok());
-    const auto outcome = co_await process_.ask(question, settings_.timeout, single.consistency);
+    auto outcome = co_await process_.ask(question, settings_.timeout, single.consistency);
+    if (const auto* found = holder::reply_as<lock::EntryList>(outcome); found && single.releases_entry) {
+      const auto& name = base::get<lock::GetEntries>(base::get<lock::Query>(question)).name;
+      const client::Question release = lock::Operation(lock::release_of_owner(name, *found));
+      outcome = co_await process_.ask(release, settings_.timeout, single.consistency);
+    }
     if (holder::has_reply(outcome)) co_await process_.dismiss();
     const auto failure = holder::failure_code_of(outcome);
     co_return failure ? *failure : holder::answer_code_of(base::get<lock::Reply>(outcome));

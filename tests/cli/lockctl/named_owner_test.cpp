@@ -3,6 +3,7 @@
 #include <gmock/gmock.h>
 
 #include "tests/cli/lockctl/script_fixture.hpp"
+#include "tests/net/loopback.hpp"
 
 namespace {
 
@@ -22,6 +23,36 @@ TEST_F(NamedOwner, NeedsNoToken) {
   EXPECT_FALSE(is_held());
 }
 
+TEST_F(NamedOwner, HoldsWithoutExpiryUnlessItStatesALease) {
+  const auto json_of = [&](const char* verb) {
+    return nlohmann::json::parse(world::ctl({verb, "-o", "json", "--owner", "a", name_}).out);
+  };
+  EXPECT_TRUE(json_of("acquire").at("ttl_ms").is_null());
+  for (const char* verb : {"check", "renew"}) EXPECT_TRUE(json_of(verb).at("left_ms").is_null()) << verb;
+  EXPECT_TRUE(status()["holder"].at("left_ms").is_null());
+  EXPECT_THAT(world::ctl({"status", name_}).out, testing::HasSubstr("no expiry"));
+  break_hold();
+  EXPECT_EQ(world::ctl({"acquire", "-n", name_}).code, 124);
+  EXPECT_EQ(world::ctl({"release", "--owner", "a", name_}).code, 0);
+  ASSERT_EQ(world::ctl({"acquire", "-n", "-t", "1m", "--owner", "a", name_}).code, 0);
+  EXPECT_TRUE(status()["holder"].at("left_ms").is_number());
+}
+
+TEST_F(NamedOwner, ReleasesAllItsLocksWithoutAName) {
+  const auto end = start(
+                       "$L acquire --owner $N $N && $L acquire -s --owner $N $N-a,$N-b && "
+                       "$L acquire -s --owner other $N-a")
+                       .wait();
+  ASSERT_EQ(end.code, 0) << end.err;
+  EXPECT_EQ(world::ctl({"release", "--owner", name_, ""}).code, 2);
+  EXPECT_EQ(world::ctl({"status", "--held", name_}).code, 0);
+  EXPECT_EQ(world::ctl({"release", "--owner", name_}).code, 0);
+  EXPECT_EQ(world::ctl({"status", "--held", name_}).code, 1);
+  EXPECT_EQ(world::ctl({"status", "--held", name_ + "-b"}).code, 1);
+  EXPECT_EQ(world::ctl({"check", "--owner", "other", name_ + "-a"}).code, 0);
+  EXPECT_EQ(world::ctl({"release", "--owner", name_}).code, 1);
+}
+
 TEST_F(NamedOwner, WaitsOnceHoweverManyOfItsJobsWait) {
   const auto token = world::acquired(name_);
   auto first = start("$L -q acquire --owner pipeline $N"),
@@ -31,6 +62,19 @@ TEST_F(NamedOwner, WaitsOnceHoweverManyOfItsJobsWait) {
   const auto end = first.wait();
   EXPECT_EQ(end.code, 0) << end.err;
   EXPECT_EQ(second.wait().out, end.out);
+}
+
+using StatusHeld = ScriptFixture;
+
+TEST_F(StatusHeld, IgnoresARecordAndReportsAnOutage) {
+  ASSERT_EQ(world::ctl({"status", "--set", "done", name_}).code, 0);
+  const auto free = world::ctl({"status", "--held", name_});
+  EXPECT_EQ(free.code, 1);
+  EXPECT_EQ(free.out + free.err, "");
+  EXPECT_EQ(start("$L --endpoints " + testing_net::refusing_endpoint() + " --timeout 200ms status --held $N")
+                .wait()
+                .code,
+            124);
 }
 
 TEST_F(NamedOwner, IsRefusedIfEmptyOrBesideATokenOrAProcess) {

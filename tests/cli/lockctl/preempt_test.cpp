@@ -41,4 +41,29 @@ TEST_F(Preempt, ReplacesAnOlderWaiter) {
   EXPECT_EQ(newer.wait().out, "newer\n");
 }
 
+TEST_F(Preempt, ReplacesAWaiterWithoutTheFlag) {
+  const auto token = world::acquired(name_);
+  auto older = start("$L run $N echo older");
+  ASSERT_TRUE(gets_a_waiter());
+  auto newer = start("$L run --preempt $N echo newer");
+  ASSERT_TRUE(becomes_free());
+  (void)world::ctl({"release", name_, "--token", token});
+  const auto end = older.wait();
+  EXPECT_EQ(end.code, 122);
+  EXPECT_EQ(end.out, "");
+  EXPECT_THAT(end.err, testing::HasSubstr("(--preempt)"));
+  EXPECT_EQ(newer.wait().out, "newer\n");
+}
+
+TEST_F(Preempt, LetsAReplacedStandbyWaitAgain) {
+  const auto token = world::acquired(name_);
+  auto standby = start("$L elect $N echo elected");
+  ASSERT_TRUE(gets_a_waiter());
+  auto newer = start("$L run --preempt $N true");
+  ASSERT_TRUE(becomes_free());
+  (void)world::ctl({"release", name_, "--token", token});
+  EXPECT_EQ(newer.wait().code, 0);
+  EXPECT_EQ(standby.wait().out, "elected\n");
+}
+
 }  // namespace

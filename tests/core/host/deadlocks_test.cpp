@@ -56,6 +56,22 @@ TEST_F(DeadlocksAcrossGroups, AreFoundInTheSecondScan) {
   EXPECT_THAT(found(), ElementsAre("a", "b"));
 }
 
+TEST_F(DeadlocksAcrossGroups, AreFoundBetweenOwners) {
+  const auto owned_by = [](const char* owner, const std::string& name) {
+    auto request = acquire_of(name);
+    request.detached = lock::kNoExpiry;
+    request.terms.owner = base::Bytes(owner);
+    return request;
+  };
+  one.ask(SessionId(1), owned_by("p", "a"));
+  two.ask(SessionId(2), owned_by("q", "b"));
+  one.ask(SessionId(3), owned_by("q", "a"));
+  EXPECT_THAT(found(), IsEmpty());
+  two.ask(two.open(), owned_by("p", "b"));
+  EXPECT_THAT(found(), IsEmpty());
+  EXPECT_THAT(found(), ElementsAre("a", "b"));
+}
+
 TEST_F(DeadlocksAcrossGroups, AreFoundBesideABusySemaphore) {
   auto permit = acquire_of("a-busy");
   permit.locks.front().mode = lock::Counted{100};

@@ -61,6 +61,34 @@ class Access : public testing::Test {
   std::uint64_t sequence = 0;
 };
 
+TEST_F(Access, AnOwnerOfAnotherAccountIsReportedOnlyToAClientThatMaySeeTheName) {
+  administered_by_root();
+  allow("alice", {Right::lock}, "*");
+  allow("ci", {Right::see}, "*");
+  auto request = detached("x", Millis(5'000));
+  request.terms.owner = base::Bytes("freeze");
+  ASSERT_THAT(ask(open("alice"), request), is<Granted>());
+  const auto reply_to = [&](const std::string& account, const std::string& owner) {
+    return world.machine.missing_entries({"x", {}, owner}, {account, {}}, world.now);
+  };
+  EXPECT_THAT(reply_to("ci", "freeze"), refused_because("belongs to another account"));
+  EXPECT_THAT(reply_to("ci", "other"), is<NotHeld>());
+  EXPECT_THAT(reply_to("eve", "other"), is<Refused>());
+  EXPECT_EQ(reply_to("eve", "freeze"), reply_to("eve", "other"));
+}
+
+TEST_F(Access, OnlyAnAccountThatMayBreakReplacesOtherWaiters) {
+  administered_by_root();
+  allow("alice", {Right::lock}, "*");
+  take(open("alice"), "x");
+  ask(open("alice"), wait_for("x"));
+  const auto preemption = acquire({{"x"}}, Newest{.replaces_all = true});
+  ask(open("alice"), preemption);
+  EXPECT_EQ(world.machine.view("x", world.now).waiters, 2u);
+  ask(open("root"), preemption);
+  EXPECT_EQ(world.machine.view("x", world.now).waiters, 1u);
+}
+
 TEST_F(Access, ASessionIsAsIfItWerentThereToAnybodyElse) {
   const auto alices = open("alice");
   take(alices, "x");

@@ -121,7 +121,7 @@ Token Story::token(const Step& step) const {
 Acquire Story::acquire(const Step& step) const {
   const Mode modes[] = {Exclusive{}, Shared{}, Exclusive{}, Counted{2}, Shared{}, Counted{2}, Counted{3}};
   const Queueing queueing[] = {Fifo{},   Fifo{},   Fifo{},      Barge{},
-                               Newest{}, Newest{}, Priority{1}, Priority{-1}};
+                               Newest{}, Newest{}, Priority{1}, Priority{-1}, Newest{true}};
   Acquire request;
   request.locks = {{name_at(step.name), pick(modes, step.manner)}};
   if (step.what >= kAcquire + 4)
@@ -133,7 +133,7 @@ Acquire Story::acquire(const Step& step) const {
   request.wait = step.detail % 5 != 0;
   request.note = "note";
   if (step.what % 3 == 1) request.queueing = pick(queueing, step.detail + step.manner);
-  if (step.what == kAcquire) request.detached = pick(kTtls, step.detail);
+  if (step.what == kAcquire) request.detached = step.detail == 3 ? kNoExpiry : pick(kTtls, step.detail);
   if (step.what == kAcquire + 1) request.max_hold = pick(kTtls, step.detail + 1);
   if (step.what % 2 == 0) request.lock_delay = Millis(100 * (step.detail % 4));
   return request;

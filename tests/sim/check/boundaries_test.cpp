@@ -424,6 +424,10 @@ constexpr Boundary kQueues[] = {
       + 1 a acquire 0 9 queue=newest -> !granted superseded
       - 1 a acquire 0 9 -> !granted superseded
         2 a acquire 5 ? queue=newest)"},
+    {"APreemptionSupersedesAnyWaiterThatItOverlaps", R"(
+        1 a acquire 0 9 -> !granted superseded
+      + 2 a acquire 5 ? queue=preempt
+      - 2 a acquire 10 ? queue=preempt)"},
     {"OnlyAWaitingRequestSupersedes", R"(
         1 a acquire 0 9 queue=newest -> !granted superseded
       + 2 a acquire 5 ? queue=newest

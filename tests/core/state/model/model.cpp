@@ -57,8 +57,8 @@ void Model::expire() {
       auto& hold = holds_.at(Token(id));
       SessionId last;
       std::erase_if(hold.entries, [&](const auto& entry) {
-        if (entry.detached) last = entry.session;
-        return entry.detached;
+        if (entry.detached && !entry.endless) last = entry.session;
+        return entry.detached && !entry.endless;
       });
       hold.detached_end.reset();
       if (hold.entries.empty()) {

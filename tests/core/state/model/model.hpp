@@ -48,6 +48,7 @@ class Model {
     Millis delay{0};
     bool newest = false, once = false;
     std::uint32_t any = 0;
+    bool replaces_all = false;
   };
   struct Entry {
     SessionId session;
@@ -55,6 +56,7 @@ class Model {
     bool detached = false;
     std::vector<Wanted> locks;  // what it asked for
     std::optional<LogTime> max_end;
+    bool endless = false;
   };
   struct Grant {
     std::string who, note;
@@ -73,6 +75,7 @@ class Model {
     std::vector<Entry> entries;  // that have not let go
     Millis delay{0};
     LogTime owed;
+    std::optional<LogTime> leases_end = {};  // of the entries that have an expiry, if another has none
   };
   struct Note {
     std::uint64_t number;
@@ -102,6 +105,15 @@ class Model {
   MaybeReply execute(SessionId id, Sequence sequence, const Operation& operation);
   MaybeReply acquire(SessionId id, Sequence sequence, const Acquire& request);
   MaybeReply reenter(SessionId id, Request request);
+  Reply enter(Token token, const Request& wish);
+  // With `stuck`, these assume that every nested caller has finished unless it waits for ever.
+  bool is_lent(Token token, const Request& wish, const Wanted& wanted,
+               const std::set<std::uint64_t>* stuck = nullptr) const;
+  std::optional<std::pair<Token, Request>> loan(Request wish,
+                                                const std::set<std::uint64_t>* stuck = nullptr) const;
+  void lend(const std::string& name);
+  static bool is_detached(const Grant& hold);
+  LogTime lease_end(const Grant& hold, const Entry& entry) const;
   Token entered(SessionId id, const std::string& name) const;
   bool is_under(SessionId session, SessionId above) const;
   MaybeReply pursue(Request request, bool wait, bool barge, const Once* once);
@@ -150,7 +162,7 @@ class Model {
   std::set<SessionId> hindering(const Request& request, const std::set<std::uint64_t>& stuck) const;
   bool waits_below(SessionId session) const;
   std::set<std::string> names_in_use() const;
-  Lease lease(const Grant& hold, SessionId session, bool detached) const;
+  Lease lease(const Grant& hold, const Entry& entry) const;
   LogTime end_of(const Grant& hold) const;
   void note(const std::string& name, const std::string& what, Token token, const std::string& who,
             const std::string& why);
@@ -177,6 +189,7 @@ class Model {
   std::map<std::string, Status> records_;
   std::vector<Note> trail_;
   std::set<std::string> freed_;
+  std::set<std::string> returned_;  // held names of which an entry has ended
   Applied out_;
 };
 

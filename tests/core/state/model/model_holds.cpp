@@ -8,15 +8,24 @@ namespace lock {
 
 using namespace modelled;
 
-Lease Model::lease(const Grant& hold, SessionId session, bool detached) const {
-  const LogTime end = detached ? *hold.detached_end : clients_.at(session).end;
+bool Model::is_detached(const Grant& hold) {
+  return std::ranges::any_of(hold.entries, &Entry::detached);
+}
+
+LogTime Model::lease_end(const Grant& hold, const Entry& entry) const {
+  if (entry.endless) return now_ + kNoExpiry;
+  return entry.detached ? *hold.detached_end : clients_.at(entry.session).end;
+}
+
+Lease Model::lease(const Grant& hold, const Entry& entry) const {
+  const LogTime end = lease_end(hold, entry);
   return {now_, hold.max_end ? std::min(end, *hold.max_end) : end};
 }
 
 LogTime Model::end_of(const Grant& hold) const {
   LogTime end;
   for (const auto& entry : hold.entries) {
-    LogTime its = entry.detached ? *hold.detached_end : clients_.at(entry.session).end;
+    LogTime its = lease_end(hold, entry);
     if (entry.max_end) its = std::min(its, *entry.max_end);
     end = std::max(end, its);
   }
@@ -171,8 +180,9 @@ std::optional<std::size_t> Model::meant(SessionId id, const std::vector<Entry>& 
 
 void Model::go_on(Token token, bool clean) {
   Grant& hold = holds_.at(token);
-  if (std::none_of(hold.entries.begin(), hold.entries.end(), [](const Entry& e) { return e.detached; }))
+  if (std::ranges::none_of(hold.entries, [](const Entry& e) { return e.detached && !e.endless; }))
     hold.detached_end.reset();
+  for (const auto& lock : hold.locks) returned_.insert(lock.name);
   if (!clean && hold.delay > Millis(0)) hold.owed = now_ + hold.delay;
   if (hold.owed > now_) return;
   std::vector<Wanted> locks;
@@ -257,6 +267,8 @@ bool Model::let_go(Token token, SessionId id, std::optional<Sequence> acquire) {
   auto& entries = ban->second.entries;
   const auto gone = std::erase_if(
       entries, [&](const Entry& e) { return e.session == id && (!acquire || e.acquire == *acquire); });
+  if (auto& end = ban->second.leases_end; end && std::ranges::none_of(entries, &Entry::endless))
+    ban->second.until = std::max(*std::exchange(end, std::nullopt), now_ + Millis(1));
   if (gone > 0 && entries.empty()) lift(token, false);
   return gone > 0;
 }
@@ -314,6 +326,9 @@ Reply Model::break_hold(SessionId id, const Break& request) {
   }
   const LogTime end = end_of(*hold), latest = std::max(end + hold->delay, hold->owed);
   if (!request.now) bans_[request.token] = {end, hold->locks, true, hold->entries, hold->delay, hold->owed};
+  Grant leased = *hold;
+  if (std::erase_if(leased.entries, [](const Entry& e) { return e.endless; }) > 0 && !request.now)
+    bans_[request.token].leases_end = end_of(leased);
   end_hold(request.token, EndReason::broken, hold->entries.back().session, by, "broken by " + by, {});
   return Broken{request.now ? Millis(0) : left(now_, latest)};
 }
@@ -322,11 +337,16 @@ Reply Model::renew(const Renew& request) {
   if (request.ttl < limits_.ttl_min || request.ttl > limits_.ttl_max) return Refused{};
   Grant* hold = live(request.name, request.token);
   if (hold == nullptr) return NotHeld{};
-  if (!hold->detached_end) return Refused{};
+  if (!is_detached(*hold)) return Refused{};
+  if (!hold->detached_end) {
+    Grant endless = *hold;
+    std::erase_if(endless.entries, [](const Entry& e) { return !e.endless; });
+    return Renewed{{now_, end_of(endless)}};
+  }
   hold->detached_end = std::max(*hold->detached_end, now_ + request.ttl);
   LogTime stands;
   for (const auto& entry : hold->entries) {
-    if (entry.detached)
+    if (entry.detached && !entry.endless)
       stands = std::max(stands, std::min(*hold->detached_end, entry.max_end.value_or(*hold->detached_end)));
   }
   return Renewed{{now_, hold->max_end ? std::min(stands, *hold->max_end) : stands}};
@@ -357,7 +377,7 @@ NameView Model::view(const std::string& name, LogTime now) const {
                   hold.who,
                   hold.note,
                   has->mode,
-                  hold.detached_end.has_value(),
+                  is_detached(hold),
                   static_cast<std::uint32_t>(hold.entries.size()),
                   left(hold.since, now),
                   left(now, end_of(hold)),

@@ -1,5 +1,6 @@
 // The model's requests for locks, and how they come to their turn.
 #include <algorithm>
+#include <limits>
 
 #include "model.hpp"
 #include "model_words.hpp"
@@ -14,7 +15,9 @@ Model::MaybeReply Model::acquire(SessionId id, Sequence sequence, const Acquire&
   if (wanted == 0 || wanted > limits_.names_per_request) return Refused{};
   if (is_pool && (wanted >= request.locks.size() || request.locks.size() > limits_.names_per_pool))
     return Refused{};
-  if (request.detached && (*request.detached < limits_.ttl_min || *request.detached > limits_.ttl_max))
+  auto ttl = request.detached;
+  if (ttl == kNoExpiry && limits_.ttl_max != std::chrono::hours(24)) ttl = limits_.ttl_max;
+  if (ttl && ttl != kNoExpiry && (*ttl < limits_.ttl_min || *ttl > limits_.ttl_max))
     return Refused{};
   if (request.max_hold && (*request.max_hold < limits_.ttl_min || *request.max_hold > limits_.record_ttl_max))
     return Refused{};
@@ -23,7 +26,7 @@ Model::MaybeReply Model::acquire(SessionId id, Sequence sequence, const Acquire&
                request.locks,
                0,
                0,
-               request.detached,
+               ttl,
                request.max_hold,
                request.note,
                request.lock_delay,
@@ -37,6 +40,8 @@ Model::MaybeReply Model::acquire(SessionId id, Sequence sequence, const Acquire&
   if (!is_pool)
     std::sort(wish.locks.begin(), wish.locks.end(), [](auto& a, auto& b) { return a.name < b.name; });
   if (const auto* priority = base::get_if<Priority>(&request.queueing)) wish.level = priority->level;
+  wish.replaces_all = request.queueing == Queueing(Newest{true}) && request.wait && !is_pool;
+  if (wish.replaces_all) wish.level = std::numeric_limits<std::int32_t>::max();
   if (auto reply = reenter(id, wish)) return reply;
   return pursue(wish, request.wait, base::holds_alternative<Barge>(request.queueing), nullptr);
 }
@@ -61,13 +66,80 @@ Token Model::entered(SessionId id, const std::string& name) const {
   }
   for (const auto token : clients_.at(id).shown) {
     const auto hold = holds_.find(token);
-    if (hold != holds_.end() && hold->second.detached_end && find(hold->second.locks, name) != nullptr)
+    if (hold != holds_.end() && is_detached(hold->second) && find(hold->second.locks, name) != nullptr)
       return token;
   }
   return {};
 }
 
+// A member or a slot passes down one chain of nested callers.
+bool Model::is_lent(Token token, const Request& wish, const Wanted& wanted,
+                    const std::set<std::uint64_t>* stuck) const {
+  if (wanted.mode.index() == 1 || (wanted.mode.index() == 0 && wish.any == 0)) return false;
+  const bool shows = std::ranges::count(clients_.at(wish.session).shown, token) > 0;
+  bool lent = true, has_detached = false;
+  for (const auto& entry : holds_.at(token).entries) {
+    if (find(entry.locks, wanted.name) == nullptr) continue;
+    if (entry.session == wish.session) return false;
+    const bool is_shown = entry.detached && !std::exchange(has_detached, true) && shows;
+    if (is_shown || (is_under(wish.session, entry.session) && clients_.contains(entry.session))) {
+      lent = false;
+    } else if (stuck == nullptr || is_stuck(entry.session, *stuck)) {
+      lent = true;
+    }
+  }
+  return lent;
+}
+
+// Returns the newest hold that can lend enough, and the request with the names that it gets.
+std::optional<std::pair<Token, Model::Request>> Model::loan(Request wish,
+                                                            const std::set<std::uint64_t>* stuck) const {
+  const auto is_counted = [](const Wanted& wanted) { return wanted.mode.index() == 2; };
+  if (wish.any == 0 && std::ranges::none_of(wish.locks, is_counted)) return std::nullopt;
+  const std::size_t needed = wish.any > 0 ? wish.any : wish.locks.size();
+  for (auto at = holds_.rbegin(); at != holds_.rend(); ++at) {
+    const auto& [token, hold] = *at;
+    const auto encloses = [&](const Entry& e) {
+      return e.session == wish.session || (is_under(wish.session, e.session) && clients_.contains(e.session));
+    };
+    if (std::ranges::none_of(hold.entries, encloses) &&
+        std::ranges::count(clients_.at(wish.session).shown, token) == 0)
+      continue;
+    std::vector<Wanted> names;
+    bool has_one_user = false;
+    for (const auto& wanted : wish.locks) {
+      const Wanted* has = find(hold.locks, wanted.name);
+      if (has == nullptr) continue;
+      has_one_user |= is_counted(wanted) || (wish.any > 0 && wanted.mode.index() == 0);
+      const bool enough = has->mode == wanted.mode || (has->mode.index() == 0 && wanted.mode.index() == 1);
+      if (enough && names.size() < needed && !is_lent(token, wish, wanted, stuck)) names.push_back(wanted);
+    }
+    if (hold.once || !has_one_user || names.size() < needed) continue;
+    std::ranges::sort(names, {}, &Wanted::name);
+    wish.locks = names;
+    return std::pair(at->first, wish);
+  }
+  return std::nullopt;
+}
+
+void Model::lend(const std::string& name) {
+  const auto has_name = [&](const auto& one) { return find(one.second.locks, name) != nullptr; };
+  if (std::ranges::none_of(holds_, has_name)) return;
+  auto line = line_;
+  std::ranges::stable_sort(line, {}, &Request::arrival);
+  std::ranges::stable_sort(line, std::greater(), &Request::level);
+  for (const auto& request : line) {
+    const auto found = find(request.locks, name) != nullptr ? loan(request) : std::nullopt;
+    if (!found) continue;
+    drop(request);
+    Reply reply = enter(found->first, found->second);
+    if (auto* granted = base::get_if<Granted>(&reply)) granted->waited = true;
+    answer_late(request.session, request.sequence, reply);
+  }
+}
+
 Model::MaybeReply Model::reenter(SessionId id, Request wish) {
+  const Request whole = wish;
   if (wish.any > 0) {
     Token first;
     std::vector<Wanted> held;
@@ -102,15 +174,26 @@ Model::MaybeReply Model::reenter(SessionId id, Request wish) {
   Grant& hold = holds_.at(token);
   if (hold.once) return Refused{};
   if (upgrade) return Deadlock{};
-  if (weak || hold.entries.size() >= limits_.entries_per_hold) return Refused{};
-  Entry entry{id, wish.sequence, wish.detached.has_value(), wish.locks, {}};
+  if (weak) return Refused{};
+  if (std::ranges::none_of(wish.locks, [&](const Wanted& wanted) { return is_lent(token, wish, wanted); }))
+    return enter(token, wish);
+  const auto other = loan(whole);
+  return other ? MaybeReply(enter(other->first, other->second)) : std::nullopt;
+}
+
+Reply Model::enter(Token token, const Request& wish) {
+  const SessionId id = wish.session;
+  Grant& hold = holds_.at(token);
+  if (hold.entries.size() >= limits_.entries_per_hold) return Refused{};
+  Entry entry{id, wish.sequence, wish.detached.has_value(), wish.locks, {}, wish.detached == kNoExpiry};
   if (wish.max_hold) entry.max_end = now_ + *wish.max_hold;
   hold.entries.push_back(entry);
   hold.delay = std::max(hold.delay, wish.delay);
-  if (wish.detached) hold.detached_end = std::max(hold.detached_end.value_or(now_), now_ + *wish.detached);
+  if (wish.detached && !entry.endless)
+    hold.detached_end = std::max(hold.detached_end.value_or(now_), now_ + *wish.detached);
   for (const auto& wanted : wish.locks)
     note(wanted.name, "re-entered", token, clients_.at(id).who, wish.note);
-  Granted granted{token, lease(hold, id, wish.detached.has_value()), false, hold.max_end};
+  Granted granted{token, lease(hold, entry), false, hold.max_end};
   if (entry.max_end) {
     granted.ends_by = hold.max_end ? std::min(*hold.max_end, *entry.max_end) : entry.max_end;
     granted.lease.end = std::min(granted.lease.end, *granted.ends_by);
@@ -182,7 +265,15 @@ Model::MaybeReply Model::pursue(Request wish, bool wait, bool barge, const Once*
     return Held{};
   }
   std::vector<Request> superseded;
-  if (wish.newest && wait && !now) {
+  if (wish.replaces_all) {
+    for (const auto& request : std::vector<Request>(line_)) {
+      const auto is_needed = [&](const Wanted& one) { return find(request.locks, one.name) != nullptr; };
+      if (request.any > 0 || std::ranges::none_of(wish.locks, is_needed)) continue;
+      superseded.push_back(request);
+      drop(request);
+    }
+    now = !rest_ && grantable(wish);
+  } else if (wish.newest && wait && !now) {
     for (const auto& request : std::vector<Request>(line_)) {
       if (!request.newest || names(request) != names(wish)) continue;
       superseded.push_back(request);
@@ -334,7 +425,7 @@ std::set<SessionId> Model::hindering(const Request& request, const std::set<std:
       for (const auto& entry : hold.entries) parties.insert(entry.session);
       for (const auto& [id, client] : clients_) {
         const bool shows = std::count(client.shown.begin(), client.shown.end(), token) > 0;
-        if (shows && hold.detached_end) parties.insert(id);
+        if (shows && is_detached(hold)) parties.insert(id);
       }
       look(parties, hold.locks);
     }
@@ -355,7 +446,7 @@ bool Model::deadlocked(SessionId session) const {
   for (bool changed = true; changed;) {
     std::set<std::uint64_t> still;
     for (const auto& request : line_) {
-      if (stuck.contains(request.arrival) && !hindering(request, stuck).empty())
+      if (stuck.contains(request.arrival) && !hindering(request, stuck).empty() && !loan(request, &stuck))
         still.insert(request.arrival);
     }
     changed = still != stuck;
@@ -378,7 +469,10 @@ bool Model::deadlocked(SessionId session) const {
 }
 
 void Model::settle() {
-  while (!freed_.empty()) settle(std::exchange(freed_, {}));
+  while (!freed_.empty() || !returned_.empty()) {
+    for (const auto& name : std::exchange(returned_, {})) lend(name);
+    settle(std::exchange(freed_, {}));
+  }
 }
 
 void Model::settle(const std::set<std::string>& names) {
@@ -421,9 +515,10 @@ Granted Model::grant(Request request, bool waited) {
              request.delay,
              request.once,
              {}};
-  if (request.detached) hold.detached_end = now_ + *request.detached;
+  hold.entries.back().endless = request.detached == kNoExpiry;
+  if (request.detached && request.detached != kNoExpiry) hold.detached_end = now_ + *request.detached;
   if (request.max_hold) hold.max_end = now_ + *request.max_hold;
-  Granted granted{token, lease(hold, request.session, request.detached.has_value()), waited, hold.max_end};
+  Granted granted{token, lease(hold, hold.entries.back()), waited, hold.max_end};
   if (request.once) {
     Status status = records_.at(request.locks.front().name);
     status.record.state = "running";

@@ -80,5 +80,31 @@ RC_GTEST_PROP(Machine, AnswersShowsAndKeepsWhatTheModelDoes, ()) {
   RC_CLASSIFY(chooses, "of a pool after waiting");
 }
 
+// Most sessions run under another, and most requests are for the slots of two semaphores.
+RC_GTEST_PROP(Machine, LendsSlotsToNestedCallersAsTheModelDoes, ()) {
+  Limits limits = tight_limits();
+  limits.sessions = limits.entries_per_hold = limits.waiters_per_lock = 8;
+  Story story;
+  story.machine = Machine(limits);
+  Model model(limits);
+  auto nested = *steps();
+  for (Step& step : nested) {
+    step.name %= 2;
+    step.manner = step.manner < 3 ? step.manner : 3;
+    step.pause /= 5;
+  }
+  bool lends_after_wait = false;
+  story.tell(nested, [&](const Chapter& chapter) {
+    story.machine.check();
+    assert_same(chapter.applied, model.apply(chapter.stamp, chapter.commands));
+    assert_same_views(story.machine, model, chapter.stamp);
+    for (const auto& answer : chapter.applied.answers) {
+      const auto* granted = base::get_if<Granted>(&answer.reply);
+      lends_after_wait = lends_after_wait || (granted != nullptr && granted->waited && granted->entries > 1);
+    }
+  });
+  RC_CLASSIFY(lends_after_wait, "lent after waiting");
+}
+
 }  // namespace
 }  // namespace lock

@@ -1,0 +1,71 @@
+#include "cli/lockctl/verbs/release_all.hpp"
+
+#include <algorithm>
+#include <vector>
+
+#include "cli/lockctl/cluster/partial_replies.hpp"
+#include "cli/lockctl/output/diagnostics.hpp"
+#include "cli/lockctl/output/json.hpp"
+#include "cli/lockctl/verbs/hold.hpp"
+
+namespace lockctl {
+namespace {
+
+// A listing shows only the first holders and the first owner of each. A broken hold waits for its owner too.
+bool may_belong_to(const lock::NameView& view, const std::string& owner) {
+  const auto may_be_owned = [&](const lock::Holder& holder) {
+    return holder.owner == owner || (!holder.owner.empty() && holder.entries > 1);
+  };
+  return view.holders.size() < view.holder_count || !view.blocks.empty() ||
+         std::ranges::any_of(view.holders, may_be_owned);
+}
+
+// Returns kNo without a message if the owner does not hold the name.
+int release_if_owned(const Global& global, const Hold& hold) {
+  lock::EntryList found;
+  const int code =
+      request_once(global, request_for_owner(global, hold), [&](const lock::Reply& reply) -> int {
+        if (base::holds_alternative<lock::NotHeld>(reply)) return cli::kNo;
+        if (!base::holds_alternative<lock::EntryList>(reply)) return unexpected(reply);
+        found = base::get<lock::EntryList>(reply);
+        return cli::kYes;
+      });
+  if (code != cli::kYes) return code;
+  const OneShot release{
+      .doing = "release",
+      .question = lock::Operation(lock::release_of_owner(global.full_name(hold.name), found)),
+      .refusal_context = "cannot release " + hold.name + ": "};
+  return request_once(global, release, [&](const lock::Reply& reply) -> int {
+    if (base::holds_alternative<lock::NotHeld>(reply)) return cli::kNo;
+    if (!base::holds_alternative<lock::Released>(reply)) return unexpected(reply);
+    if (global.output == Output::json)
+      print(json_object({{"name", hold.name}, {"token", found.token.value}, {"released", true}}));
+    print_notice(global.quiet, "released " + hold.name);
+    return cli::kYes;
+  });
+}
+
+}  // namespace
+
+int release_all(const Global& global, const std::string& owner) {
+  lock::List query{global.full_name(""), "", true};
+  query.only = lock::NameKind::locks;
+  std::vector<std::string> names;
+  PartialReplies replies;
+  const int listed =
+      replies.list(global, query, lock::Consistency::linearizable, [&](const lock::NameView& view) {
+        if (may_belong_to(view, owner)) names.push_back(global.short_name(view.name));
+      });
+  if (listed != cli::kYes) return listed;
+  int result = cli::kNo;
+  for (const auto& name : names) {
+    const int code = release_if_owned(global, {.name = name, .token = {}, .owner = owner});
+    // The first failure stands.
+    if (code != cli::kNo && (result == cli::kNo || result == cli::kYes)) result = code;
+  }
+  result = replies.finish(result, "locks");
+  if (result == cli::kNo) print_notice(global.quiet, "the owner " + owner + " holds no lock");
+  return result;
+}
+
+}  // namespace lockctl

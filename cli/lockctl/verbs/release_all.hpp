@@ -1,0 +1,14 @@
+// lockctl release --owner ID without a name.
+#pragma once
+
+#include <string>
+
+#include "cli/lockctl/args/global.hpp"
+
+namespace lockctl {
+
+// Releases every hold of the owner within the namespace, and continues after a failure. Returns the exit
+// code.
+int release_all(const Global& global, const std::string& owner);
+
+}  // namespace lockctl

@@ -13,14 +13,6 @@ constexpr Duration kRetryAfter = std::chrono::milliseconds(100);
 // Unless the hold is plain, the reason only improves the message, so the script is not kept waiting for it.
 constexpr Duration kExplanationTimeout = std::chrono::milliseconds(250);
 
-// Returns the newest entry about a hold in the reply to a GetAudit, or null.
-const lock::AuditEntry* last_event_of(lock::Token token, const client::Outcome& audit) {
-  const auto* trail = reply_as<lock::AuditTrail>(audit);
-  if (trail == nullptr) return nullptr;
-  const auto last = std::ranges::find(trail->entries, token, &lock::AuditEntry::token);
-  return last == trail->entries.end() ? nullptr : &*last;
-}
-
 std::string why_ended(const lock::AuditEntry* last) {
   constexpr const char* kUnexplained = "the hold has ended";
   if (last == nullptr) return kUnexplained;
@@ -37,6 +29,13 @@ KillPlan plan_for(const Grant& grant, Instant now) {
   const auto left = std::max<Duration>(grant.deadline - now, std::chrono::milliseconds(1));
   const Duration ttl = grant.ttl.value_or(lock::Millis(0));
   return kill_plan(ttl, std::nullopt, grant.granted.ends_by ? std::optional(left) : std::nullopt).value();
+}
+
+const lock::AuditEntry* last_event_of(lock::Token token, const client::Outcome& audit) {
+  const auto* trail = reply_as<lock::AuditTrail>(audit);
+  if (trail == nullptr) return nullptr;
+  const auto last = std::ranges::find(trail->entries, token, &lock::AuditEntry::token);
+  return last == trail->entries.end() ? nullptr : &*last;
 }
 
 LeaseRenewer::LeaseRenewer(client::Driver& driver, client::EventLoop& loop, Command& script, Config config)

@@ -15,6 +15,9 @@ namespace holder {
 // Returns the times at which the holder of a valid detached grant is warned or stopped.
 KillPlan plan_for(const Grant& grant, Instant now);
 
+// Returns the newest entry about a hold in the reply to a GetAudit, or null.
+const lock::AuditEntry* last_event_of(lock::Token token, const client::Outcome& audit);
+
 class LeaseRenewer {
  public:
   struct Config {

@@ -209,7 +209,12 @@ Wrong judge_lease(const Transition& step, Token token, const Hold& hold, const H
   }
   for (const auto& answer : step.applied.answers)
     requested = std::max(requested, lease_granted(step, answer, token));
-  if (kept.detached_end == std::max(hold.detached_end, after(step.after.stamp(), requested)))
+  // The lease ends with its last entry, and a waiting nested caller may start another in the same step.
+  const bool continues = std::ranges::any_of(hold.entries, [&](const HoldEntry& entry) {
+    return entry.detached && !entry.is_endless && find_entry(&kept, entry.session, entry.acquire) != nullptr;
+  });
+  if (kept.detached_end ==
+      std::max(continues ? hold.detached_end : std::nullopt, after(step.after.stamp(), requested)))
     return std::nullopt;
   return describe("wrong_lease", token, "has another lease than its requests have asked for");
 }

@@ -13,9 +13,10 @@ class Reenter : public Rounds {
 
  private:
   Task round(Agent& agent) override {
-    // A further name is a semaphore, whose slots nested callers must take turns with.
-    const bool is_counted = agent.random().chance(250'000);
-    const auto name = tuning().name_of(is_counted ? tuning().keys : agent.random().below(tuning().keys));
+    // Two further names are semaphores, whose slots are lent to one nested caller at a time.
+    const std::uint32_t slots = agent.random().chance(750'000) ? 0 : agent.random().chance(750'000) ? 1 : 2;
+    const auto name =
+        tuning().name_of(slots > 0 ? tuning().keys + slots : agent.random().below(tuning().keys));
     std::vector<client::CallId> entered;
     std::optional<lock::Token> token;
     const auto times = 1 + agent.random().below(3);
@@ -35,7 +36,7 @@ class Reenter : public Rounds {
         acquire.detached = std::chrono::duration_cast<lock::Millis>(lease);
       }
       if (agent.random().chance(i > 0 ? 300'000 : 150'000)) acquire.locks.front().mode = lock::Shared{};
-      if (is_counted) acquire.locks.front().mode = lock::Counted{2};
+      if (slots > 0) acquire.locks.front().mode = lock::Counted{slots};
       const auto call = agent.begin(lock::Operation(acquire));
       co_await agent.answer(call);
       const auto granted = agent.reply<lock::Granted>(call);

@@ -5,6 +5,7 @@
 
 #include "cli/common/exit_code.hpp"
 #include "cli/lockctl/args/call_action.hpp"
+#include "cli/lockctl/args/values.hpp"
 #include "cli/lockctl/cluster/endpoints.hpp"
 #include "cli/lockctl/cluster/one_shot.hpp"
 #include "cli/lockctl/output/diagnostics.hpp"

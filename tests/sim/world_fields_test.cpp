@@ -75,8 +75,8 @@ TEST(WorldFields, GivesAMachineAClockOfItsOwn) {
 TEST(TimelineFields, RefusesAPeerOfWhatIsNoMessage) {
   EXPECT_NE(
       world_error(R"("timeline": [{"when": {"event": "joint"}, "do": "crash", "select": "event.peer"}])")
-          .find("this selector requires a 'when' trigger on a message, such as vote_granted, because only a "
-                "message has a recipient"),
+          .find("this selector requires a 'when' trigger on a message, such as vote_granted, or on the "
+                "start of a transfer"),
       std::string::npos);
   EXPECT_NE(
       world_error(R"("timeline": [{"at": "1s", "do": "crash", "select": "event.peer"}])").find("a message"),

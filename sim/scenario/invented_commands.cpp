@@ -8,7 +8,7 @@
 namespace sim {
 namespace {
 
-// Each statement draws at most once, because compilers evaluate the operands of `+` in different orders.
+// It appends the parts one by one, so that every compiler draws them in the same order.
 class LineBuilder {
  public:
   explicit LineBuilder(base::Random& random) : random_(random) {}
@@ -34,10 +34,13 @@ class LineBuilder {
 
   void add_run() {
     add_lockctl();
-    add({" run", " run", " run", " elect"});
-    const bool is_election = line_.ends_with("elect");
-    is_election ? add({" -t 1s", " -t 5s"}) : add_lease_and_wait();
-    if (!is_election) add({"", "", " -s", " --status", " --status", " --max-hold 1500ms", " -k 100ms"});
+    if (random_.below(4) == 3) {
+      add({" elect -t 1s", " elect -t 5s"});
+    } else {
+      line_ += " run";
+      add_lease_and_wait();
+      add({"", "", " -s", " --status", " --status", " --max-hold 1500ms", " -k 100ms"});
+    }
     line_ += " chaos/lock --";
     add_work();
   }

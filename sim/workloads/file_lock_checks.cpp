@@ -1,5 +1,7 @@
 #include "sim/workloads/file_lock_checks.hpp"
 
+#include "core/base/check.hpp"
+
 namespace sim {
 
 bool FileLockChecks::may_wait(const holder::LockOptions& options) const {
@@ -9,6 +11,7 @@ bool FileLockChecks::may_wait(const holder::LockOptions& options) const {
 
 void FileLockChecks::on_wait_end(const CallLog& calls, Instant now) {
   waited_ = now - begun_;
+  CHECK(calls.last_lock_request());
   request_ = *calls.last_lock_request();
   const auto* timed_out = base::get_if<client::TimedOut>(&request_->outcome.value());
   has_met_obstacle_ = has_met_obstacle_ || request_->reply<lock::Held>() || request_->was_queued ||

@@ -31,8 +31,10 @@ bool sends_invalid_requests(const Scenario& scenario, Place client) {
   return program == "general" || program == "http" || program == "redis" || program == "transactions";
 }
 
+// The size of a pool is a limit, but no setting of the cluster.
 bool has_other_limits(const Scenario& scenario, const Deployment& deployment) {
   return deployment.surroundings.has_tight_limits ||
+         scenario.cluster_limits.names_per_pool != lock::Limits().names_per_pool ||
          has_order(scenario, [](const Order& order) { return order.kind == Order::Kind::configure; });
 }
 

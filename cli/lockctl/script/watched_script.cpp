@@ -6,6 +6,7 @@
 #include <poll.h>
 #include <sys/syscall.h>
 #include <unistd.h>
+#include <utility>
 
 #include "cli/lockctl/process/kill_tree.hpp"
 #include "cli/lockctl/process/process_names.hpp"

@@ -31,10 +31,8 @@ bool sends_invalid_requests(const Scenario& scenario, Place client) {
   return program == "general" || program == "http" || program == "redis" || program == "transactions";
 }
 
-// The size of a pool is a limit, but no setting of the cluster.
 bool has_other_limits(const Scenario& scenario, const Deployment& deployment) {
   return deployment.surroundings.has_tight_limits ||
-         scenario.cluster_limits.names_per_pool != lock::Limits().names_per_pool ||
          has_order(scenario, [](const Order& order) { return order.kind == Order::Kind::configure; });
 }
 
@@ -70,6 +68,14 @@ const char* missing_cause(const lock::Refused& refused, Place client, const RunC
     case servers_too_old:
     case client_too_old:
       return lack_unless(has_old_version(scenario), "all programs have the newest version");
+    // A tuning may lower these limits, which are no settings of the cluster.
+    case request_too_large:
+    case pool_too_large:
+    case bad_member_count:
+    case too_many_ancestors:
+    case too_many_labels:
+    case bad_label:
+      return nullptr;
     default:
       break;
   }

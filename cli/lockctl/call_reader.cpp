@@ -17,8 +17,7 @@ namespace {
 
 constexpr const char* kSupportedCalls =
     "a scenario supports run (without --red and --redis-key), once (without --again), elect, flock with a "
-    "file, "
-    "acquire (without --while-pid), release with --token, and status (without --wait and --watch)";
+    "file, acquire, release with a name, and status (without --held, --wait and --watch)";
 
 std::vector<char*> null_terminated(std::vector<std::string>& strings) {
   std::vector<char*> pointers(strings.size() + 1);

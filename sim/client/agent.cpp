@@ -50,7 +50,7 @@ void Agent::reconnect(std::optional<Place> server, client::Ancestry ancestry) {
   config.under[base::ClusterId()] = std::move(ancestry);
   config.seed = made_.seed + ++protocols_started_;
   if (made_.shows_key) key_ = newest_key();
-  if (is_child_) {
+  if (parent_ != nullptr) {
     config.leader = host_->cached_leader;
     links_.take_connect_timeout(config);
   }
@@ -80,10 +80,11 @@ void Agent::crash() {
 }
 
 void Agent::spawn(std::unique_ptr<Program> program) {
+  if (parent_ != nullptr) return parent_->spawn(std::move(program));
   auto made = made_;
   made.seed = random().next();
   std::unique_ptr<Agent> child(new Agent(std::move(made), world(), host_, std::move(program)));
-  child->is_child_ = true;
+  child->parent_ = this;
   children_.emplace_back(std::move(child))->start();
 }
 
@@ -142,7 +143,7 @@ void Agent::end_process() {
   calls_.on_crash();
   raw_.on_crash();
   store_.on_crash();
-  if (is_child_) return links_.reset({});
+  if (parent_ != nullptr) return links_.reset({});
   links_.on_crash();
   world().network.close_all(place());
 }
@@ -223,7 +224,7 @@ void Agent::step(const client::Input& input) {
   const auto has_reply = [](const client::Finished& call) {
     return base::holds_alternative<lock::Reply>(call.outcome);
   };
-  if (is_child_ && session() && std::ranges::any_of(effects.finished, has_reply))
+  if (parent_ != nullptr && session() && std::ranges::any_of(effects.finished, has_reply))
     leader_ = machine_.protocol->endpoint();
   if (machine_.protocol->has_early_request()) calls_.on_early_request();
   const auto unsupported = links_.apply(effects);
@@ -317,7 +318,8 @@ void Agent::on_clock_jump() {
   wake_timer_.reset();
   loop_.on_clock_jump();
   step(client::TimerFired{});
-  for (const auto& child : children_) child->on_clock_jump();
+  // A child may spawn another.
+  for (std::size_t i = 0, count = children_.size(); i < count; ++i) children_[i]->on_clock_jump();
   reap_children();
 }
 

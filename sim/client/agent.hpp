@@ -71,6 +71,10 @@ class Agent {
   void replace_process(std::optional<lock::Millis> ttl = {}, std::vector<lock::Token> shown = {});
   // Starts another process on this machine. It ends with its program, or with a crash of the machine.
   void spawn(std::unique_ptr<Program> program);
+  // Makes the program test its condition again, which another process of this machine has changed.
+  void wake() {
+    loop_.post([] {});
+  }
   bool has_children() const { return !children_.empty(); }
   lock::Millis session_ttl() const { return session_ttl_; }
   // From the next connection on, presents the access key with this digest; if it is empty, the certificate.
@@ -173,8 +177,8 @@ class Agent {
 
   Made made_;
   std::shared_ptr<Host> host_;
-  bool is_child_ = false;
-  std::string leader_;  // of a child: the last server that has replied in its session
+  Agent* parent_ = nullptr;  // the first process of the machine, which owns all others
+  std::string leader_;       // of a child: the last server that has replied in its session
   ClientMachine machine_;
   HoldTracker holds_{machine_};
   CallTracker calls_;

@@ -37,7 +37,7 @@ constexpr const char* kNeverFired = "its trigger never fired";
 
 class CommandChecks;
 class HolderChecks;
-class LockctlCaller;
+class ShellStarter;
 struct RedisRun;
 
 // All clients of a run share this.
@@ -66,7 +66,7 @@ struct Surroundings {
   std::size_t fragment_bytes = wire::kPayloadBytesMax;
   Experience experience = {};
   ScriptTally scripts = {};
-  LockctlCaller* lockctl = nullptr;  // starts real processes; null in the simulator
+  ShellStarter* shells = nullptr;  // starts real processes; null in the simulator
   // A command line has begun its work under this name.
   std::function<void(Place, const std::string&)> on_script_granted = {};
   std::optional<Place> granting_server = {};  // of the last grant to a command line

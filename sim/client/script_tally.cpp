@@ -4,6 +4,10 @@
 
 namespace sim {
 
+bool ScriptTally::Script::works_under(const std::string& name) const {
+  return std::ranges::any_of(running, [&](const Work& work) { return work.has(name); });
+}
+
 ScriptTally::Id ScriptTally::on_start(Place place, const std::string& line, bool is_service, Time now) {
   scripts_.push_back({place, &*lines_.insert(line).first, is_service, {}, now});
   return *running_.insert(scripts_.size() - 1).first;
@@ -13,7 +17,7 @@ void ScriptTally::end(Id script, std::string how, Time now) {
   auto& its = scripts_.at(script);
   its.end = std::move(how);
   its.ended = now;
-  its.names.clear();
+  its.running.clear();
   its.wanted.clear();
   its.jobs.clear();
   running_.erase(script);
@@ -26,15 +30,14 @@ void ScriptTally::on_exit(Id script, int code, Time now) {
 void ScriptTally::on_crash(Place place, Time now) {
   for (const auto script : std::set(running_)) {
     if (scripts_[script].place != place) continue;
-    for (const auto& name : scripts_[script].names)
-      deaths_.push_back({name, scripts_[script].token, {place, now}});
+    add_deaths(scripts_[script].running, {place, now});
     end(script, kScriptCrashed, now);
   }
 }
 
 std::optional<Place> ScriptTally::holder(const std::string& name) const {
   for (const auto script : running_) {
-    if (std::ranges::count(scripts_[script].names, name) > 0) return scripts_[script].place;
+    if (scripts_[script].works_under(name)) return scripts_[script].place;
   }
   return std::nullopt;
 }
@@ -55,7 +58,7 @@ std::optional<Time> ScriptTally::replacement_of(const Death& death) const {
 
 bool ScriptTally::is_wanted(const std::string& name) const {
   return std::ranges::any_of(running_, [&](Id script) {
-    return std::ranges::count(scripts_[script].wanted, name) > 0 && scripts_[script].names.empty();
+    return std::ranges::count(scripts_[script].wanted, name) > 0 && !scripts_[script].works_under(name);
   });
 }
 
@@ -65,24 +68,37 @@ bool ScriptTally::awaits_takeover() const {
 }
 
 void ScriptTally::on_work_start(Id script, std::vector<std::string> names, lock::Token token, Time now) {
-  scripts_.at(script).token = token;
   on_request_end(script, /*has_failed=*/false);
-  for (auto& name : names) {
-    work_starts_[name].emplace(token, now);
-    scripts_.at(script).names.push_back(std::move(name));
-  }
+  for (const auto& name : names) work_starts_[name].emplace(token, now);
+  scripts_.at(script).running.push_back({std::move(names), token});
 }
 
-void ScriptTally::on_work_end(Id script, bool was_killed, Time now) {
+void ScriptTally::on_work_end(Id script, const std::string& name, bool was_killed, Time now) {
   auto& its = scripts_.at(script);
-  const auto names = std::exchange(its.names, {});
-  if (!was_killed || names.empty()) return;
-  killed_.push_back({its.place, now});
-  const auto asleep = suspensions_.find(its.place);
+  const auto work =
+      std::find_if(its.running.rbegin(), its.running.rend(), [&](const Work& one) { return one.has(name); });
+  if (work == its.running.rend()) return;
+  if (was_killed) add_kill(its.place, {*work}, now);
+  its.running.erase(std::next(work).base());
+}
+
+void ScriptTally::on_stop(Id script, Time now) {
+  auto& its = scripts_.at(script);
+  add_kill(its.place, std::exchange(its.running, {}), now);
+}
+
+void ScriptTally::add_kill(Place place, const std::vector<Work>& killed, Time now) {
+  killed_.push_back({place, now});
+  const auto asleep = suspensions_.find(place);
   const bool was_asleep =
       asleep != suspensions_.end() && asleep->second.first <= now && now <= asleep->second.second;
-  for (const auto& name : names)
-    deaths_.push_back({name, its.token, {its.place, was_asleep ? asleep->second.first : now}});
+  add_deaths(killed, {place, was_asleep ? asleep->second.first : now});
+}
+
+void ScriptTally::add_deaths(const std::vector<Work>& dead, Moment at) {
+  for (const auto& work : dead) {
+    for (const auto& name : work.names) deaths_.push_back({name, work.token, at});
+  }
 }
 
 void ScriptTally::expect_job(const Job& job, Moment due) {

@@ -2,6 +2,7 @@
 // process, so that both kinds of run have the same figures.
 #pragma once
 
+#include <algorithm>
 #include <cstdint>
 #include <map>
 #include <optional>
@@ -48,8 +49,10 @@ class ScriptTally {
   }
   // The work is the command under a lock, or the time between `acquire` and `release`.
   void on_work_start(Id script, std::vector<std::string> names, lock::Token token, Time now);
-  // Does nothing unless there is work.
-  void on_work_end(Id script, bool was_killed, Time now);
+  // Ends the script's latest work under this name, if there is any.
+  void on_work_end(Id script, const std::string& name, bool was_killed, Time now);
+  // A renewer has stopped the script, with all its work.
+  void on_stop(Id script, Time now);
 
   void expect_job(const Job& job, Moment due);
   // The script may still run this job.
@@ -69,16 +72,23 @@ class ScriptTally {
   void add_figures(Measured& measured, Time now) const;
 
  private:
+  struct Work {
+    std::vector<std::string> names;
+    lock::Token token;
+
+    bool has(const std::string& name) const { return std::ranges::count(names, name) > 0; }
+  };
   struct Script {
     Place place;
     const std::string* line;
     bool is_service;
     std::optional<std::string> end = {};  // See exit_key().
     Time ended = {};
-    std::vector<std::string> names = {};  // of the work that is running
-    lock::Token token = {};
+    std::vector<Work> running = {};  // the outermost first
     std::vector<std::string> wanted = {};
     std::set<Job> jobs = {};
+
+    bool works_under(const std::string& name) const;
   };
   struct Death {
     std::string name;
@@ -87,6 +97,8 @@ class ScriptTally {
   };
 
   void end(Id script, std::string how, Time now);
+  void add_kill(Place place, const std::vector<Work>& killed, Time now);
+  void add_deaths(const std::vector<Work>& dead, Moment at);
   std::optional<Time> replacement_of(const Death& death) const;
   bool is_wanted(const std::string& name) const;
   void add_takeovers(Measured& measured, Time now) const;

@@ -13,7 +13,8 @@ bool is_name_character(char c) {
 
 class ShellSplitter {
  public:
-  ShellSplitter(std::string_view line, const ValueOf& value_of) : rest_(line), value_of_(value_of) {}
+  ShellSplitter(std::string_view line, const ValueOf& value_of, std::set<std::string> assigned)
+      : rest_(line), value_of_(value_of), assigned_(std::move(assigned)) {}
 
   // Throws base::Error.
   ShellLine split() && {
@@ -116,12 +117,14 @@ class ShellSplitter {
   void read_variable() {
     const std::size_t begin = rest_.starts_with("${") ? 2 : 1;
     const auto tail = rest_.substr(begin);
-    const std::string name(tail.begin(), std::ranges::find_if_not(tail, is_name_character));
+    const auto name = tail.starts_with(kPidVariable)
+                          ? std::string(kPidVariable)
+                          : std::string(tail.begin(), std::ranges::find_if_not(tail, is_name_character));
     const bool is_closed = begin == 1 || tail.substr(name.size()).starts_with('}');
     if (name.empty() || !is_closed)
       throw base::Error{"`$` is supported only before the name of a key, and in token=$(lockctl acquire …)"};
     const auto written = rest_.substr(0, name.size() + 2 * begin - 1);
-    if (assigned_.contains(name)) {
+    if (name == kPidVariable || assigned_.contains(name)) {
       append("");
       if (!word_->variable.empty()) throw base::Error{"$" + word_->variable + " must be the end of its word"};
       word_->variable = name;
@@ -149,9 +152,10 @@ class ShellSplitter {
 
 }  // namespace
 
-base::Result<ShellLine> split_shell_line(std::string_view line, const ValueOf& value_of) {
+base::Result<ShellLine> split_shell_line(std::string_view line, const ValueOf& value_of,
+                                         std::set<std::string> assigned) {
   try {
-    return ShellSplitter(line, value_of).split();
+    return ShellSplitter(line, value_of, std::move(assigned)).split();
   } catch (const base::Error& error) {
     return error;
   }

@@ -1,10 +1,10 @@
-// Splits a command line into commands and words, as a shell would. It knows only quotes, variables, `;`,
-// `&&`,
-// `||` and NAME=$(COMMAND), and refuses all other syntax.
+// Splits a command line into commands and words, as a shell would. It knows only quotes, variables, `$$`,
+// `;`, `&&`, `||` and NAME=$(COMMAND), and refuses all other syntax.
 #pragma once
 
 #include <functional>
 #include <optional>
+#include <set>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -14,9 +14,11 @@
 
 namespace sim {
 
+inline constexpr const char* kPidVariable = "$";
+
 struct ShellWord {
   std::string text;
-  std::string variable = {};  // An earlier command sets it, and its value follows the text.
+  std::string variable = {};  // The shell or an earlier command sets it. Its value follows the text.
 };
 
 struct ShellCommand {
@@ -32,6 +34,8 @@ struct ShellLine {
 
 // A value is always part of one word.
 using ValueOf = std::function<std::optional<std::string>(const std::string& name)>;
-base::Result<ShellLine> split_shell_line(std::string_view line, const ValueOf& value_of);
+// `assigned` are the variables that commands outside of the line set.
+base::Result<ShellLine> split_shell_line(std::string_view line, const ValueOf& value_of,
+                                         std::set<std::string> assigned = {});
 
 }  // namespace sim

@@ -5,11 +5,8 @@
 #include <boost/asio/io_context.hpp>
 #include <boost/asio/posix/stream_descriptor.hpp>
 #include <csignal>
-#include <fcntl.h>
 #include <filesystem>
 #include <sstream>
-#include <stdexcept>
-#include <sys/stat.h>
 #include <unistd.h>
 #include <utility>
 
@@ -62,11 +59,7 @@ ClientProcesses::ClientProcesses(boost::asio::io_context& io, sim::RunContext& r
       endpoints_(network.endpoints(run.scenario.machines())),
       now_(std::move(now)),
       reports_(std::make_unique<Fifo>(io)) {
-  const auto path = folder_ + "/reports";
-  const int fifo =
-      ::mkfifo(path.c_str(), 0600) == 0 ? ::open(path.c_str(), O_RDWR | O_NONBLOCK | O_CLOEXEC) : -1;
-  if (fifo < 0) throw std::runtime_error(path + ": cannot create a FIFO");
-  reports_->assign(fifo);
+  reports_->assign(open_new_fifo(folder_ + "/reports"));
   await_reports();
 }
 
@@ -79,7 +72,8 @@ std::string ClientProcesses::home_of(Place place) const {
   return folder_ + "/client" + std::to_string(place - run_.scenario.machines() + 1);
 }
 
-std::vector<std::string> ClientProcesses::command_of(Place place, const Request& request) const {
+std::vector<std::string> ClientProcesses::command_of(Place place,
+                                                     const sim::ScriptShell::Request& request) const {
   const auto& call = request.call;
   auto words = call.arguments;
   if (!call.token_variable.empty() && request.token)
@@ -100,34 +94,99 @@ std::vector<std::string> ClientProcesses::command_of(Place place, const Request&
   return words;
 }
 
-base::Task<sim::LockctlCaller::Result> ClientProcesses::call(sim::Agent& agent, const Request& request,
-                                                             sim::CallObserver& observer) {
-  const auto home = home_of(agent.place());
-  if (used_.insert(agent.place()).second) std::filesystem::create_directories(home);
-  const auto running = std::make_shared<Call>(Call{agent, request.call, observer});
-  calls_[++last_call_] = running;
+std::map<std::string, std::string> ClientProcesses::variables_of(Place place) const {
+  const auto home = home_of(place);
   std::map<std::string, std::string> variables{{"LOCKD_ENDPOINTS", endpoints_},
                                                {"LOCKCTL_CONFIG", "none"},
                                                {"TZ", alignment_.zone},
                                                {kMachineVariable, home},
-                                               {"RAFTSIM_CALL", std::to_string(last_call_)},
                                                {"RAFTSIM_REPORTS", folder_ + "/reports"}};
   for (const char* name :
        {"HOME", "XDG_CACHE_HOME", "XDG_CONFIG_HOME", "XDG_STATE_HOME", "XDG_RUNTIME_DIR", "TMPDIR"})
     variables[name] = home;
-  Process::Handlers handlers;
-  handlers.line = [its = running.get()](const std::string& line) {
-    if (const auto token = base::parse_integer<std::uint64_t>(line.substr(0, line.find(' '))))
-      its->token = lock::Token(*token);
-  };
-  handlers.ended = [this, its = running.get()](const Exit& exit) {
-    its->code = exit.shell_code();
-    announce_news();
-  };
-  running->process =
-      std::make_unique<Process>(io_, command_of(agent.place(), request), variables, home + ".log", handlers);
-  co_await agent.until_true(running->is_over);
-  co_return Result{running->code.value(), running->code == 0 ? running->token : lock::Token()};
+  return variables;
+}
+
+void ClientProcesses::Call::on_output(const std::string& line) {
+  if (const auto printed = base::parse_integer<std::uint64_t>(line.substr(0, line.find(' '))))
+    token = lock::Token(*printed);
+}
+
+class ClientProcesses::Shell : public sim::ScriptShell {
+ public:
+  Shell(ClientProcesses& owner, sim::Agent& agent, bool has_process)
+      : owner_(owner), agent_(std::make_shared<sim::Agent*>(&agent)), place_(agent.place()) {
+    if (!has_process) return;
+    const ShellProcess::Handlers handlers{[this](const std::string& line) { on_output(line); },
+                                          [this](int code) { on_call_end(code); },
+                                          [this](int code) { on_end(code); }};
+    process_.emplace(owner.io_, owner.folder_ + "/script" + std::to_string(++owner.last_shell_),
+                     owner.variables_of(place_), log(), handlers);
+  }
+
+  base::Task<Result> call(const Request& request, sim::CallObserver& observer) override {
+    auto& agent = **agent_;
+    const auto running = std::make_shared<Call>(Call{agent, request.call, observer});
+    running_ = owner_.calls_[++owner_.last_call_] = running;
+    start(*running, request);
+    co_await agent.until_true(running->is_over);
+    co_return Result{running->code.value(), running->code == 0 ? running->token : lock::Token()};
+  }
+
+  std::optional<Stop> stop() override { return end_; }
+
+  sim::Task exit(int code) override {
+    if (!process_ || end_) co_return;
+    process_->exit(code);
+    sim::Agent::Until ended;
+    ended.condition = [this] { return end_.has_value(); };
+    co_await (*agent_)->until(ended);
+  }
+
+ private:
+  std::string log() const { return owner_.home_of(place_) + ".log"; }
+
+  void start(Call& call, const Request& request) {
+    auto words = owner_.command_of(place_, request);
+    std::map<std::string, std::string> variables{{"RAFTSIM_CALL", std::to_string(owner_.last_call_)}};
+    if (process_) {
+      // The first word is the program.
+      if (const auto at = request.call.pid_argument) words.at(*at + 1) += std::to_string(process_->pid());
+      call.shell = &*process_;
+      return process_->run(words, variables);
+    }
+    variables.merge(owner_.variables_of(place_));
+    const Process::Handlers handlers{[this](const std::string& line) { on_output(line); },
+                                     [this](const Exit& exit) { on_call_end(exit.shell_code()); }};
+    call.process = std::make_unique<Process>(owner_.io_, words, variables, log(), handlers);
+  }
+
+  void on_output(const std::string& line) {
+    if (const auto call = running_.lock()) call->on_output(line);
+  }
+
+  void on_call_end(int code) {
+    if (const auto call = running_.lock(); call && !call->code) call->code = code;
+    owner_.announce_news();
+  }
+
+  void on_end(int code) {
+    end_ = Stop{code, owner_.now_()};
+    owner_.ended_shells_.emplace_back(agent_);
+    on_call_end(code);
+  }
+
+  ClientProcesses& owner_;
+  std::shared_ptr<sim::Agent*> agent_;
+  Place place_;
+  std::optional<ShellProcess> process_;
+  std::weak_ptr<Call> running_;
+  std::optional<Stop> end_;
+};
+
+std::unique_ptr<sim::ScriptShell> ClientProcesses::start_shell(sim::Agent& agent, const sim::Script& script) {
+  if (used_.insert(agent.place()).second) std::filesystem::create_directories(home_of(agent.place()));
+  return std::make_unique<Shell>(*this, agent, script.needs_shell());
 }
 
 // The event brings the queue's time up to date.
@@ -157,7 +216,10 @@ void ClientProcesses::handle_news() {
     const auto its = weak.lock();
     if (!its->code || std::exchange(its->is_over, true)) continue;
     its->exclusive_names.clear();
-    its->agent.loop().post([] {});
+    its->agent.wake();
+  }
+  for (const auto& weak : std::exchange(ended_shells_, {})) {
+    if (const auto agent = weak.lock()) (*agent)->wake();
   }
 }
 
@@ -201,7 +263,8 @@ void ClientProcesses::on_work_start(Call& call, std::istream& fields) {
 std::optional<Place> ClientProcesses::owner_of_socket(std::uint64_t inode) const {
   for (const auto& [number, weak] : calls_) {
     const auto its = weak.lock();
-    if (its && !its->code && std::ranges::count(net::sockets_of(its->process->pid()), inode) > 0)
+    if (its && its->process && !its->code &&
+        std::ranges::count(net::sockets_of(its->process->pid()), inode) > 0)
       return its->agent.place();
   }
   const auto found =
@@ -216,7 +279,9 @@ void ClientProcesses::crash(Place place) {
 void ClientProcesses::set_paused(Place place, bool is_paused) {
   for (const auto& [number, weak] : calls_) {
     const auto its = weak.lock();
-    if (its && its->agent.place() == place) its->process->signal(is_paused ? SIGSTOP : SIGCONT);
+    if (!its || its->agent.place() != place) continue;
+    const int signal = is_paused ? SIGSTOP : SIGCONT;
+    its->process ? its->process->signal(signal) : its->shell->signal_command(signal);
   }
 }
 

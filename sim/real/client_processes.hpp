@@ -1,4 +1,5 @@
-// Starts a real lockctl for each call of a command line, and observes its work and its exit.
+// Starts a real lockctl for each call of a command line, and observes its work and its exit. The calls of
+// a line with `acquire` or `release` are children of one real shell.
 //
 // The work is a fixed shell script that reports through a FIFO, because `once` replays its output.
 #pragma once
@@ -11,13 +12,14 @@
 
 #include "sim/real/network.hpp"
 #include "sim/real/process.hpp"
+#include "sim/real/shell_process.hpp"
 #include "sim/real/wall_alignment.hpp"
 #include "sim/workloads/scripts/caller.hpp"
 #include "sim/world/cluster/run_context.hpp"
 
 namespace real {
 
-class ClientProcesses : public sim::LockctlCaller {
+class ClientProcesses : public sim::ShellStarter {
  public:
   // `lockctl` is a path, and `folder` gets a home directory and a log for each client. `now` reads the real
   // clock. Throws if the machine refuses a file.
@@ -26,7 +28,7 @@ class ClientProcesses : public sim::LockctlCaller {
   ~ClientProcesses() override;
 
   void set_alignment(WallAlignment alignment) { alignment_ = std::move(alignment); }
-  base::Task<Result> call(sim::Agent& agent, const Request& request, sim::CallObserver& observer) override;
+  std::unique_ptr<sim::ScriptShell> start_shell(sim::Agent& agent, const sim::Script& script) override;
   // Handles EventKind::client_wake without an actor.
   void handle_news();
 
@@ -38,19 +40,24 @@ class ClientProcesses : public sim::LockctlCaller {
 
  private:
   struct Fifo;
+  class Shell;
   struct Call {
     sim::Agent& agent;
     const sim::ScriptCall& script;
     sim::CallObserver& observer;
-    std::unique_ptr<Process> process = {};
+    std::unique_ptr<Process> process = {};  // Either this or `shell` runs it.
+    ShellProcess* shell = nullptr;
     std::optional<int> code = {};
     lock::Token token = {};
     bool is_over = false;                           // All reports of its work have been handled.
     std::vector<std::string> exclusive_names = {};  // of the work that is running
+
+    void on_output(const std::string& line);
   };
 
   std::string home_of(Place place) const;
-  std::vector<std::string> command_of(Place place, const Request& request) const;
+  std::vector<std::string> command_of(Place place, const sim::ScriptShell::Request& request) const;
+  std::map<std::string, std::string> variables_of(Place place) const;
   void announce_news();
   void await_reports();
   void on_report(const std::string& line);
@@ -66,6 +73,8 @@ class ClientProcesses : public sim::LockctlCaller {
   std::string unread_;
   std::map<std::uint64_t, std::weak_ptr<Call>> calls_;  // Each belongs to its coroutine.
   std::uint64_t last_call_ = 0;
+  std::uint64_t last_shell_ = 0;
+  std::vector<std::weak_ptr<sim::Agent*>> ended_shells_;  // their agents, until they are woken
   std::set<Place> used_;
 };
 

@@ -98,14 +98,16 @@ void look_at_scripts(const sim::Scenario& scenario, List& list) {
     return scenario.runs_script(own.first) && own.second.drift_ppm;
   };
   if (std::ranges::any_of(scenario.own_clocks, is_skewed)) list.never("clock.nodes", kOwnClocks);
-  bool has_flock = false;
+  bool has_flock = false, has_renewed_acquire = false;
   for (std::size_t i = 0; i < scenario.workload.size(); ++i) {
     const auto& tuning = scenario.workload[i].tuning;
     if (!tuning.script) continue;
     if (may_be(tuning.clock_error_ns))
       list.never("workload[" + std::to_string(i) + "].clock_error", kOwnClocks);
-    for (const auto* call : tuning.script->calls())
+    for (const auto* call : tuning.script->calls()) {
       has_flock = has_flock || base::holds_alternative<holder::FlockArguments>(call->call);
+      has_renewed_acquire = has_renewed_acquire || call->renewed_acquire() != nullptr;
+    }
   }
   for (const auto& step : scenario.timeline) {
     const auto selector = step.select.selector;
@@ -117,6 +119,8 @@ void look_at_scripts(const sim::Scenario& scenario, List& list) {
     const bool stops = base::holds_alternative<sim::Pause>(step.action) ||
                        base::holds_alternative<sim::Suspend>(step.action);
     if (stops && hits_client && has_flock) list.never(step.path, "does not stop the renewer of `flock`");
+    if (stops && hits_client && has_renewed_acquire)
+      list.never(step.path, "does not stop the renewer of `acquire`");
     const auto* when = base::get_if<sim::When>(&step.trigger);
     if (when != nullptr && when->event != "lock_granted" &&
         (selector == Selector::event_client || when->where.contains("client")))

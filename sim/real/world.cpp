@@ -124,7 +124,7 @@ World::World(const sim::Scenario& scenario, std::uint64_t seed, const Options& o
                         },
                     .can_decide = [] { return true; }}),
       processes_(io_, run_, network_, options.programs.lockctl, options.folder, [this] { return now(); }) {
-  surroundings_.lockctl = &processes_;
+  surroundings_.shells = &processes_;
   sim::observe_clients(run_, surroundings_);
   if (!options.program.words.empty()) servers_.serve_http_and_redis(network_);
   run_.subscriber = [this](const sim::Happening& event) { faults_.happened(event); };

@@ -14,9 +14,9 @@ class LineBuilder {
   explicit LineBuilder(base::Random& random) : random_(random) {}
 
   std::string line() && {
-    constexpr void (LineBuilder::*kCalls[])() = {&LineBuilder::add_run, &LineBuilder::add_run,
-                                                 &LineBuilder::add_once, &LineBuilder::add_flock,
-                                                 &LineBuilder::add_acquire};
+    constexpr void (LineBuilder::*kCalls[])() = {&LineBuilder::add_run,     &LineBuilder::add_run,
+                                                 &LineBuilder::add_once,    &LineBuilder::add_flock,
+                                                 &LineBuilder::add_acquire, &LineBuilder::add_script};
     (this->*kCalls[random_.below(std::size(kCalls))])();
     return std::move(line_);
   }
@@ -28,8 +28,9 @@ class LineBuilder {
   void add_lockctl() { add({"lockctl", "lockctl", "lockctl --timeout 1s", "lockctl --timeout 3s"}); }
   void add_lease_and_wait() {
     add({" -t 1s", " -t 2s", " -t 5s"});
-    add({"", "", " -n", " -w 300ms", " -w 3s", " -w 1s -E 75"});
+    add_wait();
   }
+  void add_wait() { add({"", "", " -n", " -w 300ms", " -w 3s", " -w 1s -E 75"}); }
   void add_work() { add({" true", " false", " sleep 0.2", " sleep 1", " sleep 2"}); }
 
   void add_run() {
@@ -70,6 +71,19 @@ class LineBuilder {
     line_ += " chaos/lock) || exit;";
     add_work();
     line_ += "; lockctl release chaos/lock --token $token";
+  }
+
+  // The 60 s of a plain `acquire` would outlast the time in which most scenarios must converge.
+  void add_script() {
+    add_lockctl();
+    line_ += " acquire";
+    add({" --max-hold 1500ms", " --max-hold 5s", " --while-pid $$ -t 1s", " --while-pid $$ -t 5s"});
+    add_wait();
+    add({"", "", "", " --on-lost warn"});
+    line_ += " chaos/lock || exit;";
+    add({"", " trap 'lockctl release chaos/lock' EXIT;", " trap 'lockctl release chaos/lock' EXIT;"});
+    add_work();
+    add({"", "", "; lockctl release chaos/lock; sleep 0.2"});
   }
 
   base::Random& random_;

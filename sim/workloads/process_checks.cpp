@@ -199,6 +199,7 @@ void ProcessChecks::on_job_result(const lock::Granted& granted, const holder::Jo
 
 void ProcessChecks::on_renewer_start(const holder::Work& work,
                                      const std::shared_ptr<SimulatedCommand>& processes) {
+  name_ = settings_.full_name(work.held.name);
   if (file_lock_) file_lock_->on_command_start(processes);
   guard(work, processes);
 }

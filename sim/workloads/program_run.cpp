@@ -158,7 +158,7 @@ Task use_library(Agent& agent, LibraryUse use) {
   co_await client.close();
 }
 
-// The script of --while-pid is running already, and its watchdog does not fail.
+// The script of a renewer is running already, and its watchdog does not fail.
 class RunningScript : public DrawnCommand {
  public:
   using DrawnCommand::DrawnCommand;
@@ -267,7 +267,12 @@ class RunCommands : public Rounds {
       const auto opened = co_await connection.open(purpose);
       CHECK(opened.ok());
       if (renews) {
-        co_await renew_for_command(process, script, options, acquired.grant, random.chance(500'000));
+        RenewalOptions renewal;
+        renewal.kills = random.chance(500'000);
+        renewal.is_plain = random.chance(300'000);
+        const auto processes = co_await renew_for_command(process, script, options, acquired.grant, renewal);
+        if (renewal.is_plain && !processes->was_stopped())
+          agent.world().experience.on_work_done(acquired.grant.granted.token);
       } else {
         co_await use_unrenewed(process, acquired.grant, work);
       }

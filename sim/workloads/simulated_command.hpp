@@ -4,6 +4,7 @@
 #pragma once
 
 #include <deque>
+#include <memory>
 #include <optional>
 
 #include "core/client/event_loop.hpp"
@@ -33,7 +34,7 @@ struct CommandScript {
 // Draws everything except `runs_for` and `code`. The times are of the order of the lease.
 CommandScript draw_script(RandomStream& random, Duration ttl);
 
-class SimulatedCommand : public holder::Command {
+class SimulatedCommand : public holder::Command, public std::enable_shared_from_this<SimulatedCommand> {
  public:
   // `timer` delivers the guard's reports to lockctl.
   SimulatedCommand(const Clock& clock, client::Timer& timer, const holder::KillPlan& plan,

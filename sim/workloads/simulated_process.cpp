@@ -62,22 +62,30 @@ base::Task<base::Status> SimulatedProcess::connect(const Purpose& purpose) {
   checks_.on_connect(purpose);
   drop_processes();
   co_await leave_protocol_step(agent_);
-  std::vector<lock::Token> shown;
+  auto shown = inherited_;
   if (purpose.shown) shown.push_back(*purpose.shown);
   agent_.replace_process(config_.session_ttl.value_or(purpose.session_ttl), std::move(shown));
   driver_ = std::make_unique<ObservedDriver>(agent_, checks_.calls(), config_.refuses_claims);
   runs_job_ = purpose.job != nullptr;
   const bool is_retry = purpose.command != nullptr && std::exchange(has_attempted_, true);
   if (is_retry && config_.stops_at_wind_down && agent_.winding_down() && signal_ == 0) signal_at_ = now();
-  if (purpose.is_interruptible) expect_signal();
+  is_interruptible_ = purpose.is_interruptible;
+  if (is_interruptible_) expect_signal();
   co_return base::Done{};
 }
 
 // The client itself ends before any time passes.
 void SimulatedProcess::disconnect() {
   signal_timer_.reset();
-  is_signal_pending_ = false;
+  is_interruptible_ = is_signal_pending_ = false;
   driver_.reset();
+}
+
+void SimulatedProcess::terminate() {
+  if (signal_ != 0) return;
+  signal_at_ = now();
+  if (is_interruptible_) return expect_signal();
+  if (processes_) processes_->interrupt();
 }
 
 // A signal that lockctl does not catch is a crash, which the scenario's faults cover.

@@ -5,6 +5,8 @@
 #include <memory>
 #include <optional>
 #include <string>
+#include <utility>
+#include <vector>
 
 #include "sim/workloads/process_checks.hpp"
 #include "sim/workloads/user_command.hpp"
@@ -40,6 +42,10 @@ class SimulatedProcess : public holder::Process, private holder::Reports {
   // Returns processes that have not started yet. They replace the earlier ones.
   std::shared_ptr<SimulatedCommand> create_processes(const holder::KillPlan& plan,
                                                      const CommandScript& script);
+  // The next sessions run under these detached holds.
+  void run_under(std::vector<lock::Token> holds) { inherited_ = std::move(holds); }
+  // Sends SIGTERM to the process, or to its command while the process does not catch that signal.
+  void terminate();
   // Ends the process, which has returned this code.
   Task exit(int code);
 
@@ -84,6 +90,7 @@ class SimulatedProcess : public holder::Process, private holder::Reports {
   Config config_;
   UserCommand& command_;
   ProcessChecks checks_;
+  std::vector<lock::Token> inherited_;
   std::optional<Instant> signal_at_;  // until it is caught
   int signal_ = 0;
   bool is_signal_pending_ = false;  // No handler has received it.
@@ -91,6 +98,7 @@ class SimulatedProcess : public holder::Process, private holder::Reports {
 
   // These belong to the connection.
   bool runs_job_ = false;
+  bool is_interruptible_ = false;
   std::unique_ptr<ObservedDriver> driver_;
   std::unique_ptr<client::Timer> signal_timer_;
   std::function<void(int signal)> on_signal_;

@@ -15,8 +15,9 @@ void check_renewer_works(ProcessChecks& checks, const Belief& belief, Duration t
   if (calls.last<lock::Release>())
     return checks.fail("renewer_failed", "released its hold while the script was running");
   const auto* last = calls.last<lock::Renew>();
-  if (!last->outcome || calls.reply<lock::Renew, lock::NotHeld>()) return;
-  const auto idle = belief.agent.world_now() - std::max(last->ended, belief.disturbed_at);
+  if ((last != nullptr && !last->outcome) || calls.reply<lock::Renew, lock::NotHeld>()) return;
+  const auto idle =
+      belief.agent.world_now() - std::max(last != nullptr ? last->ended : Time(0), belief.disturbed_at);
   if (idle <= std::max<Duration>(ttl / 2, std::chrono::milliseconds(150))) return;
   checks.fail("renewer_failed", "has not tried to renew its lease of " + base::format_duration(ttl) +
                                     " for " + base::format_duration(std::chrono::floor<lock::Millis>(idle)));
@@ -27,20 +28,25 @@ void check_renewer_works(ProcessChecks& checks, const Belief& belief, Duration t
 base::Task<std::shared_ptr<SimulatedCommand>> renew_for_command(SimulatedProcess& process,
                                                                 UserCommand& command,
                                                                 const holder::LockOptions& held,
-                                                                const holder::Grant& grant, bool kills) {
+                                                                const holder::Grant& grant,
+                                                                const RenewalOptions& options) {
   using Kind = holder::Notice::Kind;
   auto& agent = process.agent();
   auto& checks = process.checks();
+  auto& holders = HolderChecks::of(agent.world());
+  const bool kills = options.kills;
   const Duration ttl = grant.ttl.value();
   const auto plan = holder::plan_for(grant, process.now());
   auto deadline = grant.deadline;
   holder::Work work{held, grant.granted, {}, {ttl, plan, !kills}};
   work.lease.deadline = [&deadline] { return deadline; };
   const auto processes = process.create_processes(plan, command.script(work));
-  auto belief = HolderChecks::of(agent.world()).believe(agent, grant.name, grant.granted.token, deadline);
+  auto belief = holders.believe(agent, grant.name, grant.granted.token, deadline);
   bool is_lost = false;
+  bool has_notice = false;
   const holder::OnNotice on_notice = [&, started = agent.world_now()](const holder::Notice& notice) {
     is_lost = is_lost || notice.kind == Kind::taken;
+    has_notice = true;
     if (!belief) return;
     checks.on_notice(work, notice, started);
     belief->warned_at = belief->warned_at.value_or(agent.world_now());
@@ -51,24 +57,34 @@ base::Task<std::shared_ptr<SimulatedCommand>> renew_for_command(SimulatedProcess
     if (belief) belief->safe_until = agent.clock().when(until);
   };
   holder::LeaseRenewer renewer(process.driver(), process.loop(), *processes,
-                               {grant, plan, kills, on_notice, on_renewed});
+                               {grant, plan, kills, on_notice, on_renewed, options.is_plain});
   bool is_done = false;
   renewer.start([&] { is_done = true; });
   checks.on_renewer_start(work, processes);
   command.on_start(work, *processes);
-  const std::function<bool()> is_over = [&] { return is_done || !processes->is_running(); };
+  const std::function<bool()> is_over = [&] {
+    return is_done || options.is_dismissed() || !processes->is_running();
+  };
   while (!is_over()) {
     co_await rely_on(*belief, plan, process.now() + ttl / 10, is_over);
     if (!is_over() && !is_lost) check_renewer_works(checks, *belief, ttl);
   }
   belief.reset();
-  if (processes->is_running() && (kills || !is_lost))
+  const bool is_dismissed = options.is_dismissed() && renewer.dismiss();
+  // What follows a release is no longer work under the lock.
+  if (is_dismissed || (is_done && options.is_plain && holders.has_ended_by_release(grant.granted.token)))
+    processes->exit(0);
+  if (is_done && processes->is_running() && (kills || !is_lost))
     checks.fail("renewer_failed", "gave up its hold while the script was running");
+  options.on_command_end();
   co_await process.until(is_done);
   checks.on_renewer_end();
+  const bool must_release = !is_dismissed && (!options.is_plain || processes->was_stopped());
   if (checks.calls().last<lock::Release>()) {
     agent.note("renewer_releases");
-  } else if (!is_lost && !grant.granted.ends_by) {
+    if (options.is_plain && !(kills && has_notice))
+      checks.fail("renewer_failed", "released a plain hold, whose lease must run out after the script");
+  } else if (must_release && !is_lost && !grant.granted.ends_by) {
     checks.fail("renewer_failed", "did not release its hold after the script exited");
   }
   co_return processes;

@@ -43,7 +43,7 @@ TEST(Chaos, InventsShortLongPermanentAndAimedFaults) {
   for (const char* pattern :
        {R"("for": "[0-9]ms")", R"("for": "[0-9]{5}ms")", R"("heal": "never")", "heir_called", "member_added",
         "piece_sent", "reorder", "transfer_started", "join_started", R"("how": "full")", "lockctl run",
-        "lockctl flock", "lockctl once", "lockctl acquire"})
+        "lockctl flock", "lockctl once", "lockctl acquire", "--while-pid", "trap 'lockctl release"})
     EXPECT_TRUE(testing::Value(all, testing::ContainsRegex(pattern))) << pattern;
 }
 

@@ -3,6 +3,7 @@
 #include <fstream>
 #include <gmock/gmock.h>
 #include <nlohmann/json.hpp>
+#include <tuple>
 
 #include "sim/shrink/shrink.hpp"
 #include "sim/world/world.hpp"
@@ -70,6 +71,16 @@ TEST(CommandLines, EndWithTheCodeThatAShellWouldHave) {
            {"lockctl status a # or b", "1"},
            {"t=\"$(lockctl acquire a)\" && lockctl release a --token=$t", "0"},
            {"t=$(lockctl acquire -t 10s a) && lockctl status a && lockctl release a --token \"$t\"", "0"},
+           {"lockctl release a", "1"},
+           {"t=$(lockctl acquire --owner o a) && lockctl release a --token $t", "0"},
+           {"lockctl acquire a && sleep 70 && lockctl release a", "0"},
+           {"lockctl acquire a; lockctl release a; lockctl release a", "1"},
+           {"lockctl acquire a; lockctl release a && sleep 70 && lockctl run -n a -- true", "0"},
+           {"lockctl acquire -t 10s a && lockctl release a", "0"},
+           {"lockctl acquire -t 10s a; sleep 11; lockctl release a", "1"},
+           {"lockctl acquire a; lockctl run -n -E 9 a -- true", "9"},
+           {"lockctl acquire --while-pid=$$ -t 2s a && sleep 5 && lockctl release a", "0"},
+           {"trap 'lockctl release a --token $t' EXIT; t=$(lockctl acquire a); exit 7", "7"},
            {"lockctl acquire -t 10s a; lockctl run -n -E 9 a -- true", "9"}})
     EXPECT_THAT(exits_of(play(one_line(line))), testing::ElementsAre(testing::Pair(code, 1))) << line;
 }
@@ -84,11 +95,65 @@ TEST(CommandLines, RefuseWhatTheSimulatorCannotDo) {
            {"lockctl run -t $ttl a -- true", "ttl"},
            {"lockctl run a -- true > log", ">"},
            {"lockctl run -t 2s -k 2s a -- true", "at least half of the lease"},
+           {"lockctl acquire --while-pid 7 a", "only with $$"},
+           {"lockctl acquire a$$", "$$ is supported only in"},
+           {"lockctl acquire --while-pid $$ a; lockctl run a -- true", "cannot request a again"},
+           {"trap 'lockctl release a' TERM", "trap is supported only as"},
+           {"trap '' EXIT", "trap is supported only as"},
+           {"trap 'lockctl release a; true' EXIT", "trap is supported only as"},
            {"sleep 1", "expected a line that calls lockctl"}}) {
     const auto said = scenario_error(file_with(one_line(line)));
     EXPECT_THAT(said, HasSubstr("workload[0].command: ")) << line;
     EXPECT_THAT(said, HasSubstr(error));
   }
+}
+
+// The second client waits for the lock a from 2s on.
+RunResult play_script(const std::string& line, const std::string& faults = "") {
+  return play(R"("workload": [{"command": )" + json(line).dump() + R"(, "offset": "1s"},
+      {"command": "lockctl run a -- true", "offset": "2s"}], "checks": ["harm_explained"],
+      "timeline": [)" +
+              faults + R"({"at": "80s", "do": "heal"}])");
+}
+
+TEST(RenewedScripts, KeepTheirLockForAsLongAsTheirFormSays) {
+  for (const auto& [line, wait] : std::vector<std::pair<std::string, double>>{
+           {"lockctl acquire a || exit; trap 'lockctl release a' EXIT; sleep 90", 89'000},
+           {"lockctl acquire --while-pid $$ a; sleep 90", 89'000},
+           // The last renewal is at 81s.
+           {"lockctl acquire a; sleep 90", 139'000}}) {
+    SCOPED_TRACE(line);
+    const auto result = play_script(line);
+    EXPECT_EQ(verdict_of(result), "pass");
+    EXPECT_EQ(json(exits_of(result)), json::parse(R"({"0": 2})"));
+    EXPECT_NEAR(static_cast<double>(result.figures.at("longest_wait")), wait, 1000);
+    EXPECT_EQ(result.figures.at("leases_lost"), 0u);
+  }
+}
+
+TEST(RenewedScripts, AreStoppedAtALossUnlessTheyOnlyWantAWarning) {
+  for (const char* fault : {R"("do": "partition", "shape": "isolate")", R"("do": "pause")"}) {
+    for (const auto& [line, code, kills] : std::vector<std::tuple<std::string, std::string, std::uint64_t>>{
+             {"lockctl acquire a; trap 'lockctl release a' EXIT; sleep 90", "143", 1},
+             {"lockctl acquire a; lockctl run b -- true; sleep 90", "143", 1},
+             {"lockctl acquire a; lockctl run -t 5m b -- sleep 90", "143", 2},
+             {"lockctl acquire --on-lost warn a; sleep 90; lockctl release a", "1", 0}}) {
+      SCOPED_TRACE(line + " " + fault);
+      const auto result = play_script(
+          line, R"({"at": "5s", "select": "holder:a", "for": "70s", )" + std::string(fault) + "}, ");
+      EXPECT_EQ(verdict_of(result), "pass");
+      EXPECT_EQ(json(exits_of(result)), json({{"0", 1}, {code, 1}}));
+      EXPECT_EQ(result.figures.at("commands_killed"), kills);
+    }
+  }
+}
+
+TEST(RenewedScripts, AreRefusedInADeadlock) {
+  const auto result = play(R"("workload": [
+      {"command": "lockctl acquire a; trap 'lockctl release a' EXIT; sleep 1; lockctl run b -- true", "offset": "1s"},
+      {"command": "lockctl acquire b; trap 'lockctl release b' EXIT; sleep 2; lockctl run a -- true", "offset": "1s"}],
+      "timeline": [{"at": "7s", "do": "heal"}])");
+  EXPECT_EQ(json(exits_of(result)), json::parse(R"({"0": 1, "121": 1})"));
 }
 
 TEST(CommandLines, MeetAFaultInEveryPhaseOfTheirLease) {

@@ -34,10 +34,8 @@ CallObserver::CallObserver(Agent& agent, ScriptTally::Id script, const ScriptCal
   // A standby is meant to wait.
   if (call.lock() && !base::holds_alternative<holder::Elect>(call.call))
     wait_ = world_.experience.begin_wait(place_, now);
-  const auto* single = base::get_if<holder::SingleRequest>(&call.call);
-  if (single != nullptr && (single->releases_entry ||
-                            base::get_if<lock::Release>(base::get_if<lock::Operation>(&single->question))))
-    world_.scripts.on_work_end(script, /*was_killed=*/false, now);
+  if (const auto name = call.released_name())
+    world_.scripts.on_work_end(script, *name, /*was_killed=*/false, now);
 }
 
 void CallObserver::end_wait(Time now, bool has_result) {
@@ -60,7 +58,7 @@ void CallObserver::on_granted(const std::vector<std::string>& names, lock::Token
 void CallObserver::on_work_end(bool was_killed, Time now) {
   const auto work = std::exchange(work_, std::nullopt);
   if (!work) return;
-  world_.scripts.on_work_end(script_, was_killed, now);
+  world_.scripts.on_work_end(script_, work->names.at(0), was_killed, now);
   if (was_killed) world_.history.log(name_ + "  has killed its command");
   if (!was_killed) world_.experience.on_work_done(work->token);
   const auto time = work->period ? work->period : tick_;

@@ -1,6 +1,7 @@
-// The port through which a command line starts lockctl, simulated or as a real process.
+// The ports through which a command line starts lockctl, simulated or as a real process.
 #pragma once
 
+#include <memory>
 #include <optional>
 #include <string>
 #include <vector>
@@ -46,7 +47,8 @@ class CallObserver {
 std::optional<ScriptTally::Job> job_of(const ScriptCall& call, std::optional<std::int64_t> tick,
                                        std::int64_t wall_millis);
 
-class LockctlCaller {
+// The shell of one start of a command line. It makes one call at a time.
+class ScriptShell {
  public:
   struct Request {
     const Script& script;
@@ -58,9 +60,23 @@ class LockctlCaller {
     int code = 0;
     lock::Token token = {};  // that `acquire` has printed
   };
+  struct Stop {
+    int code = 0;
+    Time at;
+  };
 
-  virtual ~LockctlCaller() = default;
-  virtual base::Task<Result> call(Agent& agent, const Request& request, CallObserver& observer) = 0;
+  virtual ~ScriptShell() = default;
+  virtual base::Task<Result> call(const Request& request, CallObserver& observer) = 0;
+  // Returns nullopt unless a renewer has stopped the shell. Its agent is woken when that happens.
+  virtual std::optional<Stop> stop() = 0;
+  // Ends the shell, if it is still running.
+  virtual Task exit(int code) = 0;
+};
+
+class ShellStarter {
+ public:
+  virtual ~ShellStarter() = default;
+  virtual std::unique_ptr<ScriptShell> start_shell(Agent& agent, const Script& script) = 0;
 };
 
 }  // namespace sim

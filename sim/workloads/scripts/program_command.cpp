@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <map>
 #include <utility>
+#include <vector>
 
 #include "sim/workloads/programs.hpp"
 #include "sim/workloads/scripts/simulated_lockctl.hpp"
@@ -16,8 +17,10 @@ std::int64_t wall_millis_at(const Script& script, Time time) {
 
 class ScriptProcess : public Program {
  public:
-  ScriptProcess(const Script& script, std::optional<std::int64_t> tick, Duration clock_error)
-      : script_(script), tick_(tick), clock_error_(clock_error) {}
+  // It sets `has_exited`, because a renewer may outlive it.
+  ScriptProcess(const Script& script, std::optional<std::int64_t> tick, Duration clock_error,
+                bool& has_exited)
+      : script_(script), tick_(tick), clock_error_(clock_error), has_exited_(has_exited) {}
 
   bool is_service() const override { return script_.is_service(); }
 
@@ -27,44 +30,70 @@ class ScriptProcess : public Program {
     co_await agent.sleep(std::chrono::milliseconds(1));
     id_ = world.scripts.on_start(agent.place(), script_.line, script_.is_service(), agent.world_now());
     world.history.log(agent.name() + "  starts `" + script_.line + "`");
-    int code = 0;
-    for (const auto& step : script_.steps) {
-      if (step.when == (code == 0 ? ScriptStep::When::after_failure : ScriptStep::When::after_success))
-        continue;
-      if (const auto* exit = base::get_if<ScriptExit>(&step.what)) {
-        code = exit->code.value_or(code);
-        break;
-      }
-      code = co_await run_step(agent, step);
+    shell_ =
+        world.shells != nullptr ? world.shells->start_shell(agent, script_) : start_simulated_shell(agent);
+    int code = co_await run_steps(agent);
+    // As in dash, SIGTERM ends the shell without its trap.
+    if (trap_ != nullptr && !shell_->stop()) co_await run_call(agent, *trap_);
+    if (const auto stop = shell_->stop()) {
+      code = stop->code;
+      world.scripts.on_stop(id_, stop->at);
+      world.history.log(agent.name() + "  was stopped by its renewer");
+    } else {
+      for (const auto token : renewed_) world.experience.on_work_done(token);
     }
     world.scripts.on_exit(id_, code, agent.world_now());
     world.history.log(agent.name() + "  exits with " + std::to_string(code));
+    co_await shell_->exit(code);
+    has_exited_ = true;
   }
 
  private:
-  base::Task<int> run_step(Agent& agent, const ScriptStep& step) {
-    if (const auto* work = base::get_if<ScriptWork>(&step.what)) {
-      co_await agent.sleep(work->takes);
-      co_return work->code;
+  base::Task<int> run_steps(Agent& agent) {
+    int code = 0;
+    for (const auto& step : script_.steps) {
+      if (shell_->stop()) break;
+      if (step.when == (code == 0 ? ScriptStep::When::after_failure : ScriptStep::When::after_success))
+        continue;
+      if (const auto* exit = base::get_if<ScriptExit>(&step.what)) co_return exit->code.value_or(code);
+      code = co_await run_step(agent, step);
     }
-    const auto& call = base::get<ScriptCall>(step.what);
+    co_return code;
+  }
+
+  base::Task<int> run_step(Agent& agent, const ScriptStep& step) {
+    if (const auto* trap = base::get_if<ScriptTrap>(&step.what)) {
+      trap_ = &trap->call;
+      co_return 0;
+    }
+    const auto* work = base::get_if<ScriptWork>(&step.what);
+    if (work == nullptr) co_return co_await run_call(agent, base::get<ScriptCall>(step.what));
+    Agent::Until over;
+    over.time = work->takes;
+    over.condition = [this] { return shell_->stop().has_value(); };
+    co_await agent.until(over);
+    co_return work->code;
+  }
+
+  base::Task<int> run_call(Agent& agent, const ScriptCall& call) {
     CallObserver observer(agent, id_, call, tick_, wall_millis_at(script_, agent.world_now() + clock_error_));
-    const LockctlCaller::Request request{script_, call, tokens_[call.token_variable], clock_error_};
-    auto* real = agent.world().lockctl;
-    auto calling =
-        real != nullptr ? real->call(agent, request, observer) : simulated_.call(agent, request, observer);
-    const auto result = co_await calling;
+    const ScriptShell::Request request{script_, call, tokens_[call.token_variable], clock_error_};
+    const auto result = co_await shell_->call(request, observer);
     observer.on_exit(result.code, result.token, agent.world_now());
     if (!call.sets_variable.empty()) tokens_[call.sets_variable] = result.token;
+    if (result.token && call.renewed_acquire() != nullptr) renewed_.push_back(result.token);
     co_return result.code;
   }
 
   const Script& script_;
   std::optional<std::int64_t> tick_;
   Duration clock_error_;
+  bool& has_exited_;
   ScriptTally::Id id_ = 0;
+  std::unique_ptr<ScriptShell> shell_;
   std::map<std::string, lock::Token> tokens_;
-  SimulatedLockctl simulated_;
+  std::vector<lock::Token> renewed_;  // Their leases may run out after the script, which is no loss.
+  const ScriptCall* trap_ = nullptr;
 };
 
 class CommandLine : public Program {
@@ -79,10 +108,11 @@ class CommandLine : public Program {
     while (agent.world_now() < *first_start_) co_await agent.sleep(*first_start_ - agent.world_now());
     co_await await_cluster(agent);
     while (!std::exchange(has_started_, true) || (script_.repeat_ns && !agent.winding_down())) {
-      agent.spawn(std::make_unique<ScriptProcess>(script_, std::nullopt, clock_error_));
+      has_exited_ = false;
+      agent.spawn(std::make_unique<ScriptProcess>(script_, std::nullopt, clock_error_, has_exited_));
       Agent::Until exited;
-      exited.condition = [&agent, is_service = script_.is_service()] {
-        return !agent.has_children() || (is_service && agent.winding_down());
+      exited.condition = [this, &agent, is_service = script_.is_service()] {
+        return has_exited_ || (is_service && agent.winding_down());
       };
       co_await agent.until(exited);
       if (script_.repeat_ns) co_await agent.rest(Duration(script_.repeat_ns->sample(agent.random())));
@@ -147,7 +177,7 @@ class CommandLine : public Program {
         co_await agent.rest(std::min<Duration>(start - agent.world_now(), std::chrono::minutes(1)));
       co_await await_cluster(agent);
       if (!agent.winding_down())
-        agent.spawn(std::make_unique<ScriptProcess>(script_, tick * 1000, clock_error_));
+        agent.spawn(std::make_unique<ScriptProcess>(script_, tick * 1000, clock_error_, has_exited_));
     }
   }
 
@@ -161,6 +191,7 @@ class CommandLine : public Program {
   std::optional<Time> first_start_;
   Duration clock_error_{0};
   bool has_started_ = false;
+  bool has_exited_ = false;  // the last start, unless cron starts the line
 };
 
 }  // namespace

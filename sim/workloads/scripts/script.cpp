@@ -7,6 +7,17 @@
 #include "core/holder/verbs/lock_request.hpp"
 
 namespace sim {
+namespace {
+
+// The servers shorten a detached lease to the maximum hold time.
+Duration effective_lease(const ScriptCall& call) {
+  const auto lock = call.lock();
+  if (!lock || lock->ttl == lock::kNoExpiry) return Duration(0);
+  return call.renewed_acquire() != nullptr ? std::min(lock->ttl, lock->request.max_hold.value_or(lock->ttl))
+                                           : lock->ttl;
+}
+
+}  // namespace
 
 const holder::LockedCommand* ScriptCall::locked_command() const {
   if (const auto* election = base::get_if<holder::Elect>(&call)) return election;
@@ -27,10 +38,25 @@ std::vector<std::string> ScriptCall::names() const {
                                       : std::vector<std::string>();
 }
 
+const holder::DetachedAcquire* ScriptCall::renewed_acquire() const {
+  const auto* acquire = base::get_if<holder::DetachedAcquire>(&call);
+  return acquire != nullptr && acquire->renewal != holder::DetachedAcquire::Renewal::none ? acquire : nullptr;
+}
+
+std::optional<std::string> ScriptCall::released_name() const {
+  const auto* single = base::get_if<holder::SingleRequest>(&call);
+  if (single == nullptr) return std::nullopt;
+  if (single->releases_entry)
+    return base::get<lock::GetEntries>(base::get<lock::Query>(single->question)).name;
+  const auto* release = base::get_if<lock::Release>(base::get_if<lock::Operation>(&single->question));
+  return release != nullptr ? std::optional(release->name) : std::nullopt;
+}
+
 std::vector<const ScriptCall*> Script::calls() const {
   std::vector<const ScriptCall*> all;
   for (const auto& step : steps) {
     if (const auto* call = base::get_if<ScriptCall>(&step.what)) all.push_back(call);
+    if (const auto* trap = base::get_if<ScriptTrap>(&step.what)) all.push_back(&trap->call);
   }
   return all;
 }
@@ -40,10 +66,17 @@ bool Script::is_service() const {
       calls(), [](const ScriptCall* one) { return base::holds_alternative<holder::Elect>(one->call); });
 }
 
+bool Script::needs_shell() const {
+  return std::ranges::any_of(calls(), [](const ScriptCall* one) {
+    return base::holds_alternative<holder::DetachedAcquire>(one->call) || one->released_name();
+  });
+}
+
 Duration Script::renewal_interval() const {
   Duration longest(0);
   for (const auto* call : calls()) {
     const auto lock = call->lock();
+    if (call->renewed_acquire() != nullptr) longest = std::max(longest, effective_lease(*call) / 3);
     if (!lock || base::holds_alternative<holder::DetachedAcquire>(call->call)) continue;
     client::Config config;
     config.endpoints = {"server"};
@@ -57,8 +90,8 @@ Duration Script::longest_lease() const {
   Duration longest(0);
   for (const auto* call : calls()) {
     const auto lock = call->lock().value_or(holder::LockOptions());
-    const auto ttl = lock.ttl == lock::kNoExpiry ? lock::Millis(0) : lock.ttl;
-    longest = std::max<Duration>({longest, ttl, lock.request.lock_delay, holder::kSessionTtl});
+    longest =
+        std::max<Duration>({longest, effective_lease(*call), lock.request.lock_delay, holder::kSessionTtl});
   }
   return longest;
 }

@@ -26,6 +26,7 @@ struct ScriptCall {
   // This variable is the end of that argument, and has the token of the request.
   std::string token_variable = {};
   std::size_t token_argument = 0;
+  std::optional<std::size_t> pid_argument = {};  // `$$` is the end of this argument.
 
   // Returns null unless the call is a run, an election or a job.
   const holder::LockedCommand* locked_command() const;
@@ -34,6 +35,15 @@ struct ScriptCall {
   std::optional<holder::LockOptions> lock() const;
   // Returns the full names that it requests, or none if it chooses among several.
   std::vector<std::string> names() const;
+  // Returns null unless the call is an `acquire` whose lease is renewed.
+  const holder::DetachedAcquire* renewed_acquire() const;
+  // Returns the full name that a `release` frees, and nullopt for any other call.
+  std::optional<std::string> released_name() const;
+};
+
+// `trap 'CALL' EXIT`.
+struct ScriptTrap {
+  ScriptCall call;
 };
 
 // `exit`, with the last exit code if it has none of its own.
@@ -44,7 +54,7 @@ struct ScriptExit {
 struct ScriptStep {
   enum class When : std::uint8_t { always, after_success, after_failure };
   When when = When::always;
-  base::Variant<ScriptWork, ScriptCall, ScriptExit> what;
+  base::Variant<ScriptWork, ScriptCall, ScriptTrap, ScriptExit> what;
 };
 
 // The wall clock of the client machines.
@@ -63,10 +73,13 @@ struct Script {
   std::optional<client::Schedule> cron = {};
   std::optional<Distribution> offset_ns = {};  // replaces the offset that the clients of a seed share
 
+  // Includes the calls of traps.
   std::vector<const ScriptCall*> calls() const;
   bool recurs() const { return repeat_ns || cron; }
   // Returns true if the line is not meant to exit.
   bool is_service() const;
+  // Returns true if the result of one of its calls depends on which shell has made it.
+  bool needs_shell() const;
   // Returns the longest time between two renewals of one of its leases.
   Duration renewal_interval() const;
   // Returns the longest of its leases and lock delays.

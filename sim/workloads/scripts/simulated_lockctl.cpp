@@ -1,5 +1,6 @@
 #include "sim/workloads/scripts/simulated_lockctl.hpp"
 
+#include <algorithm>
 #include <utility>
 
 #include "core/base/check.hpp"
@@ -8,6 +9,7 @@
 #include "core/holder/verbs/run.hpp"
 #include "core/holder/verbs/scheduled_call.hpp"
 #include "core/holder/verbs/single_request.hpp"
+#include "sim/workloads/scripts/script_holds.hpp"
 #include "sim/workloads/simulated_renewer.hpp"
 
 namespace sim {
@@ -33,7 +35,8 @@ class ScriptCommand : public UserCommand {
   }
   void report_end(SimulatedCommand& processes) {
     if (!processes.was_started() || processes.is_running()) return;
-    observer_.on_work_end(processes.was_stopped(), processes.ended_at());
+    const bool was_killed = processes.was_stopped() || processes.code() != call_.work.code;
+    observer_.on_work_end(was_killed, processes.ended_at());
   }
 
  private:
@@ -42,23 +45,28 @@ class ScriptCommand : public UserCommand {
   CallObserver& observer_;
 };
 
-SimulatedProcess::Config config_of(const LockctlCaller::Request& request) {
+SimulatedProcess::Config config_of(const ScriptShell::Request& request) {
   const auto& calendar = request.script.calendar;
   return {request.call.settings, calendar.start, request.clock_error, calendar.find_zone};
 }
 
 class SimulatedCall {
  public:
-  SimulatedCall(Agent& agent, const LockctlCaller::Request& request, CallObserver& observer)
+  SimulatedCall(Agent& agent, const ScriptShell::Request& request, CallObserver& observer, ScriptHolds& holds)
       : request_(request),
+        holds_(holds),
         settings_(request.call.settings),
         command_(agent, request.call, observer),
-        process_(agent, config_of(request), command_) {}
+        process_(agent, config_of(request), command_) {
+    if (const auto lock = request.call.lock()) process_.run_under(holds.tokens_beside(settings_, *lock));
+  }
 
-  base::Task<LockctlCaller::Result> run() {
+  void terminate() { process_.terminate(); }
+
+  base::Task<ScriptShell::Result> run() {
     const auto& call = request_.call.call;
     const holder::RunHooks no_hooks;
-    LockctlCaller::Result result;
+    ScriptShell::Result result;
     if (const auto* command = base::get_if<holder::LockedCommand>(&call)) {
       const auto ran = co_await holder::run_locked(process_, settings_, *command, no_hooks);
       result.code = ran.code;
@@ -87,12 +95,15 @@ class SimulatedCall {
     co_return co_await scheduled.run_periods();
   }
 
-  base::Task<LockctlCaller::Result> acquire_for_script(const holder::LockOptions& options) {
+  base::Task<ScriptShell::Result> acquire_for_script(const holder::LockOptions& options) {
     const auto doing = holder::description_of_acquire(options);
     const auto attempt = co_await holder::acquire_detached(process_, settings_, options, doing);
     const auto& waited = attempt.value();
-    LockctlCaller::Result result{holder::exit_code_of(process_, waited, options, /*runs_command=*/false)};
-    if (waited.verdict == holder::Verdict::granted) result.token = waited.grant.granted.token;
+    ScriptShell::Result result{holder::exit_code_of(process_, waited, options, /*runs_command=*/false)};
+    if (waited.verdict != holder::Verdict::granted) co_return result;
+    result.token = waited.grant.granted.token;
+    const auto config = config_of(request_);
+    co_await holds_.add(request_.call, waited.grant, config);
     co_return result;
   }
 
@@ -109,7 +120,8 @@ class SimulatedCall {
     const auto opened = co_await connection.open(purpose);
     CHECK(opened.ok());
     const auto held = holder::lock_options_of(file, file.name, {});
-    const auto processes = co_await renew_for_command(process_, command_, held, grant, file.kills);
+    const RenewalOptions options{.kills = file.kills};
+    const auto processes = co_await renew_for_command(process_, command_, held, grant, options);
     if (processes->was_started()) process_.agent().note("commands_run");
     // With --on-lost warn, the command outlasts its lost lock.
     while (processes->is_running()) co_await process_.agent().sleep(std::chrono::milliseconds(100));
@@ -120,39 +132,87 @@ class SimulatedCall {
 
   base::Task<int> send(const holder::SingleRequest& single) {
     auto question = single.question;
+    auto* operation = base::get_if<lock::Operation>(&question);
+    auto* release = base::get_if<lock::Release>(operation);
     if (!request_.call.token_variable.empty()) {
       if (!request_.token) co_return holder::kUsage;
-      auto& operation = base::get<lock::Operation>(question);
-      if (auto* release = base::get_if<lock::Release>(&operation)) release->token = request_.token;
-      if (auto* write = base::get_if<lock::SetStatus>(&operation)) write->token = request_.token;
+      if (release != nullptr) release->token = request_.token;
+      if (auto* write = base::get_if<lock::SetStatus>(operation)) write->token = request_.token;
     }
     holder::Connection connection(process_);
     const holder::Process::Purpose purpose{holder::kSessionTtl, ""};
     const auto opened = co_await connection.open(purpose);
     CHECK(opened.ok());
-    auto outcome = co_await process_.ask(question, settings_.timeout, single.consistency);
+    auto sending = release != nullptr ? release_own(*release)
+                                      : process_.ask(question, settings_.timeout, single.consistency);
+    auto outcome = co_await sending;
     if (const auto* found = holder::reply_as<lock::EntryList>(outcome); found && single.releases_entry) {
-      const auto& name = base::get<lock::GetEntries>(base::get<lock::Query>(question)).name;
-      const client::Question release = lock::Operation(lock::release_of_owner(name, *found));
-      outcome = co_await process_.ask(release, settings_.timeout, single.consistency);
+      question = lock::Operation(lock::release_of_owner(request_.call.released_name().value(), *found));
+      outcome = co_await process_.ask(question, settings_.timeout, single.consistency);
     }
     if (holder::has_reply(outcome)) co_await process_.dismiss();
     const auto failure = holder::failure_code_of(outcome);
     co_return failure ? *failure : holder::answer_code_of(base::get<lock::Reply>(outcome));
   }
 
-  const LockctlCaller::Request& request_;
+  // lockctl first finds the script's entry, so a release that gets no reply to that leaves the renewer
+  // running.
+  base::Task<client::Outcome> release_own(lock::Release release) {
+    const bool is_token_given = bool(release.token);
+    if (!is_token_given) release.token = holds_.token_of(release.name);
+    const client::Question search = release.token ? lock::Query(lock::GetEntries{release.name, release.token})
+                                                  : lock::Query(lock::GetStatus{release.name});
+    const auto found = co_await process_.ask(search, settings_.timeout);
+    if (holder::failure_code_of(found)) co_return found;
+    if (const auto* list = holder::reply_as<lock::EntryList>(found)) {
+      const auto entry = std::ranges::find_if(list->entries, &lock::ListedEntry::is_detached);
+      if (entry != list->entries.end()) {
+        release.entry = lock::DetachedEntry{entry->session, entry->acquire};
+        release.record = lock::EndedEntry{entry->origin, lock::EntryEnd::released};
+      }
+    }
+    if (!release.entry && !is_token_given) co_return lock::Reply(lock::NotHeld{});
+    if (release.entry) holds_.dismiss(release.token);
+    const client::Question question = lock::Operation(release);
+    co_return co_await process_.ask(question, settings_.timeout);
+  }
+
+  const ScriptShell::Request& request_;
+  ScriptHolds& holds_;
   const holder::Settings& settings_;
   ScriptCommand command_;
   SimulatedProcess process_;
 };
 
+class SimulatedShell : public ScriptShell {
+ public:
+  explicit SimulatedShell(Agent& agent) : agent_(agent), holds_(agent, [this] { on_stop(); }) {}
+
+  base::Task<Result> call(const Request& request, CallObserver& observer) override {
+    SimulatedCall call(agent_, request, observer, holds_);
+    running_ = &call;
+    const auto result = co_await call.run();
+    running_ = nullptr;
+    co_return result;
+  }
+  std::optional<Stop> stop() override { return holds_.stop(); }
+  Task exit(int code) override { co_return holds_.on_exit(code); }
+
+ private:
+  void on_stop() {
+    if (running_ != nullptr) running_->terminate();
+    agent_.wake();
+  }
+
+  Agent& agent_;
+  ScriptHolds holds_;
+  SimulatedCall* running_ = nullptr;
+};
+
 }  // namespace
 
-base::Task<LockctlCaller::Result> SimulatedLockctl::call(Agent& agent, const Request& request,
-                                                         CallObserver& observer) {
-  SimulatedCall call(agent, request, observer);
-  co_return co_await call.run();
+std::unique_ptr<ScriptShell> start_simulated_shell(Agent& agent) {
+  return std::make_unique<SimulatedShell>(agent);
 }
 
 }  // namespace sim

@@ -1,13 +1,11 @@
-// Runs a call of a command line in a SimulatedProcess. It gets no signal, and its command never misbehaves.
+// Runs each call of a command line in a SimulatedProcess. Its command never misbehaves, and it gets a signal
+// only if the script is stopped.
 #pragma once
 
 #include "sim/workloads/scripts/caller.hpp"
 
 namespace sim {
 
-class SimulatedLockctl : public LockctlCaller {
- public:
-  base::Task<Result> call(Agent& agent, const Request& request, CallObserver& observer) override;
-};
+std::unique_ptr<ScriptShell> start_simulated_shell(Agent& agent);
 
 }  // namespace sim

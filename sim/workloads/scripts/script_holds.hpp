@@ -1,0 +1,43 @@
+// The holds that one script has acquired. Each renewed one has a process of its own beside the script.
+#pragma once
+
+#include <functional>
+#include <memory>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "sim/workloads/scripts/caller.hpp"
+#include "sim/workloads/simulated_process.hpp"
+
+namespace sim {
+
+class ScriptHolds {
+ public:
+  // `on_stop` is called when a renewer has stopped the script.
+  ScriptHolds(Agent& script, std::function<void()> on_stop) : script_(script), on_stop_(std::move(on_stop)) {}
+
+  // Returns when the renewer runs, if the call has one.
+  Task add(const ScriptCall& call, const holder::Grant& grant, const SimulatedProcess::Config& config);
+  // Returns the token of the latest hold of this name, or 0.
+  lock::Token token_of(const std::string& name) const;
+  // Returns the renewed holds that a request for these locks shows, so that the servers can detect a
+  // deadlock.
+  std::vector<lock::Token> tokens_beside(const holder::Settings& settings,
+                                         const holder::LockOptions& requested) const;
+  // The script is about to release this hold.
+  void dismiss(lock::Token token);
+  std::optional<ScriptShell::Stop> stop() const;
+  // Must be called before this object is destroyed, unless the machine crashes.
+  void on_exit(int code);
+
+ private:
+  struct Hold;
+  class Renewer;
+
+  Agent& script_;
+  std::function<void()> on_stop_;
+  std::vector<std::shared_ptr<Hold>> holds_;  // in the order of their grants
+};
+
+}  // namespace sim

@@ -16,7 +16,8 @@ namespace lockctl {
 namespace {
 
 constexpr const char* kSupportedCalls =
-    "a scenario supports run (without --red and --redis-key), once (without --again), elect, flock with a "
+    "a scenario supports run (without --red and --redis-key), once (without --again, --declare and "
+    "--dry-run), elect, flock with a "
     "file, acquire, release with a name, and status (without --held, --wait and --watch)";
 
 std::vector<char*> null_terminated(std::vector<std::string>& strings) {

@@ -1,6 +1,7 @@
 #include "cli/lockctl/script/caller.hpp"
 
 #include <algorithm>
+#include <cerrno>
 #include <csignal>
 #include <linux/kcmp.h>
 #include <sys/syscall.h>
@@ -22,19 +23,37 @@ bool has_own_null_input(pid_t pid, pid_t shell) {
          (!reads_null_device(shell) || ::syscall(SYS_kcmp, pid, shell, KCMP_FILE, 0, 0) > 0);
 }
 
+// In `sh -c 'lockctl acquire NAME >token'`, as system(3) and su(1) run it, no work can follow the call.
+bool runs_only(const std::vector<std::string>& arguments, const std::string& program) {
+  const auto option = std::ranges::find_if(
+      arguments, [](const std::string& one) { return one.starts_with('-') && one.ends_with('c'); });
+  if (arguments.end() - option < 2) return false;
+  auto line = option[1];
+  for (std::size_t at = 0; (at = line.find(">&", at)) != std::string::npos;) line.erase(++at, 1);
+  return line.find(program + ' ') != std::string::npos && line.find_first_of(";&|\n") == std::string::npos;
+}
+
+bool is_wrapper(const cli::Process& process) {
+  return wraps(process.pid, ::getpid()) ||
+         runs_only(cli::arguments_of(process.pid), program_invocation_short_name);
+}
+
 }  // namespace
 
 std::vector<cli::Process> calling_shells() {
   const auto lineage = lineage_of(::getpid());
   if (lineage.empty()) return {};
-  auto at = std::find_if_not(lineage.begin() + 1, lineage.end(),
-                             [](const cli::Process& one) { return wraps(one.pid, ::getpid()); });
+  auto at = std::find_if_not(lineage.begin() + 1, lineage.end(), is_wrapper);
   if (at == lineage.end()) return {};
   // A process has the session of its parent unless it has started one, or has been adopted.
   if (const auto& child = at[-1]; child.session != at->session && child.session != child.pid) return {};
   std::vector shells{*at};
   while (++at != lineage.end() && is_foreground_subshell(shells.back(), *at)) shells.push_back(*at);
   return shells;
+}
+
+bool shares_input(pid_t one, pid_t other) {
+  return ::syscall(SYS_kcmp, one, other, KCMP_FILE, 0, 0) == 0;
 }
 
 // An interactive shell leads a process group and ignores SIGTTOU (POSIX, sh, "Asynchronous Events"). Without
@@ -48,11 +67,12 @@ bool is_interactive_shell(const cli::Process& process) {
                      [](const std::string& one) { return one.starts_with('-'); });
 }
 
-// Such a job ignores SIGINT, and has /dev/null as its input unless that is redirected (POSIX, Shell Command
-// Language §2.9.3). The shell itself may be such a job. bash catches SIGINT for a moment before each wait.
+// Such a job ignores SIGINT and SIGQUIT, and has /dev/null as its input unless that is redirected (POSIX,
+// Shell Command Language §2.9.3). The shell itself may be such a job. bash catches SIGINT for a moment before
+// each wait.
 bool is_background_job(const cli::Process& process, const cli::Process& shell) {
+  if (has_own_null_input(process.pid, shell.pid)) return ignores_signal(process.pid, SIGQUIT);
   if (!ignores_signal(process.pid, SIGINT)) return false;
-  if (has_own_null_input(process.pid, shell.pid)) return true;
   await_idle(shell.pid);
   return !ignores_signal(shell.pid, SIGINT);
 }

@@ -12,6 +12,9 @@ namespace lockctl {
 // exited.
 std::vector<cli::Process> calling_shells();
 
+// Returns true if both read one open file, as a shell and its foreground command do.
+bool shares_input(pid_t one, pid_t other);
+
 bool is_interactive_shell(const cli::Process& process);
 
 // Returns true if a shell without job control has started the process, or an ancestor of it, with `&`.

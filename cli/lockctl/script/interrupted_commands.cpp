@@ -22,8 +22,10 @@ bool reads_output_of(pid_t reader, pid_t writer) {
 bool is_foreground_command(const cli::Process& process, const cli::Process& shell) {
   // A job that has just been forked has not set its signals and its input yet.
   if (cli::is_plain_fork(process.pid)) await_idle(process.pid);
-  return !is_background_job(process, shell) && !reads_output_of(process.pid, shell.pid) &&
-         !reads_output_of(process.pid, ::getpid()) && !has_exited(process);
+  // system(3) ignores the same signals as a background job.
+  return (shares_input(process.pid, shell.pid) || !is_background_job(process, shell)) &&
+         !reads_output_of(process.pid, shell.pid) && !reads_output_of(process.pid, ::getpid()) &&
+         !has_exited(process);
 }
 
 }  // namespace

@@ -85,8 +85,7 @@ OneShot request_for_owner(const Global& global, const Hold& hold) {
           .refusal_context = "cannot use the hold of the owner " + hold.owner + " on " + hold.name + ": "};
 }
 
-int with_token(const Global& global, Hold hold,
-               const std::function<int(const Hold&, const lock::EntryList&)>& use) {
+int with_token(const Global& global, Hold hold, const UseOfHold& use) {
   if (const auto code = has_certain_token(hold) ? std::nullopt : find_own_token(global, hold)) return *code;
   if (hold.owner.empty()) return use(hold, {});
   std::optional<lock::EntryList> found;

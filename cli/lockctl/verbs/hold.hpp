@@ -29,10 +29,10 @@ struct HoldFlags {
 
 // Returns the request that finds the entry of the hold's owner.
 OneShot request_for_owner(const Global& global, const Hold& hold);
+using UseOfHold = std::function<int(const Hold&, const lock::EntryList&)>;
 // Calls `use` with a hold that has its token, and with the owner's entry if the hold has an owner. Returns
 // the exit code, which is 1 if the owner holds nothing, and 125 if its hold belongs to another account.
-int with_token(const Global& global, Hold hold,
-               const std::function<int(const Hold&, const lock::EntryList&)>& use);
+int with_token(const Global& global, Hold hold, const UseOfHold& use);
 // Returns the entries of the hold, which is that of the calling script unless it has a token, or else the
 // outcome of the request. See find_own_hold().
 client::Outcome find_entries(const Global& global, const Hold& hold, const EntryClient& servers,

@@ -131,8 +131,8 @@ ClusterClient open_client(const std::vector<std::string>& endpoints) {
 
 int defer_release(const Global& global, const Hold& hold, const std::vector<std::string>& endpoints,
                   const Attempt& attempt) {
-  print_notice(global.quiet, hold.name + " will be released when these processes have ended: " +
-                                 describe_processes(attempt.commands));
+  print_notice(/*quiet=*/false, hold.name + " will be released when these processes have ended: " +
+                                    describe_processes(attempt.commands));
   finish_messages();
   const bool is_started = release_after(attempt.commands, [&] {
     auto cluster = open_client(endpoints);
@@ -170,6 +170,12 @@ int execute(const Global& global, const Release& release) {
   });
 }
 
+int release_all_of(const Global& global, const std::string& owner) {
+  return release_all(global, owner, [&](const Hold& hold, const lock::EntryList& found) {
+    return release_found(global, hold, found);
+  });
+}
+
 // No argument has this value. An empty NAME, as from an unset variable, must not release everything.
 constexpr std::string_view kNoName{"\0", 1};
 
@@ -184,7 +190,7 @@ struct ReleaseFlags : HoldFlags {
     if (name == kNoName) {
       if (owner.empty() || !token.empty()) throw UsageError("without NAME, give only --owner ID");
       check_owner(owner);
-      return [global, owner = owner] { return release_all(global, owner); };
+      return [global, owner = owner] { return release_all_of(global, owner); };
     }
     const Release release{HoldFlags::read(global)};
     auto action = action_for(global, release);

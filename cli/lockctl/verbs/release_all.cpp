@@ -5,8 +5,6 @@
 
 #include "cli/lockctl/cluster/partial_replies.hpp"
 #include "cli/lockctl/output/diagnostics.hpp"
-#include "cli/lockctl/output/json.hpp"
-#include "cli/lockctl/verbs/hold.hpp"
 
 namespace lockctl {
 namespace {
@@ -21,7 +19,7 @@ bool may_belong_to(const lock::NameView& view, const std::string& owner) {
 }
 
 // Returns kNo without a message if the owner does not hold the name.
-int release_if_owned(const Global& global, const Hold& hold) {
+int release_if_owned(const Global& global, Hold hold, const UseOfHold& release) {
   lock::EntryList found;
   const int code =
       request_once(global, request_for_owner(global, hold), [&](const lock::Reply& reply) -> int {
@@ -31,23 +29,15 @@ int release_if_owned(const Global& global, const Hold& hold) {
         return cli::kYes;
       });
   if (code != cli::kYes) return code;
-  const OneShot release{
-      .doing = "release",
-      .question = lock::Operation(lock::release_of_owner(global.full_name(hold.name), found)),
-      .refusal_context = "cannot release " + hold.name + ": "};
-  return request_once(global, release, [&](const lock::Reply& reply) -> int {
-    if (base::holds_alternative<lock::NotHeld>(reply)) return cli::kNo;
-    if (!base::holds_alternative<lock::Released>(reply)) return unexpected(reply);
-    if (global.output == Output::json)
-      print(json_object({{"name", hold.name}, {"token", found.token.value}, {"released", true}}));
-    print_notice(global.quiet, "released " + hold.name);
-    return cli::kYes;
-  });
+  hold.token = found.token;
+  const int released = release(hold, found);
+  if (released == cli::kYes) print_notice(global.quiet, "released " + hold.name);
+  return released;
 }
 
 }  // namespace
 
-int release_all(const Global& global, const std::string& owner) {
+int release_all(const Global& global, const std::string& owner, const UseOfHold& release) {
   lock::List query{global.full_name(""), "", true};
   query.only = lock::NameKind::locks;
   std::vector<std::string> names;
@@ -59,7 +49,7 @@ int release_all(const Global& global, const std::string& owner) {
   if (listed != cli::kYes) return listed;
   int result = cli::kNo;
   for (const auto& name : names) {
-    const int code = release_if_owned(global, {.name = name, .token = {}, .owner = owner});
+    const int code = release_if_owned(global, {.name = name, .token = {}, .owner = owner}, release);
     // The first failure stands.
     if (code != cli::kNo && (result == cli::kNo || result == cli::kYes)) result = code;
   }

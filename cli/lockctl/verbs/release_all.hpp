@@ -3,12 +3,12 @@
 
 #include <string>
 
-#include "cli/lockctl/args/global.hpp"
+#include "cli/lockctl/verbs/hold.hpp"
 
 namespace lockctl {
 
-// Releases every hold of the owner within the namespace, and continues after a failure. Returns the exit
-// code.
-int release_all(const Global& global, const std::string& owner);
+// Calls `release` for every hold of the owner within the namespace, and continues after a failure. Returns
+// the exit code.
+int release_all(const Global& global, const std::string& owner, const UseOfHold& release);
 
 }  // namespace lockctl

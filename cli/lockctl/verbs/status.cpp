@@ -145,7 +145,8 @@ Examples:
   lockctl status deploy --clear
 
 Exit codes:
-  0    There is a holder or a record; --held: there is a holder; --wait: the state is done;
+  0    There is a holder or a record; --held: there is a holder, also of a broken hold;
+       --wait: the state is done;
        --set, --clear: success
   1    There is neither; --held: there is no holder;
        --wait: the state is failed or lost; --clear: there is no record;
@@ -228,7 +229,9 @@ int execute(const Global& global, const TestHeld& test) {
   return request_once(global, request, [&](const lock::Reply& reply) -> int {
     const auto* view = base::get_if<lock::NameView>(&reply);
     if (!view) return unexpected(reply);
-    const bool is_held = view->holder_count > 0;
+    // The holder of a broken hold may still be at work.
+    const bool is_held =
+        view->holder_count > 0 || std::ranges::any_of(view->blocks, &lock::BlockView::broken);
     // A recovery may have lost the hold, and its client may still rely on it.
     if (!is_held && view->grace_period)
       return fail("cannot tell whether " + test.name + " is held during the grace period after a recovery",

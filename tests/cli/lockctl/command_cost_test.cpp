@@ -50,9 +50,10 @@ TEST_F(CommandCost, AcquireWaitsForTheGrantAndItsConfirmation) {
   EXPECT_EQ(round_trips_of("traced acquire $M"), 3U);
 }
 
-TEST_F(CommandCost, ReleaseWaitsForOneReadAndOneCommit) {
-  EXPECT_EQ(round_trips_of("t=$($L acquire $M); traced release $M --token $t"), 3U);
-  EXPECT_EQ(round_trips_of("t=$($L acquire $M); traced release $M"), 3U);
+// One read lists the entries, and one shows that the leader has a majority.
+TEST_F(CommandCost, ReleaseWaitsForTwoReadsAndOneCommit) {
+  EXPECT_EQ(round_trips_of("t=$($L acquire $M); traced release $M --token $t"), 4U);
+  EXPECT_EQ(round_trips_of("t=$($L acquire $M); traced release $M"), 4U);
 }
 
 TEST_F(CommandCost, RenewWaitsForOneCommit) {
@@ -133,25 +134,21 @@ std::uint64_t reads_of_this_thread() {
   return std::regex_search(counts, reads, std::regex("syscr: (\\d+)")) ? std::stoull(reads[1]) : 0;
 }
 
-TEST_F(CommandCost, AnIdleScriptIsNotScannedUntilItRuns) {
-  const auto script = start(
-      "mkfifo $F.pipe; sleep 60 & echo $! >$F.first; read <$F.pipe; "
-      "sleep 60 & echo $! >$F.second; wait");
-  const pid_t first = written_pid("first");
-  auto watched = lockctl::WatchedScript::open(script.pid()).value();
-  const auto reads_of_scan = [&] {
-    const auto before = reads_of_this_thread();
-    watched.scan();
-    return reads_of_this_thread() - before;
-  };
-  EXPECT_GT(reads_of_scan(), 20U);
-  EXPECT_TRUE(world::eventually([&] { return reads_of_scan() <= 5; }));
-  EXPECT_EQ(watched.work().size(), 2U);
+TEST_F(CommandCost, AScriptIsNotScannedUntilItHasExited) {
+  auto script =
+      start("mkfifo $F.pipe; echo $$ >$F.ready; read <$F.pipe; sleep 60 >&- 2>&- & echo $! >$F.job");
+  written_pid("ready");
+  auto watched = lockctl::WatchedScript::open(script.pid(), /*has_work=*/true).value();
+  watched.mark();
+  const auto before = reads_of_this_thread();
+  for (int scan = 0; scan < 100; ++scan) watched.scan();
+  EXPECT_LE(reads_of_this_thread() - before, 5U);
 
   create("pipe");
-  const pid_t second = written_pid("second");
-  EXPECT_TRUE(world::eventually([&] { return watched.scan(), watched.work().size() == 3; }));
-  for (const pid_t child : {first, second}) ::kill(child, SIGKILL);
+  const pid_t job = written_pid("job");
+  script.wait();
+  EXPECT_TRUE(world::eventually([&] { return watched.scan(), watched.keepers().size() == 1; }));
+  ::kill(job, SIGKILL);
   EXPECT_TRUE(world::eventually([&] { return watched.scan(), watched.is_work_over(); }));
   ::close(watched.descriptor());
 }

@@ -64,7 +64,7 @@ std::string name_and_command(const std::string& line) {
 TEST(ProgramHelp, ListsEverydaySubcommandsFirstAndGlobalOptionsLast) {
   const auto help = text_for_line("--help");
   EXPECT_THAT(help, testing::ContainsRegex("\n  one command +lockctl run NAME -- COMMAND\n"));
-  EXPECT_THAT(help, HasSubstr("\nEveryday commands:\n  run "));
+  EXPECT_THAT(help, HasSubstr("\nEveryday commands:\n  acquire "));
   EXPECT_LT(help.find("Everyday commands:"), help.find("Cluster commands:"));
   EXPECT_LT(help.find("Other commands:"), help.find("Global options:"));
   EXPECT_THAT(help, HasSubstr("  -o, --output text|json"));

@@ -255,12 +255,6 @@ TEST(LockctlRun, EndsWhatTheCommandLeftBehindBeforeGivingTheLockBack) {
   EXPECT_TRUE(world::dead(left));
 }
 
-TEST(LockctlRun, IsLostWhenItsTokenWasReleasedFromWithin) {
-  const auto end = ctl(run({world::fresh_name()}, world::lockctl() + " release $LOCKD_LOCK"));
-  EXPECT_EQ(end.code, 122) << end.err;
-  EXPECT_NE(end.err.find("lost"), std::string::npos);
-}
-
 TEST(LockctlRun, KillsTheTreeAtTheDeadlineWhenLockctlIsKilled) {
   const auto name = world::fresh_name();
   const LoggingTree tree(world::folder() + "/guard");

@@ -170,11 +170,11 @@ TEST(LockctlRenew, ExtendsAHoldAndRefusesOneThatIsGone) {
   EXPECT_EQ(ctl({"check", name, "--token", token}).code, 1);
 }
 
-TEST(LockctlHold, WantsAToken) {
+TEST(LockctlHold, WantsATokenForTheHoldOfAnotherCaller) {
   for (const char* verb : {"release", "renew", "check"}) {
     const auto end = ctl({verb, "x"});
-    EXPECT_EQ(end.code, 2) << verb;
-    EXPECT_NE(end.err.find("LOCKD_TOKEN"), std::string::npos) << end.err;
+    EXPECT_EQ(end.code, 1) << verb;
+    EXPECT_NE(end.err.find("pass --token"), std::string::npos) << end.err;
   }
 }
 
@@ -366,7 +366,7 @@ TEST(LockctlUsage, NamesTheEndpointsThatDidNotAnswer) {
     words.insert(words.begin(), {world::lockctl(), "--timeout", "300ms", "--endpoints", nobody});
     return world::Running(words, {}, world::folder()).wait();
   };
-  EXPECT_EQ(with({"acquire", "x"}).code, 124);
+  EXPECT_EQ(with({"acquire", "x"}).code, 125);
   EXPECT_EQ(with({"status", "x", "--wait"}).code, 124);
   EXPECT_EQ(with({"status", "x"}).code, 124);
   EXPECT_EQ(with({"health"}).code, 1);

@@ -77,6 +77,14 @@ TEST_F(NamedOwner, WaitsOnceHoweverManyOfItsJobsWait) {
 
 using StatusHeld = ScriptFixture;
 
+TEST_F(StatusHeld, CountsABrokenHoldUntilItsHolderHasEnded) {
+  const auto token = world::acquired(name_);
+  ASSERT_EQ(world::ctl({"break", name_, "--token", token, "--reason", "test"}).code, 0);
+  EXPECT_EQ(world::ctl({"status", "--held", name_}).code, 0);
+  world::ctl({"release", name_, "--token", token});
+  EXPECT_EQ(world::ctl({"status", "--held", name_}).code, 1);
+}
+
 TEST_F(StatusHeld, IgnoresARecordAndReportsAnOutage) {
   ASSERT_EQ(world::ctl({"status", "--set", "done", name_}).code, 0);
   const auto free = world::ctl({"status", "--held", name_});

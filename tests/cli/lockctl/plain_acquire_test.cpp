@@ -126,10 +126,22 @@ TEST_F(PlainAcquire, ParallelJobsReleaseTheirOwnSlots) {
 }
 
 TEST_F(PlainAcquire, TheLockOfABackgroundJobIsNotRenewedForTheScript) {
-  auto script = start_in(bashes_.front(), "($L acquire $N >/dev/null; true) & wait; sh $F.job");
+  auto script = start_in(bashes_.front(),
+                         "($L acquire $N >/dev/null; true) & job() { $L acquire $N-b >/dev/null; true; }; "
+                         "job & wait; sh $F.job");
   written_pid("work");
   EXPECT_FALSE(is_renewed_for(script.pid()));
   create("finish");
+}
+
+TEST_F(PlainAcquire, AShellThatRunsOnlyTheCallIsNotItsScript) {
+  auto script = start_in("bash", R"(dash -c "$L acquire $N >/dev/null 2>&1"; sh $F.job
+                                    dash -c "$L release $N >/dev/null")");
+  written_pid("work");
+  EXPECT_TRUE(is_renewed_for(script.pid()));
+  create("finish");
+  EXPECT_EQ(script.wait().code, 0);
+  EXPECT_FALSE(is_held());
 }
 
 TEST_F(PlainAcquire, AnInheritedTokenOfAnotherLockDoesNotHideTheScriptsHold) {
@@ -140,7 +152,8 @@ TEST_F(PlainAcquire, AnInheritedTokenOfAnotherLockDoesNotHideTheScriptsHold) {
 
 TEST_F(PlainAcquire, AReleaseInATrapWaitsForTheForegroundCommand) {
   for (const auto& bash : bashes_) {
-    for (const std::string work : {"sh $F.job", "out=$(sh $F.job)", "echo | sh $F.job | cat"}) {
+    for (const std::string work : {"sh $F.job", "out=$(sh $F.job)", "echo | sh $F.job | cat",
+                                   "env --ignore-signal=INT,QUIT sh $F.job"}) {
       SCOPED_TRACE(bash + ": " + work);
       auto script = start_in(bash,
                              "$L acquire $N >/dev/null; trap '$L release $N' EXIT; "
@@ -158,12 +171,25 @@ TEST_F(PlainAcquire, AReleaseInATrapWaitsForTheForegroundCommand) {
   }
 }
 
+TEST_F(PlainAcquire, AReleaseOfAllLocksOfAnOwnerWaitsToo) {
+  auto script = start_in("bash", "$L acquire --owner $N $N; trap '$L -q release --owner $N' EXIT; sh $F.job");
+  written_pid("work");
+  script.signal(SIGTERM);
+  EXPECT_THAT(script.wait().err, HasSubstr("will be released when"));
+  EXPECT_TRUE(is_held());
+  create("finish");
+  EXPECT_TRUE(becomes_free());
+}
+
 TEST_F(PlainAcquire, AnyOtherReleaseTakesEffectAtOnce) {
   for (const auto& bash : bashes_) {
-    const auto end = start_in(bash,
-                              "trap 'kill $!' EXIT; $L acquire $N >/dev/null; exec > >(cat); sleep 60 & "
-                              "$L release $N | cat; is_free")
-                         .wait();
+    const auto end =
+        start_in(bash,
+                 "trap 'touch $F.end' EXIT; $L acquire $N >/dev/null; exec > >(cat); "
+                 "(await end) & await end & env --default-signal=INT tail -f --pid $$ /dev/null & "
+                 "$L release $N | cat; is_free; code=$?; touch $F.end; wait %1 %2; rm $F.end; trap - EXIT; "
+                 "exit $code")
+            .wait();
     EXPECT_EQ(end.code, 0) << bash;
     EXPECT_EQ(end.err, "");
   }

@@ -296,15 +296,20 @@ bool has_safe_leases(const Scenario& scenario) {
   return scenario.own_clocks.empty() && is_exact(scenario.drift_ppm) && is_exact(scenario.client_drift_ppm);
 }
 
-// The lines have no account. In a long run they would cost more than the scenario's own clients.
+// The lines have no account, and their timeouts are a second or more. They would count in `expect` and
+// in the measurements of the scenario's own lines, and in a long run they would cost more than its clients.
 void add_command_lines(SwitchedText& text) {
   const auto& scenario = text.original;
-  const auto has_account = [](const ordered_json& entry) { return entry.contains("account"); };
+  const auto is_in_the_way = [](const ordered_json& entry) {
+    return entry.contains("account") || entry.contains("command");
+  };
   const auto last = scenario.clients + static_cast<std::uint32_t>(text.random.between(2, 3));
-  if (std::ranges::any_of(text.doc["workload"], has_account) || scenario.starts_at_first_level() ||
+  const bool has_expectations = !scenario.bounds.empty() && scenario.with_option.empty();
+  if (has_expectations || std::ranges::any_of(text.doc["workload"], is_in_the_way) ||
+      scenario.longest_trip() > std::chrono::milliseconds(50) || scenario.starts_at_first_level() ||
       scenario.timeline_ends() > std::chrono::minutes(2) || last > kClientsMax || !has_safe_leases(scenario))
     return;
-  // A command line without `clients` would get one new client, although it had all of them.
+  // Without `clients`, the entry would lose its clients to the new ones.
   if (scenario.workload.size() == 1 && scenario.workload.front().clients.empty())
     text.doc["workload"].front()["clients"] = "all";
   for (auto client = scenario.clients + 1; client <= last; ++client)

@@ -56,6 +56,31 @@ TEST(Chaos, GivesEachScenarioOtherFaultsForOneSeed) {
   EXPECT_NE(switched_text(scenario, 1), text);
 }
 
+TEST(Chaos, InventsNoCommandLinesThatCouldFailACorrectScenario) {
+  for (const std::string part : {R"("workload": [{"command": "lockctl run x -- true"}])",
+                                 R"("workload": [{"program": "run"}], "expect": {"commands_killed": 0})",
+                                 R"("workload": [{"program": "run"}], "network": {"latency": "150ms"})"}) {
+    const auto scenario =
+        parse_scenario(R"({"raftsim": 1, "name": "x", "with": "chaos", "checks": ["harm_explained"],
+        "timeline": [{"at": "5s", "do": "heal"}], )" +
+                           part + "}",
+                       "x.json")
+            .value();
+    for (std::uint64_t seed = 1; seed <= 20; ++seed)
+      EXPECT_EQ(parse_scenario(switched_text(scenario, seed), "x.json").value().clients, scenario.clients)
+          << part;
+  }
+}
+
+TEST(HarmExplained, AcceptsTheRefusalOfAnInvalidCommandLine) {
+  const auto scenario = parse_scenario(R"({"raftsim": 1, "name": "x", "checks": ["harm_explained"],
+      "workload": [{"command": "lockctl run -t 48h deploy -- true"}],
+      "timeline": [{"at": "5s", "do": "heal"}], "expect": {"exit_codes": [125]}})",
+                                       "x.json");
+  const auto run = run_seed(scenario.value(), 1);
+  EXPECT_FALSE(run.violation) << run.violation->what;
+}
+
 std::string trace_of(const std::string& text) {
   std::ostringstream trace;
   RunOptions options;

@@ -23,10 +23,10 @@ bool has_old_version(const Scenario& scenario) {
          has_order(scenario, [](const Order& order) { return order.program.has_value(); });
 }
 
-// The operator and these programs test the limits of requests on purpose.
+// The operator and these programs test the limits of requests on purpose, and a user's command line may.
 bool sends_invalid_requests(const Scenario& scenario, Place client) {
   const auto number = client - scenario.machines() + 1;
-  if (number > scenario.clients) return true;
+  if (number > scenario.clients || scenario.runs_script(client)) return true;
   const auto& program = scenario.workload_of(number).tuning.program;
   return program == "general" || program == "http" || program == "redis" || program == "transactions";
 }

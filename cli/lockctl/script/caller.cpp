@@ -30,7 +30,7 @@ bool runs_only(const std::vector<std::string>& arguments, const std::string& pro
   if (arguments.end() - option < 2) return false;
   auto line = option[1];
   for (std::size_t at = 0; (at = line.find(">&", at)) != std::string::npos;) line.erase(++at, 1);
-  return line.find(program + ' ') != std::string::npos && line.find_first_of(";&|\n") == std::string::npos;
+  return line.find(program + ' ') != std::string::npos && line.find_first_of(";&|(`\n") == std::string::npos;
 }
 
 bool is_wrapper(const cli::Process& process) {
@@ -69,10 +69,13 @@ bool is_interactive_shell(const cli::Process& process) {
 
 // Such a job ignores SIGINT and SIGQUIT, and has /dev/null as its input unless that is redirected (POSIX,
 // Shell Command Language §2.9.3). The shell itself may be such a job. bash catches SIGINT for a moment before
-// each wait.
+// each wait, and throughout a function that is a job. It ignores SIGQUIT, except in its subshells.
 bool is_background_job(const cli::Process& process, const cli::Process& shell) {
-  if (has_own_null_input(process.pid, shell.pid)) return ignores_signal(process.pid, SIGQUIT);
-  if (!ignores_signal(process.pid, SIGINT)) return false;
+  const bool ignores_interrupt = ignores_signal(process.pid, SIGINT);
+  if ((ignores_interrupt || cli::is_plain_fork(process.pid)) && ignores_signal(process.pid, SIGQUIT) &&
+      has_own_null_input(process.pid, shell.pid))
+    return true;
+  if (!ignores_interrupt) return false;
   await_idle(shell.pid);
   return !ignores_signal(shell.pid, SIGINT);
 }

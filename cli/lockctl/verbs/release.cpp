@@ -146,8 +146,8 @@ int defer_release(const Global& global, const Hold& hold, const std::vector<std:
   return cli::kYes;
 }
 
-// `of_owner` is the owner's entry, if the hold has an owner.
-int release_found(const Global& global, Hold hold, const lock::EntryList& of_owner) {
+// `of_owner` is the owner's entry, if the hold has an owner. `tells_name`: the user has not named the lock.
+int release_found(const Global& global, Hold hold, const lock::EntryList& of_owner, bool tells_name = false) {
   const auto endpoints = find_endpoints(global);
   if (!endpoints) return fail(endpoints.failure(), cli::kUsage);
   Attempt attempt;
@@ -158,6 +158,8 @@ int release_found(const Global& global, Hold hold, const lock::EntryList& of_own
                                        : release_unless_interrupted(servers, global.full_name(hold.name),
                                                                     hold.token, of_owner.entries.front());
     hold.token = attempt.token;
+    if (tells_name && !attempt.deferred && holder::reply_as<lock::Released>(attempt.outcome))
+      print_notice(global.quiet, "released " + hold.name);
     if (!attempt.deferred) return report(global, hold, cluster, attempt.outcome);
   }
   return defer_release(global, hold, endpoints.value(), attempt);
@@ -172,7 +174,7 @@ int execute(const Global& global, const Release& release) {
 
 int release_all_of(const Global& global, const std::string& owner) {
   return release_all(global, owner, [&](const Hold& hold, const lock::EntryList& found) {
-    return release_found(global, hold, found);
+    return release_found(global, hold, found, /*tells_name=*/true);
   });
 }
 

@@ -30,9 +30,7 @@ int release_if_owned(const Global& global, Hold hold, const UseOfHold& release) 
       });
   if (code != cli::kYes) return code;
   hold.token = found.token;
-  const int released = release(hold, found);
-  if (released == cli::kYes) print_notice(global.quiet, "released " + hold.name);
-  return released;
+  return release(hold, found);
 }
 
 }  // namespace

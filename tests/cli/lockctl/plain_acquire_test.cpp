@@ -171,11 +171,29 @@ TEST_F(PlainAcquire, AReleaseInATrapWaitsForTheForegroundCommand) {
   }
 }
 
-TEST_F(PlainAcquire, AReleaseOfAllLocksOfAnOwnerWaitsToo) {
-  auto script = start_in("bash", "$L acquire --owner $N $N; trap '$L -q release --owner $N' EXIT; sh $F.job");
+TEST_F(PlainAcquire, ACommandWithoutInputIsNoBackgroundJob) {
+  auto script = start_in(bashes_.front(),
+                         "$L acquire $N >/dev/null; trap '$L release $N' EXIT; bash $F.job </dev/null");
   written_pid("work");
   script.signal(SIGTERM);
   EXPECT_THAT(script.wait().err, HasSubstr("will be released when"));
+  create("finish");
+  EXPECT_TRUE(becomes_free());
+}
+
+TEST_F(PlainAcquire, AShellWithASubstitutionIsAScript) {
+  auto script = start_in("bash", R"(dash -c "T=\$($L acquire $N) sh $F.job")");
+  written_pid("work");
+  EXPECT_FALSE(is_renewed_for(script.pid()));
+  create("finish");
+}
+
+TEST_F(PlainAcquire, AReleaseOfAllLocksOfAnOwnerWaitsToo) {
+  auto script = start_in("bash", "$L acquire --owner $N $N; trap '$L release --owner $N' EXIT; sh $F.job");
+  written_pid("work");
+  script.signal(SIGTERM);
+  EXPECT_THAT(script.wait().err,
+              testing::AllOf(HasSubstr("will be released when"), Not(HasSubstr(": released"))));
   EXPECT_TRUE(is_held());
   create("finish");
   EXPECT_TRUE(becomes_free());
@@ -183,13 +201,10 @@ TEST_F(PlainAcquire, AReleaseOfAllLocksOfAnOwnerWaitsToo) {
 
 TEST_F(PlainAcquire, AnyOtherReleaseTakesEffectAtOnce) {
   for (const auto& bash : bashes_) {
-    const auto end =
-        start_in(bash,
-                 "trap 'touch $F.end' EXIT; $L acquire $N >/dev/null; exec > >(cat); "
-                 "(await end) & await end & env --default-signal=INT tail -f --pid $$ /dev/null & "
-                 "$L release $N | cat; is_free; code=$?; touch $F.end; wait %1 %2; rm $F.end; trap - EXIT; "
-                 "exit $code")
-            .wait();
+    const auto end = start_in(bash,
+                              "trap 'kill $one $!' EXIT; $L acquire $N >/dev/null; exec > >(cat); sleep 60 & "
+                              "one=$!; await nothing & $L release $N | cat; is_free")
+                         .wait();
     EXPECT_EQ(end.code, 0) << bash;
     EXPECT_EQ(end.err, "");
   }

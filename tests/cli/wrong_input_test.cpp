@@ -152,7 +152,7 @@ TEST_F(WrongInput, OfWords) {
   expect("lockctl run x -c echo one", "unexpected argument 'one'; .* quote a value", 125);
   expect("lockctl run x -e -s -- true", "only one of -x, -s and -S can be used", 125);
   expect("lockctl acquire --while-pid abc x", "--while-pid: 'abc' is not a number", 2);
-  expect("lockctl downgrade x", "missing token; pass --token or set LOCKD_TOKEN", 2);
+  expect("lockctl fence f -- true", "missing token; pass --token or set LOCKD_TOKEN", 125);
   expect("lockctl release x --token abc", "--token: 'abc' is not a fencing token", 2);
   expect("lockctl status x --set done --value @/tmp", "--value: cannot read file '/tmp': Is a directory", 2);
   expect("lockctl kv txn " + std::string(300, '['), "nested more than 256 levels deep", 2);

@@ -146,7 +146,7 @@ TEST_F(CommandCost, AScriptIsNotScannedUntilItHasExited) {
 
   create("pipe");
   const pid_t job = written_pid("job");
-  script.wait();
+  EXPECT_EQ(script.wait().code, 0);
   EXPECT_TRUE(world::eventually([&] { return watched.scan(), watched.keepers().size() == 1; }));
   ::kill(job, SIGKILL);
   EXPECT_TRUE(world::eventually([&] { return watched.scan(), watched.is_work_over(); }));

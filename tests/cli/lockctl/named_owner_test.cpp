@@ -81,7 +81,7 @@ TEST_F(StatusHeld, CountsABrokenHoldUntilItsHolderHasEnded) {
   const auto token = world::acquired(name_);
   ASSERT_EQ(world::ctl({"break", name_, "--token", token, "--reason", "test"}).code, 0);
   EXPECT_EQ(world::ctl({"status", "--held", name_}).code, 0);
-  world::ctl({"release", name_, "--token", token});
+  static_cast<void>(world::ctl({"release", name_, "--token", token}));
   EXPECT_EQ(world::ctl({"status", "--held", name_}).code, 1);
 }
 

@@ -85,7 +85,9 @@ TEST_F(PlainAcquire, AStatedLeaseIsNotRenewedButNeedsNoToken) {
 TEST_F(PlainAcquire, OnlyAScriptIsStoppedAtALoss) {
   const std::string acquire = "$L acquire --max-hold 2s $N >/dev/null; ";
   EXPECT_EQ(start_in("bash", acquire + "sh $F.job").wait().code, 1000 + SIGTERM);
-  EXPECT_TRUE(world::dead(written_pid("work")));
+  const pid_t work = written_pid("work");
+  EXPECT_TRUE(world::eventually([&] { return !is_held() || world::dead(work); }));
+  EXPECT_TRUE(world::dead(work));
   create("typed", acquire + "sh $F.job\nexit 7\n");
   create("mk", "all:\n\t@$(L) acquire --max-hold 2s $(N)\n\t@sh $(F).job\n");
   for (const std::string caller :

@@ -179,8 +179,10 @@ TEST_F(HolderContract, TheWorkOfAScriptKeepsItsLockHoweverTheScriptEnds) {
 TEST_F(HolderContract, ACommandUnderSuKeepsTheLockOfAKilledScript) {
   if (::geteuid() != 0) GTEST_SKIP() << "su needs root";
   create("sh", work_);
-  auto script =
-      start("t=$($L acquire --while-pid $$ -t 1s $N); (ulimit -x unlimited; exec su -m -c 'sh $F.sh'); true");
+  create("script",
+         "t=$($L acquire --while-pid $$ -t 1s $N); (ulimit -x unlimited; exec su -m -c 'sh $F.sh'); true");
+  // Every script of its process group would take the orphan for its own, and other tests stop their scripts.
+  auto script = start("exec setsid bash $F.script");
   written_pid("work");
   script.signal(SIGKILL);
   EXPECT_TRUE(stays_held());

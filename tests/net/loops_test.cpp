@@ -36,7 +36,7 @@ class GroupsOnLoops : public testing::Test {
 
 TEST_F(GroupsOnLoops, GrantRisingTokensWhileTheirNamesMove) {
   // The level rises once the leader knows the version of every member.
-  ASSERT_TRUE(cluster_.lines().wait_for("feature level is now 5"));
+  ASSERT_TRUE(cluster_.lines().wait_for("feature level is now " + std::to_string(base::kLevelNewest.value)));
   reply_to<lock::GroupAdded>(lock::Admin(lock::AddGroup{.count = 4}));
   const std::vector<std::string> names = {"a", "b", "c", "d"};
   {

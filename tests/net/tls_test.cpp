@@ -463,7 +463,8 @@ TEST_F(TlsCluster, FindsAMajorityThatHasMovedAndTakesItsAddressesOver) {
     return security_of(files("server" + std::to_string(server), spec), Credentials::Role::server);
   });
   ASSERT_TRUE(serves(cluster, client_security(kAlice)));
-  ASSERT_TRUE(cluster.lines().wait_for("feature level is now 5", 3));
+  ASSERT_TRUE(
+      cluster.lines().wait_for("feature level is now " + std::to_string(base::kLevelNewest.value), 3));
   const auto elsewhere = own_loopback_address(1);
   spec.alternatives = "IP:" + elsewhere;
   for (const std::size_t server : {1, 2}) cluster.move(server, {elsewhere, cluster.endpoint(server).port});

@@ -2,6 +2,7 @@
 #include <gtest/gtest.h>
 #include <sstream>
 
+#include "core/base/level.hpp"
 #include "tests/cli/lockctl_world.hpp"
 #include "tests/cli/lockd_program.hpp"
 #include "tests/net/loopback.hpp"
@@ -151,7 +152,8 @@ TEST(LockctlRun, WithARedisKeyAndARedisClientExcludeEachOther) {
   const auto host = testing_net::own_loopback_address(), at = host + ":7901";
   lockd_test::Program lockd(
       {"--data", world::folder() + "/redis-key", "--listen", at, "--members", at, "--redis", host + ":7902"});
-  ASSERT_TRUE(lockd.says("feature level is now")) << lockd.output();
+  ASSERT_TRUE(lockd.says("feature level is now " + std::to_string(base::kLevelNewest.value)))
+      << lockd.output();
   const auto sh = [&](const std::string& line) {
     return world::Running({"sh", "-c", line}, {{"LOCKD_ENDPOINTS", at}}, world::folder()).wait();
   };

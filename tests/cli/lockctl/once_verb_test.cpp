@@ -7,6 +7,7 @@
 #include <memory>
 #include <nlohmann/json.hpp>
 
+#include "core/base/level.hpp"
 #include "sim/real/clock_offsets.hpp"
 #include "tests/cli/lockctl_world.hpp"
 #include "tests/cli/lockd_program.hpp"
@@ -163,7 +164,8 @@ class OnceWithoutKeep : public testing::Test {
       advance(50h);
       return call({"--timeout", "1s", "kv", "put", "elected", "yes"}).code == 0;
     }));
-    ASSERT_TRUE(server_->says("feature level is now")) << server_->output();
+    ASSERT_TRUE(server_->says("feature level is now " + std::to_string(base::kLevelNewest.value)))
+        << server_->output();
   }
 
   void advance(std::chrono::nanoseconds time) {

@@ -2,6 +2,7 @@
 #include <gmock/gmock.h>
 #include <sysexits.h>
 
+#include "core/base/level.hpp"
 #include "net/peers/join.hpp"
 #include "net/tls/credential_source.hpp"
 #include "tests/cli/certified_cluster.hpp"
@@ -52,7 +53,8 @@ class CertificateRoles : public CertifiedCluster {
     servers_.clear();
     std::filesystem::copy(file("data3"), file("unused3"));
     for (const int server : {1, 2, 3}) start_founder(server, certificate);
-    for (const int server : {1, 2, 3}) ASSERT_TRUE(logs(server, "feature level is now 5"));
+    for (const int server : {1, 2, 3})
+      ASSERT_TRUE(logs(server, "feature level is now " + std::to_string(base::kLevelNewest.value)));
   }
   // It has the id and address of server 3, but an empty log.
   void replace_third_by_ci() {

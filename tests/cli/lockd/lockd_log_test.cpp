@@ -7,6 +7,7 @@
 #include <nlohmann/json.hpp>
 #include <sstream>
 
+#include "core/base/level.hpp"
 #include "tests/cli/lockctl_world.hpp"
 #include "tests/cli/lockd_program.hpp"
 #include "tests/net/loopback.hpp"
@@ -41,7 +42,7 @@ class LockdLog : public testing::Test {
 TEST_F(LockdLog, IsJsonOnRequest) {
   Program lockd(alone({"--log-format", "json"}));
   // The last line of the start. After an earlier signal, it could follow "stopping".
-  ASSERT_TRUE(lockd.says("feature level is now"));
+  ASSERT_TRUE(lockd.says("feature level is now " + std::to_string(base::kLevelNewest.value)));
   lockd.signal(SIGTERM);
   EXPECT_EQ(lockd.exit_code(), 0);
   std::istringstream lines(lockd.output());

@@ -9,6 +9,7 @@
 #include <map>
 #include <memory>
 
+#include "core/base/level.hpp"
 #include "net/client/client_driver.hpp"
 #include "tests/cli/lockctl_world.hpp"
 #include "tests/cli/lockd_program.hpp"
@@ -103,7 +104,7 @@ TEST_F(LockdMembers, AnEmptiedServerIsLoggedAsAnErrorEvenIfQuiet) {
   run(2, follower);
   // Without server 3, a reply proves that server 2 has acknowledged an entry.
   ASSERT_TRUE(base::holds_alternative<lock::Members>(ask(lock::GetMembers{})));
-  ASSERT_TRUE(run(3, follower).says("feature level is now"));
+  ASSERT_TRUE(run(3, follower).says("feature level is now " + std::to_string(base::kLevelNewest.value)));
   servers_.erase(2);
   // An older copy of the data directory is the only way to come back without the log.
   fs::remove_all(data(2));

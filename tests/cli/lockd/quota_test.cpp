@@ -4,6 +4,7 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
+#include "core/base/level.hpp"
 #include "tests/cli/lockctl_world.hpp"
 #include "tests/cli/lockd_program.hpp"
 #include "tests/net/loopback.hpp"
@@ -13,7 +14,10 @@ namespace {
 
 class DiskQuota : public testing::Test {
  protected:
-  void SetUp() override { ASSERT_TRUE(server_.says("feature level is now 5")) << server_.output(); }
+  void SetUp() override {
+    ASSERT_TRUE(server_.says("feature level is now " + std::to_string(base::kLevelNewest.value)))
+        << server_.output();
+  }
 
   void set_quota_mib(std::uint64_t size) const {
     std::ofstream(quota_file_ + ".new") << (size << 20);

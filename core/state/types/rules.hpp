@@ -185,6 +185,14 @@ struct Rules {
   bool lends_to_one_caller = level >= base::kLevelSixth;
   // A request can replace the waiters that have not asked for the newest place.
   bool replaces_all_waiters = level >= base::kLevelSixth;
+  // A caller of a job with another time zone is refused.
+  bool binds_zones = level >= base::kLevelSixth;
+  // A run that reaches its maximum hold time has failed. Before, it had no result.
+  bool fails_overlong_runs = level >= base::kLevelSixth;
+  // The lock delay of a run is the time before the job's next attempt.
+  bool delays_retries = level >= base::kLevelSixth;
+  // The search for deadlocks looks at a semaphore's earlier waiters for every request that lacks permits.
+  bool follows_all_permits = level >= base::kLevelSixth;
   // An exported range is imported only by a group whose log can store the fields of level 6.
   bool exports_sixth_level = level >= base::kLevelSixth;
 };

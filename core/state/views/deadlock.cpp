@@ -87,6 +87,7 @@ class WaitsFor {
   struct Seen {
     bool holders = false;
     std::array<std::size_t, 3> waiters{};
+    std::size_t for_permits = 0;  // by those that lack permits, which every earlier waiter hinders
   };
 
   // The shortest way back to the asker, through those who are stuck where that is known. Or else everybody
@@ -146,7 +147,9 @@ class WaitsFor {
         if (any_party_to(holding, visit)) return true;
       }
     }
-    auto& begin = seen.waiters[wanted.mode.index()];
+    auto& begin = lacks_permits && state_.head.rules().follows_all_permits
+                      ? seen.for_permits
+                      : seen.waiters[wanted.mode.index()];
     for (; begin < end; ++begin) {
       const auto& waiter = lock.queue.begin()[begin];
       if (hinders(waiter.mode) && visit(waiter.owner)) return true;

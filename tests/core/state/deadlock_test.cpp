@@ -46,6 +46,19 @@ TEST_F(Cycle, OfThreeIsToldInItsOrder) {
   EXPECT_EQ(world.ask(c, wait_for("x")), Reply(Deadlock{{{"c", "x"}, {"a", "y"}, {"b", "z"}}}));
 }
 
+// The search reaches `c` first, which has enough permits. The cycle leads through `d`, which lacks them.
+TEST_F(Cycle, ThroughTheEarlierWaitersOfASemaphoreIsFound) {
+  const SessionId d = world.open(Millis(60'000), "d");
+  const Wanted permit{"permits", Counted{2}};
+  world.take(a, "of-a");
+  world.take(c, "of-c");
+  world.take(d, "of-d");
+  ASSERT_THAT(world.ask(b, acquire({{"of-a"}, permit})), is<Queued>());
+  ASSERT_THAT(world.ask(c, acquire({{"of-d"}, permit})), is<Queued>());
+  ASSERT_THAT(world.ask(d, acquire({permit})), is<Queued>());
+  EXPECT_THAT(world.ask(a, wait_for("of-c")), is<Deadlock>());
+}
+
 TEST_F(Cycle, DoesNotStopWhoDoesNotWait) {
   world.take(a, "x");
   world.take(b, "y");

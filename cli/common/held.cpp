@@ -50,6 +50,18 @@ std::string name_held(std::string_view held, std::uint64_t token) {
   return name;
 }
 
+std::map<std::uint64_t, std::string> names_by_token(std::string_view held) {
+  std::map<std::uint64_t, std::string> names;
+  while (!held.empty()) {
+    const auto entry = next_entry(held);
+    if (const auto token = parse_token(entry.token)) {
+      auto& text = names[token.value()];
+      text += (text.empty() ? "" : ",") + std::string(entry.name);
+    }
+  }
+  return names;
+}
+
 base::Result<std::uint64_t> parse_token(std::string_view text) {
   constexpr std::uint64_t kEnd = std::uint64_t{1} << 53;
   const auto token = base::parse_integer<std::uint64_t>(text).value_or(0);

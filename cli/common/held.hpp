@@ -2,6 +2,7 @@
 #pragma once
 
 #include <cstdint>
+#include <map>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -18,6 +19,9 @@ std::optional<std::uint64_t> token_held(std::string_view held, std::string_view 
 
 // The name that `held` has with this token, the innermost; empty: none.
 std::string name_held(std::string_view held, std::uint64_t token);
+
+// Returns the names of each token.
+std::map<std::uint64_t, std::string> names_by_token(std::string_view held);
 
 // A fencing token in decimal: 1 to 2^53 - 1.
 base::Result<std::uint64_t> parse_token(std::string_view text);

@@ -6,6 +6,7 @@
 
 #include "cli/common/environment.hpp"
 #include "cli/lockctl/args/flags.hpp"
+#include "cli/lockctl/args/inherited_settings.hpp"
 #include "cli/lockctl/args/values.hpp"
 #include "core/api/keys.hpp"
 #include "core/api/namespace_prefix.hpp"
@@ -186,8 +187,7 @@ Global GlobalFlags::read(const std::vector<std::string>& formats) const {
     if (const auto text = cli::environment("LOCKD_ENDPOINTS"); !text.empty())
       given["endpoints"] = {text, {Origin::Kind::variable, "LOCKD_ENDPOINTS"}};
   }
-  const auto config = read_config_files(given_text(given, "config"),
-                                        given.contains("config") ? given.at("config").origin.name : "");
+  const auto config = read_config_over_variables(given);
   return merge_settings(given, config, formats);
 }
 

@@ -6,6 +6,7 @@
 #include <sys/prctl.h>
 
 #include "cli/common/exit_code.hpp"
+#include "cli/lockctl/args/inherited_settings.hpp"
 #include "cli/lockctl/args/values.hpp"
 #include "cli/lockctl/dev/addresses.hpp"
 #include "cli/lockctl/dev/dev.hpp"
@@ -73,6 +74,7 @@ int execute(const Global& global, const DevRun& run) {
   auto environment = ClientAddresses(cluster.value(), kUnnamedClient).variables();
   environment.push_back(std::string(kDevDirVariable) + "=" + temporary.directory());
   environment.insert(environment.end(), {"LOCKD_ACCESS_KEY", "LOCKD_ACCESS_KEY_FILE"});
+  environment.push_back(inheritance_mark(global, environment));
   return run_guarded(run.command, environment);
 }
 

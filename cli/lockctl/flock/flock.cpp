@@ -20,6 +20,7 @@
 #include "cli/common/procfs.hpp"
 #include "cli/common/spawn.hpp"
 #include "cli/lockctl/args/call_action.hpp"
+#include "cli/lockctl/args/inherited_settings.hpp"
 #include "cli/lockctl/args/values.hpp"
 #include "cli/lockctl/cluster/endpoints.hpp"
 #include "cli/lockctl/flock/file_renewer.hpp"
@@ -298,6 +299,7 @@ class Flock {
                         {"LOCKD_LOCK=" + name_, "LOCKD_TOKEN=" + std::to_string(token),
                          "LOCKD_HELD=" + cli::add_held(cli::environment("LOCKD_HELD"), name_, token),
                          "LOCKD_SESSIONS=" + client::to_text(ancestry)});
+    environment_.push_back(inheritance_mark(global_, environment_));
     return std::nullopt;
   }
 

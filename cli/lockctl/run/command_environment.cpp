@@ -6,6 +6,7 @@
 #include "cli/common/held.hpp"
 #include "cli/common/join.hpp"
 #include "cli/common/procfs.hpp"
+#include "cli/lockctl/args/inherited_settings.hpp"
 #include "cli/lockctl/cluster/security.hpp"
 #include "cli/lockctl/script/script.hpp"
 
@@ -47,6 +48,7 @@ std::vector<std::string> command_environment(const Global& global, ClusterClient
   // The slot of an outer lock must not be inherited.
   if (!numbers.empty() || !cli::environment("LOCKD_SLOT").empty())
     entries.push_back("LOCKD_SLOT=" + cli::join(numbers, ","));
+  entries.push_back(inheritance_mark(global, entries));
   return entries;
 }
 

@@ -5,7 +5,6 @@
 #include <fcntl.h>
 #include <sys/file.h>
 #include <sys/stat.h>
-#include <sys/xattr.h>
 #include <unistd.h>
 #include <vector>
 
@@ -13,6 +12,8 @@
 #include "cli/common/exit_code.hpp"
 #include "cli/common/held.hpp"
 #include "cli/common/inherited.hpp"
+#include "cli/common/join.hpp"
+#include "cli/lockctl/args/inherited_settings.hpp"
 #include "cli/lockctl/args/lock_flags.hpp"
 #include "cli/lockctl/output/diagnostics.hpp"
 #include "cli/lockctl/process/command_end.hpp"
@@ -29,11 +30,14 @@ Otherwise the token is stored and the command is run. Keep FILE next to the reso
 FILE for each lock. No server is contacted.
 
 FILE stays locked with flock(2) while the command runs, so a newer holder waits for the last write
-of an older one.
+of an older one. Under several locks, name the one that protects the resource with --lock.
 
 Examples:
   # Replace a shared file unless a newer holder has already written to it
   lockctl run db -- lockctl fence /mnt/share/db.token -- cp new.db /mnt/share/db
+
+  # Do the same under a second lock
+  lockctl run db -- lockctl run uplink -- lockctl fence /mnt/share/db.token --lock db -- ./publish
 
   # Use a token that `lockctl acquire` printed
   lockctl fence /mnt/share/db.token --token "$token" -- cp new.db /mnt/share/db
@@ -41,17 +45,16 @@ Examples:
 Exit codes:
   The exit code of the command, or:
   122  The token is stale: FILE contains a higher one
-  125  The command was not started: usage error, or FILE cannot be used
+  125  The command was not started: usage error, ambiguous lock, or FILE cannot be used
   126  The command is not executable
   127  The command was not found
 
 Environment:
-  LOCKD_TOKEN  The token if --token is not given; `lockctl run` sets it)";
+  LOCKD_TOKEN  The token without --token and --lock; `lockctl run` sets it)";
 
 struct Fence {
   std::string file;
   lock::Token token;
-  bool is_inherited = false;  // the token is that of the innermost enclosing lock
   std::vector<std::string> command;
 };
 
@@ -82,27 +85,6 @@ bool write_token(int fd, std::uint64_t token) {
   const auto line = std::to_string(token) + "\n";
   const auto size = static_cast<ssize_t>(line.size());
   return ::pwrite(fd, line.data(), line.size(), 0) == size && ::ftruncate(fd, size) == 0 && ::fsync(fd) == 0;
-}
-
-// An extended attribute names the lock whose tokens the file has seen. It is not part of the content, whose
-// format is fixed. On a file system without such attributes the lock is unknown.
-constexpr const char* kLockAttribute = "user.lockd.lock";
-
-std::string lock_of(int fd) {
-  char name[256];
-  const auto n = ::fgetxattr(fd, kLockAttribute, name, sizeof name);
-  return n > 0 ? std::string(name, static_cast<std::size_t>(n)) : std::string();
-}
-
-void remember_lock(int fd, const std::string& name) {
-  if (!name.empty()) [[maybe_unused]]
-    const int ignored = ::fsetxattr(fd, kLockAttribute, name.data(), name.size(), 0);
-}
-
-// Among several enclosing locks, picks the token of the lock that the file names.
-std::uint64_t token_for(int fd, const Fence& fence) {
-  if (!fence.is_inherited) return fence.token.value;
-  return cli::token_held(cli::environment("LOCKD_HELD"), lock_of(fd)).value_or(fence.token.value);
 }
 
 // This variable lists the device and inode of the files that ancestors have locked. They wait for this
@@ -149,7 +131,7 @@ int run_fenced(const Global& global, const Fence& fence) {
   if (!lock_file(fd)) return fail_at(fence, "lock");
   const auto seen = read_highest_token(fd);
   if (!seen) return fail("cannot read token file " + fence.file + ": " + seen.error(), cli::kFailed);
-  const auto token = token_for(fd, fence);
+  const auto token = fence.token.value;
   if (token < seen.value()) {
     return fail("stale token " + std::to_string(token) + ": " + fence.file + " has already seen token " +
                     std::to_string(seen.value()) +
@@ -157,24 +139,48 @@ int run_fenced(const Global& global, const Fence& fence) {
                 cli::kLost);
   }
   if (token > seen.value() && !write_token(fd, token)) return fail_at(fence, "write");
-  remember_lock(fd, cli::name_held(cli::environment("LOCKD_HELD"), token));
   return exec_command(fence);
 }
 
+lock::Token token_of_lock(const std::string& name) {
+  for (const char* variable : {"LOCKD_HELD", kHeldElsewhere}) {
+    if (const auto token = cli::token_held(cli::environment(variable), name)) return lock::Token(*token);
+  }
+  throw UsageError("--lock: this command does not run under a lock " + name +
+                   "; check the name, or use --token");
+}
+
+// The tokens of an inner lock are newer than those of an outer one, so they would admit its stale holder.
+void refuse_ambiguous_lock(lock::Token token) {
+  std::vector<std::string> locks;
+  auto own = cli::names_by_token(cli::environment("LOCKD_HELD"));
+  // A script can export the token of a lock that it has acquired itself.
+  if (!own.contains(token.value) && !is_inherited("LOCKD_TOKEN")) return;
+  own.emplace(token.value, "a key");
+  for (const auto& holds : {cli::names_by_token(cli::environment(kHeldElsewhere)), own}) {
+    for (const auto& hold : holds) locks.push_back(hold.second);
+  }
+  if (locks.size() > 1)
+    throw UsageError("this command runs under several locks (" + cli::join(locks, "; ") +
+                     "); name the one that protects the resource with --lock");
+}
+
 struct FenceFlags {
-  std::string file, token;
+  std::string file, token, name;
   CommandFlags command;
 
   void declare(Flags& flags) {
     flags.operand("FILE", file, "File that stores the highest token; created if it is missing");
+    flags.value("--lock", name, "NAME", "Use the token of this enclosing lock");
     declare_token(flags, token);
     command.declare(flags);
   }
   Action read(const Global& global) const {
-    const auto shown = read_token(token, "");
+    if (!name.empty() && !token.empty()) throw UsageError("--lock cannot be used with --token");
+    const auto shown = name.empty() ? read_token(token, "") : token_of_lock(name);
+    if (name.empty() && token.empty()) refuse_ambiguous_lock(shown);
     const auto arguments = command.read("fence FILE");
-    return
-        [global, fence = Fence{file, shown, token.empty(), arguments}] { return run_fenced(global, fence); };
+    return [global, fence = Fence{file, shown, arguments}] { return run_fenced(global, fence); };
   }
 };
 

@@ -215,9 +215,10 @@ int execute(const Global& global, const Acquire& acquire) {
   if (!found) return fail(found.failure(), cli::kUsage);
   auto caller = std::move(found).value();
   if (acquire.while_pid == ::getpid()) {
-    print_hint(global.quiet,
-               "--while-pid names lockctl itself, so the lock is released at once; $BASHPID has that "
-               "value inside $(...), so copy it to a variable first");
+    return fail(
+        "--while-pid names lockctl itself, so the lock would be released at once; $BASHPID has that "
+        "value inside $(...), so copy it to a variable first",
+        cli::kUsage);
   }
   auto options = acquire.lock;
   options.watched = caller.open_cancellation();

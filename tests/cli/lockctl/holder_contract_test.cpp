@@ -292,7 +292,9 @@ TEST_F(HolderContract, AnOrphanOfAnInnerScriptWithItsOwnLockIsKilled) {
 }
 
 TEST_F(HolderContract, WatchingLockctlItselfGetsAHint) {
-  EXPECT_THAT(start("t=$($L acquire --while-pid $BASHPID $N)").wait().err, HasSubstr("names lockctl itself"));
+  const auto own = start("t=$($L acquire --while-pid $BASHPID $N)").wait();
+  EXPECT_THAT(own.err, HasSubstr("names lockctl itself"));
+  EXPECT_EQ(own.code, 2);
 }
 
 TEST_F(HolderContract, OnLostKillRefusesAProcessThatSignalsCannotEnd) {

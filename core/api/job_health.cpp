@@ -65,6 +65,30 @@ std::vector<std::int64_t> failed_periods(const JobPeriods& periods) {
   return failed;
 }
 
+// Returns the period whose callers wait for its next attempt, or run it. They may all have died, so a retry
+// that is overdue does not count.
+std::optional<std::int64_t> retried_period(const Job& job, std::int64_t now) {
+  if (!job.options || job.options->retry_delay == 0ms || !job.periods || job.runs.empty())
+    return std::nullopt;
+  const JobRun& run = job.runs.back();
+  const auto entry = std::ranges::find(job.periods->entries, run.period_begins, &PeriodEntry::begins);
+  if (entry == job.periods->entries.end() || entry->has_result() || entry->attempts == 0) return std::nullopt;
+  const Millis limit = run.duration + job.options->retry_delay +
+                       lateness_tolerance(between(run.period_begins, run.period_ends));
+  const bool is_retried = job.running() != nullptr ? run.attempt > 1 : between(run.started, now) <= limit;
+  return is_retried ? std::optional(run.period_begins) : std::nullopt;
+}
+
+// A period that is being retried has no result yet, so the one before it still counts.
+bool has_last_period_failed(const Job& job, std::optional<std::int64_t> retried) {
+  if (!job.result || job.result->period_begins != retried) return job.result && job.result->state != "done";
+  const auto& entries = job.periods->entries;
+  const auto last = std::find_if(entries.rbegin(), entries.rend(), [&](const PeriodEntry& entry) {
+    return entry.begins < *retried && entry.attempts > 0;
+  });
+  return last != entries.rend() && last->state != PeriodState::done;
+}
+
 // A maximum hold time states how long a run may take, and ends the run then.
 bool is_overlong(const Job& job, const JobRun& run) {
   if (job.options && job.options->max_hold) return run.duration > *job.options->max_hold;
@@ -86,7 +110,10 @@ JobHealth health_of(const Job& job, std::int64_t now) {
   health.due = std::max(job.period.ends, job.resumes.value_or(job.period.ends));
   if (job.overdue && *job.overdue >= job.period.ends) health.due = *job.overdue;
   if (job.periods) health.failed_periods = failed_periods(*job.periods);
-  health.has_failed = (job.result && job.result->state != "done") || !health.failed_periods.empty();
+  const auto retried = retried_period(job, now);
+  std::erase(health.failed_periods, retried);
+  health.is_retrying = retried.has_value();
+  health.has_failed = has_last_period_failed(job, retried) || !health.failed_periods.empty();
   health.is_paused = job.is_paused(now);
   if (const JobRun* run = job.running()) {
     health.is_overlong = is_overlong(job, *run);
@@ -96,9 +123,11 @@ JobHealth health_of(const Job& job, std::int64_t now) {
   return health;
 }
 
-std::optional<bool> has_period_succeeded(const Job& job, std::int64_t from, std::int64_t to) {
+std::optional<bool> has_period_succeeded(const Job& job, std::int64_t from, std::int64_t to,
+                                         std::int64_t now) {
+  const auto retried = retried_period(job, now);
   const auto counts = [&](std::int64_t begins) {
-    return from <= begins && begins <= to &&
+    return from <= begins && begins <= to && begins != retried &&
            (job.running() == nullptr || job.running()->period_begins != begins);
   };
   const auto& result = job.result;

@@ -14,6 +14,7 @@ struct JobHealth {
   bool is_overlong = false;         // The active run seems to hang.
   bool has_failed = false;          // The last run has failed or was lost, or `failed_periods` has one.
   bool is_paused = false;
+  bool is_retrying = false;  // A failed attempt does not count, because a retry follows after its delay.
   // The beginnings of the periods that were run after their end and have failed, and that no period which
   // began after the failure has made obsolete by its success.
   std::vector<std::int64_t> failed_periods = {};
@@ -27,9 +28,10 @@ struct JobHealth {
 JobHealth health_of(const Job& job, std::int64_t now);
 
 // Returns whether the first period that begins in [`from`, `to`] and has an outcome has succeeded. A run that
-// has failed or was lost is an outcome even if a later caller may retry it. Returns nullopt if there is no
-// such period, or while that period runs again.
-std::optional<bool> has_period_succeeded(const Job& job, std::int64_t from, std::int64_t to);
+// has failed or was lost is an outcome even if a later caller may retry it, unless the job `is_retrying`.
+// Returns nullopt if there is no such period, or while that period runs again.
+std::optional<bool> has_period_succeeded(const Job& job, std::int64_t from, std::int64_t to,
+                                         std::int64_t now);
 
 // Five crontab fields declare when a job starts, so its history excuses at most this delay.
 inline constexpr Millis kDeclaredDelayMax = std::chrono::hours(1);

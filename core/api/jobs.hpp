@@ -4,6 +4,7 @@
 
 #include <optional>
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include "core/api/types.hpp"
@@ -14,6 +15,18 @@ namespace lock {
 inline constexpr std::size_t kMissedPeriodsMax = 100;
 // A job keeps this much of the end of a failed run's standard error.
 inline constexpr std::size_t kErrorOutputBytes = 2'048;
+// The exit code of a run that has reached its maximum hold time.
+inline constexpr std::int64_t kOverlongCode = 122;
+
+// Returns the name of the time zone in Period::schedule, or "" if the periods depend on none.
+inline std::string_view zone_of_schedule(std::string_view schedule) {
+  const auto comma = schedule.find(", ");
+  return comma == std::string_view::npos ? "" : schedule.substr(comma + 2);
+}
+inline bool have_other_zones(std::string_view schedule, std::string_view other) {
+  const auto a = zone_of_schedule(schedule), b = zone_of_schedule(other);
+  return !a.empty() && !b.empty() && a != b;
+}
 
 // With Once::period, these are the candidates among which the state machine chooses the period to run: the
 // oldest one without a result. If all have one, the reply is the result of Once::period.
@@ -66,7 +79,7 @@ struct JobRun {
   Token token = {};
   std::string who = {};
   bool is_rerun = false;                  // The period had run before, or was run after a later one.
-  std::optional<StopReason> reason = {};  // `not_started` if the state is failed, `overlong` if it is lost
+  std::optional<StopReason> reason = {};  // why the state is failed; below level 6, an overlong run is lost
   std::string error_output = {};          // Only the newest run that had any keeps it.
   std::string warning = {};
   bool operator==(const JobRun&) const = default;
@@ -145,8 +158,10 @@ struct JobOptions {
   std::optional<Millis> max_hold = {};
   // Without `grace`, the usual delay of earlier runs excuses at most this much of the next one's.
   std::optional<Millis> delay_max = {};
+  Millis retry_delay{0};
   bool operator==(const JobOptions&) const = default;
-  FIELDS(keep, attempts, on_fail, input, grace, max_hold, IGNORABLE_SINCE(5, delay_max));
+  FIELDS(keep, attempts, on_fail, input, grace, max_hold, IGNORABLE_SINCE(5, delay_max),
+         IGNORABLE_SINCE(6, retry_delay));
 };
 
 struct JobPause {

@@ -79,14 +79,15 @@ struct Once {
   Millis fresh{0};             // A result counts only if its run began at most this long ago; 0: any result.
   std::int64_t called_at = 0;  // by the clock of `period`, for the job's history; 0: unknown
   std::optional<PeriodClaim> claim = {};  // Requires `period`. The job's row then chooses the period.
-  std::optional<Millis> max_hold = {};    // as in an Acquire
+  std::optional<Millis> max_hold = {};    // as in an Acquire. A run that reaches it fails with kOverlongCode.
+  Millis retry_delay{0};  // If the run leaves the job to another attempt, the name is blocked for this long.
   bool operator==(const Once&) const = default;
   using Replies = OneOf<struct Granted, struct Queued, struct Held, struct Cancelled, struct Superseded,
                         struct Deadlock, struct OnceEnded>;
   static constexpr Traits kTraits{.needs_leader = true, .may_grant = true};
   static constexpr base::Tag kTag{10, "once"};
   FIELDS(name, keep, attempts, on_fail, input, wait, note, SINCE(2, period), IGNORABLE_SINCE(2, fresh),
-         IGNORABLE_SINCE(3, called_at), SINCE(4, claim, max_hold));
+         IGNORABLE_SINCE(3, called_at), SINCE(4, claim, max_hold), SINCE(6, retry_delay));
 };
 // The result of a Once, for a caller that has not run it.
 struct OnceEnded {

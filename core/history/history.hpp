@@ -30,6 +30,7 @@
 //                 [max_hold_ms], [claim: current | catch_up | again, period_ends, [earliest], [called_at]];
 //                 with a claim, `period` is the one that was granted, and `revision` is 0 if the record is
 //                 not involved
+//                 [retry_delay_ms]
 //                 [refund: if_left | possible]: when a run without a result may have used no attempt
 //                 -> run: true, token, attempt
 //                 -> run: false, [superseded: true], [deadlock: true]

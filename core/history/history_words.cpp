@@ -135,6 +135,7 @@ Described asked(const lock::Once& o, const std::optional<lock::Reply>& reply) {
   if (o.period && o.claim) add_claim(args, o, reply);
   if (o.period && !o.claim) args.number("period", o.period->begins).number("latest", o.period->latest);
   if (o.max_hold) args.number("max_hold_ms", count(*o.max_hold));
+  if (o.retry_delay > lock::Millis(0)) args.number("retry_delay_ms", count(o.retry_delay));
   const auto* granted = reply ? base::get_if<lock::Granted>(&*reply) : nullptr;
   if (granted || !reply || base::holds_alternative<lock::SessionExpired>(*reply))
     args.text("refund", granted && !granted->is_late ? "if_left" : "possible");

@@ -34,7 +34,7 @@ struct CommandOutcome {
     interrupted,
     output_unread,
     lost,
-    overlong,
+    overlong,  // The servers record it as a failure of a job.
   };
   Kind kind = Kind::succeeded;
   int code = 0;

@@ -23,7 +23,7 @@ struct OnceRequest : lock::Once {
   std::string warning;
   std::optional<client::Schedule> schedule;
   base::Duration timeout = kReplyTimeout;
-  bool catches_up = false;
+  bool catches_up = false, has_zone = false;
   bool has_default_keep = true, has_default_attempts = true;
   // These are requested one by one, oldest first, to catch up on a job that is not listed.
   std::vector<lock::Period> unclaimed_periods;
@@ -33,7 +33,14 @@ lock::Millis keep_of(const lock::Period& period) {
   return std::min(kKeptForPeriods * lock::Millis(period.ends - period.begins), lock::Limits{}.record_ttl_max);
 }
 
-// The default zone is UTC, because the server's zone says nothing about the client's.
+void set_schedule(OnceRequest& request, const client::Schedule& schedule, std::optional<lock::Millis> grace) {
+  request.period = schedule.period_at(request.called_at / 1000);
+  request.keep = keep_of(*request.period);
+  request.claim = client::claim_of(schedule, *request.period, request.catches_up, grace);
+  request.schedule = schedule;
+}
+
+// The default zone of a new job is UTC, because the server's zone says nothing about the client's.
 void take_period(Fields& fields, Exchange& exchange, OnceRequest& request) {
   const auto every = fields.text("every");
   const auto zone_name = fields.text("zone");
@@ -47,15 +54,12 @@ void take_period(Fields& fields, Exchange& exchange, OnceRequest& request) {
   if (!zone) return fields.refuse("invalid field 'zone': " + zone.error());
   const auto schedule = client::Schedule::parse(*every, zone.value());
   if (!schedule) return fields.refuse("invalid field 'every': " + schedule.error());
-  request.warning = schedule->warning();
   if (schedule->is_length() && zone_name)
     request.warning = "field 'zone' has no effect: periods of a fixed length are counted in UTC";
   request.called_at = std::chrono::floor<lock::Millis>(exchange.loop().wall_time()).count();
-  request.period = schedule->period_at(request.called_at / 1000);
-  request.keep = keep_of(*request.period);
-  request.claim = client::claim_of(schedule.value(), *request.period, catches_up, grace);
-  request.schedule = schedule.value();
   request.catches_up = catches_up;
+  request.has_zone = zone_name.has_value();
+  set_schedule(request, schedule.value(), grace);
 }
 
 OnceRequest once_of(Fields& fields, const std::string& name, Exchange& exchange) {
@@ -72,7 +76,9 @@ OnceRequest once_of(Fields& fields, const std::string& name, Exchange& exchange)
     request.attempts = static_cast<std::uint32_t>(std::min<std::uint64_t>(*retries, 1'000'000)) + 1;
     request.has_default_attempts = false;
   }
-  const auto on_fail = fields.text("on_fail").value_or("replay");
+  const auto retry_delay = fields.duration("retry_delay");
+  request.retry_delay = retry_delay.value_or(lock::Millis(0));
+  const auto on_fail = fields.text("on_fail").value_or(retry_delay ? "next" : "replay");
   if (on_fail != "replay" && on_fail != "next") fields.refuse("field 'on_fail' must be replay or next");
   request.on_fail = on_fail == "next" ? lock::OnFail::next : lock::OnFail::replay;
   request.input = fields.text("input").value_or("");
@@ -156,7 +162,7 @@ json outcome_of(const lock::OnceEnded& ended) {
 
 void read_job_and_send(const ExchangePtr& exchange, OnceRequest request, bool may_repeat);
 
-// `may_repeat` is for a caller that has raced the job's first one, which spells the schedule differently.
+// `may_repeat` is for a caller that has raced the job's first one, which has another zone or spelling.
 void send_once(const ExchangePtr& exchange, OnceRequest request, bool may_repeat) {
   const lock::Operation operation = lock::Once(request);
   const auto timeout = request.timeout;
@@ -177,7 +183,8 @@ void send_once(const ExchangePtr& exchange, OnceRequest request, bool may_repeat
     if (refused && refused->code == lock::Code::job_paused)
       return exchange->respond(
           with_warning(outcome_of({"paused", 0, {}, false, 0, {}, {}}), request.warning));
-    if (refused && refused->code == lock::Code::once_option_differs && may_repeat)
+    if (refused && may_repeat &&
+        (refused->code == lock::Code::once_option_differs || refused->code == lock::Code::job_zone_differs))
       return read_job_and_send(exchange, std::move(request), false);
     if (!fit_defaults(request, its) && !drop_claim(request, refused))
       return exchange->respond(unless_acquired(exchange, its));
@@ -192,6 +199,10 @@ void read_job_and_send(const ExchangePtr& exchange, OnceRequest request, bool ma
     if (!holder::has_reply(its.outcome)) return exchange->respond(problem_of(its.outcome));
     const auto find_zone = [&](const std::string& name) { return exchange->find_zone(name); };
     const auto* view = holder::reply_as<lock::NameView>(its.outcome);
+    const auto schedule = client::in_zone_of_job(*request.schedule, request.has_zone, view,
+                                                 request.called_at / 1000, find_zone);
+    if (schedule.text() != request.schedule->text())
+      set_schedule(request, schedule, request.claim ? request.claim->grace : std::nullopt);
     request.period->schedule = client::agreed_text(*request.schedule, view, find_zone);
     if (request.catches_up && request.claim && view != nullptr && !view->job) {
       const auto last = client::recorded_period(view);

@@ -103,6 +103,8 @@ json json_of(const lock::Job& job) {
   }
   if (job.options && job.options->grace) out["grace_ms"] = job.options->grace->count();
   if (job.options && job.options->max_hold) out["max_hold_ms"] = job.options->max_hold->count();
+  if (job.options && job.options->retry_delay > lock::Millis(0))
+    out["retry_delay_ms"] = job.options->retry_delay.count();
   return out;
 }
 

@@ -21,14 +21,28 @@ void count_repeated_call(const Schedule& schedule, WallSeconds now, const lock::
     current.begins = std::min(last.begins + 1000, current.ends - 1000);
 }
 
+std::optional<lock::Period> newest_period(const lock::NameView* view) {
+  return view && view->job ? view->job->period : recorded_period(view);
+}
+
 }  // namespace
 
 std::optional<lock::Period> recorded_period(const lock::NameView* view) {
   return view && view->record && view->record->once ? view->record->once->period : std::nullopt;
 }
 
+Schedule in_zone_of_job(const Schedule& schedule, bool is_zone_stated, const lock::NameView* view,
+                        WallSeconds now, const FindZone& find_zone) {
+  const auto last = newest_period(view);
+  const std::string name(last ? lock::zone_of_schedule(last->schedule) : "");
+  if (schedule.is_length() || name.empty() || name == schedule.zone().name) return schedule;
+  const auto zone = find_zone(name);
+  if (!zone || (is_zone_stated && !zone->agrees_with(schedule.zone(), now))) return schedule;
+  return schedule.in_zone(zone.value());
+}
+
 std::string agreed_text(const Schedule& schedule, const lock::NameView* view, const FindZone& find_zone) {
-  const auto last = view && view->job ? view->job->period : recorded_period(view);
+  const auto last = newest_period(view);
   return last && schedule.explains(*last, find_zone) ? last->schedule : schedule.text();
 }
 

@@ -12,6 +12,11 @@ namespace client {
 // Returns the period of the name's status record. `view` may be null.
 std::optional<lock::Period> recorded_period(const lock::NameView* view);
 
+// Returns the schedule in the time zone of the job, if this machine knows that zone. A zone that the caller
+// has stated stays unless it has the same rules, so that the servers refuse it.
+Schedule in_zone_of_job(const Schedule& schedule, bool is_zone_stated, const lock::NameView* view,
+                        WallSeconds now, const FindZone& find_zone);
+
 // Returns the schedule's text as the job has it, if that means the same. The servers compare the texts.
 std::string agreed_text(const Schedule& schedule, const lock::NameView* view, const FindZone& find_zone);
 

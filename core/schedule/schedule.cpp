@@ -66,16 +66,23 @@ base::Result<Schedule> Schedule::parse(const std::string& text, Zone zone) {
     schedule.length_ = std::chrono::duration_cast<std::chrono::seconds>(length.value()).count();
     if (schedule.length_ <= 0 || std::chrono::seconds(schedule.length_) != length.value())
       return base::Error{"invalid period '" + text + "': it must be a positive whole number of seconds"};
-    schedule.text_ = "every " + base::format_duration(length.value());
     if (text.ends_with('M'))
-      schedule.warning_ = "M in '" + text + "' means minutes; for months, use month or five crontab fields";
+      return base::Error{"ambiguous period '" + text +
+                         "': use m for minutes, and month or five crontab fields for months"};
+    schedule.text_ = "every " + base::format_duration(length.value());
     return schedule;
   }
   auto crontab = Crontab::parse(lowered);
   if (!crontab.ok()) return base::Error{crontab.error()};
   schedule.crontab_ = std::move(crontab).value();
-  schedule.text_ = schedule.crontab_.text() + ", " + schedule.zone_.name;
-  return schedule;
+  return schedule.in_zone(schedule.zone_);
+}
+
+Schedule Schedule::in_zone(Zone zone) const {
+  Schedule moved = *this;
+  moved.zone_ = std::move(zone);
+  moved.text_ = crontab_.text() + ", " + moved.zone_.name;
+  return moved;
 }
 
 // Returns the moments at which the job is started for a matching local time. A wildcard job starts whenever

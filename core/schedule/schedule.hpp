@@ -18,6 +18,9 @@ class Schedule {
   // Accepts what text() returns.
   static base::Result<Schedule> from_text(const std::string& text, const FindZone& find_zone);
 
+  // Returns the same fields in another zone. Requires that this is no length.
+  Schedule in_zone(Zone zone) const;
+
   // Return the last scheduled time up to `time`, and the first one after it.
   WallSeconds last(WallSeconds time) const { return search(time + 1, -1); }
   WallSeconds next(WallSeconds time) const { return search(time, 1); }
@@ -40,8 +43,6 @@ class Schedule {
   bool is_length() const { return length_ > 0; }
   // Returns whether the user has written five fields, and so has stated when the job starts.
   bool declares_time() const { return !is_length() && !crontab_.is_word(); }
-  // Returns a warning if the text that was parsed probably means something else, or "".
-  const std::string& warning() const { return warning_; }
 
  private:
   // For a length, returns the fields that mean the same in UTC, if there are any.
@@ -50,7 +51,6 @@ class Schedule {
   WallSeconds search(WallSeconds time, int direction) const;
 
   std::string text_;
-  std::string warning_;
   Zone zone_;
   WallSeconds length_ = 0;  // 0 if `crontab_` applies
   Crontab crontab_;

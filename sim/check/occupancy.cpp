@@ -22,6 +22,7 @@ struct HoldEnd {
   bool broken = false;
   bool has_delay = false;
   bool has_maximum = false;
+  bool has_retry_delay = false;
 
   void learn(const Operation& operation);
   std::int64_t free_by() const;
@@ -34,6 +35,7 @@ void HoldEnd::learn(const Operation& operation) {
     has_delay |= request->lock_delay_ms > 0;
     const auto* once = get_if<Once>(&operation.op);
     has_maximum |= (once ? once->max_hold_ms : request->max_hold_ms) > 0;
+    has_retry_delay |= once && once->retry_delay_ms > 0;
     return;
   }
   if (has_failed(operation) || outcome<StaleToken>(operation)) return;
@@ -53,6 +55,7 @@ void HoldEnd::learn(const Operation& operation) {
 
 // A leave does not prove that a block is over, because lockctl also records one for a hold that had ended.
 std::int64_t HoldEnd::free_by() const {
+  if (has_retry_delay) return kNever;
   if (reentered) return left >= granted && !broken && !has_delay ? std::min(removed, last_left) : removed;
   const bool may_be_blocked = broken || (has_delay && has_maximum);
   return std::min({removed, released, may_be_blocked ? kNever : first_left});

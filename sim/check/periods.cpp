@@ -6,6 +6,7 @@
 #include <vector>
 
 #include "sim/check/models/callers.hpp"
+#include "sim/check/models/job.hpp"
 
 namespace check {
 
@@ -251,10 +252,15 @@ class PeriodCheck {
     const auto may_be_lost = [&](const JobCall& run) {
       return run.may_have_run(call.period()) && !run.has_stored_result() && may_count(run.operation);
     };
+    const auto may_be_overlong = [&](const JobCall& run) {
+      return run.once->max_hold_ms > 0 && received.state == "failed" && received.code == kOverlongCode &&
+             may_be_lost(run);
+    };
     const auto has_reported = [&](const Operation* report) {
       return get<OnceFinish>(report->op).code == received.code && may_count(report);
     };
-    if (std::ranges::any_of(reports_, has_reported) || std::ranges::any_of(unreported_, may_count))
+    if (std::ranges::any_of(reports_, has_reported) || std::ranges::any_of(unreported_, may_count) ||
+        std::ranges::any_of(calls_, may_be_overlong))
       return std::nullopt;
     if (received.state == "lost" ? std::ranges::any_of(calls_, may_be_lost)
                                  : received.state == (received.code == 0 ? "done" : "failed") &&
@@ -310,6 +316,7 @@ class PeriodCheck {
       if (call.finish && call.finish->start <= *by.operation->end &&
           (!call.finish->ret || call.has_stored_result()))
         return true;
+      if (!call.has_stored_result() && call.once->max_hold_ms > 0 && call.once->replay) return true;
       if (call.run) known = std::max(known, call.run->attempt);
       if (!call.run) ++unknown;
     }

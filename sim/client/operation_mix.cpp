@@ -48,7 +48,7 @@ Mix usual_mix(const std::string& program) {
             {"malformed", 3}, {"keys", 8},    {"member", 8},    {"pool", 5},   {"job", 2}};
   }
   if (program == "scheduled")
-    return {{"call", 40}, {"catch_up", 35}, {"again", 5}, {"released", 20}, {"steady", 0}};
+    return {{"call", 40}, {"catch_up", 35}, {"again", 5}, {"released", 20}, {"steady", 0}, {"other_zone", 0}};
   if (program == "once") return {{"ask", 100}, {"contradict", 0}};
   return {};
 }

@@ -144,6 +144,8 @@ constexpr Counter kCounters[] = {
     {"pauses", true},
     {"periods_caught_up"},
     {"periods_run"},
+    {"retries_awaited"},
+    {"zones_adopted"},
     {"policy_changes"},
     {"pieces_resent"},
     {"pool_grants"},

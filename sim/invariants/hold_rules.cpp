@@ -219,6 +219,30 @@ Wrong judge_lease(const Transition& step, Token token, const Hold& hold, const H
   return describe("wrong_lease", token, "has another lease than its requests have asked for");
 }
 
+// Returns whether the run, which has ended in this step, has used an attempt and left the job to the next
+// one.
+bool is_retried(const Transition& step, Token token, const Hold& run) {
+  const std::string& name = run.locks.front().name;
+  if (const auto* finished = step.reply<lock::OnceFinished>();
+      finished && executed_on<lock::FinishOnce>(step, token))
+    return finished->state == "pending";
+  if (run.once) {
+    const auto& before = step.before.records().at(name);
+    const auto* after = row_of(step.after.records(), name);
+    return after != nullptr && after->once && after->once->period == before.once->period &&
+           after->attempt == before.attempt + (after->state == "running" ? 1 : 0) &&
+           (after->state == "pending" || after->state == "running");
+  }
+  const auto *before = row_of(step.before.jobs(), name), *after = row_of(step.after.jobs(), name);
+  const auto* active = before != nullptr ? before->running() : nullptr;
+  if (active == nullptr || active->token != token || after == nullptr) return false;
+  const auto ended = std::ranges::find(after->runs, token, &lock::JobRun::token);
+  return ended != after->runs.end() && ended->reason != lock::StopReason::not_started &&
+         std::ranges::any_of(after->periods.value().entries, [&](const lock::PeriodEntry& entry) {
+           return entry.begins == active->period_begins && !entry.has_result();
+         });
+}
+
 Wrong judge_hold(const Transition& step, Token token, const Hold& hold) {
   const Hold* kept = row_of(step.after.holds(), token);
   const auto is_gone = [&](const HoldEntry& entry) {
@@ -233,9 +257,12 @@ Wrong judge_hold(const Transition& step, Token token, const Hold& hold) {
                       "keeps an entry beyond its lease, session or maximum hold time");
     if (due == Ending::none && is_gone(entry) && !may_end_on_request(step, token, hold, entry, ended))
       return describe("entry_lost", token, "loses an entry that has neither expired nor been released");
-    if (due == Ending::unclean && hold.lock_delay > lock::Millis(0))
+    if (due == Ending::unclean && hold.lock_delay > lock::Millis(0) && !hold.is_run())
       delay = step.after.stamp() + hold.lock_delay;
   }
+  if (kept == nullptr && hold.is_run() && hold.lock_delay > lock::Millis(0) &&
+      executed_on<lock::Break>(step, token) == nullptr && is_retried(step, token, hold))
+    delay = step.after.stamp() + hold.lock_delay;
   if (auto wrong = judge_lock_delay(step, token, delay)) return wrong;
   return kept == nullptr ? judge_break(step, token, hold) : judge_lease(step, token, hold, *kept);
 }

@@ -37,6 +37,10 @@ Wrong check_call(const Transition& step) {
   // The times of a reply are on the clock of the session's group.
   const auto end = call->max_hold ? std::optional(granted->lease.stamp + *call->max_hold) : std::nullopt;
   if (granted->ends_by != end) return "a run of " + call->name + " has another maximum than was requested";
+  const auto hold = step.after.holds().find(granted->token);
+  if (hold != step.after.holds().end() && !(call->claim && call->claim->again) &&
+      hold->second.lock_delay != call->retry_delay)
+    return "a run of " + call->name + " has another retry delay than was requested";
   const auto *before = job_in(step.before, call->name), *after = job_in(step.after, call->name);
   if (!call->claim || !call->claim->again || !before || !before->options || !after) return std::nullopt;
   if (after->options.value().attempts == before->options->attempts) return std::nullopt;
@@ -89,6 +93,9 @@ Wrong check_change(const Transition& step, const std::string& name, const lock::
   if (after.last_success != before.last_success && !(finish && finish->code == 0) &&
       !(report && report->code == 0))
     return name + " has a new last success without one";
+  if (step.before.level() >= base::kLevelSixth &&
+      lock::have_other_zones(before.period.schedule, after.period.schedule))
+    return name + " has run in two time zones";
   const auto* run = before.running();
   const auto* was = run ? entry_of(before, run->period_begins) : nullptr;
   if (!was || was->state != lock::PeriodState::running || !before.options) return std::nullopt;
@@ -96,7 +103,14 @@ Wrong check_change(const Transition& step, const std::string& name, const lock::
   const auto* now = entry_of(after, run->period_begins);
   if (auto wrong = now ? check_reported_end(step, name, *before.options, *was, *now) : std::nullopt)
     return wrong;
-  if (ended == after.runs.end() || ended->state != "lost" || !now) return std::nullopt;
+  if (ended == after.runs.end() || !now) return std::nullopt;
+  if (ended->state == "failed" && ended->reason == lock::StopReason::overlong && !was->is_early) {
+    const bool is_retried =
+        before.options->on_fail == lock::OnFail::next && was->attempts < before.options->attempts;
+    if ((now->state == lock::PeriodState::failed) == is_retried)
+      return "an overlong period of " + name + " does not follow its --on-fail";
+  }
+  if (ended->state != "lost") return std::nullopt;
   if ((now->state == lock::PeriodState::lost) == (was->attempts >= before.options->attempts))
     return std::nullopt;
   return "a period of " + name + " does not get exactly its attempts";

@@ -34,6 +34,7 @@ ExitCodes codes_without_command(const Attempt& attempt) {
   const auto& outcome = attempt.acquired->outcome;
   if (const auto* ended = holder::reply_as<lock::OnceEnded>(outcome)) {
     if (ended->state == "lost") return {{holder::kUnknownOutcome}};
+    if (ended->cut) return {{holder::kFailed}};
     return ended->code >= 0 && ended->code <= 255 ? ExitCodes{{static_cast<int>(ended->code)}} : failure;
   }
   const auto* refused = holder::reply_as<lock::Refused>(outcome);
@@ -47,6 +48,7 @@ ExitCodes codes_of_job(const Attempt& attempt, const CallLog& calls) {
       calls.reply<lock::FinishOnce, lock::SessionExpired>())
     return {{holder::kLost}};
   if (is_sent && !calls.reply<lock::FinishOnce, lock::OnceFinished>()) return {{holder::kUnknownOutcome}};
+  if (!is_sent && attempt.processes->code() == 0) return {{}, true};
   if (attempt.end->is_output_unread) return {{attempt.processes->code(), holder::kUnknownOutcome}};
   return {{attempt.processes->code()}};
 }
@@ -85,6 +87,8 @@ Attempt::Attempt(const holder::LockedCommand* command, const holder::Once* job) 
   kill_after = command->kill_after;
   is_job = job != nullptr;
   declares = is_job && job->declares;
+  stays_for_retry =
+      is_job && job->retry_delay > lock::Millis(0) && !job->again && (!job->period || job->catch_up);
   stores_crash = is_job && (job->again || !job->typed.on_fail.empty());
 }
 

@@ -43,8 +43,9 @@ struct Attempt {
   std::optional<holder::CommandEnd> end;        // as the supervisor has reported it
   std::shared_ptr<SimulatedCommand> processes;  // null if lockctl did not try to start them
   bool can_start = true;
-  bool is_interrupted = false;  // lockctl got a signal before the command itself exited.
-  bool has_signal = false;      // It got one at any time before the attempt ended.
+  bool stays_for_retry = false;  // It has a retry delay, and no period whose end would excuse its exit.
+  bool is_interrupted = false;   // lockctl got a signal before the command itself exited.
+  bool has_signal = false;       // It got one at any time before the attempt ended.
   std::string output;
 
   bool is_granted() const { return acquired && acquired->verdict == holder::Verdict::granted; }

@@ -17,6 +17,7 @@ class PeriodChecks {
   // The servers have the result of the last request. `chosen` is the period that they have named.
   void on_result(const std::optional<lock::PeriodSpan>& chosen);
   // Returns true if the last request has ended with the result of a missed period.
+  bool has_schedule(const client::Schedule& schedule) const { return schedule.text() == schedule_.text(); }
   bool must_continue() const { return must_continue_; }
 
  private:

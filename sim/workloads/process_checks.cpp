@@ -18,8 +18,10 @@ void ProcessChecks::fail(const char* promise, const std::string& what) const {
 void ProcessChecks::on_connect(const holder::Process::Purpose& purpose) {
   end_attempt();
   const auto* job = purpose.job;
-  if (job != nullptr && job->schedule && !job->again && !job->declares && !periods_)
+  if (job != nullptr && job->schedule && !job->again && !job->declares &&
+      (!periods_ || !periods_->has_schedule(*job->schedule)))
     periods_.emplace(*job, started_, calls_.status);
+  if (std::exchange(must_retry_, false)) agent_.note("retries_awaited");
   calls_ = {};
   guarded_.clear();
   if (purpose.command == nullptr) return;
@@ -194,6 +196,7 @@ void ProcessChecks::on_job_result(const lock::Granted& granted, const holder::Jo
                                        "its lease is " + base::format_duration(ttl_)});
   }
   if (const auto broken = check_job_outcome(*attempt_, calls_, result)) fail(broken->name, broken->what);
+  must_retry_ = attempt_->stays_for_retry && result.kind == holder::JobResult::Kind::left_for_retry;
   if (periods_ && calls_.reply<lock::FinishOnce, lock::OnceFinished>()) periods_->on_result(granted.period);
 }
 
@@ -242,6 +245,7 @@ void ProcessChecks::on_exit(int code) {
   end_attempt();
   if (campaign_ == Campaign::must_continue && !has_signal_)
     fail("election_abandoned", "exits, although its command was not done and no server refused it");
+  if (must_retry_ && !has_signal_) fail("retry_abandoned", "exits before its job has a final result");
   if (periods_ && periods_->must_continue() && !has_signal_)
     fail("wrong_periods", "exits after a missed period, without requesting the next one");
   if (file_lock_) last_codes_ = file_lock_->exit_codes(agent_.loop().now());

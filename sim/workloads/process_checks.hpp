@@ -63,6 +63,7 @@ class ProcessChecks {
   const holder::Settings& settings_;
   const client::WallSeconds started_;
   std::string name_;  // of the lock, job or key
+  bool must_retry_ = false;
   bool has_signal_ = false;
   std::optional<PeriodChecks> periods_;
   std::optional<FileLockChecks> file_lock_;

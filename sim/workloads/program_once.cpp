@@ -71,6 +71,8 @@ class OnceJobs : public Rounds {
     once.lock.no_wait = random.chance(150'000);
     if (!once.lock.no_wait && random.chance(200'000))
       once.lock.wait = Duration(random.between(1'000'000, 3'000'000'000));
+    if (random.chance(200'000)) once.retry_delay = lock::Millis(random.between(1, 500));
+    if (random.chance(100'000)) once.lock.request.max_hold = lock::Millis(random.between(500, 2'000));
     const Duration work(tuning().hold_ns.sample(random));
     auto config = draw_process(agent);
     if (random.chance(150'000)) config.signal_after = Duration(random.between(0, work.count()));

@@ -22,6 +22,11 @@ std::int64_t offset_at(client::WallSeconds time) {
   return summer ? 7200 : 3600;
 }
 
+// The periods of this zone overlap those of the other, even if they last only a minute.
+client::Zone other_zone() {
+  return {"Elsewhere", [](client::WallSeconds) -> std::int64_t { return 20; }};
+}
+
 class PeriodJob : public DrawnJob {
  public:
   // With `has_mishaps`, the command misbehaves, and one run in twenty fails. `current` is the start of the
@@ -105,6 +110,7 @@ class Scheduled : public Program {
     config.wall_start = kNewYear;
     config.clock_error = *error_;
     config.find_zone = [zone = schedule_.zone()](const std::string& name) {
+      if (name == other_zone().name) return base::Result<client::Zone>(other_zone());
       return name == zone.name ? base::Result<client::Zone>(zone) : client::find_utc(name);
     };
     return config;
@@ -126,6 +132,10 @@ class Scheduled : public Program {
     const auto kind = pick(tuning_.mix, random);
     auto once = draw_job(agent, kScheduledJob, lock::OnFail::next);
     once.schedule = schedule_;
+    if (kind == "other_zone" && !schedule_.is_length()) {
+      once.schedule = schedule_.in_zone(other_zone());
+      if (random.chance(300'000)) once.typed.zone = other_zone().name;
+    }
     once.catch_up = kind == "catch_up" || (kind == "released" && random.chance(300'000));
     once.again = kind == "again";
     auto config = process_config(agent);
@@ -134,26 +144,30 @@ class Scheduled : public Program {
       config.settings = {};
     } else {
       draw_mishaps(random, once.lock, config);
+      if (random.chance(200'000)) once.retry_delay = lock::Millis(random.between(1, 500));
     }
     const auto current = schedule_.period_at(wall_ns(agent) / kSecond);
     PeriodJob command(agent, tuning_.hold_ns, number_, kind != "steady",
                       once.again ? std::nullopt : std::optional(current.begins));
     SimulatedProcess process(agent, config, command);
     holder::ScheduledCall scheduled(process, process.settings(), once);
-    auto running = once.again ? run_again(process, scheduled, current) : scheduled.run_periods();
+    auto running =
+        once.again ? run_again(process, scheduled, wall_ns(agent) / kSecond) : scheduled.run_periods();
     const int code = co_await running;
+    if (scheduled.once().schedule->text() != once.schedule->text()) agent.note("zones_adopted");
     co_await process.exit(code);
   }
 
   // Takes the steps of `once --again` for the current or the previous period.
-  base::Task<int> run_again(SimulatedProcess& process, holder::ScheduledCall& scheduled,
-                            const lock::Period& current) const {
+  static base::Task<int> run_again(SimulatedProcess& process, holder::ScheduledCall& scheduled,
+                                   client::WallSeconds now) {
     const auto read = co_await scheduled.read_job();
     if (!read) co_return holder::kFailed;
-    auto claim = client::claim_of(schedule_, current, /*catch_up=*/false, std::nullopt);
-    claim.again = process.agent().random().chance(500'000)
-                      ? lock::span_of(current)
-                      : client::periods_before(schedule_, current).back();
+    const auto& schedule = *scheduled.once().schedule;
+    const auto current = schedule.period_at(now);
+    auto claim = client::claim_of(schedule, current, /*catch_up=*/false, std::nullopt);
+    claim.again = process.agent().random().chance(500'000) ? lock::span_of(current)
+                                                           : client::periods_before(schedule, current).back();
     scheduled.set_claim(current, std::move(claim));
     const auto end = co_await holder::run_once(process, process.settings(), scheduled.once());
     co_return end.code;

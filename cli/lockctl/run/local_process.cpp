@@ -76,6 +76,10 @@ bool LocalProcess::is_nested(lock::Token token) const {
   return !cli::name_held(cli::environment("LOCKD_HELD"), token.value).empty();
 }
 
+bool LocalProcess::may_cut_output() const {
+  return is_output_dispensable();
+}
+
 bool LocalProcess::is_on_this_machine(const std::string& who) const {
   const auto own = net::client_config({}, kSessionTtl, "").who;
   return who.starts_with(own.substr(0, own.rfind(':') + 1));
@@ -213,7 +217,7 @@ holder::WorkEnd LocalProcess::run_command(const holder::Work& work) {
     if (granted.attempt > 1) {
       on_notice(held.name + ": starting attempt " + std::to_string(granted.attempt) + " of " +
                 std::to_string(job->attempts) + "; the previous attempt did not succeed" +
-                (job->typed.on_fail.empty() ? kWithoutResult : ""));
+                (job->typed.on_fail.empty() && job->on_fail == lock::OnFail::replay ? kWithoutResult : ""));
     }
     std::ranges::copy(job_variables(*job, granted.attempt, work.period), std::back_inserter(environment));
     capture_->start();
@@ -309,6 +313,10 @@ void LocalProcess::on_result_changed(const Once& once) {
 
 void LocalProcess::on_other_schedule(const Once& once, const lock::Period& last) {
   report_other_schedule(once, last);
+}
+
+void LocalProcess::on_job_zone(const Once& once) {
+  report_call_in_other_zone(once, checks_next_call_);
 }
 
 void LocalProcess::on_future_period(const Once& once, const lock::Period& last) {

@@ -34,6 +34,8 @@ class LocalProcess : public holder::Process, private holder::Reports {
   void exclude_holds(std::vector<lock::Token> tokens) { session_.excluded = std::move(tokens); }
   // Names the locks that a connection without a command will request.
   void expect_request(const LockOptions& options);
+  // Lets the hints about a schedule concern the next call of cron, and not this one.
+  void check_next_call_of_cron() { checks_next_call_ = true; }
   // Adds to the environment of the command.
   void add_variables(std::vector<std::string> variables) { variables_ = std::move(variables); }
 
@@ -51,6 +53,7 @@ class LocalProcess : public holder::Process, private holder::Reports {
   int ended_by(int signal) override { return lockctl::ended_by(signal); }
   int late_signal() const override { return late_signal_; }
   bool is_nested(lock::Token token) const override;
+  bool may_cut_output() const override;
   bool is_on_this_machine(const std::string& who) const override;
   std::string address() const override;
   bool matches(const std::string& pattern, const std::string& name) const override;
@@ -92,6 +95,7 @@ class LocalProcess : public holder::Process, private holder::Reports {
                      const holder::CommandOutcome& outcome) override;
   void on_result_changed(const Once& once) override;
   void on_other_schedule(const Once& once, const lock::Period& last) override;
+  void on_job_zone(const Once& once) override;
   void on_future_period(const Once& once, const lock::Period& last) override;
 
   base::Status open(const Purpose& purpose);
@@ -103,6 +107,7 @@ class LocalProcess : public holder::Process, private holder::Reports {
   const Global& global_;
   std::optional<std::vector<std::string>> endpoints_;
   bool waits_quietly_ = false;
+  bool checks_next_call_ = false;
   std::vector<std::string> variables_;
   int late_signal_ = 0;
 

@@ -6,7 +6,6 @@
 #include "cli/lockctl/args/lock_flags.hpp"
 #include "cli/lockctl/args/values.hpp"
 #include "cli/lockctl/output/diagnostics.hpp"
-#include "cli/lockctl/output/job_text.hpp"
 #include "cli/lockctl/run/command_options.hpp"
 #include "cli/lockctl/run/local_process.hpp"
 #include "cli/lockctl/run/name_hints.hpp"
@@ -16,23 +15,27 @@
 #include "cli/lockctl/run/verbs.hpp"
 #include "core/holder/verbs/scheduled_call.hpp"
 #include "core/schedule/named_period.hpp"
-#include "core/schedule/periods.hpp"
 
 namespace lockctl {
 namespace {
 
 constexpr const char* kOnceHelp = R"help(
 The first caller runs the command. Other callers with the same NAME wait for it, print its recorded
-standard output and exit with its exit code. Output beyond value_bytes (see `lockctl limits`) is
-truncated, with a warning. If the caller that runs the command dies, the next waiter runs it again
-after the lease expires. If SIGKILL ends only the command, as the out-of-memory killer does, the
-next waiter runs it at once. With --again or an explicit --on-fail, that is a failure with code 137.
+standard output and exit with its exit code. If that output exceeds value_bytes (see `lockctl
+limits`), they print nothing and exit with 125, unless theirs is a terminal or /dev/null.
+
+If the caller that runs the command dies, the next waiter runs it again after the lease expires. If
+SIGKILL ends only the command, as the out-of-memory killer does, the next waiter runs it at once.
+With --again or an explicit --on-fail, that is a failure with code 137. A run that --max-hold stops
+is a failure with code 122. With --retry-delay, the cluster keeps the attempts that far apart, and
+every caller stays until there is a final result.
 
 The result is kept for --keep. Without --keep it is kept for 24 hours, but a call more than 20 hours
 after the run started runs the job again. `lockctl status NAME --clear` deletes the result.
 
 With --every, the job runs once in each period. WHEN is a duration such as 1h, counted in UTC;
-hour, day, week, month, year or a weekday; a word such as @daily; or five crontab fields.
+hour, day, week, month, year or a weekday; a word such as @daily; or five crontab fields. A job
+keeps the time zone of its first caller, and a caller with another --zone is refused.
 Without -n or --timeout, such a call waits for an unreachable cluster as long as its -w, or else for
 five minutes, but not beyond its period.
 
@@ -65,8 +68,8 @@ Examples:
   # Run once a week; the week starts on Monday at 00:00 UTC
   lockctl once --every monday --zone UTC weekly -- ./report
 
-  # Let the next caller retry after a failure, at most five times
-  lockctl once --retries 5 --on-fail next import -- ./import
+  # Retry a failure after a minute, at most five times
+  lockctl once --retries 5 --retry-delay 1m import -- ./import
 
   # Refuse a caller whose input differs from that of the first
   lockctl once --input-hash "$(sha256sum <data.csv)" import -- ./import
@@ -75,14 +78,15 @@ Exit codes:
   The exit code of the command, even if another caller ran it, or:
   120  Outcome unknown: no attempt recorded a result, or the cluster became unreachable
   121  Deadlock
-  122  The lock was lost or --max-hold was reached while the command ran; it has no result
+  122  The lock was lost while the command ran, or the run has reached --max-hold
   123  The endpoints belong to different clusters
   124  No result within -w or within the period, or with -n the job is running elsewhere; -E changes
        this code
   125  The command was not started: usage error, refused request or unreachable cluster; or its
-       output could not be written
+       output could not be written, or was not stored whole
   126  The command is not executable
   127  The command was not found
+  130, 143  SIGINT or SIGTERM came first, so the run does not count, even if the command succeeded
 
 Environment:
   The command gets the same variables as under `lockctl run`, and:
@@ -96,52 +100,15 @@ JSON output:
 // jitter, an hour of daylight saving time and an hour between the callers of one day.
 constexpr lock::Millis kFresh = std::chrono::hours(20);
 
-// Cron reads the five fields of its line in the machine's zone, whatever --zone says.
-void warn_of_call_in_other_zone(const Once& once, bool is_dry_run) {
-  const auto& schedule = *once.schedule;
-  if (!schedule.declares_time() || once.typed.zone.empty() || once.again || once.declares) return;
-  const auto zone = find_zone("");
-  if (!zone.ok()) return;
-  const auto now = wall_millis() / 1000;
-  const auto of_cron = client::Schedule::parse(once.typed.every, zone.value()).value();
-  // A dry run stands for the next call of cron.
-  const auto call = is_dry_run ? of_cron.next(now) : now;
-  if (client::is_scheduled_call(schedule, call) || !client::is_scheduled_call(of_cron, call)) return;
-  print_notice(/*quiet=*/false, "a call by '" + once.typed.every + "' in this machine's time zone comes " +
-                                    format_rounded(std::chrono::seconds(call - schedule.last(call))) +
-                                    " after that time in " + schedule.zone().name +
-                                    "; cron ignores --zone, so see \"Time zones\" in docs/once.md");
-}
-
-// `period` is the value of --period.
-void print_schedule_hints(const Global& global, const Once& once, const std::string& period) {
-  const auto& schedule = *once.schedule;
-  const auto& typed = once.typed;
-  if (!schedule.warning().empty()) print_notice(/*quiet=*/false, "--every: " + schedule.warning());
-  if (schedule.is_length() && !typed.zone.empty()) {
-    print_hint(global.quiet,
-               "--zone does not move the periods of `--every " + typed.every +
-                   "`, which are counted in UTC; use hour, day, week or crontab fields instead");
-  }
-  if (const auto unknown = unknown_zone_setting();
-      !schedule.is_length() && typed.zone.empty() && !unknown.empty()) {
-    print_hint(global.quiet, "TZ names the unknown time zone '" + unknown +
-                                 "', so the schedule is in UTC; install tzdata, correct TZ or use --zone");
-  }
-  if (once.named_period && !client::named_period(schedule, period)->begins_then) {
-    print_error("--period: the schedule has no period that begins at " + period + "; using the period of " +
-                iso_time(*once.named_period, schedule.zone()) + ", which contains it");
-  }
-}
-
 int run_job(const Global& global, const Once& once, const std::string& period, bool is_dry_run) {
-  if (once.schedule) {
-    print_schedule_hints(global, once, period);
-    warn_of_call_in_other_zone(once, is_dry_run);
+  if (once.schedule && once.schedule->is_length() && !once.typed.zone.empty()) {
+    print_hint(global.quiet,
+               "--zone does not move the periods of `--every " + once.typed.every +
+                   "`, which are counted in UTC; use hour, day, week or crontab fields instead");
   }
   print_name_hints(global, once.lock);
   if (is_dry_run) return preview_job(global, once);
-  if (once.again) return run_again(global, once);
+  if (once.again) return run_again(global, once, period);
   LocalProcess process(global);
   if (!once.schedule) return holder::run_once(process, global, once).run().code;
   return holder::ScheduledCall(process, global, once).run_periods().run();
@@ -149,7 +116,7 @@ int run_job(const Global& global, const Once& once, const std::string& period, b
 
 struct OnceFlags {
   LockedCommandFlags run;
-  std::string keep, retries, on_fail, input_hash, every, zone, period, grace;
+  std::string keep, retries, retry_delay, on_fail, input_hash, every, zone, period, grace;
   bool catch_up = false, again = false, keep_stderr = false, dry_run = false, declares = false;
 
   void declare(Flags& flags) {
@@ -159,12 +126,15 @@ struct OnceFlags {
     flags.section("Result options");
     flags.value("--keep", keep, "DURATION", "Keep the result for this long (default: 24h)");
     flags.value("--retries", retries, "N", "Allow this many attempts after the first (default: 3)");
+    flags.value("--retry-delay", retry_delay, "DURATION",
+                "Retry after this pause, and stay for the final result; implies --on-fail next");
     flags.value("--on-fail", on_fail, "next|replay",
                 "Let the next caller retry a failure, or replay it (default: replay)");
     flags.value("--input-hash", input_hash, "HASH",
                 "Hash of the job's input; callers with another are refused");
     flags.section("Schedule options");
-    flags.value("--zone", zone, "ZONE", "Time zone of --every, such as Europe/Berlin (default: local)");
+    flags.value("--zone", zone, "ZONE",
+                "Time zone of --every, such as Europe/Berlin (default: the job's, or local)");
     flags.toggle("--catch-up", catch_up, "Also run the missed periods, oldest first (at most 100)");
     flags.value("--grace", grace, "DURATION",
                 "The job is late if a run has not begun this long into its period");
@@ -186,9 +156,12 @@ struct OnceFlags {
         read_millis("--keep", keep.empty() ? "24h" : keep, lock::Limits().ttl_min, limits.record_ttl_max);
     const auto retry_count =
         retries.empty() ? 3 : read_number<std::uint32_t>("--retries", retries, 0, limits.attempts_max - 1);
-    const auto after_failure = on_fail == "next" ? lock::OnFail::next : lock::OnFail::replay;
+    const bool retries_failure = on_fail.empty() ? !retry_delay.empty() : on_fail == "next";
+    const auto after_failure = retries_failure ? lock::OnFail::next : lock::OnFail::replay;
     Once once{{}, kept, retry_count + 1, after_failure, input_hash};
     once.typed = {keep, retries, on_fail, every, zone};
+    if (!retry_delay.empty())
+      once.retry_delay = read_millis("--retry-delay", retry_delay, lock::Millis(1), limits.lock_delay_max);
     if (!period.empty() && !again) throw UsageError("--period requires --again");
     if (again && catch_up) throw UsageError("--again runs one period and cannot be used with --catch-up");
     if (std::ranges::count(std::array{again, dry_run, declares}, true) > 1)
@@ -224,10 +197,13 @@ struct OnceFlags {
     if (!local.ok()) throw UsageError("--zone: " + local.error());
     auto schedule = client::Schedule::parse(every, local.value());
     if (!schedule.ok()) throw UsageError("--every: " + schedule.error());
+    if (const auto unknown = unknown_zone_setting();
+        !unknown.empty() && zone.empty() && !schedule->is_length())
+      throw UsageError("TZ names the unknown time zone '" + unknown +
+                       "'; install tzdata, correct TZ or use --zone");
     if (!period.empty()) {
       const auto named = client::named_period(schedule.value(), period);
       if (!named.ok()) throw UsageError("--period: " + named.error());
-      once.named_period = named->begins;
     }
     if (!grace.empty()) once.grace = read_millis("--grace", grace, lock::Millis(0), std::chrono::days(366));
     once.keeps_errors = keep_stderr;

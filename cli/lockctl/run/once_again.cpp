@@ -6,6 +6,7 @@
 #include "cli/lockctl/run/time_zone.hpp"
 #include "core/holder/verbs/run.hpp"
 #include "core/holder/verbs/scheduled_call.hpp"
+#include "core/schedule/named_period.hpp"
 #include "core/schedule/periods.hpp"
 
 namespace lockctl {
@@ -49,23 +50,33 @@ int run_unclaimed_again(LocalProcess& process, const Global& global, holder::Sch
 
 }  // namespace
 
-int run_again(const Global& global, const Once& once) {
+int run_again(const Global& global, const Once& once, const std::string& time) {
   const auto now = wall_millis() / 1000;
-  const auto current = once.schedule->period_at(now);
-  auto period = once.named_period ? once.schedule->period_from(*once.named_period, now) : current;
   const auto context = "cannot run " + once.lock.name + " again: ";
-  if (period.begins > current.begins) {
-    return fail(context + "the period " + iso_time(period.begins / 1000, once.schedule->zone()) +
-                " has not begun; name an earlier one with --period");
-  }
   LocalProcess process(global);
   holder::ScheduledCall call(process, global, once);
   if (const auto read = call.read_job().run(); !read) return fail(context + read.error());
+  const auto& schedule = *call.once().schedule;
+  const auto current = schedule.period_at(now);
+  auto period = current;
+  if (!time.empty()) {
+    const auto named = client::named_period(schedule, time);
+    if (!named) return fail("--period: " + named.error());
+    if (!named->begins_then) {
+      print_error("--period: the schedule has no period that begins at " + time + "; using the period of " +
+                  iso_time(named->begins, schedule.zone()) + ", which contains it");
+    }
+    period = schedule.period_from(named->begins, now);
+  }
+  if (period.begins > current.begins) {
+    return fail(context + "the period " + iso_time(period.begins / 1000, schedule.zone()) +
+                " has not begun; name an earlier one with --period");
+  }
   const auto& job = call.job();
   // After a clock change, the last of several runs for one scheduled time begins some seconds later.
   if (job.has_same_schedule && job.last->begins > period.begins && job.last->begins < period.ends)
     period.begins = job.last->begins;
-  auto claim = client::claim_of(*once.schedule, current, /*catch_up=*/false, once.grace);
+  auto claim = client::claim_of(schedule, current, /*catch_up=*/false, once.grace);
   claim.again = lock::span_of(period);
   call.set_claim(current, std::move(claim));
   const auto end = holder::run_once(process, global, call.once()).run();

@@ -7,6 +7,7 @@ namespace lockctl {
 
 // Runs the period whether or not it has run. No other period runs a second time because of that. Returns the
 // exit code.
-int run_again(const Global& global, const holder::Once& once);
+// `time` is the value of --period, and may be empty.
+int run_again(const Global& global, const holder::Once& once, const std::string& time);
 
 }  // namespace lockctl

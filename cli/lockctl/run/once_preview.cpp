@@ -80,6 +80,12 @@ Forecast forecast_of(const holder::Once& once, const lock::NameView& view, const
   }
   if (view.record && !view.record->once)
     return {false, "the name has a status record that no once job has written", cli::kFailed};
+  if (view.job && lock::have_other_zones(view.job->period.schedule,
+                                         client::agreed_text(*once.schedule, &view, find_zone))) {
+    return {false,
+            "the job runs in the time zone " + std::string(lock::zone_of_schedule(view.job->period.schedule)),
+            cli::kFailed};
+  }
   if (const char* option = differing_option(once, view, current))
     return {false, std::string("the first caller of this period had another ") + option, cli::kFailed};
   const bool is_open = !has_result(view, lock::span_of(current));
@@ -93,7 +99,14 @@ Forecast forecast_of(const holder::Once& once, const lock::NameView& view, const
 
 }  // namespace
 
-int preview_job(const Global& global, const holder::Once& once) {
+int preview_job(const Global& global, const holder::Once& typed) {
+  auto impatient = typed;
+  impatient.lock.no_wait = true;
+  LocalProcess process(global);
+  process.check_next_call_of_cron();
+  holder::ScheduledCall call(process, global, std::move(impatient));
+  const auto read = call.read_job().run();
+  const auto& once = call.once();
   const auto& schedule = *once.schedule;
   const auto current = schedule.period_at(wall_millis() / 1000);
   std::vector<std::int64_t> starts{current.ends};
@@ -108,12 +121,7 @@ int preview_job(const Global& global, const holder::Once& once) {
       text += (start == current.ends ? "next      " : "          ") + shown(start) + "\n";
     print(text);
   }
-  auto impatient = once;
-  impatient.lock.no_wait = true;
-  LocalProcess process(global);
-  holder::ScheduledCall call(process, global, std::move(impatient));
-  if (const auto read = call.read_job().run(); !read)
-    return fail("cannot tell whether " + once.lock.name + " would run: " + read.error());
+  if (!read) return fail("cannot tell whether " + once.lock.name + " would run: " + read.error());
   const auto [would_run, reason, code] = forecast_of(once, call.job().view, current);
   print(is_json ? json_of_preview(once.lock.name, current, starts, would_run, reason)
                 : std::string("now       would ") + (would_run ? "run: " : "not run: ") +

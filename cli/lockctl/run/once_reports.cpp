@@ -1,5 +1,8 @@
 #include "cli/lockctl/run/once_reports.hpp"
 
+#include <sys/stat.h>
+#include <unistd.h>
+
 #include "cli/common/exit_code.hpp"
 #include "cli/common/shell_word.hpp"
 #include "cli/lockctl/cluster/endpoints.hpp"
@@ -9,6 +12,7 @@
 #include "cli/lockctl/run/time_zone.hpp"
 #include "cli/lockctl/run/wait_reports.hpp"
 #include "core/base/parse_integer.hpp"
+#include "core/schedule/periods.hpp"
 
 namespace lockctl {
 namespace {
@@ -32,12 +36,12 @@ std::string age_of(ClusterClient& cluster, const Global& global, const Once& onc
 }
 
 void replay(ClusterClient& cluster, const Global& global, const Once& once, const lock::OnceEnded& ended,
-            bool waited) {
+            bool waited, bool may_cut_output) {
   // Without a revision, the status record is that of another period.
   const bool has_record = static_cast<bool>(ended.revision);
   const auto age = global.quiet || waited || !has_record ? "" : age_of(cluster, global, once);
   const auto runner = ended.runner.empty() ? "another caller" : ended.runner;
-  print_unescaped(std::string(ended.output.view()));
+  if (!ended.cut || may_cut_output) print_unescaped(std::string(ended.output.view()));
   const auto& name = once.lock.name;
   if (ended.warning.size() != 0) {
     print_notice(/*quiet=*/false, "warning: when " + name + " was run by " + runner + ", " +
@@ -51,12 +55,20 @@ void replay(ClusterClient& cluster, const Global& global, const Once& once, cons
                            runner + ", was the last one allowed and recorded no result" + how_to_repeat,
                        cli::kUnknownOutcome);
   }
+  if (ended.cut && !may_cut_output) {
+    return print_error(name + " was run by " + runner + " with exit code " + std::to_string(ended.code) +
+                           ", but its output " +
+                           (has_record ? "was too large to be stored (see value_bytes in `lockctl limits`)"
+                                       : "is no longer stored") +
+                           "; let the job write to a file, or add >/dev/null to get only its exit code",
+                       cli::kFailed);
+  }
   const bool has_failed = ended.code != 0;
   print_notice(global.quiet, name + " was run by " + runner + age + " (attempt " +
                                  std::to_string(ended.attempt) + ", exit code " + std::to_string(ended.code) +
                                  ")" + (has_record ? "" : "; its output is not stored") +
                                  (has_failed ? how_to_repeat : ""));
-  if (ended.cut && has_record)
+  if (ended.cut && has_record && ::isatty(STDOUT_FILENO) == 1)
     print_error("the replayed output is truncated: the servers did not store all of it");
 }
 
@@ -104,20 +116,30 @@ void report_missing_result(const Global& global, const Once& once, const lock::G
 
 }  // namespace
 
+bool is_output_dispensable() {
+  struct stat output {
+  }, null{};
+  return ::isatty(STDOUT_FILENO) == 1 ||
+         (::fstat(STDOUT_FILENO, &output) == 0 && ::stat("/dev/null", &null) == 0 &&
+          S_ISCHR(output.st_mode) && output.st_rdev == null.st_rdev);
+}
+
 void report_job_not_run(ClusterClient& cluster, const Global& global, const Once& once,
                         const holder::Acquired& waited, int code) {
   if (const auto* ended = holder::reply_as<lock::OnceEnded>(waited.outcome))
-    return replay(cluster, global, once, *ended, waited.queued.has_value());
+    return replay(cluster, global, once, *ended, waited.queued.has_value(), is_output_dispensable());
   const auto* refused = holder::reply_as<lock::Refused>(waited.outcome);
   const auto is_refused = [&](lock::Code reason) { return refused != nullptr && refused->code == reason; };
   if (waited.verdict == holder::Verdict::period_ended) {
-    print_error(once.lock.name + ": skipped because its period ended while the previous run was active; " +
+    print_error(once.lock.name + ": skipped because its period ended while it waited for an earlier run; " +
                     "use --catch-up to run it anyway",
                 cli::kNotInTime);
   } else if (is_refused(lock::Code::once_input_differs) || is_refused(lock::Code::once_had_no_input)) {
     fail(*refused, code, "--input-hash " + cli::shell_word(once.input) + ": ");
   } else if (is_refused(lock::Code::once_option_differs)) {
     fail(in_terms_of_flags(*refused, once), code, "cannot acquire " + once.lock.title() + ": ");
+  } else if (is_refused(lock::Code::bad_lock_delay)) {
+    fail(*refused, code, "--retry-delay: ");
   } else if (is_refused(lock::Code::job_paused)) {
     print_notice(global.quiet, once.lock.name + " is paused, so it was skipped; see `" +
                                    command_for(global, "jobs", once.lock.name) + "`");
@@ -162,7 +184,10 @@ void report_job_result(ClusterClient& cluster, const Global& global, const Once&
                              why_not_reached(cluster.endpoints(), global.timeout),
                          cli::kUnknownOutcome);
     case Kind::left_for_retry:
-      return print_notice(global.quiet, name + " failed; the next caller will retry it");
+      return print_notice(global.quiet, once.retry_delay > 0ms
+                                            ? exited + "; the next attempt follows in " +
+                                                  base::format_duration(once.retry_delay)
+                                            : name + " failed; the next caller will retry it");
     case Kind::stored:
       break;
   }
@@ -171,7 +196,23 @@ void report_job_result(ClusterClient& cluster, const Global& global, const Once&
 void report_other_schedule(const Once& once, const lock::Period& last) {
   print_error(once.lock.name + " last ran for " + iso_time(last.begins / 1000, once.schedule->zone()) +
               " by the schedule '" + last.schedule + "', which differs from this machine's " +
-              typed_schedule(once) + "; if callers differ in --every or --zone, the job can run twice");
+              typed_schedule(once) + "; the job changes to that, so use one --every on all machines");
+}
+
+// Cron reads the five fields of its line in the machine's zone, whatever the job's zone is.
+void report_call_in_other_zone(const Once& once, bool is_next_call_meant) {
+  const auto& schedule = *once.schedule;
+  if (!schedule.declares_time() || once.again || once.declares) return;
+  const auto zone = find_zone("");
+  if (!zone.ok()) return;
+  const auto now = wall_millis() / 1000;
+  const auto of_cron = schedule.in_zone(zone.value());
+  const auto call = is_next_call_meant ? of_cron.next(now) : now;
+  if (client::is_scheduled_call(schedule, call) || !client::is_scheduled_call(of_cron, call)) return;
+  print_notice(/*quiet=*/false, "a call by '" + once.typed.every + "' in this machine's time zone comes " +
+                                    format_rounded(std::chrono::seconds(call - schedule.last(call))) +
+                                    " after that time in the job's zone, " + schedule.zone().name +
+                                    "; see \"Time zones\" in docs/once.md");
 }
 
 void report_future_period(const Once& once, const lock::Period& last) {

@@ -66,7 +66,7 @@ std::string unknown_zone_setting() {
   std::error_code error;
   const bool is_known = setting == kLocalZoneFile || setting == "UTC" || setting == "Etc/UTC" ||
                         setting.find_first_of("0123456789") < setting.find('/') ||
-                        std::filesystem::exists(net::zone_directory() / setting, error);
+                        std::filesystem::is_regular_file(net::zone_directory() / setting, error);
   return is_known ? "" : setting;
 }
 

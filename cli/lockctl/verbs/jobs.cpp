@@ -133,8 +133,8 @@ Examples:
   lockctl jobs nightly --remove
 
 Exit codes:
-  0    Success, also if the list is empty; --late and --failed then warn
-  1    --late, --failed: at least one job matches; NAME: there is no such job
+  0    Success
+  1    --late, --failed: a job matches, or there is no job to check; NAME: there is no such job
   124  Timeout, or the list lacks the jobs of a Raft group that is unavailable
   125  Other failure, such as a check without any permission
 
@@ -164,6 +164,7 @@ std::string next_cell(const lock::Job& job, const lock::JobHealth& health, std::
   if (const auto* running = job.running())
     return (health.is_overlong ? "overlong, running for " : "running for ") + length_text(running->duration);
   if (health.is_paused) return "paused";
+  if (health.is_retrying) return "retry";
   return health.due > now ? relative_time_text(health.due, now) : "due";
 }
 

@@ -136,7 +136,7 @@ Examples:
   lockctl status deploy --wait --current
 
   # Wait for the run of a job's current period, also if it has not begun
-  lockctl status nightly --wait --current -w 2h
+  lockctl status nightly --wait -w 2h
 
   # Show the status, then one line for each change
   lockctl status deploy --watch
@@ -151,7 +151,7 @@ Exit codes:
   1    There is neither; --held: there is no holder;
        --wait: the state is failed or lost; --clear: there is no record;
        --set, --clear: the index does not match, or the token no longer holds the lock;
-       --current: the lock became free without a new outcome, or the run of a job was lost
+       --current: the lock became free without a new outcome
   124  No server replied; --wait: there was no outcome in time
 
 JSON output:
@@ -251,9 +251,8 @@ struct StatusFlags {
     declare_name(flags, name);
     flags.section("Reading options");
     flags.toggle("--held", held, "Print nothing; exit with 0 if the lock is held, and with 1 if not");
-    flags.toggle("--wait", wait, "Wait until the state is done, failed or lost");
-    flags.toggle("--current", current,
-                 "With --wait, ignore an outcome from before the current hold or period");
+    flags.toggle("--wait", wait, "Wait until the state is done, failed or lost; of a job, in this period");
+    flags.toggle("--current", current, "With --wait, ignore an outcome from before the current hold");
     flags.value("-w", at_most, "DURATION", "Time limit of --wait (default: none)");
     flags.toggle("--watch,--follow", watch, "Show the status, then one line for each change");
     consistency.declare(flags);

@@ -63,16 +63,14 @@ bool has_outcome(const lock::NameView& view) {
   return state == "done" || state == "failed" || state == "lost";
 }
 
-bool is_newest_period_running(const lock::NameView& view) {
-  const lock::JobRun* run = view.job ? view.job->running() : nullptr;
-  return run != nullptr && run->period_begins == view.job->period.begins &&
-         run->token == view.holders.front().token;
+// A scheduled job always means its current period, also if it is not listed.
+bool needs_current(const WaitStatus& wait, const lock::NameView& view) {
+  return wait.is_for_current_hold || view.job || client::recorded_period(&view);
 }
 
 // Of several holders, the earliest counts as the current hold.
 bool has_outdated_outcome(const WaitStatus& wait, const lock::NameView& view) {
-  if (!has_outcome(view)) return false;
-  if (!wait.is_for_current_hold) return !view.holders.empty() && is_newest_period_running(view);
+  if (!has_outcome(view) || !needs_current(wait, view)) return false;
   if (const auto period = client::recorded_period(&view); period && period->ends <= unix_now()) return true;
   if (view.holders.empty()) return false;
   const auto& holder = view.holders.front();
@@ -89,7 +87,7 @@ lock::PeriodSpan awaited_period(const WaitStatus& wait, const lock::Job& job) {
 std::optional<int> print_period_outcome(const Global& global, const WaitStatus& wait,
                                         const lock::NameView& view) {
   const auto [begins, ends] = awaited_period(wait, *view.job);
-  if (const auto has_succeeded = lock::has_period_succeeded(*view.job, begins, ends - 1)) {
+  if (const auto has_succeeded = lock::has_period_succeeded(*view.job, begins, ends - 1, unix_now())) {
     print_status(global, view);
     return *has_succeeded ? cli::kYes : cli::kNo;
   }
@@ -104,7 +102,7 @@ std::optional<int> print_period_outcome(const Global& global, const WaitStatus& 
 // Does the same for any name.
 std::optional<int> print_any_outcome(const Global& global, const WaitStatus& wait,
                                      const lock::NameView& view) {
-  if (wait.is_for_current_hold && view.job) return print_period_outcome(global, wait, view);
+  if (view.job) return print_period_outcome(global, wait, view);
   if (!has_outcome(view) || has_outdated_outcome(wait, view)) return std::nullopt;
   return print_outcome(global, view);
 }
@@ -193,12 +191,10 @@ int execute(const Global& global, const WaitStatus& wait) {
     return cli::kYes;
   });
   if (reached != cli::kYes) return reached;
-  if (const auto code = wait.is_for_current_hold ? print_any_outcome(global, wait, first) : std::nullopt)
-    return *code;
-  const bool is_finished =
-      !wait.is_for_current_hold && has_outcome(first) && !has_outdated_outcome(wait, first);
-  if (!wait.wait && !is_finished) hint_if_timeout_mistaken(global);
-  return wait.is_for_current_hold ? await_current_outcome(global, wait, first) : await_outcome(global, wait);
+  const bool is_current = needs_current(wait, first);
+  if (const auto code = is_current ? print_any_outcome(global, wait, first) : std::nullopt) return *code;
+  if (!wait.wait && (is_current || !has_outcome(first))) hint_if_timeout_mistaken(global);
+  return is_current ? await_current_outcome(global, wait, first) : await_outcome(global, wait);
 }
 
 }  // namespace lockctl

@@ -10,8 +10,9 @@ namespace {
 
 constexpr Duration kOutageTimeout = std::chrono::minutes(5);
 
-int code_of_replay(const lock::OnceEnded& ended) {
+int code_of_replay(const lock::OnceEnded& ended, bool may_cut_output) {
   if (ended.state == "lost") return kUnknownOutcome;
+  if (ended.cut && !may_cut_output) return kFailed;
   // A client of the HTTP API can store any number.
   return ended.code != 0 ? static_cast<int>(std::clamp<std::int64_t>(ended.code, 1, 255)) : 0;
 }
@@ -67,7 +68,8 @@ class OnceCall {
             once_.fresh,
             once_.period ? process_.wall_millis() : 0,
             once_.claim,
-            once_.lock.request.max_hold};
+            once_.lock.request.max_hold,
+            once_.retry_delay};
   }
 
   // The servers compare schedules as text. If the first caller of the period spells the same schedule
@@ -96,12 +98,15 @@ class OnceCall {
     const auto* refused = reply_as<lock::Refused>(waited.outcome);
     const auto is_refused = [&](lock::Code code) { return refused != nullptr && refused->code == code; };
     if (ended != nullptr) {
-      end = {code_of_replay(*ended), true};
+      end = {code_of_replay(*ended, process_.may_cut_output()), true};
     } else if (is_refused(lock::Code::once_input_differs) || is_refused(lock::Code::once_had_no_input)) {
       end.code = kFailed;
     } else if (once_.claim && client::lacks_period_state(refused)) {
       end.code = kFailed;
       end.unclaimed = *refused;
+    } else if (once_.may_change_zone && is_refused(lock::Code::job_zone_differs)) {
+      co_await process_.close();
+      co_return CallEnd{.code = kFailed, .has_other_zone = true};
     } else if (once_.declares && is_refused(lock::Code::period_is_running)) {
       // Another machine has listed the job meanwhile.
       co_await process_.close();
@@ -138,14 +143,27 @@ class OnceCall {
     const auto result = co_await process_.result_of<JobResult>(
         [&](const auto& done) { run.conclude(outcome, std::move(ended.output), done); });
     process_.reports().on_job_result(once_, granted, result, outcome);
-    co_return CallEnd{code_of(result, outcome), result.lets_catch_up_continue, granted.period};
+    co_return CallEnd{.code = code_of(result, outcome),
+                      .may_continue = result.lets_catch_up_continue,
+                      .period = granted.period,
+                      .may_retry = result.kind == JobResult::Kind::left_for_retry ||
+                                   (granted.attempt < once_.attempts && is_left_for_retry(result, outcome))};
+  }
+
+  // Concerns a command that has crashed or reached its maximum hold time.
+  bool is_left_for_retry(const JobResult& result, const CommandOutcome& outcome) const {
+    return result.kind == JobResult::Kind::no_result && result.lets_catch_up_continue &&
+           (outcome.kind == CommandOutcome::Kind::crashed || once_.on_fail == lock::OnFail::next);
   }
 
   int code_of(const JobResult& result, const CommandOutcome& outcome) const {
     using Kind = JobResult::Kind;
     if (result.kind == Kind::too_late) return kLost;
     if (result.kind == Kind::refused || result.kind == Kind::unknown) return kUnknownOutcome;
-    return process_.exit_code_of(outcome);
+    if (result.kind != Kind::no_result || outcome.code != 0) return process_.exit_code_of(outcome);
+    // The command has exited with 0 after a signal, and the job will run again.
+    const int signal = process_.possible_stop_signal();
+    return signal != 0 ? process_.ended_by(signal) : kUnknownOutcome;
   }
 
   Process& process_;
@@ -153,6 +171,18 @@ class OnceCall {
   const Once& once_;
   const std::string name_;
 };
+
+Task<CallEnd> request_once(Process& process, const Settings& settings, const Once& once) {
+  const auto plan = kill_plan(once.lock.ttl, once.kill_after, once.lock.request.max_hold);
+  if (!plan) co_return CallEnd{process.fail(plan.failure())};
+  Connection connection(process);
+  const Process::Purpose purpose{once.lock.ttl, "once " + once.lock.public_command, {}, true, &once, &once,
+                                 plan.value()};
+  const auto opened = co_await connection.open(purpose);
+  if (!opened) co_return CallEnd{process.fail(opened.failure())};
+  OnceCall call(process, settings, once);
+  co_return co_await call.run(plan.value());
+}
 
 }  // namespace
 
@@ -167,15 +197,20 @@ Settings with_outage_timeout(const Settings& settings, const Once& once, std::in
 }
 
 Task<CallEnd> run_once(Process& process, const Settings& settings, const Once& once) {
-  const auto plan = kill_plan(once.lock.ttl, once.kill_after, once.lock.request.max_hold);
-  if (!plan) co_return CallEnd{process.fail(plan.failure())};
-  Connection connection(process);
-  const Process::Purpose purpose{once.lock.ttl, "once " + once.lock.public_command, {}, true, &once, &once,
-                                 plan.value()};
-  const auto opened = co_await connection.open(purpose);
-  if (!opened) co_return CallEnd{process.fail(opened.failure())};
-  OnceCall call(process, settings, once);
-  co_return co_await call.run(plan.value());
+  for (Once next = once;;) {
+    const auto end = co_await request_once(process, settings, next);
+    if (!end.may_retry || once.retry_delay == lock::Millis(0) || once.again ||
+        process.possible_stop_signal() != 0)
+      co_return end;
+    if (next.period) {
+      const auto now = process.wall_millis() / 1000;
+      if (client::is_skipped(*next.schedule, now, *next.period, next.catch_up)) co_return end;
+      next.period->latest = next.schedule->period_at(now).latest;
+    }
+    // -n and -w do not concern the delay.
+    next.lock.no_wait = false;
+    if (next.lock.wait) next.lock.wait = *once.lock.wait + once.retry_delay;
+  }
 }
 
 }  // namespace holder

@@ -89,10 +89,11 @@ struct Once : LockedCommand {
   bool declares = false;  // The run is released at once, which only lists the job.
   bool keeps_errors = false;
   std::optional<lock::Millis> grace = {};
-  std::optional<client::WallSeconds> named_period = {};  // the start of the period that --period names
-  std::optional<lock::Period> period = {};               // the period of the schedule that is requested now
-  std::optional<lock::PeriodClaim> claim = {};           // lets the servers choose the period
-  std::optional<lock::Revision> replaces = {};           // of the outcome that is deleted before the request
+  lock::Millis retry_delay{0};   // With it, the caller also makes the next attempt if its own has failed.
+  bool may_change_zone = false;  // The caller repeats a request that is refused for its zone.
+  std::optional<lock::Period> period = {};      // the period of the schedule that is requested now
+  std::optional<lock::PeriodClaim> claim = {};  // lets the servers choose the period
+  std::optional<lock::Revision> replaces = {};  // of the outcome that is deleted before the request
   // The values of the options that all callers must share, as the user has typed them. They may be empty.
   struct Typed {
     std::string keep, retries, on_fail, every, zone;

@@ -69,6 +69,7 @@ class Reports {
                              const JobResult& /*result*/, const CommandOutcome& /*outcome*/) {}
   virtual void on_result_changed(const Once& /*once*/) {}
   virtual void on_other_schedule(const Once& /*once*/, const lock::Period& /*last*/) {}
+  virtual void on_job_zone(const Once& /*once*/) {}
   virtual void on_future_period(const Once& /*once*/, const lock::Period& /*last*/) {}
 };
 
@@ -121,6 +122,8 @@ class Process {
   virtual int late_signal() const { return 0; }
   // Returns true if this process runs under a command that has the same hold.
   virtual bool is_nested(lock::Token /*token*/) const { return false; }
+  // Returns true if standard output is a terminal or /dev/null, where no program can rely on it.
+  virtual bool may_cut_output() const { return false; }
   // Returns true if `who`, the description of a client, is that of a process on this machine.
   virtual bool is_on_this_machine(const std::string& who) const = 0;
   // Returns the host and the id of this process.

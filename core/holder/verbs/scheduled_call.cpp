@@ -37,25 +37,28 @@ Task<base::Status> ScheduledCall::read_job() {
   const auto* view = reply_as<lock::NameView>(status);
   if (view == nullptr) co_return base::Error{process_.why_not_reached(timeout), base::ErrorCode::system};
   job_.view = *view;
+  once_.schedule =
+      client::in_zone_of_job(*once_.schedule, !once_.typed.zone.empty(), view, wall_seconds(), zones());
+  process_.reports().on_job_zone(once_);
   job_.last = client::recorded_period(view);
   // The job's history outlasts the status record.
   if (!job_.last && view->job) job_.last = view->job->period;
   if (!job_.last) co_return base::Done{};
   job_.ran_here = view->record && process_.is_on_this_machine(view->record->writer);
   job_.has_same_schedule = once_.schedule->explains(*job_.last, zones());
-  // The record of a job that was removed has no schedule.
-  if (!job_.has_same_schedule && !job_.last->schedule.empty())
+  // The record of a job that was removed has no schedule, and the servers refuse another zone.
+  if (!job_.has_same_schedule && !job_.last->schedule.empty() &&
+      !lock::have_other_zones(job_.last->schedule, once_.schedule->text()))
     process_.reports().on_other_schedule(once_, *job_.last);
   co_return base::Done{};
 }
 
-// A machine that has no name for its zone uses the job's, because the servers compare the texts.
+// A machine that cannot look up the job's zone uses its text, because the servers compare the texts.
 void ScheduledCall::set_period(const lock::Period& period) {
   once_.claim.reset();
   once_.period = period;
   once_.keep = client::keep_of(period);
-  if (job_.has_same_schedule && !once_.schedule->zone().is_named)
-    once_.period->schedule = job_.last->schedule;
+  if (job_.has_same_schedule) once_.period->schedule = job_.last->schedule;
 }
 
 void ScheduledCall::set_claim(const lock::Period& current, lock::PeriodClaim claim) {
@@ -72,7 +75,7 @@ Task<CallEnd> ScheduledCall::run_claimed_periods() {
     if (const int signal = process_.possible_stop_signal()) co_return CallEnd{process_.ended_by(signal)};
     once_.period->latest = once_.schedule->period_at(wall_seconds()).latest;
     const auto end = co_await run_once(process_, settings_, once_);
-    if (end.unclaimed) co_return end;
+    if (end.unclaimed || end.has_other_zone) co_return end;
     const auto begins = end.period ? end.period->begins : once_.period->begins;
     codes[begins] = end.code;
     is_done = !end.may_continue || begins == once_.period->begins;
@@ -82,16 +85,17 @@ Task<CallEnd> ScheduledCall::run_claimed_periods() {
 }
 
 // The servers know only the newest period, so a caller that went on without a result would skip one for good.
-Task<int> ScheduledCall::run_unclaimed_periods(const std::vector<lock::Period>& periods) {
+Task<CallEnd> ScheduledCall::run_unclaimed_periods(const std::vector<lock::Period>& periods) {
   int code = 0;
   for (const auto& period : periods) {
-    if (const int signal = process_.possible_stop_signal()) co_return process_.ended_by(signal);
+    if (const int signal = process_.possible_stop_signal()) co_return CallEnd{process_.ended_by(signal)};
     set_period(period);
     const auto end = co_await run_once(process_, settings_, once_);
+    if (end.has_other_zone) co_return end;
     if (end.code != 0) code = end.code;
     if (!end.may_continue) break;
   }
-  co_return code;
+  co_return CallEnd{code};
 }
 
 // A rerun that is skipped leaves the job in the list, but no run, no result and no status record.
@@ -117,13 +121,23 @@ Task<int> ScheduledCall::declare() {
 
 Task<int> ScheduledCall::run_periods() {
   if (once_.declares) co_return co_await declare();
+  // A caller in another zone can create the job between the read and the request.
+  once_.may_change_zone = true;
+  const auto first = co_await read_and_run();
+  if (!first.has_other_zone) co_return first.code;
+  once_.may_change_zone = false;
+  const auto second = co_await read_and_run();
+  co_return second.code;
+}
+
+Task<CallEnd> ScheduledCall::read_and_run() {
   const auto now = wall_seconds();
   const bool is_patient =
       with_outage_timeout(settings_, once_, process_.wall_millis()).timeout > settings_.timeout;
   const auto known = co_await read_job();
   // After any other failure of this read, the request itself reports why.
   if (!known && known.failure().code == base::ErrorCode::system && is_patient)
-    co_return process_.fail(known.error());
+    co_return CallEnd{process_.fail(known.error())};
   const auto& job = job_.view.job;
   if (job && job->runs.empty() && job->options && job->options->grace && !once_.grace)
     process_.reports().on_notice(once_.lock.name + " was declared with --grace, which this call removes");
@@ -135,10 +149,10 @@ Task<int> ScheduledCall::run_periods() {
   const lock::Period& current = wanted.periods.back();
   set_claim(current, client::claim_of(schedule, current, once_.catch_up, once_.grace));
   const auto end = co_await run_claimed_periods();
-  if (!end.unclaimed) co_return end.code;
+  if (!end.unclaimed) co_return end;
   if (!known && once_.catch_up)
-    co_return process_.fail("cannot find out which periods of " + once_.lock.name +
-                            " were missed: " + known.error());
+    co_return CallEnd{process_.fail("cannot find out which periods of " + once_.lock.name +
+                                    " were missed: " + known.error())};
   co_return co_await run_unclaimed_periods(wanted.periods);
 }
 

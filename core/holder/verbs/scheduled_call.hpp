@@ -26,7 +26,8 @@ class ScheduledCall {
     bool has_same_schedule = false;         // `last` follows from the caller's schedule.
     bool ran_here = false;                  // This machine wrote the status record.
   };
-  // Warns if the job last ran by another schedule. The error of an unreachable cluster is a `system` error.
+  // Moves the schedule into the job's zone, and warns if the job last ran by another schedule. The error of
+  // an unreachable cluster is a `system` error.
   Task<base::Status> read_job();
   const KnownJob& job() const { return job_; }
   // Is the next request.
@@ -38,8 +39,9 @@ class ScheduledCall {
  private:
   Task<client::Outcome> read_status(Duration timeout);
   Task<int> declare();
+  Task<CallEnd> read_and_run();
   Task<CallEnd> run_claimed_periods();
-  Task<int> run_unclaimed_periods(const std::vector<lock::Period>& periods);
+  Task<CallEnd> run_unclaimed_periods(const std::vector<lock::Period>& periods);
   client::FindZone zones() const;
   client::WallSeconds wall_seconds() const { return process_.wall_millis() / 1000; }
 

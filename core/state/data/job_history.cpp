@@ -23,13 +23,14 @@ void append_run(Job& job, JobRun run, const Tuning& tuning) {
   if (job.runs.size() > tuning.job_runs) job.runs.erase(job.runs.begin());
 }
 
-// A rerun does not mark its entry as running. It changes the entry only with a result, which is final.
+// A rerun does not mark its entry as running. It changes the entry only if its command ends by itself, and
+// that result is final.
 void end_period(Job& job, const JobRun& run, const RunEnd& end, const Rules& rules) {
   const PeriodSpan span{run.period_begins, run.period_ends};
-  const bool has_result = end.code && !end.reason;
+  const bool has_result = end.has_result();
   const PeriodEntry* found = find_period(*job.periods, span.begins);
   const bool is_rerun = found == nullptr || found->state != PeriodState::running;
-  if (is_rerun && !has_result) return;
+  if (is_rerun && (!has_result || end.reason)) return;
   PeriodEntry& entry = edit_period(*job.periods, span, job.period.latest);
   if (is_rerun) entry.attempts = run.attempt;
   const bool may_retry = !is_rerun && job.options && entry.attempts < job.options->attempts;
@@ -113,6 +114,7 @@ void set_options(Job& job, const RunStart& start, const Rules& rules) {
   const auto& claim = start.request.job()->claim;
   JobOptions options = options_of(start.terms);
   options.max_hold = start.request.max_hold;
+  options.retry_delay = start.request.lock_delay;
   if (claim) options.grace = claim->grace;
   if (claim && rules.keeps_alert_times) options.delay_max = claim->delay_max;
   if (!job.options || (claim && !claim->again)) {
@@ -241,11 +243,15 @@ void record_start(Context& ctx, const std::string& name, RunStart start) {
   append_run(job, std::move(run), ctx.head.limits.tuning);
 }
 
-void record_end(Context& ctx, Token token, const Hold& hold, const RunEnd& end) {
+bool record_end(Context& ctx, Token token, const Hold& hold, const RunEnd& end) {
   const std::string& name = hold.locks.front().name;
-  const Job* job = ctx.jobs.find(name);
-  if (job == nullptr || job->running() == nullptr || job->running()->token != token) return;
-  finish_run(*edit_job(ctx, name), time_between(hold.since, ctx.head.stamp), end, ctx.head.rules());
+  const Job* found = ctx.jobs.find(name);
+  if (found == nullptr || found->running() == nullptr || found->running()->token != token) return false;
+  Job& job = *edit_job(ctx, name);
+  const auto begins = job.running()->period_begins;
+  finish_run(job, time_between(hold.since, ctx.head.stamp), end, ctx.head.rules());
+  const PeriodEntry* entry = job.periods ? find_period(*job.periods, begins) : nullptr;
+  return entry != nullptr && !entry->has_result();
 }
 
 Outcome execute(Context& ctx, const Caller& caller, const RemoveJob& request) {

@@ -42,9 +42,10 @@ struct RunEnd {
 
   // Such a run uses no attempt.
   bool is_unstarted() const { return reason == StopReason::not_started || reason == StopReason::skipped; }
+  bool has_result() const { return code && !is_unstarted(); }
 };
-// Records the end of the run that had `hold`, if there is one.
-void record_end(Context& ctx, Token token, const Hold& hold, const RunEnd& end);
+// Records the end of the run that had `hold`, if there is one. Returns whether its period is still open.
+bool record_end(Context& ctx, Token token, const Hold& hold, const RunEnd& end);
 
 Outcome execute(Context& ctx, const Caller& caller, const RemoveJob& request);
 Outcome execute(Context& ctx, const Caller& caller, const ReportRun& request);

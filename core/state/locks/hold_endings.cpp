@@ -128,7 +128,7 @@ void end_hold(Context& ctx, Token token, const Ending& ending) {
   for (const HoldEntry& entry : hold.entries) {
     if (entry.session != ending.requester) leave_notice(ctx, entry, token, ending.notice);
   }
-  if (needs_lock_delay(ending.reason) && hold.lock_delay > Millis(0)) {
+  if (needs_lock_delay(ending.reason) && hold.lock_delay > Millis(0) && !hold.is_run()) {
     block_names(ctx, token, hold, ctx.head.stamp + hold.lock_delay, false);
   } else if (ending.reason != EndReason::broken && hold.owed_until > ctx.head.stamp) {
     block_names(ctx, token, hold, *hold.owed_until, false);
@@ -137,12 +137,18 @@ void end_hold(Context& ctx, Token token, const Ending& ending) {
   for (const Wanted& lock : hold.locks) report_end(ctx, lock.name, token, hold, ending);
   if (ending.has_result) return;
   // In a backup of level 3, a run without a record has an ordinary hold.
-  const RunEnd end =
-      ending.reason == EndReason::over_max ? RunEnd{std::nullopt, StopReason::overlong} : ending.run;
-  record_end(ctx, token, hold, end);
+  RunEnd end = ending.reason == EndReason::over_max ? RunEnd{std::nullopt, StopReason::overlong} : ending.run;
+  if (end.reason == StopReason::overlong && ctx.head.rules().fails_overlong_runs) end.code = kOverlongCode;
+  bool is_retried = record_end(ctx, token, hold, end);
   const std::string& name = hold.locks.front().name;
-  if (hold.once) abandon_run(ctx, name, ending.session, end);
+  if (hold.once) is_retried = abandon_run(ctx, name, ending.session, end);
   if (hold.is_run_without_record) answer_waiting_claims(ctx, name);
+  if (is_retried && !end.is_unstarted() && ending.reason != EndReason::broken) delay_retry(ctx, token, hold);
+}
+
+void delay_retry(Context& ctx, Token token, const Hold& run) {
+  if (run.is_run() && run.lock_delay > Millis(0))
+    block_names(ctx, token, run, ctx.head.stamp + run.lock_delay, false);
 }
 
 void continue_hold(Context& ctx, Token token, bool is_clean, bool has_failed) {

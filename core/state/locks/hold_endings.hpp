@@ -20,6 +20,8 @@ struct Ending {
 };
 
 void end_hold(Context& ctx, Token token, const Ending& ending);
+// Call this when a run has ended and its job has another attempt. It blocks the name for the retry delay.
+void delay_retry(Context& ctx, Token token, const Hold& run);
 // Call this when some entries have been removed and others remain. The end is clean if the holders of the
 // removed entries know of it.
 void continue_hold(Context& ctx, Token token, bool is_clean, bool has_failed = false);

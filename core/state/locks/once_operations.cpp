@@ -34,6 +34,8 @@ std::optional<Refused> refuse_malformed_once(const Once& request, const Limits& 
     return refusal(Code::bad_period_claim, kMissedPeriodsMax);
   if (request.max_hold && (*request.max_hold < limits.ttl_min || *request.max_hold > limits.record_ttl_max))
     return refusal(Code::bad_max_hold, limits.ttl_min, limits.record_ttl_max);
+  if (request.retry_delay < Millis(0) || request.retry_delay > limits.lock_delay_max)
+    return refusal(Code::bad_lock_delay, limits.lock_delay_max);
   return std::nullopt;
 }
 
@@ -87,6 +89,8 @@ Waiting waiting_of(const Once& request, const Header& head) {
   waiting.locks = {{request.name, Exclusive{}}};
   waiting.note = request.note;
   waiting.max_hold = request.max_hold;
+  // No caller retries a rerun.
+  if (!request.claim || !request.claim->again) waiting.lock_delay = request.retry_delay;
   ForJob job{.claim = request.claim};
   if (head.rules().keeps_run_terms) job.terms = terms_of(request);
   if (head.rules().has_jobs_and_pools) job.called_at = request.called_at;
@@ -214,10 +218,13 @@ Outcome execute(Context& ctx, const Caller& caller, const FinishOnce& request) {
               ctx.head.kept_warning(request.warning)});
   forget_taken(caller.session, request.token);
   const std::string notice = "released by " + std::string(caller.session.who.view());
+  const Hold run = *hold;
   end_hold(ctx, request.token,
-           {EndReason::released, hold->entries.back().session, {}, notice, caller.id, true});
-  return record ? store_result(ctx, caller, request, std::move(*record), has_record)
-                : finish_without_record(ctx, request);
+           {EndReason::released, run.entries.back().session, {}, notice, caller.id, true});
+  auto finished = record ? store_result(ctx, caller, request, std::move(*record), has_record)
+                         : finish_without_record(ctx, request);
+  if (finished.state == "pending") delay_retry(ctx, request.token, run);
+  return finished;
 }
 
 }  // namespace lock

@@ -145,19 +145,22 @@ void write_running(Context& ctx, const Caller& caller, const std::string& name, 
   write_record(ctx, name, std::move(record), caller.id);
 }
 
-void abandon_run(Context& ctx, const std::string& name, SessionId session, const RunEnd& end) {
+bool abandon_run(Context& ctx, const std::string& name, SessionId session, const RunEnd& end) {
   RecordState record = ctx.records.rows().at(name);
   CHECK(record.once && record.state == "running");
   if (end.is_unstarted() && --record.attempt == 0) {
     record.token.reset();
     record.attempt_token = Token();
   }
-  record.state = record.attempt < record.once->attempts ? "pending" : "lost";
+  const bool is_retried =
+      record.attempt < record.once->attempts && (!end.has_result() || record.once->on_fail == OnFail::next);
+  record.state = is_retried ? "pending" : end.has_result() ? "failed" : "lost";
   record.code = end.code;
   record.warning = base::Bytes(end.warning);
   record.end = ctx.head.stamp + record.once->keep;
   write_record(ctx, name, std::move(record), session);
   conclude_run(ctx, name);
+  return is_retried;
 }
 
 void conclude_run(Context& ctx, const std::string& name) {

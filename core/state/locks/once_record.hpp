@@ -25,8 +25,8 @@ std::uint32_t begin_run(Context& ctx, const Caller& caller, const std::string& n
                         const Waiting& request, bool has_waited);
 void write_running(Context& ctx, const Caller& caller, const std::string& name, RecordState record,
                    Token token, std::uint32_t attempt);
-// The hold has ended without a result. `code` is the caller's if the command could not be started.
-void abandon_run(Context& ctx, const std::string& name, SessionId session, const RunEnd& end);
+// The hold has ended without a FinishOnce. Returns whether the job has another attempt.
+bool abandon_run(Context& ctx, const std::string& name, SessionId session, const RunEnd& end);
 // Call this after a run. If the record is finished, its waiters get the outcome.
 void conclude_run(Context& ctx, const std::string& name);
 // A pending record does not expire while a client waits to run it.

@@ -15,6 +15,10 @@
 namespace lock {
 namespace {
 
+const Period* period_of(const RecordState* record) {
+  return record != nullptr && record->once && record->once->period ? &*record->once->period : nullptr;
+}
+
 // Reads the state for one request. It is invalid after a change of the job or of its record.
 class Choice {
  public:
@@ -46,7 +50,7 @@ class Choice {
     ended.state = entry->state == PeriodState::done     ? "done"
                   : entry->state == PeriodState::failed ? "failed"
                                                         : "lost";
-    const Period* recorded = recorded_period();
+    const Period* recorded = period_of(record_);
     if (recorded != nullptr && recorded->begins == entry->begins && record_->state == ended.state)
       return outcome_of(name_, *record_);
     ended.code = entry->code;
@@ -80,7 +84,7 @@ class Choice {
     return has_new_schedule() && find_period(periods_, period.begins) != nullptr;
   }
   bool takes_record(const PeriodSpan& period) const {
-    const Period* recorded = recorded_period();
+    const Period* recorded = period_of(record_);
     return !claim_.again && !is_earlier(period) && (recorded == nullptr || !is_after(*recorded, period));
   }
 
@@ -94,9 +98,6 @@ class Choice {
            !has_not_begun(*job_, period, now_, claim_.tenure);
   }
   bool has_new_schedule() const { return job_ != nullptr && job_->period.schedule != current_.schedule; }
-  const Period* recorded_period() const {
-    return record_ != nullptr && record_->once && record_->once->period ? &*record_->once->period : nullptr;
-  }
   // The end is compared only between schedules, because stored entries of 0.2.0 can have another one.
   const PeriodEntry* entry_of(const PeriodSpan& period) const {
     const PeriodEntry* entry = find_period(periods_, period.begins);
@@ -136,9 +137,23 @@ std::optional<Refused> refuse_by_record(const Context& ctx, const std::string& n
   return refuse_other_terms(name, *record, *request.job()->terms, ctx.head);
 }
 
+// The periods of two zones overlap, so the job would run in both.
+std::optional<Refused> refuse_other_zone(const Context& ctx, const Waiting& request) {
+  const auto& terms = request.job()->terms;
+  if (!ctx.head.rules().binds_zones || !terms || !terms->period) return std::nullopt;
+  const std::string& name = request.locks.front().name;
+  const Job* job = ctx.jobs.find(name);
+  const Period* known = job != nullptr ? &job->period : period_of(ctx.records.find(name));
+  const std::string& own = terms->period->schedule;
+  if (known == nullptr || !have_other_zones(known->schedule, own)) return std::nullopt;
+  return refusal(Code::job_zone_differs, name, std::string(zone_of_schedule(known->schedule)),
+                 std::string(zone_of_schedule(own)));
+}
+
 }  // namespace
 
 std::optional<Outcome> answer_by_job(Context& ctx, const Waiting& request) {
+  if (auto refused = refuse_other_zone(ctx, request)) return std::move(*refused);
   if (!request.job()->claim) return skip_if_paused(ctx, request);
   const std::string& name = request.locks.front().name;
   if (auto refused = refuse_by_record(ctx, name, request)) return std::move(*refused);

@@ -31,6 +31,8 @@ Invalid validate_job(const std::string& name, const Job& job, const Validator& v
   if (const auto& options = job.options;
       options && !validator.is_valid({options->keep, options->attempts, options->on_fail, options->input}))
     return "a job has invalid options";
+  if (job.options && job.options->retry_delay > validator.widest.lock_delay_max)
+    return "a job has an invalid retry delay";
   if (job.pause && (!validator.fits(job.pause->reason.size()) || !validator.fits(job.pause->who.size())))
     return "a job has an invalid pause";
   return job.result && !is_valid_run(*job.result, validator) ? "a job has an invalid result" : nullptr;

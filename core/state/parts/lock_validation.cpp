@@ -121,7 +121,8 @@ Invalid validate(const Waiting& request, Validator& validator) {
   const ForJob* job = request.job();
   if (job == nullptr) return nullptr;
   const bool is_plain = is_one_exclusive_name(request.locks) && request.place.level == 0 && !request.newest &&
-                        !request.detached && request.lock_delay == Millis(0);
+                        !request.detached &&
+                        (request.lock_delay == Millis(0) || validator.head.rules().delays_retries);
   const bool allows_maximum = validator.head.rules().has_period_table;
   if (!is_plain || (request.max_hold && !allows_maximum)) return "a waiting once has the options of a lock";
   if (job->terms && !validator.is_valid(*job->terms)) return "a waiting once has invalid terms";

@@ -121,6 +121,7 @@ struct Once {
   // When a run that ends without a result may have used no attempt, because its command never started.
   enum class Refund : std::uint8_t { never, if_left, possible };
   Refund refund = Refund::never;
+  std::uint64_t retry_delay_ms = 0;
   bool operator==(const Once&) const = default;
 };
 struct OnceFinish {

@@ -31,7 +31,7 @@ constexpr Model kModelsByNumber[] = {Model::lock,         Model::once,
 template <class T, class... Plain>
 concept Is = (std::same_as<std::remove_const_t<T>, Plain> || ...);
 
-enum Part : std::uint8_t {
+enum Part : std::uint16_t {
   kEnd = 1,
   kGroup = 2,
   kQueued = 4,
@@ -39,7 +39,8 @@ enum Part : std::uint8_t {
   kFresh = 16,
   kCut = 32,
   kClaim = 64,
-  kPinned = 128
+  kPinned = 128,
+  kRetryDelay = 256
 };
 
 // These flags share a byte with the kind of a transaction's step.
@@ -387,6 +388,7 @@ void write(Writer& out, const Operation& operation, std::int64_t before) {
   visit([&](const auto& op) { out.field(op); }, operation.op);
   const auto* once = get_if<Once>(&operation.op);
   const std::uint64_t fresh_ms = once ? once->fresh_ms : 0;
+  const std::uint64_t retry_delay_ms = once ? once->retry_delay_ms : 0;
   const bool has_claim =
       once && (once->claim || once->max_hold_ms > 0 || once->refund != Once::Refund::never);
   const auto* acquire = get_if<Acquire>(&operation.op);
@@ -395,7 +397,7 @@ void write(Writer& out, const Operation& operation, std::int64_t before) {
   const auto parts = (operation.end ? kEnd : 0) | (operation.group ? kGroup : 0) |
                      (operation.queued ? kQueued : 0) | (operation.asker ? kAsker : 0) |
                      (fresh_ms > 0 ? kFresh : 0) | (cut ? kCut : 0) | (has_claim ? kClaim : 0) |
-                     (acquire && acquire->is_pinned ? kPinned : 0);
+                     (acquire && acquire->is_pinned ? kPinned : 0) | (retry_delay_ms > 0 ? kRetryDelay : 0);
   out.field(static_cast<std::uint64_t>(parts));
   out.field(static_cast<std::int64_t>(distance(before, operation.start)));
   if (operation.group) out.field(*operation.group);
@@ -403,6 +405,7 @@ void write(Writer& out, const Operation& operation, std::int64_t before) {
   if (operation.asker) out.field(*operation.asker);
   if (fresh_ms > 0) out.field(fresh_ms);
   if (has_claim) write_claim(out, *once);
+  if (retry_delay_ms > 0) out.field(retry_delay_ms);
   if (!operation.end) return;
   out.field(distance(operation.start, *operation.end));
   out.field(std::uint64_t{operation.ret->index()});
@@ -426,7 +429,8 @@ bool read(Reader& in, Operation& operation, std::int64_t before, CallerCache& ca
   if (holds_alternative<Txn>(operation.op) && !operation.key.empty()) return false;
   std::uint64_t parts = 0;
   in.field(parts);
-  if (parts > (kEnd | kGroup | kQueued | kAsker | kFresh | kCut | kClaim | kPinned)) return false;
+  if (parts > (kEnd | kGroup | kQueued | kAsker | kFresh | kCut | kClaim | kPinned | kRetryDelay))
+    return false;
   std::int64_t difference = 0;
   in.field(difference);
   operation.start =
@@ -455,6 +459,11 @@ bool read(Reader& in, Operation& operation, std::int64_t before, CallerCache& ca
   if (parts & kClaim) {
     auto* once = get_if<Once>(&operation.op);
     if (!once || !read_claim(in, *once)) return false;
+  }
+  if (parts & kRetryDelay) {
+    auto* once = get_if<Once>(&operation.op);
+    if (!once) return false;
+    in.field(once->retry_delay_ms);
   }
   if (parts & kPinned) {
     auto* acquire = get_if<Acquire>(&operation.op);

@@ -235,6 +235,7 @@ Op read_once(Members& args) {
   if (args.has("period")) once.period = Once::Period{args.integer("period"), args.integer("latest")};
   once.fresh_ms = args.maybe_number("fresh_ms").value_or(0);
   once.max_hold_ms = args.maybe_number("max_hold_ms").value_or(0);
+  once.retry_delay_ms = args.maybe_number("retry_delay_ms").value_or(0);
   if (args.has("refund")) {
     const bool is_possible = args.one_of("refund", {"if_left", "possible"}) == "possible";
     once.refund = is_possible ? Once::Refund::possible : Once::Refund::if_left;

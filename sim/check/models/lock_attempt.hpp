@@ -289,6 +289,9 @@ struct LockModel::Attempt {
   void notice_end_of_run() {
     if (job.phase != Job::Phase::running || live(job.token)) return;
     const bool ends_it = ended_by(operation()) == job.token && !has_failed(operation());
+    const bool has_maximum = check::get<Once>(model.items_[job.runner].operation->op).max_hold_ms > 0;
+    job.may_be_overlong =
+        has_maximum && !job.is_unstarted && (terms().replay || job.attempt >= terms().attempts);
     if (std::exchange(job.is_unstarted, false) && --job.attempt == 0) job.token = 0;
     job.phase = job.attempt >= terms().attempts ? Job::Phase::lost : Job::Phase::pending;
     job.revision_known = false;
@@ -307,7 +310,7 @@ struct LockModel::Attempt {
   // Returns whether the outcome may be too old for the request. Level 1 does not store when a run began, and
   // uses half of the time since its end.
   bool may_be_stale(const Once& request) const {
-    if (request.fresh_ms == 0 || !job.has_outcome()) return false;
+    if (request.fresh_ms == 0 || (!job.has_outcome() && !job.may_be_overlong)) return false;
     const Item& runner = model.items_[job.runner];
     return after(runner.start(), request.fresh_ms) <= now ||
            (may_be_at_first_level(runner) && after(job.idle_from, request.fresh_ms / 2) <= now);

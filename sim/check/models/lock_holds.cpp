@@ -104,7 +104,7 @@ void LockModel::refuse(Attempt& attempt, const Acquire& op) const {
   const auto before = before_[attempt.number];
   const bool queues = before == Before::who_waits_for_another_name ||
                       (before == Before::who_waits_for_a_holder && !attempt.holds.empty());
-  if (held || full || queues) return attempt.done();
+  if (held || full || queues || delayed_from_ <= attempt.now) return attempt.done();
   // One of the holds may have ended and still block the name with its lock delay.
   for (const auto& hold : attempt.holds) {
     if (hold.life != Life::live || !hold.may_owe || !may_block_everybody(hold)) continue;

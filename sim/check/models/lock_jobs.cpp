@@ -57,7 +57,8 @@ void LockModel::learn_jobs() {
     if (!first_once) first_once = op;
     has_several_periods_ |= !are_for_one_period(*op, *first_once);
     may_run_with_input_ |= !op->input.empty() && !outcome<JobOutcome>(operation);
-    may_block_jobs_ |= op->claim.has_value();
+    may_block_jobs_ |= op->claim.has_value() || op->retry_delay_ms > 0;
+    if (op->retry_delay_ms > 0) delayed_from_ = std::min(delayed_from_, operation.start);
     if (op->wait && !op->claim) job_waiters_.push_back(i);
   }
   std::ranges::stable_sort(job_waiters_, {}, [&](std::uint32_t item) { return items_[item].start(); });
@@ -243,8 +244,11 @@ void LockModel::receive_outcome(Attempt& attempt, const Once& op, const JobOutco
   // The result came from the job's row.
   if (op.claim && received.revision == 0) return attempt.done();
   attempt.need_no_run();
+  attempt.job.observe(received.state);
   const Job& job = attempt.job;
-  if (job.phase != (received.state == "lost" ? Phase::lost : Phase::finished)) return;
+  if (!job.has_outcome() || (job.phase == Phase::lost) != (received.state == "lost")) return;
+  if (job.phase == Phase::overlong)
+    attempt.ok &= received.state == "failed" && received.code == kOverlongCode && received.value.empty();
   const bool may_have_waited = op.wait && attempt.caller().start() <= written_by(received.revision);
   attempt.ok &= received.attempt == job.attempt && accepts_options(attempt, may_have_waited);
   attempt.ok &= attempt.may_serve(op) || (!op.claim && has_missed_its_period(attempt, op, received.revision));
@@ -292,6 +296,7 @@ void LockModel::finish(Attempt& attempt, const OnceFinish& op) const {
 
 void LockModel::get_job(Attempt& attempt, const RecordSeen& seen) const {
   attempt.notice_end_of_run();
+  attempt.job.observe(seen.state);
   const Job& job = attempt.job;
   attempt.ok &= seen.token.value_or(0) == job.token;
   attempt.need_revision(seen.revision);
@@ -304,6 +309,8 @@ void LockModel::get_job(Attempt& attempt, const RecordSeen& seen) const {
     const bool was_dropped = seen.value.empty() && is_cut;
     attempt.ok &= seen.state == state_after(stored) && seen.code == stored.code &&
                   (seen.value == stored.value || was_dropped);
+  } else if (job.phase == Phase::overlong) {
+    attempt.ok &= seen.state == "failed" && seen.code == kOverlongCode && seen.value.empty();
   } else {
     attempt.ok &= seen.state == (job.phase == Phase::running ? "running"
                                  : job.phase == Phase::lost  ? "lost"

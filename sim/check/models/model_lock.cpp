@@ -166,7 +166,8 @@ std::string LockModel::describe(const State& state) const {
             std::to_string(hold.token);
   }
   if (text.empty()) text = "free";
-  constexpr const char* kPhases[] = {"", "; job pending", "; job running", "; job finished", "; job lost"};
+  constexpr const char* kPhases[] = {"", "; job pending", "; job running", "; job finished", "; job lost",
+                                     "; job overlong"};
   if (state[3] != 0) text += "; record at revision " + std::to_string(state[2]);
   return text + kPhases[static_cast<std::size_t>(jobs_.at(state[4]).phase)];
 }

@@ -131,6 +131,7 @@ class LockModel {
   bool has_several_periods_ = false;  // Requests without a period count as one more.
   bool may_run_with_input_ = false;
   bool may_block_jobs_ = false;  // A lock or a break may keep a caller waiting while no run is active.
+  std::int64_t delayed_from_ = kNever;  // From then on, a retry delay may block the name.
   std::vector<const Item*> releasers_of_unknown_;  // They are known to have ended a hold whose grant is not.
   std::set<Token> left_;                           // the tokens that a Leave names
   std::vector<std::uint32_t> job_waiters_;         // the Once requests that may wait, by their start

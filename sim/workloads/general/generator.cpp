@@ -281,8 +281,8 @@ void Generator::fill(lock::Break& request) {
 
 // All clients of a run agree on the terms of a job, unless they contradict on purpose.
 void Generator::fill(lock::Once& request) {
-  auto& [name, keep, attempts, on_fail, input, wait, note, period, fresh, called_at, claim, max_hold] =
-      request;
+  auto& [name, keep, attempts, on_fail, input, wait, note, period, fresh, called_at, claim, max_hold,
+         retry_delay] = request;
   name = draw_name(Use::job);
   base::Random terms(percent(Feature::contradictions, 10) ? random_.below(100) : tuning_.variant, name);
   keep = lock::Millis(variant_.has(Feature::short_retention) ? terms.between(100, 600) : 2'000);
@@ -297,6 +297,7 @@ void Generator::fill(lock::Once& request) {
   if (period && percent(80)) called_at = draw_start(*period);
   if (period && percent(50)) claim = draw_claim(*period);
   if (percent(Feature::max_hold, 10)) max_hold = lock::Millis(random_.between(100, 1'000));
+  if (percent(Feature::lock_delay, 20)) retry_delay = lock::Millis(random_.between(1, 500));
 }
 
 lock::PeriodClaim Generator::draw_claim(const lock::Period& current) {
@@ -320,13 +321,14 @@ lock::Period Generator::draw_period() {
   constexpr std::int64_t kLengthMs = 500;
   constexpr std::int64_t kOriginMs = 1'767'225'600'000;
   static constexpr std::int64_t kOffsets[] = {-2, -1, -1, 1, 1, 1'000};
+  static constexpr const char* kOthers[] = {"another schedule", "500ms, another zone"};
   const auto offset = percent(25) ? pick_from(kOffsets, random_) : 0;
   lock::Period period;
   auto& [begins, ends, latest, schedule] = period;
   begins = kOriginMs + (now_ / lock::Millis(kLengthMs) + offset) * kLengthMs;
   ends = begins + kLengthMs;
   latest = begins + random_.between(0, 3) * kLengthMs;
-  schedule = percent(Feature::contradictions, 5) ? "another schedule" : "500ms";
+  schedule = percent(Feature::contradictions, 5) ? pick_from(kOthers, random_) : "500ms, UTC";
   return period;
 }
 

@@ -102,7 +102,8 @@ bool spoil_field(lock::SetStatus& request, RandomStream& random) {
 }
 
 bool spoil_field(lock::Once& request, RandomStream& random) {
-  const auto which = random.below(9);
+  const auto which = random.below(10);
+  if (which == 9) request.retry_delay = lock::widest_limits({}).lock_delay_max + lock::Millis(1);
   if (which == 7) request.claim = lock::PeriodClaim{{{2, 1}}};
   if (which == 8) request.max_hold = bad_duration(random);
   if (which == 0) request.keep = bad_duration(random);

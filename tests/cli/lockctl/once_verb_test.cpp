@@ -46,10 +46,8 @@ TEST(LockctlOnce, RunsOnceAPeriodOfItsSchedule) {
   EXPECT_EQ(record(name)["once"]["schedule"], "0 0 1 1 *, UTC");
   EXPECT_EQ(ctl({"ls", "--late", name}).code, 0);
   const auto other = ctl(once({"--every", "0 0 1 1 *", "--zone", "Europe/London", name}, "echo other"));
-  EXPECT_EQ(other.code, 125) << "the same period by another schedule";
-  EXPECT_NE(other.err.find("schedule '0 0 1 1 *, UTC', not --every '0 0 1 1 *' --zone Europe/London"),
-            std::string::npos)
-      << other.err;
+  EXPECT_EQ(other.code, 125) << "the same period in another zone";
+  EXPECT_NE(other.err.find("time zone UTC, not Europe/London"), std::string::npos) << other.err;
 }
 
 TEST(LockctlOnce, SaysWhatIsWrongWithASchedule) {
@@ -115,10 +113,10 @@ TEST(LockctlOnce, NamesTheFlagAndTheValueThatDiffer) {
   says({"--keep", "1h", "--retries", "5", "--input-hash", "abc"}, "--input-hash abc: ");
 }
 
-TEST(LockctlOnce, WarnsThatAnUppercaseMMeansMinutes) {
+TEST(LockctlOnce, RefusesAnUppercaseMThatMayMeanMonths) {
   const auto end = ctl(once({"-q", "--every", "1M", world::fresh_name()}, "true"));
-  EXPECT_EQ(end.code, 0);
-  EXPECT_NE(end.err.find("means minutes"), std::string::npos) << end.err;
+  EXPECT_EQ(end.code, 125);
+  EXPECT_NE(end.err.find("use m for minutes"), std::string::npos) << end.err;
   EXPECT_EQ(ctl(once({"--every", "5min", world::fresh_name()}, "true")).err, "");
 }
 
@@ -274,15 +272,19 @@ TEST(LockctlOnce, DoesNotWaitWhereItIsToldNotTo) {
   EXPECT_EQ(ctl(once({"-w", "100ms", "-E", "0", name}, "false")).code, 0);
 }
 
-TEST(LockctlOnce, MarksOutputThatIsCut) {
+TEST(LockctlOnce, ReplaysNoOutputThatIsCut) {
   const auto name = world::fresh_name();
   const auto first = ctl(once({name}, "head -c 100000 /dev/zero | tr '\\0' x"));
   EXPECT_EQ(first.code, 0) << first.err;
   EXPECT_EQ(first.out.size(), 100'000u);
   EXPECT_NE(first.err.find("only the first 65536 bytes"), std::string::npos) << first.err;
   const auto second = ctl(once({name}, "true"));
-  EXPECT_EQ(second.out.size(), 65'536u);
-  EXPECT_NE(second.err.find("output is truncated"), std::string::npos) << second.err;
+  EXPECT_EQ(second.code, 125);
+  EXPECT_EQ(second.out, "");
+  EXPECT_NE(second.err.find("add >/dev/null"), std::string::npos) << second.err;
+  const auto discarded =
+      ctl({"run", world::fresh_name(), "-c", world::lockctl() + " once " + name + " false >/dev/null"});
+  EXPECT_EQ(discarded.code, 0) << discarded.err;
 }
 
 TEST(LockctlOnce, ACommandThatCannotBeStartedLeavesTheRunToTheNext) {

@@ -103,6 +103,51 @@ TEST_F(Claims, FillAGapThatALaterRunHasLeftWithoutReplacingItsRecord) {
   EXPECT_THAT(run_all(released_call(204)), ElementsAre());
 }
 
+TEST_F(Claims, AreRefusedInAnotherZoneUntilTheJobIsRemoved) {
+  Once utc = call(201), east = call(202);
+  utc.period->schedule = "daily, UTC";
+  east.period->schedule = "daily, East";
+  run_all(utc);
+  EXPECT_THAT(world.ask(world.open(), east), refused_because("time zone UTC, not East"));
+  world.ask(world.open(), RemoveJob{"job"});
+  EXPECT_THAT(run_all(east), ElementsAre(202));
+}
+
+TEST_F(Claims, FailAtTheirMaximumHoldTimeAsTheirOnFailSays) {
+  for (const OnFail on_fail : {OnFail::replay, OnFail::next}) {
+    world = World();
+    Once request = call(201);
+    request.max_hold = Millis(1'000);
+    request.on_fail = on_fail;
+    start(request);
+    world.pass(Millis(1'000));
+    EXPECT_EQ(state_of(201), on_fail == OnFail::next ? PeriodState::open : PeriodState::failed);
+    EXPECT_EQ(view().record->state, on_fail == OnFail::next ? "pending" : "failed");
+    EXPECT_EQ(view().record->code, kOverlongCode);
+  }
+}
+
+TEST_F(Claims, WaitForTheRetryDelayOnlyWhileAnAttemptFollows) {
+  Once request = call(201);
+  request.on_fail = OnFail::next;
+  request.retry_delay = Millis(5'000);
+  finish(start(request), 1);
+  const auto failed_at = request.called_at;
+  EXPECT_FALSE(health_of(*view().job, failed_at + 5'000).has_failed);
+  EXPECT_TRUE(health_of(*view().job, failed_at + 600'000).has_failed) << "no caller has retried it";
+  const auto waiter = world.open();
+  ASSERT_THAT(world.ask(waiter, request), is<Queued>());
+  world.pass(Millis(4'999));
+  EXPECT_FALSE(world.has(waiter));
+  world.pass(Millis(1));
+  finish({waiter, base::get<Granted>(world.late(waiter, Sequence(1)).value())}, 1);
+  EXPECT_TRUE(health_of(*view().job, failed_at + 5'000).has_failed);
+  request.period = call(202).period;
+  finish(start(request), 1);
+  EXPECT_TRUE(health_of(*view().job, failed_at + 5'000).has_failed)
+      << "a retry does not hide the last failure";
+}
+
 TEST_F(Claims, RetryALostPeriodUntilItsAttemptsAreUsedUp) {
   run_all(call(201));
   run_all(call(204));

@@ -70,6 +70,7 @@ OrderedJson once_json(const Once& op) {
   if (op.period) out["period"] = op.period->begins, out["latest"] = op.period->latest;
   if (op.fresh_ms > 0) out["fresh_ms"] = op.fresh_ms;
   if (op.max_hold_ms > 0) out["max_hold_ms"] = op.max_hold_ms;
+  if (op.retry_delay_ms > 0) out["retry_delay_ms"] = op.retry_delay_ms;
   if (op.refund != Once::Refund::never)
     out["refund"] = op.refund == Once::Refund::if_left ? "if_left" : "possible";
   if (op.claim) {

@@ -23,6 +23,14 @@ std::chrono::nanoseconds ClusterClock::now() {
   return last_;
 }
 
+std::chrono::microseconds ClusterClock::reserve(std::size_t count) {
+  auto first = std::chrono::floor<std::chrono::microseconds>(now());
+  // A greater difference means that the clock was set back.
+  if (reserved_until_ - first < kSmallDifference) first = std::max(first, reserved_until_);
+  reserved_until_ = first + std::chrono::microseconds(count);
+  return first;
+}
+
 std::optional<ClusterClock::Offset> ClusterClock::estimate(std::int64_t time_us, base::Instant sent,
                                                            std::optional<Offset> former) const {
   if (time_us <= 0 || time_us > kTimeMaxUs) return std::nullopt;

@@ -21,6 +21,8 @@ class ClusterClock {
 
   // Returns the time since 1970. It stands still instead of going back by less than a second.
   std::chrono::nanoseconds now();
+  // Returns the first of `count` consecutive microseconds from now on, which no other call gets.
+  std::chrono::microseconds reserve(std::size_t count);
 
   // Returns the offset of a clock that showed `time_us` at some moment between `sent` and now, or nullopt if
   // that is no valid time. A slow reply does not spoil the `former` estimate.
@@ -41,6 +43,7 @@ class ClusterClock {
   client::EventLoop& loop_;
   std::vector<Offset> others_;  // sorted
   std::chrono::nanoseconds last_{0};
+  std::chrono::microseconds reserved_until_{0};
   bool is_ready_ = true;
   std::vector<std::function<void()>> waiting_;
 };

@@ -79,7 +79,6 @@ Execution::Execution(Shared& shared, std::shared_ptr<CommandCalls> calls, WriteC
       done_(std::move(done)) {}
 
 void Execution::begin_attempt() {
-  timing_.now_ms = std::chrono::duration_cast<std::chrono::milliseconds>(shared_.clock.now()).count();
   timing_.seed = ++shared_.last_seed;
   reads_ = 0;
   for (const auto& [name, condition] : request_.watched) buffer_.expect(condition);
@@ -156,7 +155,17 @@ void Execution::list(const std::string& prefix, const std::string& from) {
                 });
 }
 
+// The clock is read after the keys, so that TIME is later than that of the commands that have written them.
+// A restart keeps its time, because the name of the missing key may depend on it.
+void Execution::read_clock() {
+  if (std::exchange(is_restart_, false)) return;
+  const auto time_us = shared_.clock.reserve(request_.commands).count();
+  timing_.now_ms = time_us / 1'000;
+  timing_.offset_us = time_us % 1'000;
+}
+
 void Execution::run() {
+  read_clock();
   // A run has a second copy of the buffer, to roll back to.
   if (!calls_->keep(2 * buffer_.memory())) return end(no_memory_share());
   buffer_.select(request_.database_prefix);
@@ -183,6 +192,7 @@ void Execution::run() {
     if (!read_assumed()) end(exceeded.reply);
   } catch (const TransactionBuffer::Missing& missing) {
     discard_run();
+    is_restart_ = true;
     const auto& prefix = buffer_.database_prefix();
     if (missing.is_prefix) return list(prefix + missing.key, {});
     std::vector keys{prefix + missing.key};

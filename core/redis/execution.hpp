@@ -38,6 +38,7 @@ class Execution : public std::enable_shared_from_this<Execution> {
     std::string database_prefix = {};  // at the start of each run
     bool is_atomic = true;  // Otherwise a command that only reads may combine reads from different moments.
     bool needs_clock = true;
+    std::size_t commands = 1;  // Each has a TIME of its own.
     bool is_shared =
         false;  // It gives up on a contended key, so that the other commands need not wait for it.
     // If one of these conditions fails, the reply is NilArray.
@@ -59,6 +60,7 @@ class Execution : public std::enable_shared_from_this<Execution> {
   void read(std::vector<std::string> keys);
   // Lists the keys with this prefix, starting at `from`.
   void list(const std::string& prefix, const std::string& from);
+  void read_clock();
   void run();
   void check_cpu_time();
   // Runs again with the keys read that were only assumed. Returns false if there are none.
@@ -82,6 +84,7 @@ class Execution : public std::enable_shared_from_this<Execution> {
   std::size_t reads_ = 0;                        // the moments at which this attempt has read
   int conflicts_ = 0;
   std::optional<std::string> queued_at_;
+  bool is_restart_ = false;  // The next run follows one that lacked a key.
   bool is_queue_head_ = false;
   bool may_have_written_ = false;
   std::optional<std::string> reserved_;  // one of the keys that the leader has reserved for this command

@@ -405,7 +405,7 @@ void Session::run_batch(const std::shared_ptr<Batch>& batch) {
     for (const auto& key : Interpreter::keys_needed(args))
       request.keys.push_back(request.database_prefix + key);
   }
-  batch->attempted = batch->commands.size();
+  batch->attempted = request.commands = batch->commands.size();
   request.run = [this, batch](TransactionBuffer& buffer, const Timing& timing) {
     auto replies = run_together(interpreter_, buffer, batch->commands, timing);
     batch->attempted = replies.items.size();
@@ -623,7 +623,8 @@ void Session::exec(const Arguments&) {
     for (const auto& key : Interpreter::keys_needed(args))
       request.keys.push_back(selection.database_prefix() + key);
   }
-  request.run = [this, commands = std::move(*commands)](TransactionBuffer& buffer, const Timing& timing) {
+  request.commands = commands->size();
+  request.run = [this, commands = std::move(*commands)](TransactionBuffer& buffer, Timing timing) {
     Array replies;
     ReplySize size;
     std::size_t memory = 0;
@@ -632,6 +633,7 @@ void Session::exec(const Arguments&) {
       const auto handler = handlers().find(to_upper(args.front()));
       replies.items.push_back(handler == handlers().end() ? interpreter_.run(buffer, args, timing)
                                                           : handler->second.reply(*this, args, buffer));
+      ++timing.offset_us;
       size.add(bytes_in(replies.items.back()));
       memory += memory_of(replies.items.back());
       if (memory > kValueMemoryMax) throw LimitExceeded{values_too_large()};

@@ -6,13 +6,14 @@ Array run_together(Interpreter& interpreter, TransactionBuffer& buffer,
                    const std::vector<Arguments>& commands, const Timing& timing) {
   const auto before = buffer.saved();
   for (auto count = commands.size();;) {
-    const Timing repeatable = timing;
+    Timing repeatable = timing;
     Array replies;
     try {
       for (std::size_t bytes = 0; replies.items.size() < count && bytes <= kSharedBytesMax;) {
         buffer.begin_command();
         auto reply = interpreter.run(buffer, commands[replies.items.size()], repeatable);
         if (!replies.items.empty() && !buffer.keeps_events_within(kSharedBytesMax)) throw LimitExceeded{};
+        ++repeatable.offset_us;
         bytes += memory_of(reply);
         replies.items.push_back(std::move(reply));
       }

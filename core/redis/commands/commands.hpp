@@ -15,6 +15,8 @@ namespace redis {
 // The clocks of one run of a command. A retry gets new values.
 struct Timing {
   std::int64_t now_ms = 0;  // since 1970
+  // TIME is this long after `now_ms`. It rises by one for each command of a pipeline or MULTI.
+  std::int64_t offset_us = 0;
   // The CpuClock::thread_time() by which all scripts of the command have to end.
   std::chrono::nanoseconds cpu_deadline = std::chrono::nanoseconds::max();
   std::uint64_t seed = 0;  // for random choices; consecutive runs have consecutive seeds

@@ -61,7 +61,8 @@ Reply keys_count(TransactionBuffer& keys, const Arguments&, const Timing&) {
 }
 
 Reply time_now(TransactionBuffer&, const Arguments&, const Timing& timing) {
-  return texts({std::to_string(timing.now_ms / 1'000), std::to_string(timing.now_ms % 1'000 * 1'000)});
+  const auto time_us = timing.now_ms * 1'000 + timing.offset_us;
+  return texts({std::to_string(time_us / 1'000'000), std::to_string(time_us % 1'000'000)});
 }
 
 Reply pong(TransactionBuffer&, const Arguments& args, const Timing&) {

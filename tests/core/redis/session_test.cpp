@@ -3,6 +3,7 @@
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
+#include <set>
 
 #include "tests/core/holder/fakes.hpp"
 #include "tests/core/redis/process_cpu_clock.hpp"
@@ -84,6 +85,33 @@ TEST_F(RedisSession, ReadsSeveralKeysWithOneQuery) {
   send({"MGET", "a", "b"});
   EXPECT_THAT(own->reply<lock::GetKeys>(found("b", 1)).also, ElementsAre("b"));
   EXPECT_THAT(received(), ElementsAre("*2 $-1 $1 1 "));
+}
+
+TEST_F(RedisSession, GivesEachCommandALaterTimeWhileTheClockStandsStill) {
+  const Arguments script{"EVAL", "return redis.call('TIME')[2] + 0", "0"};
+  loop.jump(5s - loop.now().since_origin + 998us);
+  send(script);
+  session->handle_together({script, script, {"TIME"}}, [](std::size_t) {});
+  for (const auto& args : {Arguments{"MULTI"}, script, script, Arguments{"EXEC"}, script}) send(args);
+  EXPECT_THAT(received(), ElementsAre(":998 ", ":999 ", ":1000 ", "*2 $1 5 $4 1001 ", "+OK ", "+QUEUED ",
+                                      "+QUEUED ", "*2 :1002 :1003 ", ":1004 "));
+}
+
+TEST_F(RedisSession, ReadsTheClockAfterTheKeysAndKeepsItForAKeyThatIsNamedByIt) {
+  loop.jump(5s - loop.now().since_origin);
+  send({"EVAL", "local us = redis.call('TIME')[2]; redis.call('GET', us); return us", "1", "a"});
+  loop.jump(7us);
+  own->reply<lock::GetKeys>(found("a", 0));
+  loop.jump(1ms);
+  EXPECT_EQ(own->reply<lock::GetKeys>(found("7", 0)).range.first, "7");
+  own->reply<lock::Transaction>(lock::Committed{});
+  EXPECT_THAT(received(), ElementsAre("$1 7 "));
+}
+
+TEST_F(RedisSession, GivesPipelinedScriptsDifferentRandomNumbers) {
+  const std::vector<Arguments> scripts(20, {"EVAL", "return math.random(1000000000)", "0"});
+  for (int i = 0; i < 2; ++i) session->handle_together(scripts, [](std::size_t) {});
+  EXPECT_EQ(std::set(output.begin(), output.end()).size(), 40u);
 }
 
 TEST_F(RedisSession, MarksTheRequestsOfARenewalOrReleaseAsUrgent) {

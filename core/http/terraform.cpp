@@ -18,8 +18,6 @@ namespace {
 
 using nlohmann::json;
 
-// Terraform never renews a lock, and does not expect one to expire.
-constexpr lock::Millis kTerraformLease = std::chrono::hours(24);
 constexpr std::size_t kInfoFieldBytesMax = 100;
 
 struct TerraformLock {
@@ -68,15 +66,22 @@ base::Result<TerraformLock> terraform_lock_of(const std::string& body) {
   return lock;
 }
 
+// A block does not keep the id of its lock, so no UNLOCK can end it.
+std::string why_not_free(const lock::NameView& view) {
+  const auto block = std::ranges::find_if(view.blocks, lock::is_endless, &lock::BlockView::left);
+  if (block == view.blocks.end()) return "the lock was not free when the request arrived; retry";
+  return fmt::format(
+      "the lock was broken; once its holder has stopped, run `lockctl break {} --token {} --now "
+      "--reason TEXT`",
+      view.name, block->token.value);
+}
+
 // Describes the holder of the name in Terraform's format.
 Response locked_by(const lock::NameView& view, std::chrono::nanoseconds wall_time) {
   // The lock has been released meanwhile, or is blocked. OpenTofu's -lock-timeout retries only if there is an
   // id.
   if (view.holders.empty())
-    return json_response({{"ID", "unknown"},
-                          {"Info", "the lock was not free when the request arrived; retry"},
-                          {"Path", view.name}},
-                         423);
+    return json_response({{"ID", "unknown"}, {"Info", why_not_free(view)}, {"Path", view.name}}, 423);
   const auto& holder = view.holders.front();
   const auto id = id_in(holder.note);
   const auto begun = std::chrono::floor<std::chrono::seconds>(wall_time - holder.held_for);
@@ -124,7 +129,7 @@ void send_lock(const ExchangePtr& exchange, const lock::Acquire& acquire, const 
       return exchange->respond(json_response(json::object()));
     // Terraform cannot choose the lease or the note, so both yield to the cluster's limits.
     auto fitted = acquire;
-    const auto lease = acquire.detached.value_or(kTerraformLease);
+    const auto lease = acquire.detached.value_or(lock::kNoExpiry);
     if (const auto allowed = nearest_allowed(lease.count(), finished, lock::Code::bad_lease))
       fitted.detached = lock::Millis(*allowed);
     if (refusal_in(finished, lock::Code::note_too_long)) fitted.note = std::string(kNotePrefix) + id;
@@ -151,7 +156,7 @@ void lock_state(const ExchangePtr& exchange, const std::string& name) {
   lock::Acquire acquire;
   acquire.locks = {{name}};
   acquire.wait = false;
-  acquire.detached = kTerraformLease;
+  acquire.detached = lock::kNoExpiry;  // Terraform never renews a lock.
   acquire.note = note_of(request);
   send_lock(exchange, acquire, request.id);
 }

@@ -110,7 +110,7 @@ std::vector<std::string> leftovers_in(const Scenario& scenario, const Deployment
   if (kept) return lines;
   for (const auto& [token, hold] : machine.holds()) {
     const bool detached = std::ranges::all_of(hold.entries, &lock::HoldEntry::detached);
-    // A lock of Terraform has a lease of 24 hours.
+    // A lock of Terraform lasts until it is unlocked.
     if (detached && hold.note.starts_with("terraform ")) continue;
     if (!detached || scenario.longest_lease() <= within / 2)
       lines.push_back("the hold with token " + std::to_string(token.value) +

@@ -111,6 +111,17 @@ TEST(Terraform, ReceivesTheHolderOfTheLock) {
   EXPECT_EQ(server().call("LOCK", path, kInfo).status, 200u);
 }
 
+TEST(Terraform, HasALockWithoutExpiryAndLearnsHowToEndItsBreak) {
+  const auto name = fresh_name();
+  EXPECT_EQ(server().call("LOCK", "/v1/terraform/" + name, kInfo).status, 200u);
+  const auto holder = server().call("GET", "/v1/locks/" + name).json().at("holder");
+  EXPECT_TRUE(holder.at("left_ms").is_null()) << holder;
+  const auto token = holder.at("token").dump();
+  EXPECT_EQ(server().call("DELETE", "/v1/locks/" + name + "?reason=test&token=" + token).status, 200u);
+  EXPECT_THAT(server().call("LOCK", "/v1/terraform/" + name, kOther).json()["Info"],
+              HasSubstr("lockctl break " + name + " --token " + token + " --now"));
+}
+
 TEST(Terraform, GetsAnErrorOtherThan404ForItsState) {
   const auto response = server().call("GET", "/v1/terraform/" + fresh_name());
   EXPECT_EQ(response.status, 501u);

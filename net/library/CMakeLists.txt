@@ -7,7 +7,7 @@ if(LOCKD_STATIC)
 endif()
 
 # The library is shared because a static one would expose all its symbols, including Boost.Asio's, to the program.
-add_library(lockd_client SHARED client.cpp client_thread.cpp owner_process.cpp tls_library.cpp)
+add_library(lockd_client SHARED client.cpp client_thread.cpp owner_process.cpp tls_library.cpp turns.cpp)
 add_library(lockd::client ALIAS lockd_client)
 target_compile_features(lockd_client PUBLIC cxx_std_20)
 target_include_directories(lockd_client PRIVATE ${PROJECT_SOURCE_DIR} PUBLIC

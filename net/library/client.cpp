@@ -91,19 +91,20 @@ Outcome Client::acquire(const std::string& name, LockOptions options) {
 Outcome Client::acquire(const std::string& name, LockOptions options, Refusal& refusal) {
   check_may_block(*thread_);
   const auto outcome = std::make_shared<std::promise<Outcome>>();
-  acquire(name, std::move(options), refusal,
-          [outcome](Outcome result) { outcome->set_value(std::move(result)); });
+  refusal = {};
+  thread_->acquire(name, std::move(options), &refusal, /*is_blocking=*/true,
+                   [outcome](Outcome result) { outcome->set_value(std::move(result)); });
   return outcome->get_future().get();
 }
 
 void Client::acquire(const std::string& name, LockOptions options, std::function<void(Outcome)> done) {
-  thread_->acquire(name, std::move(options), nullptr, std::move(done));
+  thread_->acquire(name, std::move(options), nullptr, /*is_blocking=*/false, std::move(done));
 }
 
 void Client::acquire(const std::string& name, LockOptions options, Refusal& refusal,
                      std::function<void(Outcome)> done) {
   refusal = {};
-  thread_->acquire(name, std::move(options), &refusal, std::move(done));
+  thread_->acquire(name, std::move(options), &refusal, /*is_blocking=*/false, std::move(done));
 }
 
 Lock& Lock::operator=(Lock&& other) noexcept {
@@ -122,7 +123,7 @@ Lock::~Lock() {
     const std::lock_guard lock(hold_->mutex);
     hold_->on_lost = nullptr;
   }
-  if (const auto thread = hold_->thread.lock()) thread->release(hold_->id, {});
+  if (const auto thread = hold_->thread.lock()) thread->release(hold_, {});
 }
 
 std::uint64_t Lock::token() const {
@@ -142,7 +143,7 @@ bool Lock::release() {
   check_may_block(*thread);
   const bool has_time_left = left() > std::chrono::milliseconds(0);
   const auto released = std::make_shared<std::promise<bool>>();
-  thread->release(hold->id, [released](bool was_held) { released->set_value(was_held); });
+  thread->release(hold, [released](bool was_held) { released->set_value(was_held); });
   const bool was_held = released->get_future().get();
   hold_.reset();
   return has_time_left && was_held;

@@ -111,6 +111,12 @@ Outcome outcome_of(const holder::Acquired& acquired, const Circumstances& reques
       client::interpret_acquire(acquired.outcome, acquired.queued));
 }
 
+std::uint64_t number_of_this_thread() {
+  static std::atomic<std::uint64_t> last = 0;
+  thread_local const std::uint64_t number = ++last;
+  return number;
+}
+
 }  // namespace
 
 ClientThread::ClientThread(client::Config config, net::Security security, std::string prefix)
@@ -136,6 +142,7 @@ void ClientThread::start() {
 void ClientThread::stop() {
   post([this] {
     is_closing_ = true;
+    turns_.dismiss_waiters();
     locks_->close([this] { io_.stop(); });
   });
   thread_.join();
@@ -174,55 +181,84 @@ void ClientThread::run_tasks() {
   boost::asio::post(io_, [this] { run_tasks(); });
 }
 
-void ClientThread::acquire(std::string name, LockOptions options, Refusal* refusal,
+void ClientThread::acquire(std::string name, LockOptions options, Refusal* refusal, bool is_blocking,
                            std::function<void(Outcome)> done) {
   if (!process_.is_this_process())
     return done(refused(name, "the client belongs to the parent process; create another one after fork"));
-  const auto request =
-      std::make_shared<Request>(Request{std::move(name), std::move(options), refusal, std::move(done)});
-  if (!post([this, request] { begin(request); }))
-    request->done(refused(request->name, "the client is closed"));
+  const auto hold = std::make_shared<Hold>(std::move(name), Caller{number_of_this_thread(), is_blocking});
+  if (options.wait) options.wait = std::clamp(*options.wait, std::chrono::milliseconds(0), kDurationMax);
+  const auto request = std::make_shared<Request>(Request{hold, std::move(options), refusal, std::move(done)});
+  if (!post([this, request] { begin(request); })) request->done(refused(hold->name, "the client is closed"));
 }
 
 void ClientThread::begin(const RequestPtr& request) {
-  const auto& name = request->name;
+  const auto& hold = request->hold;
+  const auto& name = hold->name;
   if (is_closing_) return request->done(refused(name, "the client is closed"));
   // The prefix would hide a name that begins with a dash, for example.
   for (const auto& checked : {lock::check_name(name), lock::check_name(prefix_ + name)}) {
     if (!checked) return request->done(refused(name, checked.failure(), request->refusal));
   }
   if (request->options.stop.stop_requested()) return request->done(canceled(name));
+  if (const auto refusal = refuse_endless_wait(*hold)) return request->done(*refusal);
   if (!std::exchange(has_acquired_, true)) watch_for_exit();
   request->started = net::now();
-  const auto hold = std::make_shared<Hold>();
-  const auto id = locks_->acquire(request_for(request, hold));
-  if (!id) {
-    return request->done(
-        refused(name, "this client already holds or has requested the lock; use one client per thread"));
-  }
-  hold->id = *id;
-  request->on_stop = std::make_unique<std::stop_callback<std::function<void()>>>(
-      request->options.stop, [this, id = *id] { post([this, id] { locks_->cancel(id); }); });
+  request->on_stop =
+      std::make_unique<std::stop_callback<std::function<void()>>>(request->options.stop, [this, hold] {
+        post([this, hold] { hold->id == 0 ? turns_.leave(*hold) : locks_->cancel(hold->id); });
+      });
+  turns_.enter(hold, request->options.wait, [this, request](bool has_turn) { on_turn(request, has_turn); });
 }
 
-holder::SessionLocks::Request ClientThread::request_for(const RequestPtr& request,
-                                                        const std::shared_ptr<Hold>& hold) {
+// A thread that blocks cannot release its own locks. One that it has lost makes way for the new request.
+std::optional<NotAcquired> ClientThread::refuse_endless_wait(const Hold& hold) {
+  if (!hold.caller.is_blocking) return std::nullopt;
+  if (const Hold* own = turns_.find(hold.name, hold.caller.thread)) {
+    if (own->token == 0 || own->lease_deadline > net::now().since_origin.count())
+      return refused(hold.name, "this thread already holds or has requested the lock");
+    turns_.leave(*own);
+  }
+  if (!turns_.would_deadlock(hold.name, hold.caller.thread)) return std::nullopt;
+  return NotAcquired{Reason::deadlock, hold.name + ": deadlock: its holder waits for a lock of this thread"};
+}
+
+void ClientThread::on_turn(const RequestPtr& request, bool has_turn) {
+  Hold& hold = *request->hold;
+  if (const auto id = has_turn ? locks_->acquire(request_for(request)) : std::nullopt) {
+    hold.id = *id;
+    return;
+  }
+  request->on_stop.reset();
+  turns_.leave(hold);
+  if (is_closing_) return request->done(refused(hold.name, "the client is closed"));
+  if (request->options.stop.stop_requested()) return request->done(canceled(hold.name));
+  request->done(
+      NotAcquired{Reason::held, hold.name + ": held or requested by another caller of this client"});
+}
+
+holder::SessionLocks::Request ClientThread::request_for(const RequestPtr& request) {
+  const auto& hold = request->hold;
   auto& options = request->options;
-  holder::SessionLocks::Request wanted{prefix_ + request->name, options.shared};
-  if (options.wait) wanted.wait = std::clamp(*options.wait, std::chrono::milliseconds(0), kDurationMax);
+  holder::SessionLocks::Request wanted{prefix_ + hold->name, options.shared};
+  if (options.wait)
+    wanted.wait = std::max(*options.wait - (net::now() - request->started), base::Duration(0));
   wanted.wants_warning = options.on_lost != nullptr;
   wanted.on_deadline = [hold](base::Instant deadline) {
     hold->lease_deadline = deadline.since_origin.count();
   };
   wanted.on_lost = [this, hold](const std::string& why) {
     const std::lock_guard lock(hold->mutex);
-    hold->lease_deadline = 0;
+    // Like another client, the next caller leaves the work the rest of the lease to stop.
+    turns_.leave_after(*hold, base::Duration(hold->lease_deadline.exchange(0)) - net::now().since_origin);
     const auto callback = std::exchange(hold->on_lost, {});
     if (callback && !(is_closing_ && is_process_exiting())) callback(why);
   };
   wanted.done = [this, request, hold](const holder::Acquired& acquired) {
     request->on_stop.reset();
-    if (acquired.verdict != holder::Verdict::granted) return request->done(failure_of(*request, acquired));
+    if (acquired.verdict != holder::Verdict::granted) {
+      turns_.leave(*hold);
+      return request->done(failure_of(*request, acquired));
+    }
     hold->thread = weak_from_this();
     hold->token = acquired.grant.granted.token.value;
     hold->lease_deadline = acquired.grant.deadline.since_origin.count();
@@ -236,7 +272,7 @@ Outcome ClientThread::failure_of(const Request& request, const holder::Acquired&
   const auto now = net::now();
   const bool has_session = driver_->session_deadline() > now;
   const auto& rejection = mismatch_.empty() ? driver_->certificate_refusal() : mismatch_;
-  return outcome_of(acquired, {.name = request.name,
+  return outcome_of(acquired, {.name = request.hold->name,
                                .waited = now - request.started,
                                .has_session = has_session,
                                .is_canceled = request.options.stop.stop_requested(),
@@ -244,8 +280,12 @@ Outcome ClientThread::failure_of(const Request& request, const holder::Acquired&
                                .refusal = request.refusal});
 }
 
-void ClientThread::release(holder::SessionLocks::Id id, const std::function<void(bool)>& done) {
-  if (!post([this, id, done] { locks_->release(id, done); }) && done) done(false);
+void ClientThread::release(const std::shared_ptr<Hold>& hold, const std::function<void(bool)>& done) {
+  const bool is_posted = post([this, hold, done] {
+    locks_->release(hold->id, done);
+    turns_.leave(*hold);
+  });
+  if (!is_posted && done) done(false);
 }
 
 }  // namespace lockd

@@ -16,6 +16,7 @@
 #include "net/client/event_loop.hpp"
 #include "net/library/hold.hpp"
 #include "net/library/include/lockd/client.hpp"
+#include "net/library/turns.hpp"
 
 namespace lockd {
 
@@ -36,13 +37,14 @@ class ClientThread : public std::enable_shared_from_this<ClientThread> {
   }
 
   // Any thread may call these. After stop() they complete at once.
-  void acquire(std::string name, LockOptions options, Refusal* refusal, std::function<void(Outcome)> done);
+  void acquire(std::string name, LockOptions options, Refusal* refusal, bool is_blocking,
+               std::function<void(Outcome)> done);
   // Calls `done`, which may be empty, once other clients can acquire the lock.
-  void release(holder::SessionLocks::Id id, const std::function<void(bool was_held)>& done);
+  void release(const std::shared_ptr<Hold>& hold, const std::function<void(bool was_held)>& done);
 
  private:
   struct Request {
-    std::string name;
+    std::shared_ptr<Hold> hold;
     LockOptions options;
     Refusal* refusal;  // null if the caller does not want it
     std::function<void(Outcome)> done;
@@ -55,7 +57,9 @@ class ClientThread : public std::enable_shared_from_this<ClientThread> {
   bool post(std::function<void()> task);
   void run_tasks();
   void begin(const RequestPtr& request);
-  holder::SessionLocks::Request request_for(const RequestPtr& request, const std::shared_ptr<Hold>& hold);
+  std::optional<NotAcquired> refuse_endless_wait(const Hold& hold);
+  void on_turn(const RequestPtr& request, bool has_turn);
+  holder::SessionLocks::Request request_for(const RequestPtr& request);
   Outcome failure_of(const Request& request, const holder::Acquired& acquired) const;
 
   const OwnerProcess process_;
@@ -63,6 +67,7 @@ class ClientThread : public std::enable_shared_from_this<ClientThread> {
   boost::asio::io_context io_{1};
   boost::asio::executor_work_guard<boost::asio::io_context::executor_type> work_;
   net::EventLoop loop_{io_};
+  Turns turns_{loop_};
   std::optional<net::ClientDriver> driver_;
   std::optional<holder::SessionLocks> locks_;
   std::string mismatch_;  // why nothing is asked of endpoints that belong to several clusters

@@ -7,6 +7,7 @@
 #include <memory>
 #include <mutex>
 #include <string>
+#include <utility>
 
 #include "net/library/owner_process.hpp"
 
@@ -14,7 +15,17 @@ namespace lockd {
 
 class ClientThread;
 
+// The call that has requested a lock.
+struct Caller {
+  std::uint64_t thread = 0;  // Unlike a std::thread::id, it is never reused.
+  bool is_blocking = false;
+};
+
 struct Hold {
+  Hold(std::string its_name, Caller its_caller) : name(std::move(its_name)), caller(its_caller) {}
+
+  const std::string name;
+  const Caller caller;
   const OwnerProcess process = {};
   std::weak_ptr<ClientThread> thread = {};
   // These two do not change once the Lock exists. `id` identifies it in holder::SessionLocks.

@@ -4,10 +4,13 @@
 #include <cstdlib>
 #include <future>
 #include <iostream>
+#include <latch>
 #include <lockd/client.hpp>
 #include <stdexcept>
 #include <sys/wait.h>
+#include <thread>
 #include <unistd.h>
+#include <vector>
 
 static_assert(LOCKD_VERSION_NUMBER >= 300);
 
@@ -68,8 +71,8 @@ void check_scopes() {
     check(first > 0 && lock.left() > 5s, "it has a token and time left");
     check_none(other.acquire("scope", {.wait = 0ms}), Reason::held, "one", "another client doesn't get it");
     check_none(other.acquire("scope", {.wait = 200ms}), Reason::held, "one", "nor within a time");
-    check_none(one.acquire("scope"), Reason::refused, "this client already holds",
-               "a client holds a name once");
+    check_none(one.acquire("scope"), Reason::refused, "this thread already holds",
+               "a thread holds a name once");
     other.acquire("scope", {}, [&](lockd::Outcome outcome) { later.set_value(std::move(outcome)); });
   }
   auto lock = held(later.get_future().get());
@@ -86,6 +89,64 @@ void check_scopes() {
   check(refusal.code == "bad_session_ttl" && !refusal.is_temporary, "their refusal has a code");
   held(one.acquire("granted", {}, refusal));
   check(refusal.code.empty(), "a grant has no code");
+}
+
+std::future<lockd::Outcome> request(lockd::Client& client, const std::string& name,
+                                    lockd::LockOptions options = {}) {
+  const auto outcome = std::make_shared<std::promise<lockd::Outcome>>();
+  client.acquire(name, std::move(options),
+                 [outcome](lockd::Outcome its) { outcome->set_value(std::move(its)); });
+  return outcome->get_future();
+}
+
+void check_threads() {
+  lockd::Client client;
+  std::atomic<int> inside = 0, in_turn = 0;
+  std::atomic<std::uint64_t> last_token = 0;
+  std::vector<std::jthread> threads(8);
+  for (auto& thread : threads) {
+    thread = std::jthread([&] {
+      for (int i = 0; i < 20; ++i) {
+        const auto outcome = client.acquire("turns");
+        const auto* lock = std::get_if<lockd::Lock>(&outcome);
+        if (++inside == 1 && lock != nullptr && last_token.exchange(lock->token()) < lock->token()) ++in_turn;
+        --inside;
+      }
+    });
+  }
+  threads.clear();
+  check(in_turn == 160, "threads take turns, with rising tokens");
+}
+
+void check_waiting_for_a_turn() {
+  auto client = std::make_unique<lockd::Client>();
+  auto lock = held(client->acquire("turn"));
+  for (const auto wait : {0ms, 100ms})
+    check_none(request(*client, "turn", {.wait = wait}).get(), Reason::held, "this client", "a wait ends");
+  std::stop_source source;
+  auto canceled = request(*client, "turn", {.stop = source.get_token()});
+  auto second = request(*client, "turn", {.wait = 1h}), third = request(*client, "turn");
+  source.request_stop();
+  check_none(canceled.get(), Reason::held, "canceled", "a wait for a turn is canceled");
+  lock.release();
+  lock = held(second.get());
+  client.reset();
+  check_none(third.get(), Reason::refused, "closed", "the end of the client ends the wait");
+}
+
+void check_a_deadlock_of_threads() {
+  lockd::Client client;
+  std::latch both_hold(2);
+  const auto is_deadlocked = [&](const char* own, const char* other) {
+    const auto lock = held(client.acquire(own));
+    both_hold.arrive_and_wait();
+    const auto outcome = client.acquire(other);
+    const auto* none = std::get_if<lockd::NotAcquired>(&outcome);
+    return none != nullptr && none->reason == Reason::deadlock;
+  };
+  auto one = std::async(std::launch::async, is_deadlocked, "left", "right");
+  const bool other = is_deadlocked("right", "left");
+  check(one.get() != other, "one of two deadlocked threads is refused");
 }
 
 void check_namespaces() {
@@ -222,6 +283,19 @@ void check_a_broken_lock() {
              "the new lock stays held");
 }
 
+void check_the_turn_after_a_loss() {
+  lockd::Client client({.lease = 5s});
+  Watched watched;
+  const auto lock = held(client.acquire("broken", watched.options()));
+  const auto start = std::chrono::steady_clock::now();
+  const auto safe_until = start + lock.left();
+  auto next = request(client, "broken");
+  std::cout << "break " << lock.token() << std::endl;
+  watched.lost.get_future().wait();
+  check(held(next.get()).token() > lock.token() && std::chrono::steady_clock::now() > safe_until,
+        "the next caller gets a lost lock when its lease has ended");
+}
+
 void check_a_standby() {
   constexpr int kLocks = 5'000;
   lockd::Client active, standby;
@@ -257,6 +331,9 @@ void check_a_lost_cluster() {
 int main() {
   check_options();
   check_scopes();
+  check_threads();
+  check_waiting_for_a_turn();
+  check_a_deadlock_of_threads();
   check_namespaces();
   check_extreme_durations();
   check_cancellation();
@@ -265,6 +342,7 @@ int main() {
   check_exit_in_a_callback();
   check_a_loss_during_exit();
   check_a_destroyed_client();
+  check_the_turn_after_a_loss();
   check_a_standby();
   check_a_broken_lock();
   check_a_lost_cluster();

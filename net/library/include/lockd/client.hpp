@@ -86,8 +86,8 @@ class Lock {
 // The lock was certainly not acquired.
 struct NotAcquired {
   enum class Reason {
-    held,       // Another client holds the lock.
-    refused,    // An access rule or a limit forbids it, or this client already holds the lock.
+    held,       // Another client or thread holds the lock.
+    refused,    // An access rule or a limit forbids it, or this thread already holds the lock.
     deadlock,   // The holder waits, directly or not, for a lock that this client holds.
     no_answer,  // No server with a majority replied in time.
   };
@@ -109,8 +109,8 @@ struct Refusal {
 };
 
 // A Client is one holder of locks, with its own thread and connection. Any threads may call acquire() at
-// the same time, but not during the destructor. A client holds a name only once, so threads that must exclude
-// each other need a client each. In a forked child, acquire() is refused and the destructor does nothing.
+// the same time, but not during the destructor. Calls for the same name take turns, even shared ones. In a
+// forked child, acquire() is refused and the destructor does nothing.
 class Client {
  public:
   // The client sends nothing before the first acquire. Throws std::invalid_argument, with one human-readable
@@ -122,8 +122,8 @@ class Client {
   Client(const Client&) = delete;
   Client& operator=(const Client&) = delete;
 
-  // Waits for the outcome. A callback must not call this. If the client has lost a lock of this name, that
-  // one is released first.
+  // Waits for the outcome. A callback must not call this. It is refused if this thread holds or has requested
+  // the name. If this thread has lost a lock of the name, that one is released first.
   [[nodiscard]] Outcome acquire(const std::string& name, LockOptions options = {});
   // Calls `done` once, on the client's thread. The callback must neither block nor throw.
   void acquire(const std::string& name, LockOptions options, std::function<void(Outcome)> done);

@@ -2,7 +2,7 @@
 import {spawn} from "node:child_process";
 import {existsSync} from "node:fs";
 import {createInterface} from "node:readline";
-import {input, log, mask} from "./runner.mjs";
+import {input, log, mask, protectState, saveState, savedState} from "./runner.mjs";
 
 // Credentials are passed in variables, because every user of the machine can read a command line.
 const kCredentials = {LOCKD_CA: "ca", LOCKD_CERT: "cert", LOCKD_KEY: "key", LOCKD_ACCESS_KEY: "access-key"};
@@ -60,6 +60,22 @@ export function environmentOf(client) {
   for (const [variable, name] of Object.entries(kCredentials)) env[variable] = setting(name) || env[variable];
   for (const [variable, value] of Object.entries(client.cluster)) env[variable] = value || undefined;
   return env;
+}
+
+/**
+ * Within nested composite actions, the runner gives a post step the inputs of another action (actions/runner#2030).
+ * @param {Client} client
+ */
+export function saveVariables(client) {
+  const own = Object.entries(environmentOf(client)).filter(([name]) => name.startsWith("LOCKD_"));
+  protectState();
+  saveState("variables", Object.fromEntries(own));
+}
+
+/** Replaces this step's inputs and variables of lockctl with what the main step has saved. */
+export function restoreVariables() {
+  for (const name of Object.keys(process.env)) if (/^(INPUT|LOCKD)_/.test(name)) delete process.env[name];
+  Object.assign(process.env, savedState("variables"));
 }
 
 /** @param {string} message */

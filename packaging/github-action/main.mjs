@@ -1,6 +1,6 @@
 // The main step acquires the lock. lockctl leaves a process that renews the lease while the job runs.
 import {createGrantFile, findGrant, readGrant} from "./grants.mjs";
-import {clientOfInputs, environmentOf, maskSecrets, startLockctl} from "./lockctl.mjs";
+import {clientOfInputs, environmentOf, maskSecrets, saveVariables, startLockctl} from "./lockctl.mjs";
 import {ownProcess, statusOf, trackingIdOf} from "./processes.mjs";
 import {kUseVariable, startMonitor} from "./renewers.mjs";
 import {isTrue, reentryArguments, requestArguments, requestedNames, stopsAtLoss} from "./request.mjs";
@@ -18,6 +18,7 @@ runStep(async () => {
   if (earlier) request = reentryArguments(request, earlier.token);
 
   const {directory, descriptor} = createGrantFile(client, requestedNames());
+  saveVariables(client);
   saveState("directory", directory);
   const {RUNNER_TEMP = "", GITHUB_RUN_ID = ""} = process.env;
   const job = {id: trackingIdOf(ownProcess()), since: ownProcess().started, variables: {RUNNER_TEMP, GITHUB_RUN_ID}};

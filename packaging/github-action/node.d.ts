@@ -37,6 +37,7 @@ declare module "node:crypto" {
 
 declare module "node:fs" {
   function appendFileSync(path: string, text: string): void;
+  function chmodSync(path: string, mode: number): void;
   function chownSync(path: string, uid: number, gid: number): void;
   function existsSync(path: string): boolean;
   function mkdtempSync(prefix: string): string;

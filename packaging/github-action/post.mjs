@@ -3,7 +3,7 @@
 import {rmSync} from "node:fs";
 import {readGrant, wasStopped} from "./grants.mjs";
 import {stopLeftovers} from "./leftovers.mjs";
-import {kNotHeld, objectsIn, runOn, startLockctl} from "./lockctl.mjs";
+import {kNotHeld, objectsIn, restoreVariables, runOn, startLockctl} from "./lockctl.mjs";
 import {send, stop, waitUntil} from "./processes.mjs";
 import {killRenewers, renewersOf} from "./renewers.mjs";
 import {log, runStep, savedState, warn} from "./runner.mjs";
@@ -81,6 +81,7 @@ async function release(directory, grant, wasUsed, isStopped) {
 runStep(async () => {
   const directory = savedState("directory");
   if (!directory) return;
+  restoreVariables();
   // The signal of a cancellation does not reach a step in a container, so lockctl can still be waiting.
   const waiter = savedState("waiter");
   if (waiter) await stop(waiter, kWithdrawalMs);

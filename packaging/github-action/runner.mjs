@@ -1,6 +1,6 @@
 // The interface of the GitHub Actions runner: inputs, outputs, state and the log.
 import {randomUUID} from "node:crypto";
-import {appendFileSync} from "node:fs";
+import {appendFileSync, chmodSync} from "node:fs";
 
 /** @param {string} name @returns {string} "" if the input is not set */
 export function input(name) {
@@ -32,6 +32,15 @@ export function setOutput(name, value) {
  */
 export function saveState(name, value) {
   appendValue("GITHUB_STATE", name, JSON.stringify(value));
+}
+
+/** Keeps other users of the machine from reading the state. */
+export function protectState() {
+  try {
+    chmodSync(runnerVariable("GITHUB_STATE"), 0o600);
+  } catch {
+    // In a container, the file can belong to another user.
+  }
 }
 
 /**

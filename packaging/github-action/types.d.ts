@@ -38,8 +38,9 @@ interface Watch {
   hasOwner: boolean;
 }
 
-/** What the main step leaves for the post step. It contains no credentials. */
+/** What the main step leaves for the post step. */
 interface State {
+  variables: Record<string, string | undefined>;  // of lockctl, with the credentials
   directory: string;
   job: Job;
   ending: "release" | "release for owner" | "keep" | "leave";  // A second use leaves the hold of the first.

@@ -1,7 +1,7 @@
 // Tests the GitHub Action against a real lockd. Needs lockd and lockctl on PATH.
 import assert from "node:assert/strict";
 import {once} from "node:events";
-import {copyFileSync, readFileSync, readdirSync, symlinkSync} from "node:fs";
+import {copyFileSync, readFileSync, readdirSync, statSync, symlinkSync} from "node:fs";
 import {after, describe, it} from "node:test";
 import {Job, declared} from "./github_job.mjs";
 import {fails, killLeftovers, newDirectory, processesWith, startServer, succeeds, until} from "./server.mjs";
@@ -421,8 +421,9 @@ describe("The action", {concurrency: 3, timeout: 240_000}, () => {
       assert(renewers.length > 0);
       for (const pid of renewers) assert.doesNotMatch(readFileSync(`/proc/${pid}/environ`, "utf8"), /runtime-token/);
       const directory = JSON.parse(step.state().directory);
+      assert.equal(statSync(step.stateFile).mode & 0o777, 0o600);
       const visible = [step.log.replace(/^::add-mask::.*/, ""),
-        JSON.stringify([step.state(), step.outputs()]),
+        JSON.stringify(step.outputs()),
         ...renewers.map((pid) => readFileSync(`/proc/${pid}/cmdline`)),
         ...readdirSync(directory).map((file) => readFileSync(`${directory}/${file}`)),
         (await succeeds(step.post())).log].join();
@@ -430,6 +431,17 @@ describe("The action", {concurrency: 3, timeout: 240_000}, () => {
       await server.assertFree(account);
     });
   }
+
+  it("releases with the credentials of the main step, whatever its post step gets", async () => {
+    for (const wrong of [{}, {"access-key": "of another action", "bundle": "likewise"}]) {
+      const job = new Job({LOCKD_CA: server.read("ca.crt")});
+      const step = await succeeds(job.use({"name": "nested", "endpoints": server.endpoints,
+        "access-key": server.accessKey}));
+      Object.assign(job.env, {LOCKD_CA: undefined, LOCKD_CERT: "/of/a/later/step"});
+      assert.match((await succeeds(step.post(wrong))).log, /released nested/);
+      await server.assertFree("nested");
+    }
+  });
 
   it("renews the lease with certificate files in the workspace", async () => {
     const job = new Job();

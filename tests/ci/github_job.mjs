@@ -59,16 +59,17 @@ export class Job {
     const step = start(program, args, {env, cwd: this.workspace});
     return Object.assign(step, {
       outputs: () => valuesIn(files.GITHUB_OUTPUT),
+      stateFile: files.GITHUB_STATE,
       state: () => valuesIn(files.GITHUB_STATE),
       commands: () => commandsIn(step.log),
     });
   }
 
-  // Starts the main step. Its `post` starts the post step.
+  // Starts the main step. Its `post` starts the post step, which gets other inputs within nested composite actions.
   use(inputs) {
     for (const name of Object.keys(inputs)) assert(name in declared.inputs, `action.yml lacks ${name}`);
     const main = this.#step("main", inputs, {});
-    return Object.assign(main, {post: () => this.#step("post", inputs, main.state())});
+    return Object.assign(main, {post: (given = inputs) => this.#step("post", given, main.state())});
   }
 
   // Starts a `run` step.

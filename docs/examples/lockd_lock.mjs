@@ -21,11 +21,18 @@ export class LockError extends Error {
 class Requests {
   /** @param {string[]} urls @param {string} name @param {string} accessKey */
   constructor(urls, name, accessKey) {
+    // The messages quote no argument, because each may contain a secret.
+    if (urls.length === 0 || !urls.every((url) => /^https?:\/\/([\w.-]+|\[[\w:.]+\])(:\d+)?(\/[!-~]*)?$/.test(url)))
+      throw new TypeError("urls must be a list of URLs such as http://10.0.0.1:7180");
+    accessKey = accessKey.trim();
+    if (!/^[!-~]*$/.test(accessKey))
+      throw new TypeError("accessKey has invalid characters; pass the output of `lockctl access key`");
     this.urls = urls.map((url) => `${url.replace(/\/$/, "")}/v1/locks/${encodeURIComponent(name)}`);
     this.headers = new Headers(accessKey ? {Authorization: `Bearer ${accessKey}`} : {});
     // With an owner, a request can be repeated at any server, even if its response was lost.
     this.owner = crypto.randomUUID();
     this.failure = "";  // the latest
+    this.untrusted = new Set();  // the URLs whose certificate was refused in their latest request
   }
 
   /**
@@ -35,11 +42,13 @@ class Requests {
    */
   async send(method, fields, timeoutMs) {
     const [url] = this.urls;
+    this.untrusted.delete(url);
     const timeout = new AbortController();
     const timer = setTimeout(() => timeout.abort(), timeoutMs);
     const response = await fetch(url, {method, headers: this.headers, signal: timeout.signal,
       body: JSON.stringify({owner: this.owner, ...fields})}).catch((error) => {
       this.failure = `${url}: ${error.cause ?? error}`;
+      if (/CERT|UNABLE_TO_VERIFY/.test(error.cause?.code)) this.untrusted.add(url);
       return null;
     });
     const body = await response?.json().catch(() => null);
@@ -59,7 +68,7 @@ async function acquire(requests, fields, waitMs) {
   const end = performance.now() + waitMs;
   // A hanging server would use up the whole wait, so only one that has just replied gets a waiting request.
   let hasReplied = false;
-  while (performance.now() < end + 15_000) {
+  while (performance.now() < end + 15_000 && !requests.urls.every((url) => requests.untrusted.has(url))) {
     const part = hasReplied ? Math.ceil(Math.min(Math.max(end - performance.now(), 0), 60_000)) : 0;
     try {
       if (await requests.send("POST", {...fields, wait: `${part}ms`}, part + 3000)) return;

@@ -1,13 +1,18 @@
 """A lock by lockd's HTTP API, with renewal, failover and a signal of loss. Copy this file into your program.
+It needs Python 3.9 or later.
 
     with hold(["http://10.0.0.1:7180", "http://10.0.0.2:7180"], "deploy") as lock:
         while not lock.lost.is_set() and work_remains():
             do_some_work(fencing_token=lock.token)
 """
 
+from __future__ import annotations
+
 import contextlib
 import http.client
 import json
+import re
+import ssl
 import threading
 import time
 import urllib.error
@@ -36,16 +41,24 @@ class Lock:
 
 class _Requests:
     def __init__(self, urls: Sequence[str], name: str, access_key: str) -> None:
+        # The messages quote no argument, because each may contain a secret.
+        if not urls or not all(re.fullmatch(r"https?://([\w.-]+|\[[\w:.]+\])(:\d+)?(/[!-~]*)?", url) for url in urls):
+            raise ValueError("urls must be a list of URLs such as http://10.0.0.1:7180")
+        access_key = access_key.strip()
+        if not re.fullmatch(r"[!-~]*", access_key):
+            raise ValueError("access_key has invalid characters; pass the output of `lockctl access key`")
         self.urls = [f"{url.rstrip('/')}/v1/locks/{urllib.parse.quote(name, safe='')}" for url in urls]
         self.headers = {"Authorization": f"Bearer {access_key}"} if access_key else {}
         # With an owner, a request can be repeated at any server, even if its response was lost.
         self.owner = uuid.uuid4().hex
         self.failure = ""  # the latest
+        self.untrusted: set[str] = set()  # the URLs whose certificate was refused in their latest request
 
     def send(self, method: str, fields: dict[str, str], timeout: float) -> dict[str, Any] | None:
         """Returns None if the request should be repeated, which then goes to the next server."""
         body = json.dumps({"owner": self.owner, **fields}).encode()
         url = self.urls[0]
+        self.untrusted.discard(url)
         try:
             try:
                 request = urllib.request.Request(url, body, self.headers, method=method)
@@ -56,8 +69,10 @@ class _Requests:
                     problem = json.load(error)
                     raise LockError(problem["code"], problem["message"]) from None
                 raise
-        except (OSError, ValueError, http.client.HTTPException) as error:
+        except (OSError, json.JSONDecodeError, UnicodeDecodeError, http.client.HTTPException) as error:
             self.failure = f"{url}: {error}"
+            if isinstance(getattr(error, "reason", None), ssl.SSLCertVerificationError):
+                self.untrusted.add(url)
         self.urls = [other for other in self.urls if other != url] + [url]
         time.sleep(0.05)
         return None
@@ -67,7 +82,7 @@ def _acquire(requests: _Requests, fields: dict[str, str], wait: float) -> None:
     end = time.monotonic() + wait
     # A hanging server would use up the whole wait, so only one that has just replied gets a waiting request.
     has_replied = False
-    while time.monotonic() < end + 15:
+    while time.monotonic() < end + 15 and not requests.untrusted.issuperset(requests.urls):
         part = min(max(end - time.monotonic(), 0), 60) if has_replied else 0
         try:
             if requests.send("POST", {**fields, "wait": f"{part * 1000:.0f}ms"}, part + 3):

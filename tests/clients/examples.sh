@@ -109,6 +109,15 @@ lockctl -q dev run --servers 1 --http --tls -- bash -ec '
   export KEY=$(lockctl -q access key dev)
   for client in "python3 once.py" "node once.mjs"; do
     SSL_CERT_FILE=$LOCKD_CA NODE_EXTRA_CA_CERTS=$LOCKD_CA $client 0
-    $client 0 2>&1 | grep -q certificate
+    KEY=$(printf "%s\r\n" "$KEY") SSL_CERT_FILE=$LOCKD_CA NODE_EXTRA_CA_CERTS=$LOCKD_CA $client 0
+    timeout 50 $client 3600 2>&1 | grep -q certificate
   done' || die 1 "a client has failed with TLS, or has not named an untrusted certificate"
 echo "ok      the clients work with TLS, and name an untrusted certificate"
+
+for client in 'python3 once.py' 'node once.mjs'; do
+  for wrong in KEY=$'secret\nline' LOCKD_HTTP_URLS={127.0.0.1:1,http://user:secret@127.0.0.1:1}; do
+    said=$(env "$wrong" timeout 50 $client 3600 2>&1) && die 1 "$client has accepted $wrong"
+    [[ $said =~ 'invalid characters'|'must be a list' && $said != *secret* ]] || die 1 "$client with $wrong: $said"
+  done
+done
+echo "ok      the clients refuse an invalid key or URL at once, and do not print it"

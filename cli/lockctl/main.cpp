@@ -1,4 +1,5 @@
 #include <exception>
+#include <new>
 
 #include "cli/common/environment.hpp"
 #include "cli/common/exit_code.hpp"
@@ -11,6 +12,7 @@
 #include "cli/lockctl/process/signals.hpp"
 #include "cli/lockctl/verbs.hpp"
 #include "core/base/overload.hpp"
+#include "net/os/memory.hpp"
 
 namespace {
 
@@ -56,6 +58,8 @@ int carry_out(int argc, char** argv) {
     return fail(on_failure, {mixture.why}, cli::kMixture);
   } catch (const lockctl::CertificateRefused& refused) {
     return fail(on_failure, {refused.why});
+  } catch (const std::bad_alloc&) {
+    return fail(on_failure, {net::out_of_memory_message()});
   } catch (const std::exception& bug) {
     return fail(on_failure, {std::string("internal error (please report this bug): ") + bug.what()});
   }

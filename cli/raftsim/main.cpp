@@ -3,6 +3,7 @@
 #include <exception>
 #include <filesystem>
 #include <iostream>
+#include <new>
 
 #include "cli/common/help_formatter.hpp"
 #include "cli/common/inherited.hpp"
@@ -11,6 +12,7 @@
 #include "cli/raftsim/interruption.hpp"
 #include "cli/raftsim/verbs.hpp"
 #include "core/base/parse_integer.hpp"
+#include "net/os/memory.hpp"
 #include "sim/scenario/switches.hpp"
 
 namespace raftsim {
@@ -543,7 +545,7 @@ void add_check(CLI::App& app, CheckAsked& asked, int& code) {
   verb->add_option("--budget", asked.budget, "Give up after this long, such as 30s (default: no time limit)")
       ->type_name("DURATION");
   verb->add_option("--memory", asked.memory,
-                   "Give up above this much memory, such as 2G (default: 3/4 of the machine's memory)")
+                   "Give up above this much memory, such as 2G (default: 3/4 of the usable memory)")
       ->type_name("SIZE")
       ->transform(CLI::AsSizeValue(false).description(""));
   verb->add_option("--report", asked.outlets.report, "Write an HTML report to DIR/index.html")
@@ -781,6 +783,9 @@ int main(int argc, char** argv) {
   cli::take_over_process();
   try {
     return raftsim::end_process(raftsim::main(argc, argv));
+  } catch (const std::bad_alloc&) {
+    raftsim::complain(net::out_of_memory_message());
+    return raftsim::kInternal;
   } catch (const std::exception& error) {
     raftsim::complain(std::string("internal error: ") + error.what());
     return raftsim::kInternal;

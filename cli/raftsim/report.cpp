@@ -7,6 +7,7 @@
 #include "cli/raftsim/publish.hpp"
 #include "cli/raftsim/tables.hpp"
 #include "cli/raftsim/verbs.hpp"
+#include "net/os/memory.hpp"
 #include "sim/check/history/read_text.hpp"
 
 namespace raftsim {
@@ -29,10 +30,11 @@ base::Status join(const std::vector<std::string>& texts, const std::string& path
 int report(const ReportAsked& asked) {
   std::vector<sim::Results> all;
   std::vector<std::string> texts;
+  const ::check::SizeLimit limit{net::usable_memory() / 8, "report fewer seeds, or use more memory"};
   for (const auto& run : asked.runs) {
     std::error_code unseen;
     const auto path = std::filesystem::is_directory(run, unseen) ? run + "/results.jsonl" : run;
-    const auto text = ::check::read_text(path, "a results file");
+    const auto text = ::check::read_text(path, "a results file", limit);
     if (!text.ok()) return complain(text.error()), kUsage;
     const auto read = sim::read_results(text.value(), path, all);
     if (!read.ok()) return complain(read.error()), kUsage;

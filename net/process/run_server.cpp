@@ -9,6 +9,7 @@
 #include "core/base/lifeline.hpp"
 #include "core/store/outdated.hpp"
 #include "net/log/end_on_bug.hpp"
+#include "net/os/memory.hpp"
 #include "net/os/random.hpp"
 #include "net/process/listeners.hpp"
 #include "net/process/server_process.hpp"

@@ -1,12 +1,8 @@
 #include "net/server/connection_budget.hpp"
 
 #include <algorithm>
-#include <filesystem>
-#include <fstream>
 #include <limits>
-#include <string>
 #include <sys/resource.h>
-#include <unistd.h>
 
 namespace net {
 
@@ -24,25 +20,6 @@ std::size_t peer_files(std::size_t open_files) {
 // An idle Redis connection needs 21 KiB, or 54 KiB with TLS. A port may use about a quarter of the memory.
 constexpr std::size_t kConnectionBytes = 48u << 10;
 
-// A file that is missing or says `max` sets no limit.
-std::size_t limit_in(const std::filesystem::path& file) {
-  std::size_t bytes = 0;
-  return std::ifstream(file) >> bytes ? bytes : std::numeric_limits<std::size_t>::max();
-}
-
-std::size_t control_group_memory() {
-  const std::filesystem::path root = "/sys/fs/cgroup";
-  auto least = std::min(limit_in(root / "memory.max"), limit_in(root / "memory/memory.limit_in_bytes"));
-  std::ifstream groups("/proc/self/cgroup");
-  for (std::string line; std::getline(groups, line);) {
-    if (!line.starts_with("0::/")) continue;
-    auto group = root;
-    for (const auto& part : std::filesystem::path(line.substr(4)))
-      least = std::min(least, limit_in((group /= part) / "memory.max"));
-  }
-  return least;
-}
-
 }  // namespace
 
 std::size_t raise_limit_of_open_files() {
@@ -51,16 +28,6 @@ std::size_t raise_limit_of_open_files() {
   limit.rlim_cur = limit.rlim_max;
   ::setrlimit(RLIMIT_NOFILE, &limit);
   return limit.rlim_cur;
-}
-
-std::size_t usable_memory() {
-  auto least =
-      static_cast<std::size_t>(::sysconf(_SC_PHYS_PAGES)) * static_cast<std::size_t>(::sysconf(_SC_PAGESIZE));
-  for (const auto resource : {RLIMIT_AS, RLIMIT_DATA}) {
-    if (rlimit limit{}; ::getrlimit(resource, &limit) == 0)
-      least = std::min<std::size_t>(least, limit.rlim_cur);
-  }
-  return std::min(least, control_group_memory());
 }
 
 ConnectionBudget budget_for(Resources resources, bool has_services, std::optional<std::size_t> port_max) {

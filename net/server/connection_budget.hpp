@@ -12,8 +12,6 @@ namespace net {
 
 // Raises the soft limit to the hard one: the usual 1,024 is for programs that use select(2).
 std::size_t raise_limit_of_open_files();
-// Returns the least of the machine's memory and the limits of this process and its control groups.
-std::size_t usable_memory();
 
 struct Resources {
   std::size_t open_files = 0;

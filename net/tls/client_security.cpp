@@ -4,7 +4,6 @@
 #include <cstdlib>
 #include <filesystem>
 #include <fstream>
-#include <iterator>
 
 #include "net/tls/credential_source.hpp"
 #include "net/tls/secret_file.hpp"
@@ -62,13 +61,19 @@ base::Result<CredentialFiles> find_files(const ClientFiles& given) {
   return files;
 }
 
+base::Error not_an_access_key(const std::string& source) {
+  return {source + ": not an access key: longer than " + std::to_string(kAccessKeyBytesMax) + " bytes"};
+}
+
 base::Result<std::string> read_access_key(const std::string& path, const std::string& name) {
+  constexpr std::size_t kFileBytesMax = 4096;  // The key may be surrounded by whitespace.
   std::ifstream file(path, std::ios::binary);
-  std::string key(std::istreambuf_iterator<char>(file), {});
-  if (!file)
+  std::string key(kFileBytesMax, '\0');
+  if (file.read(key.data(), kFileBytesMax)) return not_an_access_key(name);
+  if (!file.eof())
     return base::Error{"cannot read an access key from " + name +
                        "; to pass the key itself, use LOCKD_ACCESS_KEY"};
-  return key;
+  return key.substr(0, static_cast<std::size_t>(file.gcount()));
 }
 
 // Removes the whitespace that editors, `echo` and Windows add.
@@ -99,9 +104,7 @@ base::Status find_access_key(const ClientFiles& given, ClientSecurity& result) {
   const auto text = trimmed_key(key.value());
   if (text.empty() && !(path.empty() && set.empty()))
     return base::Error{source + ": the access key is empty"};
-  if (text.size() > kAccessKeyBytesMax)
-    return base::Error{source + ": not an access key: longer than " + std::to_string(kAccessKeyBytesMax) +
-                       " bytes"};
+  if (text.size() > kAccessKeyBytesMax) return not_an_access_key(source);
   result.security.access_key = text;
   return base::Done{};
 }

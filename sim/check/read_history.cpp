@@ -71,10 +71,12 @@ base::Result<HistoryText> convert_csv(std::string_view text, const std::string& 
   return HistoryText{file, format, std::make_shared<const std::string>(std::move(lines).value())};
 }
 
-base::Result<HistoryText> read_history_text(const std::string& path, std::optional<Format> format) {
+base::Result<HistoryText> read_history_text(const std::string& path, std::optional<Format> format,
+                                            const ReadOptions& options) {
   const auto file = file_at(path);
   if (!file.ok()) return file.failure();
-  auto text = read_text(file.value(), "a history file", Compression::gzip);
+  auto text = read_text(file.value(), "a history file", {options.file_bytes_max, "raise --memory"},
+                        Compression::gzip);
   if (!text.ok()) return text.failure();
   const auto& name = path == "-" ? path : file.value();
   if (!format) format = guess_format(text.value());
@@ -222,7 +224,7 @@ base::Result<History> parse_history(Format format, std::string_view text, const 
 
 base::Result<Recording> read_recording(const std::string& path, std::optional<Format> format,
                                        const ReadOptions& options) {
-  const auto file = read_history_text(path, format);
+  const auto file = read_history_text(path, format, options);
   if (!file.ok()) return file.failure();
   const auto& [name, found, text] = file.value();
   if (found == Format::binary) {
@@ -260,7 +262,7 @@ base::Result<Recording> read_merged(const std::vector<std::string>& paths, std::
     if (!error && !seen.insert(canonical).second) continue;
     // A client that has sent nothing leaves an empty file, or a table with only its header.
     const bool is_empty = !error && std::filesystem::file_size(canonical, error) == 0;
-    auto file = is_empty ? HistoryText{} : read_history_text(path, format);
+    auto file = is_empty ? HistoryText{} : read_history_text(path, format, options);
     if (!file.ok()) return file.failure();
     if (is_empty || file->text->find_first_not_of(kBlank) == std::string::npos) {
       warnings.push_back("warning: " + path + " has no calls");

@@ -1,7 +1,9 @@
 #include "sim/inputs/server_settings.hpp"
 
 #include <algorithm>
+#include <sstream>
 
+#include "cli/common/config_text.hpp"
 #include "cli/common/toml_settings.hpp"
 #include "core/base/duration.hpp"
 #include "core/base/parse_integer.hpp"
@@ -47,7 +49,10 @@ base::Result<bool> add_server_setting(const cli::Setting& setting, ServerSetting
 base::Result<ServerSettings> read_server_settings(const std::string& path) {
   const auto text = check::read_text(path, "a configuration file of lockd");
   if (!text) return text.failure();
-  const auto parsed = cli::parse_toml(text.value());
+  std::istringstream input(text.value());
+  const auto checked = cli::read_config_text(input);
+  const auto* exceeded = base::get_if<cli::TomlError>(&checked);
+  const auto parsed = exceeded != nullptr ? *exceeded : cli::parse_toml(text.value());
   const auto error_at = [&](std::size_t line, const std::string& message) {
     return base::Error{path + ":" + std::to_string(line) + ": " + message};
   };

@@ -15,6 +15,7 @@
 
 #include "cli/common/environment.hpp"
 #include "cli/common/process.hpp"
+#include "cli/common/read_input.hpp"
 #include "core/base/parse_integer.hpp"
 #include "core/json/parse.hpp"
 #include "net/os/clock.hpp"
@@ -274,9 +275,10 @@ base::Result<std::optional<DevCluster>> load_dev_cluster(const std::string& fold
   if (!file && errno == EACCES && ::access(folder.c_str(), F_OK) == 0)
     return access_error("read", file_of(folder).string(), EACCES);
   if (!file) return std::optional<DevCluster>();
-  std::ostringstream text;
-  text << file.rdbuf();
-  const auto parsed = bounded_json::parse(text.str(), bounded_json::kRequestValuesMax);
+  // A file that is cut at this size counts as damaged.
+  constexpr std::size_t kFileBytesMax = 16U << 20;
+  const auto text = cli::read_input(file_of(folder), kFileBytesMax);
+  const auto parsed = bounded_json::parse(text ? text.value() : "", bounded_json::kRequestValuesMax);
   try {
     if (auto cluster = parse_cluster(folder, parsed ? parsed.value() : nlohmann::json())) return cluster;
   } catch (const nlohmann::json::exception&) {

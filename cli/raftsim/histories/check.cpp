@@ -58,6 +58,8 @@ base::Result<CheckSettings> check_settings(const CheckAsked& asked) {
   // Its alias cas-register is the name of Knossos' model, in which nil may stand for any value.
   if (asked.model == "register") settings.options.decisions.rejected.add(::check::Assumption::nil_is_any);
   settings.options.permits = asked.permits;
+  // The text is copied while it grows. The watchdog enforces a lower --memory.
+  settings.options.file_bytes_max = std::max<std::uint64_t>(asked.memory, default_memory_limit()) / 3;
   if (asked.permits > 0 && settings.options.model != ::check::Model::semaphore)
     return base::Error{"--permits needs --model semaphore"};
   // Elle has both names.

@@ -2,8 +2,11 @@
 
 #include <fstream>
 #include <future>
+#include <new>
 #include <thread>
 #include <unistd.h>
+
+#include "net/os/memory.hpp"
 
 namespace raftsim {
 
@@ -25,7 +28,7 @@ std::uint64_t resident_bytes() {
 }  // namespace
 
 std::uint64_t default_memory_limit() {
-  return static_cast<std::uint64_t>(::sysconf(_SC_PHYS_PAGES)) / 4 * 3 * page_bytes();
+  return net::usable_memory() / 4 * 3;
 }
 
 Watchdog::End Watchdog::run(std::function<void()> work) {
@@ -42,7 +45,11 @@ Watchdog::End Watchdog::run(std::function<void()> work) {
     return is_late ? End::out_of_time : End::out_of_memory;
   }
   worker.join();
-  done.get();
+  try {
+    done.get();
+  } catch (const std::bad_alloc&) {
+    return End::out_of_memory;
+  }
   return End::finished;
 }
 

@@ -9,7 +9,7 @@
 
 namespace raftsim {
 
-// Returns three quarters of the machine's memory.
+// Returns three quarters of the memory that this process can use.
 std::uint64_t default_memory_limit();
 
 class Watchdog {

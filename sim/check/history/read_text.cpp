@@ -24,12 +24,13 @@ bool is_gzip(std::string_view bytes) {
 }
 
 // Concatenated files are decompressed as one. Returns nullopt if the data is truncated or corrupt.
-std::optional<std::string> gunzip(std::string_view bytes) {
+// Stops when the result exceeds `bytes_max`.
+std::optional<std::string> gunzip(std::string_view bytes, std::uint64_t bytes_max) {
   constexpr int kGzipHeader = 16;
   z_stream stream = {};
   int status = inflateInit2(&stream, kGzipHeader + MAX_WBITS);
   std::string plain;
-  for (std::array<char, 1 << 16> block; status == Z_OK;) {
+  for (std::array<char, 1 << 16> block; status == Z_OK && plain.size() <= bytes_max;) {
     const auto offered = static_cast<uInt>(std::min(bytes.size(), block.size()));
     stream.next_in = reinterpret_cast<const Bytef*>(bytes.data());
     stream.avail_in = offered;
@@ -41,7 +42,7 @@ std::optional<std::string> gunzip(std::string_view bytes) {
     if (status == Z_STREAM_END && !bytes.empty()) status = inflateReset(&stream);
   }
   inflateEnd(&stream);
-  return status == Z_STREAM_END ? std::optional(std::move(plain)) : std::nullopt;
+  return status == Z_STREAM_END || plain.size() > bytes_max ? std::optional(std::move(plain)) : std::nullopt;
 }
 
 }  // namespace
@@ -53,7 +54,10 @@ base::Result<std::string> plain_text(std::string bytes) {
   return text;
 }
 
-base::Result<std::string> read_text(const std::string& path, const std::string& what, Compression allowed) {
+base::Result<std::string> read_text(const std::string& path, const std::string& what, SizeLimit limit,
+                                    Compression allowed) {
+  const base::Error too_large{path + ": exceeds " + std::to_string(limit.bytes >> 20) +
+                              " MiB, the limit for " + what + "; " + limit.advice};
   std::error_code ignored;
   if (std::filesystem::is_directory(path, ignored))
     return base::Error{path + ": is a directory; expected " + what};
@@ -62,15 +66,19 @@ base::Result<std::string> read_text(const std::string& path, const std::string& 
   std::string bytes;
   const auto size = std::filesystem::file_size(path, ignored);
   // Of a pipe it can't be told, and /proc tells 0.
+  if (!ignored && size > limit.bytes) return too_large;
   if (!ignored) bytes.reserve(size);
   for (std::array<char, 1 << 16> block; file;) {
     file.read(block.data(), block.size());
-    bytes.append(block.data(), static_cast<std::size_t>(file.gcount()));
+    const auto count = static_cast<std::size_t>(file.gcount());
+    if (bytes.size() + count > limit.bytes) return too_large;
+    bytes.append(block.data(), count);
   }
   if (file.bad()) return base::Error{"cannot read " + path + ": " + std::strerror(errno)};
   if (allowed == Compression::gzip && is_gzip(bytes)) {
-    auto plain = gunzip(bytes);
+    auto plain = gunzip(bytes, limit.bytes);
     if (!plain) return base::Error{path + ": the gzip data is truncated or corrupt; copy the file again"};
+    if (plain->size() > limit.bytes) return too_large;
     bytes = *std::move(plain);
   }
   if (bytes.empty()) return base::Error{path + ": is empty; expected " + what};

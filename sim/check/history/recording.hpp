@@ -2,6 +2,7 @@
 #pragma once
 
 #include <chrono>
+#include <limits>
 #include <map>
 #include <memory>
 #include <optional>
@@ -76,6 +77,7 @@ struct ReadOptions {
   // For merged files: how far their clocks may be apart, and the unit of times that are numbers.
   std::chrono::nanoseconds clock_error{0};
   std::optional<std::chrono::nanoseconds> time_unit = {};
+  std::uint64_t file_bytes_max = std::numeric_limits<std::uint64_t>::max();
 };
 
 // Returns text such as "line 12", or "a.jsonl:12" in merged files.

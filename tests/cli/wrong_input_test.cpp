@@ -203,6 +203,19 @@ TEST_F(WrongInput, OfAScenario) {
   expect("raftsim run " + at("none.json"), "cannot read .*none.json: No such file", 64);
 }
 
+TEST_F(WrongInput, OfAFileThatIsFarTooLarge) {
+  write("huge", "");
+  fs::resize_file(place_ / "huge", std::uintmax_t{1} << 40);
+  const std::string lockctl = "lockctl --endpoints " + address(7129);
+  for (const std::string file : {"huge", "/dev/zero"}) {
+    expect(lockctl + " kv import " + file, "exceeds 4 GiB|can have at most 64 MiB", 2);
+    expect(lockctl + " --access-key-file " + file + " ls", "not an access key: longer than 256 bytes", 2);
+    expect("raftsim run " + file, "exceeds 64 MiB, the limit for a scenario file", 64);
+  }
+  expect("raftsim check huge", "exceeds [0-9]+ MiB, the limit for a history file; raise --memory", 64);
+  expect("raftsim report huge", "exceeds [0-9]+ MiB, the limit for a results file", 64);
+}
+
 TEST_F(WrongInput, OfAHistory) {
   expect("raftsim check " + at("history.json"),
          "history.json:1: unknown operation \"acqire\"; expected one of", 64);

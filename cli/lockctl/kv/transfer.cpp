@@ -1,19 +1,16 @@
 // lockctl kv export, kv import: copies keys to and from a file.
-#include <map>
 #include <nlohmann/json.hpp>
 
 #include "cli/common/read_input.hpp"
 #include "cli/lockctl/args/lock_flags.hpp"
-#include "cli/lockctl/args/values.hpp"
 #include "cli/lockctl/cluster/endpoints.hpp"
 #include "cli/lockctl/cluster/one_shot.hpp"
+#include "cli/lockctl/kv/import_plan.hpp"
+#include "cli/lockctl/kv/key_access.hpp"
 #include "cli/lockctl/kv/keys.hpp"
 #include "cli/lockctl/kv/verbs.hpp"
 #include "cli/lockctl/output/diagnostics.hpp"
-#include "core/base/encoding.hpp"
 #include "core/holder/calls.hpp"
-#include "core/json/parse.hpp"
-#include "core/render/base64.hpp"
 #include "core/render/key_json.hpp"
 #include "core/render/reply_json.hpp"
 
@@ -31,8 +28,8 @@ Examples:
 
 constexpr const char* kImportHelp = R"(
 Write the keys of `lockctl kv export`, and leave all others as they are. The whole file is checked
-first. The keys are then written in batches, so repeat an import that has failed. A key that expires
-gets the time that it had left at the export.
+first, also against your permissions and the quotas that you may see. The keys are then written in
+batches, so repeat an import that has failed. A key that expires gets the time that it had left.
 
 Examples:
   # Write all keys of the file
@@ -54,86 +51,34 @@ struct ExportKeys {
 };
 
 int execute(const Global& global, const ExportKeys& wanted) {
+  lock::PolicyView policy;
+  const OneShot request{"kv export", lock::Query(lock::GetPolicy{}), {}, wanted.consistency};
+  if (const int code = read_reply(global, request, policy); code != cli::kYes) return code;
+  const std::vector whole{lock::beginning_with(global.full_name(wanted.prefix))};
+  auto parts = KeyAccess(policy).visible_parts(whole.front());
+  // The servers refuse a caller that may see nothing.
+  if (parts.empty()) parts = whole;
   std::uint64_t exported = 0, omitted = 0;
-  const lock::GetKeys query{lock::beginning_with(global.full_name(wanted.prefix))};
-  const int code =
-      for_each_key(global, "kv export", query, wanted.consistency, [&](const lock::KeyView& view) {
-        if (view.key.starts_with(lock::kMessageKeys)) return;
-        if (view.session) return void(++omitted);
-        nlohmann::json line;
-        render::add_bytes(line, "key", global.short_name(view.key));
-        render::add_bytes(line, "value", view.value.view());
-        if (view.left) line["left_ms"] = std::max<std::int64_t>(view.left->count(), 1);
-        print(render::json_line(line));
-        ++exported;
-      });
-  if (code != cli::kYes) return code;
+  for (const auto& part : parts) {
+    const int code =
+        for_each_key(global, "kv export", {part}, wanted.consistency, [&](const lock::KeyView& view) {
+          if (view.key.starts_with(lock::kMessageKeys)) return;
+          if (view.session) return void(++omitted);
+          nlohmann::json line;
+          render::add_bytes(line, "key", global.short_name(view.key));
+          render::add_bytes(line, "value", view.value.view());
+          if (view.left) line["left_ms"] = std::max<std::int64_t>(view.left->count(), 1);
+          print(render::json_line(line));
+          ++exported;
+        });
+    if (code != cli::kYes) return code;
+  }
   print_notice(
       global.quiet,
-      "keys exported: " + std::to_string(exported) +
+      "keys exported: " + std::to_string(exported) + (parts == whole ? "" : ", only those that you may see") +
           (omitted == 0 ? "" : "; left out because they end with a session: " + std::to_string(omitted)));
   if (exported == 0) print_wildcard_hint(global.quiet, wanted.prefix);
   return cli::kYes;
-}
-
-// Throws UsageError.
-std::string bytes_in(const nlohmann::json& line, const std::string& name) {
-  const auto plain = line.find(name), encoded = line.find(name + "_base64");
-  const auto given = plain != line.end() ? plain : encoded;
-  if ((plain == line.end()) == (encoded == line.end()) || !given->is_string())
-    throw UsageError("expected a string in either " + name + " or " + name + "_base64");
-  const auto& text = given->get_ref<const std::string&>();
-  const auto bytes = given == plain ? text : render::from_base64(text);
-  if (!bytes) throw UsageError(name + "_base64 is not base64");
-  return *bytes;
-}
-
-lock::PutKey put_of(const std::string& text, const Global& global) {
-  constexpr std::size_t kValuesMax = 64;
-  const auto parsed = bounded_json::parse(text, kValuesMax);
-  if (!parsed || !parsed->is_object())
-    throw UsageError(R"(expected a line of `lockctl kv export`, such as {"key": "a", "value": "b"})");
-  const auto& line = parsed.value();
-  lock::PutKey put;
-  put.key = read_key(bytes_in(line, "key"), global);
-  put.value = base::Bytes(bytes_in(line, "value"));
-  if (2 * put.key.size() + put.value.size() > lock::kTransactionBytesMax)
-    throw UsageError("the value is too large for a key");
-  if (const auto left = line.find("left_ms"); left != line.end() && !left->is_null()) {
-    if (!left->is_number_unsigned() ||
-        left->get<std::uint64_t>() > static_cast<std::uint64_t>(lock::kKeyTtlMax.count()))
-      throw UsageError("left_ms is not a number of milliseconds");
-    put.ttl = lock::Millis(std::max<std::int64_t>(left->get<std::int64_t>(), 1));
-  }
-  return put;
-}
-
-using Puts = std::map<std::string, lock::PutKey>;
-
-// The last line of a key counts. Throws UsageError.
-Puts read_puts(const std::string& path, const Global& global) {
-  constexpr std::size_t kImportBytesMax = std::size_t{4} << 30;
-  auto bytes = cli::read_input(path, kImportBytesMax);
-  if (!bytes) throw UsageError(bytes.error());
-  if (bytes->size() == kImportBytesMax) throw UsageError("the input exceeds 4 GiB; import it in parts");
-  auto decoded = base::to_utf8(std::move(bytes).value());
-  if (!decoded) throw UsageError(cli::input_name(path) + " " + decoded.error());
-  auto& text = decoded.value();
-  base::convert_lone_returns(text);
-  Puts puts;
-  for (std::size_t begin = 0, number = 1; begin < text.size(); ++number) {
-    const auto line = text.substr(begin, text.find('\n', begin) - begin);
-    begin += line.size() + 1;
-    if (line.find_first_not_of(" \t\r") == std::string::npos) continue;
-    try {
-      const auto put = put_of(line, global);
-      puts.insert_or_assign(put.key, put);
-    } catch (const UsageError& error) {
-      throw UsageError(cli::input_name(path) + ":" + std::to_string(number) + ": " + error.what() +
-                       "; nothing was written");
-    }
-  }
-  return puts;
 }
 
 struct ImportKeys {
@@ -197,24 +142,15 @@ class Import {
 };
 
 int execute(const Global& global, const ImportKeys& wanted) {
-  Puts puts;
-  try {
-    puts = read_puts(wanted.path, global);
-  } catch (const UsageError& error) {
-    return fail(error.what(), cli::kUsage);
-  }
+  auto read = read_puts(wanted.path, global);
+  if (!read) return fail(read.error(), cli::kUsage);
+  auto& puts = read.value();
   // An export that has failed also prints nothing.
   if (puts.empty()) return fail(cli::input_name(wanted.path) + " has no keys", cli::kNo);
   const auto endpoints = find_endpoints(global);
   if (!endpoints) return fail(endpoints.failure(), cli::kUsage);
   const std::uint64_t total = puts.size();
-  // The conditions alone would cost a request for each key that exists.
-  if (wanted.only_new) {
-    const lock::GetKeys present{{puts.begin()->first, puts.rbegin()->first + '\0'}, 0, true};
-    const int listed = for_each_key(global, "kv import", present, lock::Consistency::linearizable,
-                                    [&](const lock::KeyView& view) { puts.erase(view.key); });
-    if (listed != cli::kYes) return listed;
-  }
+  if (const int code = plan_import(global, puts, wanted.only_new); code != cli::kYes) return code;
   Import import(global, endpoints.value(), wanted.only_new);
   const int code = import.write(std::move(puts));
   const auto written = import.written();

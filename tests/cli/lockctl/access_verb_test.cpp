@@ -72,6 +72,62 @@ TEST_F(AccessVerb, AllowsExactlyWhatTheRulesSay) {
   EXPECT_THAT(as("ci", "status deploy/web --set done").err, HasSubstr("does not have the write permission"));
 }
 
+// Writes the file `keys` in the format of `kv export`, and returns its text.
+std::string write_keys(const fs::path& directory, const std::vector<std::string>& keys,
+                       const std::string& value = "v") {
+  std::string lines;
+  for (const auto& key : keys) lines += json{{"key", key}, {"value", value}}.dump() + "\n";
+  std::ofstream(directory / "keys") << lines;
+  return lines;
+}
+
+TEST_F(AccessVerb, AnAccountImportsAndExportsItsOwnKeys) {
+  ASSERT_EQ(shell("lockctl cert client team").code, 0);
+  administer("allow team to write kv:own/a/ kv:own/c/ kv:own/single");
+  write_keys(place_, {"own/b/1", "own/single2"});
+  ASSERT_EQ(as("alice", "kv import keys").code, 0);
+  const auto lines = write_keys(place_, {"own/a/1", "own/c/1", "own/single"});
+  EXPECT_THAT(as("team", "kv import --new keys").err, HasSubstr("keys imported: 3 of 3"));
+  EXPECT_THAT(as("team", "kv import --new keys").err, HasSubstr("keys imported: 0 of 3"));
+  for (const std::string prefix : {"", "own/"}) {
+    const auto exported = as("team", "kv export " + prefix);
+    EXPECT_EQ(exported.out, lines);
+    EXPECT_THAT(exported.err, HasSubstr("only those that you may see"));
+  }
+  EXPECT_EQ(as("team", "kv export own/c/1").out, write_keys(place_, {"own/c/1"}));
+  EXPECT_EQ(as("team", "kv export own/b/").code, 125);
+}
+
+TEST_F(AccessVerb, AnImportIsRefusedBeforeItsFirstWrite) {
+  ASSERT_EQ(shell("lockctl cert client loader").code, 0);
+  administer("allow loader to write kv:load/");
+  std::vector<std::string> keys;
+  keys.reserve(301);
+  for (int i = 100; i < 400; ++i) keys.push_back("load/" + std::to_string(i));
+  const auto expect_refusal = [&](const std::string& why) {
+    write_keys(place_, keys);
+    const auto end = as("loader", "kv import keys");
+    EXPECT_EQ(end.code, 125);
+    EXPECT_THAT(end.err, HasSubstr(why));
+    EXPECT_EQ(as("loader", "kv ls load/").out, "") << why;
+  };
+  keys.emplace_back("other");
+  expect_refusal("loader does not have the write permission on kv:other");
+  keys.pop_back();
+  administer("quota kv:load/ records=299");
+  expect_refusal("keys: at most 299");
+  administer("quota kv:load/ records=300 bytes=2699");
+  expect_refusal("bytes of keys: at most 2699");
+  administer("quota kv:load/ records=300 bytes=2700");
+  ASSERT_EQ(as("alice", "limits records=299").code, 0);
+  expect_refusal("records=299");
+  ASSERT_EQ(as("alice", "limits records=1000000").code, 0);
+  // The second import replaces the keys, so it fits into the full quota.
+  for (int i = 0; i < 2; ++i) EXPECT_EQ(as("loader", "kv import keys").code, 0);
+  write_keys(place_, {"load/large"}, std::string(509 * 1024, 'v'));
+  EXPECT_THAT(as("loader", "kv import keys").err, HasSubstr("keys:1: "));
+}
+
 TEST_F(AccessVerb, ShowsTheCallersAccountAndRights) {
   administer("allow ci to lock mine/");
   const auto own = json::parse(as("ci", "--output json access").out);

@@ -155,7 +155,7 @@ const std::map<std::string, Prefixes> kMayInclude = {
     {"cli/raftsim/histories/",
      {"core/", "sim/check/", "sim/scenario/", "cli/common/", "cli/raftsim/", "net/os/memory.hpp"}},
     {"cli/raftsim/page/", {"core/", "sim/", "cli/common/", "<nlohmann/"}},
-    {"cli/lockctl/", {"core/", "cli/common/", "cli/lockctl/"}},
+    {"cli/lockctl/", {"core/", "cli/common/", "cli/lockctl/", "net/os/memory.hpp"}},
     {"cli/lockctl/args/", below_lockctl({"args", "<CLI/"})},
     {"cli/lockctl/output/", below_lockctl({"args", "output", "<nlohmann/"})},
     {"cli/lockctl/process/", below_lockctl({"output", "process", "<boost/asio"})},

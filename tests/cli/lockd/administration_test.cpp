@@ -76,6 +76,12 @@ TEST_F(Administration, AnImportBringsExportedKeysBackExactly) {
   EXPECT_THAT(refused.err, HasSubstr("keys:2: "));
   EXPECT_EQ(ctl({"kv", "get", "first"}).code, 1);
   EXPECT_EQ(ctl({"kv", "import", "/dev/null"}).code, 1);
+
+  // The second byte of this value is that of a line feed.
+  const std::u16string wide = u"\uFEFF{\"key\":\"wide\",\"value\":\"\u0A05\"}\r\n";
+  std::ofstream(directory_ + "/keys").write(reinterpret_cast<const char*>(wide.data()), 2 * std::ssize(wide));
+  done({"kv", "import", "keys"});
+  EXPECT_EQ(ctl({"kv", "get", "wide"}).out, "\u0A05");
 }
 
 TEST_F(Administration, TheServersTogetherCountEachWaitAndHoldOnce) {

@@ -1,6 +1,9 @@
 #include "sim/check/history/read_text.hpp"
 
+#include <cstdio>
 #include <gtest/gtest.h>
+#include <unistd.h>
+#include <zlib.h>
 
 namespace check {
 namespace {
@@ -37,6 +40,18 @@ TEST(PlainText, NamesWhatIsNone) {
 TEST(PlainText, TakesReturnsAloneForLineEnds) {
   EXPECT_EQ(plain_text("a\rb\r").value(), "a\nb\n");
   EXPECT_EQ(plain_text("a\r\nb\r\n").value(), "a\r\nb\r\n");
+}
+
+TEST(ReadText, LimitsTheSizeAfterDecompression) {
+  const auto path = testing::TempDir() + "read_text_" + std::to_string(::getpid()) + ".gz";
+  const std::string text(2U << 20, 'x');
+  gzFile file = gzopen(path.c_str(), "w");
+  gzputs(file, text.c_str());
+  gzclose(file);
+  EXPECT_TRUE(read_text(path, "a history", {text.size()}, Compression::gzip).ok());
+  EXPECT_EQ(read_text(path, "a history", {text.size() / 2, "split it"}, Compression::gzip).error(),
+            path + ": exceeds 1 MiB, the limit for a history; split it");
+  std::remove(path.c_str());
 }
 
 }  // namespace

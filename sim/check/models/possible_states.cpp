@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "sim/check/models/callers.hpp"
+#include "sim/check/models/job.hpp"
 
 namespace check {
 
@@ -77,7 +78,10 @@ void PossibleStates::learn(const Operation& operation) {
   if (const auto* differs = outcome<RevisionDiffers>(operation)) earlier(revisions_, differs->actual, by);
   if (const auto* seen = outcome<StatusSeen>(operation); seen && seen->record)
     earlier(revisions_, seen->record->revision, by);
-  if (holds_alternative<Once>(operation.op)) earliest_job_ = std::min(earliest_job_, operation.start);
+  if (const auto* once = get_if<Once>(&operation.op)) {
+    earliest_job_ = std::min(earliest_job_, operation.start);
+    has_max_hold_ = has_max_hold_ || once->max_hold_ms > 0;
+  }
   if (holds_alternative<OnceFinish>(operation.op) && !outcome<StaleToken>(operation))
     finishes_.emplace(get<OnceFinish>(operation.op).token, &operation);
   if (const auto* finished = outcome<Finished>(operation)) earlier(revisions_, finished->revision, by);
@@ -135,7 +139,9 @@ Interval PossibleStates::written(const RecordSeen& seen) const {
 
 // Returns the earliest time at which a job may have had this record.
 std::int64_t PossibleStates::job_written_from(const RecordSeen& seen) const {
-  if (seen.state == "pending" || seen.state == "running" || seen.state == "lost")
+  const bool is_overlong =
+      has_max_hold_ && seen.state == "failed" && seen.code == kOverlongCode && seen.value.empty();
+  if (seen.state == "pending" || seen.state == "running" || seen.state == "lost" || is_overlong)
     return seen.token ? std::max(earliest_job_, held(*seen.token).from) : earliest_job_;
   auto from = kNever;
   const auto [first, last] = finishes_.equal_range(seen.token.value_or(0));

@@ -64,6 +64,7 @@ class PossibleStates {
   std::map<Token, Interval> grants_;                       // from the request to the reply
   std::int64_t earliest_unknown_grant_ = kNever;
   std::int64_t earliest_job_ = kNever;
+  bool has_max_hold_ = false;                        // of a job
   std::multimap<Token, const Operation*> finishes_;  // the results of runs that may have been stored
   // The time by which a client had observed each. After finalize(), the time for it or any higher one.
   std::map<Revision, std::int64_t> revisions_;

@@ -33,9 +33,8 @@ int report_empty_check(const Global& global, const std::string& prefix, lock::Co
                                            : "the account " + policy->account) +
                   " has no permission to see a name" + where + "; see `lockctl access`");
     }
-    print_notice(/*quiet=*/false, "nothing was checked, because there is no job" + where +
-                                      "; to list one before its first run, use `lockctl once --declare`");
-    return cli::kNo;
+    return fail("nothing was checked, because there is no job" + where +
+                "; to list one before its first run, use `lockctl once --declare`");
   });
 }
 

@@ -133,10 +133,10 @@ Examples:
   lockctl jobs nightly --remove
 
 Exit codes:
-  0    Success
-  1    --late, --failed: a job matches, or there is no job to check; NAME: there is no such job
+  0    Success, also if the list is empty
+  1    --late, --failed: at least one job matches; NAME: there is no such job
   124  Timeout, or the list lacks the jobs of a Raft group that is unavailable
-  125  Other failure, such as a check without any permission
+  125  Other failure, such as --late or --failed without any job to check
 
 JSON output:
   One line for each job, with the fields of `lockctl status`, health (ok, late, overlong or failed),

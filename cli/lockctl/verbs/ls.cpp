@@ -33,6 +33,7 @@ Exit codes:
   0    Success, also if the list is empty
   1    --late: at least one job is late
   124  Timeout, or the list lacks the names of a Raft group that is unavailable
+  125  Other failure, such as --late without any job to check
 
 JSON output:
   One line for each name, with the fields of `lockctl status`)";

@@ -48,6 +48,8 @@ TEST_F(JobsOnOneServer, ACheckThatMaySeeNothingFails) {
     }
     ASSERT_TRUE(alice_runs({"access", "allow", "bob", "to", "see", prefix}));
   }
+  ASSERT_TRUE(alice_runs({"access", "allow", "alice", "to", "lock", "cron/"}));
+  ASSERT_TRUE(alice_runs({"once", "--every", "year", "cron/db/job", "--", "true"}));
   for (const auto& check : checks) EXPECT_EQ(as("bob", check).code, 0);
 }
 

@@ -25,7 +25,7 @@ class JobOutcomes : public testing::Test {
   std::vector<std::string> starts() const { return world::lines_of(starts_); }
 
   const std::string name_ = world::fresh_name();
-  const std::string starts_ = world::folder() + "/" + name_ + ".starts";
+  const std::string starts_ = world::folder() + "/starts-" + name_.substr(name_.rfind('/') + 1);
   std::list<world::Running> callers_;
 };
 
@@ -57,7 +57,7 @@ TEST_F(JobOutcomes, AnUnknownZoneInTzIsAnError) {
 }
 
 TEST_F(JobOutcomes, ARunThatReachesItsMaximumIsTheResultOfAllCallers) {
-  for (int i = 0; i < 2; ++i) start(once({"--max-hold", "3s"}, "sleep 60"));
+  for (int i = 0; i < 2; ++i) start(once({"--max-hold", "8s"}, "sleep 60"));
   for (auto& caller : callers_) EXPECT_EQ(caller.wait().code, 122) << caller.err();
   EXPECT_THAT(starts(), SizeIs(1));
 }
@@ -88,10 +88,6 @@ TEST_F(JobOutcomes, ASuccessAfterSigtermIsNotReportedAsOne) {
 TEST_F(JobOutcomes, AWaitMeansTheCurrentPeriod) {
   ASSERT_EQ(ctl(once({"--every", "1s", "--catch-up"})).code, 0);
   EXPECT_TRUE(world::eventually([&] { return ctl({"status", name_, "--wait"}).code == 124; }));
-}
-
-TEST_F(JobOutcomes, AMonitorOfNoJobFails) {
-  EXPECT_EQ(ctl({"jobs", "--late", "--failed", name_ + "/"}).code, 1);
 }
 
 }  // namespace

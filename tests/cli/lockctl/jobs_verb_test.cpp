@@ -98,7 +98,7 @@ TEST_F(JobsVerb, AJobWithoutARecordStaysLateUntilItIsRemoved) {
 
   EXPECT_EQ(json::parse(out("lockctl -o json jobs job --remove")),
             json({{"name", "job"}, {"existed", true}}));
-  EXPECT_EQ(out("lockctl jobs --late; lockctl ls --late"), "");
+  EXPECT_EQ(shell("lockctl jobs --late; lockctl ls --late").out, "");
   EXPECT_EQ(shell("lockctl jobs job --remove").code, 1);
   EXPECT_THAT(out("lockctl audit job"), ContainsRegex("job .*removed"));
 }
@@ -177,9 +177,9 @@ TEST_F(JobsVerb, OnlyTheCallersOfItsOwnPeriodWaitForARunThatHangs) {
 }
 
 TEST_F(JobsVerb, TheCurrentOutcomeIsThatOfTheCurrentPeriod) {
-  out("lockctl once --every year --again --period 2020-01-01 job -- true && lockctl status job --wait");
-  EXPECT_EQ(shell("lockctl status job --wait --current -w 0").code, 124);
-  auto waiter = start("exec lockctl status job --wait --current");
+  out("lockctl once --every year --again --period 2020-01-01 job -- true");
+  EXPECT_EQ(shell("lockctl status job --wait -w 0").code, 124);
+  auto waiter = start("exec lockctl status job --wait");
   out("lockctl once --every year --again --period 2021-01-01 job -- true");
   EXPECT_EQ(shell("lockctl status job --wait --current -w 300ms").code, 124);
   out("! lockctl once --every year job -- false");
@@ -195,12 +195,12 @@ TEST_F(JobsVerb, AFailureOfAnEarlierPeriodCountsUntilItIsRepaired) {
   out(earlier + "true && lockctl jobs --failed");
 }
 
-TEST_F(JobsVerb, ACheckWithoutJobsWarns) {
+TEST_F(JobsVerb, ACheckWithoutJobsFails) {
   out("lockctl once --every year cron/job -- true");
   for (const std::string check : {"lockctl -q jobs --late --failed ", "lockctl -q ls --late "}) {
     EXPECT_EQ(shell(check + "cron/").err, "");
     const auto end = shell(check + "corn/");
-    EXPECT_EQ(end.code, 0);
+    EXPECT_EQ(end.code, 125);
     EXPECT_THAT(end.err, HasSubstr("nothing was checked"));
   }
 }
@@ -351,7 +351,7 @@ TEST_F(JobsVerb, WarnsOfACallByTheCronOfAnotherZone) {
         .err;
   };
   EXPECT_EQ(call("Etc/GMT+5", "here"), "");
-  EXPECT_THAT(call("Etc/GMT-1", "there"), HasSubstr("cron ignores --zone"));
+  EXPECT_THAT(call("Etc/GMT-1", "there"), HasSubstr("after that time in the job's zone"));
   EXPECT_THAT(out("TZ=UTC lockctl jobs there"), ContainsRegex(":00-05:00 +done"));
 }
 

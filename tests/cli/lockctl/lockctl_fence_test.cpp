@@ -52,9 +52,9 @@ TEST(LockctlFence, TakesTheTokenOfTheLockItRunsUnder) {
 }
 
 // A stale holder that takes another lock meanwhile has that one's newer token, too.
-TEST(LockctlFence, GoesByTheTokenOfTheLockThatTheFileKnows) {
+TEST(LockctlFence, GoesByTheTokenOfTheLockThatIsNamed) {
   const auto file = world::folder() + "/fence-of-lock", db = world::fresh_name();
-  const auto write = "exec " + world::lockctl() + " fence " + file + " -- true";
+  const auto write = "exec " + world::lockctl() + " fence " + file + " --lock " + db + " -- true";
   const auto old = world::acquired(db);
   ASSERT_EQ(ctl({"release", db, "--token", old}).code, 0);
   ASSERT_EQ(ctl({"run", db, "--", "sh", "-c", write}).code, 0);

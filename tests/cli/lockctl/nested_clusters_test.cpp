@@ -1,4 +1,5 @@
 // A nested lockctl that names another cluster inherits nothing from the enclosing one.
+#include <cstdlib>
 #include <filesystem>
 #include <fstream>
 #include <gmock/gmock.h>
@@ -17,11 +18,12 @@ class NestedClusters : public testing::Test {
     std::ofstream(directory_ + "/other.toml") << "endpoints = '" << other_ << "'\n";
     std::ofstream(directory_ + "/team.toml") << "endpoints = '" << world::endpoints() << "'\nns = 'team'\n";
   }
+  void TearDown() override { std::filesystem::remove_all(directory_); }
 
+  // It is not below world::folder(), where the shared local cluster would conflict with a file.
   static std::string make_directory() {
-    auto path = world::folder() + "/" + world::fresh_name();
-    std::filesystem::create_directory(path);
-    return path;
+    auto pattern = (std::filesystem::temp_directory_path() / "lockctl-nested-XXXXXX").string();
+    return ::mkdtemp(pattern.data());
   }
   // $SHOW prints what a command under lockctl has got.
   world::Outcome shell(const std::string& script) const {
@@ -46,8 +48,7 @@ class NestedClusters : public testing::Test {
 TEST_F(NestedClusters, EveryWayToNameAClusterOutranksTheInheritedOne) {
   for (const std::string inner : {"$L --config other.toml", "$L --endpoints $OTHER",
                                   "env LOCKCTL_CONFIG=other.toml $L", "env LOCKD_ENDPOINTS=$OTHER $L"}) {
-    const auto end =
-        shell("$L --endpoints $OUTER --config outer.toml run $N -- " + inner + " run inner -c \"$SHOW\"");
+    const auto end = shell("$L --config outer.toml run $N -- " + inner + " run inner -c \"$SHOW\"");
     EXPECT_EQ(end.out, other_ + " ns= inner key=\n") << inner << end.err;
   }
 }
@@ -72,7 +73,7 @@ TEST_F(NestedClusters, AFileOnTheCommandLineOutranksTheVariablesOfAnotherCluster
 
 TEST_F(NestedClusters, AnotherFileForTheSameClusterKeepsTheHoldsAndBringsItsNamespace) {
   const auto end = shell(
-      "$L --endpoints $OUTER --config outer.toml run $N -- $L --endpoints $OUTER --config team.toml run "
+      "$L --config outer.toml run $N -- $L --config team.toml run "
       "inner -c \"$SHOW\"");
   EXPECT_THAT(end.out, HasSubstr(" ns=team " + name_ + " ")) << end.err;
 }

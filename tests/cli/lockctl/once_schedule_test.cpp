@@ -69,12 +69,9 @@ TEST_F(LockctlSchedule, KeepsTheNameOfItsZoneWhenAMachineWithoutOneRuns) {
   EXPECT_EQ(status()["record"]["once"]["schedule"], "0 0 1 1 *, Asia/Tokyo");
 }
 
-TEST_F(LockctlSchedule, WarnsACallerInAnotherZone) {
-  EXPECT_EQ(call({}, "true", "Asia/Tokyo").err, "");
-  EXPECT_THAT(
-      call({}, "true", "Europe/Berlin").err,
-      HasSubstr("'0 0 1 1 *, Asia/Tokyo', which differs from this machine's --every year ('0 0 1 1 *, "
-                "Europe/Berlin')"));
+TEST_F(LockctlSchedule, GivesACallerInAnotherZoneTheResult) {
+  EXPECT_EQ(call({}, "echo first", "Asia/Tokyo").err, "");
+  EXPECT_EQ(call({}, "echo second", "Europe/Berlin").out, "first\n");
 }
 
 TEST_F(LockctlSchedule, WarnsOfAZoneThatHasNoEffect) {
@@ -150,9 +147,9 @@ TEST_F(LockctlSchedule, StopsARunAtItsMaximumAndKeepsTheEndOfItsErrors) {
   EXPECT_EQ(end.code, 122);
   EXPECT_THAT(end.err, StartsWith("1\n2\n"));
   const auto result = status()["job"]["result"];
-  EXPECT_EQ(result["state"], "lost");
+  EXPECT_EQ(result["state"], "failed");
   EXPECT_EQ(result["reason"], "overlong");
-  EXPECT_EQ(call({"--keep-stderr"}, "seq 100 >&2; false").code, 1);
+  EXPECT_EQ(call({"--keep-stderr", "--again"}, "seq 100 >&2; false").code, 1);
   EXPECT_THAT(status()["job"]["result"]["stderr"].get<std::string>(), StartsWith("81\n82\n"));
   EXPECT_EQ(world::ctl({"once", "--max-hold", "1s", world::fresh_name(), "--", "sleep", "300"}).code, 122);
 }

@@ -8,6 +8,21 @@
 #include "cli/common/staged_file.hpp"
 
 namespace cli {
+namespace {
+
+// Each staged file keeps a descriptor open.
+constexpr std::size_t kStagedMax = 100;
+
+base::Status put_in_place(std::list<StagedFile>& staged) {
+  for (auto& draft : staged) {
+    if (auto placed = draft.put_in_place(true); !placed) return placed;
+  }
+  for (const auto& draft : staged) draft.sync_folder();
+  staged.clear();
+  return base::Done{};
+}
+
+}  // namespace
 
 unsigned mode_of(const std::string& path, unsigned otherwise) {
   struct stat status {};
@@ -37,11 +52,10 @@ base::Result<std::vector<std::string>> update_files(const std::vector<WantedFile
     draft.write(file.text);
     if (const auto whole = draft.finish(); !whole) return whole.failure();
     paths.push_back(file.path);
+    if (staged.size() < kStagedMax) continue;
+    if (const auto placed = put_in_place(staged); !placed) return placed.failure();
   }
-  for (auto& draft : staged) {
-    if (const auto placed = draft.put_in_place(true); !placed) return placed.failure();
-  }
-  for (const auto& draft : staged) draft.sync_folder();
+  if (const auto placed = put_in_place(staged); !placed) return placed.failure();
   return paths;
 }
 

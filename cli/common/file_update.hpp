@@ -24,8 +24,8 @@ struct WantedFile {
 
 // Returns false if the file is missing or unreadable, or if its text, mode or owner differs.
 bool is_current(const WantedFile& file);
-// Replaces the files that are not current, and returns their paths. No file is replaced before all are
-// written.
+// Replaces the files that are not current, in their order, and returns their paths. Of up to 100 files, none
+// is replaced before all are written.
 base::Result<std::vector<std::string>> update_files(const std::vector<WantedFile>& files);
 // Returns the mode of the file, or `otherwise` if it is missing.
 unsigned mode_of(const std::string& path, unsigned otherwise);

@@ -5,6 +5,7 @@
 #include <cstring>
 #include <fcntl.h>
 #include <filesystem>
+#include <sys/file.h>
 #include <sys/stat.h>
 #include <unistd.h>
 #include <utility>
@@ -21,20 +22,44 @@ std::string target_of(const std::string& path) {
   return error ? path : target.string();
 }
 
+// This many processes can write one file at a time.
+constexpr int kWritersMax = 100;
+
+// Returns false if another process has the file, or has removed it. A file system without locks passes only
+// for the creator of the file.
+bool lock_staged(int fd, const std::string& path, bool is_creator) {
+  if (::flock(fd, LOCK_EX | LOCK_NB) != 0 && (errno == EWOULDBLOCK || !is_creator)) return false;
+  struct stat opened {};
+  struct stat named {};
+  return ::fstat(fd, &opened) == 0 && ::lstat(path.c_str(), &named) == 0 && opened.st_ino == named.st_ino;
+}
+
+void remove_if_abandoned(const std::string& path) {
+  const int fd = ::open(path.c_str(), O_WRONLY | O_CLOEXEC | O_NOFOLLOW | O_NONBLOCK);
+  if (fd < 0) return;
+  if (lock_staged(fd, path, false)) ::unlink(path.c_str());
+  ::close(fd);
+}
+
 }  // namespace
 
-StagedFile::StagedFile(const std::string& path, unsigned mode)
-    : path_(path),
-      target_(target_of(path)),
-      staged_(target_ + ".new-" + std::to_string(::getpid())),
-      fd_(::open(staged_.c_str(), O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC | O_NOFOLLOW, mode)),
-      exists_(fd_ >= 0) {
-  if (!exists_) error_ = errno;
+StagedFile::StagedFile(const std::string& path, unsigned mode) : path_(path), target_(target_of(path)) {
+  for (int writer = 0; writer < kWritersMax && !exists_; ++writer) {
+    staged_ = target_ + ".staged-" + std::to_string(writer);
+    remove_if_abandoned(staged_);
+    fd_ = ::open(staged_.c_str(), O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC | O_NOFOLLOW, mode);
+    if (fd_ < 0 && errno != EEXIST) break;
+    exists_ = fd_ >= 0 && lock_staged(fd_, staged_, true);
+    if (!exists_) close();
+  }
+  if (exists_) lock_ = ::fcntl(fd_, F_DUPFD_CLOEXEC, 0);
+  if (lock_ < 0) error_ = errno;
 }
 
 StagedFile::~StagedFile() {
-  close();
   if (exists_) ::unlink(staged_.c_str());
+  close();
+  if (lock_ >= 0) ::close(lock_);
 }
 
 void StagedFile::set_mode(unsigned mode) {

@@ -11,7 +11,7 @@ namespace cli {
 
 class StagedFile {
  public:
-  // Creates the temporary file. `mode` is as in open(2).
+  // Creates the temporary file, in place of one that a killed process has left. `mode` is as in open(2).
   StagedFile(const std::string& path, unsigned mode);
   StagedFile(const StagedFile&) = delete;
   StagedFile& operator=(const StagedFile&) = delete;
@@ -37,8 +37,9 @@ class StagedFile {
   std::string path_;
   std::string target_;
   std::string staged_;
-  int fd_;
-  bool exists_;
+  int lock_ = -1;  // Its flock shows that the temporary file is in use.
+  int fd_ = -1;
+  bool exists_ = false;
   int error_ = 0;  // an errno value
 };
 

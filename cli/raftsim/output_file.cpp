@@ -15,7 +15,7 @@ OutputFile::OutputFile(std::string path, Mode mode)
     : path_(std::move(path)),
       fd_(::open(path_.c_str(),
                  O_WRONLY | O_CREAT | O_CLOEXEC | O_NOCTTY | (mode == Mode::append ? O_APPEND : O_TRUNC),
-                 0666)),
+                 mode == Mode::secret ? 0600 : 0666)),
       stream_(this) {
   if (fd_ < 0) error_ = errno;
   is_terminal_ = ::isatty(fd_) != 0;

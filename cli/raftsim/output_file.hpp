@@ -11,7 +11,8 @@ namespace raftsim {
 
 class OutputFile : private std::streambuf {
  public:
-  enum class Mode { truncate, append };
+  // `secret` truncates too. It creates the file for its owner alone, as the data of real clients needs.
+  enum class Mode { truncate, append, secret };
 
   // Creates the file if necessary. A pipe or device is written into, and text for a terminal is escaped.
   explicit OutputFile(std::string path, Mode mode = Mode::truncate);

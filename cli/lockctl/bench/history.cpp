@@ -2,10 +2,12 @@
 
 #include <cerrno>
 #include <cstring>
+#include <fcntl.h>
 
 namespace lockctl {
 base::Result<std::unique_ptr<HistoryFile>> HistoryFile::create(const std::string& path) {
-  std::FILE* file = std::fopen(path.c_str(), "we");
+  const int fd = ::open(path.c_str(), O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC, 0600);
+  std::FILE* file = fd < 0 ? nullptr : ::fdopen(fd, "w");
   if (file == nullptr)
     return base::Error{"--history: cannot write " + path + ": " + std::strerror(errno),
                        base::ErrorCode::system};

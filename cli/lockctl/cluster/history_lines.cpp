@@ -24,7 +24,7 @@ std::string& path() {
 
 // The file is opened for each write, because this process forks, and its children close what they inherit.
 int open_to_append() {
-  return ::open(path().c_str(), O_WRONLY | O_APPEND | O_CREAT | O_CLOEXEC, 0666);
+  return ::open(path().c_str(), O_WRONLY | O_APPEND | O_CREAT | O_CLOEXEC, 0600);
 }
 
 // One write keeps the lines of several processes apart. Returns the offset of the text, or a negative number.

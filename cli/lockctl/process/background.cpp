@@ -14,7 +14,7 @@ namespace lockctl {
 void move_to_background(const std::string& log) {
   ::setsid();
   ::signal(SIGINT, SIG_DFL);
-  const int out = ::open(log.c_str(), O_WRONLY | O_CREAT | O_APPEND | O_CLOEXEC, 0644);
+  const int out = ::open(log.c_str(), O_WRONLY | O_CREAT | O_APPEND | O_CLOEXEC, 0600);
   const int null = ::open("/dev/null", O_RDWR | O_CLOEXEC);
   if (null >= 0) ::dup2(null, STDIN_FILENO);
   if (const int output = out >= 0 ? out : null; output >= 0) {

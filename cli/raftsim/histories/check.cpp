@@ -100,7 +100,7 @@ std::string violation_verdict(const ::check::Recording& recording) {
 }
 
 base::Status save(const ::check::Recording& recording, const std::string& path) {
-  OutputFile out(path);
+  OutputFile out(path, OutputFile::Mode::secret);
   out.stream() << ::check::to_binary(recording.history, recording.model);
   return out.flush();
 }

@@ -65,7 +65,7 @@ JunitCase junit_case_of(const CheckedFile& file) {
 }
 
 base::Status write_result_file(const std::string& path, const std::string& text) {
-  OutputFile out(path);
+  OutputFile out(path, OutputFile::Mode::secret);
   out.stream() << text;
   return out.flush();
 }

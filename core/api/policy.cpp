@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "core/api/all_accounts.hpp"
 #include "core/base/duration.hpp"
 #include "core/base/overload.hpp"
 
@@ -19,7 +20,7 @@ bool is_group(std::string_view who) {
 }
 
 Checked<> check_who(std::string_view who) {
-  if (who == kEverybody) return base::Done{};
+  if (who == kEverybody || who == kAllAccounts) return base::Done{};
   return check_account(is_group(who) ? who.substr(1) : who);
 }
 
@@ -144,7 +145,7 @@ bool Policy::any_rule_of(std::string_view account, Predicate predicate) const {
   };
   if (look(std::string(kEverybody))) return true;
   if (account.empty()) return false;
-  if (look(std::string(account))) return true;
+  if (look(std::string(account)) || look(std::string(kAllAccounts))) return true;
   const auto groups = groups_of_.find(account);
   return groups != groups_of_.end() &&
          std::ranges::any_of(groups->second, [&](const std::string& group) { return look("@" + group); });

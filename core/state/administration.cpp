@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "core/api/all_accounts.hpp"
 #include "core/state/auth/authorization.hpp"
 #include "core/state/data/status_writes.hpp"
 #include "core/state/locks/queueing.hpp"
@@ -16,6 +17,12 @@ std::string names_to_administer(const PolicyChange& change) {
   if (const auto* allow = base::get_if<Allow>(&change)) return allow->names;
   if (const auto* disallow = base::get_if<Disallow>(&change)) return disallow->names;
   return "*";
+}
+
+bool names_all_accounts(const PolicyChange& change) {
+  const auto* allow = base::get_if<Allow>(&change);
+  const auto* disallow = base::get_if<Disallow>(&change);
+  return (allow && allow->who == kAllAccounts) || (disallow && disallow->who == kAllAccounts);
 }
 
 }  // namespace
@@ -47,6 +54,8 @@ Reply apply(Context& ctx, const ChangePolicy& request) {
     audit_refusal(ctx, {}, {}, refused);
     return refused;
   }
+  if (!ctx.head.rules().has_all_accounts_group && std::ranges::any_of(request.changes, names_all_accounts))
+    return refusal(Code::bad_account_prefix);
   Policy changed = ctx.policy();
   if (const auto status = changed.change(request.changes, ctx.head.stamp); !status) return status.failure();
   if (ctx.policy().allows(account, Right::administer, "*") &&

@@ -119,6 +119,7 @@ std::optional<std::string> PermissionRules::account_of(const lock::Identity& by,
 
 bool PermissionRules::is_about(const std::string& principal, const std::string& account) const {
   if (principal == "*") return true;
+  if (principal == "@*") return !account.empty();
   if (account.empty()) return false;
   return principal == account || (principal[0] == '@' && members_.contains({principal.substr(1), account}));
 }

@@ -84,7 +84,7 @@ class Administrator : public Rounds {
   lock::Allow any_rule(Agent& agent) const {
     auto& random = agent.random();
     auto subjects = agent.world().accounts;
-    subjects.insert(subjects.end(), {"@staff", "*"});
+    subjects.insert(subjects.end(), {"@staff", "@*", "*"});
     lock::Allow allow{any(agent, subjects), any_pattern(agent), {}};
     allow.rights.add(static_cast<lock::Right>(1 + random.below(4)));
     if (random.chance(300'000)) allow.rights.add(lock::Right::lock);

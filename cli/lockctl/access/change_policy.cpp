@@ -7,6 +7,7 @@
 #include "cli/lockctl/cluster/one_shot.hpp"
 #include "cli/lockctl/output/diagnostics.hpp"
 #include "cli/lockctl/output/json.hpp"
+#include "core/api/all_accounts.hpp"
 
 namespace lockctl {
 
@@ -19,6 +20,7 @@ std::string read_pattern(const std::string& text, const Global& global) {
 
 std::string read_principal(const std::string& text) {
   if (text == "everybody") return std::string(lock::kEverybody);
+  if (text == lock::kAllAccounts) return text;
   const auto account = text.starts_with('@') ? text.substr(1) : text;
   if (const auto status = lock::check_account(account); !status)
     throw UsageError("invalid account '" + text + "': " + status.error() +

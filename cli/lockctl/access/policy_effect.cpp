@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "core/api/all_accounts.hpp"
 #include "core/base/overload.hpp"
 
 namespace lockctl {
@@ -70,6 +71,8 @@ std::vector<std::string> describe_permissions(const lock::PolicyView& policy, co
   for (const auto& [group, accounts] : policy.groups) {
     if (std::ranges::count(accounts, principal) > 0) subjects.emplace_back("@" + group, " through @" + group);
   }
+  if (principal != lock::kEverybody && principal != lock::kAllAccounts)
+    subjects.emplace_back(lock::kAllAccounts, " like all accounts (@*)");
   if (principal != lock::kEverybody) subjects.emplace_back(lock::kEverybody, " like everybody");
   std::vector<std::string> lines;
   for (const auto& [subject, how] : subjects) {

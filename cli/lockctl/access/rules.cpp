@@ -41,7 +41,7 @@ Examples:
 constexpr const char* kDisallowHelp = R"(
 This undoes `lockctl access allow` for the same name pattern; there are no deny rules. Without
 PERMISSIONS, it removes all permissions. A client that holds a lock keeps it and can release it.
-A notice names the permissions that remain. To lock a certificate out, use `lockctl cert revoke`.
+A notice names the permissions that remain. To lock a certificate out, use `lockctl cluster revoke`.
 
 Examples:
   # Remove one permission from the rule for deploy/
@@ -68,7 +68,7 @@ struct RuleFlags {
   std::vector<std::string> names;
 
   void declare(Flags& flags) {
-    flags.operand("ACCOUNT", account, "An account, a @group, or everybody");
+    flags.operand("ACCOUNT", account, "An account, a @group, '@*' for all accounts, or everybody");
     flags.optional_operand("PERMISSIONS", rights, "Comma-separated: see, lock, write, break, administer");
     flags.optional_operand(
         "NAMES", names,

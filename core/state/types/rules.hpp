@@ -195,6 +195,8 @@ struct Rules {
   bool follows_all_permits = level >= base::kLevelSixth;
   // An exported range is imported only by a group whose log can store the fields of level 6.
   bool exports_sixth_level = level >= base::kLevelSixth;
+  // An access rule can name all accounts. Before, that group name was invalid.
+  bool has_all_accounts_group = level >= base::kLevelSixth;
 };
 
 inline const Rules& Rules::at(base::Level level) {

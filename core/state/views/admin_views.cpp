@@ -2,6 +2,8 @@
 
 #include <algorithm>
 
+#include "core/api/all_accounts.hpp"
+
 namespace lock {
 namespace {
 
@@ -65,6 +67,7 @@ PolicyView view_policy(const State& state, const Identity& by, LogTime now) {
   const auto groups = policy.groups_of(*account);
   const auto applies = [&](const std::string& subject) {
     return view.is_whole || subject == *account || subject == kEverybody ||
+           (subject == kAllAccounts && !account->empty()) ||
            std::ranges::any_of(groups, [&](const auto& group) { return subject == "@" + group; });
   };
   for (const auto& [subject, names] : policy.state().rules) {

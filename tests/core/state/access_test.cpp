@@ -61,6 +61,22 @@ class Access : public testing::Test {
   std::uint64_t sequence = 0;
 };
 
+TEST_F(Access, ARuleForAllAccountsLeavesOutAnonymousClients) {
+  administered_by_root();
+  allow("@*", {Right::lock}, "*");
+  EXPECT_THAT(ask(open("ci"), try_for("x")), is<Granted>());
+  EXPECT_TRUE(world.machine.policy({"ci", {}}, world.now).rules.contains("@*"));
+  EXPECT_THAT(open_as({}), is<Refused>());
+  EXPECT_THAT(world.machine.policy({}, world.now).rules, IsEmpty());
+}
+
+TEST_F(Access, ARuleForAllAccountsIsRefusedBelowLevel6) {
+  world.machine = Machine({}, base::kLevelFifth);
+  administered_by_root();
+  EXPECT_THAT(change("root", {Allow{"@*", "*", {Right::lock}}}), is<Refused>());
+  EXPECT_THAT(change("root", {Disallow{"@*", "*", {Right::lock}}}), is<Refused>());
+}
+
 TEST_F(Access, AnOwnerOfAnotherAccountIsReportedOnlyToAClientThatMaySeeTheName) {
   administered_by_root();
   allow("alice", {Right::lock}, "*");

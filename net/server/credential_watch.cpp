@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "net/render/metric_rows.hpp"
+#include "net/tls/expiring_clients.hpp"
 
 namespace net {
 
@@ -34,6 +35,9 @@ void CredentialWatch::log_warning() const {
 void CredentialWatch::schedule_refresh() {
   timer_.start(kRefreshInterval, [this] {
     refresh();
+    for (const auto& client : ExpiringClients::of_process().update(pki::wall_now()))
+      log_.event("the certificate of the client " + client.name + " expires at " +
+                 pki::timestamp_of(client.ends));
     schedule_refresh();
   });
 }
@@ -63,7 +67,12 @@ std::vector<lock::Metric> CredentialWatch::metrics() const {
     const auto seconds = static_cast<std::uint64_t>(time_left(expiry).count());
     soonest = std::min(soonest.value_or(seconds), seconds);
   }
+  const auto client = ExpiringClients::of_process().first_end();
+  const std::chrono::seconds client_left = client ? time_left({false, {}, *client}) : kExpiryNotice;
   return {
+      gauge("lockd_client_certificate_expiry_seconds",
+            "Seconds until the first client certificate of the last day expires; at most 30 days",
+            static_cast<std::uint64_t>(client_left.count())),
       gauge("lockd_certificate_expiry_seconds", "Seconds until this server's certificate expires",
             certificate.value_or(0)),
       gauge("lockd_authority_expiry_seconds", "Seconds until the first trusted CA certificate expires",

@@ -6,6 +6,7 @@
 #include <fstream>
 
 #include "net/tls/credential_source.hpp"
+#include "net/tls/expiring_clients.hpp"
 #include "net/tls/secret_file.hpp"
 
 namespace net {
@@ -137,6 +138,12 @@ base::Result<ClientSecurity> open_client_security(const ClientFiles& given,
   auto source = CredentialSource::open(files.value(), Credentials::Role::client);
   if (!source) return source.failure();
   warn_if_readable(result, files->key);
+  const auto credentials = source.value()->current();
+  for (const auto& [is_authority, name, ends] : credentials->expiries()) {
+    if (!is_authority && ends <= pki::wall_now() + kExpiryNotice)
+      result.warnings.push_back("the certificate of " + name + " expires at " + pki::timestamp_of(ends) +
+                                "; install a renewed one");
+  }
   result.security.credentials = std::move(source).value();
   return result;
 }

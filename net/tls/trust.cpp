@@ -138,6 +138,12 @@ VerifiedChain::VerifiedChain(SSL& ssl) : ssl_(ssl) {
   if (pki::is_for_servers(own) && !allows_servers(chain_)) pki::deny_servers(own);
 }
 
+std::string VerifiedChain::client_name() const {
+  if (SSL_is_server(&ssl_) == 0 || pki::is_server_certificate(*chain_.front())) return {};
+  const auto name = pki::name_of(*chain_.front());
+  return name ? name.value() : "";
+}
+
 void VerifiedChain::adopt(const STACK_OF(X509) * chain) {
   chain_ = chain_of(chain);
   until_ = earliest_expiry(chain_);

@@ -35,6 +35,8 @@ class VerifiedChain {
 
   // Returns the earliest expiry in the chain.
   pki::Time until() const { return until_; }
+  // Returns the name in the peer's certificate if the peer is a client, and otherwise "".
+  std::string client_name() const;
   // Returns the verdict for the same peer under `trust`. It checks no signature while `trust` has the chain's
   // CA or a renewal of it.
   int verify_again(const Trust& trust, pki::Time now);

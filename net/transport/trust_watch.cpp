@@ -4,6 +4,7 @@
 #include <boost/asio/query.hpp>
 #include <utility>
 
+#include "net/tls/expiring_clients.hpp"
 #include "net/tls/trust.hpp"
 
 namespace net {
@@ -24,7 +25,9 @@ TrustWatch::Entry::Entry(const boost::asio::any_io_executor& executor,
       place_(watch_.entries_.insert(watch_.entries_.end(), this)),
       credentials_(std::move(credentials)),
       chain_(chain),
+      client_name_(chain.client_name()),
       distrusted_(std::move(distrusted)) {
+  note_use(pki::wall_now());
   if (watch_.timer_) return;
   watch_.timer_.emplace(executor);
   watch_.await_round();
@@ -34,6 +37,11 @@ TrustWatch::Entry::~Entry() {
   if (watch_.next_ == place_) ++watch_.next_;
   watch_.entries_.erase(place_);
   if (watch_.entries_.empty()) watch_.timer_.reset();
+}
+
+void TrustWatch::Entry::note_use(pki::Time now) const {
+  if (!client_name_.empty() && chain_.until() <= now + kExpiryNotice)
+    ExpiringClients::of_process().note_use({false, client_name_, chain_.until()}, now);
 }
 
 void TrustWatch::await_round() {
@@ -51,6 +59,7 @@ void TrustWatch::continue_round() {
     if (verified == kVerificationsPerTurn) return timer_->start({}, [this] { continue_round(); });
     auto& entry = **next_++;
     if (!entry.distrusted_) continue;
+    entry.note_use(now);
     if (entry.credentials_ != known) {
       known = entry.credentials_;
       latest = known->latest();

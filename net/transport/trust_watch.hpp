@@ -16,7 +16,7 @@ namespace net {
 
 class VerifiedChain;
 
-// One timer serves all connections. A connection costs two comparisons per round while nothing changes.
+// One timer serves all connections. A connection costs a few comparisons per round while nothing changes.
 class TrustWatch final : public boost::asio::execution_context::service {
  public:
   inline static boost::asio::execution_context::id id;
@@ -35,10 +35,13 @@ class TrustWatch final : public boost::asio::execution_context::service {
    private:
     friend TrustWatch;
 
+    void note_use(pki::Time now) const;
+
     TrustWatch& watch_;
     std::list<Entry*>::iterator place_;
     std::shared_ptr<const Credentials> credentials_;
     VerifiedChain& chain_;
+    std::string client_name_;
     std::function<void(int verdict)> distrusted_;
   };
 

@@ -93,6 +93,12 @@ groups:
         annotations:
           summary: "{{ $labels.instance }}: the server or CA certificate expires in {{ $value | humanizeDuration }}"
           runbook: docs/alerts.md#lockdcertificateends
+      - alert: LockdClientCertificateEnds
+        expr: lockd_client_certificate_expiry_seconds < 14 * 86400
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }}: a client's certificate expires in {{ $value | humanizeDuration }}"
+          runbook: docs/alerts.md#lockdclientcertificateends
   # Only the leader reports jobs. last_over_time() keeps an alert firing while the leader changes, so its range must be
   # at least twice the scrape interval.
   - name: lockd-jobs

@@ -35,6 +35,7 @@ tests:
       - {series: 'lockd_sessions{job="lockd",instance="a"}', values: "10x240"}
       - {series: 'lockd_sessions_limit{job="lockd",instance="a"}', values: "100000x240"}
       - {series: 'lockd_certificate_expiry_seconds{job="lockd",instance="a"}', values: "8e6x240"}
+      - {series: 'lockd_client_certificate_expiry_seconds{job="lockd",instance="a"}', values: "2592000x240"}
     alert_rule_test:
       - {eval_time: 1h, alertname: LockdNoLeader}
       - {eval_time: 1h, alertname: LockdGroupWithoutLeader}
@@ -48,6 +49,7 @@ tests:
       - {eval_time: 1h, alertname: LockdManyElections}
       - {eval_time: 1h, alertname: LockdNearLimit}
       - {eval_time: 1h, alertname: LockdCertificateEnds}
+      - {eval_time: 1h, alertname: LockdClientCertificateEnds}
   - name: every alert about servers fires
     interval: 30s
     input_series:
@@ -70,6 +72,7 @@ tests:
       - {series: 'lockd_records{job="lockd",instance="a"}', values: "900x240"}
       - {series: 'lockd_records_limit{job="lockd",instance="a"}', values: "1000x240"}
       - {series: 'lockd_certificate_expiry_seconds{job="lockd",instance="a"}', values: "86400x240"}
+      - {series: 'lockd_client_certificate_expiry_seconds{job="lockd",instance="a"}', values: "86400x240"}
     promql_expr_test:
       - expr: count by (alertname) (ALERTS{alertstate="firing"})
         eval_time: 1h
@@ -85,6 +88,7 @@ tests:
           - {labels: '{alertname="LockdManyElections"}', value: 1}
           - {labels: '{alertname="LockdNearLimit"}', value: 1}
           - {labels: '{alertname="LockdCertificateEnds"}', value: 1}
+          - {labels: '{alertname="LockdClientCertificateEnds"}', value: 1}
           - {labels: '{alertname="LockdClusterIdChanged"}', value: 1}
   - name: every server is down
     interval: 30s

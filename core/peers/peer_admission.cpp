@@ -57,8 +57,8 @@ base::Status PeerAdmission::check(base::NodeId peer, const lock::Identity& certi
   if (applied >= rules_known_at_ && policy.allows(certificate.name, lock::Right::administer, "*"))
     return base::Done{};
   return base::Error{"its certificate names the client account '" + certificate.name +
-                     "', which is not known to have the administer permission; issue it a certificate with "
-                     "`lockctl cert server`"};
+                     "', which is not known to have the administer permission; a server needs a server "
+                     "certificate, and its address in --members"};
 }
 
 }  // namespace peers

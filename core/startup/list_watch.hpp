@@ -20,6 +20,7 @@ class ListWatch {
 
   // The list applies from the next poll.
   void set_members(std::vector<std::string> members) { settings_.members = std::move(members); }
+  const std::vector<std::string>& members() const { return settings_.members; }
 
  private:
   struct Rival {

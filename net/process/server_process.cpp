@@ -72,6 +72,7 @@ ServerProcess::ServerProcess(boost::asio::io_context& io, const Log& log, std::u
           .client_frame = [this](host::ConnectionId from, const wire::Frame& frame,
                                  const lock::Identity& by) { host_->client_frame(from, frame, by); },
           .client_gone = [this](host::ConnectionId connection) { host_->client_gone(connection); },
+          .server_addresses = [this] { return server_addresses(); },
       },
       *peers_, peer_admission_.get(), access_);
   disk_ = std::make_unique<Disk>(
@@ -117,6 +118,12 @@ ServerAccess ServerProcess::make_access() {
 
 void ServerProcess::set_listed_members(std::vector<std::string> members) {
   if (list_watch_) list_watch_->set_members(std::move(members));
+}
+
+std::vector<std::string> ServerProcess::server_addresses() const {
+  auto addresses = list_watch_ ? list_watch_->members() : std::vector<std::string>();
+  for (const auto& member : host_->node().raft().configuration().members) addresses.push_back(member.address);
+  return addresses;
 }
 
 void ServerProcess::publish_policy() {

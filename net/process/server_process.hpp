@@ -80,6 +80,7 @@ class ServerProcess final : private host::Observer {
 
  private:
   ServerAccess make_access();
+  std::vector<std::string> server_addresses() const;
   void publish_policy();
   void publish_health();
   void run();

@@ -166,7 +166,9 @@ void Server::on_peer_hello(Caller& caller, host::ConnectionId id, const wire::Fr
   auto decoded = wire::decode_peer_hello(frame.payload);
   if (!decoded) return caller.connection->close(decoded.error());
   const auto& stream = caller.connection->stream();
-  const peers::Caller proof{stream.is_tls(), certificate_identity_of(stream),
+  auto certificate = certificate_identity_of(stream);
+  if (certificate) restrict_to_known_servers(*certificate, stream);
+  const peers::Caller proof{stream.is_tls(), certificate,
                             [&](const std::string& address) { return check_server(stream, address); }};
   if (const auto admitted = outgoing_.admit(decoded.value(), proof); !admitted)
     return caller.connection->close(admitted.error());
@@ -212,6 +214,7 @@ void Server::on_client_hello(Caller& caller, host::ConnectionId id, const wire::
     return caller.pass->log_refusal(identity.error());
   }
   if (hello.is_full) let_visit(id);
+  restrict_to_known_servers(identity.value(), caller.connection->stream());
   caller.as = Client{std::move(identity).value(), hello.is_full};
   if (gate_.admitted() <= kClientsWithBuffersMax) caller.connection->keep_buffers();
   caller.connection->count_in(counters_.clients);
@@ -245,6 +248,13 @@ void Server::on_request(Caller& caller, host::ConnectionId id, const wire::Frame
   auto identity = client.identity;
   identity.is_server = false;
   handlers_.client_frame(id, frame, identity);
+}
+
+// Many CAs give a client the same usages and names as a server, so only its host can show that it is one.
+void Server::restrict_to_known_servers(lock::Identity& identity, const Stream& stream) const {
+  const auto is_its = [&](const std::string& address) { return check_server(stream, address).ok(); };
+  identity.is_server = identity.is_server && handlers_.server_addresses &&
+                       std::ranges::any_of(handlers_.server_addresses(), is_its);
 }
 
 // Whether a caller with a server certificate keeps its privilege of joining without the administer right. It

@@ -54,6 +54,8 @@ class Server final : public host::Clients {
     std::function<void(host::ConnectionId, const wire::Frame&, const lock::Identity&)> client_frame;
     // Once for every client that sent a hello, never from within a call of this object.
     std::function<void(host::ConnectionId)> client_gone;
+    // Returns the addresses of the members and those in --members. If it is empty, no address is known.
+    std::function<std::vector<std::string>()> server_addresses = {};
   };
 
   // `security` may change: connections keep what they began with. `peers` and `admission` outlive this
@@ -117,6 +119,7 @@ class Server final : public host::Clients {
   void let_visit(host::ConnectionId id);
   std::string full_of_clients() const;
   void on_request(Caller& caller, host::ConnectionId id, const wire::Frame& frame);
+  void restrict_to_known_servers(lock::Identity& identity, const Stream& stream) const;
   bool may_join(const Caller& caller, const wire::Frame& request) const;
 
   boost::asio::io_context& io_;

@@ -102,6 +102,30 @@ TEST_F(CertificateRoles, AServerCertificateAddsNoMemberAtAnotherHost) {
   EXPECT_THAT(refused->why, testing::HasSubstr("does not have the administer permission"));
 }
 
+TEST_F(CertificateRoles, AServerCertificateJoinsOnlyAtAListedHost) {
+  ASSERT_TRUE(start_alone());
+  ASSERT_TRUE(add_first_rule());
+  const auto host = testing_net::own_loopback_address(1), other = host + ":7702";
+  issue("other", {.name = host, .alternatives = "IP:" + host, .usage = "serverAuth,clientAuth"});
+  const auto joiner =
+      Arguments{"--data", file("data2"), "--listen", other, "--join", address(1)} + flags_of("other");
+  EXPECT_TRUE(start(2, joiner).says("add its address to --members")) << servers_.at(2)->output();
+  EXPECT_EQ(servers_.at(2)->exit_code(), EX_CONFIG);
+  start(1, place_of(1) + flags_of("server") + Arguments{"--members", address(1) + "," + other});
+  start(2, joiner);
+  EXPECT_TRUE(logs(2, "joined as server"));
+}
+
+TEST_F(CertificateRoles, AServerCertificateOfAnUnlistedHostIsNoPeer) {
+  start_three();
+  ASSERT_TRUE(add_first_rule());
+  const auto elsewhere = testing_net::own_loopback_address(1);
+  issue("other", {.name = elsewhere, .alternatives = "IP:" + elsewhere, .usage = "serverAuth,clientAuth"});
+  await_rule_on(1);
+  start(3, Arguments{"--data", file("data3"), "--listen", elsewhere + ":7703"} + flags_of("other"));
+  EXPECT_TRUE(logs(1, "its certificate names the client account '" + elsewhere));
+}
+
 TEST_F(CertificateRoles, AClientInAMembersPlaceIsRefusedAndIsSentNothing) {
   start_three();
   ASSERT_TRUE(add_first_rule());

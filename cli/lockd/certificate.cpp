@@ -1,7 +1,9 @@
 #include "cli/lockd/certificate.hpp"
 
+#include <algorithm>
 #include <thread>
 
+#include "core/store/store.hpp"
 #include "net/pki/x509.hpp"
 
 namespace lockd {
@@ -20,18 +22,23 @@ base::Status load_when_valid(const net::Log& log, net::CredentialSource& source)
 base::Status check_host(const net::Credentials& credentials, const std::string& host) {
   if (pki::is_valid_for(*credentials.certificate(), host)) return base::Done{};
   return base::Error{"the certificate is not valid for " + host +
-                     ", this server's address; issue one with `lockctl cert server " + host + "`"};
+                     ", this server's address; install the one for that host, or set --advertise to a host "
+                     "that it names"};
 }
 
-std::optional<Failed> check_member_host(const Options& options, const net::Credentials& credentials) {
-  if (options.no_port || store::Store::exists(options.data)) return std::nullopt;
-  std::optional<net::Endpoint> address;
-  if (options.join) address = options.join->address;
-  if (const auto& members = options.members; members && members->listed != std::vector{members->self})
-    address = options.advertise.value_or(members->self);
-  if (!address) return std::nullopt;
-  const auto checked = check_host(credentials, address->host);
-  return checked ? std::nullopt : std::optional(Failed{checked.error(), EX_CONFIG, "cert"});
+void require_host(net::CredentialSource& source, const std::string& host) {
+  source.require([host](const net::Credentials& credentials) { return check_host(credentials, host); });
+}
+
+std::optional<std::string> stated_host(const Options& options) {
+  if (options.no_port) return std::nullopt;
+  if (options.advertise) return options.advertise->host;
+  const auto& members = options.members;
+  const bool is_listed = members && std::ranges::count(members->listed, members->self) != 0;
+  // `listen` may then be another name of the member address.
+  if (!is_listed && store::Store::exists(options.data)) return std::nullopt;
+  const auto host = members ? members->self.host : options.join ? options.join->address.host : "";
+  return host.empty() || host == "0.0.0.0" || host == "::" ? std::nullopt : std::optional(host);
 }
 
 }  // namespace lockd

@@ -3,7 +3,6 @@
 
 #include <optional>
 
-#include "cli/lockd/failed.hpp"
 #include "cli/lockd/options.hpp"
 #include "net/log/log.hpp"
 #include "net/tls/credential_source.hpp"
@@ -15,9 +14,11 @@ base::Status load_when_valid(const net::Log& log, net::CredentialSource& source)
 
 // Fails unless the certificate names `host`, this server's address.
 base::Status check_host(const net::Credentials& credentials, const std::string& host);
+// Makes a reload keep the present certificate unless the new one passes check_host().
+void require_host(net::CredentialSource& source, const std::string& host);
 
-// Fails if this server is about to become a member at a host that its certificate does not name. A restarted
-// server and the only server of a new cluster are exempt, because clients may reach them under other names.
-std::optional<Failed> check_member_host(const Options& options, const net::Credentials& credentials);
+// Returns this server's host according to its settings. Returns nullopt if it has no port, or if only its
+// store has the address.
+std::optional<std::string> stated_host(const Options& options);
 
 }  // namespace lockd

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "cli/lockd/founded_file.hpp"
 #include "core/store/stored.hpp"
 
 namespace lockd {
@@ -21,19 +22,25 @@ bool is_unused(const store::Logs& logs) {
 
 }  // namespace
 
-base::Variant<std::string, Failed> replace_unused_store(const std::string& data, const std::string& address) {
+base::Variant<std::string, Failed> replace_unused_store(const SetupPlan& plan) {
+  const auto &data = plan.data, &address = plan.address;
   if (!store::Store::exists(data)) return std::string();
   const auto read = store::read_store(data);
   if (const auto* failure = base::get_if<store::Failure>(&read)) return failed(*failure);
   const auto& stored = base::get<store::Stored>(read);
-  if (stored.address == address) return std::string();
+  if (stored.address == address && !plan.is_first) return std::string();
   if (stored.loss || !is_unused(stored.logs)) {
-    return "kept the data in " + data +
+    const auto kept =
+        "kept the data in " + data +
+        " with its access rules; if `lockctl access` shows none, every client is an administrator";
+    if (stored.address == address) return kept;
+    return kept +
            ". If this server has moved, its cluster adopts the new address. If it was the only server, "
            "servers without data join this one, and none may have data of another cluster; once they have "
            "joined, run `lockctl members address " +
            std::to_string(stored.meta.identity.node.value) + " " + address + "`";
   }
+  if (auto failure = remove_founded_file(plan.founded_file)) return *failure;
   store::OsFiles files;
   for (const char* name : {store::kIdentityName, store::kCommitMarkName, "lockd.db-wal", "lockd.db"}) {
     if (const auto failure = store::remove_file(files, data, name)) return failed(*failure);

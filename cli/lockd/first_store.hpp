@@ -3,12 +3,12 @@
 
 #include <string>
 
-#include "cli/lockd/failed.hpp"
+#include "cli/lockd/setup_plan.hpp"
 
 namespace lockd {
 
-// Requires a stopped server. Deletes the store if it is that of a single server at another address than
-// `address`, and no client has ever written to it. Returns what the operator should know, or an empty text.
-base::Variant<std::string, Failed> replace_unused_store(const std::string& data, const std::string& address);
+// Requires a stopped server. Deletes the store if it is that of a single server from before this set-up, and
+// no client has ever written to it. Returns what the operator should know, or an empty text.
+base::Variant<std::string, Failed> replace_unused_store(const SetupPlan& plan);
 
 }  // namespace lockd

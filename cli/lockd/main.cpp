@@ -2,6 +2,7 @@
 #include <cstdio>
 #include <filesystem>
 #include <string>
+#include <sys/stat.h>
 #include <sys/statvfs.h>
 #include <system_error>
 #include <utility>
@@ -9,6 +10,7 @@
 #include "cli/common/inherited.hpp"
 #include "cli/lockd/certificate.hpp"
 #include "cli/lockd/failed.hpp"
+#include "cli/lockd/founded_file.hpp"
 #include "cli/lockd/join.hpp"
 #include "cli/lockd/open_store.hpp"
 #include "cli/lockd/options.hpp"
@@ -57,6 +59,8 @@ base::Variant<net::Security, Failed> check_and_open_security(const net::Log& log
     return security.credentials->current();
   };
   if (auto failure = lockd::check_settings(options, load)) return *failure;
+  if (const auto host = lockd::stated_host(options); host && security.credentials)
+    lockd::require_host(*security.credentials, *host);
   return security;
 }
 
@@ -132,6 +136,7 @@ net::ServeOptions serve_options(net::Log& log, const lockd::Options& options, co
   return {.listen = options.no_port ? std::nullopt : std::optional(options.listen.value_or(member)),
           .reached_at = reached_at(options, member),
           .socket = options.socket,
+          .socket_mode = options.socket_mode,
           .security = security,
           .tuning = options.tuning,
           .snapshots = options.snapshots,
@@ -209,6 +214,7 @@ std::optional<Failed> serve_store(net::Log& start, const lockd::Options& options
   }
   auto& store = base::get<std::unique_ptr<store::Store>>(prepared);
   if (!store) return std::nullopt;
+  if (auto failure = lockd::create_founded_file(start, options.founded_file)) return failure;
   const auto self = net::parse_endpoint(store->address());
   if (!self) return Failed{self.error(), EX_DATAERR};
   net::Log log("lockd[" + std::to_string(store->identity().node.value) + "]", options.verbosity);
@@ -217,7 +223,7 @@ std::optional<Failed> serve_store(net::Log& start, const lockd::Options& options
   if (security.credentials && serving.listen) {
     const auto host = reached_at(options, self.value()).host;
     const auto named = lockd::check_host(*security.credentials->current(), host);
-    if (!named) log.error(named.error());
+    named ? lockd::require_host(*security.credentials, host) : log.error(named.error());
   }
   const auto identity = store->identity();
   const auto end = net::run_server(log, std::move(store), serving);
@@ -280,6 +286,8 @@ int serve(const lockd::Options& options, const lockd::Reload::Read& read) {
 
 int main(int argc, char** argv) {
   cli::take_over_process();
+  // SQLite would let all users read the store.
+  ::umask(077);
   if (const auto* subcommand = lockd::find_subcommand(argc > 1 ? argv[1] : ""))
     return subcommand->run(argc - 1, argv + 1);
   const auto read = [=] { return lockd::parse_options(argc, argv); };

@@ -20,6 +20,7 @@
 #include "cli/lockd/subcommands.hpp"
 #include "cli/lockd/unit_hint.hpp"
 #include "cli/lockd/usage_error.hpp"
+#include "core/api/policy.hpp"
 #include "core/base/duration.hpp"
 #include "core/base/fnv1a.hpp"
 #include "core/base/hex.hpp"
@@ -47,6 +48,7 @@ struct Words {
   std::string data;
   std::string listen;
   std::string socket;
+  std::string socket_mode = "666";
   std::string http;
   std::string http_public_url;
   std::string display_name;
@@ -65,7 +67,9 @@ struct Words {
   std::string join_within = "30s";
   bool insecure = false;
   bool hold_level = false;
-  bool clock_tokens = false;
+  bool clock_tokens = true;
+  std::string administrator;
+  std::string founded_file;
   std::optional<std::uint64_t> loops;
   std::optional<std::uint64_t> max_connections;
   std::string heartbeat = "50ms";
@@ -100,7 +104,8 @@ struct Section {
     if (word != std::remove_cvref_t<decltype(word)>{}) option->capture_default_str();
   }
   void flag(const char* flag, bool& word, const char* about) const {
-    app.add_flag(flag, word, about)->envname(variable_of(flag))->group(heading);
+    auto* option = app.add_flag(flag, word, about)->envname(variable_of(flag))->group(heading);
+    if (word) option->default_str("true");
   }
 };
 
@@ -131,6 +136,8 @@ void describe_common(CLI::App& app, Words& words) {
                 "Address of --redis that Sentinel clients are given, if a proxy or NAT changes it");
   section.value("--socket", words.socket, "PATH",
                 "Also serve local clients on this Unix socket, and identify them by their Unix user");
+  section.value("--socket-mode", words.socket_mode, "MODE",
+                "Permissions of --socket in octal; 660 admits only root and the server's user and group");
 }
 
 void describe_cluster(CLI::App& app, Words& words) {
@@ -147,8 +154,14 @@ void describe_cluster(CLI::App& app, Words& words) {
                 "Name of the cluster, which stores it once all members set it. An empty server that sets it "
                 "joins no cluster with another name");
   section.flag("--clock-tokens", words.clock_tokens,
-               "With --members: start a new cluster's fencing tokens from the clock instead of 1, so that "
-               "they still rise after the loss of every disk; such tokens need 64 bits");
+               "Start a new cluster's fencing tokens from the clock, so that they still rise after the loss "
+               "of every disk. With --clock-tokens=false they start from 1");
+  section.value("--administrator", words.administrator, "ACCOUNT",
+                "Found a new cluster with access rules: this account administers it, and all accounts may "
+                "lock and write");
+  section.value("--founded-file", words.founded_file, "FILE",
+                "Create this file once the server has data, and found no cluster while it exists; keep it on "
+                "another volume than --data");
   section.flag("--learner", words.learner, "With --join: do not vote until `lockctl members promote`");
   section.value("--priority", words.priority, "N",
                 "With --join: election priority from 0 to 255; a higher one campaigns sooner", "1");
@@ -462,10 +475,27 @@ std::optional<UsageError> read_security(const Words& words, Options& options) {
                                     words.origins.place("ca")};
   }
   options.insecure = words.insecure;
+  const auto& mode = words.socket_mode;
+  const auto* const end = mode.data() + mode.size();
+  if (mode.empty() || mode.size() > 4 ||
+      std::from_chars(mode.data(), end, options.socket_mode, 8).ptr != end || options.socket_mode > 0777)
+    return usage(words, "socket-mode", "'" + mode + "' is not a mode; use octal digits, such as 660");
   if (words.socket.empty()) return std::nullopt;
   if (auto usable = net::check_socket_path(words.socket); !usable)
     return usage(words, "socket", usable.error());
   options.socket = words.socket;
+  return std::nullopt;
+}
+
+std::optional<UsageError> read_founding(const Words& words, Options& options) {
+  options.clock_tokens = words.clock_tokens;
+  options.founded_file = words.founded_file;
+  options.administrator = words.administrator;
+  if (words.administrator.empty()) return std::nullopt;
+  if (const auto valid = lock::check_account(words.administrator); !valid)
+    return usage(words, "administrator", valid.error());
+  if (!words.clock_tokens)
+    return usage(words, "administrator", "cannot be combined with --clock-tokens=false");
   return std::nullopt;
 }
 
@@ -550,8 +580,8 @@ base::Variant<Options, Answer, UsageError> read(const Words& words) {
   if (const auto* wrong = base::get_if<UsageError>(&log_format)) return *wrong;
   options.log_format = base::get<std::optional<net::LogFormat>>(log_format);
   if (auto wrong = read_security(words, options)) return *wrong;
+  if (auto wrong = read_founding(words, options)) return *wrong;
   options.holds_level = words.hold_level;
-  options.clock_tokens = words.clock_tokens;
   options.loops = words.loops.value_or(std::min(usable_cores(), kLoopsMax));
   if (options.loops == 0 || options.loops > kLoopsMax)
     return usage(words, "loops", "must be a whole number from 1 to " + std::to_string(kLoopsMax));

@@ -51,7 +51,10 @@ struct Options {
   std::optional<Join> join;
   std::optional<Members> members;  // At most one of these two is set.
   std::string cluster_name;        // See node::Config.
-  bool clock_tokens = false;
+  bool clock_tokens = true;
+  std::string administrator;  // of a new cluster; empty: it has no access rules
+  std::string founded_file;   // see founded_file.hpp; may be empty
+  unsigned socket_mode = 0666;
   bool insecure = false;     // plainly at any address, and beside TLS
   raft::Tuning tuning;
   node::SnapshotPolicy snapshots;

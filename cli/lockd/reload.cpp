@@ -13,8 +13,8 @@ namespace lockd {
 
 namespace {
 
-constexpr std::array<std::string_view, 6> kFirstStartOnly{"id",          "clock-tokens", "join",
-                                                          "join-within", "learner",      "priority"};
+constexpr std::array<std::string_view, 7> kFirstStartOnly{
+    "id", "clock-tokens", "administrator", "join", "join-within", "learner", "priority"};
 
 constexpr const char* kCannotReload = "cannot reload the configuration, keeping the current settings: ";
 

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "cli/lockd/founded_file.hpp"
 #include "cli/lockd/open_store.hpp"
 #include "cli/lockd/recovery_command.hpp"
 #include "cli/lockd/startup_file.hpp"
@@ -64,7 +65,8 @@ base::Variant<std::unique_ptr<store::Store>, Failed> create_store(const net::Log
                                                                   const startup::Placement& placement) {
   const auto& [cluster, id, founders, epoch] = placement;
   std::vector<raft::Write> first_writes;
-  if (epoch != 0) first_writes.push_back(node::founding_write(founders, {}, lock::Token(epoch)));
+  if (epoch != 0)
+    first_writes.push_back(node::founding_write(founders, {}, lock::Token(epoch), options.administrator));
   const store::Identity identity{cluster, id, to_string(options.members->self)};
   auto made = create_once_there_is_space(log, options.data, identity, founders, first_writes);
   if (const auto* failure = base::get_if<store::Failure>(&made)) return failed(*failure);
@@ -82,7 +84,8 @@ startup::Settings startup_settings(const Options& options) {
           .members = members.addresses(),
           .self = to_string(members.self),
           .explicit_name = options.cluster_name,
-          .flag = "--" + members.setting};
+          .flag = "--" + members.setting,
+          .administrator = options.administrator};
 }
 
 bool needs_new_store(const std::string& data) {
@@ -95,6 +98,7 @@ base::Variant<std::unique_ptr<store::Store>, Failed> found_or_join(const net::Lo
                                                                    const net::ServeOptions& serving) {
   store::OsFiles files;
   auto settings = startup_settings(options);
+  settings.reset_command = read_reset_command(options.founded_file);
   if (options.clock_tokens) {
     const auto epoch = current_epoch({});
     if (!epoch) return Failed{epoch.error(), EX_CONFIG};

@@ -47,6 +47,8 @@ std::optional<Failed> check_paths(const Options& options) {
     return Failed{options.data + " is not a directory", EX_IOERR, "data"};
   if (lacks_parent(options.data))
     return Failed{store::disk_failure("create", options.data, ENOENT).message, EX_IOERR, "data"};
+  if (const auto& file = options.founded_file; !file.empty() && lacks_parent(file))
+    return Failed{store::disk_failure("create", file, ENOENT).message, EX_IOERR, "founded-file"};
   // The server creates its data directory before its socket.
   const auto in_data =
       (std::filesystem::absolute(options.data, error) / std::filesystem::path(options.socket).filename())
@@ -69,14 +71,19 @@ base::Result<std::shared_ptr<const net::Credentials>> read_credentials(const net
 std::optional<Failed> check_port(const Options& options, const std::string& setting,
                                  const net::Endpoint& port) {
   const auto allowed = net::check_allowed(port, options.serves_everywhere());
-  return allowed ? std::nullopt : std::optional(Failed{allowed.error(), EX_USAGE, setting});
+  if (!allowed) return Failed{allowed.error(), EX_USAGE, setting};
+  const auto own = net::check_own_address(port);
+  return own ? std::nullopt : std::optional(Failed{own.error(), EX_UNAVAILABLE, setting});
 }
 
-std::optional<Failed> check_settings(const Options& options, const LoadCredentials& load) {
+std::optional<Failed> check_network(const Options& options, const LoadCredentials& load) {
   if (options.credentials) {
     const auto credentials = load(*options.credentials);
     if (!credentials) return Failed{credentials.error(), EX_CONFIG};
-    if (auto failure = check_member_host(options, *credentials.value())) return failure;
+    if (const auto host = stated_host(options)) {
+      if (const auto named = check_host(*credentials.value(), *host); !named)
+        return Failed{named.error(), EX_CONFIG, "cert"};
+    }
   }
   const bool has_store = store::Store::exists(options.data);
   if (auto failure = has_store ? std::nullopt : check_start_mode(options)) return failure;
@@ -94,7 +101,12 @@ std::optional<Failed> check_settings(const Options& options, const LoadCredentia
                     EX_UNAVAILABLE, setting};
     }
   }
-  return check_paths(options);
+  return std::nullopt;
+}
+
+std::optional<Failed> check_settings(const Options& options, const LoadCredentials& load) {
+  const auto failure = check_network(options, load);
+  return failure ? failure : check_paths(options);
 }
 
 }  // namespace lockd

@@ -1,5 +1,6 @@
 // Checks settings against the machine: its addresses, the certificates and the data directory. The start, a
-// reload and `lockd check --config` all use this. It changes nothing and binds no port.
+// reload, `lockd check --config` and `lockd setup` all use this. It changes nothing and binds none of the
+// server's ports.
 #pragma once
 
 #include <functional>
@@ -17,6 +18,8 @@ using LoadCredentials =
 base::Result<std::shared_ptr<const net::Credentials>> read_credentials(const net::CredentialFiles& files);
 
 std::optional<Failed> check_settings(const Options& options, const LoadCredentials& load);
+// Is the part of check_settings() that needs no directory to exist yet.
+std::optional<Failed> check_network(const Options& options, const LoadCredentials& load);
 // Checks one port. check_settings() does so for all, except for an address that only the store has.
 std::optional<Failed> check_port(const Options& options, const std::string& setting,
                                  const net::Endpoint& port);

@@ -5,6 +5,7 @@
 #include <cstdio>
 #include <fcntl.h>
 #include <filesystem>
+#include <sys/stat.h>
 #include <sys/wait.h>
 #include <unistd.h>
 
@@ -22,6 +23,7 @@ namespace lockd {
 namespace {
 
 constexpr const char* kPackagedConfig = "/etc/lockd/lockd.toml";
+constexpr const char* kPackagedSocket = "/run/lockd/lockd.sock";
 
 constexpr const char* kSetupFooter =
     R"(Writes server.crt, server.key and ca.crt beside the configuration file, and sets the cluster, the
@@ -29,7 +31,8 @@ addresses and TLS in that file. Its other settings stay. The service is then sta
 reloaded as needed; without systemd, or with another --config, the command to run is printed.
 
 Set the servers up in any order. A new cluster starts when all of them run. The single server of the
-Debian package is replaced if it has never stored anything, and otherwise keeps its data.
+Debian package is replaced if it has never stored anything, and otherwise keeps its data. A server
+that has had data founds no other cluster; see --founded-file of lockd.
 
 Running it again changes nothing, and then the last line is `nothing changed`.
 
@@ -75,7 +78,7 @@ void report(const std::string& line) {
 // Returns whether anything has changed.
 base::Variant<bool, Failed> write_plan(const SetupPlan& plan) {
   if (plan.needs_restart) {
-    const auto outcome = replace_unused_store(plan.data, plan.address);
+    const auto outcome = replace_unused_store(plan);
     if (const auto* failure = base::get_if<Failed>(&outcome)) return *failure;
     report(base::get<std::string>(outcome));
   }
@@ -129,6 +132,7 @@ std::optional<Failed> set_up(const std::string& path, SetupRequest request) {
   if (!bundle) return Failed{bundle.error(), EX_DATAERR};
   if (const auto user = net::find_user("lockd"); user && request.config == kPackagedConfig)
     request.owner = {user->id, user->group};
+  if (has_service(request.config)) request.socket = kPackagedSocket;
   const auto planned = plan_setup(bundle.value(), request);
   if (const auto* failure = base::get_if<Failed>(&planned)) return *failure;
   const auto& plan = base::get<SetupPlan>(planned);
@@ -138,6 +142,10 @@ std::optional<Failed> set_up(const std::string& path, SetupRequest request) {
   std::filesystem::create_directories(std::filesystem::path(plan.data).parent_path(), ignored);
   if (::access(directory.c_str(), W_OK) != 0)
     return Failed{"cannot write to " + directory.string() + "; run this as root, or use --config", EX_IOERR};
+  const auto state = std::filesystem::path(plan.founded_file).parent_path();
+  if (std::filesystem::create_directories(state, ignored) && request.owner &&
+      ::chown(state.c_str(), request.owner->user, request.owner->group) != 0)
+    return Failed{"cannot give " + state.string() + " to the user lockd; run this as root", EX_IOERR};
   for (const auto& warning : plan.warnings) report("warning: " + warning);
   return has_service(request.config) ? apply_with_service(plan) : apply_without_service(plan, request.config);
 }
@@ -156,13 +164,16 @@ int setup(int argc, char** argv) {
       ->capture_default_str();
   app.add_option("--data", request.data, "Data directory (default: as configured, or /var/lib/lockd)")
       ->type_name("DIR");
-  app.add_flag("--force", request.force, "Accept a bundle with another address, cluster name or CA");
+  app.add_flag("--force", request.force,
+               "Accept another address, cluster name or CA, or an address behind NAT");
   if (const auto code = parse(app, argc, argv)) return *code;
   for (auto* path : {&request.config, &request.data}) {
     std::error_code ignored;
     if (!path->empty()) *path = std::filesystem::absolute(*path, ignored).lexically_normal();
   }
   clear_settings_variables();
+  // The server's user must be able to enter the new directories.
+  ::umask(022);
   const auto failure = set_up(bundle, request);
   return failure ? lockd::fail("setup", *failure) : EX_OK;
 }

@@ -15,16 +15,19 @@ struct SetupRequest {
   std::string data;    // empty: as configured, or the package's
   bool force = false;
   std::optional<cli::FileOwner> owner = {};  // of the private key
+  std::string socket = {};                   // for a server that has none; may be empty
 };
 
 struct SetupPlan {
   std::vector<cli::WantedFile> files;
   std::string data;
+  std::string founded_file;
   std::string address;
+  bool is_first = false;       // No set-up has named this server's cluster yet.
   bool needs_restart = false;  // Otherwise a reload applies the files.
   std::vector<std::string> warnings = {};
 };
 
-base::Variant<SetupPlan, Failed> plan_setup(const cli::Bundle& bundle, const SetupRequest& request);
+base::Variant<SetupPlan, Failed> plan_setup(cli::Bundle bundle, const SetupRequest& request);
 
 }  // namespace lockd

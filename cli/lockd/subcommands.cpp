@@ -142,8 +142,8 @@ constexpr const char* kCheckFooter =
     R"(Verifies every checksum in a file written by lockctl backup, and shows what it contains.
 
 With --config, it checks the settings and certificates as a start would, including the LOCKD_
-variables. It binds no port and changes nothing, so the server may be running. Run it as the
-server's user to check the permissions of the files too.
+variables. It changes nothing and leaves the ports alone, so the server may be running. Run it as
+the server's user to check the permissions of the files too.
 
 Examples:
   # Verify a backup
@@ -156,7 +156,7 @@ Exit codes:
   0   The backup is intact, or the configuration is valid
   64  Usage error, or an invalid setting
   65  The file is corrupt, truncated, not a backup, or from a newer version
-  69  Two settings have the same port, or the directory of the socket is missing
+  69  An address is not of this machine or is used twice, or the socket's directory is missing
   74  Cannot read the file, or the data directory cannot be created
   78  A certificate or the data directory does not fit the settings
 )";

@@ -3,6 +3,7 @@
 #include <string>
 #include <utility>
 
+#include "core/api/all_accounts.hpp"
 #include "core/state/snapshot/image.hpp"
 
 namespace node {
@@ -21,10 +22,17 @@ raft::Write beginning(const lock::Machine& machine, raft::SnapshotMeta at, std::
   return write;
 }
 
-raft::Write founding_write(const raft::Configuration& founders, const lock::Limits& limits,
-                           lock::Token epoch) {
+raft::Write founding_write(const raft::Configuration& founders, const lock::Limits& limits, lock::Token epoch,
+                           const std::string& administrator) {
   const lock::Counters last{lock::SessionId(epoch.value), epoch, lock::Revision(epoch.value)};
-  const lock::Machine machine(lock::State{{founders.level, limits, {}, last}});
+  lock::State state{{founders.level, limits, {}, last}};
+  if (!administrator.empty()) {
+    lock::Policy::State policy;
+    policy.rules[administrator]["*"] = {lock::Right::administer};
+    policy.rules[std::string(lock::kAllAccounts)]["*"] = {lock::Right::lock, lock::Right::write};
+    state.set_policy(lock::Policy(std::move(policy)));
+  }
+  const lock::Machine machine(std::move(state));
   const raft::Position first{raft::Index(1), raft::Term(1)};
   auto write = beginning(machine, {first, {}, founders});
   write.hard_state = raft::HardState{first.term, std::nullopt};

@@ -121,7 +121,7 @@ bool is_before_first_election(const Answer& answer, const Record& record) {
 bool finds_own_founding(const Settings& settings, const Record& record, const std::vector<Answer>& answers,
                         bool has_seen_all_empty) {
   if (!founder_id(record, settings.self)) return false;
-  const auto cluster = cluster_id(settings.cluster_name, record.founders, record.epoch);
+  const auto cluster = cluster_id(settings.founding_terms(), record.founders, record.epoch);
   const auto is_own = [&](const Answer& answer) {
     return has_store(answer) && answer.health->cluster == cluster.value;
   };
@@ -185,9 +185,11 @@ std::optional<Wait> check_lists(const Settings& settings, const EmptyServers& se
                   true};
     }
     if (server.list != list_hash(settings)) {
-      return Wait{address + " has another " + settings.flag +
-                      " list or --cluster name, or differs in --clock-tokens; use the same on all",
-                  true};
+      return Wait{
+          address + " has another " + settings.flag +
+              " list or --cluster name, or differs in --clock-tokens or --administrator; use the same "
+              "on all",
+          true};
     }
     if (const auto [first, is_new] = directories.emplace(server.directory, address); !is_new) {
       return Wait{first->second + " and " + address +
@@ -229,6 +231,12 @@ Decision found_cluster(const Settings& settings, const Record& record, const Emp
       "has started; if all their data is lost, stop all servers and empty their data directories"};
 }
 
+// The other founders can finish a founding that began with an earlier directory of this server.
+bool supports_other_founders(const Decision& decision, const Settings& settings, const Record& record) {
+  const auto* adopt = base::get_if<Adopt>(&decision);
+  return adopt != nullptr && !founder_id({record.directory, 0, adopt->founders}, settings.self);
+}
+
 }  // namespace
 
 bool is_from(const Answer& answer, const Record& record) {
@@ -262,7 +270,14 @@ Decision decide(const Settings& settings, const Record& record, const std::vecto
     if (health && health->empty && contains(settings.members, address)) servers[address] = *health->empty;
   }
   if (auto wait = check_lists(settings, servers)) return *wait;
-  return found_cluster(settings, record, servers);
+  auto decision = found_cluster(settings, record, servers);
+  if (settings.reset_command.empty() || supports_other_founders(decision, settings, record)) return decision;
+  return Wait{
+      "this server has belonged to a cluster, but no listed server has its data; mount the data "
+      "directory and restart the server, or use `lockd restore`. To start again without any locks or "
+      "keys, run `" +
+          settings.reset_command + "` for each server and restart it",
+      true};
 }
 
 std::optional<std::string> why_copy_cannot_join(const Settings& settings) {
@@ -278,7 +293,7 @@ std::uint64_t list_hash(const Settings& settings) {
   Founders sorted;
   for (const auto& address : std::set(settings.members.begin(), settings.members.end()))
     sorted.push_back({address, 0});
-  return hash_of(settings.cluster_name, sorted, settings.epoch != 0 ? 1 : 0);
+  return hash_of(settings.founding_terms(), sorted, settings.epoch != 0 ? 1 : 0);
 }
 
 base::ClusterId cluster_id(const std::string& cluster_name, const Founders& founders, std::uint64_t epoch) {

@@ -50,7 +50,8 @@ Decision decide(const Settings& settings, const Record& record, const std::vecto
 // For a server with an outdated store: returns why it must stop instead of joining as a new member.
 std::optional<std::string> why_copy_cannot_join(const Settings& settings);
 
-// Is equal on servers that have the same cluster name, the same members in any order, and the same choice of
+// Is equal on servers that have the same founding terms, the same members in any order, and the same choice
+// of
 // --clock-tokens.
 std::uint64_t list_hash(const Settings& settings);
 // Differs for every founding, because the directories do.

@@ -19,6 +19,15 @@ struct Settings {
   // The server listens on all addresses, so these loopback addresses can lead to no other process.
   std::vector<std::string> loopback = {};
   std::string flag = "--members";  // Messages call the list by this name.
+  std::string administrator = {};  // A new cluster begins with access rules for this account.
+  // If this is not empty, the machine has had a store, so its server founds no cluster. It is the command
+  // that allows that again.
+  std::string reset_command = {};
+
+  // Founders must agree on this, because their first snapshots must be equal. It is part of the cluster id.
+  std::string founding_terms() const {
+    return administrator.empty() ? cluster_name : cluster_name + '\n' + administrator;
+  }
 };
 
 }  // namespace startup

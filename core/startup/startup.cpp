@@ -21,6 +21,11 @@ constexpr base::Duration kJoinTimeout = std::chrono::minutes(1);
 
 }  // namespace
 
+std::string describe_join_refusal(const lock::Refused& refused) {
+  if (refused.kind() != lock::RefusalKind::forbidden) return refused.text();
+  return refused.text() + "; with a server certificate, add its address to --members on the running servers";
+}
+
 Startup::Startup(peers::Transport& transport, Settings settings, Record record, std::string version,
                  Handlers handlers)
     : transport_(transport),
@@ -105,8 +110,10 @@ void Startup::adopt(const Adopt& adopted) {
 void Startup::found(base::NodeId id) {
   std::vector<std::string> addresses;
   for (const auto& founder : record_.founders) addresses.push_back(founder.address);
-  const auto cluster = cluster_id(settings_.cluster_name, record_.founders, record_.epoch);
-  finish({cluster, id, raft::bootstrap(addresses.size(), addresses), record_.epoch});
+  const auto cluster = cluster_id(settings_.founding_terms(), record_.founders, record_.epoch);
+  auto founders = raft::bootstrap(addresses.size(), addresses);
+  if (!settings_.administrator.empty()) founders.level = base::kLevelSixth;
+  finish({cluster, id, founders, record_.epoch});
 }
 
 void Startup::join(const Join& join) {
@@ -137,7 +144,7 @@ void Startup::on_join_reply(const base::Result<lock::Reply>& reply) {
   const auto* refused = base::get_if<lock::Refused>(&reply.value());
   if (!refused) return;
   is_address_in_use_ = refused->code == lock::Code::address_in_use;
-  wait({"the leader " + asked_->leader + " refuses this server: " + refused->text(), true});
+  wait({"the leader " + asked_->leader + " refuses this server: " + describe_join_refusal(*refused), true});
 }
 
 void Startup::wait(const Wait& wait) {

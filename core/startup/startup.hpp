@@ -22,6 +22,9 @@ struct Placement {
   std::uint64_t epoch = 0;       // If this is not 0, a founder's store begins with node::founding_write().
 };
 
+// Returns why a leader has refused to add this server, and what to do.
+std::string describe_join_refusal(const lock::Refused& refused);
+
 class Startup {
  public:
   // Neither may destroy this object.

@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "core/base/duration.hpp"
+#include "core/startup/startup.hpp"
 #include "net/client/client_driver.hpp"
 #include "net/os/random.hpp"
 #include "net/os/timer.hpp"
@@ -93,7 +94,8 @@ JoinAnswer ask_to_join(const Log& log, const std::vector<std::string>& endpoints
   if (!reply && !refusal.empty()) return JoinRefused{refusal};
   if (!reply) return NoAnswer{};
   if (const auto* added = base::get_if<lock::MemberAdded>(&*reply)) return *added;
-  if (const auto* refused = base::get_if<lock::Refused>(&*reply)) return JoinRefused{refused->text()};
+  if (const auto* refused = base::get_if<lock::Refused>(&*reply))
+    return JoinRefused{startup::describe_join_refusal(*refused)};
   return JoinRefused{std::string("unexpected reply: ") + lock::name_of(*reply)};
 }
 

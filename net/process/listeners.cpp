@@ -14,7 +14,7 @@ base::Variant<Listeners, CannotListen> open_listeners(boost::asio::io_context& i
     listeners.acceptors.push_back(std::move(acceptor).value());
   }
   if (!options.socket.empty()) {
-    auto file = SocketFile::listen(io, options.socket);
+    auto file = SocketFile::listen(io, options.socket, options.socket_mode);
     if (!file) return CannotListen{CannotListen::On::socket, file.error()};
     listeners.acceptors.push_back(file->take_acceptor());
     listeners.socket_file.emplace(std::move(file).value());

@@ -114,6 +114,14 @@ base::Status check_allowed(const Endpoint& endpoint, bool everywhere) {
   return base::Done{};
 }
 
+base::Status check_own_address(const Endpoint& endpoint) {
+  const auto address = address_to_listen_on(endpoint);
+  if (!address) return address.failure();
+  if (check_listen({address->address().to_string(), 0}, true)) return base::Done{};
+  return base::Error{"cannot listen on " + to_string(endpoint) + ": " + address->address().to_string() +
+                     " is not available here; use an address of this machine"};
+}
+
 base::Status check_listen(const Endpoint& endpoint, bool everywhere) {
   boost::asio::io_context io;
   auto acceptor = listen(io, endpoint, everywhere);

@@ -36,7 +36,8 @@ struct ServeOptions {
   std::optional<Endpoint> listen;  // nullopt if only the socket is served
   Endpoint reached_at;             // used by servers that know no other address
   std::string socket = {};         // the path of a Unix socket for clients, or empty
-  Security security = {};          // if empty, only a loopback address is allowed
+  unsigned socket_mode = 0666;
+  Security security = {};  // if empty, only a loopback address is allowed
   raft::Tuning tuning;
   node::SnapshotPolicy snapshots;
   bool holds_level = false;  // see node::Config
@@ -67,6 +68,9 @@ using End = base::Variant<Stopped, Removed, Outdated, CannotListen, store::Failu
 // Refuses every address but loopback unless `everywhere` is set, because without certificates nothing on the
 // wire is encrypted or authenticated. A host that does not resolve passes here and fails in listen().
 base::Status check_allowed(const Endpoint& endpoint, bool everywhere);
+
+// Fails if the host is not this machine. It leaves the port alone, so a server may be listening there.
+base::Status check_own_address(const Endpoint& endpoint);
 
 // Checks that run_server could listen there now. Call it before creating anything that would have to be
 // undone.

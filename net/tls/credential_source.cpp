@@ -24,6 +24,11 @@ std::shared_ptr<const Credentials> CredentialSource::latest() {
   return current();
 }
 
+void CredentialSource::require(Check check) {
+  const std::lock_guard lock(loading_);
+  check_ = std::move(check);
+}
+
 // Inline PEM text has no stamp that would reveal the change, so this forces a reload.
 void CredentialSource::follow(CredentialFiles files) {
   const std::lock_guard lock(loading_);
@@ -87,7 +92,10 @@ void CredentialSource::publish(const std::shared_ptr<Credentials>& credentials) 
 // `found` is taken before the files are read, so that a concurrent change causes another load.
 base::Status CredentialSource::load(const Stamp& found) {
   const auto files = readable_files();
-  const auto loaded = Credentials::load(files, role_);
+  auto loaded = Credentials::load(files, role_);
+  if (loaded && check_) {
+    if (const auto checked = check_(*loaded.value()); !checked) loaded = checked.failure();
+  }
   if (loaded) {
     loaded_ = found;
     failure_.reset();

@@ -3,6 +3,7 @@
 
 #include <array>
 #include <cstdint>
+#include <functional>
 #include <map>
 #include <memory>
 #include <mutex>
@@ -27,6 +28,9 @@ class CredentialSource : public std::enable_shared_from_this<CredentialSource> {
   // Loads the files unless they are in use already. Returns nullopt if they are, or if an update may be
   // incomplete. Returns each error once, although every call tries again.
   std::optional<base::Status> refresh();
+  // From now on, files that `check` refuses are unusable.
+  using Check = std::function<base::Status(const Credentials&)>;
+  void require(Check check);
   // The new files take effect at the next load() or refresh().
   void follow(CredentialFiles files);
   // Makes the next refresh() load the files, changed or not, and report the result.
@@ -57,6 +61,7 @@ class CredentialSource : public std::enable_shared_from_this<CredentialSource> {
   std::mutex loading_;  // guards all members down to `failure_`
   CredentialFiles files_;
   const Credentials::Role role_;
+  Check check_;
   std::map<std::string, std::string> piped_;     // the text of each file that can be read only once
   std::shared_ptr<const Credentials> accepted_;  // from the last files that were usable
   std::optional<Stamp> loaded_;                  // of the files, if they are in use

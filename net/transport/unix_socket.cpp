@@ -58,14 +58,15 @@ std::string user_of(const Socket& socket) {
   return "unix:" + user_name(caller.uid);
 }
 
-base::Result<SocketFile> SocketFile::listen(boost::asio::io_context& io, const std::string& path) {
+base::Result<SocketFile> SocketFile::listen(boost::asio::io_context& io, const std::string& path,
+                                            unsigned mode) {
   if (auto free = remove_stale_socket(io, path); !free) return free.failure();
   Local::acceptor acceptor(io);
   boost::system::error_code error;
   acceptor.open(Local(), error);
   if (!error) acceptor.bind(Local::endpoint(path), error);
   // No client can connect before listen().
-  if (!error && ::chmod(path.c_str(), 0666) != 0) error.assign(errno, boost::system::system_category());
+  if (!error && ::chmod(path.c_str(), mode) != 0) error.assign(errno, boost::system::system_category());
   if (!error) acceptor.listen(boost::asio::socket_base::max_listen_connections, error);
   if (error) return base::Error{"cannot listen on " + path + ": " + error.message(), base::ErrorCode::system};
   return SocketFile(path, std::move(acceptor));

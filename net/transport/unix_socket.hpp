@@ -17,12 +17,12 @@ bool is_local(const Socket& socket);
 // services are not queried, because they may be slow. Returns "" if the user is unknown.
 std::string user_of(const Socket& socket);
 
-// Listens on a socket file, and removes the file on destruction. Every user may connect, since every client
-// is identified.
+// Listens on a socket file, and removes the file on destruction.
 class SocketFile {
  public:
   // Replaces a stale socket file. Fails if the path is another kind of file or a server listens on it.
-  static base::Result<SocketFile> listen(boost::asio::io_context& io, const std::string& path);
+  static base::Result<SocketFile> listen(boost::asio::io_context& io, const std::string& path,
+                                         unsigned mode = 0666);
   SocketFile(SocketFile&& other) noexcept;
   SocketFile& operator=(SocketFile&&) = delete;
   ~SocketFile();

@@ -36,6 +36,8 @@ std::vector<std::string> variables_of_lockd(const DevCluster& cluster) {
       names.emplace_back(variable.substr(0, variable.find('=')));
   }
   if (std::getenv("LOCKD_LOOPS") == nullptr) names.emplace_back("LOCKD_LOOPS=1");
+  // Examples and tests are easier to read with small tokens.
+  names.emplace_back("LOCKD_CLOCK_TOKENS=0");
   std::vector<std::string> consoles;
   for (const auto& server : cluster.servers) {
     if (!server.http.empty()) consoles.push_back(http_url(cluster, server.http));

@@ -39,6 +39,7 @@ startup::Settings SafeStart::settings_of(Place place) const {
   for (const auto& server : servers_) settings.members.push_back(network_.address_of(server->place()));
   if (run_.scenario.clock_tokens)
     settings.epoch = node::epoch_at({}, kRunBegins + run_.queue.now()).value().value;
+  if (placed_.contains(place)) settings.reset_command = "reset";
   return settings;
 }
 
@@ -52,6 +53,7 @@ std::optional<startup::Placement> SafeStart::deliver(const Event& event) {
   if (!placement) return std::nullopt;
   server.stop();
   server.erase();
+  placed_.insert(event.actor);
   if (!placement->founders.members.empty()) check_founding(event.actor, *placement);
   if (placement->cluster.value - Strays::kFirstCluster < empty_.size())
     run_.status.fail(

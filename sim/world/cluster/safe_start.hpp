@@ -61,6 +61,7 @@ class SafeStart {
   std::optional<base::ClusterId> founded_;
   std::optional<startup::Record> image_;  // of the first server that has started, before it recorded founders
   std::set<Place> emptied_;
+  std::set<Place> placed_;  // These machines have had a store, as --founded-file records it.
   std::size_t volumes_lost_ = 0;
 };
 

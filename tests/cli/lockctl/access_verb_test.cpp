@@ -216,14 +216,14 @@ TEST_F(AccessVerb, AServerDoesNotBecomeAMemberWithTheCertificateOfAnotherHost) {
   }
 }
 
-TEST_F(AccessVerb, ALoneServerLogsThatItsCertificateIsForAnotherHost) {
+TEST_F(AccessVerb, ALoneServerRefusesACertificateForAnotherHost) {
   const auto other = testing_net::own_loopback_address(1);
   const auto own = (place_ / host_).string();
   lockd_test::Program lone({"--data", (place_ / "lone").string(), "--bootstrap", other + ":7901", "--id", "1",
                             "--cert", own + ".crt", "--key", own + ".key", "--ca",
                             (place_ / "ca.crt").string()});
   EXPECT_TRUE(lone.says("the certificate is not valid for " + other)) << lone.output();
-  EXPECT_TRUE(lone.says("leader of term")) << lone.output();
+  EXPECT_EQ(lone.exit_code(), 78);
 }
 
 TEST_F(AccessVerb, EnforcesAQuota) {

@@ -39,7 +39,7 @@ class ServerIdentity : public ListedServers {
 
 TEST_F(ServerIdentity, ClonesGrantNothingNewUntilOnlyOneIsLeft) {
   found_alone(1);
-  ASSERT_EQ(ctl_at(1, {"acquire", "-t", "1h", "held"}).out, "1\n");
+  const auto token = std::to_string(std::stoull(ctl_at(1, {"acquire", "-t", "1h", "held"}).out));
   stop(1);
   fs::copy(data(1), data(2));
   ASSERT_TRUE(start(1).says("leader of term"));
@@ -59,7 +59,7 @@ TEST_F(ServerIdentity, ClonesGrantNothingNewUntilOnlyOneIsLeft) {
   EXPECT_EQ(ctl_at(1, {"health"}).code, 1);
   EXPECT_EQ(ctl({"health"}).code, 123);
   EXPECT_EQ(ctl({"acquire", "-n", "x"}).code, 123);
-  EXPECT_EQ(ctl_at(1, {"release", "held", "--token", "1"}).code, 0);
+  EXPECT_EQ(ctl_at(1, {"release", "held", "--token", token}).code, 0);
   EXPECT_NE(ctl_at(1, {"--timeout", "1s", "acquire", "-n", "x"}).code, 0);
   EXPECT_EQ(waiter.out(), "");
 

@@ -87,7 +87,7 @@ TEST_F(LockdLog, ReportsWhatHupHasReloaded) {
   ASSERT_TRUE(lockd.says("leader of term"));
   lockd.signal(SIGHUP);
   ASSERT_TRUE(lockd.says("lockd[1]: reloaded the configuration; no changes\n"));
-  write_file("verbose = true\nheartbeat = \"40ms\"\nclock-tokens = true\n");
+  write_file("verbose = true\nheartbeat = \"40ms\"\nclock-tokens = false\n");
   lockd.signal(SIGHUP);
   ASSERT_TRUE(
       lockd.says("reloaded the configuration; applied: verbose; requires a restart: heartbeat; used only "

@@ -94,8 +94,9 @@ class LockdMembers : public testing::Test {
 
 TEST_F(LockdMembers, AnEmptiedServerIsLoggedAsAnErrorEvenIfQuiet) {
   // Only server 1 campaigns, and it remains the leader while server 2 restarts.
-  const std::vector<std::string> follower = {"--members", founders(),       "--election-min",
-                                             "1m",        "--election-max", "2m"};
+  // A server with an empty log votes at once, and clock tokens would begin the log.
+  const std::vector<std::string> follower = {"--members",      founders(), "--election-min",      "1m",
+                                             "--election-max", "2m",       "--clock-tokens=false"};
   for (int server = 1; server <= 3; ++server) run(server, follower);
   for (auto& [id, server] : servers_) ASSERT_TRUE(server->says("serving on")) << server->output();
   servers_.clear();

@@ -77,8 +77,9 @@ class Recover : public testing::Test {
 TEST_F(Recover, MakesAClusterOfTheOnlySurvivorOfThree) {
   std::uint64_t before = 0;
   {
-    Program one(listing(1, members())), two(listing(2, members())),
-        three(listing(3, members()));
+    const std::map<std::string, std::string> small_tokens{{"LOCKD_CLOCK_TOKENS", "0"}};
+    Program one(listing(1, members()), small_tokens), two(listing(2, members()), small_tokens),
+        three(listing(3, members()), small_tokens);
     for (auto* server : {&one, &two, &three}) ASSERT_TRUE(server->says("serving on"));
     before = acquired(1, "before");
     ASSERT_NE(before, 0u) << one.output() << two.output() << three.output();

@@ -197,7 +197,7 @@ TEST_F(Upgrade, WorksWithAnOutdatedListAndDifferentNames) {
 
 // Either release can be the first leader, which then writes the first entries.
 TEST_F(Upgrade, ServersOfBothReleasesFoundOneCluster) {
-  cluster_flags_ = {"--members", all()};
+  cluster_flags_ = {"--members", all(), "--clock-tokens=false"};
   for (int server = 1; server <= 3; ++server)
     launch(server, server == 2 ? old_program("lockd") : new_program("lockd"));
   ASSERT_EQ(ctl({"health", "--wait", "30s"}).code, 0);

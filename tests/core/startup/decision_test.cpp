@@ -61,6 +61,27 @@ TEST(StartupDecision, OnlyTheLowestAddressChoosesTheFounders) {
             kFounders);
 }
 
+TEST(StartupDecision, AMachineThatHadAStoreIsNeverAFounder) {
+  auto settings = at("a");
+  settings.reset_command = "rm founded";
+  const std::vector recorded{empty("b", 2, kFounders), empty("c", 3, kFounders)};
+  EXPECT_THAT(reason_of(decide(settings, {1, 9}, {empty("b", 2), empty("c", 3)})), HasSubstr("`rm founded`"));
+  EXPECT_THAT(reason_of(decide(settings, {1, 9}, recorded)), HasSubstr("`rm founded`"));
+  EXPECT_THAT(reason_of(decide(settings, {1, 9, kFounders}, recorded)), HasSubstr("`rm founded`"));
+  // With a new directory, it lets the other founders finish, and joins them.
+  EXPECT_EQ(base::get<Adopt>(decide(settings, {7, 9}, recorded)).founders, kFounders);
+  EXPECT_EQ(base::get<Join>(decide(settings, {7, 9}, {running("b", kCluster, "leader"), silent("c")})).leader,
+            "b");
+}
+
+TEST(StartupDecision, FoundersMustAgreeOnTheAdministrator) {
+  auto settings = at("a");
+  settings.administrator = "alice";
+  EXPECT_THAT(reason_of(decide(settings, {1, 9}, {empty("b", 2), empty("c", 3)})),
+              HasSubstr("--administrator"));
+  EXPECT_NE(cluster_id(settings.founding_terms(), kFounders), kCluster);
+}
+
 TEST(StartupDecision, FoundsOnlyWhenAllHaveRecordedTheFounders) {
   const Record record{1, 9, kFounders};
   EXPECT_THAT(reason_of(decide(at("a"), record, {empty("b", 2, kFounders), empty("c", 3)})),

@@ -37,15 +37,24 @@ bool is_issued_by(X509& certificate, X509& issuer) {
          X509_verify(&certificate, X509_get0_pubkey(&issuer)) == 1;
 }
 
+Credentials certify_ca(Time now, days lifetime, EVP_PKEY& key) {
+  const auto certificate = issue(key, ca_name(), period_from(now, lifetime),
+                                 {{NID_basic_constraints, "critical,CA:TRUE,pathlen:0"},
+                                  {NID_key_usage, "critical,keyCertSign,cRLSign"}},
+                                 {nullptr, &key});
+  return {pem_of(*certificate), pem_of(key)};
+}
+
 }  // namespace
 
 Credentials make_ca(Time now, days lifetime) {
-  const auto key = make_key();
-  const auto certificate = issue(*key, ca_name(), period_from(now, lifetime),
-                                 {{NID_basic_constraints, "critical,CA:TRUE,pathlen:0"},
-                                  {NID_key_usage, "critical,keyCertSign,cRLSign"}},
-                                 {nullptr, key.get()});
-  return {pem_of(*certificate), pem_of(*key)};
+  return certify_ca(now, lifetime, *make_key());
+}
+
+base::Result<Credentials> make_ca(Time now, days lifetime, const PemFile& key) {
+  const auto parsed = parse_key(key);
+  if (!parsed) return parsed.failure();
+  return certify_ca(now, lifetime, *parsed.value());
 }
 
 base::Result<CertificateAuthority> CertificateAuthority::open(const PemFile& certificates,
@@ -93,14 +102,25 @@ Period CertificateAuthority::period(days lifetime) const {
   return period;
 }
 
-Credentials CertificateAuthority::issue_server(const std::vector<std::string>& hosts, days lifetime) const {
+Credentials CertificateAuthority::certify_server(const std::vector<std::string>& hosts, days lifetime,
+                                                 EVP_PKEY& key) const {
   CHECK(!hosts.empty());
   auto extensions = end_entity("serverAuth,clientAuth");
   extensions.push_back({NID_subject_alt_name, alternative_names(hosts)});
-  const auto key = make_key();
   const auto certificate =
-      issue(*key, hosts.front(), period(lifetime), extensions, {certificate_.get(), key_.get()});
-  return {pem_of(*certificate), pem_of(*key)};
+      issue(key, hosts.front(), period(lifetime), extensions, {certificate_.get(), key_.get()});
+  return {pem_of(*certificate), pem_of(key)};
+}
+
+Credentials CertificateAuthority::issue_server(const std::vector<std::string>& hosts, days lifetime) const {
+  return certify_server(hosts, lifetime, *make_key());
+}
+
+base::Result<Credentials> CertificateAuthority::issue_server(const std::vector<std::string>& hosts,
+                                                             days lifetime, const PemFile& key) const {
+  const auto parsed = parse_key(key);
+  if (!parsed) return parsed.failure();
+  return certify_server(hosts, lifetime, *parsed.value());
 }
 
 Credentials CertificateAuthority::issue_client(const std::string& name, days lifetime) const {
@@ -138,13 +158,35 @@ base::Result<std::string> CertificateAuthority::revoke(const std::vector<PemFile
   return base::Error{file_.path + " would exceed 1 MiB, the limit for a PEM file; create a new CA"};
 }
 
+bool CertificateAuthority::has_signed(const PemFile& file) const {
+  const auto certificates = parse_certificates(file);
+  return certificates && is_issued_by(*certificates->front(), *certificate_);
+}
+
+bool CertificateAuthority::is_rotating() const {
+  const auto is_root = [](const auto& ca) { return is_issued_by(*ca, *ca); };
+  return certificate_ == trusted_.front() && std::ranges::count_if(trusted_, is_root) > 1;
+}
+
 base::Result<std::string> CertificateAuthority::renew(const PemFile& file, days lifetime) const {
+  return renew_for(file, lifetime, nullptr);
+}
+
+base::Result<Credentials> CertificateAuthority::renew_with_new_key(const PemFile& file, days lifetime) const {
+  const auto key = make_key();
+  const auto certificate = renew_for(file, lifetime, key.get());
+  if (!certificate) return certificate.failure();
+  return Credentials{certificate.value(), pem_of(*key)};
+}
+
+base::Result<std::string> CertificateAuthority::renew_for(const PemFile& file, days lifetime,
+                                                          EVP_PKEY* key) const {
   const auto certificates = parse_certificates(file);
   if (!certificates) return certificates.failure();
   auto& certificate = *certificates.value().front();
   if (const auto issued = check_issued(certificate, file.path); !issued) return issued.failure();
   if (is_revoked(file)) return base::Error{file.path + " is revoked; issue a new certificate and key"};
-  return pem_of(*reissue(certificate, period(lifetime), {certificate_.get(), key_.get()}));
+  return pem_of(*reissue(certificate, period(lifetime), {certificate_.get(), key_.get()}, key));
 }
 
 base::Result<std::string> CertificateAuthority::renew_itself(days lifetime) const {

@@ -22,6 +22,8 @@ struct Credentials {
 
 // Every certificate is valid from one hour before `now`, to allow for clock skew. Each CA gets a unique name.
 Credentials make_ca(Time now, days lifetime);
+// The same with an existing key.
+base::Result<Credentials> make_ca(Time now, days lifetime, const PemFile& key);
 
 class CertificateAuthority {
  public:
@@ -37,11 +39,20 @@ class CertificateAuthority {
   // `hosts` holds at least one IP address or DNS name. A server also dials its peers, so the certificate is
   // valid for both ends of a connection.
   Credentials issue_server(const std::vector<std::string>& hosts, days lifetime) const;
+  // The same with an existing key.
+  base::Result<Credentials> issue_server(const std::vector<std::string>& hosts, days lifetime,
+                                         const PemFile& key) const;
   // Requires that check_client_name() accepts `name`.
   Credentials issue_client(const std::string& name, days lifetime) const;
   // Issues a certificate with the same names, usages and key, and a lifetime that starts now. Fails if none
   // of the CAs in `certificates` has signed the old one.
   base::Result<std::string> renew(const PemFile& certificate, days lifetime) const;
+  // The same with a new key.
+  base::Result<Credentials> renew_with_new_key(const PemFile& certificate, days lifetime) const;
+  // Returns whether this CA, and not another one of `certificates`, has signed the file's first certificate.
+  bool has_signed(const PemFile& file) const;
+  // Returns whether this CA is the first of several root CAs in `certificates`.
+  bool is_rotating() const;
 
   // Returns all of `certificates`, with a new lifetime for this CA's own. Certificates that it has issued
   // stay valid. Fails unless the CA is self-signed.
@@ -56,6 +67,8 @@ class CertificateAuthority {
  private:
   CertificateAuthority() = default;
   Period period(days lifetime) const;
+  Credentials certify_server(const std::vector<std::string>& hosts, days lifetime, evp_pkey_st& key) const;
+  base::Result<std::string> renew_for(const PemFile& file, days lifetime, evp_pkey_st* key) const;
 
   base::Status check_issued(X509& certificate, const std::string& path) const;
 

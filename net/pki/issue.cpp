@@ -35,6 +35,16 @@ void add_extension(X509& certificate, X509* issuer, const Extension& extension) 
   CHECK(X509_add_ext(&certificate, made.get(), -1) == 1);
 }
 
+void remove_extension(X509& certificate, int nid) {
+  for (int at; (at = X509_get_ext_by_NID(&certificate, nid, -1)) >= 0;)
+    X509_EXTENSION_free(X509_delete_ext(&certificate, at));
+}
+
+void set_key(X509& certificate, EVP_PKEY& key) {
+  CHECK(X509_set_pubkey(&certificate, &key) == 1);
+  add_extension(certificate, nullptr, {NID_subject_key_identifier, "hash"});
+}
+
 void set_issuer(X509& certificate, X509& issuer) {
   CHECK(X509_set_issuer_name(&certificate, X509_get_subject_name(&issuer)) == 1);
   if (X509_get_ext_by_NID(&issuer, NID_subject_key_identifier, -1) >= 0)
@@ -66,21 +76,23 @@ X509Handle issue(EVP_PKEY& key, const std::string& common_name, const Period& pe
     CHECK(X509_NAME_add_entry_by_NID(X509_get_subject_name(certificate.get()), NID_commonName, MBSTRING_UTF8,
                                      text, static_cast<int>(common_name.size()), -1, 0) == 1);
   }
-  CHECK(X509_set_pubkey(certificate.get(), &key) == 1);
-  add_extension(*certificate, nullptr, {NID_subject_key_identifier, "hash"});
+  set_key(*certificate, key);
   for (const auto& extension : extensions) add_extension(*certificate, nullptr, extension);
   set_issuer(*certificate, issuer.certificate ? *issuer.certificate : *certificate);
   sign(*certificate, *issuer.key);
   return certificate;
 }
 
-X509Handle reissue(X509& certificate, const Period& period, const Issuer& issuer) {
+X509Handle reissue(X509& certificate, const Period& period, const Issuer& issuer, EVP_PKEY* key) {
   X509Handle copy(X509_dup(&certificate));
   CHECK(copy);
   set_serial(*copy);
   set_period(*copy, period);
-  for (int at; (at = X509_get_ext_by_NID(copy.get(), NID_authority_key_identifier, -1)) >= 0;)
-    X509_EXTENSION_free(X509_delete_ext(copy.get(), at));
+  if (key != nullptr) {
+    remove_extension(*copy, NID_subject_key_identifier);
+    set_key(*copy, *key);
+  }
+  remove_extension(*copy, NID_authority_key_identifier);
   set_issuer(*copy, issuer.certificate ? *issuer.certificate : *copy);
   sign(*copy, *issuer.key);
   return copy;

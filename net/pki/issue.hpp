@@ -22,8 +22,8 @@ struct Issuer {
 KeyHandle make_key();
 X509Handle issue(EVP_PKEY& key, const std::string& common_name, const Period& period,
                  const std::vector<Extension>& extensions, const Issuer& issuer);
-// Returns a copy with a new serial number.
-X509Handle reissue(X509& certificate, const Period& period, const Issuer& issuer);
+// Returns a copy with a new serial number, and for `key` unless that is null.
+X509Handle reissue(X509& certificate, const Period& period, const Issuer& issuer, EVP_PKEY* key = nullptr);
 
 Period period_from(Time now, days lifetime);
 

@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Runs the steps of docs/security.md with three servers and two clients, each in its own namespace on an isolated
+# Runs the steps that `lockctl cert` prints with three servers and two clients, each in its own namespace on an isolated
 # network. The commands that `lockctl cert` prints are executed as printed.
 #
 #   tests/cluster/secure.sh         lockd and lockctl on PATH
@@ -55,9 +55,11 @@ copy_cas() {
   for machine in $alice $ci; do put "$alice/ca.crt" "$machine/.config/lockd/ca.crt"; done
 }
 copy_certificates() {
-  local server
-  for server in "${servers[@]}"; do put "$alice/$server.crt" "$server/$server.crt"; done
-  put "$alice/ci.crt" "$ci/.config/lockd/client.crt"
+  local server kind
+  for kind in key crt; do
+    for server in "${servers[@]}"; do put "$alice/$server.$kind" "$server/$server.$kind"; done
+    put "$alice/ci.$kind" "$ci/.config/lockd/client.$kind"
+  done
 }
 # The copy is atomic, because a command may be reading the file.
 put() {

@@ -30,7 +30,7 @@ Examples:
   # Rotate, step 1: add a new CA to ca.crt. Then copy ca.crt to every machine
   lockctl cert ca --replace
 
-  # Rotate, step 2: sign all certificates with the new CA. Then copy them
+  # Rotate, step 2: replace all keys and certificates. Then copy them
   lockctl cert renew
 
   # Rotate, step 3: remove the old CA from ca.crt. Then copy ca.crt again
@@ -133,7 +133,7 @@ base::Status check_all_signed_by(const CertDirectory& directory, const pki::Cert
     if (!issued || issued->front().issuer == name || ca.is_revoked(file.value())) continue;
     return base::Error{
         path + " is still signed by " + issued->front().issuer +
-        "; run `lockctl cert renew` and copy the certificates first, or use --force to stop trusting it"};
+        "; run `lockctl cert renew` and install its result first, or use --force to stop trusting it"};
   }
   return base::Done{};
 }

@@ -6,11 +6,11 @@ namespace lockctl {
 namespace {
 
 constexpr const char* kCertHelp = R"(
-These subcommands run a private certificate authority (CA) for mutual TLS (mTLS). They generate each
-private key locally and sign its X.509 certificate directly, so no CSR is needed. Each prints the
-commands to run next. Servers and clients trust every certificate that the CA signs, so keep ca.key
-on this machine; ca.crt is public. Files go to the current directory or to --dir. Private keys are
-readable only by their owner, and no key is overwritten without --force.
+To set up a cluster, use `lockctl cluster`. These subcommands are for single certificates, as with
+your own CA or in Kubernetes. They generate each private key locally and sign its X.509 certificate
+directly, so no CSR is needed. Each prints the commands to run next. Servers and clients trust every
+certificate that the CA signs, so keep ca.key on this machine; ca.crt is public. Files go to the
+current directory or to --dir. Private keys are readable only by their owner.
 
 Examples:
   # Create a CA: ca.crt and ca.key

@@ -60,7 +60,8 @@ base::Status check_installed_ca(const std::string& path, const std::string& auth
   return base::Done{};
 }
 
-base::Status install_client(const ClientOptions& options, const IssuedFiles& issued) {
+base::Status install_client(const Global& global, const ClientOptions& options,
+                            const pki::CertificateAuthority& ca, const IssuedFiles& issued) {
   const auto directory = std::filesystem::path(issued.certificate_path).parent_path();
   const auto authorities = pki::read_pem_file(options.directory.ca_certificate());
   if (!authorities) return authorities.failure();
@@ -72,8 +73,11 @@ base::Status install_client(const ClientOptions& options, const IssuedFiles& iss
   if (error)
     return base::Error{"cannot create directory " + directory.string() + ": " + error.message(),
                        base::ErrorCode::system};
-  if (const auto written = write_issued({issued}, options.force); !written) return written;
-  return write_files({{path, authorities->text}}, true);
+  if (auto written = write_issued(global, options.directory, ca, {issued}, options.force); !written)
+    return written;
+  // The file may have a new revocation.
+  const auto current = pki::read_pem_file(authorities->path);
+  return current ? write_files({{path, current->text}}, true) : current.failure();
 }
 
 int execute(const Global& global, const ClientOptions& options) {
@@ -86,14 +90,15 @@ int execute(const Global& global, const ClientOptions& options) {
     stem = directory.value() + "/client";
   }
   const IssuedFiles issued{stem + ".crt", stem + ".key", ca->issue_client(options.name, options.lifetime)};
-  const auto written =
-      options.install ? install_client(options, issued) : write_issued({issued}, options.force);
+  const auto written = options.install
+                           ? install_client(global, options, ca.value(), issued)
+                           : write_issued(global, options.directory, ca.value(), {issued}, options.force);
   if (!written) return fail(written.failure());
   print_notices(global, ca.value(), {issued}, options.lifetime);
   print_issued(global, {issued},
                options.install
                    ? "# lockctl now uses this certificate. To show its permissions:\nlockctl access\n"
-                   : copy_steps(options, issued));
+                   : options.directory.copy_advice(copy_steps(options, issued)));
   return cli::kYes;
 }
 
@@ -108,7 +113,8 @@ struct ClientFlags {
     flags.toggle("--install", install, "Install it for the current user in ~/.config/lockd");
     lifetime.declare(flags, "Validity period in days (default: 365)");
     directory.declare(flags);
-    flags.toggle("--force,--replace", force, "Overwrite existing files, with a new key");
+    flags.toggle("--force,--replace", force,
+                 "Overwrite existing files with a new key, and revoke the old one");
   }
   Action read(const Global& global) const {
     if (const auto checked = pki::check_client_name(name); !checked) throw UsageError(checked.error());

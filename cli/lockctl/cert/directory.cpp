@@ -36,7 +36,8 @@ base::Result<pki::CertificateAuthority> CertDirectory::open_ca() const {
   }
   if (!file_exists(ca_key())) {
     return base::Error{"cannot sign certificates: " + ca_key() +
-                       " does not exist; use --dir, or rotate the CA with `lockctl cert ca --replace`"};
+                       " does not exist; use --dir, or rotate the CA with `lockctl cluster rotate start`, or "
+                       "without bundles `lockctl cert ca --replace`"};
   }
   const auto certificates = pki::read_pem_file(ca_certificate());
   if (!certificates) return certificates.failure();

@@ -2,7 +2,6 @@
 
 #include "cli/common/shell_word.hpp"
 #include "cli/lockctl/cert/certificate_view.hpp"
-#include "cli/lockctl/cert/directory.hpp"
 #include "cli/lockctl/output/diagnostics.hpp"
 
 namespace lockctl {
@@ -28,6 +27,15 @@ base::Status check_unused(const IssuedFiles& issued) {
   return base::Error{issued.key_path + " already exists; use --force to overwrite the key permanently"};
 }
 
+// Returns the certificate in force that this one replaces.
+std::optional<pki::PemFile> find_replaced(const pki::CertificateAuthority& ca, const IssuedFiles& issued) {
+  const auto file = pki::read_pem_file(issued.certificate_path);
+  // Renewing fails for a certificate that is revoked or from another CA.
+  if (!file || !ca.renew(file.value(), pki::days(1))) return std::nullopt;
+  const auto name = description_of(file->path, issued.credentials.certificate).name;
+  return description_of(file->path, file->text).name == name ? std::optional(file.value()) : std::nullopt;
+}
+
 }  // namespace
 
 std::string file_stem(const std::string& name) {
@@ -47,14 +55,26 @@ std::string copy_line(const std::vector<std::string>& files, const std::string& 
   return line + cli::shell_word(target + ":" + as) + "\n";
 }
 
-base::Status write_issued(const std::vector<IssuedFiles>& issued, bool force) {
+base::Status write_issued(const Global& global, const CertDirectory& directory,
+                          const pki::CertificateAuthority& ca, const std::vector<IssuedFiles>& issued,
+                          bool force) {
   std::vector<NewFile> files;
+  std::vector<pki::PemFile> replaced;
   for (const auto& one : issued) {
     if (const auto unused = check_unused(one); !force && !unused) return unused;
     files.push_back({one.key_path, one.credentials.key, Access::owner});
     files.push_back({one.certificate_path, one.credentials.certificate});
+    if (auto former = find_replaced(ca, one)) replaced.push_back(std::move(*former));
   }
-  return write_files(files, force);
+  if (replaced.empty()) return write_files(files, force);
+  const auto authorities = ca.revoke(replaced);
+  if (!authorities) return authorities.failure();
+  files.insert(files.begin(), {directory.ca_certificate(), authorities.value()});
+  const auto written = write_files(files, force);
+  if (written)
+    print_notice(global.quiet, "what this replaces is revoked on every machine that gets the new " +
+                                   directory.ca_certificate());
+  return written;
 }
 
 void print_issued(const Global& global, const std::vector<IssuedFiles>& issued, const std::string& next) {

@@ -5,7 +5,7 @@
 #include <vector>
 
 #include "cli/lockctl/args/global.hpp"
-#include "net/pki/certificate_authority.hpp"
+#include "cli/lockctl/cert/directory.hpp"
 
 namespace lockctl {
 
@@ -23,8 +23,10 @@ std::string copy_line(const std::vector<std::string>& files, const std::string& 
                       const std::string& as = "");
 
 // Writes all files or none. Unless `force` is set, it refuses to overwrite a file and says what would be
-// lost.
-base::Status write_issued(const std::vector<IssuedFiles>& issued, bool force);
+// lost. A certificate that is replaced by one with the same name is revoked in the directory's ca.crt.
+base::Status write_issued(const Global& global, const CertDirectory& directory,
+                          const pki::CertificateAuthority& ca, const std::vector<IssuedFiles>& issued,
+                          bool force);
 
 // Prints one notice per certificate, and a warning if the CA's expiry shortens their lifetime.
 void print_notices(const Global& global, const pki::CertificateAuthority& ca,

@@ -1,5 +1,9 @@
 // lockctl cert renew: extends the lifetime of issued certificates.
+#include <algorithm>
+#include <filesystem>
+
 #include "cli/common/exit_code.hpp"
+#include "cli/common/file_update.hpp"
 #include "cli/lockctl/args/lifetime_flags.hpp"
 #include "cli/lockctl/cert/cert.hpp"
 #include "cli/lockctl/cert/directory.hpp"
@@ -13,8 +17,8 @@ namespace {
 
 constexpr const char* kCertRenewHelp = R"(
 A renewed certificate keeps its subject, SANs and key, so only the .crt file has to be copied, and
-its private key does not have to be on this machine. To replace a compromised key, issue a new
-certificate instead: lockctl cert server HOST --force.
+its private key does not have to be on this machine. During a rotation of the CA, a key that is
+beside its certificate is replaced too, because it may have been stolen with the directory.
 
 Examples:
   # Renew all certificates in this directory, and the one installed with --install
@@ -33,6 +37,12 @@ base::Result<IssuedFiles> renewed_certificate(const pki::CertificateAuthority& c
                                               pki::days lifetime) {
   const auto file = pki::read_pem_file(path);
   if (!file) return file.failure();
+  const std::string key = std::filesystem::path(path).replace_extension(".key");
+  if (!ca.has_signed(file.value()) && file_exists(key)) {
+    const auto credentials = ca.renew_with_new_key(file.value(), lifetime);
+    if (!credentials) return credentials.failure();
+    return IssuedFiles{path, key, credentials.value()};
+  }
   auto certificate = ca.renew(file.value(), lifetime);
   if (!certificate) return certificate.failure();
   return IssuedFiles{path, "", {certificate.value(), ""}};
@@ -71,12 +81,18 @@ base::Result<std::vector<IssuedFiles>> renew_given(const pki::CertificateAuthori
 
 // Prints copy commands for servers only: the name of a client does not say where its certificate goes.
 std::string renewal_steps(const CertDirectory& directory, const std::vector<IssuedFiles>& issued) {
+  const bool has_new_keys =
+      std::ranges::any_of(issued, [](const auto& one) { return !one.key_path.empty(); });
   std::string steps =
-      "# Copy each certificate over the old one. The keys are unchanged, and no restart is needed:\n";
+      has_new_keys
+          ? "# Copy each certificate and its new key over the old ones. No restart is needed:\n"
+          : "# Copy each certificate over the old one. The keys are unchanged, and no restart is needed:\n";
   for (const auto& one : issued) {
     const auto certificate = pki::describe({one.certificate_path, one.credentials.certificate})->front();
+    std::vector files{one.certificate_path};
+    if (!one.key_path.empty()) files.push_back(one.key_path);
     if (certificate.for_servers && !certificate.hosts.empty() && !certificate.hosts.front().starts_with('*'))
-      steps += copy_line({one.certificate_path}, certificate.hosts.front());
+      steps += copy_line(files, certificate.hosts.front());
   }
   const auto trusted = pki::read_pem_file(directory.ca_certificate());
   const auto authorities = trusted ? pki::describe(trusted.value()) : trusted.failure();
@@ -93,9 +109,13 @@ int execute(const Global& global, const RenewOptions& options) {
       options.files.empty() ? renew_all(global, ca.value(), options) : renew_given(ca.value(), options);
   if (!issued) return fail(issued.failure());
   if (issued->empty()) return fail("nothing to renew: found no certificate signed by this CA");
-  std::vector<NewFile> files;
-  for (const auto& one : issued.value()) files.push_back({one.certificate_path, one.credentials.certificate});
-  if (const auto written = write_files(files, true); !written) return fail(written.failure());
+  // The key comes first, so that a repetition still finds the certificate of the old CA.
+  std::vector<cli::WantedFile> files;
+  for (const auto& one : issued.value()) {
+    if (!one.key_path.empty()) files.push_back({one.key_path, one.credentials.key, 0600});
+    files.push_back({one.certificate_path, one.credentials.certificate});
+  }
+  if (const auto written = cli::update_files(files); !written) return fail(written.failure());
   print_notices(global, ca.value(), issued.value(), options.lifetime);
   print_issued(global, issued.value(),
                options.directory.copy_advice(renewal_steps(options.directory, issued.value())));
@@ -121,7 +141,7 @@ struct RenewCertificateFlags {
 
 Verb cert_renew_verb() {
   return {.name = "renew",
-          .about = "Renew certificates, keeping their names and keys",
+          .about = "Renew certificates",
           .help = kCertRenewHelp,
           .declare = declare<RenewCertificateFlags>};
 }

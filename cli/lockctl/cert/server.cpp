@@ -50,8 +50,8 @@ std::string next_steps(const ServerOptions& options, const std::vector<IssuedFil
       is_cluster ? " --members " + cli::shell_word(cli::join(members, ",")) : " --join HOST:PORT";
   std::string copy = "# Copy the files to each server:\n";
   std::string start =
-      "# On a server that already runs, as with the Debian package, set cert, key and ca in\n"
-      "# /etc/lockd/lockd.toml and restart it. ";
+      "# On a server that already runs, set cert, key and ca in its configuration file, and\n"
+      "# restart it. ";
   start +=
       is_cluster
           ? "Otherwise start lockd on each server.\n# To extend a cluster, add its servers to --members:\n"
@@ -85,9 +85,10 @@ int execute(const Global& global, const ServerOptions& options) {
   const auto ca = options.directory.valid_ca();
   if (!ca) return fail(ca.failure());
   const auto issued = issue_servers(ca.value(), options);
-  if (const auto written = write_issued(issued, options.force); !written) return fail(written.failure());
+  const auto written = write_issued(global, options.directory, ca.value(), issued, options.force);
+  if (!written) return fail(written.failure());
   print_notices(global, ca.value(), issued, options.lifetime);
-  print_issued(global, issued, next_steps(options, issued));
+  print_issued(global, issued, options.directory.copy_advice(next_steps(options, issued)));
   return cli::kYes;
 }
 
@@ -110,7 +111,8 @@ struct ServerCertificateFlags {
     flags.toggle("--one", is_one, "Issue one certificate with all hosts as SANs");
     lifetime.declare(flags, "Validity period in days (default: 365)");
     directory.declare(flags);
-    flags.toggle("--force,--replace", force, "Overwrite existing files, with a new key");
+    flags.toggle("--force,--replace", force,
+                 "Overwrite existing files with a new key, and revoke the old one");
   }
   Action read(const Global& global) const {
     return action_for(global, ServerOptions{directory, read_servers(hosts), lifetime.read_days(kIssuedDays),

@@ -31,7 +31,9 @@ std::vector<std::string> endpoints_in_use(const std::string& own_file) {
     const auto text = cli::join(found->values, ",");
     const auto normal = net::normalize_client_endpoints(text);
     auto endpoints = normal ? normal.value() : std::vector{text};
-    if (path != own_file) std::erase(endpoints, "127.0.0.1:7101");
+    for (const char* packaged : {"127.0.0.1:7101", "unix:/run/lockd/lockd.sock"}) {
+      if (path != own_file) std::erase(endpoints, packaged);
+    }
     return endpoints;
   }
   return {};
@@ -56,6 +58,14 @@ std::string describe_other_setup(const std::string& directory, const cli::Bundle
   const auto used = endpoints_in_use(path);
   if (used.empty() || std::ranges::find_first_of(used, bundle.servers) != used.end()) return {};
   return "its endpoints are " + cli::join(used, ", ");
+}
+
+bool is_set_up_as(const std::string& directory, const std::string& account, const cli::Bundle& bundle) {
+  const auto certificate = pki::read_pem_file(directory + "/client.crt");
+  const auto own = certificate ? pki::describe(certificate.value()) : certificate.failure();
+  const auto trusted = pki::read_pem_file(directory + "/ca.crt");
+  return own && own->front().account == account && trusted &&
+         pki::share_an_authority(trusted.value(), {"", bundle.ca});
 }
 
 base::Result<std::vector<cli::WantedFile>> client_files(const std::string& directory,

@@ -2,61 +2,14 @@
 // tests/packaging/cluster_setup.sh tests them with the packages.
 #include <csignal>
 #include <fstream>
+#include <sys/stat.h>
 
-#include "tests/cli/lockd/listed_servers.hpp"
+#include "tests/cli/lockd/cluster_setup.hpp"
 
 namespace lockd_test {
 namespace {
 
 using testing::HasSubstr;
-
-class ClusterSetup : public ListedServers {
- protected:
-  static std::string host(int server) { return testing_net::own_loopback_address(server - 1); }
-  static std::string address(int server) { return host(server) + ":7901"; }
-
-  world::Outcome shell(const std::string& command) const {
-    const std::string path = LOCKD_BINARY_DIR ":" + std::string(std::getenv("PATH"));
-    return world::Running({"sh", "-ec", command},
-                          {{"PATH", path},
-                           {"XDG_CONFIG_HOME", directory_ + "/home"},
-                           {"LOCKD_ENDPOINTS", ""},
-                           {"LOCKCTL_CONFIG", ""}},
-                          directory_)
-        .wait();
-  }
-  // Returns both outputs.
-  std::string exits(int code, const std::string& command) const {
-    const auto end = shell(command);
-    EXPECT_EQ(end.code, code) << command << ": " << end.out << end.err;
-    return end.out + end.err;
-  }
-  std::string config(int server) const {
-    return directory_ + "/etc" + std::to_string(server) + "/lockd.toml";
-  }
-  std::string setup(int server, int bundle) const {
-    return "lockd setup - --config " + config(server) + " --data " + data(server) + " <" + host(bundle) +
-           ".bundle";
-  }
-  static std::string init(int servers) {
-    return "lockctl cluster init production " + address(1) + (servers == 2 ? " " + address(2) : "");
-  }
-  Program& run(int server) {
-    servers_.erase(server);
-    return *(servers_[server] =
-                 std::make_unique<Program>(std::vector<std::string>{"--config", config(server)}));
-  }
-  // Starts a server as the package does, and returns its address.
-  std::string run_packaged(int server) {
-    const auto own = host(server) + ":7902";
-    std::filesystem::create_directories(std::filesystem::path(config(server)).parent_path());
-    std::ofstream(config(server))
-        << "# mine\ndata = \"" << data(server) << "\"\nlisten = \"" << own << "\"\nmembers = [\n  \"" << own
-        << "\",\n]\nclock-tokens = true\n#cluster = \"example\"\nheartbeat = \"40ms\"";
-    EXPECT_TRUE(run(server).says("leader of term")) << servers_[server]->output();
-    return own;
-  }
-};
 
 TEST_F(ClusterSetup, GivesASecureClusterAndCanBeRepeated) {
   EXPECT_THAT(exits(0, init(2)), HasSubstr("sudo lockd setup - <" + host(2) + ".bundle"));
@@ -101,6 +54,7 @@ TEST_F(ClusterSetup, AddsServersAndRenewsOnlyWhatIsDue) {
   const auto first = exits(0, "cat " + host(1) + ".crt");
   exits(0, init(2) + "; " + setup(2, 2));
   EXPECT_THAT(exits(0, setup(1, 1)), HasSubstr("SIGHUP"));
+  servers_[1]->signal(SIGHUP);
   EXPECT_EQ(exits(0, "cat etc1/server.crt"), first);
   run(2);
   exits(0, "lockctl health --wait 1m --voters 2");
@@ -115,7 +69,7 @@ TEST_F(ClusterSetup, AddsServersAndRenewsOnlyWhatIsDue) {
 
 TEST_F(ClusterSetup, RefusesABundleThatIsNotForThisServer) {
   exits(0, init(2) + " --user ann; " + setup(1, 1));
-  const auto files = exits(0, "cat etc1/*");
+  const auto files = exits(0, "cat etc1/*.*");
   EXPECT_THAT(exits(78, setup(1, 2)), HasSubstr("but the bundle is for " + address(2)));
   const auto from = [&](const std::string& command) {
     return command + " | lockd setup - --config " + config(1);
@@ -131,7 +85,7 @@ TEST_F(ClusterSetup, RefusesABundleThatIsNotForThisServer) {
   EXPECT_THAT(exits(78, from("cat second/" + own)), HasSubstr("from another CA"));
   EXPECT_THAT(exits(125, "lockctl cluster init staging a"), HasSubstr("has the cluster 'production'"));
   EXPECT_THAT(exits(0, from("sed 's/$/\\r/' " + own)), HasSubstr("nothing changed"));
-  EXPECT_EQ(exits(0, "cat etc1/*"), files);
+  EXPECT_EQ(exits(0, "cat etc1/*.*"), files);
 }
 
 TEST_F(ClusterSetup, UndoesNoRevocationAndGivesARetiredClientNoKey) {
@@ -151,6 +105,89 @@ TEST_F(ClusterSetup, KeepsAUserOfAnotherClusterAndAnInvalidConfiguration) {
   EXPECT_EQ(exits(0, "ls etc1"), "lockd.toml\n");
 }
 
+TEST_F(ClusterSetup, FoundsOnceAndNamesTheCommandThatStartsAgain) {
+  exits(0, init(1) + "; " + setup(1, 1));
+  run(1);
+  const auto token = std::stoull(exits(0, "lockctl health --wait 1m >/dev/null; lockctl -q acquire -t 1h x"));
+  servers_.clear();
+  exits(0, "mv " + data(1) + " unmounted; " + setup(1, 1));
+  const auto command = "rm " + directory_ + "/etc1/state/founded";
+  ASSERT_TRUE(run(1).says("`" + command + "`")) << servers_[1]->output();
+  exits(1, "test -e " + data(1) + "/lockd.db");
+  exits(0, command);
+  run(1);
+  EXPECT_GT(std::stoull(exits(0, "lockctl health --wait 1m >/dev/null; lockctl -q acquire -t 1h x")), token);
+}
+
+TEST_F(ClusterSetup, OnlyTheFounderAndThoseThatItNamesAdminister) {
+  exits(0, init(1) + " --user ann; lockctl cluster client ci; " + setup(1, 1));
+  exits(124, "lockctl --timeout 1s cluster client bob --admin");
+  exits(1, "test -e bob.key");
+  run(1);
+  const std::string ci = "lockctl --config ci.bundle ";
+  exits(0,
+        "lockctl health --wait 1m; " + ci + "run x -- true; " + ci + "once y -- true; " + ci + "kv put a b");
+  for (const char* command : {"backup ci.backup", "access allow ci to administer"})
+    EXPECT_THAT(shell(ci + command).err, HasSubstr("does not have the administer permission"));
+  const auto anonymous =
+      shell("XDG_CONFIG_HOME=/missing lockctl --ca ca.crt --endpoints " + address(1) + " kv get a");
+  EXPECT_THAT(anonymous.err, HasSubstr("permission"));
+  exits(0, "lockctl cluster client bob --admin; lockctl --config bob.bundle backup bob.backup");
+  exits(0, "lockctl access disallow '@*'");
+  exits(1, "lockctl access test ci lock x");
+}
+
+TEST_F(ClusterSetup, GivesEveryServerTheNamesAndSettings) {
+  exits(0, init(2) + "; cp " + host(1) + ".key first");
+  exits(0, init(2) + " --set heartbeat=40ms --san locks.example --san " + host(2) + "=two.example");
+  EXPECT_THAT(exits(0, init(2)), HasSubstr("nothing changed"));
+  EXPECT_THAT(exits(0, "cmp first " + host(1) + ".key; lockctl cert show " + host(1) + ".crt"),
+              testing::AllOf(HasSubstr("locks.example"), testing::Not(HasSubstr("two.example"))));
+  EXPECT_THAT(exits(0, "lockctl cert show " + host(2) + ".crt"), HasSubstr("two.example"));
+  exits(0, setup(1, 1) + "; grep '^heartbeat = \"40ms' " + config(1));
+  exits(1, init(2) + " --set heartbeat=; " + setup(1, 1) + "; grep ^heartbeat " + config(1));
+  for (const char* wrong : {" --set http", " --set key=x", " --san a=b", " --san 'a b'"})
+    exits(2, init(2) + wrong);
+  EXPECT_THAT(exits(78, init(2) + " --set http=192.0.2.1:7903; " + setup(1, 1)),
+              HasSubstr("of this machine"));
+}
+
+TEST_F(ClusterSetup, NothingAcceptsTheCertificateOfAnotherHost) {
+  exits(0, "lockctl cluster init production 192.0.2.1 " + address(1));
+  EXPECT_THAT(exits(78, "lockd setup 192.0.2.1.bundle --config other/lockd.toml --data other/data"),
+              HasSubstr("not an address of this machine"));
+  exits(0, "lockctl cert server other.example; " + init(1) + "; " + setup(1, 1));
+  ASSERT_TRUE(run(1).says("leader of term"));
+  exits(0, "cp other.example.crt etc1/server.crt; cp other.example.key etc1/server.key");
+  const auto refusal = "not valid for " + host(1);
+  EXPECT_TRUE(servers_[1]->says("keeping the previous ones: the certificate is " + refusal));
+  exits(0, "lockctl run x -- true");
+  EXPECT_THAT(exits(78, "lockd check --config " + config(1)), HasSubstr(refusal));
+  expect_end(run(1), 78, refusal);
+}
+
+TEST_F(ClusterSetup, FilesWithDataAreForTheirOwnerAlone) {
+  const auto former = ::umask(0);
+  std::filesystem::create_directories(data(1));
+  const auto own = run_packaged(1);
+  exits(0, "lockctl --endpoints " + own + " --history history kv put a b");
+  ::umask(former);
+  const auto readable = "find history " + data(1) + " -type f -perm /77";
+  EXPECT_EQ(exits(0, readable), "");
+  servers_.clear();
+  exits(0, "chmod 644 " + data(1) + "/lockd.db*");
+  ASSERT_TRUE(run(1).says("serving on"));
+  EXPECT_EQ(exits(0, readable), "");
+}
+
+TEST_F(ClusterSetup, TheSocketHasItsMode) {
+  const auto socket = directory_ + "/socket";
+  EXPECT_TRUE(start(1, {"--members", at(1), "--socket", socket, "--socket-mode", "660"}).says("serving on"));
+  EXPECT_EQ(exits(0, "stat -c %a socket"), "660\n");
+  for (const char* mode : {"rw", "680", "1777"})
+    exits(64, std::string("lockd --data x --socket-mode ") + mode);
+}
+
 TEST_F(ClusterSetup, TheSocketMayBeInANewDataDirectory) {
   EXPECT_TRUE(start(1, {"--members", at(1), "--socket", data(1) + "/socket"}).says("leader of term"));
 }
@@ -162,6 +199,8 @@ TEST_F(ClusterSetup, AReloadAndACheckRefuseWhatAStartRefuses) {
   const std::tuple<const char*, int, const char*> faults[] = {
       {"http = \"0.0.0.0:7903\"", 64, "loopback"},
       {"http = \"127.0.0.1:7903\"\nredis = \"127.0.0.1:7903\"", 69, "choose another port"},
+      {"insecure = true\nhttp = \"192.0.2.1:7903\"", 69, "use an address of this machine"},
+      {"founded-file = \"/missing/founded\"", 74, "/missing/founded"},
       {"socket = \"/missing/socket\"", 69, "/missing/socket"},
       {"cert = \"/missing.crt\"\nkey = \"/missing.key\"\nca = \"/missing.crt\"", 78, "/missing."}};
   for (const auto& [lines, code, text] : faults) {

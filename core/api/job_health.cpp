@@ -73,9 +73,10 @@ std::optional<std::int64_t> retried_period(const Job& job, std::int64_t now) {
   const JobRun& run = job.runs.back();
   const auto entry = std::ranges::find(job.periods->entries, run.period_begins, &PeriodEntry::begins);
   if (entry == job.periods->entries.end() || entry->has_result() || entry->attempts == 0) return std::nullopt;
-  const Millis limit = run.duration + job.options->retry_delay +
-                       lateness_tolerance(between(run.period_begins, run.period_ends));
-  const bool is_retried = job.running() != nullptr ? run.attempt > 1 : between(run.started, now) <= limit;
+  const Millis delay = job.options->retry_delay;
+  const Millis limit = run.duration + delay + lateness_tolerance(between(run.period_begins, run.period_ends));
+  const bool is_awaited = run.delay_of_retry(delay) == delay && between(run.started, now) <= limit;
+  const bool is_retried = job.running() != nullptr ? run.attempt > 1 : is_awaited;
   return is_retried ? std::optional(run.period_begins) : std::nullopt;
 }
 

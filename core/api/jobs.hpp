@@ -2,6 +2,7 @@
 // history and stays until it is removed. Points in time are milliseconds since 1970 by the callers' clocks.
 #pragma once
 
+#include <algorithm>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -23,6 +24,8 @@ inline std::string_view zone_of_schedule(std::string_view schedule) {
   const auto comma = schedule.find(", ");
   return comma == std::string_view::npos ? "" : schedule.substr(comma + 2);
 }
+// The option that the refusal `once_option_differs` names if this returns true.
+inline constexpr std::string_view kZoneOption = "time zone";
 inline bool have_other_zones(std::string_view schedule, std::string_view other) {
   const auto a = zone_of_schedule(schedule), b = zone_of_schedule(other);
   return !a.empty() && !b.empty() && a != b;
@@ -85,6 +88,13 @@ struct JobRun {
   bool operator==(const JobRun&) const = default;
   FIELDS(period_begins, period_ends, started, duration, state, code, attempt, token, who, is_rerun,
          IGNORABLE_SINCE(4, reason, error_output), IGNORABLE_SINCE(5, warning));
+
+  // The delay must not keep the next period from running, so it ends with the period in which the run began.
+  Millis delay_of_retry(Millis requested) const {
+    if (started >= period_ends) return requested;
+    return std::clamp(Millis(limited_time(period_ends) - limited_time(started)) - duration, Millis(0),
+                      requested);
+  }
 };
 
 // Only `done`, `failed` and `lost` are results. A period that was skipped can still run.

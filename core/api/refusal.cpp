@@ -370,8 +370,6 @@ constexpr Sentence kWording[] = {
      "the wait was canceled, because below feature level 5 only {} requests of a client can follow a "
      "waiting one; upgrade the servers, or wait with a separate client"},
     {Code::too_many_waits, "one client can wait for at most {} locks at a time; use several clients"},
-    {Code::job_zone_differs,
-     "{} runs in the time zone {}, not {}; use that zone, or change it after `lockctl jobs NAME --remove`"},
 };
 
 constexpr bool is_indexed_by_code(std::span<const Sentence> sentences) {

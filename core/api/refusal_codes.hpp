@@ -255,6 +255,4 @@
   X(entry_has_owner, conflict)                                           \
   /* A client reports these itself. */                                   \
   X(wait_delays_client, unsupported)                                     \
-  X(too_many_waits, capacity)                                            \
-  /* The time zone of a job. */                                          \
-  X(job_zone_differs, conflict)
+  X(too_many_waits, capacity)

@@ -183,8 +183,7 @@ void send_once(const ExchangePtr& exchange, OnceRequest request, bool may_repeat
     if (refused && refused->code == lock::Code::job_paused)
       return exchange->respond(
           with_warning(outcome_of({"paused", 0, {}, false, 0, {}, {}}), request.warning));
-    if (refused && may_repeat &&
-        (refused->code == lock::Code::once_option_differs || refused->code == lock::Code::job_zone_differs))
+    if (refused && refused->code == lock::Code::once_option_differs && may_repeat)
       return read_job_and_send(exchange, std::move(request), false);
     if (!fit_defaults(request, its) && !drop_claim(request, refused))
       return exchange->respond(unless_acquired(exchange, its));

@@ -72,6 +72,11 @@ bool lacks_period_state(const lock::Refused* refused) {
   return refused != nullptr && refused->code == lock::Code::job_not_listed;
 }
 
+bool is_refused_for_zone(const lock::Refused* refused) {
+  return refused != nullptr && refused->code == lock::Code::once_option_differs &&
+         refused->arguments.size() > 1 && refused->arguments[1] == lock::kZoneOption;
+}
+
 WantedPeriods wanted_periods(const Schedule& schedule, WallSeconds now,
                              const std::optional<lock::Period>& last, bool catch_up, bool last_ran_here) {
   auto current = schedule.period_at(now);

@@ -243,6 +243,15 @@ bool is_retried(const Transition& step, Token token, const Hold& run) {
          });
 }
 
+lock::Millis retry_delay_due(const Transition& step, Token token, const Hold& run) {
+  const auto* job = row_of(step.after.jobs(), run.locks.front().name);
+  if (job == nullptr) return run.lock_delay;
+  const auto ended = std::ranges::find(job->runs, token, &lock::JobRun::token);
+  if (ended == job->runs.end() || ended->started >= ended->period_ends) return run.lock_delay;
+  const lock::Millis left(lock::limited_time(ended->period_ends) - lock::limited_time(ended->started));
+  return std::min(run.lock_delay, std::max(left, ended->duration) - ended->duration);
+}
+
 Wrong judge_hold(const Transition& step, Token token, const Hold& hold) {
   const Hold* kept = row_of(step.after.holds(), token);
   const auto is_gone = [&](const HoldEntry& entry) {
@@ -262,7 +271,7 @@ Wrong judge_hold(const Transition& step, Token token, const Hold& hold) {
   }
   if (kept == nullptr && hold.is_run() && hold.lock_delay > lock::Millis(0) &&
       executed_on<lock::Break>(step, token) == nullptr && is_retried(step, token, hold))
-    delay = step.after.stamp() + hold.lock_delay;
+    delay = step.after.stamp() + retry_delay_due(step, token, hold);
   if (auto wrong = judge_lock_delay(step, token, delay)) return wrong;
   return kept == nullptr ? judge_break(step, token, hold) : judge_lease(step, token, hold, *kept);
 }

@@ -5,8 +5,11 @@
 #include <cstdlib>
 #include <filesystem>
 #include <span>
+#include <sstream>
 
 #include "cli/common/environment.hpp"
+#include "cli/common/held.hpp"
+#include "cli/lockctl/args/values.hpp"
 #include "core/base/fnv1a.hpp"
 #include "net/dns/endpoint.hpp"
 
@@ -22,6 +25,7 @@ constexpr std::array kNamespace{"LOCKD_NS"};
 constexpr std::array kConfig{"LOCKCTL_CONFIG"};
 constexpr std::array kCa{"LOCKD_CA"};
 constexpr std::array kIdentity{"LOCKD_CERT", "LOCKD_KEY", "LOCKD_ACCESS_KEY", "LOCKD_ACCESS_KEY_FILE"};
+constexpr std::array kAccessKey{"LOCKD_ACCESS_KEY", "LOCKD_ACCESS_KEY_FILE"};
 // LOCKD_SESSIONS names the cluster of each session, so it is valid everywhere.
 constexpr std::array kHolds{"LOCKD_LOCK",    "LOCKD_TOKEN", "LOCKD_HELD",
                             "LOCKD_SESSION", "LOCKD_SLOT",  "LOCKD_HISTORY"};
@@ -73,17 +77,42 @@ void drop_settings_of(const ConfigValues& file, GivenValues& given, Which which)
   if (file.contains("cert") || file.contains("access-key-file")) drop(given, kIdentity, which);
 }
 
+// Puts the holds of the enclosing cluster aside, and brings back those of the cluster that is entered.
+void exchange_holds(GivenValues& given, const std::string& left, const std::string& entered) {
+  std::istringstream lines(cli::environment(kHeldElsewhere));
+  std::string elsewhere = left + " " + cli::environment("LOCKD_HELD") + " \n", held;
+  for (std::string cluster, holds; lines >> cluster && std::getline(lines, holds);)
+    share_a_server(cluster, entered) ? held += holds : elsewhere += cluster + holds + "\n";
+  drop(given, kHolds);
+  ::setenv(kHeldElsewhere, elsewhere.c_str(), 1);
+  if (!held.empty()) ::setenv("LOCKD_HELD", held.c_str(), 1);
+}
+
 // Returns false and does nothing, unless the endpoints are those of another cluster than the enclosing one.
 bool leave_cluster(GivenValues& given, const std::string& endpoints) {
-  const auto mark = cli::environment(kMark);
-  if (mark.empty() || endpoints.empty() || share_a_server(endpoints, mark.substr(0, mark.find(' '))))
-    return false;
-  const auto held = cli::environment(kHeldElsewhere) + " " + cli::environment("LOCKD_HELD");
-  ::setenv(kHeldElsewhere, held.c_str(), 1);
-  for (const auto variables :
-       std::initializer_list<Variables>{kEndpoints, kNamespace, kCa, kIdentity, kHolds})
+  const auto mark = cli::environment(kMark), enclosing = mark.substr(0, mark.find(' '));
+  if (mark.empty() || endpoints.empty() || share_a_server(endpoints, enclosing)) return false;
+  exchange_holds(given, enclosing, endpoints);
+  // A script that sets LOCKD_ENDPOINTS may have set the same certificate again, which reveals no secret.
+  const bool keeps_certificate = endpoints == cli::environment(kEndpoints.front());
+  for (const auto variables : std::initializer_list<Variables>{kEndpoints, kNamespace, kAccessKey})
     drop(given, variables);
+  if (keeps_certificate) return true;
+  drop(given, kCa);
+  drop(given, kIdentity);
   return true;
+}
+
+// Other endpoints can be another name of the same cluster, and a script can have set the same namespace
+// again.
+void refuse_inherited_namespace(const GivenValues& given, const std::string& endpoints) {
+  const auto mark = cli::environment(kMark), ns = text_of(given, "ns");
+  if (endpoints.empty() || ns.empty() || is_named_by_user(given, "ns") ||
+      share_a_server(endpoints, mark.substr(0, mark.find(' '))))
+    return;
+  throw UsageError("the namespace " + ns +
+                   " is that of the enclosing lockctl, which uses other endpoints than " + endpoints +
+                   "; add --ns " + ns + " to use it there too, or --ns '' for none");
 }
 
 ConfigFiles read_files(const GivenValues& given) {
@@ -93,7 +122,16 @@ ConfigFiles read_files(const GivenValues& given) {
 
 }  // namespace
 
-std::string inheritance_mark(const Global& global, const std::vector<std::string>& entries) {
+void mark_as_inherited(const Global& global, std::vector<std::string>& entries) {
+  // The new LOCKD_TOKEN would hide that of a lock which a script has acquired, or that of a key.
+  const auto outer = cli::parse_token(cli::environment("LOCKD_TOKEN"));
+  if (outer &&
+      cli::name_held(cli::environment("LOCKD_HELD") + " " + value_after(entries, "LOCKD_HELD"), outer.value())
+          .empty() &&
+      value_after(entries, "LOCKD_TOKEN") != cli::environment("LOCKD_TOKEN")) {
+    entries.push_back(std::string(kHeldElsewhere) + "=" + cli::environment(kHeldElsewhere) +
+                      "- LOCKD_TOKEN=" + std::to_string(outer.value()) + " \n");
+  }
   auto mark = std::string(kMark) + "=" + value_after(entries, kEndpoints.front());
   const auto add = [&](Variables variables) {
     for (const char* variable : variables) {
@@ -108,7 +146,7 @@ std::string inheritance_mark(const Global& global, const std::vector<std::string
   }
   for (const auto variables : std::initializer_list<Variables>{kEndpoints, kConfig, kIdentity, kHolds})
     add(variables);
-  return mark;
+  entries.push_back(std::move(mark));
 }
 
 bool is_inherited(const std::string& variable) {
@@ -122,6 +160,7 @@ ConfigFiles read_config_over_variables(GivenValues& given) {
       text_of(given, "config").empty() || config.files.empty() ? ConfigValues() : config.files.front();
   const auto of_file = file.contains("endpoints") ? file.at("endpoints").text : "";
   const auto named = is_named_by_user(given, "endpoints") ? text_of(given, "endpoints") : "";
+  if (!is_named_by_user(given, "config") || of_file.empty()) refuse_inherited_namespace(given, named);
   if (!is_named_by_user(given, "config")) {
     if (!leave_cluster(given, named) || of_file.empty() || share_a_server(of_file, named)) return config;
     drop(given, kConfig);

@@ -10,9 +10,9 @@
 
 namespace lockctl {
 
-// Returns the entry of a command's environment that marks `entries` as inherited, along with the credentials
-// in this environment. An entry without `=` removes a variable.
-std::string inheritance_mark(const Global& global, const std::vector<std::string>& entries);
+// Marks the entries of a command's environment as inherited, along with the credentials in this environment.
+// An entry without `=` removes a variable.
+void mark_as_inherited(const Global& global, std::vector<std::string>& entries);
 // Returns whether the variable still has the value that the enclosing lockctl passed on.
 bool is_inherited(const std::string& variable);
 
@@ -21,7 +21,8 @@ bool is_inherited(const std::string& variable);
 // is inherited. Throws UsageError.
 ConfigFiles read_config_over_variables(GivenValues& given);
 
-// This variable has the format of LOCKD_HELD, and lists the enclosing holds on other clusters.
+// This variable lists the enclosing holds that LOCKD_HELD lacks. Each line has the endpoints of a cluster or
+// a dash, and then entries as in LOCKD_HELD.
 inline constexpr const char* kHeldElsewhere = "LOCKD_HELD_ELSEWHERE";
 
 }  // namespace lockctl

@@ -74,7 +74,7 @@ int execute(const Global& global, const DevRun& run) {
   auto environment = ClientAddresses(cluster.value(), kUnnamedClient).variables();
   environment.push_back(std::string(kDevDirVariable) + "=" + temporary.directory());
   environment.insert(environment.end(), {"LOCKD_ACCESS_KEY", "LOCKD_ACCESS_KEY_FILE"});
-  environment.push_back(inheritance_mark(global, environment));
+  mark_as_inherited(global, environment);
   return run_guarded(run.command, environment);
 }
 

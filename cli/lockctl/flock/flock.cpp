@@ -299,7 +299,7 @@ class Flock {
                         {"LOCKD_LOCK=" + name_, "LOCKD_TOKEN=" + std::to_string(token),
                          "LOCKD_HELD=" + cli::add_held(cli::environment("LOCKD_HELD"), name_, token),
                          "LOCKD_SESSIONS=" + client::to_text(ancestry)});
-    environment_.push_back(inheritance_mark(global_, environment_));
+    mark_as_inherited(global_, environment_);
     return std::nullopt;
   }
 

@@ -48,7 +48,7 @@ std::vector<std::string> command_environment(const Global& global, ClusterClient
   // The slot of an outer lock must not be inherited.
   if (!numbers.empty() || !cli::environment("LOCKD_SLOT").empty())
     entries.push_back("LOCKD_SLOT=" + cli::join(numbers, ","));
-  entries.push_back(inheritance_mark(global, entries));
+  mark_as_inherited(global, entries);
   return entries;
 }
 

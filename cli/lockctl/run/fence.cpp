@@ -19,6 +19,7 @@
 #include "cli/lockctl/process/command_end.hpp"
 #include "cli/lockctl/run/command_options.hpp"
 #include "cli/lockctl/run/verbs.hpp"
+#include "cli/lockctl/script/script.hpp"
 
 namespace lockctl {
 namespace {
@@ -157,12 +158,18 @@ void refuse_ambiguous_lock(lock::Token token) {
   // A script can export the token of a lock that it has acquired itself.
   if (!own.contains(token.value) && !is_inherited("LOCKD_TOKEN")) return;
   own.emplace(token.value, "a key");
-  for (const auto& holds : {cli::names_by_token(cli::environment(kHeldElsewhere)), own}) {
+  auto others = cli::names_by_token(cli::environment(kHeldElsewhere));
+  for (const auto& [cluster, ancestry] : ancestry_of_this_process({})) {
+    for (const auto acquired : ancestry.tokens) {
+      if (!own.contains(acquired.value)) others.emplace(acquired.value, "one of `lockctl acquire`");
+    }
+  }
+  for (const auto& holds : {others, own}) {
     for (const auto& hold : holds) locks.push_back(hold.second);
   }
   if (locks.size() > 1)
     throw UsageError("this command runs under several locks (" + cli::join(locks, "; ") +
-                     "); name the one that protects the resource with --lock");
+                     "); name the one that protects the resource with --lock or --token");
 }
 
 struct FenceFlags {

@@ -134,6 +134,7 @@ base::Status LocalProcess::open_without_client(const Purpose& purpose) {
 
 base::Status LocalProcess::fork_guard(const Purpose& purpose) {
   if (purpose.job != nullptr) {
+    retry_streams_.start_attempt();
     auto capture = JobCapture::begin(purpose.job->keeps_errors);
     if (!capture) return capture.failure();
     capture_ = std::move(capture).value();

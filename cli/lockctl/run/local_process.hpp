@@ -11,6 +11,7 @@
 #include "cli/lockctl/process/signals.hpp"
 #include "cli/lockctl/run/job_capture.hpp"
 #include "cli/lockctl/run/once_reports.hpp"
+#include "cli/lockctl/run/retry_streams.hpp"
 #include "cli/lockctl/run/wait_reports.hpp"
 #include "core/holder/verbs/process.hpp"
 
@@ -36,6 +37,7 @@ class LocalProcess : public holder::Process, private holder::Reports {
   void expect_request(const LockOptions& options);
   // Lets the hints about a schedule concern the next call of cron, and not this one.
   void check_next_call_of_cron() { checks_next_call_ = true; }
+  RetryStreams& retry_streams() { return retry_streams_; }
   // Adds to the environment of the command.
   void add_variables(std::vector<std::string> variables) { variables_ = std::move(variables); }
 
@@ -95,6 +97,7 @@ class LocalProcess : public holder::Process, private holder::Reports {
                      const holder::CommandOutcome& outcome) override;
   void on_result_changed(const Once& once) override;
   void on_other_schedule(const Once& once, const lock::Period& last) override;
+  void on_retry() override { retry_streams_.discard_attempt(); }
   void on_job_zone(const Once& once) override;
   void on_future_period(const Once& once, const lock::Period& last) override;
 
@@ -108,6 +111,7 @@ class LocalProcess : public holder::Process, private holder::Reports {
   std::optional<std::vector<std::string>> endpoints_;
   bool waits_quietly_ = false;
   bool checks_next_call_ = false;
+  RetryStreams retry_streams_;
   std::vector<std::string> variables_;
   int late_signal_ = 0;
 

@@ -110,8 +110,14 @@ int run_job(const Global& global, const Once& once, const std::string& period, b
   if (is_dry_run) return preview_job(global, once);
   if (once.again) return run_again(global, once, period);
   LocalProcess process(global);
-  if (!once.schedule) return holder::run_once(process, global, once).run().code;
-  return holder::ScheduledCall(process, global, once).run_periods().run();
+  if (once.retry_delay > lock::Millis(0) && !once.declares) {
+    if (const auto begun = process.retry_streams().begin(!is_output_dispensable()); !begun)
+      return fail(begun.failure());
+  }
+  const int code = once.schedule ? holder::ScheduledCall(process, global, once).run_periods().run()
+                                 : holder::run_once(process, global, once).run().code;
+  process.retry_streams().finish();
+  return code;
 }
 
 struct OnceFlags {

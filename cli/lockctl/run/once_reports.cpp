@@ -11,6 +11,7 @@
 #include "cli/lockctl/run/blocker.hpp"
 #include "cli/lockctl/run/time_zone.hpp"
 #include "cli/lockctl/run/wait_reports.hpp"
+#include "core/base/duration.hpp"
 #include "core/base/parse_integer.hpp"
 #include "core/schedule/periods.hpp"
 
@@ -136,6 +137,11 @@ void report_job_not_run(ClusterClient& cluster, const Global& global, const Once
                 cli::kNotInTime);
   } else if (is_refused(lock::Code::once_input_differs) || is_refused(lock::Code::once_had_no_input)) {
     fail(*refused, code, "--input-hash " + cli::shell_word(once.input) + ": ");
+  } else if (client::is_refused_for_zone(refused) && refused->arguments.size() == 4) {
+    print_error(once.lock.name + " runs in the time zone " + refused->arguments[2] + ", not " +
+                    refused->arguments[3] + "; use that zone, or change it after `" +
+                    command_for(global, "jobs", once.lock.name) + " --remove`",
+                code);
   } else if (is_refused(lock::Code::once_option_differs)) {
     fail(in_terms_of_flags(*refused, once), code, "cannot acquire " + once.lock.title() + ": ");
   } else if (is_refused(lock::Code::bad_lock_delay)) {

@@ -77,7 +77,10 @@ class Hints {
         hint("a broken hold keeps the lock " + how_long + "; if its holder is dead, to free it now:");
         break_now(block.token);
       } else {
-        hint("the lock delay of a hold that ended uncleanly expires in " + left + "; it cannot be shortened");
+        hint(std::string(view_.job || (view_.record && view_.record->once)
+                             ? "the delay before the job's next attempt"
+                             : "the lock delay of a hold that ended uncleanly") +
+             " expires in " + left + "; it cannot be shortened");
       }
     }
     if (view_.grace_period) {

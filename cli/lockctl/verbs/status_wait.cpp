@@ -150,7 +150,8 @@ int await_current_outcome(const Global& global, const WaitStatus& wait, const lo
       on_finished(read);
       break;
     }
-    if (was_held && view->holders.empty() && view->waiters == 0) {
+    const bool is_retry_delayed = view->record && view->record->once && !view->blocks.empty();
+    if (was_held && view->holders.empty() && view->waiters == 0 && !is_retry_delayed) {
       print_notice(global.quiet, wait.name + " is free, and its last holder has written no outcome");
       return cli::kNo;
     }

@@ -104,7 +104,7 @@ class OnceCall {
     } else if (once_.claim && client::lacks_period_state(refused)) {
       end.code = kFailed;
       end.unclaimed = *refused;
-    } else if (once_.may_change_zone && is_refused(lock::Code::job_zone_differs)) {
+    } else if (once_.may_change_zone && client::is_refused_for_zone(refused)) {
       co_await process_.close();
       co_return CallEnd{.code = kFailed, .has_other_zone = true};
     } else if (once_.declares && is_refused(lock::Code::period_is_running)) {
@@ -114,6 +114,7 @@ class OnceCall {
     } else if (!is_refused(lock::Code::job_paused)) {
       end.code = exit_code_of(process_, waited, once_.lock, /*runs_command=*/true);
     }
+    end.is_skipped = waited.verdict == Verdict::period_ended || is_refused(lock::Code::job_paused);
     if (!end.unclaimed) process_.reports().on_job_not_run(once_, waited, timeout, end.code);
     auto closing = ended != nullptr ? process_.dismiss() : process_.close();
     co_await closing;
@@ -134,7 +135,7 @@ class OnceCall {
       Acquired skipped;
       skipped.verdict = Verdict::period_ended;
       process_.reports().on_job_not_run(once_, skipped, settings_.timeout, once_.lock.timeout_code);
-      co_return CallEnd{once_.lock.timeout_code};
+      co_return CallEnd{.code = once_.lock.timeout_code, .is_skipped = true};
     }
     Work work{once_.lock, granted, run.lease(), {once_.lock.ttl, plan}};
     if (once_.period) work.period = granted.period.value_or(lock::span_of(*once_.period)).begins;
@@ -197,8 +198,10 @@ Settings with_outage_timeout(const Settings& settings, const Once& once, std::in
 }
 
 Task<CallEnd> run_once(Process& process, const Settings& settings, const Once& once) {
+  std::optional<int> failure;  // of this caller's last attempt
   for (Once next = once;;) {
-    const auto end = co_await request_once(process, settings, next);
+    auto end = co_await request_once(process, settings, next);
+    if (end.is_skipped && failure) end.code = *failure;
     if (!end.may_retry || once.retry_delay == lock::Millis(0) || once.again ||
         process.possible_stop_signal() != 0)
       co_return end;
@@ -207,6 +210,8 @@ Task<CallEnd> run_once(Process& process, const Settings& settings, const Once& o
       if (client::is_skipped(*next.schedule, now, *next.period, next.catch_up)) co_return end;
       next.period->latest = next.schedule->period_at(now).latest;
     }
+    failure = end.code;
+    process.reports().on_retry();
     // -n and -w do not concern the delay.
     next.lock.no_wait = false;
     if (next.lock.wait) next.lock.wait = *once.lock.wait + once.retry_delay;

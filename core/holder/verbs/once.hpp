@@ -13,6 +13,7 @@ struct CallEnd {
   std::optional<lock::Refused> unclaimed = {};  // The cluster takes no claim. Nothing was reported.
   bool has_other_zone = false;  // The job has, and Once::may_change_zone is set. Nothing was reported.
   bool may_retry = false;       // The run has used an attempt, and may have left the job to the next one.
+  bool is_skipped = false;      // The job is paused, or the period has ended.
 };
 
 // Returns the settings with the time for which a call waits for an unreachable cluster. The call of a

@@ -69,6 +69,8 @@ class Reports {
                              const JobResult& /*result*/, const CommandOutcome& /*outcome*/) {}
   virtual void on_result_changed(const Once& /*once*/) {}
   virtual void on_other_schedule(const Once& /*once*/, const lock::Period& /*last*/) {}
+  // The caller requests the next attempt, so the output of the last one is no result.
+  virtual void on_retry() {}
   virtual void on_job_zone(const Once& /*once*/) {}
   virtual void on_future_period(const Once& /*once*/, const lock::Period& /*last*/) {}
 };

@@ -147,8 +147,11 @@ void end_hold(Context& ctx, Token token, const Ending& ending) {
 }
 
 void delay_retry(Context& ctx, Token token, const Hold& run) {
-  if (run.is_run() && run.lock_delay > Millis(0))
-    block_names(ctx, token, run, ctx.head.stamp + run.lock_delay, false);
+  if (!run.is_run()) return;
+  const Job* job = ctx.jobs.find(run.locks.front().name);
+  const bool is_listed = job != nullptr && !job->runs.empty() && job->runs.back().token == token;
+  const Millis delay = is_listed ? job->runs.back().delay_of_retry(run.lock_delay) : run.lock_delay;
+  if (delay > Millis(0)) block_names(ctx, token, run, ctx.head.stamp + delay, false);
 }
 
 void continue_hold(Context& ctx, Token token, bool is_clean, bool has_failed) {

@@ -146,8 +146,8 @@ std::optional<Refused> refuse_other_zone(const Context& ctx, const Waiting& requ
   const Period* known = job != nullptr ? &job->period : period_of(ctx.records.find(name));
   const std::string& own = terms->period->schedule;
   if (known == nullptr || !have_other_zones(known->schedule, own)) return std::nullopt;
-  return refusal(Code::job_zone_differs, name, std::string(zone_of_schedule(known->schedule)),
-                 std::string(zone_of_schedule(own)));
+  return refusal(Code::once_option_differs, name, std::string(kZoneOption),
+                 std::string(zone_of_schedule(known->schedule)), std::string(zone_of_schedule(own)));
 }
 
 }  // namespace

@@ -78,6 +78,26 @@ TEST_F(JobOutcomes, AJobHasNotFailedBetweenItsAttempts) {
   EXPECT_EQ(ctl({"status", name_, "--wait", "-w", "0"}).code, 124);
 }
 
+TEST_F(JobOutcomes, EveryAttemptReadsTheWholeInputAndOnlyTheLastPrintsItsOutput) {
+  const auto shell = [&](const std::string& feed, const std::string& from) {
+    const auto call =
+        world::lockctl() + " once --retry-delay 10ms " + name_ + " -c 'cat; [ $LOCKD_ATTEMPT = 2 ]'";
+    return ctl({"run", world::fresh_name(), "-c", feed + call + from});
+  };
+  const auto piped = shell("echo row | ", "");
+  EXPECT_EQ(piped.code, 125);
+  EXPECT_THAT(piped.err, HasSubstr("is a pipe"));
+  const auto end = shell("echo row >" + starts_ + "; ", " <" + starts_);
+  EXPECT_EQ(end.code, 0);
+  EXPECT_EQ(end.out, "row\n");
+  EXPECT_THAT(end.err, HasSubstr("row\n"));
+}
+
+TEST_F(JobOutcomes, APauseBeforeTheRetryLeavesTheCallerItsFailure) {
+  const auto pause = world::lockctl() + " jobs " + name_ + " --pause; exit 3";
+  EXPECT_EQ(ctl(once({"--every", "year", "--retry-delay", "10ms"}, pause)).code, 3);
+}
+
 TEST_F(JobOutcomes, ASuccessAfterSigtermIsNotReportedAsOne) {
   auto& caller = start(once({}, "trap 'exit 0' TERM; echo ready; while :; do sleep 0.1; done"));
   ASSERT_TRUE(world::eventually([&] { return caller.out() == "ready\n"; }));

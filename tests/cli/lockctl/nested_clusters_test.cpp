@@ -46,18 +46,46 @@ class NestedClusters : public testing::Test {
 };
 
 TEST_F(NestedClusters, EveryWayToNameAClusterOutranksTheInheritedOne) {
-  for (const std::string inner : {"$L --config other.toml", "$L --endpoints $OTHER",
-                                  "env LOCKCTL_CONFIG=other.toml $L", "env LOCKD_ENDPOINTS=$OTHER $L"}) {
+  for (const std::string inner :
+       {"$L --config other.toml", "$L --endpoints $OTHER --ns ''", "env LOCKCTL_CONFIG=other.toml $L",
+        "env LOCKD_ENDPOINTS=$OTHER $L --ns ''"}) {
     const auto end = shell("$L --config outer.toml run $N -- " + inner + " run inner -c \"$SHOW\"");
     EXPECT_EQ(end.out, other_ + " ns= inner key=\n") << inner << end.err;
   }
 }
 
+TEST_F(NestedClusters, OtherEndpointsUnderANamespaceMustStateTheirOwn) {
+  for (const std::string inner : {"$L --endpoints $OTHER", "env LOCKD_ENDPOINTS=$OTHER LOCKD_NS=outer $L"}) {
+    const auto end = shell("$L --config outer.toml run $N -- " + inner + " run inner -- true");
+    EXPECT_EQ(end.code, 125) << inner;
+    EXPECT_THAT(end.err, HasSubstr("add --ns outer"));
+  }
+}
+
 TEST_F(NestedClusters, CredentialsStayWithTheirClusterUnlessTheCallSetsItsOwn) {
   const std::string outer = "LOCKD_CA=none LOCKD_KEY=outer.key $L --endpoints $OUTER run $N -- ";
-  const std::string inner = " $L --endpoints $OTHER run inner -c \"$SHOW\"";
-  EXPECT_EQ(shell(outer + inner).out, other_ + " ns= inner key=\n");
-  EXPECT_EQ(shell(outer + "env LOCKD_KEY=own.key" + inner).out, other_ + " ns= inner key=own.key\n");
+  const std::string inner = " run inner -c \"$SHOW\"";
+  EXPECT_EQ(shell(outer + "$L --endpoints $OTHER" + inner).out, other_ + " ns= inner key=\n");
+  EXPECT_EQ(shell(outer + "env LOCKD_KEY=own.key $L --endpoints $OTHER" + inner).out,
+            other_ + " ns= inner key=own.key\n");
+  EXPECT_EQ(shell(outer + "env LOCKD_ENDPOINTS=$OTHER LOCKD_KEY=outer.key $L" + inner).out,
+            other_ + " ns= inner key=outer.key\n");
+}
+
+TEST_F(NestedClusters, AReturnToTheOuterClusterFindsItsHolds) {
+  const auto end = shell(
+      "$L --endpoints $OUTER run $N -- $L --endpoints $OTHER run inner -- $L --endpoints $OUTER check $N");
+  EXPECT_EQ(end.code, 0) << end.err;
+}
+
+TEST_F(NestedClusters, AFenceKnowsOfTheLocksOfAcquire) {
+  for (const std::string acquire :
+       {"export LOCKD_TOKEN=$($L acquire -t 1m $N.a)", "$L acquire $N.b >/dev/null"}) {
+    const auto end = shell("export LOCKD_ENDPOINTS=$OUTER; " + acquire +
+                           "; $L run $N -- $L fence ./token -- true; exit $?");
+    EXPECT_EQ(end.code, 125) << acquire;
+    EXPECT_THAT(end.err, HasSubstr("under several locks"));
+  }
 }
 
 TEST_F(NestedClusters, TheUsersOwnNamespaceAppliesToBoth) {

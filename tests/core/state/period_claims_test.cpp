@@ -124,6 +124,7 @@ TEST_F(Claims, FailAtTheirMaximumHoldTimeAsTheirOnFailSays) {
     EXPECT_EQ(state_of(201), on_fail == OnFail::next ? PeriodState::open : PeriodState::failed);
     EXPECT_EQ(view().record->state, on_fail == OnFail::next ? "pending" : "failed");
     EXPECT_EQ(view().record->code, kOverlongCode);
+    EXPECT_EQ(view().job->result->reason, StopReason::overlong);
   }
 }
 
@@ -143,9 +144,21 @@ TEST_F(Claims, WaitForTheRetryDelayOnlyWhileAnAttemptFollows) {
   finish({waiter, base::get<Granted>(world.late(waiter, Sequence(1)).value())}, 1);
   EXPECT_TRUE(health_of(*view().job, failed_at + 5'000).has_failed);
   request.period = call(202).period;
+  request.called_at = day(202).begins;
   finish(start(request), 1);
-  EXPECT_TRUE(health_of(*view().job, failed_at + 5'000).has_failed)
+  EXPECT_TRUE(health_of(*view().job, request.called_at).has_failed)
       << "a retry does not hide the last failure";
+}
+
+TEST_F(Claims, DelayNoRetryBeyondTheEndOfTheirPeriod) {
+  Once request = call(201);
+  request.on_fail = OnFail::next;
+  request.retry_delay = Millis(5'000);
+  request.called_at = day(201).ends - 1'000;
+  finish(start(request), 1);
+  EXPECT_TRUE(health_of(*view().job, request.called_at).has_failed);
+  world.pass(Millis(1'000));
+  EXPECT_THAT(run_all(call(202)), ElementsAre(202));
 }
 
 TEST_F(Claims, RetryALostPeriodUntilItsAttemptsAreUsedUp) {
@@ -624,15 +637,6 @@ TEST_F(Claims, SkipAPeriodForAnOverlapUntilACallerCatchesUp) {
   EXPECT_EQ(view().job->runs.size(), 1u);
   EXPECT_EQ(span_of(view().job->period), day(201));
   EXPECT_THAT(run_all(catch_up(204)), ElementsAre(202, 203, 204));
-}
-
-TEST_F(Claims, EndARunAtItsMaximum) {
-  Once request = call(201);
-  request.max_hold = Millis(1'000);
-  start(request);
-  world.pass(Millis(1'000));
-  EXPECT_EQ(view().job->result->reason, StopReason::overlong);
-  EXPECT_EQ(start(request).granted.attempt, 2u);
 }
 
 TEST_F(Claims, StartNothingButRerunsDuringAPause) {

@@ -3,7 +3,8 @@
 # Only the package lockd contains the service and its configuration: `cmake --install` writes nothing to /etc.
 # /etc/lockd is world-readable, because every user's lockctl reads lockctl.toml there. No package installs a secret.
 install(FILES lockd.service DESTINATION /lib/systemd/system COMPONENT lockd EXCLUDE_FROM_ALL)
-install(FILES lockd.toml DESTINATION /etc/lockd COMPONENT lockd EXCLUDE_FROM_ALL)
+# postinst copies this to /etc/lockd. As a conffile, an upgrade would replace it and so change the server's listeners.
+install(FILES lockd.toml DESTINATION ${CMAKE_INSTALL_DATADIR}/lockd COMPONENT lockd EXCLUDE_FROM_ALL)
 
 # The notices of the libraries that are compiled or linked into the programs, from their Debian packages.
 set(embedded libabsl-dev libboost${Boost_VERSION_MAJOR}.${Boost_VERSION_MINOR}-dev libc-ares-dev
@@ -76,7 +77,7 @@ string(REGEX MATCH "^[0-9]+\\.[0-9]+" openssl ${OPENSSL_VERSION})
 set(CPACK_DEBIAN_LOCKCTL_PACKAGE_DEPENDS "libssl3 (>= ${openssl})")
 set(CPACK_DEBIAN_LOCKD_PACKAGE_SUGGESTS lockctl)
 set(CPACK_DEBIAN_LOCKD_PACKAGE_CONTROL_EXTRA
-  ${CMAKE_CURRENT_SOURCE_DIR}/debian/conffiles ${CMAKE_CURRENT_SOURCE_DIR}/debian/postinst
+  ${CMAKE_CURRENT_SOURCE_DIR}/debian/postinst
   ${CMAKE_CURRENT_SOURCE_DIR}/debian/prerm ${CMAKE_CURRENT_SOURCE_DIR}/debian/postrm)
 set(CPACK_DEBIAN_LOCKD_PACKAGE_CONTROL_STRICT_PERMISSION ON)
 set(CPACK_DEBIAN_LIBRARY_PACKAGE_SECTION libs)

@@ -21,7 +21,7 @@ x-server: &server
 x-settings: &settings
   LOCKD_DATA: /var/lib/lockd/data
   LOCKD_MEMBERS: &members lockd1:7101,lockd2:7101,lockd3:7101
-  LOCKD_CLOCK_TOKENS: "1"
+  LOCKD_FOUNDED_FILE: /var/lib/lockd-state/founded
   LOCKD_LISTEN: 0.0.0.0:7101
   LOCKD_HTTP: 0.0.0.0:7180
   # Plaintext: everything that can reach the network `lockd` has full access.
@@ -31,15 +31,15 @@ services:
   lockd1:
     <<: *server
     environment: {<<: *settings, LOCKD_ADVERTISE: "lockd1:7101"}
-    volumes: ["lockd1:/var/lib/lockd"]
+    volumes: ["lockd1:/var/lib/lockd", "state:/var/lib/lockd-state"]
   lockd2:
     <<: *server
     environment: {<<: *settings, LOCKD_ADVERTISE: "lockd2:7101"}
-    volumes: ["lockd2:/var/lib/lockd"]
+    volumes: ["lockd2:/var/lib/lockd", "state:/var/lib/lockd-state"]
   lockd3:
     <<: *server
     environment: {<<: *settings, LOCKD_ADVERTISE: "lockd3:7101"}
-    volumes: ["lockd3:/var/lib/lockd"]
+    volumes: ["lockd3:/var/lib/lockd", "state:/var/lib/lockd-state"]
 
   # docker compose run --rm lockctl members
   lockctl:
@@ -55,3 +55,5 @@ volumes:
   lockd1:
   lockd2:
   lockd3:
+  # While this volume exists, servers that have all lost their data found no other cluster.
+  state:

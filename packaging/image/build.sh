@@ -50,7 +50,7 @@ busybox=$output/busybox-$arch
 [ -d "$busybox" ] || extract_busybox "$busybox"
 
 rm -rf "$context"
-mkdir -p "$root"/{bin,etc,usr/bin,usr/share/doc/lockd} "$context/volume/lockd"
+mkdir -p "$root"/{bin,etc,usr/bin,usr/share/doc/lockd} "$context"/volume/{lockd,lockd-state}
 for program in lockd lockctl; do $strip -o "$root/usr/bin/$program" "$build/$program"; done
 chmod 755 "$root"/usr/bin/*
 install "$(find "$busybox" -path '*bin/busybox')" "$root/bin/busybox"

@@ -271,6 +271,24 @@ def restart_from(release, job, backup=""):
     return int(release.admin.run("acquire", "-w", "10s", job))
 
 
+def start_again(release):
+    """Runs the command that the servers name after the loss of all volumes."""
+
+    def advice(number):
+        container = release.pod(number).container
+        health = container.exec("lockctl", "health", "--output", "json").stdout if container else ""
+        return re.search(r"`(kubectl delete configmap .*?)`", health)
+
+    [command] = {until("the server refuses to found", lambda: advice(number))[1] for number in range(3)}
+    passed("all volumes are lost: the servers found no cluster")
+    run(*command.split())
+    release.scale(0)
+    release.scale(3)
+    release.settle(3)
+    release.upgrade("backup.keep=3")
+    assert release.node.get("configmaps/lockd-founded"), "the new cluster is not recorded"
+
+
 def lose_everything(release, app):
     def delete_volumes():
         release.scale(0)
@@ -281,7 +299,7 @@ def lose_everything(release, app):
     release.scale(0)
     release.kubectl("delete", "pvc", *(f"data-lockd-{number}" for number in range(3)))
     release.scale(3)
-    release.settle(3)
+    start_again(release)
     for name in "cdef":
         release.run_cronjob("lockd-backup", f"backup-{name}")
     assert good and all(file.exists() for file in good), "the empty cluster has deleted backups"
@@ -294,15 +312,14 @@ def lose_everything(release, app):
 
 
 def repair_installation(release, values):
-    """Installs a wrong image, and follows the notes of the upgrade that corrects it."""
-    release.install(f"{values},image.tag=typo")
-    until("the pods exist", lambda: len(release.servers()) == 3)
-    notes = output_of(release.try_upgrade("image.tag="))
-    [command] = re.findall(r"kubectl delete pod .*", notes)
-    assert command.split()[-1] in (SOURCE / "docs/containers.md").read_text()
-    run(*command.split())
+    """Installs a wrong image, and then the right one."""
+    refused(release.try_install(f"{values},image.tag=typo", "--timeout=5s"), "post-install")
+    assert not release.node.get("configmaps/lockd-founded"), "a cluster that never ran is recorded"
+    output_of(release.helm("uninstall", "lockd"))
+    until("the pods are gone", lambda: not release.servers())
+    release.install(values)
     release.settle(3)
-    passed("the command in the chart's notes repairs an installation with a wrong image")
+    passed("an installation with a wrong image fails, and can be repeated")
 
 
 def test_repair(node):

@@ -35,7 +35,7 @@ class Project:
             run("cp", "-a", f"{self.runtime.roots[self.runtime.image]}{volume['target']}", directory)
         return directory, volume["target"], False
 
-    def up(self, *names):
+    def start(self, *names):
         for name in names:
             service = self.services[name]
             self.hosts[name] = Host(self.runtime, name)
@@ -49,6 +49,9 @@ class Project:
                 [self._volume(volume) for volume in service["volumes"]],
                 service["image"],
             ).start()
+
+    def up(self, *names):
+        self.start(*names)
         until("all containers are healthy", lambda: all(map(self._is_healthy, self.containers)))
 
     def _is_healthy(self, name):
@@ -91,5 +94,11 @@ def test(runtime):
         members = until("all servers vote", client.members)
         assert members.keys() == first.keys() and members["lockd1:7101"] not in first.values(), members
     load.finish()
+    for name in project.servers:
+        project.down(name)
+        run("rm", "-r", f"compose-{name}")
+    project.start(*project.servers)
+    until("all servers refuse to found", lambda: client.attempt("health").stderr.count("has belonged") >= 3)
+    passed("all data volumes are lost: the servers found no cluster")
     for name in project.servers:
         project.down(name)

@@ -198,6 +198,12 @@ class Pod(threading.Thread):
                 (directory / key).write_bytes(base64.b64decode(value))
                 (directory / key).chmod(source["defaultMode"])
                 os.chown(directory / key, 0, group)
+        if source := volume.get("configMap"):
+            if not (config := self.node.get(f"configmaps/{source['name']}")):
+                return None
+            for key, value in config["data"].items():
+                (directory / key).write_text(value)
+                (directory / key).chmod(0o644)
         if directory:
             os.chown(directory, 0, group)
             directory.chmod(0o2775)
@@ -210,6 +216,8 @@ class Pod(threading.Thread):
             if field := source.get("fieldRef"):
                 value = self.object["metadata"][field["fieldPath"].removeprefix("metadata.")]
             elif entry := source.get("configMapKeyRef"):
+                if entry.get("optional") and not self.node.get(f"configmaps/{entry['name']}"):
+                    continue
                 # The kubelet starts no container while its ConfigMap is missing, as during an uninstall.
                 while not (config := self.node.get(f"configmaps/{entry['name']}")):
                     self._pause(0.3)

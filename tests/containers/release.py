@@ -23,9 +23,12 @@ class Release:
     def helm(self, *args):
         return attempt("helm", self.namespace, *args)
 
-    def install(self, values):
+    def try_install(self, values, *flags):
         repository = self.node.runtime.image.split(":")[0]
-        output_of(self.helm("install", "lockd", CHART, f"--set=image.repository={repository},{values}"))
+        return self.helm("install", "lockd", CHART, f"--set=image.repository={repository},{values}", *flags)
+
+    def install(self, values):
+        output_of(self.try_install(values))
 
     def try_upgrade(self, values, *flags):
         return self.helm("upgrade", "lockd", CHART, "--reuse-values", f"--set={values}", *flags)

@@ -76,6 +76,34 @@ follow "Add servers"
 expect "the certificates are renewed" eventually 20 all_report 'all(.certificates[]; .left_ms > 300 * 864e5)'
 expect "without a restart" test "$(processes 5)" = "$all"
 
+client_works() { ssh $client lockctl run deploy -- true; }
+is_refused() { ! lockctl -q --timeout 5s "$@" 2>/dev/null; }
+# STEP: the client must work after the servers have that step, and after it has it too.
+rotate() {
+  lockctl -q cluster rotate "$1"
+  [ -e cluster.toml ] || lockctl -q cluster init production "${servers[@]}"
+  lockctl -q cluster client ci
+  for host in "${servers[@]}"; do ssh "$host" lockd setup - <"$host.bundle" >/dev/null; done
+  expect "the client works during '$1'" client_works
+  ssh $client lockctl -q cluster install - <ci.bundle
+  expect "and after it" eventually 20 client_works
+}
+expect "a client is no administrator" is_refused --config ci.bundle backup ci.backup
+expect "a purge deletes the key" ssh 10.0.0.2 'dpkg -P lockd >/dev/null && test ! -e /etc/lockd'
+install_afresh 10.0.0.2
+follow "Replace a machine"
+cp -r . ../stolen
+for step in start switch finish; do rotate $step; done
+expect "the stolen administrator is refused" eventually 20 is_refused --config ../stolen/root.bundle ls
+rm ./*
+for host in "${servers[@]}"; do
+  expect "root on $host administers" ssh "$host" \
+    lockctl -q --endpoints unix:/run/lockd/lockd.sock access allow bob to administer
+done
+ssh 10.0.0.1 cat /etc/lockd/ca.crt >ca.crt
+for step in start switch finish; do rotate $step; done
+expect "the founder administers with a new directory" lockctl -q cluster client carol --admin
+
 install_afresh "${servers[@]}"
 rm ./*
 ssh $own 'rm -r "$HOME/.config/lockd"'
@@ -89,4 +117,4 @@ install_afresh 10.0.0.1
 ssh 10.0.0.1 sudo lockd setup - <10.0.0.1.bundle >/dev/null
 expect "the first server is replaced after the loss of its disk" eventually 60 has_three_voters
 expect "tokens continue" test "$(next_token)" -gt "$before"
-expect "a lock of the single server is still held" lockctl release held --token "$held"
+expect "a lock of the single server is still held" ssh 10.0.0.1 lockctl release held --token "$held"

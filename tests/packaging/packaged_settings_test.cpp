@@ -20,7 +20,7 @@ const Keys kNotWithJoin{"members", "bootstrap", "id", "cluster"};
 // For these keys the file shows an example instead of the default.
 const Keys kExamples{
     "advertise",  "id",    "cluster",         "join",         "priority",        "cert",
-    "key",        "ca",    "socket",          "http",         "http-public-url", "redis",
+    "key",        "ca",    "administrator",   "http",         "http-public-url", "redis",
     "log-format", "loops", "redis-advertise", "display-name", "bootstrap",       "max-connections",
     "consoles"};
 
@@ -74,7 +74,10 @@ TEST(PackagedSettings, MakeAClusterOfThisMachineAlone) {
   const auto options = read_as_packaged();
   EXPECT_EQ(options.data, "/var/lib/lockd");
   ASSERT_TRUE(options.members);
-  EXPECT_EQ(options.members->listed, std::vector{*options.listen});
+  EXPECT_EQ(options.members->listed.size(), 1U);
+  EXPECT_TRUE(options.no_port);
+  EXPECT_EQ(options.socket_mode, 0660U);
+  EXPECT_FALSE(options.founded_file.starts_with(options.data));
   EXPECT_FALSE(options.serves_everywhere());
 }
 

@@ -2,7 +2,7 @@
 # Tests the packages in a Debian container with systemd: installation, upgrade under load, removal and purge. Nothing
 # outside the container is installed, configured or started.
 #
-#   tests/packaging/service.sh PACKAGES       the folder that ./dev package has written; ./dev service runs both
+#   tests/packaging/service.sh PACKAGES RELEASED    the folder of ./dev package, and the programs of 0.6.0
 #
 # Exit status: 0 everything matches docs/operations.md, 1 something does not or a download has failed, 69 a program is
 # missing, 77 skipped because this user or kernel may not run a container.
@@ -17,6 +17,19 @@ deb=$(cd "$packages" && echo lockd_*.deb)
 dpkg-deb -R "$packages/$deb" "$directory/later"
 sed -i 's/^Version: .*/&+later/' "$directory/later/DEBIAN/control"
 dpkg-deb --root-owner-group -b "$directory/later" "$directory/packages/later.deb" >/dev/null
+# The package of 0.6.0 is put together from its programs and its files in the Git history.
+released=$(readlink -f "${2:?the folder with the programs of 0.6.0}") old=$directory/released
+commit=16838aa
+dpkg-deb -R "$packages/$deb" "$old"
+rm -r "$old/usr/share/lockd" "$old/DEBIAN/md5sums"
+mkdir -p "$old/etc/lockd"
+for file in debian/{conffiles,postinst,postrm,prerm}:DEBIAN lockd.toml:etc/lockd lockd.service:lib/systemd/system; do
+  git show "$commit:packaging/${file%:*}" >"$old/${file#*:}/$(basename "${file%:*}")"
+done
+sed -i 's/^Version: .*/Version: 0.6.0/' "$old/DEBIAN/control"
+cp "$released/lockd" "$old/usr/bin"
+cp "$released/lockctl" "$directory/packages/released-lockctl"
+dpkg-deb --root-owner-group -Znone -b "$old" "$directory/packages/released.deb" >/dev/null
 # The example of docs/library.md is built outside the container, with the files of liblockd-dev.
 for each in "$packages"/liblockd*.deb; do dpkg-deb -x "$each" "$directory/library"; done
 library=$(dirname "$(find "$directory/library" -name liblockd.so)")
@@ -24,7 +37,8 @@ sed -n '/^```cpp$/,/^```$/{/^```/d;p}' docs/library.md | sed '/^}/q' >"$director
 g++ -std=c++20 -I "$directory/library/usr/include" "$directory/deploy.cpp" -L "$library" -llockd \
   -o "$directory/packages/deploy"
 boot container
-inside() { in_container container env LOCKD_ENDPOINTS=127.0.0.1:7101 "$@"; }
+endpoint=unix:/run/lockd/lockd.sock
+inside() { in_container container env LOCKD_ENDPOINTS=$endpoint "$@"; }
 
 failures=0
 say() { printf '%s\n' "$*"; }
@@ -60,6 +74,24 @@ is_so "and read a hosts file" 'mkdir /empty/etc && printf "%s one.test\n" 127.0.
 say "From a bare root to a lock"
 is_so "lockd, lockctl and raftsim are installed" "cd /packages && dpkg -i $deb lockctl_*.deb raftsim_*.deb"
 holds "a command runs under a lock" lockctl run deploy -- true
+holds "also for the group lockd" setpriv --reuid nobody --regid nogroup --groups lockd lockctl run deploy -- true
+is_so "but for no other user" '! setpriv --reuid nobody --regid nogroup --clear-groups lockctl --timeout 1s ls'
+is_so "and no port is open" '! lockctl --endpoints 127.0.0.1:7101 --timeout 1s ls'
+
+say "A missing volume"
+is_so "the server starts on an empty directory" 'lockctl acquire -t 1h held && systemctl stop lockd
+  lockd check --config /etc/lockd/lockd.toml && mv /var/lib/lockd /var/lib/unmounted && systemctl start lockd'
+until_so "founds no cluster" 'lockctl health 2>&1 | grep -q "rm /etc/lockd/state/founded"'
+is_so "and has its lock with the volume" 'systemctl stop lockd && rm -r /var/lib/lockd
+  mv /var/lib/unmounted /var/lib/lockd && systemctl start lockd && lockctl status --held held'
+
+say "An upgrade from 0.6.0"
+endpoint=127.0.0.1:7101
+is_so "the old package serves a port" 'dpkg -P lockd && dpkg -i /packages/released.deb && lockctl acquire -t 1h held'
+is_so "the new one keeps it for old clients" "dpkg -i /packages/$deb && lockd --version | grep -v ' 0.6.0'
+  setpriv --reuid nobody --regid nogroup --clear-groups /packages/released-lockctl run deploy -- true
+  lockctl status --held held"
+holds "and records that the cluster exists" test -e /etc/lockd/state/founded
 is_so "a C++ program takes one" 'dpkg -i /packages/liblockd0*.deb && /packages/deploy >/tmp/out &&
   grep "deploying with token" /tmp/out'
 is_so "and so does curl" 'sed -i "s/^#http = /http = /" /etc/lockd/lockd.toml && systemctl restart lockd &&

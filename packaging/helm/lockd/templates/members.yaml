@@ -6,3 +6,4 @@ metadata:
   labels: {{- include "lockd.labels" (list . "server") | nindent 4 }}
 data:
   members: {{ include "lockd.members" . | quote }}
+  founded: kubectl delete configmap -n {{ .Release.Namespace }} {{ include "lockd.name" . }}-founded

@@ -60,7 +60,9 @@ spec:
             - name: LOCKD_MEMBERS
               valueFrom: {configMapKeyRef: {name: {{ $name }}, key: members}}
             - {name: LOCKD_CLUSTER, value: "{{ .Release.Namespace }}/{{ $name }}"}
-            - {name: LOCKD_CLOCK_TOKENS, value: "1"}
+            # This is set once founded.yaml has run. The file always exists, because a volume is updated late.
+            - name: LOCKD_FOUNDED_FILE
+              valueFrom: {configMapKeyRef: {name: {{ $name }}-founded, key: file, optional: true}}
             - {name: LOCKD_DATA, value: /var/lib/lockd/data}
             - {name: LOCKD_ADVERTISE, value: "$(POD_NAME).{{ include "lockd.domain" . }}:7101"}
             - {name: LOCKD_LISTEN, value: "{{ .Values.bindAddress }}:7101"}
@@ -95,11 +97,13 @@ spec:
             failureThreshold: 3
           volumeMounts:
             - {name: data, mountPath: /var/lib/lockd}
+            - {name: state, mountPath: /etc/lockd/state, readOnly: true}
             {{- if $secret }}
             - {name: tls, mountPath: /etc/lockd/tls, readOnly: true}
             {{- end }}
-      {{- if $secret }}
       volumes:
+        - {name: state, configMap: {name: {{ quote $name }} }}
+      {{- if $secret }}
         - {name: tls, secret: {secretName: {{ quote $secret }}, defaultMode: 288}}  # 0440
       {{- end }}
   volumeClaimTemplates:

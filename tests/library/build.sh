@@ -78,7 +78,7 @@ run_with_certificates() {
   local endpoint=127.0.0.1:$port
   start_lockd 0 lockd --members "$endpoint" --ca tls/ca.crt --cert tls/127.0.0.1.crt --key tls/127.0.0.1.key
   env LOCKD_ENDPOINTS="$endpoint" LOCKD_CA=tls/ca.crt LOCKD_CERT=tls/tester.crt LOCKD_KEY=tls/tester.key \
-    "$1/example" | grep 'deploying with token 1'
+    "$1/example" | grep 'deploying with token [1-9]'
   env LOCKD_ENDPOINTS="$endpoint" LOCKD_CA="$(cat tls/ca.crt)" LOCKD_CERT="$(cat tls/tester.crt)" \
     LOCKD_KEY="$(cat tls/tester.key)" "$1/example" | grep 'deploying with token [1-9]'
   stop server0

@@ -77,7 +77,8 @@ class GuardedServer {
                  .peer_frame = [](host::NodeId, const wire::Frame&) -> base::Status { return base::Done{}; },
                  .client_frame = [this](host::ConnectionId, const wire::Frame&,
                                         const lock::Identity& by) { callers.push_back(by); },
-                 .client_gone = [](host::ConnectionId) {}},
+                 .client_gone = [](host::ConnectionId) {},
+                 .server_addresses = [this] { return std::vector{at()}; }},
                 peers_) {
     auto configuration = raft::bootstrap(2, {at(), own_loopback_address() + ":7902"});
     configuration.members.back().incarnation = kIncarnation;

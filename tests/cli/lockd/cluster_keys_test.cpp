@@ -42,7 +42,8 @@ class ClusterKeys : public ClusterSetup {
       SCOPED_TRACE(command + ", before " + file->str());
       exits(0, "rm -rf again; cp -a cut again; cd again; touch " + file->str() + ".staged-0; " + command +
                    "; lockd setup " + host(1) + ".bundle --config etc/lockd.toml --data data; " +
-                   "lockctl cluster install --force ann.bundle; test -z \"$(find . -name '*.staged-*')\"");
+                   "XDG_CONFIG_HOME=. lockctl cluster install ann.bundle; test -z \"$(find . -name "
+                   "'*.staged-*')\"");
       exits(0, "cp -p work/" + file->str() + " cut");
     }
     EXPECT_GT(count, 2U) << said;

@@ -22,9 +22,10 @@ json search_at(const Servers& servers, const std::string& query) {
 
 TEST(Search, FiltersAndContinues) {
   const Servers servers;
-  for (const std::string name : {"a/One", "a/two", "b/one"}) servers.call("POST", "/v1/locks/" + name);
+  for (const std::string name : {"a/One", "b/one"}) servers.call("POST", "/v1/locks/" + name);
+  const auto token = servers.call("POST", "/v1/locks/a/two").json().at("token").dump();
   servers.call("PUT", "/v1/records/c", R"({"state": "done"})");
-  servers.call("DELETE", "/v1/locks/a/two?token=2&reason=test");
+  servers.call("DELETE", "/v1/locks/a/two?token=" + token + "&reason=test");
   EXPECT_EQ(search_at(servers, "contains=oNe"), json({"a/One", "b/one", nullptr}));
   EXPECT_EQ(search_at(servers, "contains=one&limit=1"), json::array({"a/One", "a/two"}));
   EXPECT_EQ(search_at(servers, "contains=one&limit=1&after=a/two"), json::array({"b/one", nullptr}));

@@ -1,16 +1,36 @@
 #include "net/tls/credential_source.hpp"
 
 #include <sys/stat.h>
+#include <thread>
 #include <utility>
 
 #include "net/pki/pem_file.hpp"
 
 namespace net {
+namespace {
 
-base::Result<std::shared_ptr<CredentialSource>> CredentialSource::open(CredentialFiles files,
+// A certificate and its key are replaced within this time of each other.
+constexpr std::chrono::milliseconds kReplacementTime{500};
+
+bool was_just_replaced(const std::string& path) {
+  struct stat found {};
+  if (::stat(path.c_str(), &found) != 0) return false;
+  const auto changed =
+      std::chrono::seconds(found.st_ctim.tv_sec) + std::chrono::nanoseconds(found.st_ctim.tv_nsec);
+  return std::chrono::abs(std::chrono::system_clock::now().time_since_epoch() - changed) < kReplacementTime;
+}
+
+}  // namespace
+
+base::Result<std::shared_ptr<CredentialSource>> CredentialSource::open(const CredentialFiles& files,
                                                                        Credentials::Role role) {
-  auto source = std::make_shared<CredentialSource>(std::move(files), role);
-  if (const auto loaded = source->load(); !loaded) return loaded.failure();
+  auto source = std::make_shared<CredentialSource>(files, role);
+  auto loaded = source->load();
+  if (!loaded && (was_just_replaced(files.certificate) || was_just_replaced(files.key))) {
+    std::this_thread::sleep_for(kReplacementTime);
+    loaded = source->load();
+  }
+  if (!loaded) return loaded.failure();
   return source;
 }
 

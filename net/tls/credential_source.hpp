@@ -19,8 +19,10 @@ class CredentialSource : public std::enable_shared_from_this<CredentialSource> {
  public:
   // Reads no file before load().
   CredentialSource(CredentialFiles files, Credentials::Role role) : files_(std::move(files)), role_(role) {}
-  // Returns a source after its first load().
-  static base::Result<std::shared_ptr<CredentialSource>> open(CredentialFiles files, Credentials::Role role);
+  // Returns a source after its first load(). If that fails while the files are being replaced, it waits
+  // briefly for the rest of them.
+  static base::Result<std::shared_ptr<CredentialSource>> open(const CredentialFiles& files,
+                                                              Credentials::Role role);
 
   // Loads the files, changed or not. After an error of Credentials::load(), the previous credentials stay in
   // use, but obey the CRLs in the new CA file.

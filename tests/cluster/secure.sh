@@ -58,8 +58,8 @@ copy_certificates() {
   local server kind
   for kind in key crt; do
     for server in "${servers[@]}"; do put "$alice/$server.$kind" "$server/$server.$kind"; done
-    put "$alice/ci.$kind" "$ci/.config/lockd/client.$kind"
   done
+  for kind in key crt; do put "$alice/ci.$kind" "$ci/.config/lockd/client.$kind"; done
 }
 # The copy is atomic, because a command may be reading the file.
 put() {

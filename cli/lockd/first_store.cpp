@@ -1,8 +1,10 @@
 #include "cli/lockd/first_store.hpp"
 
 #include <algorithm>
+#include <filesystem>
 
 #include "cli/lockd/founded_file.hpp"
+#include "core/store/folder.hpp"
 #include "core/store/stored.hpp"
 
 namespace lockd {
@@ -21,6 +23,19 @@ bool is_unused(const store::Logs& logs) {
 }
 
 }  // namespace
+
+std::optional<Failed> forget_unused_store(const std::string& data, const std::string& founded_file) {
+  // A larger store is in use, and reading it would delay the exit.
+  constexpr std::uintmax_t kUnusedBytesMax = 1U << 20;
+  std::error_code ignored;
+  if (founded_file.empty() || std::filesystem::file_size(founded_file, ignored) != 0 ||
+      std::filesystem::file_size(store::database_path(data), ignored) > kUnusedBytesMax)
+    return std::nullopt;
+  const auto read = store::read_store(data);
+  const auto* stored = base::get_if<store::Stored>(&read);
+  return stored && !stored->loss && is_unused(stored->logs) ? remove_founded_file(founded_file)
+                                                            : std::nullopt;
+}
 
 base::Variant<std::string, Failed> replace_unused_store(const SetupPlan& plan) {
   const auto &data = plan.data, &address = plan.address;

@@ -11,4 +11,8 @@ namespace lockd {
 // no client has ever written to it. Returns what the operator should know, or an empty text.
 base::Variant<std::string, Failed> replace_unused_store(const SetupPlan& plan);
 
+// Requires a stopped server. Removes the founded file if no client has ever written to the store, so that the
+// package's first server does not keep a new volume from being used.
+std::optional<Failed> forget_unused_store(const std::string& data, const std::string& founded_file);
+
 }  // namespace lockd

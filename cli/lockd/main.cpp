@@ -10,6 +10,7 @@
 #include "cli/common/inherited.hpp"
 #include "cli/lockd/certificate.hpp"
 #include "cli/lockd/failed.hpp"
+#include "cli/lockd/first_store.hpp"
 #include "cli/lockd/founded_file.hpp"
 #include "cli/lockd/join.hpp"
 #include "cli/lockd/open_store.hpp"
@@ -215,6 +216,7 @@ std::optional<Failed> serve_store(net::Log& start, const lockd::Options& options
   auto& store = base::get<std::unique_ptr<store::Store>>(prepared);
   if (!store) return std::nullopt;
   if (auto failure = lockd::create_founded_file(start, options.founded_file)) return failure;
+  if (auto failure = lockd::record_cluster(options.founded_file, store->identity().cluster)) return failure;
   const auto self = net::parse_endpoint(store->address());
   if (!self) return Failed{self.error(), EX_DATAERR};
   net::Log log("lockd[" + std::to_string(store->identity().node.value) + "]", options.verbosity);
@@ -228,7 +230,9 @@ std::optional<Failed> serve_store(net::Log& start, const lockd::Options& options
   const auto identity = store->identity();
   const auto end = net::run_server(log, std::move(store), serving);
   is_outdated = base::holds_alternative<net::Outdated>(end);
-  const auto failure = conclude(log, options, identity, end);
+  auto failure = conclude(log, options, identity, end);
+  if (!failure && base::holds_alternative<net::Stopped>(end))
+    failure = lockd::forget_unused_store(options.data, options.founded_file);
   if (failure) log.error(line_of(options.origins, *failure));
   // Said already, with the server's name.
   return failure ? std::optional(Failed{{}, failure->code}) : std::nullopt;

@@ -2,12 +2,16 @@
 
 #include <array>
 #include <cerrno>
+#include <cstdlib>
 #include <cstring>
 #include <fcntl.h>
+#include <filesystem>
 #include <poll.h>
 #include <string>
 #include <sys/ioctl.h>
+#include <sys/stat.h>
 #include <unistd.h>
+#include <utility>
 
 #include "cli/common/write_all.hpp"
 #include "cli/lockctl/output/diagnostics.hpp"
@@ -25,6 +29,13 @@ bool has_input_ended_empty() {
          bytes == 0;
 }
 
+bool is_output_also_errors() {
+  struct stat output {
+  }, errors{};
+  return ::fstat(STDOUT_FILENO, &output) == 0 && ::fstat(STDERR_FILENO, &errors) == 0 &&
+         output.st_dev == errors.st_dev && output.st_ino == errors.st_ino;
+}
+
 }  // namespace
 
 base::Status RetryStreams::begin(bool keeps_output) {
@@ -35,40 +46,41 @@ base::Status RetryStreams::begin(bool keeps_output) {
         "a "
         "file, or add </dev/null"};
   }
-  if (!keeps_output) return base::Done{};
-  output_.reset(std::tmpfile());
-  standard_output_ = ::fcntl(STDOUT_FILENO, F_DUPFD_CLOEXEC, 0);
-  if (output_ && standard_output_ >= 0 && ::fcntl(::fileno(output_.get()), F_SETFD, FD_CLOEXEC) == 0 &&
-      ::dup2(::fileno(output_.get()), STDOUT_FILENO) >= 0)
-    return base::Done{};
-  return base::Error{std::string("--retry-delay: cannot create a temporary file for the output: ") +
+  // A log that has both streams would get the discarded output too.
+  if (!keeps_output || is_output_also_errors()) return base::Done{};
+  std::error_code ignored;
+  std::string path = std::filesystem::temp_directory_path(ignored) / "lockctl-output-XXXXXX";
+  output_ = ::mkostemp(path.data(), O_CLOEXEC);
+  if (output_ >= 0) ::unlink(path.c_str());
+  standard_output_ = output_ < 0 ? -1 : ::fcntl(STDOUT_FILENO, F_DUPFD_CLOEXEC, 0);
+  if (standard_output_ >= 0 && ::dup2(output_, STDOUT_FILENO) >= 0) return base::Done{};
+  return base::Error{std::string("--retry-delay: cannot create a file for the output in TMPDIR: ") +
                      std::strerror(errno)};
 }
 
 void RetryStreams::start_attempt() {
   if (input_start_ >= 0) ::lseek(STDIN_FILENO, input_start_, SEEK_SET);
-  if (output_) attempt_start_ = ::lseek(STDOUT_FILENO, 0, SEEK_CUR);
+  if (output_ >= 0) attempt_start_ = ::lseek(STDOUT_FILENO, 0, SEEK_CUR);
 }
 
 void RetryStreams::discard_attempt() const {
-  if (!output_) return;
+  if (output_ < 0) return;
   finish_messages();
   copy_output(attempt_start_, /*is_result=*/false);
   if (::ftruncate(STDOUT_FILENO, attempt_start_) == 0) ::lseek(STDOUT_FILENO, attempt_start_, SEEK_SET);
 }
 
 void RetryStreams::finish() {
-  if (!output_) return;
+  if (output_ < 0) return;
   ::dup2(standard_output_, STDOUT_FILENO);
   ::close(standard_output_);
   copy_output(0, /*is_result=*/true);
-  output_.reset();
+  ::close(std::exchange(output_, -1));
 }
 
 void RetryStreams::copy_output(off_t from, bool is_result) const {
   std::array<char, 1U << 16> block{};
-  for (ssize_t count = 0; (count = ::pread(::fileno(output_.get()), block.data(), block.size(), from)) > 0;
-       from += count) {
+  for (ssize_t count = 0; (count = ::pread(output_, block.data(), block.size(), from)) > 0; from += count) {
     const std::string text(block.data(), static_cast<std::size_t>(count));
     if (!(is_result ? print_unescaped(text) : cli::write_all(STDERR_FILENO, text))) return;
   }

@@ -2,8 +2,6 @@
 // only the output of a result reaches standard output.
 #pragma once
 
-#include <cstdio>
-#include <memory>
 #include <sys/types.h>
 
 #include "core/base/result.hpp"
@@ -22,14 +20,12 @@ class RetryStreams {
   void finish();
 
  private:
-  using File = std::unique_ptr<std::FILE, int (*)(std::FILE*)>;
-
   void copy_output(off_t from, bool is_result) const;
 
   off_t input_start_ = -1;  // negative if the input has no position
   off_t attempt_start_ = 0;
   int standard_output_ = -1;
-  File output_{nullptr, std::fclose};
+  int output_ = -1;  // the temporary file
 };
 
 }  // namespace lockctl

@@ -38,6 +38,7 @@ class ClusterFiles {
   // `name` is a host or a client.
   std::string bundle_path(const std::string& name) const;
 
+  bool is_rotating() const { return ca_.is_rotating(); }
   const ClusterList& list() const { return list_; }
   const std::vector<std::string>& further_clients() const { return further_clients_; }
 

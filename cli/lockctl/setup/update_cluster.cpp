@@ -11,6 +11,7 @@
 #include "cli/common/shell_word.hpp"
 #include "cli/lockctl/access/change_policy.hpp"
 #include "cli/lockctl/cert/issued.hpp"
+#include "cli/lockctl/cluster/one_shot.hpp"
 #include "cli/lockctl/output/diagnostics.hpp"
 #include "cli/lockctl/output/json.hpp"
 #include "cli/lockctl/setup/client_files.hpp"
@@ -139,8 +140,16 @@ int make_administrator(Global global, const CertDirectory& directory, const Clus
   global.endpoints = cli::join(list.servers, ",");
   global.origins.clear();
   global.security = {founder + ".crt", founder + ".key", directory.ca_certificate(), {}};
-  return change_policy(global, {lock::Allow{account, "*", {lock::Right::administer}}}, [&](const auto&) {
-    print_notice(global.quiet, account + " administers the cluster");
+  const OneShot request{"cluster client", lock::Query(lock::GetPolicy{})};
+  return request_once(global, request, [&](const lock::Reply& reply) -> int {
+    // A first rule would lock all other clients out.
+    if (const auto* policy = base::get_if<lock::PolicyView>(&reply); policy != nullptr && policy->is_open) {
+      print_notice(global.quiet, "the cluster has no access rules, so every client administers it");
+      return cli::kYes;
+    }
+    return change_policy(global, {lock::Allow{account, "*", {lock::Right::administer}}}, [&](const auto&) {
+      print_notice(global.quiet, account + " administers the cluster");
+    });
   });
 }
 
@@ -177,6 +186,12 @@ int execute(const Global& global, const ChangeKeys& change) {
   if (!has_list && change.rotation != Rotation::start) return fail(kNoCluster);
   auto all = ClusterFiles::open(change.directory, list.value(), pki::days(kIssuedDays), change.rotation);
   if (!all) return fail(all.failure());
+  // A machine can then have two keys, and the directory knows only one.
+  if (!change.revoked.empty() && all->is_rotating()) {
+    return fail(
+        "nothing was revoked, because a rotation is in progress; finish it without giving that machine "
+        "its bundles, which locks it out, and then repeat this");
+  }
   for (const auto& name : change.revoked) {
     if (const auto revoked = all->revoke(name); !revoked) return fail(revoked.failure());
   }

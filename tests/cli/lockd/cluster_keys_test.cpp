@@ -58,6 +58,9 @@ TEST_F(ClusterKeys, ARotationReplacesEveryKeyAndLocksNoClientOut) {
     exits(0, "lockctl cluster rotate " + step);
     EXPECT_THAT(exits(0, "lockctl cluster rotate " + step), HasSubstr("nothing changed"));
     update_server_and_client();
+    if (step != "finish") {
+      EXPECT_THAT(exits(125, "lockctl cluster revoke ci"), HasSubstr("a rotation is in progress"));
+    }
     if (step == "start") {
       EXPECT_THAT(exits(125, "lockctl cluster rotate finish"), HasSubstr("needs a new key"));
     }

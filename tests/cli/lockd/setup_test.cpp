@@ -119,6 +119,29 @@ TEST_F(ClusterSetup, FoundsOnceAndNamesTheCommandThatStartsAgain) {
   EXPECT_GT(std::stoull(exits(0, "lockctl health --wait 1m >/dev/null; lockctl -q acquire -t 1h x")), token);
 }
 
+TEST_F(ClusterSetup, AStoreThatAVolumeHasHiddenIsNotServedAgain) {
+  exits(0, init(1) + "; " + setup(1, 1));
+  ASSERT_TRUE(run(1).says("leader of term"));
+  servers_[1]->signal(SIGTERM);
+  ASSERT_EQ(servers_[1]->exit_code(), 0);
+  exits(0, "mv " + data(1) + " hidden");
+  run(1);
+  exits(0, "lockctl health --wait 1m && lockctl acquire -t 1h x");
+  servers_[1]->signal(SIGTERM);
+  ASSERT_EQ(servers_[1]->exit_code(), 0);
+  exits(0, "test -e etc1/state/founded; rm -r " + data(1) + "; mv hidden " + data(1));
+  expect_end(run(1), 78, "an earlier cluster");
+}
+
+TEST_F(ClusterSetup, AnAdministratorOfAClusterWithoutRulesNeedsNone) {
+  exits(0,
+        init(1) + "; lockctl cluster client ci; " + setup(1, 1) + "; sed -i /^administrator/d " + config(1));
+  run(1);
+  exits(
+      0,
+      "lockctl health --wait 1m; lockctl cluster client bob --admin; lockctl --config ci.bundle run x true");
+}
+
 TEST_F(ClusterSetup, OnlyTheFounderAndThoseThatItNamesAdminister) {
   exits(0, init(1) + " --user ann; lockctl cluster client ci; " + setup(1, 1));
   exits(124, "lockctl --timeout 1s cluster client bob --admin");

@@ -159,10 +159,8 @@ void refuse_ambiguous_lock(lock::Token token) {
   if (!own.contains(token.value) && !is_inherited("LOCKD_TOKEN")) return;
   own.emplace(token.value, "a key");
   auto others = cli::names_by_token(cli::environment(kHeldElsewhere));
-  for (const auto& [cluster, ancestry] : ancestry_of_this_process({})) {
-    for (const auto acquired : ancestry.tokens) {
-      if (!own.contains(acquired.value)) others.emplace(acquired.value, "one of `lockctl acquire`");
-    }
+  for (const auto acquired : detached_holds_above()) {
+    if (!own.contains(acquired.value)) others.emplace(acquired.value, "one of `lockctl acquire`");
   }
   for (const auto& holds : {others, own}) {
     for (const auto& hold : holds) locks.push_back(hold.second);

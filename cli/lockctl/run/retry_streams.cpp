@@ -5,7 +5,6 @@
 #include <cstdlib>
 #include <cstring>
 #include <fcntl.h>
-#include <filesystem>
 #include <poll.h>
 #include <string>
 #include <sys/ioctl.h>
@@ -13,6 +12,7 @@
 #include <unistd.h>
 #include <utility>
 
+#include "cli/common/environment.hpp"
 #include "cli/common/write_all.hpp"
 #include "cli/lockctl/output/diagnostics.hpp"
 
@@ -48,8 +48,8 @@ base::Status RetryStreams::begin(bool keeps_output) {
   }
   // A log that has both streams would get the discarded output too.
   if (!keeps_output || is_output_also_errors()) return base::Done{};
-  std::error_code ignored;
-  std::string path = std::filesystem::temp_directory_path(ignored) / "lockctl-output-XXXXXX";
+  const auto directory = cli::environment("TMPDIR");
+  auto path = (directory.empty() ? "/tmp" : directory) + "/lockctl-output-XXXXXX";
   output_ = ::mkostemp(path.data(), O_CLOEXEC);
   if (output_ >= 0) ::unlink(path.c_str());
   standard_output_ = output_ < 0 ? -1 : ::fcntl(STDOUT_FILENO, F_DUPFD_CLOEXEC, 0);

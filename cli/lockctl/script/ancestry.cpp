@@ -46,6 +46,14 @@ client::AncestryMap ancestry_of_this_process(const std::vector<std::string>& end
   return ancestries;
 }
 
+std::vector<lock::Token> detached_holds_above() {
+  std::vector<lock::Token> tokens;
+  for (const auto& [cluster, ancestry] : ancestry_of_this_process({}))
+    tokens.insert(tokens.end(), ancestry.tokens.begin(), ancestry.tokens.end());
+  for (const auto& hold : announced_holds(HoldKind::plain)) tokens.push_back(hold.token);
+  return tokens;
+}
+
 std::map<base::ClusterId, std::vector<lock::Token>> tokens_renewed_at(
     const std::vector<std::string>& endpoints, const client::AncestryMap& ancestries) {
   // Most commands run under no detached hold, and need not list the sockets.

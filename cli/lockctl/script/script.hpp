@@ -19,6 +19,8 @@ namespace lockctl {
 // Returns the sessions and holds that enclose this process, and that it may therefore re-acquire. Entries
 // that name no cluster and may belong to `endpoints` are stored under cluster 0.
 client::AncestryMap ancestry_of_this_process(const std::vector<std::string>& endpoints);
+// Returns the known holds of `acquire` and `flock` that this process runs under, on any cluster.
+std::vector<lock::Token> detached_holds_above();
 // Returns client::Config::renewed_here for these ancestries.
 std::map<base::ClusterId, std::vector<lock::Token>> tokens_renewed_at(
     const std::vector<std::string>& endpoints, const client::AncestryMap& ancestries);

@@ -48,7 +48,7 @@ TEST_F(Completion, OffersVerbs) {
 
 TEST_F(Completion, OffersTheFlagsOfTheVerb) {
   EXPECT_EQ(offered({"run", "--max"}), "--max-hold ");
-  EXPECT_EQ(offered({"once", "--ret"}), "--retries ");
+  EXPECT_EQ(offered({"once", "--ret"}), "--retries --retry-delay ");
   EXPECT_EQ(offered({"release", "--max"}), " ");
   EXPECT_EQ(offered({"release", "x", "--endp"}), "--endpoints ");
 }

@@ -42,6 +42,10 @@ for verb in run once elect; do
   # A slow machine can take a second for the background processes.
   sed -i '/^lockctl: still holding /d' err
 done
+# A job that gets SIGTERM runs again, so its caller reports no success.
+if [[ $signal = -TERM* ]] && grep -qx 0 "$F.bare/code"; then
+  grep -qx 143 "$F.once/code" && echo 0 >"$F.once/code" || exit
+fi
 for wrapper in flock run once elect; do diff -r "$F.bare" "$F.$wrapper" || exit; done
 cd "$F.bare" && ! grep 'not found' err && [ -s out ]
 )";

@@ -99,7 +99,7 @@ TEST_F(StopSignals, LeaveAJobWithoutAResultWhateverItsExitCode) {
   auto run = start("exec $L -q once $N -- sh $F.sh");
   written_pid("work");
   run.signal(SIGTERM);
-  EXPECT_EQ(run.wait().code, 0);
+  EXPECT_EQ(run.wait().code, 128 + SIGTERM);
   EXPECT_EQ(start("$L -q once $N -- echo again").wait().out, "again\n");
 }
 
@@ -221,7 +221,7 @@ TEST_F(StopSignals, ThatWereIgnoredInterruptACommandWithAHandler) {
         start("exec setsid env --ignore-signal=INT $L -q once $N -- env --default-signal=INT sh $F.sh");
     written_pid("pid");
     ::kill(is_for_group ? -run.pid() : run.pid(), SIGINT);
-    EXPECT_EQ(run.wait().code, 0);
+    EXPECT_NE(run.wait().code, 0);
     ASSERT_EQ(status()["record"]["state"], "pending") << is_for_group;
   }
 }

@@ -47,16 +47,19 @@ TEST_F(Cycle, OfThreeIsToldInItsOrder) {
 }
 
 // The search reaches `c` first, which has enough permits. The cycle leads through `d`, which lacks them.
-TEST_F(Cycle, ThroughTheEarlierWaitersOfASemaphoreIsFound) {
-  const SessionId d = world.open(Millis(60'000), "d");
-  const Wanted permit{"permits", Counted{2}};
-  world.take(a, "of-a");
-  world.take(c, "of-c");
-  world.take(d, "of-d");
-  ASSERT_THAT(world.ask(b, acquire({{"of-a"}, permit})), is<Queued>());
-  ASSERT_THAT(world.ask(c, acquire({{"of-d"}, permit})), is<Queued>());
-  ASSERT_THAT(world.ask(d, acquire({permit})), is<Queued>());
-  EXPECT_THAT(world.ask(a, wait_for("of-c")), is<Deadlock>());
+TEST(CycleThroughASemaphore, IsFoundFromLevel6) {
+  for (const base::Level level : {base::kLevelFifth, base::kLevelSixth}) {
+    World world({}, level);
+    const SessionId a = world.open(), b = world.open(), c = world.open(), d = world.open();
+    const Wanted permit{"permits", Counted{2}};
+    world.take(a, "of-a");
+    world.take(c, "of-c");
+    world.take(d, "of-d");
+    ASSERT_THAT(world.ask(b, acquire({{"of-a"}, permit})), is<Queued>());
+    ASSERT_THAT(world.ask(c, acquire({{"of-d"}, permit})), is<Queued>());
+    ASSERT_THAT(world.ask(d, acquire({permit})), is<Queued>());
+    EXPECT_THAT(world.ask(a, wait_for("of-c")), level == base::kLevelSixth ? is<Deadlock>() : is<Queued>());
+  }
 }
 
 TEST_F(Cycle, DoesNotStopWhoDoesNotWait) {

@@ -136,10 +136,14 @@ TEST_F(Terminal, StopsTheScriptAroundItToo) {
   type("END");
   type("sh " + at("script"));
   ASSERT_TRUE(soon([&] { return world::pid_in(at("pid")) != 0; })) << screen();
+  const auto command = world::pid_in(at("pid"));
   press("C-z");
+  ASSERT_TRUE(soon([&] { return state_of(command) == 'T'; })) << screen();
   type("echo 2 > " + at("prompt"));
   EXPECT_TRUE(soon([&] { return world::pid_in(at("prompt")) == 2; })) << screen();
   type("fg");
+  // Ctrl-C would discard that line if the shell had not read it yet.
+  ASSERT_TRUE(soon([&] { return state_of(command) != 'T'; })) << screen();
   press("C-c");
   EXPECT_EQ(code(), "130\n") << screen();
 }

@@ -30,7 +30,7 @@ pre.command { border-left: 3px solid var(--mark); }
 .badge { display: inline-block; border: 1px solid currentColor; border-radius: 1em; padding: 0 .6em;
   font-size: .8rem; font-weight: 600; line-height: 1.6; vertical-align: middle; white-space: nowrap; }
 .badge.pass { color: var(--pass); }
-.badge.violation, .badge.not-deterministic { color: var(--violation); }
+.badge.violation, .badge.error, .badge.not-deterministic { color: var(--violation); }
 .badge.inconclusive { color: var(--inconclusive); }
 .wide { overflow-x: auto; }
 table { border-collapse: collapse; font-size: .9rem; }

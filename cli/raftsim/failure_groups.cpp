@@ -53,7 +53,7 @@ base::Result<DrawnFailure> examine_in_child(const Examine& examine) {
     return answer.dump(-1, ' ', false, nlohmann::json::error_handler_t::replace);
   };
   const auto answer = sim::each_in_a_process(1, 1, work).front();
-  if (answer.died) return base::Error{"the analysis process died with " + *answer.died};
+  if (answer.died) return base::Error{"the analysis process died with " + answer.died->how};
   const auto fields = bounded_json::parse(answer.text, bounded_json::kOwnValuesMax).value();
   if (fields.contains("error")) return base::Error{fields.at("error").get<std::string>()};
   return DrawnFailure{fields.at("why"), fields.at("html"), fields.at("scenario")};

@@ -29,20 +29,16 @@ std::vector<std::string> with_exit_phrases(std::vector<std::string> phrases,
   return phrases;
 }
 
-std::vector<std::string> phrases_of_figures(const sim::FigureTotals& totals) {
-  std::vector<std::string> phrases;
-  for (const auto& figure : sim::kFigures) {
-    const auto total = totals.total_of(figure);
-    if (!total) continue;
-    auto& phrase =
-        phrases.emplace_back(std::string(figure.label) + " " + sim::figure_text(figure.name, total->value));
-    if (total->value == 0 || totals.seeds() == 1) continue;
-    const auto worst = sim::figure_text(figure.name, total->worst) + " in ";
-    const auto which =
-        figure.kind == sim::FigureKind::longest_time ? "" : (figure.is_harm ? "worst: " : "fewest: ") + worst;
-    phrase += " (" + which + "seed " + std::to_string(total->worst_seed) + ")";
-  }
-  return phrases;
+std::optional<std::string> phrase_of(const sim::Figure& figure, const sim::FigureTotals& totals) {
+  const auto total = totals.total_of(figure);
+  if (!total) return std::nullopt;
+  auto phrase = std::string(figure.label) + " " + sim::figure_text(figure.name, total->value);
+  if (total->value == 0 || totals.seeds() == 1 || figure.kind == sim::FigureKind::percentile_time)
+    return phrase;
+  const auto worst = sim::figure_text(figure.name, total->worst) + " in ";
+  const auto which =
+      figure.kind == sim::FigureKind::longest_time ? "" : (figure.is_harm ? "worst: " : "fewest: ") + worst;
+  return phrase + " (" + which + "seed " + std::to_string(total->worst_seed) + ")";
 }
 
 }  // namespace
@@ -64,17 +60,21 @@ std::string exits_text(const std::map<std::string, sim::FigureTotals::Ends>& end
 }
 
 std::vector<std::string> figure_phrases(const sim::FigureTotals& totals) {
-  return with_exit_phrases(phrases_of_figures(totals), totals);
+  std::vector<std::string> phrases;
+  for (const auto& figure : sim::kFigures) {
+    if (auto phrase = phrase_of(figure, totals)) phrases.push_back(std::move(*phrase));
+  }
+  return with_exit_phrases(std::move(phrases), totals);
 }
 
-// One line is about locks, one about jobs and one about times.
+// The figures come in threes: of locks, of jobs, the usual waits and the longest times.
 std::vector<std::string> figure_lines(const sim::FigureTotals& totals) {
-  std::vector<std::string> lines;
-  const auto phrases = phrases_of_figures(totals);
-  for (std::size_t i = 0; i < phrases.size(); ++i) {
-    const bool starts_line = i == 0 || i == 3 || i == 5;
-    (starts_line ? lines.emplace_back() : lines.back() += ", ") += phrases[i];
+  std::vector<std::string> lines((sim::kFigures.size() + 2) / 3);
+  for (std::size_t i = 0; i < sim::kFigures.size(); ++i) {
+    if (const auto phrase = phrase_of(sim::kFigures.at(i), totals))
+      lines[i / 3] += (lines[i / 3].empty() ? "" : ", ") + *phrase;
   }
+  std::erase(lines, "");
   return with_exit_phrases(std::move(lines), totals);
 }
 
@@ -105,8 +105,10 @@ std::string varied_table(const std::string& path, const std::vector<sim::Results
   const bool has_scripts =
       std::ranges::any_of(all, [](const auto& one) { return one.scenario.has_scripts(); });
   std::vector<sim::Figure> figures(sim::kFigures.begin(), sim::kFigures.end());
-  if (!has_scripts)
-    std::erase_if(figures, [](const auto& one) { return one.name == std::string_view("longest_takeover"); });
+  std::erase_if(figures, [&](const sim::Figure& figure) {
+    return std::ranges::none_of(
+        all, [&](const auto& one) { return one.summary.figures.total_of(figure).has_value(); });
+  });
   for (const auto& figure : figures) header.emplace_back(figure.label);
   if (has_scripts) header.emplace_back("exit codes");
   std::vector<std::vector<std::string>> rows;

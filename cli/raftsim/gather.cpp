@@ -45,8 +45,13 @@ void run_again(const Gathering& how, sim::Results& results, std::uint64_t seed) 
     return sim::rerun(results.scenario, seed, first->second).value_or("");
   };
   const auto answer = sim::each_in_a_process(1, 1, work, how.stop).front();
+  if (answer.died && answer.died->is_imposed) {
+    ++results.summary.errors;
+    return results.summary.inconclusive.push_back("the second run of seed " + std::to_string(seed) +
+                                                  " died with " + answer.died->how);
+  }
   const auto different =
-      answer.died ? "the first run finished, but the second died with " + *answer.died : answer.text;
+      answer.died ? "the first run finished, but the second died with " + answer.died->how : answer.text;
   if (!different.empty()) results.not_deterministic = "seed " + std::to_string(seed) + ": " + different;
 }
 

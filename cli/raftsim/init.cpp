@@ -56,8 +56,7 @@ constexpr std::array kExamples{Example{"lease", R"(
   "timeline": [
     {"every": "5s", "do": "partition", "shape": "isolate", "select": "holder:backup", "for": "3s"},
     {"at": "30s", "do": "heal"}
-  ],
-  "checks": ["raft_invariants", {"linearizable": "*"}, "harm_explained"])"},
+  ])"},
                                Example{"upload", R"(
   "about": "Ten clients have the same upload, and the one that starts it crashes. Do the others have the result within 10s? Try 15s as workload[0].ttl.",
   "seeds": {"first": 1, "count": 10},

@@ -67,7 +67,7 @@ std::string suite(const sim::Results& results, std::size_t& tests, std::size_t& 
   const auto unchecked = results.unchecked_limits();
   for (const auto& limit : unchecked)
     cases += test_case(scenario.name, scenario.file, "expect." + limit, "0",
-                       "      <skipped message=\"not checked with --budget or --swarm\"/>\n");
+                       "      <skipped message=\"not checked with --no-expect\"/>\n");
   const auto its_tests = 1 + summary.failed.size() + unchecked.size();
   const bool fails = !results.not_deterministic && summary.failures > 0;
   const std::size_t its_errors = !why.empty() && !fails ? 1 : 0;

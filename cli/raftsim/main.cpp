@@ -234,8 +234,8 @@ void add_sweep(CLI::App& app, SweepAsked& asked, int& code) {
 
 constexpr const char* kRunFooter = R"(
 A seed determines a run completely, so `raftsim replay` can reproduce any failure. In swarm mode
-(--swarm or --budget), `require` and `expect` are not checked, and scenarios that must fail or have
-a schedule are skipped. --with skips them too, and lists the switches that cannot apply.
+(--swarm or --budget), `require` is not checked, and scenarios that must fail or have a schedule
+are skipped. --with skips them too, and lists the switches that cannot apply.
 
 With fewer seeds than it is meant for, `require` is lowered in proportion.
 
@@ -273,7 +273,7 @@ Exit codes:
   2    Inconclusive, for example because a required fault never occurred
   3    Not deterministic: two runs of one seed differ
   64   Usage error or invalid file
-  70   Internal error, or an output file could not be written
+  70   Internal error, a run was killed at a resource limit, or a file could not be written
   130  Interrupted by Ctrl-C (143 for SIGTERM)
 
 Environment:
@@ -323,6 +323,8 @@ void add_run(CLI::App& app, RunAsked& asked, int& code) {
                                "Use swarm mode: give each seed a random subset of the faults, and random "
                                "tuning and switches");
   auto* with = add_switches(*verb, asked.with);
+  verb->add_flag("--no-expect", asked.ignores_expect,
+                 "Do not check the limits in `expect`, as in a search for bugs of lockd");
   auto* shard =
       verb->add_option("--shard", asked.shard, "Run only shard I of N of the seeds")->type_name("I/N");
   auto* vary =

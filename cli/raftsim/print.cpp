@@ -55,6 +55,8 @@ int code_of(sim::Verdict verdict) {
       return kInconclusive;
     case sim::Verdict::not_deterministic:
       return kNotDeterministic;
+    case sim::Verdict::error:
+      break;
   }
   return kInternal;
 }
@@ -135,6 +137,7 @@ void print_json(const sim::Scenario& scenario, const sim::RunResult& outcome, st
                     {"ops", outcome.operations},
                     {"sim_ns", outcome.simulated.count()},
                     {"verdict", outcome.violation      ? "violation"
+                                : outcome.is_error     ? "error"
                                 : outcome.inconclusive ? "inconclusive"
                                                        : "pass"}};
   if (outcome.violation) {
@@ -170,6 +173,7 @@ void print_json(const sim::Results& results) {
                     {"coverage", summary.coverage}};
   if (!results.scenario.warnings.empty()) line["warnings"] = results.scenario.warnings;
   if (const auto limits = results.unchecked_limits(); !limits.empty()) line["unchecked_limits"] = limits;
+  if (!results.scenario.checks.skipped.empty()) line["skipped"] = results.scenario.checks.skipped;
   if (!summary.too_rare.empty()) line["too_rare"] = summary.too_rare;
   if (const auto lines = sim::switches_not_applied(results.scenario); !lines.empty())
     line["switches_not_applied"] = lines;

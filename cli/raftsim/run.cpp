@@ -83,8 +83,7 @@ std::optional<int> read_scenarios(const RunAsked& asked, Plan& plan) {
     }
     scenario->swarm = swarm;
     scenario->with_option = asked.with;
-    if (!swarm && !scenario->bounds.empty() && sim::loses_own_faults(scenario.value()))
-      complain(file + ": `expect` is not checked, because --with chaos replaces the scenario's faults");
+    scenario->ignores_bounds = asked.ignores_expect;
     if (swarm || sim::loses_own_faults(scenario.value())) {
       scenario->require.clear();
       scenario->require_per_seed.clear();
@@ -154,10 +153,15 @@ void run_all(Gathering how, const RunAsked& asked, Plan& plan) {
     if (!asked.json && !is_whole && results.summary.seeds == 0) continue;
     if (asked.json) {
       print_json(results);
-    } else {
+    } else if (asked.vary.empty()) {
       print_text(results, shows_coverage(plan.all, asked.outlets.verbose));
     }
   }
+}
+
+void print_variants(const RunAsked& asked, const std::vector<sim::Results>& all) {
+  print_out("%s\n", varied_table(asked.vary.substr(0, asked.vary.find('=')), all).c_str());
+  for (const auto& results : all) print_text(results, shows_coverage(all, asked.outlets.verbose));
 }
 
 // The scenarios that had the most.
@@ -239,14 +243,13 @@ int run(const RunAsked& asked) {
   }
   Totals totals;
   for (const auto& results : plan.all) totals.add(results);
+  if (!asked.json && !asked.vary.empty()) print_variants(asked, plan.all);
   if (!asked.json) print_text(totals, shows_coverage(plan.all, asked.outlets.verbose));
-  if (!asked.json && !asked.vary.empty())
-    print_out("\n%s", varied_table(asked.vary.substr(0, asked.vary.find('=')), plan.all).c_str());
   if (!asked.json && plan.budget) tell_where_time_went(plan.all);
   if (!asked.json && plan.all.front().scenario.swarm)
     print_out(
-        "swarm mode: each seed injected a subset of the faults, so `require` and the limits in `expect` were "
-        "not checked; to check them, run without --budget and --swarm\n");
+        "swarm mode: each seed injected a subset of the faults, so `require` was "
+        "not checked; to check it, run without --budget and --swarm\n");
   if (!asked.json && plan.sharded && !plan.all.front().scenario.swarm)
     print_out("this is one shard; run `raftsim report` on all shards to check `require`\n");
   std::fflush(stdout);

@@ -22,8 +22,7 @@ std::uint64_t worst_seed(const sim::Results& results) {
   if (const auto& expected = results.summary.first_expected) return expected->seed;
   for (const auto& figure : sim::kFigures) {
     const auto total = results.summary.figures.total_of(figure);
-    if (figure.is_harm && figure.kind != sim::FigureKind::median_time && total && total->worst > 0)
-      return total->worst_seed;
+    if (figure.is_harm && figure.percentile == 0 && total && total->worst > 0) return total->worst_seed;
   }
   return results.digests.begin()->first;
 }

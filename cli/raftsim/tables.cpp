@@ -106,16 +106,19 @@ std::string seeds_line(const sim::Results& results) {
   const auto& summary = results.summary;
   // Scripts match on "seeds passed", so one seed gets the plural too.
   const auto all = " of " + std::to_string(summary.seeds) + " seeds ";
+  const auto& names = results.scenario.checks.skipped;
+  const auto skipped =
+      names.empty() ? "" : ", WITHOUT the " + noun_for(names.size(), "check") + " " + cli::join(names, ", ");
   if (results.scenario.expect_fail)
     return std::to_string(summary.as_expected) + all + (summary.as_expected == 1 ? "violates " : "violate ") +
-           *results.scenario.expect_fail + ", as expected";
+           *results.scenario.expect_fail + ", as expected" + skipped;
   const auto undecided = std::min<std::uint64_t>(summary.undecided, summary.seeds - summary.failures);
   const auto unchecked = results.unchecked_limits();
   return std::to_string(summary.seeds - summary.failures - undecided) + all + "passed" +
          (unchecked.empty()
               ? ""
               : " the checks, but `expect` was NOT CHECKED (" + cli::join(unchecked, ", ") + ")") +
-         (undecided == 0 ? "" : ", " + std::to_string(undecided) + " undecided");
+         (undecided == 0 ? "" : ", " + std::to_string(undecided) + " undecided") + skipped;
 }
 
 std::string ended_line(const std::vector<sim::Results>& all) {
@@ -127,7 +130,8 @@ std::string ended_line(const std::vector<sim::Results>& all) {
 
 sim::Verdict worst(const std::vector<sim::Results>& all) {
   using sim::Verdict;
-  for (const auto verdict : {Verdict::not_deterministic, Verdict::violation, Verdict::inconclusive}) {
+  for (const auto verdict :
+       {Verdict::not_deterministic, Verdict::violation, Verdict::error, Verdict::inconclusive}) {
     const auto is = [&](const sim::Results& results) { return results.verdict() == verdict; };
     if (std::any_of(all.begin(), all.end(), is)) return verdict;
   }

@@ -50,7 +50,8 @@ base::Result<std::string> draw_one(OutputFile& file, const std::vector<sim::Resu
   // The run may crash, so it gets a child process.
   const auto answer = sim::each_in_a_process(1, 1, [&](std::size_t) { return draw(drawn, file); }).front();
   if (answer.died)
-    return base::Error{file.path() + ": the trace is incomplete because the run died with " + *answer.died};
+    return base::Error{file.path() + ": the trace is incomplete because the run died with " +
+                       answer.died->how};
   const bool cut_short = answer.text == kCutShort;
   if (!answer.text.empty() && !cut_short) return base::Error{answer.text};
   return "trace written to " + file.path() + ": " + drawn.scenario->name +

@@ -32,6 +32,7 @@ struct RunAsked {
   std::string shard;   // i/n; empty: all
   bool swarm = false;
   sim::Switches with;
+  bool ignores_expect = false;
   Outlets outlets;
   bool real = false;     // against lockd processes
   std::string lockd;     // the program; empty: beside this one, or on PATH
@@ -39,7 +40,7 @@ struct RunAsked {
   std::string until;
   bool allow_unplayed = false;
   std::vector<std::string> program;  // the words after `--`
-  std::string vary;  // PATH=A,B,C; may be empty
+  std::string vary;                  // PATH=A,B,C; may be empty
 };
 int run(const RunAsked& asked);
 // Of each scenario its first seed; all, where they were asked for.

@@ -2,6 +2,7 @@
 
 #include <cerrno>
 #include <csignal>
+#include <new>
 #include <poll.h>
 #include <sys/prctl.h>
 #include <sys/wait.h>
@@ -19,8 +20,11 @@ void live_with(pid_t parent) {
   if (::getppid() != parent) _exit(70);  // it had ended before
 }
 
+constexpr int kOutOfMemoryStatus = 71;
+
 // What it throws must not go on in its parent's code.
 [[noreturn]] void run(const std::function<void(int out)>& work, int out) noexcept {
+  std::set_new_handler([] { _exit(kOutOfMemoryStatus); });
   work(out);
   _exit(0);
 }
@@ -59,13 +63,18 @@ bool hear(const Child& child, std::string& text) {
   return n > 0 || (n < 0 && errno == EINTR);
 }
 
-std::optional<std::string> end_of(const Child& child) {
+std::optional<Death> end_of(const Child& child) {
   ::close(child.fd);
   int status = 0;
   while (waitpid(child.pid, &status, 0) < 0 && errno == EINTR) {
   }
-  if (WIFSIGNALED(status)) return "signal " + std::to_string(WTERMSIG(status));
-  if (WEXITSTATUS(status) != 0) return "status " + std::to_string(WEXITSTATUS(status));
+  if (WIFSIGNALED(status)) {
+    const int signal = WTERMSIG(status);
+    return Death{"signal " + std::to_string(signal),
+                 signal == SIGKILL || signal == SIGXCPU || signal == SIGXFSZ};
+  }
+  if (WEXITSTATUS(status) == kOutOfMemoryStatus) return Death{"no memory left", true};
+  if (WEXITSTATUS(status) != 0) return Death{"status " + std::to_string(WEXITSTATUS(status))};
   return std::nullopt;
 }
 

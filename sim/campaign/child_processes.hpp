@@ -27,8 +27,12 @@ Child start_child(const std::function<void(int out)>& work, const std::vector<in
 void say(int out, std::string_view text);
 // Adds what there is to read to `text`; waits where there is nothing yet. False: there is no more to come.
 bool hear(const Child& child, std::string& text);
-// Waits until it has ended. Nothing: well; otherwise how it died, such as "signal 11".
-std::optional<std::string> end_of(const Child& child);
+struct Death {
+  std::string how;          // such as "signal 11"
+  bool is_imposed = false;  // A resource limit or another process has ended it, not a bug.
+};
+// Waits until it has ended. Returns nullopt if it has ended well.
+std::optional<Death> end_of(const Child& child);
 // Ends it wherever it is.
 void end_now(const Child& child);
 // How long to wait for news, in milliseconds, where somebody may ask to stop; -1: for ever.
@@ -36,8 +40,8 @@ int wait_ms(const Stop& stop);
 
 struct Answer {
   std::string text;
-  std::optional<std::string> died;  // how
-  bool stopped = false;             // before it had answered
+  std::optional<Death> died;
+  bool stopped = false;  // before it had answered
 };
 
 // What `work` answers for each number below `count`, by number. `jobs` >= 1.

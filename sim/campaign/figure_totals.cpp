@@ -12,10 +12,25 @@ void FigureTotals::add(std::uint64_t seed, const Figures& figures) {
       ends = {ends.count + value, std::min(ends.first_seed, seed)};
       continue;
     }
+    if (const auto millis = wait_of_key(name)) {
+      waits_[*millis] += value;
+      continue;
+    }
     Seeds& seeds = by_value_[name][value];
     ++seeds.count;
     seeds.first = std::min(seeds.first, seed);
   }
+}
+
+std::uint64_t FigureTotals::percentile_of_waits(std::uint32_t percentile) const {
+  std::uint64_t count = 0;
+  for (const auto& [millis, waits] : waits_) count += waits;
+  std::uint64_t below = 0;
+  for (const auto& [millis, waits] : waits_) {
+    below += waits;
+    if (below > rank_of(percentile, count)) return millis;
+  }
+  return 0;
 }
 
 std::optional<FigureTotals::Total> FigureTotals::total_of(const Figure& figure) const {
@@ -23,6 +38,8 @@ std::optional<FigureTotals::Total> FigureTotals::total_of(const Figure& figure) 
   if (found == by_value_.end()) return std::nullopt;
   const auto& values = found->second;
   const auto& [worst, its] = figure.is_harm ? *values.rbegin() : *values.begin();
+  if (figure.kind == FigureKind::percentile_time)
+    return Total{std::min(worst, percentile_of_waits(figure.percentile)), worst, its.first};
   std::uint64_t sum = 0, seeds = 0;
   for (const auto& [value, with] : values) {
     sum += value * with.count;

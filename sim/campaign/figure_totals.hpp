@@ -33,6 +33,8 @@ class FigureTotals {
   const Exits& exits() const { return exits_; }
 
  private:
+  std::uint64_t percentile_of_waits(std::uint32_t percentile) const;
+
   struct Seeds {
     std::uint64_t count = 0;
     std::uint64_t first = ~std::uint64_t{0};
@@ -40,6 +42,7 @@ class FigureTotals {
   std::map<std::string, std::map<std::uint64_t, Seeds>, std::less<>> by_value_;
   Exits exits_;
   std::uint64_t seeds_ = 0;
+  std::map<std::uint64_t, std::uint64_t> waits_;  // how many took so many milliseconds
 };
 
 }  // namespace sim

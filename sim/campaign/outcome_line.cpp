@@ -13,6 +13,7 @@ ordered_json to_json(const RunResult& outcome, const std::vector<State>& states)
                     {"sim_ns", outcome.simulated.count()},
                     {"ops", outcome.operations}};
   if (outcome.inconclusive) line["inconclusive"] = *outcome.inconclusive;
+  if (outcome.is_error) line["error"] = true;
   if (outcome.violation) {
     line["check"] = outcome.violation->check;
     line["what"] = outcome.violation->what;
@@ -44,6 +45,7 @@ RunResult outcome_of(const nlohmann::json& line) {
   if (line.contains("left_out")) outcome.left_out = line.at("left_out").get<std::vector<std::string>>();
   if (line.contains("unjudged")) outcome.unjudged = line.at("unjudged").get<std::vector<std::string>>();
   if (line.contains("inconclusive")) outcome.inconclusive = line.at("inconclusive").get<std::string>();
+  outcome.is_error = line.value("error", false);
   if (line.contains("check")) {
     outcome.violation =
         Violation{line.at("check"), line.at("what"), line.at("lines").get<std::vector<std::string>>()};

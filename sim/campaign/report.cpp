@@ -85,6 +85,7 @@ void Summary::add(const Scenario& scenario, const RunResult& outcome) {
   const auto seed = std::to_string(outcome.seed);
   if (outcome.inconclusive) inconclusive.push_back("seed " + seed + ": " + *outcome.inconclusive);
   if (outcome.inconclusive && !outcome.violation) ++undecided;
+  if (outcome.is_error) return (void)++errors;
   if (!outcome.violation) {
     for (const auto& [counter, least] : scenario.require_per_seed) {
       const auto at = outcome.coverage.find(counter);
@@ -130,6 +131,7 @@ void Summary::close(const Scenario& scenario) {
 
 Verdict verdict_of(const Summary& summary) {
   if (summary.failures > 0) return Verdict::violation;
+  if (summary.errors > 0) return Verdict::error;
   return summary.inconclusive.empty() ? Verdict::pass : Verdict::inconclusive;
 }
 
@@ -143,6 +145,8 @@ const char* name_of(Verdict verdict) {
       return "inconclusive";
     case Verdict::not_deterministic:
       return "not deterministic";
+    case Verdict::error:
+      return "error";
   }
   return "?";
 }

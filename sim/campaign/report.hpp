@@ -26,6 +26,7 @@ struct Summary {
   std::uint64_t as_expected = 0;  // failed by the check that was expected to fail
   std::optional<RunResult> first_expected;
   std::uint64_t undecided = 0;            // seeds of which nothing can be said
+  std::uint64_t errors = 0;               // runs that were killed from outside
   std::vector<std::string> inconclusive;  // what is missing for a pass
   // Of the timeline and the schedule: what struck in none of the seeds that passed. Nothing: none passed, or
   // each seed plays a part only.
@@ -49,7 +50,7 @@ struct Summary {
   std::uint64_t scaled(const Scenario& scenario, std::uint64_t total) const;
 };
 
-enum class Verdict { pass, violation, inconclusive, not_deterministic };
+enum class Verdict { pass, violation, inconclusive, not_deterministic, error };
 Verdict verdict_of(const Summary& summary);
 const char* name_of(Verdict verdict);
 

@@ -67,6 +67,8 @@ Scenario scenario_of(const nlohmann::json& line) {
   scenario.seeds = seeds_of(line.at("seeds"));
   scenario.servers = line.at("machines");
   scenario.swarm = line.at("swarm");
+  scenario.ignores_bounds = line.value("no_expect", false);
+  scenario.checks.skipped = line.value("skipped", std::vector<std::string>());
   scenario.with_option = line.value("with", Switches());
   scenario.own_seeds = line.value("own_seeds", std::uint64_t{0});
   scenario.require = coverage_of(line.at("require"));
@@ -104,6 +106,7 @@ std::optional<std::string> take(const nlohmann::json& line, std::vector<Results>
              "': the scenario file or the swarm mode differs between the runs";
     if (known->scenario.with_option != scenario.with_option)
       return "cannot merge results of '" + scenario.name + "': --with differs between the runs";
+    known->scenario.ignores_bounds |= scenario.ignores_bounds;
     auto& seeds = known->scenario.seeds;
     std::vector<std::uint64_t> both;
     std::set_union(seeds.begin(), seeds.end(), scenario.seeds.begin(), scenario.seeds.end(),
@@ -165,7 +168,7 @@ void Results::close(bool partly) {
 std::vector<std::string> Results::unchecked_limits() const {
   std::vector<std::string> names;
   for (const auto& bound : scenario.bounds) {
-    if (scenario.swarm && std::ranges::count(names, bound.name) == 0) names.push_back(bound.name);
+    if (scenario.ignores_bounds && std::ranges::count(names, bound.name) == 0) names.push_back(bound.name);
   }
   return names;
 }
@@ -191,6 +194,8 @@ void ResultsFile::scenario(const Scenario& scenario) {
                     {"require", scenario.require},
                     {"require_per_seed", scenario.require_per_seed}};
   if (!scenario.with_option.empty()) line["with"] = scenario.with_option;
+  if (scenario.ignores_bounds) line["no_expect"] = true;
+  if (!scenario.checks.skipped.empty()) line["skipped"] = scenario.checks.skipped;
   if (scenario.own_seeds != 0) line["own_seeds"] = scenario.own_seeds;
   for (const auto& bound : scenario.bounds) line["limits"].push_back(bound.name);
   if (scenario.expect_fail) line["expect_fail"] = *scenario.expect_fail;

@@ -4,13 +4,14 @@
 //   {"raftsim_results": 1, "version": …}                    first
 //   {"scenario": NAME, "file", "about", "text", "seeds": [[first, last], …], "machines", "swarm", "require",
 //    "require_per_seed", ["expect_fail"], ["with"], ["limits"],
+//    ["no_expect"], ["skipped"],
 //    ["own_seeds"]}                                         of each scenario, all of them before the first
 //                                                           seed, so that what is missing is known wherever
 //                                                           the file ends. `seeds`: all that were asked for,
 //                                                           whichever shard ran them; none: as many as the
 //                                                           time allowed
 //   {"of": NAME, "seed", "digest", "events", "sim_ns", "ops", ["inconclusive"], ["check", "what", "lines"],
-//    ["left_out"], ["obstacles"],
+//    ["left_out"], ["obstacles"], ["error"],
 //    ["clients": {…}],
 //    ["idle"], ["unjudged"], "coverage": {…}, "states": […]} one a seed; `states`: those that fewer than two
 //                                                           seeds before it in this file had shown

@@ -46,9 +46,14 @@ Tried tried_of(const nlohmann::json& line) {
   return tried;
 }
 
-Tried death(const std::string& how) {
+Tried death(const Death& died) {
   Tried tried;
-  tried.violation = Violation{"core_check", "the simulation process died with " + how, {}};
+  const auto what = "the simulation process died with " + died.how;
+  if (died.is_imposed) {
+    tried.inconclusive = what;
+  } else {
+    tried.violation = Violation{"core_check", what, {}};
+  }
   return tried;
 }
 

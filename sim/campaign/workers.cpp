@@ -88,10 +88,16 @@ int look_at_clock(std::vector<Worker>& workers, const std::optional<Duration>& l
 }
 
 // The process died on a seed: that is its outcome.
-RunResult death(std::uint64_t seed, const std::string& how) {
+RunResult death(std::uint64_t seed, const Death& died) {
   RunResult outcome;
   outcome.seed = seed;
-  outcome.violation = Violation{"core_check", "the simulation process died with " + how, {}};
+  outcome.is_error = died.is_imposed;
+  const auto what = "the simulation process died with " + died.how;
+  if (died.is_imposed) {
+    outcome.inconclusive = what + "; raise its limits on memory and CPU time, or lower --jobs";
+  } else {
+    outcome.violation = Violation{"core_check", what, {}};
+  }
   return outcome;
 }
 
@@ -130,7 +136,8 @@ Load run_seeds(const Scenario& scenario, const std::vector<std::uint64_t>& seeds
       --running;
       if (worker.next >= seeds.size()) continue;
       const auto seed = seeds[worker.next];
-      ended(worker.too_slow ? too_slow(seed, *scenario.wall_limit) : death(seed, died.value_or("status 0")));
+      ended(worker.too_slow ? too_slow(seed, *scenario.wall_limit)
+                            : death(seed, died.value_or(Death{"status 0"})));
       if (worker.next + jobs >= seeds.size()) continue;
       worker = start(scenario, seeds, worker.next + jobs, jobs, workers);
       ++running;

@@ -4,6 +4,7 @@
 #include <vector>
 
 #include "core/base/encoding.hpp"
+#include "core/base/parse_integer.hpp"
 #include "sim/check/history/jepsen/json_reader.hpp"
 #include "sim/check/history/read_text.hpp"
 
@@ -106,6 +107,14 @@ std::string json_of_cell(const std::string& column, std::string cell) {
   return cell;
 }
 
+// A spreadsheet saves a long number as 4.49843E+14, and has then lost its other digits.
+bool is_rounded_number(std::string_view cell) {
+  const auto exponent = cell.find("E+");
+  return exponent != std::string_view::npos && exponent > 0 &&
+         cell.substr(0, exponent).find_first_not_of("-0123456789.,") == std::string_view::npos &&
+         base::parse_integer<std::uint16_t>(cell.substr(exponent + 2));
+}
+
 base::Status check_header(const std::vector<std::string>& columns) {
   const auto has = [&](const char* name) { return std::ranges::count(columns, name) > 0; };
   if ((has("process") && has("type") && has("f")) || (has("client") && has("op"))) return base::Done{};
@@ -117,6 +126,9 @@ base::Result<std::string> json_of_row(const std::vector<std::string>& columns,
                                       std::vector<std::string> cells) {
   if (cells.size() > columns.size())
     return base::Error{"the row has more cells than the header; quote a cell that contains a separator"};
+  if (const auto rounded = std::ranges::find_if(cells, is_rounded_number); rounded != cells.end())
+    return base::Error{"a spreadsheet has rounded the number " + rounded->substr(0, 30) +
+                       "; check the original file, or import its columns as text"};
   cells.resize(columns.size());
   const auto cell = [&](const char* column) {
     const auto at = std::ranges::find(columns, column);
@@ -128,8 +140,7 @@ base::Result<std::string> json_of_row(const std::vector<std::string>& columns,
   const auto is_of_value = [&](std::size_t i) {
     if (!is_lock_call || cells[i].empty() || value_cell == "false") return false;
     if (columns[i] == "owner") return value_cell.empty() || value_cell == "true";
-    return (columns[i] == "token" || columns[i] == "fence") &&
-           cells[i].find_first_not_of("0123456789.") == std::string::npos;
+    return columns[i] == "token" || columns[i] == "fence";
   };
   bool replaces_value = false;
   for (std::size_t i = 0; i < cells.size(); ++i) replaces_value |= is_of_value(i);

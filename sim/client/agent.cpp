@@ -75,6 +75,7 @@ void Agent::crash() {
   waiting_ = {};
   until_ = {};
   end_process();
+  world().work.on_crash(place(), world_now());
   world().scripts.on_crash(place(), world_now());
   world().experience.on_machine_crash(place(), world_now());
 }

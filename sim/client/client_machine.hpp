@@ -17,6 +17,7 @@
 #include "sim/client/object_store.hpp"
 #include "sim/client/script_tally.hpp"
 #include "sim/client/watchers.hpp"
+#include "sim/client/work_log.hpp"
 #include "sim/engine/coverage.hpp"
 #include "sim/engine/effect_log.hpp"
 #include "sim/engine/machine_clock.hpp"
@@ -66,6 +67,7 @@ struct Surroundings {
   std::size_t fragment_bytes = wire::kPayloadBytesMax;
   Experience experience = {};
   ScriptTally scripts = {};
+  WorkLog work = {};
   ShellStarter* shells = nullptr;  // starts real processes; null in the simulator
   // A command line has begun its work under this name.
   std::function<void(Place, const std::string&)> on_script_granted = {};
@@ -100,10 +102,9 @@ struct Surroundings {
   std::map<std::string, lock::Token> last_tokens = {};  // the last that was granted for each name
   std::shared_ptr<CommandChecks> commands = {};         // null until a client runs a command
   std::shared_ptr<HolderChecks> holders = {};           // null until a client runs lockctl or the library
-  // Returns whether the scenario expects leases on this name to be safe. If it is empty, none are.
-  std::function<bool(const std::string&)> has_safe_leases = {};
-  bool was_replaced = false;  // A recovery or restore has begun a new cluster.
-  bool has_strays = false;    // The endpoints may belong to several clusters.
+  bool has_safe_leases = false;                         // The scenario checks rules that depend on clocks.
+  bool was_replaced = false;                            // A recovery or restore has begun a new cluster.
+  bool has_strays = false;                              // The endpoints may belong to several clusters.
   // A client that has not connected yet counts as having used this cluster. Otherwise it would never accept a
   // single server while the other endpoints are silent.
   base::ClusterId known_cluster = {};

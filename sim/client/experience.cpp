@@ -167,7 +167,7 @@ void Experience::cut_off_outages(Time now) {
   }
   for (const auto& [machine, silence] : silences) {
     if (now - silence.since < kOutageMin) continue;
-    const CutOff cut{{machine, silence.since}, "lost the cluster, and the fault had not ended"};
+    const CutOff cut{{machine, silence.since}, "lost the cluster, and the fault had not ended", false, true};
     measured_.cut_off.try_emplace("longest_unanswered", cut);
     const auto is_its = [place = machine](const Moment& wait) { return wait.place == place; };
     if (std::ranges::any_of(open_waits(now), is_its)) measured_.cut_off.try_emplace("longest_wait", cut);
@@ -228,13 +228,21 @@ void Experience::add_waits(Measured& measured, Time now) const {
   for (const auto& wait : open) waits.push_back(now - wait.at);
   if (waits.empty()) return;
   std::ranges::sort(waits);
-  const auto median = waits[waits.size() / 2];
-  measured.values["median_wait"] = whole_millis(median);
+  for (const auto wait : waits) ++measured.values[wait_key(whole_millis(wait))];
+  const auto cut_off = [&](const char* figure, const Moment& wait) {
+    measured.cut_off.try_emplace(figure, CutOff{wait, "began a wait that had not ended"});
+  };
   for (const auto& wait : open) {
-    const CutOff cut{wait, "began a wait that had not ended"};
     measured.add_time("longest_wait", now - wait.at, wait);
-    measured.cut_off.try_emplace("longest_wait", cut);
-    if (now - wait.at <= median) measured.cut_off.try_emplace("median_wait", cut);
+    cut_off("longest_wait", wait);
+  }
+  for (const auto& figure : kFigures) {
+    if (figure.percentile == 0) continue;
+    const auto value = waits[rank_of(figure.percentile, waits.size())];
+    measured.values[figure.name] = whole_millis(value);
+    for (const auto& wait : open) {
+      if (now - wait.at <= value) cut_off(figure.name, wait);
+    }
   }
 }
 

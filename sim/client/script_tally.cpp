@@ -1,6 +1,7 @@
 #include "sim/client/script_tally.hpp"
 
 #include <algorithm>
+#include <utility>
 
 namespace sim {
 
@@ -17,7 +18,7 @@ void ScriptTally::end(Id script, std::string how, Time now) {
   auto& its = scripts_.at(script);
   its.end = std::move(how);
   its.ended = now;
-  its.running.clear();
+  add_spans(its.place, std::exchange(its.running, {}), now);
   its.wanted.clear();
   its.jobs.clear();
   running_.erase(script);
@@ -67,10 +68,11 @@ bool ScriptTally::awaits_takeover() const {
       deaths_, [&](const Death& death) { return !replacement_of(death) && is_wanted(death.name); });
 }
 
-void ScriptTally::on_work_start(Id script, std::vector<std::string> names, lock::Token token, Time now) {
+void ScriptTally::on_work_start(Id script, Work work, Time now) {
   on_request_end(script, /*has_failed=*/false);
-  for (const auto& name : names) work_starts_[name].emplace(token, now);
-  scripts_.at(script).running.push_back({std::move(names), token});
+  for (const auto& name : work.names) work_starts_[name].emplace(work.token, now);
+  work.started = now;
+  scripts_.at(script).running.push_back(std::move(work));
 }
 
 void ScriptTally::on_work_end(Id script, const std::string& name, bool was_killed, Time now) {
@@ -79,12 +81,55 @@ void ScriptTally::on_work_end(Id script, const std::string& name, bool was_kille
       std::find_if(its.running.rbegin(), its.running.rend(), [&](const Work& one) { return one.has(name); });
   if (work == its.running.rend()) return;
   if (was_killed) add_kill(its.place, {*work}, now);
+  add_spans(its.place, {*work}, now);
   its.running.erase(std::next(work).base());
 }
 
 void ScriptTally::on_stop(Id script, Time now) {
   auto& its = scripts_.at(script);
+  add_spans(its.place, its.running, now);
   add_kill(its.place, std::exchange(its.running, {}), now);
+}
+
+void ScriptTally::add_spans(Place place, const std::vector<Work>& ended, Time now) {
+  for (const auto& work : ended) spans_.push_back({place, work, now});
+}
+
+WorkOverlap ScriptTally::overlap_of(const std::string& name, const Span& earlier, const Span& later) const {
+  // A client may receive its grant after that of the next holder.
+  const auto [first, second] = std::minmax(earlier.work.token, later.work.token);
+  const auto ended = ended_holds_.find({name, first});
+  return {name,
+          {earlier.place, earlier.work.started},
+          {later.place, later.work.started},
+          earlier.ended,
+          ended != ended_holds_.end() && ended->second < second,
+          (first == earlier.work.token ? earlier : later).work.is_guarded};
+}
+
+std::vector<WorkOverlap> ScriptTally::overlaps(Time now) const {
+  auto spans = spans_;
+  for (const auto script : running_) {
+    for (const auto& work : scripts_[script].running) spans.push_back({scripts_[script].place, work, now});
+  }
+  std::ranges::stable_sort(spans, {}, [](const Span& span) { return span.work.started; });
+  std::vector<WorkOverlap> found;
+  std::map<std::string, std::vector<const Span*>> open;
+  for (const auto& span : spans) {
+    std::optional<WorkOverlap> first;
+    for (const auto& name : span.work.names) {
+      auto& others = open[name];
+      std::erase_if(others, [&](const Span* other) { return other->ended <= span.work.started; });
+      const auto conflict = std::ranges::find_if(others, [&](const Span* other) {
+        return other->work.token != span.work.token &&
+               (other->work.exclusive.contains(name) || span.work.exclusive.contains(name));
+      });
+      if (conflict != others.end() && !first) first = overlap_of(name, **conflict, span);
+      others.push_back(&span);
+    }
+    if (first) found.push_back(std::move(*first));
+  }
+  return found;
 }
 
 void ScriptTally::add_kill(Place place, const std::vector<Work>& killed, Time now) {
@@ -145,6 +190,8 @@ void ScriptTally::add_figures(Measured& measured, Time now) const {
           figure, CutOff{{script.place, script.ended}, "started a command that had not exited"});
   }
   for (const auto& moment : killed_) measured.add_count("commands_killed", moment);
+  if (!scripts_.empty()) measured.values.try_emplace(kOverlaps, 0);
+  for (const auto& overlap : overlaps(now)) measured.add_count(kOverlaps, overlap.later);
   add_takeovers(measured, now);
   add_jobs(measured);
 }

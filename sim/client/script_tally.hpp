@@ -16,6 +16,15 @@
 
 namespace sim {
 
+// Two pieces of work under different holds of one name, of which at least one is exclusive.
+struct WorkOverlap {
+  std::string name;
+  Moment earlier, later;  // their starts
+  Time until;             // the end of the earlier one
+  bool had_hold_ended;    // The servers had ended the earlier hold when they granted the later one.
+  bool is_guarded;        // lockctl was meant to stop the earlier work.
+};
+
 class ScriptTally {
  public:
   using Id = std::size_t;  // of one start of a command line
@@ -48,7 +57,16 @@ class ScriptTally {
     (has_failed ? failed_ : answered_).insert(*scripts_.at(script).line);
   }
   // The work is the command under a lock, or the time between `acquire` and `release`.
-  void on_work_start(Id script, std::vector<std::string> names, lock::Token token, Time now);
+  struct Work {
+    std::vector<std::string> names;
+    lock::Token token;
+    std::set<std::string> exclusive = {};  // some of the names
+    bool is_guarded = true;                // lockctl stops it before its hold ends.
+    Time started = {};
+
+    bool has(const std::string& name) const { return std::ranges::count(names, name) > 0; }
+  };
+  void on_work_start(Id script, Work work, Time now);
   // Ends the script's latest work under this name, if there is any.
   void on_work_end(Id script, const std::string& name, bool was_killed, Time now);
   // A renewer has stopped the script, with all its work.
@@ -69,14 +87,15 @@ class ScriptTally {
   bool has_only_failed(const std::string& line) const {
     return failed_.contains(line) && !answered_.contains(line);
   }
+  // Returns one overlap for each piece of work that began too early, in the order of their starts.
+  std::vector<WorkOverlap> overlaps(Time now) const;
   void add_figures(Measured& measured, Time now) const;
 
  private:
-  struct Work {
-    std::vector<std::string> names;
-    lock::Token token;
-
-    bool has(const std::string& name) const { return std::ranges::count(names, name) > 0; }
+  struct Span {
+    Place place;
+    Work work;
+    Time ended;
   };
   struct Script {
     Place place;
@@ -97,6 +116,8 @@ class ScriptTally {
   };
 
   void end(Id script, std::string how, Time now);
+  void add_spans(Place place, const std::vector<Work>& ended, Time now);
+  WorkOverlap overlap_of(const std::string& name, const Span& earlier, const Span& later) const;
   void add_kill(Place place, const std::vector<Work>& killed, Time now);
   void add_deaths(const std::vector<Work>& dead, Moment at);
   std::optional<Time> replacement_of(const Death& death) const;
@@ -112,7 +133,8 @@ class ScriptTally {
   std::map<std::string, std::map<lock::Token, Time>> work_starts_;  // by name
   std::map<std::string, lock::Token> last_grants_;
   std::map<std::pair<std::string, lock::Token>, lock::Token>
-      ended_holds_;  // with the last grant before the end
+      ended_holds_;          // with the last grant before the end
+  std::vector<Span> spans_;  // of the work that has ended
   std::vector<Death> deaths_;
   std::vector<Moment> killed_, doubled_;
   std::map<Job, Moment> expected_;

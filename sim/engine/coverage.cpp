@@ -32,6 +32,7 @@ constexpr Counter kCounters[] = {
     {"counted_grants"},
     {"deadlocks"},
     {"deferred_releases"},
+    {"delays", true},
     {"detached_grants"},
     {"disk_failures", true},
     {"disk_faults"},

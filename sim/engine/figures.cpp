@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "core/base/duration.hpp"
+#include "core/base/parse_integer.hpp"
 
 namespace sim {
 
@@ -20,7 +21,7 @@ std::string figure_text(std::string_view name, std::uint64_t value) {
 
 namespace {
 
-constexpr std::string_view kExitPrefix = "exit ";
+constexpr std::string_view kExitPrefix = "exit ", kWaitPrefix = "wait ";
 
 }  // namespace
 
@@ -33,6 +34,17 @@ std::optional<ScriptEnd> exit_of_key(std::string_view key) {
   if (!key.starts_with(kExitPrefix) || space == std::string_view::npos) return std::nullopt;
   return ScriptEnd{std::string(key.substr(space + 1)),
                    std::string(key.substr(kExitPrefix.size(), space - kExitPrefix.size()))};
+}
+
+std::string wait_key(std::uint64_t millis) {
+  std::uint64_t unit = 1;
+  while (millis / unit >= 1000) unit *= 10;
+  return std::string(kWaitPrefix) + std::to_string((millis + unit - 1) / unit * unit);
+}
+
+std::optional<std::uint64_t> wait_of_key(std::string_view key) {
+  if (!key.starts_with(kWaitPrefix)) return std::nullopt;
+  return base::parse_integer<std::uint64_t>(key.substr(kWaitPrefix.size()));
 }
 
 void Measured::add_time(const std::string& name, Duration time, Moment start) {

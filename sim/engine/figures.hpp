@@ -16,14 +16,17 @@
 namespace sim {
 
 // How the values of several seeds are combined.
-enum class FigureKind : std::uint8_t { count, median_time, longest_time };
+enum class FigureKind : std::uint8_t { count, median_time, percentile_time, longest_time };
 
 struct Figure {
   const char* name;   // in scenarios and in JSON
   const char* label;  // in text
   FigureKind kind;
-  bool is_harm = true;  // The highest value is the worst one.
+  bool is_harm = true;           // The highest value is the worst one.
+  std::uint32_t percentile = 0;  // of the waits
 };
+
+inline constexpr const char* kOverlaps = "overlaps";
 
 inline constexpr std::array kFigures{
     Figure{"locks_granted", "locks granted", FigureKind::count, false},
@@ -31,7 +34,10 @@ inline constexpr std::array kFigures{
     Figure{"commands_killed", "commands killed", FigureKind::count},
     Figure{"jobs_doubled", "jobs doubled", FigureKind::count},
     Figure{"jobs_missed", "jobs missed", FigureKind::count},
-    Figure{"median_wait", "median wait", FigureKind::median_time},
+    Figure{kOverlaps, "overlaps", FigureKind::count},
+    Figure{"median_wait", "median wait", FigureKind::median_time, true, 50},
+    Figure{"p90_wait", "p90 wait", FigureKind::percentile_time, true, 90},
+    Figure{"p99_wait", "p99 wait", FigureKind::percentile_time, true, 99},
     Figure{"longest_wait", "longest wait", FigureKind::longest_time},
     Figure{"longest_unanswered", "longest unanswered", FigureKind::longest_time},
     Figure{"longest_takeover", "longest takeover", FigureKind::longest_time}};
@@ -56,6 +62,15 @@ inline constexpr const char* kExitCodes = "exit_codes";
 std::string exit_key(const ScriptEnd& end);
 std::optional<ScriptEnd> exit_of_key(std::string_view key);
 
+// Figures also has a histogram of the waits, so that percentiles can span several seeds. Its keys stand for
+// milliseconds, rounded up to three digits.
+std::string wait_key(std::uint64_t millis);
+std::optional<std::uint64_t> wait_of_key(std::string_view key);
+// Returns the index of a percentile among `count` sorted values.
+constexpr std::uint64_t rank_of(std::uint32_t percentile, std::uint64_t count) {
+  return count * percentile / 100;
+}
+
 struct Moment {
   Place place = kNobody;
   Time at{0};
@@ -66,6 +81,7 @@ struct CutOff {
   Moment since;
   std::string what;                    // continues "client 1 at 5s "
   bool needs_longer_timeline = false;  // The clients had finished.
+  bool needs_end_of_fault = false;
 };
 
 struct CountedEvent {

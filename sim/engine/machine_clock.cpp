@@ -1,5 +1,6 @@
 #include "sim/engine/machine_clock.hpp"
 
+#include <algorithm>
 #include <iterator>
 
 #include "core/base/check.hpp"
@@ -10,9 +11,10 @@ namespace {
 constexpr std::int64_t kMillion = 1'000'000;
 }
 
-Clock::Clock(const Queue& world, Duration offset, std::int64_t drift_ppm)
-    : world_(world), stretches_{{Time(0), offset}}, rate_(kMillion + drift_ppm) {
+Clock::Clock(const Queue& world, Duration offset, std::int64_t drift_ppm, Duration wall_offset)
+    : world_(world), stretches_{{Time(0), offset}}, rate_(kMillion + drift_ppm), wall_offset_(0) {
   CHECK(rate_ > 0);
+  step_wall(wall_offset);
 }
 
 // Computes floor(t * rate / 10^6). Whole millions are handled separately, to avoid overflow and rounding.
@@ -44,6 +46,13 @@ Time Clock::when(Instant local) const {
 void Clock::jump(Duration by) {
   CHECK(by >= Duration::zero());
   stretches_.push_back({world_.now(), stretches_.back().offset + by});
+}
+
+// The limit keeps every date after 1970, and within 64 bits of nanoseconds.
+void Clock::step_wall(Duration by) {
+  constexpr Duration kOffsetMax = std::chrono::years(50);
+  wall_offset_ =
+      std::clamp(wall_offset_ + std::clamp(by, -2 * kOffsetMax, 2 * kOffsetMax), -kOffsetMax, kOffsetMax);
 }
 
 }  // namespace sim

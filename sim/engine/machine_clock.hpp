@@ -1,5 +1,5 @@
-// The monotonic clock of one simulated machine: its own origin, its own rate, now and then a jump. Exact, by
-// integers.
+// The clocks of one simulated machine, in integer arithmetic. The monotonic clock and the wall clock drift
+// together, but each has its own origin and its own jumps.
 #pragma once
 
 #include <vector>
@@ -12,7 +12,7 @@ namespace sim {
 class Clock : public host::Clock {
  public:
   // Runs at (1 + drift_ppm / 1,000,000) of real time; -1,000,000 < drift_ppm.
-  Clock(const Queue& world, Duration offset, std::int64_t drift_ppm);
+  Clock(const Queue& world, Duration offset, std::int64_t drift_ppm, Duration wall_offset = {});
 
   Instant now() const override { return at(world_.now()); }
   Instant at(Time time) const;
@@ -22,6 +22,12 @@ class Clock : public host::Clock {
   // Monotonic: only forward, by >= 0.
   void jump(Duration by);
   std::int64_t drift_ppm() const { return rate_ - 1'000'000; }
+
+  // Returns how far the wall clock is past the true start of the run.
+  Duration wall() const { return at(world_.now(), {Time(0), wall_offset_}).since_origin; }
+  // Returns the sum of its initial offset and its steps.
+  Duration wall_offset() const { return wall_offset_; }
+  void step_wall(Duration by);
 
  private:
   // From a jump to the next.
@@ -34,6 +40,7 @@ class Clock : public host::Clock {
   const Queue& world_;
   std::vector<Stretch> stretches_;
   std::int64_t rate_;  // local ns in a million of the world's
+  Duration wall_offset_;
 };
 
 }  // namespace sim

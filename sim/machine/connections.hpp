@@ -6,6 +6,7 @@
 #include <utility>
 #include <vector>
 
+#include "sim/engine/distribution.hpp"
 #include "sim/engine/event_queue.hpp"
 
 namespace sim {
@@ -42,6 +43,9 @@ class Links {
   // Several cuts may lie over a link: it works when all are mended.
   virtual void cut(const Cut& links) = 0;
   virtual void mend(const Cut& links) = 0;
+  // Adds `by_ns` to a round trip over these links, until end_delay() with the same number.
+  virtual void begin_delay(std::uint64_t number, const Cut& links, const Distribution& by_ns) = 0;
+  virtual void end_delay(std::uint64_t number) = 0;
   // The connections of a place break, at both ends. Answers how many.
   virtual std::size_t break_all(Place end) = 0;
 };

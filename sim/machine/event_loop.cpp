@@ -27,7 +27,7 @@ class EventLoop::Timer : public client::Timer {
 
 std::chrono::nanoseconds EventLoop::wall_time() const {
   constexpr std::chrono::seconds kStartOfRun{1'767'225'600};  // 2026-01-01
-  return kStartOfRun + queue_.now();
+  return kStartOfRun + clock_.wall();
 }
 
 std::uint64_t EventLoop::random_seed() {

@@ -432,4 +432,18 @@ void Network::mend(const Cut& links) {
   }
 }
 
+void Network::begin_delay(std::uint64_t number, const Cut& links, const Distribution& by_ns) {
+  delays_.emplace(number, Delayed{{links.begin(), links.end()}, by_ns});
+}
+
+Duration Network::draw_delay(Place from, Place to) {
+  Duration added(0);
+  for (const auto& [number, delay] : delays_) {
+    if (!delay.links.contains({from, to})) continue;
+    added += Duration(delay.by_ns.sample(draws(from, to))) / (delay.links.contains({to, from}) ? 2 : 1);
+    delayed_until_ = std::max(delayed_until_, queue_.now() + added);
+  }
+  return added;
+}
+
 }  // namespace sim

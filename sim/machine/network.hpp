@@ -96,6 +96,12 @@ class Network : public Connections, public Links {
 
   void cut(const Cut& links) override;
   void mend(const Cut& links) override;
+  void begin_delay(std::uint64_t number, const Cut& links, const Distribution& by_ns) override;
+  void end_delay(std::uint64_t number) override { delays_.erase(number); }
+  // Draws the time that the delays in force add to one message.
+  Duration draw_delay(Place from, Place to);
+  // Returns true while a delay is in force, or a delayed message is under way.
+  bool is_delaying() const { return !delays_.empty() || queue_.now() < delayed_until_; }
   bool is_cut(Place from, Place to) const { return cuts_[from * places_ + to] != 0; }
   // Whether most of what is sent arrives.
   bool carries(Place from, Place to) const { return !is_cut(from, to) && link(from, to).loss < 500'000; }
@@ -135,6 +141,11 @@ class Network : public Connections, public Links {
     Time ends{0};
   };
 
+  struct Delayed {
+    std::set<std::pair<Place, Place>> links;
+    Distribution by_ns;
+  };
+
   Time transmit(Place from, const Event& frame, Duration latency);
   void deliver(Place from, Event event, bool in_order);
   void deliver(ConnectionNumber number, Connection& connection, std::uint32_t way, std::uint32_t segment,
@@ -150,7 +161,8 @@ class Network : public Connections, public Links {
   void lay_links(const Tuning& tuning, const std::vector<Override>& overrides);
   RandomStream& draws(Place from, Place to);
   Duration latency(Place from, Place to) {
-    return Duration(link(from, to).latency_ns.sample(draws(from, to)));
+    const Duration usual(link(from, to).latency_ns.sample(draws(from, to)));
+    return usual + draw_delay(from, to);
   }
   std::vector<ConnectionNumber> connections_of(Place end) const;
   void maybe_corrupt(std::string& bytes, Place from, Place to);
@@ -166,6 +178,8 @@ class Network : public Connections, public Links {
   std::vector<std::uint32_t> cuts_;   // how many partitions cut a link, likewise
   std::vector<Time> cut_until_;       // the last time, likewise
   std::uint64_t changes_ = 0;
+  std::map<std::uint64_t, Delayed> delays_;
+  Time delayed_until_{0};
   std::vector<Time> last_arrival_;  // of datagrams, likewise
   std::map<std::pair<Place, Place>, Transmission> transmissions_;
   std::map<ConnectionNumber, Connection> connections_;

@@ -152,7 +152,9 @@ void Network::on_held(ConnectionNumber number, Way way) {
 
 sim::Duration Network::delay(ConnectionNumber number, Way way) {
   const auto& its = link(number, way);
-  const sim::Duration latency(its.latency_ns.sample(random_));
+  const auto& ends = connections_.at(number);
+  const auto latency =
+      sim::Duration(its.latency_ns.sample(random_)) + links_.draw_delay(ends.from(way), ends.to(way));
   if (!random_.chance(its.loss)) return latency;
   sim::count(coverage_, "messages_lost");
   return latency + kRetransmitAfter;

@@ -59,6 +59,10 @@ class Network : public sim::Connections, public sim::Links, private net::Relay::
   void on_reset(ConnectionNumber, Place) override {}
   void cut(const Cut& links) override { links_.cut(links); }
   void mend(const Cut& links) override;
+  void begin_delay(std::uint64_t number, const Cut& links, const sim::Distribution& by_ns) override {
+    links_.begin_delay(number, links, by_ns);
+  }
+  void end_delay(std::uint64_t number) override { links_.end_delay(number); }
   std::size_t break_all(Place end) override;
   // Without power, a machine neither replies nor closes its connections. They break when the power returns.
   void cut_power(Place server) { powerless_.insert(server); }

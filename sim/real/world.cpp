@@ -109,19 +109,13 @@ World::World(const sim::Scenario& scenario, std::uint64_t seed, const Options& o
                 }}),
       faults_(run_.scenario.timeline, run_.queue, network_, run_.coverage, cluster_,
               run_.streams.stream("faults"), surroundings_.step_effects),
-      convergence_(run_.scenario, clients_.agents(), surroundings_,
+      convergence_(run_.scenario, clients_.agents(), surroundings_, faults_,
                    {.core = [this] { return core(); },
                     .carries = [this](Place from, Place to) { return network_.carries(from, to); },
                     .is_stopped = [this](Place place) { return pauses_.is_stopped(place); },
-                    .faults_go_on = [this] { return faults_.go_on(); },
                     .unsettled = [] { return std::vector<std::string>(); },
                     .tell = [this](const std::string& text) { run_.log(text); },
-                    .heal =
-                        [this] {
-                          sim::on_timeline_end(run_.scenario, faults_, surroundings_.experience,
-                                               run_.queue.now());
-                          faults_.finish();
-                        },
+                    .on_calm = [] {},
                     .can_decide = [] { return true; }}),
       processes_(io_, run_, network_, options.programs.lockctl, options.folder, [this] { return now(); }) {
   surroundings_.shells = &processes_;
@@ -311,7 +305,7 @@ void World::add_figures(sim::RunResult& result) {
   sim::check_expected(run_, measured);
   result.unjudged = sim::unmeasured_limits(scenario, measured);
   if (!scenario.has_scripts()) return;
-  const auto steps = sim::review_steps(scenario, scenario, surroundings_);
+  const auto steps = sim::review_steps(scenario, scenario, surroundings_, faults_);
   result.unjudged.insert(result.unjudged.end(), steps.unused_names.begin(), steps.unused_names.end());
   for (const auto& [label, obstacle] : steps.obstacles) {
     if (label.starts_with("workload")) result.unjudged.push_back(label + ": " + obstacle);

@@ -75,12 +75,23 @@ const char* verb_of(const Partition& partition) {
 
 const char* verb_of(const Order& order) {
   using enum Order::Kind;
-  static constexpr std::pair<Order::Kind, const char*> kVerbs[] = {
-      {add, "reconfigure add"}, {remove, "reconfigure remove"}, {replace, "reconfigure replace"},
-      {shuffle, "reconfigure shuffle"}, {priority, "reconfigure priority"}, {rejoin, "rejoin"},
-      {transfer, "transfer"}, {snapshot, "snapshot"}, {backup, "backup"}, {rolling, "restart rolling"},
-      {raise, "raise_level"}, {configure, "configure"}, {end_grace, "end_grace"}, {move, "move_names"},
-      {place, "move_replica"}, {arrange, "cluster.groups"}, {list, "list_names"}};
+  static constexpr std::pair<Order::Kind, const char*> kVerbs[] = {{add, "reconfigure add"},
+                                                                   {remove, "reconfigure remove"},
+                                                                   {replace, "reconfigure replace"},
+                                                                   {shuffle, "reconfigure shuffle"},
+                                                                   {priority, "reconfigure priority"},
+                                                                   {rejoin, "rejoin"},
+                                                                   {transfer, "transfer"},
+                                                                   {snapshot, "snapshot"},
+                                                                   {backup, "backup"},
+                                                                   {rolling, "restart rolling"},
+                                                                   {raise, "raise_level"},
+                                                                   {configure, "configure"},
+                                                                   {end_grace, "end_grace"},
+                                                                   {move, "move_names"},
+                                                                   {place, "move_replica"},
+                                                                   {arrange, "cluster.groups"},
+                                                                   {list, "list_names"}};
   if (order.program) return "upgrade";
   return std::ranges::find(kVerbs, order.kind, &std::pair<Order::Kind, const char*>::first)->second;
 }
@@ -98,7 +109,8 @@ const char* verb_of(const Action& action) {
                [](const Wipe&) { return "wipe the disk of"; },
                [](const DiskAction& d) { return verb_of(d.how); }, [](const Order& o) { return verb_of(o); },
                [](const Recovery&) { return "recover"; }, [](const Restoration&) { return "restore"; },
-               [](const Heal&) { return "heal"; }, [](const Mistake& m) { return verb_of(m.how); }},
+               [](const Heal&) { return "heal"; }, [](const Delay&) { return "delay the messages of"; },
+               [](const Mistake& m) { return verb_of(m.how); }},
       action);
 }
 

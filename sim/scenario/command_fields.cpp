@@ -128,18 +128,19 @@ void set_run_length(const Field& root, Scenario& scenario) {
   scenario.overtime = scenario.has_scripts() ? kScriptOvertime : std::min(scenario.overtime, kScriptOvertime);
   if (const auto limits = root.find("limits"); limits && limits->find("sim")) {
     scenario.overtime =
-        std::min(scenario.overtime, scenario.last_heal() > Time(0) ? Duration(0) : kOvertimeAfterLimit);
+        std::min(scenario.overtime, scenario.final_heal() ? Duration(0) : kOvertimeAfterLimit);
     return;
   }
-  if (!scenario.has_scripts()) return;
   // The clients then finish in the overtime, and nothing happens afterwards.
   if (scenario.timeline.empty() && std::ranges::all_of(scenario.workload, ends_by_itself) &&
       !scenario.checks.converge_within)
     scenario.sim_limit = std::chrono::seconds(1) + scenario.calm;
   for (const auto& step : scenario.timeline) {
     const auto* at = base::get_if<At>(&step.trigger);
-    if (at == nullptr) continue;
-    const Duration end(at->time_ns.greatest() + (step.duration_ns ? step.duration_ns->greatest() : 0));
+    const auto* every = base::get_if<Every>(&step.trigger);
+    if (at == nullptr && every == nullptr) continue;
+    const auto start = at != nullptr ? at->time_ns.greatest() : every->period_ns.least();
+    const Duration end(start + (step.duration_ns ? step.duration_ns->greatest() : 0));
     scenario.sim_limit =
         std::max(scenario.sim_limit, end + std::chrono::seconds(1) + scenario.calm +
                                          scenario.checks.converge_within.value_or(Duration(0)));

@@ -8,11 +8,12 @@ DrawnClock draw_clock(const Scenario& scenario, Place place, const Distribution&
   auto offset_ns = scenario.clock_offset_ns;
   auto ppm = drift_ppm;
   if (own != scenario.own_clocks.end()) {
-    offset_ns = own->second.offset_ns.value_or(offset_ns);
+    if (own->second.offset_ns) offset_ns = own->second.offset_ns;
     ppm = own->second.drift_ppm.value_or(ppm);
   }
-  const auto offset = Duration(offset_ns.sample(random));
-  return {offset, ppm.sample(random)};
+  // Monotonic clocks have different origins even if the wall clocks agree.
+  const Duration drawn(offset_ns.value_or(Distribution::uniform(0, 1'000'000'000'000)).sample(random));
+  return {std::chrono::abs(drawn), ppm.sample(random), offset_ns ? drawn : Duration(0)};
 }
 
 }  // namespace sim

@@ -59,7 +59,7 @@ std::map<std::string, std::optional<std::string>> exit_keys_of(const Scenario& s
 
 // Returns the earliest time from which a `heal` is certain to have followed `start`.
 Time heal_after(const Scenario& scenario, Time start) {
-  Time first = scenario.timeline_ends();
+  Time first = scenario.final_heal().value_or(Time::max());
   for (const auto& step : scenario.timeline) {
     const auto* at = base::get_if<At>(&step.trigger);
     if (at && base::holds_alternative<Heal>(step.action) && Time(at->time_ns.least()) > start)
@@ -101,6 +101,7 @@ void warn_of_bounds(const Scenario& scenario, std::vector<std::string>& warnings
   const std::map<std::string, std::vector<std::string>> programs{
       {"commands_killed", {"run", "elect", "once", "upload_once", "scheduled", kCommandProgram}},
       {"jobs_doubled", {"once", "upload_once", "scheduled", kCommandProgram}},
+      {kOverlaps, {kCommandProgram}},
       {"jobs_missed", {"scheduled", kCommandProgram}}};
   for (const auto& bound : scenario.bounds) {
     const auto needed = programs.find(bound.name);
@@ -126,19 +127,6 @@ void warn_of_zones(const Scenario& scenario, std::vector<std::string>& warnings)
                        "); add them to cluster.zones");
 }
 
-void warn_of_clocks(const Scenario& scenario, std::vector<std::string>& warnings) {
-  for (const auto& [place, clock] : scenario.own_clocks) {
-    if (!clock.offset_ns || place < scenario.machines() || scenario.workload.empty()) continue;
-    if (!scenario.runs_script(place) &&
-        scenario.workload_of(place - scenario.machines() + 1).tuning.program != "scheduled")
-      continue;
-    warnings.emplace_back(
-        "'offset' in clock.nodes moves only the monotonic clock, which no schedule uses; "
-        "set the workload's 'clock_error'");
-    return;
-  }
-}
-
 }  // namespace
 
 void read_expect(const Field& field, Scenario& scenario) {
@@ -161,12 +149,13 @@ void read_expect(const Field& field, Scenario& scenario) {
     } else if (name != "fail") {
       scenario.bounds.push_back(read_bound(name, value));
     }
+    if (name == kOverlaps) scenario.checks.overlap = false;
   }
   if (const auto check = field.find("fail")) {
     scenario.expect_fail = check->name(
         "check", {"raft_invariants", "linearizable", "stale_reads", "fence_monotonic_at_store", "each_once",
                   "converge_within", "progress", "availability_min", "store_recovered", "commands",
-                  "core_check", "access", "redis", "harm_explained"});
+                  "core_check", "access", "redis", "harm_explained", "overlap"});
   }
 }
 
@@ -193,7 +182,6 @@ std::vector<std::string> warnings_about(const Scenario& scenario) {
   warn_of_workloads(scenario, warnings);
   warn_of_bounds(scenario, warnings);
   warn_of_zones(scenario, warnings);
-  warn_of_clocks(scenario, warnings);
   return warnings;
 }
 

@@ -34,7 +34,7 @@ std::string example_of(std::string_view key) {
   static const std::map<std::string, std::string, std::less<>> kExamples = {
       {"by", R"("1s")"},
       {"change", R"("replace")"},
-      {"checks", R"(["raft_invariants"])"},
+      {"checks", R"([{"converge_within": "15s"}])"},
       {"count", "40"},
       {"dist", R"("lognormal")"},
       {"do", R"("crash")"},
@@ -55,10 +55,12 @@ std::string example_of(std::string_view key) {
       {"seeds", R"({"first": 1, "count": 40} or [3, 17])"},
       {"select", R"("leader")"},
       {"shape", R"("isolate")"},
+      {"skip", R"(["harm_explained"])"},
+      {"timeline", R"([{"at": "5s", "do": "crash", "select": "leader", "for": "10s"}])"},
       {"to", R"("any")"},
       {"uniform", "[1, 2]"},
       {"when", R"({"event": "leader_elected"})"},
-      {"workload", R"([{"program": "locks"}])"},
+      {"workload", R"([{"command": "lockctl run job -- sleep 30"}])"},
       {"zones", R"({"a": [1, "client:2"]})"}};
   const auto known = kExamples.find(key);
   return known == kExamples.end() ? "" : known->second;
@@ -76,26 +78,84 @@ std::optional<std::string> machine_meant(std::string_view written) {
   return std::nullopt;
 }
 
-// Returns advice for a key that is the word of another tool for one of ours, or an empty text.
-std::string synonym_advice(std::string_view written, const std::vector<std::string>& known) {
+// Returns advice for a key or an action that is the word of another tool for one of ours, or an empty text.
+std::string synonym_advice(std::string_view written, const std::vector<std::string>& known, bool is_key) {
   struct Synonym {
     const char* written;
     const char* ours;
     const char* place;
   };
-  static constexpr Synonym kSynonyms[] = {
-      {"nodes", "servers", "cluster"},   {"replicas", "servers", "cluster"},
-      {"servers", "servers", "cluster"}, {"lease", "ttl", "workload"},
-      {"faults", "timeline", ""},        {"nemesis", "timeline", ""},
-      {"duration", "for", ""},           {"action", "do", ""},
-      {"target", "select", ""}};
+  static constexpr Synonym kSynonyms[] = {{"nodes", "select", ""},
+                                          {"nodes", "servers", "cluster"},
+                                          {"replicas", "servers", "cluster"},
+                                          {"servers", "select", ""},
+                                          {"servers", "servers", "cluster"},
+                                          {"clients", "clients", "cluster"},
+                                          {"lease", "ttl", "workload"},
+                                          {"faults", "timeline", ""},
+                                          {"nemesis", "timeline", ""},
+                                          {"events", "timeline", ""},
+                                          {"steps", "timeline", ""},
+                                          {"duration", "for", ""},
+                                          {"duration", "sim", "limits"},
+                                          {"until", "for", ""},
+                                          {"time", "at", ""},
+                                          {"start", "at", ""},
+                                          {"after", "at", ""},
+                                          {"action", "do", ""},
+                                          {"type", "do", ""},
+                                          {"kind", "do", ""},
+                                          {"fault", "do", ""},
+                                          {"target", "select", ""},
+                                          {"targets", "select", ""},
+                                          {"node", "select", ""},
+                                          {"server", "select", ""},
+                                          {"client", "select", ""},
+                                          {"who", "select", ""},
+                                          {"groups", "sides", ""},
+                                          {"between", "sides", ""},
+                                          {"partitions", "sides", ""},
+                                          {"skew", "by", ""},
+                                          {"skew", "offset", "clock"},
+                                          {"clock_skew", "offset", "clock"},
+                                          {"clocks", "clock", ""},
+                                          {"drift", "drift_ppm", ""},
+                                          {"offset", "by", ""},
+                                          {"amount", "by", ""},
+                                          {"latency", "by", ""},
+                                          {"latency", "latency", "network"},
+                                          {"delay", "by", ""},
+                                          {"run", "command", ""},
+                                          {"cmd", "command", ""},
+                                          {"script", "command", ""},
+                                          {"command", "command", "workload"},
+                                          {"count", "clients", ""},
+                                          {"seed", "seeds", ""},
+                                          {"assert", "expect", ""},
+                                          {"version", "raftsim", ""},
+                                          // Actions.
+                                          {"kill", "crash", ""},
+                                          {"stop", "crash", ""},
+                                          {"start", "restart", ""},
+                                          {"freeze", "pause", ""},
+                                          {"resume", "heal", ""},
+                                          {"isolate", "partition", ""},
+                                          {"split", "partition", ""},
+                                          {"disconnect", "partition", ""},
+                                          {"skew", "clock_jump", ""},
+                                          {"clock_skew", "clock_jump", ""},
+                                          {"skew_clock", "clock_jump", ""},
+                                          {"clock", "clock_jump", ""},
+                                          {"latency", "delay", ""},
+                                          {"slow", "delay", ""}};
+  std::string elsewhere;
   for (const auto& synonym : kSynonyms) {
     if (written != synonym.written) continue;
     const auto advice = ", did you mean '" + std::string(synonym.ours) + "'";
     if (std::ranges::count(known, synonym.ours) > 0) return advice + "?";
-    if (*synonym.place != '\0') return advice + " in '" + synonym.place + "'?";
+    if (is_key && *synonym.place != '\0') elsewhere = advice + " in '" + synonym.place + "'?";
   }
-  return "";
+  return elsewhere;
 }
 
 }  // namespace
@@ -243,7 +303,9 @@ Distribution Field::integers(std::int64_t least, std::int64_t greatest) const {
 std::string Field::name(const char* what, const std::vector<std::string>& known) const {
   const auto written = text();
   if (!is_string() || std::find(known.begin(), known.end(), written) != known.end()) return written;
-  fail(std::string("unknown ") + what + " '" + written + "'" + suggestion(written, known));
+  const auto advice = synonym_advice(written, known, /*is_key=*/false);
+  fail(std::string("unknown ") + what + " '" + written + "'" +
+       (advice.empty() ? suggestion(written, known) : advice));
   return written;
 }
 
@@ -275,7 +337,7 @@ void Field::only(const std::vector<std::string>& known, const std::vector<std::s
     if (std::find(known.begin(), known.end(), member.key) != known.end()) continue;
     const bool comes = std::find(later.begin(), later.end(), member.key) != later.end();
     if (comes) reading_->fail(member.offset, path_of(member.key), "not supported by this version");
-    const auto advice = synonym_advice(member.key, known);
+    const auto advice = synonym_advice(member.key, known, /*is_key=*/true);
     reading_->fail(member.offset, path_of(member.key),
                    "unknown key" + (advice.empty() ? suggestion(member.key, known) : advice));
   }

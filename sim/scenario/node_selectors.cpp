@@ -54,19 +54,22 @@ std::vector<Place> read_places(const Field& field, const std::string& text, cons
   return {};
 }
 
-void read_zones(const Field& field, Scenario& scenario) {
-  for (const auto& [name, members] : field.members()) {
-    auto& zone = scenario.zones[name];
-    for (const auto& member : members.elements()) {
-      if (member.is_string()) {
-        const auto places = read_places(member, member.text(), scenario);
-        zone.insert(zone.end(), places.begin(), places.end());
-      } else {
-        zone.push_back(static_cast<Place>(member.integer(1, scenario.machines()) - 1));
-      }
+std::vector<Place> read_members(const Field& field, const Scenario& scenario) {
+  std::vector<Place> all;
+  for (const auto& member : field.elements()) {
+    if (member.is_string()) {
+      const auto places = read_places(member, member.text(), scenario);
+      all.insert(all.end(), places.begin(), places.end());
+    } else {
+      all.push_back(static_cast<Place>(member.integer(1, scenario.machines()) - 1));
     }
-    if (zone.empty()) members.fail("expected at least one server or client");
   }
+  if (all.empty()) field.fail("expected at least one server or client");
+  return all;
+}
+
+void read_zones(const Field& field, Scenario& scenario) {
+  for (const auto& [name, members] : field.members()) scenario.zones[name] = read_members(members, scenario);
 }
 
 }  // namespace sim

@@ -10,6 +10,7 @@
 #include "sim/client/operator_orders.hpp"
 #include "sim/engine/digest.hpp"
 #include "sim/engine/fault_overlaps.hpp"
+#include "sim/scenario/check_fields.hpp"
 #include "sim/scenario/command_fields.hpp"
 #include "sim/scenario/disk_fields.hpp"
 #include "sim/scenario/expectations.hpp"
@@ -113,39 +114,6 @@ void read_cluster(const Field& field, Scenario& scenario) {
     field.find("servers")->fail("more than 9 servers require the store 'memory'");
 }
 
-const std::vector<std::string> kAlone = {"raft_invariants", "stale_reads", "fence_monotonic_at_store",
-                                         "each_once", "harm_explained"};
-const std::vector<std::string> kWithValue = {"linearizable", "converge_within", "availability_min"};
-
-void read_check(const Field& field, Checks& checks) {
-  if (field.is_string()) {
-    const auto written = field.text();
-    if (std::ranges::find(kWithValue, written) != kWithValue.end())
-      return field.fail("'" + written + "' takes a value: {\"" + written + "\": " +
-                        (written == "linearizable"      ? "\"*\""
-                         : written == "converge_within" ? "\"15s\""
-                                                        : "0.5") +
-                        "}");
-    auto known = kAlone;
-    known.insert(known.end(), kWithValue.begin(), kWithValue.end());
-    const auto name = field.name("check", known);
-    checks.stale_reads |= name == "stale_reads";
-    checks.raft_invariants |= name == "raft_invariants";
-    checks.fence_monotonic_at_store |= name == "fence_monotonic_at_store";
-    checks.each_once |= name == "each_once";
-    checks.harm_explained |= name == "harm_explained";
-    return;
-  }
-  for (const auto& [key, value] : field.members()) {
-    if (std::ranges::find(kAlone, key) != kAlone.end())
-      return value.fail("this check takes no value: write \"" + key + "\" alone");
-  }
-  field.only(kWithValue);
-  if (const auto f = field.find("linearizable")) checks.linearizable.push_back(f->text());
-  if (const auto f = field.find("converge_within")) checks.converge_within = f->duration();
-  if (const auto f = field.find("availability_min")) checks.availability_min_ppm = f->ppm();
-}
-
 void read_require(const Field& field, Coverage& into, Coverage* per_seed) {
   for (const auto& [counter, value] : field.members()) {
     if (per_seed && counter == "over_seeds") continue;
@@ -172,9 +140,9 @@ void read_limits(const Field& field, Scenario& scenario) {
 }
 
 void read_head(const Field& root, Scenario& scenario) {
-  root.only({"$schema", "raftsim",  "name",    "about",   "seeds",  "schedule", "swarm",
-             "with",    "cluster",  "network", "disk",    "clock",  "timeline", "idle",
-             "calm",    "workload", "checks",  "require", "limits", "expect"});
+  root.only({"$schema", "raftsim",  "name",    "about", "seeds",   "schedule", "swarm",
+             "with",    "cluster",  "network", "disk",  "clock",   "timeline", "idle",
+             "calm",    "workload", "checks",  "skip",  "require", "limits",   "expect"});
   if (const auto f = root.find("$schema")) (void)f->text();
   if (const auto f = root.need("raftsim")) {
     if (f->shown() != "1") f->fail("expected 1, the only version of this format, not " + f->shown());
@@ -225,15 +193,6 @@ void read_lists(const Field& root, const CountedClients& counted, Scenario& scen
     if (f->is_array() && scenario.workload.empty()) f->fail("expected at least one program");
     check_programs(*f, scenario.workload);
   }
-  if (const auto f = root.find("checks")) {
-    for (const auto& check : f->elements()) read_check(check, scenario.checks);
-    return;
-  }
-  auto& checks = scenario.checks;
-  checks.raft_invariants = true;
-  checks.linearizable = {"*"};
-  checks.fence_monotonic_at_store = std::ranges::any_of(
-      scenario.workload, [](const Workload& load) { return load.tuning.program.starts_with("upload"); });
 }
 
 // The checks would take the documented consequences of these combinations for violations.
@@ -261,12 +220,12 @@ void check_mistakes(const Field& timeline, const Scenario& scenario) {
         "of the mistakes, only 'cut_log' and 'restore_one' can be combined with 'recover' or 'restore'");
 }
 
-// A step that begins when everything heals, or later, never strikes.
+// A step that begins after the timeline might never run.
 void check_times(const Field& root, const Scenario& scenario) {
   const auto ends = scenario.timeline_ends();
   const auto late = [&](const Field& when, const char* what) {
     when.fail(std::string(what) + " the end of the timeline at " + base::format_duration(ends) +
-              ", so this step never runs; extend the timeline with a later 'heal' step or 'limits.sim'");
+              ", so this step never runs; raise limits.sim");
   };
   const auto list = root.find("timeline");
   if (!list) return;
@@ -315,18 +274,27 @@ std::uint64_t text_digest(std::string_view text) {
 
 }  // namespace
 
-Time Scenario::last_heal() const {
-  Time ends{0};
+std::optional<Time> Scenario::final_heal() const {
+  std::optional<Time> healed;
+  Time last_start{0};
   for (const auto& step : timeline) {
     const auto* at = base::get_if<At>(&step.trigger);
-    if (at && base::holds_alternative<Heal>(step.action)) ends = std::max(ends, Time(at->time_ns.greatest()));
+    if (const auto* every = base::get_if<Every>(&step.trigger))
+      last_start = std::max(last_start, Time(every->period_ns.least()));
+    if (at == nullptr) continue;
+    last_start = std::max(last_start, Time(at->time_ns.least()));
+    if (base::holds_alternative<Heal>(step.action))
+      healed = std::max(healed.value_or(Time(0)), Time(at->time_ns.greatest()));
   }
-  return ends;
+  return healed >= last_start && healed > Time(0) ? healed : std::nullopt;
+}
+
+bool Scenario::calms_down() const {
+  return final_heal() || checks.converge_within || calm > Duration(0) || idle > Duration(0);
 }
 
 Time Scenario::timeline_ends() const {
-  const auto ends = last_heal();
-  return ends > Time(0) ? ends : sim_limit - calm - checks.converge_within.value_or(Duration(0));
+  return final_heal().value_or(sim_limit - calm - checks.converge_within.value_or(Duration(0)));
 }
 
 Duration Scenario::longest_trip() const {
@@ -450,6 +418,7 @@ Scenario read_fields(const Json& json, std::string_view text, const std::string&
   }
   if (const auto f = root.find("limits")) read_limits(*f, scenario);
   read_lists(root, counted, scenario);
+  read_checks(root, scenario);
   scenario.checks.names_move =
       scenario.arrangement || std::ranges::any_of(scenario.timeline, [](const Step& step) {
         const auto* order = base::get_if<Order>(&step.action);
@@ -484,12 +453,16 @@ Scenario read_fields(const Json& json, std::string_view text, const std::string&
         " and converge_within " + told(scenario.checks.converge_within.value_or(Duration(0))));
   }
   check_times(root, scenario);
-  confine_intruders(*root.find("workload"), scenario);
   if (const auto f = root.find("with")) read_switches(*f, scenario);
   const auto require = root.find("require");
   const auto over = require ? require->find("over_seeds") : std::nullopt;
   scenario.own_seeds =
       over ? static_cast<std::uint64_t>(over->integer(1, 100'000'000)) : scenario.seeds.size();
+  if (scenario.has_scripts() && !root.find("seeds") && !scenario.schedule) {
+    // One seed meets only one phase of a lease.
+    constexpr std::uint64_t kSeedsOfCommands = 20;
+    while (scenario.seeds.size() < kSeedsOfCommands) scenario.seeds.push_back(scenario.seeds.size() + 1);
+  }
   scenario.warnings = warnings_about(scenario);
   set_start_offset(scenario);
   return scenario;

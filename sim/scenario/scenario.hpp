@@ -4,6 +4,7 @@
 #include <cstdint>
 #include <map>
 #include <optional>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -84,6 +85,11 @@ struct ClockJump {
   Distribution by_ns;
   bool monotonic = false;
 };
+// Messages take longer on these one-way links, or else on all links of the selected machines.
+struct Delay {
+  Distribution by_ns;  // for a round trip
+  Network::Cut links = {};
+};
 // Their connections break.
 struct ResetConnections {};
 // More clients come and ask, so far apart on average all together.
@@ -107,7 +113,7 @@ struct Recovery {};
 struct Restoration {};
 struct Heal {};
 using Action = base::Variant<Partition, Crash, Restart, Pause, Suspend, ClockJump, ResetConnections, Flood,
-                             Bootstrap, Wipe, DiskAction, Order, Recovery, Restoration, Heal, Mistake>;
+                             Bootstrap, Wipe, DiskAction, Order, Recovery, Restoration, Heal, Mistake, Delay>;
 
 struct Step {
   Trigger trigger;
@@ -131,16 +137,22 @@ struct Workload {
   ProgramTuning tuning;
 };
 
+// The checks that run. `checks` and `skip` of a scenario set them (sim/scenario/check_fields.hpp).
 struct Checks {
-  bool raft_invariants = false;
-  bool stale_reads = false;
-  std::vector<std::string> linearizable;  // patterns of names
-  bool names_move = false;                // between Raft groups
-  bool fence_monotonic_at_store = false;
-  bool each_once = false;
-  bool harm_explained = false;
+  bool raft_invariants = true;
+  bool stale_reads = true;
+  bool linearizable = true;
+  bool fence_monotonic_at_store = true;
+  bool each_once = true;
+  bool harm_explained = true;
+  bool overlap = true;      // `expect` does not limit `overlaps` itself.
+  bool names_move = false;  // between Raft groups
   std::optional<Duration> converge_within;
   std::optional<std::uint32_t> availability_min_ppm;
+  // A check that the scenario lists must have input, and so must each pattern of names.
+  std::set<std::string> listed;
+  std::vector<std::string> patterns;
+  std::vector<std::string> skipped;
 };
 
 // What differs from other machines' clocks.
@@ -208,7 +220,7 @@ struct Scenario {
   DiskFaults disk;
   Distribution drift_ppm;
   Distribution client_drift_ppm;
-  Distribution clock_offset_ns = Distribution::uniform(0, 1'000'000'000'000);
+  std::optional<Distribution> clock_offset_ns;
   std::map<Place, OwnClock> own_clocks;
   std::vector<Step> timeline;
   std::vector<Workload> workload;
@@ -222,6 +234,7 @@ struct Scenario {
   std::optional<Duration> wall_limit;  // of one seed
   std::optional<std::string> expect_fail;
   std::vector<Bound> bounds;          // of `expect`
+  bool ignores_bounds = false;        // --no-expect
   std::vector<std::string> warnings;  // about settings that do not do what they seem to
   std::string varied;                 // PATH=VALUE, if --vary has changed the file's text
 
@@ -234,8 +247,10 @@ struct Scenario {
   bool has_scripts() const;
   // Returns true if this machine is a client with a command line.
   bool runs_script(Place place) const;
-  // Returns the time of the last `heal` that has one, or 0.
-  Time last_heal() const;
+  // Returns the time of the `heal` that ends the timeline: the last one, if no timed step follows it.
+  std::optional<Time> final_heal() const;
+  // Returns true if steps and disk errors cease with the timeline. Otherwise they last as long as the work.
+  bool calms_down() const;
   // That the programs take for their locks and records, in their order.
   std::vector<std::string> names() const;
   bool has_mistake(Mistake::How how) const;
@@ -243,8 +258,7 @@ struct Scenario {
   bool has_strays() const;
   // Whether there is anything for an operator to do.
   bool has_operator() const;
-  // When faults stop and all is healed: at the last `heal` with a time, or early enough to converge within
-  // the limit.
+  // Returns the final `heal`, or else the last time that leaves room for `calm` and `converge_within`.
   Time timeline_ends() const;
   // Returns the time that `idle` adds to a run, including a short time in which the clients work again.
   Duration idle_phase() const { return idle == Duration(0) ? idle : idle + std::chrono::seconds(2); }

@@ -73,11 +73,4 @@ std::optional<base::Result<ConfiguredText>> with_server_settings(std::string_vie
   return configured;
 }
 
-nlohmann::ordered_json default_checks(const Scenario& scenario) {
-  auto checks = nlohmann::ordered_json::array({"raft_invariants"});
-  checks.push_back(nlohmann::ordered_json::object({{"linearizable", "*"}}));
-  if (scenario.checks.fence_monotonic_at_store) checks.push_back("fence_monotonic_at_store");
-  return checks;
-}
-
 }  // namespace sim

@@ -1,7 +1,6 @@
 // Changes values in the text of a scenario.
 #pragma once
 
-#include <nlohmann/json_fwd.hpp>
 #include <string>
 #include <string_view>
 
@@ -21,8 +20,5 @@ struct ConfiguredText {
 // copied to. The scenario's own keys take precedence. Returns nullopt if the text has no such key.
 std::optional<base::Result<ConfiguredText>> with_server_settings(std::string_view text,
                                                                  const std::string& file);
-
-// Returns the value of `checks` that a scenario without that key has.
-nlohmann::ordered_json default_checks(const Scenario& scenario);
 
 }  // namespace sim

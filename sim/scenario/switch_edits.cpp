@@ -304,8 +304,7 @@ void add_command_lines(SwitchedText& text) {
     return entry.contains("account") || entry.contains("command");
   };
   const auto last = scenario.clients + static_cast<std::uint32_t>(text.random.between(2, 3));
-  const bool has_expectations = !scenario.bounds.empty() && scenario.with_option.empty();
-  if (has_expectations || std::ranges::any_of(text.doc["workload"], is_in_the_way) ||
+  if (!scenario.bounds.empty() || std::ranges::any_of(text.doc["workload"], is_in_the_way) ||
       scenario.longest_trip() > std::chrono::milliseconds(50) || scenario.starts_at_first_level() ||
       scenario.timeline_ends() > std::chrono::minutes(2) || last > kClientsMax || !has_safe_leases(scenario))
     return;
@@ -315,6 +314,8 @@ void add_command_lines(SwitchedText& text) {
   for (auto client = scenario.clients + 1; client <= last; ++client)
     text.doc["workload"].emplace_back(invent_command(text.random))["clients"] = ordered_json::array({client});
   text.doc["cluster"]["clients"] = last;
+  // Some lines work beyond their leases on purpose.
+  text.doc["expect"] = any_overlaps();
 }
 
 void add_chaos(SwitchedText& text) {
@@ -370,6 +371,12 @@ constexpr Switch kAllSwitches[] = {{"sqlite", 250'000, obstacle_to_sqlite, add_s
                                    {kChaos, 0, obstacle_to_chaos, add_chaos}};
 
 }  // namespace
+
+nlohmann::ordered_json any_overlaps() {
+  ordered_json expect;
+  expect[kOverlaps]["min"] = 0;
+  return expect;
+}
 
 bool has_fast_wall_clock(const Scenario& scenario) {
   return std::ranges::any_of(scenario.workload, [](const Workload& workload) {

@@ -40,4 +40,7 @@ bool has_fast_wall_clock(const Scenario& scenario);
 // Returns all switches in the order in which they are applied.
 std::span<const Switch> all_switches();
 
+// Returns an `expect` that allows overlapping work, and limits nothing.
+nlohmann::ordered_json any_overlaps();
+
 }  // namespace sim

@@ -51,9 +51,7 @@ Rewritten rewrite(const Scenario& scenario, const Switches& switches, std::uint6
     one.apply(text);
     text.added_by.resize(doc["timeline"].size(), one.name);
   }
-  if (loses_own_faults(scenario)) {
-    for (const char* key : {"require", "expect"}) doc.erase(key);
-  }
+  if (loses_own_faults(scenario)) doc.erase("require");
   // Reading a long range of seeds again would take longer than the run.
   doc.erase("seeds");
   return {pretty(doc), std::move(text.added_by)};

@@ -1,8 +1,10 @@
 #include "sim/scenario/timeline_fields.hpp"
 
 #include <algorithm>
+#include <map>
 
 #include "core/api/placement.hpp"
+#include "core/base/parse_integer.hpp"
 #include "sim/scenario/disk_fields.hpp"
 #include "sim/scenario/node_selectors.hpp"
 
@@ -10,20 +12,27 @@ namespace sim {
 
 namespace {
 
-const std::vector<std::string> kEvents = {
-    "leader_elected",      "lock_granted",     "hold_ended",    "lease_ended",    "session_ended",
-    "stale_token_refused", "status_persisted", "stepped_down",  "joint",          "member_added",
-    "member_removed",      "promoted",         "removed",       "snapshot_saved", "snapshot_installed",
-    "vote_granted",        "append_rejected",  "piece_sent",    "heir_called",    "config_appended",
-    "page_rotten",         "founded",          "old_copy_found", "transfer_started", "join_started"};
+const std::vector<std::string> kEvents = {"leader_elected",   "lock_granted",    "hold_ended",
+                                          "lease_ended",      "session_ended",   "stale_token_refused",
+                                          "status_persisted", "stepped_down",    "joint",
+                                          "member_added",     "member_removed",  "promoted",
+                                          "removed",          "snapshot_saved",  "snapshot_installed",
+                                          "vote_granted",     "append_rejected", "piece_sent",
+                                          "heir_called",      "config_appended", "page_rotten",
+                                          "founded",          "old_copy_found",  "transfer_started",
+                                          "join_started"};
 // These concern a second server.
-const std::vector<std::string> kEventsWithPeer = {"vote_granted", "append_rejected",  "piece_sent",
-                                                  "heir_called",  "transfer_started"};
+const std::vector<std::string> kEventsWithPeer = {"vote_granted", "append_rejected", "piece_sent",
+                                                  "heir_called", "transfer_started"};
 const std::vector<std::string> kSelectors = {
     "leader",       "old_leader", "followers",  "minority",    "majority",   "one",
     "all",          "any",        "learner",    "holder:LOCK", "event.node", "event.peer",
     "event.client", "client:N",   "client:any", "server:N",    "zone:Z"};
 const std::vector<std::string> kTriggers = {"at", "every", "random", "when"};
+const std::vector<std::string> kStepKeys = {
+    "at",     "every",   "random", "when",       "do",        "select",  "for",       "heal", "shape",
+    "sides",  "clients", "links",  "what",       "elsewhere", "by",      "of",        "rate", "how",
+    "change", "least",   "groups", "split_keys", "rolling",   "program", "hold_level"};
 
 // What an event tells beside the server it happened at.
 struct Tells {
@@ -107,10 +116,17 @@ bool numbered(const Field& field, const std::string& text, std::string_view pref
   return true;
 }
 
+std::string machine_text(const Field& field) {
+  if (base::parse_integer<std::uint32_t>(field.shown()))
+    field.fail("expected a name, such as \"server:" + field.shown() + "\" or \"client:" + field.shown() +
+               "\"");
+  return field.text();
+}
+
 // One machine by its name; clients stand behind the servers.
 Place read_place(const Field& field, const Scenario& scenario) {
   Selection one;
-  const auto text = field.text();
+  const auto text = machine_text(field);
   const bool client = numbered(field, text, "client:", scenario.clients, one);
   if (!client && !numbered(field, text, "server:", scenario.machines(), one))
     field.fail("expected the name of one server or client, such as server:1, not '" + text + "'");
@@ -128,6 +144,39 @@ Network::Cut read_links(const Field& field, const Scenario& scenario) {
   }
   if (links.empty()) field.fail("expected at least one link");
   return links;
+}
+
+// Returns the links between different sides. A machine that is on no side keeps all its links.
+Network::Cut read_sides(const Field& field, const Scenario& scenario) {
+  const auto sides = field.elements();
+  const auto is_list = [](const Field& side) { return side.is_array(); };
+  if (sides.size() < 2 || !std::ranges::all_of(sides, is_list))
+    field.fail(R"(expected two or more lists, such as [["server:1", "client:1"], ["server:2", "server:3"]])");
+  std::map<Place, std::size_t> side_of;
+  for (std::size_t side = 0; side < sides.size(); ++side) {
+    for (const auto place : read_members(sides[side], scenario)) {
+      if (side_of.emplace(place, side).first->second != side)
+        sides[side].fail("a machine of this side is on an earlier one too; list each machine once");
+    }
+  }
+  Network::Cut links;
+  for (const auto& [from, its] : side_of) {
+    for (const auto& [to, other] : side_of) {
+      if (its != other) links.emplace_back(from, to);
+    }
+  }
+  return links;
+}
+
+// Returns the links that a step lists in `sides` or `links`, or none.
+Network::Cut read_listed_links(const Field& step, const Scenario& scenario, std::vector<std::string>& keys) {
+  const auto sides = step.find("sides"), links = step.find("links");
+  if (!sides && !links) return {};
+  for (const char* other : {"select", sides ? "links" : "sides"}) {
+    if (const auto f = step.find(other)) f->fail("expected only one of 'select', 'sides' and 'links'");
+  }
+  keys.emplace_back(sides ? "sides" : "links");
+  return sides ? read_sides(*sides, scenario) : read_links(*links, scenario);
 }
 
 Selection read_selection(const Field& field, const Scenario& scenario) {
@@ -151,7 +200,7 @@ Selection read_selection(const Field& field, const Scenario& scenario) {
     if (selection.places.empty()) field.fail("expected at least one name");
     return selection;
   }
-  const auto text = field.text();
+  const auto text = machine_text(field);
   for (const auto& [name, selector] : plain) {
     if (text == name) return selection.selector = selector, selection;
   }
@@ -175,8 +224,17 @@ Partition read_partition(const Field& field, const Scenario& scenario, std::vect
   using Shape = Partition::Shape;
   static constexpr Shape kShapes[] = {Shape::split, Shape::isolate, Shape::oneway,  Shape::bridge,
                                       Shape::ring,  Shape::chain,   Shape::swizzle, Shape::links};
-  Partition partition;
-  if (const auto f = field.need("shape")) {
+  Partition partition{.links = read_listed_links(field, scenario, keys)};
+  if (!partition.links.empty()) {
+    const auto shape = field.find("shape");
+    if (shape && shape->text() != (field.find("sides") ? "split" : "links"))
+      shape->fail("the step lists what is cut; remove this key");
+    return partition.shape = Shape::links, partition;
+  }
+  if (!field.find("shape"))
+    field.fail(R"(expected 'shape' and 'select', such as "shape": "isolate", "select": "leader", or else )"
+               R"("sides": [["server:1"], ["server:2", "server:3"]])");
+  if (const auto f = field.find("shape")) {
     std::vector<std::string> names;
     for (const auto shape : kShapes) names.emplace_back(name_of(shape));
     const auto written = f->name("shape", names);
@@ -184,11 +242,7 @@ Partition read_partition(const Field& field, const Scenario& scenario, std::vect
       if (written == name_of(shape)) partition.shape = shape;
     }
   }
-  if (partition.shape == Shape::links) {
-    keys.emplace_back("links");
-    if (const auto links = field.need("links")) partition.links = read_links(*links, scenario);
-    return partition;
-  }
+  if (partition.shape == Shape::links) (void)field.need("links");
   keys.insert(keys.end(), {"select", "clients"});
   const bool far = partition.shape == Shape::isolate || partition.shape == Shape::oneway ||
                    partition.shape == Shape::swizzle;
@@ -265,6 +319,14 @@ ClockJump read_jump(const Field& field) {
   return jump;
 }
 
+Delay read_delay(const Field& field, const Scenario& scenario, std::vector<std::string>& keys) {
+  keys.emplace_back("by");
+  Delay delay{field.need("by")->durations(), read_listed_links(field, scenario, keys)};
+  if (delay.by_ns.greatest() > std::chrono::nanoseconds(std::chrono::hours(1)).count())
+    field.find("by")->fail("expected at most 1h; to hold messages back for longer, write a partition");
+  return delay;
+}
+
 Mistake read_mistake(const Field& field, const Scenario& scenario) {
   using enum Mistake::How;
   const auto how = field.need("how");
@@ -299,7 +361,7 @@ Action read_action(const Field& field, const Scenario& scenario, std::vector<std
                  "reset_connections", "overload", "bootstrap", "wipe",        "disk",       "reconfigure",
                  "transfer",          "snapshot", "upgrade",   "raise_level", "configure",  "end_grace",
                  "recover",           "backup",   "restore",   "heal",        "move_names", "move_replica",
-                 "list_names",        "mistake"});
+                 "list_names",        "mistake",  "delay"});
   const auto takes = [&](const std::vector<std::string>& more) {
     keys.insert(keys.end(), more.begin(), more.end());
   };
@@ -331,6 +393,7 @@ Action read_action(const Field& field, const Scenario& scenario, std::vector<std
   if (name == "disk") return read_disk_action(field, keys);
   takes({"heal"});
   if (name == "partition") return takes({"shape"}), read_partition(field, scenario, keys);
+  if (name == "delay") return read_delay(field, scenario, keys);
   if (name == "crash") {
     takes({"what", "elsewhere"});
     const auto what = field.find("what");
@@ -347,6 +410,8 @@ std::optional<Selector> usual_targets(const Action& action) {
   if (base::holds_alternative<Heal>(action) || base::holds_alternative<Recovery>(action) ||
       base::holds_alternative<Restoration>(action) || base::holds_alternative<Bootstrap>(action) ||
       base::holds_alternative<Order>(action) || base::holds_alternative<Flood>(action))
+    return Selector::nobody;
+  if (const auto* delay = base::get_if<Delay>(&action); delay && !delay->links.empty())
     return Selector::nobody;
   const auto* partition = base::get_if<Partition>(&action);
   if (!partition) return std::nullopt;
@@ -365,9 +430,6 @@ void read_duration(const Field& field, Step& step) {
   if (step.forever && step.duration_ns)
     field.find("for")->fail("'for' cannot be combined with \"heal\": \"never\"");
   if (step.duration_ns || step.forever) return;
-  if (base::holds_alternative<Pause>(step.action)) field.fail("'for' is missing: a pause needs a duration");
-  if (base::holds_alternative<Suspend>(step.action))
-    field.fail("'for' is missing: a suspend needs a duration");
   if (base::holds_alternative<Flood>(step.action))
     field.fail("'for' is missing: an overload needs a duration");
 }
@@ -445,6 +507,8 @@ Step read_step(const Field& field, const Scenario& scenario) {
                "expected a step such as {\"at\": \"5s\", \"do\": \"crash\", \"select\": \"leader\"}, not " +
                field.shown()),
            step;
+  // Another word for `at` or `do` is the better error than a missing key.
+  field.only(kStepKeys);
   step.trigger = read_trigger(field, scenario);
   step.action = read_action(field, scenario, keys);
   field.only(keys);

@@ -190,26 +190,6 @@ void set_general_defaults(ProgramTuning& tuning) {
   tuning.pace = Pace(Distribution::uniform(1'000'000, 60'000'000));
 }
 
-}  // namespace
-
-void confine_intruders(const Field& workload, Scenario& scenario) {
-  if (scenario.checks.linearizable.empty() && !scenario.checks.stale_reads) return;
-  for (auto& intruder : scenario.workload) {
-    if (intruder.tuning.program != "intruder") continue;
-    intruder.tuning.is_confined = true;
-    const auto is_exposed = [&](const Workload& other) {
-      return other.tuning.program != "intruder" && other.tuning.program != "idle" &&
-             (other.account.empty() || other.account == intruder.account);
-    };
-    if (std::ranges::any_of(scenario.workload, is_exposed))
-      workload.fail(
-          "'linearizable' and 'stale_reads' cannot check clients whose sessions the program 'intruder' may "
-          "use; give each of them an account that differs from the intruder's");
-  }
-}
-
-namespace {
-
 void read_program_entry(const Field& field, const Scenario& scenario, Workload& workload) {
   auto& tuning = workload.tuning;
   field.only({"clients",     "program", "objects", "keys",     "of",         "reads",

@@ -12,8 +12,4 @@ namespace sim {
 Workload read_workload(const Field& field, const Scenario& scenario,
                        const std::vector<std::uint32_t>& counted, const Calendar& calendar);
 
-// An intruder's requests are in no history. If the history is checked, this keeps them from taking effect on
-// the other clients' names. Requires that the workload and the checks have been read.
-void confine_intruders(const Field& workload, Scenario& scenario);
-
 }  // namespace sim

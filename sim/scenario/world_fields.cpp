@@ -26,7 +26,7 @@ OwnClock read_own_clock(const Field& field) {
   OwnClock own;
   field.only({"drift_ppm", "offset"});
   if (const auto f = field.find("drift_ppm")) own.drift_ppm = f->integers(-kDriftMax, kDriftMax);
-  if (const auto f = field.find("offset")) own.offset_ns = f->durations();
+  if (const auto f = field.find("offset")) own.offset_ns = f->durations(true);
   return own;
 }
 
@@ -72,7 +72,7 @@ void read_clock(const Field& field, Scenario& scenario) {
     scenario.client_drift_ppm = scenario.drift_ppm = f->integers(-kDriftMax, kDriftMax);
   if (const auto f = field.find("client_drift_ppm"))
     scenario.client_drift_ppm = f->integers(-kDriftMax, kDriftMax);
-  if (const auto f = field.find("offset")) scenario.clock_offset_ns = f->durations();
+  if (const auto f = field.find("offset")) scenario.clock_offset_ns = f->durations(true);
   if (const auto f = field.find("nodes")) read_own_clocks(*f, scenario);
   if (const auto f = field.find("jumps")) {
     for (auto& jump : read_jumps(*f)) scenario.timeline.push_back(std::move(jump));

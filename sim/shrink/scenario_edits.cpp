@@ -8,7 +8,6 @@
 #include "sim/scenario/pretty_json.hpp"
 #include "sim/scenario/scenario.hpp"
 #include "sim/scenario/schedule_fields.hpp"
-#include "sim/scenario/settings.hpp"
 #include "sim/scenario/swarm.hpp"
 #include "sim/scenario/switches.hpp"
 #include "sim/scenario/tuning_fields.hpp"
@@ -126,10 +125,9 @@ Story story_of(const std::string& text, std::uint64_t seed, bool swarm, const Sw
   // elsewhere.
   for (const auto* key : {"$schema", "seeds", "schedule", "require"}) story.doc.erase(key);
   if (story.doc.contains("expect") && story.doc["expect"].is_object()) story.doc["expect"].erase("fail");
-  if (!scenario.ok() || scenario->bounds.empty() || scenario->swarm) story.doc.erase("expect");
   if (scenario.ok()) {
-    if (!story.doc.contains("checks")) story.doc["checks"] = default_checks(scenario.value());
     scenario.value() = switched(std::move(scenario).value(), seed);
+    if (scenario->bounds.empty()) story.doc.erase("expect");
     const bool plays_a_part = scenario->swarm || scenario->swarm_tuning || scenario->steps_a_seed;
     if (plays_a_part) write_swarm_variant(story.doc, scenario.value(), story.schedule.seed.value_or(0));
     story.doc["cluster"]["servers"] = scenario->servers;
@@ -195,12 +193,12 @@ ordered_json concrete_step(const ordered_json& step, const Step& read, const Dee
   for (const auto& [key, value] : step.items()) {
     if (key != "at" && key != "every" && key != "random" && key != "when") made[key] = value;
   }
-  if (!deed.targets.empty()) made["select"] = place_names(deed.targets, scenario.machines());
-  const auto end = deed.ended.value_or(scenario.timeline_ends());
-  const bool lasts = deed.ended || base::holds_alternative<Pause>(read.action);
-  if (read.duration_ns && lasts && end > at) made["for"] = exact(end - at);
-  if (read.duration_ns && !lasts) made.erase("for");
-  if (deed.cut.empty() || !base::holds_alternative<Partition>(read.action)) return made;
+  const bool lists_links = step.contains("sides") || step.contains("links");
+  if (!deed.targets.empty() && !lists_links) made["select"] = place_names(deed.targets, scenario.machines());
+  if (read.duration_ns && deed.ended && *deed.ended > at) made["for"] = exact(*deed.ended - at);
+  const bool needs_duration = base::holds_alternative<Flood>(read.action);
+  if (!deed.ended && !needs_duration && scenario.final_heal()) made.erase("for");
+  if (lists_links || deed.cut.empty() || !base::holds_alternative<Partition>(read.action)) return made;
   made[kWas] = {{"shape", made["shape"]}, {"select", made["select"]}};
   made["shape"] = "links";
   made.erase("select");
@@ -233,7 +231,7 @@ Story concrete(const Story& story, const Scenario& scenario, const std::vector<D
   for (const auto& step : story.doc["timeline"]) {
     if (is_timed_heal(step)) made.doc["timeline"].push_back(step);
   }
-  return healed_at(made, scenario, scenario.timeline_ends());
+  return with_same_end(made, scenario);
 }
 
 std::vector<std::size_t> steps_that_may_go(const Story& story) {
@@ -270,13 +268,17 @@ Story healed_at(const Story& story, const Scenario& scenario, Time at) {
   for (std::size_t i = 0; i < story.doc["timeline"].size(); ++i) {
     const auto& step = story.doc["timeline"][i];
     const auto when = step_time(step);
-    if (!is_timed_heal(step) && (!when || *when < at)) made.doc["timeline"].push_back(step);
+    if (when ? *when < at : !is_timed_heal(step)) made.doc["timeline"].push_back(step);
   }
   made.doc["timeline"].push_back({{"at", exact(at)}, {"do", "heal"}});
   const auto ends = scenario.timeline_ends();
   const auto within = scenario.checks.converge_within.value_or(scenario.sim_limit - ends);
   made.doc["limits"]["sim"] = exact(at + scenario.calm + within);
   return made;
+}
+
+Story with_same_end(const Story& story, const Scenario& scenario) {
+  return scenario.final_heal() ? healed_at(story, scenario, scenario.timeline_ends()) : story;
 }
 
 std::vector<std::uint32_t> busy_clients(const Story& story, const Scenario& scenario) {

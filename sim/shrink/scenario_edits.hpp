@@ -47,5 +47,7 @@ Story without_client(const Story& story, std::uint32_t client);
 Story with_servers(const Story& story, std::uint32_t servers);
 // Without one thing each that is no fault of the timeline's: a rate, a tuning, a check.
 std::vector<Story> simpler_worlds(const Story& story);
+// Returns the story with the final `heal` of `scenario`, if that has one.
+Story with_same_end(const Story& story, const Scenario& scenario);
 
 }  // namespace sim

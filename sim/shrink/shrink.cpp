@@ -5,6 +5,7 @@
 
 #include "core/base/check.hpp"
 #include "core/base/duration.hpp"
+#include "sim/scenario/switch_edits.hpp"
 
 namespace sim {
 
@@ -21,7 +22,7 @@ class Shrinker {
     if (!traced.tried.violation) return "the run does not fail, so there is nothing to shrink";
     shrunk_.violation = *traced.tried.violation;
     signature_ = signature(shrunk_.violation);
-    if (shrunk_.violation.check != "expect") best_.doc.erase("expect");
+    if (shrunk_.violation.check != "expect") drop_limits();
     tried_ = traced.tried;
     shrunk_.before = size(traced);
     shrunk_.before.steps = traced.deeds.size();
@@ -55,6 +56,17 @@ class Shrinker {
 
  private:
   bool spent() const { return (options_.stop && options_.stop()) || options_.percent_spent() >= limit_; }
+
+  void drop_limits() {
+    const bool allows_overlaps = !scenario().checks.overlap;
+    best_.doc.erase("expect");
+    if (allows_overlaps) best_.doc["expect"] = any_overlaps();
+  }
+
+  // Another cluster, network or clock would miss a limit for another reason.
+  bool keeps_world() const {
+    return shrunk_.violation.check == "expect" || shrunk_.violation.check == "overlap";
+  }
 
   Scenario scenario() const {
     auto scenario = scenario_of(best_);
@@ -168,7 +180,7 @@ class Shrinker {
       for (const auto& made : only.doc["timeline"]) {
         if (made.value("do", "") != "heal") rest.doc["timeline"].push_back(made);
       }
-      (void)take_first({healed_at(rest, scenario_now, scenario_now.timeline_ends())});
+      (void)take_first({with_same_end(rest, scenario_now)});
     }
   }
 
@@ -179,9 +191,9 @@ class Shrinker {
       changed_ = false;
       shorten();
       drop_steps();
-      drop_servers();
+      if (!keeps_world()) drop_servers();
       drop_clients();
-      simplify_world();
+      if (!keeps_world()) simplify_world();
       if (!best_.schedule.seed) make_plain();
       simplify_steps();
     } while (changed_ && !spent());

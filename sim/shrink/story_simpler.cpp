@@ -200,13 +200,13 @@ std::vector<Story> simpler_worlds(const Story& story) {
     change([&](ordered_json& doc) { doc[part]["latency"] = "1ms"; });
   // `"swarm"` is a text, and goes as a whole above.
   for (const auto* part : {"tuning", "limits", "start"}) {
-    if (!story.doc.contains("cluster") || !story.doc["cluster"].value(part, ordered_json()).is_object()) continue;
+    if (!story.doc.contains("cluster") || !story.doc["cluster"].value(part, ordered_json()).is_object())
+      continue;
     for (const auto& [key, value] : story.doc["cluster"][part].items())
       change([&, name = key](ordered_json& doc) { doc["cluster"][part].erase(name); });
   }
   change([](ordered_json& doc) { doc.erase("idle"); });
-  // Without a check, the result would be inconclusive once its bug is fixed.
-  for (std::size_t i = 0, checks = story.doc["checks"].size(); checks > 1 && i < checks; ++i)
+  for (std::size_t i = 0; i < story.doc.value("checks", ordered_json::array()).size(); ++i)
     change([i](ordered_json& doc) { doc["checks"].erase(i); });
   for (std::size_t i = 0; i < story.doc["workload"].size(); ++i) {
     // Who is idle stays so.

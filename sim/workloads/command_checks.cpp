@@ -26,7 +26,7 @@ const std::vector<GuardedCommand>& CommandChecks::running() {
 bool CommandChecks::may_overlap(const GuardedCommand& one, const GuardedCommand& other) const {
   // The commands of one owner run under one hold.
   const bool share_hold = one.is_under_owner && other.is_under_owner && one.token == other.token;
-  return share_hold || !has_safe_leases(one.name) || other.name != one.name ||
+  return share_hold || !world_.has_safe_leases || other.name != one.name ||
          (other.is_shared && one.is_shared) ||
          forced_.contains({other.name, std::min(other.token, one.token)});
 }
@@ -75,7 +75,7 @@ void CommandChecks::on_end(Agent& agent, const GuardedCommand& command) {
                       "command_not_stopped: lockctl has left " + describe_command(command) + " running");
   const auto broken = broken_at_.find(command.token);
   if (command.is_key || broken == broken_at_.end() || processes.depended_on_lockctl()) return;
-  if (!has_safe_leases(command.name)) return;
+  if (!world_.has_safe_leases) return;
   // Every renewal after the break reports it, so at most one lease remains.
   const auto lease = std::max(command.ttl, world_.lease_min);
   if (processes.ended_at() <= std::max(broken->second, command.started_at) + lease) return;

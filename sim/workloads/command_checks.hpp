@@ -53,10 +53,6 @@ class CommandChecks {
   const std::vector<GuardedCommand>& running();
 
  private:
-  bool has_safe_leases(const std::string& name) const {
-    return world_.has_safe_leases && world_.has_safe_leases(name);
-  }
-
   bool may_overlap(const GuardedCommand& one, const GuardedCommand& other) const;
   void check_lock_delays(Agent& agent, const GuardedCommand& command);
 

@@ -45,7 +45,7 @@ void HolderChecks::check_state(const lock::Machine& machine) {
 
 void HolderChecks::on_reported(Agent& agent, const std::string& name, lock::Token token) {
   const auto expired = expired_at_.find(token);
-  if (expired == expired_at_.end() || !has_safe_leases(name)) return;
+  if (expired == expired_at_.end() || !world_.has_safe_leases) return;
   agent.fail(kCommandsCheck, "expired_grant: it reports the grant of " + describe_hold(name, token) +
                                  ", which expired at " + told(expired->second));
 }
@@ -94,7 +94,7 @@ void HolderChecks::on_ended(lock::Token token, lock::EndReason reason) {
   expired_at_.try_emplace(token, world_.queue.now());
   const auto [first, last] = beliefs_.equal_range(token);
   for (auto at = first; at != last; ++at) {
-    if (const auto belief = at->second.lock(); belief && has_safe_leases(belief->name)) check_expiry(*belief);
+    if (const auto belief = at->second.lock(); belief && world_.has_safe_leases) check_expiry(*belief);
   }
   beliefs_.erase(first, last);
 }

@@ -58,9 +58,6 @@ class HolderChecks {
                  Instant deadline, Duration ttl) const;
 
  private:
-  bool has_safe_leases(const std::string& name) const {
-    return world_.has_safe_leases && world_.has_safe_leases(name);
-  }
   void check_expiry(const Belief& belief) const;
 
   Surroundings& world_;

@@ -70,7 +70,8 @@ class Scheduled : public Program {
         schedule_(client::Schedule::parse(tuning.schedule, {"Europe/Berlin", offset_at}).value()) {}
 
   Task run(Agent& agent) override {
-    if (!error_) error_ = Duration(tuning_.clock_error_ns.sample(agent.random()));
+    if (!std::exchange(has_set_clock_, true))
+      agent.clock().step_wall(Duration(tuning_.clock_error_ns.sample(agent.random())));
     agent.world().experience.expect_periods(
         [schedule = schedule_](Time end) { return periods_before(schedule, end); }, kNewYear * 1000);
     while (!agent.winding_down()) {
@@ -78,10 +79,10 @@ class Scheduled : public Program {
       const auto edge = std::chrono::seconds(schedule_.next(wall / kSecond));
       // Cron reads its crontab once a minute, and then starts the jobs one after another.
       const auto late = Duration(tuning_.pace.next(agent));
-      const auto start = agent.world_now() + Duration(edge) - Duration(wall) + late;
-      while (agent.world_now() < start && !agent.winding_down()) {
-        // The machine's clock may drift, so a long wait is corrected every hour.
-        const auto remaining = std::min<Duration>(start - agent.world_now(), std::chrono::hours(1));
+      const auto start = agent.clock().wall() + Duration(edge) - Duration(wall) + late;
+      while (agent.clock().wall() < start && !agent.winding_down()) {
+        // The wall clock may be stepped, so a long wait is corrected every hour.
+        const auto remaining = std::min<Duration>(start - agent.clock().wall(), std::chrono::hours(1));
         co_await agent.rest(remaining);
       }
       if (agent.winding_down()) break;
@@ -101,14 +102,11 @@ class Scheduled : public Program {
     return starts;
   }
 
-  std::int64_t wall_ns(const Agent& agent) const {
-    return kNewYear * kSecond + (agent.world_now() + *error_).count();
-  }
+  static std::int64_t wall_ns(Agent& agent) { return kNewYear * kSecond + agent.clock().wall().count(); }
 
   SimulatedProcess::Config process_config(Agent& agent) const {
     auto config = draw_process(agent);
     config.wall_start = kNewYear;
-    config.clock_error = *error_;
     config.find_zone = [zone = schedule_.zone()](const std::string& name) {
       if (name == other_zone().name) return base::Result<client::Zone>(other_zone());
       return name == zone.name ? base::Result<client::Zone>(zone) : client::find_utc(name);
@@ -176,7 +174,7 @@ class Scheduled : public Program {
   ProgramTuning tuning_;
   std::uint32_t number_;
   client::Schedule schedule_;
-  std::optional<Duration> error_;  // of its wall clock
+  bool has_set_clock_ = false;
 };
 
 }  // namespace

@@ -42,8 +42,7 @@ SimulatedProcess::~SimulatedProcess() {
 }
 
 std::int64_t SimulatedProcess::wall_millis() const {
-  return config_.wall_start * 1000 +
-         std::chrono::floor<lock::Millis>(agent_.world_now() + config_.clock_error).count();
+  return config_.wall_start * 1000 + std::chrono::floor<lock::Millis>(agent_.clock().wall()).count();
 }
 
 Task SimulatedProcess::pause(Duration time) {

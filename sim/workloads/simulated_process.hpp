@@ -20,9 +20,8 @@ class SimulatedProcess : public holder::Process, private holder::Reports {
  public:
   struct Config {
     holder::Settings settings;
-    // The wall clock shows this plus the time of the run.
+    // The true time at the start of the run.
     client::WallSeconds wall_start = 0;
-    Duration clock_error{0};
     client::FindZone find_zone = client::find_utc;
     std::optional<lock::Millis> session_ttl = {};  // replaces the lease of every session
     // The process gets SIGTERM at this time, or as soon afterwards as it catches that signal.

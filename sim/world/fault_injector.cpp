@@ -92,10 +92,13 @@ void FaultInjector::resume(Place place) {
   if (jumped_while_paused_.erase(place) > 0) notify_clock_jump(place);
 }
 
+Clock& FaultInjector::clock_of(Place place) {
+  return deployment_.is_server(place) ? deployment_.servers.at(place).clock()
+                                      : deployment_.clients.at(place).clock();
+}
+
 void FaultInjector::jump(Place place, Duration by) {
-  auto& clock = deployment_.is_server(place) ? deployment_.servers.at(place).clock()
-                                             : deployment_.clients.at(place).clock();
-  clock.jump(by);
+  clock_of(place).jump(by);
   if (!deployment_.pauses.is_paused(place)) return notify_clock_jump(place);
   jumped_while_paused_.insert(place);
 }

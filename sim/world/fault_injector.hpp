@@ -49,6 +49,7 @@ class FaultInjector : public Stage {
   void suspend(Place place) override;
   void resume(Place place) override;
   void jump(Place place, Duration by) override;
+  void jump_wall(Place place, Duration by) override { clock_of(place).step_wall(by); }
   void bury(Place place) override { deployment_.pauses.set_dead(place); }
   void overload(Duration interval) override { deployment_.clients.crowd().begin(interval); }
   void overload_ends() override { deployment_.clients.crowd().end(); }
@@ -66,6 +67,7 @@ class FaultInjector : public Stage {
   bool restore() override { return recovery_.restore(); }
   void tell(const std::string& text) override { run_.log(text); }
 
+  Clock& clock_of(Place place);
   void notify_clock_jump(Place place);
 
   RunContext& run_;

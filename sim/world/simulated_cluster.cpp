@@ -63,9 +63,10 @@ void SimulatedCluster::add_machine(Place place) {
     return deployment_.is_server(caller) ? lock::Identity{.is_server = true}
                                          : deployment_.clients.identity_of(caller);
   };
-  deployment_.servers.add(std::make_unique<Server>(place, config, run_.queue, deployment_.network, monitor_,
-                                                   identify, Clock(run_.queue, clock.offset, clock.drift_ppm),
-                                                   std::move(disk), stream("timer ")));
+  deployment_.servers.add(
+      std::make_unique<Server>(place, config, run_.queue, deployment_.network, monitor_, identify,
+                               Clock(run_.queue, clock.offset, clock.drift_ppm, clock.wall_offset),
+                               std::move(disk), stream("timer ")));
   deployment_.servers.at(place).use_loops(scenario.loops);
   deployment_.servers.at(place).tune(scenario.host_tuning);
 }

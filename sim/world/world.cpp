@@ -2,6 +2,7 @@
 
 #include <exception>
 #include <memory>
+#include <new>
 #include <utility>
 
 #include "core/base/check.hpp"
@@ -24,7 +25,9 @@ namespace sim {
 
 namespace {
 
+// Requires that `thrown` is being handled. A lack of memory says nothing about the product, so it propagates.
 Violation violation_of(const std::exception& thrown) {
+  if (dynamic_cast<const std::bad_alloc*>(&thrown) != nullptr) throw;
   const bool check = dynamic_cast<const base::CheckFailed*>(&thrown) != nullptr;
   return {"core_check", (check ? "" : "uncaught exception in the core: ") + std::string(thrown.what()), {}};
 }
@@ -59,7 +62,6 @@ class World {
 
  private:
   void start();
-  void end_timeline();
   bool has_next_event();
   void step();
   void add_to_digest(const Event& event);
@@ -122,16 +124,14 @@ World::World(const Scenario& written, const Scenario& scenario, std::uint64_t se
       injector_(run_, deployment_, cluster_, recovery_, mistakes_, monitor_),
       faults_(run_.scenario.timeline, run_.queue, deployment_.network, run_.coverage, injector_,
               run_.streams.stream("faults"), deployment_.surroundings.step_effects),
-      liveness_(run_, deployment_, faults_, [this] { end_timeline(); }),
+      liveness_(run_, deployment_, faults_, [this] { deployment_.disk_faults.calm(); }),
       harms_(run_, deployment_, faults_),
       view_{run_.scenario, run_.queue, deployment_, faults_, states_} {
   run_.subscriber = [this](const Happening& event) {
     if (recorder_) recorder_->happened(event);
     faults_.happened(event);
   };
-  deployment_.surroundings.has_safe_leases = [this](const std::string& name) {
-    return is_checked(run_.scenario.checks, name);
-  };
+  deployment_.surroundings.has_safe_leases = run_.scenario.checks.linearizable;
   observe_clients(run_, deployment_.surroundings);
   draw_sizes(run_.scenario, run_.streams.stream("sizes"));
   deployment_.clients.build(run_.streams, deployment_.orders, site_);
@@ -174,17 +174,6 @@ void World::start() {
     monitor_.record_messages(*recorder_);
   }
   if (options_.perfetto) picture_ = std::make_unique<RunPicture>(*options_.perfetto, view_);
-}
-
-void World::end_timeline() {
-  // With the default heartbeat this is 75 s, which is longer than the tick interval.
-  constexpr int kIdleHeartbeats = 1'500;
-  on_timeline_end(run_.scenario, faults_, deployment_.surroundings.experience, run_.queue.now());
-  deployment_.disk_faults.calm();
-  faults_.finish();
-  const auto& scenario = run_.scenario;
-  if (scenario.idle > Duration(0))
-    faults_.idle_for(scenario.idle, kIdleHeartbeats * scenario.tuning.heartbeat);
 }
 
 bool World::has_next_event() {
@@ -302,11 +291,12 @@ void World::finish(RunResult& result) {
   if (recorder_ || !scenario.bounds.empty()) harms_.name_causes(measured);
   result.figures = measured.values;
   if (recorder_) recorder_->measured(measured);
-  // A swarm leaves out faults, on which the bounds may depend.
-  if (is_complete() && !written_.swarm) check_expected(run_, measured);
+  if (!run_.status.failed()) check_overlaps(run_, deployment_.surroundings);
+  if (written_.ignores_bounds) run_.scenario.bounds.clear();
+  if (is_complete()) check_expected(run_, measured);
   if (options_.state) result.state = describe(view_);
   if (is_complete()) {
-    auto steps = review_steps(written_, scenario, deployment_.surroundings);
+    auto steps = review_steps(written_, scenario, deployment_.surroundings, faults_);
     result.obstacles = std::move(steps.obstacles);
     result.idle = std::move(steps.idle);
     result.left_out = std::move(steps.left_out);
@@ -314,6 +304,7 @@ void World::finish(RunResult& result) {
     if (overrides_draws(scenario)) add_unused_entries(*scenario.schedule, *recording_, result.idle);
     for (auto& line : checks_without_input(scenario.checks, deployment_.store))
       result.unjudged.push_back(std::move(line));
+    if (auto line = liveness_.lack_of_input()) result.unjudged.push_back(std::move(*line));
     for (auto& line : unmeasured_limits(scenario, measured)) result.unjudged.push_back(std::move(line));
   }
   if (stopped_early_ && !run_.status.failed()) {

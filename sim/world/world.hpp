@@ -24,6 +24,7 @@ struct RunResult {
   std::uint64_t seed = 0;
   std::optional<Violation> violation;
   std::optional<std::string> inconclusive;  // why the run proves nothing
+  bool is_error = false;  // Its process was killed from outside, and `inconclusive` says how.
   std::uint64_t digest = 0;
   std::uint64_t events = 0;
   Time simulated{0};

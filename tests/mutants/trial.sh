@@ -29,7 +29,7 @@ for name; do
     ulimit -S -c 0 -t 120 -v $((8 << 20))
     cd "$root/scenarios"
     for seeds in 1..2 3..8; do
-      "$work/$name/program" run "${scenarios[@]/%/.json}" --with chaos,swarm --swarm --seeds $seeds --jobs 1 ||
+      "$work/$name/program" run "${scenarios[@]/%/.json}" --with chaos,swarm --swarm --no-expect --seeds $seeds --jobs 1 ||
         { status=$?; [ $status = 2 ] || exit $status; }
     done
   ) >"$work/output" 2>&1 </dev/null || status=$?

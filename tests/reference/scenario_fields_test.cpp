@@ -1,4 +1,5 @@
-// Generates the tables of scenarios/fields.md from the schema. A region is named by the path of its keys.
+// Generates the tables of scenarios/fields.md and sim/tunings.md from the schema. A region is named by the
+// path of its keys.
 #include <algorithm>
 #include <cstdint>
 #include <gtest/gtest.h>
@@ -138,11 +139,13 @@ class ScenarioFields {
 };
 
 TEST(ScenarioFieldsPage, HasTheTypesAndRangesOfTheSchema) {
-  Page page("scenarios/fields.md", rules::read(LOCKD_SOURCE_DIR "/scenarios/fields.md"));
-  const ScenarioFields fields(page);
-  for (const auto& path : page.regions()) page.fill(path, fields.tables_of(path));
-  EXPECT_FALSE(page.regions().empty());
-  page.check();
+  for (const std::string file : {"scenarios/fields.md", "sim/tunings.md"}) {
+    Page page(file, rules::read(LOCKD_SOURCE_DIR "/" + file));
+    const ScenarioFields fields(page);
+    for (const auto& path : page.regions()) page.fill(path, fields.tables_of(path));
+    EXPECT_FALSE(page.regions().empty());
+    page.check();
+  }
 }
 
 }  // namespace

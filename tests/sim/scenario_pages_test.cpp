@@ -42,7 +42,7 @@ bool has_row(const std::string& text, const std::string& key, const std::string&
 }
 
 TEST(ScenarioPages, HaveEveryPropertyOfTheSchema) {
-  const auto text = page("fields.md") + page("counters.md");
+  const auto text = page("fields.md") + page("counters.md") + page("../sim/tunings.md");
   int properties = 0;
   each_property(nlohmann::json::parse(scenario_schema()), [&](const auto& key, const auto& description) {
     ++properties;

@@ -28,7 +28,7 @@ run_scenario() {
   fi
   for ((seeds = count; seeds <= 8 * count; seeds *= 2)); do
     status=0
-    output=$(raftsim run "$1" ${option:+"$option"} --seeds "$first..$((first + seeds - 1))" --jobs 1 2>&1) || status=$?
+    output=$(raftsim run "$1" ${option:+"$option" --no-expect} --seeds "$first..$((first + seeds - 1))" --jobs 1 2>&1) || status=$?
     [ $status = 2 ] || break
   done
   if [ $status = 0 ]; then echo "${output%%$'\n'*}"; else echo "$output"; return 1; fi

@@ -41,9 +41,10 @@ TEST(Children, ThatThrowDieAloneAndSayHow) {
     return std::to_string(number);
   });
   EXPECT_EQ(answers[0].text, "0");
-  EXPECT_EQ(answers[1].died, "signal 6");
+  EXPECT_EQ(answers[1].died.value().how, "signal 6");
   EXPECT_EQ(answers[2].text, "2");
   EXPECT_FALSE(answers[2].died);
+  EXPECT_FALSE(answers[1].died.value().is_imposed);
 }
 
 }  // namespace

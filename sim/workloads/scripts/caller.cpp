@@ -51,7 +51,13 @@ void CallObserver::on_work_start(Start start, Time now) {
 
 void CallObserver::on_granted(const std::vector<std::string>& names, lock::Token token, Time now) {
   world_.experience.on_held(token, place_);
-  world_.scripts.on_work_start(script_, names, token, now);
+  ScriptTally::Work work{names, token, {}, call_.stops_work_at_loss()};
+  const auto options = call_.lock().value();
+  for (const auto& wanted : options.locks) {
+    if (base::holds_alternative<lock::Exclusive>(wanted.mode))
+      work.exclusive.insert(call_.settings.full_name(wanted.name));
+  }
+  world_.scripts.on_work_start(script_, std::move(work), now);
   for (const auto& name : names) world_.on_script_granted(place_, name);
 }
 

@@ -18,9 +18,8 @@ std::int64_t wall_millis_at(const Script& script, Time time) {
 class ScriptProcess : public Program {
  public:
   // It sets `has_exited`, because a renewer may outlive it.
-  ScriptProcess(const Script& script, std::optional<std::int64_t> tick, Duration clock_error,
-                bool& has_exited)
-      : script_(script), tick_(tick), clock_error_(clock_error), has_exited_(has_exited) {}
+  ScriptProcess(const Script& script, std::optional<std::int64_t> tick, bool& has_exited)
+      : script_(script), tick_(tick), has_exited_(has_exited) {}
 
   bool is_service() const override { return script_.is_service(); }
 
@@ -29,6 +28,7 @@ class ScriptProcess : public Program {
     // A line that repeats without a pause must let time pass.
     co_await agent.sleep(std::chrono::milliseconds(1));
     id_ = world.scripts.on_start(agent.place(), script_.line, script_.is_service(), agent.world_now());
+    world.work.begin(agent.place(), agent.world_now());
     world.history.log(agent.name() + "  starts `" + script_.line + "`");
     shell_ =
         world.shells != nullptr ? world.shells->start_shell(agent, script_) : start_simulated_shell(agent);
@@ -43,6 +43,7 @@ class ScriptProcess : public Program {
       for (const auto token : renewed_) world.experience.on_work_done(token);
     }
     world.scripts.on_exit(id_, code, agent.world_now());
+    world.work.end(agent.place(), agent.world_now());
     world.history.log(agent.name() + "  exits with " + std::to_string(code));
     co_await shell_->exit(code);
     has_exited_ = true;
@@ -76,8 +77,9 @@ class ScriptProcess : public Program {
   }
 
   base::Task<int> run_call(Agent& agent, const ScriptCall& call) {
-    CallObserver observer(agent, id_, call, tick_, wall_millis_at(script_, agent.world_now() + clock_error_));
-    const ScriptShell::Request request{script_, call, tokens_[call.token_variable], clock_error_};
+    CallObserver observer(agent, id_, call, tick_, wall_millis_at(script_, agent.clock().wall()));
+    const ScriptShell::Request request{script_, call, tokens_[call.token_variable],
+                                       agent.clock().wall_offset()};
     const auto result = co_await shell_->call(request, observer);
     observer.on_exit(result.code, result.token, agent.world_now());
     if (!call.sets_variable.empty()) tokens_[call.sets_variable] = result.token;
@@ -87,7 +89,6 @@ class ScriptProcess : public Program {
 
   const Script& script_;
   std::optional<std::int64_t> tick_;
-  Duration clock_error_;
   bool& has_exited_;
   ScriptTally::Id id_ = 0;
   std::unique_ptr<ScriptShell> shell_;
@@ -105,17 +106,21 @@ class CommandLine : public Program {
     if (script_.cron) co_return co_await follow_crontab(agent);
     // A machine that restarts does not run its one command again.
     if (has_started_ && !script_.repeat_ns) co_return;
+    agent.world().work.add_due(agent.place(), *first_start_);
     while (agent.world_now() < *first_start_) co_await agent.sleep(*first_start_ - agent.world_now());
     co_await await_cluster(agent);
     while (!std::exchange(has_started_, true) || (script_.repeat_ns && !agent.winding_down())) {
       has_exited_ = false;
-      agent.spawn(std::make_unique<ScriptProcess>(script_, std::nullopt, clock_error_, has_exited_));
+      agent.spawn(std::make_unique<ScriptProcess>(script_, std::nullopt, has_exited_));
       Agent::Until exited;
       exited.condition = [this, &agent, is_service = script_.is_service()] {
         return has_exited_ || (is_service && agent.winding_down());
       };
       co_await agent.until(exited);
-      if (script_.repeat_ns) co_await agent.rest(Duration(script_.repeat_ns->sample(agent.random())));
+      if (!script_.repeat_ns) break;
+      const Duration pause(script_.repeat_ns->sample(agent.random()));
+      expect_start(agent, pause);
+      co_await agent.rest(pause);
     }
   }
 
@@ -126,12 +131,19 @@ class CommandLine : public Program {
     return script_.offset_ns.value_or(Distribution::uniform(0, (script_.cron ? 1000 : 20) * kMillisecond));
   }
 
+  // A fault that keeps the line from starting has met its work.
+  void expect_start(Agent& agent, Duration in) const {
+    const auto due = agent.world_now() + in;
+    if (due < tuning_.timeline_end) agent.world().work.add_due(agent.place(), due);
+  }
+
   void prepare(Agent& agent) {
     agent.world().experience.ignore_waits_of_requests(agent.place());
-    clock_error_ = Duration(tuning_.clock_error_ns.sample(agent.random()));
+    const auto machine_offset = agent.clock().wall_offset();
+    agent.clock().step_wall(Duration(tuning_.clock_error_ns.sample(agent.random())));
     first_start_ = tuning_.begin + Duration(own_offset().sample(agent.random())) +
                    (script_.offset_ns ? Duration(0) : tuning_.shared_offset);
-    if (script_.cron) expect_jobs(agent);
+    if (script_.cron) expect_jobs(agent, machine_offset);
     for (const auto* call : script_.calls()) {
       if (script_.recurs()) agent.world().scripts.add_recurring(call->names());
       if (script_.repeat_ns && call->job() != nullptr && call->job()->schedule) expect_periods(agent, *call);
@@ -155,9 +167,9 @@ class CommandLine : public Program {
   }
 
   // A job is expected only if every machine would start it within the timeline.
-  void expect_jobs(Agent& agent) const {
-    const auto earliest = std::max(Duration(0), Duration(tuning_.clock_error_ns.greatest()));
-    const auto latest = Duration(own_offset().greatest() - tuning_.clock_error_ns.least());
+  void expect_jobs(Agent& agent, Duration machine_offset) const {
+    const auto earliest = std::max(Duration(0), machine_offset + Duration(tuning_.clock_error_ns.greatest()));
+    const auto latest = Duration(own_offset().greatest() - tuning_.clock_error_ns.least()) - machine_offset;
     for (auto tick = tick_from(tuning_.begin + earliest); time_of(tick) + latest < tuning_.timeline_end;
          tick = script_.cron->next(tick)) {
       for (const auto* call : script_.calls()) {
@@ -167,17 +179,30 @@ class CommandLine : public Program {
     }
   }
 
+  // Like Vixie cron, it repeats a time only if the minute or the hour is a wildcard.
+  bool repeats_after_step_back() const {
+    const auto& text = script_.cron->text();
+    const auto hour = text.find_first_not_of(' ', text.find(' '));
+    return hour == std::string::npos || text.starts_with('*') || text[hour] == '*';
+  }
+
+  // Cron reads the wall clock once a minute. Of the times that a step has skipped, it starts the first.
   Task follow_crontab(Agent& agent) {
-    for (auto tick = tick_from(std::max(agent.world_now(), tuning_.begin) + clock_error_);
-         !agent.winding_down();
-         tick = std::max(script_.cron->next(tick), tick_from(agent.world_now() + clock_error_))) {
-      const auto start = time_of(tick) - clock_error_ + Duration(own_offset().sample(agent.random()));
-      // The machine's clock may drift, so a long wait is corrected every minute.
-      while (agent.world_now() < start && !agent.winding_down())
-        co_await agent.rest(std::min<Duration>(start - agent.world_now(), std::chrono::minutes(1)));
+    const auto& clock = agent.clock();
+    auto tick = tick_from(clock.wall() + std::max(Duration(0), tuning_.begin - agent.world_now()));
+    for (; !agent.winding_down(); tick = std::max(script_.cron->next(tick), tick_from(clock.wall()))) {
+      const Duration late(own_offset().sample(agent.random()));
+      expect_start(agent, time_of(tick) + late - clock.wall());
+      while (clock.wall() < time_of(tick) + late && !agent.winding_down()) {
+        const auto left = time_of(tick) + late - clock.wall();
+        const auto offset = clock.wall_offset();
+        co_await agent.rest(std::min(left, Duration(std::chrono::minutes(1))));
+        if (clock.wall_offset() < offset && repeats_after_step_back())
+          tick = std::min(tick, tick_from(clock.wall() - late));
+      }
       co_await await_cluster(agent);
       if (!agent.winding_down())
-        agent.spawn(std::make_unique<ScriptProcess>(script_, tick * 1000, clock_error_, has_exited_));
+        agent.spawn(std::make_unique<ScriptProcess>(script_, tick * 1000, has_exited_));
     }
   }
 
@@ -189,7 +214,6 @@ class CommandLine : public Program {
   const ProgramTuning tuning_;
   const Script& script_;
   std::optional<Time> first_start_;
-  Duration clock_error_{0};
   bool has_started_ = false;
   bool has_exited_ = false;  // the last start, unless cron starts the line
 };

@@ -43,6 +43,12 @@ const holder::DetachedAcquire* ScriptCall::renewed_acquire() const {
   return acquire != nullptr && acquire->renewal != holder::DetachedAcquire::Renewal::none ? acquire : nullptr;
 }
 
+bool ScriptCall::stops_work_at_loss() const {
+  if (const auto* command = locked_command()) return !command->warn_when_lost;
+  if (const auto* file = base::get_if<holder::FlockArguments>(&call)) return file->kills;
+  return renewed_acquire() != nullptr && renewed_acquire()->kills.value_or(true);
+}
+
 std::optional<std::string> ScriptCall::released_name() const {
   const auto* single = base::get_if<holder::SingleRequest>(&call);
   if (single == nullptr) return std::nullopt;

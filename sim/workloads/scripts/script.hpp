@@ -37,6 +37,8 @@ struct ScriptCall {
   std::vector<std::string> names() const;
   // Returns null unless the call is an `acquire` whose lease is renewed.
   const holder::DetachedAcquire* renewed_acquire() const;
+  // Returns true if lockctl stops the work under this call before its hold ends.
+  bool stops_work_at_loss() const;
   // Returns the full name that a `release` frees, and nullopt for any other call.
   std::optional<std::string> released_name() const;
 };

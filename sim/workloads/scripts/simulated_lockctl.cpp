@@ -47,7 +47,7 @@ class ScriptCommand : public UserCommand {
 
 SimulatedProcess::Config config_of(const ScriptShell::Request& request) {
   const auto& calendar = request.script.calendar;
-  return {request.call.settings, calendar.start, request.clock_error, calendar.find_zone};
+  return {request.call.settings, calendar.start, calendar.find_zone};
 }
 
 class SimulatedCall {

@@ -108,6 +108,7 @@ void Disturbances::look_at_cluster() {
   const auto& world = deployment_.surroundings;
   const bool has_lost = has_risen("messages_lost");
   set(kNobody, "the network lost messages", has_risen("frames_corrupted") || has_lost);
+  set(kNobody, "messages were delayed", deployment_.network.is_delaying());
   set(kNobody, "connections were reset", has_risen("connections_reset"));
   set(kNobody, "a disk was slow, full or failing", faults_.slows_disks());
   set(kNobody, "the servers were overloaded", deployment_.clients.crowd().is_active());

@@ -46,7 +46,7 @@ LimitedValue limited_value(const Bound& bound, const Measured& measured, const C
   return limited;
 }
 
-std::string moment_text(const Scenario& scenario, const Moment& moment, const char* preposition) {
+std::string moment_text(const Scenario& scenario, const Moment& moment, const std::string& preposition) {
   const auto time = base::format_duration(std::chrono::floor<std::chrono::milliseconds>(moment.at));
   if (moment.place == kNobody) return "the job of " + time;
   return Faults::name_of(moment.place, scenario.machines()) + preposition + time;
@@ -70,24 +70,43 @@ Violation missed_limit(const Scenario& scenario, const Bound& bound, const Limit
 }
 
 const char* remedy_of(const Scenario& scenario, const CutOff& cut) {
+  if (cut.needs_end_of_fault) return "give the fault an end with 'for', or a step 'heal'";
   if (cut.needs_longer_timeline) return "end the timeline later, with a step 'heal' or limits.sim";
   if (scenario.checks.converge_within) return "raise converge_within and limits.sim";
-  return scenario.last_heal() > Time(0)
-             ? "raise limits.sim"
-             : "raise limits.sim, and end the timeline before it with a step 'heal'";
+  return scenario.final_heal() ? "raise limits.sim"
+                               : "raise limits.sim, and end the timeline before it with a step 'heal'";
+}
+
+const char* blame_for(const WorkOverlap& overlap) {
+  if (!overlap.had_hold_ended) return "lockd caused it: it granted the lock while the first hold existed";
+  if (overlap.is_guarded)
+    return "the first hold had ended, and its machine did not stop the work in time, as after a pause or "
+           "with a "
+           "wrong clock; protect the resource with `lockctl fence`";
+  return "the script caused it: its hold had ended, and nothing stops the work after `acquire -t` or with "
+         "--on-lost warn; use `lockctl run`, or a longer lease";
 }
 
 }  // namespace
+
+void check_overlaps(RunContext& run, const Surroundings& clients) {
+  if (!run.scenario.checks.overlap) return;
+  const auto overlaps = clients.scripts.overlaps(run.queue.now());
+  if (overlaps.empty()) return;
+  const auto& first = overlaps.front();
+  const auto until = base::format_duration(std::chrono::ceil<std::chrono::milliseconds>(first.until));
+  run.status.fail(
+      {"overlap",
+       moment_text(run.scenario, first.later, " began its work under " + first.name + " at ") + ", while " +
+           Faults::name_of(first.earlier.place, run.scenario.machines()) + " worked under it until " + until,
+       {blame_for(first), R"(to allow it, write "expect": {"overlaps": {"min": 0}})"}},
+      {first.later.at, first.later.place});
+}
 
 void observe_clients(RunContext& run, Surroundings& clients) {
   clients.on_script_granted = [&run, &clients](Place client, const std::string& name) {
     run.subscriber({"lock_granted", clients.granting_server, client, name, "", ""});
   };
-}
-
-void on_timeline_end(const Scenario& scenario, const Faults& faults, Experience& experience, Time now) {
-  if (faults.any_in_force() && (scenario.last_heal() == Time(0) || faults.go_on()))
-    experience.cut_off_outages(now);
 }
 
 Measured measure_clients(const RunContext& run, const Surroundings& clients) {

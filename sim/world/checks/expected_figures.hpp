@@ -12,12 +12,12 @@ namespace sim {
 
 // Makes `lock_granted` fire for a command line when its work starts, which a real process can show too.
 void observe_clients(RunContext& run, Surroundings& clients);
-// Call it before the faults are healed.
-void on_timeline_end(const Scenario& scenario, const Faults& faults, Experience& experience, Time now);
 
 // Requires that the run has ended.
 Measured measure_clients(const RunContext& run, const Surroundings& clients);
 
+// Fails the run if work has overlapped under an exclusive lock, unless `expect` limits that itself.
+void check_overlaps(RunContext& run, const Surroundings& clients);
 // Fails the run for a missed limit. A figure that the run's end has cut off is a lower bound, and makes the
 // run inconclusive unless it already decides its limit.
 void check_expected(RunContext& run, const Measured& measured);

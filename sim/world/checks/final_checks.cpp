@@ -73,21 +73,22 @@ std::vector<std::string> check_observations(RunContext& run, Deployment& deploym
   const auto& redis = deployment.surroundings.redis;
   if (redis && !recovered_at && !run.status.failed()) check_redis_clients(run, redis->history);
   if (result.inconclusive) run.status.set_inconclusive(std::move(*result.inconclusive));
-  // The history has no place for some requests of lockctl, such as that of `status`.
-  if (run.scenario.has_scripts() && checks.linearizable == std::vector<std::string>{"*"}) return {};
+  // The history has no place for keys, for Redis, and for some requests of lockctl, such as that of `status`.
+  const bool has_other_input =
+      run.scenario.has_scripts() ||
+      (!checks.listed.contains("linearizable") && (redis || !deployment.surroundings.keys.text().empty()));
+  if (checks.linearizable && !result.has_writes && !has_other_input)
+    result.without_input.emplace_back(R"(linearizable: no client acquired or wrote a name that matches "*")");
   return std::move(result.without_input);
 }
 
 std::vector<std::string> checks_without_input(const Checks& checks, const ObjectStore& store) {
-  const bool any = checks.raft_invariants || checks.stale_reads || !checks.linearizable.empty() ||
-                   checks.fence_monotonic_at_store || checks.each_once || checks.converge_within ||
-                   checks.availability_min_ppm || checks.harm_explained;
-  if (!any) return {"\"checks\" lists no check"};
   if (store.objects() > 0) return {};
   std::vector<std::string> lines;
   const std::string why = " checks uploads, but there were none (use the program upload or upload_once)";
-  if (checks.each_once) lines.push_back("each_once" + why);
-  if (checks.fence_monotonic_at_store) lines.push_back("fence_monotonic_at_store" + why);
+  for (const char* check : {"each_once", "fence_monotonic_at_store"}) {
+    if (checks.listed.contains(check)) lines.push_back(check + why);
+  }
   return lines;
 }
 

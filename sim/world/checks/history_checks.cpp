@@ -1,7 +1,6 @@
 #include "sim/world/checks/history_checks.hpp"
 
 #include <algorithm>
-#include <set>
 #include <string_view>
 #include <utility>
 
@@ -66,22 +65,18 @@ std::string in_trace_terms(std::string line, const History& seen) {
   return line;
 }
 
-void check_linearizability(const Checks& checks, const History& seen, check::History history,
+void check_linearizability(const Checks& checks, const History& seen, const check::History& history,
                            const check::ElapsedLogTime& elapsed, const LogOrder* order,
                            HistoryResult& result) {
-  std::set<std::string> matched;
-  std::erase_if(history, [&](const check::Operation& operation) {
-    bool checked = false;
-    for (const auto& pattern : checks.linearizable) {
-      if (!glob(pattern, operation.key)) continue;
-      checked = true;
-      // Reads alone prove nothing about a name that no client acquires or writes.
-      if (!holds_alternative<check::StatusGet>(operation.op)) matched.insert(pattern);
-    }
-    return !checked;
-  });
-  for (const auto& pattern : checks.linearizable) {
-    if (!matched.contains(pattern))
+  // Reads alone prove nothing about a name that no client acquires or writes.
+  const auto has_write = [&](const std::string& pattern) {
+    return std::ranges::any_of(history, [&](const check::Operation& operation) {
+      return !holds_alternative<check::StatusGet>(operation.op) && glob(pattern, operation.key);
+    });
+  };
+  result.has_writes = has_write("*");
+  for (const auto& pattern : checks.patterns) {
+    if (pattern != "*" && !has_write(pattern))
       result.without_input.push_back("linearizable: no client acquired or wrote a name that matches \"" +
                                      pattern + "\"");
   }
@@ -104,11 +99,6 @@ void check_linearizability(const Checks& checks, const History& seen, check::His
 
 }  // namespace
 
-bool is_checked(const Checks& checks, const std::string& name) {
-  return std::ranges::any_of(checks.linearizable,
-                             [&](const std::string& pattern) { return glob(pattern, name); });
-}
-
 check::TokenOrder token_order(const Checks& checks) {
   return checks.names_move ? check::TokenOrder::of_each_name : check::TokenOrder::of_cluster;
 }
@@ -116,7 +106,7 @@ check::TokenOrder token_order(const Checks& checks) {
 HistoryResult check_client_history(const Checks& checks, const History& seen, std::optional<Time> until,
                                    const check::ElapsedLogTime& elapsed, const LogOrder* order) {
   HistoryResult result;
-  if (!checks.stale_reads && checks.linearizable.empty()) return result;
+  if (!checks.stale_reads && !checks.linearizable) return result;
   auto history = check::parse_json(seen.text(), "history");
   CHECK(history.ok());
   if (until) truncate_history(history.value(), *until);
@@ -128,12 +118,13 @@ HistoryResult check_client_history(const Checks& checks, const History& seen, st
       std::erase_if(reads.value(), [](const check::Operation& read) { return !read.ret; });
     }
     result.stale_reads = reads->size();
-    if (reads->empty()) result.without_input.push_back("stale_reads: no client made a stale read");
+    if (reads->empty() && checks.listed.contains("stale_reads"))
+      result.without_input.push_back("stale_reads: no client made a stale read");
     if (const auto found = check::judge_stale_reads(history.value(), reads.value()))
       result.violation = Violation{"stale_reads", in_trace_terms(*found, seen), {}};
   }
-  if (!result.violation && !checks.linearizable.empty())
-    check_linearizability(checks, seen, std::move(history).value(), elapsed, order, result);
+  if (!result.violation && checks.linearizable)
+    check_linearizability(checks, seen, history.value(), elapsed, order, result);
   return result;
 }
 

@@ -19,11 +19,9 @@ struct HistoryResult {
   std::optional<Violation> violation;
   std::optional<std::string> inconclusive;  // why the history could not be checked
   std::uint64_t stale_reads = 0;            // how many were checked
+  bool has_writes = false;                  // A client has requested a lock or a write.
   std::vector<std::string> without_input;   // the checks that had nothing to check
 };
-
-// Returns whether the scenario checks the linearizability of this name.
-bool is_checked(const Checks& checks, const std::string& name);
 
 // Returns what the order of tokens says about the order of grants.
 check::TokenOrder token_order(const Checks& checks);

@@ -77,19 +77,18 @@ Duration longest_step(const Scenario& scenario) {
   return scenario.longest_trip() + longest;
 }
 
-LivenessChecks::LivenessChecks(RunContext& run, Deployment& deployment, const Faults& faults,
-                               std::function<void()> heal)
+LivenessChecks::LivenessChecks(RunContext& run, Deployment& deployment, Faults& faults,
+                               std::function<void()> on_calm)
     : run_(run),
       deployment_(deployment),
       faults_(faults),
-      convergence_(run.scenario, deployment.clients.agents(), deployment.surroundings,
+      convergence_(run.scenario, deployment.clients.agents(), deployment.surroundings, faults,
                    {.core = [this] { return core(); },
                     .carries = [this](Place from, Place to) { return deployment_.network.carries(from, to); },
                     .is_stopped = deployment.surroundings.is_stopped,
-                    .faults_go_on = [this] { return faults_.go_on(); },
                     .unsettled = [this] { return unfinished_work(); },
                     .tell = [this](const std::string& text) { run_.log(text); },
-                    .heal = std::move(heal),
+                    .on_calm = std::move(on_calm),
                     .can_decide = [this] { return deployment_.membership.can_decide(); }}),
       progress_(longest_step(run.scenario), run.scenario.tuning.election_max),
       health_(run.scenario, deployment, longest_step(run.scenario)) {}
@@ -107,14 +106,18 @@ std::vector<Place> LivenessChecks::core() const {
   };
   auto core = connected_core(members, health);
   const auto is_in_core = [&](const Server& server) { return std::ranges::count(core, server.place()) > 0; };
-  if (faults_.go_on() && !deployment_.membership.can_elect(is_in_core)) core.clear();
+  if (faults_.go_on() && (is_impaired() || !deployment_.membership.can_elect(is_in_core))) core.clear();
   return core;
+}
+
+bool LivenessChecks::is_impaired() const {
+  return deployment_.clients.crowd().is_active() || faults_.slows_disks() || deployment_.strays.any_up() ||
+         deployment_.network.is_delaying();
 }
 
 StablePeriod LivenessChecks::stable_period() const {
   StablePeriod period{core(), faults_.changes()};
-  if (deployment_.clients.crowd().is_active() || faults_.slows_disks() || deployment_.strays.any_up() ||
-      run_.queue.now() < deployment_.surroundings.suspended_until ||
+  if (is_impaired() || run_.queue.now() < deployment_.surroundings.suspended_until ||
       !deployment_.membership.can_decide_alone(period.core))
     period.core.clear();
   // A fault that leaves the first group its majority may take that of a group with fewer replicas.

@@ -19,8 +19,8 @@ Duration longest_step(const Scenario& scenario);
 // Reports violations to the run's status.
 class LivenessChecks {
  public:
-  // `heal` ends all faults that are not permanent.
-  LivenessChecks(RunContext& run, Deployment& deployment, const Faults& faults, std::function<void()> heal);
+  // `on_calm` is called when disk errors must cease.
+  LivenessChecks(RunContext& run, Deployment& deployment, Faults& faults, std::function<void()> on_calm);
 
   // Runs after every event; most calls return at once.
   void check_progress();
@@ -28,10 +28,13 @@ class LivenessChecks {
   bool on_phase() { return convergence_.on_phase(); }
   // Runs when the run is over.
   void check_convergence();
+  std::optional<std::string> lack_of_input() const { return convergence_.lack_of_input(); }
 
  private:
   // Returns the servers that Raft guarantees to make progress (connected_core), if there are any.
   std::vector<Place> core() const;
+  // Returns true if a fault slows the cluster down, or confuses its clients.
+  bool is_impaired() const;
   StablePeriod stable_period() const;
   // Describes the work that the servers have not finished, one line each.
   std::vector<std::string> unfinished_work();

@@ -11,12 +11,11 @@ namespace sim {
 
 template <class Visit>
 void LockChecks::for_each_hold(Visit visit) const {
+  if (!run_.scenario.checks.linearizable) return;
   for (const auto& agent : deployment_.clients.agents()) {
     if (!agent->is_up()) continue;
     agent->for_each_process([&](const Agent& process) {
-      for (const auto& [name, token] : process.holds().relied_on()) {
-        if (is_checked(run_.scenario.checks, name)) visit(process, name, token);
-      }
+      for (const auto& [name, token] : process.holds().relied_on()) visit(process, name, token);
     });
   }
 }

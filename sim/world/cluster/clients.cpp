@@ -26,6 +26,23 @@ class AfterFirstKey : public Program {
   std::unique_ptr<Program> program_;
 };
 
+// A program works from its `begin` to its end. A command line reports each of its starts itself.
+class LoggedWork : public Program {
+ public:
+  LoggedWork(std::unique_ptr<Program> program, Time begin) : program_(std::move(program)), begin_(begin) {}
+
+  Task run(Agent& agent) override {
+    const auto from = std::max(begin_, agent.world_now());
+    agent.world().work.begin(agent.place(), from);
+    co_await program_->run(agent);
+    agent.world().work.end(agent.place(), std::max(from, agent.world_now()));
+  }
+
+ private:
+  std::unique_ptr<Program> program_;
+  Time begin_;
+};
+
 bool has_program(const Scenario& scenario, const char* program) {
   return std::ranges::any_of(scenario.workload,
                              [&](const Workload& load) { return load.tuning.program == program; });
@@ -50,13 +67,16 @@ void Clients::build(RandomStreams& streams, Orders& orders, Site& site) {
     if (!workload.account.empty() && std::ranges::count(accounts, workload.account) == 0)
       accounts.push_back(workload.account);
     auto program = make_program(workload.tuning, number);
+    if (!workload.tuning.script && workload.tuning.program != "idle")
+      program = std::make_unique<LoggedWork>(std::move(program), workload.tuning.begin);
     if (workload.shows_key && !surroundings_.account_with_key)
       surroundings_.account_with_key = workload.account;
     if (workload.shows_key && workload.account == surroundings_.account_with_key &&
         has_program(scenario_, "restrict"))
       program = std::make_unique<AfterFirstKey>(std::move(program));
-    agents_.push_back(std::make_unique<Agent>(
-        std::move(made), surroundings_, Clock(queue, drawn.offset, drawn.drift_ppm), std::move(program)));
+    agents_.push_back(std::make_unique<Agent>(std::move(made), surroundings_,
+                                              Clock(queue, drawn.offset, drawn.drift_ppm, drawn.wall_offset),
+                                              std::move(program)));
   }
   // Partitions never separate the operator from a server.
   if (scenario_.has_operator()) {

@@ -37,8 +37,10 @@ void SafeStart::start_restored(Place place, base::ClusterId cluster, startup::Pr
 startup::Settings SafeStart::settings_of(Place place) const {
   startup::Settings settings{kClusterName, {}, network_.address_of(place), kClusterName};
   for (const auto& server : servers_) settings.members.push_back(network_.address_of(server->place()));
-  if (run_.scenario.clock_tokens)
-    settings.epoch = node::epoch_at({}, kRunBegins + run_.queue.now()).value().value;
+  if (run_.scenario.clock_tokens) {
+    const auto epoch = node::epoch_at({}, kRunBegins + servers_.at(place).clock().wall());
+    if (epoch) settings.epoch = epoch->value;
+  }
   if (placed_.contains(place)) settings.reset_command = "reset";
   return settings;
 }

@@ -1,6 +1,7 @@
 #include "sim/world/faults/faults.hpp"
 
 #include <algorithm>
+#include <set>
 #include <utility>
 
 #include "core/base/check.hpp"
@@ -51,6 +52,20 @@ const char* obstacle_of(Mistake::How how) {
   return "the server was not running, or the cluster could not bear its loss";
 }
 
+void add_senders(const Links::Cut& links, std::vector<Place>& targets) {
+  std::set<Place> known(targets.begin(), targets.end());
+  for (const auto& [from, to] : links) {
+    if (known.insert(from).second) targets.push_back(from);
+  }
+}
+
+// These take effect when they end, or at a later crash.
+bool has_lasting_effect(const Action& action) {
+  const auto* disk = base::get_if<DiskAction>(&action);
+  return base::holds_alternative<Mistake>(action) || base::holds_alternative<Wipe>(action) ||
+         (disk != nullptr && disk->how == DiskAction::How::rot);
+}
+
 // What does nothing that has to be undone.
 bool is_momentary(const Action& action) {
   if (const auto* mistake = base::get_if<Mistake>(&action))
@@ -92,34 +107,31 @@ Obstacle Faults::strike(std::uint64_t number) {
   constexpr const char* kNoTarget = "its selector matched no machine";
   ++changes_;
   const auto& step = timeline_[number];
+  Active active{step.action, select(step.select)};
+  active.step = number;
   if (base::holds_alternative<Heal>(step.action)) {
     stage_.tell("FAULT heal");
-    (void)note(number, {step.action, {}});
+    note(active);
     return heal(), Obstacle();
   }
   if (base::holds_alternative<Recovery>(step.action)) {
-    (void)note(number, {step.action, {}});
+    note(active);
     return unless(stage_.recover(), "a majority of the disks was still readable, or none was");
   }
   if (base::holds_alternative<Restoration>(step.action)) {
-    (void)note(number, {step.action, {}});
+    note(active);
     return unless(stage_.restore(), "no backup had been completed");
   }
-  Active active{step.action, select(step.select)};
-  active.step = number;
-  if (const auto* partition = base::get_if<Partition>(&step.action)) {
-    for (const auto& link : partition->links) {
-      if (std::ranges::find(active.targets, link.first) == active.targets.end())
-        active.targets.push_back(link.first);
-    }
-  }
+  if (const auto* partition = base::get_if<Partition>(&step.action))
+    add_senders(partition->links, active.targets);
+  if (const auto* delay = base::get_if<Delay>(&step.action)) add_senders(delay->links, active.targets);
   if (const auto* order = base::get_if<Order>(&step.action)) {
     auto its = *order;
     its.step = number;
     if (step.duration_ns) its.down = Duration(step.duration_ns->sample(random_));
     const bool anybody = step.select.selector == Selector::nobody;
     if (!anybody && active.targets.empty()) return kNoTarget;
-    (void)note(number, active);
+    note(active);
     give(its, active.targets);
     return "the operator was busy with earlier steps, or the run ended first";
   }
@@ -127,6 +139,8 @@ Obstacle Faults::strike(std::uint64_t number) {
       !base::holds_alternative<Bootstrap>(step.action))
     return kNoTarget;
   active.forever = step.forever;
+  active.is_endless = !step.duration_ns;
+  active.number = last_fault_ + 1;
   const auto in_flight = stage_.operations_in_flight();
   std::string names;
   for (const auto place : active.targets)
@@ -140,7 +154,7 @@ Obstacle Faults::strike(std::uint64_t number) {
     obstacle = "it lasts 0s";
   if (!obstacle && in_flight > 0) count(coverage_, "ops_in_flight_at_fault", in_flight);
   if (swizzles) return swizzle(number, active, Duration(step.duration_ns->sample(random_))), Obstacle();
-  active.deed = note(number, active);
+  note(active);
   if (is_momentary(step.action)) return obstacle;
   if (base::holds_alternative<DiskAction>(step.action) && !active.targets.empty()) {
     active.disk_hits = disk_hits(active);
@@ -184,10 +198,36 @@ void Faults::cut(Active& active, const Partition& partition) {
   network_.cut(active.cut);
 }
 
-std::optional<std::size_t> Faults::note(std::uint64_t step, const Active& active) {
-  if (!deeds_) return std::nullopt;
-  deeds_->push_back({step, queue_.now(), active.targets, active.cut, std::nullopt});
-  return deeds_->size() - 1;
+void Faults::delay(const Active& active, const Delay& delay) {
+  count(coverage_, "delays");
+  const Partition around{.shape = Partition::Shape::isolate, .clients = ClientSide::far};
+  const auto links =
+      delay.links.empty() ? links_cut_by(around, ground(), active.targets, random_) : delay.links;
+  network_.begin_delay(active.number, links, delay.by_ns);
+}
+
+// A restart ends a crash that has no end of its own.
+void Faults::restart(const std::vector<Place>& targets) {
+  for (const auto place : targets) stage_.restart(place);
+  for (auto at = active_.begin(); at != active_.end();) {
+    auto& active = at->second;
+    const bool is_open =
+        base::holds_alternative<Crash>(active.action) && active.is_endless && !active.forever;
+    if (is_open)
+      std::erase_if(active.targets, [&](Place place) { return std::ranges::count(targets, place) > 0; });
+    const auto current = at++;
+    if (is_open && active.targets.empty()) end(active_.extract(current).mapped());
+  }
+}
+
+void Faults::note(Active& active) {
+  active.exposure = exposures_.size();
+  auto& exposure = exposures_.emplace_back(Exposure{active.step, queue_.now()});
+  if (std::ranges::all_of(active.targets, [&](Place place) { return place >= stage_.machines(); }))
+    exposure.clients = active.targets;
+  if (!deeds_) return;
+  active.deed = deeds_->size();
+  deeds_->push_back({active.step, queue_.now(), active.targets, active.cut, std::nullopt});
 }
 
 void Faults::crash_for(Place server, Duration down) {
@@ -225,77 +265,78 @@ Obstacle Faults::carry_out(Active& active) {
   const auto& targets = active.targets;
   const auto is_up = [&](Place place) { return stage_.is_up(place); };
   auto unless_down = unless(std::ranges::any_of(targets, is_up), "its targets were down");
-  return base::visit(Overload{
-                        [&](const Partition& partition) {
-                          count(coverage_, "partitions");
-                          count(coverage_, std::string("partitions_") + sim::name_of(partition.shape));
-                          cut(active, partition);
-                          return unless(!active.cut.empty(), "it cut no link");
-                        },
-                        [&](const Crash& crash) {
-                          for (const auto place : targets)
-                            crash.process ? stage_.kill(place) : stage_.crash(place);
-                          for (const auto place : targets) {
-                            if (active.forever) stage_.bury(place);
-                          }
-                          return active.forever ? Obstacle() : unless_down;
-                        },
-                        [&](const Restart&) {
-                          const bool struck = !std::ranges::all_of(targets, is_up);
-                          for (const auto place : targets) stage_.restart(place);
-                          return unless(struck, "its targets were running");
-                        },
-                        [&](const Pause&) {
-                          count(coverage_, "pauses", targets.size());
-                          for (const auto place : targets) stage_.pause(place);
-                          return unless_down;
-                        },
-                        [&](const Suspend&) {
-                          count(coverage_, "suspends", targets.size());
-                          put_to_sleep(active);
-                          return unless_down;
-                        },
-                        [&](const ClockJump& jump) {
-                          move_clocks(jump, targets);
-                          return unless(jump.by_ns.least() != 0 || jump.by_ns.greatest() != 0,
-                                        "it jumps by 0s");
-                        },
-                        [&](const ResetConnections&) {
-                          std::size_t broken = 0;
-                          for (const auto place : targets) broken += network_.break_all(place);
-                          if (broken > 0) count(coverage_, "connections_reset", broken);
-                          return unless(broken > 0, "its targets had no connection");
-                        },
-                        [&](const Flood& flood) {
-                          count(coverage_, "overloads");
-                          stage_.overload(flood.interval);
-                          return Obstacle();
-                        },
-                        [&](const DiskAction& disk) {
-                          return unless(lay_on(disk, active.targets), "disk.budget did not allow it");
-                        },
-                        [&](const Bootstrap&) {
-                          if (const auto place = stage_.bootstrap_alone()) active.targets = {*place};
-                          return unless(!targets.empty(), "no machine was vacant; set cluster.joiners");
-                        },
-                        [&](const Wipe&) {
-                          std::erase_if(active.targets, [&](Place place) { return !stage_.wipe(place); });
-                          return unless(!targets.empty(), "the cluster could not bear the loss of a disk");
-                        },
-                        [&](const Mistake& mistake) {
-                          std::erase_if(active.targets, [&](Place place) {
-                            return !stage_.begin_mistake(mistake.how, place);
-                          });
-                          if (!targets.empty() && mistake.how == Mistake::How::old_copy)
-                            return Obstacle(kCopyNotPutBack);
-                          return unless(!targets.empty(), obstacle_of(mistake.how));
-                        },
-                        [](const Order&) { return Obstacle(); },
-                        [](const Recovery&) { return Obstacle(); },
-                        [](const Restoration&) { return Obstacle(); },
-                        [](const Heal&) { return Obstacle(); },
-                    },
-                    active.action);
+  return base::visit(
+     Overload{
+         [&](const Partition& partition) {
+           count(coverage_, "partitions");
+           count(coverage_, std::string("partitions_") + sim::name_of(partition.shape));
+           cut(active, partition);
+           return unless(!active.cut.empty(), "it cut no link");
+         },
+         [&](const Crash& crash) {
+           for (const auto place : targets) crash.process ? stage_.kill(place) : stage_.crash(place);
+           for (const auto place : targets) {
+             if (active.forever) stage_.bury(place);
+           }
+           return active.forever ? Obstacle() : unless_down;
+         },
+         [&](const Restart&) {
+           const bool struck = !std::ranges::all_of(targets, is_up);
+           restart(targets);
+           return unless(struck, "its targets were running");
+         },
+         [&](const Pause&) {
+           count(coverage_, "pauses", targets.size());
+           for (const auto place : targets) stage_.pause(place);
+           return unless_down;
+         },
+         [&](const Suspend&) {
+           count(coverage_, "suspends", targets.size());
+           put_to_sleep(active);
+           return unless_down;
+         },
+         [&](const ClockJump& jump) {
+           move_clocks(jump, targets);
+           return unless(jump.by_ns.least() != 0 || jump.by_ns.greatest() != 0, "it jumps by 0s");
+         },
+         [&](const Delay& its) {
+           delay(active, its);
+           return unless(its.by_ns.greatest() > 0, "it delays by 0s");
+         },
+         [&](const ResetConnections&) {
+           std::size_t broken = 0;
+           for (const auto place : targets) broken += network_.break_all(place);
+           if (broken > 0) count(coverage_, "connections_reset", broken);
+           return unless(broken > 0, "its targets had no connection");
+         },
+         [&](const Flood& flood) {
+           count(coverage_, "overloads");
+           stage_.overload(flood.interval);
+           return Obstacle();
+         },
+         [&](const DiskAction& disk) {
+           return unless(lay_on(disk, active.targets), "disk.budget did not allow it");
+         },
+         [&](const Bootstrap&) {
+           if (const auto place = stage_.bootstrap_alone()) active.targets = {*place};
+           return unless(!targets.empty(), "no machine was vacant; set cluster.joiners");
+         },
+         [&](const Wipe&) {
+           std::erase_if(active.targets, [&](Place place) { return !stage_.wipe(place); });
+           return unless(!targets.empty(), "the cluster could not bear the loss of a disk");
+         },
+         [&](const Mistake& mistake) {
+           std::erase_if(active.targets,
+                         [&](Place place) { return !stage_.begin_mistake(mistake.how, place); });
+           if (!targets.empty() && mistake.how == Mistake::How::old_copy) return Obstacle(kCopyNotPutBack);
+           return unless(!targets.empty(), obstacle_of(mistake.how));
+         },
+         [](const Order&) { return Obstacle(); },
+         [](const Recovery&) { return Obstacle(); },
+         [](const Restoration&) { return Obstacle(); },
+         [](const Heal&) { return Obstacle(); },
+     },
+     active.action);
 }
 
 // Nobody reaches the machine, neither do those whom no partition cuts off.
@@ -348,7 +389,7 @@ void Faults::on_fault_end(std::uint64_t fault) {
   if (const auto lasts = std::exchange(at->second.lasts, std::nullopt)) {
     stage_.tell("FAULT " + at->second.told);
     cut(at->second, base::get<Partition>(at->second.action));
-    at->second.deed = note(at->second.step, at->second);
+    note(at->second);
     return queue_.push(queue_.now() + *lasts, {.kind = EventKind::fault_ends, .id = fault});
   }
   const auto node = active_.extract(at);
@@ -366,6 +407,8 @@ bool Faults::is_kept_down(Place place) const {
 void Faults::end(const Active& active) {
   ++changes_;
   if (active.deed && !finished_) (*deeds_)[*active.deed].ended = queue_.now();
+  if (active.exposure && !has_lasting_effect(active.action))
+    exposures_[*active.exposure].until = queue_.now();
   base::visit(Overload{
                  [&](const Partition&) {
                    if (!active.cut.empty()) stage_.tell("end of: " + active.told);
@@ -386,6 +429,10 @@ void Faults::end(const Active& active) {
                    for (const auto place : active.targets) stage_.resume(place);
                  },
                  [](const ClockJump&) {},
+                 [&](const Delay&) {
+                   stage_.tell("end of: " + active.told);
+                   network_.end_delay(active.number);
+                 },
                  [&](const DiskAction& disk) {
                    stage_.tell("end of: " + active.told);
                    if (disk_hits(active) > active.disk_hits) effects_.record(active.step, std::nullopt);
@@ -431,8 +478,24 @@ std::map<std::uint64_t, std::string> Faults::in_force() const {
   return told;
 }
 
-void Faults::finish() {
+bool Faults::is_out(Place place) const {
+  return std::ranges::any_of(active_, [&](const auto& entry) {
+    const auto& [number, active] = entry;
+    const bool stops = base::holds_alternative<Crash>(active.action) ||
+                       base::holds_alternative<Pause>(active.action) ||
+                       base::holds_alternative<Suspend>(active.action);
+    return stops && active.is_endless && std::ranges::count(active.targets, place) > 0;
+  });
+}
+
+bool Faults::awaits_heal() const {
+  return std::ranges::any_of(
+      active_, [](const auto& entry) { return entry.second.is_endless && !entry.second.forever; });
+}
+
+void Faults::finish(bool heals) {
   finished_ = true;
+  if (!heals) return;
   heal();
   for (Place place = 0; place < stage_.machines() + stage_.clients(); ++place) stage_.restart(place);
 }

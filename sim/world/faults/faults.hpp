@@ -43,8 +43,7 @@ class Stage {
   virtual void suspend(Place place) { pause(place); }
   virtual void resume(Place place) = 0;
   virtual void jump(Place place, Duration by) = 0;
-  // A wall clock, which nothing in a simulated world looks at.
-  virtual void jump_wall(Place, Duration) {}
+  virtual void jump_wall(Place place, Duration by) = 0;
   // It never starts again.
   virtual void bury(Place place) = 0;
   // More clients ask, so far apart on average all together, until the last overload has ended.
@@ -92,6 +91,14 @@ struct Deed {
   std::optional<Time> ended;  // nothing: with the timeline, or at once
 };
 
+// The time in which clients could meet one fault or action.
+struct Exposure {
+  std::uint64_t step;
+  Time from;
+  Time until = Time::max();
+  std::vector<Place> clients = {};  // Only these could meet it; if there are none, all could.
+};
+
 class Faults {
  public:
   Faults(const std::vector<Step>& timeline, Queue& queue, Links& network, Coverage& coverage, Stage& stage,
@@ -108,10 +115,15 @@ class Faults {
   // EventKind::timeline and fault_ends.
   void on_timeline(std::uint64_t step);
   void on_fault_end(std::uint64_t fault);
-  // The timeline is over: nothing more happens, and everything is healed.
-  void finish();
-  // After that: whether some fault is never healed.
+  // No step runs any more. With `heals`, all faults end but the permanent ones.
+  void finish(bool heals);
+  // After the timeline: whether some fault has not ended.
   bool go_on() const { return !active_.empty(); }
+  // Returns true if a crash, a pause or a suspension without `for` stops this machine.
+  bool is_out(Place place) const;
+  // Returns true if only a `heal` would end a fault that is in force and is not marked as permanent.
+  bool awaits_heal() const;
+  const std::vector<Exposure>& exposures() const { return exposures_; }
 
   // What is going on, by its number, in words; some of it without.
   std::map<std::uint64_t, std::string> in_force() const;
@@ -133,10 +145,13 @@ class Faults {
     std::uint64_t step = 0;
     std::uint64_t disk_hits = 0;  // when a disk fault began
     std::optional<std::size_t> deed = {};
+    std::optional<std::size_t> exposure = {};
+    std::uint64_t number = 0;  // its key in `active_`
+    bool is_endless = false;   // It has no `for`.
   };
 
   void schedule(std::uint64_t step);
-  std::optional<std::size_t> note(std::uint64_t step, const Active& active);
+  void note(Active& active);
   std::vector<Place> select(const Selection& selection);
   std::vector<Place> random_of(std::vector<Place> all, std::size_t count);
   // Leaves those whose trouble lasts.
@@ -150,6 +165,8 @@ class Faults {
   void swizzle(std::uint64_t step, const Active& whole, Duration time);
   Ground ground() const;
   void cut(Active& active, const Partition& partition);
+  void delay(const Active& active, const Delay& delay);
+  void restart(const std::vector<Place>& targets);
   void move_clocks(const ClockJump& jump, const std::vector<Place>& targets);
   bool matches(const When& when, const Happening& happening) const;
   void heal();
@@ -169,6 +186,7 @@ class Faults {
   std::map<std::uint64_t, Active> active_;
   std::uint64_t last_fault_ = 0;
   std::vector<Deed>* deeds_ = nullptr;
+  std::vector<Exposure> exposures_;
   std::optional<Place> event_node_;
   std::optional<Place> event_peer_;
   std::optional<Place> event_client_;

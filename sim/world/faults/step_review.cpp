@@ -1,6 +1,7 @@
 #include "sim/world/faults/step_review.hpp"
 
 #include <algorithm>
+#include <set>
 
 #include "sim/scenario/action_names.hpp"
 #include "sim/scenario/switch_edits.hpp"
@@ -48,10 +49,26 @@ Obstacle obstacle_of(const Workload& entry, const Scenario& scenario, Place firs
   return obstacle;
 }
 
+std::set<std::uint64_t> steps_that_met_work(const Faults& faults, const WorkLog& work) {
+  std::set<std::uint64_t> met;
+  for (const auto& [step, from, until, clients] : faults.exposures()) {
+    if (!met.contains(step) && work.has_work(clients, from, until)) met.insert(step);
+  }
+  return met;
+}
+
+// `heal` and `restart` only end faults, and a switch does not know when the clients work.
+bool must_meet_work(const Step& step) {
+  return step.added_by.empty() && !base::holds_alternative<Heal>(step.action) &&
+         !base::holds_alternative<Restart>(step.action);
+}
+
 }  // namespace
 
-StepReview review_steps(const Scenario& written, const Scenario& variant, const Surroundings& clients) {
+StepReview review_steps(const Scenario& written, const Scenario& variant, const Surroundings& clients,
+                        const Faults& faults) {
   StepReview review;
+  const auto met = steps_that_met_work(faults, clients.work);
   const auto add = [&](const Step& step, std::vector<std::string>& list) {
     const auto label = step_label(step);
     if (std::ranges::find(list, label) == list.end()) list.push_back(label);
@@ -62,7 +79,9 @@ StepReview review_steps(const Scenario& written, const Scenario& variant, const 
     }
   };
   for (std::size_t index = 0; index < variant.timeline.size(); ++index) {
-    const auto obstacle = clients.step_effects.obstacle_of(index);
+    auto obstacle = clients.step_effects.obstacle_of(index);
+    if (!obstacle && must_meet_work(variant.timeline[index]) && !met.contains(index))
+      obstacle = "no working client met it; move it into the work, or let the work last longer";
     if (!obstacle || variant.timeline[index].added_by == kChaos) continue;
     add(variant.timeline[index], review.idle);
     review.obstacles[step_label(variant.timeline[index])] = *obstacle;

@@ -7,6 +7,7 @@
 
 #include "sim/client/client_machine.hpp"
 #include "sim/scenario/scenario.hpp"
+#include "sim/world/faults/faults.hpp"
 
 namespace sim {
 
@@ -19,6 +20,7 @@ struct StepReview {
 };
 
 // `variant` is what the seed ran of `written`.
-StepReview review_steps(const Scenario& written, const Scenario& variant, const Surroundings& clients);
+StepReview review_steps(const Scenario& written, const Scenario& variant, const Surroundings& clients,
+                        const Faults& faults);
 
 }  // namespace sim

@@ -175,16 +175,34 @@ TEST_F(CommandLine, ValidateReportsEveryInvalidFileOfADirectory) {
 }
 
 TEST_F(CommandLine, ASearchSaysEverywhereThatItIgnoresTheLimits) {
-  const auto text =
-      shell("raftsim init && raftsim run scenario.json --swarm --seeds 1 --report r --junit j --github");
+  const auto text = shell(
+      "raftsim init && raftsim run scenario.json --swarm --no-expect --seeds 1 --report r --junit j "
+      "--github");
   EXPECT_THAT(text,
               HasSubstr("passed the checks, but `expect` was NOT CHECKED (commands_killed, exit_codes)"));
   EXPECT_THAT(text, HasSubstr("::warning "));
   for (const auto* command : {"cat r/index.html", "cat r/summary.md", "raftsim report r"})
     EXPECT_THAT(shell(command), HasSubstr("NOT CHECKED")) << command;
   EXPECT_THAT(shell("cat j"), HasSubstr("<skipped "));
-  EXPECT_THAT(shell("raftsim run scenario.json --swarm --seeds 1 -o json"),
+  EXPECT_THAT(shell("raftsim run scenario.json --swarm --no-expect --seeds 1 -o json"),
               HasSubstr(R"("unchecked_limits":["commands_killed",)"));
+}
+
+TEST_F(CommandLine, AVerdictNamesTheSkippedChecks) {
+  shell(R"(sed -i 's/"seeds"/"skip": ["harm_explained"], &/' passing.json)");
+  for (const auto* command : {"raftsim run passing.json --report r", "raftsim report r", "cat r/summary.md"})
+    EXPECT_THAT(shell(command), HasSubstr("WITHOUT the check harm")) << command;
+}
+
+TEST_F(CommandLine, ARunThatALimitKillsIsAnError) {
+  write("long.json",
+        R"({"raftsim": 1, "name": "long", "workload": [{"program": "locks"}], "limits": {"sim": "100h"}})");
+  EXPECT_THAT(shell("ulimit -c 0; ulimit -t 1; raftsim run long.json", 70),
+              testing::AllOf(StartsWith("error "), HasSubstr("raise its limits")));
+}
+
+TEST_F(CommandLine, AComparisonBeginsWithItsTable) {
+  EXPECT_THAT(shell("raftsim run passing.json --vary cluster.servers=1,3"), StartsWith("cluster.servers "));
 }
 
 TEST_F(CommandLine, AnInvalidScenarioIsReportedInJunit) {

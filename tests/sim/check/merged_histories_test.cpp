@@ -137,6 +137,29 @@ TEST_F(MergedFiles, CheckATokenColumnInEveryForm) {
               testing::AllOf(HasSubstr("token 5"), testing::Not(HasSubstr("unknown"))));
 }
 
+TEST_F(MergedFiles, RefuseACellThatNoCheckCouldRead) {
+  const auto with = [&](const std::string& column, const std::string& cell) {
+    return check({"process;type;f;" + column + "\na;invoke;acquire\na;ok;acquire;" + cell + "\n"});
+  };
+  for (const char* column : {"token", "value"}) {
+    for (const char* cell : {"4.49843E+14", "4,49843E+14"})
+      EXPECT_THAT(with(column, cell), HasSubstr("3: a spreadsheet has rounded the number")) << column << cell;
+  }
+  for (const char* cell : {"449,843,000", "#VALUE!"})
+    EXPECT_THAT(with("token", cell), HasSubstr("a fencing token that is a positive integer")) << cell;
+}
+
+TEST_F(MergedFiles, SkipTheAnalysisInTheLogOfAFailedJepsenRun) {
+  std::string log;
+  for (const char* event : {":invoke :write 1", ":ok :write 1", ":invoke :read nil", ":ok :read 2"})
+    log += std::string("2026-02-03 10:00:00,000 INFO [jepsen worker 0] jepsen.util: 0 ") + event + "\n";
+  const auto verdict = check({log});
+  EXPECT_THAT(verdict, testing::Not(HasSubstr("expected")));
+  EXPECT_THAT(check({log + "INFO [jepsen test runner] jepsen.core: {:valid? false,\n :op {:process 0,\n"
+                           "      :type :ok,\n      :f :read}}\n\nAnalysis invalid!\n"}),
+              HasSubstr(verdict.substr(0, verdict.find('\n'))));
+}
+
 TEST_F(MergedFiles, DoNotTakeNumbersForTokensBecauseOfAClockError) {
   const auto file = [](const std::string& at) {
     return "time,process,type,f,value\n" + at + "0,a,invoke,acquire\n" + at + "1,a,ok,acquire,1\n" + at +

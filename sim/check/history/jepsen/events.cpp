@@ -92,6 +92,12 @@ base::Status read_maps(Reader in, const std::string& example, Calls& calls) {
 }
 
 constexpr std::string_view kLoggers[] = {"jepsen.util", "jepsen.print"};
+constexpr std::string_view kRunnerLogger = "jepsen.core";
+
+bool has_logger(std::string_view text) {
+  return std::ranges::any_of(kLoggers,
+                             [&](auto logger) { return text.find(logger) != std::string_view::npos; });
+}
 
 bool begins_with_event(std::string_view text) {
   EdnReader in(text);
@@ -155,6 +161,10 @@ base::Status add_logged_event(std::string_view text, std::size_t line, Calls& ca
   return calls.add(std::move(event));
 }
 
+void ignore_line(Calls& calls) {
+  ++calls.recording.ignored[{"line that is not an event", "lines that are not events"}];
+}
+
 base::Status add_logged_line(std::string_view text, std::size_t line, Calls& calls) {
   const auto logged = event_in(text);
   const auto other = logged ? text.substr(0, text.size() - logged->text.size()) : text;
@@ -164,17 +174,14 @@ base::Status add_logged_line(std::string_view text, std::size_t line, Calls& cal
     calls.is_of_porcupine |= logged->is_of_porcupine;
     return add_logged_event(logged->text, line, calls);
   }
-  if (text.find_first_not_of(" \t\r") != std::string_view::npos)
-    ++calls.recording.ignored[{"line that is not an event", "lines that are not events"}];
+  if (text.find_first_not_of(" \t\r") != std::string_view::npos) ignore_line(calls);
   return base::Done{};
 }
 
 }  // namespace
 
 bool is_jepsen_log(std::string_view text) {
-  return text.starts_with("INFO") || begins_with_event(text) ||
-         std::ranges::any_of(kLoggers,
-                             [&](auto logger) { return text.find(logger) != std::string_view::npos; });
+  return text.starts_with("INFO") || begins_with_event(text) || has_logger(text);
 }
 
 bool is_jepsen_json(std::string_view text) {
@@ -194,10 +201,18 @@ base::Status read_json_events(std::string_view text, Calls& calls) {
 }
 
 base::Status read_logged_events(std::string_view text, Calls& calls) {
-  for (std::size_t line = 1; !text.empty(); ++line) {
+  // The test runner prints the options and the analysis as indented maps, whose lines can resemble events.
+  bool is_in_runners_message = false;
+  for (std::size_t number = 1; !text.empty(); ++number) {
     const auto newline = text.find('\n');
-    if (const auto added = add_logged_line(text.substr(0, newline), line, calls); !added)
-      return at_line(line, added.error());
+    const auto line = text.substr(0, newline);
+    is_in_runners_message =
+        (is_in_runners_message && !has_logger(line)) || line.find(kRunnerLogger) != std::string_view::npos;
+    if (is_in_runners_message && line.starts_with(' ')) {
+      ignore_line(calls);
+    } else if (const auto added = add_logged_line(line, number, calls); !added) {
+      return at_line(number, added.error());
+    }
     text = newline == std::string_view::npos ? std::string_view() : text.substr(newline + 1);
   }
   return base::Done{};

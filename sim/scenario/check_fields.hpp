@@ -1,0 +1,12 @@
+// Reads `checks` and `skip`.
+#pragma once
+
+#include "sim/scenario/json_fields.hpp"
+#include "sim/scenario/scenario.hpp"
+
+namespace sim {
+
+// Requires that `cluster` and `workload` have been read.
+void read_checks(const Field& root, Scenario& scenario);
+
+}  // namespace sim

@@ -91,8 +91,13 @@ void ScriptTally::on_stop(Id script, Time now) {
   add_kill(its.place, std::exchange(its.running, {}), now);
 }
 
+ScriptTally::Span ScriptTally::span_of(Place place, Work work, Time now) {
+  const auto ended_at = std::exchange(work.ended_at, {});
+  return {place, std::move(work), ended_at ? ended_at().value_or(now) : now};
+}
+
 void ScriptTally::add_spans(Place place, const std::vector<Work>& ended, Time now) {
-  for (const auto& work : ended) spans_.push_back({place, work, now});
+  for (const auto& work : ended) spans_.push_back(span_of(place, work, now));
 }
 
 WorkOverlap ScriptTally::overlap_of(const std::string& name, const Span& earlier, const Span& later) const {
@@ -110,7 +115,8 @@ WorkOverlap ScriptTally::overlap_of(const std::string& name, const Span& earlier
 std::vector<WorkOverlap> ScriptTally::overlaps(Time now) const {
   auto spans = spans_;
   for (const auto script : running_) {
-    for (const auto& work : scripts_[script].running) spans.push_back({scripts_[script].place, work, now});
+    for (const auto& work : scripts_[script].running)
+      spans.push_back(span_of(scripts_[script].place, work, now));
   }
   std::ranges::stable_sort(spans, {}, [](const Span& span) { return span.work.started; });
   std::vector<WorkOverlap> found;

@@ -4,6 +4,7 @@
 
 #include <algorithm>
 #include <cstdint>
+#include <functional>
 #include <map>
 #include <optional>
 #include <set>
@@ -62,6 +63,8 @@ class ScriptTally {
     lock::Token token;
     std::set<std::string> exclusive = {};  // some of the names
     bool is_guarded = true;                // lockctl stops it before its hold ends.
+    // Returns when a command has ended, if it has. A paused or crashed lockctl reports that late or never.
+    std::function<std::optional<Time>()> ended_at = {};
     Time started = {};
 
     bool has(const std::string& name) const { return std::ranges::count(names, name) > 0; }
@@ -116,6 +119,7 @@ class ScriptTally {
   };
 
   void end(Id script, std::string how, Time now);
+  static Span span_of(Place place, Work work, Time now);
   void add_spans(Place place, const std::vector<Work>& ended, Time now);
   WorkOverlap overlap_of(const std::string& name, const Span& earlier, const Span& later) const;
   void add_kill(Place place, const std::vector<Work>& killed, Time now);

@@ -183,6 +183,19 @@ TEST(DefaultChecks, RunUnlessTheyAreSkipped) {
               HasSubstr("remove one of the two"));
 }
 
+TEST(DefaultChecks, AcceptWhatALongDistanceCosts) {
+  for (const std::string latency : {"100ms", "150ms", "250ms"}) {
+    for (const char* command :
+         {"lockctl flock /tmp/a sleep 1", "lockctl run -t 1s a -- sleep 5", "lockctl status a"}) {
+      const json entry{{"command", command}, {"clients", 3}, {"repeat", "100ms"}};
+      EXPECT_EQ(failed_check(play({entry}, R"({"at": "30s", "do": "heal"})",
+                                  R"("network": {"latency": ")" + latency + "\"}")),
+                "")
+          << latency << ": " << command;
+    }
+  }
+}
+
 std::vector<json> beyond_the_lease(const std::string& first = "-t 4s", const std::string& second = "") {
   return {line("token=$(lockctl acquire " + first + " a); sleep 10; lockctl release a --token $token"),
           line("lockctl run " + second + " a -- sleep 2", "2s")};
@@ -206,6 +219,15 @@ TEST(OverlappingWork, IsNoViolationIfTheLockOrTheScenarioAllowsIt) {
   EXPECT_EQ(failed_check(play(beyond_the_lease("-s -t 4s", "-s"), "")), "");
   EXPECT_EQ(failed_check(play(beyond_the_lease(), "", R"("expect": {"overlaps": 1})")), "");
   EXPECT_EQ(failed_check(play(beyond_the_lease(), "", R"("expect": {"overlaps": 0})")), "expect");
+}
+
+TEST(OverlappingWork, EndsWithTheCommandIfLockctlCrashesBeforeItNotices) {
+  EXPECT_EQ(
+      failed_check(play(
+          {line("lockctl run -t 3s a -- sleep 20"), line("lockctl run a -- sleep 9", "2s")},
+          R"({"at": "3s", "do": "pause", "select": "client:1"}, {"at": "10s", "do": "crash", "select": "client:1"},
+                                 {"at": "20s", "do": "heal"})")),
+      "");
 }
 
 TEST(OverlappingWork, IsTheFaultOfLockdIfBothHoldsExisted) {

@@ -45,20 +45,20 @@ void CallObserver::end_wait(Time now, bool has_result) {
 
 void CallObserver::on_work_start(Start start, Time now) {
   end_wait(now, true);
-  on_granted(start.names, start.token, now);
+  on_granted(start, now);
   work_ = std::move(start);
 }
 
-void CallObserver::on_granted(const std::vector<std::string>& names, lock::Token token, Time now) {
-  world_.experience.on_held(token, place_);
-  ScriptTally::Work work{names, token, {}, call_.stops_work_at_loss()};
+void CallObserver::on_granted(const Start& start, Time now) {
+  world_.experience.on_held(start.token, place_);
+  ScriptTally::Work work{start.names, start.token, {}, call_.stops_work_at_loss(), start.ended_at};
   const auto options = call_.lock().value();
   for (const auto& wanted : options.locks) {
     if (base::holds_alternative<lock::Exclusive>(wanted.mode))
       work.exclusive.insert(call_.settings.full_name(wanted.name));
   }
   world_.scripts.on_work_start(script_, std::move(work), now);
-  for (const auto& name : names) world_.on_script_granted(place_, name);
+  for (const auto& name : start.names) world_.on_script_granted(place_, name);
 }
 
 void CallObserver::on_work_end(bool was_killed, Time now) {
@@ -85,7 +85,7 @@ void CallObserver::on_exit(int code, lock::Token token, Time now) {
         script_, !has_result && code != (file != nullptr ? file->conflict_code : options->timeout_code));
   }
   if (token && base::holds_alternative<holder::DetachedAcquire>(call_.call))
-    on_granted(call_.names(), token, now);
+    on_granted({call_.names(), token}, now);
 }
 
 }  // namespace sim

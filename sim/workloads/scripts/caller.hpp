@@ -1,6 +1,7 @@
 // The ports through which a command line starts lockctl, simulated or as a real process.
 #pragma once
 
+#include <functional>
 #include <memory>
 #include <optional>
 #include <string>
@@ -21,8 +22,9 @@ class CallObserver {
   struct Start {
     std::vector<std::string> names;  // with the namespace
     lock::Token token;
-    std::uint32_t attempt = 0;                // of a job
-    std::optional<std::int64_t> period = {};  // of a scheduled job
+    std::uint32_t attempt = 0;                           // of a job
+    std::optional<std::int64_t> period = {};             // of a scheduled job
+    std::function<std::optional<Time>()> ended_at = {};  // as in ScriptTally::Work
   };
   void on_work_start(Start start, Time now);
   void on_work_end(bool was_killed, Time now);
@@ -31,7 +33,7 @@ class CallObserver {
 
  private:
   void end_wait(Time now, bool has_result);
-  void on_granted(const std::vector<std::string>& names, lock::Token token, Time now);
+  void on_granted(const Start& start, Time now);
 
   Surroundings& world_;
   Place place_;

@@ -25,8 +25,11 @@ class ScriptCommand : public UserCommand {
   void on_start(const holder::Work& work, SimulatedCommand& processes) override {
     if (!processes.was_started()) return;
     const auto& granted = work.granted;
+    const auto ended_at = [its = processes.shared_from_this()] {
+      return its->is_running() ? std::nullopt : std::optional(its->ended_at());
+    };
     observer_.on_work_start({holder::full_names_of(call_.settings, work.held, granted), granted.token,
-                             granted.attempt, work.period},
+                             granted.attempt, work.period, ended_at},
                             agent_.world_now());
   }
   void on_end(const holder::Work& /*work*/, SimulatedCommand& processes,

@@ -74,10 +74,10 @@ std::vector<std::string> check_observations(RunContext& run, Deployment& deploym
   if (redis && !recovered_at && !run.status.failed()) check_redis_clients(run, redis->history);
   if (result.inconclusive) run.status.set_inconclusive(std::move(*result.inconclusive));
   // The history has no place for keys, for Redis, and for some requests of lockctl, such as that of `status`.
-  const bool has_other_input =
-      run.scenario.has_scripts() ||
-      (!checks.listed.contains("linearizable") && (redis || !deployment.surroundings.keys.text().empty()));
-  if (checks.linearizable && !result.has_writes && !has_other_input)
+  const bool has_other_input = redis || !deployment.surroundings.keys.text().empty();
+  const bool needs_writes = !run.scenario.has_scripts() && (checks.listed.contains("linearizable") ||
+                                                            (checks.listed.empty() && !has_other_input));
+  if (checks.linearizable && needs_writes && !result.has_writes)
     result.without_input.emplace_back(R"(linearizable: no client acquired or wrote a name that matches "*")");
   return std::move(result.without_input);
 }

@@ -16,9 +16,21 @@ using Kind = Disturbances::Kind;
 constexpr Duration kSurveyInterval = std::chrono::milliseconds(500);
 // A connection that has stalled in a disturbance can stay so until TCP gives up.
 constexpr Duration kAftermath = std::chrono::seconds(10);
+// This repeats the constant of the client, like those in harm.hpp.
+constexpr Duration kFirstReplyTimeout = std::chrono::milliseconds(400);
 
 std::string rounded(Time time) {
   return base::format_duration(std::chrono::floor<std::chrono::milliseconds>(time));
+}
+
+// A client leaves a server that is slower than its timeout, which then doubles. A request that a follower
+// forwards takes six trips, and a new connection with a redirect four.
+Duration time_lost_to_distance(Duration trip) {
+  Duration lost(0);
+  for (auto timeout = kFirstReplyTimeout; timeout <= std::min(6 * trip, 2 * promised::kReplyTimeout);
+       timeout *= 2)
+    lost += timeout + promised::kBackoff + 4 * trip;
+  return lost;
 }
 
 }  // namespace
@@ -43,7 +55,8 @@ Duration HarmChecks::time_to_prevent(const Harm& harm, Time from, bool follows_d
   if (useless.all > 0 && harm.needs == Harm::Needs::every_server) return Duration::max();
   // The client may be in a pause between attempts. A hello, a session and the request then take two trips
   // each, and the last two also a commit. The record notices a stalled commit that much later.
-  const auto request = promised::kBackoff + 16 * trip_ + 2 * run_.scenario.tuning.heartbeat;
+  const auto request =
+      promised::kBackoff + 16 * trip_ + 2 * run_.scenario.tuning.heartbeat + time_lost_to_distance(trip_);
   // It first tries each server that cannot serve it, and a connection from before the disturbance.
   return request + (useless.silent + (follows_disturbance ? 1 : 0)) * promised::kReplyTimeout;
 }

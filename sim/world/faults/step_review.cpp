@@ -68,6 +68,9 @@ bool must_meet_work(const Step& step) {
 StepReview review_steps(const Scenario& written, const Scenario& variant, const Surroundings& clients,
                         const Faults& faults) {
   StepReview review;
+  // A scenario without any work examines only the servers.
+  const bool has_work = std::ranges::any_of(
+      written.workload, [](const Workload& entry) { return entry.tuning.program != "idle"; });
   const auto met = steps_that_met_work(faults, clients.work);
   const auto add = [&](const Step& step, std::vector<std::string>& list) {
     const auto label = step_label(step);
@@ -80,7 +83,7 @@ StepReview review_steps(const Scenario& written, const Scenario& variant, const 
   };
   for (std::size_t index = 0; index < variant.timeline.size(); ++index) {
     auto obstacle = clients.step_effects.obstacle_of(index);
-    if (!obstacle && must_meet_work(variant.timeline[index]) && !met.contains(index))
+    if (!obstacle && has_work && must_meet_work(variant.timeline[index]) && !met.contains(index))
       obstacle = "no working client met it; move it into the work, or let the work last longer";
     if (!obstacle || variant.timeline[index].added_by == kChaos) continue;
     add(variant.timeline[index], review.idle);

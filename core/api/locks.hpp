@@ -27,7 +27,8 @@ struct Barge {
 // Takes the place of the earlier Newest requests for the same names, which get Superseded.
 struct Newest {
   // The request goes to the head of its queues, and replaces every waiter that needs one of its names. This
-  // has an effect only for a request without `any` whose account may break the holds of all its names.
+  // has an effect only for a request without `any` whose account may break the holds of all its names. The
+  // request is refused if one of those waiters has a further name that the account may not break.
   bool replaces_all = false;
   bool operator==(const Newest&) const = default;
   static constexpr base::Tag kTag{3, "newest"};
@@ -329,7 +330,7 @@ struct Downgraded {
 
 // Ends another client's hold, and records that in the audit trail. The names stay blocked until the lease
 // would have ended or the holder confirms with a Release. With `now` they are free at once, although the
-// holder may still be working.
+// holder may still be working. All names of the hold end, so the caller needs the permission on each.
 struct Break {
   std::string name;
   Token token;

@@ -112,6 +112,12 @@ std::optional<std::string> Permissions::check_allowed(const lock::Sequenced& com
   }
   if (has_bad_session && has_code(reply, {lock::Code::key_session_ended, lock::Code::key_session_unknown}))
     return std::nullopt;
+  // A preemption that re-acquires its locks replaces no waiter, and is allowed.
+  if (meets_protected_waiter(account, command.operation, before)) {
+    if (base::holds_alternative<lock::Queued>(reply))
+      return display_name(account) + " replaced a waiter for a name that it may not break";
+    if (is_for_want_of_a_right(reply)) return std::nullopt;
+  }
   if (is_for_want_of_a_right(reply))
     return "an allowed request was refused: " + base::get<lock::Refused>(reply).text();
   if (is_for_a_quota(reply)) {

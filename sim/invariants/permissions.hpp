@@ -57,6 +57,9 @@ class Permissions {
   Denial denial_for_session(lock::SessionId session, const lock::Identity& by);
   Denial denial_for_operation(const std::string& account, const lock::Operation& operation,
                               const lock::Machine& before);
+  // Returns whether the operation is a preemption, and a waiter has a name that the account may not break.
+  bool meets_protected_waiter(const std::string& account, const lock::Operation& operation,
+                              const lock::Machine& before) const;
   Denial denial_for_keys(const std::string& account, const lock::Transaction& transaction) const;
   Denial denial_for_operator(const lock::Identity& by) const;
   Denial denial_for_change(const lock::ChangePolicy& command);

@@ -1,5 +1,6 @@
 // Decides whether a command must be denied, given the caller's identity.
 #include <algorithm>
+#include <iterator>
 
 #include "core/base/overload.hpp"
 #include "sim/invariants/permissions.hpp"
@@ -55,6 +56,18 @@ Need need_of(const lock::Operation& operation) {
               },
               operation);
   return need;
+}
+
+// Returns all names of the hold or the block that the request would end.
+std::vector<std::string> names_ended_by(const lock::Break& request, const lock::Machine& before) {
+  std::vector<std::string> names;
+  if (const auto hold = before.holds().find(request.token); hold != before.holds().end()) {
+    for (const auto& wanted : hold->second.locks) names.push_back(wanted.name);
+  }
+  const auto block = before.blocks().find(request.token);
+  if (request.now && block != before.blocks().end() && block->second.confirmable) names = block->second.names;
+  if (std::ranges::count(names, request.name) == 0) names.clear();
+  return names;
 }
 
 // Returns the token that the operation releases, renews or writes under.
@@ -140,12 +153,36 @@ Permissions::Denial Permissions::denial_for_operation(const std::string& account
                                                       const lock::Machine& before) {
   if (const auto* transaction = base::get_if<lock::Transaction>(&operation))
     return denial_for_keys(account, *transaction);
-  const auto need = need_of(operation);
+  auto need = need_of(operation);
+  const auto* broken = base::get_if<lock::Break>(&operation);
+  if (broken && before.level() >= base::kLevelSixth)
+    std::ranges::copy(names_ended_by(*broken, before), std::back_inserter(need.names));
   for (const auto& name : need.names) {
     if (auto denial = lacks(account, need.right, name); !denial.why.empty()) return denial;
   }
   const auto token = token_in(operation);
   return token ? denial_for_token(account, *token, before) : Denial{};
+}
+
+bool Permissions::meets_protected_waiter(const std::string& account, const lock::Operation& operation,
+                                         const lock::Machine& before) const {
+  const auto* acquire = base::get_if<lock::Acquire>(&operation);
+  if (!acquire || acquire->queueing != lock::Queueing(lock::Newest{true}) || !acquire->wait ||
+      acquire->any > 0 || before.level() < base::kLevelSixth)
+    return false;
+  const auto is_protected = [&](const lock::Wanted& wanted) {
+    return !rules_->may(account, lock::Right::break_holds, wanted.name);
+  };
+  if (std::ranges::any_of(acquire->locks, is_protected)) return false;
+  for (const auto& wanted : acquire->locks) {
+    const auto row = before.locks().find(wanted.name);
+    if (row == before.locks().end()) continue;
+    for (const auto& waiter : row->second.queue) {
+      const auto& request = before.state().sessions.request_of(waiter);
+      if (request.any() == 0 && std::ranges::any_of(request.locks, is_protected)) return true;
+    }
+  }
+  return false;
 }
 
 // A condition reveals what it compares, so it needs the right to see.

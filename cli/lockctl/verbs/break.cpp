@@ -18,6 +18,7 @@ command. The lock stays blocked until the holder confirms that or its lease ends
 safe until then. --now frees the lock at once, also after an earlier break: two clients may then
 work at the same time, and only resources that check fencing tokens are protected.
 
+A hold of several names ends for all of them, and needs the permission `break` on each.
 NAME can be the absolute path of a file that `lockctl flock` has locked.
 The audit trail records the caller and the reason (see `lockctl audit NAME`).
 

@@ -102,6 +102,16 @@ std::optional<Refused> authorize(Context& ctx, const Caller& caller, const Opera
   return refused;
 }
 
+std::optional<Refused> authorize_break(Context& ctx, const Caller& caller, const std::string& name) {
+  const std::string_view account = ctx.account.view();
+  if (!ctx.head.rules().checks_all_broken_names || ctx.policy().allows(account, Right::break_holds, name))
+    return std::nullopt;
+  Refused refused = lacks_right(account, Right::break_holds, name);
+  audit_refusal(ctx, name, caller.session.who, refused);
+  if (ctx.policy().allows(account, Right::see, name)) return refused;
+  return lacks_right(account, Right::break_holds, "another name that this request would end");
+}
+
 Refused refuse_foreign_token(Context& ctx, const std::string& name, const base::Bytes& who, Token token) {
   Refused refused = refusal(Code::foreign_token, token);
   if (ctx.head.rules().audits_foreign_tokens) audit_refusal(ctx, name, who, refused);

@@ -167,9 +167,12 @@ std::optional<LogTime> latest_deadline_of_leases(const Context& ctx, const Hold&
 }
 
 // The hold was broken before, and its names are still blocked.
-Outcome break_block(Context& ctx, const Break& request, const std::string& by) {
+Outcome break_block(Context& ctx, const Caller& caller, const Break& request, const std::string& by) {
   const Block* block = find_broken(ctx.locks, request.name, request.token);
   if (block == nullptr || !ctx.head.rules().blocks_keep_entries) return NotHeld{};
+  for (const auto& name : block->names) {
+    if (auto refused = authorize_break(ctx, caller, name)) return std::move(*refused);
+  }
   for (const auto& name : block->names) ctx.audit(name, AuditWhat::broken, request.token, {}, by);
   lift_block(ctx, request.token, std::nullopt);
   return Broken{Millis(0)};
@@ -285,7 +288,10 @@ Outcome execute(Context& ctx, const Caller& caller, const Break& request) {
     return refusal(Code::bad_break_reason, ctx.head.limits.text_bytes);
   const std::string by = std::string(caller.session.who.view()) + ": " + request.reason;
   const Hold* hold = ctx.locks.find_hold(request.name, request.token);
-  if (hold == nullptr) return request.now ? break_block(ctx, request, by) : NotHeld{};
+  if (hold == nullptr) return request.now ? break_block(ctx, caller, request, by) : NotHeld{};
+  for (const Wanted& lock : hold->locks) {
+    if (auto refused = authorize_break(ctx, caller, lock.name)) return std::move(*refused);
+  }
   const LogTime end = latest_deadline(ctx, *hold);
   if (!request.now) block_names(ctx, request.token, *hold, end, true, latest_deadline_of_leases(ctx, *hold));
   // The names are free by this time even if no holder confirms its release.

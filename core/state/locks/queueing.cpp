@@ -5,6 +5,7 @@
 #include <set>
 #include <utility>
 
+#include "core/state/auth/authorization.hpp"
 #include "core/state/auth/quota_checks.hpp"
 #include "core/state/data/capacity.hpp"
 #include "core/state/locks/grants.hpp"
@@ -150,6 +151,17 @@ std::vector<Displaced> find_rivals(const Context& ctx, const Waiting& request) {
   return found;
 }
 
+// A waiter is replaced for all its names, also for those that the request does not have.
+std::optional<Refused> authorize_replacement(Context& ctx, const Caller& caller, const Waiting& request) {
+  if (ctx.policy().is_open()) return std::nullopt;
+  for (const Displaced& rival : find_rivals(ctx, request)) {
+    for (const Wanted& wanted : ctx.sessions.request_of(rival.waiter).locks) {
+      if (auto refused = authorize_break(ctx, caller, wanted.name)) return refused;
+    }
+  }
+  return std::nullopt;
+}
+
 std::vector<Displaced> displace_older(Context& ctx, const Waiting& request, const QueueOptions& options) {
   if (!request.newest || !options.wait) return {};
   auto found = options.replaces_all ? find_rivals(ctx, request) : find_older_newests(ctx, request);
@@ -232,6 +244,8 @@ std::optional<Refused> refuse_contender(const Context& ctx, const Caller& caller
 
 std::optional<Outcome> grant_or_enqueue(Context& ctx, const Caller& caller, Waiting request,
                                         const QueueOptions& options) {
+  if (auto refused = options.replaces_all ? authorize_replacement(ctx, caller, request) : std::nullopt)
+    return std::move(*refused);
   request.place.arrival = ctx.head.last.arrival + 1;
   if (options.replaces_all) request.place.level = std::numeric_limits<std::int32_t>::max();
   const bool is_waiting = owner_is_waiting(ctx.sessions, caller);

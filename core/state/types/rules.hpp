@@ -197,6 +197,8 @@ struct Rules {
   bool exports_sixth_level = level >= base::kLevelSixth;
   // An access rule can name all accounts. Before, that group name was invalid.
   bool has_all_accounts_group = level >= base::kLevelSixth;
+  // A Break needs the permission on every name of the hold. Before, only the name in the request was checked.
+  bool checks_all_broken_names = level >= base::kLevelSixth;
 };
 
 inline const Rules& Rules::at(base::Level level) {

@@ -105,6 +105,52 @@ TEST_F(Access, OnlyAnAccountThatMayBreakReplacesOtherWaiters) {
   EXPECT_EQ(world.machine.view("x", world.now).waiters, 1u);
 }
 
+class TwoTeams : public Access {
+ protected:
+  void SetUp() override {
+    administered_by_root();
+    allow("ann", {Right::lock, Right::break_holds}, "a/*");
+  }
+  Reply request_both() { return ask(open("root"), acquire({{"a/x"}, {"b/y"}})); }
+};
+
+TEST_F(TwoTeams, ABreakNeedsThePermissionOnEveryNameOfTheHold) {
+  const auto token = base::get<Granted>(request_both()).token;
+  const auto anns = open("ann");
+  for (const bool now : {false, true})
+    EXPECT_THAT(ask(anns, Break{"a/x", token, "stuck", now}), refused_because("permission on another name"));
+  allow("ann", {Right::see}, "b/*");
+  EXPECT_THAT(ask(anns, Break{"a/x", token, "stuck"}), refused_because("break permission on b/y"));
+  EXPECT_TRUE(world.holder("b/y"));
+  allow("ann", {Right::break_holds}, "b/*");
+  EXPECT_THAT(ask(anns, Break{"a/x", token, "stuck"}), is<Broken>());
+}
+
+TEST_F(TwoTeams, FreeingABrokenHoldNeedsThePermissionOnEveryName) {
+  const auto token = base::get<Granted>(request_both()).token;
+  ASSERT_THAT(ask(open("root"), Break{"a/x", token, "stuck"}), is<Broken>());
+  EXPECT_THAT(ask(open("ann"), Break{"a/x", token, "dead", true}), refused_because("break permission"));
+  EXPECT_TRUE(world.machine.view("b/y", world.now).blocked_for);
+}
+
+TEST_F(TwoTeams, APreemptionNeedsThePermissionOnEveryNameOfAWaiter) {
+  take(open("root"), "b/y");
+  ASSERT_THAT(request_both(), is<Queued>());
+  const auto preemption = acquire({{"a/x"}}, Newest{.replaces_all = true});
+  EXPECT_THAT(ask(open("ann"), preemption), refused_because("break permission on another name"));
+  EXPECT_EQ(world.machine.view("b/y", world.now).waiters, 1u);
+  allow("ann", {Right::break_holds}, "b/*");
+  EXPECT_THAT(ask(open("ann"), preemption), is<Granted>());
+  EXPECT_EQ(world.machine.view("b/y", world.now).waiters, 0u);
+}
+
+TEST_F(TwoTeams, ABreakBelowLevel6ReplaysWithThePermissionOnOneName) {
+  world.machine = Machine({}, base::kLevelFifth);
+  SetUp();
+  const auto token = base::get<Granted>(request_both()).token;
+  EXPECT_THAT(ask(open("ann"), Break{"a/x", token, "stuck"}), is<Broken>());
+}
+
 TEST_F(Access, ASessionIsAsIfItWerentThereToAnybodyElse) {
   const auto alices = open("alice");
   take(alices, "x");

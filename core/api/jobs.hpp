@@ -178,8 +178,9 @@ struct JobPause {
   std::optional<std::int64_t> until = {};
   std::string reason = {};
   std::string who = {};
+  std::string by = {};  // the account; empty for an anonymous client
   bool operator==(const JobPause&) const = default;
-  FIELDS(until, reason, who);
+  FIELDS(until, reason, who, IGNORABLE_SINCE(6, by));
 };
 
 struct Job {

@@ -155,7 +155,7 @@ struct ReportRun {
 // Pauses a job, or resumes it if `pause` is absent. No period starts during a pause, except as a rerun.
 struct PauseJob {
   std::string name;
-  std::optional<JobPause> pause;  // The servers fill in `who`.
+  std::optional<JobPause> pause;  // The servers fill in `who` and `by`.
   // The beginning of the first period after the pause, if it has an end.
   std::optional<std::int64_t> resumes;
   std::optional<std::int64_t> overdue = {};  // as in a Job

@@ -114,8 +114,9 @@ void add_job_health(json& row, const lock::Job& job, std::int64_t now) {
   row["due_ms"] = health.due;
   row["late_ms"] = health.late ? json(health.late->count()) : json();
   if (!health.failed_periods.empty()) row["failed_periods_ms"] = health.failed_periods;
-  row["pause"] =
-      health.is_paused ? json_of_fields(*job.pause, {{"until", Show::always, "until_ms"}}) : json();
+  row["pause"] = health.is_paused ? json_of_fields(*job.pause, {{"until", Show::always, "until_ms"},
+                                                                {"by", Show::unless_default, "account"}})
+                                  : json();
 }
 
 json json_of(const lock::NameView& view, const std::string& shown_name) {

@@ -41,7 +41,7 @@ std::string next_run_text(const lock::JobHealth& health, std::int64_t now) {
 
 std::string pause_line(const lock::JobPause& pause) {
   return "paused    " + (pause.until ? "until " + local_time_text(*pause.until) : "until it is resumed") +
-         ", by " + cli::printable(pause.who) +
+         ", by " + cli::printable(pause.who) + (pause.by.empty() ? "" : ", as " + cli::printable(pause.by)) +
          (pause.reason.empty() ? "" : ": " + cli::printable(pause.reason)) + "\n";
 }
 

@@ -301,7 +301,10 @@ Outcome execute(Context& ctx, const Caller& caller, const PauseJob& request) {
   job.pause = pause;
   job.resumes = request.resumes;
   if (request.overdue && ctx.head.rules().keeps_alert_times) job.overdue = request.overdue;
-  if (pause) job.pause->who = caller.session.who.view();
+  if (pause) {
+    job.pause->who = caller.session.who.view();
+    job.pause->by = ctx.head.rules().keeps_pause_accounts ? ctx.account.view() : "";
+  }
   const auto reason = pause && !pause->reason.empty() ? ": " + pause->reason : "";
   ctx.audit(request.name, AuditWhat::job, Token(), caller.session.who, pause ? "paused" + reason : "resumed");
   return Updated{1};

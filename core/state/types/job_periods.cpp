@@ -128,7 +128,9 @@ std::size_t bytes_of_details(const Job& job) {
   }
   if (job.clock) bytes += kPeriodBytes * (job.clock->witnesses.size() + 2);
   if (job.options) bytes += kPeriodBytes + job.options->input.size();
-  return job.pause ? bytes + kPeriodBytes + job.pause->reason.size() + job.pause->who.size() : bytes;
+  if (const auto& pause = job.pause)
+    bytes += kPeriodBytes + pause->reason.size() + pause->who.size() + pause->by.size();
+  return bytes;
 }
 
 }  // namespace lock

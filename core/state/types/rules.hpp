@@ -199,6 +199,8 @@ struct Rules {
   bool has_all_accounts_group = level >= base::kLevelSixth;
   // A Break needs the permission on every name of the hold. Before, only the name in the request was checked.
   bool checks_all_broken_names = level >= base::kLevelSixth;
+  // A pause keeps the account that has requested it.
+  bool keeps_pause_accounts = level >= base::kLevelSixth;
 };
 
 inline const Rules& Rules::at(base::Level level) {

@@ -147,6 +147,10 @@ net::ServeOptions serve_options(net::Log& log, const lockd::Options& options, co
           .services = extra_services(options, security, member),
           .loops = options.loops,
           .cluster_name = options.cluster_name,
+          .console = options.http ? net::http::console_url(options.http_public_url, *options.http,
+                                                           reached_at(options, member).host,
+                                                           security.credentials != nullptr)
+                                  : "",
           .list = options.members && !options.no_port ? std::optional(lockd::startup_settings(options))
                                                       : std::nullopt,
           .connections_max = options.connections_max};

@@ -129,7 +129,7 @@ void describe_common(CLI::App& app, Words& words) {
   section.value("--display-name", words.display_name, "TEXT",
                 "Name of the cluster in the web console of --http (default: the cluster id)");
   section.value("--consoles", words.consoles, "URL,...",
-                "URLs of all servers' web consoles, which a page offers when its server is down");
+                "Web consoles that a page offers when its server is down (default: the members')");
   section.value("--redis", words.redis, "HOST:PORT",
                 "Also serve the Redis protocol, with the keys of `lockctl kv`; secured like --listen");
   section.value("--redis-advertise", words.redis_advertise, "HOST:PORT",
@@ -329,9 +329,9 @@ base::Variant<net::Endpoint, UsageError> find_self(const Words& words, const cha
                  std::to_string(words.id) + " is out of range; use a position in " +
                      words.origins.name(setting) + ", from 1 to " + std::to_string(listed.size()));
   if (words.listen == kNoPort && listed.size() > 1)
-    return usage(words, "listen",
-                 "'none' makes this server unreachable for the other members in " +
-                     words.origins.name(setting));
+    return usage(
+        words, "listen",
+        "'none' makes this server unreachable for the other members in " + words.origins.name(setting));
   if (words.id != 0) return listed[words.id - 1];
   if (words.listen == kNoPort) return listed.front();
   if (known_as && std::ranges::count(listed, *known_as) != 0) return *known_as;

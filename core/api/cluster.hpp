@@ -56,15 +56,16 @@ struct Health {
   std::string cluster_name = {};               // The cluster has stored this name. It may be empty.
   std::vector<std::string> list_differences = {};  // between --members and the cluster, for people
   std::optional<ServiceState> state = {};
-  std::int64_t wall_time_us = 0;  // since the Unix epoch
+  std::int64_t wall_time_us = 0;           // since the Unix epoch
+  std::vector<std::string> consoles = {};  // the URLs of the members' web consoles, as far as they are known
   bool operator==(const Health&) const = default;
   static constexpr base::Tag kTag{21, "health"};
   FIELDS(node, cluster, version, role, term, leader, commit, last_index, members,
          IGNORABLE_SINCE(2, level, certificates, other_groups),
          IGNORABLE_SINCE(3, redis_address, unused, empty, caught_up, waiting_for, grace_left, voters,
                          changing, can_lose),
-         IGNORABLE_SINCE(4, process, cluster_name, list_differences, state),
-         IGNORABLE_SINCE(5, wall_time_us));
+         IGNORABLE_SINCE(4, process, cluster_name, list_differences, state), IGNORABLE_SINCE(5, wall_time_us),
+         IGNORABLE_SINCE(6, consoles));
 };
 
 struct GetSettings {

@@ -18,8 +18,8 @@ constexpr lock::Millis kMovePatience{5'000};
 wire::ServerHello Host::hello() const {
   const auto& config = groups_.config();
   const auto& cluster = node().raft().configuration();
-  wire::ServerHello hello{config.cluster,       config.raft.self, config.newest_level,
-                          config.holds_level, false,            LOCKD_VERSION};
+  wire::ServerHello hello{config.cluster, config.raft.self, config.newest_level, config.holds_level,
+                          false,          LOCKD_VERSION};
   // A client takes these addresses for this cluster's without a probe, and one of them may be its
   // successor's.
   if (cluster.members.size() == 1 || !groups_.is_suspended()) {
@@ -29,6 +29,7 @@ wire::ServerHello Host::hello() const {
   hello.process = config.process;
   if (const auto* self = cluster.find(config.raft.self)) hello.address = self->address;
   hello.cluster_name = config.cluster_name;
+  hello.console = config.console;
   if (const auto& machine = node().machine();
       machine.level() >= base::kLevelBaseline && !groups_.has_several())
     hello.last_session = machine.counters().session;

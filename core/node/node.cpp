@@ -58,6 +58,7 @@ Effects Node::step(Instant now, std::span<const Input> inputs) {
   for (const Ticket ticket : std::exchange(health_checks_, {})) {
     auto health = with_readiness(health_of(context_), context_, catch_up_);
     health.cluster_name = levels_.cluster_name();
+    health.consoles = levels_.consoles();
     health.state = service_.of_server();
     context_.respond(ticket, std::move(health));
   }

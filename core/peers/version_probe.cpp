@@ -37,7 +37,8 @@ void VersionProbe::connect() {
 // too soon.
 void VersionProbe::on_hello(const wire::ServerHello& hello) {
   if (hello.cluster != target_.cluster || hello.node != target_.node) return;
-  finish(node::Announcement{hello.newest, hello.holds_level, hello.version, hello.cluster_name});
+  finish(
+      node::Announcement{hello.newest, hello.holds_level, hello.version, hello.cluster_name, hello.console});
 }
 
 void VersionProbe::finish(const base::Result<node::Announcement>& version) {

@@ -151,6 +151,7 @@ json json_of(const lock::Health& health) {
                                      {"changing", Show::never},
                                      {"process", Show::never},
                                      {"wall_time_us", Show::never},
+                                     {"consoles", Show::never},
                                      {"state", Show::never}});
   const auto& state = health.state;
   out["service"] = state ? json(lock::name_of(state->service())) : json();

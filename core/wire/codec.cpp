@@ -57,7 +57,8 @@ base::Result<ServerHello> decode_server_hello(std::string_view bytes) {
   // Every version sends the fields of the first level.
   auto hello = read_hello<ServerHello>(bytes, "a server", base::kLevelFirst);
   if (!hello.ok()) return hello;
-  if (hello->newest >= base::kLevelBaseline) return read_hello<ServerHello>(bytes, "a server");
+  if (hello->newest >= base::kLevelBaseline)
+    return read_hello<ServerHello>(bytes, "a server", std::min(hello->newest, base::kLevelNewest));
   return base::Error{
       "the server runs a lockd older than 0.5.0; stop all servers of the cluster, upgrade them, and start "
       "them again",

@@ -44,10 +44,11 @@ struct ServerHello {
   std::string cluster_name = {};  // The server is configured with this name. It may be empty.
   // The newest session, if the cluster takes a request together with its OpenSession.
   std::optional<lock::SessionId> last_session = {};
+  std::string console = {};  // the URL of the server's web console, or empty
   bool operator==(const ServerHello&) const = default;
   // `newest` decides which fields the hello has.
   FIELDS(cluster, node, newest, holds_level, is_full, version, members, is_lone,
-         IGNORABLE_SINCE(4, process, address, cluster_name, last_session));
+         IGNORABLE_SINCE(4, process, address, cluster_name, last_session), IGNORABLE_SINCE(6, console));
 };
 
 // A client's request; `call` is echoed in every reply to it.

@@ -8,7 +8,7 @@ namespace net::http {
 
 struct ConsoleSettings {
   std::string cluster_name = {};       // If it is empty, the console shows the cluster id.
-  std::vector<std::string> urls = {};  // of the servers' consoles
+  std::vector<std::string> urls = {};  // If there are none, the console offers those of the members.
 };
 
 }  // namespace net::http

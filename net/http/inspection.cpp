@@ -41,10 +41,13 @@ void respond_with_json(const ExchangePtr& exchange, client::Question request,
 void describe_cluster(const ExchangePtr& exchange, const std::string&) {
   if (!accept_without_fields(exchange)) return;
   const auto* loop = ServiceLoop::of(*exchange);
-  const auto [name, urls] = loop ? loop->console() : ConsoleSettings();
-  exchange->respond(::http::json_response({{"name", name.empty() ? json() : json(name)},
-                                           {"consoles", urls},
-                                           {"time_ms", wall_time_ms(exchange)}}));
+  const auto settings = loop ? loop->console() : ConsoleSettings();
+  respond_with_json<lock::Health>(
+      exchange, lock::Query(lock::GetHealth{}), [exchange, settings](const lock::Health& health) -> json {
+        return {{"name", settings.cluster_name.empty() ? json() : json(settings.cluster_name)},
+                {"consoles", settings.urls.empty() ? health.consoles : settings.urls},
+                {"time_ms", wall_time_ms(exchange)}};
+      });
 }
 
 void describe_caller(const ExchangePtr& exchange, const std::string&) {

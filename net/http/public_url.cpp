@@ -1,7 +1,9 @@
 #include "net/http/public_url.hpp"
 
+#include <boost/asio/ip/address.hpp>
 #include <boost/url/parse.hpp>
 #include <boost/url/url.hpp>
+#include <optional>
 
 #include "core/base/parse_integer.hpp"
 #include "net/http/routes.hpp"
@@ -22,6 +24,13 @@ bool collides_with_a_route(std::string_view prefix) {
     }
   }
   return false;
+}
+
+// Returns nullopt for a host name.
+std::optional<boost::asio::ip::address> ip_address_of(const std::string& host) {
+  boost::system::error_code is_name;
+  const auto address = boost::asio::ip::make_address(host == "localhost" ? "127.0.0.1" : host, is_name);
+  return is_name ? std::nullopt : std::optional(address);
 }
 
 }  // namespace
@@ -52,6 +61,19 @@ base::Result<PublicUrl> parse_public_url(std::string_view text) {
     return invalid("the API itself uses the path " + std::string(first_segment(result.prefix)) +
                    "; choose another prefix");
   return result;
+}
+
+std::string console_url(const PublicUrl& public_url, Endpoint listen, const std::string& member_host,
+                        bool is_tls) {
+  if (!public_url.origin.empty()) return public_url.origin + public_url.prefix;
+  const auto bound = ip_address_of(listen.host), member = ip_address_of(member_host);
+  if (bound && bound->is_loopback() && !(member && member->is_loopback())) return {};
+  if (bound && bound->is_unspecified()) {
+    // check_origin() refuses a browser that uses a host name without TLS.
+    if (!member && !is_tls) return {};
+    listen.host = member_host;
+  }
+  return (is_tls ? "https://" : "http://") + to_string(listen);
 }
 
 }  // namespace net::http

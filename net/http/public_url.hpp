@@ -5,6 +5,7 @@
 #include <string_view>
 
 #include "core/base/result.hpp"
+#include "net/dns/endpoint.hpp"
 
 namespace net::http {
 
@@ -16,5 +17,10 @@ struct PublicUrl {
 };
 
 base::Result<PublicUrl> parse_public_url(std::string_view text);
+
+// Returns the URL at which a browser reaches the console of a server, or an empty string if none is known.
+// `member_host` is the host at which the other servers reach it.
+std::string console_url(const PublicUrl& public_url, Endpoint listen, const std::string& member_host,
+                        bool is_tls);
 
 }  // namespace net::http

@@ -174,6 +174,7 @@ End run_server(const Log& log, std::unique_ptr<store::Store> store, const ServeO
                           .reached_at = reached_at,
                           .loops = options.loops,
                           .cluster_name = options.cluster_name,
+                          .console = options.console,
                           .list = list_settings(options, reached_at)},
                          {.failed = [&](const store::Failure& failure) { shutdown.failed(failure); },
                           .departed = [&](host::Departure::Reason reason) { shutdown.depart(reason); },

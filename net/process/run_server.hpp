@@ -47,6 +47,7 @@ struct ServeOptions {
   StartServices services = {};
   std::size_t loops = 1;                            // see ServerProcess::Config
   std::string cluster_name = {};                    // likewise
+  std::string console = {};                         // likewise
   std::optional<startup::Settings> list = {};       // likewise
   std::optional<std::size_t> connections_max = {};  // of each port; see budget_for()
 };

@@ -22,6 +22,7 @@ node::Config node_config(const store::Identity& identity, const ServerProcess::C
   node.snapshots = config.snapshots;
   node.holds_level = config.holds_level;
   node.cluster_name = config.cluster_name;
+  node.console = config.console;
   // The seed cannot serve as this public number, because it determines the members' secret incarnations.
   node.process = random_number() | 1U;
   return node;

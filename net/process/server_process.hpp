@@ -40,6 +40,7 @@ class ServerProcess final : private host::Observer {
     std::size_t loops = 1;                       // on which groups step, its own among them
     std::size_t work_min = 64;                   // see host::Loops
     std::string cluster_name = {};               // see node::Config
+    std::string console = {};                    // likewise
     std::optional<startup::Settings> list = {};  // of a server that runs with --members
   };
   // Each is called at most once, on the event loop.

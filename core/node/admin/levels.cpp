@@ -9,10 +9,12 @@ void Levels::on_announced(const Announced& announced) {
   const auto& [peer, announcement] = announced;
   if (!announcement) {
     announcements_.erase(peer);
+    std::erase_if(consoles_, [&](const auto& known) { return !raft.configuration().find(known.first); });
     raft.lose_touch(context_.now(), peer);
     return raft.set_known_level(peer, std::nullopt);
   }
   announcements_[peer] = *announcement;
+  consoles_[peer] = announcement->console;
   raft.set_known_level(peer, announcement->newest);
   const auto needed = raft.configuration().level;
   if (announcement->newest < needed && raft.configuration().find(peer))
@@ -57,6 +59,19 @@ std::string Levels::cluster_name() const {
 const Announcement* Levels::announcement_of(NodeId peer) const {
   const auto found = announcements_.find(peer);
   return found == announcements_.end() ? nullptr : &found->second;
+}
+
+std::vector<std::string> Levels::consoles() const {
+  std::vector<std::string> urls;
+  for (const auto& member : context_.raft().configuration().members) {
+    if (member.id == context_.raft().self()) {
+      urls.push_back(context_.config().console);
+    } else if (const auto known = consoles_.find(member.id); known != consoles_.end()) {
+      urls.push_back(known->second);
+    }
+  }
+  std::erase(urls, "");
+  return urls;
 }
 
 base::Level Levels::common_level() const {

@@ -27,6 +27,8 @@ class Levels {
 
   // Returns nullptr if the peer is not connected.
   const Announcement* announcement_of(NodeId peer) const;
+  // Returns the URL that each member has announced last, also if it is no longer connected.
+  std::vector<std::string> consoles() const;
   // Returns the highest level that all members support, or 0 if one is not connected.
   base::Level common_level() const;
   // Returns the members that forbid an automatic raise.
@@ -39,6 +41,7 @@ class Levels {
 
   Context& context_;
   std::map<NodeId, Announcement> announcements_;
+  std::map<NodeId, std::string> consoles_;
 };
 
 }  // namespace node

@@ -57,6 +57,7 @@ struct Config {
   Tuning tuning = {};
   std::string cluster_name = {};  // The operator has set this name. It is empty otherwise.
   std::uint64_t process = 0;      // See wire::ServerHello.
+  std::string console = {};       // likewise
   // The simulator sets this. The leader then also decodes its own entries, and compares them with the slots.
   bool checks_slots = false;
 };
@@ -67,6 +68,7 @@ struct Announcement {
   bool holds_level = false;
   std::string version;
   std::string cluster_name = {};  // See Config.
+  std::string console = {};       // See wire::ServerHello.
   bool operator==(const Announcement&) const = default;
 };
 

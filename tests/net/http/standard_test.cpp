@@ -126,6 +126,17 @@ TEST(WebPages, OfOtherSitesAreRefusedButOtherClientsUseAnyHost) {
   EXPECT_TRUE(allows({{"sec-fetch-site", "cross-site"}, {"sec-fetch-dest", "document"}}, "localhost"));
 }
 
+TEST(ConsoleUrl, IsOneThatABrowserOnAnotherMachineCanUse) {
+  using net::http::console_url;
+  const auto proxy = net::http::parse_public_url("https://ops.example/a/").value();
+  EXPECT_EQ(console_url(proxy, {"127.0.0.1", 80}, "10.0.0.1", false), "https://ops.example/a");
+  EXPECT_EQ(console_url({}, {"10.1.0.1", 80}, "10.0.0.1", false), "http://10.1.0.1:80");
+  EXPECT_EQ(console_url({}, {"::", 80}, "fd00::1", false), "http://[fd00::1]:80");
+  EXPECT_EQ(console_url({}, {"0.0.0.0", 80}, "a.example", true), "https://a.example:80");
+  EXPECT_EQ(console_url({}, {"0.0.0.0", 80}, "a.example", false), "");
+  EXPECT_EQ(console_url({}, {"localhost", 80}, "10.0.0.1", false), "");
+}
+
 TEST(PublicUrl, HasAPrefixThatARequestMayOmit) {
   for (const auto& [sent, path] : Headers{{"/a/v1", "/v1"}, {"/v1", "/v1"}, {"/a", "/"}, {"/ab", "/ab"}})
     EXPECT_EQ(net::http::parse_target(sent, "/a")->path, path);

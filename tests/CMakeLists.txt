@@ -34,7 +34,8 @@ lockd_tests(sim/explore COMPUTING LINKS sim_explore)
 lockd_tests(sim/real LINKS sim_real)
 lockd_tests(cli WITH lockctl lockd ALSO net/test_ca.cpp LINKS cli_lockctl cli_lockd nlohmann_json::nlohmann_json
   RUNS lockd lockctl raftsim SLOW_TESTS_RUN preempt_preload quota_preload trace_preload kill_tree)
-lockd_tests(cli/raftsim ALSO net/http/browser.cpp LINKS cli_raftsim RUNS raftsim lockd lockctl SLOW_TESTS_RUN skewed_lockd)
+lockd_tests(cli/raftsim ALSO net/http/browser.cpp net/http/browser_engine.cpp net/http/chromium.cpp
+  net/http/firefox.cpp LINKS cli_raftsim RUNS raftsim lockd lockctl SLOW_TESTS_RUN skewed_lockd)
 lockd_tests(packaging LINKS cli_lockd)
 # Each page with commands is a test.
 file(GLOB pages CONFIGURE_DEPENDS ${PROJECT_SOURCE_DIR}/docs/*.md ${PROJECT_SOURCE_DIR}/docs/reference/*.md)

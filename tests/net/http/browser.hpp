@@ -1,22 +1,22 @@
-// Headless Chromium, driven by its DevTools protocol over a pair of pipes.
+// A headless browser: Chromium, or Firefox if the environment has TEST_BROWSER=firefox.
 #pragma once
 
-#include <filesystem>
 #include <gtest/gtest.h>
+#include <memory>
 #include <nlohmann/json_fwd.hpp>
 #include <string>
-#include <sys/types.h>
 #include <vector>
+
+#include "tests/net/http/browser_engine.hpp"
 
 namespace http_test {
 
 class Browser {
  public:
-  // Returns an empty string if Chromium is not installed.
+  // Returns an empty string if the browser is not installed.
   static std::string program();
 
   explicit Browser(const std::string& url);
-  ~Browser();
   Browser(const Browser&) = delete;
   Browser& operator=(const Browser&) = delete;
 
@@ -30,26 +30,17 @@ class Browser {
   void visit(const std::string& fragment);
   // Presses Tab, Enter or Escape, or else types the text.
   void press(const std::string& key);
-  // Sends a command of the DevTools protocol.
+  // Sends a command of the DevTools protocol. firefox.cpp lists those that work in both browsers.
   nlohmann::json call(const std::string& method, const nlohmann::json& parameters);
 
   // These cover the time up to the last command.
-  const std::vector<std::string>& requested_urls() const { return requested_urls_; }
+  const std::vector<std::string>& requested_urls() const { return events_.requested_urls; }
   // Returns the uncaught exceptions and the violations of the page's security policy.
-  const std::vector<std::string>& errors() const { return errors_; }
+  const std::vector<std::string>& errors() const { return events_.errors; }
 
  private:
-  void note_event(const nlohmann::json& event);
-  std::string read_message();
-
-  std::filesystem::path folder_;
-  pid_t pid_ = -1;
-  int commands_ = -1;
-  int replies_ = -1;
-  std::string input_;
-  std::string session_;
-  int calls_ = 0;
-  std::vector<std::string> requested_urls_, errors_;
+  BrowserEvents events_;
+  std::unique_ptr<BrowserEngine> engine_;
 };
 
 }  // namespace http_test

@@ -54,18 +54,20 @@ void describe_caller(const ExchangePtr& exchange, const std::string&) {
   if (!accept_without_fields(exchange)) return;
   respond_with_json<lock::PolicyView>(
       exchange, lock::Query(lock::GetPolicy{}), [](const lock::PolicyView& policy) -> json {
-        std::set<std::string> patterns, writable;
+        std::set<std::string> patterns, writable, breakable;
         // Anyone but an administrator receives only the rules that apply to it.
         for (const auto& [who, rules] : policy.rules) {
           for (const auto& [pattern, rights] : rules) {
             patterns.insert(pattern);
             if (rights.allow(lock::Right::write)) writable.insert(pattern);
+            if (rights.allow(lock::Right::break_holds)) breakable.insert(pattern);
           }
         }
-        if (policy.is_open || policy.is_whole) patterns = writable = {"*"};
+        if (policy.is_open || policy.is_whole) patterns = writable = breakable = {"*"};
         return {{"account", policy.account.empty() ? json() : json(policy.account)},
                 {"names", patterns},
-                {"writable", writable}};
+                {"writable", writable},
+                {"breakable", breakable}};
       });
 }
 

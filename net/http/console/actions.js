@@ -1,71 +1,72 @@
 // @ts-check
-// Buttons, and the dialogs with which the console makes changes.
+// The changes that the console makes, and the buttons that start them.
 
-/** @param {string} selector */
-function dialogElement(selector) {
-  return /** @type {HTMLDialogElement} */ (element(selector));
-}
-
-/**
- * @param {string} selector @param {string} title
- * @param {DOMStringMap} subject is what the dialog is about; it does not follow a refresh of the page.
- */
-function openDialog(selector, title, subject) {
-  const dialog = dialogElement(selector);
-  Object.assign(dialog.dataset, subject);
-  dialog.querySelector("form")?.reset();
-  show(element(`${selector} h2`), title);
-  element(`${selector} [role=alert]`).hidden = true;
-  dialog.showModal();
-}
-
-/**
- * Sends the dialog's request. The dialog stays open after a failure, and shows it.
- * @param {string} selector @param {string} path @param {RequestInit} options
- */
-async function submitDialog(selector, path, options) {
-  const button = inputElement(`${selector} button:not([type])`);
-  const alert = element(`${selector} [role=alert]`);
-  button.disabled = true;
-  try {
-    await request(path, options);
-    dialogElement(selector).close();
-    openPage();
-  } catch (error) {
-    show(alert, error instanceof Error && error.message);
-    alert.hidden = false;
-  }
-  button.disabled = false;
-  if (dialogElement(selector).open) element(`${selector} :is(input, textarea, button)`).focus();
+/** @param {string[]} others @param {string} verb */
+function otherNamesText(others, verb) {
+  return others.length > 0 && [` This also ${verb} `, h("b.name", {}, others.join(", ")), "."];
 }
 
 /** @param {DOMStringMap} hold */
-function openBreakDialog({action, name, token, who, detached}) {
-  const isBroken = action === "free";
-  openDialog("#break-dialog", isBroken ? `Free ${name} now?` : `Break the hold on ${name}?`, {name, token});
-  inputElement("#at-once").checked = isBroken;
-  show(element("#break-holder"), isBroken ? `The broken hold with token ${token} still keeps this lock.` :
-    [`${who} holds this lock with token ${token}.`, detached && " This hold outlives its owner. If the " +
-      "owner is gone, free the lock immediately; otherwise it stays blocked until the lease expires."]);
+function openBreakDialog({name = "", token, who, detached, others = "[]"}) {
+  openDialog("#break-dialog", `Break the hold on ${name}?`, {name, token});
+  show(element("#break-holder"), [`${who} holds this lock with token ${token}.`,
+    otherNamesText(JSON.parse(others), "ends its hold on"), detached && " This hold outlives its owner. If " +
+    "the owner is gone, free the lock immediately; otherwise it stays blocked until the lease expires."]);
 }
 
-/** @param {DOMStringMap} hold */
+/**
+ * A block does not list its other names, so they are found by its token.
+ * @param {DOMStringMap} block
+ */
+async function openFreeDialog({name = "", token}) {
+  const {signal} = pageRequests;
+  const found = await searchNames({only: "locks", state: "blocked"}, kTotalMax).catch(() => null);
+  if (signal.aborted || document.querySelector("dialog[open]")) return;
+  const others = (found?.names ?? [])
+    .filter((lock) => lock.name !== name && lock.blocks?.some((block) => String(block.token) === token));
+  openDialog("#break-dialog", `Free ${name} now?`, {name, token});
+  inputElement("#at-once").checked = true;
+  show(element("#break-holder"), [`The broken hold with token ${token} still keeps this lock.`,
+    otherNamesText(others.map((lock) => lock.name), "frees"),
+    !(found && isComplete(found)) && " Any further name of that hold is freed too."]);
+}
+
+/** @param {DOMStringMap} hold @returns {Change} */
 function breakHold({name = "", token}) {
   const fields = {token, reason: inputElement("#reason").value,
     now: inputElement("#at-once").checked ? "true" : ""};
-  submitDialog("#break-dialog", `/v1/locks/${encodeURIComponent(name)}${queryOf(fields)}`,
-    {method: "DELETE"});
+  return {ifUnknown: "The hold may have been broken.", typed: fields.reason,
+    send: () => requestForDialog("DELETE", `/v1/locks/${encodeURIComponent(name)}${queryOf(fields)}`)};
 }
 
-/** @param {DOMStringMap} job */
-function pauseJob({name = ""}) {
+/**
+ * Changes the pause of a job, unless the job has one that the user has not seen.
+ * @param {DOMStringMap} job @param {string} method @param {Fields} fields @param {string} advice
+ */
+async function changePause({name = "", pause: seen}, method, fields, advice) {
+  const path = encodeURIComponent(name);
+  /** @type {Name} */
+  const {pause} = await requestForDialog("GET", `/v1/jobs/${path}`).catch((error) => {
+    throw new Error(`${error.message} Nothing was changed.`);
+  });
+  if (pause && JSON.stringify(pause) !== seen) {
+    throw new Outdated(`The job has a newer pause. ${pauseText(pause)} ${advice}`,
+      {pause: JSON.stringify(pause)});
+  }
+  await requestForDialog(method, `/v1/pauses/${path}${queryOf(fields)}`);
+}
+
+/** @param {DOMStringMap} job @returns {Change} */
+function pauseJob(job) {
   const fields = {for: inputElement("#pause-length").value, reason: inputElement("#pause-reason").value};
-  submitDialog("#pause-dialog", `/v1/pauses/${encodeURIComponent(name)}${queryOf(fields)}`, {method: "PUT"});
+  return {ifUnknown: "The job may have been paused.", typed: fields.reason,
+    send: () => changePause(job, "PUT", fields, "Pause the job again to replace that pause.")};
 }
 
-/** @param {DOMStringMap} job */
-function resumeJob({name = ""}) {
-  submitDialog("#resume-dialog", `/v1/pauses/${encodeURIComponent(name)}`, {method: "DELETE"});
+/** @param {DOMStringMap} job @returns {Change} */
+function resumeJob(job) {
+  return {ifUnknown: "The job may have been resumed.",
+    send: () => changePause(job, "DELETE", {}, "Resume the job again to end that pause.")};
 }
 
 /** @param {DOMStringMap} key */
@@ -75,21 +76,39 @@ function openEditDialog({name, index, value = "", expires = ""}) {
 }
 
 /**
- * A write without a TTL would keep the key forever, so this passes on the time that is left.
- * @param {DOMStringMap} key
+ * A browser or a proxy repeats a request whose reply was lost, so the conflict may be with that write.
+ * @param {string} path @param {string} value
  */
-function saveKey({name = "", index, expires}) {
-  const ttl = expires ? `${Math.max(1, Math.round(Number(expires) - performance.now()))}ms` : undefined;
-  const body = JSON.stringify({value: inputElement("#edit-value").value, if_index: Number(index), ttl});
-  submitDialog("#edit-dialog", `/v1/keys/${encodeURIComponent(name)}`, {method: "PUT", body});
+async function resolveConflict(path, value) {
+  /** @type {Key | null} */
+  const key = await requestForDialog("GET", path).catch((error) => {
+    if (error.status === 404) return null;
+    throw new Error("The key has changed, and cannot be read now. Your value may have been saved.");
+  });
+  if (!key) throw new Outdated("The key no longer exists. Save again to create it without an expiry.",
+    {index: "0", expires: ""});
+  if (key.value === value) return;
+  const current = quotation("Current value", key.value ?? `${key.value_base64} (base64)`);
+  if (!isEditable(key)) {
+    throw new Outdated("The key has changed, and only lockctl kv put can replace it now.", {}, current);
+  }
+  throw new Outdated("The key has changed since you opened it. Save again to replace its current value.",
+    {index: String(key.index), expires: deadlineOf(key)}, current);
 }
 
-/** Reloads the page, so that nothing of the previous account remains. */
-function useAccessKey() {
-  const key = inputElement("#key-text").value.trim();
-  if (key) sessionStorage.setItem("access-key", key);
-  else sessionStorage.removeItem("access-key");
-  location.reload();
+/**
+ * A write without a TTL would keep the key forever, so this passes on the time that is left.
+ * @param {DOMStringMap} key @returns {Change}
+ */
+function saveKey({name = "", index, expires}) {
+  const [path, {value}] = [`/v1/keys/${encodeURIComponent(name)}`, inputElement("#edit-value")];
+  const ttl = expires ? `${Math.max(1, Math.round(Number(expires) - performance.now()))}ms` : undefined;
+  const body = JSON.stringify({value, if_index: Number(index), ttl});
+  return {ifUnknown: "The value may have been saved.", typed: value,
+    send: () => requestForDialog("PUT", path, body).catch((error) => {
+      if (error.status !== 412) throw error;
+      return resolveConflict(path, value);
+    })};
 }
 
 /**
@@ -103,26 +122,34 @@ async function copyCommand(button) {
   show(button, isCopied ? "Copied" : "Selected");
 }
 
+/** @param {HTMLButtonElement} button */
+function pressButton(button) {
+  const {action, name, pause} = button.dataset;
+  if (action === "break") openBreakDialog(button.dataset);
+  if (action === "free") openFreeDialog(button.dataset);
+  if (action === "pause") openDialog("#pause-dialog", `Pause ${name}?`, {name, pause});
+  if (action === "resume") openDialog("#resume-dialog", `Resume ${name}?`, {name, pause});
+  if (action === "edit") openEditDialog(button.dataset);
+  if (action === "copy") copyCommand(button);
+  if (action === "key") openDialog("#key-dialog", "Access key", {});
+  if (action === "sign-out") useAccessKey("");
+  if (action === "cancel") button.closest("dialog")?.close();
+  if (action === "dismiss") button.closest("#outcomes > div")?.remove();
+}
+
 function listenForActions() {
-  // Servers refuse an access key that was sent without TLS.
-  element("#key").hidden = location.protocol !== "https:";
   document.addEventListener("click", ({target}) => {
-    if (!(target instanceof HTMLButtonElement)) return;
-    const {action, name} = target.dataset;
-    if (action === "break" || action === "free") openBreakDialog(target.dataset);
-    if (action === "pause") openDialog("#pause-dialog", `Pause ${name}?`, {name});
-    if (action === "resume") openDialog("#resume-dialog", `Resume ${name}?`, {name});
-    if (action === "edit") openEditDialog(target.dataset);
-    if (action === "copy") copyCommand(target);
-    if (action === "key") dialogElement("#key-dialog").showModal();
-    if (action === "cancel") target.closest("dialog")?.close();
+    if (target instanceof HTMLButtonElement) pressButton(target);
   });
-  const submits = {"#break-dialog": breakHold, "#pause-dialog": pauseJob, "#resume-dialog": resumeJob,
-    "#edit-dialog": saveKey, "#key-dialog": useAccessKey};
-  for (const [id, submit] of Object.entries(submits)) {
-    element(id).addEventListener("submit", (event) => {
-      event.preventDefault();
-      submit(element(id).dataset);
-    });
+  document.addEventListener("submit", (event) => event.preventDefault());
+  const changes = {"#break-dialog": breakHold, "#pause-dialog": pauseJob, "#resume-dialog": resumeJob,
+    "#edit-dialog": saveKey};
+  for (const [id, changeOf] of Object.entries(changes)) {
+    element(id).addEventListener("submit", () => submitDialog(id, changeOf({...element(id).dataset})));
   }
+  element("#key-dialog").addEventListener("submit", () => {
+    useAccessKey(inputElement("#key-text").value.trim());
+  });
+  // A browser keeps a page that was left in memory, and Back shows it as it was.
+  addEventListener("pagehide", () => accessKey && useAccessKey(""));
 }

@@ -2,10 +2,14 @@
 // Requests to the server that served this page.
 
 class Problem extends Error {
-  /** @param {number} status is 0 if no response arrived. @param {string} message */
-  constructor(status, message) {
+  /**
+   * @param {number} status is 0 if no response arrived. @param {string} message
+   * @param {boolean} isOutcomeUnknown says that the request may have been applied.
+   */
+  constructor(status, message, isOutcomeUnknown = false) {
     super(message);
     this.status = status;
+    this.isOutcomeUnknown = isOutcomeUnknown;
   }
 }
 
@@ -15,6 +19,13 @@ const kProblemHeadings = {401: "Access denied", 403: "Access denied", 404: "Not 
 
 // Is aborted when the user leaves a page. A browser has only six connections to one server.
 let pageRequests = new AbortController();
+
+/** @param {number} ms */
+function timeoutSignal(ms) {
+  const timeout = new AbortController();
+  setTimeout(() => timeout.abort(), ms);
+  return timeout.signal;
+}
 
 /** @param {Fields} fields */
 function queryOf(fields) {
@@ -29,14 +40,16 @@ function queryOf(fields) {
 async function request(path, options = {signal: pageRequests.signal}) {
   // A reverse proxy may serve this page under a path prefix.
   const root = location.origin + location.pathname.replace(/\/$/, "");
-  const key = sessionStorage.getItem("access-key");
-  const headers = new Headers(key ? {Authorization: `Bearer ${key}`} : {});
+  const headers = new Headers(accessKey ? {Authorization: `Bearer ${accessKey}`} : {});
   const response = await fetch(root + path, {cache: "no-store", headers, ...options}).catch(() => null);
   const body = await response?.json().catch(() => null);
   if (response?.ok && body) return body;
-  if (!response || response.ok) throw new Problem(0, "The server is not responding.");
+  if (!response || response.ok) throw new Problem(0, "The server is not responding.", true);
   const message = body?.message || `the server returned status ${response.status}`;
-  throw new Problem(response.status, `${kProblemHeadings[response.status] ?? "Failed"}: ${message}.`);
+  // An error without a code comes from a proxy, which may have forwarded the request.
+  const isOutcomeUnknown = body?.code ? body.code === "unknown" : response.status >= 500;
+  throw new Problem(response.status, `${kProblemHeadings[response.status] ?? "Failed"}: ${message}.`,
+    isOutcomeUnknown);
 }
 
 /**
@@ -56,6 +69,11 @@ async function searchNames(fields, limit, requestsMax = 10) {
     if (found.missing_groups.length) break;
   }
   return all;
+}
+
+/** @param {Found} found */
+function isComplete({after, missing_groups}) {
+  return after === null && missing_groups.length === 0;
 }
 
 /** @param {string} name @returns {Promise<Name>} */

@@ -1,6 +1,10 @@
 // @ts-check
 // The audit trail of the cluster and of one name.
 
+// In these events `who` is the client that holds or waits, which need not have caused the event.
+const kHoldEvents = ["granted", "re-entered", "downgraded", "released", "closed", "expired", "over-max",
+  "broken", "superseded"];
+
 /** @param {string} what */
 function eventBadge(what) {
   if (["broken", "refused"].includes(what)) return badge("bad", what);
@@ -17,7 +21,9 @@ function auditTable(entries, showsNames) {
     ...name,
     "Event": (entry) => eventBadge(entry.what),
     "Token": (entry) => entry.token !== null && String(entry.token),
-    "Client": (entry) => [entry.who, aside(entry.account && `account ${entry.account}`)],
+    "Holder": ({what, who}) => kHoldEvents.includes(what) &&
+      [who, what === "superseded" && aside("was waiting")],
+    "Done by": ({what, who, account}) => clientText(account, kHoldEvents.includes(what) ? "" : who),
     "Details": (entry) => entry.why,
   });
 }

@@ -1,5 +1,5 @@
 // @ts-check
-// What the console knows about the cluster and the caller, and the header that shows it.
+// What the console knows about the cluster, and the header that shows it.
 
 const cluster = {
   /** @type {string | null} */ name: null,
@@ -27,9 +27,7 @@ function isSilent(server) {
 
 /** The server replies to these requests even without a majority. */
 async function readHealth() {
-  const timeout = new AbortController();
-  setTimeout(() => timeout.abort(), 10000);
-  const {signal} = timeout;
+  const signal = timeoutSignal(10000);
   const [health, about] =
     await Promise.allSettled(["/health", "/v1/cluster"].map((p) => request(p, {signal})));
   cluster.lostSince = health.status === "fulfilled" ? null : cluster.lostSince ?? serverTime();
@@ -48,8 +46,8 @@ async function requireLeader() {
   if (cluster.health?.leader) return;
   if (cluster.health?.role === "waiting")
     throw new Problem(503, `This server waits to found or join a cluster: ${cluster.health.waiting_for}`);
-  throw new Problem(503, "This server knows no leader, so it cannot read the cluster's state. " +
-    "A majority of the servers must be up and connected; lockctl health shows each of them.");
+  throw new Problem(503, `This server cannot read the cluster's state: ${cluster.health?.reason}. ` +
+    "The other servers still grant locks if they are a majority; lockctl health shows each of them.");
 }
 
 async function readServers() {
@@ -65,40 +63,13 @@ async function readServers() {
   showHeader();
 }
 
-/** A caller without any permission gets empty lists, which must not look like an idle cluster. */
-async function requirePermission() {
-  if (!cluster.caller?.names.length) cluster.caller = await request("/v1/caller");
-  showHeader();
-  const {caller} = cluster;
-  if (!caller || caller.names.length) return;
-  throw new Problem(401, caller.account ? `Access denied: ${caller.account} has no permissions.` :
-    "Access denied: this cluster requires a client certificate or an access key.");
-}
-
-/** Returns the patterns that limit the caller, or null if it may see every name. */
-function ownPatterns() {
-  const names = cluster.caller?.names;
-  return !names || names.includes("*") ? null : names;
-}
-
-/**
- * Decides only whether a button is shown. The cluster checks the request.
- * @param {string} name has the prefix `kv:` if it is a key
- */
-function mayWrite(name) {
-  const isKey = name.startsWith("kv:");
-  return (cluster.caller?.writable ?? ["*"]).some((pattern) => pattern === "*" ||
-    (pattern.startsWith("kv:") === isKey &&
-      (pattern.endsWith("*") ? name.startsWith(pattern.slice(0, -1)) : name === pattern)));
-}
-
 /** A server that is cut off from the leader is of no more use than a dead one. */
 function otherConsolesNotice() {
   if (!cluster.lostSince && (!cluster.health || cluster.health.leader)) return false;
   /** @param {string} url */
   const root = (url) => url.replace(/\/$/, "");
   const own = root(location.origin + location.pathname);
-  const others = cluster.consoles.map(root).filter((url) => root(new URL(url).href) !== own);
+  const others = [...new Set(cluster.consoles.map(root))].filter((url) => root(new URL(url).href) !== own);
   return others.length > 0 && notice("warn", "Open this page on another server:",
     others.map((url) => h("a", {href: `${url}/${location.hash}`}, url)));
 }
@@ -112,9 +83,12 @@ function healthSummary() {
   if (lostSince) return ["bad", `No connection since ${dateAndTime(lostSince).slice(11)}`];
   if (!health) return ["plain", "Connecting…"];
   if (health.role === "waiting") return ["bad", "Waiting to found or join a cluster"];
-  if (!health.leader) return ["bad", "No leader: locks cannot be acquired"];
-  if (health.service !== "grants" && health.cause !== "grace_period")
-    return ["bad", `${health.service === "none" ? "Out of service" : "No new locks"}: ${health.reason}`];
+  // A server without a leader cannot know whether the others have one. A link can be dead and still open.
+  if (health.cause === "no_majority") return ["bad", "This server is cut off"];
+  if (health.cause === "no_leader") return ["bad", "This server is cut off, or there is no leader"];
+  if (health.service === "none") return ["bad", `This server is out of service: ${health.reason}`];
+  if (health.service === "renews" && health.cause !== "grace_period")
+    return ["bad", `No new locks: ${health.reason}`];
   if (down.length) return ["bad", `${down.length} of ${groups.length} groups unavailable`];
   if (health.grace_left_ms) return ["warn", `Grace period: no locks for ${duration(health.grace_left_ms)}`];
   if (silent.length) return ["warn", `${silent.length} of ${servers.length} servers not responding`];
@@ -132,5 +106,5 @@ function showHeader() {
   show(element("#cluster"), clusterName());
   show(element("#health"), h("a", {href: urlOf("servers")}, badge(...healthSummary())));
   show(element("#elsewhere"), otherConsolesNotice());
-  show(element("#caller"), cluster.caller?.account && `Signed in as ${cluster.caller.account}`);
+  showAccount();
 }

@@ -12,14 +12,17 @@ function count(n, one, many = `${one}s`) {
   return `${number(n)} ${n === 1 ? one : many}`;
 }
 
-/** @param {number} ms */
+/**
+ * Rounds down, so that nothing expires earlier than the page says.
+ * @param {number} ms
+ */
 function duration(ms) {
-  const s = Math.round(ms / 1000);
-  if (ms < 1000) return `${Math.round(ms)}\u00a0ms`;
+  const [s, minutes, hours, days] = [1e3, 60e3, 3600e3, 86400e3].map((unit) => Math.floor(ms / unit));
+  if (ms < 1000) return `${Math.floor(ms)}\u00a0ms`;
   if (s < 100) return `${s}\u00a0s`;
-  if (s < 6000) return `${Math.round(s / 60)}\u00a0min`;
-  if (s < 172800) return `${Math.round(s / 3600)}\u00a0h`;
-  return `${number(Math.round(s / 86400))}\u00a0days`;
+  if (minutes < 100) return `${minutes}\u00a0min`;
+  if (hours < 48) return `${hours}\u00a0h${minutes % 60 ? ` ${minutes % 60}\u00a0min` : ""}`;
+  return `${number(days)}\u00a0days`;
 }
 
 /**
@@ -37,6 +40,19 @@ function relativeTime(ms) {
   const ahead = ms - serverTime();
   if (Math.abs(ahead) < 1000) return "now";
   return ahead > 0 ? `in ${duration(ahead)}` : `${duration(-ahead)} ago`;
+}
+
+/**
+ * Returns the date and time that is this far ahead.
+ * @param {number} ms
+ */
+function timeAfter(ms) {
+  return dateAndTime(serverTime() + ms);
+}
+
+/** @param {string | null | undefined} account @param {string} who the process or the address */
+function clientText(account, who) {
+  return account && who ? `${account} (${who})` : account || who;
 }
 
 /**

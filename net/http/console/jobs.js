@@ -115,9 +115,9 @@ function jobsPage(place) {
       const fields = {...searchFields(place), only: "jobs"};
       const found = await searchNames(fields, kRowsPerPage);
       const total = await totalOf(fields, found, "job");
-      return searchResult(place, found, [total, jobTable(found.names), runLegend()],
+      return [searchResult(place, found, [total, jobTable(found.names), runLegend()],
         h("div.advice", {}, "There are no jobs. A job appears after its first scheduled run:",
-          command("once", "--every", "day", "NAME", "--", "COMMAND")));
+          command("once", "--every", "day", "NAME", "--", "COMMAND"))), await otherMatchesCard(place, found)];
     },
   };
 }
@@ -176,6 +176,12 @@ function failureCard(name, job) {
       rerunCommand(name, job, run)));
 }
 
+/** @param {Pause} pause */
+function pauseText({account, who, until_ms, reason}) {
+  const until = until_ms === null ? "" : ` until ${dateAndTime(until_ms)}`;
+  return `Paused by ${clientText(account, who)}${until}${reason && `: ${reason}`}.`;
+}
+
 /** @param {Name} view @param {Job} job */
 function jobNotices({name, health, late_ms, pause}, job) {
   const active = job.runs.at(-1);
@@ -185,15 +191,13 @@ function jobNotices({name, health, late_ms, pause}, job) {
     health === "overlong" && active && notice("warn",
       `The run on ${active.who} has lasted ${duration(active.duration_ms)}, and no other can start. ` +
       "If it hangs, end it:", breakCommand(name, active.token)),
-    pause && notice("plain", `Paused by ${pause.who}` +
-      (pause.until_ms === null ? "" : ` until ${dateAndTime(pause.until_ms)}`) +
-      (pause.reason ? `: ${pause.reason}. ` : ". ") + "To resume it now:", command("jobs", name, "--resume"))];
+    pause && notice("plain", `${pauseText(pause)} To resume it now:`, command("jobs", name, "--resume"))];
 }
 
 /** @param {Name} view */
 function pauseButton({name, pause}) {
-  return mayWrite(name) && h("button",
-    {type: "button", "data-action": pause ? "resume" : "pause", "data-name": name},
+  return isPermitted("writable", name) && h("button", {type: "button",
+    "data-action": pause ? "resume" : "pause", "data-name": name, "data-pause": JSON.stringify(pause)},
     pause ? "Resume…" : "Pause…");
 }
 

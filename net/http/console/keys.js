@@ -9,7 +9,7 @@ function escapedKey({key, key_base64 = ""}) {
 
 /** @param {Key} key */
 function expiryOf({left_ms, session}) {
-  return left_ms !== null ? `in ${duration(left_ms)}` : session ? `with session ${session}` : "never";
+  return left_ms !== null ? expiry(left_ms) : session ? `with session ${session}` : "never";
 }
 
 /** @param {Key[]} keys */
@@ -60,12 +60,25 @@ function keysPage(place) {
 
 /**
  * A text area would change binary data and carriage returns, and a write would take a key from its session.
- * @param {string} name @param {Key} key
+ * @param {Key} key
  */
-function editButton(name, {value, index, left_ms, session}) {
-  if (value === undefined || value.includes("\r") || session || !mayWrite(`kv:${name}`)) return false;
-  return h("button", {type: "button", "data-action": "edit", "data-name": name, "data-index": index,
-    "data-value": value, "data-expires": left_ms !== null && performance.now() + left_ms}, "Edit…");
+function isEditable({value, session}) {
+  return value !== undefined && !value.includes("\r") && !session;
+}
+
+/**
+ * Returns the value of performance.now() at which the key expires, or an empty string.
+ * @param {Key} key
+ */
+function deadlineOf({left_ms}) {
+  return left_ms === null ? "" : String(performance.now() + left_ms);
+}
+
+/** @param {string} name @param {Key} key */
+function editButton(name, key) {
+  return isEditable(key) && isPermitted("writable", `kv:${name}`) && h("button", {type: "button",
+    "data-action": "edit", "data-name": name, "data-index": key.index, "data-value": key.value,
+    "data-expires": deadlineOf(key)}, "Edit…");
 }
 
 /** @param {Place} place @returns {Page} */

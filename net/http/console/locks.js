@@ -24,7 +24,7 @@ function roleLinks(lock) {
  * @param {number} ms
  */
 function blockLength(ms) {
-  return ms > 25 * 365 * 86400e3 ? "without a time limit" : `for up to ${duration(ms)}`;
+  return ms > 25 * 365 * 86400e3 ? "without a time limit" : `until ${timeAfter(ms)} at the latest`;
 }
 
 /** @param {Name} lock */
@@ -56,7 +56,7 @@ function resultBadge({state, code}) {
 
 /** @param {StatusRecord} record */
 function recordExpiry({left_ms}) {
-  return left_ms === null ? "not while it is held" : `in ${duration(left_ms)}`;
+  return left_ms === null ? "not while it is held" : expiry(left_ms);
 }
 
 /** @param {Name[]} names */
@@ -89,8 +89,8 @@ function locksPage(place) {
       const rows = fields.state === "recorded" ?
         [await totalOf(fields, found, "status record"), recordTable(found.names)] :
         [await totalOf(fields, found, "lock"), lockTable(found.names)];
-      return searchResult(place, found, rows,
-        emptyState(ownPatterns() ? "None of your locks is held." : "No locks are held."));
+      const ifUnused = emptyState(ownPatterns() ? "None of your locks is held." : "No locks are held.");
+      return [searchResult(place, found, rows, ifUnused), await otherMatchesCard(place, found)];
     },
   };
 }
@@ -109,16 +109,17 @@ function blockNotices({name, blocked_for_ms, blocks = [], grace_period_ms}) {
   const causes = blocks.map(({token, left_ms, broken}) => broken ?
     [`The hold with token ${token} was broken. Unless its holder releases it, it keeps the lock ` +
       `${blockLength(left_ms)}. If the holder is dead, free the lock now: `,
-    h("button", {type: "button", "data-action": "free", "data-name": name, "data-token": token}, "Free now…"),
+    isPermitted("breakable", name) && h("button",
+      {type: "button", "data-action": "free", "data-name": name, "data-token": token}, "Free now…"),
     breakCommand(name, token, "--now")] :
-    [`The hold with token ${token} ended uncleanly. Its lock delay expires in ${duration(left_ms)} and ` +
+    [`The hold with token ${token} ended uncleanly. Its lock delay expires at ${timeAfter(left_ms)} and ` +
       "cannot be shortened."]);
   if (grace_period_ms) {
-    causes.push([`The grace period after a recovery or restore expires in ${duration(grace_period_ms)}. ` +
+    causes.push([`The grace period after a recovery or restore expires at ${timeAfter(grace_period_ms)}. ` +
       "If all clients of the old cluster have stopped, end it now:", command("grace", "end")]);
   }
   if (!causes.length) {
-    causes.push([`The lock is free in ${duration(blocked_for_ms)} at the latest. If a hold was broken, ` +
+    causes.push([`The lock is free at ${timeAfter(blocked_for_ms)} at the latest. If a hold was broken, ` +
       "pass its token from the audit trail to lockctl break --now.", command("audit", name)]);
   }
   return causes.map((cause) => notice("bad", h("b", {}, "Blocked. "), cause));
@@ -127,6 +128,14 @@ function blockNotices({name, blocked_for_ms, blocks = [], grace_period_ms}) {
 /** @param {string[]} names */
 function otherLocks(names) {
   return names.length > 0 && aside(["with ", names.map((name, i) => [i > 0 && ", ", link("locks", name)])]);
+}
+
+/** @param {string} name @param {Holder} holder */
+function breakButton(name, {token, who, detached, with: others}) {
+  return [name, ...others].every((one) => isPermitted("breakable", one)) && h("button", {type: "button",
+    "data-action": "break", "data-name": name, "data-token": token, "data-who": who,
+    "data-others": JSON.stringify(others), "data-detached": detached && "true",
+    "aria-label": `Break the hold of ${who}`}, "Break…");
 }
 
 /** @param {Name} lock */
@@ -140,10 +149,8 @@ function holdersCard({name, holders, holder_count}) {
       "Token": (holder) => String(holder.token),
       "Mode": (holder) => [holder.mode, otherLocks(holder.with)],
       "Acquired": (holder) => timestamp(serverTime() - holder.held_for_ms),
-      "Lease left": ({left_ms}) => left_ms === null ? "no expiry" : duration(left_ms),
-      "Action": ({token, who, detached}) => h("button", {type: "button", "data-action": "break",
-        "data-name": name, "data-token": token, "data-who": who, "data-detached": detached && "true",
-        "aria-label": `Break the hold of ${who}`}, "Break…"),
+      "Lease expires": ({left_ms}) => left_ms === null ? "never" : expiry(left_ms),
+      "Action": (holder) => breakButton(name, holder),
     }),
     holder_count > holders.length && emptyState(`and ${number(holder_count - holders.length)} more`));
 }

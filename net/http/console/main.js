@@ -87,7 +87,7 @@ function listenForNavigation() {
   });
   addEventListener("keydown", (event) => {
     const filter = element("main").querySelector("input");
-    if (event.key !== "/" || !filter || event.target instanceof HTMLInputElement) return;
+    if (event.key !== "/" || !filter || document.activeElement?.matches("input, textarea")) return;
     event.preventDefault();
     filter.focus();
   });

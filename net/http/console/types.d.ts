@@ -14,6 +14,7 @@ interface Job {
   schedule: string; period_begins_ms: number; period_ends_ms: number; last_success_ms: number | null;
   result: Run | null; runs: Run[]; periods?: Period[]; grace_ms?: number; max_hold_ms?: number;
 }
+interface Pause { until_ms: number | null; reason: string; who: string; account?: string }
 interface Member { pool: string; labels: Record<string, string>; drained: string | null; grants: number }
 interface StatusRecord {
   state: string; code: number | null; value: string; writer: string; age_ms: number; warning?: string;
@@ -26,7 +27,7 @@ interface Name {
   blocked_for_ms: number | null; blocks?: {token: number; left_ms: number; broken: boolean}[];
   grace_period_ms?: number; record: StatusRecord | null;
   job?: Job; health?: "ok" | "late" | "overlong" | "failed"; due_ms?: number; late_ms?: number | null;
-  pause?: {until_ms: number | null; reason: string; who: string} | null;
+  pause?: Pause | null;
   failed_periods_ms?: number[];
   member?: Member; pool_waiters?: number; pool_line?: Waiter[];
 }
@@ -57,7 +58,7 @@ interface Group {
 }
 interface Move { move: number; names: NameRange; from: number | null; to: number; phase: string }
 interface Groups { groups: Group[]; moves: Move[] }
-interface Caller { account: string | null; names: string[]; writable?: string[] }
+interface Caller { account: string | null; names: string[]; writable?: string[]; breakable?: string[] }
 interface MetricHistory { interval_ms: number; points: ({age_ms: number} & Record<string, number | null>)[] }
 
 // The console's own types.
@@ -70,3 +71,5 @@ type Fields = Record<string, string | number | null | undefined>;
 interface Place { view: string; name: string; query: URLSearchParams }
 /** `head` is displayed at once. `body` is loaded, and again at intervals. */
 interface Page { title: string; head: Content; body: () => Promise<Content> }
+/** What a dialog sends. `ifUnknown` says what may have happened without a reply; `typed` is the user's text. */
+interface Change { send: () => Promise<unknown>; ifUnknown: string; typed?: string }

@@ -2,6 +2,7 @@
 // The elements that several views use.
 
 const kRowsPerPage = 50;
+const kRowsPerSummary = 5;
 const kTotalMax = 1000;
 
 /** @param {string} view @param {string | number} [name] @param {Fields} [fields] */
@@ -54,6 +55,16 @@ function card(title, ...content) {
 /** @param {number} ms */
 function timestamp(ms) {
   return [h("time", {}, dateAndTime(ms)), aside(relativeTime(ms))];
+}
+
+/** @param {number} ms the time that is left */
+function expiry(ms) {
+  return [h("time", {}, timeAfter(ms)), aside(`in ${duration(ms)}`)];
+}
+
+/** @param {string} label @param {string} text */
+function quotation(label, text) {
+  return h("div.quotation", {}, label, h("pre", {tabindex: 0}, text));
 }
 
 /**
@@ -128,7 +139,7 @@ function totalLine(total, noun, isPart) {
 async function totalOf(fields, page, noun) {
   const all = !fields.after && page.after === null ? page :
     await searchNames({...fields, after: ""}, kTotalMax);
-  return totalLine(all.names.length, noun, all.after !== null || all.missing_groups.length > 0);
+  return totalLine(all.names.length, noun, !isComplete(all));
 }
 
 /** @param {Place} place @param {Record<string, string>} states the field `state`, by label */
@@ -166,7 +177,28 @@ function missingGroupsNotice(groups) {
  */
 function searchResult(place, found, rows, ifUnused) {
   const ifEmpty = found.after !== null ? emptyState("No match so far. The next page continues the search.") :
-    String(place.query) || found.missing_groups.length ? emptyState("No names match.") : ifUnused;
+    String(place.query) || found.missing_groups.length ? emptyState("No name in this list matches.") :
+    ifUnused;
   return [missingGroupsNotice(found.missing_groups), card("", found.names.length ? rows : ifEmpty),
     pager(place, found.after)];
+}
+
+/**
+ * If the filter of a list has found nothing, this shows the names of any other kind that it matches.
+ * @param {Place} place @param {Found} found
+ */
+async function otherMatchesCard(place, found) {
+  const {prefix, contains} = searchFields(place);
+  if (found.names.length || !(prefix || contains)) return false;
+  /** @type {[string, string, Fields][]} */
+  const kinds = [["Locks in use", "locks", {only: "locks", state: "used"}],
+    ["Status records", "locks", {state: "recorded"}], ["Jobs", "jobs", {only: "jobs"}],
+    ["Pool members", "locks", {only: "members"}]];
+  const matches = await Promise.all(kinds.map(async ([label, view, fields]) => {
+    const {names, after} = await searchNames({...fields, prefix, contains}, kRowsPerSummary);
+    const links = names.map(({name}) => h("div", {}, link(view, name)));
+    return links.length ? [[label, [links, after !== null && aside("and possibly more")]]] : [];
+  }));
+  const byLabel = matches.flat();
+  return byLabel.length > 0 && card("Matches in other lists", facts(Object.fromEntries(byLabel)));
 }

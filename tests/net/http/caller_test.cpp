@@ -2,6 +2,7 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
+#include "core/base/level.hpp"
 #include "net/client/client_driver.hpp"
 #include "net/tls/access_key.hpp"
 #include "net/tls/credential_source.hpp"
@@ -20,6 +21,9 @@ class Callers : public testing::Test {
  protected:
   void SetUp() override {
     if (run("command -v curl").empty()) GTEST_SKIP() << "curl is not installed";
+    start(3);
+  }
+  void start(int count) {
     std::string pattern = (std::filesystem::temp_directory_path() / "lockd-callers-XXXXXX").string();
     ASSERT_NE(::mkdtemp(pattern.data()), nullptr);
     folder_ = pattern;
@@ -28,10 +32,10 @@ class Callers : public testing::Test {
                      .usage = "serverAuth"});
     for (const char* name : {"alice", "bob"})
       write(name, {.name = name, .alternatives = "", .usage = "clientAuth"});
-    servers_.emplace(3, 3,
+    servers_.emplace(count, count,
                      std::vector<std::string>{"--cert", file("server.crt"), "--key", file("server.key"),
                                               "--ca", file("server.ca")});
-    for (int i = 0; i < 3; ++i) {
+    for (int i = 0; i < count; ++i) {
       while (call(i, "-o /dev/null -w '%{http_code}'", "/ready") != "200") {
       }
     }
@@ -117,8 +121,41 @@ TEST_F(Callers, ForceAnOpenTofuLockOpenIfTheyMayBreakItOrOwnIt) {
   EXPECT_EQ(send("bob", "UNLOCK", ""), "403");
 }
 
-TEST_F(Callers, SeeOnlyTheirOwnNamesInTheConsole) {
-  if (Browser::program().empty()) GTEST_SKIP() << "Chromium is not installed";
+class ConsoleCallers : public Callers {
+ protected:
+  void SetUp() override {
+    if (Browser::program().empty() || run("command -v curl").empty())
+      GTEST_SKIP() << "the browser or curl is not installed";
+  }
+  void start_at_newest_level(int count) {
+    start(count);
+    ASSERT_TRUE(servers_->program().says("feature level is now " + std::to_string(base::kLevelNewest.value)));
+  }
+
+  std::string console_at(int server) const {
+    return "https://" + testing_net::own_loopback_address() + ":" +
+           std::to_string(servers_->http_port(server)) + "/#/locks";
+  }
+  // Makes alice the administrator, and gives the account ci its access key and these permissions.
+  void allow_ci(const std::string& names, lock::Rights rights) const {
+    change({lock::Allow{"alice", "*", {lock::Right::administer}}, lock::Allow{"ci", names, rights},
+            lock::AddKey{"ci", net::digest_of_access_key(kKey), {}, "tests"}});
+  }
+  static void click(Browser& browser, const std::string& selector) {
+    EXPECT_TRUE(browser.becomes_true("(document.querySelector('" + selector + "').click(), true)"))
+        << selector;
+  }
+  static void sign_in(Browser& browser) {
+    ASSERT_TRUE(browser.shows("#body", "Use the Access key button"));
+    click(browser, "#key");
+    browser.press(kKey);
+    browser.press("Enter");
+    ASSERT_TRUE(browser.shows("#caller", "Signed in as ci"));
+  }
+};
+
+TEST_F(ConsoleCallers, SeeOnlyTheirOwnNamesInTheConsole) {
+  start_at_newest_level(3);
   change({lock::Allow{"alice", "*", {lock::Right::administer}},
           lock::Allow{"ci", "own/*", {lock::Right::see}}, lock::Allow{"ci", "kv:own/*", {lock::Right::see}},
           lock::AddKey{"ci", net::digest_of_access_key(kKey), {}, "tests"}});
@@ -134,13 +171,8 @@ TEST_F(Callers, SeeOnlyTheirOwnNamesInTheConsole) {
   EXPECT_THAT(call(0, "", "/v1/search"), HasSubstr("\"names\":[]"));
   EXPECT_THAT(call(0, "-u any:" + kKey, "/v1/audit"), HasSubstr("forbidden"));
 
-  Browser browser("https://" + testing_net::own_loopback_address() + ":" +
-                  std::to_string(servers_->http_port()) + "/#/locks");
-  EXPECT_TRUE(browser.shows("#body", "Use the Access key button"));
-  browser.evaluate("document.querySelector('#key').click()");
-  browser.press(kKey);
-  browser.press("Enter");
-  ASSERT_TRUE(browser.shows("#caller", "Signed in as ci"));
+  Browser browser(console_at(0));
+  sign_in(browser);
   const std::pair<const char*, const char*> pages[] = {{"#/", "Commands per second"},
                                                        {"#/locks", "own/lock"},
                                                        {"#/jobs", "own/job"},
@@ -163,19 +195,14 @@ TEST_F(Callers, SeeOnlyTheirOwnNamesInTheConsole) {
   }
 }
 
-TEST_F(Callers, GetTheConsolesButtonsOnlyForWhatTheyMayWrite) {
-  if (Browser::program().empty()) GTEST_SKIP() << "Chromium is not installed";
+TEST_F(ConsoleCallers, GetTheConsolesButtonsOnlyForWhatTheyMayDo) {
+  start_at_newest_level(1);
   change({lock::Allow{"alice", "*", {lock::Right::administer}}, lock::Allow{"ci", "*", {lock::Right::see}},
-          lock::Allow{"ci", "own/*", {lock::Right::write}},
+          lock::Allow{"ci", "own/*", {lock::Right::write, lock::Right::break_holds}},
           lock::Allow{"ci", "kv:own/*", {lock::Right::write}},
           lock::AddKey{"ci", net::digest_of_access_key(kKey), {}, "tests"}});
-  Browser browser("https://" + testing_net::own_loopback_address() + ":" +
-                  std::to_string(servers_->http_port()) + "/#/locks");
-  ASSERT_TRUE(browser.shows("#body", "Use the Access key button"));
-  browser.evaluate("document.querySelector('#key').click()");
-  browser.press(kKey);
-  browser.press("Enter");
-  ASSERT_TRUE(browser.shows("#caller", "Signed in as ci"));
+  Browser browser(console_at(0));
+  sign_in(browser);
   for (const std::string tenant : {"own", "other"}) {
     call(0, as("alice") + " -X POST", "/v1/once/" + tenant + "/job?every=year");
     call(0, as("alice") + " -X PUT", "/v1/keys/" + tenant + "/key?value=1");
@@ -187,6 +214,15 @@ TEST_F(Callers, GetTheConsolesButtonsOnlyForWhatTheyMayWrite) {
           tenant == "own" ? 1 : 0)
           << page;
     }
+    const auto lock = "/v1/locks/" + tenant + "/lock";
+    const auto token = take(0, as("alice"), tenant + "/lock?lease=10m")["token"].dump();
+    for (const std::string action : {"break", "free"}) {
+      browser.visit("#/locks/" + tenant + "/lock");
+      ASSERT_TRUE(browser.shows(".summary", action == "break" ? "Held" : "Blocked"));
+      EXPECT_EQ(browser.evaluate("!!document.querySelector('[data-action=" + action + "]')"),
+                tenant == "own");
+      call(0, as("alice") + " -X DELETE -d '{\"reason\": \"test\"}'", lock + "?token=" + token);
+    }
   }
   // The cluster refuses the request of a page that is out of date.
   browser.evaluate("openDialog('#pause-dialog', 'Pause?', {name: 'other/job'})");
@@ -194,25 +230,85 @@ TEST_F(Callers, GetTheConsolesButtonsOnlyForWhatTheyMayWrite) {
   EXPECT_TRUE(browser.shows("#pause-dialog [role=alert]", "Access denied"));
 }
 
-TEST_F(Callers, HaveTheirAccessKeyStoredOnlyForTheConsolesTab) {
-  if (Browser::program().empty()) GTEST_SKIP() << "Chromium is not installed";
-  change({lock::Allow{"alice", "*", {lock::Right::administer}}, lock::Allow{"ci", "*", {lock::Right::see}},
-          lock::AddKey{"ci", net::digest_of_access_key(kKey), {}, "tests"}});
-  Browser browser("https://" + testing_net::own_loopback_address() + ":" +
-                  std::to_string(servers_->http_port()) + "/#/locks");
-  ASSERT_TRUE(browser.shows("#body", "Use the Access key button"));
-  browser.evaluate("document.querySelector('#key').click()");
-  browser.press(kKey);
-  browser.press("Enter");
-  ASSERT_TRUE(browser.shows("#caller", "Signed in as ci"));
-  EXPECT_EQ(browser.evaluate("Object.values(sessionStorage)"), nlohmann::json::array({kKey}));
-  EXPECT_EQ(browser.evaluate("localStorage.length"), 0);
+TEST_F(ConsoleCallers, AreSignedOutOnEveryServer) {
+  start_at_newest_level(2);
+  allow_ci("*", {lock::Right::see});
+  take(0, as("alice"), "secret?lease=10m");
+  Browser browser(console_at(0));
+  const auto is_signed_out_at = [&](int server) {
+    return browser.becomes_true(
+        "location.href === '" + console_at(server) +
+        "' && document.querySelector('#body').textContent.includes('Access denied') && "
+        "!/secret|Signed in/.test(document.body.innerText)");
+  };
+  sign_in(browser);
+  ASSERT_TRUE(browser.shows("#body", "secret"));
+  EXPECT_EQ(browser.evaluate("localStorage.length + sessionStorage.length"), 0);
   // Unlike document.cookie, this includes HttpOnly cookies.
   EXPECT_EQ(browser.call("Network.getCookies", nlohmann::json::object()).at("cookies"),
             nlohmann::json::array());
 
-  browser.evaluate("sessionStorage.clear(); location.reload()");
+  browser.call("Page.navigate", {{"url", console_at(1)}});
+  ASSERT_TRUE(is_signed_out_at(1));
+  sign_in(browser);
+  ASSERT_TRUE(browser.shows("#body", "secret"));
+  click(browser, "#sign-out:not([hidden])");
+  EXPECT_TRUE(is_signed_out_at(1));
+  EXPECT_EQ(browser.evaluate("document.querySelector('#key-text').value"), "");
+  browser.evaluate("history.back()");
+  EXPECT_TRUE(is_signed_out_at(0));
+}
+
+TEST_F(ConsoleCallers, LearnThatTheirKeyWasRevoked) {
+  start_at_newest_level(1);
+  allow_ci("*", {lock::Right::see});
+  Browser browser(console_at(0));
+  sign_in(browser);
+  change({lock::RevokeKey{1}});
+  EXPECT_TRUE(browser.shows("#caller", "The access key is not valid"));
   EXPECT_TRUE(browser.shows("#body", "Use the Access key button"));
+  EXPECT_TRUE(browser.shows("#health", "The cluster has a leader"));
+}
+
+TEST_F(ConsoleCallers, BreakAHoldOnlyWithThePermissionOnAllItsNames) {
+  start_at_newest_level(1);
+  allow_ci("teama/*", {lock::Right::break_holds});
+  call(0, as("alice") + R"( -d '{"names": ["teama/x", "teamb/y"], "lease": "10m"}')", "/v1/locks");
+  Browser browser(console_at(0));
+  sign_in(browser);
+  browser.visit("#/locks/teama/x");
+  click(browser, "[data-action=break]");
+  for (const auto* key : {"stuck", "Enter"}) browser.press(key);
+  ASSERT_TRUE(browser.shows("#break-dialog [role=alert]", "break permission on another name"));
+  EXPECT_EQ(browser.evaluate("document.body.innerText.includes('teamb')"), false);
+  browser.press("Escape");
+
+  change({lock::Allow{"ci", "teamb/*", {lock::Right::break_holds}}});
+  browser.visit("#/locks/teama/x");
+  click(browser, "[data-action=break]");
+  EXPECT_TRUE(browser.shows("#break-holder", "This also ends its hold on teamb/y."));
+  for (const auto* key : {"stuck", "Enter"}) browser.press(key);
+  ASSERT_TRUE(browser.becomes_true("!document.querySelector('dialog[open]')"));
+  click(browser, "[data-action=free]");
+  EXPECT_TRUE(browser.shows("#break-holder", "This also frees teamb/y."));
+}
+
+TEST_F(ConsoleCallers, AreNamedAsTheAuthorsOfABreakAndOfAPause) {
+  start_at_newest_level(1);
+  allow_ci("*", {lock::Right::write, lock::Right::break_holds});
+  const auto token = take(0, as("alice"), "x?lease=10m")["token"].dump();
+  call(0, as("alice") + " -X POST", "/v1/once/job?every=year");
+  call(0, "-u any:" + kKey + R"( -X DELETE -d '{"reason": "stuck"}')", "/v1/locks/x?token=" + token);
+  call(0, "-u any:" + kKey + " -X PUT", "/v1/pauses/job");
+  Browser browser(console_at(0));
+  sign_in(browser);
+  browser.visit("#/audit/x");
+  EXPECT_TRUE(browser.shows("[data-key=Event]", "broken"));
+  EXPECT_EQ(browser.evaluate("document.querySelector(`[data-key='Done by']`).textContent"), "ci");
+  EXPECT_THAT(browser.evaluate("document.querySelector('[data-key=Holder]').textContent").dump(),
+              testing::EndsWith(" by HTTP\""));
+  browser.visit("#/jobs/job");
+  EXPECT_TRUE(browser.shows("#body", "Paused by ci ("));
 }
 
 TEST_F(Callers, WithoutTlsGetAnErrorThatNamesHttps) {

@@ -1,4 +1,4 @@
-// The web console in Chromium. caller_test.cpp tests it with access rules.
+// The web console in a browser. caller_test.cpp tests it with access rules.
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 #include <set>
@@ -40,7 +40,7 @@ TEST(ConsolePage, LoadsAndRunsOnlyItsOwnContent) {
 class Console : public testing::Test {
  protected:
   void SetUp() override {
-    if (Browser::program().empty()) GTEST_SKIP() << "Chromium is not installed";
+    if (Browser::program().empty()) GTEST_SKIP() << "the browser is not installed";
   }
   // Every test also checks that the page loads nothing from elsewhere and throws no exception.
   void TearDown() override {
@@ -89,6 +89,23 @@ class Console : public testing::Test {
       browser_->press("Tab");
     }
     browser_->press("Enter");
+  }
+
+  // The requests of the page reach the server, but `reply` decides what the page receives for a PUT. It is a
+  // JavaScript function that gets a function which sends the request.
+  void intercept_writes(const std::string& reply) {
+    browser_->evaluate(
+        "window.realFetch ||= fetch; window.fetch = (url, options) => options.method === 'PUT' ? (" + reply +
+        ")(() => realFetch(url, options)) : realFetch(url, options)");
+  }
+  void edit_key(const std::string& key, const std::string& addition) {
+    browser_->visit("#/keys/" + key);
+    choose("Edit…");
+    browser_->press(addition);
+  }
+  void run_once(const std::string& name, const std::string& every, int code) {
+    const auto token = send("POST", "/v1/once/" + name, {{"every", every}})["token"];
+    send("PUT", "/v1/once/" + name, {{"token", token}, {"code", code}});
   }
 
   std::unique_ptr<Servers> servers_;
@@ -260,8 +277,11 @@ TEST_F(Console, ExplainsLostServers) {
   EXPECT_TRUE(browser.shows("#body", "garden"));
   servers_->kill((leader_ + 1) % 3);
   EXPECT_TRUE(browser.shows("#health", "1 of 3 servers not responding"));
+  // The server cannot tell whether the other two are dead or serve clients without it.
   servers_->kill((leader_ + 2) % 3);
-  EXPECT_TRUE(browser.shows("#health", "No leader"));
+  EXPECT_TRUE(browser.shows("#health", "This server is cut off"));
+  browser.visit("#/jobs");
+  EXPECT_TRUE(browser.shows("#body", "The other servers still grant locks if they are a majority"));
   servers_->kill(leader_);
   EXPECT_TRUE(browser.shows("#health", "No connection since"));
 }
@@ -291,23 +311,30 @@ TEST_F(Console, BeginsWithAFailedJobOnAPhoneAndPausesIt) {
   EXPECT_EQ(send("GET", "/v1/jobs/" + kEscapedName)["pause"], json());
 }
 
-TEST_F(Console, EditsAKeyOnlyIfItIsUnchangedAndKeepsItsExpiry) {
+TEST_F(Console, ShowsBothValuesOfAChangedKeyAndKeepsItsExpiry) {
   start(1, {});
   const auto path = "/v1/keys/" + kEscapedName;
   send("PUT", path, {{"value", "first"}, {"ttl", "1h"}});
   auto& browser = open("#/keys/" + kEscapedName);
   ASSERT_TRUE(browser.shows("#body pre", "first"));
   choose("Edit…");
-  send("PUT", path, {{"value", "theirs"}, {"ttl", "1h"}});
-  ASSERT_TRUE(browser.shows("#body pre", "theirs"));
-  choose("Save value");
-  EXPECT_TRUE(browser.shows("#edit-dialog [role=alert]", "nothing was written"));
-  choose("Cancel");
-  choose("Edit…");
   browser.press(" and mine");
+  send("PUT", path, {{"value", kMarkupText}, {"ttl", "3h"}});
+  ASSERT_TRUE(browser.shows("#body pre", kMarkupText));
   choose("Save value");
-  EXPECT_TRUE(browser.shows("#body pre", "theirs and mine"));
-  EXPECT_GT(send("GET", path)["left_ms"], 3'000'000);
+  ASSERT_TRUE(browser.shows("#edit-dialog [role=alert] pre", kMarkupText));
+  EXPECT_EQ(each("#edit-value", "value"), json({"first and mine"}));
+  EXPECT_EQ(send("GET", path)["value"], kMarkupText);
+  choose("Save value");
+  EXPECT_TRUE(browser.shows("#body pre", "first and mine"));
+  EXPECT_GT(send("GET", path)["left_ms"], 2 * 3'600'000);
+
+  choose("Edit…");
+  send("DELETE", path);
+  choose("Save value");
+  ASSERT_TRUE(browser.shows("#edit-dialog [role=alert]", "The key no longer exists"));
+  choose("Save value");
+  EXPECT_TRUE(browser.shows("#body dl", "Expiresnever"));
 
   for (const auto& [method, target] :
        {std::pair("PUT", path + "?value=x"), std::pair("PUT", std::string("/v1/pauses/j")),
@@ -315,6 +342,120 @@ TEST_F(Console, EditsAKeyOnlyIfItIsUnchangedAndKeepsItsExpiry) {
     const auto forged = servers_->call(method, target, "", {{"Origin", "http://elsewhere.invalid"}});
     EXPECT_EQ(forged.code(), "foreign_page") << target;
   }
+}
+
+TEST_F(Console, SaysThatAValueWithoutAReplyMayHaveBeenSaved) {
+  start(1, {});
+  send("PUT", "/v1/keys/a", {{"value", "1"}});
+  auto& browser = open("");
+  for (const std::string loss : {"Promise.reject(new TypeError())", "new Response('', {status: 502})"}) {
+    edit_key("a", "x");
+    intercept_writes("(send) => send().then(() => " + loss + ")");
+    choose("Save value");
+    ASSERT_TRUE(browser.shows("#edit-dialog [role=alert]", "The value may have been saved")) << loss;
+    EXPECT_EQ(each("#edit-value", "value").at(0), send("GET", "/v1/keys/a")["value"]);
+    // The second attempt conflicts with the first one.
+    intercept_writes("(send) => send()");
+    choose("Save value");
+    ASSERT_TRUE(browser.becomes_true("!document.querySelector('dialog[open]')"));
+  }
+  EXPECT_EQ(send("GET", "/v1/keys/a")["value"], "1xx");
+}
+
+TEST_F(Console, ReportsALateReplyOutsideTheNextDialog) {
+  start(1, {});
+  for (const std::string key : {"a", "b", "c"}) send("PUT", "/v1/keys/" + key, {{"value", key}});
+  auto& browser = open("");
+  browser.visit("#/keys");
+  browser.evaluate("window.held = []");
+  intercept_writes("(send) => new Promise((go, fail) => held.push({go, fail})).then(send)");
+  for (const auto* key : {"a", "b"}) {
+    edit_key(key, " typed");
+    choose("Save value");
+    browser.press("Escape");
+    ASSERT_TRUE(browser.shows("#outcomes > :last-child", "may have been saved"));
+  }
+  edit_key("c", " next");
+  browser.evaluate("held[0].go(); held[1].fail(new TypeError())");
+  EXPECT_TRUE(browser.shows("#outcomes .good", "Edit aDone"));
+  EXPECT_TRUE(browser.shows("#outcomes .bad pre", "b typed"));
+  EXPECT_EQ(each("dialog[open] [role=alert]"), json({""}));
+  EXPECT_EQ(each("dialog[open] textarea", "value"), json({"c next"}));
+}
+
+TEST_F(Console, ChangesOnlyAPauseThatItHasShown) {
+  start(1, {});
+  run_once("job", "year", 0);
+  auto& browser = open("");
+  for (const auto& [opener, button] :
+       {std::pair("Pause…", "Pause job"), std::pair("Resume…", "Resume job")}) {
+    browser.visit("#/jobs/job");
+    choose(opener);
+    const auto theirs =
+        send("PUT", "/v1/pauses/job", {{"reason", "of a colleague"}, {"for", "1h"}})["until_ms"];
+    choose(button);
+    ASSERT_TRUE(browser.shows("dialog[open] [role=alert]", "of a colleague"));
+    EXPECT_EQ(send("GET", "/v1/jobs/job")["pause"]["until_ms"], theirs);
+    choose(button);
+    ASSERT_TRUE(browser.becomes_true("!document.querySelector('dialog[open]')"));
+  }
+  EXPECT_EQ(send("GET", "/v1/jobs/job")["pause"], json());
+}
+
+TEST_F(Console, BeginsWithTheLeaderAndWithFailedJobsBeforeLateOnes) {
+  start(1, {});
+  for (int i = 0; i < 6; ++i) run_once("late" + std::to_string(i), "1s", 0);
+  run_once("yearly", "year", 1);
+  run_once("zzz", "1s", 1);
+  auto& browser = open("");
+  ASSERT_TRUE(browser.shows("#body", "2 failed, 6 late"));
+  EXPECT_EQ(each("[data-key=Job] a"), json({"yearly", "zzz", "late0", "late1", "late2"}));
+  EXPECT_TRUE(browser.shows("#leader", "Leader: Server 1 at " + servers_->endpoints()));
+}
+
+TEST_F(Console, PointsToMatchesInOtherListsAndDatesAnExpiry) {
+  start(1, {});
+  send("PUT", "/v1/records/report", {{"state", "done"}, {"keep", "119m"}});
+  send("PUT", "/v1/keys/report", {{"value", "1"}, {"ttl", "119m"}});
+  run_once("reporter", "year", 0);
+  auto& browser = open("#/locks?contains=report");
+  ASSERT_TRUE(browser.shows("#body", "Matches in other lists"));
+  EXPECT_EQ(each("#body dd a", "hash"), json({"#/locks/report", "#/jobs/reporter"}));
+  for (const auto* page : {"#/locks?state=recorded", "#/keys"}) {
+    browser.visit(page);
+    EXPECT_THAT(each("[data-key=Expires]").at(0).get<std::string>(),
+                testing::ContainsRegex("^20[0-9-]{8} [0-9:]{8}in 1\u00a0h 5[0-9]\u00a0min$"));
+  }
+}
+
+TEST_F(Console, HasTabsThatAThumbCanHit) {
+  start(1, {});
+  auto& browser = open("");
+  browser.call("Emulation.setDeviceMetricsOverride",
+               {{"width", 360}, {"height", 640}, {"deviceScaleFactor", 1}, {"mobile", false}});
+  ASSERT_TRUE(browser.becomes_true("innerWidth === 360"));
+  browser.visit("#/locks");
+  for (const auto* side : {"offsetWidth", "offsetHeight"})
+    EXPECT_THAT(each("nav a, .tabs a", side), testing::AllOf(testing::SizeIs(11), Each(testing::Ge(44))));
+}
+
+TEST_F(Console, OffersTheConsolesOfTheCurrentMembers) {
+  servers_ = std::make_unique<Servers>(3);
+  leader_ = servers_->leader();
+  const int stays = (leader_ + 1) % 3, leaves = (leader_ + 2) % 3;
+  const auto url_of = [&](int server) {
+    return "http://" + testing_net::own_loopback_address() + ":" +
+           std::to_string(servers_->http_port(server));
+  };
+  url_ = url_of(leader_);
+  browser_ = std::make_unique<Browser>(url_ + "/#/jobs");
+  ASSERT_TRUE(browser_->becomes_true("cluster.consoles.length === 3"));
+  run(LOCKD_BINARY_DIR "/lockctl -q --endpoints " + servers_->endpoints() + " members remove " +
+      std::to_string(leaves + 1));
+  ASSERT_TRUE(browser_->becomes_true("cluster.consoles.length === 2"));
+  servers_->kill(stays);
+  ASSERT_TRUE(browser_->shows("#elsewhere", "another server"));
+  EXPECT_EQ(each("#elsewhere a", "href"), json::array({url_of(stays) + "/#/jobs"}));
 }
 
 TEST_F(Console, OffersTheOtherConsolesWhenItsServerDies) {

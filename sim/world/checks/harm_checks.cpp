@@ -4,6 +4,7 @@
 
 #include "core/base/duration.hpp"
 #include "sim/workloads/lease_harm.hpp"
+#include "sim/workloads/scripts/script.hpp"
 #include "sim/world/checks/liveness_checks.hpp"
 #include "sim/world/checks/obligations.hpp"
 #include "sim/world/checks/refusal_causes.hpp"
@@ -33,6 +34,23 @@ Duration time_lost_to_distance(Duration trip) {
   return lost;
 }
 
+// lockctl waits at most 1.5 s for a reply, and at most a third of the lease for that to a renewal. A user may
+// ask what a network does that is slower than that.
+bool is_too_distant(const Scenario& scenario, Place client) {
+  if (!scenario.runs_script(client)) return false;
+  auto latency_ns = scenario.network.latency_ns.middle();
+  for (const auto& link : scenario.links) {
+    if (link.latency_ns) latency_ns = std::max(latency_ns, link.latency_ns->middle());
+  }
+  const Duration trip(latency_ns), write(scenario.disk.latency_ns.middle());
+  const auto has_short_lease = [&](const ScriptCall* call) {
+    const auto lock = call->lock();
+    return lock && lock->ttl / 3 <= 4 * trip + write;
+  };
+  const auto& script = *scenario.workload_of(client - scenario.machines() + 1).tuning.script;
+  return 7 * trip + write >= promised::kReplyTimeout || std::ranges::any_of(script.calls(), has_short_lease);
+}
+
 }  // namespace
 
 HarmChecks::HarmChecks(RunContext& run, Deployment& deployment, const Faults& faults)
@@ -51,6 +69,7 @@ HarmChecks::HarmChecks(RunContext& run, Deployment& deployment, const Faults& fa
 // All tolerances follow from the client's timeouts and the scenario's latencies.
 Duration HarmChecks::time_to_prevent(const Harm& harm, Time from, bool follows_disturbance) const {
   if (harm.needs == Harm::Needs::own_machine) return harm.wind_down + promised::kTimerSlack;
+  if (is_too_distant(run_.scenario, harm.place)) return Duration::max();
   const auto useless = disturbances_.useless_servers(harm.place, from);
   if (useless.all > 0 && harm.needs == Harm::Needs::every_server) return Duration::max();
   // The client may be in a pause between attempts. A hello, a session and the request then take two trips

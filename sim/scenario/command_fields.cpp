@@ -57,8 +57,9 @@ Calendar read_scenario_calendar(const Field& root) {
 
 CountedClients number_counted_clients(const Field& root, Scenario& scenario) {
   const auto workload = root.find("workload"), cluster = root.find("cluster");
-  if (!workload || !workload->is_array()) return {};
-  const auto entries = workload->elements();
+  if (workload && !workload->is_array()) return {};
+  const auto entries = workload ? workload->elements() : std::vector<Field>();
+  if (entries.empty()) scenario.clients = kProgramCopiesMax;
   const auto total = cluster ? cluster->find("clients") : std::nullopt;
   std::set<std::int64_t> taken;
   for (const auto& entry : entries) {

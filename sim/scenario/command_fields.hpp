@@ -7,6 +7,9 @@
 
 namespace sim {
 
+// A scenario without a workload has this many clients until --copies sets their number.
+inline constexpr std::uint32_t kProgramCopiesMax = 100;
+
 // Reads `clock.start` and `clock.zone`.
 Calendar read_scenario_calendar(const Field& root);
 

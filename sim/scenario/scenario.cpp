@@ -185,14 +185,14 @@ void read_lists(const Field& root, const CountedClients& counted, Scenario& scen
       if (disk) check_disk_action(step, scenario.store, *disk);
     }
   }
-  if (const auto f = root.need("workload")) {
+  if (const auto f = root.find("workload")) {
     const auto calendar = read_scenario_calendar(root);
     for (const auto& load : f->elements())
       scenario.workload.push_back(
           read_workload(load, scenario, counted.at(scenario.workload.size()), calendar));
-    if (f->is_array() && scenario.workload.empty()) f->fail("expected at least one program");
     check_programs(*f, scenario.workload);
   }
+  if (scenario.workload.empty()) scenario.workload.emplace_back().tuning.program = kExternalProgram;
 }
 
 // The checks would take the documented consequences of these combinations for violations.

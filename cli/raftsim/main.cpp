@@ -13,6 +13,7 @@
 #include "cli/raftsim/verbs.hpp"
 #include "core/base/parse_integer.hpp"
 #include "net/os/memory.hpp"
+#include "sim/scenario/command_fields.hpp"
 #include "sim/scenario/switches.hpp"
 
 namespace raftsim {
@@ -240,7 +241,8 @@ are skipped. --with skips them too, and lists the switches that cannot apply.
 With fewer seeds than it is meant for, `require` is lowered in proportion.
 
 With --real, a program may follow `--`. It finds the cluster in LOCKD_ENDPOINTS, LOCKD_HTTP_URL and
-LOCKD_REDIS_URL, and the run fails if the program does.
+LOCKD_REDIS_URL, and the run fails if the program does. Each copy has its client number in
+RAFTSIM_CLIENT, and all have one new directory in RAFTSIM_SHARED.
 
 Ctrl-C or SIGTERM stops the run, prints the results so far and writes all requested files. A second
 signal exits immediately.
@@ -257,6 +259,9 @@ Examples:
 
   # Play the faults against a real cluster while your own test uses it
   raftsim run --real scenario.json -- ./my-test.sh
+
+  # Run three workers under invented faults, and then check what they have written
+  raftsim run --real scenario.json --with chaos --copies 3 --check ./check.sh -- ./worker.sh
 
   # Search for ten minutes
   raftsim run scenarios/*.json --budget 10m
@@ -322,7 +327,7 @@ void add_run(CLI::App& app, RunAsked& asked, int& code) {
   auto* swarm = verb->add_flag("--swarm", asked.swarm,
                                "Use swarm mode: give each seed a random subset of the faults, and random "
                                "tuning and switches");
-  auto* with = add_switches(*verb, asked.with);
+  add_switches(*verb, asked.with);
   verb->add_flag("--no-expect", asked.ignores_expect,
                  "Do not check the limits in `expect`, as in a search for bugs of lockd");
   auto* shard =
@@ -351,12 +356,20 @@ void add_run(CLI::App& app, RunAsked& asked, int& code) {
   auto* real = verb->add_flag("--real", asked.real,
                               "Run the first seed (or --seeds) in real time with real processes on this "
                               "machine, and compare it with the simulation. Cannot be combined with --jobs, "
-                              "--budget, --swarm, --with, --shard, --report, --junit, --markdown or "
-                              "--github");
+                              "--budget, --swarm, --shard, --report, --junit, --markdown, --github or "
+                              "a --with other than chaos");
   for (auto* other :
-       {jobs, budget, swarm, with, shard, vary, verb->get_option("--report"), verb->get_option("--junit"),
+       {jobs, budget, swarm, shard, vary, verb->get_option("--report"), verb->get_option("--junit"),
         verb->get_option("--markdown"), verb->get_option("--github")})
     real->excludes(other);
+  verb->add_option("--copies", asked.copies, "Run the program on this many client machines (default: 1)")
+      ->type_name("N")
+      ->check(CLI::Range(1U, sim::kProgramCopiesMax).description(""))
+      ->needs(real);
+  verb->add_option("--check", asked.check,
+                   "Run this shell command after the last copy has exited; the run fails if it does")
+      ->type_name("COMMAND")
+      ->needs(real);
   verb->add_option("--lockd", asked.lockd, "The lockd executable (default: next to raftsim, or in PATH)")
       ->type_name("FILE")
       ->needs(real);

@@ -16,6 +16,7 @@
 #include "cli/raftsim/trace_file.hpp"
 #include "cli/raftsim/verbs.hpp"
 #include "core/base/duration.hpp"
+#include "sim/real/copy_clients.hpp"
 
 namespace raftsim {
 
@@ -60,6 +61,9 @@ std::optional<int> read_scenarios(const RunAsked& asked, Plan& plan) {
   }
   if (!invalid.empty()) return report_invalid(asked, invalid), kUsage;
   for (auto& [file, scenario] : files) {
+    if (asked.program.empty() && real::has_only_copies(scenario.value()))
+      return complain(file + " has no workload; add one, or run your own program with `--real -- PROGRAM`"),
+             kUsage;
     if (!asked.seeds.empty() && scenario->schedule)
       return complain(file + " has a fixed schedule and takes no seeds; remove --seeds"), kUsage;
     if (!asked.seeds.empty()) {
@@ -216,7 +220,7 @@ int run(const RunAsked& asked) {
   if (asked.real) {
     std::vector<sim::Scenario> scenarios;
     for (auto& results : plan.all) scenarios.push_back(std::move(results.scenario));
-    return run_real(asked, std::move(scenarios));
+    return run_real(asked, scenarios);
   }
   if (const auto ready = prepare(asked.outlets); !ready.ok()) return complain(ready.error()), kUsage;
   std::optional<OutputFile> trace;

@@ -1,4 +1,5 @@
 // raftsim run --real: scenarios against lockd processes, and the same in the simulator.
+#include <algorithm>
 #include <cerrno>
 #include <cinttypes>
 #include <cstdio>
@@ -15,9 +16,12 @@
 #include "cli/raftsim/print.hpp"
 #include "cli/raftsim/verbs.hpp"
 #include "core/base/duration.hpp"
+#include "sim/real/copy_clients.hpp"
+#include "sim/real/invented_faults.hpp"
 #include "sim/real/lockd_program.hpp"
 #include "sim/real/unsupported.hpp"
 #include "sim/real/world.hpp"
+#include "sim/scenario/switch_edits.hpp"
 
 namespace raftsim {
 
@@ -69,10 +73,11 @@ sim::Scenario of_one_seed(sim::Scenario scenario) {
   };
   std::erase_if(scenario.require, uncounted);
   std::erase_if(scenario.require_per_seed, uncounted);
-  const auto seeds = scenario.seeds.size();
+  const auto seeds = std::max<std::uint64_t>(scenario.own_seeds, 1);
   // The share is required in full, and the simulation that is compared must run the same scenario.
   scenario.own_seeds = 0;
   scenario.with.clear();
+  scenario.with_option.clear();
   for (auto& [counter, least] : scenario.require) least = (least + seeds - 1) / seeds;
   return scenario;
 }
@@ -89,7 +94,7 @@ void print_unplayed(const std::vector<real::Unplayed>& list) {
 }
 
 bool has_history(const sim::Scenario& scenario) {
-  return !scenario.has_scripts() && !real::external_place(scenario);
+  return !scenario.has_scripts() && real::copy_places(scenario).empty();
 }
 
 void print_real(const sim::Scenario& scenario, const Judged& judged, const Judged* simulated) {
@@ -98,7 +103,8 @@ void print_real(const sim::Scenario& scenario, const Judged& judged, const Judge
       "%-13s %-22s real processes, seed %" PRIu64 ": %s in %s\n", name_of(judged.verdict),
       scenario.name.c_str(), outcome.seed,
       (has_history(scenario) ? short_count_of(outcome.operations, "operation")
-                             : short_count_of(outcome.figures.at("locks_granted"), "grant"))
+                             : short_count_of(outcome.figures.at("locks_granted"), "grant") + " and " +
+                                   short_count_of(outcome.operations, "recorded call"))
           .c_str(),
       base::format_duration(outcome.simulated - outcome.simulated % std::chrono::milliseconds(100)).c_str());
   if (outcome.violation) {
@@ -107,7 +113,9 @@ void print_real(const sim::Scenario& scenario, const Judged& judged, const Judge
               outcome.violation->what.c_str());
     for (const auto& line : outcome.violation->lines) print_out("    %s\n", line.c_str());
   }
-  for (const auto& why : judged.missing) print_out("  inconclusive: %s\n", why.c_str());
+  for (const auto& name : scenario.checks.skipped) print_out("  skipped: the check %s\n", name.c_str());
+  for (const auto& why : judged.missing)
+    print_out("  %s: %s\n", outcome.is_error ? "error of raftsim" : "inconclusive", why.c_str());
   if (simulated)
     write_console(stdout, compare({name_of(judged.verdict), outcome},
                                   {name_of(simulated->verdict), simulated->outcome}, has_history(scenario)));
@@ -124,6 +132,7 @@ void print_json(const sim::Scenario& scenario, const char* world, const Judged& 
     line["lines"] = judged.outcome.violation->lines;
   }
   line["inconclusive"] = judged.missing;
+  if (!scenario.checks.skipped.empty()) line["skipped"] = scenario.checks.skipped;
   auto unplayed = nlohmann::ordered_json::array();
   for (const auto& one : list)
     unplayed.push_back({{"path", one.path}, {"why", one.why}, {"weighs", one.weighs}});
@@ -142,6 +151,13 @@ Judged play(const sim::Scenario& scenario, std::uint64_t seed, const real::Optio
   for (const auto& one : list) {
     if (one.weighs && !allow_unplayed) judged.missing.push_back("not supported with --real: " + one.path);
   }
+  for (const auto& [step, obstacle] : judged.outcome.obstacles) {
+    const auto is_not_run = [&](const real::Unplayed& one) {
+      return one.weighs && step.starts_with(one.path + " (");
+    };
+    if (std::ranges::none_of(list, is_not_run))
+      judged.missing.push_back(step + " had no effect: " + obstacle);
+  }
   if (judged.verdict == sim::Verdict::pass && !judged.missing.empty())
     judged.verdict = sim::Verdict::inconclusive;
   return judged;
@@ -154,6 +170,27 @@ void print_program_line(const RunAsked& asked, const std::string& line) {
   std::fflush(out);
 }
 
+int report_run(const sim::Scenario& scenario, const Judged& judged, const RunAsked& asked,
+               const std::vector<real::Unplayed>& list, Folder& folder) {
+  std::optional<Judged> simulated;
+  // The simulator cannot run the user's program.
+  if (!interrupted() && !real::has_only_copies(scenario))
+    simulated = judge(of_one_seed(scenario), sim::run_seed(scenario, judged.outcome.seed));
+  if (asked.json) {
+    print_json(scenario, "real", judged, list);
+    if (simulated) print_json(scenario, "simulated", *simulated, {});
+  } else {
+    print_real(scenario, judged, simulated ? &*simulated : nullptr);
+  }
+  const bool failed = judged.outcome.violation && judged.verdict != sim::Verdict::pass;
+  if (failed || (judged.outcome.inconclusive && !interrupted())) {
+    std::ofstream(folder.path() + "/history.jsonl") << judged.outcome.history << judged.outcome.keys.text();
+    folder.keep();
+    complain("the data directories, logs and histories were kept in " + folder.path());
+  }
+  return code_of(judged.verdict);
+}
+
 int run_one(const sim::Scenario& scenario, std::uint64_t seed, const RunAsked& asked,
             const real::Programs& programs, std::ostream* trace) {
   Folder folder;
@@ -163,14 +200,18 @@ int run_one(const sim::Scenario& scenario, std::uint64_t seed, const RunAsked& a
     const auto released = real::probe_lockd(programs.released, folder.path());
     if (!released.ok()) return complain("--released: " + released.error()), kUsage;
   }
-  real::Options options{
-      .programs = programs,
-      .skewed = build->skewed,
-      .folder = folder.path(),
-      .trace = trace,
-      .interrupted = &interrupting_signal(),
-      .program = {asked.program, [&](const std::string& line) { print_program_line(asked, line); }},
-      .warn = [](const std::string& text) { complain("warning: " + text); }};
+  real::Options options{.programs = programs,
+                        .skewed = build->skewed,
+                        .folder = folder.path(),
+                        .trace = trace,
+                        .interrupted = &interrupting_signal(),
+                        .program = {asked.program, asked.check,
+                                    [&](const std::string& line) { print_program_line(asked, line); }}};
+  if (options.skewed && scenario.has_scripts()) {
+    const auto lockctl = real::find_skewed_lockctl(programs.lockd, folder.path());
+    options.skewed = lockctl.has_value();
+    options.programs.lockctl = lockctl.value_or(programs.lockctl);
+  }
   const auto list = real::unplayed(scenario, options.skewed, !programs.released.empty());
   if (!asked.json) {
     print_out("%s with real processes, %s %s\n", scenario.name.c_str(),
@@ -180,28 +221,8 @@ int run_one(const sim::Scenario& scenario, std::uint64_t seed, const RunAsked& a
                   .c_str());
     print_unplayed(list);
   }
-  const auto judged = play(scenario, seed, options, list, asked.allow_unplayed);
-  std::optional<Judged> simulated;
-  if (!interrupted()) simulated = judge(of_one_seed(scenario), sim::run_seed(scenario, seed));
-  if (asked.json) {
-    print_json(scenario, "real", judged, list);
-    if (simulated) print_json(scenario, "simulated", *simulated, {});
-  } else {
-    print_real(scenario, judged, simulated ? &*simulated : nullptr);
-  }
-  const bool failed = judged.outcome.violation && judged.verdict != sim::Verdict::pass;
-  if (failed || (judged.outcome.inconclusive && !interrupted())) {
-    std::ofstream(folder.path() + "/history.jsonl")
-        << judged.outcome.history << judged.outcome.keys.text();
-    folder.keep();
-    complain("the data directories, server logs and history were kept in " + folder.path());
-  }
-  return code_of(judged.verdict);
+  return report_run(scenario, play(scenario, seed, options, list, asked.allow_unplayed), asked, list, folder);
 }
-
-}  // namespace
-
-namespace {
 
 // A violation weighs more than what could not be decided.
 int worse(int a, int b) {
@@ -211,14 +232,35 @@ int worse(int a, int b) {
   return weight(a) >= weight(b) ? a : b;
 }
 
-base::Status prepare_clients(RunAsked& asked, std::vector<sim::Scenario>& scenarios,
-                             real::Programs& programs) {
+// Returns the scenario as one seed runs it.
+base::Result<sim::Scenario> variant_of(const sim::Scenario& written, std::uint64_t seed,
+                                       const RunAsked& asked, std::optional<base::Duration> until) {
+  const auto copies = std::max(asked.copies, 1U);
+  const auto& switches = asked.with.empty() ? written.with : asked.with;
+  auto scenario = asked.program.empty() ? written : real::sized_for_copies(written, copies);
+  if (scenario && switches == sim::Switches{sim::kChaos})
+    scenario = real::with_invented_faults(scenario.value(), seed);
+  if (!scenario) return scenario;
+  if (asked.ignores_expect) scenario->bounds.clear();
+  if (switches == sim::Switches{"none"}) scenario->with.clear();
+  if (!asked.program.empty()) scenario = real::with_copies(std::move(scenario).value(), copies);
+  return until ? real::cut_short(std::move(scenario).value(), *until) : scenario;
+}
+
+base::Status check_flags(const RunAsked& asked) {
+  if (asked.program.empty() && (asked.copies != 0 || !asked.check.empty()))
+    return base::Error{std::string(asked.copies != 0 ? "--copies" : "--check") +
+                       " needs a program; add it after `--`"};
+  if (!asked.with.empty() && asked.with != sim::Switches{sim::kChaos} && asked.with != sim::Switches{"none"})
+    return base::Error{"--with: only chaos applies to real processes; remove the other switches, or --real"};
+  return base::Done{};
+}
+
+base::Status find_clients(RunAsked& asked, const std::vector<sim::Scenario>& scenarios,
+                          real::Programs& programs) {
   programs.lockctl = real::find_executable("lockctl").value_or("");
-  for (auto& scenario : scenarios) {
-    if (scenario.has_scripts() && programs.lockctl.empty())
-      return base::Error{"cannot find lockctl next to raftsim or in PATH"};
-    if (!asked.program.empty()) scenario = real::with_external_client(std::move(scenario));
-  }
+  if (programs.lockctl.empty() && std::ranges::any_of(scenarios, &sim::Scenario::has_scripts))
+    return base::Error{"cannot find lockctl next to raftsim or in PATH"};
   if (asked.program.empty()) return base::Done{};
   const auto path = real::find_executable(asked.program.front());
   if (!path) return base::Error{asked.program.front() + ": no such executable"};
@@ -228,7 +270,8 @@ base::Status prepare_clients(RunAsked& asked, std::vector<sim::Scenario>& scenar
 
 }  // namespace
 
-int run_real(RunAsked asked, std::vector<sim::Scenario> scenarios) {
+int run_real(RunAsked asked, const std::vector<sim::Scenario>& scenarios) {
+  if (const auto valid = check_flags(asked); !valid) return complain(valid.error()), kUsage;
   const auto lockd = real::find_lockd(asked.lockd);
   if (!lockd.ok()) return complain(lockd.error()), kUsage;
   real::Programs programs{lockd.value(), {}};
@@ -237,13 +280,14 @@ int run_real(RunAsked asked, std::vector<sim::Scenario> scenarios) {
     if (!released.ok()) return complain("--released: " + released.error()), kUsage;
     programs.released = released.value();
   }
-  if (const auto ready = prepare_clients(asked, scenarios, programs); !ready)
+  if (const auto ready = find_clients(asked, scenarios, programs); !ready)
     return complain(ready.error()), kUsage;
+  std::optional<base::Duration> until;
   if (!asked.until.empty()) {
-    const auto until = base::parse_duration(asked.until);
-    if (!until.ok()) return complain("--until: " + until.error()), kUsage;
-    if (until.value() <= base::Duration(0)) return complain("--until: must be longer than 0s"), kUsage;
-    for (auto& scenario : scenarios) scenario = real::cut_short(std::move(scenario), until.value());
+    const auto parsed = base::parse_duration(asked.until);
+    if (!parsed.ok()) return complain("--until: " + parsed.error()), kUsage;
+    if (parsed.value() <= base::Duration(0)) return complain("--until: must be longer than 0s"), kUsage;
+    until = parsed.value();
   }
   std::optional<OutputFile> trace;
   if (!asked.trace.empty()) {
@@ -257,7 +301,9 @@ int run_real(RunAsked asked, std::vector<sim::Scenario> scenarios) {
     // Without --seeds one is played: a run takes as long as its story.
     for (const auto seed : asked.seeds.empty() ? std::vector{scenario.seeds.front()} : scenario.seeds) {
       if (interrupted()) return worse(kInconclusive, code);
-      code = worse(run_one(scenario, seed, asked, programs, trace ? &trace->stream() : nullptr), code);
+      const auto variant = variant_of(scenario, seed, asked, until);
+      if (!variant) return complain(variant.error()), kUsage;
+      code = worse(run_one(variant.value(), seed, asked, programs, trace ? &trace->stream() : nullptr), code);
     }
   }
   if (trace) {

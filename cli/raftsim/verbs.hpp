@@ -40,11 +40,13 @@ struct RunAsked {
   std::string until;
   bool allow_unplayed = false;
   std::vector<std::string> program;  // the words after `--`
+  std::uint32_t copies = 0;          // of the program; 0 if the flag is missing
+  std::string check;                 // a shell command that checks their outcome
   std::string vary;                  // PATH=A,B,C; may be empty
 };
 int run(const RunAsked& asked);
 // Of each scenario its first seed; all, where they were asked for.
-int run_real(RunAsked asked, std::vector<sim::Scenario> scenarios);
+int run_real(RunAsked asked, const std::vector<sim::Scenario>& scenarios);
 
 struct ReplayAsked {
   std::string file;

@@ -34,16 +34,6 @@ std::string decimal_seconds(sim::Duration time) {
   return std::to_string(micros / 1'000'000) + "." + std::to_string(1'000'000 + micros % 1'000'000).substr(1);
 }
 
-bool guards_exclusively(const sim::ScriptCall& call) {
-  const auto* file = base::get_if<holder::FlockArguments>(&call.call);
-  const auto options = call.lock().value();
-  const auto is_exclusive = [](const lock::Wanted& one) {
-    return base::holds_alternative<lock::Exclusive>(one.mode);
-  };
-  return (file != nullptr ? file->kills : !call.locked_command()->warn_when_lost) &&
-         std::ranges::all_of(options.locks, is_exclusive);
-}
-
 }  // namespace
 
 struct ClientProcesses::Fifo : boost::asio::posix::stream_descriptor {
@@ -51,9 +41,11 @@ struct ClientProcesses::Fifo : boost::asio::posix::stream_descriptor {
 };
 
 ClientProcesses::ClientProcesses(boost::asio::io_context& io, sim::RunContext& run, const Network& network,
-                                 std::string lockctl, std::string folder, std::function<Time()> now)
+                                 const CallRecords& records, std::string lockctl, std::string folder,
+                                 std::function<Time()> now)
     : io_(io),
       run_(run),
+      records_(records),
       lockctl_(std::move(lockctl)),
       folder_(std::move(folder)),
       endpoints_(network.endpoints(run.scenario.machines())),
@@ -64,7 +56,7 @@ ClientProcesses::ClientProcesses(boost::asio::io_context& io, sim::RunContext& r
 }
 
 ClientProcesses::~ClientProcesses() {
-  for (const auto place : used_) crash(place);
+  crash_all();
   ::unlink((folder_ + "/reports").c_str());
 }
 
@@ -98,8 +90,10 @@ std::map<std::string, std::string> ClientProcesses::variables_of(Place place) co
   const auto home = home_of(place);
   std::map<std::string, std::string> variables{{"LOCKD_ENDPOINTS", endpoints_},
                                                {"LOCKCTL_CONFIG", "none"},
+                                               {"LOCKD_HISTORY", records_.file_of(place)},
                                                {"TZ", alignment_.zone},
                                                {kMachineVariable, home},
+                                               {"SKEWED_CLOCK_FILE", home + ".clock"},
                                                {"RAFTSIM_REPORTS", folder_ + "/reports"}};
   for (const char* name :
        {"HOME", "XDG_CACHE_HOME", "XDG_CONFIG_HOME", "XDG_STATE_HOME", "XDG_RUNTIME_DIR", "TMPDIR"})
@@ -186,6 +180,7 @@ class ClientProcesses::Shell : public sim::ScriptShell {
 
 std::unique_ptr<sim::ScriptShell> ClientProcesses::start_shell(sim::Agent& agent, const sim::Script& script) {
   if (used_.insert(agent.place()).second) std::filesystem::create_directories(home_of(agent.place()));
+  set_wall_offset(agent.place(), agent.clock().wall_offset());
   return std::make_unique<Shell>(*this, agent, script.needs_shell());
 }
 
@@ -215,7 +210,6 @@ void ClientProcesses::handle_news() {
   for (const auto& [number, weak] : calls_) {
     const auto its = weak.lock();
     if (!its->code || std::exchange(its->is_over, true)) continue;
-    its->exclusive_names.clear();
     its->agent.wake();
   }
   for (const auto& weak : std::exchange(ended_shells_, {})) {
@@ -230,7 +224,6 @@ void ClientProcesses::on_report(const std::string& line) {
   fields >> number >> event;
   const auto its = calls_.contains(number) ? calls_.at(number).lock() : nullptr;
   if (!its) return;
-  its->exclusive_names.clear();
   its->observer.on_work_end(event != "finished", run_.queue.now());
   run_.log(its->agent.name() + "  work: " + event);
   if (event == "start") on_work_start(*its, fields);
@@ -245,17 +238,6 @@ void ClientProcesses::on_work_start(Call& call, std::istream& fields) {
   if (const auto named =
           client::named_period(client::Schedule::parse("1s", client::utc_zone()).value(), period))
     start.period = (named->begins - alignment_.shift) * 1000;
-  const auto names = guards_exclusively(call.script) ? start.names : std::vector<std::string>();
-  for (const auto& [number, weak] : calls_) {
-    const auto other = weak.lock();
-    if (!other) continue;
-    const auto shared = std::ranges::find_first_of(names, other->exclusive_names);
-    if (shared == names.end()) continue;
-    run_.status.fail({"commands", call.agent.name() + " started its work under " + *shared + " at " +
-                                      sim::told(run_.queue.now()) + ", while that of " + other->agent.name() +
-                                      " was running"});
-  }
-  call.exclusive_names = names;
   run_.count("commands_run");
   call.observer.on_work_start(std::move(start), run_.queue.now());
 }
@@ -274,6 +256,14 @@ std::optional<Place> ClientProcesses::owner_of_socket(std::uint64_t inode) const
 
 void ClientProcesses::crash(Place place) {
   if (used_.contains(place)) kill_marked(home_of(place));
+}
+
+void ClientProcesses::crash_all() {
+  for (const auto place : used_) crash(place);
+}
+
+void ClientProcesses::set_wall_offset(Place place, sim::Duration offset) {
+  clocks_.try_emplace(place, home_of(place) + ".clock").first->second.set_wall_offset(offset);
 }
 
 void ClientProcesses::set_paused(Place place, bool is_paused) {

@@ -10,8 +10,10 @@
 #include <string>
 #include <vector>
 
+#include "sim/real/call_records.hpp"
 #include "sim/real/network.hpp"
 #include "sim/real/process.hpp"
+#include "sim/real/process_clock.hpp"
 #include "sim/real/shell_process.hpp"
 #include "sim/real/wall_alignment.hpp"
 #include "sim/workloads/scripts/caller.hpp"
@@ -24,7 +26,8 @@ class ClientProcesses : public sim::ShellStarter {
   // `lockctl` is a path, and `folder` gets a home directory and a log for each client. `now` reads the real
   // clock. Throws if the machine refuses a file.
   ClientProcesses(boost::asio::io_context& io, sim::RunContext& run, const Network& network,
-                  std::string lockctl, std::string folder, std::function<Time()> now);
+                  const CallRecords& records, std::string lockctl, std::string folder,
+                  std::function<Time()> now);
   ~ClientProcesses() override;
 
   void set_alignment(WallAlignment alignment) { alignment_ = std::move(alignment); }
@@ -35,6 +38,9 @@ class ClientProcesses : public sim::ShellStarter {
   std::optional<Place> owner_of_socket(std::uint64_t inode) const;
   // Call it before the agent crashes.
   void crash(Place place);
+  void crash_all();
+  // Only a test build of lockctl follows it.
+  void set_wall_offset(Place place, sim::Duration offset);
   // This stops lockctl alone, as in the simulator.
   void set_paused(Place place, bool is_paused);
 
@@ -49,8 +55,7 @@ class ClientProcesses : public sim::ShellStarter {
     ShellProcess* shell = nullptr;
     std::optional<int> code = {};
     lock::Token token = {};
-    bool is_over = false;                           // All reports of its work have been handled.
-    std::vector<std::string> exclusive_names = {};  // of the work that is running
+    bool is_over = false;  // All reports of its work have been handled.
 
     void on_output(const std::string& line);
   };
@@ -65,6 +70,7 @@ class ClientProcesses : public sim::ShellStarter {
 
   boost::asio::io_context& io_;
   sim::RunContext& run_;
+  const CallRecords& records_;
   std::string lockctl_, folder_, endpoints_;
   std::function<Time()> now_;
   WallAlignment alignment_;
@@ -76,6 +82,7 @@ class ClientProcesses : public sim::ShellStarter {
   std::uint64_t last_shell_ = 0;
   std::vector<std::weak_ptr<sim::Agent*>> ended_shells_;  // their agents, until they are woken
   std::set<Place> used_;
+  std::map<Place, Skew> clocks_;
 };
 
 }  // namespace real

@@ -21,4 +21,7 @@ struct LockdBuild {
 // too old for the simulator's clients.
 base::Result<LockdBuild> probe_lockd(const std::string& lockd, const std::string& folder);
 
+// Returns the lockctl next to this lockd, if it is a test build whose clocks can be set.
+std::optional<std::string> find_skewed_lockctl(const std::string& lockd, const std::string& folder);
+
 }  // namespace real

@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <utility>
 
-#include "sim/real/user_program.hpp"
+#include "sim/real/copy_clients.hpp"
 
 namespace real {
 
@@ -20,21 +20,20 @@ bool is_lock_event(const std::string& event) {
 }  // namespace
 
 LogMonitor::LogMonitor(sim::RunContext& run, sim::Surroundings& clients, const Servers& servers,
-                       raft::Configuration initial, std::function<Time()> now)
+                       const CallRecords& records, raft::Configuration initial, std::function<Time()> now)
     : run_(run),
       clients_(clients),
       servers_(servers),
       now_(std::move(now)),
+      external_holds_(records, copy_places(run.scenario),
+                      [this](const auto& hold, const auto& grant) { on_external_grant(hold, grant); }),
       membership_(std::move(initial)) {}
 
 void LogMonitor::on_event(Place place, const LogEvent& event) {
   const auto& name = event.event;
-  if (event.group != 0 && !is_lock_event(name)) return;
-  if (is_lock_event(name)) {
-    if (!seen_events_.emplace(name, event.lock, event.state, event.token, event.session, event.index).second)
-      return;
-    run_.count(name);
-  } else if (name == "serving") {
+  if (is_lock_event(name)) return on_lock_event(place, event);
+  if (event.group != 0) return;
+  if (name == "serving") {
     return (void)serving_.insert(place);
   } else if (name == "members") {
     return on_members(place, event.members);
@@ -51,38 +50,55 @@ void LogMonitor::on_event(Place place, const LogEvent& event) {
   } else {
     return;
   }
-  const auto owner = clients_.sessions.find(lock::SessionId(event.session));
-  auto client = owner == clients_.sessions.end() ? std::nullopt : std::optional(owner->second);
-  if (name == "hold_ended" || (name == "lock_granted" && !client)) on_strangers_hold(event);
-  if (!client && event.session != 0 && is_program_alone(run_.scenario))
-    client = external_place(run_.scenario);
-  if (!event.lock.empty()) clients_.names_in_use.insert(event.lock);
-  // See sim::observe_clients().
-  if (name == "lock_granted" && !client && run_.scenario.has_scripts()) {
-    clients_.granting_server = place;
+  publish(place, {name, place, {}, "", event.state, event.reason});
+}
+
+void LogMonitor::on_lock_event(Place place, const LogEvent& event) {
+  const auto& name = event.event;
+  if (!seen_events_.emplace(name, event.lock, event.state, event.token, event.session, event.index).second)
     return;
+  run_.count(name);
+  if (!event.lock.empty()) clients_.names_in_use.insert(event.lock);
+  const lock::Token token(event.token);
+  const auto owner = clients_.sessions.find(lock::SessionId(event.session));
+  if (name == "lock_granted" && owner == clients_.sessions.end()) {
+    clients_.scripts.on_grant(event.lock, token);
+    clients_.granting_server = place;
+    return external_holds_.on_grant({event.lock, event.token}, {place, event.session, now_()});
+  }
+  const bool has_expired = event.reason == "session_expired" || event.reason == "lease_expired";
+  auto client = owner == clients_.sessions.end() ? external_holds_.client_of_session(event.session)
+                                                 : std::optional(owner->second);
+  if (name == "hold_ended") {
+    clients_.scripts.on_hold_end(event.lock, token);
+    if (const auto holder = external_holds_.on_end({event.lock, event.token}, has_expired, now_()))
+      client = holder;
   }
   publish(place, {name, place, client, event.lock, event.state, event.reason});
-  if (event.reason != "session_expired" && event.reason != "lease_expired") return;
-  clients_.experience.on_lease_end(lock::Token(event.token), now_());
+  if (!has_expired) return;
+  clients_.experience.on_lease_end(token, now_());
   run_.count("lease_ended_while_held");
   publish(place, {"lease_ended", place, client, event.lock, "", event.reason});
 }
 
-// A command line reports the grants that it receives. The user's program cannot, so all others count as its
-// own.
-void LogMonitor::on_strangers_hold(const LogEvent& event) {
-  const lock::Token token(event.token);
-  auto& tokens = strangers_holds_[event.lock];
-  if (event.event == "lock_granted") {
-    tokens.insert(event.token);
-    clients_.scripts.on_grant(event.lock, token);
-    if (const auto program = external_place(run_.scenario)) clients_.experience.on_held(token, *program);
-    return;
+// A command line reports its own grants, when its work starts. If it is not known which copy has a hold, the
+// loss of its lease counts for the first.
+void LogMonitor::on_external_grant(const ExternalHolds::Hold& hold, const ExternalHolds::Grant& grant) {
+  const auto copies = copy_places(run_.scenario);
+  if (copies.empty() || (grant.client && std::ranges::count(copies, *grant.client) == 0)) return;
+  clients_.experience.on_held(lock::Token(hold.second), grant.client.value_or(copies.front()));
+  publish(grant.server, {"lock_granted", grant.server, grant.client, hold.first, "", ""});
+}
+
+std::vector<Place> LogMonitor::voters_known_to(Place server) const {
+  const auto reported = reported_.find(server);
+  std::vector<Place> voters;
+  if (reported == reported_.end() || reported->second.is_joint()) return voters;
+  for (const auto& member : reported->second.members) {
+    if (member.suffrage == raft::Suffrage::voter)
+      voters.push_back(servers_.place_of(member.id.value).value_or(sim::kNobody));
   }
-  tokens.erase(event.token);
-  if (tokens.empty()) strangers_holds_.erase(event.lock);
-  clients_.scripts.on_hold_end(event.lock, token);
+  return voters;
 }
 
 void LogMonitor::on_elected(Place place, std::uint64_t term) {

@@ -11,6 +11,7 @@
 #include <vector>
 
 #include "sim/client/agent.hpp"
+#include "sim/real/external_holds.hpp"
 #include "sim/real/server_log.hpp"
 #include "sim/real/servers.hpp"
 #include "sim/world/cluster/run_context.hpp"
@@ -21,7 +22,7 @@ class LogMonitor {
  public:
   // `now` reads the real clock, which is ahead of the event queue's time.
   LogMonitor(sim::RunContext& run, sim::Surroundings& clients, const Servers& servers,
-             raft::Configuration initial, std::function<Time()> now);
+             const CallRecords& records, raft::Configuration initial, std::function<Time()> now);
 
   void on_event(Place place, const LogEvent& event);
   void on_stopped(Place place) { terms_.erase(place); }
@@ -30,9 +31,7 @@ class LogMonitor {
   // The server's data is gone. With `member`, the machine stays reserved until that member is removed.
   void on_erased(Place place, std::optional<base::NodeId> member);
 
-  // Returns true if a client that does not run in this process holds the lock.
-  bool is_held_by_stranger(const std::string& lock) const { return strangers_holds_.contains(lock); }
-  bool has_strangers_holds() const { return !strangers_holds_.empty(); }
+  ExternalHolds& external_holds() { return external_holds_; }
   // Returns how many servers have begun to serve.
   std::size_t serving() const { return serving_.size(); }
   // Returns the server that reports leadership in the highest term.
@@ -40,11 +39,15 @@ class LogMonitor {
   std::optional<Place> old_leader() const { return old_leader_; }
   // Returns the configuration that a leader has reported last.
   const raft::Configuration& membership() const { return membership_; }
+  // Returns the voters as this server has reported them, or none during a change. A member without a machine
+  // is kNobody.
+  std::vector<Place> voters_known_to(Place server) const;
   // Returns the members that have lost their disks, by place.
   const std::map<Place, base::NodeId>& wiped() const { return wiped_; }
 
  private:
-  void on_strangers_hold(const LogEvent& event);
+  void on_lock_event(Place place, const LogEvent& event);
+  void on_external_grant(const ExternalHolds::Hold& hold, const ExternalHolds::Grant& grant);
   void on_elected(Place place, std::uint64_t term);
   void on_members(Place place, const raft::Configuration& configuration);
   void adopt(const raft::Configuration& configuration);
@@ -55,8 +58,8 @@ class LogMonitor {
   const Servers& servers_;
   std::function<Time()> now_;
   std::set<Place> serving_;
-  std::map<std::string, std::set<std::uint64_t>> strangers_holds_;  // the tokens, by name
-  std::map<Place, std::uint64_t> terms_;                            // of the servers that report leadership
+  ExternalHolds external_holds_;
+  std::map<Place, std::uint64_t> terms_;  // of the servers that report leadership
   std::optional<Place> last_elected_;
   std::optional<Place> old_leader_;
   std::map<Place, raft::Configuration> reported_;

@@ -103,6 +103,27 @@ void Network::mend(const Cut& links) {
   relay_.refresh();
 }
 
+void Network::begin_delay(std::uint64_t number, const Cut& links, const sim::Distribution& by_ns) {
+  links_.begin_delay(number, links, by_ns);
+  least_delays_[number] = {links, sim::Duration(by_ns.least())};
+}
+
+void Network::end_delay(std::uint64_t number) {
+  links_.end_delay(number);
+  least_delays_.erase(number);
+}
+
+sim::Duration Network::least_delay(Place client, Place server) const {
+  const auto is_between = [&](const auto& link) {
+    return link == std::pair(client, server) || link == std::pair(server, client);
+  };
+  sim::Duration total(0);
+  for (const auto& [number, delay] : least_delays_) {
+    if (std::ranges::any_of(delay.first, is_between)) total += delay.second;
+  }
+  return total;
+}
+
 std::size_t Network::break_all(Place place) {
   const auto its = connections_of(place);
   for (const auto number : its) relay_.reset(number);
@@ -123,10 +144,25 @@ void Network::check_held(ConnectionNumber number, std::uint32_t way) {
 
 std::optional<std::uint16_t> Network::accept(ConnectionNumber number, std::uint16_t port,
                                              std::uint16_t caller_port) {
-  const auto& target = *std::ranges::find(ports_, port, &Ports::relay);
-  const auto socket = net::socket_inode(caller_port, port);
-  connections_.emplace(number, Ends{socket ? owner_of_(*socket) : sim::kNobody, target.server});
-  return target.own.port();
+  const auto target = std::ranges::find(ports_, port, &Ports::relay);
+  has_other_protocols_ = has_other_protocols_ || target - ports_.begin() >= servers_;
+  const auto ends = identify(target->server, port, caller_port);
+  if (!ends.is_abandoned) callers_.insert(ends.caller);
+  connections_.emplace(number, ends);
+  return target->own.port();
+}
+
+// During a search, the caller may close the socket, or leave it to a child and exit.
+Network::Ends Network::identify(Place server, std::uint16_t port, std::uint16_t caller_port) {
+  constexpr int kSearches = 2;
+  Ends ends{sim::kNobody, server};
+  for (int search = 0; const auto socket = net::socket_inode(caller_port, port); ++search) {
+    if (search == kSearches) return ends;
+    ends.caller = owner_of_(*socket);
+    if (ends.caller != sim::kNobody) return ends;
+  }
+  ends.is_abandoned = true;
+  return ends;
 }
 
 void Network::on_closed(ConnectionNumber number) {
@@ -137,6 +173,10 @@ void Network::on_closed(ConnectionNumber number) {
 bool Network::is_cut(ConnectionNumber number, Way way) {
   const auto& ends = connections_.at(number);
   if (powerless_.contains(ends.server) || powerless_.contains(ends.caller)) return true;
+  // Its data may come from any machine.
+  for (Place place = 0; ends.is_abandoned && place < places_; ++place) {
+    if (links_.is_cut(place, ends.server)) return true;
+  }
   return ends.caller != sim::kNobody && links_.is_cut(ends.from(way), ends.to(way));
 }
 
@@ -153,11 +193,14 @@ void Network::on_held(ConnectionNumber number, Way way) {
 sim::Duration Network::delay(ConnectionNumber number, Way way) {
   const auto& its = link(number, way);
   const auto& ends = connections_.at(number);
-  const auto latency =
+  auto latency =
       sim::Duration(its.latency_ns.sample(random_)) + links_.draw_delay(ends.from(way), ends.to(way));
-  if (!random_.chance(its.loss)) return latency;
-  sim::count(coverage_, "messages_lost");
-  return latency + kRetransmitAfter;
+  if (random_.chance(its.loss)) {
+    sim::count(coverage_, "messages_lost");
+    latency += kRetransmitAfter;
+  }
+  longest_delay_ = std::max(longest_delay_, latency);
+  return latency;
 }
 
 bool Network::edit(ConnectionNumber number, Way way, std::string& bytes) {

@@ -59,16 +59,23 @@ class Network : public sim::Connections, public sim::Links, private net::Relay::
   void on_reset(ConnectionNumber, Place) override {}
   void cut(const Cut& links) override { links_.cut(links); }
   void mend(const Cut& links) override;
-  void begin_delay(std::uint64_t number, const Cut& links, const sim::Distribution& by_ns) override {
-    links_.begin_delay(number, links, by_ns);
-  }
-  void end_delay(std::uint64_t number) override { links_.end_delay(number); }
+  void begin_delay(std::uint64_t number, const Cut& links, const sim::Distribution& by_ns) override;
+  void end_delay(std::uint64_t number) override;
   std::size_t break_all(Place end) override;
   // Without power, a machine neither replies nor closes its connections. They break when the power returns.
   void cut_power(Place server) { powerless_.insert(server); }
   void restore_power(Place server);
   // Whether most of what is sent arrives.
   bool carries(Place from, Place to) const { return links_.carries(from, to); }
+  bool is_cut(Place from, Place to) const { return links_.is_cut(from, to); }
+  // Returns the least time that the delays in force add to a round trip.
+  sim::Duration least_delay(Place client, Place server) const;
+  sim::Duration longest_delay() const { return longest_delay_; }
+  // Returns true if a process of this machine has connected. For kNobody, that is a process of no machine, to
+  // which no fault of a client applies.
+  bool has_connected(Place place) const { return callers_.contains(place); }
+  // Returns true if a client has connected to a port of add_port().
+  bool has_other_protocols() const { return has_other_protocols_; }
   // Handles EventKind::resend: breaks the connection if a cut has held back its data for too long.
   void check_held(ConnectionNumber connection, std::uint32_t way);
 
@@ -84,6 +91,7 @@ class Network : public sim::Connections, public sim::Links, private net::Relay::
     Place server;
     bool has_agent = false;                             // An agent is the caller, and has not closed it.
     std::array<std::optional<Time>, 2> breaks_at = {};  // by way, while a cut holds back data
+    bool is_abandoned = false;  // The caller had closed it before it could be identified.
 
     Place from(Way way) const { return way == Way::to_target ? caller : server; }
     Place to(Way way) const { return way == Way::to_target ? server : caller; }
@@ -97,6 +105,7 @@ class Network : public sim::Connections, public sim::Links, private net::Relay::
   sim::Duration delay(ConnectionNumber number, Way way) override;
   bool edit(ConnectionNumber number, Way way, std::string& bytes) override;
 
+  Ends identify(Place server, std::uint16_t port, std::uint16_t caller_port);
   // An unknown caller has the links of the last place, which no scenario sets apart.
   const sim::Network::Link& link(ConnectionNumber number, Way way) const;
   std::vector<ConnectionNumber> connections_of(Place place) const;
@@ -110,6 +119,10 @@ class Network : public sim::Connections, public sim::Links, private net::Relay::
   OwnerOf owner_of_;
   Place servers_;
   std::set<Place> powerless_;
+  std::map<std::uint64_t, std::pair<Cut, sim::Duration>> least_delays_;
+  sim::Duration longest_delay_{0};
+  std::set<Place> callers_;
+  bool has_other_protocols_ = false;
   std::vector<Ports> ports_;  // those of the native protocol first, by place
   std::map<ConnectionNumber, Ends> connections_;
   net::Relay relay_;

@@ -25,6 +25,10 @@ void Skew::move(base::Duration by, bool monotonic) {
   (monotonic ? offsets_->monotonic_ns : offsets_->wall_ns) += by.count();
 }
 
+void Skew::set_wall_offset(base::Duration offset) {
+  offsets_->wall_ns = offset.count();
+}
+
 bool Skew::is_seen() const {
   return offsets_->seen != 0;
 }

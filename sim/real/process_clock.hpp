@@ -18,6 +18,7 @@ class Skew {
 
   // Either is moved by so much, from this moment on.
   void move(base::Duration by, bool monotonic);
+  void set_wall_offset(base::Duration offset);
   // Whether a process has mapped it.
   bool is_seen() const;
 

@@ -4,8 +4,6 @@
 #include <sysexits.h>
 #include <utility>
 
-#include "sim/real/user_program.hpp"
-
 namespace real {
 
 void ProcessCluster::on_exit(Place place, const Exit& exit) {
@@ -37,7 +35,7 @@ bool ProcessCluster::is_up(Place place) const {
 
 std::optional<Place> ProcessCluster::holder(const std::string& lock) const {
   const auto known = clients_.holder(lock);
-  return known || !monitor_.is_held_by_stranger(lock) ? known : external_place(run_.scenario);
+  return known ? known : monitor_.external_holds().holder(lock);
 }
 
 void ProcessCluster::crash(Place place) {
@@ -62,8 +60,9 @@ void ProcessCluster::restart(Place place) {
   if (!pauses_.is_dead(place)) network_.restore_power(place);
   if (is_up(place) || pauses_.is_dead(place) || (place < machines() && !servers_.id(place))) return;
   log("restart of " + sim::Faults::name_of(place, machines()));
-  if (place >= machines()) return clients_.at(place).start();
-  servers_.start(place);
+  if (place < machines()) return servers_.start(place);
+  hooks_.restart(place);
+  clients_.at(place).start();
 }
 
 bool ProcessCluster::install(Place place, const sim::InstalledProgram& program) {
@@ -100,9 +99,11 @@ void ProcessCluster::jump(Place place, sim::Duration by) {
   if (agent.is_up() && !pauses_.is_paused(place)) agent.on_clock_jump();
 }
 
-// A client runs in this process and has no wall clock of its own.
 void ProcessCluster::jump_wall(Place place, sim::Duration by) {
-  if (place < machines()) servers_.jump(place, by, false);
+  if (place < machines()) return servers_.jump(place, by, false);
+  auto& clock = clients_.at(place).clock();
+  clock.step_wall(by);
+  hooks_.set_wall_offset(place, clock.wall_offset());
 }
 
 std::vector<Place> ProcessCluster::inhabited() const {

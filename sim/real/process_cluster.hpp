@@ -16,8 +16,9 @@ class ProcessCluster : public sim::Stage, public sim::Site {
  public:
   // These act on the processes of a client, if it has any.
   struct ClientHooks {
-    std::function<void(Place)> crash;
+    std::function<void(Place)> crash, restart;
     std::function<void(Place, bool is_paused)> set_paused;
+    std::function<void(Place, sim::Duration offset)> set_wall_offset;
   };
   ProcessCluster(sim::RunContext& run, Network& network, Servers& servers, sim::Clients& clients,
                  const sim::History& history, sim::Pauses& pauses, LogMonitor& monitor, ClientHooks hooks)

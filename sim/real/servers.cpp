@@ -54,6 +54,7 @@ Servers::Servers(boost::asio::io_context& io, const Network& network, const sim:
     const auto clock = sim::draw_clock(scenario, place, scenario.drift_ppm, random);
     server.skew = std::make_unique<Skew>(folder_ + "/clock" + std::to_string(place + 1));
     server.skew->move(clock.offset, true);
+    server.skew->set_wall_offset(clock.wall_offset);
     server.drift_ppm = clock.drift_ppm;
   }
 }

@@ -1,9 +1,10 @@
 #include "sim/real/unsupported.hpp"
 
 #include <algorithm>
+#include <numeric>
 #include <utility>
 
-#include "sim/real/user_program.hpp"
+#include "sim/real/copy_clients.hpp"
 #include "sim/scenario/tuning_fields.hpp"
 #include "sim/workloads/scripts/script.hpp"
 
@@ -13,12 +14,18 @@ namespace {
 
 using sim::Selector;
 
+constexpr const char* kNeedsTestBuild =
+    "cannot set the clocks of this lockd and lockctl; pass a test build with --lockd";
+
 class List {
  public:
   void otherwise(std::string path, std::string why) {
     all_.push_back({std::move(path), std::move(why), false});
   }
-  void never(std::string path, std::string why) { all_.push_back({std::move(path), std::move(why), true}); }
+  void never(std::string path, std::string why) {
+    const auto is_same = [&](const Unplayed& listed) { return listed.path == path && listed.why == why; };
+    if (std::ranges::none_of(all_, is_same)) all_.push_back({std::move(path), std::move(why), true});
+  }
   std::vector<Unplayed> take() { return std::move(all_); }
 
  private:
@@ -32,6 +39,67 @@ bool may_be(const sim::Distribution& rate) {
 bool acts_on_servers(Selector selector) {
   return selector != Selector::client && selector != Selector::event_client && selector != Selector::holder &&
          selector != Selector::nobody;
+}
+
+// Returns true if the step can select a client with one of these places.
+bool may_select(const sim::Scenario& scenario, const sim::Selection& select,
+                const std::vector<sim::Place>& clients) {
+  if (select.selector == Selector::client && select.number)
+    return std::ranges::count(clients, scenario.machines() + *select.number - 1) > 0;
+  if (select.selector == Selector::places)
+    return std::ranges::find_first_of(clients, select.places) != clients.end();
+  return !clients.empty() && (!acts_on_servers(select.selector) || select.selector == Selector::any);
+}
+
+std::vector<sim::Place> script_places(const sim::Scenario& scenario) {
+  std::vector<sim::Place> places;
+  for (auto place = scenario.machines(); place < scenario.machines() + scenario.clients; ++place) {
+    if (scenario.runs_script(place)) places.push_back(place);
+  }
+  return places;
+}
+
+// Why a kind of clock cannot be set on some machines, or null if it can.
+struct ClockLimits {
+  std::vector<sim::Place> places;
+  const char* wall;
+  const char* monotonic;
+};
+
+void look_at_clocks(const sim::Scenario& scenario, const ClockLimits& limits, List& list) {
+  const auto refuse = [&](bool is_used, const std::string& path, const char* why) {
+    if (is_used && why != nullptr) list.never(path, why);
+  };
+  if (limits.places.empty()) return;
+  const bool are_servers = limits.places.front() < scenario.machines();
+  refuse(may_be(are_servers ? scenario.drift_ppm : scenario.client_drift_ppm),
+         are_servers ? "clock.drift_ppm" : "clock.client_drift_ppm", limits.monotonic);
+  refuse(may_be(scenario.clock_offset_ns.value_or(0)), "clock.offset", limits.wall);
+  for (const auto& [place, clock] : scenario.own_clocks) {
+    if (std::ranges::count(limits.places, place) == 0) continue;
+    refuse(may_be(clock.drift_ppm.value_or(0)), "clock.nodes", limits.monotonic);
+    refuse(may_be(clock.offset_ns.value_or(0)), "clock.nodes", limits.wall);
+  }
+  for (const auto& step : scenario.timeline) {
+    const auto* jump = base::get_if<sim::ClockJump>(&step.action);
+    if (jump == nullptr) continue;
+    const bool is_hit = are_servers && step.select.selector != Selector::places
+                            ? acts_on_servers(step.select.selector)
+                            : may_select(scenario, step.select, limits.places);
+    refuse(is_hit, step.path, jump->monotonic ? limits.monotonic : limits.wall);
+  }
+}
+
+void look_at_all_clocks(const sim::Scenario& scenario, bool skewed, List& list) {
+  const char* const of_build = skewed ? nullptr : kNeedsTestBuild;
+  constexpr const char* kOfProgram = "cannot set the clocks of your program";
+  std::vector<sim::Place> servers(scenario.machines());
+  std::iota(servers.begin(), servers.end(), 0);
+  look_at_clocks(scenario, {servers, of_build, of_build}, list);
+  look_at_clocks(scenario,
+                 {script_places(scenario), of_build, "cannot set the monotonic clock of a real lockctl"},
+                 list);
+  look_at_clocks(scenario, {copy_places(scenario), kOfProgram, kOfProgram}, list);
 }
 
 void look_at_network(const sim::Scenario& scenario, List& list) {
@@ -59,10 +127,7 @@ void look_at_tuning(const sim::Scenario& scenario, List& list) {
   if (!usual_priorities) list.never("cluster.priorities", "founders always have priority 1");
 }
 
-void look_at_step(const sim::Step& step, const std::string& path, bool skewed, List& list) {
-  if (base::holds_alternative<sim::ClockJump>(step.action) && !skewed &&
-      acts_on_servers(step.select.selector))
-    list.never(path, "cannot set the clock of this lockd; pass a test build with --lockd");
+void look_at_step(const sim::Step& step, const std::string& path, List& list) {
   const auto* crash = base::get_if<sim::Crash>(&step.action);
   if (crash && crash->elsewhere) list.never(path, "only the simulator can move a server");
   if (base::holds_alternative<sim::DiskAction>(step.action))
@@ -76,9 +141,9 @@ void look_at_step(const sim::Step& step, const std::string& path, bool skewed, L
   if (base::holds_alternative<sim::Restoration>(step.action))
     list.never(path, "only the simulator supports restoring a backup");
   const auto* when = base::get_if<sim::When>(&step.trigger);
-  for (const char* unseen : {"vote_granted", "append_rejected", "piece_sent", "heir_called",
-                             "config_appended", "page_rotten", "founded", "transfer_started",
-                             "join_started"}) {
+  for (const char* unseen :
+       {"vote_granted", "append_rejected", "piece_sent", "heir_called", "config_appended", "page_rotten",
+        "founded", "transfer_started", "join_started"}) {
     if (when && when->event == unseen) list.never(path, "lockd does not log this event");
   }
   if (!when || when->event != "status_persisted") return;
@@ -86,24 +151,17 @@ void look_at_step(const sim::Step& step, const std::string& path, bool skewed, L
     list.never(path, "lockd does not log which client wrote a status record");
 }
 
-// A real lockctl has this machine's clocks, and its logic is not visible.
-void look_at_scripts(const sim::Scenario& scenario, List& list) {
+// The logic of a real lockctl is not visible.
+void look_at_scripts(const sim::Scenario& scenario, bool skewed, List& list) {
   if (!scenario.has_scripts()) return;
-  constexpr const char* kOwnClocks = "cannot set the clocks of a real lockctl";
-  list.otherwise("checks.linearizable", "of command lines, only the work under exclusive locks is checked");
-  if (may_be(scenario.client_drift_ppm)) list.never("clock.client_drift_ppm", kOwnClocks);
   if (scenario.checks.availability_min_ppm)
     list.never("checks.availability_min", "lockctl does not report each request");
-  const auto is_skewed = [&](const auto& own) {
-    return scenario.runs_script(own.first) && own.second.drift_ppm;
-  };
-  if (std::ranges::any_of(scenario.own_clocks, is_skewed)) list.never("clock.nodes", kOwnClocks);
   bool has_flock = false, has_renewed_acquire = false;
   for (std::size_t i = 0; i < scenario.workload.size(); ++i) {
     const auto& tuning = scenario.workload[i].tuning;
     if (!tuning.script) continue;
-    if (may_be(tuning.clock_error_ns))
-      list.never("workload[" + std::to_string(i) + "].clock_error", kOwnClocks);
+    if (may_be(tuning.clock_error_ns) && !skewed)
+      list.never("workload[" + std::to_string(i) + "].clock_error", kNeedsTestBuild);
     for (const auto* call : tuning.script->calls()) {
       has_flock = has_flock || base::holds_alternative<holder::FlockArguments>(call->call);
       has_renewed_acquire = has_renewed_acquire || call->renewed_acquire() != nullptr;
@@ -111,11 +169,7 @@ void look_at_scripts(const sim::Scenario& scenario, List& list) {
   }
   for (const auto& step : scenario.timeline) {
     const auto selector = step.select.selector;
-    const auto is_script = [&](sim::Place place) { return scenario.runs_script(place); };
-    const bool hits_client = !acts_on_servers(selector) || selector == Selector::any ||
-                             std::ranges::any_of(step.select.places, is_script);
-    const auto* jump = base::get_if<sim::ClockJump>(&step.action);
-    if (jump != nullptr && hits_client) list.never(step.path, kOwnClocks);
+    const bool hits_client = may_select(scenario, step.select, script_places(scenario));
     const bool stops = base::holds_alternative<sim::Pause>(step.action) ||
                        base::holds_alternative<sim::Suspend>(step.action);
     if (stops && hits_client && has_flock) list.never(step.path, "does not stop the renewer of `flock`");
@@ -133,14 +187,14 @@ void look_at_scripts(const sim::Scenario& scenario, List& list) {
 bool is_measured(const sim::Scenario& scenario, const sim::Bound& bound) {
   if (bound.exits || sim::exit_of_key(bound.name)) return true;
   if (sim::find_figure(bound.name) != nullptr) {
-    if (is_program_alone(scenario)) return bound.name == "locks_granted" || bound.name == "leases_lost";
+    if (has_only_copies(scenario)) return bound.name == "locks_granted" || bound.name == "leases_lost";
     return bound.name != "longest_unanswered" || !scenario.has_scripts();
   }
   // The other counters of clients come from replies that only lockctl sees.
   constexpr std::string_view kOutsideClients[] = {
-      "client_crashes",         "elections",  "hold_ended", "leader_changes", "lock_granted",
-      "lease_ended_while_held", "partitions", "pauses",     "server_crashes", "stepped_down"};
-  return is_counted(bound.name) && ((!scenario.has_scripts() && !is_program_alone(scenario)) ||
+      "client_crashes",         "delays",     "elections", "hold_ended",     "leader_changes", "lock_granted",
+      "lease_ended_while_held", "partitions", "pauses",    "server_crashes", "stepped_down"};
+  return is_counted(bound.name) && ((!scenario.has_scripts() && !has_only_copies(scenario)) ||
                                     std::ranges::count(kOutsideClients, bound.name) > 0);
 }
 
@@ -153,6 +207,7 @@ bool is_counted(const std::string& counter) {
                                                     "connections_reset",
                                                     "counted_grants",
                                                     "deadlocks",
+                                                    "delays",
                                                     "detached_grants",
                                                     "downgrades",
                                                     "elections",
@@ -239,22 +294,18 @@ std::vector<Unplayed> unplayed(const sim::Scenario& scenario, bool skewed, bool 
     if (!is_measured(scenario, bound))
       list.never("expect." + bound.name, "cannot be measured from outside the process");
   }
-  look_at_scripts(scenario, list);
-  if (!scenario.with.empty()) list.never("with", "switches apply only in the simulator");
+  look_at_scripts(scenario, skewed, list);
+  if (!copy_places(scenario).empty() && scenario.checks.overlap)
+    list.otherwise("overlap", "the work of your program is not visible; test its outcome with --check");
+  if (!scenario.with.empty())
+    list.never("with", "of the switches, only chaos by itself applies to real processes");
   if (scenario.cpu.takes_time()) list.never("cluster.cpu", "cannot set the speed of the real CPU");
   if (scenario.loops > 1)
     list.otherwise("cluster.loops", "lockd uses one event loop per core of this machine");
   if (scenario.servers > lock::kVotersMax)
     list.never("cluster.servers", "at most 9 servers can found a cluster");
-  for (const auto& [place, clock] : scenario.own_clocks) {
-    if (place >= scenario.machines() || skewed || !clock.drift_ppm) continue;
-    list.never("clock.nodes", "cannot set the server clocks of this lockd; pass a test build with --lockd");
-    break;
-  }
-  if (may_be(scenario.drift_ppm) && !skewed)
-    list.never("clock.drift_ppm",
-               "cannot set the server clocks of this lockd; pass a test build with --lockd");
-  for (const auto& step : scenario.timeline) look_at_step(step, step.path, skewed, list);
+  look_at_all_clocks(scenario, skewed, list);
+  for (const auto& step : scenario.timeline) look_at_step(step, step.path, list);
   if (scenario.checks.harm_explained)
     list.otherwise("checks.harm_explained",
                    "not checked: only the simulator knows who could reach a majority");
@@ -277,7 +328,8 @@ sim::Scenario cut_short(sim::Scenario scenario, sim::Duration until) {
     const bool late = at && sim::Duration(at->time_ns.least()) > until;
     const bool heals_late = at && base::holds_alternative<sim::Heal>(step.action) &&
                             sim::Duration(at->time_ns.greatest()) > until;
-    return late || heals_late;
+    const auto* every = base::get_if<sim::Every>(&step.trigger);
+    return late || heals_late || (every && sim::Duration(every->period_ns.least()) > until);
   });
   sim::Step heal;
   heal.trigger = sim::At{until.count()};

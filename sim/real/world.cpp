@@ -5,13 +5,15 @@
 #include <utility>
 
 #include "core/base/check.hpp"
-#include "core/base/duration.hpp"
 #include "net/os/clock.hpp"
 #include "sim/real/client_processes.hpp"
+#include "sim/real/copy_clients.hpp"
+#include "sim/real/fault_checks.hpp"
 #include "sim/real/process_cluster.hpp"
 #include "sim/real/unsupported.hpp"
 #include "sim/world/checks/convergence.hpp"
 #include "sim/world/checks/expected_figures.hpp"
+#include "sim/world/checks/final_checks.hpp"
 #include "sim/world/checks/history_checks.hpp"
 #include "sim/world/checks/liveness.hpp"
 #include "sim/world/faults/step_review.hpp"
@@ -25,6 +27,8 @@ using sim::EventKind;
 constexpr auto kStartTimeout = std::chrono::seconds(20);
 // The loop wakes at least this often, to notice an interrupt.
 constexpr sim::Duration kPollInterval = std::chrono::milliseconds(100);
+// It wakes this often while lockctl has not recorded a grant, because a step may wait for that.
+constexpr sim::Duration kGrantPollInterval = std::chrono::milliseconds(10);
 
 raft::Configuration first_configuration(const sim::Scenario& scenario, const Network& network) {
   std::vector<std::string> addresses;
@@ -42,7 +46,15 @@ class World {
   Time now() const { return std::max(net::now() - began_, run_.queue.now()); }
   void start();
   void await_wall_clock();
-  void watch_program();
+  void play();
+  void turn();
+  void check_outcome();
+  bool is_out_for_good(Place copy) const;
+  bool is_stranded(Place copy) const;
+  bool has_ended();
+  FaultChecks::View view_of_faults();
+  ProcessCluster::ClientHooks client_hooks();
+  void on_log(Place server, const LogEvent& event);
   Place owner_of_socket(std::uint64_t inode) const;
   bool is_running();
   // Returns when a socket or a pipe has had input, or after `timeout`.
@@ -52,6 +64,8 @@ class World {
   std::vector<Place> core() const;
   void report(std::optional<sim::Violation> found);
   void finish();
+  void check_recorded_calls();
+  void review_steps(sim::RunResult& result);
   void add_figures(sim::RunResult& result);
 
   std::uint64_t seed_;
@@ -63,6 +77,7 @@ class World {
   sim::History history_;
   sim::ObjectStore store_;
   sim::Surroundings surroundings_;
+  CallRecords records_;
   Servers servers_;
   sim::Clients clients_;
   sim::Pauses pauses_;  // Only the events of clients are held back; a server gets SIGSTOP.
@@ -70,11 +85,16 @@ class World {
   ProcessCluster cluster_;
   sim::Faults faults_;
   sim::Convergence convergence_;
+  std::vector<sim::Deed> applied_faults_;
+  FaultChecks fault_checks_;
+  // They wait until the queue has the real time, from which the `for` of a step that they trigger must count.
+  std::vector<sim::Happening> happenings_;
   // These are destroyed first, while their processes still run.
   ClientProcesses processes_;
-  std::optional<UserProgram> program_;
-  bool awaits_program_ = false;
+  Copies copies_;
   bool over_ = false;
+  std::uint64_t recorded_calls_ = 0;
+  std::vector<std::string> unjudged_;  // the checks without input
 };
 
 World::World(const sim::Scenario& scenario, std::uint64_t seed, const Options& options)
@@ -88,25 +108,15 @@ World::World(const sim::Scenario& scenario, std::uint64_t seed, const Options& o
       history_(run_.queue, run_.trace),
       store_(run_.coverage),
       surroundings_{run_.queue, network_, history_, run_.coverage, store_, scenario.machines(), {}, {}},
+      records_(run_.scenario, options.folder),
       servers_(io_, network_, run_.scenario, run_.streams, options.programs, options.skewed, options.folder,
-               {[this](Place place, const LogEvent& event) { monitor_.on_event(place, event); },
+               {[this](Place place, const LogEvent& event) { on_log(place, event); },
                 [this](Place place, const Exit& exit) { cluster_.on_exit(place, exit); }}),
       clients_(run_.scenario, surroundings_),
       pauses_(sim::Clients::places_of(scenario)),
-      monitor_(run_, surroundings_, servers_, first_configuration(scenario, network_),
+      monitor_(run_, surroundings_, servers_, records_, first_configuration(scenario, network_),
                [this] { return now(); }),
-      cluster_(run_, network_, servers_, clients_, history_, pauses_, monitor_,
-               {[this](Place place) {
-                  processes_.crash(place);
-                  if (awaits_program_ && place == external_place(run_.scenario))
-                    run_.status.set_inconclusive(
-                        "a step crashes the client of your program, which cannot be played; let the program "
-                        "kill its own workers");
-                },
-                [this](Place place, bool is_paused) {
-                  processes_.set_paused(place, is_paused);
-                  if (program_ && place == external_place(run_.scenario)) program_->set_paused(is_paused);
-                }}),
+      cluster_(run_, network_, servers_, clients_, history_, pauses_, monitor_, client_hooks()),
       faults_(run_.scenario.timeline, run_.queue, network_, run_.coverage, cluster_,
               run_.streams.stream("faults"), surroundings_.step_effects),
       convergence_(run_.scenario, clients_.agents(), surroundings_, faults_,
@@ -117,47 +127,143 @@ World::World(const sim::Scenario& scenario, std::uint64_t seed, const Options& o
                     .tell = [this](const std::string& text) { run_.log(text); },
                     .on_calm = [] {},
                     .can_decide = [] { return true; }}),
-      processes_(io_, run_, network_, options.programs.lockctl, options.folder, [this] { return now(); }) {
+      fault_checks_(scenario.machines(), scenario.clients, view_of_faults()),
+      processes_(io_, run_, network_, records_, options.programs.lockctl, options.folder,
+                 [this] { return now(); }),
+      copies_(io_, run_, surroundings_.work, options.program, records_, options.folder) {
+  faults_.record(&applied_faults_);
   surroundings_.shells = &processes_;
   sim::observe_clients(run_, surroundings_);
-  if (!options.program.words.empty()) servers_.serve_http_and_redis(network_);
-  run_.subscriber = [this](const sim::Happening& event) { faults_.happened(event); };
+  if (!options.program.arguments.empty()) servers_.serve_http_and_redis(network_);
+  run_.subscriber = [this](const sim::Happening& event) { happenings_.push_back(event); };
   // These are the same draws as in the simulator.
   sim::draw_sizes(run_.scenario, run_.streams.stream("sizes"));
   clients_.build(run_.streams, cluster_.orders(), cluster_);
   if (scenario.arrangement) cluster_.orders().push_back(*scenario.arrangement);
 }
 
+ProcessCluster::ClientHooks World::client_hooks() {
+  return {.crash = [this](Place place) { processes_.crash(place), copies_.crash(place); },
+          .restart = [this](Place place) { copies_.restart(place); },
+          .set_paused =
+              [this](Place place, bool is_paused) {
+                processes_.set_paused(place, is_paused);
+                copies_.set_paused(place, is_paused);
+              },
+          .set_wall_offset = [this](Place place,
+                                    sim::Duration offset) { processes_.set_wall_offset(place, offset); }};
+}
+
+FaultChecks::View World::view_of_faults() {
+  return {.is_up = [this](Place server) { return servers_.is_up(server); },
+          .is_paused = [this](Place place) { return pauses_.is_paused(place); },
+          .is_cut = [this](Place from, Place to) { return network_.is_cut(from, to); },
+          .voters = [this](Place server) { return monitor_.voters_known_to(server); },
+          .least_delay = [this](Place client, Place server) { return network_.least_delay(client, server); },
+          .longest_delay = [this] { return network_.longest_delay(); }};
+}
+
+void World::on_log(Place server, const LogEvent& event) {
+  monitor_.on_event(server, event);
+  fault_checks_.check_log(server, event, now());
+}
+
 sim::RunResult World::run() {
-  auto& queue = run_.queue;
+  sim::RunResult result;
   try {
     start();
-    while (is_running()) {
-      while (!queue.empty() && queue.next() <= now() && is_running()) handle(queue.pop());
-      wait(queue.empty() ? kPollInterval : std::min(kPollInterval, queue.next() - now()));
-      watch_program();
-      // A lease that the program has left may still expire.
-      const bool may_miss_limit = monitor_.has_strangers_holds() && !run_.scenario.bounds.empty();
-      over_ = over_ || (program_ && !awaits_program_ && is_program_alone(run_.scenario) && !may_miss_limit);
-    }
+    play();
+    check_outcome();
     finish();
   } catch (const base::CheckFailed& failed) {
     run_.status.fail({"core_check", failed.what()});
+  } catch (const HarnessError& error) {
+    run_.status.set_inconclusive(std::string("a fault did not hold: ") + error.what());
+    result.is_error = true;
   }
-  sim::RunResult result;
   add_figures(result);
   sim::summarize(run_, result);
+  if (result.is_error) result.violation.reset();
+  result.operations += recorded_calls_;
   result.seed = seed_;
   result.history = history_.text();
   result.keys = std::move(surroundings_.keys);
   return result;
 }
 
+void World::play() {
+  while (is_running() && !has_ended()) turn();
+}
+
+void World::turn() {
+  auto& queue = run_.queue;
+  auto timeout = monitor_.external_holds().settle() ? kGrantPollInterval : kPollInterval;
+  if (!queue.empty()) timeout = std::min(timeout, queue.next() - now());
+  wait(happenings_.empty() ? timeout : sim::Duration(0));
+  auto failure = copies_.reap(now());
+  if (failure)
+    failure->lines = describe_faults(run_.scenario, applied_faults_, monitor_.external_holds().lost_leases());
+  report(std::move(failure));
+  queue.push(now(), {.kind = EventKind::client_wake});
+  while (!queue.empty() && queue.next() <= now() && is_running()) handle(queue.pop());
+}
+
+// Returns true if the copy is stopped by a fault that no step will end.
+bool World::is_out_for_good(Place copy) const {
+  const auto may_end_fault = [&](const sim::Step& step) {
+    const auto* at = base::get_if<sim::At>(&step.trigger);
+    return (base::holds_alternative<sim::Heal>(step.action) ||
+            base::holds_alternative<sim::Restart>(step.action)) &&
+           (at == nullptr || Time(at->time_ns.greatest()) >= run_.queue.now());
+  };
+  return faults_.is_out(copy) && (over_ || std::ranges::none_of(run_.scenario.timeline, may_end_fault));
+}
+
+// Returns true if a fault without an end keeps the copy from the cluster, and its time is up.
+bool World::is_stranded(Place copy) const {
+  const auto is_reached = [&](Place server) {
+    return network_.carries(copy, server) && network_.carries(server, copy);
+  };
+  const bool is_endless =
+      faults_.awaits_heal() || std::ranges::any_of(run_.scenario.timeline, &sim::Step::forever);
+  return over_ && is_endless && now() > run_.scenario.sim_limit && std::ranges::none_of(core(), is_reached);
+}
+
+bool World::has_ended() {
+  auto working = copies_.unfinished();
+  std::erase_if(working, [&](Place copy) { return is_out_for_good(copy); });
+  if (!working.empty() && std::ranges::all_of(working, [&](Place copy) { return is_stranded(copy); })) {
+    run_.status.set_inconclusive(sim::Faults::name_of(working.front(), run_.scenario.machines()) +
+                                 " has not exited by limits.sim, and a fault without an end keeps it from "
+                                 "the cluster; give the fault an "
+                                 "end with 'for', or a step 'heal'");
+  }
+  // A lease that a copy has left may still expire.
+  const bool may_miss_limit = !monitor_.external_holds().empty() && !run_.scenario.bounds.empty();
+  return working.empty() && (over_ || (has_only_copies(run_.scenario) && !may_miss_limit));
+}
+
+void World::check_outcome() {
+  if (!is_running() || options_.program.arguments.empty()) return;
+  if (copies_.unfinished() == copy_places(run_.scenario)) {
+    return run_.status.set_inconclusive(
+        "no copy of the program has finished; give the fault an end with 'for', or a step 'heal'");
+  }
+  const auto has_connected = [&](Place place) { return network_.has_connected(place); };
+  if (std::ranges::none_of(copy_places(run_.scenario), has_connected) && !has_connected(sim::kNobody))
+    unjudged_.emplace_back("the program never connected to a server; let it use LOCKD_ENDPOINTS");
+  copies_.abandon();
+  if (options_.program.check.empty()) return;
+  faults_.finish(/*heals=*/true);
+  copies_.start_check();
+  while (is_running() && !copies_.unfinished().empty()) turn();
+}
+
 // The scenario's time begins when every server serves.
 void World::start() {
   for (Place place = 0; place < run_.scenario.servers; ++place) servers_.start(place);
   const auto deadline = net::now() + kStartTimeout;
-  const bool has_program = !options_.program.words.empty();
+  const bool has_program = !options_.program.arguments.empty();
   while ((monitor_.serving() < run_.scenario.servers || (has_program && !monitor_.leader())) &&
          is_running()) {
     if (net::now() > deadline) run_.status.set_inconclusive("the servers did not start within 20 s");
@@ -165,8 +271,7 @@ void World::start() {
   }
   await_wall_clock();
   began_ = net::now();
-  awaits_program_ = has_program && is_running();
-  if (awaits_program_) program_.emplace(io_, options_.program, servers_, options_.folder);
+  if (has_program && is_running()) copies_.start(servers_.client_variables());
   clients_.start();
   faults_.start();
   run_.queue.push(run_.scenario.timeline_ends(), {.kind = EventKind::phase});
@@ -187,34 +292,16 @@ void World::await_wall_clock() {
   while (wall() < start && is_running()) wait(std::min<sim::Duration>(kPollInterval, start - wall()));
 }
 
-void World::watch_program() {
-  if (!awaits_program_ || !program_->exit()) return;
-  awaits_program_ = false;
-  const auto& scenario = run_.scenario;
-  const auto when = " at " + base::format_duration(std::chrono::floor<std::chrono::milliseconds>(now()));
-  if (program_->exit()->code != 0)
-    return run_.status.fail(
-        {"program", options_.program.words.front() + " ended with " + program_->exit()->text + when});
-  for (std::size_t i = 0; i < scenario.timeline.size(); ++i) {
-    const auto& step = scenario.timeline[i];
-    const auto obstacle = surroundings_.step_effects.obstacle_of(i);
-    if (!obstacle || base::holds_alternative<sim::Heal>(step.action)) continue;
-    if (*obstacle != sim::kNeverFired)
-      return run_.status.set_inconclusive(step.path + " had no effect: " + *obstacle);
-    options_.warn("the program exited" + when + ", before " + step.path + " began");
-  }
-}
-
 Place World::owner_of_socket(std::uint64_t inode) const {
   if (const auto server = servers_.owner_of_socket(inode)) return *server;
-  if (program_ && program_->has_socket(inode)) return external_place(run_.scenario).value();
+  if (const auto copy = copies_.owner_of_socket(inode)) return *copy;
   return processes_.owner_of_socket(inode).value_or(sim::kNobody);
 }
 
 bool World::is_running() {
   auto& status = run_.status;
   if (*options_.interrupted && !status.inconclusive()) status.set_inconclusive("the run was interrupted");
-  return (!over_ || awaits_program_) && !status.failed() && !status.inconclusive();
+  return !status.failed() && !status.inconclusive();
 }
 
 void World::wait(sim::Duration timeout) {
@@ -223,7 +310,9 @@ void World::wait(sim::Duration timeout) {
 
 void World::handle(sim::Event event) {
   if (event.actor == sim::kNobody) {
+    fault_checks_.observe(now());
     handle_global(event);
+    fault_checks_.observe(now());
     if (faults_.any_in_force()) surroundings_.experience.on_fault(run_.queue.now());
   } else {
     CHECK(event.actor >= run_.scenario.machines());
@@ -238,7 +327,9 @@ void World::handle_global(const sim::Event& event) {
     case EventKind::resend:
       return network_.check_held(event.id, event.detail);
     case EventKind::client_wake:
-      return processes_.handle_news();
+      processes_.handle_news();
+      for (const auto& happening : std::exchange(happenings_, {})) faults_.happened(happening);
+      return;
     case EventKind::store_request:
       return clients_.at(event.detail).store().on_arrival(event.id);
     case EventKind::timeline:
@@ -275,6 +366,7 @@ void World::report(std::optional<sim::Violation> found) {
 void World::finish() {
   auto& status = run_.status;
   const auto& checks = run_.scenario.checks;
+  check_recorded_calls();
   if (!status.failed() && !status.inconclusive()) {
     report(convergence_.judge());
     report(sim::judge_availability(run_.scenario, surroundings_.experience));
@@ -283,11 +375,39 @@ void World::finish() {
   }
   if (status.failed()) return;
   auto result = sim::check_client_history(checks, history_);
+  // The patterns of names may be those of processes, whose calls are in other histories.
+  if (!run_.scenario.has_scripts() && options_.program.arguments.empty())
+    unjudged_ = std::move(result.without_input);
   if (result.stale_reads != 0) run_.count("stale_reads", result.stale_reads);
   report(std::move(result.violation));
   if (!status.failed())
     report(sim::check_transaction_history(surroundings_.keys, history_, result.inconclusive));
   if (result.inconclusive && !status.inconclusive()) status.set_inconclusive(*result.inconclusive);
+}
+
+void World::check_recorded_calls() {
+  processes_.crash_all();
+  copies_.abandon();
+  for (const auto& grant : records_.grants())
+    fault_checks_.check_grant(grant.place, grant.name, grant.requested - began_, grant.received - began_);
+  const auto& scenario = run_.scenario;
+  const auto is_client = [&](Place place) { return place >= scenario.machines(); };
+  const auto hits_client = [&](const sim::Deed& fault) {
+    return std::ranges::any_of(fault.targets, is_client) ||
+           std::ranges::any_of(
+               fault.cut, [&](const auto& link) { return is_client(link.first) || is_client(link.second); });
+  };
+  if (network_.has_connected(sim::kNobody) && std::ranges::any_of(applied_faults_, hits_client) &&
+      is_running()) {
+    run_.status.set_inconclusive(
+        "a process that belongs to no client has used the cluster, so it escaped the faults; start it as a "
+        "descendant of the program, and as the same user");
+  }
+  auto checked = records_.check(!network_.has_other_protocols() && history_.text().empty() &&
+                                !monitor_.external_holds().has_unrecorded_grants());
+  recorded_calls_ = checked.calls;
+  report(std::move(checked.violation));
+  if (checked.inconclusive && is_running()) run_.status.set_inconclusive(*checked.inconclusive);
 }
 
 void World::add_figures(sim::RunResult& result) {
@@ -297,19 +417,40 @@ void World::add_figures(sim::RunResult& result) {
     return !is_measured(scenario, {value.first, {}, {}});
   });
   result.figures = measured.values;
-  if (is_program_alone(scenario) && monitor_.has_strangers_holds())
+  if (has_only_copies(scenario) && !monitor_.external_holds().empty())
     measured.cut_off["leases_lost"] = {
-        {external_place(scenario).value(), now()}, "had a lease that had not ended", true};
+        {copy_places(scenario).front(), now()}, "had a lease that had not ended", true};
+  if (!run_.status.failed()) sim::check_overlaps(run_, surroundings_);
   if (run_.status.failed() || run_.status.inconclusive()) return;
   std::erase_if(scenario.bounds, [&](const sim::Bound& bound) { return !is_measured(scenario, bound); });
   sim::check_expected(run_, measured);
   result.unjudged = sim::unmeasured_limits(scenario, measured);
-  if (!scenario.has_scripts()) return;
-  const auto steps = sim::review_steps(scenario, scenario, surroundings_, faults_);
+  result.unjudged.insert(result.unjudged.end(), unjudged_.begin(), unjudged_.end());
+  for (auto& line : sim::checks_without_input(scenario.checks, store_))
+    result.unjudged.push_back(std::move(line));
+  if (auto line = convergence_.lack_of_input()) result.unjudged.push_back(std::move(*line));
+  review_steps(result);
+}
+
+// A program may exit before the `heal` at the end of the timeline.
+void World::review_steps(sim::RunResult& result) {
+  const auto& scenario = run_.scenario;
+  auto steps = sim::review_steps(scenario, scenario, surroundings_, faults_);
   result.unjudged.insert(result.unjudged.end(), steps.unused_names.begin(), steps.unused_names.end());
-  for (const auto& [label, obstacle] : steps.obstacles) {
-    if (label.starts_with("workload")) result.unjudged.push_back(label + ": " + obstacle);
+  result.obstacles = std::move(steps.obstacles);
+  bool has_invented_steps = false, has_invented_effect = false;
+  for (std::size_t i = 0; i < scenario.timeline.size(); ++i) {
+    const auto& step = scenario.timeline[i];
+    if (base::holds_alternative<sim::Heal>(step.action)) {
+      std::erase_if(result.obstacles,
+                    [&](const auto& idle) { return idle.first.starts_with(step.path + " ("); });
+    } else if (!step.added_by.empty()) {
+      has_invented_steps = true;
+      has_invented_effect = has_invented_effect || !surroundings_.step_effects.obstacle_of(i);
+    }
   }
+  if (has_invented_steps && !has_invented_effect)
+    result.obstacles["chaos"] = "the work ended before its first fault";
 }
 
 }  // namespace

@@ -6,8 +6,8 @@
 #include <iosfwd>
 #include <string>
 
+#include "sim/real/copies.hpp"
 #include "sim/real/servers.hpp"
-#include "sim/real/user_program.hpp"
 #include "sim/world/world.hpp"
 
 namespace real {
@@ -18,11 +18,10 @@ struct Options {
   std::string folder;   // for everything that the servers write
   std::ostream* trace = nullptr;
   const volatile std::sig_atomic_t* interrupted = nullptr;  // The run ends when this is not 0.
-  ProgramAsked program = {};                                // requires a scenario with an external client
-  std::function<void(const std::string&)> warn = {};
+  UserProgram program = {};                                 // It runs on each external client.
 };
 
-// Throws if the machine refuses a port, a process or a file.
+// The result is an error if a fault has not held. Throws if the machine refuses a port, a process or a file.
 sim::RunResult run_seed(const sim::Scenario& scenario, std::uint64_t seed, const Options& options);
 
 }  // namespace real

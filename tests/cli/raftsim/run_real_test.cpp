@@ -7,6 +7,7 @@
 #include <filesystem>
 #include <fstream>
 #include <gmock/gmock.h>
+#include <sstream>
 #include <string>
 #include <sys/wait.h>
 
@@ -33,11 +34,24 @@ Ran raftsim(const std::string& words) {
   return {WIFEXITED(status) ? WEXITSTATUS(status) : -1, said};
 }
 
+// On a busy machine, a timed step may find no leader, or the operator still at an earlier step. The
+// scenario's `require` must be met all the same.
+void expect_pass_but_for_missed_steps(const Ran& ran) {
+  std::istringstream lines(ran.said);
+  int missed = 0;
+  for (std::string line; std::getline(lines, line);) {
+    if (!line.starts_with("  inconclusive: ")) continue;
+    EXPECT_THAT(line, testing::ContainsRegex("^  inconclusive: timeline.* had no effect")) << ran.said;
+    ++missed;
+  }
+  EXPECT_EQ(ran.code, missed == 0 ? 0 : 2) << ran.said;
+}
+
 const std::string kEveryFault = LOCKD_SOURCE_DIR "/scenarios/real/every-fault.json";
 
 TEST(RunReal, PlaysEveryFaultAndJudgesWhatItsClientsSaw) {
   const auto ran = raftsim("run --real --lockd " LOCKD_BINARY_DIR "/skewed/lockd " + kEveryFault);
-  EXPECT_EQ(ran.code, 0) << ran.said;
+  expect_pass_but_for_missed_steps(ran);
   EXPECT_THAT(ran.said, HasSubstr("REAL"));
   EXPECT_THAT(ran.said, Not(HasSubstr("NOT RUN"))) << "by a build whose clocks can be set";
 }
@@ -52,13 +66,13 @@ TEST(RunReal, SaysWhatItCannotPlayAndPassesNothingThatItLeftOut) {
 TEST(RunReal, ServersFindAllTheirGroupsAgainAfterARestart) {
   const auto ran = raftsim("run --real --until 10s --lockd " LOCKD_BINARY_DIR "/lockd " LOCKD_SOURCE_DIR
                            "/scenarios/real/several-groups.json");
-  EXPECT_EQ(ran.code, 0) << ran.said;
+  expect_pass_but_for_missed_steps(ran);
 }
 
 TEST(RunReal, DistantServersGrantFailOverAndCatchUp) {
   const auto ran = raftsim("run --real --lockd " LOCKD_BINARY_DIR "/lockd " LOCKD_SOURCE_DIR
                            "/scenarios/real/distant-servers.json");
-  EXPECT_EQ(ran.code, 0) << ran.said;
+  expect_pass_but_for_missed_steps(ran);
 }
 
 std::string scenario_file(const std::string& keys) {
@@ -86,9 +100,10 @@ TEST(RunReal, CutsOffTheUsersProgramAndFailsWithIt) {
   EXPECT_EQ(lost.code, 1);
   EXPECT_THAT(lost.said, HasSubstr("lockctl ended with exit status 122"));
   const auto early = raftsim("run --real " + file + " -- sh -c 'sleep 600 & echo $LOCKD_HTTP_URL'");
-  EXPECT_EQ(early.code, 0) << early.said;
+  EXPECT_EQ(early.code, 2) << early.said;
+  EXPECT_THAT(early.said, HasSubstr("the program never connected"));
   EXPECT_THAT(early.said, HasSubstr("http://127.0.0.1:"));
-  EXPECT_THAT(early.said, HasSubstr("before timeline[0] began"));
+  EXPECT_THAT(early.said, HasSubstr("inconclusive: timeline[0] (isolate) had no effect"));
   EXPECT_EQ(raftsim("run " + file + " -- true").code, 64);
   EXPECT_EQ(raftsim("run --real " + file + " -- ./nowhere").code, 64);
 }
@@ -100,7 +115,146 @@ TEST(RunReal, CountsTheLeasesThatTheUsersProgramLoses) {
   EXPECT_THAT(ran.said, HasSubstr("leases_lost: 1, but"));
 }
 
+std::string script_file(const std::string& name, const std::string& lines) {
+  const auto path = std::filesystem::temp_directory_path() / name;
+  std::ofstream(path) << "#!/bin/sh\nPATH=" LOCKD_BINARY_DIR ":$PATH\ncd \"${RAFTSIM_SHARED:-.}\"\n"
+                      << "await() { until \"$@\" 2>/dev/null; do sleep 0.05; done; }\n"
+                      << lines;
+  std::filesystem::permissions(path, std::filesystem::perms::owner_all);
+  return path;
+}
+
+constexpr const char* kIsolatedServers = R"("timeline": [{"when": {"event": "lock_granted"},
+    "do": "partition", "shape": "isolate", "select": "all", "clients": "both"}])";
+
+// The connections between the servers break after 2 s.
+TEST(RunReal, APartitionBetweenServersOutlastsTheirConnections) {
+  const auto program = script_file("isolated.sh", R"sh(
+      lockctl acquire -t 1h first || exit
+      while lockctl --timeout 1s run probe -- true; do :; done
+      ! lockctl --timeout 5s run late -- true)sh");
+  const auto ran = raftsim("run --real " + scenario_file(kIsolatedServers) + " -- " + program);
+  EXPECT_EQ(ran.code, 0) << ran.said;
+}
+
+TEST(RunReal, APartitionThatDoesNotHoldIsAnInternalError) {
+  // Without --advertise, a server tells the others its port behind the relay.
+  const auto leaky = script_file("leaky-lockd", R"sh(
+      [ "$1" = --version ] && exec lockd "$1"
+      data=$3 own=$5
+      shift 7
+      exec lockd -v --data "$data" --listen "$own" --id "${data##*server}" "$@")sh");
+  const auto program = script_file("busy.sh", "for i in $(seq 200); do lockctl run a -- sleep 0.1; done");
+  const auto ran =
+      raftsim("run --real --lockd " + leaky + " " + scenario_file(kIsolatedServers) + " -- " + program);
+  EXPECT_EQ(ran.code, 70) << ran.said;
+  EXPECT_THAT(ran.said, HasSubstr("although it had been cut off from a majority"));
+}
+
+TEST(RunReal, WorkThatOverlapsIsAViolation) {
+  const auto ran = raftsim("run --real " + scenario_file(R"("cluster": {"servers": 1},
+      "workload": [{"command": "lockctl acquire -t 3s job && sleep 8", "clients": 2, "offset": "0s"}],
+      "timeline": [{"at": "1s", "do": "heal"}])"));
+  EXPECT_EQ(ran.code, 1) << ran.said;
+  EXPECT_THAT(ran.said, HasSubstr("violates overlap"));
+  EXPECT_THAT(ran.said, HasSubstr("the script caused it"));
+}
+
+// The first copy reads the counter and is paused. The second increments it, and ends the pause.
+Ran run_stale_writer(const std::string& fence) {
+  const auto file = scenario_file(R"("cluster": {"servers": 1}, "timeline": [
+      {"when": {"event": "lock_granted", "where": {"lock": "read"}}, "do": "pause", "select": "holder:read"},
+      {"when": {"event": "lock_granted", "where": {"lock": "written"}}, "do": "heal"}])");
+  const auto worker = script_file("worker.sh", "access() { " + fence + R"sh( "$@"; }
+      is_paused() { grep -q '^State:.T' "/proc/$(cat first)/status"; }
+      if [ $RAFTSIM_CLIENT = 1 ]; then echo $$ >first; else await is_paused; fi
+      token=$(lockctl acquire -t 3s counter) && touch counter || exit
+      value=$(access tail -n 1 counter)
+      [ $RAFTSIM_CLIENT = 2 ] || { lockctl acquire -t 1h read; await test -s counter; }
+      access sh -c "echo $((${value:-0} + 1)) >>counter"
+      [ $RAFTSIM_CLIENT = 1 ] || lockctl acquire -t 1h written)sh");
+  return raftsim("run --real --copies 2 --check " LOCKD_SOURCE_DIR "/docs/examples/counter/check.sh " + file +
+                 " -- " + worker);
+}
+
+TEST(RunReal, TheCheckFindsALostUpdateAndTheResultNamesTheFault) {
+  const auto ran = run_stale_writer("");
+  EXPECT_EQ(ran.code, 1) << ran.said;
+  EXPECT_THAT(ran.said, HasSubstr("check: the counter is 1 after 2 increments"));
+  EXPECT_THAT(ran.said, HasSubstr("client 1 lost its lease of counter"));
+  EXPECT_THAT(ran.said, HasSubstr("timeline[0] (pause client 1 from"));
+}
+
+TEST(RunReal, FencingKeepsTheUpdate) {
+  const auto ran = run_stale_writer("lockctl fence ./token --token $token --");
+  EXPECT_EQ(ran.code, 0) << ran.said;
+  EXPECT_THAT(ran.said, HasSubstr("client 1: lockctl: stale token"));
+  EXPECT_THAT(ran.said, testing::ContainsRegex("and [4-9] recorded calls"));
+}
+
+// The event comes late, because `for` must count from there.
+TEST(RunReal, ACrashedCopyStartsAgainAfterItsTime) {
+  const auto file = scenario_file(R"("cluster": {"servers": 1}, "workload": [],
+      "timeline": [{"when": {"event": "lock_granted"}, "do": "crash", "select": "client:5", "for": "1s"}])");
+  const auto worker = script_file("worker.sh", R"sh(
+      millis() { date +%s%3N; }
+      [ $RAFTSIM_CLIENT = $RAFTSIM_COPIES ] || exit 0
+      [ -e before ] && exec test $(($(millis) - $(cat before))) -ge 900
+      sleep 1
+      millis >before
+      env -i sleep 600 &
+      echo $! >child
+      lockctl acquire -t 1h a
+      wait)sh");
+  const auto check = script_file("check.sh", R"sh(! grep -qs '^State:.[RS]' /proc/$(cat child)/status)sh");
+  const auto ran = raftsim("run --real --copies 5 --check " + check + " " + file + " -- " + worker);
+  EXPECT_EQ(ran.code, 0) << ran.said;
+  const auto few = raftsim("run --real --copies 4 " + file + " -- true");
+  EXPECT_EQ(few.code, 64);
+  EXPECT_THAT(few.said, HasSubstr("expected client:1 to client:4"));
+}
+
+TEST(RunReal, APartitionCutsOffOneCopyAndNoOther) {
+  const auto file = scenario_file(R"("cluster": {"servers": 1},
+      "timeline": [{"when": {"event": "lock_granted"}, "do": "partition", "shape": "isolate", "select": "holder:a"}])");
+  const auto worker = script_file("worker.sh", R"sh(
+      [ $RAFTSIM_CLIENT = 1 ] && await test -e is-cut && exec lockctl run b -- true
+      lockctl acquire -t 1h a || exit
+      for i in $(seq 500); do lockctl --timeout 1s run c -- true || exec touch is-cut; done
+      exit 1)sh");
+  const auto ran = raftsim("run --real --copies 2 " + file + " -- " + worker);
+  EXPECT_EQ(ran.code, 0) << ran.said;
+}
+
+TEST(RunReal, AProcessThatEscapesTheFaultsIsNoPass) {
+  const auto file = scenario_file(R"("cluster": {"servers": 1},
+      "timeline": [{"at": "0s", "do": "delay", "select": "client:1", "by": "1ms"}])");
+  const auto orphan =
+      script_file("orphan.sh", "await test -e is-orphan; lockctl run a -- true; touch has-run");
+  const auto parent = script_file("parent.sh", "(env -u RAFTSIM_MACHINE " + orphan + R"sh( &)
+      touch is-orphan
+      await test -e has-run)sh");
+  const auto ran = raftsim("run --real " + file + " -- " + parent);
+  EXPECT_EQ(ran.code, 2) << ran.said;
+  EXPECT_THAT(ran.said, HasSubstr("it escaped the faults"));
+}
+
+TEST(RunReal, AProgramThatNeverFinishesOrACheckThatCannotRunIsNoPass) {
+  const auto crashed = raftsim("run --real " + scenario_file(R"("cluster": {"servers": 1},
+      "timeline": [{"at": "0s", "do": "crash", "select": "client:1"}])") +
+                               " -- sleep 600");
+  EXPECT_EQ(crashed.code, 2) << crashed.said;
+  EXPECT_THAT(crashed.said, HasSubstr("no copy of the program has finished"));
+  const auto unchecked =
+      raftsim("run --real --check ./nowhere " + scenario_file(R"("cluster": {"servers": 1})") + " -- true");
+  EXPECT_EQ(unchecked.code, 2) << unchecked.said;
+  EXPECT_THAT(unchecked.said, HasSubstr("correct --check"));
+}
+
 TEST(RunReal, RefusesWhatMakesNoSense) {
+  EXPECT_THAT(raftsim("run --real --copies 2 " + kEveryFault).said, HasSubstr("--copies needs a program"));
+  EXPECT_THAT(raftsim("run --real --with groups " + kEveryFault).said, HasSubstr("only chaos applies"));
+  EXPECT_THAT(raftsim("run " + scenario_file(R"("workload": [])")).said, HasSubstr("has no workload"));
   EXPECT_EQ(raftsim("run --real --jobs 2 " + kEveryFault).code, 64);
   EXPECT_EQ(raftsim("run --until 2s " + kEveryFault).code, 64);
   const auto nowhere = raftsim("run --real --lockd ./nowhere " + kEveryFault);

@@ -28,7 +28,8 @@ class LogMonitorTest : public ::testing::Test {
   sim::ObjectStore store_{run_.coverage};
   sim::Surroundings clients_{run_.queue, network_, history_, run_.coverage, store_, 3, {}, {}};
   Servers servers_{io_, network_, run_.scenario, run_.streams, {}, false, "", {}};
-  LogMonitor monitor_{run_, clients_, servers_, {}, now};
+  CallRecords records_{run_.scenario, testing::TempDir()};
+  LogMonitor monitor_{run_, clients_, servers_, records_, {}, now};
   std::vector<std::string> published_;
 };
 

@@ -163,6 +163,19 @@ TEST_F(RealNetwork, CutsBetweenServersByWhoCalls) {
   ::close(caller);
 }
 
+TEST_F(RealNetwork, CutsACallerThatHasClosedBeforeItIsIdentified) {
+  const auto address = network.address_of(0);
+  const auto relay = loopback(static_cast<std::uint16_t>(std::stoi(address.substr(address.find(':') + 1))));
+  network.cut({{1, 0}});
+  const int brief = ::socket(AF_INET, SOCK_STREAM | SOCK_CLOEXEC, 0);
+  ASSERT_EQ(::connect(brief, reinterpret_cast<const sockaddr*>(&relay), sizeof relay), 0);
+  EXPECT_EQ(::send(brief, "vote", 4, 0), 4);
+  ::close(brief);
+  int accepted = -1;
+  EXPECT_TRUE(turn([&] { return (accepted = accept()) >= 0 || coverage.contains("messages_cut"); }));
+  EXPECT_EQ(accepted, -1);
+}
+
 TEST_F(RealNetwork, HidesTheCloseOfAServerWithoutPower) {
   network.connect(kClient, 0);
   int accepted = -1;

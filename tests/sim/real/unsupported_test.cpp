@@ -49,7 +49,27 @@ TEST(Unplayed, LeavesClocksOutWhereTheyCanBeSet) {
 TEST(Unplayed, TellsWhatIsPlayedOtherwise) {
   EXPECT_THAT(paths(true, false),
               testing::ElementsAre("network.loss", "network.dup", "network.reorder", "disk",
-                                   "checks.raft_invariants", "require.writes_lost"));
+                                   "checks.harm_explained", "checks.raft_invariants", "require.writes_lost"));
+}
+
+std::vector<std::string> not_run(const std::string& keys, bool skewed) {
+  const auto read = sim::parse_scenario(R"({"raftsim": 1, "name": "x", )" + keys + "}", "x.json");
+  std::vector<std::string> found;
+  for (const auto& one : unplayed(read.value(), skewed, false)) {
+    if (one.weighs) found.push_back(one.path);
+  }
+  return found;
+}
+
+TEST(Unplayed, NamesEachClockOfAProcessThatCannotBeSet) {
+  const std::string clocks = R"("clock": {"nodes": {"client:1": {"offset": "1s"}}}, "timeline": [
+      {"at": "1s", "do": "clock_jump", "select": "client:1", "by": "1h"},
+      {"at": "2s", "do": "clock_jump", "select": "client:1", "by": "1s", "of": "monotonic"}])";
+  const auto with_command = clocks + R"(, "workload": [{"command": "lockctl run a -- true"}])";
+  const auto all = testing::ElementsAre("clock.nodes", "timeline[0]", "timeline[1]");
+  EXPECT_THAT(not_run(with_command, false), all);
+  EXPECT_THAT(not_run(with_command, true), testing::ElementsAre("timeline[1]"));
+  EXPECT_THAT(not_run(clocks, true), all) << "of the user's program";
 }
 
 TEST(Unplayed, NamesAccounts) {

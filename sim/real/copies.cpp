@@ -1,0 +1,145 @@
+#include "sim/real/copies.hpp"
+
+#include <algorithm>
+#include <filesystem>
+#include <utility>
+
+#include "net/relay/socket_owners.hpp"
+#include "sim/real/copy_clients.hpp"
+#include "sim/real/fault_report.hpp"
+#include "sim/real/marked_processes.hpp"
+
+namespace real {
+
+Copies::Copies(boost::asio::io_context& io, sim::RunContext& run, sim::WorkLog& work,
+               const UserProgram& program, const CallRecords& records, std::string folder)
+    : io_(io), run_(run), work_(work), program_(program), records_(records), folder_(std::move(folder)) {}
+
+Copies::~Copies() {
+  abandon();
+}
+
+// That is the operator's machine.
+sim::Place Copies::place_of_check() const {
+  return run_.scenario.machines() + run_.scenario.clients;
+}
+
+void Copies::start(std::map<std::string, std::string> addresses) {
+  const auto places = copy_places(run_.scenario);
+  variables_ = std::move(addresses);
+  // A configuration file may name another cluster.
+  variables_["LOCKCTL_CONFIG"] = "none";
+  variables_["RAFTSIM_COPIES"] = std::to_string(places.size());
+  std::filesystem::create_directory(variables_["RAFTSIM_SHARED"] = folder_ + "/shared");
+  for (const auto place : places) {
+    const auto number = std::to_string(place - run_.scenario.machines() + 1);
+    auto& machine = machines_[place] = {places.size() > 1 ? "client " + number : "",
+                                        folder_ + "/client" + number,
+                                        program_.arguments,
+                                        {{"RAFTSIM_CLIENT", number}}};
+    launch(place, machine);
+  }
+}
+
+void Copies::abandon() {
+  for (const auto place : unfinished()) crash(place);
+  machines_.clear();
+}
+
+void Copies::start_check() {
+  const auto place = place_of_check();
+  launch(place, machines_[place] = {"check", folder_ + "/check", {"/bin/sh", "-c", program_.check}});
+}
+
+void Copies::launch(sim::Place place, Machine& machine) {
+  auto variables = variables_;
+  variables.insert(machine.variables.begin(), machine.variables.end());
+  variables[kMachineVariable] = machine.mark;
+  variables["LOCKD_HISTORY"] = records_.file_of(place);
+  if (place != place_of_check()) work_.begin(place, run_.queue.now());
+  const auto prefix = machine.name.empty() ? "" : machine.name + ": ";
+  const Process::Handlers handlers{[this, prefix](const std::string& line) { program_.print(prefix + line); },
+                                   [&machine](const Exit& exit) { machine.exit = exit; },
+                                   /*ends_with_output=*/false};
+  machine.process =
+      std::make_unique<Process>(io_, machine.arguments, variables, machine.mark + ".log", handlers);
+}
+
+// A copy that has exited just before keeps its result.
+void Copies::crash(sim::Place place) {
+  const auto found = machines_.find(place);
+  if (found == machines_.end()) return;
+  auto& machine = found->second;
+  machine.awaits_resume = false;
+  if (!machine.process) return;
+  const bool has_exited = machine.process->has_exited();
+  kill_marked(machine.mark);
+  if (!has_exited) machine.process.reset();
+}
+
+void Copies::restart(sim::Place place) {
+  const auto found = machines_.find(place);
+  if (found == machines_.end() || found->second.process) return;
+  found->second.awaits_resume = found->second.is_paused;
+  if (!found->second.is_paused) launch(place, found->second);
+}
+
+void Copies::set_paused(sim::Place place, bool is_paused) {
+  const auto found = machines_.find(place);
+  if (found == machines_.end()) return;
+  auto& machine = found->second;
+  machine.is_paused = is_paused;
+  is_paused ? void(stop_marked(machine.mark)) : continue_marked(machine.mark);
+  if (machine.awaits_resume) restart(place);
+}
+
+std::optional<sim::Violation> Copies::reap(sim::Time now) {
+  for (const auto place : unfinished()) {
+    auto& machine = machines_.at(place);
+    if (!machine.process || !machine.process->has_exited()) continue;
+    kill_marked(machine.mark);
+    machine.process->finish();
+    auto failure = failure_of(place, machine, now);
+    work_.end(place, run_.queue.now());
+    machines_.erase(place);
+    if (failure) return failure;
+  }
+  return std::nullopt;
+}
+
+std::optional<sim::Violation> Copies::failure_of(sim::Place place, const Machine& machine, sim::Time now) {
+  constexpr int kNotExecutable = 126, kNotFound = 127;
+  const auto& exit = machine.exit.value();
+  const bool is_check = place == place_of_check();
+  const auto subject = is_check
+                           ? "the check `" + program_.check + "`"
+                           : machine.arguments.front() + (machine.name.empty() ? "" : " on ") + machine.name;
+  const auto ended = subject + " ended with " + exit.text;
+  run_.trace.line(now, ended);
+  if (exit.code == 0) return std::nullopt;
+  if (!is_check || (exit.code != kNotExecutable && exit.code != kNotFound))
+    return sim::Violation{"program", ended + " at " + rounded_time(now)};
+  run_.status.set_inconclusive(ended + ", so it could not be run; correct --check");
+  return std::nullopt;
+}
+
+std::vector<sim::Place> Copies::unfinished() const {
+  std::vector<sim::Place> places;
+  places.reserve(machines_.size());
+  for (const auto& [place, machine] : machines_) places.push_back(place);
+  return places;
+}
+
+// The second search reads the environment of every process, which takes longer.
+std::optional<sim::Place> Copies::owner_of_socket(std::uint64_t inode) const {
+  for (const auto& [place, machine] : machines_) {
+    if (machine.process && std::ranges::count(net::sockets_of(machine.process->pid()), inode) > 0)
+      return place;
+  }
+  for (const auto& [place, machine] : machines_) {
+    if (machine.process && has_socket(machine.mark, inode)) return place;
+  }
+  return std::nullopt;
+}
+
+}  // namespace real

@@ -12,6 +12,7 @@ access() {
 
 increment() {
   value=$(access tail -n 1 "$counter") || return
+  lockctl status counter --set running --token "$token" || return # The scenario waits for this.
   sleep 1 # the work
   access sh -c 'echo "$1" >>"$2"' write "$((${value:-0} + 1))" "$counter"
 }

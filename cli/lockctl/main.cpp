@@ -51,6 +51,7 @@ int carry_out(int argc, char** argv) {
                                       [](const lockctl::InvalidUsage& usage) {
                                         if (usage.as_json) lockctl::print_errors_as_json();
                                         lockctl::print_error(usage.message, cli::kUsage);
+                                        if (usage.clean_up) usage.clean_up();
                                         return usage.code;
                                       }},
                        lockctl::read_command_line(lockctl::all_verbs(), argc, argv));

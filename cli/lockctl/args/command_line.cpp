@@ -332,7 +332,11 @@ CommandLine read_command_line(const std::vector<Verb>& verbs, int argc, char** a
     }
     // The exit code 2 could be the command's own.
     const bool runs_command = scan.verb != &app && scan.declared.at(scan.verb).command;
-    return InvalidUsage{error.what(), runs_command ? cli::kFailed : cli::kUsage, asks_for_json(scan)};
+    InvalidUsage invalid{error.what(), runs_command ? cli::kFailed : cli::kUsage, asks_for_json(scan)};
+    if (scan.verb != &app && scan.declared.at(scan.verb).on_invalid_usage)
+      invalid.clean_up =
+          std::bind_front(scan.declared.at(scan.verb).on_invalid_usage, scan.own, invalid.message);
+    return invalid;
   }
 }
 

@@ -23,6 +23,7 @@ struct InvalidUsage {
   std::string message;
   int code;
   bool as_json;  // the error is to be printed as JSON
+  std::function<void()> clean_up = {};  // See Verb::on_invalid_usage.
 };
 
 bool is_called_as_flock(const char* program);

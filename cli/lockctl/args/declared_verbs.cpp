@@ -18,7 +18,8 @@ void declare_below(CLI::App& parent, const std::string& before, const std::vecto
                 flags.command_arguments(), flags.replace_operand(),
                 verb.names_lock,           verb.has_result_line,
                 verb.ignores_settings,     flags.is_unparsed(),
-                flags.server_flags(),      verb.on_failure};
+                flags.server_flags(),      verb.on_failure,
+                verb.on_invalid_usage};
     declare_below(*sub, before + verb.name + " ", verb.below, out);
   }
 }

@@ -25,6 +25,7 @@ struct DeclaredVerb {
   bool is_unparsed;                                       // See Flags::unparsed().
   std::optional<std::vector<std::string>>* server_flags;  // nullptr if the verb takes none
   OnFailure on_failure;
+  OnInvalidUsage on_invalid_usage;
 };
 // The entries own the variables that flags are parsed into, so they must live until `app` has parsed.
 using DeclaredVerbs = std::map<const CLI::App*, DeclaredVerb>;

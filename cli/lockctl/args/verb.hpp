@@ -20,6 +20,9 @@ using ReadFlags = std::function<Action(const Global&)>;
 // the unparsed arguments.
 using OnFailure = std::function<int(const std::vector<std::string>& arguments, const std::string& why)>;
 
+// Runs in addition to the report of a usage error. It receives the unparsed arguments of lockctl.
+using OnInvalidUsage = std::function<void(const std::vector<std::string>& arguments, const std::string& why)>;
+
 struct Verb {
   std::string name;
   std::string about;                              // one line
@@ -32,6 +35,7 @@ struct Verb {
   bool ignores_settings = false;                  // works even if a variable or configuration file is invalid
   const char* group = "Commands";                 // the heading in the help of the parent
   OnFailure on_failure = {};                      // replaces the usual report, if it is set
+  OnInvalidUsage on_invalid_usage = {};
 };
 
 // Implements Verb::declare for a struct of flags with these methods:

@@ -1,12 +1,9 @@
 // lockctl bench: many clients in one process, each with its own session and connection, as fast as they are
 // answered.
 #include <boost/asio/io_context.hpp>
-#include <cerrno>
 #include <charconv>
 #include <cstdio>
-#include <cstring>
 #include <ctime>
-#include <fstream>
 #include <memory>
 #include <sys/utsname.h>
 #include <unistd.h>
@@ -20,6 +17,7 @@
 #include "cli/lockctl/bench/leader_watch.hpp"
 #include "cli/lockctl/bench/load_client.hpp"
 #include "cli/lockctl/bench/page.hpp"
+#include "cli/lockctl/bench/report_file.hpp"
 #include "cli/lockctl/bench/resource_usage.hpp"
 #include "cli/lockctl/bench/verbs.hpp"
 #include "cli/lockctl/cluster/dev_cluster.hpp"
@@ -238,8 +236,7 @@ std::vector<Measurement> setup_of(const Bench& bench, const std::vector<std::str
            "Client machine"}};
 }
 
-// Answers whether it could be written.
-bool write_report(const Bench& bench, const std::vector<std::string>& endpoints, Measured& m) {
+std::string report_of(const Bench& bench, const std::vector<std::string>& endpoints, Measured& m) {
   const auto& s = m.samples;
   const std::vector<Measurement> figures = {
       {std::to_string(bench.clients), "clients"},
@@ -249,27 +246,25 @@ bool write_report(const Bench& bench, const std::vector<std::string>& endpoints,
       {ms(cli::percentile(s.pair.kept(), 99)), "p99 latency (ms)"},
       {std::to_string(s.failed), "failed requests"},
   };
-  std::ofstream out(bench.report);
-  out << bench_page("lockctl bench: " + bench.workload, figures, setup_of(bench, endpoints, m),
-                    m.samples.course, m.leaders)
-      << std::flush;
-  return out.good();
+  return bench_page("lockctl bench: " + bench.workload, figures, setup_of(bench, endpoints, m),
+                    m.samples.course, m.leaders);
 }
 
 int execute(const Global& global, const Bench& bench) {
-  const auto endpoints = find_endpoints(global);
-  if (!endpoints) return fail(endpoints.failure(), cli::kUsage);
+  ReportFile report(bench.report);
+  if (const auto begun = report.begin(); !begun) return fail(begun.failure(), cli::kUsage);
+  const auto give_up = [&](const base::Error& error, int code) {
+    (void)report.finish(page_without_result(error.message));
+    return fail(error, code);
+  };
   std::unique_ptr<HistoryFile> history;
   if (!bench.history.empty()) {
     auto created = HistoryFile::create(bench.history);
-    if (!created) return fail(created.failure(), cli::kUsage);
+    if (!created) return give_up(created.failure(), cli::kUsage);
     history = std::move(created).value();
   }
-  const auto no_report = "--report: cannot write " + bench.report;
-  // This stays open until the report is written, so that the reader of a named pipe does not see its end.
-  std::ofstream probe;
-  if (!bench.report.empty()) probe.open(bench.report, std::ios::app);
-  if (!probe) return fail(no_report + ": " + std::strerror(errno), cli::kUsage);
+  const auto endpoints = find_endpoints(global);
+  if (!endpoints) return give_up(endpoints.failure(), cli::kUsage);
   if (cli::kIsUnoptimized) {
     print_notice(false,
                  "this is an unoptimized build, which is several times slower; measure the programs of "
@@ -277,15 +272,18 @@ int execute(const Global& global, const Bench& bench) {
   }
   auto measured = measure(bench, endpoints.value(), pids_of(bench), history.get());
   if (history) {
-    if (const auto closed = history->close(); !closed) return fail(closed.failure(), cli::kFailed);
+    if (const auto closed = history->close(); !closed) return give_up(closed.failure(), cli::kFailed);
   }
   auto& samples = measured.samples;
   if (!samples.reached) {
-    return fail(why_not_reached(endpoints.value(), bench.warmup + bench.measured), cli::kFailed);
+    return give_up(base::Error{why_not_reached(endpoints.value(), bench.warmup + bench.measured)},
+                   cli::kFailed);
   }
   for (auto* latencies : {&samples.acquire, &samples.pair, &samples.handoff}) latencies->sort();
-  if (!bench.report.empty() && !write_report(bench, endpoints.value(), measured))
-    return fail(no_report, cli::kFailed);
+  if (!bench.report.empty()) {
+    const auto written = report.finish(report_of(bench, endpoints.value(), measured));
+    if (!written) return fail(written.failure(), cli::kFailed);
+  }
   switch (global.output) {
     case Output::text:
       print(table_of(bench, measured));
@@ -341,7 +339,8 @@ Verb bench_verb() {
           .about = "Benchmark throughput and latency",
           .help = kBenchHelp,
           .declare = declare<BenchFlags>,
-          .has_result_line = true};
+          .has_result_line = true,
+          .on_invalid_usage = report_usage_error};
 }
 
 }  // namespace lockctl

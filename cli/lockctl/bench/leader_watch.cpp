@@ -1,7 +1,6 @@
 #include "cli/lockctl/bench/leader_watch.hpp"
 
 #include <algorithm>
-#include <optional>
 
 #include "cli/lockctl/cluster/security.hpp"
 #include "net/client/client_driver.hpp"
@@ -12,11 +11,10 @@ namespace lockctl {
 struct LeaderWatch::Impl {
   struct Server {
     Server(boost::asio::io_context& io, const client::Config& config)
-        : endpoint(config.endpoints.front()), driver(io, config, security()), pause(io) {}
-    std::string endpoint;
+        : view{config.endpoints.front()}, driver(io, config, security()), pause(io) {}
+    ServerView view;
     net::ClientDriver driver;
     net::Timer pause;
-    std::optional<std::uint64_t> leads;  // the term in which it leads
   };
   std::vector<std::unique_ptr<Server>> servers;
   std::vector<Leader> leaders;
@@ -28,26 +26,27 @@ struct LeaderWatch::Impl {
         lock::Query(lock::GetHealth{}), kTimeout, [&, sent_at](const client::Finished& finished) {
           const auto* reply = base::get_if<lock::Reply>(&finished.outcome);
           const auto* health = reply ? base::get_if<lock::Health>(reply) : nullptr;
-          server.leads = health && health->role == "leader" ? std::optional(health->term) : std::nullopt;
+          auto& view = server.view;
+          view.has_replied = false;
+          if (health)
+            view = {view.endpoint, true, health->node, health->term, health->leader, health->members.size()};
           // The state of a silent server has been unknown since the request was sent.
           note(health ? net::now() : sent_at);
           server.pause.start(std::chrono::milliseconds(100), [&] { poll(server); });
         });
   }
 
-  // A deposed leader may still claim to lead, so the highest term wins.
   void note(base::Instant since) {
-    Leader now{since, "", 0};
-    for (const auto& server : servers) {
-      if (server->leads && *server->leads > now.term) {
-        now.endpoint = server->endpoint;
-        now.term = *server->leads;
-      }
-    }
-    const bool same =
-        !leaders.empty() && leaders.back().endpoint == now.endpoint && leaders.back().term == now.term;
-    if (!leaders.empty()) now.from = std::max(now.from, leaders.back().from);
-    if (!same) leaders.push_back(std::move(now));
+    std::vector<ServerView> views;
+    views.reserve(servers.size());
+    for (const auto& server : servers) views.push_back(server->view);
+    auto view = leader_of(views);
+    if (leaders.empty()) return leaders.push_back({since, std::move(view)});
+    auto& last = leaders.back();
+    // Only the name can change within a term, when the leader's own first reply arrives.
+    if (last.view.kind != view.kind || last.view.term != view.term)
+      leaders.push_back({std::max(since, last.from), {}});
+    leaders.back().view = std::move(view);
   }
 };
 

@@ -5,6 +5,7 @@
 #include <string>
 #include <vector>
 
+#include "cli/lockctl/bench/leader_view.hpp"
 #include "core/base/time.hpp"
 
 namespace boost::asio {
@@ -18,8 +19,7 @@ class LeaderWatch {
   // An entry is valid from `from` until the next entry.
   struct Leader {
     base::Instant from;
-    std::string endpoint;  // empty if no server claims to be the leader
-    std::uint64_t term = 0;
+    LeaderView view;
   };
 
   // Polls each endpoint ten times a second until it is destroyed. `io` must outlive it.

@@ -26,7 +26,7 @@ svg polyline { stroke-width: 2; stroke-linecap: round; stroke-linejoin: round; }
 svg .high { stroke: var(--violation); } text.value { text-anchor: end; } text.time { text-anchor: middle; }
 table { margin-top: 1.5rem; } th { color: var(--soft); padding-left: 0; white-space: nowrap; }
 td { overflow-wrap: anywhere; }
-rect.leaderless { fill: var(--violation); opacity: .18; }
+rect.leaderless { fill: var(--violation); opacity: .18; } rect.unknown { fill: var(--soft); opacity: .15; }
 line.change { stroke: var(--inconclusive); stroke-width: 2; }
 line.grid { stroke: var(--line); } .picture { min-width: 44rem; }
 b.p50 { color: var(--mark); } b.p99 { color: var(--violation); }
@@ -121,20 +121,26 @@ class Chart {
                                                0.0, 1.0) *
                                     kWidth);
   }
-  // Shades the periods without a leader and marks each change of leader.
+  // Shades the periods without a known leader and marks each change of leader.
   std::string shade(const std::vector<LeaderWatch::Leader>& leaders) const {
     std::string text;
+    std::uint64_t term = 0;  // of the last known leader
     for (std::size_t i = 0; i < leaders.size(); ++i) {
       const auto from = x(leaders[i].from);
       const auto to = i + 1 < leaders.size() ? x(leaders[i + 1].from) : kLeft + kWidth;
+      const auto& view = leaders[i].view;
+      const bool is_known = view.kind == LeaderView::Kind::known,
+                 is_none = view.kind == LeaderView::Kind::none;
+      const bool has_changed = is_known && term != 0 && term != view.term;
+      if (is_known) term = view.term;
       if (to == kLeft) continue;
-      const auto& endpoint = leaders[i].endpoint;
-      if (endpoint.empty()) {
-        text += cli::svg::rect({from, kTop, to - from, kHeight}, "leaderless", "no leader");
-        continue;
-      }
-      const auto title = "leader " + endpoint + ", term " + std::to_string(leaders[i].term);
-      if (from > kLeft) text += cli::svg::line(from, kTop, from, kTop + kHeight, "change", title);
+      const auto title = is_known  ? "leader " + view.name + ", term " + std::to_string(view.term)
+                         : is_none ? "no leader"
+                                   : "leader unknown";
+      if (!is_known)
+        text += cli::svg::rect({from, kTop, to - from, kHeight}, is_none ? "leaderless" : "unknown", title);
+      if (has_changed && from > kLeft)
+        text += cli::svg::line(from, kTop, from, kTop + kHeight, "change", title);
       if (to - from > cli::svg::width_of(title)) text += cli::svg::text(from + 4, 14, "leader", title);
     }
     return text;
@@ -144,7 +150,20 @@ class Chart {
   base::Duration length_;
 };
 
+std::string framed(const std::string& title, const std::string& body) {
+  return "<!DOCTYPE html>\n<html lang=\"en\">\n<head>\n<meta charset=\"utf-8\">\n"
+         "<meta name=\"viewport\" content=\"width=device-width, initial-scale=1\">\n"
+         "<meta name=\"color-scheme\" content=\"light dark\">\n<title>" +
+         cli::markup(title) + "</title>\n<style>\n" + cli::kPageStyle + kStyle +
+         "</style>\n</head>\n<body>\n<main>\n<h1>" + cli::markup(title) + "</h1>\n" + body + "<footer>" +
+         cli::version_line("lockctl") + "</footer>\n</main>\n</body>\n</html>\n";
+}
+
 }  // namespace
+
+std::string page_without_result(const std::string& why) {
+  return framed("lockctl bench: no result", "<p>" + cli::markup(why) + "</p>\n");
+}
 
 std::string bench_page(const std::string& title, const std::vector<Measurement>& measurements,
                        const std::vector<Measurement>& setup, Course& course,
@@ -169,19 +188,15 @@ std::string bench_page(const std::string& title, const std::vector<Measurement>&
   head += "</div>\n<table>\n";
   for (const auto& [value, what] : setup)
     head += "<tr><th>" + cli::markup(what) + "</th><td>" + cli::markup(value) + "</td></tr>\n";
-  return "<!DOCTYPE html>\n<html lang=\"en\">\n<head>\n<meta charset=\"utf-8\">\n"
-         "<meta name=\"viewport\" content=\"width=device-width, initial-scale=1\">\n"
-         "<meta name=\"color-scheme\" content=\"light dark\">\n<title>" +
-         cli::markup(title) + "</title>\n<style>\n" + cli::kPageStyle + kStyle +
-         "</style>\n</head>\n<body>\n<main>\n<h1>" + cli::markup(title) + "</h1>\n<div class=\"figures\">\n" +
-         head + "</table>\n<h2>Throughput (operations per second)</h2>\n" +
-         chart.draw({per_second}, leaders, "throughput over time") +
-         "<h2>Latency (ms)</h2>\n<p><b class=\"p50\">Median (p50)</b> and <b class=\"p99\">p99</b></p>\n" +
-         chart.draw({p50, p99}, leaders, "latency over time") +
-         "<p>A vertical line marks a leader change. A shaded area marks a period without a leader. "
-         "The latency has a gap where no operation finished.</p>\n"
-         "<footer>" +
-         cli::version_line("lockctl") + "</footer>\n</main>\n</body>\n</html>\n";
+  return framed(
+      title,
+      "<div class=\"figures\">\n" + head + "</table>\n<h2>Throughput (operations per second)</h2>\n" +
+          chart.draw({per_second}, leaders, "throughput over time") +
+          "<h2>Latency (ms)</h2>\n<p><b class=\"p50\">Median (p50)</b> and <b class=\"p99\">p99</b></p>\n" +
+          chart.draw({p50, p99}, leaders, "latency over time") +
+          "<p>A vertical line marks a leader change. A red area marks a period without a leader, and a gray "
+          "one a period in which the servers above did not show it. "
+          "The latency has a gap where no operation finished.</p>\n");
 }
 
 }  // namespace lockctl

@@ -18,5 +18,6 @@ struct Measurement {
 std::string bench_page(const std::string& title, const std::vector<Measurement>& measurements,
                        const std::vector<Measurement>& setup, Course& course,
                        const std::vector<LeaderWatch::Leader>& leaders);
+std::string page_without_result(const std::string& why);
 
 }  // namespace lockctl

@@ -12,6 +12,8 @@ using testing::HasSubstr;
 using testing::Not;
 using namespace std::chrono_literals;
 
+constexpr auto kKnown = LeaderView::Kind::known;
+
 base::Instant at(base::Duration time) {
   return base::Instant{time};
 }
@@ -22,7 +24,10 @@ TEST(BenchPage, ShowsTheLeadersAndPeriodsWithoutOne) {
   for (auto time = 0ms; time < 10s; time += 10ms) course.add(at(10s + time), 2ms);
   course.add(at(30s), 1s);  // too late to be shown
   const auto page = bench_page("a <b>", {{"7", "x & y"}}, {{"<host>", "Servers"}}, course,
-                               {{at(9s), "127.0.0.1:1", 1}, {at(15s), "", 0}, {at(16s), "<i>", 2}});
+                               {{at(9s), {kKnown, "127.0.0.1:1", 1}},
+                                {at(14s), {}},
+                                {at(15s), {LeaderView::Kind::none}},
+                                {at(16s), {kKnown, "<i>", 2}}});
   EXPECT_THAT(page, HasSubstr("a &lt;b&gt;"));
   EXPECT_THAT(page, HasSubstr("x &amp; y"));
   EXPECT_THAT(page, HasSubstr("<th>Servers</th><td>&lt;host&gt;</td>"));
@@ -30,9 +35,26 @@ TEST(BenchPage, ShowsTheLeadersAndPeriodsWithoutOne) {
   EXPECT_THAT(page, HasSubstr("leader &lt;i&gt;, term 2"));
   // The rectangle covers a tenth of the width in each of the two charts.
   EXPECT_THAT(page, HasSubstr("<rect class=\"leaderless\" x=\"506\" y=\"20\" width=\"90\""));
+  EXPECT_THAT(page, HasSubstr("<rect class=\"unknown\" x=\"416\" y=\"20\" width=\"90\""));
+  EXPECT_THAT(page, HasSubstr("<line class=\"change\" x1=\"596\""));
   EXPECT_THAT(page, HasSubstr(">100</text>"));  // operations per second
   for (const auto* foreign : {"http://", "https://", "<script", "<link", "url("})
     EXPECT_THAT(page, Not(HasSubstr(foreign)));
+}
+
+TEST(BenchPage, TakesTheLeaderFromAFollower) {
+  const ServerView follower{"b", true, 2, 7, 1, 3};
+  EXPECT_EQ(leader_of({follower}), (LeaderView{kKnown, "server 1", 7}));
+  EXPECT_EQ(leader_of({follower, {"a", true, 1, 7, 1, 3}}), (LeaderView{kKnown, "a", 7}));
+  EXPECT_EQ(leader_of({{"deposed", true, 3, 6, 3, 3}, follower}), (LeaderView{kKnown, "server 1", 7}));
+  EXPECT_EQ(leader_of({follower, {"silent", false, 1, 7, 1, 3}}), LeaderView{});
+}
+
+TEST(BenchPage, ShowsNoLeaderOnlyIfAMajoritySaysSo) {
+  const ServerView candidate{"b", true, 2, 8, 0, 3};
+  EXPECT_EQ(leader_of({candidate}), LeaderView{});
+  EXPECT_EQ(leader_of({candidate, candidate}), LeaderView{}) << "one server with two addresses";
+  EXPECT_EQ(leader_of({candidate, {"c", true, 3, 8, 0, 3}}), LeaderView{LeaderView::Kind::none});
 }
 
 // Returns the first group of each match in the latency chart.

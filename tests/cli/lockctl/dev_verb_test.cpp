@@ -42,6 +42,17 @@ TEST_F(DevVerb, UpMentionsAConfigurationFileThatNamesAnotherCluster) {
   EXPECT_THAT(up.err, testing::AllOf(HasSubstr("other.toml:1"), HasSubstr("LOCKCTL_CONFIG=none")));
 }
 
+TEST_F(DevVerb, BenchLeavesNeitherAnEarlierReportNorAnEmptyOne) {
+  const std::string bench = "echo earlier >page; lockctl bench --endpoints unix:$PWD/absent --report page ";
+  EXPECT_THAT(shell(bench + "--clients 0 || cat page").out, HasSubstr("<p>--clients: must be"));
+  EXPECT_THAT(shell(bench + "--warmup 0s --secs 1ms || cat page").out, HasSubstr("bench: no result</h1>"));
+  // The history is opened after the report, and opening its pipe waits for that.
+  const auto killed =
+      shell("mkfifo pipe; " + bench +
+            "--secs 1h --workload mixed --history pipe & exec 3<pipe; kill -KILL $!; cat page");
+  EXPECT_THAT(killed.out, HasSubstr("it has ended early"));
+}
+
 TEST_F(DevVerb, BenchWritesItsReportIntoANamedPipe) {
   ASSERT_EQ(shell("lockctl dev up --dir . --servers 1; mkfifo pipe").code, 0);
   world::Running reader({"cat", "pipe"}, {}, directory_.string());

@@ -31,7 +31,7 @@ pre.command { border-left: 3px solid var(--mark); }
   font-size: .8rem; font-weight: 600; line-height: 1.6; vertical-align: middle; white-space: nowrap; }
 .badge.pass { color: var(--pass); }
 .badge.violation, .badge.error, .badge.not-deterministic { color: var(--violation); }
-.badge.inconclusive { color: var(--inconclusive); }
+.badge.inconclusive, .badge.invalid { color: var(--inconclusive); }
 .wide { overflow-x: auto; }
 table { border-collapse: collapse; font-size: .9rem; }
 th, td { text-align: left; padding: .3rem .7rem; border-bottom: 1px solid var(--line); font-weight: 400; }

@@ -10,6 +10,7 @@
 #include "cli/common/nearest.hpp"
 #include "cli/common/version.hpp"
 #include "cli/raftsim/interruption.hpp"
+#include "cli/raftsim/refused_command.hpp"
 #include "cli/raftsim/verbs.hpp"
 #include "core/base/parse_integer.hpp"
 #include "net/os/memory.hpp"
@@ -780,7 +781,9 @@ int main(int argc, char** argv) {
   } catch (const CLI::ParseError& error) {
     auto wrong = unknown_word(app);
     if (wrong.empty()) wrong = missing(app, error);
-    complain(wrong.empty() ? error.what() + see_help(app) : wrong);
+    if (wrong.empty()) wrong = error.what() + see_help(app);
+    complain(wrong);
+    for (const auto* verb : app.get_subcommands()) publish_usage_error(*verb, wrong);
     return kUsage;
   }
   // What nobody could read is no pass.

@@ -129,6 +129,21 @@ std::string markdown(const std::vector<sim::Results>& all, bool coverage) {
   return text;
 }
 
+std::string markdown(const std::vector<CommandError>& errors) {
+  std::string lines;
+  for (const auto& error : errors) lines += error.message + "\n";
+  return "## raftsim: no result\n\n" + fenced(lines);
+}
+
+std::string github_annotations(const std::vector<CommandError>& errors) {
+  std::string text;
+  for (const auto& [file, message] : errors) {
+    text += "::error " + (file.empty() ? "" : "file=" + escaped(file, true) + ",") +
+            "title=raftsim has no result::" + escaped(message, false) + "\n";
+  }
+  return text;
+}
+
 std::string github_annotations(const std::vector<sim::Results>& all) {
   std::string text;
   for (const auto& results : all) {

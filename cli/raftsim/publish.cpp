@@ -14,44 +14,33 @@ namespace raftsim {
 
 namespace {
 
-base::Status write(const std::string& path, const std::string& text,
-                   OutputFile::Mode mode = OutputFile::Mode::truncate) {
+base::Status write(const std::string& path, const std::string& text, OutputFile::Mode mode) {
   OutputFile out(path, mode);
   out.stream() << text;
   return out.flush();
 }
 
-// Keeps a pipe or device, which the new report is written into.
-void remove_old_page(const std::string& path) {
-  std::error_code ignored;
-  if (!std::filesystem::is_other(path, ignored)) std::filesystem::remove(path, ignored);
-}
-
 }  // namespace
 
-base::Status prepare(const Outlets& outlets) {
-  if (!outlets.report.empty()) {
-    std::error_code error;
-    std::filesystem::create_directories(outlets.report, error);
-    std::error_code unseen;
-    if (!std::filesystem::is_directory(outlets.report, unseen))
-      return base::Error{"cannot create directory " + outlets.report + ": " +
-                         (error ? error : unseen).message()};
-    // What a run before this one came to is not what this one will come to.
-    for (const auto* page : {"/index.html", "/summary.md"}) remove_old_page(outlets.report + page);
-    for (std::size_t i = 0; i < kExaminedMax; ++i) remove_old_page(outlets.report + "/" + failure_file(i));
+base::Status write_files(const Outlets& outlets, const OutputTexts& files) {
+  base::Status first = base::Done{};
+  for (const auto& [path, text] : files) {
+    auto written =
+        write(path, text, outlets.is_of_check ? OutputFile::Mode::secret : OutputFile::Mode::truncate);
+    if (first.ok()) first = std::move(written);
   }
-  for (const auto& path : {outlets.junit, outlets.markdown}) {
-    // Opening and closing a named pipe would end the input of its reader.
-    if (std::error_code ignored; path.empty() || std::filesystem::is_fifo(path, ignored)) continue;
-    const auto writable = write(path, "", OutputFile::Mode::append);
-    if (!writable.ok()) return writable;
-  }
-  return base::Done{};
+  return first;
+}
+
+base::Status tell_github(const Outlets& outlets, const std::string& annotations, const std::string& summary) {
+  if (!outlets.github) return base::Done{};
+  write_console(outlets.aside ? stderr : stdout, annotations);
+  const char* path = std::getenv("GITHUB_STEP_SUMMARY");
+  return path && *path ? write(path, summary, OutputFile::Mode::append) : base::Done{};
 }
 
 base::Status publish(const Outlets& outlets, const std::vector<sim::Results>& all) {
-  std::vector<std::pair<std::string, std::string>> files;
+  OutputTexts files;
   const bool coverage = shows_coverage(all, outlets.verbose);
   if (!outlets.report.empty()) {
     auto failures = group_failures(all);
@@ -67,17 +56,10 @@ base::Status publish(const Outlets& outlets, const std::vector<sim::Results>& al
   }
   if (!outlets.junit.empty()) files.emplace_back(outlets.junit, junit(all));
   if (!outlets.markdown.empty()) files.emplace_back(outlets.markdown, markdown(all, coverage));
-  for (const auto& [path, text] : files) {
-    const auto written = write(path, text);
-    if (!written.ok()) return written;
-  }
+  if (auto written = write_files(outlets, files); !written.ok()) return written;
   if (!outlets.report.empty())
     complain("wrote " + (std::filesystem::path(outlets.report) / "index.html").string());
-  if (!outlets.github) return base::Done{};
-  write_console(outlets.aside ? stderr : stdout, github_annotations(all));
-  const char* summary = std::getenv("GITHUB_STEP_SUMMARY");
-  if (summary && *summary) return write(summary, markdown(all, coverage), OutputFile::Mode::append);
-  return base::Done{};
+  return tell_github(outlets, github_annotations(all), markdown(all, coverage));
 }
 
 }  // namespace raftsim

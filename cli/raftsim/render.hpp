@@ -5,6 +5,7 @@
 #include <vector>
 
 #include "cli/raftsim/failure_groups.hpp"
+#include "cli/raftsim/no_result.hpp"
 #include "sim/campaign/results.hpp"
 
 namespace raftsim {
@@ -14,6 +15,7 @@ namespace raftsim {
 std::string html_page(const std::vector<sim::Results>& all, const std::vector<FailureGroup>& failures,
                       const std::string& folder, const std::string& sample_runs, bool coverage);
 std::string markdown(const std::vector<sim::Results>& all, bool coverage);
+std::string markdown(const std::vector<CommandError>& errors);
 // JUnit's XML: a suite for each scenario, with a case for all of its seeds together and one for each of the
 // first that failed.
 std::string junit(const std::vector<sim::Results>& all);
@@ -34,5 +36,6 @@ std::string junit(const std::string& suite, const std::vector<JunitCase>& files)
 // Workflow commands of GitHub Actions, one a line: an error for each failed seed that is kept and for each
 // scenario that came to no verdict.
 std::string github_annotations(const std::vector<sim::Results>& all);
+std::string github_annotations(const std::vector<CommandError>& errors);
 
 }  // namespace raftsim

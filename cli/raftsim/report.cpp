@@ -2,6 +2,7 @@
 #include <cstdio>
 #include <filesystem>
 
+#include "cli/raftsim/no_result.hpp"
 #include "cli/raftsim/output_file.hpp"
 #include "cli/raftsim/print.hpp"
 #include "cli/raftsim/publish.hpp"
@@ -25,26 +26,39 @@ base::Status join(const std::vector<std::string>& texts, const std::string& path
   return out.flush();
 }
 
+int refuse_results(const Outlets& outlets, const CommandError& error) {
+  complain(error.message);
+  publish_errors(outlets, {error});
+  return kUsage;
+}
+
 }  // namespace
 
+std::vector<std::string> results_files(std::vector<std::string> runs) {
+  for (auto& run : runs) {
+    if (std::error_code unseen; std::filesystem::is_directory(run, unseen)) run += "/results.jsonl";
+  }
+  return runs;
+}
+
 int report(const ReportAsked& asked) {
+  const auto paths = results_files(asked.runs);
+  if (const auto ready = prepare(asked.outlets, paths); !ready.ok()) return complain(ready.error()), kUsage;
   std::vector<sim::Results> all;
   std::vector<std::string> texts;
   const ::check::SizeLimit limit{net::usable_memory() / 8, "report fewer seeds, or use more memory"};
-  for (const auto& run : asked.runs) {
-    std::error_code unseen;
-    const auto path = std::filesystem::is_directory(run, unseen) ? run + "/results.jsonl" : run;
+  for (const auto& path : paths) {
     const auto text = ::check::read_text(path, "a results file", limit);
-    if (!text.ok()) return complain(text.error()), kUsage;
+    if (!text.ok()) return refuse_results(asked.outlets, {path, text.error()});
     const auto read = sim::read_results(text.value(), path, all);
-    if (!read.ok()) return complain(read.error()), kUsage;
+    if (!read.ok()) return refuse_results(asked.outlets, {path, read.error()});
     texts.push_back(text.value());
   }
   if (all.empty())
-    return complain("the results contain no scenario; pass directories written by `raftsim run --report`"),
-           kUsage;
+    return refuse_results(
+        asked.outlets,
+        {"", "the results contain no scenario; pass directories written by `raftsim run --report`"});
   for (auto& results : all) results.close();
-  if (const auto ready = prepare(asked.outlets); !ready.ok()) return complain(ready.error()), kUsage;
   Totals totals;
   const bool coverage = shows_coverage(all, asked.outlets.verbose);
   for (const auto& results : all) {

@@ -6,11 +6,11 @@
 #include "cli/raftsim/gather.hpp"
 #include "cli/raftsim/hunt.hpp"
 #include "cli/raftsim/interruption.hpp"
+#include "cli/raftsim/no_result.hpp"
 #include "cli/raftsim/output_file.hpp"
 #include "cli/raftsim/print.hpp"
 #include "cli/raftsim/progress.hpp"
 #include "cli/raftsim/publish.hpp"
-#include "cli/raftsim/render.hpp"
 #include "cli/raftsim/scenario_files.hpp"
 #include "cli/raftsim/tables.hpp"
 #include "cli/raftsim/trace_file.hpp"
@@ -29,14 +29,6 @@ struct Plan {
   bool sharded = false;
 };
 
-// A CI system would otherwise show no result, or that of an earlier run.
-void report_invalid(const RunAsked& asked, const std::vector<JunitCase>& invalid) {
-  if (asked.outlets.junit.empty()) return;
-  OutputFile report(asked.outlets.junit);
-  report.stream() << junit("scenarios", invalid);
-  if (const auto written = report.flush(); !written.ok()) complain(written.error());
-}
-
 // Returns the PATH=VALUE of each variant. Without --vary there is one, which is empty.
 std::vector<std::string> settings_of(const std::string& vary) {
   std::vector<std::string> settings;
@@ -54,12 +46,11 @@ std::optional<int> read_scenarios(const RunAsked& asked, Plan& plan) {
   auto files = read_scenario_files(asked.files, settings_of(asked.vary));
   if (!asked.vary.empty() && (asked.files.size() > 1 || files.front().path != files.back().path))
     return complain("--vary takes one scenario file"), kUsage;
-  std::vector<JunitCase> invalid;
+  std::vector<CommandError> invalid;
   for (const auto& [file, scenario] : files) {
-    if (!scenario.ok())
-      invalid.push_back({file, 0, JunitCase::Result::error, "invalid", scenario.error(), scenario.error()});
+    if (!scenario.ok()) invalid.push_back({file, scenario.error()});
   }
-  if (!invalid.empty()) return report_invalid(asked, invalid), kUsage;
+  if (!invalid.empty()) return publish_errors(asked.outlets, invalid), kUsage;
   for (auto& [file, scenario] : files) {
     if (asked.program.empty() && real::has_only_copies(scenario.value()))
       return complain(file + " has no workload; add one, or run your own program with `--real -- PROGRAM`"),
@@ -99,9 +90,9 @@ std::optional<int> read_scenarios(const RunAsked& asked, Plan& plan) {
   const auto clashes = name_clashes(scenarios);
   for (const auto& clash : clashes) {
     complain(clash);
-    invalid.push_back({"scenario names", 0, JunitCase::Result::error, "invalid", clash, clash});
+    invalid.push_back({"", clash});
   }
-  if (!invalid.empty()) return report_invalid(asked, invalid), kUsage;
+  if (!invalid.empty()) return publish_errors(asked.outlets, invalid), kUsage;
   if (plan.all.empty()) return complain("no scenario to run: all were skipped"), kUsage;
   return std::nullopt;
 }
@@ -211,6 +202,9 @@ std::string cut_short(const Plan& plan, const Totals& totals) {
 }
 
 int run(const RunAsked& asked) {
+  empty_earlier_file(asked.trace, asked.files);
+  if (const auto ready = prepare(asked.outlets, asked.files); !ready.ok())
+    return complain(ready.error()), kUsage;
   if (!asked.program.empty() && !asked.real)
     return complain("'" + asked.program.front() +
                     "' is no scenario, and a program needs a real cluster; add --real"),
@@ -222,7 +216,6 @@ int run(const RunAsked& asked) {
     for (auto& results : plan.all) scenarios.push_back(std::move(results.scenario));
     return run_real(asked, scenarios);
   }
-  if (const auto ready = prepare(asked.outlets); !ready.ok()) return complain(ready.error()), kUsage;
   std::optional<OutputFile> trace;
   if (!asked.trace.empty()) {
     trace.emplace(asked.trace);

@@ -67,6 +67,8 @@ struct ReportAsked {
   Outlets outlets;
 };
 int report(const ReportAsked& asked);
+// Replaces each directory by its results.jsonl.
+std::vector<std::string> results_files(std::vector<std::string> runs);
 
 struct CheckAsked {
   std::vector<std::string> files;
@@ -82,7 +84,7 @@ struct CheckAsked {
   bool merge = false;
   std::string clock_error;
   std::string time_unit;  // s, ms, us or ns; may be empty
-  Outlets outlets;
+  Outlets outlets{.is_of_check = true};
 };
 int check(const CheckAsked& asked);
 

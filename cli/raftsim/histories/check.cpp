@@ -11,6 +11,7 @@
 #include "cli/raftsim/histories/history_view.hpp"
 #include "cli/raftsim/histories/result_files.hpp"
 #include "cli/raftsim/histories/watchdog.hpp"
+#include "cli/raftsim/no_result.hpp"
 #include "cli/raftsim/output_file.hpp"
 #include "cli/raftsim/verbs.hpp"
 #include "core/base/duration.hpp"
@@ -195,9 +196,14 @@ int exit_code_of(const std::vector<CheckedFile>& files) {
 
 int check(const CheckAsked& asked) {
   cli::use_huge_pages();
+  empty_earlier_file(asked.write, asked.files);
+  if (const auto ready = prepare(asked.outlets, asked.files); !ready) return complain(ready.error()), kUsage;
   const auto settings = check_settings(asked);
-  if (!settings.ok()) return complain(settings.error()), kUsage;
-  if (const auto prepared = prepare(asked.outlets); !prepared) return complain(prepared.error()), kUsage;
+  if (!settings.ok()) {
+    complain(settings.error());
+    publish_errors(asked.outlets, {{"", settings.error()}});
+    return kUsage;
+  }
   const auto memory = asked.memory > 0 ? asked.memory : default_memory_limit();
   Watchdog watchdog(settings->time, memory);
   ::check::Budget budget;

@@ -7,7 +7,6 @@
 
 #include "cli/common/markup.hpp"
 #include "cli/raftsim/histories/checked_files.hpp"
-#include "cli/raftsim/output_file.hpp"
 #include "cli/raftsim/page/frame.hpp"
 #include "cli/raftsim/page/player.hpp"
 #include "cli/raftsim/render.hpp"
@@ -17,11 +16,12 @@ namespace raftsim {
 
 namespace {
 
-// Violations come first.
+// The order is that of the exit codes: the page has the verdict of its most urgent file.
 int urgency(const CheckedFile& file) {
-  return file.answer == ::check::Answer::violation ? 0 : file.answer == ::check::Answer::pass ? 2 : 1;
+  if (!file.answer) return 1;
+  return file.answer == ::check::Answer::violation ? 0 : file.answer == ::check::Answer::pass ? 3 : 2;
 }
-constexpr const char* kVerdictsByUrgency[] = {"violation", "inconclusive", "pass"};
+constexpr const char* kVerdictsByUrgency[] = {"violation", "invalid", "inconclusive", "pass"};
 
 std::string verdict_badge(const CheckedFile& file) {
   const std::string verdict = kVerdictsByUrgency[urgency(file)];
@@ -29,7 +29,7 @@ std::string verdict_badge(const CheckedFile& file) {
 }
 
 std::string file_article(const CheckedFile& file) {
-  constexpr const char* kClasses[] = {"failure", "open", "passed"};
+  constexpr const char* kClasses[] = {"failure", "open", "open", "passed"};
   auto html = std::string("<article class=\"") + kClasses[urgency(file)] + "\">\n<h3>" +
               cli::markup(file.path) + " " + verdict_badge(file) + "</h3>\n<p>" + cli::markup(file.verdict) +
               "</p>\n";
@@ -64,25 +64,20 @@ JunitCase junit_case_of(const CheckedFile& file) {
   return {file.path, file.elapsed_ns, failure, "violation", message, lines};
 }
 
-base::Status write_result_file(const std::string& path, const std::string& text) {
-  OutputFile out(path, OutputFile::Mode::secret);
-  out.stream() << text;
-  return out.flush();
-}
-
 }  // namespace
 
 base::Status write_result_files(const Outlets& outlets, const std::vector<CheckedFile>& files) {
+  OutputTexts texts;
   if (!outlets.junit.empty()) {
     std::vector<JunitCase> cases;
     cases.reserve(files.size());
     for (const auto& file : files) cases.push_back(junit_case_of(file));
-    if (auto written = write_result_file(outlets.junit, junit("check", cases)); !written) return written;
+    texts.emplace_back(outlets.junit, junit("check", cases));
   }
-  if (outlets.report.empty()) return base::Done{};
-  const auto path = (std::filesystem::path(outlets.report) / "index.html").string();
-  auto written = write_result_file(path, history_page(files));
-  if (written) complain("wrote " + path);
+  const auto page = (std::filesystem::path(outlets.report) / "index.html").string();
+  if (!outlets.report.empty()) texts.emplace_back(page, history_page(files));
+  auto written = write_files(outlets, texts);
+  if (written && !outlets.report.empty()) complain("wrote " + page);
   return written;
 }
 

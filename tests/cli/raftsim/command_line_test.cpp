@@ -211,6 +211,57 @@ TEST_F(CommandLine, AnInvalidScenarioIsReportedInJunit) {
   EXPECT_THAT(shell("cat junit.xml"), HasSubstr("<error type=\"invalid\" message=\"broken.json:1:"));
 }
 
+TEST_F(CommandLine, NoFailureLeavesAnEarlierResult) {
+  const std::string summaries = " --junit o/j --markdown o/m", pages = "o/index.html o/j ";
+  const std::string all = pages + "o/m o/summary.md o/results.jsonl o/failure-1.json ";
+  const std::pair<std::string, std::string> failures[] = {
+      {"run missing.json --report o --trace o/t" + summaries, all + "o/t"},
+      {"run passing.json --seeds x --report o" + summaries, all},
+      {"run passing.json --jobs 0 --report o --trace o/t" + summaries, all + "o/t"},
+      {"run passing.json --unknown --report o" + summaries, all},
+      {"run passing.json --report passing.json" + summaries, "o/j o/m"},
+      {"run --report o" + summaries, all},
+      {"report missing -o o" + summaries, all},
+      {"check h --model bank --report o --junit o/j --write o/t", pages + "o/summary.md o/t"},
+      {"check h --permits 0 --report o --junit o/j", pages},
+      {"replay passing.json --trace o/t --history o/h", "o/t o/h"}};
+  for (const auto& [arguments, files] : failures) {
+    shell("mkdir -p o; for f in " + files + "; do echo '<?xml earlier' >$f; done");
+    shell("raftsim " + arguments, 64);
+    EXPECT_EQ(shell("grep -ls earlier " + files + " || true"), "") << arguments;
+  }
+  EXPECT_THAT(shell("raftsim check h --model bank --report o; cat o/index.html"),
+              HasSubstr("<p>--model: unknown"));
+}
+
+TEST_F(CommandLine, AFailureKeepsTheInputs) {
+  shell("raftsim run passing.json --report r && cp passing.json r/failure-1.json");
+  const std::string inputs = "cat passing.json r/results.jsonl r/failure-1.json";
+  const auto before = shell(inputs);
+  for (const auto* arguments :
+       {"run --junit passing.json", "replay --history passing.json",
+        "run passing.json --seeds x --markdown passing.json", "check passing.json --write passing.json"})
+    shell(std::string("raftsim ") + arguments, 64);
+  EXPECT_EQ(shell(inputs), before);
+  for (const auto* arguments : {"r missing -o r", "r --unknown -o r", "-o r"})
+    shell(std::string("raftsim report ") + arguments, 64);
+  shell(
+      "raftsim report r -o r && cp passing.json r/failure-1.json && raftsim run r/failure-1.json --report r");
+}
+
+// Opening the pipe waits until raftsim reads its input.
+TEST_F(CommandLine, AKilledCommandLeavesFilesThatSaySo) {
+  for (const std::string verb : {"run", "check"}) {
+    const auto files =
+        shell("rm -f p; mkfifo p; mkdir -p o; echo earlier | tee o/j >o/index.html; raftsim " + verb +
+              " p --report o --junit o/j & exec 3>p; kill -KILL $!; wait; cat o/j o/index.html");
+    EXPECT_THAT(files, Not(HasSubstr("earlier"))) << verb;
+    EXPECT_THAT(files,
+                testing::AllOf(HasSubstr(R"(<error type="unfinished")"), HasSubstr("raftsim: no result")))
+        << verb;
+  }
+}
+
 TEST_F(CommandLine, ShrinkDoesNotReadItsOutputBack) {
   EXPECT_THAT(shell("raftsim shrink failing.json --seed 1 --budget 1ms -o /dev/null"),
               HasSubstr("fails by availability_min"));
@@ -282,8 +333,8 @@ TEST_F(CommandLine, CheckReportsEachOfSeveralFiles) {
               HasSubstr("\nbad: not linearizable"));
   EXPECT_THAT(shell("cat j.xml"), HasSubstr(R"(tests="4" failures="1" errors="2")"));
   const auto page = shell("cat r/index.html");
-  EXPECT_THAT(page, HasSubstr("<title>&lt;i&gt; from 3 (0.003000s) to the end</title>"));
-  EXPECT_THAT(page, HasSubstr("<td>&lt;b&gt;: acquire</td><td>4 (0.004000s)</td>"));
+  EXPECT_THAT(page, HasSubstr("<title>&lt;i&gt; from 0.003000s (line 3) to the end</title>"));
+  EXPECT_THAT(page, HasSubstr("<td>&lt;b&gt;: acquire</td><td>0.004000s (line 4)</td>"));
   EXPECT_THAT(page, Not(HasSubstr("<i>")));
 }
 

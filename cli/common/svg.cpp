@@ -43,6 +43,10 @@ int width_of(const std::string& label) {
   return static_cast<int>(letters(label)) * kLetter + 8;
 }
 
+std::size_t letters_in(int width) {
+  return static_cast<std::size_t>(std::max(1, (width - 6) / kLetter));
+}
+
 std::string rect(const Box& box, const std::string& classes, const std::string& title) {
   return element("<rect class=\"" + classes + "\"" + attribute("x", box.x) + attribute("y", box.y) +
                      attribute("width", std::max(1, box.width)) + attribute("height", box.height),
@@ -71,9 +75,8 @@ std::string bar(const Box& box, const std::string& classes, const std::string& l
                 const std::string& title) {
   constexpr int kLabelledWidthMin = 4 * kLetter;
   auto drawn = rect(box, classes, title);
-  const auto letters_max = (box.width - 6) / kLetter;
   if (box.width < kLabelledWidthMin && width_of(label) > box.width) return drawn;
-  const auto shown = cut(label, static_cast<std::size_t>(std::max(1, letters_max)));
+  const auto shown = cut(label, letters_in(box.width));
   for (int x = 0; x == 0 || x + width_of(label) < box.width;
        x += std::max(kRepeatDistance, 2 * width_of(label)))
     drawn += text(box.x + x + 4, box.y + box.height / 2 + 4, "on " + classes, shown);

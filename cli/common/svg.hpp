@@ -26,5 +26,7 @@ std::string bar(const Box& box, const std::string& classes, const std::string& l
 std::string curve(const std::vector<std::pair<int, int>>& points, const std::string& classes);
 // Returns the approximate width of a label in pixels.
 int width_of(const std::string& label);
+// Returns how many letters of its label a bar of this width shows.
+std::size_t letters_in(int width);
 
 }  // namespace cli::svg

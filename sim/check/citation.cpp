@@ -8,6 +8,15 @@
 
 namespace check {
 
+namespace {
+
+// A bare number could be taken for a line.
+std::string named_time(const std::string& time) {
+  return time.find_first_not_of("-.0123456789") == std::string::npos ? "time " + time : time;
+}
+
+}  // namespace
+
 Labels::Labels(const Recording& recording, const History& first) : recording_(recording) {
   const auto& history = recording.history;
   const auto is_shiftable = [](const Operation& one) { return is_from_lockctl(one) && one.start >= 0; };
@@ -23,14 +32,16 @@ std::string Labels::client(std::uint64_t number) {
 
 std::string Labels::moment(std::int64_t at) const {
   if (origin_) return seconds_text(std::max(at, *origin_) - *origin_);
-  // A position in merged files would mean nothing to the user.
-  const auto time = recording_.files.empty() ? "" : recorded_time(at);
-  return time.empty() ? moment_text(at) : time;
-}
-
-std::string Labels::recorded_time(std::int64_t at) const {
-  const auto event = std::ranges::lower_bound(recording_.events, at, {}, &RecordedEvent::position);
-  return event != recording_.events.end() && event->position == at ? event->time : "";
+  if (recording_.last_position == 0) return named_time(moment_text(at));
+  const auto events = std::ranges::equal_range(recording_.events, at, {}, &RecordedEvent::position);
+  const auto position = (recording_.positions_are_lines ? "line " : "position ") + std::to_string(at);
+  if (events.empty()) return position;
+  const auto line = line_text(recording_, events.front().line);
+  if (events.front().time.empty())
+    return recording_.positions_are_lines ? line : position + " (" + line + ")";
+  // Events with equal times may share a position. The lines of merged files are cited with each operation.
+  const bool has_line = events.size() == 1 && recording_.files.empty();
+  return named_time(events.front().time) + (has_line ? " (" + line + ")" : "");
 }
 
 std::string Labels::source(const Operation& operation) const {
@@ -82,8 +93,10 @@ void cite_reading(const Recording& recording, Report& report) {
   for (const auto& one : drawn_part(found.core)) {
     if (recording.lines.empty() && recording.files.empty()) break;
     const auto source = labels.source(one);
+    const auto what = holds_alternative<Expire>(one.op) ? "lease, which could first expire at "
+                                                        : name_of(one.op) + std::string(", sent at ");
     lines.push_back("  " + (source.empty() ? "not recorded" : source) + ": " + labels.client(one.client) +
-                    "'s " + name_of(one.op) + ", sent at " + labels.moment(one.start) +
+                    "'s " + what + labels.moment(one.start) +
                     (one.end ? ", answered at " + labels.moment(*one.end) : ""));
   }
   // The lines after the drawing concern another part of the history.
@@ -97,8 +110,7 @@ void cite_reading(const Recording& recording, Report& report) {
 
 void cite_sources(const Recording& recording, Report& report) {
   if (!report.counterexample || report.counterexample->core.empty()) return;
-  if (recording.files.empty() || !changes_history(recording, report.reading))
-    return cite_reading(recording, report);
+  if (!changes_history(recording, report.reading)) return cite_reading(recording, report);
   Recording changed = recording;
   assume(changed, report.reading);
   cite_reading(changed, report);

@@ -18,9 +18,8 @@ class Labels {
 
   // Returns text such as "client web1".
   std::string client(std::uint64_t number);
+  // Returns text such as "line 12", "time 20.1 (line 12)" or "4.019714s".
   std::string moment(std::int64_t at) const;
-  // Returns the time that the file has for a position, or an empty text.
-  std::string recorded_time(std::int64_t at) const;
   // Returns text such as "line 12" or "a.jsonl:12", or an empty text if the line is not known.
   std::string source(const Operation& operation) const;
   // Replaces the clients and the moments of these operations in a sentence of a check.

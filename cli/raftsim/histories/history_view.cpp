@@ -2,11 +2,14 @@
 
 #include <algorithm>
 #include <map>
+#include <set>
 #include <vector>
 
 #include "cli/common/join.hpp"
 #include "cli/common/markup.hpp"
+#include "cli/common/short_names.hpp"
 #include "cli/common/svg.hpp"
+#include "cli/raftsim/histories/holds.hpp"
 #include "cli/raftsim/page/names.hpp"
 #include "cli/raftsim/page/time_axis.hpp"
 #include "core/base/plural.hpp"
@@ -31,9 +34,11 @@ class HistoryLanes {
     int point = 0;         // where it takes effect
   };
 
-  // Overlapping bars get rows of their own. Requires bars in the order of their beginnings.
-  void add(const std::string& name, const std::vector<Bar>& bars) {
-    constexpr std::size_t kLettersMax = 24;
+  static constexpr std::size_t kLettersMax = 24;
+
+  // Overlapping bars get rows of their own. `label` may replace a long name.
+  void add(const std::string& name, std::vector<Bar> bars, const std::string& label = "") {
+    std::ranges::stable_sort(bars, {}, &Bar::from);
     std::vector<int> ends;
     for (const auto& bar : bars) {
       auto row = std::ranges::find_if(ends, [&](int end) { return end <= bar.from; });
@@ -45,9 +50,9 @@ class HistoryLanes {
       if (bar.rank > 0) points_[bar.rank] = {bar.point, y + kRow - 2};
     }
     if (bars.empty()) return;
-    const auto width =
-        std::min(cli::svg::width_of(name), cli::svg::width_of(std::string(kLettersMax, ' '))) + 8;
-    names_ += cli::svg::bar({0, height_ + 2, width, kRow - 4}, "name started", name, name);
+    const auto& shown = label.empty() ? name : label;
+    const auto width = cli::svg::width_of(shown) + 8;
+    names_ += cli::svg::bar({0, height_ + 2, width, kRow - 4}, "name started", shown, name);
     names_width_ = std::max(names_width_, width);
     height_ += static_cast<int>(ends.size()) * kRow + 4;
   }
@@ -79,13 +84,41 @@ class HistoryLanes {
   int height_ = 0;
 };
 
+// The axis of a timeline counts the distinct moments, so that no difference of times can overflow. Each has
+// places for the calls, then for the points of the linearization, and then for the returns.
+class Ranks {
+ public:
+  // Requires sorted moments.
+  Ranks(std::vector<std::int64_t> moments, std::int64_t points)
+      : moments_(std::move(moments)), places_(points + 2) {}
+
+  const std::vector<std::int64_t>& moments() const { return moments_; }
+  sim::Time end() const { return sim::Time(std::ssize(moments_) * places_); }
+  sim::Time of(std::int64_t at) const {
+    return sim::Time((std::ranges::lower_bound(moments_, at) - moments_.begin()) * places_);
+  }
+  sim::Time end_of(const ::check::Operation& call) const {
+    return call.end ? of(*call.end) + sim::Time(places_ - 1) : end();
+  }
+  std::pair<sim::Time, sim::Time> period_of(const HistoryHold& hold) const {
+    const auto from = end_of(*hold.acquisition);
+    return {from, std::max(from, hold.until ? of(*hold.until) : end())};
+  }
+
+ private:
+  std::vector<std::int64_t> moments_;
+  std::int64_t places_;
+};
+
 class ExcerptView {
  public:
   // Requires an excerpt with calls.
-  ExcerptView(const ::check::Recording& recording, const ::check::Excerpt& excerpt, ::check::Labels& labels)
+  ExcerptView(const ::check::Recording& recording, const ::check::Excerpt& excerpt, ::check::Labels& labels,
+              std::vector<HistoryHold> holds)
       : context_(recording),
         excerpt_(excerpt),
         labels_(labels),
+        holds_(std::move(holds)),
         from_(excerpt.calls.front().operation.start),
         to_(from_) {
     for (const auto& call : excerpt.calls) {
@@ -95,6 +128,7 @@ class ExcerptView {
       if (call.role == Role::conflicting) conflict_.push_back(&call);
     }
     std::ranges::sort(ordered_, {}, &Call::rank);
+    std::erase_if(holds_, [&](const HistoryHold& hold) { return acquisition_of(hold) == nullptr; });
   }
 
   std::string html() {
@@ -106,12 +140,20 @@ class ExcerptView {
  private:
   using Call = ::check::Excerpt::Call;
   using Role = Call::Role;
-  static constexpr int kWidth = 900;
+  static constexpr int kWidth = 900, kHoldWidthMin = 100;
 
-  // Returns text such as "120 (4.019714s)" for a position that has a recorded time.
-  std::string moment(std::int64_t at) const {
-    const auto text = labels_.moment(at), time = labels_.recorded_time(at);
-    return time.empty() || time == text ? text : text + " (" + time + ")";
+  std::string moment(std::int64_t at) const { return labels_.moment(at); }
+  // Returns null if the excerpt lacks that call.
+  const Call* acquisition_of(const HistoryHold& hold) const {
+    const auto& wanted = *hold.acquisition;
+    const auto call = std::ranges::find_if(excerpt_.calls, [&](const Call& one) {
+      return one.operation.client == wanted.client && one.operation.start == wanted.start &&
+             one.operation.op.index() == wanted.op.index();
+    });
+    return call == excerpt_.calls.end() ? nullptr : &*call;
+  }
+  static bool is_expiry(const ::check::Operation& operation) {
+    return holds_alternative<::check::Expire>(operation.op);
   }
 
   std::string labelled(const std::string& text) { return labels_.relabel(text, operations_); }
@@ -119,7 +161,7 @@ class ExcerptView {
     return call.role == Role::failed ? "failed" : reply_text(call.operation);
   }
   std::string label(const Call& call) {
-    return labelled(request_text(call.operation)) + ": " + reply_of(call);
+    return labelled(request_text(call.operation)) + (is_expiry(call.operation) ? "" : ": " + reply_of(call));
   }
 
   std::string state_before_violation() {
@@ -133,7 +175,8 @@ class ExcerptView {
                       (excerpt_.states.size() == 1 ? "was: " : "could be: ") +
                       labelled(cli::join(excerpt_.states, ", or ")) +
                       (change && excerpt_.states.size() == 1
-                           ? ", since " + call_text(*change) + " that was sent at " + moment(change->start)
+                           ? ", since " + call_text(*change) +
+                                 (is_expiry(*change) ? " at " : " that was sent at ") + moment(change->start)
                            : "");
     return "<p>" + cli::markup(text) + ".</p>\n";
   }
@@ -142,6 +185,7 @@ class ExcerptView {
     return std::string("<p class=\"key\">Time runs left to right and is not to scale. ") +
            (conflict_.empty() ? "" : "<b class=\"conflict\">conflicting operations</b> ") +
            (context_.faults.empty() ? "" : "<b class=\"fault\">fault</b> ") +
+           (holds_.empty() ? "" : "A hold lasts from the reply to an acquisition until a release is sent. ") +
            "A faint call has failed, and a dashed one got no reply. " +
            (excerpt_.has_order  ? "The line joins the points at which the calls take effect."
             : conflict_.empty() ? "No linearization is drawn for this model, or for a history this hard."
@@ -163,9 +207,31 @@ class ExcerptView {
     return bars;
   }
 
-  std::string timeline() {
-    // The axis counts the distinct moments, so that no difference of times can overflow. Each has places for
-    // the calls, then for the points of the linearization, and then for the returns.
+  // `left` and `right` are pixels.
+  HistoryLanes::Bar hold_bar(const HistoryHold& hold, int left, int right) {
+    const auto& acquisition = *hold.acquisition;
+    const auto label = "holds " + (excerpt_.key.empty() ? "the lock" : excerpt_.key);
+    return {left, right, acquisition_of(hold)->role == Role::conflicting ? "hold wrong" : "hold granted hue1",
+            label,
+            labels_.client(acquisition.client) + " " + label + " from " + moment(*acquisition.end) +
+                (hold.until ? " to " + moment(*hold.until) : " to the end")};
+  }
+
+  // The key is the length of the name and the name, so that numbers are in their order.
+  using ClientBars = std::map<std::pair<std::size_t, std::string>, std::vector<HistoryLanes::Bar>>;
+  static void add_clients(const ClientBars& clients, HistoryLanes& lanes) {
+    const std::string prefix = "client ";
+    std::set<std::string> names;
+    for (const auto& [client, bars] : clients) names.insert(client.second.substr(prefix.size()));
+    const cli::ShortNames short_names(names);
+    for (const auto& [client, bars] : clients) {
+      lanes.add(client.second, bars,
+                prefix + short_names.fit(client.second.substr(prefix.size()),
+                                         HistoryLanes::kLettersMax - prefix.size()));
+    }
+  }
+
+  std::vector<std::int64_t> drawn_moments() const {
     std::vector<std::int64_t> moments{to_};
     for (const auto& operation : operations_)
       moments.insert(moments.end(), {operation.start, operation.end.value_or(to_)});
@@ -173,30 +239,44 @@ class ExcerptView {
       moments.insert(moments.end(), {fault.from, fault.to.value_or(to_)});
     std::erase_if(moments, [&](std::int64_t at) { return at < from_ || at > to_; });
     std::ranges::sort(moments);
-    const auto places = std::ssize(ordered_) + 2;
-    const auto rank = [&](std::int64_t at) {
-      return sim::Time((std::ranges::lower_bound(moments, at) - moments.begin()) * places);
-    };
-    const sim::Time end(std::ssize(moments) * places);
-    const auto end_of = [&](const ::check::Operation& one) {
-      return one.end ? rank(*one.end) + sim::Time(places - 1) : end;
-    };
-    TimeAxis axis(sim::Time(0), end);
-    for (const auto at : moments) axis.add(rank(at));
+    return moments;
+  }
+
+  // Each hold is wide enough to be seen, and in a violation so is each overlap of two.
+  void make_room_for_holds(const Ranks& ranks, TimeAxis& axis) const {
+    for (const auto& hold : holds_) {
+      for (const auto& other : holds_) {
+        const auto a = ranks.period_of(hold), b = ranks.period_of(other);
+        if (&hold == &other || !conflict_.empty())
+          axis.add(std::max(a.first, b.first), std::min(a.second, b.second), kHoldWidthMin);
+      }
+    }
+  }
+
+  std::string timeline() {
+    const Ranks ranks(drawn_moments(), std::ssize(ordered_));
+    TimeAxis axis(sim::Time(0), ranks.end());
+    for (const auto at : ranks.moments()) axis.add(ranks.of(at));
     for (const auto& call : excerpt_.calls)
-      axis.add(rank(call.operation.start), end_of(call.operation),
+      axis.add(ranks.of(call.operation.start), ranks.end_of(call.operation),
                std::min(400, cli::svg::width_of(label(call))));
+    make_room_for_holds(ranks, axis);
     std::map<const Call*, sim::Time> points;
     sim::Time point(0);
     for (const auto* call : ordered_) {
-      const auto before = std::max(point, rank(call->operation.start));
+      const auto before = std::max(point, ranks.of(call->operation.start));
       point = points[call] = before + sim::Time(1);
       axis.add(before, point, 10);
     }
     axis.lay(kWidth);
     HistoryLanes lanes;
-    lanes.add("faults", fault_bars(from_, to_, [&](std::int64_t at) { return axis.x(rank(at)); }));
-    std::map<std::pair<std::size_t, std::string>, std::vector<HistoryLanes::Bar>> by_client;
+    lanes.add("faults", fault_bars(from_, to_, [&](std::int64_t at) { return axis.x(ranks.of(at)); }));
+    ClientBars by_client;
+    for (const auto& hold : holds_) {
+      const auto name = labels_.client(hold.acquisition->client);
+      const auto [from, until] = ranks.period_of(hold);
+      by_client[{name.size(), name}].push_back(hold_bar(hold, axis.x(from), axis.x(until)));
+    }
     for (const auto& call : excerpt_.calls) {
       const auto& operation = call.operation;
       const auto name = labels_.client(operation.client);
@@ -205,12 +285,12 @@ class ExcerptView {
                             : operation.end                ? "asked"
                                                            : "asked open";
       by_client[{name.size(), name}].push_back(
-          {axis.x(rank(operation.start)), axis.x(end_of(operation)), classes, label(call),
-           label(call) + ", sent at " + moment(operation.start) +
+          {axis.x(ranks.of(operation.start)), axis.x(ranks.end_of(operation)), classes, label(call),
+           label(call) + (is_expiry(operation) ? ", from " : ", sent at ") + moment(operation.start) +
                (call.state.empty() ? "" : "; then: " + labelled(call.state)),
            call.rank, axis.x(points[&call])});
     }
-    for (const auto& [client, bars] : by_client) lanes.add(client.second, bars);
+    add_clients(by_client, lanes);
     return lanes.html(axis.width(), "timeline of the calls");
   }
 
@@ -222,7 +302,9 @@ class ExcerptView {
     std::string rows;
     for (const auto* call : calls) {
       const auto& operation = call->operation;
-      const auto source = labels_.source(operation);
+      // A moment may name the line already.
+      const auto line = labels_.source(operation);
+      const auto source = moment(operation.start).find(line) == std::string::npos ? line : "";
       rows += std::string(is_order ? "<tr>" + cell(std::to_string(call->rank)) : "<tr class=\"conflict\">") +
               "<th scope=\"row\">" +
               cli::markup(labels_.client(operation.client) + (source.empty() ? "" : ", " + source)) +
@@ -262,6 +344,7 @@ class ExcerptView {
   const ::check::Recording& context_;
   const ::check::Excerpt& excerpt_;
   ::check::Labels& labels_;
+  std::vector<HistoryHold> holds_;
   ::check::History operations_;
   std::vector<const Call*> ordered_, conflict_;
   // The period that the drawn operations cover.
@@ -276,12 +359,14 @@ std::string history_html(::check::Recording recording, const ::check::Report& re
   const auto ignored = ::check::ignored_line(recording);
   ::check::assume(recording, report.reading);
   ::check::Labels labels(recording, is_violation ? report.counterexample->core : ::check::History());
+  const bool anyone_releases = ::check::model_under(recording, report.reading) == ::check::Model::mutex;
   const auto excerpts = ::check::excerpts_of(recording, report);
   auto html =
       is_violation && ignored && !excerpts.keys.empty() ? "<p>" + cli::markup(*ignored) + "</p>\n" : "";
   for (const auto& excerpt : excerpts.keys) {
     if (!is_violation && !excerpt.key.empty()) html += "<h4>" + cli::markup(excerpt.key) + "</h4>\n";
-    html += ExcerptView(recording, excerpt, labels).html();
+    html += ExcerptView(recording, excerpt, labels, holds_of(recording.history, excerpt.key, anyone_releases))
+                .html();
   }
   if (excerpts.omitted_keys > 0)
     html += "<p class=\"key\">Not shown: " + base::count_of(excerpts.omitted_keys, "more key") + ".</p>\n";

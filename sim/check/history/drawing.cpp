@@ -73,7 +73,12 @@ std::string seconds_text(std::int64_t ns) {
 }
 
 std::string describe_call(const Operation& operation) {
-  std::string text = "client " + std::to_string(operation.client) + "'s " + describe(operation.op);
+  std::string text = "client " + std::to_string(operation.client) + "'s ";
+  if (const auto* expiry = get_if<Expire>(&operation.op)) {
+    return text + "lease of token " + std::to_string(expiry->token) + ", which could first expire at " +
+           moment_text(operation.start);
+  }
+  text += describe(operation.op);
   if (operation.ret)
     text += " returned \"" + describe(operation.ret) + "\" at " + moment_text(*operation.end);
   return text;

@@ -135,7 +135,7 @@ std::string describe(const Op& op) {
                      return "status_clear" + (o.if_revision ? number("if_revision", *o.if_revision) : "");
                    },
                    [](const StatusGet&) { return std::string("status_get"); },
-                   [](const Expire& o) { return "may expire" + number("token", o.token); },
+                   [](const Expire& o) { return "possible expiry" + number("token", o.token); },
                    [](const Read&) { return std::string("read"); },
                    [](const Write& o) { return "write " + shown(o.value); },
                    [](const Cas& o) { return "cas " + shown(o.from) + " to " + shown(o.to); },

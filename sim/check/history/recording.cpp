@@ -58,6 +58,7 @@ void move_events(Recording& recording, const std::vector<std::pair<std::int64_t,
     fault.from = moved(fault.from);
     if (fault.to) fault.to = std::max(fault.from, moved(*fault.to));
   }
+  recording.positions_are_lines = false;
   for (auto& event : recording.events) event.position = moved(event.position);
   std::ranges::stable_sort(recording.events, {}, &RecordedEvent::position);
 }

@@ -43,6 +43,7 @@ struct Recording {
   ClientNames clients = {};
   bool has_times = false;          // Some event has one.
   std::int64_t last_position = 0;  // 0 if the file has no Jepsen events
+  bool positions_are_lines = true;
   // The bytes of a binary file, to which the long strings of `history` refer.
   std::shared_ptr<const std::string> bytes = {};
   // How many parts of the file no check uses, by their description in the singular and in the plural.

@@ -119,13 +119,14 @@ TEST(JepsenFiles, MayBeJsonInAnArrayOrInLines) {
 }
 
 TEST(JepsenFiles, ShowTwoHoldersOfAMutex) {
-  EXPECT_EQ(outcome_of(one_by_one({{"1", "acquire", "nil", "nil"},
-                                   {"2", "release", "nil", "nil"},
-                                   {"2", "acquire", "nil", "nil"},
-                                   {"3", "acquire", "nil", "nil"}})),
-            "mutex | client 3's acquire returned \"ok\" at 8, while client 2 still held the lock that it had "
-            "acquired "
-            "at 6");
+  EXPECT_EQ(
+      outcome_of(one_by_one({{"1", "acquire", "nil", "nil"},
+                             {"2", "release", "nil", "nil"},
+                             {"2", "acquire", "nil", "nil"},
+                             {"3", "acquire", "nil", "nil"}})),
+      "mutex | client 3's acquire returned \"ok\" at line 8, while client 2 still held the lock that it had "
+      "acquired "
+      "at line 6");
 }
 
 TEST(JepsenFiles, NameOwnersAndFencingTokens) {
@@ -159,19 +160,20 @@ TEST(JepsenFiles, DistinguishSetsFromCounters) {
   };
   EXPECT_EQ(after_adds("[2 1]"), "set | linearizable: 3 operations on 1 key, model set");
   EXPECT_EQ(after_adds("#{1}"),
-            "set | client 2's read returned \"[1]\" at 6, which lacks 2, although client 1's "
-            "add 2 returned \"ok\" at 4");
-  EXPECT_EQ(after_adds("1"), "counter | client 2's read returned \"1\" at 6, but the additions allow only 3");
+            "set | client 2's read returned \"[1]\" at line 6, which lacks 2, although client 1's "
+            "add 2 returned \"ok\" at line 4");
+  EXPECT_EQ(after_adds("1"),
+            "counter | client 2's read returned \"1\" at line 6, but the additions allow only 3");
   EXPECT_EQ(outcome_of(one_by_one({{"1", "add", "[:a 1]", "[:a 1]"}, {"1", "read", "[:b nil]", "[:b []]"}})),
             "set | linearizable: 2 operations on 2 keys, model set");
 }
 
 TEST(JepsenFiles, ShowCyclesOfTransactionsOnLists) {
   const std::array<std::string, 4> append = {"1", "txn", "[[:append 9 1]]", "[[:append 9 1]]"};
-  EXPECT_EQ(
-      outcome_of(one_by_one({append, {"2", "txn", "[[:r 9 nil]]", "[[:r 9 nil]]"}})),
-      "list-append | no serial order exists: client 1's txn at 1 returned before client 2's txn at 3 was "
-      "called; client 2's txn at 3 read key 9 without the append of client 1's txn at 1");
+  EXPECT_EQ(outcome_of(one_by_one({append, {"2", "txn", "[[:r 9 nil]]", "[[:r 9 nil]]"}})),
+            "list-append | no serial order exists: client 1's txn at line 1 returned before client 2's txn "
+            "at line 3 was "
+            "called; client 2's txn at line 3 read key 9 without the append of client 1's txn at line 1");
   EXPECT_NE(outcome_of(one_by_one({append, append})).find("undecided, because 1 is appended to key 9 twice"),
             std::string::npos);
 }

@@ -54,9 +54,10 @@ class MergedFiles : public testing::Test {
 
 TEST_F(MergedFiles, ShowTwoHoldersWithTheirFilesAndTimes) {
   const auto lines = check({hold("1", "10", "30"), hold("1", "20", "40")});
-  EXPECT_THAT(lines,
-              HasSubstr(R"(client 1 (b)'s acquire returned "ok" at 20.1, while client 1 (a) still held)"));
-  EXPECT_THAT(lines, HasSubstr("  b:1: client 1 (b)'s acquire, sent at 20, answered at 20.1\n"));
+  EXPECT_THAT(
+      lines,
+      HasSubstr(R"(client 1 (b)'s acquire returned "ok" at time 20.1, while client 1 (a) still held)"));
+  EXPECT_THAT(lines, HasSubstr("  b:1: client 1 (b)'s acquire, sent at time 20, answered at time 20.1\n"));
   EXPECT_THAT(check({hold("1", "30", "40"), hold("1", "10", "20"), ""}),
               HasSubstr("linearizable: 4 operations"));
 }
@@ -178,7 +179,7 @@ TEST_F(MergedFiles, MayHaveOperationsInTheOwnFormat) {
   const auto line = [](const std::string& rest) { return R"({"client": 1, "key": "k", )" + rest + "}\n"; };
   const std::vector files{line(R"("op": "write", "args": {"value": "1"}, "start": 1, "end": 2, "ret": {})"),
                           line(R"("op": "read", "start": 5, "end": 6, "ret": {"value": null})")};
-  EXPECT_THAT(check(files), HasSubstr("b:1: client 1 (b)'s read, sent at 5"));
+  EXPECT_THAT(check(files), HasSubstr("b:1: client 1 (b)'s read, sent at time 5"));
   EXPECT_THAT(check(files, {.clock_error = 4ns}), HasSubstr("linearizable: 2 operations"));
 }
 
@@ -204,7 +205,7 @@ TEST_F(MergedFiles, ReadCsvAsSpreadsheetsSaveIt) {
         "f\tvalue\tprocess\ttype\nwrite\ta,\"b\tann\tinvoke\nwrite\t\tann\tok\nread\t\tbo\tinvoke\nread\t 7 "
         "\tbo\tok"}) {
     const auto lines = check({text});
-    EXPECT_THAT(lines, HasSubstr("client bo's read returned \"7\" at 5")) << text;
+    EXPECT_THAT(lines, HasSubstr("client bo's read returned \"7\" at line 5")) << text;
   }
 }
 

@@ -121,6 +121,7 @@ base::Status Calls::add(Event&& event) {
   if (is_merged) event.line += recording.files.rbegin()->first - 1;
   auto& now = recording.last_position;
   now = std::max(now + 1, static_cast<std::int64_t>(event.line));
+  recording.positions_are_lines &= now == static_cast<std::int64_t>(event.line);
   // One program may write the name of a lock as a number, and another as a string.
   if (is_merged && event.key.is_atom() && !event.key.is_nil())
     event.key = {Edn::Kind::string,

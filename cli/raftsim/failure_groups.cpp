@@ -8,6 +8,7 @@
 #include <map>
 #include <nlohmann/json.hpp>
 #include <optional>
+#include <set>
 #include <sys/resource.h>
 #include <unistd.h>
 
@@ -60,25 +61,21 @@ base::Result<DrawnFailure> examine_in_child(const Examine& examine) {
 }
 
 void examine(FailureGroup& group, unsigned jobs, Clock::duration time) {
-  const auto& [results, cause] = group.members.front();
-  const auto& scenario = results->scenario;
-  const auto seed = cause->seeds.front();
+  const auto& scenario = group.results->scenario;
+  const auto seed = group.cause->seeds.front();
   const auto text = unchanged_text(scenario);
   if (!text) return;
   const auto original = examine_in_child(
       [&] { return sim::examine_as_it_is(*text, seed, scenario.swarm, scenario.with_option); });
   if (original.ok()) {
     group.why = original->why;
-    group.html = (scenario.schedule ? ""
-                                    : "<p>This is seed " + std::to_string(seed) + " of <b>" +
-                                          markup(scenario.name) + "</b>.</p>\n") +
-                 original->html;
+    group.html = original->html;
     if (!scenario.swarm) group.scenario = original->scenario;
   } else {
     complain("cannot draw a timeline for " + scenario.name + ", seed " + std::to_string(seed) + ": " +
              original.error());
   }
-  if (scenario.swarm || sim::is_missed_limit(cause->violation)) return;
+  if (scenario.swarm || group.is_repeated || sim::is_missed_limit(group.cause->violation)) return;
   sim::ShrinkOptions options;
   options.jobs = jobs;
   options.with = scenario.with_option;
@@ -93,13 +90,19 @@ void examine(FailureGroup& group, unsigned jobs, Clock::duration time) {
   group.scenario = shrunk->scenario;
 }
 
-std::string seeds_text(const FailureGroup::Member& member) {
-  if (member.results->scenario.schedule) return "fixed schedule";
-  const auto& seeds = member.cause->seeds;
-  std::string text = seeds.size() == 1 ? "seed " : "seeds ";
-  for (std::size_t i = 0; i < seeds.size(); ++i) text += (i == 0 ? "" : ", ") + std::to_string(seeds[i]);
-  const auto more = member.cause->failures - seeds.size();
-  return text + (more == 0 ? "" : " and " + std::to_string(more) + " more");
+// Says which run the article describes, and which others have failed alike.
+std::string seeds_html(const FailureGroup& group) {
+  const auto name = "<b>" + markup(group.results->scenario.name) + "</b>";
+  const auto& seeds = group.cause->seeds;
+  auto text =
+      "<p>This is " +
+      (group.results->scenario.schedule ? "the fixed schedule" : "seed " + std::to_string(seeds.front())) +
+      " of " + name + ", which violates <code>" + markup(group.cause->violation.check) + "</code>.";
+  if (seeds.size() == 1) return text + "</p>\n";
+  text += seeds.size() == 2 ? " So does seed " : " So do seeds ";
+  for (std::size_t i = 1; i < seeds.size(); ++i) text += (i == 1 ? "" : ", ") + std::to_string(seeds[i]);
+  const auto more = group.cause->failures - seeds.size();
+  return text + (more == 0 ? "" : " and " + std::to_string(more) + " more") + ".</p>\n";
 }
 
 // Embeds the scenario as a download link, for readers who have only the page.
@@ -117,23 +120,19 @@ std::string saved_with_the_page(const std::string& text, const std::string& name
 }
 
 std::string replays(const FailureGroup& group, const std::string& folder, const std::string& file) {
-  const auto& [results, cause] = group.members.front();
   std::string text = "<h4>Reproduce</h4>\n";
   if (!group.scenario.empty())
     text += "<p>Replay the last run shown above" + saved_with_the_page(group.scenario, file) +
             ":</p>\n<pre class=\"command\">" +
             markup("raftsim replay " + cli::shell_word(folder + "/" + file)) +
             "</pre>\n<p>Replay the original run:</p>\n";
-  return text + "<pre class=\"command\">" + markup(replay_command(results->scenario, cause->seeds.front())) +
-         "</pre>\n";
+  return text + "<pre class=\"command\">" +
+         markup(replay_command(group.results->scenario, group.cause->seeds.front())) + "</pre>\n";
 }
 
-std::string article(const FailureGroup& group, const std::string& folder, const std::string& file) {
-  const auto& [results, cause] = group.members.front();
-  std::string where;
-  for (const auto& member : group.members)
-    where +=
-        "<li><b>" + markup(member.results->scenario.name) + "</b>, " + markup(seeds_text(member)) + "</li>\n";
+std::string article(const FailureGroup& group, const std::string& folder, const std::string& file,
+                    bool has_id) {
+  const auto* cause = group.cause;
   std::string detail;
   if (group.html.empty()) {
     std::string lines;
@@ -142,29 +141,28 @@ std::string article(const FailureGroup& group, const std::string& folder, const 
     }
     if (!lines.empty()) detail += "<pre>" + markup(lines) + "</pre>\n";
   }
-  const auto& about = results->scenario.about;
-  return "<article class=\"failure\">\n<h3 class=\"why\">" +
-         markup(group.why.empty() ? cause_of(cause->violation) : group.why) + "</h3>\n" +
-         (about.empty() ? "" : "<p class=\"story\">" + markup(about) + "</p>\n") + detail + group.html +
-         "<p class=\"key\">Detected by the check <code>" + markup(cause->violation.check) + "</code> in " +
-         count_of(group.failures, "run") + ":</p>\n<ul>" + where + "</ul>\n" + replays(group, folder, file) +
-         "</article>\n";
+  const auto& scenario = group.results->scenario;
+  return "<article class=\"failure\"" + (has_id ? " id=\"f-" + markup(scenario.name) + "\"" : "") +
+         ">\n<h3 class=\"why\">" + markup(group.why.empty() ? cause_of(cause->violation) : group.why) +
+         "</h3>\n" + seeds_html(group) +
+         (scenario.about.empty() ? "" : "<p class=\"story\">" + markup(scenario.about) + "</p>\n") + detail +
+         group.html + replays(group, folder, file) + "</article>\n";
 }
 
 }  // namespace
 
 std::vector<FailureGroup> group_failures(const std::vector<sim::Results>& all) {
-  std::map<std::string, FailureGroup> by_key;
+  std::map<std::string, std::uint64_t> failures;  // by cause
+  std::vector<FailureGroup> groups;
   for (const auto& results : all) {
     for (const auto& [key, cause] : results.summary.causes) {
-      auto& group = by_key[key];
-      group.members.push_back({&results, &cause});
-      group.failures += cause.failures;
+      groups.push_back({&results, &cause, failures.contains(key)});
+      failures[key] += cause.failures;
     }
   }
-  std::vector<FailureGroup> groups;
-  for (auto& [key, group] : by_key) groups.push_back(std::move(group));
-  std::ranges::stable_sort(groups, std::greater(), &FailureGroup::failures);
+  std::ranges::stable_sort(groups, std::greater(), [&](const FailureGroup& group) {
+    return std::pair(!group.is_repeated, failures[sim::cause_key(group.cause->violation)]);
+  });
   return groups;
 }
 
@@ -187,7 +185,9 @@ std::string failure_file(std::size_t group) {
 
 std::string failures_html(const std::vector<FailureGroup>& groups, const std::string& folder) {
   std::string text;
-  for (std::size_t i = 0; i < groups.size(); ++i) text += article(groups[i], folder, failure_file(i));
+  std::set<const sim::Results*> seen;
+  for (std::size_t i = 0; i < groups.size(); ++i)
+    text += article(groups[i], folder, failure_file(i), seen.insert(groups[i].results).second);
   return text;
 }
 

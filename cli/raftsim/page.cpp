@@ -54,6 +54,16 @@ std::string head_of(const std::vector<sim::Results>& all, bool coverage) {
          "</h1>\n<div class=\"figures\">\n" + figures + "</div>\n</header>\n";
 }
 
+// Returns the id of the part of the page that explains the verdict.
+std::string anchor_of(const sim::Results& results) {
+  const auto& summary = results.summary;
+  const auto* kind = results.not_deterministic       ? "d-"
+                     : !summary.causes.empty()       ? "f-"
+                     : !summary.inconclusive.empty() ? "i-"
+                                                     : "s-";
+  return kind + cli::markup(results.scenario.name);
+}
+
 std::string overview(const std::vector<sim::Results>& all, bool coverage) {
   if (all.size() == 1 && !coverage) return "";
   std::uint64_t cpu_ns = 1;
@@ -61,7 +71,7 @@ std::string overview(const std::vector<sim::Results>& all, bool coverage) {
   std::string rows;
   for (const auto& results : all) {
     const auto percent = results.load.cpu_ns * 100 / cpu_ns;
-    rows += "<tr><th scope=\"row\"><a href=\"#s-" + cli::markup(results.scenario.name) + "\">" +
+    rows += "<tr><th scope=\"row\"><a href=\"#" + anchor_of(results) + "\">" +
             cli::markup(results.scenario.name) + "</a></th><td>" + badge(results.verdict()) + "</td><td>" +
             cli::markup(seeds_line(results));
     if (coverage)
@@ -85,13 +95,13 @@ std::string troubles(const std::vector<sim::Results>& all, const std::string& fa
   for (const auto& results : all) {
     const auto& name = results.scenario.name;
     if (results.not_deterministic)
-      text += "<article class=\"failure\"><h3>" + cli::markup(name) + " is not deterministic</h3><p>" +
-              cli::markup(*results.not_deterministic) + "</p></article>\n";
+      text += "<article class=\"failure\" id=\"d-" + cli::markup(name) + "\"><h3>" + cli::markup(name) +
+              " is not deterministic</h3><p>" + cli::markup(*results.not_deterministic) + "</p></article>\n";
   }
   for (const auto& results : all) {
     if (results.summary.inconclusive.empty()) continue;
-    text +=
-        "<article class=\"open\"><h3>" + cli::markup(results.scenario.name) + " is inconclusive</h3>\n<ul>\n";
+    const auto name = cli::markup(results.scenario.name);
+    text += "<article class=\"open\" id=\"i-" + name + "\"><h3>" + name + " is inconclusive</h3>\n<ul>\n";
     for (const auto& why : results.summary.inconclusive) text += "<li>" + cli::markup(why) + "</li>\n";
     text += "</ul></article>\n";
   }
@@ -200,7 +210,7 @@ std::string coverage_sections(const std::vector<sim::Results>& all) {
 
 std::string html_page(const std::vector<sim::Results>& all, const std::vector<FailureGroup>& failures,
                       const std::string& folder, const std::string& sample_runs, bool coverage) {
-  const auto runs = troubles(all, failures_html(failures, folder)) + overview(all, coverage) + sample_runs;
+  const auto runs = overview(all, coverage) + troubles(all, failures_html(failures, folder)) + sample_runs;
   // Text of the user cannot contain this, because it is escaped.
   const bool has_players = runs.find("<div class=\"run\">") != std::string::npos;
   return framed_page(name_of(worst(all)),

@@ -4,6 +4,7 @@
 
 #include "core/base/duration.hpp"
 #include "core/base/parse_integer.hpp"
+#include "core/base/plural.hpp"
 
 namespace sim {
 namespace {
@@ -52,11 +53,18 @@ std::string moment_text(const Scenario& scenario, const Moment& moment, const st
   return Faults::name_of(moment.place, scenario.machines()) + preposition + time;
 }
 
+// Says what is counted, because "exit_codes: 5" would read as an exit code.
+std::string measured_text(const Bound& bound, std::uint64_t value) {
+  if (!bound.exits) return figure_text(bound.name, value);
+  return base::count_of(value, "command") + " exited with " +
+         (bound.exits->is_inverted ? "an unlisted code" : std::to_string(*bound.exits->codes.begin()));
+}
+
 Violation missed_limit(const Scenario& scenario, const Bound& bound, const LimitedValue& limited,
                        bool is_high, bool is_cut_off) {
   Violation violation{"expect",
                       bound.name + ": " + (is_cut_off ? "at least " : "") +
-                          figure_text(bound.name, limited.value) + ", but the scenario expects " +
+                          measured_text(bound, limited.value) + ", but the scenario expects " +
                           (is_high ? "at most " : "at least ") +
                           figure_text(bound.name, is_high ? *bound.most : *bound.least),
                       {}};

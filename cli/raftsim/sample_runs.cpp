@@ -42,7 +42,8 @@ std::string draw_worst_seed(const sim::Results& results) {
                                (expected || results.summary.seeds == 1 ? "" : ", the worst for the clients");
   return "<div class=\"run\">\n<h4>" + title + "</h4>\n" +
          (expected ? "<p>It fails as expected: " + cli::markup(expected->violation->what) + "</p>\n" : "") +
-         overview_html(run.value(), failed ? std::optional(sim::TimeRange{*failed, *failed}) : std::nullopt) +
+         overview_html(run.value(), failed ? std::optional(sim::TimeRange{*failed, *failed}) : std::nullopt,
+                       {run->record.failed_at}) +
          player_html(run.value(), failed.value_or(sim::Time(0))) + "</div>\n<pre class=\"command\">" +
          cli::markup(replay_command(scenario, seed)) + "</pre>\n";
 }

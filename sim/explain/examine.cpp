@@ -22,13 +22,13 @@ namespace {
 // RunResult::history of a run that violates `linearizable`. Returns nullopt if no reply shows the violation,
 // or if the whole history does not: after a forced recovery only a prefix is checked.
 std::optional<check::NotLinearizable> conflict_of(const Checks& checks, const std::string& history,
-                                                  const Violation& violation) {
+                                                  const RunRecord& record, const Violation& violation) {
   if (violation.check != "linearizable" || violation.lines.empty()) return std::nullopt;
   auto seen = check::parse_json(history, "history");
   if (!seen.ok()) return std::nullopt;
   const auto report = check::check_history(seen.value(), check::Model::lock, {}, token_order(checks));
   const auto found = report.ok() ? report->counterexample : std::nullopt;
-  return found && found->why == violation.what ? found : std::nullopt;
+  return found && in_trace_terms(found->why, record.client_names) == violation.what ? found : std::nullopt;
 }
 
 // The drawing of a failure ends this long after it.
@@ -46,23 +46,33 @@ std::optional<RecordedHold> outlived_by(const RunRecord& record, const Violation
   return std::nullopt;
 }
 
+// Returns the name of the next lease that the client of the failure loses, or else of its last call so far.
+std::string name_of_missed_limit(const Examined& examined, bool is_time) {
+  const auto& record = examined.whole.record;
+  const auto is_concerned = [&](Place client) {
+    return record.failed_at == kNobody || client == record.failed_at;
+  };
+  for (const auto& lost : record.lost_leases) {
+    if (!is_time && lost.at >= examined.first && is_concerned(lost.client)) return lost.name;
+  }
+  std::string name;
+  for (const auto& operation : examined.whole.operations) {
+    if (Time(operation.start) <= examined.last && !holds_alternative<check::Expire>(operation.op) &&
+        is_concerned(client_of(examined.whole, operation)))
+      name = operation.key;
+  }
+  return name;
+}
+
 // A limit is compared at the end of the run, but it was missed in its worst case.
 void find_missed_limit(Examined& examined, const Figures& figures) {
   const auto& whole = examined.whole;
-  const auto began = whole.record.failure.value_or(Time(0));
   const auto* figure = find_figure(examined.violation.what.substr(0, examined.violation.what.find(':')));
-  if (examined.violation.check == "expect" && began > Time(0)) {
+  if (examined.violation.check == "expect" && examined.first < whole.record.end) {
     const bool is_time = figure != nullptr && figure->kind == FigureKind::longest_time;
-    examined.first = began;
-    examined.last =
-        std::min(whole.record.end, began + std::chrono::milliseconds(is_time ? figures.at(figure->name) : 0));
-    // The name is that of the lease that was lost next, or else of the last call until then.
-    for (const auto& operation : whole.operations) {
-      if (Time(operation.start) <= examined.last && !holds_alternative<check::Expire>(operation.op))
-        examined.name = operation.key;
-    }
-    const auto lost = std::ranges::lower_bound(whole.record.lost_leases, began, {}, &LostLease::at);
-    if (!is_time && lost != whole.record.lost_leases.end()) examined.name = lost->name;
+    examined.last = std::min(
+        whole.record.end, examined.first + std::chrono::milliseconds(is_time ? figures.at(figure->name) : 0));
+    examined.name = name_of_missed_limit(examined, is_time);
   }
   if (examined.violation.check != "availability_min") return;
   Duration longest(0);
@@ -77,7 +87,7 @@ void find_missed_limit(Examined& examined, const Figures& figures) {
 
 void find_focus(Examined& examined, const Figures& figures) {
   const auto& record = examined.whole.record;
-  examined.first = examined.last = record.end;
+  examined.first = examined.last = record.failure.value_or(record.end);
   find_missed_limit(examined, figures);
   if (examined.conflict) {
     for (const auto& operation : examined.conflict->core) {
@@ -131,6 +141,9 @@ std::vector<Time> notable_moments(const Overview& whole) {
     if (fault.to) moments.push_back(*fault.to);
   }
   for (const auto& lost : whole.record.lost_leases) moments.push_back(lost.at);
+  for (const auto& event : whole.record.counted) {
+    if (event.name == "commands_killed") moments.push_back(event.moment.at);
+  }
   std::ranges::sort(moments);
   moments.emplace_back(0);
   return moments;
@@ -158,14 +171,42 @@ base::Result<Scenario> scenario_of_seed(const std::string& text, std::uint64_t s
   return result;
 }
 
+// Returns the time from which the history allows the hold to end, by its lease or by a release.
+std::optional<Time> earliest_end(const check::History& history, const RecordedHold& hold) {
+  const auto is_of_hold = [&](const auto* op) { return op != nullptr && op->token == hold.token; };
+  std::optional<Time> end;
+  for (const auto& one : history) {
+    if (is_of_hold(get_if<check::Expire>(&one.op)) || is_of_hold(get_if<check::Release>(&one.op)) ||
+        is_of_hold(get_if<check::Leave>(&one.op)) || is_of_hold(get_if<check::OnceFinish>(&one.op)))
+      end = std::min(end.value_or(Time::max()), Time(one.start));
+  }
+  return end;
+}
+
+// lockctl gives a hold up shortly before its local lease ends, but the check counts it until then.
+void extend_conflicting_holds(const check::NotLinearizable& conflict, Overview& whole) {
+  for (auto& hold : whole.record.believed) {
+    const auto is_its_grant = [&](const check::Operation& one) {
+      const auto* granted = check::outcome<check::Granted>(one);
+      const auto* run = check::outcome<check::Run>(one);
+      return (granted != nullptr && granted->token == hold.token) ||
+             (run != nullptr && run->token == hold.token);
+    };
+    if (hold.to && hold.name == conflict.key && std::ranges::any_of(conflict.core, is_its_grant))
+      hold.to = std::max(*hold.to, earliest_end(whole.operations, hold).value_or(*hold.to));
+  }
+}
+
 base::Status run_and_record(Examined& examined) {
   const auto outcome = record_whole(examined.scenario, examined.whole);
   if (!outcome.violation) return base::Error{"the run does not fail"};
   examined.violation = *outcome.violation;
-  examined.conflict = conflict_of(examined.scenario.checks, outcome.history, examined.violation);
+  examined.conflict =
+      conflict_of(examined.scenario.checks, outcome.history, examined.whole.record, examined.violation);
   if (!examined.conflict) examined.outlived = outlived_by(examined.whole.record, examined.violation);
   find_focus(examined, outcome.figures);
   record_details(examined.scenario, TimeRange{examined.first, examined.last}, examined.whole);
+  if (examined.conflict) extend_conflicting_holds(*examined.conflict, examined.whole);
   const auto& record = examined.whole.record;
   const auto period = std::ranges::lower_bound(record.periods, examined.last, {}, &TimeRange::until);
   examined.around = {period->from, std::min({period->until, record.end, examined.last + kAfter})};
@@ -180,6 +221,15 @@ base::Status run_and_record(Examined& examined) {
 }
 
 }  // namespace
+
+Place client_of(const Overview& run, const check::Operation& operation) {
+  constexpr std::string_view kClient = "client ";
+  const auto& names = run.record.client_names;
+  if (operation.client < 1 || operation.client > names.size()) return kNobody;
+  const auto& name = names[operation.client - 1];
+  if (!name.starts_with(kClient)) return kNobody;
+  return run.machines + static_cast<Place>(std::stoul(name.substr(kClient.size()))) - 1;
+}
 
 base::Result<Examined> examine(const std::string& text, std::uint64_t seed, const ShrinkOptions& options) {
   Examined examined;

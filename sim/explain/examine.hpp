@@ -23,6 +23,9 @@ struct Overview {
   check::History operations;
 };
 
+// Returns the client that made the call, or kNobody if the operator did.
+Place client_of(const Overview& run, const check::Operation& operation);
+
 struct Examined {
   Overview whole;
   Scenario scenario;  // as it was run

@@ -154,7 +154,8 @@ RunResult World::run() {
   fill_in(result);
   if (picture_) result.picture_cut_short = picture_->finish(result.violation, run_.status.location());
   if (recorder_)
-    recorder_->finish(result.violation ? std::optional(run_.status.location().at) : std::nullopt);
+    recorder_->finish(result.violation.has_value(),
+                      {run_.status.location().place, run_.status.location().at});
   for (const auto& server : deployment_.servers) {
     if (options_.at_end && server->is_up()) options_.at_end(*server);
   }
@@ -284,7 +285,7 @@ void World::finish(RunResult& result) {
   }
   if (!run_.status.failed()) checks_.keys.check_replies();
   if (!run_.status.failed())
-    result.unjudged = check_observations(run_, deployment_, checks_.locks, picture_ != nullptr);
+    result.unjudged = check_observations(run_, deployment_, checks_.locks, picture_ || recorder_);
   if (checks_.access) checks_.access->count_into(run_.coverage);
   overlaps_.tell(run_.coverage);
   auto measured = measure_clients(run_, deployment_.surroundings);

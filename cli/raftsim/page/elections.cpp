@@ -1,11 +1,11 @@
 #include "cli/raftsim/page/elections.hpp"
 
-#include <algorithm>
 #include <map>
 #include <set>
 
 #include "cli/common/join.hpp"
 #include "cli/raftsim/page/names.hpp"
+#include "cli/raftsim/page/player.hpp"
 #include "cli/raftsim/page/time_axis.hpp"
 #include "core/base/plural.hpp"
 
@@ -32,8 +32,7 @@ std::map<std::uint64_t, Election> elections_by_term(const sim::RunRecord& record
 
 // The time is a link if the player has recorded it.
 std::string election_time(const sim::RunRecord& record, sim::Time at) {
-  const auto period = std::ranges::lower_bound(record.periods, at, {}, &sim::TimeRange::until);
-  if (period == record.periods.end() || period->from > at) return time_text(at);
+  if (!is_recorded(record, at)) return time_text(at);
   return "<button class=\"link\" data-at=\"" + std::to_string(at.count() / 1000) + "\">" + time_text(at) +
          "</button>";
 }

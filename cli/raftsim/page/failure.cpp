@@ -9,6 +9,7 @@
 #include "cli/raftsim/page/overview.hpp"
 #include "cli/raftsim/page/player.hpp"
 #include "cli/raftsim/page/run_drawing.hpp"
+#include "cli/raftsim/page/selection.hpp"
 #include "cli/raftsim/page/time_axis.hpp"
 #include "sim/explain/examine.hpp"
 
@@ -98,7 +99,8 @@ std::string remarks(const sim::Examined& run) {
 
 std::string failure_html(const sim::Examined& run) {
   return remarks(run) + size_of(run) + "<div class=\"run\">\n<h4>The whole run, which fails at " +
-         time_text(run.last) + "</h4>\n" + overview_html(run.whole, sim::TimeRange{run.first, run.last}) +
+         time_text(run.last) + "</h4>\n" +
+         overview_html(run.whole, sim::TimeRange{run.first, run.last}, involved_clients(run)) +
          "<h4>Around the failure</h4>\n" + picture(run, draw_run(run)) + conflict(run) +
          player_html(run.whole, run.last) + passing(run) + "</div>\n";
 }

@@ -28,6 +28,7 @@ std::string request_text(const check::Operation& operation) {
 }
 
 std::string reply_text(const check::Operation& operation) {
+  if (holds_alternative<check::Expire>(operation.op)) return "–";
   return operation.ret ? check::describe(operation.ret) : "no reply";
 }
 

@@ -7,6 +7,10 @@
 
 namespace raftsim {
 
+inline bool is_client(const sim::Overview& run, sim::Place place) {
+  return place >= run.machines && place < run.machines + run.clients;
+}
+
 // Returns the name of the machine on which that server runs or ran.
 std::string node_name(const sim::Overview& run, std::uint64_t node);
 // These return names such as "server 2" and "client 6". The history gives a client a new number after an

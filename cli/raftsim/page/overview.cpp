@@ -4,12 +4,15 @@
 #include <array>
 #include <cmath>
 #include <map>
+#include <numeric>
 #include <set>
 #include <tuple>
 #include <utility>
 #include <vector>
 
+#include "cli/common/short_names.hpp"
 #include "cli/common/svg.hpp"
+#include "cli/raftsim/page/client_marks.hpp"
 #include "cli/raftsim/page/elections.hpp"
 #include "cli/raftsim/page/names.hpp"
 #include "cli/raftsim/page/time_axis.hpp"
@@ -27,35 +30,55 @@ constexpr std::uint32_t kLanesMax = 16;
 // Latencies are drawn from 1 ms to 100 s.
 constexpr int kDecades = 5, kDecadeHeight = 26;
 
+// A click on the shapes moves the player to a time within the range.
+std::string clickable(Time from, Time until, const std::string& shapes) {
+  return "<g data-from=\"" + std::to_string(from.count() / 1000) + "\" data-until=\"" +
+         std::to_string(std::max(from, until).count() / 1000) + "\">" + shapes + "</g>";
+}
+
+std::set<std::string> held_names(const sim::Overview& run) {
+  std::set<std::string> names;
+  for (const auto& hold : run.record.believed) names.insert(hold.name);
+  return names;
+}
+
 class OverviewDrawing {
  public:
-  explicit OverviewDrawing(const sim::Overview& run) : run_(run), end_(std::max(run.record.end, Time(1))) {}
+  explicit OverviewDrawing(const sim::Overview& run)
+      : run_(run),
+        end_(std::max(run.record.end, Time(1))),
+        marks_(client_marks(run)),
+        locks_(held_names(run)) {}
 
-  std::string draw(const std::optional<sim::TimeRange>& failure) {
+  std::string draw(const std::optional<sim::TimeRange>& failure, const std::vector<sim::Place>& clients) {
     draw_faults();
     for (sim::Place server = 0; server < run_.machines; ++server) draw_server(server);
-    for (std::uint32_t i = 0; i < std::min(run_.clients, kLanesMax); ++i) draw_client(run_.machines + i);
+    for (const auto client : clients) draw_client(client);
     draw_missed_jobs();
     draw_latencies();
     draw_periods();
     if (failure) {
       const auto left = x(failure->from), right = x(failure->until);
-      shapes_ +=
-          svg::rect({left, kLaneRow, right - left, y_ - kLaneRow}, "focus") +
-          svg::line(right, kLaneRow, right, y_, "message culprit", "failure at " + time_text(failure->until));
+      shapes_ += svg::rect({left, kLaneRow, right - left, y_ - kLaneRow}, "focus") +
+                 clickable(failure->until, failure->until,
+                           svg::line(right, kLaneRow, right, y_, "message culprit",
+                                     "failure at " + time_text(failure->until)));
     }
     // The player finds the ends of the time axis by the first of these lines, and moves the second.
     shapes_ +=
         svg::line(kLeft, y_, kLeft + kPlotWidth, y_, "edge span") + svg::line(0, kLaneRow, 0, y_, "now");
     return "<svg class=\"overview\" viewBox=\"0 0 " + std::to_string(kLeft + kPlotWidth + 30) + " " +
            std::to_string(y_ + 8) + "\" role=\"img\" aria-label=\"the whole run\">" + ticks() + shapes_ +
-           "</svg>";
+           marks_on_top() + "</svg>";
   }
 
  private:
   int x(Time time) const {
     const auto share = static_cast<double>(std::min(time, end_).count()) / static_cast<double>(end_.count());
     return kLeft + static_cast<int>(share * kPlotWidth);
+  }
+  int bar_width(Time from, std::optional<Time> to) const {
+    return std::max(2, x(to.value_or(end_)) - x(from));
   }
   static std::string period(Time from, std::optional<Time> to) {
     return " from " + time_text(from) + (to ? " to " + time_text(*to) : " to the end");
@@ -74,6 +97,12 @@ class OverviewDrawing {
     return text;
   }
 
+  // No bar or line hides a mark, and of two marks the one that was added first is on top.
+  void add_mark(Time at, const std::string& shapes) { on_top_.push_back(clickable(at, at, shapes)); }
+  std::string marks_on_top() const {
+    return std::accumulate(on_top_.rbegin(), on_top_.rend(), std::string());
+  }
+
   void begin_lane(const std::string& name, std::size_t rows_max) {
     shapes_ += svg::line(0, y_ - 2, kLeft + kPlotWidth, y_ - 2, "edge") + svg::text(0, y_ + 12, "name", name);
     row_ends_.assign(rows_max, 0);
@@ -81,13 +110,14 @@ class OverviewDrawing {
   // Requires bars in the order of their beginnings. A bar is left out if it is hidden in every row.
   void add_bar(Time from, std::optional<Time> to, const std::string& classes, const std::string& label,
                const std::string& title) {
-    const auto left = x(from), right = std::max(left + 2, x(to.value_or(end_)));
+    const auto left = x(from), right = left + bar_width(from, to);
     auto row = std::ranges::find_if(row_ends_, [&](int end) { return end <= left + 2; });
     if (row == row_ends_.end()) row = std::ranges::min_element(row_ends_);
     if (*row >= right) return;
     *row = right;
     const auto y = y_ + static_cast<int>(row - row_ends_.begin()) * kLaneRow;
-    shapes_ += svg::bar({left, y, right - left, kLaneBar}, classes, label, title);
+    shapes_ += clickable(from, to.value_or(end_) - std::chrono::microseconds(1),
+                         svg::bar({left, y, right - left, kLaneBar}, classes, label, title));
   }
   void end_lane() {
     const auto rows = std::ranges::count_if(row_ends_, [](int end) { return end > 0; });
@@ -107,7 +137,6 @@ class OverviewDrawing {
   void draw_server(sim::Place server) {
     const auto name = name_of(run_, server);
     begin_lane(name, 1);
-    std::string marks;
     const sim::ServerState *shown = nullptr, *previous = nullptr;
     const auto end_bar = [&](std::optional<Time> to) {
       add_bar(shown->at, to, role_classes(*shown), role_text(*shown),
@@ -121,83 +150,62 @@ class OverviewDrawing {
       const bool votes = state.vote && previous && previous->part != sim::Part::down &&
                          (state.vote != previous->vote || state.term != previous->term);
       if (votes && std::exchange(last_vote, x(state.at)) != x(state.at))
-        marks += svg::rect({x(state.at) - 2, y_ - 2, 5, 5}, "ballot",
-                           name + " votes for " + node_name(run_, *state.vote) + " in term " +
-                               std::to_string(state.term) + " at " + time_text(state.at));
+        add_mark(state.at, svg::rect({x(state.at) - 2, y_ - 2, 5, 5}, "ballot",
+                                     name + " votes for " + node_name(run_, *state.vote) + " in term " +
+                                         std::to_string(state.term) + " at " + time_text(state.at)));
       if (state.overwritten)
-        marks +=
+        add_mark(
+            state.at,
             svg::rect({x(state.at) - 2, y_ + kLaneBar - 5, 5, 7}, "fails",
                       name + " overwrites its entries " + std::to_string(state.overwritten->first) + " to " +
-                          std::to_string(state.overwritten->last) + " at " + time_text(state.at));
+                          std::to_string(state.overwritten->last) + " at " + time_text(state.at)));
       previous = &state;
     }
     if (shown) end_bar(std::nullopt);
-    shapes_ += marks;
     end_lane();
   }
 
-  struct Mark {
-    Time at;
-    bool is_bad;
-    std::string label, title;
-  };
-
-  // Returns nullopt for an event that has no place in the drawing.
-  std::optional<Mark> mark_of(const sim::CountedEvent& event) const {
-    const auto at = event.moment.at;
-    const auto when = " at " + time_text(at) + (event.cause.empty() ? "" : ": " + event.cause);
-    if (event.name == "jobs_missed") return Mark{at, true, "missed", "a job was missed that was due" + when};
-    if (event.name == "jobs_doubled")
-      return Mark{at, true, "doubled", "a job succeeded for the second time" + when};
-    if (event.name == "commands_killed") return Mark{at, true, "killed", "lockctl killed its command" + when};
-    const auto exit = sim::exit_of_key(event.name);
-    if (!exit || exit->end == sim::kScriptRunning || exit->end == sim::kScriptUnfinished) return std::nullopt;
-    if (exit->end == sim::kScriptCrashed)
-      return Mark{at, true, "crashed", "`" + exit->line + "` died with its machine" + when};
-    return Mark{at, exit->end != "0", "exit " + exit->end,
-                "`" + exit->line + "` exited with " + exit->end + when};
-  }
-
-  // Draws ticks below the lane. Bad marks get their labels first, and more rows for them.
-  void draw_marks(std::vector<Mark> marks) {
-    constexpr int kLabelHeight = 12;
-    std::ranges::stable_sort(marks, {}, [](const Mark& mark) { return std::pair(!mark.is_bad, mark.at); });
-    std::set<int> ticks;
-    std::array<std::map<int, int>, 3> rows;  // the right end of each label, by its left end
-    int height = 0;
-    for (const auto& mark : marks) {
-      const auto at = x(mark.at), width = svg::width_of(mark.label);
-      if (ticks.insert(at).second)
-        shapes_ += svg::rect({at - 1, y_ - 6, 3, 8}, mark.is_bad ? "fails" : "exit", mark.title);
-      const auto left = std::min(at - 1, kLeft + kPlotWidth + 30 - width);
-      for (int row = 0; row < (mark.is_bad ? std::ssize(rows) : 1); ++row) {
-        auto& labels = rows[static_cast<std::size_t>(row)];
-        const auto next = labels.lower_bound(left + width);
-        if (next != labels.begin() && std::prev(next)->second > left) continue;
-        labels[left] = left + width;
-        shapes_ +=
-            svg::text(left, y_ + (row + 1) * kLabelHeight, mark.is_bad ? "mark bad" : "mark", mark.label);
-        height = std::max(height, (row + 1) * kLabelHeight + 6);
-        break;
-      }
-    }
-    y_ += height;
-  }
-
-  std::vector<Mark> marks_where(const auto& is_wanted) const {
-    std::vector<Mark> marks;
-    for (const auto& event : run_.record.counted) {
-      if (auto mark = is_wanted(event) ? mark_of(event) : std::nullopt) marks.push_back(*std::move(mark));
+  // Returns the marks that are drawn below the lane of the client.
+  std::vector<const ClientMark*> marks_below(sim::Place client) const {
+    std::vector<const ClientMark*> marks;
+    for (const auto& mark : marks_) {
+      if (mark.client == client && mark.kind != ClientMark::Kind::lost_lease) marks.push_back(&mark);
     }
     return marks;
   }
 
+  // Draws ticks below the lane. Bad marks get their labels first, and more rows for them.
+  void draw_marks(const std::vector<const ClientMark*>& marks) {
+    constexpr int kLabelHeight = 12;
+    std::set<int> ticks;
+    std::array<std::map<int, int>, 3> rows;  // the right end of each label, by its left end
+    int height = 0;
+    for (const auto* mark : marks) {
+      const auto at = x(mark->at), width = svg::width_of(mark->label);
+      const auto left = std::min(at - 1, kLeft + kPlotWidth + 30 - width);
+      std::string label;
+      for (int row = 0; label.empty() && row < (mark->is_bad() ? std::ssize(rows) : 1); ++row) {
+        auto& labels = rows[static_cast<std::size_t>(row)];
+        const auto next = labels.lower_bound(left + width);
+        if (next != labels.begin() && std::prev(next)->second > left) continue;
+        labels[left] = left + width;
+        label =
+            svg::text(left, y_ + (row + 1) * kLabelHeight, mark->is_bad() ? "mark bad" : "mark", mark->label);
+        height = std::max(height, (row + 1) * kLabelHeight + 6);
+      }
+      if (ticks.insert(at).second || !label.empty())
+        add_mark(mark->at,
+                 svg::rect({at - 1, y_ - 6, 3, 8}, mark->is_bad() ? "fails" : "exit", mark->text) + label);
+    }
+    y_ += height;
+  }
+
   void draw_missed_jobs() {
-    auto marks = marks_where([](const sim::CountedEvent& event) { return event.name == "jobs_missed"; });
+    const auto marks = marks_below(sim::kNobody);
     if (marks.empty()) return;
     begin_lane("jobs", 0);
     y_ += 6;
-    draw_marks(std::move(marks));
+    draw_marks(marks);
   }
 
   void draw_periods() {
@@ -215,25 +223,17 @@ class OverviewDrawing {
     for (const auto& hold : run_.record.believed) {
       if (hold.client != client) continue;
       const auto hue = hues_.try_emplace(hold.name, hues_.size() % 6).first->second;
-      add_bar(hold.from, hold.to, "granted hue" + std::to_string(hue), hold.name,
+      add_bar(hold.from, hold.to, "granted hue" + std::to_string(hue),
+              locks_.fit(hold.name, svg::letters_in(bar_width(hold.from, hold.to))),
               name + " holds " + hold.name + " with token " + std::to_string(hold.token) +
                   period(hold.from, hold.to));
     }
-    std::map<Time, std::string> causes;
-    for (const auto& event : run_.record.counted) {
-      if (event.moment.place == client && event.name == "leases_lost" && !event.cause.empty())
-        causes[event.moment.at] = ": " + event.cause;
-    }
-    for (const auto& lost : run_.record.lost_leases) {
-      if (lost.client != client) continue;
-      shapes_ += svg::rect({x(lost.at) - 2, y_ - 1, 4, kLaneBar + 2}, "fails",
-                           "the lease of " + name + " on " + lost.name + " expired at " + time_text(lost.at) +
-                               causes[lost.at]);
+    for (const auto& mark : marks_) {
+      if (mark.client == client && mark.kind == ClientMark::Kind::lost_lease)
+        add_mark(mark.at, svg::rect({x(mark.at) - 2, y_ - 1, 4, kLaneBar + 2}, "fails", mark.text));
     }
     end_lane();
-    draw_marks(marks_where([&](const sim::CountedEvent& event) {
-      return event.moment.place == client && event.name != "jobs_missed";
-    }));
+    draw_marks(marks_below(client));
   }
 
   // Of the calls that fall on one point, only the first is drawn.
@@ -266,7 +266,10 @@ class OverviewDrawing {
 
   const sim::Overview& run_;
   Time end_;
+  std::vector<ClientMark> marks_;
+  cli::ShortNames locks_;
   std::string shapes_;
+  std::vector<std::string> on_top_;
   std::vector<int> row_ends_;                // of the current lane
   std::map<std::string, std::size_t> hues_;  // by the name of a lock
   int y_ = kLaneRow + 2;
@@ -274,11 +277,14 @@ class OverviewDrawing {
 
 }  // namespace
 
-std::string overview_html(const sim::Overview& run, const std::optional<sim::TimeRange>& failure) {
+std::string overview_html(const sim::Overview& run, const std::optional<sim::TimeRange>& failure,
+                          const std::vector<sim::Place>& involved) {
   const auto hidden = run.clients > kLanesMax
-                          ? " " + std::to_string(run.clients - kLanesMax) + " more clients are not shown."
+                          ? " Only the " + std::to_string(kLanesMax) + " most affected of " +
+                                std::to_string(run.clients) + " clients are shown."
                           : "";
-  return "<div class=\"wide\" tabindex=\"0\">" + OverviewDrawing(run).draw(failure) +
+  return "<div class=\"wide\" tabindex=\"0\">" +
+         OverviewDrawing(run).draw(failure, notable_clients(run, involved, kLanesMax)) +
          "</div>\n<p class=\"told\" aria-live=\"polite\">Click a bar or a mark for details.</p>\n"
          "<p class=\"key\">A server's bars are its roles, colored by term; a purple mark is a vote, and a "
          "red "

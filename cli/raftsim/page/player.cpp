@@ -4,6 +4,7 @@
 #include <map>
 #include <nlohmann/json.hpp>
 
+#include "cli/raftsim/page/client_marks.hpp"
 #include "cli/raftsim/page/names.hpp"
 
 namespace raftsim {
@@ -19,9 +20,11 @@ class PlayerData {
   std::string text(sim::Time start) {
     const auto& record = run_.record;
     json data{{"start", micros(start)}, {"end", micros(record.end)}};
-    for (const auto* list : {"servers", "periods", "states", "messages", "notes"}) data[list] = json::array();
-    for (sim::Place server = 0; server < run_.machines; ++server)
+    for (const auto* list : {"servers", "periods", "states", "messages"}) data[list] = json::array();
+    for (sim::Place server = 0; server < run_.machines; ++server) {
       data["servers"].push_back(name_of(run_, server));
+      data["driftsPpm"].push_back(record.drift_ppm[server]);
+    }
     for (const auto& period : record.periods)
       data["periods"].push_back({micros(period.from), micros(std::min(period.until, record.end))});
     for (const auto& state : record.states) data["states"].push_back(row_of(state));
@@ -30,15 +33,7 @@ class PlayerData {
           {micros(message.sent), message.arrived ? micros(*message.arrived) - micros(message.sent) : -1,
            message.from, message.to, number_of(message.kind), number_of(message.details)});
     }
-    const auto note = [&](sim::Time at, const std::string& what) {
-      data["notes"].push_back({micros(at), what});
-    };
-    for (const auto& fault : run_.faults) {
-      note(fault.from, fault.what);
-      if (fault.to) note(*fault.to, "end of " + fault.what);
-    }
-    for (const auto& lost : record.lost_leases) note(lost.at, "the lease on " + lost.name + " expires");
-    if (record.failure) note(start, "the failure");
+    data["notes"] = notes(start);
     data["texts"] = texts_;
     auto text = data.dump(-1, ' ', true, json::error_handler_t::replace);
     // Escaping '<' prevents the text from closing the script or opening a comment.
@@ -57,6 +52,20 @@ class PlayerData {
     return known->second;
   }
 
+  json notes(sim::Time start) const {
+    auto all = json::array();
+    const auto add = [&](sim::Time at, const std::string& what, bool is_notable = true) {
+      if (is_recorded(run_.record, at)) all.push_back({micros(at), what, is_notable});
+    };
+    for (const auto& fault : run_.faults) {
+      add(fault.from, fault.what);
+      if (fault.to) add(*fault.to, "end of " + fault.what);
+    }
+    for (const auto& mark : client_marks(run_)) add(mark.at, mark.text, mark.is_bad());
+    if (run_.record.failure) add(start, "the failure");
+    return all;
+  }
+
   // Of a server that is down, the page shows what is on its disk.
   json row_of(const sim::ServerState& state) {
     const bool is_up = state.part != sim::Part::down;
@@ -73,7 +82,7 @@ class PlayerData {
             std::move(log),
             state.snapshot,
             state.disk_log.empty() ? state.snapshot : state.disk_log.back().last,
-            state.clock_ahead.count() / 1'000'000,
+            micros(state.clock_jumps),
             state.overwritten ? json{state.overwritten->first, state.overwritten->last} : json(0)};
   }
 
@@ -83,6 +92,11 @@ class PlayerData {
 };
 
 }  // namespace
+
+bool is_recorded(const sim::RunRecord& record, sim::Time at) {
+  const auto period = std::ranges::lower_bound(record.periods, at, {}, &sim::TimeRange::until);
+  return period != record.periods.end() && period->from <= at;
+}
 
 std::string player_html(const sim::Overview& run, sim::Time start) {
   const auto& periods = run.record.periods;

@@ -4,7 +4,7 @@ type TermEntries = [first: number, last: number, term: number];
 
 // `commit` is -1 while the server is down; the term, the vote and the log are then those on its disk.
 type StateRow = [at: number, server: number, role: TextNumber, term: number, vote: TextNumber, commit: number,
-  log: TermEntries[], snapshot: number, durable: number, clockAheadMs: number,
+  log: TermEntries[], snapshot: number, durable: number, clockJumps: number,
   overwritten: [first: number, last: number] | 0];
 
 // `delay` is -1 if the message never arrives.
@@ -14,11 +14,12 @@ interface RunData {
   start: number;
   end: number;
   servers: string[];
+  driftsPpm: number[];
   texts: string[];
   periods: [from: number, until: number][];
   states: StateRow[];
   messages: MessageRow[];
-  notes: [at: number, text: string][];
+  notes: [at: number, text: string, isNotable: boolean][];
 }
 
 interface ServerState {
@@ -30,7 +31,7 @@ interface ServerState {
   log: TermEntries[];
   snapshot: number;
   durable: number;
-  clockAheadMs: number;
+  clockJumps: number;
   overwritten: StateRow[10];
 }
 

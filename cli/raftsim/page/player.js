@@ -70,11 +70,11 @@ class RecordedRun {
     /** @type {ServerState[][]} */
     this.states = data.servers.map(() => []);
     /** @type {Change[]} */
-    this.changes = data.notes.filter(([at]) => this.periodOf(at)).map(([at, text]) => ({at, text, isNotable: true}));
+    this.changes = data.notes.map(([at, text, isNotable]) => ({at, text, isNotable}));
     for (const row of data.states) {
-      const [at, server, role, term, vote, commit, log, snapshot, durable, clockAheadMs, overwritten] = row;
+      const [at, server, role, term, vote, commit, log, snapshot, durable, clockJumps, overwritten] = row;
       const state = {
-        at, role: texts[role], term, vote: texts[vote], commit, log, snapshot, durable, clockAheadMs, overwritten,
+        at, role: texts[role], term, vote: texts[vote], commit, log, snapshot, durable, clockJumps, overwritten,
       };
       const before = this.states[server].at(-1);
       this.states[server].push(state);
@@ -97,6 +97,15 @@ class RecordedRun {
   /** @param {number} server @param {number} at */
   stateAt(server, at) {
     return this.states[server][Math.max(0, lastUpTo(this.states[server], at, (state) => state.at))];
+  }
+
+  /**
+   * Returns how far the clock of a server has run ahead since the start, as `off by` in `raftsim replay --state`.
+   * @param {number} server @param {number} at
+   */
+  clockText(server, at) {
+    const micros = this.stateAt(server, at).clockJumps + at * this.data.driftsPpm[server] / 1e6;
+    return `${micros < 0 ? "-" : "+"}${timeText(Math.floor(Math.abs(micros)))}`;
   }
 
   /** @param {Message} message */
@@ -163,18 +172,35 @@ class Player {
     this.part(".next").onclick = () => this.show(this.step + 1);
     this.part(".play").onclick = () => this.setPlaying(!this.timer);
     addEventListener("resize", () => this.show(this.step));
-    this.root.addEventListener("click", (event) => {
-      const target = /** @type {Element} */ (event.target);
-      const title = target.closest("svg") && target.querySelector(":scope > title");
-      const told = target.closest(".wide, .picture")?.nextElementSibling;
-      if (title && told?.matches(".told")) told.textContent = title.textContent;
-      const link = target.closest("[data-at]");
-      if (link) this.goTo(Number(link.getAttribute("data-at")));
-      if (link) this.part(".player").scrollIntoView({block: "nearest"});
-      if (!target.closest(".overview")) return;
-      const axis = this.part(".overview .span").getBoundingClientRect();
-      this.goTo((/** @type {MouseEvent} */ (event).clientX - axis.left) / axis.width * this.run.data.end);
-    });
+    this.root.addEventListener("click", (event) => this.onClick(/** @type {MouseEvent} */ (event)));
+  }
+
+  /** @param {MouseEvent} event */
+  onClick(event) {
+    const target = /** @type {Element} */ (event.target);
+    const link = target.closest("[data-at]");
+    if (link) this.goTo(Number(link.getAttribute("data-at")));
+    if (link) this.part(".player").scrollIntoView({block: "nearest"});
+    const told = target.closest(".wide, .picture")?.nextElementSibling;
+    if (!target.closest("svg") || !told?.matches(".told")) return;
+    const shape = target.closest("g") ?? target;
+    const lines = [shape.querySelector(shape.matches("g") ? "title" : ":scope > title")?.textContent];
+    if (target.closest(".overview")) {
+      const at = this.clickedTime(event, shape);
+      if (this.run.periodOf(at)) this.goTo(at); else lines.push("The slider does not cover this time.");
+    }
+    told.textContent = lines.filter(Boolean).join(". ") || "Click a bar or a mark for details.";
+  }
+
+  /**
+   * A pixel covers many steps, so the time under the pointer is moved into the period of the bar or mark.
+   * @param {MouseEvent} event @param {Element} shape
+   */
+  clickedTime(event, shape) {
+    const axis = this.part(".overview .span").getBoundingClientRect();
+    const end = this.run.data.end;
+    const [from, until] = [shape.getAttribute("data-from") ?? 0, shape.getAttribute("data-until") ?? end].map(Number);
+    return Math.max(from, Math.min(until, (event.clientX - axis.left) / axis.width * end));
   }
 
   /** @param {boolean} plays */
@@ -303,14 +329,13 @@ class Player {
 
   /** @param {ServerState[]} states */
   showServers(states) {
-    const titles = ["role", "term", "voted for", "commit index", "on disk", "clock"];
+    const titles = ["role", "term", "voted for", "commit index", "on disk", "clock off by"];
     const cells = (/** @type {ServerState} */ state) => [state.role, state.term, state.vote || "–",
-      state.commit < 0 ? "–" : state.commit, `up to ${state.durable}`,
-      `${state.clockAheadMs < 0 ? "" : "+"}${state.clockAheadMs} ms`].map(String);
+      state.commit < 0 ? "–" : state.commit, `up to ${state.durable}`].map(String);
     const rows = states.map((state, server) => {
       const before = cells(this.run.stateAt(server, this.now - 1));
       return h("tr", {}, h("th", {scope: "row"}, this.run.data.servers[server]), ...cells(state).map((cell, i) =>
-        h(cell === before[i] || titles[i] === "clock" ? "td" : "td.new", {"data-title": titles[i]}, cell)));
+        h(cell === before[i] ? "td" : "td.new", {}, cell)), h("td.clock", {}, this.run.clockText(server, this.now)));
     });
     this.part(".servers")
       .replaceChildren(h("tr", {}, h("th"), ...titles.map((title) => h("th", {scope: "col"}, title))), ...rows);

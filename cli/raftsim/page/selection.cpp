@@ -19,13 +19,6 @@ constexpr std::size_t kMomentsMax = 40;
 // If the violation concerns no single name, each operation is labelled with its name and fewer fit.
 constexpr std::size_t kNamedMax = 14;
 
-// Parses the number after "client ".
-std::optional<Place> place_of(const sim::Examined& run, const std::string& name) {
-  constexpr std::string_view kClient = "client ";
-  if (!name.starts_with(kClient)) return std::nullopt;
-  return run.scenario.machines() + static_cast<Place>(std::stoul(name.substr(kClient.size()))) - 1;
-}
-
 // For a long run, only the last kMomentsMax changes are drawn.
 Time begin_of(const sim::Examined& run) {
   std::vector<Time> moments;
@@ -58,7 +51,8 @@ bool Selection::is_in_conflict(const check::Operation& operation) const {
 }
 
 std::optional<Place> Selection::client_of(const check::Operation& operation) const {
-  return place_of(run_, client_name(run_, operation.client));
+  const auto client = sim::client_of(run_.whole, operation);
+  return client == sim::kNobody ? std::nullopt : std::optional(client);
 }
 
 bool Selection::has(const sim::RecordedHold& hold) const {
@@ -77,10 +71,7 @@ void Selection::choose_clients() {
   const auto want = [&](std::optional<Place> client) {
     if (client && std::ranges::find(order, *client) == order.end()) order.push_back(*client);
   };
-  if (run_.conflict) {
-    for (const auto& operation : run_.conflict->core) want(client_of(operation));
-  }
-  if (run_.outlived) want(run_.outlived->client);
+  for (const auto client : involved_clients(run_)) want(client);
   for (const auto& hold : run_.whole.record.granted) {
     if (has(hold) && hold.client != sim::kNobody && hold.to.value_or(run_.last) >= run_.first)
       want(hold.client);
@@ -140,6 +131,16 @@ void Selection::choose_roles() {
     if (state.at <= from_) roles_[state.server].clear();
     roles_[state.server].push_back(&state);
   }
+}
+
+std::vector<Place> involved_clients(const sim::Examined& run) {
+  std::vector<Place> places{run.whole.record.failed_at};
+  if (run.conflict) {
+    for (const auto& operation : run.conflict->core) places.push_back(sim::client_of(run.whole, operation));
+  }
+  if (run.outlived) places.push_back(run.outlived->client);
+  std::erase_if(places, [&](Place place) { return !is_client(run.whole, place); });
+  return places;
 }
 
 int weight(const sim::RecordedMessage& message) {

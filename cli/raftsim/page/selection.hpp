@@ -47,6 +47,9 @@ class Selection {
   Roles roles_;
 };
 
+// Returns the clients that the violation concerns. One may occur several times.
+std::vector<sim::Place> involved_clients(const sim::Examined& run);
+
 // Returns the relevance of a message to a failure, from 3 for votes to 0 for heartbeats.
 int weight(const sim::RecordedMessage& message);
 

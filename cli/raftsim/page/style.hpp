@@ -42,7 +42,7 @@ rect.conflict { fill: var(--wrong); stroke: none; } text.conflict { fill: #fff; 
 rect.believes, rect.granted, rect.follower { fill: hsl(var(--hue) 55% var(--weak)); }
 text.believes, text.granted, text.follower { fill: var(--on-weak); }
 rect.granted { stroke: hsl(var(--hue) 55% var(--strong)); }
-rect.wrong { fill: none; stroke: var(--wrong); stroke-width: 2; } text.wrong { fill: var(--wrong);
+rect.wrong { fill: transparent; stroke: var(--wrong); stroke-width: 2; } text.wrong { fill: var(--wrong);
   font-weight: 600; }
 rect.leader { fill: hsl(var(--hue) 60% var(--strong)); } text.leader { fill: var(--on-strong);
   font-weight: 600; }
@@ -52,7 +52,7 @@ rect.down { fill: var(--ink); opacity: .75; } text.down { fill: var(--paper); }
 rect.paused { opacity: .35; }
 rect.started { fill: none; }
 rect.ballot { fill: var(--vote); stroke: var(--paper); } rect.exit { fill: var(--idle); }
-.mark { font-size: 11px; fill: var(--soft); pointer-events: none; }
+.mark { font-size: 11px; fill: var(--soft); }
 .mark.bad { fill: var(--violation); font-weight: 600; }
 svg .message { stroke: var(--idle); stroke-width: 1; } svg .vote { stroke: var(--vote); stroke-width: 1.5; }
 svg .culprit { stroke: var(--wrong); stroke-width: 3; }

@@ -37,34 +37,6 @@ void truncate_history(check::History& history, Time until) {
   }
 }
 
-// Rewrites a line of the checker with the client names and times that a trace uses. They differ because a
-// client continues under a new number after an unknown outcome.
-std::string in_trace_terms(std::string line, const History& seen) {
-  constexpr std::string_view kClient = "client ", kAt = "\" at ";
-  const auto number_at = [&](std::size_t from) {
-    const auto end = line.find_first_not_of("0123456789", from);
-    return line.substr(from, end == line.npos ? end : end - from);
-  };
-  for (auto at = line.find(kClient); at != line.npos; at = line.find(kClient, at + 1)) {
-    const auto number = number_at(at + kClient.size());
-    if (number.empty() || number.size() > 9 || std::stoul(number) - 1 >= seen.names().size()) continue;
-    const auto length = kClient.size() + number.size();
-    auto name = seen.name_of(std::stoul(number));
-    // The rows of a drawing must stay aligned.
-    if (line.compare(at + length, 2, "  ") == 0 && name.size() < length) name.resize(length, ' ');
-    line.replace(at, length, name);
-  }
-  // A time in seconds has a decimal point. Any other time is in nanoseconds, as in the history.
-  for (auto at = line.find(kAt); at != line.npos; at = line.find(kAt, at + 1)) {
-    const auto begin = at + kAt.size();
-    const auto moment = number_at(begin);
-    const bool in_seconds = line.compare(begin + moment.size(), 1, ".") == 0;
-    if (moment.empty() || moment.size() > 18 || in_seconds) continue;
-    line.replace(begin, moment.size(), told(Time(std::stoll(moment))));
-  }
-  return line;
-}
-
 void check_linearizability(const Checks& checks, const History& seen, const check::History& history,
                            const check::ElapsedLogTime& elapsed, const LogOrder* order,
                            HistoryResult& result) {
@@ -84,20 +56,46 @@ void check_linearizability(const Checks& checks, const History& seen, const chec
   if (order != nullptr) budget.candidate = order->candidate_for(history);
   auto report = check::check_history(history, check::Model::lock, budget, token_order(checks));
   CHECK(report.ok());
-  for (auto& line : report->lines) line = in_trace_terms(std::move(line), seen);
+  for (auto& line : report->lines) line = in_trace_terms(std::move(line), seen.names());
   const auto first = report->lines.empty() ? std::nullopt : std::optional(report->lines.front());
   if (report->answer == check::Answer::violation)
     result.violation = Violation{"linearizable", first.value_or(report->check), report->lines};
   if (report->answer == check::Answer::undecided)
     result.inconclusive = first.value_or("the checker could not decide the history");
   if (const auto late = elapsed && !result.violation ? check::check_expiry(history, elapsed) : std::nullopt)
-    result.violation = Violation{"linearizable", in_trace_terms(late->why, seen), {}};
+    result.violation = Violation{"linearizable", in_trace_terms(late->why, seen.names()), {}};
   if (const auto wrong =
           result.violation ? std::nullopt : check::check_periods(history, kScheduledJob, kNewYear * 1000))
-    result.violation = Violation{"linearizable", in_trace_terms(wrong->why, seen), {}};
+    result.violation = Violation{"linearizable", in_trace_terms(wrong->why, seen.names()), {}};
 }
 
 }  // namespace
+
+std::string in_trace_terms(std::string line, const std::vector<std::string>& names) {
+  constexpr std::string_view kClient = "client ", kAt = "\" at ";
+  const auto number_at = [&](std::size_t from) {
+    const auto end = line.find_first_not_of("0123456789", from);
+    return line.substr(from, end == line.npos ? end : end - from);
+  };
+  for (auto at = line.find(kClient); at != line.npos; at = line.find(kClient, at + 1)) {
+    const auto number = number_at(at + kClient.size());
+    if (number.empty() || number.size() > 9 || std::stoul(number) - 1 >= names.size()) continue;
+    const auto length = kClient.size() + number.size();
+    auto name = names[std::stoul(number) - 1];
+    // The rows of a drawing must stay aligned.
+    if (line.compare(at + length, 2, "  ") == 0 && name.size() < length) name.resize(length, ' ');
+    line.replace(at, length, name);
+  }
+  // A time in seconds has a decimal point. Any other time is in nanoseconds, as in the history.
+  for (auto at = line.find(kAt); at != line.npos; at = line.find(kAt, at + 1)) {
+    const auto begin = at + kAt.size();
+    const auto moment = number_at(begin);
+    const bool in_seconds = line.compare(begin + moment.size(), 1, ".") == 0;
+    if (moment.empty() || moment.size() > 18 || in_seconds) continue;
+    line.replace(begin, moment.size(), told(Time(std::stoll(moment))));
+  }
+  return line;
+}
 
 check::TokenOrder token_order(const Checks& checks) {
   return checks.names_move ? check::TokenOrder::of_each_name : check::TokenOrder::of_cluster;
@@ -121,7 +119,7 @@ HistoryResult check_client_history(const Checks& checks, const History& seen, st
     if (reads->empty() && checks.listed.contains("stale_reads"))
       result.without_input.push_back("stale_reads: no client made a stale read");
     if (const auto found = check::judge_stale_reads(history.value(), reads.value()))
-      result.violation = Violation{"stale_reads", in_trace_terms(*found, seen), {}};
+      result.violation = Violation{"stale_reads", in_trace_terms(*found, seen.names()), {}};
   }
   if (!result.violation && checks.linearizable)
     check_linearizability(checks, seen, history.value(), elapsed, order, result);
@@ -135,7 +133,7 @@ std::optional<Violation> check_transaction_history(const KeyHistory& keys, const
   if (transactions->empty()) return std::nullopt;
   auto report = check::check_history(transactions.value(), check::Model::txn);
   CHECK(report.ok());
-  for (auto& line : report->lines) line = in_trace_terms(std::move(line), history);
+  for (auto& line : report->lines) line = in_trace_terms(std::move(line), history.names());
   if (report->answer == check::Answer::undecided) inconclusive = report->lines.front();
   if (report->answer != check::Answer::violation) return std::nullopt;
   return Violation{report->check, report->lines.front(), report->lines};

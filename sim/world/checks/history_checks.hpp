@@ -23,6 +23,10 @@ struct HistoryResult {
   std::vector<std::string> without_input;   // the checks that had nothing to check
 };
 
+// Rewrites a line of the checker with the client names and times that a trace uses. They differ because a
+// client continues under a new number after an unknown outcome. `names` is History::names().
+std::string in_trace_terms(std::string line, const std::vector<std::string>& names);
+
 // Returns what the order of tokens says about the order of grants.
 check::TokenOrder token_order(const Checks& checks);
 

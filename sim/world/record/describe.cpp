@@ -101,7 +101,7 @@ Row disk_row(const Server& server, Time now) {
   const auto snapshot = disk.snapshot.at.index;
   const auto first = disk.entries.empty() ? snapshot.next() : disk.entries.front().at.index;
   const auto last = disk.entries.empty() ? snapshot : disk.entries.back().at.index;
-  const auto off = server.clock().at(now).since_origin - now;
+  const auto off = server.clock().at(now).since_origin - server.clock().at(Time(0)).since_origin - now;
   return {std::to_string(server.place() + 1),
           number(disk.hard_state.term),
           maybe(disk.hard_state.vote),

@@ -40,7 +40,7 @@ struct ServerState {
   std::optional<std::uint64_t> disk_vote;
   std::vector<TermEntries> disk_log;
   std::uint64_t unsynced = 0;  // writes
-  Duration clock_ahead{0};     // of simulated time, since the start of the run
+  Duration clock_jumps{0};     // their sum so far
 };
 
 struct RecordedMessage {
@@ -84,6 +84,7 @@ struct RunRecord {
 
   Time end{0};                  // of the run
   std::optional<Time> failure;  // when a check failed, or when the worst case of a missed limit began
+  Place failed_at = kNobody;    // the machine at which that happened, if there is one
   std::vector<Time> pace;       // the time of every kPaceStep-th state or message, also outside the periods
   std::map<std::uint64_t, Place> places;    // by node id
   std::vector<std::int64_t> drift_ppm;      // by place, for servers and clients

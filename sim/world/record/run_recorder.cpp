@@ -42,11 +42,9 @@ bool differs_in_role(const ServerState& a, const ServerState& b) {
 
 // Returns whether two states differ enough to record both. The applied index alone does not count.
 bool differs(const ServerState& a, const ServerState& b) {
-  constexpr auto kJump = std::chrono::milliseconds(50);
-  const auto moved = a.clock_ahead - b.clock_ahead;
   return differs_in_role(a, b) || a.leader != b.leader || a.log != b.log || a.disk_log != b.disk_log ||
          a.committed != b.committed || a.disk_term != b.disk_term || a.disk_vote != b.disk_vote ||
-         a.snapshot != b.snapshot || moved > kJump || moved < -kJump;
+         a.snapshot != b.snapshot || a.clock_jumps != b.clock_jumps;
 }
 
 std::uint64_t payload_digest(std::string_view payload) {
@@ -112,7 +110,8 @@ void RunRecorder::record_state(const Server& server) {
     }
   }
   const auto& clock = server.clock();
-  state.clock_ahead = clock.at(now).since_origin - clock.at(Time(0)).since_origin - now;
+  const Clock steady(world_.queue, clock.at(Time(0)).since_origin, clock.drift_ppm());
+  state.clock_jumps = clock.at(now) - steady.at(now);
   auto& last = last_[server.place()];
   if (last && !differs(*last, state)) return;
   if (last) state.overwritten = overwritten_entries(last->log, state.log);
@@ -188,10 +187,13 @@ void RunRecorder::received(Place at, std::optional<Place> from, std::string_view
   in_flight_.erase(message);
 }
 
-void RunRecorder::finish(std::optional<Time> failure) {
+void RunRecorder::finish(bool has_failed, Moment failure) {
   enter_period();
   record_.end = world_.queue.now();
-  record_.failure = failure;
+  if (has_failed) {
+    record_.failure = failure.at > Time(0) || failure.place != kNobody ? failure.at : record_.end;
+    record_.failed_at = failure.place;
+  }
   record_.client_names = world_.deployment.history.names();
   for (const auto& [session, client] : world_.deployment.surroundings.sessions)
     record_.sessions[session.value] = client;

@@ -24,7 +24,8 @@ class RunRecorder {
   void sent(Place from, std::optional<Place> to, const raft::Message& message, std::string_view payload);
   void received(Place at, std::optional<Place> from, std::string_view payload, Time sent);
   void measured(const Measured& measured) { record_.counted = measured.counted; }
-  void finish(std::optional<Time> failure);
+  // `failure` is empty if the violation concerns the whole run.
+  void finish(bool has_failed, Moment failure);
 
  private:
   using HoldKey = std::tuple<Place, std::string, std::uint64_t>;  // client, name, token

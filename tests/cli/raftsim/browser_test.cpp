@@ -7,6 +7,7 @@
 #include <gmock/gmock.h>
 #include <memory>
 #include <nlohmann/json.hpp>
+#include <regex>
 #include <stdexcept>
 #include <unistd.h>
 
@@ -14,6 +15,8 @@ namespace raftsim::in_browser {
 namespace {
 
 using testing::HasSubstr;
+using testing::Not;
+using testing::StartsWith;
 
 // The name is valid for a lock, a process and a scenario.
 const std::string kHostile =
@@ -27,11 +30,13 @@ class PageInABrowser : public testing::TestWithParam<int> {
   }
   void TearDown() override {
     if (browser_) {
-      EXPECT_THAT(text("title"), testing::StartsWith("raftsim: "));
+      EXPECT_THAT(text("title"), testing::ContainsRegex("^(raftsim|lockctl bench): "));
       EXPECT_EQ(value("document.images.length"), 0);
       EXPECT_LE(value("document.documentElement.scrollWidth"), GetParam());
       EXPECT_THAT(browser_->errors(), testing::IsEmpty());
-      EXPECT_EQ(browser_->requested_urls().size(), 1U);
+      // Firefox does not report a file, but it reports a font of its own.
+      EXPECT_THAT(browser_->requested_urls(),
+                  testing::Each(testing::AnyOf(testing::EndsWith("/index.html"), StartsWith("data:font/"))));
     }
     std::filesystem::remove_all(folder_);
   }
@@ -40,11 +45,22 @@ class PageInABrowser : public testing::TestWithParam<int> {
     std::ofstream(folder_ / name) << content;
   }
 
+  void shell(const std::string& commands) {
+    const auto script = "cd '" + folder_.string() + "'; PATH='" LOCKD_BINARY_DIR "':$PATH; { " + commands +
+                        " ; } >>log 2>&1; test -s index.html || ! cat log";
+    if (std::system(script.c_str()) != 0) throw std::runtime_error("no page was written");
+  }
+  std::string read(const std::string& name) const {
+    std::ifstream file(folder_ / name);
+    return {std::istreambuf_iterator<char>(file), {}};
+  }
+
   // Opens the page that the last of the commands writes.
   void open(const std::string& commands) {
-    const auto script = "cd '" + folder_.string() + "'; PATH='" LOCKD_BINARY_DIR "':$PATH; { " + commands +
-                        " --report . ; } >log 2>&1; test -s index.html || ! cat log";
-    if (std::system(script.c_str()) != 0) throw std::runtime_error("no page was written");
+    shell(commands + " --report .");
+    open_page();
+  }
+  void open_page() {
     browser_ = std::make_unique<http_test::Browser>("file://" + (folder_ / "index.html").string());
     ASSERT_TRUE(
         browser_->becomes_true("document.readyState === 'complete' && !!document.querySelector('footer')"));
@@ -54,6 +70,7 @@ class PageInABrowser : public testing::TestWithParam<int> {
   }
 
   nlohmann::json value(const std::string& expression) { return browser_->evaluate(expression); }
+  bool becomes_true(const std::string& expression) { return browser_->becomes_true(expression); }
   std::string text(const std::string& selector) {
     return value("[...document.querySelectorAll('" + selector + "')].map(e => e.textContent).join('|')");
   }
@@ -65,6 +82,30 @@ class PageInABrowser : public testing::TestWithParam<int> {
         << event;
   }
   void click(const std::string& selector) { value("document.querySelector('" + selector + "').click()"); }
+  // Clicks at the middle of the first shape with that title, and so on whatever is on top there. Returns the
+  // title.
+  std::string click_shape(const std::string& title) {
+    return value(
+        "{ const title = [...document.querySelectorAll('.overview title')].find(t => "
+        "t.textContent.includes('" +
+        title + R"(')); title.parentNode.scrollIntoView({block: 'center', inline: 'center'});
+      const box = title.parentNode.getBoundingClientRect();
+      const [clientX, clientY] = [Math.round(box.x + box.width / 2), Math.round(box.y + box.height / 2)];
+      document.elementFromPoint(clientX, clientY).dispatchEvent(new MouseEvent('click', {bubbles: true, clientX, clientY}));
+      title.textContent })");
+  }
+  // Expects that a click on a mark shows its title, and a step at its time that has this change.
+  void expect_step(const std::string& mark, const std::string& change) {
+    const auto title = click_shape(mark);
+    EXPECT_EQ(value("document.querySelector('.told').textContent"), title);
+    EXPECT_EQ(text("output"), time_in(title));
+    EXPECT_THAT(text(".changes li"), HasSubstr(change));
+  }
+  static std::string time_in(const std::string& text) {
+    std::smatch time;
+    EXPECT_TRUE(std::regex_search(text, time, std::regex("[0-9]+\\.[0-9]{6}s"))) << text;
+    return time.str();
+  }
 
  private:
   std::filesystem::path folder_ =
@@ -91,6 +132,8 @@ TEST_P(PageInABrowser, ShowsEntriesBeingOverwritten) {
   click(".back");
   EXPECT_EQ(text(".logs .overwritten"), "");
   EXPECT_EQ(text(".logs .open").substr(0, 1), "1");
+  expect_step("overwrites its entries", " overwrites ");
+  expect_step(" in term 2 at ", " votes for ");
 }
 
 TEST_P(PageInABrowser, MarksWhatTheCommandsExperienced) {
@@ -106,7 +149,10 @@ TEST_P(PageInABrowser, MarksWhatTheCommandsExperienced) {
     EXPECT_THAT(text(".overview .mark"), HasSubstr(mark));
   EXPECT_THAT(text(".overview title"), HasSubstr(kHostile));
   EXPECT_THAT(text(".failure"), HasSubstr("This is seed 7 of " + kHostile));
-  EXPECT_EQ(text(".changes li"), "the failure");
+  EXPECT_THAT(text(".changes li"),
+              testing::AllOf(HasSubstr("lockctl killed its command"), HasSubstr("the failure")));
+  click(".back");
+  expect_step("lockctl killed its command", "client 1: lockctl killed its command");
   EXPECT_EQ(value("document.querySelectorAll('.run').length"), 1);
 }
 
@@ -116,7 +162,7 @@ TEST_P(PageInABrowser, DrawsALongRunInWindows) {
     "timeline": [{"at": "80s", "do": "crash", "select": "leader", "for": "2s"}, {"at": "100s", "do": "heal"}]})");
   open("raftsim run s.json");
   jump_to("is leader in term 2");
-  EXPECT_THAT(text("output"), testing::StartsWith("80."));
+  EXPECT_THAT(text("output"), StartsWith("80."));
   EXPECT_LT(value("document.querySelector('.window').childElementCount"), 200);
   EXPECT_LT(value("document.documentElement.outerHTML.length"), 2'000'000);
 }
@@ -138,10 +184,119 @@ TEST_P(PageInABrowser, DrawsAViolationWithItsNeighborsAndAPassWithItsOrder) {
   EXPECT_THAT(text(".failure p"), HasSubstr("the state was: 5, since client " + kHostile + "'s write 5"));
   EXPECT_EQ(text(".failure text.failed"), "write 6: failed");
   EXPECT_EQ(text(".passed .point"), "step 1|step 2");
-  EXPECT_THAT(text(".passed tbody th"), HasSubstr("client " + kHostile + ", line 2|client bo, line 6"));
+  EXPECT_THAT(text(".passed tbody tr"), HasSubstr("client " + kHostile + "write 5line 2okline 3"));
+}
+
+TEST_P(PageInABrowser, DrawsTwoHoldsOfALockAsOverlappingBars) {
+  std::string rows = "time,process,type,f\n";
+  int time = 100;
+  for (const std::string call : {"1,acquire", "2,acquire", "1,release", "2,release"}) {
+    for (const std::string type : {"invoke", "ok"})
+      rows += std::to_string(++time) + ",worker-in-the-eastern-zone-" + call.substr(0, 1) + ".example.com," +
+              type + call.substr(1) + "\n";
+  }
+  write("locks.csv", rows);
+  open("raftsim check locks.csv");
+  EXPECT_THAT(text(".why"), HasSubstr(R"(returned "ok" at time 104 (line 5), while)"));
+  EXPECT_THAT(text("rect.hold"),
+              HasSubstr("-1.example.com holds the lock from time 102 (line 3) to time 105 (line 6)|"));
+  EXPECT_EQ(
+      value(
+          "{ const [a, b] = [...document.querySelectorAll('rect.hold')].map(e => e.getBoundingClientRect());"
+          "a.left < b.left && b.left + 50 < a.right && a.right < b.right }"),
+      true);
+  EXPECT_EQ(value("new Set([...document.querySelectorAll('text.name')].map(e => e.textContent)).size"), 2);
 }
 
 INSTANTIATE_TEST_SUITE_P(Widths, PageInABrowser, testing::Values(1280, 360));
+
+// What these tests check does not depend on the width.
+class PageOnADesktop : public PageInABrowser {
+ protected:
+  // Each of the `failures` commands of the scenario exits with 1.
+  void write_failing(const std::string& name, int failures) {
+    write(name + ".json", R"({"raftsim": 1, "name": ")" + name +
+                              R"(", "seeds": [1], "cluster": {"servers": 1},
+      "workload": [{"command": "lockctl run a -- false", "clients": )" +
+                              std::to_string(failures) + R"(}],
+      "timeline": [{"at": "3s", "do": "heal"}], "expect": {"exit_codes": [0]}})");
+  }
+};
+
+TEST_P(PageOnADesktop, NamesAnInvalidScenarioInsteadOfTheEarlierPass) {
+  shell("mkdir all; raftsim init election -o all/a.json; raftsim run all --report .");
+  ASSERT_THAT(read("summary.md"), StartsWith("## raftsim: pass"));
+  write("all/<b>.json", "{");
+  open("GITHUB_STEP_SUMMARY=step.md raftsim run all --github");
+  EXPECT_EQ(text("h1"), "raftsim no result");
+  EXPECT_THAT(text("article"), StartsWith("all/<b>.json:1:"));
+  for (const auto* summary : {"summary.md", "step.md"})
+    EXPECT_THAT(read(summary), HasSubstr("\nall/<b>.json:1:"));
+  EXPECT_THAT(read("log"), HasSubstr("::error file=all/<b>.json,"));
+}
+
+TEST_P(PageOnADesktop, DrawsAFailureAtTheTimeOfItsHeadline) {
+  open("raftsim init skew && sed -i s/-400/-300000/ scenario.json && raftsim run scenario.json --seeds 1");
+  const auto time = time_in(text(".why"));
+  EXPECT_THAT(text(".run h4"), StartsWith("The whole run, which fails at " + time));
+  EXPECT_THAT(value("document.querySelector('.lanes').textContent").get<std::string>(),
+              HasSubstr(" at " + time));
+  for (const std::string shape : {"rect.conflict", "rect.wrong"})
+    EXPECT_EQ(value("!!document.querySelector('.lanes').querySelector('" + shape + "')"), true) << shape;
+}
+
+TEST_P(PageOnADesktop, LinksEachScenarioToACardWithItsOwnNumbers) {
+  write_failing("two", 2);
+  write_failing("three", 3);
+  open("raftsim run two.json three.json");
+  EXPECT_THAT(text("h2"), StartsWith("Scenarios|"));
+  for (const auto& [row, count] : {std::pair("1", "2"), {"2", "3"}}) {
+    click(std::string("section tbody tr:nth-child(") + row + ") a");
+    EXPECT_TRUE(becomes_true(
+        std::string("!!document.querySelector(':target .why')?.textContent.includes('exit_codes: ") + count +
+        " commands exited with an unlisted code')"))
+        << text(".why");
+  }
+}
+
+TEST_P(PageOnADesktop, ShowsTheAffectedOneOfManyClients) {
+  write("s.json", R"({"raftsim": 1, "name": "many", "seeds": [1], "cluster": {"servers": 1},
+    "workload": [{"command": "lockctl run -t 2s --shared other -- sleep 6", "clients": 20},
+      {"command": "lockctl run -t 2s own -- sleep 6", "clients": 1},
+      {"command": "lockctl run -t 2s --shared other -- sleep 6", "clients": 3}],
+    "timeline": [{"at": "2s", "do": "partition", "shape": "isolate", "select": "client:21", "for": "3s"},
+      {"at": "7s", "do": "heal"}], "expect": {"commands_killed": 0}})");
+  open("raftsim run s.json");
+  EXPECT_THAT(text(".overview .name"), HasSubstr("|client 15|client 21|"));
+  EXPECT_THAT(text(".overview .mark"), HasSubstr("killed"));
+  EXPECT_THAT(text(".names .name"), HasSubstr("|client 21|"));
+}
+
+TEST_P(PageOnADesktop, ShowsTheClocksAsAReplayDoes) {
+  write("s.json", R"({"raftsim": 1, "name": "clocks", "seeds": [1], "cluster": {"servers": 1, "clients": 1},
+    "clock": {"drift_ppm": 400}, "workload": [{"program": "locks", "hold": "1s"}],
+    "timeline": [{"at": "1s", "do": "clock_jump", "of": "monotonic", "by": "20ms", "select": "server:1"},
+      {"at": "6s", "do": "clock_jump", "by": "1s", "select": "client:1"}, {"at": "7s", "do": "heal"}]})");
+  open("raftsim replay s.json --seed 1 --until 6s >state; raftsim run s.json");
+  jump_to("clock_jump client 1");
+  std::smatch replayed;
+  const auto state = read("state");
+  ASSERT_TRUE(std::regex_search(state, replayed, std::regex("off by\n.* ([0-9]+)ms *\n"))) << state;
+  EXPECT_THAT(text(".servers td:last-child"), StartsWith("+0.0" + replayed.str(1)));
+}
+
+TEST_P(PageOnADesktop, OfABenchmarkThroughAFollowerDoesNotDenyTheLeader) {
+  shell(R"sh(export LOCKCTL_CONFIG=none LOCKD_ENDPOINTS=
+    lockctl dev up --dir . --servers 3
+    follower=$(lockctl dev ls | awk '$4 != "leader" { address = $2 } END { print address }')
+    lockctl bench --endpoints "$follower" --clients 1 --secs 1s --report index.html
+    lockctl dev down)sh");
+  open_page();
+  EXPECT_THAT(text("text.leader, rect.unknown"), HasSubstr("leader "));
+  EXPECT_THAT(text("svg"), Not(HasSubstr("no leader")));
+}
+
+INSTANTIATE_TEST_SUITE_P(Widths, PageOnADesktop, testing::Values(1280));
 
 }  // namespace
 }  // namespace raftsim::in_browser

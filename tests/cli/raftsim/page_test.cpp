@@ -5,6 +5,7 @@
 #include <gtest/gtest.h>
 #include <unistd.h>
 
+#include "cli/common/short_names.hpp"
 #include "cli/common/svg.hpp"
 #include "cli/raftsim/page/time_axis.hpp"
 #include "cli/raftsim/verbs.hpp"
@@ -144,6 +145,37 @@ TEST(TimeAxis, StretchesToTheWidthThatThereIs) {
   EXPECT_EQ(axis.width(), 700);
   EXPECT_NEAR(axis.x(500ms), 350, 1);
   EXPECT_EQ(time_text(4019714290ns), "4.019714s");
+}
+
+TEST(ShortNames, KeepWhereTheNamesDiffer) {
+  const std::set<std::string> all{"production/east/database-ä/backup", "production/east/database-ö/backup",
+                                  "production/west/database-ä/backup", "production/west/database-ö/backup",
+                                  "production"};
+  const cli::ShortNames names(all);
+  EXPECT_EQ(names.fit("production", 10), "production");
+  EXPECT_EQ(names.fit("production/east/database-ä/backup", 16), "pr…on/ea…e-ä/…up");
+  for (const std::size_t letters : {1, 8, 16, 40}) {
+    std::set<std::string> labels;
+    for (const auto& name : all) labels.insert(names.fit(name, letters));
+    EXPECT_EQ(labels.size(), all.size()) << letters;
+  }
+}
+
+TEST(PageOfAPassingRun, LabelsLocksWithACommonPrefixDifferently) {
+  const auto folder = std::filesystem::temp_directory_path() / ("raftsim-names-" + std::to_string(getpid()));
+  std::filesystem::create_directories(folder);
+  std::ofstream(folder / "s.json")
+      << R"({"raftsim": 1, "name": "names", "seeds": [1], "cluster": {"servers": 1},
+    "workload": [{"command": "lockctl run production/eastern-zone/database/one -- sleep 2", "clients": 1},
+      {"command": "lockctl run production/eastern-zone/database/two -- sleep 2", "clients": 1}],
+    "timeline": [{"at": "15s", "do": "heal"}]})";
+  RunAsked options;
+  options.files = {folder / "s.json"};
+  options.outlets.report = folder;
+  run(options);
+  const auto page = ::check::read_text(folder / "index.html", "a page").value();
+  std::filesystem::remove_all(folder);
+  for (const auto* label : {"/one</text>", "/two</text>"}) EXPECT_THAT(page, HasSubstr(label));
 }
 
 TEST(Svg, CutsLabelsBetweenCharacters) {

@@ -32,7 +32,7 @@ std::string elided(const std::vector<std::string>& letters, std::size_t most) {
 ShortNames::ShortNames(const std::set<std::string>& names) {
   // In sorted order, the prefix that two names share is the shortest of those between them.
   std::map<std::string, std::set<std::size_t>> departures;
-  const auto add_departures = [&](auto name, auto end) {
+  const auto add_departures = [&](auto name, const auto& end) {
     std::set<std::size_t> sizes;
     for (const std::string* previous = nullptr; name != end; previous = &*name++) {
       if (previous) {

@@ -17,6 +17,7 @@
 #include "cli/raftsim/verbs.hpp"
 #include "core/base/duration.hpp"
 #include "sim/real/copy_clients.hpp"
+#include "sim/scenario/switches.hpp"
 
 namespace raftsim {
 

@@ -22,7 +22,7 @@ struct HelpText {
 struct InvalidUsage {
   std::string message;
   int code;
-  bool as_json;  // the error is to be printed as JSON
+  bool as_json;                         // the error is to be printed as JSON
   std::function<void()> clean_up = {};  // See Verb::on_invalid_usage.
 };
 

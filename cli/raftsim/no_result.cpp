@@ -20,10 +20,21 @@ bool is_input(const std::string& path, const std::vector<std::string>& inputs) {
       inputs, [&](const std::string& input) { return std::filesystem::equivalent(path, input, absent); });
 }
 
+// An option may name a file of the user by mistake, so only a result replaces a file of unknown content.
+bool is_foreign(const std::string& path) {
+  if (std::error_code absent; !std::filesystem::is_regular_file(path, absent)) return false;
+  std::string begin(400, '\0');
+  std::ifstream file(path);
+  begin.resize(static_cast<std::size_t>(file.read(begin.data(), std::ssize(begin)).gcount()));
+  const auto has = [&](const char* mark) { return begin.find(mark) != std::string::npos; };
+  return !begin.empty() && !has("<title>raftsim: ") && !has("<testsuites name=\"raftsim\"") &&
+         !begin.starts_with("## raftsim: ");
+}
+
 // The reader of a pipe expects one document, and opening and closing the pipe would end its input.
-bool is_replaceable(const std::string& path, const std::vector<std::string>& inputs) {
+bool is_replaceable(const std::string& path) {
   std::error_code absent;
-  return !std::filesystem::is_other(path, absent) && !is_input(path, inputs);
+  return !std::filesystem::is_other(path, absent) && !is_foreign(path);
 }
 
 std::string errors_page(const std::vector<CommandError>& errors) {
@@ -59,12 +70,15 @@ base::Status clear_report(const Outlets& outlets, const std::vector<std::string>
   if (!std::filesystem::is_directory(outlets.report, unseen))
     return base::Error{"cannot create directory " + outlets.report + ": " +
                        (error ? error : unseen).message()};
-  std::vector<std::string> names{"index.html", "summary.md"};
+  if (const auto summary = outlets.report + "/summary.md"; is_replaceable(summary))
+    std::filesystem::remove(summary, unseen);
+  std::vector<std::string> names;
   if (!outlets.is_of_check) names.emplace_back("results.jsonl");
   for (std::size_t i = 0; i < kExaminedMax; ++i) names.push_back(failure_file(i));
   for (const auto& name : names) {
     const auto path = outlets.report + "/" + name;
-    if (is_replaceable(path, inputs)) std::filesystem::remove(path, unseen);
+    if (std::filesystem::is_regular_file(path, unseen) && !is_input(path, inputs))
+      std::filesystem::remove(path, unseen);
   }
   return base::Done{};
 }
@@ -76,31 +90,17 @@ base::Status prepare(const Outlets& outlets, const std::vector<std::string>& inp
   auto files =
       error_files(outlets, {{"", "raftsim is still running, or it has ended early and printed the reason."}},
                   "unfinished");
-  std::erase_if(files, [&](const auto& file) { return !is_replaceable(file.first, inputs); });
+  std::erase_if(files, [&](const auto& file) { return !is_replaceable(file.first); });
   const auto written = write_files(outlets, files);
   return cleared.ok() ? written : cleared;
 }
 
-void empty_earlier_file(const std::string& path, const std::vector<std::string>& inputs) {
-  std::error_code reported_when_written;
-  if (is_replaceable(path, inputs)) std::filesystem::resize_file(path, 0, reported_when_written);
-}
-
 void publish_errors(const Outlets& outlets, const std::vector<CommandError>& errors) {
   auto files = error_files(outlets, errors, "invalid");
-  std::erase_if(files, [&](const auto& file) {
-    return std::ranges::any_of(errors, [&](const auto& error) { return is_input(file.first, {error.file}); });
-  });
+  std::erase_if(files, [](const auto& file) { return is_foreign(file.first); });
   auto written = write_files(outlets, files);
   if (written.ok()) written = tell_github(outlets, github_annotations(errors), markdown(errors));
   if (!written.ok()) complain(written.error());
-}
-
-bool looks_like_a_result(const std::string& path) {
-  std::string begin(16, '\0');
-  if (std::error_code absent; std::filesystem::is_regular_file(path, absent))
-    std::ifstream(path).read(begin.data(), std::ssize(begin));
-  return begin.starts_with("<?xml") || begin.starts_with("## raftsim: ");
 }
 
 }  // namespace raftsim

@@ -14,15 +14,10 @@ struct CommandError {
 };
 
 // A command calls this before it reads anything. It makes the outlets say that there is no result, and fails
-// if one cannot be written. Pipes, devices and the command's `inputs` are left alone.
+// if one cannot be written. Pipes, devices, files that raftsim has not written and the command's
+// `inputs` are left alone.
 base::Status prepare(const Outlets& outlets, const std::vector<std::string>& inputs);
-// Does the same for a file of data, such as a trace, which becomes empty if it exists.
-void empty_earlier_file(const std::string& path, const std::vector<std::string>& inputs);
-
 // Writes the errors that end a command to its outlets. Requires prepare().
 void publish_errors(const Outlets& outlets, const std::vector<CommandError>& errors);
-
-// Returns whether the file begins as JUnit XML or a summary does.
-bool looks_like_a_result(const std::string& path);
 
 }  // namespace raftsim

@@ -28,21 +28,12 @@ std::vector<std::string> operands_of(const CLI::App& verb) {
 
 void publish_usage_error(const CLI::App& verb, const std::string& message) {
   const bool merges = verb.get_name() == "report";
-  Outlets outlets{.report = existing_path(verb, merges ? "--output" : "--report"),
-                  .junit = existing_path(verb, "--junit"),
-                  .markdown = existing_path(verb, "--markdown"),
-                  .is_of_check = verb.get_name() == "check"};
+  const Outlets outlets{.report = existing_path(verb, merges ? "--output" : "--report"),
+                        .junit = existing_path(verb, "--junit"),
+                        .markdown = existing_path(verb, "--markdown"),
+                        .is_of_check = verb.get_name() == "check"};
   auto inputs = operands_of(verb);
-  if (inputs.empty()) {
-    // An option may have taken the input as its value, as in `raftsim run --junit scenario.json`.
-    for (auto* path : {&outlets.junit, &outlets.markdown}) {
-      if (!looks_like_a_result(*path)) path->clear();
-    }
-    inputs = {outlets.report};
-  } else {
-    for (const auto* option : {"--trace", "--history", "--write"})
-      empty_earlier_file(existing_path(verb, option), inputs);
-  }
+  if (merges) inputs.push_back(outlets.report);
   if (prepare(outlets, merges ? results_files(inputs) : inputs).ok())
     publish_errors(outlets, {{"", message}});
 }

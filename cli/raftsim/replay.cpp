@@ -3,7 +3,6 @@
 #include <optional>
 #include <ostream>
 
-#include "cli/raftsim/no_result.hpp"
 #include "cli/raftsim/output_file.hpp"
 #include "cli/raftsim/print.hpp"
 #include "cli/raftsim/verbs.hpp"
@@ -41,7 +40,6 @@ int tell(const sim::Scenario& scenario, const sim::RunResult& outcome) {
 }  // namespace
 
 int replay(const ReplayAsked& asked) {
-  for (const auto& path : {asked.trace, asked.history}) empty_earlier_file(path, {asked.file});
   auto scenario = sim::read_scenario(asked.file, asked.vary);
   if (!scenario.ok()) return complain(scenario.error()), kUsage;
   if (!scenario->schedule && !asked.seed)

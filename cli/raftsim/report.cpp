@@ -43,7 +43,10 @@ std::vector<std::string> results_files(std::vector<std::string> runs) {
 
 int report(const ReportAsked& asked) {
   const auto paths = results_files(asked.runs);
-  if (const auto ready = prepare(asked.outlets, paths); !ready.ok()) return complain(ready.error()), kUsage;
+  // If the arguments are swapped, this is the only copy of a run's results.
+  auto kept = paths;
+  kept.push_back(asked.outlets.report + "/results.jsonl");
+  if (const auto ready = prepare(asked.outlets, kept); !ready.ok()) return complain(ready.error()), kUsage;
   std::vector<sim::Results> all;
   std::vector<std::string> texts;
   const ::check::SizeLimit limit{net::usable_memory() / 8, "report fewer seeds, or use more memory"};

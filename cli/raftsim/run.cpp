@@ -203,7 +203,6 @@ std::string cut_short(const Plan& plan, const Totals& totals) {
 }
 
 int run(const RunAsked& asked) {
-  empty_earlier_file(asked.trace, asked.files);
   if (const auto ready = prepare(asked.outlets, asked.files); !ready.ok())
     return complain(ready.error()), kUsage;
   if (!asked.program.empty() && !asked.real)

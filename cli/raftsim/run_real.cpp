@@ -244,7 +244,16 @@ base::Result<sim::Scenario> variant_of(const sim::Scenario& written, std::uint64
   if (asked.ignores_expect) scenario->bounds.clear();
   if (switches == sim::Switches{"none"}) scenario->with.clear();
   if (!asked.program.empty()) scenario = real::with_copies(std::move(scenario).value(), copies);
-  return until ? real::cut_short(std::move(scenario).value(), *until) : scenario;
+  if (!until) return scenario;
+  auto cut = real::cut_short(scenario.value(), *until);
+  for (const auto& step : scenario->timeline) {
+    const bool is_lost = step.added_by.empty() && !base::holds_alternative<sim::Heal>(step.action) &&
+                         std::ranges::count(cut.timeline, step.path, &sim::Step::path) == 0;
+    if (is_lost && !asked.allow_unplayed)
+      return base::Error{"--until " + asked.until + " would leave out " + step.path + " of " + written.file +
+                         "; name a later time, or add --allow-unplayed"};
+  }
+  return cut;
 }
 
 base::Status check_flags(const RunAsked& asked) {

@@ -29,12 +29,13 @@ void count_attempts(Summary& summary, const RunResult& outcome) {
 }
 
 // A step may depend on a rare event, or on another step that a swarm leaves out. It is therefore required
-// only of the scenario's own number of seeds, or of enough seeds to rule out bad luck.
+// only of the scenario's own number of seeds, or of enough seeds to rule out bad luck. Command lines ask a
+// question, which no seed without the step has answered.
 void require_steps(Summary& summary, const Scenario& scenario) {
   // The steps of a seed with a violation are unknown, and they may be what caused it.
   if (scenario.own_seeds == 0 || !summary.never_applied || summary.failures + summary.as_expected > 0) return;
   constexpr std::uint64_t kEnoughSeeds = 10, kEnoughSwarmSeeds = 50;
-  const bool is_whole = !scenario.swarm && summary.seeds >= scenario.own_seeds;
+  const bool is_whole = !scenario.swarm && (summary.seeds >= scenario.own_seeds || scenario.has_scripts());
   const auto enough = scenario.swarm || summary.samples_steps ? kEnoughSwarmSeeds : kEnoughSeeds;
   for (const auto& [step, attempts] : *summary.never_applied) {
     const bool had_its_chance =

@@ -94,7 +94,8 @@ std::string changes(const ordered_json& doc, const ordered_json& other) {
 void add_worlds(const Story& story, std::vector<Variant>& variants) {
   for (auto& other : simpler_worlds(story)) {
     // Without its workload or its checks, a run cannot fail.
-    if (other.doc["checks"] != story.doc["checks"] || other.doc["workload"] != story.doc["workload"])
+    if (other.doc.value("checks", ordered_json()) != story.doc.value("checks", ordered_json()) ||
+        other.doc["workload"] != story.doc["workload"])
       continue;
     const auto what = changes(story.doc, other.doc);
     const bool known =

@@ -65,6 +65,7 @@ class World {
   void report(std::optional<sim::Violation> found);
   void finish();
   void check_recorded_calls();
+  bool has_tested_copies() const;
   void review_steps(sim::RunResult& result);
   void add_figures(sim::RunResult& result);
 
@@ -200,6 +201,8 @@ void World::turn() {
   auto timeout = monitor_.external_holds().settle() ? kGrantPollInterval : kPollInterval;
   if (!queue.empty()) timeout = std::min(timeout, queue.next() - now());
   wait(happenings_.empty() ? timeout : sim::Duration(0));
+  if (const auto limit = run_.scenario.wall_limit; limit && now() > *limit && is_running())
+    run_.status.set_inconclusive("the run exceeded limits.wall of " + base::format_duration(*limit));
   auto failure = copies_.reap(now());
   if (failure)
     failure->lines = describe_faults(run_.scenario, applied_faults_, monitor_.external_holds().lost_leases());
@@ -432,12 +435,32 @@ void World::add_figures(sim::RunResult& result) {
   review_steps(result);
 }
 
+// Returns true if the scenario has no fault, or one has reached a copy of the program at its work.
+bool World::has_tested_copies() const {
+  const auto& timeline = run_.scenario.timeline;
+  const auto is_fault = [](const sim::Step& step) {
+    return !base::holds_alternative<sim::Heal>(step.action);
+  };
+  const auto copies = copy_places(run_.scenario);
+  const auto reaches_copy = [&](const sim::Exposure& one) {
+    return is_fault(timeline[one.step]) && std::ranges::any_of(copies, [&](Place copy) {
+             return (one.clients.empty() || std::ranges::count(one.clients, copy) > 0) &&
+                    surroundings_.work.has_work({copy}, one.from, one.until);
+           });
+  };
+  return copies.empty() || std::ranges::none_of(timeline, is_fault) ||
+         std::ranges::any_of(faults_.exposures(), reaches_copy);
+}
+
 // A program may exit before the `heal` at the end of the timeline.
 void World::review_steps(sim::RunResult& result) {
   const auto& scenario = run_.scenario;
   auto steps = sim::review_steps(scenario, scenario, surroundings_, faults_);
   result.unjudged.insert(result.unjudged.end(), steps.unused_names.begin(), steps.unused_names.end());
   result.obstacles = std::move(steps.obstacles);
+  if (!has_tested_copies())
+    result.unjudged.emplace_back(
+        "no fault reached your program while it ran; aim one at it or at the servers, or remove 'workload'");
   bool has_invented_steps = false, has_invented_effect = false;
   for (std::size_t i = 0; i < scenario.timeline.size(); ++i) {
     const auto& step = scenario.timeline[i];

@@ -79,7 +79,10 @@ CountedClients number_counted_clients(const Field& root, Scenario& scenario) {
       if (taken.insert(next).second) list.push_back(next);
     }
   }
-  if (next == 1) return lists;
+  const auto lists_its_clients = [](const Field& entry) {
+    return entry.find("command") && entry.find("clients") && entry.find("clients")->is_array();
+  };
+  if (next == 1 && (total || taken.empty() || !std::ranges::all_of(entries, lists_its_clients))) return lists;
   const auto needed = *taken.rbegin();
   if (total && total->integer(1, kCountedClientsMax) != needed)
     total->fail("the entries of 'workload' have " + std::to_string(needed) + " clients; remove this key");

@@ -149,8 +149,7 @@ Network::Cut read_links(const Field& field, const Scenario& scenario) {
 // Returns the links between different sides. A machine that is on no side keeps all its links.
 Network::Cut read_sides(const Field& field, const Scenario& scenario) {
   const auto sides = field.elements();
-  const auto is_list = [](const Field& side) { return side.is_array(); };
-  if (sides.size() < 2 || !std::ranges::all_of(sides, is_list))
+  if (sides.size() < 2)
     field.fail(R"(expected two or more lists, such as [["server:1", "client:1"], ["server:2", "server:3"]])");
   std::map<Place, std::size_t> side_of;
   for (std::size_t side = 0; side < sides.size(); ++side) {

@@ -132,6 +132,7 @@ Story story_of(const std::string& text, std::uint64_t seed, bool swarm, const Sw
     if (plays_a_part) write_swarm_variant(story.doc, scenario.value(), story.schedule.seed.value_or(0));
     story.doc["cluster"]["servers"] = scenario->servers;
     story.doc["cluster"]["clients"] = scenario->clients;
+    if (story.doc["workload"].empty()) story.doc["workload"] = ordered_json::array({{{"program", "idle"}}});
     // The edits remove clients from lists.
     for (std::size_t i = 0; i < std::min(scenario->workload.size(), story.doc["workload"].size()); ++i) {
       const auto& clients = scenario->workload[i].clients;

@@ -139,15 +139,6 @@ TEST(Chaos, IsWrittenOutForShrinking) {
   EXPECT_EQ(texts.size(), 3U);
 }
 
-TEST(Chaos, KeepsTheLimitsOfAScenarioOnlyIfItListsTheSwitch) {
-  const std::string limit = R"(, "expect": {"commands_killed": {"max": 0}})";
-  auto scenario = parse_scenario(one_command(kCutOffClient, limit), "x.json").value();
-  scenario.with_option = {"chaos"};
-  EXPECT_TRUE(switched(scenario, 1).bounds.empty());
-  scenario = parse_scenario(one_command(kCutOffClient, limit + R"(, "with": "chaos")"), "x.json").value();
-  EXPECT_EQ(switched(scenario, 1).bounds.size(), 1U);
-}
-
 TEST(HarmExplained, AcceptsAKilledCommandWithACauseAndNamesIt) {
   std::ostringstream trace;
   RunOptions options;

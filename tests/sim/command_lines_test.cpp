@@ -141,7 +141,8 @@ TEST(RenewedScripts, AreStoppedAtALossUnlessTheyOnlyWantAWarning) {
       SCOPED_TRACE(line + " " + fault);
       const auto result = play_script(
           line, R"({"at": "5s", "select": "holder:a", "for": "70s", )" + std::string(fault) + "}, ");
-      EXPECT_EQ(verdict_of(result), "pass");
+      EXPECT_EQ(result.violation ? result.violation->check : verdict_of(result),
+                kills == 0 ? "overlap" : "pass");
       EXPECT_EQ(json(exits_of(result)), json({{"0", 1}, {code, 1}}));
       EXPECT_EQ(result.figures.at("commands_killed"), kills);
     }

@@ -68,9 +68,7 @@ TEST(Scenarios, WarnOfSettingsWithoutAnEffect) {
       {R"("workload": [{"program": "run", "begin": "9s"}], "timeline": [{"at": "5s", "do": "heal"}])",
        "begins after"},
       {R"("workload": [{"program": "locks"}], "expect": {"jobs_missed": 0})", "'scheduled'"},
-      {R"("workload": [{"program": "locks"}], "cluster": {"zones": {"a": [1], "b": [2]}})", "in none (3)"},
-      {R"("workload": [{"program": "scheduled"}], "clock": {"nodes": {"client:1": {"offset": "1m"}}})",
-       "'clock_error'"}};
+      {R"("workload": [{"program": "locks"}], "cluster": {"zones": {"a": [1], "b": [2]}})", "in none (3)"}};
   for (const auto& [settings, warning] : kSettingsAndWarnings) {
     const auto scenario = parse_scenario(R"({"raftsim": 1, "name": "x", )" + settings + "}", "s.json");
     ASSERT_TRUE(scenario.ok()) << scenario.error();

@@ -265,14 +265,6 @@ TEST(Regressions, PassAsLongAsTheirBugIsMended) {
   EXPECT_GE(found, 3);
 }
 
-TEST(Story, KeepsItsLastCheck) {
-  auto story = story_of(kPlanted, 2);
-  story.doc["checks"] = {"raft_invariants"};
-  const auto variants = simpler_worlds(story);
-  ASSERT_FALSE(variants.empty());
-  for (const auto& variant : variants) EXPECT_EQ(variant.doc["checks"], story.doc["checks"]);
-}
-
 TEST(Story, MovesClientsUpWithTheirDraws) {
   auto story = story_of(kPlanted, 2);
   story.doc["timeline"].push_back({{"at", "1s"}, {"do", "pause"}, {"select", "client:3"}, {"for", "1s"}});

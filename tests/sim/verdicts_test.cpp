@@ -2,7 +2,7 @@
 #include <gmock/gmock.h>
 #include <nlohmann/json.hpp>
 
-#include "sim/campaign/figure_totals.hpp"
+#include "sim/campaign/report.hpp"
 #include "sim/shrink/shrink.hpp"
 #include "sim/world/world.hpp"
 
@@ -55,7 +55,7 @@ TEST(FaultWithoutAnEnd, LastsUntilTheWorkHasEnded) {
 TEST(FaultWithoutAnEnd, RecursUntilTheWorkHasEnded) {
   const auto result = play({line("lockctl run a -- sleep 200")},
                            R"({"every": "30s", "do": "crash", "select": "leader", "for": "1s"})");
-  EXPECT_EQ(result.coverage.at("crashes"), 6u);
+  EXPECT_EQ(result.coverage.at("server_crashes"), 6u);
 }
 
 TEST(FaultWithoutAnEnd, DoesNotKeepTheRunGoingForAClientThatIsDown) {
@@ -76,7 +76,7 @@ TEST(HealStep, CanBeFollowedByOtherSteps) {
                            R"({"at": "5s", "do": "partition", "shape": "isolate", "select": "client:1"},
                               {"at": "6s", "do": "heal"}, {"at": "20s", "do": "crash", "select": "all"})");
   EXPECT_THAT(result.idle, IsEmpty());
-  EXPECT_EQ(result.coverage.at("crashes"), 3u);
+  EXPECT_EQ(result.coverage.at("server_crashes"), 3u);
   EXPECT_EQ(result.figures.at("commands_killed"), 1u);
 }
 
@@ -117,13 +117,36 @@ TEST(FaultThatNoClientMeets, HasNoEffect) {
         .idle.size();
   };
   EXPECT_EQ(idle(R"({"at": "2s", "do": "crash", "select": "one", "for": "1s"})"), 0u);
-  EXPECT_EQ(idle(R"({"at": "5s", "do": "crash", "select": "one", "for": "1s"})"), 1u);
+  EXPECT_EQ(idle(R"({"at": "5s", "do": "pause", "select": "one", "for": "1s"})"), 1u);
+  EXPECT_EQ(idle(R"({"at": "5s", "do": "crash", "select": "all", "for": "1s"})"), 0u);
+  EXPECT_EQ(idle(R"({"at": "2s", "do": "partition", "sides": [["client:1"], [1, 2, 3]], "for": "1s"})"), 0u);
+  EXPECT_EQ(idle(R"({"at": "2s", "do": "partition", "sides": [["client:2"], [1, 2, 3]], "for": "1s"})"), 1u);
+  EXPECT_EQ(idle(R"({"at": "2s", "do": "partition", "sides": [["client:1"], ["client:2"]], "for": "1s"})"),
+            1u);
   EXPECT_EQ(idle(R"({"at": "15s", "do": "crash", "select": "all"})"), 1u);
   EXPECT_EQ(idle(R"({"at": "2s", "do": "pause", "select": "client:2", "for": "1s"})"), 1u);
   EXPECT_EQ(idle(R"({"at": "8s", "do": "crash", "select": "client:2", "for": "5s"})"), 0u);
   EXPECT_EQ(idle(R"({"at": "5s", "do": "clock_jump", "select": "client:2", "by": "1s"})"), 0u);
   EXPECT_EQ(idle(R"({"at": "5s", "do": "clock_jump", "select": "client:1", "by": "1s"})"), 1u);
   EXPECT_EQ(idle(R"({"at": "15s", "do": "restart", "rolling": true})"), 1u);
+}
+
+TEST(FaultThatNoClientMeets, IsInconclusiveInASingleSeed) {
+  const auto scenario =
+      scenario_of(text_of({line("lockctl run a -- true")},
+                          R"({"at": "5s", "do": "crash", "select": "all"}, {"at": "6s", "do": "heal"})",
+                          R"("seeds": {"first": 1, "count": 10})"));
+  Summary summary;
+  summary.add(scenario, run_seed(scenario, 1));
+  summary.close(scenario);
+  EXPECT_EQ(verdict_of(summary), Verdict::inconclusive);
+}
+
+TEST(NumberedClients, AreTheOnlyOnes) {
+  auto first = line("lockctl run a -- true"), second = first;
+  first["clients"] = json::array({1});
+  second["clients"] = json::array({2});
+  EXPECT_EQ(scenario_of(text_of({first, second}, "")).clients, 2u);
 }
 
 TEST(WallClock, DecidesThePeriodOfAJob) {

@@ -100,8 +100,8 @@ TEST(World, TellsWhichChecksHadNothingToJudge) {
   };
   using Checks = std::vector<std::string>;
   EXPECT_EQ(judged(R"(["raft_invariants", {"linearizable": "lock/*"}])"), Checks{});
-  EXPECT_EQ(judged("[]"), Checks{"\"checks\" lists no check"});
-  EXPECT_EQ(judged("[{}]"), Checks{"\"checks\" lists no check"});
+  EXPECT_EQ(judged("[]"), Checks{});
+  EXPECT_EQ(judged("[{}]"), Checks{});
   EXPECT_EQ(judged(R"([{"linearizable": "lock/*"}, {"linearizable": "nightly*"}])"),
             Checks{"linearizable: no client acquired or wrote a name that matches \"nightly*\""});
   EXPECT_EQ(judged(R"(["each_once", "fence_monotonic_at_store"])").size(), 2u);

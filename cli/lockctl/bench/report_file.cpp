@@ -15,6 +15,13 @@ base::Status status_of_report(const std::ofstream& out, const std::string& path)
   return base::Error{"--report: cannot write " + path + ": " + std::strerror(errno), base::ErrorCode::system};
 }
 
+bool is_earlier_report(const std::string& path) {
+  std::string begin(400, '\0');
+  if (std::error_code absent; std::filesystem::is_regular_file(path, absent))
+    std::ifstream(path).read(begin.data(), std::ssize(begin));
+  return begin.find("<title>lockctl bench: ") != std::string::npos;
+}
+
 }  // namespace
 
 base::Status ReportFile::begin() {
@@ -37,8 +44,7 @@ void report_usage_error(const std::vector<std::string>& arguments, const std::st
     const auto path = arguments[i].starts_with(joined)          ? arguments[i].substr(joined.size())
                       : i > 0 && arguments[i - 1] == "--report" ? arguments[i]
                                                                 : "";
-    if (std::error_code absent; std::filesystem::is_regular_file(path, absent))
-      (void)ReportFile(path).finish(page_without_result(why));
+    if (is_earlier_report(path)) (void)ReportFile(path).finish(page_without_result(why));
   }
 }
 

@@ -12,6 +12,7 @@
 #include "cli/common/join.hpp"
 #include "cli/common/process.hpp"
 #include "cli/common/spawn.hpp"
+#include "cli/lockctl/dev/addresses.hpp"
 #include "cli/lockctl/dev/relay/relay_process.hpp"
 #include "cli/lockctl/process/background.hpp"
 #include "core/base/parse_integer.hpp"
@@ -27,7 +28,7 @@ constexpr base::Duration kStopTimeout = std::chrono::seconds(5);
 
 // Its settings come by flags, except for those that an older program may lack. The servers share the cores of
 // one machine.
-std::vector<std::string> variables_of_lockd() {
+std::vector<std::string> variables_of_lockd(const DevCluster& cluster) {
   std::vector<std::string> names;
   for (char** entry = environ; *entry != nullptr; ++entry) {
     const std::string_view variable = *entry;
@@ -37,6 +38,13 @@ std::vector<std::string> variables_of_lockd() {
   if (std::getenv("LOCKD_LOOPS") == nullptr) names.emplace_back("LOCKD_LOOPS=1");
   // Examples and tests are easier to read with small tokens.
   names.emplace_back("LOCKD_CLOCK_TOKENS=0");
+  // A server would announce its own port, which is behind the relay.
+  std::vector<std::string> consoles;
+  for (const auto& server : cluster.servers) {
+    if (cluster.settings.has_relay && !server.http.empty())
+      consoles.push_back(http_url(cluster, server.http));
+  }
+  if (!consoles.empty()) names.push_back("LOCKD_CONSOLES=" + cli::join(consoles, ","));
   return names;
 }
 
@@ -151,7 +159,7 @@ base::Status start_server(const std::string& lockd, const DevCluster& cluster, D
     enter_directory_of_flags(cluster);
   };
   const auto spawned =
-      cli::spawn({command_line(lockd, cluster, server), variables_of_lockd(), publish, prepare});
+      cli::spawn({command_line(lockd, cluster, server), variables_of_lockd(cluster), publish, prepare});
   if (spawned.error == 0) return published;
   return base::Error{std::string("cannot start lockd: ") + std::strerror(spawned.error),
                      base::ErrorCode::system};

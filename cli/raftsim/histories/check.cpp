@@ -196,7 +196,6 @@ int exit_code_of(const std::vector<CheckedFile>& files) {
 
 int check(const CheckAsked& asked) {
   cli::use_huge_pages();
-  empty_earlier_file(asked.write, asked.files);
   if (const auto ready = prepare(asked.outlets, asked.files); !ready) return complain(ready.error()), kUsage;
   const auto settings = check_settings(asked);
   if (!settings.ok()) {

@@ -7,11 +7,11 @@ function otherNamesText(others, verb) {
 }
 
 /** @param {DOMStringMap} hold */
-function openBreakDialog({name = "", token, who, detached, others = "[]"}) {
+function openBreakDialog({name = "", token, who, until, others = "[]"}) {
   openDialog("#break-dialog", `Break the hold on ${name}?`, {name, token});
   show(element("#break-holder"), [`${who} holds this lock with token ${token}.`,
-    otherNamesText(JSON.parse(others), "ends its hold on"), detached && " This hold outlives its owner. If " +
-    "the owner is gone, free the lock immediately; otherwise it stays blocked until the lease expires."]);
+    otherNamesText(JSON.parse(others), "ends its hold on"), until && " This hold outlives its owner. If " +
+    `the owner is gone, free the lock immediately; otherwise it stays blocked until ${until}.`]);
 }
 
 /**

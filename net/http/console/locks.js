@@ -131,10 +131,11 @@ function otherLocks(names) {
 }
 
 /** @param {string} name @param {Holder} holder */
-function breakButton(name, {token, who, detached, with: others}) {
+function breakButton(name, {token, who, detached, left_ms, with: others}) {
   return [name, ...others].every((one) => isPermitted("breakable", one)) && h("button", {type: "button",
     "data-action": "break", "data-name": name, "data-token": token, "data-who": who,
-    "data-others": JSON.stringify(others), "data-detached": detached && "true",
+    "data-others": JSON.stringify(others),
+    "data-until": detached && (left_ms === null ? "its owner releases it" : "the lease expires"),
     "aria-label": `Break the hold of ${who}`}, "Break…");
 }
 

@@ -59,6 +59,27 @@ void add_senders(const Links::Cut& links, std::vector<Place>& targets) {
   }
 }
 
+const Links::Cut* listed_links(const Action& action) {
+  const auto* partition = base::get_if<Partition>(&action);
+  const auto* delay = base::get_if<Delay>(&action);
+  const auto* links = partition != nullptr ? &partition->links : delay != nullptr ? &delay->links : nullptr;
+  return links != nullptr && !links->empty() ? links : nullptr;
+}
+
+// Returns Exposure::clients. A link between two clients carries nothing.
+std::vector<Place> exposed_clients(const Action& action, const std::vector<Place>& targets, Place servers) {
+  const auto* links = listed_links(action);
+  if (links == nullptr)
+    return std::ranges::all_of(targets, [&](Place place) { return place >= servers; }) ? targets
+                                                                                       : std::vector<Place>();
+  std::set<Place> clients{kNobody};
+  for (const auto& [from, to] : *links) {
+    if (from < servers && to < servers) return {};
+    if (from < servers || to < servers) clients.insert(std::max(from, to));
+  }
+  return {clients.begin(), clients.end()};
+}
+
 // These take effect when they end, or at a later crash.
 bool has_lasting_effect(const Action& action) {
   const auto* disk = base::get_if<DiskAction>(&action);
@@ -122,9 +143,7 @@ Obstacle Faults::strike(std::uint64_t number) {
     note(active);
     return unless(stage_.restore(), "no backup had been completed");
   }
-  if (const auto* partition = base::get_if<Partition>(&step.action))
-    add_senders(partition->links, active.targets);
-  if (const auto* delay = base::get_if<Delay>(&step.action)) add_senders(delay->links, active.targets);
+  if (const auto* links = listed_links(step.action)) add_senders(*links, active.targets);
   if (const auto* order = base::get_if<Order>(&step.action)) {
     auto its = *order;
     its.step = number;
@@ -223,8 +242,7 @@ void Faults::restart(const std::vector<Place>& targets) {
 void Faults::note(Active& active) {
   active.exposure = exposures_.size();
   auto& exposure = exposures_.emplace_back(Exposure{active.step, queue_.now()});
-  if (std::ranges::all_of(active.targets, [&](Place place) { return place >= stage_.machines(); }))
-    exposure.clients = active.targets;
+  exposure.clients = exposed_clients(active.action, active.targets, stage_.machines());
   if (!deeds_) return;
   active.deed = deeds_->size();
   deeds_->push_back({active.step, queue_.now(), active.targets, active.cut, std::nullopt});

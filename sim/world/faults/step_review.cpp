@@ -49,10 +49,20 @@ Obstacle obstacle_of(const Workload& entry, const Scenario& scenario, Place firs
   return obstacle;
 }
 
-std::set<std::uint64_t> steps_that_met_work(const Faults& faults, const WorkLog& work) {
+// Later work depends on what the servers have kept of the work before their crash.
+bool is_crash_between_work(const Step& step, const Exposure& exposure, const WorkLog& work) {
+  return base::holds_alternative<Crash>(step.action) && exposure.clients.empty() &&
+         work.has_work({}, Time(0), exposure.from) && work.has_work({}, exposure.from, Time::max());
+}
+
+std::set<std::uint64_t> steps_that_met_work(const Scenario& scenario, const Faults& faults,
+                                            const WorkLog& work) {
   std::set<std::uint64_t> met;
-  for (const auto& [step, from, until, clients] : faults.exposures()) {
-    if (!met.contains(step) && work.has_work(clients, from, until)) met.insert(step);
+  for (const auto& one : faults.exposures()) {
+    if (met.contains(one.step)) continue;
+    if (work.has_work(one.clients, one.from, one.until) ||
+        is_crash_between_work(scenario.timeline[one.step], one, work))
+      met.insert(one.step);
   }
   return met;
 }
@@ -71,7 +81,7 @@ StepReview review_steps(const Scenario& written, const Scenario& variant, const 
   // A scenario without any work examines only the servers.
   const bool has_work = std::ranges::any_of(
       written.workload, [](const Workload& entry) { return entry.tuning.program != "idle"; });
-  const auto met = steps_that_met_work(faults, clients.work);
+  const auto met = steps_that_met_work(variant, faults, clients.work);
   const auto add = [&](const Step& step, std::vector<std::string>& list) {
     const auto label = step_label(step);
     if (std::ranges::find(list, label) == list.end()) list.push_back(label);

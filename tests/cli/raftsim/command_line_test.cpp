@@ -215,18 +215,17 @@ TEST_F(CommandLine, NoFailureLeavesAnEarlierResult) {
   const std::string summaries = " --junit o/j --markdown o/m", pages = "o/index.html o/j ";
   const std::string all = pages + "o/m o/summary.md o/results.jsonl o/failure-1.json ";
   const std::pair<std::string, std::string> failures[] = {
-      {"run missing.json --report o --trace o/t" + summaries, all + "o/t"},
+      {"run missing.json --report o" + summaries, all},
       {"run passing.json --seeds x --report o" + summaries, all},
-      {"run passing.json --jobs 0 --report o --trace o/t" + summaries, all + "o/t"},
+      {"run passing.json --jobs 0 --report o" + summaries, all},
       {"run passing.json --unknown --report o" + summaries, all},
       {"run passing.json --report passing.json" + summaries, "o/j o/m"},
       {"run --report o" + summaries, all},
-      {"report missing -o o" + summaries, all},
-      {"check h --model bank --report o --junit o/j --write o/t", pages + "o/summary.md o/t"},
-      {"check h --permits 0 --report o --junit o/j", pages},
-      {"replay passing.json --trace o/t --history o/h", "o/t o/h"}};
+      {"report missing -o o" + summaries, pages + "o/m o/summary.md"},
+      {"check h --model bank --report o --junit o/j", pages + "o/summary.md"},
+      {"check h --permits 0 --report o --junit o/j", pages}};
   for (const auto& [arguments, files] : failures) {
-    shell("mkdir -p o; for f in " + files + "; do echo '<?xml earlier' >$f; done");
+    shell("mkdir -p o; for f in " + files + "; do echo '## raftsim: earlier' >$f; done");
     shell("raftsim " + arguments, 64);
     EXPECT_EQ(shell("grep -ls earlier " + files + " || true"), "") << arguments;
   }
@@ -240,10 +239,13 @@ TEST_F(CommandLine, AFailureKeepsTheInputs) {
   const auto before = shell(inputs);
   for (const auto* arguments :
        {"run --junit passing.json", "replay --history passing.json",
-        "run passing.json --seeds x --markdown passing.json", "check passing.json --write passing.json"})
+        "run passing.json --seeds x --markdown passing.json", "check passing.json --write passing.json",
+        "check --write passing.json missing", "check --junit passing.json --modle mutex",
+        "replay --trace passing.json 7", "run --sedes 1 --junit passing.json failing.json",
+        "run --junit passing.json missing"})
     shell(std::string("raftsim ") + arguments, 64);
   EXPECT_EQ(shell(inputs), before);
-  for (const auto* arguments : {"r missing -o r", "r --unknown -o r", "-o r"})
+  for (const auto* arguments : {"r missing -o r", "r --unknown -o r", "-o r", "-o r missing"})
     shell(std::string("raftsim report ") + arguments, 64);
   shell(
       "raftsim report r -o r && cp passing.json r/failure-1.json && raftsim run r/failure-1.json --report r");
@@ -253,8 +255,8 @@ TEST_F(CommandLine, AFailureKeepsTheInputs) {
 TEST_F(CommandLine, AKilledCommandLeavesFilesThatSaySo) {
   for (const std::string verb : {"run", "check"}) {
     const auto files =
-        shell("rm -f p; mkfifo p; mkdir -p o; echo earlier | tee o/j >o/index.html; raftsim " + verb +
-              " p --report o --junit o/j & exec 3>p; kill -KILL $!; wait; cat o/j o/index.html");
+        shell("rm -f p; mkfifo p; mkdir -p o; echo '## raftsim: earlier' | tee o/j >o/index.html; raftsim " +
+              verb + " p --report o --junit o/j & exec 3>p; kill -KILL $!; wait; cat o/j o/index.html");
     EXPECT_THAT(files, Not(HasSubstr("earlier"))) << verb;
     EXPECT_THAT(files,
                 testing::AllOf(HasSubstr(R"(<error type="unfinished")"), HasSubstr("raftsim: no result")))

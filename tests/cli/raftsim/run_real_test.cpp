@@ -47,6 +47,12 @@ void expect_pass_but_for_missed_steps(const Ran& ran) {
   EXPECT_EQ(ran.code, missed == 0 ? 0 : 2) << ran.said;
 }
 
+std::string scenario_file(const std::string& keys) {
+  const auto path = std::filesystem::temp_directory_path() / "real.json";
+  std::ofstream(path) << R"({"raftsim": 1, "name": "x", )" << keys << "}";
+  return path;
+}
+
 const std::string kEveryFault = LOCKD_SOURCE_DIR "/scenarios/real/every-fault.json";
 
 TEST(RunReal, PlaysEveryFaultAndJudgesWhatItsClientsSaw) {
@@ -57,7 +63,9 @@ TEST(RunReal, PlaysEveryFaultAndJudgesWhatItsClientsSaw) {
 }
 
 TEST(RunReal, SaysWhatItCannotPlayAndPassesNothingThatItLeftOut) {
-  const auto ran = raftsim("run --real --until 500ms --lockd " LOCKD_BINARY_DIR "/lockd " + kEveryFault);
+  const auto ran =
+      raftsim("run --real --lockd " LOCKD_BINARY_DIR "/lockd " + scenario_file(R"("clock": {"drift_ppm": 100},
+      "workload": [{"program": "locks"}], "timeline": [{"at": "500ms", "do": "heal"}])"));
   EXPECT_EQ(ran.code, 2) << ran.said;
   EXPECT_THAT(ran.said, HasSubstr("NOT RUN with real processes: clock.drift_ppm"));
   EXPECT_THAT(ran.said, HasSubstr("inconclusive: not supported with --real: clock.drift_ppm"));
@@ -73,12 +81,6 @@ TEST(RunReal, DistantServersGrantFailOverAndCatchUp) {
   const auto ran = raftsim("run --real --lockd " LOCKD_BINARY_DIR "/lockd " LOCKD_SOURCE_DIR
                            "/scenarios/real/distant-servers.json");
   expect_pass_but_for_missed_steps(ran);
-}
-
-std::string scenario_file(const std::string& keys) {
-  const auto path = std::filesystem::temp_directory_path() / "real.json";
-  std::ofstream(path) << R"({"raftsim": 1, "name": "x", )" << keys << "}";
-  return path;
 }
 
 TEST(RunReal, StartsLockctlForACommandLineAndChecksItsExitCodes) {
@@ -251,7 +253,24 @@ TEST(RunReal, AProgramThatNeverFinishesOrACheckThatCannotRunIsNoPass) {
   EXPECT_THAT(unchecked.said, HasSubstr("correct --check"));
 }
 
+TEST(RunReal, AProgramThatNoFaultReachesOrThatHangsIsNoPass) {
+  const auto program = script_file("quick.sh", "lockctl run a -- true");
+  const auto spared =
+      raftsim("run --real " +
+              scenario_file(R"("cluster": {"servers": 1, "clients": 1}, "workload": [{"program": "locks"}],
+      "timeline": [{"at": "0s", "do": "delay", "select": "client:1", "by": "1ms"}, {"at": "1s", "do": "heal"}])") +
+              " -- " + program);
+  EXPECT_EQ(spared.code, 2) << spared.said;
+  EXPECT_THAT(spared.said, HasSubstr("no fault reached your program"));
+  const auto hung =
+      raftsim("run --real " + scenario_file(R"("cluster": {"servers": 1}, "limits": {"wall": "1s"})") +
+              " -- sleep 600");
+  EXPECT_EQ(hung.code, 2) << hung.said;
+  EXPECT_THAT(hung.said, HasSubstr("exceeded limits.wall"));
+}
+
 TEST(RunReal, RefusesWhatMakesNoSense) {
+  EXPECT_THAT(raftsim("run --real --until 1s " + kEveryFault).said, HasSubstr("would leave out timeline["));
   EXPECT_THAT(raftsim("run --real --copies 2 " + kEveryFault).said, HasSubstr("--copies needs a program"));
   EXPECT_THAT(raftsim("run --real --with groups " + kEveryFault).said, HasSubstr("only chaos applies"));
   EXPECT_THAT(raftsim("run " + scenario_file(R"("workload": [])")).said, HasSubstr("has no workload"));

@@ -54,22 +54,20 @@ std::vector<Place> read_places(const Field& field, const std::string& text, cons
   return {};
 }
 
-std::vector<Place> read_members(const Field& field, const Scenario& scenario) {
-  std::vector<Place> all;
-  for (const auto& member : field.elements()) {
-    if (member.is_string()) {
-      const auto places = read_places(member, member.text(), scenario);
-      all.insert(all.end(), places.begin(), places.end());
-    } else {
-      all.push_back(static_cast<Place>(member.integer(1, scenario.machines()) - 1));
-    }
-  }
-  if (all.empty()) field.fail("expected at least one server or client");
-  return all;
+std::vector<Place> read_member(const Field& field, const Scenario& scenario) {
+  if (field.is_string()) return read_places(field, field.text(), scenario);
+  return {static_cast<Place>(field.integer(1, scenario.machines()) - 1)};
 }
 
 void read_zones(const Field& field, Scenario& scenario) {
-  for (const auto& [name, members] : field.members()) scenario.zones[name] = read_members(members, scenario);
+  for (const auto& [name, members] : field.members()) {
+    auto& zone = scenario.zones[name];
+    for (const auto& member : members.elements()) {
+      const auto places = read_member(member, scenario);
+      zone.insert(zone.end(), places.begin(), places.end());
+    }
+    if (zone.empty()) members.fail("expected at least one server or client");
+  }
 }
 
 }  // namespace sim

@@ -23,7 +23,7 @@ std::vector<Place> read_places(const Field& field, const std::string& text, cons
 
 // `cluster.zones`, after the numbers of servers and clients: {"a": [1, 2, "client:3"], …}.
 void read_zones(const Field& field, Scenario& scenario);
-// Reads a list of server numbers and of names, which must not be empty.
-std::vector<Place> read_members(const Field& field, const Scenario& scenario);
+// Reads the number of a server, or a name as read_places() does.
+std::vector<Place> read_member(const Field& field, const Scenario& scenario);
 
 }  // namespace sim

@@ -146,24 +146,34 @@ Network::Cut read_links(const Field& field, const Scenario& scenario) {
   return links;
 }
 
-// Returns the links between different sides. A machine that is on no side keeps all its links.
+// Returns the links between different sides. `any` stands for the machines that no side names, and a machine
+// that is on no side keeps all its links.
 Network::Cut read_sides(const Field& field, const Scenario& scenario) {
   const auto sides = field.elements();
   if (sides.size() < 2)
     field.fail(R"(expected two or more lists, such as [["server:1", "client:1"], ["server:2", "server:3"]])");
   std::map<Place, std::size_t> side_of;
+  std::vector<std::pair<Place, std::size_t>> others;
   for (std::size_t side = 0; side < sides.size(); ++side) {
-    for (const auto place : read_members(sides[side], scenario)) {
-      if (side_of.emplace(place, side).first->second != side)
-        sides[side].fail("a machine of this side is on an earlier one too; list each machine once");
+    const auto members = sides[side].elements();
+    if (members.empty()) sides[side].fail("expected at least one server or client");
+    for (const auto& member : members) {
+      const bool is_any = member.is_string() && (member.text() == "any" || member.text().ends_with(":any"));
+      for (const auto place : read_member(member, scenario)) {
+        if (is_any) others.emplace_back(place, side);
+        if (!is_any && side_of.emplace(place, side).first->second != side)
+          member.fail("an earlier side has this machine too; list each machine once");
+      }
     }
   }
+  side_of.insert(others.begin(), others.end());
   Network::Cut links;
   for (const auto& [from, its] : side_of) {
     for (const auto& [to, other] : side_of) {
       if (its != other) links.emplace_back(from, to);
     }
   }
+  if (links.empty()) field.fail("all machines are on one side; name some for another");
   return links;
 }
 

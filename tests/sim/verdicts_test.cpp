@@ -89,6 +89,7 @@ TEST(PartitionBySides, CutsOnlyTheLinksBetweenThem) {
   EXPECT_EQ(kills(R"([["server:1", "client:1"], [2, 3]])"), 1u);
   EXPECT_EQ(kills(R"([["server:1"], [2, 3, "client:1"]])"), 0u);
   EXPECT_EQ(kills("[[1], [2, 3]]"), 0u);
+  EXPECT_EQ(kills(R"([["any"], ["client:1"]])"), 1u);
   EXPECT_THAT(error_of(R"({"at": "1s", "do": "partition", "sides": [[1, 2], [2]]})"),
               HasSubstr("list each machine once"));
 }

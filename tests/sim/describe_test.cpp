@@ -64,7 +64,7 @@ TEST(Links, StandOnlyWithTheirShape) {
             std::string::npos);
   EXPECT_NE(
       described_error(R"({"at": "1s", "do": "partition", "shape": "isolate", "select": "leader", "links": []})")
-          .find("timeline[0].links: unknown key"),
+          .find("expected only one of 'select', 'sides' and 'links'"),
       std::string::npos);
   EXPECT_NE(described_error(R"({"at": "1s", "do": "partition", "shape": "links", "links": [["server:1"]]})")
                 .find("expected [from, to]"),

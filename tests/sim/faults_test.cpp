@@ -36,6 +36,7 @@ class Machines : public Stage {
   void pause(Place place) override { stopped.insert(place); }
   void resume(Place place) override { stopped.erase(place); }
   void jump(Place, Duration) override { ++jumps; }
+  void jump_wall(Place, Duration) override {}
   void bury(Place place) override { buried.insert(place); }
   void overload(Duration) override { ++overloads; }
   void overload_ends() override { --overloads; }
@@ -184,7 +185,7 @@ TEST_F(FaultsTest, WhatIsNeverHealedOutlivesTheTimeline) {
   EXPECT_EQ(machines_.stopped, std::set<Place>{3});
   EXPECT_TRUE(network_.is_cut(4, 3) && network_.is_cut(3, 4));
   run_until(2s);
-  faults().finish();
+  faults().finish(/*heals=*/true);
   EXPECT_TRUE(network_.is_cut(0, 2));
   EXPECT_EQ(machines_.down, std::set<Place>{1});
   EXPECT_TRUE(machines_.stopped.empty());

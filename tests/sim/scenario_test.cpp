@@ -155,11 +155,11 @@ TEST(Scenario, EveryStandingOneIsRead) {
 TEST(Scenario, RefusesAStepBehindTheEndOfItsTimeline) {
   const auto steps = [](const std::string& step) {
     return scenario_error(
-        scenario_with(",\n\"timeline\": [" + step + ", {\"at\": \"60s\", \"do\": \"heal\"}]"));
+        scenario_with(",\n\"timeline\": [" + step + R"(], "limits": {"sim": "60s"})"));
   };
   EXPECT_EQ(steps(R"({"at": "70s", "do": "crash", "select": "one"})"),
             "s.json:2:21: timeline[0].at: is after the end of the timeline at 1m, so this step never runs; "
-            "extend the timeline with a later 'heal' step or 'limits.sim'");
+            "raise limits.sim");
   EXPECT_NE(steps(R"({"every": "61s", "do": "crash", "select": "one"})").find("first fires after the end"),
             std::string::npos);
   EXPECT_EQ(steps(R"({"at": {"uniform": ["50s", "70s"]}, "do": "crash", "select": "one"})"), "none");
